@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"fmt"
 	"os"
 	"strconv"
 	"strings"
@@ -10,88 +11,212 @@ import (
 	"anabranch.dev/cmd/anabranch/internal/process"
 )
 
-// rolling is a cluster that is brought from one feature level to the next.
+// Three nodes of the last release are replaced one by one by this build, all go back, and
+// all come again, while orders are decided and customers come and are erased. Mixed,
+// replicas agree after the same entries, each build goes on from the other's progress in
+// Kafka and takes the other's snapshot. After the level is raised rows are of the new
+// format, and the release refuses to start. No record is lost or doubled.
+func TestRollingUpgrade(t *testing.T) {
+	t.Parallel()
+	skipShort(t, "builds the last release, and restarts three processes")
+	release := process.BuildRelease(t)
+	began := time.Now()
+	r := startRolling(t, release)
+	r.levels(0, 1, 1, 1, 1)
+
+	r.replace(0, thisBuild)
+	r.levels(2, 1, 2, 1, 1)
+	r.lead(0, 1)
+	r.eraseCustomer(0)
+	r.compareDigests()
+	r.replace(1, thisBuild)
+	if code, out := r.nodes[0].Client("cluster", "upgrade"); code != 1 || !strings.Contains(out, "node n3 knows feature level 1") {
+		t.Errorf("upgrade beside a node of the release = %d: %s", code, out)
+	}
+	if _, out := r.nodes[2].Client("cluster", "status"); !strings.Contains(out, "feature level 1 in force") || !strings.Contains(out, "some nodes know feature level 2") {
+		t.Errorf("status = %s", out)
+	}
+	r.replace(2, thisBuild)
+	r.eraseCustomer(1)
+	if when := r.changed(0); !strings.HasPrefix(when, "1970-") && when != "" {
+		t.Errorf("total is of the new format before its level is in force: changed %s", when)
+	}
+
+	r.refill(2, release)
+	r.replace(1, release)
+	r.lead(2, 0)
+	r.compareDigests()
+	r.replace(0, release)
+	r.levels(0, 1, 1, 1, 1)
+
+	r.refill(0, thisBuild)
+	r.replace(1, thisBuild)
+	r.replace(2, thisBuild)
+	r.lead(0, 1)
+	if code, out := r.nodes[2].Client("cluster", "upgrade"); code != 0 || !strings.Contains(out, "feature level 2 is in force, before it was 1") {
+		t.Fatalf("upgrade = %d: %s", code, out)
+	}
+	r.levels(1, 2, 2, 2, 2)
+	process.Until(t, process.Patience, "a total of the new format", func() bool {
+		when, err := time.Parse(time.RFC3339Nano, r.changed(0))
+		return err == nil && when.After(began)
+	})
+	r.kill(1) // who follows must find the progress where it was before the raise
+	r.startAs(1, thisBuild)
+	r.stopNode(0)
+	r.wantRefusal(0, release)
+	r.startAs(0, thisBuild)
+
+	r.customers.end()
+	r.finish(r.customers.shop)
+	r.customers.checkOutputs()
+	for i := range r.nodes {
+		r.stopNode(i)
+	}
+	mustRun(t, 0, "verify", r.data(1))
+	t.Logf("%v after the builds were there", time.Since(began).Round(time.Second))
+}
+
+// rolling is a cluster of two groups whose nodes change their builds.
 type rolling struct {
 	*trial
-	next process.Build // knows the next one
-
-	digests map[digestAt]string // what the first replica had there
-	agreed  int                 // others that had the same
+	customers *customerFlow
+	logFrom   [3]int // by node: how much it had printed when it was refilled
 }
 
-type digestAt struct {
-	group int
-	index uint64
-}
+// thisBuild is the program under test.
+const thisBuild process.Build = ""
 
-// replace has a node end in order and start with a build, nil for the one under
-// test.
-func (r *rolling) replace(i int, b *process.Build) {
-	r.t.Helper()
-	if code := r.nodes[i].Terminate(); code != 0 {
-		r.t.Fatalf("n%d: exit code %d:\n%s", i+1, code, tailOf(r.nodes[i].Output()))
+func startRolling(t *testing.T, b process.Build) *rolling {
+	t.Helper()
+	broker := startOwnKafka(t).address()
+	r := &rolling{trial: &trial{t: t, fleet: newFleet(t, broker, newKey(t), ", groups: 2", nil), shop: newShop(t, broker)}}
+	r.patience = process.Patience
+	t.Cleanup(r.explain)
+	for i := range r.nodes {
+		r.nodes[i] = b.StartServe(t, r.configs[i])
 	}
-	r.nodes[i] = nil
-	r.startAs(i, b)
-	r.caughtUp(i)
+	if p := b.Start(t, "cluster", "init", "--addr", r.nodes[0].HTTP); p.End() != 0 {
+		t.Fatalf("cluster init: %s", p.Output())
+	}
+	r.leader()
+	r.shop.opening(1_000_000)
+	r.customers = startCustomerFlow(t, broker)
+	r.begin(r.shop.flow(50))
+	return r
 }
 
-func (r *rolling) startAs(i int, b *process.Build) {
+// stopNode ends a node in order. A replica that was replaced meanwhile would hide that
+// the builds differ.
+func (r *rolling) stopNode(i int) {
 	r.t.Helper()
-	if b == nil {
+	n := r.nodes[i]
+	if code := n.Terminate(); code != 0 || strings.Contains(n.Output()[r.logFrom[i]:], "replica is being replaced") {
+		r.t.Fatalf("n%d: exit code %d; want 0, and no replica replaced:\n%s", i+1, code, n.Output())
+	}
+	r.nodes[i], r.logFrom[i] = nil, 0
+}
+
+func (r *rolling) startAs(i int, b process.Build) {
+	r.t.Helper()
+	if b == thisBuild {
 		r.start(i)
-		return
+	} else {
+		r.nodes[i] = b.StartServe(r.t, r.configs[i])
 	}
-	r.nodes[i] = b.StartServe(r.t, r.configs[i])
+	r.caughtUp(i)
+	r.decide(1)
 }
 
-// leadAndAgree has each of some nodes lead for a while, under load, until all
-// replicas have been compared at the same entries.
-func (r *rolling) leadAndAgree(leaders ...int) {
+func (r *rolling) replace(i int, b process.Build) {
 	r.t.Helper()
-	for _, lead := range leaders {
-		name := "n" + strconv.Itoa(lead+1)
-		process.Until(r.t, process.Patience, name+" leads", func() bool {
-			code, out := r.nodes[lead].Client("cluster", "transfer", "0", "--to", name)
-			return code == 0 || strings.Contains(out, name+" leads")
-		})
-		r.decide(50)
-		want := r.agreed + 2*len(r.nodes)
-		process.Until(r.t, process.Patience, "digests of all replicas at the same entries", func() bool {
-			r.compare()
-			return r.agreed >= want
-		})
-	}
+	r.stopNode(i)
+	r.startAs(i, b)
 }
 
-// compare holds the digests that nodes have taken against each other.
-func (r *rolling) compare() {
+// refill is replace with the directory lost, so that the others send their snapshot.
+func (r *rolling) refill(i int, b process.Build) {
 	r.t.Helper()
-	for i, n := range r.nodes {
-		var s struct {
-			Groups []struct {
-				Group   int
-				Digests []struct {
-					Index  uint64
-					Digest string
+	r.stopNode(i)
+	if err := os.RemoveAll(r.data(i)); err != nil {
+		r.t.Fatal(err)
+	}
+	r.startAs(i, b)
+	r.nodes[i].Wait(`"msg":"installing snapshot"`)
+	r.logFrom[i] = len(r.nodes[i].Output())
+}
+
+// eraseCustomer also leaves snapshots, and logs that begin behind them.
+func (r *rolling) eraseCustomer(n int) {
+	r.t.Helper()
+	r.nodes[0].Submit(envelope("subject.erased", fmt.Sprint("erase-", n)) + fmt.Sprintf(`"identifiers":[{"type":"phone","value":%q}]}`, customerPhone(n)))
+	r.customers.erased++
+	r.finishErasures()
+}
+
+// lead hands each group to a node, and waits for decisions.
+func (r *rolling) lead(nodes ...int) {
+	r.t.Helper()
+	process.Until(r.t, process.Patience, fmt.Sprint("groups led by ", nodes), func() bool {
+		for g, i := range nodes {
+			if v, ok := r.look(i); !ok || v.Groups[g].Role != "leader" {
+				r.nodes[i].Client("cluster", "transfer", strconv.Itoa(g), "--to", fmt.Sprint("n", i+1)) // the next look tells
+				return false
+			}
+		}
+		return true
+	})
+	r.decide(20)
+}
+
+// compareDigests waits until all replicas of each group have taken a digest at an entry
+// that is yet to come. That and all before it must be equal.
+func (r *rolling) compareDigests() {
+	r.t.Helper()
+	type position struct{ group, index uint64 }
+	from := map[uint64]uint64{}
+	process.Until(r.t, process.Patience, "digests of all replicas at the same entries", func() bool {
+		digests, compared := map[position][]string{}, map[uint64]bool{}
+		for i, n := range r.nodes {
+			var s struct {
+				Groups []struct {
+					Group, Applied uint64
+					Digests        []struct {
+						Index  uint64
+						Digest string
+					}
+				}
+			}
+			if n.Get("/v1/cluster", &s) != nil {
+				return false
+			}
+			for _, g := range s.Groups {
+				if from[g.Group] == 0 {
+					from[g.Group] = g.Applied
+				}
+				for _, d := range g.Digests {
+					at := position{g.Group, d.Index}
+					digests[at] = append(digests[at], d.Digest)
+					if first := digests[at][0]; first != d.Digest {
+						r.t.Fatalf("n%d, group %d at entry %d: digest %s; another replica has %s", i+1, g.Group, d.Index, d.Digest, first)
+					}
+					if d.Index > from[g.Group] && len(digests[at]) == len(r.nodes) {
+						compared[g.Group] = true
+					}
 				}
 			}
 		}
-		if n == nil || n.Get("/v1/cluster", &s) != nil {
-			continue
-		}
-		for _, g := range s.Groups {
-			for _, d := range g.Digests {
-				at := digestAt{g.Group, d.Index}
-				switch first, known := r.digests[at]; {
-				case !known:
-					r.digests[at] = d.Digest
-				case first != d.Digest:
-					r.t.Fatalf("n%d, group %d at entry %d: digest %s; another replica has %s", i+1, g.Group, d.Index, d.Digest, first)
-				default:
-					r.agreed++
-				}
-			}
+		return len(compared) == 2
+	})
+}
+
+// wantRefusal wants a build to say of a stopped node that it does not know its level.
+func (r *rolling) wantRefusal(i int, b process.Build) {
+	r.t.Helper()
+	for _, args := range [][]string{{"serve", "--config", r.configs[i]}, {"verify", r.data(i)}} {
+		p := b.Start(r.t, args...)
+		if code := p.End(); code != 1 || !strings.Contains(p.Errors(), "this build knows feature level 1, the group is at 2") || strings.Contains(p.Output(), "damaged") {
+			r.t.Errorf("%s by the release: exit code %d, %s", args[0], code, p.Output())
 		}
 	}
 }
@@ -119,7 +244,7 @@ func (r *rolling) levels(at, inForce int, knows ...int) {
 	})
 }
 
-// changed is since when a total stands, as a node with the next build says: "" if
+// changed is since when a total stands, as a node of this build says: "" if
 // its row is of the format before.
 func (r *rolling) changed(at int) (when string) {
 	r.t.Helper()
@@ -134,86 +259,4 @@ func (r *rolling) changed(at int) (when string) {
 		return true
 	})
 	return when
-}
-
-// Three nodes are replaced one by one by a build that knows the next feature
-// level, while they decide orders. Mixed, replicas agree after the same entries
-// whichever build leads, one build takes the other's snapshot, and a node goes
-// back. After the upgrade rows are of the new format, and the build before refuses
-// to start. Every order is decided once.
-func TestRollingUpgrade(t *testing.T) {
-	skipUnlessFull(t)
-	next := process.NewBuild(t, "level2")
-	began := time.Now()
-	r := &rolling{trial: newTrial(t, 200, func(int) string { return snapshots }), next: next, digests: map[digestAt]string{}}
-	r.levels(0, 1, 1, 1, 1)
-	r.orders.more.Add(burst)
-
-	r.replace(0, &next)
-	r.leadAndAgree(1, 0)
-	r.levels(2, 1, 2, 1, 1)
-	r.replace(0, nil) // back
-	r.leadAndAgree(0)
-	r.replace(0, &next)
-	r.replace(1, &next)
-	r.leadAndAgree(0)
-	if code, out := r.nodes[0].Client("cluster", "upgrade"); code != 1 || !strings.Contains(out, "node n3 knows feature level 1") {
-		t.Errorf("upgrade while a node knows one level = %d: %s", code, out)
-	}
-	if _, out := r.nodes[2].Client("cluster", "status"); !strings.Contains(out, "feature level 1 in force") || !strings.Contains(out, "some nodes know feature level 2") {
-		t.Errorf("status = %s", out)
-	}
-	r.refilled(2)
-	r.leadAndAgree(2, 1)
-	if when := r.changed(0); !strings.HasPrefix(when, "1970-") && when != "" {
-		t.Errorf("total is of the new format before its level is in force: changed %s", when)
-	}
-
-	r.replace(2, &next)
-	if code, out := r.nodes[2].Client("cluster", "upgrade"); code != 0 || !strings.Contains(out, "feature level 2 is in force, before it was 1") {
-		t.Fatalf("upgrade = %d: %s", code, out)
-	}
-	r.levels(1, 2, 2, 2, 2)
-	r.leadAndAgree(0)
-	process.Until(t, process.Patience, "a total of the new format", func() bool {
-		when, err := time.Parse(time.RFC3339Nano, r.changed(0))
-		return err == nil && when.After(began)
-	})
-
-	if code := r.nodes[2].Terminate(); code != 0 {
-		t.Fatalf("n3: exit code %d", code)
-	}
-	r.nodes[2] = nil
-	older := process.Start(t, "serve", "--config", r.configs[2])
-	if code := older.End(); code != 1 || !strings.HasSuffix(strings.TrimSpace(older.Errors()), "this build knows feature level 1, the group is at 2: upgrade this node") {
-		t.Errorf("the build before: exit code %d, %s", code, older.Errors())
-	}
-	verify := process.Start(t, "verify", r.data(2))
-	if code := verify.End(); code != 1 || !strings.Contains(verify.Errors(), "this build knows feature level 1") || strings.Contains(verify.Output(), "damaged") {
-		t.Errorf("verify by the build before: exit code %d, %s", code, verify.Output())
-	}
-	r.startAs(2, &next)
-	r.caughtUp(2)
-	r.leadAndAgree(2)
-	r.finish()
-	t.Logf("%d digests compared, %v after the builds were there", r.agreed, time.Since(began).Round(time.Second))
-}
-
-// burst is how many orders come beside the steady flow: more than the log keeps
-// behind a snapshot.
-const burst = 40_000
-
-// refilled has a node that has lost its directory start with the build under test,
-// and be filled by another build's snapshot.
-func (r *rolling) refilled(i int) {
-	r.t.Helper()
-	r.read("the burst", func() bool { return len(r.log.list) >= burst })
-	r.nodes[i].Kill()
-	r.nodes[i] = nil
-	if err := os.RemoveAll(r.data(i)); err != nil {
-		r.t.Fatal(err)
-	}
-	r.startAs(i, nil)
-	r.nodes[i].Wait(`"msg":"installing snapshot"`)
-	r.caughtUp(i)
 }

@@ -1,0 +1,64 @@
+package process
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// releaseCommit is the last release, which upgrades are tried from.
+const releaseCommit = "505d02b1f50250c130ec62398027205f9dc371c8"
+
+// releaseMu keeps parallel tests from building the same twice.
+var releaseMu sync.Mutex
+
+// BuildRelease is the program of the last release, built from the clone's history and kept
+// in the user's cache. Without that history the test is skipped, and fails if CI=true.
+func BuildRelease(t testing.TB) Build {
+	t.Helper()
+	if out, err := exec.Command("git", "cat-file", "-e", releaseCommit+"^{commit}").CombinedOutput(); err != nil {
+		why := fmt.Sprintf("the release %.7s is not in this copy of the sources (%v: %s): use a full clone, or run 'git fetch --unshallow'",
+			releaseCommit, err, strings.TrimSpace(string(out)))
+		if os.Getenv("CI") == "true" {
+			t.Fatal(why)
+		}
+		t.Skip("skipped: " + why)
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil { // a user without a home builds it once per run
+		cache = filepath.Dir(binary)
+	}
+	path := filepath.Join(cache, "anabranch", strings.Join([]string{"release", releaseCommit, runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-"))
+	releaseMu.Lock()
+	defer releaseMu.Unlock()
+	if _, err := os.Stat(path); err != nil {
+		compileRelease(t, path)
+	}
+	return Build(path)
+}
+
+func compileRelease(t testing.TB, path string) {
+	t.Helper()
+	run := func(dir, program string, args ...string) string {
+		cmd := exec.Command(program, args...)
+		cmd.Dir = dir
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("build release %.7s: %v: %v\n%s", releaseCommit, cmd.Args, err, out)
+		}
+		return strings.TrimSpace(string(out))
+	}
+	sources := t.TempDir()
+	archive, partial := filepath.Join(sources, "sources.tar"), fmt.Sprintf("%s.%d", path, os.Getpid())
+	run(run("", "git", "rev-parse", "--show-toplevel"), "git", "archive", "--output", archive, releaseCommit)
+	run(sources, "tar", "-xf", archive)
+	run(sources, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", partial, "./cmd/anabranch")
+	if err := os.Rename(partial, path); err != nil {
+		t.Fatal(err)
+	}
+}
