@@ -37,6 +37,14 @@ type Config struct {
 	// Tokens are those of which a request must show one to reach anything below
 	// /v1 and /debug; none: nobody is asked.
 	Tokens []string
+	// MetricsTokens open /metrics and nothing else. With any, /metrics wants one of
+	// them or of Tokens; none: it is open.
+	MetricsTokens []string
+	// Hosts are the names by which a node without Tokens may be asked, besides
+	// localhost and IP addresses. "*.example.org" is every name below example.org.
+	Hosts []string
+	// LiveFeeds bounds the readers of the live feed; 0: 12,288, and 1,024 per host.
+	LiveFeeds Limit
 	// RequestRate is how many queries and commands are taken per second; 0:
 	// any number. Status and feeds are not counted.
 	RequestRate int
@@ -63,6 +71,9 @@ func (c *Config) Validate() error {
 	if c.RequestRate < 0 {
 		faults = append(faults, errors.New("httpapi: RequestRate is negative"))
 	}
+	if c.LiveFeeds.Total < 0 || c.LiveFeeds.PerHost < 0 {
+		faults = append(faults, errors.New("httpapi: LiveFeeds is negative"))
+	}
 	return errors.Join(faults...)
 }
 
@@ -81,12 +92,12 @@ func New(cfg Config) (http.Handler, error) {
 	}
 	_, mux := newAPI(cfg)
 	if cfg.Metrics != nil {
-		mux.Handle("GET /metrics", cfg.Metrics)
+		mux.Handle("GET "+metricsPath, cfg.Metrics)
 	}
 	registerConsole(mux)
 	registerProfiles(mux)
 	mux.HandleFunc("/", unknownPath(mux))
-	return guard(&cfg, mux), nil
+	return guard(&cfg, limitLiveFeeds(cfg.LiveFeeds, mux)), nil
 }
 
 // OpenAPI is the OpenAPI document of the operations for a plan.
@@ -119,6 +130,8 @@ func newAPI(cfg Config) (*api, *http.ServeMux) {
 	hc.CreateHooks = nil // no $schema fields in bodies
 	hc.SchemasPath = ""
 	hc.Transformers = []huma.Transformer{ownProblem}
+	format := huma.Format{Marshal: writeJSON, Unmarshal: json.Unmarshal}
+	hc.Formats = map[string]huma.Format{"application/json": format, "json": format}
 	a := &api{cfg: cfg, huma: humago.New(mux, hc), feeds: &feeds{cfg: &cfg}}
 	a.schemas = newSchemas(a.huma.OpenAPI().Components.Schemas)
 	a.huma.UseMiddleware(a.deadline)

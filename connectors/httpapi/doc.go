@@ -21,7 +21,6 @@
 // returns after they have ended.
 //
 // Start at [New]; routes are in queries.go, customer.go, actions.go, commands.go, deadletters.go,
-// status.go, cluster.go, live.go and profiles.go; who may come is in guard.go. What all readers
-// of the live feed share is in feed.go
-// and feedring.go.
+// status.go, cluster.go, live.go and profiles.go; who may come is in guard.go, how many in
+// limit.go. What all readers of the live feed share is in feed.go and feedring.go.
 package httpapi

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/http"
 	"time"
+
+	"golang.org/x/time/rate"
 )
 
 // grace is how long requests in flight may take to end when the server stops.
@@ -22,8 +24,16 @@ type connection struct{}
 
 // Serve answers requests on the listener until ctx ends, then ends the live
 // feeds, lets requests in flight finish for a short while and cuts off the
-// rest. It closes the listener, and returns nil after an orderly stop.
+// rest. It closes the listener, and returns nil after an orderly stop. It keeps
+// 16,384 connections at most, and 2,048 per host.
 func Serve(ctx context.Context, l net.Listener, h http.Handler, log *slog.Logger) error {
+	return ServeLimited(ctx, l, h, Limit{}, log)
+}
+
+// ServeLimited is [Serve] with another limit on connections.
+func ServeLimited(ctx context.Context, l net.Listener, h http.Handler, connections Limit, log *slog.Logger) error {
+	limited := &limitedListener{Listener: l, quota: newQuota(connections, defaultConnections), log: log,
+		logRate: rate.Sometimes{Interval: 30 * time.Second}}
 	requests := context.WithValue(context.WithoutCancel(ctx), stopping{}, ctx.Done())
 	s := &http.Server{
 		Handler:           h,
@@ -34,12 +44,13 @@ func Serve(ctx context.Context, l net.Listener, h http.Handler, log *slog.Logger
 		MaxHeaderBytes:    64 << 10,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelWarn),
 		BaseContext:       func(net.Listener) context.Context { return requests },
+		ConnState:         limited.trackState,
 		ConnContext: func(ctx context.Context, c net.Conn) context.Context {
 			return context.WithValue(ctx, connection{}, c)
 		},
 	}
 	stopped := make(chan error, 1)
-	go func() { stopped <- s.Serve(l) }()
+	go func() { stopped <- s.Serve(limited) }()
 	select {
 	case err := <-stopped:
 		return fmt.Errorf("http %s: %w", l.Addr(), err)

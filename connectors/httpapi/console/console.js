@@ -140,7 +140,7 @@ async function stock() {
   if (!find.value && document.activeElement !== find) find.value = latestSKU;
   if (!find.value) return;
   try {
-    const answer = await ask("v1/stock/" + encodeURIComponent(find.value));
+    const answer = await ask("v1/stock/-?key=" + encodeURIComponent(find.value));
     $("problem").textContent = "";
     $("places").replaceChildren(...(answer.places ?? []).map((p) => row(cell(p.location), cell(p.pool), number(p.on_hand),
       number(p.reserved), number(p.withheld), number(p.safety_stock), number(p.atp))));
