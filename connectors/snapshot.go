@@ -37,6 +37,9 @@ type Snapshot struct {
 	Fingerprint  string // of the pseudonym key
 	Origin       string // tells the cluster from others of its name; see [Life]
 	Parts        []SnapshotPart
+	// ManifestKey authenticates a backup of this snapshot. Only TakeSnapshot tells it, so
+	// that nobody can ask for that of a backup which exists.
+	ManifestKey []byte
 }
 
 // SnapshotPart is one group's state as of one entry.
