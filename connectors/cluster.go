@@ -153,6 +153,8 @@ type Status struct {
 	NotReady      string // why not
 	Groups        []GroupStatus
 	Inputs        []InputStatus
+	Alarms        []Alarm
+	Deciding      bool // ready, or not ready only because of an alarm
 }
 
 // NodeStatus is one member of the cluster, as itself says.
@@ -169,6 +171,7 @@ type NodeStatus struct {
 	Groups      []GroupStatus
 	// FeatureLevel is the highest that its build knows.
 	FeatureLevel int
+	Alarms       []Alarm
 }
 
 // GroupStatus is one group, as one of its replicas sees it.

@@ -156,9 +156,10 @@ type ProgressKeeper interface {
 	// Check looks whether the progress is still there: an ErrProgressLost if not. It names
 	// another cluster that delivers under the same name meanwhile, "" for none.
 	Check(ctx context.Context) (beside string, err error)
-	// Restart is Open after an ErrProgressLost: it begins the progress anew, with what is
-	// left of it.
-	Restart(ctx context.Context, from int64) (Progress, error)
+	// Repair begins the progress anew after an ErrProgressLost and returns the offset to
+	// Open from. It finds out from the output topics how many of the pending records, in
+	// order and none decided before since, were delivered already.
+	Repair(ctx context.Context, from int64, pending []OutRecord, since state.Time) (offset int64, delivered int, err error)
 }
 
 // Decoder turns a record's bytes into events. It is a pure function of the

@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
+
+	"anabranch.dev/connectors"
 )
 
 // clusterStatus is what is shown of GET /v1/cluster.
@@ -22,6 +25,7 @@ type clusterStatus struct {
 	Inputs                                                 []inputStatus
 	Nodes                                                  []nodeStatus
 	NodesUnknown                                           string `json:"nodes_unknown"`
+	Alarms                                                 []connectors.Alarm
 
 	unasked []trouble // readers of inputs that could not be asked
 }
@@ -45,6 +49,7 @@ type nodeStatus struct {
 	FeatureLevel                           int    `json:"feature_level"`
 	ClockAheadUS                           int64  `json:"clock_ahead_us"`
 	Differs                                string `json:"differs"`
+	Alarms                                 []connectors.Alarm
 	Groups                                 []groupStatus
 }
 
@@ -75,7 +80,9 @@ it. JSON and YAML are what the asked node says alone.
 
 BEHIND is how many entries of the log a replica has yet to apply, CLOCK how far a node's
 clock is ahead of that of the asked one, LEVEL the highest feature level that its build
-knows.`,
+knows.
+
+The exit code is 3 unless every node answers and is ready, as its /readyz says.`,
 		Example: "  anabranch cluster status --addr localhost:8470",
 		Args:    cobra.NoArgs,
 	}
@@ -85,10 +92,14 @@ knows.`,
 		if err != nil {
 			return err
 		}
-		return out.show(cmd.OutOrStdout(), answer, func(w io.Writer) error {
+		err = out.show(cmd.OutOrStdout(), answer, func(w io.Writer) error {
 			s.askReaders(cmd.Context(), c)
 			return statusTables(w, s)
 		})
+		if err == nil && s.notReady() != "" {
+			return &foundError{"not all nodes are ready"}
+		}
+		return err
 	}
 	return cmd
 }
@@ -100,7 +111,7 @@ func askStatus(ctx context.Context, c *client) ([]byte, clusterStatus, error) {
 	}
 	s, err := decode[clusterStatus](c, answer)
 	if len(s.Nodes) == 0 { // it can't tell of the others
-		s.Nodes = []nodeStatus{{Node: s.Node, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Groups: s.Groups}}
+		s.Nodes = []nodeStatus{{Node: s.Node, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Groups: s.Groups, Alarms: s.Alarms}}
 	}
 	return answer, s, err
 }
@@ -189,6 +200,9 @@ func replicaTable(s clusterStatus) table.Writer {
 		}
 		if r.Leader == r.node {
 			delivery = r.Delivery
+			if strings.HasPrefix(delivery, "stopped: ") {
+				delivery = "stopped" // why stands below
+			}
 		}
 		t.AppendRow(table.Row{r.Group, r.node, r.Replica, role, r.Term, r.Commit, r.Applied, commit[r.Group] - min(r.Applied, commit[r.Group]),
 			r.Written, r.OutboxRecords, r.DeadLettered, delivery})

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"anabranch.dev/connectors"
 )
 
 // trouble is something that is not as it should be, and what to do about it
@@ -139,6 +141,8 @@ func undelivered(g *groupStatus, now time.Time) []trouble {
 	}
 	old := !g.OutboxOldest.IsZero() && now.Sub(g.OutboxOldest) > outboxPatience
 	switch {
+	case state == "stopped" && strings.Contains(why, connectors.ErrProgressLost.Error()):
+		return []trouble{{rankStopped, waits + ": " + why, "decisions are kept and wait; run: anabranch cluster repair-progress"}}
 	case state == "stopped":
 		return []trouble{{rankStopped, waits + ", and it is not tried again: " + why,
 			fmt.Sprintf("mend that, then have it begin anew: anabranch cluster transfer %d, or restart the leading node", g.Group)}}
@@ -161,6 +165,16 @@ func (s *clusterStatus) nodeTroubles(n *nodeStatus) (list []trouble) {
 		return append(list, trouble{rankUnsafe, fmt.Sprintf("node %s does not answer: %s", name, n.Unreachable), do})
 	}
 	known := false
+	for _, a := range n.Alarms {
+		known = known || strings.HasPrefix(n.NotReady, a.Message)
+		t := trouble{rankUnsafe, fmt.Sprintf("node %s: %s", name, a.Message), a.Action}
+		if a.Critical {
+			t.rank = rankStopped
+		}
+		if a.Code != "progress_lost" && a.Code != "delivery_stopped" { // see undelivered
+			list = append(list, t)
+		}
+	}
 	for _, g := range n.Groups {
 		if g.Damaged == "" {
 			continue

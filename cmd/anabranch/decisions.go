@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -114,7 +115,9 @@ const readAgain = 500 * time.Millisecond
 
 // run hands out decisions until ctx ends. While Kafka is away it waits.
 func (r *decisionReader) run(ctx context.Context, fn func(d *decision)) error {
+	var gone []connectors.PartitionID
 	for ctx.Err() == nil {
+		gone = slices.DeleteFunc(gone, func(p connectors.PartitionID) bool { return r.reassign(ctx, p) })
 		fetches, err := r.fetcher.Poll(ctx)
 		if err != nil {
 			// The node says once that Kafka is away, and reads again as well.
@@ -126,7 +129,7 @@ func (r *decisionReader) run(ctx context.Context, fn func(d *decision)) error {
 		}
 		for _, f := range fetches {
 			if f.Final() {
-				return fmt.Errorf("read %s/%d: %w", f.Partition.Topic, f.Partition.Partition, f.Err)
+				gone = append(gone, f.Partition)
 			}
 			if err := r.decode(f.Records, fn); err != nil {
 				return fmt.Errorf("read %s/%d: %w", f.Partition.Topic, f.Partition.Partition, err)
@@ -134,6 +137,19 @@ func (r *decisionReader) run(ctx context.Context, fn func(d *decision)) error {
 		}
 	}
 	return nil
+}
+
+// reassign reads a partition from its start again, after its topic was deleted. It
+// reports whether the partition is back.
+func (r *decisionReader) reassign(ctx context.Context, p connectors.PartitionID) bool {
+	infos, err := r.fetcher.Describe(ctx, []string{p.Topic})
+	if err != nil || len(infos) == 0 {
+		return false
+	}
+	if p.TopicID = infos[0].TopicID; p.Partition < infos[0].Partitions {
+		r.fetcher.Assign(p, max(0, infos[0].Starts[p.Partition]))
+	}
+	return true
 }
 
 func (r *decisionReader) decode(records []connectors.RawRecord, fn func(d *decision)) error {

@@ -44,6 +44,10 @@ type skipAnswer struct {
 	}
 }
 
+type readyInput struct {
+	Alarms string `query:"alarms" enum:"ignore" doc:"ask only whether the node can decide, as a load balancer would"`
+}
+
 type healthAnswer struct {
 	Status int
 	Index  uint64 `header:"Anabranch-Index" doc:"log index that the answer is good for"`
@@ -60,11 +64,12 @@ func (a *api) registerStatus() {
 	register(a, http.MethodGet, "/v1/groups/{g}", "get-group", "One group", a.group)
 	register(a, http.MethodGet, "/v1/shards", "list-shards", "Every shard with its digest", a.shards)
 	register(a, http.MethodPost, "/v1/cluster/skip", "skip", "Step over the message that halts a group", a.skip)
+	a.registerRepairs()
 	register(a, http.MethodGet, "/healthz", "healthz", "Alive",
 		func(context.Context, *struct{}) (*healthAnswer, error) {
 			return &healthAnswer{Status: http.StatusOK, Body: healthBody{Status: "alive"}}, nil
 		})
-	register(a, http.MethodGet, "/readyz", "readyz", "Caught up and able to decide", a.ready)
+	register(a, http.MethodGet, "/readyz", "readyz", "Caught up, able to decide, and without a critical alarm", a.ready)
 	responses := a.huma.OpenAPI().Paths["/readyz"].Get.Responses
 	notReady := *responses[strconv.Itoa(http.StatusOK)]
 	notReady.Description = "Not able to decide now, with the reason."
@@ -142,12 +147,12 @@ func (a *api) skip(ctx context.Context, in *skipInput) (*skipAnswer, error) {
 	return out, nil
 }
 
-func (a *api) ready(ctx context.Context, _ *struct{}) (*healthAnswer, error) {
+func (a *api) ready(ctx context.Context, in *readyInput) (*healthAnswer, error) {
 	s, err := a.cfg.Cluster.Status(ctx)
 	if err != nil {
 		return nil, problemOf("status", err)
 	}
-	if !s.Ready {
+	if !s.Ready && !(s.Deciding && in.Alarms == "ignore") {
 		return &healthAnswer{Status: http.StatusServiceUnavailable, Index: appliedOf(s),
 			Body: healthBody{Status: "not ready", Reason: s.NotReady}}, nil
 	}

@@ -24,6 +24,14 @@ type clusterBody struct {
 	Inputs       []inputBody `json:"inputs"`
 	Nodes        []nodeBody  `json:"nodes" doc:"every member, as itself says"`
 	NodesUnknown string      `json:"nodes_unknown,omitempty" doc:"why the members can't be listed"`
+	Alarms       []alarmBody `json:"alarms,omitempty" doc:"of the node that answers"`
+}
+
+type alarmBody struct {
+	Code     string `json:"code"`
+	Message  string `json:"message"`
+	Action   string `json:"action" doc:"what to do about it"`
+	Critical bool   `json:"critical" doc:"the node does not count as ready meanwhile"`
 }
 
 type nodeBody struct {
@@ -39,6 +47,7 @@ type nodeBody struct {
 	ClockAheadUS int64       `json:"clock_ahead_us" doc:"of its wall clock against that of the node that answers, in microseconds"`
 	Differs      string      `json:"differs,omitempty" doc:"settings in which it differs from the node that answers, though all must agree"`
 	Groups       []groupBody `json:"groups"`
+	Alarms       []alarmBody `json:"alarms,omitempty"`
 }
 
 type groupBody struct {
@@ -94,19 +103,26 @@ type shardBody struct {
 func clusterOf(s connectors.Status, nodes []connectors.NodeStatus, nodesErr error) clusterBody {
 	b := clusterBody{Node: s.Node, Cluster: s.Cluster, Version: s.Version, Durability: s.Durability, Clock: s.Clock,
 		FeatureLevel: s.FeatureLevel, LevelInForce: s.LevelInForce, Incarnation: s.Incarnation, Fingerprint: s.Fingerprint, Started: s.Started,
-		Ready: s.Ready, NotReady: s.NotReady,
+		Ready: s.Ready, NotReady: s.NotReady, Alarms: alarmsOf(s.Alarms),
 		Groups: groupsOf(s.Groups), Inputs: make([]inputBody, len(s.Inputs)), Nodes: make([]nodeBody, len(nodes))}
 	for i, in := range s.Inputs {
 		b.Inputs[i] = inputBody(in)
 	}
 	for i, n := range nodes {
 		b.Nodes[i] = nodeBody{Node: n.Node, Peer: n.Peer, HTTP: n.HTTP, State: n.State, Unreachable: n.Unreachable, Version: n.Version, FeatureLevel: n.FeatureLevel,
-			Ready: n.Ready, NotReady: n.NotReady, ClockAheadUS: n.ClockAhead.Microseconds(), Differs: n.Differs, Groups: groupsOf(n.Groups)}
+			Ready: n.Ready, NotReady: n.NotReady, ClockAheadUS: n.ClockAhead.Microseconds(), Differs: n.Differs, Groups: groupsOf(n.Groups), Alarms: alarmsOf(n.Alarms)}
 	}
 	if nodesErr != nil {
 		b.NodesUnknown = nodesErr.Error()
 	}
 	return b
+}
+
+func alarmsOf(list []connectors.Alarm) (bodies []alarmBody) {
+	for _, a := range list {
+		bodies = append(bodies, alarmBody(a))
+	}
+	return bodies
 }
 
 func groupsOf(list []connectors.GroupStatus) []groupBody {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/state"
 )
 
 // of is the configuration of another cluster with the same name.
@@ -133,14 +134,14 @@ func testProgressTopicDeleted(t *testing.T, b *testBroker) {
 		if _, err := s.Open(b.ctx, from); !errors.Is(err, connectors.ErrProgressLost) {
 			t.Errorf("Open(%d) after the topic was deleted: %v; want %v", from, err, connectors.ErrProgressLost)
 		}
-		p, err := s.Restart(b.ctx, from)
-		if err != nil || len(p.Through) != 0 || p.Offset <= from {
-			t.Fatalf("Restart(%d) = %+v, %v; want nothing, and a later mark", from, p, err)
+		next, _, err := s.Repair(b.ctx, from, nil, 0)
+		if err != nil || next <= from {
+			t.Fatalf("Repair(%d) = %d, %v; want a later mark", from, next, err)
 		}
 		if _, err := b.send(s, 0, out, 4, "b"); err != nil {
 			t.Fatal(err)
 		}
-		if again := b.open(b.sink(s.cfg), p.Offset); again.Through[7] != 4 {
+		if again := b.open(b.sink(s.cfg), next); again.Through[7] != 4 {
 			t.Errorf("progress begun anew = %v; want 4", again.Through)
 		}
 	}
@@ -164,13 +165,36 @@ func TestProgressShortened(t *testing.T) {
 	if _, err := s.Open(b.ctx, from+10); !errors.Is(err, connectors.ErrProgressLost) {
 		t.Errorf("Open() of a partition that ends too early: %v; want %v", err, connectors.ErrProgressLost)
 	}
+	s = b.sink(s.cfg)
 	b.open(s, from)
 	s.next += 10
-	if _, err := b.send(s, 0, out, 4, "b"); err != nil {
-		t.Errorf("Send: %v; want it to count: it is committed", err)
+	if _, err := b.send(s, 0, out, 4, "b"); !errors.Is(err, connectors.ErrProgressLost) {
+		t.Errorf("Send() below the end: %v; want %v", err, connectors.ErrProgressLost)
 	}
-	if _, err := s.Check(b.ctx); !errors.Is(err, connectors.ErrProgressLost) {
-		t.Errorf("Check() after writing below the end: %v; want %v", err, connectors.ErrProgressLost)
+	if got, _ := b.readAll(out, 0); !slices.Equal(got, []string{"a"}) {
+		t.Errorf("records = %v; want only the one before the loss", got)
+	}
+}
+
+// A leader delivers, dies before its log hears of it, and the progress is lost: only the
+// output topics still know.
+func TestRepairFindsWhatWasDelivered(t *testing.T) { eachBroker(t, testRepairFindsWhatWasDelivered) }
+
+func testRepairFindsWhatWasDelivered(t *testing.T, b *testBroker) {
+	out := b.topic("out", 3)[0]
+	record := func(id, at string) connectors.OutRecord {
+		return connectors.OutRecord{Topic: out.Topic, Key: []byte(id), Value: []byte(id),
+			Headers: []connectors.Header{{Key: "ce_id", Value: []byte(id)}, {Key: "ce_time", Value: []byte(at)}}}
+	}
+	pending := []connectors.OutRecord{record("a", "1"), record("b", "1"), record("c", "1")}
+	s := b.sink(b.of("A"))
+	from := b.open(s, 0).Offset
+	ofAnotherCluster := record("c", "2")
+	if _, err := s.Send(b.ctx, 0, []connectors.OutRecord{pending[0], pending[1], ofAnotherCluster}, map[uint16]uint64{7: 2}); err != nil {
+		t.Fatal(err)
+	}
+	if _, delivered, err := b.sink(s.cfg).Repair(b.ctx, from, pending, state.TimeOf(time.Now())); err != nil || delivered != 2 {
+		t.Errorf("Repair() finds %d delivered, %v; want 2", delivered, err)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"regexp"
 	"slices"
@@ -66,6 +67,10 @@ type Config struct {
 	// ms by default. New records end the wait at once; a newly assigned
 	// partition waits for it.
 	FetchWait time.Duration
+	// Outputs are the topics that a Sink makes again if they are deleted.
+	Outputs []Topic
+	// Log is told of that; slog.Default() by default.
+	Log *slog.Logger
 	// TLS is nil for plain text.
 	TLS *TLS
 	// SASL is nil for no authentication.
@@ -159,6 +164,9 @@ func (s *SASL) faults() []error {
 func (c Config) withDefaults() Config {
 	if c.Delivery == "" {
 		c.Delivery = ExactlyOnce
+	}
+	if c.Log == nil {
+		c.Log = slog.Default()
 	}
 	if c.Group == "" {
 		c.Group = DefaultGroup

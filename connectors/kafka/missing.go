@@ -55,3 +55,47 @@ func mapRefusal(err error) error {
 	}
 	return err
 }
+
+// CheckCleanup refuses, with [connectors.ErrPermanent], every topic that must be compacted
+// and is not. It passes over missing topics, and returns the names of those whose
+// settings it has no right to read.
+func (a *Admin) CheckCleanup(ctx context.Context, topics []Topic) (unchecked []string, err error) {
+	var faults []error
+	for _, t := range topics {
+		if !t.Compacted {
+			continue
+		}
+		switch policy, err := cleanupPolicy(ctx, a.adm, t.Name); {
+		case missing(err):
+		case errors.Is(err, kerr.TopicAuthorizationFailed):
+			unchecked = append(unchecked, t.Name)
+		case err != nil:
+			return nil, fmt.Errorf("topic %s: %w", t.Name, err)
+		case policy != "compact":
+			faults = append(faults, fmt.Errorf("%w: topic %s: cleanup.policy is %q, want compact", connectors.ErrPermanent, t.Name, policy))
+		}
+	}
+	return unchecked, errors.Join(faults...)
+}
+
+// recreateOutputs makes deleted output topics again. It looks only after a failed Send,
+// so that a change of leader costs no request more.
+func (s *Sink) recreateOutputs(ctx context.Context) error {
+	if !s.sendFailed {
+		return nil
+	}
+	admin, err := NewAdmin(s.cfg)
+	if err != nil {
+		return err
+	}
+	defer admin.Close()
+	made, err := admin.CreateMissing(ctx, s.cfg.Outputs)
+	if len(made) > 0 {
+		s.cfg.Log.Warn("output topics were missing and are made again", "topics", made)
+	}
+	if err != nil {
+		return fmt.Errorf("output topics: %v", err) // never permanent: somebody else may make them
+	}
+	s.sendFailed = false
+	return nil
+}

@@ -66,8 +66,11 @@ func (s *Sink) readProgress(ctx context.Context, from int64, create bool) (conne
 	if err != nil {
 		return progress, err
 	}
-	if from > end {
-		return progress, s.lost("%s partition %d ends at %d, but progress was acknowledged up to %d", id.Topic, id.Partition, end, from)
+	if s.topicID != "" && s.topicID != id.TopicID {
+		return progress, s.lost("topic %s was made anew", id.Topic)
+	}
+	if written := max(from, s.next); written > end {
+		return progress, s.lost("%s partition %d ends at %d, but progress was acknowledged up to %d", id.Topic, id.Partition, end, written)
 	}
 	progress.Offset = max(from, start) // a compacted topic loses only what was replaced
 	fetcher.Assign(id, progress.Offset)

@@ -42,7 +42,7 @@ type Sink struct {
 	producers    []*kgo.Client // one per slot; empty while not open
 	next         int64         // offset in the progress partition behind our last progress
 	round        int64         // of the progress, see mark
-	shrunk       bool          // progress was written below what had been written before
+	sendFailed   bool          // since the output topics were last looked for
 	topicID      string        // of the progress topic
 	seen         int64         // offset in it up to which was looked for other clusters
 	look         *Fetcher      // for Check; made when first needed
@@ -86,15 +86,15 @@ func (s *Sink) Open(ctx context.Context, from int64) (connectors.Progress, error
 	return s.open(ctx, markOf(from), false)
 }
 
-// Restart is Open after [connectors.ErrProgressLost]: it begins the progress anew, with
-// what is left of it.
-func (s *Sink) Restart(ctx context.Context, from int64) (connectors.Progress, error) {
-	return s.open(ctx, markOf(from), true)
-}
-
 func (s *Sink) open(ctx context.Context, from mark, anew bool) (connectors.Progress, error) {
 	s.Close()
-	s.round, s.shrunk = from.round, false
+	if anew || s.round != from.round {
+		s.topicID, s.next = "", 0
+	}
+	s.round = from.round
+	if err := s.recreateOutputs(ctx); err != nil {
+		return connectors.Progress{}, fmt.Errorf("group %d: %w", s.group, err)
+	}
 	if s.cfg.Delivery == AtLeastOnce {
 		producer, err := s.cfg.client(s.producerOptions("")...)
 		if err != nil {
@@ -197,6 +197,7 @@ func (s *Sink) Send(ctx context.Context, slot int, records []connectors.OutRecor
 		err = s.transact(ctx, s.producers[slot%slots], records, through)
 	}
 	if err != nil {
+		s.sendFailed = true
 		s.Close()
 		return 0, fmt.Errorf("group %d: %w", s.group, err)
 	}
@@ -222,15 +223,15 @@ func (s *Sink) transact(ctx context.Context, producer *kgo.Client, records []con
 		s.abort(producer)
 		return fmt.Errorf("produce %d records: %w", len(records), mapProduce(err))
 	}
-	if err := producer.EndTransaction(ctx, kgo.TryCommit); err != nil {
-		return fmt.Errorf("commit transaction: %w", mapCommit(err))
-	}
 	if len(marks) > 0 && marks[0].Offset < s.next {
-		s.shrunk = true // it counts all the same; see Check
-		return nil
+		s.abort(producer)
+		return s.lost("%s partition %d ends at %d, but was written up to %d", s.progressTopic(), s.group, marks[0].Offset, s.next)
 	}
 	for _, m := range marks {
 		s.next = max(s.next, m.Offset+1)
+	}
+	if err := producer.EndTransaction(ctx, kgo.TryCommit); err != nil {
+		return fmt.Errorf("commit transaction: %w", mapCommit(err))
 	}
 	return nil
 }

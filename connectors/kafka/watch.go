@@ -52,9 +52,6 @@ func (s *Sink) Check(ctx context.Context) (beside string, err error) {
 // check looks once.
 func (s *Sink) check(ctx context.Context) (beside string, err error) {
 	topic := s.progressTopic()
-	if s.shrunk {
-		return "", s.lost("%s partition %d was written below %d, up to which it had been written", topic, s.group, s.next)
-	}
 	details, err := s.look.adm.ListTopics(ctx, topic)
 	detail, ok := details[topic]
 	switch {

@@ -165,7 +165,7 @@ func (c *Core) begin() (skip bool) {
 	return c.skips[c.index][c.ordinal-1]
 }
 
-// advance moves log time on; it never goes back.
+// advance moves log time on; only [Core.rewind] takes it back.
 func (c *Core) advance(t state.Time) {
 	if t > c.group.LogTime || planted.Is("log time goes back") && t != 0 {
 		c.group.LogTime = t

@@ -34,6 +34,8 @@ func (c *Core) applyControl(k *Control) {
 		}
 	case ControlRaise:
 		r.Code = c.raise(k)
+	case ControlRewind:
+		r.Code = c.rewind(state.Time(k.To))
 	case ControlSkip:
 		r.Outcome, r.Code = OutcomeRefused, "not_halted" // a matching one never gets here
 	default:

@@ -61,8 +61,8 @@ type Lane struct {
 	Messages    []Message `v:"messages"`
 	// Reached is the log time that the group of From has reached under the replay
 	// clock of several groups: that of To must have reached it too before it takes
-	// the messages, or timers that they set there would be due at once. 0 where
-	// groups have clocks of their own.
+	// the messages, or timers that they set there would be due at once. Under the
+	// wall clock it is only evidence of how late it is.
 	Reached state.Time `v:"reached"`
 }
 
@@ -124,6 +124,7 @@ const (
 	ControlThaw    = "thaw"    // go on with a shard whose move was called off
 	ControlPlaced  = "placed"  // believe the new group of a frozen shard that it has it
 	ControlRaise   = "raise"   // put a higher feature level in force
+	ControlRewind  = "rewind"  // set log time back to To
 )
 
 // Control is an operator's (a person's) or the node's own command to the core.

@@ -20,6 +20,7 @@ type Output struct {
 	Trimmed  []Ack // outboxes that an acknowledgement trimmed
 	Moved    []ShardChange
 	Halt     *Halt // set when this entry halted the group
+	Rewound  bool  // log time was set back
 	Members  bool  // the list of the cluster's nodes has changed
 }
 

@@ -18,7 +18,7 @@ import (
 // lowered to theirs, here and in all other groups, before the shard is there.
 type watermarks struct {
 	topics []string                // those that event clocks follow, sorted
-	own    map[string]state.Time   // depth 0, by topic; goes back by [watermarks.hold] only
+	own    map[string]state.Time   // depth 0, by topic; goes back by [watermarks.lowerOwn] only
 	got    map[markID]state.Time   // what other groups said
 	least  map[string][]state.Time // by topic and depth, the least that other groups said of it or of a lower depth
 	depth  int                     // greatest depth of any stage that heeds its event clock
@@ -180,19 +180,28 @@ func (w *watermarks) most(c *Core, topic string, frozen state.Shard) (most state
 func (w *watermarks) hold(c *Core, holds []markEntry) {
 	for _, h := range holds {
 		w.keep(c, h.Topic)
-		if w.own[h.Topic] > h.Time {
-			w.own[h.Topic] = h.Time
-			if !slices.Contains(w.dirty, h.Topic) {
-				w.dirty = append(w.dirty, h.Topic)
-			}
-		}
+		w.lowerOwn(h.Topic, h.Time)
 	}
 	lower := make([]markEntry, len(holds))
 	for i, h := range holds {
 		lower[i] = markEntry{Topic: h.Topic, Time: whole(h.Time)}
 	}
+	w.lowerElsewhere(c, lower)
+}
+
+func (w *watermarks) lowerOwn(topic string, to state.Time) {
+	if w.own[topic] > to {
+		w.own[topic] = to
+		if !slices.Contains(w.dirty, topic) {
+			w.dirty = append(w.dirty, topic)
+		}
+	}
+}
+
+// lowerElsewhere tells the other groups that this one's watermarks are at most these.
+func (w *watermarks) lowerElsewhere(c *Core, lower []markEntry) {
 	for g := range c.cfg.Groups {
-		if g == c.cfg.Group || len(holds) == 0 {
+		if g == c.cfg.Group || len(lower) == 0 {
 			continue
 		}
 		if w.out[g] != nil { // what it was about to be told may not hold any more

@@ -26,7 +26,8 @@ type Group struct {
 
 	joined atomic.Bool
 
-	clock atomic.Pointer[clock]
+	clock  atomic.Pointer[clock]
+	resume resumption // owned by the lead loop
 
 	// mu is the apply mutex: it guards core and store, and is held when the
 	// tenure changes, so that a tenure hears of every entry after its start. It

@@ -47,10 +47,12 @@ type arrival struct {
 
 // outcome is what came of an operation on the sink.
 type outcome struct {
-	op       leader.OpKind
-	progress leader.Progress
-	offset   int64
-	err      error
+	op        leader.OpKind
+	progress  leader.Progress
+	offset    int64
+	delivered int
+	twin      string
+	err       error
 }
 
 // put leaves something for the lead loop.
@@ -96,10 +98,15 @@ func (t *tenure) drain(now state.Time) {
 	}
 	for _, o := range in.outcomes {
 		t.opBusy = false
-		if o.op == leader.OpOpen {
+		switch o.op {
+		case leader.OpOpen:
 			t.machines.Opened(o.progress, o.err, now)
-		} else {
+		case leader.OpSend:
 			t.machines.Sent(o.offset, o.err, now)
+		case leader.OpCheck:
+			t.machines.Checked(o.twin, o.err, now)
+		case leader.OpRepair:
+			t.machines.Repaired(o.offset, o.delivered, o.err, now)
 		}
 	}
 	for _, fn := range in.calls {

@@ -73,7 +73,7 @@ func (g *Group) serve(ctx context.Context) error {
 	}
 	var t *tenure
 	_, err = g.read(func() error { // what is still to be delivered may be on the disk only
-		t = g.newTenure(term, sink.Slots())
+		t = g.newTenure(term, sink)
 		g.tenure.Store(t)
 		return nil
 	})
@@ -88,6 +88,7 @@ func (g *Group) serve(ctx context.Context) error {
 	g.cfg.Changed()
 
 	err = t.run(ctx)
+	g.resume = resumption{term, clock{t.machines.Resume(g.now()).Wall(), time.Now()}}
 	if ctx.Err() != nil {
 		t.finish(g.cfg.Drain)
 	}
@@ -203,7 +204,7 @@ func (t *tenure) step(intake bool) error {
 		return errNotLeader
 	case g.halted.Load():
 		return errors.New("group is halted")
-	case intake && g.clockBehind():
+	case intake && g.clockSet(now):
 		return errClockSet
 	}
 	if intake {

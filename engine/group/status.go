@@ -167,3 +167,17 @@ func (g *Group) Shards(ctx context.Context) ([]connectors.ShardStatus, error) {
 	}
 	return list, err
 }
+
+// Alarms lists what is wrong with this replica's leadership, and the state of its sources;
+// nothing if it does not lead.
+func (g *Group) Alarms(ctx context.Context) ([]connectors.Alarm, []SourceStatus, error) {
+	var alarms []connectors.Alarm
+	var s Status
+	if _, err := g.look(ctx, func(t *tenure) {
+		alarms = t.machines.Alarms(g.now())
+		t.describe(&s)
+	}); err != nil {
+		return nil, nil, err
+	}
+	return alarms, s.Sources, nil
+}

@@ -1,7 +1,6 @@
 package group
 
 import (
-	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
@@ -62,7 +61,8 @@ type Input struct {
 }
 
 // newTenure starts the machines. The caller holds the apply mutex.
-func (g *Group) newTenure(term uint64, slots int) *tenure {
+func (g *Group) newTenure(term uint64, sink connectors.Sink) *tenure {
+	_, checks := sink.(connectors.ProgressKeeper)
 	var nonce [8]byte
 	rand.Read(nonce[:]) // never fails
 	t := &tenure{
@@ -72,11 +72,14 @@ func (g *Group) newTenure(term uint64, slots int) *tenure {
 		arrivals: map[connectors.PartitionID][]arrival{},
 	}
 	start := leader.Read(g.core)
+	if start.Now = g.now(); g.resume.term == term {
+		start.Resume = g.resume.now()
+	}
 	for _, r := range start.Pending {
 		t.stamps = append(t.stamps, r.Time)
 	}
 	t.machines = leader.New(leader.Config{Clock: g.cfg.Core.Clock, Codec: g.cfg.Core.Codec, First: g.cfg.First, Level: g.cfg.Level,
-		Gap: g.cfg.Gap, Slots: slots, Limited: g.cfg.Core.Groups > 1 && g.cfg.Core.Clock == core.ClockReplay, Incarnation: g.cfg.Core.Incarnation, Shards: g.cfg.Core.Shards, TellEvery: g.tellEvery(), Limits: g.cfg.Limits}, start)
+		Gap: g.cfg.Gap, Slots: sink.Slots(), ChecksProgress: checks, Limited: g.cfg.Core.Groups > 1 && g.cfg.Core.Clock == core.ClockReplay, Incarnation: g.cfg.Core.Incarnation, Shards: g.cfg.Core.Shards, TellEvery: g.tellEvery(), Limits: g.cfg.Limits}, start)
 	return t
 }
 
@@ -293,35 +296,4 @@ func (t *tenure) awaitFutures() {
 			})
 		}
 	}
-}
-
-// deliver carries out operations on the sink, one at a time, until ops is
-// closed.
-func (t *tenure) deliver(ctx context.Context, sink connectors.Sink) {
-	defer close(t.opDone)
-	defer sink.Close()
-	for op := range t.ops {
-		o := outcome{op: op.Kind}
-		name := "send"
-		switch op.Kind {
-		case leader.OpOpen:
-			name = "open"
-			o.progress, o.err = sink.Open(ctx, op.From)
-		case leader.OpSend:
-			o.offset, o.err = t.send(ctx, sink, op)
-		}
-		t.g.cfg.Metrics.Delivered(name, outcomeName(o.err))
-		t.put(func(in *inbox) { in.outcomes = append(in.outcomes, o) })
-	}
-}
-
-func (t *tenure) send(ctx context.Context, sink connectors.Sink, op leader.Op) (int64, error) {
-	records := make([]connectors.OutRecord, len(op.Records))
-	for i, r := range op.Records {
-		var err error
-		if records[i], err = t.g.cfg.Encoder.Encode(r); err != nil {
-			return 0, fmt.Errorf("%w: encode record %s: %w", connectors.ErrPermanent, r.ID, err)
-		}
-	}
-	return sink.Send(ctx, op.Slot, records, op.Through)
 }

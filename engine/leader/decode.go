@@ -19,12 +19,13 @@ type Batch struct {
 
 // decoded is one record with events or a mark.
 type decoded struct {
-	offset int64
-	bytes  int
-	events []operators.Event
-	time   state.Time // latest event time among the events
-	mark   state.Time // a mark's time, 0 if it is none
-	timed  bool       // one of the events was not refused
+	offset   int64
+	bytes    int
+	events   []operators.Event
+	time     state.Time // latest event time among the events
+	produced state.Time // its timestamp in Kafka, or time if it has none
+	mark     state.Time // a mark's time, 0 if it is none
+	timed    bool       // one of the events was not refused
 }
 
 // recordOverhead is what a record is counted with beside its bytes.
@@ -47,6 +48,9 @@ func Decode(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch {
 			one.events = append(one.events, e)
 		})
 		one.mark = mark.Time
+		if one.produced = r.Time; r.Time <= 0 {
+			one.produced = one.time
+		}
 		if len(one.events) > 0 || one.mark != 0 {
 			b.records = append(b.records, one)
 		}

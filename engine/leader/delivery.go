@@ -24,7 +24,7 @@ const (
 	Opening DeliveryState = "opening"
 	Ready   DeliveryState = "ready"
 	Sending DeliveryState = "sending"
-	Stopped DeliveryState = "stopped" // for good; see [Delivery.Why]
+	Stopped DeliveryState = "stopped" // until a person acts; see [Delivery.Why]
 	Deposed DeliveryState = "deposed" // a newer leader delivers
 )
 
@@ -32,9 +32,11 @@ const (
 type OpKind uint8
 
 const (
-	OpNone OpKind = iota
-	OpOpen        // Sink.Open(From), then [Tenure.Opened]
-	OpSend        // Sink.Send(Slot, Records, Through), then [Tenure.Sent]
+	OpNone   OpKind = iota
+	OpOpen          // Sink.Open(From), then [Tenure.Opened]
+	OpSend          // Sink.Send(Slot, Records, Through), then [Tenure.Sent]
+	OpCheck         // ProgressKeeper.Check, then [Tenure.Checked]
+	OpRepair        // ProgressKeeper.Repair(From, Records), then [Tenure.Repaired]
 )
 
 // Op is one operation on the sink; there is never more than one at a time.
@@ -79,12 +81,16 @@ type Delivery struct {
 	before   int64              // and before the last transaction
 	acks     []core.Ack
 
+	watch      progressWatch
+	stuckSince state.Time   // records have waited since then and none has left; 0 if none waits
+	fences     []state.Time // the last times that another producer took our transactional ids
+
 	opens, sends, records int64
 }
 
 func newDelivery(cfg Config, limits Limits, s Start) *Delivery {
 	d := &Delivery{limits: limits, codec: cfg.Codec, slots: max(cfg.Slots, 1), state: Closed, backoff: limits.RetryAfter,
-		shards: map[uint64]*Outbox{}, moved: map[uint64]bool{}, progress: s.Progress, before: s.Progress}
+		shards: map[uint64]*Outbox{}, moved: map[uint64]bool{}, progress: s.Progress, before: s.Progress, watch: progressWatch{enabled: cfg.ChecksProgress}}
 	for _, o := range s.Outboxes {
 		d.shards[o.Shard] = &o
 	}
@@ -135,9 +141,19 @@ func (d *Delivery) outbox(shard uint64) *Outbox {
 
 // Next is what to do now. It is asked again after each outcome.
 func (d *Delivery) Next(now state.Time) Op {
+	if d.stuckSince == 0 && len(d.queue) > 0 {
+		d.stuckSince = now
+	}
 	switch {
+	case d.watch.checking:
+	case d.state == Ready && d.watch.enabled && now >= d.watch.due():
+		d.watch.checking = true
+		return Op{Kind: OpCheck}
 	case d.state == Closed && now >= d.retryAt:
 		d.state = Opening
+		if d.watch.lost {
+			return Op{Kind: OpRepair, From: d.progress, Records: slices.Clone(d.queue)}
+		}
 		return Op{Kind: OpOpen, From: d.before}
 	case d.state == Ready && len(d.queue) > 0:
 		d.state = Sending
@@ -188,7 +204,7 @@ func (d *Delivery) opened(p Progress, err error, now state.Time) {
 			d.stop("progress topic: shard %d is at %d, but its outbox ends at %d", shard, number, o.End)
 			return
 		case number < o.Acked:
-			d.stop("progress topic: shard %d is at %d, but %d was acknowledged", shard, number, o.Acked)
+			d.loseProgress(fmt.Errorf("progress topic: shard %d is at %d, but %d was acknowledged: %w", shard, number, o.Acked, connectors.ErrProgressLost))
 			return
 		case number > o.Acked:
 			through[shard] = number
@@ -196,8 +212,13 @@ func (d *Delivery) opened(p Progress, err error, now state.Time) {
 	}
 	d.opens++
 	d.acknowledge(through, p.Offset)
-	d.queue = slices.DeleteFunc(d.queue, func(r *operators.Record) bool { return r.Outbox <= d.outbox(r.Shard).Acked })
+	d.dropAcked()
+	d.watch.foundSound(now)
 	d.state, d.slot, d.last, d.backoff = Ready, 0, nil, d.limits.RetryAfter
+}
+
+func (d *Delivery) dropAcked() {
+	d.queue = slices.DeleteFunc(d.queue, func(r *operators.Record) bool { return r.Outbox <= d.outbox(r.Shard).Acked })
 }
 
 // sent takes the outcome of OpSend.
@@ -210,6 +231,7 @@ func (d *Delivery) sent(offset int64, err error, now state.Time) {
 		return
 	}
 	d.sends++
+	d.watch.sent = now
 	d.records += int64(d.batch)
 	d.acknowledge(d.through, offset)
 	clear(d.queue[:d.batch])
@@ -228,6 +250,7 @@ func (d *Delivery) acknowledge(through map[uint16]uint64, offset int64) {
 	slices.Sort(shards)
 	for _, s := range shards {
 		d.outbox(uint64(s)).Acked = through[s]
+		d.stuckSince = 0
 		d.acks = append(d.acks, core.Ack{Shard: uint64(s), Through: through[s], Progress: d.progress})
 	}
 	d.before, d.progress = d.progress, offset
@@ -240,9 +263,14 @@ func (d *Delivery) failed(err error, now state.Time) {
 		return
 	}
 	d.last, d.batch = err, 0
+	if errors.Is(err, connectors.ErrFenced) {
+		d.fences = append(d.fences[max(0, len(d.fences)-fenceLimit+1):], now)
+	}
 	switch {
 	case planted.Is("leader: unknown outcome sent again at once") && errors.Is(err, connectors.ErrMaybe) && d.opens > 0:
 		d.state = Ready
+	case errors.Is(err, connectors.ErrProgressLost):
+		d.loseProgress(err)
 	case errors.Is(err, connectors.ErrPermanent):
 		d.stop("%v", err)
 	case errors.Is(err, connectors.ErrMaybe), errors.Is(err, connectors.ErrFenced):
@@ -286,6 +314,9 @@ func (d *Delivery) takeAcks() []core.Ack {
 func (d *Delivery) wakeAt() state.Time {
 	if d.state == Closed {
 		return d.retryAt
+	}
+	if d.state == Ready && d.watch.enabled && !d.watch.checking {
+		return d.watch.due()
 	}
 	return 0
 }

@@ -76,6 +76,8 @@ type Intake struct {
 	turn    int
 	removed []Action
 	merge   merge
+
+	logClock logClock
 }
 
 // Add begins to read a partition that is open in the core: id is its name in
@@ -117,6 +119,9 @@ func (in *Intake) Sources() []*Source { return in.sources }
 // Fetched takes what one fetch brought. Fetches of partitions that are not read
 // any more are dropped.
 func (in *Intake) Fetched(b *Batch, now state.Time) {
+	for i := range b.records {
+		in.logClock.observe(b.records[i].produced, now)
+	}
 	for _, s := range in.sources {
 		if s.id == b.Partition || planted.Is("leader: topic made anew read for the old one") && s.id.Topic == b.Partition.Topic && s.id.Partition == b.Partition.Partition {
 			s.fetched(b, now)

@@ -16,10 +16,10 @@ type Lanes struct {
 	limits      Limits
 	codec       state.Codec
 	incarnation uint64
-	merge       *merge  // says which log time is reached here
-	lanes       []*lane // ordered by (from, to)
-	waiting     int     // messages on all of them
-	bytes       int     // and their size
+	reached     func() state.Time // log time of this group
+	lanes       []*lane           // ordered by (from, to)
+	waiting     int               // messages on all of them
+	bytes       int               // and their size
 }
 
 type lane struct {
@@ -35,8 +35,8 @@ type laneMessage struct {
 	bytes   int
 }
 
-func newLanes(cfg Config, limits Limits, m *merge, s Start) *Lanes {
-	l := &Lanes{limits: limits, codec: cfg.Codec, incarnation: cfg.Incarnation, merge: m}
+func newLanes(cfg Config, limits Limits, reached func() state.Time, s Start) *Lanes {
+	l := &Lanes{limits: limits, codec: cfg.Codec, incarnation: cfg.Incarnation, reached: reached}
 	l.add(s.Lanes)
 	return l
 }
@@ -109,7 +109,7 @@ func (l *Lanes) batch(n *lane) *core.Lane {
 			break
 		}
 		if batch == nil {
-			batch = &core.Lane{Incarnation: l.incarnation, From: uint64(n.from), To: uint64(n.to), First: n.next, Reached: l.merge.told()}
+			batch = &core.Lane{Incarnation: l.incarnation, From: uint64(n.from), To: uint64(n.to), First: n.next, Reached: l.reached()}
 		}
 		batch.Messages = append(batch.Messages, *m.message)
 	}

@@ -23,7 +23,7 @@ type Proposer struct {
 	limits Limits
 	tell   state.Time // how long nothing may be proposed, 0 for ever
 	intake *Intake
-	clock  logClock
+	clock  *logClock
 	level  uint64 // feature level in force, as of the last applied entry
 
 	acks     []core.Ack
@@ -58,7 +58,7 @@ func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *P
 	p := &Proposer{
 		unapplied: map[*core.Entry][]core.Ack{},
 		away:      away, codec: cfg.Codec, replay: cfg.Clock == core.ClockReplay, limits: limits, intake: in, tell: cfg.TellEvery,
-		clock: logClock{last: s.LogTime}, level: s.Level,
+		clock: &in.logClock, level: s.Level,
 		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, sent: sent,
 	}
 	if cfg.Level > s.Level {
@@ -112,7 +112,7 @@ func (p *Proposer) Pressed() bool {
 // this order; each ends in [Tenure.Applied], [Proposer.Failed], or the end of
 // the tenure.
 func (p *Proposer) Next(now state.Time) *core.Entry {
-	if n := len(p.flight); p.deposed || n >= p.limits.InFlight || n > 0 && p.waiting(now) < p.limits.EntryBytes {
+	if n := len(p.flight); p.deposed || n >= p.limits.InFlight || n > 0 && p.waiting(now) < p.limits.EntryBytes || p.rewinding() {
 		return nil
 	}
 	if len(p.acks) > 0 && p.ackBy == 0 {
@@ -121,10 +121,11 @@ func (p *Proposer) Next(now state.Time) *core.Entry {
 	e := &core.Entry{Level: p.level}
 	if p.replay {
 		e.Time = p.intake.merge.reached()
-	} else {
-		e.Time = p.clock.stamp(now)
 	}
 	p.gather(e, now)
+	if !p.replay {
+		p.stamp(e, now)
+	}
 	tick := p.nextTimer != 0 && p.nextTimer <= e.Time && len(p.flight) == 0
 	if len(e.Items) == 0 && !p.barrier && !tick && !p.acksDue(now) && !p.tellDue(now) {
 		return nil
@@ -280,6 +281,9 @@ func (p *Proposer) holes(e *core.Entry, s *Source) {
 // applied takes note of an applied entry. It reports whether the entry proves
 // that we still led after the barrier was wanted.
 func (p *Proposer) applied(a Applied) (proof bool) {
+	if a.Output.Rewound {
+		*p.clock = logClock{}
+	}
 	p.clock.last = max(p.clock.last, a.Output.Time)
 	p.level = max(p.level, a.Output.Level)
 	p.nextTimer, p.records, p.bytes = a.NextTimer, a.OutboxRecords, a.OutboxBytes

@@ -13,6 +13,8 @@ type Config struct {
 	First func(alias string) bool // topics that are read before the others; nil: none
 	Gap   GapPolicy               // empty: stop
 	Slots int                     // of the sink
+	// ChecksProgress says that the sink is a [connectors.ProgressKeeper].
+	ChecksProgress bool
 	// Limited holds the merge of the replay clock until [Tenure.Advance] lets
 	// it pass.
 	Limited bool
@@ -42,6 +44,10 @@ type Start struct {
 	Lanes         []core.LaneOut
 	OutboxRecords int
 	OutboxBytes   int64
+
+	// The driver adds Now, the node's clock, and, if the tenure before has ended because
+	// that clock was set, Resume: what time it is by that tenure.
+	Now, Resume state.Time
 }
 
 // Outbox is how far a shard's outbox goes and is acknowledged.
@@ -152,8 +158,12 @@ func New(cfg Config, s Start) *Tenure {
 	if cfg.First == nil {
 		cfg.First = func(string) bool { return false }
 	}
-	in := &Intake{limits: limits, shards: cfg.Shards, clock: cfg.Clock, policy: cfg.Gap, first: cfg.First, merge: merge{floor: s.LogTime, limited: cfg.Limited}}
-	lanes := newLanes(cfg, limits, &in.merge, s)
+	in := &Intake{limits: limits, shards: cfg.Shards, clock: cfg.Clock, policy: cfg.Gap, first: cfg.First, merge: merge{floor: s.LogTime, limited: cfg.Limited}, logClock: newLogClock(s)}
+	reached := in.merge.told
+	if cfg.Clock != core.ClockReplay {
+		reached = func() state.Time { return in.logClock.last }
+	}
+	lanes := newLanes(cfg, limits, reached, s)
 	return &Tenure{
 		Intake:   in,
 		Proposer: newProposer(cfg, limits, in, lanes, s),
@@ -179,7 +189,9 @@ func (t *Tenure) Applied(a Applied) {
 	proof := t.Proposer.applied(a)
 	t.Delivery.add(a.Output.Records)
 	t.Lanes.add(a.Output.Lanes)
-	if proof {
+	if p := t.Proposer; proof && t.Delivery.watch.lost && len(p.acks)+len(p.unapplied) > 0 {
+		p.barrier = true // acknowledgements of the lost progress must not hold the new offset back
+	} else if proof {
 		t.Delivery.confirmed()
 	}
 	t.settle()

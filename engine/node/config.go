@@ -45,6 +45,8 @@ type Config struct {
 	Dir     string // data directory; created if missing
 	Cluster string // name of the cluster; part of transactional ids
 	Version string // of this build, shown in Status
+	// Warnings say what the way this node is set up leaves open; Status shows them as alarms.
+	Warnings []string
 
 	// Peer is the address that the nodes' Raft traffic listens on, host:port.
 	// Default 127.0.0.1:8471; port 0 takes a free one.

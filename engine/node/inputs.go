@@ -46,6 +46,8 @@ type inputs struct {
 	readers map[connectors.PartitionID]uint64 // tenure that has each partition read; the poll's
 	failing map[connectors.PartitionID]bool   // partitions that Kafka doesn't give; the poll's
 
+	outage outageLog
+
 	lookMu sync.Mutex         // one look-up at a time
 	look   connectors.Fetcher // for look-ups beside the poll; made when first needed
 }
@@ -225,27 +227,22 @@ func (in *inputs) deliver(f *connectors.Fetch) {
 // noteFailing logs when Kafka does not give a partition for seconds, and when it does
 // again. What is gone for good is the group's to say.
 func (in *inputs) noteFailing(f *connectors.Fetch) {
-	fails := f.Err != nil && !f.Final()
-	if fails == in.failing[f.Partition] {
-		return
-	}
-	if fails {
+	switch {
+	case f.Err != nil && !f.Final():
 		in.failing[f.Partition] = true
-		in.n.cfg.Log.Warn("an input partition can't be read; it is tried again", "err", f.Err)
-		return
+		in.outage.warn(in.n.cfg.Log, f.Err)
+	case in.failing[f.Partition]:
+		if delete(in.failing, f.Partition); len(in.failing) == 0 {
+			in.outage.end(in.n.cfg.Log)
+		}
 	}
-	delete(in.failing, f.Partition)
-	if f.Err != nil {
-		return
-	}
-	in.n.cfg.Log.Info("an input partition is read again", "topic", f.Partition.Topic, "partition", f.Partition.Partition)
 }
 
 func (in *inputs) groupOf(p core.Partition) int {
 	return in.n.groupOf(core.PartitionShard(p, in.n.cfg.Shards))
 }
 
-// note keeps and logs why Kafka can't be reached, when that changes.
+// note keeps and logs why Kafka can't be reached.
 func (in *inputs) note(err error) {
 	text := ""
 	if err != nil {
@@ -255,15 +252,14 @@ func (in *inputs) note(err error) {
 	news := in.fault != text
 	in.fault = text
 	in.mu.Unlock()
-	if !news {
-		return
-	}
 	if err != nil {
-		in.n.cfg.Log.Warn("inputs wait for kafka", "err", err)
-	} else {
-		in.n.cfg.Log.Info("inputs reach kafka")
+		in.outage.warn(in.n.cfg.Log, err)
+	} else if news {
+		in.outage.end(in.n.cfg.Log)
 	}
-	in.n.changed()
+	if news {
+		in.n.changed()
+	}
 }
 
 // wait lets a time pass. It returns false if ctx ended before.

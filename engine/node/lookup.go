@@ -33,7 +33,7 @@ func (in *inputs) commit(ctx context.Context) {
 			for id, offset := range next {
 				told[id] = offset
 			}
-		} else if ctx.Err() == nil && (last == nil || last.Error() != err.Error()) {
+		} else if ctx.Err() == nil && !in.outage.recent() && (last == nil || last.Error() != err.Error()) {
 			in.n.cfg.Log.Warn("offsets not shown in kafka", "err", err)
 		}
 		last = err

@@ -194,6 +194,7 @@ func (s *slot) setAside(now time.Time) (moved string, err error) {
 	}
 	s.mu.Lock()
 	s.moves++
+	s.lastMoves = [2]time.Time{s.lastMoves[1], time.Now()}
 	s.mu.Unlock()
 	old, err := s.quarantined()
 	if err != nil {

@@ -33,6 +33,8 @@ const (
 	callOpened       = "opened"
 	callRaise        = "raise"
 	callErasures     = "erasures"
+	callRepair       = "repair_progress"
+	callAcceptClock  = "accept_clock"
 )
 
 // hello is what a node says of itself, both when it asks and when it is asked.
@@ -308,6 +310,15 @@ type statusAnswer struct {
 	NotReady string        `v:"not_ready"`
 	Groups   []groupStatus `v:"groups"`
 	Knows    uint64        `v:"knows"`
+	Alarms   []alarm       `v:"alarms" since:"2"`
+}
+
+// alarm is a connectors.Alarm.
+type alarm struct {
+	Code     string `v:"code"`
+	Message  string `v:"message"`
+	Action   string `v:"action"`
+	Critical bool   `v:"critical"`
 }
 
 // groupStatus is a connectors.GroupStatus.

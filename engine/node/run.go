@@ -36,6 +36,7 @@ func (n *Node) Run(ctx context.Context) error {
 		groups.Go(func() { n.lanes.run(groupCtx) })
 		groups.Go(func() { n.mergeGroups(groupCtx) })
 		groups.Go(func() { n.mover.run(groupCtx) })
+		groups.Go(func() { n.logAlarms(groupCtx) })
 		for _, s := range n.slots {
 			groups.Go(func() { note(s.run(groupCtx)) })
 		}

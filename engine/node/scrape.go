@@ -19,6 +19,15 @@ func (n *Node) scrape(emit metrics.Emit) {
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
 	emit("anabranch_node_ready", "1 when this node can decide.", metrics.Gauge, truth(n.notReady() == ""))
+	if alarms, err := n.alarms(ctx); err == nil { // else missing in this scrape
+		counts := map[bool]float64{}
+		for _, a := range alarms {
+			counts[a.Critical]++
+		}
+		const help = "Alarms that 'cluster status' shows of this node."
+		emit("anabranch_node_alarms", help, metrics.Gauge, counts[true], "level", "critical")
+		emit("anabranch_node_alarms", help, metrics.Gauge, counts[false], "level", "warning")
+	}
 	n.scrapePeers(emit)
 	for _, slot := range n.slots {
 		slot.scrapeReplica(emit)

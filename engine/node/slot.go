@@ -21,12 +21,13 @@ type slot struct {
 	n  *Node
 	id int // of the group
 
-	mu      sync.Mutex   // guards what follows
-	g       *group.Group // nil: not formed yet, or damaged
-	damaged string       // why its files are not used
-	doing   string       // what is being done about it
-	unclear bool         // digests differ, and nobody can tell whose are right
-	moves   int          // directories put into quarantine
+	mu        sync.Mutex   // guards what follows
+	g         *group.Group // nil: not formed yet, or damaged
+	damaged   string       // why its files are not used
+	doing     string       // what is being done about it
+	unclear   bool         // digests differ, and nobody can tell whose are right
+	moves     int          // directories put into quarantine
+	lastMoves [2]time.Time // when the last two were, the older first
 
 	disputed time.Time // since when digests differ without a verdict; used by compareDigests only
 }

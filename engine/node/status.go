@@ -31,6 +31,14 @@ func (n *Node) Status(ctx context.Context) (connectors.Status, error) {
 		FeatureLevel: int(n.cfg.knows), LevelInForce: int(n.lowestLevel()), Incarnation: id.Incarnation, Fingerprint: cfg.Fingerprint, Started: n.started,
 	}
 	s.NotReady = n.notReady()
+	s.Deciding = s.NotReady == ""
+	var err error
+	if s.Alarms, err = n.alarms(ctx); err != nil {
+		return s, err
+	}
+	if i := slices.IndexFunc(s.Alarms, func(a connectors.Alarm) bool { return a.Critical }); i >= 0 && s.Deciding {
+		s.NotReady = s.Alarms[i].Message + "; " + s.Alarms[i].Action
+	}
 	s.Ready = s.NotReady == ""
 	if !n.isFormed() {
 		return s, nil
@@ -129,6 +137,9 @@ func (n *Node) ownStatus(ctx context.Context) (*statusAnswer, error) {
 		return nil, err
 	}
 	a := &statusAnswer{Peer: n.advertised(), HTTP: n.cfg.HTTP, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Knows: n.cfg.knows}
+	for _, one := range s.Alarms {
+		a.Alarms = append(a.Alarms, alarm(one))
+	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		a.Groups = append(a.Groups, groupStatus{
@@ -144,6 +155,9 @@ func (n *Node) ownStatus(ctx context.Context) (*statusAnswer, error) {
 // status is what a member says of itself, in the API's words.
 func (a *statusAnswer) status(m member) connectors.NodeStatus {
 	s := connectors.NodeStatus{Node: m.ID, Peer: cmp.Or(a.Peer, m.Peer), HTTP: a.HTTP, State: stateWord(m.State), Version: a.Version, Ready: a.Ready, NotReady: a.NotReady, FeatureLevel: int(a.Knows)}
+	for _, one := range a.Alarms {
+		s.Alarms = append(s.Alarms, connectors.Alarm(one))
+	}
 	for i := range a.Groups {
 		g := &a.Groups[i]
 		s.Groups = append(s.Groups, connectors.GroupStatus{

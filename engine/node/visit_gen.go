@@ -62,6 +62,17 @@ func (x *member) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *repairAnswer) Visit(v state.Visitor) {
+	v.Bool("repaired", &x.Repaired)
+}
+
+// Visit lists the fields of x.
+func (x *clockAnswer) Visit(v state.Visitor) {
+	v.Time("from", &x.From)
+	v.Time("to", &x.To)
+}
+
+// Visit lists the fields of x.
 func (x *hello) Visit(v state.Visitor) {
 	v.String("node", &x.Node)
 	v.String("instance", &x.Instance)
@@ -335,6 +346,17 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 	v.String("not_ready", &x.NotReady)
 	state.VisitStructs(v, "groups", &x.Groups)
 	v.Uint("knows", &x.Knows)
+	if v.Level() >= 2 {
+		state.VisitStructs(v, "alarms", &x.Alarms)
+	}
+}
+
+// Visit lists the fields of x.
+func (x *alarm) Visit(v state.Visitor) {
+	v.String("code", &x.Code)
+	v.String("message", &x.Message)
+	v.String("action", &x.Action)
+	v.Bool("critical", &x.Critical)
 }
 
 // Visit lists the fields of x.

@@ -26,6 +26,7 @@ type Config struct {
 	Dir         string   // the node's own directory
 	Key         wire.Key // of pseudonyms
 	Version     string
+	Warnings    []string // of what is left open, for the status
 	// Plan that runs. Default: the shipped one. Its types are those of Types and
 	// the shipped ones.
 	Plan  *topology.Plan
@@ -119,7 +120,7 @@ func prepare(cfg Config) (n *Node, parts node.Config, err error) {
 	}
 	n = &Node{ID: cfg.ID, HTTP: cfg.HTTP, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: encoder, Metrics: cfg.Metrics}
 	return n, node.Config{
-		ID: cfg.ID, Dir: cfg.Dir, Cluster: cfg.Cluster, Version: cfg.Version,
+		ID: cfg.ID, Dir: cfg.Dir, Cluster: cfg.Cluster, Version: cfg.Version, Warnings: cfg.Warnings,
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
@@ -153,6 +154,7 @@ func (c Config) withDefaults() Config {
 		c.NewSink = func(o node.SinkOptions) (connectors.Sink, error) {
 			own := base
 			own.Origin, own.Incarnation = o.Origin, o.Incarnation
+			own.Outputs, own.Log = OutputTopics(c.Plan, c.Topics), c.Log
 			return kafka.NewSink(own, o.Group, o.Groups)
 		}
 	}

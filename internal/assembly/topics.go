@@ -40,8 +40,10 @@ func BrokerTopics(p *topology.Plan) []embedded.Topic {
 
 // KafkaTopics are a plan's topics for any Kafka. One that exists may have any
 // number of partitions.
-func KafkaTopics(p *topology.Plan) []kafka.Topic {
-	names := topicNames(p, nil)
+func KafkaTopics(p *topology.Plan) []kafka.Topic { return NamedTopics(p, topicNames(p, nil)) }
+
+// NamedTopics are all topics of a plan, under the names in force.
+func NamedTopics(p *topology.Plan, names map[string]string) []kafka.Topic {
 	topics := make([]kafka.Topic, len(p.Topics))
 	for i, t := range p.Topics {
 		topics[i] = kafkaTopic(t, names[t.Alias])

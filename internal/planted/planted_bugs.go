@@ -39,6 +39,8 @@ var Bugs = []string{
 	"leader: gap reaches too far",
 	"leader: topic made anew read for the old one",
 	"leader: sources of a frozen shard go on",
+	"leader: a repair of progress sends everything again",
+	"leader: log time follows any clock",
 	"connectors: progress of another cluster taken for our own",
 }
 

@@ -1,0 +1,68 @@
+package leader
+
+import (
+	"fmt"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/state"
+)
+
+const (
+	stuckLimit  = 30 * state.Second // without a record delivered, while some wait
+	alarmMemory = state.Minute      // how long fences and another cluster's writes count
+	fenceLimit  = 3                 // fences within that time; a change of leader explains one or two
+	aheadLimit  = state.Hour        // of log time before the wall clock, beyond which that is critical
+)
+
+// Alarms lists what is wrong with this leadership.
+func (t *Tenure) Alarms(now state.Time) []connectors.Alarm {
+	return append(t.Delivery.alarms(now), t.Proposer.clockAlarms(now)...)
+}
+
+func (d *Delivery) alarms(now state.Time) (list []connectors.Alarm) {
+	critical := func(code, message, action string) {
+		list = append(list, connectors.Alarm{Code: code, Message: message, Action: action, Critical: true})
+	}
+	switch {
+	case d.state == Stopped && d.watch.lost:
+		critical("progress_lost", "nothing is delivered: "+d.why, "decisions are kept and wait; run: anabranch cluster repair-progress")
+	case d.state == Stopped:
+		critical("delivery_stopped", "nothing is delivered: "+d.why, "mend that, then run 'anabranch cluster transfer GROUP', or restart the leading node")
+	case len(d.fences) == fenceLimit && now-d.fences[0] < alarmMemory:
+		critical("delivery_fenced", "another producer takes its transactional ids again and again",
+			"stop the other cluster that has this name on this Kafka, or that runs on a copy of these data")
+	case d.stuckSince != 0 && now-d.stuckSince > stuckLimit:
+		critical("delivery_stalled", fmt.Sprintf("nothing was delivered for %s, %d records wait", formatSpan(now-d.stuckSince), len(d.queue)),
+			"look at the brokers, and at the way to them; records leave when Kafka is back, do not restart nodes")
+	}
+	if w := &d.watch; w.twin != "" && now-w.twinSeen < alarmMemory {
+		list = append(list, connectors.Alarm{Code: "cluster_name_shared", Message: "another cluster of this name delivers to this Kafka, with the id " + w.twin,
+			Action: "if both use the same topics, consumers get the decisions of both: stop one, or give it other topics and another name"})
+	}
+	return list
+}
+
+func (p *Proposer) clockAlarms(now state.Time) []connectors.Alarm {
+	ahead := p.clock.read(now) - now
+	if p.replay || max(ahead, -ahead) <= maxStep {
+		return nil
+	}
+	wall := now.Wall().UTC().Format(time.RFC3339)
+	a := connectors.Alarm{Action: "if that clock is wrong, put it right; if it is right, run: anabranch cluster accept-clock"}
+	if ahead < 0 {
+		a.Code = "log_time_behind"
+		a.Message = fmt.Sprintf("the leader's clock says %s, %s after log time, which follows only when events confirm it", wall, formatSpan(-ahead))
+	} else {
+		a.Code, a.Critical = "log_time_ahead", ahead > aheadLimit
+		a.Message = fmt.Sprintf("the leader's clock says %s, %s before log time: events may be refused as too old", wall, formatSpan(ahead))
+	}
+	return []connectors.Alarm{a}
+}
+
+func formatSpan(t state.Time) string {
+	if t >= 2*state.Day {
+		return fmt.Sprintf("%d days", (t+state.Day/2)/state.Day)
+	}
+	return (time.Duration(t/state.Second) * time.Second).String()
+}
