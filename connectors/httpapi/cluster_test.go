@@ -128,7 +128,7 @@ func TestForeignPages(t *testing.T) {
 		{name: "a name that leads here", method: "GET", address: "127.0.0.1", host: "shop.example", status: 403},
 		{name: "this machine by its address", method: "GET", address: "::1", host: "[::1]:8470", status: 200},
 		{name: "a name, behind a proxy with tokens", method: "GET", address: "127.0.0.1", host: "shop.example", tokens: []string{"secret"}, status: 200},
-		{name: "a name in the network", method: "GET", address: "10.0.0.7", host: "node.example", status: 200},
+		{name: "a name in the network", method: "GET", address: "10.0.0.7", host: "node.example", status: 403},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			h := newHandler(t, running(), func(c *httpapi.Config) { c.Tokens = tt.tokens })

@@ -85,9 +85,11 @@ type Config struct {
 	SnapshotBytes int64
 	MaxRequests   int // commands waiting for a reply at the same time. Default 5,000
 
-	// Fingerprint names the pseudonym key without telling it. It is fixed when
-	// the cluster is made: another key would make other people of everybody.
+	// Fingerprint names the pseudonym key without telling it. Once the directory is
+	// made, the key may only gain versions, whose fingerprints follow after a "+".
 	Fingerprint string
+	// PhoneRegion is the Decoder's, to be compared with that of the other nodes.
+	PhoneRegion string
 
 	// Fields picks what of an event a dead letter may show. Default: nothing.
 	Fields func(e state.Visitable) []operators.Field

@@ -25,6 +25,7 @@ type Config struct {
 	ID, Cluster string   // default n1, dev
 	Dir         string   // the node's own directory
 	Key         wire.Key // of pseudonyms
+	PhoneRegion string   // of numbers without a country code; "": they are kept as typed
 	Version     string
 	Warnings    []string // of what is left open, for the status
 	// Plan that runs. Default: the shipped one. Its types are those of Types and
@@ -105,7 +106,7 @@ func prepare(cfg Config) (n *Node, parts node.Config, err error) {
 		cfg.Plan = plan
 	}
 	cfg = cfg.withDefaults()
-	pseudonyms, err := wire.NewPseudonymiser(wire.Privacy{Key: cfg.Key})
+	pseudonyms, err := wire.NewPseudonymiser(wire.Privacy{Key: cfg.Key, Region: cfg.PhoneRegion})
 	if err != nil {
 		return nil, parts, err
 	}
@@ -124,7 +125,7 @@ func prepare(cfg Config) (n *Node, parts node.Config, err error) {
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
-		Fingerprint: pseudonyms.Fingerprint(), Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.Fields,
+		Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.Fields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
 			s, err := pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: cfg.Log, HotBytes: o.HotMemory})
 			if err != nil {
