@@ -76,6 +76,8 @@ type Node struct {
 	Decoder connectors.Decoder
 	Encoder connectors.Encoder
 	Metrics *metrics.Registry
+
+	key wire.Key
 }
 
 // Open puts a node together. It does not run yet.
@@ -119,7 +121,7 @@ func prepare(cfg Config) (n *Node, parts node.Config, err error) {
 	for _, t := range cfg.Types {
 		decoder.Add(t)
 	}
-	n = &Node{ID: cfg.ID, HTTP: cfg.HTTP, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: encoder, Metrics: cfg.Metrics}
+	n = &Node{ID: cfg.ID, HTTP: cfg.HTTP, Plan: cfg.Plan, Topics: cfg.Topics, Decoder: decoder, Encoder: encoder, Metrics: cfg.Metrics, key: cfg.Key}
 	return n, node.Config{
 		ID: cfg.ID, Dir: cfg.Dir, Cluster: cfg.Cluster, Version: cfg.Version, Warnings: cfg.Warnings,
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
