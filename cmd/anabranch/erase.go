@@ -51,6 +51,9 @@ identifier of which nothing was known, too.`,
 		case "identifier_shared": // the node would take the request, and leave everything as it is
 			return fmt.Errorf("not erased: so many persons use %s:… that it stands for none of them; name an identifier that is his own", typ)
 		}
+		if isKeyRotated(cmd.Context(), c) {
+			say(cmd.ErrOrStderr(), "the pseudonym key was rotated, and links hold within one version of it: erase each other identifier of his too\n")
+		}
 		before, err := c.get(cmd.Context(), nil, "v1", "erasures")
 		if err != nil {
 			return err
@@ -80,6 +83,17 @@ func whyNobody(ctx context.Context, c *client, typ, value string) string {
 		return p.Code
 	}
 	return ""
+}
+
+// isKeyRotated says whether the pseudonym key has several versions. That it can't be found
+// out keeps nobody from being erased.
+func isKeyRotated(ctx context.Context, c *client) bool {
+	answer, err := c.get(ctx, nil, "v1", "cluster")
+	if err != nil {
+		return false
+	}
+	status, err := decode[struct{ Fingerprint string }](c, answer)
+	return err == nil && strings.Contains(status.Fingerprint, "+")
 }
 
 // showErasure says what came of the request to erase somebody.

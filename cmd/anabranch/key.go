@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -13,10 +14,10 @@ import (
 func newKey() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "key",
-		Short:   "Make the key that turns people into pseudonyms",
+		Short:   "Make or rotate the key that turns people into pseudonyms",
 		Example: "  anabranch key create people.key",
 	}
-	cmd.AddCommand(newKeyCreate())
+	cmd.AddCommand(newKeyCreate(), newKeyRotate())
 	return cmd
 }
 
@@ -41,4 +42,40 @@ it like a password. Who loses it can't recognise the people in the state any mor
 			return nil
 		},
 	}
+}
+
+func newKeyRotate() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rotate FILE NEW_FILE",
+		Short: "Add a new version to a pseudonym key",
+		Long: `Writes the key of FILE to NEW_FILE with one more version, which makes the pseudonyms of
+events whose time is --after from now or later. Until then, put NEW_FILE in the place of
+the key on every node and restart them one by one. A node that has started with it
+refuses the old file.
+
+Persons begin anew under the new version. What is known of them stays under the old one,
+where they are still found and erased and can withdraw consent. Links, consents,
+objections, erasures and the devices of staff must be sent again to hold for new events:
+docs/security.md has the steps.`,
+		Example: "  anabranch key rotate people.key people-2.key --after 2h",
+		Args:    cobra.ExactArgs(2),
+	}
+	after := cmd.Flags().Duration("after", day, "how long from now the new version begins: time enough to restart every node")
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if *after < 0 {
+			return usagef("--after %v is in the past", *after)
+		}
+		from := time.Now().Add(*after)
+		key, err := wire.RotateKey(args[0], args[1], from)
+		if errors.Is(err, fs.ErrExist) {
+			return fmt.Errorf("%s is there already; name a new file", args[1])
+		}
+		if err != nil {
+			return err
+		}
+		cmd.Printf("%s: a key with the fingerprint %s; restart every node with it before %s\n", args[1], key.Fingerprint(), from.UTC().Format(time.RFC3339))
+		cmd.Println("persons begin anew then: send links, consents, objections, erasures and staff again")
+		return nil
+	}
+	return cmd
 }

@@ -118,15 +118,30 @@ func refusal(r connectors.Reply) *Problem {
 }
 
 func (a *api) submitEvent(ctx context.Context, in *eventBody) (*outcomeAnswer, error) {
-	e, err := a.decode(in.RawBody, envelopeDefaults{})
+	events, err := a.decodeAll(in.RawBody, envelopeDefaults{})
 	if err != nil {
 		return nil, err
 	}
-	reply, err := a.cfg.Cluster.Submit(ctx, e, false)
+	what := "event " + events[0].ID
+	reply, err := a.cfg.Cluster.Submit(ctx, events[0], false)
 	if err != nil {
-		return nil, problemOfCommand("event "+e.ID, err)
+		return nil, problemOfCommand(what, err)
+	}
+	// Also after a duplicate: the request before may have broken off between them.
+	for _, e := range events[1:] {
+		next, err := a.cfg.Cluster.Submit(ctx, e, false)
+		if err != nil {
+			return nil, problem(http.StatusGatewayTimeout, codeUnknown, what+" has not reached all pseudonyms of the person; send it again: "+err.Error())
+		}
+		if isTaken(reply) && !isTaken(next) {
+			reply = next
+		}
 	}
 	return outcomeOf(reply), nil
+}
+
+func isTaken(r connectors.Reply) bool {
+	return r.Outcome == outcomeApplied || r.Outcome == outcomeDuplicate
 }
 
 // publishPolicy answers with the version that is then in force. Without an id
@@ -149,7 +164,7 @@ func (a *api) publishPolicy(ctx context.Context, in *eventBody) (*raw, error) {
 	if err != nil {
 		return nil, problemOfCommand("publish policy", err)
 	}
-	if reply.Outcome != outcomeApplied && reply.Outcome != outcomeDuplicate {
+	if !isTaken(reply) {
 		return nil, refusal(reply)
 	}
 	key := ""
@@ -173,10 +188,26 @@ func applied(what string, answer *raw, err error) (*raw, error) {
 // envelopeDefaults fill in what a body may leave out.
 type envelopeDefaults struct{ id, eventType string }
 
-// decode turns a body into its one event, with the wire decoder's own limits.
+// decode is decodeAll of a body that is one event.
+func (a *api) decode(body []byte, defaults envelopeDefaults) (operators.Event, error) {
+	events, err := a.decodeAll(body, defaults)
+	if err != nil {
+		return operators.Event{}, err
+	}
+	if len(events) > 1 {
+		return operators.Event{}, notOneEvent(len(events))
+	}
+	return events[0], nil
+}
+
+func notOneEvent(n int) *Problem {
+	return problem(http.StatusUnprocessableEntity, codeManyEvents, "the body holds "+strconv.Itoa(n)+" events, want 1")
+}
+
+// decodeAll turns a body into its events, one at least, with the wire decoder's own limits.
 // What can't be decoded is refused here with the reason's code: it has no
 // position in a topic from which it could be read again.
-func (a *api) decode(body []byte, defaults envelopeDefaults) (operators.Event, error) {
+func (a *api) decodeAll(body []byte, defaults envelopeDefaults) ([]operators.Event, error) {
 	// CloudEvents headers are how the decoder takes envelope fields from
 	// outside the body.
 	record := connectors.RawRecord{Value: body, Headers: []connectors.Header{
@@ -191,14 +222,13 @@ func (a *api) decode(body []byte, defaults envelopeDefaults) (operators.Event, e
 	}
 	var events []operators.Event
 	a.cfg.Decoder.Decode(a.topicOf(body, defaults.eventType), &record, func(e operators.Event) { events = append(events, e) })
-	if len(events) != 1 {
-		return operators.Event{}, problem(http.StatusUnprocessableEntity, codeManyEvents,
-			"the body holds "+strconv.Itoa(len(events))+" events, want 1")
+	if len(events) == 0 {
+		return nil, notOneEvent(0)
 	}
 	if r := events[0].Reject; r != nil {
-		return operators.Event{}, unreadable(r)
+		return nil, unreadable(r)
 	}
-	return events[0], nil
+	return events, nil
 }
 
 // unreadable is the problem for a body that is no event.

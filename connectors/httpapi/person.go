@@ -38,12 +38,35 @@ const (
 	lookAgain = 20 * time.Millisecond
 )
 
-// find looks for a person.
+// find looks for a person under each pseudonym that an erasure would reach, the one of
+// today's events first.
 func (a *api) find(ctx context.Context, typ, value, consistency string) (*person, error) {
-	key, err := a.keyOf(ctx, typ, value, consistency)
+	if strings.EqualFold(typ, typeCustomer) {
+		key, err := a.keyOfCustomer(ctx, value, consistency)
+		if err != nil {
+			return nil, err
+		}
+		return a.findByKey(ctx, key, consistency)
+	}
+	keys, err := a.pseudonyms(typ, value)
 	if err != nil {
 		return nil, err
 	}
+	var reason *Problem
+	for _, key := range keys {
+		found, err := a.findByKey(ctx, key, consistency)
+		var p *Problem
+		if !errors.As(err, &p) || p.Status != http.StatusNotFound {
+			return found, err
+		}
+		if reason == nil || reason.Code == codeNotFound && p.Code != codeNotFound {
+			reason = p
+		}
+	}
+	return nil, reason
+}
+
+func (a *api) findByKey(ctx context.Context, key, consistency string) (*person, error) {
 	shown := identity.Short(key)
 	for until := time.Now().Add(patience); time.Now().Before(until); {
 		place, _, err := put[identity.Place](ctx, a, "identifier", "place", key, &identity.Question{}, consistency)
@@ -108,12 +131,8 @@ func nobody(shown string, place *identity.Place) *Problem {
 	return problem(http.StatusNotFound, code, shown+": "+text)
 }
 
-// keyOf is the key of an identifier that is given as it is typed, or of the one that a
-// customer was named after.
-func (a *api) keyOf(ctx context.Context, typ, value, consistency string) (string, error) {
-	if !strings.EqualFold(typ, typeCustomer) {
-		return a.pseudonym(typ, value)
-	}
+// keyOfCustomer is the key of the identifier that a customer was named after.
+func (a *api) keyOfCustomer(ctx context.Context, value, consistency string) (string, error) {
 	if err := checkKey("customer", value); err != nil {
 		return "", err
 	}
@@ -129,24 +148,30 @@ func (a *api) keyOf(ctx context.Context, typ, value, consistency string) (string
 	return entry.Identifier, nil
 }
 
-// pseudonym has an identifier read as one of an event. What the decoder says of one
+// pseudonyms has an identifier read as one of an erasure. What the decoder says of one
 // that is no good is not passed on: it would quote it.
-func (a *api) pseudonym(typ, value string) (string, error) {
+func (a *api) pseudonyms(typ, value string) (keys []string, err error) {
 	type identifier struct {
 		Type  string `json:"type"`
 		Value string `json:"value"`
 	}
 	body, err := json.Marshal(map[string]any{"identifiers": []identifier{{typ, value}}})
 	if err != nil {
-		return "", problemOf("identifier", err)
+		return nil, problemOf("identifier", err)
 	}
-	e, err := a.decode(body, envelopeDefaults{id: "query", eventType: "subject.erased"})
-	named, ok := e.Payload.Value.(*event.SubjectErased)
-	if err != nil || !ok || len(named.Identifiers) != 1 {
-		return "", problem(http.StatusBadRequest, codeBadParameter,
+	events, err := a.decodeAll(body, envelopeDefaults{id: "query", eventType: "subject.erased"})
+	for _, e := range events {
+		if named, ok := e.Payload.Value.(*event.SubjectErased); ok {
+			for _, id := range named.Identifiers {
+				keys = append(keys, event.IdentifierKey(id))
+			}
+		}
+	}
+	if err != nil || len(keys) == 0 {
+		return nil, problem(http.StatusBadRequest, codeBadParameter,
 			"the identifier names nobody: its type is a word such as phone, its value what the person is known by there")
 	}
-	return event.IdentifierKey(named.Identifiers[0]), nil
+	return keys, nil
 }
 
 // put puts a question to a stage that the API knows.

@@ -56,7 +56,8 @@ const (
 )
 
 // Decode implements [connectors.Decoder]. Every record gives exactly one event,
-// except a control record and a mark, which give none.
+// except a control record and a mark, which give none. With a rotated key or a
+// region, more may follow an erasure or a withdrawal of consent: see variant.go.
 func (d *Decoder) Decode(topic string, r *connectors.RawRecord, emit func(e operators.Event)) operators.Mark {
 	if r.Control {
 		return operators.Mark{}
@@ -65,16 +66,20 @@ func (d *Decoder) Decode(topic string, r *connectors.RawRecord, emit func(e oper
 	s.own = d.own
 	s.open(topic, r, d.privacy)
 	event, mark := s.decode(d.maxBytes)
+	further := s.addVariants(&event)
 	s.close()
 	d.scratch.Put(s)
 	if mark.Time == 0 {
 		emit(event)
 	}
+	for _, e := range further {
+		emit(e)
+	}
 	return mark
 }
 
-// Unmarshal reads one event from JSON, as Decode does. A body without a type is
-// taken to be of typeName, if that is not empty.
+// Unmarshal reads the first event from JSON, as Decode does. A body without a type
+// is taken to be of typeName, if that is not empty.
 func (d *Decoder) Unmarshal(typeName string, body []byte) operators.Event {
 	r := connectors.RawRecord{Value: body}
 	if body == nil {
@@ -83,8 +88,12 @@ func (d *Decoder) Unmarshal(typeName string, body []byte) operators.Event {
 	if typeName != "" {
 		r.Headers = []connectors.Header{{Key: headerType, Value: []byte(typeName)}}
 	}
-	event := operators.Event{Type: markType, Reject: &operators.Reject{Code: CodeUnknownType}}
-	d.Decode("", &r, func(e operators.Event) { event = e })
+	event, first := operators.Event{Type: markType, Reject: &operators.Reject{Code: CodeUnknownType}}, true
+	d.Decode("", &r, func(e operators.Event) {
+		if first {
+			event, first = e, false
+		}
+	})
 	return event
 }
 
@@ -217,8 +226,10 @@ func (s *decoding) payload(k *kind) operators.Event {
 	}
 	if in.code == "" {
 		in.begin(k, s.root)
-		value := k.make()
+		value, newest := k.make(), in.privacy
+		in.privacy = newest.versionAt(s.event.Time)
 		value.Visit(in)
+		in.privacy = newest
 		s.event.Payload.Value = value
 	}
 	if in.code != "" {

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -36,6 +37,30 @@ func normalise(typ, value, region string) string {
 		return value
 	}
 	return lower(value)
+}
+
+// nationalSpellings lists the usual ways to type a normalised number without a "+" in a
+// region. A spelling that means another number there is left out: it is somebody else's.
+func nationalSpellings(e164, region string) (spellings []string) {
+	if region == "" || len(e164) > maxPhoneBytes {
+		return nil
+	}
+	n, err := phonenumbers.Parse(e164, "")
+	if err != nil { // it was kept as typed, with a region or without
+		return nil
+	}
+	national := phonenumbers.Format(n, phonenumbers.NATIONAL)
+	international := strings.TrimPrefix(phonenumbers.Format(n, phonenumbers.INTERNATIONAL), "+")
+	country, local, _ := strings.Cut(international, " ")
+	whole := country + " " + phonenumbers.GetNationalSignificantNumber(n)
+	spellings = []string{national}
+	for _, form := range []string{national, local, international, whole, "00" + international, "00" + whole} {
+		groups := strings.FieldsFunc(form, func(r rune) bool { return !unicode.IsDigit(r) })
+		for _, separator := range []string{"", " ", "-", "."} {
+			spellings = append(spellings, strings.Join(groups, separator))
+		}
+	}
+	return slices.DeleteFunc(spellings, func(s string) bool { return normalise("phone", s, region) != e164 })
 }
 
 // lower is the lower case of value, composed again: Y̊ has no single character,

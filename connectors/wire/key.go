@@ -2,18 +2,17 @@ package wire
 
 import (
 	"crypto/hmac"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"strings"
 
 	"anabranch.dev/internal/secretfile"
 	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/state"
 )
 
 // MinKeyBytes is the least a pseudonym key must have.
@@ -24,7 +23,13 @@ var ErrKey = errors.New("pseudonym key")
 
 // Key turns identifiers into pseudonyms. All nodes of a cluster must hold the
 // same; whoever has it can test guesses, so that it is kept like a password.
-type Key struct{ secret []byte }
+//
+// It has one version, and one more for each [RotateKey].
+type Key struct {
+	secret   []byte     // of the newest version
+	from     state.Time // event time from which that is used; 0 for the first
+	previous *Key
+}
 
 // LoadKey reads a key file: at least [MinKeyBytes] random bytes, as hexadecimal
 // or base64 digits, that nobody but its owner and group
@@ -53,42 +58,51 @@ func LoadKey(path string) (Key, error) {
 
 // ParseKey reads the text of a key file.
 func ParseKey(text string) (Key, error) {
+	versions := strings.Split(text, versionPrefix)
+	secret, err := parseSecret(versions[0])
+	key := Key{secret: secret}
+	for i := 1; i < len(versions) && err == nil; i++ {
+		key, err = key.parseVersion(versions[i])
+	}
+	return key, err
+}
+
+func parseSecret(text string) ([]byte, error) {
 	text = strings.TrimSpace(text)
 	secret, err := hex.DecodeString(text)
 	if err != nil {
 		digits := strings.NewReplacer("-", "+", "_", "/").Replace(strings.TrimRight(text, "="))
 		if secret, err = base64.RawStdEncoding.DecodeString(digits); err != nil {
-			return Key{}, fmt.Errorf("%w: neither hexadecimal nor base64", ErrKey)
+			return nil, fmt.Errorf("%w: neither hexadecimal nor base64", ErrKey)
 		}
 	}
 	if len(secret) < MinKeyBytes {
-		return Key{}, fmt.Errorf("%w: %d bytes, want at least %d", ErrKey, len(secret), MinKeyBytes)
+		return nil, fmt.Errorf("%w: %d bytes, want at least %d", ErrKey, len(secret), MinKeyBytes)
 	}
-	return Key{secret}, nil
+	return secret, nil
 }
 
 // CreateKey makes a new random key and writes it to a new file, for trying
 // things out on one machine. An existing file is left alone: the error is then
-// [fs.ErrExist].
+// [os.ErrExist].
 func CreateKey(path string) (Key, error) {
-	secret := make([]byte, MinKeyBytes)
-	rand.Read(secret) // never fails: it would end the program
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, fs.FileMode(0o600))
-	if err != nil {
-		return Key{}, fmt.Errorf("%w: %w", ErrKey, err)
+	key := Key{secret: newSecret()}
+	if err := key.writeNew(path); err != nil {
+		return Key{}, err
 	}
-	_, err = f.WriteString(hex.EncodeToString(secret) + "\n")
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return Key{}, errors.Join(fmt.Errorf("%w: %w", ErrKey, err), os.Remove(path))
-	}
-	return Key{secret}, nil
+	return key, nil
 }
 
-// Fingerprint tells keys apart without telling what they are.
+// Fingerprint tells keys apart without telling what they are. That of a rotated key
+// is the one it had before, a "+", and one of the new version and its time.
 func (k Key) Fingerprint() string {
 	mac := hmac.New(sha256.New, k.secret)
 	mac.Write([]byte("anabranch pseudonym key, fingerprint"))
-	return hex.EncodeToString(mac.Sum(nil)[:8])
+	if k.previous == nil {
+		return hex.EncodeToString(mac.Sum(nil)[:8])
+	}
+	mac.Write([]byte(k.fromText()))
+	return k.previous.Fingerprint() + "+" + hex.EncodeToString(mac.Sum(nil)[:8])
 }
 
 // Hasher hashes descriptions of persons under the key, so that two of them can be

@@ -14,6 +14,7 @@ import (
 	"github.com/nyaruka/phonenumbers"
 
 	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/state"
 )
 
 // DefaultBlocked are the values that people and programs type when there is no
@@ -42,8 +43,8 @@ func (c *Privacy) Validate() error {
 	if len(c.Key.secret) < MinKeyBytes {
 		faults = append(faults, fmt.Errorf("%w: missing", ErrKey))
 	}
-	if c.Region != "" && !phonenumbers.GetSupportedRegions()[c.Region] {
-		faults = append(faults, fmt.Errorf("privacy: region %q is not a country code such as CN", c.Region))
+	if err := CheckRegion(c.Region); err != nil {
+		faults = append(faults, fmt.Errorf("privacy: region %w", err))
 	}
 	for _, pattern := range c.Blocked {
 		if _, err := path.Match(pattern, ""); err != nil {
@@ -51,6 +52,14 @@ func (c *Privacy) Validate() error {
 		}
 	}
 	return errors.Join(faults...)
+}
+
+// CheckRegion refuses what can't be the Region of a [Privacy].
+func CheckRegion(region string) error {
+	if region != "" && !phonenumbers.GetSupportedRegions()[region] {
+		return fmt.Errorf("%q is not a country code such as CN", region)
+	}
+	return nil
 }
 
 // Pseudonymiser replaces identifiers of persons by keyed pseudonyms: the first
@@ -63,6 +72,9 @@ type Pseudonymiser struct {
 	macs    sync.Pool       // of *mac
 	hashers sync.Pool       // of *keyed.Hasher
 	printed string
+
+	from     state.Time     // event time from which this version of the key is used
+	previous *Pseudonymiser // of the version before
 }
 
 // mac is a keyed hash and the memory of its use.
@@ -77,7 +89,15 @@ func NewPseudonymiser(cfg Privacy) (*Pseudonymiser, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	p := &Pseudonymiser{region: cfg.Region, words: map[string]bool{}, printed: cfg.Key.Fingerprint()}
+	return newPseudonymiser(cfg), nil
+}
+
+func newPseudonymiser(cfg Privacy) *Pseudonymiser {
+	p := &Pseudonymiser{region: cfg.Region, words: map[string]bool{}, printed: cfg.Key.Fingerprint(), from: cfg.Key.from}
+	if before := cfg; cfg.Key.previous != nil {
+		before.Key = *cfg.Key.previous
+		p.previous = newPseudonymiser(before)
+	}
 	p.macs.New = func() any { return &mac{hash: hmac.New(sha256.New, cfg.Key.secret)} }
 	p.hashers.New = func() any { return cfg.Key.Hasher() }
 	blocked := cfg.Blocked
@@ -92,15 +112,23 @@ func NewPseudonymiser(cfg Privacy) (*Pseudonymiser, error) {
 			p.words[pattern] = true
 		}
 	}
-	return p, nil
+	return p
+}
+
+// versionAt is the Pseudonymiser for events of a time.
+func (p *Pseudonymiser) versionAt(t state.Time) *Pseudonymiser {
+	for p.previous != nil && t < p.from {
+		p = p.previous
+	}
+	return p
 }
 
 // Fingerprint is the key's.
 func (p *Pseudonymiser) Fingerprint() string { return p.printed }
 
 // Pseudonym returns the pseudonym of an identifier as it is typed, for looking
-// a person up. It is false if the type is no word or the value identifies
-// nobody.
+// a person up, under the newest version of the key. It is false if the type is no
+// word or the value identifies nobody.
 func (p *Pseudonymiser) Pseudonym(typ, value string) (string, bool) {
 	t, ok := appendType(nil, []byte(typ))
 	if !ok {
@@ -119,6 +147,11 @@ func (p *Pseudonymiser) appendPseudonym(b []byte, typ, value string) ([]byte, bo
 	if value = normalise(typ, value, p.region); p.blocked(value) {
 		return b, false
 	}
+	return p.appendHash(b, typ, value), true
+}
+
+// appendHash appends the pseudonym of a normalised value.
+func (p *Pseudonymiser) appendHash(b []byte, typ, value string) []byte {
 	m := p.macs.Get().(*mac)
 	defer p.macs.Put(m)
 	m.in = append(append(append(m.in[:0], typ...), 0), value...)
@@ -126,7 +159,7 @@ func (p *Pseudonymiser) appendPseudonym(b []byte, typ, value string) ([]byte, bo
 	m.hash.Write(m.in)
 	clear(m.in)
 	sum := m.hash.Sum(m.sum[:0])
-	return hex.AppendEncode(b, sum[:16]), true
+	return hex.AppendEncode(b, sum[:16])
 }
 
 // hash returns the keyed hash of a record's value. There may be a phone number in it, and

@@ -33,7 +33,8 @@ const (
 )
 
 // identity is what a data directory is for. What is above the stage is fixed
-// when the directory is made; the members change with the cluster.
+// when the directory is made, but that the key may gain versions; the members
+// change with the cluster.
 type identity struct {
 	Format      int    `json:"format"`
 	Cluster     string `json:"cluster"`
@@ -180,7 +181,12 @@ func (d *directory) identify(want identity) error {
 	if d.id, err = readIdentity(b); err != nil {
 		return fmt.Errorf("data directory %s: %w", path, err)
 	}
-	return d.compare(want)
+	if err := d.compare(want); err != nil || d.id.Fingerprint == want.Fingerprint {
+		return err
+	}
+	// The key was rotated. Without its new version nobody could erase who is stored under
+	// that, so the key as it was is refused from now on.
+	return d.change(func(id *identity) error { id.Fingerprint = want.Fingerprint; return nil })
 }
 
 func (d *directory) mustBeEmpty() error {
@@ -212,7 +218,9 @@ func (d *directory) compare(want identity) error {
 	check("shards", d.id.Shards, want.Shards)
 	check("groups", d.id.Groups, want.Groups)
 	check("clock", d.id.Clock, want.Clock)
-	check("pseudonym key's fingerprint", d.id.Fingerprint, want.Fingerprint)
+	if !strings.HasPrefix(want.Fingerprint, d.id.Fingerprint+"+") {
+		check("pseudonym key's fingerprint", d.id.Fingerprint, want.Fingerprint)
+	}
 	if len(d.id.Members) > 1 {
 		// Replicas that disagree about it compute different watermarks.
 		check("lateness", d.id.Lateness, want.Lateness)

@@ -1,0 +1,142 @@
+package wire
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+const (
+	beforeRotation = "2026-11-20T23:59:59Z"
+	rotation       = "2026-11-21T00:00:00Z"
+	rotatedKey     = testKey + "\nfrom " + rotation + " ff" + testKey + "\n"
+
+	grant      = `"type":"consent.changed","purpose":"marketing","granted":true`
+	withdrawal = `"type":"consent.changed","purpose":"marketing","granted":false`
+	erasure    = `"type":"subject.erased"`
+)
+
+// pseudonymsOf decodes an event about phone numbers and lists the pseudonyms that it
+// reaches.
+func pseudonymsOf(t *testing.T, keyText, region, fields, at string, phones ...string) (values []string) {
+	t.Helper()
+	key, err := ParseKey(keyText)
+	if err != nil {
+		t.Fatal(err)
+	}
+	body := fmt.Sprintf(`{"id":"1","source":"crm",%s,"time":%q,"identifiers":[{"type":"email","value":"none"},{"type":"phone","value":"%s"}]}`,
+		fields, at, strings.Join(phones, `"},{"type":"phone","value":"`))
+	seen := map[string]bool{}
+	NewDecoder(newPseudonymiser(Privacy{Key: key, Region: region})).Decode("identities", &connectors.RawRecord{Value: []byte(body)}, func(e operators.Event) {
+		var ids []event.Identifier
+		most := MaxIdentifiers
+		switch p := e.Payload.Value.(type) {
+		case *event.SubjectErased:
+			ids = p.Identifiers
+		case *event.ConsentChanged:
+			ids, most = p.Identifiers, len(phones) // more would be linked
+		}
+		if len(ids) == 0 || len(ids) > most || seen[e.ID] {
+			t.Fatalf("event %+v has %d identifiers; want 1 to %d and an id of its own", e, len(ids), most)
+		}
+		seen[e.ID] = true
+		for _, id := range ids {
+			values = append(values, id.Value)
+		}
+	})
+	return values
+}
+
+func TestKeyVersions(t *testing.T) {
+	const phone = "+8613800138000"
+	old := pseudonymsOf(t, testKey, "", erasure, rotation, phone)
+	if late := pseudonymsOf(t, rotatedKey, "", grant, beforeRotation, phone); !slices.Equal(late, old) {
+		t.Errorf("an event from before the rotation reaches %v; want %v", late, old)
+	}
+	current := pseudonymsOf(t, rotatedKey, "", grant, rotation, phone)
+	if slices.Contains(current, old[0]) {
+		t.Errorf("an event since the rotation reaches the old pseudonym")
+	}
+	for _, fields := range []string{erasure, withdrawal} {
+		for at, want := range map[string][]string{rotation: slices.Concat(current, old), beforeRotation: slices.Concat(old, current)} {
+			if got := pseudonymsOf(t, rotatedKey, "", fields, at, phone); !slices.Equal(got, want) {
+				t.Errorf("%s at %s reaches %v; want %v", fields, at, got, want)
+			}
+		}
+	}
+}
+
+func TestErasureReachesNumbersFromBeforeTheRegion(t *testing.T) {
+	for _, tt := range []struct {
+		region, erased, stored string
+		want                   bool
+	}{
+		{"CN", "+8613800138000", "13800138000", true},
+		{"CN", "+8613800138000", "138 0013 8000", true},
+		{"CN", "+8613800138000", "138-0013-8000", true},
+		{"CN", "+8613800138000", "8613800138000", true},
+		{"CN", "+8613800138000", "0086 13800138000", true},
+		{"CN", "13800138000", "+86 138 0013 8000", true},
+		{"CN", "1380 013 8000", "1380 013 8000", true},
+		{"GB", "+442079460000", "020 7946 0000", true},
+		{"US", "+12025550123", "(202) 555-0123", true},
+		{"CN", "+442079460000", "00442079460000", true},
+		{"CN", "+442079460000", "02079460000", false}, // somebody in Guangzhou
+		{"", "+8613800138000", "13800138000", false},
+	} {
+		stored := pseudonymsOf(t, testKey, "", grant, beforeRotation, tt.stored)[0]
+		if got := slices.Contains(pseudonymsOf(t, rotatedKey, tt.region, erasure, rotation, tt.erased), stored); got != tt.want {
+			t.Errorf("in region %q, erasing %s reaches %s: %v; want %v", tt.region, tt.erased, tt.stored, got, tt.want)
+		}
+	}
+}
+
+// Variants that don't fit into one event are not dropped.
+func TestErasureOfManyIdentifiers(t *testing.T) {
+	var phones []string
+	for i := range MaxIdentifiers - 1 {
+		phones = append(phones, fmt.Sprint(13800138000+i))
+	}
+	erased := pseudonymsOf(t, rotatedKey, "CN", erasure, rotation, phones...)
+	for i, stored := range pseudonymsOf(t, testKey, "", grant, beforeRotation, phones...) {
+		if !slices.Contains(erased, stored) {
+			t.Fatalf("%s is not erased", phones[i])
+		}
+	}
+}
+
+func TestRotateKey(t *testing.T) {
+	t.Chdir(t.TempDir())
+	from := time.Date(2026, 11, 21, 0, 0, 0, 0, time.UTC)
+	first, err1 := CreateKey("1")
+	second, err2 := RotateKey("1", "2", from)
+	third, err3 := RotateKey("2", "3", from.Add(time.Hour))
+	loaded, err4 := LoadKey("3")
+	if err := errors.Join(err1, err2, err3, err4); err != nil {
+		t.Fatal(err)
+	}
+	for _, k := range []Key{first, second, third} {
+		if loaded.AsOf(k.Fingerprint()).fileText() != k.fileText() {
+			t.Errorf("key %s does not hold %s", loaded.Fingerprint(), k.Fingerprint())
+		}
+	}
+	if _, err := RotateKey("1", "2", from); !errors.Is(err, os.ErrExist) {
+		t.Errorf("RotateKey(onto a key) = %v; want %v", err, os.ErrExist)
+	}
+	if moved, err := ParseKey(strings.Replace(second.fileText(), rotation, beforeRotation, 1)); err != nil || moved.Fingerprint() == second.Fingerprint() {
+		t.Errorf("ParseKey(another time) = %v; want another fingerprint", err)
+	}
+	for _, line := range []string{testKey, "2027-01-01T00:00:00Z 00", beforeRotation + " " + testKey} {
+		if _, err := ParseKey(rotatedKey + "from " + line); !errors.Is(err, ErrKey) || strings.Contains(err.Error(), testKey) {
+			t.Errorf("ParseKey(… from %s) = %v; want it refused, and no secret quoted", line, err)
+		}
+	}
+}
