@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -148,6 +149,11 @@ func (c *client) do(ctx context.Context, method string, query url.Values, body [
 	for i, s := range segments {
 		if s == "" {
 			return nil, usagef("an argument is empty")
+		}
+		if s == "." || s == ".." || s == "/" { // routers and proxies take these for parts of the path
+			withKey := url.Values{"key": {s}}
+			maps.Copy(withKey, query)
+			s, query = "-", withKey
 		}
 		segments[i] = url.PathEscape(s)
 	}
