@@ -31,6 +31,9 @@ func (g *group) unfinished() string {
 	if l == nil || !l.ready() {
 		return "no leader that reads all partitions"
 	}
+	if l.leap != 0 {
+		return "the clock of its leader is wrong"
+	}
 	for _, r := range g.replicas {
 		if !r.up || r.applied < len(g.log) {
 			return fmt.Sprintf("replica %d has applied %d of %d", r.id, r.applied, len(g.log))

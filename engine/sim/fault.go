@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/state"
 )
 
@@ -12,7 +13,7 @@ var wallOnly = []string{
 	"command answered", "command retried", "offset out of range", "range refused", "entry for timers alone",
 	"retention below the position", "retention passes the position", "gap skipped", "gap accepted by command", "gap refused",
 	"partition added", "topic made anew", "topic made anew accepted by command", "topic made anew is read",
-	"halt", "halt skipped", "replica upgraded", "feature level raised",
+	"halt", "halt skipped", "replica upgraded", "feature level raised", "clock of a leader is 40 days ahead",
 }
 
 // everywhere lists the faults and rare paths of any number of groups.
@@ -30,6 +31,7 @@ var everywhere = []string{
 	"sink opened", "sink fenced", "sink could not be opened", "transaction failed", "outcome unknown: committed",
 	"outcome unknown: late or never", "deposed leader delivers before it is fenced",
 	"replica upgraded", "feature level raised",
+	"clock of a leader is 40 days ahead", "another cluster of the name delivers", "progress lost", "progress repaired",
 }
 
 // acrossGroups lists those that need several groups.
@@ -151,6 +153,22 @@ func (g *group) jumpClock() {
 	g.w.fastest += max(by, 0)
 	g.w.tracef("g%d r%d: the clock jumps by %d us", g.id, l.r.id, by)
 	l.drive()
+}
+
+// leapClock lets a leadership begin, now and then, with a clock that is far ahead for some
+// seconds. Log time must not follow it.
+func (l *leadership) leapClock() {
+	w := l.w
+	if w.cfg.Clock != core.ClockWall || w.off(Clocks) || l.r.core.LogTime() == 0 || !w.chance(10) {
+		return
+	}
+	w.count("clock of a leader is 40 days ahead")
+	l.leap = 40 * state.Day
+	w.after(w.between(state.Second, 3*state.Second), func() {
+		if l.r.g.leader == l {
+			l.r.g.elect()
+		}
+	})
 }
 
 // heal ends all trouble; from now on everything must get done.

@@ -84,7 +84,7 @@ func (k *kafka) produce(in Input) {
 		p.end += 1 + k.w.content.Int64N(3)
 		k.w.count("hole in an input")
 	}
-	r := connectors.RawRecord{Offset: p.end, Value: in.Value}
+	r := connectors.RawRecord{Offset: p.end, Value: in.Value, Time: k.w.now}
 	if in.Value == nil {
 		for i := range in.Events {
 			k.w.typed(&in.Events[i])

@@ -17,12 +17,14 @@ const (
 	Moves     = "moves"     // of shards
 	Upgrades  = "upgrades"  // to the next feature level, of some replicas before others
 
-	Recoveries = "recoveries" // of a cluster that has lost most of its nodes
+	Twins          = "twins"      // another cluster of the same name on the same Kafka
+	ProgressLosses = "progress"   // the progress topic deleted or shortened
+	Recoveries     = "recoveries" // of a cluster that has lost most of its nodes
 )
 
 // Kinds lists all kinds of what goes wrong.
 func Kinds() []string {
-	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Recoveries}
+	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Recoveries}
 }
 
 // off reports whether a kind is switched off.

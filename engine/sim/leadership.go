@@ -17,6 +17,7 @@ type leadership struct {
 	life   uint64 // incarnation of the cluster
 	alive  bool   // false once the replica knows that it is over, or is dead
 	tenure *leader.Tenure
+	leap   state.Time // by which its wall clock is wrong, beside the skew of its replica
 
 	readers   map[connectors.PartitionID]*reader
 	inputs    []*partition // what the group reads
@@ -43,7 +44,7 @@ func (l *leadership) stop() {
 }
 
 // now is the replica's clock.
-func (l *leadership) now() state.Time { return l.w.now + l.r.skew }
+func (l *leadership) now() state.Time { return l.w.now + l.r.skew + l.leap }
 
 // ready reports whether all partitions of the group are being read.
 func (l *leadership) ready() bool { return l.alive && l.tenure != nil && l.added }
@@ -59,10 +60,13 @@ func (l *leadership) serve() {
 // begin starts the tenure: the first record of the term has been applied.
 func (l *leadership) begin() {
 	g, c := l.r.g, l.r.core
+	l.leapClock()
+	start := leader.Read(c)
+	start.Now = l.now()
 	l.tenure = leader.New(leader.Config{
-		Clock: l.w.cfg.Clock, Codec: l.w.codec, First: l.w.kafka.first, Gap: l.w.kafka.gap, Slots: slots, Incarnation: l.life, Shards: l.w.cfg.Shards,
+		Clock: l.w.cfg.Clock, Codec: l.w.codec, First: l.w.kafka.first, Gap: l.w.kafka.gap, Slots: slots, ChecksProgress: true, Incarnation: l.life, Shards: l.w.cfg.Shards,
 		Limits: leader.Limits{BufferBytes: 4 << 10, EntryBytes: 600, BatchRecords: 20, OutboxRecords: 20 / l.w.cfg.Groups},
-	}, leader.Read(c))
+	}, start)
 	l.w.tracef("g%d r%d begins tenure %d at %d", g.id, l.r.id, l.term, l.r.applied)
 	for _, mv := range c.Moves() {
 		l.w.count("move resumed: " + mv.Phase)
@@ -111,12 +115,14 @@ func (l *leadership) drive() {
 		l.propose(e)
 	}
 	switch op := l.tenure.Delivery.Next(l.now()); op.Kind {
-	case leader.OpOpen:
+	case leader.OpCheck:
+		l.checkProgress()
+	case leader.OpOpen, leader.OpRepair:
 		l.openSink(op)
 	case leader.OpSend:
 		l.send(op)
 	}
-	if l.tenure.Delivery.State() == leader.Stopped && l.r.g.leader == l {
+	if l.tenure.Delivery.State() == leader.Stopped && l.r.g.leader == l && !l.progressAlarm() {
 		l.w.failf("g%d: delivery stopped: %s", l.r.g.id, l.tenure.Delivery.Why())
 	}
 	for _, lane := range l.tenure.Lanes.Next(l.now()) {
@@ -135,7 +141,7 @@ func (l *leadership) wakeLater() {
 	if at == 0 {
 		return
 	}
-	due := max(at-l.r.skew, l.w.now+state.Millisecond)
+	due := max(at-l.r.skew-l.leap, l.w.now+state.Millisecond)
 	if l.wakes > l.w.now && l.wakes <= due {
 		return
 	}

@@ -22,19 +22,14 @@ type output struct {
 	emitted  []string        // ids of the records that were decided, or left over, in order
 	resent   map[string]bool // what was left over: it may be on Kafka already
 	epochs   []int
-	progress []progressRecord
-	end      int64
-}
-
-type progressRecord struct {
-	offset  int64
-	through map[uint16]uint64
+	progress progressLog
 }
 
 // producer is a leader's handle on the transactional ids: the epochs it got.
 type producer struct {
-	out    *output
-	epochs []int
+	out     *output
+	epochs  []int
+	written int64 // offset behind the last progress that it has seen
 }
 
 // fence ends all transactions of lives that are over.
@@ -57,10 +52,10 @@ func (l *leadership) openSink(op leader.Op) {
 	}
 	l.w.count("sink opened")
 	l.sink = producer{out: out, epochs: make([]int, slots)}
-	l.initSlot(out, 0, op.From)
+	l.initSlot(out, 0, op)
 }
 
-func (l *leadership) initSlot(out *output, slot int, from int64) {
+func (l *leadership) initSlot(out *output, slot int, op leader.Op) {
 	life := l.r.life
 	l.w.after(l.w.between(50, 3*state.Millisecond), func() {
 		switch {
@@ -69,13 +64,16 @@ func (l *leadership) initSlot(out *output, slot int, from int64) {
 		case l.w.broken(60), l.w.now < l.w.kafka.away:
 			l.w.count("sink could not be opened")
 			l.opened(leader.Progress{}, errBroker)
+		case slot == slots && op.Kind == leader.OpRepair:
+			l.repairProgress(out, op)
 		case slot == slots:
-			l.opened(out.read(from), nil)
+			l.sink.written = out.progress.end
+			l.opened(out.progress.read(out.ownLife(), op.From))
 		default:
 			out.fence()
 			out.epochs[slot]++
 			l.sink.epochs[slot] = out.epochs[slot]
-			l.initSlot(out, slot+1, from)
+			l.initSlot(out, slot+1, op)
 		}
 	})
 }
@@ -86,20 +84,6 @@ func (l *leadership) opened(p leader.Progress, err error) {
 		l.tenure.Opened(p, err, l.now())
 		l.drive()
 	}
-}
-
-// read is the progress topic from an offset on, as read_committed shows it.
-func (o *output) read(from int64) leader.Progress {
-	p := leader.Progress{Through: map[uint16]uint64{}, Offset: o.end}
-	for _, rec := range o.progress {
-		if rec.offset < from {
-			continue
-		}
-		for shard, through := range rec.through {
-			p.Through[shard] = through
-		}
-	}
-	return p
 }
 
 // send runs one transaction. What the leader hears and what the broker does can
@@ -123,8 +107,11 @@ func (l *leadership) send(op leader.Op) {
 			}
 			return 0, connectors.ErrFenced
 		}
+		if out.progress.lost(l.sink.written) {
+			return 0, errProgressLost
+		}
 		l.w.commitOutput(out, l, op)
-		return out.end, nil
+		return out.progress.end, nil
 	}
 	l.w.after(l.w.between(200, 4*state.Millisecond), func() {
 		back := l.w.between(50, state.Millisecond)
@@ -158,12 +145,7 @@ func (w *world) commitOutput(out *output, l *leadership, op leader.Op) {
 	if out.life != w.life {
 		w.count("lost node delivers before it is fenced")
 	}
-	through := make(map[uint16]uint64, len(op.Through))
-	for s, n := range op.Through {
-		through[s] = n
-	}
-	out.progress = append(out.progress, progressRecord{offset: out.end, through: through})
-	out.end += 2 // the record and the transaction's marker
+	l.sink.written = out.progress.write(out.ownLife(), op.Through)
 	w.tracef("g%d transaction on slot %d: %d records", out.group, op.Slot, len(op.Records))
 	for _, rec := range op.Records {
 		w.kafka.records, w.kafka.by = append(w.kafka.records, rec), append(w.kafka.by, out)

@@ -66,6 +66,10 @@ func (w *world) attend() {
 		case l == nil || !l.alive:
 		case l.tenure != nil:
 			l.accept()
+			if l.progressAlarm() {
+				l.tenure.RequestRepair()
+				l.drive()
+			}
 		case l.r.core.Halted() != nil:
 			g.skip(l)
 		}

@@ -152,6 +152,7 @@ func (w *world) start() {
 	w.after(state.Second, w.attend)
 	w.faults()
 	w.changes()
+	w.disturbProgress()
 	w.moveShards()
 	w.upgrades()
 	w.loseNodes()
