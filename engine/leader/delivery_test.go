@@ -84,7 +84,7 @@ func TestDeliveryErrors(t *testing.T) {
 		{name: "above the end", open: Progress{Through: map[uint16]uint64{1: 4}}, state: Stopped,
 			why: "progress topic: shard 1 is at 4, but its outbox ends at 3"},
 		{name: "below the acknowledged", open: Progress{Through: map[uint16]uint64{2: 4}}, state: Stopped,
-			why: "progress topic: shard 2 is at 4, but 5 was acknowledged"},
+			why: "progress topic: shard 2 is at 4, but 5 was acknowledged: progress is lost"},
 		{name: "unknown shard", open: Progress{Through: map[uint16]uint64{8: 1}}, state: Stopped,
 			why: "progress topic: shard 8 is at 1, but its outbox is empty"},
 		{name: "open fails", err: busy, state: Waiting, why: "busy"},

@@ -51,8 +51,9 @@ func TestMessagesBringTheirLogTime(t *testing.T) {
 	}
 	if l := newTestTenure(func(_ *Config, s *Start) {
 		s.Lanes = []core.LaneOut{{From: 9, To: 1, Number: 1, Message: &core.Message{}}}
-	}).Lanes.Next(sec(100)); len(l) != 1 || l[0].Reached != 0 {
-		t.Errorf("lanes = %+v; want one without a log time, as clocks are the groups' own", l)
+		s.LogTime = sec(9)
+	}).Lanes.Next(sec(100)); len(l) != 1 || l[0].Reached != sec(9) {
+		t.Errorf("lanes = %+v; want one with the sender's log time under the wall clock too", l)
 	}
 }
 

@@ -57,6 +57,7 @@ func TestGap(t *testing.T) {
 	expectOnce(t, b.Addr(), "a", 50) // the other two partitions go on
 	var in connectors.InputStatus
 	eventually(t, "the stop", func() (ok bool) { in, ok = r.inputState("stopped: retention"); return ok })
+	r.awaitAlarm("input_stopped", false)
 	if in.Partition != 0 || in.Next != 10 || !strings.Contains(in.State, "10-14") {
 		t.Errorf("stopped input is %+v; want partition 0 at 10, with 10-14 gone", in)
 	}
