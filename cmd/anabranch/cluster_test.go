@@ -42,7 +42,7 @@ retail.sales          2     7    9       7        6           1             0  r
 2. node n3 does not answer: connection refused
    -> start it if its process is gone (the end of its log says why), else look at the way to 10.0.0.3:8471; fewer nodes are sound than a majority: stop none
 `
-	if code != exitDone || out != want {
+	if code != exitFound || out != want {
 		t.Errorf("cluster status = %d: %s\n%swant\n%s", code, errs, out, want)
 	}
 }
@@ -180,5 +180,23 @@ func TestKeyCreate(t *testing.T) {
 	}
 	if code, _, errs := run(t, "key", "create", path); code != exitFailed || !strings.Contains(errs, "is there already") {
 		t.Errorf("key create again = %d: %s", code, errs)
+	}
+}
+
+func TestStatusShowsAlarms(t *testing.T) {
+	for _, tt := range []struct {
+		node string
+		code int
+	}{
+		{`"ready":true,"alarms":[{"code":"c","message":"what","action":"do"}]`, exitDone},
+		{`"ready":false,"not_ready":"what; do","alarms":[{"code":"c","message":"what","action":"do","critical":true}]`, exitFound},
+	} {
+		server := answering(t, 200, `{"node":"n1","ready":true,"nodes":[{"node":"n1","ready":true},{"node":"n2",`+tt.node+`}]}`, nil)
+		if code, out, _ := run(t, "cluster", "status", "--addr", server); code != tt.code || !strings.HasSuffix(out, "\n1. node n2: what\n   -> do\n") {
+			t.Errorf("cluster status = %d:\n%s\nwant %d and the alarm, once", code, out, tt.code)
+		}
+		if code, _, _ := run(t, "cluster", "status", "-o", "json", "--addr", server); code != tt.code {
+			t.Errorf("cluster status -o json = %d; want %d", code, tt.code)
+		}
 	}
 }

@@ -53,6 +53,12 @@ type nodeStatus struct {
 	Groups                                 []groupStatus
 }
 
+// failing reports whether a member says that it is not ready. Scripts ask for the status
+// before they form a cluster, and while a node is away: neither is a failure of the command.
+func (n nodeStatus) failing() bool {
+	return !n.Ready && n.Unreachable == "" && !strings.HasPrefix(n.NotReady, "waiting for cluster init")
+}
+
 // groupStatus is a group, as one of its replicas sees it.
 type groupStatus struct {
 	Group, Voters         int
@@ -82,7 +88,7 @@ BEHIND is how many entries of the log a replica has yet to apply, CLOCK how far 
 clock is ahead of that of the asked one, LEVEL the highest feature level that its build
 knows.
 
-The exit code is 3 unless every node answers and is ready, as its /readyz says.`,
+The exit code is 3 if a member answers that it is not ready, as its /readyz does.`,
 		Example: "  anabranch cluster status --addr localhost:8470",
 		Args:    cobra.NoArgs,
 	}
@@ -96,8 +102,8 @@ The exit code is 3 unless every node answers and is ready, as its /readyz says.`
 			s.askReaders(cmd.Context(), c)
 			return statusTables(w, s)
 		})
-		if err == nil && s.notReady() != "" {
-			return &foundError{"not all nodes are ready"}
+		if i := slices.IndexFunc(s.Nodes, nodeStatus.failing); i >= 0 && err == nil {
+			return &foundError{"node " + s.Nodes[i].Node + " is not ready"}
 		}
 		return err
 	}
