@@ -32,6 +32,11 @@ groups:
               or sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"}) * 0) > 0
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has stopped to deliver"}
+      - alert: AnabranchCriticalAlarm
+        expr: max by (job) (anabranch_node_alarms{level="critical"}) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations: {summary: "{{ $labels.job }}: a node has a critical alarm"}
       - alert: AnabranchDeliveryLate
         expr: min by (job, group) (anabranch_outbox_age_seconds) > 60
         for: 1m
