@@ -52,7 +52,7 @@ func (m mark) number() int64 { return m.round<<roundBits | m.offset }
 // readProgress reads what transactions of this incarnation have committed, from
 // an offset on. It comes after all slots are initialised, so no transaction of
 // ours is open any more.
-func (s *Sink) readProgress(ctx context.Context, from int64, create bool) (connectors.Progress, error) {
+func (s *Sink) readProgress(ctx context.Context, from int64, create, repair bool) (connectors.Progress, error) {
 	progress := connectors.Progress{Through: map[uint16]uint64{}, Offset: from}
 	fetcher, err := NewFetcher(s.cfg)
 	if err != nil {
@@ -62,15 +62,14 @@ func (s *Sink) readProgress(ctx context.Context, from int64, create bool) (conne
 	if err := s.findProgress(ctx, fetcher, create); err != nil {
 		return progress, err
 	}
-	id, start, end, err := s.progressBounds(ctx, fetcher)
+	if repair {
+		if err := s.abortHanging(ctx); err != nil {
+			return progress, err
+		}
+	}
+	id, start, end, err := s.progressBounds(ctx, fetcher, max(from, s.next))
 	if err != nil {
 		return progress, err
-	}
-	if s.topicID != "" && s.topicID != id.TopicID {
-		return progress, s.lost("topic %s was made anew", id.Topic)
-	}
-	if written := max(from, s.next); written > end {
-		return progress, s.lost("%s partition %d ends at %d, but progress was acknowledged up to %d", id.Topic, id.Partition, end, written)
 	}
 	progress.Offset = max(from, start) // a compacted topic loses only what was replaced
 	fetcher.Assign(id, progress.Offset)
@@ -164,7 +163,7 @@ func missing(err error) bool {
 
 // progressBounds waits until nothing in our partition of the progress topic is undecided:
 // behind an open transaction, committed progress would be invisible.
-func (s *Sink) progressBounds(ctx context.Context, f *Fetcher) (id connectors.PartitionID, start, end int64, err error) {
+func (s *Sink) progressBounds(ctx context.Context, f *Fetcher, written int64) (id connectors.PartitionID, start, end int64, err error) {
 	topic := s.progressTopic()
 	infos, err := f.Describe(ctx, []string{topic})
 	if err != nil {
@@ -175,17 +174,30 @@ func (s *Sink) progressBounds(ctx context.Context, f *Fetcher) (id connectors.Pa
 	}
 	id = connectors.PartitionID{Topic: topic, TopicID: infos[0].TopicID, Partition: s.group}
 	start = infos[0].Starts[s.group]
+	if s.topicID != "" && s.topicID != id.TopicID {
+		return id, 0, 0, s.lost("topic %s was made anew", topic)
+	}
 	// Whoever has it open, the broker ends it: ours soon, another's after 15 minutes
 	// at most by default. Meanwhile an error says what is waited for.
 	ctx, cancel := context.WithTimeout(ctx, 2*s.cfg.TransactionTimeout+settleTimeout)
 	defer cancel()
-	for tries := 1; ; tries++ {
+	for began, tries := time.Now(), 1; ; tries++ {
 		stable, last, err := ends(ctx, f.adm, id)
 		if err != nil {
 			return id, 0, 0, err
 		}
-		if stable == last {
+		if tries == 1 {
+			end = last // what another cluster begins later hides nothing of ours
+		}
+		switch overdue := time.Since(began) > s.cfg.goneAfter; {
+		case last < written && overdue:
+			return id, 0, 0, s.lost("%s partition %d ends at %d, but progress was acknowledged up to %d", topic, s.group, last, written)
+		case stable >= max(end, written):
 			return id, start, stable, nil
+		case overdue:
+			if err := s.checkHanging(ctx, f.adm, id); err != nil {
+				return id, 0, 0, err
+			}
 		}
 		select {
 		case <-ctx.Done():

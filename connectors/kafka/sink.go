@@ -118,7 +118,7 @@ func (s *Sink) open(ctx context.Context, from mark, anew bool) (connectors.Progr
 	if anew {
 		from.offset = 0
 	}
-	progress, err := s.readProgress(ctx, from.offset, anew || first)
+	progress, err := s.readProgress(ctx, from.offset, anew || first, anew)
 	if err != nil {
 		s.Close()
 		return connectors.Progress{}, fmt.Errorf("group %d: read progress: %w", s.group, err)

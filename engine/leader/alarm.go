@@ -10,7 +10,7 @@ import (
 
 const (
 	stuckLimit  = 30 * state.Second // without a record delivered, while some wait
-	alarmMemory = state.Minute      // how long fences and another cluster's writes count
+	alarmMemory = state.Minute      // how long fences count
 	fenceLimit  = 3                 // fences within that time; a change of leader explains one or two
 	aheadLimit  = state.Hour        // of log time before the wall clock, beyond which that is critical
 )
@@ -36,7 +36,7 @@ func (d *Delivery) alarms(now state.Time) (list []connectors.Alarm) {
 		critical("delivery_stalled", fmt.Sprintf("nothing was delivered for %s, %d records wait", formatSpan(now-d.stuckSince), len(d.queue)),
 			"look at the brokers, and at the way to them; records leave when Kafka is back, do not restart nodes")
 	}
-	if w := &d.watch; w.twin != "" && now-w.twinSeen < alarmMemory {
+	if w := &d.watch; w.twin != "" && w.checked-w.twinSeen < checkWhenBusy {
 		list = append(list, connectors.Alarm{Code: "cluster_name_shared", Message: "another cluster of this name delivers to this Kafka, with the id " + w.twin,
 			Action: "if both use the same topics, consumers get the decisions of both: stop one, or give it other topics and another name"})
 	}
