@@ -14,6 +14,7 @@ type Builder struct {
 	topics     map[string]*Topic
 	broadcasts map[*operators.ReadPort]*operators.PublicationPort
 	asides     map[link]bool
+	released   []string
 }
 
 // link is a connection.

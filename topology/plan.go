@@ -13,7 +13,8 @@ type Plan struct {
 	Stages  []*Stage // in the order they were added
 	Inputs  []*Input
 	Sinks   []*SinkLink
-	Topics  []Topic // every input and output topic alias, sorted
+	Topics  []Topic  // every input and output topic alias, sorted
+	Retired []string // see [Retired]
 	inputs  map[string]*Input
 	ins     map[uint32]*operators.InPort
 	outs    map[uint32]*operators.OutPort

@@ -26,6 +26,7 @@ func (b *Builder) Build() (*Plan, error) {
 	b.index()
 	b.checkPorts()
 	b.checkTables()
+	b.checkNames()
 	b.clocks()
 	b.topic(DeadLetterTopic, false)
 	for _, i := range b.plan.Inputs {

@@ -128,7 +128,7 @@ func (g *Group) BeginCopy(id string) (Copy, error) {
 		return Copy{}, fmt.Errorf("%w: group %d keeps %d snapshots that are being fetched", connectors.ErrOverloaded, g.cfg.Core.Group, maxBackups)
 	}
 	b := &backup{dir: filepath.Join(g.cfg.Dir, backupDir, id), done: make(chan struct{}), used: time.Now()}
-	if err := faultdisk.MkdirAll(filepath.Dir(b.dir), 0o755); err != nil {
+	if err := faultdisk.MkdirAll(filepath.Dir(b.dir), 0o700); err != nil {
 		return Copy{}, err
 	}
 	wait, err := g.beginCopy(b)

@@ -120,6 +120,10 @@ func (g *Group) extract() error {
 	if err := g.snaps.Extract(incoming); err != nil {
 		return err
 	}
+	// Whoever sent the snapshot may have other stages.
+	if err := faultdisk.RemoveAll(filepath.Join(g.cfg.Dir, topologyFile)); err != nil {
+		return err
+	}
 	return replaceDir(incoming, g.stateDir())
 }
 
@@ -137,8 +141,11 @@ func (g *Group) openStore() (store Store, c *core.Core, err error) {
 	if store, err = g.cfg.OpenStore(g.stateDir(), false); err != nil {
 		return nil, nil, fmt.Errorf("state: %w", err)
 	}
-	c, err = core.New(g.cfg.Core, store)
-	return store, c, err
+	// The core comes first: tables of a level that is not known are no fault of the topology.
+	if c, err = core.New(g.cfg.Core, store); err != nil {
+		return store, nil, err
+	}
+	return store, c, g.checkTopology(store)
 }
 
 // writeBehind is a store that writes.

@@ -99,6 +99,9 @@ func (s *Seeding) begin(ctx context.Context, store Store, out *Seeded) (err erro
 	if err != nil {
 		return err
 	}
+	if err := refuseUnknownRows(store, s.Core.Plan, nil); err != nil {
+		return err
+	}
 	index, term := s.Index, s.Term
 	if s.Replay != nil {
 		if index, term, err = s.Replay(c, store.Applied()); err != nil {
@@ -120,7 +123,7 @@ func (s *Seeding) begin(ctx context.Context, store Store, out *Seeded) (err erro
 	out.Placements = c.Placements()
 	c.BeginIncarnation(out.Index, s.Lanes)
 	dir := filepath.Join(s.Dir, seedDir)
-	if err := faultdisk.MkdirAll(dir, 0o755); err != nil {
+	if err := faultdisk.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	wait, err := store.BeginCheckpoint(filepath.Join(dir, seedState))

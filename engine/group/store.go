@@ -21,6 +21,8 @@ type Store interface {
 	// View returns the whole store as it was after the last entry committed
 	// before the call. It is safe for any goroutine.
 	View(ctx context.Context) (state.Reader, error)
+	// ScanKeys tells the stage and the table of every row on the disk, also before Run.
+	ScanKeys(fn func(state.StageID, state.TableID)) error
 	// BeginCheckpoint asks for a copy of the state in dir, which must not
 	// exist, at exactly the index committed last. The caller holds applies
 	// back; wait, which must be called, returns beside later applies once the

@@ -1,0 +1,108 @@
+package group
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/stored"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// ErrTopologyChanged: the state has rows of a stage or a table that the plan lacks. Nothing
+// is wrong with the files.
+var ErrTopologyChanged = errors.New("a stage or a table was renamed or removed")
+
+// topologyFile lists the stages and tables that the state was last opened with. It spares
+// reading all keys at each start, and gives names to ids. The rows decide, not the list: a
+// node may go back from a build whose new tables are still empty.
+const topologyFile = "topology.json"
+
+type topologyNames struct {
+	Names []string `json:"names"`
+}
+
+var topologyFormat = stored.Format{VersionIn: "version", Version: 1, First: 1}
+
+// checkTopology refuses a state with rows that the plan has no place for.
+func (g *Group) checkTopology(store Store) error {
+	path, names := filepath.Join(g.cfg.Dir, topologyFile), storedNames(g.cfg.Core.Plan)
+	var before topologyNames
+	text, err := faultdisk.ReadFile(path)
+	if err == nil {
+		_, err = topologyFormat.Read(text, &before)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		g.cfg.Log.Warn("list of stages and tables is made anew", "file", path, "err", err)
+	}
+	if slices.Equal(before.Names, names) {
+		return nil
+	}
+	if err := refuseUnknownRows(store, g.cfg.Core.Plan, before.Names); err != nil {
+		return err
+	}
+	o, err := topologyFormat.Write(topologyNames{names}, nil)
+	if err != nil {
+		return err
+	}
+	return writeSynced(path, o.Indented())
+}
+
+// storedNames are all that rows may be stored under, sorted.
+func storedNames(plan *topology.Plan) []string {
+	names := slices.Concat(plan.Names(), plan.Retired)
+	for _, t := range core.Tables(plan) {
+		names = append(names, t.Stage, t.Stage+"/"+t.Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func namesByID(names []string) map[uint32]string {
+	byID := map[uint32]string{}
+	for _, name := range names {
+		byID[state.IDOf(name)] = name
+	}
+	return byID
+}
+
+// refuseUnknownRows reads all keys. formerNames are for the error.
+func refuseUnknownRows(store Store, plan *topology.Plan, formerNames []string) error {
+	type owner struct{ stage, table uint32 } // without a table if the stage is unknown
+	known, retired, rows := namesByID(storedNames(plan)), namesByID(plan.Retired), map[owner]int{}
+	err := store.ScanKeys(func(stage state.StageID, table state.TableID) {
+		switch o := (owner{uint32(stage), uint32(table)}); {
+		case known[o.stage] == "":
+			rows[owner{stage: o.stage}]++
+		case known[o.table] == "" && retired[o.stage] == "":
+			rows[o]++
+		}
+	})
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	former := namesByID(formerNames)
+	name := func(id uint32) string {
+		if former[id] == "" {
+			return fmt.Sprintf("%#08x (state.IDOf its name)", id)
+		}
+		return fmt.Sprintf("%q", former[id])
+	}
+	var list []string
+	for o, n := range rows {
+		if o.table == 0 {
+			list = append(list, fmt.Sprintf("stage %s (rows: %d)", name(o.stage), n))
+		} else {
+			list = append(list, fmt.Sprintf("table %s of stage %q (rows: %d)", name(o.table), known[o.stage], n))
+		}
+	}
+	slices.Sort(list)
+	return fmt.Errorf("%w: topology %s lacks %s: run a build with the former names, or give the rows up with topology.Retired",
+		ErrTopologyChanged, plan.Name, strings.Join(list, ", "))
+}

@@ -1,0 +1,43 @@
+package topology
+
+import (
+	"slices"
+	"strings"
+)
+
+// Rows are stored under hashes of the names of their stage and table, so a stage or a table
+// with another name is another one, and empty. Names here are "stage" or "stage/table".
+
+// Released names stages and tables that users have rows of. Build refuses a topology in
+// which one is neither there nor [Retired].
+func Released(b *Builder, names ...string) { b.released = append(b.released, names...) }
+
+// Retired gives up stages, with all their tables, or single tables. Their rows stay on disk,
+// unread. Without it a node refuses a state with rows that its topology has no place for.
+func Retired(b *Builder, names ...string) { b.plan.Retired = append(b.plan.Retired, names...) }
+
+// Names lists all stages and tables.
+func (p *Plan) Names() (names []string) {
+	for _, s := range p.Stages {
+		names = append(names, s.Name)
+	}
+	for _, t := range p.Tables() {
+		names = append(names, t.Stage+"/"+t.Name)
+	}
+	return names
+}
+
+func (b *Builder) checkNames() {
+	names, retired := b.plan.Names(), b.plan.Retired
+	for _, name := range b.released {
+		stage, _, _ := strings.Cut(name, "/")
+		if !slices.Contains(names, name) && !slices.Contains(retired, name) && !slices.Contains(retired, stage) {
+			b.faultf("%q: was released and is missing: keep its name, or give its rows up with topology.Retired", name)
+		}
+	}
+	for _, name := range retired {
+		if slices.Contains(names, name) {
+			b.faultf("%q: is retired and in use", name)
+		}
+	}
+}
