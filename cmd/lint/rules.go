@@ -60,6 +60,7 @@ var layers = []struct {
 	{"internal/apachekafka", []string{"internal/heldport"}},
 	{"internal/fit/...", []string{"state", "operators/..."}},
 	{"internal/stored/...", []string{"internal/stored"}},
+	{"internal/releaselog", []string{"state/...", "topology", "engine/core", "connectors/wire"}},
 	{"internal/...", nil},
 	{"engine/app", []string{"connectors/...", "engine/node", "internal/assembly", "topology"}},
 	{"engine/app/apptest", []string{"engine/app", "connectors/..."}},

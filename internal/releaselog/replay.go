@@ -1,0 +1,132 @@
+// Package releaselog keeps logs that releases have applied, with the digest of all rows
+// after every entry, and holds this build to them. Outgoing records and messages between
+// groups are rows too. A build that makes other bytes of a released feature level would be
+// taken for damaged beside the release, so a recording is never made anew to make a test
+// pass: the change goes behind the next level.
+//
+// It is for tests. Start at [Replay]; record.sh makes the recordings of a release.
+package releaselog
+
+import (
+	"compress/gzip"
+	"embed"
+	"encoding/gob"
+	"fmt"
+	"io"
+	"io/fs"
+	"strings"
+	"testing"
+
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+	"anabranch.dev/state/codec"
+	"anabranch.dev/state/memstate"
+	"anabranch.dev/topology"
+)
+
+//go:embed testdata
+var recordings embed.FS
+
+// step is one entry of one of a recording's logs.
+type step struct {
+	Log    int
+	Setup  *setup // with a log's first entry
+	Index  uint64
+	Entry  []byte
+	Digest uint32
+}
+
+// setup is what the replicas of a group agree on, but for the plan.
+type setup struct {
+	Group, Groups int
+	GroupOf       []int // by shard
+	Clock         core.Clock
+	Lateness      state.Time
+}
+
+type replica struct {
+	core  *core.Core
+	store *memstate.Store
+}
+
+func newReplica(plan *topology.Plan, s *setup) (*replica, error) {
+	store := memstate.New(core.Tables(plan), codec.New())
+	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: len(s.GroupOf), Group: s.Group, Groups: s.Groups, Incarnation: 1,
+		GroupOf: func(shard state.Shard) int { return s.GroupOf[shard] }, Clock: s.Clock, Lateness: s.Lateness, Fields: wire.Fields}, store)
+	return &replica{c, store}, err
+}
+
+func (r *replica) apply(s *step) (digest uint32, out *core.Output, err error) {
+	var e core.Entry
+	if err := codec.New().Decode(s.Entry, &e); err != nil {
+		return 0, nil, err
+	}
+	out = r.core.Apply(s.Index, &e)
+	r.store.Digests(func(_ uint64, shards []state.ShardDigest) {
+		for _, shard := range shards {
+			digest += uint32(shard.Digest.Lo)
+		}
+	})
+	return digest, out, nil
+}
+
+// Replay applies what each release has recorded under a name, and fails at the first entry
+// after which rows differ from the release's.
+func Replay(t *testing.T, name string, plan *topology.Plan) {
+	t.Helper()
+	paths, err := fs.Glob(recordings, "testdata/*/"+name+".gz")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("recordings of %s = %v, %v; want some", name, paths, err)
+	}
+	for _, path := range paths {
+		entries, err := replayFile(path, plan)
+		if err != nil || entries == 0 {
+			t.Fatalf("%s, after %d equal entries: %v", path, entries, err)
+		}
+		t.Logf("%s: equal after each of %d entries", path, entries)
+	}
+}
+
+func replayFile(path string, plan *topology.Plan) (entries int, err error) {
+	f, err := recordings.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer f.Close() // only read
+	z, err := gzip.NewReader(f)
+	if err != nil {
+		return 0, err
+	}
+	replicas := map[int]*replica{}
+	for steps := gob.NewDecoder(z); ; entries++ {
+		var s step
+		if err = steps.Decode(&s); err == io.EOF {
+			return entries, nil
+		}
+		if err == nil && s.Setup != nil {
+			replicas[s.Log], err = newReplica(plan, s.Setup)
+		}
+		if err != nil {
+			return entries, err
+		}
+		digest, out, err := replicas[s.Log].apply(&s)
+		if err != nil {
+			return entries, fmt.Errorf("log %d, entry %d: %w", s.Log, s.Index, err)
+		}
+		if digest != s.Digest {
+			return entries, fmt.Errorf("log %d, entry %d: rows differ from the release's at feature level %d: put the change behind the next level\n%s",
+				s.Log, s.Index, out.Level, describeStep(&s, out))
+		}
+	}
+}
+
+// describeStep shows the words in an entry, and the records that came of it here.
+func describeStep(s *step, out *core.Output) string {
+	words := strings.FieldsFunc(string(s.Entry), func(r rune) bool { return r <= ' ' || r > '~' })
+	text := fmt.Sprintf("entry: %.600s", strings.Join(words, " "))
+	for _, r := range out.Records {
+		text += fmt.Sprintf("\n%s: %.600s", r.Type, fmt.Sprintf("%+v", r.Payload.Value))
+	}
+	return text
+}

@@ -1,0 +1,33 @@
+package releaselog
+
+import (
+	"strings"
+	"testing"
+
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail"
+)
+
+// Recordings of operators that have a plan of their own are replayed beside their stories.
+func TestReleasedLogs(t *testing.T) {
+	plan, err := retail.Plan()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"allocation", "policy", "receipt", "reference", "retail", "shop", "shop-replay"} {
+		t.Run(name, func(t *testing.T) { Replay(t, name, plan) })
+	}
+}
+
+func TestChangedRowsAreFound(t *testing.T) {
+	plan, err := retail.Plan()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, table := range plan.Stage(retail.StageAllocation).Decl.Tables {
+		table.Lifetime += state.Day
+	}
+	if _, err := replayFile("testdata/505d02b/allocation.gz", plan); err == nil || !strings.Contains(err.Error(), "rows differ") {
+		t.Errorf("replay with orders that are kept a day longer = %v; want rows to differ", err)
+	}
+}

@@ -1,0 +1,12 @@
+package action_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/releaselog"
+)
+
+func TestReleasedLogs(t *testing.T) {
+	releaselog.Replay(t, "action", plan(t))
+	releaselog.Replay(t, "action-persons", planOf(t, persons))
+}

@@ -1,0 +1,11 @@
+package capacity_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/releaselog"
+)
+
+func TestReleasedLogs(t *testing.T) {
+	releaselog.Replay(t, "capacity", plan(t))
+}

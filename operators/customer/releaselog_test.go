@@ -1,0 +1,11 @@
+package customer_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/releaselog"
+)
+
+func TestReleasedLogs(t *testing.T) {
+	releaselog.Replay(t, "customer", planOf(t))
+}

@@ -1,0 +1,11 @@
+package presence_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/releaselog"
+)
+
+func TestReleasedLogs(t *testing.T) {
+	releaselog.Replay(t, "presence", plan(t))
+}
