@@ -57,7 +57,7 @@ nothing is lost. A backup, if there is one of the time, is a consistent alternat
 		}
 		r.Apply, r.Now = acknowledged != "", time.Now()
 		var done *node.Recovered
-		err = offline(cfg, cmd.ErrOrStderr(), func(parts node.Config) (err error) {
+		err = offline(cfg, false, cmd.ErrOrStderr(), func(parts node.Config) (err error) {
 			done, err = node.Recover(cmd.Context(), parts, r)
 			return err
 		})

@@ -13,6 +13,8 @@ import (
 )
 
 func main() {
+	// Most files with data are made by libraries that take no mode.
+	syscall.Umask(0o077)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// A second signal ends the process at once.
 	context.AfterFunc(ctx, stop)

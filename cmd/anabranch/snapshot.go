@@ -12,6 +12,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/backup"
 )
 
@@ -36,6 +37,7 @@ files from the nodes that lead them, through the asked one, and writes them into
 this machine. DIR appears when everything is in it, on disk. Cut off by anything, it
 leaves DIR.partial, which the next save replaces.
 
+From feature level 2 on its manifest has a MAC, which restore checks with the pseudonym key.
 The pseudonym key is not in it: keep that elsewhere. Kafka's topics are not in it either.`,
 		Example: "  anabranch snapshot save /backup/monday --addr 10.0.0.1:8470,10.0.0.2:8470",
 		Args:    cobra.ExactArgs(1),
@@ -52,6 +54,10 @@ The pseudonym key is not in it: keep that elsewhere. Kafka's topics are not in i
 		}}.Save(cmd.Context())
 		if err != nil {
 			return err
+		}
+		if m.MAC == "" {
+			cmd.PrintErrf("WARNING: this backup is NOT AUTHENTICATED: whoever can write to it can change it unnoticed; backups have a MAC once "+
+				"'anabranch cluster upgrade' has put feature level %d in force\n", backup.MACLevel)
 		}
 		return out.showValue(cmd.OutOrStdout(), m, func(w io.Writer) error {
 			if err := render(w, snapshotGroups(m)); err != nil {
@@ -96,6 +102,7 @@ func bytesText(n int64) string {
 type listedSnapshot struct {
 	Dir      string           `json:"dir"`
 	Whole    bool             `json:"whole"`
+	MAC      string           `json:"mac,omitempty"` // none, unchecked, valid or wrong
 	Faults   []string         `json:"faults,omitempty"`
 	Manifest *backup.Manifest `json:"manifest,omitempty"`
 }
@@ -106,10 +113,11 @@ func newSnapshotList() *cobra.Command {
 		Short: "Show what snapshots are in folders, and whether they are whole",
 		Long: `Lists the snapshots that the folders are, or hold, and reads all of each: every file
 must have the length and the checksum that the manifest tells, and the manifest its own.
-The exit code is 3 if one is not whole.`,
+With --key-file the manifest's MAC is checked too. The exit code is 3 if one is not whole.`,
 		Example: "  anabranch snapshot list /backup",
 		Args:    cobra.MinimumNArgs(1),
 	}
+	keyFile := cmd.Flags().String("key-file", "", "pseudonym key of the cluster that was saved, to check MACs with")
 	out := addOutput(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		list := []listedSnapshot{}
@@ -119,6 +127,9 @@ The exit code is 3 if one is not whole.`,
 				return err
 			}
 			list = append(list, found...)
+		}
+		if err := checkMACs(list, *keyFile); err != nil {
+			return err
 		}
 		broken := 0
 		for _, s := range list {
@@ -135,6 +146,31 @@ The exit code is 3 if one is not whole.`,
 		return nil
 	}
 	return cmd
+}
+
+// checkMACs says of each snapshot whether it is authenticated. keyFile may be "".
+func checkMACs(list []listedSnapshot, keyFile string) (err error) {
+	var key wire.Key
+	if keyFile != "" {
+		if key, err = wire.LoadKey(keyFile); err != nil {
+			return err
+		}
+	}
+	for i := range list {
+		switch s, m := &list[i], list[i].Manifest; {
+		case m == nil:
+		case m.MAC == "":
+			s.MAC = "none"
+		case keyFile == "":
+			s.MAC = "unchecked"
+		default:
+			s.MAC = "valid"
+			if err := m.Authenticate(key.AsOf(m.Fingerprint).BackupKey(m.ID)); err != nil {
+				s.MAC, s.Whole, s.Faults = "wrong", false, append(s.Faults, fmt.Sprintf("%s: %v", s.Dir, err))
+			}
+		}
+	}
+	return nil
 }
 
 // snapshotsIn looks at a folder, or at those in it.
@@ -189,7 +225,7 @@ func lookAtSnapshot(dir string) (listedSnapshot, error) {
 func faultsOf(err error) []string { return strings.Split(err.Error(), "\n") }
 
 func listSnapshots(w io.Writer, list []listedSnapshot) error {
-	t := newTable("FOLDER", "CLUSTER", "INCARNATION", "TAKEN", "GROUPS", "FILES", "SIZE", "WHOLE")
+	t := newTable("FOLDER", "CLUSTER", "INCARNATION", "TAKEN", "GROUPS", "FILES", "SIZE", "WHOLE", "MAC")
 	numbers(t, "INCARNATION", "GROUPS", "FILES", "SIZE")
 	for _, s := range list {
 		whole := "yes"
@@ -197,9 +233,9 @@ func listSnapshots(w io.Writer, list []listedSnapshot) error {
 			whole = "no"
 		}
 		if m := s.Manifest; m != nil {
-			t.AppendRow(table.Row{s.Dir, m.Cluster, m.Incarnation, m.Taken.Format(time.RFC3339), len(m.Groups), snapshotFiles(m), bytesText(m.Bytes()), whole})
+			t.AppendRow(table.Row{s.Dir, m.Cluster, m.Incarnation, m.Taken.Format(time.RFC3339), len(m.Groups), snapshotFiles(m), bytesText(m.Bytes()), whole, s.MAC})
 		} else {
-			t.AppendRow(table.Row{s.Dir, "", "", "", "", "", "", whole})
+			t.AppendRow(table.Row{s.Dir, "", "", "", "", "", "", whole, ""})
 		}
 	}
 	if err := render(w, t); err != nil {

@@ -82,6 +82,7 @@ func (s *snapshotClient) decode(answer []byte) (connectors.Snapshot, error) {
 		LatenessUS   int64 `json:"lateness_us"`
 		Fingerprint  string
 		Origin       string
+		ManifestKey  []byte `json:"manifest_key"`
 		Groups       []struct {
 			Group       int
 			Node        string
@@ -95,7 +96,7 @@ func (s *snapshotClient) decode(answer []byte) (connectors.Snapshot, error) {
 	}
 	out := connectors.Snapshot{ID: got.ID, Cluster: got.Cluster, Incarnation: got.Incarnation, Topology: got.Topology, FeatureLevel: got.FeatureLevel,
 		Version: got.Version, Shards: got.Shards, Groups: len(got.Groups), Clock: got.Clock, Lateness: time.Duration(got.LatenessUS) * time.Microsecond,
-		Fingerprint: got.Fingerprint, Origin: got.Origin}
+		Fingerprint: got.Fingerprint, Origin: got.Origin, ManifestKey: got.ManifestKey}
 	for _, g := range got.Groups {
 		part := connectors.SnapshotPart{Group: g.Group, Node: g.Node, Index: g.Index, Term: g.Term, Files: g.Files}
 		if len(g.LogTime) > 0 {

@@ -26,6 +26,7 @@ type snapshotBody struct {
 	LatenessUS   int64              `json:"lateness_us" doc:"of watermarks, in microseconds"`
 	Fingerprint  string             `json:"fingerprint" doc:"of the pseudonym key"`
 	Origin       string             `json:"origin,omitempty" doc:"tells the cluster from others of its name"`
+	ManifestKey  []byte             `json:"manifest_key,omitempty" doc:"secret that authenticates a backup of this snapshot; told once, when it is taken"`
 	Groups       []snapshotPartBody `json:"groups"`
 }
 
@@ -97,7 +98,7 @@ func (a *api) snapshotAnswer(ctx context.Context, s *connectors.Snapshot) (*snap
 	}
 	out := &snapshotAnswer{Index: index, Body: snapshotBody{ID: s.ID, Cluster: s.Cluster, Incarnation: s.Incarnation, Topology: s.Topology,
 		FeatureLevel: s.FeatureLevel, Version: s.Version, Shards: s.Shards, Clock: s.Clock, LatenessUS: s.Lateness.Microseconds(),
-		Fingerprint: s.Fingerprint, Origin: s.Origin, Groups: []snapshotPartBody{}}}
+		Fingerprint: s.Fingerprint, Origin: s.Origin, ManifestKey: s.ManifestKey, Groups: []snapshotPartBody{}}}
 	for _, p := range s.Parts {
 		part := snapshotPartBody{Group: p.Group, Node: p.Node, Index: p.Index, Term: p.Term, LogTime: timeText(p.LogTime), Files: []snapshotFileBody{}}
 		for _, f := range p.Files {

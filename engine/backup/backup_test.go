@@ -201,3 +201,19 @@ func FuzzManifest(f *testing.F) {
 		}
 	})
 }
+
+func TestExtractChecksWhatItCopies(t *testing.T) {
+	dir := save(t, newSource())
+	m, err := Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "group-1", "MANIFEST-000002"), []byte("lisT"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for g, want := range []error{nil, ErrDamaged} {
+		if err := Extract(t.Context(), dir, m.Groups[g], t.TempDir()); !errors.Is(err, want) {
+			t.Errorf("Extract of group %d = %v; want %v", g, err, want)
+		}
+	}
+}

@@ -45,7 +45,8 @@
 // A folder appears under its name only when everything is in it, on disk. Its
 // manifest has a checksum over itself, and the length and SHA-256 of every file.
 // [Open] refuses a folder in which anything is missing, changed, cut off or added,
-// and names it. This package copies no rows and knows none.
+// and names it. Anybody can compute checksums anew: [Manifest.Authenticate] tells
+// whether the manifest is as it was saved. This package copies no rows and knows none.
 //
 // Start at [Save] and [Open]; the manifest is in manifest.go.
 package backup

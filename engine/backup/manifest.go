@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"time"
 
@@ -46,7 +46,11 @@ type Manifest struct {
 	Fingerprint  string    `json:"fingerprint"`      // of the pseudonym key
 	Origin       string    `json:"origin,omitempty"` // tells the cluster from others of its name
 	Groups       []Group   `json:"groups"`
-	Sum          string    `json:"sum"` // SHA-256 of the manifest with an empty sum
+	ID           string    `json:"id,omitempty"`  // of the snapshot, which the MAC's key is derived for
+	MAC          string    `json:"mac,omitempty"` // HMAC-SHA-256 of the manifest without mac and sum
+	Sum          string    `json:"sum"`           // SHA-256 of the manifest with an empty sum
+
+	text stored.Object // as it was read
 }
 
 // Group is one group's state.
@@ -109,7 +113,7 @@ func readManifest(dir string) (*Manifest, error) {
 	if err == nil && string(o.Get("format")) != `"`+formatName+`"` {
 		return nil, fmt.Errorf("%s: %w: it is no manifest of ours", path, ErrNoSnapshot)
 	}
-	m := &Manifest{}
+	m := &Manifest{text: o}
 	if err == nil {
 		_, err = manifests.Read(text, m)
 	}
@@ -122,23 +126,29 @@ func readManifest(dir string) (*Manifest, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return m, m.plausible(path)
+	if err := m.checkFiles(); err != nil {
+		return nil, fmt.Errorf("%s: %w: %w", path, ErrDamaged, err)
+	}
+	return m, nil
 }
 
-// plausible refuses what a folder can't hold, whatever its checksum says: names
-// become paths.
-func (m *Manifest) plausible(path string) error {
+var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,254}$`)
+
+// checkFiles refuses what a folder can't hold, whoever says so: names become paths.
+func (m *Manifest) checkFiles() error {
 	for i, g := range m.Groups {
 		if g.Group != i {
-			return fmt.Errorf("%s: %w: group %d is listed as number %d", path, ErrDamaged, g.Group, i)
+			return fmt.Errorf("group %d is listed as number %d", g.Group, i)
 		}
-		for _, f := range g.Files {
-			if f.Name == "" || f.Name == "." || f.Name == ".." || strings.ContainsAny(f.Name, `/\`) {
-				return fmt.Errorf("%s: %w: %q is no name of a file", path, ErrDamaged, f.Name)
+		for k, f := range g.Files {
+			switch {
+			case !fileName.MatchString(f.Name):
+				return fmt.Errorf("%q is no name of a file", f.Name)
+			case f.Size < 0:
+				return fmt.Errorf("%s has %d bytes", f.Name, f.Size)
+			case k > 0 && f.Name <= g.Files[k-1].Name:
+				return fmt.Errorf("files of group %d are not in order, or one comes twice", i)
 			}
-		}
-		if !slices.IsSortedFunc(g.Files, func(a, b File) int { return strings.Compare(a.Name, b.Name) }) {
-			return fmt.Errorf("%s: %w: files of group %d are not in order", path, ErrDamaged, i)
 		}
 	}
 	return nil

@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -36,7 +37,7 @@ func Check(dir string, m *Manifest) error {
 		listed := map[string]bool{}
 		for _, f := range g.Files {
 			listed[f.Name] = true
-			checkFile(filepath.Join(groupDir, f.Name), f, fault)
+			faults = append(faults, copyChecked(io.Discard, groupDir, f))
 		}
 		refuseUnlisted(groupDir, listed, fault)
 	}
@@ -44,26 +45,50 @@ func Check(dir string, m *Manifest) error {
 	return errors.Join(faults...)
 }
 
-func checkFile(path string, f File, fault func(path, format string, args ...any)) {
+// Extract copies a group's files into a directory, and checks the very bytes that it
+// writes: the folder may change after [Check]. Links would let it change a node's state
+// for ever, and end at the file system's border.
+func Extract(ctx context.Context, dir string, g Group, to string) error {
+	for _, f := range g.Files {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		w, err := createFile(filepath.Join(to, f.Name))
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(copyChecked(w, GroupDir(dir, g.Group), f), w.Sync(), w.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// copyChecked copies a file and compares it with what the manifest says.
+func copyChecked(to io.Writer, dir string, f File) error {
+	path := filepath.Join(dir, f.Name)
+	damaged := func(why any) error { return fmt.Errorf("%s: %w: %v", path, ErrDamaged, why) }
 	file, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
-		fault(path, "it is missing")
-		return
+		return damaged("it is missing")
 	}
 	if err != nil {
-		fault(path, "%v", err)
-		return
+		return damaged(err)
 	}
 	defer file.Close() // only read
 	sum := sha256.New()
-	switch n, err := io.Copy(sum, file); {
-	case err != nil:
-		fault(path, "%v", err)
+	var at *os.PathError
+	switch n, err := io.Copy(to, io.TeeReader(file, sum)); {
+	case errors.As(err, &at) && at.Path == path:
+		return damaged(err)
+	case err != nil: // of writing
+		return err
 	case n != f.Size:
-		fault(path, "it has %d bytes, not %d", n, f.Size)
+		return damaged(fmt.Sprintf("it has %d bytes, not %d", n, f.Size))
 	case hex.EncodeToString(sum.Sum(nil)) != f.SHA256:
-		fault(path, "its checksum does not match")
+		return damaged("its checksum does not match")
 	}
+	return nil
 }
 
 // refuseUnlisted names what lies in a directory and does not belong there.

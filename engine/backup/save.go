@@ -48,10 +48,15 @@ func (s Saving) Save(ctx context.Context) (m *Manifest, err error) {
 			err = errors.Join(err, dropped)
 		}
 	}()
-	if cut, err = s.From.DescribeSnapshot(ctx, cut.ID); err != nil {
+	described, err := s.From.DescribeSnapshot(ctx, cut.ID)
+	if err != nil {
 		return nil, err
 	}
-	m = manifestOf(&cut, taken)
+	m = manifestOf(&described, taken)
+	m.Fingerprint = cut.Fingerprint // of the node that derived the key
+	if err := m.checkFiles(); err != nil {
+		return nil, fmt.Errorf("the node's answer: %w", err)
+	}
 	if err := s.write(ctx, &cut, m); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.Dir+partial))
 	}
@@ -63,7 +68,11 @@ func manifestOf(c *connectors.Snapshot, taken time.Time) *Manifest {
 		Cluster: c.Cluster, Incarnation: c.Incarnation, Topology: c.Topology, FeatureLevel: c.FeatureLevel, Shards: c.Shards,
 		Clock: c.Clock, Lateness: c.Lateness.String(), Fingerprint: c.Fingerprint, Origin: c.Origin}
 	for _, p := range c.Parts {
-		m.Groups = append(m.Groups, Group{Group: p.Group, Index: p.Index, Term: p.Term, LogTime: timeOf(p.LogTime)})
+		g := Group{Group: p.Group, Index: p.Index, Term: p.Term, LogTime: timeOf(p.LogTime)}
+		for _, f := range p.Files {
+			g.Files = append(g.Files, File{Name: f.Name, Size: f.Size})
+		}
+		m.Groups = append(m.Groups, g)
 	}
 	return m
 }
@@ -76,25 +85,25 @@ func (s *Saving) write(ctx context.Context, c *connectors.Snapshot, m *Manifest)
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
-	var total, done int64
-	for _, p := range c.Parts {
-		for _, f := range p.Files {
-			total += f.Size
-		}
-	}
-	for i, p := range c.Parts {
-		groupDir := GroupDir(dir, p.Group)
-		if err := os.MkdirAll(groupDir, 0o755); err != nil {
+	total, done := m.Bytes(), int64(0)
+	for _, g := range m.Groups {
+		groupDir := GroupDir(dir, g.Group)
+		if err := os.MkdirAll(groupDir, 0o700); err != nil {
 			return err
 		}
-		for _, f := range p.Files {
-			sum, err := s.fetch(ctx, c.ID, &p, f, groupDir, func(n int) { done += int64(n); s.Progress(done, total) })
+		for i, f := range g.Files {
+			sum, err := s.fetch(ctx, c.ID, g.Group, f, groupDir, func(n int) { done += int64(n); s.Progress(done, total) })
 			if err != nil {
-				return fmt.Errorf("group %d: %s: %w", p.Group, f.Name, err)
+				return fmt.Errorf("group %d: %s: %w", g.Group, f.Name, err)
 			}
-			m.Groups[i].Files = append(m.Groups[i].Files, File{Name: f.Name, Size: f.Size, SHA256: sum})
+			g.Files[i].SHA256 = sum
 		}
 		if err := raftlog.SyncDir(groupDir); err != nil {
+			return err
+		}
+	}
+	if m.FeatureLevel >= MACLevel && len(c.ManifestKey) > 0 {
+		if err := m.sign(c.ID, c.ManifestKey); err != nil {
 			return err
 		}
 	}
@@ -109,15 +118,15 @@ func (s *Saving) write(ctx context.Context, c *connectors.Snapshot, m *Manifest)
 }
 
 // fetch writes one file, and returns its checksum.
-func (s *Saving) fetch(ctx context.Context, id string, p *connectors.SnapshotPart, f connectors.SnapshotFile, dir string, more func(n int)) (sum string, err error) {
-	file, err := os.Create(filepath.Join(dir, f.Name))
+func (s *Saving) fetch(ctx context.Context, id string, group int, f File, dir string, more func(n int)) (sum string, err error) {
+	file, err := createFile(filepath.Join(dir, f.Name))
 	if err != nil {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
 	h := sha256.New()
 	for at := int64(0); at < f.Size; {
-		b, err := s.From.ReadSnapshot(ctx, id, p.Group, f.Name, at)
+		b, err := s.From.ReadSnapshot(ctx, id, group, f.Name, at)
 		if err != nil {
 			return "", err
 		}
@@ -134,8 +143,12 @@ func (s *Saving) fetch(ctx context.Context, id string, p *connectors.SnapshotPar
 	return hex.EncodeToString(h.Sum(nil)), file.Sync()
 }
 
+func createFile(path string) (*os.File, error) {
+	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+}
+
 func writeFile(path string, b []byte) error {
-	f, err := os.Create(path)
+	f, err := createFile(path)
 	if err != nil {
 		return err
 	}

@@ -101,9 +101,10 @@ func restoreNode(t testing.TB, cfg Config, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := Restoring{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin}
+	r := Restoring{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin,
+		Extract: func(g int, to string) error { return backup.Extract(t.Context(), dir, m.Groups[g], to) }}
 	for _, g := range m.Groups {
-		r.Parts = append(r.Parts, RestoringPart{Dir: backup.GroupDir(dir, g.Group), Index: g.Index, Term: g.Term})
+		r.Parts = append(r.Parts, RestoringPart{Index: g.Index, Term: g.Term})
 	}
 	if err := Restore(patient(t), cfg, r); err != nil {
 		t.Fatal(err)

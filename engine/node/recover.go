@@ -85,7 +85,7 @@ func Recover(ctx context.Context, cfg Config, r Recovering) (out *Recovered, err
 			out.Lost = append(out.Lost, m.ID)
 		}
 	}
-	partial := cfg.Dir + partialDir
+	partial := cfg.Dir + PartialSuffix
 	if err := os.RemoveAll(partial); err != nil {
 		return nil, fmt.Errorf("data directory %w", err)
 	}
@@ -177,7 +177,16 @@ func (c *Config) recoverGroup(ctx context.Context, partial string, r *OfflineRep
 	var faults []error
 	for _, from := range tries {
 		l := &tail{cfg: c, replica: r, snapshot: newest, from: from.Index}
-		seeded, err := c.seed(ctx, partial, r.Group, from.State, &group.Seeding{Core: c.offlineCore(r.Group, incarnation), Lanes: lanes, Replay: l.replay})
+		copyState := func(to string) error {
+			if from.State == "" {
+				return nil
+			}
+			return raftlog.CopyState(from.State, to)
+		}
+		seeded, err := c.seed(ctx, partial, r.Group, copyState, &group.Seeding{Core: c.offlineCore(r.Group, incarnation), Lanes: lanes, Replay: l.replay})
+		if errors.Is(err, group.ErrTopologyChanged) { // an older state might pass, and lose the rows
+			return nil, err
+		}
 		if err != nil {
 			faults = append(faults, err)
 			continue

@@ -116,7 +116,7 @@ func (p *packer) Close() error {
 // Unpack writes a packed snapshot's files, synced, into dir, which must not
 // exist.
 func Unpack(r io.Reader, dir string) error {
-	if err := faultdisk.Mkdir(dir, 0o755); err != nil {
+	if err := faultdisk.Mkdir(dir, 0o700); err != nil {
 		return fmt.Errorf("unpack snapshot: %w", err)
 	}
 	var size [8]byte
@@ -147,7 +147,7 @@ func unpackFile(r io.Reader, dir string, f snapshotFile) error {
 	if f.Name == "" || f.Name != filepath.Base(f.Name) || !filepath.IsLocal(f.Name) || f.Size < 0 {
 		return fmt.Errorf("%w: not a file name", ErrCorrupt)
 	}
-	w, err := faultdisk.OpenFile(filepath.Join(dir, f.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	w, err := faultdisk.OpenFile(filepath.Join(dir, f.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 	if err := faultdisk.RemoveAll(path); err != nil {
 		return nil, fmt.Errorf("create snapshot %s: %w", id, err)
 	}
-	if err := faultdisk.Mkdir(path, 0o755); err != nil {
+	if err := faultdisk.Mkdir(path, 0o700); err != nil {
 		return nil, fmt.Errorf("create snapshot %s: %w", id, err)
 	}
 	return &Sink{store: s, path: path, meta: raft.SnapshotMeta{

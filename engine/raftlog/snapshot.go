@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
@@ -309,7 +310,7 @@ func (s *Snapshots) Extract(dir string) error {
 	return nil
 }
 
-// CopyState makes to, which must not exist, a working copy of a checkpoint, as
+// CopyState makes to, which must be empty or missing, a working copy of a checkpoint, as
 // [Snapshots.Extract] does.
 func CopyState(from, to string) error {
 	files, err := listFiles(from)
@@ -321,19 +322,28 @@ func CopyState(from, to string) error {
 
 // copyState makes a working copy of a checkpoint's files.
 func copyState(from, to string, files []snapshotFile) error {
-	if err := faultdisk.MkdirAll(to, 0o755); err != nil {
+	if err := faultdisk.MkdirAll(to, 0o700); err != nil {
 		return err
 	}
 	for _, f := range files {
 		take := copyFile
 		if f.Sum == 0 {
-			take = faultdisk.Link
+			take = linkOrCopy
 		}
 		if err := take(filepath.Join(from, f.Name), filepath.Join(to, f.Name)); err != nil {
 			return err
 		}
 	}
 	return SyncDir(to)
+}
+
+// linkOrCopy copies where it can't link: a group's directory may be a volume of its own.
+func linkOrCopy(from, to string) error {
+	err := faultdisk.Link(from, to)
+	if errors.Is(err, syscall.EXDEV) || errors.Is(err, syscall.EPERM) || errors.Is(err, errors.ErrUnsupported) {
+		return copyFile(from, to)
+	}
+	return err
 }
 
 func copyFile(from, to string) error {
@@ -346,7 +356,7 @@ func copyFile(from, to string) error {
 
 // writeFile writes and syncs a small file.
 func writeFile(path string, b []byte) error {
-	f, err := faultdisk.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	f, err := faultdisk.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
@@ -368,7 +378,7 @@ func MakeDir(dir string) error {
 			return err
 		}
 	}
-	if err := faultdisk.MkdirAll(dir, 0o755); err != nil {
+	if err := faultdisk.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	// One that is there may have been made just before a crash; but what is above it

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"anabranch.dev/connectors/wire"
@@ -27,6 +28,8 @@ const (
 	markerName = "anabranch.json"
 	lockName   = "lock"
 	keyName    = "pseudonym.key"
+	// lostFoundName is in every directory that is the root of an ext4 volume.
+	lostFoundName = "lost+found"
 )
 
 // DataDirConfig says which directory to open. Path is required.
@@ -41,6 +44,9 @@ type DataDirConfig struct {
 	// PathSetting and NodesSetting name what Path and Nodes were set by, for
 	// errors. Default --data and --nodes.
 	PathSetting, NodesSetting string
+	// Restoring opens it to have its node made of a backup. Until that is done it
+	// opens for nothing else.
+	Restoring bool
 }
 
 // DataDir is the directory of a process. It belongs to one process at a time,
@@ -134,7 +140,7 @@ func (d *DataDir) open() error {
 		return err
 	}
 	var err error
-	if d.lock, err = os.OpenFile(filepath.Join(d.Path, lockName), os.O_CREATE|os.O_RDWR, 0o644); err != nil {
+	if d.lock, err = os.OpenFile(filepath.Join(d.Path, lockName), os.O_CREATE|os.O_RDWR, 0o600); err != nil {
 		return bare(err)
 	}
 	if err := syscall.Flock(int(d.lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
@@ -143,12 +149,41 @@ func (d *DataDir) open() error {
 		}
 		return fmt.Errorf("lock: %w", err)
 	}
+	if err := d.checkPartial(); err != nil {
+		return err
+	}
 	if d.New {
 		if err := d.mark(); err != nil {
 			return err
 		}
 	}
-	return d.loadKey()
+	// A key that others could read is refused, not mended in silence.
+	if err := d.loadKey(); err != nil {
+		return err
+	}
+	return d.restrictAccess()
+}
+
+// restrictAccess takes all rights from group and others, which directories of earlier
+// builds and those made by hand give them.
+func (d *DataDir) restrictAccess() error {
+	return fs.WalkDir(os.DirFS(d.Path), ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		if name == lostFoundName && e.IsDir() {
+			return fs.SkipDir
+		}
+		info, err := e.Info()
+		if err != nil || info.Mode()&fs.ModeSymlink != 0 || info.Mode()&0o077 == 0 {
+			return err
+		}
+		err = os.Chmod(filepath.Join(d.Path, name), info.Mode()&^0o077)
+		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EROFS) {
+			return nil // a mounted volume or secret belongs to the orchestrator
+		}
+		return err
+	})
 }
 
 // recognise reads the marker. A directory without one must be empty, or one
@@ -182,7 +217,7 @@ func (d *DataDir) refuseOthers() error {
 		return bare(err)
 	}
 	for _, e := range entries {
-		if e.Name() != lockName && e.Name() != markerName+".new" {
+		if !slices.Contains([]string{lockName, markerName + ".new", partialName, lostFoundName}, e.Name()) {
 			return fmt.Errorf("%w: it holds %s; name an empty or new directory", ErrForeign, e.Name())
 		}
 	}

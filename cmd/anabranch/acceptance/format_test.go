@@ -80,6 +80,7 @@ func (s *stored) opens(t *testing.T) {
 		t.Fatalf("exit code %d:\n%s", code, n.Output())
 	}
 	mustRun(t, 0, "verify", data)
+	wantPrivate(t, data)
 }
 
 // restores makes a node of the backup, beside the topics that the old one had.
@@ -99,7 +100,10 @@ func (s *stored) restores(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	mustRun(t, 0, "snapshot", "restore", s.unpack(t, "-backup"), "--config", config)
+	saved := s.unpack(t, "-backup")
+	wantOutput(t, 1, "NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config, "--require-authenticated")
+	wantOutput(t, 0, "WARNING: the backup is NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config)
+	wantPrivate(t, filepath.Join(dir, "n1"))
 	n := process.StartServe(t, config)
 	ready(t, n)
 	s.answers(t, n)

@@ -3,6 +3,7 @@ package acceptance
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -40,6 +41,12 @@ func TestRollingUpgrade(t *testing.T) {
 	r.eraseCustomer(1)
 	if when := r.changed(0); !strings.HasPrefix(when, "1970-") && when != "" {
 		t.Errorf("total is of the new format before its level is in force: changed %s", when)
+	}
+
+	saved := filepath.Join(t.TempDir(), "backup")
+	wantOutput(t, 0, "NOT AUTHENTICATED", "snapshot", "save", saved, "--addr", r.nodes[0].HTTP)
+	if p := release.Start(t, "snapshot", "list", saved); p.End() != 0 {
+		t.Errorf("the release can't read a backup from before the level is raised: %s", p.Output())
 	}
 
 	r.refill(2, release)

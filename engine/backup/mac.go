@@ -1,0 +1,50 @@
+package backup
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+
+	"anabranch.dev/internal/stored"
+)
+
+// MACLevel is the feature level from which manifests are authenticated. Below it a cluster
+// may go back to a build that takes a manifest with a MAC for a damaged one.
+const MACLevel = 2
+
+var (
+	// ErrNoMAC: anybody may have written the manifest.
+	ErrNoMAC = errors.New("the backup is NOT AUTHENTICATED: its manifest has no MAC, so whoever could write to it may have changed it")
+	// ErrWrongMAC: the manifest was not written with this key.
+	ErrWrongMAC = errors.New("the manifest's MAC does not match: the backup was changed, or is of another pseudonym key")
+)
+
+// computeMAC is over the stored text, so that it covers members that this build does not know.
+func computeMAC(key []byte, o stored.Object) string {
+	mac := hmac.New(sha256.New, key)
+	mac.Write(o.Without("sum").Without("mac").Text()) // never fails
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
+// sign fills in the MAC, after everything else but the checksum.
+func (m *Manifest) sign(id string, key []byte) error {
+	m.ID = id
+	o, err := manifests.Write(m, nil)
+	if err != nil {
+		return err
+	}
+	m.MAC = computeMAC(key, o)
+	return nil
+}
+
+// Authenticate checks a manifest that was read from a folder with the key of its ID.
+func (m *Manifest) Authenticate(key []byte) error {
+	switch {
+	case m.MAC == "":
+		return ErrNoMAC
+	case !hmac.Equal([]byte(m.MAC), []byte(computeMAC(key, m.text))):
+		return ErrWrongMAC
+	}
+	return nil
+}

@@ -1,0 +1,41 @@
+package assembly
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"anabranch.dev/engine/node"
+	"anabranch.dev/engine/raftlog"
+)
+
+// partialName is where a restore or a recovery makes the node. Until it is renamed it also
+// says that the directory is not a new one.
+const partialName = "node" + node.PartialSuffix
+
+// checkPartial keeps a new, empty cluster from beginning where a restore or a recovery was
+// cut off.
+func (d *DataDir) checkPartial() error {
+	partial := filepath.Join(d.Path, partialName)
+	switch files, err := os.ReadDir(d.Node(0)); {
+	case len(files) > 0: // a recovery that had replaced nothing yet; no erasure would reach its copy
+		return os.RemoveAll(partial)
+	case err != nil && !errors.Is(err, fs.ErrNotExist):
+		return err
+	case d.cfg.Restoring:
+		return raftlog.MakeDir(partial)
+	}
+	if _, err := os.Stat(partial); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	before, err := fs.Glob(os.DirFS(d.Path), "node.before-incarnation-*")
+	if err != nil {
+		return err
+	}
+	if len(before) > 0 {
+		return fmt.Errorf("a recovery or a restore did not finish: rename the newest of %v to node and run 'anabranch cluster recover' again, or run 'anabranch snapshot restore'", before)
+	}
+	return errors.New("a restore did not finish: run 'anabranch snapshot restore' again, or empty the directory to begin without data")
+}
