@@ -1,6 +1,7 @@
 package customer
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators/event"
@@ -10,21 +11,28 @@ import (
 // change notes a customer who has other identifiers than before.
 func (s *settlement) change(c *identity.Customer) {
 	stayed, others := 0, []string{} // whose his new identifiers were
+	listed := map[string]bool{}
 	for _, key := range c.Members {
 		if was := s.resident(key).was; was == c.ID {
 			stayed++
-		} else if !slices.Contains(others, was) {
-			others = append(others, was)
+		} else if !listed[was] {
+			others, listed[was] = append(others, was), true
 		}
 	}
-	if len(others) == 0 && s.size(c.ID) == stayed && !s.misled(c) {
+	if len(others) == 0 && s.sizes[c.ID] == stayed && !s.misled(c) {
 		return
 	}
 	if s.left--; s.left < 0 {
 		return
 	}
-	if most := int(s.guards.AlertAbove); len(c.Members) > most && stayed <= most {
-		s.o.Alert.Emit(s.c, c.ID, &event.IdentityAlert{Kind: "large", Customer: c.ID, Size: int64(len(c.Members))})
+	size := len(c.Members)
+	if s.summary != nil {
+		if size = int(s.summary.Traits.Size); s.formerID == c.ID {
+			stayed += size - len(c.Members)
+		}
+	}
+	if most := int(s.guards.AlertAbove); size > most && stayed <= most {
+		s.do(Task{Kind: taskAlertLarge, Customer: c.ID, Number: int64(size)})
 	}
 	s.changed = append(s.changed, c)
 	s.part(c, others)
@@ -73,24 +81,35 @@ func (s *settlement) join(c *identity.Customer) (joined *event.LinkEvidence) {
 			}
 		}
 	}
-	named := slices.ContainsFunc(c.Members, func(key string) bool { return identity.TypeOf(key) != payment })
+	label, known := c.ID, identified(c.Members)
+	if s.summary != nil {
+		label, known = s.summary.Label, s.summary.Identified
+	}
 	for _, key := range c.Members {
 		r := s.resident(key)
-		if r != head && len(r.Stages) > 0 {
-			s.move(r.Stages, nil)
-			r.Stages = nil
-		}
-		s.name(r, named)
-		r.Customer = c.ID
-		s.o.members.Set(s.c, key, r.Member)
+		r.Customer = label
+		s.do(Task{Kind: taskAssign, Key: key, Customer: label,
+			Assignment: &Assignment{Told: r.Told, Into: r.Into, Version: r.Version, Head: r == head, Identified: known}})
 	}
 	return joined
+}
+
+// assign gives a member to a customer.
+func (h *home) assign(key, label string, a *Assignment) {
+	r := resident{key: key, Member: *h.o.members.Stored(h.c, key)}
+	if !a.Head && len(r.Stages) > 0 {
+		h.move(r.Stages, nil)
+		r.Stages = nil
+	}
+	h.name(&r, a.Identified)
+	r.Customer, r.Told, r.Into, r.Version = label, a.Told, a.Into, a.Version
+	h.o.members.Set(h.c, key, r.Member)
 }
 
 // has says whether a customer has the identifier that an id was made of.
 func (s *settlement) has(c *identity.Customer, id string) bool {
 	r := s.named(id)
-	return r != nil && contains(c.Members, r.key)
+	return r != nil && s.now[r.key] == c.ID
 }
 
 // lived says whether anything was done or said with a customer's identifiers.
@@ -101,46 +120,65 @@ func (s *settlement) lived(c *identity.Customer) bool {
 // merge says that the id of an identifier is another name of a customer.
 func (s *settlement) merge(c *identity.Customer, head, r *resident) *event.LinkEvidence {
 	link := s.between(c, r.was)
-	s.o.Merged.Emit(s.c, c.ID, &event.CustomerMerged{Customer: c.ID, Loser: r.Name, Link: link})
-	s.succeed(&event.CustomerSucceeded{Customer: c.ID, Former: r.Name}, head, r)
+	s.succeed(Task{Kind: taskMerge, Customer: c.ID, Evidence: link}, head, r)
 	r.Into, head.Told = c.ID, true
 	return link
 }
 
 // split says that the id of an identifier is no other name of somebody.
 func (s *settlement) split(from string, r *resident) {
-	s.o.Split.Emit(s.c, from, &event.CustomerSplit{Customer: from, Other: r.Name, Link: s.because})
-	s.succeed(&event.CustomerSucceeded{Customer: from, Former: r.Name, Split: true}, s.named(from), r)
+	s.succeed(Task{Kind: taskSplit, Customer: from, Evidence: cmp.Or(s.reasons[s.now[r.key]], s.because)}, s.named(from), r)
 	r.Into, r.Told = "", true
 }
 
-// succeed tells the actions of both whose past counts for whom.
-func (s *settlement) succeed(e *event.CustomerSucceeded, customer, former *resident) {
+// succeed gives a merge or a split a version above all that was said of both, and announces it.
+func (s *settlement) succeed(t Task, customer, former *resident) {
 	former.Version++
 	if customer != nil {
 		former.Version = max(former.Version, customer.Version+1)
-		customer.Version = former.Version
-		s.update(customer.key, customer.Version)
+		customer.Version, t.Key = former.Version, customer.key
 	}
-	e.Version = former.Version
-	s.o.Succeeded.Emit(s.c, e.Customer, e)
-	s.o.Succeeded.Emit(s.c, e.Former, e)
+	t.Other, t.Number = former.Name, former.Version
+	s.do(t)
+}
+
+// announce tells the directory of a merge or a split, and the actions of both whose past counts
+// for whom.
+func (h *home) announce(t *Task) {
+	e := &event.CustomerSucceeded{Customer: t.Customer, Former: t.Other, Split: t.Kind == taskSplit, Version: t.Number}
+	if e.Split {
+		h.o.Split.Emit(h.c, e.Customer, &event.CustomerSplit{Customer: e.Customer, Other: e.Former, Link: t.Evidence})
+	} else {
+		h.o.Merged.Emit(h.c, e.Customer, &event.CustomerMerged{Customer: e.Customer, Loser: e.Former, Link: t.Evidence})
+	}
+	h.update(t.Key, e.Version)
+	h.o.Succeeded.Emit(h.c, e.Customer, e)
+	h.o.Succeeded.Emit(h.c, e.Former, e)
 }
 
 // between is the best link of what was another customer's with the rest.
 func (s *settlement) between(c *identity.Customer, other string) *event.LinkEvidence {
-	var best *event.LinkEvidence
+	if s.bridges == nil {
+		s.findBridges()
+	}
+	return s.bridges[[2]string{c.ID, other}]
+}
+
+func (s *settlement) findBridges() {
+	s.bridges = map[[2]string]*event.LinkEvidence{}
 	for i := range s.links {
 		l := &s.links[i]
-		if !contains(c.Members, l.A) || !contains(c.Members, l.B) ||
-			(s.resident(l.A).was == other) == (s.resident(l.B).was == other) {
+		id := s.now[l.A]
+		if id == "" || id != s.now[l.B] || s.resident(l.A).was == s.resident(l.B).was {
 			continue
 		}
-		if best == nil || s.guards.Compare(&l.Evidence, best) < 0 {
-			best = &l.Evidence
+		for _, key := range [...]string{l.A, l.B} {
+			at := [2]string{id, s.resident(key).was}
+			if best := s.bridges[at]; best == nil || s.guards.Compare(&l.Evidence, best) < 0 {
+				s.bridges[at] = &l.Evidence
+			}
 		}
 	}
-	return best
 }
 
 // update stores the version of what was said last of an identifier's name, if it is still here.

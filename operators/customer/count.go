@@ -29,6 +29,11 @@ func (h *home) move(before, now []event.BrandStage) {
 // payment is the type of identifiers that name nobody.
 const payment = "payment_token"
 
+// identified says whether there is more than payments among some identifiers.
+func identified(keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool { return identity.TypeOf(key) != payment })
+}
+
 // name notes of an identifier whether anything else is known of whose it is. Orders that
 // named nobody but a payment are found or lost by that.
 func (h *home) name(r *resident, known bool) {
@@ -54,9 +59,7 @@ func (h *home) unnamed(key string, m Member, f *event.Fact) {
 	if f.Location == "" {
 		return
 	}
-	part, _ := h.o.partials.Get(h.c, key)
-	part.Add(f, h.rules)
-	h.o.partials.Set(h.c, key, part)
+	h.addFact(key, &m, f)
 	if m.Found {
 		var one profile.Partial
 		one.Add(f, h.rules)

@@ -16,6 +16,9 @@
 // Customers are spoken of by ids that are made of the identifier which was known first.
 // What is said of them goes to stages that are keyed by these ids.
 //
+// A home of many identifiers keeps an index, so that an event costs the same however many
+// there are (index.go, incremental.go), and does in steps what concerns them all (large.go).
+//
 // Start at [Operator]; told.go takes facts in, settle.go divides, move.go moves.
 package customer
 

@@ -13,14 +13,17 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // Whoever is erased while he is linked, split and moved about stands nowhere afterwards
 // but at his own identifier, which knows only that he was erased. What comes late does
 // not bring him back.
-func TestErasedStandNowhere(t *testing.T) {
-	plan, erased := planOf(t), 0
-	for seed := range uint64(20) {
+func TestErasedStandNowhere(t *testing.T) { bothKinds(t, erasedStandNowhere) }
+
+func erasedStandNowhere(t *testing.T, plan *topology.Plan, stride int) {
+	erased := 0
+	for seed := range uint64(20 / stride) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		set := randomSet(r, 150)
 		var asked []event.Identifier
@@ -61,8 +64,8 @@ func TestErasedStandNowhere(t *testing.T) {
 			}
 		}
 	}
-	if erased < 50 {
-		t.Errorf("%d identifiers were erased; want 50 and more", erased)
+	if erased < 50/stride {
+		t.Errorf("%d identifiers were erased; want %d and more", erased, 50/stride)
 	}
 }
 
@@ -90,6 +93,9 @@ func TestErasedWithAllHeHas(t *testing.T) {
 		tell("identity.linked", fmt.Sprint(i), &event.IdentityLinked{Identifiers: ids, Rule: "login", Authenticated: true})
 	}
 	tell("subject.erased", "erase", &event.SubjectErased{Identifiers: known[:1]})
+	if _, err := rig.Step(state.Second); err != nil {
+		t.Fatal(err)
+	}
 	left := 0
 	for i := range cookies {
 		place, err := rig.Query("identifier", "place", fmt.Sprint("cookie:", i), &identity.Question{})

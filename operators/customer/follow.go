@@ -51,7 +51,7 @@ func after(number string) string {
 
 // relay passes on what waits, in order.
 func (o *Operator) relay(c operators.Context, _ string) error {
-	h, rows := o.open(c), rowsOf(c, o.passing, "")
+	h, rows := o.open(c), firstRows(c, o.passing, "", relayedAtOnce+1)
 	if len(rows) > relayedAtOnce {
 		rows = rows[:relayedAtOnce]
 		o.relaying.Set(c, "", c.LogTime())

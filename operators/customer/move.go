@@ -20,6 +20,7 @@ type Handed struct {
 	Links   []Link         `v:"links"`
 	Members []HandedMember `v:"members"`
 	Last    bool           `v:"last"`
+	From    string         `v:"from" since:"2"` // the sending home
 }
 
 // HandedMember is all that is kept of an identifier.
@@ -40,19 +41,28 @@ const (
 // link keeps why an identifier is linked with another, or that it is no more. If the
 // other one lives elsewhere, both homes have to meet.
 func (h *home) link(key string, l *event.MemberLink) {
+	if l.Evidence == nil && h.large != nil {
+		h.withdrawLink(key, l.Other, l.Because)
+		h.withdrawLink(l.Other, key, l.Because)
+		return
+	}
 	if l.Evidence == nil {
 		h.o.links.Delete(h.c, hold.Key(key, l.Other))
 		h.o.links.Delete(h.c, hold.Key(l.Other, key))
 		h.settle(l.Because)
 		return
 	}
-	before, _ := h.o.links.Get(h.c, hold.Key(key, l.Other))
-	h.o.links.Set(h.c, hold.Key(key, l.Other), Link{A: key, B: l.Other, Evidence: *l.Evidence, Since: l.Since, Proposed: before.Proposed})
-	if _, here := h.o.members.Get(h.c, l.Other); here {
+	before := h.o.links.Stored(h.c, hold.Key(key, l.Other))
+	h.o.links.Set(h.c, hold.Key(key, l.Other), Link{A: key, B: l.Other, Evidence: *l.Evidence, Since: l.Since, Proposed: before != nil && before.Proposed})
+	_, here := h.o.members.Get(h.c, l.Other)
+	if h.large != nil {
+		h.indexLink(&identity.Link{A: key, B: l.Other, Evidence: *l.Evidence}, before)
+	} else if here {
 		h.settle(nil)
-		return
 	}
-	h.o.Seek.Emit(h.c, l.Other, h.invitation(l.Other, key, h.c.Key()))
+	if !here {
+		h.o.Seek.Emit(h.c, l.Other, h.invitation(l.Other, key, h.c.Key()))
+	}
 }
 
 // invitation asks an identifier's home to meet the one where another is.
@@ -68,10 +78,13 @@ func (h *home) meet(key string, m *event.HomeMeeting) {
 	_, linked := h.o.links.Get(h.c, hold.Key(key, m.Other))
 	switch {
 	case !here && !linked && identity.Keeps(key, m.Other): // the link was withdrawn meanwhile
+	case here && h.large != nil: // it was taken in when he came
 	case here:
 		h.settle(nil)
 	case m.Size+int64(h.o.members.Count(h.c)) > MaxMembers && m.Home != self:
 		h.refuse(key, m)
+	case m.Home < self && h.large != nil:
+		h.repartition(key, m)
 	case m.Home < self:
 		h.hand(h.component(key), m.Home)
 		h.reply(key, m, m.Home)
@@ -118,9 +131,6 @@ func (h *home) refuse(key string, m *event.HomeMeeting) {
 	h.link(key, &event.MemberLink{Other: m.Other})
 }
 
-// anyLink accepts all links: what it divides is what has to live together.
-var anyLink = identity.NewGuards(&event.IdentityPolicy{MostTogether: math.MaxInt64})
-
 // component lists all that is linked with an identifier.
 func (h *home) component(key string) []string { return h.linked(key, math.MaxInt64) }
 
@@ -133,7 +143,7 @@ func (h *home) linked(key string, until state.Time) []string {
 		}
 		return true
 	})
-	parts, _ := identity.Partition(links, members(h.all()), anyLink)
+	parts := identity.Components(links, members(h.all()))
 	i := slices.IndexFunc(parts, func(p identity.Customer) bool {
 		_, found := slices.BinarySearch(p.Members, key)
 		return found
@@ -143,16 +153,32 @@ func (h *home) linked(key string, until state.Time) []string {
 
 // hand gives identifiers to another home, and tells them that they have left.
 func (h *home) hand(keys []string, to string) {
+	h.handLinks(keys, to)
+	h.handMembers(keys, to, true)
+}
+
+// sender is how this home signs what it hands over.
+func (h *home) sender() string {
+	if h.c.Level() < largeLevel {
+		return ""
+	}
+	return h.c.Key()
+}
+
+func (h *home) handLinks(keys []string, to string) {
 	var links []Link
 	for _, key := range keys {
 		links = append(links, taken(h.c, h.o.links, hold.Key(key))...)
 	}
 	for some := range slices.Chunk(links, linksAtOnce) {
-		h.o.Hand.Emit(h.c, to, &Handed{Links: some})
+		h.o.Hand.Emit(h.c, to, &Handed{Links: some, From: h.sender()})
 	}
+}
+
+func (h *home) handMembers(keys []string, to string, last bool) {
 	for _, key := range keys {
 		m, _ := h.o.members.Get(h.c, key)
-		if m.Name == m.Customer {
+		if m.Name == m.Customer || h.c.Level() >= largeLevel { // what is left of an alias would outlast his erasure
 			h.forget(m.Name)
 		}
 		m.Moves++
@@ -161,7 +187,7 @@ func (h *home) hand(keys []string, to string) {
 	}
 	for i := 0; i < len(keys); i += membersAtOnce {
 		end := min(i+membersAtOnce, len(keys))
-		handed := &Handed{Last: end == len(keys)}
+		handed := &Handed{Last: last && end == len(keys), From: h.sender()}
 		for _, key := range keys[i:end] {
 			handed.Members = append(handed.Members, h.pack(key))
 		}
@@ -214,9 +240,11 @@ func (o *Operator) take(c operators.Context, e *Handed) error {
 			o.consents.Set(c, consentRow(key, &p.Consents[j]), p.Consents[j])
 		}
 	}
-	if e.Last {
+	if h := o.open(c); h.large != nil {
+		h.noteArrival(e)
+		h.close()
+	} else if e.Last {
 		o.gathering.Set(c, "", c.LogTime())
-		h := o.open(c)
 		h.settle(nil)
 		h.arrived()
 	}
@@ -228,6 +256,10 @@ func (o *Operator) take(c operators.Context, e *Handed) error {
 // turns until all who move at the same time are together.
 func (o *Operator) gather(c operators.Context, _ string) error {
 	h := o.open(c)
+	if h.large != nil { // it has become so since, and its first pass invites them
+		h.close()
+		return nil
+	}
 	for _, l := range h.allLinks() {
 		_, a := o.members.Get(c, l.A)
 		_, b := o.members.Get(c, l.B)

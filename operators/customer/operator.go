@@ -1,6 +1,8 @@
 package customer
 
 import (
+	"cmp"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/profile"
@@ -33,6 +35,7 @@ type Operator struct {
 	inviting  operators.Timer // invites one; id: who is here, a zero byte, who is invited
 	relaying  operators.Timer // passes on what has come far
 	looking   operators.Timer // looks at who may be silent; id: the customer
+	working   operators.Timer // takes the next step of a large home
 
 	Policies  operators.Broadcast[event.Policy]
 	Locations operators.Broadcast[event.Location]
@@ -46,6 +49,21 @@ type Operator struct {
 	moved    operators.Table[Moved]            // row: key of an identifier that has left, number of the move
 	faded    operators.Table[Faded]            // row: customer
 	passing  operators.Table[event.MemberTold] // what waits to be passed on; row: that of the move, number
+
+	// Only large homes have these.
+	large          operators.Table[Large]
+	tasks          operators.Table[Tasks]            // row: number
+	inbox          operators.Table[event.MemberTold] // row: number
+	arrivals       operators.Table[Arrival]
+	summaries      operators.Table[Summary]            // row: label or id
+	totals         operators.Table[profile.Partial]    // row: label
+	evicted        operators.Table[profile.Evicted]    // row: label, name
+	latestConsents operators.Table[event.Consent]      // row: label, purpose, medium, brand
+	stays          operators.Table[MemberRef]          // row: label, kind, time, key
+	awaited        operators.Table[MemberRef]          // keepers of links; row: key of who is missing, the keeper's
+	withdrawn      operators.Table[event.LinkEvidence] // since the last pass; row: key of either end
+
+	limits limits
 }
 
 // Limits of a home.
@@ -60,7 +78,7 @@ const (
 type Member struct {
 	Name     string             `v:"name"`     // id of a customer who is named after it
 	First    state.Time         `v:"first"`    // event time of the first that was done or said with it
-	Customer string             `v:"customer"` // whose it is
+	Customer string             `v:"customer"` // whose it is; in a large home his label, see [Summary]
 	Told     bool               `v:"told"`     // outside they have heard of Name,
 	Into     string             `v:"into"`     // and, if this is set, that it is another name of this one
 	Version  int64              `v:"version"`  // of what was last said of Name
@@ -95,6 +113,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.moved = operators.Keeps[Moved](d, "moved", operators.MaxRows(100*MaxMembers))
 	o.passing = operators.Keeps[event.MemberTold](d, "passing", operators.MaxRows(100*MaxMembers))
 	o.faded = operators.Keeps[Faded](d, "faded", operators.MaxRows(2*MaxMembers))
+	o.declareLarge(d)
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
@@ -122,4 +141,20 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.looking = operators.OnTimer(d, "look", operators.LogClock, o.look)
 	operators.ReadsWatermarkOfInput(d)
 	operators.Answers(d, "customer", o.answer)
+}
+
+func (o *Operator) declareLarge(d *operators.Declaration) {
+	o.limits = cmp.Or(o.limits, defaultLimits)
+	o.large = operators.Keeps[Large](d, "large", operators.MaxRows(1))
+	o.tasks = operators.Keeps[Tasks](d, "tasks", operators.MaxRows(maxLinks))
+	o.inbox = operators.Keeps[event.MemberTold](d, "inbox", operators.MaxRows(100*MaxMembers))
+	o.arrivals = operators.Keeps[Arrival](d, "arrivals", operators.MaxRows(2*MaxMembers))
+	o.summaries = operators.Keeps[Summary](d, "summaries", operators.MaxRows(4*MaxMembers))
+	o.totals = operators.Keeps[profile.Partial](d, "totals", operators.MaxRows(4*MaxMembers))
+	o.evicted = operators.Keeps[profile.Evicted](d, "evicted", operators.MaxRows(maxEvicted))
+	o.latestConsents = operators.Keeps[event.Consent](d, "latest_consents", operators.MaxRows(2*MaxMembers*maxConsents))
+	o.stays = operators.Keeps[MemberRef](d, "stays", operators.MaxRows(2*MaxMembers*len(stayKinds)))
+	o.awaited = operators.Keeps[MemberRef](d, "awaited", operators.MaxRows(maxLinks))
+	o.withdrawn = operators.Keeps[event.LinkEvidence](d, "withdrawn", operators.MaxRows(2*MaxMembers))
+	o.working = operators.OnTimer(d, "work", operators.LogClock, o.work)
 }

@@ -2,6 +2,7 @@ package customer_test
 
 import (
 	"fmt"
+	"os"
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
@@ -49,14 +50,27 @@ func (a *actions) Declare(d *operators.Declaration) {
 }
 
 // planOf wires identifiers, homes and the directory with topics of their own.
-func planOf(t testing.TB) *topology.Plan {
+func planOf(t testing.TB) *topology.Plan { return planWith(t, &customer.Operator{}) }
+
+// bothKinds runs a test with homes as they are, and with homes that are large from three
+// identifiers on and pause after every few tasks. The test takes one in so many of its seeds.
+func bothKinds(t *testing.T, test func(t *testing.T, plan *topology.Plan, stride int)) {
+	stride := 5
+	if os.Getenv("ANABRANCH_FULL") == "1" {
+		stride = 1
+	}
+	t.Run("small homes", func(t *testing.T) { test(t, planOf(t), 1) })
+	t.Run("large homes", func(t *testing.T) { test(t, planWith(t, customer.WithLimits(2, 60)), stride) })
+}
+
+func planWith(t testing.TB, homes *customer.Operator) *topology.Plan {
 	t.Helper()
 	b := topology.New("customers")
 	r := topology.Add(b, "reference", &reference.Operator{})
 	p := topology.Add(b, "policy", &policy.Operator{})
 	i := topology.Add(b, "identifier", &identity.Operator{})
 	k := topology.Add(b, "block", &blocking.Operator{})
-	c := topology.Add(b, "customer", &customer.Operator{})
+	c := topology.Add(b, "customer", homes)
 	d := topology.Add(b, "directory", &directory.Operator{})
 	a := topology.Add(b, "actions", &actions{})
 

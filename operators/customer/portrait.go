@@ -16,8 +16,8 @@ import (
 // tell says what a customer is worth if he is to be treated otherwise than before, or is
 // another than before, and asks for an action if what has happened may call for one.
 func (h *home) tell(id string, another bool, trigger *event.Fact, causes ...string) *profile.Silence {
-	list := h.customer(id)
-	parts, newest := h.brought(list)
+	list := h.representatives(id)
+	parts, newest := h.brought(id, list)
 	now := h.silence(id, list, parts, newest)
 	changed := h.weigh(list, another, now, newest != 0)
 	calls := trigger != nil && !glances[trigger.Kind]
@@ -99,7 +99,7 @@ var glances = map[string]bool{
 // greet tells of a customer who has changed. If he is in a store just when it becomes
 // known who he is, that may call for what his arrival did not.
 func (h *home) greet(id string, joined *event.LinkEvidence) {
-	in := presence(h.customer(id), h.c.EventTime())
+	in := presence(h.representatives(id), h.c.EventTime())
 	if joined == nil || in == nil || in.Location == "" {
 		h.tell(id, true, nil)
 		return
@@ -111,7 +111,7 @@ func (h *home) greet(id string, joined *event.LinkEvidence) {
 // portrait is what is known of a customer at the time of the newest fact, or when he was
 // last treated otherwise because there was none.
 func (v *view) portrait(id string, list []resident) event.Portrait {
-	parts, newest := v.brought(list)
+	parts, newest := v.brought(id, list)
 	faded, _ := v.o.faded.Get(v.r, id)
 	return v.complete(profile.Portrait(id, parts, max(newest, faded.Since), v.rules), list, v.r.LogTime())
 }
@@ -119,8 +119,12 @@ func (v *view) portrait(id string, list []resident) event.Portrait {
 // complete adds to a portrait what his profile does not know, and where he is at a time.
 func (v *view) complete(p event.Portrait, list []resident, at state.Time) event.Portrait {
 	p.Presence = presence(list, at)
-	p.Consents = v.consents(list)
-	p.Media = media(list)
+	if v.large == nil {
+		p.Consents, p.Media = v.consents(list), media(list)
+	} else {
+		s := v.summary(p.Customer)
+		p.Consents, p.Media = v.indexedConsents(s.Label), s.Media
+	}
 	if p.Presence != nil {
 		if l := v.o.Locations.Get(v.r, p.Presence.Location); l != nil {
 			p.Timezone = l.Timezone
@@ -130,7 +134,11 @@ func (v *view) complete(p event.Portrait, list []resident, at state.Time) event.
 }
 
 // brought lists what a customer's identifiers have brought, and the newest time in it.
-func (v *view) brought(list []resident) (parts []*profile.Partial, newest state.Time) {
+func (v *view) brought(id string, list []resident) (parts []*profile.Partial, newest state.Time) {
+	if v.large != nil {
+		total := v.total(v.summary(id).Label)
+		return []*profile.Partial{total}, total.Newest
+	}
 	parts = make([]*profile.Partial, 0, len(list))
 	for i := range list {
 		if part := v.o.partials.Stored(v.r, list[i].key); part != nil {

@@ -1,12 +1,16 @@
 package customer
 
 import (
+	"cmp"
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/profile"
+	"anabranch.dev/state"
 )
 
 // Question asks for the customer whom an identifier stands for.
@@ -24,30 +28,56 @@ type View struct {
 }
 
 func (o *Operator) answer(r operators.Reader, q *Question) (*View, error) {
-	in := &view{o, r, profile.NewRules(policy.Value(r, o.Policies))}
+	in := &view{o, r, profile.NewRules(policy.Value(r, o.Policies)), o.large.Stored(r, "")}
 	m, here := o.members.Get(r, q.Identifier)
 	if _, to, moved := in.next(q.Identifier, event.Wherever); !here && moved {
 		return &View{Moved: to.Home}, nil
 	}
-	if !here || m.Erased {
+	if !here || m.Erased || in.inTransition() {
 		return nil, nil
 	}
-	list := in.customer(m.Customer)
-	v := &View{Portrait: in.portrait(m.Customer, list)}
+	list, id := in.customer(m.Customer), in.customerID(m.Customer)
+	v := &View{Portrait: in.portrait(id, list)}
 	in.agree(&v.Portrait)
 	for i := range list {
-		if list[i].Name == m.Customer {
+		if list[i].Name == id {
 			profile.Settle(&v.Portrait.Value, list[i].Tier, in.rules)
-		} else if list[i].Into == m.Customer {
+		} else if list[i].Into == id {
 			v.Aliases = append(v.Aliases, list[i].Name)
 		}
 		v.Identifiers = append(v.Identifiers, identity.Short(list[i].key))
-		o.timeline.Scan(r, hold.Key(list[i].key), func(_ string, f *event.Fact) bool {
+	}
+	for _, key := range in.latestActive(list) {
+		o.timeline.Scan(r, hold.Key(key), func(_ string, f *event.Fact) bool {
 			v.Timeline = append(v.Timeline, *f)
 			return true
 		})
 	}
 	v.Timeline = arrange(v.Timeline)
-	v.Timeline = v.Timeline[:min(len(v.Timeline), MaxTimeline)]
 	return v, nil
+}
+
+// maxTimelines is of how many identifiers timelines are read. Each of those that were active
+// last has a fact that is newer than all of the others; twice as many leave room for facts that
+// are not shown.
+const maxTimelines = 2 * MaxTimeline
+
+// latestActive lists the identifiers whose facts make up a customer's timeline, sorted.
+func (v *view) latestActive(list []resident) (keys []string) {
+	for i := range list {
+		if list[i].Items > 0 {
+			keys = append(keys, list[i].key)
+		}
+	}
+	if len(keys) <= maxTimelines {
+		return keys
+	}
+	newest := make(map[string]state.Time, len(keys))
+	v.o.partials.Scan(v.r, "", func(key string, p *profile.Partial) bool {
+		newest[key] = p.Newest
+		return true
+	})
+	slices.SortFunc(keys, func(a, b string) int { return cmp.Or(cmp.Compare(newest[b], newest[a]), cmp.Compare(a, b)) })
+	slices.Sort(keys[:maxTimelines])
+	return keys[:maxTimelines]
 }

@@ -14,7 +14,7 @@ const Alike = "alike"
 func (h *home) resembles(id string, l *event.Likeness) {
 	other := l.Name
 	if m, here := h.o.members.Get(h.c, l.Other); here {
-		other = m.Customer
+		other = h.customerID(m.Customer)
 	}
 	h.propose(id, other)
 }
@@ -32,11 +32,14 @@ func (s *settlement) proposeRefused(refused []identity.Refusal) {
 		if l.Evidence.Rule != identity.RuleMatched || refused[i].Reason != identity.RefusedKnown && refused[i].Reason != identity.RefusedUnique {
 			continue
 		}
-		row := hold.Key(l.A, l.B)
-		if stored, _ := s.o.links.Get(s.c, row); !stored.Proposed {
-			stored.Proposed = true
-			s.o.links.Set(s.c, row, stored)
-			s.propose(s.now[l.A], s.now[l.B])
-		}
+		s.do(Task{Kind: taskPropose, Key: hold.Key(l.A, l.B), Customer: s.now[l.A], Other: s.now[l.B]})
+	}
+}
+
+func (h *home) proposeOnce(link, id, other string) {
+	if stored, _ := h.o.links.Get(h.c, link); !stored.Proposed {
+		stored.Proposed = true
+		h.o.links.Set(h.c, link, stored)
+		h.propose(id, other)
 	}
 }

@@ -12,18 +12,20 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // Whatever the order in which a set of links and facts arrives, in however many groups,
 // and however long messages between them take, the customers, their ids and what is
 // known of them are those of one pass over all of it.
-func TestAnyOrderGivesTheSameCustomers(t *testing.T) {
+func TestAnyOrderGivesTheSameCustomers(t *testing.T) { bothKinds(t, anyOrderGivesTheSameCustomers) }
+
+func anyOrderGivesTheSameCustomers(t *testing.T, plan *topology.Plan, stride int) {
 	sets, orders, most := 20, 3, 1_000
 	if os.Getenv("ANABRANCH_FULL") == "1" {
 		sets, orders, most = 200, 20, 10_000
 	}
-	plan := planOf(t)
-	for n := range sets {
+	for n := stride - 1; n < sets; n += stride {
 		links := max(10, most>>min(n, n%4+4))
 		t.Run(fmt.Sprintf("set %d of %d links", n, links), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(n), 1))
@@ -32,7 +34,7 @@ func TestAnyOrderGivesTheSameCustomers(t *testing.T) {
 			for order := range orders {
 				r.Shuffle(len(set), func(i, j int) { set[i], set[j] = set[j], set[i] })
 				for _, groups := range []int{1, 2, 4} {
-					rig, err := operatortest.NewRigOf(groups, plan, start)
+					rig, err := operatortest.NewRigAt(uint64(2-order%2), groups, plan, start)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -68,7 +70,7 @@ const (
 )
 
 // play tells a set, and lets messages between groups arrive whenever they do. Then some
-// time goes by.
+// time goes by. A rig at level 1 is raised halfway.
 func play(t *testing.T, rig *operatortest.Rig, set []happening, r *rand.Rand, told *listener) {
 	t.Helper()
 	see := func(e *operatortest.Effects) {
@@ -80,9 +82,18 @@ func play(t *testing.T, rig *operatortest.Rig, set []happening, r *rand.Rand, to
 		}
 	}
 	for i := range set {
+		if i == len(set)/2 {
+			if err := rig.Raise(2); err != nil {
+				t.Fatal(err)
+			}
+		}
 		h := &set[i]
 		e, err := rig.Tell(h.typ, h.e, operatortest.Envelope{ID: h.id, Time: h.time})
 		if err != nil {
+			t.Fatal(err)
+		}
+		see(e)
+		if e, err = rig.Step(state.Time(r.IntN(3)) * state.Millisecond); err != nil { // for homes that pause
 			t.Fatal(err)
 		}
 		see(e)

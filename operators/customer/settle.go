@@ -1,8 +1,8 @@
 package customer
 
 import (
+	"math"
 	"slices"
-	"strings"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -17,17 +17,21 @@ type resident struct {
 }
 
 // all lists who lives here, by key.
-func (v *view) all() (list []resident) {
+func (v *view) all() []resident {
+	list, label, id := make([]resident, 0, v.o.members.Count(v.r)), "", ""
 	v.o.members.Scan(v.r, "", func(row string, m *Member) bool {
 		if !m.Erased {
-			list = append(list, resident{row, m.Customer, *m})
+			if m.Customer != label {
+				label, id = m.Customer, v.customerID(m.Customer)
+			}
+			list = append(list, resident{row, id, *m})
 		}
 		return true
 	})
 	return list
 }
 
-// customer lists the identifiers of a customer.
+// customer lists the identifiers of a customer, by his label in a large home.
 func (v *view) customer(id string) (list []resident) {
 	v.o.members.Scan(v.r, "", func(row string, m *Member) bool {
 		if m.Customer == id && !m.Erased {
@@ -38,7 +42,8 @@ func (v *view) customer(id string) (list []resident) {
 	return list
 }
 
-func (v *view) allLinks() (list []identity.Link) {
+func (v *view) allLinks() []identity.Link {
+	list := make([]identity.Link, 0, v.o.links.Count(v.r))
 	v.o.links.Scan(v.r, "", func(_ string, l *Link) bool {
 		list = append(list, identity.Link{A: l.A, B: l.B, Evidence: l.Evidence})
 		return true
@@ -49,7 +54,7 @@ func (v *view) allLinks() (list []identity.Link) {
 func members(list []resident) []identity.Member {
 	all := make([]identity.Member, 0, len(list))
 	for i := range list {
-		all = append(all, identity.Member{Key: list[i].key, Name: list[i].Name, First: list[i].First})
+		all = append(all, list[i].member())
 	}
 	return all
 }
@@ -60,37 +65,78 @@ const changesAtOnce = 100
 // settlement is one division of a home into customers.
 type settlement struct {
 	*home
-	links     []identity.Link // in canonical order of evidence
-	residents []resident      // by key, as they were
-	now       map[string]string
+	links     []identity.Link
+	residents []resident // by key, as they were
 	because   *event.LinkEvidence
 	left      int                  // changes that this call may still make
 	changed   []*identity.Customer // who have other identifiers than before
+
+	// These are only looked up.
+	byKey, byName map[string]*resident
+	sizes         map[string]int                    // how many identifiers a customer had
+	now           map[string]string                 // whose an identifier is
+	reasons       map[string]*event.LinkEvidence    // by customer, in place of because
+	bridges       map[[2]string]*event.LinkEvidence // see between
+
+	// If residents are only some of one customer's: what he is now, and whose the others were.
+	summary  *Summary
+	formerID string
 }
 
-// settle divides the home into customers, says what has changed, and sends away who is
-// no longer linked with the home's own identifier. Whoever is linked with somebody
-// that has not arrived yet stays as he was.
-func (h *home) settle(because *event.LinkEvidence) {
-	h.guards = identity.NewGuards(policy.Identity(h.c, h.o.Policies).Identity)
-	s := &settlement{home: h, links: h.allLinks(), residents: h.all(), now: map[string]string{}, because: because, left: changesAtOnce}
-	parts, _ := identity.Partition(s.links, members(s.residents), anyLink)
-	parts = slices.DeleteFunc(parts, s.incomplete())
-	customers, refused := identity.Partition(s.links, s.within(parts), h.guards)
+func (h *home) loadGuards() {
+	p := policy.Identity(h.c, h.o.Policies)
+	h.guards, h.policy = identity.NewGuards(p.Identity), p.Version
+}
+
+func (h *home) newSettlement(residents []resident, links []identity.Link) *settlement {
+	n := len(residents)
+	s := &settlement{home: h, links: links, residents: residents, left: math.MaxInt, sizes: map[string]int{},
+		byKey: make(map[string]*resident, n), byName: make(map[string]*resident, n), now: make(map[string]string, n)}
+	if h.gone != nil {
+		s.byName[h.gone.Name] = &resident{Member: *h.gone}
+	}
+	for i := range residents {
+		r := &residents[i]
+		s.byKey[r.key], s.byName[r.Name] = r, r
+		s.sizes[r.was]++
+	}
+	return s
+}
+
+func (s *settlement) setCustomers(customers []identity.Customer) {
 	for _, c := range customers {
 		for _, key := range c.Members {
 			s.now[key] = c.ID
 		}
 	}
+}
+
+// regroup gives members to their customers and says so outside. It returns the ids of those who
+// have changed, with the link that has joined each with somebody, if any.
+func (s *settlement) regroup(customers []identity.Customer) map[string]*event.LinkEvidence {
 	for i := range customers {
 		s.change(&customers[i])
 	}
-	joined := make([]*event.LinkEvidence, len(s.changed))
-	for i, c := range s.changed {
-		joined[i] = s.join(c)
+	joined := map[string]*event.LinkEvidence{}
+	for _, c := range s.changed {
+		joined[c.ID] = s.join(c)
 	}
-	for i, c := range s.changed {
-		h.greet(c.ID, joined[i])
+	return joined
+}
+
+// settle divides a small home into customers, says what has changed, and sends away who is
+// no longer linked with the home's own identifier. Whoever is linked with somebody
+// that has not arrived yet stays as he was.
+func (h *home) settle(because *event.LinkEvidence) {
+	h.loadGuards()
+	s := h.newSettlement(h.all(), h.allLinks())
+	s.because, s.left = because, changesAtOnce
+	parts := slices.DeleteFunc(identity.Components(s.links, members(s.residents)), s.incomplete())
+	customers, refused := identity.Partition(s.links, s.within(parts), h.guards)
+	s.setCustomers(customers)
+	joined := s.regroup(customers)
+	for _, c := range s.changed {
+		h.greet(c.ID, joined[c.ID])
 	}
 	s.proposeRefused(refused)
 	for _, p := range parts {
@@ -147,36 +193,13 @@ func (s *settlement) incomplete() func(identity.Customer) bool {
 			waits = append(waits, s.links[i].B)
 		}
 	}
+	slices.Sort(waits)
 	return func(p identity.Customer) bool {
-		return slices.ContainsFunc(waits, func(key string) bool { return contains(p.Members, key) })
+		return slices.ContainsFunc(p.Members, func(key string) bool { return contains(waits, key) })
 	}
 }
 
-func (s *settlement) resident(key string) *resident {
-	i, found := slices.BinarySearchFunc(s.residents, key, func(r resident, key string) int { return strings.Compare(r.key, key) })
-	if !found {
-		return nil
-	}
-	return &s.residents[i]
-}
+func (s *settlement) resident(key string) *resident { return s.byKey[key] }
 
 // named finds the identifier that a customer was named after, also if it has just gone.
-func (s *settlement) named(id string) *resident {
-	if i := slices.IndexFunc(s.residents, func(r resident) bool { return r.Name == id }); i >= 0 {
-		return &s.residents[i]
-	}
-	if s.gone != nil && s.gone.Name == id {
-		return s.gone
-	}
-	return nil
-}
-
-// size is how many identifiers a customer had.
-func (s *settlement) size(id string) (n int) {
-	for i := range s.residents {
-		if s.residents[i].was == id {
-			n++
-		}
-	}
-	return n
-}
+func (s *settlement) named(id string) *resident { return s.byName[id] }

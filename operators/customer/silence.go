@@ -72,8 +72,13 @@ func (o *Operator) look(c operators.Context, id string) error {
 	if h.putOff(id) {
 		return nil
 	}
-	list := h.customer(id)
-	_, newest := h.brought(list)
+	if h.busy() {
+		o.looking.Set(c, id, c.LogTime()+state.Second)
+		h.close()
+		return nil
+	}
+	list := h.representatives(id)
+	_, newest := h.brought(id, list)
 	if newest == 0 || named(list, id) < 0 { // he has gone, or is another's alias by now
 		o.faded.Delete(c, id)
 		return nil
@@ -117,9 +122,15 @@ func (h *home) forget(name string) {
 // far he had faded has stayed there.
 func (h *home) arrived() {
 	h.o.members.Scan(h.c, "", func(_ string, m *Member) bool {
-		if _, known := h.o.faded.Get(h.c, m.Name); !known && m.Name == m.Customer && m.Tier != "" && !m.Erased {
-			h.o.looking.Set(h.c, m.Name, h.c.LogTime())
+		if m.Name == m.Customer && !m.Erased {
+			h.resumeFading(m)
 		}
 		return true
 	})
+}
+
+func (h *home) resumeFading(head *Member) {
+	if _, known := h.o.faded.Get(h.c, head.Name); !known && head.Tier != "" {
+		h.o.looking.Set(h.c, head.Name, h.c.LogTime())
+	}
 }

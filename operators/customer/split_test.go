@@ -17,9 +17,11 @@ import (
 // Who was merged by mistake and split again has all that he would have if he had never
 // been merged: portrait, identifiers and timeline. Tiers have no slack here: what that
 // does is to remember.
-func TestSplitIsAsNeverMerged(t *testing.T) {
-	plan, keys := planOf(t), 0
-	for seed := range uint64(60) {
+func TestSplitIsAsNeverMerged(t *testing.T) { bothKinds(t, splitIsAsNeverMerged) }
+
+func splitIsAsNeverMerged(t *testing.T, plan *topology.Plan, stride int) {
+	keys := 0
+	for seed := range uint64(60 / stride) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		never := randomSet(r, 80)
 		mistaken := append([]happening(nil), never...)
@@ -39,8 +41,8 @@ func TestSplitIsAsNeverMerged(t *testing.T) {
 			}
 		}
 	}
-	if keys < 500 {
-		t.Errorf("%d identifiers; want 500 and more", keys)
+	if keys < 500/stride {
+		t.Errorf("%d identifiers; want %d and more", keys, 500/stride)
 	}
 }
 

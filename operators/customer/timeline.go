@@ -19,7 +19,7 @@ var arrivals = map[string][]string{
 // slack is how much earlier or later a visit is known by other evidence than by beacons.
 const slack = 5 * state.Minute
 
-// arrange puts the newest facts first and tells each stay once: not by its beginning
+// arrange keeps the newest facts, newest first, and tells each stay once: not by its beginning
 // when the whole is known, and not by other evidence when he was heard.
 func arrange(facts []event.Fact) []event.Fact {
 	slices.SortStableFunc(facts, func(a, b event.Fact) int {
@@ -31,9 +31,13 @@ func arrange(facts []event.Fact) []event.Fact {
 			stays = append(stays, facts[i])
 		}
 	}
-	return slices.DeleteFunc(facts, func(f event.Fact) bool {
-		return slices.ContainsFunc(stays, func(stay event.Fact) bool { return within(&f, &stay) })
-	})
+	shown := facts[:0]
+	for i := 0; i < len(facts) && len(shown) < MaxTimeline; i++ {
+		if !slices.ContainsFunc(stays, func(stay event.Fact) bool { return within(&facts[i], &stay) }) {
+			shown = append(shown, facts[i])
+		}
+	}
+	return shown
 }
 
 // within says whether a fact says nothing that a stay does not say.

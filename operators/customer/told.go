@@ -17,7 +17,10 @@ type home struct {
 	view
 	c      operators.Context
 	guards *identity.Guards // while it is settled
-	gone   *resident        // who has just turned out to stand for nobody
+	gone   *Member          // who has just turned out to stand for nobody
+	policy int64            // version of the guards
+	meter  *meter           // of a large home,
+	plan   []Task           // and what it does next, before the tasks that are stored
 }
 
 // view is what can be read of a home.
@@ -25,28 +28,50 @@ type view struct {
 	o     *Operator
 	r     operators.Reader
 	rules *profile.Rules
+	large *Large // nil in a small home
 }
 
 func (o *Operator) open(c operators.Context) *home {
-	return &home{view: view{o, c, o.rulesOf(c)}, c: c}
+	h := &home{view: view{o: o, r: c, rules: o.rulesOf(c)}, c: c}
+	h.openLarge()
+	return h
 }
 
-// told takes in what is for a person, or passes it on to where he is.
 func (o *Operator) told(c operators.Context, e *event.MemberTold) error {
-	h := o.open(c)
+	h, number := o.open(c), max(0, -e.Hops)
+	if number != 0 { // it comes from the inbox
+		released := *e
+		released.Hops, e = 0, &released
+	}
+	if h.large == nil {
+		h.dispatch(e)
+		return nil
+	}
+	h.receive(e, number)
+	h.close()
+	return nil
+}
+
+// dispatch takes in what is for a person, or passes it on to where he is.
+func (h *home) dispatch(e *event.MemberTold) {
+	o, c := h.o, h.c
 	m, here := o.members.Get(c, e.Identifier)
 	switch {
 	case e.Cleared != 0:
 		h.cleared(e.Identifier, e.Cleared)
-		return nil
+		return
 	case !here && e.Name != "":
 		m = Member{Name: e.Name, Customer: e.Name, Moves: e.Move}
 		o.members.Set(c, e.Identifier, m)
+		if h.large != nil {
+			h.large.Dirty = true
+			h.indexMember(e.Identifier)
+		}
 	case !here, e.Move != m.Moves && e.Move != event.Wherever:
 		if !planted.Is("customer: nothing passed on to a new home") {
 			h.passOn(e)
 		}
-		return nil
+		return
 	}
 	switch {
 	case e.Follow:
@@ -65,22 +90,34 @@ func (o *Operator) told(c operators.Context, e *event.MemberTold) error {
 	case e.Meeting != nil:
 		h.meet(e.Identifier, e.Meeting)
 	case e.Likeness != nil:
-		h.resembles(m.Customer, e.Likeness)
+		h.resembles(h.customerID(m.Customer), e.Likeness)
 	}
-	return nil
 }
 
-func (h *home) fact(key string, m Member, f *event.Fact) {
+// addFact adds a fact to what an identifier has brought.
+func (h *home) addFact(key string, m *Member, f *event.Fact) {
 	part, _ := h.o.partials.Get(h.c, key)
 	part.Add(f, h.rules)
 	h.o.partials.Set(h.c, key, part)
-	m.Stay.see(f)
+	if h.large != nil {
+		var one profile.Partial
+		one.Add(f, h.rules)
+		h.addToTotal(m.Customer, &one)
+	}
+}
+
+func (h *home) fact(key string, m Member, f *event.Fact) {
+	h.addFact(key, &m, f)
+	before := m.Stay
+	if m.Stay.see(f); h.large != nil {
+		h.indexStay(m.Customer, key, &before, &m.Stay)
+	}
 	if f.Kind != event.FactDescribed { // he has done nothing
 		h.remember(key, &m, f)
 	}
 	h.seen(key, m, f.Time)
 	m, _ = h.o.members.Get(h.c, key)
-	h.tell(m.Customer, false, f, f.ID)
+	h.tell(h.customerID(m.Customer), false, f, f.ID)
 }
 
 func (h *home) consent(key string, m Member, said *event.Consent) {
@@ -98,10 +135,13 @@ func (h *home) consent(key string, m Member, said *event.Consent) {
 	if !known || holds(said, &before) {
 		h.o.consents.Set(h.c, row, *said)
 	}
+	if h.large != nil {
+		h.indexConsent(m.Customer, said)
+	}
 	h.seen(key, m, said.Time)
 	m, _ = h.o.members.Get(h.c, key)
 	cause := h.c.Cause()
-	h.tell(m.Customer, false, &event.Fact{Kind: "consent.changed", Time: said.Time, Source: cause.Source, ID: cause.ID, Brand: said.Brand,
+	h.tell(h.customerID(m.Customer), false, &event.Fact{Kind: "consent.changed", Time: said.Time, Source: cause.Source, ID: cause.ID, Brand: said.Brand,
 		Medium: said.Medium, Reason: said.Purpose}, cause.ID)
 }
 
@@ -124,6 +164,9 @@ func (h *home) makeRoom(key string, m *Member, said *event.Consent) bool {
 	}
 	h.o.consents.Delete(h.c, spare)
 	m.Consents--
+	if h.large != nil {
+		h.large.Dirty = true // the index still has it
+	}
 	return true
 }
 
@@ -136,12 +179,15 @@ func holds(said, other *event.Consent) bool {
 // seen stores a member with which something was done at a time. If it is older than
 // all that was known, he may be named after another identifier now.
 func (h *home) seen(key string, m Member, t state.Time) {
+	before := resident{key: key, Member: m}
 	older := m.First == 0 || t < m.First
 	if older {
 		m.First = t
 	}
 	h.o.members.Set(h.c, key, m)
-	if older && h.o.members.Count(h.c) > 1 {
+	if older && h.large != nil {
+		h.observe(&before, t)
+	} else if older && h.o.members.Count(h.c) > 1 {
 		h.settle(nil)
 	}
 }
@@ -171,82 +217,6 @@ func (h *home) remember(key string, m *Member, f *event.Fact) {
 		return false
 	})
 	h.o.timeline.Delete(h.c, oldest)
-}
-
-// leave drops an identifier that stands for nobody. If he was erased, so are all
-// others of the same person.
-func (h *home) leave(key string, m Member, e *event.MemberTold) {
-	h.move(m.Stages, nil)
-	if e.Leave == identity.Erased {
-		if m.Told {
-			h.o.Erased.Emit(h.c, m.Name, &event.CustomerErased{Customer: m.Name})
-		}
-		h.eraseOthers(key, &m, e.Erased)
-	}
-	h.name(&resident{key: key, Member: m}, false)
-	h.clear(key)
-	h.forget(m.Name)
-	h.o.members.Delete(h.c, key)
-	h.o.Placed.Emit(h.c, key, &event.MemberPlaced{Move: m.Moves})
-	if e.Leave != identity.Erased {
-		h.gone = &resident{key, m.Customer, m}
-	}
-	h.settle(nil)
-}
-
-// erasedAtOnce is how many identifiers of one person are erased in one call: it may have to
-// tell 64 places of each. Whoever leaves takes the next ones with him.
-const erasedAtOnce = 100
-
-// eraseOthers erases who belonged to the same person at a time, and who is left of those before.
-// All stand for nobody from now on, so that no one becomes another customer's while he waits;
-// who has been told has no customer any more.
-func (h *home) eraseOthers(key string, gone *Member, at state.Time) {
-	var linked []string
-	if !gone.Erased {
-		linked = h.linked(key, at)
-	}
-	var others []resident
-	h.o.members.Scan(h.c, "", func(row string, m *Member) bool {
-		if row != key && m.Customer != "" && (m.Erased || m.Customer == gone.Customer && contains(linked, row)) {
-			others = append(others, resident{row, m.Customer, *m})
-		}
-		return true
-	})
-	for i := range others {
-		other := &others[i]
-		if other.Erased = true; i < erasedAtOnce {
-			h.o.Erase.Emit(h.c, other.key, &event.IdentifierErased{Time: at})
-			h.name(other, false)
-			h.clear(other.key)
-			h.forget(other.Name)
-			h.move(other.Stages, nil)
-			other.Customer, other.Stages = "", nil
-			other.Items, other.Consents, other.Stay = 0, 0, Stay{}
-		}
-		h.o.members.Set(h.c, other.key, other.Member)
-	}
-}
-
-// clear deletes all that an identifier has brought, and its links.
-func (h *home) clear(key string) {
-	h.o.partials.Delete(h.c, key)
-	for _, row := range rowsOf(h.c, h.o.timeline, hold.Key(key)) {
-		h.o.timeline.Delete(h.c, row)
-	}
-	for _, row := range rowsOf(h.c, h.o.consents, hold.Key(key)) {
-		h.o.consents.Delete(h.c, row)
-	}
-	var links []string
-	h.o.links.Scan(h.c, "", func(row string, l *Link) bool {
-		if l.A == key || l.B == key {
-			links = append(links, row)
-		}
-		return true
-	})
-	for _, row := range links {
-		h.o.links.Delete(h.c, row)
-	}
 }
 
 func rowsOf[R any](c operators.Context, t operators.Table[R], prefix string) (rows []string) {

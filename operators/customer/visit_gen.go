@@ -5,9 +5,44 @@ package customer
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
+func (x *Arrival) Visit(v state.Visitor) {
+	state.VisitStrings(v, "keys", &x.Keys)
+	v.Time("until", &x.Until)
+	v.Int("waits", &x.Waits)
+}
+
+// Visit lists the fields of x.
 func (x *Moved) Visit(v state.Visitor) {
 	v.String("home", &x.Home)
 	v.Int("move", &x.Move)
+}
+
+// Visit lists the fields of x.
+func (x *Summary) Visit(v state.Visitor) {
+	v.String("label", &x.Label)
+	state.VisitStruct(v, "traits", &x.Traits)
+	state.VisitOptional(v, "weakest", &x.Weakest)
+	state.VisitStrings(v, "media", &x.Media)
+	v.Bool("identified", &x.Identified)
+}
+
+// Visit lists the fields of x.
+func (x *MemberRef) Visit(v state.Visitor) {
+	v.String("key", &x.Key)
+}
+
+// Visit lists the fields of x.
+func (x *Large) Visit(v state.Visitor) {
+	v.Bool("stale", &x.Stale)
+	v.Bool("dirty", &x.Dirty)
+	v.Time("earliest", &x.Earliest)
+	v.Bool("misplaced", &x.Misplaced)
+	v.Bool("erasing", &x.Erasing)
+	v.Int("policy", &x.Policy)
+	v.Time("resume", &x.Resume)
+	v.Time("wake", &x.Wake)
+	v.Int("sequence", &x.Sequence)
+	state.VisitOptional(v, "gone", &x.Gone)
 }
 
 // Visit lists the fields of x.
@@ -15,6 +50,9 @@ func (x *Handed) Visit(v state.Visitor) {
 	state.VisitStructs(v, "links", &x.Links)
 	state.VisitStructs(v, "members", &x.Members)
 	v.Bool("last", &x.Last)
+	if v.Level() >= 2 {
+		v.String("from", &x.From)
+	}
 }
 
 // Visit lists the fields of x.
@@ -90,4 +128,32 @@ func (x *Stay) Visit(v state.Visitor) {
 	v.Time("district_left", &x.DistrictLeft)
 	v.String("staff", &x.Staff)
 	v.Time("served", &x.Served)
+}
+
+// Visit lists the fields of x.
+func (x *Task) Visit(v state.Visitor) {
+	v.Int("kind", &x.Kind)
+	v.String("key", &x.Key)
+	v.String("customer", &x.Customer)
+	v.String("other", &x.Other)
+	v.Int("number", &x.Number)
+	v.Bool("last", &x.Last)
+	state.VisitOptional(v, "evidence", &x.Evidence)
+	state.VisitOptional(v, "assignment", &x.Assignment)
+	state.VisitOptional(v, "summary", &x.Summary)
+	state.VisitOptional(v, "meeting", &x.Meeting)
+}
+
+// Visit lists the fields of x.
+func (x *Assignment) Visit(v state.Visitor) {
+	v.Bool("told", &x.Told)
+	v.String("into", &x.Into)
+	v.Int("version", &x.Version)
+	v.Bool("head", &x.Head)
+	v.Bool("identified", &x.Identified)
+}
+
+// Visit lists the fields of x.
+func (x *Tasks) Visit(v state.Visitor) {
+	state.VisitStructs(v, "list", &x.List)
 }

@@ -23,6 +23,9 @@ func (g *Guards) Compare(a, b *event.LinkEvidence) int {
 		}
 		return 1
 	}
+	if a.Rule == b.Rule && a.Time != b.Time { // as mostly, and then nothing else need be compared
+		return cmp.Compare(a.Time, b.Time)
+	}
 	return cmp.Or(cmp.Compare(g.weight(b.Rule), g.weight(a.Rule)), cmp.Compare(a.Time, b.Time),
 		cmp.Compare(a.Source, b.Source), cmp.Compare(a.ID, b.ID), cmp.Compare(a.Rule, b.Rule))
 }

@@ -2,6 +2,7 @@ package identity
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"anabranch.dev/internal/planted"
@@ -58,19 +59,40 @@ func Partition(links []Link, members []Member, g *Guards) ([]Customer, []Refusal
 			continue
 		}
 		if reason := f.join(f.root(a), f.root(b), l.Evidence.Authenticated); reason != "" {
-			refused = append(refused, Refusal{Link: l, Reason: reason})
+			refused = append(refused, Refusal{Link: *l, Reason: reason})
 		}
 	}
 	return f.customers(), refused
 }
 
-// ordered is a copy of the links in canonical order.
-func (g *Guards) ordered(links []Link) []Link {
-	links = slices.Clone(links)
-	slices.SortFunc(links, func(a, b Link) int {
-		return cmp.Or(g.Compare(&a.Evidence, &b.Evidence), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
+// anyLink refuses nothing.
+var anyLink = NewGuards(&event.IdentityPolicy{MostTogether: math.MaxInt64})
+
+// Components is [Partition] without guards, for which the order of links does not matter.
+func Components(links []Link, members []Member) []Customer {
+	f := newForest(members, links, anyLink)
+	for i := range links {
+		a, okA := f.index[links[i].A]
+		if b, okB := f.index[links[i].B]; okA && okB {
+			f.join(f.root(a), f.root(b), true)
+		}
+	}
+	return f.customers()
+}
+
+// ordered lists the links in canonical order.
+func (g *Guards) ordered(links []Link) []*Link {
+	list := make([]*Link, len(links))
+	for i := range links {
+		list[i] = &links[i]
+	}
+	slices.SortFunc(list, func(a, b *Link) int {
+		if order := g.Compare(&a.Evidence, &b.Evidence); order != 0 {
+			return order
+		}
+		return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
 	})
-	return links
+	return list
 }
 
 // forest is what a pass has joined so far: a tree of members for each customer.

@@ -58,3 +58,25 @@ func (x *Split) Visit(v state.Visitor) {
 	v.String("rule", &x.Rule)
 	v.Time("time", &x.Time)
 }
+
+// Visit lists the fields of x.
+func (x *Traits) Visit(v state.Visitor) {
+	v.Int("size", &x.Size)
+	v.String("oldest", &x.Oldest)
+	v.String("id", &x.ID)
+	v.Time("first", &x.First)
+	v.Uint("unique", &x.Unique)
+	v.Bool("known", &x.Known)
+	state.VisitStructs(v, "types", &x.Types)
+}
+
+// Visit lists the fields of x.
+func (x *TypeTimes) Visit(v state.Visitor) {
+	v.String("type", &x.Type)
+	state.VisitStructs(v, "firsts", &x.Firsts)
+}
+
+// Visit lists the fields of x.
+func (x *FirstSeen) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+}

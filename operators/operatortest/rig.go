@@ -56,6 +56,11 @@ func NewRig(plan *topology.Plan, start state.Time) (*Rig, error) { return NewRig
 
 // NewRigOf is NewRig with so many groups, over which shards are spread.
 func NewRigOf(groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
+	return NewRigAt(core.Level, groups, plan, start)
+}
+
+// NewRigAt is NewRigOf at a feature level.
+func NewRigAt(level uint64, groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
 	r := &Rig{plan: plan, codec: codec.New(), now: start, next: map[string]int64{}}
 	for n := range groups {
 		store := memstate.New(core.Tables(plan), r.codec)
@@ -66,13 +71,8 @@ func NewRigOf(groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
 		}
 		r.groups = append(r.groups, &group{core: k, store: store})
 	}
-	for _, g := range r.groups { // to where a new cluster begins
-		if g.core.Level() == core.Level {
-			break
-		}
-		if _, err := r.run(g, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}}); err != nil {
-			return nil, err
-		}
+	if err := r.Raise(level); err != nil {
+		return nil, err
 	}
 	for _, t := range plan.Topics {
 		if t.Input {
@@ -83,6 +83,19 @@ func NewRigOf(groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
 		}
 	}
 	return r, nil
+}
+
+// Raise puts a feature level in force in all groups.
+func (r *Rig) Raise(level uint64) error {
+	for _, g := range r.groups {
+		if g.core.Level() >= level {
+			continue
+		}
+		if _, err := r.run(g, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: level}}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // owner is the group that a key belongs to.

@@ -83,6 +83,14 @@ func within[T any, P interface {
 	item[T]
 	kept
 }](list []T, l limit) []T {
+	return evict[T, P](list, l, func(T) {})
+}
+
+// evict is [within] for a caller who wants what is forgotten.
+func evict[T any, P interface {
+	item[T]
+	kept
+}](list []T, l limit, evicted func(T)) []T {
 	size := 0
 	for i := range list {
 		_, n := P(&list[i]).keep()
@@ -96,6 +104,7 @@ func within[T any, P interface {
 			}
 		}
 		size -= length
+		evicted(list[oldest])
 		list = slices.Delete(list, oldest, oldest+1)
 	}
 	return list

@@ -109,6 +109,14 @@ func (x *Stay) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *Evicted) Visit(v state.Visitor) {
+	state.VisitOptional(v, "sku", &x.SKU)
+	state.VisitOptional(v, "brand", &x.Brand)
+	state.VisitOptional(v, "category", &x.Category)
+	state.VisitOptional(v, "case", &x.Case)
+}
+
+// Visit lists the fields of x.
 func (x *Use) Visit(v state.Visitor) {
 	v.String("channel", &x.Channel)
 	v.Time("last", &x.Last)

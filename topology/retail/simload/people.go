@@ -19,6 +19,8 @@ const persons = 6
 // other, which are linked, rightly or not, and some links are withdrawn.
 type People struct {
 	Load
+	// Cookies, if set, is how many one person has, to whom most things happen.
+	Cookies  int
 	happened []operators.Event // each once
 }
 
@@ -53,6 +55,9 @@ func (p *People) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) boo
 func (p *People) live(r *rand.Rand, at state.Time, emit func(sim.Input)) {
 	who := r.IntN(persons)
 	one, other := anIdentifier(r, who), anIdentifier(r, who)
+	if p.Cookies > 0 && r.IntN(4) > 0 {
+		one, other = event.Identifier{Type: "cookie", Value: fmt.Sprint(r.IntN(p.Cookies), "-of-0")}, anIdentifier(r, 0)
+	}
 	switch n := r.IntN(10); {
 	case n < 4:
 		p.tell(r, retail.TopicSales, "sale.completed", at, &event.SaleCompleted{Receipt: fmt.Sprint("p-", p.n), Channel: "own_store", Location: place(0),

@@ -21,6 +21,19 @@ func TestPeople(t *testing.T) {
 	}
 }
 
+// TestPeopleOfManyIdentifiers: the same where a home is large, and works in steps.
+func TestPeopleOfManyIdentifiers(t *testing.T) {
+	runSeeds(t, *seeds/16+1, func(seed uint64) (*sim.Report, error) {
+		people, err := simload.NewPeople(400)
+		if err != nil {
+			return nil, err
+		}
+		people.Cookies = 150
+		again := fmt.Sprintf("go test ./topology/retail/simload -run TestPeopleOfManyIdentifiers -seed %d", seed)
+		return sim.Run(sim.Config{Seed: seed, Groups: 1 + int(seed%3), Calm: true, Again: again}, people, people.Check)
+	})
+}
+
 func runPeople(seed uint64, groups int) (*sim.Report, error) {
 	people, err := simload.NewPeople(simload.Things)
 	if err != nil {

@@ -1,0 +1,7 @@
+package customer
+
+// WithLimits makes an operator whose homes are large above so many identifiers, and pause after
+// so much work.
+func WithLimits(members, step int) *Operator {
+	return &Operator{limits: limits{members: members, links: 8 * members, step: step}}
+}
