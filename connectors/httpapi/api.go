@@ -123,7 +123,8 @@ func newAPI(cfg Config) (*api, *http.ServeMux) {
 	}
 	mux := http.NewServeMux()
 	hc := huma.DefaultConfig("Anabranch", cfg.Version)
-	hc.Info.Description = "Live stock, orders, customers and decisions of an Anabranch cluster."
+	hc.Info.Description = "Live stock, orders, customers and decisions of an Anabranch cluster. " +
+		"A key that can't stand in a path ('.', '..', '/') is given as '-' there and as key in the query: /v1/stock/-?key=.."
 	hc.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer", Description: "where the node has tokens"}}
 	hc.Security = []map[string][]string{{}, {"token": {}}}
 	hc.DocsPath = ""     // the stock page loads scripts from elsewhere

@@ -97,7 +97,7 @@ func problemsOf(path, method string) []int {
 	}
 	list := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity}
 	if path == livePath {
-		return list
+		return append(list, http.StatusTooManyRequests)
 	}
 	list = append(list, http.StatusServiceUnavailable, http.StatusGatewayTimeout)
 	if counted(path) || method == http.MethodPost {

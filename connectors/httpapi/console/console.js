@@ -163,8 +163,9 @@ async function status() {
     const g = c.groups.map((g) => `group ${g.group}: ${g.halted ? "halted: " + g.halted : g.role}, applied ${g.applied}, outbox ${g.outbox_records}`);
     const others = c.nodes.filter((n) => n.node !== c.node)
       .map((n) => `${n.node}: ${n.unreachable ? "no answer" : n.ready ? n.groups.map((g) => g.role).join(", ") : "not ready: " + n.not_ready}`);
-    $("status").textContent = [c.node, c.ready ? "ready" : "not ready: " + c.not_ready, c.durability, ...g, ...others].join(" · ");
-    $("status").className = c.ready && !c.groups.some((g) => g.halted) ? "" : "bad";
+    const alarms = (c.alarms ?? []).map((a) => `${a.message}; ${a.action}`);
+    $("status").textContent = [c.node, c.ready ? "ready" : "not ready: " + c.not_ready, c.durability, ...g, ...others, ...alarms].join(" · ");
+    $("status").className = c.ready && !alarms.length && !c.groups.some((g) => g.halted) ? "" : "bad";
     $("inputs").replaceChildren(...c.inputs.map((i) => row(cell(i.partition < 0 ? i.name : `${i.name}/${i.partition}`), number(i.next), number(i.applied),
       number(i.duplicates), number(i.dead_letters), cell(i.state))));
     const now = performance.now();
