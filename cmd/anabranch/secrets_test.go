@@ -103,7 +103,7 @@ func TestTokenCreate(t *testing.T) {
 			want = nil
 		}
 		want = append(want, strings.TrimSpace(out))
-		if got, err := readTokens(args[0]); err != nil || !slices.Equal(got, want) {
+		if got, err := readTokens("tokens", args[0]); err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s holds %v, %v; want %v", args[0], got, err, want)
 		}
 	}

@@ -4,16 +4,19 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/config"
@@ -49,6 +52,9 @@ handed over. A second signal ends it at once.`,
 		if err != nil {
 			return err
 		}
+		if err := wire.CheckRegion(cfg.Privacy.PhoneRegion); err != nil {
+			return fmt.Errorf("privacy.phone_region: %w", err)
+		}
 		if printOnly {
 			return cfg.Print(cmd.OutOrStdout())
 		}
@@ -64,9 +70,12 @@ type server struct {
 	log      *slog.Logger
 	dir      *assembly.DataDir
 	listener net.Listener
-	tokens   []string
 	admin    *kafka.Admin
 	node     *assembly.Node
+
+	tokens, metricsTokens []string
+	hosts                 []string // names of the API
+	warnings              []string // of what is open to the network
 }
 
 func runServe(ctx context.Context, cfg *config.Config, errs io.Writer) (err error) {
@@ -79,6 +88,7 @@ func runServe(ctx context.Context, cfg *config.Config, errs io.Writer) (err erro
 	s.log.Info("serving", "cluster", cfg.Cluster.Name, "node", cfg.Node.ID, "nodes", max(len(cfg.Cluster.Join), 1),
 		"durability", cfg.Cluster.Durability, "clock", cfg.Cluster.Clock, "http", s.listener.Addr().String(), "peer", s.node.PeerAddr(),
 		"data", cfg.Node.Data, "version", version, "feature_level", core.Level)
+	logExposure(s.log, s.warnings)
 	return s.run(ctx)
 }
 
@@ -97,6 +107,7 @@ func (s *server) open() error {
 	if err := s.listen(); err != nil {
 		return err
 	}
+	s.warnings = exposureWarnings(s.cfg)
 	var err error
 	if s.admin, err = kafka.NewAdmin(kafkaConfig(s.cfg)); err != nil {
 		return err
@@ -118,17 +129,26 @@ func (s *server) openDirectory() (err error) {
 
 // run runs the node, its API and the look after its topics.
 func (s *server) run(ctx context.Context) error {
-	return inOrder(ctx, s.node.Run, []activity{s.serveAPI, s.makeTopics, s.sayReady}, func() { s.log.Info("stopping") })
+	return inOrder(ctx, s.node.Run, []activity{s.serveAPI, s.prepareTopics, s.sayReady}, func() { s.log.Info("stopping") })
 }
 
 func (s *server) serveAPI(ctx context.Context) error {
+	var files syscall.Rlimit
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files); err != nil {
+		return fmt.Errorf("limit of open files: %w", err)
+	}
+	connections, feeds := apiLimits(s.cfg.Limits, files.Cur)
+	if connections.Total < s.cfg.Limits.Connections {
+		s.log.Info("limits lowered to fit the limit of open files", "open_files", files.Cur, "connections", connections.Total, "live_feeds", feeds.Total)
+	}
 	handler, err := httpapi.New(httpapi.Config{Cluster: s.node, Plan: s.node.Plan, Decoder: s.node.Decoder, Encoder: s.node.Encoder,
 		Metrics: s.node.Metrics.Handler(), Version: version,
-		MaxBodyBytes: s.cfg.Limits.Record, RequestRate: s.cfg.Limits.RequestRate, Tokens: s.tokens})
+		MaxBodyBytes: s.cfg.Limits.Record, RequestRate: s.cfg.Limits.RequestRate,
+		Tokens: s.tokens, MetricsTokens: s.metricsTokens, Hosts: s.hosts, LiveFeeds: feeds})
 	if err != nil {
 		return err
 	}
-	return httpapi.Serve(ctx, s.listener, s.node.Metrics.Requests(handler), s.log)
+	return httpapi.ServeLimited(ctx, s.listener, s.node.Metrics.Requests(handler), connections, s.log)
 }
 
 // sayReady logs when the node can decide. What it waits for it says itself.
@@ -139,12 +159,6 @@ func (s *server) sayReady(ctx context.Context) error {
 	}
 	<-ctx.Done()
 	return nil
-}
-
-// makeTopics makes the output topics that are missing, as soon as Kafka can be
-// reached.
-func (s *server) makeTopics(ctx context.Context) error {
-	return makeTopics(ctx, s.admin, assembly.OutputTopics(s.node.Plan, s.node.Topics), s.log)
 }
 
 // oneLineOf says an error in one line.

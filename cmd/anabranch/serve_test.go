@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/connectors/kafka"
 )
 
 // startKafka runs an embedded broker in its own process.
@@ -314,8 +315,27 @@ func TestServeConfig(t *testing.T) {
 // While Kafka is away a node waits and says so, and it can still be ended.
 func TestServeWaitsForKafka(t *testing.T) {
 	n := process.StartServe(t, serveConfig(t, t.TempDir(), "n1", "127.0.0.1:1", ""))
-	n.Wait(`"msg":"output topics wait for kafka"`)
+	n.Wait(`"msg":"inputs wait for kafka"`)
 	if code := n.Terminate(); code != exitDone {
 		t.Errorf("SIGTERM: exit code %d:\n%s", code, n.Output())
+	}
+	if lines := strings.Count(n.Output(), "wait for kafka"); lines != 1 {
+		t.Errorf("%d lines say that Kafka is away; want 1:\n%s", lines, n.Output())
+	}
+}
+
+func TestServeRefusesCleanupPolicy(t *testing.T) {
+	broker := startKafka(t)
+	admin, err := kafka.NewAdmin(kafka.Config{Brokers: []string{broker}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer admin.Close()
+	if _, err := admin.CreateMissing(t.Context(), []kafka.Topic{{Name: "shop.in", Partitions: 4}, {Name: "shop.out", Partitions: 4}}); err != nil {
+		t.Fatal(err)
+	}
+	n := process.StartServe(t, serveConfig(t, t.TempDir(), "n1", broker, "topics: {reference: shop.in, stock-levels: shop.out}\n"))
+	if code := n.End(); code != exitFailed || !strings.Contains(n.Output(), "shop.in: cleanup.policy") || !strings.Contains(n.Output(), "shop.out: cleanup.policy") {
+		t.Errorf("exit code %d:\n%s\nwant both topics refused", code, n.Output())
 	}
 }

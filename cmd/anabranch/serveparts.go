@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"time"
 
@@ -25,12 +24,13 @@ func (s *server) nodeConfig() assembly.Config {
 		http = s.listener.Addr().String()
 	}
 	cfg := assembly.Config{
-		ID: c.Node.ID, Cluster: c.Cluster.Name, Dir: s.dir.Node(0), Key: s.dir.Key, Version: version,
+		ID: c.Node.ID, Cluster: c.Cluster.Name, Dir: s.dir.Node(0), Key: s.dir.Key, PhoneRegion: c.Privacy.PhoneRegion, Version: version,
 		Kafka: kafkaConfig(c), Topics: c.Topics, Delivery: c.Kafka.Delivery, OnGap: c.Kafka.OnGap,
 		Peer: c.Node.Peer, Advertise: c.Node.Advertise, Join: c.Cluster.Join, HTTP: advertised(http, c.Node.Reached()),
 		Shards: c.Cluster.Shards, Groups: c.Cluster.Groups, Lateness: c.Kafka.Lateness,
 		Durability: c.Cluster.Durability, Clock: c.Cluster.Clock,
 		HotMemory: c.Limits.HotMemory, SnapshotBytes: c.Limits.Log, MaxRecord: int(c.Limits.Record), Log: s.log,
+		Warnings: s.warnings,
 	}
 	if t := c.Peer.TLS; t != nil {
 		cfg.PeerTLS = &peer.TLS{CAFile: t.CA, CertFile: t.Cert, KeyFile: t.Key}
@@ -52,6 +52,7 @@ func kafkaConfig(c *config.Config) kafka.Config {
 
 // listen takes the API's port, with TLS and tokens where they are wanted.
 func (s *server) listen() error {
+	s.hosts = append(ownHosts(s.cfg.Node.HTTP, s.cfg.Node.Peer, s.cfg.Node.Advertise), s.cfg.HTTP.Hosts...)
 	var secured *tls.Config
 	if t := s.cfg.HTTP.TLS; t != nil {
 		cert, err := tls.LoadX509KeyPair(t.Cert, t.Key)
@@ -61,10 +62,14 @@ func (s *server) listen() error {
 		if err != nil {
 			return fmt.Errorf("http.tls: %w", err)
 		}
+		s.hosts = append(s.hosts, cert.Leaf.DNSNames...)
 		secured = &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{cert}, NextProtos: []string{"h2", "http/1.1"}}
 	}
 	var err error
-	if s.tokens, err = readTokens(s.cfg.HTTP.TokensFile); err != nil {
+	if s.tokens, err = readTokens("http.auth.tokens_file", s.cfg.HTTP.TokensFile); err != nil {
+		return err
+	}
+	if s.metricsTokens, err = readTokens("http.metrics.tokens_file", s.cfg.HTTP.MetricsTokensFile); err != nil {
 		return err
 	}
 	if s.listener, err = net.Listen("tcp", s.cfg.Node.HTTP); err != nil {
@@ -89,20 +94,13 @@ func closeListener(l net.Listener) error {
 const (
 	topicsTimeout = 10 * time.Second
 	topicsAgain   = time.Second
-	topicsSay     = 30 * time.Second // how often waiting is said again
 )
 
-// makeTopics makes the topics that are missing. While Kafka is away it waits,
-// and says so.
-func makeTopics(ctx context.Context, admin *kafka.Admin, topics []kafka.Topic, log *slog.Logger) error {
-	var said time.Time
+// prepareTopics makes the output topics that are missing and refuses wrong cleanup
+// policies, as soon as Kafka can be reached.
+func (s *server) prepareTopics(ctx context.Context) error {
 	for {
-		once, cancel := context.WithTimeout(ctx, topicsTimeout)
-		made, err := admin.CreateMissing(once, topics)
-		cancel()
-		if len(made) > 0 {
-			log.Info("output topics made", "topics", made, "partitions", assembly.Partitions)
-		}
+		err := s.prepareTopicsOnce(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return nil
@@ -111,13 +109,28 @@ func makeTopics(ctx context.Context, admin *kafka.Admin, topics []kafka.Topic, l
 			return nil
 		case errors.Is(err, connectors.ErrPermanent):
 			return fmt.Errorf("kafka: %w", err)
-		case time.Since(said) >= topicsSay:
-			said = time.Now()
-			log.Warn("output topics wait for kafka", "err", err)
 		}
+		s.log.Debug("output topics wait for kafka", "err", err) // the node warns of an outage
 		select {
 		case <-ctx.Done():
 		case <-time.After(topicsAgain):
 		}
 	}
+}
+
+func (s *server) prepareTopicsOnce(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, topicsTimeout)
+	defer cancel()
+	made, err := s.admin.CreateMissing(ctx, assembly.OutputTopics(s.node.Plan, s.node.Topics))
+	if len(made) > 0 {
+		s.log.Info("output topics made", "topics", made, "partitions", assembly.Partitions)
+	}
+	if err != nil {
+		return err
+	}
+	unchecked, err := s.admin.CheckCleanup(ctx, assembly.NamedTopics(s.node.Plan, s.node.Topics))
+	if len(unchecked) > 0 {
+		s.log.Warn("no right to read cleanup.policy, which must be compact", "topics", unchecked)
+	}
+	return err
 }

@@ -39,7 +39,7 @@ func checkSecrets(c *config.Config) error {
 const minToken = 16
 
 // readTokens reads a file of tokens: one a line, # begins a comment.
-func readTokens(path string) (tokens []string, err error) {
+func readTokens(setting, path string) (tokens []string, err error) {
 	if path == "" {
 		return nil, nil
 	}
@@ -48,7 +48,7 @@ func readTokens(path string) (tokens []string, err error) {
 		err = secretfile.Check(path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("http.auth.tokens_file: %w", err)
+		return nil, fmt.Errorf("%s: %w", setting, err)
 	}
 	number := 0
 	for line := range strings.Lines(string(text)) {
@@ -57,13 +57,13 @@ func readTokens(path string) (tokens []string, err error) {
 		switch {
 		case token == "" || strings.HasPrefix(token, "#"):
 		case len(token) < minToken || strings.ContainsAny(token, " \t"):
-			return nil, fmt.Errorf("http.auth.tokens_file: %s:%d: a token has %d or more characters and no space", path, number, minToken)
+			return nil, fmt.Errorf("%s: %s:%d: a token has %d or more characters and no space", setting, path, number, minToken)
 		default:
 			tokens = append(tokens, token)
 		}
 	}
 	if len(tokens) == 0 {
-		return nil, fmt.Errorf("http.auth.tokens_file: %s holds no token", path)
+		return nil, fmt.Errorf("%s: %s holds no token", setting, path)
 	}
 	return tokens, nil
 }

@@ -14,6 +14,11 @@ func settingsOf(cfg *Config) settings {
 		Clock: cfg.Clock, Durability: cfg.Durability, Delivery: cfg.Delivery, OnGap: cfg.OnGap,
 		Lateness: cfg.Lateness.Microseconds(), Fingerprint: cfg.Fingerprint,
 	}
+	if cfg.PhoneRegion != "" {
+		// It makes other pseudonyms, as another key does. Greetings have no room for a new
+		// field: they are written at the first feature level.
+		s.Fingerprint += " with phone region " + cfg.PhoneRegion
+	}
 	for alias, name := range cfg.Topics {
 		s.Topics = append(s.Topics, alias+"="+name)
 	}

@@ -1,7 +1,9 @@
 package config
 
 import (
+	"fmt"
 	"net"
+	"regexp"
 	"slices"
 )
 
@@ -102,4 +104,13 @@ func samePort(a, b string) bool {
 func everywhere(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "" || ip != nil && ip.IsUnspecified()
+}
+
+var hostNames = regexp.MustCompile(`^(\*\.)?[a-zA-Z0-9_][a-zA-Z0-9._-]*$`)
+
+func hostName(s string) error {
+	if !hostNames.MatchString(s) {
+		return fmt.Errorf("%q is not a host name without a port, such as shop.example.org or *.example.org", s)
+	}
+	return nil
 }

@@ -65,12 +65,17 @@ type Files struct{ CA, Cert, Key string }
 
 // HTTP is the API.
 type HTTP struct {
-	TLS        *Files // without CA; nil: plain text
-	TokensFile string // "": nobody is asked for a token
+	TLS               *Files   // without CA; nil: plain text
+	TokensFile        string   // "": nobody is asked for a token
+	MetricsTokensFile string   // "": /metrics is open
+	Hosts             []string // more names by which a node without tokens may be asked
 }
 
 // Privacy is how people are pseudonymised.
-type Privacy struct{ KeyFile string }
+type Privacy struct {
+	KeyFile     string
+	PhoneRegion string // "": numbers without a country code are kept as typed
+}
 
 // Peer is the traffic between nodes.
 type Peer struct {
@@ -83,6 +88,9 @@ type Limits struct {
 	HotMemory   int64 // bytes of decoded rows
 	Log         int64 // bytes of log after which a group takes a snapshot
 	RequestRate int   // API requests per second
+
+	Connections, ConnectionsPerHost int // open to the API
+	LiveFeeds, LiveFeedsPerHost     int
 }
 
 // Log is what the process says of itself.
