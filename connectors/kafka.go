@@ -151,6 +151,10 @@ type Sink interface {
 	Close()
 }
 
+// LostProgress is set in an offset of progress to have later leaders find it lost, whatever
+// the topic looks like by then. [ProgressKeeper.Repair] returns a higher one without it.
+const LostProgress = 1 << 46
+
 // ProgressKeeper is what a Sink implements that can lose its progress while it is open.
 type ProgressKeeper interface {
 	// Check looks whether the progress is still there: an ErrProgressLost if not. It names

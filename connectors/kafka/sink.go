@@ -111,6 +111,10 @@ func (s *Sink) open(ctx context.Context, from mark, anew bool) (connectors.Progr
 		s.Close()
 		return connectors.Progress{}, fmt.Errorf("group %d: open producers: %w", s.group, mapOpen(err))
 	}
+	if from.offset&connectors.LostProgress != 0 && !anew {
+		s.Close()
+		return connectors.Progress{}, s.lost("an earlier leader found %s deleted or shortened", s.progressTopic())
+	}
 	first := from == mark{} // nothing was ever acknowledged
 	if anew || first && s.cfg.Origin != "" {
 		s.round++ // so that a mark is 0 only as long as that holds

@@ -31,8 +31,11 @@ func (s *Sink) Check(ctx context.Context) (beside string, err error) {
 			return "", err
 		}
 	}
-	for began, tries := time.Now(), 1; ; tries++ {
-		beside, err = s.check(ctx)
+	var began time.Time
+	for tries := 1; ; tries++ {
+		if beside, err = s.check(ctx); tries == 1 {
+			began = time.Now() // one slow answer is not enough
+		}
 		if !errors.Is(err, connectors.ErrProgressLost) || time.Since(began) > s.cfg.goneAfter {
 			break
 		}

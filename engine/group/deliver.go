@@ -43,7 +43,7 @@ func (t *tenure) runOp(ctx context.Context, sink connectors.Sink, op leader.Op) 
 	case leader.OpRepair:
 		since := state.TimeOf(time.Now())
 		if len(op.Records) > 0 {
-			since = min(since, op.Records[0].Time)
+			since = min(since, op.Records[0].Time-op.Lead) // Kafka has them by the wall clock
 		}
 		o.offset, o.delivered, o.err = sink.(connectors.ProgressKeeper).Repair(ctx, op.From, records, since)
 	}

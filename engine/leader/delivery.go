@@ -46,6 +46,7 @@ type Op struct {
 	Slot    int
 	Records []*operators.Record
 	Through map[uint16]uint64
+	Lead    state.Time // OpRepair: the most that log time was seen ahead of the clock
 }
 
 // Delivery takes the outbox to Kafka, in order of emission, one transaction at a
@@ -141,6 +142,9 @@ func (d *Delivery) outbox(shard uint64) *Outbox {
 
 // Next is what to do now. It is asked again after each outcome.
 func (d *Delivery) Next(now state.Time) Op {
+	if n := len(d.queue); n > 0 {
+		d.watch.lead = max(d.watch.lead, d.queue[n-1].Time-now)
+	}
 	if d.stuckSince == 0 && len(d.queue) > 0 {
 		d.stuckSince = now
 	}
@@ -152,7 +156,7 @@ func (d *Delivery) Next(now state.Time) Op {
 	case d.state == Closed && now >= d.retryAt:
 		d.state = Opening
 		if d.watch.lost {
-			return Op{Kind: OpRepair, From: d.progress, Records: slices.Clone(d.queue)}
+			return Op{Kind: OpRepair, Lead: d.watch.lead, From: d.progress, Records: slices.Clone(d.queue)}
 		}
 		return Op{Kind: OpOpen, From: d.before}
 	case d.state == Ready && len(d.queue) > 0:

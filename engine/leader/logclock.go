@@ -15,6 +15,10 @@ const (
 	maxPause = state.Day    // beyond the last entry, when nobody knows how long ago that was
 )
 
+// maxVouched is the longest leap that a command can confirm: the API may have stamped it
+// with the very clock that is in doubt.
+const maxVouched = 7 * state.Day
+
 // logClock turns the node's clock into log time: never going back, and at half
 // speed while the clock is behind what an earlier leader has stamped, so that
 // timers go on without a jump.
@@ -86,15 +90,14 @@ func (c *logClock) reaches(due state.Time) state.Time {
 // stamp gives an entry its log time, with what it brings as evidence.
 func (p *Proposer) stamp(e *core.Entry, now state.Time) {
 	c := p.clock
-	// The API stamps commands with the very clock that is in doubt. They count all the same,
-	// or none would be taken after a long stop, unless that clock was seen to leap far.
-	trustCommands := c.tolerance == maxPause || c.doubt <= maxPause
 	for i := 0; c.doubt > 0 && i < len(e.Items); i++ {
 		switch it := &e.Items[i]; {
 		case it.Lane != nil:
 			c.observe(it.Lane.Reached, now)
-		case it.Command != nil && trustCommands:
+		case it.Command != nil && c.doubt <= maxVouched:
 			c.observe(it.Command.Event.Time, now)
+		case it.Command != nil && it.Command.Event.Time <= now+maxStep: // or it would be refused as from the future
+			it.Command.Event.Time = min(it.Command.Event.Time, c.read(now))
 		}
 	}
 	e.Time = c.stamp(now)

@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"anabranch.dev/connectors"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
@@ -17,6 +18,7 @@ type progressWatch struct {
 	enabled       bool
 	checking      bool
 	checked, sent state.Time
+	lead          state.Time // see [Op]
 
 	lost    bool
 	repair  bool // a person has asked for one
@@ -42,6 +44,23 @@ func (d *Delivery) loseProgress(cause error) {
 		return
 	}
 	d.stop("%v", cause)
+}
+
+// recordLoss tells the log that the progress is lost, once. To the next leader the topic
+// may look sound, and it would send again what the lost part knew to be delivered.
+func (d *Delivery) recordLoss() {
+	if d.state == Stopped && d.watch.lost && d.progress&connectors.LostProgress == 0 {
+		d.progress |= connectors.LostProgress
+		d.acknowledge(d.acked(), d.progress)
+	}
+}
+
+func (d *Delivery) acked() map[uint16]uint64 {
+	through := map[uint16]uint64{}
+	for shard, o := range d.shards {
+		through[uint16(shard)] = o.Acked
+	}
+	return through
 }
 
 // Checked takes the outcome of OpCheck.
@@ -92,10 +111,7 @@ func (t *Tenure) Repaired(offset int64, delivered int, err error, now state.Time
 	if planted.Is("leader: a repair of progress sends everything again") {
 		delivered = 0
 	}
-	through := map[uint16]uint64{}
-	for shard, o := range d.shards {
-		through[uint16(shard)] = o.Acked
-	}
+	through := d.acked()
 	for _, r := range d.queue[:delivered] {
 		through[uint16(r.Shard)] = r.Outbox
 	}

@@ -202,6 +202,9 @@ func (p *Proposer) acksDue(now state.Time) bool {
 	return len(p.acks) > 0 && (now >= p.ackBy || p.Pressed())
 }
 
+// acksOpen reports whether acknowledgements wait or are on their way into the log.
+func (p *Proposer) acksOpen() bool { return len(p.acks)+len(p.unapplied) > 0 }
+
 // gatherAcks puts all acknowledgements first. The next leader reads on from where the
 // oldest of those begins that are not applied: an entry before this one may yet fail,
 // and its acknowledgements come after these then.

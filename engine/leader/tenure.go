@@ -189,7 +189,7 @@ func (t *Tenure) Applied(a Applied) {
 	proof := t.Proposer.applied(a)
 	t.Delivery.add(a.Output.Records)
 	t.Lanes.add(a.Output.Lanes)
-	if p := t.Proposer; proof && t.Delivery.watch.lost && len(p.acks)+len(p.unapplied) > 0 {
+	if p := t.Proposer; proof && t.Delivery.watch.lost && p.acksOpen() {
 		p.barrier = true // acknowledgements of the lost progress must not hold the new offset back
 	} else if proof {
 		t.Delivery.confirmed()
@@ -218,6 +218,9 @@ func (t *Tenure) LaneAcked(a core.LaneAck) {
 
 // settle carries what delivery has to say over to the proposer.
 func (t *Tenure) settle() {
+	if !t.Proposer.acksOpen() { // an entry carries the lowest offset of all that are open
+		t.Delivery.recordLoss()
+	}
 	t.Proposer.acks = append(t.Proposer.acks, t.Delivery.takeAcks()...)
 	if t.Delivery.needsEntry() {
 		t.Proposer.barrier = true

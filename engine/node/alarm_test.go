@@ -73,10 +73,11 @@ func TestClockLeapAndWayBack(t *testing.T) {
 
 	off.Store(int64(fortyDays))
 	r.awaitAlarm("log_time_behind", true)
-	expect("stamped by the wrong clock", fortyDays, core.OutcomeDeadLetter)
+	expect("stamped by the wrong clock", fortyDays, core.OutcomeApplied)
 	expect("clock set", 0, core.OutcomeApplied)
 	r.mustEnd()
 	r = start(t, cfg)
+	expect("stamped by it after a start", fortyDays, core.OutcomeApplied)
 	expect("started with the wrong clock", 0, core.OutcomeApplied)
 
 	accept() // by mistake
@@ -89,9 +90,9 @@ func TestClockLeapAndWayBack(t *testing.T) {
 	expect("set back", 0, core.OutcomeApplied)
 
 	r.mustEnd()
-	off.Store(int64(fortyDays))
+	off.Store(int64(72 * time.Hour))
 	r = start(t, cfg)
-	expect("after a stop of 40 days", fortyDays, core.OutcomeApplied)
+	expect("after a stop of three days", 72*time.Hour, core.OutcomeApplied)
 	r.awaitAlarm("", true)
 }
 

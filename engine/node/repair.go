@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/group"
@@ -15,6 +16,11 @@ var _ connectors.Repairer = (*Node)(nil)
 
 type repairAnswer struct {
 	Repaired bool `v:"repaired"`
+}
+
+type repairRequest struct {
+	Group uint64     `v:"group"`
+	Wall  state.Time `v:"wall"` // of the node that was asked
 }
 
 type clockAnswer struct {
@@ -33,7 +39,7 @@ func (n *Node) RepairProgress(ctx context.Context) (repaired []int, err error) {
 	return repaired, err
 }
 
-func (n *Node) repairProgressHere(ctx context.Context, q *groupRequest) (*repairAnswer, error) {
+func (n *Node) repairProgressHere(ctx context.Context, q *repairRequest) (*repairAnswer, error) {
 	if err := n.checkGroup(int(q.Group)); err != nil {
 		return nil, err
 	}
@@ -53,9 +59,12 @@ func (n *Node) AcceptClock(ctx context.Context) (changes []connectors.ClockChang
 	return changes, err
 }
 
-func (n *Node) acceptClockHere(ctx context.Context, q *groupRequest) (*clockAnswer, error) {
+func (n *Node) acceptClockHere(ctx context.Context, q *repairRequest) (*clockAnswer, error) {
 	if err := n.checkGroup(int(q.Group)); err != nil {
 		return nil, err
+	}
+	if off := n.cfg.wall().Sub(q.Wall.Wall()); off.Abs() > time.Minute {
+		return nil, fmt.Errorf("the clock of its leader %s is %s off that of the asked node: put the wrong one right first", n.cfg.ID, off.Round(time.Second))
 	}
 	a := &clockAnswer{}
 	return a, n.atLeader(int(q.Group), func(g *group.Group) (err error) {
@@ -68,12 +77,12 @@ func (n *Node) acceptClockHere(ctx context.Context, q *groupRequest) (*clockAnsw
 
 // forwardToAll has the leaders of all groups carry out a request, side by side. It returns
 // their answers by group, or none if one has failed.
-func forwardToAll[A any, P visitable[A]](ctx context.Context, n *Node, method string, here func(context.Context, *groupRequest) (*A, error)) ([]*A, error) {
+func forwardToAll[A any, P visitable[A]](ctx context.Context, n *Node, method string, here func(context.Context, *repairRequest) (*A, error)) ([]*A, error) {
 	answers, faults := make([]*A, n.cfg.Groups), make([]error, n.cfg.Groups)
 	var asked sync.WaitGroup
 	for id := range answers {
 		asked.Go(func() {
-			q := &groupRequest{Group: uint64(id)}
+			q := &repairRequest{Group: uint64(id), Wall: state.TimeOf(n.cfg.wall())}
 			var err error
 			if answers[id], err = forward[A, P](ctx, n, id, method, writes, q, func() (*A, error) { return here(ctx, q) }); err != nil {
 				faults[id] = fmt.Errorf("group %d: %w", id, err)

@@ -88,9 +88,9 @@ func (n *Node) dispatchToLeader(ctx context.Context, method string, b []byte) ([
 	case callRaise:
 		return serve(n, method, b, func(q *raiseRequest) (*nothing, error) { return &nothing{}, n.raiseHere(ctx, q) })
 	case callRepair:
-		return serve(n, method, b, func(q *groupRequest) (*repairAnswer, error) { return n.repairProgressHere(ctx, q) })
+		return serve(n, method, b, func(q *repairRequest) (*repairAnswer, error) { return n.repairProgressHere(ctx, q) })
 	case callAcceptClock:
-		return serve(n, method, b, func(q *groupRequest) (*clockAnswer, error) { return n.acceptClockHere(ctx, q) })
+		return serve(n, method, b, func(q *repairRequest) (*clockAnswer, error) { return n.acceptClockHere(ctx, q) })
 	case callTransfer:
 		return serve(n, method, b, func(q *transferRequest) (*nothing, error) { return &nothing{}, n.transferHere(ctx, q) })
 	}

@@ -67,6 +67,12 @@ func (x *repairAnswer) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *repairRequest) Visit(v state.Visitor) {
+	v.Uint("group", &x.Group)
+	v.Time("wall", &x.Wall)
+}
+
+// Visit lists the fields of x.
 func (x *clockAnswer) Visit(v state.Visitor) {
 	v.Time("from", &x.From)
 	v.Time("to", &x.To)

@@ -24,7 +24,9 @@ func (o *output) ownLife() connectors.Life {
 	return connectors.Life{Origin: "OWN", Incarnation: o.life}
 }
 
-func (p *progressLog) lost(offset int64) bool { return offset < p.valid }
+func (p *progressLog) lost(offset int64) bool {
+	return offset < p.valid || offset&connectors.LostProgress != 0
+}
 
 // write commits the progress of one transaction and returns the offset behind it.
 func (p *progressLog) write(life connectors.Life, through map[uint16]uint64) int64 {
@@ -117,6 +119,7 @@ func (l *leadership) repairProgress(out *output, op leader.Op) {
 	if delivered > 0 {
 		l.w.count("repair finds delivered records")
 	}
+	out.progress.end += 2 * connectors.LostProgress
 	l.tenure.Repaired(out.progress.end, delivered, nil, l.now())
 	l.drive()
 }
