@@ -149,6 +149,10 @@ func (d *dev) open(ctx context.Context) error {
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.HTTP = d.dir.Node(i), d.dir.Key, d.brokers, d.listeners[i].Addr().String()
 		cfg.Durability, cfg.Clock, cfg.Delivery, cfg.OnGap = d.flags.durability, d.flags.clock, d.flags.delivery, d.flags.onGap
 		cfg.Groups, cfg.Version, cfg.Log = d.flags.groups, version, d.log
+		if !isLoopback(cfg.HTTP) {
+			cfg.Warnings = []string{openAPIWarning(cfg.HTTP) + "; leave out --http, or use 'anabranch serve' with tokens"}
+			logExposure(d.log, cfg.Warnings)
+		}
 		if d.flags.nodes > 1 {
 			cfg.Log = d.log.With("node", cfg.ID)
 		}
@@ -237,7 +241,7 @@ func (d *dev) watchBroker(ctx context.Context) error {
 func (d *dev) serve(ctx context.Context, i int) error {
 	n := d.cluster.Nodes[i]
 	handler, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder,
-		Metrics: n.Metrics.Handler(), Version: version})
+		Metrics: n.Metrics.Handler(), Version: version, Hosts: ownHosts(d.flags.http)})
 	if err != nil {
 		return err
 	}
