@@ -15,7 +15,6 @@ import (
 	"fmt"
 
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // Codes of violations.
@@ -67,61 +66,4 @@ func (vs *Violations) addf(code, key, format string, args ...any) {
 type View struct {
 	Reader state.Reader
 	Shards []state.Shard
-}
-
-// stage reads one stage over all views.
-type stage struct {
-	plan  *topology.Stage
-	views []View
-}
-
-func (s *stage) table(name string) *state.Table {
-	for _, t := range s.plan.Decl.Tables {
-		if t.Name == name {
-			return t
-		}
-	}
-	panic("check: stage " + s.plan.Name + " has no table " + name)
-}
-
-// keys visits every key of the stage.
-func (s *stage) keys(fn func(c *cell) error) error {
-	for _, v := range s.views {
-		for _, shard := range v.Shards {
-			var keys []string
-			err := v.Reader.Cells(shard, s.plan.ID, "", func(key string) bool {
-				keys = append(keys, key)
-				return true
-			})
-			if err != nil {
-				return fmt.Errorf("shard %d: list keys of %s: %w", shard, s.plan.Name, err)
-			}
-			for _, key := range keys {
-				c := &cell{stage: s, reader: v.Reader, id: state.CellID{Shard: shard, Stage: s.plan.ID, Key: key}}
-				if err := fn(c); err != nil {
-					return fmt.Errorf("%s/%s: %w", s.plan.Name, key, err)
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// cell is one key of a stage.
-type cell struct {
-	stage  *stage
-	reader state.Reader
-	id     state.CellID
-}
-
-// each visits the rows of a table.
-func each[R any](c *cell, table string, fn func(row string, value *R)) error {
-	err := c.reader.Scan(c.id, c.stage.table(table), "", "", func(row string, v state.Visitable) bool {
-		fn(row, any(v).(*R))
-		return true
-	})
-	if err != nil {
-		return fmt.Errorf("table %s: %w", table, err)
-	}
-	return nil
 }

@@ -19,23 +19,31 @@ import (
 func State(plan *topology.Plan, views []View, quiet bool) (Violations, error) {
 	var vs Violations
 	held := map[reservation]int64{}
-	stock := &stage{plan: plan.Stage(retail.StageInventory), views: views}
-	days := &stage{plan: plan.Stage(retail.StageCapacity), views: views}
-	orders := &stage{plan: plan.Stage(retail.StageAllocation), views: views}
-	if stock.plan == nil || days.plan == nil || orders.plan == nil {
+	stock, days, orders := plan.Stage(retail.StageInventory), plan.Stage(retail.StageCapacity), plan.Stage(retail.StageAllocation)
+	stages := []*topology.Stage{stock, days, orders}
+	if slices.Contains(stages, nil) {
 		return nil, errors.New("the plan is not the retail plan: a stage is missing")
 	}
-	if err := stock.keys(func(c *cell) error { return checkSKU(c, &vs, held, quiet) }); err != nil {
-		return nil, err
+	checkCell := func(c *cell) {
+		switch c.stage {
+		case stock:
+			checkSKU(c, &vs, held, quiet)
+			checkUnmet(c, &vs)
+		case days:
+			checkDay(c, &vs, held, quiet)
+		case orders:
+			checkOrder(c, &vs, held, quiet)
+		}
 	}
-	if err := days.keys(func(c *cell) error { return checkDay(c, &vs, held, quiet) }); err != nil {
-		return nil, err
-	}
-	if err := stock.keys(func(c *cell) error { return checkUnmet(c, &vs) }); err != nil {
-		return nil, err
-	}
-	if err := orders.keys(func(c *cell) error { return checkOrder(c, &vs, held, quiet) }); err != nil {
-		return nil, err
+	for _, v := range views {
+		for _, shard := range v.Shards {
+			if err := visitCells(v.Reader, shard, stages, checkCell); err != nil {
+				return nil, err
+			}
+			if !quiet {
+				clear(held) // it is not compared, and would grow with the whole state
+			}
+		}
 	}
 	if quiet {
 		reportDifferences(&vs, held)
@@ -51,10 +59,10 @@ type reservation struct {
 }
 
 // checkSKU checks one ledger and its claims, and adds decided claims to held.
-func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) error {
+func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	sku := c.id.Key
 	reserved, undecided := map[hold.Place]int64{}, map[hold.Place]int64{}
-	err := each(c, "claims", func(_ string, claim *hold.Claim) {
+	each(c, "claims", func(_ string, claim *hold.Claim) {
 		for _, p := range claim.Parts {
 			at := hold.Place{Location: p.Location, Pool: p.Pool}
 			switch claim.State {
@@ -70,11 +78,8 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) e
 			vs.addf(CodeUndecided, sku, "claim of order %s attempt %d is %s", claim.Order, claim.Attempt, claim.State)
 		}
 	})
-	if err != nil {
-		return err
-	}
 	var onHand, inTransit int64
-	err = each(c, "shelves", func(_ string, s *inventory.Shelf) {
+	each(c, "shelves", func(_ string, s *inventory.Shelf) {
 		at := hold.Place{Location: s.Location, Pool: s.Pool}
 		onHand += s.OnHand
 		inTransit += s.InTransit
@@ -89,10 +94,7 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) e
 			vs.addf(CodeOversell, sku, "%s/%s: %d reserved for decided orders, %d on hand", s.Location, s.Pool, decided, s.OnHand)
 		}
 	})
-	if err != nil {
-		return err
-	}
-	return each(c, "accounts", func(_ string, a *inventory.Accounts) {
+	each(c, "accounts", func(_ string, a *inventory.Accounts) {
 		if sum := a.Sum(); sum != 0 {
 			vs.addf(CodeLedger, sku, "accounts sum to %d", sum)
 		}
@@ -104,10 +106,10 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) e
 }
 
 // checkDay checks the parcels of one location's day.
-func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) error {
+func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	day := c.id.Key
 	var reserved, undecided int64
-	err := each(c, "claims", func(_ string, claim *hold.Claim) {
+	each(c, "claims", func(_ string, claim *hold.Claim) {
 		for _, p := range claim.Parts {
 			switch claim.State {
 			case hold.Decided:
@@ -122,10 +124,7 @@ func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) e
 			vs.addf(CodeUndecided, day, "claim of order %s attempt %d is %s", claim.Order, claim.Attempt, claim.State)
 		}
 	})
-	if err != nil {
-		return err
-	}
-	return each(c, "days", func(_ string, d *capacity.Day) {
+	each(c, "days", func(_ string, d *capacity.Day) {
 		if d.Marks.Reserved != reserved || d.Marks.Undecided != undecided {
 			vs.addf(CodeMarks, day, "%d reserved of which %d undecided; claims hold %d and %d",
 				d.Marks.Reserved, d.Marks.Undecided, reserved, undecided)
@@ -135,14 +134,12 @@ func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) e
 
 // checkOrder checks one order's lines, and takes what it has reserved out of
 // held.
-func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool) error {
+func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	order := c.id.Key
 	var head *allocation.Head
-	if err := each(c, "heads", func(_ string, h *allocation.Head) { head = h }); err != nil {
-		return err
-	}
+	each(c, "heads", func(_ string, h *allocation.Head) { head = h })
 	if head == nil {
-		return nil // a return without order, or a tombstone
+		return // a return without order, or a tombstone
 	}
 	var reserved, lines int64
 	line := func(_ string, l *allocation.Line) {
@@ -158,11 +155,8 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 			line("", &head.Small.Lines[i])
 		}
 	}
-	err := each(c, "lines", line)
-	if err != nil {
-		return err
-	}
-	err = each(c, "parcels", func(row string, p *allocation.Parcel) {
+	each(c, "lines", line)
+	each(c, "parcels", func(row string, p *allocation.Parcel) {
 		if p.Capacity != "" && p.Reserved > 0 && !p.Shipped {
 			held[reservation{order: order, sku: p.Capacity, attempt: p.Attempt}]--
 		}
@@ -170,14 +164,11 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 			vs.addf(CodeAccounting, order, "parcel %s: %d units reserved", row, p.Reserved)
 		}
 	})
-	if err != nil {
-		return err
-	}
 	if head.Lines != lines || head.Reserved != reserved {
 		vs.addf(CodeAccounting, order, "head says %d lines and %d reserved, lines say %d and %d", head.Lines, head.Reserved, lines, reserved)
 	}
 	if !quiet {
-		return nil
+		return
 	}
 	if head.State != allocation.Decided {
 		vs.addf(CodeUndecided, order, "is %s in attempt %d round %d, %d answers out", head.State, head.Attempt, head.Round, head.Pending)
@@ -187,15 +178,11 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 	}
 	for _, table := range []string{"demands", "resources", "plans"} {
 		rows := 0
-		err := c.reader.Scan(c.id, c.stage.table(table), "", "", func(string, state.Visitable) bool { rows++; return true })
-		if err != nil {
-			return err
-		}
+		each(c, table, func(string, state.Visitable) { rows++ })
 		if rows > 0 && head.State == allocation.Decided {
 			vs.addf(CodeAccounting, order, "is decided and has %d rows of %s left", rows, table)
 		}
 	}
-	return nil
 }
 
 // checkLine checks that every unit of a line is somewhere, once.
