@@ -36,9 +36,23 @@ type CellID struct {
 const (
 	MaxRowBytes    = 64 << 10 // stored bytes of an operator's row
 	MaxOutboxBytes = 1 << 20  // stored bytes of an outbox row: one record or message
-	MaxRowKeyBytes = 1 << 10  // bytes of a row key
-	MaxKeyBytes    = 512      // bytes of a key
+	MaxRowKeyBytes = 1 << 10  // bytes of a row key at feature level 1
+	MaxKeyBytes    = 512      // bytes of a name, such as an SKU; of any key at feature level 1
+	// MaxCompositeKeyBytes bounds keys, row keys and ids of timers from feature level 2 on.
+	// They are made of several names, each of which may have its full length.
+	MaxCompositeKeyBytes = 4 << 10
 )
+
+// KeyLimits are the most bytes of a key, a row key and the id of a timer.
+type KeyLimits struct{ Key, Row, Timer int }
+
+// KeyLimitsAt returns the limits at a feature level.
+func KeyLimitsAt(level uint8) KeyLimits {
+	if level < 2 {
+		return KeyLimits{Key: MaxKeyBytes, Row: MaxRowKeyBytes, Timer: 256}
+	}
+	return KeyLimits{Key: MaxCompositeKeyBytes, Row: MaxCompositeKeyBytes, Timer: MaxCompositeKeyBytes}
+}
 
 // Table describes the rows of one type that a stage keeps. Every table of an
 // operator has a declared bound: MaxRows or Lifetime or both.
