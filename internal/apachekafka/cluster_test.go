@@ -132,18 +132,8 @@ func alive(pid int) bool {
 
 // Processes that want the jars at once share one download.
 func TestLibraryIsFetchedOnce(t *testing.T) {
-	bin := t.TempDir()
-	count := filepath.Join(bin, "count")
-	script := "#!/bin/sh\necho x >> " + count + "\nfor a; do case $a in -DoutputDirectory=*) d=${a#*=};; esac; done\nmkdir -p $d\n"
-	for _, name := range needed {
-		script += "touch $d/" + name + ".jar\n"
-	}
-	if err := os.WriteFile(filepath.Join(bin, "mvn"), []byte(script), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-	lib := filepath.Join(t.TempDir(), "deep", "lib")
-	t.Setenv(libraryEnv, lib)
+	count := filepath.Join(t.TempDir(), "count")
+	lib := fakeMaven(t, "echo x >>"+count)
 	var all sync.WaitGroup
 	for range 8 {
 		all.Go(func() {

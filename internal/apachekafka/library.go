@@ -17,9 +17,8 @@ const libraryEnv = "ANABRANCH_KAFKA_LIB"
 // fetchTimeout bounds a download.
 const fetchTimeout = 10 * time.Minute
 
-// needed are the jars by which a folder is known to be whole: Maven's copy is
-// renamed into place when it is.
-var needed = []string{"kafka_2.13-" + Version, "kafka-clients-" + Version, "kafka-tools-" + Version, "log4j-slf4j-impl-" + log4j}
+// copyGoal names its plugin's version: Maven would choose one by its own.
+const copyGoal = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
 
 // log4j is the version that Kafka's own jars ask for; without the binding a
 // broker says nothing.
@@ -40,6 +39,7 @@ var ErrMissing = errors.New("not installed")
 
 // Library is the folder with Kafka's jars. The first call fetches them through
 // Maven, about 55 MB; processes that ask at the same time wait for one another.
+// Every call compares them with their hashes.
 func Library(ctx context.Context) (string, error) {
 	dir := os.Getenv(libraryEnv)
 	if dir == "" {
@@ -53,23 +53,13 @@ func Library(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if whole(dir) == nil {
+	if verifyJars(dir, jarSums) == nil {
 		return dir, nil
 	}
 	if err := fetchOnce(ctx, dir); err != nil {
 		return "", fmt.Errorf("fetch Apache Kafka %s into %s: %w", Version, dir, err)
 	}
 	return dir, nil
-}
-
-// whole says which jar a folder lacks.
-func whole(dir string) error {
-	for _, name := range needed {
-		if _, err := os.Stat(filepath.Join(dir, name+".jar")); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // fetchOnce holds the folder's lock, so that one process fetches and the others
@@ -86,7 +76,7 @@ func fetchOnce(ctx context.Context, dir string) (err error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return fmt.Errorf("lock %s: %w", lock.Name(), err)
 	}
-	if whole(dir) == nil {
+	if verifyJars(dir, jarSums) == nil {
 		return nil
 	}
 	return fetch(ctx, dir)
@@ -100,7 +90,7 @@ func fetch(ctx context.Context, dir string) error {
 		return fmt.Errorf("mvn: %w", ErrMissing)
 	}
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
-		return fmt.Errorf("it has files, but not all of Kafka's: %w; empty it or set %s", whole(dir), libraryEnv)
+		return fmt.Errorf("it has files, but not Kafka's: %w; empty it or set %s", verifyJars(dir, jarSums), libraryEnv)
 	}
 	fresh, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".fetch-")
 	if err != nil {
@@ -113,13 +103,13 @@ func fetch(ctx context.Context, dir string) error {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	jars := filepath.Join(fresh, "lib")
-	cmd := exec.CommandContext(ctx, mvn, "-q", "-B", "dependency:copy-dependencies", "-DincludeScope=runtime", "-DoutputDirectory="+jars)
+	cmd := exec.CommandContext(ctx, mvn, "-q", "-B", "--strict-checksums", copyGoal, "-DincludeScope=runtime", "-DoutputDirectory="+jars)
 	cmd.Dir = fresh
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("mvn: %w\n%s", err, out)
 	}
-	if err := whole(jars); err != nil {
-		return fmt.Errorf("mvn has not brought everything: %w", err)
+	if err := verifyJars(jars, jarSums); err != nil {
+		return fmt.Errorf("what mvn has brought: %w", err)
 	}
 	if err := os.RemoveAll(dir); err != nil { // an empty one that was made for us
 		return err
