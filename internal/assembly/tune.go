@@ -20,10 +20,16 @@ const (
 
 // Tune sets what the Go runtime tries to stay below, in bytes, how eagerly it
 // collects and how much runs at a time. GOMEMLIMIT, GOGC and GOMAXPROCS in the
-// environment win.
-func Tune(memory int64) {
+// environment win. The limit yields where keeping it would starve the process.
+func Tune(memory int64) { tune(memoryBudget{bytes: memory}) }
+
+// TuneResident is [Tune] for all that is resident of the process, also what the Go
+// runtime does not count: the program itself, and Pebble's caches and memtables.
+func TuneResident(memory int64) { tune(memoryBudget{bytes: memory, resident: true}) }
+
+func tune(budget memoryBudget) {
 	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(memory)
+		processLimiter.setBudget(budget)
 	}
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(GCPercent)

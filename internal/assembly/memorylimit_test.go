@@ -1,0 +1,87 @@
+package assembly
+
+import (
+	"os"
+	"os/exec"
+	"runtime"
+	"runtime/debug"
+	"syscall"
+	"testing"
+)
+
+// inOwnProcess runs a test again in a process whose runtime it may tune, and is true there.
+func inOwnProcess(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv("ANABRANCH_TEST_TUNED") != "" {
+		return true
+	}
+	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	cmd.Env = append(os.Environ(), "ANABRANCH_TEST_TUNED=1", "GOMEMLIMIT=", "GOGC=")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+	return false
+}
+
+// allocate makes pages that are resident.
+func allocate(mib int) [][]byte {
+	pages := make([][]byte, mib<<8)
+	for i := range pages {
+		pages[i] = make([]byte, 4<<10)
+		pages[i][0] = 1
+	}
+	return pages
+}
+
+// makeGarbage returns how many collections it has caused.
+func makeGarbage(mib int) int64 {
+	before := readMemoryUsage().cycles
+	for range mib {
+		allocate(1)
+		runtime.Gosched()
+	}
+	return readMemoryUsage().cycles - before
+}
+
+func TestMemoryLimitYieldsAndReturns(t *testing.T) {
+	if !inOwnProcess(t) {
+		return
+	}
+	const limit = 64 << 20
+	Tune(limit)
+	live := allocate(128)
+	for i := 0; i < len(live); i += 2 {
+		live[i] = nil // leaves spans half empty
+	}
+	if n := makeGarbage(300); n > 60 {
+		t.Errorf("%d collections for 300 MiB of garbage beside 64 MiB that live; want about 15", n)
+	}
+	runtime.KeepAlive(live)
+	for i := 0; debug.SetMemoryLimit(-1) != limit; i++ {
+		if makeGarbage(100); i == 50 {
+			t.Fatalf("limit with an empty heap = %d; want %d", debug.SetMemoryLimit(-1), limit)
+		}
+	}
+}
+
+func TestResidentBudgetCountsMemoryOutsideGo(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("skipped: only Linux tells the resident set")
+	}
+	if !inOwnProcess(t) {
+		return
+	}
+	const budget = 256 << 20
+	TuneResident(budget)
+	cache, err := syscall.Mmap(-1, 0, 96<<20, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
+	if err != nil {
+		t.Fatal(err)
+	}
+	clear(cache)
+	live := allocate(56)
+	makeGarbage(400)
+	if got := residentBytes(); got > budget || got < int64(len(cache)) {
+		t.Errorf("%d MiB are resident; want at most %d", got>>20, budget>>20)
+	}
+	runtime.KeepAlive(live)
+}
