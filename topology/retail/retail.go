@@ -85,6 +85,7 @@ type graph struct {
 // Plan builds the topology.
 func Plan() (*topology.Plan, error) {
 	b := topology.New(Name)
+	topology.Released(b, releasedNames...)
 	g := &graph{
 		b:          b,
 		reference:  topology.Add(b, StageReference, &reference.Operator{}),
