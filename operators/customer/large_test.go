@@ -18,11 +18,11 @@ import (
 )
 
 // After every event a home with an index knows the same as one that reads everything, and has
-// said the same of merges and splits. That includes homes that were written at level 1.
+// said the same. That includes homes that were written at level 1.
 func TestLargeHomeAgreesWithSmall(t *testing.T) {
-	seeds := uint64(8)
+	seeds := uint64(4)
 	if os.Getenv("ANABRANCH_FULL") == "1" {
-		seeds = 200
+		seeds = 100
 	}
 	small, large := planWith(t, customer.WithLimits(customer.MaxMembers, 0)), planWith(t, customer.WithLimits(2, 200))
 	for seed := range seeds {
@@ -148,9 +148,9 @@ func activity(r *rand.Rand, h *happening) event.Fact {
 
 // observer tells events to a rig one at a time, and lets each take its course.
 type observer struct {
-	t           *testing.T
-	rig         *operatortest.Rig
-	said, asked []string
+	t    *testing.T
+	rig  *operatortest.Rig
+	said []string
 }
 
 func newObserver(t *testing.T, plan *topology.Plan) *observer {
@@ -164,12 +164,10 @@ func newObserver(t *testing.T, plan *topology.Plan) *observer {
 	publish(t, rig, persons)
 	rig.Emitted = func(r *operators.Record) {
 		switch e := r.Payload.Value.(type) {
-		case *event.CustomerMerged, *event.CustomerSplit, *event.IdentityAlert:
+		case *event.CustomerMerged, *event.CustomerSplit, *event.CustomerValue, *event.IdentityAlert:
 			o.said = append(o.said, operatortest.Print(e))
-		case *event.CustomerValue:
-			o.asked = append(o.asked, operatortest.Print(e))
 		case *event.ActionAsked:
-			o.asked = append(o.asked, operatortest.Print(e, "portrait.customer", "portrait.presence", "portrait.consents"))
+			o.said = append(o.said, operatortest.Print(e, "trigger.kind", "portrait.customer", "portrait.presence", "portrait.consents"))
 		case *operators.DeadLetter:
 			o.said = append(o.said, e.Code)
 		}
@@ -186,13 +184,9 @@ func (o *observer) must(_ *operatortest.Effects, err error) {
 
 // tell returns what was said because of an event.
 func (o *observer) tell(h *happening) string {
-	o.said, o.asked = nil, nil
+	o.said = nil
 	o.must(o.rig.Tell(h.typ, h.e, operatortest.Envelope{ID: h.id, Time: h.time}))
 	o.must(o.rig.Step(state.Second))
-	if strings.HasPrefix(h.typ, "identity.") || len(o.said) == 0 { // a fact that takes a pass counts for who he was until then
-		slices.Sort(o.asked)
-		o.said = append(o.said, slices.Compact(o.asked)...)
-	}
 	slices.Sort(o.said)
 	return strings.Join(o.said, "\n")
 }

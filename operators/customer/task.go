@@ -21,6 +21,7 @@ type Task struct {
 	Assignment *Assignment         `v:"assignment"`
 	Summary    *Summary            `v:"summary"`
 	Meeting    *event.HomeMeeting  `v:"meeting"`
+	Fact       *event.Fact         `v:"fact"`
 }
 
 // Assignment is what a member is after his customer has changed.
@@ -57,6 +58,7 @@ const (
 	taskErase
 	taskRemove
 	taskEndPass
+	taskReact
 )
 
 // do runs a task, or plans it if the home is large.
@@ -104,6 +106,8 @@ func (h *home) run(t *Task) bool {
 	case taskRemove:
 		h.remove(t.Key, t.Other)
 		h.large.Stale, h.large.Gone = true, h.gone
+	case taskReact:
+		h.react(t.Key, t.Fact)
 	case taskEndPass:
 		h.large.Earliest = h.c.LogTime() + state.Time(h.o.members.Count(h.c)+h.o.links.Count(h.c))*pausePerRow
 	}
@@ -142,6 +146,9 @@ func (h *home) storePlan() {
 
 // mostBytes is about how much a task takes when it is stored; rows leave room for twice that.
 func (t *Task) mostBytes() int {
+	if t.Fact != nil {
+		return state.MaxRowBytes
+	}
 	const fixed, summary, perTime = 80, 300, 10
 	n, evidence := fixed+len(t.Key)+len(t.Customer)+len(t.Other), t.Evidence
 	if t.Summary != nil {

@@ -116,8 +116,18 @@ func (h *home) fact(key string, m Member, f *event.Fact) {
 		h.remember(key, &m, f)
 	}
 	h.seen(key, m, f.Time)
-	m, _ = h.o.members.Get(h.c, key)
-	h.tell(h.customerID(m.Customer), false, f, f.ID)
+	h.react(key, f)
+}
+
+// react tells what follows from a fact for an identifier's customer. If the fact calls for a pass
+// that may run now, that comes first: he may be another after it.
+func (h *home) react(key string, f *event.Fact) {
+	if l := h.large; l != nil && l.Dirty && h.c.LogTime() >= l.Earliest {
+		h.repartition("", nil)
+		h.do(Task{Kind: taskReact, Key: key, Fact: f})
+	} else if m := h.o.members.Stored(h.c, key); m != nil {
+		h.tell(h.customerID(m.Customer), false, f, f.ID)
+	}
 }
 
 func (h *home) consent(key string, m Member, said *event.Consent) {
@@ -139,10 +149,9 @@ func (h *home) consent(key string, m Member, said *event.Consent) {
 		h.indexConsent(m.Customer, said)
 	}
 	h.seen(key, m, said.Time)
-	m, _ = h.o.members.Get(h.c, key)
 	cause := h.c.Cause()
-	h.tell(h.customerID(m.Customer), false, &event.Fact{Kind: "consent.changed", Time: said.Time, Source: cause.Source, ID: cause.ID, Brand: said.Brand,
-		Medium: said.Medium, Reason: said.Purpose}, cause.ID)
+	h.react(key, &event.Fact{Kind: "consent.changed", Time: said.Time, Source: cause.Source, ID: cause.ID, Brand: said.Brand,
+		Medium: said.Medium, Reason: said.Purpose})
 }
 
 // makeRoom forgets something that he has allowed, so that a refusal is not lost where there

@@ -142,6 +142,7 @@ func (x *Task) Visit(v state.Visitor) {
 	state.VisitOptional(v, "assignment", &x.Assignment)
 	state.VisitOptional(v, "summary", &x.Summary)
 	state.VisitOptional(v, "meeting", &x.Meeting)
+	state.VisitOptional(v, "fact", &x.Fact)
 }
 
 // Visit lists the fields of x.
