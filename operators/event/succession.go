@@ -31,6 +31,10 @@ type ContactsHanded struct {
 	// Reminders are what is still to be asked about him.
 	Reminders []Reminder `v:"reminders"`
 	Zone      string     `v:"zone"` // time zone in which he was last, as far as known
+	// Idle: he is an alias under which nothing can be taken back. Active: that is so no more.
+	// Both may come unasked.
+	Idle   bool `v:"idle" since:"2"`
+	Active bool `v:"active" since:"2"`
 }
 
 // Contact is one time that a customer was approached.

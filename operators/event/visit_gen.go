@@ -1574,6 +1574,12 @@ func (x *ContactsHanded) Visit(v state.Visitor) {
 	state.VisitStructs(v, "awaited", &x.Awaited)
 	state.VisitStructs(v, "reminders", &x.Reminders)
 	v.String("zone", &x.Zone)
+	if v.Level() >= 2 {
+		v.Bool("idle", &x.Idle)
+	}
+	if v.Level() >= 2 {
+		v.Bool("active", &x.Active)
+	}
 }
 
 // Visit lists the fields of x.
