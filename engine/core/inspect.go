@@ -166,15 +166,15 @@ func (n *inspector) row(id state.CellID, t *state.Table, row string, value state
 	return true
 }
 
-// record is one in the outbox.
+// record is one in the outbox. Its time may be after log time, which can be set back.
 func (n *inspector) record(row string, r *operators.Record) {
 	number, ok := numberOf(row)
 	if !ok || r.Outbox != number || r.Shard != uint64(n.shard) {
 		n.faultf("outbox %x holds record %d of shard %d", row, r.Outbox, r.Shard)
 	}
-	if r.Position <= n.position || r.Position > n.group.Position || r.Time > n.group.LogTime {
-		n.faultf("outbox %d: its position is %d and its time %s; the one before has position %d, the group is at %d and %s",
-			number, r.Position, r.Time, n.position, n.group.Position, n.group.LogTime)
+	if r.Position <= n.position || r.Position > n.group.Position {
+		n.faultf("outbox %d: its position is %d; the one before has position %d, the group is at %d",
+			number, r.Position, n.position, n.group.Position)
 	}
 	n.position = r.Position
 	if v := newPayload(n.cfg.Plan, r); v != nil && !readable(n.cfg.Codec, &r.Payload, v) {
