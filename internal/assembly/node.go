@@ -129,7 +129,8 @@ func prepare(cfg Config) (n *Node, parts node.Config, err error) {
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
 		Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.Fields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
-			s, err := pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: cfg.Log, HotBytes: o.HotMemory})
+			s, err := pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: cfg.Log, HotBytes: o.HotMemory,
+				CacheBytes: blockCacheBytes(cfg.Groups)})
 			if err != nil {
 				return nil, err
 			}
@@ -169,3 +170,7 @@ func (c Config) withDefaults() Config {
 	}
 	return c
 }
+
+// blockCacheBytes is a group's share of Pebble's cache: many groups must fit in the same
+// memory as few.
+func blockCacheBytes(groups int) int64 { return 128 << 20 / int64(max(groups, 4)) }
