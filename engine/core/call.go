@@ -136,7 +136,7 @@ func (k *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case !k.own(t):
 		panic("table of another stage")
-	case len(row) > state.MaxRowKeyBytes:
+	case len(row) > state.KeyLimitsAt(k.Level()).Row:
 		k.abort(operators.CodeRowTooLarge)
 	case t.MaxRows > 0 && k.cell.Count(t) >= t.MaxRows && k.cell.Get(t, row) == nil:
 		k.abort(operators.CodeTooManyRows)
@@ -164,7 +164,7 @@ func (k *call) DeleteRow(t *state.Table, row string) {
 
 // Emit implements operators.Context.
 func (k *call) Emit(out *operators.OutPort, key string, e state.Visitable) string {
-	if !validKey(key) {
+	if !validKey(key, k.Level()) {
 		k.abort(operators.CodeKeyInvalid)
 	}
 	ef := effect{out: out, outlet: k.core.outlets[out], key: key, payload: e, depth: k.m.Depth}
@@ -175,7 +175,7 @@ func (k *call) Emit(out *operators.OutPort, key string, e state.Visitable) strin
 		k.abort(operators.CodeTooDeep)
 	}
 	if sink := ef.outlet.sink; sink != nil {
-		most, ok := k.core.fits(e, state.MaxOutboxBytes-4096)
+		most, ok := k.core.fits(e, state.MaxOutboxBytes-4096-max(0, len(key)-state.MaxKeyBytes))
 		if !ok {
 			k.abort(operators.CodeRecordTooLarge)
 		}
@@ -190,7 +190,7 @@ func (k *call) Emit(out *operators.OutPort, key string, e state.Visitable) strin
 
 // Publish implements operators.Context.
 func (k *call) Publish(p *operators.PublicationPort, row string, value state.Visitable) {
-	ok := len(row) <= state.MaxRowKeyBytes
+	ok := len(row) <= state.KeyLimitsAt(k.Level()).Row
 	if ok && value != nil {
 		_, ok = k.core.fits(value, state.MaxRowBytes)
 	}
@@ -222,7 +222,7 @@ func (k *call) SetTimer(t *operators.TimerPort, id string, due state.Time) {
 	if k.count++; k.count > maxEffects {
 		k.abort(operators.CodeTooManyEmits)
 	}
-	if len(id) > 256 {
+	if len(id) > state.KeyLimitsAt(k.Level()).Timer {
 		k.abort(operators.CodeKeyInvalid)
 	}
 	k.core.setTimer(&k.reg, t, id, due, k.m)

@@ -220,14 +220,14 @@ func (c *Core) resolve(e *operators.Event, external bool) (input *topology.Input
 		return nil, nil, "", "payload_undecodable"
 	}
 	key = input.Key(value)
-	if !validKey(key) {
+	if !validKey(key, c.level) {
 		return nil, value, "", operators.CodeKeyInvalid
 	}
 	return input, value, key, ""
 }
 
-func validKey(key string) bool {
-	return key != "" && len(key) <= state.MaxKeyBytes && strings.IndexByte(key, 0) < 0
+func validKey(key string, level uint8) bool {
+	return key != "" && len(key) <= state.KeyLimitsAt(level).Key && strings.IndexByte(key, 0) < 0
 }
 
 // refuse dead-letters an event before it reached its primary key, in the shard

@@ -32,7 +32,7 @@ func (c *Core) QueryStale(stage, query, key string, q state.Visitable) (answer s
 	if port == nil {
 		return nil, fmt.Errorf("core: stage %s answers no query %q", stage, query)
 	}
-	if !validKey(key) {
+	if !validKey(key, Level) {
 		return nil, fmt.Errorf("core: query %s/%s: %s", stage, query, operators.CodeKeyInvalid)
 	}
 	shard := c.shardOf(key)
