@@ -50,6 +50,7 @@ func lanes(first uint64) []lane {
 		{
 			seeds(1, 3000), seeds(2, 500), seeds(4, 200),
 			{name: "processes, brokers and their network struck", said: logged, command: long("", "./cmd/anabranch/acceptance", "TestSiege$")},
+			{name: "topics, clocks, odd inputs and a second cluster, mixed", said: logged, command: long("", "./cmd/anabranch/acceptance", "TestMixedSoak$")},
 			{name: "processes on Apache Kafka", said: logged, command: long("", "./cmd/anabranch/acceptance", "TestThreeNodesKilled$")},
 			{name: "rolling upgrade, damage, power, clocks", said: logged, command: long("", "./cmd/anabranch/acceptance",
 				"TestRollingUpgrade|TestPowerLoss|TestSyncsGoWrong|TestClockSteps|TestFlippedBitsOfNodes|TestDamagedReplica|TestDamagedDirectory|TestFullDisk|TestLaggingFollower|TestPausedAndRestarted")},

@@ -5,7 +5,8 @@
 // tail_test.go reads topics, stopped_test.go opens what a stopped node leaves,
 // steady_test.go keeps a cluster of three busy while something is done to it,
 // siege_test.go has one thing after the other happen to it, its brokers and its
-// network. Tests that mostly wait run side by side; those that keep all processors
+// network, soak_test.go to its topics, clocks and inputs.
+// Tests that mostly wait run side by side; those that keep all processors
 // busy don't. Long tests are left out with -short. The data sets are in
 // $ANABRANCH_DATA; ANABRANCH_FULL=1 runs the crash test on all of the data set, and
 // the siege at its full length.

@@ -21,15 +21,16 @@ import (
 
 // fleet is three processes of one cluster.
 type fleet struct {
-	t       *testing.T
-	dir     string
-	configs []string
-	peers   []string              // where they listen for each other
-	reached []string              // where they reach each other, the same if nothing stands between
-	kafka   string                // more of the section kafka
-	nodes   []*process.Node       // nil: not running
-	secure  func(n *process.Node) // nil: their APIs are open
-	faulty  process.Build         // "": the program under test, else on disks that take orders
+	t        *testing.T
+	dir      string
+	configs  []string
+	peers    []string              // where they listen for each other
+	reached  []string              // where they reach each other, the same if nothing stands between
+	kafka    string                // more of the section kafka
+	nodes    []*process.Node       // nil: not running
+	secure   func(n *process.Node) // nil: their APIs are open
+	faulty   process.Build         // "": the program under test, else on disks that take orders
+	realDisk bool                  // of a faulty program only the clock takes orders
 
 	patience time.Duration // with what the nodes come to
 	managed  bool          // who ends because its disk hangs is started again
@@ -105,6 +106,11 @@ func makeTopics(t *testing.T, broker string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	ensureTopics(t, broker, assembly.KafkaTopics(plan))
+}
+
+func ensureTopics(t *testing.T, broker string, topics []kafka.Topic) {
+	t.Helper()
 	admin, err := kafka.NewAdmin(kafka.Config{Brokers: seeds(broker)})
 	if err != nil {
 		t.Fatal(err)
@@ -112,17 +118,25 @@ func makeTopics(t *testing.T, broker string) {
 	defer admin.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), process.Patience)
 	defer cancel()
-	if err := admin.Ensure(ctx, assembly.KafkaTopics(plan)); err != nil {
+	if err := admin.Ensure(ctx, topics); err != nil {
 		t.Fatal(err)
 	}
 }
 
 func (f *fleet) data(i int) string { return filepath.Join(f.dir, fmt.Sprintf("n%d", i+1)) }
 
+// faultyDir is the folder by which a faulty program takes orders.
+func (f *fleet) faultyDir(i int) string {
+	if f.realDisk {
+		return f.data(i) + "-faults"
+	}
+	return f.data(i)
+}
+
 func (f *fleet) start(i int) {
 	f.t.Helper()
 	if f.faulty != "" {
-		f.nodes[i] = f.faulty.StartFaulty(f.t, f.data(i), f.configs[i])
+		f.nodes[i] = f.faulty.StartFaulty(f.t, f.faultyDir(i), f.configs[i])
 	} else {
 		f.nodes[i] = process.StartServe(f.t, f.configs[i])
 	}

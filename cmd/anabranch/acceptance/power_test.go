@@ -10,7 +10,7 @@ import (
 )
 
 // order tells a node's disk and clock what is to go wrong.
-func (r *trial) order(i int, orders string) { process.Order(r.t, r.data(i), orders) }
+func (r *trial) order(i int, orders string) { process.Order(r.t, r.faultyDir(i), orders) }
 
 // losePower has the machines of some nodes stop at once, with what was not synced
 // gone, and starts them again. It returns the names that their replicas had.

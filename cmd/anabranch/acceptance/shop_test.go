@@ -22,6 +22,7 @@ type shop struct {
 	next     map[string]int64 // by topic alias
 	flows    int              // how many flows of orders there were
 	spread   bool             // over the partitions, by key
+	prefix   string           // before the names of the topics
 }
 
 func newShop(t *testing.T, broker string) *shop {
@@ -31,7 +32,7 @@ func newShop(t *testing.T, broker string) *shop {
 
 // queue queues a record and returns its offset.
 func (s *shop) queue(ctx context.Context, topic string, r connectors.OutRecord) (int64, error) {
-	r.Topic = retail.DefaultTopics()[topic]
+	r.Topic = s.prefix + retail.DefaultTopics()[topic]
 	offset := s.next[topic]
 	s.next[topic]++
 	partition := int32(0)
@@ -51,7 +52,7 @@ func (s *shop) packed(ctx context.Context, topic string, r connectors.OutRecord)
 	}
 	defer client.Close()
 	s.next[topic]++
-	out, err := client.ProduceSync(ctx, &kgo.Record{Topic: retail.DefaultTopics()[topic], Key: r.Key, Value: r.Value}).First()
+	out, err := client.ProduceSync(ctx, &kgo.Record{Topic: s.prefix + retail.DefaultTopics()[topic], Key: r.Key, Value: r.Value}).First()
 	if err != nil {
 		return 0, err
 	}

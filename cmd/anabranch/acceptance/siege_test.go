@@ -40,13 +40,7 @@ func TestSiege(t *testing.T) {
 	if full() {
 		plan, again = siegePlan{leaderKills: 12, followerKills: 8, cuts: 10, brokerKills: 3, pauses: 6, fullDisks: 1, recreations: 1, restarts: 1}, "ANABRANCH_FULL=1 "
 	}
-	seed := uint64(time.Now().UnixNano())
-	if text := os.Getenv(siegeSeed); text != "" {
-		var err error
-		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
-			t.Fatalf("%s: %v", siegeSeed, err)
-		}
-	}
+	seed := chooseSeed(t)
 	t.Logf("seed %d; the same again: %s%s=%d go test ./cmd/anabranch/acceptance -run 'TestSiege$' -count=1 -v -timeout 1h", seed, again, siegeSeed, seed)
 	strikes := plan.strikes(rand.New(rand.NewPCG(seed, 0)))
 	s := newSiege(t, seed, plan)
@@ -59,6 +53,19 @@ func TestSiege(t *testing.T) {
 			t.Errorf("no %s took effect", what)
 		}
 	}
+}
+
+// chooseSeed is the seed that the environment names, or a new one.
+func chooseSeed(t *testing.T) uint64 {
+	t.Helper()
+	seed := uint64(time.Now().UnixNano())
+	if text := os.Getenv(siegeSeed); text != "" {
+		var err error
+		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
+			t.Fatalf("%s: %v", siegeSeed, err)
+		}
+	}
+	return seed
 }
 
 // siegePlan is how often each thing happens.

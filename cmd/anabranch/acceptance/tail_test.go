@@ -57,6 +57,7 @@ func (l *tail) connect(broker string) {
 	for _, info := range infos {
 		for p, start := range info.Starts {
 			id := connectors.PartitionID{Topic: info.Name, TopicID: info.TopicID, Partition: int32(p)}
+			start = max(start, 0) // not known yet of a topic that was just made
 			if at, known := l.at[id]; known {
 				start = at
 			}

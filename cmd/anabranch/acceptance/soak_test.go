@@ -1,0 +1,189 @@
+package acceptance
+
+import (
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/topology/retail"
+)
+
+// Variables of the mixed soak.
+const (
+	soakDurationVar = "ANABRANCH_SOAK"         // for how long faults are begun, such as 1h
+	soakFaultsVar   = "ANABRANCH_SOAK_FAULTS"  // kinds, with commas between them; all by default
+	soakProgramVar  = "ANABRANCH_SOAK_PROGRAM" // another program to try, built with the tag faults
+)
+
+const soakGroups = 2
+
+// soakFault is a kind of fault. inject returns when it has taken effect and is over,
+// and says what it has hit.
+type soakFault struct {
+	name   string
+	inject func(*soak) string
+}
+
+var soakFaults = []soakFault{
+	{"kill", (*soak).killNode},
+	{"output-deleted", (*soak).deleteOutput},
+	{"progress-deleted", (*soak).deleteProgress},
+	{"progress-shortened", (*soak).shortenProgress},
+	{"clock", (*soak).stepClock},
+	{"identifiers", (*soak).clickWithManyIdentifiers},
+	{"unknown-types", (*soak).sendUnknownTypes},
+	{"second-cluster", (*soak).runSecondCluster},
+}
+
+// soakPlan is the size of a soak.
+type soakPlan struct {
+	duration    time.Duration // 0: one round
+	rate        int           // orders a second
+	between     int           // orders that are decided between two faults
+	identifiers int           // of the largest customer
+	faults      []soakFault
+}
+
+// soak is three processes on Apache Kafka under a light load, with an operator who does
+// only what the status tells him to.
+type soak struct {
+	*trial
+	plan    soakPlan
+	random  *rand.Rand
+	round   int // from 0; the first has the plainest form of each fault
+	broker  apache
+	load    *soakLoad
+	silence silence
+	turn    int // of the nodes in being asked
+
+	deadLetters *tail
+	refused     map[string]int // by id of an event that no stage takes: its dead letters
+	second      *secondCluster // nil before the first
+}
+
+// Nodes are killed, topics deleted and shortened, clocks set wrong, and odd customers,
+// events and neighbours turn up, in seeded order. No decision is lost or doubled, no
+// replica is quarantined, and the status does not say that all is well while orders wait.
+func TestMixedSoak(t *testing.T) {
+	t.Parallel()
+	skipShort(t, "kills processes and deletes topics for a minute")
+	plan, seed := planSoak(t), chooseSeed(t)
+	t.Logf("the same again: %s=%v %s=%s %s=%d go test ./cmd/anabranch/acceptance -run 'TestMixedSoak$' -count=1 -v -timeout 0",
+		soakDurationVar, plan.duration, soakFaultsVar, os.Getenv(soakFaultsVar), siegeSeed, seed)
+	s := newSoak(t, plan, seed)
+	took := map[string][]time.Duration{}
+	defer s.logCounts(took) // of a soak that fails too
+	end := time.Now().Add(plan.duration)
+	goesOn := func() bool { return !t.Failed() && (s.round == 0 || time.Now().Before(end)) }
+	for ; goesOn(); s.round++ {
+		for _, i := range s.random.Perm(len(plan.faults)) {
+			if f := plan.faults[i]; goesOn() {
+				took[f.name] = append(took[f.name], s.runFault(f))
+			}
+		}
+	}
+	if !t.Failed() {
+		s.checkTotals()
+	}
+}
+
+func planSoak(t *testing.T) soakPlan {
+	t.Helper()
+	plan := soakPlan{rate: 10, between: 5, identifiers: 200, faults: soakFaults}
+	if full() {
+		plan.duration = 10 * time.Minute
+	}
+	if text := os.Getenv(soakDurationVar); text != "" {
+		var err error
+		if plan.duration, err = time.ParseDuration(text); err != nil {
+			t.Fatalf("%s: %v", soakDurationVar, err)
+		}
+	}
+	if plan.duration > 0 {
+		plan.rate, plan.between, plan.identifiers = 2, 30, 5000
+	}
+	if text := os.Getenv(soakFaultsVar); text != "" {
+		plan.faults = nil
+		for name := range strings.SplitSeq(text, ",") {
+			i := slices.IndexFunc(soakFaults, func(f soakFault) bool { return f.name == name })
+			if i < 0 {
+				t.Fatalf("%s: no kind of fault is called %q; docs/testing.md lists them", soakFaultsVar, name)
+			}
+			plan.faults = append(plan.faults, soakFaults[i])
+		}
+	}
+	return plan
+}
+
+// soakProgram is the program to try, whose clock takes orders.
+func soakProgram(t *testing.T) process.Build {
+	t.Helper()
+	if path := os.Getenv(soakProgramVar); path != "" {
+		return process.Build(path)
+	}
+	return process.NewBuild(t, "faults")
+}
+
+func newSoak(t *testing.T, plan soakPlan, seed uint64) *soak {
+	t.Helper()
+	f := planFleet(t)
+	f.faulty, f.realDisk, f.managed, f.patience = soakProgram(t), true, true, siegePatience
+	s := &soak{plan: plan, random: rand.New(rand.NewPCG(seed, 0)), refused: map[string]int{}}
+	s.broker = apache{apachekafka.Run(t, apachekafka.Config{Properties: patientBrokers})}
+	f.configure(s.broker.address(), newKey(t), ", groups: 2", func(int) string { return snapshots })
+	f.form()
+	s.trial = &trial{t: t, fleet: f, shop: newShop(t, s.broker.address())}
+	t.Cleanup(s.explain)
+	s.shop.opening(1_000_000)
+	s.settle(s.shop.sent())
+	s.shop.spread = true
+	s.load = &soakLoad{shop: s.shop}
+	s.deadLetters = newTail(t, s.broker.address(), s.countDeadLetter, retail.DefaultTopics()[retail.TopicDeadLetters])
+	s.begin(flow(t, plan.rate, s.load.placeOrder))
+	s.awaitDecisions(20) // so that every group has delivered
+	return s
+}
+
+// runFault injects a fault and returns how long it took until all was well again.
+func (s *soak) runFault(f soakFault) time.Duration {
+	s.t.Helper()
+	began := time.Now()
+	hit := f.inject(s)
+	s.awaitDecisions(1)
+	s.awaitStatus("all is well after "+f.name, statusReport.allWell)
+	took := time.Since(began).Round(100 * time.Millisecond)
+	s.t.Logf("%s round %d, %s: %s; all well after %v", began.Format(time.TimeOnly), s.round+1, f.name, hit, took)
+	s.awaitDecisions(s.plan.between)
+	s.log.good()
+	return took
+}
+
+// checkTotals ends the load and accounts for every event.
+func (s *soak) checkTotals() {
+	s.t.Helper()
+	status := s.finish()
+	events, dead := accounted(s.t, &status)
+	if events != s.shop.sent() || dead != int64(len(s.refused)) {
+		s.t.Errorf("%d events, %d dead letters; want %d and %d", events, dead, s.shop.sent(), len(s.refused))
+	}
+	if n := s.released(); n > 0 {
+		s.t.Errorf("%d orders were released; want none", n)
+	}
+	s.awaitDeadLetters()
+	s.stop()
+	s.checkQuarantine()
+	s.t.Logf("%d events, of them %d clicks and %d dead letters; %d orders got nothing", events, s.load.clicks, dead, s.log.out.Failed)
+}
+
+func (s *soak) logCounts(took map[string][]time.Duration) {
+	for _, f := range s.plan.faults {
+		s.t.Logf("%s: %d, the longest %v", f.name, len(took[f.name]), slices.Max(append(took[f.name], 0)))
+	}
+	s.t.Logf("status asked %d times while orders waited; it said that all was well for at most %v of one order's wait; nodes started again because their disk hung: %d",
+		s.silence.samples, s.silence.longest.Round(time.Second), s.hung)
+}
