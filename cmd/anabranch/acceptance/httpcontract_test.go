@@ -69,12 +69,13 @@ func startNear(t *testing.T) *nearCluster {
 		t.Fatal(err)
 	}
 	background(t, "cluster", c.Run)
+	oneHost := httpapi.Limit{PerHost: 12_000} // a crowd of readers comes from this machine
 	for i, n := range c.Nodes {
-		h, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder, Metrics: n.Metrics.Handler(), Version: "test"})
+		h, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder, Metrics: n.Metrics.Handler(), Version: "test", LiveFeeds: oneHost})
 		if err != nil {
 			t.Fatal(err)
 		}
-		background(t, "API", func(ctx context.Context) error { return httpapi.Serve(ctx, listeners[i], h, quiet) })
+		background(t, "API", func(ctx context.Context) error { return httpapi.ServeLimited(ctx, listeners[i], h, oneHost, quiet) })
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), process.Patience)
 	defer cancel()
