@@ -227,12 +227,12 @@ func (r *trial) majorityHarmed(t *testing.T) {
 	for i, other := range map[int]int{a: b, b: a} {
 		r.nodes[i].Wait(fmt.Sprintf(`"replica is not replaced".*n%d is damaged too`, other+1))
 		code, out := r.nodes[lead].Client("cluster", "status")
-		if want := fmt.Sprintf("group 0 on node n%d is damaged: ", i+1); code != 0 || !strings.Contains(out, want) {
+		if want := fmt.Sprintf("group 0 on node n%d is damaged: ", i+1); code != 3 || !strings.Contains(out, want) {
 			t.Errorf("cluster status = %d, lacks %q:\n%s", code, want, out)
 		}
 	}
 	code, out := r.nodes[a].Client("cluster", "status")
-	if want := "The files stay as they are"; code != 0 || !strings.Contains(out, want) {
+	if want := "The files stay as they are"; code != 3 || !strings.Contains(out, want) {
 		t.Errorf("cluster status of a damaged node = %d, lacks %q:\n%s", code, want, out)
 	}
 	for i, name := range names {

@@ -86,7 +86,7 @@ func TestPowerLossInMemory(t *testing.T) {
 			t.Errorf("n%d has replica %s in place of %s; want the same", i+1, now, names[i])
 		}
 		code, out := r.nodes[lead].Client("cluster", "status")
-		if want := fmt.Sprintf("group 0 on node n%d is damaged: ", i+1); code != 0 || !strings.Contains(out, want) || !strings.Contains(out, "orderly stop") {
+		if want := fmt.Sprintf("group 0 on node n%d is damaged: ", i+1); code != 3 || !strings.Contains(out, want) || !strings.Contains(out, "orderly stop") {
 			t.Errorf("cluster status = %d, lacks %q and why:\n%s", code, want, out)
 		}
 	}

@@ -3,6 +3,7 @@ package acceptance
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -22,11 +23,29 @@ func (s *siege) admin() *kadm.Client {
 	return kadm.NewClient(client)
 }
 
+// transactionalID is the first of a group's. It is looked up, because it holds the cluster's id.
+func (s *siege) transactionalID(adm *kadm.Client, group int) (id string) {
+	s.t.Helper()
+	process.Until(s.t, process.Patience, "a transactional id of the group", func() bool {
+		listed, err := adm.ListTransactions(s.t.Context(), nil, nil)
+		if err != nil {
+			s.t.Logf("list transactions: %v", err)
+		}
+		for id = range listed {
+			if strings.HasSuffix(id, fmt.Sprintf("-%d-0", group)) {
+				return true
+			}
+		}
+		return false
+	})
+	return id
+}
+
 // killBroker kills the broker that coordinates transactions of the cluster, or its
 // consumer group. The others go on before it comes back.
 func (s *siege) killBroker(k *strike) func() {
 	adm, what := s.admin(), "transactions"
-	find, id := adm.FindTxnCoordinators, fmt.Sprintf("dev-1-%d-0", k.group)
+	find, id := adm.FindTxnCoordinators, s.transactionalID(adm, k.group)
 	if k.nth%2 == 1 {
 		find, id, what = adm.FindGroupCoordinators, kafka.DefaultGroup, "positions"
 	}
