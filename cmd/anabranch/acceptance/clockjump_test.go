@@ -1,11 +1,13 @@
 package acceptance
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/cmd/anabranch/internal/settled"
 	"anabranch.dev/connectors"
 	"anabranch.dev/topology/retail"
 )
@@ -48,6 +50,10 @@ func TestClockJumpOfSingleNode(t *testing.T) {
 	c.decideOrder("after")
 	c.awaitStatus("all is well", statusReport.allWell)
 	c.log.good()
+	if code := c.node.Interrupt(); code != 0 {
+		t.Fatalf("exit code %d:\n%s", code, tailOf(c.node.Output()))
+	}
+	mustRun(t, 0, "verify", filepath.Join(filepath.Dir(c.config), "n1"))
 }
 
 func newSingleNode(t *testing.T) *singleNode {
@@ -77,13 +83,18 @@ func (c *singleNode) restart(orders string) {
 	c.node = c.program.StartFaulty(c.t, c.faults, c.config)
 }
 
+// decideOrder has the same customer click and order each time, and wants both applied.
 func (c *singleNode) decideOrder(id string) {
 	c.t.Helper()
 	want := c.log.out.Orders() + 1
+	c.shop.send(retail.TopicClicks, envelope("product.viewed", "click-"+id)+
+		fmt.Sprintf(`"session":%q,"customer":[{"type":"phone","value":%q}],"sku":"A","channel":"own_online"}`, id, phone))
 	c.shop.send(retail.TopicSales, order(id, 1))
+	var watch settled.Watch
 	c.await("order "+id+" is decided", func() bool {
+		status := c.node.Status()
 		c.topics.toEnd()
-		return c.log.out.Orders() == want
+		return status.Settled(&watch, c.shop.sent()) && c.log.out.Orders() == want
 	})
 }
 

@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"encoding/json"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/connectors"
 	"anabranch.dev/internal/apachekafka"
 	"anabranch.dev/topology/retail"
 )
@@ -55,11 +57,12 @@ type soak struct {
 	*trial
 	plan    soakPlan
 	random  *rand.Rand
-	round   int // from 0; the first has the plainest form of each fault
+	round   int // from 0; in the first no two faults overlap
 	broker  apache
 	load    *soakLoad
 	silence silence
-	turn    int // of the nodes in being asked
+	trouble string // the worst of the last status that named any
+	turn    int    // of the nodes in being asked
 
 	deadLetters *tail
 	refused     map[string]int // by id of an event that no stage takes: its dead letters
@@ -137,7 +140,7 @@ func newSoak(t *testing.T, plan soakPlan, seed uint64) *soak {
 	s.broker = apache{apachekafka.Run(t, apachekafka.Config{Properties: patientBrokers})}
 	f.configure(s.broker.address(), newKey(t), ", groups: 2", func(int) string { return snapshots })
 	f.form()
-	s.trial = &trial{t: t, fleet: f, shop: newShop(t, s.broker.address())}
+	s.trial = &trial{t: t, fleet: f, shop: newShop(t, s.broker.address()), also: s.logFailedOrder}
 	t.Cleanup(s.explain)
 	s.shop.opening(1_000_000)
 	s.settle(s.shop.sent())
@@ -153,11 +156,12 @@ func newSoak(t *testing.T, plan soakPlan, seed uint64) *soak {
 func (s *soak) runFault(f soakFault) time.Duration {
 	s.t.Helper()
 	began := time.Now()
+	s.trouble = ""
 	hit := f.inject(s)
 	s.awaitDecisions(1)
 	s.awaitStatus("all is well after "+f.name, statusReport.allWell)
 	took := time.Since(began).Round(100 * time.Millisecond)
-	s.t.Logf("%s round %d, %s: %s; all well after %v", began.Format(time.TimeOnly), s.round+1, f.name, hit, took)
+	s.t.Logf("%s round %d, %s: %s; all well after %v; last trouble: %.160q", began.Format(time.TimeOnly), s.round+1, f.name, hit, took, s.trouble)
 	s.awaitDecisions(s.plan.between)
 	s.log.good()
 	return took
@@ -177,7 +181,18 @@ func (s *soak) checkTotals() {
 	s.awaitDeadLetters()
 	s.stop()
 	s.checkQuarantine()
-	s.t.Logf("%d events, of them %d clicks and %d dead letters; %d orders got nothing", events, s.load.clicks, dead, s.log.out.Failed)
+	s.t.Logf("%d events, of them %d clicks and %d dead letters", events, s.load.clicks, dead)
+}
+
+// logFailedOrder tells of an order that got nothing, though there is stock for all.
+func (s *soak) logFailedOrder(r *connectors.RawRecord) {
+	var d decided
+	if err := json.Unmarshal(r.Value, &d); err != nil {
+		s.t.Fatal(err)
+	}
+	if d.Type == "allocation.failed" {
+		s.t.Logf("order %s got nothing: %s", d.Order, d.Lines[0].Reason)
+	}
 }
 
 func (s *soak) logCounts(took map[string][]time.Duration) {

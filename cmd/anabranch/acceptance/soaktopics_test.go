@@ -111,12 +111,11 @@ func (s *soak) deleteProgress() string {
 }
 
 // shortenProgress has the broker come back without the tail of a group's progress, as a
-// replica that was behind does in an unclean election. No decision is being committed when
-// it goes: only the lost tail could tell the outcome.
+// replica that was behind does in an unclean election.
 func (s *soak) shortenProgress() string {
 	topic, group := s.progressTopic(), s.random.IntN(soakGroups)
-	s.whileDrained(func() { s.broker.kill(s.t) })
-	midTransaction := s.round%2 == 1
+	s.broker.kill(s.t)
+	midTransaction := s.round%2 == 0
 	lost, err := truncatePartition(s.partitionDir(topic, group), midTransaction)
 	if err != nil {
 		s.t.Fatal(err)

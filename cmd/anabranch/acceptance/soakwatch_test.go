@@ -70,7 +70,11 @@ func (s *soak) nextNode() *process.Node {
 
 func (s *soak) status() statusReport {
 	s.t.Helper()
-	return askStatus(s.t, s.faulty, s.nextNode())
+	r := askStatus(s.t, s.faulty, s.nextNode())
+	if _, list, ok := strings.Cut(r.text, "\n1. "); ok {
+		s.trouble, _, _ = strings.Cut(list, "\n")
+	}
+	return r
 }
 
 // await reads decisions and watches the cluster until a condition holds. As with
