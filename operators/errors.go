@@ -40,7 +40,7 @@ const (
 	CodeLate           = "late"             // older than what duplicates are remembered for
 	CodeClockAhead     = "clock_ahead"      // event time too far after log time
 	CodeClockBehind    = "clock_behind"     // event time too far before log time
-	CodeKeyInvalid     = "key_invalid"      // no key, one above 512 bytes, or one with a NUL
+	CodeKeyInvalid     = "key_invalid"      // no key, one above [state.KeyLimits], or one with a NUL
 )
 
 // CodeOf returns the stable code of a handler's error.

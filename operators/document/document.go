@@ -62,12 +62,15 @@ func isUpper(c byte) bool { return c >= 'A' && c <= 'Z' }
 
 // CheckName refuses a number, SKU or location that can't be part of a row key;
 // what says which it is.
-func CheckName(what, name string) error {
+func CheckName(what, name string) error { return CheckKey(what, name, MaxText) }
+
+// CheckKey is [CheckName] for what may have up to maxBytes.
+func CheckKey(what, name string, maxBytes int) error {
 	if name == "" {
 		return operators.Rejectf(CodeMissing, "%s is empty", what)
 	}
-	if len(name) > MaxText {
-		return operators.Rejectf(CodeName, "%s of %d bytes, at most %d", what, len(name), MaxText)
+	if len(name) > maxBytes {
+		return operators.Rejectf(CodeName, "%s of %d bytes, at most %d", what, len(name), maxBytes)
 	}
 	for i := range len(name) {
 		if name[i] < ' ' || name[i] == 0x7f {

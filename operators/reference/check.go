@@ -30,7 +30,10 @@ const (
 func refuse(format string, args ...any) error { return operators.Rejectf(CodeInvalid, format, args...) }
 
 // checkName refuses ids that can't be part of a row key.
-func checkName(row string) error { return document.CheckName("id", row) }
+// From level 2 on one that is made of several names may be longer than a name.
+func checkName(row string, level uint8) error {
+	return document.CheckKey("id", row, state.KeyLimitsAt(level).Key)
+}
 
 func checkLocation(e *event.Location) error {
 	if e.Channel != "" && !slices.Contains(event.ChannelClasses, e.Channel) {

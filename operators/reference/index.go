@@ -66,11 +66,11 @@ func itemRows(e *event.Product) []string {
 	return []string{ItemRows(e.GTIN) + e.SKU}
 }
 
-func ownerRows(e *event.Staff) (rows []string) {
+func ownerRows(e *event.Staff, level uint8) (rows []string) {
 	if e.Deleted {
 		return nil
 	}
-	if row := PostRows(e.Location, e.Role) + e.Staff; e.Location != "" && e.Role != "" && len(row) <= state.MaxRowKeyBytes {
+	if row := PostRows(e.Location, e.Role) + e.Staff; e.Location != "" && e.Role != "" && len(row) <= state.KeyLimitsAt(level).Row {
 		rows = append(rows, row)
 	}
 	for _, i := range e.Own {

@@ -137,7 +137,7 @@ func (o *Operator) price(c operators.Context, e *event.Price) error {
 func (o *Operator) staff(c operators.Context, e *event.Staff) error {
 	newest, err := keep(o, c, o.StaffList, e.Staff, e, e.Deleted, checkStaff)
 	if newest {
-		index(o, c, o.Owners, ownerRows(e), Owner{Staff: e.Staff})
+		index(o, c, o.Owners, ownerRows(e, c.Level()), Owner{Staff: e.Staff})
 	}
 	return err
 }
@@ -161,7 +161,7 @@ func (o *Operator) district(c operators.Context, e *event.District) error {
 // versions with the same event time the one applied later stays.
 func keep[E any](o *Operator, c operators.Context, p operators.Publication[E], row string, e *E,
 	deleted bool, check func(e *E) error) (newest bool, err error) {
-	if err := checkName(row); err != nil {
+	if err := checkName(row, c.Level()); err != nil {
 		return false, err
 	}
 	if !deleted {
