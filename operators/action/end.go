@@ -33,6 +33,9 @@ func (o *Operator) endBy(c operators.Context, e *event.ActionAsked) {
 // ended hears of it from who he is now.
 func (o *Operator) ended(c operators.Context, e *event.OffersEnded) error {
 	o.end(c, e)
+	if head, _ := o.heads.Get(c, ""); len(e.Names) > 0 && o.isIdleAlias(c, &head) {
+		o.Hand.Emit(c, e.Names[len(e.Names)-1], &event.ContactsHanded{Customer: c.Key(), Version: head.Version, Idle: true})
+	}
 	return nil
 }
 

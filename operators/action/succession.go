@@ -35,7 +35,10 @@ func (o *Operator) succeeded(c operators.Context, e *event.CustomerSucceeded) er
 	}
 	x, _ := o.others.Get(c, other)
 	x.Alias = !former && !e.Split
-	o.others.Set(c, other, x)
+	o.storeOther(c, other, x)
+	if x.Alias {
+		o.reportActive(c, &head)
+	}
 	if former == e.Split {
 		o.want(c, &head, event.Awaited{Customer: other, Version: e.Version})
 	}
@@ -85,7 +88,7 @@ func (o *Operator) answerAll(c operators.Context, head *Head) {
 	for _, a := range early {
 		x, _ := o.others.Get(c, a.Customer)
 		x.Asks = 0
-		o.others.Set(c, a.Customer, x)
+		o.storeOther(c, a.Customer, x)
 		o.handOver(c, head, a.Customer, a.Version)
 	}
 }
@@ -115,7 +118,7 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 		}
 		return true
 	})
-	e.Last = true
+	e.Last, e.Idle = true, o.isIdleAlias(c, head)
 	o.others.Scan(c, "", func(customer string, x *Other) bool {
 		if x.Expected > x.Received && customer != to {
 			e.Awaited = append(e.Awaited, event.Awaited{Customer: customer, Version: x.Expected})
@@ -159,6 +162,7 @@ func (o *Operator) handed(c operators.Context, e *event.ContactsHanded) error {
 		x.Received = max(x.Received, e.Version)
 		o.others.Set(c, e.Customer, x)
 	}
+	o.updateAlias(c, &head, e)
 	o.heads.Set(c, "", head)
 	o.goOn(c, &head)
 	return nil

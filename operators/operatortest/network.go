@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -58,7 +59,9 @@ type timer struct {
 
 // NewNetwork starts a plan on empty state, with a seed for its choices.
 func NewNetwork(plan *topology.Plan, seed uint64) *Network {
-	return &Network{Plan: plan, Store: memstate.New(plan.Tables(), codec.New()), Rand: rand.New(rand.NewPCG(seed, 1)),
+	store := memstate.New(plan.Tables(), codec.New())
+	store.SetLevel(core.Level)
+	return &Network{Plan: plan, Store: store, Rand: rand.New(rand.NewPCG(seed, 1)),
 		Now: defaultStart, shared: map[*state.Table]map[string]state.Visitable{}, numbers: map[string]uint64{},
 		scratches: map[string]*any{}}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -22,7 +23,7 @@ type networkCall struct {
 func (c *networkCall) Key() string                                    { return c.m.key }
 func (c *networkCall) LogTime() state.Time                            { return c.n.Now }
 func (c *networkCall) EventTime() state.Time                          { return c.m.time }
-func (c *networkCall) Level() uint8                                   { return 1 }
+func (c *networkCall) Level() uint8                                   { return core.Level }
 func (c *networkCall) Watermark() state.Time                          { return c.n.Now }
 func (c *networkCall) Cause() operators.Cause                         { return operators.Cause{} }
 func (c *networkCall) Request() string                                { return "" }
