@@ -133,7 +133,7 @@ type overflow struct {
 
 // Put implements [profile.Overflow].
 func (o overflow) Put(name string, e profile.Evicted) {
-	if row := hold.Key(o.label, name); len(row) <= state.MaxRowKeyBytes && o.table.Count(o.c) < maxEvicted {
+	if row := hold.Key(o.label, name); len(row) <= state.KeyLimitsAt(o.c.Level()).Row && o.table.Count(o.c) < maxEvicted {
 		o.table.Set(o.c, row, e)
 	}
 }

@@ -51,7 +51,7 @@ func TestFailureInInboxHoldsNothingUp(t *testing.T) {
 	o.must(nil, o.rig.Raise(2))
 	ids := []event.Identifier{phone, cookie, {Type: "device", Value: "1"}, {Type: "device", Value: "2"}}
 	o.must(o.rig.Tell("identity.linked", &event.IdentityLinked{Identifiers: ids, Rule: "login"}, operatortest.Envelope{}))
-	for _, id := range []string{"before", strings.Repeat("x", state.MaxRowKeyBytes), "after"} {
+	for _, id := range []string{"before", strings.Repeat("x", state.MaxCompositeKeyBytes), "after"} {
 		o.must(o.rig.Tell("person.told", &event.PersonTold{Identifiers: ids[1:2], Fact: event.Fact{Kind: "product.viewed", Time: start, ID: id}}, operatortest.Envelope{}))
 	}
 	if slices.Contains(o.said, operators.CodeRowTooLarge) {
@@ -87,6 +87,24 @@ func TestLostHandoverIsGivenUp(t *testing.T) {
 		if got := (&returner{t: t, rig: o.rig}).did(event.IdentifierKey(cookie)); got != want {
 			t.Errorf("at %s he is %s; want %s", o.rig.Now(), got, want)
 		}
+	}
+}
+
+// The timeline has the newest facts, also of more identifiers than a query reads timelines of.
+func TestTimelineOfManyIdentifiers(t *testing.T) {
+	const devices = 3 * customer.MaxTimeline
+	person, want := newReturner(t, planOf(t), 0), []string{}
+	for i := range devices {
+		at, id := start-state.Time(i)*state.Minute, fmt.Sprint(i)
+		person.tell(happening{"person.told", at, id, &event.PersonTold{Identifiers: []event.Identifier{{Type: "device", Value: id}, phone},
+			Fact: event.Fact{Kind: "product.viewed", Time: at, ID: id}}})
+		want = append(want, id)
+	}
+	if _, err := person.rig.Step(state.Second); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := person.did(event.IdentifierKey(phone)), fmt.Sprint(devices+1, " identifiers ", want[:customer.MaxTimeline]); got != want {
+		t.Errorf("he is %s; want %s", got, want)
 	}
 }
 
