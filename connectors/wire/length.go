@@ -7,7 +7,7 @@ import "anabranch.dev/state"
 func MaxBytesOf(field string) int {
 	switch field {
 	case "order", "document", "receipt", "transfer", "sku", "location", "locations", "to", "pool", "pools", "to_pool",
-		"staff", "manager", "reader", "beacon", "district", "districts":
+		"staff", "manager", "reader", "beacon", "district", "districts", "case":
 		return state.MaxKeyBytes
 	}
 	return MaxStringBytes
