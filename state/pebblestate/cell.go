@@ -72,7 +72,7 @@ const firstRows = 8
 
 // What a cell, table and slot take in memory, about.
 const (
-	cellBytes  = 192
+	cellBytes  = 336 // with its entry in Store.cells, and room for firstRows
 	tableBytes = 160
 	slotBytes  = 144
 )
@@ -332,6 +332,7 @@ func (sl *slot) put(value state.Visitable, expires state.Time, level uint8) {
 		tb := sl.cell.table(sl.t)
 		if value != nil {
 			tb.count++
+			tb.lowest = min(tb.lowest, sl.row)
 		} else {
 			tb.count--
 		}

@@ -54,6 +54,31 @@ func (s *Store) evict() {
 			s.remove(c)
 		}
 	}
+	if s.hot > s.o.HotBytes && s.exhausted < written {
+		s.evictWritten(written)
+	}
+}
+
+// evictWritten is for when even the cells used longest ago can't be evicted. A cell that
+// gains rows all the time, as a shard's dead letters or index of timers do, is never
+// written as a whole, so its rows go one by one. This passes all cells, and frees a
+// quarter more than it must, so that it is seldom needed.
+func (s *Store) evictWritten(written uint64) {
+	for next := s.lru.newer; next != &s.lru; {
+		c := next
+		next = c.newer
+		switch {
+		case s.hot <= s.o.HotBytes-s.o.HotBytes/4:
+			return
+		case c.tick == s.tick:
+		case c.dirty <= written:
+			s.remove(c)
+		case c.isLarge:
+			s.counts.trims++
+			c.trim(0, written)
+		}
+	}
+	s.exhausted = written
 }
 
 // remove takes a whole cell out of memory.
@@ -181,8 +206,6 @@ func (s *Store) free(freed []release) {
 		}
 		sl.cell.drop(sl)
 	}
-	clear(freed)
-	s.freed = freed[:0]
 }
 
 // dropUnused frees a slot that an undone write has left behind.

@@ -24,7 +24,7 @@ type Options struct {
 	Log *slog.Logger // where Pebble's complaints go; default: nowhere
 
 	HotBytes   int64         // decoded rows kept in memory, about; default 512 MiB
-	QueueBytes int64         // changes waiting to be collected; Commit blocks above it; default 32 MiB
+	QueueBytes int64         // changes waiting to be collected; Commit blocks above it; default 1/4 of HotBytes, 4 to 32 MiB
 	CacheBytes int64         // Pebble's cache of blocks; default 32 MiB
 	FlushBytes int64         // encoded rows collected before they are written at once; default 1/4 of HotBytes, 1 to 64 MiB
 	FlushEvery time.Duration // longest time before they are: what is deleted meanwhile is never written; default 5 s
@@ -63,7 +63,7 @@ func (o *Options) Validate() error {
 func (o Options) withDefaults() Options {
 	const mib = 1 << 20
 	o.HotBytes = cmp.Or(o.HotBytes, 512*mib)
-	o.QueueBytes = cmp.Or(o.QueueBytes, 32*mib)
+	o.QueueBytes = cmp.Or(o.QueueBytes, min(max(o.HotBytes/4, 4*mib), 32*mib))
 	o.CacheBytes = cmp.Or(o.CacheBytes, 32*mib)
 	o.FlushBytes = cmp.Or(o.FlushBytes, min(max(o.HotBytes/4, mib), 64*mib))
 	o.FlushEvery = cmp.Or(o.FlushEvery, 5*time.Second)

@@ -18,6 +18,7 @@ type pending struct {
 	rows  []pendingRow
 	bytes []byte // of all keys and values, also of states that were replaced
 	order []orderedRow
+	peak  int // most bytes of a run since shrink was called
 
 	changes []change  // of the entries being collected, the last of each row
 	spent   []release // deleted rows that Pebble still has
@@ -119,10 +120,22 @@ func (r *pendingRow) void() bool { return r.deleted && !r.there }
 
 // empty starts the next run.
 func (p *pending) empty() {
+	p.peak = max(p.peak, len(p.bytes))
 	p.rows, p.bytes = p.rows[:0], p.bytes[:0]
 	p.run++
 	clear(p.spent)
 	p.spent = p.spent[:0]
+}
+
+// shrink gives back buffers that are far larger than any run has needed since it was
+// last called, and says whether it did.
+func (p *pending) shrink() bool {
+	oversized := len(p.rows) == 0 && p.peak < cap(p.bytes)/8
+	if oversized {
+		p.rows, p.bytes, p.order, p.changes, p.spent = nil, nil, nil, nil, nil
+	}
+	p.peak = 0
+	return oversized
 }
 
 func (p *pending) keyOf(r *pendingRow) []byte   { return p.bytes[r.at : r.at+int(r.key)] }

@@ -58,9 +58,9 @@ func signal(c chan struct{}) {
 }
 
 // put appends an entry and returns deleted rows whose slots are of no use any
-// more, after those in freed. It waits while the queue is full; an entry larger
+// more. It waits while the queue is full; an entry larger
 // than the queue goes in when the queue is empty.
-func (q *queue) put(e entry, freed []release) ([]release, error) {
+func (q *queue) put(e entry) ([]release, error) {
 	e.bytes += entryBytes
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -73,13 +73,12 @@ func (q *queue) put(e entry, freed []release) ([]release, error) {
 		q.room.Wait()
 	}
 	if q.err != nil {
-		return freed, q.err
+		return nil, q.err
 	}
 	q.bytes += e.bytes
 	q.append(e, q.bytes >= hurryBytes)
-	freed = append(freed, q.gone...)
-	clear(q.gone)
-	q.gone = q.gone[:0]
+	freed := q.gone
+	q.gone = nil
 	return freed, nil
 }
 
@@ -146,6 +145,13 @@ func (q *queue) slice() []change {
 	c := q.used[n-1]
 	q.used = q.used[:n-1]
 	return c
+}
+
+// shrink gives back the slices that are kept to be used again.
+func (q *queue) shrink() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.used, q.spare = nil, nil
 }
 
 // close refuses what comes from now on; waiting calls return.

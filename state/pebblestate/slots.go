@@ -1,6 +1,7 @@
 package pebblestate
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,6 +17,7 @@ type slots struct {
 	byName map[string]*slot
 	order  *btree.Map[string, *slot]
 	late   []*slot // not yet in order; some may be gone
+	peak   int     // most that byName has held
 }
 
 // fewSlots is how many stand in a slice at most.
@@ -63,6 +65,7 @@ func (s *slots) add(sl *slot) {
 		s.few = nil
 	}
 	s.byName[sl.row] = sl
+	s.peak = max(s.peak, len(s.byName))
 	if s.order == nil {
 		return
 	}
@@ -97,7 +100,18 @@ func (s *slots) remove(sl *slot) bool {
 	if s.order != nil {
 		s.order.Delete(sl.row)
 	}
+	if s.peak > 4*max(len(s.byName), fewSlots) {
+		s.shrink()
+	}
 	return true
+}
+
+// shrink gives back what slots that are gone still take: a map never does by itself.
+func (s *slots) shrink() {
+	byName := make(map[string]*slot, len(s.byName))
+	maps.Copy(byName, s.byName)
+	s.arrange()
+	s.byName, s.late, s.peak = byName, nil, len(byName)
 }
 
 // each visits all slots, in any order, until fn returns false.

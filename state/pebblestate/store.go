@@ -63,14 +63,15 @@ type Store struct {
 	lru     cell                       // ring of all cells, the one used last behind it
 	big     []*cell
 	journal []undo
-	scanned []placed  // by the scans under way, one in the other
-	changed []undo    // rows changed in the current entry, as they were before it
-	freed   []release // deleted rows whose slots can go
-	hot     int64     // about what all cells take in memory
-	evicted uint64    // every evicted row had been written by this index
+	scanned []placed // by the scans under way, one in the other
+	changed []undo   // rows changed in the current entry, as they were before it
+	hot     int64    // about what all cells take in memory
+	evicted uint64   // every evicted row had been written by this index
 	disk    diskReader
 	measure measure
 	counts  counters
+	// exhausted is the index up to which all written rows have been evicted.
+	exhausted uint64
 
 	queue   *queue
 	written atomic.Uint64
@@ -190,7 +191,7 @@ func (s *Store) Commit(index uint64) {
 	clear(s.journal)
 	clear(s.changed)
 	s.journal, s.changed = s.journal[:0], s.changed[:0]
-	freed, err := s.queue.put(item, s.freed[:0])
+	freed, err := s.queue.put(item)
 	if err != nil {
 		state.Faultf("write entry %d: %w", index, err)
 	}

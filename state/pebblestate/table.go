@@ -16,6 +16,9 @@ type table struct {
 	t     *state.Table
 	slots slots
 	bytes int64
+	// lowest is a key that no row is below. Of a table that is a queue, each scan would
+	// otherwise pass all rows that were deleted lately.
+	lowest string
 
 	complete bool // rows without a slot don't exist
 	noted    bool // rows without a slot don't exist unless Store.left has them
@@ -156,12 +159,20 @@ func (tb *table) loadAll() {
 // scan visits the table's rows in order, from memory or from memory and Pebble.
 func (tb *table) scan(prefix, from string, fn func(row string, value state.Visitable, expires state.Time) bool) {
 	tb.loadAll()
+	atStart := max(prefix, from) <= tb.lowest
+	from = max(from, tb.lowest)
+	visit := func(row string, value state.Visitable, expires state.Time) bool {
+		if atStart {
+			tb.lowest, atStart = row, false
+		}
+		return fn(row, value, expires)
+	}
 	if !tb.complete {
-		tb.scanBoth(prefix, from, fn)
+		tb.scanBoth(prefix, from, visit)
 		return
 	}
 	tb.slots.ascend(max(prefix, from), func(sl *slot) bool {
-		return strings.HasPrefix(sl.row, prefix) && (sl.value == nil || fn(sl.row, sl.value, sl.expires))
+		return strings.HasPrefix(sl.row, prefix) && (sl.value == nil || visit(sl.row, sl.value, sl.expires))
 	})
 }
 

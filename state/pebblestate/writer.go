@@ -63,6 +63,9 @@ func (w *writer) run(ctx context.Context) (err error) {
 			if err = w.write(false); err == nil && w.inserted > 0 {
 				err = w.flush()
 			}
+			if w.pending.shrink() {
+				w.s.queue.shrink()
+			}
 		case <-w.s.queue.wake:
 			w.gather(ctx)
 			err = w.collect()

@@ -1,0 +1,111 @@
+package pebblestate
+
+import (
+	"fmt"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"anabranch.dev/state"
+)
+
+func startInMemory(t *testing.T, o Options) *running {
+	t.Helper()
+	o.FS = vfs.NewMem()
+	s := start(t, o)
+	t.Cleanup(func() {
+		if err := s.end(); err != nil {
+			t.Error(err)
+		}
+	})
+	return s
+}
+
+// Cells that every entry adds to, as the dead letters of each shard in a flood of them.
+func TestGrowingCellsStayWithinHotBytes(t *testing.T) {
+	const hot, cells, entries = 1 << 20, 64, 400
+	s := startInMemory(t, Options{HotBytes: hot})
+	var peak int64
+	for i := 1; i <= entries; i++ {
+		for k := range cells {
+			s.Cell(state.CellID{Key: fmt.Sprint(k)}).Set(testTables[0], fmt.Sprint(i), &item{Number: int64(i)}, 0)
+		}
+		s.Commit(uint64(i))
+		peak = max(peak, s.hot)
+		if i%20 == 0 {
+			written(t, s)
+		}
+	}
+	if peak > hot {
+		t.Errorf("rows took %d bytes; want at most %d", peak, hot)
+	}
+	rows := 0
+	s.Cell(state.CellID{Key: "0"}).Scan(testTables[0], "", "", func(string, state.Visitable) bool { rows++; return true })
+	if rows != entries {
+		t.Errorf("a cell has %d rows; want %d", rows, entries)
+	}
+}
+
+func liveHeap() int64 {
+	runtime.GC()
+	runtime.GC() // empties the pools
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return int64(m.HeapAlloc)
+}
+
+// Neither the writer's buffers nor the maps of cells stay as large as a burst has made them.
+func TestMemoryOfBurstIsReleased(t *testing.T) {
+	const entries, rows, allowed = 60, 1000, 1 << 20
+	s := start(t, Options{Dir: t.TempDir(), FlushEvery: 50 * time.Millisecond})
+	defer func() {
+		if err := s.end(); err != nil {
+			t.Error(err)
+		}
+	}()
+	before := liveHeap()
+	for i := range 2 * entries {
+		c := s.Cell(state.CellID{})
+		for k := range rows {
+			if row := fmt.Sprintf("%0100d", i%entries*rows+k); i < entries {
+				c.Set(testTables[0], row, &item{}, 0)
+			} else {
+				c.Delete(testTables[0], row)
+			}
+		}
+		s.Commit(s.Applied() + 1)
+	}
+	tick := time.Tick(50 * time.Millisecond)
+	for deadline := time.Now().Add(20 * time.Second); liveHeap()-before > allowed; <-tick {
+		if time.Now().After(deadline) {
+			t.Fatalf("an empty store takes %d bytes more than before the burst; want at most %d", liveHeap()-before, allowed)
+		}
+		s.Commit(s.Applied() + 1)
+	}
+}
+
+// Scans skip what was deleted at a table's start, but no row that is there again.
+func TestScanFindsRowsBelowTheFirst(t *testing.T) {
+	s := startInMemory(t, Options{})
+	c, table := s.Cell(state.CellID{}), testTables[0]
+	wantFirst := func(want string) {
+		t.Helper()
+		got := ""
+		c.Scan(table, "", "", func(row string, _ state.Visitable) bool { got = row; return false })
+		if got != want {
+			t.Errorf("first row = %q; want %q", got, want)
+		}
+	}
+	for i := 100; i < 200; i++ {
+		c.Set(table, fmt.Sprint(i), &item{}, 0)
+	}
+	savepoint := s.Savepoint()
+	c.Delete(table, "100")
+	wantFirst("101")
+	s.Rollback(savepoint)
+	wantFirst("100")
+	c.Set(table, "0", &item{}, 0)
+	wantFirst("0")
+}
