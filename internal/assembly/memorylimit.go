@@ -59,11 +59,11 @@ func (l *memoryLimiter) nextLimit(u memoryUsage) int64 {
 	if cycles := u.cycles - l.last.cycles; cycles > 0 {
 		got, want := (u.allocated-l.last.allocated)/cycles, u.live/3
 		if got < want {
-			l.floor = max(l.floor, u.inUse+want)
+			l.floor = u.inUse + want - got
 		} else {
-			l.floor = max(l.floor-(got-want)/2, u.live+want)
+			l.floor -= (got - want) / 2
 		}
-		l.last = u
+		l.floor, l.last = max(l.floor, u.live+want), u
 	}
 	limit := l.budget.bytes
 	if l.budget.resident {

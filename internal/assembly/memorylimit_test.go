@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"runtime"
@@ -16,7 +17,8 @@ func inOwnProcess(t *testing.T) bool {
 		return true
 	}
 	cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	cmd.Env = append(os.Environ(), "ANABRANCH_TEST_TUNED=1", "GOMEMLIMIT=", "GOGC=")
+	// On one thread, how often garbage is collected does not depend on the machine's other work.
+	cmd.Env = append(os.Environ(), "ANABRANCH_TEST_TUNED=1", "GOMAXPROCS=1", "GOMEMLIMIT=", "GOGC=")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
@@ -33,12 +35,16 @@ func allocate(mib int) [][]byte {
 	return pages
 }
 
+var garbage []byte
+
 // makeGarbage returns how many collections it has caused.
 func makeGarbage(mib int) int64 {
 	before := readMemoryUsage().cycles
 	for range mib {
-		allocate(1)
-		runtime.Gosched()
+		for range 16 {
+			garbage = bytes.Repeat([]byte{1}, 64<<10) // fits in no gap between pages
+			runtime.Gosched()
+		}
 	}
 	return readMemoryUsage().cycles - before
 }
@@ -53,10 +59,11 @@ func TestMemoryLimitYieldsAndReturns(t *testing.T) {
 	for i := 0; i < len(live); i += 2 {
 		live[i] = nil // leaves spans half empty
 	}
-	if n := makeGarbage(300); n > 60 {
+	if n := makeGarbage(300); n > 40 {
 		t.Errorf("%d collections for 300 MiB of garbage beside 64 MiB that live; want about 15", n)
 	}
 	runtime.KeepAlive(live)
+	runtime.KeepAlive(garbage)
 	for i := 0; debug.SetMemoryLimit(-1) != limit; i++ {
 		if makeGarbage(100); i == 50 {
 			t.Fatalf("limit with an empty heap = %d; want %d", debug.SetMemoryLimit(-1), limit)
