@@ -9,7 +9,7 @@ trap 'rm -rf "$work"' EXIT
 git -C "$here/../.." archive "$1" | tar -x -C "$work"
 cd "$work"
 mkdir -p "$out" internal/releaselog/testdata
-cp "$here"/{record,replay}.go internal/releaselog
+cp "$here"/{record,replay,texts_test}.go internal/releaselog
 touch internal/releaselog/testdata/empty
 
 hook() { # file, line, what goes before it
@@ -44,3 +44,4 @@ record policy operators/policy '^Test(Versions|Shadows)'
 record retail topology/retail '^TestStories$/^1'
 simulate shop --seeds 6 --groups 1,2
 simulate shop-replay --seeds 1 --groups 1 --clock replay
+ANABRANCH_RECORDING=$out/texts.txt go test -vet=off -count=1 ./internal/releaselog -run TestReleasedTexts
