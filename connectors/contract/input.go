@@ -81,11 +81,11 @@ func (r read) needs(path []string, name string) bool {
 }
 
 func (r read) text(path []string, name string) *huma.Schema {
-	s := &huma.Schema{Type: huma.TypeString, MaxLength: whole(wire.MaxStringBytes)}
 	field := name
 	if n := len(path); name == "" && n > 0 {
 		field = path[n-1]
 	}
+	s := &huma.Schema{Type: huma.TypeString, MaxLength: whole(wire.MaxBytesOf(field))}
 	if wire.Forgiving(field) {
 		s.MaxLength = nil
 	}

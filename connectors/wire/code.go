@@ -45,7 +45,8 @@ const (
 	CodeWrongType = "wrong_type"
 	// CodeStringTooLong: a string is longer than [MaxStringBytes].
 	CodeStringTooLong = "string_too_long"
-	// CodeStringInvalid: a string holds control characters.
+	// CodeStringInvalid: a string holds control characters, or a name is longer than
+	// [MaxBytesOf] says.
 	CodeStringInvalid = "string_invalid"
 	// CodeIntegerInvalid: not a whole number, negative, or too large.
 	CodeIntegerInvalid = "integer_invalid"

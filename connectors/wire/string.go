@@ -42,7 +42,9 @@ func (r *reader) String(name string, p *string) {
 			r.set(p, b)
 		}
 	default:
-		if b, ok := r.raw(name); ok && r.check(c, name, b) {
+		if b, ok := r.raw(name); ok && len(b) > MaxBytesOf(field) {
+			r.fault(CodeStringInvalid, name)
+		} else if ok && r.check(c, name, b) {
 			r.set(p, b)
 		}
 	}
