@@ -189,8 +189,9 @@ func (s *clusterStatus) nodeTroubles(n *nodeStatus) (list []trouble) {
 	default:
 		list = append(list, trouble{rankSoon, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "wait while it gets on; docs/operating.md says what each reason means"})
 	}
-	if off := time.Duration(n.ClockAheadUS) * time.Microsecond; off.Abs() > clockPatience {
-		list = append(list, trouble{rankUnsafe, fmt.Sprintf("node %s: its clock is %s off that of %s", name, off, s.Node),
+	median := s.medianClock()
+	if off := time.Duration(n.ClockAheadUS-median.ClockAheadUS) * time.Microsecond; off.Abs() > clockPatience {
+		list = append(list, trouble{rankUnsafe, fmt.Sprintf("node %s: its clock is %s off that of %s", name, off, median.Node),
 			"mend time synchronisation there; beyond a second a leader gives leadership up"})
 	}
 	if n.Differs != "" {
@@ -198,6 +199,19 @@ func (s *clusterStatus) nodeTroubles(n *nodeStatus) (list []trouble) {
 			"make the configurations equal and restart the node that is wrong; until then whoever leads goes by its own"})
 	}
 	return list
+}
+
+// medianClock is the node that clocks are held against: the asked one, unless a majority
+// shows that its own is the one that is off.
+func (s *clusterStatus) medianClock() nodeStatus {
+	nodes := slices.DeleteFunc(slices.Clone(s.Nodes), func(n nodeStatus) bool { return n.Unreachable != "" })
+	slices.SortFunc(nodes, func(a, b nodeStatus) int { return cmp.Compare(a.ClockAheadUS, b.ClockAheadUS) })
+	if len(nodes) >= 3 {
+		if median := nodes[len(nodes)/2]; (time.Duration(median.ClockAheadUS) * time.Microsecond).Abs() > clockPatience {
+			return median
+		}
+	}
+	return nodeStatus{Node: s.Node}
 }
 
 // changing says of a member that takes no full part what comes next.

@@ -149,3 +149,11 @@ func TestStatusAsksReaders(t *testing.T) {
 		}
 	}
 }
+
+func TestClockOfAskedNodeIsOff(t *testing.T) {
+	s := clusterStatus{Node: "n1", Nodes: []nodeStatus{
+		{Node: "n1", Ready: true}, {Node: "n2", Ready: true, ClockAheadUS: -9e6}, {Node: "n3", Ready: true, ClockAheadUS: -9e6 - 1}}}
+	if list := s.troubles(time.Now()); len(list) != 1 || list[0].what != "node n1: its clock is 9s off that of n2" {
+		t.Errorf("troubles = %v; want n1 alone blamed", list)
+	}
+}

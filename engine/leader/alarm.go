@@ -36,7 +36,7 @@ func (d *Delivery) alarms(now state.Time) (list []connectors.Alarm) {
 		critical("delivery_stalled", fmt.Sprintf("nothing was delivered for %s, %d records wait", formatSpan(now-d.stuckSince), len(d.queue)),
 			"look at the brokers, and at the way to them; records leave when Kafka is back, do not restart nodes")
 	}
-	if w := &d.watch; w.twin != "" && w.checked-w.twinSeen < checkWhenBusy {
+	if w := &d.watch; w.twin != "" {
 		list = append(list, connectors.Alarm{Code: "cluster_name_shared", Message: "another cluster of this name delivers to this Kafka, with the id " + w.twin,
 			Action: "if both use the same topics, consumers get the decisions of both: stop one, or give it other topics and another name"})
 	}

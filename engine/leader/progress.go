@@ -73,7 +73,7 @@ func (t *Tenure) Checked(twin string, err error, now state.Time) {
 		d.failed(err, now)
 	default:
 		d.watch.foundSound(now)
-		if twin != "" {
+		if twin != "" || now-d.watch.twinSeen >= checkWhenBusy {
 			d.watch.twin, d.watch.twinSeen = twin, now
 		}
 	}
