@@ -16,6 +16,9 @@ import (
 // quarantineWindow is the time within which a second quarantine is no accident.
 const quarantineWindow = 10 * time.Minute
 
+// outageLimit is how long Kafka may be out of reach without an alarm.
+const outageLimit = 15 * time.Second
+
 const codeInsecure = "insecure"
 
 // alarms lists what is wrong with this node. Status, readiness, metrics and the log all
@@ -57,7 +60,12 @@ func (s *slot) quarantineAlarms() []connectors.Alarm {
 // alarms names the first of the sources that is stopped, and the first that Kafka has not
 // given for a while.
 func (in *inputs) alarms(sources []group.SourceStatus) (list []connectors.Alarm) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	for _, s := range sources {
+		if in.fault != "" && time.Since(in.faultSince) > outageLimit && !strings.HasPrefix(s.State, "stopped") {
+			s.State = "waiting: " + in.fault
+		}
 		a := connectors.Alarm{Critical: true}
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(in.n.cfg.OnGap == GapSkip && strings.HasPrefix(why, leader.GapRecreated)):

@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/state"
 )
@@ -176,7 +177,7 @@ func TestQuarantinedAgainIsNotReady(t *testing.T) {
 	})
 }
 
-func TestOutageIsOneLine(t *testing.T) {
+func TestOutageIsOneLineAndOneAlarm(t *testing.T) {
 	var out bytes.Buffer
 	cfg := config(t, "", "")
 	cfg.Log = slog.New(slog.NewTextHandler(&out, nil))
@@ -191,5 +192,11 @@ func TestOutageIsOneLine(t *testing.T) {
 			t.Fatalf("%d lines; want %d:\n%s", got, want, &out)
 		}
 		in.outage.logged = in.outage.logged.Add(-outageEvery)
+	}
+	sources := []group.SourceStatus{{State: "reading"}, {State: "idle"}}
+	early := in.alarms(sources)
+	in.faultSince = in.faultSince.Add(-outageEvery)
+	if late := in.alarms(sources); len(early) != 0 || len(late) != 1 || late[0].Code != "input_stalled" {
+		t.Errorf("alarms at once = %v, later = %v; want none, then input_stalled", early, late)
 	}
 }

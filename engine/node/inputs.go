@@ -30,18 +30,19 @@ type inputs struct {
 	aliases []string          // of input topics, in the plan's order
 	alias   map[string]string // Kafka's name → alias
 
-	mu      sync.Mutex // guards what follows
-	actions []wish
-	wake    context.CancelFunc // ends the poll at hand
-	topics  map[string]connectors.TopicInfo
-	missing []string // topics that don't exist
-	changed map[string]bool
-	fault   string   // why Kafka can't be asked
-	unsure  string   // why other groups can't be asked what they have open
-	known   bool     // topics were described
-	served  []uint64 // tenure of each group that has its list
-	first   []uint64 // and that has read the first topics
-	opened  []uint64 // and that reads on behind them
+	mu         sync.Mutex // guards what follows
+	actions    []wish
+	wake       context.CancelFunc // ends the poll at hand
+	topics     map[string]connectors.TopicInfo
+	missing    []string // topics that don't exist
+	changed    map[string]bool
+	fault      string // why Kafka can't be asked
+	faultSince time.Time
+	unsure     string   // why other groups can't be asked what they have open
+	known      bool     // topics were described
+	served     []uint64 // tenure of each group that has its list
+	first      []uint64 // and that has read the first topics
+	opened     []uint64 // and that reads on behind them
 
 	readers map[connectors.PartitionID]uint64 // tenure that has each partition read; the poll's
 	failing map[connectors.PartitionID]bool   // partitions that Kafka doesn't give; the poll's
@@ -250,6 +251,9 @@ func (in *inputs) note(err error) {
 	}
 	in.mu.Lock()
 	news := in.fault != text
+	if in.fault == "" {
+		in.faultSince = time.Now()
+	}
 	in.fault = text
 	in.mu.Unlock()
 	if err != nil {
