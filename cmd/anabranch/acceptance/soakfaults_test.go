@@ -102,21 +102,35 @@ func logTimeAhead(n *process.Node) (ahead time.Duration, ok bool) {
 
 // clickWithManyIdentifiers has one customer log in with very many cookies, once, and click.
 func (s *soak) clickWithManyIdentifiers() string {
-	const perEvent, clicks = 20, 100
-	for first := 0; s.round == 0 && first < s.plan.identifiers; first += perEvent {
+	const clicks = 100
+	cookies := s.plan.identifiers - 1
+	if s.round == 0 {
+		s.linkCookies(cookies)
+	}
+	var customer struct{ Identifiers []string }
+	s.await("all cookies are one customer's", func() bool {
+		return s.nextNode().Get("/v1/customers/loyalty/regular", &customer) == nil && len(customer.Identifiers) == s.plan.identifiers
+	})
+	s.load.sendClicks(cookies, clicks)
+	return fmt.Sprintf("%d clicks by a customer of %d identifiers", clicks, len(customer.Identifiers)) + s.maybeRestartNode()
+}
+
+// linkCookies joins cookies to a loyalty number, most of them by way of other cookies: one
+// identifier takes no more than 1,000 links.
+func (s *soak) linkCookies(cookies int) {
+	const perEvent, perHub = 20, 500
+	const cookie = `{"type":"cookie","value":"cookie-%d","authenticated":true}`
+	for first := 0; first < cookies; first += perEvent {
 		list := `{"type":"loyalty","value":"regular","authenticated":true}`
-		for i := range perEvent {
-			list += fmt.Sprintf(`,{"type":"cookie","value":"cookie-%d","authenticated":true}`, first+i)
+		if first >= perHub {
+			list = fmt.Sprintf(cookie, first/perHub)
+		}
+		for i := first; i < min(first+perEvent, cookies); i++ {
+			list += "," + fmt.Sprintf(cookie, i)
 		}
 		s.load.send(retail.TopicIdentities, "regular", envelope("identity.linked", fmt.Sprint("login-", first))+
 			`"identifiers":[`+list+`],"authenticated":true,"rule":"login"}`)
 	}
-	var customer struct{ Identifiers []string }
-	s.await("all cookies are one customer's", func() bool {
-		return s.nextNode().Get("/v1/customers/loyalty/regular", &customer) == nil && len(customer.Identifiers) > s.plan.identifiers
-	})
-	s.load.sendClicks(s.plan.identifiers, clicks)
-	return fmt.Sprintf("%d clicks by a customer of %d identifiers", clicks, len(customer.Identifiers)) + s.maybeRestartNode()
 }
 
 // sendUnknownTypes wants replicas to agree about events that no stage takes.
