@@ -82,7 +82,7 @@ func TestMixedSoak(t *testing.T) {
 	took := map[string][]time.Duration{}
 	defer s.logCounts(took) // of a soak that fails too
 	end := time.Now().Add(plan.duration)
-	goesOn := func() bool { return !t.Failed() && (s.round == 0 || time.Now().Before(end)) }
+	goesOn := func() bool { return s.round == 0 || time.Now().Before(end) }
 	for ; goesOn(); s.round++ {
 		turns := s.random.Perm(len(plan.faults))
 		if plan.duration == 0 {
@@ -94,9 +94,7 @@ func TestMixedSoak(t *testing.T) {
 			}
 		}
 	}
-	if !t.Failed() {
-		s.checkTotals()
-	}
+	s.checkTotals()
 }
 
 func planSoak(t *testing.T) soakPlan {
@@ -168,9 +166,13 @@ func (s *soak) runFault(f soakFault) time.Duration {
 		return r.allWell() || s.plan.duration == 0 && r.code == 0 && strings.Contains(s.trouble, "another cluster of this name")
 	})
 	took := time.Since(began).Round(100 * time.Millisecond)
-	s.t.Logf("%s round %d, %s: %s; over after %v; last trouble: %.160q", began.Format(time.TimeOnly), s.round+1, f.name, hit, took, s.trouble)
+	s.t.Logf("%s round %d, %s: %s; over after %v, no decision for %v; last trouble: %.160q",
+		began.Format(time.TimeOnly), s.round+1, f.name, hit, took, s.gaps.within(began, time.Now()), s.trouble)
 	s.awaitDecisions(s.plan.between)
-	s.log.good()
+	if found := s.log.out.Violations(); len(found) > 0 {
+		report(s.t, found)
+		s.t.FailNow()
+	}
 	return took
 }
 

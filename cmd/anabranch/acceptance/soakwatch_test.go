@@ -53,7 +53,7 @@ func askStatus(t *testing.T, program process.Build, n *process.Node) (r statusRe
 	t.Helper()
 	r.code, r.text = runClusterCommand(t, program, n, "status")
 	if r.allWell() && r.code != 0 || r.advises("repair-progress") && r.code == 0 {
-		t.Fatalf("cluster status exits with %d and says:\n%s", r.code, r.text)
+		t.Errorf("cluster status exits with %d and says:\n%s", r.code, r.text)
 	}
 	return r
 }
