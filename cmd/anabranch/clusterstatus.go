@@ -54,9 +54,9 @@ type nodeStatus struct {
 }
 
 // failing reports whether a member says that it is not ready. Scripts ask for the status
-// before they form a cluster, and while a node is away: neither is a failure of the command.
+// before they form a cluster, and while a node is away or catches up: none is a failure of the command.
 func (n nodeStatus) failing() bool {
-	return !n.Ready && n.Unreachable == "" && !strings.HasPrefix(n.NotReady, "waiting for cluster init")
+	return !n.Ready && n.Unreachable == "" && !strings.HasPrefix(n.NotReady, "waiting for cluster init") && !strings.Contains(n.NotReady, " is catching up")
 }
 
 // groupStatus is a group, as one of its replicas sees it.
@@ -88,7 +88,8 @@ BEHIND is how many entries of the log a replica has yet to apply, CLOCK how far 
 clock is ahead of that of the asked one, LEVEL the highest feature level that its build
 knows.
 
-The exit code is 3 if a member answers that it is not ready, as its /readyz does.`,
+The exit code is 3 if a member answers that it is not ready, as its /readyz does,
+unless it is only catching up.`,
 		Example: "  anabranch cluster status --addr localhost:8470",
 		Args:    cobra.NoArgs,
 	}

@@ -56,7 +56,7 @@ func (s *clusterStatus) troubles(now time.Time) []trouble {
 		list = append(list, s.groupTroubles(g, now)...)
 	}
 	for i := range s.Nodes {
-		list = append(list, s.nodeTroubles(&s.Nodes[i])...)
+		list = append(list, s.nodeTroubles(&s.Nodes[i], list)...)
 	}
 	list = append(append(list, s.inputTroubles()...), s.levelTroubles()...)
 	slices.SortStableFunc(list, func(a, b trouble) int { return cmp.Compare(a.rank, b.rank) })
@@ -156,8 +156,8 @@ func undelivered(g *groupStatus, now time.Time) []trouble {
 }
 
 // nodeTroubles are those of one node: it is away, not ready, damaged, its
-// clock is off, or its settings are not those of the others.
-func (s *clusterStatus) nodeTroubles(n *nodeStatus) (list []trouble) {
+// clock is off, or its settings are not those of the others. What is listed already is left out.
+func (s *clusterStatus) nodeTroubles(n *nodeStatus, listed []trouble) (list []trouble) {
 	name := cmp.Or(n.Node, n.Peer)
 	list = append(list, changing(n)...)
 	if n.Unreachable != "" {
@@ -166,12 +166,13 @@ func (s *clusterStatus) nodeTroubles(n *nodeStatus) (list []trouble) {
 	}
 	known := false
 	for _, a := range n.Alarms {
-		known = known || strings.HasPrefix(n.NotReady, a.Message)
 		t := trouble{rankUnsafe, fmt.Sprintf("node %s: %s", name, a.Message), a.Action}
 		if a.Critical {
 			t.rank = rankStopped
 		}
-		if a.Code != "progress_lost" && a.Code != "delivery_stopped" { // see undelivered
+		known = known || strings.HasPrefix(n.NotReady, a.Message)
+		_, why, stopped := strings.Cut(a.Message, "nothing is delivered: ")
+		if !stopped || !slices.ContainsFunc(listed, func(t trouble) bool { return strings.HasSuffix(t.what, why) }) {
 			list = append(list, t)
 		}
 	}
@@ -183,7 +184,7 @@ func (s *clusterStatus) nodeTroubles(n *nodeStatus) (list []trouble) {
 		list = append(list, s.damagedReplica(name, &g))
 	}
 	switch {
-	case n.Ready || known || s.explained(n):
+	case n.Ready || known || slices.ContainsFunc(listed, func(t trouble) bool { return strings.HasPrefix(t.what, n.NotReady) }):
 	case strings.HasPrefix(n.NotReady, "waiting for cluster init"):
 		list = append(list, trouble{rankStopped, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "form the cluster once, when all nodes run: anabranch cluster init"})
 	default:
@@ -243,12 +244,6 @@ func (s *clusterStatus) damagedReplica(node string, g *groupStatus) trouble {
 		t.do = fmt.Sprintf("wait: it is replaced from the leader by itself; %s. Then look at that node's disk", s.margin())
 	}
 	return t
-}
-
-// explained says whether a node is not ready for a reason that its group's
-// trouble tells already.
-func (s *clusterStatus) explained(n *nodeStatus) bool {
-	return strings.HasSuffix(n.NotReady, " has no leader") || strings.HasSuffix(n.NotReady, " is halted")
 }
 
 // margin says how many more nodes may be lost.

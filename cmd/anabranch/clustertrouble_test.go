@@ -157,3 +157,10 @@ func TestClockOfAskedNodeIsOff(t *testing.T) {
 		t.Errorf("troubles = %v; want n1 alone blamed", list)
 	}
 }
+
+func TestLeaderThatDoesNotServeIsTrouble(t *testing.T) {
+	s := clusterStatus{Node: "n1", Nodes: []nodeStatus{{Node: "n1", NotReady: "group 0 has no leader", Groups: []groupStatus{{Role: "leader"}}}}}
+	if got := s.verdict(time.Now()); !strings.Contains(got, "n1 is not ready") {
+		t.Errorf("verdict = %s; want the node named as not ready", got)
+	}
+}
