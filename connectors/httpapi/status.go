@@ -45,7 +45,7 @@ type skipAnswer struct {
 }
 
 type readyInput struct {
-	Alarms string `query:"alarms" enum:"ignore" doc:"ask only whether the node can decide, as a load balancer would"`
+	Alarms string `query:"alarms" doc:"ignore: ask only whether the node can decide, as a load balancer would"`
 }
 
 type healthAnswer struct {
