@@ -192,7 +192,7 @@ func (c *Core) event(p *partition, e *operators.Event) {
 	skip := c.begin()
 	input, value, key, code := c.resolve(e, true)
 	if skip {
-		code = operators.CodeSkipped
+		value, code = nil, operators.CodeSkipped // without fields, as followers of level 1 have it
 	}
 	if code != "" {
 		c.refuse(p.shard, m, e, value, code)

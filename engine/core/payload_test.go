@@ -75,6 +75,9 @@ func TestProposerAgrees(t *testing.T) {
 		t.Fatal("the group is not halted")
 	}
 	out := apply("an event that is skipped", core.Item{Control: &core.Control{Kind: core.ControlSkip, Index: halt.Index, Message: halt.Message}})
+	if d := out.Records[0].Payload.Value.(*operators.DeadLetter); len(d.Fields) != 0 {
+		t.Errorf("fields of a skipped event = %v; want none, as on released followers", d.Fields)
+	}
 	if out.Halt != nil || proposer.DeadLettered() != 7 {
 		t.Errorf("halt = %+v, %d dead letters; want none, 7", out.Halt, proposer.DeadLettered())
 	}
