@@ -175,8 +175,15 @@ func (d *DataDir) restrictAccess() error {
 			return fs.SkipDir
 		}
 		info, err := e.Info()
-		if err != nil || info.Mode()&fs.ModeSymlink != 0 || info.Mode()&0o077 == 0 {
+		if err != nil {
 			return err
+		}
+		foreign := int(info.Sys().(*syscall.Stat_t).Uid) != os.Geteuid()
+		if foreign && e.IsDir() && name != "." {
+			return fs.SkipDir // such as a volume's snapshots, which we may not even read
+		}
+		if foreign || info.Mode()&fs.ModeSymlink != 0 || info.Mode()&0o077 == 0 {
+			return nil
 		}
 		err = os.Chmod(filepath.Join(d.Path, name), info.Mode()&^0o077)
 		if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EROFS) {
