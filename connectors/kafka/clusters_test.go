@@ -128,7 +128,10 @@ func testProgressTopicDeleted(t *testing.T, b *testBroker) {
 		if deleted, err := b.admin().DeleteTopics(b.ctx, s.progressTopic()); errors.Join(err, deleted.Error()) != nil {
 			t.Fatal(err, deleted)
 		}
-		if _, err := s.Check(b.ctx); !errors.Is(err, connectors.ErrProgressLost) || !errors.Is(err, connectors.ErrPermanent) {
+		for err == nil { // the broker hears of it after the controller has answered
+			_, err = s.Check(b.ctx)
+		}
+		if !errors.Is(err, connectors.ErrProgressLost) || !errors.Is(err, connectors.ErrPermanent) {
 			t.Errorf("Check() after the topic was deleted: %v; want %v", err, connectors.ErrProgressLost)
 		}
 		if _, err := s.Open(b.ctx, from); !errors.Is(err, connectors.ErrProgressLost) {

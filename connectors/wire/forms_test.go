@@ -172,9 +172,19 @@ func TestEveryFormSaysTheSame(t *testing.T) {
 // whether they are accepted.
 func saysTheSame(t failer, d *Decoder, all map[string]connectors.RawRecord) bool {
 	t.Helper()
-	want := decode(t, d, all["JSON"])
+	decodeAll := func(r connectors.RawRecord) (first operators.Event, variants []operators.Event) {
+		d.Decode("", &r, func(e operators.Event) { variants = append(variants, e) })
+		if len(variants) == 0 {
+			t.Fatalf("Decode(%q) gave no event", r.Value)
+		}
+		return variants[0], variants[1:]
+	}
+	want, wantVariants := decodeAll(all["JSON"])
 	for name, r := range all {
-		got := decode(t, d, r)
+		got, variants := decodeAll(r)
+		if !reflect.DeepEqual(variants, wantVariants) {
+			t.Fatalf("%s: further events %+v; want, as in JSON, %+v", name, variants, wantVariants)
+		}
 		if want.Reject == nil || got.Reject == nil {
 			if !reflect.DeepEqual(got, want) {
 				t.Fatalf("%s: %+v %+v %+v; want, as in JSON, %+v %+v %+v", name, got, got.Payload.Value, got.Reject, want, want.Payload.Value, want.Reject)
