@@ -119,6 +119,16 @@ func (k *call) Cause() operators.Cause  { return k.m.Cause }
 func (k *call) Request() string         { return k.m.Request }
 func (k *call) own(t *state.Table) bool { return t.Stage == k.stage.Name }
 
+var _ operators.Deferring = (*call)(nil)
+
+// RestoreCause implements operators.Deferring.
+func (k *call) RestoreCause(cause operators.Cause) {
+	if cause.Topic != k.m.Cause.Topic {
+		k.m.TopicID = ""
+	}
+	k.m.Cause = cause
+}
+
 // Row implements operators.Reader.
 func (k *call) Row(t *state.Table, row string) state.Visitable { return k.cell.Get(t, row) }
 

@@ -48,6 +48,32 @@ func (c *Core) noteErasure(shard state.Shard, m *Message, value state.Visitable)
 	c.publish(shard, &effect{publish: erasure, key: name})
 }
 
+// tabErasing lists the keys of a shard that have an unfinished erasure. Row: stage, key.
+var tabErasing = table[numberRow](stageErasing, "keys")
+
+func (c *Core) erasingCell(shard state.Shard) state.Cell {
+	return c.store.Cell(state.CellID{Shard: shard, Stage: idErasing})
+}
+
+// SetErasing implements operators.Deferring.
+func (k *call) SetErasing(unfinished bool) {
+	cell, row := k.core.erasingCell(k.shard), k.stage.Name+"\x00"+k.key
+	if unfinished {
+		cell.Set(tabErasing, row, &numberRow{}, 0)
+		return
+	}
+	cell.Delete(tabErasing, row)
+	k.effect(effect{publish: erasure})
+}
+
+// Erasing reports whether an operator has yet to delete rows for an erasure.
+func (c *Core) Erasing() (unfinished bool) {
+	c.eachShard(func(shard state.Shard) {
+		unfinished = unfinished || c.erasingCell(shard).Count(tabErasing) > 0
+	})
+	return unfinished
+}
+
 // eraseNamed notes an erasure, and deletes the dead letters that name who was erased.
 func (c *Core) eraseNamed(name string) {
 	c.erased = erasedRow{Index: c.index, Time: c.group.LogTime}

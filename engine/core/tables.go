@@ -23,6 +23,7 @@ const (
 	stageConflate = "!conflate" // key: ""
 	stageDecision = "!decision" // key: hour of log time
 	stagePublish  = "!publish"  // key: ""
+	stageErasing  = "!erasing"  // key: ""
 )
 
 var (
@@ -36,6 +37,7 @@ var (
 	idConflate = state.StageID(state.IDOf(stageConflate))
 	idDecision = state.StageID(state.IDOf(stageDecision))
 	idPublish  = state.StageID(state.IDOf(stagePublish))
+	idErasing  = state.StageID(state.IDOf(stageErasing))
 )
 
 // broadcastKey is the key, in the group shard, of a stage's broadcast rows.
@@ -91,7 +93,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 	return slices.Concat(plan.Tables(), []*state.Table{
 		tabPosition, tabCounter, tabGroup, tabMark, tabMarkOut, tabMarkTold, tabMarkGot, tabOutbox, tabOutHead, tabLane, tabLaneHead, tabLaneIn,
 		tabPlace, tabMove, tabPublish, tabHeard, tabDue, tabDead, tabDeadHead, tabConflate, tabDecision, tabSeen, tabNumber,
-		tabTimer, tabRegister, tabMembers, tabLevel, tabErased,
+		tabTimer, tabRegister, tabMembers, tabLevel, tabErased, tabErasing,
 	})
 }
 

@@ -34,10 +34,11 @@ const (
 // index is 0.
 func (g *Group) Erasure() (e connectors.Erasure, err error) {
 	var swept state.Swept
-	unsaid := false
+	var unsaid, erasing bool
 	_, err = g.read(func() error {
 		e.Index, e.Erased = g.core.Erased()
 		swept = g.store.Swept()
+		erasing = e.Index != 0 && g.core.Erasing()
 		unsaid = e.Index > swept.From && g.core.Unsaid(e.Index, e.Erased)
 		return nil
 	})
@@ -55,6 +56,8 @@ func (g *Group) Erasure() (e connectors.Erasure, err error) {
 	switch {
 	case g.sweeping.Load(), g.copiedUpTo(swept.To):
 		e.State = connectors.ErasureSweeping
+	case erasing:
+		e.State = connectors.ErasureUndelivered
 	case swept.At < again && again < state.TimeOf(time.Now()):
 		e.State = connectors.ErasurePending
 	case swept.From >= e.Index && newest >= swept.To && bases[0] > e.Index && !g.snaps.Replaced() && !remains:

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -30,6 +31,34 @@ func TestErasureWaitsForCopies(t *testing.T) {
 	}
 	if e, err := r.Erasure(); err != nil || e.State != connectors.ErasureDone {
 		t.Errorf("Erasure without it = %+v, %v; want it %s", e, err, connectors.ErasureDone)
+	}
+	r.mustEnd()
+}
+
+// A sweep counts only if it comes after an operator's last step.
+func TestErasureWaitsForOperators(t *testing.T) {
+	cfg := config(t, t.TempDir(), &broker{})
+	for _, input := range cfg.Core.Plan.Inputs {
+		handle := input.Port.Handle
+		input.Port.Handle = func(c operators.Context, e state.Visitable) error {
+			c.(operators.Deferring).SetErasing(c.Cause().ID == "begin")
+			return handle(c, e)
+		}
+	}
+	r := start(t, cfg)
+	check := func(when string, done bool) {
+		if e, err := r.Erasure(); err != nil || (e.State == connectors.ErasureDone) != done {
+			t.Errorf("Erasure %s = %+v, %v; want done to be %t", when, e, err, done)
+		}
+	}
+	r.erase("anna")
+	for _, id := range []string{"begin", "end"} {
+		r.add(id, "anna", 1)
+		check("at the "+id, false)
+		if err := r.sweep(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		check("swept after the "+id, id == "end")
 	}
 	r.mustEnd()
 }

@@ -26,7 +26,7 @@ const maxAdmitted = 256
 // The end of a handover is lost only with a group's log. It is waited for in several turns,
 // so that an outage, in which log time leaps, counts as one.
 const (
-	handoverWait  = state.Minute
+	handoverWait  = longestPause
 	handoverWaits = 10
 )
 
@@ -60,7 +60,7 @@ func (h *home) awaitsHandover() state.Time {
 			return 0
 		}
 		a, _ := h.o.arrivals.Get(h.c, rows[0])
-		if h.c.LogTime() < a.Until {
+		if left := a.Until - h.c.LogTime(); 0 < left && left <= handoverWait { // more if log time was set back
 			return a.Until
 		}
 		if a.Until, a.Waits = h.c.LogTime()+handoverWait, a.Waits+1; a.Waits < handoverWaits {

@@ -2,8 +2,6 @@ package customer
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
 )
 
@@ -23,6 +21,10 @@ type Large struct {
 	Wake      state.Time `v:"wake"`      // for when its timer is set
 	Sequence  int64      `v:"sequence"`  // last number given to a message or an arrival
 	Gone      *Member    `v:"gone"`      // who has turned out to stand for nobody since the last pass
+
+	ErasureOpen bool       `v:"erasure_open"` // an erasure waits in the inbox, or has steps left
+	ErasureUpTo int64      `v:"erasure_upto"` // number of the last message that may name who is erased
+	Invitation  Invitation `v:"invitation"`   // the last one, until it is answered
 }
 
 // largeLevel is the feature level from which homes may be large.
@@ -44,12 +46,10 @@ const (
 	pausePerWork   = state.Millisecond / 500 // after a step
 	pausePerRow    = state.Millisecond / 10  // between passes, by members and links
 	shortestPause  = state.Millisecond
-	releasedAtOnce = 32 // messages of the inbox
-	releasedPerNew = 2  // for each that is added, so that it gets empty under any load
+	longestPause   = state.Minute // above that between passes of the largest home
+	releasedAtOnce = 32           // messages of the inbox
+	releasedPerNew = 2            // for each that is added, so that it gets empty under any load
 )
-
-// catchUp is the id of the timer that a new message in the inbox sets.
-const catchUp = "catch up"
 
 // meter counts the work of a call.
 type meter struct {
@@ -94,6 +94,11 @@ func (h *home) openLarge() {
 	if stored := h.o.large.Stored(h.c, ""); stored != nil {
 		large := *stored
 		h.large = &large
+		for _, t := range [...]*state.Time{&large.Resume, &large.Earliest, &large.Wake, &large.Invitation.Until} {
+			if *t > h.c.LogTime()+longestPause { // log time was set back
+				*t = 0
+			}
+		}
 	} else if h.c.Level() >= largeLevel && h.exceeds(h.o.limits.members, h.o.limits.links) {
 		h.large = &Large{Stale: true}
 	} else {
@@ -136,44 +141,16 @@ func (h *home) step() {
 	}
 }
 
-// receive handles a message in its turn. Its number is 0 unless it comes from the inbox.
-func (h *home) receive(e *event.MemberTold, number int64) {
-	first := firstRows(h.c, h.o.inbox, "", 1)
-	inTurn := len(first) == 0 || number != 0 && hold.Number(uint64(number)) < first[0]
-	if inTurn && e.Leave != "" && h.large.Dirty && len(h.residents(e.Identifier)) > 0 {
-		h.large.Stale = true // who is erased with him depends on who is who
-	}
-	if h.step(); inTurn && !h.busy() {
-		h.dispatch(e)
-		return
-	}
-	if number == 0 {
-		number = h.large.Sequence + 1
-		if !h.busy() {
-			h.o.working.Set(h.c, catchUp, h.c.LogTime())
-		}
-	}
-	h.large.Sequence = max(h.large.Sequence, number)
-	waiting := *e
-	waiting.Hops = -number // by which it is known when it comes again
-	h.o.inbox.Put(h.c, hold.Number(uint64(number)), &waiting)
-}
-
-// work takes a step, and then sends the home what has waited: each message has a call of its
-// own, so that one that fails is a dead letter and holds up no other.
+// work takes a step, or releases a message if the timer has an id.
 func (o *Operator) work(c operators.Context, id string) error {
-	h, n := o.open(c), releasedAtOnce
-	if h.large == nil {
-		return nil
-	}
-	if id == catchUp {
-		n = releasedPerNew
-	}
-	if h.step(); !h.busy() {
-		for _, row := range firstRows(c, o.inbox, "", n) {
-			o.Forward.Emit(c, c.Key(), o.inbox.Stored(c, row))
-			o.inbox.Delete(c, row)
-		}
+	h := o.open(c)
+	switch {
+	case h.large == nil:
+	case id != "":
+		h.releaseNext()
+	default:
+		h.step()
+		h.scheduleReleases(releasedAtOnce)
 	}
 	h.close()
 	return nil
@@ -186,17 +163,26 @@ func (h *home) close() {
 		return
 	}
 	h.step()
+	if len(h.plan) > 0 {
+		l.Wake = 0 // the timer is set anew, so that the tasks keep this call's cause
+	}
 	h.storePlan()
+	h.closeErasure()
+	if !h.awaitsInvited() {
+		l.Invitation = Invitation{}
+	}
 	due := state.Time(0)
 	switch soon := now + shortestPause; {
 	case now < l.Resume:
 		due = l.Resume
 	case h.busy():
 		due = max(soon, h.awaitsHandover())
-	case h.o.inbox.Count(h.c) > 0:
+	case h.nextInTurn() != "":
 		due = soon
 	case l.Dirty:
 		due = l.Earliest
+	case h.awaitsInvited():
+		due = l.Invitation.Until
 	case !h.exceeds(h.o.limits.members/2, h.o.limits.links/2):
 		if h.becomeSmall() {
 			return

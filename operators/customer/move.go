@@ -42,6 +42,9 @@ const (
 // other one lives elsewhere, both homes have to meet.
 func (h *home) link(key string, l *event.MemberLink) {
 	if l.Evidence == nil && h.large != nil {
+		if i := &h.large.Invitation; i.Host == key && i.Guest == l.Other {
+			*i = Invitation{}
+		}
 		h.withdrawLink(key, l.Other, l.Because)
 		h.withdrawLink(l.Other, key, l.Because)
 		return
@@ -61,6 +64,7 @@ func (h *home) link(key string, l *event.MemberLink) {
 		h.settle(nil)
 	}
 	if !here {
+		h.noteInvitation(key, l.Other)
 		h.o.Seek.Emit(h.c, l.Other, h.invitation(l.Other, key, h.c.Key()))
 	}
 }
@@ -89,6 +93,7 @@ func (h *home) meet(key string, m *event.HomeMeeting) {
 		h.hand(h.component(key), m.Home)
 		h.reply(key, m, m.Home)
 	default:
+		h.noteInvitation(key, m.Other)
 		h.reply(key, m, self)
 	}
 }

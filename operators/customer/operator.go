@@ -52,8 +52,8 @@ type Operator struct {
 
 	// Only large homes have these.
 	large          operators.Table[Large]
-	tasks          operators.Table[Tasks]            // row: number
-	inbox          operators.Table[event.MemberTold] // row: number
+	tasks          operators.Table[Tasks]  // row: number
+	inbox          operators.Table[Queued] // row: see [inboxRow]
 	arrivals       operators.Table[Arrival]
 	summaries      operators.Table[Summary]            // row: label or id
 	totals         operators.Table[profile.Partial]    // row: label
@@ -147,7 +147,7 @@ func (o *Operator) declareLarge(d *operators.Declaration) {
 	o.limits = cmp.Or(o.limits, defaultLimits)
 	o.large = operators.Keeps[Large](d, "large", operators.MaxRows(1))
 	o.tasks = operators.Keeps[Tasks](d, "tasks", operators.MaxRows(maxLinks))
-	o.inbox = operators.Keeps[event.MemberTold](d, "inbox", operators.MaxRows(100*MaxMembers))
+	o.inbox = operators.Keeps[Queued](d, "inbox", operators.MaxRows(100*MaxMembers))
 	o.arrivals = operators.Keeps[Arrival](d, "arrivals", operators.MaxRows(2*MaxMembers))
 	o.summaries = operators.Keeps[Summary](d, "summaries", operators.MaxRows(4*MaxMembers))
 	o.totals = operators.Keeps[profile.Partial](d, "totals", operators.MaxRows(4*MaxMembers))

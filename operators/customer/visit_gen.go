@@ -18,6 +18,19 @@ func (x *Moved) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *Queued) Visit(v state.Visitor) {
+	state.VisitStruct(v, "message", &x.Message)
+	state.VisitStruct(v, "cause", &x.Cause)
+}
+
+// Visit lists the fields of x.
+func (x *Invitation) Visit(v state.Visitor) {
+	v.String("host", &x.Host)
+	v.String("guest", &x.Guest)
+	v.Time("until", &x.Until)
+}
+
+// Visit lists the fields of x.
 func (x *Summary) Visit(v state.Visitor) {
 	v.String("label", &x.Label)
 	state.VisitStruct(v, "traits", &x.Traits)
@@ -43,6 +56,9 @@ func (x *Large) Visit(v state.Visitor) {
 	v.Time("wake", &x.Wake)
 	v.Int("sequence", &x.Sequence)
 	state.VisitOptional(v, "gone", &x.Gone)
+	v.Bool("erasure_open", &x.ErasureOpen)
+	v.Int("erasure_upto", &x.ErasureUpTo)
+	state.VisitStruct(v, "invitation", &x.Invitation)
 }
 
 // Visit lists the fields of x.

@@ -101,3 +101,14 @@ func (e *Effects) add(more *Effects) {
 // Skip moves the clock while nothing runs, as in an outage: what falls due meanwhile comes
 // with the next event or step.
 func (r *Rig) Skip(d state.Time) { r.now += d }
+
+// Rewind sets log time back in all groups.
+func (r *Rig) Rewind(d state.Time) error {
+	r.now -= d
+	for _, g := range r.groups {
+		if _, err := r.run(g, core.Item{Control: &core.Control{Kind: core.ControlRewind, To: int64(r.now)}}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -20,3 +20,12 @@ func (r *Rig) Stored(fn func(row state.StoredRow)) error {
 	}
 	return nil
 }
+
+// Erasure says when an erasure was last noted for sweeping, and whether one is unfinished.
+func (r *Rig) Erasure() (noted state.Time, unfinished bool) {
+	for _, g := range r.groups {
+		_, at := g.core.Erased()
+		noted, unfinished = max(noted, at), unfinished || g.core.Erasing()
+	}
+	return noted, unfinished
+}
