@@ -23,7 +23,7 @@ type erasureBody struct {
 	Node    string `json:"node"`
 	Group   int    `json:"group"`
 	Replica string `json:"replica,omitempty" doc:"id of the node's replica"`
-	State   string `json:"state" enum:"none,pending,undelivered,sweeping,done,unknown" doc:"undelivered: records or messages from before it are not acknowledged yet"`
+	State   string `json:"state" enum:"none,pending,undelivered,sweeping,done,unknown" doc:"undelivered: records or messages from before it are not acknowledged yet, or it has steps left"`
 	Entry   uint64 `json:"entry,omitempty" doc:"of the group's log, that the last erasure came with"`
 	Erased  string `json:"erased,omitempty" format:"date-time" doc:"log time of that entry"`
 	Done    string `json:"done,omitempty" format:"date-time" doc:"when the files were swept"`
