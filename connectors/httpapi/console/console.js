@@ -163,7 +163,7 @@ async function status() {
     const g = c.groups.map((g) => `group ${g.group}: ${g.halted ? "halted: " + g.halted : g.role}, applied ${g.applied}, outbox ${g.outbox_records}`);
     const others = c.nodes.filter((n) => n.node !== c.node)
       .map((n) => `${n.node}: ${n.unreachable ? "no answer" : n.ready ? n.groups.map((g) => g.role).join(", ") : "not ready: " + n.not_ready}`);
-    const alarms = (c.alarms ?? []).map((a) => `${a.message}; ${a.action}`);
+    const alarms = (c.alarms ?? []).map((a) => `${a.message}; ${a.action}`).filter((a) => a !== c.not_ready);
     $("status").textContent = [c.node, c.ready ? "ready" : "not ready: " + c.not_ready, c.durability, ...g, ...others, ...alarms].join(" · ");
     $("status").className = c.ready && !alarms.length && !c.groups.some((g) => g.halted) ? "" : "bad";
     $("inputs").replaceChildren(...c.inputs.map((i) => row(cell(i.partition < 0 ? i.name : `${i.name}/${i.partition}`), number(i.next), number(i.applied),
