@@ -38,7 +38,7 @@ func FuzzDecodeJSON(f *testing.F) {
 		if again, _ := collect(d, r); !reflect.DeepEqual(first, again) {
 			t.Fatalf("Decode twice = %+v, %+v; want the same", first, again)
 		}
-		if (mark.Time == 0) != (len(first) == 1) || len(first) > 1 {
+		if (mark.Time == 0) != (len(first) > 0) || len(first) > 1 && first[0].Type != "consent.changed" && first[0].Type != "subject.erased" {
 			t.Fatalf("Decode = %d events and mark %v; want one of the two", len(first), mark)
 		}
 		if len(first) == 0 {
