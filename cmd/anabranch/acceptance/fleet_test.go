@@ -162,6 +162,12 @@ type view struct {
 	} `json:"groups"`
 }
 
+// serves reports whether a node is ready, but for the alarm that a test raises by damaging
+// its replica twice.
+func (v view) serves() bool {
+	return v.Ready || strings.Contains(v.NotReady, "quarantined again and again")
+}
+
 // tend starts nodes again that have ended because their disk hung, if that is
 // wanted, as a process manager does. A disk that others keep busy may hang at any
 // time; no other reason is one to end.
@@ -195,7 +201,7 @@ func (f *fleet) leader() (lead int) {
 	f.t.Helper()
 	process.Until(f.t, f.patience, "a leader", func() bool {
 		for i := range f.nodes {
-			if v, ok := f.look(i); ok && v.Groups[0].Role == "leader" && v.Ready {
+			if v, ok := f.look(i); ok && v.Groups[0].Role == "leader" && v.serves() {
 				lead = i
 				return true
 			}
@@ -223,7 +229,7 @@ func (f *fleet) caughtUp(i int) {
 		for i := range v.Groups {
 			ok = ok && own.Groups[i].Applied >= v.Groups[i].Commit
 		}
-		return ok && own.Ready
+		return ok && own.serves()
 	})
 }
 
