@@ -109,3 +109,11 @@ func TestScanFindsRowsBelowTheFirst(t *testing.T) {
 	c.Set(table, "0", &item{}, 0)
 	wantFirst("0")
 }
+
+// Rows that come and go before they are collected are never encoded, but fill buffers too.
+func TestShrinkAfterBurstWithoutBytes(t *testing.T) {
+	p := pending{changes: make([]change, 0, 60_000)}
+	if !p.shrink() || cap(p.changes) != 0 {
+		t.Errorf("room for %d changes is kept; want none", cap(p.changes))
+	}
+}

@@ -130,7 +130,7 @@ func (p *pending) empty() {
 // shrink gives back buffers that are far larger than any run has needed since it was
 // last called, and says whether it did.
 func (p *pending) shrink() bool {
-	oversized := len(p.rows) == 0 && p.peak < cap(p.bytes)/8
+	oversized := len(p.rows)+len(p.spent) == 0 && p.peak <= cap(p.bytes)/8 // a burst may have encoded nothing
 	if oversized {
 		p.rows, p.bytes, p.order, p.changes, p.spent = nil, nil, nil, nil, nil
 	}
