@@ -3,6 +3,8 @@ package pebblestate
 import (
 	"fmt"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"testing"
 	"time"
 
@@ -58,6 +60,9 @@ func liveHeap() int64 {
 
 // Neither the writer's buffers nor the maps of cells stay as large as a burst has made them.
 func TestMemoryOfBurstIsReleased(t *testing.T) {
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		t.Skip("with the race detector Pebble may keep its memtables on the heap that is measured")
+	}
 	const entries, rows, allowed = 60, 1000, 1 << 20
 	s := start(t, Options{Dir: t.TempDir(), FlushEvery: 50 * time.Millisecond})
 	defer func() {
