@@ -51,11 +51,11 @@ func (d *Delivery) loseProgress(cause error) {
 func (d *Delivery) recordLoss() {
 	if d.state == Stopped && d.watch.lost && d.progress&connectors.LostProgress == 0 {
 		d.progress |= connectors.LostProgress
-		d.acknowledge(d.acked(), d.progress)
+		d.acknowledge(d.copyAckedNumbers(), d.progress)
 	}
 }
 
-func (d *Delivery) acked() map[uint16]uint64 {
+func (d *Delivery) copyAckedNumbers() map[uint16]uint64 {
 	through := map[uint16]uint64{}
 	for shard, o := range d.shards {
 		through[uint16(shard)] = o.Acked
@@ -111,7 +111,7 @@ func (t *Tenure) Repaired(offset int64, delivered int, err error, now state.Time
 	if planted.Is("leader: a repair of progress sends everything again") {
 		delivered = 0
 	}
-	through := d.acked()
+	through := d.copyAckedNumbers()
 	for _, r := range d.queue[:delivered] {
 		through[uint16(r.Shard)] = r.Outbox
 	}

@@ -50,10 +50,10 @@ func (s *settlement) misled(c *identity.Customer) bool {
 // part says outside of which customers this one is no part any more. Whatever ids they
 // have heard of are to lead to who has the identifier that an id was made of.
 func (s *settlement) part(c *identity.Customer, others []string) {
-	head := s.named(c.ID)
+	head := s.findFounder(c.ID)
 	if !head.Told && s.lived(c) {
 		for _, was := range others {
-			if r := s.named(was); r != nil && r.Told && !s.has(c, was) {
+			if r := s.findFounder(was); r != nil && r.Told && !s.has(c, was) {
 				s.split(was, head)
 			}
 		}
@@ -72,7 +72,7 @@ func (s *settlement) part(c *identity.Customer, others []string) {
 // join says outside which ids are other names of a customer, and returns the link that
 // has joined him with somebody.
 func (s *settlement) join(c *identity.Customer) (joined *event.LinkEvidence) {
-	head := s.named(c.ID)
+	head := s.findFounder(c.ID)
 	for _, key := range c.Members {
 		r := s.resident(key)
 		if r != head && r.Told && r.Into == "" {
@@ -81,7 +81,7 @@ func (s *settlement) join(c *identity.Customer) (joined *event.LinkEvidence) {
 			}
 		}
 	}
-	label, known := c.ID, identified(c.Members)
+	label, known := c.ID, identifiesPerson(c.Members)
 	if s.summary != nil {
 		label, known = s.summary.Label, s.summary.Identified
 	}
@@ -108,7 +108,7 @@ func (h *home) assign(key, label string, a *Assignment) {
 
 // has says whether a customer has the identifier that an id was made of.
 func (s *settlement) has(c *identity.Customer, id string) bool {
-	r := s.named(id)
+	r := s.findFounder(id)
 	return r != nil && s.now[r.key] == c.ID
 }
 
@@ -120,19 +120,19 @@ func (s *settlement) lived(c *identity.Customer) bool {
 // merge says that the id of an identifier is another name of a customer.
 func (s *settlement) merge(c *identity.Customer, head, r *resident) *event.LinkEvidence {
 	link := s.between(c, r.was)
-	s.succeed(Task{Kind: taskMerge, Customer: c.ID, Evidence: link}, head, r)
+	s.announceSuccession(Task{Kind: taskMerge, Customer: c.ID, Evidence: link}, head, r)
 	r.Into, head.Told = c.ID, true
 	return link
 }
 
 // split says that the id of an identifier is no other name of somebody.
 func (s *settlement) split(from string, r *resident) {
-	s.succeed(Task{Kind: taskSplit, Customer: from, Evidence: cmp.Or(s.reasons[s.now[r.key]], s.because)}, s.named(from), r)
+	s.announceSuccession(Task{Kind: taskSplit, Customer: from, Evidence: cmp.Or(s.reasons[s.now[r.key]], s.because)}, s.findFounder(from), r)
 	r.Into, r.Told = "", true
 }
 
-// succeed gives a merge or a split a version above all that was said of both, and announces it.
-func (s *settlement) succeed(t Task, customer, former *resident) {
+// announceSuccession gives a merge or a split a version above all that was said of both, and announces it.
+func (s *settlement) announceSuccession(t Task, customer, former *resident) {
 	former.Version++
 	if customer != nil {
 		former.Version = max(former.Version, customer.Version+1)

@@ -29,8 +29,8 @@ func (h *home) move(before, now []event.BrandStage) {
 // payment is the type of identifiers that name nobody.
 const payment = "payment_token"
 
-// identified says whether there is more than payments among some identifiers.
-func identified(keys []string) bool {
+// identifiesPerson says whether there is more than payments among some identifiers.
+func identifiesPerson(keys []string) bool {
 	return slices.ContainsFunc(keys, func(key string) bool { return identity.TypeOf(key) != payment })
 }
 

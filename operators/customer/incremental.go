@@ -107,7 +107,7 @@ func (h *home) attach(keys []string) bool {
 	if len(customers) > 1 {
 		return false
 	}
-	guest := Summary{Label: customers[0].ID, Traits: h.guards.TraitsOf(customers, links, members(list))[0], Identified: identified(n.keys)}
+	guest := Summary{Label: customers[0].ID, Traits: h.guards.TraitsOf(customers, links, members(list))[0], Identified: identifiesPerson(n.keys)}
 	for i := range n.inner {
 		guest.Weakest = h.weaker(guest.Weakest, &n.inner[i].Evidence)
 	}

@@ -201,5 +201,5 @@ func (s *settlement) incomplete() func(identity.Customer) bool {
 
 func (s *settlement) resident(key string) *resident { return s.byKey[key] }
 
-// named finds the identifier that a customer was named after, also if it has just gone.
-func (s *settlement) named(id string) *resident { return s.byName[id] }
+// findFounder finds the identifier that a customer was named after, also if it has just gone.
+func (s *settlement) findFounder(id string) *resident { return s.byName[id] }

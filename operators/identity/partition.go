@@ -52,7 +52,7 @@ const (
 func Partition(links []Link, members []Member, g *Guards) ([]Customer, []Refusal) {
 	f := newForest(members, links, g)
 	var refused []Refusal
-	for _, l := range g.ordered(links) {
+	for _, l := range g.sortLinks(links) {
 		a, okA := f.index[l.A]
 		b, okB := f.index[l.B]
 		if !okA || !okB {
@@ -80,8 +80,8 @@ func Components(links []Link, members []Member) []Customer {
 	return f.customers()
 }
 
-// ordered lists the links in canonical order.
-func (g *Guards) ordered(links []Link) []*Link {
+// sortLinks lists the links in canonical order.
+func (g *Guards) sortLinks(links []Link) []*Link {
 	list := make([]*Link, len(links))
 	for i := range links {
 		list[i] = &links[i]
