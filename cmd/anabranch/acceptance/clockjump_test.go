@@ -58,7 +58,7 @@ func TestClockJumpOfSingleNode(t *testing.T) {
 
 func newSingleNode(t *testing.T) *singleNode {
 	t.Helper()
-	program, broker := soakProgram(t), startOwnKafka(t).address()
+	program, broker := process.NewBuild(t, "faults"), startOwnKafka(t).address()
 	makeTopics(t, broker)
 	c := &singleNode{t: t, program: program, config: configureSingleNode(t, broker, ""),
 		faults: filepath.Join(t.TempDir(), "faults"), shop: newShop(t, broker), log: newDecisions(t)}

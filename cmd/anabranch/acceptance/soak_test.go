@@ -17,9 +17,8 @@ import (
 
 // Variables of the mixed soak.
 const (
-	soakDurationVar = "ANABRANCH_SOAK"         // for how long faults are begun, such as 1h
-	soakFaultsVar   = "ANABRANCH_SOAK_FAULTS"  // kinds, with commas between them; all by default
-	soakProgramVar  = "ANABRANCH_SOAK_PROGRAM" // another program to try, built with the tag faults
+	soakDurationVar = "ANABRANCH_SOAK"        // for how long faults are begun, such as 1h
+	soakFaultsVar   = "ANABRANCH_SOAK_FAULTS" // kinds, with commas between them; all by default
 )
 
 const soakGroups = 2
@@ -125,19 +124,10 @@ func planSoak(t *testing.T) soakPlan {
 	return plan
 }
 
-// soakProgram is the program to try, whose clock takes orders.
-func soakProgram(t *testing.T) process.Build {
-	t.Helper()
-	if path := os.Getenv(soakProgramVar); path != "" {
-		return process.Build(path)
-	}
-	return process.NewBuild(t, "faults")
-}
-
 func newSoak(t *testing.T, plan soakPlan, seed uint64) *soak {
 	t.Helper()
 	f := planFleet(t)
-	f.faulty, f.realDisk, f.managed, f.patience = soakProgram(t), true, true, siegePatience
+	f.faulty, f.realDisk, f.managed, f.patience = process.NewBuild(t, "faults"), true, true, siegePatience
 	s := &soak{plan: plan, random: rand.New(rand.NewPCG(seed, 0)), refused: map[string]int{}}
 	s.broker = apache{apachekafka.Run(t, apachekafka.Config{Properties: patientBrokers})}
 	f.configure(s.broker.address(), newKey(t), ", groups: 2", func(int) string { return snapshots })

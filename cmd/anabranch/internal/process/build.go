@@ -22,6 +22,9 @@ var builds struct {
 // NewBuild is the program with build tags, built when it is asked for first.
 func NewBuild(t testing.TB, tags string) Build {
 	t.Helper()
+	if os.Getenv(programVar) != "" {
+		return Build(binary)
+	}
 	builds.mu.Lock()
 	defer builds.mu.Unlock()
 	if b, ok := builds.made[tags]; ok {
