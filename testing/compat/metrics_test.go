@@ -1,0 +1,117 @@
+package compat
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/connectors/kafka/embedded"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/assembly"
+	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail"
+)
+
+var (
+	documentedMetric = regexp.MustCompile("(?m)(?:^\\||,) `(anabranch_\\w+[a-z])`")
+	// A family's name and type, and the labels of its first sample.
+	metricFamily = regexp.MustCompile(`(?m)^# TYPE (anabranch_\w+) (\w+)\n(.*)`)
+	metricLabel  = regexp.MustCompile(`[{,](\w+)="`)
+)
+
+// Labels are known only at a scrape, so this scrapes a cluster until it has shown every
+// metric in the manual, which TestMetrics in docs keeps complete.
+func TestCompatMetrics(t *testing.T) {
+	manual, err := os.ReadFile(filepath.Join(root, "docs/operating.md"))
+	must(t, err)
+	var pending []string
+	for _, match := range documentedMetric.FindAllStringSubmatch(string(manual), -1) {
+		pending = append(pending, match[1])
+	}
+	plan, err := assembly.Plan()
+	must(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	cluster := startCluster(t, plan)
+	must(t, cluster.Ready(ctx))
+	triggerMetrics(ctx, t, cluster, plan)
+
+	var lines list
+	for poll := time.Tick(100 * time.Millisecond); len(pending) > 0 && ctx.Err() == nil; <-poll {
+		for _, node := range cluster.Nodes {
+			w := httptest.NewRecorder()
+			node.Metrics.Handler().ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
+			for _, family := range metricFamily.FindAllStringSubmatch(w.Body.String(), -1) {
+				pending = slices.DeleteFunc(pending, func(name string) bool { return name == family[1] })
+				lines.addf("%s = %s", family[1], family[2])
+				for _, label := range metricLabel.FindAllStringSubmatch(family[3], -1) {
+					lines.addf("%s label %s", family[1], label[1])
+				}
+			}
+		}
+	}
+	if len(pending) > 0 {
+		t.Errorf("no node shows %v; a new metric may need a line in triggerMetrics", pending)
+	}
+	Check(t, "testdata/metrics.txt", lines)
+}
+
+// startCluster runs three nodes and a broker until the test ends. The broker has a record,
+// since an empty partition shows no lag.
+func startCluster(t *testing.T, plan *topology.Plan) *assembly.Cluster {
+	broker, err := embedded.Start(embedded.Config{Topics: assembly.BrokerTopics(plan)})
+	must(t, err)
+	t.Cleanup(func() { must(t, broker.Close()) })
+	producer, err := kafka.NewProducer(kafka.Config{Brokers: []string{broker.Addr()}})
+	must(t, err)
+	defer producer.Close()
+	must(t, producer.Produce(t.Context(), connectors.OutRecord{Topic: assembly.TopicNames()[retail.TopicSales], Value: []byte("{}")}, 0))
+	must(t, producer.Flush(t.Context()))
+	dir := t.TempDir()
+	key, err := wire.CreateKey(filepath.Join(dir, "key"))
+	must(t, err)
+	cluster, err := assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), key, []string{broker.Addr()}, 16
+		cfg.Log = slog.New(slog.DiscardHandler)
+	})
+	must(t, err)
+	done := make(chan error, 1)
+	go func() { done <- cluster.Run(t.Context()) }()
+	t.Cleanup(func() { must(t, <-done) })
+	return cluster
+}
+
+// triggerMetrics gives a sample to the metrics that an idle cluster does not show.
+func triggerMetrics(ctx context.Context, t *testing.T, cluster *assembly.Cluster, plan *topology.Plan) {
+	for _, node := range cluster.Nodes {
+		group := node.Metrics.Group(0)
+		group.Record("x")
+		group.Outcome("x", "x")
+		group.DeadLetter("x")
+		group.Fault("x")
+		group.Delivered("x", "x")
+		node.Metrics.Requests(http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/v1/x", nil))
+
+		refused, err := net.Dial("tcp", node.PeerAddr())
+		must(t, err)
+		_, err = refused.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
+		must(t, err)
+		must(t, refused.Close())
+
+		question := plan.Query(retail.StageTotals, "totals").NewQuestion()
+		if _, _, err := node.Ask(ctx, retail.StageTotals, "totals", "GBP", question, connectors.Linearizable); err != nil {
+			t.Logf("query at %s: %v", node.ID, err) // a forwarded call is counted whatever its outcome
+		}
+	}
+}
