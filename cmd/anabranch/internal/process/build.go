@@ -22,7 +22,7 @@ var builds struct {
 // NewBuild is the program with build tags, built when it is asked for first.
 func NewBuild(t testing.TB, tags string) Build {
 	t.Helper()
-	if os.Getenv(programVar) != "" {
+	if otherProgram != "" {
 		return Build(binary)
 	}
 	builds.mu.Lock()

@@ -24,13 +24,13 @@ const Patience = 2 * time.Minute
 // binary is the program under test, built once by Main.
 var binary string
 
-// programVar names a program to test instead of every build of this tree, such as a
+// otherProgram is a program to test instead of every build of this tree, such as a
 // release that a new test should fail on. It must be built with the tag faults.
-const programVar = "ANABRANCH_PROGRAM"
+var otherProgram = os.Getenv("ANABRANCH_PROGRAM")
 
 // Main builds the program and runs the tests of a package. For TestMain.
 func Main(m *testing.M) int {
-	if binary = os.Getenv(programVar); binary != "" {
+	if binary = otherProgram; binary != "" {
 		return m.Run()
 	}
 	dir, err := os.MkdirTemp("", "anabranch-test-")
