@@ -35,7 +35,7 @@ var layers = []struct {
 }{
 	{"state", nil},
 	{"state/...", []string{"state", "state/codec"}},
-	{"operators/event", []string{"state"}},
+	{"operators/event", []string{"state", "operators"}},
 	{"operators/operatortest", []string{"state/...", "operators/...", "topology", "engine/core"}},
 	{"operators", []string{"state"}},
 	{"operators/...", []string{"state", "operators/..."}},

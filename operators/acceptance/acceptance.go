@@ -17,7 +17,6 @@ import (
 	"strconv"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/posterior"
 	"anabranch.dev/state"
@@ -72,7 +71,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 }
 
 func (o *Operator) served(c operators.Context, e *event.PlaceServed) error {
-	if err := document.CheckName("location", e.Location); err != nil {
+	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
 	row := dayRow(dayOf(c.EventTime()))

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
@@ -97,7 +96,7 @@ func (m *moment) unseen(category string) string {
 }
 
 // canBeKey says whether something can be asked under a name.
-func canBeKey(name string) bool { return document.CheckName("", name) == nil }
+func canBeKey(name string) bool { return event.CheckName("", name) == nil }
 
 func (m *moment) add(sku string, exchange bool) {
 	if !canBeKey(sku) ||

@@ -12,7 +12,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
@@ -100,8 +99,8 @@ func (o *Operator) outcome(c operators.Context, e *event.AlertOutcome) error {
 }
 
 func (o *Operator) answer(c operators.Context, a event.AlertAnswered) error {
-	if len(a.Staff) > document.MaxText {
-		return operators.Rejectf(document.CodeName, "staff of %d bytes, at most %d", len(a.Staff), document.MaxText)
+	if len(a.Staff) > event.MaxText {
+		return operators.Rejectf(event.CodeName, "staff of %d bytes, at most %d", len(a.Staff), event.MaxText)
 	}
 	if owner, known := o.owners.Get(c, ""); known {
 		o.pass(c, &owner, a)

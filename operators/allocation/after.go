@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 )
@@ -38,7 +37,7 @@ func (o *Operator) shipped(c operators.Context, e *event.OrderShipped) error {
 }
 
 func (o *Operator) rejected(c operators.Context, e *event.OrderRejected) error {
-	if err := document.CheckName("location", e.Location); err != nil {
+	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
 	return o.take(c, &Parked{Kind: kindRejected, Document: e.Document, Location: e.Location, Reason: e.Reason, Lines: e.Lines})
@@ -66,8 +65,8 @@ func (o *Operator) take(c operators.Context, p *Parked) error {
 		if _, used := o.documents.Get(c, row); used && !o.corrects(c, p) {
 			return operators.ErrDuplicate
 		}
-		if len(p.Document) > document.MaxText {
-			return operators.Rejectf(document.CodeName, "document of %d bytes", len(p.Document))
+		if len(p.Document) > event.MaxText {
+			return operators.Rejectf(event.CodeName, "document of %d bytes", len(p.Document))
 		}
 		o.documents.Set(c, row, Document{Time: p.Time})
 	}
@@ -121,7 +120,7 @@ func (o *Operator) wanted(c operators.Context, head *Head, p *Parked) (lines []L
 		}
 		return lines, said, nil
 	}
-	if err := document.CheckLines(p.Lines, 0); err != nil {
+	if err := event.CheckLines(p.Lines, 0); err != nil {
 		return nil, nil, err
 	}
 	said = slices.Clone(p.Lines)

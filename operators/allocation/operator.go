@@ -2,7 +2,6 @@ package allocation
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -142,9 +141,9 @@ func (o *Operator) declareTables(d *operators.Declaration) {
 	order := operators.Lifetime(OrderLifetime)
 	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1), order)
 	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), order)
-	o.lines = operators.Keeps[Line](d, "lines", operators.MaxRows(document.MaxLines), order)
-	o.demands = operators.Keeps[Demand](d, "demands", operators.MaxRows(document.MaxLines), order)
-	o.resources = operators.Keeps[Resource](d, "resources", operators.MaxRows(document.MaxLines+maxPlaces), order)
+	o.lines = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), order)
+	o.demands = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), order)
+	o.resources = operators.Keeps[Resource](d, "resources", operators.MaxRows(event.MaxLines+maxPlaces), order)
 	o.plans = operators.Keeps[Plan](d, "plans", operators.MaxRows(1), order)
 	o.parcels = operators.Keeps[Parcel](d, "parcels", order)
 	o.rejections = operators.Keeps[Rejection](d, "rejections", order)

@@ -2,7 +2,6 @@ package allocation
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -50,19 +49,19 @@ func (o *Operator) place(c operators.Context, e *event.OrderPlaced) error {
 	o.begin(c, &head)
 	o.save(c, &head)
 	if e.Location != "" {
-		o.Counted.Emit(c, e.Location, document.Count(e.Location, e.Channel, c.EventTime(), e.Customer))
+		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
 	}
 	return nil
 }
 
 func checkOrder(e *event.OrderPlaced) error {
-	if err := document.CheckChannel(e.Channel); err != nil {
+	if err := event.CheckChannel(e.Channel); err != nil {
 		return err
 	}
-	if err := document.CheckCurrency(e.Currency); err != nil {
+	if err := event.CheckCurrency(e.Currency); err != nil {
 		return err
 	}
-	return document.CheckLines(e.Lines, 1)
+	return event.CheckLines(e.Lines, 1)
 }
 
 // total collects what is added to the totals of the order's currency.

@@ -2,7 +2,6 @@ package allocation
 
 import (
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/policy"
@@ -19,13 +18,13 @@ const (
 // returned takes goods back, at any place that takes returns, whatever channel
 // they were sold in.
 func (o *Operator) returned(c operators.Context, e *event.ReturnReceived) error {
-	if err := document.CheckName("document", e.Document); err != nil {
+	if err := event.CheckName("document", e.Document); err != nil {
 		return err
 	}
-	if err := document.CheckName("location", e.Location); err != nil {
+	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
-	if err := document.CheckLines(e.Lines, 0); err != nil {
+	if err := event.CheckLines(e.Lines, 0); err != nil {
 		return err
 	}
 	if l := o.Locations.Get(c, e.Location); l != nil && !l.TakesReturns {
@@ -45,7 +44,7 @@ func (o *Operator) returned(c operators.Context, e *event.ReturnReceived) error 
 // return's document, or an order that nobody has heard of.
 func (o *Operator) returnWithoutOrder(c operators.Context, p *Parked) error {
 	if p.Currency != "" {
-		if err := document.CheckCurrency(p.Currency); err != nil {
+		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/posterior"
 	"anabranch.dev/state"
@@ -57,7 +56,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 func (o *Operator) sold(c operators.Context, e *event.ItemSold) error {
 	counts, _ := o.counts.Get(c, "")
 	counts.fade(int64(c.LogTime() / state.Day))
-	counts.add(e.SKU, state.Decimal(min(max(1, e.Units), document.MaxQuantity))*state.One)
+	counts.add(e.SKU, state.Decimal(min(max(1, e.Units), event.MaxQuantity))*state.One)
 	if !counts.Pending {
 		counts.Pending = true
 		o.again.Set(c, "", c.LogTime()+Every)

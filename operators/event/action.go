@@ -119,3 +119,154 @@ type ActionWithdrawn struct {
 	Reason   string   `v:"reason"` // bought, resolved, no_consent, opted_out
 	Causes   []string `v:"causes"`
 }
+
+// AlertTold ("alert.told", whoever told it → alert) says whose an alert is: those
+// who answer it know its decision id only.
+type AlertTold struct {
+	Alert    string `v:"alert"`
+	Customer string `v:"customer"` // empty: it is about goods or identifiers
+	First    string `v:"first"`    // the alert that it tells again; itself if none
+}
+
+// AlertAnswered ("alert.answered", alert → customer) says that somebody has taken
+// care of an alert, or what came of it.
+type AlertAnswered struct {
+	Alert   string `v:"alert"` // the first telling
+	Staff   string `v:"staff"`
+	Outcome string `v:"outcome"` // of [AlertOutcome]; empty: acknowledged
+}
+
+// ActionLearned ("action.learned", customer → propensity) is how somebody has
+// taken an action.
+type ActionLearned struct {
+	Action  string `v:"action"`
+	Segment string `v:"segment"`
+	Taken   bool   `v:"taken"`
+}
+
+// Propensity is how often customers of a segment take an action, as broadcast:
+// what was counted, faded.
+type Propensity struct {
+	Action  string        `v:"action"`
+	Segment string        `v:"segment"`
+	For     state.Decimal `v:"for"`
+	Against state.Decimal `v:"against"`
+}
+
+// Outcomes of records beside those of a line.
+const (
+	Partial  = "partial"  // a decision with failed lines and others
+	Oversold = "oversold" // a stock level with a promise that the stock can't keep
+)
+
+// Outcome is what became of the order: allocated as a whole, backordered in
+// part, [Partial], or failed.
+func (e *AllocationDecided) Outcome() string {
+	failed, backordered := 0, 0
+	for i := range e.Lines {
+		switch e.Lines[i].Outcome {
+		case Failed:
+			failed++
+		case Backordered:
+			backordered++
+		}
+	}
+	switch {
+	case failed == len(e.Lines):
+		return Failed
+	case failed > 0:
+		return Partial
+	case backordered > 0:
+		return Backordered
+	}
+	return Allocated
+}
+
+// Outcome is [Oversold] if more is reserved than there is. Goods that are gone
+// by a physical event are taken from orders in the same entry, so that a level
+// shows it only for as long as their groups need to answer.
+func (e *StockLevel) Outcome() string {
+	if e.Reserved > e.OnHand {
+		return Oversold
+	}
+	return ""
+}
+
+// Outcome is what has stopped the action.
+func (e *ActionSuppressed) Outcome() string { return e.Reason }
+
+// Triggers are the kinds of facts that may call for an action, in alphabetical order.
+// Whoever looks around calls for nothing until he stops.
+var Triggers = []string{
+	"cart.added", "cart.removed", "checkout.started", "code.scanned", "consent.changed", "coupon.claimed", "coupon.redeemed",
+	"customer.value", FactDistrictEntered, FactDistrictLeft, "feedback.given", "identity.linked", "order.cancelled", FactOrderFailed,
+	"order.placed", "order.shipped", "product.favourited", "product.reviewed", "product.shared", "product.unfavourited",
+	"return.received", "sale.completed", "service.contacted", "service.resolved", FactSessionEnded, "social.followed",
+	"social.posted", "social.shared", "staff.assisted", "stock.asked", FactTriedOn, FactVisitEnded, FactVisitStarted,
+}
+
+// CustomerSucceeded ("customer.succeeded", whoever knows who is who → what is
+// kept by customer id) says whose past counts for whom. It is addressed to both.
+// Of two that say who a customer is the one with the higher version holds; a split says
+// so of Former alone.
+type CustomerSucceeded struct {
+	Customer string `v:"customer"` // who goes on
+	Former   string `v:"former"`   // an alias of his from now on
+	Split    bool   `v:"split"`    // instead: Former is no alias any more, but another person
+	Version  int64  `v:"version"`
+}
+
+// ContactsAsked ("contacts.asked", customer → customer) asks when somebody was
+// approached, so that two who are one are not approached as two.
+type ContactsAsked struct {
+	Customer string `v:"customer"` // who asks
+	Version  int64  `v:"version"`  // of the [CustomerSucceeded] that made him ask
+}
+
+// ContactsHanded ("contacts.handed", customer → customer) answers it, in parts.
+type ContactsHanded struct {
+	Customer string      `v:"customer"` // who was approached
+	Version  int64       `v:"version"`  // of the question
+	Last     bool        `v:"last"`     // nothing follows
+	Contacts []Contact   `v:"contacts"`
+	Causes   []ToldCause `v:"causes"`
+	Awaited  []Awaited   `v:"awaited"` // whose contacts he has not got yet himself
+	// Reminders are what is still to be asked about him.
+	Reminders []Reminder `v:"reminders"`
+	Zone      string     `v:"zone"` // time zone in which he was last, as far as known
+	// Idle: he is an alias under which nothing can be taken back. Active: that is so no more.
+	// Both may come unasked.
+	Idle   bool `v:"idle" since:"2"`
+	Active bool `v:"active" since:"2"`
+}
+
+// Contact is one time that a customer was approached.
+type Contact struct {
+	Alert     string     `v:"alert"` // decision id
+	Action    string     `v:"action"`
+	Marketing bool       `v:"marketing"`
+	Time      state.Time `v:"time"` // log time
+}
+
+// ToldCause is a cause that somebody has been told of.
+type ToldCause struct {
+	Cause string     `v:"cause"`
+	Time  state.Time `v:"time"` // log time
+}
+
+// Awaited is somebody whose contacts are on their way.
+type Awaited struct {
+	Customer string `v:"customer"`
+	Version  int64  `v:"version"`
+}
+
+// OffersEnded ("offers.ended", customer → who is an alias of his) takes back what was
+// offered under the other name and is out of date.
+type OffersEnded struct {
+	Reason   string    `v:"reason"`   // bought, resolved, no_consent
+	SKUs     []string  `v:"skus"`     // that he has bought
+	Case     string    `v:"case"`     // that is resolved
+	Consents []Consent `v:"consents"` // all that he has said, if that is new
+	Causes   []string  `v:"causes"`
+	Names    []string  `v:"names"` // that have heard of it on the way here
+}

@@ -81,3 +81,243 @@ type OwnerRule struct {
 	Owner    string   `v:"owner"`
 	Channels []string `v:"channels"` // that may not draw on it; empty: all but orders taken at the owner's own locations
 }
+
+// IdentityPolicy says what may be taken for one person.
+type IdentityPolicy struct {
+	Unique       []string          `v:"unique"` // types of which a person has one identifier at most
+	Known        []string          `v:"known"`  // types that stand for an account: two with accounts are joined by authenticated links only
+	Limits       []IdentifierLimit `v:"limits"`
+	Rules        []LinkRule        `v:"rules"`            // the others weigh nothing
+	Persons      []string          `v:"persons"`          // types that stand for a person: who meets many of one type is shared
+	SharedAbove  int64             `v:"shared_above"`     // an identifier linked to more of one such type, all
+	SharedWithin state.Time        `v:"shared_within_us"` // first within so much event time, is shared by many persons
+	AlertAbove   int64             `v:"alert_above"`      // identifiers of one customer
+	MostTogether int64             `v:"most_together"`    // identifiers of one customer: no link adds more
+	Matching     *MatchingModel    `v:"matching"`         // none: nobody is found by his description
+}
+
+// IdentifierLimit is how many identifiers of a type one person gets in a time.
+type IdentifierLimit struct {
+	Type   string     `v:"type"`
+	Most   int64      `v:"most"`
+	Within state.Time `v:"within_us"` // of event time, by when they were first seen
+}
+
+// LinkRule is how much a link counts that is known in some way: heavier ones come
+// first, and what contradicts them is refused.
+type LinkRule struct {
+	Rule   string `v:"rule"`
+	Weight int64  `v:"weight"`
+}
+
+// MatchingModel says how likely two descriptions of persons mean the same one, where
+// nobody has linked them. Weights are log₂ of odds; see package matching. It is fitted to
+// descriptions that were hashed under the cluster's key.
+type MatchingModel struct {
+	Prior   state.Decimal   `v:"prior_log2"`   // log₂ of the odds that any two descriptions are one person's
+	Certain state.Decimal   `v:"certain_log2"` // log₂ of the odds from which two are linked
+	Blocks  []string        `v:"blocks"`       // what two must agree on to be compared: field, or ~field for how it sounds; joined by +
+	Fields  []MatchingField `v:"fields"`
+}
+
+// MatchingField is what agreement on a field says.
+type MatchingField struct {
+	Field     string        `v:"field"`
+	Equal     state.Decimal `v:"equal_log2"`
+	Close     state.Decimal `v:"close_log2"`
+	Similar   state.Decimal `v:"similar_log2"`
+	SameTone  state.Decimal `v:"same_tone_log2"`
+	Different state.Decimal `v:"different_log2"`
+	Common    []CommonValue `v:"common"`
+}
+
+// CommonValue is a value that many persons share, as its keyed hash: to agree on it says
+// less.
+type CommonValue struct {
+	Hash   string        `v:"hash"` // 16 hexadecimal digits
+	Weight state.Decimal `v:"weight_log2"`
+}
+
+// ValuePolicy says what customers are worth and how they are treated. Money is in
+// millionths of the currency that prices are in.
+type ValuePolicy struct {
+	ChannelDays    int64             `v:"channel_days"`    // how long a channel class counts after its last use
+	ChannelFactors []ChannelFactor   `v:"channel_factors"` // each class more adds something, and less than the one before
+	HalfLifeDays   int64             `v:"half_life_days"`  // in which what he did is worth half
+	Worth          DeedWorth         `v:"worth"`
+	StageDays      StageDays         `v:"stage_days"`
+	TrendDays      int64             `v:"trend_days"` // that are compared with as many before them
+	Tiers          []ValueTier       `v:"tiers"`      // the lowest first
+	TierSlack      state.Decimal     `v:"tier_slack"` // share of its index that a tier may fall short of before it is lost
+	Strategies     []Strategy        `v:"strategies"` // the first that fits counts
+	Purchases      PurchaseModel     `v:"purchases"`
+	Spend          SpendModel        `v:"spend"`
+	Prices         []CategoryPricing `v:"prices"`
+}
+
+// ChannelFactor multiplies the value of who uses so many channel classes.
+type ChannelFactor struct {
+	Channels int64         `v:"channels"`
+	Factor   state.Decimal `v:"factor"`
+}
+
+// DeedWorth is what one deed is worth on its day.
+type DeedWorth struct {
+	Seen        state.Decimal `v:"seen"`   // was shown or searched for something
+	Looked      state.Decimal `v:"looked"` // a click, a view, a scan, a talk with a guide
+	Wanted      state.Decimal `v:"wanted"` // a favourite, a cart, a coupon, a question for stock
+	Visited     state.Decimal `v:"visited"`
+	Tried       state.Decimal `v:"tried"`
+	Recommended state.Decimal `v:"recommended"`    // a review, a share
+	Bought      state.Decimal `v:"bought"`         // a day on which he bought something,
+	Spent       state.Decimal `v:"share_of_spent"` // and this share of what he paid
+}
+
+// StageDays is how long evidence for a stage counts.
+type StageDays struct {
+	Aware      int64 `v:"aware"`
+	Interested int64 `v:"interested"`
+	Purchased  int64 `v:"purchased"`
+	Loyal      int64 `v:"loyal"`
+}
+
+// ValueTier is what customers get whose index is high enough.
+type ValueTier struct {
+	Tier         string        `v:"tier"`
+	From         state.Decimal `v:"from"` // the lowest index; 0 for the lowest tier
+	Entitlements []string      `v:"entitlements"`
+}
+
+// Strategy is how customers are treated. An empty list fits all.
+type Strategy struct {
+	Strategy string   `v:"strategy"`
+	Tiers    []string `v:"tiers"`
+	Stages   []string `v:"stages"`
+	Trends   []string `v:"trends"`
+}
+
+// PurchaseModel foresees how often a customer buys, after Fader, Hardie and Lee,
+// "Counting Your Customers the Easy Way" (2005). Time is in weeks. It is fitted to
+// past purchases.
+type PurchaseModel struct {
+	R        state.Decimal  `v:"r"`
+	Alpha    state.Decimal  `v:"alpha"`
+	A        state.Decimal  `v:"a"`
+	B        state.Decimal  `v:"b"`
+	Horizon  int64          `v:"horizon_weeks"` // that are foreseen
+	Expected []ExpectedDays `v:"expected"`      // by days of purchase after the first one
+}
+
+// ExpectedDays are the days of purchase to come of who has bought on so many days
+// after the first one, and is still a customer.
+type ExpectedDays struct {
+	Repeated int64           `v:"repeated"`
+	Since    []ExpectedSince `v:"since"` // by weeks since the first one
+}
+
+// ExpectedSince are the days of purchase to come so many weeks after the first one.
+type ExpectedSince struct {
+	Weeks int64         `v:"weeks"`
+	Days  state.Decimal `v:"days"`
+}
+
+// SpendModel foresees what a customer spends on a day of purchase, after Fader and
+// Hardie, "The Gamma-Gamma Model of Monetary Value" (2013).
+type SpendModel struct {
+	P     state.Decimal `v:"p"`
+	Q     state.Decimal `v:"q"`
+	Gamma state.Decimal `v:"gamma"`
+}
+
+// CategoryPricing divides a category's prices, as they are paid, into fifths: below
+// Second are those of the cheapest, from Fifth on those of the dearest.
+type CategoryPricing struct {
+	Category string        `v:"category"`
+	Second   state.Decimal `v:"second"`
+	Third    state.Decimal `v:"third"`
+	Fourth   state.Decimal `v:"fourth"`
+	Fifth    state.Decimal `v:"fifth"`
+}
+
+// ActionPolicy shapes what is done for customers: which actions there are, what
+// calls for them, and how often and when a customer may be approached.
+type ActionPolicy struct {
+	Rules      []ActionRule  `v:"rules"`
+	Caps       []ContactCap  `v:"caps"`
+	QuietFrom  string        `v:"quiet_from"`   // "21:00" where the customer is; nothing is sent to him from then
+	QuietUntil string        `v:"quiet_until"`  // until then; the same as from: there are no quiet hours
+	Timezone   string        `v:"timezone"`     // of customers of whom none is known
+	CoolDown   state.Time    `v:"cool_down_us"` // what he has bought is not offered again within it
+	NewShare   state.Decimal `v:"new_share"`    // of items offered: neither bought nor looked at before, 0 to 1
+	Nothing    state.Decimal `v:"nothing"`      // priority of doing nothing
+	HalfValue  state.Decimal `v:"half_value"`   // value index of a customer who counts one and a half times
+	Delivery   state.Time    `v:"delivery_us"`  // in which goods that are in stock somewhere are with the customer
+}
+
+// ActionRule is one thing that may be done, and for whom.
+type ActionRule struct {
+	Rule       string        `v:"rule"`       // named by what it led to
+	Action     string        `v:"action"`     // tell_guide, ship_or_hold …
+	Purpose    string        `v:"purpose"`    // marketing or service
+	On         []string      `v:"on"`         // kinds of facts that call for it
+	When       string        `v:"when"`       // a condition over trigger and customer; empty: always
+	About      string        `v:"about"`      // whose stock is looked up: "", trigger, interests, exchange or new
+	Suits      string        `v:"suits"`      // a condition over item and stock too; empty: always
+	To         string        `v:"to"`         // guide, agent or customer
+	Once       string        `v:"once"`       // what has one alert: visit, item, case, order or trigger
+	Again      state.Time    `v:"again_us"`   // after which it may have another
+	Valid      state.Time    `v:"valid_us"`   // from what called for it
+	Propensity state.Decimal `v:"propensity"` // before anything is learned, between 0 and 1
+	Context    state.Decimal `v:"context"`    // how well it fits the moment, 0 to 1
+	Lever      state.Decimal `v:"lever"`      // how much it changes what he does, 0 to 1
+	Escalation []TimeOut     `v:"escalation"` // the next superior is told after each of them
+	Say        string        `v:"say"`        // how the message begins
+	After      state.Time    `v:"after_us"`   // it is asked so much later, about what is known then
+	Warranty   bool          `v:"warranty"`   // it is asked so much before the warranty ends of what he bought, not after
+	Restocked  bool          `v:"restocked"`  // it is asked when the trigger's SKU is in stock again, and no more after that time
+}
+
+// Purposes of actions. Marketing needs consent, keeps to caps and waits until open
+// cases are solved; service is what the customer has asked for.
+const (
+	PurposeMarketing = "marketing"
+	PurposeService   = "service"
+)
+
+// What an action is about.
+const (
+	AboutTrigger   = "trigger"   // the SKU that the trigger names
+	AboutInterests = "interests" // what he is interested in, and now and then something new
+	AboutExchange  = "exchange"  // the SKU that the trigger names, at places that are open and take returns
+	AboutNew       = "new"       // what others buy in his categories, and he has not seen
+)
+
+// Who is asked to act.
+const (
+	ToGuide    = "guide"    // who serves him, else one of the location's
+	ToAgent    = "agent"    // of the customer service
+	ToCustomer = "customer" // he himself, by a medium that he allows
+)
+
+// What an action is told of once.
+const (
+	OncePerVisit   = "visit"   // a stay at one place, and each kind of trigger in it
+	OncePerItem    = "item"    // an SKU at one place
+	OncePerCase    = "case"    // a service case
+	OncePerOrder   = "order"   // an order
+	OncePerTrigger = "trigger" // the outside event
+)
+
+// TimeOut is how long somebody may leave an alert without an answer.
+type TimeOut struct {
+	After state.Time `v:"after_us"` // log time
+}
+
+// ContactCap limits how often a customer is approached, over all channels, brands
+// and guides. Days are calendar days where he is: 1 is today, 7 the last seven.
+type ContactCap struct {
+	Cap     string   `v:"cap"`     // named by what it stopped
+	Actions []string `v:"actions"` // that are counted and stopped; empty: all of marketing
+	Most    int64    `v:"most"`
+	Days    int64    `v:"days"` // at most 31
+}

@@ -67,3 +67,52 @@ type StockReleased struct {
 	Quantity int64  `v:"quantity"` // > 0
 	Document string `v:"document"`
 }
+
+// StockAsked ("stock.asked") says that somebody asked at a place for what may
+// not be there: a guide for a customer, or a customer in a web shop.
+type StockAsked struct {
+	SKU      string       `v:"sku"`
+	Location string       `v:"location"` // where it was asked for
+	Pool     string       `v:"pool"`     // empty: any of the location's
+	Quantity int64        `v:"quantity"` // 0 means 1
+	Channel  string       `v:"channel"`
+	Staff    string       `v:"staff"`
+	Customer []Identifier `v:"customer"`
+}
+
+// StockAwaited ("stock.awaited", customer → SKU) asks to be told when there are units to
+// promise again.
+type StockAwaited struct {
+	Customer string `v:"customer"`
+	Gone     bool   `v:"gone"` // he asks no more
+}
+
+// StockReturned ("stock.returned", SKU → customer) says that there are.
+type StockReturned struct {
+	SKU     string `v:"sku"`
+	Already bool   `v:"already"` // there were when he asked: he is not told again
+	Via     string `v:"via"`     // name that has passed it on
+}
+
+// StockSought ("stock.sought", customer → SKU) asks where somebody could get an
+// SKU: where he is, and nearby.
+type StockSought struct {
+	Customer string        `v:"customer"`
+	Number   int64         `v:"number"` // of the question
+	SKU      string        `v:"sku"`
+	Location string        `v:"location"` // where he is; empty: nowhere
+	Lat      state.Decimal `v:"lat"`      // distances are from here; nowhere: from the location
+	Lon      state.Decimal `v:"lon"`
+	Returns  bool          `v:"returns"` // only places that are open and take returns
+}
+
+// StockFound ("stock.found", SKU → customer) answers it.
+type StockFound struct {
+	Customer  string      `v:"customer"`
+	Number    int64       `v:"number"`
+	SKU       string      `v:"sku"`
+	Fault     string      `v:"fault"`     // code if the question could not be processed
+	Here      int64       `v:"here"`      // units to promise at the location
+	Elsewhere int64       `v:"elsewhere"` // at other places
+	Places    []StockNear `v:"places"`    // some of those, nearest first, unknown distances last
+}

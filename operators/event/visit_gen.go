@@ -5,18 +5,6 @@ package event
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
-func (x *PlaceServed) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Bool("rejected", &x.Rejected)
-}
-
-// Visit lists the fields of x.
-func (x *Acceptance) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Decimal("probability", &x.Probability)
-}
-
-// Visit lists the fields of x.
 func (x *ActionAsked) Visit(v state.Visitor) {
 	state.VisitStruct(v, "trigger", &x.Trigger)
 	state.VisitStrings(v, "causes", &x.Causes)
@@ -160,21 +148,93 @@ func (x *Propensity) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *ItemSold) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Int("units", &x.Units)
+func (x *CustomerSucceeded) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+	v.String("former", &x.Former)
+	v.Bool("split", &x.Split)
+	v.Int("version", &x.Version)
 }
 
 // Visit lists the fields of x.
-func (x *Bestsellers) Visit(v state.Visitor) {
-	v.String("category", &x.Category)
-	state.VisitStructs(v, "items", &x.Items)
+func (x *ContactsAsked) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+	v.Int("version", &x.Version)
 }
 
 // Visit lists the fields of x.
-func (x *Seller) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Decimal("units", &x.Units)
+func (x *ContactsHanded) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+	v.Int("version", &x.Version)
+	v.Bool("last", &x.Last)
+	state.VisitStructs(v, "contacts", &x.Contacts)
+	state.VisitStructs(v, "causes", &x.Causes)
+	state.VisitStructs(v, "awaited", &x.Awaited)
+	state.VisitStructs(v, "reminders", &x.Reminders)
+	v.String("zone", &x.Zone)
+	if v.Level() >= 2 {
+		v.Bool("idle", &x.Idle)
+	}
+	if v.Level() >= 2 {
+		v.Bool("active", &x.Active)
+	}
+}
+
+// Visit lists the fields of x.
+func (x *Contact) Visit(v state.Visitor) {
+	v.String("alert", &x.Alert)
+	v.String("action", &x.Action)
+	v.Bool("marketing", &x.Marketing)
+	v.Time("time", &x.Time)
+}
+
+// Visit lists the fields of x.
+func (x *ToldCause) Visit(v state.Visitor) {
+	v.String("cause", &x.Cause)
+	v.Time("time", &x.Time)
+}
+
+// Visit lists the fields of x.
+func (x *Awaited) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+	v.Int("version", &x.Version)
+}
+
+// Visit lists the fields of x.
+func (x *OffersEnded) Visit(v state.Visitor) {
+	v.String("reason", &x.Reason)
+	state.VisitStrings(v, "skus", &x.SKUs)
+	v.String("case", &x.Case)
+	state.VisitStructs(v, "consents", &x.Consents)
+	state.VisitStrings(v, "causes", &x.Causes)
+	state.VisitStrings(v, "names", &x.Names)
+}
+
+// Visit lists the fields of x.
+func (x *TagRead) Visit(v state.Visitor) {
+	v.String("epc", &x.EPC)
+	v.String("reader", &x.Reader)
+	v.Int("antenna", &x.Antenna)
+	v.Decimal("rssi_dbm", &x.RSSI)
+	v.Time("first_seen", &x.FirstSeen)
+	v.Time("last_seen", &x.LastSeen)
+	v.Int("count", &x.Count)
+}
+
+// Visit lists the fields of x.
+func (x *BeaconPing) Visit(v state.Visitor) {
+	v.String("device", &x.Device)
+	state.VisitStruct(v, "beacon", &x.Beacon)
+	v.Decimal("rssi_dbm", &x.RSSI)
+	v.Decimal("tx_power_dbm", &x.TxPower)
+}
+
+// Visit lists the fields of x.
+func (x *BeaconSignal) Visit(v state.Visitor) {
+	v.String("uuid", &x.UUID)
+	v.Int("major", &x.Major)
+	v.Int("minor", &x.Minor)
+	v.String("namespace", &x.Namespace)
+	v.String("instance", &x.Instance)
 }
 
 // Visit lists the fields of x.
@@ -194,6 +254,208 @@ func (x *Click) Visit(v state.Visitor) {
 	v.Int("found", &x.Found)
 	v.Int("score", &x.Score)
 	v.String("url", &x.URL)
+}
+
+// Visit lists the fields of x.
+func (x *StaffAssisted) Visit(v state.Visitor) {
+	v.String("staff", &x.Staff)
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("sku", &x.SKU)
+	v.String("kind", &x.Kind)
+	v.String("reason", &x.Reason)
+}
+
+// Visit lists the fields of x.
+func (x *CodeScanned) Visit(v state.Visitor) {
+	v.String("code", &x.Code)
+	state.VisitStructs(v, "customer", &x.Customer)
+	state.VisitStructs(v, "referrer", &x.Referrer)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("zone", &x.Zone)
+	v.String("staff", &x.Staff)
+	v.String("campaign", &x.Campaign)
+	v.String("sku", &x.SKU)
+}
+
+// Visit lists the fields of x.
+func (x *AdShown) Visit(v state.Visitor) {
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("channel", &x.Channel)
+	v.String("medium", &x.Medium)
+	v.String("platform", &x.Platform)
+	v.String("campaign", &x.Campaign)
+	v.String("brand", &x.Brand)
+	v.String("sku", &x.SKU)
+	v.String("location", &x.Location)
+	v.Bool("clicked", &x.Clicked)
+}
+
+// Visit lists the fields of x.
+func (x *FeedbackGiven) Visit(v state.Visitor) {
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("region", &x.Region)
+	v.String("staff", &x.Staff)
+	v.String("order", &x.Order)
+	v.String("sku", &x.SKU)
+	v.String("kind", &x.Kind)
+	v.String("reason", &x.Reason)
+	v.Int("score", &x.Score)
+}
+
+// Visit lists the fields of x.
+func (x *CouponClaimed) Visit(v state.Visitor) {
+	v.String("campaign", &x.Campaign)
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("district", &x.District)
+}
+
+// Visit lists the fields of x.
+func (x *CouponRedeemed) Visit(v state.Visitor) {
+	v.String("code", &x.Code)
+	v.String("campaign", &x.Campaign)
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("staff", &x.Staff)
+	v.String("order", &x.Order)
+	v.String("receipt", &x.Receipt)
+}
+
+// Visit lists the fields of x.
+func (x *AlertAcknowledged) Visit(v state.Visitor) {
+	v.String("alert", &x.Alert)
+	v.String("staff", &x.Staff)
+	v.String("reason", &x.Reason)
+}
+
+// Visit lists the fields of x.
+func (x *AlertOutcome) Visit(v state.Visitor) {
+	v.String("alert", &x.Alert)
+	v.String("staff", &x.Staff)
+	v.String("outcome", &x.Outcome)
+	v.String("order", &x.Order)
+	v.String("receipt", &x.Receipt)
+	v.String("sku", &x.SKU)
+	v.String("reason", &x.Reason)
+}
+
+// Visit lists the fields of x.
+func (x *ServiceContacted) Visit(v state.Visitor) {
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("medium", &x.Medium)
+	v.String("kind", &x.Kind)
+	v.String("case", &x.Case)
+	v.String("order", &x.Order)
+	v.String("sku", &x.SKU)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("skill", &x.Skill)
+	v.Bool("person", &x.Person)
+}
+
+// Visit lists the fields of x.
+func (x *ServiceResolved) Visit(v state.Visitor) {
+	v.String("case", &x.Case)
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("staff", &x.Staff)
+	v.String("order", &x.Order)
+	v.String("outcome", &x.Outcome)
+	v.String("reason", &x.Reason)
+}
+
+// Visit lists the fields of x.
+func (x *AgentStatus) Visit(v state.Visitor) {
+	v.String("staff", &x.Staff)
+	v.Bool("available", &x.Available)
+	v.Bool("suspended", &x.Suspended)
+	v.Int("capacity", &x.Capacity)
+	state.VisitStrings(v, "skills", &x.Skills)
+	v.String("reason", &x.Reason)
+}
+
+// Visit lists the fields of x.
+func (x *SocialPosted) Visit(v state.Visitor) {
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("platform", &x.Platform)
+	v.String("post", &x.Post)
+	v.String("kind", &x.Kind)
+	v.String("reason", &x.Reason)
+	v.String("brand", &x.Brand)
+	v.String("sku", &x.SKU)
+	v.String("order", &x.Order)
+	v.String("location", &x.Location)
+}
+
+// Visit lists the fields of x.
+func (x *SocialFollowed) Visit(v state.Visitor) {
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("platform", &x.Platform)
+	v.String("brand", &x.Brand)
+	v.Bool("ended", &x.Ended)
+}
+
+// Visit lists the fields of x.
+func (x *SocialShared) Visit(v state.Visitor) {
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("platform", &x.Platform)
+	v.String("post", &x.Post)
+	v.String("brand", &x.Brand)
+	v.String("sku", &x.SKU)
+	v.String("campaign", &x.Campaign)
+	v.String("url", &x.URL)
+}
+
+// Visit lists the fields of x.
+func (x *Fact) Visit(v state.Visitor) {
+	v.String("kind", &x.Kind)
+	v.Time("time", &x.Time)
+	v.Time("until", &x.Until)
+	v.String("source", &x.Source)
+	v.String("id", &x.ID)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("zone", &x.Zone)
+	v.String("district", &x.District)
+	v.String("sku", &x.SKU)
+	v.String("brand", &x.Brand)
+	v.String("category", &x.Category)
+	v.Int("quantity", &x.Quantity)
+	v.Decimal("amount", &x.Amount)
+	v.String("currency", &x.Currency)
+	v.String("staff", &x.Staff)
+	v.String("order", &x.Order)
+	v.String("receipt", &x.Receipt)
+	v.String("case", &x.Case)
+	v.String("campaign", &x.Campaign)
+	v.String("medium", &x.Medium)
+	v.String("query", &x.Query)
+	v.String("reason", &x.Reason)
+	v.Int("score", &x.Score)
+	state.VisitOptional(v, "destination", &x.Destination)
+	state.VisitStructs(v, "items", &x.Items)
+	v.Time("ordered", &x.Ordered)
+}
+
+// Visit lists the fields of x.
+func (x *FactItem) Visit(v state.Visitor) {
+	v.String("sku", &x.SKU)
+	v.String("brand", &x.Brand)
+	v.String("category", &x.Category)
+	v.Int("quantity", &x.Quantity)
+	v.Decimal("amount", &x.Amount)
+}
+
+// Visit lists the fields of x.
+func (x *PersonTold) Visit(v state.Visitor) {
+	state.VisitStructs(v, "identifiers", &x.Identifiers)
+	state.VisitStruct(v, "fact", &x.Fact)
 }
 
 // Visit lists the fields of x.
@@ -298,155 +560,25 @@ func (x *Consent) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *AllocationDecided) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	state.VisitStructs(v, "lines", &x.Lines)
-	state.VisitStruct(v, "origin", &x.Origin)
-	state.VisitStruct(v, "cost", &x.Cost)
-	v.String("because", &x.Because)
-	v.Int("candidates", &x.Candidate)
-	state.VisitStruct(v, "policy", &x.Policy)
+func (x *BrandStage) Visit(v state.Visitor) {
+	v.String("brand", &x.Brand)
+	v.String("stage", &x.Stage)
 }
 
 // Visit lists the fields of x.
-func (x *DecidedLine) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	v.Int("quantity", &x.Quantity)
-	v.String("outcome", &x.Outcome)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "parts", &x.Parts)
+func (x *Taste) Visit(v state.Visitor) {
+	v.String("category", &x.Category)
+	v.Decimal("price_tier", &x.PriceTier)
+	state.VisitStructs(v, "attributes", &x.Attributes)
 }
 
 // Visit lists the fields of x.
-func (x *Part) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-}
-
-// Visit lists the fields of x.
-func (x *Origin) Visit(v state.Visitor) {
+func (x *Touch) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+	v.String("kind", &x.Kind)
 	v.String("channel", &x.Channel)
 	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-}
-
-// Visit lists the fields of x.
-func (x *Cost) Visit(v state.Visitor) {
-	v.String("currency", &x.Currency)
-	v.Decimal("total", &x.Total)
-	state.VisitStruct(v, "terms", &x.Terms)
-}
-
-// Visit lists the fields of x.
-func (x *CostTerms) Visit(v state.Visitor) {
-	v.Decimal("shipping", &x.Shipping)
-	v.Decimal("handling", &x.Handling)
-	v.Decimal("split", &x.Split)
-	v.Decimal("capacity", &x.Capacity)
-	v.Decimal("opportunity", &x.Opportunity)
-	v.Decimal("markdown", &x.Markdown)
-	v.Decimal("acceptance", &x.Acceptance)
-	v.Decimal("rules", &x.Rules)
-}
-
-// Visit lists the fields of x.
-func (x *PolicyRef) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.Int("version", &x.Version)
-}
-
-// Visit lists the fields of x.
-func (x *AllocationReleased) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *ReleasedLine) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	state.VisitStructs(v, "parts", &x.Parts)
-}
-
-// Visit lists the fields of x.
-func (x *StockLevel) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("reserved", &x.Reserved)
-	v.Int("withheld", &x.Withheld)
-	v.Int("in_transit", &x.InTransit)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("atp", &x.ATP)
-	v.Decimal("confidence", &x.Confidence)
-}
-
-// Visit lists the fields of x.
-func (x *StockAlert) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("expected", &x.Expected)
-	v.Int("found", &x.Found)
-	v.String("document", &x.Document)
-	v.Int("here", &x.Here)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("elsewhere", &x.Elsewhere)
-	state.VisitStructs(v, "places", &x.Places)
-	v.String("staff", &x.Staff)
-}
-
-// Visit lists the fields of x.
-func (x *StockThere) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("atp", &x.ATP)
-}
-
-// Visit lists the fields of x.
-func (x *IdentityDescribed) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	state.VisitStructs(v, "fields", &x.Fields)
-}
-
-// Visit lists the fields of x.
-func (x *DescribedField) Visit(v state.Visitor) {
-	v.String("field", &x.Field)
-	v.String("text", &x.Text)
-}
-
-// Visit lists the fields of x.
-func (x *CandidateTold) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
-	v.String("name", &x.Name)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.Time("time", &x.Time)
-	state.VisitStructs(v, "fields", &x.Fields)
-	v.Bool("erased", &x.Erased)
-	v.Int("policy", &x.Policy)
-}
-
-// Visit lists the fields of x.
-func (x *PairMatched) Visit(v state.Visitor) {
-	v.String("block", &x.Block)
-	v.String("other", &x.Other)
-	v.String("name", &x.Name)
-	state.VisitOptional(v, "evidence", &x.Evidence)
-	v.Bool("certain", &x.Certain)
-}
-
-// Visit lists the fields of x.
-func (x *Likeness) Visit(v state.Visitor) {
-	v.String("other", &x.Other)
-	v.String("name", &x.Name)
+	v.String("campaign", &x.Campaign)
 }
 
 // Visit lists the fields of x.
@@ -647,93 +779,42 @@ func (x *SubjectErased) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *StaffAssisted) Visit(v state.Visitor) {
-	v.String("staff", &x.Staff)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("sku", &x.SKU)
-	v.String("kind", &x.Kind)
-	v.String("reason", &x.Reason)
+func (x *IdentityDescribed) Visit(v state.Visitor) {
+	state.VisitStructs(v, "identifiers", &x.Identifiers)
+	state.VisitStructs(v, "fields", &x.Fields)
 }
 
 // Visit lists the fields of x.
-func (x *CodeScanned) Visit(v state.Visitor) {
-	v.String("code", &x.Code)
-	state.VisitStructs(v, "customer", &x.Customer)
-	state.VisitStructs(v, "referrer", &x.Referrer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("staff", &x.Staff)
-	v.String("campaign", &x.Campaign)
-	v.String("sku", &x.SKU)
+func (x *DescribedField) Visit(v state.Visitor) {
+	v.String("field", &x.Field)
+	v.String("text", &x.Text)
 }
 
 // Visit lists the fields of x.
-func (x *AdShown) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("medium", &x.Medium)
-	v.String("platform", &x.Platform)
-	v.String("campaign", &x.Campaign)
-	v.String("brand", &x.Brand)
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.Bool("clicked", &x.Clicked)
+func (x *CandidateTold) Visit(v state.Visitor) {
+	v.String("identifier", &x.Identifier)
+	v.String("name", &x.Name)
+	v.String("source", &x.Source)
+	v.String("id", &x.ID)
+	v.Time("time", &x.Time)
+	state.VisitStructs(v, "fields", &x.Fields)
+	v.Bool("erased", &x.Erased)
+	v.Int("policy", &x.Policy)
 }
 
 // Visit lists the fields of x.
-func (x *FeedbackGiven) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("region", &x.Region)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("sku", &x.SKU)
-	v.String("kind", &x.Kind)
-	v.String("reason", &x.Reason)
-	v.Int("score", &x.Score)
+func (x *PairMatched) Visit(v state.Visitor) {
+	v.String("block", &x.Block)
+	v.String("other", &x.Other)
+	v.String("name", &x.Name)
+	state.VisitOptional(v, "evidence", &x.Evidence)
+	v.Bool("certain", &x.Certain)
 }
 
 // Visit lists the fields of x.
-func (x *CouponClaimed) Visit(v state.Visitor) {
-	v.String("campaign", &x.Campaign)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("district", &x.District)
-}
-
-// Visit lists the fields of x.
-func (x *CouponRedeemed) Visit(v state.Visitor) {
-	v.String("code", &x.Code)
-	v.String("campaign", &x.Campaign)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("receipt", &x.Receipt)
-}
-
-// Visit lists the fields of x.
-func (x *AlertAcknowledged) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("staff", &x.Staff)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *AlertOutcome) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("staff", &x.Staff)
-	v.String("outcome", &x.Outcome)
-	v.String("order", &x.Order)
-	v.String("receipt", &x.Receipt)
-	v.String("sku", &x.SKU)
-	v.String("reason", &x.Reason)
+func (x *Likeness) Visit(v state.Visitor) {
+	v.String("other", &x.Other)
+	v.String("name", &x.Name)
 }
 
 // Visit lists the fields of x.
@@ -904,49 +985,158 @@ func (x *ReturnReceived) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *Fact) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.Time("time", &x.Time)
-	v.Time("until", &x.Until)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
+func (x *SaleCompleted) Visit(v state.Visitor) {
+	v.String("receipt", &x.Receipt)
 	v.String("channel", &x.Channel)
 	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("district", &x.District)
-	v.String("sku", &x.SKU)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
-	v.Int("quantity", &x.Quantity)
-	v.Decimal("amount", &x.Amount)
-	v.String("currency", &x.Currency)
+	v.String("pool", &x.Pool)
 	v.String("staff", &x.Staff)
+	v.String("currency", &x.Currency)
+	state.VisitStructs(v, "customer", &x.Customer)
+	v.String("payment_token", &x.PaymentToken)
+	state.VisitStructs(v, "lines", &x.Lines)
+}
+
+// Visit lists the fields of x.
+func (x *AllocationDecided) Visit(v state.Visitor) {
 	v.String("order", &x.Order)
-	v.String("receipt", &x.Receipt)
-	v.String("case", &x.Case)
-	v.String("campaign", &x.Campaign)
-	v.String("medium", &x.Medium)
-	v.String("query", &x.Query)
-	v.String("reason", &x.Reason)
-	v.Int("score", &x.Score)
-	state.VisitOptional(v, "destination", &x.Destination)
-	state.VisitStructs(v, "items", &x.Items)
-	v.Time("ordered", &x.Ordered)
+	v.Int("attempt", &x.Attempt)
+	state.VisitStructs(v, "lines", &x.Lines)
+	state.VisitStruct(v, "origin", &x.Origin)
+	state.VisitStruct(v, "cost", &x.Cost)
+	v.String("because", &x.Because)
+	v.Int("candidates", &x.Candidate)
+	state.VisitStruct(v, "policy", &x.Policy)
 }
 
 // Visit lists the fields of x.
-func (x *FactItem) Visit(v state.Visitor) {
+func (x *DecidedLine) Visit(v state.Visitor) {
+	v.Int("line", &x.Line)
 	v.String("sku", &x.SKU)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
 	v.Int("quantity", &x.Quantity)
-	v.Decimal("amount", &x.Amount)
+	v.String("outcome", &x.Outcome)
+	v.String("reason", &x.Reason)
+	state.VisitStructs(v, "parts", &x.Parts)
 }
 
 // Visit lists the fields of x.
-func (x *PersonTold) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	state.VisitStruct(v, "fact", &x.Fact)
+func (x *Part) Visit(v state.Visitor) {
+	v.String("location", &x.Location)
+	v.String("pool", &x.Pool)
+	v.Int("quantity", &x.Quantity)
+}
+
+// Visit lists the fields of x.
+func (x *Origin) Visit(v state.Visitor) {
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.String("staff", &x.Staff)
+}
+
+// Visit lists the fields of x.
+func (x *Cost) Visit(v state.Visitor) {
+	v.String("currency", &x.Currency)
+	v.Decimal("total", &x.Total)
+	state.VisitStruct(v, "terms", &x.Terms)
+}
+
+// Visit lists the fields of x.
+func (x *CostTerms) Visit(v state.Visitor) {
+	v.Decimal("shipping", &x.Shipping)
+	v.Decimal("handling", &x.Handling)
+	v.Decimal("split", &x.Split)
+	v.Decimal("capacity", &x.Capacity)
+	v.Decimal("opportunity", &x.Opportunity)
+	v.Decimal("markdown", &x.Markdown)
+	v.Decimal("acceptance", &x.Acceptance)
+	v.Decimal("rules", &x.Rules)
+}
+
+// Visit lists the fields of x.
+func (x *PolicyRef) Visit(v state.Visitor) {
+	v.String("name", &x.Name)
+	v.Int("version", &x.Version)
+}
+
+// Visit lists the fields of x.
+func (x *AllocationReleased) Visit(v state.Visitor) {
+	v.String("order", &x.Order)
+	v.Int("attempt", &x.Attempt)
+	v.String("reason", &x.Reason)
+	state.VisitStructs(v, "lines", &x.Lines)
+}
+
+// Visit lists the fields of x.
+func (x *ReleasedLine) Visit(v state.Visitor) {
+	v.Int("line", &x.Line)
+	v.String("sku", &x.SKU)
+	state.VisitStructs(v, "parts", &x.Parts)
+}
+
+// Visit lists the fields of x.
+func (x *StockLevel) Visit(v state.Visitor) {
+	v.String("sku", &x.SKU)
+	v.String("location", &x.Location)
+	v.String("pool", &x.Pool)
+	v.Int("on_hand", &x.OnHand)
+	v.Int("reserved", &x.Reserved)
+	v.Int("withheld", &x.Withheld)
+	v.Int("in_transit", &x.InTransit)
+	v.Int("safety_stock", &x.SafetyStock)
+	v.Int("atp", &x.ATP)
+	v.Decimal("confidence", &x.Confidence)
+}
+
+// Visit lists the fields of x.
+func (x *StockAlert) Visit(v state.Visitor) {
+	v.String("kind", &x.Kind)
+	v.String("sku", &x.SKU)
+	v.String("location", &x.Location)
+	v.String("pool", &x.Pool)
+	v.Int("expected", &x.Expected)
+	v.Int("found", &x.Found)
+	v.String("document", &x.Document)
+	v.Int("here", &x.Here)
+	v.Int("safety_stock", &x.SafetyStock)
+	v.Int("elsewhere", &x.Elsewhere)
+	state.VisitStructs(v, "places", &x.Places)
+	v.String("staff", &x.Staff)
+}
+
+// Visit lists the fields of x.
+func (x *StockThere) Visit(v state.Visitor) {
+	v.String("location", &x.Location)
+	v.String("pool", &x.Pool)
+	v.Int("atp", &x.ATP)
+}
+
+// Visit lists the fields of x.
+func (x *ShadowCompared) Visit(v state.Visitor) {
+	v.String("name", &x.Name)
+	v.String("order", &x.Order)
+	v.Int("attempt", &x.Attempt)
+	v.Time("time", &x.Time)
+	v.Int("version", &x.Version)
+	v.Int("shadow", &x.Shadow)
+	v.Bool("same", &x.Same)
+	v.Int("wanted", &x.Wanted)
+	state.VisitStruct(v, "chosen", &x.Chosen)
+	state.VisitStruct(v, "instead", &x.Instead)
+}
+
+// Visit lists the fields of x.
+func (x *Choice) Visit(v state.Visitor) {
+	v.Int("filled", &x.Filled)
+	v.Decimal("cost", &x.Cost)
+	state.VisitStrings(v, "from", &x.From)
+	state.VisitStrings(v, "rules", &x.Rules)
+}
+
+// Visit lists the fields of x.
+func (x *RequestMade) Visit(v state.Visitor) {
+	v.String("key", &x.Key)
+	v.String("content", &x.Content)
+	v.Bool("withdrawn", &x.Withdrawn)
 }
 
 // Visit lists the fields of x.
@@ -1018,56 +1208,6 @@ func (x *OwnerRule) Visit(v state.Visitor) {
 	v.String("rule", &x.Rule)
 	v.String("owner", &x.Owner)
 	state.VisitStrings(v, "channels", &x.Channels)
-}
-
-// Visit lists the fields of x.
-func (x *ActionPolicy) Visit(v state.Visitor) {
-	state.VisitStructs(v, "rules", &x.Rules)
-	state.VisitStructs(v, "caps", &x.Caps)
-	v.String("quiet_from", &x.QuietFrom)
-	v.String("quiet_until", &x.QuietUntil)
-	v.String("timezone", &x.Timezone)
-	v.Time("cool_down_us", &x.CoolDown)
-	v.Decimal("new_share", &x.NewShare)
-	v.Decimal("nothing", &x.Nothing)
-	v.Decimal("half_value", &x.HalfValue)
-	v.Time("delivery_us", &x.Delivery)
-}
-
-// Visit lists the fields of x.
-func (x *ActionRule) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.String("action", &x.Action)
-	v.String("purpose", &x.Purpose)
-	state.VisitStrings(v, "on", &x.On)
-	v.String("when", &x.When)
-	v.String("about", &x.About)
-	v.String("suits", &x.Suits)
-	v.String("to", &x.To)
-	v.String("once", &x.Once)
-	v.Time("again_us", &x.Again)
-	v.Time("valid_us", &x.Valid)
-	v.Decimal("propensity", &x.Propensity)
-	v.Decimal("context", &x.Context)
-	v.Decimal("lever", &x.Lever)
-	state.VisitStructs(v, "escalation", &x.Escalation)
-	v.String("say", &x.Say)
-	v.Time("after_us", &x.After)
-	v.Bool("warranty", &x.Warranty)
-	v.Bool("restocked", &x.Restocked)
-}
-
-// Visit lists the fields of x.
-func (x *TimeOut) Visit(v state.Visitor) {
-	v.Time("after_us", &x.After)
-}
-
-// Visit lists the fields of x.
-func (x *ContactCap) Visit(v state.Visitor) {
-	v.String("cap", &x.Cap)
-	state.VisitStrings(v, "actions", &x.Actions)
-	v.Int("most", &x.Most)
-	v.Int("days", &x.Days)
 }
 
 // Visit lists the fields of x.
@@ -1218,25 +1358,83 @@ func (x *CategoryPricing) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *BrandStage) Visit(v state.Visitor) {
-	v.String("brand", &x.Brand)
-	v.String("stage", &x.Stage)
+func (x *ActionPolicy) Visit(v state.Visitor) {
+	state.VisitStructs(v, "rules", &x.Rules)
+	state.VisitStructs(v, "caps", &x.Caps)
+	v.String("quiet_from", &x.QuietFrom)
+	v.String("quiet_until", &x.QuietUntil)
+	v.String("timezone", &x.Timezone)
+	v.Time("cool_down_us", &x.CoolDown)
+	v.Decimal("new_share", &x.NewShare)
+	v.Decimal("nothing", &x.Nothing)
+	v.Decimal("half_value", &x.HalfValue)
+	v.Time("delivery_us", &x.Delivery)
 }
 
 // Visit lists the fields of x.
-func (x *Taste) Visit(v state.Visitor) {
-	v.String("category", &x.Category)
-	v.Decimal("price_tier", &x.PriceTier)
-	state.VisitStructs(v, "attributes", &x.Attributes)
+func (x *ActionRule) Visit(v state.Visitor) {
+	v.String("rule", &x.Rule)
+	v.String("action", &x.Action)
+	v.String("purpose", &x.Purpose)
+	state.VisitStrings(v, "on", &x.On)
+	v.String("when", &x.When)
+	v.String("about", &x.About)
+	v.String("suits", &x.Suits)
+	v.String("to", &x.To)
+	v.String("once", &x.Once)
+	v.Time("again_us", &x.Again)
+	v.Time("valid_us", &x.Valid)
+	v.Decimal("propensity", &x.Propensity)
+	v.Decimal("context", &x.Context)
+	v.Decimal("lever", &x.Lever)
+	state.VisitStructs(v, "escalation", &x.Escalation)
+	v.String("say", &x.Say)
+	v.Time("after_us", &x.After)
+	v.Bool("warranty", &x.Warranty)
+	v.Bool("restocked", &x.Restocked)
 }
 
 // Visit lists the fields of x.
-func (x *Touch) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.String("kind", &x.Kind)
-	v.String("channel", &x.Channel)
+func (x *TimeOut) Visit(v state.Visitor) {
+	v.Time("after_us", &x.After)
+}
+
+// Visit lists the fields of x.
+func (x *ContactCap) Visit(v state.Visitor) {
+	v.String("cap", &x.Cap)
+	state.VisitStrings(v, "actions", &x.Actions)
+	v.Int("most", &x.Most)
+	v.Int("days", &x.Days)
+}
+
+// Visit lists the fields of x.
+func (x *PlaceServed) Visit(v state.Visitor) {
 	v.String("location", &x.Location)
-	v.String("campaign", &x.Campaign)
+	v.Bool("rejected", &x.Rejected)
+}
+
+// Visit lists the fields of x.
+func (x *Acceptance) Visit(v state.Visitor) {
+	v.String("location", &x.Location)
+	v.Decimal("probability", &x.Probability)
+}
+
+// Visit lists the fields of x.
+func (x *ItemSold) Visit(v state.Visitor) {
+	v.String("sku", &x.SKU)
+	v.Int("units", &x.Units)
+}
+
+// Visit lists the fields of x.
+func (x *Bestsellers) Visit(v state.Visitor) {
+	v.String("category", &x.Category)
+	state.VisitStructs(v, "items", &x.Items)
+}
+
+// Visit lists the fields of x.
+func (x *Seller) Visit(v state.Visitor) {
+	v.String("sku", &x.SKU)
+	v.Decimal("units", &x.Units)
 }
 
 // Visit lists the fields of x.
@@ -1310,152 +1508,69 @@ func (x *Staff) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *RequestMade) Visit(v state.Visitor) {
-	v.String("key", &x.Key)
-	v.String("content", &x.Content)
-	v.Bool("withdrawn", &x.Withdrawn)
-}
-
-// Visit lists the fields of x.
-func (x *StockAwaited) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Bool("gone", &x.Gone)
-}
-
-// Visit lists the fields of x.
-func (x *StockReturned) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Bool("already", &x.Already)
-	v.String("via", &x.Via)
-}
-
-// Visit lists the fields of x.
-func (x *SaleCompleted) Visit(v state.Visitor) {
-	v.String("receipt", &x.Receipt)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.String("staff", &x.Staff)
-	v.String("currency", &x.Currency)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("payment_token", &x.PaymentToken)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *ServiceContacted) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("medium", &x.Medium)
-	v.String("kind", &x.Kind)
-	v.String("case", &x.Case)
-	v.String("order", &x.Order)
-	v.String("sku", &x.SKU)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("skill", &x.Skill)
-	v.Bool("person", &x.Person)
-}
-
-// Visit lists the fields of x.
-func (x *ServiceResolved) Visit(v state.Visitor) {
-	v.String("case", &x.Case)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("outcome", &x.Outcome)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *AgentStatus) Visit(v state.Visitor) {
-	v.String("staff", &x.Staff)
-	v.Bool("available", &x.Available)
-	v.Bool("suspended", &x.Suspended)
-	v.Int("capacity", &x.Capacity)
-	state.VisitStrings(v, "skills", &x.Skills)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *SocialPosted) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("platform", &x.Platform)
-	v.String("post", &x.Post)
-	v.String("kind", &x.Kind)
-	v.String("reason", &x.Reason)
-	v.String("brand", &x.Brand)
-	v.String("sku", &x.SKU)
-	v.String("order", &x.Order)
-	v.String("location", &x.Location)
-}
-
-// Visit lists the fields of x.
-func (x *SocialFollowed) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("platform", &x.Platform)
-	v.String("brand", &x.Brand)
-	v.Bool("ended", &x.Ended)
-}
-
-// Visit lists the fields of x.
-func (x *SocialShared) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("platform", &x.Platform)
-	v.String("post", &x.Post)
-	v.String("brand", &x.Brand)
-	v.String("sku", &x.SKU)
-	v.String("campaign", &x.Campaign)
-	v.String("url", &x.URL)
-}
-
-// Visit lists the fields of x.
-func (x *ShadowCompared) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Time("time", &x.Time)
-	v.Int("version", &x.Version)
-	v.Int("shadow", &x.Shadow)
-	v.Bool("same", &x.Same)
-	v.Int("wanted", &x.Wanted)
-	state.VisitStruct(v, "chosen", &x.Chosen)
-	state.VisitStruct(v, "instead", &x.Instead)
-}
-
-// Visit lists the fields of x.
-func (x *Choice) Visit(v state.Visitor) {
-	v.Int("filled", &x.Filled)
-	v.Decimal("cost", &x.Cost)
-	state.VisitStrings(v, "from", &x.From)
-	state.VisitStrings(v, "rules", &x.Rules)
-}
-
-// Visit lists the fields of x.
-func (x *TagRead) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
+func (x *Reader) Visit(v state.Visitor) {
 	v.String("reader", &x.Reader)
 	v.Int("antenna", &x.Antenna)
-	v.Decimal("rssi_dbm", &x.RSSI)
-	v.Time("first_seen", &x.FirstSeen)
-	v.Time("last_seen", &x.LastSeen)
-	v.Int("count", &x.Count)
+	v.String("location", &x.Location)
+	v.String("zone", &x.Zone)
+	v.String("role", &x.Role)
+	v.Bool("deleted", &x.Deleted)
 }
 
 // Visit lists the fields of x.
-func (x *BeaconPing) Visit(v state.Visitor) {
-	v.String("device", &x.Device)
-	state.VisitStruct(v, "beacon", &x.Beacon)
-	v.Decimal("rssi_dbm", &x.RSSI)
-	v.Decimal("tx_power_dbm", &x.TxPower)
+func (x *Beacon) Visit(v state.Visitor) {
+	v.String("beacon", &x.Beacon)
+	v.String("location", &x.Location)
+	v.String("zone", &x.Zone)
+	v.String("district", &x.District)
+	v.Bool("deleted", &x.Deleted)
+	v.Decimal("enter_dbm", &x.Enter)
+	v.Decimal("exit_dbm", &x.Exit)
 }
 
 // Visit lists the fields of x.
-func (x *BeaconSignal) Visit(v state.Visitor) {
-	v.String("uuid", &x.UUID)
-	v.Int("major", &x.Major)
-	v.Int("minor", &x.Minor)
-	v.String("namespace", &x.Namespace)
-	v.String("instance", &x.Instance)
+func (x *Survey) Visit(v state.Visitor) {
+	v.String("location", &x.Location)
+	state.VisitStructs(v, "spots", &x.Spots)
+	v.Bool("deleted", &x.Deleted)
+}
+
+// Visit lists the fields of x.
+func (x *SurveySpot) Visit(v state.Visitor) {
+	v.String("zone", &x.Zone)
+	state.VisitStructs(v, "heard", &x.Heard)
+}
+
+// Visit lists the fields of x.
+func (x *BeaconHeard) Visit(v state.Visitor) {
+	v.String("beacon", &x.Beacon)
+	v.Decimal("rssi_dbm", &x.RSSI)
+}
+
+// Visit lists the fields of x.
+func (x *District) Visit(v state.Visitor) {
+	v.String("district", &x.District)
+	v.String("name", &x.Name)
+	v.String("region", &x.Region)
+	v.String("city", &x.City)
+	v.Decimal("lat", &x.Lat)
+	v.Decimal("lon", &x.Lon)
+	v.Int("radius_m", &x.Radius)
+	v.Bool("deleted", &x.Deleted)
+}
+
+// Visit lists the fields of x.
+func (x *Campaign) Visit(v state.Visitor) {
+	v.String("campaign", &x.Campaign)
+	v.String("name", &x.Name)
+	state.VisitStrings(v, "brands", &x.Brands)
+	state.VisitStrings(v, "locations", &x.Locations)
+	state.VisitStrings(v, "districts", &x.Districts)
+	v.Time("from", &x.From)
+	v.Time("until", &x.Until)
+	v.Int("budget", &x.Budget)
+	v.Int("per_person", &x.PerPerson)
+	v.Bool("deleted", &x.Deleted)
 }
 
 // Visit lists the fields of x.
@@ -1529,6 +1644,19 @@ func (x *StockAsked) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *StockAwaited) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+	v.Bool("gone", &x.Gone)
+}
+
+// Visit lists the fields of x.
+func (x *StockReturned) Visit(v state.Visitor) {
+	v.String("sku", &x.SKU)
+	v.Bool("already", &x.Already)
+	v.String("via", &x.Via)
+}
+
+// Visit lists the fields of x.
 func (x *StockSought) Visit(v state.Visitor) {
 	v.String("customer", &x.Customer)
 	v.Int("number", &x.Number)
@@ -1548,132 +1676,4 @@ func (x *StockFound) Visit(v state.Visitor) {
 	v.Int("here", &x.Here)
 	v.Int("elsewhere", &x.Elsewhere)
 	state.VisitStructs(v, "places", &x.Places)
-}
-
-// Visit lists the fields of x.
-func (x *CustomerSucceeded) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("former", &x.Former)
-	v.Bool("split", &x.Split)
-	v.Int("version", &x.Version)
-}
-
-// Visit lists the fields of x.
-func (x *ContactsAsked) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("version", &x.Version)
-}
-
-// Visit lists the fields of x.
-func (x *ContactsHanded) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("version", &x.Version)
-	v.Bool("last", &x.Last)
-	state.VisitStructs(v, "contacts", &x.Contacts)
-	state.VisitStructs(v, "causes", &x.Causes)
-	state.VisitStructs(v, "awaited", &x.Awaited)
-	state.VisitStructs(v, "reminders", &x.Reminders)
-	v.String("zone", &x.Zone)
-	if v.Level() >= 2 {
-		v.Bool("idle", &x.Idle)
-	}
-	if v.Level() >= 2 {
-		v.Bool("active", &x.Active)
-	}
-}
-
-// Visit lists the fields of x.
-func (x *Contact) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("action", &x.Action)
-	v.Bool("marketing", &x.Marketing)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *ToldCause) Visit(v state.Visitor) {
-	v.String("cause", &x.Cause)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *Awaited) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("version", &x.Version)
-}
-
-// Visit lists the fields of x.
-func (x *OffersEnded) Visit(v state.Visitor) {
-	v.String("reason", &x.Reason)
-	state.VisitStrings(v, "skus", &x.SKUs)
-	v.String("case", &x.Case)
-	state.VisitStructs(v, "consents", &x.Consents)
-	state.VisitStrings(v, "causes", &x.Causes)
-	state.VisitStrings(v, "names", &x.Names)
-}
-
-// Visit lists the fields of x.
-func (x *Reader) Visit(v state.Visitor) {
-	v.String("reader", &x.Reader)
-	v.Int("antenna", &x.Antenna)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("role", &x.Role)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *Beacon) Visit(v state.Visitor) {
-	v.String("beacon", &x.Beacon)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("district", &x.District)
-	v.Bool("deleted", &x.Deleted)
-	v.Decimal("enter_dbm", &x.Enter)
-	v.Decimal("exit_dbm", &x.Exit)
-}
-
-// Visit lists the fields of x.
-func (x *Survey) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	state.VisitStructs(v, "spots", &x.Spots)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *SurveySpot) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	state.VisitStructs(v, "heard", &x.Heard)
-}
-
-// Visit lists the fields of x.
-func (x *BeaconHeard) Visit(v state.Visitor) {
-	v.String("beacon", &x.Beacon)
-	v.Decimal("rssi_dbm", &x.RSSI)
-}
-
-// Visit lists the fields of x.
-func (x *District) Visit(v state.Visitor) {
-	v.String("district", &x.District)
-	v.String("name", &x.Name)
-	v.String("region", &x.Region)
-	v.String("city", &x.City)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-	v.Int("radius_m", &x.Radius)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *Campaign) Visit(v state.Visitor) {
-	v.String("campaign", &x.Campaign)
-	v.String("name", &x.Name)
-	state.VisitStrings(v, "brands", &x.Brands)
-	state.VisitStrings(v, "locations", &x.Locations)
-	state.VisitStrings(v, "districts", &x.Districts)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Int("budget", &x.Budget)
-	v.Int("per_person", &x.PerPerson)
-	v.Bool("deleted", &x.Deleted)
 }

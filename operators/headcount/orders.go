@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -51,7 +50,7 @@ func (o *Orders) Declare(d *operators.Declaration) {
 }
 
 func (o *Orders) counted(c operators.Context, e *event.OrdersCounted) error {
-	if err := document.CheckChannel(e.Channel); err != nil {
+	if err := event.CheckChannel(e.Channel); err != nil {
 		return err
 	}
 	day := e.Time.Wall().Format(time.DateOnly)

@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -80,7 +79,7 @@ func (o *Operator) sold(c operators.Context, e *event.SaleCompleted) error {
 	for i := range e.Lines {
 		l := &e.Lines[i]
 		total.Units += l.Quantity
-		total.Amount += document.Amount(l)
+		total.Amount += event.LineAmount(l)
 		o.Moved.Emit(c, l.SKU, &event.GoodsMoved{
 			SKU: l.SKU, Kind: "sale", Document: e.Receipt, Line: l.Line,
 			Location: e.Location, Pool: e.Pool, Quantity: l.Quantity,
@@ -90,7 +89,7 @@ func (o *Operator) sold(c operators.Context, e *event.SaleCompleted) error {
 	if who := identity.Buyer(e.Customer, e.PaymentToken); len(who) > 0 {
 		o.Told.Emit(c, identity.AnchorKey(who), e)
 	}
-	o.Counted.Emit(c, e.Location, document.Count(e.Location, e.Channel, c.EventTime(), e.Customer))
+	o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
 	o.receipts.Set(c, rowReceipt, now)
 	return nil
 }
@@ -117,17 +116,17 @@ func hashOf(lines []event.Line) uint64 {
 
 // check refuses sales that make no sense.
 func check(e *event.SaleCompleted) error {
-	if err := document.CheckName("receipt", e.Receipt); err != nil {
+	if err := event.CheckName("receipt", e.Receipt); err != nil {
 		return err
 	}
-	if err := document.CheckChannel(e.Channel); err != nil {
+	if err := event.CheckChannel(e.Channel); err != nil {
 		return err
 	}
-	if err := document.CheckCurrency(e.Currency); err != nil {
+	if err := event.CheckCurrency(e.Currency); err != nil {
 		return err
 	}
-	if err := document.CheckName("location", e.Location); err != nil {
+	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
-	return document.CheckLines(e.Lines, 1)
+	return event.CheckLines(e.Lines, 1)
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -32,7 +31,7 @@ func refuse(format string, args ...any) error { return operators.Rejectf(CodeInv
 // checkName refuses ids that can't be part of a row key.
 // From level 2 on one that is made of several names may be longer than a name.
 func checkName(row string, level uint8) error {
-	return document.CheckKey("id", row, state.KeyLimitsAt(level).Key)
+	return event.CheckKey("id", row, state.KeyLimitsAt(level).Key)
 }
 
 func checkLocation(e *event.Location) error {
@@ -70,14 +69,14 @@ func checkProduct(e *event.Product) error {
 		return refuse("product %s: price %s", e.SKU, e.Price)
 	}
 	if e.Currency != "" {
-		if err := document.CheckCurrency(e.Currency); err != nil {
+		if err := event.CheckCurrency(e.Currency); err != nil {
 			return refuse("product %s: currency %q", e.SKU, e.Currency)
 		}
 	}
 	if e.WarrantyDays < 0 || e.WarrantyDays > maxWarrantyDays {
 		return refuse("product %s: warranty of %d days, at most %d", e.SKU, e.WarrantyDays, maxWarrantyDays)
 	}
-	if e.ReturnDays < 0 || e.SafetyStock < 0 || e.SafetyStock > document.MaxQuantity {
+	if e.ReturnDays < 0 || e.SafetyStock < 0 || e.SafetyStock > event.MaxQuantity {
 		return refuse("product %s: return days %d, safety stock %d", e.SKU, e.ReturnDays, e.SafetyStock)
 	}
 	return nil
@@ -87,7 +86,7 @@ func checkPrice(e *event.Price) error {
 	if e.Channel != "" && !slices.Contains(event.ChannelClasses, e.Channel) {
 		return refuse("price of %s: channel %q is none of %v", e.SKU, e.Channel, event.ChannelClasses)
 	}
-	if badPrice(e.Price) || document.CheckCurrency(e.Currency) != nil {
+	if badPrice(e.Price) || event.CheckCurrency(e.Currency) != nil {
 		return refuse("price of %s: %s %q", e.SKU, e.Price, e.Currency)
 	}
 	if e.Until != 0 && e.Until <= e.From {
@@ -113,7 +112,7 @@ func checkReader(e *event.Reader) error {
 	if !slices.Contains(roles, e.Role) {
 		return refuse("reader %s: role %q is none of %v", e.Reader, e.Role, roles[1:])
 	}
-	return document.CheckName("location", e.Location)
+	return event.CheckName("location", e.Location)
 }
 
 func checkBeacon(e *event.Beacon) error {
@@ -149,7 +148,7 @@ func checkDistrict(e *event.District) error {
 }
 
 // badPrice allows for currencies whose units are small.
-func badPrice(d state.Decimal) bool { return d < 0 || d > document.MaxAmount }
+func badPrice(d state.Decimal) bool { return d < 0 || d > event.MaxAmount }
 
 func badCost(d state.Decimal) bool { return d < 0 || d > maxCost }
 

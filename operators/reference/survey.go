@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -37,7 +36,7 @@ const (
 func Tenths(rssi state.Decimal) int64 { return int64(min(max(rssi, Unheard), 0) / (state.One / 10)) }
 
 func (o *Operator) survey(c operators.Context, e *event.Survey) error {
-	if err := document.CheckName("location", e.Location); err != nil {
+	if err := event.CheckName("location", e.Location); err != nil {
 		return err
 	}
 	compiled := Survey{}

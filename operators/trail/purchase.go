@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/document"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 )
@@ -79,7 +78,7 @@ func (o *Operator) fill(c operators.Context, f *event.Fact, lines []event.Line) 
 	size := 0
 	for i := range lines {
 		l := &lines[i]
-		item := event.FactItem{SKU: l.SKU, Quantity: l.Quantity, Amount: document.Amount(l)}
+		item := event.FactItem{SKU: l.SKU, Quantity: l.Quantity, Amount: event.LineAmount(l)}
 		if p := o.Products.Get(c, l.SKU); p != nil {
 			item.Brand, item.Category = p.Brand, p.Category
 		}

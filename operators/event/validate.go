@@ -1,17 +1,9 @@
-// Package document checks what orders, receipts and returns have in common:
-// their channel, currency and lines.
-//
-// A document is accepted whole or not at all. The first fault found names the
-// code of the dead letter; codes are stable, texts are for the log file.
-//
-// Start at [CheckLines].
-package document
+package event
 
 import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -44,8 +36,8 @@ const (
 
 // CheckChannel refuses what is not one of the closed channel classes.
 func CheckChannel(channel string) error {
-	if !slices.Contains(event.ChannelClasses, channel) {
-		return operators.Rejectf(CodeChannel, "channel %q is none of %v", channel, event.ChannelClasses)
+	if !slices.Contains(ChannelClasses, channel) {
+		return operators.Rejectf(CodeChannel, "channel %q is none of %v", channel, ChannelClasses)
 	}
 	return nil
 }
@@ -82,7 +74,10 @@ func CheckKey(what, name string, maxBytes int) error {
 
 // CheckLines refuses lines that make no sense: numbers that repeat, quantities
 // that are not positive or absurd, and prices below minPrice or absurd.
-func CheckLines(lines []event.Line, minPrice state.Decimal) error {
+//
+// A document is accepted whole or not at all. The first fault found names the code of
+// the dead letter; codes are stable, texts are for the log file.
+func CheckLines(lines []Line, minPrice state.Decimal) error {
 	if len(lines) == 0 {
 		return operators.Rejectf(CodeNoLines, "no lines")
 	}
@@ -96,7 +91,7 @@ func CheckLines(lines []event.Line, minPrice state.Decimal) error {
 		if err := checkLine(l, minPrice); err != nil {
 			return err
 		}
-		if amount += Amount(l); amount > MaxAmount {
+		if amount += LineAmount(l); amount > MaxAmount {
 			return operators.Rejectf(CodeAmount, "more than %s", MaxAmount)
 		}
 		ascending = ascending && l.Line > last
@@ -108,10 +103,10 @@ func CheckLines(lines []event.Line, minPrice state.Decimal) error {
 	return checkUnique(lines)
 }
 
-// Amount is what a line costs. It can't overflow for a checked line.
-func Amount(l *event.Line) state.Decimal { return state.Decimal(l.Quantity) * l.UnitPrice }
+// LineAmount is what a line costs. It can't overflow for a checked line.
+func LineAmount(l *Line) state.Decimal { return state.Decimal(l.Quantity) * l.UnitPrice }
 
-func checkLine(l *event.Line, minPrice state.Decimal) error {
+func checkLine(l *Line, minPrice state.Decimal) error {
 	if l.Line < 1 || l.Line > MaxLine {
 		return operators.Rejectf(CodeLine, "line number %d", l.Line)
 	}
@@ -134,7 +129,7 @@ func checkLine(l *event.Line, minPrice state.Decimal) error {
 }
 
 // checkUnique finds a repeated number; called only for lines out of order.
-func checkUnique(lines []event.Line) error {
+func checkUnique(lines []Line) error {
 	numbers := make([]int64, len(lines))
 	for i := range lines {
 		numbers[i] = lines[i].Line
