@@ -38,6 +38,7 @@ var layers = []struct {
 	{"operators/event", []string{"state", "operators"}},
 	{"operators/operatortest", []string{"state/...", "operators/...", "topology", "engine/core"}},
 	{"operators", []string{"state"}},
+	{"operators/hold", []string{"state", "operators", "operators/event"}},
 	{"operators/...", []string{"state", "operators/..."}},
 	{"topology", []string{"state", "operators"}},
 	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},

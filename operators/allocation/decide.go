@@ -7,8 +7,8 @@ import (
 
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/capacity"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -116,7 +116,7 @@ func (d *decision) capacityGranted(k int) bool {
 		return true
 	}
 	for day := range state.Time(maxParcelDays) {
-		r, _ := d.o.resource(d.c, d.head, kindCapacity+capacity.Key(p.location, d.head.Started+day*state.Day))
+		r, _ := d.o.resource(d.c, d.head, kindCapacity+hold.CapacityKey(p.location, d.head.Started+day*state.Day))
 		if r.Round == d.head.Round {
 			return false
 		}

@@ -19,7 +19,7 @@
 // An attempt goes by one version of the policy from its choice to its decision,
 // which names it: see version.go.
 //
-// It keeps no stock: operators/inventory and operators/capacity do, and they
+// It keeps no stock: operators/inventory and operators/hold do, and they
 // never grant what is not there. Start at [Operator] and [Operator.Declare];
 // the saga is in saga.go and what it knows in attempt.go, the choice in
 // choice.go, what a decision writes in decide.go and reserve.go, what happens to

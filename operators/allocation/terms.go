@@ -3,9 +3,9 @@ package allocation
 import (
 	"slices"
 
-	"anabranch.dev/operators/capacity"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/geo"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
 )
 
@@ -71,7 +71,7 @@ func (a *attempt) capacity(p *placeInfo, price state.Decimal) {
 		if by := a.head.PromisedBy; day > 0 && by != 0 && by/state.Day < at/state.Day {
 			return
 		}
-		p.capacity, p.free = capacity.Key(p.location, at), 0
+		p.capacity, p.free = hold.CapacityKey(p.location, at), 0
 		r, asked := a.o.resource(a.c, a.head, kindCapacity+p.capacity)
 		if !asked || len(r.Places) == 0 {
 			return

@@ -32,3 +32,29 @@ func (x *Closed) Visit(v state.Visitor) {
 func (x *Pointer) Visit(v state.Visitor) {
 	v.String("claim", &x.Claim)
 }
+
+// Visit lists the fields of x.
+func (x *CapacityDay) Visit(v state.Visitor) {
+	v.Int("sent", &x.Sent)
+	state.VisitStruct(v, "marks", &x.Marks)
+}
+
+// Visit lists the fields of x.
+func (x *CapacityDocument) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+}
+
+// Visit lists the fields of x.
+func (x *CapacityQuestion) Visit(v state.Visitor) {
+	v.Int("holds", &x.Holds)
+}
+
+// Visit lists the fields of x.
+func (x *CapacityAnswer) Visit(v state.Visitor) {
+	v.String("location", &x.Location)
+	v.Int("limit", &x.Limit)
+	v.Int("sent", &x.Sent)
+	v.Int("reserved", &x.Reserved)
+	v.Int("waiting", &x.Waiting)
+	state.VisitStructs(v, "holds", &x.Holds)
+}

@@ -11,8 +11,8 @@ package retail
 import (
 	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/allocation"
-	"anabranch.dev/operators/capacity"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/receipt"
@@ -73,7 +73,7 @@ type graph struct {
 	reference  *reference.Operator
 	policy     *policy.Operator
 	inventory  *inventory.Operator
-	capacity   *capacity.Operator
+	capacity   *hold.Capacity
 	allocation *allocation.Operator
 	receipt    *receipt.Operator
 	totals     *totals.Operator
@@ -91,7 +91,7 @@ func Plan() (*topology.Plan, error) {
 		reference:  topology.Add(b, StageReference, &reference.Operator{}),
 		policy:     topology.Add(b, StagePolicy, &policy.Operator{}),
 		inventory:  topology.Add(b, StageInventory, &inventory.Operator{}),
-		capacity:   topology.Add(b, StageCapacity, &capacity.Operator{}),
+		capacity:   topology.Add(b, StageCapacity, &hold.Capacity{}),
 		allocation: topology.Add(b, StageAllocation, &allocation.Operator{}),
 		receipt:    topology.Add(b, StageReceipt, &receipt.Operator{}),
 		totals:     topology.Add(b, StageTotals, &totals.Operator{}),

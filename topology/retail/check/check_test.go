@@ -8,7 +8,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/allocation"
-	"anabranch.dev/operators/capacity"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
@@ -110,7 +109,7 @@ type shop struct {
 	head    allocation.Head
 	line    allocation.Line
 	parcel  allocation.Parcel
-	day     capacity.Day
+	day     hold.CapacityDay
 	dayHold hold.Claim
 }
 
@@ -130,7 +129,7 @@ func newShop(t *testing.T) *shop {
 		line: allocation.Line{Line: 1, SKU: "A", Quantity: 3, Failed: 1,
 			Parts: []allocation.ReservedPart{{Attempt: 1, Round: 1, Location: "p", Pool: "store", Quantity: 2}}},
 		parcel:  allocation.Parcel{Attempt: 1, Capacity: "p/2026-06-01", Round: 1, Reserved: 2},
-		day:     capacity.Day{Marks: hold.Marks{Reserved: 1}},
+		day:     hold.CapacityDay{Marks: hold.Marks{Reserved: 1}},
 		dayHold: hold.Claim{Order: "O1", Attempt: 1, Round: 1, State: hold.Decided, Parts: []event.HoldPart{{Location: "p", Quantity: 1}}},
 	}
 }

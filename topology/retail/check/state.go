@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/allocation"
-	"anabranch.dev/operators/capacity"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/state"
@@ -124,7 +123,7 @@ func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 			vs.addf(CodeUndecided, day, "claim of order %s attempt %d is %s", claim.Order, claim.Attempt, claim.State)
 		}
 	})
-	each(c, "days", func(_ string, d *capacity.Day) {
+	each(c, "days", func(_ string, d *hold.CapacityDay) {
 		if d.Marks.Reserved != reserved || d.Marks.Undecided != undecided {
 			vs.addf(CodeMarks, day, "%d reserved of which %d undecided; claims hold %d and %d",
 				d.Marks.Reserved, d.Marks.Undecided, reserved, undecided)

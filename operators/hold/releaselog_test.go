@@ -1,4 +1,4 @@
-package capacity_test
+package hold_test
 
 import (
 	"testing"

@@ -1,12 +1,12 @@
-package capacity_test
+package hold_test
 
 import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
 
-	"anabranch.dev/operators/capacity"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -18,7 +18,7 @@ const key = "sanlitun/2026-06-01"
 func plan(t testing.TB) *topology.Plan {
 	t.Helper()
 	b := topology.New("capacity test")
-	o := topology.Add(b, "capacity", &capacity.Operator{})
+	o := topology.Add(b, "capacity", &hold.Capacity{})
 	ref := topology.Add(b, "reference", &reference.Operator{})
 	topology.Source(b, "reference", ref.Location, reference.LocationKey)
 	topology.Source(b, "reference", ref.Product, reference.ProductKey)
@@ -56,7 +56,7 @@ func TestStories(t *testing.T) {
 		"settle": {Type: "hold.settled", Defaults: map[string]string{"resource": key, "attempt": "1",
 			"location": "sanlitun", "quantity": "1"}},
 	}
-	datadriven.Walk(t, "testdata/stories", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/capacity", func(t *testing.T, path string) {
 		operatortest.Run(t, path, &operatortest.Suite{Plan: plan(t), Verbs: verbs, Print: map[string][]string{
 			"hold.answered":         {"order", "attempt", "round", "granted", "reason", "places.atp="},
 			"availability.answered": {"order", "fault", "places"},
@@ -65,7 +65,7 @@ func TestStories(t *testing.T) {
 }
 
 func TestKey(t *testing.T) {
-	if got := capacity.Key("sanlitun", state.Time(1_780_308_000_000_000)); got != key {
+	if got := hold.CapacityKey("sanlitun", state.Time(1_780_308_000_000_000)); got != key {
 		t.Errorf("Key = %q; want %q", got, key)
 	}
 }

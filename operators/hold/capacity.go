@@ -1,16 +1,20 @@
-package capacity
+package hold
 
 import (
 	"strconv"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
 )
 
-// Operator keeps the parcels of one location and day, its key; see [Key].
-type Operator struct {
+// Capacity keeps the parcels of one location and day, its key; see [CapacityKey].
+//
+// It is the same protocol as stock, with one place and no pools: an order holds parcels,
+// decides, and releases or settles them. The limit comes from the location's reference
+// data and may change at any time; what was granted under an earlier limit stands. A
+// location that reference data don't know or don't limit grants everything.
+type Capacity struct {
 	Asked        operators.In[event.AvailabilityAsked]
 	HoldAsked    operators.In[event.HoldAsked]
 	HoldDecided  operators.In[event.HoldDecided]
@@ -22,35 +26,35 @@ type Operator struct {
 
 	Locations operators.Broadcast[event.Location]
 
-	Parcels operators.Query[Question, Answer]
+	Parcels operators.Query[CapacityQuestion, CapacityAnswer]
 
-	book      hold.Book
-	days      operators.Table[Day]
-	documents operators.Table[Document]
+	book      Book
+	days      operators.Table[CapacityDay]
+	documents operators.Table[CapacityDocument]
 	again     operators.Timer // goes on with waiting claims that one call could not answer
 }
 
-// Day is the row of a location's day.
-type Day struct {
-	Sent  int64      `v:"sent"` // parcels that have left
-	Marks hold.Marks `v:"marks"`
+// CapacityDay is the row of a location's day.
+type CapacityDay struct {
+	Sent  int64 `v:"sent"` // parcels that have left
+	Marks Marks `v:"marks"`
 }
 
-// Document is the tombstone of a shipment that was counted.
-type Document struct {
+// CapacityDocument is the tombstone of a shipment that was counted.
+type CapacityDocument struct {
 	Time state.Time `v:"time"`
 }
 
-// DayKept is how long after its last change a day is remembered.
-const DayKept = 93 * state.Day
+// CapacityDayKept is how long after its last change a day is remembered.
+const CapacityDayKept = 93 * state.Day
 
-// DocumentsKept is how long shipments are known.
-const DocumentsKept = 31 * state.Day
+// CapacityDocumentsKept is how long shipments are known.
+const CapacityDocumentsKept = 31 * state.Day
 
 const dateLayout = "2006-01-02"
 
-// Key is the key of a location's day (UTC), such as "sanlitun/2026-11-21".
-func Key(location string, day state.Time) string {
+// CapacityKey is the key of a location's day (UTC), such as "sanlitun/2026-11-21".
+func CapacityKey(location string, day state.Time) string {
 	return location + "/" + day.Wall().Format(dateLayout)
 }
 
@@ -63,50 +67,50 @@ func locationOf(key string) (string, error) {
 }
 
 // Declare implements [operators.Operator].
-func (o *Operator) Declare(d *operators.Declaration) {
+func (o *Capacity) Declare(d *operators.Declaration) {
 	o.book.Declare(d)
-	o.days = operators.Keeps[Day](d, "days", operators.Lifetime(DayKept))
-	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentsKept))
+	o.days = operators.Keeps[CapacityDay](d, "days", operators.Lifetime(CapacityDayKept))
+	o.documents = operators.Keeps[CapacityDocument](d, "documents", operators.Lifetime(CapacityDocumentsKept))
 
 	o.Answered = operators.Emits[event.AvailabilityAnswered](d, "availability.answered")
 	o.HoldAnswered = operators.Emits[event.HoldAnswered](d, "hold.answered")
 
-	o.Asked = operators.OnRequest(d, "availability.asked", o.asked, o.Answered, hold.RefuseAvailability)
-	o.HoldAsked = operators.OnRequest(d, "hold.asked", o.holdAsked, o.HoldAnswered, hold.RefuseHold)
+	o.Asked = operators.OnRequest(d, "availability.asked", o.asked, o.Answered, RefuseAvailability)
+	o.HoldAsked = operators.OnRequest(d, "hold.asked", o.holdAsked, o.HoldAnswered, RefuseHold)
 	o.HoldDecided = operators.On(d, "hold.decided", o.holdDecided)
 	o.HoldReleased = operators.On(d, "hold.released", o.holdReleased)
 	o.HoldSettled = operators.On(d, "hold.settled", o.holdSettled)
 
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.again = operators.OnTimer(d, "again", operators.LogClock, func(c operators.Context, _ string) error {
-		return o.call(c, func(*day) error { return nil })
+		return o.call(c, func(*capacityTxn) error { return nil })
 	})
 	o.Parcels = operators.Answers(d, "parcels", o.answer)
 }
 
-// day is the working copy of one call; it implements [hold.Resource].
-type day struct {
-	o        *Operator
+// capacityTxn is the working copy of one call; it implements [Resource].
+type capacityTxn struct {
+	o        *Capacity
 	c        operators.Context
 	location string
-	row      Day
+	row      CapacityDay
 	limit    int64 // of the location
 }
 
 // call runs fn on the day's row, answers claims whose turn has come and writes
 // the row back.
-func (o *Operator) call(c operators.Context, fn func(d *day) error) error {
+func (o *Capacity) call(c operators.Context, fn func(d *capacityTxn) error) error {
 	location, err := locationOf(c.Key())
 	if err != nil {
 		return err
 	}
-	d := &day{o: o, c: c, location: location, limit: o.limit(c, location)}
+	d := &capacityTxn{o: o, c: c, location: location, limit: o.limit(c, location)}
 	d.row, _ = o.days.Get(c, "")
 	before := d.row
 	if err := fn(d); err != nil {
 		return err
 	}
-	if d.row.Marks.Queued > 0 && o.book.Wake(c, d, d.place(), hold.MaxAnswers) == 0 {
+	if d.row.Marks.Queued > 0 && o.book.Wake(c, d, d.place(), MaxAnswers) == 0 {
 		o.again.Set(c, "", c.LogTime())
 	}
 	if m := d.row.Marks; d.row.Sent < 0 || m.Undecided < 0 || m.Reserved < m.Undecided || m.Queued < 0 {
@@ -119,34 +123,34 @@ func (o *Operator) call(c operators.Context, fn func(d *day) error) error {
 }
 
 // limit is a location's parcels per day.
-func (o *Operator) limit(r operators.Reader, location string) int64 {
+func (o *Capacity) limit(r operators.Reader, location string) int64 {
 	if l := o.Locations.Get(r, location); l != nil && !l.Deleted && l.DailyCapacity > 0 {
 		return l.DailyCapacity
 	}
 	return event.Unlimited
 }
 
-func (d *day) place() hold.Place { return hold.Place{Location: d.location} }
+func (d *capacityTxn) place() Place { return Place{Location: d.location} }
 
-// Limit implements [hold.Resource]. A claim on another location than the key's
+// Limit implements [Resource]. A claim on another location than the key's
 // can never be granted.
-func (d *day) Limit(p hold.Place) int64 {
+func (d *capacityTxn) Limit(p Place) int64 {
 	if p != d.place() {
 		return 0
 	}
 	return max(0, d.limit-d.row.Sent)
 }
 
-// Marks implements [hold.Resource].
-func (d *day) Marks(p hold.Place) *hold.Marks {
+// Marks implements [Resource].
+func (d *capacityTxn) Marks(p Place) *Marks {
 	if p != d.place() {
-		return &hold.Marks{}
+		return &Marks{}
 	}
 	return &d.row.Marks
 }
 
-// Answer implements [hold.Resource].
-func (d *day) Answer(claim *hold.Claim, granted bool, reason string) {
+// Answer implements [Resource].
+func (d *capacityTxn) Answer(claim *Claim, granted bool, reason string) {
 	a := &event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
 		Resource: d.c.Key(), Granted: granted, Reason: reason}
 	if !granted {
@@ -155,26 +159,22 @@ func (d *day) Answer(claim *hold.Claim, granted bool, reason string) {
 	d.o.HoldAnswered.Emit(d.c, claim.Order, a)
 }
 
-func (d *day) available() []event.Available {
+func (d *capacityTxn) available() []event.Available {
 	return []event.Available{{Location: d.location, OnHand: d.limit, Reserved: d.row.Marks.Reserved,
 		Withheld: d.row.Sent, ATP: max(0, d.Limit(d.place())-d.row.Marks.Reserved), Confidence: state.One,
 		Undecided: d.row.Marks.Undecided}}
 }
 
-func (o *Operator) asked(c operators.Context, e *event.AvailabilityAsked) error {
-	return o.call(c, func(d *day) error {
+func (o *Capacity) asked(c operators.Context, e *event.AvailabilityAsked) error {
+	return o.call(c, func(d *capacityTxn) error {
 		o.Answered.Emit(c, e.Order, &event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt,
 			Round: e.Round, Resource: c.Key(), Places: d.available()})
 		return nil
 	})
 }
 
-// CodePartInvalid is the code of parts for another location or for a pool, or
-// with a quantity that makes no sense.
-const CodePartInvalid = hold.CodePartInvalid
-
-func (o *Operator) holdAsked(c operators.Context, e *event.HoldAsked) error {
-	return o.call(c, func(d *day) error {
+func (o *Capacity) holdAsked(c operators.Context, e *event.HoldAsked) error {
+	return o.call(c, func(d *capacityTxn) error {
 		for _, p := range e.Parts {
 			if p.Location != d.location || p.Pool != "" {
 				return operators.Rejectf(CodePartInvalid, "parcels of %q asked of %q", p.Location, c.Key())
@@ -184,30 +184,30 @@ func (o *Operator) holdAsked(c operators.Context, e *event.HoldAsked) error {
 	})
 }
 
-func (o *Operator) holdDecided(c operators.Context, e *event.HoldDecided) error {
-	return o.call(c, func(d *day) error { return o.book.Decide(c, d, e) })
+func (o *Capacity) holdDecided(c operators.Context, e *event.HoldDecided) error {
+	return o.call(c, func(d *capacityTxn) error { return o.book.Decide(c, d, e) })
 }
 
-func (o *Operator) holdReleased(c operators.Context, e *event.HoldReleased) error {
-	return o.call(c, func(d *day) error {
+func (o *Capacity) holdReleased(c operators.Context, e *event.HoldReleased) error {
+	return o.call(c, func(d *capacityTxn) error {
 		o.book.Release(c, d, e)
 		return nil
 	})
 }
 
 // holdSettled counts parcels that have left, held or not.
-func (o *Operator) holdSettled(c operators.Context, e *event.HoldSettled) error {
-	return o.call(c, func(d *day) error {
+func (o *Capacity) holdSettled(c operators.Context, e *event.HoldSettled) error {
+	return o.call(c, func(d *capacityTxn) error {
 		var sent []event.HoldPart
 		for _, p := range e.Parts {
-			if p.Quantity <= 0 || p.Quantity > hold.MaxQuantity {
+			if p.Quantity <= 0 || p.Quantity > MaxQuantity {
 				return operators.Rejectf(CodePartInvalid, "line %d: quantity %d", p.Line, p.Quantity)
 			}
-			key := hold.Key(e.Order, strconv.FormatInt(e.Attempt, 10), e.Document, strconv.FormatInt(p.Line, 10))
+			key := Key(e.Order, strconv.FormatInt(e.Attempt, 10), e.Document, strconv.FormatInt(p.Line, 10))
 			if _, known := o.documents.Get(c, key); known {
 				continue
 			}
-			o.documents.Set(c, key, Document{Time: c.EventTime()})
+			o.documents.Set(c, key, CapacityDocument{Time: c.EventTime()})
 			d.row.Sent += p.Quantity
 			sent = append(sent, p)
 		}
@@ -216,30 +216,30 @@ func (o *Operator) holdSettled(c operators.Context, e *event.HoldSettled) error 
 	})
 }
 
-// Question ("parcels") asks for a day's parcels.
-type Question struct {
+// CapacityQuestion ("parcels") asks for a day's parcels.
+type CapacityQuestion struct {
 	Holds int64 `v:"holds"` // list at most so many open holds
 }
 
-// Answer says how a day stands. Limit is [event.Unlimited] where there is none.
-type Answer struct {
-	Location string       `v:"location"`
-	Limit    int64        `v:"limit"`
-	Sent     int64        `v:"sent"`
-	Reserved int64        `v:"reserved"`
-	Waiting  int64        `v:"waiting"`
-	Holds    []hold.Claim `v:"holds"`
+// CapacityAnswer says how a day stands. Limit is [event.Unlimited] where there is none.
+type CapacityAnswer struct {
+	Location string  `v:"location"`
+	Limit    int64   `v:"limit"`
+	Sent     int64   `v:"sent"`
+	Reserved int64   `v:"reserved"`
+	Waiting  int64   `v:"waiting"`
+	Holds    []Claim `v:"holds"`
 }
 
-func (o *Operator) answer(r operators.Reader, q *Question) (*Answer, error) {
+func (o *Capacity) answer(r operators.Reader, q *CapacityQuestion) (*CapacityAnswer, error) {
 	location, err := locationOf(r.Key())
 	if err != nil {
 		return nil, err
 	}
 	row, _ := o.days.Get(r, "")
-	a := &Answer{Location: location, Limit: o.limit(r, location), Sent: row.Sent,
+	a := &CapacityAnswer{Location: location, Limit: o.limit(r, location), Sent: row.Sent,
 		Reserved: row.Marks.Reserved, Waiting: row.Marks.Queued}
-	o.book.Open(r, func(claim *hold.Claim) bool {
+	o.book.Open(r, func(claim *Claim) bool {
 		if int64(len(a.Holds)) >= q.Holds {
 			return false
 		}
