@@ -39,6 +39,7 @@ var layers = []struct {
 	{"operators/operatortest", []string{"state/...", "operators/...", "topology", "engine/core"}},
 	{"operators", []string{"state"}},
 	{"operators/hold", []string{"state", "operators", "operators/event"}},
+	{"operators/reference", []string{"state", "operators", "operators/event", "operators/hold"}},
 	{"operators/...", []string{"state", "operators/..."}},
 	{"topology", []string{"state", "operators"}},
 	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},

@@ -3,9 +3,9 @@ package action
 import (
 	"slices"
 
-	"anabranch.dev/operators/calendar"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -46,13 +46,13 @@ func (m *moment) quiet() bool { return m.quietFor() > 0 }
 // quietFor is how long he is left alone from now on. It ends as far into the first hour after
 // the night as this is into its own: what comes up over a night is not sent all at once.
 func (m *moment) quietFor() state.Time {
-	from, begins := calendar.MinuteOf(m.p.QuietFrom)
-	until, ends := calendar.MinuteOf(m.p.QuietUntil)
+	from, begins := reference.ParseMinute(m.p.QuietFrom)
+	until, ends := reference.ParseMinute(m.p.QuietUntil)
 	if !begins || !ends || from == until {
 		return 0
 	}
 	_, minute := m.clock()
-	if !calendar.Between(minute, from, until) {
+	if !reference.MinuteBetween(minute, from, until) {
 		return 0
 	}
 	const day = 24 * 60

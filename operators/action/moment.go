@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/calendar"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rule"
 	"anabranch.dev/state"
 )
@@ -28,7 +28,7 @@ type moment struct {
 	facts  *rule.Facts
 
 	now   state.Time // log time
-	zones calendar.Zones
+	zones reference.TimeZones
 
 	here        string // time zone that the trigger shows
 	day, minute int64  // where he is, once asked for

@@ -8,8 +8,8 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/geo"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -173,7 +173,7 @@ func (a *attempt) findPlaces() {
 // trim keeps [maxPlaces] of more places: those that cover most, of equals the nearest.
 func (a *attempt) trim() {
 	if to := a.head.Destination; to != nil {
-		around := geo.Around(to.Lat, to.Lon)
+		around := reference.Around(to.Lat, to.Lon)
 		for i := range a.covers {
 			if l := a.o.Locations.Get(a.c, a.covers[i].location); l != nil && (l.Lat != 0 || l.Lon != 0) {
 				a.covers[i].far = around.Rank(l.Lat, l.Lon)

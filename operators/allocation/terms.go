@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/geo"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -100,7 +100,7 @@ func metres(loc *event.Location, to *event.Destination) int64 {
 	if to == nil || loc.Lat == 0 && loc.Lon == 0 {
 		return 0
 	}
-	return geo.Metres(loc.Lat, loc.Lon, to.Lat, to.Lon)
+	return reference.Metres(loc.Lat, loc.Lon, to.Lat, to.Lon)
 }
 
 // perKM is a price per kilometre for so many metres, rounded down.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/geo"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -87,7 +87,7 @@ func (s *sheet) best(all []event.Available, w wish, room int) []event.Available 
 // then how far it is. Where that is not known it counts as near, as it does for orders.
 func (s *sheet) distances(all []event.Available, w wish) []int64 {
 	const mostLacking = 1 << 22
-	keys, to := make([]int64, len(all)), geo.Around(w.lat, w.lon)
+	keys, to := make([]int64, len(all)), reference.Around(w.lat, w.lon)
 	for i := range all {
 		keys[i] = min(max(0, w.units-promising(&all[i])), mostLacking) << 40
 		if w.lat == 0 && w.lon == 0 {

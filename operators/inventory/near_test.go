@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/geo"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -78,7 +78,7 @@ func sorted(q *event.StockSought, places map[string]*event.Location, stock map[s
 		}
 		near := event.StockNear{Location: name, Pool: "store", ATP: atp}
 		if l != nil && lat != 0 {
-			near.Metres = max(1, geo.Metres(lat, lon, l.Lat, l.Lon))
+			near.Metres = max(1, reference.Metres(lat, lon, l.Lat, l.Lon))
 		}
 		a.Elsewhere += atp
 		a.Places = append(a.Places, near)

@@ -7,8 +7,8 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/geo"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -78,7 +78,7 @@ func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnsw
 		if l := o.location(r, s.Location); l != nil {
 			p.Described = true
 			if q.Near != nil && (l.Lat != 0 || l.Lon != 0) {
-				p.Distance = geo.Metres(q.Near.Lat, q.Near.Lon, l.Lat, l.Lon)
+				p.Distance = reference.Metres(q.Near.Lat, q.Near.Lon, l.Lat, l.Lon)
 			}
 		}
 		a.Places = append(a.Places, p)

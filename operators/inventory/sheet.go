@@ -5,10 +5,10 @@ import (
 
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/calendar"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -24,7 +24,7 @@ type sheet struct {
 	shelves  []*shelf
 	replan   bool // what became free in this call is not supply
 
-	zones calendar.Zones
+	zones reference.TimeZones
 
 	rows []*Shelf // of all shelves, while they are looked at
 	list func(row string, value *Shelf) bool

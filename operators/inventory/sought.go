@@ -5,9 +5,8 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/calendar"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/geo"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -22,10 +21,10 @@ func (o *Operator) sought(c operators.Context, e *event.StockSought) error {
 
 // answerNear is the same for who only wants to know.
 func (o *Operator) answerNear(r operators.Reader, e *event.StockSought) (*event.StockFound, error) {
-	return o.near(r, &calendar.Zones{}, e), nil
+	return o.near(r, &reference.TimeZones{}, e), nil
 }
 
-func (o *Operator) near(r operators.Reader, zones *calendar.Zones, e *event.StockSought) *event.StockFound {
+func (o *Operator) near(r operators.Reader, zones *reference.TimeZones, e *event.StockSought) *event.StockFound {
 	a := &event.StockFound{Customer: e.Customer, Number: e.Number, SKU: r.Key()}
 	lat, lon := e.Lat, e.Lon
 	if l := o.location(r, e.Location); l != nil && lat == 0 && lon == 0 {
@@ -73,7 +72,7 @@ func metres(l *event.Location, lat, lon state.Decimal) int64 {
 	if l == nil || l.Lat == 0 && l.Lon == 0 || lat == 0 && lon == 0 {
 		return 0
 	}
-	return max(1, geo.Metres(lat, lon, l.Lat, l.Lon))
+	return max(1, reference.Metres(lat, lon, l.Lat, l.Lon))
 }
 
 // refuseSought is the answer to a question that failed with code.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"anabranch.dev/operators/calendar"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/rule"
 	"anabranch.dev/state"
 )
@@ -78,11 +78,11 @@ func Idle(e *event.PolicyPublished) []string {
 // approach checks what holds for all rules.
 func (k *checker) approach(p *event.ActionPolicy) {
 	for _, c := range []struct{ name, clock string }{{"quiet_from", p.QuietFrom}, {"quiet_until", p.QuietUntil}} {
-		if _, ok := calendar.MinuteOf(c.clock); !ok && (p.QuietFrom != "" || p.QuietUntil != "") {
+		if _, ok := reference.ParseMinute(c.clock); !ok && (p.QuietFrom != "" || p.QuietUntil != "") {
 			k.faultf("%s: %q is no time of day as 21:00", c.name, c.clock)
 		}
 	}
-	var zones calendar.Zones
+	var zones reference.TimeZones
 	if !zones.Knows(p.Timezone) {
 		k.faultf("timezone: %q is not known", p.Timezone)
 	}

@@ -5,6 +5,12 @@ package reference
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
+func (x *Latest) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+	v.Bool("deleted", &x.Deleted)
+}
+
+// Visit lists the fields of x.
 func (x *Item) Visit(v state.Visitor) {
 	v.String("sku", &x.SKU)
 }
@@ -17,12 +23,6 @@ func (x *Owner) Visit(v state.Visitor) {
 // Visit lists the fields of x.
 func (x *Indexed) Visit(v state.Visitor) {
 	v.Time("since", &x.Since)
-}
-
-// Visit lists the fields of x.
-func (x *Latest) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Bool("deleted", &x.Deleted)
 }
 
 // Visit lists the fields of x.

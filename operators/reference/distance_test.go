@@ -1,4 +1,4 @@
-package geo
+package reference
 
 import (
 	"math"
@@ -14,7 +14,7 @@ func reference(lat1, lon1, lat2, lon2 state.Decimal) float64 {
 	rad := func(d state.Decimal) float64 { return float64(d) / 1e6 * math.Pi / 180 }
 	sin2 := func(x float64) float64 { return math.Sin(x) * math.Sin(x) }
 	h := sin2((rad(lat2)-rad(lat1))/2) + math.Cos(rad(lat1))*math.Cos(rad(lat2))*sin2((rad(lon2)-rad(lon1))/2)
-	return 2 * Radius * math.Asin(math.Sqrt(min(1, h)))
+	return 2 * EarthRadius * math.Asin(math.Sqrt(min(1, h)))
 }
 
 func TestMetresIsTheHaversineFormula(t *testing.T) {

@@ -1,11 +1,73 @@
-package geo
+package reference
 
-import "math/bits"
+import (
+	"math/bits"
+
+	"anabranch.dev/state"
+)
+
+// EarthRadius is the Earth's mean radius in metres (IUGG).
+const EarthRadius = 6_371_009
+
+const degree = 1_000_000
+
+// Metres is the great-circle distance between two points by the haversine
+// formula: sin²(d/2R) = sin²(Δφ/2) + cos φ₁ · cos φ₂ · sin²(Δλ/2). Latitudes
+// beyond a pole count as the pole, longitudes wrap around.
+//
+// Positions are in millionths of a degree (WGS 84), distances in whole metres along the
+// great circle of a sphere with the Earth's mean radius. The result is the haversine
+// formula's to within a metre, which is within about half a per cent of the ellipsoid's.
+func Metres(lat1, lon1, lat2, lon2 state.Decimal) int64 {
+	phi1, phi2 := clamp(int64(lat1)), clamp(int64(lat2))
+	lambda := apart(wrapAngle(int64(lon1)), wrapAngle(int64(lon2)))
+	lambda = min(lambda, 360*degree-lambda)
+	along := square(sine(halfOf(apart(phi1, phi2))))
+	across := square(sine(halfOf(lambda)))
+	return metresOf(squareRoot(along.plus(across.times(fraction(cosine(phi1), cosine(phi2))))))
+}
+
+// Point is one from which many others are ranked.
+type Point struct {
+	lat, lon int64
+	cosine   uint64
+}
+
+// Around is the point at a position.
+func Around(lat, lon state.Decimal) Point {
+	p := Point{lat: clamp(int64(lat)), lon: wrapAngle(int64(lon))}
+	p.cosine = cosine(p.lat)
+	return p
+}
+
+// Rank grows with the distance from the point and is below 2⁴⁰. It costs a small part of
+// what [Metres] does: it is the squared distance on a flat map that is true at the point's
+// latitude, so that it is good for what is near, to some thirty metres.
+func (p Point) Rank(lat, lon state.Decimal) int64 {
+	north, east := apart(clamp(int64(lat)), p.lat), apart(wrapAngle(int64(lon)), p.lon)
+	east = int64(fraction(uint64(min(east, 360*degree-east)), p.cosine))
+	return (north*north + east*east) >> 16
+}
+
+func apart(a, b int64) int64 {
+	if a < b {
+		return b - a
+	}
+	return a - b
+}
+
+func clamp(lat int64) int64 { return max(-90*degree, min(90*degree, lat)) }
+
+// wrapAngle brings a longitude into [-180°, 180°).
+func wrapAngle(lon int64) int64 {
+	lon = (lon%(360*degree) + 540*degree) % (360 * degree)
+	return lon - 180*degree
+}
 
 // Angles are in radians times 2⁶¹; sines and other numbers up to one are times
 // 2⁶², their squares (type wide) times 2¹²⁴.
 const (
-	one = uint64(1) << 62
+	fixedOne = uint64(1) << 62
 
 	// perMicro converts millionths of a degree into an angle: π/180e6 · 2⁸⁸.
 	perMicro      = 5_401_532_406_949_459_315
@@ -35,7 +97,7 @@ func sine(angle uint64) uint64 {
 			sum += term
 		}
 	}
-	return min(sum<<1, one)
+	return min(sum<<1, fixedOne)
 }
 
 // arcsineTerms are 2⁶³ · (2n−1)²/(2n·(2n+1)), for n from 1.
@@ -47,9 +109,9 @@ var arcsineTerms = reciprocals(2, 24, func(n uint64) (above, below uint64) {
 // which x must not be above a half; above it the half-angle formula
 // arcsin x = π/2 − 2 arcsin √((1−x)/2) makes it small.
 func arcsine(x uint64) uint64 {
-	if x > one/2 {
-		half := (one - min(x, one)) / 2
-		return rightAngle - 2*arcsine(root(wide{hi: half >> 2, lo: half << 62}))
+	if x > fixedOne/2 {
+		half := (fixedOne - min(x, fixedOne)) / 2
+		return rightAngle - 2*arcsine(squareRoot(wide{hi: half >> 2, lo: half << 62}))
 	}
 	squared := mulShift(x, x, 62)
 	term := x >> 1
@@ -77,7 +139,7 @@ func reciprocals(s uint, count uint64, ratio func(n uint64) (above, below uint64
 
 // metresOf turns the sine of half an angle into the arc's length.
 func metresOf(sineOfHalf uint64) int64 {
-	hi, lo := bits.Mul64(arcsine(sineOfHalf), 2*Radius)
+	hi, lo := bits.Mul64(arcsine(sineOfHalf), 2*EarthRadius)
 	lo, carry := bits.Add64(lo, 1<<60, 0) // round
 	return int64((hi+carry)<<3 | lo>>61)
 }
@@ -105,8 +167,8 @@ func (a wide) times(f uint64) wide {
 	return wide{hi<<2 | mid>>62, mid << 2}
 }
 
-// root is the square root, by Newton's method from above.
-func root(a wide) uint64 {
+// squareRoot is the square root, by Newton's method from above.
+func squareRoot(a wide) uint64 {
 	if a.hi == 0 && a.lo == 0 {
 		return 0
 	}

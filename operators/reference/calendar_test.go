@@ -1,16 +1,16 @@
-package calendar_test
+package reference_test
 
 import (
 	"testing"
 	"time"
 
-	"anabranch.dev/operators/calendar"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
 func TestDay(t *testing.T) {
 	t.Setenv("ZONEINFO", t.TempDir()) // what the host has must not matter
-	var zones calendar.Zones
+	var zones reference.TimeZones
 	for _, test := range []struct{ zone, at, want string }{
 		{"", "2026-06-01T23:59:59Z", "2026-06-01"},
 		{"Asia/Shanghai", "2026-06-01T15:59:59Z", "2026-06-01"},

@@ -1,17 +1,17 @@
-package calendar_test
+package reference_test
 
 import (
 	"testing"
 	"time"
 
-	"anabranch.dev/operators/calendar"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
 // The clock agrees with the calendar of the library at every hour of some years,
 // and a second around it, in zones that change their time in every way.
 func TestClock(t *testing.T) {
-	var zones calendar.Zones
+	var zones reference.TimeZones
 	step := state.Hour * 7
 	if testing.Short() {
 		step = state.Day + state.Hour
@@ -35,7 +35,7 @@ func TestClock(t *testing.T) {
 }
 
 func TestOpen(t *testing.T) {
-	var zones calendar.Zones
+	var zones reference.TimeZones
 	for _, test := range []struct {
 		opens, closes, at string
 		want              bool
