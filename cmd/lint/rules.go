@@ -40,6 +40,7 @@ var layers = []struct {
 	{"operators", []string{"state"}},
 	{"operators/hold", []string{"state", "operators", "operators/event"}},
 	{"operators/reference", []string{"state", "operators", "operators/event", "operators/hold"}},
+	{"operators/rates", []string{"state", "operators", "operators/event"}},
 	{"operators/...", []string{"state", "operators/..."}},
 	{"topology", []string{"state", "operators"}},
 	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},

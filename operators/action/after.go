@@ -3,7 +3,7 @@ package action
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/propensity"
+	"anabranch.dev/operators/rates"
 )
 
 // Outcomes of an alert that say how the customer took it.
@@ -29,7 +29,7 @@ func (o *Operator) answered(c operators.Context, e *event.AlertAnswered) error {
 		a.State, a.Staff, a.Outcome = StateAnswered, e.Staff, e.Outcome
 		switch e.Outcome {
 		case outcomeBought, outcomeDeclined, outcomeIgnored:
-			o.Learned.Emit(c, propensity.Key(a.Offer.Action, a.Segment),
+			o.Learned.Emit(c, rates.PropensityKey(a.Offer.Action, a.Segment),
 				&event.ActionLearned{Action: a.Offer.Action, Segment: a.Segment, Taken: e.Outcome == outcomeBought})
 		}
 	}

@@ -10,8 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/posterior"
-	"anabranch.dev/operators/propensity"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/state"
 )
 
@@ -22,7 +21,7 @@ type candidate struct {
 	item    *item // that it is about, if any
 	cause   string
 	score   event.ActionScore
-	learned posterior.Counts
+	learned rates.Counts
 	fate    string // why it can't be; empty: it can
 }
 
@@ -147,11 +146,11 @@ func (m *moment) segment() string {
 // score works out the priority. All terms are above 0 and at most 2.
 func (m *moment) score(c *candidate) {
 	r := c.rule
-	if p := m.o.Propensities.Get(m.r, propensity.Key(r.Action, m.segment())); p != nil {
-		c.learned = posterior.Counts{For: p.For, Against: p.Against}
+	if p := m.o.Propensities.Get(m.r, rates.PropensityKey(r.Action, m.segment())); p != nil {
+		c.learned = rates.Counts{For: p.For, Against: p.Against}
 	}
 	s := event.ActionScore{
-		Propensity: c.learned.Mean(posterior.Counts{For: r.Propensity * priorWeight, Against: (state.One - r.Propensity) * priorWeight}),
+		Propensity: c.learned.Mean(rates.Counts{For: r.Propensity * priorWeight, Against: (state.One - r.Propensity) * priorWeight}),
 		Context:    r.Context,
 		Value:      state.One + share(m.person.Value.Index, m.p.HalfValue),
 		Lever:      r.Lever,

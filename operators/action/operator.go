@@ -29,7 +29,7 @@ type Operator struct {
 	Sought  operators.Out[event.StockSought]   // key SKU
 	Await   operators.Out[event.StockAwaited]  // key SKU
 	Told    operators.Out[event.AlertTold]     // key decision id
-	Learned operators.Out[event.ActionLearned] // key [propensity.Key]
+	Learned operators.Out[event.ActionLearned] // key [rates.PropensityKey]
 	Sold    operators.Out[event.ItemSold]      // key category
 
 	// To the outside; key customer. All that is said of one key on one topic comes from one

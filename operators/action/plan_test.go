@@ -4,14 +4,12 @@ import (
 	"testing"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/alert"
-	"anabranch.dev/operators/bestseller"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/propensity"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/topology"
 )
@@ -31,8 +29,8 @@ func planOf(t testing.TB, who people) *topology.Plan {
 	inv := topology.Add(b, "inventory", &inventory.Operator{})
 	act := topology.Add(b, "action", &action.Operator{})
 	alt := topology.Add(b, "alert", &alert.Operator{})
-	pro := topology.Add(b, "propensity", &propensity.Operator{})
-	best := topology.Add(b, "bestseller", &bestseller.Operator{})
+	pro := topology.Add(b, "propensity", &rates.Propensity{})
+	best := topology.Add(b, "bestseller", &rates.Bestsellers{})
 
 	topology.Source(b, "reference", ref.Location, reference.LocationKey)
 	topology.Source(b, "reference", ref.Product, reference.ProductKey)
@@ -117,7 +115,7 @@ func (o *directory) Declare(d *operators.Declaration) {
 
 // stock feeds the inventory, also with what only orders would say to it.
 func stock(b *topology.Builder, inv *inventory.Operator, ref *reference.Operator, pol *policy.Operator) {
-	acc := topology.Add(b, "acceptance", &acceptance.Operator{})
+	acc := topology.Add(b, "acceptance", &rates.Acceptance{})
 	topology.Source(b, "orders", acc.Served, func(e *event.PlaceServed) string { return e.Location })
 	topology.Source(b, "orders", pol.Compared, func(e *event.ShadowCompared) string { return e.Name })
 	topology.Broadcast(b, acc.Acceptances, inv.Acceptances)

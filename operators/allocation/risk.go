@@ -3,8 +3,8 @@ package allocation
 import (
 	"slices"
 
-	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/state"
 )
 
@@ -33,7 +33,7 @@ func (a *attempt) accept(p *placeInfo) {
 		return
 	}
 	pol := a.policy.Allocation
-	p.risk = pol.RejectionCost * (acceptance.Usual - at.Probability) / state.One
+	p.risk = pol.RejectionCost * (rates.UsualAcceptance - at.Probability) / state.One
 	if at.Probability < pol.AcceptanceFloor && (p.why == "" || p.why == whyCapacity) {
 		p.why = whyAcceptance
 	}

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -71,7 +71,7 @@ func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnsw
 	o.shelves.Scan(r, "", func(_ string, s *Shelf) bool {
 		p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
 			Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: rules.safety, ATP: rules.atp(s),
-			Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: acceptance.Usual}
+			Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance}
 		if at := o.Acceptances.Get(r, s.Location); at != nil {
 			p.Acceptance = at.Probability
 		}

@@ -5,11 +5,11 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/topology"
 )
@@ -36,7 +36,7 @@ func plan(t testing.TB) *topology.Plan {
 	topology.Connect(b, ref.Described, inv.Described)
 	topology.Broadcast(b, pol.Policies, inv.Policies)
 	topology.Source(b, "orders", pol.Compared, func(e *event.ShadowCompared) string { return e.Name })
-	acc := topology.Add(b, "acceptance", &acceptance.Operator{})
+	acc := topology.Add(b, "acceptance", &rates.Acceptance{})
 	topology.Source(b, "orders", acc.Served, func(e *event.PlaceServed) string { return e.Location })
 	topology.Broadcast(b, acc.Acceptances, inv.Acceptances)
 

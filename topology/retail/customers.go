@@ -3,7 +3,6 @@ package retail
 import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/alert"
-	"anabranch.dev/operators/bestseller"
 	"anabranch.dev/operators/blocking"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/directory"
@@ -11,7 +10,7 @@ import (
 	"anabranch.dev/operators/headcount"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/presence"
-	"anabranch.dev/operators/propensity"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/trail"
 	"anabranch.dev/operators/visit"
 	"anabranch.dev/topology"
@@ -49,8 +48,8 @@ type people struct {
 	directory  *directory.Operator
 	action     *action.Operator
 	alert      *alert.Operator
-	propensity *propensity.Operator
-	bestseller *bestseller.Operator
+	propensity *rates.Propensity
+	bestseller *rates.Bestsellers
 	orders     *headcount.Orders
 	stages     *headcount.Stages
 }
@@ -68,8 +67,8 @@ func addPeople(b *topology.Builder) people {
 		directory:  topology.Add(b, StageDirectory, &directory.Operator{}),
 		action:     topology.Add(b, StageAction, &action.Operator{}),
 		alert:      topology.Add(b, StageAlert, &alert.Operator{}),
-		propensity: topology.Add(b, StagePropensity, &propensity.Operator{}),
-		bestseller: topology.Add(b, StageBestseller, &bestseller.Operator{}),
+		propensity: topology.Add(b, StagePropensity, &rates.Propensity{}),
+		bestseller: topology.Add(b, StageBestseller, &rates.Bestsellers{}),
 		orders:     topology.Add(b, StageOrders, &headcount.Orders{}),
 		stages:     topology.Add(b, StageStages, &headcount.Stages{}),
 	}

@@ -9,12 +9,12 @@
 package retail
 
 import (
-	"anabranch.dev/operators/acceptance"
 	"anabranch.dev/operators/allocation"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/receipt"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/operators/request"
@@ -77,7 +77,7 @@ type graph struct {
 	allocation *allocation.Operator
 	receipt    *receipt.Operator
 	totals     *totals.Operator
-	acceptance *acceptance.Operator
+	acceptance *rates.Acceptance
 	request    *request.Operator
 	people
 }
@@ -95,7 +95,7 @@ func Plan() (*topology.Plan, error) {
 		allocation: topology.Add(b, StageAllocation, &allocation.Operator{}),
 		receipt:    topology.Add(b, StageReceipt, &receipt.Operator{}),
 		totals:     topology.Add(b, StageTotals, &totals.Operator{}),
-		acceptance: topology.Add(b, StageAcceptance, &acceptance.Operator{}),
+		acceptance: topology.Add(b, StageAcceptance, &rates.Acceptance{}),
 		request:    topology.Add(b, StageRequest, &request.Operator{}),
 		people:     addPeople(b),
 	}

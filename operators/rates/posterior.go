@@ -1,9 +1,4 @@
-// Package posterior works out how likely something is from what was counted: the
-// mean of a Beta distribution, in whole numbers.
-//
-// Counts are kept per day and fade with a half-life of [HalfLife]: what happened
-// long ago says little. They add up the same in any order of arrival.
-package posterior
+package rates
 
 import (
 	"math/bits"

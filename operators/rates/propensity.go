@@ -1,0 +1,99 @@
+package rates
+
+import (
+	"strconv"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// PropensityInterval is how often the propensity of one action and segment is broadcast while
+// it is learned.
+const PropensityInterval = state.Minute
+
+// Propensity learns the propensity of one action and segment; its key is [PropensityKey].
+//
+// Each answer to an alert counts for the action or against it, on the day that it came.
+// What is broadcast are the faded counts, at most every [PropensityInterval] of log
+// time: whoever decides adds what his policy takes to be so before anything is known,
+// and has a Beta posterior; see [Counts].
+type Propensity struct {
+	Learned      operators.In[event.ActionLearned]
+	Propensities operators.Publication[event.Propensity] // row: [PropensityKey]
+
+	days  operators.Table[PropensityDay]  // by day
+	names operators.Table[PropensityName] // one row
+	again operators.Timer
+}
+
+// PropensityKey is the key of an action and a segment, and the row of what is broadcast.
+func PropensityKey(action, segment string) string { return action + "/" + segment }
+
+// PropensityDay is how customers took an action on one day.
+type PropensityDay struct {
+	Taken int64 `v:"taken"`
+	Left  int64 `v:"left"`
+}
+
+// PropensityName says what the key stands for.
+type PropensityName struct {
+	Action  string `v:"action"`
+	Segment string `v:"segment"`
+	Pending bool   `v:"pending"` // something is to be broadcast, the timer runs
+}
+
+// Declare implements [operators.Operator].
+func (o *Propensity) Declare(d *operators.Declaration) {
+	o.days = operators.Keeps[PropensityDay](d, "days", operators.Lifetime(DaysKept*state.Day))
+	o.names = operators.Keeps[PropensityName](d, "names", operators.MaxRows(1))
+	o.Propensities = operators.Publishes[event.Propensity](d, "propensities")
+	o.Learned = operators.On(d, "action.learned", o.learned)
+	o.again = operators.OnTimer(d, "again", operators.LogClock, o.publish)
+}
+
+func (o *Propensity) learned(c operators.Context, e *event.ActionLearned) error {
+	row := dayRow(dayOf(c.LogTime()))
+	day, _ := o.days.Get(c, row)
+	if e.Taken {
+		day.Taken++
+	} else {
+		day.Left++
+	}
+	o.days.Set(c, row, day)
+	if name, _ := o.names.Get(c, ""); !name.Pending {
+		o.names.Set(c, "", PropensityName{Action: e.Action, Segment: e.Segment, Pending: true})
+		o.again.Set(c, "", c.LogTime()+PropensityInterval)
+	}
+	return nil
+}
+
+// publish broadcasts what is known, and looks again in a day, when it has faded.
+func (o *Propensity) publish(c operators.Context, _ string) error {
+	name, _ := o.names.Get(c, "")
+	if name.Pending {
+		name.Pending = false
+		o.names.Set(c, "", name)
+	}
+	p := o.counts(c)
+	if p == (Counts{}) {
+		o.Propensities.Withdraw(c, c.Key())
+		return nil
+	}
+	o.Propensities.Publish(c, c.Key(), event.Propensity{Action: name.Action, Segment: name.Segment, For: p.For, Against: p.Against})
+	o.again.Set(c, "", c.LogTime()+state.Day)
+	return nil
+}
+
+func (o *Propensity) counts(r operators.Reader) (p Counts) {
+	today := dayOf(r.LogTime())
+	o.days.Scan(r, "", func(row string, d *PropensityDay) bool {
+		day, err := strconv.ParseInt(row, 10, 64)
+		if err != nil {
+			panic("propensity: row " + row)
+		}
+		p.Add(today-day, d.Taken, d.Left)
+		return true
+	})
+	return p
+}
