@@ -8,7 +8,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
-	"anabranch.dev/operators/rule"
 	"anabranch.dev/state"
 )
 
@@ -25,7 +24,7 @@ type moment struct {
 	policy *event.Policy
 	p      *event.ActionPolicy
 	rules  *policy.ActionRules
-	facts  *rule.Facts
+	facts  *policy.Facts
 
 	now   state.Time // log time
 	zones reference.TimeZones

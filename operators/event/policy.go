@@ -57,7 +57,7 @@ type AllocationPolicy struct {
 // where its condition holds.
 type AllocationRule struct {
 	Rule   string        `v:"rule"`   // named by decisions it shaped
-	When   string        `v:"when"`   // a condition over order, line and place; see operators/rule
+	When   string        `v:"when"`   // a condition over order, line and place; see operators/policy
 	Effect string        `v:"effect"` // forbid or cost
 	Cost   state.Decimal `v:"cost"`   // per parcel, where the effect is cost
 }

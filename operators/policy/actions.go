@@ -1,6 +1,8 @@
 package policy
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -96,4 +98,171 @@ func defaultActionRules() []event.ActionRule {
 			Once: event.OncePerTrigger, Valid: day, Propensity: tenths(2), Context: tenths(8), Lever: tenths(5),
 			Say: "welcome"},
 	}
+}
+
+// Variables of action rules, by position.
+const (
+	TriggerKind = iota
+	TriggerChannel
+	TriggerLocation
+	TriggerZone
+	TriggerDistrict
+	TriggerSKU
+	TriggerBrand
+	TriggerCategory
+	TriggerCase
+	TriggerMedium
+	TriggerReason
+	TriggerMinutes
+	TriggerQuantity
+	TriggerBought
+	CustomerTier
+	CustomerStage
+	CustomerStrategy
+	CustomerInStore
+	CustomerVisits
+	CustomerPurchases
+	CustomerCases
+	CustomerInterests
+	CustomerFavourites
+	CustomerInCart
+	CustomerBrands
+	ItemSKU // from here on they differ between items: for what suits, not for when
+	ItemBrand
+	ItemCategory
+	ItemViewed
+	ItemTried
+	ItemBought
+	ItemFavourite
+	ItemInCart
+	StockHere
+	StockElsewhere
+	StockMetres
+)
+
+// actionVariables are what the rules of an action policy may speak of.
+var actionVariables = []Variable{
+	TriggerKind:        {Name: "trigger.kind", Kind: KindText},
+	TriggerChannel:     {Name: "trigger.channel", Kind: KindText},
+	TriggerLocation:    {Name: "trigger.location", Kind: KindText},
+	TriggerZone:        {Name: "trigger.zone", Kind: KindText},
+	TriggerDistrict:    {Name: "trigger.district", Kind: KindText},
+	TriggerSKU:         {Name: "trigger.sku", Kind: KindText},
+	TriggerBrand:       {Name: "trigger.brand", Kind: KindText},
+	TriggerCategory:    {Name: "trigger.category", Kind: KindText},
+	TriggerCase:        {Name: "trigger.case", Kind: KindText},
+	TriggerMedium:      {Name: "trigger.medium", Kind: KindText},
+	TriggerReason:      {Name: "trigger.reason", Kind: KindText},
+	TriggerMinutes:     {Name: "trigger.minutes", Kind: KindNumber}, // that it lasted
+	TriggerQuantity:    {Name: "trigger.quantity", Kind: KindNumber},
+	TriggerBought:      {Name: "trigger.bought", Kind: KindFlag}, // he bought something while it lasted, or on his way out
+	CustomerTier:       {Name: "customer.tier", Kind: KindText},
+	CustomerStage:      {Name: "customer.stage", Kind: KindText},
+	CustomerStrategy:   {Name: "customer.strategy", Kind: KindText},
+	CustomerInStore:    {Name: "customer.in_store", Kind: KindFlag},
+	CustomerVisits:     {Name: "customer.visits", Kind: KindNumber},
+	CustomerPurchases:  {Name: "customer.purchases", Kind: KindNumber},
+	CustomerCases:      {Name: "customer.cases", Kind: KindNumber},      // open ones
+	CustomerInterests:  {Name: "customer.interests", Kind: KindNumber},  // SKUs
+	CustomerFavourites: {Name: "customer.favourites", Kind: KindNumber}, // SKUs
+	CustomerInCart:     {Name: "customer.in_cart", Kind: KindNumber},    // units
+	CustomerBrands:     {Name: "customer.brands", Kind: KindNumber},     // that he likes
+	ItemSKU:            {Name: "item.sku", Kind: KindText},
+	ItemBrand:          {Name: "item.brand", Kind: KindText},
+	ItemCategory:       {Name: "item.category", Kind: KindText},
+	ItemViewed:         {Name: "item.viewed", Kind: KindNumber},
+	ItemTried:          {Name: "item.tried", Kind: KindNumber},
+	ItemBought:         {Name: "item.bought", Kind: KindNumber},
+	ItemFavourite:      {Name: "item.favourite", Kind: KindFlag},
+	ItemInCart:         {Name: "item.in_cart", Kind: KindNumber},
+	StockHere:          {Name: "stock.here", Kind: KindNumber},
+	StockElsewhere:     {Name: "stock.elsewhere", Kind: KindNumber},
+	StockMetres:        {Name: "stock.metres", Kind: KindNumber}, // to the nearest place elsewhere; 0: not known
+}
+
+// ActionRules are the compiled rules of an action policy and the facts that they
+// are asked about.
+type ActionRules struct {
+	Facts *Facts
+
+	vocabulary *Vocabulary
+	rules      []ActionRule
+	on         map[string][]*ActionRule
+	source     []event.ActionRule
+}
+
+// ActionRule is one compiled rule.
+type ActionRule struct {
+	*event.ActionRule
+
+	when, suits *Expression
+	compiled    bool
+	broken      bool
+}
+
+// OpenActions opens the rules of a policy that was published. They are compiled when
+// they are first called for.
+func OpenActions(p *event.ActionPolicy) (*ActionRules, error) {
+	v, err := NewVocabulary(actionVariables)
+	if err != nil {
+		return nil, err
+	}
+	r := &ActionRules{Facts: v.NewFacts(), vocabulary: v, source: p.Rules, rules: make([]ActionRule, len(p.Rules)), on: map[string][]*ActionRule{}}
+	for i := range p.Rules {
+		c := &r.rules[i]
+		c.ActionRule = &p.Rules[i]
+		for n, kind := range c.On {
+			if !slices.Contains(c.On[:n], kind) {
+				r.on[kind] = append(r.on[kind], c)
+			}
+		}
+	}
+	return r, nil
+}
+
+// Of says whether these are the compiled rules of a policy.
+func (r *ActionRules) Of(p *event.ActionPolicy) bool {
+	return len(r.source) == len(p.Rules) && (len(p.Rules) == 0 || &r.source[0] == &p.Rules[0])
+}
+
+// On lists the rules that a kind of fact calls for, in the policy's order.
+func (r *ActionRules) On(kind string) []*ActionRule {
+	list := r.on[kind]
+	for _, a := range list {
+		if !a.compiled {
+			a.compile(r.vocabulary)
+		}
+	}
+	return list
+}
+
+// compile compiles what the rule asks. One that this version can't compile any more
+// never holds: nobody is bothered by mistake.
+func (a *ActionRule) compile(v *Vocabulary) {
+	a.compiled = true
+	for _, part := range [...]struct {
+		text string
+		to   **Expression
+	}{{a.When, &a.when}, {a.Suits, &a.suits}} {
+		if part.text == "" {
+			continue
+		}
+		e, fault := v.Compile(part.text)
+		*part.to, a.broken = e, a.broken || fault != nil
+	}
+}
+
+// Applies says whether the rule's condition on trigger and customer holds. What
+// can't be worked out does not.
+func (a *ActionRule) Applies(f *Facts) bool { return !a.broken && holds(a.when, f) }
+
+// Fits says whether the rule's condition on the item holds too.
+func (a *ActionRule) Fits(f *Facts) bool { return !a.broken && holds(a.suits, f) }
+
+func holds(e *Expression, f *Facts) bool {
+	if e == nil {
+		return true
+	}
+	holds, code := e.Holds(f)
+	return holds && code == ""
 }

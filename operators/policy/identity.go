@@ -3,9 +3,11 @@ package policy
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/matching"
 	"anabranch.dev/state"
 )
 
@@ -84,5 +86,94 @@ func (k *checker) types(field string, types []string) {
 	}
 	if slices.Contains(types, "") {
 		k.faultf("%s: a type is empty", field)
+	}
+}
+
+// Matching is the model of a policy, ready to compare.
+func Matching(p *event.MatchingModel) *matching.Model {
+	m := &matching.Model{Prior: p.Prior}
+	for _, f := range p.Fields {
+		field := matching.Field{Name: f.Field, Weights: [matching.Levels]state.Decimal{f.Equal, f.Close, f.Similar, f.SameTone, f.Different}}
+		for _, c := range f.Common {
+			// One that is no number is refused by Check, and stands for no value.
+			hash, _ := strconv.ParseUint(c.Hash, 16, 64)
+			field.Common = append(field.Common, matching.Common{Exact: hash, Weight: c.Weight})
+		}
+		m.Fields = append(m.Fields, field)
+	}
+	return m
+}
+
+// Described puts the fields of a description in a model's order.
+func Described(p *event.MatchingModel, fields []event.DescribedField) []matching.Value {
+	list := make([]matching.Value, len(p.Fields))
+	for i := range p.Fields {
+		for _, f := range fields {
+			if f.Field == p.Fields[i].Field {
+				list[i] = matching.Unpack(f.Text)
+			}
+		}
+	}
+	return list
+}
+
+// Blocks are those of a policy's model.
+func Blocks(p *event.MatchingModel) []matching.Block {
+	names := fieldNames(p)
+	blocks := make([]matching.Block, 0, len(p.Blocks))
+	for _, text := range p.Blocks {
+		// One that names no field is refused by check.
+		if b, err := matching.ParseBlock(text, names); err == nil {
+			blocks = append(blocks, b)
+		}
+	}
+	return blocks
+}
+
+func fieldNames(p *event.MatchingModel) []string {
+	names := make([]string, len(p.Fields))
+	for i := range p.Fields {
+		names[i] = p.Fields[i].Field
+	}
+	return names
+}
+
+// OfMatching is what a policy says of a model.
+func OfMatching(m *matching.Model, blocks []string, certain state.Decimal) *event.MatchingModel {
+	p := &event.MatchingModel{Prior: m.Prior, Certain: certain, Blocks: blocks}
+	for _, f := range m.Fields {
+		w := f.Weights
+		field := event.MatchingField{Field: f.Name, Equal: w[matching.Equal], Close: w[matching.Close], Similar: w[matching.Similar],
+			SameTone: w[matching.SameTone], Different: w[matching.Different]}
+		for _, c := range f.Common {
+			field.Common = append(field.Common, event.CommonValue{Hash: fmt.Sprintf("%016x", c.Exact), Weight: c.Weight})
+		}
+		p.Fields = append(p.Fields, field)
+	}
+	return p
+}
+
+// maxBlocks is how many blocking keys a model may have.
+const maxBlocks = 128
+
+func (k *checker) matching(p *event.MatchingModel) {
+	for _, fault := range Matching(p).Check() {
+		k.faultf("matching.%s", fault)
+	}
+	for _, f := range p.Fields {
+		for i, c := range f.Common {
+			if _, err := strconv.ParseUint(c.Hash, 16, 64); err != nil || len(c.Hash) != 16 || i > 0 && c.Hash <= f.Common[i-1].Hash {
+				k.faultf("matching.fields.%s.common[%d].hash: want 16 hexadecimal digits, in ascending order", f.Field, i)
+			}
+		}
+	}
+	if n := len(p.Blocks); n < 1 || n > maxBlocks {
+		k.faultf("matching.blocks: %d, want 1 to %d", n, maxBlocks)
+	}
+	names := fieldNames(p)
+	for _, text := range p.Blocks {
+		if _, err := matching.ParseBlock(text, names); err != nil {
+			k.faultf("matching.blocks: %s: %v", text, err)
+		}
 	}
 }

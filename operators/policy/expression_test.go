@@ -1,4 +1,4 @@
-package rule_test
+package policy_test
 
 import (
 	"fmt"
@@ -8,19 +8,19 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"anabranch.dev/operators/rule"
+	"anabranch.dev/operators/policy"
 )
 
-var variables = []rule.Variable{
-	{Name: "order.channel", Kind: rule.Text},
-	{Name: "order.known", Kind: rule.Flag},
-	{Name: "line.sku", Kind: rule.Text},
-	{Name: "line.quantity", Kind: rule.Number},
+var variables = []policy.Variable{
+	{Name: "order.channel", Kind: policy.KindText},
+	{Name: "order.known", Kind: policy.KindFlag},
+	{Name: "line.sku", Kind: policy.KindText},
+	{Name: "line.quantity", Kind: policy.KindNumber},
 }
 
-func vocabulary(t testing.TB) *rule.Vocabulary {
+func vocabulary(t testing.TB) *policy.Vocabulary {
 	t.Helper()
-	v, err := rule.NewVocabulary(variables)
+	v, err := policy.NewVocabulary(variables)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func TestGolden(t *testing.T) {
 	})
 }
 
-func facts(t *testing.T, v *rule.Vocabulary, d *datadriven.TestData) *rule.Facts {
+func facts(t *testing.T, v *policy.Vocabulary, d *datadriven.TestData) *policy.Facts {
 	f := v.NewFacts()
 	for i, x := range variables {
 		for _, arg := range d.CmdArgs {
@@ -65,13 +65,13 @@ func facts(t *testing.T, v *rule.Vocabulary, d *datadriven.TestData) *rule.Facts
 			}
 			value := arg.Vals[0]
 			switch n, err := strconv.ParseInt(strings.TrimPrefix(value, "*"), 10, 64); {
-			case x.Kind == rule.Flag:
+			case x.Kind == policy.KindFlag:
 				f.SetFlag(i, value == "true")
-			case x.Kind == rule.Number && err == nil:
+			case x.Kind == policy.KindNumber && err == nil:
 				f.SetNumber(i, n)
 			case strings.HasPrefix(value, "*") && err == nil:
 				f.SetText(i, strings.Repeat("x", int(n)))
-			case x.Kind == rule.Text:
+			case x.Kind == policy.KindText:
 				f.SetText(i, value)
 			default:
 				t.Fatalf("%s=%s: %v", x.Name, value, err)
@@ -123,7 +123,7 @@ func FuzzCompile(f *testing.F) {
 		switch {
 		case fault != nil && fault.Code == "":
 			t.Errorf("Compile(%q): fault without a code: %v", text, fault)
-		case fault == nil && e.Cost() > rule.MaxCost:
+		case fault == nil && e.Cost() > policy.MaxExpressionCost:
 			t.Errorf("Compile(%q) costs %d", text, e.Cost())
 		case fault == nil:
 			e.Holds(known)

@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
-	"anabranch.dev/operators/rule"
 	"anabranch.dev/state"
 )
 
@@ -30,7 +29,7 @@ func (k *checker) actions(p *event.ActionPolicy) {
 		k.faultf("rules: %d, at most %d", n, maxActionRules)
 		return
 	}
-	v, err := rule.NewVocabulary(actionVariables)
+	v, err := NewVocabulary(actionVariables)
 	if err != nil {
 		k.faultf("rules: %v", err)
 		return
@@ -174,7 +173,7 @@ func (k *checker) cap(field string, c *event.ContactCap, names []string) []strin
 }
 
 // expression checks a condition that may speak of the variables before a position.
-func (k *checker) expression(field string, v *rule.Vocabulary, text string, before int) {
+func (k *checker) expression(field string, v *Vocabulary, text string, before int) {
 	if text == "" {
 		return
 	}

@@ -1,4 +1,4 @@
-package rule
+package policy
 
 import (
 	"strings"
@@ -10,7 +10,7 @@ import (
 // The bound is on the estimate: what an evaluation costs must never be above it,
 // even with the longest texts.
 func TestEstimateBoundsTheCost(t *testing.T) {
-	v, err := NewVocabulary([]Variable{{Name: "a.text", Kind: Text}, {Name: "b.text", Kind: Text}, {Name: "a.number", Kind: Number}})
+	v, err := NewVocabulary([]Variable{{Name: "a.text", Kind: KindText}, {Name: "b.text", Kind: KindText}, {Name: "a.number", Kind: KindNumber}})
 	if err != nil {
 		t.Fatal(err)
 	}

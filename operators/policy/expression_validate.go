@@ -1,6 +1,7 @@
-package rule
+package policy
 
 import (
+	"fmt"
 	"strings"
 
 	"cel.dev/cel-go/common/ast"
@@ -17,12 +18,12 @@ type refuser struct {
 	uses  []bool   // variables by position
 }
 
-func (r *refuser) fault(e ast.Expr, code, detail string) *Fault {
+func (r *refuser) fault(e ast.Expr, code, detail string) *ExpressionFault {
 	at := r.tree.SourceInfo().GetStartLocation(e.ID())
-	return &Fault{Code: code, Line: at.Line(), Column: at.Column() + 1, Detail: detail}
+	return &ExpressionFault{Code: code, Line: at.Line(), Column: at.Column() + 1, Detail: detail}
 }
 
-func (r *refuser) walk(e ast.Expr) *Fault {
+func (r *refuser) walk(e ast.Expr) *ExpressionFault {
 	switch e.Kind() {
 	case ast.LiteralKind:
 		return r.literal(e)
@@ -38,7 +39,7 @@ func (r *refuser) walk(e ast.Expr) *Fault {
 	return r.fault(e, CodeMap, "maps and messages have no place here")
 }
 
-func (r *refuser) all(list []ast.Expr) *Fault {
+func (r *refuser) all(list []ast.Expr) *ExpressionFault {
 	for _, e := range list {
 		if f := r.walk(e); f != nil {
 			return f
@@ -47,7 +48,7 @@ func (r *refuser) all(list []ast.Expr) *Fault {
 	return nil
 }
 
-func (r *refuser) literal(e ast.Expr) *Fault {
+func (r *refuser) literal(e ast.Expr) *ExpressionFault {
 	switch e.AsLiteral().(type) {
 	case types.String, types.Int, types.Bool:
 		return nil
@@ -56,7 +57,7 @@ func (r *refuser) literal(e ast.Expr) *Fault {
 }
 
 // name takes a bound name, or the two words of a variable.
-func (r *refuser) name(e ast.Expr) *Fault {
+func (r *refuser) name(e ast.Expr) *ExpressionFault {
 	name, plain := dotted(e)
 	if !plain {
 		return r.fault(e, CodeName, "nothing here has fields")
@@ -86,7 +87,7 @@ func dotted(e ast.Expr) (name string, plain bool) {
 	return before + "." + e.AsSelect().FieldName(), plain
 }
 
-func (r *refuser) call(e ast.Expr) *Fault {
+func (r *refuser) call(e ast.Expr) *ExpressionFault {
 	c := e.AsCall()
 	known := false
 	for _, f := range allowed {
@@ -105,7 +106,7 @@ func (r *refuser) call(e ast.Expr) *Fault {
 
 // macro takes what exists and all have become: a fold over a list that stands in
 // the expression.
-func (r *refuser) macro(e ast.Expr) *Fault {
+func (r *refuser) macro(e ast.Expr) *ExpressionFault {
 	c := e.AsComprehension()
 	if c.IterRange().Kind() != ast.ListKind {
 		return r.fault(e, CodeType, operators.Exists+" and "+operators.All+" take a list that stands in the expression")
@@ -118,4 +119,40 @@ func (r *refuser) macro(e ast.Expr) *Fault {
 	f := r.all([]ast.Expr{c.LoopCondition(), c.LoopStep(), c.Result(), c.AccuInit()})
 	r.bound = bound
 	return f
+}
+
+// Codes of what is wrong with an expression. They are part of what users and
+// other programs see and don't change with the library.
+const (
+	CodeTooLong  = "too_long" // above [MaxExpressionBytes]
+	CodeSyntax   = "syntax"
+	CodeName     = "name"     // a variable that the vocabulary doesn't have
+	CodeFunction = "function" // a function or macro that expressions don't have
+	CodeLiteral  = "literal"  // a fraction, an unsigned number, bytes or null
+	CodeMap      = "map"      // a map or a message
+	CodeType     = "type"     // an operator on what it doesn't take
+	CodeNotBool  = "not_bool" // the expression is not a condition
+	CodeCost     = "cost"     // may cost more than [MaxExpressionCost]
+)
+
+// Codes of what is wrong with an evaluation.
+const (
+	CodeOverflow    = "overflow"      // a number is beyond 64 bits: nothing else can go wrong
+	CodeTextTooLong = "text_too_long" // a fact is above [MaxTextBytes]
+)
+
+// ExpressionFault says what is wrong with an expression, and where. Code, line and column
+// are the same on every replica; Detail is the library's words, for people only.
+type ExpressionFault struct {
+	Code         string
+	Line, Column int // from 1
+	Detail       string
+}
+
+// Error implements error, without the detail.
+func (f *ExpressionFault) Error() string {
+	if f.Line == 0 {
+		return f.Code
+	}
+	return fmt.Sprintf("%s at %d:%d", f.Code, f.Line, f.Column)
 }
