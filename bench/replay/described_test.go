@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"

@@ -13,8 +13,8 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/fit/identity"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/matching"
-	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/operators/identity/matching"
+	"anabranch.dev/operators/identity/matching/keyed"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )

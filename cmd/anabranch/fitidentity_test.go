@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/operators/matching"
-	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/operators/identity/matching"
+	"anabranch.dev/operators/identity/matching/keyed"
 )
 
 // A table may have more columns than can be compared, if those that count are named.

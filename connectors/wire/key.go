@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"anabranch.dev/internal/secretfile"
-	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/operators/identity/matching/keyed"
 	"anabranch.dev/state"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/nyaruka/phonenumbers"
 
-	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/operators/identity/matching/keyed"
 	"anabranch.dev/state"
 )
 

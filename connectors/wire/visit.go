@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )
 

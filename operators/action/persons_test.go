@@ -7,7 +7,6 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"anabranch.dev/operators/action"
-	"anabranch.dev/operators/blocking"
 	"anabranch.dev/operators/customer"
 	directories "anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
@@ -21,7 +20,7 @@ import (
 // persons keeps them as a retailer does: identifiers, homes and the directory.
 func persons(b *topology.Builder, act *action.Operator, ref *reference.Operator, pol *policy.Operator) {
 	i := topology.Add(b, "identifier", &identity.Operator{})
-	k := topology.Add(b, "block", &blocking.Operator{})
+	k := topology.Add(b, "block", &identity.MatchBlock{})
 	c := topology.Add(b, "customer", &customer.Operator{})
 	d := topology.Add(b, "directory", &directories.Operator{})
 	topology.Broadcast(b, pol.Policies, i.Policies)

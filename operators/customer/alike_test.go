@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"

@@ -8,7 +8,6 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/blocking"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
@@ -69,7 +68,7 @@ func planWith(t testing.TB, homes *customer.Operator) *topology.Plan {
 	r := topology.Add(b, "reference", &reference.Operator{})
 	p := topology.Add(b, "policy", &policy.Operator{})
 	i := topology.Add(b, "identifier", &identity.Operator{})
-	k := topology.Add(b, "block", &blocking.Operator{})
+	k := topology.Add(b, "block", &identity.MatchBlock{})
 	c := topology.Add(b, "customer", homes)
 	d := topology.Add(b, "directory", &directory.Operator{})
 	a := topology.Add(b, "actions", &actions{})

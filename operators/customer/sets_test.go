@@ -8,7 +8,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"

@@ -5,6 +5,28 @@ package identity
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
+func (x *Traits) Visit(v state.Visitor) {
+	v.Int("size", &x.Size)
+	v.String("oldest", &x.Oldest)
+	v.String("id", &x.ID)
+	v.Time("first", &x.First)
+	v.Uint("unique", &x.Unique)
+	v.Bool("known", &x.Known)
+	state.VisitStructs(v, "types", &x.Types)
+}
+
+// Visit lists the fields of x.
+func (x *TypeTimes) Visit(v state.Visitor) {
+	v.String("type", &x.Type)
+	state.VisitStructs(v, "firsts", &x.Firsts)
+}
+
+// Visit lists the fields of x.
+func (x *FirstSeen) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+}
+
+// Visit lists the fields of x.
 func (x *Description) Visit(v state.Visitor) {
 	v.Time("time", &x.Time)
 	v.String("source", &x.Source)
@@ -18,6 +40,11 @@ func (x *Alike) Visit(v state.Visitor) {
 	v.String("block", &x.Block)
 	state.VisitStruct(v, "evidence", &x.Evidence)
 	v.Bool("certain", &x.Certain)
+}
+
+// Visit lists the fields of x.
+func (x *AbandonedBlock) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
 }
 
 // Visit lists the fields of x.
@@ -56,27 +83,5 @@ func (x *Way) Visit(v state.Visitor) {
 // Visit lists the fields of x.
 func (x *Split) Visit(v state.Visitor) {
 	v.String("rule", &x.Rule)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *Traits) Visit(v state.Visitor) {
-	v.Int("size", &x.Size)
-	v.String("oldest", &x.Oldest)
-	v.String("id", &x.ID)
-	v.Time("first", &x.First)
-	v.Uint("unique", &x.Unique)
-	v.Bool("known", &x.Known)
-	state.VisitStructs(v, "types", &x.Types)
-}
-
-// Visit lists the fields of x.
-func (x *TypeTimes) Visit(v state.Visitor) {
-	v.String("type", &x.Type)
-	state.VisitStructs(v, "firsts", &x.Firsts)
-}
-
-// Visit lists the fields of x.
-func (x *FirstSeen) Visit(v state.Visitor) {
 	v.Time("time", &x.Time)
 }

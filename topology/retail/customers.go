@@ -3,7 +3,6 @@ package retail
 import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/alert"
-	"anabranch.dev/operators/blocking"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
@@ -43,7 +42,7 @@ type people struct {
 	trail      *trail.Operator
 	cases      *trail.Cases
 	identifier *identity.Operator
-	block      *blocking.Operator
+	block      *identity.MatchBlock
 	customer   *customer.Operator
 	directory  *directory.Operator
 	action     *action.Operator
@@ -62,7 +61,7 @@ func addPeople(b *topology.Builder) people {
 		trail:      topology.Add(b, StageTrail, &trail.Operator{}),
 		cases:      topology.Add(b, StageCase, &trail.Cases{}),
 		identifier: topology.Add(b, StageIdentifier, &identity.Operator{}),
-		block:      topology.Add(b, StageBlock, &blocking.Operator{}),
+		block:      topology.Add(b, StageBlock, &identity.MatchBlock{}),
 		customer:   topology.Add(b, StageCustomer, &customer.Operator{}),
 		directory:  topology.Add(b, StageDirectory, &directory.Operator{}),
 		action:     topology.Add(b, StageAction, &action.Operator{}),

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )
 

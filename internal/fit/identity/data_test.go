@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/fit/identity"
-	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/operators/identity/matching/keyed"
 )
 
 // table is a data set with the truth about it.

@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )
 

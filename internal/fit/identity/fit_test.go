@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/fit/identity"
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 )
 
 var febrl = []string{"given_name", "surname", "street_number", "address_1", "address_2", "suburb", "postcode", "state", "date_of_birth", "soc_sec_id"}

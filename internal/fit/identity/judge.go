@@ -1,7 +1,7 @@
 package identity
 
 import (
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 )
 
 // bitsPerBigram is how many bits a bigram sets.

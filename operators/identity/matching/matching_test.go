@@ -3,7 +3,7 @@ package matching_test
 import (
 	"testing"
 
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
 )
 

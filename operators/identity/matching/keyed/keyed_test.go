@@ -3,8 +3,8 @@ package keyed_test
 import (
 	"testing"
 
-	"anabranch.dev/operators/matching"
-	"anabranch.dev/operators/matching/keyed"
+	"anabranch.dev/operators/identity/matching"
+	"anabranch.dev/operators/identity/matching/keyed"
 )
 
 // The examples of the National Archives' page on Soundex.

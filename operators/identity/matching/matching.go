@@ -1,10 +1,27 @@
+// Package matching says how likely two descriptions of persons mean the same one,
+// after Fellegi and Sunter, "A Theory for Record Linkage" (1969).
+//
+// A description is a list of fields, each as keyed hashes ([Value]): whoever has no
+// key can't read it, and what is similar can still be seen to be (Schnell, Bachteler
+// and Reiher, "Privacy-preserving record linkage using Bloom filters", 2009). Of two
+// values there is a level of agreement; a [Model] gives each level of each field a
+// weight, log₂ of how much likelier it is for one person than for two. The sum of
+// the weights and of the prior is the log₂ of the odds.
+//
+// Everything here is integers: a model is fitted elsewhere and published, and gives
+// the same answer on every machine. Values are made by package keyed.
+//
+// Start at [Model.Compare].
 package matching
 
 import (
 	"cmp"
+	"encoding/base64"
+	"encoding/binary"
 	"fmt"
 	"math/bits"
 	"slices"
+	"strings"
 
 	"anabranch.dev/state"
 )
@@ -151,4 +168,80 @@ func (m *Model) Compare(a, b []Value) (odds state.Decimal) {
 		}
 	}
 	return odds
+}
+
+// MaxInBlock is how many descriptions may agree on a block for it to say anything.
+const MaxInBlock = 100
+
+// Block is what two descriptions must agree on to be compared: all of its parts.
+type Block struct {
+	name  string
+	parts []part
+}
+
+// part is a hash of a field.
+type part struct {
+	field int
+	sound bool // how it sounds, not how it is spelled
+}
+
+// ParseBlock reads a block: a field, or ~field for how it sounds, or several joined
+// by +.
+func ParseBlock(text string, fields []string) (Block, error) {
+	b := Block{name: text}
+	for name := range strings.SplitSeq(text, "+") {
+		name, sound := strings.CutPrefix(name, "~")
+		field := slices.Index(fields, name)
+		if field < 0 {
+			return b, fmt.Errorf("%q is none of the fields %v", name, fields)
+		}
+		b.parts = append(b.parts, part{field, sound})
+	}
+	return b, nil
+}
+
+// Key is the same for all descriptions that agree on the block, and differs from those
+// of other blocks. It is "" for one that lacks a field.
+func (b Block) Key(fields []Value) string {
+	key := make([]byte, 0, len(b.name)+17*len(b.parts))
+	key = append(key, b.name...)
+	for _, p := range b.parts {
+		v := &fields[p.field]
+		n := v.Exact
+		if p.sound {
+			n = v.Sound
+		}
+		if n == 0 {
+			return ""
+		}
+		key = fmt.Appendf(key, ":%016x", n)
+	}
+	return string(key)
+}
+
+// Pack is the value as a text, "" if it is not known.
+func (v *Value) Pack() string {
+	if !v.Known() {
+		return ""
+	}
+	b := make([]byte, 0, 8*(2+FilterWords))
+	b = binary.LittleEndian.AppendUint64(b, v.Exact)
+	b = binary.LittleEndian.AppendUint64(b, v.Sound)
+	for _, word := range v.Filter {
+		b = binary.LittleEndian.AppendUint64(b, word)
+	}
+	return base64.RawStdEncoding.EncodeToString(b)
+}
+
+// Unpack is the value that was packed. It is unknown for anything else.
+func Unpack(text string) (v Value) {
+	b, err := base64.RawStdEncoding.DecodeString(text)
+	if err != nil || len(b) != 8*(2+FilterWords) {
+		return v
+	}
+	v.Exact, v.Sound = binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])
+	for i := range v.Filter {
+		v.Filter[i] = binary.LittleEndian.Uint64(b[8*(2+i):])
+	}
+	return v
 }

@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/matching"
+	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -131,4 +131,140 @@ func (d *desk) resemble(other string, e *event.PairMatched) {
 		d.o.Pair.Emit(d.c, other, &event.PairTold{Other: d.c.Key(), Met: true})
 		d.judge(other)
 	}
+}
+
+// MatchBlock compares candidates. Its key is what they agree on: see [matching.Block].
+//
+// A block keeps a copy of what each of its candidates is described by, as keyed hashes.
+// One that too many agree on says nothing of anybody, and is given up.
+type MatchBlock struct {
+	Told    operators.In[event.CandidateTold]
+	Matched operators.Out[event.PairMatched] // to the identifier that keeps the links of both
+
+	Policies operators.Broadcast[event.Policy]
+
+	candidates operators.Table[event.CandidateTold] // row: identifier
+	given      operators.Table[AbandonedBlock]      // one row
+}
+
+// AbandonedBlock is a block that too many agree on.
+type AbandonedBlock struct {
+	Time state.Time `v:"time"` // event time
+}
+
+const rowGiven = "given_up"
+
+// Declare implements [operators.Operator].
+func (o *MatchBlock) Declare(d *operators.Declaration) {
+	o.candidates = operators.Keeps[event.CandidateTold](d, "candidates", operators.MaxRows(matching.MaxInBlock+1))
+	o.given = operators.Keeps[AbandonedBlock](d, "given_up", operators.MaxRows(1))
+	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.Matched = operators.Emits[event.PairMatched](d, "pair.matched")
+	o.Told = operators.On(d, "candidate.told", o.told)
+}
+
+func (o *MatchBlock) told(c operators.Context, e *event.CandidateTold) error {
+	if _, given := o.given.Get(c, rowGiven); given {
+		return nil
+	}
+	p := policy.Identity(c, o.Policies)
+	model, one := operators.Scratch[matchModel](c).follow(p.Identity.Matching), *e
+	one.Policy = p.Version
+	before, known := o.candidates.Get(c, e.Identifier)
+	changed := known && (before.Policy != one.Policy || !slices.Equal(before.Fields, e.Fields))
+	is := model.described(e)
+	o.candidates.Scan(c, "", func(key string, other *event.CandidateTold) bool {
+		if key != e.Identifier {
+			if now := model.judge(is, model.described(other)); now != differentPerson || changed {
+				o.tell(c, e, other, now)
+			}
+		}
+		return true
+	})
+	if len(e.Fields) == 0 {
+		o.candidates.Delete(c, e.Identifier)
+		return nil
+	}
+	o.candidates.Set(c, e.Identifier, one)
+	if o.candidates.Count(c) > matching.MaxInBlock {
+		o.giveUp(c)
+	}
+	return nil
+}
+
+// tell says how alike two are to the identifier that keeps the links of both. The
+// evidence is the description that came last.
+func (o *MatchBlock) tell(c operators.Context, a, b *event.CandidateTold, l likeness) {
+	m := &event.PairMatched{Block: c.Key(), Certain: l == samePerson}
+	if l != differentPerson {
+		last := a
+		if cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(b.Source, a.Source), cmp.Compare(b.ID, a.ID)) > 0 {
+			last = b
+		}
+		m.Evidence = &event.LinkEvidence{Source: last.Source, ID: last.ID, Rule: RuleMatched, Time: last.Time}
+	}
+	if Keeps(b.Identifier, a.Identifier) {
+		a, b = b, a
+	}
+	m.Other, m.Name = b.Identifier, b.Name
+	o.Matched.Emit(c, a.Identifier, m)
+}
+
+// giveUp takes back all that the block has said.
+func (o *MatchBlock) giveUp(c operators.Context) {
+	var all []string
+	o.candidates.Scan(c, "", func(key string, _ *event.CandidateTold) bool {
+		all = append(all, key)
+		return true
+	})
+	for _, key := range all {
+		o.candidates.Delete(c, key)
+		o.Matched.Emit(c, key, &event.PairMatched{Block: c.Key()})
+	}
+	o.given.Set(c, rowGiven, AbandonedBlock{Time: c.EventTime()})
+}
+
+// likeness is what a comparison says.
+type likeness uint8
+
+const (
+	differentPerson likeness = iota
+	similarPerson            // more likely one person than two
+	samePerson               // as certain as the policy asks for
+)
+
+// matchModel is that of the policy which was in force last. Without one, all are different.
+type matchModel struct {
+	policy *event.MatchingModel
+	*matching.Model
+}
+
+func (m *matchModel) follow(p *event.MatchingModel) *matchModel {
+	if p == nil {
+		*m = matchModel{}
+	} else if p != m.policy {
+		*m = matchModel{policy: p, Model: policy.Matching(p)}
+	}
+	return m
+}
+
+// described puts a description's fields in the model's order.
+func (m *matchModel) described(c *event.CandidateTold) []matching.Value {
+	if m.Model == nil || len(c.Fields) == 0 {
+		return nil
+	}
+	return policy.Described(m.policy, c.Fields)
+}
+
+func (m *matchModel) judge(a, b []matching.Value) likeness {
+	if m.Model == nil || a == nil || b == nil {
+		return differentPerson
+	}
+	switch odds := m.Compare(a, b); {
+	case odds >= m.policy.Certain:
+		return samePerson
+	case odds >= 0:
+		return similarPerson
+	}
+	return differentPerson
 }
