@@ -18,7 +18,7 @@ import (
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
-	"anabranch.dev/operators/totals"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/topology/retail"
 )
 
@@ -128,7 +128,7 @@ func startThree(t *testing.T) *assembly.Cluster {
 		_, err = stranger.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
 		must(t, err)
 		must(t, stranger.Close())
-		_, _, err = n.Ask(soon, retail.StageTotals, "totals", "GBP", &totals.Question{}, connectors.Linearizable)
+		_, _, err = n.Ask(soon, retail.StageTotals, "totals", "GBP", &order.TotalsQuestion{}, connectors.Linearizable)
 		t.Logf("totals at %s: %v", n.ID, err) // an answer or none: two of three have asked the leader
 		n.Metrics.Requests(http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/v1/nothing", nil))
 	}

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/totals"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
@@ -192,12 +192,12 @@ func TestUCIThroughTheCore(t *testing.T) {
 			t.Errorf("decision %s: %d times", id, n)
 		}
 	}
-	a, err := m.core.Query("totals", "totals", "GBP", &totals.Question{})
+	a, err := m.core.Query("totals", "totals", "GBP", &order.TotalsQuestion{})
 	if err != nil || a == nil {
 		t.Fatalf("totals: %v, %v", a, err)
 	}
 	sum := m.bad
-	for _, o := range a.(*totals.Totals).Outcomes {
+	for _, o := range a.(*order.TotalsAnswer).Outcomes {
 		t.Logf("%+v", o)
 		switch o.Outcome {
 		case "ordered":

@@ -13,13 +13,13 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/allocation"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-const order = `{"order":"W-1","channel":"own_online","location":"web","currency":"CNY",
+const orderBody = `{"order":"W-1","channel":"own_online","location":"web","currency":"CNY",
 	"customer":[{"type":"phone","value":"+86 138 0013 8000"}],
 	"lines":[{"line":1,"sku":"glasses-7","quantity":2,"unit_price":"899.00"}]}`
 
@@ -30,11 +30,11 @@ func shop(reply connectors.Reply) *fake {
 		find:   func(string) (string, string, error) { return "allocation", "W-1", nil },
 		ask: func(_, query, _ string, q state.Visitable, _ connectors.Consistency) (state.Visitable, uint64, error) {
 			if query == "decision" {
-				return &allocation.DecisionState{Order: "W-1", Decision: allocation.DecisionRow{ID: q.(*allocation.DecisionQuestion).ID}}, 9, nil
+				return &order.DecisionState{Order: "W-1", Decision: order.DecisionRow{ID: q.(*order.DecisionQuestion).ID}}, 9, nil
 			}
-			return &allocation.OrderState{Order: "W-1", Currency: "CNY", Origin: event.Origin{Channel: "own_online", Location: "web"},
-				Lines:     []allocation.Line{{Line: 1, SKU: "glasses-7", Quantity: 2, UnitPrice: 899 * state.One}},
-				Decisions: []allocation.DecisionRow{{ID: "d-1"}, {ID: "d-2"}}}, 9, nil
+			return &order.State{Order: "W-1", Currency: "CNY", Origin: event.Origin{Channel: "own_online", Location: "web"},
+				Lines:     []order.Line{{Line: 1, SKU: "glasses-7", Quantity: 2, UnitPrice: 899 * state.One}},
+				Decisions: []order.DecisionRow{{ID: "d-1"}, {ID: "d-2"}}}, 9, nil
 		},
 	}
 }
@@ -42,7 +42,7 @@ func shop(reply connectors.Reply) *fake {
 func TestPlaceOrder(t *testing.T) {
 	f := shop(connectors.Reply{Outcome: core.OutcomeAnswer, Decision: "d-1", Index: 8})
 	h := newHandler(t, f, nil)
-	w := call(t, h, "POST", "/v1/orders", order, "Idempotency-Key", "k-1")
+	w := call(t, h, "POST", "/v1/orders", orderBody, "Idempotency-Key", "k-1")
 	if w.Code != 200 || w.Header().Get("Anabranch-Index") != "9" || !strings.Contains(w.Body.String(), `"id":"d-1"`) {
 		t.Fatalf("answer = %d %v: %s", w.Code, w.Header(), w.Body)
 	}
@@ -54,7 +54,7 @@ func TestPlaceOrder(t *testing.T) {
 	if len(p.Customer) != 1 || strings.Contains(p.Customer[0].Value, "138") {
 		t.Errorf("customer = %+v; want a pseudonym", p.Customer)
 	}
-	again := call(t, h, "POST", "/v1/orders", order, "Idempotency-Key", "k-1")
+	again := call(t, h, "POST", "/v1/orders", orderBody, "Idempotency-Key", "k-1")
 	if again.Code != 200 || again.Body.String() != w.Body.String() {
 		t.Errorf("again = %d: %s; want the same answer", again.Code, again.Body)
 	}
@@ -62,9 +62,9 @@ func TestPlaceOrder(t *testing.T) {
 	// another time or spelling changes what it stands for.
 	node := newHandler(t, f, nil)
 	for body, status := range map[string]int{
-		strings.Replace(order, `"quantity":2`, `"quantity":3`, 1):                        422,
-		strings.Replace(order, `"order":"W-1"`, `"order":"W-2"`, 1):                      422,
-		strings.Replace(order, `"order":`, `"time":"2026-11-01T10:00:00Z", "order":`, 1): 200,
+		strings.Replace(orderBody, `"quantity":2`, `"quantity":3`, 1):                        422,
+		strings.Replace(orderBody, `"order":"W-1"`, `"order":"W-2"`, 1):                      422,
+		strings.Replace(orderBody, `"order":`, `"time":"2026-11-01T10:00:00Z", "order":`, 1): 200,
 	} {
 		other := call(t, node, "POST", "/v1/orders", body, "Idempotency-Key", "k-1")
 		if status == 422 {
@@ -83,13 +83,13 @@ func TestPlaceOrderAgain(t *testing.T) {
 		status     int
 		want       string
 	}{
-		{"same order, stored answer", order, connectors.Reply{Outcome: core.OutcomeDuplicate, Decision: "d-2"}, 200, `"id":"d-2"`},
-		{"same order under another key", order, connectors.Reply{Outcome: core.OutcomeDuplicate}, 200, `"id":"d-1"`},
-		{"other quantity", strings.Replace(order, `"quantity":2`, `"quantity":3`, 1), connectors.Reply{Outcome: core.OutcomeDuplicate, Decision: "d-1"}, 409, "order_exists"},
-		{"other channel", strings.Replace(order, "own_online", "marketplace", 1), connectors.Reply{Outcome: core.OutcomeDuplicate}, 409, "order_exists"},
-		{"another destination", strings.Replace(order, `"order":"W-1"`, `"order":"W-1","destination":{"lat":1,"lon":2,"region":"x"}`, 1), connectors.Reply{Outcome: core.OutcomeDuplicate}, 409, "order_exists"},
-		{"dead letter", order, connectors.Reply{Outcome: core.OutcomeDeadLetter, Code: "location_unknown", DeadLetter: "x-1"}, 422, `"dead_letter":"x-1"`},
-		{"refused", order, connectors.Reply{Outcome: core.OutcomeRefused, Code: "halted"}, 422, `"code":"halted"`},
+		{"same order, stored answer", orderBody, connectors.Reply{Outcome: core.OutcomeDuplicate, Decision: "d-2"}, 200, `"id":"d-2"`},
+		{"same order under another key", orderBody, connectors.Reply{Outcome: core.OutcomeDuplicate}, 200, `"id":"d-1"`},
+		{"other quantity", strings.Replace(orderBody, `"quantity":2`, `"quantity":3`, 1), connectors.Reply{Outcome: core.OutcomeDuplicate, Decision: "d-1"}, 409, "order_exists"},
+		{"other channel", strings.Replace(orderBody, "own_online", "marketplace", 1), connectors.Reply{Outcome: core.OutcomeDuplicate}, 409, "order_exists"},
+		{"another destination", strings.Replace(orderBody, `"order":"W-1"`, `"order":"W-1","destination":{"lat":1,"lon":2,"region":"x"}`, 1), connectors.Reply{Outcome: core.OutcomeDuplicate}, 409, "order_exists"},
+		{"dead letter", orderBody, connectors.Reply{Outcome: core.OutcomeDeadLetter, Code: "location_unknown", DeadLetter: "x-1"}, 422, `"dead_letter":"x-1"`},
+		{"refused", orderBody, connectors.Reply{Outcome: core.OutcomeRefused, Code: "halted"}, 422, `"code":"halted"`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -109,7 +109,7 @@ func TestOrderCannotBeShown(t *testing.T) {
 			f.ask = func(string, string, string, state.Visitable, connectors.Consistency) (state.Visitable, uint64, error) {
 				return nil, 0, cause
 			}
-			w := call(t, newHandler(t, f, nil), "POST", "/v1/orders", order, "Idempotency-Key", "k-1")
+			w := call(t, newHandler(t, f, nil), "POST", "/v1/orders", orderBody, "Idempotency-Key", "k-1")
 			wantProblem(t, w.Code, w.Header(), w.Body.Bytes(), 504, "outcome_unknown")
 		}
 	}
@@ -121,14 +121,14 @@ func TestOrderBeingDecided(t *testing.T) {
 	decided, asked := f.ask, 0
 	f.ask = func(stage, query, key string, q state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 		answer, index, err := decided(stage, query, key, q, c)
-		if o, ok := answer.(*allocation.OrderState); ok {
+		if o, ok := answer.(*order.State); ok {
 			if asked++; asked < 3 {
 				o.Decisions = nil
 			}
 		}
 		return answer, index, err
 	}
-	w := call(t, newHandler(t, f, nil), "POST", "/v1/orders", order, "Idempotency-Key", "k-1")
+	w := call(t, newHandler(t, f, nil), "POST", "/v1/orders", orderBody, "Idempotency-Key", "k-1")
 	if w.Code != 200 || !strings.Contains(w.Body.String(), `"id":"d-1"`) || asked != 3 {
 		t.Errorf("answer after %d questions = %d: %s; want decision d-1 after 3", asked, w.Code, w.Body)
 	}
@@ -140,10 +140,10 @@ func TestBadCommands(t *testing.T) {
 		status                int
 		code                  string
 	}{
-		{"no key", "/v1/orders", order, "", 400, "idempotency_key_missing"},
-		{"key in Latin-1", "/v1/orders", `{"id":"A1",` + order[1:], "M\xfcller-1", 400, "idempotency_key_missing"},
-		{"key with a tab", "/v1/orders", order, "a\tb", 400, "idempotency_key_missing"},
-		{"long key", "/v1/orders", order, strings.Repeat("k", 256), 422, "bad_parameter"},
+		{"no key", "/v1/orders", orderBody, "", 400, "idempotency_key_missing"},
+		{"key in Latin-1", "/v1/orders", `{"id":"A1",` + orderBody[1:], "M\xfcller-1", 400, "idempotency_key_missing"},
+		{"key with a tab", "/v1/orders", orderBody, "a\tb", 400, "idempotency_key_missing"},
+		{"long key", "/v1/orders", orderBody, strings.Repeat("k", 256), 422, "bad_parameter"},
 		{"not JSON", "/v1/orders", `{"order":`, "k", 422, "malformed_json"},
 		{"no body", "/v1/orders", ``, "k", 400, "bad_request"},
 		{"other type", "/v1/orders", `{"type":"order.shipped","order":"W-1"}`, "k", 422, "wrong_type"},
@@ -173,7 +173,7 @@ func TestBadCommands(t *testing.T) {
 func TestBrokenBody(t *testing.T) {
 	for _, path := range []string{"/v1/orders", "/v1/cluster/skip"} {
 		f := &fake{}
-		r := httptest.NewRequest("POST", path, io.MultiReader(strings.NewReader(order), iotest.ErrReader(io.ErrUnexpectedEOF)))
+		r := httptest.NewRequest("POST", path, io.MultiReader(strings.NewReader(orderBody), iotest.ErrReader(io.ErrUnexpectedEOF)))
 		r.Header.Set("Content-Type", "application/json")
 		r.Header.Set("Idempotency-Key", "k-1")
 		w := httptest.NewRecorder()
@@ -194,7 +194,7 @@ func TestUnreadable(t *testing.T) {
 		{`"quantity":2`, `"quantity":0`, "lines[0].quantity", `lines[0].quantity "0": not a whole number, or a sign that has no meaning there`},
 		{`{"order"`, `{order`, "", "the body, at byte 1: not exactly one JSON value"},
 	} {
-		body := strings.Replace(order, tt.old, tt.now, 1)
+		body := strings.Replace(orderBody, tt.old, tt.now, 1)
 		w := call(t, newHandler(t, &fake{}, nil), "POST", "/v1/orders", body, "Idempotency-Key", "k-1")
 		var p httpapi.Problem
 		if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil || w.Code != 422 || p.Field != tt.field || p.Detail != tt.detail {
@@ -207,7 +207,7 @@ func TestUnreadable(t *testing.T) {
 func TestMendedOrder(t *testing.T) {
 	f := shop(connectors.Reply{Outcome: core.OutcomeDeadLetter, Code: "location_unknown"})
 	h := newHandler(t, f, nil)
-	for _, body := range []string{`{"order":`, order} {
+	for _, body := range []string{`{"order":`, orderBody} {
 		if w := call(t, h, "POST", "/v1/orders", body, "Idempotency-Key", "k-1"); w.Code != 422 {
 			t.Fatalf("answer = %d: %s", w.Code, w.Body)
 		}
@@ -215,7 +215,7 @@ func TestMendedOrder(t *testing.T) {
 	f.submit = func(operators.Event, bool) (connectors.Reply, error) {
 		return connectors.Reply{Outcome: core.OutcomeAnswer, Decision: "d-1"}, nil
 	}
-	if w := call(t, h, "POST", "/v1/orders", strings.Replace(order, "web", "app", 1), "Idempotency-Key", "k-1"); w.Code != 200 {
+	if w := call(t, h, "POST", "/v1/orders", strings.Replace(orderBody, "web", "app", 1), "Idempotency-Key", "k-1"); w.Code != 200 {
 		t.Errorf("mended order = %d: %s", w.Code, w.Body)
 	}
 }
@@ -226,7 +226,7 @@ func TestOutcomeUnknown(t *testing.T) {
 		f := &fake{submit: func(operators.Event, bool) (connectors.Reply, error) {
 			return connectors.Reply{}, context.DeadlineExceeded
 		}}
-		body := strings.Replace(order, `{`, `{"id":"e-1","type":"order.placed",`, 1)
+		body := strings.Replace(orderBody, `{`, `{"id":"e-1","type":"order.placed",`, 1)
 		w := call(t, newHandler(t, f, nil), "POST", path, body, "Idempotency-Key", "k-1")
 		wantProblem(t, w.Code, w.Header(), w.Body.Bytes(), 504, "outcome_unknown")
 	}

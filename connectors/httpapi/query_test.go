@@ -11,8 +11,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
-	"anabranch.dev/operators/allocation"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 )
 
@@ -63,10 +63,10 @@ func TestDecision(t *testing.T) {
 	f := &fake{
 		find: func(id string) (string, string, error) { return "allocation", "536365", nil },
 		ask: func(stage, query, key string, q state.Visitable, _ connectors.Consistency) (state.Visitable, uint64, error) {
-			if stage != "allocation" || query != "decision" || key != "536365" || q.(*allocation.DecisionQuestion).ID != "d-1" {
+			if stage != "allocation" || query != "decision" || key != "536365" || q.(*order.DecisionQuestion).ID != "d-1" {
 				t.Errorf("asked %s?%s of %q: %+v", stage, query, key, q)
 			}
-			return &allocation.DecisionState{Order: key, Decision: allocation.DecisionRow{ID: "d-1"}}, 7, nil
+			return &order.DecisionState{Order: key, Decision: order.DecisionRow{ID: "d-1"}}, 7, nil
 		},
 	}
 	w := call(t, newHandler(t, f, nil), "GET", "/v1/decisions/d-1", "")

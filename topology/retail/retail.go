@@ -9,16 +9,13 @@
 package retail
 
 import (
-	"anabranch.dev/operators/allocation"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/receipt"
 	"anabranch.dev/operators/reference"
-	"anabranch.dev/operators/request"
-	"anabranch.dev/operators/totals"
 	"anabranch.dev/topology"
 )
 
@@ -74,11 +71,11 @@ type graph struct {
 	policy     *policy.Operator
 	inventory  *inventory.Operator
 	capacity   *hold.Capacity
-	allocation *allocation.Operator
-	receipt    *receipt.Operator
-	totals     *totals.Operator
+	allocation *order.Allocation
+	receipt    *order.Sales
+	totals     *order.Totals
 	acceptance *rates.Acceptance
-	request    *request.Operator
+	request    *order.Requests
 	people
 }
 
@@ -92,11 +89,11 @@ func Plan() (*topology.Plan, error) {
 		policy:     topology.Add(b, StagePolicy, &policy.Operator{}),
 		inventory:  topology.Add(b, StageInventory, &inventory.Operator{}),
 		capacity:   topology.Add(b, StageCapacity, &hold.Capacity{}),
-		allocation: topology.Add(b, StageAllocation, &allocation.Operator{}),
-		receipt:    topology.Add(b, StageReceipt, &receipt.Operator{}),
-		totals:     topology.Add(b, StageTotals, &totals.Operator{}),
+		allocation: topology.Add(b, StageAllocation, &order.Allocation{}),
+		receipt:    topology.Add(b, StageReceipt, &order.Sales{}),
+		totals:     topology.Add(b, StageTotals, &order.Totals{}),
 		acceptance: topology.Add(b, StageAcceptance, &rates.Acceptance{}),
-		request:    topology.Add(b, StageRequest, &request.Operator{}),
+		request:    topology.Add(b, StageRequest, &order.Requests{}),
 		people:     addPeople(b),
 	}
 	g.wireReference()
@@ -164,8 +161,8 @@ func (g *graph) wireOrders() {
 	topology.Source(g.b, TopicSales, g.allocation.Cancelled, func(e *event.OrderCancelled) string { return e.Order })
 	topology.Source(g.b, TopicSales, g.allocation.Shipped, func(e *event.OrderShipped) string { return e.Order })
 	topology.Source(g.b, TopicSales, g.allocation.Rejected, func(e *event.OrderRejected) string { return e.Order })
-	topology.Source(g.b, TopicSales, g.allocation.Returned, allocation.ReturnKey)
-	topology.Source(g.b, TopicSales, g.receipt.Sold, receipt.Key, topology.Idempotent())
+	topology.Source(g.b, TopicSales, g.allocation.Returned, order.ReturnKey)
+	topology.Source(g.b, TopicSales, g.receipt.Sold, order.ReceiptKey, topology.Idempotent())
 	topology.Connect(g.b, g.receipt.Moved, g.inventory.Moved)
 	topology.Connect(g.b, g.allocation.MoveGoods, g.inventory.Moved)
 	topology.Connect(g.b, g.allocation.Resume, g.allocation.Resumed)

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"slices"
 
-	"anabranch.dev/operators/allocation"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
@@ -134,19 +134,19 @@ func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 // checkOrder checks one order's lines, and takes what it has reserved out of
 // held.
 func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
-	order := c.id.Key
-	var head *allocation.Head
-	each(c, "heads", func(_ string, h *allocation.Head) { head = h })
+	number := c.id.Key
+	var head *order.Head
+	each(c, "heads", func(_ string, h *order.Head) { head = h })
 	if head == nil {
 		return // a return without order, or a tombstone
 	}
 	var reserved, lines int64
-	line := func(_ string, l *allocation.Line) {
+	line := func(_ string, l *order.Line) {
 		lines++
 		reserved += l.Reserved()
-		checkLine(vs, order, head, l)
+		checkLine(vs, number, head, l)
 		for _, p := range l.Parts {
-			held[reservation{order, l.SKU, p.Location, p.Pool, p.Attempt, l.Line}] -= p.Quantity
+			held[reservation{number, l.SKU, p.Location, p.Pool, p.Attempt, l.Line}] -= p.Quantity
 		}
 	}
 	if head.Small != nil {
@@ -155,50 +155,50 @@ func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool)
 		}
 	}
 	each(c, "lines", line)
-	each(c, "parcels", func(row string, p *allocation.Parcel) {
+	each(c, "parcels", func(row string, p *order.Parcel) {
 		if p.Capacity != "" && p.Reserved > 0 && !p.Shipped {
-			held[reservation{order: order, sku: p.Capacity, attempt: p.Attempt}]--
+			held[reservation{order: number, sku: p.Capacity, attempt: p.Attempt}]--
 		}
 		if p.Reserved < 0 {
-			vs.addf(CodeAccounting, order, "parcel %s: %d units reserved", row, p.Reserved)
+			vs.addf(CodeAccounting, number, "parcel %s: %d units reserved", row, p.Reserved)
 		}
 	})
 	if head.Lines != lines || head.Reserved != reserved {
-		vs.addf(CodeAccounting, order, "head says %d lines and %d reserved, lines say %d and %d", head.Lines, head.Reserved, lines, reserved)
+		vs.addf(CodeAccounting, number, "head says %d lines and %d reserved, lines say %d and %d", head.Lines, head.Reserved, lines, reserved)
 	}
 	if !quiet {
 		return
 	}
-	if head.State != allocation.Decided {
-		vs.addf(CodeUndecided, order, "is %s in attempt %d round %d, %d answers out", head.State, head.Attempt, head.Round, head.Pending)
+	if head.State != order.Decided {
+		vs.addf(CodeUndecided, number, "is %s in attempt %d round %d, %d answers out", head.State, head.Attempt, head.Round, head.Pending)
 	}
-	if s := head.Small; s != nil && len(s.Demands)+len(s.Resources)+len(s.Plan) > 0 && head.State == allocation.Decided {
-		vs.addf(CodeAccounting, order, "is decided and still has %d demands and %d resources", len(s.Demands), len(s.Resources))
+	if s := head.Small; s != nil && len(s.Demands)+len(s.Resources)+len(s.Plan) > 0 && head.State == order.Decided {
+		vs.addf(CodeAccounting, number, "is decided and still has %d demands and %d resources", len(s.Demands), len(s.Resources))
 	}
 	for _, table := range []string{"demands", "resources", "plans"} {
 		rows := 0
 		each(c, table, func(string, state.Visitable) { rows++ })
-		if rows > 0 && head.State == allocation.Decided {
-			vs.addf(CodeAccounting, order, "is decided and has %d rows of %s left", rows, table)
+		if rows > 0 && head.State == order.Decided {
+			vs.addf(CodeAccounting, number, "is decided and has %d rows of %s left", rows, table)
 		}
 	}
 }
 
 // checkLine checks that every unit of a line is somewhere, once.
-func checkLine(vs *Violations, order string, head *allocation.Head, l *allocation.Line) {
+func checkLine(vs *Violations, number string, head *order.Head, l *order.Line) {
 	if l.Accounted() != l.Quantity {
-		vs.addf(CodeAccounting, order, "line %d: %d ordered, %d accounted for", l.Line, l.Quantity, l.Accounted())
+		vs.addf(CodeAccounting, number, "line %d: %d ordered, %d accounted for", l.Line, l.Quantity, l.Accounted())
 	}
 	for _, n := range []int64{l.Waiting, l.Backordered, l.Failed, l.Cancelled, l.Expired, l.Shipped, l.Returned} {
 		if n < 0 {
-			vs.addf(CodeAccounting, order, "line %d: a quantity is below zero", l.Line)
+			vs.addf(CodeAccounting, number, "line %d: a quantity is below zero", l.Line)
 		}
 	}
 	if l.Returned > l.Shipped {
-		vs.addf(CodeAccounting, order, "line %d: %d returned of %d shipped", l.Line, l.Returned, l.Shipped)
+		vs.addf(CodeAccounting, number, "line %d: %d returned of %d shipped", l.Line, l.Returned, l.Shipped)
 	}
-	if l.Waiting > 0 && head.State == allocation.Decided {
-		vs.addf(CodeAccounting, order, "line %d: %d units wait for no attempt", l.Line, l.Waiting)
+	if l.Waiting > 0 && head.State == order.Decided {
+		vs.addf(CodeAccounting, number, "line %d: %d units wait for no attempt", l.Line, l.Waiting)
 	}
 }
 

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"anabranch.dev/engine/sim"
-	"anabranch.dev/operators/allocation"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -20,7 +20,7 @@ func (l *Load) unmixed(f *sim.Final, versions map[int64]*event.Policy) (errs []e
 			if id.Stage != stage.ID {
 				return true
 			}
-			if row, ok := v.(*allocation.Decision); ok && versions[row.Policy] != nil {
+			if row, ok := v.(*order.Decision); ok && versions[row.Policy] != nil {
 				errs = append(errs, plannedBy(id.Key, row, versions[row.Policy])...)
 			}
 			return true
@@ -34,22 +34,22 @@ func (l *Load) unmixed(f *sim.Final, versions map[int64]*event.Policy) (errs []e
 
 // plannedBy compares what the candidates of a decision were told to cost with
 // what a policy says.
-func plannedBy(order string, d *allocation.Decision, p *event.Policy) (errs []error) {
+func plannedBy(number string, d *order.Decision, p *event.Policy) (errs []error) {
 	rules := map[string]state.Decimal{}
 	for _, r := range p.Allocation.Rules {
 		rules[r.Rule] = r.Cost
 	}
-	row := d.Render(&allocation.Head{})
+	row := d.Render(&order.Head{})
 	for i := range row.Places {
 		t := &row.Places[i]
 		if want := p.Allocation.SplitPerParcel; t.Split != want {
 			errs = append(errs, fmt.Errorf("policy: order %s, attempt %d, is decided by version %d, but planned with %s for a split in place of %s",
-				order, d.Attempt, p.Version, t.Split, want))
+				number, d.Attempt, p.Version, t.Split, want))
 		}
 		for _, added := range t.Added {
 			if want, known := rules[added.Rule]; !known || added.Cost != want {
 				errs = append(errs, fmt.Errorf("policy: order %s, attempt %d, is decided by version %d, but planned with %s for rule %s in place of %s",
-					order, d.Attempt, p.Version, added.Cost, added.Rule, want))
+					number, d.Attempt, p.Version, added.Cost, added.Rule, want))
 			}
 		}
 	}

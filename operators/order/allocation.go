@@ -1,0 +1,320 @@
+package order
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// How long rows live.
+const (
+	Lifetime            = 400 * state.Day // returns come late
+	ExplanationLifetime = 7 * state.Day
+	DocumentLifetime    = 31 * state.Day
+	ParkedLifetime      = DocumentLifetime // so long one that was refused can be corrected
+)
+
+// How long an event waits for its order. Goods that come back are there whether the order
+// is known or not, as one from before this cluster.
+const (
+	Patience       = 7 * state.Day
+	ReturnPatience = state.Hour
+)
+
+// WaitLifetime is how long what names no date may wait for supply.
+const WaitLifetime = 92 * state.Day
+
+// MaxRounds is how often an attempt tries.
+const MaxRounds = 3
+
+// Allocation decides about orders. Its key is an order's number, or for a return
+// without order the return's document.
+type Allocation struct {
+	// From outside.
+	Placed    operators.In[event.OrderPlaced]
+	Cancelled operators.In[event.OrderCancelled]
+	Shipped   operators.In[event.OrderShipped]
+	Rejected  operators.In[event.OrderRejected]
+	Returned  operators.In[event.ReturnReceived]
+
+	// With the SKUs.
+	StockAnswered     operators.In[event.AvailabilityAnswered]
+	StockHeld         operators.In[event.HoldAnswered]
+	Shortfall         operators.In[event.ShortfallFound]
+	BackorderSupplied operators.In[event.BackorderReady]
+	AskStock          operators.Out[event.AvailabilityAsked]
+	HoldStock         operators.Out[event.HoldAsked]
+	DecideStock       operators.Out[event.HoldDecided]
+	ReleaseStock      operators.Out[event.HoldReleased]
+	SettleStock       operators.Out[event.HoldSettled]
+	MoveGoods         operators.Out[event.GoodsMoved]
+	AskBackorder      operators.Out[event.BackorderAsked]
+
+	// With the capacities.
+	CapacityAnswered operators.In[event.AvailabilityAnswered]
+	CapacityHeld     operators.In[event.HoldAnswered]
+	AskCapacity      operators.Out[event.AvailabilityAsked]
+	HoldCapacity     operators.Out[event.HoldAsked]
+	DecideCapacity   operators.Out[event.HoldDecided]
+	ReleaseCapacity  operators.Out[event.HoldReleased]
+	SettleCapacity   operators.Out[event.HoldSettled]
+
+	// With itself: parked events whose time has come.
+	Resumed operators.In[Resumed]
+	Resume  operators.Out[Resumed]
+
+	// To the outside.
+	Decided        operators.Out[event.AllocationDecided]
+	DecisionFailed operators.Out[event.AllocationDecided]
+	Released       operators.Out[event.AllocationReleased]
+	TotalsAdded    operators.Out[event.TotalsAdded]
+	Compared       operators.Out[event.ShadowCompared] // to the policy stage; key the policy's name
+
+	// To the places: how they have served.
+	PlaceServed operators.Out[event.PlaceServed]   // key location
+	Told        operators.Out[event.OrderTold]     // to who has ordered, if anything is known of him
+	Happened    operators.Out[event.PersonTold]    // to who knows whose the order is
+	Counted     operators.Out[event.OrdersCounted] // to where the order was taken
+
+	// What all orders share.
+	Locations operators.Broadcast[event.Location]
+	Products  operators.Broadcast[event.Product]
+	Policies  operators.Broadcast[event.Policy]
+	// Acceptances are of the places that are below the usual.
+	Acceptances operators.Broadcast[event.Acceptance]
+
+	heads        operators.Table[Head]
+	buyers       operators.Table[Buyer] // while the first attempt runs
+	lines        operators.Table[Line]
+	demands      operators.Table[Demand]
+	resources    operators.Table[Resource]
+	plans        operators.Table[Plan] // the running round's
+	parcels      operators.Table[Parcel]
+	rejections   operators.Table[Rejection]
+	documents    operators.Table[Document]
+	parked       operators.Table[Parked]
+	decisions    operators.Table[Decision]
+	explanations operators.Table[Explanation]
+
+	orderTimer  operators.Timer
+	stepTimer   operators.Timer
+	expiryTimer operators.Timer
+	parkedTimer operators.Timer
+	promise     operators.Timer // what waits for supply was to be there by now
+	stranger    operators.Timer // id: parked event whose order has not come
+}
+
+// Declare implements operators.Operator.
+func (o *Allocation) Declare(d *operators.Declaration) {
+	o.declareTables(d)
+	o.declareOuts(d)
+	o.Locations = operators.Reads[event.Location](d, "locations")
+	o.Products = operators.Reads[event.Product](d, "products")
+	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.Acceptances = operators.Reads[event.Acceptance](d, "acceptances")
+
+	o.Placed = operators.On(d, "order.placed", o.place)
+	o.Cancelled = operators.On(d, "order.cancelled", o.cancelled)
+	o.Shipped = operators.On(d, "order.shipped", o.shipped)
+	o.Rejected = operators.On(d, "order.rejected", o.rejected)
+	o.Returned = operators.On(d, "return.received", o.returned)
+	o.StockAnswered = operators.On(d, "availability.answered", o.stockAnswered)
+	o.StockHeld = operators.On(d, "hold.answered", o.stockHeld)
+	o.CapacityAnswered = operators.On(d, "capacity.answered", o.capacityAnswered)
+	o.CapacityHeld = operators.On(d, "capacity.hold.answered", o.capacityHeld)
+	o.Shortfall = operators.On(d, "shortfall.found", o.shortfall)
+	o.BackorderSupplied = operators.On(d, "backorder.ready", o.backorderReady)
+	o.Resumed = operators.On(d, "event.resumed", o.resumed)
+
+	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.timeUp)
+	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.step)
+	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.expire)
+	o.promise = operators.OnTimer(d, "promise", operators.LogClock, o.promised)
+	o.parkedTimer = operators.OnTimer(d, "parked", operators.LogClock, o.tellParked)
+	o.stranger = operators.OnTimer(d, "stranger", operators.LogClock, o.unknown)
+	operators.ReadsWatermark(d)
+	operators.Answers(d, "order", o.answerOrder)
+	operators.Answers(d, "decision", o.answerDecision)
+}
+
+func (o *Allocation) declareTables(d *operators.Declaration) {
+	order := operators.Lifetime(Lifetime)
+	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1), order)
+	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), order)
+	o.lines = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), order)
+	o.demands = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), order)
+	o.resources = operators.Keeps[Resource](d, "resources", operators.MaxRows(event.MaxLines+maxPlaces), order)
+	o.plans = operators.Keeps[Plan](d, "plans", operators.MaxRows(1), order)
+	o.parcels = operators.Keeps[Parcel](d, "parcels", order)
+	o.rejections = operators.Keeps[Rejection](d, "rejections", order)
+	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentLifetime))
+	o.parked = operators.Keeps[Parked](d, "parked", operators.Lifetime(ParkedLifetime))
+	o.decisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
+	o.explanations = operators.Keeps[Explanation](d, "explanations", operators.Lifetime(ExplanationLifetime))
+}
+
+func (o *Allocation) declareOuts(d *operators.Declaration) {
+	o.AskStock = operators.Emits[event.AvailabilityAsked](d, "availability.asked")
+	o.HoldStock = operators.Emits[event.HoldAsked](d, "hold.asked")
+	o.DecideStock = operators.Emits[event.HoldDecided](d, "hold.decided")
+	o.ReleaseStock = operators.Emits[event.HoldReleased](d, "hold.released")
+	o.SettleStock = operators.Emits[event.HoldSettled](d, "hold.settled")
+	o.MoveGoods = operators.Emits[event.GoodsMoved](d, "goods.moved")
+	o.AskBackorder = operators.Emits[event.BackorderAsked](d, "backorder.asked")
+	o.AskCapacity = operators.Emits[event.AvailabilityAsked](d, "capacity.asked")
+	o.HoldCapacity = operators.Emits[event.HoldAsked](d, "capacity.hold.asked")
+	o.DecideCapacity = operators.Emits[event.HoldDecided](d, "capacity.hold.decided")
+	o.ReleaseCapacity = operators.Emits[event.HoldReleased](d, "capacity.hold.released")
+	o.SettleCapacity = operators.Emits[event.HoldSettled](d, "capacity.hold.settled")
+	o.Resume = operators.Emits[Resumed](d, "event.resumed")
+	o.Decided = operators.Emits[event.AllocationDecided](d, "allocation.decided")
+	o.DecisionFailed = operators.Emits[event.AllocationDecided](d, "allocation.failed")
+	o.Released = operators.Emits[event.AllocationReleased](d, "allocation.released")
+	o.TotalsAdded = operators.Emits[event.TotalsAdded](d, "totals.added")
+	o.Compared = operators.Emits[event.ShadowCompared](d, "shadow.compared")
+	o.PlaceServed = operators.Emits[event.PlaceServed](d, "place.served")
+	o.Told = operators.Emits[event.OrderTold](d, "order.told")
+	o.Counted = operators.Emits[event.OrdersCounted](d, "orders.counted")
+	o.Happened = operators.Emits[event.PersonTold](d, "order.happened")
+}
+
+// Keys of events, for the topology.
+
+// ReturnKey is the order, or for a return without one its document.
+func ReturnKey(e *event.ReturnReceived) string {
+	if e.Order != "" {
+		return e.Order
+	}
+	return e.Document
+}
+
+// Outcomes in totals.
+const (
+	outcomeOrdered     = "ordered"
+	outcomeAllocated   = "allocated"
+	outcomeBackordered = "backordered"
+	outcomeFailed      = "failed"
+	outcomeShipped     = "shipped"
+	outcomeCancelled   = "cancelled"
+	outcomeReturned    = "returned"
+	outcomeReleased    = "released"
+)
+
+// place takes an order in and starts its first attempt.
+func (o *Allocation) place(c operators.Context, e *event.OrderPlaced) error {
+	if _, known := o.heads.Get(c, rowHead); known {
+		return operators.ErrDuplicate
+	}
+	if err := checkOrder(e); err != nil {
+		return err
+	}
+	head := Head{
+		State: Decided, Channel: e.Channel, Location: e.Location, Staff: e.Staff,
+		Currency: e.Currency, Destination: e.Destination, PromisedBy: e.PromisedBy,
+		Known: len(identity.Buyer(e.Customer, e.PaymentToken)) > 0, Backorder: e.Backorder, Placed: c.EventTime(), Lines: int64(len(e.Lines)), Request: c.Request(),
+	}
+	if n := len(e.Lines); n <= maxSmallLines {
+		head.Small, head.own = &Small{Lines: make([]Line, 0, n), Demands: make([]Demand, 0, n), Resources: make([]Resource, 0, n)}, ownAll
+	}
+	sum := o.total(&head, outcomeOrdered)
+	for i := range e.Lines {
+		l := &e.Lines[i]
+		o.setLine(c, &head, &Line{
+			Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Waiting: l.Quantity,
+		})
+		o.setDemand(c, &head, &Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity})
+		sum.add(l.Quantity, l.UnitPrice)
+	}
+	sum.emit(c)
+	o.remember(c, e)
+	o.begin(c, &head)
+	o.save(c, &head)
+	if e.Location != "" {
+		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
+	}
+	return nil
+}
+
+func checkOrder(e *event.OrderPlaced) error {
+	if err := event.CheckChannel(e.Channel); err != nil {
+		return err
+	}
+	if err := event.CheckCurrency(e.Currency); err != nil {
+		return err
+	}
+	return event.CheckLines(e.Lines, 1)
+}
+
+// total collects what is added to the totals of the order's currency.
+type total struct {
+	o   *Allocation
+	sum event.TotalsAdded
+}
+
+func (o *Allocation) total(head *Head, outcome string) total {
+	return total{o: o, sum: event.TotalsAdded{Currency: head.Currency, Outcome: outcome, Documents: 1}}
+}
+
+func (t *total) add(units int64, price state.Decimal) {
+	if units == 0 {
+		return
+	}
+	t.sum.Lines++
+	t.sum.Units += units
+	t.sum.Amount += state.Decimal(units) * price
+}
+
+// emit sends the total unless nothing was added.
+func (t *total) emit(c operators.Context) {
+	if t.sum.Units == 0 || t.sum.Currency == "" {
+		return
+	}
+	sum := t.sum
+	t.o.TotalsAdded.Emit(c, sum.Currency, &sum)
+}
+
+func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error) {
+	head, known := o.heads.Get(r, rowHead)
+	if !known {
+		return nil, nil
+	}
+	a := &State{
+		Order: r.Key(), State: head.State, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed,
+		Currency: head.Currency, PromisedBy: head.PromisedBy, Destination: head.Destination, Backorder: head.Backorder, Reserved: head.Reserved,
+		Origin: event.Origin{Channel: head.Channel, Location: head.Location, Staff: head.Staff},
+	}
+	for _, l := range o.listLines(nil, r, &head) {
+		line := *l
+		line.Former = nil // of use to late shipments alone
+		a.Lines = append(a.Lines, line)
+	}
+	if q.Explained {
+		o.decisions.Scan(r, "", func(_ string, d *Decision) bool {
+			a.Decisions = append(a.Decisions, d.Render(&head))
+			return true
+		})
+	}
+	return a, nil
+}
+
+func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
+	var found *Decision
+	o.decisions.Scan(r, "", func(_ string, d *Decision) bool {
+		if q.ID == "" || d.ID == q.ID {
+			found = d
+		}
+		return true
+	})
+	if found == nil {
+		return nil, nil
+	}
+	head, _ := o.heads.Get(r, rowHead)
+	a := &DecisionState{Order: r.Key(), Decision: found.Render(&head)}
+	a.Lines = renderLines(nil, found.Lines, &a.Decision)
+	o.explanations.Scan(r, fixed(found.Attempt, 6)+"/", func(_ string, e *Explanation) bool {
+		a.Lines = renderLines(a.Lines, e.Facts, &a.Decision)
+		return true
+	})
+	return a, nil
+}

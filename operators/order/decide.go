@@ -1,0 +1,334 @@
+package order
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"anabranch.dev/internal/planted"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+// Reasons of releases.
+const (
+	reasonReplan    = "replan"
+	reasonCancelled = "cancelled"
+	reasonRejected  = "rejected"
+	reasonShortfall = "shortfall"
+	reasonExpired   = "expired"
+	reasonElsewhere = "shipped_elsewhere" // where it was reserved before
+)
+
+// maxInline is up to how many effects a decision also asks for backorders and
+// resumes parked events itself; a larger one does that in a call of its own.
+const maxInline = 4_000
+
+// decision is an attempt being decided.
+type decision struct {
+	*attempt
+	row         Decision
+	plan        []byte
+	lines       []event.DecidedLine
+	allocated   int64
+	backordered int64
+	open        int64
+	whole       bool // must be filled whole and can't be
+	waiting     []event.BackorderAsked
+	begins      bool         // some units wait that have not waited before
+	lost        []event.Line // units that the customer had bought, and does not get
+	totals      [3]total     // allocated, backordered, failed
+}
+
+// decide ends the attempt with what this round has been granted: one write of
+// the order after all answers.
+func (o *Allocation) decide(c operators.Context, head *Head, a *attempt) {
+	d := &operators.Scratch[scratch](c).decision
+	*d = decision{attempt: a, plan: o.plan(c, head),
+		row:    Decision{Attempt: head.Attempt, Round: head.Round, Policy: a.policy.Version},
+		lines:  make([]event.DecidedLine, 0, o.countDemands(c, head)),
+		totals: [3]total{o.total(head, outcomeAllocated), o.total(head, outcomeBackordered), o.total(head, outcomeFailed)},
+	}
+	d.settleClaims()
+	expires := c.LogTime() + a.policy.Allocation.ReservationTTL
+	for i := range a.skus {
+		d.writeSKU(&a.skus[i], expires)
+	}
+	d.writeParcels()
+	d.publish()
+	d.tellBuyer()
+	d.finish(expires)
+}
+
+// settleClaims keeps the parts that are granted, stock and capacity both, and
+// releases every other claim of the round.
+func (d *decision) settleClaims() {
+	for i := range d.skus {
+		s := &d.skus[i]
+		if !d.granted(s.resource) {
+			if s.resource.State == resourceClaimed && s.resource.Round == d.head.Round {
+				d.o.release(d.c, d.head, kindStock+s.sku, reasonReplan, nil)
+			}
+			s.dropParts(func(*event.Part) bool { return true })
+			continue
+		}
+		lost := s.dropParts(func(p *event.Part) bool {
+			k, _ := d.place(p.Location)
+			return !d.capacityGranted(k)
+		})
+		if len(lost) > 0 {
+			d.o.release(d.c, d.head, kindStock+s.sku, reasonReplan, lost)
+		}
+	}
+	if d.whole = d.mustFail(); d.whole {
+		d.releaseStock()
+	}
+	used := d.usedPlaces()
+	for _, r := range d.o.listResources(nil, d.c, d.head, kindCapacity) {
+		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.places[k].capacity == r.Key }) {
+			d.releaseCapacity(r.Key[len(kindCapacity):])
+		}
+	}
+	for i := range d.skus {
+		if s := &d.skus[i]; s.hasParts() && !s.resource.Final {
+			d.o.DecideStock.Emit(d.c, s.sku, &event.HoldDecided{
+				Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: s.sku,
+			})
+		}
+	}
+}
+
+func (d *decision) granted(r *Resource) bool {
+	if r.State == resourceClaimed && planted.Is("allocation: no answer in time taken for a grant") {
+		return r.Round == d.head.Round
+	}
+	return r.State == resourceGranted && r.Round == d.head.Round
+}
+
+// capacityGranted says whether a parcel may leave a place. One that was not limited yet
+// when its goods were claimed has not been asked.
+func (d *decision) capacityGranted(k int) bool {
+	p := &d.places[k]
+	if p.capacity == "" || d.parcelGranted(p) {
+		return true
+	}
+	for day := range state.Time(maxParcelDays) {
+		r, _ := d.o.resource(d.c, d.head, kindCapacity+hold.CapacityKey(p.location, d.head.Started+day*state.Day))
+		if r.Round == d.head.Round {
+			return false
+		}
+	}
+	return true
+}
+
+func (d *decision) parcelGranted(p *placeInfo) bool {
+	r, _ := d.o.resource(d.c, d.head, kindCapacity+p.capacity)
+	return d.granted(&r)
+}
+
+// releaseStock gives everything back: the order is filled whole or not at all.
+func (d *decision) releaseStock() {
+	for i := range d.skus {
+		if s := &d.skus[i]; s.hasParts() {
+			d.o.release(d.c, d.head, kindStock+s.sku, reasonReplan, nil)
+			s.dropParts(func(*event.Part) bool { return true })
+		}
+	}
+}
+
+// releaseCapacity gives the claim on a parcel back that nothing will fill.
+func (d *decision) releaseCapacity(key string) {
+	r, _ := d.o.resource(d.c, d.head, kindCapacity+key)
+	if r.Round == d.head.Round && (r.State == resourceGranted || r.State == resourceClaimed) {
+		d.o.release(d.c, d.head, kindCapacity+key, reasonReplan, nil)
+	}
+}
+
+// dropParts takes the parts that fn names from the lines and returns them.
+func (s *skuDemand) dropParts(fn func(p *event.Part) bool) []event.HoldPart {
+	var lost []event.HoldPart
+	for i := range s.lines {
+		l := &s.lines[i]
+		if !slices.ContainsFunc(l.Parts, func(p event.Part) bool { return fn(&p) }) {
+			continue
+		}
+		var kept []event.Part
+		for j := range l.Parts {
+			p := &l.Parts[j]
+			if fn(p) {
+				lost = append(lost, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
+				continue
+			}
+			kept = append(kept, *p)
+		}
+		l.Parts = kept
+	}
+	return lost
+}
+
+func (s *skuDemand) hasParts() bool {
+	for i := range s.lines {
+		if len(s.lines[i].Parts) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// publish says what was decided, and keeps why.
+func (d *decision) publish() {
+	for i := range d.skus {
+		d.nearestFirst(&d.skus[i])
+	}
+	slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmpInt(a.Line, b.Line) })
+	d.row.Cost = d.cost()
+	d.row.Because = d.because(d.allocated, d.backordered, d.open)
+	d.row.Time = d.c.LogTime()
+	d.row.Failed = d.allocated == 0 && d.backordered == 0
+	e := &event.AllocationDecided{
+		Order: d.c.Key(), Attempt: d.head.Attempt, Lines: d.lines, Cost: d.row.Cost,
+		Origin:  event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff},
+		Because: d.row.Because, Candidate: compared(d.plan),
+		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy},
+	}
+	out := d.o.Decided
+	if d.row.Failed {
+		out = d.o.DecisionFailed
+	}
+	d.row.ID = out.Emit(d.c, d.c.Key(), e)
+	d.row.Plan, d.row.Lines = d.plan, d.explainLines()
+	d.o.decisions.Set(d.c, fixed(d.head.Attempt, 6), d.row)
+	for i := range d.totals {
+		d.totals[i].emit(d.c)
+	}
+	if d.head.Request != "" {
+		d.c.Answer(d.head.Request, d.row.ID)
+		d.head.Request = ""
+	}
+}
+
+// sku finds what the attempt wants of an SKU that it has.
+func (a *attempt) sku(name string) *skuDemand {
+	i := sort.Search(len(a.skus), func(i int) bool { return a.skus[i].sku >= name })
+	return &a.skus[i]
+}
+
+// finish clears the attempt's rows and goes on with what has waited for it.
+func (d *decision) finish(expires state.Time) {
+	d.o.orderTimer.Clear(d.c, timerOrder)
+	d.o.stepTimer.Clear(d.c, timerStep)
+	d.o.forget(d.c, d.head)
+	d.head.State, d.head.Pending, d.head.Refused = Decided, 0, 0
+	if d.allocated > 0 {
+		d.head.Reserved += d.allocated
+		if d.head.Expiry == 0 || expires < d.head.Expiry {
+			d.o.setExpiry(d.c, d.head, expires)
+		}
+	}
+	if d.begins { // what goes on waiting does so until the time that is set
+		d.o.promise.Set(d.c, timerPromise, cmp.Or(d.head.PromisedBy, d.c.LogTime()+WaitLifetime))
+	}
+	if len(d.skus)+len(d.waiting) > maxInline {
+		d.o.Resume.Emit(d.c, d.c.Key(), &Resumed{Row: resumeRest})
+		return
+	}
+	for i := range d.waiting {
+		d.o.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
+	}
+	d.o.resumeParked(d.c)
+}
+
+// writeSKU writes the lines of an SKU: what is reserved, what waits for supply,
+// what failed.
+func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
+	supply := d.inbound(s)
+	for i := range s.lines {
+		want := &s.lines[i]
+		line, _ := d.o.line(d.c, d.head, want.Line)
+		out := event.DecidedLine{Line: want.Line, SKU: s.sku, Quantity: want.Quantity, Parts: want.Parts}
+		got := partsSum(want.Parts)
+		open := want.Quantity - got
+		later := d.later(want, open, &supply)
+		open -= later
+		line.Parts = append(make([]ReservedPart, 0, len(line.Parts)+len(want.Parts)), line.Parts...)
+		for _, p := range want.Parts {
+			line.Parts = append(line.Parts, ReservedPart{
+				Attempt: d.head.Attempt, Round: d.head.Round,
+				Location: p.Location, Pool: p.Pool, Quantity: p.Quantity, Expires: expires,
+			})
+		}
+		line.Waiting -= want.Quantity
+		line.Backordered += later
+		line.Failed += open
+		d.o.setLine(d.c, d.head, &line)
+		if later > 0 {
+			d.begins = d.begins || !want.Waited
+			d.waiting = append(d.waiting, event.BackorderAsked{
+				Order: d.c.Key(), SKU: s.sku, Line: want.Line, Quantity: line.Backordered})
+		} else if want.Waited && (line.Cancelled > 0 || len(line.Former) > 0) {
+			// How much waits may have changed when supply was already on its way here: then the
+			// SKU took it for waiting anew.
+			d.waiting = append(d.waiting, event.BackorderAsked{Order: d.c.Key(), SKU: s.sku, Line: want.Line})
+		}
+		if open > 0 && d.head.Attempt > 1 {
+			d.lost = line.tell(d.lost, open, line.UnitPrice)
+		}
+		for j, units := range [...]int64{got, later, open} {
+			d.totals[j].add(units, line.UnitPrice)
+		}
+		d.allocated += got
+		d.backordered += later
+		d.open += open
+		d.judge(s, &out, got, later, open)
+		d.lines = append(d.lines, out)
+	}
+}
+
+// later is how many of a line's open units wait for supply. Units that have
+// waited before go on waiting: a backorder is not taken back.
+func (d *decision) later(want *Demand, open int64, supply *int64) int64 {
+	if d.whole {
+		return 0
+	}
+	if want.Waited {
+		return open
+	}
+	units := min(open, *supply)
+	*supply -= units
+	return units
+}
+
+// judge names a line's outcome and reason.
+func (d *decision) judge(s *skuDemand, out *event.DecidedLine, got, later, open int64) {
+	switch {
+	case later > 0:
+		out.Outcome = event.Backordered
+	case got > 0:
+		out.Outcome = event.Allocated
+	default:
+		out.Outcome = event.Failed
+	}
+	if open > 0 || later > 0 {
+		out.Reason = d.shortage(s)
+	}
+}
+
+// writeParcels notes what each place of limited capacity will send, and keeps
+// its capacity.
+func (d *decision) writeParcels() {
+	for k, n := range d.unitsAt() {
+		p := &d.places[k]
+		if n == 0 || p.capacity == "" || !d.parcelGranted(p) {
+			continue
+		}
+		d.o.parcels.Set(d.c, parcelRow(d.head.Attempt, p.location), Parcel{
+			Attempt: d.head.Attempt, Capacity: p.capacity, Round: d.head.Round, Reserved: n,
+		})
+		d.o.DecideCapacity.Emit(d.c, p.capacity, &event.HoldDecided{
+			Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: p.capacity,
+		})
+	}
+}

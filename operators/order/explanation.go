@@ -1,0 +1,278 @@
+package order
+
+import (
+	"fmt"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+// Decision is the row of a decision: what was decided, and the [facts] it was
+// decided from. What it says in full is a [DecisionRow] and [LineExplanation]s.
+type Decision struct {
+	ID      string     `v:"id"`
+	Attempt int64      `v:"attempt"`
+	Round   int64      `v:"round"`
+	Time    state.Time `v:"time"` // log time
+	Failed  bool       `v:"failed"`
+	Because string     `v:"because"`
+	Policy  int64      `v:"policy"` // its version
+	Cost    event.Cost `v:"cost"`
+	Plan    []byte     `v:"plan"`  // facts about the plan
+	Lines   []byte     `v:"lines"` // facts about lines, the first by number; others have rows of their own
+}
+
+// Explanation is facts about some more lines of a decision.
+type Explanation struct {
+	Facts []byte `v:"facts"`
+}
+
+// DecisionRow says in full what a decision was made from. The terms that are the
+// same for every line stand here, what differs in each [LineExplanation].
+type DecisionRow struct {
+	ID       string          `v:"id"`
+	Attempt  int64           `v:"attempt"`
+	Round    int64           `v:"round"`
+	Time     state.Time      `v:"time"` // log time
+	Failed   bool            `v:"failed"`
+	Because  string          `v:"because"`
+	Policy   event.PolicyRef `v:"policy"`
+	Origin   event.Origin    `v:"origin"`
+	Cost     event.Cost      `v:"cost"`
+	Compared int64           `v:"compared"` // plans that were worked out
+	Pruned   int64           `v:"pruned"`   // plans that could not be better by their lower bound
+	Plans    []PlanCost      `v:"plans"`    // the best of those compared, best first
+	Places   []PlaceTerms    `v:"places"`   // candidates and what they cost
+	Bound    string          `v:"bound"`    // what excluded the other places, if there were more
+}
+
+// PlanCost is one compared plan.
+type PlanCost struct {
+	Locations []string      `v:"locations"`
+	Unfilled  int64         `v:"unfilled"`
+	Total     state.Decimal `v:"total"`
+}
+
+// PlaceTerms are a candidate's cost terms. A plan costs, for each place it uses,
+// Shipping + Distance + Capacity + Acceptance + Rules, plus the units it takes there × Handling, plus
+// Split for each place after the first.
+type PlaceTerms struct {
+	Location    string        `v:"location"`
+	Metres      int64         `v:"metres"`   // great-circle distance to the destination
+	Shipping    state.Decimal `v:"shipping"` // per parcel
+	Distance    state.Decimal `v:"distance"` // per parcel
+	Capacity    state.Decimal `v:"capacity"` // per parcel
+	Split       state.Decimal `v:"split"`    // per parcel after the first
+	Handling    state.Decimal `v:"handling"` // per unit
+	Opportunity state.Decimal `v:"opportunity"`
+	Markdown    state.Decimal `v:"markdown"`
+	Fills       int64         `v:"fills"` // units it could fill alone
+	Alone       state.Decimal `v:"alone"` // what that would cost
+	Free        int64         `v:"free"`  // parcels left today, -1 when not limited
+	Chosen      bool          `v:"chosen"`
+	Why         string        `v:"why"`        // why it was not chosen
+	Acceptance  state.Decimal `v:"acceptance"` // per parcel: what its rejections are expected to cost
+	Rules       state.Decimal `v:"rules"`      // per parcel: the sum of what rules have added
+	Added       []RuleCost    `v:"added"`
+}
+
+// RuleCost is what a rule of the policy adds to a parcel.
+type RuleCost struct {
+	Rule string        `v:"rule"` // and why it could not be worked out, if so
+	Cost state.Decimal `v:"cost"`
+}
+
+// LineExplanation says why one line is served as it is.
+type LineExplanation struct {
+	Line       int64         `v:"line"`
+	SKU        string        `v:"sku"`
+	Quantity   int64         `v:"quantity"`
+	Outcome    string        `v:"outcome"`
+	Reason     string        `v:"reason"`
+	Parts      []event.Part  `v:"parts"`
+	Candidates []LineOffered `v:"candidates"`
+	Omitted    int64         `v:"omitted"` // places that did not fit into the row
+}
+
+// LineOffered is one place and pool that has the line's SKU.
+type LineOffered struct {
+	Location   string        `v:"location"`
+	Pool       string        `v:"pool"`
+	OnHand     int64         `v:"on_hand"`
+	Reserved   int64         `v:"reserved"`
+	Withheld   int64         `v:"withheld"`
+	Safety     int64         `v:"safety_stock"`
+	ATP        int64         `v:"atp"`
+	Confidence state.Decimal `v:"confidence"`
+	Taken      int64         `v:"taken"`
+	Why        string        `v:"why"` // why not, or why no more: short, rule:<name>, rejected, capacity, dearer by …
+}
+
+// Question asks for an order; the key is its number.
+type Question struct {
+	Explained bool `v:"explained"` // with the decision rows
+}
+
+// State answers an [Question].
+type State struct {
+	Order      string       `v:"order"`
+	State      string       `v:"state"`
+	Attempt    int64        `v:"attempt"`
+	Round      int64        `v:"round"`
+	Placed     state.Time   `v:"placed"`
+	Currency   string       `v:"currency"`
+	Origin     event.Origin `v:"origin"`
+	PromisedBy state.Time   `v:"promised_by"`
+	// Destination is nil if the order named none.
+	Destination *event.Destination `v:"destination"`
+	Backorder   bool               `v:"backorder"`
+	Reserved    int64              `v:"reserved"`
+	Lines       []Line             `v:"lines"`
+	Decisions   []DecisionRow      `v:"decisions"` // the kept ones, oldest first
+}
+
+// DecisionQuestion asks for a decision; the key is its order.
+type DecisionQuestion struct {
+	ID string `v:"id"` // decision id; empty: the latest kept one
+}
+
+// DecisionState answers a [DecisionQuestion].
+type DecisionState struct {
+	Order    string            `v:"order"`
+	Decision DecisionRow       `v:"decision"`
+	Lines    []LineExplanation `v:"lines"`
+}
+
+// Render says in full what a decision was made from.
+func (d *Decision) Render(h *Head) (row DecisionRow) {
+	row = DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
+		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.Policy},
+		Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Cost: d.Cost}
+	if len(d.Plan) == 0 {
+		return row
+	}
+	k := known{b: d.Plan}
+	row.Places = make([]PlaceTerms, k.count())
+	for i := range row.Places {
+		row.Places[i].Location = k.text()
+	}
+	row.Compared, row.Pruned = k.number(), k.number()
+	wanted := k.number()
+	best := plan{filled: k.number(), cost: state.Decimal(k.number())}
+	split := state.Decimal(k.number())
+	for i := range row.Places {
+		t := &row.Places[i]
+		t.Split = split
+		k.place(t)
+	}
+	row.Plans = make([]PlanCost, k.count())
+	for i := range row.Plans {
+		p := &row.Plans[i]
+		p.Unfilled, p.Total = wanted-k.number(), state.Decimal(k.number())
+		for range k.count() {
+			p.Locations = append(p.Locations, k.reference(row.Places))
+		}
+	}
+	if more := k.number(); more > 0 {
+		row.Bound = fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
+			more, k.number(), state.Decimal(k.number()))
+	}
+	k.rules(row.Places)
+	for i := range row.Places {
+		row.Places[i].judge(&best)
+	}
+	return row
+}
+
+// reference is the location of a place that is named by its position or, if it
+// is not listed, by its location.
+func (k *known) reference(places []PlaceTerms) string {
+	i := k.number()
+	if i >= 0 && i < int64(len(places)) {
+		return places[i].Location
+	}
+	return k.text()
+}
+
+// place reads a place's cost terms.
+func (k *known) place(t *PlaceTerms) {
+	t.Metres = k.number()
+	t.Shipping, t.Distance = state.Decimal(k.number()), state.Decimal(k.number())
+	t.Capacity, t.Handling = state.Decimal(k.number()), state.Decimal(k.number())
+	t.Acceptance = state.Decimal(k.number())
+	t.Fills, t.Free = k.number(), k.number()
+	t.Chosen = k.number() == 1
+	t.Why = k.text()
+}
+
+// judge works out what a place would cost alone and why it was not chosen.
+func (t *PlaceTerms) judge(best *plan) {
+	if t.Fills > 0 {
+		t.Alone = t.Shipping + t.Distance + t.Capacity + t.Acceptance + t.Rules + t.Handling*state.Decimal(t.Fills)
+	}
+	switch {
+	case t.Chosen:
+		t.Why = ""
+	case t.Why != "":
+	case t.Fills == 0:
+		t.Why = whyShort
+	case t.Fills < best.filled:
+		t.Why = fmt.Sprintf("fills %d of %d alone", t.Fills, best.filled)
+	case t.Alone > best.cost:
+		t.Why = "dearer by " + (t.Alone - best.cost).String()
+	default:
+		t.Why = "equal cost, later name"
+	}
+}
+
+// renderLines says in full why lines are served as they are.
+func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []LineExplanation {
+	k := known{b: stored}
+	for len(k.b) > 0 {
+		l := LineExplanation{Line: k.number(), SKU: k.text(), Quantity: k.number(), Outcome: k.text(), Reason: k.text()}
+		for range k.count() {
+			l.Parts = append(l.Parts, event.Part{Location: k.text(), Pool: k.text(), Quantity: k.number()})
+		}
+		offers, pool := k.count(), ""
+		l.Omitted = k.number()
+		for range offers {
+			o := k.offer(row, pool)
+			pool = o.Pool
+			l.Candidates = append(l.Candidates, o)
+		}
+		if !k.broken {
+			lines = append(lines, l)
+		}
+	}
+	return lines
+}
+
+func (k *known) offer(row *DecisionRow, pool string) LineOffered {
+	o := LineOffered{Location: k.reference(row.Places), Pool: k.text()}
+	if o.Pool == "" {
+		o.Pool = pool
+	}
+	o.OnHand, o.Reserved, o.Withheld, o.Safety, o.ATP = k.number(), k.number(), k.number(), k.number(), k.number()
+	o.Confidence = state.One - state.Decimal(k.number())
+	o.Taken = k.number()
+	switch o.Why = k.text(); {
+	case o.Why != "":
+	case o.ATP == o.Taken && o.Taken == 0:
+		o.Why = whyShort
+	case o.Taken == 0:
+		o.Why = whyOf(row, o.Location)
+	}
+	return o
+}
+
+// whyOf is why a place is not in the plan; a place of the plan that this line
+// did not need says nothing.
+func whyOf(row *DecisionRow, location string) string {
+	for i := range row.Places {
+		if row.Places[i].Location == location {
+			return row.Places[i].Why
+		}
+	}
+	return "beyond the bound"
+}

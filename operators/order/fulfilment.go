@@ -1,0 +1,379 @@
+package order
+
+import (
+	"slices"
+	"strconv"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+)
+
+// Codes of events about an order that can't be applied.
+const (
+	CodeCancelExceeds = "cancel_exceeds" // more than is left unshipped
+	CodeShipExceeds   = "ship_exceeds"   // more than is reserved there
+	CodeRejectExceeds = "reject_exceeds" // more than is reserved there
+	CodeLineUnknown   = "line_unknown"   // the order has no such line, or another SKU on it
+	CodeOrderUnknown  = "order_unknown"  // the order has not come in [Patience]
+)
+
+// Kinds of documents and parked events.
+const (
+	kindCancelled = "cancelled"
+	kindShipped   = "shipped"
+	kindRejected  = "rejected"
+	kindReturned  = "returned"
+	kindShortfall = "shortfall"
+	kindReady     = "ready"
+)
+
+func (o *Allocation) cancelled(c operators.Context, e *event.OrderCancelled) error {
+	return o.take(c, &Parked{Kind: kindCancelled, Document: e.Document, Lines: e.Lines})
+}
+
+func (o *Allocation) shipped(c operators.Context, e *event.OrderShipped) error {
+	return o.take(c, &Parked{Kind: kindShipped, Document: e.Document, Location: e.Location, Lines: e.Lines})
+}
+
+func (o *Allocation) rejected(c operators.Context, e *event.OrderRejected) error {
+	if err := event.CheckName("location", e.Location); err != nil {
+		return err
+	}
+	return o.take(c, &Parked{Kind: kindRejected, Document: e.Document, Location: e.Location, Reason: e.Reason, Lines: e.Lines})
+}
+
+func (o *Allocation) shortfall(c operators.Context, e *event.ShortfallFound) error {
+	row := documentRow(kindShortfall, hold.Key(strconv.FormatInt(e.Attempt, 10), e.SKU, strconv.FormatInt(e.Left, 10)))
+	if _, known := o.documents.Get(c, row); known {
+		return operators.ErrDuplicate
+	}
+	o.documents.Set(c, row, Document{Time: c.EventTime()})
+	return o.take(c, &Parked{Kind: kindShortfall, Attempt: e.Attempt, SKU: e.SKU, Parts: e.Parts})
+}
+
+func (o *Allocation) backorderReady(c operators.Context, e *event.BackorderReady) error {
+	return o.take(c, &Parked{Kind: kindReady, SKU: e.SKU, Lines: []event.Line{{Line: e.Line, SKU: e.SKU}}})
+}
+
+// take applies an event about an order, or parks it while the order has not
+// come or is being decided.
+func (o *Allocation) take(c operators.Context, p *Parked) error {
+	p.Time = c.EventTime()
+	if hasDocument(p.Kind) {
+		row := documentRow(p.Kind, p.Document)
+		if _, used := o.documents.Get(c, row); used && !o.corrects(c, p) {
+			return operators.ErrDuplicate
+		}
+		if len(p.Document) > event.MaxText {
+			return operators.Rejectf(event.CodeName, "document of %d bytes", len(p.Document))
+		}
+		o.documents.Set(c, row, Document{Time: p.Time})
+	}
+	head, known := o.heads.Get(c, rowHead)
+	if !known || head.State != Decided {
+		return o.park(c, p, known)
+	}
+	return o.apply(c, &head, p)
+}
+
+func hasDocument(kind string) bool { return kind != kindShortfall && kind != kindReady }
+
+// apply applies an event to a decided order.
+func (o *Allocation) apply(c operators.Context, head *Head, p *Parked) error {
+	var err error
+	switch p.Kind {
+	case kindCancelled:
+		err = o.applyCancel(c, head, p)
+	case kindShipped:
+		err = o.applyShipment(c, head, p)
+	case kindRejected:
+		err = o.applyRejection(c, head, p)
+	case kindReturned:
+		err = o.applyReturn(c, head, p)
+	case kindShortfall:
+		o.applyShortfall(c, head, p)
+	case kindReady:
+		o.applySupply(c, head, p)
+	default: // its kind begins with kindTold
+		o.tellRest(c, head, p)
+	}
+	if err != nil {
+		return err
+	}
+	if head.Reserved == 0 && head.Expiry != 0 {
+		head.Expiry = 0
+		o.expiryTimer.Clear(c, timerExpiry)
+	}
+	o.save(c, head)
+	return nil
+}
+
+// wanted are the lines an event names, or all of the order's, in row order, and
+// what it says of each. The event's quantity is 0 where it means all that is
+// left; its price is the order's where it names none.
+func (o *Allocation) wanted(c operators.Context, head *Head, p *Parked) (lines []Line, said []event.Line, err error) {
+	if len(p.Lines) == 0 {
+		for _, l := range o.listLines(nil, c, head) {
+			lines = append(lines, *l)
+			said = append(said, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
+		}
+		return lines, said, nil
+	}
+	if err := event.CheckLines(p.Lines, 0); err != nil {
+		return nil, nil, err
+	}
+	said = slices.Clone(p.Lines)
+	slices.SortFunc(said, func(a, b event.Line) int { return cmpInt(a.Line, b.Line) })
+	for i := range said {
+		l, known := o.line(c, head, said[i].Line)
+		if !known || l.SKU != said[i].SKU {
+			return nil, nil, operators.Rejectf(CodeLineUnknown, "line %d with SKU %q", said[i].Line, said[i].SKU)
+		}
+		if said[i].UnitPrice == 0 {
+			said[i].UnitPrice = l.UnitPrice
+		}
+		lines = append(lines, l)
+	}
+	return lines, said, nil
+}
+
+// applyCancel takes units back that have not been shipped: first those that
+// wait for supply, then reserved ones, newest first, and last those that were
+// not to be had anyway.
+func (o *Allocation) applyCancel(c operators.Context, head *Head, p *Parked) error {
+	lines, said, err := o.wanted(c, head, p)
+	if err != nil {
+		return err
+	}
+	u, sum, released := o.undo(c, head), o.total(head, outcomeCancelled), o.total(head, outcomeReleased)
+	var told []event.Line
+	for i := range lines {
+		l := &lines[i]
+		left := l.Quantity - l.Shipped - l.Cancelled
+		units := said[i].Quantity
+		if len(p.Lines) == 0 {
+			units = left
+		}
+		if units > left {
+			return operators.Rejectf(CodeCancelExceeds, "line %d: %d to cancel, %d left", l.Line, units, left)
+		}
+		if units == 0 {
+			continue
+		}
+		l.Cancelled += units
+		sum.add(units, said[i].UnitPrice)
+		bought := units
+		units -= o.cancelBackorder(c, l, units)
+		got := u.take(l, units, true, anyPart)
+		l.leave(u.taken, false)
+		released.add(got, l.UnitPrice)
+		units -= got
+		gone := min(units, l.Failed)
+		l.Failed -= gone
+		l.Expired -= units - gone
+		told = l.tell(told, bought-gone, said[i].UnitPrice) // what failed he has never had
+		o.setLine(c, head, l)
+	}
+	if sum.sum.Units == 0 {
+		return operators.Rejectf(CodeCancelExceeds, "nothing is left to cancel")
+	}
+	u.release(reasonCancelled)
+	u.shrinkParcels(reasonCancelled)
+	u.publish(reasonCancelled)
+	sum.emit(c)
+	released.emit(c)
+	return o.tellAll(c, head, p, "order.cancelled", told)
+}
+
+// cancelBackorder takes units out of a line's backorder.
+func (o *Allocation) cancelBackorder(c operators.Context, l *Line, units int64) int64 {
+	units = min(units, l.Backordered)
+	if units == 0 {
+		return 0
+	}
+	l.Backordered -= units
+	o.AskBackorder.Emit(c, l.SKU, &event.BackorderAsked{Order: c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered})
+	return units
+}
+
+// applyShipment settles reservations whose goods have left. Goods that left after
+// their reservation expired have left all the same, if it is said from where.
+func (o *Allocation) applyShipment(c operators.Context, head *Head, p *Parked) error {
+	lines, said, err := o.wanted(c, head, p)
+	if err != nil {
+		return err
+	}
+	at := anyPart
+	if p.Location != "" {
+		at = func(r *ReservedPart) bool { return r.Location == p.Location }
+	}
+	there := slices.ContainsFunc(lines, func(l Line) bool {
+		return slices.ContainsFunc(l.Parts, func(r ReservedPart) bool { return at(&r) })
+	})
+	u, elsewhere, sum := o.undo(c, head), o.undo(c, head), o.total(head, outcomeShipped)
+	var told []event.Line
+	for i := range lines {
+		l := &lines[i]
+		units := said[i].Quantity
+		if len(p.Lines) == 0 {
+			if units = l.Reserved(); !there {
+				units = l.formerAt(p.Location)
+			}
+		}
+		got := u.take(l, units, false, at)
+		if len(p.Lines) > 0 || !there { // what has left is reserved there, as long as nothing else is said
+			got += o.shipFormer(c, u, elsewhere, l, units-got, p.Location)
+		}
+		if got < units && len(p.Lines) > 0 {
+			return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved there", l.Line, units, got)
+		}
+		if got == 0 {
+			continue
+		}
+		l.Shipped += got
+		l.ShippedAt = max(l.ShippedAt, p.Time)
+		sum.add(got, l.UnitPrice)
+		told = l.tell(told, got, l.UnitPrice)
+		o.setLine(c, head, l)
+	}
+	if sum.sum.Units == 0 {
+		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there")
+	}
+	u.settle(p)
+	u.sendParcels(p.Document)
+	elsewhere.release(reasonElsewhere)
+	elsewhere.shrinkParcels(reasonElsewhere)
+	elsewhere.publish(reasonElsewhere)
+	u.served()
+	sum.emit(c)
+	return o.tellAll(c, head, p, "order.shipped", told)
+}
+
+// What takes a reservation away may be heard of before the goods leave, or after they
+// have: a count has seen an empty shelf, a cancellation came too late. A shipment from a
+// place where the line had units is true all the same.
+
+// maxFormer is how many former places of a line are kept.
+const maxFormer = 8
+
+// leave notes where units are reserved no more.
+func (l *Line) leave(parts []event.HoldPart, expired bool) {
+	former := append(make([]FormerPart, 0, len(l.Former)+len(parts)), l.Former...)
+next:
+	for _, p := range parts {
+		for i := range former {
+			if f := &former[i]; f.Location == p.Location && f.Pool == p.Pool && f.Expired == expired {
+				f.Quantity += p.Quantity
+				continue next
+			}
+		}
+		former = append(former, FormerPart{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity, Expired: expired})
+	}
+	l.Former = former[max(0, len(former)-maxFormer):]
+}
+
+// formerAt is how many units of a line were reserved at a place and are no more.
+func (l *Line) formerAt(location string) (units int64) {
+	for _, f := range l.Former {
+		if f.Location == location {
+			units += f.Quantity
+		}
+	}
+	return units
+}
+
+// left takes up to so many units out of the former ones at a place, and calls fn with the
+// pools that they were in.
+func (l *Line) left(location string, units int64, expired bool, fn func(pool string, units int64)) (got int64) {
+	former := l.Former[:0:0]
+	for _, f := range l.Former {
+		if n := min(units-got, f.Quantity); n > 0 && f.Location == location && f.Expired == expired {
+			fn(f.Pool, n)
+			f.Quantity -= n
+			got += n
+		}
+		if f.Quantity > 0 {
+			former = append(former, f)
+		}
+	}
+	l.Former = former
+	return got
+}
+
+// shipFormer lets units leave a place where they are reserved no more, and returns how
+// many. What the line has got for them elsewhere is given back by elsewhere.
+func (o *Allocation) shipFormer(c operators.Context, u, elsewhere *undo, l *Line, units int64, location string) int64 {
+	if units == 0 || location == "" {
+		return 0
+	}
+	gone := claimUndo{claimKey: claimKey{sku: l.SKU}} // of no attempt
+	note := func(pool string, units int64) {
+		for i := range gone.parts {
+			if p := &gone.parts[i]; p.Pool == pool {
+				p.Quantity += units
+				return
+			}
+		}
+		gone.parts = append(gone.parts, event.HoldPart{Line: l.Line, Location: location, Pool: pool, Quantity: units})
+	}
+	expired := min(units, l.Expired)
+	if unknown := expired - l.left(location, expired, true, note); unknown > 0 {
+		note("", unknown)
+	}
+	l.Expired -= expired
+	units = min(units-expired, l.Reserved()+l.Backordered+l.Failed+l.Cancelled)
+	late := l.left(location, units, false, note)
+	late += l.left(location, units-late, true, note)
+	rest := late - elsewhere.take(l, late, true, anyPart)
+	rest -= o.cancelBackorder(c, l, rest)
+	for _, bucket := range []*int64{&l.Failed, &l.Cancelled} {
+		n := min(rest, *bucket)
+		*bucket -= n
+		rest -= n
+	}
+	if len(gone.parts) > 0 {
+		u.claims = append(u.claims, gone)
+	}
+	return expired + late
+}
+
+// take divides what is wanted among a plan's places, the cheapest to pick from
+// first, and calls fn for each piece in order of want.
+func (p *problem) take(places []int, fn func(want, place int, quantity int64)) {
+	if len(places) == 1 {
+		p.takeAll(places[0], fn)
+		return
+	}
+	byUnit := slices.Clone(places)
+	slices.SortFunc(byUnit, p.unitOrder)
+	has := make([]int64, len(p.places))
+	for i := range p.wants {
+		w := &p.wants[i]
+		for _, a := range w.supply {
+			has[a.place] = a.quantity
+		}
+		left := w.quantity
+		for _, place := range byUnit {
+			if take := min(left, has[place]); take > 0 {
+				fn(i, place, take)
+				left -= take
+			}
+		}
+		for _, a := range w.supply {
+			has[a.place] = 0
+		}
+	}
+}
+
+// takeAll is take from one place.
+func (p *problem) takeAll(place int, fn func(want, place int, quantity int64)) {
+	for i := range p.wants {
+		w := &p.wants[i]
+		for _, a := range w.supply {
+			if take := min(w.quantity, a.quantity); a.place == place && take > 0 {
+				fn(i, place, take)
+			}
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package order
+
+import (
+	"strconv"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// maxTold is of how many lines an event tells the customer in its own call, which also
+// tells each SKU. Of more he is told in the next.
+const maxTold = 2_000
+
+// kindTold begins the kinds of what the customer is still to be told.
+const kindTold = "told "
+
+// tell adds what has happened to units of a line to a list for the customer.
+func (l *Line) tell(told []event.Line, units int64, price state.Decimal) []event.Line {
+	if units == 0 {
+		return told
+	}
+	return append(told, event.Line{Line: l.Line, SKU: l.SKU, Quantity: units, UnitPrice: price})
+}
+
+// tellAll says what has happened to lines, for the customer.
+func (o *Allocation) tellAll(c operators.Context, head *Head, p *Parked, kind string, told []event.Line) error {
+	rest := *p
+	rest.Kind, rest.Lines = kindTold+kind, told
+	if len(told) <= maxTold || !head.Known {
+		o.tellRest(c, head, &rest)
+		return nil
+	}
+	if err := o.park(c, &rest, true); err != nil {
+		return err
+	}
+	o.resumeParked(c)
+	return nil
+}
+
+func (o *Allocation) tellRest(c operators.Context, head *Head, p *Parked) {
+	for i := range p.Lines {
+		l := &p.Lines[i]
+		o.tell(c, head, p, strings.TrimPrefix(p.Kind, kindTold), &Line{Line: l.Line, SKU: l.SKU}, l.Quantity, l.UnitPrice)
+	}
+}
+
+// tell says what has happened to units of a line, for the customer. Whose the order is
+// stands elsewhere, where it can be forgotten.
+func (o *Allocation) tell(c operators.Context, head *Head, p *Parked, kind string, l *Line, units int64, price state.Decimal) {
+	if !head.Known || units == 0 {
+		return
+	}
+	channel := p.Channel
+	if channel == "" {
+		channel = head.Channel
+	}
+	var brand, category string
+	if p := o.Products.Get(c, l.SKU); p != nil {
+		brand, category = p.Brand, p.Category
+	}
+	o.Happened.Emit(c, event.OrderKey(c.Key()), &event.PersonTold{Fact: event.Fact{
+		Kind: kind, Time: p.Time, Source: "allocation", ID: hold.Key(c.Key(), p.Document, strconv.FormatInt(l.Line, 10)),
+		Channel: channel, Location: p.Location, SKU: l.SKU, Brand: brand, Category: category, Quantity: units, Amount: state.Decimal(units) * price,
+		Currency: head.Currency, Order: c.Key(), Reason: p.Reason, Ordered: head.Placed,
+	}})
+}
+
+// Buyer is who has ordered. He is kept only until the first decision: what can't be had
+// is not bought, so he is told of his order when that is known. Whose an order is stands
+// elsewhere afterwards, where it can be forgotten.
+type Buyer struct {
+	Customer     []event.Identifier `v:"customer"`
+	PaymentToken string             `v:"payment_token"`
+	Source       string             `v:"source"` // of the order's event: another order's may lead to the decision
+	ID           string             `v:"id"`
+}
+
+const rowBuyer = "buyer"
+
+// remember keeps who has ordered, if anything is known of him.
+func (o *Allocation) remember(c operators.Context, e *event.OrderPlaced) {
+	if len(identity.Buyer(e.Customer, e.PaymentToken)) > 0 {
+		o.buyers.Set(c, rowBuyer, Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: c.Cause().Source, ID: c.Cause().ID})
+	}
+}
+
+// tellBuyer says of a decision what the customer has bought, and what he wanted and does
+// not get. Of a later decision it is only to be said what he does not get after all.
+func (d *decision) tellBuyer() {
+	if d.head.Attempt > 1 {
+		d.tellLost()
+		return
+	}
+	b, known := d.o.buyers.Get(d.c, rowBuyer)
+	if !known {
+		return
+	}
+	d.o.buyers.Delete(d.c, rowBuyer)
+	h := d.head
+	told := &event.OrderTold{Order: d.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
+		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination}
+	for _, l := range d.o.listLines(nil, d.c, h) {
+		one := event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice}
+		if one.Quantity = l.Quantity - l.Failed; one.Quantity > 0 {
+			told.Lines = append(told.Lines, one)
+		}
+		if one.Quantity = l.Failed; one.Quantity > 0 {
+			told.Failed = append(told.Failed, one)
+		}
+	}
+	d.o.Told.Emit(d.c, identity.AnchorKey(identity.Buyer(b.Customer, b.PaymentToken)), told)
+}
+
+// tellLost says that units which the customer has bought are not to be had any more: they
+// count as those of a cancelled order.
+func (d *decision) tellLost() {
+	p := &Parked{Time: d.c.EventTime(), Document: "attempt " + strconv.FormatInt(d.head.Attempt, 10), Reason: event.Failed}
+	if err := d.o.tellAll(d.c, d.head, p, "order.cancelled", d.lost); err != nil {
+		panic(err) // what has happened is never refused
+	}
+}

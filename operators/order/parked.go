@@ -1,0 +1,244 @@
+package order
+
+import (
+	"slices"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// CodeTooManyParked refuses an event when too many wait for the same order.
+const CodeTooManyParked = "too_many_parked"
+
+const (
+	// maxParked bounds the events that wait for one order.
+	maxParked = 256
+	// parkedLines is how many lines a parked row holds.
+	parkedLines = 256
+)
+
+// park keeps an event until its order is decided. Parked events are applied in
+// order of event time, then of arrival. One whose order is not known waits for it, and
+// not for ever.
+func (o *Allocation) park(c operators.Context, p *Parked, known bool) error {
+	if !hasDocument(p.Kind) && o.join(c, p) {
+		return nil
+	}
+	events, number := 0, int64(0)
+	o.parked.Scan(c, "", func(row string, _ *Parked) bool {
+		if strings.HasSuffix(row, firstChunk) {
+			events++
+		}
+		number = max(number, arrival(row))
+		return true
+	})
+	if events >= maxParked && !strings.HasPrefix(p.Kind, kindTold) {
+		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
+	}
+	row := fixed(int64(p.Time), 19) + "/" + fixed(number+1, 10)
+	lines := p.Lines
+	for chunk := int64(0); chunk == 0 || len(lines) > 0; chunk++ {
+		part := *p
+		part.Since = c.LogTime()
+		part.Lines = lines[:min(parkedLines, len(lines))]
+		lines = lines[len(part.Lines):]
+		o.parked.Set(c, row+"/"+fixed(chunk, 3), part)
+	}
+	if !known {
+		wait := Patience
+		if p.Kind == kindReturned {
+			wait = ReturnPatience
+		}
+		o.stranger.Set(c, row, c.LogTime()+wait)
+	}
+	return nil
+}
+
+// join adds supply or a shortfall to one that is parked already: there may be as many as
+// the order has lines, and one attempt is for them all.
+func (o *Allocation) join(c operators.Context, p *Parked) bool {
+	same, chunks := "", int64(0)
+	o.parked.Scan(c, "", func(row string, x *Parked) bool {
+		event, first := strings.CutSuffix(row, firstChunk)
+		if first && same != "" {
+			return false
+		}
+		if first && x.Kind == p.Kind && x.Attempt == p.Attempt && !x.Told {
+			same = event
+		}
+		if same != "" {
+			chunks++
+		}
+		return true
+	})
+	if same == "" {
+		return false
+	}
+	o.parked.Set(c, same+"/"+fixed(chunks, 3), *p)
+	return true
+}
+
+// firstChunk ends the first row of each parked event.
+const firstChunk = "/000"
+
+// arrival is the number in a parked row's key: time, number, chunk.
+func arrival(row string) int64 {
+	var n int64
+	for _, digit := range row[20:30] {
+		n = n*10 + int64(digit-'0')
+	}
+	return n
+}
+
+// timerParked is the id of the timer that goes on with what is parked.
+const timerParked = "parked"
+
+// resumeParked goes on with what is parked. It is a timer, due at once, because an event
+// may start an attempt, and the others wait for its end: they must not become a chain of
+// causes as long as there are events.
+func (o *Allocation) resumeParked(c operators.Context) {
+	if o.parked.Count(c) > 0 {
+		o.parkedTimer.Set(c, timerParked, c.LogTime())
+	}
+}
+
+// tellParked tells the order to apply what it has parked, each event in a call of its own,
+// so that one that can't be applied fails alone, and once.
+func (o *Allocation) tellParked(c operators.Context, _ string) error {
+	var rows []string
+	var events []Parked
+	o.parked.Scan(c, "", func(row string, p *Parked) bool {
+		if event, first := strings.CutSuffix(row, firstChunk); first && !p.Told && c.LogTime() < p.Since+Patience { // else it was refused
+			rows = append(rows, event)
+			events = append(events, *p)
+		}
+		return true
+	})
+	for i, row := range rows {
+		events[i].Told = true
+		o.parked.Set(c, row+firstChunk, events[i])
+		o.Resume.Emit(c, c.Key(), &Resumed{Row: row})
+	}
+	return nil
+}
+
+// resumed goes on with what an earlier call has left.
+func (o *Allocation) resumed(c operators.Context, e *Resumed) error {
+	switch e.Row {
+	case resumeRest:
+		o.askBackorders(c)
+		o.resumeParked(c)
+		return nil
+	case resumeBegin:
+		head, known := o.heads.Get(c, rowHead)
+		if known && head.State == Starting {
+			o.begin(c, &head)
+			o.save(c, &head)
+		}
+		return nil
+	}
+	return o.applyParked(c, e.Row)
+}
+
+// applyParked applies one parked event.
+func (o *Allocation) applyParked(c operators.Context, event string) error {
+	p, rows := o.unpark(c, event)
+	if p == nil {
+		return nil
+	}
+	head, known := o.heads.Get(c, rowHead)
+	if !known || head.State != Decided {
+		again, _ := o.parked.Get(c, rows[0])
+		again.Told = false
+		o.parked.Set(c, rows[0], again) // until the running attempt is decided
+		return nil
+	}
+	o.unparked(c, event, rows)
+	return o.apply(c, &head, p)
+}
+
+func (o *Allocation) unparked(c operators.Context, event string, rows []string) {
+	for _, row := range rows {
+		o.parked.Delete(c, row)
+	}
+	o.stranger.Clear(c, event)
+}
+
+// unknown ends the wait for an order that has not come. Goods are taken back as without
+// order once all streams are past that, and what else was to happen is refused.
+func (o *Allocation) unknown(c operators.Context, event string) error {
+	p, rows := o.unpark(c, event)
+	if p == nil {
+		return nil
+	}
+	if _, known := o.heads.Get(c, rowHead); known { // it comes soon
+		first, _ := o.parked.Get(c, rows[0])
+		first.Since = c.LogTime()
+		o.parked.Set(c, rows[0], first)
+		return nil
+	}
+	switch {
+	case p.Kind != kindReturned:
+		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), Patience/state.Day)
+	case c.Watermark() < p.Time:
+		o.stranger.Set(c, event, c.LogTime()+recheck)
+		return nil
+	}
+	o.unparked(c, event, rows)
+	return o.returnWithoutOrder(c, p)
+}
+
+// corrects says whether an event has the document number of one that was parked and could
+// not be applied then. That one is forgotten.
+func (o *Allocation) corrects(c operators.Context, p *Parked) bool {
+	if head, known := o.heads.Get(c, rowHead); !known || head.State != Decided {
+		return false
+	}
+	faulty := ""
+	o.parked.Scan(c, "", func(row string, x *Parked) bool {
+		if event, first := strings.CutSuffix(row, firstChunk); first && x.Kind == p.Kind && x.Document == p.Document {
+			faulty = event
+		}
+		return faulty == ""
+	})
+	if faulty == "" {
+		return false
+	}
+	_, rows := o.unpark(c, faulty)
+	o.unparked(c, faulty, rows)
+	return true
+}
+
+// unpark puts a parked event together and lists its rows.
+func (o *Allocation) unpark(c operators.Context, prefix string) (*Parked, []string) {
+	var whole *Parked
+	var rows []string
+	o.parked.Scan(c, prefix+"/", func(row string, p *Parked) bool {
+		rows = append(rows, row)
+		if whole == nil {
+			first := *p
+			first.Lines, first.Parts = slices.Clone(p.Lines), slices.Clone(p.Parts)
+			whole = &first
+			return true
+		}
+		whole.Lines, whole.Parts = append(whole.Lines, p.Lines...), append(whole.Parts, p.Parts...)
+		return true
+	})
+	return whole, rows
+}
+
+// askBackorders asks for every line that waits.
+func (o *Allocation) askBackorders(c operators.Context) {
+	var asks []event.BackorderAsked
+	head, _ := o.heads.Get(c, rowHead)
+	for _, l := range o.listLines(nil, c, &head) {
+		if l.Backordered > 0 {
+			asks = append(asks, event.BackorderAsked{Order: c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered})
+		}
+	}
+	for i := range asks {
+		o.AskBackorder.Emit(c, asks[i].SKU, &asks[i])
+	}
+}

@@ -1,0 +1,72 @@
+package order_test
+
+import (
+	"fmt"
+	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail"
+)
+
+// Supply comes for all lines of an order at once: it has them all, however many they are.
+func TestSupplyForManyLines(t *testing.T) {
+	for _, lines := range []int{40, 300} {
+		rig, err := operatortest.NewRig(retailPlan(t), start)
+		if err != nil {
+			t.Fatal(err)
+		}
+		tell(t, rig, "stock.counted", &event.StockCounted{SKU: "A", Location: "depot", Pool: "store", Quantity: 1_000})
+		tell(t, rig, "stock.transferred", &event.StockTransferred{SKU: "A", Location: "depot", Pool: "store", To: "shop", ToPool: "store",
+			Quantity: 1_000, Document: "T", Arrives: start + state.Day})
+		o := newOrder("O1", make([]event.Line, lines)...)
+		o.Backorder = true
+		for i := range o.Lines {
+			o.Lines[i].SKU, o.Lines[i].Quantity = "A", 1
+		}
+		tell(t, rig, "order.placed", o)
+		tell(t, rig, "stock.received", &event.StockReceived{SKU: "A", Location: "shop", Pool: "store", Quantity: 1_000, Document: "R", Transfer: "T"})
+		answer, err := rig.Query(retail.StageInventory, "stock", "A", &inventory.StockQuestion{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range answer.(*inventory.StockAnswer).Places {
+			if p.Location == "shop" && p.Reserved != int64(lines) {
+				t.Errorf("%d units are reserved; want one for each of %d lines", p.Reserved, lines)
+			}
+		}
+	}
+}
+
+// A place turns out to be empty while an order that has all its lines there is being
+// decided: it hears of every one of them.
+func TestManyShortfallsAtOnce(t *testing.T) {
+	const lines = 300
+	sku := func(i int) string { return fmt.Sprintf("S%03d", i) }
+	count := func(i int, quantity int64) *event.StockCounted {
+		return &event.StockCounted{SKU: sku(i), Location: "shop", Pool: "store", Quantity: quantity}
+	}
+	n := newNetwork(retailPlan(t), 1)
+	o := newOrder("O1", make([]event.Line, lines)...)
+	for i := range o.Lines {
+		o.Lines[i].SKU, o.Lines[i].Quantity = sku(i), 1
+		n.Tell("stock.counted", count(i, 1))
+	}
+	n.Settle()
+	n.Tell("order.placed", o)
+	n.Settle()
+	n.Tell("stock.counted", count(0, 0))
+	for !n.Waits("availability.asked") {
+		n.Step()
+	}
+	n.Blocked = "inventory/" + sku(0)
+	for i := 1; i < lines; i++ {
+		n.Tell("stock.counted", count(i, 0))
+	}
+	n.Settle()
+	n.Blocked = ""
+	n.Settle()
+	n.verify(t, 1)
+}

@@ -1,0 +1,171 @@
+package order
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// applyRejection takes a place that can't serve the order out and looks for
+// others.
+func (o *Allocation) applyRejection(c operators.Context, head *Head, p *Parked) error {
+	lines, said, err := o.wanted(c, head, p)
+	if err != nil {
+		return err
+	}
+	at := func(r *ReservedPart) bool { return r.Location == p.Location }
+	u, released := o.undo(c, head), o.total(head, outcomeReleased)
+	for i := range lines {
+		l := &lines[i]
+		units := said[i].Quantity
+		if len(p.Lines) == 0 {
+			units = l.Reserved()
+		}
+		got := u.take(l, units, true, at)
+		l.leave(u.taken, false)
+		if got < units && len(p.Lines) > 0 {
+			return operators.Rejectf(CodeRejectExceeds, "line %d: %d rejected, %d reserved at %s", l.Line, units, got, p.Location)
+		}
+		released.add(got, l.UnitPrice)
+		o.want(c, head, l, got, false)
+	}
+	if released.sum.Units == 0 {
+		return operators.Rejectf(CodeRejectExceeds, "nothing is reserved at %s", p.Location)
+	}
+	o.rejections.Set(c, p.Location, Rejection{Attempt: head.Attempt, Reason: p.Reason})
+	o.PlaceServed.Emit(c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
+	u.release(reasonRejected)
+	u.shrinkParcels(reasonRejected)
+	u.publish(reasonRejected)
+	released.emit(c)
+	o.again(c, head)
+	return nil
+}
+
+// applyShortfall looks for other places for units whose goods are gone. Their
+// SKU holds them no more. Units that have left the order since are passed over.
+func (o *Allocation) applyShortfall(c operators.Context, head *Head, p *Parked) {
+	u, released := o.undo(c, head), o.total(head, outcomeReleased)
+	for i := range p.Parts {
+		part := &p.Parts[i]
+		l, known := o.line(c, head, part.Line)
+		if !known {
+			continue
+		}
+		got := u.take(&l, part.Quantity, true, func(r *ReservedPart) bool {
+			return r.Attempt == p.Attempt && r.Location == part.Location && r.Pool == part.Pool
+		})
+		l.leave(u.taken, false)
+		released.add(got, l.UnitPrice)
+		o.want(c, head, &l, got, false)
+	}
+	if released.sum.Units == 0 {
+		return
+	}
+	u.shrinkParcels(reasonShortfall)
+	u.publish(reasonShortfall)
+	released.emit(c)
+	o.again(c, head)
+}
+
+// applySupply tries again for lines that have waited.
+func (o *Allocation) applySupply(c operators.Context, head *Head, p *Parked) {
+	for i := range p.Lines {
+		l, known := o.line(c, head, p.Lines[i].Line)
+		if !known {
+			continue
+		}
+		if l.Backordered == 0 { // the SKU is to tell others
+			o.AskBackorder.Emit(c, l.SKU, &event.BackorderAsked{Order: c.Key(), SKU: l.SKU, Line: l.Line})
+			continue
+		}
+		units := l.Backordered
+		l.Backordered = 0
+		o.want(c, head, &l, units, true)
+	}
+	if o.countDemands(c, head) > 0 {
+		o.again(c, head)
+	}
+}
+
+// again starts the next attempt, in a call of its own if that is a large one.
+func (o *Allocation) again(c operators.Context, head *Head) {
+	if o.countDemands(c, head) <= maxInline {
+		o.begin(c, head)
+		return
+	}
+	head.State = Starting
+	o.Resume.Emit(c, c.Key(), &Resumed{Row: resumeBegin})
+}
+
+// want writes a line of which units are to be decided about again.
+func (o *Allocation) want(c operators.Context, head *Head, l *Line, units int64, waited bool) {
+	if units == 0 {
+		return
+	}
+	d, _ := o.demand(c, head, l.SKU, l.Line)
+	o.setDemand(c, head, &Demand{SKU: l.SKU, Line: l.Line, Quantity: d.Quantity + units, Waited: waited})
+	l.Waiting += units
+	o.setLine(c, head, l)
+}
+
+// timerExpiry is the id of the timer that lets reservations expire.
+const timerExpiry = "expiry"
+
+// setExpiry asks to be called when reservations may expire.
+func (o *Allocation) setExpiry(c operators.Context, head *Head, at state.Time) {
+	head.Expiry = at
+	o.expiryTimer.Set(c, timerExpiry, at)
+}
+
+// recheck is when a reservation whose time has come is looked at again: while
+// the order is being decided, or while the streams lag behind.
+const recheck = state.Minute
+
+// expire releases reservations that nobody shipped in time. Log time alone does
+// not expire them: the watermark must have passed too, so that an outage can't
+// expire what was shipped meanwhile.
+func (o *Allocation) expire(c operators.Context, _ string) error {
+	head, known := o.heads.Get(c, rowHead)
+	if !known || head.Expiry == 0 {
+		return nil
+	}
+	now := min(c.LogTime(), c.Watermark())
+	if head.State != Decided || now < head.Expiry {
+		o.expiryTimer.Set(c, timerExpiry, c.LogTime()+recheck)
+		return nil
+	}
+	var lines []Line
+	for _, l := range o.listLines(nil, c, &head) {
+		if len(l.Parts) > 0 {
+			lines = append(lines, *l)
+		}
+	}
+	u, released := o.undo(c, &head), o.total(&head, outcomeReleased)
+	next := state.Time(0)
+	for i := range lines {
+		l := &lines[i]
+		got := u.take(l, l.Reserved(), false, func(p *ReservedPart) bool { return p.Expires <= now })
+		l.leave(u.taken, true)
+		for _, p := range l.Parts {
+			if next == 0 || p.Expires < next {
+				next = p.Expires
+			}
+		}
+		if got > 0 {
+			l.Expired += got
+			released.add(got, l.UnitPrice)
+			o.setLine(c, &head, l)
+		}
+	}
+	u.release(reasonExpired)
+	u.shrinkParcels(reasonExpired)
+	u.publish(reasonExpired)
+	released.emit(c)
+	head.Expiry = next
+	if next != 0 {
+		o.expiryTimer.Set(c, timerExpiry, next)
+	}
+	o.save(c, &head)
+	return nil
+}

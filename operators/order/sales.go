@@ -1,0 +1,127 @@
+package order
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// ReceiptLifetime is how long a receipt number is known.
+const ReceiptLifetime = 31 * state.Day
+
+// CodeReceiptReused is the code of a sale whose number another one has.
+const CodeReceiptReused = "receipt_reused"
+
+// repeatedWithin is by how much the times of a sale that is sent twice may differ: a till
+// may date it anew. One that counts from 1 every morning gives a number again later.
+const repeatedWithin = 12 * state.Hour
+
+// Sales books sales. Its key is a [ReceiptKey].
+//
+// A sale happened: it is never refused for lack of stock. Its receipt number is a
+// business key of its location, so a till that sends a receipt again within 31 days
+// sells nothing twice. Another sale under the same number is refused, not taken for a
+// repeat: it would vanish unseen.
+type Sales struct {
+	Sold operators.In[event.SaleCompleted]
+
+	Moved   operators.Out[event.GoodsMoved]    // to each line's SKU
+	Totals  operators.Out[event.TotalsAdded]   // to the currency
+	Told    operators.Out[event.SaleCompleted] // to who has bought, if anything is known of him
+	Counted operators.Out[event.OrdersCounted] // to the location
+
+	receipts operators.Table[Receipt]
+}
+
+// Receipt is what is remembered of a sale.
+type Receipt struct {
+	Time state.Time `v:"time"` // of the sale
+	Sold uint64     `v:"sold"` // hash of what was sold
+}
+
+const rowReceipt = "receipt"
+
+// ReceiptKey is the location and number of a sale's receipt: tills of two places may count alike.
+func ReceiptKey(e *event.SaleCompleted) string { return escaper.Replace(e.Location) + "/" + e.Receipt }
+
+// escaper keeps the slash in a key the first one, so that no two receipts share a key.
+var escaper = strings.NewReplacer("~", "~0", "/", "~1")
+
+// Declare implements operators.Operator.
+func (o *Sales) Declare(d *operators.Declaration) {
+	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.MaxRows(1), operators.Lifetime(ReceiptLifetime))
+	o.Moved = operators.Emits[event.GoodsMoved](d, "goods.moved")
+	o.Totals = operators.Emits[event.TotalsAdded](d, "totals.added")
+	o.Told = operators.Emits[event.SaleCompleted](d, "sale.told")
+	o.Counted = operators.Emits[event.OrdersCounted](d, "orders.counted")
+	o.Sold = operators.On(d, "sale.completed", o.sold)
+}
+
+func (o *Sales) sold(c operators.Context, e *event.SaleCompleted) error {
+	if err := checkSale(e); err != nil {
+		return err
+	}
+	now := Receipt{Time: c.EventTime(), Sold: hashSale(e.Lines)}
+	if before, known := o.receipts.Get(c, rowReceipt); known {
+		return now.again(&before)
+	}
+	total := event.TotalsAdded{Currency: e.Currency, Outcome: "sold", Documents: 1, Lines: int64(len(e.Lines))}
+	for i := range e.Lines {
+		l := &e.Lines[i]
+		total.Units += l.Quantity
+		total.Amount += event.LineAmount(l)
+		o.Moved.Emit(c, l.SKU, &event.GoodsMoved{
+			SKU: l.SKU, Kind: "sale", Document: e.Receipt, Line: l.Line,
+			Location: e.Location, Pool: e.Pool, Quantity: l.Quantity,
+		})
+	}
+	o.Totals.Emit(c, e.Currency, &total)
+	if who := identity.Buyer(e.Customer, e.PaymentToken); len(who) > 0 {
+		o.Told.Emit(c, identity.AnchorKey(who), e)
+	}
+	o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
+	o.receipts.Set(c, rowReceipt, now)
+	return nil
+}
+
+// again says what a sale is whose number was given before: that sale, or another one.
+func (r *Receipt) again(before *Receipt) error {
+	if r.Sold == before.Sold && max(r.Time, before.Time)-min(r.Time, before.Time) <= repeatedWithin {
+		return operators.ErrDuplicate
+	}
+	return operators.Rejectf(CodeReceiptReused, "another sale has this number, of %s", before.Time)
+}
+
+// hashSale tells lists of lines apart.
+func hashSale(lines []event.Line) uint64 {
+	var b []byte
+	for i := range lines {
+		l := &lines[i]
+		b = binary.AppendVarint(append(append(b, l.SKU...), 0), l.Quantity)
+		b = binary.AppendVarint(b, int64(l.UnitPrice))
+	}
+	sum := sha256.Sum256(b)
+	return binary.BigEndian.Uint64(sum[:])
+}
+
+// checkSale refuses sales that make no sense.
+func checkSale(e *event.SaleCompleted) error {
+	if err := event.CheckName("receipt", e.Receipt); err != nil {
+		return err
+	}
+	if err := event.CheckChannel(e.Channel); err != nil {
+		return err
+	}
+	if err := event.CheckCurrency(e.Currency); err != nil {
+		return err
+	}
+	if err := event.CheckName("location", e.Location); err != nil {
+		return err
+	}
+	return event.CheckLines(e.Lines, 1)
+}

@@ -1,0 +1,277 @@
+package order
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// Why a place or pool is out. A rule is named: "rule:" and its name.
+const (
+	whyRejected   = "rejected"
+	whyCapacity   = "capacity"
+	whyConfidence = "confidence"
+	whyShort      = "short"
+	whyAcceptance = "acceptance"
+	rulePrefix    = "rule:"
+)
+
+// describe fills in a place's costs and whether it is out as a whole. A place
+// without reference data costs what the policy says and has no distance; a
+// distance below zero is not known yet.
+func (a *attempt) describe(p *placeInfo) {
+	pol := a.policy.Allocation
+	p.free = -1
+	p.shipping, p.unit = pol.ShippingPerParcel, pol.HandlingPerUnit
+	if loc := p.row; loc != nil {
+		p.owner = loc.Owner
+		p.shipping += loc.ShippingCost
+		p.unit += loc.HandlingCost
+		if p.metres < 0 {
+			p.metres = metres(loc, a.head.Destination)
+		}
+		p.distance = perKM(pol.ShippingPerKM, p.metres)
+		if loc.DailyCapacity > 0 {
+			a.capacity(p, pol.CapacityPrice)
+		}
+	}
+	if a.rejected(p.location) {
+		p.why = whyRejected
+	} else if rule := a.ownerRule(p.owner); rule != "" {
+		p.why = rulePrefix + rule
+	} else if why := a.rulePlace(p); why != "" {
+		p.why = why
+	} else if p.free == 0 && a.head.State != Asking {
+		p.why = whyCapacity
+	}
+	a.accept(p)
+}
+
+// rejected says whether a place could not serve this order before.
+func (a *attempt) rejected(location string) bool {
+	if a.head.Attempt < 2 {
+		return false // which saves a look at the rows of most orders
+	}
+	_, out := a.o.rejections.Get(a.c, location)
+	return out
+}
+
+// maxParcelDays is on how many days a parcel may be sent that is not promised earlier.
+const maxParcelDays = 3
+
+// capacity reads what the place's day has left, once that is known: of today, or else of
+// the next day on which the order may be sent. If nothing is known of that day yet, it is
+// the one to ask for.
+func (a *attempt) capacity(p *placeInfo, price state.Decimal) {
+	for day := range state.Time(maxParcelDays) {
+		at := a.head.Started + day*state.Day
+		if by := a.head.PromisedBy; day > 0 && by != 0 && by/state.Day < at/state.Day {
+			return
+		}
+		p.capacity, p.free = hold.CapacityKey(p.location, at), 0
+		r, asked := a.o.resource(a.c, a.head, kindCapacity+p.capacity)
+		if !asked || len(r.Places) == 0 {
+			return
+		}
+		if a.parcels(p, &r, price); p.free > 0 || r.Round == a.head.Round && r.Round > 0 && r.State != resourceRefused {
+			return
+		}
+	}
+}
+
+// parcels reads what a day has left.
+func (a *attempt) parcels(p *placeInfo, r *Resource, price state.Decimal) {
+	at := &r.Places[0]
+	p.free = at.ATP
+	if a.hope {
+		p.free = hoped(at)
+	}
+	if at.OnHand > 0 {
+		p.price = price * state.Decimal(at.OnHand-at.ATP) / state.Decimal(at.OnHand)
+	}
+}
+
+// metres is the distance of a location to where an order goes, 0 if either is
+// not known.
+func metres(loc *event.Location, to *event.Destination) int64 {
+	if to == nil || loc.Lat == 0 && loc.Lon == 0 {
+		return 0
+	}
+	return reference.Metres(loc.Lat, loc.Lon, to.Lat, to.Lon)
+}
+
+// perKM is a price per kilometre for so many metres, rounded down.
+func perKM(price state.Decimal, metres int64) state.Decimal {
+	km, rest := state.Decimal(metres/1000), state.Decimal(metres%1000)
+	return price*km + price*rest/1000
+}
+
+// objection says why a place's pool may not serve this order, or "".
+func (a *attempt) objection(p *placeInfo, at *event.Available, s *skuDemand) string {
+	switch {
+	case p.why != "":
+		return p.why
+	case at.Confidence < a.policy.Allocation.ConfidenceFloor:
+		return whyConfidence
+	}
+	for i := range a.policy.Allocation.Pools {
+		r := &a.policy.Allocation.Pools[i]
+		if r.Pool == at.Pool && slices.Contains(r.Channels, a.head.Channel) {
+			return rulePrefix + r.Rule
+		}
+	}
+	return a.ruleOffer(p, at.Pool, s)
+}
+
+// ownerRule is the rule that keeps this order from an owner's stock, or "".
+func (a *attempt) ownerRule(owner string) string {
+	if owner == "" {
+		return ""
+	}
+	for i := range a.policy.Allocation.Franchises {
+		r := &a.policy.Allocation.Franchises[i]
+		if r.Owner != owner {
+			continue
+		}
+		if len(r.Channels) > 0 {
+			if slices.Contains(r.Channels, a.head.Channel) {
+				return r.Rule
+			}
+			continue
+		}
+		if origin := a.o.Locations.Get(a.c, a.head.Location); origin == nil || origin.Owner != owner {
+			return r.Rule
+		}
+	}
+	return ""
+}
+
+// findBelow notes whether any place is known to reject more than usual. Mostly
+// none is, and then no place needs to be looked up.
+func (a *attempt) findBelow() {
+	if a.note == nil {
+		a.note = func(string, *event.Acceptance) bool {
+			a.below = true
+			return false
+		}
+	}
+	a.below = false
+	a.o.Acceptances.Scan(a.c, "", a.note)
+}
+
+// accept adds to a place's parcel what its rejections are expected to cost, and
+// takes out a place that rejects too much.
+func (a *attempt) accept(p *placeInfo) {
+	p.risk = 0
+	if !a.below {
+		return
+	}
+	at := a.o.Acceptances.Get(a.c, p.location)
+	if at == nil {
+		return
+	}
+	pol := a.policy.Allocation
+	p.risk = pol.RejectionCost * (rates.UsualAcceptance - at.Probability) / state.One
+	if at.Probability < pol.AcceptanceFloor && (p.why == "" || p.why == whyCapacity) {
+		p.why = whyAcceptance
+	}
+}
+
+// served tells the places that the parts have left from.
+func (u *undo) served() {
+	var told []string
+	for i := range u.claims {
+		for _, p := range u.claims[i].parts {
+			if !slices.Contains(told, p.Location) {
+				told = append(told, p.Location)
+				u.o.PlaceServed.Emit(u.c, p.Location, &event.PlaceServed{Location: p.Location})
+			}
+		}
+	}
+}
+
+// inbound is how many units of dated supply an SKU's open units may wait for:
+// none unless the order allows it, and none that comes after the promise date
+// or to a place that is out for this order.
+func (a *attempt) inbound(s *skuDemand) int64 {
+	if !a.head.Backorder {
+		return 0
+	}
+	var units int64
+	for i := range s.resource.Inbound {
+		in := &s.resource.Inbound[i]
+		if in.Arrives == 0 || a.head.PromisedBy != 0 && in.Arrives > a.head.PromisedBy {
+			continue
+		}
+		p := placeInfo{location: in.Location, row: a.o.Locations.Get(a.c, in.Location)}
+		a.describe(&p)
+		if p.why == whyCapacity { // of today
+			p.why = ""
+		}
+		at := event.Available{Location: in.Location, Pool: in.Pool, Confidence: state.One}
+		if a.objection(&p, &at, s) == "" {
+			units += in.Quantity
+		}
+	}
+	return units
+}
+
+// mustFail says whether an order that must be filled whole can't be, with what
+// its lines have been given now.
+func (a *attempt) mustFail() bool {
+	if a.policy.Allocation.PartialOrders {
+		return false
+	}
+	for i := range a.skus {
+		s := &a.skus[i]
+		var open int64
+		for j := range s.lines {
+			if l := &s.lines[j]; !l.Waited {
+				open += l.Quantity - partsSum(l.Parts)
+			}
+		}
+		if open > 0 && open > a.inbound(s) {
+			return true
+		}
+	}
+	return false
+}
+
+// timerPromise is the id of the timer that ends the wait for supply.
+const timerPromise = "promise"
+
+// promised looks for what still waits for supply once more, when it was to be there, and
+// says what comes of it: more orders may have waited for the same goods than there were,
+// or the goods did not come. Log time alone does not end the wait, as in [Allocation.expire].
+func (o *Allocation) promised(c operators.Context, _ string) error {
+	head, known := o.heads.Get(c, rowHead)
+	if !known {
+		return nil
+	}
+	if head.State != Decided || c.Watermark() < head.PromisedBy {
+		o.promise.Set(c, timerPromise, c.LogTime()+recheck)
+		return nil
+	}
+	var lines []Line
+	for _, l := range o.listLines(nil, c, &head) {
+		if l.Backordered > 0 {
+			lines = append(lines, *l)
+		}
+	}
+	if len(lines) == 0 {
+		return nil
+	}
+	head.Backorder = false
+	for i := range lines {
+		l := &lines[i]
+		o.want(c, &head, l, o.cancelBackorder(c, l, l.Backordered), false)
+	}
+	o.again(c, &head)
+	o.save(c, &head)
+	return nil
+}

@@ -1,0 +1,77 @@
+package order
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Totals adds up totals. Its key is a currency.
+//
+// Every document is added exactly once by the stage that owns it, so the totals equal a
+// batch count over the applied events. Additions commute: the result does not depend on
+// the order of arrival.
+type Totals struct {
+	Added operators.In[event.TotalsAdded]
+
+	totals operators.Table[Total]
+}
+
+// maxOutcomes bounds the outcomes of a currency; [event.TotalsAdded] names nine.
+const maxOutcomes = 32
+
+// TotalsQuestion asks for a currency's totals.
+type TotalsQuestion struct {
+	Outcome string `v:"outcome"` // empty: all
+}
+
+// TotalsAnswer answers a [TotalsQuestion], outcomes in alphabetical order.
+type TotalsAnswer struct {
+	Currency string  `v:"currency"`
+	Outcomes []Total `v:"outcomes"`
+}
+
+// Declare implements operators.Operator.
+func (o *Totals) Declare(d *operators.Declaration) {
+	o.totals = operators.Keeps[Total](d, "totals", operators.MaxRows(maxOutcomes))
+	o.Added = operators.On(d, "totals.added", o.add)
+	operators.Answers(d, "totals", o.answer)
+}
+
+func (o *Totals) answer(r operators.Reader, q *TotalsQuestion) (*TotalsAnswer, error) {
+	a := &TotalsAnswer{Currency: r.Key()}
+	o.totals.Scan(r, "", func(row string, t *Total) bool {
+		if q.Outcome == "" || q.Outcome == row {
+			a.Outcomes = append(a.Outcomes, *t)
+		}
+		return true
+	})
+	if len(a.Outcomes) == 0 {
+		return nil, nil
+	}
+	return a, nil
+}
+
+// Total is the sum of one outcome, and from feature level 2 on since when it stands.
+type Total struct {
+	Outcome   string        `v:"outcome"`
+	Documents int64         `v:"documents"`
+	Lines     int64         `v:"lines"`
+	Units     int64         `v:"units"`
+	Amount    state.Decimal `v:"amount"`
+	Changed   state.Time    `v:"changed" since:"2"` // log time of the last document
+}
+
+func (o *Totals) add(c operators.Context, e *event.TotalsAdded) error {
+	t, _ := o.totals.Get(c, e.Outcome)
+	t.Outcome = e.Outcome
+	t.Documents += e.Documents
+	t.Lines += e.Lines
+	t.Units += e.Units
+	t.Amount += e.Amount
+	if c.Level() >= 2 {
+		t.Changed = c.LogTime()
+	}
+	o.totals.Set(c, e.Outcome, t)
+	return nil
+}
