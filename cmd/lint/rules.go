@@ -46,6 +46,7 @@ var layers = []struct {
 	{"operators/identity", []string{"state", "operators", "operators/event", "operators/reference", "operators/policy"}},
 	{"operators/inventory", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rates", "operators/identity"}},
 	{"operators/order", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rates", "operators/identity"}},
+	{"operators/activity", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/identity"}},
 	{"operators/...", []string{"state", "operators/..."}},
 	{"topology", []string{"state", "operators"}},
 	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},

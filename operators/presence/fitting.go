@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
-	"anabranch.dev/operators/span"
 	"anabranch.dev/state"
 )
 
@@ -132,7 +132,7 @@ func (o *Fitting) named(c operators.Context, e *event.PersonTold) error {
 
 func (o *Fitting) tried(c operators.Context, e *event.PersonTold) error {
 	if o.waiting.Count(c) == 0 { // else it is set, and would be put off as long as things are tried on
-		o.decide.Set(c, "", c.LogTime()+span.Patience)
+		o.decide.Set(c, "", c.LogTime()+activity.SpanPatience)
 	}
 	o.waiting.Set(c, e.Fact.ID, Waiting{Fact: e.Fact, Heard: c.LogTime()})
 	return nil
@@ -148,7 +148,7 @@ func (o *Fitting) review(c operators.Context, _ string) error {
 			return false
 		}
 		// A visit that is replayed takes as long to be known as the try-on itself.
-		if wait := span.Wait(c, w.Fact.Time, w.Heard+span.Patience, settled); wait == 0 {
+		if wait := activity.SpanWait(c, w.Fact.Time, w.Heard+activity.SpanPatience, settled); wait == 0 {
 			ready = append(ready, w.Fact)
 		} else if next == 0 || wait < next {
 			next = wait

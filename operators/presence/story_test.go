@@ -7,13 +7,12 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/presence"
 	"anabranch.dev/operators/reference"
-	"anabranch.dev/operators/trail"
-	"anabranch.dev/operators/visit"
 	"anabranch.dev/topology"
 )
 
@@ -23,11 +22,11 @@ func plan(t testing.TB) *topology.Plan {
 	t.Helper()
 	b := topology.New("presence test")
 	ref := topology.Add(b, "reference", &reference.Operator{})
-	v := topology.Add(b, "visit", &visit.Operator{})
+	v := topology.Add(b, "visit", &activity.Visits{})
 	tag := topology.Add(b, "tag", &presence.Tag{})
 	fitting := topology.Add(b, "fitting", &presence.Fitting{})
-	tr := topology.Add(b, "trail", &trail.Operator{})
-	cases := topology.Add(b, "case", &trail.Cases{})
+	tr := topology.Add(b, "trail", &activity.Interactions{})
+	cases := topology.Add(b, "case", &activity.Cases{})
 
 	topology.InputTopic(b, "reference", true)
 	topology.Source(b, "reference", ref.Location, reference.LocationKey)
@@ -46,10 +45,10 @@ func plan(t testing.TB) *topology.Plan {
 	topology.Broadcast(b, ref.Items, tag.Items)
 	topology.Broadcast(b, ref.Products, tr.Products)
 
-	topology.Source(b, "beacons", v.Pinged, visit.PingKey, topology.Idempotent())
+	topology.Source(b, "beacons", v.Pinged, activity.PingKey, topology.Idempotent())
 	topology.Source(b, "rfid", tag.Read, presence.TagKey, topology.Idempotent())
 	for _, in := range tr.Clicked {
-		topology.Source(b, "clicks", in, trail.ClickKey)
+		topology.Source(b, "clicks", in, activity.ClickKey)
 	}
 	interactions(b, tr, cases)
 	topology.Connect(b, tr.Seen, v.Evidence)
@@ -91,25 +90,25 @@ func (o *eraser) Declare(d *operators.Declaration) {
 	})
 }
 
-func interactions(b *topology.Builder, tr *trail.Operator, cases *trail.Cases) {
+func interactions(b *topology.Builder, tr *activity.Interactions, cases *activity.Cases) {
 	const topic = "interactions"
-	topology.Source(b, topic, tr.Assisted, func(e *event.StaffAssisted) string { return trail.Key(e.Customer, e.Staff) })
-	topology.Source(b, topic, tr.Scanned, func(e *event.CodeScanned) string { return trail.Key(e.Customer, e.Code) })
-	topology.Source(b, topic, tr.Shown, func(e *event.AdShown) string { return trail.Key(e.Customer, e.Campaign) })
-	topology.Source(b, topic, tr.Feedback, func(e *event.FeedbackGiven) string { return trail.Key(e.Customer, e.SKU) })
-	topology.Source(b, topic, tr.Claimed, func(e *event.CouponClaimed) string { return trail.Key(e.Customer, e.Campaign) })
-	topology.Source(b, topic, tr.Redeemed, func(e *event.CouponRedeemed) string { return trail.Key(e.Customer, e.Code) })
-	topology.Source(b, topic, tr.Called, func(e *event.ServiceContacted) string { return trail.Key(e.Customer, e.Case) })
-	topology.Source(b, topic, tr.Posted, func(e *event.SocialPosted) string { return trail.Key(e.Customer, e.Post) })
-	topology.Source(b, topic, tr.Followed, func(e *event.SocialFollowed) string { return trail.Key(e.Customer, e.Brand) })
-	topology.Source(b, topic, tr.Shared, func(e *event.SocialShared) string { return trail.Key(e.Customer, e.Post) })
-	topology.Source(b, topic, tr.Asked, func(e *event.StockAsked) string { return trail.Key(e.Customer, e.SKU) })
+	topology.Source(b, topic, tr.Assisted, func(e *event.StaffAssisted) string { return activity.PersonKey(e.Customer, e.Staff) })
+	topology.Source(b, topic, tr.Scanned, func(e *event.CodeScanned) string { return activity.PersonKey(e.Customer, e.Code) })
+	topology.Source(b, topic, tr.Shown, func(e *event.AdShown) string { return activity.PersonKey(e.Customer, e.Campaign) })
+	topology.Source(b, topic, tr.Feedback, func(e *event.FeedbackGiven) string { return activity.PersonKey(e.Customer, e.SKU) })
+	topology.Source(b, topic, tr.Claimed, func(e *event.CouponClaimed) string { return activity.PersonKey(e.Customer, e.Campaign) })
+	topology.Source(b, topic, tr.Redeemed, func(e *event.CouponRedeemed) string { return activity.PersonKey(e.Customer, e.Code) })
+	topology.Source(b, topic, tr.Called, func(e *event.ServiceContacted) string { return activity.PersonKey(e.Customer, e.Case) })
+	topology.Source(b, topic, tr.Posted, func(e *event.SocialPosted) string { return activity.PersonKey(e.Customer, e.Post) })
+	topology.Source(b, topic, tr.Followed, func(e *event.SocialFollowed) string { return activity.PersonKey(e.Customer, e.Brand) })
+	topology.Source(b, topic, tr.Shared, func(e *event.SocialShared) string { return activity.PersonKey(e.Customer, e.Post) })
+	topology.Source(b, topic, tr.Asked, func(e *event.StockAsked) string { return activity.PersonKey(e.Customer, e.SKU) })
 	topology.Source(b, topic, cases.Resolved, func(e *event.ServiceResolved) string { return e.Case })
 	topology.Source(b, "sales", tr.Sold, func(e *event.SaleCompleted) string {
-		return trail.Key(identity.Buyer(e.Customer, e.PaymentToken), e.Receipt)
+		return activity.PersonKey(identity.Buyer(e.Customer, e.PaymentToken), e.Receipt)
 	})
 	topology.Source(b, "sales", tr.Ordered, func(e *event.OrderTold) string {
-		return trail.Key(identity.Buyer(e.Customer, e.PaymentToken), e.Order)
+		return activity.PersonKey(identity.Buyer(e.Customer, e.PaymentToken), e.Order)
 	})
 	topology.Connect(b, tr.CaseOpen, cases.Opened)
 }

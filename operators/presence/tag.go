@@ -2,11 +2,11 @@ package presence
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/epc"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/reference"
-	"anabranch.dev/operators/span"
 	"anabranch.dev/state"
 )
 
@@ -32,10 +32,10 @@ type Tag struct {
 // Tries are the newest times that a tag was in a fitting zone. They are kept so that
 // reads which come again are known.
 type Tries struct {
-	Location string      `v:"location"`
-	Zone     string      `v:"zone"`
-	SKU      string      `v:"sku"`
-	Spans    []span.Span `v:"spans"`
+	Location string          `v:"location"`
+	Zone     string          `v:"zone"`
+	SKU      string          `v:"sku"`
+	Spans    []activity.Span `v:"spans"`
 }
 
 const (
@@ -91,20 +91,20 @@ func (o *Tag) read(c operators.Context, e *event.TagRead) error {
 			return operators.ErrDuplicate
 		}
 	}
-	spans, at := span.Add(t.Spans, s, pause)
+	spans, at := activity.AddSpan(t.Spans, s, pause)
 	try := &spans[at]
 	try.Heard = firstHeard(t.Spans, try)
 	t.Spans = spans[max(0, len(spans)-maxTries):]
 	o.tries.Set(c, row, t)
 	if !try.Told && try.Count == 1 { // it has just begun
-		o.begun.Set(c, "", c.LogTime()+span.Patience)
+		o.begun.Set(c, "", c.LogTime()+activity.SpanPatience)
 	}
 	return nil
 }
 
 // firstHeard is when the first was heard of a span that others have become part of. Goods may
 // be left behind and be read for hours: that they were tried on is told when it has begun.
-func firstHeard(before []span.Span, s *span.Span) state.Time {
+func firstHeard(before []activity.Span, s *activity.Span) state.Time {
 	first := s.Heard
 	for i := range before {
 		if b := &before[i]; s.From <= b.From && b.Until <= s.Until {
@@ -115,8 +115,8 @@ func firstHeard(before []span.Span, s *span.Span) state.Time {
 }
 
 // stretch is the time that a read stands for, as far as it makes sense.
-func stretch(c operators.Context, e *event.TagRead) span.Span {
-	s := span.Span{From: e.FirstSeen, Until: e.LastSeen, Count: 1, Heard: c.LogTime()}
+func stretch(c operators.Context, e *event.TagRead) activity.Span {
+	s := activity.Span{From: e.FirstSeen, Until: e.LastSeen, Count: 1, Heard: c.LogTime()}
 	if s.From == 0 || s.Until < s.From || s.Until-s.From > state.Hour || s.From > c.EventTime() || c.EventTime()-s.From > state.Day {
 		s.From, s.Until = c.EventTime(), c.EventTime()
 	}
@@ -129,13 +129,13 @@ func (o *Tag) settle(c operators.Context, _ string) error {
 	changed := map[string]Tries{}
 	var rows []string
 	o.tries.Scan(c, "", func(row string, t *Tries) bool {
-		spans, news := append([]span.Span(nil), t.Spans...), false
+		spans, news := append([]activity.Span(nil), t.Spans...), false
 		for i := range spans {
 			s := &spans[i]
 			if s.Told {
 				continue
 			}
-			if wait := span.Wait(c, s.From, s.Heard, 0); wait > 0 {
+			if wait := activity.SpanWait(c, s.From, s.Heard, 0); wait > 0 {
 				if next == 0 || wait < next {
 					next = wait
 				}

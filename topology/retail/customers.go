@@ -2,6 +2,7 @@ package retail
 
 import (
 	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/alert"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/directory"
@@ -10,8 +11,6 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/presence"
 	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/trail"
-	"anabranch.dev/operators/visit"
 	"anabranch.dev/topology"
 )
 
@@ -36,11 +35,11 @@ const (
 
 // people are the stages that know persons.
 type people struct {
-	visit      *visit.Operator
+	visit      *activity.Visits
 	tag        *presence.Tag
 	fitting    *presence.Fitting
-	trail      *trail.Operator
-	cases      *trail.Cases
+	trail      *activity.Interactions
+	cases      *activity.Cases
 	identifier *identity.Operator
 	block      *identity.MatchBlock
 	customer   *customer.Operator
@@ -55,11 +54,11 @@ type people struct {
 
 func addPeople(b *topology.Builder) people {
 	return people{
-		visit:      topology.Add(b, StageVisit, &visit.Operator{}),
+		visit:      topology.Add(b, StageVisit, &activity.Visits{}),
 		tag:        topology.Add(b, StageTag, &presence.Tag{}),
 		fitting:    topology.Add(b, StageFitting, &presence.Fitting{}),
-		trail:      topology.Add(b, StageTrail, &trail.Operator{}),
-		cases:      topology.Add(b, StageCase, &trail.Cases{}),
+		trail:      topology.Add(b, StageTrail, &activity.Interactions{}),
+		cases:      topology.Add(b, StageCase, &activity.Cases{}),
 		identifier: topology.Add(b, StageIdentifier, &identity.Operator{}),
 		block:      topology.Add(b, StageBlock, &identity.MatchBlock{}),
 		customer:   topology.Add(b, StageCustomer, &customer.Operator{}),
@@ -75,7 +74,7 @@ func addPeople(b *topology.Builder) people {
 
 // wireSightings follows devices and tags through places.
 func (g *graph) wireSightings() {
-	topology.Source(g.b, TopicBeacons, g.visit.Pinged, visit.PingKey, topology.Idempotent())
+	topology.Source(g.b, TopicBeacons, g.visit.Pinged, activity.PingKey, topology.Idempotent())
 	topology.Source(g.b, TopicRFID, g.tag.Read, presence.TagKey, topology.Idempotent())
 	topology.Connect(g.b, g.tag.Tried, g.fitting.Tried)
 	topology.Connect(g.b, g.visit.Present, g.fitting.Present)
@@ -92,19 +91,19 @@ func (g *graph) wireSightings() {
 func (g *graph) wireTrails() {
 	t := g.trail
 	for _, in := range t.Clicked {
-		topology.Source(g.b, TopicClicks, in, trail.ClickKey)
+		topology.Source(g.b, TopicClicks, in, activity.ClickKey)
 	}
-	topology.Source(g.b, TopicInteractions, t.Assisted, func(e *event.StaffAssisted) string { return trail.Key(e.Customer, e.Staff) })
-	topology.Source(g.b, TopicInteractions, t.Scanned, func(e *event.CodeScanned) string { return trail.Key(e.Customer, e.Code) })
-	topology.Source(g.b, TopicInteractions, t.Shown, func(e *event.AdShown) string { return trail.Key(e.Customer, e.Campaign) })
-	topology.Source(g.b, TopicInteractions, t.Feedback, func(e *event.FeedbackGiven) string { return trail.Key(e.Customer, e.SKU) })
-	topology.Source(g.b, TopicInteractions, t.Claimed, func(e *event.CouponClaimed) string { return trail.Key(e.Customer, e.Campaign) })
-	topology.Source(g.b, TopicInteractions, t.Redeemed, func(e *event.CouponRedeemed) string { return trail.Key(e.Customer, e.Code) })
-	topology.Source(g.b, TopicInteractions, t.Called, func(e *event.ServiceContacted) string { return trail.Key(e.Customer, e.Case) })
-	topology.Source(g.b, TopicInteractions, t.Posted, func(e *event.SocialPosted) string { return trail.Key(e.Customer, e.Post) })
-	topology.Source(g.b, TopicInteractions, t.Followed, func(e *event.SocialFollowed) string { return trail.Key(e.Customer, e.Brand) })
-	topology.Source(g.b, TopicInteractions, t.Shared, func(e *event.SocialShared) string { return trail.Key(e.Customer, e.Post) })
-	topology.Source(g.b, TopicInteractions, t.Asked, func(e *event.StockAsked) string { return trail.Key(e.Customer, e.SKU) })
+	topology.Source(g.b, TopicInteractions, t.Assisted, func(e *event.StaffAssisted) string { return activity.PersonKey(e.Customer, e.Staff) })
+	topology.Source(g.b, TopicInteractions, t.Scanned, func(e *event.CodeScanned) string { return activity.PersonKey(e.Customer, e.Code) })
+	topology.Source(g.b, TopicInteractions, t.Shown, func(e *event.AdShown) string { return activity.PersonKey(e.Customer, e.Campaign) })
+	topology.Source(g.b, TopicInteractions, t.Feedback, func(e *event.FeedbackGiven) string { return activity.PersonKey(e.Customer, e.SKU) })
+	topology.Source(g.b, TopicInteractions, t.Claimed, func(e *event.CouponClaimed) string { return activity.PersonKey(e.Customer, e.Campaign) })
+	topology.Source(g.b, TopicInteractions, t.Redeemed, func(e *event.CouponRedeemed) string { return activity.PersonKey(e.Customer, e.Code) })
+	topology.Source(g.b, TopicInteractions, t.Called, func(e *event.ServiceContacted) string { return activity.PersonKey(e.Customer, e.Case) })
+	topology.Source(g.b, TopicInteractions, t.Posted, func(e *event.SocialPosted) string { return activity.PersonKey(e.Customer, e.Post) })
+	topology.Source(g.b, TopicInteractions, t.Followed, func(e *event.SocialFollowed) string { return activity.PersonKey(e.Customer, e.Brand) })
+	topology.Source(g.b, TopicInteractions, t.Shared, func(e *event.SocialShared) string { return activity.PersonKey(e.Customer, e.Post) })
+	topology.Source(g.b, TopicInteractions, t.Asked, func(e *event.StockAsked) string { return activity.PersonKey(e.Customer, e.SKU) })
 	topology.Source(g.b, TopicInteractions, g.cases.Resolved, func(e *event.ServiceResolved) string { return e.Case })
 	topology.Connect(g.b, g.receipt.Told, t.Sold)
 	topology.Connect(g.b, g.allocation.Told, t.Ordered)

@@ -1,14 +1,14 @@
-package visit_test
+package activity_test
 
 import (
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
 
+	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/reference"
-	"anabranch.dev/operators/visit"
 	"anabranch.dev/topology"
 )
 
@@ -17,7 +17,7 @@ import (
 func plan(t testing.TB) *topology.Plan {
 	t.Helper()
 	b := topology.New("visit test")
-	v := topology.Add(b, "visit", &visit.Operator{})
+	v := topology.Add(b, "visit", &activity.Visits{})
 	ref := topology.Add(b, "reference", &reference.Operator{})
 	topology.InputTopic(b, "reference", true)
 	topology.Source(b, "reference", ref.Location, reference.LocationKey)
@@ -33,8 +33,8 @@ func plan(t testing.TB) *topology.Plan {
 	topology.Broadcast(b, ref.Locations, v.Locations)
 	topology.Broadcast(b, ref.Owners, v.Owners)
 
-	topology.Source(b, "beacons", v.Pinged, visit.PingKey, topology.Idempotent())
-	topology.Source(b, "interactions", v.Evidence, func(e *event.PersonTold) string { return visit.EvidenceKey(e.Identifiers) })
+	topology.Source(b, "beacons", v.Pinged, activity.PingKey, topology.Idempotent())
+	topology.Source(b, "interactions", v.Evidence, func(e *event.PersonTold) string { return activity.EvidenceKey(e.Identifiers) })
 	topology.Source(b, "interactions", v.Erased, func(*event.IdentifierErased) string { return "device:d2" })
 	topology.Sink(b, v.Told, "told")
 	topology.Sink(b, v.Present, "present")
@@ -48,7 +48,7 @@ func plan(t testing.TB) *topology.Plan {
 }
 
 func TestStories(t *testing.T) {
-	datadriven.Walk(t, "testdata/stories", func(t *testing.T, path string) {
+	datadriven.Walk(t, "testdata/visits", func(t *testing.T, path string) {
 		operatortest.Run(t, path, &operatortest.Suite{Plan: plan(t), Idles: true, Verbs: map[string]operatortest.Verb{
 			"ping":     {Type: "beacon.ping", Defaults: map[string]string{"device": "d2", "beacon.uuid": "B1", "rssi_dbm": "-60"}},
 			"evidence": {Type: "visit.evidence", Defaults: map[string]string{"fact.location": "S1"}},

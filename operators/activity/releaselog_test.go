@@ -1,4 +1,4 @@
-package visit_test
+package activity_test
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package span_test
+package activity_test
 
 import (
 	"slices"
@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"anabranch.dev/operators/span"
+	"anabranch.dev/operators/activity"
 	"anabranch.dev/state"
 )
 
@@ -14,15 +14,15 @@ import (
 func TestSpansDoNotDependOnOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		times := rapid.SliceOfN(rapid.IntRange(0, 300), 1, 40).Draw(t, "times")
-		var spans []span.Span
+		var spans []activity.Span
 		for _, at := range times {
-			spans, _ = span.Add(spans, span.Span{From: state.Time(at), Until: state.Time(at), Count: 1}, 10)
+			spans, _ = activity.AddSpan(spans, activity.Span{From: state.Time(at), Until: state.Time(at), Count: 1}, 10)
 		}
 		slices.Sort(times)
-		var want []span.Span
+		var want []activity.Span
 		for i, at := range times {
 			if i == 0 || at-times[i-1] > 10 {
-				want = append(want, span.Span{From: state.Time(at)})
+				want = append(want, activity.Span{From: state.Time(at)})
 			}
 			last := &want[len(want)-1]
 			last.Until = state.Time(at)

@@ -1,11 +1,4 @@
-// Package span groups what happens to one key into stretches of event time without a
-// long pause: clicks into sessions, reads of a tag into one try-on.
-//
-// The stretches are the same whatever order events come in, as long as none is over
-// before the last has come. A stretch is over when the event clock has passed its
-// pause; where that clock was ahead of the events from the start, because a stream is
-// replayed, when none has come for a while of log time. See [Span.Wait].
-package span
+package activity
 
 import (
 	"cmp"
@@ -15,12 +8,15 @@ import (
 	"anabranch.dev/state"
 )
 
-//go:generate go run anabranch.dev/internal/visitgen .
-
-// Patience is how long to wait by log time for events of a stream that is replayed.
-const Patience = 30 * state.Second
+// SpanPatience is how long to wait by log time for events of a stream that is replayed.
+const SpanPatience = 30 * state.Second
 
 // Span is a stretch of time in which something went on.
+//
+// The stretches are the same whatever order events come in, as long as none is over
+// before the last has come. A stretch is over when the event clock has passed its pause;
+// where that clock was ahead of the events from the start, because a stream is replayed,
+// when none has come for a while of log time. See [Span.Wait].
 type Span struct {
 	From  state.Time `v:"from"`
 	Until state.Time `v:"until"`
@@ -30,22 +26,22 @@ type Span struct {
 	Heard state.Time `v:"heard"` // log time of the event that came last
 }
 
-// Add returns sorted spans with s among them. Those with no more than pause between
+// AddSpan returns sorted spans with s among them. Those with no more than pause between
 // them become one, whose place in the result is at.
-func Add(spans []Span, s Span, pause state.Time) (all []Span, at int) {
+func AddSpan(spans []Span, s Span, pause state.Time) (all []Span, at int) {
 	all = make([]Span, 0, len(spans)+1)
 	for _, o := range spans {
 		if o.Until+pause < s.From || s.Until+pause < o.From {
 			all = append(all, o)
 			continue
 		}
-		s = join(o, s)
+		s = joinSpans(o, s)
 	}
 	at, _ = slices.BinarySearchFunc(all, s, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
 	return slices.Insert(all, at, s), at
 }
 
-func join(a, b Span) Span {
+func joinSpans(a, b Span) Span {
 	kind := a.Kind
 	if cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Kind, b.Kind)) > 0 {
 		kind = b.Kind
@@ -56,25 +52,25 @@ func join(a, b Span) Span {
 
 // Wait is how long it takes at least until the span is over; it is, at 0.
 func (s *Span) Wait(c operators.Context, pause state.Time) state.Time {
-	return Wait(c, s.Until, s.Heard, pause)
+	return SpanWait(c, s.Until, s.Heard, pause)
 }
 
-// again is when to look again at an event clock that is behind. It may stand still.
-const again = 5 * state.Second
+// spanRecheck is when to look again at an event clock that is behind. It may stand still.
+const spanRecheck = 5 * state.Second
 
-// Wait is how long it takes at least until nothing more can belong to what was until
+// SpanWait is how long it takes at least until nothing more can belong to what was until
 // last, and was heard of at log time heard.
-func Wait(c operators.Context, last, heard, pause state.Time) state.Time {
-	wait := max(0, heard+Patience-c.LogTime())
+func SpanWait(c operators.Context, last, heard, pause state.Time) state.Time {
+	wait := max(0, heard+SpanPatience-c.LogTime())
 	if behind := last + pause + 1 - c.Watermark(); behind > 0 {
-		wait = max(wait, behind, again)
+		wait = max(wait, behind, spanRecheck)
 	}
 	return wait
 }
 
-// Over takes the spans that are over out of sorted spans, and says how long to wait
+// SplitEndedSpans takes the spans that are over out of sorted spans, and says how long to wait
 // for the next, 0 for none.
-func Over(c operators.Context, spans []Span, pause state.Time) (over, left []Span, wait state.Time) {
+func SplitEndedSpans(c operators.Context, spans []Span, pause state.Time) (over, left []Span, wait state.Time) {
 	for _, s := range spans {
 		w := s.Wait(c, pause)
 		if w == 0 {
