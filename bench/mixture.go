@@ -7,7 +7,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"anabranch.dev/operators/epc"
+	"anabranch.dev/operators/rfid"
 	"anabranch.dev/topology/retail"
 )
 
@@ -186,7 +186,7 @@ func (m *mixture) surroundings() ([]input, error) {
 		all = append(all, input{kind + "/" + name, m.marshal(body, kind, kind+"-"+name)})
 	}
 	for i := range m.w.SKUs {
-		code, err := epc.Parse(tag(i, 1))
+		code, err := rfid.ParseEPC(tag(i, 1))
 		if err != nil {
 			return nil, err
 		}

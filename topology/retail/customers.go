@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/headcount"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/presence"
 	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/rfid"
 	"anabranch.dev/topology"
 )
 
@@ -36,8 +36,8 @@ const (
 // people are the stages that know persons.
 type people struct {
 	visit      *activity.Visits
-	tag        *presence.Tag
-	fitting    *presence.Fitting
+	tag        *rfid.Tag
+	fitting    *rfid.Fitting
 	trail      *activity.Interactions
 	cases      *activity.Cases
 	identifier *identity.Operator
@@ -55,8 +55,8 @@ type people struct {
 func addPeople(b *topology.Builder) people {
 	return people{
 		visit:      topology.Add(b, StageVisit, &activity.Visits{}),
-		tag:        topology.Add(b, StageTag, &presence.Tag{}),
-		fitting:    topology.Add(b, StageFitting, &presence.Fitting{}),
+		tag:        topology.Add(b, StageTag, &rfid.Tag{}),
+		fitting:    topology.Add(b, StageFitting, &rfid.Fitting{}),
 		trail:      topology.Add(b, StageTrail, &activity.Interactions{}),
 		cases:      topology.Add(b, StageCase, &activity.Cases{}),
 		identifier: topology.Add(b, StageIdentifier, &identity.Operator{}),
@@ -75,7 +75,7 @@ func addPeople(b *topology.Builder) people {
 // wireSightings follows devices and tags through places.
 func (g *graph) wireSightings() {
 	topology.Source(g.b, TopicBeacons, g.visit.Pinged, activity.PingKey, topology.Idempotent())
-	topology.Source(g.b, TopicRFID, g.tag.Read, presence.TagKey, topology.Idempotent())
+	topology.Source(g.b, TopicRFID, g.tag.Read, rfid.TagKey, topology.Idempotent())
 	topology.Connect(g.b, g.tag.Tried, g.fitting.Tried)
 	topology.Connect(g.b, g.visit.Present, g.fitting.Present)
 

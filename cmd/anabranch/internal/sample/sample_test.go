@@ -10,8 +10,8 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/epc"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/rfid"
 )
 
 // rig runs a shop on a clock of its own and keeps what it sends.
@@ -167,7 +167,7 @@ func TestGuideAnswers(t *testing.T) {
 // The code on a tag is that of its product.
 func TestTags(t *testing.T) {
 	for i := range products {
-		code, err := epc.Parse(tagOf(&products[i], 7))
+		code, err := rfid.ParseEPC(tagOf(&products[i], 7))
 		if err != nil || code.GTIN() != "0"+products[i].GTIN {
 			t.Errorf("tag of %s = %+v, %v; want GTIN %s", products[i].SKU, code, err, products[i].GTIN)
 		}

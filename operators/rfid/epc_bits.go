@@ -1,4 +1,4 @@
-package epc
+package rfid
 
 import (
 	"fmt"
@@ -6,6 +6,80 @@ import (
 	"strconv"
 	"strings"
 )
+
+// bits is a string of bits that is written at its end and read from its begin.
+type bits struct {
+	b    []byte // one bit a byte
+	read int
+	bad  bool // read beyond the end
+}
+
+func (b *bits) put(v uint64, n int) {
+	for n--; n >= 0; n-- {
+		b.b = append(b.b, byte(v>>n&1))
+	}
+}
+
+func (b *bits) take(n int) (v uint64) {
+	if b.read+n > len(b.b) {
+		b.bad = true
+		return 0
+	}
+	for _, bit := range b.b[b.read : b.read+n] {
+		v = v<<1 | uint64(bit)
+	}
+	b.read += n
+	return v
+}
+
+// rest says whether only zeros are left.
+func (b *bits) rest() bool {
+	for _, bit := range b.b[b.read:] {
+		if bit != 0 {
+			return false
+		}
+	}
+	return true
+}
+
+const hexDigits = "0123456789ABCDEF"
+
+// hex writes the bits as hexadecimal digits, the last filled up with zeros.
+func (b *bits) hex() string {
+	var s strings.Builder
+	for i := 0; i < len(b.b); i += 4 {
+		v := 0
+		for j := range 4 {
+			if v <<= 1; i+j < len(b.b) {
+				v |= int(b.b[i+j])
+			}
+		}
+		s.WriteByte(hexDigits[v])
+	}
+	return s.String()
+}
+
+// maxHex is the longest memory bank that a tag has for its code, in digits.
+const maxHex = 128
+
+func ofHex(s string) (*bits, bool) {
+	if len(s) < 2 || len(s) > maxHex {
+		return nil, false
+	}
+	b := &bits{b: make([]byte, 0, 4*len(s))}
+	for i := range len(s) {
+		c := s[i]
+		if c >= 'a' && c <= 'f' {
+			c -= 'a' - 'A'
+		}
+		v := strings.IndexByte(hexDigits, c)
+		if v < 0 {
+			return nil, false
+		}
+		b.put(uint64(v), 4)
+	}
+	return b, true
+}
 
 // SGTIN+ of version 2 holds a GTIN digit by digit and a serial number in the shortest
 // of several encodings; what comes behind is the item's further data.
@@ -40,19 +114,19 @@ var numberBits = [maxSerial + 1]int{0, 4, 7, 10, 14, 17, 20, 24, 27, 30, 34, 37,
 // ten19 splits a number of up to 20 digits into two that fit into 64 bits.
 const ten19 = 10_000_000_000_000_000_000
 
-func readPlus(b *bits) (Code, error) {
+func readPlus(b *bits) (EPC, error) {
 	more := b.take(1) == 1
-	c := Code{Kind: plus, Tag: plus, Filter: int(b.take(3))}
+	c := EPC{Kind: plus, Tag: plus, Filter: int(b.take(3))}
 	gtin := make([]byte, 0, gtinDigits)
 	for range gtinDigits {
 		gtin = append(gtin, '0'+byte(b.take(4)))
 	}
 	if b.bad || !isDigits(string(gtin)) || gtin[gtinDigits-1] != '0'+checkDigit(string(gtin[:gtinDigits-1])) {
-		return Code{}, invalid("%s: the GTIN's check digit is wrong", plus)
+		return EPC{}, invalid("%s: the GTIN's check digit is wrong", plus)
 	}
 	serial, ok := readSerial(b)
 	if !ok || b.bad || !more && !b.rest() {
-		return Code{}, invalid("%s: the serial number is none", plus)
+		return EPC{}, invalid("%s: the serial number is none", plus)
 	}
 	c.Parts = []string{string(gtin), serial}
 	return c, nil
@@ -104,7 +178,7 @@ func encodingOf(serial string) int {
 	return asText
 }
 
-func (c *Code) writePlus() *bits {
+func (c *EPC) writePlus() *bits {
 	b, serial := &bits{}, c.Parts[1]
 	b.put(plusHeader, 8)
 	b.put(uint64(c.Filter), 4) // no further data

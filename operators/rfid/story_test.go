@@ -1,4 +1,4 @@
-package presence_test
+package rfid_test
 
 import (
 	"fmt"
@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
-	"anabranch.dev/operators/presence"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/rfid"
 	"anabranch.dev/topology"
 )
 
@@ -23,8 +23,8 @@ func plan(t testing.TB) *topology.Plan {
 	b := topology.New("presence test")
 	ref := topology.Add(b, "reference", &reference.Operator{})
 	v := topology.Add(b, "visit", &activity.Visits{})
-	tag := topology.Add(b, "tag", &presence.Tag{})
-	fitting := topology.Add(b, "fitting", &presence.Fitting{})
+	tag := topology.Add(b, "tag", &rfid.Tag{})
+	fitting := topology.Add(b, "fitting", &rfid.Fitting{})
 	tr := topology.Add(b, "trail", &activity.Interactions{})
 	cases := topology.Add(b, "case", &activity.Cases{})
 
@@ -46,7 +46,7 @@ func plan(t testing.TB) *topology.Plan {
 	topology.Broadcast(b, ref.Products, tr.Products)
 
 	topology.Source(b, "beacons", v.Pinged, activity.PingKey, topology.Idempotent())
-	topology.Source(b, "rfid", tag.Read, presence.TagKey, topology.Idempotent())
+	topology.Source(b, "rfid", tag.Read, rfid.TagKey, topology.Idempotent())
 	for _, in := range tr.Clicked {
 		topology.Source(b, "clicks", in, activity.ClickKey)
 	}

@@ -1,4 +1,4 @@
-package epc_test
+package rfid_test
 
 import (
 	"encoding/csv"
@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/operators/epc"
+	"anabranch.dev/operators/rfid"
 )
 
 // The vectors of the standard's annex E.3 come out of each form as they stand in all
@@ -18,14 +18,14 @@ func TestStandardVectors(t *testing.T) {
 	for _, r := range rows {
 		scheme, elements, pure, tag, hex, expect := r[0], r[1], r[2], r[3], r[4], r[6]
 		if expect != "ok" {
-			if c, err := epc.Parse(hex); err == nil {
+			if c, err := rfid.ParseEPC(hex); err == nil {
 				t.Errorf("Parse(%s) = %+v; want %s", hex, c, expect)
 			}
 			rejects++
 			continue
 		}
 		for _, form := range []string{hex, strings.ToLower(hex), tag} {
-			c, err := epc.Parse(form)
+			c, err := rfid.ParseEPC(form)
 			if err != nil {
 				t.Errorf("%s: Parse(%s): %v", scheme, form, err)
 				continue
@@ -35,7 +35,7 @@ func TestStandardVectors(t *testing.T) {
 					c.Pure(), c.URI(), c.Hex(), c.Elements(), pure, tag, hex, elements)
 			}
 		}
-		c, err := epc.Parse(pure)
+		c, err := rfid.ParseEPC(pure)
 		if err != nil || c.Pure() != pure || c.Elements() != elements {
 			t.Errorf("%s: Parse(%s) = %+v, %v", scheme, pure, c, err)
 			continue
@@ -87,7 +87,7 @@ func TestParse(t *testing.T) {
 		{"a serial number with a dot", "urn:epc:id:sgtin:0614141.812345.a.b", "80614141123458", "(01)80614141123458(21)a.b", true},
 		{"a parcel", "3174257BF4499602D2000000", "", "(00)106141412345678908", false},
 	} {
-		code, err := epc.Parse(c.code)
+		code, err := rfid.ParseEPC(c.code)
 		if c.key == "" {
 			if err == nil {
 				t.Errorf("%s: Parse(%s) = %+v; want an error", c.name, c.code, code)
@@ -104,14 +104,14 @@ func TestParse(t *testing.T) {
 // number, in each encoding of the serial number.
 func TestPlus(t *testing.T) {
 	for _, serial := range []string{"6789", "0", "007", "1A2B", "1a2b", "Az-_9", "32a/b", "9999999999999999999", "12345678901234567890"} {
-		c := epc.Code{Kind: "sgtin+", Tag: "sgtin+", Filter: 1, Parts: []string{"80614141123458", serial}}
-		got, err := epc.Parse(c.Hex())
+		c := rfid.EPC{Kind: "sgtin+", Tag: "sgtin+", Filter: 1, Parts: []string{"80614141123458", serial}}
+		got, err := rfid.ParseEPC(c.Hex())
 		if err != nil || got.Key() != "(01)80614141123458(21)"+serial || got.Hex() != c.Hex() || !got.IsItem() {
 			t.Errorf("serial number %s: Parse(%s) = %+v, %v", serial, c.Hex(), got, err)
 		}
 	}
 	// Written out by hand: filter 0, the GTIN, encoding 0, two digits, 75 in seven bits.
-	if c, err := epc.Parse("F70" + "80614141123458" + "02" + "96"); err != nil || c.Key() != "(01)80614141123458(21)75" {
+	if c, err := rfid.ParseEPC("F70" + "80614141123458" + "02" + "96"); err != nil || c.Key() != "(01)80614141123458(21)75" {
 		t.Errorf("Parse = %+v, %v; want serial number 75", c, err)
 	}
 }
@@ -119,11 +119,11 @@ func TestPlus(t *testing.T) {
 // Whatever is accepted comes out as it came in.
 func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, s string) {
-		c, err := epc.Parse(s)
+		c, err := rfid.ParseEPC(s)
 		if err != nil {
 			return
 		}
-		again, err := epc.Parse(c.Hex())
+		again, err := rfid.ParseEPC(c.Hex())
 		if err != nil || again.Key() != c.Key() || again.Filter != c.Filter || again.Hex() != c.Hex() {
 			t.Fatalf("Parse(%q) = %+v; its %s is %+v, %v", s, c, c.Hex(), again, err)
 		}
@@ -131,7 +131,7 @@ func FuzzParse(f *testing.F) {
 			if uri == "" {
 				continue
 			}
-			if again, err := epc.Parse(uri); err != nil || again.Key() != c.Key() {
+			if again, err := rfid.ParseEPC(uri); err != nil || again.Key() != c.Key() {
 				t.Fatalf("Parse(%q) = %+v; its %s is %+v, %v", s, c, uri, again, err)
 			}
 		}

@@ -1,4 +1,4 @@
-package presence_test
+package rfid_test
 
 import (
 	"fmt"
@@ -6,7 +6,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
-	"anabranch.dev/operators/presence"
+	"anabranch.dev/operators/rfid"
 	"anabranch.dev/state"
 )
 
@@ -32,11 +32,11 @@ func TestManyTryOns(t *testing.T) {
 	if _, err := rig.Step(5 * state.Minute); err != nil {
 		t.Fatal(err)
 	}
-	got, err := rig.Query("fitting", "tried", "S1", &presence.TriedAsked{SKU: "SHOE-42"})
+	got, err := rig.Query("fitting", "tried", "S1", &rfid.TriedAsked{SKU: "SHOE-42"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tally, ok := got.(*presence.Tally); !ok || tally.Anonymous != tags {
+	if tally, ok := got.(*rfid.Tally); !ok || tally.Anonymous != tags {
 		t.Errorf("tried on: %+v; want %d times", got, tags)
 	}
 }

@@ -1,4 +1,4 @@
-package presence_test
+package rfid_test
 
 import (
 	"testing"

@@ -1,16 +1,13 @@
-package presence
+package rfid
 
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/activity"
-	"anabranch.dev/operators/epc"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
-
-//go:generate go run anabranch.dev/internal/visitgen .
 
 // CodeReaderUnknown is of dead letters that can be tried again when the reader is
 // described.
@@ -47,7 +44,7 @@ const (
 
 // TagKey is the key of a tag: what it names, in whatever form the reader says it.
 func TagKey(e *event.TagRead) string {
-	if code, err := epc.Parse(e.EPC); err == nil {
+	if code, err := ParseEPC(e.EPC); err == nil {
 		return code.Key()
 	}
 	return "invalid/" + e.Reader
@@ -74,7 +71,7 @@ func (o *Tag) read(c operators.Context, e *event.TagRead) error {
 	if r.Role != event.RoleFitting {
 		return nil
 	}
-	code, err := epc.Parse(e.EPC)
+	code, err := ParseEPC(e.EPC)
 	if err != nil || !code.IsItem() {
 		return nil
 	}
