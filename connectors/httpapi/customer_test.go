@@ -11,7 +11,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/customer"
-	"anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -44,8 +43,8 @@ func (c *town) answer(stage, query, key string, q state.Visitable, _ connectors.
 			return nil, 0, connectors.ErrNotFound
 		}
 		return &c.place, 3, nil
-	case *directory.Question:
-		return &directory.Entry{Identifier: "phone:0123456789"}, 3, nil
+	case *customer.DirectoryQuestion:
+		return &customer.DirectoryEntry{Identifier: "phone:0123456789"}, 3, nil
 	case *customer.Question:
 		if key == "device:aa" {
 			return &customer.View{Moved: "card:bb"}, 4, nil

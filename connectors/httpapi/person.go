@@ -10,7 +10,6 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators/customer"
-	"anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -136,7 +135,7 @@ func (a *api) keyOfCustomer(ctx context.Context, value, consistency string) (str
 	if err := checkKey("customer", value); err != nil {
 		return "", err
 	}
-	entry, _, err := put[directory.Entry](ctx, a, "directory", "entry", value, &directory.Question{Customer: value}, consistency)
+	entry, _, err := put[customer.DirectoryEntry](ctx, a, "directory", "entry", value, &customer.DirectoryQuestion{Customer: value}, consistency)
 	switch {
 	case errors.Is(err, connectors.ErrNotFound):
 		return "", problem(http.StatusNotFound, codeNotFound, "no customer has this id")

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -44,10 +44,10 @@ func TestWhatWasBoughtIsNotNew(t *testing.T) {
 			}
 			order.Items = append(order.Items, event.FactItem{SKU: sku, Category: "mugs", Quantity: 1, Amount: state.One})
 		}
-		rules := profile.NewRules(policy.Default(policy.NameValue))
-		var known profile.Partial
+		rules := customer.NewValueRules(policy.Default(policy.NameValue))
+		var known customer.Partial
 		known.Add(&order, rules)
-		p := profile.Portrait(fmt.Sprint("c", test.bought), []*profile.Partial{&known}, w.Now(), rules)
+		p := customer.BuildPortrait(fmt.Sprint("c", test.bought), []*customer.Partial{&known}, w.Now(), rules)
 		p.Presence = &event.Presence{Location: "S1", Since: w.Now()}
 		p.Consents = []event.Consent{{Purpose: "marketing", Granted: true, Time: 1}}
 		offers := tell("action.asked", &event.ActionAsked{Portrait: p, Trigger: event.Fact{Kind: "visit.started", Time: w.Now(), Location: "S1"}})

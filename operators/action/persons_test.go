@@ -8,7 +8,6 @@ import (
 
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/customer"
-	directories "anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
@@ -22,7 +21,7 @@ func persons(b *topology.Builder, act *action.Operator, ref *reference.Operator,
 	i := topology.Add(b, "identifier", &identity.Operator{})
 	k := topology.Add(b, "block", &identity.MatchBlock{})
 	c := topology.Add(b, "customer", &customer.Operator{})
-	d := topology.Add(b, "directory", &directories.Operator{})
+	d := topology.Add(b, "directory", &customer.Directory{})
 	topology.Broadcast(b, pol.Policies, i.Policies)
 	topology.Broadcast(b, pol.Policies, k.Policies)
 	topology.Broadcast(b, pol.Policies, c.Policies)

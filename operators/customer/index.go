@@ -9,7 +9,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -102,7 +101,7 @@ func (h *home) relabel(key, label string) {
 
 // total is the fold of a customer's partials. Its SKUs have a row of their own: with all
 // lists full of long names one row would not hold it.
-func (v *view) total(label string) *profile.Partial {
+func (v *view) total(label string) *Partial {
 	total, _ := v.o.totals.Get(v.r, hold.Key(label))
 	if goods := v.o.totals.Stored(v.r, hold.Key(label, "skus")); goods != nil {
 		total.SKUs = goods.SKUs
@@ -110,11 +109,11 @@ func (v *view) total(label string) *profile.Partial {
 	return &total
 }
 
-func (h *home) addToTotal(label string, part *profile.Partial) {
+func (h *home) addToTotal(label string, part *Partial) {
 	total := h.total(label)
 	total.Accumulate(part, overflow{h.c, h.o.evicted, label})
 	if len(part.SKUs) > 0 {
-		h.o.totals.Put(h.c, hold.Key(label, "skus"), &profile.Partial{SKUs: total.SKUs})
+		h.o.totals.Put(h.c, hold.Key(label, "skus"), &Partial{SKUs: total.SKUs})
 	}
 	total.SKUs = nil
 	h.o.totals.Put(h.c, hold.Key(label), total)
@@ -127,19 +126,19 @@ const maxEvicted = 100_000
 // overflow keeps what one customer's total has evicted.
 type overflow struct {
 	c     operators.Context
-	table operators.Table[profile.Evicted]
+	table operators.Table[Evicted]
 	label string
 }
 
-// Put implements [profile.Overflow].
-func (o overflow) Put(name string, e profile.Evicted) {
+// Put implements [Overflow].
+func (o overflow) Put(name string, e Evicted) {
 	if row := hold.Key(o.label, name); len(row) <= state.KeyLimitsAt(o.c.Level()).Row && o.table.Count(o.c) < maxEvicted {
 		o.table.Set(o.c, row, e)
 	}
 }
 
-// Take implements [profile.Overflow].
-func (o overflow) Take(name string) profile.Evicted {
+// Take implements [Overflow].
+func (o overflow) Take(name string) Evicted {
 	row := hold.Key(o.label, name)
 	e, known := o.table.Get(o.c, row)
 	if known {

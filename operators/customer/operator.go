@@ -2,10 +2,13 @@ package customer
 
 import (
 	"cmp"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/profile"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -43,7 +46,7 @@ type Operator struct {
 
 	members  operators.Table[Member] // row: identifier's key
 	links    operators.Table[Link]   // row: both keys, the one that keeps it first
-	partials operators.Table[profile.Partial]
+	partials operators.Table[Partial]
 	timeline operators.Table[event.Fact]       // row: key, time, event
 	consents operators.Table[event.Consent]    // row: key, purpose, medium, brand
 	moved    operators.Table[Moved]            // row: key of an identifier that has left, number of the move
@@ -56,8 +59,8 @@ type Operator struct {
 	inbox          operators.Table[Queued] // row: see [inboxRow]
 	arrivals       operators.Table[Arrival]
 	summaries      operators.Table[Summary]            // row: label or id
-	totals         operators.Table[profile.Partial]    // row: label
-	evicted        operators.Table[profile.Evicted]    // row: label, name
+	totals         operators.Table[Partial]            // row: label
+	evicted        operators.Table[Evicted]            // row: label, name
 	latestConsents operators.Table[event.Consent]      // row: label, purpose, medium, brand
 	stays          operators.Table[MemberRef]          // row: label, kind, time, key
 	awaited        operators.Table[MemberRef]          // keepers of links; row: key of who is missing, the keeper's
@@ -107,7 +110,7 @@ type Link struct {
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.members = operators.Keeps[Member](d, "members", operators.MaxRows(2*MaxMembers))
 	o.links = operators.Keeps[Link](d, "links", operators.MaxRows(maxLinks))
-	o.partials = operators.Keeps[profile.Partial](d, "partials", operators.MaxRows(2*MaxMembers))
+	o.partials = operators.Keeps[Partial](d, "partials", operators.MaxRows(2*MaxMembers))
 	o.timeline = operators.Keeps[event.Fact](d, "timeline", operators.MaxRows(2*MaxMembers*MaxTimeline))
 	o.consents = operators.Keeps[event.Consent](d, "consents", operators.MaxRows(2*MaxMembers*maxConsents))
 	o.moved = operators.Keeps[Moved](d, "moved", operators.MaxRows(100*MaxMembers))
@@ -150,11 +153,127 @@ func (o *Operator) declareLarge(d *operators.Declaration) {
 	o.inbox = operators.Keeps[Queued](d, "inbox", operators.MaxRows(100*MaxMembers))
 	o.arrivals = operators.Keeps[Arrival](d, "arrivals", operators.MaxRows(2*MaxMembers))
 	o.summaries = operators.Keeps[Summary](d, "summaries", operators.MaxRows(4*MaxMembers))
-	o.totals = operators.Keeps[profile.Partial](d, "totals", operators.MaxRows(4*MaxMembers))
-	o.evicted = operators.Keeps[profile.Evicted](d, "evicted", operators.MaxRows(maxEvicted))
+	o.totals = operators.Keeps[Partial](d, "totals", operators.MaxRows(4*MaxMembers))
+	o.evicted = operators.Keeps[Evicted](d, "evicted", operators.MaxRows(maxEvicted))
 	o.latestConsents = operators.Keeps[event.Consent](d, "latest_consents", operators.MaxRows(2*MaxMembers*maxConsents))
 	o.stays = operators.Keeps[MemberRef](d, "stays", operators.MaxRows(2*MaxMembers*len(stayKinds)))
 	o.awaited = operators.Keeps[MemberRef](d, "awaited", operators.MaxRows(maxLinks))
 	o.withdrawn = operators.Keeps[event.LinkEvidence](d, "withdrawn", operators.MaxRows(2*MaxMembers))
 	o.working = operators.OnTimer(d, "work", operators.LogClock, o.work)
+}
+
+// Question asks for the customer whom an identifier stands for.
+type Question struct {
+	Identifier string `v:"identifier"` // its key
+}
+
+// View is what is known of a customer.
+type View struct {
+	Portrait    event.Portrait `v:"portrait"`
+	Identifiers []string       `v:"identifiers"` // type and six digits
+	Timeline    []event.Fact   `v:"timeline"`    // newest first
+	Aliases     []string       `v:"aliases"`     // other ids that have been told of him
+	Moved       string         `v:"moved"`       // he is at this home now, and nothing else is known here
+}
+
+func (o *Operator) answer(r operators.Reader, q *Question) (*View, error) {
+	in := &view{o, r, NewValueRules(policy.Value(r, o.Policies)), o.large.Stored(r, "")}
+	m, here := o.members.Get(r, q.Identifier)
+	if _, to, moved := in.next(q.Identifier, event.Wherever); !here && moved {
+		return &View{Moved: to.Home}, nil
+	}
+	if !here || m.Erased || in.inTransition() {
+		return nil, nil
+	}
+	list, id := in.customer(m.Customer), in.customerID(m.Customer)
+	v := &View{Portrait: in.portrait(id, list)}
+	in.agree(&v.Portrait)
+	for i := range list {
+		if list[i].Name == id {
+			SettleTier(&v.Portrait.Value, list[i].Tier, in.rules)
+		} else if list[i].Into == id {
+			v.Aliases = append(v.Aliases, list[i].Name)
+		}
+		v.Identifiers = append(v.Identifiers, identity.Short(list[i].key))
+	}
+	for _, key := range in.latestActive(list) {
+		o.timeline.Scan(r, hold.Key(key), func(_ string, f *event.Fact) bool {
+			v.Timeline = append(v.Timeline, *f)
+			return true
+		})
+	}
+	v.Timeline = arrange(v.Timeline)
+	return v, nil
+}
+
+// maxTimelines is of how many identifiers timelines are read. Each of those that were active
+// last has a fact that is newer than all of the others; twice as many leave room for facts that
+// are not shown.
+const maxTimelines = 2 * MaxTimeline
+
+// latestActive lists the identifiers whose facts make up a customer's timeline, sorted.
+func (v *view) latestActive(list []resident) (keys []string) {
+	for i := range list {
+		if list[i].Items > 0 {
+			keys = append(keys, list[i].key)
+		}
+	}
+	if len(keys) <= maxTimelines {
+		return keys
+	}
+	newest := make(map[string]state.Time, len(keys))
+	v.o.partials.Scan(v.r, "", func(key string, p *Partial) bool {
+		newest[key] = p.Newest
+		return true
+	})
+	slices.SortFunc(keys, func(a, b string) int { return cmp.Or(cmp.Compare(newest[b], newest[a]), cmp.Compare(a, b)) })
+	slices.Sort(keys[:maxTimelines])
+	return keys[:maxTimelines]
+}
+
+// arrivals are facts that are told as soon as somebody comes, and what is told of the
+// same when he has gone.
+var arrivals = map[string][]string{
+	event.FactVisitStarted:    {event.FactVisitEnded, event.FactVisitWithdrawn},
+	event.FactZoneEntered:     {event.FactZoneLeft},
+	event.FactDistrictEntered: {event.FactDistrictLeft, event.FactDistrictWithdrawn},
+}
+
+// slack is how much earlier or later a visit is known by other evidence than by beacons.
+const slack = 5 * state.Minute
+
+// arrange keeps the newest facts, newest first, and tells each stay once: not by its beginning
+// when the whole is known, and not by other evidence when he was heard.
+func arrange(facts []event.Fact) []event.Fact {
+	slices.SortStableFunc(facts, func(a, b event.Fact) int {
+		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.Source, b.Source), cmp.Compare(a.ID, b.ID))
+	})
+	var stays []event.Fact
+	for i := range facts {
+		if facts[i].Until != 0 {
+			stays = append(stays, facts[i])
+		}
+	}
+	shown := facts[:0]
+	for i := 0; i < len(facts) && len(shown) < MaxTimeline; i++ {
+		if !slices.ContainsFunc(stays, func(stay event.Fact) bool { return within(&facts[i], &stay) }) {
+			shown = append(shown, facts[i])
+		}
+	}
+	return shown
+}
+
+// within says whether a fact says nothing that a stay does not say.
+func within(f, stay *event.Fact) bool {
+	if f.Location != stay.Location || f.Zone != stay.Zone || f.District != stay.District {
+		return false
+	}
+	if whole := arrivals[f.Kind]; whole != nil && f.Reason == "" {
+		return slices.Contains(whole, stay.Kind) && f.Time >= stay.Time && f.Time <= stay.Until
+	}
+	// Evidence of a visit that was heard, be it its beginning or its end.
+	visit := f.Kind == event.FactVisitStarted || f.Kind == event.FactVisitEnded
+	return visit && f.Reason != "" && stay.Kind == event.FactVisitEnded &&
+		(stay.Reason == "" || f.Kind == event.FactVisitStarted) &&
+		f.Time >= stay.Time-slack && max(f.Time, f.Until) <= stay.Until+slack
 }

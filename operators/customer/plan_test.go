@@ -9,9 +9,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
-	"anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/headcount"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
@@ -70,7 +68,7 @@ func planWith(t testing.TB, homes *customer.Operator) *topology.Plan {
 	i := topology.Add(b, "identifier", &identity.Operator{})
 	k := topology.Add(b, "block", &identity.MatchBlock{})
 	c := topology.Add(b, "customer", homes)
-	d := topology.Add(b, "directory", &directory.Operator{})
+	d := topology.Add(b, "directory", &customer.Directory{})
 	a := topology.Add(b, "actions", &actions{})
 
 	topology.InputTopic(b, "reference", true)
@@ -119,8 +117,8 @@ func planWith(t testing.TB, homes *customer.Operator) *topology.Plan {
 	topology.Connect(b, c.Succeeded, a.Succeeded)
 	topology.Sink(b, a.asked, "asked")
 	topology.Sink(b, a.succeeded, "asked")
-	topology.Connect(b, c.StageMoved, topology.Add(b, "stages", &headcount.Stages{}).Moved)
-	topology.Connect(b, c.Counted, topology.Add(b, "orders", &headcount.Orders{}).Counted)
+	topology.Connect(b, c.StageMoved, topology.Add(b, "stages", &customer.StageCounts{}).Moved)
+	topology.Connect(b, c.Counted, topology.Add(b, "orders", &customer.OrderCounts{}).Counted)
 	topology.Sink(b, a.warned, "alerts")
 	topology.Sink(b, r.Described, "products")
 	topology.Sink(b, d.MergedOut, "customers")

@@ -9,13 +9,12 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
 // tell says what a customer is worth if he is to be treated otherwise than before, or is
 // another than before, and asks for an action if what has happened may call for one.
-func (h *home) tell(id string, another bool, trigger *event.Fact, causes ...string) *profile.Silence {
+func (h *home) tell(id string, another bool, trigger *event.Fact, causes ...string) *Silence {
 	list := h.representatives(id)
 	parts, newest := h.brought(id, list)
 	now := h.silence(id, list, parts, newest)
@@ -47,7 +46,7 @@ const regrouped = "customer.regrouped"
 
 // weigh tells who counts customers and who speaks of them what is new of one. If he is to
 // be treated otherwise than before, it returns the fact that says so.
-func (h *home) weigh(list []resident, another bool, now *profile.Silence, known bool) (changed *event.Fact) {
+func (h *home) weigh(list []resident, another bool, now *Silence, known bool) (changed *event.Fact) {
 	i := named(list, now.Value.Customer)
 	if i < 0 { // he is just moving in
 		return nil
@@ -71,7 +70,7 @@ func (h *home) weigh(list []resident, another bool, now *profile.Silence, known 
 func (h *home) value(m *resident, another bool, v *event.CustomerValue) (told, changed bool, reason string) {
 	before := event.CustomerValue{Tier: m.Tier, Stage: m.Stage, Strategy: m.Strategy}
 	active := v.Stage != "" || before.Stage != "" || before.Tier != "" // he has done something
-	if changed = active && profile.Changed(&before, v); changed {
+	if changed = active && ValueChanged(&before, v); changed {
 		reason = h.rules.Moved(before.Tier, v.Tier)
 	}
 	if !another && !changed && m.Told {
@@ -113,7 +112,7 @@ func (h *home) greet(id string, joined *event.LinkEvidence) {
 func (v *view) portrait(id string, list []resident) event.Portrait {
 	parts, newest := v.brought(id, list)
 	faded, _ := v.o.faded.Get(v.r, id)
-	return v.complete(profile.Portrait(id, parts, max(newest, faded.Since), v.rules), list, v.r.LogTime())
+	return v.complete(BuildPortrait(id, parts, max(newest, faded.Since), v.rules), list, v.r.LogTime())
 }
 
 // complete adds to a portrait what his profile does not know, and where he is at a time.
@@ -134,12 +133,12 @@ func (v *view) complete(p event.Portrait, list []resident, at state.Time) event.
 }
 
 // brought lists what a customer's identifiers have brought, and the newest time in it.
-func (v *view) brought(id string, list []resident) (parts []*profile.Partial, newest state.Time) {
+func (v *view) brought(id string, list []resident) (parts []*Partial, newest state.Time) {
 	if v.large != nil {
 		total := v.total(v.summary(id).Label)
-		return []*profile.Partial{total}, total.Newest
+		return []*Partial{total}, total.Newest
 	}
-	parts = make([]*profile.Partial, 0, len(list))
+	parts = make([]*Partial, 0, len(list))
 	for i := range list {
 		if part := v.o.partials.Stored(v.r, list[i].key); part != nil {
 			parts = append(parts, part)
@@ -184,12 +183,12 @@ func media(list []resident) (all []string) {
 var mediumOf = map[string]string{"device": "push", "email": "email", "phone": "phone", "wechat_openid": "wechat", "weibo": "weibo"}
 
 // madeRules are those of the value policy that was in force last.
-type madeRules struct{ *profile.Rules }
+type madeRules struct{ *ValueRules }
 
-func (o *Operator) rulesOf(c operators.Context) *profile.Rules {
+func (o *Operator) rulesOf(c operators.Context) *ValueRules {
 	p, made := policy.Value(c, o.Policies), operators.Scratch[madeRules](c)
 	if !made.Of(p) {
-		made.Rules = profile.NewRules(p)
+		made.ValueRules = NewValueRules(p)
 	}
-	return made.Rules
+	return made.ValueRules
 }

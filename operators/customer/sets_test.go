@@ -6,11 +6,11 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -324,15 +324,15 @@ func answers(set []happening) map[string]who {
 		}
 	}
 	customers, _ := identity.Partition(links, members, g)
-	result, rules := map[string]who{}, profile.NewRules(&event.Policy{Name: policy.NameValue, Value: plainValue()})
+	result, rules := map[string]who{}, customer.NewValueRules(&event.Policy{Name: policy.NameValue, Value: plainValue()})
 	for _, c := range customers {
-		all := &profile.Partial{}
+		all := &customer.Partial{}
 		for _, key := range c.Members {
 			for _, f := range o.facts[key] {
 				all.Add(f, rules)
 			}
 		}
-		silent := profile.NewSilence(c.ID, []*profile.Partial{all}, "", rules)
+		silent := customer.NewSilence(c.ID, []*customer.Partial{all}, "", rules)
 		if silent.Value.Stage != "" {
 			silent.Until(looked)
 		}

@@ -5,16 +5,105 @@ package customer
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
-func (x *Arrival) Visit(v state.Visitor) {
-	state.VisitStrings(v, "keys", &x.Keys)
-	v.Time("until", &x.Until)
-	v.Int("waits", &x.Waits)
+func (x *Flow) Visit(v state.Visitor) {
+	v.String("from", &x.From)
+	v.String("to", &x.To)
+	v.Int("customers", &x.Customers)
 }
 
 // Visit lists the fields of x.
-func (x *Moved) Visit(v state.Visitor) {
-	v.String("home", &x.Home)
-	v.Int("move", &x.Move)
+func (x *StagesAnswer) Visit(v state.Visitor) {
+	state.VisitStructs(v, "stages", &x.Stages)
+	state.VisitStructs(v, "flows", &x.Flows)
+}
+
+// Visit lists the fields of x.
+func (x *InStage) Visit(v state.Visitor) {
+	v.String("stage", &x.Stage)
+	v.Int("customers", &x.Customers)
+}
+
+// Visit lists the fields of x.
+func (x *OrderDay) Visit(v state.Visitor) {
+	v.String("day", &x.Day)
+	v.String("channel", &x.Channel)
+	v.Int("orders", &x.Orders)
+	v.Int("unnamed", &x.Unnamed)
+	v.Int("found", &x.Found)
+	v.Int("visits", &x.Visits)
+}
+
+// Visit lists the fields of x.
+func (x *OrdersQuestion) Visit(v state.Visitor) {
+	v.String("day", &x.Day)
+	v.String("channel", &x.Channel)
+}
+
+// Visit lists the fields of x.
+func (x *OrdersAnswer) Visit(v state.Visitor) {
+	state.VisitStructs(v, "days", &x.Days)
+	v.Decimal("at_order", &x.AtOrder)
+	v.Decimal("now", &x.Now)
+	v.Decimal("bought", &x.Bought)
+}
+
+// Visit lists the fields of x.
+func (x *Points) Visit(v state.Visitor) {
+	v.Int("period", &x.Period)
+	v.Int("sum", &x.Sum)
+}
+
+// Visit lists the fields of x.
+func (x *Days) Visit(v state.Visitor) {
+	v.Int("from", &x.From)
+	v.Uint("set", &x.Set)
+}
+
+// Visit lists the fields of x.
+func (x *Week) Visit(v state.Visitor) {
+	v.Int("week", &x.Week)
+	v.Int("seen", &x.Seen)
+	v.Int("looked", &x.Looked)
+	v.Int("wanted", &x.Wanted)
+	v.Int("visited", &x.Visited)
+	v.Int("tried", &x.Tried)
+	v.Int("recommended", &x.Recommended)
+	v.Decimal("spent", &x.Spent)
+	v.Decimal("undone", &x.Undone)
+}
+
+// Visit lists the fields of x.
+func (x *DirectoryEntry) Visit(v state.Visitor) {
+	v.String("identifier", &x.Identifier)
+	v.Int("version", &x.Version)
+}
+
+// Visit lists the fields of x.
+func (x *DirectoryQuestion) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+}
+
+// Visit lists the fields of x.
+func (x *Stay) Visit(v state.Visitor) {
+	v.String("location", &x.Location)
+	v.Time("arrived", &x.Arrived)
+	v.Time("left", &x.Left)
+	v.String("zone", &x.Zone)
+	v.Time("zone_entered", &x.ZoneEntered)
+	v.Time("zone_left", &x.ZoneLeft)
+	v.String("district", &x.District)
+	v.Time("district_entered", &x.DistrictEnter)
+	v.Time("district_left", &x.DistrictLeft)
+	v.String("staff", &x.Staff)
+	v.Time("served", &x.Served)
+}
+
+// Visit lists the fields of x.
+func (x *Faded) Visit(v state.Visitor) {
+	v.Time("since", &x.Since)
+	v.String("tier", &x.Tier)
+	v.Time("look", &x.Look)
+	v.Bool("late", &x.Late)
 }
 
 // Visit lists the fields of x.
@@ -28,6 +117,13 @@ func (x *Invitation) Visit(v state.Visitor) {
 	v.String("host", &x.Host)
 	v.String("guest", &x.Guest)
 	v.Time("until", &x.Until)
+}
+
+// Visit lists the fields of x.
+func (x *Arrival) Visit(v state.Visitor) {
+	state.VisitStrings(v, "keys", &x.Keys)
+	v.Time("until", &x.Until)
+	v.Int("waits", &x.Waits)
 }
 
 // Visit lists the fields of x.
@@ -81,6 +177,12 @@ func (x *HandedMember) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *Moved) Visit(v state.Visitor) {
+	v.String("home", &x.Home)
+	v.Int("move", &x.Move)
+}
+
+// Visit lists the fields of x.
 func (x *Member) Visit(v state.Visitor) {
 	v.String("name", &x.Name)
 	v.Time("first", &x.First)
@@ -124,26 +226,123 @@ func (x *View) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *Faded) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
-	v.String("tier", &x.Tier)
-	v.Time("look", &x.Look)
-	v.Bool("late", &x.Late)
+func (x *Partial) Visit(v state.Visitor) {
+	state.VisitStruct(v, "first", &x.First)
+	state.VisitStruct(v, "last", &x.Last)
+	v.Time("newest", &x.Newest)
+	v.Int("visits", &x.Visits)
+	state.VisitStructs(v, "stays", &x.Stays)
+	state.VisitStructs(v, "days", &x.Days)
+	state.VisitStructs(v, "purchases", &x.Purchases)
+	v.Decimal("first_spent", &x.FirstSpent)
+	v.Decimal("spent", &x.Spent)
+	v.Decimal("returned", &x.Returned)
+	state.VisitStructs(v, "weeks", &x.Weeks)
+	state.VisitStructs(v, "channels", &x.Channels)
+	state.VisitStructs(v, "brands", &x.Brands)
+	state.VisitStructs(v, "categories", &x.Categories)
+	state.VisitStructs(v, "skus", &x.SKUs)
+	state.VisitStructs(v, "cases", &x.Cases)
+	state.VisitStructs(v, "unnamed", &x.Unnamed)
+	state.VisitStruct(v, "sent", &x.Sent)
+	v.Time("undone_day", &x.UndoneDay)
+	v.Decimal("undone", &x.Undone)
 }
 
 // Visit lists the fields of x.
-func (x *Stay) Visit(v state.Visitor) {
+func (x *Evicted) Visit(v state.Visitor) {
+	state.VisitOptional(v, "sku", &x.SKU)
+	state.VisitOptional(v, "brand", &x.Brand)
+	state.VisitOptional(v, "category", &x.Category)
+	state.VisitOptional(v, "case", &x.Case)
+}
+
+// Visit lists the fields of x.
+func (x *Use) Visit(v state.Visitor) {
+	v.String("channel", &x.Channel)
+	v.Time("last", &x.Last)
+}
+
+// Visit lists the fields of x.
+func (x *Case) Visit(v state.Visitor) {
+	v.String("case", &x.Case)
+	v.Time("asked", &x.Asked)
+	v.Time("resolved", &x.Resolved)
+}
+
+// Visit lists the fields of x.
+func (x *Sent) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+	v.Decimal("lat", &x.Lat)
+	v.Decimal("lon", &x.Lon)
+}
+
+// Visit lists the fields of x.
+func (x *StoreVisit) Visit(v state.Visitor) {
+	v.Time("from", &x.From)
+	v.Time("until", &x.Until)
 	v.String("location", &x.Location)
-	v.Time("arrived", &x.Arrived)
-	v.Time("left", &x.Left)
-	v.String("zone", &x.Zone)
-	v.Time("zone_entered", &x.ZoneEntered)
-	v.Time("zone_left", &x.ZoneLeft)
-	v.String("district", &x.District)
-	v.Time("district_entered", &x.DistrictEnter)
-	v.Time("district_left", &x.DistrictLeft)
-	v.String("staff", &x.Staff)
-	v.Time("served", &x.Served)
+	v.Int("times", &x.Times)
+	v.Bool("unheard", &x.Unheard)
+}
+
+// Visit lists the fields of x.
+func (x *Unnamed) Visit(v state.Visitor) {
+	v.Int("day", &x.Day)
+	v.String("channel", &x.Channel)
+	v.String("location", &x.Location)
+	v.Int("orders", &x.Orders)
+}
+
+// Visit lists the fields of x.
+func (x *Purchase) Visit(v state.Visitor) {
+	v.Int("day", &x.Day)
+	v.String("brand", &x.Brand)
+	v.Time("last", &x.Last)
+	v.Int("units", &x.Units)
+	v.Decimal("spent", &x.Spent)
+	v.Decimal("undone", &x.Undone)
+}
+
+// Visit lists the fields of x.
+func (x *SKU) Visit(v state.Visitor) {
+	v.String("sku", &x.SKU)
+	v.String("brand", &x.Brand)
+	v.String("category", &x.Category)
+	v.Int("viewed", &x.Viewed)
+	v.Int("tried", &x.Tried)
+	v.Time("favoured", &x.Favoured)
+	v.Time("unfavoured", &x.Unfavoured)
+	state.VisitStructs(v, "carted", &x.Carted)
+	v.Int("bought", &x.Bought)
+	v.Time("last_bought", &x.LastBought)
+	v.Time("last", &x.Last)
+}
+
+// Visit lists the fields of x.
+func (x *Carted) Visit(v state.Visitor) {
+	v.Time("time", &x.Time)
+	v.Int("units", &x.Units)
+}
+
+// Visit lists the fields of x.
+func (x *Brand) Visit(v state.Visitor) {
+	v.String("brand", &x.Brand)
+	state.VisitStruct(v, "liking", &x.Liking)
+	v.Time("seen", &x.Seen)
+	v.Time("looked", &x.Looked)
+	v.Time("bought", &x.Bought)
+	v.Time("before", &x.Before)
+	v.Time("recommended", &x.Recommended)
+}
+
+// Visit lists the fields of x.
+func (x *Category) Visit(v state.Visitor) {
+	v.String("category", &x.Category)
+	state.VisitStruct(v, "liking", &x.Liking)
+	state.VisitStruct(v, "priced", &x.Priced)
+	state.VisitStruct(v, "prices", &x.Prices)
+	v.Time("last", &x.Last)
 }
 
 // Visit lists the fields of x.

@@ -5,9 +5,7 @@ import (
 	"anabranch.dev/operators/activity"
 	"anabranch.dev/operators/alert"
 	"anabranch.dev/operators/customer"
-	"anabranch.dev/operators/directory"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/headcount"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/rfid"
@@ -43,13 +41,13 @@ type people struct {
 	identifier *identity.Operator
 	block      *identity.MatchBlock
 	customer   *customer.Operator
-	directory  *directory.Operator
+	directory  *customer.Directory
 	action     *action.Operator
 	alert      *alert.Operator
 	propensity *rates.Propensity
 	bestseller *rates.Bestsellers
-	orders     *headcount.Orders
-	stages     *headcount.Stages
+	orders     *customer.OrderCounts
+	stages     *customer.StageCounts
 }
 
 func addPeople(b *topology.Builder) people {
@@ -62,13 +60,13 @@ func addPeople(b *topology.Builder) people {
 		identifier: topology.Add(b, StageIdentifier, &identity.Operator{}),
 		block:      topology.Add(b, StageBlock, &identity.MatchBlock{}),
 		customer:   topology.Add(b, StageCustomer, &customer.Operator{}),
-		directory:  topology.Add(b, StageDirectory, &directory.Operator{}),
+		directory:  topology.Add(b, StageDirectory, &customer.Directory{}),
 		action:     topology.Add(b, StageAction, &action.Operator{}),
 		alert:      topology.Add(b, StageAlert, &alert.Operator{}),
 		propensity: topology.Add(b, StagePropensity, &rates.Propensity{}),
 		bestseller: topology.Add(b, StageBestseller, &rates.Bestsellers{}),
-		orders:     topology.Add(b, StageOrders, &headcount.Orders{}),
-		stages:     topology.Add(b, StageStages, &headcount.Stages{}),
+		orders:     topology.Add(b, StageOrders, &customer.OrderCounts{}),
+		stages:     topology.Add(b, StageStages, &customer.StageCounts{}),
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package value fits the models that package profile foresees purchases with to what
+// Package value fits the models that package customer foresees purchases with to what
 // customers have bought, and judges a score of customers by what they bought later.
 //
 // Floats are allowed here: what leaves is a policy of integers.

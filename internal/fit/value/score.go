@@ -1,21 +1,21 @@
 package value
 
 import (
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
 // portraits are customers as the cluster would know them at the end of a day.
 type portraits struct {
 	customers []Customer
-	parts     []*profile.Partial
+	parts     []*customer.Partial
 	now       state.Time
 }
 
 // portray tells profiles all that was bought until the end of a day.
 func portray(lines []Line, end int64) *portraits {
-	r := &profile.Rules{} // what a profile keeps of prices is no part of the value
+	r := &customer.ValueRules{} // what a profile keeps of prices is no part of the value
 	p := &portraits{customers: Customers(lines, end), now: state.Time(end+1)*state.Day - 1}
 	name := ""
 	for i := range lines {
@@ -24,7 +24,7 @@ func portray(lines []Line, end int64) *portraits {
 		}
 		if len(p.parts) == 0 || lines[i].Customer != name {
 			name = lines[i].Customer
-			p.parts = append(p.parts, &profile.Partial{})
+			p.parts = append(p.parts, &customer.Partial{})
 		}
 		f := lines[i].fact()
 		p.parts[len(p.parts)-1].Add(&f, r)
@@ -34,10 +34,10 @@ func portray(lines []Line, end int64) *portraits {
 
 // scores are the customers' values under a policy.
 func (p *portraits) scores(v *event.ValuePolicy) []float64 {
-	r := profile.NewRules(&event.Policy{Value: v})
+	r := customer.NewValueRules(&event.Policy{Value: v})
 	scores := make([]float64, len(p.parts))
 	for i, part := range p.parts {
-		scores[i] = float64(profile.Portrait("", []*profile.Partial{part}, p.now, r).Value.Index)
+		scores[i] = float64(customer.BuildPortrait("", []*customer.Partial{part}, p.now, r).Value.Index)
 	}
 	return scores
 }

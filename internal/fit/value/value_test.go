@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/fit/value"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -39,10 +39,10 @@ func TestExpected(t *testing.T) {
 func TestClusterForeseesTheSame(t *testing.T) {
 	p := policy.Default(policy.NameValue)
 	p.Value.Purchases = cdnow.Policy(26)
-	r, rng := profile.NewRules(p), rand.New(rand.NewPCG(5, 6))
+	r, rng := customer.NewValueRules(p), rand.New(rand.NewPCG(5, 6))
 	for range 2_000 {
 		age := 1 + rng.Int64N(700)
-		var part profile.Partial
+		var part customer.Partial
 		x, last := 0, int64(0)
 		for day := range age {
 			if day == 0 || rng.Int64N(age) < 8 {
@@ -50,7 +50,7 @@ func TestClusterForeseesTheSame(t *testing.T) {
 				x, last = x+min(1, int(day)), day
 			}
 		}
-		got := profile.Portrait("", []*profile.Partial{&part}, state.Time(20_000+age)*state.Day, r).Value.Terms
+		got := customer.BuildPortrait("", []*customer.Partial{&part}, state.Time(20_000+age)*state.Day, r).Value.Terms
 		stays := alive(&cdnow, x, float64(last)/7, float64(age)/7)
 		if a := float64(got.Alive) / 1e6; math.Abs(a-stays) > 0.00001 {
 			t.Fatalf("%d purchases, last on day %d of %d: alive = %.6f; want %.6f", x, last, age, a, stays)

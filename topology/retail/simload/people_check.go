@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -63,7 +62,7 @@ func whoIs(f *sim.Final, key string) (k known, err error) {
 // offline works out from all that happened, in whatever order, whom each identifier
 // stands for, and how many identifiers are not alone.
 func (p *People) offline() (all map[string]known, linked int64) {
-	guards, rules := identity.NewGuards(policy.Default(policy.NameIdentity).Identity), profile.NewRules(policy.Default(policy.NameValue))
+	guards, rules := identity.NewGuards(policy.Default(policy.NameIdentity).Identity), customer.NewValueRules(policy.Default(policy.NameValue))
 	var links []identity.Link
 	members, facts := map[string]*identity.Member{}, map[string][]event.Fact{}
 	add := func(key string) *identity.Member {
@@ -97,13 +96,13 @@ func (p *People) offline() (all map[string]known, linked int64) {
 	all = map[string]known{}
 	customers, _ := identity.Partition(links, list, guards)
 	for _, c := range customers {
-		sum := &profile.Partial{}
+		sum := &customer.Partial{}
 		for _, key := range c.Members {
 			for i := range facts[key] {
 				sum.Add(&facts[key][i], rules)
 			}
 		}
-		portrait := profile.Portrait(c.ID, []*profile.Partial{sum}, 0, rules)
+		portrait := customer.BuildPortrait(c.ID, []*customer.Partial{sum}, 0, rules)
 		for _, key := range c.Members {
 			all[key] = known{c.ID, portrait.Purchases}
 		}

@@ -1,11 +1,11 @@
-package profile_test
+package customer_test
 
 import (
 	"reflect"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -17,8 +17,8 @@ func paid(day int64, amount state.Decimal) event.Fact {
 // follows from his facts and the time alone.
 func TestSilenceIsTheSameHoweverOftenSomebodyLooks(t *testing.T) {
 	r := rules()
-	parts := []*profile.Partial{partial(r, paid(0, 900), paid(20, 900), paid(30, 900))}
-	start := func() *profile.Silence { return profile.NewSilence("c", parts, "", r) }
+	parts := []*customer.Partial{partial(r, paid(0, 900), paid(20, 900), paid(30, 900))}
+	start := func() *customer.Silence { return customer.NewSilence("c", parts, "", r) }
 	watched, changes := start(), 0
 	for day := int64(30); day < 1_500; day++ {
 		before := watched.At
@@ -56,15 +56,15 @@ func BenchmarkSilence(b *testing.B) {
 	for day := range int64(700) {
 		facts = append(facts, paid(day, 9))
 	}
-	parts := []*profile.Partial{partial(r, facts...)}
+	parts := []*customer.Partial{partial(r, facts...)}
 	b.Run("busy", func(b *testing.B) {
 		for b.Loop() {
-			profile.NewSilence("c", parts, "", r).Until(on(703))
+			customer.NewSilence("c", parts, "", r).Until(on(703))
 		}
 	})
 	b.Run("silent", func(b *testing.B) {
 		for b.Loop() {
-			s := profile.NewSilence("c", parts, "", r)
+			s := customer.NewSilence("c", parts, "", r)
 			s.Until(on(800))
 			s.Next()
 		}

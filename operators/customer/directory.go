@@ -1,16 +1,4 @@
-// Package directory knows customers by their ids, and says outside what becomes of
-// them.
-//
-// A customer may be kept anywhere, and move; his id stays. What is said of him is
-// numbered here, without a gap, and of two values the later one stands, whichever way
-// it came. An id leads to the identifier that the customer was named after, and that to
-// his home: also the id of one who is another's alias by now.
-//
-// Homes and identifiers say nothing outside themselves: numbers stand with who gives them,
-// and would name an erased person's identifier for weeks.
-//
-// Start at [Operator].
-package directory
+package customer
 
 import (
 	"math"
@@ -19,10 +7,16 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-//go:generate go run anabranch.dev/internal/visitgen .
-
-// Operator speaks of customers. Its key is a customer's id.
-type Operator struct {
+// Directory speaks of customers. Its key is a customer's id.
+//
+// A customer may be kept anywhere, and move; his id stays. What is said of him is
+// numbered here, without a gap, and of two values the later one stands, whichever way it
+// came. An id leads to the identifier that the customer was named after, and that to his
+// home: also the id of one who is another's alias by now.
+//
+// Homes and identifiers say nothing outside themselves: numbers stand with who gives
+// them, and would name an erased person's identifier for weeks.
+type Directory struct {
 	Merged operators.In[event.CustomerMerged]
 	Split  operators.In[event.CustomerSplit]
 	Valued operators.In[event.CustomerValued]
@@ -32,11 +26,11 @@ type Operator struct {
 	SplitOut  operators.Out[event.CustomerSplit]
 	Value     operators.Out[event.CustomerValue]
 
-	entries operators.Table[Entry]
+	entries operators.Table[DirectoryEntry]
 }
 
-// Entry is what is known of an id.
-type Entry struct {
+// DirectoryEntry is what is known of an id.
+type DirectoryEntry struct {
 	Identifier string `v:"identifier"` // key of the one that the customer was named after; "": he was erased
 	Version    int64  `v:"version"`    // of the last value
 }
@@ -44,8 +38,8 @@ type Entry struct {
 const rowEntry = "entry"
 
 // Declare implements operators.Operator.
-func (o *Operator) Declare(d *operators.Declaration) {
-	o.entries = operators.Keeps[Entry](d, "entries", operators.MaxRows(1))
+func (o *Directory) Declare(d *operators.Declaration) {
+	o.entries = operators.Keeps[DirectoryEntry](d, "entries", operators.MaxRows(1))
 	o.MergedOut = operators.Emits[event.CustomerMerged](d, "customer.merged")
 	o.SplitOut = operators.Emits[event.CustomerSplit](d, "customer.split")
 	o.Value = operators.Emits[event.CustomerValue](d, "customer.value")
@@ -62,28 +56,28 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	operators.Answers(d, "entry", o.answer)
 }
 
-func (o *Operator) valued(c operators.Context, e *event.CustomerValued) error {
+func (o *Directory) valued(c operators.Context, e *event.CustomerValued) error {
 	if before, known := o.entries.Get(c, rowEntry); known && before.Version >= e.Version {
 		return nil
 	}
-	o.entries.Set(c, rowEntry, Entry{Identifier: e.Identifier, Version: e.Version})
+	o.entries.Set(c, rowEntry, DirectoryEntry{Identifier: e.Identifier, Version: e.Version})
 	if e.Value != nil {
 		o.Value.Emit(c, c.Key(), e.Value)
 	}
 	return nil
 }
 
-func (o *Operator) erased(c operators.Context, _ *event.CustomerErased) error {
-	o.entries.Set(c, rowEntry, Entry{Version: math.MaxInt64}) // a late value must not bring him back
+func (o *Directory) erased(c operators.Context, _ *event.CustomerErased) error {
+	o.entries.Set(c, rowEntry, DirectoryEntry{Version: math.MaxInt64}) // a late value must not bring him back
 	return nil
 }
 
-// Question asks where a customer is found.
-type Question struct {
+// DirectoryQuestion asks where a customer is found.
+type DirectoryQuestion struct {
 	Customer string `v:"customer"` // his id, which is the key too
 }
 
-func (o *Operator) answer(r operators.Reader, _ *Question) (*Entry, error) {
+func (o *Directory) answer(r operators.Reader, _ *DirectoryQuestion) (*DirectoryEntry, error) {
 	e, known := o.entries.Get(r, rowEntry)
 	if !known {
 		return nil, nil

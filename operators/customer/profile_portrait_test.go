@@ -1,22 +1,22 @@
-package profile_test
+package customer_test
 
 import (
 	"reflect"
 	"slices"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
-func rules() *profile.Rules { return profile.NewRules(policy.Default(policy.NameValue)) }
+func rules() *customer.ValueRules { return customer.NewValueRules(policy.Default(policy.NameValue)) }
 
 func on(day int64) state.Time { return state.Time(20_006+day)*state.Day + 9*state.Hour } // day 0 is the first of a week
 
-func partial(r *profile.Rules, facts ...event.Fact) *profile.Partial {
-	var p profile.Partial
+func partial(r *customer.ValueRules, facts ...event.Fact) *customer.Partial {
+	var p customer.Partial
 	for i := range facts {
 		p.Add(&facts[i], r)
 	}
@@ -29,11 +29,11 @@ func TestMerge(t *testing.T) {
 	r := rules()
 	card := partial(r, event.Fact{Kind: "sale.completed", Time: on(0), Channel: "own_store", SKU: "glasses-7", Brand: "Lumen", Quantity: 1, Amount: 30 * state.One})
 	mail := partial(r, event.Fact{Kind: "order.placed", Time: on(50), Channel: "own_online", SKU: "glasses-8", Brand: "Lumen", Quantity: 1, Amount: 40 * state.One})
-	p := profile.Portrait("c", []*profile.Partial{card, mail}, on(60), r)
+	p := customer.BuildPortrait("c", []*customer.Partial{card, mail}, on(60), r)
 	if p.Purchases != 2 || p.Value.Stage != event.StageLoyal || len(p.Bought) != 2 || p.Bought[0].SKU != "glasses-8" {
 		t.Errorf("Portrait = %+v; want a loyal customer with two purchases", p)
 	}
-	for _, alone := range []*profile.Partial{card, mail} {
+	for _, alone := range []*customer.Partial{card, mail} {
 		if one := index(alone, on(60), r); p.Value.Index <= one {
 			t.Errorf("index of both = %s; want more than %s, that of one", p.Value.Index, one)
 		}
@@ -51,7 +51,7 @@ func TestWhatWasGivenBack(t *testing.T) {
 	first := event.Fact{Kind: "order.placed", Time: on(0), SKU: "glasses-7", Quantity: 2, Amount: 90 * state.One}
 	second := event.Fact{Kind: "order.placed", Time: on(50), SKU: "glasses-8", Quantity: 2, Amount: 40 * state.One}
 	spend := func(facts ...event.Fact) state.Decimal {
-		return profile.Portrait("c", []*profile.Partial{partial(r, facts...)}, on(60), r).Value.Terms.Spend
+		return customer.BuildPortrait("c", []*customer.Partial{partial(r, facts...)}, on(60), r).Value.Terms.Spend
 	}
 	back := func(f event.Fact) event.Fact {
 		return event.Fact{Kind: "return.received", Time: f.Time + 5*state.Day, SKU: f.SKU, Quantity: 1, Amount: f.Amount / 2, Ordered: f.Time}
@@ -90,7 +90,7 @@ func TestUndone(t *testing.T) {
 		{"one of two brands of a day", []event.Fact{tv, radio, phone, undo(radio, 2)}, 2, event.StagePurchased},
 		{"all", []event.Fact{undo(radio, 2), tv, undo(tv, 2), radio}, 0, event.StageInterested},
 	} {
-		p := profile.Portrait("c", []*profile.Partial{partial(r, test.facts...)}, on(22), r)
+		p := customer.BuildPortrait("c", []*customer.Partial{partial(r, test.facts...)}, on(22), r)
 		i := slices.IndexFunc(p.Stages, func(s event.BrandStage) bool { return s.Brand == "Lumen" })
 		if p.Purchases != test.purchases || p.Stages[i].Stage != test.lumen {
 			t.Errorf("%s: %d purchases, %s; want %d, %s", test.name, p.Purchases, p.Stages[i].Stage, test.purchases, test.lumen)
@@ -113,7 +113,7 @@ func TestCart(t *testing.T) {
 		2: {two, out, more}, 1: {out, two}, 3: {more, two}, 0: {more, two, did("sale.completed", 4, 1)}, 4: {two, did("sale.completed", 2, 2), did("cart.added", 5, 4)},
 	} {
 		got := int64(0)
-		for _, x := range profile.Portrait("c", []*profile.Partial{partial(r, facts...)}, on(9), r).Interests {
+		for _, x := range customer.BuildPortrait("c", []*customer.Partial{partial(r, facts...)}, on(9), r).Interests {
 			got += x.InCart
 		}
 		if got != want {
@@ -127,7 +127,7 @@ func TestBehaviourHalves(t *testing.T) {
 	r := rules()
 	p := partial(r, event.Fact{Kind: event.FactVisitEnded, Time: on(6), Location: "sanlitun"})
 	for days, want := range map[int64]state.Decimal{0: 5_000_000, 90: 2_500_000, 180: 1_250_000, 900: 0} {
-		if got := profile.Portrait("c", []*profile.Partial{p}, on(6+days), r).Value.Terms.Behaviour; got != want {
+		if got := customer.BuildPortrait("c", []*customer.Partial{p}, on(6+days), r).Value.Terms.Behaviour; got != want {
 			t.Errorf("after %d days a visit is worth %s; want %s", days, got, want)
 		}
 	}
@@ -146,7 +146,7 @@ func TestStages(t *testing.T) {
 		{1, 0, event.StageAware}, {2, 1, event.StageInterested}, {3, 2, event.StagePurchased}, {4, 2, event.StagePurchased}, {5, 9, event.StageLoyal},
 		{5, 2 + 365, event.StagePurchased}, {5, 9 + 365, ""}, {2, 91, ""},
 	} {
-		got := profile.Portrait("c", []*profile.Partial{partial(r, history[:test.facts]...)}, on(test.now), r)
+		got := customer.BuildPortrait("c", []*customer.Partial{partial(r, history[:test.facts]...)}, on(test.now), r)
 		if got.Value.Stage != test.want {
 			t.Errorf("stage after %d facts on day %d = %q; want %q", test.facts, test.now, got.Value.Stage, test.want)
 		}
@@ -157,7 +157,7 @@ func TestStages(t *testing.T) {
 // alone is not to be won back; who is seen nowhere is.
 func TestMovedIsNotLost(t *testing.T) {
 	r := rules()
-	var p profile.Partial
+	var p customer.Partial
 	for week := range int64(20) {
 		p.Add(&event.Fact{Kind: event.FactVisitEnded, Time: on(7 * week), Channel: "own_store"}, r)
 	}
@@ -167,10 +167,10 @@ func TestMovedIsNotLost(t *testing.T) {
 			p.Add(&event.Fact{Kind: "product.viewed", Time: on(7 * week), Channel: "own_online", SKU: "a"}, r)
 		}
 	}
-	if v := profile.Portrait("c", []*profile.Partial{&p}, on(7*30), r).Value; v.Strategy == "win_back" || v.Trend != event.TrendSteady {
+	if v := customer.BuildPortrait("c", []*customer.Partial{&p}, on(7*30), r).Value; v.Strategy == "win_back" || v.Trend != event.TrendSteady {
 		t.Errorf("who has moved: trend %s, strategy %s; want steady and no winning back", v.Trend, v.Strategy)
 	}
-	if v := profile.Portrait("c", []*profile.Partial{&lost}, on(7*30), r).Value; v.Strategy != "win_back" || v.Trend != event.TrendSilent {
+	if v := customer.BuildPortrait("c", []*customer.Partial{&lost}, on(7*30), r).Value; v.Strategy != "win_back" || v.Trend != event.TrendSilent {
 		t.Errorf("who has gone: trend %s, strategy %s; want silent and win_back", v.Trend, v.Strategy)
 	}
 }
@@ -180,18 +180,18 @@ func TestMovedIsNotLost(t *testing.T) {
 func TestWhoBuysIsNotSilent(t *testing.T) {
 	policy := policy.Default(policy.NameValue)
 	policy.Value.Worth.Spent = 0
-	r := profile.NewRules(policy)
-	var p profile.Partial
+	r := customer.NewValueRules(policy)
+	var p customer.Partial
 	for _, test := range []struct {
 		day  int64
 		want string
 	}{{0, event.TrendNew}, {55, event.TrendNew}, {63, event.TrendGrowing}, {70, event.TrendGrowing}, {100, event.TrendGrowing}, {126, event.TrendSteady}} {
 		p.Add(&event.Fact{Kind: "order.placed", Time: on(test.day), Channel: "own_online", SKU: "a", Quantity: 1, Amount: state.One}, r)
-		if got := profile.Portrait("c", []*profile.Partial{&p}, on(test.day), r).Value.Trend; got != test.want {
+		if got := customer.BuildPortrait("c", []*customer.Partial{&p}, on(test.day), r).Value.Trend; got != test.want {
 			t.Errorf("who buys on day %d: trend %s; want %s", test.day, got, test.want)
 		}
 	}
-	if got := profile.Portrait("c", []*profile.Partial{&p}, on(300), r).Value.Trend; got != event.TrendSilent {
+	if got := customer.BuildPortrait("c", []*customer.Partial{&p}, on(300), r).Value.Trend; got != event.TrendSilent {
 		t.Errorf("who buys no more: trend %s; want silent", got)
 	}
 }
@@ -202,11 +202,11 @@ func TestTwoPriceTiers(t *testing.T) {
 	for _, category := range []string{"coffee", "lunch"} {
 		p.Value.Prices = append(p.Value.Prices, event.CategoryPricing{Category: category, Second: 2 * state.One, Third: 4 * state.One, Fourth: 6 * state.One, Fifth: 8 * state.One})
 	}
-	r := profile.NewRules(p)
+	r := customer.NewValueRules(p)
 	buy := func(category string, day, units int64, paid state.Decimal) event.Fact {
 		return event.Fact{Kind: "sale.completed", Time: on(day), Category: category, SKU: category, Quantity: units, Amount: paid * state.One}
 	}
-	got := profile.Portrait("c", []*profile.Partial{partial(r, buy("coffee", 0, 1, 9), buy("coffee", 1, 2, 17), buy("lunch", 1, 1, 1), buy("lunch", 91, 1, 3), buy("tea", 1, 1, 3))}, on(91), r).Tastes
+	got := customer.BuildPortrait("c", []*customer.Partial{partial(r, buy("coffee", 0, 1, 9), buy("coffee", 1, 2, 17), buy("lunch", 1, 1, 1), buy("lunch", 91, 1, 3), buy("tea", 1, 1, 3))}, on(91), r).Tastes
 	want := []event.Taste{{Category: "coffee", PriceTier: 5 * state.One}, {Category: "lunch", PriceTier: 1_666_666}, {Category: "tea"}}
 	slices.SortFunc(got, func(a, b event.Taste) int { return int(a.Category[0]) - int(b.Category[0]) })
 	if !reflect.DeepEqual(got, want) {
@@ -222,7 +222,7 @@ func TestTiersDontGoToAndFro(t *testing.T) {
 		want  string
 	}{{149, "basic"}, {150, "silver"}, {140, "silver"}, {120, "silver"}, {119, "basic"}, {140, "basic"}, {500, "gold"}, {330, "gold"}, {130, "silver"}, {399, "silver"}} {
 		v := event.CustomerValue{Index: step.index * state.One}
-		profile.Settle(&v, tier, r)
+		customer.SettleTier(&v, tier, r)
 		if v.Tier != step.want {
 			t.Errorf("index %d after tier %q: tier %q; want %q", step.index, tier, v.Tier, step.want)
 		}
@@ -247,7 +247,7 @@ func TestCartAndFavourite(t *testing.T) {
 		{[]event.Fact{fact("sale.completed", 2), fact("cart.added", 1)}, 0, false},
 		{[]event.Fact{fact("cart.added", 3), fact("sale.completed", 2), fact("cart.added", 1)}, 2, false},
 	} {
-		p := profile.Portrait("c", []*profile.Partial{partial(r, test.facts...)}, on(3), r)
+		p := customer.BuildPortrait("c", []*customer.Partial{partial(r, test.facts...)}, on(3), r)
 		got := append(append(p.Interests, p.Bought...), event.Interest{})[0]
 		if got.InCart != test.inCart || got.Favourite != test.favourite {
 			t.Errorf("%+v: %d in cart, favourite %t; want %d, %t", test.facts, got.InCart, got.Favourite, test.inCart, test.favourite)
@@ -266,7 +266,7 @@ func TestOneVisit(t *testing.T) {
 	phone := partial(r, visit("sanlitun", 0, 20), visit("sanlitun", 90, 100))
 	card := partial(r, visit("sanlitun", 23, 23), visit("wangfujing", 23, 23))
 	code := partial(r, visit("sanlitun", 5, 5), visit("sanlitun", 23, 23))
-	p := profile.Portrait("c", []*profile.Partial{phone, card, code}, on(0), r)
+	p := customer.BuildPortrait("c", []*customer.Partial{phone, card, code}, on(0), r)
 	if p.Visits != 3 || p.Value.Terms.Behaviour != 15*state.One {
 		t.Errorf("%d visits worth %s; want 3 worth 15.00", p.Visits, p.Value.Terms.Behaviour)
 	}
@@ -277,9 +277,9 @@ func TestOneVisit(t *testing.T) {
 func TestValueIsThatOfThePortrait(t *testing.T) {
 	r := rules()
 	visit := event.Fact{Kind: event.FactVisitEnded, Location: "sanlitun", Time: on(0), Until: on(0) + 20*state.Minute}
-	parts := []*profile.Partial{partial(r, visit), partial(r, visit)}
-	want := profile.Portrait("c", parts, on(0), r).Value
-	if got := profile.NewSilence("c", parts, "", r).Value; !reflect.DeepEqual(got, want) {
+	parts := []*customer.Partial{partial(r, visit), partial(r, visit)}
+	want := customer.BuildPortrait("c", parts, on(0), r).Value
+	if got := customer.NewSilence("c", parts, "", r).Value; !reflect.DeepEqual(got, want) {
 		t.Errorf("value = %+v; want %+v", got, want)
 	}
 }
@@ -289,7 +289,7 @@ func TestValueIsThatOfThePortrait(t *testing.T) {
 func TestWhoHasJustComeIsNew(t *testing.T) {
 	r := rules()
 	p := partial(r, event.Fact{Kind: event.FactVisitStarted, Time: on(0), Location: "sanlitun"})
-	if v := profile.Portrait("c", []*profile.Partial{p}, on(0), r).Value; v.Trend != event.TrendNew || v.Strategy != "welcome" {
+	if v := customer.BuildPortrait("c", []*customer.Partial{p}, on(0), r).Value; v.Trend != event.TrendNew || v.Strategy != "welcome" {
 		t.Errorf("who has just come: trend %s, strategy %s; want new and welcome", v.Trend, v.Strategy)
 	}
 }
@@ -297,13 +297,13 @@ func TestWhoHasJustComeIsNew(t *testing.T) {
 // Whatever a deed may be worth by policy, many of them can be added up.
 func TestHighestWorth(t *testing.T) {
 	p, before := policy.Default(policy.NameValue), state.Decimal(0)
-	busy := profile.Partial{Weeks: []profile.Week{{Week: int64(on(0)/state.Day) / 7, Looked: 1_000_000_000, Visited: 1}}}
+	busy := customer.Partial{Weeks: []customer.Week{{Week: int64(on(0)/state.Day) / 7, Looked: 1_000_000_000, Visited: 1}}}
 	for worth := state.One; ; worth *= 2 {
 		p.Value.Worth.Looked = worth
 		if faults := policy.Check(&event.PolicyPublished{Name: policy.NameValue, Value: p.Value}); len(faults) > 0 {
 			return
 		}
-		index := profile.Portrait("c", []*profile.Partial{&busy}, on(0), profile.NewRules(p)).Value.Index
+		index := customer.BuildPortrait("c", []*customer.Partial{&busy}, on(0), customer.NewValueRules(p)).Value.Index
 		if index <= before {
 			t.Fatalf("with looks of %s each the index is %s; want above %s", worth, index, before)
 		}

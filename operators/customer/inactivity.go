@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/profile"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
@@ -23,13 +23,13 @@ const patience = state.Hour
 
 // silence is a customer as of the last change that his silence has brought him, as far as
 // the event clock has come. Of who was there lately that is his newest fact.
-func (h *home) silence(id string, list []resident, parts []*profile.Partial, newest state.Time) *profile.Silence {
+func (h *home) silence(id string, list []resident, parts []*Partial, newest state.Time) *Silence {
 	faded, _ := h.o.faded.Get(h.c, id)
 	before, tier := faded, faded.Tier
 	if i := named(list, id); i >= 0 && newest >= faded.Since { // he was not silent, or is so no more
 		tier = list[i].Tier
 	}
-	s := profile.NewSilence(id, parts, tier, h.rules)
+	s := NewSilence(id, parts, tier, h.rules)
 	if newest == 0 || s.Value.Stage == "" && tier == "" { // he has done nothing yet
 		return s
 	}
@@ -37,7 +37,7 @@ func (h *home) silence(id string, list []resident, parts []*profile.Partial, new
 	if faded.Since, faded.Tier = 0, ""; s.At > newest {
 		faded.Since, faded.Tier = s.At, tier
 	}
-	if at := newest + profile.SilenceStep; faded.Look == 0 || faded.Look > max(at, h.c.LogTime())+patience {
+	if at := newest + SilenceStep; faded.Look == 0 || faded.Look > max(at, h.c.LogTime())+patience {
 		h.lookAt(id, &faded, at)
 	}
 	if faded != before {
@@ -83,7 +83,7 @@ func (o *Operator) look(c operators.Context, id string) error {
 		o.faded.Delete(c, id)
 		return nil
 	}
-	next := newest + profile.SilenceStep
+	next := newest + SilenceStep
 	if c.Watermark() >= next {
 		next = h.tell(id, false, nil).Next()
 	}
@@ -133,4 +133,82 @@ func (h *home) resumeFading(head *Member) {
 	if _, known := h.o.faded.Get(h.c, head.Name); !known && head.Tier != "" {
 		h.o.looking.Set(h.c, head.Name, h.c.LogTime())
 	}
+}
+
+// SilenceStep is how often it is looked at what has become of a customer who does nothing.
+const SilenceStep = 7 * state.Day
+
+// Silence is a customer after his newest fact, as he fades: his value and his stages as of
+// the last moment at which he came to be treated otherwise, or to stand otherwise with a
+// brand. These moments lie whole steps after the newest fact. So they follow from what he
+// did alone, not from when somebody looks or in which order it was heard of.
+type Silence struct {
+	At     state.Time
+	Before string // tier that he had before
+	Value  event.CustomerValue
+	Stages []event.BrandStage
+
+	customer string
+	p        *Partial
+	r        *ValueRules
+	steps    state.Time
+}
+
+// NewSilence begins with the newest fact of a customer who had a tier until then.
+func NewSilence(customer string, parts []*Partial, tier string, r *ValueRules) *Silence {
+	p := fold(parts).once().lasting()
+	s := &Silence{At: p.Newest, Before: tier, customer: customer, p: p, r: r}
+	s.work()
+	return s
+}
+
+func (s *Silence) work() {
+	s.Value, s.Stages = s.r.valueOf(s.customer, s.p, s.At)
+	SettleTier(&s.Value, s.Before, s.r)
+}
+
+// Portrait is what is known of him then, as in [BuildPortrait].
+func (s *Silence) Portrait() event.Portrait {
+	return portraitOf(s.customer, s.p, s.At, s.Value, s.Stages)
+}
+
+// Until goes on to the last change up to a time.
+func (s *Silence) Until(t state.Time) {
+	for next := s.change(t); next != nil; next = s.change(t) {
+		*s = *next
+	}
+}
+
+// Next is when something changes again, 0 if nothing does any more.
+func (s *Silence) Next() state.Time {
+	if next := s.change(s.p.Newest + s.r.fades()*SilenceStep); next != nil {
+		return next.At
+	}
+	return 0
+}
+
+// change finds the first change that is left up to a time.
+func (s *Silence) change(until state.Time) *Silence {
+	last := min(s.r.fades(), (until-s.p.Newest)/SilenceStep)
+	if s.steps >= last { // as with all who are busy
+		return nil
+	}
+	next := *s
+	for next.steps < last {
+		next.steps++
+		next.At, next.Before = s.p.Newest+next.steps*SilenceStep, s.Value.Tier
+		next.work()
+		if ValueChanged(&s.Value, &next.Value) || !slices.Equal(s.Stages, next.Stages) {
+			return &next
+		}
+	}
+	return nil
+}
+
+// fades is after how many steps nothing is left that could change: all that he did is
+// worth nothing then, and no window holds any of it.
+func (r *ValueRules) fades() state.Time {
+	days := max(WeeksKept*daysOfWeek, r.ChannelDays, 2*r.TrendDays+daysOfWeek,
+		r.StageDays.Aware, r.StageDays.Interested, r.StageDays.Purchased, r.StageDays.Loyal)
+	return state.Time(days/daysOfWeek + 1)
 }

@@ -1,11 +1,11 @@
-package profile_test
+package customer_test
 
 import (
 	"reflect"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -33,7 +33,7 @@ func TestMoves(t *testing.T) {
 	before := []event.BrandStage{{Brand: "a", Stage: "aware"}, {Brand: "b", Stage: "loyal"}, {Brand: "d", Stage: "aware"}}
 	now := []event.BrandStage{{Brand: "a", Stage: "aware"}, {Brand: "c", Stage: "interested"}, {Brand: "d", Stage: "purchased"}}
 	want := []event.StageMoved{{Brand: "b", From: "loyal"}, {Brand: "c", To: "interested"}, {Brand: "d", From: "aware", To: "purchased"}}
-	if got := profile.Moves(before, now); !reflect.DeepEqual(got, want) {
+	if got := customer.StageMoves(before, now); !reflect.DeepEqual(got, want) {
 		t.Errorf("Moves = %+v; want %+v", got, want)
 	}
 }

@@ -1,4 +1,4 @@
-package profile_test
+package customer_test
 
 import (
 	"bytes"
@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
 
-func stored(t testing.TB, p *profile.Partial) []byte {
+func stored(t testing.TB, p *customer.Partial) []byte {
 	t.Helper()
 	b, err := codec.New().Append(nil, 1, p)
 	if err != nil {
@@ -25,7 +25,7 @@ func stored(t testing.TB, p *profile.Partial) []byte {
 // TestStoredRowStays: whoever adds to a copy of a row leaves the row as it was.
 func TestStoredRowStays(t *testing.T) {
 	r := rules()
-	var row profile.Partial
+	var row customer.Partial
 	for i := range 200 {
 		before := stored(t, &row)
 		next := row
@@ -45,8 +45,8 @@ func TestPortraitLeavesRow(t *testing.T) {
 	visit := event.Fact{Kind: event.FactVisitEnded, Time: on(1), Until: on(1) + state.Hour, Location: "sanlitun"}
 	row := partial(r, visit, visit)
 	before := stored(t, row)
-	first := profile.Portrait("c", []*profile.Partial{row}, 0, r)
-	second := profile.Portrait("c", []*profile.Partial{row}, 0, r)
+	first := customer.BuildPortrait("c", []*customer.Partial{row}, 0, r)
+	second := customer.BuildPortrait("c", []*customer.Partial{row}, 0, r)
 	if first.Visits != 1 || first.Value.Index != second.Value.Index || !bytes.Equal(before, stored(t, row)) {
 		t.Errorf("%d visits worth %s, then %s; want 1, the same worth and the same row", first.Visits, first.Value.Index, second.Value.Index)
 	}
@@ -57,7 +57,7 @@ func TestPortraitLeavesRow(t *testing.T) {
 func TestRowIsBounded(t *testing.T) {
 	r, rng := rules(), rand.New(rand.NewPCG(1, 2))
 	for _, name := range []string{"%d", strings.Repeat("x", 500) + "%d"} {
-		var p profile.Partial
+		var p customer.Partial
 		for i := range 20_000 {
 			n := rng.IntN(1000)
 			p.Add(&event.Fact{Kind: kinds[rng.IntN(len(kinds))], Time: on(int64(i / 5)), Channel: event.ChannelClasses[n%5], SKU: fmt.Sprintf(name, n),
@@ -77,7 +77,7 @@ func TestRowIsBounded(t *testing.T) {
 func TestOldestAreForgotten(t *testing.T) {
 	r, rng := rules(), rand.New(rand.NewPCG(3, 4))
 	for range 20 {
-		var p profile.Partial
+		var p customer.Partial
 		for _, i := range rng.Perm(100) {
 			p.Add(&event.Fact{Kind: "product.viewed", Time: on(int64(i)), SKU: fmt.Sprintf("%03d", i), Brand: fmt.Sprintf("%03d", i)}, r)
 		}
@@ -95,13 +95,13 @@ func TestOldestAreForgotten(t *testing.T) {
 func TestBuyerStaysBuyer(t *testing.T) {
 	r, rng := rules(), rand.New(rand.NewPCG(5, 6))
 	for _, kind := range []string{"sale.completed", "product.reviewed"} {
-		want := profile.Portrait("c", []*profile.Partial{partial(r, event.Fact{Kind: kind, Time: on(0), Brand: "bought"})}, on(50), r).Value.Stage
+		want := customer.BuildPortrait("c", []*customer.Partial{partial(r, event.Fact{Kind: kind, Time: on(0), Brand: "bought"})}, on(50), r).Value.Stage
 		facts := []event.Fact{{Kind: kind, Time: on(0), Brand: "bought"}}
 		for i := range 50 {
 			facts = append(facts, event.Fact{Kind: "product.listed", Time: on(int64(i)), Brand: fmt.Sprint(i)})
 		}
 		rng.Shuffle(len(facts), func(i, j int) { facts[i], facts[j] = facts[j], facts[i] })
-		if got := profile.Portrait("c", []*profile.Partial{partial(r, facts...)}, on(50), r).Value.Stage; got != want {
+		if got := customer.BuildPortrait("c", []*customer.Partial{partial(r, facts...)}, on(50), r).Value.Stage; got != want {
 			t.Errorf("%s, then 50 brands listed: %s; want %s", kind, got, want)
 		}
 	}
@@ -113,7 +113,7 @@ func BenchmarkAdd(b *testing.B) {
 	for _, events := range []int{100, 1_000, 100_000} {
 		b.Run(fmt.Sprint(events), func(b *testing.B) {
 			p, r := busy(events)
-			f := fact(events)
+			f := newFact(events)
 			for b.Loop() {
 				next := *p
 				next.Add(&f, r)
@@ -128,24 +128,24 @@ func BenchmarkPortrait(b *testing.B) {
 		b.Run(fmt.Sprint(events), func(b *testing.B) {
 			p, r := busy(events)
 			for b.Loop() {
-				profile.Portrait("c", []*profile.Partial{p}, p.Newest, r)
+				customer.BuildPortrait("c", []*customer.Partial{p}, p.Newest, r)
 			}
 		})
 	}
 }
 
 // busy is an identifier with so many facts, all of the last hundred days.
-func busy(events int) (*profile.Partial, *profile.Rules) {
-	var p profile.Partial
+func busy(events int) (*customer.Partial, *customer.ValueRules) {
+	var p customer.Partial
 	r := rules()
 	for i := range events {
-		f := fact(i * 100_000 / events)
+		f := newFact(i * 100_000 / events)
 		p.Add(&f, r)
 	}
 	return &p, r
 }
 
-func fact(i int) event.Fact {
+func newFact(i int) event.Fact {
 	return event.Fact{Kind: kinds[i%len(kinds)], Time: on(0) + state.Time(i)*state.Minute, Channel: event.ChannelClasses[i%3], SKU: fmt.Sprint(i % 200),
 		Brand: fmt.Sprint(i % 20), Category: fmt.Sprint(i % 10), Quantity: 1, Amount: 20 * state.One}
 }

@@ -1,4 +1,4 @@
-package profile_test
+package customer_test
 
 import (
 	"fmt"
@@ -7,8 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/profile"
 	"anabranch.dev/state"
 )
 
@@ -48,19 +48,19 @@ func TestAnyDivisionIsTheWhole(t *testing.T) {
 	r := rules()
 	rapid.Check(t, func(t *rapid.T) {
 		all := facts(t, kinds, 1)
-		var whole profile.Partial
+		var whole customer.Partial
 		for i := range all {
 			whole.Add(&all[i], r)
 		}
-		parts := make([]*profile.Partial, rapid.IntRange(1, 5).Draw(t, "identifiers"))
+		parts := make([]*customer.Partial, rapid.IntRange(1, 5).Draw(t, "identifiers"))
 		for i := range parts {
-			parts[i] = &profile.Partial{}
+			parts[i] = &customer.Partial{}
 		}
 		for _, f := range rapid.Permutation(all).Draw(t, "order") {
 			parts[rapid.IntRange(0, len(parts)-1).Draw(t, "identifier")].Add(&f, r)
 		}
 		now := on(rapid.Int64Range(0, 1000).Draw(t, "now"))
-		want, got := profile.Portrait("c", []*profile.Partial{&whole}, now, r), profile.Portrait("c", parts, now, r)
+		want, got := customer.BuildPortrait("c", []*customer.Partial{&whole}, now, r), customer.BuildPortrait("c", parts, now, r)
 		if !reflect.DeepEqual(got, want) {
 			t.Fatalf("divided:\n%+v\nwhole:\n%+v", got, want)
 		}
@@ -78,7 +78,7 @@ func TestMoreIsNeverLess(t *testing.T) {
 	deeds := []string{"product.searched", "product.viewed", "product.favourited", "cart.added", event.FactVisitEnded, event.FactTriedOn,
 		"product.reviewed", "ad.shown", "service.contacted", "cart.removed"}
 	rapid.Check(t, func(t *rapid.T) {
-		var before profile.Partial
+		var before customer.Partial
 		for _, f := range facts(t, kinds, 0) {
 			before.Add(&f, r)
 		}
@@ -101,7 +101,7 @@ func TestMoreIsNeverLess(t *testing.T) {
 func TestValueFades(t *testing.T) {
 	r := rules()
 	rapid.Check(t, func(t *rapid.T) {
-		var p profile.Partial
+		var p customer.Partial
 		for _, f := range facts(t, kinds, 1) {
 			p.Add(&f, r)
 		}
@@ -119,7 +119,7 @@ func TestChannelsCount(t *testing.T) {
 	r := rules()
 	last, added := state.Decimal(0), state.Decimal(1<<62)
 	for n := 1; n <= len(event.ChannelClasses); n++ {
-		var p profile.Partial
+		var p customer.Partial
 		for i := range 60 {
 			p.Add(&event.Fact{Kind: "product.viewed", Time: on(0), Channel: event.ChannelClasses[i%n], SKU: "a"}, r)
 		}
@@ -134,6 +134,6 @@ func TestChannelsCount(t *testing.T) {
 	}
 }
 
-func index(p *profile.Partial, now state.Time, r *profile.Rules) state.Decimal {
-	return profile.Portrait("c", []*profile.Partial{p}, now, r).Value.Index
+func index(p *customer.Partial, now state.Time, r *customer.ValueRules) state.Decimal {
+	return customer.BuildPortrait("c", []*customer.Partial{p}, now, r).Value.Index
 }

@@ -1,11 +1,11 @@
-package headcount_test
+package customer_test
 
 import (
 	"slices"
 	"testing"
 
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/headcount"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -16,9 +16,9 @@ const now = 20_000 * state.Day
 func rig(t *testing.T) *operatortest.Rig {
 	t.Helper()
 	b := topology.New("headcount test")
-	stages := topology.Add(b, "stages", &headcount.Stages{})
-	orders := topology.Add(b, "orders", &headcount.Orders{})
-	topology.Source(b, "customers", stages.Moved, func(e *event.StageMoved) string { return headcount.BrandKey(e.Brand) })
+	stages := topology.Add(b, "stages", &customer.StageCounts{})
+	orders := topology.Add(b, "orders", &customer.OrderCounts{})
+	topology.Source(b, "customers", stages.Moved, func(e *event.StageMoved) string { return customer.BrandKey(e.Brand) })
 	topology.Source(b, "customers", orders.Counted, func(e *event.OrdersCounted) string { return e.Location })
 	plan, err := b.Build()
 	if err != nil {
@@ -50,11 +50,11 @@ func TestAnonymousOrders(t *testing.T) {
 	}
 	want := func(atOrder, later state.Decimal) {
 		t.Helper()
-		got, err := r.Query("orders", "orders", "sanlitun", &headcount.OrdersQuestion{Day: "2024-10-04"})
+		got, err := r.Query("orders", "orders", "sanlitun", &customer.OrdersQuestion{Day: "2024-10-04"})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a := got.(*headcount.OrdersAnswer); a.AtOrder != atOrder || a.Now != later {
+		if a := got.(*customer.OrdersAnswer); a.AtOrder != atOrder || a.Now != later {
 			t.Errorf("anonymous at order %s, now %s; want %s, %s", a.AtOrder, a.Now, atOrder, later)
 		}
 	}
@@ -73,12 +73,12 @@ func TestFlowReconciles(t *testing.T) {
 	for _, move := range [][2]string{{"", "interested"}, {"", "aware"}, {"aware", "interested"}, {"interested", "purchased"}, {"", "loyal"}, {"loyal", ""}, {"aware", "aware"}} {
 		tell(t, r, "stage.moved", &event.StageMoved{Brand: "Lumen", From: move[0], To: move[1]})
 	}
-	got, err := r.Query("stages", "stages", headcount.BrandKey("Lumen"), &headcount.StagesQuestion{})
+	got, err := r.Query("stages", "stages", customer.BrandKey("Lumen"), &customer.StagesQuestion{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []headcount.InStage{{Stage: "aware"}, {Stage: "interested", Customers: 1}, {Stage: "purchased", Customers: 1}, {Stage: "loyal"}}
-	if a := got.(*headcount.StagesAnswer); !slices.Equal(a.Stages, want) || len(a.Flows) != 6 {
+	want := []customer.InStage{{Stage: "aware"}, {Stage: "interested", Customers: 1}, {Stage: "purchased", Customers: 1}, {Stage: "loyal"}}
+	if a := got.(*customer.StagesAnswer); !slices.Equal(a.Stages, want) || len(a.Flows) != 6 {
 		t.Errorf("stages = %v by %v; want %v by 6 flows", a.Stages, a.Flows, want)
 	}
 }
