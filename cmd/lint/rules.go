@@ -49,6 +49,7 @@ var layers = []struct {
 	{"operators/activity", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/identity"}},
 	{"operators/rfid", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/activity"}},
 	{"operators/customer", []string{"state", "operators", "operators/event", "operators/hold", "operators/policy", "operators/identity"}},
+	{"operators/action", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rates"}},
 	{"operators/...", []string{"state", "operators/..."}},
 	{"topology", []string{"state", "operators"}},
 	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},

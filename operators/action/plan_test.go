@@ -5,7 +5,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
-	"anabranch.dev/operators/alert"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
@@ -28,7 +27,7 @@ func planOf(t testing.TB, who people) *topology.Plan {
 	pol := topology.Add(b, "policy", &policy.Operator{})
 	inv := topology.Add(b, "inventory", &inventory.Operator{})
 	act := topology.Add(b, "action", &action.Operator{})
-	alt := topology.Add(b, "alert", &alert.Operator{})
+	alt := topology.Add(b, "alert", &action.AlertRouter{})
 	pro := topology.Add(b, "propensity", &rates.Propensity{})
 	best := topology.Add(b, "bestseller", &rates.Bestsellers{})
 

@@ -5,33 +5,9 @@ package action
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
-func (x *AlertQuestion) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-}
-
-// Visit lists the fields of x.
-func (x *NextQuestion) Visit(v state.Visitor) {
-	state.VisitStruct(v, "asked", &x.Asked)
-	state.VisitStructs(v, "stock", &x.Stock)
-}
-
-// Visit lists the fields of x.
-func (x *NextAnswer) Visit(v state.Visitor) {
+func (x *AlertOwner) Visit(v state.Visitor) {
 	v.String("customer", &x.Customer)
-	state.VisitStruct(v, "policy", &x.Policy)
-	state.VisitStructs(v, "ranked", &x.Ranked)
-	state.VisitStructs(v, "wants", &x.Wants)
-	v.Bool("awaits", &x.Awaits)
-	v.String("heir", &x.Heir)
-}
-
-// Visit lists the fields of x.
-func (x *Ranked) Visit(v state.Visitor) {
-	state.VisitStruct(v, "candidate", &x.Candidate)
-	v.Bool("allowed", &x.Allowed)
-	state.VisitStruct(v, "to", &x.To)
-	v.String("message", &x.Message)
-	state.VisitStruct(v, "facts", &x.Facts)
+	v.String("first", &x.First)
 }
 
 // Visit lists the fields of x.
@@ -109,4 +85,34 @@ func (x *Level) Visit(v state.Visitor) {
 	v.String("id", &x.ID)
 	state.VisitStruct(v, "to", &x.To)
 	v.Time("time", &x.Time)
+}
+
+// Visit lists the fields of x.
+func (x *AlertQuestion) Visit(v state.Visitor) {
+	v.String("id", &x.ID)
+}
+
+// Visit lists the fields of x.
+func (x *NextQuestion) Visit(v state.Visitor) {
+	state.VisitStruct(v, "asked", &x.Asked)
+	state.VisitStructs(v, "stock", &x.Stock)
+}
+
+// Visit lists the fields of x.
+func (x *NextAnswer) Visit(v state.Visitor) {
+	v.String("customer", &x.Customer)
+	state.VisitStruct(v, "policy", &x.Policy)
+	state.VisitStructs(v, "ranked", &x.Ranked)
+	state.VisitStructs(v, "wants", &x.Wants)
+	v.Bool("awaits", &x.Awaits)
+	v.String("heir", &x.Heir)
+}
+
+// Visit lists the fields of x.
+func (x *Ranked) Visit(v state.Visitor) {
+	state.VisitStruct(v, "candidate", &x.Candidate)
+	v.Bool("allowed", &x.Allowed)
+	state.VisitStruct(v, "to", &x.To)
+	v.String("message", &x.Message)
+	state.VisitStruct(v, "facts", &x.Facts)
 }

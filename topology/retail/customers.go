@@ -3,7 +3,6 @@ package retail
 import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/activity"
-	"anabranch.dev/operators/alert"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -43,7 +42,7 @@ type people struct {
 	customer   *customer.Operator
 	directory  *customer.Directory
 	action     *action.Operator
-	alert      *alert.Operator
+	alert      *action.AlertRouter
 	propensity *rates.Propensity
 	bestseller *rates.Bestsellers
 	orders     *customer.OrderCounts
@@ -62,7 +61,7 @@ func addPeople(b *topology.Builder) people {
 		customer:   topology.Add(b, StageCustomer, &customer.Operator{}),
 		directory:  topology.Add(b, StageDirectory, &customer.Directory{}),
 		action:     topology.Add(b, StageAction, &action.Operator{}),
-		alert:      topology.Add(b, StageAlert, &alert.Operator{}),
+		alert:      topology.Add(b, StageAlert, &action.AlertRouter{}),
 		propensity: topology.Add(b, StagePropensity, &rates.Propensity{}),
 		bestseller: topology.Add(b, StageBestseller, &rates.Bestsellers{}),
 		orders:     topology.Add(b, StageOrders, &customer.OrderCounts{}),
