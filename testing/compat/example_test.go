@@ -1,0 +1,38 @@
+package compat
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// testdata/example is docs/example of release 505d02b, byte for byte. It stands for code
+// that users have written: never edit or regenerate it.
+func TestCompatExample(t *testing.T) {
+	dir := createExampleModule(t)
+	runGo(t, dir, "test", "-vet=off", ".")
+
+	must(t, os.Remove(filepath.Join(dir, "visit_gen.go")))
+	runGo(t, dir, "generate", ".")
+	runGo(t, dir, "build", ".")
+}
+
+// createExampleModule copies the example into a module that depends on this tree. Its
+// other requirements and their sums are the tree's, so they need no upkeep.
+func createExampleModule(t *testing.T) (dir string) {
+	const module = "example.org/example"
+	dir = t.TempDir()
+	must(t, os.CopyFS(dir, os.DirFS("testdata/example")))
+	for _, file := range []string{root + "/go.mod", root + "/go.sum", "testdata/example/depot_test.go"} {
+		text, err := os.ReadFile(file)
+		must(t, err)
+		// The example's test must import the copy, not today's example.
+		text = bytes.ReplaceAll(text, []byte("anabranch.dev/docs/example"), []byte(module))
+		must(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), text, 0o644))
+	}
+	tree, err := filepath.Abs(root)
+	must(t, err)
+	runGo(t, dir, "mod", "edit", "-module="+module, "-require=anabranch.dev@v0.0.0", "-replace=anabranch.dev="+tree)
+	return dir
+}
