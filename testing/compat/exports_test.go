@@ -9,7 +9,7 @@ import (
 )
 
 // exposedTypes are all that is promised of these packages: the documented ones hand them to users.
-var exposedTypes = map[string][]string{"kafka": {"Config", "SASL", "Topic"}, "embedded": {"Topic"}, "core": {"Reply"}}
+var exposedTypes = map[string][]string{"kafka": {"Config", "Delivery", "SASL", "TLS", "Topic"}, "embedded": {"Topic"}, "core": {"Reply"}}
 
 func TestCompatExports(t *testing.T) {
 	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: root},
