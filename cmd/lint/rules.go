@@ -50,7 +50,7 @@ var layers = []struct {
 	{"operators/rfid", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/activity"}},
 	{"operators/customer", []string{"state", "operators", "operators/event", "operators/hold", "operators/policy", "operators/identity"}},
 	{"operators/action", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rates"}},
-	{"operators/...", []string{"state", "operators/..."}},
+	{"operators/...", []string{"state", "operators", "operators/event"}}, // until it has a rule of its own
 	{"topology", []string{"state", "operators"}},
 	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},
 	{"topology/retail/...", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim"}},
