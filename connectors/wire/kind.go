@@ -126,6 +126,7 @@ var kindsByName = func() map[string]*kind {
 }()
 
 // Types lists the event types that a Decoder knows.
+// Tests that must cover every type need it.
 func Types() []string {
 	names := make([]string, len(kinds))
 	for i, k := range kinds {

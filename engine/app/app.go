@@ -102,4 +102,5 @@ func warnOfDropped(log *slog.Logger, types []wire.Type) {
 func BrokerTopics(p *topology.Plan) []embedded.Topic { return assembly.BrokerTopics(p) }
 
 // KafkaTopics are the same for a kafka.Admin, which makes those that are missing.
+// It is for programs outside this module.
 func KafkaTopics(p *topology.Plan) []kafka.Topic { return assembly.KafkaTopics(p) }

@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"anabranch.dev/internal/planted"
-	"anabranch.dev/state"
 )
 
 // A feature level says in which formats rows, entries and messages are written. A
@@ -88,13 +87,4 @@ func (c *Core) raise(k *Control) (code string) {
 		c.groupCell.Set(tabLevel, "", &levelRow{Level: k.Level}, 0)
 	}
 	return ""
-}
-
-// ReadLevel reads the feature level in force from a group's rows.
-func ReadLevel(r state.Reader, shards, group int) (uint64, error) {
-	v, err := r.Get(state.CellID{Shard: GroupShard(shards, group), Stage: idGroup}, tabLevel, "")
-	if v == nil || err != nil {
-		return FirstLevel, err
-	}
-	return v.(*levelRow).Level, nil
 }

@@ -56,7 +56,6 @@ type Source struct {
 	stopped    string
 	failing    error // why Kafka has not given the partition for seconds
 	anew       bool  // another topic has the name: nothing more comes
-	rewinds    int64
 }
 
 // piece is one record with its events, and the holes before it.
@@ -79,9 +78,6 @@ func (s *Source) ID() connectors.PartitionID { return s.id }
 // stable offset seen, -1 before the first answer.
 func (s *Source) Next() int64   { return s.next }
 func (s *Source) Stable() int64 { return s.stable }
-
-// Rewinds counts how often ranges had to be offered again.
-func (s *Source) Rewinds() int64 { return s.rewinds }
 
 // AtEnd reports whether everything there was at the last answer is applied.
 func (s *Source) AtEnd() bool { return s.stable >= 0 && s.read >= s.stable && len(s.pieces) == 0 }
@@ -220,7 +216,6 @@ func (s *Source) rewind(next int64) {
 		return
 	}
 	s.applied(next)
-	s.rewinds++
 	s.offered, s.tail = 0, next
 	if next < s.next {
 		s.next, s.read, s.assign = next, next, true

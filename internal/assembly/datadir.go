@@ -104,9 +104,6 @@ func (d *DataDir) Node(i int) string {
 	return filepath.Join(d.Path, fmt.Sprintf("n%d", i+1))
 }
 
-// OpenDataDir opens the directory of one node that keeps its key there.
-func OpenDataDir(path string) (*DataDir, error) { return DataDirConfig{Path: path}.Open() }
-
 // Open opens a directory of ours, or makes one where there is none or an empty
 // one.
 func (c DataDirConfig) Open() (*DataDir, error) {

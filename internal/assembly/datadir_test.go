@@ -14,7 +14,7 @@ import (
 
 func open(t *testing.T, path string) *assembly.DataDir {
 	t.Helper()
-	d, err := assembly.OpenDataDir(path)
+	d, err := (assembly.DataDirConfig{Path: path}).Open()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func TestDataDirKeepsItsKey(t *testing.T) {
 	if !first.New {
 		t.Error("New = false at the first opening")
 	}
-	if _, err := assembly.OpenDataDir(path); !errors.Is(err, assembly.ErrInUse) || !strings.Contains(err.Error(), path) {
+	if _, err := (assembly.DataDirConfig{Path: path}).Open(); !errors.Is(err, assembly.ErrInUse) || !strings.Contains(err.Error(), path) {
 		t.Errorf("second opening = %v; want it in use, with the path", err)
 	}
 	if err := first.Close(); err != nil {
@@ -56,9 +56,9 @@ func TestDataDirRefuses(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(dir, tt.file), []byte(tt.text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			_, err := assembly.OpenDataDir(dir)
+			_, err := (assembly.DataDirConfig{Path: dir}).Open()
 			if err == nil || !strings.Contains(err.Error(), tt.want) || strings.Contains(err.Error(), "\n") {
-				t.Errorf("OpenDataDir = %v; want one line with %q", err, tt.want)
+				t.Errorf("Open = %v; want one line with %q", err, tt.want)
 			}
 			entries, err := os.ReadDir(dir)
 			if err != nil || len(entries) != 1 {
@@ -76,8 +76,8 @@ func TestDataDirMissesKey(t *testing.T) {
 	if err := errors.Join(os.Mkdir(d.Node(0), 0o755), d.Close(), os.Remove(filepath.Join(path, "pseudonym.key"))); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := assembly.OpenDataDir(path); err == nil || !strings.Contains(err.Error(), "pseudonym.key is missing") {
-		t.Errorf("OpenDataDir = %v; want it to miss the key", err)
+	if _, err := (assembly.DataDirConfig{Path: path}).Open(); err == nil || !strings.Contains(err.Error(), "pseudonym.key is missing") {
+		t.Errorf("Open = %v; want it to miss the key", err)
 	}
 }
 
@@ -94,7 +94,7 @@ func TestDataDirKeepsItsNodes(t *testing.T) {
 	if err := errors.Join(d.Close(), open(t, one).Close()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := assembly.OpenDataDir(three); err == nil || !strings.Contains(err.Error(), "holds a cluster of 3 nodes, not of 1: start it with --nodes 3") {
+	if _, err := (assembly.DataDirConfig{Path: three}).Open(); err == nil || !strings.Contains(err.Error(), "holds a cluster of 3 nodes, not of 1: start it with --nodes 3") {
 		t.Errorf("opening three as one = %v", err)
 	}
 	if _, err := (assembly.DataDirConfig{Path: one, Nodes: 3}).Open(); err == nil || !strings.Contains(err.Error(), "holds a cluster of 1 node, not of 3") {

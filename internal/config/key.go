@@ -145,6 +145,7 @@ func variable(path string) string {
 }
 
 // Keys lists the paths of all settings but the topics'.
+// The guards of the docs and of compatibility need it.
 func Keys() (paths []string) {
 	for _, k := range new(Config).allKeys(&optional{}, nil) {
 		paths = append(paths, k.path)

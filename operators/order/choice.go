@@ -72,16 +72,6 @@ type choice struct {
 	possible   int64 // units that all places together could fill
 }
 
-// choose minimises (units unfilled, cost), in this order. Among sets of up to
-// three of the best [maxCandidates] places the result is exact: a set is passed
-// over only if its lower bound is not better than a plan already found. If
-// three places can't fill what all together could, the best set is extended by
-// the place that fills most, until nothing more can be filled.
-//
-// Ties fall to fewer places and then to the first location by name, so that the
-// result does not depend on the order of the input.
-func choose(p *problem) *choice { return new(search).run(p) }
-
 // search is a choice at work. Its matrix holds supply[want][candidate] of the
 // ranked candidates.
 type search struct {
@@ -94,7 +84,14 @@ type search struct {
 	taken  []int   // places of the plans
 }
 
-// run makes a choice. The result is good until the next one.
+// run minimises (units unfilled, cost), in this order. Among sets of up to
+// three of the best [maxCandidates] places the result is exact: a set is passed
+// over only if its lower bound is not better than a plan already found. If
+// three places can't fill what all together could, the best set is extended by
+// the place that fills most, until nothing more can be filled.
+//
+// Ties fall to fewer places and then to the first location by name, so that the
+// result does not depend on the order of the input. It is good until the next run.
 func (s *search) run(p *problem) *choice {
 	s.p = p
 	s.choice = choice{plans: s.plans[:0], candidates: s.candidates[:0]}

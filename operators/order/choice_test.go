@@ -102,7 +102,7 @@ func bruteForce(p *problem) (int64, state.Decimal) {
 func TestChooseIsExactUpToThreePlaces(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := drawProblem(t)
-		result := choose(p)
+		result := new(search).run(p)
 		filled, cost := bruteForce(p)
 		if filled == result.possible {
 			if result.best.filled != filled || result.best.cost != cost {
@@ -121,7 +121,7 @@ func TestChooseIsExactUpToThreePlaces(t *testing.T) {
 func TestChooseAccountsForItsPlan(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := drawProblem(t)
-		result := choose(p)
+		result := new(search).run(p)
 		var filled int64
 		cost := p.split * state.Decimal(max(0, len(result.best.places)-1))
 		given := map[[2]int]int64{}
@@ -152,7 +152,7 @@ func TestChooseAccountsForItsPlan(t *testing.T) {
 func TestChooseTiesFallToTheFirstName(t *testing.T) {
 	p := &problem{places: []candidate{{location: "a", parcel: 3}, {location: "b", parcel: 3}, {location: "c", parcel: 3}},
 		wants: []want{{quantity: 1, supply: []supply{{0, 1}, {1, 1}, {2, 1}}}}}
-	if got := choose(p).best.places; !slices.Equal(got, []int{0}) {
+	if got := new(search).run(p).best.places; !slices.Equal(got, []int{0}) {
 		t.Errorf("choose = %v; want the first place", got)
 	}
 }
@@ -161,7 +161,7 @@ func TestChoosePrefersFewerUnfilledToAnyCost(t *testing.T) {
 	p := &problem{split: 1_000_000,
 		places: []candidate{{location: "a", parcel: 1}, {location: "b", parcel: 1_000_000}},
 		wants:  []want{{quantity: 2, supply: []supply{{0, 1}, {1, 1}}}}}
-	if got := choose(p).best; got.filled != 2 || len(got.places) != 2 {
+	if got := new(search).run(p).best; got.filled != 2 || len(got.places) != 2 {
 		t.Errorf("choose = %+v; want both places", got)
 	}
 }
@@ -176,7 +176,7 @@ func TestChooseManyPlaces(t *testing.T) {
 		w.supply = append(w.supply, supply{place: i, quantity: 1})
 	}
 	p.wants = []want{w}
-	got := choose(p)
+	got := new(search).run(p)
 	if got.best.filled != 50 || len(got.best.places) != 50 {
 		t.Errorf("filled %d from %d places; want 50 from 50", got.best.filled, len(got.best.places))
 	}
@@ -202,7 +202,7 @@ func TestChoosePrunes(t *testing.T) {
 		w.supply = append(w.supply, supply{place: i, quantity: 1})
 	}
 	p.wants = []want{w}
-	if got := choose(p); got.compared != maxCandidates {
+	if got := new(search).run(p); got.compared != maxCandidates {
 		t.Errorf("%d plans compared; want only the %d of one place", got.compared, maxCandidates)
 	}
 }

@@ -24,6 +24,7 @@ const (
 
 // Check lists every fault of a proposed policy, none for a good one. The words
 // are the same on every replica.
+// Tests check the policies of the docs and of fitted models with it.
 func Check(e *event.PolicyPublished) []string { return check(&checker{compiler: new(Compiler)}, e) }
 
 // CheckInDetail is Check for people: what the rule language's library says of a

@@ -171,6 +171,7 @@ func (c *EPC) scheme() *scheme {
 }
 
 // Hex is the code as in a tag's memory.
+// The standard's test vectors check reading by this way back, and by [EPC.URI].
 func (c *EPC) Hex() string {
 	if c.Kind == plus {
 		return c.writePlus().hex()

@@ -190,8 +190,8 @@ func TestSlots(t *testing.T) {
 			},
 			"": func(*rapid.T) {
 				row := name()
-				if s.get(row) != model[row] || s.len() != len(model) {
-					t.Fatalf("get(%s) = %v of %d; want %v of %d", row, s.get(row), s.len(), model[row], len(model))
+				if s.get(row) != model[row] || len(s.few)+len(s.byName) != len(model) {
+					t.Fatalf("get(%s) = %v of %d; want %v of %d", row, s.get(row), len(s.few)+len(s.byName), model[row], len(model))
 				}
 				var got, want []string
 				s.ascend(row, func(sl *slot) bool { got = append(got, sl.row); return true })

@@ -23,8 +23,6 @@ type slots struct {
 // fewSlots is how many stand in a slice at most.
 const fewSlots = 32
 
-func (s *slots) len() int { return len(s.few) + len(s.byName) }
-
 // find says where a row stands or would stand among few.
 func (s *slots) find(row string) (at int, ok bool) {
 	end := len(s.few)

@@ -63,7 +63,7 @@ func TestKill(t *testing.T) {
 // how many records that is.
 func loadTopics(t *testing.T, data string, s *replay.Script) (records int64) {
 	t.Helper()
-	dir, err := assembly.OpenDataDir(data)
+	dir, err := (assembly.DataDirConfig{Path: data}).Open()
 	if err != nil {
 		t.Fatal(err)
 	}
