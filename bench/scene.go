@@ -21,6 +21,7 @@ type Record struct {
 }
 
 // NewScene has events of the stated mix be due from a time on, so many a second.
+// The benchmark of the core in bench/replay needs it.
 func NewScene(w Workload, began time.Time, rate float64) (*Scene, error) {
 	s := &Scene{Rules: rules(began), load: newMixture(w, schedule{began: began, rate: rate})}
 	around, err := s.load.surroundings()

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 )
 
 // Life names one life of one cluster in what it writes to Kafka: several clusters may

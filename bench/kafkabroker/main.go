@@ -4,7 +4,7 @@
 //	go run ./bench/kafkabroker --brokers 3 --data ./kafka-data --port 9092
 //
 // It needs Java 17 or newer and, the first time, Maven; see
-// internal/apachekafka.
+// internal/testing/apachekafka.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 	"strings"
 	"syscall"
 
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
 )
 
 func main() {

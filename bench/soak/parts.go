@@ -57,7 +57,7 @@ func lanes(first uint64) []lane {
 		},
 		{
 			{name: "disks that fail", said: logged, once: true, command: nice(long("faults", "./engine/group", "TestCrashOfReplica|TestCrashInMemory|TestErrorsOfDisk|TestFlippedBits"))},
-			{name: "histories", said: logged, command: nice(long("", "./internal/linear", "TestHistories"))},
+			{name: "histories", said: logged, command: nice(long("", "./internal/testing/linear", "TestHistories"))},
 		},
 	}
 }

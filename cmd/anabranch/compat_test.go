@@ -6,14 +6,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"anabranch.dev/testing/compat"
+	"anabranch.dev/internal/testing/compat"
 )
 
 func TestCompatCommands(t *testing.T) {
 	root := newRoot()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
-	compat.Check(t, "../../testing/compat/testdata/commands.txt", listCommands(root))
+	compat.Check(t, "../../internal/testing/compat/testdata/commands.txt", listCommands(root))
 }
 
 // listCommands lists a command and those below it with their flags, hidden ones too.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // Three nodes in one process: any of them takes orders, leadership can be moved

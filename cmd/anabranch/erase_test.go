@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // eraser answers as a node that knows nobody, or the person, and is never done sweeping;

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/internal/testing/process"
 )
 
 // mustRun runs a command that has to work.

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/bench/replay"
-	"anabranch.dev/cmd/anabranch/internal/settled"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/settled"
 	"anabranch.dev/topology"
 )
 

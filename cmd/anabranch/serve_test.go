@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/internal/testing/process"
 )
 
 // startKafka runs an embedded broker in its own process.

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/testing/process"
 )
 
 func TestExposureWarnings(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/internal/config"
+	"anabranch.dev/internal/testing/process"
 )
 
 // guideBlocks are the blocks of the guide's steps to a cluster, with the addresses and

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/sim"
-	"anabranch.dev/topology/retail/simload"
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/internal/testing/simload"
 )
 
 // simGCPercent is how much garbage may come together while seeds are run.

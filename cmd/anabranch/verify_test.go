@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/engine/verify"
+	"anabranch.dev/internal/testing/process"
 )
 
 // A cluster is well while it runs, and what it leaves after kill -9 as well; a

@@ -12,7 +12,7 @@ var homes = map[string][]string{
 	"github.com/hashicorp/raft-wal":           {"engine/raftlog"},
 	"go.etcd.io/bbolt":                        {"engine/raftlog"},
 	"github.com/cockroachdb/pebble/v2":        {"state/pebblestate"},
-	"github.com/twmb/franz-go":                {"connectors/kafka/...", "internal/apachekafka"},
+	"github.com/twmb/franz-go":                {"connectors/kafka/...", "internal/testing/apachekafka"},
 	"github.com/vmihailenco/msgpack/v5":       {"state/codec", "connectors/wire"},
 	"github.com/prometheus/client_golang":     {"internal/metrics"},
 	"cel.dev/cel-go":                          {"operators/policy"},
@@ -23,12 +23,12 @@ var homes = map[string][]string{
 	"github.com/schollz/progressbar/v3":       {"cmd/anabranch/..."},
 	"github.com/nyaruka/phonenumbers":         {"connectors/wire"},
 	"github.com/HdrHistogram/hdrhistogram-go": {"bench/..."},
-	"github.com/anishathalye/porcupine":       {"internal/linear"},
+	"github.com/anishathalye/porcupine":       {"internal/testing/linear"},
 	"gonum.org/v1/gonum":                      {"internal/fit/..."},
 }
 
 // layers says what the packages of a folder may import of this module, besides
-// their own children, internal/planted and internal/faultdisk. The first match counts.
+// their own children, internal/testing/planted and internal/testing/faultdisk. The first match counts.
 var layers = []struct {
 	pkg  string
 	from []string
@@ -52,8 +52,7 @@ var layers = []struct {
 	{"operators/action", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/rates"}},
 	{"operators/...", []string{"state", "operators", "operators/event"}}, // until it has a rule of its own
 	{"topology", []string{"state", "operators"}},
-	{"topology/retail/simload", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim", "connectors", "connectors/wire"}},
-	{"topology/retail/...", []string{"state", "operators/...", "topology/...", "engine/core", "engine/sim"}},
+	{"topology/retail/...", []string{"state", "operators/...", "topology/...", "engine/core"}},
 	{"engine/core", []string{"state", "operators", "topology"}},
 	{"engine/leader", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/raftlog", []string{"state", "internal/metrics", "internal/stored"}},
@@ -62,17 +61,21 @@ var layers = []struct {
 	{"engine/node", []string{"state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/group", "engine/peer", "connectors", "internal/metrics", "internal/stored"}},
 	{"engine/verify", []string{"state", "state/pebblestate", "topology", "engine/core", "engine/raftlog", "engine/node"}},
 	{"engine/backup", []string{"state", "connectors", "engine/raftlog", "internal/stored"}},
-	{"engine/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/leader", "connectors"}},
 	{"connectors", []string{"state", "operators"}},
 	{"connectors/kafka/...", []string{"state", "operators", "connectors/..."}},
 	{"connectors/wire", []string{"state", "operators/...", "connectors", "internal/secretfile"}},
 	{"connectors/contract", []string{"operators/...", "connectors/wire", "engine/core", "state", "topology"}},
 	{"connectors/httpapi", []string{"state", "operators/...", "connectors", "connectors/contract", "connectors/wire", "engine/core", "topology"}},
 	{"internal/assembly", []string{"..."}},
-	{"internal/apachekafka", []string{"internal/heldport"}},
 	{"internal/fit/...", []string{"state", "operators/..."}},
-	{"internal/stored/...", []string{"internal/stored"}},
-	{"internal/releaselog", []string{"state/...", "topology", "engine/core", "connectors/wire"}},
+	{"internal/testing/simload", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim", "connectors", "connectors/wire"}},
+	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/leader", "connectors"}},
+	{"internal/testing/apachekafka", []string{"internal/testing/heldport"}},
+	{"internal/testing/releaselog", []string{"state/...", "topology", "engine/core", "connectors/wire"}},
+	{"internal/testing/process", []string{"internal/settled", "internal/testing/heldport"}},
+	{"internal/testing/storedtest", []string{"internal/stored"}},
+	{"internal/testing/storytest", []string{"state", "operators/...", "topology/..."}},
+	{"internal/testing/tally", []string{"state", "operators", "topology", "connectors"}},
 	{"internal/...", nil},
 	{"engine/app", []string{"connectors/...", "engine/node", "internal/assembly", "topology"}},
 	{"engine/app/apptest", []string{"engine/app", "connectors/..."}},

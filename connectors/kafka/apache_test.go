@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
 )
 
 // What we write and read goes over every kind of connection; none opens without

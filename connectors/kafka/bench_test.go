@@ -14,7 +14,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka/embedded"
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
 )
 
 // everyBroker measures on the embedded broker, in memory and on disk, and on an

@@ -15,7 +15,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka/embedded"
-	"anabranch.dev/internal/heldport"
+	"anabranch.dev/internal/testing/heldport"
 )
 
 // A network passes everything on until it is told to lose the next request of a

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
 )
 
 // A kill is one of a broker in the middle of sending and fetching.

@@ -3,7 +3,7 @@ package backup
 import (
 	"testing"
 
-	"anabranch.dev/internal/stored/storedtest"
+	"anabranch.dev/internal/testing/storedtest"
 )
 
 func TestReleasedManifest(t *testing.T) {

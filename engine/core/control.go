@@ -3,7 +3,7 @@ package core
 import (
 	"fmt"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -5,7 +5,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

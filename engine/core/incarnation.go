@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
 )
 

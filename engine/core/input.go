@@ -3,7 +3,7 @@ package core
 import (
 	"strings"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

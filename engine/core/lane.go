@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strconv"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 )
 
 // A feature level says in which formats rows, entries and messages are written. A

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
 )
 

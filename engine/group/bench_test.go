@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // BenchmarkSubmit is one caller: a command's way into the log, the core and

@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 )
 
 // confirmations say since when a replica has certainly been followed by others.

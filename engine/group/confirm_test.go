@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // What was asked for before a check began doesn't count in it, nor does what a

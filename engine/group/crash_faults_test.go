@@ -18,9 +18,9 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // copied is a broker as it stands now, for another life.

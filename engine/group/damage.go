@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 	"anabranch.dev/state"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -20,8 +20,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // longest is how long a test waits for anything: it tells what hangs from what is

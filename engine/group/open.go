@@ -14,7 +14,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 )
 
 // Open opens a group's log, snapshots and state. Nothing runs before

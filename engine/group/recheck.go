@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 	"anabranch.dev/state"
 )
 

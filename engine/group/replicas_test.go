@@ -14,8 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // addMany adds one to a name n times.

@@ -9,11 +9,11 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/metrics"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"

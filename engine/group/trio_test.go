@@ -13,8 +13,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/peer"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // trio is a group of three replicas that talk over TCP, in one process.

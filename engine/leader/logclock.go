@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"anabranch.dev/internal/faultproxy"
+	"anabranch.dev/internal/testing/faultproxy"
 )
 
 // TestAdvertise has nodes listen where nobody reaches them: the others come by a

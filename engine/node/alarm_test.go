@@ -16,7 +16,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/state"
 )
 

@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/backup"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"

@@ -10,8 +10,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
-	"anabranch.dev/internal/heldport"
+	"anabranch.dev/internal/testing/heldport"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // rig is several nodes in this process, over real TCP and an embedded broker.

@@ -10,7 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // What the leader decides is seen and can be asked for on every node, and goes

@@ -13,7 +13,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/group"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

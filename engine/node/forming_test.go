@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // clusterID waits until all nodes are members, of the same cluster.

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
 )
 

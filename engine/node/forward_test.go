@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // The connection to the leader breaks after a question: it is asked again, as nothing was

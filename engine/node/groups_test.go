@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // spread waits until the groups are led by as many nodes as can be.

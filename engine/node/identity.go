@@ -14,8 +14,8 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/testing/faultdisk"
 )
 
 // Errors of opening a data directory.

@@ -10,7 +10,7 @@ import (
 
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/stored"
-	"anabranch.dev/internal/stored/storedtest"
+	"anabranch.dev/internal/testing/storedtest"
 )
 
 // A node's identity that was changed on the disk is not believed, even if it

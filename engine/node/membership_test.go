@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 )
 
 // startSome forms a cluster of the first three of several nodes. The others know

@@ -11,7 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/state"
 )
 

@@ -15,9 +15,9 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/internal/tally"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/heldport"
+	"anabranch.dev/internal/testing/heldport"
+	"anabranch.dev/internal/testing/tally"
 )
 
 func lines(from, to int) (list [][]byte) {

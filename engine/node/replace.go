@@ -13,7 +13,7 @@ import (
 
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/engine/group"
-	"anabranch.dev/engine/internal/tally"
+	"anabranch.dev/internal/testing/tally"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
 )

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/faultproxy"
-	"anabranch.dev/internal/heldport"
+	"anabranch.dev/internal/testing/faultproxy"
+	"anabranch.dev/internal/testing/heldport"
 )
 
 // through puts a proxy between the others and a node.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/heldport"
+	"anabranch.dev/internal/testing/heldport"
 )
 
 func TestCall(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/raft-wal/types"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 )
 
 // Durability says when an appended entry counts.

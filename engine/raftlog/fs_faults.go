@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 )
 
 // newFS and newMeta are the disk as faultdisk has it.

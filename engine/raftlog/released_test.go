@@ -3,7 +3,7 @@ package raftlog
 import (
 	"testing"
 
-	"anabranch.dev/internal/stored/storedtest"
+	"anabranch.dev/internal/testing/storedtest"
 )
 
 func TestReleasedSnapshotDescription(t *testing.T) {

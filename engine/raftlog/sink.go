@@ -8,7 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 )
 
 // Sink is a snapshot that is being made: either its maker puts a checkpoint at

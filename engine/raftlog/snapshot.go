@@ -15,9 +15,9 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
 
-	"anabranch.dev/internal/faultdisk"
-	"anabranch.dev/internal/planted"
 	"anabranch.dev/internal/stored"
+	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/testing/planted"
 )
 
 const (

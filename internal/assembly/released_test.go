@@ -3,7 +3,7 @@ package assembly
 import (
 	"testing"
 
-	"anabranch.dev/internal/stored/storedtest"
+	"anabranch.dev/internal/testing/storedtest"
 )
 
 func TestReleasedMarker(t *testing.T) {

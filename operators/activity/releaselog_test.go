@@ -3,7 +3,7 @@ package activity_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/releaselog"
+	"anabranch.dev/internal/testing/releaselog"
 )
 
 func TestReleasedLogs(t *testing.T) {

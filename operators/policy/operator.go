@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/testing/faultdisk"
 )
 
 // defaultFS is the disk as faultdisk has it.

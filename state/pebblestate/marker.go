@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
 )
 

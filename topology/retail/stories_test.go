@@ -9,9 +9,9 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
-	"anabranch.dev/topology/retail/storytest"
 )
 
 // Stories of the whole topology come out the same in one group and in more.

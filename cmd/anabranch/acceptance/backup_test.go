@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )
 

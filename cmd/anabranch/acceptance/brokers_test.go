@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/process"
 )
 
 // seeds are the brokers to ask first, of an address or of several with commas

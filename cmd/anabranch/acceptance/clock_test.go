@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // The leader's wall clock is set an hour forward, later another leader's an hour

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
-	"anabranch.dev/cmd/anabranch/internal/settled"
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )
 

@@ -20,10 +20,10 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
-	"anabranch.dev/cmd/anabranch/internal/process"
-	"anabranch.dev/cmd/anabranch/internal/settled"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )
 

@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"

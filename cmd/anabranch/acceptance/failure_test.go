@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/testing/process"
 )
 
 // failed checks that a process has ended with exit code 1 and one line on

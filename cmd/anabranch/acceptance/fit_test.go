@@ -12,8 +12,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/operators/policy"
 )
 

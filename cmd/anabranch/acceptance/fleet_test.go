@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
-	"anabranch.dev/cmd/anabranch/internal/settled"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/settled"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )

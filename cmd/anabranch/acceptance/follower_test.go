@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // A follower that was off for longer than the log reaches back catches up by a

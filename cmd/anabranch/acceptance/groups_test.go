@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // TestThreeNodesManyGroups replays invoices into three processes with several

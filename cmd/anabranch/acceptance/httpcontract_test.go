@@ -15,11 +15,11 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/process"
 )
 
 // apis are the APIs of a cluster's nodes.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 const goodToken = "a-token-of-the-shop"

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/process"
 )
 
 // kills is how often the process is killed.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // Three nodes of the last release are replaced one by one by this build, all go back, and

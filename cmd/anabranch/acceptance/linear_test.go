@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
-	"anabranch.dev/internal/linear"
+	"anabranch.dev/internal/testing/linear"
+	"anabranch.dev/internal/testing/process"
 )
 
 // histories that processes write: each has its leader killed and a node stopped.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // TestMembers has a cluster decide orders all the time while its nodes change: a

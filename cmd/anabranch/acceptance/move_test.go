@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )

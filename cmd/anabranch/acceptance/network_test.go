@@ -7,7 +7,7 @@ import (
 	"io"
 	"testing"
 
-	"anabranch.dev/internal/faultproxy"
+	"anabranch.dev/internal/testing/faultproxy"
 )
 
 // network stands between the nodes of a cluster: each is reached by a gate, which

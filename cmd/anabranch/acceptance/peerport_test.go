@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // hello is the header that begins a connection to a peer port.

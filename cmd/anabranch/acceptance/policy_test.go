@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // A policy published during a replay shapes the decisions that come after it, and

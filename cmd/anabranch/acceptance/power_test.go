@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // order tells a node's disk and clock what is to go wrong.

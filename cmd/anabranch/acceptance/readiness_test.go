@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // While a node can neither read nor deliver, the words of the status, its exit code and

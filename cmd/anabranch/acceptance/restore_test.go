@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // savedNode is the backup of a node of two groups that has decided an order.

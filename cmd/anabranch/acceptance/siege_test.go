@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
 )
 
 // siegeSeed is the variable that has a siege go as an earlier one went.

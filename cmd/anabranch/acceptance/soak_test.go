@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
-	"anabranch.dev/internal/apachekafka"
+	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )
 

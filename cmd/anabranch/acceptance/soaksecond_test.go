@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )
 

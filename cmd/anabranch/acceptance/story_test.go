@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )

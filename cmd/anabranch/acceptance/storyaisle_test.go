@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"slices"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology/retail"
 )
 

@@ -16,11 +16,11 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
-	"anabranch.dev/topology/retail/storytest"
 )
 
 // Stories of persons are told twice: to cores in memory, where package retail has

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
+	"anabranch.dev/internal/testing/process"
 )
 
 // Syncs of a node's log are slow, hang, and fail, on a follower and on the leader.

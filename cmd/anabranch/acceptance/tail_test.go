@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"testing"
 
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
-	"anabranch.dev/cmd/anabranch/internal/process"
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"anabranch.dev/internal/heldport"
+	"anabranch.dev/internal/testing/heldport"
 )
 
 // places are where a transaction of these tests writes.

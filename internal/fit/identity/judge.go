@@ -59,6 +59,7 @@ func Clusters(m *matching.Model, persons []Person, pairs []Pair, threshold state
 }
 
 // Judge compares clusters with the truth: who each person is.
+// The tests on public data sets need it.
 func Judge(found []int, truth []string) Judgement {
 	var j Judgement
 	foundSize, trueSize := map[int]int{}, map[string]int{}

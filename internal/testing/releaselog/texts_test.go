@@ -1,0 +1,81 @@
+package releaselog
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// No workload reaches every reason and explanation. But a build that can be at a released
+// level must be able to write all its texts, so none may leave the sources.
+func TestReleasedTexts(t *testing.T) {
+	texts := sourceTexts(t)
+	if path := os.Getenv("ANABRANCH_RECORDING"); path != "" { // record.sh, in the release's sources
+		if err := os.WriteFile(path, []byte(strings.Join(texts, "\n")+"\n"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	paths, err := filepath.Glob("testdata/*/texts.txt")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("lists of texts = %v, %v; want some", paths, err)
+	}
+	for _, path := range paths {
+		released, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for text := range strings.SplitSeq(strings.TrimSpace(string(released)), "\n") {
+			if !slices.Contains(texts, text) {
+				t.Errorf("%s is gone: keep it for the released level or, if it never reaches a row or a record, take it out of %s", text, path)
+			}
+		}
+	}
+}
+
+// sourceTexts are the string literals of operators and core, quoted and sorted.
+func sourceTexts(t *testing.T) (texts []string) {
+	t.Helper()
+	// Of an error only its code is stored.
+	unstored := []string{"panic", "fmt.Errorf", "errors.New", "operators.Rejectf", "state.Faultf", "planted.Is"}
+	collect := func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.ImportSpec, *ast.StructType:
+			return false
+		case *ast.CallExpr:
+			return !slices.Contains(unstored, types.ExprString(n.Fun))
+		case *ast.BasicLit:
+			if text, err := strconv.Unquote(n.Value); err == nil && n.Kind == token.STRING {
+				texts = append(texts, strconv.Quote(text))
+			}
+		}
+		return true
+	}
+	for _, root := range []string{"../../../operators", "../../../engine/core"} {
+		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
+			name := filepath.Base(path)
+			if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.HasSuffix(name, "_gen.go") ||
+				strings.HasPrefix(name, "inspect") || strings.HasSuffix(filepath.Dir(path), "test") {
+				return err
+			}
+			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+			if err == nil {
+				ast.Inspect(file, collect)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	slices.Sort(texts)
+	return slices.Compact(texts)
+}

@@ -1,0 +1,167 @@
+package simload
+
+import (
+	"fmt"
+	"strings"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/check"
+)
+
+// Check holds the retail invariants against a cluster at rest (V2, V3, V5, V11),
+// and finds orders without a decision (V13).
+func (l *Load) Check(f *sim.Final) []error {
+	errs := l.state(f, true)
+	out := check.NewOutput()
+	for _, rec := range f.Records {
+		out.Add(rec)
+		f.Counts[rec.Type]++
+		if d, ok := rec.Payload.Value.(*event.AllocationDecided); ok && strings.HasPrefix(d.Because, "time is up") {
+			f.Counts[decidedLate]++
+		}
+	}
+	errs = append(errs, violations(out.Violations())...)
+	errs = append(errs, asserted(f)...)
+	errs = append(errs, unheld(f)...)
+	errs = append(errs, l.policies(f)...)
+	errs = append(errs, l.hostile(f)...)
+	return append(errs, l.undecided(f)...)
+}
+
+// CheckRecovered is what holds of Check in a cluster that was made anew of what one
+// node had: what was said by the others, or twice, may stand on the topics. Between
+// groups of different moments orders and stock need not agree.
+func (l *Load) CheckRecovered(f *sim.Final) []error {
+	errs := append(l.state(f, len(f.Groups) == 1), asserted(f)...)
+	return append(errs, l.undecided(f)...)
+}
+
+// unheld lists what orders have decided to keep though nobody held it for them (V2).
+// They may have given it back since, so that nothing else shows it.
+func unheld(f *sim.Final) (errs []error) {
+	for _, rec := range f.Records {
+		if d, ok := rec.Payload.Value.(*operators.DeadLetter); ok && d.Code == hold.CodeHoldUnknown {
+			errs = append(errs, fmt.Errorf("V2: %s does not hold what an order has decided to keep, after %s", d.Key, d.Cause.ID))
+		}
+	}
+	return errs
+}
+
+// asserted lists the calls in which an operator has found its own rows broken. They
+// are undone, so that nothing else may show it.
+func asserted(f *sim.Final) (errs []error) {
+	for _, rec := range f.Records {
+		if d, ok := rec.Payload.Value.(*operators.DeadLetter); ok && (d.Code == operators.CodeOperatorPanic || d.Code == operators.CodeOperatorError) {
+			errs = append(errs, fmt.Errorf("%s of %s at %s: an assertion of the operator failed", d.Type, d.Key, d.Stage))
+		}
+	}
+	return errs
+}
+
+func violations(vs check.Violations) (errs []error) {
+	for _, v := range vs {
+		errs = append(errs, fmt.Errorf("%s", v))
+	}
+	return errs
+}
+
+// state checks the rows of the stages; agree says that orders and stock must.
+func (l *Load) state(f *sim.Final, agree bool) []error {
+	var views []check.View
+	for i, g := range f.Groups {
+		view := check.View{Reader: g.View}
+		for s := range f.Config.Shards {
+			if f.GroupOf(state.Shard(s)) == i {
+				view.Shards = append(view.Shards, state.Shard(s))
+			}
+		}
+		view.Shards = append(view.Shards, core.GroupShard(f.Config.Shards, i))
+		views = append(views, view)
+	}
+	vs, err := check.State(f.Plan, views, agree)
+	if err != nil {
+		return append(violations(vs), err)
+	}
+	return violations(vs)
+}
+
+// undecided lists the orders that came in and were neither decided nor refused.
+func (l *Load) undecided(f *sim.Final) (errs []error) {
+	excused := map[string]bool{}
+	for i := range f.Lost {
+		if o, ok := l.placedBy(&f.Lost[i]); ok {
+			excused[o] = true
+		}
+	}
+	for _, rec := range f.Records {
+		switch p := rec.Payload.Value.(type) {
+		case *event.AllocationDecided:
+			excused[p.Order] = true
+		case *operators.DeadLetter:
+			excused[p.Key] = true
+		case *event.AllocationReleased:
+			excused[p.Order] = true
+		}
+	}
+	for _, o := range l.placed {
+		if !excused[o.Order] && !l.cancelled(o.Order) {
+			errs = append(errs, fmt.Errorf("V13: order %s was never decided", o.Order))
+		}
+	}
+	return errs
+}
+
+// placedBy is the order that a lost event placed.
+func (l *Load) placedBy(e *operators.Event) (order string, ok bool) {
+	if o, ok := e.Payload.Value.(*event.OrderPlaced); ok { // through the API
+		return o.Order, true
+	}
+	for i := range l.repeat {
+		if sent := &l.repeat[i].Events[0]; sent.ID == e.ID {
+			o, ok := sent.Payload.Value.(*event.OrderPlaced)
+			if ok {
+				return o.Order, true
+			}
+		}
+	}
+	return "", false
+}
+
+// cancelled reports whether a cancellation of the whole order was sent: one that
+// comes before the order leaves nothing to decide.
+func (l *Load) cancelled(order string) bool {
+	for i := range l.repeat {
+		if c, ok := l.repeat[i].Events[0].Payload.Value.(*event.OrderCancelled); ok && c.Order == order && len(c.Lines) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// decidedLate counts decisions that the order's timeout has forced.
+const decidedLate = "decision when time is up"
+
+// Rare lists what must have happened in a set of runs for them to prove much.
+func Rare(clock core.Clock, groups int) []string {
+	names := []string{"allocation.decided", "allocation.failed", "allocation.released", "stock.level", "stock.alert",
+		"dead letter: json_invalid", "dead letter: unknown_type", "dead letter: quantity_invalid", "dead letter: clock_behind",
+		"dead letter: not_withheld"}
+	for _, kind := range hostile {
+		names = append(names, "dead letter: "+kind.code)
+	}
+	if clock == core.ClockReplay { // there is no API, and nobody reacts to decisions
+		return names
+	}
+	if groups > 1 { // one group answers at once
+		names = append(names, decidedLate)
+	}
+	names = append(names, "majority lost", "entry lost for good", "leader among the lost goes on", "sink of a lost node refused",
+		"record on Kafka again after a recovery", "read of what was acknowledged", "read refused by a deposed leader", "stale answer compared")
+	return append(names, "policy change", "shadow compared", "shadow difference", "race", "dead letter: cancel_exceeds",
+		"dead letter: ship_exceeds", "dead letter: reject_exceeds", "dead letter: return_exceeds")
+}

@@ -1,0 +1,161 @@
+package simload
+
+import (
+	"fmt"
+	"slices"
+
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+	"anabranch.dev/topology/retail"
+)
+
+// known is what the cluster knows of whom an identifier stands for.
+type known struct {
+	customer  string
+	purchases int64
+}
+
+// Check holds customers against one pass over all that happened (V4), beside what
+// [Load.Check] finds.
+func (p *People) Check(f *sim.Final) []error {
+	errs := p.Load.Check(f)
+	if len(f.Lost) > 0 {
+		return errs // what nobody read links nobody
+	}
+	want, linked := p.offline()
+	f.Counts["persons linked"] += linked
+	for _, key := range p.keys() {
+		got, err := whoIs(f, key)
+		if err != nil {
+			return append(errs, err)
+		}
+		// Of whom nothing is left but that links were withdrawn, an empty customer may be.
+		if w, is := want[key]; is && got != w {
+			errs = append(errs, fmt.Errorf("V4: %s stands for %+v; all links together say %+v", key, got, w))
+		}
+	}
+	return errs
+}
+
+// whoIs asks as a reader would.
+func whoIs(f *sim.Final, key string) (k known, err error) {
+	ask := func(stage, query, at string, q state.Visitable) (state.Visitable, error) {
+		return f.Groups[f.GroupOf(state.ShardOf(at, f.Config.Shards))].Core.Query(stage, query, at, q)
+	}
+	place, err := ask(retail.StageIdentifier, "place", key, &identity.Question{})
+	if place == nil || err != nil || place.(*identity.Place).Home == "" {
+		return k, err
+	}
+	view, err := ask(retail.StageCustomer, "customer", place.(*identity.Place).Home, &customer.Question{Identifier: key})
+	if view == nil || err != nil {
+		return k, err
+	}
+	portrait := &view.(*customer.View).Portrait
+	return known{portrait.Customer, portrait.Purchases}, nil
+}
+
+// offline works out from all that happened, in whatever order, whom each identifier
+// stands for, and how many identifiers are not alone.
+func (p *People) offline() (all map[string]known, linked int64) {
+	guards, rules := identity.NewGuards(policy.Default(policy.NameIdentity).Identity), customer.NewValueRules(policy.Default(policy.NameValue))
+	var links []identity.Link
+	members, facts := map[string]*identity.Member{}, map[string][]event.Fact{}
+	add := func(key string) *identity.Member {
+		if members[key] == nil {
+			members[key] = &identity.Member{Key: key, Name: identity.CustomerID(key, 0)}
+		}
+		return members[key]
+	}
+	for pair, told := range p.pairs() {
+		if best := standing(told, guards); best != nil {
+			links = append(links, identity.Link{A: pair[0], B: pair[1], Evidence: *best})
+			add(pair[0])
+			add(pair[1])
+		}
+	}
+	for i := range p.happened {
+		e := &p.happened[i]
+		if sale, ok := e.Payload.Value.(*event.SaleCompleted); ok {
+			key := event.IdentifierKey(sale.Customer[0])
+			if m := add(key); m.First == 0 || e.Time < m.First {
+				m.First = e.Time
+			}
+			facts[key] = append(facts[key], event.Fact{Kind: e.Type, Time: e.Time, Source: e.Source, ID: e.ID, Channel: sale.Channel,
+				SKU: sale.Lines[0].SKU, Quantity: 1, Amount: sale.Lines[0].UnitPrice, Currency: sale.Currency})
+		}
+	}
+	var list []identity.Member
+	for _, m := range members { // Partition's result does not depend on their order
+		list = append(list, *m)
+	}
+	all = map[string]known{}
+	customers, _ := identity.Partition(links, list, guards)
+	for _, c := range customers {
+		sum := &customer.Partial{}
+		for _, key := range c.Members {
+			for i := range facts[key] {
+				sum.Add(&facts[key][i], rules)
+			}
+		}
+		portrait := customer.BuildPortrait(c.ID, []*customer.Partial{sum}, 0, rules)
+		for _, key := range c.Members {
+			all[key] = known{c.ID, portrait.Purchases}
+		}
+		if len(c.Members) > 1 {
+			linked += int64(len(c.Members))
+		}
+	}
+	return all, linked
+}
+
+// pairs lists what was said of any two identifiers.
+func (p *People) pairs() map[[2]string][]*operators.Event {
+	said := map[[2]string][]*operators.Event{}
+	for i := range p.happened {
+		if ids := identifiers(&p.happened[i]); len(ids) == 2 {
+			said[pairOf(ids)] = append(said[pairOf(ids)], &p.happened[i])
+		}
+	}
+	return said
+}
+
+// standing is the best reason to take two identifiers for one person's, nil if all
+// were withdrawn. A reason is a rule, with proof or without: it is as old as what was
+// first said, but no older than when it was last withdrawn.
+func standing(said []*operators.Event, guards *identity.Guards) (best *event.LinkEvidence) {
+	type way struct {
+		rule   string
+		proved bool
+	}
+	first, last, cut := map[way]event.LinkEvidence{}, map[way]state.Time{}, map[string]state.Time{}
+	var ways []way
+	for _, e := range said {
+		switch l := e.Payload.Value.(type) {
+		case *event.IdentitySplit:
+			cut[l.Rule] = max(cut[l.Rule], e.Time)
+		case *event.IdentityLinked:
+			w := way{l.Rule, l.Authenticated}
+			ev := event.LinkEvidence{Source: e.Source, ID: e.ID, Rule: l.Rule, Time: e.Time, Authenticated: l.Authenticated}
+			if before, ok := first[w]; !ok || guards.Compare(&ev, &before) < 0 {
+				first[w] = ev
+			}
+			if last[w] = max(last[w], e.Time); !slices.Contains(ways, w) {
+				ways = append(ways, w)
+			}
+		}
+	}
+	for _, w := range ways {
+		if ev := first[w]; last[w] > cut[w.rule] {
+			ev.Time = max(ev.Time, cut[w.rule])
+			if best == nil || guards.Compare(&ev, best) < 0 {
+				best = &ev
+			}
+		}
+	}
+	return best
+}

@@ -1,0 +1,77 @@
+//go:build plantedbugs
+
+package simload_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/internal/testing/simload"
+)
+
+// TestPlantedBugs checks the shop's own checks: each bug that can be planted in
+// its operators, what follows the loss of most nodes, who is who, or what clients
+// read, is found by a few seeds. Two groups have what one never has: a policy that
+// reaches an order while other groups keep it waiting, which is rare.
+func TestPlantedBugs(t *testing.T) {
+	const seeds = 200
+	for _, bug := range slices.Concat(planted.RetailBugs, planted.PeopleBugs, planted.RecoveryBugs, []string{"group: deposed leader reads without asking"}) {
+		t.Run(bug, func(t *testing.T) {
+			planted.Plant(bug)
+			defer planted.Plant("")
+			groups := 2
+			if strings.HasPrefix(bug, "group:") { // an answer that comes at once is the sooner missed
+				groups = 1
+			}
+			run := func(seed uint64) (*sim.Report, error) {
+				if slices.Contains(planted.PeopleBugs, bug) {
+					return runPeople(seed, groups)
+				}
+				return simload.Run(sim.Config{Seed: seed, Groups: groups}, simload.Things)
+			}
+			for seed := uint64(1); seed <= seeds; seed++ {
+				if _, err := run(seed); err != nil {
+					var failure *sim.Failure
+					if !errors.As(err, &failure) {
+						t.Fatal(err)
+					}
+					t.Logf("%v\n%s", failure.Errs[0], failure.Again)
+					return
+				}
+			}
+			t.Errorf("not found by %d seeds", seeds)
+		})
+	}
+}
+
+// TestShrink makes a seed small in which a planted bug shows: what is left runs
+// by the command printed, and is less.
+func TestShrink(t *testing.T) {
+	const bug = "core: lane number not checked"
+	planted.Plant(bug)
+	defer planted.Plant("")
+	for seed := uint64(1); seed <= 50; seed++ {
+		cfg := sim.Config{Seed: seed, Groups: 2}
+		failure, err := simload.Shrink(t.Context(), cfg, simload.Things, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if failure == nil {
+			continue
+		}
+		t.Logf("seed %d: %v", seed, failure)
+		if !strings.Contains(failure.Again, "--things") && !strings.Contains(failure.Again, "--without") {
+			t.Errorf("seed %d is not smaller: %s", seed, failure.Again)
+		}
+		planted.Plant("")
+		if failure, err := simload.Shrink(t.Context(), cfg, simload.Things, nil); failure != nil || err != nil {
+			t.Errorf("without the bug: %v, %v", failure, err)
+		}
+		return
+	}
+	t.Error("the bug never shows")
+}
