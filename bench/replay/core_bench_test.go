@@ -1,73 +1,147 @@
 package replay
 
 import (
-	"encoding/json"
+	"context"
 	"fmt"
+	"math/rand/v2"
+	"runtime/debug"
+	"strconv"
 	"syscall"
 	"testing"
 	"time"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/assembly"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
+	"anabranch.dev/topology/retail"
 )
 
-// BenchmarkCore measures the core alone, per order: entry bytes in, rows and
-// records out, over the production store, with acknowledgements. The lines are
-// those of one order; ns/op divided by them is the cost of a line. Orders that name a
-// customer become part of what is known of him.
+// orderLoad is a stream of orders for SKUs that are picked at random.
+type orderLoad struct {
+	name                           string
+	skus, places, lines, customers int
+	span                           state.Time // of log time over the whole run; 0: 20,000 lines a second
+}
+
+var orderLoads = []orderLoad{
+	{name: "plain", skus: 2000, places: 8, lines: 1},
+	{name: "customers=5000", skus: 2000, places: 8, lines: 1, customers: 5000},
+	{name: "customers=100000", skus: 2000, places: 8, lines: 1, customers: 100_000},
+	{name: "places=64", skus: 2000, places: 64, lines: 1},
+	{name: "hot", skus: 1, places: 8, lines: 1},
+	{name: "days=28", skus: 2000, places: 8, lines: 1, span: 28 * state.Day}, // reservations and explanations expire
+	{name: "lines=20", skus: 2000, places: 8, lines: 20},
+	{name: "lines=1114", skus: 2000, places: 8, lines: 1114},
+}
+
+const (
+	linesPerEntry = 100
+	loadStart     = 20_454 * state.Day // 2026
+)
+
+// BenchmarkCore measures the core over the production store, per order: entry bytes in,
+// rows and records out, acknowledgements included. cpu-ns/op is of the whole process until
+// all rows are in Pebble: the writer, compactions so far and the collector too.
 func BenchmarkCore(b *testing.B) {
-	for _, lines := range []int{1, 20, 200, 1114} {
-		b.Run(fmt.Sprintf("lines=%d", lines), func(b *testing.B) { benchmarkOrders(b, lines, 0) })
-		b.Run(fmt.Sprintf("lines=%d/customers", lines), func(b *testing.B) { benchmarkOrders(b, lines, 1000) })
+	for _, load := range orderLoads {
+		b.Run(load.name, func(b *testing.B) {
+			m := newMachine(b, core.ClockWall)
+			m.stockShop(load)
+			m.measureEntries(b, m.encodeOrders(load, b.N))
+			if m.failed > 0 || len(m.dead) > 0 || m.decided != b.N {
+				b.Fatalf("%d decisions of %d orders, %d failed, dead letters %v", m.decided, b.N, m.failed, m.dead)
+			}
+		})
 	}
 }
 
-func benchmarkOrders(b *testing.B, lines, customers int) {
-	m := newMachine(b, core.ClockReplay)
-	began := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	for _, topic := range []string{"reference", "sales", "stock"} {
-		p := partitionOf(topic)
-		m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}}})
-	}
-	var setup []core.Item
-	for i := range 2000 {
-		for l := range 8 {
-			setup = append(setup, m.item(b, "stock", began, map[string]any{"type": "stock.counted", "id": fmt.Sprintf("%d/%d", i, l),
-				"sku": fmt.Sprintf("sku-%d", i), "location": fmt.Sprintf("place-%d", l), "pool": "store", "quantity": 1_000_000, "document": "c"}))
-		}
-	}
-	for i := 0; i < len(setup); i += 200 {
-		m.apply(setup[i:min(i+200, len(setup))])
-	}
-	orders := make([]core.Item, b.N)
-	for n := range orders {
-		body := make([]map[string]any, lines)
-		for l := range body {
-			body[l] = map[string]any{"line": l + 1, "sku": fmt.Sprintf("sku-%d", (n*7919+l*31)%2000), "quantity": 1, "unit_price": "9.99"}
-		}
-		id := fmt.Sprintf("o%d", n)
-		order := map[string]any{"type": "order.placed", "id": id, "order": id, "channel": "own_online", "location": "place-0", "currency": "EUR",
-			"lines": body}
-		if customers > 0 {
-			order["customer"] = []map[string]any{{"type": "loyalty", "value": fmt.Sprint(n % customers)}}
-		}
-		orders[n] = m.item(b, "sales", began.Add(time.Duration(n)*time.Millisecond), order)
-	}
+// measureEntries applies entries as the timed part of a benchmark.
+func (m *machine) measureEntries(b *testing.B, entries [][]byte) {
+	defer debug.SetGCPercent(debug.SetGCPercent(assembly.GCPercent))
+	m.awaitWriter()
+	m.seen, m.records = nil, 0
 	b.ReportAllocs()
-	used := cpuTime(b)
+	used, before := cpuTime(b), m.store.Stats()
 	b.ResetTimer()
-	batch := max(1, 100/lines)
-	for i := 0; i < len(orders); i += batch {
-		m.apply(orders[i:min(i+batch, len(orders)):min(i+batch, len(orders))])
+	for _, raw := range entries {
+		m.applyBytes(raw)
 	}
+	m.awaitWriter()
 	b.StopTimer()
-	b.ReportMetric(float64((cpuTime(b)-used).Nanoseconds())/float64(b.N*lines), "cpu-ns/line")
-	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*lines), "ns/line")
-	if m.failed > 0 || len(m.dead) > 0 || len(m.seen) != b.N {
-		b.Fatalf("%d decisions of %d orders, %d failed, dead letters %v", len(m.seen), b.N, m.failed, m.dead)
+	after, n := m.store.Stats(), float64(b.N)
+	b.ReportMetric(float64(cpuTime(b)-used)/n, "cpu-ns/op")
+	b.ReportMetric(float64(m.records)/n, "records/op")
+	b.ReportMetric(float64(after.Rows-before.Rows)/n, "stored-rows/op")
+	b.ReportMetric(float64(after.BatchBytes-before.BatchBytes)/n, "stored-B/op")
+}
+
+// awaitWriter returns when all that was applied is in Pebble.
+func (m *machine) awaitWriter() {
+	view, err := m.store.View(context.Background())
+	if err == nil {
+		err = view.Close()
 	}
+	if err != nil {
+		m.t.Fatal(err)
+	}
+}
+
+func skuName(i int) string   { return "sku-" + strconv.Itoa(i) }
+func placeName(i int) string { return "place-" + strconv.Itoa(i) }
+
+// stockShop describes the places and counts enough of each SKU at each of them.
+func (m *machine) stockShop(load orderLoad) {
+	m.openTopics(retail.TopicReference, retail.TopicSales, retail.TopicStock)
+	for p := range load.places {
+		m.applyBytes(m.encodeEvents(retail.TopicReference, "location", loadStart, &event.Location{Location: placeName(p), Kind: "store",
+			Lat: state.Decimal(30_000_000 + p%8*900_000), Lon: state.Decimal(110_000_000 + p*150_000)}))
+	}
+	for i := range load.skus {
+		var counts []state.Visitable
+		for p := range load.places {
+			counts = append(counts, &event.StockCounted{SKU: skuName(i), Location: placeName(p), Pool: "store", Quantity: 1_000_000})
+		}
+		m.applyBytes(m.encodeEvents(retail.TopicStock, "stock.counted", loadStart+state.Time(i)*10*state.Millisecond, counts...))
+	}
+	m.applyAt(loadStart+state.Minute, []core.Item{{Inputs: &core.Inputs{Status: []core.InputStatus{
+		{Partition: partitionOf(retail.TopicReference), Idle: true}, {Partition: partitionOf(retail.TopicStock), Idle: true}}}}})
+}
+
+// encodeOrders makes the entries of so many orders.
+func (m *machine) encodeOrders(load orderLoad, orders int) (entries [][]byte) {
+	random := rand.New(rand.NewPCG(1, 2))
+	interval := max(load.span/state.Time(orders), state.Time(50*load.lines))
+	var batch []state.Visitable
+	for n := range orders {
+		o := &event.OrderPlaced{Order: "o" + strconv.Itoa(1e8+n), Channel: "own_online", Location: placeName(0), Currency: "EUR",
+			Destination: &event.Destination{Lat: state.Decimal(30e6 + random.IntN(7e6)), Lon: state.Decimal(110e6 + random.IntN(9e6))}}
+		first := random.IntN(load.skus)
+		for l := range load.lines {
+			o.Lines = append(o.Lines, event.Line{Line: int64(l + 1), SKU: skuName((first + l*31) % load.skus), Quantity: 1, UnitPrice: 9_990_000})
+		}
+		if load.customers > 0 {
+			o.Customer = []event.Identifier{{Type: "loyalty", Value: fmt.Sprintf("%032x", random.IntN(load.customers))}}
+		}
+		if batch = append(batch, o); len(batch)*load.lines >= linesPerEntry || n == orders-1 {
+			entries = append(entries, m.encodeEvents(retail.TopicSales, "order.placed", loadStart+state.Minute+state.Time(n)*interval, batch...))
+			batch = batch[:0]
+		}
+	}
+	return entries
+}
+
+// encodeEvents makes an entry of the next events of a topic.
+func (m *machine) encodeEvents(topic, eventType string, at state.Time, payloads ...state.Visitable) []byte {
+	r := &core.Range{Partition: partitionOf(topic), From: m.next[topic], To: m.next[topic]}
+	for _, p := range payloads {
+		r.Events = append(r.Events, operators.Event{Offset: r.To, Source: "bench", ID: strconv.FormatInt(r.To, 10), Type: eventType,
+			Time: at, Payload: state.Nested{Value: p}})
+		r.To++
+	}
+	m.next[topic] = r.To
+	return m.encodeEntry(at, []core.Item{{Range: r}})
 }
 
 // cpuTime is the processor time that this process has used, on whatever
@@ -79,18 +153,4 @@ func cpuTime(b *testing.B) time.Duration {
 		b.Fatal(err)
 	}
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
-
-// item decodes an event as the source does.
-func (m *machine) item(t testing.TB, topic string, at time.Time, body map[string]any) core.Item {
-	body["source"], body["time"] = "bench", at.Format(time.RFC3339Nano)
-	value, err := json.Marshal(body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := connectors.RawRecord{Offset: m.next[topic], Value: value}
-	rg := &core.Range{Partition: partitionOf(topic), From: r.Offset, To: r.Offset + 1, Time: state.TimeOf(at)}
-	m.decoder.Decode(topic, &r, func(e operators.Event) { rg.Events = append(rg.Events, e) })
-	m.next[topic]++
-	return core.Item{Range: rg}
 }

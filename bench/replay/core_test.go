@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 )
 
@@ -27,18 +28,30 @@ type machine struct {
 	next    map[string]int64
 	records int
 	dead    map[string]int
-	bad     int64 // Σ quantity × price of dead-lettered lines
-	seen    map[string]int
+	bad     int64          // Σ quantity × price of dead-lettered lines
+	seen    map[string]int // decisions by id; nil in benchmarks
 	failed  int
-	acks    map[uint64]uint64
+	decided int
+	acks    []core.Ack // by shard: what the next entry acknowledges
 }
 
-func newMachine(t testing.TB, clock core.Clock) *machine {
+func retailPlan(t testing.TB) *topology.Plan {
 	t.Helper()
 	plan, err := retail.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
+	return plan
+}
+
+func newMachine(t testing.TB, clock core.Clock) *machine {
+	t.Helper()
+	return newMachineOf(t, retailPlan(t), clock, nil)
+}
+
+// newMachineOf starts at the build's feature level, as a new cluster does. meter may be nil.
+func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
+	t.Helper()
 	key, err := wire.CreateKey(t.TempDir() + "/key")
 	if err != nil {
 		t.Fatal(err)
@@ -63,13 +76,26 @@ func newMachine(t testing.TB, clock core.Clock) *machine {
 			t.Error(err)
 		}
 	})
+	var rows state.Store = store
+	if meter != nil {
+		meter.Store, rows = store, meter
+	}
 	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Groups: 1, Incarnation: 1, Clock: clock,
-		GroupOf: func(state.Shard) int { return 0 }, Fields: wire.Fields}, store)
+		GroupOf: func(state.Shard) int { return 0 }, Fields: wire.Fields}, rows)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &machine{t: t, core: c, store: store, decoder: wire.NewDecoder(pseudonyms), codec: codec.New(),
-		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: map[uint64]uint64{}}
+	m := &machine{t: t, core: c, store: store, decoder: wire.NewDecoder(pseudonyms), codec: codec.New(),
+		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
+	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}}})
+	return m
+}
+
+func (m *machine) openTopics(topics ...string) {
+	for _, topic := range topics {
+		p := partitionOf(topic)
+		m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}}})
+	}
 }
 
 func partitionOf(topic string) core.Partition {
@@ -80,22 +106,31 @@ func partitionOf(topic string) core.Partition {
 func (m *machine) apply(items []core.Item) { m.applyAt(0, items) }
 
 // applyAt applies them with an entry's log time.
-func (m *machine) applyAt(at state.Time, items []core.Item) {
-	for s, through := range m.acks {
-		items = append(items, core.Item{Ack: &core.Ack{Shard: s, Through: through}})
-	}
-	clear(m.acks)
+func (m *machine) applyAt(at state.Time, items []core.Item) { m.applyBytes(m.encodeEntry(at, items)) }
+
+func (m *machine) encodeEntry(at state.Time, items []core.Item) []byte {
 	level := m.core.Level()
 	raw, err := m.codec.Append(nil, uint8(level), &core.Entry{Level: level, Time: at, Items: items})
 	if err != nil {
 		m.t.Fatal(err)
 	}
+	return raw
+}
+
+// applyBytes applies an entry, and with it acknowledges the records of the one before.
+func (m *machine) applyBytes(raw []byte) {
 	var e core.Entry
 	if err := m.codec.Decode(raw, &e); err != nil {
 		m.t.Fatal(err)
 	}
+	for i := range m.acks {
+		if m.acks[i].Through > 0 {
+			e.Items = append(e.Items, core.Item{Ack: &m.acks[i]})
+		}
+	}
 	m.index++
 	out := m.core.Apply(m.index, &e)
+	clear(m.acks)
 	if out.Halt != nil || len(out.Wants) > 0 {
 		m.t.Fatalf("halt %+v, wants %v", out.Halt, out.Wants)
 	}
@@ -107,10 +142,15 @@ func (m *machine) applyAt(at state.Time, items []core.Item) {
 // take counts what goes out, as a consumer of the topics would.
 func (m *machine) take(r *operators.Record) {
 	m.records++
-	m.acks[r.Shard] = r.Outbox
+	m.acks[r.Shard] = core.Ack{Shard: r.Shard, Through: r.Outbox}
 	switch r.Topic {
 	case "allocations":
-		m.seen[r.ID]++
+		if m.seen != nil {
+			m.seen[r.ID]++
+		}
+		if r.Type == "allocation.decided" {
+			m.decided++
+		}
 		if r.Type == "allocation.failed" {
 			m.failed++
 		}
@@ -123,10 +163,7 @@ func (m *machine) take(r *operators.Record) {
 
 // run feeds a script, gathering about a hundred events to an entry.
 func (m *machine) run(s *Script) {
-	for _, topic := range []string{"reference", "sales", "stock"} {
-		p := partitionOf(topic)
-		m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}}})
-	}
+	m.openTopics("reference", "sales", "stock")
 	var items []core.Item
 	for _, e := range s.Events {
 		r := connectors.RawRecord{Offset: m.next[e.Topic], Key: []byte(e.Key), Value: e.Value}
