@@ -29,6 +29,7 @@ type cell struct {
 	bytes int64
 	dirty uint64 // index of the last change
 	tick  uint64 // entry that used it last
+	stuck uint64 // trimming is of no use until this index is written
 
 	newer, older *cell // in the order of use
 }

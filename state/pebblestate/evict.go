@@ -153,9 +153,11 @@ func (s *Store) press() {
 func (s *Store) trimBig(written uint64) {
 	limit := s.o.HotBytes / bigShare
 	s.big = slices.DeleteFunc(s.big, func(c *cell) bool {
-		if !c.gone && c.bytes > limit && c.tick != s.tick {
+		if !c.gone && c.bytes > limit && c.tick != s.tick && c.stuck <= written {
 			s.counts.trims++
-			c.trim(limit/2, written)
+			if c.trim(limit/2, written); c.bytes > limit/2 && c.dirty > written {
+				c.stuck = written + 1
+			}
 		}
 		c.big = !c.gone && c.bytes > limit
 		return !c.big
