@@ -124,10 +124,9 @@ func (c *Core) reload() {
 	c.group = groupRow{}
 	c.openGroupCell()
 	c.loadLevel()
-	c.partitions, c.byName = nil, map[string]*partition{}
 	c.counters, c.touched = map[string]*counter{}, nil
-	c.originCount, c.lastPartition = nil, nil
-	c.queue, c.conflated, c.wakes, c.outboxesDirty = c.queue[:0], nil, c.wakes[:0], c.outboxesDirty[:0]
+	c.originCount = nil
+	c.queue, c.conflated, c.wakes = c.queue[:0], nil, c.wakes[:0]
 	c.outboxRecords, c.outboxBytes, c.deadLetters = 0, 0, 0
 	c.laneDepth, c.laneFrom = map[lanePair]uint64{}, map[state.Shard]uint64{}
 	c.load()
@@ -187,7 +186,6 @@ func (c *Core) flush() {
 	}
 	c.touched = c.touched[:0]
 	c.settleWakes()
-	c.flushOutboxes()
 	c.marks.update(c)
 	row := c.group
 	c.groupCell.Set(tabGroup, "", &row, 0)

@@ -12,8 +12,8 @@ import (
 	"anabranch.dev/topology"
 )
 
-// call is the one operator call in progress: what a handler sees as its
-// context. Effects wait in it until the handler has returned without an error.
+// call is an operator call in progress: what a handler sees as its
+// context. Its effects wait until the handler has returned without an error.
 type call struct {
 	core    *Core
 	stage   *topology.Stage
@@ -22,7 +22,7 @@ type call struct {
 	cell    state.Cell
 	reg     register
 	m       *Message
-	effects []effect
+	scratch *any       // of the stage, once it was asked for
 	count   int        // effects so far
 	expires state.Time // of the row set in this call that expires first, with
 	lives   state.Time // its lifetime
@@ -30,6 +30,9 @@ type call struct {
 
 // effect is one thing a call asked for beyond its own rows and timers.
 type effect struct {
+	stage   *topology.Stage // with shard and owner: the cell whose call it is of
+	shard   state.Shard
+	owner   string
 	out     *operators.OutPort
 	outlet  *outlet
 	publish *operators.PublicationPort
@@ -48,30 +51,36 @@ type callAbort struct{ err *operators.Rejection }
 // invoke makes one atomic call: fn's effects and writes happen whole or, when it
 // fails, not at all.
 func (c *Core) invoke(stage *topology.Stage, shard state.Shard, key string, m *Message, fn func() error) error {
-	undo := c.store.Savepoint()
-	k := &c.call
-	k.stage, k.shard, k.key, k.m = stage, shard, key, m
+	c.effects = c.effects[:0]
+	if err := c.call.runHandler(stage, shard, key, m, fn); err != nil {
+		return err
+	}
+	for i := range c.effects {
+		c.dispatch(&c.effects[i])
+	}
+	c.call.reg.close(c)
+	return nil
+}
+
+// runHandler runs fn for a cell, and takes its writes and effects back if it fails.
+func (k *call) runHandler(stage *topology.Stage, shard state.Shard, key string, m *Message, fn func() error) error {
+	c := k.core
+	undo, effects := c.store.Savepoint(), len(c.effects)
+	k.stage, k.shard, k.key, k.m, k.scratch = stage, shard, key, m, nil
 	k.cell = c.store.Cell(state.CellID{Shard: shard, Stage: stage.ID, Key: key})
 	k.reg.open(k.cell, shard, stage.ID, key)
 	k.count, k.expires = 0, 0
-	k.effects = k.effects[:0] // what a halt may have left
-	err := k.protect(fn)
-	if err != nil {
+	if err := k.protect(fn); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(undo)
 		}
-	} else {
-		if k.expires != 0 {
-			k.reg.expireAt(k.expires, k.lives)
-		}
-		for i := range k.effects {
-			c.dispatch(&k.effects[i])
-		}
-		k.reg.close(c)
+		c.effects = c.effects[:effects]
+		return err
 	}
-	clear(k.effects)
-	k.effects = k.effects[:0]
-	return err
+	if k.expires != 0 {
+		k.reg.expireAt(k.expires, k.lives)
+	}
+	return nil
 }
 
 // protect turns a panic of operator code into an error. Faults of the store and
@@ -95,11 +104,16 @@ func (k *call) abort(code string) {
 	panic(&callAbort{err: &operators.Rejection{Code: code, Text: k.stage.Name}})
 }
 
-func (k *call) effect(e effect) {
+func (k *call) countEffect() {
 	if k.count++; k.count > maxEffects {
 		k.abort(operators.CodeTooManyEmits)
 	}
-	k.effects = append(k.effects, e)
+}
+
+func (k *call) addEffect(e *effect) {
+	k.countEffect()
+	e.stage, e.shard, e.owner = k.stage, k.shard, k.key
+	k.core.effects = append(k.core.effects, *e)
 }
 
 // Watermark implements operators.Context.
@@ -110,14 +124,21 @@ func (k *call) Watermark() state.Time {
 	return k.core.marks.of(k.core, k.stage)
 }
 
-// Key, Level, LogTime, EventTime, Cause and Request implement operators.Context.
+// Key, Level, LogTime, EventTime and Cause implement operators.Context.
 func (k *call) Key() string             { return k.key }
 func (k *call) Level() uint8            { return k.core.level }
 func (k *call) LogTime() state.Time     { return k.core.group.LogTime }
 func (k *call) EventTime() state.Time   { return k.m.Time }
 func (k *call) Cause() operators.Cause  { return k.m.Cause }
-func (k *call) Request() string         { return k.m.Request }
 func (k *call) own(t *state.Table) bool { return t.Stage == k.stage.Name }
+
+// Request implements operators.Context.
+func (k *call) Request() string {
+	if k == &k.core.callee {
+		return ""
+	}
+	return k.m.Request
+}
 
 var _ operators.Deferring = (*call)(nil)
 
@@ -194,7 +215,7 @@ func (k *call) Emit(out *operators.OutPort, key string, e state.Visitable) strin
 			ef.number, ef.id = k.core.nextNumber(&k.reg, k.stage, sink.Topic, key)
 		}
 	}
-	k.effect(ef)
+	k.addEffect(&ef)
 	return ef.id
 }
 
@@ -207,31 +228,30 @@ func (k *call) Publish(p *operators.PublicationPort, row string, value state.Vis
 	if !ok {
 		k.abort(operators.CodeRowTooLarge)
 	}
-	k.effect(effect{publish: p, key: row, payload: value})
+	k.addEffect(&effect{publish: p, key: row, payload: value})
 }
 
 // Scratch implements operators.Context.
 func (k *call) Scratch() *any {
-	slot := k.core.scratch[k.stage.ID]
-	if slot == nil {
-		slot = new(any)
-		k.core.scratch[k.stage.ID] = slot
+	if k.scratch == nil {
+		k.scratch = k.core.scratch[k.stage.ID]
 	}
-	return slot
+	return k.scratch
 }
 
 // Answer implements operators.Context.
 func (k *call) Answer(request, decisionID string) {
 	if request != "" {
-		k.effect(effect{answer: request, id: decisionID})
+		if k == &k.core.callee {
+			k.abort(operators.CodeOperatorPanic) // its register is closed before effects run: it is asked by message then
+		}
+		k.addEffect(&effect{answer: request, id: decisionID})
 	}
 }
 
 // SetTimer implements operators.Context.
 func (k *call) SetTimer(t *operators.TimerPort, id string, due state.Time) {
-	if k.count++; k.count > maxEffects {
-		k.abort(operators.CodeTooManyEmits)
-	}
+	k.countEffect()
 	if len(id) > state.KeyLimitsAt(k.Level()).Timer {
 		k.abort(operators.CodeKeyInvalid)
 	}
@@ -248,7 +268,7 @@ func (c *Core) dispatch(e *effect) {
 	k := &c.call
 	switch {
 	case e.publish != nil:
-		c.publish(k.shard, e)
+		c.publish(e.shard, e)
 		return
 	case e.out == nil:
 		c.answer(e)
@@ -258,11 +278,11 @@ func (c *Core) dispatch(e *effect) {
 		if sink.Conflated {
 			c.conflate(sink, e)
 		} else {
-			c.record(k.shard, k.stage.Name, k.key, sink, e, &k.m.Cause)
+			c.record(e.shard, e.stage.Name, e.owner, sink, e, &k.m.Cause)
 		}
 	}
 	for i := range e.outlet.targets {
-		c.send(k.shard, k.m, &e.outlet.targets[i], e.key, e.depth, e.payload)
+		c.send(e.shard, k.m, &e.outlet.targets[i], e.key, e.depth, e.payload)
 	}
 }
 

@@ -62,7 +62,7 @@ func (c *Core) openPartition(k *Control) (code string) {
 	}
 	name := k.Partition.String()
 	shard := c.shardOf(name)
-	if code := c.elsewhere(shard); code != "" || c.byName[name] != nil {
+	if code := c.elsewhere(shard); code != "" || c.byID[*k.Partition] != nil {
 		return code
 	}
 	p := &partition{name: name, shard: shard, dirty: true,
@@ -72,8 +72,7 @@ func (c *Core) openPartition(k *Control) (code string) {
 			p.row.Next = max(p.row.Next, old.row.Next)
 		}
 	}
-	c.partitions = append(c.partitions, p)
-	c.byName[name] = p
+	c.addPartition(p)
 	return ""
 }
 
@@ -96,7 +95,7 @@ func (c *Core) applyGap(k *Control) (code string) {
 	if k.Partition == nil {
 		return "partition_missing"
 	}
-	p := c.byName[k.Partition.String()]
+	p := c.byID[*k.Partition]
 	switch {
 	case p == nil:
 		return "partition_unknown"

@@ -62,26 +62,28 @@ type Core struct {
 	plan  *topology.Plan
 	store state.Store
 
-	inForce       uint64 // feature level
-	level         uint8  // of the entry at hand
-	group         groupRow
-	groupCell     state.Cell // valid inside one entry
-	partitions    []*partition
-	byName        map[string]*partition
-	counters      map[string]*counter // by origin; touched ones are flushed per entry
-	touched       []*counter
-	origin        Partition // the last one counted, and its outcomes
-	originCount   *counter
-	lastPartition *partition
-	stages        map[state.StageID]*topology.Stage
-	lifetimes     map[state.StageID][]*state.Table // tables whose rows expire
-	answers       map[*operators.OutPort]bool
-	outlets       map[*operators.OutPort]*outlet
+	inForce     uint64 // feature level
+	level       uint8  // of the entry at hand
+	group       groupRow
+	groupCell   state.Cell // valid inside one entry
+	partitions  []*partition
+	byID        map[Partition]*partition
+	byTopic     map[string][]*partition
+	counters    map[string]*counter // by origin; touched ones are flushed per entry
+	touched     []*counter
+	origin      Partition // the last one counted, and its outcomes
+	originCount *counter
+	stages      map[state.StageID]*topology.Stage
+	lifetimes   map[state.StageID][]*state.Table // tables whose rows expire
+	answers     map[*operators.OutPort]bool
+	outlets     map[*operators.OutPort]*outlet
 
 	dues    dueIndex
 	marks   watermarks
 	wakes   []wake   // cells whose place in the index may have to change
-	call    call     // the one call in progress
+	call    call     // the call in progress
+	callee  call     // that it has asked directly
+	effects []effect // of both
 	reg     register // of a cell outside of a call
 	open    openCells
 	epoch   uint64 // changes before and after each entry: how long handles are good
@@ -102,8 +104,7 @@ type Core struct {
 	erased erasedRow              // the last erasure
 
 	outboxes      []shardOutbox // by shard
-	outboxesDirty []state.Shard
-	hour          state.Time // of log time, and as decision ids name it
+	hour          state.Time    // of log time, and as decision ids name it
 	hourName      string
 	outboxRecords int
 	outboxBytes   int64
@@ -143,12 +144,12 @@ func New(cfg Config, store state.Store) (*Core, error) {
 	}
 	c := &Core{
 		cfg: cfg, plan: cfg.Plan, store: store,
-		byName: map[string]*partition{}, counters: map[string]*counter{},
-		stages: map[state.StageID]*topology.Stage{}, lifetimes: map[state.StageID][]*state.Table{},
+		counters: map[string]*counter{},
+		stages:   map[state.StageID]*topology.Stage{}, lifetimes: map[state.StageID][]*state.Table{},
 		answers: map[*operators.OutPort]bool{}, outlets: map[*operators.OutPort]*outlet{},
 		laneDepth: map[lanePair]uint64{}, laneFrom: map[state.Shard]uint64{}, skips: map[uint64]map[uint64]bool{}, epoch: 1, scratch: map[state.StageID]*any{},
 	}
-	c.call.core = c
+	c.call.core, c.callee.core = c, c
 	c.indexPlan()
 	c.openGroupCell()
 	if c.loadLevel(); c.inForce > cfg.Knows {
@@ -161,7 +162,7 @@ func New(cfg Config, store state.Store) (*Core, error) {
 // indexPlan prepares look-ups by stored id.
 func (c *Core) indexPlan() {
 	for _, s := range c.plan.Stages {
-		c.stages[s.ID] = s
+		c.stages[s.ID], c.scratch[s.ID] = s, new(any)
 		c.lifetimes[s.ID] = []*state.Table{tabSeen, tabNumber}
 		for _, t := range s.Decl.Tables {
 			if t.Lifetime > 0 {
@@ -193,6 +194,7 @@ func (c *Core) load() {
 		c.counters[name] = &counter{name: name, row: *v.(*counterRow)}
 		return true
 	})
+	c.setPartitions(nil)
 	c.loadPlaces()
 	c.loadHeard()
 	c.loadErased()

@@ -63,7 +63,7 @@ func (k *call) SetErasing(unfinished bool) {
 		return
 	}
 	cell.Delete(tabErasing, row)
-	k.effect(effect{publish: erasure})
+	k.addEffect(&effect{publish: erasure})
 }
 
 // Erasing reports whether an operator has yet to delete rows for an erasure.

@@ -44,7 +44,7 @@ func (c *Core) anyDue() bool {
 		return true
 	}
 	for _, s := range c.dues.stages {
-		if b := c.dues.byEvent[s.Name]; b != 0 && b <= c.marks.of(c, s) {
+		if b := c.dues.byEvent[s.Name]; b != 0 && c.marks.hasReached(c, s, b) {
 			return true
 		}
 	}

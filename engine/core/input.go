@@ -69,7 +69,7 @@ func (c *Core) Counters(fn func(origin string, applied, duplicates, deadLetters 
 
 // Next is where a partition's source goes on, and whether it was opened.
 func (c *Core) Next(p Partition) (next int64, open bool) {
-	if q := c.byName[p.String()]; q != nil {
+	if q := c.byID[p]; q != nil {
 		return q.row.Next, true
 	}
 	return 0, false
@@ -79,12 +79,22 @@ func (c *Core) partitionCell(p *partition) state.Cell {
 	return c.store.Cell(state.CellID{Shard: p.shard, Stage: idPosition, Key: p.name})
 }
 
+func (c *Core) addPartition(p *partition) {
+	topic := p.row.Partition.Topic
+	c.partitions, c.byTopic[topic], c.byID[p.row.Partition] = append(c.partitions, p), append(c.byTopic[topic], p), p
+}
+
+func (c *Core) setPartitions(all []*partition) {
+	c.partitions, c.byTopic, c.byID = nil, map[string][]*partition{}, map[Partition]*partition{}
+	for _, p := range all {
+		c.addPartition(p)
+	}
+}
+
 func (c *Core) loadPartitions(shard state.Shard) {
 	c.store.Cells(shard, idPosition, func(key string, cell state.Cell) bool {
 		if row, ok := cell.Get(tabPosition, "").(*positionRow); ok {
-			p := &partition{name: key, shard: shard, row: *row}
-			c.partitions = append(c.partitions, p)
-			c.byName[key] = p
+			c.addPartition(&partition{name: key, shard: shard, row: *row})
 		}
 		return true
 	})
@@ -126,7 +136,7 @@ const markPasses = 1000
 
 // applyRange applies what of a range lies at and above the partition's next.
 func (c *Core) applyRange(r *Range) {
-	p := c.partitionOf(&r.Partition)
+	p := c.byID[r.Partition]
 	if p == nil || !c.serves(p.shard) {
 		c.out.Wants = append(c.out.Wants, Want{Partition: r.Partition, Next: -1})
 		return
@@ -157,15 +167,6 @@ func (c *Core) applyRange(r *Range) {
 	if planted.Is("core: position one short") && len(r.Events) > 0 {
 		p.row.Next--
 	}
-}
-
-// partitionOf finds an input partition, or nil. Ranges of one come in runs.
-func (c *Core) partitionOf(name *Partition) *partition {
-	if p := c.lastPartition; p != nil && p.row.Partition == *name {
-		return p
-	}
-	c.lastPartition = c.byName[name.String()]
-	return c.lastPartition
 }
 
 // seeTime moves a partition's event clock on, up to log time.
@@ -255,7 +256,7 @@ func (c *Core) refuse(shard state.Shard, m *Message, e *operators.Event, value s
 func (c *Core) applyInputs(in *Inputs) {
 	for i := range in.Status {
 		s := &in.Status[i]
-		if p := c.byName[s.Partition.String()]; p != nil && c.serves(p.shard) && p.row.Idle != s.Idle {
+		if p := c.byID[s.Partition]; p != nil && c.serves(p.shard) && p.row.Idle != s.Idle {
 			c.marks.keep(c, p.row.Partition.Topic)
 			p.row.Idle, p.dirty = s.Idle, true
 			c.marks.keep(c, p.row.Partition.Topic)

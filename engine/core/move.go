@@ -155,7 +155,6 @@ func (c *Core) freeze(k *Control) (code string) {
 	}
 	c.setMove(s, moveRow{Phase: PhaseFrozen, From: uint64(c.cfg.Group), To: k.Group, Move: c.index, Version: c.places[s].Version + 1})
 	c.places[s].frozen = true
-	c.lastPartition = nil
 	c.holdConflated(s)
 	c.out.Moved = append(c.out.Moved, ShardChange{Shard: s, Change: ShardFrozen})
 	return ""
@@ -235,20 +234,15 @@ func (c *Core) placed(m *Message) {
 // forget drops what the caches hold of a shard that has left.
 func (c *Core) forget(s state.Shard) {
 	c.places[s].frozen = false
-	c.lastPartition = nil
 	c.holdConflated(s) // one that was recovered may not have been frozen
 	for _, p := range c.partitions {
 		if p.shard == s {
 			c.marks.keep(c, p.row.Partition.Topic)
-			delete(c.byName, p.name)
 		}
 	}
-	c.partitions = slices.DeleteFunc(c.partitions, func(p *partition) bool { return p.shard == s })
+	c.setPartitions(slices.DeleteFunc(c.partitions, func(p *partition) bool { return p.shard == s }))
 	c.deadLetters -= c.deadHead(s).Count
-	c.eachPending(s, func(row state.Visitable) {
-		c.outboxRecords--
-		c.outboxBytes -= outboxBytes(row)
-	})
+	c.discountPending(&c.outboxes[s], len(c.outboxes[s].sizes))
 	c.outboxes[s] = shardOutbox{}
 	c.dues.bounds[s] = 0
 }

@@ -16,60 +16,43 @@ func (c *Core) outboxCell(shard state.Shard) state.Cell {
 	return c.open.outbox.at(c, shard, idOutbox, "")
 }
 
-// shardOutbox is the cached head of a shard's outbox; its row is written when
-// the entry ends.
+// shardOutbox is the cached head of a shard's outbox.
 type shardOutbox struct {
 	head  outboxHead
-	dirty bool
+	sizes []int64 // of the records that are not acknowledged
 }
 
 func (c *Core) loadOutbox(shard state.Shard) {
-	c.outboxes[shard] = shardOutbox{head: outboxHead{Next: 1}}
-	if row, ok := c.outboxCell(shard).Get(tabOutHead, "").(*outboxHead); ok {
-		c.outboxes[shard].head = *row
+	cell, o := c.outboxCell(shard), &c.outboxes[shard]
+	*o = shardOutbox{head: outboxHead{Next: 1}}
+	if row, ok := cell.Get(tabOutHead, "").(*outboxHead); ok {
+		o.head = *row
 	}
-	c.eachPending(shard, func(row state.Visitable) {
-		c.outboxRecords++
-		c.outboxBytes += outboxBytes(row)
-	})
-}
-
-// eachPending calls fn with each record of a shard that is not acknowledged.
-func (c *Core) eachPending(shard state.Shard, fn func(row state.Visitable)) {
-	h := &c.outboxes[shard].head
-	for n := h.Acked + 1; n < h.Next; n++ {
-		if row := c.outboxCell(shard).Get(tabOutbox, number8(n)); row != nil {
-			fn(row)
+	for n := o.head.Acked + 1; n < o.head.Next; n++ {
+		if r, ok := cell.Get(tabOutbox, number8(n)).(*operators.Record); ok {
+			c.countPending(o, r)
 		}
 	}
-}
-
-// changeOutbox is a shard's head, to be changed.
-func (c *Core) changeOutbox(shard state.Shard) *outboxHead {
-	o := &c.outboxes[shard]
-	if !o.dirty {
-		o.dirty = true
-		c.outboxesDirty = append(c.outboxesDirty, shard)
-	}
-	return &o.head
-}
-
-// flushOutboxes writes the heads that have changed.
-func (c *Core) flushOutboxes() {
-	for _, shard := range c.outboxesDirty {
-		o := &c.outboxes[shard]
-		o.dirty = false
-		head := o.head
-		c.outboxCell(shard).Set(tabOutHead, "", &head, 0)
-	}
-	c.outboxesDirty = c.outboxesDirty[:0]
 }
 
 // recordOverhead is about what a record takes beside its payload.
 const recordOverhead = 512
 
-func outboxBytes(row state.Visitable) int64 {
-	return recordOverhead + int64(row.(*operators.Record).Bytes)
+func (c *Core) countPending(o *shardOutbox, r *operators.Record) {
+	size := recordOverhead + int64(r.Bytes)
+	o.sizes = append(o.sizes, size)
+	c.outboxRecords++
+	c.outboxBytes += size
+}
+
+// discountPending takes a shard's oldest records out of the group's depth.
+func (c *Core) discountPending(o *shardOutbox, records int) {
+	records = min(records, len(o.sizes))
+	for _, size := range o.sizes[:records] {
+		c.outboxBytes -= size
+	}
+	c.outboxRecords -= records
+	o.sizes = slices.Delete(o.sizes, 0, records)
 }
 
 // record puts an event that leads to Kafka into the shard's outbox.
@@ -100,13 +83,13 @@ func (c *Core) hourOf(t state.Time) string {
 
 // put numbers a record and keeps it until it is acknowledged.
 func (c *Core) put(shard state.Shard, r *operators.Record) {
-	h := c.changeOutbox(shard)
+	cell, h := c.outboxCell(shard), &c.outboxes[shard].head
 	c.group.Position++
 	r.Shard, r.Outbox, r.Position, r.Time = uint64(shard), h.Next, c.group.Position, c.group.LogTime
 	h.Next++
-	c.outboxCell(shard).Set(tabOutbox, number8(r.Outbox), r, 0)
-	c.outboxRecords++
-	c.outboxBytes += outboxBytes(r)
+	cell.Set(tabOutbox, number8(r.Outbox), r, 0)
+	cell.Set(tabOutHead, "", new(*h), 0)
+	c.countPending(&c.outboxes[shard], r)
 	c.out.Records = append(c.out.Records, r)
 }
 
@@ -169,26 +152,22 @@ func (c *Core) applyAck(a *Ack) {
 		cell.Delete(tabOutbox, number8(a.Through+1))
 	}
 	for n := h.Acked + 1; n <= a.Through; n++ {
-		key := number8(n)
-		if row := cell.Get(tabOutbox, key); row != nil {
-			c.outboxRecords--
-			c.outboxBytes -= outboxBytes(row)
-			cell.Delete(tabOutbox, key)
-		}
+		cell.Delete(tabOutbox, number8(n))
 	}
-	c.changeOutbox(shard).Acked = a.Through
+	c.discountPending(&c.outboxes[shard], int(a.Through-h.Acked))
+	h.Acked = a.Through
+	cell.Set(tabOutHead, "", new(*h), 0)
 	c.out.Trimmed = append(c.out.Trimmed, *a)
 }
 
 // conflate keeps the latest event per record key until the group flushes.
 func (c *Core) conflate(sink *topology.SinkLink, e *effect) {
-	k := &c.call
-	cell := c.conflateCell(k.shard)
+	cell := c.conflateCell(e.shard)
 	if cell.Count(tabConflate) == 0 {
-		c.conflated = append(c.conflated, k.shard)
+		c.conflated = append(c.conflated, e.shard)
 	}
-	cell.Set(tabConflate, conflateKey(e.out, e.key), &conflateRow{Stage: uint64(k.stage.ID), Key: k.key,
-		Record: operators.Record{Topic: sink.Topic, Type: e.out.Name, Port: uint64(e.out.ID), Key: e.key, Cause: k.m.Cause,
+	cell.Set(tabConflate, conflateKey(e.out, e.key), &conflateRow{Stage: uint64(e.stage.ID), Key: e.owner,
+		Record: operators.Record{Topic: sink.Topic, Type: e.out.Name, Port: uint64(e.out.ID), Key: e.key, Cause: c.call.m.Cause,
 			Bytes: e.bytes, Payload: state.Nested{Value: e.payload}}}, 0)
 	if c.group.Conflate == 0 {
 		c.group.Conflate = c.group.LogTime + topology.ConflateEvery
@@ -220,7 +199,7 @@ func (c *Core) flushConflated() {
 		n, more := c.flushShard(c.conflated[0], left)
 		left -= n
 		if !more {
-			c.conflated = slices.Delete(c.conflated, 0, 1)
+			c.conflated = c.conflated[1:]
 		}
 	}
 	c.group.Conflate = 0

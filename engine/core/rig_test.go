@@ -80,6 +80,16 @@ func (o *tally) told(c operators.Context, e *told) error {
 		return operators.ErrDuplicate
 	case "ask":
 		o.Ask.Emit(c, "bank/"+e.Key, &told{Key: c.Key(), N: e.N, Do: c.Request()})
+	case "call", "call-and-fail", "call-behind":
+		if e.Do == "call-behind" {
+			o.Ask.Emit(c, "bank/"+e.Key, &told{Key: c.Key(), N: 100})
+		}
+		if answer := operators.Ask[told](c, o.Ask, "bank/"+e.Key, &told{Key: c.Key(), N: e.N}); answer != nil {
+			o.Counted.Emit(c, c.Key(), &told{Do: fmt.Sprint("returned ", answer.N)})
+		}
+		if e.Do == "call-and-fail" {
+			panic("told to")
+		}
 	case "ask-refused":
 		o.Ask.Emit(c, "bank/"+e.Key, &told{Key: c.Key(), N: -1, Do: c.Request()})
 	case "ask-too-much":
@@ -149,6 +159,8 @@ func (o *bank) Declare(d *operators.Declaration) {
 
 func (o *bank) asked(c operators.Context, e *told) error {
 	if e.N < 0 {
+		o.balance.Set(c, "", *e) // both must be undone
+		o.Grant.Emit(c, e.Key, &told{N: 999})
 		return operators.Rejectf("negative", "no")
 	}
 	for range e.Deep { // a million calls, before they are too deep

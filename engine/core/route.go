@@ -22,7 +22,8 @@ type queued struct {
 type outlet struct {
 	sink    *topology.SinkLink
 	targets []inlet
-	cause   bool // what goes out is one cause more: no request, no answer
+	answer  *operators.OutPort // nil unless requests may be direct calls
+	cause   bool               // what goes out is one cause more: no request, no answer
 }
 
 // inlet is an input port and its stage.
@@ -33,7 +34,7 @@ type inlet struct {
 
 // outletOf looks an output port up.
 func (c *Core) outletOf(out *operators.OutPort) *outlet {
-	o := &outlet{sink: c.plan.SinkOf(out), cause: !c.answers[out]}
+	o := &outlet{sink: c.plan.SinkOf(out), answer: c.findAnswerPort(out), cause: !c.answers[out]}
 	for _, in := range c.plan.Targets(out) {
 		o.targets = append(o.targets, inlet{in, c.plan.Stage(in.Stage)})
 		o.cause = o.cause && in.Refuse == nil

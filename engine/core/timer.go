@@ -63,9 +63,10 @@ type wake struct {
 	was  state.Time
 }
 
-// wakeLater remembers to bring a cell's place in the index up to date.
+// wakeLater remembers to bring a cell's place in the index up to date. To remember a cell
+// twice does no harm, so only the last few are compared.
 func (c *Core) wakeLater(cell state.Cell, at timerAt, was state.Time) {
-	for i := len(c.wakes) - 1; i >= 0; i-- {
+	for i := len(c.wakes) - 1; i >= max(0, len(c.wakes)-8); i-- {
 		if c.wakes[i].timerAt == at {
 			return
 		}

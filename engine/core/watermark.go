@@ -103,6 +103,15 @@ func (w *watermarks) of(c *Core, s *topology.Stage) state.Time {
 	return mark
 }
 
+// hasReached is whether [watermarks.of] is at or after t. It is asked before every event,
+// and mostly ends at the first topic.
+func (w *watermarks) hasReached(c *Core, s *topology.Stage, t state.Time) bool {
+	if c.cfg.Clock == ClockReplay || len(s.Topics) == 0 {
+		return t <= c.group.LogTime
+	}
+	return !slices.ContainsFunc(s.Topics, func(topic string) bool { return w.at(c, topic, s.Depth) < t })
+}
+
 // at is a topic's watermark at a depth.
 func (w *watermarks) at(c *Core, topic string, depth int) state.Time {
 	mark := w.live(c, topic)
@@ -136,8 +145,8 @@ func (w *watermarks) hear(c *Core, topic string) {
 // does.
 func (w *watermarks) live(c *Core, topic string) state.Time {
 	mark, reading := state.Time(0), false
-	for _, p := range c.partitions {
-		if p.row.Partition.Topic != topic || p.row.Idle {
+	for _, p := range c.byTopic[topic] {
+		if p.row.Idle {
 			continue
 		}
 		if !reading || p.row.High < mark {
