@@ -119,10 +119,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Shipped = operators.On(d, "order.shipped", o.shipped)
 	o.Rejected = operators.On(d, "order.rejected", o.rejected)
 	o.Returned = operators.On(d, "return.received", o.returned)
-	o.StockAnswered = operators.On(d, "availability.answered", o.stockAnswered)
-	o.StockHeld = operators.On(d, "hold.answered", o.stockHeld)
-	o.CapacityAnswered = operators.On(d, "capacity.answered", o.capacityAnswered)
-	o.CapacityHeld = operators.On(d, "capacity.hold.answered", o.capacityHeld)
+	o.StockAnswered = operators.On(d, "availability.answered", onAnswer[event.AvailabilityAnswered](o, kindStock))
+	o.StockHeld = operators.On(d, "hold.answered", onAnswer[event.HoldAnswered](o, kindStock))
+	o.CapacityAnswered = operators.On(d, "capacity.answered", onAnswer[event.AvailabilityAnswered](o, kindCapacity))
+	o.CapacityHeld = operators.On(d, "capacity.hold.answered", onAnswer[event.HoldAnswered](o, kindCapacity))
 	o.Shortfall = operators.On(d, "shortfall.found", o.shortfall)
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.backorderReady)
 	o.Resumed = operators.On(d, "event.resumed", o.resumed)
@@ -203,7 +203,7 @@ const (
 
 // place takes an order in and starts its first attempt.
 func (o *Allocation) place(c operators.Context, e *event.OrderPlaced) error {
-	if _, known := o.heads.Get(c, rowHead); known {
+	if o.heads.Stored(c, rowHead) != nil {
 		return operators.ErrDuplicate
 	}
 	if err := checkOrder(e); err != nil {
@@ -214,8 +214,14 @@ func (o *Allocation) place(c operators.Context, e *event.OrderPlaced) error {
 		Currency: e.Currency, Destination: e.Destination, PromisedBy: e.PromisedBy,
 		Known: len(identity.Buyer(e.Customer, e.PaymentToken)) > 0, Backorder: e.Backorder, Placed: c.EventTime(), Lines: int64(len(e.Lines)), Request: c.Request(),
 	}
+	cause := c.Cause()
+	buyer := Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: cause.Source, ID: cause.ID}
 	if n := len(e.Lines); n <= maxSmallLines {
+		head.first = &operators.Scratch[scratch](c).first
+		*head.first = firstCall{answers: head.first.answers[:0], buyer: buyer}
 		head.Small, head.own = &Small{Lines: make([]Line, 0, n), Demands: make([]Demand, 0, n), Resources: make([]Resource, 0, n)}, ownAll
+	} else {
+		o.storeBuyer(c, &head, buyer)
 	}
 	sum := o.total(&head, outcomeOrdered)
 	for i := range e.Lines {
@@ -227,12 +233,14 @@ func (o *Allocation) place(c operators.Context, e *event.OrderPlaced) error {
 		sum.add(l.Quantity, l.UnitPrice)
 	}
 	sum.emit(c)
-	o.remember(c, e)
 	o.begin(c, &head)
-	o.save(c, &head)
 	if e.Location != "" {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
 	}
+	if head.first != nil {
+		o.finishFirstCall(c, &head)
+	}
+	o.save(c, &head)
 	return nil
 }
 

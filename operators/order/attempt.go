@@ -19,6 +19,7 @@ type scratch struct {
 	rules    [2]*policy.Rules // of the policy in force and of its shadow
 	compiler policy.Compiler
 	decision decision
+	first    firstCall
 	listed   [][]byte // names in a plan's facts
 	packed   []byte
 

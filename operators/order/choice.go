@@ -62,7 +62,7 @@ func (p *plan) better(q *plan) bool {
 	return slices.Compare(p.places, q.places) < 0
 }
 
-// choice is the result of [choose].
+// choice is the result of [search.run].
 type choice struct {
 	best       plan
 	plans      []plan // the best of those compared, best first, at most [maxKeptPlans]

@@ -29,7 +29,7 @@ const (
 func (a *attempt) explain(result *choice) []byte {
 	sc := operators.Scratch[scratch](a.c)
 	listed := a.list(result)
-	f := facts{sc.packed[:0]}
+	f := newFacts(sc.packed, a.c.Level())
 	f.number(int64(len(listed)))
 	for _, k := range listed {
 		f.text(a.places[k].location)
@@ -38,8 +38,9 @@ func (a *attempt) explain(result *choice) []byte {
 		int64(a.policy.Allocation.SplitPerParcel)} {
 		f.number(n)
 	}
+	var last terms
 	for _, k := range listed {
-		a.explainPlace(&f, k, slices.Contains(result.best.places, k))
+		a.explainPlace(&f, &last, k, slices.Contains(result.best.places, k))
 	}
 	f.number(int64(len(result.plans)))
 	for i := range result.plans {
@@ -65,7 +66,7 @@ func (a *attempt) explain(result *choice) []byte {
 
 // compared is how many plans were worked out, by the plan's facts.
 func compared(plan []byte) int64 {
-	k := known{b: plan}
+	k := readFacts(plan)
 	for range k.count() {
 		k.name()
 	}
@@ -80,17 +81,9 @@ func (a *attempt) refer(f *facts, listed int, location string) {
 	}
 }
 
-func (a *attempt) explainPlace(f *facts, k int, chosen bool) {
+func (a *attempt) explainPlace(f *facts, last *terms, k int, chosen bool) {
 	p, q := &a.places[k], &a.solve.places[k]
-	f.number(p.metres)
-	f.number(int64(p.shipping))
-	f.number(int64(p.distance))
-	f.number(int64(p.price))
-	f.number(int64(p.unit))
-	f.number(int64(p.risk))
-	f.number(q.fills)
-	f.number(p.free)
-	f.number(flag(chosen))
+	f.appendTerms(last, p.metres, int64(p.shipping), int64(p.distance), int64(p.price), int64(p.unit), int64(p.risk), q.fills, p.free, flag(chosen))
 	f.text(p.why)
 }
 
@@ -166,7 +159,7 @@ func (a *attempt) cost() event.Cost {
 func (d *decision) explainLines() (first []byte) {
 	sc := operators.Scratch[scratch](d.c)
 	sc.listed = listedNames(sc.listed[:0], d.plan)
-	f, chunk := facts{sc.packed[:0]}, int64(0)
+	f, chunk := newFacts(sc.packed, d.c.Level()), int64(0)
 	for i := range d.lines {
 		l := &d.lines[i]
 		d.explainLine(&f, d.sku(l.SKU), l, sc.listed)
@@ -179,7 +172,7 @@ func (d *decision) explainLines() (first []byte) {
 			d.o.explanations.Set(d.c, explanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(f.b)})
 		}
 		chunk++
-		f.b = f.b[:0]
+		f = newFacts(f.b, d.c.Level())
 	}
 	sc.packed = f.b
 	return first
@@ -187,7 +180,7 @@ func (d *decision) explainLines() (first []byte) {
 
 // listedNames are the names of the places that a plan's facts list.
 func listedNames(names [][]byte, plan []byte) [][]byte {
-	k := known{b: plan}
+	k := readFacts(plan)
 	for range k.count() {
 		names = append(names, k.name())
 	}
@@ -218,7 +211,7 @@ func (a *attempt) explainLine(f *facts, s *skuDemand, d *event.DecidedLine, list
 	fit := a.offersThatFit(s, d, size)
 	f.number(int64(fit))
 	f.number(int64(len(s.offers) - fit))
-	next, pool := 0, ""
+	next, pool, last := 0, "", terms{}
 	for pass := 0; pass < 2 && fit > 0; pass++ { // what was taken first
 		for i := 0; i < len(s.offers) && fit > 0; i++ {
 			o := &s.offers[i]
@@ -227,7 +220,7 @@ func (a *attempt) explainLine(f *facts, s *skuDemand, d *event.DecidedLine, list
 				continue
 			}
 			fit--
-			next = a.explainOffer(f, o, taken, listed, next, pool)
+			next = a.explainOffer(f, &last, o, taken, listed, next, pool)
 			pool = o.at.Pool
 		}
 	}
@@ -255,7 +248,7 @@ func (a *attempt) offersThatFit(s *skuDemand, d *event.DecidedLine, size int) in
 // explainOffer writes one offer's facts. Places mostly come in the order in which
 // they are listed; next is where to look for this one, and the result where to
 // look for the one after it.
-func (a *attempt) explainOffer(f *facts, o *offer, taken int64, listed [][]byte, next int, pool string) int {
+func (a *attempt) explainOffer(f *facts, last *terms, o *offer, taken int64, listed [][]byte, next int, pool string) int {
 	at, place := o.at, -1
 	for range listed {
 		if next++; next > len(listed) {
@@ -272,9 +265,7 @@ func (a *attempt) explainOffer(f *facts, o *offer, taken int64, listed [][]byte,
 	} else {
 		f.text(at.Pool)
 	}
-	for _, n := range [...]int64{at.OnHand, at.Reserved, at.Withheld, at.SafetyStock, at.ATP, int64(state.One - at.Confidence), taken} {
-		f.number(n)
-	}
+	f.appendTerms(last, at.OnHand, at.Reserved, at.Withheld, at.SafetyStock, at.ATP, int64(state.One-at.Confidence), taken)
 	f.text(o.why)
 	return next
 }

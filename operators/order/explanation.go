@@ -114,7 +114,7 @@ type Question struct {
 	Explained bool `v:"explained"` // with the decision rows
 }
 
-// State answers an [Question].
+// State answers a [Question].
 type State struct {
 	Order      string       `v:"order"`
 	State      string       `v:"state"`
@@ -152,7 +152,7 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 	if len(d.Plan) == 0 {
 		return row
 	}
-	k := known{b: d.Plan}
+	k := readFacts(d.Plan)
 	row.Places = make([]PlaceTerms, k.count())
 	for i := range row.Places {
 		row.Places[i].Location = k.text()
@@ -161,10 +161,11 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 	wanted := k.number()
 	best := plan{filled: k.number(), cost: state.Decimal(k.number())}
 	split := state.Decimal(k.number())
+	var last terms
 	for i := range row.Places {
 		t := &row.Places[i]
 		t.Split = split
-		k.place(t)
+		k.place(t, &last)
 	}
 	row.Plans = make([]PlanCost, k.count())
 	for i := range row.Plans {
@@ -196,13 +197,11 @@ func (k *known) reference(places []PlaceTerms) string {
 }
 
 // place reads a place's cost terms.
-func (k *known) place(t *PlaceTerms) {
-	t.Metres = k.number()
-	t.Shipping, t.Distance = state.Decimal(k.number()), state.Decimal(k.number())
-	t.Capacity, t.Handling = state.Decimal(k.number()), state.Decimal(k.number())
-	t.Acceptance = state.Decimal(k.number())
-	t.Fills, t.Free = k.number(), k.number()
-	t.Chosen = k.number() == 1
+func (k *known) place(t *PlaceTerms, n *terms) {
+	k.readTerms(n[:])
+	t.Metres, t.Shipping, t.Distance = n[0], state.Decimal(n[1]), state.Decimal(n[2])
+	t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[3]), state.Decimal(n[4]), state.Decimal(n[5])
+	t.Fills, t.Free, t.Chosen = n[6], n[7], n[8] == 1
 	t.Why = k.text()
 }
 
@@ -228,16 +227,16 @@ func (t *PlaceTerms) judge(best *plan) {
 
 // renderLines says in full why lines are served as they are.
 func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []LineExplanation {
-	k := known{b: stored}
+	k := readFacts(stored)
 	for len(k.b) > 0 {
 		l := LineExplanation{Line: k.number(), SKU: k.text(), Quantity: k.number(), Outcome: k.text(), Reason: k.text()}
 		for range k.count() {
 			l.Parts = append(l.Parts, event.Part{Location: k.text(), Pool: k.text(), Quantity: k.number()})
 		}
-		offers, pool := k.count(), ""
+		offers, pool, last := k.count(), "", terms{}
 		l.Omitted = k.number()
 		for range offers {
-			o := k.offer(row, pool)
+			o := k.offer(row, pool, &last)
 			pool = o.Pool
 			l.Candidates = append(l.Candidates, o)
 		}
@@ -248,14 +247,14 @@ func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []Lin
 	return lines
 }
 
-func (k *known) offer(row *DecisionRow, pool string) LineOffered {
+func (k *known) offer(row *DecisionRow, pool string, n *terms) LineOffered {
 	o := LineOffered{Location: k.reference(row.Places), Pool: k.text()}
 	if o.Pool == "" {
 		o.Pool = pool
 	}
-	o.OnHand, o.Reserved, o.Withheld, o.Safety, o.ATP = k.number(), k.number(), k.number(), k.number(), k.number()
-	o.Confidence = state.One - state.Decimal(k.number())
-	o.Taken = k.number()
+	k.readTerms(n[:7])
+	o.OnHand, o.Reserved, o.Withheld, o.Safety, o.ATP = n[0], n[1], n[2], n[3], n[4]
+	o.Confidence, o.Taken = state.One-state.Decimal(n[5]), n[6]
 	switch o.Why = k.text(); {
 	case o.Why != "":
 	case o.ATP == o.Taken && o.Taken == 0:

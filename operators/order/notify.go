@@ -81,11 +81,22 @@ type Buyer struct {
 
 const rowBuyer = "buyer"
 
-// remember keeps who has ordered, if anything is known of him.
-func (o *Allocation) remember(c operators.Context, e *event.OrderPlaced) {
-	if len(identity.Buyer(e.Customer, e.PaymentToken)) > 0 {
-		o.buyers.Set(c, rowBuyer, Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: c.Cause().Source, ID: c.Cause().ID})
+// storeBuyer keeps who has ordered, if anything is known of him.
+func (o *Allocation) storeBuyer(c operators.Context, head *Head, b Buyer) {
+	if head.Known {
+		o.buyers.Set(c, rowBuyer, b)
 	}
+}
+
+// takeBuyer returns who has ordered, and forgets him.
+func (o *Allocation) takeBuyer(c operators.Context, head *Head) (b Buyer, known bool) {
+	if head.first != nil {
+		return head.first.buyer, head.Known
+	}
+	if b, known = o.buyers.Get(c, rowBuyer); known {
+		o.buyers.Delete(c, rowBuyer)
+	}
+	return b, known
 }
 
 // tellBuyer says of a decision what the customer has bought, and what he wanted and does
@@ -95,11 +106,10 @@ func (d *decision) tellBuyer() {
 		d.tellLost()
 		return
 	}
-	b, known := d.o.buyers.Get(d.c, rowBuyer)
+	b, known := d.o.takeBuyer(d.c, d.head)
 	if !known {
 		return
 	}
-	d.o.buyers.Delete(d.c, rowBuyer)
 	h := d.head
 	told := &event.OrderTold{Order: d.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
 		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination}

@@ -41,7 +41,8 @@ type Head struct {
 	Releases    int64              `v:"releases"` // of parts of claims, so far
 	Policy      int64              `v:"policy"`   // version that the attempt is made under, from when it knows its supply
 
-	own ownership // what of Small this copy may write to
+	own   ownership  // what of Small this copy may write to
+	first *firstCall // nil in rows, and in all other calls
 }
 
 // Line is one line of an order. Its units are always somewhere:

@@ -31,44 +31,17 @@ func (o *Allocation) begin(c operators.Context, head *Head) {
 			ask.Quantity += sc.demands[i].Quantity
 		}
 		o.setResource(c, head, &Resource{Key: kindStock + ask.Resource, State: resourceAsked})
-		o.AskStock.Emit(c, ask.Resource, ask)
+		sendRequest[event.AvailabilityAnswered](c, head, o.AskStock, kindStock, ask.Resource, ask)
 		head.Pending++
 	}
+	if head.first == nil {
+		o.setOrderTimer(c)
+	}
+}
+
+func (o *Allocation) setOrderTimer(c operators.Context) {
 	timeout := policy.Allocation(c, o.Policies).Allocation.OrderTimeout
 	o.orderTimer.Set(c, timerOrder, c.LogTime()+timeout)
-}
-
-// stockAnswered files what an SKU could promise; the last answer moves on.
-func (o *Allocation) stockAnswered(c operators.Context, e *event.AvailabilityAnswered) error {
-	return o.answered(c, e, Asking, kindStock+e.Resource, o.measure)
-}
-
-// capacityAnswered files what a place's day has left.
-func (o *Allocation) capacityAnswered(c operators.Context, e *event.AvailabilityAnswered) error {
-	return o.answered(c, e, Measuring, kindCapacity+e.Resource, o.nextRound)
-}
-
-// answered files an answer. One that nobody waits for (any more) is ignored.
-func (o *Allocation) answered(c operators.Context, e *event.AvailabilityAnswered, in, row string, then func(operators.Context, *Head)) error {
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.State != in || head.Attempt != e.Attempt {
-		return nil
-	}
-	res, asked := o.resource(c, &head, row)
-	if !asked || res.State != resourceAsked {
-		return nil
-	}
-	res.State, res.Places, res.Inbound = resourceKnown, e.Places, e.Inbound
-	if e.Fault != "" {
-		res.State, res.Fault = resourceUnusable, e.Fault
-	}
-	o.setResource(c, &head, &res)
-	head.Pending--
-	if head.Pending == 0 {
-		then(c, &head)
-	}
-	o.save(c, &head)
-	return nil
 }
 
 // measure asks for the capacity of places that are limited and could serve.
@@ -124,7 +97,7 @@ func (o *Allocation) askCapacities(c operators.Context, head *Head, keys []strin
 	head.State, head.Pending = Measuring, int64(len(keys))
 	for _, key := range keys {
 		o.setResource(c, head, &Resource{Key: kindCapacity + key, State: resourceAsked})
-		o.AskCapacity.Emit(c, key, &event.AvailabilityAsked{Order: c.Key(), Attempt: head.Attempt, Resource: key})
+		sendRequest[event.AvailabilityAnswered](c, head, o.AskCapacity, kindCapacity, key, &event.AvailabilityAsked{Order: c.Key(), Attempt: head.Attempt, Resource: key})
 	}
 }
 
@@ -174,6 +147,9 @@ func (o *Allocation) choose(c operators.Context, head *Head, a *attempt) {
 		o.claimNext(c, head, "")
 		return
 	}
+	if head.first != nil {
+		head.first.claiming = a
+	}
 	for _, row := range a.claimedRows() {
 		o.claim(c, head, row, a)
 		head.Pending++
@@ -198,7 +174,7 @@ func (o *Allocation) claim(c operators.Context, head *Head, row string, a *attem
 	ask := &event.HoldAsked{Order: c.Key(), Attempt: head.Attempt, Round: head.Round, Final: r.Final, Resource: row[len(kindStock):]}
 	if row[:len(kindStock)] == kindStock {
 		ask.Parts = o.parts(c, head, ask.Resource)
-		o.HoldStock.Emit(c, ask.Resource, ask)
+		sendRequest[event.HoldAnswered](c, head, o.HoldStock, kindStock, ask.Resource, ask)
 		return
 	}
 	location := ""
@@ -208,7 +184,7 @@ func (o *Allocation) claim(c operators.Context, head *Head, row string, a *attem
 		location = r.Places[0].Location
 	}
 	ask.Parts = []event.HoldPart{{Location: location, Quantity: 1}}
-	o.HoldCapacity.Emit(c, ask.Resource, ask)
+	sendRequest[event.HoldAnswered](c, head, o.HoldCapacity, kindCapacity, ask.Resource, ask)
 }
 
 // parts are this round's parts of an SKU, all its lines together.
@@ -227,39 +203,6 @@ func (o *Allocation) parts(c operators.Context, head *Head, sku string) []event.
 		}
 	}
 	return parts
-}
-
-// stockHeld files an SKU's answer to a claim.
-func (o *Allocation) stockHeld(c operators.Context, e *event.HoldAnswered) error {
-	return o.held(c, e, kindStock+e.Resource)
-}
-
-// capacityHeld files a capacity's answer to a claim.
-func (o *Allocation) capacityHeld(c operators.Context, e *event.HoldAnswered) error {
-	return o.held(c, e, kindCapacity+e.Resource)
-}
-
-// held files the answer to a claim.
-func (o *Allocation) held(c operators.Context, e *event.HoldAnswered, row string) error {
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.State != Holding || head.Attempt != e.Attempt || head.Round != e.Round {
-		o.unexpected(c, &head, e, row)
-		return nil
-	}
-	res, asked := o.resource(c, &head, row)
-	if !asked || res.State != resourceClaimed || res.Round != e.Round {
-		return nil
-	}
-	res.State = resourceGranted
-	if !e.Granted {
-		res.State = resourceRefused
-		res.Places = e.Places
-		head.Refused++
-	}
-	o.setResource(c, &head, &res)
-	o.advance(c, &head, row)
-	o.save(c, &head)
-	return nil
 }
 
 // advance goes on after an answer. Round 1 waits for all; later rounds go on
@@ -284,7 +227,7 @@ func (o *Allocation) endRound(c operators.Context, head *Head) {
 		o.nextRound(c, head)
 		return
 	}
-	o.decide(c, head, o.load(c, head, 0, false))
+	o.decide(c, head, o.loadClaimed(c, head))
 }
 
 // step ends a round after the first. It is a timer, due at once, because such a

@@ -11,7 +11,7 @@ import (
 )
 
 // What is known of an order is read and written here, wherever it stands: in the
-// head of a small order or in rows of its own; see storage.go.
+// head of a small order or in rows of its own.
 
 // line reads a line of an order.
 func (o *Allocation) line(r operators.Reader, h *Head, number int64) (Line, bool) {

@@ -90,7 +90,9 @@ func sine(angle uint64) uint64 {
 	squared := mulShift(angle, angle, 61)
 	term, sum := angle, angle
 	for n, r := range sineTerms {
-		term = mulShift(mulShift(term, squared, 61), r, 64)
+		if term = mulShift(mulShift(term, squared, 61), r, 64); term == 0 {
+			break
+		}
 		if n%2 == 0 {
 			sum -= term
 		} else {

@@ -1,0 +1,120 @@
+package order
+
+import "encoding/binary"
+
+// facts are what an explanation is made from: numbers and names one after the
+// other, written with a decision and read only when somebody asks for it. They
+// are much smaller than the explanation and cost little to keep. What they hold,
+// in which order, is said where they are written, in explain.go.
+// They are read in explanation.go.
+type facts struct {
+	b      []byte
+	sparse bool // see [facts.appendTerms]
+}
+
+// sparseMark begins facts from feature level 2 on. Earlier ones begin with no negative number.
+const sparseMark = -1
+
+func newFacts(buffer []byte, level uint8) facts {
+	f := facts{b: buffer[:0], sparse: level >= 2}
+	if f.sparse {
+		f.number(sparseMark)
+	}
+	return f
+}
+
+// terms are the numbers of one item of a list, such as the costs of a place.
+type terms [9]int64
+
+// appendTerms writes the next item of a list. Most of its terms are those of the last one, so
+// sparse facts have only the differences, behind a bit for each term that has one.
+func (f *facts) appendTerms(last *terms, now ...int64) {
+	if !f.sparse {
+		for _, n := range now {
+			f.number(n)
+		}
+		return
+	}
+	var changed int64
+	for i, n := range now {
+		if n != last[i] {
+			changed |= 1 << i
+		}
+	}
+	f.number(changed)
+	for i, n := range now {
+		if n != last[i] {
+			f.number(n - last[i])
+			last[i] = n
+		}
+	}
+}
+
+func (f *facts) number(n int64) { f.b = binary.AppendVarint(f.b, n) }
+
+func (f *facts) text(s string) {
+	f.b = append(binary.AppendUvarint(f.b, uint64(len(s))), s...)
+}
+
+// known are facts being read. What is not there reads as zero and broken is set.
+type known struct {
+	b      []byte
+	sparse bool
+	broken bool
+}
+
+func readFacts(stored []byte) known {
+	if n, size := binary.Varint(stored); n == sparseMark {
+		return known{b: stored[size:], sparse: true}
+	}
+	return known{b: stored}
+}
+
+// readTerms turns the terms of a list's last item into those of the next.
+func (k *known) readTerms(t []int64) {
+	changed := int64(-1)
+	if k.sparse {
+		changed = k.number()
+	} else {
+		clear(t)
+	}
+	for i := range t {
+		if changed>>i&1 == 1 {
+			t[i] += k.number()
+		}
+	}
+}
+
+func (k *known) number() int64 {
+	n, size := binary.Varint(k.b)
+	if size <= 0 {
+		k.broken, k.b = true, nil
+		return 0
+	}
+	k.b = k.b[size:]
+	return n
+}
+
+// name is a text, as a part of the facts.
+func (k *known) name() []byte {
+	n, size := binary.Uvarint(k.b)
+	if size <= 0 || n > uint64(len(k.b)-size) {
+		k.broken, k.b = true, nil
+		return nil
+	}
+	name := k.b[size : size+int(n)]
+	k.b = k.b[size+int(n):]
+	return name
+}
+
+func (k *known) text() string { return string(k.name()) }
+
+// count is the length of a list whose items take a byte or more each.
+func (k *known) count() int {
+	n := k.number()
+	if n < 0 || n > int64(len(k.b)) {
+		k.broken, k.b = true, nil
+		return 0
+	}
+	return int(n)
+}
