@@ -123,11 +123,12 @@ func (b *Book) Ask(c operators.Context, r Resource, e *event.HoldAsked) error {
 		return err
 	}
 	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts}
-	if old, known := b.closed.Get(c, closedKey(claim.Order, claim.Attempt, claim.Round)); known {
+	if old := b.closed.Stored(c, closedKey(claim.Order, claim.Attempt, claim.Round)); old != nil {
 		r.Answer(claim, false, old.Reason)
 		return nil
 	}
-	if old, open := b.claims.Get(c, claimKey(e.Order, e.Attempt)); open {
+	if open := b.claims.Stored(c, claimKey(e.Order, e.Attempt)); open != nil {
+		old := *open
 		switch {
 		case old.Round == e.Round && old.State == Queued:
 			return nil // the answer follows when its turn comes

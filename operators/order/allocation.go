@@ -217,9 +217,9 @@ func (o *Allocation) place(c operators.Context, e *event.OrderPlaced) error {
 	cause := c.Cause()
 	buyer := Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: cause.Source, ID: cause.ID}
 	if n := len(e.Lines); n <= maxSmallLines {
-		head.first = &operators.Scratch[scratch](c).first
-		*head.first = firstCall{answers: head.first.answers[:0], buyer: buyer}
-		head.Small, head.own = &Small{Lines: make([]Line, 0, n), Demands: make([]Demand, 0, n), Resources: make([]Resource, 0, n)}, ownAll
+		first := &operators.Scratch[scratch](c).first
+		head.first, first.answers, first.buyer = first, first.answers[:0], buyer
+		head.Small, head.own = &Small{Lines: make([]Line, 0, n), Demands: first.demands[:0], Resources: first.resources[:0]}, ownAll
 	} else {
 		o.storeBuyer(c, &head, buyer)
 	}

@@ -14,6 +14,9 @@ type firstCall struct {
 	answers  []answer // in the order in which they would have come as messages
 	buyer    Buyer
 	claiming *attempt // that has made the claims of round 1
+
+	demands   [maxSmallLines]Demand // room for the lists of [Small]
+	resources [maxSmallLines]Resource
 }
 
 // answer is an [event.AvailabilityAnswered] or an [event.HoldAnswered] of a kind of resource.
@@ -41,6 +44,9 @@ func (o *Allocation) finishFirstCall(c operators.Context, head *Head) {
 	if head.first = nil; head.State != Decided {
 		o.setOrderTimer(c)
 		o.storeBuyer(c, head, first.buyer)
+		if s := head.Small; s != nil {
+			s.Demands, s.Resources = slices.Clone(s.Demands), slices.Clone(s.Resources)
+		}
 	}
 }
 

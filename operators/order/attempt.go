@@ -31,19 +31,18 @@ type scratch struct {
 // attempt is the running attempt with everything that is known, gathered from
 // its rows for one call.
 type attempt struct {
-	o        *Allocation
-	c        operators.Context
-	head     *Head
-	policy   *event.Policy
-	rules    *policy.Rules // nil: the policy has none
-	work     uint64        // spent on rules
-	skus     []skuDemand   // in order of SKU
-	places   []placeInfo   // in order of location
-	measured bool          // places have metres from the last load
-	late     bool          // the order's timer forces the decision
-	hope     bool          // count on what other orders hold but have not decided about
+	o      *Allocation
+	c      operators.Context
+	head   *Head
+	policy *event.Policy
+	rules  *policy.Rules // nil: the policy has none
+	work   uint64        // spent on rules
+	skus   []skuDemand   // in order of SKU
+	places []placeInfo   // in order of location
+	late   bool          // the order's timer forces the decision
+	hope   bool          // count on what other orders hold but have not decided about
 
-	to event.Destination // where the metres of places lead, if there is a destination
+	to reference.Point // of the destination, if there is one
 
 	search search
 	solve  problem
@@ -90,6 +89,7 @@ func hoped(at *event.Available) int64 {
 type placeInfo struct {
 	location string
 	owner    string
+	point    reference.Point // of row
 	metres   int64
 	shipping state.Decimal
 	distance state.Decimal
@@ -188,28 +188,21 @@ func (a *attempt) trim() {
 	slices.SortFunc(a.covers, func(x, y cover) int { return strings.Compare(x.location, y.location) })
 }
 
-// describePlaces describes the places that are covered. Distances cost most:
-// an order's calls mostly come one after the other, and look at the same places.
+// describePlaces describes the places that are covered. Distances cost most, and orders
+// mostly look at the same places as the one before.
 func (a *attempt) describePlaces() {
-	var before []placeInfo
-	if to := a.head.Destination; to != nil {
-		if a.measured && *to == a.to {
-			before = a.places
-		}
-		a.to = *to
+	if d := a.head.Destination; d != nil {
+		a.to = reference.Around(d.Lat, d.Lon)
 	}
-	a.measured = a.head.Destination != nil
-	a.places = a.places[:0]
+	a.places = slices.Grow(a.places[:0], len(a.covers))[:len(a.covers)]
 	a.findBelow()
-	for i := range a.covers {
-		p := placeInfo{location: a.covers[i].location, metres: -1}
-		if p.row = a.o.Locations.Get(a.c, p.location); p.row == nil {
-			p.metres = 0
-		} else if i < len(before) && before[i].row == p.row {
-			p.metres = before[i].metres
+	for i := range a.places {
+		p, row := &a.places[i], a.o.Locations.Get(a.c, a.covers[i].location)
+		if row != nil && row != p.row {
+			p.point = reference.Around(row.Lat, row.Lon)
 		}
-		a.places = append(a.places, p)
-		a.describe(&a.places[i])
+		*p = placeInfo{location: a.covers[i].location, row: row, point: p.point}
+		a.describe(p)
 	}
 }
 

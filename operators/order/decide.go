@@ -72,10 +72,10 @@ func (d *decision) settleClaims() {
 			if s.resource.State == resourceClaimed && s.resource.Round == d.head.Round {
 				d.o.release(d.c, d.head, kindStock+s.sku, reasonReplan, nil)
 			}
-			s.dropParts(func(*event.Part) bool { return true })
+			s.dropParts(func(event.Part) bool { return true })
 			continue
 		}
-		lost := s.dropParts(func(p *event.Part) bool {
+		lost := s.dropParts(func(p event.Part) bool {
 			k, _ := d.place(p.Location)
 			return !d.capacityGranted(k)
 		})
@@ -134,7 +134,7 @@ func (d *decision) releaseStock() {
 	for i := range d.skus {
 		if s := &d.skus[i]; s.hasParts() {
 			d.o.release(d.c, d.head, kindStock+s.sku, reasonReplan, nil)
-			s.dropParts(func(*event.Part) bool { return true })
+			s.dropParts(func(event.Part) bool { return true })
 		}
 	}
 }
@@ -148,21 +148,20 @@ func (d *decision) releaseCapacity(key string) {
 }
 
 // dropParts takes the parts that fn names from the lines and returns them.
-func (s *skuDemand) dropParts(fn func(p *event.Part) bool) []event.HoldPart {
+func (s *skuDemand) dropParts(fn func(p event.Part) bool) []event.HoldPart {
 	var lost []event.HoldPart
 	for i := range s.lines {
 		l := &s.lines[i]
-		if !slices.ContainsFunc(l.Parts, func(p event.Part) bool { return fn(&p) }) {
+		if !slices.ContainsFunc(l.Parts, fn) {
 			continue
 		}
 		var kept []event.Part
-		for j := range l.Parts {
-			p := &l.Parts[j]
+		for _, p := range l.Parts {
 			if fn(p) {
 				lost = append(lost, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 				continue
 			}
-			kept = append(kept, *p)
+			kept = append(kept, p)
 		}
 		l.Parts = kept
 	}

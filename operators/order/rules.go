@@ -70,7 +70,7 @@ func (a *attempt) placeFacts(p *placeInfo) {
 	f.SetText(policy.PlaceCity, loc.City)
 	f.SetNumber(policy.PlaceTier, loc.Tier)
 	if a.rules.Uses(policy.PlaceMetres) {
-		f.SetNumber(policy.PlaceMetres, metres(loc, a.head.Destination))
+		f.SetNumber(policy.PlaceMetres, p.metres)
 	}
 }
 

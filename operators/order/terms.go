@@ -22,8 +22,7 @@ const (
 )
 
 // describe fills in a place's costs and whether it is out as a whole. A place
-// without reference data costs what the policy says and has no distance; a
-// distance below zero is not known yet.
+// without reference data costs what the policy says and has no distance.
 func (a *attempt) describe(p *placeInfo) {
 	pol := a.policy.Allocation
 	p.free = -1
@@ -32,8 +31,8 @@ func (a *attempt) describe(p *placeInfo) {
 		p.owner = loc.Owner
 		p.shipping += loc.ShippingCost
 		p.unit += loc.HandlingCost
-		if p.metres < 0 {
-			p.metres = metres(loc, a.head.Destination)
+		if a.head.Destination != nil && (loc.Lat != 0 || loc.Lon != 0) {
+			p.metres = p.point.MetresTo(a.to)
 		}
 		p.distance = perKM(pol.ShippingPerKM, p.metres)
 		if loc.DailyCapacity > 0 {
@@ -94,15 +93,6 @@ func (a *attempt) parcels(p *placeInfo, r *Resource, price state.Decimal) {
 	if at.OnHand > 0 {
 		p.price = price * state.Decimal(at.OnHand-at.ATP) / state.Decimal(at.OnHand)
 	}
-}
-
-// metres is the distance of a location to where an order goes, 0 if either is
-// not known.
-func metres(loc *event.Location, to *event.Destination) int64 {
-	if to == nil || loc.Lat == 0 && loc.Lon == 0 {
-		return 0
-	}
-	return reference.Metres(loc.Lat, loc.Lon, to.Lat, to.Lon)
 }
 
 // perKM is a price per kilometre for so many metres, rounded down.
@@ -209,6 +199,9 @@ func (a *attempt) inbound(s *skuDemand) int64 {
 			continue
 		}
 		p := placeInfo{location: in.Location, row: a.o.Locations.Get(a.c, in.Location)}
+		if p.row != nil {
+			p.point = reference.Around(p.row.Lat, p.row.Lon)
+		}
 		a.describe(&p)
 		if p.why == whyCapacity { // of today
 			p.why = ""

@@ -19,15 +19,19 @@ const degree = 1_000_000
 // great circle of a sphere with the Earth's mean radius. The result is the haversine
 // formula's to within a metre, which is within about half a per cent of the ellipsoid's.
 func Metres(lat1, lon1, lat2, lon2 state.Decimal) int64 {
-	phi1, phi2 := clamp(int64(lat1)), clamp(int64(lat2))
-	lambda := apart(wrapAngle(int64(lon1)), wrapAngle(int64(lon2)))
-	lambda = min(lambda, 360*degree-lambda)
-	along := square(sine(halfOf(apart(phi1, phi2))))
-	across := square(sine(halfOf(lambda)))
-	return metresOf(squareRoot(along.plus(across.times(fraction(cosine(phi1), cosine(phi2))))))
+	return Around(lat1, lon1).MetresTo(Around(lat2, lon2))
 }
 
-// Point is one from which many others are ranked.
+// MetresTo is [Metres] for points that are used again.
+func (p Point) MetresTo(q Point) int64 {
+	lambda := apart(p.lon, q.lon)
+	lambda = min(lambda, 360*degree-lambda)
+	along := square(sine(halfOf(apart(p.lat, q.lat))))
+	across := square(sine(halfOf(lambda)))
+	return metresOf(squareRoot(along.plus(across.times(fraction(p.cosine, q.cosine)))))
+}
+
+// Point is a position, prepared for distances to many others.
 type Point struct {
 	lat, lon int64
 	cosine   uint64
