@@ -84,6 +84,32 @@ func TestRollingUpgrade(t *testing.T) {
 	t.Logf("%v after the builds were there", time.Since(began).Round(time.Second))
 }
 
+// Three nodes of the release end at different indexes under load, one of them killed, with
+// orders under way between their two groups. All start as this build, and the level is raised.
+func TestUpgradeOfStoppedCluster(t *testing.T) {
+	t.Parallel()
+	skipShort(t, "builds the last release, and restarts three processes")
+	r := startRolling(t, process.BuildRelease(t))
+	r.decide(20)
+	r.stopNode(2)
+	r.decide(20)
+	r.kill(1)
+	r.stopNode(0)
+	for i := range r.nodes {
+		r.start(i)
+	}
+	for i := range r.nodes {
+		r.caughtUp(i)
+	}
+	mustRun(t, 0, "cluster", "upgrade", "--addr", r.nodes[0].HTTP)
+	r.decide(20)
+	r.customers.end()
+	r.finish(r.customers.shop)
+	for i := range r.nodes {
+		r.stopNode(i)
+	}
+}
+
 // rolling is a cluster of two groups whose nodes change their builds.
 type rolling struct {
 	*trial
