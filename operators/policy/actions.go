@@ -256,6 +256,9 @@ func (a *ActionRule) compile(v *Vocabulary) {
 // can't be worked out does not.
 func (a *ActionRule) Applies(f *Facts) bool { return !a.broken && holds(a.when, f) }
 
+// DependsOn says whether that condition asks for a variable.
+func (a *ActionRule) DependsOn(variable int) bool { return a.when != nil && a.when.Uses(variable) }
+
 // Fits says whether the rule's condition on the item holds too.
 func (a *ActionRule) Fits(f *Facts) bool { return !a.broken && holds(a.suits, f) }
 

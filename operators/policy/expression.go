@@ -9,9 +9,6 @@ import (
 	"cel.dev/cel-go/common/env"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/overloads"
-	"cel.dev/cel-go/common/types"
-	"cel.dev/cel-go/common/types/ref"
-	"cel.dev/cel-go/interpreter"
 )
 
 // Kind is the type of a variable.
@@ -45,6 +42,9 @@ type Vocabulary struct {
 
 // NewVocabulary makes a vocabulary. The order of variables is that of [Facts].
 func NewVocabulary(variables []Variable) (*Vocabulary, error) {
+	if len(variables) > 64 {
+		return nil, fmt.Errorf("vocabulary: %d variables, at most 64", len(variables))
+	}
 	v := &Vocabulary{variables: variables, index: make(map[string]int, len(variables))}
 	options := []cel.EnvOption{
 		cel.StdLib(cel.StdLibSubset(subset())),
@@ -127,11 +127,12 @@ const (
 // change one unseen.
 //
 // An Expression and its [Facts] belong to one goroutine. Start at [Vocabulary.Compile]
-// and [Expression.Holds]; what is refused is in expression_validate.go.
+// and [Expression.Holds]; what is refused is in expression_validate.go. The library parses and
+// checks; expression_eval.go evaluates.
 type Expression struct {
-	program cel.Program
-	uses    []bool
-	cost    uint64
+	evaluate evaluator
+	uses     uint64 // a bit for each variable
+	cost     uint64
 }
 
 // Compile compiles a condition, or says what is wrong with it.
@@ -143,7 +144,7 @@ func (v *Vocabulary) Compile(text string) (*Expression, *ExpressionFault) {
 	if f := first(issues, CodeSyntax); f != nil {
 		return nil, f
 	}
-	r := &refuser{v: v, tree: parsed.NativeRep(), uses: make([]bool, len(v.variables))}
+	r := &refuser{v: v, tree: parsed.NativeRep()}
 	if f := r.walk(r.tree.Expr()); f != nil {
 		return nil, f
 	}
@@ -158,11 +159,7 @@ func (v *Vocabulary) Compile(text string) (*Expression, *ExpressionFault) {
 	if err != nil || estimate.Max > MaxExpressionCost {
 		return nil, &ExpressionFault{Code: CodeCost, Line: 1, Column: 1, Detail: "may cost more than a rule may"}
 	}
-	program, err := v.env.Program(checked)
-	if err != nil {
-		return nil, &ExpressionFault{Code: CodeType, Line: 1, Column: 1, Detail: err.Error()}
-	}
-	return &Expression{program: program, uses: r.uses, cost: estimate.Max}, nil
+	return &Expression{evaluate: v.translate(checked.NativeRep().Expr(), nil), uses: r.uses, cost: estimate.Max}, nil
 }
 
 // first is the first of the library's issues under a code of ours, or nil.
@@ -181,7 +178,7 @@ func first(issues *cel.Issues, code string) *ExpressionFault {
 }
 
 // Uses says whether the expression asks for a variable, by its position.
-func (e *Expression) Uses(variable int) bool { return e.uses[variable] }
+func (e *Expression) Uses(variable int) bool { return e.uses>>variable&1 != 0 }
 
 // Cost is the most that an evaluation may cost; see [MaxExpressionCost].
 func (e *Expression) Cost() uint64 { return e.cost }
@@ -205,62 +202,36 @@ func (sizes) EstimateCallCost(string, string, *cost.AstNode, []cost.AstNode) *co
 // Facts are the values of a vocabulary's variables, by position: at first empty
 // texts, zeroes and false.
 type Facts struct {
-	v       *Vocabulary
-	values  []ref.Val
-	tooLong []bool
+	values  []operand
+	tooLong uint64 // a bit for each variable
 }
 
 // NewFacts makes facts to be filled in, and used again.
-func (v *Vocabulary) NewFacts() *Facts {
-	f := &Facts{v: v, values: make([]ref.Val, len(v.variables)), tooLong: make([]bool, len(v.variables))}
-	zero := [...]ref.Val{KindText: types.String(""), KindNumber: types.Int(0), KindFlag: types.False}
-	for i, x := range v.variables {
-		f.values[i] = zero[x.Kind]
-	}
-	return f
-}
+func (v *Vocabulary) NewFacts() *Facts { return &Facts{values: make([]operand, len(v.variables))} }
 
-// SetText sets a text; what it holds already costs nothing.
+// SetText sets a text.
 func (f *Facts) SetText(variable int, text string) {
-	f.tooLong[variable] = len(text) > MaxTextBytes
-	if old, same := f.values[variable].(types.String); !same || string(old) != text {
-		f.values[variable] = types.String(text)
+	f.values[variable].text = text
+	if f.tooLong &^= 1 << variable; len(text) > MaxTextBytes {
+		f.tooLong |= 1 << variable
 	}
 }
 
 // SetNumber sets a whole number.
-func (f *Facts) SetNumber(variable int, n int64) {
-	if old, same := f.values[variable].(types.Int); !same || int64(old) != n {
-		f.values[variable] = types.Int(n)
-	}
-}
+func (f *Facts) SetNumber(variable int, n int64) { f.values[variable].n = n }
 
 // SetFlag sets a truth value.
-func (f *Facts) SetFlag(variable int, set bool) { f.values[variable] = types.Bool(set) }
-
-// ResolveName implements the library's Activation.
-func (f *Facts) ResolveName(name string) (any, bool) {
-	i, known := f.v.index[name]
-	if !known {
-		return nil, false
-	}
-	return f.values[i], true
-}
-
-// Parent implements the library's Activation.
-func (f *Facts) Parent() interpreter.Activation { return nil }
+func (f *Facts) SetFlag(variable int, set bool) { f.values[variable].n = flagOf(set).n }
 
 // Holds says whether the condition holds for facts of its vocabulary. A code
 // other than "" says that it could not be worked out.
 func (e *Expression) Holds(f *Facts) (holds bool, code string) {
-	for i, long := range f.tooLong {
-		if long && e.uses[i] {
-			return false, CodeTextTooLong
-		}
+	if f.tooLong&e.uses != 0 {
+		return false, CodeTextTooLong
 	}
-	value, _, err := e.program.Eval(f)
-	if err != nil {
+	result, ok := e.evaluate(f)
+	if !ok {
 		return false, CodeOverflow
 	}
-	return value == types.True, ""
+	return result.n != 0, ""
 }

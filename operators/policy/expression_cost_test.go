@@ -14,9 +14,8 @@ func TestEstimateBoundsTheCost(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := v.NewFacts()
-	f.SetText(0, strings.Repeat("x", MaxTextBytes))
-	f.SetText(1, strings.Repeat("x", MaxTextBytes))
+	longest := strings.Repeat("x", MaxTextBytes)
+	f := map[string]any{"a.text": longest, "b.text": longest, "a.number": 0}
 	for _, text := range []string{
 		`a.text == b.text`,
 		`a.text.contains("` + strings.Repeat("x", 50) + `y")`,

@@ -15,7 +15,7 @@ type refuser struct {
 	v     *Vocabulary
 	tree  *ast.AST
 	bound []string // names that the macros around bind
-	uses  []bool   // variables by position
+	uses  uint64   // a bit for each variable
 }
 
 func (r *refuser) fault(e ast.Expr, code, detail string) *ExpressionFault {
@@ -71,7 +71,7 @@ func (r *refuser) name(e ast.Expr) *ExpressionFault {
 	if !known {
 		return r.fault(e, CodeName, name+" is not in the vocabulary")
 	}
-	r.uses[i] = true
+	r.uses |= 1 << i
 	return nil
 }
 
