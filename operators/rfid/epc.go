@@ -57,11 +57,11 @@ func ParseEPC(s string) (EPC, error) {
 
 // fields lists a scheme's parts for a company prefix in a partition.
 func (s *scheme) fields(partition int) []field {
-	if s.split == nil {
-		return s.tail
+	all := make([]field, 0, 5) // the most that a scheme has, so that they stay on the stack
+	if x := s.split; x != nil {
+		all = append(all, field{padded, prefixBits[partition], 12 - partition}, field{x.form, x.bits[partition], x.digits + partition})
 	}
-	ref := field{form: s.split.form, bits: s.split.bits[partition], digits: s.split.digits + partition}
-	return append([]field{{form: padded, bits: prefixBits[partition], digits: 12 - partition}, ref}, s.tail...)
+	return append(all, s.tail...)
 }
 
 // parts is how many parts the pure identity has.
@@ -229,10 +229,10 @@ func join82(parts []string) string {
 // split82 undoes join82. A serial number may hold dots, and is the last of n parts.
 func split82(s string, n int) (parts []string, ok bool) {
 	parts = strings.SplitN(s, ".", n)
+	if !strings.ContainsAny(s, escaped) {
+		return parts, true
+	}
 	for i, part := range parts {
-		if strings.IndexByte(part, '%') < 0 {
-			continue
-		}
 		plain := make([]byte, 0, len(part))
 		for j := 0; j < len(part); j++ {
 			c := part[j]
@@ -310,12 +310,7 @@ func (c *EPC) Key() string {
 
 // checked appends a check digit: the digits count three and one in turn, the last
 // three, and the sum with the check digit is a multiple of ten.
-func checked(digits string) string {
-	var s strings.Builder
-	s.WriteString(digits)
-	s.WriteByte('0' + checkDigit(digits))
-	return s.String()
-}
+func checked(digits string) string { return digits + string(rune('0'+checkDigit(digits))) }
 
 func checkDigit(digits string) byte {
 	sum := 0

@@ -9,33 +9,38 @@ import (
 
 // bits is a string of bits that is written at its end and read from its begin.
 type bits struct {
-	b    []byte // one bit a byte
-	read int
-	bad  bool // read beyond the end
+	words      [maxHex/16 + 1]uint64 // the first bit is the highest
+	size, read int
+	bad        bool // read beyond the end
 }
 
 func (b *bits) put(v uint64, n int) {
-	for n--; n >= 0; n-- {
-		b.b = append(b.b, byte(v>>n&1))
-	}
+	v <<= 64 - n
+	word, used := b.size/64, b.size%64
+	b.words[word] |= v >> used
+	b.words[word+1] |= v << (64 - used)
+	b.size += n
 }
 
-func (b *bits) take(n int) (v uint64) {
-	if b.read+n > len(b.b) {
+// peek returns n bits from a position on, with zeros beyond the end.
+func (b *bits) peek(at, n int) uint64 {
+	word, skip := at/64, at%64
+	return (b.words[word]<<skip | b.words[word+1]>>(64-skip)) >> (64 - n)
+}
+
+func (b *bits) take(n int) uint64 {
+	if b.read+n > b.size {
 		b.bad = true
 		return 0
 	}
-	for _, bit := range b.b[b.read : b.read+n] {
-		v = v<<1 | uint64(bit)
-	}
 	b.read += n
-	return v
+	return b.peek(b.read-n, n)
 }
 
 // rest says whether only zeros are left.
 func (b *bits) rest() bool {
-	for _, bit := range b.b[b.read:] {
-		if bit != 0 {
+	for at := b.read; at < b.size; at += 64 {
+		if b.peek(at, 64) != 0 {
 			return false
 		}
 	}
@@ -47,14 +52,8 @@ const hexDigits = "0123456789ABCDEF"
 // hex writes the bits as hexadecimal digits, the last filled up with zeros.
 func (b *bits) hex() string {
 	var s strings.Builder
-	for i := 0; i < len(b.b); i += 4 {
-		v := 0
-		for j := range 4 {
-			if v <<= 1; i+j < len(b.b) {
-				v |= int(b.b[i+j])
-			}
-		}
-		s.WriteByte(hexDigits[v])
+	for i := 0; i < b.size; i += 4 {
+		s.WriteByte(hexDigits[b.peek(i, 4)])
 	}
 	return s.String()
 }
@@ -66,7 +65,7 @@ func ofHex(s string) (*bits, bool) {
 	if len(s) < 2 || len(s) > maxHex {
 		return nil, false
 	}
-	b := &bits{b: make([]byte, 0, 4*len(s))}
+	b := &bits{}
 	for i := range len(s) {
 		c := s[i]
 		if c >= 'a' && c <= 'f' {
