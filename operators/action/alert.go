@@ -191,11 +191,14 @@ const ReasonResolved = "resolved"
 
 // endBy takes back what a trigger leaves out of date.
 func (o *Operator) endBy(c operators.Context, e *event.ActionAsked) {
+	if o.alerts.Count(c)+o.reminders.Count(c)+o.others.Count(c) == 0 {
+		return
+	}
 	ended := event.OffersEnded{Causes: e.Causes}
 	switch kind := e.Trigger.Kind; {
 	case slices.Contains(purchases, kind):
 		ended.Reason = outcomeBought
-		for item := range e.Trigger.Each {
+		for item := range e.Trigger.Goods {
 			ended.SKUs = append(ended.SKUs, item.SKU)
 		}
 	case kind == "service.resolved":

@@ -226,7 +226,8 @@ func (o *Operator) found(c operators.Context, e *event.StockFound) error {
 	}
 	m := operators.Scratch[moment](c)
 	m.consult(o, c)
-	m.open(o, c, &head, &w.Asked)
+	m.head, m.asked = head, w.Asked
+	m.open(o, c)
 	for _, l := range w.Items {
 		m.items = append(m.items, m.itemOf(l))
 	}

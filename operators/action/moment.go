@@ -16,21 +16,22 @@ import (
 type moment struct {
 	o       *Operator
 	r       operators.Reader
-	head    *Head
-	trigger *event.Fact
-	person  *event.Portrait
+	head    Head
+	asked   event.ActionAsked // a copy: its portrait is completed when a rule needs it
+	trigger *event.Fact       // of asked,
+	person  *event.Portrait   // both
 	causes  []string
 
-	policy *event.Policy
-	p      *event.ActionPolicy
-	rules  *policy.ActionRules
-	facts  *policy.Facts
+	policy   *event.Policy
+	p        *event.ActionPolicy
+	rules    *policy.ActionRules
+	facts    *policy.Facts
+	factsSet bool // of this trigger and customer
 
 	now   state.Time // log time
 	zones reference.TimeZones
 
-	here        string // time zone that the trigger shows
-	day, minute int64  // where he is, once asked for
+	day, minute int64 // where he is, once asked for
 	clocked     bool
 
 	only       string               // rule that is asked, if it is a reminder
@@ -61,29 +62,25 @@ func (m *moment) consult(o *Operator, r operators.Reader) {
 	}
 }
 
-// open begins with a trigger. The rules were consulted.
-func (m *moment) open(o *Operator, r operators.Reader, head *Head, e *event.ActionAsked) {
-	m.o, m.r, m.head, m.trigger, m.person, m.causes = o, r, head, &e.Trigger, &e.Portrait, shown(e.Causes)
-	m.now, m.clocked, m.late = r.LogTime(), false, false
-	m.here = o.zoneOf(r, e)
+// open finds the rules that hold for m.asked. They were consulted, and m.head was read.
+func (m *moment) open(o *Operator, r operators.Reader) {
+	e := &m.asked
+	m.o, m.r, m.trigger, m.person, m.causes = o, r, &e.Trigger, &e.Portrait, shown(e.Causes)
+	m.now, m.clocked, m.late, m.factsSet = r.LogTime(), false, false, false
 	clear(m.items)
 	clear(m.candidates)
 	m.applies, m.items, m.candidates = m.applies[:0], m.items[:0], m.candidates[:0]
 	m.only, m.later = e.Rule, m.later[:0]
-	on := m.rules.On(m.trigger.Kind)
-	if len(on) == 0 {
-		return
-	}
-	m.tell()
-	for _, r := range on {
+	for _, r := range m.rules.On(m.trigger.Kind) {
 		switch {
 		case m.only == "" && r.After > 0:
 			m.later = append(m.later, r)
 		case m.only != "" && r.Rule != m.only:
-		case !r.Applies(m.facts):
+		case !m.evaluateRule(r):
 		case m.now > m.since()+r.Valid:
 			m.late = true
 		default:
+			m.completePortrait()
 			m.applies = append(m.applies, r)
 		}
 	}
@@ -116,10 +113,32 @@ func (m *moment) clock() (day, minute int64) {
 }
 
 // zone is the time zone that the customer is in, or was in last.
-func (m *moment) zone() string { return cmp.Or(m.here, m.head.Zone, m.p.Timezone) }
+func (m *moment) zone() string { return cmp.Or(m.o.zoneOf(m.r, &m.asked), m.head.Zone, m.p.Timezone) }
 
-// tell tells the rules about trigger and customer.
-func (m *moment) tell() {
+// rankedFacts are the variables that come of a portrait's ranked lists.
+var rankedFacts = []int{policy.TriggerBought, policy.CustomerBrands, policy.CustomerInterests, policy.CustomerFavourites, policy.CustomerInCart}
+
+// evaluateRule says whether a rule's condition holds for trigger and customer.
+func (m *moment) evaluateRule(r *policy.ActionRule) bool {
+	if slices.ContainsFunc(rankedFacts, r.DependsOn) {
+		m.completePortrait()
+	}
+	if !m.factsSet {
+		m.setFacts()
+	}
+	return r.Applies(m.facts)
+}
+
+func (m *moment) completePortrait() {
+	if m.asked.Ranker != nil {
+		m.asked.CompletePortrait()
+		m.setFacts()
+	}
+}
+
+// setFacts tells the rules about trigger and customer.
+func (m *moment) setFacts() {
+	m.factsSet = true
 	f, t, c := m.facts, m.trigger, m.person
 	f.SetText(policy.TriggerKind, t.Kind)
 	f.SetText(policy.TriggerChannel, t.Channel)

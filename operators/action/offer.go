@@ -18,7 +18,7 @@ func (o *Operator) decide(c operators.Context, m *moment) {
 	if len(m.applies) == 0 {
 		if m.late {
 			m.head.Late++
-			o.heads.Set(c, "", *m.head)
+			o.heads.Set(c, "", m.head)
 		}
 		return
 	}
@@ -47,7 +47,7 @@ func (o *Operator) decide(c operators.Context, m *moment) {
 	}
 	if best != nil {
 		o.offer(c, m, best)
-		o.heads.Set(c, "", *m.head)
+		o.heads.Set(c, "", m.head)
 	}
 }
 

@@ -297,9 +297,9 @@ func (o *Operator) next(r operators.Reader, q *NextQuestion) (*NextAnswer, error
 	if asked.Trigger.Time == 0 {
 		asked.Trigger.Time = r.LogTime()
 	}
-	m := &moment{}
+	m := &moment{head: head, asked: asked}
 	m.consult(o, r)
-	m.open(o, r, &head, &asked)
+	m.open(o, r)
 	a := &NextAnswer{Customer: r.Key(), Policy: m.ref(), Heir: head.Heir, Awaits: head.Awaits > 0}
 	if m.choose() {
 		at, lat, lon := m.position()

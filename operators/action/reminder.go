@@ -34,6 +34,7 @@ func (o *Operator) remindLater(c operators.Context, m *moment) {
 		if o.addReminder(c, e) && e.Awaits != "" {
 			o.Await.Emit(c, e.Awaits, &event.StockAwaited{Customer: c.Key()})
 		}
+		m.completePortrait()
 		o.keep(c, m.person)
 	}
 }
@@ -66,27 +67,22 @@ func (o *Operator) addReminder(c operators.Context, r *event.Reminder) (another 
 			if o.reminders.Count(c) >= maxReminders && !o.displace(c, r.Due) {
 				return false
 			}
-			o.reminders.Put(c, row, r)
+			o.reminders.Set(c, row, *r)
 			o.remind.Set(c, row, r.Due)
 			return true
 		}
 		items := goods(&before.Trigger)
-		more := slices.DeleteFunc(slices.Clone(goods(t)), func(x event.FactItem) bool { return names(items, x.SKU) })
+		more := slices.DeleteFunc(goods(t), func(x event.FactItem) bool { return names(items, x.SKU) })
 		if sizeOf(items)+sizeOf(more) <= maxTogether {
 			before.Trigger.Items = slices.Concat(items, more)
-			o.reminders.Put(c, row, &before)
+			o.reminders.Set(c, row, before)
 			return false
 		}
 	}
 }
 
 // goods are what a reminder is about, each once.
-func goods(f *event.Fact) []event.FactItem {
-	if len(f.Items) > 0 {
-		return f.Items
-	}
-	return []event.FactItem{{SKU: f.SKU, Brand: f.Brand, Category: f.Category, Quantity: f.Quantity, Amount: f.Amount}}
-}
+func goods(f *event.Fact) []event.FactItem { return slices.Collect(f.Goods) }
 
 func names(items []event.FactItem, sku string) bool {
 	return slices.ContainsFunc(items, func(x event.FactItem) bool { return x.SKU == sku })
@@ -112,7 +108,7 @@ func (o *Operator) displace(c operators.Context, due state.Time) bool {
 
 // keep keeps the last portrait for them. One of a former id takes the place of none.
 func (o *Operator) keep(c operators.Context, p *event.Portrait) {
-	if _, kept := o.portraits.Get(c, ""); small(p, nil) && (!kept || isOf(p, c.Key())) {
+	if small(p, nil) && (isOf(p, c.Key()) || o.portraits.Count(c) == 0) {
 		o.portraits.Set(c, "", *p)
 	}
 }
@@ -159,8 +155,9 @@ func (o *Operator) remindOf(c operators.Context, r *event.Reminder, p *event.Por
 func (o *Operator) sleeps(c operators.Context, r *event.Reminder, p *event.Portrait) state.Time {
 	m := operators.Scratch[moment](c)
 	m.consult(o, c)
-	head, _ := o.heads.Get(c, "")
-	m.open(o, c, &head, &event.ActionAsked{Trigger: r.Trigger, Portrait: *p, Rule: r.Rule})
+	m.head, _ = o.heads.Get(c, "")
+	m.asked = event.ActionAsked{Trigger: r.Trigger, Portrait: *p, Rule: r.Rule}
+	m.open(o, c)
 	own := slices.ContainsFunc(m.rules.On(r.Trigger.Kind), func(x *policy.ActionRule) bool { return x.ActionRule.Rule == r.Rule && x.To == event.ToCustomer })
 	if wait := m.quietFor(); own && wait < state.Day {
 		return wait
@@ -192,11 +189,11 @@ func (o *Operator) stopAwaiting(c operators.Context, some func(sku string) bool)
 }
 
 // givenBack drops what was to be asked about goods that he has no more.
-func (o *Operator) givenBack(c operators.Context, f *event.Fact) {
+func (o *Operator) givenBack(c operators.Context, order, sku string) {
 	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool {
-		return r.Owned && r.Trigger.Order == f.Order && names(goods(&r.Trigger), f.SKU)
+		return r.Owned && r.Trigger.Order == order && names(goods(&r.Trigger), sku)
 	}) {
-		r.Trigger.Items = slices.DeleteFunc(slices.Clone(r.Trigger.Items), func(x event.FactItem) bool { return x.SKU == f.SKU })
+		r.Trigger.Items = slices.DeleteFunc(slices.Clone(r.Trigger.Items), func(x event.FactItem) bool { return x.SKU == sku })
 		if len(r.Trigger.Items) > 0 {
 			o.addReminder(c, &r)
 		}

@@ -20,27 +20,28 @@ var undone = []string{"return.received", "order.cancelled"}
 
 // asked takes a trigger. What an alias is asked goes on to who he is.
 func (o *Operator) asked(c operators.Context, e *event.ActionAsked) error {
-	head, _ := o.heads.Get(c, "")
-	if head.Heir != "" {
-		o.pass(c, head.Heir, e)
+	m := operators.Scratch[moment](c)
+	m.head, _ = o.heads.Get(c, "")
+	m.asked = *e
+	own := &m.asked
+	if m.head.Heir != "" {
+		o.pass(c, m.head.Heir, own)
 		return nil
 	}
 	if e.Rule == "" {
-		o.learn(c, &head, e)
+		o.learn(c, &m.head, own)
 	}
-	if head.Awaits > 0 {
-		o.park(c, e)
+	if m.head.Awaits > 0 {
+		o.park(c, own)
 		return nil
 	}
-	m := operators.Scratch[moment](c)
 	m.consult(o, c)
 	if len(m.rules.On(e.Trigger.Kind)) == 0 {
 		return nil
 	}
-	one := *e
-	for item := range e.Trigger.Each {
-		one.Trigger = *item
-		m.open(o, c, &head, &one)
+	for item := range e.Trigger.Goods {
+		own.Trigger.NarrowTo(item)
+		m.open(o, c)
 		o.remindLater(c, m)
 		if !m.choose() || !o.seek(c, m) {
 			o.decide(c, m)
@@ -73,17 +74,18 @@ func (o *Operator) learn(c operators.Context, head *Head, e *event.ActionAsked) 
 		o.refresh(c, e)
 	}
 	if slices.Contains(purchases, e.Trigger.Kind) && !e.Again {
-		for item := range e.Trigger.Each {
-			o.sold(c, item)
+		for item := range e.Trigger.Goods {
+			o.sold(c, &item)
 		}
 	}
 	o.endBy(c, e)
 	if slices.Contains(undone, e.Trigger.Kind) {
-		for item := range e.Trigger.Each {
-			o.givenBack(c, item)
+		for item := range e.Trigger.Goods {
+			o.givenBack(c, e.Trigger.Order, item.SKU)
 		}
 	}
 	if o.reminders.Count(c) > 0 {
+		e.CompletePortrait()
 		o.keep(c, &e.Portrait)
 	}
 }
@@ -108,7 +110,7 @@ func (o *Operator) zoneOf(r operators.Reader, e *event.ActionAsked) string {
 }
 
 // sold lets others hear of what sells.
-func (o *Operator) sold(c operators.Context, f *event.Fact) {
+func (o *Operator) sold(c operators.Context, f *event.FactItem) {
 	category := f.Category
 	if p := o.Products.Get(c, f.SKU); p != nil && category == "" {
 		category = p.Category
@@ -130,6 +132,7 @@ func (o *Operator) refresh(c operators.Context, e *event.ActionAsked) {
 	})
 	for _, row := range rows {
 		w, _ := o.waiting.Get(c, row)
+		e.CompletePortrait()
 		w.Asked.Portrait = e.Portrait
 		o.waiting.Put(c, row, &w)
 	}
@@ -138,6 +141,7 @@ func (o *Operator) refresh(c operators.Context, e *event.ActionAsked) {
 // park keeps a trigger until all contacts have come, and returns its row. One too many is
 // dropped: it is one of a storm.
 func (o *Operator) park(c operators.Context, e *event.ActionAsked) (row string) {
+	e.CompletePortrait()
 	row, free := o.free(c)
 	if !free || !small(&e.Portrait, e.Trigger.Items) {
 		return ""
@@ -180,7 +184,7 @@ func (o *Operator) free(c operators.Context) (row string, free bool) {
 	}
 	for n := range uint64(maxWaiting) {
 		row := hold.Number(n)
-		if _, taken := o.waiting.Get(c, row); !taken {
+		if o.waiting.Stored(c, row) == nil {
 			return row, true
 		}
 	}

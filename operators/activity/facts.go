@@ -222,7 +222,7 @@ func (o *Interactions) ordered(c operators.Context, e *event.OrderTold) error {
 	}
 	o.see(c, told)
 	key := event.OrderKey(e.Order)
-	if _, known := o.orders.Get(c, key); told != nil && (known || o.orders.Count(c) < maxCases) {
+	if told != nil && (o.orders.Count(c) < maxCases || o.orders.Stored(c, key) != nil) {
 		o.orders.Set(c, key, CaseOf{Time: e.Time})
 		o.CaseOpen.Emit(c, key, told)
 	}
@@ -236,7 +236,7 @@ const (
 	itemBytes     = 48
 )
 
-// bought tells of what was bought, and returns that without its items. If nobody is named
+// bought tells of what was bought, and returns that for who needs no items. If nobody is named
 // but a payment, that is a fact of it, too: some day it may become known whose it is.
 func (o *Interactions) bought(c operators.Context, kind string, customer []event.Identifier, token string, lines []event.Line, f event.Fact) *event.PersonTold {
 	who := identity.Buyer(customer, token)
@@ -245,6 +245,9 @@ func (o *Interactions) bought(c operators.Context, kind string, customer []event
 	}
 	return o.lines(c, kind, who, lines, f)
 }
+
+// fewItems cost less to send along than a copy of their fact without them.
+const fewItems = 4
 
 // lines tells a fact about lines, in parts if they are many.
 func (o *Interactions) lines(c operators.Context, kind string, who []event.Identifier, lines []event.Line, f event.Fact) (told *event.PersonTold) {
@@ -259,7 +262,7 @@ func (o *Interactions) lines(c operators.Context, kind string, who []event.Ident
 			return nil
 		}
 	}
-	if told != nil {
+	if told != nil && (c.Level() < 2 || len(told.Fact.Items) > fewItems) {
 		told = &event.PersonTold{Identifiers: told.Identifiers, Fact: told.Fact}
 		told.Fact.Items = nil
 	}

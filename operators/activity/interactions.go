@@ -131,12 +131,15 @@ func (o *Interactions) tell(c operators.Context, kind string, who []event.Identi
 		}
 	}
 	told := &event.PersonTold{Identifiers: sorted(who), Fact: f}
-	o.Told.Emit(c, event.IdentifierKey(told.Identifiers[0]), told)
+	o.Told.Emit(c, c.Key(), told)
 	return told
 }
 
 // sorted returns identifiers with the strongest first.
 func sorted(who []event.Identifier) []event.Identifier {
+	if len(who) == 1 {
+		return who
+	}
 	who = slices.Clone(who)
 	slices.SortFunc(who, func(a, b event.Identifier) int { return identity.Compare(&a, &b) })
 	return who

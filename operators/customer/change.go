@@ -239,7 +239,8 @@ func (h *home) unnamed(key string, m Member, f *event.Fact) {
 	if f.Location == "" {
 		return
 	}
-	h.addFact(key, &m, f)
+	part, _ := h.o.partials.Get(h.c, key)
+	h.addFact(key, &m, &part, f)
 	if m.Found {
 		var one Partial
 		one.Add(f, h.rules)

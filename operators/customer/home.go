@@ -1,17 +1,16 @@
 package customer
 
 import (
-	"fmt"
-
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-// home is one call.
+// home is one call. A stage has one, which its calls use one after the other.
 type home struct {
 	view
 	c      operators.Context
@@ -20,6 +19,11 @@ type home struct {
 	policy int64            // version of the guards
 	meter  *meter           // of a large home,
 	plan   []Task           // and what it does next, before the tasks that are stored
+
+	// Of the customer who was looked at last.
+	listed []resident
+	parts  []*Partial
+	valued Silence
 }
 
 // view is what can be read of a home.
@@ -31,7 +35,11 @@ type view struct {
 }
 
 func (o *Operator) open(c operators.Context) *home {
-	h := &home{view: view{o: o, r: c, rules: o.rulesOf(c)}, c: c}
+	h := operators.Scratch[home](c)
+	if p := policy.Value(c, o.Policies); !h.rules.Of(p) {
+		h.rules = NewValueRules(p)
+	}
+	*h = home{view: view{o: o, r: c, rules: h.rules}, c: c, listed: h.listed, parts: h.parts}
 	h.openLarge()
 	return h
 }
@@ -61,7 +69,9 @@ func (h *home) dispatch(e *event.MemberTold) {
 		return
 	case !here && e.Name != "":
 		m = Member{Name: e.Name, Customer: e.Name, Moves: e.Move}
-		o.members.Set(c, e.Identifier, m)
+		if h.large != nil || e.Fact == nil || e.Fact.Kind == event.FactUnnamed { // any other fact stores it
+			o.members.Set(c, e.Identifier, m)
+		}
 		if h.large != nil {
 			h.large.Dirty = true
 			h.indexMember(e.Identifier)
@@ -93,30 +103,24 @@ func (h *home) dispatch(e *event.MemberTold) {
 	}
 }
 
-// addFact adds a fact to what an identifier has brought.
-func (h *home) addFact(key string, m *Member, f *event.Fact) {
-	part, _ := h.o.partials.Get(h.c, key)
-	part.Add(f, h.rules)
-	h.o.partials.Set(h.c, key, part)
-	if h.large != nil {
-		var one Partial
-		one.Add(f, h.rules)
-		h.addToTotal(m.Customer, &one)
-	}
-}
-
 func (h *home) fact(key string, m Member, f *event.Fact) {
-	h.addFact(key, &m, f)
-	before := m.Stay
-	if m.Stay.see(f); h.large != nil {
-		h.indexStay(m.Customer, key, &before, &m.Stay)
-	}
+	part, _ := h.o.partials.Get(h.c, key)
+	stay, items := m.Stay, m.Items
 	if f.Kind != event.FactDescribed { // he has done nothing
-		h.remember(key, &m, f)
+		h.addToTimeline(key, &m, &part, f)
 	}
-	h.seen(key, m, f.Time)
+	h.addFact(key, &m, &part, f)
+	if m.Stay.see(f); h.large != nil {
+		h.indexStay(m.Customer, key, &stay, &m.Stay)
+	}
+	if m.Stay != stay || m.Items != items || m.precededBy(f.Time) {
+		h.seen(key, m, f.Time)
+	}
 	h.react(key, f)
 }
+
+// precededBy says whether a time is before all that was done with an identifier.
+func (m *Member) precededBy(t state.Time) bool { return m.First == 0 || t < m.First }
 
 // react tells what follows from a fact for an identifier's customer. If the fact calls for a pass
 // that may run now, that comes first: he may be another after it.
@@ -188,7 +192,7 @@ func holds(said, other *event.Consent) bool {
 // all that was known, he may be named after another identifier now.
 func (h *home) seen(key string, m Member, t state.Time) {
 	before := resident{key: key, Member: m}
-	older := m.First == 0 || t < m.First
+	older := m.precededBy(t)
 	if older {
 		m.First = t
 	}
@@ -205,26 +209,25 @@ func consentRow(key string, s *event.Consent) string {
 }
 
 func factRow(key string, f *event.Fact) string {
-	return hold.Key(key, fmt.Sprintf("%016x", uint64(f.Time)), f.Source, f.ID, f.Kind, f.SKU)
+	return hold.Key(key, hold.Number(uint64(f.Time)), f.Source, f.ID, f.Kind, f.SKU)
 }
 
-// remember keeps a fact in the timeline as long as there are not too many newer ones.
-func (h *home) remember(key string, m *Member, f *event.Fact) {
+// addToTimeline keeps a fact as long as there are not too many newer ones. The partial, which
+// does not have the fact yet, counts them: unlike the member it is written with each anyway.
+func (h *home) addToTimeline(key string, m *Member, part *Partial, f *event.Fact) {
 	row := factRow(key, f)
-	if _, known := h.o.timeline.Get(h.c, row); known {
+	if f.Time <= part.Newest && h.o.timeline.Stored(h.c, row) != nil {
 		return
 	}
-	h.o.timeline.Set(h.c, row, *f)
-	if m.Items++; m.Items <= MaxTimeline {
-		return
+	h.o.timeline.Put(h.c, row, f)
+	switch {
+	case m.Items+part.Items >= MaxTimeline:
+		h.o.timeline.Delete(h.c, firstRows(h.c, h.o.timeline, hold.Key(key), 1)[0])
+	case m.Items == 0 || h.c.Level() < journalLevel:
+		m.Items++
+	default:
+		part.Items++
 	}
-	m.Items--
-	oldest := ""
-	h.o.timeline.Scan(h.c, hold.Key(key), func(row string, _ *event.Fact) bool {
-		oldest = row
-		return false
-	})
-	h.o.timeline.Delete(h.c, oldest)
 }
 
 func rowsOf[R any](c operators.Context, t operators.Table[R], prefix string) (rows []string) {
@@ -295,19 +298,20 @@ const longest = 12 * state.Hour
 // if he is nowhere.
 func presence(list []resident, at state.Time) *event.Presence {
 	var in *Stay
-	var where event.Presence
+	district := ""
 	for i := range list {
 		s := &list[i].Stay
 		if s.Arrived > max(s.Left, at-longest) && (in == nil || s.Arrived > in.Arrived) {
 			in = s
 		}
 		if s.DistrictEnter > max(s.DistrictLeft, at-longest) {
-			where.District = s.District
+			district = s.District
 		}
 	}
-	if in == nil && where.District == "" {
+	if in == nil && district == "" {
 		return nil
 	}
+	where := event.Presence{District: district}
 	if in == nil {
 		return &where
 	}

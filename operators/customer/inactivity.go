@@ -29,7 +29,8 @@ func (h *home) silence(id string, list []resident, parts []*Partial, newest stat
 	if i := named(list, id); i >= 0 && newest >= faded.Since { // he was not silent, or is so no more
 		tier = list[i].Tier
 	}
-	s := NewSilence(id, parts, tier, h.rules)
+	s := &h.valued
+	s.begin(id, parts, tier, h.rules)
 	if newest == 0 || s.Value.Stage == "" && tier == "" { // he has done nothing yet
 		return s
 	}
@@ -156,21 +157,18 @@ type Silence struct {
 
 // NewSilence begins with the newest fact of a customer who had a tier until then.
 func NewSilence(customer string, parts []*Partial, tier string, r *ValueRules) *Silence {
-	p := fold(parts).once().lasting()
-	s := &Silence{At: p.Newest, Before: tier, customer: customer, p: p, r: r}
-	s.work()
+	s := &Silence{}
+	s.begin(customer, parts, tier, r)
 	return s
 }
 
-func (s *Silence) work() {
-	s.Value, s.Stages = s.r.valueOf(s.customer, s.p, s.At)
-	SettleTier(&s.Value, s.Before, s.r)
+func (s *Silence) begin(customer string, parts []*Partial, tier string, r *ValueRules) {
+	p := fold(parts).once().lasting()
+	*s = Silence{At: p.Newest, Before: tier, customer: customer, p: p, r: r}
+	s.work()
 }
 
-// Portrait is what is known of him then, as in [BuildPortrait].
-func (s *Silence) Portrait() event.Portrait {
-	return portraitOf(s.customer, s.p, s.At, s.Value, s.Stages)
-}
+func (s *Silence) work() { s.Value, s.Stages = s.r.valueOf(s.customer, s.Before, s.p, s.At) }
 
 // Until goes on to the last change up to a time.
 func (s *Silence) Until(t state.Time) {

@@ -81,7 +81,7 @@ func (h *home) indexMember(key string) {
 	if m.Customer != s.Label {
 		h.relabel(key, s.Label)
 	}
-	if part := h.o.partials.Stored(h.c, key); part != nil && part.Newest != 0 {
+	if part := h.wholePartial(key); part.Newest != 0 {
 		h.addToTotal(s.Label, part)
 	}
 	h.indexStay(s.Label, key, &Stay{}, &m.Stay)
@@ -198,25 +198,27 @@ func (h *home) indexStay(label, key string, before, now *Stay) {
 
 // representatives lists the identifiers that have to be read of a customer: all in a small
 // home; in a large one that which he is named after, and those that say where he is.
-func (v *view) representatives(id string) []resident {
-	if v.large == nil {
-		return v.customer(id)
+// The list is good until the next is asked for.
+func (h *home) representatives(id string) []resident {
+	if h.large == nil {
+		h.listed = h.appendMembers(h.listed[:0], id)
+		return h.listed
 	}
-	s := v.summary(id)
+	s := h.summary(id)
 	if s.Traits.ID != id {
 		return nil
 	}
 	keys := []string{s.Traits.Oldest}
 	for _, kind := range stayKinds {
 		left := kind.newest
-		if v.o.stays.Count(v.r) > 0 {
-			v.o.stays.Scan(v.r, hold.Key(s.Label, kind.name), func(_ string, m *MemberRef) bool {
+		if h.o.stays.Count(h.r) > 0 {
+			h.o.stays.Scan(h.r, hold.Key(s.Label, kind.name), func(_ string, m *MemberRef) bool {
 				keys, left = append(keys, m.Key), left-1
 				return left > 0
 			})
 		}
 	}
-	return v.residents(keys...)
+	return h.residents(keys...)
 }
 
 // residents reads those of some identifiers that live here, each once, sorted by key.

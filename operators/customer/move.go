@@ -208,13 +208,14 @@ func (h *home) handMembers(keys []string, to string, last bool) {
 // pack takes all of an identifier out of the rows.
 func (h *home) pack(key string) HandedMember {
 	m, _ := h.o.members.Get(h.c, key)
-	part, _ := h.o.partials.Get(h.c, key)
-	p := HandedMember{Identifier: key, Member: m, Partial: part,
+	part := h.wholePartial(key)
+	m.Items, part.Items = m.Items+part.Items, 0
+	p := HandedMember{Identifier: key, Member: m, Partial: *part,
 		Timeline: taken(h.c, h.o.timeline, hold.Key(key)),
 		Consents: taken(h.c, h.o.consents, hold.Key(key)),
 	}
 	h.o.members.Delete(h.c, key)
-	h.o.partials.Delete(h.c, key)
+	h.deletePartial(key)
 	return p
 }
 

@@ -47,6 +47,7 @@ type Operator struct {
 	members  operators.Table[Member] // row: identifier's key
 	links    operators.Table[Link]   // row: both keys, the one that keeps it first
 	partials operators.Table[Partial]
+	goods    operators.Table[Goods]            // row: key; see journal.go
 	timeline operators.Table[event.Fact]       // row: key, time, event
 	consents operators.Table[event.Consent]    // row: key, purpose, medium, brand
 	moved    operators.Table[Moved]            // row: key of an identifier that has left, number of the move
@@ -90,7 +91,7 @@ type Member struct {
 	Strategy string             `v:"strategy"`
 	Stages   []event.BrandStage `v:"stages"` // of Name, as they were counted
 	Found    bool               `v:"found"`  // of its unnamed orders it is counted that they are somebody's
-	Items    int64              `v:"items"`  // rows of its timeline
+	Items    int64              `v:"items"`  // rows of its timeline, the first at least; see [Partial.Items]
 	Consents int64              `v:"consents"`
 	Stay     Stay               `v:"stay"`
 	Moves    int64              `v:"moves"`
@@ -111,6 +112,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.members = operators.Keeps[Member](d, "members", operators.MaxRows(2*MaxMembers))
 	o.links = operators.Keeps[Link](d, "links", operators.MaxRows(maxLinks))
 	o.partials = operators.Keeps[Partial](d, "partials", operators.MaxRows(2*MaxMembers))
+	o.goods = operators.Keeps[Goods](d, "goods", operators.MaxRows(2*MaxMembers))
 	o.timeline = operators.Keeps[event.Fact](d, "timeline", operators.MaxRows(2*MaxMembers*MaxTimeline))
 	o.consents = operators.Keeps[event.Consent](d, "consents", operators.MaxRows(2*MaxMembers*maxConsents))
 	o.moved = operators.Keeps[Moved](d, "moved", operators.MaxRows(100*MaxMembers))
@@ -185,7 +187,7 @@ func (o *Operator) answer(r operators.Reader, q *Question) (*View, error) {
 	if !here || m.Erased || in.inTransition() {
 		return nil, nil
 	}
-	list, id := in.customer(m.Customer), in.customerID(m.Customer)
+	list, id := in.appendMembers(nil, m.Customer), in.customerID(m.Customer)
 	v := &View{Portrait: in.portrait(id, list)}
 	in.agree(&v.Portrait)
 	for i := range list {

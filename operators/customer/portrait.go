@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -30,14 +28,30 @@ func (h *home) tell(id string, another bool, trigger *event.Fact, causes ...stri
 	if trigger != nil {
 		at = trigger.Time
 	}
-	portrait := h.complete(now.Portrait(), list, at)
+	portrait, lists := portraitOf(now.p, &now.Value, now.Stages), h.newRanker(list, now)
+	h.complete(&portrait, list, at)
 	if calls {
-		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: *trigger, Causes: causes, Portrait: portrait})
+		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: *trigger, Causes: causes, Portrait: portrait, Ranker: lists})
 	}
 	if changed != nil {
-		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: *changed, Causes: causes, Portrait: portrait})
+		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: *changed, Causes: causes, Portrait: portrait, Ranker: lists})
 	}
 	return now
+}
+
+// newRanker gathers the rows that a customer's ranked lists are made of.
+func (h *home) newRanker(list []resident, now *Silence) *ranker {
+	r := &ranker{brands: now.p.Brands, now: now.At}
+	if h.large != nil {
+		r.sources = []journaledGoods{{base: now.p.goods()}}
+		return r
+	}
+	for i := range list {
+		if part := h.o.partials.Stored(h.c, list[i].key); part != nil {
+			r.sources = append(r.sources, h.readGoods(list[i].key, part))
+		}
+	}
+	return r
 }
 
 // regrouped is a trigger that calls for nothing. What he was to be reminded of under another id
@@ -110,13 +124,22 @@ func (h *home) greet(id string, joined *event.LinkEvidence) {
 // portrait is what is known of a customer at the time of the newest fact, or when he was
 // last treated otherwise because there was none.
 func (v *view) portrait(id string, list []resident) event.Portrait {
-	parts, newest := v.brought(id, list)
+	var parts []*Partial
+	if v.large != nil {
+		parts = append(parts, v.total(v.summary(id).Label))
+	} else {
+		for i := range list {
+			parts = append(parts, v.wholePartial(list[i].key))
+		}
+	}
 	faded, _ := v.o.faded.Get(v.r, id)
-	return v.complete(BuildPortrait(id, parts, max(newest, faded.Since), v.rules), list, v.r.LogTime())
+	p := BuildPortrait(id, parts, faded.Since, v.rules)
+	v.complete(&p, list, v.r.LogTime())
+	return p
 }
 
 // complete adds to a portrait what his profile does not know, and where he is at a time.
-func (v *view) complete(p event.Portrait, list []resident, at state.Time) event.Portrait {
+func (v *view) complete(p *event.Portrait, list []resident, at state.Time) {
 	p.Presence = presence(list, at)
 	if v.large == nil {
 		p.Consents, p.Media = v.consents(list), media(list)
@@ -129,23 +152,21 @@ func (v *view) complete(p event.Portrait, list []resident, at state.Time) event.
 			p.Timezone = l.Timezone
 		}
 	}
-	return p
 }
 
 // brought lists what a customer's identifiers have brought, and the newest time in it.
-func (v *view) brought(id string, list []resident) (parts []*Partial, newest state.Time) {
-	if v.large != nil {
-		total := v.total(v.summary(id).Label)
+func (h *home) brought(id string, list []resident) (parts []*Partial, newest state.Time) {
+	if h.large != nil {
+		total := h.total(h.summary(id).Label)
 		return []*Partial{total}, total.Newest
 	}
-	parts = make([]*Partial, 0, len(list))
+	h.parts = h.parts[:0]
 	for i := range list {
-		if part := v.o.partials.Stored(v.r, list[i].key); part != nil {
-			parts = append(parts, part)
-			newest = max(newest, part.Newest)
+		if part := h.o.partials.Stored(h.c, list[i].key); part != nil {
+			h.parts, newest = append(h.parts, part), max(newest, part.Newest)
 		}
 	}
-	return parts, newest
+	return h.parts, newest
 }
 
 // consents folds what was said with each identifier.
@@ -181,14 +202,3 @@ func media(list []resident) (all []string) {
 }
 
 var mediumOf = map[string]string{"device": "push", "email": "email", "phone": "phone", "wechat_openid": "wechat", "weibo": "weibo"}
-
-// madeRules are those of the value policy that was in force last.
-type madeRules struct{ *ValueRules }
-
-func (o *Operator) rulesOf(c operators.Context) *ValueRules {
-	p, made := policy.Value(c, o.Policies), operators.Scratch[madeRules](c)
-	if !made.Of(p) {
-		made.ValueRules = NewValueRules(p)
-	}
-	return made.ValueRules
-}

@@ -2,6 +2,7 @@ package customer
 
 import (
 	"slices"
+	"sort"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -44,6 +45,10 @@ type Partial struct {
 	// he got back.
 	UndoneDay state.Time    `v:"undone_day"`
 	Undone    state.Decimal `v:"undone"`
+
+	// A home keeps SKUs and Categories apart from level 2 on; see journal.go.
+	Journal []Goods `v:"journal" since:"2"`
+	Items   int64   `v:"items" since:"2"` // rows of the timeline beside [Member.Items]
 }
 
 // What is kept of one identifier, and of a customer.
@@ -59,23 +64,18 @@ var (
 
 // Add adds a fact. It must be told each fact once; the order does not matter.
 func (p *Partial) Add(f *event.Fact, r *ValueRules) {
-	if len(f.Items) == 0 {
-		one := partialOf(f, r)
-		p.merge(&one)
-	} else {
-		all, skus := &Partial{}, make([]SKU, 0, len(f.Items)) // so that long lists are copied once
-		for item := range f.Each {
-			one := partialOf(item, r)
-			skus, one.SKUs = append(skus, one.SKUs...), nil
-			all.merge(&one)
-		}
-		all.SKUs = gathered(skus)
-		p.merge(all)
-	}
-	p.bound()
+	p.setGoods(p.goods().replay(p.addHead(f, r)))
 }
 
-// fold is what several identifiers have brought together.
+// addHead adds all of a fact but its goods, which it returns.
+func (p *Partial) addHead(f *event.Fact, r *ValueRules) Goods {
+	r.delta.setToFact(f, r)
+	p.merge(&r.delta)
+	p.bound()
+	return r.delta.goods()
+}
+
+// fold is what several identifiers have brought together, but for their goods.
 func fold(parts []*Partial) *Partial {
 	if len(parts) == 1 {
 		return parts[0]
@@ -88,6 +88,7 @@ func fold(parts []*Partial) *Partial {
 	return p
 }
 
+// merge adds all of another partial but its goods.
 func (p *Partial) merge(o *Partial) {
 	p.FirstSpent = firstSpent(p, o)
 	p.UndoneDay, p.Undone = firstUndone(p, o)
@@ -103,8 +104,6 @@ func (p *Partial) merge(o *Partial) {
 	p.Weeks = union(p.Weeks, o.Weeks)
 	p.Channels = union(p.Channels, o.Channels)
 	p.Brands = union(p.Brands, o.Brands)
-	p.Categories = union(p.Categories, o.Categories)
-	p.SKUs = union(p.SKUs, o.SKUs)
 	p.Cases = union(p.Cases, o.Cases)
 	p.Unnamed = union(p.Unnamed, o.Unnamed)
 	p.Stays = union(p.Stays, o.Stays)
@@ -140,8 +139,6 @@ func (p *Partial) bound() {
 	p.Purchases = keepWithin(p.Purchases, maxPurchases)
 	p.Weeks = recent(p.Weeks)
 	p.Brands = keepWithin(p.Brands, maxBrands)
-	p.Categories = keepWithin(p.Categories, maxCategories)
-	p.SKUs = keepWithin(p.SKUs, maxSKUs)
 	p.Cases = keepWithin(p.Cases, maxCases)
 	p.Unnamed = keepWithin(p.Unnamed, maxUnnamed)
 	p.Stays = keepWithin(p.Stays, maxStays)
@@ -167,7 +164,7 @@ type Overflow interface {
 // time need no overflow: what they evict stays too old.
 func (p *Partial) Accumulate(o *Partial, overflow Overflow) {
 	rest := *o
-	rest.SKUs, rest.Brands, rest.Categories, rest.Cases, rest.Unnamed = nil, nil, nil, nil, nil
+	rest.Brands, rest.Cases, rest.Unnamed = nil, nil, nil
 	p.merge(&rest)
 	p.bound()
 	p.SKUs = accumulate(p.SKUs, o.SKUs, maxSKUs, overflow,
@@ -209,58 +206,44 @@ type item[T any] interface {
 	add(*T)
 }
 
-// with is a list with one more entry, or more in the one of its name. The list
-// itself stays as it is: a stored row is never changed.
-func with[T any, P item[T]](list []T, one T) []T {
-	i, found := slices.BinarySearchFunc(list, &one, func(t T, one *T) int { return P(&t).compare(one) })
-	if found {
-		list = slices.Clone(list)
-		P(&list[i]).add(&one)
-		return list
-	}
-	longer := make([]T, 0, len(list)+1)
-	return append(append(append(longer, list[:i]...), one), list[i:]...)
+// findEntry is where an entry's name stands in a list, or belongs. Unlike slices.BinarySearchFunc
+// it copies no entry to the heap.
+func findEntry[T any, P item[T]](list []T, one *T) (int, bool) {
+	return sort.Find(len(list), func(i int) int { return P(one).compare(&list[i]) })
 }
 
-// union adds up two lists, and changes neither.
+// mergeInto adds entries to a list of the caller's own.
+func mergeInto[T any, P item[T]](list, more []T) []T {
+	for i := range more {
+		if at, found := findEntry[T, P](list, &more[i]); found {
+			P(&list[at]).add(&more[i])
+		} else {
+			list = slices.Insert(list, at, more[i])
+		}
+	}
+	return list
+}
+
+// cloneToGrow copies a list that is about to change, with room for more entries.
+func cloneToGrow[T any](list []T, more int) []T { return append(make([]T, 0, len(list)+more), list...) }
+
+// union adds up two lists. It changes neither, as a stored row is never changed, and does not keep b.
 func union[T any, P item[T]](a, b []T) []T {
-	switch {
-	case len(b) == 0:
+	if len(b) == 0 {
 		return a
-	case len(a) == 0:
-		return b
-	case len(b) == 1:
-		return with[T, P](a, b[0])
 	}
-	all := make([]T, 0, len(a)+len(b))
-	for len(a) > 0 && len(b) > 0 {
-		switch P(&a[0]).compare(&b[0]) {
-		case -1:
-			all, a = append(all, a[0]), a[1:]
-		case 1:
-			all, b = append(all, b[0]), b[1:]
-		default:
-			one := a[0]
-			P(&one).add(&b[0])
-			all, a, b = append(all, one), a[1:], b[1:]
-		}
+	room := len(b)
+	if _, found := findEntry[T, P](a, &b[0]); found {
+		room--
 	}
-	return append(append(all, a...), b...)
+	return mergeInto[T, P](cloneToGrow(a, room), b)
 }
 
-// gathered sorts a list and makes one entry of those of one name.
-func gathered[T any, P item[T]](list []T) []T {
-	slices.SortFunc(list, func(a, b T) int { return P(&a).compare(&b) })
-	n := 0
-	for i := range list {
-		if n > 0 && P(&list[n-1]).compare(&list[i]) == 0 {
-			P(&list[n-1]).add(&list[i])
-			continue
-		}
-		list[n] = list[i]
-		n++
-	}
-	return list[:n]
+// addEntry is [mergeInto] for one entry, which waits behind the list so that it stays off the heap.
+func addEntry[T any, P item[T]](list []T, one T) []T {
+	n := len(list)
+	list = append(list, one)
+	return mergeInto[T, P](list[:n], list[n:])
 }
 
 // limit is how much of a list is kept: so many entries, and so many bytes of names,
@@ -277,7 +260,7 @@ func keepWithin[T any, P interface {
 	item[T]
 	kept
 }](list []T, l limit) []T {
-	return evict[T, P](list, l, func(T) {})
+	return evict[T, P](list, l, nil)
 }
 
 // evict is [keepWithin] for a caller who wants what is forgotten.
@@ -298,7 +281,9 @@ func evict[T any, P interface {
 			}
 		}
 		size -= length
-		evicted(list[oldest])
+		if evicted != nil {
+			evicted(list[oldest])
+		}
 		list = slices.Delete(list, oldest, oldest+1)
 	}
 	return list

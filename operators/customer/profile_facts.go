@@ -8,9 +8,10 @@ import (
 	"anabranch.dev/state"
 )
 
-// partialOf is what one fact says.
-func partialOf(f *event.Fact, r *ValueRules) Partial {
-	p := Partial{Newest: max(f.Time, f.Until)}
+// setToFact makes p what one fact says. It uses its lists again, but for those of goods.
+func (p *Partial) setToFact(f *event.Fact, r *ValueRules) {
+	*p = Partial{Newest: max(f.Time, f.Until), Stays: p.Stays[:0], Days: p.Days[:0], Purchases: p.Purchases[:0],
+		Weeks: p.Weeks[:0], Channels: p.Channels[:0], Brands: p.Brands[:0]}
 	switch {
 	case f.Case == "":
 	case f.Kind == "service.contacted":
@@ -29,48 +30,51 @@ func partialOf(f *event.Fact, r *ValueRules) Partial {
 		p.First = touchOf(f)
 		p.Last = p.First
 		if c := channelOf(f); c != "" {
-			p.Channels = []Use{{Channel: c, Last: f.Time}}
+			p.Channels = append(p.Channels, Use{Channel: c, Last: f.Time})
 		}
 	} else if exposures[f.Kind] {
 		d = seen
 	} else {
-		return p
+		return
 	}
-	if f.SKU != "" {
-		p.SKUs = []SKU{skuOf(f)}
+	one := *f
+	for item := range f.Goods {
+		one.NarrowTo(item)
+		p.addItem(&one, d, r)
 	}
-	p.count(f, d)
-	if d != nothing {
-		p.Brands = []Brand{brandOf(f.Brand, d, f.Time)}
-		if f.Category != "" {
-			p.Categories = []Category{categoryOf(f, d, r)}
-		}
-	}
-	return p
 }
 
-// count adds up what was done and paid.
-func (p *Partial) count(f *event.Fact, d deed) {
+// addItem adds what was done and paid about one item of the fact that p is of.
+func (p *Partial) addItem(f *event.Fact, d deed, r *ValueRules) {
+	if f.SKU != "" {
+		p.SKUs = addEntry(p.SKUs, skuOf(f))
+	}
 	amount := min(state.Decimal(magnitude(int64(f.Amount))), maxAmount)
 	spent := state.Decimal(0)
 	switch {
 	case d == bought:
-		p.Days = []Days{daysWith(dayOf(f.Time))}
-		p.FirstSpent, p.Spent, spent = amount, amount, amount
-		p.Purchases = []Purchase{purchaseOf(f, amount)}
+		p.Days = addEntry(p.Days, daysWith(dayOf(f.Time)))
+		p.Spent = sum(p.Spent, amount)
+		p.FirstSpent, spent = p.Spent, amount
+		p.Purchases = addEntry(p.Purchases, purchaseOf(f, amount))
 	case d == visited:
-		p.Visits, p.Stays = 1, []StoreVisit{stayOf(f)}
+		p.Visits, p.Stays = p.Visits+1, addEntry(p.Stays, stayOf(f))
 	case f.Kind == "return.received" || f.Kind == "order.cancelled":
-		p.Returned = amount
+		p.Returned = sum(p.Returned, amount)
 		if f.Ordered != 0 {
 			day := dayOf(f.Ordered)
-			p.UndoneDay, p.Undone = state.Time(day)*state.Day, amount
-			p.Purchases = []Purchase{purchaseOf(f, amount)}
-			p.Weeks = []Week{{Week: day / daysOfWeek, Undone: amount}}
+			p.UndoneDay, p.Undone = state.Time(day)*state.Day, p.Returned
+			p.Purchases = addEntry(p.Purchases, purchaseOf(f, amount))
+			p.Weeks = addEntry(p.Weeks, Week{Week: day / daysOfWeek, Undone: amount})
 		}
 	}
-	if d != nothing {
-		p.Weeks = []Week{weekWith(dayOf(f.Time), d, spent)}
+	if d == nothing {
+		return
+	}
+	p.Weeks = addEntry(p.Weeks, weekWith(dayOf(f.Time), d, spent))
+	p.Brands = addEntry(p.Brands, brandOf(f.Brand, d, f.Time))
+	if f.Category != "" {
+		p.Categories = addEntry(p.Categories, categoryOf(f, d, r))
 	}
 }
 
@@ -169,7 +173,10 @@ func touchOf(f *event.Fact) event.Touch {
 
 // inOrder compares two touches by time; of those at one time any order will do.
 func inOrder(t, o *event.Touch) int {
-	return cmp.Or(cmp.Compare(t.Time, o.Time), cmp.Compare(t.Kind, o.Kind), cmp.Compare(t.Channel, o.Channel),
+	if t.Time != o.Time {
+		return cmp.Compare(t.Time, o.Time)
+	}
+	return cmp.Or(cmp.Compare(t.Kind, o.Kind), cmp.Compare(t.Channel, o.Channel),
 		cmp.Compare(t.Location, o.Location), cmp.Compare(t.Campaign, o.Campaign))
 }
 

@@ -207,6 +207,9 @@ func (s *SKU) strength(now state.Time) int64 {
 	if s.inCart() > 0 {
 		n += 24
 	}
+	if n == 0 {
+		return 0
+	}
 	days := dayOf(max(0, now-s.Last))
 	return n * int64(halved(uint64(days), interestHalfLife)>>43)
 }

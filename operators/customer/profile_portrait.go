@@ -20,23 +20,18 @@ const (
 func BuildPortrait(customer string, parts []*Partial, now state.Time, r *ValueRules) event.Portrait {
 	p := fold(parts).once().lasting()
 	now = max(now, p.Newest)
-	value, list := r.valueOf(customer, p, now)
-	return portraitOf(customer, p, now, value, list)
+	value, list := r.valueOf(customer, "", p, now)
+	portrait, lists := portraitOf(p, &value, list), ranker{brands: p.Brands, now: now}
+	for _, part := range parts {
+		lists.sources = append(lists.sources, journaledGoods{base: part.goods()})
+	}
+	lists.Rank(&portrait)
+	return portrait
 }
 
-func portraitOf(customer string, p *Partial, now state.Time, value event.CustomerValue, list []event.BrandStage) event.Portrait {
-	portrait := event.Portrait{
-		Customer:  customer,
-		Value:     value,
-		Interests: interestsOf(p.SKUs, now),
-		Bought:    boughtOf(p.SKUs),
-		Brands:    brandsOf(p),
-		Cases:     openCases(p.Cases),
-		Visits:    p.Visits,
-		Last:      p.Newest,
-		Stages:    list,
-		Tastes:    tastesOf(p.Categories),
-	}
+// portraitOf is a portrait without the lists that a [ranker] adds.
+func portraitOf(p *Partial, value *event.CustomerValue, list []event.BrandStage) event.Portrait {
+	portrait := event.Portrait{Customer: value.Customer, Value: *value, Cases: openCases(p.Cases), Visits: p.Visits, Last: p.Newest, Stages: list}
 	portrait.Purchases, _, _ = counted(p.Days)
 	if p.Sent.Time != 0 {
 		portrait.Destination = &event.Destination{Lat: p.Sent.Lat, Lon: p.Sent.Lon}
@@ -47,22 +42,36 @@ func portraitOf(customer string, p *Partial, now state.Time, value event.Custome
 	return portrait
 }
 
-func (r *ValueRules) valueOf(customer string, p *Partial, now state.Time) (event.CustomerValue, []event.BrandStage) {
+// valueOf values a customer who had a tier until now.
+func (r *ValueRules) valueOf(customer, tier string, p *Partial, now state.Time) (event.CustomerValue, []event.BrandStage) {
 	index, terms := r.worthOf(p, now)
 	list, highest := r.stagesOf(p, now)
 	v := event.CustomerValue{Customer: customer, Index: index, Terms: terms, Stage: highest, Trend: r.trendOf(p, now), Policy: r.policy}
-	SettleTier(&v, "", r)
+	SettleTier(&v, tier, r)
 	return v, list
 }
 
-// interestsOf lists what he may want, the strongest interest first.
-func interestsOf(skus []SKU, now state.Time) []event.Interest {
-	return ranked(skus, func(s *SKU) int64 { return s.strength(now) })
+// ranker holds what the ranked lists of a portrait are made of: parts of rows, which never change.
+type ranker struct {
+	sources []journaledGoods // of each identifier
+	brands  []Brand
+	now     state.Time
 }
 
-// boughtOf lists what he has bought, the newest first.
-func boughtOf(skus []SKU) []event.Interest {
-	return ranked(skus, func(s *SKU) int64 { return int64(s.LastBought) })
+// Rank implements [event.Ranker].
+func (r *ranker) Rank(p *event.Portrait) {
+	var all Goods
+	for i := range r.sources {
+		if one := r.sources[i].replay(); i == 0 {
+			all = one
+		} else {
+			all = Goods{union(all.SKUs, one.SKUs), union(all.Categories, one.Categories)}
+		}
+	}
+	all.bound()
+	p.Interests = ranked(all.SKUs, func(s *SKU) int64 { return s.strength(r.now) })
+	p.Bought = ranked(all.SKUs, func(s *SKU) int64 { return int64(s.LastBought) })
+	p.Brands, p.Tastes = brandsOf(r.brands), tastesOf(all.Categories)
 }
 
 // ranked lists those that have a rank, the highest first; of equal ones the newest.
@@ -71,19 +80,22 @@ func ranked(skus []SKU, rank func(*SKU) int64) (list []event.Interest) {
 		rank int64
 		sku  *SKU
 	}
-	places := make([]place, 0, len(skus))
+	places := make([]place, 0, event.MaxInterests)
 	for i := range skus {
 		if n := rank(&skus[i]); n > 0 {
 			places = append(places, place{n, &skus[i]})
 		}
 	}
 	slices.SortFunc(places, func(a, b place) int {
-		return cmp.Or(cmp.Compare(b.rank, a.rank), cmp.Compare(b.sku.Last, a.sku.Last), cmp.Compare(a.sku.SKU, b.sku.SKU))
+		if a.rank != b.rank {
+			return cmp.Compare(b.rank, a.rank)
+		}
+		return cmp.Or(cmp.Compare(b.sku.Last, a.sku.Last), cmp.Compare(a.sku.SKU, b.sku.SKU))
 	})
 	if places = places[:min(len(places), event.MaxInterests)]; len(places) == 0 {
 		return nil
 	}
-	list = make([]event.Interest, len(places)) // a customer of many goods has this made for each of his events
+	list = make([]event.Interest, len(places))
 	for i := range places {
 		list[i] = places[i].sku.interest()
 	}
@@ -140,7 +152,7 @@ func (r *ValueRules) stagesOf(p *Partial, now state.Time) (list []event.BrandSta
 	top := 0
 	for i := range p.Brands {
 		if stage := r.stageOf(&p.Brands[i], now); stage > 0 {
-			list = append(list, event.BrandStage{Brand: p.Brands[i].Brand, Stage: stages[stage]})
+			list = append(slices.Grow(list, len(p.Brands)-i), event.BrandStage{Brand: p.Brands[i].Brand, Stage: stages[stage]})
 			top = max(top, stage)
 		}
 	}
@@ -179,8 +191,8 @@ func (r *ValueRules) trendOf(p *Partial, now state.Time) string {
 }
 
 // brandsOf lists the brands he likes, the most liked first.
-func brandsOf(p *Partial) (names []string) {
-	liked := slices.DeleteFunc(slices.Clone(p.Brands), func(b Brand) bool { return b.Brand == "" })
+func brandsOf(brands []Brand) (names []string) {
+	liked := slices.DeleteFunc(slices.Clone(brands), func(b Brand) bool { return b.Brand == "" })
 	period := int64(0)
 	for i := range liked {
 		period = max(period, liked[i].Liking.Period)
@@ -197,10 +209,10 @@ func brandsOf(p *Partial) (names []string) {
 // SettleTier gives a value its tier, entitlements and strategy. A customer keeps the tier
 // he had until his index is clearly below it, so that it does not go to and fro.
 func SettleTier(v *event.CustomerValue, before string, r *ValueRules) {
-	tier := 0
+	tier, had := 0, slices.IndexFunc(r.Tiers, func(t event.ValueTier) bool { return t.Tier == before })
 	for i := range r.Tiers {
 		from := r.Tiers[i].From
-		if i <= slices.IndexFunc(r.Tiers, func(t event.ValueTier) bool { return t.Tier == before }) {
+		if i <= had {
 			from -= times(from, r.TierSlack)
 		}
 		if v.Index >= from {

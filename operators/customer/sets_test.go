@@ -336,7 +336,7 @@ func answers(set []happening) map[string]who {
 		if silent.Value.Stage != "" {
 			silent.Until(looked)
 		}
-		p := silent.Portrait()
+		p := customer.BuildPortrait(c.ID, []*customer.Partial{all}, silent.At, rules)
 		w := whoOf(&p)
 		for _, key := range c.Members {
 			result[key] = w

@@ -33,8 +33,8 @@ func (v *view) all() []resident {
 	return list
 }
 
-// customer lists the identifiers of a customer, by his label in a large home.
-func (v *view) customer(id string) (list []resident) {
+// appendMembers appends the identifiers of a customer, by his label in a large home.
+func (v *view) appendMembers(list []resident, id string) []resident {
 	v.o.members.Scan(v.r, "", func(row string, m *Member) bool {
 		if m.Customer == id && !m.Erased {
 			list = append(list, resident{row, m.Customer, *m})
@@ -297,7 +297,7 @@ func (h *home) erase(key string, at state.Time) {
 // clear deletes all that an identifier has brought.
 func (h *home) clear(r *resident) {
 	h.name(r, false)
-	h.o.partials.Delete(h.c, r.key)
+	h.deletePartial(r.key)
 	for _, row := range rowsOf(h.c, h.o.timeline, hold.Key(r.key)) {
 		h.o.timeline.Delete(h.c, row)
 	}

@@ -1,6 +1,7 @@
 package customer
 
 import (
+	"math/bits"
 	"sort"
 
 	"anabranch.dev/operators/event"
@@ -32,10 +33,8 @@ func (r *ValueRules) behaviour(p *Partial, today int64) (all state.Decimal) {
 		all = sum(all, r.faded(r.worth(w), today-(w.Week+1)*daysOfWeek+1))
 	}
 	for _, d := range p.Days {
-		for bit := range int64(64) {
-			if d.Set>>bit&1 == 1 {
-				all = sum(all, r.faded(r.Worth.Bought, today-d.From*64-bit))
-			}
+		for set := d.Set; set != 0; set &= set - 1 {
+			all = sum(all, r.faded(r.Worth.Bought, today-d.From*64-int64(bits.TrailingZeros64(set))))
 		}
 	}
 	return all
@@ -65,6 +64,7 @@ type ValueRules struct {
 	event.ValuePolicy
 	fading []uint64       // what a deed of so many days ago is worth, times 2³²; 0 until it is needed
 	priced map[string]int // which of Prices is a category's
+	delta  Partial        // of the fact that is being added
 }
 
 // NewValueRules makes the rules of a policy that has a value policy.

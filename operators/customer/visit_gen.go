@@ -141,6 +141,12 @@ func (x *MemberRef) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *Goods) Visit(v state.Visitor) {
+	state.VisitStructs(v, "skus", &x.SKUs)
+	state.VisitStructs(v, "categories", &x.Categories)
+}
+
+// Visit lists the fields of x.
 func (x *Large) Visit(v state.Visitor) {
 	v.Bool("stale", &x.Stale)
 	v.Bool("dirty", &x.Dirty)
@@ -247,6 +253,12 @@ func (x *Partial) Visit(v state.Visitor) {
 	state.VisitStruct(v, "sent", &x.Sent)
 	v.Time("undone_day", &x.UndoneDay)
 	v.Decimal("undone", &x.Undone)
+	if v.Level() >= 2 {
+		state.VisitStructs(v, "journal", &x.Journal)
+	}
+	if v.Level() >= 2 {
+		v.Int("items", &x.Items)
+	}
 }
 
 // Visit lists the fields of x.

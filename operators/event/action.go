@@ -5,12 +5,41 @@ import "anabranch.dev/state"
 // ActionAsked ("action.asked", whoever knows the customer → his actions) says
 // that something happened that may call for an action.
 type ActionAsked struct {
-	Trigger  Fact     `v:"trigger"`
-	Causes   []string `v:"causes"` // ids of the events that led to it, at most 16
-	Portrait Portrait `v:"portrait"`
-	Rule     string   `v:"rule"`  // it is a reminder, and only this rule is asked
-	Again    bool     `v:"again"` // it has waited, and what it counts for is counted
-	Via      []string `v:"via"`   // names that have passed it on
+	Trigger  Fact
+	Causes   []string // ids of the events that led to it, at most 16
+	Portrait Portrait
+	Rule     string   // it is a reminder, and only this rule is asked
+	Again    bool     // it has waited, and what it counts for is counted
+	Via      []string // names that have passed it on
+
+	// Ranker stands for the portrait's Interests, Bought, Brands and Tastes if it is set: most
+	// triggers are done with before anybody reads them. It is never stored; they are.
+	Ranker Ranker
+}
+
+// Ranker fills in the ranked lists of a portrait, the same whenever and on whichever goroutine.
+type Ranker interface{ Rank(p *Portrait) }
+
+// CompletePortrait replaces the Ranker by its lists. Events are shared: call it on a copy.
+func (e *ActionAsked) CompletePortrait() {
+	if e.Ranker != nil {
+		e.Ranker.Rank(&e.Portrait)
+		e.Ranker = nil
+	}
+}
+
+// Visit lists the fields of e, with its portrait complete.
+func (e *ActionAsked) Visit(v state.Visitor) {
+	if e.Ranker != nil {
+		e = new(*e)
+		e.CompletePortrait()
+	}
+	state.VisitStruct(v, "trigger", &e.Trigger)
+	state.VisitStrings(v, "causes", &e.Causes)
+	state.VisitStruct(v, "portrait", &e.Portrait)
+	v.String("rule", &e.Rule)
+	v.Bool("again", &e.Again)
+	state.VisitStrings(v, "via", &e.Via)
 }
 
 // Reminder is a rule that is asked some time after what called for it.

@@ -48,21 +48,25 @@ type FactItem struct {
 	Amount   state.Decimal `v:"amount"`
 }
 
-// Each yields what a fact says of each of its items, or the fact itself if it has none.
-func (f *Fact) Each(yield func(*Fact) bool) {
-	if len(f.Items) == 0 {
-		yield(f)
-		return
-	}
-	one := *f
-	one.Items = nil
-	for i := range f.Items {
-		x := &f.Items[i]
-		one.SKU, one.Brand, one.Category, one.Quantity, one.Amount = x.SKU, x.Brand, x.Category, x.Quantity, x.Amount
-		if !yield(&one) {
+// Goods yields the items of a fact or, if it has none, the one that it names itself.
+func (f *Fact) Goods(yield func(FactItem) bool) {
+	for i := range max(1, len(f.Items)) {
+		if !yield(f.item(i)) {
 			return
 		}
 	}
+}
+
+func (f *Fact) item(i int) FactItem {
+	if len(f.Items) == 0 {
+		return FactItem{SKU: f.SKU, Brand: f.Brand, Category: f.Category, Quantity: f.Quantity, Amount: f.Amount}
+	}
+	return f.Items[i]
+}
+
+// NarrowTo makes the fact one about a single item.
+func (f *Fact) NarrowTo(x FactItem) {
+	f.SKU, f.Brand, f.Category, f.Quantity, f.Amount, f.Items = x.SKU, x.Brand, x.Category, x.Quantity, x.Amount, nil
 }
 
 // Kinds of facts that are derived, not told.

@@ -5,16 +5,6 @@ package event
 import "anabranch.dev/state"
 
 // Visit lists the fields of x.
-func (x *ActionAsked) Visit(v state.Visitor) {
-	state.VisitStruct(v, "trigger", &x.Trigger)
-	state.VisitStrings(v, "causes", &x.Causes)
-	state.VisitStruct(v, "portrait", &x.Portrait)
-	v.String("rule", &x.Rule)
-	v.Bool("again", &x.Again)
-	state.VisitStrings(v, "via", &x.Via)
-}
-
-// Visit lists the fields of x.
 func (x *Reminder) Visit(v state.Visitor) {
 	v.String("rule", &x.Rule)
 	state.VisitStruct(v, "trigger", &x.Trigger)

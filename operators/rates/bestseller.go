@@ -84,7 +84,10 @@ func (c *BestsellerCounts) add(sku string, units state.Decimal) {
 		lowest.SKU, lowest.Units = sku, lowest.Units+units
 	}
 	slices.SortStableFunc(c.Items, func(a, b event.Seller) int {
-		return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.SKU, b.SKU))
+		if a.Units != b.Units {
+			return cmp.Compare(b.Units, a.Units)
+		}
+		return cmp.Compare(a.SKU, b.SKU)
 	})
 }
 
