@@ -144,7 +144,8 @@ type Sink interface {
 	// Send writes records and the progress they bring in one transaction on a
 	// slot and returns when it is committed. In at-least-once delivery there
 	// is no transaction and slot is ignored. Errors wrap ErrFenced, ErrMaybe
-	// or ErrPermanent; any other one may be retried after Open.
+	// or ErrPermanent; any other one may be retried after Open. After a success
+	// the caller may reuse the memory of the records.
 	Send(ctx context.Context, slot int, records []OutRecord, through map[uint16]uint64) (progressOffset int64, err error)
 	// Slots is the number of transactional ids to rotate over.
 	Slots() int
@@ -179,3 +180,19 @@ type Decoder interface {
 type Encoder interface {
 	Encode(r *operators.Record) (OutRecord, error)
 }
+
+// BufferEncoder is an Encoder that can write into memory which its caller reuses.
+type BufferEncoder interface {
+	Encoder
+	// EncodeInto appends to buf. The record is valid until buf is reset.
+	EncodeInto(buf *OutBuffer, r *operators.Record) (OutRecord, error)
+}
+
+// OutBuffer is the memory of encoded records.
+type OutBuffer struct {
+	Bytes   []byte
+	Headers []Header
+}
+
+// Reset frees the memory for other records.
+func (b *OutBuffer) Reset() { b.Bytes, b.Headers = b.Bytes[:0], b.Headers[:0] }

@@ -21,11 +21,12 @@ type Life struct {
 // ProgressKey is the key of a shard's progress: "incarnation/shard", behind the origin if
 // there is one. Outboxes count from 1 again in a new incarnation.
 func (l Life) ProgressKey(shard uint16) []byte {
-	key := fmt.Appendf(nil, "%d/%d", l.Incarnation, shard)
-	if l.Origin == "" {
-		return key
+	key := make([]byte, 0, len(l.Origin)+8)
+	if l.Origin != "" {
+		key = append(append(key, l.Origin...), '/')
 	}
-	return append([]byte(l.Origin+"/"), key...)
+	key = append(strconv.AppendUint(key, l.Incarnation, 10), '/')
+	return strconv.AppendUint(key, uint64(shard), 10)
 }
 
 // ProgressValue is an outbox number as progress says it.

@@ -53,9 +53,11 @@ func decodes(b *testing.B, d *Decoder, r *connectors.RawRecord) {
 
 func BenchmarkEncode(b *testing.B) {
 	e, r := newEncoder(b), decision()
+	var buf connectors.OutBuffer
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := e.Encode(r); err != nil {
+		buf.Reset()
+		if _, err := e.EncodeInto(&buf, r); err != nil {
 			b.Fatal(err)
 		}
 	}

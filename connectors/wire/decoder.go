@@ -46,13 +46,16 @@ type decoding struct {
 	root    uint32 // the object with the payload, none until it is known
 	in      reader
 	event   operators.Event // the event in the making, for strings to be set in
+	records uint            // decoded with this memory
 }
 
 // maxKeptNodes and maxKeptBytes bound what is kept from record to record, so
-// that one huge record doesn't cost memory for ever.
+// that one huge record doesn't cost memory for ever. They are applied every
+// trimEvery records, so that a run of huge ones doesn't allocate for each.
 const (
 	maxKeptNodes = 1 << 14
 	maxKeptBytes = 1 << 16
+	trimEvery    = 1 << 14
 )
 
 // Decode implements [connectors.Decoder]. Every record gives exactly one event,
@@ -110,7 +113,8 @@ func (s *decoding) close() {
 	s.in.release()
 	clear(s.doc.numbers)
 	s.doc.begin(nil)
-	if cap(s.doc.nodes) > maxKeptNodes || cap(s.in.buffer) > maxKeptBytes || cap(s.doc.numbers) > maxKeptBytes {
+	s.records++
+	if s.records%trimEvery == 0 && (cap(s.doc.nodes) > maxKeptNodes || cap(s.in.buffer) > maxKeptBytes || cap(s.doc.numbers) > maxKeptBytes) {
 		s.doc, s.in = document{}, reader{}
 	}
 	s.topic, s.raw, s.headers, s.event = "", nil, headers{}, operators.Event{}

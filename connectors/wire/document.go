@@ -1,9 +1,6 @@
 package wire
 
-import (
-	"slices"
-	"unicode/utf8"
-)
+import "unicode/utf8"
 
 // nodeKind is the JSON type of a node.
 type nodeKind uint8
@@ -25,6 +22,8 @@ type node struct {
 	from, to         uint32 // the value; a string without its quotes
 	next             uint32 // index of the node after this one and all inside it
 	size             uint32 // number of values directly inside
+	buckets          uint32 // where an object's hash table ends, 0 while it has none
+	chain            uint32 // the member before it in its bucket, 0 for none
 	kind             nodeKind
 	nameEscaped      bool // the name holds backslashes
 	escaped          bool // the string holds backslashes
@@ -40,19 +39,29 @@ type node struct {
 type document struct {
 	src     []byte
 	nodes   []node
-	numbers []byte // texts of the packed numbers that were read
-	code    string // why parsing failed
-	at      int    // where
+	buckets []uint32 // hash tables of the objects that were searched: the last member of each chain
+	numbers []byte   // texts of the packed numbers that were read
+	code    string   // why parsing failed
+	at      int      // where
 }
 
 // begin starts with a new source.
 func (d *document) begin(src []byte) {
 	d.src, d.nodes, d.numbers, d.code, d.at = src, d.nodes[:0], d.numbers[:0], "", 0
+	d.buckets = d.buckets[:0]
 }
 
-// grow makes room for more nodes. It doubles, where append would grow by a
-// quarter, again and again.
-func (d *document) grow() { d.nodes = slices.Grow(d.nodes, len(d.nodes)+32) }
+// addNode adds an empty node, to be filled in place: copying one that was just written
+// stalls the processor. It doubles the room, where append would add a quarter again and again.
+func (d *document) addNode() *node {
+	n := len(d.nodes)
+	if n == cap(d.nodes) {
+		d.nodes = append(make([]node, 0, max(2*n, 32)), d.nodes...)
+	}
+	d.nodes = d.nodes[:n+1]
+	d.nodes[n] = node{}
+	return &d.nodes[n]
+}
 
 // parse checks src and cuts it up. It returns false with code and at set when
 // src is not exactly one JSON value within the limits.
@@ -64,11 +73,7 @@ func (d *document) parse(src []byte) bool {
 	case !utf8.Valid(src):
 		d.fail(CodeInvalidUTF8, firstInvalid(src))
 	default:
-		i := d.value(d.space(0), 1)
-		if i < 0 {
-			break
-		}
-		if i = d.space(i); i != len(src) {
+		if i, _ := d.values(0, 1, 0); i >= 0 && i != len(src) {
 			d.fail(CodeMalformedJSON, i)
 		}
 	}
@@ -92,119 +97,98 @@ func (d *document) fail(code string, at int) int {
 	return -1
 }
 
-func (d *document) space(i int) int {
-	for i < len(d.src) && (d.src[i] == ' ' || d.src[i] == '\n' || d.src[i] == '\t' || d.src[i] == '\r') {
-		i++
+// peek skips white space and returns what follows, 0 at the end, and its place.
+func peek(src []byte, i int) (byte, int) {
+	for ; uint(i) < uint(len(src)); i++ {
+		if c := src[i]; c > ' ' || c != ' ' && c != '\n' && c != '\t' && c != '\r' {
+			return c, i
+		}
 	}
-	return i
+	return 0, i
 }
 
-// value scans the value at i, which stands depth containers deep, and returns
-// where it ends. Recursion is bounded by MaxDepth.
-func (d *document) value(i, depth int) int {
-	if i >= len(d.src) {
-		return d.fail(CodeMalformedJSON, i)
+// values scans from i the inside of a container and the bracket that closes it or, with
+// 0 for that, the one value of the document. It returns the end and the number of values.
+// Recursion is bounded by MaxDepth.
+func (d *document) values(i, depth int, closing byte) (end int, count uint32) {
+	src := d.src
+	c, i := peek(src, i)
+	if c == closing && closing != 0 {
+		return i + 1, 0
 	}
-	if len(d.nodes) == MaxValues {
-		return d.fail(CodeTooManyValues, i)
+	for {
+		var nameFrom, nameTo int
+		var nameEscaped bool
+		if closing == '}' {
+			if c != '"' {
+				return d.fail(CodeMalformedJSON, i), 0
+			}
+			nameFrom = i + 1
+			if i, nameEscaped = d.text(src, nameFrom); i < 0 {
+				return -1, 0
+			}
+			nameTo = i - 1
+			if c, i = peek(src, i); c != ':' {
+				return d.fail(CodeMalformedJSON, i), 0
+			}
+			c, i = peek(src, i+1)
+		}
+		self := len(d.nodes)
+		switch {
+		case i == len(src):
+			return d.fail(CodeMalformedJSON, i), 0
+		case self == MaxValues:
+			return d.fail(CodeTooManyValues, i), 0
+		}
+		n := d.addNode()
+		n.nameFrom, n.nameTo, n.nameEscaped, n.next = uint32(nameFrom), uint32(nameTo), nameEscaped, uint32(self+1)
+		if c == '"' {
+			n.kind, n.from = kindString, uint32(i+1)
+			i, n.escaped = d.text(src, i+1)
+			n.to = uint32(i - 1)
+		} else {
+			i = d.unquoted(self, c, i, depth)
+		}
+		if i < 0 {
+			return -1, 0
+		}
+		count++
+		switch c, i = peek(src, i); {
+		case closing == 0:
+			return i, count
+		case c == closing:
+			return i + 1, count
+		case c != ',':
+			return d.fail(CodeMalformedJSON, i), 0
+		}
+		c, i = peek(src, i+1)
 	}
-	self := len(d.nodes)
-	if self == cap(d.nodes) {
-		d.grow()
-	}
-	d.nodes = append(d.nodes, node{from: uint32(i)})
-	n := node{from: uint32(i)}
-	var end int
-	switch c := d.src[i]; c {
+}
+
+// unquoted scans a value that is no string, and begins with c at i, into a node.
+func (d *document) unquoted(self int, c byte, i, depth int) (end int) {
+	kind, size := kindObject, uint32(0)
+	switch c {
 	case '{', '[':
 		if depth > MaxDepth {
 			return d.fail(CodeTooDeep, i)
 		}
-		n.kind = kindObject
 		if c == '[' {
-			n.kind = kindArray
+			kind = kindArray
 		}
-		end = d.container(i+1, depth, c, &n)
-	case '"':
-		n.kind = kindString
-		n.from++
-		end, n.escaped = d.text(i + 1)
+		end, size = d.values(i+1, depth+1, c+2) // '}' and ']' follow two places after '{' and '['
 	case 't':
-		n.kind = kindTrue
-		end = d.word(i, "true")
+		kind, end = kindTrue, d.word(i, "true")
 	case 'f':
-		n.kind = kindFalse
-		end = d.word(i, "false")
+		kind, end = kindFalse, d.word(i, "false")
 	case 'n':
-		n.kind = kindNull
-		end = d.word(i, "null")
+		kind, end = kindNull, d.word(i, "null")
 	default:
-		n.kind = kindNumber
-		end = d.number(i)
+		kind, end = kindNumber, d.number(i)
 	}
-	if end < 0 {
-		return -1
-	}
-	n.to, n.next = uint32(end), uint32(len(d.nodes))
-	if n.kind == kindString {
-		n.to--
-	}
-	d.nodes[self] = n
+	n := &d.nodes[self]
+	n.kind, n.size, n.from, n.to, n.next = kind, size, uint32(i), uint32(end), uint32(len(d.nodes))
 	return end
-}
-
-// container scans the inside of an object or array from i on.
-func (d *document) container(i, depth int, open byte, n *node) int {
-	end := open + 2 // '}' and ']' follow two places after '{' and '['
-	i = d.space(i)
-	if i < len(d.src) && d.src[i] == end {
-		return i + 1
-	}
-	for {
-		var nameFrom, nameTo int
-		var escaped bool
-		if open == '{' {
-			if nameFrom, nameTo, escaped, i = d.name(i); i < 0 {
-				return -1
-			}
-		}
-		child := len(d.nodes)
-		if i = d.value(i, depth+1); i < 0 {
-			return -1
-		}
-		if open == '{' {
-			c := &d.nodes[child]
-			c.nameFrom, c.nameTo, c.nameEscaped = uint32(nameFrom), uint32(nameTo), escaped
-		}
-		n.size++
-		if i = d.space(i); i >= len(d.src) {
-			return d.fail(CodeMalformedJSON, i)
-		}
-		switch d.src[i] {
-		case ',':
-			i = d.space(i + 1)
-		case end:
-			return i + 1
-		default:
-			return d.fail(CodeMalformedJSON, i)
-		}
-	}
-}
-
-// name scans a member's name and colon and returns where the value begins.
-func (d *document) name(i int) (from, to int, escaped bool, next int) {
-	if i >= len(d.src) || d.src[i] != '"' {
-		return 0, 0, false, d.fail(CodeMalformedJSON, i)
-	}
-	end, escaped := d.text(i + 1)
-	if end < 0 {
-		return 0, 0, false, -1
-	}
-	next = d.space(end)
-	if next >= len(d.src) || d.src[next] != ':' {
-		return 0, 0, false, d.fail(CodeMalformedJSON, next)
-	}
-	return i + 1, end - 1, escaped, d.space(next + 1)
 }
 
 func (d *document) word(i int, word string) int {
@@ -252,41 +236,6 @@ func (d *document) digits(i int) int {
 		i++
 	}
 	return i
-}
-
-// none stands for a value that is not there.
-const none = ^uint32(0)
-
-// find returns the member of an object with a name, and whether it stands there
-// twice. A null and an empty string count as not there.
-func (d *document) find(object uint32, name string) (member uint32, twice bool) {
-	member = none
-	i := object + 1
-	for range d.nodes[object].size {
-		n := &d.nodes[i]
-		// Most names differ in length: that is seen without a call.
-		if (n.nameTo-n.nameFrom == uint32(len(name)) || n.nameEscaped) && d.named(n, name) {
-			if member != none {
-				return member, true
-			}
-			member = i
-		}
-		i = n.next
-	}
-	if member == none || d.empty(&d.nodes[member]) {
-		return none, false
-	}
-	return member, false
-}
-
-func (d *document) named(n *node, name string) bool {
-	if n.nameEscaped {
-		var short [128]byte // escaping makes a name at most six times longer
-		size := int(n.nameTo - n.nameFrom)
-		return size <= 6*len(name) && size <= len(short) &&
-			string(appendUnescaped(short[:0], d.src[n.nameFrom:n.nameTo])) == name
-	}
-	return string(d.src[n.nameFrom:n.nameTo]) == name
 }
 
 func (d *document) empty(n *node) bool {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"anabranch.dev/connectors"
@@ -46,7 +47,7 @@ type Encoder struct {
 	program string
 }
 
-var _ connectors.Encoder = (*Encoder)(nil)
+var _ connectors.BufferEncoder = (*Encoder)(nil)
 
 // NewEncoder makes an Encoder.
 func NewEncoder(cfg EncoderConfig) (*Encoder, error) {
@@ -58,6 +59,11 @@ func NewEncoder(cfg EncoderConfig) (*Encoder, error) {
 
 // Encode implements [connectors.Encoder]. The payload must be decoded.
 func (e *Encoder) Encode(r *operators.Record) (connectors.OutRecord, error) {
+	return e.EncodeInto(&connectors.OutBuffer{Bytes: make([]byte, 0, 1024)}, r)
+}
+
+// EncodeInto implements [connectors.BufferEncoder].
+func (e *Encoder) EncodeInto(buf *connectors.OutBuffer, r *operators.Record) (connectors.OutRecord, error) {
 	topic, ok := e.topics[r.Topic]
 	switch {
 	case !ok:
@@ -65,17 +71,43 @@ func (e *Encoder) Encode(r *operators.Record) (connectors.OutRecord, error) {
 	case r.Payload.Value == nil:
 		return connectors.OutRecord{}, fmt.Errorf("record %s: its payload is not decoded", r.ID)
 	}
-	value, err := e.Value(r)
-	if err != nil {
-		return connectors.OutRecord{}, fmt.Errorf("record %s: %w", r.ID, err)
+	b, first := buf.Bytes, len(buf.Headers)
+	added := func(longer []byte) []byte {
+		from := len(b)
+		b = longer
+		return b[from:len(b):len(b)]
 	}
-	return connectors.OutRecord{Topic: topic, Key: []byte(r.Key), Value: value, Headers: e.headers(r)}, nil
+	value := added(e.appendValue(b, r))
+	key := added(append(b, r.Key...))
+	headers := slices.Grow(buf.Headers, len(outHeaders))[:first+len(outHeaders)]
+	h := headers[first:]
+	copy(h, outHeaders)
+	h[1].Value = added(append(b, r.ID...))
+	h[2].Value = added(append(b, e.source...))
+	h[3].Value = added(append(b, r.Type...))
+	h[4].Value = added(appendWall(b, r.Time))
+	if h[6].Value = added(append(b, r.Cause.Trace...)); r.Cause.Trace == "" {
+		h = h[:6]
+	}
+	buf.Bytes, buf.Headers = b, headers
+	return connectors.OutRecord{Topic: topic, Key: key, Value: value, Headers: slices.Clip(h)}, nil
+}
+
+// outHeaders are the headers of an outgoing record, with the values that all share.
+var outHeaders = []connectors.Header{
+	0: {Key: headerSpecVersion, Value: []byte("1.0")},
+	1: {Key: headerID}, 2: {Key: headerSource}, 3: {Key: headerType}, 4: {Key: headerTime},
+	5: {Key: headerContentType, Value: []byte("application/json")},
+	6: {Key: headerTrace},
 }
 
 // Value is the record's value, also used for the live feed.
 func (e *Encoder) Value(r *operators.Record) ([]byte, error) {
-	w := writer{b: make([]byte, 1, 1024)}
-	w.b[0] = '{'
+	return e.appendValue(make([]byte, 0, 1024), r), nil
+}
+
+func (e *Encoder) appendValue(b []byte, r *operators.Record) []byte {
+	w := writer{b: append(b, '{')}
 	w.text("id", r.ID)
 	w.text("source", e.source)
 	w.text("type", r.Type)
@@ -90,8 +122,7 @@ func (e *Encoder) Value(r *operators.Record) ([]byte, error) {
 		e.cause(&w, &r.Cause)
 		w.EndStruct()
 	}
-	w.b = append(w.b, '}')
-	return w.b, nil
+	return append(w.b, '}')
 }
 
 // cause writes the fields of a cause: a position in Kafka, or the source of an
@@ -141,21 +172,6 @@ func (e *Encoder) deadLetter(w *writer, d *operators.DeadLetter) {
 	w.Int("wire", &wire)
 	w.text("program", e.program)
 	w.EndStruct()
-}
-
-func (e *Encoder) headers(r *operators.Record) []connectors.Header {
-	list := []connectors.Header{
-		{Key: headerSpecVersion, Value: []byte("1.0")},
-		{Key: headerID, Value: []byte(r.ID)},
-		{Key: headerSource, Value: []byte(e.source)},
-		{Key: headerType, Value: []byte(r.Type)},
-		{Key: headerTime, Value: appendWall(nil, r.Time)},
-		{Key: headerContentType, Value: []byte("application/json")},
-	}
-	if r.Cause.Trace != "" {
-		list = append(list, connectors.Header{Key: headerTrace, Value: []byte(r.Cause.Trace)})
-	}
-	return list
 }
 
 // identifierKey is the key of an identifier: its type and its pseudonym.

@@ -28,6 +28,9 @@ func normalise(typ, value, region string) string {
 		if len(value) > maxPhoneBytes {
 			break
 		}
+		if e164, ok := canonicalPhone(value); ok {
+			return e164
+		}
 		if n, err := phonenumbers.Parse(value, region); err == nil {
 			return phonenumbers.Format(n, phonenumbers.E164)
 		}

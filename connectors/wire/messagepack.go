@@ -68,50 +68,73 @@ func (d *document) unpack(src []byte) bool {
 	d.begin(src)
 	if len(src) > MaxRecordBytes {
 		d.fail(CodeTooLarge, MaxRecordBytes)
-	} else if i := d.packed(0, 1); i >= 0 && i != len(src) {
+	} else if i := d.items(0, 1, 1, false); i >= 0 && i != len(src) {
 		d.fail(CodeMalformedMessagePack, i)
 	}
 	return d.code == ""
 }
 
-// packed scans the value at i, which stands depth containers deep, and returns
-// where it ends. Recursion is bounded by MaxDepth.
-func (d *document) packed(i, depth int) int {
-	f, from, size := d.form(i)
-	if from < 0 {
-		return -1
-	}
-	if len(d.nodes) == MaxValues {
-		return d.fail(CodeTooManyValues, i)
-	}
-	self := len(d.nodes)
-	if self == cap(d.nodes) {
-		d.grow()
-	}
-	n := node{kind: f.kind, from: uint32(from)}
-	d.nodes = append(d.nodes, n)
-	end := from + size
-	switch f.kind {
-	case kindObject, kindArray:
-		if depth > MaxDepth {
-			return d.fail(CodeTooDeep, i)
+// items scans count values from i on, which stand depth containers deep, and returns
+// where they end. Recursion is bounded by MaxDepth.
+func (d *document) items(i, count, depth int, named bool) int {
+	src := d.src
+	for range count {
+		var nameFrom, nameTo int
+		if named {
+			if nameFrom, nameTo = d.packedName(i); nameTo < 0 {
+				return -1
+			}
+			i = nameTo
 		}
-		n.size = uint32(size)
-		end = d.items(from, size, depth, f.kind == kindObject)
-	case kindString:
-		end = d.packedText(from, end)
-	case kindNumber:
-		n.from, n.packed = uint32(i), true
-		if !finite(d.src[i:end]) {
+		if i >= len(src) {
 			return d.fail(CodeMalformedMessagePack, i)
 		}
+		f, from, size := &forms[src[i]], i+1, 0
+		if !f.known || f.length|f.size != 0 { // else the code is the whole value
+			if _, from, size = d.form(i); from < 0 {
+				return -1
+			}
+		}
+		self := len(d.nodes)
+		if self == MaxValues {
+			return d.fail(CodeTooManyValues, i)
+		}
+		n, end := d.addNode(), from+size
+		n.kind, n.nameFrom, n.nameTo, n.from = f.kind, uint32(nameFrom), uint32(nameTo), uint32(from)
+		switch f.kind {
+		case kindObject, kindArray:
+			if depth > MaxDepth {
+				return d.fail(CodeTooDeep, i)
+			}
+			if n.size = uint32(size); size > 0 {
+				end = d.items(from, size, depth+1, f.kind == kindObject)
+				n = &d.nodes[self] // they may have moved
+			}
+		case kindString:
+			end = d.packedText(from, end)
+		case kindNumber:
+			if n.from, n.packed = uint32(i), true; size > 0 && !finite(src[i:end]) {
+				return d.fail(CodeMalformedMessagePack, i)
+			}
+		}
+		if end < 0 {
+			return -1
+		}
+		n.to, n.next, i = uint32(end), uint32(len(d.nodes)), end
 	}
-	if end < 0 {
-		return -1
+	return i
+}
+
+// packedName scans a member's name; to is -1 if there is none.
+func (d *document) packedName(i int) (from, to int) {
+	f, from, length := d.form(i)
+	switch {
+	case from < 0:
+		return 0, -1
+	case f.kind != kindString:
+		return 0, d.fail(CodeMalformedMessagePack, i)
 	}
-	n.to, n.next = uint32(end), uint32(len(d.nodes))
-	d.nodes[self] = n
-	return end
+	return from, d.packedText(from, from+length)
 }
 
 // form reads the beginning of the value at i. What it consists of begins at
@@ -139,35 +162,6 @@ func (d *document) form(i int) (f *form, from, size int) {
 		return nil, d.fail(CodeMalformedMessagePack, i), 0
 	}
 	return f, from, size
-}
-
-// items scans the inside of a container from i on.
-func (d *document) items(i, size, depth int, named bool) int {
-	for range size {
-		var nameFrom, nameTo int
-		if named {
-			f, from, length := d.form(i)
-			switch {
-			case from < 0:
-				return -1
-			case f.kind != kindString:
-				return d.fail(CodeMalformedMessagePack, i)
-			}
-			if i = d.packedText(from, from+length); i < 0 {
-				return -1
-			}
-			nameFrom, nameTo = from, i
-		}
-		child := len(d.nodes)
-		if i = d.packed(i, depth+1); i < 0 {
-			return -1
-		}
-		if named {
-			c := &d.nodes[child]
-			c.nameFrom, c.nameTo = uint32(nameFrom), uint32(nameTo)
-		}
-	}
-	return i
 }
 
 // packedText checks a string and returns where it ends.

@@ -23,7 +23,7 @@ func parseInteger(text []byte) (n int64, ok, over bool) {
 			return 0, false, false
 		}
 	}
-	for _, c := range bytes.TrimLeft(digits, "0") {
+	for _, c := range digits {
 		if n > (1<<63-1-9)/10 {
 			return 0, false, true
 		}
@@ -96,12 +96,13 @@ func appendNumber(b []byte, d state.Decimal) []byte {
 
 // parseTime reads an RFC 3339 time after 1970 began and before the year 10000.
 func parseTime(text []byte) (state.Time, bool) {
+	const year10000 = 253_402_300_800
 	var t time.Time
 	// Package time alone would take 9:00:00 and 09:00:00,5 too.
 	if len(text) < 20 || text[13] != ':' || text[16] != ':' || text[19] == ',' {
 		return 0, false
 	}
-	if err := t.UnmarshalText(text); err != nil || t.UTC().Year() > 9999 {
+	if err := t.UnmarshalText(text); err != nil || t.Unix() >= year10000 {
 		return 0, false
 	}
 	us := state.TimeOf(t)
@@ -117,5 +118,5 @@ func appendTime(b []byte, t state.Time) []byte {
 }
 
 func appendWall(b []byte, t state.Time) []byte {
-	return t.Wall().AppendFormat(b, "2006-01-02T15:04:05.999999Z07:00")
+	return t.Wall().AppendFormat(b, time.RFC3339Nano)
 }

@@ -144,10 +144,11 @@ func (p *Pseudonymiser) appendPseudonym(b []byte, typ, value string) ([]byte, bo
 	if value = strings.TrimSpace(value); !says(value) || p.blocked(value) {
 		return b, false
 	}
-	if value = normalise(typ, value, p.region); p.blocked(value) {
+	normal := normalise(typ, value, p.region)
+	if normal != value && p.blocked(normal) {
 		return b, false
 	}
-	return p.appendHash(b, typ, value), true
+	return p.appendHash(b, typ, normal), true
 }
 
 // appendHash appends the pseudonym of a normalised value.
@@ -190,6 +191,9 @@ func (p *Pseudonymiser) blocked(value string) bool {
 		return true
 	}
 	for _, glob := range p.globs {
+		if c := glob[0]; c >= 'a' && c <= 'z' && !strings.HasPrefix(value, glob[:1]) {
+			continue // Match would go through the whole pattern for its syntax
+		}
 		if ok, _ := path.Match(glob, value); ok { // its syntax was checked
 			return true
 		}

@@ -25,6 +25,8 @@ type reader struct {
 	lines   lines
 	code    string // the first fault
 	field   string // and where it is
+
+	currency string // the last one that was found valid
 }
 
 // frame is the object or array whose fields are visited.

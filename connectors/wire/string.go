@@ -1,11 +1,13 @@
 package wire
 
 import (
+	"encoding/binary"
 	"slices"
 
 	"golang.org/x/text/currency"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // String reads a string field as its class allows.
@@ -42,7 +44,7 @@ func (r *reader) String(name string, p *string) {
 			r.set(p, b)
 		}
 	default:
-		if b, ok := r.raw(name); ok && len(b) > MaxBytesOf(field) {
+		if b, ok := r.raw(name); ok && len(b) > state.MaxKeyBytes && len(b) > MaxBytesOf(field) {
 			r.fault(CodeStringInvalid, name)
 		} else if ok && r.check(c, name, b) {
 			r.set(p, b)
@@ -94,6 +96,11 @@ func (r *reader) text(name string, b []byte) bool {
 
 // hasControl looks for the control characters of ASCII and Latin-1.
 func hasControl(b []byte) bool {
+	for ; len(b) >= 8; b = b[8:] { // while all lie between 0x20 and 0x7e
+		if w := binary.LittleEndian.Uint64(b); ((w-0x20*lowBits)|(w+lowBits))&highBits != 0 {
+			break
+		}
+	}
 	for i, c := range b {
 		if c < 0x20 || c == 0x7f || c == 0xc2 && i+1 < len(b) && b[i+1] < 0xa0 {
 			return true
@@ -116,7 +123,11 @@ func (r *reader) check(c class, name string, b []byte) bool {
 			r.fault(CodeChannelUnknown, name)
 		}
 	case classCurrency:
-		if !isCurrency(b) {
+		switch {
+		case len(b) > 0 && string(b) == r.currency:
+		case isCurrency(b):
+			r.currency = string(b)
+		default:
 			r.fault(CodeCurrencyInvalid, name)
 		}
 	case classGTIN:

@@ -1,36 +1,55 @@
 package wire
 
 import (
+	"encoding/binary"
+	"math/bits"
 	"unicode/utf16"
 	"unicode/utf8"
 )
 
-// plain marks bytes that stand for themselves inside a JSON string.
+// plain marks the bytes of ASCII that stand for themselves inside a JSON string.
 var plain = func() (t [256]bool) {
 	for c := range t {
-		t[c] = c >= 0x20 && c != '"' && c != '\\'
+		t[c] = c >= 0x20 && c < utf8.RuneSelf && c != '"' && c != '\\'
 	}
 	return t
 }()
 
 // text scans a string whose opening quote lies before i and returns the place
 // after its closing quote.
-func (d *document) text(i int) (end int, escaped bool) {
-	for {
-		for i < len(d.src) && plain[d.src[i]] {
-			i++
+func (d *document) text(src []byte, i int) (end int, escaped bool) {
+	for i < len(src) {
+		if i+8 <= len(src) {
+			found := specialBytes(binary.LittleEndian.Uint64(src[i : i+8]))
+			if found == 0 {
+				i += 8
+				continue
+			}
+			i += bits.TrailingZeros64(found) / 8
 		}
-		if i >= len(d.src) || d.src[i] < 0x20 {
-			return d.fail(CodeMalformedJSON, i), false
-		}
-		if d.src[i] == '"' {
+		switch c := src[i]; {
+		case c == '"':
 			return i + 1, escaped
-		}
-		escaped = true
-		if i = d.escape(i); i < 0 {
-			return -1, false
+		case c < 0x20:
+			return d.fail(CodeMalformedJSON, i), false
+		case c != '\\':
+			i++
+		default:
+			if i, escaped = d.escape(i), true; i < 0 {
+				return -1, false
+			}
 		}
 	}
+	return d.fail(CodeMalformedJSON, i), false
+}
+
+// lowBits and highBits have one bit in each of eight bytes.
+const lowBits, highBits = 0x0101010101010101, 0x8080808080808080
+
+// specialBytes sets the high bit of the first of eight bytes that is a control character,
+// a quote or a backslash, and of none before it (Warren, Hacker's Delight, §6-1).
+func specialBytes(w uint64) uint64 {
+	return ((w - 0x20*lowBits) | ((w ^ '"'*lowBits) - lowBits) | ((w ^ '\\'*lowBits) - lowBits)) &^ w & highBits
 }
 
 // escape checks the escape sequence at i. Half of a surrogate pair is no
@@ -124,7 +143,7 @@ func appendQuoted(b []byte, s string) []byte {
 	from := 0
 	for i := 0; i < len(s); i++ {
 		c := s[i]
-		if plain[c] {
+		if plain[c] || c >= utf8.RuneSelf {
 			continue
 		}
 		b = append(b, s[from:i]...)
@@ -143,4 +162,22 @@ func appendQuoted(b []byte, s string) []byte {
 		}
 	}
 	return append(append(b, s[from:]...), '"')
+}
+
+// isPlain says whether s is ASCII and needs no escape.
+func isPlain(s string) bool {
+	if len(s) < 8 {
+		for i := range len(s) {
+			if !plain[s[i]] {
+				return false
+			}
+		}
+		return true
+	}
+	var found uint64
+	for i := 0; i < len(s); i += 8 {
+		w := binary.LittleEndian.Uint64([]byte(s[min(i, len(s)-8):][:8]))
+		found |= specialBytes(w) | w&highBits
+	}
+	return found == 0
 }

@@ -6,6 +6,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -44,62 +45,68 @@ type writer struct{ b []byte }
 
 var _ state.Visitor = (*writer)(nil)
 
-// name begins a member or, without a name, an item.
-func (w *writer) name(name string) {
-	if last := w.b[len(w.b)-1]; last != '{' && last != '[' {
-		w.b = append(w.b, ',')
+// begin returns what is written with the beginning of a member or, without a name, an item.
+func (w *writer) begin(name string) []byte {
+	b := w.b
+	if last := b[len(b)-1]; last != '{' && last != '[' {
+		b = append(b, ',')
 	}
-	if name != "" {
-		w.b = append(append(append(w.b, '"'), name...), `":`...)
+	if name == "" {
+		return b
 	}
+	return append(append(append(b, '"'), name...), '"', ':')
 }
 
-func (w *writer) text(name, value string) {
-	w.name(name)
-	// A record that could not be written would hold up all that follow it for good.
-	w.b = appendQuoted(w.b, strings.ToValidUTF8(value, "\uFFFD"))
-}
+func (w *writer) text(name, value string) { w.String(name, &value) }
 
 func (w *writer) Level() uint8 { return math.MaxUint8 }
 
 func (w *writer) Int(name string, p *int64) {
-	w.name(name)
-	w.b = strconv.AppendInt(w.b, *p, 10)
+	w.b = strconv.AppendInt(w.begin(name), *p, 10)
 }
 
 func (w *writer) Uint(name string, p *uint64) {
-	w.name(name)
-	w.b = strconv.AppendUint(w.b, *p, 10)
+	w.b = strconv.AppendUint(w.begin(name), *p, 10)
 }
 
 func (w *writer) Bool(name string, p *bool) {
-	w.name(name)
-	w.b = strconv.AppendBool(w.b, *p)
+	w.b = strconv.AppendBool(w.begin(name), *p)
 }
 
-func (w *writer) String(name string, p *string) { w.text(name, *p) }
+func (w *writer) String(name string, p *string) {
+	s := *p
+	if isPlain(s) {
+		w.b = append(append(append(w.begin(name), '"'), s...), '"')
+		return
+	}
+	if !utf8.ValidString(s) { // a record that could not be written would hold up all that follow it for good
+		s = strings.ToValidUTF8(s, "\uFFFD")
+	}
+	w.b = appendQuoted(w.begin(name), s)
+}
 
 func (w *writer) Bytes(name string, p *[]byte) {
-	w.name(name)
-	w.b = append(hex.AppendEncode(append(w.b, '"'), *p), '"')
+	w.b = append(hex.AppendEncode(append(w.begin(name), '"'), *p), '"')
 }
 
 func (w *writer) Time(name string, p *state.Time) {
-	w.name(name)
 	if strings.HasSuffix(name, "_us") {
-		w.b = strconv.AppendInt(w.b, int64(*p), 10)
+		w.b = strconv.AppendInt(w.begin(name), int64(*p), 10)
 		return
 	}
-	w.b = appendTime(w.b, *p)
+	w.b = appendTime(w.begin(name), *p)
 }
 
 func (w *writer) Decimal(name string, p *state.Decimal) {
-	w.name(name)
 	if limit, _ := measured(name); limit > 0 {
-		w.b = appendNumber(w.b, *p)
+		w.b = appendNumber(w.begin(name), *p)
 		return
 	}
-	w.b = append(p.Append(append(w.b, '"')), '"')
+	if *p == 0 { // as most terms of a cost are
+		w.b = append(w.begin(name), `"0.00"`...)
+		return
+	}
+	w.b = append(p.Append(append(w.begin(name), '"')), '"')
 }
 
 func (w *writer) Nested(name string, value state.Visitable, raw *[]byte) {
@@ -116,13 +123,11 @@ func (w *writer) Nested(name string, value state.Visitable, raw *[]byte) {
 }
 
 func (w *writer) null(name string) {
-	w.name(name)
-	w.b = append(w.b, "null"...)
+	w.b = append(w.begin(name), "null"...)
 }
 
 func (w *writer) BeginStruct(name string) {
-	w.name(name)
-	w.b = append(w.b, '{')
+	w.b = append(w.begin(name), '{')
 }
 
 func (w *writer) EndStruct() { w.b = append(w.b, '}') }
@@ -139,8 +144,7 @@ func (w *writer) BeginOptional(name string, present bool) bool {
 func (w *writer) EndOptional() { w.EndStruct() }
 
 func (w *writer) BeginList(name string, n int) int {
-	w.name(name)
-	w.b = append(w.b, '[')
+	w.b = append(w.begin(name), '[')
 	return n
 }
 
