@@ -60,8 +60,8 @@ type Config struct {
 	// default: meanwhile readers of the same partitions wait.
 	TransactionTimeout time.Duration
 	// FetchBytes bounds one answer of one broker, 8 MiB by default, as its
-	// producers have compressed it. At most two answers per broker are held: one
-	// handed out, one in flight. A single larger batch is still read.
+	// producers have compressed it. At most three answers per broker are held: one
+	// handed out, two in flight. A single larger batch is still read.
 	FetchBytes int32
 	// FetchWait is how long a broker holds a request that finds nothing, 100
 	// ms by default. New records end the wait at once; a newly assigned

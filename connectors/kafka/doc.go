@@ -12,7 +12,7 @@
 // the state machines in engine/leader. It keeps no state that matters: after
 // any error a sink is opened anew and reads its progress back.
 //
-// Goroutines: a Fetcher has at most one per broker, the request in flight, and
+// Goroutines: a Fetcher has at most two per broker, the requests in flight, and
 // Close waits for them; the rest belong to the franz-go clients.
 //
 // Start at [Fetcher.Poll] and [Sink.Send]. The broker for development and tests

@@ -22,11 +22,11 @@ var errClosed = errors.New("fetcher is closed")
 const reportEvery = 700 * time.Millisecond
 
 // A Fetcher reads partitions with plain fetch requests, at most one in flight
-// per broker. It implements connectors.Fetcher. All other state
+// per [link]. It implements connectors.Fetcher. All other state
 // belongs to the goroutine that calls it; requests in flight only send answers.
 type Fetcher struct {
 	cfg          Config
-	client       *kgo.Client
+	clients      [2]*kgo.Client // by class: a client has one connection for fetching from a broker
 	adm          *kadm.Client
 	decompressor kgo.Decompressor
 
@@ -37,9 +37,8 @@ type Fetcher struct {
 	pending sync.WaitGroup // requests in flight
 
 	partitions map[connectors.PartitionID]*partition
-	order      []*partition // as they are asked for; who came first in a request is the last here
-	generation uint64
-	busy       map[int32]bool // brokers with a request in flight
+	order      []*partition  // as they are asked for; who came first in a request is the last here
+	busy       map[link]bool // with a request in flight
 	answers    chan answer
 	ready      []connectors.Fetch // found without asking a broker for records
 
@@ -53,9 +52,11 @@ type partition struct {
 	topicID  [16]byte
 	position int64
 	stable   int64
-	// generation tells the answers to this assignment from those to earlier ones.
+	// generation tells the answers to this position from those to earlier ones.
 	generation uint64
-	leader     int32 // broker id, noLeader while unknown
+	askedIn    [2]uint64 // by class: the generation that a request in flight asks for, or 0
+	moved      time.Time // when the position last did
+	leader     int32     // broker id, noLeader while unknown
 	paused     bool
 	reported   time.Time // when it was last handed up
 	failures   int       // in a row
@@ -76,16 +77,21 @@ func NewFetcher(cfg Config) (*Fetcher, error) {
 	if err != nil {
 		return nil, err
 	}
+	second, err := cfg.client()
+	if err != nil {
+		client.Close()
+		return nil, err
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Fetcher{
 		cfg:          cfg,
-		client:       client,
+		clients:      [2]*kgo.Client{silent: client, active: second},
 		adm:          kadm.NewClient(client),
 		decompressor: client.OptValue(kgo.WithDecompressor).(kgo.Decompressor), // the bounded one
 		ctx:          ctx,
 		cancel:       cancel,
 		partitions:   map[connectors.PartitionID]*partition{},
-		busy:         map[int32]bool{},
+		busy:         map[link]bool{},
 		answers:      make(chan answer),
 	}, nil
 }
@@ -96,7 +102,8 @@ func (f *Fetcher) Close() {
 	f.cancel()
 	f.closing.Unlock()
 	f.pending.Wait()
-	f.client.Close()
+	f.clients[silent].Close()
+	f.clients[active].Close()
 }
 
 // Describe looks topics up; a missing one is left out.
@@ -116,8 +123,7 @@ func (f *Fetcher) Assign(id connectors.PartitionID, offset int64) {
 		})
 		return
 	}
-	f.generation++
-	p := &partition{id: id, topicID: topicID, position: offset, generation: f.generation, leader: noLeader}
+	p := &partition{id: id, topicID: topicID, position: offset, generation: 1, leader: noLeader}
 	f.partitions[id] = p
 	f.order = append(f.order, p)
 	f.nextAt = time.Time{}
@@ -142,8 +148,7 @@ func (f *Fetcher) Remove(id connectors.PartitionID) {
 func (f *Fetcher) Pause(id connectors.PartitionID) {
 	if p := f.partitions[id]; p != nil && !p.paused {
 		p.paused = true
-		f.generation++
-		p.generation = f.generation
+		p.generation++
 	}
 }
 
@@ -176,7 +181,7 @@ func (f *Fetcher) Poll(ctx context.Context) ([]connectors.Fetch, error) {
 			return nil, errClosed
 		case <-f.untilLookup():
 		case a := <-f.answers:
-			delete(f.busy, a.broker)
+			f.release(&a)
 			fetches := f.take(ctx, &a)
 			// The next request travels while the caller works on this answer.
 			f.sendRequests()

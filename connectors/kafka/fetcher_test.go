@@ -334,7 +334,7 @@ func TestReadsUpToADamagedBatch(t *testing.T) {
 	f := b.fetcher()
 	topicID, _ := parseTopicID(in.TopicID)
 	p := &partition{id: in, topicID: topicID}
-	resp, err := f.do(b.ctx, 0, f.request([]*partition{p}, 0))
+	resp, err := f.do(b.ctx, link{}, f.request([]*partition{p}, 0))
 	if err != nil {
 		t.Fatal(err)
 	}

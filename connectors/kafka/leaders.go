@@ -28,6 +28,7 @@ func (f *Fetcher) failed(p *partition, err error) {
 		p.failing = now
 	}
 	p.failures++
+	p.generation++ // the other link may still wait for the same broker
 	p.leader, p.retryAt = noLeader, now.Add(backoff(p.failures))
 	if now.Sub(p.failing) >= f.cfg.failingAfter {
 		f.ready = append(f.ready, connectors.Fetch{

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -17,10 +16,10 @@ import (
 
 // An answer is what came back for one fetch request, or why nothing did.
 type answer struct {
-	broker int32
-	asked  []asked
-	resp   *kmsg.FetchResponse
-	err    error
+	link  link
+	asked []asked
+	resp  *kmsg.FetchResponse
+	err   error
 }
 
 // asked is one partition of a request as it was when the request was built.
@@ -29,53 +28,17 @@ type asked struct {
 	generation uint64
 }
 
-// sendRequests asks every broker that has no request in flight for all the
-// partitions it leads.
-func (f *Fetcher) sendRequests() {
-	f.closing.Lock()
-	defer f.closing.Unlock()
-	if f.ctx.Err() != nil {
-		return
-	}
-	byLeader := map[int32][]*partition{}
-	for _, p := range f.order {
-		if !p.paused && p.leader != noLeader && !f.busy[p.leader] {
-			byLeader[p.leader] = append(byLeader[p.leader], p)
-		}
-	}
-	for broker, ps := range byLeader {
-		f.busy[broker] = true
-		// A broker fills its answer in the order of the request, and gives a batch above
-		// the limits to the first that has any: each comes first in its turn.
-		f.order = append(slices.DeleteFunc(f.order, func(p *partition) bool { return p == ps[0] }), ps[0])
-		a := answer{broker: broker}
-		for _, p := range ps {
-			a.asked = append(a.asked, asked{p, p.generation})
-		}
-		req := f.request(ps, f.cfg.FetchWait)
-		f.pending.Add(1)
-		go func() {
-			defer f.pending.Done()
-			a.resp, a.err = f.do(f.ctx, broker, req)
-			select {
-			case f.answers <- a:
-			case <-f.ctx.Done():
-			}
-		}()
-	}
-}
-
-func (f *Fetcher) do(ctx context.Context, broker int32, req *kmsg.FetchRequest) (*kmsg.FetchResponse, error) {
-	kresp, err := f.client.Broker(int(broker)).Request(ctx, req)
+func (f *Fetcher) do(ctx context.Context, l link, req *kmsg.FetchRequest) (*kmsg.FetchResponse, error) {
+	kresp, err := f.clients[l.class].Broker(int(l.broker)).Request(ctx, req)
 	if err != nil {
-		return nil, fmt.Errorf("fetch from broker %d: %w", broker, err)
+		return nil, fmt.Errorf("fetch from broker %d: %w", l.broker, err)
 	}
 	resp := kresp.(*kmsg.FetchResponse)
 	if resp.Version < 13 {
-		return nil, fmt.Errorf("fetch from broker %d: it doesn't know topic ids; Kafka 3.1 or newer is needed", broker)
+		return nil, fmt.Errorf("fetch from broker %d: it doesn't know topic ids; Kafka 3.1 or newer is needed", l.broker)
 	}
 	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
-		return nil, fmt.Errorf("fetch from broker %d: %w", broker, err)
+		return nil, fmt.Errorf("fetch from broker %d: %w", l.broker, err)
 	}
 	return resp, nil
 }
@@ -140,7 +103,7 @@ func (f *Fetcher) take(ctx context.Context, a *answer) (out []connectors.Fetch) 
 	for _, q := range a.asked {
 		rp := parts[key{q.p.topicID, q.p.id.Partition}]
 		if rp == nil || !f.current(&q) {
-			continue // the broker's answer was full; or paused, removed, assigned anew
+			continue // the broker's answer was full; or paused, removed, assigned anew, moved on by the other link
 		}
 		if fetch, ok := f.takePartition(ctx, q.p, rp); ok {
 			out = append(out, fetch)
@@ -164,6 +127,10 @@ func (f *Fetcher) takePartition(ctx context.Context, p *partition, rp *kmsg.Fetc
 	}
 	p.failures = 0
 	p.position, p.stable = fetch.Position, fetch.Stable
+	if p.position != before {
+		p.generation++
+		p.moved = time.Now()
+	}
 	atEnd := p.position >= p.stable
 	news := len(fetch.Records) > 0 || p.position != before || atEnd && wasStable != p.stable
 	if !news && (!atEnd || time.Since(p.reported) < reportEvery) {
@@ -229,7 +196,7 @@ func (f *Fetcher) fetchOnce(ctx context.Context, p *partition) (connectors.Fetch
 	if p.leader == noLeader {
 		return connectors.Fetch{}, kerr.LeaderNotAvailable
 	}
-	resp, err := f.do(ctx, p.leader, f.request([]*partition{p}, 0))
+	resp, err := f.do(ctx, link{broker: p.leader}, f.request([]*partition{p}, 0))
 	if err != nil {
 		return connectors.Fetch{}, err
 	}

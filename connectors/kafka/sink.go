@@ -38,6 +38,7 @@ type Sink struct {
 	group      int32
 	groups     int32
 	compressor *compressor
+	slab       recordSlab
 
 	producers    []*kgo.Client // one per slot; empty while not open
 	next         int64         // offset in the progress partition behind our last progress
@@ -210,7 +211,7 @@ func (s *Sink) Send(ctx context.Context, slot int, records []connectors.OutRecor
 
 // write sends without a transaction.
 func (s *Sink) write(ctx context.Context, producer *kgo.Client, records []connectors.OutRecord) error {
-	if err := produce(ctx, producer, kafkaRecords(records)); err != nil {
+	if err := produce(ctx, producer, s.slab.fill(records)); err != nil {
 		return fmt.Errorf("produce %d records: %w", len(records), mapProduce(err))
 	}
 	return nil
@@ -221,7 +222,7 @@ func (s *Sink) transact(ctx context.Context, producer *kgo.Client, records []con
 	if err := producer.BeginTransaction(); err != nil {
 		return fmt.Errorf("begin transaction: %w", mapProduce(err))
 	}
-	out := kafkaRecords(records)
+	out := s.slab.fill(records)
 	marks := s.progressRecords(through)
 	if err := produce(ctx, producer, append(out, marks...)); err != nil {
 		s.abort(producer)
@@ -258,7 +259,9 @@ func produce(ctx context.Context, producer *kgo.Client, records []*kgo.Record) e
 			worst = err
 		}
 	}
+	now := time.Now()
 	for _, r := range records {
+		r.Timestamp = now // else the client reads the clock for each
 		producer.Produce(ctx, r, note)
 	}
 	err := producer.Flush(ctx)
@@ -286,27 +289,33 @@ func (s *Sink) Close() {
 	for _, producer := range s.producers {
 		producer.Close()
 	}
-	s.producers = nil
+	s.producers, s.slab = nil, recordSlab{} // a client may still be failing its records
 	if s.look != nil {
 		s.look.Close()
 		s.look = nil
 	}
 }
 
-func kafkaRecords(records []connectors.OutRecord) []*kgo.Record {
-	slab := make([]kgo.Record, len(records))
-	out := make([]*kgo.Record, len(records), len(records)+1)
+// recordSlab is the memory of the client's records.
+type recordSlab struct {
+	records []kgo.Record
+	headers []kgo.RecordHeader
+}
+
+// fill converts records. The client must be done with those of the call before.
+func (s *recordSlab) fill(records []connectors.OutRecord) []*kgo.Record {
+	slab, headers := slices.Grow(s.records[:0], len(records))[:len(records)], s.headers[:0]
+	clear(slab)
+	out := make([]*kgo.Record, len(records))
 	for i := range records {
-		r := &records[i]
-		slab[i] = kgo.Record{Topic: r.Topic, Key: r.Key, Value: r.Value}
-		if len(r.Headers) > 0 {
-			slab[i].Headers = make([]kgo.RecordHeader, len(r.Headers))
-			for j, h := range r.Headers {
-				slab[i].Headers[j] = kgo.RecordHeader{Key: h.Key, Value: h.Value}
-			}
+		r, k, first := &records[i], &slab[i], len(headers)
+		for _, h := range r.Headers {
+			headers = append(headers, kgo.RecordHeader(h))
 		}
-		out[i] = &slab[i]
+		k.Topic, k.Key, k.Value, k.Headers = r.Topic, r.Key, r.Value, headers[first:]
+		out[i] = k
 	}
+	s.records, s.headers = slab, headers
 	return out
 }
 

@@ -1,0 +1,81 @@
+package kafka
+
+import (
+	"slices"
+	"time"
+)
+
+// A link is one of two connections to a broker. A broker reads every partition of a request
+// whenever one has news, so silent partitions wait in a long poll apart from active ones.
+type link struct {
+	broker int32
+	class  int
+}
+
+// Classes of partitions and links.
+const (
+	silent = iota
+	active
+)
+
+// silentAfter is how long a partition counts as active after its position has moved.
+const silentAfter = 250 * time.Millisecond
+
+// sendRequests uses every link that has no request in flight. A partition whose own link
+// is busy without it goes on the other: changing class must not cost it a long poll.
+func (f *Fetcher) sendRequests() {
+	f.closing.Lock()
+	defer f.closing.Unlock()
+	if f.ctx.Err() != nil {
+		return
+	}
+	byLink, since := map[link][]*partition{}, time.Now().Add(-silentAfter)
+	for _, p := range f.order {
+		if p.paused || p.leader == noLeader {
+			continue
+		}
+		own, other := link{p.leader, silent}, link{p.leader, active}
+		if p.moved.After(since) {
+			own, other = other, own
+		}
+		switch {
+		case p.askedIn[own.class] == p.generation:
+		case !f.busy[own]:
+			byLink[own] = append(byLink[own], p)
+		case !f.busy[other]:
+			byLink[other] = append(byLink[other], p)
+		}
+	}
+	for l, ps := range byLink {
+		f.sendRequest(l, ps)
+	}
+}
+
+func (f *Fetcher) sendRequest(l link, ps []*partition) {
+	f.busy[l] = true
+	// A broker fills its answer in the order of the request, and gives a batch above
+	// the limits to the first that has any: each comes first in its turn.
+	f.order = append(slices.DeleteFunc(f.order, func(p *partition) bool { return p == ps[0] }), ps[0])
+	a := answer{link: l, asked: make([]asked, len(ps))}
+	for i, p := range ps {
+		a.asked[i], p.askedIn[l.class] = asked{p, p.generation}, p.generation
+	}
+	req := f.request(ps, f.cfg.FetchWait)
+	f.pending.Go(func() {
+		a.resp, a.err = f.do(f.ctx, l, req)
+		select {
+		case f.answers <- a:
+		case <-f.ctx.Done():
+		}
+	})
+}
+
+// release notes that a request is no longer in flight.
+func (f *Fetcher) release(a *answer) {
+	delete(f.busy, a.link)
+	for _, q := range a.asked {
+		if in := &q.p.askedIn[a.link.class]; *in == q.generation {
+			*in = 0
+		}
+	}
+}
