@@ -3,10 +3,12 @@ package group
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/leader"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -15,8 +17,15 @@ import (
 func (t *tenure) deliver(ctx context.Context, sink connectors.Sink) {
 	defer close(t.opDone)
 	defer sink.Close()
+	var batch outBatch
 	for op := range t.ops {
-		o := t.runOp(ctx, sink, op)
+		o := outcome{op: op.Kind, err: batch.encode(t.g.cfg.Encoder, op.Records)}
+		if o.err == nil {
+			o = runOp(ctx, sink, op, batch.records)
+		}
+		if o.err != nil || op.Kind == leader.OpRepair {
+			batch = outBatch{} // the sink may still hold it, or it is as large as the outbox
+		}
 		t.g.cfg.Metrics.Delivered(opNames[op.Kind], outcomeName(o.err))
 		t.put(func(in *inbox) { in.outcomes = append(in.outcomes, o) })
 	}
@@ -24,15 +33,31 @@ func (t *tenure) deliver(ctx context.Context, sink connectors.Sink) {
 
 var opNames = [...]string{leader.OpOpen: "open", leader.OpSend: "send", leader.OpCheck: "check", leader.OpRepair: "repair"}
 
-func (t *tenure) runOp(ctx context.Context, sink connectors.Sink, op leader.Op) outcome {
-	o := outcome{op: op.Kind}
-	records := make([]connectors.OutRecord, len(op.Records))
-	for i, r := range op.Records {
-		if records[i], o.err = t.g.cfg.Encoder.Encode(r); o.err != nil {
-			o.err = fmt.Errorf("%w: encode record %s: %w", connectors.ErrPermanent, r.ID, o.err)
-			return o
+// outBatch holds the encoded records of one operation, in the memory of the one before.
+type outBatch struct {
+	records []connectors.OutRecord
+	buffer  connectors.OutBuffer
+}
+
+func (b *outBatch) encode(e connectors.Encoder, records []*operators.Record) (err error) {
+	b.records = slices.Grow(b.records[:0], len(records))[:len(records)]
+	b.buffer.Reset()
+	buffered, ok := e.(connectors.BufferEncoder)
+	for i, r := range records {
+		if ok {
+			b.records[i], err = buffered.EncodeInto(&b.buffer, r)
+		} else {
+			b.records[i], err = e.Encode(r)
+		}
+		if err != nil {
+			return fmt.Errorf("%w: encode record %s: %w", connectors.ErrPermanent, r.ID, err)
 		}
 	}
+	return nil
+}
+
+func runOp(ctx context.Context, sink connectors.Sink, op leader.Op, records []connectors.OutRecord) outcome {
+	o := outcome{op: op.Kind}
 	switch op.Kind {
 	case leader.OpOpen:
 		o.progress, o.err = sink.Open(ctx, op.From)

@@ -60,7 +60,6 @@ type Op struct {
 // be applied, so that a deposed leader doesn't fence its successor.
 type Delivery struct {
 	limits Limits
-	codec  state.Codec
 	slots  int
 
 	state   DeliveryState
@@ -75,6 +74,8 @@ type Delivery struct {
 	through  map[uint16]uint64   // of the batch
 	position uint64              // of the last record queued
 	slot     int
+	full     bool       // the batch has left records behind
+	sendAt   state.Time // when it began; once it is sent, when the next may
 
 	shards   map[uint64]*Outbox // acknowledged by the broker or the log; and the end
 	moved    map[uint64]bool    // shards that have changed groups: old numbers of theirs may be found
@@ -90,7 +91,7 @@ type Delivery struct {
 }
 
 func newDelivery(cfg Config, limits Limits, s Start) *Delivery {
-	d := &Delivery{limits: limits, codec: cfg.Codec, slots: max(cfg.Slots, 1), state: Closed, backoff: limits.RetryAfter,
+	d := &Delivery{limits: limits, slots: max(cfg.Slots, 1), state: Closed, backoff: limits.RetryAfter,
 		shards: map[uint64]*Outbox{}, moved: map[uint64]bool{}, progress: s.Progress, before: s.Progress, watch: progressWatch{enabled: cfg.ChecksProgress}}
 	for _, o := range s.Outboxes {
 		d.shards[o.Shard] = &o
@@ -159,8 +160,8 @@ func (d *Delivery) Next(now state.Time) Op {
 			return Op{Kind: OpRepair, Lead: d.watch.lead, From: d.progress, Records: slices.Clone(d.queue)}
 		}
 		return Op{Kind: OpOpen, From: d.before}
-	case d.state == Ready && len(d.queue) > 0:
-		d.state = Sending
+	case d.state == Ready && len(d.queue) > 0 && (now >= d.sendAt || d.sendAt-now > maxSendPause): // the clock may be set back
+		d.state, d.sendAt = Sending, now
 		return d.cut()
 	}
 	return Op{}
@@ -172,13 +173,20 @@ func (d *Delivery) cut() Op {
 	d.through = map[uint16]uint64{}
 	for d.batch = 0; d.batch < min(len(d.queue), d.limits.BatchRecords); d.batch++ {
 		r := d.queue[d.batch]
-		bytes += d.codec.Size(core.Level, r)
+		bytes += recordBytes(r)
 		if d.batch > 0 && bytes > d.limits.BatchBytes {
 			break
 		}
 		d.through[uint16(r.Shard)] = r.Outbox
 	}
+	d.full = d.batch < len(d.queue)
 	return Op{Kind: OpSend, Slot: d.slot, Records: slices.Clone(d.queue[:d.batch]), Through: d.through}
+}
+
+// recordBytes is about what a record takes when it is stored. The core has measured its payload.
+func recordBytes(r *operators.Record) int {
+	c := &r.Cause
+	return recordOverhead + int(r.Bytes) + len(r.Type) + len(r.Key) + len(r.ID) + len(c.Source) + len(c.ID) + len(c.Trace)
 }
 
 // opened takes the outcome of OpOpen.
@@ -242,7 +250,15 @@ func (d *Delivery) sent(offset int64, err error, now state.Time) {
 	d.queue, d.batch = d.queue[d.batch:], 0
 	d.slot = (d.slot + 1) % d.slots
 	d.state = Ready
+	if took := now - d.sendAt; d.slots > 1 && !d.full {
+		d.sendAt = now + min(took, maxSendPause)
+	}
 }
+
+// maxSendPause bounds the pause behind a transaction that was not full. The broker writes a marker
+// to each of its partitions after it has answered, which takes about as long as the transaction
+// did. Without the pause a trickle of records keeps it as busy as a flood.
+const maxSendPause = 4 * state.Millisecond
 
 // acknowledge queues acks in order of shard. They carry the offset from which the
 // next leader finds the progress that they are about.
@@ -318,6 +334,9 @@ func (d *Delivery) takeAcks() []core.Ack {
 func (d *Delivery) wakeAt() state.Time {
 	if d.state == Closed {
 		return d.retryAt
+	}
+	if d.state == Ready && len(d.queue) > 0 && !d.watch.checking {
+		return d.sendAt
 	}
 	if d.state == Ready && d.watch.enabled && !d.watch.checking {
 		return d.watch.due()

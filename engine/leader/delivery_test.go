@@ -274,3 +274,27 @@ func (b *broker) read(int64) map[uint16]uint64 {
 	}
 	return all
 }
+
+func TestDeliveryPauses(t *testing.T) {
+	for name, c := range map[string]struct {
+		records     int
+		took, pause state.Time
+	}{
+		"as long as it took": {1, 700, 700},
+		"bounded":            {1, state.Second, maxSendPause},
+		"not with a backlog": {3, 700, 0},
+	} {
+		d, now := newTestDelivery(c.records), sec(0)+c.took
+		d.Next(sec(0))
+		d.opened(Progress{Offset: 100}, nil, sec(0))
+		d.Next(sec(0))
+		d.sent(102, nil, now)
+		d.add([]*operators.Record{out(2, 1, 9)})
+		if c.pause > 0 && (d.Next(now).Kind != OpNone || d.wakeAt() != now+c.pause) {
+			t.Errorf("%s: %s, wakes after %d µs; want a pause of %d", name, d.State(), d.wakeAt()-now, c.pause)
+		}
+		if op := d.Next(now + c.pause); op.Kind != OpSend {
+			t.Errorf("%s: operation after %d µs = %+v; want to send", name, c.pause, op)
+		}
+	}
+}
