@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -45,7 +44,7 @@ func TestCrash(t *testing.T) {
 func crash(t *testing.T, seed uint64, crashes int) {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	fs := vfs.NewCrashableMem()
-	o := Options{FS: fs, HotBytes: 32 << 10, Gather: time.Microsecond, FlushBytes: 16 << 10, Codec: codec.New()}
+	o := Options{FS: fs, HotBytes: 32 << 10, FlushBytes: 16 << 10, Codec: codec.New()}
 	o.limits = defaultLimits
 	if seed%2 == 1 {
 		o.limits.ingestBytes = 4 << 10 // of both kinds

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -81,7 +80,7 @@ func (all files) with(name string, b []byte) files {
 func damagedStore(t *testing.T, crashed bool) (files, map[uint64]string) {
 	t.Helper()
 	fs := vfs.NewCrashableMem()
-	o := Options{Codec: codec.New(), FS: fs, Gather: time.Microsecond, FlushBytes: 8 << 10, limits: defaultLimits}
+	o := Options{Codec: codec.New(), FS: fs, FlushBytes: 8 << 10, limits: defaultLimits}
 	o.limits.blockBytes, o.limits.ingestBytes = 256, 4<<10
 	s := start(t, o)
 	model := memstate.New(testTables, o.Codec)

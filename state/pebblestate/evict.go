@@ -1,218 +1,149 @@
 package pebblestate
 
-import (
-	"cmp"
-	"slices"
-)
+import "anabranch.dev/state"
 
-const (
-	// bigShare says which cells are evicted row by row: those that take more
-	// than this share of the hot memory.
-	bigShare = 8
-	// evictTries is how many cells that can't be evicted yet are passed over in
-	// one go.
-	evictTries = 16
-)
+// Slots and open cells cost the collector time, so they stay only while they are used, even
+// if there is room. As in S3-FIFO (Yang et al., SOSP 2023) a newcomer passes a short queue,
+// and a long one again and again for as long as it was used meanwhile.
+const protectedFactor = 32 // how much longer than probation
 
-// link puts a cell before all others in the order of use.
-func (s *Store) link(c *cell) {
-	c.newer, c.older = &s.lru, s.lru.older
-	c.older.newer, s.lru.older = c, c
+// resident is a slot or a cell in a queue.
+type resident struct {
+	slot        *slot
+	cell        *cell
+	tick, clock uint64 // when it was queued
 }
 
-func (c *cell) unlink() { c.newer.older, c.older.newer = c.older, c.newer }
+// residentQueue is first in, first out, in chunks so that growing copies little.
+type residentQueue struct {
+	chunks [][]resident
+	length int
+}
 
-// touch marks a cell as used just now.
-func (s *Store) touch(c *cell) {
-	if s.lru.older != c {
-		c.unlink()
-		s.link(c)
+func (q *residentQueue) push(r resident) {
+	last := len(q.chunks) - 1
+	if last < 0 || len(q.chunks[last]) == cap(q.chunks[last]) {
+		q.chunks = append(q.chunks, make([]resident, 0, 255))
+		last++
+	}
+	q.chunks[last] = append(q.chunks[last], r)
+	q.length++
+}
+
+func (q *residentQueue) pop() (r resident) {
+	first := q.chunks[0]
+	r, first[0], q.chunks[0] = first[0], resident{}, first[1:]
+	if cap(first) == 1 {
+		q.chunks[0], q.chunks = nil, q.chunks[1:]
+	}
+	q.length--
+	return r
+}
+
+func (q *residentQueue) hasWaited(clock, wait uint64) bool {
+	return q.length > 0 && q.chunks[0][0].clock+wait < clock
+}
+
+func (s *Store) admitSlot(sl *slot) {
+	if !sl.queued {
+		sl.queued = true
+		s.admitted++
+		s.probation.push(resident{slot: sl, tick: s.tick, clock: s.clock})
 	}
 }
 
-// evict takes rows out of memory until it fits again, as far as they have been
-// written and no entry uses them.
+func (s *Store) admitCell(c *cell) {
+	if !c.queued {
+		c.queued = true
+		s.admitted++
+		s.probation.push(resident{cell: c, tick: s.tick, clock: s.clock})
+	}
+}
+
+// hotBytes is about what rows take in memory, in whichever form.
+func (s *Store) hotBytes() int64 {
+	return s.decoded + s.log.bytes + int64(s.index.size)*indexEntryBytes
+}
+
+// evict makes room. Its work is in proportion to what came in since the last call.
 func (s *Store) evict() {
-	written := s.written.Load()
-	s.trimBig(written)
-	tries := evictTries
-	for s.hot > s.o.HotBytes && tries > 0 {
-		c := s.lru.newer // used longest ago
+	if s.scans == 0 {
+		s.evictResidents()
+		s.evictSegments()
+	}
+}
+
+func (s *Store) evictResidents() {
+	wait := uint64(s.o.limits.probationUses)
+	for work := 32 + 4*s.admitted; ; work-- {
+		full := s.decoded > s.o.decodedBytes()
+		q := &s.probation
 		switch {
-		case c == &s.lru:
-			return
-		case c.dirty > written:
-			s.press()
-			tries--
-			s.touch(c)
-		case c.tick == s.tick:
-			tries--
-			s.touch(c)
-		case c.isLarge && c.shed():
-			s.touch(c)
+		case !full && work <= 0:
+			q = nil
+		case q.hasWaited(s.clock, wait), full && 4*q.length > s.protected.length:
+		case s.protected.hasWaited(s.clock, protectedFactor*wait), full && s.protected.length > 0:
+			q = &s.protected
 		default:
-			s.remove(c)
+			q = nil
 		}
-	}
-	if s.hot > s.o.HotBytes && s.exhausted < written {
-		s.evictWritten(written)
-	}
-}
-
-// evictWritten is for when even the cells used longest ago can't be evicted. A cell that
-// gains rows all the time, as a shard's dead letters or index of timers do, is never
-// written as a whole, so its rows go one by one. This passes all cells, and frees a
-// quarter more than it must, so that it is seldom needed.
-func (s *Store) evictWritten(written uint64) {
-	for next := s.lru.newer; next != &s.lru; {
-		c := next
-		next = c.newer
-		switch {
-		case s.hot <= s.o.HotBytes-s.o.HotBytes/4:
+		if q == nil || !s.evictResident(q.pop(), work <= 0) && work <= 0 {
+			s.admitted = 0
 			return
-		case c.tick == s.tick:
-		case c.dirty <= written:
-			s.remove(c)
-		case c.isLarge:
-			s.counts.trims++
-			c.trim(0, written)
 		}
 	}
-	s.exhausted = written
 }
 
-// remove takes a whole cell out of memory.
-func (s *Store) remove(c *cell) {
-	s.counts.evictions++
-	s.evicted = max(s.evicted, c.dirty)
-	c.unlink()
-	delete(s.cells, c.id)
-	if at := &s.recent[c.hash%recentCells]; *at == c {
-		*at = nil
+// evictResident says false if it has queued the resident again: because the current entry
+// holds it or, unless forced, because it was used.
+func (s *Store) evictResident(r resident, force bool) bool {
+	sl, c := r.slot, r.cell
+	var used uint64
+	switch {
+	case sl == nil && c.slots > 0:
+		c.queued = false // until its last slot goes
+		return true
+	case sl == nil:
+		used = c.used
+	case sl.tb == nil:
+		s.freeSlot(sl)
+		return true
+	case sl.deferred != 0:
+		sl.queued = false // until it is encoded
+		return true
+	default:
+		c, used = sl.tb.cell, sl.used
 	}
-	if !c.whole || c.foreign || c.hasAdded() {
-		s.left.add(c.hash)
-	}
-	s.hot -= c.bytes
-	c.gone = true
-	// Whoever still holds this one must not hold its neighbours, and theirs.
-	c.newer, c.older = nil, nil
-}
-
-// shed takes those rows out of a written cell that have not been used for twice
-// as long as the cell. It says whether that was worth it: the cell is one that
-// is used all the time, and all of its old rows with it.
-func (c *cell) shed() bool {
-	old := uint32(2*c.tick - c.s.tick)
-	before := c.bytes
-	for _, p := range c.large {
-		tb := p.rows
-		var out []*slot
-		tb.slots.each(func(sl *slot) bool {
-			if int32(sl.used-old) < 0 {
-				out = append(out, sl)
-			}
-			return true
-		})
-		tb.leave(out)
-	}
-	if c.bytes == before {
+	switch {
+	case c.tick == s.tick, used > r.tick && !force:
+		r.tick, r.clock = s.tick-1, s.clock
+		s.protected.push(r)
 		return false
+	case sl == nil:
+		c.close()
+	default:
+		sl.queued = false
+		sl.release()
 	}
-	c.s.counts.trims++
-	c.s.evicted = max(c.s.evicted, c.dirty)
-	return c.bytes < before-before/4
+	return true
 }
 
-// leave takes rows out that have been written.
-func (tb *table) leave(rows []*slot) {
-	if len(rows) == 0 {
-		return
-	}
-	c := tb.cell
-	for _, sl := range rows {
-		tb.drop(sl)
-		if sl.value != nil {
-			c.s.left.add(rowHash(c.hash, tb.t.ID, sl.row))
+// evictSegments drops the oldest records, once they are written, while memory is short. It
+// drops one segment also if nearly all of the log is records that were replaced.
+func (s *Store) evictSegments() {
+	log := &s.log
+	for dropped := 0; len(log.segments) > 0 && log.segments[0].index <= s.written.Load(); dropped++ {
+		oldest := &log.segments[0]
+		wasted := dropped == 0 && log.bytes > 8*log.live+maxSegmentBytes/2
+		if !wasted && s.hotBytes() <= s.o.HotBytes {
+			break
+		}
+		s.evicted = max(s.evicted, oldest.index)
+		s.counts.trims++
+		s.counts.evictions += uint64(oldest.cells)
+		if err := log.dropOldest(); err != nil {
+			state.Faultf("unmap memory of rows: %w", err)
 		}
 	}
-	tb.noted = tb.noted || tb.complete
-	c.noted = c.noted || c.whole
-	tb.complete, tb.large, c.whole = false, false, false
-}
-
-// press asks the writer to write, so that memory can be given back.
-func (s *Store) press() {
-	if !s.pressed.Load() {
-		s.pressed.Store(true)
-		signal(s.queue.wake)
-	}
-}
-
-// trimBig takes single rows out of cells that are too big to go in one piece.
-func (s *Store) trimBig(written uint64) {
-	limit := s.o.HotBytes / bigShare
-	s.big = slices.DeleteFunc(s.big, func(c *cell) bool {
-		if !c.gone && c.bytes > limit && c.tick != s.tick && c.stuck <= written {
-			s.counts.trims++
-			if c.trim(limit/2, written); c.bytes > limit/2 && c.dirty > written {
-				c.stuck = written + 1
-			}
-		}
-		c.big = !c.gone && c.bytes > limit
-		return !c.big
-	})
-}
-
-// trim evicts written rows, those of the largest table first, until the cell
-// takes no more than target bytes.
-func (c *cell) trim(target int64, written uint64) {
-	if !c.isLarge {
-		c.spread()
-	}
-	tables := slices.SortedFunc(slices.Values(c.large), func(a, b placedTable) int { return cmp.Compare(b.rows.bytes, a.rows.bytes) })
-	for _, p := range tables {
-		tb := p.rows
-		if c.bytes <= target {
-			return
-		}
-		var out []*slot
-		left := c.bytes
-		tb.slots.each(func(sl *slot) bool {
-			if sl.index <= written {
-				out = append(out, sl)
-				left -= int64(sl.size)
-			}
-			return left > target
-		})
-		tb.leave(out)
-		c.s.evicted = max(c.s.evicted, min(c.dirty, written))
-	}
-}
-
-// free drops the slots of deleted rows that Pebble doesn't have either.
-func (s *Store) free(freed []release) {
-	for _, r := range freed {
-		sl := r.slot
-		if sl.cell.gone {
-			continue // evicted
-		}
-		if r.there && (!sl.cell.whole || s.tables[sl.t.ID] == nil) {
-			// From before, Pebble would show the row that was deleted. That matters even if
-			// it is stored again: once it is deleted again before that is written, the next
-			// release says only that Pebble doesn't have it.
-			s.evicted = max(s.evicted, r.index)
-		}
-		if sl.value != nil || sl.index > r.index {
-			continue // stored again, or deleted again
-		}
-		sl.cell.drop(sl)
-	}
-}
-
-// dropUnused frees a slot that an undone write has left behind.
-func (s *Store) dropUnused(sl *slot) {
-	if sl.value == nil && sl.index == 0 && sl.cell.whole {
-		sl.cell.drop(sl)
-	}
+	s.index.shrink()
 }

@@ -27,7 +27,7 @@ func TestEvictedIsCollected(t *testing.T) {
 		s.Commit(uint64(i + 1))
 		written(t, s)
 	}
-	if !held.gone {
+	if s.cells.get(held.hash, held.id) != nil {
 		t.Fatal("the key that is held has not left memory: the test sees nothing")
 	}
 	runtime.GC()

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -77,7 +76,7 @@ func diskError(t *testing.T, match func(op errorfs.Op) bool, after int32, ingest
 	var left atomic.Int32
 	left.Store(after)
 	mem := vfs.NewCrashableMem()
-	o := Options{Codec: codec.New(), HotBytes: 4 << 10, CacheBytes: 1, Gather: time.Microsecond, FlushBytes: 8 << 10, limits: defaultLimits}
+	o := Options{Codec: codec.New(), HotBytes: 4 << 10, CacheBytes: 1, FlushBytes: 8 << 10, limits: defaultLimits}
 	o.limits.ingestBytes = ingested
 	o.FS = errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if armed.Load() && match(op) && left.Add(-1) < 0 {

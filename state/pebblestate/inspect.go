@@ -192,7 +192,7 @@ func (n *Inspected) open() (err error) {
 		return err
 	}
 	n.Applied = n.s.applied
-	n.Digests = state.SortDigests(n.s.writer.pending.digests.all)
+	n.Digests = n.s.writer.digests.list()
 	return nil
 }
 

@@ -3,6 +3,7 @@ package pebblestate
 import (
 	"bytes"
 	"encoding/binary"
+	"fmt"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -13,14 +14,18 @@ import (
 
 // limits say where one way of doing things ends and another begins.
 type limits struct {
-	loadRows, loadBytes int // of a cell that is loaded at once
-	noteRows            int // of a larger cell whose keys are looked at when it is loaded
-	smallRows           int // of a cell that is not large
-	ingestBytes         int // of a run that goes to Pebble as part of its memory: larger ones go as finished tables
-	blockBytes          int // of the blocks of a table
+	loadRows, loadBytes int    // of a table that is loaded at once
+	noteRows            int    // of a larger table whose keys are looked at when it is loaded
+	smallRows           int    // of a table that is loaded again whole when one row is missed
+	deferredRows        int    // whose encoding is put off
+	probationUses       int    // uses of cells within which a new slot or cell must be used again to stay
+	ingestBytes         int    // of a run that goes to Pebble as part of its memory: larger ones go as finished tables
+	blockBytes          int    // of the blocks of a table
+	lostHashBits        uint64 // for tests to make hashes collide
 }
 
-var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32, ingestBytes: 1 << 20, blockBytes: 16 << 10}
+var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32,
+	deferredRows: 8 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 16 << 10}
 
 // diskReader reads Pebble for the goroutine that applies entries. Opening an
 // iterator costs more than using it, so it keeps one, also when newer rows have
@@ -31,7 +36,6 @@ type diskReader struct {
 	s      *Store
 	it     *pebble.Iterator
 	index  uint64 // rows changed by entries up to here are seen
-	key    []byte
 	prefix []byte
 	renew  atomic.Bool // it is to be given up with the next entry
 }
@@ -88,97 +92,89 @@ func (d *diskReader) release() error {
 	return it.Close()
 }
 
-// load brings a cell into memory, with all its rows if they are few.
-func (s *Store) load(id state.CellID, hash uint64) *cell {
-	c := &cell{s: s, id: id, hash: hash, whole: true}
-	c.grow(cellBytes + int64(len(id.Key)))
-	if s.mayHave(hash) {
-		c.read()
-	}
-	s.keep(c)
-	return c
-}
+var errRowLost = fmt.Errorf("%w: a row that was written is missing", state.ErrDamaged)
 
-// mayHave says whether Pebble may have rows of a cell that is not in memory.
-func (s *Store) mayHave(hash uint64) bool {
-	found := s.found.Load()
-	return found == nil || found.has(hash) || s.left.has(hash)
-}
-
-// read loads a cell's rows.
-func (c *cell) read() {
+// load reads from Pebble which tables a cell has, and their rows as far as they are few.
+// After a fault it may be called again.
+func (c *cell) load() {
 	s := c.s
 	s.counts.loads++
-	s.disk.prefix = appendCellKey(s.disk.prefix[:0], c.id)
 	it := s.disk.iterator()
-	rows, size := 0, 0
-	for ok := it.SeekPrefixGE(s.disk.prefix); ok; ok = it.Next() {
-		if rows++; rows > s.o.limits.loadRows || size > s.o.limits.loadBytes {
-			c.note(it)
-			return
-		}
-		key, stored := it.Key(), valueOf(it)
-		size += len(stored)
-		id, row := splitRow(key, len(s.disk.prefix))
-		t := s.tables[id]
-		if t == nil {
-			c.foreign = true
-			continue
-		}
-		sl := c.decode(t, string(row), key, stored)
-		switch {
-		case c.isLarge:
-			c.table(t).addLoaded(sl)
-		case len(c.slots) >= s.o.limits.smallRows:
-			c.spread()
-			c.table(t).addLoaded(sl)
-		default:
-			c.insert(len(c.slots), sl)
+	prefix := appendCellKey(s.key[:0], c.id)
+	for it.SeekPrefixGE(prefix); it.Valid(); {
+		id, _ := splitRow(it.Key(), len(prefix))
+		tb := c.openTable(id)
+		tb.count, tb.counted = tb.loadRows(it)
+		if c.changed = true; !tb.counted {
+			if id+1 == 0 {
+				break
+			}
+			it.SeekPrefixGE(codec.AppendTable(cellKey(c.id), id+1))
 		}
 	}
 	if err := it.Error(); err != nil {
 		state.Faultf("read key %q: %w", c.id.Key, damage(err))
 	}
+	c.unread = false
 }
 
-// addLoaded adds a row of a whole cell.
-func (tb *table) addLoaded(sl *slot) {
-	tb.add(sl)
-	tb.count++
-}
-
-// note makes a cell large that has too many rows to load: they are read when
-// they are needed. Which there are is noted if they are not very many.
-func (c *cell) note(it *pebble.Iterator) {
-	s := c.s
-	c.grow(cellBytes + int64(len(c.id.Key)) - c.bytes)
-	c.slots, c.large, c.isLarge, c.whole, c.noted = nil, nil, true, false, true
-	s.counts.partial++
-	rows := 0
-	for ok := it.SeekPrefixGE(s.disk.prefix); ok; ok = it.Next() {
-		if rows++; rows > s.o.limits.noteRows {
-			c.large, c.noted = nil, false
-			return
+// loadRows copies the table's rows that memory has no word of into the log, from an iterator
+// at the first. Of many rows it only notes the keys, and of very many not all.
+func (tb *table) loadRows(it *pebble.Iterator) (rows int, all bool) {
+	s := tb.cell.s
+	limits, size := &s.o.limits, 0
+	s.disk.prefix = append(s.disk.prefix[:0], tb.key("")...)
+	tb.oldest = 0
+	for ; tb.checkMove(it, it.Valid()) && bytes.HasPrefix(it.Key(), s.disk.prefix); it.Next() {
+		if rows++; !tb.large && (rows > limits.loadRows || size > limits.loadBytes) {
+			tb.large = true
+			s.counts.partial++
 		}
-		id, row := splitRow(it.Key(), len(s.disk.prefix))
-		if t := s.tables[id]; t != nil {
-			tb := c.table(t)
-			tb.complete, tb.noted = false, true
-			tb.count++
-			s.left.add(rowHash(c.hash, id, string(row)))
-		} else {
-			c.foreign = true
+		row := string(it.Key()[len(s.disk.prefix):])
+		switch hash := tb.hashRow(row); {
+		case tb.large && rows > limits.noteRows:
+			return 0, false
+		case tb.large:
+			s.index.noteEvicted(hash)
+		case tb.slots.get(hash, row) == nil && s.index.find(hash, it.Key()) == 0:
+			size += s.log.record(tb.loadRecord(hash, it)).size()
 		}
 	}
-	if err := it.Error(); err != nil {
-		state.Faultf("read key %q: %w", c.id.Key, damage(err))
+	for a := tb.newest; !tb.large && s.log.holds(a); a = s.log.record(a).older() {
+		tb.oldest = a
 	}
+	return rows, true
 }
 
-// keep puts a cell among those in memory.
-func (s *Store) keep(c *cell) {
-	s.cells[c.id] = c
-	s.link(c)
+func (tb *table) loadRecord(hash uint64, it *pebble.Iterator) address {
+	s := tb.cell.s
+	b := append(beginRecord(s.scratch), it.Key()...)
+	s.scratch = endRecord(append(b, valueOf(it)...), len(b), 0)
+	return tb.appendRecord(hash, s.scratch, 0)
+}
+
+// reload brings back the evicted rows of a table that has no more than maxRows, and says
+// whether all are in memory then.
+func (tb *table) reload(maxRows int) bool {
+	if !tb.counted || tb.large || tb.count > maxRows {
+		return false
+	}
+	s := tb.cell.s
+	s.counts.loads++
+	it := s.disk.iterator()
+	it.SeekPrefixGE(tb.key(""))
+	tb.loadRows(it)
+	return tb.allInMemory()
+}
+
+// fetch copies one row from Pebble into the log; 0 if there is none.
+func (tb *table) fetch(hash uint64, row string) address {
+	s := tb.cell.s
+	s.counts.fetches++
+	if it := s.disk.iterator(); tb.checkMove(it, find(it, tb.key(row))) {
+		return tb.loadRecord(hash, it)
+	}
+	return 0
 }
 
 // splitRow is what a key in Pebble says after the cell's prefix.
@@ -195,21 +191,4 @@ func valueOf(it *pebble.Iterator) []byte {
 		state.Faultf("read row %x: %w", it.Key(), damage(err))
 	}
 	return stored
-}
-
-// decode makes the slot of a row as it is in Pebble.
-func (c *cell) decode(t *state.Table, row string, key, stored []byte) *slot {
-	sl := &slot{cell: c, t: t, row: row, stored: true, used: uint32(c.s.tick)}
-	sl.value = t.New()
-	var err error
-	if sl.expires, err = codec.DecodeRow(c.s.o.Codec, stored, sl.value); err != nil {
-		state.Faultf("row %q of %s at %q: %w", row, t, c.id.Key, damage(err))
-	}
-	if sl.level, err = codec.StoredLevel(stored); err != nil {
-		state.Faultf("row %q of %s at %q: %w", row, t, c.id.Key, damage(err))
-	}
-	d := &c.s.disk
-	d.key = append(append(d.key[:0], key[1:]...), stored...)
-	sl.hash = codec.Hash(d.key, len(key)-1)
-	return sl
 }

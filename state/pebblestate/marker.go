@@ -12,11 +12,12 @@ import (
 // marker is a task that the writer runs exactly between two entries, for
 // somebody who waits for it.
 type marker struct {
-	run  func() error
-	undo func() // takes back what run did when nobody waits any more
+	run  func() error // nil if the cut is only to be written
+	undo func()       // takes back what run did when nobody waits any more
 
-	unwritten bool // run doesn't need the entries before it written
-	often     bool // there may be many such markers: no tables are made for each
+	cut         *cut // nil if the run before has all entries
+	digestsOnly bool // the cut is not written
+	often       bool // there may be many such markers: no tables are made for each
 
 	ready chan struct{}
 	mu    sync.Mutex // guards what follows
@@ -51,17 +52,18 @@ func (s *Store) atMarker(ctx context.Context, run func() error, undo func()) err
 // mark gives a task its place in the queue.
 func (s *Store) mark(run func() error, undo func()) (*marker, error) {
 	m := &marker{run: run, undo: undo, ready: make(chan struct{})}
-	return m, s.queue.mark(m, true)
+	return m, s.queue.mark(m)
 }
 
-// Digests implements [state.Store]. The writer knows the digests: it reports
-// when it has collected the last entry, in its own time.
+// Digests implements [state.Store]. The writer reports, for it has to encode the
+// deferred rows first.
 func (s *Store) Digests(report func(index uint64, digests []state.ShardDigest)) {
-	m := &marker{ready: make(chan struct{}), unwritten: true, run: func() error {
-		report(s.writer.index, state.SortDigests(s.writer.pending.digests.all))
+	m := &marker{ready: make(chan struct{}), digestsOnly: true}
+	m.run = func() error {
+		report(m.cut.index, m.cut.digests.list())
 		return nil
-	}}
-	_ = s.queue.mark(m, false) // refused only by a store that has ended: it never reports
+	}
+	_ = s.queue.mark(m) // refused only by a store that has ended: it never reports
 }
 
 // await waits until a task has run, or takes it back.

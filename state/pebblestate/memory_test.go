@@ -35,7 +35,7 @@ func TestGrowingCellsStayWithinHotBytes(t *testing.T) {
 			s.Cell(state.CellID{Key: fmt.Sprint(k)}).Set(testTables[0], fmt.Sprint(i), &item{Number: int64(i)}, 0)
 		}
 		s.Commit(uint64(i))
-		peak = max(peak, s.hot)
+		peak = max(peak, s.hotBytes())
 		if i%20 == 0 {
 			written(t, s)
 		}
@@ -83,9 +83,9 @@ func TestMemoryOfBurstIsReleased(t *testing.T) {
 		s.Commit(s.Applied() + 1)
 	}
 	tick := time.Tick(50 * time.Millisecond)
-	for deadline := time.Now().Add(20 * time.Second); liveHeap()-before > allowed; <-tick {
+	for deadline := time.Now().Add(20 * time.Second); liveHeap()+s.log.bytes-before > allowed; <-tick {
 		if time.Now().After(deadline) {
-			t.Fatalf("an empty store takes %d bytes more than before the burst; want at most %d", liveHeap()-before, allowed)
+			t.Fatalf("an empty store takes %d bytes more than before the burst; want at most %d", liveHeap()+s.log.bytes-before, allowed)
 		}
 		s.Commit(s.Applied() + 1)
 	}
@@ -113,12 +113,4 @@ func TestScanFindsRowsBelowTheFirst(t *testing.T) {
 	wantFirst("100")
 	c.Set(table, "0", &item{}, 0)
 	wantFirst("0")
-}
-
-// Rows that come and go before they are collected are never encoded, but fill buffers too.
-func TestShrinkAfterBurstWithoutBytes(t *testing.T) {
-	p := pending{changes: make([]change, 0, 60_000)}
-	if !p.shrink() || cap(p.changes) != 0 {
-		t.Errorf("room for %d changes is kept; want none", cap(p.changes))
-	}
 }

@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
@@ -86,7 +85,7 @@ func (r *running) end() error {
 // hold keeps the writer from writing until the returned function is called.
 func (r *running) hold() (release func()) {
 	gate := make(chan struct{})
-	if err := r.queue.mark(&marker{run: func() error { <-gate; return nil }, ready: make(chan struct{})}, true); err != nil {
+	if err := r.queue.mark(&marker{run: func() error { <-gate; return nil }, ready: make(chan struct{})}); err != nil {
 		panic(err)
 	}
 	return func() { close(gate) }
@@ -466,10 +465,13 @@ func TestAgainstModel(t *testing.T) {
 					few.loadRows, few.loadBytes, few.smallRows = 4, 400, 3
 					few.noteRows = rapid.SampledFrom([]int{5, 100}).Draw(t, "noted")
 				}
+				few.deferredRows = rapid.SampledFrom([]int{100, 2, 0}).Draw(t, "deferred")
+				few.probationUses = rapid.SampledFrom([]int{0, 3, 1000}).Draw(t, "probation")
+				few.lostHashBits = rapid.SampledFrom([]uint64{0, 1<<63 - 1}).Draw(t, "lost bits")
 				few.ingestBytes = rapid.SampledFrom([]int{1, 500, 1 << 20}).Draw(t, "ingested")
 				m := &machine{t: t, model: memstate.New(testTables, c),
 					o: Options{Codec: c, FS: vfs.NewMem(), HotBytes: o.hot, QueueBytes: 1 << 20,
-						Gather: 10 * time.Microsecond, FlushBytes: rapid.SampledFrom([]int64{64, 1 << 10, 1 << 20}).Draw(t, "run"), limits: few}}
+						FlushBytes: rapid.SampledFrom([]int64{64, 1 << 10, 1 << 20}).Draw(t, "run"), limits: few}}
 				m.start()
 				defer func() {
 					m.resume()

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -239,19 +240,19 @@ func (s *Store) readMeta() error {
 	}
 	s.writer.unmarked = version == 0
 	if s.applied == 0 {
-		s.found.Store(&known{})
+		s.found.Store(&bloomFilter{})
 	}
 	s.written.Store(s.applied)
 	s.durable.Store(s.applied)
-	s.writer.index = s.applied
+	s.queue.index, s.queue.runIndex = s.applied, s.applied
 	if err := s.readSwept(); err != nil {
 		return err
 	}
 	kept, err := readDigests(s.db)
 	for shard, d := range kept {
-		*s.writer.pending.digests.touch(shard) = d
+		s.queue.digests.replace(shard, state.Digest{}, d)
 	}
-	clear(s.writer.pending.digests.changed)
+	s.writer.digests = slices.Clone(s.queue.digests)
 	return err
 }
 

@@ -23,12 +23,12 @@ type Options struct {
 	FS  vfs.FS       // default: the operating system's files
 	Log *slog.Logger // where Pebble's complaints go; default: nowhere
 
-	HotBytes   int64         // decoded rows kept in memory, about; default 512 MiB
-	QueueBytes int64         // changes waiting to be collected; Commit blocks above it; default 1/4 of HotBytes, 4 to 32 MiB
+	HotBytes   int64         // rows kept in memory, encoded or decoded, about; default 512 MiB
+	QueueBytes int64         // encoded rows that are not written; Commit blocks above it; default twice FlushBytes, at least 4 MiB
 	CacheBytes int64         // Pebble's cache of blocks; default 32 MiB
 	FlushBytes int64         // encoded rows collected before they are written at once; default 1/4 of HotBytes, 1 to 64 MiB
 	FlushEvery time.Duration // longest time before they are: what is deleted meanwhile is never written; default 5 s
-	Gather     time.Duration // how long changes wait to be collected and encoded, many at once; default 100 ms
+	Gather     time.Duration // has no effect
 
 	// Knows is the highest feature level of rows that [Inspect] decodes; 0: any.
 	Knows uint8
@@ -52,7 +52,7 @@ func (o *Options) Validate() error {
 		}
 		seen[t.ID] = t
 	}
-	for _, n := range []int64{o.HotBytes, o.QueueBytes, o.CacheBytes, o.FlushBytes, int64(o.FlushEvery), int64(o.Gather)} {
+	for _, n := range []int64{o.HotBytes, o.QueueBytes, o.CacheBytes, o.FlushBytes, int64(o.FlushEvery)} {
 		if n < 0 {
 			errs = append(errs, fmt.Errorf("negative limit %d", n))
 		}
@@ -63,11 +63,10 @@ func (o *Options) Validate() error {
 func (o Options) withDefaults() Options {
 	const mib = 1 << 20
 	o.HotBytes = cmp.Or(o.HotBytes, 512*mib)
-	o.QueueBytes = cmp.Or(o.QueueBytes, min(max(o.HotBytes/4, 4*mib), 32*mib))
 	o.CacheBytes = cmp.Or(o.CacheBytes, 32*mib)
 	o.FlushBytes = cmp.Or(o.FlushBytes, min(max(o.HotBytes/4, mib), 64*mib))
+	o.QueueBytes = cmp.Or(o.QueueBytes, max(2*o.FlushBytes, 4*mib))
 	o.FlushEvery = cmp.Or(o.FlushEvery, 5*time.Second)
-	o.Gather = cmp.Or(o.Gather, 100*time.Millisecond)
 	o.limits = cmp.Or(o.limits, defaultLimits)
 	if o.FS == nil {
 		o.FS = defaultFS()
@@ -77,3 +76,12 @@ func (o Options) withDefaults() Options {
 	}
 	return o
 }
+
+// decodedBytes is the most that slots and open cells take. The log has what they leave.
+func (o *Options) decodedBytes() int64 { return o.HotBytes / 2 }
+
+// deferredBytes is the most that the values of deferred changes take.
+func (o *Options) deferredBytes() int64 { return min(o.HotBytes/16, 32<<20) }
+
+// filterBytes bounds the Bloom filters of keys in Pebble: for 25 million, at least.
+func (o *Options) filterBytes() int64 { return max(o.HotBytes/4, 64<<20) }

@@ -1,53 +1,119 @@
 package pebblestate
 
 import (
+	"errors"
+	"slices"
 	"sync"
 
 	"anabranch.dev/state"
 )
 
-// queue hands entries and markers from whoever makes them to the writer, in
-// order. It is safe for any goroutine.
+// queue is what is committed and not written. Any goroutine may cut it between two entries,
+// and hand the cut to the writer with a marker; the writer is not woken for entries.
 type queue struct {
-	wake  chan struct{} // has a token when there may be something to take
-	hurry chan struct{} // has a token when the writer should not wait for more
-	mu    sync.Mutex    // guards what follows
-	room  *sync.Cond    // bytes has become less, or err was set
-	items []entry
-	spare []entry
-	used  [][]change // to use again
-	gone  []release  // deleted rows whose slots are of no use
-	bytes int64      // of entries that are not yet collected
-	waits uint64     // times put had to wait
-	max   int64
-	err   error // why nothing is taken in any more
+	wake chan struct{} // has a token when there may be markers
+	mu   sync.Mutex    // guards what follows
+	room *sync.Cond    // unwritten has become less, or err was set
+
+	cut               // the next one
+	spanStart address // of its last span
+	torn      bool    // it has a part of an entry
+	markers   []*marker
+	counts    counters // as of the last entry
+
+	unwritten          backlog // of runs that are cut
+	runBytes, maxBytes int64
+	waits              uint64 // times commit had to wait
+	err                error  // why nothing is taken in any more
 }
 
-// entry is what one entry changed, or a marker.
-type entry struct {
-	index   uint64
-	changes []change
+// cut is the state at an index, as it differs from that of the run before.
+type cut struct {
+	index, runIndex uint64   // its own; that of the run before
+	spans           [][]byte // stretches of the log with all dirty records since, oldest first
+	deferred        []change // newer than the log
+	digests         digests  // without the deferred changes
+	backlog
+}
+
+type backlog struct {
+	entries int
 	bytes   int64
-	marker  *marker
 }
 
-// change is a row as an entry left it.
-type change struct {
-	slot    *slot
-	value   state.Visitable // nil: deleted
-	expires state.Time
-	level   uint8 // that it is written in
-}
+const entryBytes = 64 // what an entry counts beside its records
 
-const (
-	entryBytes = 64      // what an entry without changes counts
-	hurryBytes = 8 << 20 // waiting bytes at which gathering more is no use
-)
+var errTorn = errors.New("an entry was committed in part")
 
-func newQueue(limit int64) *queue {
-	q := &queue{wake: make(chan struct{}, 1), hurry: make(chan struct{}, 1), max: limit}
+func newQueue(o *Options) *queue {
+	q := &queue{wake: make(chan struct{}, 1), runBytes: min(o.FlushBytes, o.QueueBytes/2), maxBytes: o.QueueBytes}
 	q.room = sync.NewCond(&q.mu)
 	return q
+}
+
+// commit lets add put an entry's changes in, and then waits while the queue is too full.
+func (q *queue) commit(index uint64, add func()) (err error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	defer catch(&err)
+	if err := q.refusalLocked(); err != nil {
+		return err
+	}
+	q.torn = true
+	add()
+	q.torn, q.index = false, index
+	q.entries++
+	if q.bytes += entryBytes; q.bytes >= q.runBytes {
+		q.markLocked(&marker{})
+	}
+	if q.bytes+q.unwritten.bytes > q.maxBytes {
+		q.waits++
+	}
+	for q.err == nil && q.bytes+q.unwritten.bytes > q.maxBytes {
+		q.room.Wait()
+	}
+	return q.err
+}
+
+func (q *queue) refusalLocked() error {
+	if q.err == nil && q.torn {
+		return errTorn
+	}
+	return q.err
+}
+
+// addRecord takes the last record of the log into the next run, during commit.
+func (q *queue) addRecord(a address, r record) {
+	q.bytes += int64(len(r))
+	if last := len(q.spans) - 1; last >= 0 && a>>offsetBits == q.spanStart>>offsetBits {
+		q.spans[last] = q.spans[last][:int(a-q.spanStart)+len(r)]
+		return
+	}
+	q.spans, q.spanStart = append(q.spans, r), a
+}
+
+// mark queues a marker behind the last entry.
+func (q *queue) mark(m *marker) error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	err := q.refusalLocked()
+	if err == nil {
+		q.markLocked(m)
+	}
+	return err
+}
+
+func (q *queue) markLocked(m *marker) {
+	if m.digestsOnly || q.index > q.runIndex {
+		m.cut = &cut{index: q.index, runIndex: q.index, deferred: slices.Clone(q.deferred), digests: slices.Clone(q.digests)}
+	}
+	if !m.digestsOnly && m.cut != nil {
+		m.cut.runIndex, m.cut.spans, m.cut.backlog = q.runIndex, q.spans, q.backlog
+		q.unwritten = backlog{q.unwritten.entries + q.entries, q.unwritten.bytes + q.bytes}
+		q.runIndex, q.spans, q.backlog = q.index, nil, backlog{}
+	}
+	q.markers = append(q.markers, m)
+	signal(q.wake)
 }
 
 func signal(c chan struct{}) {
@@ -57,101 +123,23 @@ func signal(c chan struct{}) {
 	}
 }
 
-// put appends an entry and returns deleted rows whose slots are of no use any
-// more. It waits while the queue is full; an entry larger
-// than the queue goes in when the queue is empty.
-func (q *queue) put(e entry) ([]release, error) {
-	e.bytes += entryBytes
+// take returns the markers that wait; with all, also one for the entries behind them.
+func (q *queue) take(all bool) (markers []*marker) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	full := func() bool { return q.err == nil && q.bytes > 0 && q.bytes+e.bytes > q.max }
-	if full() {
-		q.waits++
+	if all && !q.torn && q.index > q.runIndex {
+		q.markLocked(&marker{})
 	}
-	for full() {
-		signal(q.hurry)
-		q.room.Wait()
-	}
-	if q.err != nil {
-		return nil, q.err
-	}
-	q.bytes += e.bytes
-	q.append(e, q.bytes >= hurryBytes)
-	freed := q.gone
-	q.gone = nil
-	return freed, nil
+	markers, q.markers = q.markers, nil
+	return markers
 }
 
-// release hands deleted rows to whoever puts the next entry.
-func (q *queue) release(gone []release) {
+// done makes room for as much as a run took.
+func (q *queue) done(run backlog) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.gone = append(q.gone, gone...)
-}
-
-// mark appends a marker, which the writer gets to at once or in its own time.
-func (q *queue) mark(m *marker, hurry bool) error {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	if q.err != nil {
-		return q.err
-	}
-	q.append(entry{marker: m}, hurry)
-	return nil
-}
-
-func (q *queue) append(e entry, hurry bool) {
-	q.items = append(q.items, e)
-	if len(q.items) == 1 {
-		signal(q.wake)
-	}
-	if hurry {
-		signal(q.hurry)
-	}
-}
-
-// take returns everything that waits. The slice is good until the next take.
-func (q *queue) take() []entry {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	items := q.items
-	clear(q.spare)
-	q.items, q.spare = q.spare[:0], items
-	return items
-}
-
-// done makes room for as much as entries took.
-func (q *queue) done(entries []entry) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	for i := range entries {
-		q.bytes -= entries[i].bytes
-		if c := entries[i].changes; cap(c) > 0 && len(q.used) < 64 {
-			clear(c)
-			q.used = append(q.used, c[:0])
-		}
-	}
+	q.unwritten = backlog{q.unwritten.entries - run.entries, q.unwritten.bytes - run.bytes}
 	q.room.Broadcast()
-}
-
-// slice returns an empty slice for an entry's changes.
-func (q *queue) slice() []change {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	n := len(q.used)
-	if n == 0 {
-		return nil
-	}
-	c := q.used[n-1]
-	q.used = q.used[:n-1]
-	return c
-}
-
-// shrink gives back the slices that are kept to be used again.
-func (q *queue) shrink() {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.used, q.spare = nil, nil
 }
 
 // close refuses what comes from now on; waiting calls return.
@@ -164,10 +152,21 @@ func (q *queue) close(err error) {
 	q.room.Broadcast()
 }
 
-// depth is how much waits or is being written, and how often somebody had to
-// wait for room.
-func (q *queue) depth() (entries int, bytes int64, waits uint64) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return len(q.items), q.bytes, q.waits
+// digests are those of all shards, by shard.
+type digests []state.Digest
+
+// replace takes one row's hash out of a shard's digest and another one's in.
+func (d *digests) replace(shard state.Shard, out, in state.Digest) {
+	if more := int(shard) + 1 - len(*d); more > 0 {
+		*d = append(*d, make(digests, more)...)
+	}
+	(*d)[shard] = (*d)[shard].Sub(out).Add(in)
+}
+
+// list is the digests of the shards that have rows.
+func (d digests) list() []state.ShardDigest {
+	return state.SortDigests(func(yield func(state.Shard, state.Digest) bool) {
+		for shard := 0; shard < len(d) && yield(state.Shard(shard), d[shard]); shard++ {
+		}
+	})
 }

@@ -27,33 +27,26 @@ type sink interface {
 	delete(key []byte) error
 }
 
-// write brings all that was collected to Pebble, together with the index and
-// the digests.
+// write brings a run to Pebble, together with the index and the digests. Its spans must
+// not be read once it counts as written: their segments are used again.
 //
-// Large runs become tables, unless something is in Pebble's memory already, or
-// this is a marker of which there may be many: small tables would have to be
+// Large runs become tables. They must be larger if something is in Pebble's memory
+// already, or for a marker of which there may be many: small tables would have to be
 // merged again and again.
-func (w *writer) write(often bool) error {
+func (w *writer) write(r *run, often bool) error {
 	s := w.s
-	if err := s.Err(); err != nil {
-		return err
+	write, large := w.insert, s.o.limits.ingestBytes
+	if w.inserted > 0 || often {
+		large *= 4
 	}
-	if w.index == s.written.Load() {
-		return nil
+	if r.size >= large {
+		write = w.ingest
 	}
-	size := len(w.pending.bytes)
-	var err error
-	if size < s.o.limits.ingestBytes || w.inserted > 0 || often {
-		err = w.insert()
-	} else {
-		err = w.ingest()
+	if err := write(r); err != nil {
+		return fmt.Errorf("write up to entry %d: %w", r.index, err)
 	}
-	if err != nil {
-		return fmt.Errorf("write up to entry %d: %w", w.index, err)
-	}
-	w.stats.add(len(w.pending.order), int64(size))
-	s.queue.release(w.pending.spent)
-	w.pending.empty()
+	w.digests = r.digests
+	s.queue.done(r.backlog)
 	if w.inserted >= s.o.FlushBytes {
 		return w.flush()
 	}
@@ -62,56 +55,43 @@ func (w *writer) write(often bool) error {
 
 // put hands everything to a sink, in the order of keys: what a store knows about
 // itself comes first.
-func (w *writer) put(to sink) error {
-	p := &w.pending
+func (w *writer) put(r *run, to sink) error {
 	var value [16]byte
-	if err := to.set(appliedKey, binary.AppendUvarint(value[:0], w.index)); err != nil {
+	if err := to.set(appliedKey, binary.AppendUvarint(value[:0], r.index)); err != nil {
 		return err
 	}
-	for shard := range p.digests.of {
-		if !p.digests.changed[shard] {
+	for shard, digest := range r.digests {
+		if shard < len(w.digests) && digest == w.digests[shard] || shard >= len(w.digests) && digest == (state.Digest{}) {
 			continue
 		}
-		if err := to.set(digestKey(state.Shard(shard)), appendDigest(value[:0], p.digests.of[shard])); err != nil {
+		if err := to.set(digestKey(state.Shard(shard)), appendDigest(value[:0], digest)); err != nil {
 			return err
 		}
 	}
-	clear(p.digests.changed)
 	if w.unmarked {
 		if err := to.set(formatKey, binary.AppendUvarint(value[:0], format)); err != nil {
 			return err
 		}
 		w.unmarked = false
 	}
-	for i, o := range p.sorted() {
-		makeWay(i)
-		r := &p.rows[o.row]
-		var err error
-		if r.deleted {
-			err = to.delete(p.keyOf(r))
-		} else {
-			err = to.set(p.keyOf(r), p.valueOf(r))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	rows, err := r.putRows(to)
+	w.stats.add(rows, int64(r.size))
+	return err
 }
 
 // makeWay lets others run after every few rows: whoever decides has work for some
 // microseconds and would wait for milliseconds, on a machine with few processors,
 // until the runtime stops the writer.
 func makeWay(row int) {
-	if row%64 == 0 {
+	if row%256 == 0 {
 		runtime.Gosched()
 	}
 }
 
 // insert writes a small run into Pebble's memory, to be flushed later.
-func (w *writer) insert() error {
+func (w *writer) insert(r *run) error {
 	if planted.Is("disk: progress written before the rows") {
-		if err := w.s.db.Set(appliedKey, binary.AppendUvarint(nil, w.index), pebble.NoSync); err != nil {
+		if err := w.s.db.Set(appliedKey, binary.AppendUvarint(nil, r.index), pebble.NoSync); err != nil {
 			return err
 		}
 		if err := w.s.db.Flush(); err != nil {
@@ -119,15 +99,15 @@ func (w *writer) insert() error {
 		}
 	}
 	b := w.s.db.NewBatch()
-	err := w.put(batchSink{b})
+	err := w.put(r, batchSink{b})
 	if err == nil {
 		err = w.s.db.Apply(b, pebble.NoSync)
 	}
 	if err := firstError(err, b.Close()); err != nil {
 		return err
 	}
-	w.s.written.Store(w.index)
-	w.inserted += int64(len(w.pending.bytes)) + 1
+	w.s.written.Store(r.index)
+	w.inserted += int64(r.size) + 1
 	return nil
 }
 
@@ -138,7 +118,7 @@ func (s batchSink) delete(key []byte) error     { return s.b.Delete(key, nil) }
 
 // ingest writes a large run as tables and makes them a part of Pebble, all at
 // once: when it returns the run is durable.
-func (w *writer) ingest() error {
+func (w *writer) ingest(r *run) error {
 	s := w.s
 	// What was written before comes first, also on the disk. Pebble would see
 	// to it as well, but could not be stopped when the disk fails.
@@ -151,7 +131,7 @@ func (w *writer) ingest() error {
 	o := s.pebble.MakeWriterOptions(0, s.db.TableFormat())
 	o.DisableValueBlocks = true
 	t := &tableSink{fs: s.pebble.FS, dir: s.o.Dir, o: o}
-	if err := firstError(w.put(t), t.finish()); err != nil {
+	if err := firstError(w.put(r, t), t.finish()); err != nil {
 		return err
 	}
 	if err := s.db.Ingest(context.Background(), t.paths); err != nil {
@@ -160,8 +140,8 @@ func (w *writer) ingest() error {
 	if err := s.Err(); err != nil {
 		return err
 	}
-	s.written.Store(w.index)
-	s.durable.Store(w.index)
+	s.written.Store(r.index)
+	s.durable.Store(r.index)
 	w.stats.flushes.Add(1)
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
-	"pgregory.net/rapid"
 
 	"anabranch.dev/state"
 )
@@ -30,7 +29,7 @@ func TestComeAndGo(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			few := defaultLimits
 			few.ingestBytes = ingested
-			o := Options{FS: vfs.NewMem(), Gather: time.Microsecond, FlushEvery: time.Hour, limits: few}
+			o := Options{FS: vfs.NewMem(), FlushEvery: time.Hour, limits: few}
 			s := start(t, o)
 			id := state.CellID{Shard: 7, Stage: testStages[0], Key: "k"}
 			index := uint64(0)
@@ -64,7 +63,7 @@ func TestComeAndGo(t *testing.T) {
 				t.Errorf("%d rows were written; want 3", n)
 			}
 			commit()
-			if n := len(s.cells[id].slots); n != 1 {
+			if n := s.pinCell(id).slots; n > 1 {
 				t.Errorf("%d slots are in memory for one row", n)
 			}
 			if err := s.end(); err != nil {
@@ -107,7 +106,7 @@ func TestUnfinishedRunIsRemoved(t *testing.T) {
 
 // A large run becomes several tables.
 func TestLargeRun(t *testing.T) {
-	s := start(t, Options{FS: vfs.NewMem(), FlushBytes: 1 << 30, Gather: time.Microsecond})
+	s := start(t, Options{FS: vfs.NewMem(), FlushBytes: 1 << 30})
 	text := strings.Repeat("x", 60_000)
 	const rows = 600
 	for i := range rows {
@@ -132,9 +131,9 @@ func TestLargeRun(t *testing.T) {
 	}
 }
 
-func TestKnown(t *testing.T) {
+func TestBloomFilter(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
-	k := known{limit: 1 << 20}
+	k := bloomFilter{limit: 1 << 20}
 	const n = 200_000
 	for range n {
 		k.add(rng.Uint64())
@@ -154,64 +153,13 @@ func TestKnown(t *testing.T) {
 	if wrong > n/50 {
 		t.Errorf("%d of %d hashes that were never added may be known", wrong, n)
 	}
-	full := known{limit: 1}
+	full := bloomFilter{limit: 1}
 	for range n {
 		full.add(rng.Uint64())
 	}
 	if len(full.parts) != 1 {
 		t.Errorf("a set with no room to grow has %d parts", len(full.parts))
 	}
-}
-
-// TestSlots compares slots with a map.
-func TestSlots(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var s slots
-		model := map[string]*slot{}
-		name := func() string { return fmt.Sprintf("%02d", rapid.IntRange(0, 3*fewSlots).Draw(t, "row")) }
-		t.Repeat(map[string]func(*rapid.T){
-			"add": func(*rapid.T) {
-				for range rapid.IntRange(1, 30).Draw(t, "rows") {
-					if row := name(); model[row] == nil {
-						model[row] = &slot{row: row}
-						s.add(model[row])
-					}
-				}
-			},
-			"remove": func(*rapid.T) {
-				row := name()
-				if s.remove(&slot{row: row}) {
-					t.Fatalf("remove(another slot of %s) removed one", row)
-				}
-				if sl := model[row]; sl != nil && !s.remove(sl) {
-					t.Fatalf("remove(%s) found nothing", row)
-				}
-				delete(model, row)
-			},
-			"": func(*rapid.T) {
-				row := name()
-				if s.get(row) != model[row] || len(s.few)+len(s.byName) != len(model) {
-					t.Fatalf("get(%s) = %v of %d; want %v of %d", row, s.get(row), len(s.few)+len(s.byName), model[row], len(model))
-				}
-				var got, want []string
-				s.ascend(row, func(sl *slot) bool { got = append(got, sl.row); return true })
-				for other := range model {
-					if other >= row {
-						want = append(want, other)
-					}
-				}
-				slices.Sort(want)
-				if !slices.Equal(got, want) {
-					t.Fatalf("ascend(%s) = %v; want %v", row, got, want)
-				}
-				n := 0
-				s.each(func(*slot) bool { n++; return true })
-				if n != len(model) {
-					t.Fatalf("each visits %d of %d", n, len(model))
-				}
-			},
-		})
-	})
 }
 
 // A row that was deleted, stored and deleted again stays deleted, also for whom the kept
@@ -264,8 +212,8 @@ func TestLooksAreForgotten(t *testing.T) {
 	s := start(t, Options{FS: vfs.NewMem(), HotBytes: hot})
 	for i := range keys {
 		s.Look(state.CellID{Key: fmt.Sprint("k", i)}, func(c state.Cell) { c.Get(testTables[0], "r") })
-		if s.hot > 2*hot {
-			t.Fatalf("%d keys were looked at, and %d bytes are in memory; want about %d", i+1, s.hot, hot)
+		if s.hotBytes() > 2*hot {
+			t.Fatalf("%d keys were looked at, and %d bytes are in memory; want about %d", i+1, s.hotBytes(), hot)
 		}
 	}
 	if err := s.end(); err != nil {

@@ -64,7 +64,7 @@ func (s *Store) scrub(ctx context.Context, bytesPerSecond int64) (err error) {
 		if err := s.writer.flushAndWait(); err != nil {
 			return err
 		}
-		index, kept = s.writer.index, state.SortDigests(s.writer.pending.digests.all)
+		index, kept = s.written.Load(), s.writer.digests.list()
 		return s.checkpoint(dir)
 	}, func() {
 		if err := remove(); err != nil {
@@ -132,7 +132,7 @@ func (s *Store) checkRows(ctx context.Context, fs vfs.FS, dir string, index uint
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	found := &known{limit: s.left.limit}
+	found := &bloomFilter{limit: s.o.filterBytes()}
 	rows, err := verify(ctx, db, found)
 	if err != nil {
 		return err

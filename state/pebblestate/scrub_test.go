@@ -56,7 +56,7 @@ func TestScrubComparesTheWritersDigests(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := s.atMarker(context.Background(), func() error {
-		s.writer.pending.digests.of[3].Lo ^= 1
+		s.writer.digests[3].Lo ^= 1
 		return nil
 	}, nil)
 	if err != nil {

@@ -1,148 +1,137 @@
 package pebblestate
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
-	"github.com/tidwall/btree"
+	"anabranch.dev/state"
+	"anabranch.dev/state/codec"
 )
 
-// slots are the rows of a large cell's table that are in memory. Few stand in a
-// sorted slice. Of many, most are asked for by name: the order is only made when
-// they are visited in order for the first time, and kept from then on. Rows that come
-// later are put in order together, at the next visit; many are gone by then.
-type slots struct {
-	few    []*slot
-	byName map[string]*slot
-	order  *btree.Map[string, *slot]
-	late   []*slot // not yet in order; some may be gone
-	peak   int     // most that byName has held
+// version is a state of a row.
+type version struct {
+	value   state.Visitable // nil: there is no such row
+	expires state.Time
+	level   uint8 // feature level in whose format it is stored
 }
 
-// fewSlots is how many stand in a slice at most.
-const fewSlots = 32
+// undecoded stands for the value of a row that was opened only to be overwritten.
+var undecoded = &codec.Raw{}
 
-// find says where a row stands or would stand among few.
-func (s *slots) find(row string) (at int, ok bool) {
-	end := len(s.few)
-	for at < end {
-		middle := (at + end) / 2
-		if s.few[middle].row < row {
-			at = middle + 1
-		} else {
-			end = middle
+// slot is a row that is in use. It overrides the log, as the log overrides Pebble.
+type slot struct {
+	row string
+	version
+	used uint64 // tick of the entry that used it last
+	tb   *table // nil once it is released
+
+	hash     uint64
+	address  address      // of its last record, which may be evicted; 0 if it had no value then
+	digest   state.Digest // what that record adds to the shard's
+	size     int32        // about what row and value take
+	position int32        // in its slotSet
+	deferred int32        // position in queue.deferred, plus one
+	writes   int32        // in the journal
+	changed  bool         // it is in Store.changed
+	queued   bool         // it is in a queue of eviction
+	_        [14]byte     // two whole cache lines
+}
+
+// slotSet is the slots of a table.
+type slotSet struct {
+	list   []hashedSlot
+	byRow  map[string]*slot // only of many
+	sorted bool
+}
+
+type hashedSlot struct {
+	hash uint64
+	*slot
+}
+
+// fewSlots is how many are searched one by one.
+const fewSlots = 128
+
+func (s *slotSet) get(hash uint64, row string) *slot {
+	if s.byRow != nil {
+		return s.byRow[row]
+	}
+	for _, h := range s.list {
+		if h.hash == hash && h.row == row {
+			return h.slot
 		}
-	}
-	return at, at < len(s.few) && s.few[at].row == row
-}
-
-// get returns a row's slot, or nil.
-func (s *slots) get(row string) *slot {
-	if s.byName != nil {
-		return s.byName[row]
-	}
-	if at, ok := s.find(row); ok {
-		return s.few[at]
 	}
 	return nil
 }
 
-// add puts a slot in its place, which must be free.
-func (s *slots) add(sl *slot) {
-	if s.byName == nil {
-		if len(s.few) < fewSlots {
-			at, _ := s.find(sl.row)
-			s.few = slices.Insert(s.few, at, sl)
-			return
-		}
-		s.byName = make(map[string]*slot, 2*fewSlots)
-		for _, other := range s.few {
-			s.byName[other.row] = other
-		}
-		s.few = nil
+func (s *slotSet) add(sl *slot) {
+	sl.position, s.sorted = int32(len(s.list)), len(s.list) == 0
+	s.list = append(s.list, hashedSlot{sl.hash, sl})
+	if s.byRow != nil {
+		s.byRow[sl.row] = sl
+	} else if len(s.list) > fewSlots {
+		s.buildMap()
 	}
-	s.byName[sl.row] = sl
-	s.peak = max(s.peak, len(s.byName))
-	if s.order == nil {
+}
+
+func (s *slotSet) buildMap() {
+	s.byRow = make(map[string]*slot, len(s.list))
+	for _, h := range s.list {
+		s.byRow[h.row] = h.slot
+	}
+}
+
+func (s *slotSet) remove(sl *slot) {
+	last := len(s.list) - 1
+	if int(sl.position) != last {
+		s.list[sl.position], s.sorted = s.list[last], false
+		s.list[last].position = sl.position
+	}
+	s.list[last] = hashedSlot{}
+	s.list = s.list[:last]
+	if s.byRow == nil {
 		return
 	}
-	if s.late = append(s.late, sl); len(s.late) > len(s.byName) { // most of them are gone
-		s.arrange()
-	}
-}
-
-// arrange puts in order what has come late.
-func (s *slots) arrange() {
-	slices.SortFunc(s.late, func(a, b *slot) int { return strings.Compare(a.row, b.row) })
-	for _, sl := range s.late {
-		if s.byName[sl.row] == sl {
-			s.order.Set(sl.row, sl)
-		}
-	}
-	clear(s.late)
-	s.late = s.late[:0]
-}
-
-// remove takes a slot out and says whether it was there.
-func (s *slots) remove(sl *slot) bool {
-	if s.get(sl.row) != sl {
-		return false
-	}
-	if s.byName == nil {
-		at, _ := s.find(sl.row)
-		s.few = slices.Delete(s.few, at, at+1)
-		return true
-	}
-	delete(s.byName, sl.row)
-	if s.order != nil {
-		s.order.Delete(sl.row)
-	}
-	if s.peak > 4*max(len(s.byName), fewSlots) {
-		s.shrink()
-	}
-	return true
-}
-
-// shrink gives back what slots that are gone still take: a map never does by itself.
-func (s *slots) shrink() {
-	byName := make(map[string]*slot, len(s.byName))
-	maps.Copy(byName, s.byName)
-	s.arrange()
-	s.byName, s.late, s.peak = byName, nil, len(byName)
-}
-
-// each visits all slots, in any order, until fn returns false.
-func (s *slots) each(fn func(sl *slot) bool) {
-	for _, sl := range s.few {
-		if !fn(sl) {
-			return
-		}
-	}
-	for _, sl := range s.byName {
-		if !fn(sl) {
-			return
+	delete(s.byRow, sl.row)
+	if last < cap(s.list)/8 { // neither a map nor a slice shrinks by itself
+		if s.list, s.byRow = slices.Clone(s.list), nil; last > fewSlots {
+			s.buildMap()
 		}
 	}
 }
 
-// ascend visits the slots that are not before row in order, until fn returns
-// false. fn must not add or remove slots.
-func (s *slots) ascend(row string, fn func(sl *slot) bool) {
-	if s.byName == nil {
-		for at, _ := s.find(row); at < len(s.few); at++ {
-			if !fn(s.few[at]) {
-				return
-			}
+// sortedFrom lists the slots that are not before a row, in order.
+func (s *slotSet) sortedFrom(row string) []hashedSlot {
+	if !s.sorted {
+		slices.SortFunc(s.list, func(a, b hashedSlot) int { return strings.Compare(a.row, b.row) })
+		for i, h := range s.list {
+			h.position = int32(i)
 		}
-		return
+		s.sorted = true
 	}
-	if s.order == nil {
-		s.order = new(btree.Map[string, *slot])
-		for name, sl := range s.byName {
-			s.order.Set(name, sl)
-		}
+	if row == "" {
+		return s.list
 	}
-	s.arrange()
-	s.order.Ascend(row, func(_ string, sl *slot) bool { return fn(sl) })
+	at, _ := slices.BinarySearchFunc(s.list, row, func(h hashedSlot, row string) int { return strings.Compare(h.row, row) })
+	return s.list[at:]
+}
+
+// freeList keeps some objects to be used again while they are in the processor's cache.
+type freeList[T any] []*T
+
+func (f *freeList[T]) get() *T {
+	last := len(*f) - 1
+	if last < 0 {
+		return new(T)
+	}
+	p := (*f)[last]
+	(*f)[last], *f = nil, (*f)[:last]
+	return p
+}
+
+func (f *freeList[T]) put(p *T) {
+	var zero T
+	if *p = zero; len(*f) < 2048 {
+		*f = append(*f, p)
+	}
 }

@@ -8,17 +8,17 @@ type Stats struct {
 
 	Hits      uint64 // cells found in memory
 	Misses    uint64 // cells not found in memory
-	Loads     uint64 // of them, those that were looked for in Pebble
-	Fetches   uint64 // rows of large cells read one by one
-	Partial   uint64 // loads of cells that were too large to load whole
+	Loads     uint64 // cells, or tables of them, that were looked for in Pebble
+	Fetches   uint64 // rows of large tables read one by one
+	Partial   uint64 // loads of tables that were too large to load whole
 	Evictions uint64 // cells evicted
-	Trims     uint64 // times a large cell was evicted in part
+	Trims     uint64 // segments of the row log evicted
 
-	Cells    int64 // in memory
-	HotBytes int64 // about what they take
+	Cells    int64 // open
+	HotBytes int64 // about what rows take in memory
 
-	QueueEntries int    // waiting to be written
-	QueueBytes   int64  // waiting or being written
+	QueueEntries int    // of runs that wait or are being written
+	QueueBytes   int64  // of those runs
 	QueueWaits   uint64 // times Commit had to wait for room
 
 	Batches    uint64 // written to Pebble
@@ -33,24 +33,7 @@ type Stats struct {
 // published after every entry.
 type counters struct {
 	uses, misses, loads, fetches, partial, evictions, trims uint64
-	public                                                  struct {
-		applied, uses, misses, loads, fetches, partial, evictions, trims atomic.Uint64
-		cells, hot                                                       atomic.Int64
-	}
-}
-
-func (c *counters) publish(s *Store) {
-	p := &c.public
-	p.applied.Store(s.applied)
-	p.uses.Store(c.uses)
-	p.misses.Store(c.misses)
-	p.loads.Store(c.loads)
-	p.fetches.Store(c.fetches)
-	p.partial.Store(c.partial)
-	p.evictions.Store(c.evictions)
-	p.trims.Store(c.trims)
-	p.cells.Store(int64(len(s.cells)))
-	p.hot.Store(s.hot)
+	cells, hot                                              int64
 }
 
 type writerStats struct{ batches, rows, bytes, flushes atomic.Uint64 }
@@ -64,16 +47,16 @@ func (w *writerStats) add(rows int, bytes int64) {
 // Stats returns the numbers as of the last entry. It is safe for any goroutine
 // until Close.
 func (s *Store) Stats() Stats {
-	p, w := &s.counts.public, &s.writer.stats
-	m := s.db.Metrics()
-	n := Stats{
-		Applied: p.applied.Load(), Written: s.Written(), Durable: s.Durable(),
-		Hits: p.uses.Load() - p.misses.Load(), Misses: p.misses.Load(), Loads: p.loads.Load(), Fetches: p.fetches.Load(), Partial: p.partial.Load(),
-		Evictions: p.evictions.Load(), Trims: p.trims.Load(),
-		Cells: p.cells.Load(), HotBytes: p.hot.Load(),
+	m, q, w := s.db.Metrics(), s.queue, &s.writer.stats
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	c := &q.counts
+	return Stats{
+		Applied: q.index, Written: s.Written(), Durable: s.Durable(),
+		Hits: c.uses - c.misses, Misses: c.misses, Loads: c.loads, Fetches: c.fetches, Partial: c.partial,
+		Evictions: c.evictions, Trims: c.trims, Cells: c.cells, HotBytes: c.hot,
+		QueueEntries: q.unwritten.entries, QueueBytes: q.unwritten.bytes, QueueWaits: q.waits,
 		Batches: w.batches.Load(), Rows: w.rows.Load(), BatchBytes: w.bytes.Load(), Flushes: w.flushes.Load(),
 		Compacting: int64(m.Compact.EstimatedDebt), DiskBytes: m.DiskSpaceUsage(),
 	}
-	n.QueueEntries, n.QueueBytes, n.QueueWaits = s.queue.depth()
-	return n
 }

@@ -1,21 +1,23 @@
-// Package pebblestate keeps a group's state: decoded rows in memory, and all
-// rows in Pebble behind.
+// Package pebblestate keeps a group's state in three layers, each of which overrides
+// the next:
 //
-// Entries are applied to the rows in memory. What an entry changed goes to a
-// queue, from which one writer collects it: it encodes the rows and keeps the
-// digests of the shards. From time to time it writes what it has collected, one
-// last state of each row, sorted, together with the applied index and the digests:
-// a run. Large runs become finished tables that Pebble takes in as they are. What
-// comes and goes between two runs is never written. Pebble has no log of its own,
-// so after a crash it holds the state of some earlier index, exactly; the Raft log
-// has the rest.
+//   - slots: decoded rows of open cells, only those that are read again and again;
+//   - the row log: encoded rows, found by a hash index. Neither has pointers, so the
+//     garbage collector's work does not grow with them;
+//   - Pebble: all rows.
 //
-// Memory is bounded. The unit of loading is a cell: all its rows are read at
-// once, or, when they are many, one by one as they are asked for. Cells that
-// were not used for longest are evicted, large ones row by row. What is not
-// written yet stays. Which cells and rows were evicted is remembered, so that new
-// ones are not looked for. Nothing of this can be seen from outside, except in
-// time.
+// An entry changes slots. Commit appends them to the log and updates the digests of
+// the shards, but defers rows that are likely to change again soon. From time to time
+// the writer takes a cut of both and writes the last state of each row, sorted, together
+// with the applied index and the digests: a run. Large runs become finished tables that
+// Pebble takes in as they are. What comes and goes between two runs is never written.
+// Pebble has no log of its own, so after a crash it holds the state of some earlier
+// index, exactly; the Raft log has the rest.
+//
+// Memory is bounded: the log loses its oldest records once they are written. Which keys
+// were evicted is remembered, so that new ones are not looked for. A cell is loaded
+// whole, except for large tables, whose rows are fetched one by one. Nothing of this can
+// be seen from outside, except in time.
 //
 // It never returns a row that was not stored, and never goes on after a fault
 // of the disk: row access raises [state.Fault], [Store.Failed] is closed, and
@@ -24,9 +26,9 @@
 // (checksums), or by [Store.Scrub]; the error wraps [state.ErrDamaged].
 //
 // The goroutine that applies entries owns everything but what is said to be
-// safe for others; [Store.Run] is the writer. Start at [Store]; rows in memory
-// are in cell.go and table.go, loading in load.go, eviction in evict.go and
-// known.go, writing in queue.go, writer.go, pending.go and run.go, what guards the
+// safe for others; [Store.Run] is the writer. Start at [table.findSlot] and
+// [Store.Commit]. The log is in rowlog.go and index.go, loading in load.go, eviction
+// in evict.go, writing in queue.go, writer.go, sort.go and run.go, what guards the
 // files in manifest.go, fence.go and scrub.go.
 package pebblestate
 
@@ -45,7 +47,6 @@ import (
 type Store struct {
 	o      Options
 	tables map[state.TableID]*state.Table
-	others map[state.TableID]*state.Table // that this build doesn't know, of rows that were put or removed
 	pebble *pebble.Options
 	marks  *manifestMarks
 	lock   *pebble.Lock
@@ -54,24 +55,34 @@ type Store struct {
 	// Owned by the goroutine that applies entries.
 	applied uint64
 	level   uint8
-	tick    uint64 // number of the current entry, for marks on what it touched
-	cells   map[state.CellID]*cell
-	recent  [recentCells]*cell         // those used last, by hash
-	lately  [recentTables]*state.Table // those used last, by id
-	left    known                      // cells, and rows of large cells, that were evicted
-	found   atomic.Pointer[known]      // cells that were in Pebble before; nil while not known
-	lru     cell                       // ring of all cells, the one used last behind it
-	big     []*cell
+	tick    uint64                      // number of the current entry, for marks on what it touched
+	checked [checkedTables]*state.Table // found to be declared, by id
+	kinds   map[uint64]*tableKind       // by stage and table
+	cells   cellSet
+	opened  []*cell // by the current entry
 	journal []undo
-	scanned []placed // by the scans under way, one in the other
-	changed []undo   // rows changed in the current entry, as they were before it
-	hot     int64    // about what all cells take in memory
-	evicted uint64   // every evicted row had been written by this index
-	disk    diskReader
-	measure measure
+	changed []*slot // written to in the current entry, even if that was undone
+	scans   int     // under way: they count on what is in memory to stay
 	counts  counters
-	// exhausted is the index up to which all written rows have been evicted.
-	exhausted uint64
+
+	log         rowLog
+	index       rowIndex
+	directories map[uint64]address          // by stageKey: the last one, which links to those before
+	found       atomic.Pointer[bloomFilter] // cells that were in Pebble before; nil while not known
+	evicted     uint64                      // every evicted row had been written by this index
+	disk        diskReader
+	key         []byte // a buffer
+	scratch     record // a buffer
+	prefetched  uint64 // never read: keeps the compiler from dropping loads
+
+	decoded              int64 // about what open cells and slots take
+	deferredBytes        int64 // of that, the values of deferred changes
+	drainCursor          int   // in queue.deferred
+	probation, protected residentQueue
+	clock                uint64 // counts uses of cells, one per cell and entry
+	admitted             int    // to probation since the last eviction
+	freeSlots            freeList[slot]
+	freeTables           freeList[table]
 
 	queue   *queue
 	written atomic.Uint64
@@ -80,7 +91,6 @@ type Store struct {
 	writer  writer
 
 	compress atomic.Bool // new tables, for there are so many
-	pressed  atomic.Bool // rows that are not written take too much memory
 	running  atomic.Bool
 	stopped  chan struct{} // closed when Run has returned
 	shut     atomic.Bool   // closes the fence
@@ -97,30 +107,29 @@ type Store struct {
 	closed bool
 }
 
+const checkedTables = 1024
+
 var _ state.Store = (*Store)(nil)
 
 // undo is what a row was before it was written inside the current entry.
 type undo struct {
-	slot    *slot
-	value   state.Visitable
-	expires state.Time
-	level   uint8
+	slot *slot
+	version
 }
 
 func newStore(o Options) *Store {
 	s := &Store{
 		o: o, tables: make(map[state.TableID]*state.Table, len(o.Tables)), level: 1, tick: 1,
-		others: make(map[state.TableID]*state.Table),
-		cells:  make(map[state.CellID]*cell), queue: newQueue(o.QueueBytes),
+		kinds: make(map[uint64]*tableKind), directories: make(map[uint64]address), queue: newQueue(&o),
 		stopped: make(chan struct{}), failed: make(chan struct{}), views: make(map[*view]struct{}),
 	}
 	for _, t := range o.Tables {
 		s.tables[t.ID] = t
 	}
-	s.lru.newer, s.lru.older = &s.lru, &s.lru
-	s.left.limit = max(s.o.HotBytes/4, 64<<20) // for 25 million rows and cells, at least
-	s.disk.s = s
-	s.writer.s, s.writer.pending.run = s, 1
+	s.log = rowLog{start: maxSegmentBytes, segmentBytes: int(min(o.HotBytes/32, maxSegmentBytes)),
+		wanted: make(chan struct{}, 1), prepared: make(chan segment)}
+	s.index = newRowIndex(&s.log, &o)
+	s.disk.s, s.writer.s = s, s
 	return s
 }
 
@@ -128,81 +137,18 @@ func newStore(o Options) *Store {
 // current entry on. It is 1 at first.
 func (s *Store) SetLevel(level uint8) { s.level = level }
 
-// Cell implements [state.Store].
-func (s *Store) Cell(id state.CellID) state.Cell { return s.cell(id) }
-
-func (s *Store) cell(id state.CellID) *cell {
-	hash := cellHash(id)
-	c := s.recent[hash%recentCells]
-	if c == nil || c.hash != hash || c.id != id || c.gone {
-		if c = s.cells[id]; c == nil {
-			s.counts.misses++
-			c = s.load(id, hash)
-		}
-		s.recent[hash%recentCells] = c
-	}
-	s.counts.uses++
-	if c.tick != s.tick {
-		c.tick = s.tick
-		s.touch(c)
-	}
-	return c
-}
-
-// How many cells and tables are found without a look into a map.
-const (
-	recentCells  = 1024
-	recentTables = 256
-)
-
 // Savepoint implements [state.Store].
 func (s *Store) Savepoint() int { return len(s.journal) }
 
 // Rollback implements [state.Store].
 func (s *Store) Rollback(savepoint int) {
-	s.scanned = s.scanned[:0] // what failed may have been scanning
 	for i := len(s.journal) - 1; i >= savepoint; i-- {
 		u := s.journal[i]
-		u.slot.put(u.value, u.expires, u.level)
+		u.slot.setVersion(u.version)
+		u.slot.writes--
 	}
 	clear(s.journal[savepoint:])
 	s.journal = s.journal[:savepoint]
-}
-
-// Commit implements [state.Store].
-func (s *Store) Commit(index uint64) {
-	if index <= s.applied {
-		state.Faultf("commit of index %d after %d", index, s.applied)
-	}
-	item := entry{index: index, changes: s.queue.slice()}
-	for i := range s.changed {
-		old := &s.changed[i]
-		sl := old.slot
-		if sl.value == old.value && sl.expires == old.expires && (sl.value == nil || sl.level == old.level) {
-			s.dropUnused(sl)
-			continue
-		}
-		sl.cell.resize(sl)
-		item.changes = append(item.changes, change{sl, sl.value, sl.expires, sl.level})
-		item.bytes += int64(sl.size)
-		sl.index = index
-		sl.cell.dirty = index
-	}
-	clear(s.journal)
-	clear(s.changed)
-	s.journal, s.changed = s.journal[:0], s.changed[:0]
-	freed, err := s.queue.put(item)
-	if err != nil {
-		state.Faultf("write entry %d: %w", index, err)
-	}
-	s.applied = index
-	s.tick++
-	s.free(freed)
-	if s.hot > s.o.HotBytes {
-		s.evict()
-	}
-	s.disk.releaseOld()
-	s.counts.publish(s)
 }
 
 // Applied implements [state.Store].
@@ -249,7 +195,7 @@ var errClosed = state.ErrClosed
 // more and the context of [Store.Run] is done, which it waits for.
 func (s *Store) Close() error {
 	s.queue.close(errClosed)
-	if s.running.Load() {
+	if s.running.Swap(true) {
 		<-s.stopped
 	}
 	s.scrubbing.Lock() // a scrub or a sweep ends now
@@ -263,7 +209,7 @@ func (s *Store) Close() error {
 	for v := range open {
 		errs = append(errs, v.end())
 	}
-	errs = append(errs, s.disk.release(), s.release())
+	errs = append(errs, s.disk.release(), s.release(), s.log.close())
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("close state %s: %w", s.o.Dir, damage(err))
 	}

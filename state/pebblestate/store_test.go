@@ -174,7 +174,7 @@ func TestQueueIsBounded(t *testing.T) {
 		for i := range 100 {
 			s.Cell(state.CellID{Key: "k"}).Set(testTables[0], "r", &item{Number: int64(i)}, 0)
 			s.Commit(uint64(i + 1))
-			if _, bytes, _ := s.queue.depth(); bytes > limit {
+			if bytes := s.Stats().QueueBytes + s.queue.bytes; bytes > limit {
 				t.Errorf("queue holds %d bytes", bytes)
 			}
 		}
@@ -296,7 +296,7 @@ func TestView(t *testing.T) {
 // An orderly stop keeps everything; the next start finds it.
 func TestStopFlushes(t *testing.T) {
 	fs := vfs.NewCrashableMem()
-	s := start(t, Options{FS: fs, Gather: time.Hour})
+	s := start(t, Options{FS: fs, FlushEvery: time.Hour})
 	for i := range 10 {
 		s.Cell(state.CellID{Key: "k"}).Set(testTables[0], fmt.Sprint(i), &item{}, 0)
 		s.Commit(uint64(i + 1))

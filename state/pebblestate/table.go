@@ -1,234 +1,263 @@
 package pebblestate
 
 import (
-	"bytes"
-	"strings"
-
-	"github.com/cockroachdb/pebble/v2"
+	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
 
-// table is the rows of one table of a large cell.
+// table is the rows of one table of an open cell.
 type table struct {
-	cell  *cell
-	t     *state.Table
-	slots slots
-	bytes int64
-	// lowest is a key that no row is below. Of a table that is a queue, each scan would
-	// otherwise pass all rows that were deleted lately.
-	lowest string
+	cell   *cell
+	seed   uint64 // of the hashes of its rows
+	slots  slotSet
+	inline [1]hashedSlot // for slots to begin in
+	count  int           // rows, if counted
+	live   int           // slots that have a value
+	// counted also says that each row without a slot is known to the index, if only as
+	// evicted. It is false for a table that was too large to look through when it was loaded.
+	counted bool
+	large   bool // its rows were too many or too large to load
+	kind    *tableKind
 
-	complete bool // rows without a slot don't exist
-	noted    bool // rows without a slot don't exist unless Store.left has them
-	large    bool // loading all rows was tried, and they were too many
-	counted  bool // count is known; always so when complete
-	count    int  // rows
+	newest address // begins the list of its current records
+	oldest address // no row without a slot has its record below
+	order  *rowOrder
+	// lowest is a key that no row is below. Of a table that is a queue, each scan of Pebble
+	// would otherwise pass all rows that were deleted lately.
+	lowest string
 }
 
-// table returns the rows of a table of a large cell.
-func (c *cell) table(t *state.Table) *table {
-	for i := range c.large {
-		if c.large[i].t == t {
-			return c.large[i].rows
+func (tb *table) hashRow(row string) uint64 {
+	return xxh3.HashStringSeed(row, tb.seed) &^ tb.cell.s.o.limits.lostHashBits
+}
+
+// allInSlots says that every row has a slot.
+func (tb *table) allInSlots() bool { return tb.counted && tb.live == tb.count }
+
+// allInMemory says that every row has a slot or a record.
+func (tb *table) allInMemory() bool {
+	return tb.counted && (tb.live == tb.count || tb.cell.s.log.holds(tb.oldest))
+}
+
+// key returns a row's key in Pebble. It is good until the next one is made.
+func (tb *table) key(row string) []byte {
+	s := tb.cell.s
+	s.key = appendRowKey(s.key[:0], tb.cell.id, tb.kind.Table, row)
+	return s.key
+}
+
+// findSlot returns a row's slot, which it makes if the row is in the log or in Pebble. Of a
+// row that does not exist it returns nil or a slot without a value. The caller reads or
+// writes a slot that has one: that is how a new slot comes to be evicted.
+func (tb *table) findSlot(hash uint64, row string) *slot {
+	if sl := tb.slots.get(hash, row); sl != nil || tb.allInSlots() {
+		return sl
+	}
+	s := tb.cell.s
+	a := s.index.find(hash, tb.key(row))
+	if a == 0 {
+		if tb.allInMemory() || tb.counted && !s.index.mayBeEvicted(hash) {
+			return nil
+		}
+		if tb.reload(s.o.limits.smallRows) {
+			return tb.findSlot(hash, row)
+		}
+		if a = tb.fetch(hash, row); a == 0 {
+			sl := tb.addSlot(hash, row) // so that Pebble is not asked again
+			s.admitSlot(sl)
+			return sl
 		}
 	}
-	none := (c.whole || c.noted) && c.s.tables[t.ID] != nil
-	tb := &table{cell: c, t: t, complete: none, counted: none}
-	c.large = append(c.large, placedTable{t, tb})
-	c.grow(tableBytes)
-	return tb
-}
-
-func (tb *table) get(row string) state.Visitable {
-	if sl := tb.existing(row); sl != nil {
-		return sl.value
-	}
-	return nil
-}
-
-// existing returns the row's slot, from memory or Pebble, or nil.
-func (tb *table) existing(row string) *slot {
-	if sl := tb.slots.get(row); sl != nil {
-		sl.used = uint32(tb.cell.s.tick)
-		return sl
-	}
-	if tb.absent(row) {
+	if s.log.record(a).is(flagDeleted) {
 		return nil
 	}
-	return tb.fetch(row)
+	return tb.openRecord(hash, row, a)
 }
 
-// slot returns the row's slot, making or loading it.
-func (tb *table) slot(row string) *slot {
-	if sl := tb.existing(row); sl != nil {
-		return sl
-	}
-	return tb.add(&slot{cell: tb.cell, t: tb.t, row: strings.Clone(row), used: uint32(tb.cell.s.tick)})
-}
-
-// absent says that a row without a slot doesn't exist, if that is sure.
-func (tb *table) absent(row string) bool {
-	return tb.complete || tb.noted && !tb.cell.s.left.has(rowHash(tb.cell.hash, tb.t.ID, row))
-}
-
-// add puts a slot in its place.
-func (tb *table) add(sl *slot) *slot {
+// addSlot makes the slot of a row that does not exist.
+func (tb *table) addSlot(hash uint64, row string) *slot {
+	s := tb.cell.s
+	sl := s.freeSlots.get()
+	sl.tb, sl.hash, sl.row = tb, hash, row
 	tb.slots.add(sl)
-	tb.grow(sl.resize())
+	tb.cell.slots++
+	s.decoded += slotBytes
 	return sl
 }
 
-// drop takes a slot out.
-func (tb *table) drop(sl *slot) {
-	if tb.slots.remove(sl) {
-		tb.grow(-int64(sl.size))
+// openRecord makes the slot of a row in the log.
+func (tb *table) openRecord(hash uint64, row string, a address) *slot {
+	r := tb.cell.s.log.record(a)
+	expires := tb.decodeExpiry(r.value())
+	sl := tb.addSlot(hash, row)
+	sl.value, sl.expires, sl.address, sl.digest = undecoded, expires, a, r.digest()
+	tb.live++
+	return sl
+}
+
+// release gives up a slot that says nothing else than the log and Pebble do.
+func (sl *slot) release() {
+	tb := sl.tb
+	c := tb.cell
+	if sl.value != nil {
+		if tb.allInSlots() || sl.address < tb.oldest {
+			tb.oldest = sl.address
+		}
+		tb.live--
+	}
+	tb.slots.remove(sl)
+	c.s.decoded -= int64(sl.size)
+	if sl.queued {
+		*sl = slot{} // freed when it leaves the queue
+	} else {
+		c.s.freeSlot(sl)
+	}
+	if c.slots--; c.slots == 0 {
+		c.s.admitCell(c)
 	}
 }
 
-func (tb *table) grow(n int64) {
-	tb.bytes += n
-	tb.cell.grow(n)
+func (s *Store) freeSlot(sl *slot) {
+	s.decoded -= slotBytes
+	s.freeSlots.put(sl)
 }
 
-// rows counts the table's rows.
-func (tb *table) rows() int {
-	tb.loadAll()
-	if !tb.counted {
-		n := 0
-		tb.scan("", "", func(string, state.Visitable, state.Time) bool { n++; return true })
-		tb.count, tb.counted = n, true
-	}
-	return tb.count
+// resize estimates what a row takes decoded from what it takes encoded.
+func (sl *slot) resize(encoded int) {
+	size := int32(min(len(sl.row)+3*encoded, 1<<30))
+	sl.tb.cell.s.decoded += int64(size - sl.size)
+	sl.size = size
 }
 
-// key is the row's key in Pebble.
-func (tb *table) key(b []byte, row string) []byte { return appendRowKey(b, tb.cell.id, tb.t, row) }
-
-// fetch reads one row of an incomplete table. That it isn't there is remembered
-// too.
-func (tb *table) fetch(row string) *slot {
+// read returns the row's value.
+func (sl *slot) read() state.Visitable {
+	tb := sl.tb
 	s := tb.cell.s
-	s.counts.fetches++
-	key := tb.key(nil, row)
-	it := s.disk.iterator()
-	if find(it, key) {
-		return tb.add(tb.cell.decode(tb.t, row, key, valueOf(it)))
+	sl.used = s.tick
+	if raw, ok := sl.value.(*codec.Raw); !ok || raw != undecoded {
+		return sl.value
 	}
-	if err := it.Error(); err != nil {
-		state.Faultf("read row %q of %s: %w", row, tb.t, damage(err))
+	s.admitSlot(sl)
+	if !s.log.holds(sl.address) {
+		a := tb.fetch(sl.hash, sl.row)
+		if a == 0 {
+			tb.raiseFault(errRowLost)
+		}
+		sl.address = a
 	}
-	return tb.add(&slot{cell: tb.cell, t: tb.t, row: strings.Clone(row)})
+	stored := s.log.record(sl.address).value()
+	sl.version = tb.decode(sl.row, stored)
+	sl.resize(len(stored))
+	return sl.value
 }
 
-// loadAll completes a table if its rows are few: a large cell may have small
-// tables, which are worth having whole.
-func (tb *table) loadAll() {
-	if tb.complete || tb.large {
-		return
+func (tb *table) decode(row string, stored []byte) version {
+	v := version{value: tb.kind.New()}
+	var err error
+	if v.expires, err = codec.DecodeRow(tb.cell.s.o.Codec, stored, v.value); err == nil {
+		v.level, err = codec.StoredLevel(stored)
 	}
-	prefix := tb.key(nil, "")
-	s := tb.cell.s
-	it := s.disk.iterator()
-	rows, size := 0, 0
-	for ok := it.SeekPrefixGE(prefix); ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
-		stored := valueOf(it)
-		size += len(stored)
-		if rows++; rows > s.o.limits.loadRows || size > s.o.limits.loadBytes {
-			tb.large = true
-			return
-		}
-		row := it.Key()[len(prefix):]
-		if tb.slots.get(string(row)) == nil {
-			tb.add(tb.cell.decode(tb.t, string(row), it.Key(), stored))
-		}
-	}
-	if err := it.Error(); err != nil {
-		state.Faultf("read %s at %q: %w", tb.t, tb.cell.id.Key, damage(err))
-	}
-	tb.complete, tb.counted, tb.count = true, true, 0
-	tb.slots.each(func(sl *slot) bool {
-		if sl.value != nil {
-			tb.count++
-		}
-		return true
-	})
-}
-
-// scan visits the table's rows in order, from memory or from memory and Pebble.
-func (tb *table) scan(prefix, from string, fn func(row string, value state.Visitable, expires state.Time) bool) {
-	tb.loadAll()
-	atStart := max(prefix, from) <= tb.lowest
-	from = max(from, tb.lowest)
-	visit := func(row string, value state.Visitable, expires state.Time) bool {
-		if atStart {
-			tb.lowest, atStart = row, false
-		}
-		return fn(row, value, expires)
-	}
-	if !tb.complete {
-		tb.scanBoth(prefix, from, visit)
-		return
-	}
-	tb.slots.ascend(max(prefix, from), func(sl *slot) bool {
-		return strings.HasPrefix(sl.row, prefix) && (sl.value == nil || visit(sl.row, sl.value, sl.expires))
-	})
-}
-
-// scanBoth visits the rows of an incomplete table: those in memory, and those
-// in Pebble that have no slot.
-func (tb *table) scanBoth(prefix, from string, fn func(row string, value state.Visitable, expires state.Time) bool) {
-	base := tb.key(nil, prefix)
-	skip := len(base) - len(prefix)
-	it, err := tb.cell.s.db.NewIter(&pebble.IterOptions{LowerBound: base, UpperBound: codec.PrefixEnd(base)})
 	if err != nil {
-		state.Faultf("read %s: %w", tb.t, damage(err))
+		state.Faultf("row %q of %s at %q: %w", row, tb.kind, tb.cell.id.Key, damage(err))
 	}
-	defer func() {
-		if err := it.Close(); err != nil {
-			state.Faultf("read %s: %w", tb.t, damage(err))
-		}
-	}()
-	at := max(prefix, from)
-	onDisk := it.SeekGE(tb.key(nil, at))
-	inMemory := tb.next(prefix, at, false)
-	for onDisk || inMemory != nil {
-		if inMemory != nil && (!onDisk || inMemory.row <= string(it.Key()[skip:])) {
-			if onDisk && inMemory.row == string(it.Key()[skip:]) {
-				onDisk = it.Next()
-			}
-			if inMemory.value != nil && !fn(inMemory.row, inMemory.value, inMemory.expires) {
-				return
-			}
-			inMemory = tb.next(prefix, inMemory.row, true)
-			continue
-		}
-		row, value := string(it.Key()[skip:]), tb.t.New()
-		expires, err := codec.DecodeRow(tb.cell.s.o.Codec, valueOf(it), value)
-		if err != nil {
-			state.Faultf("row %q of %s at %q: %w", row, tb.t, tb.cell.id.Key, damage(err))
-		}
-		if !fn(row, value, expires) {
-			return
-		}
-		onDisk = it.Next()
-	}
-	if err := it.Error(); err != nil {
-		state.Faultf("read %s at %q: %w", tb.t, tb.cell.id.Key, damage(err))
+	return v
+}
+
+func (tb *table) decodeExpiry(stored []byte) state.Time {
+	expires, _, err := codec.Expires(stored)
+	tb.raiseFault(err)
+	return expires
+}
+
+// raiseFault raises an error of reading, if there is one.
+func (tb *table) raiseFault(err error) {
+	if err != nil {
+		state.Faultf("read %s at %q: %w", tb.kind, tb.cell.id.Key, damage(err))
 	}
 }
 
-// next is the first slot with the prefix that is not before (or is after) row.
-func (tb *table) next(prefix, row string, after bool) (found *slot) {
-	tb.slots.ascend(row, func(sl *slot) bool {
-		if after && sl.row == row {
-			return true
+func (tb *table) set(row string, v version) {
+	hash := tb.hashRow(row)
+	sl := tb.findSlot(hash, row)
+	if sl == nil {
+		sl = tb.addSlot(hash, row)
+	}
+	sl.write(v)
+}
+
+func (tb *table) delete(row string) {
+	if sl := tb.findSlot(tb.hashRow(row), row); sl != nil && sl.value != nil {
+		sl.write(version{})
+	}
+}
+
+// write changes the row inside the current entry.
+func (sl *slot) write(v version) {
+	s := sl.tb.cell.s
+	s.journal = append(s.journal, undo{sl, sl.version})
+	sl.writes++
+	if !sl.changed {
+		sl.changed, sl.used = true, s.tick
+		s.changed = append(s.changed, sl)
+	}
+	sl.setVersion(v)
+}
+
+// setVersion keeps the table's count and order in step with a row.
+func (sl *slot) setVersion(v version) {
+	tb, existed, exists := sl.tb, sl.value != nil, v.value != nil
+	sl.version = v
+	switch {
+	case exists == existed:
+		return
+	case exists:
+		tb.count++
+		tb.live++
+		if tb.lowest != "" {
+			tb.lowest = min(tb.lowest, sl.row)
 		}
-		if strings.HasPrefix(sl.row, prefix) {
-			found = sl
+	default:
+		tb.count--
+		tb.live--
+	}
+	if tb.order != nil {
+		tb.updateOrder(sl.row, exists)
+	}
+}
+
+// appendRecord makes a record the current one of its row. It stays in memory until the
+// entry index is written.
+func (tb *table) appendRecord(hash uint64, r record, index uint64) address {
+	s := tb.cell.s
+	tb.cell.changed = true
+	r.setOlder(tb.newest)
+	a := s.log.append(r, index)
+	if !r.is(flagDeleted) {
+		if s.log.holds(tb.newest) {
+			s.log.record(tb.newest).setNewer(a)
 		}
-		return false
-	})
-	return found
+		tb.newest = a
+	}
+	if old := s.index.put(hash, r, a); old != 0 && !s.log.record(old).is(flagDeleted) {
+		tb.unlinkRecord(old)
+	}
+	return a
+}
+
+func (tb *table) unlinkRecord(a address) {
+	log := &tb.cell.s.log
+	older, newer := log.record(a).older(), log.record(a).newer()
+	if log.holds(older) {
+		log.record(older).setNewer(newer)
+	}
+	if newer == 0 {
+		tb.newest, newer = older, maxAddress
+	} else {
+		log.record(newer).setOlder(older)
+	}
+	if tb.oldest == a {
+		tb.oldest = newer
+	}
 }

@@ -31,7 +31,7 @@ func (e *DigestError) Error() string {
 // doesn't need [Store.Run].
 func (s *Store) Verify(ctx context.Context) error {
 	snapshot := s.db.NewSnapshot()
-	_, err := verify(ctx, snapshot, &known{})
+	_, err := verify(ctx, snapshot, &bloomFilter{})
 	if err := firstError(err, snapshot.Close()); err != nil {
 		return fmt.Errorf("verify state %s: %w", s.o.Dir, flatError{damage(err)})
 	}
@@ -39,7 +39,7 @@ func (s *Store) Verify(ctx context.Context) error {
 }
 
 // verify returns the digests that rows make, and adds their cells to found.
-func verify(ctx context.Context, r reader, found *known) (map[state.Shard]state.Digest, error) {
+func verify(ctx context.Context, r reader, found *bloomFilter) (map[state.Shard]state.Digest, error) {
 	index, err := number(r, appliedKey)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func verify(ctx context.Context, r reader, found *known) (map[state.Shard]state.
 			if err != nil {
 				return false, err
 			}
-			found.add(cellHash(id))
+			found.add(hashCell(id))
 		}
 		buf = append(append(buf[:0], key...), stored...)
 		shard := state.Shard(binary.BigEndian.Uint16(key))

@@ -22,7 +22,7 @@ func (s *Store) View(ctx context.Context) (state.Reader, error) {
 		v.snapshot = s.db.NewSnapshot()
 		return s.register(v)
 	}, undo: func() { _ = v.Close() }}
-	err := s.queue.mark(m, true)
+	err := s.queue.mark(m)
 	if err == nil {
 		err = s.await(ctx, m)
 	}

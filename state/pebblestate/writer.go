@@ -11,8 +11,7 @@ const maxFlushes = 2 // flushes under way at which the writer waits
 // writer is the state of [Store.Run].
 type writer struct {
 	s        *Store
-	index    uint64 // of the last entry collected
-	pending  pending
+	digests  digests // as of the last run
 	unmarked bool    // the format is not written yet
 	inserted int64   // bytes in Pebble's memory since the last flush was started
 	flushes  []flush // under way, oldest first
@@ -29,10 +28,15 @@ type flush struct {
 // flushes what is left. It returns the fault of the disk that ended it, if any.
 // It must be called once.
 func (s *Store) Run(ctx context.Context) error {
-	s.running.Store(true)
 	defer close(s.stopped)
+	if s.running.Swap(true) {
+		return nil // Close came first, and the log is gone
+	}
+	done, prepared := make(chan struct{}), make(chan error)
+	go func() { prepared <- s.log.prepareSegments(done) }()
 	err := s.writer.run(ctx)
-	if err != nil {
+	close(done)
+	if err := firstError(err, <-prepared); err != nil {
 		s.fail(err)
 	}
 	s.queue.close(errClosed)
@@ -60,15 +64,11 @@ func (w *writer) run(ctx context.Context) (err error) {
 		case <-oldest:
 			err = w.reap()
 		case <-ticker.C:
-			if err = w.write(false); err == nil && w.inserted > 0 {
+			if err = w.serveMarkers(true); err == nil && w.inserted > 0 {
 				err = w.flush()
 			}
-			if w.pending.shrink() {
-				w.s.queue.shrink()
-			}
 		case <-w.s.queue.wake:
-			w.gather(ctx)
-			err = w.collect()
+			err = w.serveMarkers(false)
 		}
 		if err != nil {
 			return err
@@ -78,85 +78,29 @@ func (w *writer) run(ctx context.Context) (err error) {
 
 // finish brings everything that was committed to the disk.
 func (w *writer) finish() error {
-	if err := w.collect(); err != nil {
-		return err
-	}
-	if err := w.write(false); err != nil {
+	if err := w.serveMarkers(true); err != nil {
 		return err
 	}
 	return w.flushAndWait()
 }
 
-// gather waits a little for more to write, unless there is a reason not to.
-func (w *writer) gather(ctx context.Context) {
-	t := time.NewTimer(w.s.o.Gather)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-w.s.queue.hurry:
-	case <-ctx.Done():
-	case <-w.s.failed:
-	}
-}
-
-// collect takes in everything that waits in the queue, and writes it when that
-// is due.
-func (w *writer) collect() error {
-	for {
-		items := w.s.queue.take()
-		if len(items) == 0 {
-			break
+// serveMarkers writes the cuts of the markers that wait and runs their tasks. With all,
+// it also writes the entries behind them.
+func (w *writer) serveMarkers(all bool) error {
+	for _, m := range w.s.queue.take(all) {
+		err := w.s.Err()
+		if err == nil && m.cut != nil {
+			if err = m.cut.encodeDeferred(w.s.o.Codec); err == nil && !m.digestsOnly {
+				err = w.write(newRun(m.cut), m.often)
+			}
 		}
-		for len(items) > 0 {
-			n := 0
-			for n < len(items) && items[n].marker == nil {
-				n++
-			}
-			var err error
-			if n > 0 {
-				err = w.collectEntries(items[:n])
-			} else {
-				err = w.meet(items[0].marker)
-				n = 1
-			}
-			if err != nil {
-				return err
-			}
-			items = items[n:]
-		}
-	}
-	if w.s.pressed.Swap(false) && int64(len(w.pending.bytes)) >= w.s.o.FlushBytes/pressedShare {
-		return w.write(false)
-	}
-	return nil
-}
-
-// pressedShare says how small runs may be when rows that are not written take
-// too much memory.
-const pressedShare = 2
-
-func (w *writer) collectEntries(entries []entry) error {
-	gone, err := w.pending.collect(w.s.o.Codec, entries)
-	if err != nil {
-		return err
-	}
-	w.index = entries[len(entries)-1].index
-	w.s.queue.done(entries)
-	w.s.queue.release(gone)
-	if int64(len(w.pending.bytes)) >= w.s.o.FlushBytes {
-		return w.write(false)
-	}
-	return nil
-}
-
-// meet executes a marker.
-func (w *writer) meet(m *marker) error {
-	if !m.unwritten {
-		if err := w.write(m.often); err != nil {
+		if err != nil {
 			return err
 		}
+		if m.run != nil {
+			m.execute()
+		}
 	}
-	m.execute()
 	return nil
 }
 

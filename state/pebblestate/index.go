@@ -1,0 +1,139 @@
+package pebblestate
+
+import "bytes"
+
+// rowIndex finds the current record of a key in the log, and knows of most other keys that
+// they never had one. Eviction does not touch it: entries of evicted records stay until their
+// part is rebuilt, and then move to a Bloom filter. Parts are small, so that no rebuild stalls.
+type rowIndex struct {
+	log     *rowLog
+	parts   []indexPart   // a power of two
+	evicted []bloomFilter // by part
+	size    int           // room for entries, in all parts
+	cursor  int           // part that was shrunk last
+}
+
+// indexPart is a hash table with linear probing.
+type indexPart struct {
+	entries []indexEntry
+	used    int
+}
+
+type indexEntry struct {
+	hash uint64
+	ref  uint64 // the address, shifted left, and flagDeleted; 0: free
+}
+
+const (
+	indexEntryBytes = 16
+	minPartEntries  = 8
+)
+
+func (e indexEntry) address() address { return address(e.ref >> 1) }
+func (e indexEntry) deleted() bool    { return e.ref&flagDeleted != 0 }
+
+func newRowIndex(log *rowLog, o *Options) rowIndex {
+	n := int64(1)
+	for n<<20 < o.HotBytes && n < 1<<14 {
+		n *= 2
+	}
+	x := rowIndex{log: log, parts: make([]indexPart, n), evicted: make([]bloomFilter, n)}
+	for i := range x.evicted {
+		x.evicted[i].limit = o.filterBytes() / n
+	}
+	return x
+}
+
+func (x *rowIndex) partOf(hash uint64) int { return int(hash) & (len(x.parts) - 1) }
+
+func (p *indexPart) home(hash uint64) int { return int(hash >> 32 * uint64(len(p.entries)) >> 32) }
+
+func (p *indexPart) next(i int) int {
+	if i+1 == len(p.entries) {
+		return 0
+	}
+	return i + 1
+}
+
+// probe returns the key's entry, or the free one that it would get.
+func (x *rowIndex) probe(p *indexPart, hash uint64, key []byte) *indexEntry {
+	for i := p.home(hash); ; i = p.next(i) {
+		e := &p.entries[i]
+		if e.ref == 0 || e.hash == hash && x.log.holds(e.address()) && bytes.Equal(x.log.record(e.address()).key(), key) {
+			return e
+		}
+	}
+}
+
+// find returns the address of a key's record, 0 if the log has none.
+func (x *rowIndex) find(hash uint64, key []byte) address {
+	p := &x.parts[x.partOf(hash)]
+	if p.used == 0 {
+		return 0
+	}
+	return x.probe(p, hash, key).address()
+}
+
+// put makes a record the current one of its key, and returns the one it replaces, or 0.
+func (x *rowIndex) put(hash uint64, r record, a address) (replaced address) {
+	p := &x.parts[x.partOf(hash)]
+	if 4*p.used >= 3*len(p.entries) {
+		x.rebuildPart(x.partOf(hash))
+	}
+	e := x.probe(p, hash, r.key())
+	if replaced = e.address(); replaced == 0 {
+		p.used++
+	} else {
+		x.log.countLive(x.log.segmentOf(replaced), x.log.record(replaced), -1)
+	}
+	*e = indexEntry{hash, uint64(a) << 1}
+	if r.is(flagDeleted) {
+		e.ref |= flagDeleted
+	}
+	return replaced
+}
+
+// noteEvicted remembers a key that is in Pebble only.
+func (x *rowIndex) noteEvicted(hash uint64) { x.evicted[x.partOf(hash)].add(hash) }
+
+// mayBeEvicted says of a key without a record whether it may have had one, or was noted.
+func (x *rowIndex) mayBeEvicted(hash uint64) bool {
+	p := &x.parts[x.partOf(hash)]
+	for i := p.home(hash); p.used > 0 && p.entries[i].ref != 0; i = p.next(i) {
+		if e := p.entries[i]; e.hash == hash && !e.deleted() {
+			return true
+		}
+	}
+	return x.evicted[x.partOf(hash)].has(hash)
+}
+
+// rebuildPart sizes a part for the records that the log still holds.
+func (x *rowIndex) rebuildPart(part int) {
+	p := &x.parts[part]
+	held, before := p.entries[:0], len(p.entries)
+	for _, e := range p.entries {
+		if x.log.holds(e.address()) {
+			held = append(held, e)
+		} else if e.ref != 0 && !e.deleted() {
+			x.evicted[part].add(e.hash)
+		}
+	}
+	p.entries, p.used = make([]indexEntry, minPartEntries+len(held)*8/3), len(held)
+	x.size += len(p.entries) - before
+	for _, e := range held {
+		i := p.home(e.hash)
+		for p.entries[i].ref != 0 {
+			i = p.next(i)
+		}
+		p.entries[i] = e
+	}
+}
+
+// shrink rebuilds a few parts if the index is far larger than the log needs.
+func (x *rowIndex) shrink() {
+	for work := 0; work < 8<<10 && x.size > 4*x.log.records+minPartEntries*len(x.parts); {
+		x.cursor = (x.cursor + 1) % len(x.parts)
+		work += minPartEntries + len(x.parts[x.cursor].entries)
+		x.rebuildPart(x.cursor)
+	}
+}

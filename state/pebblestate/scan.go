@@ -1,0 +1,263 @@
+package pebblestate
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"anabranch.dev/state"
+	"anabranch.dev/state/codec"
+)
+
+// rowOrder is keys of a table's rows, at least of those that Pebble lacks. It is built when a
+// scan needs it, and kept up to date from then on.
+type rowOrder struct {
+	keySet
+	whole bool  // it has all keys
+	limit int64 // bytes above which it is worth leaving out again what Pebble has
+}
+
+func (o *rowOrder) memory() int64 { return keyPageBytes + o.bytes*3/2 }
+
+// eachRecord visits the rows that have no slot and a record from an address on, in no order.
+func (tb *table) eachRecord(from address, fn func(row, stored []byte)) {
+	skip := len(tb.key(""))
+	for a := tb.newest; a >= from; {
+		r := tb.cell.s.log.record(a)
+		row := r.key()[skip:]
+		if len(tb.slots.list) == 0 || tb.slots.get(tb.hashRow(string(row)), string(row)) == nil {
+			fn(row, r.value())
+		}
+		a = r.older()
+	}
+}
+
+func (tb *table) buildOrder(whole bool) {
+	s := tb.cell.s
+	from := s.log.start
+	if !whole {
+		from = s.log.firstUnwritten(s.written.Load())
+	}
+	keys := make([][]byte, 0, 64)
+	tb.eachRecord(from, func(row, _ []byte) { keys = append(keys, row) })
+	slices.Reverse(keys) // rows often come in the order of their keys
+	for _, sl := range tb.slots.list {
+		if sl.value != nil {
+			keys = append(keys, []byte(sl.row))
+		}
+	}
+	slices.SortFunc(keys, bytes.Compare)
+	tb.dropOrder()
+	tb.order = &rowOrder{whole: whole}
+	for _, key := range keys {
+		tb.order.push(key)
+	}
+	tb.order.limit = 2*tb.order.bytes + 16*keyPageBytes
+	s.decoded += tb.order.memory()
+}
+
+func (tb *table) updateOrder(row string, exists bool) {
+	o := tb.order
+	before := o.memory()
+	if exists {
+		o.add(row)
+	} else {
+		o.remove(row)
+	}
+	tb.cell.s.decoded += o.memory() - before
+	if o.bytes > o.limit && !tb.allInMemory() {
+		tb.dropOrder()
+	}
+}
+
+func (tb *table) dropOrder() {
+	if tb.order != nil {
+		tb.cell.s.decoded -= tb.order.memory()
+		tb.order = nil
+	}
+}
+
+// scan visits the rows with a prefix in order, from a key on that is not below the prefix.
+func (tb *table) scan(prefix, from string, fn func(row string, value state.Visitable) bool) {
+	s := tb.cell.s
+	if tb.allInSlots() && (tb.slots.sorted || len(tb.slots.list) <= fewSlots) {
+		tb.dropOrder()
+		for _, sl := range tb.slots.sortedFrom(from) {
+			if !strings.HasPrefix(sl.row, prefix) || sl.value != nil && !fn(sl.row, sl.read()) {
+				return
+			}
+		}
+		return
+	}
+	tb.ascend(prefix, from, func(r foundRow) bool {
+		if r.address != 0 && s.decoded < s.o.decodedBytes() {
+			r.slot = tb.openRecord(r.hash, r.row, r.address)
+		}
+		if r.slot != nil {
+			return fn(r.slot.row, r.slot.read())
+		}
+		return fn(r.row, tb.decode(r.row, r.stored).value)
+	})
+}
+
+// foundRow is a row that exists: its slot, or else its bytes.
+type foundRow struct {
+	row     string
+	hash    uint64
+	slot    *slot
+	stored  []byte
+	address address // of stored, if that is in the log
+}
+
+// locate finds the current state of a row. onDisk stands at it, or is nil.
+func (tb *table) locate(row string, onDisk *pebble.Iterator) (r foundRow, exists bool) {
+	s := tb.cell.s
+	r.row, r.hash = row, tb.hashRow(row)
+	if r.slot = tb.slots.get(r.hash, row); r.slot != nil {
+		return r, r.slot.value != nil
+	}
+	if r.address = s.index.find(r.hash, tb.key(row)); r.address != 0 {
+		r.stored = s.log.record(r.address).value()
+		return r, !s.log.record(r.address).is(flagDeleted)
+	}
+	if onDisk == nil {
+		tb.raiseFault(errRowLost)
+	}
+	r.stored = valueOf(onDisk)
+	return r, true
+}
+
+// ascend is scan without decoding. It merges memory and, if it must, Pebble.
+func (tb *table) ascend(prefix, from string, fn func(r foundRow) bool) {
+	s := tb.cell.s
+	whole := tb.allInMemory() || tb.reload(s.o.limits.loadRows)
+	if tb.order == nil || whole && !tb.order.whole {
+		tb.buildOrder(whole)
+	}
+	s.scans++
+	defer func() { s.scans-- }()
+	atStart := from <= tb.lowest
+	from = max(from, tb.lowest)
+	var it *pebble.Iterator
+	onDisk, skip := false, 0
+	if !whole {
+		lower := bytes.Clone(tb.key(prefix))
+		var err error
+		it, err = s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: codec.PrefixEnd(lower)})
+		tb.raiseFault(err)
+		defer func() { tb.raiseFault(it.Close()) }()
+		onDisk, skip = tb.checkMove(it, it.SeekGE(tb.key(from))), len(lower)-len(prefix)
+	}
+	cursor, _ := tb.order.seek(from)
+	for key, inMemory := cursor.next(); inMemory || onDisk; {
+		row, source := key, (*pebble.Iterator)(nil)
+		if onDisk && (!inMemory || bytes.Compare(it.Key()[skip:], key) <= 0) {
+			row, source = it.Key()[skip:], it
+		}
+		if !bytes.HasPrefix(row, []byte(prefix)) {
+			return
+		}
+		if r, exists := tb.locate(string(row), source); exists {
+			if atStart {
+				tb.lowest, atStart = r.row, false
+			}
+			if !fn(r) {
+				return
+			}
+		}
+		if inMemory && bytes.Equal(row, key) {
+			key, inMemory = cursor.next()
+		}
+		if source != nil {
+			onDisk = tb.checkMove(it, it.Next())
+		}
+	}
+}
+
+// checkMove passes on whether an iterator has found a row, unless it has failed.
+func (tb *table) checkMove(it *pebble.Iterator, found bool) bool {
+	if !found {
+		tb.raiseFault(it.Error())
+	}
+	return found
+}
+
+func (tb *table) countRows() int {
+	if !tb.counted {
+		n := 0
+		tb.ascend("", "", func(r foundRow) bool {
+			tb.cell.s.index.noteEvicted(r.hash)
+			n++
+			return true
+		})
+		tb.count, tb.counted, tb.cell.changed = n, true, true
+	}
+	return tb.count
+}
+
+func (tb *table) hasRows() (found bool) {
+	if tb.counted {
+		return tb.count > 0
+	}
+	tb.ascend("", "", func(foundRow) bool { found = true; return false })
+	return found
+}
+
+// eachExpiry visits all rows, in no order and without decoding them.
+func (tb *table) eachExpiry(fn func(row []byte, expires state.Time)) {
+	var buf []byte
+	visit := func(r foundRow) bool {
+		if buf = append(buf[:0], r.row...); r.slot != nil {
+			fn(buf, r.slot.expires)
+		} else {
+			fn(buf, tb.decodeExpiry(r.stored))
+		}
+		return true
+	}
+	if !tb.allInMemory() {
+		tb.ascend("", "", visit)
+		return
+	}
+	for _, sl := range tb.slots.list {
+		if sl.value != nil {
+			visit(foundRow{row: sl.row, slot: sl.slot})
+		}
+	}
+	if !tb.allInSlots() {
+		tb.eachRecord(tb.cell.s.log.start, func(row, stored []byte) { fn(row, tb.decodeExpiry(stored)) })
+	}
+}
+
+// expire is [state.Cell.Expire].
+func (tb *table) expire(now state.Time, limit int) (next state.Time) {
+	type dueRow struct {
+		row     string
+		expires state.Time
+	}
+	var due []dueRow
+	keep := func(expires state.Time) {
+		if expires != 0 && (next == 0 || expires < next) {
+			next = expires
+		}
+	}
+	trimDue := func() {
+		slices.SortFunc(due, func(a, b dueRow) int { return strings.Compare(a.row, b.row) })
+		for ; len(due) > max(limit, 0); due = due[:len(due)-1] {
+			keep(due[len(due)-1].expires)
+		}
+	}
+	tb.eachExpiry(func(row []byte, expires state.Time) {
+		if expires == 0 || expires > now {
+			keep(expires)
+		} else if due = append(due, dueRow{string(row), expires}); len(due)/2 > limit {
+			trimDue()
+		}
+	})
+	trimDue()
+	for _, d := range due {
+		tb.delete(d.row)
+	}
+	return next
+}

@@ -1,0 +1,35 @@
+package pebblestate
+
+import (
+	"syscall"
+	"unsafe"
+
+	"anabranch.dev/state"
+)
+
+// mapSegment takes a huge page from outside the Go heap. Inside, the collector would let
+// garbage grow to a multiple of all segments, on pages that have to be faulted in.
+func mapSegment() segment {
+	// Twice the size has an aligned page in it; the rest is never touched.
+	mapping, err := syscall.Mmap(-1, 0, 2*maxSegmentBytes, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE|syscall.MAP_NORESERVE)
+	if err != nil {
+		state.Faultf("map memory for rows: %w", err)
+	}
+	_ = syscall.Madvise(mapping, syscall.MADV_HUGEPAGE) // a kernel without huge pages refuses, and uses small ones
+	at := -uintptr(unsafe.Pointer(&mapping[0])) % maxSegmentBytes
+	return segment{data: mapping[at : at : at+maxSegmentBytes], mapping: mapping}
+}
+
+func (s segment) unmap() error {
+	if s.mapping == nil {
+		return nil
+	}
+	return syscall.Munmap(s.mapping)
+}
+
+// populate faults the segment in by a system call, during which the runtime needs not wait
+// for this goroutine. Kernels before 5.14 refuse, and leave it to the first write.
+func (s segment) populate() {
+	const madvPopulateWrite = 23
+	_ = syscall.Madvise(s.data[:cap(s.data)], madvPopulateWrite)
+}

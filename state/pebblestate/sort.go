@@ -1,0 +1,184 @@
+package pebblestate
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"math/bits"
+	"slices"
+
+	"anabranch.dev/state"
+)
+
+// encodeDeferred takes the deferred changes into the digests, and those that no run has had
+// into a last span.
+func (c *cut) encodeDeferred(with state.Codec) (err error) {
+	var r record
+	var span []byte
+	for i := range c.deferred {
+		makeWay(i)
+		ch := &c.deferred[i]
+		if r, err = ch.encode(with, r, flagDirty); err != nil {
+			return err
+		}
+		c.digests.replace(ch.cell.Shard, ch.replaces, r.digest())
+		if ch.last <= c.runIndex {
+			continue
+		}
+		if cap(span)-len(span) < len(r) {
+			c.spans, span = append(c.spans, span), make([]byte, 0, max(len(r), 16<<10))
+		}
+		span = append(span, r...)
+	}
+	c.spans, c.deferred = append(c.spans, span), nil
+	return nil
+}
+
+// spanOffset is where a record is in a cut: its span, shifted left by 32, and its offset.
+type spanOffset uint64
+
+// run is a cut that is being written.
+type run struct {
+	*cut
+	shards   [][]spanOffset // the dirty records of each
+	size     int            // of their keys and values
+	unsorted []sortKey      // a buffer
+}
+
+func (c *cut) record(at spanOffset) record { return c.spans[at>>32][uint32(at):] }
+
+func newRun(c *cut) *run {
+	shards, size := make([][]spanOffset, len(c.digests)), 0
+	for i, span := range c.spans {
+		makeWay(0)
+		for at := 0; at < len(span); {
+			r := record(span[at:])
+			if r.is(flagDirty) {
+				shard := binary.BigEndian.Uint16(r.key()[1:])
+				shards[shard] = append(shards[shard], spanOffset(i)<<32|spanOffset(at))
+				size += r.size() - headerBytes
+			}
+			at += r.size()
+		}
+	}
+	return &run{cut: c, shards: shards, size: size}
+}
+
+// sortKey is a record with eight bytes of its key.
+type sortKey struct {
+	word uint64
+	at   spanOffset
+}
+
+// sortRecords sorts by key, and records of one key by age. The keys agree before depth. They
+// share long prefixes, so it compares a word at a time, and reads each word once.
+func (r *run) sortRecords(keys []sortKey, depth int) {
+	ended, sorted := true, true
+	for i := range keys {
+		key := r.record(keys[i].at).key()
+		if len(key) >= depth+8 {
+			keys[i].word = binary.BigEndian.Uint64(key[depth:])
+		} else {
+			var word [8]byte
+			copy(word[:], key[min(depth, len(key)):])
+			keys[i].word = binary.BigEndian.Uint64(word[:])
+		}
+		ended = ended && len(key) <= depth
+		sorted = sorted && (i == 0 || keys[i-1].word <= keys[i].word)
+	}
+	if ended { // they differ at most in how many zeros they end with
+		slices.SortFunc(keys, func(a, b sortKey) int {
+			return cmp.Or(r.record(a.at).keyEnd()-r.record(b.at).keyEnd(), cmp.Compare(a.at, b.at))
+		})
+		return
+	}
+	if !sorted {
+		r.sortWords(keys)
+	}
+	for len(keys) > 0 {
+		n := 1
+		for n < len(keys) && keys[n].word == keys[0].word {
+			n++
+		}
+		if n > 1 {
+			r.sortRecords(keys[:n], depth+8)
+		}
+		keys = keys[n:]
+	}
+}
+
+// sortWords is a radix sort from the highest bits that differ. It is stable, so that rows
+// that came in the order of their keys need no sorting at the next word.
+func (r *run) sortWords(keys []sortKey) {
+	if len(keys) <= 24 {
+		for i := range keys {
+			for j := i; j > 0 && keys[j].word < keys[j-1].word; j-- {
+				keys[j], keys[j-1] = keys[j-1], keys[j]
+			}
+		}
+		return
+	}
+	var differ uint64
+	for _, k := range keys {
+		differ |= k.word ^ keys[0].word
+	}
+	if differ == 0 {
+		return
+	}
+	shift := max(bits.Len64(differ)-8, 0)
+	var ends [256]int
+	for _, k := range keys {
+		ends[byte(k.word>>shift)]++
+	}
+	sum := 0
+	for i, n := range &ends {
+		ends[i], sum = sum, sum+n
+	}
+	r.unsorted = append(r.unsorted[:0], keys...)
+	for _, k := range r.unsorted {
+		end := &ends[byte(k.word>>shift)]
+		keys[*end] = k
+		*end++
+	}
+	from := 0
+	for _, end := range &ends {
+		if end > from+1 {
+			r.sortWords(keys[from:end])
+		}
+		from = end
+	}
+}
+
+// putRows hands the last state of each row to a sink, in the order of keys, and counts them.
+// A shard at a time, so that its records are still in the processor's cache after sorting.
+func (r *run) putRows(to sink) (rows int, err error) {
+	var keys []sortKey
+	for _, records := range r.shards {
+		keys = keys[:0]
+		for _, at := range records {
+			keys = append(keys, sortKey{at: at})
+		}
+		r.sortRecords(keys, 3) // behind rowSpace and the shard
+		for i := 0; i < len(keys); {
+			first := r.record(keys[i].at)
+			last := first
+			for i++; i < len(keys) && bytes.Equal(r.record(keys[i].at).key(), first.key()); i++ {
+				last = r.record(keys[i].at)
+			}
+			switch {
+			case !last.is(flagDeleted):
+				err = to.set(last.key(), last.value())
+			case first.is(flagCreated):
+				continue // came and went
+			default:
+				err = to.delete(last.key())
+			}
+			if err != nil {
+				return rows, err
+			}
+			rows++
+			makeWay(rows)
+		}
+	}
+	return rows, nil
+}
