@@ -22,7 +22,8 @@ type Config struct {
 	Partitions int32         // of each topic; default 4
 	Workload   Workload      // default 1,000 items at 8 places
 	SharedWith string        // what else ran on the machine
-	HotMemory  int64         // bytes of decoded rows that a node keeps in memory; default 128 MiB
+	HotMemory  int64         // bytes of decoded rows that a node keeps in memory; default 128 MiB, and room for State
+	State      int64         // bytes of rows that earlier orders have left in each node's memory when [Decide] begins
 
 	// tamper lets a decision reach the checks so many times, for tests.
 	tamper func(order int) int
@@ -48,7 +49,7 @@ func (c *Config) withDefaults() {
 		c.Workload = Workload{SKUs: 1000, Locations: 8, Units: 900_000}
 	}
 	if c.HotMemory == 0 {
-		c.HotMemory = hotMemory
+		c.HotMemory = hotMemory + c.State + c.State/4
 	}
 	if c.SharedWith == "" {
 		c.SharedWith = "load generator in the same process"
@@ -69,6 +70,9 @@ func (c *Config) Validate() error {
 	}
 	if c.Duration <= 0 {
 		faults = append(faults, fmt.Errorf("duration is %v; want more than 0", c.Duration))
+	}
+	if c.State < 0 {
+		faults = append(faults, fmt.Errorf("state is %d bytes; want 0 or more", c.State))
 	}
 	return errors.Join(append(faults, c.validateCluster())...)
 }

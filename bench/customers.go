@@ -158,7 +158,7 @@ func (r *customersRun) phase(ctx context.Context, what string, p *Pace, topic st
 			r.partition(topic, int32(n)%r.cfg.Partitions).add(event(n))
 		}
 		r.busy += time.Since(making)
-		if err := r.taken(ctx, topic); err != nil {
+		if err := r.offerAll(ctx, topic); err != nil {
 			return fmt.Errorf("%s %d to %d: %w", what, from, to, err)
 		}
 		if _, err := fmt.Fprintf(r.progress, "%d %s, %.0f/s\n", to, what, float64(to)/time.Since(began).Seconds()); err != nil {
@@ -168,39 +168,5 @@ func (r *customersRun) phase(ctx context.Context, what string, p *Pace, topic st
 	n := float64(events)
 	*p = Pace{Events: int64(events), PerSecond: round(n / (time.Since(began) - r.busy + busy).Seconds()), CPU: round((cpuSeconds() - cpu - (r.busy - busy).Seconds()) * 1e6 / n),
 		Loads: round((r.total("anabranch_state_loads_total") - loads) / n)}
-	return nil
-}
-
-// taken has a topic's records arrive, and waits until all of them are applied.
-func (r *customersRun) taken(ctx context.Context, alias string) error {
-	name, until := retail.DefaultTopics()[alias], 0
-	for p := range r.cfg.Partitions {
-		from := r.partition(alias, p)
-		until += int(from.end())
-		from.show(len(from.ends))
-	}
-	r.kafka.wake()
-	applied, inputs := 0, inputsOf(r.cluster)
-	var fault error
-	err := r.cfg.whileMoving(ctx, until, func() int {
-		var list []inputPosition
-		list, fault = inputs(ctx)
-		applied = 0
-		for _, in := range list {
-			if in.Name == name {
-				applied += int(in.Next - in.Bad)
-			}
-		}
-		return applied
-	})
-	if err = errors.Join(fault, err); err != nil {
-		return err
-	}
-	if applied < until {
-		return fmt.Errorf("%d records are not applied, or dead letters", until-applied)
-	}
-	for p := range r.cfg.Partitions {
-		r.partition(alias, p).forget()
-	}
 	return nil
 }

@@ -42,7 +42,7 @@ func decide(ctx context.Context, what string, cfg Config, progress io.Writer) (*
 	})
 }
 
-// newDecideRun makes all events.
+// newDecideRun prepares the topics and the checks.
 func newDecideRun(cfg Config, progress io.Writer) *decideRun {
 	r := &decideRun{memoryRun: newMemoryRun(cfg, progress, retail.TopicSales, retail.TopicStock, retail.TopicReference),
 		seen: newTally(cfg.total(), cfg.tamper), watch: newObserver(cfg.warmups(), cfg.total())}
@@ -55,16 +55,39 @@ func newDecideRun(cfg Config, progress io.Writer) *decideRun {
 	for p := range cfg.Partitions {
 		r.orders = append(r.orders, r.partition(retail.TopicSales, p))
 	}
-	for n := range cfg.total() {
-		r.orders[n%len(r.orders)].add(r.shop.order(n))
-	}
 	return r
+}
+
+// fillState has orders decided, neither timed nor counted, until the state is as large
+// as the run wants it.
+func (r *decideRun) fillState(ctx context.Context) error {
+	step := int(min(atOnce, 100+r.cfg.State>>15))
+	for orders, size := 0, 0.0; size < float64(r.cfg.State); {
+		for range step {
+			orders++
+			r.orders[orders%len(r.orders)].add(r.shop.orderWithID(fmt.Sprint("earlier-", orders), -orders))
+		}
+		if err := r.offerAll(ctx, retail.TopicSales); err != nil {
+			return fmt.Errorf("fill the state: %w", err)
+		}
+		size, _ = leaderOf(r.cluster).Metrics.Total("anabranch_state_hot_bytes")
+		if _, err := fmt.Fprintf(r.progress, "%d earlier orders, %.0f MiB of rows in memory\n", orders, size/(1<<20)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // measure offers the load and waits for the last decision.
 func (r *decideRun) measure(ctx context.Context, report *Report) error {
 	if err := r.prepare(ctx); err != nil {
 		return err
+	}
+	if err := r.fillState(ctx); err != nil {
+		return err
+	}
+	for n := range r.cfg.total() {
+		r.orders[n%len(r.orders)].add(r.shop.order(n))
 	}
 	if _, err := fmt.Fprintf(r.progress, "offering %g orders/s for %v after a warm-up of %v\n", r.cfg.Rate, r.cfg.Duration, r.cfg.Warmup); err != nil {
 		return err

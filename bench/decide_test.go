@@ -29,7 +29,9 @@ func wrong(order int) int {
 func TestDecideAccountsForEveryOrder(t *testing.T) {
 	for _, nodes := range []int{1, 3} {
 		var progress bytes.Buffer
-		r, err := Decide(t.Context(), small(nodes), &progress)
+		cfg := small(nodes)
+		cfg.State = 256 << 10
+		r, err := Decide(t.Context(), cfg, &progress)
 		if err != nil {
 			t.Fatalf("%d nodes: %v", nodes, err)
 		}
@@ -45,7 +47,7 @@ func TestDecideAccountsForEveryOrder(t *testing.T) {
 		if b := r.Batch; b.Entries == 0 || b.EventsPerEntry <= 0 || b.EventsPerEntry*float64(b.Entries) < 350 {
 			t.Errorf("%d nodes: batch = %+v; want about 400 events in its entries", nodes, *b)
 		}
-		if !strings.Contains(progress.String(), "offering 400 orders/s") {
+		if !strings.Contains(progress.String(), "offering 400 orders/s") || !strings.Contains(progress.String(), "earlier orders") {
 			t.Errorf("progress = %q", progress.String())
 		}
 	}

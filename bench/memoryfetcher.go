@@ -13,8 +13,8 @@ import (
 type memoryFetcher struct {
 	k       *memoryKafka
 	woken   chan struct{}
-	reading atomic.Bool // partitions are assigned
-	again   *time.Timer // partitions at their end are to be reported
+	reading atomic.Bool  // partitions are assigned
+	again   *time.Ticker // partitions at their end are to be reported
 
 	assigned []*memoryPosition
 }
@@ -32,7 +32,7 @@ var _ connectors.Fetcher = (*memoryFetcher)(nil)
 
 // fetcher makes one.
 func (k *memoryKafka) fetcher() *memoryFetcher {
-	f := &memoryFetcher{k: k, woken: make(chan struct{}, 1), again: time.NewTimer(reportEvery)}
+	f := &memoryFetcher{k: k, woken: make(chan struct{}, 1), again: time.NewTicker(reportEvery / 4)}
 	k.change(func(all []*memoryFetcher) []*memoryFetcher { return append(all, f) })
 	return f
 }
@@ -104,7 +104,6 @@ func (f *memoryFetcher) Poll(ctx context.Context) ([]connectors.Fetch, error) {
 		if fetches := f.take(); len(fetches) > 0 {
 			return fetches, nil
 		}
-		f.again.Reset(reportEvery)
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()

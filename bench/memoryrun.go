@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"sync"
 	"time"
@@ -35,7 +36,7 @@ func (c *Config) onMemory(what string, fn func(dir string, report *Report) error
 		return nil, err
 	}
 	defer remove()
-	assembly.Tune(memoryLimit)
+	assembly.Tune(memoryLimit + 2*c.State*int64(c.Nodes))
 	report := newReport(what, c)
 	if report.Fdatasync, err = MeasureDisk(dir); err != nil {
 		return nil, err
@@ -141,6 +142,40 @@ func (r *memoryRun) prepare(ctx context.Context) error {
 		if err := awaitInput(ctx, inputsOf(r.cluster), retail.DefaultTopics()[alias], int64(len(p.ends))); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// offerAll has a topic's records arrive, and waits until all of them are applied.
+func (r *memoryRun) offerAll(ctx context.Context, alias string) error {
+	name, until := retail.DefaultTopics()[alias], 0
+	for p := range r.cfg.Partitions {
+		from := r.partition(alias, p)
+		until += int(from.end())
+		from.show(len(from.ends))
+	}
+	r.kafka.wake()
+	applied, inputs := 0, inputsOf(r.cluster)
+	var fault error
+	err := r.cfg.whileMoving(ctx, until, func() int {
+		var list []inputPosition
+		list, fault = inputs(ctx)
+		applied = 0
+		for _, in := range list {
+			if in.Name == name {
+				applied += int(in.Next - in.Bad)
+			}
+		}
+		return applied
+	})
+	if err = errors.Join(fault, err); err != nil {
+		return err
+	}
+	if applied < until {
+		return fmt.Errorf("%d records are not applied, or dead letters", until-applied)
+	}
+	for p := range r.cfg.Partitions {
+		r.partition(alias, p).forget()
 	}
 	return nil
 }

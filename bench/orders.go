@@ -69,12 +69,14 @@ func (s *shop) counts() []input {
 
 // order makes the n-th order: one line of one unit. It is cheap enough to be
 // made while the clock runs.
-func (s *shop) order(n int) []byte {
+func (s *shop) order(n int) []byte { return s.orderWithID(orderID(n), n) }
+
+func (s *shop) orderWithID(id string, n int) []byte {
 	h := xxhash.Sum64String(strconv.Itoa(n))
 	return fmt.Appendf(make([]byte, 0, 512), `{"id":"%[1]s","source":"bench","type":"order.placed","time":"%[2]s",`+
 		`"order":"%[1]s","channel":"own_online","location":"%[3]s","currency":"EUR","customer":[{"type":"loyalty","value":"%[4]d"}],`+
 		`"destination":{"lat":50.%02[5]d,"lon":0.%02[6]d,"region":"EU"},"lines":[{"line":1,"sku":"%[7]s","quantity":1,"unit_price":"9.99"}]}`,
-		orderID(n), s.time(), location(0), h%100_000, h%100, h>>8%100, sku(int(h>>16)%s.w.SKUs))
+		id, s.time(), location(0), h%100_000, h%100, h>>8%100, sku(int(h>>16)%s.w.SKUs))
 }
 
 // cancellation takes all of the n-th order back.

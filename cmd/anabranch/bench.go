@@ -131,7 +131,9 @@ or doubled.`,
 	}
 	f := addBench(cmd, 1, node.DurabilityDisk)
 	f.addLoad(cmd, 5000, "orders")
+	state := cmd.Flags().Int64("state-mib", 0, "first decide other orders until each node has so many MiB of rows in memory")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		f.State = *state << 20
 		if err := checked(f.Validate()); err != nil {
 			return err
 		}
