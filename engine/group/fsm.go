@@ -119,13 +119,14 @@ func faultOf(index uint64, raised any) error {
 func (f fsm) publish(out *core.Output, entry *core.Entry) {
 	f.replies.publish(out, entry)
 	for _, r := range out.Records {
-		f.cfg.Metrics.Record(r.Type)
 		if d, ok := r.Payload.Value.(*operators.DeadLetter); ok {
 			f.cfg.Metrics.DeadLetter(d.Code)
 		}
+		outcome := ""
 		if e, ok := r.Payload.Value.(operators.Counted); ok {
-			f.cfg.Metrics.Outcome(r.Type, e.Outcome())
+			outcome = e.Outcome()
 		}
+		f.cfg.Metrics.Record(r.Type, outcome)
 	}
 	if len(out.Records) > 0 {
 		f.cfg.Records(out.Records)

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -19,7 +20,14 @@ type Group struct {
 	faults            *prometheus.CounterVec
 	deliveries        *prometheus.CounterVec
 	label             string
+
+	mu       sync.Mutex                    // guards counters
+	counters map[recordKind]recordCounters // a vector would check and hash the labels each time
 }
+
+type recordKind struct{ eventType, outcome string }
+
+type recordCounters struct{ records, outcomes prometheus.Counter }
 
 type groupVectors struct {
 	decision, commit, apply, fsync, entryBytes, entryItems *prometheus.HistogramVec
@@ -64,7 +72,7 @@ func (r *Registry) Group(group int) *Group {
 		apply: v.apply.WithLabelValues(label), fsync: v.fsync.WithLabelValues(label),
 		entryBytes: v.entryBytes.WithLabelValues(label), entryItems: v.entryItems.WithLabelValues(label),
 		records: v.records, outcomes: v.outcomes, deadLetters: v.deadLetters, elections: v.elections.WithLabelValues(label),
-		faults: v.faults, deliveries: v.deliveries, label: label,
+		faults: v.faults, deliveries: v.deliveries, label: label, counters: map[recordKind]recordCounters{},
 	}
 }
 
@@ -86,13 +94,21 @@ func (g *Group) Proposed(bytes, events int) {
 	g.entryItems.Observe(float64(events))
 }
 
-// Record counts an outgoing record.
-func (g *Group) Record(eventType string) { g.records.WithLabelValues(g.label, eventType).Inc() }
-
-// Outcome counts what an outgoing record decided, "" for nothing to count.
-func (g *Group) Outcome(eventType, outcome string) {
-	if outcome != "" {
-		g.outcomes.WithLabelValues(g.label, eventType, outcome).Inc()
+// Record counts an outgoing record and what it decided, "" for nothing.
+func (g *Group) Record(eventType, outcome string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	c, ok := g.counters[recordKind{eventType, outcome}]
+	if !ok {
+		c.records = g.records.WithLabelValues(g.label, eventType)
+		if outcome != "" {
+			c.outcomes = g.outcomes.WithLabelValues(g.label, eventType, outcome)
+		}
+		g.counters[recordKind{eventType, outcome}] = c
+	}
+	c.records.Inc()
+	if c.outcomes != nil {
+		c.outcomes.Inc()
 	}
 }
 

@@ -12,10 +12,9 @@ func TestHandler(t *testing.T) {
 	r := New()
 	g := r.Group(2)
 	g.Decided(300 * time.Microsecond)
-	g.Record("allocation.decided")
 	g.DeadLetter("late")
-	g.Outcome("allocation.decided", "allocated")
-	g.Outcome("stock.level", "")
+	g.Record("allocation.decided", "allocated")
+	g.Record("stock.level", "")
 	for _, v := range []float64{5, 7} {
 		r.Watch("outbox", func(emit Emit) {
 			emit("anabranch_outbox_depth_records", "Records not yet in Kafka.", Gauge, v, "group", "2")

@@ -96,8 +96,7 @@ func startCluster(t *testing.T, plan *topology.Plan) *assembly.Cluster {
 func triggerMetrics(ctx context.Context, t *testing.T, cluster *assembly.Cluster, plan *topology.Plan) {
 	for _, node := range cluster.Nodes {
 		group := node.Metrics.Group(0)
-		group.Record("x")
-		group.Outcome("x", "x")
+		group.Record("x", "x")
 		group.DeadLetter("x")
 		group.Fault("x")
 		group.Delivered("x", "x")
