@@ -16,6 +16,7 @@
 // falls silent after Config.Timeout.
 //
 // Goroutines, all owned by [Group.Run], which waits for them: Raft's own; the
+// transport's, one for each stream from a leader and two more; the
 // lead loop (lead.go), which is the only one to touch a tenure's machines; one
 // per tenure that waits for proposals' outcomes, and one that talks to the
 // sink; housekeeping (the mark, snapshots); and those that watch the disk, the
@@ -36,5 +37,5 @@
 //
 // Start at [Open] and [Group.Run]; members are in members.go, damage in
 // damage.go, what Raft is given as its log in records.go, as its network in
-// streams.go.
+// transport.go and pipeline.go, over streams.go.
 package group

@@ -149,6 +149,9 @@ func (g *Group) release() error {
 	if g.streams != nil {
 		errs = append(errs, g.streams.Close())
 	}
+	if g.trans != nil {
+		errs = append(errs, g.trans.Close())
+	}
 	g.mu.Lock()
 	errs = append(errs, g.closeStore())
 	g.mu.Unlock()

@@ -240,9 +240,6 @@ func (g *Group) startRaft() (err error) {
 		}
 	}()
 	logger := newRaftLogger(g.cfg.Log, g.cfg.Core.Group)
-	trans := &transport{refused: make(chan struct{}, 1), NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: g.streams, MaxPool: 3, MaxRPCsInFlight: 4, Timeout: 5 * time.Second, Logger: logger,
-	})}
 	conf := g.raftConfig(logger)
 	if err := g.forgetHalfBootstrap(); err != nil {
 		return err
@@ -251,16 +248,18 @@ func (g *Group) startRaft() (err error) {
 	if err != nil {
 		return err
 	}
+	trans := g.startTransport(logger)
+	g.trans, g.records.beforeWrite = trans, func(logs []*raft.Log) { trans.sendEarly(logs, g.Commit()) }
 	if !exists && len(g.cfg.Voters) > 0 {
 		if err := raft.BootstrapCluster(conf, g.records, g.records, g.snaps, trans, founders(g.cfg.Voters)); err != nil {
-			return errors.Join(err, trans.Close())
+			return err
 		}
 	}
 	r, err := raft.NewRaft(conf, fsm{g}, g.records, g.records, g.snaps, trans)
 	if err != nil {
-		return errors.Join(err, trans.Close())
+		return err
 	}
-	g.raft, g.trans = r, trans
+	g.raft = r
 	g.records.shutdown = sync.OnceValue(r.Shutdown) // only the first call's future waits
 	g.records.running.Store(true)
 	g.joined.Store(true)
@@ -295,7 +294,7 @@ func (g *Group) raftConfig(logger hclog.Logger) *raft.Config {
 	}
 	c.CommitTimeout = 50 * time.Millisecond
 	c.BatchApplyCh = true
-	c.MaxAppendEntries = 64
+	c.MaxAppendEntries = maxAppendEntries
 	c.NoSnapshotRestoreOnStart = true
 	c.TrailingLogs = g.cfg.TrailingEntries
 	c.SnapshotThreshold = math.MaxUint64 // the group decides; see keep

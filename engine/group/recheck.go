@@ -13,14 +13,6 @@ import (
 	"anabranch.dev/state"
 )
 
-// transport is Raft's, which says when a follower could not use a snapshot, and
-// since when others follow.
-type transport struct {
-	*raft.NetworkTransport
-	refused   chan struct{}
-	confirmed confirmations
-}
-
 // InstallSnapshot implements raft.Transport.
 func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	err := t.NetworkTransport.InstallSnapshot(id, to, req, resp, data)

@@ -29,6 +29,8 @@ type records struct {
 	running  atomic.Bool        // Raft's goroutines run: one may be ended
 	from     func() uint64      // where the log must still begin, 0 for anywhere
 
+	beforeWrite func(logs []*raft.Log) // set before Raft starts
+
 	last, effect atomic.Uint64 // last entry, and last one that does something
 }
 
@@ -132,6 +134,7 @@ func (r *records) StoreLog(l *raft.Log) error { return r.StoreLogs([]*raft.Log{l
 
 // StoreLogs implements raft.LogStore.
 func (r *records) StoreLogs(logs []*raft.Log) error {
+	r.beforeWrite(logs)
 	if err := r.LogCache.StoreLogs(logs); err != nil {
 		return err // reported by the log
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -69,10 +68,12 @@ func (g *Group) isGone(ctx context.Context, leader string) bool {
 
 // waitTurn lets the voters before this one try first.
 func (g *Group) waitTurn(ctx context.Context, leader string) bool {
-	voters := slices.DeleteFunc(g.voters(), func(s raft.Server) bool { return string(s.ID) == leader })
-	slices.SortFunc(voters, func(a, b raft.Server) int { return strings.Compare(string(a.ID), string(b.ID)) })
-	turn := slices.IndexFunc(voters, func(s raft.Server) bool { return string(s.ID) == g.cfg.Replica })
-	return sleep(ctx, time.Duration(max(turn, 0))*standAfter)
+	return sleep(ctx, time.Duration(g.rankAmongVoters(leader))*standAfter)
+}
+
+// rankAmongVoters counts the voters whose ids come before this replica's, but for one.
+func (g *Group) rankAmongVoters(except string) int {
+	return len(slices.DeleteFunc(g.voters(), func(s raft.Server) bool { return string(s.ID) == except || string(s.ID) >= g.cfg.Replica }))
 }
 
 // sleep waits, and reports whether ctx has not ended meanwhile.

@@ -38,6 +38,7 @@ type tenure struct {
 
 	// Owned by the lead loop.
 	spare    inbox
+	encoded  []byte // the last entry; its room is used again
 	inputs   []Input
 	added    bool // all inputs are in the intake
 	opening  map[core.Partition]bool
@@ -256,17 +257,18 @@ func (t *tenure) addInputs() {
 func (t *tenure) propose(now state.Time) error {
 	g := t.g
 	for e := t.machines.Proposer.Next(now); e != nil; e = t.machines.Proposer.Next(now) {
-		data, err := g.cfg.Core.Codec.Append(nil, uint8(e.Level), e)
+		data, err := g.cfg.Core.Codec.Append(t.encoded[:0], uint8(e.Level), e)
 		if err != nil {
 			return fmt.Errorf("encode entry: %w", err)
 		}
+		t.encoded = data
 		t.sequence++
-		extensions := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, t.nonce), t.sequence)
+		extensions := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(make([]byte, 0, 16), t.nonce), t.sequence)
 		t.mu.Lock()
 		t.proposals[t.sequence] = &proposal{entry: e, at: time.Now()}
 		t.mu.Unlock()
 		g.cfg.Metrics.Proposed(len(data), events(e))
-		t.futures <- g.raft.ApplyLog(raft.Log{Data: data, Extensions: extensions}, 0)
+		t.futures <- g.raft.ApplyLog(raft.Log{Data: slices.Clone(data), Extensions: extensions}, 0)
 	}
 	return nil
 }
@@ -294,6 +296,9 @@ func (t *tenure) awaitFutures() {
 					in.lost = err
 				}
 			})
+		}
+		if len(t.futures) == 0 {
+			time.Sleep(batchInterval) // instead of being woken twice for every entry
 		}
 	}
 }

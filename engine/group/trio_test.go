@@ -91,6 +91,7 @@ func (c *trio) config(i int) Config {
 	cfg := baseConfig(c.t, m.dir, c.b)
 	cfg.Replica, cfg.Voters, cfg.Port = m.replica(), m.voters, m.port
 	cfg.Wall, cfg.Timeout = func() time.Time { return time.Now().Add(m.ahead) }, 300*time.Millisecond // the first election takes that long
+	cfg.Level = core.Level
 	c.shape(i, &cfg)
 	return cfg
 }

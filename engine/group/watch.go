@@ -81,7 +81,7 @@ func (g *Group) abdicate() {
 	told := make(chan struct{})
 	g.waits.Go(func() {
 		defer close(told)
-		for _, s := range g.streams.byContact(g.voters(), g.cfg.Timeout) {
+		for _, s := range g.trans.sortByLog(g.streams.byContact(g.voters(), g.cfg.Timeout)) {
 			if g.trans.TimeoutNow(s.ID, s.Address, g.timeoutNow(), new(raft.TimeoutNowResponse)) == nil {
 				return
 			} // else there is an election when the streams are cut

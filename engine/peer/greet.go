@@ -97,7 +97,7 @@ func (p *Port) noMember(node string) error {
 
 // welcome hands a connection over.
 func (p *Port) welcome(g *guest, c net.Conn, h *header) error {
-	if h.kind == kindStream {
+	if h.kind != kindCalls {
 		return p.welcomeStream(g, c, h)
 	}
 	switch {

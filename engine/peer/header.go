@@ -28,8 +28,9 @@ type header struct {
 type kind uint8
 
 const (
-	kindStream kind = 1 // Raft's, of one group
-	kindCalls  kind = 2 // calls to this node
+	kindStream  kind = 1 // Raft's, of one group
+	kindCalls   kind = 2 // calls to this node
+	kindAppends kind = 3 // entries from a group's leader, from feature level 2
 )
 
 // headerMagic begins every connection; its last byte is the header's version.
@@ -123,7 +124,7 @@ func parseHeader(rest []byte) (*header, error) {
 	switch {
 	case len(rest) != 0:
 		return nil, refuse(ReasonGarbage, "%d bytes too many in the header", len(rest))
-	case h.kind != kindStream && h.kind != kindCalls:
+	case h.kind < kindStream || h.kind > kindAppends:
 		return nil, refuse(ReasonGarbage, "kind %d of connection is not known", h.kind)
 	case h.cluster == "" || h.from == "":
 		return nil, refuse(ReasonGarbage, "a name in the header is missing")

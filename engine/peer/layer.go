@@ -16,7 +16,7 @@ type Layer struct {
 	port    *Port
 	group   uint64
 	replica string // ours
-	streams chan arrival
+	streams map[kind]chan arrival
 	ctx     context.Context // ends with Close, and with the port
 	cancel  context.CancelFunc
 }
@@ -37,7 +37,7 @@ func (p *Port) Layer(group uint64, replica string) (*Layer, error) {
 	if p.layers[group] != nil {
 		return nil, fmt.Errorf("group %d is at this port already", group)
 	}
-	l := &Layer{port: p, group: group, replica: replica, streams: make(chan arrival)}
+	l := &Layer{port: p, group: group, replica: replica, streams: map[kind]chan arrival{kindStream: make(chan arrival), kindAppends: make(chan arrival)}}
 	l.ctx, l.cancel = context.WithCancel(p.ctx)
 	p.layers[group] = l
 	return l, nil
@@ -57,7 +57,7 @@ func (p *Port) welcomeStream(g *guest, c net.Conn, h *header) error {
 	patience := time.NewTimer(p.o.patience.header)
 	defer patience.Stop()
 	select {
-	case l.streams <- arrival{g, c}:
+	case l.streams[h.kind] <- arrival{g, c}:
 		return nil
 	case <-l.ctx.Done():
 		return refuse(ReasonTarget, "group %d is leaving this node", h.group)
@@ -66,12 +66,17 @@ func (p *Port) welcomeStream(g *guest, c net.Conn, h *header) error {
 	}
 }
 
-// Accept implements net.Listener. The stream is told that it is welcome only
-// now: before, it could still be refused.
-func (l *Layer) Accept() (net.Conn, error) {
+// Accept implements net.Listener.
+func (l *Layer) Accept() (net.Conn, error) { return l.accept(kindStream) }
+
+// AcceptAppends waits for a stream of [Layer.DialAppends].
+func (l *Layer) AcceptAppends() (net.Conn, error) { return l.accept(kindAppends) }
+
+// accept tells a stream that it is welcome only now: before, it could still be refused.
+func (l *Layer) accept(k kind) (net.Conn, error) {
 	for {
 		select {
-		case a := <-l.streams:
+		case a := <-l.streams[k]:
 			if l.port.guests.leave(a.guest) {
 				continue // closed to make room
 			}
@@ -106,6 +111,15 @@ func (l *Layer) Addr() net.Addr { return replicaAddr(l.replica) }
 
 // Dial opens a stream to another replica of the group.
 func (l *Layer) Dial(replica string, timeout time.Duration) (net.Conn, error) {
+	return l.dial(kindStream, replica, timeout)
+}
+
+// DialAppends opens a stream for entries. A build of feature level 1 refuses it.
+func (l *Layer) DialAppends(replica string, timeout time.Duration) (net.Conn, error) {
+	return l.dial(kindAppends, replica, timeout)
+}
+
+func (l *Layer) dial(k kind, replica string, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(l.ctx, timeout)
 	defer cancel()
 	node := NodeOf(replica)
@@ -113,7 +127,7 @@ func (l *Layer) Dial(replica string, timeout time.Duration) (net.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("group %d: dial replica %s: %w", l.group, replica, err)
 	}
-	c, err := l.port.dial(ctx, node, address, &header{kind: kindStream, group: l.group, target: replica})
+	c, err := l.port.dial(ctx, node, address, &header{kind: k, group: l.group, target: replica})
 	if err != nil {
 		return nil, fmt.Errorf("group %d: dial replica %s: %w", l.group, replica, err)
 	}

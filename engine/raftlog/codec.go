@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -41,7 +42,12 @@ func (c codec) ID() uint64 { return codecID }
 // Encode implements wal.Codec. AppendedAt is left out: it is not a clock that
 // anything here may read.
 func (c codec) Encode(l *raft.Log, w io.Writer) error {
-	b := make([]byte, recordHeader, recordHeader+len(l.Extensions)+len(l.Data))
+	var b []byte
+	if buffer, ok := w.(*bytes.Buffer); ok { // raft-wal's: the record is built in place
+		buffer.Grow(recordHeader + len(l.Extensions) + len(l.Data))
+		b = buffer.AvailableBuffer()
+	}
+	b = append(b, make([]byte, recordHeader)...)
 	binary.LittleEndian.PutUint64(b[8:], l.Index)
 	binary.LittleEndian.PutUint64(b[16:], l.Term)
 	b[24] = byte(l.Type)
