@@ -216,7 +216,7 @@ func smallStore(digests *digestLog) func(dir string, copied bool) (Store, error)
 			return nil, err
 		}
 		p, err := pebblestate.Open(pebblestate.Options{Dir: dir, Tables: core.Tables(plan), Codec: codec.New(),
-			HotBytes: 1 << 10, FlushBytes: 4 << 10, Gather: time.Microsecond})
+			HotBytes: 1 << 10, FlushBytes: 4 << 10})
 		if err != nil {
 			return nil, err
 		}
