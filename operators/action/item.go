@@ -214,14 +214,14 @@ func (o *Operator) found(c operators.Context, e *event.StockFound) error {
 	w.Items = slices.Clone(w.Items)
 	w.Items[i].Known, w.Items[i].Found = e.Fault == "", *e
 	if w.Left--; w.Left > 0 {
-		o.waiting.Put(c, row, &w)
+		o.waiting.Set(c, row, w)
 		return nil
 	}
 	o.waiting.Delete(c, row)
 	head, _ := o.heads.Get(c, "")
 	if head.Heir != "" || head.Awaits > 0 {
 		w.Asked.Again = true
-		o.Pass.Emit(c, c.Key(), &w.Asked) // from the beginning, by who he is now
+		o.Pass.Emit(c, c.Key(), new(w.Asked)) // from the beginning, by who he is now
 		return nil
 	}
 	m := operators.Scratch[moment](c)

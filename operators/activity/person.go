@@ -38,7 +38,7 @@ func (p *person) hear(t *Track, beacon string, b *event.Beacon, rssi state.Decim
 	row, at := placeRow(t.District, t.Place), c.EventTime()-c.EventTime()%state.Second
 	before, known := o.tracks.Get(c, row)
 	if known {
-		t = &before
+		*t = before
 	} else if p.isErased() || p.isStaff() {
 		return applied
 	} else if p.repeats(row, at) {

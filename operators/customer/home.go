@@ -111,7 +111,7 @@ func (h *home) fact(key string, m Member, f *event.Fact) {
 	}
 	h.addFact(key, &m, &part, f)
 	if m.Stay.see(f); h.large != nil {
-		h.indexStay(m.Customer, key, &stay, &m.Stay)
+		h.indexStay(m.Customer, key, stay, m.Stay)
 	}
 	if m.Stay != stay || m.Items != items || m.precededBy(f.Time) {
 		h.seen(key, m, f.Time)
@@ -191,14 +191,14 @@ func holds(said, other *event.Consent) bool {
 // seen stores a member with which something was done at a time. If it is older than
 // all that was known, he may be named after another identifier now.
 func (h *home) seen(key string, m Member, t state.Time) {
-	before := resident{key: key, Member: m}
+	before := m
 	older := m.precededBy(t)
 	if older {
 		m.First = t
 	}
 	h.o.members.Set(h.c, key, m)
 	if older && h.large != nil {
-		h.observe(&before, t)
+		h.observe(&resident{key: key, Member: before}, t)
 	} else if older && h.o.members.Count(h.c) > 1 {
 		h.settle(nil)
 	}

@@ -84,7 +84,7 @@ func (h *home) indexMember(key string) {
 	if part := h.wholePartial(key); part.Newest != 0 {
 		h.addToTotal(s.Label, part)
 	}
-	h.indexStay(s.Label, key, &Stay{}, &m.Stay)
+	h.indexStay(s.Label, key, Stay{}, m.Stay)
 	if m.Consents > 0 {
 		h.o.consents.Scan(h.c, hold.Key(key), func(_ string, said *event.Consent) bool {
 			h.indexConsent(s.Label, said)
@@ -181,12 +181,12 @@ func openSince(began, ended state.Time) state.Time {
 }
 
 // indexStay lists an identifier by the stays that it is in, the newest first.
-func (h *home) indexStay(label, key string, before, now *Stay) {
+func (h *home) indexStay(label, key string, before, now Stay) {
 	for _, kind := range stayKinds {
 		row := func(t state.Time) string {
 			return hold.Key(label, kind.name, hold.Number(uint64(math.MaxInt64-t)), key)
 		}
-		was, is := kind.since(before), kind.since(now)
+		was, is := kind.since(&before), kind.since(&now)
 		if was != is && was != 0 {
 			h.o.stays.Delete(h.c, row(was))
 		}

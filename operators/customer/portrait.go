@@ -16,9 +16,9 @@ func (h *home) tell(id string, another bool, trigger *event.Fact, causes ...stri
 	list := h.representatives(id)
 	parts, newest := h.brought(id, list)
 	now := h.silence(id, list, parts, newest)
-	changed := h.weigh(list, another, now, newest != 0)
+	changed, reason := h.weigh(list, another, now, newest != 0)
 	calls := trigger != nil && !glances[trigger.Kind]
-	if changed == nil && !calls {
+	if !changed && !calls {
 		if !another || newest == 0 { // mostly nobody needs his portrait
 			return now
 		}
@@ -33,8 +33,9 @@ func (h *home) tell(id string, another bool, trigger *event.Fact, causes ...stri
 	if calls {
 		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: *trigger, Causes: causes, Portrait: portrait, Ranker: lists})
 	}
-	if changed != nil {
-		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: *changed, Causes: causes, Portrait: portrait, Ranker: lists})
+	if changed {
+		revalued := event.Fact{Kind: "customer.value", Time: now.At, Reason: reason}
+		h.o.Asked.Emit(h.c, id, &event.ActionAsked{Trigger: revalued, Causes: causes, Portrait: portrait, Ranker: lists})
 	}
 	return now
 }
@@ -58,25 +59,22 @@ func (h *home) newRanker(list []resident, now *Silence) *ranker {
 // is known to his actions now, and needs to know him as he is.
 const regrouped = "customer.regrouped"
 
-// weigh tells who counts customers and who speaks of them what is new of one. If he is to
-// be treated otherwise than before, it returns the fact that says so.
-func (h *home) weigh(list []resident, another bool, now *Silence, known bool) (changed *event.Fact) {
+// weigh tells who counts customers and who speaks of them what is new of one. It says whether he
+// is to be treated otherwise than before, and whether that is for another tier.
+func (h *home) weigh(list []resident, another bool, now *Silence, known bool) (changed bool, reason string) {
 	i := named(list, now.Value.Customer)
 	if i < 0 { // he is just moving in
-		return nil
+		return false, ""
 	}
 	m := &list[i]
-	said := h.countStages(m, now.Stages)
+	counted, told := h.countStages(m, now.Stages), false
 	if known {
-		told, differs, reason := h.value(m, another, &now.Value)
-		if said = said || told; differs {
-			changed = &event.Fact{Kind: "customer.value", Time: now.At, Reason: reason}
-		}
+		told, changed, reason = h.value(m, another, &now.Value)
 	}
-	if said {
+	if counted || told {
 		h.o.members.Set(h.c, m.key, m.Member)
 	}
-	return changed
+	return changed, reason
 }
 
 // value tells what a customer is worth if that is new. It says whether it told anything,

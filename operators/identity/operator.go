@@ -130,7 +130,8 @@ type desk struct {
 
 func (o *Operator) open(c operators.Context) *desk {
 	p, _ := o.place.Get(c, rowPlace)
-	d := &desk{o: o, c: c, place: p, before: p, guards: Guards{policy.Identity(c, o.Policies).Identity}}
+	d := operators.Scratch[desk](c)
+	*d = desk{o: o, c: c, place: p, before: p, guards: Guards{policy.Identity(c, o.Policies).Identity}}
 	switch staff := isStaff(c, o.Owners); {
 	case staff && p.Barred == "":
 		d.bar(Staff)
