@@ -72,7 +72,7 @@ func (c *Codec) Size(level uint8, v state.Visitable) int {
 func (c *Codec) Decode(b []byte, v state.Visitable) error {
 	d, _ := c.decoders.Get().(*decoder)
 	if d == nil {
-		d = &decoder{words: new(words)}
+		d = new(decoder)
 	}
 	d.b = b
 	d.value(v)

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/vmihailenco/msgpack/v5/msgpcode"
-
 	"anabranch.dev/state"
 )
 
@@ -19,14 +17,23 @@ type decoder struct {
 	left  int // values not yet read in the open array
 	depth int
 	outer [maxDepth]int // left of the arrays around it
-	words *words        // nil where no strings are read
+
+	// window is a copy of the bytes before windowEnd. Strings are parts of it, so
+	// that neighbours share one allocation.
+	window    string
+	windowEnd int
 }
+
+// windowBytes bounds the memory that a short string keeps alive.
+const windowBytes = 128
 
 func (d *decoder) reset() {
 	d.b, d.err, d.pos, d.left, d.depth = nil, nil, 0, 0, 0
+	d.window, d.windowEnd = "", 0
 }
 
 func (d *decoder) fail(format string, args ...any) {
+	d.left = 0
 	if d.err == nil {
 		d.err = fmt.Errorf("%w: byte %d: %s", ErrCorrupt, d.pos, fmt.Sprintf(format, args...))
 	}
@@ -56,19 +63,11 @@ func (d *decoder) openValue() {
 
 // open enters an array.
 func (d *decoder) open() bool {
-	if !d.next() {
-		return false
-	}
-	n := d.arrayLen()
-	if d.err != nil {
-		return false
-	}
-	return d.push(n)
-}
-
-func (d *decoder) push(n int) bool {
+	n := d.arrayLen(d.next())
 	if d.depth == maxDepth {
 		d.fail("nested too deep")
+	}
+	if d.err != nil {
 		return false
 	}
 	d.outer[d.depth] = d.left
@@ -90,40 +89,56 @@ func (d *decoder) close() {
 	d.left = d.outer[d.depth]
 }
 
-// next says whether the open array has another value, and counts it.
-func (d *decoder) next() bool {
-	if d.err != nil {
-		return false
-	}
-	if d.left == 0 {
-		d.fail("too few fields for level %d", d.level)
-		return false
-	}
-	if d.pos >= len(d.b) {
-		d.fail("cut short")
-		return false
+// codeNone is the code that MessagePack never uses.
+const codeNone = 0xc1
+
+// next reads the code of the open array's next value, or codeNone if there is none.
+func (d *decoder) next() byte {
+	pos := d.pos
+	if d.left == 0 || uint(pos) >= uint(len(d.b)) {
+		return codeNone
 	}
 	d.left--
-	return true
+	d.pos++
+	return d.b[pos]
+}
+
+// refuse fails for a code that does not begin what is wanted.
+func (d *decoder) refuse(code byte, want string) {
+	switch {
+	case code == codeNone && d.left == 0:
+		d.fail("too few fields for level %d", d.level)
+	case code == codeNone && d.pos == len(d.b):
+		d.fail("cut short")
+	default:
+		d.fail("code %#x is not %s", code, want)
+	}
 }
 
 // Level implements [state.Visitor], as do the methods below.
 func (d *decoder) Level() uint8 { return d.level }
 
 func (d *decoder) Int(_ string, p *int64) {
-	if n := d.int(); d.err == nil {
+	code := d.next()
+	n := int64(int8(code))
+	switch {
+	case n >= -32:
+	case code >= codeInt8 && code <= codeInt64:
+		n = d.negative(code)
+	default:
+		if n = int64(d.unsigned(code)); n < 0 {
+			d.fail("number out of range")
+		}
+	}
+	if d.err == nil {
 		*p = n
 	}
 }
 
 func (d *decoder) Uint(_ string, p *uint64) {
-	if !d.next() {
-		return
-	}
-	code := d.b[d.pos]
-	d.pos++
+	code := d.next()
 	n := uint64(code)
-	if code > msgpcode.PosFixedNumHigh {
+	if code > math.MaxInt8 {
 		n = d.unsigned(code)
 	}
 	if d.err == nil {
@@ -132,83 +147,68 @@ func (d *decoder) Uint(_ string, p *uint64) {
 }
 
 func (d *decoder) Bool(_ string, p *bool) {
-	if !d.next() {
-		return
+	if code := d.next(); code == codeTrue || code == codeFalse {
+		*p = code == codeTrue
+	} else {
+		d.refuse(code, "a bool")
 	}
-	switch code := d.b[d.pos]; code {
-	case msgpcode.True:
-		*p = true
-	case msgpcode.False:
-		*p = false
-	default:
-		d.fail("code %#x is not a bool", code)
-		return
-	}
-	d.pos++
 }
 
 func (d *decoder) String(_ string, p *string) {
-	if !d.next() {
-		return
-	}
-	code := d.b[d.pos]
-	d.pos++
+	code := d.next()
 	var n uint64
 	switch {
-	case msgpcode.IsFixedString(code):
-		n = uint64(code & msgpcode.FixedStrMask)
-	case code == msgpcode.Str8:
+	case code == codeFixedStr:
+		*p = ""
+		return
+	case code&^31 == codeFixedStr:
+		n = uint64(code & 31)
+	case code == codeStr8:
 		n = d.shortest(1, 31)
-	case code == msgpcode.Str16:
+	case code == codeStr16:
 		n = d.shortest(2, math.MaxUint8)
-	case code == msgpcode.Str32:
+	case code == codeStr32:
 		n = d.shortest(4, math.MaxUint16)
 	default:
-		d.fail("code %#x is not a string", code)
+		d.refuse(code, "a string")
 	}
-	if t := d.text(n); d.err == nil {
-		*p = d.words.of(t)
+	from := d.pos
+	if !d.skip(n) {
+		return
 	}
+	if d.pos > d.windowEnd {
+		d.windowEnd = max(d.pos, min(from+windowBytes, len(d.b)))
+		d.window = string(d.b[from:d.windowEnd])
+	}
+	*p = d.window[len(d.window)-(d.windowEnd-from):][:n]
 }
 
 func (d *decoder) Bytes(_ string, p *[]byte) {
-	if !d.next() {
-		return
-	}
-	code := d.b[d.pos]
-	d.pos++
+	code := d.next()
 	var n uint64
 	switch code {
-	case msgpcode.Bin8:
+	case codeBin8:
 		n = d.big(1)
-	case msgpcode.Bin16:
+	case codeBin16:
 		n = d.shortest(2, math.MaxUint8)
-	case msgpcode.Bin32:
+	case codeBin32:
 		n = d.shortest(4, math.MaxUint16)
 	default:
-		d.fail("code %#x is not a byte string", code)
+		d.refuse(code, "a byte string")
 	}
-	t := d.text(n)
-	if d.err != nil {
+	from := d.pos
+	if !d.skip(n) {
 		return
 	}
 	*p = nil
-	if len(t) > 0 {
-		*p = append(make([]byte, 0, len(t)), t...)
+	if n > 0 {
+		*p = append(make([]byte, 0, n), d.b[from:d.pos]...)
 	}
 }
 
-func (d *decoder) Time(_ string, p *state.Time) {
-	if n := d.int(); d.err == nil {
-		*p = state.Time(n)
-	}
-}
+func (d *decoder) Time(_ string, p *state.Time) { d.Int("", (*int64)(p)) }
 
-func (d *decoder) Decimal(_ string, p *state.Decimal) {
-	if n := d.int(); d.err == nil {
-		*p = state.Decimal(n)
-	}
-}
+func (d *decoder) Decimal(_ string, p *state.Decimal) { d.Int("", (*int64)(p)) }
 
 func (d *decoder) Nested(_ string, _ state.Visitable, raw *[]byte) { d.Bytes("", raw) }
 
@@ -216,7 +216,7 @@ func (d *decoder) BeginStruct(string) { d.open() }
 func (d *decoder) EndStruct()         { d.close() }
 
 func (d *decoder) BeginOptional(string, bool) bool {
-	if d.err == nil && d.left > 0 && d.pos < len(d.b) && d.b[d.pos] == msgpcode.Nil {
+	if d.left > 0 && d.pos < len(d.b) && d.b[d.pos] == codeNil {
 		d.left--
 		d.pos++
 		return false

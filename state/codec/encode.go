@@ -1,10 +1,9 @@
 package codec
 
 import (
+	"encoding/binary"
 	"errors"
 	"math"
-
-	"github.com/vmihailenco/msgpack/v5/msgpcode"
 
 	"anabranch.dev/state"
 )
@@ -13,11 +12,24 @@ import (
 // other.
 const maxDepth = 32
 
+// The codes of MessagePack. The library's are variables, which the compiler can't fold.
+const (
+	codeFixedArray, codeArray16, codeArray32      = 0x90, 0xdc, 0xdd
+	codeFixedStr, codeStr8, codeStr16, codeStr32  = 0xa0, 0xd9, 0xda, 0xdb
+	codeNil, codeFalse, codeTrue                  = 0xc0, 0xc2, 0xc3
+	codeBin8, codeBin16, codeBin32                = 0xc4, 0xc5, 0xc6
+	codeUint8, codeUint16, codeUint32, codeUint64 = 0xcc, 0xcd, 0xce, 0xcf
+	codeInt8, codeInt16, codeInt32, codeInt64     = 0xd0, 0xd1, 0xd2, 0xd3
+)
+
 var errDepth = errors.New("value nested too deep")
 
 // encoder is a visitor that appends what it sees. How many fields a struct has
 // is known only at its end, so its array header is reserved when it begins and
 // written when it ends.
+//
+// Frequent forms are written as e.b = append(e.b, …), which stores only the new
+// length: no pointer, so no write barrier.
 type encoder struct {
 	b       []byte
 	level   uint8
@@ -44,12 +56,11 @@ func (e *encoder) value(v state.Visitable) {
 	if !e.open() {
 		return
 	}
-	e.Uint("", ptr(uint64(e.level)))
+	level := int64(e.level)
+	e.Int("", &level)
 	v.Visit(e)
 	e.close()
 }
-
-func ptr(n uint64) *uint64 { return &n }
 
 // open begins an array whose length is not known yet.
 func (e *encoder) open() bool {
@@ -78,7 +89,7 @@ func (e *encoder) close() {
 	n := e.count
 	e.count = f.count + 1
 	if n < 16 {
-		e.b[f.start] = msgpcode.FixedArrayLow | byte(n)
+		e.b[f.start] = codeFixedArray | byte(n)
 		return
 	}
 	var header [5]byte
@@ -96,69 +107,45 @@ func (e *encoder) insert(start int, header []byte) {
 func appendArrayLen(b []byte, n int) []byte {
 	switch {
 	case n < 16:
-		return append(b, msgpcode.FixedArrayLow|byte(n))
+		return append(b, codeFixedArray|byte(n))
 	case n <= math.MaxUint16:
-		return append(b, msgpcode.Array16, byte(n>>8), byte(n))
+		return append(b, codeArray16, byte(n>>8), byte(n))
 	default:
-		return append(b, msgpcode.Array32, byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
-	}
-}
-
-func appendUint(b []byte, n uint64) []byte {
-	switch {
-	case n <= math.MaxInt8:
-		return append(b, byte(n))
-	case n <= math.MaxUint8:
-		return append(b, msgpcode.Uint8, byte(n))
-	case n <= math.MaxUint16:
-		return append(b, msgpcode.Uint16, byte(n>>8), byte(n))
-	case n <= math.MaxUint32:
-		return append(b, msgpcode.Uint32, byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
-	default:
-		return append(b, msgpcode.Uint64, byte(n>>56), byte(n>>48), byte(n>>40), byte(n>>32),
-			byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
+		return binary.BigEndian.AppendUint32(append(b, codeArray32), uint32(n))
 	}
 }
 
 func appendInt(b []byte, n int64) []byte {
 	switch {
-	case n >= 0:
-		return appendUint(b, uint64(n))
+	case n > math.MaxUint32:
+		return binary.BigEndian.AppendUint64(append(b, codeUint64), uint64(n))
+	case n > math.MaxUint16:
+		return binary.BigEndian.AppendUint32(append(b, codeUint32), uint32(n))
+	case n > math.MaxUint8:
+		return append(b, codeUint16, byte(n>>8), byte(n))
+	case n > math.MaxInt8:
+		return append(b, codeUint8, byte(n))
 	case n >= -32:
 		return append(b, byte(n))
 	case n >= math.MinInt8:
-		return append(b, msgpcode.Int8, byte(n))
+		return append(b, codeInt8, byte(n))
 	case n >= math.MinInt16:
-		return append(b, msgpcode.Int16, byte(n>>8), byte(n))
+		return append(b, codeInt16, byte(n>>8), byte(n))
 	case n >= math.MinInt32:
-		return append(b, msgpcode.Int32, byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
+		return binary.BigEndian.AppendUint32(append(b, codeInt32), uint32(n))
 	default:
-		return append(b, msgpcode.Int64, byte(n>>56), byte(n>>48), byte(n>>40), byte(n>>32),
-			byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
-	}
-}
-
-func appendStringLen(b []byte, n int) []byte {
-	switch {
-	case n < 32:
-		return append(b, msgpcode.FixedStrLow|byte(n))
-	case n <= math.MaxUint8:
-		return append(b, msgpcode.Str8, byte(n))
-	case n <= math.MaxUint16:
-		return append(b, msgpcode.Str16, byte(n>>8), byte(n))
-	default:
-		return append(b, msgpcode.Str32, byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
+		return binary.BigEndian.AppendUint64(append(b, codeInt64), uint64(n))
 	}
 }
 
 func appendBytesLen(b []byte, n int) []byte {
 	switch {
 	case n <= math.MaxUint8:
-		return append(b, msgpcode.Bin8, byte(n))
+		return append(b, codeBin8, byte(n))
 	case n <= math.MaxUint16:
-		return append(b, msgpcode.Bin16, byte(n>>8), byte(n))
+		return append(b, codeBin16, byte(n>>8), byte(n))
 	default:
-		return append(b, msgpcode.Bin32, byte(n>>24), byte(n>>16), byte(n>>8), byte(n))
+		return binary.BigEndian.AppendUint32(append(b, codeBin32), uint32(n))
 	}
 }
 
@@ -166,27 +153,51 @@ func appendBytesLen(b []byte, n int) []byte {
 func (e *encoder) Level() uint8 { return e.level }
 
 func (e *encoder) Int(_ string, p *int64) {
-	e.b = appendInt(e.b, *p)
 	e.count++
+	if n := *p; uint64(n) <= math.MaxInt8 {
+		e.b = append(e.b, byte(n))
+	} else {
+		e.b = appendInt(e.b, n)
+	}
 }
 
 func (e *encoder) Uint(_ string, p *uint64) {
-	e.b = appendUint(e.b, *p)
 	e.count++
+	switch n := *p; {
+	case n <= math.MaxInt8:
+		e.b = append(e.b, byte(n))
+	case n <= math.MaxUint32:
+		e.b = appendInt(e.b, int64(n))
+	default:
+		e.b = binary.BigEndian.AppendUint64(append(e.b, codeUint64), n)
+	}
 }
 
 func (e *encoder) Bool(_ string, p *bool) {
-	code := msgpcode.False
+	code := byte(codeFalse)
 	if *p {
-		code = msgpcode.True
+		code = codeTrue
 	}
 	e.b = append(e.b, code)
 	e.count++
 }
 
 func (e *encoder) String(_ string, p *string) {
-	e.b = append(appendStringLen(e.b, len(*p)), *p...)
 	e.count++
+	switch n := len(*p); {
+	case n == 0:
+		e.b = append(e.b, codeFixedStr)
+		return
+	case n < 32:
+		e.b = append(e.b, codeFixedStr|byte(n))
+	case n <= math.MaxUint8:
+		e.b = append(e.b, codeStr8, byte(n))
+	case n <= math.MaxUint16:
+		e.b = append(e.b, codeStr16, byte(n>>8), byte(n))
+	default:
+		e.b = binary.BigEndian.AppendUint32(append(e.b, codeStr32), uint32(n))
+	}
+	e.b = append(e.b, *p...)
 }
 
 func (e *encoder) Bytes(_ string, p *[]byte) {
@@ -194,15 +205,9 @@ func (e *encoder) Bytes(_ string, p *[]byte) {
 	e.count++
 }
 
-func (e *encoder) Time(_ string, p *state.Time) {
-	e.b = appendInt(e.b, int64(*p))
-	e.count++
-}
+func (e *encoder) Time(_ string, p *state.Time) { e.Int("", (*int64)(p)) }
 
-func (e *encoder) Decimal(_ string, p *state.Decimal) {
-	e.b = appendInt(e.b, int64(*p))
-	e.count++
-}
+func (e *encoder) Decimal(_ string, p *state.Decimal) { e.Int("", (*int64)(p)) }
 
 func (e *encoder) Nested(_ string, value state.Visitable, raw *[]byte) {
 	if value == nil {
@@ -213,13 +218,16 @@ func (e *encoder) Nested(_ string, value state.Visitable, raw *[]byte) {
 		return
 	}
 	start := len(e.b)
-	e.b = append(e.b, 0)
+	e.b = append(e.b, codeBin8, 0)
 	e.value(value) // counts as the one value that the byte string is
 	if e.err != nil {
 		return
 	}
-	var header [5]byte
-	e.insert(start, appendBytesLen(header[:0], len(e.b)-start-1))
+	header := appendBytesLen(make([]byte, 0, 5), len(e.b)-start-2)
+	e.b[start], e.b[start+1] = header[0], header[1]
+	if len(header) > 2 {
+		e.insert(start+1, header[1:])
+	}
 }
 
 func (e *encoder) BeginStruct(string) { e.open() }
@@ -229,7 +237,7 @@ func (e *encoder) BeginOptional(_ string, present bool) bool {
 	if present {
 		return e.open()
 	}
-	e.b = append(e.b, msgpcode.Nil)
+	e.b = append(e.b, codeNil)
 	e.count++
 	return false
 }

@@ -180,7 +180,7 @@ func DecodeStored(key, stored []byte) (r state.StoredRow, err error) {
 // Expires reads when a stored row expires, and where its value begins.
 func Expires(stored []byte) (expires state.Time, value int, err error) {
 	d := decoder{b: stored, left: 1}
-	expires = state.Time(d.int())
+	d.Time("", &expires)
 	return expires, d.pos, d.err
 }
 
