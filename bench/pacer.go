@@ -2,8 +2,10 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -13,8 +15,8 @@ import (
 // runtime's own timers round up to a millisecond whenever the process is
 // otherwise idle, which would be most of what is measured here.
 type pacer struct {
-	fd   int
 	file *os.File
+	conn syscall.RawConn
 }
 
 func newPacer() (*pacer, error) {
@@ -22,20 +24,26 @@ func newPacer() (*pacer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("timerfd: %w", err)
 	}
-	return &pacer{fd: fd, file: os.NewFile(uintptr(fd), "timer")}, nil
+	file := os.NewFile(uintptr(fd), "timer")
+	conn, err := file.SyscallConn()
+	return &pacer{file, conn}, err
 }
 
-// wait returns after d.
+// wait returns after d, or seldom sooner. The timer is never read: setting it clears it.
 func (p *pacer) wait(d time.Duration) error {
 	if d <= 0 {
 		return nil
 	}
-	if err := unix.TimerfdSettime(p.fd, 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(d.Nanoseconds())}, nil); err != nil {
-		return fmt.Errorf("timerfd: %w", err)
-	}
-	var expirations [8]byte
-	_, err := p.file.Read(expirations[:])
-	return err
+	var fault error
+	set := false
+	err := p.conn.Read(func(fd uintptr) (done bool) {
+		if set {
+			return true
+		}
+		set, fault = true, unix.TimerfdSettime(int(fd), 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(d.Nanoseconds())}, nil)
+		return fault != nil
+	})
+	return errors.Join(err, os.NewSyscallError("timerfd", fault))
 }
 
 func (p *pacer) close() error { return p.file.Close() }
