@@ -81,6 +81,9 @@ func (f fsm) applyLog(l *raft.Log) {
 	if t := f.tenure.Load(); t != nil {
 		t.applied(a, entry)
 	}
+	if len(out.Records) > 0 { // last: the goroutine that is woken last runs first
+		f.cfg.Records(out.Records)
+	}
 }
 
 // entryOf decodes a log's entry, or finds it among our own proposals.
@@ -127,9 +130,6 @@ func (f fsm) publish(out *core.Output, entry *core.Entry) {
 			outcome = e.Outcome()
 		}
 		f.cfg.Metrics.Record(r.Type, outcome)
-	}
-	if len(out.Records) > 0 {
-		f.cfg.Records(out.Records)
 	}
 	if out.Members {
 		f.cfg.Changed()

@@ -13,6 +13,7 @@ import (
 type inbox struct {
 	applied  []appliedEntry
 	batches  []arrivedBatch
+	fetched  int64 // offsets that batches cover, at least one each
 	lanes    []*core.Lane
 	laneAcks []core.LaneAck
 	commands []waitedCommand
@@ -60,6 +61,10 @@ func (t *tenure) put(fn func(in *inbox)) {
 	t.mu.Lock()
 	fn(&t.inbox)
 	t.mu.Unlock()
+	t.wakeLoop()
+}
+
+func (t *tenure) wakeLoop() {
 	select {
 	case t.wake <- struct{}{}:
 	default:
@@ -133,11 +138,23 @@ func (in *inbox) reset() inbox {
 		controls: in.controls[:0], moves: in.moves[:0], calls: in.calls[:0], outcomes: in.outcomes[:0]}
 }
 
-// Fetched hands the group what was fetched of a partition that it reads.
+// wakeAfterRecords is how many records are worth looking whether they fill an entry.
+const wakeAfterRecords = 32
+
+// Fetched hands the group what was fetched of a partition that it reads. Behind an entry
+// in flight only a full one is proposed, so a few records wait until that wakes the loop.
 func (g *Group) Fetched(b *leader.Batch) {
-	if t := g.serving(); t != nil {
-		at := time.Now()
-		t.put(func(in *inbox) { in.batches = append(in.batches, arrivedBatch{b, at}) })
+	t := g.serving()
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	t.inbox.batches = append(t.inbox.batches, arrivedBatch{b, time.Now()})
+	t.inbox.fetched += max(1, b.Position-b.From)
+	due := t.unapplied == 0 || t.inbox.fetched >= wakeAfterRecords
+	t.mu.Unlock()
+	if due {
+		t.wakeLoop()
 	}
 }
 

@@ -35,6 +35,7 @@ type tenure struct {
 	mu        sync.Mutex // guards what follows
 	inbox     inbox
 	proposals map[uint64]*proposal // in flight, by number
+	unapplied int                  // proposals that have not come back through the inbox
 
 	// Owned by the lead loop.
 	spare    inbox
@@ -86,7 +87,12 @@ func (g *Group) newTenure(term uint64, sink connectors.Sink) *tenure {
 
 // applied is called by the apply goroutine for every entry.
 func (t *tenure) applied(a leader.Applied, entry *core.Entry) {
-	t.put(func(in *inbox) { in.applied = append(in.applied, appliedEntry{a, entry}) })
+	t.put(func(in *inbox) {
+		in.applied = append(in.applied, appliedEntry{a, entry})
+		if a.Own {
+			t.unapplied--
+		}
+	})
 }
 
 // own finds a proposal of this tenure by what its log entry carries, and
@@ -266,6 +272,7 @@ func (t *tenure) propose(now state.Time) error {
 		extensions := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(make([]byte, 0, 16), t.nonce), t.sequence)
 		t.mu.Lock()
 		t.proposals[t.sequence] = &proposal{entry: e, at: time.Now()}
+		t.unapplied++
 		t.mu.Unlock()
 		g.cfg.Metrics.Proposed(len(data), events(e))
 		t.futures <- g.raft.ApplyLog(raft.Log{Data: slices.Clone(data), Extensions: extensions}, 0)
