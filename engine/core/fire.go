@@ -39,49 +39,36 @@ func (c *Core) fireTimers() {
 	}
 }
 
-func (c *Core) anyDue() bool {
-	if c.dues.first != 0 && c.dues.first <= c.group.LogTime {
-		return true
+func (c *Core) anyDue() bool { return slices.ContainsFunc(c.dues.clocks, c.isDue) }
+
+func (c *Core) isDue(k dueClock) bool {
+	if k.first == 0 || k.stage == nil {
+		return k.first != 0 && k.first <= c.group.LogTime
 	}
-	for _, s := range c.dues.stages {
-		if b := c.dues.byEvent[s.Name]; b != 0 && c.marks.hasReached(c, s, b) {
-			return true
-		}
-	}
-	return false
+	return c.marks.hasReached(c, k.stage, k.first)
 }
 
 // collectDue lists what is due now and tightens the bounds.
 func (c *Core) collectDue() []dueTimer {
 	var due []dueTimer
-	d, now := &c.dues, c.group.LogTime
-	if d.first != 0 && d.first <= now {
-		d.first = 0
-		c.eachShard(func(shard state.Shard) {
-			if !c.serves(shard) {
-				return
-			}
-			if b := d.bounds[shard]; b != 0 && b <= now {
-				d.bounds[shard] = 0
-				due = c.scanDue(due, shard, "", b, now)
-			}
-			if b := d.bounds[shard]; b != 0 && (d.first == 0 || b < d.first) {
-				d.first = b
-			}
-		})
-	}
-	for _, s := range d.stages {
-		mark := c.marks.of(c, s)
-		b := d.byEvent[s.Name]
-		if b == 0 || b > mark {
+	for i := range c.dues.clocks {
+		k, now := &c.dues.clocks[i], c.group.LogTime
+		if !c.isDue(*k) {
 			continue
 		}
-		delete(d.byEvent, s.Name)
-		c.eachShard(func(shard state.Shard) {
-			if c.serves(shard) {
-				due = c.scanDue(due, shard, s.Name, b, mark)
+		if k.first = 0; k.stage != nil {
+			now = c.marks.of(c, k.stage)
+		}
+		for shard, bound := range k.bounds {
+			if bound == 0 || !c.serves(state.Shard(shard)) {
+				continue
 			}
-		})
+			if bound <= now {
+				k.bounds[shard] = 0
+				due = c.scanDue(due, state.Shard(shard), k.index, bound, now)
+			}
+			k.first = earlierOf(k.first, k.bounds[shard])
+		}
 	}
 	if planted.MapOrder("core: timers fire in map order", due) {
 		return due

@@ -244,7 +244,6 @@ func (c *Core) forget(s state.Shard) {
 	c.deadLetters -= c.deadHead(s).Count
 	c.discountPending(&c.outboxes[s], len(c.outboxes[s].sizes))
 	c.outboxes[s] = shardOutbox{}
-	c.dues.bounds[s] = 0
 }
 
 // dropLanes forgets what a shard has said and is not acknowledged: nobody here says it

@@ -3,6 +3,7 @@ package core
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -105,32 +106,31 @@ func (c *Core) settleWakes() {
 // the common question "is any due?" touches no row. The rows are the truth; a
 // bound may be too low after a rollback or a cleared timer, never too high.
 type dueIndex struct {
-	bounds  []state.Time          // per shard, log clock; 0 for none
-	first   state.Time            // lower bound over all shards; 0 for none
-	byEvent map[string]state.Time // per stage, event clock
-	stages  []*topology.Stage     // with event timers
+	clocks []dueClock // the log clock, then the event clock of each stage that has such timers
+}
+
+// dueClock bounds the timers of one clock; 0 stands for none.
+type dueClock struct {
+	stage  *topology.Stage // nil for the log clock
+	index  string          // key of its index cells
+	bounds []state.Time    // per shard
+	first  state.Time      // over all shards
 }
 
 func (d *dueIndex) init(c *Core) {
-	*d = dueIndex{bounds: make([]state.Time, c.cfg.Shards+c.cfg.Groups), byEvent: map[string]state.Time{}}
+	shards := c.cfg.Shards + c.cfg.Groups
+	d.clocks = []dueClock{{bounds: make([]state.Time, shards)}}
 	for _, s := range c.plan.Stages {
-		for _, t := range s.Decl.Timers {
-			if t.Clock == operators.EventClock {
-				d.stages = append(d.stages, s)
-				break
-			}
+		if slices.ContainsFunc(s.Decl.Timers, func(t *operators.TimerPort) bool { return t.Clock == operators.EventClock }) {
+			d.clocks = append(d.clocks, dueClock{stage: s, index: s.Name, bounds: make([]state.Time, shards)})
 		}
 	}
 }
 
 func (d *dueIndex) load(c *Core, shard state.Shard) {
-	c.dueCell(shard, "").Scan(tabDue, "", "", func(row string, _ state.Visitable) bool {
-		d.lower(shard, "", dueOf(row))
-		return false
-	})
-	for _, s := range d.stages {
-		c.dueCell(shard, s.Name).Scan(tabDue, "", "", func(row string, _ state.Visitable) bool {
-			d.lower(shard, s.Name, dueOf(row))
+	for _, k := range d.clocks {
+		c.dueCell(shard, k.index).Scan(tabDue, "", "", func(row string, _ state.Visitable) bool {
+			d.lower(shard, k.index, dueOf(row))
 			return false
 		})
 	}
@@ -138,27 +138,25 @@ func (d *dueIndex) load(c *Core, shard state.Shard) {
 
 // lower takes a new timer into the bounds.
 func (d *dueIndex) lower(shard state.Shard, index string, due state.Time) {
-	if index != "" {
-		if b := d.byEvent[index]; b == 0 || due < b {
-			d.byEvent[index] = due
+	for i := range d.clocks {
+		if k := &d.clocks[i]; k.index == index {
+			k.bounds[shard], k.first = earlierOf(k.bounds[shard], due), earlierOf(k.first, due)
 		}
-		return
 	}
-	if b := d.bounds[shard]; b == 0 || due < b {
-		d.bounds[shard] = due
+}
+
+// earlierOf takes 0 for never.
+func earlierOf(a, b state.Time) state.Time {
+	if a == 0 || b != 0 && b < a {
+		return b
 	}
-	if d.first == 0 || due < d.first {
-		d.first = due
-	}
+	return a
 }
 
 // NextTimer is when the earliest log-clock timer is due, 0 for none. It may be
 // too early, never too late.
 func (c *Core) NextTimer() state.Time {
-	if c.dues.first == 0 || c.group.Conflate != 0 && c.group.Conflate < c.dues.first {
-		return c.group.Conflate
-	}
-	return c.dues.first
+	return earlierOf(c.dues.clocks[0].first, c.group.Conflate)
 }
 
 func (c *Core) dueCell(shard state.Shard, index string) state.Cell {
