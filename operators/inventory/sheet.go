@@ -280,9 +280,8 @@ var escaped = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // RecordKey is the key of the stock records of a place: sku/location/pool.
 func RecordKey(sku string, at hold.Place) string {
-	const special = "%/"
-	if !strings.ContainsAny(sku, special) && !strings.ContainsAny(at.Location, special) && !strings.ContainsAny(at.Pool, special) {
-		return sku + "/" + at.Location + "/" + at.Pool
+	if key := sku + "/" + at.Location + "/" + at.Pool; strings.Count(key, "/") == 2 && !strings.Contains(key, "%") {
+		return key
 	}
 	return escaped.Replace(sku) + "/" + escaped.Replace(at.Location) + "/" + escaped.Replace(at.Pool)
 }
