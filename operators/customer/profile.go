@@ -62,6 +62,24 @@ var (
 	maxStays      = limit{64, 4_000}
 )
 
+// MostBytes implements operators.Sized. It reads few names: those of lists have limits.
+func (p *Partial) MostBytes() int {
+	const fixed, perEntry, perSKU = 500, 100, 100 + 25*maxCarted
+	n := fixed + maxBrands.bytes + maxPurchases.bytes + maxCases.bytes + maxUnnamed.bytes + maxStays.bytes +
+		perEntry*(len(p.Stays)+len(p.Days)+len(p.Purchases)+len(p.Weeks)+len(p.Channels)+len(p.Brands)+len(p.Cases)+len(p.Unnamed))
+	for _, t := range [...]*event.Touch{&p.First, &p.Last} {
+		n += len(t.Kind) + len(t.Channel) + len(t.Location) + len(t.Campaign)
+	}
+	addGoods := func(g Goods) {
+		n += perEntry*(1+len(g.Categories)) + perSKU*len(g.SKUs) + nameBytes(g.SKUs) + nameBytes(g.Categories)
+	}
+	addGoods(p.goods())
+	for _, g := range p.Journal {
+		addGoods(g)
+	}
+	return n
+}
+
 // Add adds a fact. It must be told each fact once; the order does not matter.
 func (p *Partial) Add(f *event.Fact, r *ValueRules) {
 	p.setGoods(p.goods().replay(p.addHead(f, r)))
@@ -177,10 +195,7 @@ func (p *Partial) Accumulate(o *Partial, overflow Overflow) {
 		func(x *Case) string { return "k" + x.Case }, func(e *Evicted) **Case { return &e.Case })
 }
 
-func accumulate[T any, P interface {
-	item[T]
-	kept
-}](total, more []T, l limit, overflow Overflow, name func(*T) string, field func(*Evicted) **T) []T {
+func accumulate[T any, P kept[T]](total, more []T, l limit, overflow Overflow, name func(*T) string, field func(*Evicted) **T) []T {
 	if len(more) == 0 {
 		return total
 	}
@@ -250,29 +265,30 @@ func addEntry[T any, P item[T]](list []T, one T) []T {
 // which together keep a row below [state.MaxRowBytes].
 type limit struct{ entries, bytes int }
 
-// kept says until when an entry is worth keeping, and how many bytes its names are.
-type kept interface{ keep() (state.Time, int) }
-
-// keepWithin forgets the oldest entries of a list that has become too long, which is no
-// stored row's then. What remains depends on the entries, not on the order in which they
-// came.
-func keepWithin[T any, P interface {
+// kept is an entry that says until when it is worth keeping, and how many bytes its names are.
+type kept[T any] interface {
 	item[T]
-	kept
-}](list []T, l limit) []T {
-	return evict[T, P](list, l, nil)
+	keep() (state.Time, int)
 }
 
-// evict is [keepWithin] for a caller who wants what is forgotten.
-func evict[T any, P interface {
-	item[T]
-	kept
-}](list []T, l limit, evicted func(T)) []T {
-	size := 0
+func nameBytes[T any, P kept[T]](list []T) (size int) {
 	for i := range list {
 		_, n := P(&list[i]).keep()
 		size += n
 	}
+	return size
+}
+
+// keepWithin forgets the oldest entries of a list that has become too long, which is no
+// stored row's then. What remains depends on the entries, not on the order in which they
+// came.
+func keepWithin[T any, P kept[T]](list []T, l limit) []T {
+	return evict[T, P](list, l, nil)
+}
+
+// evict is [keepWithin] for a caller who wants what is forgotten.
+func evict[T any, P kept[T]](list []T, l limit, evicted func(T)) []T {
+	size := nameBytes[T, P](list)
 	for len(list) > l.entries || size > l.bytes {
 		oldest, least, length := 0, state.Time(0), 0
 		for i := range list {

@@ -66,8 +66,8 @@ func TestRowIsBounded(t *testing.T) {
 		}
 		size := len(stored(t, &p))
 		t.Logf("%d bytes with names of %d", size, len(name))
-		if size > state.MaxRowBytes {
-			t.Errorf("row of %d bytes; want at most %d", size, state.MaxRowBytes)
+		if most := min(state.MaxRowBytes, p.MostBytes()); size > most {
+			t.Errorf("row of %d bytes; want at most %d", size, most)
 		}
 	}
 }
