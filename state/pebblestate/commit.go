@@ -80,20 +80,30 @@ const prefetchRows = 64
 // prefetchChanges loads what committing some rows will need. In these short loops the cache
 // misses overlap; there they would come one after the other.
 func (s *Store) prefetchChanges(slots []*slot) {
-	var hashes [prefetchRows]uint64
+	var encoded [prefetchRows]*slot
 	n, sum := 0, uint64(0)
 	for _, sl := range slots {
 		sum += sl.hash + sl.tb.cell.hash + uint64(sl.tb.newest)
 	}
 	for _, sl := range slots {
-		if sl.deferred == 0 && sl.tb.kind.churn <= 0 {
-			hashes[n] = sl.hash
+		if sl.deferred != 0 {
+			sum += s.queue.deferred[sl.deferred-1].last
+		} else if sl.tb.kind.churn <= 0 {
+			encoded[n] = sl
 			n++
 		}
 	}
-	for _, hash := range hashes[:n] {
-		if p := &s.index.parts[s.index.partOf(hash)]; p.used > 0 {
-			sum += p.entries[p.home(hash)].ref
+	for _, sl := range encoded[:n] {
+		if p := &s.index.parts[s.index.partOf(sl.hash)]; p.used > 0 {
+			home := p.home(sl.hash)
+			sum += p.entries[home].ref + p.entries[min(home+4, len(p.entries)-1)].ref
+		}
+	}
+	for _, sl := range encoded[:n] {
+		for _, a := range [...]address{sl.address, sl.tb.newest} {
+			if s.log.holds(a) {
+				sum += uint64(s.log.record(a).newer())
+			}
 		}
 	}
 	s.prefetched = sum

@@ -202,6 +202,9 @@ func (s *Store) pebbleOptions() *pebble.Options {
 	// without a look: so many runs may lie on each other before they are merged,
 	// all at once.
 	o.L0CompactionThreshold = 2 * mergedRuns
+	// Where rows expire every run has many deletions, for which Pebble would merge it at
+	// once with up to 40 times its size. That is worth it only for tables of little else.
+	o.Experimental.NumDeletionsThreshold, o.Experimental.TombstoneDenseCompactionThreshold = math.MaxInt32, 0.5
 	o.LBaseMaxBytes = baseBytes
 	o.BytesPerSync = 2 << 20
 	for i := range o.TargetFileSizes {
