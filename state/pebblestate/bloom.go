@@ -1,5 +1,13 @@
 package pebblestate
 
+import (
+	"bytes"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/state"
+)
+
 // bloomFilter is a set of hashes that says for certain that one was never added, and
 // perhaps that one was. Most cells and rows that are asked for are of keys never
 // seen before: that Pebble doesn't have them is answered here, in a tenth of a
@@ -22,6 +30,7 @@ const (
 	firstShare      = 1 + 4 + 16 + 64 + 256 // of the limit, that the first part takes: each part costs a cache miss
 	hashesPerBlock  = 12                    // about 21 bits each: one wrong perhaps in 2,000
 	bloomBlockBytes = 32
+	goldenRatio     = 0x9e3779b97f4a7c15 // times 2⁶⁴: spreads what it multiplies
 )
 
 // bloomSalt makes a bit in each word of a block from one hash.
@@ -67,8 +76,9 @@ func (f *bloomFilter) expand() {
 	f.parts = append(f.parts, bloomPart{blocks: make([]bloomBlock, blocks), room: blocks * hashesPerBlock})
 }
 
+// block mixes the hash: the index adds hashes in their order, and would fill a part from one end.
 func (p *bloomPart) block(hash uint64) *bloomBlock {
-	return &p.blocks[(hash>>32)*uint64(len(p.blocks))>>32]
+	return &p.blocks[(hash*goldenRatio>>32)*uint64(len(p.blocks))>>32]
 }
 
 func (b *bloomBlock) has(hash uint32) bool {
@@ -78,4 +88,36 @@ func (b *bloomBlock) has(hash uint32) bool {
 		}
 	}
 	return true
+}
+
+// storedKeys is what a scrub has found in Pebble: all cells, and the rows of the tables that
+// are too large to look through when they are loaded.
+type storedKeys struct {
+	bloomFilter
+	largeRows int             // above which a table is such
+	large     map[string]bool // these tables, by the prefix of their keys
+
+	table []byte   // prefix of the table that is being added
+	rows  []uint64 // its first rows
+}
+
+// addRow takes the keys of all rows in order; the cell's prefix ends at cellEnd.
+func (k *storedKeys) addRow(id state.CellID, key []byte, cellEnd int) {
+	if table := key[:cellEnd+4]; !bytes.Equal(table, k.table) {
+		k.add(hashCell(id))
+		k.table, k.rows = append(k.table[:0], table...), k.rows[:0]
+	}
+	if len(k.rows) > k.largeRows {
+		k.add(xxh3.Hash(key))
+	} else if k.rows = append(k.rows, xxh3.Hash(key)); len(k.rows) > k.largeRows {
+		k.large[string(k.table)] = true
+		for _, hash := range k.rows {
+			k.add(hash)
+		}
+	}
+}
+
+// lacksRow says that a row was certainly not found; key ends with row.
+func (k *storedKeys) lacksRow(key []byte, row string) bool {
+	return k != nil && k.large[string(key[:len(key)-len(row)])] && !k.has(xxh3.Hash(key))
 }

@@ -113,7 +113,7 @@ func (c *cell) openTable(id state.TableID) *table {
 		return tb
 	}
 	tb := c.s.freeTables.get()
-	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), c.hash^(uint64(id)+1)*0x9e3779b97f4a7c15
+	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), c.hash^(uint64(id)+1)*goldenRatio
 	tb.counted, tb.oldest, tb.slots.list = true, maxAddress, tb.inline[:0]
 	c.tables = append(c.tables, tableRef{id, tb})
 	c.s.decoded += tableBytes

@@ -60,3 +60,33 @@ func written(t *testing.T, s *running) {
 		t.Fatal(err)
 	}
 }
+
+// New rows of a large table are not looked for in Pebble: neither when most of its rows
+// were evicted, nor after a restart and a scrub.
+func TestNewRowsAreNotFetched(t *testing.T) {
+	const rows = 80_000
+	o, table := Options{FS: vfs.NewMem(), HotBytes: 1 << 20}, testTables[0]
+	for round := range 2 {
+		s := start(t, o)
+		if err := s.Scrub(t.Context(), 0); err != nil {
+			t.Fatal(err)
+		}
+		for i := range rows {
+			s.Cell(state.CellID{}).Set(table, fmt.Sprint(round*rows+i), &item{}, 0)
+			if i%100 == 99 {
+				s.Commit(s.Applied() + 1)
+			}
+		}
+		if n := s.Stats(); n.Trims == 0 || n.Fetches > rows/500 {
+			t.Errorf("round %d: %d segments evicted, %d of %d new rows fetched; want some and hardly any", round, n.Trims, n.Fetches, rows)
+		}
+		for i := 0; i < (round+1)*rows; i += 997 {
+			if s.Cell(state.CellID{}).Get(table, fmt.Sprint(i)) == nil {
+				t.Errorf("round %d: row %d is gone", round, i)
+			}
+		}
+		if err := s.end(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -11,6 +11,7 @@ type rowIndex struct {
 	evicted []bloomFilter // by part
 	size    int           // room for entries, in all parts
 	cursor  int           // part that was shrunk last
+	held    []indexEntry  // a buffer
 }
 
 // indexPart is a hash table with linear probing.
@@ -34,7 +35,7 @@ func (e indexEntry) deleted() bool    { return e.ref&flagDeleted != 0 }
 
 func newRowIndex(log *rowLog, o *Options) rowIndex {
 	n := int64(1)
-	for n<<20 < o.HotBytes && n < 1<<14 {
+	for n<<19 < o.HotBytes && n < 1<<14 {
 		n *= 2
 	}
 	x := rowIndex{log: log, parts: make([]indexPart, n), evicted: make([]bloomFilter, n)}
@@ -110,7 +111,7 @@ func (x *rowIndex) mayBeEvicted(hash uint64) bool {
 // rebuildPart sizes a part for the records that the log still holds.
 func (x *rowIndex) rebuildPart(part int) {
 	p := &x.parts[part]
-	held, before := p.entries[:0], len(p.entries)
+	held, before := x.held[:0], len(p.entries)
 	for _, e := range p.entries {
 		if x.log.holds(e.address()) {
 			held = append(held, e)
@@ -118,7 +119,12 @@ func (x *rowIndex) rebuildPart(part int) {
 			x.evicted[part].add(e.hash)
 		}
 	}
-	p.entries, p.used = make([]indexEntry, minPartEntries+len(held)*8/3), len(held)
+	if size := minPartEntries + len(held)*8/3; size > before+before/8 || size < before-before/8 {
+		p.entries = make([]indexEntry, size)
+	} else {
+		clear(p.entries)
+	}
+	x.held, p.used = held, len(held)
 	x.size += len(p.entries) - before
 	for _, e := range held {
 		i := p.home(e.hash)
@@ -131,7 +137,7 @@ func (x *rowIndex) rebuildPart(part int) {
 
 // shrink rebuilds a few parts if the index is far larger than the log needs.
 func (x *rowIndex) shrink() {
-	for work := 0; work < 8<<10 && x.size > 4*x.log.records+minPartEntries*len(x.parts); {
+	for work := 0; work < 8<<10 && x.size > 4*x.log.records+2*minPartEntries*len(x.parts); {
 		x.cursor = (x.cursor + 1) % len(x.parts)
 		work += minPartEntries + len(x.parts[x.cursor].entries)
 		x.rebuildPart(x.cursor)

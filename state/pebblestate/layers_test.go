@@ -47,6 +47,10 @@ func compareHistory(t *testing.T, rng *rand.Rand) {
 				t.Fatal(err)
 			}
 			s = start(t, o)
+		case n == 1:
+			if err := s.Scrub(t.Context(), 0); err != nil {
+				t.Fatal(err)
+			}
 		case n < 3:
 			written(t, s)
 		case n < 25:

@@ -243,7 +243,7 @@ func (s *Store) readMeta() error {
 	}
 	s.writer.unmarked = version == 0
 	if s.applied == 0 {
-		s.found.Store(&bloomFilter{})
+		s.found.Store(&storedKeys{})
 	}
 	s.written.Store(s.applied)
 	s.durable.Store(s.applied)

@@ -135,8 +135,13 @@ func TestBloomFilter(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	k := bloomFilter{limit: 1 << 20}
 	const n = 200_000
-	for range n {
-		k.add(rng.Uint64())
+	hashes := make([]uint64, n)
+	for i := range hashes {
+		hashes[i] = rng.Uint64()
+	}
+	slices.Sort(hashes) // as the index adds them
+	for _, h := range hashes {
+		k.add(h)
 	}
 	rng = rand.New(rand.NewPCG(1, 2))
 	for i := range n {
@@ -150,7 +155,7 @@ func TestBloomFilter(t *testing.T) {
 			wrong++
 		}
 	}
-	if wrong > n/50 {
+	if wrong > n/200 {
 		t.Errorf("%d of %d hashes that were never added may be known", wrong, n)
 	}
 	full := bloomFilter{limit: 1}

@@ -132,7 +132,10 @@ func (s *Store) checkRows(ctx context.Context, fs vfs.FS, dir string, index uint
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	found := &bloomFilter{limit: s.o.filterBytes()}
+	var found *storedKeys
+	if s.found.Load() == nil {
+		found = &storedKeys{bloomFilter: bloomFilter{limit: s.o.filterBytes()}, largeRows: s.o.limits.noteRows / 2, large: map[string]bool{}}
+	}
 	rows, err := verify(ctx, db, found)
 	if err != nil {
 		return err

@@ -67,9 +67,9 @@ type Store struct {
 
 	log         rowLog
 	index       rowIndex
-	directories map[uint64]address          // by stageKey: the last one, which links to those before
-	found       atomic.Pointer[bloomFilter] // cells that were in Pebble before; nil while not known
-	evicted     uint64                      // every evicted row had been written by this index
+	directories map[uint64]address         // by stageKey: the last one, which links to those before
+	found       atomic.Pointer[storedKeys] // what was in Pebble before; nil while not known
+	evicted     uint64                     // every evicted row had been written by this index
 	disk        diskReader
 	key         []byte // a buffer
 	scratch     record // a buffer

@@ -56,9 +56,10 @@ func (tb *table) findSlot(hash uint64, row string) *slot {
 		return sl
 	}
 	s := tb.cell.s
-	a := s.index.find(hash, tb.key(row))
+	key := tb.key(row)
+	a := s.index.find(hash, key)
 	if a == 0 {
-		if tb.allInMemory() || tb.counted && !s.index.mayBeEvicted(hash) {
+		if tb.allInMemory() || (tb.counted || s.found.Load().lacksRow(key, row)) && !s.index.mayBeEvicted(hash) {
 			return nil
 		}
 		if tb.reload(s.o.limits.smallRows) {

@@ -31,15 +31,15 @@ func (e *DigestError) Error() string {
 // doesn't need [Store.Run].
 func (s *Store) Verify(ctx context.Context) error {
 	snapshot := s.db.NewSnapshot()
-	_, err := verify(ctx, snapshot, &bloomFilter{})
+	_, err := verify(ctx, snapshot, nil)
 	if err := firstError(err, snapshot.Close()); err != nil {
 		return fmt.Errorf("verify state %s: %w", s.o.Dir, flatError{damage(err)})
 	}
 	return nil
 }
 
-// verify returns the digests that rows make, and adds their cells to found.
-func verify(ctx context.Context, r reader, found *bloomFilter) (map[state.Shard]state.Digest, error) {
+// verify returns the digests that rows make, and adds their keys to found unless it is nil.
+func verify(ctx context.Context, r reader, found *storedKeys) (map[state.Shard]state.Digest, error) {
 	index, err := number(r, appliedKey)
 	if err != nil {
 		return nil, err
@@ -50,6 +50,7 @@ func verify(ctx context.Context, r reader, found *bloomFilter) (map[state.Shard]
 	}
 	rows := make(map[state.Shard]state.Digest, len(kept))
 	var buf, cell []byte
+	var id state.CellID
 	err = iterate(r, []byte{rowSpace}, []byte{rowSpace + 1}, func(it *pebble.Iterator) (bool, error) {
 		stored, err := it.ValueAndErr()
 		if err != nil {
@@ -57,16 +58,17 @@ func verify(ctx context.Context, r reader, found *bloomFilter) (map[state.Shard]
 		}
 		key := it.Key()[1:]
 		n := codec.CellLen(key)
-		if n < 0 {
+		if n < 0 || len(key) < n+4 {
 			return false, fmt.Errorf("%w: stored key %x", codec.ErrCorrupt, it.Key())
 		}
 		if !bytes.Equal(key[:n], cell) {
 			cell = append(cell[:0], key[:n]...)
-			id, err := codec.DecodeCell(cell)
-			if err != nil {
+			if id, err = codec.DecodeCell(cell); err != nil {
 				return false, err
 			}
-			found.add(hashCell(id))
+		}
+		if found != nil {
+			found.addRow(id, it.Key(), 1+n)
 		}
 		buf = append(append(buf[:0], key...), stored...)
 		shard := state.Shard(binary.BigEndian.Uint16(key))
