@@ -1,6 +1,7 @@
 package pebblestate
 
 import (
+	"errors"
 	"fmt"
 
 	"anabranch.dev/state"
@@ -38,7 +39,7 @@ func (s *Store) Commit(index uint64) {
 		state.Faultf("commit of index %d after %d", index, s.applied)
 	}
 	if err := s.queue.commit(index, func() { s.endEntry(index) }); err != nil {
-		if err != errClosed {
+		if !errors.Is(err, errClosed) {
 			s.fail(err)
 		}
 		state.Faultf("write entry %d: %w", index, err)

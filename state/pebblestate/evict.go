@@ -145,5 +145,8 @@ func (s *Store) evictSegments() {
 			state.Faultf("unmap memory of rows: %w", err)
 		}
 	}
+	if s.hotBytes() > s.o.HotBytes && log.bytes > s.o.FlushBytes {
+		s.queue.requestRun(log.segments[0].index) // rows that were only loaded pile up behind it
+	}
 	s.index.shrink()
 }

@@ -118,8 +118,8 @@ func (c *cell) load() {
 	c.unread = false
 }
 
-// loadRows copies the table's rows that memory has no word of into the log, from an iterator
-// at the first. Of many rows it only notes the keys, and of very many not all.
+// loadRows copies the table's rows into the log, from an iterator at the first.
+// Of many rows it only notes the keys, and of very many not all.
 func (tb *table) loadRows(it *pebble.Iterator) (rows int, all bool) {
 	s := tb.cell.s
 	limits, size := &s.o.limits, 0
@@ -136,14 +136,33 @@ func (tb *table) loadRows(it *pebble.Iterator) (rows int, all bool) {
 			return 0, false
 		case tb.large:
 			s.index.noteEvicted(hash)
-		case tb.slots.get(hash, row) == nil && s.index.find(hash, it.Key()) == 0:
-			size += s.log.record(tb.loadRecord(hash, it)).size()
+		default:
+			size += len(valueOf(it))
+			tb.loadRow(hash, row, it)
 		}
 	}
 	for a := tb.newest; !tb.large && s.log.holds(a); a = s.log.record(a).older() {
 		tb.oldest = a
 	}
 	return rows, true
+}
+
+// loadRow sees to it that a row in Pebble has a record that stays for a while, or else the
+// table would soon be loaded again.
+func (tb *table) loadRow(hash uint64, row string, it *pebble.Iterator) {
+	s := tb.cell.s
+	sl, a := tb.slots.get(hash, row), s.index.find(hash, it.Key())
+	switch {
+	case sl != nil && sl.deferred != 0, a != 0 && s.log.record(a).is(flagDeleted):
+		return
+	case a == 0:
+		a = tb.loadRecord(hash, it)
+	default:
+		a = tb.renewRecord(hash, a)
+	}
+	if sl != nil {
+		sl.address = a
+	}
 }
 
 func (tb *table) loadRecord(hash uint64, it *pebble.Iterator) address {

@@ -114,3 +114,65 @@ func TestScanFindsRowsBelowTheFirst(t *testing.T) {
 	c.Set(table, "0", &item{}, 0)
 	wantFirst("0")
 }
+
+// One row that is not written must not keep in memory all that is loaded after it.
+func TestLoadsDoNotPileUp(t *testing.T) {
+	const hot, keys = 64 << 10, 2000
+	s := startInMemory(t, Options{HotBytes: hot, FlushBytes: hot / 4, FlushEvery: time.Hour})
+	for i := range keys {
+		s.Cell(state.CellID{Key: fmt.Sprint(i)}).Set(testTables[0], "", &item{}, 0)
+	}
+	s.Commit(1)
+	written(t, s)
+	s.Cell(state.CellID{}).Set(testTables[0], "", &item{}, 0)
+	s.Commit(2)
+	for i := range keys {
+		s.Look(state.CellID{Key: fmt.Sprint(i)}, func(state.Cell) {})
+		if i%100 == 0 {
+			s.settle()
+		}
+	}
+	if got := s.hotBytes(); got > 2*hot {
+		t.Errorf("rows take %d bytes; want about %d", got, hot)
+	}
+}
+
+// A row that is overwritten unread is not decoded. Its record may be evicted before a rollback.
+func TestRollbackToEvictedRow(t *testing.T) {
+	s := startInMemory(t, Options{HotBytes: 1})
+	id, table := state.CellID{Key: "k"}, testTables[0]
+	s.Cell(id).Set(table, "r", &item{Number: 1}, 0)
+	s.Commit(1)
+	written(t, s)
+	s.Cell(id).Set(table, "r", &item{Number: 2}, 0)
+	s.Look(state.CellID{}, func(state.Cell) {})
+	s.Rollback(0)
+	if got, _ := s.Cell(id).Get(table, "r").(*item); got == nil || got.Number != 1 {
+		t.Errorf("Get = %v; want number 1", got)
+	}
+}
+
+// A queue that is far longer than memory gives its rows back in order.
+func TestQueueBeyondMemory(t *testing.T) {
+	const hot, rows = 256 << 10, 10_000
+	s, table := startInMemory(t, Options{HotBytes: hot, FlushBytes: hot / 4}), testTables[0]
+	for i := range rows {
+		c := s.Cell(state.CellID{})
+		c.Set(table, fmt.Sprintf("%040d", i), &item{}, 0)
+		if i%50 < 49 {
+			continue
+		}
+		first := ""
+		c.Scan(table, "", "", func(row string, _ state.Visitable) bool { first = row; return false })
+		if want := fmt.Sprintf("%040d", i/50); first != want {
+			t.Fatalf("first row = %s; want %s", first, want)
+		}
+		c.Delete(table, first)
+		c.Set(testTables[1], "", &item{}, 0) // keeps the cell open
+		s.Commit(uint64(i))
+		s.settle()
+		if got := s.hotBytes(); got > hot {
+			t.Fatalf("%d rows take %d bytes; want at most %d", i, got, hot)
+		}
+	}
+}

@@ -28,7 +28,6 @@ type Options struct {
 	CacheBytes int64         // Pebble's cache of blocks; default 32 MiB
 	FlushBytes int64         // encoded rows collected before they are written at once; default 1/4 of HotBytes, 1 to 64 MiB
 	FlushEvery time.Duration // longest time before they are: what is deleted meanwhile is never written; default 5 s
-	Gather     time.Duration // has no effect
 
 	// Knows is the highest feature level of rows that [Inspect] decodes; 0: any.
 	Knows uint8

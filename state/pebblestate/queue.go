@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"anabranch.dev/state"
 )
@@ -11,9 +12,10 @@ import (
 // queue is what is committed and not written. Any goroutine may cut it between two entries,
 // and hand the cut to the writer with a marker; the writer is not woken for entries.
 type queue struct {
-	wake chan struct{} // has a token when there may be markers
-	mu   sync.Mutex    // guards what follows
-	room *sync.Cond    // unwritten has become less, or err was set
+	wake      chan struct{} // has a token when there may be markers
+	requested atomic.Uint64 // an entry that is to be written without delay
+	mu        sync.Mutex    // guards what follows
+	room      *sync.Cond    // unwritten has become less, or err was set
 
 	cut               // the next one
 	spanStart address // of its last span
@@ -123,11 +125,19 @@ func signal(c chan struct{}) {
 	}
 }
 
-// take returns the markers that wait; with all, also one for the entries behind them.
+// requestRun has the writer cut a run, unless one has the entry already. It takes no lock.
+func (q *queue) requestRun(index uint64) {
+	if q.requested.Swap(index) != index {
+		signal(q.wake)
+	}
+}
+
+// take returns the markers that wait; with all or on request, also one for the entries
+// behind them.
 func (q *queue) take(all bool) (markers []*marker) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if all && !q.torn && q.index > q.runIndex {
+	if (all || q.requested.Load() > q.runIndex) && !q.torn && q.index > q.runIndex {
 		q.markLocked(&marker{})
 	}
 	markers, q.markers = q.markers, nil

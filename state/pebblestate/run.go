@@ -60,8 +60,9 @@ func (w *writer) put(r *run, to sink) error {
 	if err := to.set(appliedKey, binary.AppendUvarint(value[:0], r.index)); err != nil {
 		return err
 	}
+	w.digests = append(w.digests, make(digests, len(r.digests)-len(w.digests))...)
 	for shard, digest := range r.digests {
-		if shard < len(w.digests) && digest == w.digests[shard] || shard >= len(w.digests) && digest == (state.Digest{}) {
+		if digest == w.digests[shard] {
 			continue
 		}
 		if err := to.set(digestKey(state.Shard(shard)), appendDigest(value[:0], digest)); err != nil {

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// settle returns when everything committed has been collected.
+// settle returns when the writer has served all markers.
 func (r *running) settle() {
 	done := make(chan struct{})
 	r.Digests(func(uint64, []state.ShardDigest) { close(done) })

@@ -27,7 +27,7 @@ func (s segment) unmap() error {
 	return syscall.Munmap(s.mapping)
 }
 
-// populate faults the segment in by a system call, during which the runtime needs not wait
+// populate faults the segment in by a system call, during which the runtime need not wait
 // for this goroutine. Kernels before 5.14 refuse, and leave it to the first write.
 func (s segment) populate() {
 	const madvPopulateWrite = 23

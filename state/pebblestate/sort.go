@@ -40,9 +40,10 @@ type spanOffset uint64
 // run is a cut that is being written.
 type run struct {
 	*cut
-	shards   [][]spanOffset // the dirty records of each
-	size     int            // of their keys and values
-	unsorted []sortKey      // a buffer
+	shards     [][]spanOffset // the dirty records of each
+	size       int            // of their keys and values
+	unsorted   []sortKey      // a buffer
+	prefetched byte           // never read: keeps the compiler from dropping loads
 }
 
 func (c *cut) record(at spanOffset) record { return c.spans[at>>32][uint32(at):] }
@@ -159,7 +160,11 @@ func (r *run) putRows(to sink) (rows int, err error) {
 			keys = append(keys, sortKey{at: at})
 		}
 		r.sortRecords(keys, 3) // behind rowSpace and the shard
-		for i := 0; i < len(keys); {
+		for i, loaded := 0, 0; i < len(keys); {
+			if i >= loaded {
+				loaded = min(i+prefetchRows, len(keys))
+				r.prefetchRecords(keys[i:loaded])
+			}
 			first := r.record(keys[i].at)
 			last := first
 			for i++; i < len(keys) && bytes.Equal(r.record(keys[i].at).key(), first.key()); i++ {
@@ -181,4 +186,17 @@ func (r *run) putRows(to sink) (rows int, err error) {
 		}
 	}
 	return rows, nil
+}
+
+// prefetchRecords loads records in a loop that is short enough for the cache misses to overlap.
+func (r *run) prefetchRecords(keys []sortKey) {
+	const cacheLine = 64
+	var sum byte
+	for _, k := range keys {
+		b := r.record(k.at)
+		for at := min(b.size(), 16*cacheLine) - 1; at > 0; at -= cacheLine {
+			sum += b[at]
+		}
+	}
+	r.prefetched = sum
 }

@@ -103,9 +103,10 @@ func (sl *slot) release() {
 	tb := sl.tb
 	c := tb.cell
 	if sl.value != nil {
-		if tb.allInSlots() || sl.address < tb.oldest {
-			tb.oldest = sl.address
+		if tb.allInSlots() {
+			tb.oldest, tb.large = maxAddress, false
 		}
+		tb.oldest = min(tb.oldest, sl.address)
 		tb.live--
 	}
 	tb.slots.remove(sl)
@@ -148,6 +149,7 @@ func (sl *slot) read() state.Visitable {
 		}
 		sl.address = a
 	}
+	sl.address = tb.renewRecord(sl.hash, sl.address)
 	stored := s.log.record(sl.address).value()
 	sl.version = tb.decode(sl.row, stored)
 	sl.resize(len(stored))
@@ -245,6 +247,17 @@ func (tb *table) appendRecord(hash uint64, r record, index uint64) address {
 		tb.unlinkRecord(old)
 	}
 	return a
+}
+
+// renewRecord moves a record that is in use to the end of the log, if it would be evicted soon.
+func (tb *table) renewRecord(hash uint64, a address) address {
+	s := tb.cell.s
+	if a >= s.log.segmentStart(len(s.log.segments)/4) || s.hotBytes() < s.o.HotBytes-s.o.HotBytes/4 {
+		return a
+	}
+	r := s.log.record(a)
+	s.scratch = endRecord(append(beginRecord(s.scratch), r[headerBytes:r.size()]...), r.keyEnd(), 0)
+	return tb.appendRecord(hash, s.scratch, s.log.segmentOf(a).index)
 }
 
 func (tb *table) unlinkRecord(a address) {
