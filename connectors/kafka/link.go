@@ -21,6 +21,10 @@ const (
 // silentAfter is how long a partition counts as active after its position has moved.
 const silentAfter = 250 * time.Millisecond
 
+// gatherFor is the pause before active partitions that are read to their end are asked
+// again. Else each record of a steady flow costs a request, an entry and a sync of its own.
+const gatherFor = time.Millisecond
+
 // sendRequests uses every link that has no request in flight. A partition whose own link
 // is busy without it goes on the other: changing class must not cost it a long poll.
 func (f *Fetcher) sendRequests() {
@@ -61,7 +65,11 @@ func (f *Fetcher) sendRequest(l link, ps []*partition) {
 		a.asked[i], p.askedIn[l.class] = asked{p, p.generation}, p.generation
 	}
 	req := f.request(ps, f.cfg.FetchWait)
+	gather := l.class == active && !slices.ContainsFunc(ps, func(p *partition) bool { return p.position < p.stable })
 	f.pending.Go(func() {
+		if gather {
+			time.Sleep(gatherFor)
+		}
 		a.resp, a.err = f.do(f.ctx, l, req)
 		select {
 		case f.answers <- a:

@@ -258,7 +258,7 @@ func (d *Delivery) sent(offset int64, err error, now state.Time) {
 // maxSendPause bounds the pause behind a transaction that was not full. The broker writes a marker
 // to each of its partitions after it has answered, which takes about as long as the transaction
 // did. Without the pause a trickle of records keeps it as busy as a flood.
-const maxSendPause = 4 * state.Millisecond
+const maxSendPause = 2 * state.Millisecond
 
 // acknowledge queues acks in order of shard. They carry the offset from which the
 // next leader finds the progress that they are about.
