@@ -110,7 +110,7 @@ func inStore(channel string) bool {
 // see tells where visits are followed that a person is in a store.
 func (o *Interactions) see(c operators.Context, told *event.PersonTold) {
 	if told != nil && told.Fact.Location != "" && inStore(told.Fact.Channel) {
-		o.Seen.Emit(c, EvidenceKey(told.Identifiers), withoutItems(told))
+		o.Seen.Emit(c, EvidenceKey(told.Identifiers), told)
 	}
 }
 
@@ -221,8 +221,10 @@ func (o *Interactions) ordered(c operators.Context, e *event.OrderTold) error {
 		told = failed
 	}
 	o.see(c, told)
-	if told != nil {
-		o.claimOrder(c, e, told)
+	key := event.OrderKey(e.Order)
+	if told != nil && (o.orders.Count(c) < maxCases || o.orders.Stored(c, key) != nil) {
+		o.orders.Set(c, key, CaseOf{Time: e.Time})
+		o.CaseOpen.Emit(c, key, told)
 	}
 	return nil
 }
@@ -234,7 +236,7 @@ const (
 	itemBytes     = 48
 )
 
-// bought tells of what was bought, and returns its last part. If nobody is named
+// bought tells of what was bought, and returns that for who needs no items. If nobody is named
 // but a payment, that is a fact of it, too: some day it may become known whose it is.
 func (o *Interactions) bought(c operators.Context, kind string, customer []event.Identifier, token string, lines []event.Line, f event.Fact) *event.PersonTold {
 	who := identity.Buyer(customer, token)
@@ -243,6 +245,9 @@ func (o *Interactions) bought(c operators.Context, kind string, customer []event
 	}
 	return o.lines(c, kind, who, lines, f)
 }
+
+// fewItems cost less to send along than a copy of their fact without them.
+const fewItems = 4
 
 // lines tells a fact about lines, in parts if they are many.
 func (o *Interactions) lines(c operators.Context, kind string, who []event.Identifier, lines []event.Line, f event.Fact) (told *event.PersonTold) {
@@ -257,13 +262,10 @@ func (o *Interactions) lines(c operators.Context, kind string, who []event.Ident
 			return nil
 		}
 	}
-	return told
-}
-
-// withoutItems is a fact for who needs only to know whose it is, and where.
-func withoutItems(told *event.PersonTold) *event.PersonTold {
-	told = new(*told)
-	told.Fact.Items = nil
+	if told != nil && (c.Level() < 2 || len(told.Fact.Items) > fewItems) {
+		told = &event.PersonTold{Identifiers: told.Identifiers, Fact: told.Fact}
+		told.Fact.Items = nil
+	}
 	return told
 }
 

@@ -35,19 +35,16 @@ type Interactions struct {
 	Seen     operators.Out[event.PersonTold]       // to where visits are followed: he is in a store
 	Named    operators.Out[event.PersonTold]       // to the location: a guide names him
 	CaseOpen operators.Out[event.PersonTold]       // to the case
-	Owner    operators.Out[OrderOwner]             // to the order
 	AskStock operators.Out[event.StockAsked]       // to the SKU, which has the answer
 	Forget   operators.Out[event.IdentifierErased] // to his cases
 
 	Products operators.Broadcast[event.Product]
 
 	sessions operators.Table[Sessions]
-	cases    operators.Table[CaseOf]     // row: the case
-	orders   operators.Table[CaseOf]     // row: the order's [event.OrderKey]
-	owned    operators.Table[OwnedOrder] // the same from level 2 on; see owner.go
+	cases    operators.Table[CaseOf] // row: the case
+	orders   operators.Table[CaseOf] // row: the order's [event.OrderKey]
 	erasures operators.Table[InteractionErasure]
 	idle     operators.Timer
-	expiry   operators.Timer
 }
 
 // Sessions are the runs of clicks that are not over, of one channel class.
@@ -85,12 +82,10 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Seen = operators.Emits[event.PersonTold](d, "visit.evidence")
 	o.Named = operators.Emits[event.PersonTold](d, "person.named")
 	o.CaseOpen = operators.Emits[event.PersonTold](d, "case.opened")
-	o.Owner = operators.Emits[OrderOwner](d, "order.owner")
 	o.AskStock = operators.Emits[event.StockAsked](d, "stock.asked")
 	o.Forget = operators.Emits[event.IdentifierErased](d, "case.forgotten")
 	o.cases = operators.Keeps[CaseOf](d, "cases", operators.MaxRows(maxCases), operators.Lifetime(caseKnown))
 	o.orders = operators.Keeps[CaseOf](d, "orders", operators.MaxRows(maxCases), operators.Lifetime(orderKnown))
-	o.owned = operators.Keeps[OwnedOrder](d, "owned", operators.MaxRows(maxCases))
 	o.erasures = operators.Keeps[InteractionErasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(31*state.Day))
 	o.Products = operators.Reads[event.Product](d, "products")
 	for _, name := range Clicks {
@@ -111,7 +106,6 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Ordered = operators.On(d, "order.told", o.ordered)
 	o.Erased = operators.On(d, "identifier.erased", o.erase)
 	o.idle = operators.OnTimer(d, "idle", operators.LogClock, o.over)
-	o.expiry = operators.OnTimer(d, "expiry", operators.LogClock, o.expireOrders)
 	operators.ReadsWatermark(d)
 }
 
@@ -169,11 +163,25 @@ func (o *Interactions) erase(c operators.Context, e *event.IdentifierErased) err
 	if o.isErased(c, e.Time) {
 		return nil
 	}
-	clearTable(c, o.sessions)
-	for _, key := range slices.Concat(clearTable(c, o.cases), clearTable(c, o.orders), clearTable(c, o.owned)) {
-		o.Forget.Emit(c, key, e)
+	var sessions, cases []string
+	o.sessions.Scan(c, "", func(row string, _ *Sessions) bool {
+		sessions = append(sessions, row)
+		return true
+	})
+	for _, table := range [...]operators.Table[CaseOf]{o.cases, o.orders} {
+		table.Scan(c, "", func(row string, _ *CaseOf) bool {
+			cases = append(cases, row)
+			return true
+		})
 	}
-	o.expiry.Clear(c, "")
+	for _, row := range sessions {
+		o.sessions.Delete(c, row)
+	}
+	for _, row := range cases {
+		o.cases.Delete(c, row)
+		o.orders.Delete(c, row)
+		o.Forget.Emit(c, row, e)
+	}
 	o.idle.Clear(c, "")
 	o.erasures.Set(c, rowErased, InteractionErasure{Time: e.Time})
 	return nil
@@ -190,7 +198,6 @@ func (o *Interactions) isErased(c operators.Context, at state.Time) bool {
 // or the [event.OrderKey].
 type Cases struct {
 	Opened   operators.In[event.PersonTold]
-	Owner    operators.In[OrderOwner]
 	Resolved operators.In[event.ServiceResolved]
 	Happened operators.In[event.PersonTold]       // to an order, of nobody yet
 	Forget   operators.In[event.IdentifierErased] // whose it is
@@ -199,7 +206,6 @@ type Cases struct {
 
 	cases  operators.Table[Case]
 	orders operators.Table[Case]
-	owners operators.Table[OrderOwner] // one row
 }
 
 // Case is whose a case or an order is, and what was known of it before that.
@@ -218,21 +224,17 @@ const (
 // Declare implements [operators.Operator].
 func (o *Cases) Declare(d *operators.Declaration) {
 	o.cases = operators.Keeps[Case](d, "cases", operators.MaxRows(1), operators.Lifetime(caseKnown))
-	o.owners = operators.Keeps[OrderOwner](d, "owners", operators.MaxRows(1))
 	o.orders = operators.Keeps[Case](d, "orders", operators.MaxRows(1), operators.Lifetime(orderKnown))
 	o.Told = operators.Emits[event.PersonTold](d, "person.told")
-	o.Owner = operators.On(d, "order.owner", o.setOwner)
 	o.Opened = operators.On(d, "case.opened", o.opened)
 	o.Resolved = operators.On(d, "service.resolved", o.resolved)
 	o.Happened = operators.On(d, "order.happened", func(c operators.Context, e *event.PersonTold) error {
-		owner, _ := o.owners.Get(c, "")
-		o.happened(c, o.orders, owner.Who, &e.Fact)
+		o.happened(c, o.orders, nil, &e.Fact)
 		return nil
 	})
 	o.Forget = operators.On(d, "case.forgotten", func(c operators.Context, _ *event.IdentifierErased) error {
 		o.cases.Delete(c, rowCase)
 		o.orders.Delete(c, rowCase)
-		o.owners.Delete(c, "")
 		return nil
 	})
 }

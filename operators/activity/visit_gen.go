@@ -55,16 +55,6 @@ func (x *Stay) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
-func (x *OrderOwner) Visit(v state.Visitor) {
-	state.VisitStructs(v, "who", &x.Who)
-}
-
-// Visit lists the fields of x.
-func (x *OwnedOrder) Visit(v state.Visitor) {
-	v.Time("expires", &x.Expires)
-}
-
-// Visit lists the fields of x.
 func (x *Track) Visit(v state.Visitor) {
 	v.Bool("district", &x.District)
 	v.String("place", &x.Place)

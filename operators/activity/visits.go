@@ -261,8 +261,8 @@ func (o *Visits) erase(c operators.Context, e *event.IdentifierErased) error {
 	return nil
 }
 
-// clearTable deletes all rows and returns their keys.
-func clearTable[R any](c operators.Context, t operators.Table[R]) (rows []string) {
+func clearTable[R any](c operators.Context, t operators.Table[R]) {
+	var rows []string
 	t.Scan(c, "", func(row string, _ *R) bool {
 		rows = append(rows, row)
 		return true
@@ -270,7 +270,6 @@ func clearTable[R any](c operators.Context, t operators.Table[R]) (rows []string
 	for _, row := range rows {
 		t.Delete(c, row)
 	}
-	return rows
 }
 
 // isErased says whether the event at hand happened before the identifier was erased.

@@ -110,7 +110,6 @@ func interactions(b *topology.Builder, tr *activity.Interactions, cases *activit
 	topology.Source(b, "sales", tr.Ordered, func(e *event.OrderTold) string {
 		return activity.PersonKey(identity.Buyer(e.Customer, e.PaymentToken), e.Order)
 	})
-	topology.Connect(b, tr.Owner, cases.Owner)
 	topology.Connect(b, tr.CaseOpen, cases.Opened)
 }
 

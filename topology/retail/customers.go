@@ -109,7 +109,6 @@ func (g *graph) wireTrails() {
 	topology.Connect(g.b, t.AskStock, g.inventory.AskedFor, topology.Aside())
 	topology.Connect(g.b, t.Seen, g.visit.Evidence)
 	topology.Connect(g.b, t.Named, g.fitting.Named)
-	topology.Connect(g.b, t.Owner, g.cases.Owner)
 	topology.Connect(g.b, t.CaseOpen, g.cases.Opened)
 	topology.Broadcast(g.b, g.reference.Products, t.Products)
 }
