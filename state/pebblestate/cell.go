@@ -18,6 +18,7 @@ type cell struct {
 	queued  bool         // it is in Store.opened or in a queue of eviction
 
 	s         *Store
+	pinned    uint64      // tick of the last entry that holds it to its end
 	directory address     // that it was opened from, or 0
 	tables    []tableRef  // all that have rows, wherever these are
 	inline    [5]tableRef // for tables to begin in
@@ -123,9 +124,8 @@ func (c *cell) openTable(id state.TableID) *table {
 // tableKind is a table in all cells of a stage, and what was learned about its rows.
 type tableKind struct {
 	*state.Table
-	churn     int   // positive while most rows are replaced or deleted soon after they are set
-	deferrals uint8 // counts, to take samples
-	rowBytes  int   // of the larger rows lately, encoded
+	churn    int // positive while most rows are replaced or deleted soon after they are set
+	rowBytes int // of the larger rows lately, encoded
 }
 
 func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {

@@ -25,7 +25,7 @@ func (s *Store) Cell(id state.CellID) state.Cell { return s.pinCell(id) }
 // pinCell opens a cell until the entry ends.
 func (s *Store) pinCell(id state.CellID) *cell {
 	c := s.openCell(id)
-	if c.tick = s.tick; !c.queued && c.slots == 0 {
+	if c.tick, c.pinned = s.tick, s.tick; !c.queued && c.slots == 0 {
 		c.queued = true
 		s.opened = append(s.opened, c)
 	}
@@ -170,7 +170,7 @@ func (s *Store) borrowCell(id state.CellID, fn func(c *cell)) {
 	c.tick = s.tick
 	fn(c)
 	if len(s.changed) == changes {
-		c.tick = before
+		c.tick = max(before, c.pinned)
 	}
 	s.evict()
 }

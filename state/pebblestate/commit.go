@@ -3,6 +3,7 @@ package pebblestate
 import (
 	"errors"
 	"fmt"
+	"math/rand/v2"
 
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -154,13 +155,12 @@ func (s *Store) commitRow(sl *slot, index uint64) {
 	s.measureDeferred(sl)
 }
 
-// measureDeferred estimates what a row takes from samples of its kind.
+// measureDeferred estimates what a row takes from random samples of its kind.
 func (s *Store) measureDeferred(sl *slot) {
 	kind := sl.tb.kind
-	if kind.deferrals%sampleEvery == 0 {
+	if kind.rowBytes == 0 || rand.Uint32()%sampleEvery == 0 {
 		kind.rowBytes = max(s.o.Codec.Size(sl.level, sl.value), kind.rowBytes*3/4)
 	}
-	kind.deferrals++
 	sl.resize(kind.rowBytes)
 	s.deferredBytes += int64(sl.size)
 }

@@ -1,6 +1,10 @@
 package pebblestate
 
-import "anabranch.dev/state"
+import (
+	"slices"
+
+	"anabranch.dev/state"
+)
 
 // Slots and open cells cost the collector time, so they stay only while they are used, even
 // if there is room. As in S3-FIFO (Yang et al., SOSP 2023) a newcomer passes a short queue,
@@ -103,6 +107,8 @@ func (s *Store) evictResident(r resident, force bool) bool {
 	case sl == nil && c.slots > 0:
 		c.queued = false // until its last slot goes
 		return true
+	case sl == nil && s.decoded <= s.o.decodedBytes() && slices.ContainsFunc(c.tables, tableRef.hasCostlyOrder):
+		used = s.tick + 1
 	case sl == nil:
 		used = c.used
 	case sl.tb == nil:

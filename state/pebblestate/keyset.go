@@ -108,7 +108,9 @@ func (k *keySet) remove(key string) {
 	if len(page) < cap(page)/8 {
 		page = slices.Clone(page)
 	}
-	if k.setPage(c.page, page); len(page) == 0 {
+	if k.setPage(c.page, page); len(page) == 0 && c.page == 0 {
+		k.pages = k.pages[1:] // so that draining a queue moves nothing
+	} else if len(page) == 0 {
 		k.pages = slices.Delete(k.pages, c.page, c.page+1)
 	}
 }

@@ -72,6 +72,11 @@ func (tb *table) updateOrder(row string, exists bool) {
 	}
 }
 
+// hasCostlyOrder says that keeping the cell open is cheaper than sorting its keys again.
+func (tb *table) hasCostlyOrder() bool {
+	return tb.order != nil && len(tb.order.pages) > 32 && tb.allInMemory()
+}
+
 func (tb *table) dropOrder() {
 	if tb.order != nil {
 		tb.cell.s.decoded -= tb.order.memory()

@@ -194,7 +194,7 @@ func (r *run) prefetchRecords(keys []sortKey) {
 	var sum byte
 	for _, k := range keys {
 		b := r.record(k.at)
-		for at := min(b.size(), 16*cacheLine) - 1; at > 0; at -= cacheLine {
+		for at := min(b.size(), 16*cacheLine) - 1; at >= headerBytes; at -= cacheLine { // links may be changing
 			sum += b[at]
 		}
 	}
