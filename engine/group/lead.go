@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/state"
 )
 
 // lead serves one tenure after the other, as Raft makes this replica leader.
@@ -180,10 +182,11 @@ func (t *tenure) run(ctx context.Context) error {
 	}
 }
 
-// wakeIn sets the timer to when the machines want to be asked again.
+// wakeIn sets the timer to when the machines want to be asked again, or to the end
+// of delivery's pause, during which it would want to be asked at once.
 func (t *tenure) wakeIn(timer *time.Timer) {
 	now := t.g.now()
-	at := t.machines.WakeAt(now)
+	at := cmp.Or(t.nextOpAt, t.machines.WakeAt(now))
 	if at == 0 {
 		timer.Stop()
 		return
@@ -224,14 +227,24 @@ func (t *tenure) step(intake bool) error {
 		if t.checkFirst() {
 			g.cfg.Changed()
 		}
-		if !t.opBusy {
-			if op := t.machines.Delivery.Next(now); op.Kind != leader.OpNone {
-				t.opBusy = true
-				t.ops <- op
-			}
-		}
+		t.startOp(now)
 	}
 	return nil
+}
+
+// startOp hands the sink its next operation, but only one per batchInterval: a sink that
+// answers at once would be woken, and acknowledged in the log, for every entry.
+func (t *tenure) startOp(now state.Time) {
+	if now < t.nextOpAt {
+		return
+	}
+	if t.nextOpAt = 0; t.opBusy {
+		return
+	}
+	if op := t.machines.Delivery.Next(now); op.Kind != leader.OpNone {
+		t.opBusy, t.nextOpAt = true, now+state.Time(batchInterval.Microseconds())
+		t.ops <- op
+	}
 }
 
 // checkFirst notes that the first topics have been read to their end, and

@@ -29,6 +29,7 @@ type tenure struct {
 	ops      chan leader.Op
 	opDone   chan struct{} // the sink's goroutine has ended
 	opBusy   bool
+	nextOpAt state.Time // delivery pauses until then; 0 once that is over
 
 	wake chan struct{}
 
