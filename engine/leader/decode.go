@@ -35,19 +35,24 @@ const recordOverhead = 64
 // is the topic's name in the topology.
 func Decode(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch {
 	b := &Batch{Partition: f.Partition, From: f.From, Position: f.Position, Stable: f.Stable, Err: f.Err, Start: f.Start}
+	b.records = make([]decoded, 0, len(f.Records))
+	events := make([]operators.Event, 0, len(f.Records)) // most records have one
+	emit := func(e operators.Event) { events = append(events, e) }
 	for i := range f.Records {
 		r := &f.Records[i]
 		if r.Control {
 			continue
 		}
 		one := decoded{offset: r.Offset, bytes: recordOverhead + len(r.Key) + len(r.Value)}
-		mark := d.Decode(alias, r, func(e operators.Event) {
-			e.Offset, e.Index = r.Offset, int64(len(one.events))
+		first := len(events)
+		one.mark = d.Decode(alias, r, emit).Time
+		one.events = events[first:len(events):len(events)]
+		for j := range one.events {
+			e := &one.events[j]
+			e.Offset, e.Index = r.Offset, int64(j)
 			one.time = max(one.time, e.Time)
 			one.timed = one.timed || e.Reject == nil
-			one.events = append(one.events, e)
-		})
-		one.mark = mark.Time
+		}
 		if one.produced = r.Time; r.Time <= 0 {
 			one.produced = one.time
 		}

@@ -122,6 +122,7 @@ func (s *Source) fetched(b *Batch, now state.Time) {
 		s.assign = true // something between was dropped on its way to us
 		return
 	}
+	s.pieces = slices.Grow(s.pieces, len(b.records))
 	for i := range b.records {
 		r := &b.records[i]
 		if r.offset < s.read {
@@ -229,22 +230,23 @@ func (s *Source) ready() bool { return s.offered < len(s.pieces) }
 
 // waiting is the size of what is fetched and not offered.
 func (s *Source) waiting() (bytes int) {
-	for i := s.offered; i < len(s.pieces); i++ {
+	for i := range s.offered { // fewer than wait, under load
 		bytes += s.pieces[i].bytes
 	}
-	return bytes
+	return s.bytes - bytes
 }
 
 // take makes a range of pieces up to a budget; the first is taken whatever its
 // size if alone.
 func (s *Source) take(budget int, alone bool) (r *core.Range, bytes int) {
-	for s.ready() {
-		p := &s.pieces[s.offered]
-		if bytes+p.bytes > budget && !(alone && bytes == 0) {
-			break
+	pieces, n := s.pieces[s.offered:], 0
+	for ; n < len(pieces) && (bytes+pieces[n].bytes <= budget || alone && bytes == 0); n++ {
+		bytes += pieces[n].bytes
+	}
+	for i := range n {
+		if r = s.extend(r, &pieces[i]); i == 0 {
+			r.Events = slices.Grow(r.Events, n-1)
 		}
-		r = s.extend(r, p)
-		bytes += p.bytes
 	}
 	return r, bytes
 }
