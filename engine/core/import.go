@@ -2,6 +2,7 @@ package core
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -188,6 +189,10 @@ func (c *Core) takeRows(s state.Shard, im *Import) (code string) {
 	if piece.Hi != im.Hi || piece.Lo != im.Lo {
 		return CodeImportBad
 	}
+	// Groups are raised one after the other. Here such a row would lose its newer fields.
+	if uint64(c.level) < c.cfg.Knows && slices.ContainsFunc(im.Rows, c.isOfLaterLevel) {
+		return CodeNotYet
+	}
 	for i := range im.Rows {
 		r := &im.Rows[i]
 		c.store.Put(state.StoredRow{Cell: state.CellID{Shard: s, Stage: state.StageID(r.Stage), Key: r.Key},
@@ -198,6 +203,18 @@ func (c *Core) takeRows(s state.Shard, im *Import) (code string) {
 	m.Next, m.Rows, m.Hi, m.Lo = m.Next+1, m.Rows+piece.Rows, sum.Hi, sum.Lo
 	c.setMove(s, m)
 	return ""
+}
+
+// levelProbe learns the feature level of a value of any type, and reads none of its fields.
+type levelProbe uint8
+
+// Visit implements [state.Visitable].
+func (p *levelProbe) Visit(v state.Visitor) { *p = levelProbe(v.Level()) }
+
+func (c *Core) isOfLaterLevel(r ImportRow) bool {
+	var level levelProbe
+	_ = c.cfg.Codec.Decode(r.Value, &level) // says that the fields are left over; the store checks them
+	return uint8(level) > c.level
 }
 
 // eraseSpread is in what time all groups have heard of an erasure, each at its own: one

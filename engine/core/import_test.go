@@ -188,3 +188,21 @@ func (m *mover) reopen(g int) *core.Core {
 	m.cores[g], m.stores[g] = newCore(m.t, p, g, len(m.cores), s), s
 	return m.cores[g]
 }
+
+// An upgrade raises one group after the other, and may be interrupted between them.
+func TestImportWaitsForLevelOfRows(t *testing.T) {
+	m, s := newMover(t, 2, 1), state.ShardOf("k0", shards)
+	from := m.serving(s)
+	m.run(from, raiseTo(core.Level))
+	m.tellAll(20, 0)
+	m.run(from, core.Item{Control: &core.Control{Kind: core.ControlMove, Shard: uint64(s), Group: uint64(1 - from)}})
+	for _, level := range []uint64{core.Level - 1, core.Level} {
+		m.run(1-from, raiseTo(level))
+		for range 20 {
+			m.pump()
+		}
+		if got, want := m.cores[1-from].Serves(s), level == core.Level; got != want {
+			t.Errorf("a group at level %d serves the shard = %t; want %t", level, got, want)
+		}
+	}
+}
