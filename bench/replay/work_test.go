@@ -62,7 +62,7 @@ func (c meteredCell) Delete(t *state.Table, row string) {
 // Calls and rows of an order are the same on every machine, so that a change which adds
 // some is noticed. With -v they are listed by stage and table.
 func TestWorkPerOrder(t *testing.T) {
-	for customers, most := range map[int]work{0: {calls: 6, reads: 40, writes: 19}, 100: {calls: 11.1, reads: 67, writes: 25}} {
+	for customers, most := range map[int]work{0: {calls: 6, reads: 40, writes: 19}, 100: {calls: 11.1, reads: 67, writes: 27}} {
 		t.Run(fmt.Sprint("customers=", customers), func(t *testing.T) {
 			got := meterOrders(t, orderLoad{skus: 200, places: 8, lines: 1, customers: customers})
 			if got.calls > most.calls || got.reads > most.reads || got.writes > most.writes {

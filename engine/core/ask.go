@@ -30,7 +30,7 @@ func (k *call) Ask(out *operators.OutPort, key string, request state.Visitable) 
 // on a lane, in the local queue or among the effects so far.
 func (k *call) mayCallDirectly(o *outlet, shard state.Shard, key string) bool {
 	c := k.core
-	return c.level >= 2 && o.answer != nil && k != &c.callee && len(c.queue) == 0 && validKey(key, c.level) &&
+	return c.level >= 3 && o.answer != nil && k != &c.callee && len(c.queue) == 0 && validKey(key, c.level) &&
 		c.local(k.shard, shard) && c.local(shard, k.shard) && c.findMessage(o.targets[0].stage.ID, key) < 0
 }
 

@@ -16,11 +16,11 @@ func TestAsk(t *testing.T) {
 		event told
 		want  []string
 	}{
-		{"the answer is returned, not sent", 2, told{Do: "call", N: 5}, []string{"returned 5", "returned 6"}},
-		{"level 1 sends messages", 1, told{Do: "call", N: 5}, []string{"granted 5", "granted 6"}},
-		{"a failed callee is undone and refuses", 2, told{Do: "call", N: -5}, []string{"negative", "granted -1", "returned 1"}},
-		{"a failed caller undoes the callee", 2, told{Do: "call-and-fail", N: 5}, []string{operators.CodeOperatorPanic, "returned 1"}},
-		{"no message is overtaken", 2, told{Do: "call-behind", N: 5}, []string{"granted 100", "granted 105", "returned 106"}},
+		{"the answer is returned, not sent", 3, told{Do: "call", N: 5}, []string{"returned 5", "returned 6"}},
+		{"level 2 sends messages", 2, told{Do: "call", N: 5}, []string{"granted 5", "granted 6"}},
+		{"a failed callee is undone and refuses", 3, told{Do: "call", N: -5}, []string{"negative", "granted -1", "returned 1"}},
+		{"a failed caller undoes the callee", 3, told{Do: "call-and-fail", N: 5}, []string{operators.CodeOperatorPanic, "returned 1"}},
+		{"no message is overtaken", 3, told{Do: "call-behind", N: 5}, []string{"granted 100", "granted 105", "returned 106"}},
 	} {
 		r := newRig(t, 1)
 		r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: tt.level}})

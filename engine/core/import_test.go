@@ -194,7 +194,7 @@ func TestImportWaitsForLevelOfRows(t *testing.T) {
 	m, s := newMover(t, 2, 1), state.ShardOf("k0", shards)
 	from := m.serving(s)
 	m.run(from, raiseTo(core.Level))
-	m.tellAll(20, 0)
+	m.tellAll(200, 0)
 	m.run(from, core.Item{Control: &core.Control{Kind: core.ControlMove, Shard: uint64(s), Group: uint64(1 - from)}})
 	for _, level := range []uint64{core.Level - 1, core.Level} {
 		m.run(1-from, raiseTo(level))

@@ -25,7 +25,7 @@ const (
 	FirstLevel = 1
 
 	// Level is the highest feature level that this build knows.
-	Level = 2
+	Level = 3
 )
 
 // ErrLevelUnknown: the group is at a feature level that this build does not know.

@@ -13,7 +13,7 @@ import (
 
 const (
 	// pipelineLevel is the feature level from which all replicas accept append streams.
-	pipelineLevel = 2
+	pipelineLevel = 3
 	// earlyBytes fit into the buffer of an idle socket: sending them never blocks.
 	earlyBytes = 8 << 10
 	// batchInterval is how long work gathers that no decision waits for.

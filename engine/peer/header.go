@@ -30,7 +30,7 @@ type kind uint8
 const (
 	kindStream  kind = 1 // Raft's, of one group
 	kindCalls   kind = 2 // calls to this node
-	kindAppends kind = 3 // entries from a group's leader, from feature level 2
+	kindAppends kind = 3 // entries from a group's leader, from feature level 3
 )
 
 // headerMagic begins every connection; its last byte is the header's version.

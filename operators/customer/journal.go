@@ -5,10 +5,10 @@ import "anabranch.dev/operators/event"
 // SKUs and categories are most of a profile's bytes, and no value depends on them. So a home
 // keeps them in a row of their own, the base, and a fact only adds its entries to a short
 // journal in the partial. Replaying that gives what adding each fact at once would have. A
-// partial that was written at level 1, or handed over, has the lists itself until its next fact.
+// partial that was written before that, or handed over, has the lists itself until its next fact.
 
 const (
-	journalLevel = 2 // the feature level from which partials have a journal
+	journalLevel = 3 // the feature level from which partials have a journal
 	maxJournaled = 8 // SKUs, and categories: with the longest names they fit where the lists did
 )
 

@@ -45,7 +45,7 @@ func recordShopping(t *testing.T, raiseAt int) (shown []string) {
 	for i := range 260 {
 		switch i {
 		case raiseAt:
-			must(nil, rig.Raise(2))
+			must(nil, rig.Raise(3))
 		case 110:
 			tell("identity.linked", &event.IdentityLinked{Identifiers: ids, Authenticated: true})
 		case 200:

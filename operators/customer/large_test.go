@@ -30,8 +30,8 @@ func TestLargeHomeAgreesWithSmall(t *testing.T) {
 		want, got := newObserver(t, small), newObserver(t, large)
 		for i := range set {
 			if i == int(seed%4)*40 {
-				want.must(nil, want.rig.Raise(2))
-				got.must(nil, got.rig.Raise(2))
+				want.must(nil, want.rig.Raise(3))
+				got.must(nil, got.rig.Raise(3))
 			}
 			if g, w := got.tell(&set[i]), want.tell(&set[i]); g != w {
 				t.Fatalf("seed %d: %s %s led to\n%s\nwant\n%s", seed, set[i].id, operatortest.Print(set[i].e), g, w)
@@ -48,7 +48,7 @@ func TestLargeHomeAgreesWithSmall(t *testing.T) {
 // A message that fails after it has waited is one dead letter, and those behind it count.
 func TestFailureInInboxHoldsNothingUp(t *testing.T) {
 	o := newObserver(t, planWith(t, customer.WithLimits(2, 20)))
-	o.must(nil, o.rig.Raise(2))
+	o.must(nil, o.rig.Raise(3))
 	ids := []event.Identifier{phone, cookie, {Type: "device", Value: "1"}, {Type: "device", Value: "2"}}
 	o.must(o.rig.Tell("identity.linked", &event.IdentityLinked{Identifiers: ids, Rule: "login"}, operatortest.Envelope{}))
 	for _, id := range []string{"before", strings.Repeat("x", state.MaxCompositeKeyBytes), "after"} {
@@ -69,7 +69,7 @@ func TestLostHandoverIsGivenUp(t *testing.T) {
 	homes := customer.WithLimits(2, 200)
 	plan := planWith(t, homes)
 	o := newObserver(t, plan)
-	o.must(nil, o.rig.Raise(2))
+	o.must(nil, o.rig.Raise(3))
 	link := func(device string) {
 		o.tell(&happening{typ: "identity.linked", e: &event.IdentityLinked{Identifiers: []event.Identifier{phone, cookie, {Type: "device", Value: device}}}})
 	}

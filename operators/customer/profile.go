@@ -46,9 +46,9 @@ type Partial struct {
 	UndoneDay state.Time    `v:"undone_day"`
 	Undone    state.Decimal `v:"undone"`
 
-	// A home keeps SKUs and Categories apart from level 2 on; see journal.go.
-	Journal []Goods `v:"journal" since:"2"`
-	Items   int64   `v:"items" since:"2"` // rows of the timeline beside [Member.Items]
+	// A home keeps SKUs and Categories apart from level 3 on; see journal.go.
+	Journal []Goods `v:"journal" since:"3"`
+	Items   int64   `v:"items" since:"3"` // rows of the timeline beside [Member.Items]
 }
 
 // What is kept of one identifier, and of a customer.

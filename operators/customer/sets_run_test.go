@@ -83,7 +83,7 @@ func play(t *testing.T, rig *operatortest.Rig, set []happening, r *rand.Rand, to
 	}
 	for i := range set {
 		if i == len(set)/2 {
-			if err := rig.Raise(2); err != nil {
+			if err := rig.Raise(3); err != nil {
 				t.Fatal(err)
 			}
 		}

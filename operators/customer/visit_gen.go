@@ -253,10 +253,10 @@ func (x *Partial) Visit(v state.Visitor) {
 	state.VisitStruct(v, "sent", &x.Sent)
 	v.Time("undone_day", &x.UndoneDay)
 	v.Decimal("undone", &x.Undone)
-	if v.Level() >= 2 {
+	if v.Level() >= 3 {
 		state.VisitStructs(v, "journal", &x.Journal)
 	}
-	if v.Level() >= 2 {
+	if v.Level() >= 3 {
 		v.Int("items", &x.Items)
 	}
 }

@@ -17,10 +17,10 @@ import (
 // explanations must not show, while stock and capacity run out.
 func TestDirectCallsDecideAsMessagesDo(t *testing.T) {
 	for seed := range uint64(30) {
-		want, got := explainRandomOrders(t, 1, seed), explainRandomOrders(t, 2, seed)
+		want, got := explainRandomOrders(t, 1, seed), explainRandomOrders(t, 3, seed)
 		for i := range want {
 			if got[i] != want[i] {
-				t.Fatalf("seed %d, order %d at level 2 =\n%s\nwant as at level 1\n%s", seed, i, got[i], want[i])
+				t.Fatalf("seed %d, order %d at level 3 =\n%s\nwant as at level 1\n%s", seed, i, got[i], want[i])
 			}
 		}
 	}

@@ -12,11 +12,11 @@ type facts struct {
 	sparse bool // see [facts.appendTerms]
 }
 
-// sparseMark begins facts from feature level 2 on. Earlier ones begin with no negative number.
+// sparseMark begins facts from feature level 3 on. Earlier ones begin with no negative number.
 const sparseMark = -1
 
 func newFacts(buffer []byte, level uint8) facts {
-	f := facts{b: buffer[:0], sparse: level >= 2}
+	f := facts{b: buffer[:0], sparse: level >= 3}
 	if f.sparse {
 		f.number(sparseMark)
 	}

@@ -9,7 +9,7 @@ import (
 // released.
 const (
 	newest   = core.Level
-	released = core.Level - 1
+	released = core.FirstLevel
 )
 
 // upgrades has some clusters go over to the next feature level while all else happens.
