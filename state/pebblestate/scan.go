@@ -242,6 +242,7 @@ func (tb *table) expire(now state.Time, limit int) (next state.Time) {
 		expires state.Time
 	}
 	var due []dueRow
+	var beyond string // if set, limit rows are due before it
 	keep := func(expires state.Time) {
 		if expires != 0 && (next == 0 || expires < next) {
 			next = expires
@@ -251,10 +252,11 @@ func (tb *table) expire(now state.Time, limit int) (next state.Time) {
 		slices.SortFunc(due, func(a, b dueRow) int { return strings.Compare(a.row, b.row) })
 		for ; len(due) > max(limit, 0); due = due[:len(due)-1] {
 			keep(due[len(due)-1].expires)
+			beyond = due[len(due)-1].row
 		}
 	}
 	tb.eachExpiry(func(row []byte, expires state.Time) {
-		if expires == 0 || expires > now {
+		if expires == 0 || expires > now || beyond != "" && string(row) > beyond {
 			keep(expires)
 		} else if due = append(due, dueRow{string(row), expires}); len(due)/2 > limit {
 			trimDue()
