@@ -29,12 +29,11 @@ type pipeline struct {
 
 	sent, matched atomic.Uint64 // last index written to the follower; acknowledged by it
 
-	mu       sync.Mutex // guards what follows
-	conn     *appendConn
-	err      error                     // ends the pipeline
-	next     raft.AppendEntriesRequest // what follows the last request, but for its entries
-	early    bool                      // the response to sendEarly is still to be read
-	commitAt time.Time                 // when the follower was last told a new commit index
+	mu    sync.Mutex // guards what follows
+	conn  *appendConn
+	err   error                     // ends the pipeline
+	next  raft.AppendEntriesRequest // what follows the last request, but for its entries
+	early bool                      // the response to sendEarly is still to be read
 }
 
 // AppendEntriesPipeline implements raft.Transport. Without a pipeline, and after one has
@@ -104,25 +103,19 @@ func (p *pipeline) roundTrip(q *raft.AppendEntriesRequest, a *raft.AppendEntries
 			return err
 		}
 	}
-	if err := p.send(*q); err != nil {
+	if err := p.send(q); err != nil {
 		return err
 	}
 	return p.conn.readResponse(a)
 }
 
-// send writes a request. While entries keep coming the commit index moves in steps, so
-// that the follower wakes once to apply many.
-func (p *pipeline) send(q raft.AppendEntriesRequest) error {
-	if len(q.Entries) == 0 || time.Since(p.commitAt) >= batchInterval {
-		p.next.LeaderCommitIndex, p.commitAt = q.LeaderCommitIndex, time.Now()
-		if err := p.conn.SetDeadline(p.commitAt.Add(rpcTimeout)); err != nil {
-			return err
-		}
+func (p *pipeline) send(q *raft.AppendEntriesRequest) error {
+	if err := p.conn.SetDeadline(time.Now().Add(rpcTimeout)); err != nil {
+		return err
 	}
-	last, _ := lastEntry(&q)
-	q.LeaderCommitIndex = min(p.next.LeaderCommitIndex, last)
+	last, _ := lastEntry(q)
 	p.sent.Store(max(p.sent.Load(), last))
-	return p.conn.writeRequest(&q)
+	return p.conn.writeRequest(q)
 }
 
 // sendEarly sends new entries to idle followers before the leader writes them, so that
@@ -138,7 +131,7 @@ func (t *transport) sendEarly(logs []*raft.Log, commit uint64) {
 		}
 		if q := p.next; p.err == nil && q.Term == logs[0].Term && q.PrevLogEntry+1 == logs[0].Index {
 			q.Entries, q.LeaderCommitIndex = logs, commit
-			p.early, p.err = true, p.send(q)
+			p.early, p.err = true, p.send(&q)
 		}
 		p.mu.Unlock()
 	}
