@@ -30,7 +30,7 @@ func (c *trio) addMany(name string, n int) {
 func shortLog(_ int, cfg *Config) { cfg.TrailingEntries = 10 }
 
 func TestReplicatesAndTransfersOnStop(t *testing.T) {
-	c := newTrio(t, nil)
+	c := newTrio(t, func(_ int, cfg *Config) { cfg.Level = pipelineLevel - 1 })
 	c.addMany("a", 50)
 	c.expectSame("a", 50)
 	old := c.leader()

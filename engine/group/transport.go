@@ -143,6 +143,9 @@ func (t *transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, q *r
 		select {
 		case <-lagging:
 			time.Sleep(time.Duration(t.g.rankAmongVoters("")) * probeEvery) // or two that repeat it split the vote
+			if t.g.records.last.Load() > q.LastLogIndex {
+				return nil // a leader has been found since
+			}
 		case <-electionOver:
 			return nil
 		case <-t.g.streams.cut:
