@@ -46,7 +46,7 @@ func (f *Fetcher) sendRequests() {
 		case p.askedIn[own.class] == p.generation:
 		case !f.busy[own]:
 			byLink[own] = append(byLink[own], p)
-		case !f.busy[other]:
+		case !f.busy[other] && p.askedIn[own.class] == 0: // else a backlog would stay on both
 			byLink[other] = append(byLink[other], p)
 		}
 	}

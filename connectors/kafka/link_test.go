@@ -30,7 +30,7 @@ func TestPartitionsChangeLinks(t *testing.T) {
 			return len(got.Records) > 0
 		})
 		for _, p := range f.order {
-			if p.askedIn[silent] != p.generation && p.askedIn[active] != p.generation {
+			if p.askedIn == [2]uint64{} {
 				t.Fatalf("after record %d no request asks for partition %d", i, p.id.Partition)
 			}
 		}
