@@ -22,7 +22,7 @@ type Config struct {
 	Partitions int32         // of each topic; default 4
 	Workload   Workload      // default 1,000 items at 8 places
 	SharedWith string        // what else ran on the machine
-	HotMemory  int64         // bytes of decoded rows that a node keeps in memory; default 128 MiB, and room for State
+	HotMemory  int64         // bytes of rows that a node keeps in memory; default 128 MiB, and room for State
 	State      int64         // bytes of rows that earlier orders have left in each node's memory when [Decide] begins
 
 	// tamper lets a decision reach the checks so many times, for tests.

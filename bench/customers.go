@@ -58,7 +58,7 @@ func (c *CustomersConfig) Validate() error {
 type CustomerTimes struct {
 	Customers   int64   `json:"customers"`
 	Identifiers int64   `json:"identifiers"`
-	HotMiB      float64 `json:"hot_mib"` // decoded rows in memory at the end, about
+	HotMiB      float64 `json:"hot_mib"` // rows in memory at the end, about
 	DiskGiB     float64 `json:"disk_gib"`
 	Linked      Pace    `json:"linked"`   // each customer becomes known by all his identifiers
 	Regulars    Pace    `json:"regulars"` // clicks of the few who come again and again

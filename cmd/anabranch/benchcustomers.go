@@ -30,7 +30,7 @@ lacks an identifier or a click.`,
 	cmd.Flags().IntVar(&cfg.Customers, "customers", 300_000, "how many, with ten identifiers for three of them")
 	cmd.Flags().IntVar(&cfg.Regulars, "regulars", 0, "how many of them come again and again; without it every hundredth")
 	cmd.Flags().IntVar(&cfg.Clicks, "clicks", 200_000, "of regulars, and as many of anybody")
-	cmd.Flags().Int64Var(&memory, "hot-memory-mib", 512, "decoded rows that a node keeps in memory, in MiB")
+	cmd.Flags().Int64Var(&memory, "hot-memory-mib", 512, "rows that a node keeps in memory, in MiB")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		cfg.Config = f.Config
 		cfg.HotMemory = memory << 20

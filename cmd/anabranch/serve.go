@@ -92,8 +92,7 @@ func runServe(ctx context.Context, cfg *config.Config, errs io.Writer) (err erro
 	return s.run(ctx)
 }
 
-// memoryBesideRows is what a node needs beside its decoded rows, which the Go
-// runtime counts with what is garbage among them.
+// memoryBesideRows is what a node needs beside its rows and the garbage among them.
 const memoryBesideRows = 512 << 20
 
 // open takes everything that can be refused before anything runs.

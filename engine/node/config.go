@@ -77,7 +77,7 @@ type Config struct {
 	OnGap      string // stop (default) or skip
 
 	Lateness  time.Duration // how far behind the newest event a watermark stays. Default 10 s
-	HotMemory int64         // bytes of decoded rows kept in memory, shared by the groups. Default 1 GiB
+	HotMemory int64         // bytes of rows kept in memory, shared by the groups. Default 1 GiB
 
 	MaxOutboxBytes int64 // outbox above which a group pauses its inputs. Default 64 MiB
 	// SnapshotBytes of a group's log since its last snapshot make another one

@@ -45,7 +45,7 @@ func (w *watchedStore) scrape(value func(name, help string, kind metrics.Kind, v
 	value("anabranch_state_misses_total", "Keys not found in memory, new ones too.", metrics.Counter, float64(s.Misses))
 	value("anabranch_state_loads_total", "Keys loaded from disk.", metrics.Counter, float64(s.Loads))
 	value("anabranch_state_evictions_total", "Keys evicted from memory.", metrics.Counter, float64(s.Evictions))
-	value("anabranch_state_hot_bytes", "Decoded rows in memory, about.", metrics.Gauge, float64(s.HotBytes))
+	value("anabranch_state_hot_bytes", "Rows in memory, about.", metrics.Gauge, float64(s.HotBytes))
 	value("anabranch_state_queue_entries", "Entries waiting to be written behind.", metrics.Gauge, float64(s.QueueEntries))
 	value("anabranch_state_queue_bytes", "Rows waiting or being written behind.", metrics.Gauge, float64(s.QueueBytes))
 	value("anabranch_state_flushes_total", "Flushes to disk.", metrics.Counter, float64(s.Flushes))

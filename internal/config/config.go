@@ -85,7 +85,7 @@ type Peer struct {
 // Limits of this node.
 type Limits struct {
 	Record      int64 // bytes of an incoming record
-	HotMemory   int64 // bytes of decoded rows
+	HotMemory   int64 // bytes of rows
 	Log         int64 // bytes of log after which a group takes a snapshot
 	RequestRate int   // API requests per second
 
