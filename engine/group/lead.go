@@ -235,7 +235,7 @@ func (t *tenure) step(intake bool) error {
 // startOp hands the sink its next operation, but only one per batchInterval: a sink that
 // answers at once would be woken, and acknowledged in the log, for every entry.
 func (t *tenure) startOp(now state.Time) {
-	if now < t.nextOpAt {
+	if left := t.nextOpAt - now; left > 0 && left <= state.Time(batchInterval.Microseconds()) { // the clock may be set back
 		return
 	}
 	if t.nextOpAt = 0; t.opBusy {
