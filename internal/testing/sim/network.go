@@ -21,6 +21,9 @@ func (w *world) arrivals(what string, arrive func()) {
 		return
 	}
 	delay := w.between(50, 2*state.Millisecond)
+	if w.healed != 0 {
+		delay = state.Millisecond // a sound connection keeps the order
+	}
 	if !w.off(Networks) && w.chance(15) {
 		w.count(what + " delayed")
 		delay += w.between(0, 800*state.Millisecond)
