@@ -18,7 +18,7 @@ import (
 // that of all of them, in whatever order they came. Only what is beyond a bound is
 // forgotten, the oldest first.
 //
-// The package is a pure function of partials, an event time and a policy. It keeps whole
+// A profile is a pure function of partials, an event time and a policy. It keeps whole
 // numbers only, so that every replica and every machine gives the same bits. Consents,
 // where a customer is and how he can be reached are not known here; whoever keeps him
 // adds them.
