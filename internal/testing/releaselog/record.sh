@@ -34,15 +34,20 @@ simulate() { # name, flags…
 # One group is enough where the subject is an operator: what passes between groups is in the shop.
 record capacity operators/hold '^TestStories$'
 record inventory operators/inventory '^TestStories$'
-record receipt operators/order '^TestSaleStories$'
+record sales operators/order '^TestSaleStories$'
 record reference operators/reference '^TestStories$'
 record action operators/action '^TestStories$/^[^24]'
 record presence operators/rfid '^TestStories$/^[^24]'
 record visit operators/activity '^TestStories$/^[^24]'
 record action-persons operators/action '^TestStoriesOfPersons$/^[^24]'
-record allocation operators/order '^Test(Stories|Supply(Goes|Crosses|Waits).*|WaitEnds|RulesThat.*|RuleCosts.*|.*ManyPlaces|PlaceIs.*)$'
+record orders operators/order '^Test(Stories|Supply(Goes|Crosses|Waits).*|WaitEnds|RulesThat.*|RuleCosts.*|.*ManyPlaces|PlaceIs.*)$'
 record customer operators/customer '^Test(Stories|RefusalHasRoom|ManyRefusalsHold|.*DescribedAlike|CrowdedBlock|ErasedWithAllHeHas)$/^[^24]'
 record policy operators/policy '^Test(Versions|Shadows)'
+record numbers operators/order '^TestRepeatedNumbers$/^1'
+record epcis topology/retail '^TestEPCISInAnyOrder$'
+record gate operators/gate '^Test(Deliveries|TransferIs.*|Incidents|Sales|Returns|BacklogWaits.*|EPCISMovements)$'
+record shelf operators/shelf '^TestStories$/^1'
+record proposal operators/proposal '^TestStories$/^[^#]*$'
 record retail topology/retail '^TestStories$/^1'
 simulate shop --seeds 6 --groups 1,2
 simulate shop-replay --seeds 1 --groups 1 --clock replay

@@ -14,7 +14,8 @@ func TestReleasedLogs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"allocation", "policy", "receipt", "reference", "retail", "shop", "shop-replay"} {
+	for _, name := range []string{"allocation", "epcis", "gate", "policy", "proposal", "receipt", "reference",
+		"retail", "shelf", "shop", "shop-replay"} {
 		t.Run(name, func(t *testing.T) { Replay(t, name, plan) })
 	}
 }
@@ -27,7 +28,9 @@ func TestChangedRowsAreFound(t *testing.T) {
 	for _, table := range plan.Stage(retail.StageAllocation).Decl.Tables {
 		table.Lifetime += state.Day
 	}
-	if _, err := replayFile("testdata/505d02b/allocation.gz", plan); err == nil || !strings.Contains(err.Error(), "rows differ") {
-		t.Errorf("replay with orders that are kept a day longer = %v; want rows to differ", err)
+	for _, path := range []string{"testdata/505d02b/allocation.gz", "testdata/3ce3296/retail.gz"} {
+		if _, err := replayFile(path, plan); err == nil || !strings.Contains(err.Error(), "rows differ") {
+			t.Errorf("replay of %s with orders that are kept a day longer = %v; want rows to differ", path, err)
+		}
 	}
 }

@@ -1,0 +1,13 @@
+package order_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/testing/releaselog"
+)
+
+func TestReleasedLogs(t *testing.T) {
+	for _, name := range []string{"orders", "sales", "numbers"} {
+		releaselog.Replay(t, name, buildPlan(t))
+	}
+}
