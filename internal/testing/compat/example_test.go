@@ -7,24 +7,28 @@ import (
 	"testing"
 )
 
-// testdata/example is docs/example of release 505d02b, byte for byte. It stands for code
-// that users have written: never edit or regenerate it.
+// The examples in testdata are docs/example of each release, byte for byte. They stand for code
+// that users have written: never edit or regenerate them.
 func TestCompatExample(t *testing.T) {
-	dir := createExampleModule(t)
-	runGo(t, dir, "test", "-vet=off", ".")
+	for _, example := range []string{"example", "example-3ce3296"} {
+		t.Run(example, func(t *testing.T) {
+			dir := createExampleModule(t, "testdata/"+example)
+			runGo(t, dir, "test", "-vet=off", ".")
 
-	must(t, os.Remove(filepath.Join(dir, "visit_gen.go")))
-	runGo(t, dir, "generate", ".")
-	runGo(t, dir, "build", ".")
+			must(t, os.Remove(filepath.Join(dir, "visit_gen.go")))
+			runGo(t, dir, "generate", ".")
+			runGo(t, dir, "build", "./...")
+		})
+	}
 }
 
 // createExampleModule copies the example into a module that depends on this tree. Its
 // other requirements and their sums are the tree's, so they need no upkeep.
-func createExampleModule(t *testing.T) (dir string) {
+func createExampleModule(t *testing.T, example string) (dir string) {
 	const module = "example.org/example"
 	dir = t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS("testdata/example")))
-	for _, file := range []string{root + "/go.mod", root + "/go.sum", "testdata/example/depot_test.go"} {
+	must(t, os.CopyFS(dir, os.DirFS(example)))
+	for _, file := range []string{root + "/go.mod", root + "/go.sum", example + "/depot_test.go"} {
 		text, err := os.ReadFile(file)
 		must(t, err)
 		// The example's test must import the copy, not today's example.

@@ -18,6 +18,9 @@ func TestCompatStored(t *testing.T) {
 	var lines list
 	addLayout := func(name string, value state.Visitable) {
 		for level := uint8(core.FirstLevel); level <= core.Level; level++ {
+			if 2 <= level && level <= 4 { // never released
+				continue
+			}
 			v := &layoutVisitor{level: level, lines: &lines, stack: []layout{{path: fmt.Sprintf("level %d %s ", level, name)}}}
 			value.Visit(v)
 			v.EndStruct()
