@@ -37,6 +37,33 @@ var releasedNames = []string{
 	"bestseller", "bestseller/counts", "bestseller/broadcast:bestsellers",
 	"orders", "orders/days",
 	"stages", "stages/flows",
+
+	// Since 3ce3296.
+	"reference/broadcast:gates", "reference/broadcast:sites", "inventory/listing", "inventory/observations",
+	"inventory/unseen", "inventory/supplies", "allocation/versions", "allocation/removals", "receipt/contents", "tag/place",
+	"tag/sightings", "tag/mark", "tag/fact", "tag/deleted_fact", "trail/assisted_at", "customer/goods", "customer/large",
+	"customer/tasks", "customer/inbox", "customer/arrivals", "customer/summaries", "customer/totals", "customer/evicted",
+	"customer/latest_consents", "customer/stays", "customer/awaited", "customer/withdrawn", "action/reviews",
+	"reader", "reader/clock", "reader/antennas", "reader/sessions", "reader/parked", "reader/parking",
+	"bucket", "bucket/total", "bucket/present", "bucket/vanished", "bucket/homes", "bucket/counts", "bucket/rounds",
+	"bucket/sweep",
+	"tagfact",
+	"checkout", "checkout/marks", "checkout/stays",
+	"gate", "gate/sales", "gate/freight", "gate/passages", "gate/incidents", "gate/suspects", "gate/docked", "gate/loads",
+	"gate/lots", "gate/load_lots", "gate/unmatched", "gate/deliveries", "gate/lines", "gate/broadcast:heard",
+	"shelf", "shelf/items", "shelf/differences", "shelf/present", "shelf/joins", "shelf/unknown", "shelf/categories",
+	"shelf/tallies", "shelf/distributions",
+	"count", "count/items", "count/differences", "count/count", "count/tags", "count/tallies", "count/zones", "count/answers",
+	"count/expected",
+	"census", "census/first",
+	"proposal", "proposal/heads", "proposal/places", "proposal/demands",
+	"catchment", "catchment/nearest", "catchment/searches",
+	"campaign", "campaign/versions", "campaign/broadcast:campaigns",
+	"epcis_event", "epcis_event/status", "epcis_event/declarations", "epcis_event/batches",
+	"epcis_object", "epcis_object/moves", "epcis_object/links", "epcis_object/placement", "epcis_object/batches",
+	"epcis_booking", "epcis_booking/shares", "epcis_booking/total",
+	"epcis_archive", "epcis_archive/entries", "epcis_archive/pieces", "epcis_archive/announced",
+	"epcis_index", "epcis_index/rows", "epcis_index/job",
 }
 
 // inputsOfLevel4 are the event types that were taken up to feature level 4. Any other needs level 5.
