@@ -30,7 +30,7 @@ const (
 	FirstLevel = 1
 
 	// Level is the highest feature level that this build knows.
-	Level = 5
+	Level = 6
 )
 
 // ErrLevelUnknown: the group is at a feature level that this build does not know.

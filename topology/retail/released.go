@@ -1,5 +1,7 @@
 package retail
 
+import "slices"
+
 // releasedNames are the stages and tables that releases have stored rows under. They are
 // spelled out so that renaming a constant does not rename them. A release adds its new ones.
 var releasedNames = []string{
@@ -78,3 +80,8 @@ var inputsOfLevel4 = []string{
 	"social.shared", "ad.shown", "feedback.given", "coupon.claimed", "coupon.redeemed", "alert.acknowledged", "alert.outcome",
 	"request.made",
 }
+
+// inputsOfLevel5 are the event types that release 3ce3296 takes. Any other needs level 6.
+var inputsOfLevel5 = slices.Concat(inputsOfLevel4, []string{
+	"tags.read", "tag", "count.started", "count.ended", "campaign", "epcis.event", "epcis.job",
+})

@@ -85,6 +85,7 @@ func Plan() (*topology.Plan, error) {
 	b := topology.New(Name)
 	topology.Released(b, releasedNames...)
 	topology.InputsSince(b, 5, inputsOfLevel4...)
+	topology.InputsSince(b, 6, inputsOfLevel5...)
 	g := &graph{
 		b:              b,
 		reference:      topology.Add(b, StageReference, &reference.Operator{}),

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -26,7 +27,7 @@ func TestRollingUpgrade(t *testing.T) {
 	r.levels(0, 1, 1, 1, 1)
 
 	r.replace(0, thisBuild)
-	r.levels(2, 1, 5, 1, 1)
+	r.levels(2, 1, core.Level, 1, 1)
 	r.lead(0, 1)
 	r.eraseCustomer(0)
 	r.compareDigests()
@@ -34,7 +35,7 @@ func TestRollingUpgrade(t *testing.T) {
 	if code, out := r.nodes[0].RunCommand("cluster", "upgrade"); code != 1 || !strings.Contains(out, "node n3 knows feature level 1") {
 		t.Errorf("upgrade beside a node of the release = %d: %s", code, out)
 	}
-	if _, out := r.nodes[2].RunCommand("cluster", "status"); !strings.Contains(out, "feature level 1 in force") || !strings.Contains(out, "some nodes know feature level 5") {
+	if _, out := r.nodes[2].RunCommand("cluster", "status"); !strings.Contains(out, "feature level 1 in force") || !strings.Contains(out, fmt.Sprint("some nodes know feature level ", core.Level)) {
 		t.Errorf("status = %s", out)
 	}
 	r.replace(2, thisBuild)
@@ -60,10 +61,10 @@ func TestRollingUpgrade(t *testing.T) {
 	r.replace(1, thisBuild)
 	r.replace(2, thisBuild)
 	r.lead(0, 1)
-	if code, out := r.nodes[2].RunCommand("cluster", "upgrade"); code != 0 || !strings.Contains(out, "feature level 5 is in force, before it was 1") {
+	if code, out := r.nodes[2].RunCommand("cluster", "upgrade"); code != 0 || !strings.Contains(out, fmt.Sprintf("feature level %d is in force, before it was 1", core.Level)) {
 		t.Fatalf("upgrade = %d: %s", code, out)
 	}
-	r.levels(1, 5, 5, 5, 5)
+	r.levels(1, core.Level, core.Level, core.Level, core.Level)
 	process.WaitUntil(t, process.Timeout, "a total of the new format", func() bool {
 		when, err := time.Parse(time.RFC3339Nano, r.changed(0))
 		return err == nil && when.After(began)
@@ -248,7 +249,7 @@ func (r *rolling) wantRefusal(i int, b process.Build) {
 	r.t.Helper()
 	for _, args := range [][]string{{"serve", "--config", r.configs[i]}, {"verify", r.data(i)}} {
 		p := b.Start(r.t, args...)
-		if code := p.AwaitExit(); code != 1 || !strings.Contains(p.Stderr(), "this build knows feature level 1, the group is at 5") || strings.Contains(p.Output(), "damaged") {
+		if code := p.AwaitExit(); code != 1 || !strings.Contains(p.Stderr(), fmt.Sprint("this build knows feature level 1, the group is at ", core.Level)) || strings.Contains(p.Output(), "damaged") {
 			r.t.Errorf("%s by the release: exit code %d, %s", args[0], code, p.Output())
 		}
 	}
