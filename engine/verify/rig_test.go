@@ -280,7 +280,7 @@ func flipBehind(t *testing.T, text string) func(b []byte) []byte {
 				break
 			}
 			at += next + len(text)
-			b[at+7] ^= 4
+			b[at+7] ^= 1 // turns no letter or digit into a backslash, which would break JSON
 		}
 		if places == 0 {
 			t.Fatalf("the file does not hold %q", text)
