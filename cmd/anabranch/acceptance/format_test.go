@@ -15,55 +15,61 @@ import (
 	"anabranch.dev/internal/testing/process"
 )
 
-// stored is what a release has written on one clock, with what it has answered
-// then; testdata/format-1/README.md says how it was made.
+// stored is a data directory that a release has written, with what it has answered
+// then; the README of its folder in testdata says how it was made.
 type stored struct {
-	from   string // folder in testdata
-	clock  string // also the name of its files
+	format int
+	name   string // of its files
+	clock  string
 	groups int
 }
 
-// storedQueries are what was asked then, in the order of the answers.
+var storedDirectories = []*stored{
+	{1, "wall", "wall", 1}, {1, "replay", "replay", 2},
+	{2, "wall", "wall", 1}, {2, "replay", "replay", 2}, {2, "killed", "replay", 2},
+}
+
+// storedQueries are what was asked of format 1, in the order of the answers.
 var storedQueries = []string{"stock F1-glasses", "stock F1-mug", "stock F1-lamp", "order F1-1", "order F1-2", "order F1-5",
 	"order F1-6", "order F1-7", "customer loyalty:F1-ann", "customer loyalty:F1-bob"}
 
 // What every release has stored opens in this build, which answers as that one did;
-// so do its backups. Its log, applied anew, gives the digests that it gave: replicas
-// of the two builds would take each other for damaged otherwise.
+// so do its backups, and from format 2 on both go on as they did. Its log, applied anew,
+// gives the digests that it gave: replicas of the two builds would take each other for
+// damaged otherwise.
 func TestStoredFormats(t *testing.T) {
 	t.Parallel()
 	skipShort(t, "starts nodes on what releases have stored")
-	formats, err := filepath.Glob("testdata/format-*")
-	if err != nil || len(formats) == 0 {
-		t.Fatalf("stored formats = %v, %v; want some", formats, err)
-	}
-	for _, from := range formats {
-		for clock, groups := range map[string]int{"wall": 1, "replay": 2} {
-			s := &stored{from: from, clock: clock, groups: groups}
-			t.Run(filepath.Base(from)+"/"+clock, func(t *testing.T) {
-				t.Run("directory", s.opens)
+	for _, s := range storedDirectories {
+		t.Run(fmt.Sprintf("format-%d/%s", s.format, s.name), func(t *testing.T) {
+			t.Run("directory", s.opens)
+			if s.name != "killed" {
 				t.Run("backup", s.restores)
-				if clock == "replay" { // the other one's log begins behind a snapshot
-					t.Run("log", s.appliesAnew)
-				}
-			})
-		}
+			}
+			if s.name == "replay" { // the log of wall begins behind a snapshot
+				t.Run("log", s.appliesAnew)
+			}
+		})
 	}
+}
+
+func (s *stored) pathOf(suffix string) string {
+	return fmt.Sprintf("testdata/format-%d/%s%s", s.format, s.name, suffix)
 }
 
 // unpack has a copy of the data directory, or of the backup.
 func (s *stored) unpack(t *testing.T, suffix string) (path string) {
 	t.Helper()
 	to := t.TempDir()
-	unpack(t, filepath.Join(s.from, s.clock+suffix+".tar.gz"), to)
-	return filepath.Join(to, s.clock+suffix)
+	unpack(t, s.pathOf(suffix+".tar.gz"), to)
+	return filepath.Join(to, s.name+suffix)
 }
 
-func (s *stored) start(t *testing.T, data string) *process.Node {
+func (s *stored) start(t *testing.T, data string) *process.Dev {
 	t.Helper()
 	d := process.StartDev(t, "--data", data, "--clock", s.clock, "--groups", strconv.Itoa(s.groups), "--no-sample", "--quiet")
 	ready(t, d.Node)
-	return d.Node
+	return d
 }
 
 func ready(t *testing.T, n *process.Node) {
@@ -74,11 +80,11 @@ func ready(t *testing.T, n *process.Node) {
 func (s *stored) opens(t *testing.T) {
 	data := s.unpack(t, "")
 	mustRun(t, 0, "verify", data)
-	n := s.start(t, data)
-	s.answers(t, n)
-	if code := n.Terminate(); code != 0 {
-		t.Fatalf("exit code %d:\n%s", code, n.Output())
+	d := s.start(t, data)
+	if s.name == "killed" { // the log's tail has been applied
+		s.checkDigests(t, d.Node)
 	}
+	s.checkAndStop(t, d.Node, d.Kafka, "directory")
 	mustRun(t, 0, "verify", data)
 	wantPrivate(t, data)
 }
@@ -87,7 +93,7 @@ func (s *stored) opens(t *testing.T) {
 func (s *stored) restores(t *testing.T) {
 	topics := filepath.Join(s.unpack(t, ""), "kafka")
 	broker := process.Start(t, "kafka", "--data", topics, "--port", "0").AwaitOutput(`Kafka on ([0-9.:]+)`)
-	key, err := os.ReadFile(filepath.Join(s.from, s.clock+".key"))
+	key, err := os.ReadFile(s.pathOf(".key"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,12 +107,27 @@ func (s *stored) restores(t *testing.T) {
 		}
 	}
 	saved := s.unpack(t, "-backup")
-	wantOutput(t, 1, "NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config, "--require-authenticated")
-	wantOutput(t, 0, "WARNING: the backup is NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config)
+	if s.format == 1 {
+		wantOutput(t, 1, "NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config, "--require-authenticated")
+		wantOutput(t, 0, "WARNING: the backup is NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config)
+	} else {
+		mustRun(t, 0, "snapshot", "restore", saved, "--config", config, "--require-authenticated")
+	}
 	wantPrivate(t, filepath.Join(dir, "n1"))
 	n := process.StartServe(t, config)
 	ready(t, n)
-	s.answers(t, n)
+	s.checkAndStop(t, n, broker, "backup")
+}
+
+// checkAndStop compares a node made of the "directory" or the "backup" with the release.
+func (s *stored) checkAndStop(t *testing.T, n *process.Node, broker, madeOf string) {
+	t.Helper()
+	if s.format == 1 {
+		s.checkCommands(t, n)
+	} else {
+		s.checkAnswers(t, n)
+		s.checkSequel(t, n, broker, madeOf)
+	}
 	if code := n.Terminate(); code != 0 {
 		t.Fatalf("exit code %d:\n%s", code, n.Output())
 	}
@@ -120,7 +141,11 @@ func (s *stored) appliesAnew(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	n := s.start(t, data)
+	s.checkDigests(t, s.start(t, data).Node)
+}
+
+func (s *stored) checkDigests(t *testing.T, n *process.Node) {
+	t.Helper()
 	var answer struct {
 		Shards []struct {
 			Shard  int
@@ -131,7 +156,7 @@ func (s *stored) appliesAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	var want map[int]string
-	readJSON(t, filepath.Join(s.from, s.clock+".digests.json"), &want)
+	readJSON(t, s.pathOf(".digests.json"), &want)
 	if len(want) == 0 || len(answer.Shards) != len(want) {
 		t.Fatalf("%d shards; want the %d that there were", len(answer.Shards), len(want))
 	}
@@ -142,11 +167,11 @@ func (s *stored) appliesAnew(t *testing.T) {
 	}
 }
 
-// answers asks what was asked then. Answers may have got fields, and lost none.
-func (s *stored) answers(t *testing.T, n *process.Node) {
+// checkCommands asks what was asked of format 1. Answers may have got fields, and lost none.
+func (s *stored) checkCommands(t *testing.T, n *process.Node) {
 	t.Helper()
 	var all []map[string]any
-	readJSON(t, filepath.Join(s.from, s.clock+".json"), &all)
+	readJSON(t, s.pathOf(".json"), &all)
 	if len(all) != len(storedQueries) {
 		t.Fatalf("%d answers; want %d", len(all), len(storedQueries))
 	}
