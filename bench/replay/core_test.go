@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
@@ -214,7 +215,7 @@ func TestUCIThroughTheCore(t *testing.T) {
 	if testing.Short() {
 		t.Skip("skipped: replays a month of invoices; run without -short")
 	}
-	s, err := UCI(dataDir(t, "uci-online-retail"), Options{To: time.Date(2011, 1, 1, 0, 0, 0, 0, time.UTC)})
+	s, err := UCI(dataset.Path(t, "uci-online-retail"), Options{To: time.Date(2011, 1, 1, 0, 0, 0, 0, time.UTC)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	fit "anabranch.dev/internal/fit/identity"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -25,7 +26,7 @@ import (
 // topology in two groups, one by one, as records. Who is one person must come out as
 // well as when all are compared at once, and as is known of the data set.
 func TestPersonsDescribed(t *testing.T) {
-	rows := table(t, filepath.Join(dataDir(t, "febrl"), "dataset1.csv"))
+	rows := table(t, filepath.Join(dataset.Path(t, "febrl"), "dataset1.csv"))
 	fields := rows[0][1:]
 	blocks := []string{"soc_sec_id", "date_of_birth", "~given_name+~surname", "address_1", "postcode+~given_name", "postcode+~surname", "suburb+street_number"}
 	key, err := wire.CreateKey(filepath.Join(t.TempDir(), "key"))

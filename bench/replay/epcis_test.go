@@ -5,13 +5,14 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/trace"
 	"anabranch.dev/topology/retail"
 )
 
 func TestOpenEPCISThroughTheCore(t *testing.T) {
-	s, err := EPCIS([]string{dataDir(t, "openepcis")}, Options{ReplayClock: true})
+	s, err := EPCIS([]string{dataset.Path(t, "openepcis")}, Options{ReplayClock: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/textfile"
 )
 
@@ -58,7 +59,7 @@ func inOrder(t *testing.T, s *Script) {
 }
 
 func TestCDNOW(t *testing.T) {
-	s, err := CDNOW(dataDir(t, "cdnow"), Options{})
+	s, err := CDNOW(dataset.Path(t, "cdnow"), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +81,7 @@ func TestCDNOW(t *testing.T) {
 }
 
 func TestCompleteJourney(t *testing.T) {
-	s, err := CompleteJourney(dataDir(t, "completejourney"), Options{})
+	s, err := CompleteJourney(dataset.Path(t, "completejourney"), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +93,7 @@ func TestCompleteJourney(t *testing.T) {
 		t.Errorf("receipts add up to %d millionths; want the %d of all rows", sum, s.Totals.Amount)
 	}
 	t.Logf("%+v, %d events", s.Totals, len(s.Events))
-	again, err := CompleteJourney(dataDir(t, "completejourney"), Options{})
+	again, err := CompleteJourney(dataset.Path(t, "completejourney"), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
@@ -12,7 +13,7 @@ import (
 
 // BenchmarkReviews replays all invoices without and with the periodic reviews of SKUs.
 func BenchmarkReviews(b *testing.B) {
-	s, err := UCI(dataDir(b, "uci-online-retail"), Options{})
+	s, err := UCI(dataset.Path(b, "uci-online-retail"), Options{})
 	if err != nil {
 		b.Fatal(err)
 	}

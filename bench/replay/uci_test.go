@@ -6,27 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"anabranch.dev/internal/testing/dataset"
 )
 
-// dataDir returns a data set's directory, or skips the test.
-func dataDir(t testing.TB, set string) string {
-	t.Helper()
-	dir := os.Getenv("ANABRANCH_DATA")
-	if dir == "" {
-		dir = "../../../shared/data"
-	}
-	path := filepath.Join(dir, set)
-	if _, err := os.Stat(path); err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("data set %s is missing: set ANABRANCH_DATA", set)
-		}
-		t.Skipf("skipped: data set %s is not in %s (set ANABRANCH_DATA)", set, dir)
-	}
-	return path
-}
-
 func TestUCIAccountsForEveryRow(t *testing.T) {
-	s, err := UCI(dataDir(t, "uci-online-retail"), Options{})
+	s, err := UCI(dataset.Path(t, "uci-online-retail"), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"os"
 	"os/exec"
@@ -12,6 +11,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/subprocess"
 )
@@ -37,7 +37,6 @@ func newShell(t *testing.T, d *process.Dev) *shell {
 			"PYTHONPATH="+filepath.Join(clients, "python"), "NODE_PATH="+filepath.Join(clients, "node_modules")),
 		local: strings.NewReplacer("localhost:8470", d.HTTP, "localhost:9092", d.Kafka, "go run ./cmd/anabranch", "anabranch"),
 	}
-	linkPath(t, cmp.Or(os.Getenv("ANABRANCH_DATA"), moduleRoot+"/../shared/data"), filepath.Join(sh.dir, "data"))
 	return sh
 }
 
@@ -67,17 +66,19 @@ func (sh *shell) replacePorts(t *testing.T, text string) string {
 
 // probes are commands that succeed if what a script mentions is installed.
 var probes = map[string]string{
-	"curl ":      "command -v curl",
-	"jq ":        "command -v jq",
-	"kcat ":      "command -v kcat",
-	"python3 ":   "python3 -c 'import kafka'",
-	".cjs":       `node -e 'require.resolve("kafkajs")'`,
-	"data/cdnow": "ls data/cdnow",
+	"curl ":    "command -v curl",
+	"jq ":      "command -v jq",
+	"kcat ":    "command -v kcat",
+	"python3 ": "python3 -c 'import kafka'",
+	".cjs":     `node -e 'require.resolve("kafkajs")'`,
 }
 
 // requireTools skips a test whose script needs something that is missing. With CI=true that is a failure.
 func (sh *shell) requireTools(t *testing.T, script string) {
 	t.Helper()
+	if strings.Contains(script, "data/cdnow") {
+		linkPath(t, filepath.Dir(dataset.Path(t, "cdnow")), filepath.Join(sh.dir, "data"))
+	}
 	for mention, probe := range probes {
 		if !strings.Contains(script, mention) {
 			continue

@@ -180,6 +180,9 @@ func (c *checker) checkFiles() error {
 		if test && strings.Contains(src, "time."+"Sleep(") {
 			c.faultf("%s sleeps: wait for a condition", file)
 		}
+		if test && (strings.Contains(src, `"ANABRANCH_DATA"`) || strings.Contains(src, "shared/data")) {
+			c.faultf("%s looks for data sets itself: call dataset.Path, or CI never runs it with them", file)
+		}
 		for _, word := range []string{"TO" + "DO", "FIX" + "ME", "XX" + "X:"} {
 			if strings.Contains(src, word) {
 				c.faultf("%s leaves a %s", file, word)

@@ -59,13 +59,13 @@ func F(m map[string]int) (n int64) {
 	}
 	write("engine/core/timers.go", methods)
 	write("connectors/connectors.go", "package connectors\n\nconst X = 1\n")
-	write("connectors/x_test.go", "package connectors\n\n// time."+"Sleep(1)\n")
+	write("connectors/x_test.go", "package connectors\n\n// time."+"Sleep(1)\n// ../shared"+"/data\n")
 	faults, err := Check(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := strings.Join(faults, "\n")
-	for _, want := range []string{"imports connectors, which its layer", "imports os", "starts a goroutine", "ranges over a map", "reads time.Now", "sleeps", "a line of replace", "holds the whole Core", "timers has 51 methods"} {
+	for _, want := range []string{"imports connectors, which its layer", "imports os", "starts a goroutine", "ranges over a map", "reads time.Now", "sleeps", "looks for data sets", "a line of replace", "holds the whole Core", "timers has 51 methods"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("Check did not find %q in:\n%s", want, all)
 		}

@@ -1,12 +1,13 @@
 package epcis
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"anabranch.dev/internal/testing/dataset"
 )
 
 func readFile(t testing.TB, path string) []byte {
@@ -30,10 +31,10 @@ func parseEvents(t testing.TB, text []byte) []Event {
 // listVectors returns the documents in a folder of the reference implementation's tests.
 func listVectors(t testing.TB, folder string) []string {
 	t.Helper()
-	pattern := filepath.Join(cmp.Or(os.Getenv("ANABRANCH_DATA"), "../../../shared/data"), "epcis-event-hash/tests", folder, "*.[jx]*")
+	pattern := filepath.Join(dataset.Path(t, "epcis-event-hash/tests"), folder, "*.[jx]*")
 	paths, err := filepath.Glob(pattern)
 	if err != nil || len(paths) == 0 {
-		t.Fatalf("nothing matches %s: set ANABRANCH_DATA (%v)", pattern, err)
+		t.Fatalf("nothing matches %s (%v)", pattern, err)
 	}
 	return paths
 }

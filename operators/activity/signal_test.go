@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"encoding/csv"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
 	"time"
 
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -146,14 +146,7 @@ func train(rows []row, of []int, without int) (reference.Survey, map[int]string)
 
 func library(t *testing.T) (rows []row) {
 	t.Helper()
-	dir := os.Getenv("ANABRANCH_DATA")
-	if dir == "" {
-		dir = "../../../shared/data"
-	}
-	f, err := os.Open(filepath.Join(dir, "uci-ibeacon-rssi", "iBeacon_RSSI_Labeled.csv"))
-	if os.IsNotExist(err) && os.Getenv("CI") != "true" {
-		t.Skip("no uci-ibeacon-rssi in $ANABRANCH_DATA")
-	}
+	f, err := os.Open(dataset.Path(t, "uci-ibeacon-rssi/iBeacon_RSSI_Labeled.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,11 +4,11 @@ import (
 	"encoding/csv"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/operators/operatortest"
@@ -230,16 +230,9 @@ func pairs(t *testing.T, rig *operatortest.Rig, rows [][]string) (found, right i
 // febrl reads records of persons and their spoiled copies: "rec-223-org, …, number".
 func febrl(t *testing.T) [][]string {
 	t.Helper()
-	dir := os.Getenv("ANABRANCH_DATA")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared", "data")
-	}
-	f, err := os.Open(filepath.Join(dir, "febrl", "dataset1.csv"))
+	f, err := os.Open(dataset.Path(t, "febrl/dataset1.csv"))
 	if err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatalf("ANABRANCH_DATA: %v", err)
-		}
-		t.Skipf("ANABRANCH_DATA=%s has no febrl/dataset1.csv", dir)
+		t.Fatal(err)
 	}
 	defer f.Close()
 	r := csv.NewReader(f)

@@ -3,13 +3,13 @@ package customer_test
 import (
 	"cmp"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"anabranch.dev/internal/fit/value"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -41,10 +41,8 @@ func TestWorthFadesWhoeverLooks(t *testing.T) {
 // On CDNOW, the value as of now, which a query shows, foresees the next 39 weeks' purchases
 // better than the value at the last change of tier, stage or strategy.
 func TestFadedWorthForeseesPurchases(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(cmp.Or(os.Getenv("ANABRANCH_DATA"), "../../../shared/data"), "cdnow", "CDNOW_sample.txt"))
-	if os.IsNotExist(err) && os.Getenv("CI") == "" {
-		t.Skip("no cdnow in $ANABRANCH_DATA")
-	} else if err != nil {
+	text, err := os.ReadFile(dataset.Path(t, "cdnow/CDNOW_sample.txt"))
+	if err != nil {
 		t.Fatal(err)
 	}
 	const customers = 2357

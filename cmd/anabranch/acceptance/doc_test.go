@@ -15,7 +15,6 @@ package acceptance
 import (
 	"context"
 	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -31,23 +30,6 @@ func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 // long is how long a test waits for much work on a machine that has other work.
 const long = 20 * time.Minute
-
-// dataSet is where a data set is, or skips the test.
-func dataSet(t *testing.T, set string) string {
-	t.Helper()
-	dir := os.Getenv("ANABRANCH_DATA")
-	if dir == "" {
-		dir = "../../../../shared/data"
-	}
-	path := filepath.Join(dir, set)
-	if _, err := os.Stat(path); err != nil {
-		if os.Getenv("CI") == "true" {
-			t.Fatalf("data set %s is missing: set ANABRANCH_DATA", set)
-		}
-		t.Skipf("skipped: data set %s is not in %s (set ANABRANCH_DATA)", set, dir)
-	}
-	return path
-}
 
 func skipShort(t *testing.T, what string) {
 	t.Helper()

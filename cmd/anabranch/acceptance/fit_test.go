@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/operators/policy"
 )
@@ -81,7 +82,7 @@ func TestFitValueOfGroceries(t *testing.T) {
 
 func fitValue(t *testing.T, file, set, until string) (got fitted) {
 	t.Helper()
-	p := process.Start(t, "fit", "value", set, dataSet(t, set), "--until", until, "-f", file, "-o", "json")
+	p := process.Start(t, "fit", "value", set, dataset.Path(t, set), "--until", until, "-f", file, "-o", "json")
 	if code := p.AwaitExitWithin(long); code != 0 {
 		t.Fatalf("fit value %s: exit code %d: %s", set, code, p.Stderr())
 	}
@@ -127,7 +128,7 @@ func TestFitIdentity(t *testing.T) {
 	if p := process.Start(t, "key", "create", key); p.AwaitExitWithin(long) != 0 {
 		t.Fatal(p.Stderr())
 	}
-	p := process.Start(t, "fit", "identity", filepath.Join(dataSet(t, "febrl"), "dataset1.csv"), "--key", key, "-f", file)
+	p := process.Start(t, "fit", "identity", filepath.Join(dataset.Path(t, "febrl"), "dataset1.csv"), "--key", key, "-f", file)
 	if code := p.AwaitExitWithin(long); code != 0 {
 		t.Fatalf("fit identity: exit code %d: %s", code, p.Stderr())
 	}

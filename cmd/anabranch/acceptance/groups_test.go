@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -24,7 +25,7 @@ func TestThreeNodesManyGroups(t *testing.T) {
 	if full() {
 		to, counts = time.Time{}, []int{2, 4}
 	}
-	script, err := replay.UCI(dataSet(t, "uci-online-retail"), replay.Options{To: to})
+	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: to})
 	if err != nil {
 		t.Fatal(err)
 	}

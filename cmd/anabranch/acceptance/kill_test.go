@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -21,7 +22,7 @@ const kills = 5
 // and broker at random moments: the state and the decisions are the same.
 func TestKill(t *testing.T) {
 	skipShort(t, "replays invoices twice")
-	script, err := replay.UCI(dataSet(t, "uci-online-retail"), replay.Options{To: daysOrAll()})
+	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: daysOrAll()})
 	if err != nil {
 		t.Fatal(err)
 	}

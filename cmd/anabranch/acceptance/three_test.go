@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/bench/replay"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/check"
 )
@@ -47,7 +48,7 @@ func daysOrAll() time.Time {
 }
 
 func runThree(t *testing.T, broker kafkaServer, w war) {
-	script, err := replay.UCI(dataSet(t, "uci-online-retail"), replay.Options{To: w.to})
+	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: w.to})
 	if err != nil {
 		t.Fatal(err)
 	}

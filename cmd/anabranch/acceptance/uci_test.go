@@ -15,6 +15,7 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
@@ -30,7 +31,7 @@ const uciPart = 30_000
 // invoiceRows are the rows of the data set, or the first of them, and what they hold.
 func invoiceRows(t *testing.T) (dir string, facts replay.Totals) {
 	t.Helper()
-	if dir = dataSet(t, "uci-online-retail"); !full() {
+	if dir = dataset.Path(t, "uci-online-retail"); !full() {
 		dir = firstRows(t, dir, uciPart)
 	}
 	script, err := replay.UCI(dir, replay.Options{})

@@ -3,11 +3,11 @@ package identity_test
 import (
 	"encoding/csv"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"anabranch.dev/internal/fit/identity"
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/identity/matching/keyed"
 )
 
@@ -20,19 +20,12 @@ type table struct {
 }
 
 // readTable reads and hashes the named fields of a data set; who gives a row's true
-// identity. Missing data skips the test, except in CI.
+// identity.
 func readTable(t *testing.T, file string, names []string, who func(row map[string]string) string) *table {
 	t.Helper()
-	dir := os.Getenv("ANABRANCH_DATA")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "..", "shared", "data")
-	}
-	f, err := os.Open(filepath.Join(dir, file))
+	f, err := os.Open(dataset.Path(t, file))
 	if err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatalf("ANABRANCH_DATA: %v", err)
-		}
-		t.Skipf("ANABRANCH_DATA=%s has no %s", dir, file)
+		t.Fatal(err)
 	}
 	defer f.Close()
 	r := csv.NewReader(f)

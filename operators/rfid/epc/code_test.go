@@ -3,10 +3,10 @@ package epc_test
 import (
 	"encoding/csv"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/rfid/epc"
 )
 
@@ -59,14 +59,7 @@ func sameBits(a, b string) bool { return strings.TrimRight(a, "0") == strings.Tr
 
 func vectors(t *testing.T) [][]string {
 	t.Helper()
-	dir := os.Getenv("ANABRANCH_DATA")
-	if dir == "" {
-		dir = "../../../../shared/data"
-	}
-	f, err := os.Open(filepath.Join(dir, "epc-tds", "tds-annex-e3-vectors.csv"))
-	if os.IsNotExist(err) && os.Getenv("CI") != "true" {
-		t.Skip("no epc-tds in $ANABRANCH_DATA")
-	}
+	f, err := os.Open(dataset.Path(t, "epc-tds/tds-annex-e3-vectors.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}
