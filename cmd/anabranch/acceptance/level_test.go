@@ -13,39 +13,52 @@ import (
 	"anabranch.dev/internal/testing/process"
 )
 
-// Three nodes of the last release are replaced one by one by this build, all go back, and
+// forEachRelease runs a test on a cluster of each release.
+func forEachRelease(t *testing.T, run func(t *testing.T, r *rolling)) {
+	t.Parallel()
+	skipShort(t, "builds the releases, and restarts three processes")
+	for _, release := range process.Releases {
+		t.Run(release.Commit[:7], func(t *testing.T) {
+			t.Parallel()
+			run(t, startRolling(t, release))
+		})
+	}
+}
+
+// Three nodes of a release are replaced one by one by this build, all go back, and
 // all come again, while orders are decided and customers come and are erased. Mixed,
 // replicas agree after the same entries, each build goes on from the other's progress in
 // Kafka and takes the other's snapshot. After the level is raised rows are of the new
 // format, and the release refuses to start. No record is lost or doubled.
-func TestRollingUpgrade(t *testing.T) {
-	t.Parallel()
-	skipShort(t, "builds the last release, and restarts three processes")
-	release := process.BuildRelease(t)
-	began := time.Now()
-	r := startRolling(t, release)
-	r.levels(0, 1, 1, 1, 1)
+func TestRollingUpgrade(t *testing.T) { forEachRelease(t, upgradeNodeByNode) }
+
+func upgradeNodeByNode(t *testing.T, r *rolling) {
+	began, release, old := time.Now(), r.release, r.releaseLevel
+	r.levels(0, old, old, old, old)
 
 	r.replace(0, thisBuild)
-	r.levels(2, 1, core.Level, 1, 1)
+	r.levels(2, old, core.Level, old, old)
 	r.lead(0, 1)
 	r.eraseCustomer(0)
 	r.compareDigests()
 	r.replace(1, thisBuild)
-	if code, out := r.nodes[0].RunCommand("cluster", "upgrade"); code != 1 || !strings.Contains(out, "node n3 knows feature level 1") {
+	if code, out := r.nodes[0].RunCommand("cluster", "upgrade"); code != 1 || !strings.Contains(out, fmt.Sprint("node n3 knows feature level ", old)) {
 		t.Errorf("upgrade beside a node of the release = %d: %s", code, out)
 	}
-	if _, out := r.nodes[2].RunCommand("cluster", "status"); !strings.Contains(out, "feature level 1 in force") || !strings.Contains(out, fmt.Sprint("some nodes know feature level ", core.Level)) {
+	if _, out := r.nodes[2].RunCommand("cluster", "status"); !strings.Contains(out, fmt.Sprintf("feature level %d in force", old)) ||
+		!strings.Contains(out, fmt.Sprint("some nodes know feature level ", core.Level)) {
 		t.Errorf("status = %s", out)
 	}
 	r.replace(2, thisBuild)
 	r.eraseCustomer(1)
-	if when := r.changed(0); !strings.HasPrefix(when, "1970-") && when != "" {
+	if when := r.changed(0); old == 1 && !strings.HasPrefix(when, "1970-") && when != "" {
 		t.Errorf("total is of the new format before its level is in force: changed %s", when)
 	}
 
 	saved := filepath.Join(t.TempDir(), "backup")
-	wantOutput(t, 0, "NOT AUTHENTICATED", "snapshot", "save", saved, "--addr", r.nodes[0].HTTP)
+	if code, out := r.nodes[0].RunCommand("snapshot", "save", saved); code != 0 || strings.Contains(out, "NOT AUTHENTICATED") != (old == 1) {
+		t.Errorf("snapshot save at level %d = %d: %s", old, code, out)
+	}
 	if p := release.Start(t, "snapshot", "list", saved); p.AwaitExit() != 0 {
 		t.Errorf("the release can't read a backup from before the level is raised: %s", p.Output())
 	}
@@ -55,13 +68,13 @@ func TestRollingUpgrade(t *testing.T) {
 	r.lead(2, 0)
 	r.compareDigests()
 	r.replace(0, release)
-	r.levels(0, 1, 1, 1, 1)
+	r.levels(0, old, old, old, old)
 
 	r.refill(0, thisBuild)
 	r.replace(1, thisBuild)
 	r.replace(2, thisBuild)
 	r.lead(0, 1)
-	if code, out := r.nodes[2].RunCommand("cluster", "upgrade"); code != 0 || !strings.Contains(out, fmt.Sprintf("feature level %d is in force, before it was 1", core.Level)) {
+	if code, out := r.nodes[2].RunCommand("cluster", "upgrade"); code != 0 || !strings.Contains(out, fmt.Sprintf("feature level %d is in force, before it was %d", core.Level, old)) {
 		t.Fatalf("upgrade = %d: %s", code, out)
 	}
 	r.levels(1, core.Level, core.Level, core.Level, core.Level)
@@ -72,7 +85,7 @@ func TestRollingUpgrade(t *testing.T) {
 	r.kill(1) // who follows must find the progress where it was before the raise
 	r.startAs(1, thisBuild)
 	r.stopNode(0)
-	r.wantRefusal(0, release)
+	r.wantRefusal(0)
 	r.startAs(0, thisBuild)
 
 	r.customers.end()
@@ -82,15 +95,14 @@ func TestRollingUpgrade(t *testing.T) {
 		r.stopNode(i)
 	}
 	mustRun(t, 0, "verify", r.data(1))
-	t.Logf("%v after the builds were there", time.Since(began).Round(time.Second))
+	t.Logf("%v after the cluster was formed", time.Since(began).Round(time.Second))
 }
 
-// Three nodes of the release end at different indexes under load, one of them killed, with
+// Three nodes of a release end at different indexes under load, one of them killed, with
 // orders under way between their two groups. All start as this build, and the level is raised.
-func TestUpgradeOfStoppedCluster(t *testing.T) {
-	t.Parallel()
-	skipShort(t, "builds the last release, and restarts three processes")
-	r := startRolling(t, process.BuildRelease(t))
+func TestUpgradeOfStoppedCluster(t *testing.T) { forEachRelease(t, upgradeStoppedCluster) }
+
+func upgradeStoppedCluster(t *testing.T, r *rolling) {
 	r.decide(20)
 	r.stopNode(2)
 	r.decide(20)
@@ -114,18 +126,21 @@ func TestUpgradeOfStoppedCluster(t *testing.T) {
 // rolling is a cluster of two groups whose nodes change their builds.
 type rolling struct {
 	*trial
-	customers *customerFlow
-	logFrom   [3]int // by node: how much it had printed when it was refilled
+	release      process.Build // that has formed it
+	releaseLevel int
+	customers    *customerFlow
+	logFrom      [3]int // by node: how much it had printed when it was refilled
 }
 
 // thisBuild is the program under test.
 const thisBuild process.Build = ""
 
-func startRolling(t *testing.T, b process.Build) *rolling {
+func startRolling(t *testing.T, release process.Release) *rolling {
 	t.Helper()
+	b := process.BuildRelease(t, release.Commit)
 	broker := startOwnKafka(t).address()
 	r := &rolling{trial: &trial{t: t, fleet: newFleet(t, broker, newKey(t), ", groups: 2", nil), shop: newShop(t, broker)}}
-	r.patience = process.Timeout
+	r.release, r.releaseLevel, r.patience = b, release.Level, process.Timeout
 	t.Cleanup(r.explain)
 	for i := range r.nodes {
 		r.nodes[i] = b.StartServe(t, r.configs[i])
@@ -244,12 +259,13 @@ func (r *rolling) compareDigests() {
 	})
 }
 
-// wantRefusal wants a build to say of a stopped node that it does not know its level.
-func (r *rolling) wantRefusal(i int, b process.Build) {
+// wantRefusal wants the release to say of a stopped node that it does not know its level.
+func (r *rolling) wantRefusal(i int) {
 	r.t.Helper()
+	want := fmt.Sprintf("this build knows feature level %d, the group is at %d", r.releaseLevel, core.Level)
 	for _, args := range [][]string{{"serve", "--config", r.configs[i]}, {"verify", r.data(i)}} {
-		p := b.Start(r.t, args...)
-		if code := p.AwaitExit(); code != 1 || !strings.Contains(p.Stderr(), fmt.Sprint("this build knows feature level 1, the group is at ", core.Level)) || strings.Contains(p.Output(), "damaged") {
+		p := r.release.Start(r.t, args...)
+		if code := p.AwaitExit(); code != 1 || !strings.Contains(p.Stderr(), want) || strings.Contains(p.Output(), "damaged") {
 			r.t.Errorf("%s by the release: exit code %d, %s", args[0], code, p.Output())
 		}
 	}

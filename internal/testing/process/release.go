@@ -11,19 +11,28 @@ import (
 	"testing"
 )
 
-// releaseCommit is the last release, from which upgrades are tested.
-const releaseCommit = "505d02b1f50250c130ec62398027205f9dc371c8"
+// Release is a commit that users run, with the feature level that it knows.
+type Release struct {
+	Commit string
+	Level  int
+}
+
+// Releases are those from which upgrades are tested.
+var Releases = []Release{
+	{"505d02b1f50250c130ec62398027205f9dc371c8", 1},
+	{"3ce32969c6e783273514d08707b187037f82ba68", 5},
+}
 
 // releaseMu keeps parallel tests from building the same twice.
 var releaseMu sync.Mutex
 
-// BuildRelease is the program of the last release, built from the clone's history and kept
+// BuildRelease is the program of a release, built from the clone's history and kept
 // in the user's cache. Without that history the test is skipped, and fails if CI=true.
-func BuildRelease(t testing.TB) Build {
+func BuildRelease(t testing.TB, commit string) Build {
 	t.Helper()
-	if out, err := exec.Command("git", "cat-file", "-e", releaseCommit+"^{commit}").CombinedOutput(); err != nil {
+	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
 		why := fmt.Sprintf("the release %.7s is not in this copy of the sources (%v: %s): use a full clone, or run 'git fetch --unshallow'",
-			releaseCommit, err, strings.TrimSpace(string(out)))
+			commit, err, strings.TrimSpace(string(out)))
 		if os.Getenv("CI") == "true" {
 			t.Fatal(why)
 		}
@@ -33,30 +42,30 @@ func BuildRelease(t testing.TB) Build {
 	if err != nil { // a user without a home builds it once per run
 		cache = filepath.Dir(binary)
 	}
-	path := filepath.Join(cache, "anabranch", strings.Join([]string{"release", releaseCommit, runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-"))
+	path := filepath.Join(cache, "anabranch", strings.Join([]string{"release", commit, runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-"))
 	releaseMu.Lock()
 	defer releaseMu.Unlock()
 	if _, err := os.Stat(path); err != nil {
-		compileRelease(t, path)
+		compileRelease(t, commit, path)
 	}
 	return Build(path)
 }
 
-func compileRelease(t testing.TB, path string) {
+func compileRelease(t testing.TB, commit, path string) {
 	t.Helper()
 	run := func(dir, program string, args ...string) string {
 		cmd := exec.Command(program, args...)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
 		if err != nil {
-			t.Fatalf("build release %.7s: %v: %v\n%s", releaseCommit, cmd.Args, err, out)
+			t.Fatalf("build release %.7s: %v: %v\n%s", commit, cmd.Args, err, out)
 		}
 		return strings.TrimSpace(string(out))
 	}
 	sources := t.TempDir()
 	archive, partial := filepath.Join(sources, "sources.tar"), fmt.Sprintf("%s.%d", path, os.Getpid())
 	tree := run("", "git", "rev-parse", "--show-toplevel")
-	run(tree, "git", "archive", "--output", archive, releaseCommit)
+	run(tree, "git", "archive", "--output", archive, commit)
 	run(sources, "tar", "-xf", archive)
 	// The release never calls this library. With the tree's, Pebble is compiled already.
 	run(sources, "go", "mod", "edit", "-replace=github.com/DataDog/zstd="+tree+"/state/pebblestate/zstd")
