@@ -139,7 +139,11 @@ type witness struct {
 
 // watch starts reading from the beginning.
 func (b *testBroker) watch(ids []connectors.PartitionID) *witness {
-	f := b.fetcher()
+	// A fetcher reports a broker that is away for 15 seconds, and on a busy machine one takes
+	// longer than that to start. The witness counts every report as a fault.
+	cfg := b.config()
+	cfg.failingAfter = patience
+	f := b.fetcherOf(cfg)
 	for _, id := range ids {
 		f.Assign(id, 0)
 	}
