@@ -130,7 +130,8 @@ var (
 	// progress back before sending again.
 	ErrMaybe = errors.New("outcome unknown")
 	// ErrPermanent: sending again can't help (a record too large for the
-	// topic, a topic that denies access). Delivery stops visibly.
+	// topic, a topic that denies access). Delivery stops visibly, unless it is
+	// a [RefusedError].
 	ErrPermanent = errors.New("not retryable")
 	// ErrProgressLost: the record of how far the outboxes are delivered is deleted or truncated.
 	// Such errors also wrap ErrPermanent. See [ProgressKeeper].

@@ -14,14 +14,26 @@ type Sink interface {
 	Open(ctx context.Context, from int64) (Progress, error)
 	// Send writes records and the progress they bring in one transaction on a
 	// slot and returns when it is committed. In at-least-once delivery there
-	// is no transaction and slot is ignored. Errors wrap ErrFenced, ErrMaybe
-	// or ErrPermanent; any other one may be retried after Open. After a success
-	// the caller may reuse the memory of the records.
+	// is no transaction and slot is ignored. Errors wrap ErrFenced, ErrMaybe,
+	// a [RefusedError] or ErrPermanent; any other one may be retried after Open.
+	// After a success the caller may reuse the memory of the records.
 	Send(ctx context.Context, slot int, records []OutRecord, through map[uint16]uint64) (progressOffset int64, err error)
 	// Slots is the number of transactional ids to rotate over.
 	Slots() int
 	Close()
 }
+
+// RefusedError is Kafka's refusal of an operation of a [Sink]: a right is missing, a record is
+// too large or invalid. No transaction was committed. It matches [ErrPermanent], because it lasts
+// until Kafka is changed, but delivery keeps trying.
+type RefusedError struct {
+	Cause    error  // names the topic or the transactional ids
+	Remedy   string // what a person can do about it
+	TooLarge bool   // fewer records at a time may pass
+}
+
+func (e *RefusedError) Error() string   { return e.Cause.Error() }
+func (e *RefusedError) Unwrap() []error { return []error{e.Cause, ErrPermanent} }
 
 // OutRecord is an encoded record for an output topic.
 type OutRecord struct {
