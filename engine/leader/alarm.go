@@ -30,6 +30,11 @@ func (d *Delivery) listAlarms(now state.Time) (list []connectors.Alarm) {
 		critical("progress_lost", "nothing is delivered: "+d.stopReason, "decisions are kept and wait; run: anabranch cluster repair-progress")
 	case d.state == Stopped:
 		critical("delivery_stopped", "nothing is delivered: "+d.stopReason, "mend that, then run 'anabranch cluster transfer GROUP', or restart the leading node")
+	case d.isRefused():
+		// Rights flicker on managed brokers: that must not take the node out of a load balancer.
+		r := d.refusal
+		list = append(list, connectors.Alarm{Code: "delivery_refused", Message: "nothing is delivered: " + r.cause.Error(),
+			Action: r.cause.Remedy + "; decisions are kept, and delivery goes on by itself", Critical: now-r.first > stuckLimit})
 	case len(d.fences) == fenceLimit && now-d.fences[0] < alarmMemory:
 		critical("delivery_fenced", "another producer takes its transactional ids again and again",
 			"stop the other cluster that has this name on this Kafka, or that runs on a copy of these data")

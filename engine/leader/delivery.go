@@ -33,6 +33,9 @@ type Delivery struct {
 	lastErr        error // of the last failed operation, until one succeeds
 	retryAt        state.Time
 	backoff        state.Time
+	refusal        *refusal   // nil unless Kafka refuses
+	batchLimit     int        // Limits.BatchBytes, or less after a refusal
+	growAt         state.Time // from when batchLimit may grow again
 
 	queue    []*operators.Record // not known to be in Kafka, in order of emission
 	batch    int                 // queue[:batch] is being sent
@@ -67,6 +70,7 @@ const (
 	Opening DeliveryState = "opening"
 	Ready   DeliveryState = "ready"
 	Sending DeliveryState = "sending"
+	Refused DeliveryState = "refused" // reported in place of the above while Kafka refuses; it is tried again
 	Stopped DeliveryState = "stopped" // until a person acts; see [Delivery.StateReason]
 	Deposed DeliveryState = "deposed" // a newer leader delivers
 )
@@ -93,7 +97,7 @@ type Op struct {
 }
 
 func newDelivery(cfg Config, limits Limits, s Start) *Delivery {
-	d := &Delivery{limits: limits, slots: max(cfg.Slots, 1), interval: cfg.SendInterval, state: Closed, backoff: limits.RetryAfter,
+	d := &Delivery{limits: limits, slots: max(cfg.Slots, 1), interval: cfg.SendInterval, state: Closed, backoff: limits.RetryAfter, batchLimit: limits.BatchBytes,
 		shards: map[uint64]*Outbox{}, moved: map[uint64]bool{}, progress: s.Progress, prevProgress: s.Progress, watch: progressWatch{enabled: cfg.ChecksProgress}}
 	for _, o := range s.Outboxes {
 		d.shards[o.Shard] = &o
@@ -106,10 +110,22 @@ func newDelivery(cfg Config, limits Limits, s Start) *Delivery {
 }
 
 // State returns delivery's state.
-func (d *Delivery) State() DeliveryState { return d.state }
+func (d *Delivery) State() DeliveryState {
+	if d.isRefused() {
+		return Refused
+	}
+	return d.state
+}
 
-// StateReason returns why delivery stopped, or its last error while it retries.
+func (d *Delivery) isRefused() bool {
+	return d.refusal != nil && d.state != Stopped && d.state != Deposed
+}
+
+// StateReason returns why delivery stopped or is refused, or its last error while it retries.
 func (d *Delivery) StateReason() string {
+	if d.isRefused() {
+		return d.refusal.cause.Error()
+	}
 	if d.stopReason == "" && d.lastErr != nil {
 		return d.lastErr.Error()
 	}
@@ -181,7 +197,7 @@ func (d *Delivery) cutBatch() Op {
 	for d.batch = 0; d.batch < min(len(d.queue), d.limits.BatchRecords); d.batch++ {
 		r := d.queue[d.batch]
 		bytes += recordBytes(r)
-		if d.batch > 0 && bytes > d.limits.BatchBytes {
+		if d.batch > 0 && bytes > d.batchLimit {
 			break
 		}
 		d.through[uint16(r.Shard)] = r.Outbox
@@ -233,7 +249,8 @@ func (d *Delivery) finishOpen(p Progress, err error, now state.Time) {
 	d.queueAcks(through, p.Offset)
 	d.dropAcked()
 	d.watch.markIntact(now)
-	d.state, d.slot, d.lastErr, d.backoff = Ready, 0, nil, d.limits.RetryAfter
+	d.markSuccess()
+	d.state, d.slot, d.lastErr = Ready, 0, nil
 }
 
 func (d *Delivery) dropAcked() {
@@ -253,6 +270,8 @@ func (d *Delivery) finishSend(offset int64, err error, now state.Time) {
 	d.queueAcks(d.through, offset)
 	clear(d.queue[:d.batch])
 	d.queue, d.batch = d.queue[d.batch:], 0
+	d.markSuccess()
+	d.growBatch(now)
 	d.slot = (d.slot + 1) % d.slots
 	d.state = Ready
 	d.sendAt = now + d.pauseAfter(max(0, now-d.sendAt))
@@ -288,6 +307,12 @@ func (d *Delivery) handleError(err error, now state.Time) {
 		d.finishSend(d.progress, nil, now)
 		return
 	}
+	if cause, ok := errors.AsType[*connectors.RefusedError](err); ok {
+		d.handleRefusal(cause, now)
+		d.lastErr, d.batch = nil, 0
+		return
+	}
+	d.expireRefusal(now)
 	d.lastErr, d.batch = err, 0
 	if errors.Is(err, connectors.ErrFenced) {
 		d.fences = append(d.fences[max(0, len(d.fences)-fenceLimit+1):], now)
@@ -303,9 +328,14 @@ func (d *Delivery) handleError(err error, now state.Time) {
 		d.state = Waiting // no backoff: waiting for the entry is enough
 	default:
 		d.state = Waiting
-		d.retryAt = now + d.backoff
-		d.backoff = min(2*d.backoff, d.limits.RetryMax)
+		d.backOff(now)
 	}
+}
+
+// backOff delays the next Open, and doubles the pause.
+func (d *Delivery) backOff(now state.Time) {
+	d.retryAt = now + d.backoff
+	d.backoff = min(2*d.backoff, d.limits.RetryMax)
 }
 
 // needsEntry reports, once, that a new entry of our own term is wanted.

@@ -88,11 +88,11 @@ func TestDeliveryErrors(t *testing.T) {
 		{name: "unknown shard", open: Progress{Through: map[uint16]uint64{8: 1}}, state: Stopped,
 			why: "progress topic: shard 8 is at 1, but its outbox is empty"},
 		{name: "open fails", err: busy, state: Waiting, why: "busy"},
-		{name: "open is denied", err: fmt.Errorf("topic x: %w", connectors.ErrPermanent), state: Stopped, why: "topic x: not retryable"},
+		{name: "open fails for good", err: fmt.Errorf("topic x: %w", connectors.ErrPermanent), state: Stopped, why: "topic x: not retryable"},
 		{name: "fenced", send: connectors.ErrFenced, state: Waiting, why: "fenced by a newer leader"},
 		{name: "maybe", send: connectors.ErrMaybe, state: Waiting, why: "outcome unknown"},
 		{name: "send fails", send: busy, state: Waiting, why: "busy"},
-		{name: "send is denied", send: connectors.ErrPermanent, state: Stopped, why: "not retryable"},
+		{name: "send fails for good", send: connectors.ErrPermanent, state: Stopped, why: "not retryable"},
 	} {
 		d := newTestDelivery(3, Outbox{Shard: 2, Acked: 5, End: 5})
 		d.NextOp(sec(0))
@@ -178,7 +178,7 @@ type broker struct {
 func (b *broker) send(t *rapid.T, op Op) (int64, error) {
 	outcome := "done"
 	if !b.calm {
-		outcome = rapid.SampledFrom([]string{"done", "done", "done", "maybe, done", "maybe, not done", "failed", "fenced"}).Draw(t, "outcome")
+		outcome = rapid.SampledFrom([]string{"done", "done", "done", "maybe, done", "maybe, not done", "failed", "fenced", "denied", "too large"}).Draw(t, "outcome")
 	}
 	if outcome == "done" || outcome == "maybe, done" {
 		for _, r := range op.Records {
@@ -194,6 +194,10 @@ func (b *broker) send(t *rapid.T, op Op) (int64, error) {
 		return b.offset, nil
 	case "failed":
 		return 0, errors.New("busy")
+	case "denied":
+		return 0, errDenied
+	case "too large":
+		return 0, errTooLarge
 	case "fenced":
 		return 0, connectors.ErrFenced
 	}
