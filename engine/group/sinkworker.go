@@ -142,9 +142,14 @@ func (b *outBatch) encodeRecords(e connectors.Encoder, records []*operators.Reco
 var opNames = [...]string{leader.OpOpen: "open", leader.OpSend: "send", leader.OpCheck: "check", leader.OpRepair: "repair"}
 
 func outcomeName(err error) string {
+	refusal, refused := errors.AsType[*connectors.RefusedError](err)
 	switch {
 	case err == nil:
 		return "ok"
+	case refused && refusal.TooLarge:
+		return "too_large"
+	case refused:
+		return "refused"
 	case errors.Is(err, connectors.ErrFenced):
 		return "fenced"
 	case errors.Is(err, connectors.ErrMaybe):

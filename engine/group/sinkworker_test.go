@@ -8,6 +8,20 @@ import (
 	"anabranch.dev/connectors"
 )
 
+// Alerts page on "permanent", which a refusal that heals must not count as.
+func TestOutcomeNames(t *testing.T) {
+	cause := errors.New("refused")
+	for want, err := range map[string]error{
+		"permanent": connectors.ErrPermanent,
+		"refused":   &connectors.RefusedError{Cause: cause},
+		"too_large": &connectors.RefusedError{Cause: cause, TooLarge: true},
+	} {
+		if got := outcomeName(fmt.Errorf("group 0: %w", err)); got != want {
+			t.Errorf("outcomeName(%#v) = %s; want %s", err, got, want)
+		}
+	}
+}
+
 // TestDeliveryOnce has transactions fail, and succeed without anybody knowing.
 func TestDeliveryOnce(t *testing.T) {
 	b := &broker{}
