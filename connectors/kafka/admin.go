@@ -185,10 +185,15 @@ func topicNames(topics []Topic) []string {
 // permission to create topics when all exist, and skips those that it may not see. Errors that
 // a retry can't fix wrap [connectors.ErrPermanent].
 func (a *Admin) CreateMissing(ctx context.Context, topics []Topic) (made []string, err error) {
+	made, err = a.createMissing(ctx, topics)
+	return made, markPermanent(permanentAdminErrors, err)
+}
+
+func (a *Admin) createMissing(ctx context.Context, topics []Topic) (made []string, err error) {
 	present, err := a.DescribeTopics(ctx, topicNames(topics))
 	denied, err := connectors.SplitDenied(err)
 	if err != nil {
-		return nil, markPermanent(permanentAdminErrors, err)
+		return nil, err
 	}
 	var faults []error
 	for i, t := range topics {
@@ -196,7 +201,7 @@ func (a *Admin) CreateMissing(ctx context.Context, topics []Topic) (made []strin
 			continue
 		}
 		if err := ensureTopic(ctx, a.adm, &topics[i]); err != nil {
-			faults = append(faults, markPermanent(permanentAdminErrors, fmt.Errorf("topic %s is missing and can't be made: %w", t.Name, err)))
+			faults = append(faults, fmt.Errorf("topic %s is missing and can't be made: %w", t.Name, err))
 			continue
 		}
 		made = append(made, t.Name)

@@ -36,7 +36,7 @@ func (c *Compression) Set(name string) error {
 //
 // The core bounds a record's size in its compact encoding. JSON adds field names, which any
 // codec removes again, and escapes in user text, which the quick ones don't. A record that the
-// broker refuses would block all later ones forever.
+// broker refuses holds all later ones back.
 type compressor struct {
 	chosen kgo.Compressor // nil for none
 	gzip   kgo.Compressor

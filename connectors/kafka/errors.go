@@ -18,6 +18,7 @@ var permanentErrors = []error{
 	kerr.MessageTooLarge,
 	kerr.RecordListTooLarge,
 	kerr.InvalidRecord,
+	kerr.InvalidTimestamp,
 	kerr.InvalidTopicException,
 	kerr.PolicyViolation,
 	kerr.UnsupportedVersion,

@@ -73,7 +73,7 @@ func (a *Admin) FindWeaknesses(ctx context.Context, topics, outputs []Topic) (fo
 		switch d, output := details[t.Name], slices.Contains(outputs, t); {
 		case errors.Is(d.Err, kerr.TopicAuthorizationFailed):
 			if output { // the others are reported by what reads them
-				weaknesses = []string{"no right to Write: delivery stops at the first record for the topic"}
+				weaknesses = []string{"no right to Write: delivery waits at the first record for the topic"}
 			}
 		case isTopicMissing(d.Err):
 		default:
@@ -115,7 +115,7 @@ func judgeSettings(t Topic, output bool, replicas int, settings map[string]strin
 		note("%s=%s: a record may be replaced by a later one of its key before it is read", settingCleanup, policy)
 	}
 	if limit, err := strconv.Atoi(settings[settingMaxBytes]); output && err == nil && limit < gzipAboveBytes {
-		note("%s=%d: a larger batch stops delivery; allow %d", settingMaxBytes, limit, maxBatchBytes)
+		note("%s=%d: larger batches are split, and a larger record holds delivery back; allow %d", settingMaxBytes, limit, maxBatchBytes)
 	}
 	return weaknesses
 }

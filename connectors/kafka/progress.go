@@ -145,7 +145,7 @@ func (s *Sink) ensureProgressTopic(ctx context.Context, f *Fetcher, create bool)
 		}
 	}
 	if err != nil && !errors.Is(err, kerr.LeaderNotAvailable) { // our own partition is asked below
-		return fmt.Errorf("topic %s: %w", topic, markPermanent(permanentAdminErrors, err))
+		return fmt.Errorf("topic %s: %w", topic, err)
 	}
 	return nil
 }

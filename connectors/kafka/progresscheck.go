@@ -39,7 +39,7 @@ func (s *Sink) Check(ctx context.Context) (beside string, err error) {
 	}
 	if err != nil {
 		s.Close()
-		return "", fmt.Errorf("group %d: check progress: %w", s.group, nameTopicRight(err, "Read", s.progressTopic()))
+		return "", fmt.Errorf("group %d: check progress: %w", s.group, s.cfg.markRefused(nameTopicRight(err, "Read", s.progressTopic())))
 	}
 	return beside, nil
 }

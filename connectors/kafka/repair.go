@@ -22,7 +22,7 @@ func (s *Sink) Repair(ctx context.Context, from int64, pending []connectors.OutR
 	}
 	delivered, err := s.countDelivered(ctx, pending, since-stampSkew)
 	if err != nil {
-		return 0, 0, fmt.Errorf("group %d: look for what was delivered: %w", s.group, err)
+		return 0, 0, fmt.Errorf("group %d: look for what was delivered: %w", s.group, s.cfg.markRefused(err))
 	}
 	return progress.Offset, delivered, nil
 }
@@ -63,7 +63,7 @@ func (s *Sink) abortHanging(ctx context.Context) error {
 			err = producer.EndTransaction(ctx, kgo.TryAbort)
 		}
 		if err != nil {
-			return fmt.Errorf("end transactions of slot %d: %w", slot, classifyProduceError(err))
+			return fmt.Errorf("end transactions of slot %d: %w", slot, s.cfg.classifySendError(err))
 		}
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -22,17 +21,9 @@ func nameTopicRight(err error, operation, topic string) error {
 	return err
 }
 
-// nameWriteRight asks the broker which of the records' topics it has denied: before Kafka 4, one
+// nameWriteRight asks the broker which of the topics it has denied: before Kafka 4, one
 // denial fails the records of all topics alike. Without an answer it names all candidates.
-func nameWriteRight(ctx context.Context, client *kgo.Client, records []*kgo.Record, err error) error {
-	if !errors.Is(err, kerr.TopicAuthorizationFailed) {
-		return err
-	}
-	written := map[string]bool{}
-	for _, r := range records {
-		written[r.Topic] = true
-	}
-	topics := slices.Sorted(maps.Keys(written))
+func nameWriteRight(ctx context.Context, client *kgo.Client, topics []string, err error) error {
 	details, lookupErr := listTopics(kadm.WithAuthorizedOps(ctx), kadm.NewClient(client), topics)
 	denied := slices.DeleteFunc(slices.Clone(topics), func(name string) bool {
 		return slices.Contains(details[name].AuthorizedOperations, kadm.OpWrite)

@@ -95,6 +95,10 @@ func TestEachRightIsNeededAndNamed(t *testing.T) {
 				if (err == nil) != (lacking == "") || err != nil && !strings.Contains(err.Error(), "no right to "+lacking+":") {
 					t.Errorf("without %q: %v", lacking, err)
 				}
+				ofSink := strings.HasPrefix(lacking, "Write") || strings.HasSuffix(lacking, progress)
+				if refused := errors.As(err, new(*connectors.RefusedError)); refused != ofSink {
+					t.Errorf("without %q: %v is a refusal: %v; want %v", lacking, err, refused, ofSink)
+				}
 			})
 		}
 	}

@@ -1,10 +1,10 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -105,7 +105,7 @@ func (s *Sink) openAt(ctx context.Context, from progressMark, reset bool) (_ con
 	}
 	s.round = from.round
 	if err := s.recreateOutputs(ctx); err != nil {
-		return connectors.Progress{}, fmt.Errorf("group %d: %w", s.group, err)
+		return connectors.Progress{}, fmt.Errorf("group %d: output topics: %w", s.group, s.cfg.markRefused(err))
 	}
 	if s.cfg.Delivery == AtLeastOnce {
 		producer, err := s.cfg.newClient(s.producerOptions("")...)
@@ -114,12 +114,12 @@ func (s *Sink) openAt(ctx context.Context, from progressMark, reset bool) (_ con
 		}
 		s.producers = []*kgo.Client{producer}
 		if s.next, err = s.skipProgress(ctx, from.offset); err != nil {
-			return connectors.Progress{}, fmt.Errorf("group %d: %w", s.group, err)
+			return connectors.Progress{}, fmt.Errorf("group %d: %w", s.group, s.cfg.markRefused(err))
 		}
 		return connectors.Progress{Through: map[uint16]uint64{}, Offset: s.currentMark()}, nil
 	}
 	if err := s.initProducers(ctx); err != nil {
-		return connectors.Progress{}, fmt.Errorf("group %d: open producers: %w", s.group, markPermanent(permanentErrors, s.cfg.nameTransactionRight(err)))
+		return connectors.Progress{}, fmt.Errorf("group %d: open producers: %w", s.group, s.cfg.markRefused(err))
 	}
 	if from.offset&connectors.LostProgress != 0 && !reset {
 		return connectors.Progress{}, progressLostf("an earlier leader found %s deleted or shortened", s.progressTopic())
@@ -133,7 +133,7 @@ func (s *Sink) openAt(ctx context.Context, from progressMark, reset bool) (_ con
 	}
 	progress, err := s.readProgress(ctx, from.offset, reset || first, reset)
 	if err != nil {
-		return connectors.Progress{}, fmt.Errorf("group %d: read progress: %w", s.group, err)
+		return connectors.Progress{}, fmt.Errorf("group %d: read progress: %w", s.group, s.cfg.markRefused(err))
 	}
 	s.next = progress.Offset
 	progress.Offset = s.currentMark()
@@ -185,7 +185,7 @@ func (s *Sink) Send(ctx context.Context, slot int, records []connectors.OutRecor
 // sendPlain sends without a transaction.
 func (s *Sink) sendPlain(ctx context.Context, producer *kgo.Client, records []connectors.OutRecord) error {
 	if err := produceRecords(ctx, producer, s.slab.convertRecords(records)); err != nil {
-		return fmt.Errorf("produce %d records: %w", len(records), classifyProduceError(err))
+		return fmt.Errorf("produce %d records: %w", len(records), s.cfg.classifySendError(err))
 	}
 	return nil
 }
@@ -193,13 +193,13 @@ func (s *Sink) sendPlain(ctx context.Context, producer *kgo.Client, records []co
 // sendTransaction sends records and progress in one transaction.
 func (s *Sink) sendTransaction(ctx context.Context, producer *kgo.Client, records []connectors.OutRecord, through map[uint16]uint64) error {
 	if err := producer.BeginTransaction(); err != nil {
-		return fmt.Errorf("begin transaction: %w", classifyProduceError(err))
+		return fmt.Errorf("begin transaction: %w", s.cfg.classifySendError(err))
 	}
 	out := s.slab.convertRecords(records)
 	marks := s.progressRecords(through)
 	if err := produceRecords(ctx, producer, append(out, marks...)); err != nil {
 		s.abortTransaction(producer)
-		return fmt.Errorf("produce %d records: %w", len(records), classifyProduceError(s.cfg.nameTransactionRight(err)))
+		return fmt.Errorf("produce %d records: %w", len(records), s.cfg.classifySendError(err))
 	}
 	if len(marks) > 0 && marks[0].Offset < s.next {
 		s.abortTransaction(producer)
@@ -220,16 +220,19 @@ func produceRecords(ctx context.Context, producer *kgo.Client, records []*kgo.Re
 	if len(records) == 0 {
 		return nil
 	}
-	var mu sync.Mutex // guards worst
-	var worst error
-	note := func(_ *kgo.Record, err error) {
+	var mu sync.Mutex           // guards failed
+	var failed map[string]error // the worst error of each topic
+	note := func(r *kgo.Record, err error) {
 		if err == nil {
 			return
 		}
 		mu.Lock()
 		defer mu.Unlock()
-		if errorSeverity(err) > errorSeverity(worst) {
-			worst = err
+		if failed == nil {
+			failed = map[string]error{}
+		}
+		if errorSeverity(err) > errorSeverity(failed[r.Topic]) {
+			failed[r.Topic] = err
 		}
 	}
 	now := time.Now()
@@ -239,9 +242,12 @@ func produceRecords(ctx context.Context, producer *kgo.Client, records []*kgo.Re
 	}
 	err := producer.Flush(ctx)
 	mu.Lock()
-	err = cmp.Or(worst, err)
+	errs := maps.Clone(failed)
 	mu.Unlock()
-	return nameWriteRight(ctx, producer, records, err)
+	if len(errs) == 0 {
+		return err
+	}
+	return explainWorst(ctx, producer, records, errs)
 }
 
 // abortTransaction ends a transaction that can't be committed, at once, because readers
@@ -301,12 +307,12 @@ func (s *Sink) recreateOutputs(ctx context.Context) error {
 		return err
 	}
 	defer admin.Close()
-	made, err := admin.CreateMissing(ctx, s.cfg.Outputs)
+	made, err := admin.createMissing(ctx, s.cfg.Outputs)
 	if len(made) > 0 {
 		s.cfg.Log.Warn("output topics were missing and are made again", "topics", made)
 	}
 	if err != nil {
-		return fmt.Errorf("output topics: %v", err) // never permanent: somebody else may make them
+		return err
 	}
 	s.sendFailed = false
 	return nil
