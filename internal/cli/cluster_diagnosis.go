@@ -133,6 +133,8 @@ func diagnoseDelivery(g *groupStatus, now time.Time) []problem {
 	case state == "stopped":
 		return []problem{{severityStopped, waits + ", and it is not tried again: " + why,
 			fmt.Sprintf("mend that, then have it begin anew: anabranch cluster transfer %d, or restart the leading node", g.Group)}}
+	case state == "refused":
+		return nil // the leader's alarm has the cause and its remedy
 	case why != "" && why != "not leader":
 		return []problem{{severityLate, waits + ": " + why,
 			"look at the brokers, and at the way from here to them; decisions are made all the same and leave when Kafka is back, do not restart nodes"}}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"anabranch.dev/connectors"
 )
 
 // healthyThree is a cluster of three that is well.
@@ -77,6 +79,12 @@ func TestVerdict(t *testing.T) {
    -> mend that, then have it begin anew: anabranch cluster transfer 0, or restart the leading node
 2. not read: retail.sales, stopped: retention: offsets 100-250 are gone
    -> records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/on-call.md, Gaps
+`},
+		{"delivery refused", func(s *clusterStatus) {
+			s.Nodes[0].Groups[0].Delivery = "refused: no right to Write topic x"
+			s.Nodes[0].Alarms = []connectors.Alarm{{Message: "group 0: nothing is delivered: no right to Write topic x", Action: "grant the right"}}
+		}, `1. node n1: group 0: nothing is delivered: no right to Write topic x
+   -> grant the right
 `},
 		{"slow transactions, and a clock that is off", func(s *clusterStatus) {
 			g := &s.Nodes[0].Groups[0]

@@ -184,7 +184,7 @@ func (r *clusterReport) checkGroups(s *clusterStatus) {
 			if g.Halted != "" && g.Role == "leader" {
 				r.addFinding(n.Node, g.Group, partLeader, g.Replica, "the group is halted: %s", g.Halted)
 			}
-			if g.Role == "leader" && strings.HasPrefix(g.Delivery, "stopped") {
+			if g.Role == "leader" && (strings.HasPrefix(g.Delivery, "stopped") || strings.HasPrefix(g.Delivery, "refused")) {
 				r.addFinding(n.Node, g.Group, partLeader, g.Replica, "delivery is %s", g.Delivery)
 			}
 			if behind := commits[g.Group] - min(g.Applied, commits[g.Group]); behind > lagLimit {
