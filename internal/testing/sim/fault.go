@@ -16,7 +16,7 @@ const (
 	Halts     = "halts"     // groups stopped by an entry that nobody can apply
 	Stalls    = "stalls"    // replicas that apply nothing for a while
 	Clocks    = "clocks"    // leaders' clocks jump
-	Brokers   = "brokers"   // Kafka away, transactions failed or of unknown outcome
+	Brokers   = "brokers"   // Kafka away, transactions failed, refused or of unknown outcome
 	Topics    = "topics"    // input lost, topics recreated or given more partitions
 	Networks  = "networks"  // messages between groups lost, late and doubled
 	Moves     = "moves"     // of shards

@@ -107,6 +107,7 @@ var anyGroups = []string{
 	"gap accepted by command", "gap refused", "partition added", "topic made anew", "topic made anew accepted by command",
 	"topic made anew is read", "duplicate event", "dead letter", "command answered", "command retried",
 	"sink opened", "sink fenced", "sink could not be opened", "transaction failed", "outcome unknown: committed",
+	"open refused", "topic refused", "batch too large", "record too large",
 	"outcome unknown: late or never", "deposed leader delivers before it is fenced",
 	"replica upgraded", "feature level raised",
 	"clock of a leader is 40 days ahead", "another cluster of the name delivers", "progress lost", "progress repaired",

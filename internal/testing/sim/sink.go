@@ -18,6 +18,7 @@ type output struct {
 	resent      map[string]bool // inherited records, which may be on Kafka already
 	epochs      []int
 	progress    progressLog
+	refusals    refusals
 }
 
 // slots is the number of transactional ids of a group.
@@ -64,6 +65,8 @@ func (l *leadership) initSlot(out *output, slot int, op leader.Op) {
 		case l.w.brokerFails(60), l.w.now < l.w.kafka.downUntil:
 			l.w.countPath("sink could not be opened")
 			l.handleSinkOpened(leader.Progress{}, errBroker)
+		case l.w.refusesOpen(&out.refusals):
+			l.handleSinkOpened(leader.Progress{}, errDenied)
 		case slot == slots && op.Kind == leader.OpRepair:
 			l.repairProgress(out, op)
 		case slot == slots:
@@ -115,7 +118,9 @@ func (l *leadership) sendTransaction(op leader.Op) {
 	}
 	l.w.runAfter(l.w.randomTime(200, 4*state.Millisecond), func() {
 		back := l.w.randomTime(50, state.Millisecond)
-		switch {
+		switch refusal := l.w.refuseRecords(&out.refusals, op.Records); {
+		case refusal != nil:
+			answer(back, 0, refusal)
 		case l.w.brokerFails(60), l.w.now < l.w.kafka.downUntil:
 			l.w.countPath("transaction failed")
 			answer(back, 0, errBroker)
