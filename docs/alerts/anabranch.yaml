@@ -31,7 +31,7 @@ groups:
             - (sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"} offset 15m)
               or sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"}) * 0) > 0
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has stopped delivering"}
+        annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has stopped delivering, and does not try again"}
       - alert: AnabranchCriticalAlarm
         expr: max by (job) (anabranch_node_alarms{level="critical"}) > 0
         for: 1m
