@@ -28,7 +28,7 @@ type Reader interface {
 	// Key is the key that the call is for.
 	Key() string
 	// LogTime is the leader's stamp on the entry. It goes back only when an administrator
-	// rewinds it.
+	// rewinds it. While a backlog is read it is the time at which the event came; see [Present].
 	LogTime() state.Time
 	// Row, ScanRows and CountRows read this key's rows; see [Table].
 	Row(t *state.Table, row string) state.Visitable
@@ -37,6 +37,24 @@ type Reader interface {
 	// BroadcastRow and ScanBroadcast read a broadcast table; see [Broadcast].
 	BroadcastRow(t *state.Table, row string) state.Visitable
 	ScanBroadcast(t *state.Table, prefix, from string, fn func(row string, value state.Visitable) bool)
+}
+
+// Present returns the time at which a call's results reach the outside. It is log time, except
+// while a backlog is read. Use it for what people must have time to act on.
+func Present(r Reader) state.Time {
+	if clock, ok := r.(interface{ Present() state.Time }); ok {
+		return clock.Present()
+	}
+	return r.LogTime()
+}
+
+// Backlog returns how long before the [Present] the records came that are being read, or 0 while the
+// cluster keeps up. What has come since is not known yet.
+func Backlog(r Reader) state.Time {
+	if clock, ok := r.(interface{ Backlog() state.Time }); ok {
+		return clock.Backlog()
+	}
+	return 0
 }
 
 // Scratch returns memory that all calls of a stage reuse. It is not replicated: a call

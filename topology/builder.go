@@ -91,6 +91,10 @@ func Idempotent() SourceOption { return func(i *Input) { i.Idempotent = true } }
 // AnyAge inputs are never too old. Their operator must recognise late repeats itself.
 func AnyAge() SourceOption { return func(i *Input) { i.Facts = true } }
 
+// AfterBacklog is for inputs that lead to a decision which can't be taken back. Sent through the
+// API while the cluster catches up, such an event waits briefly, and is then refused.
+func AfterBacklog() SourceOption { return func(i *Input) { i.AfterBacklog = true } }
+
 // Source takes events of the port's type from an input topic to the port, under
 // the primary key that key gives.
 func Source[E any](b *Builder, topic string, in operators.In[E], key func(e *E) string, opts ...SourceOption) {

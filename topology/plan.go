@@ -62,6 +62,8 @@ type Input struct {
 	Idempotent bool
 	// Facts are reference data, which is never too old. Build sets it for First topics; see also [AnyAge].
 	Facts bool
+	// AfterBacklog events from the API wait until the topics are read; see [AfterBacklog].
+	AfterBacklog bool
 	// Since is the feature level that the type needs, or 0; see [InputsSince].
 	Since uint64
 }

@@ -51,6 +51,7 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 	if c.level.acceptEntry(e) {
 		c.watermarks.resumeOrderedClocks()
 		t.advanceLogTime(e.Time)
+		t.present, t.reached = e.Present, e.Reached
 		for i := range e.Items {
 			c.applyItem(&e.Items[i])
 		}

@@ -143,8 +143,8 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 // only their age. Facts are never too old: a compacted topic keeps them while they are true.
 func (d *dispatcher) checkEventTime(input *topology.Input, t state.Time) error {
 	switch wall := d.cfg.Clock == ClockWall; {
-	case wall && t > d.logTime+MaxClockAhead:
-		return operators.Rejectf(operators.CodeClockAhead, "time %s is more than 5 minutes after %s", t, d.logTime)
+	case wall && t > d.Present()+MaxClockAhead:
+		return operators.Rejectf(operators.CodeClockAhead, "time %s is more than 5 minutes after %s", t, d.Present())
 	case input.Facts:
 		return nil
 	case wall && t < d.logTime-maxClockBehind:

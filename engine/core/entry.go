@@ -14,7 +14,15 @@ type Entry struct {
 	Level uint64     `v:"level"` // feature level it writes in; at most the one in force
 	Time  state.Time `v:"time"`  // log time; under the replay clock 0, items carry their own
 	Items []Item     `v:"items"`
+	// While a backlog is read, Present is the leader's clock, and records that came before Reached
+	// have taken effect. Otherwise both are 0.
+	Present state.Time `v:"present" since:"6"`
+	Reached state.Time `v:"reached" since:"6"`
 }
+
+// BacklogLevel is the first feature level at which log time follows a backlog, and groups keep pace
+// with each other.
+const BacklogLevel = 6
 
 // Item is one element of an entry. Exactly one field is set.
 type Item struct {
@@ -67,9 +75,9 @@ type Lane struct {
 	To          uint64    `v:"to"`    // shard
 	First       uint64    `v:"first"` // number of the first message
 	Messages    []Message `v:"messages"`
-	// Reached is the log time of the sending group. Under the replay clock the receiver must
-	// reach it before it applies the messages, or timers that they set would be due at once.
-	// Under the wall clock it is only evidence of the current time.
+	// Reached is the log time of the sending group. Under the replay clock and in a backlog the
+	// receiver must reach it before it applies the messages, or timers that they set would be due
+	// at once. Otherwise it is only evidence of the current time.
 	Reached state.Time `v:"reached"`
 	// Level is the feature level of the sending group, from [LaneLevel] on. A receiver at a
 	// lower one would store the messages without their newer fields.

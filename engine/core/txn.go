@@ -16,12 +16,13 @@ type txn struct {
 	stages     map[state.StageID]*topology.Stage
 	groupShard state.Shard
 
-	index     uint64
-	level     uint8 // feature level that the entry writes in
-	logTime   state.Time
-	out       *Output
-	groupCell state.Cell // not valid between entries
-	epoch     uint64     // changes before and after each entry; cell handles last one epoch
+	index            uint64
+	level            uint8 // feature level that the entry writes in
+	logTime          state.Time
+	present, reached state.Time // see [Entry]; 0 between entries
+	out              *Output
+	groupCell        state.Cell // not valid between entries
+	epoch            uint64     // changes before and after each entry; cell handles last one epoch
 
 	messageCount uint64              // begun in this entry
 	callCount    int                 // operator calls caused by the current message
@@ -44,7 +45,11 @@ func (t *txn) beginEntry(index uint64) {
 	t.groupCell = t.openGroupCell()
 }
 
-func (t *txn) endEntry() { t.epoch++ }
+func (t *txn) endEntry() { t.epoch, t.present, t.reached = t.epoch+1, 0, 0 }
+
+// Present and Backlog are what [operators.Present] and [operators.Backlog] ask for.
+func (t *txn) Present() state.Time { return max(t.logTime, t.present) }
+func (t *txn) Backlog() state.Time { return t.present - t.reached }
 
 // beginMessage starts a message, the unit that can halt the group and be skipped.
 func (t *txn) beginMessage() (skip bool) {

@@ -47,6 +47,12 @@ func (x *Entry) Visit(v state.Visitor) {
 	v.Uint("level", &x.Level)
 	v.Time("time", &x.Time)
 	state.VisitStructs(v, "items", &x.Items)
+	if v.Level() >= 6 {
+		v.Time("present", &x.Present)
+	}
+	if v.Level() >= 6 {
+		v.Time("reached", &x.Reached)
+	}
 }
 
 // Visit lists the fields of x.

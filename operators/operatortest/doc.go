@@ -28,6 +28,7 @@
 // directives:
 //
 //	clock +5m                      step the clock; timers that are due fire
+//	clock-behind +1h               a backlog follows, until the clock has reached that time
 //	repeat event=E times=N every=1s … the same event N times, the clock in step;
 //	                               with ago=1h of that long ago, all at once
 //	show stage=S key=K [table=T]   rows of one key

@@ -25,6 +25,7 @@ type Rig struct {
 	groups       []*group
 	codec        state.Codec
 	now          state.Time
+	present      state.Time       // see [Rig.SetPresent]
 	next         map[string]int64 // offset per input topic
 	ids          int
 	idles        bool         // see [Rig.LetIdle]
@@ -268,11 +269,18 @@ func (r *Rig) applyAndRelay(effects *Effects, at *group, items []core.Item) erro
 	return nil
 }
 
+// SetPresent makes what follows a backlog, until the clock has reached a time; see [operators.Present].
+func (r *Rig) SetPresent(at state.Time) { r.present = at }
+
 // applyEntry applies one entry, through the bytes that a log would hold.
 func (r *Rig) applyEntry(g *group, items ...core.Item) (*core.Output, error) {
 	g.index++
 	level := g.core.Level()
-	b, err := r.codec.Append(nil, uint8(level), &core.Entry{Level: level, Time: r.now, Items: items})
+	e := &core.Entry{Level: level, Time: r.now, Items: items}
+	if r.present > r.now {
+		e.Present, e.Reached = r.present, r.now
+	}
+	b, err := r.codec.Append(nil, uint8(level), e)
 	if err != nil {
 		return nil, fmt.Errorf("encode entry %d: %w", g.index, err)
 	}

@@ -98,6 +98,8 @@ func (s *Story) Tell(d *datadriven.TestData) (string, error) {
 	switch d.Cmd {
 	case "clock":
 		return s.stepClock(d)
+	case "clock-behind":
+		return "", s.fallBehind(d)
 	case "repeat":
 		return s.repeatEvent(d)
 	case "show":
@@ -126,6 +128,17 @@ func (s *Story) stepClock(d *datadriven.TestData) (string, error) {
 	return s.Print(effects), nil
 }
 
+func (s *Story) fallBehind(d *datadriven.TestData) error {
+	if len(d.CmdArgs) != 1 {
+		return errors.New("want one time")
+	}
+	present, err := parseTime(d.CmdArgs[0].Key, s.Now())
+	if err == nil {
+		s.SetPresent(present)
+	}
+	return err
+}
+
 func (s *Story) applyEvent(word string, given fields, input string) (string, error) {
 	verb, ok := s.suite.Verbs[word]
 	if !ok {
@@ -137,7 +150,7 @@ func (s *Story) applyEvent(word string, given fields, input string) (string, err
 		for _, in := range s.suite.Plan.Inputs {
 			known = append(known, in.Type)
 		}
-		return "", fmt.Errorf("neither a verb nor an event type; write one of %s, clock, query, show, repeat", strings.Join(known, ", "))
+		return "", fmt.Errorf("neither a verb nor an event type; write one of %s, clock, clock-behind, query, show, repeat", strings.Join(known, ", "))
 	}
 	for _, values := range given {
 		for i, value := range values {

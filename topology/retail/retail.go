@@ -169,10 +169,10 @@ func (g *graph) wireStock() {
 func (g *graph) wireOrders() {
 	// The key is the order's or receipt's number, which recognises a repeat without (source,
 	// id).
-	topology.Source(g.b, TopicSales, g.allocation.Placed, func(e *event.OrderPlaced) string { return e.Order }, topology.Idempotent())
+	topology.Source(g.b, TopicSales, g.allocation.Placed, func(e *event.OrderPlaced) string { return e.Order }, topology.Idempotent(), topology.AfterBacklog())
 	topology.Source(g.b, TopicSales, g.allocation.Cancelled, func(e *event.OrderCancelled) string { return e.Order })
 	topology.Source(g.b, TopicSales, g.allocation.Shipped, func(e *event.OrderShipped) string { return e.Order })
-	topology.Source(g.b, TopicSales, g.allocation.Rejected, func(e *event.OrderRejected) string { return e.Order })
+	topology.Source(g.b, TopicSales, g.allocation.Rejected, func(e *event.OrderRejected) string { return e.Order }, topology.AfterBacklog())
 	topology.Source(g.b, TopicSales, g.allocation.Returned, order.ReturnKey)
 	topology.Source(g.b, TopicSales, g.receipt.Sold, order.ReceiptKey, topology.Idempotent())
 	topology.Connect(g.b, g.receipt.Moved, g.inventory.Moved)

@@ -61,7 +61,13 @@ func newReplica(plan *topology.Plan, s *setup) (*replica, error) {
 func (r *replica) applyStep(s *step) (digest uint32, out *core.Output, err error) {
 	var e core.Entry
 	if err := codec.New().Decode(s.Entry, &e); err != nil {
-		return 0, nil, err
+		// The simulator halts a group with an empty entry of a level that its build did not know, and
+		// so could not lay out.
+		level, _ := codec.DecodeLevel(s.Entry) // 0 if even that fails
+		if uint64(level) <= r.core.Level() {
+			return 0, nil, err
+		}
+		e = core.Entry{Level: uint64(level)}
 	}
 	out = r.core.Apply(s.Index, &e)
 	r.store.Digests(func(_ uint64, shards []state.ShardDigest) {

@@ -87,13 +87,13 @@ func (w *world) checkModels(g *group, rows []string) {
 // splitEntry splits an entry into entries of one message each. Items without a message
 // share an entry with one.
 func (m *model) splitEntry(e *core.Entry) (parts []*core.Entry) {
-	part := &core.Entry{Level: e.Level, Time: e.Time}
+	part := &core.Entry{Level: e.Level, Time: e.Time, Present: e.Present, Reached: e.Reached}
 	full := false
 	next := map[core.Partition]int64{}
 	add := func(it core.Item, message bool) {
 		if message && full {
 			parts = append(parts, part)
-			part, full = &core.Entry{Level: e.Level, Time: e.Time}, false
+			part, full = &core.Entry{Level: e.Level, Time: e.Time, Present: e.Present, Reached: e.Reached}, false
 		}
 		part.Items = append(part.Items, it)
 		full = full || message
