@@ -154,13 +154,15 @@ func describeStock(at *event.Available, doubted, decimals int64) string {
 	return text
 }
 
+const whyTimedOut = "no answer in time"
+
 // describeShortage is the reason of a line that gets less than it wants.
 func (a *attempt) describeShortage(s *skuDemand) string {
 	if s.resource.Fault != "" {
 		return "fault:" + s.resource.Fault
 	}
 	if s.resource.State == resourceAsked {
-		return "no answer in time"
+		return whyTimedOut
 	}
 	if len(s.offers) == 0 {
 		return "no stock known"
@@ -177,6 +179,8 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	switch {
 	case s.resource.State == resourceRefused:
 		return "taken by others"
+	case usable > 0 && a.timedOut && a.c.Level() >= 6:
+		return whyTimedOut
 	case usable > 0:
 		return whyShort
 	case objection != "":

@@ -54,7 +54,7 @@ func (o *Allocation) decideAttempt(c operators.Context, head *Head, a *attempt) 
 		totals: [3]total{o.newTotal(head, outcomeAllocated), o.newTotal(head, outcomeBackordered), o.newTotal(head, outcomeFailed)},
 	}
 	d.settleClaims()
-	expires := c.LogTime() + a.policy.Allocation.ReservationTTL
+	expires := operators.Present(c) + a.policy.Allocation.ReservationTTL // nobody can ship before they hear of it
 	for i := range a.skus {
 		d.writeSKU(&a.skus[i], expires)
 	}

@@ -118,3 +118,14 @@ func TestAnOvertakenAttemptIsDecidedInTime(t *testing.T) {
 		}
 	}
 }
+
+func TestTimeoutIsNotCalledShort(t *testing.T) {
+	n := runUntilHoldsRequested(t, 1)
+	n.Now += 30 * state.Second
+	n.Step() // fires
+	for _, line := range n.decision(t, "O1", 1).Lines {
+		if line.Outcome != event.Failed || line.Reason != "no answer in time" {
+			t.Errorf("line %d is %s for the reason %q; want failed for no answer in time", line.Line, line.Outcome, line.Reason)
+		}
+	}
+}
