@@ -81,7 +81,7 @@ func (o *Operator) recordAnswer(c operators.Context, e *event.AlertAnswered) err
 // escalateAlert sends an unanswered alert to the next superior while it is valid.
 func (o *Operator) escalateAlert(c operators.Context, id string) error {
 	a, known := o.alerts.Get(c, id)
-	if !known || a.State != StateOpen || len(a.Levels) >= len(a.Escalation) || c.LogTime() > a.Offer.Valid {
+	if !known || a.State != StateOpen || len(a.Levels) >= len(a.Escalation) || operators.Present(c) > a.Offer.Valid {
 		return nil
 	}
 	notified := make([]event.Addressee, 0, len(a.Levels)+1)
@@ -97,10 +97,10 @@ func (o *Operator) escalateAlert(c operators.Context, id string) error {
 	e.To, e.Level, e.Alert = to, int64(len(a.Levels))+1, a.ID
 	again := o.Offered.Emit(c, c.Key(), &e)
 	o.RegisterAlert.Emit(c, again, &event.AlertRegistered{Alert: again, Customer: c.Key(), First: a.ID})
-	a.Levels = append(slices.Clip(a.Levels), Level{ID: again, To: to, Time: c.LogTime()})
+	a.Levels = append(slices.Clip(a.Levels), Level{ID: again, To: to, Time: operators.Present(c)})
 	o.alerts.Put(c, id, &a)
 	if n := len(a.Levels); n < len(a.Escalation) {
-		o.escalateTimer.Set(c, id, c.LogTime()+a.Escalation[n].After)
+		o.escalateTimer.Set(c, id, operators.Present(c)+a.Escalation[n].After)
 	}
 	return nil
 }

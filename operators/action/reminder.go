@@ -131,10 +131,11 @@ func (o *Operator) dropReminder(c operators.Context, row string) (p event.Custom
 	return p, seen
 }
 
-// triggerReminder evaluates the rule now or after quiet hours. Otherwise a reminder a day
-// after a late evening would always be suppressed.
+// triggerReminder evaluates the rule now, or after a backlog, which may end the reminder or its
+// consent, or after quiet hours. Otherwise a reminder a day after a late evening would always be
+// suppressed.
 func (o *Operator) triggerReminder(c operators.Context, r *event.Reminder, p *event.CustomerProfile) {
-	if wait := o.reminderDelay(c, r, p); wait > 0 {
+	if wait := cmp.Or(backlogWait(c), o.reminderDelay(c, r, p)); wait > 0 {
 		later := *r
 		later.Awaits, later.Due = "", c.LogTime()+wait
 		o.addReminder(c, &later)
@@ -143,6 +144,15 @@ func (o *Operator) triggerReminder(c operators.Context, r *event.Reminder, p *ev
 	}
 	r.Trigger.Until = c.LogTime()
 	o.Forward.Emit(c, c.Key(), &event.ActionTriggered{Trigger: r.Trigger, Causes: r.Causes, Portrait: *p, Rule: r.Rule})
+}
+
+// backlogWait returns the log time after which a backlog may have been read, or 0 without one. Log
+// time follows a backlog, but may be ahead of it.
+func backlogWait(c operators.Context) state.Time {
+	if operators.Backlog(c) == 0 {
+		return 0
+	}
+	return min(max(operators.Present(c)-c.LogTime(), state.Second), state.Hour)
 }
 
 // reminderDelay returns how long quiet hours delay a reminder; 0 if they never end.

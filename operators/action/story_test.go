@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // Stories are told on the real core, in one group and in two. Besides events and the
@@ -40,6 +41,7 @@ func TestStories(t *testing.T) {
 // world is a story and what is known of the people in it.
 type world struct {
 	*operatortest.Story
+	plan    *topology.Plan
 	people  map[string]*event.CustomerProfile
 	version int64
 	last    string // decision id of the last alert
@@ -47,7 +49,8 @@ type world struct {
 
 func newWorld(t testing.TB, groups int) *world {
 	t.Helper()
-	story, err := operatortest.NewStory(&operatortest.Suite{Plan: plan(t), Groups: groups, Sorted: true,
+	p := plan(t)
+	story, err := operatortest.NewStory(&operatortest.Suite{Plan: p, Groups: groups, Sorted: true,
 		Verbs: map[string]operatortest.Verb{
 			"store":    {Type: "location", Defaults: map[string]string{"kind": "store", "channel": "own_store", "timezone": "Asia/Shanghai"}},
 			"employee": {Type: "staff"},
@@ -63,7 +66,7 @@ func newWorld(t testing.TB, groups int) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &world{Story: story, people: map[string]*event.CustomerProfile{}}
+	return &world{Story: story, plan: p, people: map[string]*event.CustomerProfile{}}
 }
 
 func (w *world) tell(t *testing.T, d *datadriven.TestData) string {
@@ -134,6 +137,11 @@ func (w *world) rule(t *testing.T, d *datadriven.TestData) (*operatortest.Effect
 
 // trigger lets something happen to a customer.
 func (w *world) trigger(t *testing.T, d *datadriven.TestData) (*operatortest.Effects, error) {
+	if d.HasArg("by") { // by=api: the rig sends an input without a topic as a command
+		input := w.plan.Input("action.asked")
+		defer func(topic string) { input.Topic = topic }(input.Topic)
+		input.Topic = ""
+	}
 	return w.Rig.Tell("action.asked", w.happens(t, d), operatortest.Envelope{})
 }
 
@@ -185,6 +193,7 @@ func (w *world) happens(t *testing.T, d *datadriven.TestData) *event.ActionTrigg
 			f.Reason = value
 		case "lasted":
 			f.Until, f.Time = f.Time, f.Time-w.span(t, value)
+		case "by": // see [world.trigger]
 		case "ago":
 			f.Time -= w.span(t, value)
 		case "id":

@@ -31,6 +31,12 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 	if len(tx.rules.ForTrigger(e.Trigger.Kind)) == 0 {
 		return nil
 	}
+	if hasOvertakenBacklog(c, &e.Trigger) {
+		if row := o.parkTrigger(c, own); row != "" {
+			o.resumeTimer.Set(c, row, c.LogTime()+backlogWait(c))
+		}
+		return nil
+	}
 	for item := range e.Trigger.Goods {
 		own.Trigger.NarrowTo(item)
 		tx.matchRules(o, c)
@@ -40,6 +46,13 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 		}
 	}
 	return nil
+}
+
+// hasOvertakenBacklog reports whether a trigger came through the API ahead of unread records, which
+// may withdraw consent.
+func hasOvertakenBacklog(c operators.Context, trigger *event.Fact) bool {
+	behind := operators.Backlog(c)
+	return behind > 0 && c.Cause().Topic == "" && trigger.Time >= operators.Present(c)-behind+state.Second
 }
 
 // purchaseKinds make offers obsolete.

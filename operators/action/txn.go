@@ -29,7 +29,7 @@ type txn struct {
 	facts    *policy.Facts
 	factsSet bool // facts are those of this trigger
 
-	now   state.Time // log time
+	now   state.Time // when an offer would reach its addressee; see [operators.Present]
 	zones reference.TimeZones
 
 	day, minute int64 // local time, if clocked
@@ -59,7 +59,7 @@ func (tx *txn) loadRules(o *Operator, r operators.Reader) {
 func (tx *txn) matchRules(o *Operator, r operators.Reader) {
 	e := &tx.request
 	tx.o, tx.r, tx.trigger, tx.profile, tx.causes = o, r, &e.Trigger, &e.Portrait, limitCauses(e.Causes)
-	tx.now, tx.clocked, tx.late, tx.factsSet = r.LogTime(), false, false, false
+	tx.now, tx.clocked, tx.late, tx.factsSet = operators.Present(r), false, false, false
 	clear(tx.items)
 	clear(tx.candidates)
 	tx.matched, tx.items, tx.candidates = tx.matched[:0], tx.items[:0], tx.candidates[:0]
