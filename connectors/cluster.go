@@ -3,6 +3,7 @@ package connectors
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -70,6 +71,8 @@ type Cluster interface {
 var (
 	// ErrUnavailable: no leader, or not ready yet; try again.
 	ErrUnavailable = errors.New("not available now")
+	// ErrCatchingUp is the ErrUnavailable of an event that must not overtake unread input.
+	ErrCatchingUp = fmt.Errorf("%w: the cluster is catching up with its input topics", ErrUnavailable)
 	// ErrUnknown: the outcome is not known; ask again with the same id.
 	ErrUnknown = errors.New("outcome unknown, ask again with the same id")
 	// ErrNotFound: there is nothing under this key.

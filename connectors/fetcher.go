@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -27,7 +28,7 @@ type Fetcher interface {
 	Resume(p PartitionID)
 	// Poll waits for records of any partition, or for a partition to reach
 	// its end, until ctx ends. A partition at its end is reported again at
-	// least every second, with no records.
+	// least every second, with no records; see also [Fetch.Wait].
 	Poll(ctx context.Context) ([]Fetch, error)
 	// ReadOne reads a single record again, for re-drive.
 	ReadOne(ctx context.Context, p PartitionID, offset int64) (RawRecord, error)
@@ -77,6 +78,10 @@ type Fetch struct {
 	// offset known: Position ≥ Stable means read to the end.
 	Position int64
 	Stable   int64
+	// AsOf is when Stable was current, and Wait how long the broker may hold the next request if
+	// nothing comes. Without AsOf, they are now and a second.
+	AsOf time.Time
+	Wait time.Duration
 	// Err is ErrOutOfRange when the offset is gone (Start is then the first one left), or
 	// ErrTopicChanged when the topic was re-created. Both unassign the partition; see Final. Any
 	// other error has persisted for seconds, and the partition is retried.

@@ -56,15 +56,24 @@ type GroupStatus struct {
 	OutboxRecords        int
 	LaneMessages         int        // to other shards and not known to be applied there
 	OutboxOldest         state.Time // log time of the oldest undelivered record, 0 if none
-	Delivery             string     // what delivery does: sending, waiting, stopped: why
+	Delivery             string     // what delivery does: sending, waiting, refused: why, stopped: why
 	Halted               string     // why, with entry and message; empty if not
 	SnapshotIndex        uint64
 	Voters, DeadLettered int
-	ShardsFrozen         int    // shards on their way to another group
-	Level                uint64 // feature level in force
+	ShardsFrozen         int      // shards on their way to another group
+	Level                uint64   // feature level in force
+	CatchUp              *CatchUp // set by the leader while the cluster has a backlog
 	// Digests of this replica's whole state, oldest first. All replicas take them at the same
 	// indexes. They are set only in a node's own status.
 	Digests []DigestStatus
+}
+
+// CatchUp says how far a group is with a backlog.
+type CatchUp struct {
+	Reached        state.Time    // records that came to Kafka before it have taken effect
+	Records        int64         // left to read in this group's partitions
+	Estimate       time.Duration // until they are read; 0 while their number does not fall
+	WaitsForGroups bool          // nothing is read, because another group's leader does not answer
 }
 
 // DigestStatus is the digest of a group's state after an entry.

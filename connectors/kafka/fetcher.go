@@ -43,9 +43,9 @@ type Fetcher struct {
 
 var errClosed = errors.New("fetcher is closed")
 
-// reportEvery is how often a partition at its end is reported again. The
-// contract says every second; one long poll may come in between.
-const reportEvery = 700 * time.Millisecond
+// reportEvery is how often a partition at its end is reported again; one long poll may come in
+// between. Records of other partitions wait for one that has been silent for about a second.
+const reportEvery = 150 * time.Millisecond
 
 var _ connectors.Fetcher = (*Fetcher)(nil)
 

@@ -71,7 +71,9 @@ func (f *Fetcher) sendRequest(l link, ps []*partition) {
 		if gather {
 			time.Sleep(gatherFor)
 		}
+		sent := time.Now()
 		a.resp, a.err = f.roundTrip(f.ctx, l, req)
+		a.asOf = sent.Add(min(time.Since(sent), f.cfg.FetchWait)) // a response may have been held up for long
 		select {
 		case f.results <- a:
 		case <-f.ctx.Done():

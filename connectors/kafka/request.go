@@ -21,6 +21,7 @@ type fetchResult struct {
 	requested []requestedPartition
 	resp      *kmsg.FetchResponse
 	err       error
+	asOf      time.Time // when the broker made the response, at the latest
 }
 
 // requestedPartition is one partition of a request, with its generation at the time.
@@ -107,6 +108,7 @@ func (f *Fetcher) handleResult(ctx context.Context, a *fetchResult) (out []conne
 			continue // the response was full, or is stale for this partition
 		}
 		if fetch, ok := f.advancePartition(ctx, q.p, rp); ok {
+			fetch.AsOf, fetch.Wait = a.asOf, f.cfg.FetchWait
 			out = append(out, fetch)
 		}
 	}

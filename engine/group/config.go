@@ -38,6 +38,7 @@ type Config struct {
 	Encoder   connectors.Encoder
 	Gap       leader.GapPolicy
 	First     func(alias string) bool
+	Reads     bool // there are input topics
 	Limits    leader.Limits
 	// MaxRequests bounds the callers that wait for a reply. Default 5,000.
 	MaxRequests int

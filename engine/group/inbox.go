@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
@@ -49,7 +50,7 @@ type appliedEntry struct {
 
 type fetchedBatch struct {
 	*leader.Batch
-	at time.Time
+	at, asOf time.Time // when it was posted, and see [connectors.Fetch]
 }
 
 type pendingCommand struct {
@@ -85,9 +86,10 @@ const wakeAfterRecords = 32
 
 // postBatch does not wake the loop for a few records while an entry is in flight: only a full
 // entry could be proposed then, and the one in flight wakes the loop when it is applied.
-func (in *inbox) postBatch(b *leader.Batch) {
+func (in *inbox) postBatch(b *leader.Batch, asOf time.Time) {
+	now := time.Now()
 	in.mu.Lock()
-	in.work.batches = append(in.work.batches, fetchedBatch{b, time.Now()})
+	in.work.batches = append(in.work.batches, fetchedBatch{b, now, cmp.Or(asOf, now)})
 	in.work.fetched += max(1, b.Position-b.From)
 	due := in.unapplied == 0 || in.work.fetched >= wakeAfterRecords
 	in.mu.Unlock()

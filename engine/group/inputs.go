@@ -57,6 +57,7 @@ func (s *inputs) startSources() {
 		}
 	}
 	s.started = true
+	s.machines.Intake.MarkStarted()
 }
 
 // openPartitions stores the offsets of open partitions in next and proposes to open the

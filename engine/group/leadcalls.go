@@ -16,10 +16,10 @@ import (
 // This file has the node's calls to the current leadership. They may come from any goroutine,
 // reach the machines only through the inbox, and do nothing unless this replica leads.
 
-// HandleBatch takes a batch fetched from an input partition.
-func (lp *leadLoop) HandleBatch(b *leader.Batch) {
+// HandleBatch takes a batch fetched from an input partition; asOf is that of [connectors.Fetch].
+func (lp *leadLoop) HandleBatch(b *leader.Batch, asOf time.Time) {
 	if l := lp.current.Load(); l != nil {
-		l.inbox.postBatch(b)
+		l.inbox.postBatch(b, asOf)
 	}
 }
 
@@ -73,6 +73,16 @@ func (lp *leadLoop) AdvanceMerge(ctx context.Context, limit state.Time) (MergeSt
 		return MergeState{}, false, err
 	}
 	return s, true, nil
+}
+
+// AnswerPace takes a limit from the cluster's [leader.Pacer]. It returns how far the group is, or nil
+// unless this replica leads.
+func (lp *leadLoop) AnswerPace(ctx context.Context, q leader.PaceRequest) (*leader.PaceAnswer, error) {
+	var a leader.PaceAnswer
+	if leads, err := lp.awaitCall(ctx, func(l *leadership) { a = l.machines.AnswerPace(&q, l.clock.now()) }); !leads {
+		return nil, err
+	}
+	return &a, nil
 }
 
 // Alarms returns the leadership's alarms and the state of its sources.

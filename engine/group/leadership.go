@@ -56,7 +56,7 @@ func newLeaderConfig(cfg *Config, c *core.Core, sink connectors.Sink) leader.Con
 	return leader.Config{
 		Clock: cfg.Core.Clock, Plan: cfg.Core.Plan, Codec: cfg.Core.Codec, Incarnation: cfg.Core.Incarnation, Shards: cfg.Core.Shards,
 		First: cfg.First, Level: cfg.Level, Gap: cfg.Gap, Limits: cfg.Limits, Limited: several && replay, KeepAliveEvery: keepAlive,
-		Slots: sink.Slots(), ChecksProgress: checksProgress, SendInterval: state.Time(batchInterval.Microseconds()),
+		Reads: cfg.Reads, Groups: cfg.Core.Groups, Slots: sink.Slots(), ChecksProgress: checksProgress, SendInterval: state.Time(batchInterval.Microseconds()),
 	}
 }
 
@@ -115,18 +115,17 @@ func (l *leadership) drainInbox(now state.Time) {
 	}
 	for _, b := range w.batches {
 		l.latency.recordArrival(b)
+		b.Age = state.Time(time.Since(b.asOf).Microseconds())
 		l.machines.Intake.AddBatch(b.Batch, now)
 	}
 	for _, lane := range w.lanes {
 		l.machines.Proposer.QueueLane(lane) // if it is refused, its sender repeats it
 	}
 	for _, a := range w.laneAcks {
-		l.machines.HandleLaneAck(a)
+		l.machines.HandleLaneAck(a, now)
 	}
 	for _, c := range w.commands {
-		if !l.machines.Proposer.QueueCommand(c.Command) {
-			c.waiter.sendReply(reply{refused: true}) // only this caller: another's duplicate may be in flight
-		}
+		l.machines.Proposer.QueueCommand(c.Command, now, c.waiter.sendRefusal) // only to this caller: another's duplicate may be in flight
 	}
 	if w.sinkResult.op != leader.OpNone {
 		l.sink.finishOp(l.machines, &w.sinkResult, now)

@@ -38,8 +38,8 @@ const noShard = state.Shard(1<<16 - 1)
 type reply struct {
 	core.Reply
 	index   uint64
-	lost    bool // the leadership ended or the shard left: the outcome is unknown
-	refused bool // never proposed, because the queue was full
+	lost    bool  // the leadership ended or the shard left: the outcome is unknown
+	refused error // why it was never proposed
 }
 
 // requester says who makes a request.
@@ -144,6 +144,8 @@ func (r *replies) abandonAll() {
 	}
 }
 
+func (w *waiter) sendRefusal(why error) { w.sendReply(reply{refused: why}) }
+
 func (w *waiter) awaitReply(ctx context.Context) (reply, error) {
 	select {
 	case <-ctx.Done():
@@ -152,8 +154,8 @@ func (w *waiter) awaitReply(ctx context.Context) (reply, error) {
 		switch {
 		case r.lost:
 			return reply{}, connectors.ErrUnknown
-		case r.refused:
-			return reply{}, connectors.ErrOverloaded
+		case r.refused != nil:
+			return reply{}, r.refused
 		}
 		return r, nil
 	}

@@ -9,12 +9,14 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/peer"
+	"anabranch.dev/state"
 )
 
 // Status is a group as this node sees it.
 type Status struct {
 	connectors.GroupStatus
 	OutboxBytes int64
+	OutboxAge   state.Time // while this replica leads
 	Partitions  []core.PartitionState
 	Outcomes    map[string]Outcomes // of events, by origin: a partition's name
 	Sources     []SourceStatus      // while this replica leads
@@ -98,7 +100,8 @@ func (l *leadership) fillStatus(s *Status) {
 	if why := d.StateReason(); why != "" {
 		s.Delivery += ": " + why
 	}
-	s.OutboxOldest = d.OldestTime()
+	s.OutboxOldest, s.CatchUp = d.OldestTime(), l.machines.DescribeCatchUp(now)
+	s.OutboxAge = l.machines.OutboxAge(now)
 	for _, src := range l.machines.Intake.Sources() {
 		s.Sources = append(s.Sources, SourceStatus{Partition: src.Partition(), ID: src.ID(),
 			Next: src.NextOffset(), End: src.StableOffset(), State: src.State(now)})

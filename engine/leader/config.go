@@ -16,6 +16,10 @@ type Config struct {
 	First func(alias string) bool // topics that are read before the others; nil: none
 	Gap   GapPolicy               // empty: stop
 	Slots int                     // of the sink
+	// Reads says that there are input topics: under the wall clock a backlog is then expected
+	// until [Intake.MarkStarted] and the first answer of each source.
+	Reads  bool
+	Groups int // of the cluster; with several, a [Pacer] must run under the wall clock
 	// ChecksProgress says that the sink is a [connectors.ProgressKeeper].
 	ChecksProgress bool
 	// Limited holds the merge of the replay clock until [Leadership.AdvanceMerge] lets
@@ -44,6 +48,7 @@ type Limits struct {
 	QueueBytes     int        // commands and lane messages waiting, each: 8 MiB
 	OutboxRecords  int        // above it external input stops: 100,000
 	OutboxBytes    int64      // the same in bytes: 64 MiB
+	LaneMessages   int        // unacknowledged, with the events in flight; above it reading stops: 2,000
 	BatchRecords   int        // records per transaction: 2,000
 	BatchBytes     int        // the same in stored bytes: 512 KiB, which as compressed JSON fits a broker's request
 	AckWithin      state.Time // how long an acknowledgement waits for another entry: 10 ms
@@ -61,6 +66,7 @@ func (l Limits) withDefaults() Limits {
 	l.QueueBytes = cmp.Or(l.QueueBytes, 8<<20)
 	l.OutboxRecords = cmp.Or(l.OutboxRecords, 100_000)
 	l.OutboxBytes = cmp.Or(l.OutboxBytes, 64<<20)
+	l.LaneMessages = cmp.Or(l.LaneMessages, 2_000)
 	l.BatchRecords = cmp.Or(l.BatchRecords, 2_000)
 	l.BatchBytes = cmp.Or(l.BatchBytes, 512<<10)
 	l.AckWithin = cmp.Or(l.AckWithin, 10*state.Millisecond)

@@ -14,6 +14,9 @@ type Batch struct {
 	Stable    int64 // last stable offset: Position ≥ Stable means read to the end
 	Err       error // as in connectors.Fetch
 	Start     int64 // with ErrOutOfRange: the first offset that is left
+	// Age is how long ago Stable was current, which the driver sets. Wait is how long after that
+	// the next answer may take.
+	Age, Wait state.Time
 	records   []decodedRecord
 }
 
@@ -37,7 +40,10 @@ const maxFetchGrowth = 16 << 20
 // DecodeFetch decodes a fetch: a pure function of it, safe on any goroutine. alias
 // is the topic's name in the topology.
 func DecodeFetch(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch {
-	b := &Batch{Partition: f.Partition, From: f.From, Position: f.Position, Stable: f.Stable, Err: f.Err, Start: f.Start}
+	b := &Batch{Partition: f.Partition, From: f.From, Position: f.Position, Stable: f.Stable, Err: f.Err, Start: f.Start, Wait: state.Second}
+	if !f.AsOf.IsZero() {
+		b.Wait = state.Time(f.Wait.Microseconds())
+	}
 	b.records = make([]decodedRecord, 0, len(f.Records))
 	events := make([]operators.Event, 0, len(f.Records)) // most records have one
 	emit := func(e operators.Event) { events = append(events, e) }

@@ -146,7 +146,7 @@ func TestDeliveryProof(t *testing.T) {
 	ten.Delivery.NextOp(sec(0))
 	ten.FinishOpen(Progress{}, nil, sec(0))
 	ten.Delivery.NextOp(sec(0))
-	ten.Proposer.QueueCommand(command("before"))
+	queueCommand(ten.Proposer, command("before"))
 	ten.Proposer.NextEntry(sec(0))
 	ten.FinishSend(0, connectors.ErrFenced, sec(0))
 	apply(ten, sec(0))

@@ -9,6 +9,8 @@
 //   - a [Delivery], which sends the outbox to Kafka exactly once;
 //   - [Lanes], which sends messages to other groups until they are acknowledged.
 //
+// Beside one of the leaderships runs a [Pacer], which keeps all groups in step with a backlog.
+//
 // Each leadership starts from the core's state after an entry of its term; no machine
 // survives from the one before. A leader that does not know yet that it was deposed does no
 // harm: its entries are not committed, its ranges no longer fit, and its sink is fenced.
@@ -19,7 +21,8 @@
 //   - propose [Proposer.NextEntry], and pass every applied entry to [Leadership.HandleApplied];
 //   - run [Delivery.NextOp] on the sink, and report the result as its [OpKind] says;
 //   - send [Lanes.NextBatches] and the core's lane acknowledgements to other groups, and pass
-//     theirs to [Proposer.QueueLane] and [Leadership.HandleLaneAck].
+//     theirs to [Proposer.QueueLane] and [Leadership.HandleLaneAck];
+//   - pass the Pacer's requests to [Leadership.AnswerPace].
 //
 // The machines are not safe for concurrent use; [DecodeFetch] is. Start at [New].
 package leader

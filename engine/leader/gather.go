@@ -26,10 +26,10 @@ func (p *Proposer) gatherItems(e *core.Entry, now state.Time) {
 		left -= p.gatherRanges(e, left, true)
 	}
 	if commandsFirst {
-		left -= p.gatherCommands(e, left)
+		left -= p.gatherCommands(e, now, left)
 	}
 	left -= p.gatherLanes(e, now, left, left == p.limits.EntryBytes)
-	left -= p.gatherCommands(e, left)
+	left -= p.gatherCommands(e, now, left)
 	if !rangesFirst {
 		p.gatherRanges(e, left, left == p.limits.EntryBytes)
 	}
@@ -38,6 +38,9 @@ func (p *Proposer) gatherItems(e *core.Entry, now state.Time) {
 func (p *Proposer) gatherRanges(e *core.Entry, budget int, alone bool) (bytes int) {
 	if p.IsThrottled() {
 		return 0
+	}
+	if p.pace.several && !p.replay {
+		budget = min(budget, p.limits.EntryBytes/rangeShare)
 	}
 	return p.intake.takeRanges(budget, alone, func(r *core.Range) { e.Items = append(e.Items, core.Item{Range: r}) })
 }
@@ -60,12 +63,18 @@ func (p *Proposer) gatherInputStatus(e *core.Entry, now state.Time) {
 	}
 	all := p.reportsAllInputs() && p.hasAllInputs && due
 	changes := !p.reportsAllInputs() && !p.replay
+	follows := p.holdsLogTime() && p.pace.isHeld() && p.intake.limit >= p.intake.logTime // a backlog
 	var status []core.InputStatus
 	for _, s := range p.intake.sources {
 		if c := s.takeGap(); c != nil {
 			e.Items = append(e.Items, core.Item{Control: c})
 		}
-		if idle := s.isIdle(now); all || changes && idle != s.reportedIdle && !s.hasPending() && (due || !idle) {
+		idle := s.isIdle(now)
+		report := all || changes && idle != s.reportedIdle && !s.hasPending() && (due || !idle)
+		if changes && follows && p.intake.wasIdle(s) {
+			idle, report = true, !s.reportedIdle
+		}
+		if report {
 			s.reportedIdle = idle
 			status = append(status, core.InputStatus{Partition: s.partition, Idle: idle})
 		}
@@ -94,8 +103,8 @@ func (p *Proposer) gatherHoles(e *core.Entry, s *Source) {
 }
 
 // gatherCommands adds API commands to an entry, and returns their size.
-func (p *Proposer) gatherCommands(e *core.Entry, left int) (bytes int) {
-	if p.IsThrottled() {
+func (p *Proposer) gatherCommands(e *core.Entry, now state.Time, left int) (bytes int) {
+	if len(p.commands.items) == 0 || p.holdsCommands() || p.pausesCommands(now) {
 		return 0
 	}
 	return p.commands.popUpTo(left, left == p.limits.EntryBytes, func(c *core.Command) { e.Items = append(e.Items, core.Item{Command: c}) })
@@ -131,7 +140,7 @@ func (p *Proposer) gatherMoves(e *core.Entry, now state.Time) {
 // only trim the outbox, so they wait briefly for an entry that is proposed anyway; an
 // entry per transaction would double the log.
 func (p *Proposer) acksDue(now state.Time) bool {
-	return len(p.acks) > 0 && (now >= p.ackBy || p.IsThrottled())
+	return len(p.acks) > 0 && (now >= p.ackBy || p.isOutboxFull())
 }
 
 // acksPending reports whether acknowledgements are queued or in flight.

@@ -24,7 +24,7 @@ func TestProposerAcksGoAlong(t *testing.T) {
 	expect(t, "entry when it is due", p.NextEntry(at), "ack 1 through 2 progress 0")
 	apply(ten, at)
 	ack()
-	p.QueueCommand(command("c"))
+	queueCommand(p, command("c"))
 	expect(t, "entry of another thing", p.NextEntry(at), "ack 1 through 2 progress 0; command c")
 	apply(ten, at)
 	ack()
@@ -44,7 +44,7 @@ func TestProposerProgressOfFailed(t *testing.T) {
 	p := ten.Proposer
 	next := func(shard uint64, progress int64) *core.Entry {
 		p.acks = append(p.acks, core.Ack{Shard: shard, Through: 1, Progress: progress})
-		p.QueueCommand(command("c"))
+		queueCommand(p, command("c"))
 		return p.NextEntry(sec(0))
 	}
 	first := next(1, 10)
@@ -69,11 +69,11 @@ func TestProposerTakesLargeUnderLoad(t *testing.T) {
 	ten.Intake.AddSource(rare, rareID, 0, false)
 	actions(ten.Intake, sec(0))
 	fetched(ten.Intake, rareID, 0, 1, sec(0), record(0, large))
-	p.QueueCommand(command(large))
+	queueCommand(p, command(large))
 	waiting := map[string]bool{"record": true, "command": true}
 	for n := range int64(12) {
 		fetched(ten.Intake, busyID, n, n+1, sec(0), record(n, "a"))
-		p.QueueCommand(command("c"))
+		queueCommand(p, command("c"))
 		p.QueueLane(&core.Lane{From: 1, To: 2, First: uint64(n) + 1, Messages: []core.Message{{}}})
 		e := p.NextEntry(sec(0))
 		for i := range e.Items {

@@ -6,7 +6,7 @@ import "anabranch.dev/state"
 // the copies form a consistent cut. Without it a group could apply a message that its
 // sender's copy has not sent, forget one that the receiver's copy lacks, or take in a
 // shard that another copy still has. Held items stay queued, or are sent again if the
-// queue is full. Everything else goes on.
+// queue is full. Everything else goes on, until the held messages are a [Step] old.
 type hold struct {
 	id    string // empty: there is none
 	until state.Time

@@ -39,8 +39,8 @@ func TestHold(t *testing.T) {
 		t.Errorf("Held = %v, %v; want a hold that waits for the entry on its way", lasts, complete)
 	}
 	p.QueueLane(lane(2))
-	tenure.HandleLaneAck(core.LaneAck{From: 1, To: 9, Through: 1})
-	p.QueueCommand(&core.Command{})
+	tenure.HandleLaneAck(core.LaneAck{From: 1, To: 9, Through: 1}, sec(0))
+	queueCommand(p, &core.Command{})
 	tenure.HandleApplied(Applied{Own: true, Output: &core.Output{Time: before.Time}})
 	if lasts, complete := tenure.HoldStatus("h", sec(1)); !lasts || !complete {
 		t.Errorf("Held = %v, %v; want a complete hold", lasts, complete)

@@ -10,8 +10,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// Intake holds a group's sources. Under the wall clock it offers their ranges round-robin;
-// under the replay clock it merges them strictly by event time.
+// Intake holds a group's sources. Under the wall clock it merges their records by when they came
+// (backlog.go), under the replay clock strictly by event time (merge.go).
 type Intake struct {
 	limits  Limits
 	shards  int // of the cluster
@@ -20,11 +20,21 @@ type Intake struct {
 	first   func(topic string) bool
 	open    bool // first topics have been read to their end
 	sources []*Source
-	turn    int
 	removed []Action
 	merge   merge
 
 	logClock logClock
+
+	// Under the wall clock.
+	logTime     state.Time // of the last entry proposed
+	limit       state.Time // latest arrival that may pass; see [pace]
+	resumed     state.Time // log time when the leadership began
+	factsBefore state.Time // see [Intake.hasEarlierFacts]
+	started     bool       // all sources have been added
+	startWait   patience
+	readThrough state.Time // arrival of the last record offered
+	turns       uint64     // counts ranges
+	returned    bool       // a source that was given up on has answered
 }
 
 // ActionKind says what to tell the fetcher.
@@ -51,10 +61,16 @@ func (in *Intake) AddSource(p core.Partition, id connectors.PartitionID, next in
 		return s
 	}
 	s := &Source{partition: p, id: id, limits: &in.limits, policy: in.policy,
-		next: next, read: next, tail: next, stable: -1, assign: true, reportedIdle: idle}
+		next: next, read: next, tail: next, stable: -1, assign: true, reportedIdle: idle, arrivals: arrivals{resumed: in.resumed}}
 	at, _ := in.findSource(p)
 	in.sources = slices.Insert(in.sources, at, s)
 	return s
+}
+
+// MarkStarted says that all partitions that are known have their source.
+func (in *Intake) MarkStarted() {
+	in.returned = in.returned || !in.started && in.startWait.ended
+	in.started = true
 }
 
 // removeSource stops reading a partition.
@@ -84,7 +100,11 @@ func (in *Intake) AddBatch(b *Batch, now state.Time) {
 	}
 	for _, s := range in.sources {
 		if s.id == b.Partition || planted.Is("leader: topic made anew read for the old one") && s.id.Topic == b.Partition.Topic && s.id.Partition == b.Partition.Partition {
-			s.addBatch(b, now)
+			wasSilent := s.wait.ended
+			if s.addBatch(b, in.logTime, now); wasSilent && !s.wait.ended {
+				in.returned = true
+				in.renewPatience()
+			}
 			return
 		}
 	}
@@ -114,11 +134,14 @@ func (in *Intake) TakeActions(now state.Time) []Action {
 	return do
 }
 
-// firstRead reports whether this group has applied every first topic it reads
-// up to the end.
+// firstRead reports whether this group has applied every first topic it reads up to the end, or
+// up to a record that came during an outage, which is merged with the others. A silent one is
+// waited for without end only while the group has never read anything.
 func (in *Intake) firstRead() bool {
 	for _, s := range in.sources {
-		if in.first(s.partition.Topic) && !s.AtEnd() && s.stopped == "" {
+		merged := s.offered == 0 && s.hasPending() && in.clock != core.ClockReplay && !in.hasEarlierFacts(s)
+		givenUp := s.wait.ended && slices.ContainsFunc(in.sources, func(s *Source) bool { return s.next > 0 })
+		if in.first(s.partition.Topic) && !s.AtEnd() && s.stopped == "" && !merged && !givenUp {
 			return false
 		}
 	}
@@ -129,55 +152,26 @@ func (in *Intake) firstRead() bool {
 // topics. The replay clock needs no such gate: there event time decides the order.
 func (in *Intake) OpenAll() { in.open = true }
 
-func (in *Intake) isGated(s *Source) bool { return !in.open && !in.first(s.partition.Topic) }
-
+// pendingBytes returns the size of the records that are not offered yet, unless the next has to wait.
 func (in *Intake) pendingBytes() (bytes int) {
 	for _, s := range in.sources {
-		if in.clock == core.ClockReplay || !in.isGated(s) {
-			bytes += s.pendingBytes()
+		bytes += s.pendingBytes()
+	}
+	if bytes > 0 && in.clock != core.ClockReplay {
+		if next, _ := in.nextArrival(); next == nil {
+			return 0
 		}
 	}
 	return bytes
 }
 
-// takeRanges fills a budget with ranges, round-robin or merged. A record larger than the budget
+// takeRanges fills a budget with merged ranges. A record larger than the budget
 // is taken only if it is alone in the entry.
 func (in *Intake) takeRanges(budget int, alone bool, emit func(*core.Range)) (bytes int) {
 	if in.clock == core.ClockReplay {
 		return in.merge.takeRanges(in.sources, budget, alone, emit)
 	}
-	n, skipped := len(in.sources), 0
-	idle := in.countIdleFromTurn()
-	for pass, share := range []int{max(budget/max(n, 1), 4<<10), budget} {
-		for i := range n {
-			s := in.sources[(in.turn+i)%n]
-			if in.isGated(s) {
-				continue
-			}
-			r, size := s.takeRange(min(share, budget-bytes), alone && bytes == 0)
-			if r != nil {
-				emit(r)
-				bytes += size
-				if pass > 0 { // a backlog: the turns of idle sources would all fall to the next busy one
-					skipped = idle
-				}
-			}
-		}
-	}
-	if n > 0 && bytes > 0 && alone { // else this source has had no chance to offer a large record
-		in.turn = (in.turn + skipped + 1) % n
-	}
-	return bytes
-}
-
-// countIdleFromTurn counts the sources before the next one that has something to offer.
-func (in *Intake) countIdleFromTurn() int {
-	for i := range in.sources {
-		if s := in.sources[(in.turn+i)%len(in.sources)]; s.hasPending() && !in.isGated(s) {
-			return i
-		}
-	}
-	return 0
+	return in.takeArrivals(budget, alone, emit)
 }
 
 // findSource searches the sources, whose order also breaks ties in the merge.

@@ -98,6 +98,8 @@ func TestBacklogsShareEntriesEvenly(t *testing.T) {
 		in.TakeActions(sec(0))
 		if n >= 28 {
 			fetched(in, id, 0, int64(len(records)), sec(0), records...)
+		} else {
+			fetched(in, id, 0, 0, sec(0))
 		}
 	}
 	var taken [4]int

@@ -13,15 +13,27 @@ import (
 // repeats them until they are acknowledged. The network may lose, duplicate and reorder
 // them: the receiving core applies each number once, in order.
 type Lanes struct {
-	limits      Limits
-	codec       state.Codec
-	incarnation uint64
-	level       uint64            // feature level of this group
-	reached     func() state.Time // log time of this group
-	lanes       []*lane           // ordered by (from, to)
-	waiting     int               // messages on all of them
-	bytes       int               // and their size
+	limits             Limits
+	codec              state.Codec
+	incarnation        uint64
+	level              uint64            // feature level of this group
+	reached            func() state.Time // log time of this group
+	lanes              []*lane           // those that hold messages, ordered by (from, to)
+	waiting            int               // messages on all of them
+	bytes              int               // and their size
+	ackedAt, ackedSent state.Time        // when the last acknowledgement came, and the latest sending that had one
+	dates              []*datedMessages  // of those messages, but for watermarks
 }
+
+// datedMessages counts unacknowledged messages of about the same date; see [pace].
+type datedMessages struct {
+	date   state.Time
+	sentAt state.Time // of the first; 0 before
+	count  int
+}
+
+// datePrecision is how much later than its count's date a message's may be.
+const datePrecision = 20 * state.Millisecond
 
 type lane struct {
 	from, to state.Shard
@@ -34,12 +46,12 @@ type lane struct {
 type laneMessage struct {
 	message *core.Message
 	bytes   int
+	sentAt  state.Time
+	dated   *datedMessages // nil for a watermark
 }
 
-func newLanes(cfg Config, limits Limits, reached func() state.Time, s Start) *Lanes {
-	l := &Lanes{limits: limits, codec: cfg.Codec, incarnation: cfg.Incarnation, reached: reached, level: s.Level}
-	l.queueMessages(s.Lanes)
-	return l
+func newLanes(cfg Config, limits Limits, s Start) *Lanes {
+	return &Lanes{limits: limits, codec: cfg.Codec, incarnation: cfg.Incarnation, level: s.Level}
 }
 
 func (l *Lanes) findLane(from, to state.Shard) (at int, found bool) {
@@ -48,7 +60,7 @@ func (l *Lanes) findLane(from, to state.Shard) (at int, found bool) {
 	})
 }
 
-func (l *Lanes) queueMessages(out []core.LaneOut) {
+func (l *Lanes) queueMessages(out []core.LaneOut, date state.Time) {
 	for i := range out {
 		o := &out[i]
 		at, found := l.findLane(o.From, o.To)
@@ -59,20 +71,38 @@ func (l *Lanes) queueMessages(out []core.LaneOut) {
 		if o.Number != n.first+uint64(len(n.messages)) {
 			continue // queued before
 		}
-		m := laneMessage{o.Message, recordOverhead + l.codec.Size(core.Level, o.Message)}
+		m := laneMessage{message: o.Message, bytes: recordOverhead + l.codec.Size(core.Level, o.Message)}
+		if o.Message.Kind != core.KindWatermark {
+			m.dated = l.countDated(date)
+		}
 		n.messages = append(n.messages, m)
 		l.waiting, l.bytes = l.waiting+1, l.bytes+m.bytes
 	}
 }
 
+func (l *Lanes) countDated(date state.Time) *datedMessages {
+	if n := len(l.dates); n == 0 || date < l.dates[n-1].date || date-l.dates[n-1].date > datePrecision {
+		l.dates = append(l.dates, &datedMessages{date: date})
+	}
+	last := l.dates[len(l.dates)-1]
+	last.count++
+	return last
+}
+
+// findOldest returns the earliest date of an unacknowledged message, or never. stuck says that one
+// has waited for a step without any acknowledgement coming.
+func (l *Lanes) findOldest(now state.Time) (date state.Time, stuck bool) {
+	date = never
+	for _, d := range l.dates {
+		date, stuck = min(date, d.date), stuck || d.sentAt != 0 && now-max(d.sentAt, l.ackedAt) > Step
+	}
+	return date, stuck
+}
+
 // Depth counts unacknowledged messages, except watermarks, which never cease.
 func (l *Lanes) Depth() (n int) {
-	for _, x := range l.lanes {
-		for i := range x.messages {
-			if x.messages[i].message.Kind != core.KindWatermark {
-				n++
-			}
-		}
+	for _, d := range l.dates {
+		n += d.count
 	}
 	return n
 }
@@ -86,13 +116,14 @@ const maxRetried = 10_000
 func (l *Lanes) NextBatches(now state.Time) []*core.Lane {
 	var send []*core.Lane
 	for _, n := range l.lanes {
-		if len(n.messages) == 0 {
-			continue
-		}
 		if n.next > n.first && now >= n.retryAt {
-			n.next = n.first
+			if l.isQueued(n, now) {
+				n.retryAt = l.ackedAt + l.limits.LaneRetryAfter
+			} else {
+				n.next = n.first
+			}
 		}
-		for batch := l.cutBatch(n); batch != nil; batch = l.cutBatch(n) {
+		for batch := l.cutBatch(n, now); batch != nil; batch = l.cutBatch(n, now) {
 			send = append(send, batch)
 			if n.retryAt <= now {
 				n.retryAt = now + l.limits.LaneRetryAfter*state.Time(1+l.waiting/maxRetried)
@@ -102,10 +133,16 @@ func (l *Lanes) NextBatches(now state.Time) []*core.Lane {
 	return send
 }
 
-func (l *Lanes) cutBatch(n *lane) *core.Lane {
+// isQueued reports whether an overdue lane merely waits its turn at a busy receiver:
+// acknowledgements keep coming, and all are for what was sent no later.
+func (l *Lanes) isQueued(n *lane, now state.Time) bool {
+	return l.ackedAt <= now && now < l.ackedAt+l.limits.LaneRetryAfter && l.ackedSent <= n.messages[0].sentAt
+}
+
+func (l *Lanes) cutBatch(n *lane, now state.Time) *core.Lane {
 	var batch *core.Lane
 	for bytes := 0; n.next < n.first+uint64(len(n.messages)); n.next++ {
-		m := n.messages[n.next-n.first]
+		m := &n.messages[n.next-n.first]
 		if bytes += m.bytes; batch != nil && bytes > l.limits.EntryBytes {
 			break
 		}
@@ -115,14 +152,17 @@ func (l *Lanes) cutBatch(n *lane) *core.Lane {
 				batch.Level = l.level
 			}
 		}
-		batch.Messages = append(batch.Messages, *m.message)
+		batch.Messages, m.sentAt = append(batch.Messages, *m.message), now
+		if m.dated != nil && m.dated.sentAt == 0 {
+			m.dated.sentAt = now
+		}
 	}
 	return batch
 }
 
 // dropAcked drops the messages that the other group has applied, and reports whether there
 // were any.
-func (l *Lanes) dropAcked(a core.LaneAck) bool {
+func (l *Lanes) dropAcked(a core.LaneAck, now state.Time) bool {
 	at, found := l.findLane(state.Shard(a.From), state.Shard(a.To))
 	if !found {
 		return false
@@ -135,16 +175,25 @@ func (l *Lanes) dropAcked(a core.LaneAck) bool {
 	if planted.Is("leader: lane acknowledged too far") && k < uint64(len(n.messages)) {
 		k++
 	}
+	l.ackedAt, l.ackedSent = now, max(l.ackedSent, n.messages[k-1].sentAt)
 	l.releaseMessages(n.messages[:k])
 	n.messages = n.messages[k:]
 	n.first += k
 	n.next = max(n.next, n.first)
-	return k > 0
+	if len(n.messages) == 0 {
+		l.lanes = slices.Delete(l.lanes, at, at+1)
+	}
+	return true
 }
 
 func (l *Lanes) releaseMessages(gone []laneMessage) {
 	for i := range gone {
 		l.waiting, l.bytes = l.waiting-1, l.bytes-gone[i].bytes
+		if d := gone[i].dated; d != nil {
+			if d.count--; d.count == 0 {
+				l.dates = slices.DeleteFunc(l.dates, func(other *datedMessages) bool { return other == d })
+			}
+		}
 	}
 	clear(gone)
 }

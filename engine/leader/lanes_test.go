@@ -10,21 +10,22 @@ import (
 )
 
 func TestLanes(t *testing.T) {
-	l := newLanes(Config{Codec: codec.New(), Incarnation: 7}, Limits{EntryBytes: 250}.withDefaults(), new(merge).laneTime, Start{})
+	l := newLanes(Config{Codec: codec.New(), Incarnation: 7}, Limits{EntryBytes: 250}.withDefaults(), Start{})
+	l.reached = new(merge).laneTime
 	var messages []core.LaneOut
 	for n := range uint64(5) {
 		messages = append(messages, core.LaneOut{From: 1, To: 9, Number: n + 1, Message: &core.Message{Key: fmt.Sprint(n)}})
 	}
-	l.queueMessages(messages[:3])
-	l.queueMessages(messages[:3])
+	l.queueMessages(messages[:3], never)
+	l.queueMessages(messages[:3], never)
 	expectLanes(t, l, sec(0), "1-2 3-3")
 	expectLanes(t, l, sec(0.1), "")
-	l.queueMessages(messages[3:])
+	l.queueMessages(messages[3:], never)
 	expectLanes(t, l, sec(0.1), "4-5")
-	if l.dropAcked(core.LaneAck{From: 1, To: 8, Through: 1}) || l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 0}) {
+	if l.dropAcked(core.LaneAck{From: 1, To: 8, Through: 1}, sec(0)) || l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 0}, sec(0)) {
 		t.Error("an ack of nothing is news")
 	}
-	if !l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 2}) || l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 2}) {
+	if !l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 2}, sec(0)) || l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 2}, sec(0)) {
 		t.Error("an ack is not news exactly once")
 	}
 	expectLanes(t, l, sec(0.4), "")
@@ -32,7 +33,7 @@ func TestLanes(t *testing.T) {
 		t.Errorf("wakeAt() = %v; want %v", at, sec(0.5))
 	}
 	expectLanes(t, l, sec(0.5), "3-4 5-5")
-	l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 5})
+	l.dropAcked(core.LaneAck{From: 1, To: 9, Through: 5}, sec(0))
 	expectLanes(t, l, sec(9), "")
 	if l.Depth() != 0 || l.wakeAt() != 0 {
 		t.Errorf("Depth() = %d, wakeAt() = %v; want 0, never", l.Depth(), l.wakeAt())
@@ -40,9 +41,10 @@ func TestLanes(t *testing.T) {
 }
 
 func TestLongBacklogIsRepeatedLessOften(t *testing.T) {
-	l := newLanes(Config{Codec: codec.New(), Incarnation: 7}, Limits{EntryBytes: 1 << 30}.withDefaults(), new(merge).laneTime, Start{})
+	l := newLanes(Config{Codec: codec.New(), Incarnation: 7}, Limits{EntryBytes: 1 << 30}.withDefaults(), Start{})
+	l.reached = new(merge).laneTime
 	for n := range uint64(30_000) {
-		l.queueMessages([]core.LaneOut{{From: 1, To: 9, Number: n + 1, Message: &core.Message{}}})
+		l.queueMessages([]core.LaneOut{{From: 1, To: 9, Number: n + 1, Message: &core.Message{}}}, never)
 	}
 	expectLanes(t, l, sec(0), "1-30000")
 	expectLanes(t, l, sec(1.9), "")
@@ -87,4 +89,20 @@ func TestLaneOfHigherLevelRaisesReceiver(t *testing.T) {
 	if !receiver.Proposer.QueueLane(batch) {
 		t.Error("QueueLane = false at the sender's level")
 	}
+}
+
+// A busy receiver is not sent copies of what it has queued. A gap in its acknowledgements, or their
+// end, means a loss.
+func TestOnlyLostMessagesAreRepeated(t *testing.T) {
+	l := newLanes(Config{Codec: codec.New(), Incarnation: 7}, Limits{}.withDefaults(), Start{})
+	l.reached = new(merge).laneTime
+	for n := range uint64(4) { // lane n has the number 10 n
+		l.queueMessages([]core.LaneOut{{From: 1, To: state.Shard(n), Number: 10 * n, Message: &core.Message{}}}, never)
+		l.NextBatches(sec(float64(n) / 100))
+	}
+	l.dropAcked(core.LaneAck{From: 1, To: 0, Through: 0}, sec(0.4))
+	expectLanes(t, l, sec(0.8), "")
+	l.dropAcked(core.LaneAck{From: 1, To: 2, Through: 20}, sec(0.85))
+	expectLanes(t, l, sec(0.9), "10-10")
+	expectLanes(t, l, sec(1.36), "30-30")
 }

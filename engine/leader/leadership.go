@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/engine/core"
@@ -31,15 +32,20 @@ func New(cfg Config, s Start) *Leadership {
 		cfg.First = func(string) bool { return false }
 	}
 	in := &Intake{limits: limits, shards: cfg.Shards, clock: cfg.Clock, policy: cfg.Gap, first: cfg.First,
-		merge: merge{floor: s.LogTime, limited: cfg.Limited}, logClock: newLogClock(s)}
-	reached := in.merge.laneTime
-	if cfg.Clock != core.ClockReplay {
-		reached = func() state.Time { return in.logClock.last }
+		merge: merge{floor: s.LogTime, limited: cfg.Limited}, logClock: newLogClock(s),
+		limit: never, resumed: s.LogTime, logTime: s.LogTime, factsBefore: cmp.Or(s.LogTime, never)}
+	lanes := newLanes(cfg, limits, s)
+	proposer := newProposer(cfg, limits, in, lanes, s)
+	if lanes.reached = in.merge.laneTime; cfg.Clock != core.ClockReplay {
+		lanes.reached = func() state.Time { return in.logTime }
 	}
-	lanes := newLanes(cfg, limits, reached, s)
+	if proposer.pace.enabled {
+		in.limit = 0
+	}
+	lanes.queueMessages(s.Lanes, proposer.pace.noteWork())
 	return &Leadership{
 		Intake:   in,
-		Proposer: newProposer(cfg, limits, in, lanes, s),
+		Proposer: proposer,
 		Delivery: newDelivery(cfg, limits, s),
 		Lanes:    lanes,
 	}
@@ -134,7 +140,9 @@ func (t *Leadership) HandleApplied(a Applied) {
 	t.applyShardChanges(a.Output.Moved)
 	proof := t.Proposer.handleApplied(a)
 	t.Delivery.queueRecords(a.Output.Records)
-	t.Lanes.queueMessages(a.Output.Lanes)
+	if out := a.Output.Lanes; len(out) > 0 {
+		t.Lanes.queueMessages(out, t.Proposer.pace.noteWork())
+	}
 	if p := t.Proposer; proof && t.Delivery.watch.lost && p.acksPending() {
 		p.barrier = true // acknowledgements of the lost progress must not hold the new offset back
 	} else if proof {
@@ -156,8 +164,8 @@ func (t *Leadership) FinishSend(offset int64, err error, now state.Time) {
 }
 
 // HandleLaneAck takes another group's acknowledgement of lane messages.
-func (t *Leadership) HandleLaneAck(a core.LaneAck) {
-	if t.Lanes.dropAcked(a) {
+func (t *Leadership) HandleLaneAck(a core.LaneAck, now state.Time) {
+	if t.Lanes.dropAcked(a, now) {
 		t.Proposer.queueLaneAck(a)
 	}
 }

@@ -37,7 +37,7 @@ func TestLaterFieldsAreRejected(t *testing.T) {
 		l.Intake.AddSource(p, id, 0, false)
 		l.Intake.TakeActions(sec(0))
 		l.Intake.AddBatch(DecodeFetch(w, "", &connectors.Fetch{Partition: id, Position: 1, Stable: 1, Records: make([]connectors.RawRecord, 1)}), sec(0))
-		l.Proposer.QueueCommand(&core.Command{Event: operators.Event{Payload: state.Nested{Value: w}}})
+		queueCommand(l.Proposer, &core.Command{Event: operators.Event{Payload: state.Nested{Value: w}}})
 		l.Proposer.QueueControl(&core.Control{Kind: core.ControlRedrive, Event: &operators.Event{Payload: state.Nested{Value: w}}})
 		items := l.Proposer.NextEntry(sec(0)).Items
 		for i, e := range []operators.Event{*items[0].Control.Event, items[1].Range.Events[0], items[2].Command.Event} {
@@ -72,7 +72,7 @@ func TestLaterTypesAreRejected(t *testing.T) {
 		l.Intake.AddSource(p, id, 0, false)
 		l.Intake.TakeActions(sec(0))
 		l.Intake.AddBatch(DecodeFetch(&weighed{}, "", &connectors.Fetch{Partition: id, Position: 1, Stable: 1, Records: make([]connectors.RawRecord, 1)}), sec(0))
-		l.Proposer.QueueCommand(&core.Command{Event: operators.Event{Type: "weighed", Payload: state.Nested{Value: &weighed{}}}})
+		queueCommand(l.Proposer, &core.Command{Event: operators.Event{Type: "weighed", Payload: state.Nested{Value: &weighed{}}}})
 		items := l.Proposer.NextEntry(sec(0)).Items
 		for i, e := range []operators.Event{items[0].Range.Events[0], items[1].Command.Event} {
 			if r := e.Reject; (r != nil) != tt.want || r != nil && (r.Code != operators.CodeLevelNeeded || e.Payload.Value != nil) {

@@ -53,7 +53,7 @@ func TestProposerLogTime(t *testing.T) {
 		{19, 20},  //
 		{20.5, 20.5},
 	} {
-		p.QueueCommand(command("c"))
+		queueCommand(p, command("c"))
 		e := p.NextEntry(sec(c.now))
 		if e.Time != sec(c.want) || e.Time < last {
 			t.Errorf("step %d: log time at %v = %v; want %v", i, sec(c.now), e.Time, sec(c.want))
@@ -63,7 +63,7 @@ func TestProposerLogTime(t *testing.T) {
 	}
 	// Another leader's stamp, learned from an applied entry, counts as well.
 	apply(ten, sec(30))
-	p.QueueCommand(command("c"))
+	queueCommand(p, command("c"))
 	if e := p.NextEntry(sec(21)); e.Time < sec(30) {
 		t.Errorf("log time = %v; want at least %v, which was applied", e.Time, sec(30))
 	}

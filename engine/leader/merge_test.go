@@ -42,7 +42,7 @@ func TestMessagesBringTheirLogTime(t *testing.T) {
 		t.Errorf("a new leader's message is of log time %d; want %d, which its group has reached", l.Reached, sec(3))
 	}
 	from.AdvanceMerge(sec(7))
-	from.Lanes.queueMessages([]core.LaneOut{{From: 9, To: 1, Number: 2, Message: &core.Message{}}})
+	from.Lanes.queueMessages([]core.LaneOut{{From: 9, To: 1, Number: 2, Message: &core.Message{}}}, never)
 	to := newTestLeadership(func(cfg *Config, s *Start) { replay(cfg, s); s.LogTime = sec(3) })
 	to.AdvanceMerge(sec(5))
 	to.Proposer.QueueLane(send())

@@ -10,12 +10,8 @@ import (
 )
 
 // Proposer batches ranges, commands, lane messages and controls into entries. It proposes
-// at once when nothing is in flight, and otherwise only full entries.
-//
-// Back-pressure: above the outbox limit, external input (ranges and commands) stops. Lane
-// messages, acknowledgements, controls, input status and timers always pass, because only
-// they can drain the outbox. The same limit applies to unacknowledged lane messages, since
-// another group may be halted for hours.
+// at once when nothing is in flight, and otherwise only full entries. Back-pressure is in throttle.go,
+// the wait for a backlog in pace.go.
 type Proposer struct {
 	codec     state.Codec
 	replay    bool
@@ -26,19 +22,25 @@ type Proposer struct {
 	level     uint64 // feature level in force, as of the last applied entry
 	raisingTo uint64 // highest level that a lane has made this leader propose
 
-	acks     []core.Ack
-	ackBy    state.Time // when acks get an entry of their own; 0 if not set yet
-	laneAcks []core.LaneAck
-	controls []*core.Control
-	moves    []core.Item // steps of moving shards
-	lanes    queue[*core.Lane]
-	away     map[state.Shard]bool // not served here: on the move, or another group's
-	hold     hold                 // of laneAcks and lanes
-	commands queue[*core.Command]
-	deposed  bool
-	barrier  bool // an entry is wanted, even an empty one
+	acks         []core.Ack
+	ackBy        state.Time // when acks get an entry of their own; 0 if not set yet
+	laneAcks     []core.LaneAck
+	controls     []*core.Control
+	moves        []core.Item // steps of moving shards
+	lanes        queue[*core.Lane]
+	away         map[state.Shard]bool // not served here: on the move, or another group's
+	hold         hold                 // of laneAcks and lanes
+	commands     queue[*core.Command]
+	waiting      []waitingCommand // for a backlog, in order of arrival
+	commandsAt   state.Time       // see [Proposer.pausesCommands]
+	commandPause state.Time
+	pace         pace
+	drain        drainRate
+	deposed      bool
+	barrier      bool // an entry is wanted, even an empty one
 
 	inFlight     []*core.Entry
+	reading      int                        // events in the ranges of those
 	unapplied    map[*core.Entry][]core.Ack // those in flight, as delivery gave them
 	proof        *core.Entry                // the entry that answers the last barrier
 	turn         int                        // counts entries, to rotate what goes first
@@ -64,15 +66,11 @@ func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *P
 		clock: &in.logClock, level: s.Level, plan: cfg.Plan,
 		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, outgoing: sent,
 	}
+	p.pace = pace{intake: in, lanes: sent, enabled: cfg.Reads && !p.replay, several: cfg.Groups > 1, now: s.Now}
 	if cfg.Level > s.Level {
 		p.QueueControl(&core.Control{Kind: core.ControlRaise, Level: cfg.Level})
 	}
 	return p
-}
-
-// QueueCommand queues an API command. It returns false if the queue is full.
-func (p *Proposer) QueueCommand(c *core.Command) bool {
-	return p.commands.pushBack(c, p.itemBytes(c), p.limits.QueueBytes)
 }
 
 // QueueLane queues another group's messages. It returns false if the queue is full, or if their
@@ -93,6 +91,7 @@ func (p *Proposer) QueueLane(l *core.Lane) bool {
 		return false
 	}
 	p.intake.merge.raiseLimit(l.Reached)
+	p.pace.laneTime = max(p.pace.laneTime, min(l.Reached, p.pace.now+Step))
 	return p.lanes.pushBack(l, p.itemBytes(l), p.limits.QueueBytes)
 }
 
@@ -116,14 +115,12 @@ func (p *Proposer) QueueMove(it core.Item) { p.moves = append(p.moves, it) }
 // InFlight is the number of entries proposed and not applied.
 func (p *Proposer) InFlight() int { return len(p.inFlight) }
 
-// IsThrottled reports whether back-pressure has stopped external input.
-func (p *Proposer) IsThrottled() bool {
-	return max(p.records, p.outgoing.waiting) > p.limits.OutboxRecords || max(p.bytes, int64(p.outgoing.bytes)) > p.limits.OutboxBytes
-}
-
 // NextEntry returns an entry to propose now, or nil. Entries must be proposed in this order.
 // Each ends in [Leadership.HandleApplied], in [Proposer.RequeueEntry], or with the leadership.
 func (p *Proposer) NextEntry(now state.Time) *core.Entry {
+	p.updatePace(now)
+	p.sampleBacklog(now)
+	p.releaseCommands(now)
 	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.limits.EntryBytes || p.isRewinding() {
 		return nil
 	}
@@ -136,11 +133,13 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	}
 	p.gatherItems(e, now)
 	p.rejectLaterFields(e)
+	events := countRangeEvents(e)
 	if !p.replay {
 		p.stampEntry(e, now)
+		p.holdLogTime(e, events > 0)
 	}
 	tick := p.nextTimer != 0 && p.nextTimer <= e.Time && len(p.inFlight) == 0
-	if len(e.Items) == 0 && !p.barrier && !tick && !p.acksDue(now) && !p.keepAliveDue(now) {
+	if len(e.Items) == 0 && !p.barrier && !tick && !p.acksDue(now) && !p.keepAliveDue(e, now) {
 		return nil
 	}
 	p.lastProposed = now
@@ -148,15 +147,34 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	if p.barrier {
 		p.barrier, p.proof = false, e
 	}
+	p.pace.noteProposal(e, events > 0, p.nextTimer != 0 && p.nextTimer <= e.Time)
 	if tick {
 		p.nextTimer = 0 // until the core names the next one
 	}
-	p.inFlight = append(p.inFlight, e)
+	p.inFlight, p.reading = append(p.inFlight, e), p.reading+events
 	return e
 }
 
-func (p *Proposer) keepAliveDue(now state.Time) bool {
-	return p.keepAlive != 0 && now >= p.lastProposed+p.keepAlive
+func countRangeEvents(e *core.Entry) (n int) {
+	for i := range e.Items {
+		if r := e.Items[i].Range; r != nil {
+			n += len(r.Events)
+		}
+	}
+	return n
+}
+
+// endFlight removes the entry at an index from those in flight.
+func (p *Proposer) endFlight(at int) {
+	e := p.inFlight[at]
+	p.inFlight, p.reading = slices.Delete(p.inFlight, at, at+1), p.reading-countRangeEvents(e)
+	p.pace.dropEntry(e)
+	delete(p.unapplied, e)
+}
+
+// keepAliveDue counts in log time too, which runs faster while a backlog is read.
+func (p *Proposer) keepAliveDue(e *core.Entry, now state.Time) bool {
+	return p.keepAlive != 0 && (now >= p.lastProposed+p.keepAlive || e.Present != 0 && e.Time >= p.intake.logTime+p.keepAlive)
 }
 
 // EnableKeepAlive sets the longest time without an entry, unless one is set already.
@@ -172,8 +190,11 @@ func (p *Proposer) pendingBytes(now state.Time) int {
 	if !p.isHolding(now) {
 		n = p.lanes.bytes
 	}
+	if !p.holdsCommands() {
+		n += p.commands.bytes
+	}
 	if !p.IsThrottled() {
-		n += p.commands.bytes + p.intake.pendingBytes()
+		n += p.intake.pendingBytes()
 	}
 	return n
 }
@@ -188,8 +209,10 @@ func (p *Proposer) FlushAcks() { p.barrier = p.barrier || len(p.acks) > 0 }
 // still led after the last barrier was requested.
 func (p *Proposer) handleApplied(a Applied) (proof bool) {
 	if a.Output.Rewound {
-		*p.clock = logClock{}
+		*p.clock, p.intake.logTime, p.pace.laneTime = logClock{}, 0, 0
 	}
+	p.intake.logTime = max(p.intake.logTime, a.Output.Time)
+	p.pace.noteTimer(a.NextTimer, a.Output.Time)
 	p.clock.last = max(p.clock.last, a.Output.Time)
 	p.level = max(p.level, a.Output.Level)
 	p.outgoing.level = p.level
@@ -201,8 +224,7 @@ func (p *Proposer) handleApplied(a Applied) (proof bool) {
 	if proof = e == p.proof; proof {
 		p.proof = nil
 	}
-	p.inFlight = slices.Delete(p.inFlight, 0, 1)
-	delete(p.unapplied, e)
+	p.endFlight(0)
 	for i := range e.Items {
 		switch it := &e.Items[i]; {
 		case it.Range != nil:
@@ -241,9 +263,8 @@ func (p *Proposer) RequeueEntry(e *core.Entry) {
 	if at < 0 {
 		return
 	}
-	p.inFlight = slices.Delete(p.inFlight, at, at+1)
 	acks := p.unapplied[e]
-	delete(p.unapplied, e)
+	p.endFlight(at)
 	if planted.Is("leader: failed entry forgotten") {
 		return
 	}
@@ -278,6 +299,8 @@ func (p *Proposer) RequeueEntry(e *core.Entry) {
 	p.acks = append(slices.Clip(acks), p.acks...)
 }
 
+const recheckWhenHeld = 50 * state.Millisecond
+
 // wakeAt returns when Next may have an entry without new input, or 0.
 func (p *Proposer) wakeAt(now state.Time) (at state.Time) {
 	if len(p.inFlight) > 0 {
@@ -295,7 +318,11 @@ func (p *Proposer) wakeAt(now state.Time) (at state.Time) {
 	if p.keepAlive != 0 {
 		at = earlierDeadline(at, max(p.lastProposed+p.keepAlive, now))
 	}
-	if !p.replay && p.nextTimer != 0 {
+	held := p.pace.enabled && p.pace.isHeld()
+	if held { // the end of a wait has no event
+		at = earlierDeadline(at, now+recheckWhenHeld)
+	}
+	if !p.replay && p.nextTimer != 0 && (!held || !p.holdsLogTime() || p.nextTimer <= p.intake.logTime) {
 		at = earlierDeadline(at, max(p.clock.wallTimeOf(p.nextTimer), now))
 	}
 	return at

@@ -16,12 +16,12 @@ func command(id string) *core.Command { return &core.Command{Event: operators.Ev
 func TestProposerGathers(t *testing.T) {
 	ten := newTestLeadership(func(cfg *Config, _ *Start) { cfg.Limits = Limits{EntryBytes: 300, InFlight: 2} })
 	p := ten.Proposer
-	p.QueueCommand(command("a"))
+	queueCommand(p, command("a"))
 	expect(t, "first", p.NextEntry(sec(0)), "command a")
-	p.QueueCommand(command("b"))
+	queueCommand(p, command("b"))
 	expect(t, "while one is in flight", p.NextEntry(sec(0)), "nothing")
 	for range 4 {
-		p.QueueCommand(command("c"))
+		queueCommand(p, command("c"))
 	}
 	if e := p.NextEntry(sec(0)); e == nil || len(e.Items) == 5 {
 		t.Errorf("with enough waiting: %v; want a bounded entry", show(e))
@@ -63,7 +63,7 @@ func TestProposerTick(t *testing.T) {
 // A group that acknowledges nothing, because it is halted, stops the others' external
 // input before what they have for it takes all memory.
 func TestPressureOfLanes(t *testing.T) {
-	for _, limits := range []Limits{{OutboxRecords: 10}, {OutboxBytes: 1000}} {
+	for _, limits := range []Limits{{LaneMessages: 10}, {OutboxBytes: 1000}} {
 		ten := newTestLeadership(func(cfg *Config, _ *Start) { cfg.Limits = limits })
 		part0, id := part("sales", 0)
 		ten.Intake.AddSource(part0, id, 0, false)
@@ -75,7 +75,7 @@ func TestPressureOfLanes(t *testing.T) {
 		}
 		ten.HandleApplied(Applied{Own: true, Output: out})
 		expect(t, "entry under pressure", ten.Proposer.NextEntry(sec(0)), "nothing")
-		ten.HandleLaneAck(core.LaneAck{From: 1, To: 9, Through: 10})
+		ten.HandleLaneAck(core.LaneAck{From: 1, To: 9, Through: 10}, sec(0))
 		expect(t, "entry after the pressure", ten.Proposer.NextEntry(sec(0)), "lane ack 1>9 through 10; sales/0 [0,1) 0:a")
 		ten.Lanes.dropFrom(1)
 		if l := ten.Lanes; l.waiting != 0 || l.bytes != 0 {
@@ -96,7 +96,7 @@ func TestProposerPressure(t *testing.T) {
 	if !p.IsThrottled() {
 		t.Fatal("Pressed() = false above the limit")
 	}
-	p.QueueCommand(command("c"))
+	queueCommand(p, command("c"))
 	p.QueueControl(&core.Control{Kind: core.ControlSkip})
 	p.QueueLane(&core.Lane{From: 1, To: 2, First: 1, Messages: []core.Message{{}}})
 	p.queueLaneAck(core.LaneAck{From: 3, To: 4, Through: 5})
@@ -123,7 +123,7 @@ func TestProposerFailed(t *testing.T) {
 	p.queueLaneAck(core.LaneAck{From: 1, To: 2, Through: 3})
 	p.QueueControl(&core.Control{Kind: core.ControlOpen})
 	p.QueueLane(&core.Lane{From: 5, To: 6, First: 7, Messages: []core.Message{{}}})
-	p.QueueCommand(command("c"))
+	queueCommand(p, command("c"))
 	e := p.NextEntry(sec(0))
 	before := strings.Join(show(e), "; ")
 	p.RequeueEntry(e)
@@ -137,20 +137,20 @@ func TestProposerFailed(t *testing.T) {
 func TestProposerQueuesAreBounded(t *testing.T) {
 	ten := newTestLeadership(func(cfg *Config, _ *Start) { cfg.Limits = Limits{QueueBytes: 1000} })
 	n := 0
-	for ten.Proposer.QueueCommand(command("c")) {
+	for queueCommand(ten.Proposer, command("c")) {
 		n++
 	}
 	if n == 0 || n > 15 {
 		t.Errorf("%d commands queued; want a few", n)
 	}
 	large := command(strings.Repeat("x", 2000))
-	if ten.Proposer.QueueCommand(large) {
+	if queueCommand(ten.Proposer, large) {
 		t.Error("a large command was queued behind others")
 	}
 	for ten.Proposer.NextEntry(sec(0)) != nil {
 		apply(ten, sec(0))
 	}
-	if !ten.Proposer.QueueCommand(large) {
+	if !queueCommand(ten.Proposer, large) {
 		t.Error("an empty queue refuses a large command")
 	}
 }
@@ -165,7 +165,7 @@ func TestProposerTells(t *testing.T) {
 	if at := ten.WakeAt(sec(4.9)); at != sec(5) {
 		t.Errorf("WakeAt = %v; want when it is to be told", at)
 	}
-	p.QueueCommand(command("a"))
+	queueCommand(p, command("a"))
 	expect(t, "a command", p.NextEntry(sec(4.9)), "command a")
 	apply(ten, sec(4.9))
 	expect(t, "silent for less", p.NextEntry(sec(9)), "nothing")

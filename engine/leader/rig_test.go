@@ -106,3 +106,10 @@ func show(e *core.Entry) (items []string) {
 func apply(t *Leadership, at state.Time, wants ...core.Seek) {
 	t.HandleApplied(Applied{Own: true, Output: &core.Output{Time: at, Seeks: wants}})
 }
+
+// queueCommand reports whether a command is taken at once.
+func queueCommand(p *Proposer, c *core.Command) bool {
+	taken := true
+	p.QueueCommand(c, sec(0), func(error) { taken = false })
+	return taken
+}

@@ -39,6 +39,11 @@ type Source struct {
 	stopped      string
 	failing      error // why fetches have been failing for seconds
 	recreated    bool  // another topic has the name: nothing more comes
+
+	arrivals   arrivals
+	turn       uint64     // number of its last range
+	emptyUntil state.Time // at its end: until when nothing new need be expected without an answer
+	wait       patience   // for its next answer
 }
 
 // GapPolicy says what happens when records of an input are gone.
@@ -66,6 +71,9 @@ type piece struct {
 	time     state.Time
 	mark     state.Time
 	timed    bool // with an event that was not refused
+
+	// When it came to Kafka: by its timestamp, by earlier fetches, and as [arrivals] estimates.
+	claimed, earliest, came state.Time
 }
 
 // Partition returns the partition's name in the log.
@@ -86,11 +94,16 @@ func (s *Source) AtEnd() bool { return s.stable >= 0 && s.read >= s.stable && le
 // broker does not count. With [GapSkip] a partition whose topic is gone is idle too, so
 // that it does not hold event time back.
 func (s *Source) isIdle(now state.Time) bool {
-	if (s.recreated || errors.Is(s.failing, connectors.ErrTopicMissing)) && s.policy == GapSkip {
+	if s.isGone() {
 		return len(s.pieces) == 0
 	}
 	return s.endSince != 0 && !s.hasTimedEvents() &&
 		s.lastAnswer-s.endSince >= s.limits.IdleAfter && now-s.lastAnswer < s.limits.IdleAfter
+}
+
+// isGone reports whether the topic was deleted, and its loss is accepted.
+func (s *Source) isGone() bool {
+	return (s.recreated || errors.Is(s.failing, connectors.ErrTopicMissing)) && s.policy == GapSkip
 }
 
 // State describes the source in a word, and why it stopped.
@@ -100,6 +113,8 @@ func (s *Source) State(now state.Time) string {
 		return "stopped: " + s.stopped
 	case s.failing != nil:
 		return "waiting: " + s.failing.Error()
+	case s.wait.ended:
+		return "waiting: no answer for " + formatSpan(Patience)
 	case s.paused:
 		return "paused"
 	case s.isIdle(now):
@@ -108,7 +123,7 @@ func (s *Source) State(now state.Time) string {
 	return "reading"
 }
 
-func (s *Source) addBatch(b *Batch, now state.Time) {
+func (s *Source) addBatch(b *Batch, logTime, now state.Time) {
 	if s.assign || s.stopped != "" || s.gap != nil {
 		return // stale: the fetcher is being repositioned
 	}
@@ -116,22 +131,29 @@ func (s *Source) addBatch(b *Batch, now state.Time) {
 		s.handleFetchError(b)
 		return
 	}
-	s.failing = nil
+	s.failing, s.wait = nil, patience{}
 	if b.From > s.read && !planted.Is("leader: stale fetch accepted") {
 		s.assign = true // an earlier batch was dropped
 		return
 	}
+	known := len(s.pieces) - s.offered
 	s.pieces = slices.Grow(s.pieces, len(b.records))
 	for i := range b.records {
 		r := &b.records[i]
 		if r.offset < s.read {
 			continue
 		}
-		s.pieces = append(s.pieces, piece{from: s.bufferEnd(), to: r.offset + 1, bytes: r.bytes, events: r.events, time: r.time, mark: r.mark, timed: r.timed})
+		s.pieces = append(s.pieces, piece{from: s.bufferEnd(), to: r.offset + 1, bytes: r.bytes, events: r.events, time: r.time, mark: r.mark, timed: r.timed,
+			claimed: s.arrivals.claimOf(r, logTime, now), earliest: s.arrivals.floorAt(r.offset)})
 		s.bytes += r.bytes
 	}
 	s.read = max(s.read, b.Position)
-	s.stable = b.Stable
+	s.stable, s.emptyUntil = b.Stable, now-b.Age+b.Wait
+	s.arrivals.noteEnd(b.Stable, now-b.Age)
+	s.arrivals.floorAt(s.read)
+	if len(b.records) > 0 {
+		s.arrivals.estimate(s.pieces[s.offered:], known, now)
+	}
 	s.trackIdleness(now)
 }
 
@@ -232,11 +254,11 @@ func (s *Source) pendingBytes() (bytes int) {
 	return s.bytes - bytes
 }
 
-// takeRange makes a range of pieces up to a budget; the first is taken whatever its
-// size if alone.
-func (s *Source) takeRange(budget int, alone bool) (r *core.Range, bytes int) {
+// takeRange makes a range of the pieces that came through a time, up to a budget; the first is
+// taken whatever its size if alone.
+func (s *Source) takeRange(through state.Time, budget int, alone bool) (r *core.Range, bytes int) {
 	pieces, n := s.pieces[s.offered:], 0
-	for ; n < len(pieces) && (bytes+pieces[n].bytes <= budget || alone && bytes == 0); n++ {
+	for ; n < len(pieces) && pieces[n].came <= through && (bytes+pieces[n].bytes <= budget || alone && bytes == 0); n++ {
 		bytes += pieces[n].bytes
 	}
 	for i := range n {
@@ -257,7 +279,7 @@ func (s *Source) extendRange(r *core.Range, p *piece) *core.Range {
 	if p.timed {
 		s.reportedIdle = false // the core ends idleness by itself
 	}
-	s.tail = max(s.tail, p.to)
+	s.tail, s.arrivals.last = max(s.tail, p.to), p.came
 	s.offered++
 	return r
 }

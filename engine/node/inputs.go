@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 )
 
@@ -16,7 +17,8 @@ import (
 //
 // It looks the topics up every few seconds. A partition is opened by an entry in the log of the
 // group that has its shard, and is read from where that log says. The first topics, which hold
-// the reference data for the others, are read to their end in all groups before the rest.
+// the reference data for the others, are read in all groups before the rest, up to their end or to
+// the start of an outage.
 type inputs struct {
 	cfg         *Config
 	changes     *notifier
@@ -242,15 +244,25 @@ func (in *inputs) hasReadFirstTopics(id int, g *group.Group) bool {
 }
 
 // findBlockingDenial returns a denied topic that the others must wait for, or "". Unlike a
-// missing topic it may hold records, and a decision made without them can't be taken back. The
-// caller holds mu.
+// missing topic it may hold records, and a decision made without them can't be taken back. Once a
+// first topic is open, its sources decide how long to wait. The caller holds mu.
 func (in *inputs) findBlockingDenial() string {
 	for _, t := range in.cfg.Plan.Topics {
-		if name := in.cfg.Topics[t.Alias]; (t.First || in.cfg.Clock == ClockReplay) && slices.Contains(in.denied, name) {
+		if name := in.cfg.Topics[t.Alias]; slices.Contains(in.denied, name) && (in.cfg.Clock == ClockReplay || t.First && !in.isOpen(t.Alias)) {
 			return name
 		}
 	}
 	return ""
+}
+
+// isOpen reports whether a group has a partition of a topic open.
+func (in *inputs) isOpen(alias string) bool {
+	for _, g := range in.replicas.all() {
+		if slices.ContainsFunc(g.Partitions(), func(p core.PartitionState) bool { return p.Partition.Topic == alias }) {
+			return true
+		}
+	}
+	return false
 }
 
 func (in *inputs) deniedTopics() []string {

@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/engine/group"
 	"anabranch.dev/internal/metrics"
+	"anabranch.dev/state"
 )
 
 // emitMetrics emits the metrics that are read from the node's state at each scrape. Those that
@@ -49,13 +50,15 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 	gauge("anabranch_outbox_depth_records", "Records not yet known to be in Kafka.", float64(s.OutboxRecords))
 	gauge("anabranch_outbox_depth_bytes", "The same in bytes.", float64(s.OutboxBytes))
 	gauge("anabranch_lane_depth_messages", "Messages to other shards not yet known to be applied there.", float64(s.LaneMessages))
-	age := 0.0
-	if s.OutboxOldest != 0 {
-		age = max(0, time.Since(s.OutboxOldest.Wall()).Seconds())
-	}
+	age := float64(s.OutboxAge) / float64(state.Second)
 	gauge("anabranch_outbox_age_seconds", "Time since the oldest record not yet in Kafka was decided; under the replay clock, since the time of its event.", age)
 	gauge("anabranch_core_dead_letters_kept", "Dead letters kept.", float64(s.DeadLettered))
 	gauge("anabranch_core_shards_frozen", "Shards on their way to another group: nothing is decided for their keys.", float64(s.ShardsFrozen))
+	behind := 0.0
+	if s.CatchUp != nil {
+		behind = max(0, time.Since(s.CatchUp.Reached.Wall()).Seconds())
+	}
+	gauge("anabranch_source_behind_seconds", "While the cluster catches up, how long ago the records came that the leader has reached; else 0.", behind)
 	for _, src := range s.Sources {
 		if src.End >= 0 {
 			emit("anabranch_source_lag_records", "Offsets between what is applied and the end of the partition.", metrics.Gauge,

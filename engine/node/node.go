@@ -51,6 +51,7 @@ type Node struct {
 	digests    *digestChecker
 	mover      *mover
 	merger     *merger
+	pacer      *pacer
 
 	// Serving the API.
 	requests    *requests
@@ -144,6 +145,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.mover = &mover{cfg: cfg, changes: n.changes, placements: n.placements, replicas: n.replicas, router: n.router,
 		busy: map[moveKey]bool{}}
 	n.merger = &merger{cfg: cfg, replicas: n.replicas, router: n.router}
+	n.pacer = &pacer{cfg: cfg, changes: n.changes, replicas: n.replicas, transport: n.transport, router: n.router}
 
 	n.requests = &requests{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router}
 	n.deadLetters = &deadLetters{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router,

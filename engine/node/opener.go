@@ -72,7 +72,7 @@ func (o *opener) groupConfig(s *slot) group.Config {
 			return cfg.NewSink(SinkOptions{Cluster: cfg.Cluster, Origin: identity.origin(), Incarnation: identity.Incarnation, Group: id, Groups: cfg.Groups})
 		},
 		Encoder: cfg.Encoder, Gap: leader.GapPolicy(cfg.OnGap), First: func(alias string) bool { return first[alias] },
-		Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
+		Reads: cfg.hasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
 		SnapshotBytes: cfg.SnapshotBytes,
 		Port:          o.transport.port, Records: o.watchers.publishRecords, Placed: o.placements.mergeNewer, Changed: o.changes.notifyAll,
 		Excused: o.absences.isExcused,

@@ -152,6 +152,9 @@ func (in *inputs) serveOpenTopics(ctx context.Context, q *groupRequest) (*opened
 	})
 }
 
+// hasInputs reports whether there is anything to read from Kafka.
+func (c *Config) hasInputs() bool { return c.NewFetcher != nil && len(c.inputAliases()) > 0 }
+
 // inputAliases returns the aliases of the input topics, in the plan's order.
 func (c *Config) inputAliases() (aliases []string) {
 	for _, t := range c.Plan.Topics {

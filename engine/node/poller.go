@@ -116,7 +116,7 @@ func (po *poller) deliverFetch(f *connectors.Fetch) {
 	}
 	po.trackFailures(f)
 	if g := po.replicas.group(po.groupOf(p)); g != nil {
-		g.HandleBatch(leader.DecodeFetch(po.cfg.Decoder, p.Topic, f))
+		g.HandleBatch(leader.DecodeFetch(po.cfg.Decoder, p.Topic, f), f.AsOf)
 	}
 }
 

@@ -34,6 +34,7 @@ const (
 	callImport       = "import"
 	callLanes        = "lanes"
 	callAdvance      = "advance"
+	callPace         = "pace"
 	callMembers      = "members"
 	callOpened       = "opened"
 	callRaise        = "raise"
@@ -72,6 +73,7 @@ func (n *Node) newHandlers() map[string]handler {
 		callImport:       newHandler(n.mover.serveImport),
 		callLanes:        newHandler(withEmptyAnswer(n.lanes.serveBatch)),
 		callAdvance:      newHandler(n.merger.serveAdvance),
+		callPace:         newHandler(n.pacer.servePace),
 		callOpened:       newHandler(n.inputs.serveOpenTopics),
 		callRaise:        newHandler(withEmptyAnswer(n.upgrader.serveRaise)),
 		callSkip:         newHandler(withEmptyAnswer(n.repairer.serveSkip)),

@@ -80,6 +80,9 @@ func (rs *replicas) withLeader(id int, fn func(g *group.Group) error) error {
 		return errNotLeader
 	}
 	err := fn(g)
+	if errors.Is(err, connectors.ErrCatchingUp) { // it has waited already
+		return err
+	}
 	if errors.Is(err, connectors.ErrUnavailable) || errors.Is(err, group.ErrNotLeader) || errors.Is(err, state.ErrClosed) {
 		return fmt.Errorf("%w: %w", errNotLeader, err)
 	}

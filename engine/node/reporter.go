@@ -161,6 +161,7 @@ func (rp *reporter) serveStatus(ctx context.Context, _ *empty) (*statusAnswer, e
 			Term: g.Term, Commit: g.Commit, Applied: g.Applied, Written: g.Written, LogTime: g.LogTime,
 			OutboxRecords: int64(g.OutboxRecords), LaneMessages: int64(g.LaneMessages), OutboxOldest: g.OutboxOldest, Delivery: g.Delivery, Halted: g.Halted,
 			SnapshotIndex: g.SnapshotIndex, Voters: int64(g.Voters), DeadLettered: int64(g.DeadLettered), ShardsFrozen: int64(g.ShardsFrozen), Level: g.Level,
+			CatchUp: newCatchUp(g.CatchUp),
 		})
 	}
 	return a, nil
@@ -178,6 +179,7 @@ func (a *statusAnswer) toNodeStatus(m member) connectors.NodeStatus {
 			Term: g.Term, Commit: g.Commit, Applied: g.Applied, Written: g.Written, LogTime: g.LogTime,
 			OutboxRecords: int(g.OutboxRecords), LaneMessages: int(g.LaneMessages), OutboxOldest: g.OutboxOldest, Delivery: g.Delivery, Halted: g.Halted,
 			SnapshotIndex: g.SnapshotIndex, Voters: int(g.Voters), DeadLettered: int(g.DeadLettered), ShardsFrozen: int(g.ShardsFrozen), Level: g.Level,
+			CatchUp: g.CatchUp.toStatus(),
 		})
 	}
 	return s
@@ -267,6 +269,7 @@ type groupStatus struct {
 	DeadLettered  int64      `v:"dead_lettered"`
 	ShardsFrozen  int64      `v:"shards_frozen"`
 	Level         uint64     `v:"level"`
+	CatchUp       *catchUp   `v:"catch_up" since:"6"`
 }
 
 type shardsAnswer struct {

@@ -41,6 +41,7 @@ func (n *Node) Run(ctx context.Context) error {
 		}
 		groups.Go(func() { n.lanes.run(groupCtx) })
 		groups.Go(func() { n.merger.run(groupCtx) })
+		groups.Go(func() { n.pacer.run(groupCtx) })
 		groups.Go(func() { n.mover.run(groupCtx) })
 		groups.Go(func() { n.alarms.logChanges(groupCtx) })
 		for _, s := range n.replicas.slots {

@@ -196,6 +196,42 @@ func (x *importRequest) Visit(v state.Visitor) {
 }
 
 // Visit lists the fields of x.
+func (x *paceRequest) Visit(v state.Visitor) {
+	v.Uint("group", &x.Group)
+	state.VisitStruct(v, "pace", &x.Pace)
+}
+
+// Visit lists the fields of x.
+func (x *paceLimit) Visit(v state.Visitor) {
+	v.Uint("round", &x.Round)
+	v.Uint("previous", &x.Previous)
+	v.Time("limit", &x.Limit)
+	v.Bool("backlog", &x.Backlog)
+	v.Bool("full", &x.Full)
+	v.Bool("returned", &x.Returned)
+}
+
+// Visit lists the fields of x.
+func (x *paceAnswer) Visit(v state.Visitor) {
+	v.Bool("follows", &x.Follows)
+	v.Time("now", &x.Now)
+	v.Time("oldest", &x.Oldest)
+	v.Time("timer", &x.Timer)
+	v.Bool("held", &x.Held)
+	v.Bool("backlog", &x.Backlog)
+	v.Bool("full", &x.Full)
+	v.Bool("returned", &x.Returned)
+}
+
+// Visit lists the fields of x.
+func (x *catchUp) Visit(v state.Visitor) {
+	v.Time("reached", &x.Reached)
+	v.Int("records", &x.Records)
+	v.Int("estimate_ns", &x.Estimate)
+	v.Bool("waits_for_groups", &x.WaitsForGroups)
+}
+
+// Visit lists the fields of x.
 func (x *openedAnswer) Visit(v state.Visitor) {
 	state.VisitStructs(v, "topics", &x.Topics)
 	state.VisitStructs(v, "moved", &x.Moved)
@@ -304,6 +340,9 @@ func (x *groupStatus) Visit(v state.Visitor) {
 	v.Int("dead_lettered", &x.DeadLettered)
 	v.Int("shards_frozen", &x.ShardsFrozen)
 	v.Uint("level", &x.Level)
+	if v.Level() >= 6 {
+		state.VisitOptional(v, "catch_up", &x.CatchUp)
+	}
 }
 
 // Visit lists the fields of x.

@@ -56,6 +56,13 @@ var RecoveryBugs = []string{
 	"core: lanes of groups of different moments go on",
 }
 
+// BacklogBugs show only when a cluster that was down is compared with one that ran.
+var BacklogBugs = []string{
+	"leader: a partition is not waited for",
+	"leader: groups catch up alone",
+	"leader: log time leaps over a backlog",
+}
+
 // RetailBugs are in the operators of the retail topology.
 var RetailBugs = []string{
 	"policy: shadow in force",
@@ -105,7 +112,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RetailBugs, PeopleBugs, DivisionBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, BacklogBugs, RetailBugs, PeopleBugs, DivisionBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

@@ -51,9 +51,8 @@ func (c *clients) submitRequest(q *request) {
 		if w.registerType(q.in.Command); q.tries%2 == 1 { // odd tries go straight to the leader, even ones are forwarded
 			w.decodePayload(&e)
 		}
-		if l.machines.Proposer.QueueCommand(&core.Command{Event: e, Answer: q.in.Answer}) {
-			l.driveMachines()
-		}
+		l.machines.Proposer.QueueCommand(&core.Command{Event: e, Answer: q.in.Answer}, l.now(), func(why error) { w.countPath("command refused: " + why.Error()) })
+		l.driveMachines()
 	}
 	w.runAfter(w.randomTime(300*state.Millisecond, state.Second), func() { c.submitRequest(q) })
 }

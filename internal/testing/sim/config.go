@@ -30,6 +30,8 @@ type Config struct {
 	// Lossy repeatedly destroys all nodes but one and recovers from it. It implies Calm and
 	// moves no shards.
 	Lossy bool
+	// Outage, if set, takes the whole cluster down once.
+	Outage *Outage
 	// Without lists the [FaultKinds] to disable.
 	Without []string
 	// ReplayCommand reruns this seed. Failures print it.
@@ -46,7 +48,7 @@ func (c Config) withDefaults() Config {
 	c.Clock = cmp.Or(c.Clock, core.ClockWall)
 	c.Content = cmp.Or(c.Content, c.Seed)
 	c.ReplayCommand = cmp.Or(c.ReplayCommand, fmt.Sprintf("go run ./cmd/anabranch sim --seed %d --groups %d", c.Seed, c.Groups))
-	return c
+	return c.withOutage()
 }
 
 func (c Config) validate() error {

@@ -24,12 +24,13 @@ const (
 
 	Twins          = "twins"      // another cluster of the same name on the same Kafka
 	ProgressLosses = "progress"   // the progress topic deleted or shortened
+	Outages        = "outages"    // of the whole cluster, compared with one that runs
 	Recoveries     = "recoveries" // of a cluster that has lost most of its nodes
 )
 
 // FaultKinds lists all kinds of faults.
 func FaultKinds() []string {
-	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Recoveries}
+	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries}
 }
 
 func (w *world) isDisabled(kind string) bool { return slices.Contains(w.cfg.Without, kind) }
@@ -40,10 +41,10 @@ func (w *world) scheduleFaults() {
 		return
 	}
 	w.runAfter(w.randomTime(20*state.Millisecond, 600*state.Millisecond), func() {
-		if w.healed == 0 {
+		if w.hasFaults() {
 			w.injectFault()
-			w.scheduleFaults()
 		}
+		w.scheduleFaults()
 	})
 }
 

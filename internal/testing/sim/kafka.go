@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"time"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
@@ -157,12 +159,13 @@ func (k *kafka) advanceStable(p *partition, end int64) {
 
 // reader is a leader's fetcher of one partition.
 type reader struct {
-	l        *leadership
-	p        *partition
-	position int64
-	assigned int // counts assignments
-	paused   bool
-	polling  bool
+	l           *leadership
+	p           *partition
+	position    int64
+	assigned    int // counts assignments
+	paused      bool
+	silentUntil state.Time // its broker answers nothing before
+	fetchAt     state.Time // when the pending fetch is due, 0 if there is none
 }
 
 // performAction does what the intake asks of the fetcher.
@@ -195,14 +198,20 @@ func (l *leadership) performAction(a leader.Action) {
 	rd.scheduleFetch(l.w.randomTime(10, state.Millisecond))
 }
 
-// scheduleFetch fetches after d, unless a fetch is pending or the partition is paused.
+// scheduleFetch fetches after d, unless a fetch is due sooner or the partition is paused. So new
+// records end a long poll.
 func (rd *reader) scheduleFetch(d state.Time) {
-	if rd.polling || rd.paused {
+	d = max(d, rd.silentUntil-rd.l.w.now)
+	at := rd.l.w.now + d
+	if rd.fetchAt != 0 && rd.fetchAt <= at || rd.paused {
 		return
 	}
-	rd.polling = true
+	rd.fetchAt = at
 	rd.l.w.runAfter(d, func() {
-		rd.polling = false
+		if rd.fetchAt != at {
+			return
+		}
+		rd.fetchAt = 0
 		if rd.l.alive && !rd.paused && rd.l.readers[rd.p.id] == rd {
 			rd.fetchRecords()
 		}
@@ -218,6 +227,11 @@ func (rd *reader) fetchRecords() {
 		w.countPath("fetch lost")
 		rd.scheduleFetch(w.randomTime(state.Millisecond, 50*state.Millisecond))
 		return
+	case w.cfg.Outage != nil && w.faultOneIn(30):
+		w.countPath("partition silent for seconds")
+		rd.silentUntil = w.now + w.randomTime(0, 2*state.Second)
+		rd.scheduleFetch(0)
+		return
 	case p.gone:
 		f.Err = connectors.ErrTopicChanged
 	case rd.position < p.start:
@@ -227,6 +241,9 @@ func (rd *reader) fetchRecords() {
 		rd.fillFetch(&f)
 	}
 	again := state.Second
+	if w.cfg.Outage != nil { // the order of records depends on answers as frequent as the real fetcher's
+		again, f.AsOf, f.Wait = 200*state.Millisecond, w.now.Wall(), 100*time.Millisecond
+	}
 	switch {
 	case f.Err != nil:
 		again = w.randomTime(100*state.Millisecond, state.Second)

@@ -69,7 +69,8 @@ func (l *leadership) startMachines() {
 	start.Now = l.now()
 	l.machines = leader.New(leader.Config{
 		Clock: l.w.cfg.Clock, Codec: l.w.codec, First: l.w.kafka.isReadFirst, Gap: l.w.kafka.gap, Slots: slots, ChecksProgress: true, Incarnation: l.incarnation, Shards: l.w.cfg.Shards,
-		Plan: l.w.plan, Limits: leader.Limits{BufferBytes: 4 << 10, EntryBytes: 600, BatchRecords: 20, OutboxRecords: 20 / l.w.cfg.Groups},
+		Plan: l.w.plan, Reads: true, Groups: l.w.cfg.Groups,
+		Limits: leader.Limits{BufferBytes: 4 << 10, EntryBytes: 600, BatchRecords: 20, OutboxRecords: 20 / l.w.cfg.Groups, LaneMessages: 20 / l.w.cfg.Groups},
 	}, start)
 	l.w.tracef("g%d r%d begins tenure %d at %d", g.id, l.r.id, l.term, l.r.applied)
 	for _, mv := range c.Moves() {

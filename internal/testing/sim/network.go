@@ -19,7 +19,7 @@ func (w *world) sendMessage(what string, arrive func()) {
 		return
 	}
 	delay := w.randomTime(50, 2*state.Millisecond)
-	if w.healed != 0 {
+	if !w.hasFaults() {
 		delay = state.Millisecond // a healthy connection keeps the order
 	}
 	if !w.isDisabled(Networks) && w.faultOneIn(15) {
@@ -115,7 +115,7 @@ func (g *group) countLaneOutcomes(e *core.Entry, out *core.Output) {
 func (w *world) sendLaneAck(a core.LaneAck) {
 	w.sendMessage("lane acknowledgement", func() {
 		if l := w.presumedLeader(w.groupOf(state.Shard(a.From))); l != nil {
-			l.machines.HandleLaneAck(a)
+			l.machines.HandleLaneAck(a, l.now())
 			l.driveMachines()
 		}
 	})

@@ -35,6 +35,9 @@ func (r *replica) startFrom(from snapshot) {
 	w := r.g.w
 	r.up, r.busy = true, false
 	r.skew = w.randomTime(-2*state.Second, 2*state.Second)
+	if w.cfg.Outage != nil {
+		r.skew = 0
+	}
 	w.maxSkew = max(w.maxSkew, r.skew)
 	if from.store == nil {
 		from = r.g.base
@@ -92,7 +95,7 @@ func (r *replica) crash() {
 
 // restart brings a crashed replica up from any snapshot it has, or from none.
 func (r *replica) restart() {
-	if r.up {
+	if r.up || r.g.w.isDown() {
 		return
 	}
 	w := r.g.w

@@ -172,6 +172,7 @@ func (l *leadership) addInputs() {
 		l.machines.Intake.AddSource(p.partition, p.id, next, idle[p.partition])
 	}
 	l.added = true
+	l.machines.Intake.MarkStarted()
 }
 
 // appliedOffset is a partition's position on the most advanced replica.

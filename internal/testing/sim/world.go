@@ -150,6 +150,8 @@ func (w *world) scheduleFirstSteps() {
 	w.runAfter(state.Millisecond, w.produceInputs)
 	w.runAfter(100*state.Millisecond, w.superviseRun)
 	w.runAfter(state.Second, w.resolveAlarms)
+	w.startPacer()
+	w.scheduleOutage()
 	w.scheduleFaults()
 	w.scheduleTopicChanges()
 	w.scheduleProgressFaults()
@@ -170,7 +172,7 @@ func (w *world) randomTime(low, high state.Time) state.Time {
 }
 
 // faultOneIn is true one time in n, and never after healing.
-func (w *world) faultOneIn(n int) bool { return w.healed == 0 && w.rng.IntN(n) == 0 }
+func (w *world) faultOneIn(n int) bool { return w.hasFaults() && w.rng.IntN(n) == 0 }
 
 func (w *world) countPath(name string) { w.report.Counts[name]++ }
 
