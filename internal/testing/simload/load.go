@@ -46,6 +46,7 @@ const (
 	interactionPartitions = 2
 	referencePartitions   = 1
 	identityPartitions    = 2
+	clickPartitions       = 2
 )
 
 // New returns a shop that performs the given number of random actions.
@@ -168,7 +169,7 @@ func (l *Load) sendEvent(emit func(sim.Input), topic, kind string, at state.Time
 	l.n++
 	e := l.newEvent(kind, at, payload)
 	partitions := map[string]int{retail.TopicReference: referencePartitions, retail.TopicSales: salesPartitions, retail.TopicStock: stockPartitions,
-		retail.TopicInteractions: interactionPartitions, retail.TopicIdentities: identityPartitions}[topic]
+		retail.TopicInteractions: interactionPartitions, retail.TopicIdentities: identityPartitions, retail.TopicClicks: clickPartitions}[topic]
 	in := sim.Input{Topic: topic, Partition: int(state.ShardOf(l.keyOf(kind, payload), partitions)), After: after,
 		Events: []operators.Event{e}}
 	if topic != retail.TopicReference {

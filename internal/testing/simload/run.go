@@ -17,7 +17,7 @@ const DefaultActions = 80
 const lossyPart = 3
 
 // Run simulates one seed: the shop, then under the wall clock the [Race], then for even
-// seeds a smaller shop with recoveries. A trace shows them in that order.
+// seeds a smaller shop with recoveries, and for every eighth [CompareOutage]. A trace shows them in that order.
 func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 	if cfg.ReplayCommand == "" {
 		cfg.ReplayCommand = replayCommand(cfg, actions)
@@ -44,6 +44,13 @@ func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 		return second, fmt.Errorf("race for the last units: %w", err)
 	}
 	report.Add(second)
+	if cfg.Seed%8 == 1 && !slices.Contains(cfg.Without, sim.Outages) {
+		compared, err := CompareOutage(cfg)
+		if err != nil {
+			return compared, err
+		}
+		report.Add(compared)
+	}
 	if cfg.Seed%2 == 1 || slices.Contains(cfg.Without, sim.Recoveries) {
 		return report, nil
 	}
