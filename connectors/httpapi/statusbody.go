@@ -67,7 +67,7 @@ type groupBody struct {
 	OutboxRecords int    `json:"outbox_records"`
 	LaneMessages  int    `json:"lane_messages" doc:"messages to other shards that are not known to be applied there"`
 	OutboxOldest  string `json:"outbox_oldest,omitempty" format:"date-time" doc:"log time of the oldest undelivered record"`
-	Delivery      string `json:"delivery" doc:"sending, waiting, or stopped with the reason"`
+	Delivery      string `json:"delivery" doc:"sending, waiting, or refused or stopped with the reason"`
 	Halted        string `json:"halted,omitempty" doc:"why, with entry and message"`
 	SnapshotIndex uint64 `json:"snapshot_index"`
 	Voters        int    `json:"voters"`
@@ -75,7 +75,15 @@ type groupBody struct {
 	ShardsFrozen  int    `json:"shards_frozen,omitempty" doc:"shards on their way to another group"`
 	Level         uint64 `json:"level,omitempty" doc:"feature level in force"`
 
-	Digests []digestBody `json:"digests,omitempty" doc:"of the state of the node that answers, oldest first; all replicas take theirs after the same entries"`
+	CatchingUp *catchUpBody `json:"catching_up,omitempty" doc:"given by the group's leader while the cluster has a backlog"`
+	Digests    []digestBody `json:"digests,omitempty" doc:"of the state of the node that answers, oldest first; all replicas take theirs after the same entries"`
+}
+
+type catchUpBody struct {
+	Reached         string `json:"reached,omitempty" format:"date-time" doc:"records that came to Kafka before it have taken effect"`
+	Records         int64  `json:"records" doc:"left to read in this group's partitions"`
+	EstimateSeconds int64  `json:"estimate_seconds,omitempty" doc:"until they are read; missing while their number does not fall"`
+	WaitsForGroups  bool   `json:"waits_for_groups,omitempty" doc:"nothing is read, because the leader of another group does not answer"`
 }
 
 type digestBody struct {
@@ -146,7 +154,14 @@ func groupOf(g connectors.GroupStatus) groupBody {
 	return groupBody{Group: g.Group, Replica: g.Replica, Leader: g.Leader, Role: g.Role, Damaged: g.Damaged, Term: g.Term, Commit: g.Commit, Applied: g.Applied,
 		Written: g.Written, LogTime: timeText(g.LogTime), OutboxRecords: g.OutboxRecords, LaneMessages: g.LaneMessages, OutboxOldest: timeText(g.OutboxOldest),
 		Delivery: g.Delivery, Halted: g.Halted, SnapshotIndex: g.SnapshotIndex, Voters: g.Voters, DeadLettered: g.DeadLettered, ShardsFrozen: g.ShardsFrozen, Level: g.Level,
-		Digests: digests}
+		CatchingUp: catchUpOf(g.CatchUp), Digests: digests}
+}
+
+func catchUpOf(c *connectors.CatchUp) *catchUpBody {
+	if c == nil {
+		return nil
+	}
+	return &catchUpBody{Reached: timeText(c.Reached), Records: c.Records, EstimateSeconds: int64((c.Estimate + time.Second - 1) / time.Second), WaitsForGroups: c.WaitsForGroups}
 }
 
 // timeText is the time as it appears in JSON, "" when not set.

@@ -56,7 +56,7 @@ func (s *clusterStatus) findProblems(now time.Time) []problem {
 	for i := range s.Nodes {
 		list = append(list, s.diagnoseNode(&s.Nodes[i], list)...)
 	}
-	list = append(append(list, s.diagnoseInputs()...), s.diagnoseUpgrade()...)
+	list = slices.Concat(list, s.diagnoseCatchUp(now), s.diagnoseInputs(), s.diagnoseUpgrade())
 	slices.SortStableFunc(list, func(a, b problem) int { return cmp.Compare(a.severity, b.severity) })
 	return list
 }
@@ -125,6 +125,9 @@ func diagnoseDelivery(g *groupStatus, now time.Time) []problem {
 	waits := fmt.Sprintf("group %d: %d decided records wait for Kafka", g.Group, g.OutboxRecords)
 	if !g.OutboxOldest.IsZero() {
 		waits += ", the oldest from " + g.OutboxOldest.UTC().Format(time.RFC3339)
+	}
+	if g.CatchingUp != nil { // records bear log time, which is at its place in the backlog
+		now = g.CatchingUp.Reached
 	}
 	old := !g.OutboxOldest.IsZero() && now.Sub(g.OutboxOldest) > maxOutboxAge
 	switch {

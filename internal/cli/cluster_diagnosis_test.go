@@ -49,6 +49,13 @@ func TestVerdict(t *testing.T) {
 3. node n3 does not answer: connection refused
    -> start it if its process is gone (the end of its log says why), else look at the way to n3:8471; fewer nodes are sound than a majority: stop none
 `},
+		{"catching up", func(s *clusterStatus) {
+			g := &s.Nodes[0].Groups[0]
+			g.CatchingUp = &catchUp{Reached: now.Add(-time.Hour), Records: 70000, EstimateSeconds: 95}
+			g.OutboxRecords, g.OutboxOldest = 9, now.Add(-time.Hour)
+		}, `1. the cluster is catching up: it has reached 2026-06-01T02:00:00Z, 1h0m0s ago; 70000 records are left, for about 1m35s
+   -> wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/on-call.md, Catching up
+`},
 		{"election", func(s *clusterStatus) { s.Nodes[0].Groups[0].Role = "follower" }, `1. group 0 has no leader: nothing is decided
    -> wait for some seconds and ask again; if it stays, look at the nodes' logs for elections and at the network between the peer ports
 `},

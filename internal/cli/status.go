@@ -60,9 +60,18 @@ type groupStatus struct {
 	OutboxRecords         int       `json:"outbox_records"`
 	OutboxOldest          time.Time `json:"outbox_oldest"`
 	Delivery, Halted      string
-	DeadLettered          int `json:"dead_lettered"`
-	Level                 int `json:"level"`
+	DeadLettered          int      `json:"dead_lettered"`
+	Level                 int      `json:"level"`
+	CatchingUp            *catchUp `json:"catching_up"`
 	Digests               []checkpointDigest
+}
+
+// catchUp says how far a group's leader is with a backlog.
+type catchUp struct {
+	Reached         time.Time
+	Records         int64
+	EstimateSeconds int64 `json:"estimate_seconds"`
+	WaitsForGroups  bool  `json:"waits_for_groups"`
 }
 
 // checkpointDigest is the digest of a replica's state at an index where all replicas

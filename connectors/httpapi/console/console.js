@@ -194,6 +194,11 @@ $("find").addEventListener("submit", (e) => {
 
 // Status.
 
+function describeCatchUp({ group, catching_up: c }) {
+  const estimate = c.waits_for_groups ? ", waiting for another group" : c.estimate_seconds ? `, about ${c.estimate_seconds} s` : "";
+  return `group ${group} is catching up: reached ${c.reached?.replace(/\.\d+/, "") ?? "nothing yet"}, ${c.records} records left${estimate}`;
+}
+
 async function status() {
   try {
     const c = await ask("v1/cluster");
@@ -201,8 +206,9 @@ async function status() {
     const others = c.nodes.filter((n) => n.node !== c.node)
       .map((n) => `${n.node}: ${n.unreachable ? "no answer" : n.ready ? n.groups.map((g) => g.role).join(", ") : "not ready: " + n.not_ready}`);
     const alarms = (c.alarms ?? []).map((a) => `${a.message}; ${a.action}`).filter((a) => a !== c.not_ready);
-    $("status").textContent = [c.node, c.ready ? "ready" : "not ready: " + c.not_ready, c.durability, ...g, ...others, ...alarms].join(" · ");
-    $("status").className = c.ready && !alarms.length && !c.groups.some((g) => g.halted) ? "" : "bad";
+    const backlog = c.nodes.flatMap((n) => n.groups).filter((g) => g.catching_up).map(describeCatchUp);
+    $("status").textContent = [c.node, c.ready ? "ready" : "not ready: " + c.not_ready, c.durability, ...g, ...others, ...backlog, ...alarms].join(" · ");
+    $("status").className = c.ready && !alarms.length && !backlog.length && !c.groups.some((g) => g.halted) ? "" : "bad";
     $("inputs").replaceChildren(...c.inputs.map((i) => row(cell(i.partition < 0 ? i.name : `${i.name}/${i.partition}`), number(i.next), number(i.applied),
       number(i.duplicates), number(i.dead_letters), cell(i.state))));
     const now = performance.now();
