@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	seeds  = flag.Uint64("seeds", 60, "number of seeds per number of groups")
+	seeds  = flag.Uint64("seeds", 200, "number of seeds per number of groups")
 	oneRun = flag.Uint64("seed", 0, "run only this seed and print its trace")
 )
 
@@ -47,7 +47,7 @@ func TestSeeds(t *testing.T) {
 				return sim.Run(cfg, newBank(150), checkBank)
 			})
 			t.Log(total.String())
-			if missing := total.MissingFaults(groups); len(missing) > 0 && *seeds >= 60 && *oneRun == 0 {
+			if missing := total.MissingFaults(groups); len(missing) > 0 && *seeds >= 200 && *oneRun == 0 {
 				t.Errorf("never happened: %q", missing)
 			}
 		})
