@@ -32,7 +32,7 @@ type pace struct {
 	backlog      bool // in any group; see [frontier]
 
 	readAt        state.Time // when the last entry with records was proposed
-	laneTime      state.Time // latest log time of another group whose messages are queued
+	laneTime      state.Time // latest log time of another group whose messages or shard are queued
 	inFlight      []datedEntry
 	timerDueSince state.Time // timers have been due without a break since then
 
@@ -132,6 +132,11 @@ func (c *pace) noteWork() state.Time {
 	}
 	c.oldest = min(c.oldest, c.date())
 	return c.date()
+}
+
+// followGroup lets log time reach that of another group, whatever the limit.
+func (c *pace) followGroup(logTime state.Time) {
+	c.laneTime = max(c.laneTime, min(logTime, c.now+Step))
 }
 
 // holdsLogTime reports whether log time waits for the limit. Before the first entry it has

@@ -150,3 +150,14 @@ func TestCommandsLetStepEnd(t *testing.T) {
 	}
 	expect(t, "times at which commands pass", fmt.Sprint(passed), "[0 0.125 0.375 0.875 1.875 3.875]")
 }
+
+// A message for a moving shard holds all groups, so its new group must not wait for the clock.
+func TestHeldGroupReachesLogTimeOfArrivingShard(t *testing.T) {
+	g := newPacedGroups()
+	g.sales.Proposer.NextEntry(sec(100))
+	apply(g.sales.Leadership, sec(0))
+	g.sales.Proposer.QueueMove(core.Item{Import: &core.Import{Last: &core.ImportEnd{LogTime: sec(50)}}})
+	if e := g.sales.Proposer.NextEntry(sec(100)); e.Time != sec(50) {
+		t.Errorf("log time of the import = %v; want %v", e.Time, sec(50))
+	}
+}

@@ -91,7 +91,7 @@ func (p *Proposer) QueueLane(l *core.Lane) bool {
 		return false
 	}
 	p.intake.merge.raiseLimit(l.Reached)
-	p.pace.laneTime = max(p.pace.laneTime, min(l.Reached, p.pace.now+Step))
+	p.pace.followGroup(l.Reached)
 	return p.lanes.pushBack(l, p.itemBytes(l), p.limits.QueueBytes)
 }
 
@@ -110,7 +110,12 @@ func (p *Proposer) queueLaneAck(a core.LaneAck) {
 func (p *Proposer) QueueControl(c *core.Control) { p.controls = append(p.controls, c) }
 
 // QueueMove queues a step of moving a shard: an import or a sweep.
-func (p *Proposer) QueueMove(it core.Item) { p.moves = append(p.moves, it) }
+func (p *Proposer) QueueMove(it core.Item) {
+	if it.Import != nil && it.Import.Last != nil { // the shard waits for this group's log time, and the limit may wait for the shard
+		p.pace.followGroup(it.Import.Last.LogTime)
+	}
+	p.moves = append(p.moves, it)
+}
 
 // InFlight is the number of entries proposed and not applied.
 func (p *Proposer) InFlight() int { return len(p.inFlight) }
