@@ -2,76 +2,135 @@
 
 package operators
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Cause) Visit(v state.Visitor) {
-	v.String("topic", &x.Topic)
-	v.Int("partition", &x.Partition)
-	v.Int("offset", &x.Offset)
-	v.Int("index", &x.Index)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.Time("time", &x.Time)
-	v.String("trace", &x.Trace)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Topic).Int(x.Partition).Int(x.Offset).Int(x.Index).String(x.Source).String(x.ID).Int(int64(x.Time)).String(x.Trace))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Topic).Int(&x.Partition).Int(&x.Offset).Int(&x.Index).String(&x.Source).String(&x.ID).Int((*int64)(&x.Time)).String(&x.Trace)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(56 + len(x.Topic) + len(x.Source) + len(x.ID) + len(x.Trace))
+	} else {
+		v.String("topic", &x.Topic)
+		v.Int("partition", &x.Partition)
+		v.Int("offset", &x.Offset)
+		v.Int("index", &x.Index)
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		v.Time("time", &x.Time)
+		v.String("trace", &x.Trace)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Event) Visit(v state.Visitor) {
-	v.Int("offset", &x.Offset)
-	v.Int("index", &x.Index)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.String("type", &x.Type)
-	v.Time("time", &x.Time)
-	v.String("trace", &x.Trace)
-	v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
-	state.VisitOptional(v, "reject", &x.Reject)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Int(x.Offset).Int(x.Index).String(x.Source).String(x.ID).String(x.Type).Int(int64(x.Time)).String(x.Trace).
+			Nested(e, x.Payload.Value, x.Payload.Raw).Optional(e, x.Reject != nil, x.Reject))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Int(&x.Offset).Int(&x.Index).String(&x.Source).String(&x.ID).String(&x.Type).Int((*int64)(&x.Time)).String(&x.Trace).Nested(&x.Payload.Raw)
+		state.VisitOptional(v, "reject", &x.Reject)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(57+len(x.Source)+len(x.ID)+len(x.Type)+len(x.Trace)).AddNested(x.Payload.Value, &x.Payload.Raw).AddStruct(x.Reject != nil, x.Reject)
+	} else {
+		v.Int("offset", &x.Offset)
+		v.Int("index", &x.Index)
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		v.String("type", &x.Type)
+		v.Time("time", &x.Time)
+		v.String("trace", &x.Trace)
+		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+		state.VisitOptional(v, "reject", &x.Reject)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Reject) Visit(v state.Visitor) {
-	v.String("code", &x.Code)
-	v.Bytes("hash", &x.Hash)
-	state.VisitStructs(v, "fields", &x.Fields)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Code).Bytes(x.Hash).Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Code).Bytes(&x.Hash)
+		state.VisitStructs(v, "fields", &x.Fields)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Code)+len(x.Hash)).AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] })
+	} else {
+		v.String("code", &x.Code)
+		v.Bytes("hash", &x.Hash)
+		state.VisitStructs(v, "fields", &x.Fields)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Field) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.String("value", &x.Value)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Name).String(x.Value))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Name).String(&x.Value)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Name) + len(x.Value))
+	} else {
+		v.String("name", &x.Name)
+		v.String("value", &x.Value)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Record) Visit(v state.Visitor) {
-	v.Uint("shard", &x.Shard)
-	v.Uint("outbox", &x.Outbox)
-	v.Uint("position", &x.Position)
-	v.String("topic", &x.Topic)
-	v.String("type", &x.Type)
-	v.Uint("port", &x.Port)
-	v.String("key", &x.Key)
-	v.String("id", &x.ID)
-	v.Uint("number", &x.Number)
-	v.Time("time", &x.Time)
-	state.VisitStruct(v, "cause", &x.Cause)
-	v.Uint("bytes", &x.Bytes)
-	v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).Uint(x.Shard).Uint(x.Outbox).Uint(x.Position).String(x.Topic).String(x.Type).Uint(x.Port).String(x.Key).String(x.ID).Uint(x.Number).
+			Int(int64(x.Time)).Struct(e, &x.Cause).Uint(x.Bytes).Nested(e, x.Payload.Value, x.Payload.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).Uint(&x.Shard).Uint(&x.Outbox).Uint(&x.Position).String(&x.Topic).String(&x.Type).Uint(&x.Port).String(&x.Key).String(&x.ID).Uint(&x.Number).
+			Int((*int64)(&x.Time))
+		state.VisitStruct(v, "cause", &x.Cause)
+		d.Fields(2).Uint(&x.Bytes).Nested(&x.Payload.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(93+len(x.Topic)+len(x.Type)+len(x.Key)+len(x.ID)).AddStruct(true, &x.Cause).AddNested(x.Payload.Value, &x.Payload.Raw)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("outbox", &x.Outbox)
+		v.Uint("position", &x.Position)
+		v.String("topic", &x.Topic)
+		v.String("type", &x.Type)
+		v.Uint("port", &x.Port)
+		v.String("key", &x.Key)
+		v.String("id", &x.ID)
+		v.Uint("number", &x.Number)
+		v.Time("time", &x.Time)
+		state.VisitStruct(v, "cause", &x.Cause)
+		v.Uint("bytes", &x.Bytes)
+		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *DeadLetter) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.String("code", &x.Code)
-	v.String("stage", &x.Stage)
-	v.String("type", &x.Type)
-	v.String("key", &x.Key)
-	state.VisitStruct(v, "cause", &x.Cause)
-	v.String("topic_id", &x.TopicID)
-	v.Bytes("hash", &x.Hash)
-	state.VisitStructs(v, "fields", &x.Fields)
-	v.Time("log_time", &x.LogTime)
-	v.Bool("external", &x.External)
-	v.Uint("port", &x.Port)
-	v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.ID).String(x.Code).String(x.Stage).String(x.Type).String(x.Key).Struct(e, &x.Cause).String(x.TopicID).Bytes(x.Hash).
+			Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }).Int(int64(x.LogTime)).Bool(x.External).Uint(x.Port).
+			Nested(e, x.Payload.Value, x.Payload.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.ID).String(&x.Code).String(&x.Stage).String(&x.Type).String(&x.Key)
+		state.VisitStruct(v, "cause", &x.Cause)
+		d.Fields(2).String(&x.TopicID).Bytes(&x.Hash)
+		state.VisitStructs(v, "fields", &x.Fields)
+		d.Fields(4).Int((*int64)(&x.LogTime)).Bool(&x.External).Uint(&x.Port).Nested(&x.Payload.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69+len(x.ID)+len(x.Code)+len(x.Stage)+len(x.Type)+len(x.Key)+len(x.TopicID)+len(x.Hash)).AddStruct(true, &x.Cause).
+			AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }).AddNested(x.Payload.Value, &x.Payload.Raw)
+	} else {
+		v.String("id", &x.ID)
+		v.String("code", &x.Code)
+		v.String("stage", &x.Stage)
+		v.String("type", &x.Type)
+		v.String("key", &x.Key)
+		state.VisitStruct(v, "cause", &x.Cause)
+		v.String("topic_id", &x.TopicID)
+		v.Bytes("hash", &x.Hash)
+		state.VisitStructs(v, "fields", &x.Fields)
+		v.Time("log_time", &x.LogTime)
+		v.Bool("external", &x.External)
+		v.Uint("port", &x.Port)
+		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+	}
 }

@@ -1,6 +1,9 @@
 package state
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // LevelCheck finds what a value would lose if it were written at a lower feature level. The zero
 // value is ready for use; reusing it saves allocations.
@@ -11,7 +14,10 @@ func (c *LevelCheck) FindLostField(v Visitable, level uint8) string {
 	c.kept, c.all = setFields{level, c.kept.names[:0]}, setFields{math.MaxUint8, c.all.names[:0]}
 	v.Visit(&c.kept)
 	v.Visit(&c.all)
-	if len(c.kept.names) == len(c.all.names) {
+	if !slices.Equal(c.kept.names, c.all.names) { // a field that a later level dropped is not lost
+		c.kept.names = slices.DeleteFunc(c.kept.names, func(name string) bool { return !slices.Contains(c.all.names, name) })
+	}
+	if len(c.kept.names) >= len(c.all.names) {
 		return ""
 	}
 	for i, name := range c.kept.names {

@@ -11,7 +11,7 @@ type Visitable interface {
 // A visitor keeps its first error to itself; its owner asks for it at the end.
 type Visitor interface {
 	// Level is the feature level of the bytes read or written: a field that
-	// came with a later level is not visited.
+	// came with a later level, or was dropped by then, is not visited.
 	Level() uint8
 
 	Int(name string, p *int64)

@@ -53,12 +53,14 @@ func findUnvisited(t reflect.Type, seen map[reflect.Type]bool) (faults []string)
 	visited := fieldNames{names: map[string]bool{}}
 	for f := range t.Fields() {
 		if f.Tag.Get("v") != "" { // a type without tags is handwritten, and may panic on its zero value
-			v.Visit(&visited)
+			for _, visited.level = range []uint8{0, math.MaxUint8} {
+				v.Visit(&visited)
+			}
 			break
 		}
 	}
 	for f := range t.Fields() {
-		if name := f.Tag.Get("v"); name != "" && !visited.names[name] {
+		if name := f.Tag.Get("v"); name != "" && !visited.names[name] && (f.Tag.Get("since") == "" || f.Tag.Get("until") == "") {
 			faults = append(faults, fmt.Sprintf("%s: its Visit method lacks the field %q; run go generate ./...", t, name))
 		}
 		faults = append(faults, findUnvisited(f.Type, seen)...)
@@ -70,6 +72,7 @@ func findUnvisited(t reflect.Type, seen map[reflect.Type]bool) (faults []string)
 type fieldNames struct {
 	names map[string]bool
 	depth int
+	level uint8
 }
 
 func (f *fieldNames) noteName(name string) {
@@ -78,7 +81,7 @@ func (f *fieldNames) noteName(name string) {
 	}
 }
 
-func (f *fieldNames) Level() uint8                                     { return math.MaxUint8 }
+func (f *fieldNames) Level() uint8                                     { return f.level }
 func (f *fieldNames) Int(name string, _ *int64)                        { f.noteName(name) }
 func (f *fieldNames) Uint(name string, _ *uint64)                      { f.noteName(name) }
 func (f *fieldNames) Bool(name string, _ *bool)                        { f.noteName(name) }

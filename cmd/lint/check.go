@@ -76,6 +76,9 @@ func (c *checker) checkImports(p *packages.Package) {
 		if !ok || own == "internal/testing/planted" || own == "internal/testing/faultdisk" || strings.HasPrefix(own, pkg+"/") {
 			continue
 		}
+		if own == "state/codec" && !importsByHand(p, path) {
+			continue
+		}
 		for _, l := range layers {
 			if matches(pkg, []string{l.pkg}) {
 				if !matches(own, l.from) {
@@ -85,6 +88,18 @@ func (c *checker) checkImports(p *packages.Package) {
 			}
 		}
 	}
+}
+
+// importsByHand says whether a file that is not generated imports path.
+func importsByHand(p *packages.Package, path string) bool {
+	for _, file := range p.Syntax {
+		for _, spec := range file.Imports {
+			if spec.Path.Value == `"`+path+`"` && !ast.IsGenerated(file) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // checkDeterminism checks what replicated code must not do.

@@ -28,7 +28,8 @@ var homes = map[string][]string{
 }
 
 // layers says what the packages of a folder may import of this module, besides
-// their own children, internal/testing/planted and internal/testing/faultdisk. The first match counts.
+// their own children, internal/testing/planted and internal/testing/faultdisk. Generated
+// files may also import state/codec. The first match counts.
 var layers = []struct {
 	pkg  string
 	from []string
@@ -90,6 +91,7 @@ var layers = []struct {
 	{"internal/testing/storedtest", []string{"internal/stored"}},
 	{"internal/testing/storytest", []string{"state", "operators/...", "topology/..."}},
 	{"internal/testing/countertest", []string{"state", "operators", "topology", "connectors"}},
+	{"internal/visitgen", []string{"state"}},
 	{"internal/...", nil},
 	{"engine/app", []string{"connectors/...", "engine/node", "internal/assembly", "internal/cli", "topology"}},
 	{"engine/app/apptest", []string{"engine/app", "connectors/...", "topology"}},

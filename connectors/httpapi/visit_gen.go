@@ -2,50 +2,113 @@
 
 package httpapi
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Actions) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("trigger", &x.Trigger)
-	v.String("location", &x.Location)
-	state.VisitStruct(v, "policy", &x.Policy)
-	v.Bool("awaits", &x.Awaits)
-	state.VisitStructs(v, "ranked", &x.Ranked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Customer).String(x.Trigger).String(x.Location).Struct(e, &x.Policy).Bool(x.Awaits).
+			Structs(e, len(x.Ranked), func(i int) state.Visitable { return &x.Ranked[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Customer).String(&x.Trigger).String(&x.Location)
+		state.VisitStruct(v, "policy", &x.Policy)
+		d.Fields(1).Bool(&x.Awaits)
+		state.VisitStructs(v, "ranked", &x.Ranked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26+len(x.Customer)+len(x.Trigger)+len(x.Location)).AddStruct(true, &x.Policy).
+			AddStructs(len(x.Ranked), func(i int) state.Visitable { return &x.Ranked[i] })
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("trigger", &x.Trigger)
+		v.String("location", &x.Location)
+		state.VisitStruct(v, "policy", &x.Policy)
+		v.Bool("awaits", &x.Awaits)
+		state.VisitStructs(v, "ranked", &x.Ranked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Ranked) Visit(v state.Visitor) {
-	v.String("action", &x.Action)
-	v.Bool("allowed", &x.Allowed)
-	v.String("reason", &x.Reason)
-	v.String("rule", &x.Rule)
-	v.String("sku", &x.SKU)
-	state.VisitStruct(v, "to", &x.To)
-	v.String("message", &x.Message)
-	state.VisitStruct(v, "facts", &x.Facts)
-	state.VisitStruct(v, "score", &x.Score)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Action).Bool(x.Allowed).String(x.Reason).String(x.Rule).String(x.SKU).Struct(e, &x.To).String(x.Message).Struct(e, &x.Facts).
+			Struct(e, &x.Score))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Action).Bool(&x.Allowed).String(&x.Reason).String(&x.Rule).String(&x.SKU)
+		state.VisitStruct(v, "to", &x.To)
+		d.Fields(1).String(&x.Message)
+		state.VisitStruct(v, "facts", &x.Facts)
+		state.VisitStruct(v, "score", &x.Score)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41+len(x.Action)+len(x.Reason)+len(x.Rule)+len(x.SKU)+len(x.Message)).AddStruct(true, &x.To).AddStruct(true, &x.Facts).AddStruct(true, &x.Score)
+	} else {
+		v.String("action", &x.Action)
+		v.Bool("allowed", &x.Allowed)
+		v.String("reason", &x.Reason)
+		v.String("rule", &x.Rule)
+		v.String("sku", &x.SKU)
+		state.VisitStruct(v, "to", &x.To)
+		v.String("message", &x.Message)
+		state.VisitStruct(v, "facts", &x.Facts)
+		state.VisitStruct(v, "score", &x.Score)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Customer) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	state.VisitStrings(v, "aliases", &x.Aliases)
-	state.VisitStrings(v, "identifiers", &x.Identifiers)
-	state.VisitStruct(v, "value", &x.Value)
-	state.VisitStructs(v, "stages", &x.Stages)
-	v.Int("visits", &x.Visits)
-	v.Int("purchases", &x.Purchases)
-	state.VisitOptional(v, "presence", &x.Presence)
-	state.VisitStructs(v, "interests", &x.Interests)
-	state.VisitStructs(v, "bought", &x.Bought)
-	state.VisitStrings(v, "brands", &x.Brands)
-	state.VisitStructs(v, "tastes", &x.Tastes)
-	state.VisitStrings(v, "cases", &x.Cases)
-	state.VisitStructs(v, "consents", &x.Consents)
-	state.VisitStrings(v, "media", &x.Media)
-	state.VisitOptional(v, "first_touch", &x.FirstTouch)
-	state.VisitOptional(v, "last_touch", &x.LastTouch)
-	state.VisitStructs(v, "timeline", &x.Timeline)
-	state.VisitStruct(v, "next", &x.Next)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(19).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
+			Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Int(x.Visits).Int(x.Purchases).Optional(e, x.Presence != nil, x.Presence).
+			Structs(e, len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
+			Structs(e, len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).Strings(e, x.Brands).
+			Structs(e, len(x.Tastes), func(i int) state.Visitable { return &x.Tastes[i] }).Strings(e, x.Cases).
+			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).Strings(e, x.Media).Optional(e, x.FirstTouch != nil, x.FirstTouch).
+			Optional(e, x.LastTouch != nil, x.LastTouch).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Customer)
+		state.VisitStrings(v, "aliases", &x.Aliases)
+		state.VisitStrings(v, "identifiers", &x.Identifiers)
+		state.VisitStruct(v, "value", &x.Value)
+		state.VisitStructs(v, "stages", &x.Stages)
+		d.Fields(2).Int(&x.Visits).Int(&x.Purchases)
+		state.VisitOptional(v, "presence", &x.Presence)
+		state.VisitStructs(v, "interests", &x.Interests)
+		state.VisitStructs(v, "bought", &x.Bought)
+		state.VisitStrings(v, "brands", &x.Brands)
+		state.VisitStructs(v, "tastes", &x.Tastes)
+		state.VisitStrings(v, "cases", &x.Cases)
+		state.VisitStructs(v, "consents", &x.Consents)
+		state.VisitStrings(v, "media", &x.Media)
+		state.VisitOptional(v, "first_touch", &x.FirstTouch)
+		state.VisitOptional(v, "last_touch", &x.LastTouch)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStruct(v, "next", &x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(103+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
+			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(x.Presence != nil, x.Presence).
+			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
+			AddStructs(len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).AddStrings(x.Brands).
+			AddStructs(len(x.Tastes), func(i int) state.Visitable { return &x.Tastes[i] }).AddStrings(x.Cases).
+			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).AddStrings(x.Media).AddStruct(x.FirstTouch != nil, x.FirstTouch).
+			AddStruct(x.LastTouch != nil, x.LastTouch).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next)
+	} else {
+		v.String("customer", &x.Customer)
+		state.VisitStrings(v, "aliases", &x.Aliases)
+		state.VisitStrings(v, "identifiers", &x.Identifiers)
+		state.VisitStruct(v, "value", &x.Value)
+		state.VisitStructs(v, "stages", &x.Stages)
+		v.Int("visits", &x.Visits)
+		v.Int("purchases", &x.Purchases)
+		state.VisitOptional(v, "presence", &x.Presence)
+		state.VisitStructs(v, "interests", &x.Interests)
+		state.VisitStructs(v, "bought", &x.Bought)
+		state.VisitStrings(v, "brands", &x.Brands)
+		state.VisitStructs(v, "tastes", &x.Tastes)
+		state.VisitStrings(v, "cases", &x.Cases)
+		state.VisitStructs(v, "consents", &x.Consents)
+		state.VisitStrings(v, "media", &x.Media)
+		state.VisitOptional(v, "first_touch", &x.FirstTouch)
+		state.VisitOptional(v, "last_touch", &x.LastTouch)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStruct(v, "next", &x.Next)
+	}
 }

@@ -2,27 +2,56 @@
 
 package example
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Scan) Visit(v state.Visitor) {
-	v.String("parcel", &x.Parcel)
-	v.String("depot", &x.Depot)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Parcel).String(x.Depot))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Parcel).String(&x.Depot)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Parcel) + len(x.Depot))
+	} else {
+		v.String("parcel", &x.Parcel)
+		v.String("depot", &x.Depot)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Stuck) Visit(v state.Visitor) {
-	v.String("parcel", &x.Parcel)
-	v.Time("since", &x.Since)
-	v.Int("waiting", &x.Waiting)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Parcel).Int(int64(x.Since)).Int(x.Waiting))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Parcel).Int((*int64)(&x.Since)).Int(&x.Waiting)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Parcel))
+	} else {
+		v.String("parcel", &x.Parcel)
+		v.Time("since", &x.Since)
+		v.Int("waiting", &x.Waiting)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Waiting) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Parcels) Visit(v state.Visitor) {
-	state.VisitStrings(v, "waiting", &x.Waiting)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Waiting))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Waiting)
+	} else {
+		state.VisitStrings(v, "waiting", &x.Waiting)
+	}
 }

@@ -2,64 +2,122 @@
 
 package nexmark
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Person) Visit(v state.Visitor) {
-	v.Int("person", &x.Person)
-	v.String("name", &x.Name)
-	v.String("city", &x.City)
-	v.String("state", &x.State)
-	v.Int("at", &x.At)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Person).String(x.Name).String(x.City).String(x.State).Int(x.At))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Person).String(&x.Name).String(&x.City).String(&x.State).Int(&x.At)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.Name) + len(x.City) + len(x.State))
+	} else {
+		v.Int("person", &x.Person)
+		v.String("name", &x.Name)
+		v.String("city", &x.City)
+		v.String("state", &x.State)
+		v.Int("at", &x.At)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Auction) Visit(v state.Visitor) {
-	v.Int("auction", &x.Auction)
-	v.Int("seller", &x.Seller)
-	v.Int("category", &x.Category)
-	v.Int("reserve", &x.Reserve)
-	v.Int("at", &x.At)
-	v.Int("expires", &x.Expires)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Auction).Int(x.Seller).Int(x.Category).Int(x.Reserve).Int(x.At).Int(x.Expires))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Auction).Int(&x.Seller).Int(&x.Category).Int(&x.Reserve).Int(&x.At).Int(&x.Expires)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54)
+	} else {
+		v.Int("auction", &x.Auction)
+		v.Int("seller", &x.Seller)
+		v.Int("category", &x.Category)
+		v.Int("reserve", &x.Reserve)
+		v.Int("at", &x.At)
+		v.Int("expires", &x.Expires)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Bid) Visit(v state.Visitor) {
-	v.Int("auction", &x.Auction)
-	v.Int("bidder", &x.Bidder)
-	v.Int("price", &x.Price)
-	v.Int("at", &x.At)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Auction).Int(x.Bidder).Int(x.Price).Int(x.At))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Auction).Int(&x.Bidder).Int(&x.Price).Int(&x.At)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("auction", &x.Auction)
+		v.Int("bidder", &x.Bidder)
+		v.Int("price", &x.Price)
+		v.Int("at", &x.At)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Listing) Visit(v state.Visitor) {
-	v.Int("auction", &x.Auction)
-	v.String("name", &x.Name)
-	v.String("city", &x.City)
-	v.String("state", &x.State)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Auction).String(x.Name).String(x.City).String(x.State))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Auction).String(&x.Name).String(&x.City).String(&x.State)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Name) + len(x.City) + len(x.State))
+	} else {
+		v.Int("auction", &x.Auction)
+		v.String("name", &x.Name)
+		v.String("city", &x.City)
+		v.String("state", &x.State)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Figure) Visit(v state.Visitor) {
-	v.Int("of", &x.Of)
-	v.Int("value", &x.Value)
-	v.Int("at", &x.At)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Of).Int(x.Value).Int(x.At))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Of).Int(&x.Value).Int(&x.At)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Int("of", &x.Of)
+		v.Int("value", &x.Value)
+		v.Int("at", &x.At)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Sale) Visit(v state.Visitor) {
-	state.VisitStruct(v, "auction", &x.Auction)
-	v.Int("price", &x.Price)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Auction).Int(x.Price))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "auction", &x.Auction)
+		d.Fields(1).Int(&x.Price)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Auction)
+	} else {
+		state.VisitStruct(v, "auction", &x.Auction)
+		v.Int("price", &x.Price)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Total) Visit(v state.Visitor) {
-	v.Int("of", &x.Of)
-	v.Int("sum", &x.Sum)
-	v.Int("count", &x.Count)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Of).Int(x.Sum).Int(x.Count))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Of).Int(&x.Sum).Int(&x.Count)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Int("of", &x.Of)
+		v.Int("sum", &x.Sum)
+		v.Int("count", &x.Count)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *History) Visit(v state.Visitor) {
-	state.VisitStructs(v, "sales", &x.Sales)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] })
+	} else {
+		state.VisitStructs(v, "sales", &x.Sales)
+	}
 }

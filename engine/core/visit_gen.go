@@ -2,375 +2,765 @@
 
 package core
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *broadcastPosition) Visit(v state.Visitor) {
-	v.Uint("shard", &x.Shard)
-	v.Uint("number", &x.Number)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Shard).Uint(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Shard).Uint(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("number", &x.Number)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *conflateRow) Visit(v state.Visitor) {
-	v.Uint("stage", &x.Stage)
-	v.String("key", &x.Key)
-	state.VisitStruct(v, "record", &x.Record)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Stage).String(x.Key).Struct(e, &x.Record))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Stage).String(&x.Key)
+		state.VisitStruct(v, "record", &x.Record)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Key)).AddStruct(true, &x.Record)
+	} else {
+		v.Uint("stage", &x.Stage)
+		v.String("key", &x.Key)
+		state.VisitStruct(v, "record", &x.Record)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *groupRow) Visit(v state.Visitor) {
-	v.Time("log_time", &x.LogTime)
-	v.Uint("position", &x.Position)
-	v.Int("progress", &x.Progress)
-	v.Time("conflate", &x.Conflate)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.LogTime)).Uint(x.Position).Int(x.Progress).Int(int64(x.Conflate)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.LogTime)).Uint(&x.Position).Int(&x.Progress).Int((*int64)(&x.Conflate))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Time("log_time", &x.LogTime)
+		v.Uint("position", &x.Position)
+		v.Int("progress", &x.Progress)
+		v.Time("conflate", &x.Conflate)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *deadLetterHead) Visit(v state.Visitor) {
-	v.Uint("next", &x.Next)
-	v.Int("count", &x.Count)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Next).Int(x.Count))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Next).Int(&x.Count)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("next", &x.Next)
+		v.Int("count", &x.Count)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *decisionRow) Visit(v state.Visitor) {
-	v.String("stage", &x.Stage)
-	v.String("key", &x.Key)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Stage).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Stage).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Stage) + len(x.Key))
+	} else {
+		v.String("stage", &x.Stage)
+		v.String("key", &x.Key)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *seenRow) Visit(v state.Visitor) {
-	v.String("answer", &x.Answer)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Answer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Answer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Answer))
+	} else {
+		v.String("answer", &x.Answer)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Entry) Visit(v state.Visitor) {
-	v.Uint("level", &x.Level)
-	v.Time("time", &x.Time)
-	state.VisitStructs(v, "items", &x.Items)
-	if v.Level() >= 6 {
-		v.Time("present", &x.Present)
-	}
-	if v.Level() >= 6 {
-		v.Time("reached", &x.Reached)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Level).Int(int64(x.Time)).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }))
+		if e.Level() >= 6 {
+			e.End(e.Fields(2).Int(int64(x.Present)).Int(int64(x.Reached)))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Level).Int((*int64)(&x.Time))
+		state.VisitStructs(v, "items", &x.Items)
+		if d.Level() >= 6 {
+			d.Fields(2).Int((*int64)(&x.Present)).Int((*int64)(&x.Reached))
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+		if b.Level() >= 6 {
+			b.Add(18)
+		}
+	} else {
+		v.Uint("level", &x.Level)
+		v.Time("time", &x.Time)
+		state.VisitStructs(v, "items", &x.Items)
+		if v.Level() >= 6 {
+			v.Time("present", &x.Present)
+			v.Time("reached", &x.Reached)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Item) Visit(v state.Visitor) {
-	state.VisitOptional(v, "range", &x.Range)
-	state.VisitOptional(v, "lane", &x.Lane)
-	state.VisitOptional(v, "command", &x.Command)
-	state.VisitOptional(v, "ack", &x.Ack)
-	state.VisitOptional(v, "lane_ack", &x.LaneAck)
-	state.VisitOptional(v, "inputs", &x.Inputs)
-	state.VisitOptional(v, "control", &x.Control)
-	state.VisitOptional(v, "import", &x.Import)
-	state.VisitOptional(v, "sweep", &x.Sweep)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Optional(e, x.Range != nil, x.Range).Optional(e, x.Lane != nil, x.Lane).Optional(e, x.Command != nil, x.Command).
+			Optional(e, x.Ack != nil, x.Ack).Optional(e, x.LaneAck != nil, x.LaneAck).Optional(e, x.Inputs != nil, x.Inputs).Optional(e, x.Control != nil, x.Control).
+			Optional(e, x.Import != nil, x.Import).Optional(e, x.Sweep != nil, x.Sweep))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45).AddStruct(x.Range != nil, x.Range).AddStruct(x.Lane != nil, x.Lane).AddStruct(x.Command != nil, x.Command).AddStruct(x.Ack != nil, x.Ack).
+			AddStruct(x.LaneAck != nil, x.LaneAck).AddStruct(x.Inputs != nil, x.Inputs).AddStruct(x.Control != nil, x.Control).AddStruct(x.Import != nil, x.Import).
+			AddStruct(x.Sweep != nil, x.Sweep)
+	} else {
+		state.VisitOptional(v, "range", &x.Range)
+		state.VisitOptional(v, "lane", &x.Lane)
+		state.VisitOptional(v, "command", &x.Command)
+		state.VisitOptional(v, "ack", &x.Ack)
+		state.VisitOptional(v, "lane_ack", &x.LaneAck)
+		state.VisitOptional(v, "inputs", &x.Inputs)
+		state.VisitOptional(v, "control", &x.Control)
+		state.VisitOptional(v, "import", &x.Import)
+		state.VisitOptional(v, "sweep", &x.Sweep)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Partition) Visit(v state.Visitor) {
-	v.String("topic", &x.Topic)
-	v.String("topic_id", &x.TopicID)
-	v.Int("partition", &x.Partition)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Topic).String(x.TopicID).Int(x.Partition))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Topic).String(&x.TopicID).Int(&x.Partition)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Topic) + len(x.TopicID))
+	} else {
+		v.String("topic", &x.Topic)
+		v.String("topic_id", &x.TopicID)
+		v.Int("partition", &x.Partition)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Range) Visit(v state.Visitor) {
-	state.VisitStruct(v, "partition", &x.Partition)
-	v.Int("from", &x.From)
-	v.Int("to", &x.To)
-	v.Time("time", &x.Time)
-	state.VisitStructs(v, "events", &x.Events)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Partition).Int(x.From).Int(x.To).Int(int64(x.Time)).
+			Structs(e, len(x.Events), func(i int) state.Visitable { return &x.Events[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "partition", &x.Partition)
+		d.Fields(3).Int(&x.From).Int(&x.To).Int((*int64)(&x.Time))
+		state.VisitStructs(v, "events", &x.Events)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37).AddStruct(true, &x.Partition).AddStructs(len(x.Events), func(i int) state.Visitable { return &x.Events[i] })
+	} else {
+		state.VisitStruct(v, "partition", &x.Partition)
+		v.Int("from", &x.From)
+		v.Int("to", &x.To)
+		v.Time("time", &x.Time)
+		state.VisitStructs(v, "events", &x.Events)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Command) Visit(v state.Visitor) {
-	state.VisitStruct(v, "event", &x.Event)
-	v.Bool("answer", &x.Answer)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Event).Bool(x.Answer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "event", &x.Event)
+		d.Fields(1).Bool(&x.Answer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Event)
+	} else {
+		state.VisitStruct(v, "event", &x.Event)
+		v.Bool("answer", &x.Answer)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Lane) Visit(v state.Visitor) {
-	v.Uint("incarnation", &x.Incarnation)
-	v.Uint("from", &x.From)
-	v.Uint("to", &x.To)
-	v.Uint("first", &x.First)
-	state.VisitStructs(v, "messages", &x.Messages)
-	v.Time("reached", &x.Reached)
-	if v.Level() >= 4 {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Incarnation).Uint(x.From).Uint(x.To).Uint(x.First).Structs(e, len(x.Messages), func(i int) state.Visitable { return &x.Messages[i] }).
+			Int(int64(x.Reached)))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Uint(x.Level))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Uint(&x.Incarnation).Uint(&x.From).Uint(&x.To).Uint(&x.First)
+		state.VisitStructs(v, "messages", &x.Messages)
+		d.Fields(1).Int((*int64)(&x.Reached))
+		if d.Level() >= 4 {
+			d.Fields(1).Uint(&x.Level)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(50).AddStructs(len(x.Messages), func(i int) state.Visitable { return &x.Messages[i] })
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.Uint("incarnation", &x.Incarnation)
+		v.Uint("from", &x.From)
+		v.Uint("to", &x.To)
+		v.Uint("first", &x.First)
+		state.VisitStructs(v, "messages", &x.Messages)
+		v.Time("reached", &x.Reached)
+		if v.Level() >= 4 {
+			v.Uint("level", &x.Level)
+		}
+	}
+}
+
+func (x *Message) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Uint(x.Kind).Uint(x.Port).String(x.Key).Int(int64(x.Time)).Uint(x.Depth).Struct(e, &x.Cause).String(x.TopicID).String(x.Request).
+			Bool(x.Deleted).Nested(e, x.Payload.Value, x.Payload.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Uint(&x.Kind).Uint(&x.Port).String(&x.Key).Int((*int64)(&x.Time)).Uint(&x.Depth)
+		state.VisitStruct(v, "cause", &x.Cause)
+		d.Fields(4).String(&x.TopicID).String(&x.Request).Bool(&x.Deleted).Nested(&x.Payload.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(62+len(x.Key)+len(x.TopicID)+len(x.Request)).AddStruct(true, &x.Cause).AddNested(x.Payload.Value, &x.Payload.Raw)
+	} else {
+		v.Uint("kind", &x.Kind)
+		v.Uint("port", &x.Port)
+		v.String("key", &x.Key)
+		v.Time("time", &x.Time)
+		v.Uint("depth", &x.Depth)
+		state.VisitStruct(v, "cause", &x.Cause)
+		v.String("topic_id", &x.TopicID)
+		v.String("request", &x.Request)
+		v.Bool("deleted", &x.Deleted)
+		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+	}
+}
+
+func (x *Ack) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Shard).Uint(x.Through).Int(x.Progress))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Shard).Uint(&x.Through).Int(&x.Progress)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("through", &x.Through)
+		v.Int("progress", &x.Progress)
+	}
+}
+
+func (x *LaneAck) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.From).Uint(x.To).Uint(x.Through))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.From).Uint(&x.To).Uint(&x.Through)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("from", &x.From)
+		v.Uint("to", &x.To)
+		v.Uint("through", &x.Through)
+	}
+}
+
+func (x *Inputs) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Status), func(i int) state.Visitable { return &x.Status[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Status), func(i int) state.Visitable { return &x.Status[i] })
+	} else {
+		state.VisitStructs(v, "status", &x.Status)
+	}
+}
+
+func (x *InputStatus) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Partition).Bool(x.Idle))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "partition", &x.Partition)
+		d.Fields(1).Bool(&x.Idle)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Partition)
+	} else {
+		state.VisitStruct(v, "partition", &x.Partition)
+		v.Bool("idle", &x.Idle)
+	}
+}
+
+func (x *Control) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(15).String(x.ID).String(x.Kind).Optional(e, x.Partition != nil, x.Partition).Int(x.From).Int(x.To).String(x.Reason).String(x.DeadLetter).
+			Optional(e, x.Event != nil, x.Event).Uint(x.Index).Uint(x.Message).Uint(x.Shard).Uint(x.Group).Uint(x.Move).Optional(e, x.Members != nil, x.Members).
+			Uint(x.Level))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.ID).String(&x.Kind)
+		state.VisitOptional(v, "partition", &x.Partition)
+		d.Fields(4).Int(&x.From).Int(&x.To).String(&x.Reason).String(&x.DeadLetter)
+		state.VisitOptional(v, "event", &x.Event)
+		d.Fields(5).Uint(&x.Index).Uint(&x.Message).Uint(&x.Shard).Uint(&x.Group).Uint(&x.Move)
+		state.VisitOptional(v, "members", &x.Members)
+		d.Fields(1).Uint(&x.Level)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(107+len(x.ID)+len(x.Kind)+len(x.Reason)+len(x.DeadLetter)).AddStruct(x.Partition != nil, x.Partition).AddStruct(x.Event != nil, x.Event).
+			AddStruct(x.Members != nil, x.Members)
+	} else {
+		v.String("id", &x.ID)
+		v.String("kind", &x.Kind)
+		state.VisitOptional(v, "partition", &x.Partition)
+		v.Int("from", &x.From)
+		v.Int("to", &x.To)
+		v.String("reason", &x.Reason)
+		v.String("dead_letter", &x.DeadLetter)
+		state.VisitOptional(v, "event", &x.Event)
+		v.Uint("index", &x.Index)
+		v.Uint("message", &x.Message)
+		v.Uint("shard", &x.Shard)
+		v.Uint("group", &x.Group)
+		v.Uint("move", &x.Move)
+		state.VisitOptional(v, "members", &x.Members)
 		v.Uint("level", &x.Level)
 	}
 }
 
-// Visit lists the fields of x.
-func (x *Message) Visit(v state.Visitor) {
-	v.Uint("kind", &x.Kind)
-	v.Uint("port", &x.Port)
-	v.String("key", &x.Key)
-	v.Time("time", &x.Time)
-	v.Uint("depth", &x.Depth)
-	state.VisitStruct(v, "cause", &x.Cause)
-	v.String("topic_id", &x.TopicID)
-	v.String("request", &x.Request)
-	v.Bool("deleted", &x.Deleted)
-	v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
-}
-
-// Visit lists the fields of x.
-func (x *Ack) Visit(v state.Visitor) {
-	v.Uint("shard", &x.Shard)
-	v.Uint("through", &x.Through)
-	v.Int("progress", &x.Progress)
-}
-
-// Visit lists the fields of x.
-func (x *LaneAck) Visit(v state.Visitor) {
-	v.Uint("from", &x.From)
-	v.Uint("to", &x.To)
-	v.Uint("through", &x.Through)
-}
-
-// Visit lists the fields of x.
-func (x *Inputs) Visit(v state.Visitor) {
-	state.VisitStructs(v, "status", &x.Status)
-}
-
-// Visit lists the fields of x.
-func (x *InputStatus) Visit(v state.Visitor) {
-	state.VisitStruct(v, "partition", &x.Partition)
-	v.Bool("idle", &x.Idle)
-}
-
-// Visit lists the fields of x.
-func (x *Control) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.String("kind", &x.Kind)
-	state.VisitOptional(v, "partition", &x.Partition)
-	v.Int("from", &x.From)
-	v.Int("to", &x.To)
-	v.String("reason", &x.Reason)
-	v.String("dead_letter", &x.DeadLetter)
-	state.VisitOptional(v, "event", &x.Event)
-	v.Uint("index", &x.Index)
-	v.Uint("message", &x.Message)
-	v.Uint("shard", &x.Shard)
-	v.Uint("group", &x.Group)
-	v.Uint("move", &x.Move)
-	state.VisitOptional(v, "members", &x.Members)
-	v.Uint("level", &x.Level)
-}
-
-// Visit lists the fields of x.
 func (x *erasedRow) Visit(v state.Visitor) {
-	v.Uint("index", &x.Index)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Index).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Index).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("index", &x.Index)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Import) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.Uint("shard", &x.Shard)
-	v.Uint("from", &x.From)
-	v.Uint("move", &x.Move)
-	v.Uint("version", &x.Version)
-	v.Uint("number", &x.Number)
-	state.VisitStructs(v, "rows", &x.Rows)
-	v.Uint("hi", &x.Hi)
-	v.Uint("lo", &x.Lo)
-	state.VisitStructs(v, "holds", &x.Holds)
-	state.VisitOptional(v, "last", &x.Last)
-	v.Bool("cancel", &x.Cancel)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).String(x.ID).Uint(x.Shard).Uint(x.From).Uint(x.Move).Uint(x.Version).Uint(x.Number).
+			Structs(e, len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] }).Uint(x.Hi).Uint(x.Lo).
+			Structs(e, len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] }).Optional(e, x.Last != nil, x.Last).Bool(x.Cancel))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.ID).Uint(&x.Shard).Uint(&x.From).Uint(&x.Move).Uint(&x.Version).Uint(&x.Number)
+		state.VisitStructs(v, "rows", &x.Rows)
+		d.Fields(2).Uint(&x.Hi).Uint(&x.Lo)
+		state.VisitStructs(v, "holds", &x.Holds)
+		state.VisitOptional(v, "last", &x.Last)
+		d.Fields(1).Bool(&x.Cancel)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(84+len(x.ID)).AddStructs(len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] }).
+			AddStructs(len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] }).AddStruct(x.Last != nil, x.Last)
+	} else {
+		v.String("id", &x.ID)
+		v.Uint("shard", &x.Shard)
+		v.Uint("from", &x.From)
+		v.Uint("move", &x.Move)
+		v.Uint("version", &x.Version)
+		v.Uint("number", &x.Number)
+		state.VisitStructs(v, "rows", &x.Rows)
+		v.Uint("hi", &x.Hi)
+		v.Uint("lo", &x.Lo)
+		state.VisitStructs(v, "holds", &x.Holds)
+		state.VisitOptional(v, "last", &x.Last)
+		v.Bool("cancel", &x.Cancel)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ImportRow) Visit(v state.Visitor) {
-	v.Uint("stage", &x.Stage)
-	v.String("key", &x.Key)
-	v.Uint("table", &x.Table)
-	v.String("row", &x.Row)
-	v.Time("expires", &x.Expires)
-	v.Bytes("value", &x.Value)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Stage).String(x.Key).Uint(x.Table).String(x.Row).Int(int64(x.Expires)).Bytes(x.Value))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Uint(&x.Stage).String(&x.Key).Uint(&x.Table).String(&x.Row).Int((*int64)(&x.Expires)).Bytes(&x.Value)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.Key) + len(x.Row) + len(x.Value))
+	} else {
+		v.Uint("stage", &x.Stage)
+		v.String("key", &x.Key)
+		v.Uint("table", &x.Table)
+		v.String("row", &x.Row)
+		v.Time("expires", &x.Expires)
+		v.Bytes("value", &x.Value)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ImportEnd) Visit(v state.Visitor) {
-	v.Uint("rows", &x.Rows)
-	v.Uint("hi", &x.Hi)
-	v.Uint("lo", &x.Lo)
-	v.Time("log_time", &x.LogTime)
-	state.VisitStructs(v, "heard", &x.Heard)
-	state.VisitStructs(v, "marks", &x.Marks)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Rows).Uint(x.Hi).Uint(x.Lo).Int(int64(x.LogTime)).Structs(e, len(x.Heard), func(i int) state.Visitable { return &x.Heard[i] }).
+			Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Uint(&x.Rows).Uint(&x.Hi).Uint(&x.Lo).Int((*int64)(&x.LogTime))
+		state.VisitStructs(v, "heard", &x.Heard)
+		state.VisitStructs(v, "marks", &x.Marks)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46).AddStructs(len(x.Heard), func(i int) state.Visitable { return &x.Heard[i] }).
+			AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
+	} else {
+		v.Uint("rows", &x.Rows)
+		v.Uint("hi", &x.Hi)
+		v.Uint("lo", &x.Lo)
+		v.Time("log_time", &x.LogTime)
+		state.VisitStructs(v, "heard", &x.Heard)
+		state.VisitStructs(v, "marks", &x.Marks)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *inboxRow) Visit(v state.Visitor) {
-	v.Uint("incarnation", &x.Incarnation)
-	v.Uint("last", &x.Last)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Incarnation).Uint(x.Last))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Incarnation).Uint(&x.Last)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("incarnation", &x.Incarnation)
+		v.Uint("last", &x.Last)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *positionRow) Visit(v state.Visitor) {
-	state.VisitStruct(v, "partition", &x.Partition)
-	v.Int("next", &x.Next)
-	v.Int("events", &x.Events)
-	v.Time("high", &x.High)
-	v.Bool("idle", &x.Idle)
-	v.String("gap", &x.Gap)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).Int(int64(x.High)).Bool(x.Idle).String(x.Gap))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "partition", &x.Partition)
+		d.Fields(5).Int(&x.Next).Int(&x.Events).Int((*int64)(&x.High)).Bool(&x.Idle).String(&x.Gap)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Gap)).AddStruct(true, &x.Partition)
+	} else {
+		state.VisitStruct(v, "partition", &x.Partition)
+		v.Int("next", &x.Next)
+		v.Int("events", &x.Events)
+		v.Time("high", &x.High)
+		v.Bool("idle", &x.Idle)
+		v.String("gap", &x.Gap)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *keyMetaRow) Visit(v state.Visitor) {
-	v.Time("expiry", &x.Expiry)
-	state.VisitStructs(v, "timers", &x.Timers)
-	v.Uint("others", &x.TimerRows)
-	state.VisitStructs(v, "numbers", &x.Numbers)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Expiry)).Structs(e, len(x.Timers), func(i int) state.Visitable { return &x.Timers[i] }).Uint(x.TimerRows).
+			Structs(e, len(x.Numbers), func(i int) state.Visitable { return &x.Numbers[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Expiry))
+		state.VisitStructs(v, "timers", &x.Timers)
+		d.Fields(1).Uint(&x.TimerRows)
+		state.VisitStructs(v, "numbers", &x.Numbers)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28).AddStructs(len(x.Timers), func(i int) state.Visitable { return &x.Timers[i] }).
+			AddStructs(len(x.Numbers), func(i int) state.Visitable { return &x.Numbers[i] })
+	} else {
+		v.Time("expiry", &x.Expiry)
+		state.VisitStructs(v, "timers", &x.Timers)
+		v.Uint("others", &x.TimerRows)
+		state.VisitStructs(v, "numbers", &x.Numbers)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *inlineTimer) Visit(v state.Visitor) {
-	v.Uint("port", &x.Port)
-	v.String("id", &x.ID)
-	v.Time("due", &x.Due)
-	state.VisitStruct(v, "cause", &x.Cause)
-	v.String("topic_id", &x.TopicID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Uint(x.Port).String(x.ID).Int(int64(x.Due)).Struct(e, &x.Cause).String(x.TopicID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Port).String(&x.ID).Int((*int64)(&x.Due))
+		state.VisitStruct(v, "cause", &x.Cause)
+		d.Fields(1).String(&x.TopicID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33+len(x.ID)+len(x.TopicID)).AddStruct(true, &x.Cause)
+	} else {
+		v.Uint("port", &x.Port)
+		v.String("id", &x.ID)
+		v.Time("due", &x.Due)
+		state.VisitStruct(v, "cause", &x.Cause)
+		v.String("topic_id", &x.TopicID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *recordNumber) Visit(v state.Visitor) {
-	v.String("topic", &x.Topic)
-	v.Uint("last", &x.Last)
-	v.Time("expires", &x.Expires)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Topic).Uint(x.Last).Int(int64(x.Expires)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Topic).Uint(&x.Last).Int((*int64)(&x.Expires))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Topic))
+	} else {
+		v.String("topic", &x.Topic)
+		v.Uint("last", &x.Last)
+		v.Time("expires", &x.Expires)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *laneRow) Visit(v state.Visitor) {
-	v.Uint("index", &x.Index)
-	state.VisitStruct(v, "message", &x.Message)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Index).Struct(e, &x.Message))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Index)
+		state.VisitStruct(v, "message", &x.Message)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Message)
+	} else {
+		v.Uint("index", &x.Index)
+		state.VisitStruct(v, "message", &x.Message)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *levelRow) Visit(v state.Visitor) {
-	v.Uint("level", &x.Level)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Level))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Level)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("level", &x.Level)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Members) Visit(v state.Visitor) {
-	v.String("cluster_id", &x.ClusterID)
-	v.Uint("version", &x.Version)
-	state.VisitStructs(v, "list", &x.List)
-	state.VisitStrings(v, "gone", &x.Gone)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.ClusterID).Uint(x.Version).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }).Strings(e, x.Gone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.ClusterID).Uint(&x.Version)
+		state.VisitStructs(v, "list", &x.List)
+		state.VisitStrings(v, "gone", &x.Gone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24+len(x.ClusterID)).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] }).AddStrings(x.Gone)
+	} else {
+		v.String("cluster_id", &x.ClusterID)
+		v.Uint("version", &x.Version)
+		state.VisitStructs(v, "list", &x.List)
+		state.VisitStrings(v, "gone", &x.Gone)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Member) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.String("peer", &x.Peer)
-	v.String("http", &x.HTTP)
-	v.String("state", &x.State)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.ID).String(x.Peer).String(x.HTTP).String(x.State))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.ID).String(&x.Peer).String(&x.HTTP).String(&x.State)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.ID) + len(x.Peer) + len(x.HTTP) + len(x.State))
+	} else {
+		v.String("id", &x.ID)
+		v.String("peer", &x.Peer)
+		v.String("http", &x.HTTP)
+		v.String("state", &x.State)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Sweep) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.Uint("shard", &x.Shard)
-	v.Uint("move", &x.Move)
-	state.VisitStructs(v, "rows", &x.Rows)
-	v.Bool("last", &x.Last)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.ID).Uint(x.Shard).Uint(x.Move).Structs(e, len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] }).Bool(x.Last))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.ID).Uint(&x.Shard).Uint(&x.Move)
+		state.VisitStructs(v, "rows", &x.Rows)
+		d.Fields(1).Bool(&x.Last)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29+len(x.ID)).AddStructs(len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] })
+	} else {
+		v.String("id", &x.ID)
+		v.Uint("shard", &x.Shard)
+		v.Uint("move", &x.Move)
+		state.VisitStructs(v, "rows", &x.Rows)
+		v.Bool("last", &x.Last)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *RowName) Visit(v state.Visitor) {
-	v.Uint("stage", &x.Stage)
-	v.String("key", &x.Key)
-	v.Uint("table", &x.Table)
-	v.String("row", &x.Row)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Uint(x.Stage).String(x.Key).Uint(x.Table).String(x.Row))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Uint(&x.Stage).String(&x.Key).Uint(&x.Table).String(&x.Row)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Key) + len(x.Row))
+	} else {
+		v.Uint("stage", &x.Stage)
+		v.String("key", &x.Key)
+		v.Uint("table", &x.Table)
+		v.String("row", &x.Row)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *counterRow) Visit(v state.Visitor) {
-	v.Int("applied", &x.Applied)
-	v.Int("duplicates", &x.Duplicates)
-	v.Int("dead_letters", &x.DeadLetters)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Applied).Int(x.Duplicates).Int(x.DeadLetters))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Applied).Int(&x.Duplicates).Int(&x.DeadLetters)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Int("applied", &x.Applied)
+		v.Int("duplicates", &x.Duplicates)
+		v.Int("dead_letters", &x.DeadLetters)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ignoredRow) Visit(v state.Visitor) {
-	v.Int("ignored", &x.Ignored)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Ignored))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Ignored)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("ignored", &x.Ignored)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Halt) Visit(v state.Visitor) {
-	v.Uint("index", &x.Index)
-	v.Uint("message", &x.Message)
-	v.String("code", &x.Code)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Index).Uint(x.Message).String(x.Code))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Index).Uint(&x.Message).String(&x.Code)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Code))
+	} else {
+		v.Uint("index", &x.Index)
+		v.Uint("message", &x.Message)
+		v.String("code", &x.Code)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *placementRow) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.Uint("version", &x.Version)
-	v.Uint("barred_version", &x.CancelledVersion)
-	v.Uint("barred_move", &x.CancelledMove)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Uint(x.Group).Uint(x.Version).Uint(x.CancelledVersion).Uint(x.CancelledMove))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Uint(&x.Group).Uint(&x.Version).Uint(&x.CancelledVersion).Uint(&x.CancelledMove)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Uint("version", &x.Version)
+		v.Uint("barred_version", &x.CancelledVersion)
+		v.Uint("barred_move", &x.CancelledMove)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *moveRow) Visit(v state.Visitor) {
-	v.String("phase", &x.Phase)
-	v.Uint("from", &x.From)
-	v.Uint("to", &x.To)
-	v.Uint("move", &x.Move)
-	v.Uint("version", &x.Version)
-	v.Uint("index", &x.Index)
-	v.Uint("next", &x.Next)
-	v.Uint("rows", &x.Rows)
-	v.Uint("hi", &x.Hi)
-	v.Uint("lo", &x.Lo)
-	state.VisitStructs(v, "holds", &x.Holds)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.Phase).Uint(x.From).Uint(x.To).Uint(x.Move).Uint(x.Version).Uint(x.Index).Uint(x.Next).Uint(x.Rows).Uint(x.Hi).Uint(x.Lo).
+			Structs(e, len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Phase).Uint(&x.From).Uint(&x.To).Uint(&x.Move).Uint(&x.Version).Uint(&x.Index).Uint(&x.Next).Uint(&x.Rows).Uint(&x.Hi).Uint(&x.Lo)
+		state.VisitStructs(v, "holds", &x.Holds)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(91+len(x.Phase)).AddStructs(len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] })
+	} else {
+		v.String("phase", &x.Phase)
+		v.Uint("from", &x.From)
+		v.Uint("to", &x.To)
+		v.Uint("move", &x.Move)
+		v.Uint("version", &x.Version)
+		v.Uint("index", &x.Index)
+		v.Uint("next", &x.Next)
+		v.Uint("rows", &x.Rows)
+		v.Uint("hi", &x.Hi)
+		v.Uint("lo", &x.Lo)
+		state.VisitStructs(v, "holds", &x.Holds)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *numberRow) Visit(v state.Visitor) {
-	v.Uint("last", &x.Last)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Last))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Last)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("last", &x.Last)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *queueHead) Visit(v state.Visitor) {
-	v.Uint("next", &x.Next)
-	v.Uint("acked", &x.Acked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Next).Uint(x.Acked))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Next).Uint(&x.Acked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("next", &x.Next)
+		v.Uint("acked", &x.Acked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *timerRow) Visit(v state.Visitor) {
-	v.Time("due", &x.Due)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Due)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Due))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("due", &x.Due)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *dueRow) Visit(v state.Visitor) {
-	state.VisitOptional(v, "cause", &x.Cause)
-	v.String("topic_id", &x.TopicID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Optional(e, x.Cause != nil, x.Cause).String(x.TopicID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitOptional(v, "cause", &x.Cause)
+		d.Fields(1).String(&x.TopicID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.TopicID)).AddStruct(x.Cause != nil, x.Cause)
+	} else {
+		state.VisitOptional(v, "cause", &x.Cause)
+		v.String("topic_id", &x.TopicID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *floorRow) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *watermark) Visit(v state.Visitor) {
-	v.String("topic", &x.Topic)
-	v.Int("depth", &x.Depth)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Topic).Int(x.Depth).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Topic).Int(&x.Depth).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Topic))
+	} else {
+		v.String("topic", &x.Topic)
+		v.Int("depth", &x.Depth)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *announcementRow) Visit(v state.Visitor) {
-	v.Uint("index", &x.Index)
-	v.Uint("left", &x.Unacked)
-	state.VisitStructs(v, "marks", &x.Marks)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Index).Uint(x.Unacked).Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Index).Uint(&x.Unacked)
+		state.VisitStructs(v, "marks", &x.Marks)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
+	} else {
+		v.Uint("index", &x.Index)
+		v.Uint("left", &x.Unacked)
+		state.VisitStructs(v, "marks", &x.Marks)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *watermarkList) Visit(v state.Visitor) {
-	state.VisitStructs(v, "marks", &x.Marks)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Marks), func(i int) state.Visitable { return &x.Marks[i] })
+	} else {
+		state.VisitStructs(v, "marks", &x.Marks)
+	}
 }

@@ -2,431 +2,864 @@
 
 package node
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *transferRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.String("node", &x.Node)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).String(x.Node))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).String(&x.Node)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Node))
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("node", &x.Node)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *lettersRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.String("code", &x.Code)
-	v.String("type", &x.Type)
-	state.VisitOptional(v, "after", &x.After)
-	v.Int("limit", &x.Limit)
-	v.Bytes("shards", &x.Shards)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Group).String(x.Code).String(x.Type).Optional(e, x.After != nil, x.After).Int(x.Limit).Bytes(x.Shards))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Group).String(&x.Code).String(&x.Type)
+		state.VisitOptional(v, "after", &x.After)
+		d.Fields(2).Int(&x.Limit).Bytes(&x.Shards)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Code)+len(x.Type)+len(x.Shards)).AddStruct(x.After != nil, x.After)
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("code", &x.Code)
+		v.String("type", &x.Type)
+		state.VisitOptional(v, "after", &x.After)
+		v.Int("limit", &x.Limit)
+		v.Bytes("shards", &x.Shards)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *lettersAnswer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "letters", &x.Letters)
-	v.Bool("more", &x.More)
-	v.Bytes("shards", &x.Shards)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Letters), func(i int) state.Visitable { return &x.Letters[i] }).Bool(x.More).Bytes(x.Shards))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "letters", &x.Letters)
+		d.Fields(2).Bool(&x.More).Bytes(&x.Shards)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11+len(x.Shards)).AddStructs(len(x.Letters), func(i int) state.Visitable { return &x.Letters[i] })
+	} else {
+		state.VisitStructs(v, "letters", &x.Letters)
+		v.Bool("more", &x.More)
+		v.Bytes("shards", &x.Shards)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *digestsRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.Uint("index", &x.Index)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Uint(x.Index))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).Uint(&x.Index)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Uint("index", &x.Index)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *digestsAnswer) Visit(v state.Visitor) {
-	v.String("replica", &x.Replica)
-	state.VisitStructs(v, "sums", &x.Sums)
-	state.VisitStructs(v, "shards", &x.Shards)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Replica).Structs(e, len(x.Sums), func(i int) state.Visitable { return &x.Sums[i] }).
+			Structs(e, len(x.Shards), func(i int) state.Visitable { return &x.Shards[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Replica)
+		state.VisitStructs(v, "sums", &x.Sums)
+		state.VisitStructs(v, "shards", &x.Shards)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Replica)).AddStructs(len(x.Sums), func(i int) state.Visitable { return &x.Sums[i] }).
+			AddStructs(len(x.Shards), func(i int) state.Visitable { return &x.Shards[i] })
+	} else {
+		v.String("replica", &x.Replica)
+		state.VisitStructs(v, "sums", &x.Sums)
+		state.VisitStructs(v, "shards", &x.Shards)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *digestSum) Visit(v state.Visitor) {
-	v.Uint("index", &x.Index)
-	v.Uint("hi", &x.Hi)
-	v.Uint("lo", &x.Lo)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Index).Uint(x.Hi).Uint(x.Lo))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Index).Uint(&x.Hi).Uint(&x.Lo)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("index", &x.Index)
+		v.Uint("hi", &x.Hi)
+		v.Uint("lo", &x.Lo)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *shardDigest) Visit(v state.Visitor) {
-	v.Uint("shard", &x.Shard)
-	v.Uint("hi", &x.Hi)
-	v.Uint("lo", &x.Lo)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Shard).Uint(x.Hi).Uint(x.Lo))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Shard).Uint(&x.Hi).Uint(&x.Lo)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("hi", &x.Hi)
+		v.Uint("lo", &x.Lo)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *erasuresRequest) Visit(v state.Visitor) {
-	v.Bool("now", &x.Now)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Now))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Now)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("now", &x.Now)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *erasuresAnswer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "replicas", &x.Replicas)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Replicas), func(i int) state.Visitable { return &x.Replicas[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Replicas), func(i int) state.Visitable { return &x.Replicas[i] })
+	} else {
+		state.VisitStructs(v, "replicas", &x.Replicas)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *replicaErasure) Visit(v state.Visitor) {
-	v.Int("group", &x.Group)
-	v.String("replica", &x.Replica)
-	v.Uint("index", &x.Index)
-	v.Time("erased", &x.Erased)
-	v.String("state", &x.State)
-	v.Time("done", &x.Done)
-	v.String("unreachable", &x.Unreachable)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Int(x.Group).String(x.Replica).Uint(x.Index).Int(int64(x.Erased)).String(x.State).Int(int64(x.Done)).String(x.Unreachable))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Int(&x.Group).String(&x.Replica).Uint(&x.Index).Int((*int64)(&x.Erased)).String(&x.State).Int((*int64)(&x.Done)).String(&x.Unreachable)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(51 + len(x.Replica) + len(x.State) + len(x.Unreachable))
+	} else {
+		v.Int("group", &x.Group)
+		v.String("replica", &x.Replica)
+		v.Uint("index", &x.Index)
+		v.Time("erased", &x.Erased)
+		v.String("state", &x.State)
+		v.Time("done", &x.Done)
+		v.String("unreachable", &x.Unreachable)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *formRequest) Visit(v state.Visitor) {
-	v.String("cluster_id", &x.ClusterID)
-	state.VisitStructs(v, "members", &x.Members)
-	state.VisitStruct(v, "settings", &x.Settings)
-	v.Uint("changes", &x.Changes)
-	state.VisitStrings(v, "gone", &x.Gone)
-	v.Uint("incarnation", &x.Incarnation)
-	v.String("snapshot", &x.Snapshot)
-	v.Uint("level", &x.Level)
-	v.Uint("in_force", &x.InForce)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.ClusterID).Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).Struct(e, &x.Settings).Uint(x.Changes).
+			Strings(e, x.Gone).Uint(x.Incarnation).String(x.Snapshot).Uint(x.Level).Uint(x.InForce))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ClusterID)
+		state.VisitStructs(v, "members", &x.Members)
+		state.VisitStruct(v, "settings", &x.Settings)
+		d.Fields(1).Uint(&x.Changes)
+		state.VisitStrings(v, "gone", &x.Gone)
+		d.Fields(4).Uint(&x.Incarnation).String(&x.Snapshot).Uint(&x.Level).Uint(&x.InForce)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(61+len(x.ClusterID)+len(x.Snapshot)).AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).AddStruct(true, &x.Settings).
+			AddStrings(x.Gone)
+	} else {
+		v.String("cluster_id", &x.ClusterID)
+		state.VisitStructs(v, "members", &x.Members)
+		state.VisitStruct(v, "settings", &x.Settings)
+		v.Uint("changes", &x.Changes)
+		state.VisitStrings(v, "gone", &x.Gone)
+		v.Uint("incarnation", &x.Incarnation)
+		v.String("snapshot", &x.Snapshot)
+		v.Uint("level", &x.Level)
+		v.Uint("in_force", &x.InForce)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *hello) Visit(v state.Visitor) {
-	v.String("node", &x.Node)
-	v.String("instance", &x.Instance)
-	v.String("peer", &x.Peer)
-	v.String("http", &x.HTTP)
-	v.String("version", &x.Version)
-	v.Int("wall", &x.Wall)
-	state.VisitStruct(v, "settings", &x.Settings)
-	v.String("stage", &x.Stage)
-	v.String("cluster_id", &x.ClusterID)
-	state.VisitStructs(v, "members", &x.Members)
-	state.VisitStructs(v, "replicas", &x.Replicas)
-	v.Uint("changes", &x.Changes)
-	state.VisitStrings(v, "gone", &x.Gone)
-	v.Uint("incarnation", &x.Incarnation)
-	v.String("snapshot", &x.Snapshot)
-	v.Uint("knows", &x.Knows)
-	v.Uint("level", &x.Level)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(17).String(x.Node).String(x.Instance).String(x.Peer).String(x.HTTP).String(x.Version).Int(x.Wall).Struct(e, &x.Settings).String(x.Stage).
+			String(x.ClusterID).Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).
+			Structs(e, len(x.Replicas), func(i int) state.Visitable { return &x.Replicas[i] }).Uint(x.Changes).Strings(e, x.Gone).Uint(x.Incarnation).String(x.Snapshot).
+			Uint(x.Knows).Uint(x.Level))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Node).String(&x.Instance).String(&x.Peer).String(&x.HTTP).String(&x.Version).Int(&x.Wall)
+		state.VisitStruct(v, "settings", &x.Settings)
+		d.Fields(2).String(&x.Stage).String(&x.ClusterID)
+		state.VisitStructs(v, "members", &x.Members)
+		state.VisitStructs(v, "replicas", &x.Replicas)
+		d.Fields(1).Uint(&x.Changes)
+		state.VisitStrings(v, "gone", &x.Gone)
+		d.Fields(4).Uint(&x.Incarnation).String(&x.Snapshot).Uint(&x.Knows).Uint(&x.Level)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(105+len(x.Node)+len(x.Instance)+len(x.Peer)+len(x.HTTP)+len(x.Version)+len(x.Stage)+len(x.ClusterID)+len(x.Snapshot)).AddStruct(true, &x.Settings).
+			AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).
+			AddStructs(len(x.Replicas), func(i int) state.Visitable { return &x.Replicas[i] }).AddStrings(x.Gone)
+	} else {
+		v.String("node", &x.Node)
+		v.String("instance", &x.Instance)
+		v.String("peer", &x.Peer)
+		v.String("http", &x.HTTP)
+		v.String("version", &x.Version)
+		v.Int("wall", &x.Wall)
+		state.VisitStruct(v, "settings", &x.Settings)
+		v.String("stage", &x.Stage)
+		v.String("cluster_id", &x.ClusterID)
+		state.VisitStructs(v, "members", &x.Members)
+		state.VisitStructs(v, "replicas", &x.Replicas)
+		v.Uint("changes", &x.Changes)
+		state.VisitStrings(v, "gone", &x.Gone)
+		v.Uint("incarnation", &x.Incarnation)
+		v.String("snapshot", &x.Snapshot)
+		v.Uint("knows", &x.Knows)
+		v.Uint("level", &x.Level)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *replicaView) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.String("replica", &x.Replica)
-	v.String("leader", &x.Leader)
-	v.Bool("serves", &x.Serves)
-	v.Bool("healthy", &x.Healthy)
-	v.Bool("votes", &x.Votes)
-	v.String("damaged", &x.Damaged)
-	v.Uint("applied", &x.Applied)
-	v.Uint("commit", &x.Commit)
-	v.Bool("first_read", &x.FirstRead)
-	state.VisitStrings(v, "members", &x.Members)
-	v.Uint("index", &x.Index)
-	v.Uint("level", &x.Level)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).Uint(x.Group).String(x.Replica).String(x.Leader).Bool(x.Serves).Bool(x.Healthy).Bool(x.Votes).String(x.Damaged).Uint(x.Applied).
+			Uint(x.Commit).Bool(x.FirstRead).Strings(e, x.Members).Uint(x.Index).Uint(x.Level))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).Uint(&x.Group).String(&x.Replica).String(&x.Leader).Bool(&x.Serves).Bool(&x.Healthy).Bool(&x.Votes).String(&x.Damaged).Uint(&x.Applied).
+			Uint(&x.Commit).Bool(&x.FirstRead)
+		state.VisitStrings(v, "members", &x.Members)
+		d.Fields(2).Uint(&x.Index).Uint(&x.Level)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69 + len(x.Replica) + len(x.Leader) + len(x.Damaged)).AddStrings(x.Members)
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("replica", &x.Replica)
+		v.String("leader", &x.Leader)
+		v.Bool("serves", &x.Serves)
+		v.Bool("healthy", &x.Healthy)
+		v.Bool("votes", &x.Votes)
+		v.String("damaged", &x.Damaged)
+		v.Uint("applied", &x.Applied)
+		v.Uint("commit", &x.Commit)
+		v.Bool("first_read", &x.FirstRead)
+		state.VisitStrings(v, "members", &x.Members)
+		v.Uint("index", &x.Index)
+		v.Uint("level", &x.Level)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *settings) Visit(v state.Visitor) {
-	v.String("cluster", &x.Cluster)
-	v.String("topology", &x.Topology)
-	v.Int("shards", &x.Shards)
-	v.Int("groups", &x.Groups)
-	v.String("clock", &x.Clock)
-	v.String("durability", &x.Durability)
-	v.String("delivery", &x.Delivery)
-	v.String("on_gap", &x.OnGap)
-	v.Int("lateness", &x.Lateness)
-	v.String("fingerprint", &x.Fingerprint)
-	state.VisitStrings(v, "topics", &x.Topics)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.Cluster).String(x.Topology).Int(x.Shards).Int(x.Groups).String(x.Clock).String(x.Durability).String(x.Delivery).String(x.OnGap).
+			Int(x.Lateness).String(x.Fingerprint).Strings(e, x.Topics))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Cluster).String(&x.Topology).Int(&x.Shards).Int(&x.Groups).String(&x.Clock).String(&x.Durability).String(&x.Delivery).String(&x.OnGap).
+			Int(&x.Lateness).String(&x.Fingerprint)
+		state.VisitStrings(v, "topics", &x.Topics)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(67 + len(x.Cluster) + len(x.Topology) + len(x.Clock) + len(x.Durability) + len(x.Delivery) + len(x.OnGap) + len(x.Fingerprint)).AddStrings(x.Topics)
+	} else {
+		v.String("cluster", &x.Cluster)
+		v.String("topology", &x.Topology)
+		v.Int("shards", &x.Shards)
+		v.Int("groups", &x.Groups)
+		v.String("clock", &x.Clock)
+		v.String("durability", &x.Durability)
+		v.String("delivery", &x.Delivery)
+		v.String("on_gap", &x.OnGap)
+		v.Int("lateness", &x.Lateness)
+		v.String("fingerprint", &x.Fingerprint)
+		state.VisitStrings(v, "topics", &x.Topics)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *member) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.String("peer", &x.Peer)
-	v.String("http", &x.HTTP)
-	v.String("state", &x.State)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.ID).String(x.Peer).String(x.HTTP).String(x.State))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.ID).String(&x.Peer).String(&x.HTTP).String(&x.State)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.ID) + len(x.Peer) + len(x.HTTP) + len(x.State))
+	} else {
+		v.String("id", &x.ID)
+		v.String("peer", &x.Peer)
+		v.String("http", &x.HTTP)
+		v.String("state", &x.State)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *lanesRequest) Visit(v state.Visitor) {
-	state.VisitStructs(v, "lanes", &x.Lanes)
-	state.VisitStructs(v, "acks", &x.Acks)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Lanes), func(i int) state.Visitable { return &x.Lanes[i] }).
+			Structs(e, len(x.Acks), func(i int) state.Visitable { return &x.Acks[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Lanes), func(i int) state.Visitable { return &x.Lanes[i] }).
+			AddStructs(len(x.Acks), func(i int) state.Visitable { return &x.Acks[i] })
+	} else {
+		state.VisitStructs(v, "lanes", &x.Lanes)
+		state.VisitStructs(v, "acks", &x.Acks)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *membersRequest) Visit(v state.Visitor) {
-	v.String("action", &x.Action)
-	v.String("node", &x.Node)
-	v.String("peer", &x.Peer)
-	v.Bool("force", &x.Force)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Action).String(x.Node).String(x.Peer).Bool(x.Force))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Action).String(&x.Node).String(&x.Peer).Bool(&x.Force)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16 + len(x.Action) + len(x.Node) + len(x.Peer))
+	} else {
+		v.String("action", &x.Action)
+		v.String("node", &x.Node)
+		v.String("peer", &x.Peer)
+		v.Bool("force", &x.Force)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *membersAnswer) Visit(v state.Visitor) {
-	state.VisitStruct(v, "members", &x.Members)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Struct(e, &x.Members))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStruct(true, &x.Members)
+	} else {
+		state.VisitStruct(v, "members", &x.Members)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *advanceRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.Time("limit", &x.Limit)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Int(int64(x.Limit)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).Int((*int64)(&x.Limit))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Time("limit", &x.Limit)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *advanceAnswer) Visit(v state.Visitor) {
-	v.Uint("tenure", &x.Leadership)
-	v.Uint("index", &x.Index)
-	v.Time("head", &x.Head)
-	v.Bool("known", &x.Known)
-	v.Bool("quiet", &x.Quiet)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Uint(x.Leadership).Uint(x.Index).Int(int64(x.Head)).Bool(x.Known).Bool(x.Quiet))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Uint(&x.Leadership).Uint(&x.Index).Int((*int64)(&x.Head)).Bool(&x.Known).Bool(&x.Quiet)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29)
+	} else {
+		v.Uint("tenure", &x.Leadership)
+		v.Uint("index", &x.Index)
+		v.Time("head", &x.Head)
+		v.Bool("known", &x.Known)
+		v.Bool("quiet", &x.Quiet)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *moveRequest) Visit(v state.Visitor) {
-	v.Uint("shard", &x.Shard)
-	v.Uint("group", &x.Group)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Shard).Uint(x.Group))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Shard).Uint(&x.Group)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("group", &x.Group)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *importRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	state.VisitStruct(v, "import", &x.Import)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Struct(e, &x.Import))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+		state.VisitStruct(v, "import", &x.Import)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Import)
+	} else {
+		v.Uint("group", &x.Group)
+		state.VisitStruct(v, "import", &x.Import)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *paceRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	state.VisitStruct(v, "pace", &x.Pace)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Struct(e, &x.Pace))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+		state.VisitStruct(v, "pace", &x.Pace)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Pace)
+	} else {
+		v.Uint("group", &x.Group)
+		state.VisitStruct(v, "pace", &x.Pace)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *paceLimit) Visit(v state.Visitor) {
-	v.Uint("round", &x.Round)
-	v.Uint("previous", &x.Previous)
-	v.Time("limit", &x.Limit)
-	v.Bool("backlog", &x.Backlog)
-	v.Bool("full", &x.Full)
-	v.Bool("returned", &x.Returned)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Round).Uint(x.Previous).Int(int64(x.Limit)).Bool(x.Backlog).Bool(x.Full).Bool(x.Returned))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Uint(&x.Round).Uint(&x.Previous).Int((*int64)(&x.Limit)).Bool(&x.Backlog).Bool(&x.Full).Bool(&x.Returned)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30)
+	} else {
+		v.Uint("round", &x.Round)
+		v.Uint("previous", &x.Previous)
+		v.Time("limit", &x.Limit)
+		v.Bool("backlog", &x.Backlog)
+		v.Bool("full", &x.Full)
+		v.Bool("returned", &x.Returned)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *paceAnswer) Visit(v state.Visitor) {
-	v.Bool("follows", &x.Follows)
-	v.Time("now", &x.Now)
-	v.Time("oldest", &x.Oldest)
-	v.Time("timer", &x.Timer)
-	v.Bool("held", &x.Held)
-	v.Bool("backlog", &x.Backlog)
-	v.Bool("full", &x.Full)
-	v.Bool("returned", &x.Returned)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Bool(x.Follows).Int(int64(x.Now)).Int(int64(x.Oldest)).Int(int64(x.Timer)).Bool(x.Held).Bool(x.Backlog).Bool(x.Full).Bool(x.Returned))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Bool(&x.Follows).Int((*int64)(&x.Now)).Int((*int64)(&x.Oldest)).Int((*int64)(&x.Timer)).Bool(&x.Held).Bool(&x.Backlog).Bool(&x.Full).
+			Bool(&x.Returned)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32)
+	} else {
+		v.Bool("follows", &x.Follows)
+		v.Time("now", &x.Now)
+		v.Time("oldest", &x.Oldest)
+		v.Time("timer", &x.Timer)
+		v.Bool("held", &x.Held)
+		v.Bool("backlog", &x.Backlog)
+		v.Bool("full", &x.Full)
+		v.Bool("returned", &x.Returned)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *catchUp) Visit(v state.Visitor) {
-	v.Time("reached", &x.Reached)
-	v.Int("records", &x.Records)
-	v.Int("estimate_ns", &x.Estimate)
-	v.Bool("waits_for_groups", &x.WaitsForGroups)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Reached)).Int(x.Records).Int(x.Estimate).Bool(x.WaitsForGroups))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Reached)).Int(&x.Records).Int(&x.Estimate).Bool(&x.WaitsForGroups)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28)
+	} else {
+		v.Time("reached", &x.Reached)
+		v.Int("records", &x.Records)
+		v.Int("estimate_ns", &x.Estimate)
+		v.Bool("waits_for_groups", &x.WaitsForGroups)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *openedAnswer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "topics", &x.Topics)
-	state.VisitStructs(v, "moved", &x.Moved)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }).
+			Structs(e, len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Topics), func(i int) state.Visitable { return &x.Topics[i] }).
+			AddStructs(len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] })
+	} else {
+		state.VisitStructs(v, "topics", &x.Topics)
+		state.VisitStructs(v, "moved", &x.Moved)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *openTopic) Visit(v state.Visitor) {
-	v.String("alias", &x.Alias)
-	v.String("id", &x.ID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Alias).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Alias).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Alias) + len(x.ID))
+	} else {
+		v.String("alias", &x.Alias)
+		v.String("id", &x.ID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *movedShard) Visit(v state.Visitor) {
-	v.Uint("shard", &x.Shard)
-	v.Uint("group", &x.Group)
-	v.Uint("version", &x.Version)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Shard).Uint(x.Group).Uint(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Shard).Uint(&x.Group).Uint(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("group", &x.Group)
+		v.Uint("version", &x.Version)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *groupRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Group))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Group)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("group", &x.Group)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *idRequest) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.ID))
+	} else {
+		v.String("id", &x.ID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *replyAnswer) Visit(v state.Visitor) {
-	v.String("outcome", &x.Outcome)
-	v.String("code", &x.Code)
-	v.String("dead_letter", &x.DeadLetter)
-	v.String("decision", &x.Decision)
-	v.Uint("index", &x.Index)
-	if v.Level() >= 4 {
-		v.String("detail", &x.Detail)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Outcome).String(x.Code).String(x.DeadLetter).String(x.Decision).Uint(x.Index))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).String(x.Detail))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Outcome).String(&x.Code).String(&x.DeadLetter).String(&x.Decision).Uint(&x.Index)
+		if d.Level() >= 4 {
+			d.Fields(1).String(&x.Detail)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Outcome) + len(x.Code) + len(x.DeadLetter) + len(x.Decision))
+		if b.Level() >= 4 {
+			b.Add(5 + len(x.Detail))
+		}
+	} else {
+		v.String("outcome", &x.Outcome)
+		v.String("code", &x.Code)
+		v.String("dead_letter", &x.DeadLetter)
+		v.String("decision", &x.Decision)
+		v.Uint("index", &x.Index)
+		if v.Level() >= 4 {
+			v.String("detail", &x.Detail)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *skipRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.Uint("index", &x.Index)
-	v.Uint("message", &x.Message)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).Uint(x.Index).Uint(x.Message))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Group).Uint(&x.Index).Uint(&x.Message)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Uint("index", &x.Index)
+		v.Uint("message", &x.Message)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *repairRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.Time("wall", &x.Wall)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Int(int64(x.Wall)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).Int((*int64)(&x.Wall))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Time("wall", &x.Wall)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *repairAnswer) Visit(v state.Visitor) {
-	v.Bool("repaired", &x.Repaired)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Repaired))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Repaired)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("repaired", &x.Repaired)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *clockAnswer) Visit(v state.Visitor) {
-	v.Time("from", &x.From)
-	v.Time("to", &x.To)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.From)).Int(int64(x.To)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.From)).Int((*int64)(&x.To))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("from", &x.From)
+		v.Time("to", &x.To)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *statusAnswer) Visit(v state.Visitor) {
-	v.String("peer", &x.Peer)
-	v.String("http", &x.HTTP)
-	v.String("version", &x.Version)
-	v.Bool("ready", &x.Ready)
-	v.String("not_ready", &x.NotReady)
-	state.VisitStructs(v, "groups", &x.Groups)
-	v.Uint("knows", &x.Knows)
-	if v.Level() >= 2 {
-		state.VisitStructs(v, "alarms", &x.Alarms)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Peer).String(x.HTTP).String(x.Version).Bool(x.Ready).String(x.NotReady).
+			Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).Uint(x.Knows))
+		if e.Level() >= 2 {
+			e.End(e.Fields(1).Structs(e, len(x.Alarms), func(i int) state.Visitable { return &x.Alarms[i] }))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Peer).String(&x.HTTP).String(&x.Version).Bool(&x.Ready).String(&x.NotReady)
+		state.VisitStructs(v, "groups", &x.Groups)
+		d.Fields(1).Uint(&x.Knows)
+		if d.Level() >= 2 {
+			state.VisitStructs(v, "alarms", &x.Alarms)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Peer)+len(x.HTTP)+len(x.Version)+len(x.NotReady)).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] })
+		if b.Level() >= 2 {
+			b.Add(5).AddStructs(len(x.Alarms), func(i int) state.Visitable { return &x.Alarms[i] })
+		}
+	} else {
+		v.String("peer", &x.Peer)
+		v.String("http", &x.HTTP)
+		v.String("version", &x.Version)
+		v.Bool("ready", &x.Ready)
+		v.String("not_ready", &x.NotReady)
+		state.VisitStructs(v, "groups", &x.Groups)
+		v.Uint("knows", &x.Knows)
+		if v.Level() >= 2 {
+			state.VisitStructs(v, "alarms", &x.Alarms)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *alarm) Visit(v state.Visitor) {
-	v.String("code", &x.Code)
-	v.String("message", &x.Message)
-	v.String("action", &x.Action)
-	v.Bool("critical", &x.Critical)
-}
-
-// Visit lists the fields of x.
-func (x *groupStatus) Visit(v state.Visitor) {
-	v.Int("group", &x.Group)
-	v.String("replica", &x.Replica)
-	v.String("leader", &x.Leader)
-	v.String("role", &x.Role)
-	v.String("damaged", &x.Damaged)
-	v.Uint("term", &x.Term)
-	v.Uint("commit", &x.Commit)
-	v.Uint("applied", &x.Applied)
-	v.Uint("written", &x.Written)
-	v.Time("log_time", &x.LogTime)
-	v.Int("outbox_records", &x.OutboxRecords)
-	v.Int("lane_messages", &x.LaneMessages)
-	v.Time("outbox_oldest", &x.OutboxOldest)
-	v.String("delivery", &x.Delivery)
-	v.String("halted", &x.Halted)
-	v.Uint("snapshot_index", &x.SnapshotIndex)
-	v.Int("voters", &x.Voters)
-	v.Int("dead_lettered", &x.DeadLettered)
-	v.Int("shards_frozen", &x.ShardsFrozen)
-	v.Uint("level", &x.Level)
-	if v.Level() >= 6 {
-		state.VisitOptional(v, "catch_up", &x.CatchUp)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Code).String(x.Message).String(x.Action).Bool(x.Critical))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Code).String(&x.Message).String(&x.Action).Bool(&x.Critical)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16 + len(x.Code) + len(x.Message) + len(x.Action))
+	} else {
+		v.String("code", &x.Code)
+		v.String("message", &x.Message)
+		v.String("action", &x.Action)
+		v.Bool("critical", &x.Critical)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *groupStatus) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(20).Int(x.Group).String(x.Replica).String(x.Leader).String(x.Role).String(x.Damaged).Uint(x.Term).Uint(x.Commit).Uint(x.Applied).Uint(x.Written).
+			Int(int64(x.LogTime)).Int(x.OutboxRecords).Int(x.LaneMessages).Int(int64(x.OutboxOldest)).String(x.Delivery).String(x.Halted).Uint(x.SnapshotIndex).
+			Int(x.Voters).Int(x.DeadLettered).Int(x.ShardsFrozen).Uint(x.Level))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Optional(e, x.CatchUp != nil, x.CatchUp))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(20).Int(&x.Group).String(&x.Replica).String(&x.Leader).String(&x.Role).String(&x.Damaged).Uint(&x.Term).Uint(&x.Commit).Uint(&x.Applied).
+			Uint(&x.Written).Int((*int64)(&x.LogTime)).Int(&x.OutboxRecords).Int(&x.LaneMessages).Int((*int64)(&x.OutboxOldest)).String(&x.Delivery).String(&x.Halted).
+			Uint(&x.SnapshotIndex).Int(&x.Voters).Int(&x.DeadLettered).Int(&x.ShardsFrozen).Uint(&x.Level)
+		if d.Level() >= 6 {
+			state.VisitOptional(v, "catch_up", &x.CatchUp)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(156 + len(x.Replica) + len(x.Leader) + len(x.Role) + len(x.Damaged) + len(x.Delivery) + len(x.Halted))
+		if b.Level() >= 6 {
+			b.Add(5).AddStruct(x.CatchUp != nil, x.CatchUp)
+		}
+	} else {
+		v.Int("group", &x.Group)
+		v.String("replica", &x.Replica)
+		v.String("leader", &x.Leader)
+		v.String("role", &x.Role)
+		v.String("damaged", &x.Damaged)
+		v.Uint("term", &x.Term)
+		v.Uint("commit", &x.Commit)
+		v.Uint("applied", &x.Applied)
+		v.Uint("written", &x.Written)
+		v.Time("log_time", &x.LogTime)
+		v.Int("outbox_records", &x.OutboxRecords)
+		v.Int("lane_messages", &x.LaneMessages)
+		v.Time("outbox_oldest", &x.OutboxOldest)
+		v.String("delivery", &x.Delivery)
+		v.String("halted", &x.Halted)
+		v.Uint("snapshot_index", &x.SnapshotIndex)
+		v.Int("voters", &x.Voters)
+		v.Int("dead_lettered", &x.DeadLettered)
+		v.Int("shards_frozen", &x.ShardsFrozen)
+		v.Uint("level", &x.Level)
+		if v.Level() >= 6 {
+			state.VisitOptional(v, "catch_up", &x.CatchUp)
+		}
+	}
+}
+
 func (x *shardsAnswer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "shards", &x.Shards)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Shards), func(i int) state.Visitable { return &x.Shards[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Shards), func(i int) state.Visitable { return &x.Shards[i] })
+	} else {
+		state.VisitStructs(v, "shards", &x.Shards)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *shardStatus) Visit(v state.Visitor) {
-	v.Int("shard", &x.Shard)
-	v.Int("group", &x.Group)
-	v.Uint("index", &x.Index)
-	v.String("digest", &x.Digest)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Shard).Int(x.Group).Uint(x.Index).String(x.Digest))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Shard).Int(&x.Group).Uint(&x.Index).String(&x.Digest)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Digest))
+	} else {
+		v.Int("shard", &x.Shard)
+		v.Int("group", &x.Group)
+		v.Uint("index", &x.Index)
+		v.String("digest", &x.Digest)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *askRequest) Visit(v state.Visitor) {
-	v.String("stage", &x.Stage)
-	v.String("query", &x.Query)
-	v.String("key", &x.Key)
-	v.String("consistency", &x.Consistency)
-	v.Nested("question", x.Question.Value, &x.Question.Raw)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Stage).String(x.Query).String(x.Key).String(x.Consistency).Nested(e, x.Question.Value, x.Question.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Stage).String(&x.Query).String(&x.Key).String(&x.Consistency).Nested(&x.Question.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.Stage)+len(x.Query)+len(x.Key)+len(x.Consistency)).AddNested(x.Question.Value, &x.Question.Raw)
+	} else {
+		v.String("stage", &x.Stage)
+		v.String("query", &x.Query)
+		v.String("key", &x.Key)
+		v.String("consistency", &x.Consistency)
+		v.Nested("question", x.Question.Value, &x.Question.Raw)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *askAnswer) Visit(v state.Visitor) {
-	v.Uint("index", &x.Index)
-	v.Nested("answer", x.Answer.Value, &x.Answer.Raw)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Index).Nested(e, x.Answer.Value, x.Answer.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Index).Nested(&x.Answer.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddNested(x.Answer.Value, &x.Answer.Raw)
+	} else {
+		v.Uint("index", &x.Index)
+		v.Nested("answer", x.Answer.Value, &x.Answer.Raw)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *submitRequest) Visit(v state.Visitor) {
-	state.VisitStruct(v, "event", &x.Event)
-	v.Bool("answer", &x.Answer)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Event).Bool(x.Answer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "event", &x.Event)
+		d.Fields(1).Bool(&x.Answer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Event)
+	} else {
+		state.VisitStruct(v, "event", &x.Event)
+		v.Bool("answer", &x.Answer)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *decisionAnswer) Visit(v state.Visitor) {
-	v.String("stage", &x.Stage)
-	v.String("key", &x.Key)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Stage).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Stage).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Stage) + len(x.Key))
+	} else {
+		v.String("stage", &x.Stage)
+		v.String("key", &x.Key)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *copyRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.String("id", &x.ID)
-	v.String("file", &x.File)
-	v.Int("offset", &x.Offset)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Uint(x.Group).String(x.ID).String(x.File).Int(x.Offset))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Uint(&x.Group).String(&x.ID).String(&x.File).Int(&x.Offset)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.ID) + len(x.File))
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("id", &x.ID)
+		v.String("file", &x.File)
+		v.Int("offset", &x.Offset)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *copyAnswer) Visit(v state.Visitor) {
-	v.String("node", &x.Node)
-	v.Uint("index", &x.Index)
-	v.Uint("term", &x.Term)
-	v.Time("log_time", &x.LogTime)
-	state.VisitStructs(v, "files", &x.Files)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Node).Uint(x.Index).Uint(x.Term).Int(int64(x.LogTime)).Structs(e, len(x.Files), func(i int) state.Visitable { return &x.Files[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Node).Uint(&x.Index).Uint(&x.Term).Int((*int64)(&x.LogTime))
+		state.VisitStructs(v, "files", &x.Files)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37+len(x.Node)).AddStructs(len(x.Files), func(i int) state.Visitable { return &x.Files[i] })
+	} else {
+		v.String("node", &x.Node)
+		v.Uint("index", &x.Index)
+		v.Uint("term", &x.Term)
+		v.Time("log_time", &x.LogTime)
+		state.VisitStructs(v, "files", &x.Files)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *copiedFile) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.Int("size", &x.Size)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Name).Int(x.Size))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Name).Int(&x.Size)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Name))
+	} else {
+		v.String("name", &x.Name)
+		v.Int("size", &x.Size)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *copyBytes) Visit(v state.Visitor) {
-	v.Bytes("data", &x.Data)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Data))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Data)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Data))
+	} else {
+		v.Bytes("data", &x.Data)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *replicaRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.String("replica", &x.Replica)
-	v.Uint("applied", &x.Applied)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).String(x.Replica).Uint(x.Applied))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Group).String(&x.Replica).Uint(&x.Applied)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Replica))
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("replica", &x.Replica)
+		v.Uint("applied", &x.Applied)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *admitAnswer) Visit(v state.Visitor) {
-	v.String("admission", &x.Admission)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Admission))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Admission)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Admission))
+	} else {
+		v.String("admission", &x.Admission)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *raiseRequest) Visit(v state.Visitor) {
-	v.Uint("group", &x.Group)
-	v.Uint("level", &x.Level)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Uint(x.Level))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).Uint(&x.Level)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Uint("level", &x.Level)
+	}
 }

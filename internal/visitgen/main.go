@@ -2,7 +2,9 @@
 //
 // It reads the Go files of one package folder and, for every struct that has a
 // field tagged `v:"name"`, generates a Visit method listing the tagged fields
-// in their order. The tag `since:"2"` leaves a field out below feature level 2.
+// in their order. The tag `since:"2"` leaves a field out below feature level 2,
+// and `until:"6"` from level 6 on. The method has a branch each for encoding,
+// decoding and bounding the size, which make no call through an interface per field.
 // The output is visit_gen.go in that folder; with -check nothing is written and
 // the exit status is 3 when the file is stale.
 //

@@ -2,122 +2,253 @@
 
 package action
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Alert) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.Time("time", &x.Time)
-	v.String("state", &x.State)
-	v.String("outcome", &x.Outcome)
-	v.String("staff", &x.Staff)
-	state.VisitStruct(v, "offer", &x.Offer)
-	state.VisitStruct(v, "trigger", &x.Trigger)
-	v.String("purpose", &x.Purpose)
-	v.String("segment", &x.Segment)
-	state.VisitStructs(v, "candidates", &x.Candidates)
-	state.VisitStructs(v, "escalation", &x.Escalation)
-	state.VisitStructs(v, "levels", &x.Levels)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).String(x.ID).Int(int64(x.Time)).String(x.State).String(x.Outcome).String(x.Staff).Struct(e, &x.Offer).Struct(e, &x.Trigger).
+			String(x.Purpose).String(x.Segment).Structs(e, len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).
+			Structs(e, len(x.Escalation), func(i int) state.Visitable { return &x.Escalation[i] }).
+			Structs(e, len(x.Levels), func(i int) state.Visitable { return &x.Levels[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.ID).Int((*int64)(&x.Time)).String(&x.State).String(&x.Outcome).String(&x.Staff)
+		state.VisitStruct(v, "offer", &x.Offer)
+		state.VisitStruct(v, "trigger", &x.Trigger)
+		d.Fields(2).String(&x.Purpose).String(&x.Segment)
+		state.VisitStructs(v, "candidates", &x.Candidates)
+		state.VisitStructs(v, "escalation", &x.Escalation)
+		state.VisitStructs(v, "levels", &x.Levels)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(64+len(x.ID)+len(x.State)+len(x.Outcome)+len(x.Staff)+len(x.Purpose)+len(x.Segment)).AddStruct(true, &x.Offer).AddStruct(true, &x.Trigger).
+			AddStructs(len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).
+			AddStructs(len(x.Escalation), func(i int) state.Visitable { return &x.Escalation[i] }).
+			AddStructs(len(x.Levels), func(i int) state.Visitable { return &x.Levels[i] })
+	} else {
+		v.String("id", &x.ID)
+		v.Time("time", &x.Time)
+		v.String("state", &x.State)
+		v.String("outcome", &x.Outcome)
+		v.String("staff", &x.Staff)
+		state.VisitStruct(v, "offer", &x.Offer)
+		state.VisitStruct(v, "trigger", &x.Trigger)
+		v.String("purpose", &x.Purpose)
+		v.String("segment", &x.Segment)
+		state.VisitStructs(v, "candidates", &x.Candidates)
+		state.VisitStructs(v, "escalation", &x.Escalation)
+		state.VisitStructs(v, "levels", &x.Levels)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Candidate) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.String("action", &x.Action)
-	v.String("sku", &x.SKU)
-	state.VisitStruct(v, "score", &x.Score)
-	v.Decimal("for", &x.For)
-	v.Decimal("against", &x.Against)
-	v.String("fate", &x.Fate)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Rule).String(x.Action).String(x.SKU).Struct(e, &x.Score).Int(int64(x.For)).Int(int64(x.Against)).String(x.Fate))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Rule).String(&x.Action).String(&x.SKU)
+		state.VisitStruct(v, "score", &x.Score)
+		d.Fields(3).Int((*int64)(&x.For)).Int((*int64)(&x.Against)).String(&x.Fate)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Rule)+len(x.Action)+len(x.SKU)+len(x.Fate)).AddStruct(true, &x.Score)
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("action", &x.Action)
+		v.String("sku", &x.SKU)
+		state.VisitStruct(v, "score", &x.Score)
+		v.Decimal("for", &x.For)
+		v.Decimal("against", &x.Against)
+		v.String("fate", &x.Fate)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Level) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	state.VisitStruct(v, "to", &x.To)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.ID).Struct(e, &x.To).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ID)
+		state.VisitStruct(v, "to", &x.To)
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.ID)).AddStruct(true, &x.To)
+	} else {
+		v.String("id", &x.ID)
+		state.VisitStruct(v, "to", &x.To)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Head) Visit(v state.Visitor) {
-	v.String("heir", &x.SurvivorID)
-	v.Int("version", &x.Version)
-	v.Int("heard", &x.SeenVersion)
-	v.Int("awaits", &x.PendingHandovers)
-	state.VisitStructs(v, "contacts", &x.Contacts)
-	v.Int("items", &x.Items)
-	v.Int("new", &x.New)
-	v.Int("late", &x.Late)
-	v.String("zone", &x.Zone)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.SurvivorID).Int(x.Version).Int(x.SeenVersion).Int(x.PendingHandovers).
+			Structs(e, len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }).Int(x.Items).Int(x.New).Int(x.Late).String(x.Zone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SurvivorID).Int(&x.Version).Int(&x.SeenVersion).Int(&x.PendingHandovers)
+		state.VisitStructs(v, "contacts", &x.Contacts)
+		d.Fields(4).Int(&x.Items).Int(&x.New).Int(&x.Late).String(&x.Zone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69+len(x.SurvivorID)+len(x.Zone)).AddStructs(len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] })
+	} else {
+		v.String("heir", &x.SurvivorID)
+		v.Int("version", &x.Version)
+		v.Int("heard", &x.SeenVersion)
+		v.Int("awaits", &x.PendingHandovers)
+		state.VisitStructs(v, "contacts", &x.Contacts)
+		v.Int("items", &x.Items)
+		v.Int("new", &x.New)
+		v.Int("late", &x.Late)
+		v.String("zone", &x.Zone)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Waiting) Visit(v state.Visitor) {
-	state.VisitStruct(v, "asked", &x.Request)
-	state.VisitStructs(v, "items", &x.Items)
-	v.Int("left", &x.Pending)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Request).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(x.Pending))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "asked", &x.Request)
+		state.VisitStructs(v, "items", &x.Items)
+		d.Fields(1).Int(&x.Pending)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStruct(true, &x.Request).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		state.VisitStruct(v, "asked", &x.Request)
+		state.VisitStructs(v, "items", &x.Items)
+		v.Int("left", &x.Pending)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StockLookup) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Bool("exchange", &x.Exchange)
-	v.Bool("new", &x.New)
-	v.Bool("known", &x.Known)
-	state.VisitStruct(v, "found", &x.Found)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).Bool(x.Exchange).Bool(x.New).Bool(x.Known).Struct(e, &x.Found))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SKU).Bool(&x.Exchange).Bool(&x.New).Bool(&x.Known)
+		state.VisitStruct(v, "found", &x.Found)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(13+len(x.SKU)).AddStruct(true, &x.Found)
+	} else {
+		v.String("sku", &x.SKU)
+		v.Bool("exchange", &x.Exchange)
+		v.Bool("new", &x.New)
+		v.Bool("known", &x.Known)
+		state.VisitStruct(v, "found", &x.Found)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *HandledCause) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.String("stopped", &x.Suppressed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).String(x.Suppressed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).String(&x.Suppressed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Suppressed))
+	} else {
+		v.Time("time", &x.Time)
+		v.String("stopped", &x.Suppressed)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *RelatedID) Visit(v state.Visitor) {
-	v.Int("expected", &x.Expected)
-	v.Int("received", &x.Received)
-	v.Int("asks", &x.Requested)
-	v.Bool("alias", &x.Alias)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Expected).Int(x.Received).Int(x.Requested).Bool(x.Alias))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Expected).Int(&x.Received).Int(&x.Requested).Bool(&x.Alias)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28)
+	} else {
+		v.Int("expected", &x.Expected)
+		v.Int("received", &x.Received)
+		v.Int("asks", &x.Requested)
+		v.Bool("alias", &x.Alias)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *NextQuestion) Visit(v state.Visitor) {
-	state.VisitStruct(v, "asked", &x.Asked)
-	state.VisitStructs(v, "stock", &x.Stock)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Asked).Structs(e, len(x.Stock), func(i int) state.Visitable { return &x.Stock[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Asked).AddStructs(len(x.Stock), func(i int) state.Visitable { return &x.Stock[i] })
+	} else {
+		state.VisitStruct(v, "asked", &x.Asked)
+		state.VisitStructs(v, "stock", &x.Stock)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *NextAnswer) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	state.VisitStruct(v, "policy", &x.Policy)
-	state.VisitStructs(v, "ranked", &x.Ranked)
-	state.VisitStructs(v, "wants", &x.Wants)
-	v.Bool("awaits", &x.Awaits)
-	v.String("heir", &x.SurvivorID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Customer).Struct(e, &x.Policy).Structs(e, len(x.Ranked), func(i int) state.Visitable { return &x.Ranked[i] }).
+			Structs(e, len(x.Wants), func(i int) state.Visitable { return &x.Wants[i] }).Bool(x.Awaits).String(x.SurvivorID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Customer)
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStructs(v, "ranked", &x.Ranked)
+		state.VisitStructs(v, "wants", &x.Wants)
+		d.Fields(2).Bool(&x.Awaits).String(&x.SurvivorID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26+len(x.Customer)+len(x.SurvivorID)).AddStruct(true, &x.Policy).AddStructs(len(x.Ranked), func(i int) state.Visitable { return &x.Ranked[i] }).
+			AddStructs(len(x.Wants), func(i int) state.Visitable { return &x.Wants[i] })
+	} else {
+		v.String("customer", &x.Customer)
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStructs(v, "ranked", &x.Ranked)
+		state.VisitStructs(v, "wants", &x.Wants)
+		v.Bool("awaits", &x.Awaits)
+		v.String("heir", &x.SurvivorID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Ranked) Visit(v state.Visitor) {
-	state.VisitStruct(v, "candidate", &x.Candidate)
-	v.Bool("allowed", &x.Allowed)
-	state.VisitStruct(v, "to", &x.To)
-	v.String("message", &x.Message)
-	state.VisitStruct(v, "facts", &x.Facts)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Candidate).Bool(x.Allowed).Struct(e, &x.To).String(x.Message).Struct(e, &x.Facts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "candidate", &x.Candidate)
+		d.Fields(1).Bool(&x.Allowed)
+		state.VisitStruct(v, "to", &x.To)
+		d.Fields(1).String(&x.Message)
+		state.VisitStruct(v, "facts", &x.Facts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(21+len(x.Message)).AddStruct(true, &x.Candidate).AddStruct(true, &x.To).AddStruct(true, &x.Facts)
+	} else {
+		state.VisitStruct(v, "candidate", &x.Candidate)
+		v.Bool("allowed", &x.Allowed)
+		state.VisitStruct(v, "to", &x.To)
+		v.String("message", &x.Message)
+		state.VisitStruct(v, "facts", &x.Facts)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertQuestion) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.ID))
+	} else {
+		v.String("id", &x.ID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Review) Visit(v state.Visitor) {
-	v.Time("asked", &x.Asked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Asked)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Asked))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("asked", &x.Asked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertOwner) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("first", &x.First)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Customer).String(x.First))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).String(&x.First)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Customer) + len(x.First))
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("first", &x.First)
+	}
 }

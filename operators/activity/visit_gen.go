@@ -2,98 +2,195 @@
 
 package activity
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Case) Visit(v state.Visitor) {
-	state.VisitStructs(v, "who", &x.Who)
-	state.VisitStructs(v, "waiting", &x.Waiting)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Who), func(i int) state.Visitable { return &x.Who[i] }).
+			Structs(e, len(x.Waiting), func(i int) state.Visitable { return &x.Waiting[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Who), func(i int) state.Visitable { return &x.Who[i] }).
+			AddStructs(len(x.Waiting), func(i int) state.Visitable { return &x.Waiting[i] })
+	} else {
+		state.VisitStructs(v, "who", &x.Who)
+		state.VisitStructs(v, "waiting", &x.Waiting)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Detector) Visit(v state.Visitor) {
-	v.Int("state", &x.State)
-	v.Time("since", &x.Since)
-	v.Int("hits", &x.Hits)
-	v.Time("entered", &x.Entered)
-	v.Time("began", &x.Began)
-	v.Time("last", &x.Last)
-	v.String("zone", &x.Zone)
-	v.Time("moved", &x.Moved)
-	state.VisitStructs(v, "scores", &x.Scores)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Int(x.State).Int(int64(x.Since)).Int(x.Hits).Int(int64(x.Entered)).Int(int64(x.Began)).Int(int64(x.Last)).String(x.Zone).Int(int64(x.Moved)).
+			Structs(e, len(x.Scores), func(i int) state.Visitable { return &x.Scores[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Int(&x.State).Int((*int64)(&x.Since)).Int(&x.Hits).Int((*int64)(&x.Entered)).Int((*int64)(&x.Began)).Int((*int64)(&x.Last)).String(&x.Zone).
+			Int((*int64)(&x.Moved))
+		state.VisitStructs(v, "scores", &x.Scores)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(73+len(x.Zone)).AddStructs(len(x.Scores), func(i int) state.Visitable { return &x.Scores[i] })
+	} else {
+		v.Int("state", &x.State)
+		v.Time("since", &x.Since)
+		v.Int("hits", &x.Hits)
+		v.Time("entered", &x.Entered)
+		v.Time("began", &x.Began)
+		v.Time("last", &x.Last)
+		v.String("zone", &x.Zone)
+		v.Time("moved", &x.Moved)
+		state.VisitStructs(v, "scores", &x.Scores)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Stay) Visit(v state.Visitor) {
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.String("zone", &x.Zone)
-	v.Bool("in_zone", &x.InZone)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.From)).Int(int64(x.Until)).String(x.Zone).Bool(x.InZone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Zone).Bool(&x.InZone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Zone))
+	} else {
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.String("zone", &x.Zone)
+		v.Bool("in_zone", &x.InZone)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Reading) Visit(v state.Visitor) {
-	v.Time("at", &x.At)
-	v.Int("beacon", &x.Beacon)
-	v.Decimal("rssi_dbm", &x.RSSI)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.At)).Int(x.Beacon).Int(int64(x.RSSI)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.At)).Int(&x.Beacon).Int((*int64)(&x.RSSI))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Time("at", &x.At)
+		v.Int("beacon", &x.Beacon)
+		v.Decimal("rssi_dbm", &x.RSSI)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Sessions) Visit(v state.Visitor) {
-	state.VisitStructs(v, "spans", &x.Spans)
-	state.VisitStruct(v, "last", &x.Last)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }).Struct(e, &x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }).AddStruct(true, &x.Last)
+	} else {
+		state.VisitStructs(v, "spans", &x.Spans)
+		state.VisitStruct(v, "last", &x.Last)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CaseRef) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Erasure) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Score) Visit(v state.Visitor) {
-	v.Int("score", &x.Score)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Score))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Score)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("score", &x.Score)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Span) Visit(v state.Visitor) {
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Int("count", &x.Count)
-	v.String("kind", &x.Kind)
-	v.Bool("told", &x.Announced)
-	v.Time("heard", &x.Heard)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.From)).Int(int64(x.Until)).Int(x.Count).String(x.Kind).Bool(x.Announced).Int(int64(x.Heard)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).Int(&x.Count).String(&x.Kind).Bool(&x.Announced).Int((*int64)(&x.Heard))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.Kind))
+	} else {
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Int("count", &x.Count)
+		v.String("kind", &x.Kind)
+		v.Bool("told", &x.Announced)
+		v.Time("heard", &x.Heard)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Track) Visit(v state.Visitor) {
-	v.Bool("district", &x.District)
-	v.String("place", &x.Place)
-	state.VisitStructs(v, "beacons", &x.Beacons)
-	state.VisitStructs(v, "readings", &x.Readings)
-	state.VisitStruct(v, "machine", &x.Detector)
-	v.Time("told", &x.Announced)
-	v.Time("heard", &x.Heard)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Bool(x.District).String(x.Place).Structs(e, len(x.Beacons), func(i int) state.Visitable { return &x.Beacons[i] }).
+			Structs(e, len(x.Readings), func(i int) state.Visitable { return &x.Readings[i] }).Struct(e, &x.Detector).Int(int64(x.Announced)).Int(int64(x.Heard)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Bool(&x.District).String(&x.Place)
+		state.VisitStructs(v, "beacons", &x.Beacons)
+		state.VisitStructs(v, "readings", &x.Readings)
+		state.VisitStruct(v, "machine", &x.Detector)
+		d.Fields(2).Int((*int64)(&x.Announced)).Int((*int64)(&x.Heard))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39+len(x.Place)).AddStructs(len(x.Beacons), func(i int) state.Visitable { return &x.Beacons[i] }).
+			AddStructs(len(x.Readings), func(i int) state.Visitable { return &x.Readings[i] }).AddStruct(true, &x.Detector)
+	} else {
+		v.Bool("district", &x.District)
+		v.String("place", &x.Place)
+		state.VisitStructs(v, "beacons", &x.Beacons)
+		state.VisitStructs(v, "readings", &x.Readings)
+		state.VisitStruct(v, "machine", &x.Detector)
+		v.Time("told", &x.Announced)
+		v.Time("heard", &x.Heard)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Beacon) Visit(v state.Visitor) {
-	v.String("row", &x.Row)
-	v.String("zone", &x.Zone)
-	v.Decimal("enter_dbm", &x.Enter)
-	v.Decimal("exit_dbm", &x.Exit)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Row).String(x.Zone).Int(int64(x.Enter)).Int(int64(x.Exit)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Row).String(&x.Zone).Int((*int64)(&x.Enter)).Int((*int64)(&x.Exit))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Row) + len(x.Zone))
+	} else {
+		v.String("row", &x.Row)
+		v.String("zone", &x.Zone)
+		v.Decimal("enter_dbm", &x.Enter)
+		v.Decimal("exit_dbm", &x.Exit)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Stays) Visit(v state.Visitor) {
-	state.VisitStructs(v, "stays", &x.Stays)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] })
+	} else {
+		state.VisitStructs(v, "stays", &x.Stays)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Evidence) Visit(v state.Visitor) {
-	state.VisitStructs(v, "spans", &x.Spans)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] })
+	} else {
+		state.VisitStructs(v, "spans", &x.Spans)
+	}
 }

@@ -2,389 +2,796 @@
 
 package customer
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Flow) Visit(v state.Visitor) {
-	v.String("from", &x.From)
-	v.String("to", &x.To)
-	v.Int("customers", &x.Customers)
-}
-
-// Visit lists the fields of x.
-func (x *StagesAnswer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "stages", &x.Stages)
-	state.VisitStructs(v, "flows", &x.Flows)
-}
-
-// Visit lists the fields of x.
-func (x *StageCount) Visit(v state.Visitor) {
-	v.String("stage", &x.Stage)
-	v.Int("customers", &x.Customers)
-}
-
-// Visit lists the fields of x.
-func (x *OrderDay) Visit(v state.Visitor) {
-	v.String("day", &x.Day)
-	v.String("channel", &x.Channel)
-	v.Int("orders", &x.Orders)
-	v.Int("unnamed", &x.Anonymous)
-	v.Int("found", &x.Identified)
-	v.Int("visits", &x.Visits)
-}
-
-// Visit lists the fields of x.
-func (x *OrdersQuestion) Visit(v state.Visitor) {
-	v.String("day", &x.Day)
-	v.String("channel", &x.Channel)
-}
-
-// Visit lists the fields of x.
-func (x *OrdersAnswer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "days", &x.Days)
-	v.Decimal("at_order", &x.AtOrder)
-	v.Decimal("now", &x.Now)
-	v.Decimal("bought", &x.Conversion)
-}
-
-// Visit lists the fields of x.
-func (x *AnonymousOrders) Visit(v state.Visitor) {
-	v.Int("day", &x.Day)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.Int("orders", &x.Orders)
-}
-
-// Visit lists the fields of x.
-func (x *Points) Visit(v state.Visitor) {
-	v.Int("period", &x.Period)
-	v.Int("sum", &x.Sum)
-}
-
-// Visit lists the fields of x.
-func (x *DirectoryEntry) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
-	v.Int("version", &x.Version)
-}
-
-// Visit lists the fields of x.
-func (x *DirectoryQuestion) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-}
-
-// Visit lists the fields of x.
-func (x *Week) Visit(v state.Visitor) {
-	v.Int("week", &x.Week)
-	v.Int("seen", &x.Seen)
-	v.Int("looked", &x.Looked)
-	v.Int("wanted", &x.Wanted)
-	v.Int("visited", &x.Visited)
-	v.Int("tried", &x.Tried)
-	v.Int("recommended", &x.Recommended)
-	v.Decimal("spent", &x.Spent)
-	v.Decimal("undone", &x.Refunded)
-}
-
-// Visit lists the fields of x.
-func (x *ChannelUse) Visit(v state.Visitor) {
-	v.String("channel", &x.Channel)
-	v.Time("last", &x.Last)
-}
-
-// Visit lists the fields of x.
-func (x *Case) Visit(v state.Visitor) {
-	v.String("case", &x.Case)
-	v.Time("asked", &x.Asked)
-	v.Time("resolved", &x.Resolved)
-}
-
-// Visit lists the fields of x.
-func (x *Destination) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-}
-
-// Visit lists the fields of x.
-func (x *Forwarding) Visit(v state.Visitor) {
-	v.String("home", &x.Home)
-	v.Int("move", &x.Move)
-}
-
-// Visit lists the fields of x.
-func (x *SKU) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
-	v.Int("viewed", &x.Viewed)
-	v.Int("tried", &x.Tried)
-	v.Time("favoured", &x.Favoured)
-	v.Time("unfavoured", &x.Unfavoured)
-	state.VisitStructs(v, "carted", &x.Carted)
-	v.Int("bought", &x.Bought)
-	v.Time("last_bought", &x.LastBought)
-	v.Time("last", &x.Last)
-}
-
-// Visit lists the fields of x.
-func (x *CartChange) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Int("units", &x.Units)
-}
-
-// Visit lists the fields of x.
-func (x *Brand) Visit(v state.Visitor) {
-	v.String("brand", &x.Brand)
-	state.VisitStruct(v, "liking", &x.Affinity)
-	v.Time("seen", &x.Seen)
-	v.Time("looked", &x.Looked)
-	v.Time("bought", &x.Bought)
-	v.Time("before", &x.BoughtBefore)
-	v.Time("recommended", &x.Recommended)
-}
-
-// Visit lists the fields of x.
-func (x *Category) Visit(v state.Visitor) {
-	v.String("category", &x.Category)
-	state.VisitStruct(v, "liking", &x.Affinity)
-	state.VisitStruct(v, "priced", &x.Priced)
-	state.VisitStruct(v, "prices", &x.Prices)
-	v.Time("last", &x.Last)
-}
-
-// Visit lists the fields of x.
-func (x *InactivityCheck) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
-	v.String("tier", &x.Tier)
-	v.Time("look", &x.Due)
-	v.Bool("late", &x.Postponed)
-}
-
-// Visit lists the fields of x.
-func (x *Queued) Visit(v state.Visitor) {
-	state.VisitStruct(v, "message", &x.Message)
-	state.VisitStruct(v, "cause", &x.Cause)
-}
-
-// Visit lists the fields of x.
-func (x *Invitation) Visit(v state.Visitor) {
-	v.String("host", &x.Host)
-	v.String("guest", &x.Guest)
-	v.Time("until", &x.Until)
-}
-
-// Visit lists the fields of x.
-func (x *Arrival) Visit(v state.Visitor) {
-	state.VisitStrings(v, "keys", &x.Keys)
-	v.Time("until", &x.Until)
-	v.Int("waits", &x.Waits)
-}
-
-// Visit lists the fields of x.
-func (x *Summary) Visit(v state.Visitor) {
-	v.String("label", &x.Label)
-	state.VisitStruct(v, "traits", &x.Traits)
-	state.VisitOptional(v, "weakest", &x.Weakest)
-	state.VisitStrings(v, "media", &x.Media)
-	v.Bool("identified", &x.Identified)
-}
-
-// Visit lists the fields of x.
-func (x *MemberRef) Visit(v state.Visitor) {
-	v.String("key", &x.Key)
-}
-
-// Visit lists the fields of x.
-func (x *Evicted) Visit(v state.Visitor) {
-	state.VisitOptional(v, "sku", &x.SKU)
-	state.VisitOptional(v, "brand", &x.Brand)
-	state.VisitOptional(v, "category", &x.Category)
-	state.VisitOptional(v, "case", &x.Case)
-}
-
-// Visit lists the fields of x.
-func (x *Goods) Visit(v state.Visitor) {
-	state.VisitStructs(v, "skus", &x.SKUs)
-	state.VisitStructs(v, "categories", &x.Categories)
-}
-
-// Visit lists the fields of x.
-func (x *Large) Visit(v state.Visitor) {
-	v.Bool("stale", &x.Stale)
-	v.Bool("dirty", &x.Dirty)
-	v.Time("earliest", &x.Earliest)
-	v.Bool("misplaced", &x.Misplaced)
-	v.Bool("erasing", &x.Erasing)
-	v.Int("policy", &x.Policy)
-	v.Time("resume", &x.Resume)
-	v.Time("wake", &x.Wake)
-	v.Int("sequence", &x.Sequence)
-	state.VisitOptional(v, "gone", &x.Excluded)
-	v.Bool("erasure_open", &x.ErasureOpen)
-	v.Int("erasure_upto", &x.ErasureUpTo)
-	state.VisitStruct(v, "invitation", &x.Invitation)
-}
-
-// Visit lists the fields of x.
-func (x *Handover) Visit(v state.Visitor) {
-	state.VisitStructs(v, "links", &x.Links)
-	state.VisitStructs(v, "members", &x.Members)
-	v.Bool("last", &x.Last)
-	if v.Level() >= 2 {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.From).String(x.To).Int(x.Customers))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.From).String(&x.To).Int(&x.Customers)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.From) + len(x.To))
+	} else {
 		v.String("from", &x.From)
+		v.String("to", &x.To)
+		v.Int("customers", &x.Customers)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *StagesAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).
+			Structs(e, len(x.Flows), func(i int) state.Visitable { return &x.Flows[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).
+			AddStructs(len(x.Flows), func(i int) state.Visitable { return &x.Flows[i] })
+	} else {
+		state.VisitStructs(v, "stages", &x.Stages)
+		state.VisitStructs(v, "flows", &x.Flows)
+	}
+}
+
+func (x *StageCount) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Stage).Int(x.Customers))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Stage).Int(&x.Customers)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Stage))
+	} else {
+		v.String("stage", &x.Stage)
+		v.Int("customers", &x.Customers)
+	}
+}
+
+func (x *OrderDay) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Day).String(x.Channel).Int(x.Orders).Int(x.Anonymous).Int(x.Identified).Int(x.Visits))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Day).String(&x.Channel).Int(&x.Orders).Int(&x.Anonymous).Int(&x.Identified).Int(&x.Visits)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46 + len(x.Day) + len(x.Channel))
+	} else {
+		v.String("day", &x.Day)
+		v.String("channel", &x.Channel)
+		v.Int("orders", &x.Orders)
+		v.Int("unnamed", &x.Anonymous)
+		v.Int("found", &x.Identified)
+		v.Int("visits", &x.Visits)
+	}
+}
+
+func (x *OrdersQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Day).String(x.Channel))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Day).String(&x.Channel)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Day) + len(x.Channel))
+	} else {
+		v.String("day", &x.Day)
+		v.String("channel", &x.Channel)
+	}
+}
+
+func (x *OrdersAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).Int(int64(x.AtOrder)).Int(int64(x.Now)).Int(int64(x.Conversion)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "days", &x.Days)
+		d.Fields(3).Int((*int64)(&x.AtOrder)).Int((*int64)(&x.Now)).Int((*int64)(&x.Conversion))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32).AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] })
+	} else {
+		state.VisitStructs(v, "days", &x.Days)
+		v.Decimal("at_order", &x.AtOrder)
+		v.Decimal("now", &x.Now)
+		v.Decimal("bought", &x.Conversion)
+	}
+}
+
+func (x *AnonymousOrders) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Day).String(x.Channel).String(x.Location).Int(x.Orders))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Day).String(&x.Channel).String(&x.Location).Int(&x.Orders)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Channel) + len(x.Location))
+	} else {
+		v.Int("day", &x.Day)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.Int("orders", &x.Orders)
+	}
+}
+
+func (x *Points) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Period).Int(x.Sum))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Period).Int(&x.Sum)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("period", &x.Period)
+		v.Int("sum", &x.Sum)
+	}
+}
+
+func (x *DirectoryEntry) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Identifier).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Identifier).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Identifier))
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.Int("version", &x.Version)
+	}
+}
+
+func (x *DirectoryQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Customer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Customer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Customer))
+	} else {
+		v.String("customer", &x.Customer)
+	}
+}
+
+func (x *Week) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Int(x.Week).Int(x.Seen).Int(x.Looked).Int(x.Wanted).Int(x.Visited).Int(x.Tried).Int(x.Recommended).Int(int64(x.Spent)).Int(int64(x.Refunded)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).Int(&x.Week).Int(&x.Seen).Int(&x.Looked).Int(&x.Wanted).Int(&x.Visited).Int(&x.Tried).Int(&x.Recommended).Int((*int64)(&x.Spent)).
+			Int((*int64)(&x.Refunded))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(81)
+	} else {
+		v.Int("week", &x.Week)
+		v.Int("seen", &x.Seen)
+		v.Int("looked", &x.Looked)
+		v.Int("wanted", &x.Wanted)
+		v.Int("visited", &x.Visited)
+		v.Int("tried", &x.Tried)
+		v.Int("recommended", &x.Recommended)
+		v.Decimal("spent", &x.Spent)
+		v.Decimal("undone", &x.Refunded)
+	}
+}
+
+func (x *ChannelUse) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Channel).Int(int64(x.Last)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Channel).Int((*int64)(&x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Channel))
+	} else {
+		v.String("channel", &x.Channel)
+		v.Time("last", &x.Last)
+	}
+}
+
+func (x *Case) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Case).Int(int64(x.Asked)).Int(int64(x.Resolved)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Case).Int((*int64)(&x.Asked)).Int((*int64)(&x.Resolved))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Case))
+	} else {
+		v.String("case", &x.Case)
+		v.Time("asked", &x.Asked)
+		v.Time("resolved", &x.Resolved)
+	}
+}
+
+func (x *Destination) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Time)).Int(int64(x.Lat)).Int(int64(x.Lon)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Time)).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Time("time", &x.Time)
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+	}
+}
+
+func (x *Forwarding) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Home).Int(x.Move))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Home).Int(&x.Move)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Home))
+	} else {
+		v.String("home", &x.Home)
+		v.Int("move", &x.Move)
+	}
+}
+
+func (x *SKU) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Int(int64(x.Favoured)).Int(int64(x.Unfavoured)).
+			Structs(e, len(x.Carted), func(i int) state.Visitable { return &x.Carted[i] }).Int(x.Bought).Int(int64(x.LastBought)).Int(int64(x.Last)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Int((*int64)(&x.Favoured)).Int((*int64)(&x.Unfavoured))
+		state.VisitStructs(v, "carted", &x.Carted)
+		d.Fields(3).Int(&x.Bought).Int((*int64)(&x.LastBought)).Int((*int64)(&x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(83+len(x.SKU)+len(x.Brand)+len(x.Category)).AddStructs(len(x.Carted), func(i int) state.Visitable { return &x.Carted[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.String("category", &x.Category)
+		v.Int("viewed", &x.Viewed)
+		v.Int("tried", &x.Tried)
+		v.Time("favoured", &x.Favoured)
+		v.Time("unfavoured", &x.Unfavoured)
+		state.VisitStructs(v, "carted", &x.Carted)
+		v.Int("bought", &x.Bought)
+		v.Time("last_bought", &x.LastBought)
+		v.Time("last", &x.Last)
+	}
+}
+
+func (x *CartChange) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("time", &x.Time)
+		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Brand) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Brand).Struct(e, &x.Affinity).Int(int64(x.Seen)).Int(int64(x.Looked)).Int(int64(x.Bought)).Int(int64(x.BoughtBefore)).
+			Int(int64(x.Recommended)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Brand)
+		state.VisitStruct(v, "liking", &x.Affinity)
+		d.Fields(5).Int((*int64)(&x.Seen)).Int((*int64)(&x.Looked)).Int((*int64)(&x.Bought)).Int((*int64)(&x.BoughtBefore)).Int((*int64)(&x.Recommended))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55+len(x.Brand)).AddStruct(true, &x.Affinity)
+	} else {
+		v.String("brand", &x.Brand)
+		state.VisitStruct(v, "liking", &x.Affinity)
+		v.Time("seen", &x.Seen)
+		v.Time("looked", &x.Looked)
+		v.Time("bought", &x.Bought)
+		v.Time("before", &x.BoughtBefore)
+		v.Time("recommended", &x.Recommended)
+	}
+}
+
+func (x *Category) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Category).Struct(e, &x.Affinity).Struct(e, &x.Priced).Struct(e, &x.Prices).Int(int64(x.Last)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Category)
+		state.VisitStruct(v, "liking", &x.Affinity)
+		state.VisitStruct(v, "priced", &x.Priced)
+		state.VisitStruct(v, "prices", &x.Prices)
+		d.Fields(1).Int((*int64)(&x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29+len(x.Category)).AddStruct(true, &x.Affinity).AddStruct(true, &x.Priced).AddStruct(true, &x.Prices)
+	} else {
+		v.String("category", &x.Category)
+		state.VisitStruct(v, "liking", &x.Affinity)
+		state.VisitStruct(v, "priced", &x.Priced)
+		state.VisitStruct(v, "prices", &x.Prices)
+		v.Time("last", &x.Last)
+	}
+}
+
+func (x *InactivityCheck) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Since)).String(x.Tier).Int(int64(x.Due)).Bool(x.Postponed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Since)).String(&x.Tier).Int((*int64)(&x.Due)).Bool(&x.Postponed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Tier))
+	} else {
+		v.Time("since", &x.Since)
+		v.String("tier", &x.Tier)
+		v.Time("look", &x.Due)
+		v.Bool("late", &x.Postponed)
+	}
+}
+
+func (x *Queued) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Message).Struct(e, &x.Cause))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Message).AddStruct(true, &x.Cause)
+	} else {
+		state.VisitStruct(v, "message", &x.Message)
+		state.VisitStruct(v, "cause", &x.Cause)
+	}
+}
+
+func (x *Invitation) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Host).String(x.Guest).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Host).String(&x.Guest).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Host) + len(x.Guest))
+	} else {
+		v.String("host", &x.Host)
+		v.String("guest", &x.Guest)
+		v.Time("until", &x.Until)
+	}
+}
+
+func (x *Arrival) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Strings(e, x.Keys).Int(int64(x.Until)).Int(x.Waits))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "keys", &x.Keys)
+		d.Fields(2).Int((*int64)(&x.Until)).Int(&x.Waits)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStrings(x.Keys)
+	} else {
+		state.VisitStrings(v, "keys", &x.Keys)
+		v.Time("until", &x.Until)
+		v.Int("waits", &x.Waits)
+	}
+}
+
+func (x *Summary) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Label).Struct(e, &x.Traits).Optional(e, x.Weakest != nil, x.Weakest).Strings(e, x.Media).Bool(x.Identified))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Label)
+		state.VisitStruct(v, "traits", &x.Traits)
+		state.VisitOptional(v, "weakest", &x.Weakest)
+		state.VisitStrings(v, "media", &x.Media)
+		d.Fields(1).Bool(&x.Identified)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(21+len(x.Label)).AddStruct(true, &x.Traits).AddStruct(x.Weakest != nil, x.Weakest).AddStrings(x.Media)
+	} else {
+		v.String("label", &x.Label)
+		state.VisitStruct(v, "traits", &x.Traits)
+		state.VisitOptional(v, "weakest", &x.Weakest)
+		state.VisitStrings(v, "media", &x.Media)
+		v.Bool("identified", &x.Identified)
+	}
+}
+
+func (x *MemberRef) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Key))
+	} else {
+		v.String("key", &x.Key)
+	}
+}
+
+func (x *Evicted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Optional(e, x.SKU != nil, x.SKU).Optional(e, x.Brand != nil, x.Brand).Optional(e, x.Category != nil, x.Category).
+			Optional(e, x.Case != nil, x.Case))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20).AddStruct(x.SKU != nil, x.SKU).AddStruct(x.Brand != nil, x.Brand).AddStruct(x.Category != nil, x.Category).AddStruct(x.Case != nil, x.Case)
+	} else {
+		state.VisitOptional(v, "sku", &x.SKU)
+		state.VisitOptional(v, "brand", &x.Brand)
+		state.VisitOptional(v, "category", &x.Category)
+		state.VisitOptional(v, "case", &x.Case)
+	}
+}
+
+func (x *Goods) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
+			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
+			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] })
+	} else {
+		state.VisitStructs(v, "skus", &x.SKUs)
+		state.VisitStructs(v, "categories", &x.Categories)
+	}
+}
+
+func (x *Large) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).Bool(x.Stale).Bool(x.Dirty).Int(int64(x.Earliest)).Bool(x.Misplaced).Bool(x.Erasing).Int(x.Policy).Int(int64(x.Resume)).Int(int64(x.Wake)).
+			Int(x.Sequence).Optional(e, x.Excluded != nil, x.Excluded).Bool(x.ErasureOpen).Int(x.ErasureUpTo).Struct(e, &x.Invitation))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).Bool(&x.Stale).Bool(&x.Dirty).Int((*int64)(&x.Earliest)).Bool(&x.Misplaced).Bool(&x.Erasing).Int(&x.Policy).Int((*int64)(&x.Resume)).
+			Int((*int64)(&x.Wake)).Int(&x.Sequence)
+		state.VisitOptional(v, "gone", &x.Excluded)
+		d.Fields(2).Bool(&x.ErasureOpen).Int(&x.ErasureUpTo)
+		state.VisitStruct(v, "invitation", &x.Invitation)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69).AddStruct(x.Excluded != nil, x.Excluded).AddStruct(true, &x.Invitation)
+	} else {
+		v.Bool("stale", &x.Stale)
+		v.Bool("dirty", &x.Dirty)
+		v.Time("earliest", &x.Earliest)
+		v.Bool("misplaced", &x.Misplaced)
+		v.Bool("erasing", &x.Erasing)
+		v.Int("policy", &x.Policy)
+		v.Time("resume", &x.Resume)
+		v.Time("wake", &x.Wake)
+		v.Int("sequence", &x.Sequence)
+		state.VisitOptional(v, "gone", &x.Excluded)
+		v.Bool("erasure_open", &x.ErasureOpen)
+		v.Int("erasure_upto", &x.ErasureUpTo)
+		state.VisitStruct(v, "invitation", &x.Invitation)
+	}
+}
+
+func (x *Handover) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
+			Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).Bool(x.Last))
+		if e.Level() >= 2 {
+			e.End(e.Fields(1).String(x.From))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "links", &x.Links)
+		state.VisitStructs(v, "members", &x.Members)
+		d.Fields(1).Bool(&x.Last)
+		if d.Level() >= 2 {
+			d.Fields(1).String(&x.From)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
+			AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] })
+		if b.Level() >= 2 {
+			b.Add(5 + len(x.From))
+		}
+	} else {
+		state.VisitStructs(v, "links", &x.Links)
+		state.VisitStructs(v, "members", &x.Members)
+		v.Bool("last", &x.Last)
+		if v.Level() >= 2 {
+			v.String("from", &x.From)
+		}
+	}
+}
+
 func (x *HandedMember) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
-	state.VisitStruct(v, "member", &x.Member)
-	state.VisitStruct(v, "partial", &x.Partial)
-	state.VisitStructs(v, "timeline", &x.Timeline)
-	state.VisitStructs(v, "consents", &x.Consents)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Identifier).Struct(e, &x.Member).Struct(e, &x.Partial).
+			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
+			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Identifier)
+		state.VisitStruct(v, "member", &x.Member)
+		state.VisitStruct(v, "partial", &x.Partial)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStructs(v, "consents", &x.Consents)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.Identifier)).AddStruct(true, &x.Member).AddStruct(true, &x.Partial).
+			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
+			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] })
+	} else {
+		v.String("identifier", &x.Identifier)
+		state.VisitStruct(v, "member", &x.Member)
+		state.VisitStruct(v, "partial", &x.Partial)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStructs(v, "consents", &x.Consents)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Member) Visit(v state.Visitor) {
-	v.String("name", &x.OwnID)
-	v.Time("first", &x.FirstSeen)
-	v.String("customer", &x.Customer)
-	v.Bool("told", &x.Published)
-	v.String("into", &x.AliasOf)
-	v.Int("version", &x.Version)
-	v.String("tier", &x.Tier)
-	v.String("stage", &x.Stage)
-	v.String("strategy", &x.Strategy)
-	state.VisitStructs(v, "stages", &x.Stages)
-	v.Bool("found", &x.Identified)
-	v.Int("items", &x.TimelineRows)
-	v.Int("consents", &x.Consents)
-	state.VisitStruct(v, "stay", &x.Whereabouts)
-	v.Int("moves", &x.Moves)
-	v.Bool("erased", &x.Erased)
-}
-
-// Visit lists the fields of x.
-func (x *Link) Visit(v state.Visitor) {
-	v.String("a", &x.A)
-	v.String("b", &x.B)
-	state.VisitStruct(v, "evidence", &x.Evidence)
-	v.Bool("proposed", &x.Proposed)
-	v.Time("since", &x.Since)
-	if v.Level() >= 4 {
-		v.Bool("strict", &x.Strict)
-	}
-}
-
-// Visit lists the fields of x.
-func (x *PartialProfile) Visit(v state.Visitor) {
-	state.VisitStruct(v, "first", &x.First)
-	state.VisitStruct(v, "last", &x.Last)
-	v.Time("newest", &x.Newest)
-	v.Int("visits", &x.Visits)
-	state.VisitStructs(v, "stays", &x.Stays)
-	state.VisitStructs(v, "days", &x.Days)
-	state.VisitStructs(v, "purchases", &x.Purchases)
-	v.Decimal("first_spent", &x.FirstSpent)
-	v.Decimal("spent", &x.Spent)
-	v.Decimal("returned", &x.Returned)
-	state.VisitStructs(v, "weeks", &x.Weeks)
-	state.VisitStructs(v, "channels", &x.Channels)
-	state.VisitStructs(v, "brands", &x.Brands)
-	state.VisitStructs(v, "categories", &x.Categories)
-	state.VisitStructs(v, "skus", &x.SKUs)
-	state.VisitStructs(v, "cases", &x.Cases)
-	state.VisitStructs(v, "unnamed", &x.Anonymous)
-	state.VisitStruct(v, "sent", &x.Destination)
-	v.Time("undone_day", &x.FirstRefundDay)
-	v.Decimal("undone", &x.FirstRefund)
-	if v.Level() >= 3 {
-		state.VisitStructs(v, "journal", &x.Journal)
-	}
-	if v.Level() >= 3 {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
+			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
+			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
+			String(&x.Stage).String(&x.Strategy)
+		state.VisitStructs(v, "stages", &x.Stages)
+		d.Fields(3).Bool(&x.Identified).Int(&x.TimelineRows).Int(&x.Consents)
+		state.VisitStruct(v, "stay", &x.Whereabouts)
+		d.Fields(2).Int(&x.Moves).Bool(&x.Erased)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
+			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
+	} else {
+		v.String("name", &x.OwnID)
+		v.Time("first", &x.FirstSeen)
+		v.String("customer", &x.Customer)
+		v.Bool("told", &x.Published)
+		v.String("into", &x.AliasOf)
+		v.Int("version", &x.Version)
+		v.String("tier", &x.Tier)
+		v.String("stage", &x.Stage)
+		v.String("strategy", &x.Strategy)
+		state.VisitStructs(v, "stages", &x.Stages)
+		v.Bool("found", &x.Identified)
 		v.Int("items", &x.TimelineRows)
+		v.Int("consents", &x.Consents)
+		state.VisitStruct(v, "stay", &x.Whereabouts)
+		v.Int("moves", &x.Moves)
+		v.Bool("erased", &x.Erased)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *Link) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.A).String(x.B).Struct(e, &x.Evidence).Bool(x.Proposed).Int(int64(x.Since)))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Bool(x.Strict))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.A).String(&x.B)
+		state.VisitStruct(v, "evidence", &x.Evidence)
+		d.Fields(2).Bool(&x.Proposed).Int((*int64)(&x.Since))
+		if d.Level() >= 4 {
+			d.Fields(1).Bool(&x.Strict)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.A)+len(x.B)).AddStruct(true, &x.Evidence)
+		if b.Level() >= 4 {
+			b.Add(1)
+		}
+	} else {
+		v.String("a", &x.A)
+		v.String("b", &x.B)
+		state.VisitStruct(v, "evidence", &x.Evidence)
+		v.Bool("proposed", &x.Proposed)
+		v.Time("since", &x.Since)
+		if v.Level() >= 4 {
+			v.Bool("strict", &x.Strict)
+		}
+	}
+}
+
+func (x *PartialProfile) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(20).Struct(e, &x.First).Struct(e, &x.Last).Int(int64(x.Newest)).Int(x.Visits).
+			Structs(e, len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).
+			Structs(e, len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }).Int(int64(x.FirstSpent)).Int(int64(x.Spent)).Int(int64(x.Returned)).
+			Structs(e, len(x.Weeks), func(i int) state.Visitable { return &x.Weeks[i] }).Structs(e, len(x.Channels), func(i int) state.Visitable { return &x.Channels[i] }).
+			Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }).
+			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }).
+			Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).Structs(e, len(x.Cases), func(i int) state.Visitable { return &x.Cases[i] }).
+			Structs(e, len(x.Anonymous), func(i int) state.Visitable { return &x.Anonymous[i] }).Struct(e, &x.Destination).Int(int64(x.FirstRefundDay)).
+			Int(int64(x.FirstRefund)))
+		if e.Level() >= 3 {
+			e.End(e.Fields(2).Structs(e, len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] }).Int(x.TimelineRows))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "first", &x.First)
+		state.VisitStruct(v, "last", &x.Last)
+		d.Fields(2).Int((*int64)(&x.Newest)).Int(&x.Visits)
+		state.VisitStructs(v, "stays", &x.Stays)
+		state.VisitStructs(v, "days", &x.Days)
+		state.VisitStructs(v, "purchases", &x.Purchases)
+		d.Fields(3).Int((*int64)(&x.FirstSpent)).Int((*int64)(&x.Spent)).Int((*int64)(&x.Returned))
+		state.VisitStructs(v, "weeks", &x.Weeks)
+		state.VisitStructs(v, "channels", &x.Channels)
+		state.VisitStructs(v, "brands", &x.Brands)
+		state.VisitStructs(v, "categories", &x.Categories)
+		state.VisitStructs(v, "skus", &x.SKUs)
+		state.VisitStructs(v, "cases", &x.Cases)
+		state.VisitStructs(v, "unnamed", &x.Anonymous)
+		state.VisitStruct(v, "sent", &x.Destination)
+		d.Fields(2).Int((*int64)(&x.FirstRefundDay)).Int((*int64)(&x.FirstRefund))
+		if d.Level() >= 3 {
+			state.VisitStructs(v, "journal", &x.Journal)
+			d.Fields(1).Int(&x.TimelineRows)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(128).AddStruct(true, &x.First).AddStruct(true, &x.Last).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
+			AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).AddStructs(len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }).
+			AddStructs(len(x.Weeks), func(i int) state.Visitable { return &x.Weeks[i] }).AddStructs(len(x.Channels), func(i int) state.Visitable { return &x.Channels[i] }).
+			AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }).
+			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }).
+			AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).AddStructs(len(x.Cases), func(i int) state.Visitable { return &x.Cases[i] }).
+			AddStructs(len(x.Anonymous), func(i int) state.Visitable { return &x.Anonymous[i] }).AddStruct(true, &x.Destination)
+		if b.Level() >= 3 {
+			b.Add(14).AddStructs(len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] })
+		}
+	} else {
+		state.VisitStruct(v, "first", &x.First)
+		state.VisitStruct(v, "last", &x.Last)
+		v.Time("newest", &x.Newest)
+		v.Int("visits", &x.Visits)
+		state.VisitStructs(v, "stays", &x.Stays)
+		state.VisitStructs(v, "days", &x.Days)
+		state.VisitStructs(v, "purchases", &x.Purchases)
+		v.Decimal("first_spent", &x.FirstSpent)
+		v.Decimal("spent", &x.Spent)
+		v.Decimal("returned", &x.Returned)
+		state.VisitStructs(v, "weeks", &x.Weeks)
+		state.VisitStructs(v, "channels", &x.Channels)
+		state.VisitStructs(v, "brands", &x.Brands)
+		state.VisitStructs(v, "categories", &x.Categories)
+		state.VisitStructs(v, "skus", &x.SKUs)
+		state.VisitStructs(v, "cases", &x.Cases)
+		state.VisitStructs(v, "unnamed", &x.Anonymous)
+		state.VisitStruct(v, "sent", &x.Destination)
+		v.Time("undone_day", &x.FirstRefundDay)
+		v.Decimal("undone", &x.FirstRefund)
+		if v.Level() >= 3 {
+			state.VisitStructs(v, "journal", &x.Journal)
+			v.Int("items", &x.TimelineRows)
+		}
+	}
+}
+
 func (x *Whereabouts) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Time("arrived", &x.Arrived)
-	v.Time("left", &x.Left)
-	v.String("zone", &x.Zone)
-	v.Time("zone_entered", &x.ZoneEntered)
-	v.Time("zone_left", &x.ZoneLeft)
-	v.String("district", &x.District)
-	v.Time("district_entered", &x.DistrictEnter)
-	v.Time("district_left", &x.DistrictLeft)
-	v.String("staff", &x.Staff)
-	v.Time("served", &x.Served)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.Location).Int(int64(x.Arrived)).Int(int64(x.Left)).String(x.Zone).Int(int64(x.ZoneEntered)).Int(int64(x.ZoneLeft)).
+			String(x.District).Int(int64(x.DistrictEnter)).Int(int64(x.DistrictLeft)).String(x.Staff).Int(int64(x.Served)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(11).String(&x.Location).Int((*int64)(&x.Arrived)).Int((*int64)(&x.Left)).String(&x.Zone).Int((*int64)(&x.ZoneEntered)).Int((*int64)(&x.ZoneLeft)).
+			String(&x.District).Int((*int64)(&x.DistrictEnter)).Int((*int64)(&x.DistrictLeft)).String(&x.Staff).Int((*int64)(&x.Served))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(83 + len(x.Location) + len(x.Zone) + len(x.District) + len(x.Staff))
+	} else {
+		v.String("location", &x.Location)
+		v.Time("arrived", &x.Arrived)
+		v.Time("left", &x.Left)
+		v.String("zone", &x.Zone)
+		v.Time("zone_entered", &x.ZoneEntered)
+		v.Time("zone_left", &x.ZoneLeft)
+		v.String("district", &x.District)
+		v.Time("district_entered", &x.DistrictEnter)
+		v.Time("district_left", &x.DistrictLeft)
+		v.String("staff", &x.Staff)
+		v.Time("served", &x.Served)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Purchase) Visit(v state.Visitor) {
-	v.Int("day", &x.Day)
-	v.String("brand", &x.Brand)
-	v.Time("last", &x.Last)
-	v.Int("units", &x.Units)
-	v.Decimal("spent", &x.Spent)
-	v.Decimal("undone", &x.Refunded)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Day).String(x.Brand).Int(int64(x.Last)).Int(x.Units).Int(int64(x.Spent)).Int(int64(x.Refunded)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Day).String(&x.Brand).Int((*int64)(&x.Last)).Int(&x.Units).Int((*int64)(&x.Spent)).Int((*int64)(&x.Refunded))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(50 + len(x.Brand))
+	} else {
+		v.Int("day", &x.Day)
+		v.String("brand", &x.Brand)
+		v.Time("last", &x.Last)
+		v.Int("units", &x.Units)
+		v.Decimal("spent", &x.Spent)
+		v.Decimal("undone", &x.Refunded)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Days) Visit(v state.Visitor) {
-	v.Int("from", &x.From)
-	v.Uint("set", &x.Set)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.From).Uint(x.Set))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.From).Uint(&x.Set)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("from", &x.From)
+		v.Uint("set", &x.Set)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Question) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Identifier))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Identifier)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Identifier))
+	} else {
+		v.String("identifier", &x.Identifier)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *View) Visit(v state.Visitor) {
-	state.VisitStruct(v, "portrait", &x.Profile)
-	state.VisitStrings(v, "identifiers", &x.Identifiers)
-	state.VisitStructs(v, "timeline", &x.Timeline)
-	state.VisitStrings(v, "aliases", &x.Aliases)
-	v.String("moved", &x.Moved)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
+			Strings(e, x.Aliases).String(x.Moved))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "portrait", &x.Profile)
+		state.VisitStrings(v, "identifiers", &x.Identifiers)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStrings(v, "aliases", &x.Aliases)
+		d.Fields(1).String(&x.Moved)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
+			AddStrings(x.Aliases)
+	} else {
+		state.VisitStruct(v, "portrait", &x.Profile)
+		state.VisitStrings(v, "identifiers", &x.Identifiers)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStrings(v, "aliases", &x.Aliases)
+		v.String("moved", &x.Moved)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Task) Visit(v state.Visitor) {
-	v.Int("kind", &x.Kind)
-	v.String("key", &x.Key)
-	v.String("customer", &x.Customer)
-	v.String("other", &x.Other)
-	v.Int("number", &x.Number)
-	v.Bool("last", &x.Last)
-	state.VisitOptional(v, "evidence", &x.Evidence)
-	state.VisitOptional(v, "assignment", &x.Assignment)
-	state.VisitOptional(v, "summary", &x.Summary)
-	state.VisitOptional(v, "meeting", &x.Meeting)
-	state.VisitOptional(v, "fact", &x.Fact)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).Int(x.Kind).String(x.Key).String(x.Customer).String(x.Other).Int(x.Number).Bool(x.Last).Optional(e, x.Evidence != nil, x.Evidence).
+			Optional(e, x.Assignment != nil, x.Assignment).Optional(e, x.Summary != nil, x.Summary).Optional(e, x.Meeting != nil, x.Meeting).
+			Optional(e, x.Fact != nil, x.Fact))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Kind).String(&x.Key).String(&x.Customer).String(&x.Other).Int(&x.Number).Bool(&x.Last)
+		state.VisitOptional(v, "evidence", &x.Evidence)
+		state.VisitOptional(v, "assignment", &x.Assignment)
+		state.VisitOptional(v, "summary", &x.Summary)
+		state.VisitOptional(v, "meeting", &x.Meeting)
+		state.VisitOptional(v, "fact", &x.Fact)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(59+len(x.Key)+len(x.Customer)+len(x.Other)).AddStruct(x.Evidence != nil, x.Evidence).AddStruct(x.Assignment != nil, x.Assignment).
+			AddStruct(x.Summary != nil, x.Summary).AddStruct(x.Meeting != nil, x.Meeting).AddStruct(x.Fact != nil, x.Fact)
+	} else {
+		v.Int("kind", &x.Kind)
+		v.String("key", &x.Key)
+		v.String("customer", &x.Customer)
+		v.String("other", &x.Other)
+		v.Int("number", &x.Number)
+		v.Bool("last", &x.Last)
+		state.VisitOptional(v, "evidence", &x.Evidence)
+		state.VisitOptional(v, "assignment", &x.Assignment)
+		state.VisitOptional(v, "summary", &x.Summary)
+		state.VisitOptional(v, "meeting", &x.Meeting)
+		state.VisitOptional(v, "fact", &x.Fact)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Assignment) Visit(v state.Visitor) {
-	v.Bool("told", &x.Published)
-	v.String("into", &x.AliasOf)
-	v.Int("version", &x.Version)
-	v.Bool("head", &x.Founder)
-	v.Bool("identified", &x.Identified)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Bool(x.Published).String(x.AliasOf).Int(x.Version).Bool(x.Founder).Bool(x.Identified))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).Bool(&x.Founder).Bool(&x.Identified)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(17 + len(x.AliasOf))
+	} else {
+		v.Bool("told", &x.Published)
+		v.String("into", &x.AliasOf)
+		v.Int("version", &x.Version)
+		v.Bool("head", &x.Founder)
+		v.Bool("identified", &x.Identified)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Tasks) Visit(v state.Visitor) {
-	state.VisitStructs(v, "list", &x.List)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
+	} else {
+		state.VisitStructs(v, "list", &x.List)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StoreVisit) Visit(v state.Visitor) {
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.String("location", &x.Location)
-	v.Int("times", &x.Times)
-	v.Bool("unheard", &x.Inferred)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.From)).Int(int64(x.Until)).String(x.Location).Int(x.Times).Bool(x.Inferred))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Location).Int(&x.Times).Bool(&x.Inferred)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.Location))
+	} else {
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.String("location", &x.Location)
+		v.Int("times", &x.Times)
+		v.Bool("unheard", &x.Inferred)
+	}
 }

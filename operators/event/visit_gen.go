@@ -2,2149 +2,4173 @@
 
 package event
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Reminder) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	state.VisitStruct(v, "trigger", &x.Trigger)
-	state.VisitStrings(v, "causes", &x.Causes)
-	v.Time("due", &x.Due)
-	v.String("awaits", &x.Awaits)
-	v.Bool("owned", &x.Owned)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Rule).Struct(e, &x.Trigger).Strings(e, x.Causes).Int(int64(x.Due)).String(x.Awaits).Bool(x.Owned))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Rule)
+		state.VisitStruct(v, "trigger", &x.Trigger)
+		state.VisitStrings(v, "causes", &x.Causes)
+		d.Fields(3).Int((*int64)(&x.Due)).String(&x.Awaits).Bool(&x.Owned)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30+len(x.Rule)+len(x.Awaits)).AddStruct(true, &x.Trigger).AddStrings(x.Causes)
+	} else {
+		v.String("rule", &x.Rule)
+		state.VisitStruct(v, "trigger", &x.Trigger)
+		state.VisitStrings(v, "causes", &x.Causes)
+		v.Time("due", &x.Due)
+		v.String("awaits", &x.Awaits)
+		v.Bool("owned", &x.Owned)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionOffered) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("action", &x.Action)
-	state.VisitStruct(v, "to", &x.To)
-	v.String("trigger", &x.Trigger)
-	v.String("message", &x.Message)
-	state.VisitStruct(v, "facts", &x.Facts)
-	state.VisitStruct(v, "score", &x.Score)
-	v.String("rule", &x.Rule)
-	state.VisitStruct(v, "policy", &x.Policy)
-	v.Time("valid_until", &x.Valid)
-	state.VisitStrings(v, "causes", &x.Causes)
-	v.Int("level", &x.Level)
-	v.String("alert", &x.Alert)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Customer).String(x.Action).Struct(e, &x.To).String(x.Trigger).String(x.Message).Struct(e, &x.Facts).Struct(e, &x.Score).
+			String(x.Rule).Struct(e, &x.Policy).Int(int64(x.Valid)).Strings(e, x.Causes).Int(x.Level).String(x.Alert))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).String(&x.Action)
+		state.VisitStruct(v, "to", &x.To)
+		d.Fields(2).String(&x.Trigger).String(&x.Message)
+		state.VisitStruct(v, "facts", &x.Facts)
+		state.VisitStruct(v, "score", &x.Score)
+		d.Fields(1).String(&x.Rule)
+		state.VisitStruct(v, "policy", &x.Policy)
+		d.Fields(1).Int((*int64)(&x.Valid))
+		state.VisitStrings(v, "causes", &x.Causes)
+		d.Fields(2).Int(&x.Level).String(&x.Alert)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(73+len(x.Customer)+len(x.Action)+len(x.Trigger)+len(x.Message)+len(x.Rule)+len(x.Alert)).AddStruct(true, &x.To).AddStruct(true, &x.Facts).
+			AddStruct(true, &x.Score).AddStruct(true, &x.Policy).AddStrings(x.Causes)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("action", &x.Action)
+		state.VisitStruct(v, "to", &x.To)
+		v.String("trigger", &x.Trigger)
+		v.String("message", &x.Message)
+		state.VisitStruct(v, "facts", &x.Facts)
+		state.VisitStruct(v, "score", &x.Score)
+		v.String("rule", &x.Rule)
+		state.VisitStruct(v, "policy", &x.Policy)
+		v.Time("valid_until", &x.Valid)
+		state.VisitStrings(v, "causes", &x.Causes)
+		v.Int("level", &x.Level)
+		v.String("alert", &x.Alert)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Addressee) Visit(v state.Visitor) {
-	v.String("role", &x.Role)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-	v.String("medium", &x.Medium)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Role).String(x.Location).String(x.Staff).String(x.Medium))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Role).String(&x.Location).String(&x.Staff).String(&x.Medium)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Role) + len(x.Location) + len(x.Staff) + len(x.Medium))
+	} else {
+		v.String("role", &x.Role)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("medium", &x.Medium)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionFacts) Visit(v state.Visitor) {
-	state.VisitStrings(v, "viewed", &x.Viewed)
-	state.VisitStrings(v, "tried", &x.Tried)
-	v.String("sku", &x.SKU)
-	v.Int("stock_here", &x.StockHere)
-	state.VisitOptional(v, "nearest", &x.Nearest)
-	state.VisitStructs(v, "elsewhere", &x.Elsewhere)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "others", &x.Others)
-	v.String("order", &x.Order)
-	v.String("case", &x.Case)
-	state.VisitOptional(v, "promise", &x.Promise)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).Strings(e, x.Viewed).Strings(e, x.Tried).String(x.SKU).Int(x.StockHere).Optional(e, x.Nearest != nil, x.Nearest).
+			Structs(e, len(x.Elsewhere), func(i int) state.Visitable { return &x.Elsewhere[i] }).String(x.Reason).
+			Structs(e, len(x.Others), func(i int) state.Visitable { return &x.Others[i] }).String(x.Order).String(x.Case).Optional(e, x.Promise != nil, x.Promise))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "viewed", &x.Viewed)
+		state.VisitStrings(v, "tried", &x.Tried)
+		d.Fields(2).String(&x.SKU).Int(&x.StockHere)
+		state.VisitOptional(v, "nearest", &x.Nearest)
+		state.VisitStructs(v, "elsewhere", &x.Elsewhere)
+		d.Fields(1).String(&x.Reason)
+		state.VisitStructs(v, "others", &x.Others)
+		d.Fields(2).String(&x.Order).String(&x.Case)
+		state.VisitOptional(v, "promise", &x.Promise)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(59+len(x.SKU)+len(x.Reason)+len(x.Order)+len(x.Case)).AddStrings(x.Viewed).AddStrings(x.Tried).AddStruct(x.Nearest != nil, x.Nearest).
+			AddStructs(len(x.Elsewhere), func(i int) state.Visitable { return &x.Elsewhere[i] }).
+			AddStructs(len(x.Others), func(i int) state.Visitable { return &x.Others[i] }).AddStruct(x.Promise != nil, x.Promise)
+	} else {
+		state.VisitStrings(v, "viewed", &x.Viewed)
+		state.VisitStrings(v, "tried", &x.Tried)
+		v.String("sku", &x.SKU)
+		v.Int("stock_here", &x.StockHere)
+		state.VisitOptional(v, "nearest", &x.Nearest)
+		state.VisitStructs(v, "elsewhere", &x.Elsewhere)
+		v.String("reason", &x.Reason)
+		state.VisitStructs(v, "others", &x.Others)
+		v.String("order", &x.Order)
+		v.String("case", &x.Case)
+		state.VisitOptional(v, "promise", &x.Promise)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionItem) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Bool("new", &x.New)
-	v.Int("stock_here", &x.StockHere)
-	state.VisitOptional(v, "nearest", &x.Nearest)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.SKU).Bool(x.New).Int(x.StockHere).Optional(e, x.Nearest != nil, x.Nearest))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Bool(&x.New).Int(&x.StockHere)
+		state.VisitOptional(v, "nearest", &x.Nearest)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.SKU)).AddStruct(x.Nearest != nil, x.Nearest)
+	} else {
+		v.String("sku", &x.SKU)
+		v.Bool("new", &x.New)
+		v.Int("stock_here", &x.StockHere)
+		state.VisitOptional(v, "nearest", &x.Nearest)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StockNear) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("atp", &x.ATP)
-	v.Int("distance_m", &x.Metres)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).String(x.Pool).Int(x.ATP).Int(x.Metres))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Pool).Int(&x.ATP).Int(&x.Metres)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("atp", &x.ATP)
+		v.Int("distance_m", &x.Metres)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Promise) Visit(v state.Visitor) {
-	v.Time("by", &x.By)
-	v.String("returns", &x.Returns)
-	v.Int("return_days", &x.ReturnDays)
-	v.Int("warranty_days", &x.WarrantyDays)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.By)).String(x.Returns).Int(x.ReturnDays).Int(x.WarrantyDays))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.By)).String(&x.Returns).Int(&x.ReturnDays).Int(&x.WarrantyDays)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Returns))
+	} else {
+		v.Time("by", &x.By)
+		v.String("returns", &x.Returns)
+		v.Int("return_days", &x.ReturnDays)
+		v.Int("warranty_days", &x.WarrantyDays)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionScore) Visit(v state.Visitor) {
-	v.Decimal("priority", &x.Priority)
-	v.Decimal("propensity", &x.Propensity)
-	v.Decimal("context", &x.Context)
-	v.Decimal("value", &x.Value)
-	v.Decimal("lever", &x.Lever)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.Priority)).Int(int64(x.Propensity)).Int(int64(x.Context)).Int(int64(x.Value)).Int(int64(x.Lever)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int((*int64)(&x.Priority)).Int((*int64)(&x.Propensity)).Int((*int64)(&x.Context)).Int((*int64)(&x.Value)).Int((*int64)(&x.Lever))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Decimal("priority", &x.Priority)
+		v.Decimal("propensity", &x.Propensity)
+		v.Decimal("context", &x.Context)
+		v.Decimal("value", &x.Value)
+		v.Decimal("lever", &x.Lever)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionSuppressed) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("action", &x.Action)
-	v.String("trigger", &x.Trigger)
-	v.String("reason", &x.Reason)
-	v.String("cap", &x.Cap)
-	v.String("rule", &x.Rule)
-	state.VisitStruct(v, "policy", &x.Policy)
-	state.VisitStrings(v, "causes", &x.Causes)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Customer).String(x.Action).String(x.Trigger).String(x.Reason).String(x.Cap).String(x.Rule).Struct(e, &x.Policy).Strings(e, x.Causes))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Customer).String(&x.Action).String(&x.Trigger).String(&x.Reason).String(&x.Cap).String(&x.Rule)
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStrings(v, "causes", &x.Causes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(40+len(x.Customer)+len(x.Action)+len(x.Trigger)+len(x.Reason)+len(x.Cap)+len(x.Rule)).AddStruct(true, &x.Policy).AddStrings(x.Causes)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("action", &x.Action)
+		v.String("trigger", &x.Trigger)
+		v.String("reason", &x.Reason)
+		v.String("cap", &x.Cap)
+		v.String("rule", &x.Rule)
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStrings(v, "causes", &x.Causes)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionWithdrawn) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("action", &x.Action)
-	v.String("alert", &x.Alert)
-	v.String("reason", &x.Reason)
-	state.VisitStrings(v, "causes", &x.Causes)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Customer).String(x.Action).String(x.Alert).String(x.Reason).Strings(e, x.Causes))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Customer).String(&x.Action).String(&x.Alert).String(&x.Reason)
+		state.VisitStrings(v, "causes", &x.Causes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Customer) + len(x.Action) + len(x.Alert) + len(x.Reason)).AddStrings(x.Causes)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("action", &x.Action)
+		v.String("alert", &x.Alert)
+		v.String("reason", &x.Reason)
+		state.VisitStrings(v, "causes", &x.Causes)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertRegistered) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("customer", &x.Customer)
-	v.String("first", &x.First)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Alert).String(x.Customer).String(x.First))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Alert).String(&x.Customer).String(&x.First)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Alert) + len(x.Customer) + len(x.First))
+	} else {
+		v.String("alert", &x.Alert)
+		v.String("customer", &x.Customer)
+		v.String("first", &x.First)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertAnswered) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("staff", &x.Staff)
-	v.String("outcome", &x.Outcome)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Alert).String(x.Staff).String(x.Outcome))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Alert).String(&x.Staff).String(&x.Outcome)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Alert) + len(x.Staff) + len(x.Outcome))
+	} else {
+		v.String("alert", &x.Alert)
+		v.String("staff", &x.Staff)
+		v.String("outcome", &x.Outcome)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActionLearned) Visit(v state.Visitor) {
-	v.String("action", &x.Action)
-	v.String("segment", &x.Segment)
-	v.Bool("taken", &x.Taken)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Action).String(x.Segment).Bool(x.Taken))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Action).String(&x.Segment).Bool(&x.Taken)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Action) + len(x.Segment))
+	} else {
+		v.String("action", &x.Action)
+		v.String("segment", &x.Segment)
+		v.Bool("taken", &x.Taken)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Propensity) Visit(v state.Visitor) {
-	v.String("action", &x.Action)
-	v.String("segment", &x.Segment)
-	v.Decimal("for", &x.For)
-	v.Decimal("against", &x.Against)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Action).String(x.Segment).Int(int64(x.For)).Int(int64(x.Against)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Action).String(&x.Segment).Int((*int64)(&x.For)).Int((*int64)(&x.Against))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Action) + len(x.Segment))
+	} else {
+		v.String("action", &x.Action)
+		v.String("segment", &x.Segment)
+		v.Decimal("for", &x.For)
+		v.Decimal("against", &x.Against)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CustomerSucceeded) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("former", &x.Former)
-	v.Bool("split", &x.Split)
-	v.Int("version", &x.Version)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Customer).String(x.Former).Bool(x.Split).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Customer).String(&x.Former).Bool(&x.Split).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Customer) + len(x.Former))
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("former", &x.Former)
+		v.Bool("split", &x.Split)
+		v.Int("version", &x.Version)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ContactsRequested) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("version", &x.Version)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Customer).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Customer))
+	} else {
+		v.String("customer", &x.Customer)
+		v.Int("version", &x.Version)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ContactsTransferred) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("version", &x.Version)
-	v.Bool("last", &x.Last)
-	state.VisitStructs(v, "contacts", &x.Contacts)
-	state.VisitStructs(v, "causes", &x.Causes)
-	state.VisitStructs(v, "awaited", &x.Awaited)
-	state.VisitStructs(v, "reminders", &x.Reminders)
-	v.String("zone", &x.Zone)
-	if v.Level() >= 2 {
-		v.Bool("idle", &x.Idle)
-	}
-	if v.Level() >= 2 {
-		v.Bool("active", &x.Active)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Customer).Int(x.Version).Bool(x.Last).Structs(e, len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }).
+			Structs(e, len(x.Causes), func(i int) state.Visitable { return &x.Causes[i] }).Structs(e, len(x.Awaited), func(i int) state.Visitable { return &x.Awaited[i] }).
+			Structs(e, len(x.Reminders), func(i int) state.Visitable { return &x.Reminders[i] }).String(x.Zone))
+		if e.Level() >= 2 {
+			e.End(e.Fields(2).Bool(x.Idle).Bool(x.Active))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Customer).Int(&x.Version).Bool(&x.Last)
+		state.VisitStructs(v, "contacts", &x.Contacts)
+		state.VisitStructs(v, "causes", &x.Causes)
+		state.VisitStructs(v, "awaited", &x.Awaited)
+		state.VisitStructs(v, "reminders", &x.Reminders)
+		d.Fields(1).String(&x.Zone)
+		if d.Level() >= 2 {
+			d.Fields(2).Bool(&x.Idle).Bool(&x.Active)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(40+len(x.Customer)+len(x.Zone)).AddStructs(len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }).
+			AddStructs(len(x.Causes), func(i int) state.Visitable { return &x.Causes[i] }).AddStructs(len(x.Awaited), func(i int) state.Visitable { return &x.Awaited[i] }).
+			AddStructs(len(x.Reminders), func(i int) state.Visitable { return &x.Reminders[i] })
+		if b.Level() >= 2 {
+			b.Add(2)
+		}
+	} else {
+		v.String("customer", &x.Customer)
+		v.Int("version", &x.Version)
+		v.Bool("last", &x.Last)
+		state.VisitStructs(v, "contacts", &x.Contacts)
+		state.VisitStructs(v, "causes", &x.Causes)
+		state.VisitStructs(v, "awaited", &x.Awaited)
+		state.VisitStructs(v, "reminders", &x.Reminders)
+		v.String("zone", &x.Zone)
+		if v.Level() >= 2 {
+			v.Bool("idle", &x.Idle)
+			v.Bool("active", &x.Active)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Contact) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("action", &x.Action)
-	v.Bool("marketing", &x.Marketing)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Alert).String(x.Action).Bool(x.Marketing).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Alert).String(&x.Action).Bool(&x.Marketing).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Alert) + len(x.Action))
+	} else {
+		v.String("alert", &x.Alert)
+		v.String("action", &x.Action)
+		v.Bool("marketing", &x.Marketing)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertedCause) Visit(v state.Visitor) {
-	v.String("cause", &x.Cause)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Cause).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Cause).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Cause))
+	} else {
+		v.String("cause", &x.Cause)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Awaited) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("version", &x.Version)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Customer).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Customer))
+	} else {
+		v.String("customer", &x.Customer)
+		v.Int("version", &x.Version)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *OffersEnded) Visit(v state.Visitor) {
-	v.String("reason", &x.Reason)
-	state.VisitStrings(v, "skus", &x.SKUs)
-	v.String("case", &x.Case)
-	state.VisitStructs(v, "consents", &x.Consents)
-	state.VisitStrings(v, "causes", &x.Causes)
-	state.VisitStrings(v, "names", &x.Names)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Reason).Strings(e, x.SKUs).String(x.Case).Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
+			Strings(e, x.Causes).Strings(e, x.Names))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Reason)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(1).String(&x.Case)
+		state.VisitStructs(v, "consents", &x.Consents)
+		state.VisitStrings(v, "causes", &x.Causes)
+		state.VisitStrings(v, "names", &x.Names)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30+len(x.Reason)+len(x.Case)).AddStrings(x.SKUs).AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).AddStrings(x.Causes).
+			AddStrings(x.Names)
+	} else {
+		v.String("reason", &x.Reason)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.String("case", &x.Case)
+		state.VisitStructs(v, "consents", &x.Consents)
+		state.VisitStrings(v, "causes", &x.Causes)
+		state.VisitStrings(v, "names", &x.Names)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TagRead) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.String("reader", &x.Reader)
-	v.Int("antenna", &x.Antenna)
-	v.Decimal("rssi_dbm", &x.RSSI)
-	v.Time("first_seen", &x.FirstSeen)
-	v.Time("last_seen", &x.LastSeen)
-	v.Int("count", &x.Count)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.EPC).String(x.Reader).Int(x.Antenna).Int(int64(x.RSSI)).Int(int64(x.FirstSeen)).Int(int64(x.LastSeen)).Int(x.Count))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.EPC).String(&x.Reader).Int(&x.Antenna).Int((*int64)(&x.RSSI)).Int((*int64)(&x.FirstSeen)).Int((*int64)(&x.LastSeen)).Int(&x.Count)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55 + len(x.EPC) + len(x.Reader))
+	} else {
+		v.String("epc", &x.EPC)
+		v.String("reader", &x.Reader)
+		v.Int("antenna", &x.Antenna)
+		v.Decimal("rssi_dbm", &x.RSSI)
+		v.Time("first_seen", &x.FirstSeen)
+		v.Time("last_seen", &x.LastSeen)
+		v.Int("count", &x.Count)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *BeaconPing) Visit(v state.Visitor) {
-	v.String("device", &x.Device)
-	state.VisitStruct(v, "beacon", &x.Beacon)
-	v.Decimal("rssi_dbm", &x.RSSI)
-	v.Decimal("tx_power_dbm", &x.TxPower)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Device).Struct(e, &x.Beacon).Int(int64(x.RSSI)).Int(int64(x.TxPower)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Device)
+		state.VisitStruct(v, "beacon", &x.Beacon)
+		d.Fields(2).Int((*int64)(&x.RSSI)).Int((*int64)(&x.TxPower))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.Device)).AddStruct(true, &x.Beacon)
+	} else {
+		v.String("device", &x.Device)
+		state.VisitStruct(v, "beacon", &x.Beacon)
+		v.Decimal("rssi_dbm", &x.RSSI)
+		v.Decimal("tx_power_dbm", &x.TxPower)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *BeaconSignal) Visit(v state.Visitor) {
-	v.String("uuid", &x.UUID)
-	v.Int("major", &x.Major)
-	v.Int("minor", &x.Minor)
-	v.String("namespace", &x.Namespace)
-	v.String("instance", &x.Instance)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.UUID).Int(x.Major).Int(x.Minor).String(x.Namespace).String(x.Instance))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.UUID).Int(&x.Major).Int(&x.Minor).String(&x.Namespace).String(&x.Instance)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.UUID) + len(x.Namespace) + len(x.Instance))
+	} else {
+		v.String("uuid", &x.UUID)
+		v.Int("major", &x.Major)
+		v.Int("minor", &x.Minor)
+		v.String("namespace", &x.Namespace)
+		v.String("instance", &x.Instance)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Click) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("sku", &x.SKU)
-	v.String("category", &x.Category)
-	v.String("brand", &x.Brand)
-	v.String("campaign", &x.Campaign)
-	v.Decimal("price", &x.Price)
-	v.String("currency", &x.Currency)
-	v.Int("quantity", &x.Quantity)
-	v.String("query", &x.Query)
-	v.Int("found", &x.Found)
-	v.Int("score", &x.Score)
-	v.String("url", &x.URL)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(15).String(x.Session).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).
+			String(x.SKU).String(x.Category).String(x.Brand).String(x.Campaign).Int(int64(x.Price)).String(x.Currency).Int(x.Quantity).String(x.Query).Int(x.Found).
+			Int(x.Score).String(x.URL))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Session)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(13).String(&x.Channel).String(&x.Location).String(&x.SKU).String(&x.Category).String(&x.Brand).String(&x.Campaign).Int((*int64)(&x.Price)).
+			String(&x.Currency).Int(&x.Quantity).String(&x.Query).Int(&x.Found).Int(&x.Score).String(&x.URL)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(91+len(x.Session)+len(x.Channel)+len(x.Location)+len(x.SKU)+len(x.Category)+len(x.Brand)+len(x.Campaign)+len(x.Currency)+len(x.Query)+len(x.URL)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		v.String("session", &x.Session)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("sku", &x.SKU)
+		v.String("category", &x.Category)
+		v.String("brand", &x.Brand)
+		v.String("campaign", &x.Campaign)
+		v.Decimal("price", &x.Price)
+		v.String("currency", &x.Currency)
+		v.Int("quantity", &x.Quantity)
+		v.String("query", &x.Query)
+		v.Int("found", &x.Found)
+		v.Int("score", &x.Score)
+		v.String("url", &x.URL)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StaffAssisted) Visit(v state.Visitor) {
-	v.String("staff", &x.Staff)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("sku", &x.SKU)
-	v.String("kind", &x.Kind)
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Staff).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).
+			String(x.SKU).String(x.Kind).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Staff)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(5).String(&x.Channel).String(&x.Location).String(&x.SKU).String(&x.Kind).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Staff)+len(x.Channel)+len(x.Location)+len(x.SKU)+len(x.Kind)+len(x.Reason)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		v.String("staff", &x.Staff)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("sku", &x.SKU)
+		v.String("kind", &x.Kind)
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CodeScanned) Visit(v state.Visitor) {
-	v.String("code", &x.Code)
-	state.VisitStructs(v, "customer", &x.Customer)
-	state.VisitStructs(v, "referrer", &x.Referrer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("staff", &x.Staff)
-	v.String("campaign", &x.Campaign)
-	v.String("sku", &x.SKU)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Code).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).
+			Structs(e, len(x.Referrer), func(i int) state.Visitable { return &x.Referrer[i] }).String(x.Channel).String(x.Location).String(x.Zone).String(x.Staff).
+			String(x.Campaign).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Code)
+		state.VisitStructs(v, "customer", &x.Customer)
+		state.VisitStructs(v, "referrer", &x.Referrer)
+		d.Fields(6).String(&x.Channel).String(&x.Location).String(&x.Zone).String(&x.Staff).String(&x.Campaign).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45+len(x.Code)+len(x.Channel)+len(x.Location)+len(x.Zone)+len(x.Staff)+len(x.Campaign)+len(x.SKU)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).
+			AddStructs(len(x.Referrer), func(i int) state.Visitable { return &x.Referrer[i] })
+	} else {
+		v.String("code", &x.Code)
+		state.VisitStructs(v, "customer", &x.Customer)
+		state.VisitStructs(v, "referrer", &x.Referrer)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("staff", &x.Staff)
+		v.String("campaign", &x.Campaign)
+		v.String("sku", &x.SKU)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AdShown) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("medium", &x.Medium)
-	v.String("platform", &x.Platform)
-	v.String("campaign", &x.Campaign)
-	v.String("brand", &x.Brand)
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.Bool("clicked", &x.Clicked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Medium).String(x.Platform).
+			String(x.Campaign).String(x.Brand).String(x.SKU).String(x.Location).Bool(x.Clicked))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(8).String(&x.Channel).String(&x.Medium).String(&x.Platform).String(&x.Campaign).String(&x.Brand).String(&x.SKU).String(&x.Location).Bool(&x.Clicked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41+len(x.Channel)+len(x.Medium)+len(x.Platform)+len(x.Campaign)+len(x.Brand)+len(x.SKU)+len(x.Location)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("channel", &x.Channel)
+		v.String("medium", &x.Medium)
+		v.String("platform", &x.Platform)
+		v.String("campaign", &x.Campaign)
+		v.String("brand", &x.Brand)
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.Bool("clicked", &x.Clicked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *FeedbackGiven) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("region", &x.Region)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("sku", &x.SKU)
-	v.String("kind", &x.Kind)
-	v.String("reason", &x.Reason)
-	v.Int("score", &x.Score)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).String(x.Region).
+			String(x.Staff).String(x.Order).String(x.SKU).String(x.Kind).String(x.Reason).Int(x.Score))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(9).String(&x.Channel).String(&x.Location).String(&x.Region).String(&x.Staff).String(&x.Order).String(&x.SKU).String(&x.Kind).String(&x.Reason).
+			Int(&x.Score)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54+len(x.Channel)+len(x.Location)+len(x.Region)+len(x.Staff)+len(x.Order)+len(x.SKU)+len(x.Kind)+len(x.Reason)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("region", &x.Region)
+		v.String("staff", &x.Staff)
+		v.String("order", &x.Order)
+		v.String("sku", &x.SKU)
+		v.String("kind", &x.Kind)
+		v.String("reason", &x.Reason)
+		v.Int("score", &x.Score)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CouponClaimed) Visit(v state.Visitor) {
-	v.String("campaign", &x.Campaign)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("district", &x.District)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Campaign).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).String(x.Location).
+			String(x.District))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Campaign)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(3).String(&x.Channel).String(&x.Location).String(&x.District)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.Campaign)+len(x.Channel)+len(x.Location)+len(x.District)).AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		v.String("campaign", &x.Campaign)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("district", &x.District)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CouponRedeemed) Visit(v state.Visitor) {
-	v.String("code", &x.Code)
-	v.String("campaign", &x.Campaign)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("receipt", &x.Receipt)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Code).String(x.Campaign).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Channel).
+			String(x.Location).String(x.Staff).String(x.Order).String(x.Receipt))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Code).String(&x.Campaign)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(5).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Order).String(&x.Receipt)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(40+len(x.Code)+len(x.Campaign)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Order)+len(x.Receipt)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		v.String("code", &x.Code)
+		v.String("campaign", &x.Campaign)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("order", &x.Order)
+		v.String("receipt", &x.Receipt)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertAcknowledged) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("staff", &x.Staff)
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Alert).String(x.Staff).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Alert).String(&x.Staff).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Alert) + len(x.Staff) + len(x.Reason))
+	} else {
+		v.String("alert", &x.Alert)
+		v.String("staff", &x.Staff)
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AlertOutcome) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("staff", &x.Staff)
-	v.String("outcome", &x.Outcome)
-	v.String("order", &x.Order)
-	v.String("receipt", &x.Receipt)
-	v.String("sku", &x.SKU)
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Alert).String(x.Staff).String(x.Outcome).String(x.Order).String(x.Receipt).String(x.SKU).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Alert).String(&x.Staff).String(&x.Outcome).String(&x.Order).String(&x.Receipt).String(&x.SKU).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35 + len(x.Alert) + len(x.Staff) + len(x.Outcome) + len(x.Order) + len(x.Receipt) + len(x.SKU) + len(x.Reason))
+	} else {
+		v.String("alert", &x.Alert)
+		v.String("staff", &x.Staff)
+		v.String("outcome", &x.Outcome)
+		v.String("order", &x.Order)
+		v.String("receipt", &x.Receipt)
+		v.String("sku", &x.SKU)
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ServiceContacted) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("medium", &x.Medium)
-	v.String("kind", &x.Kind)
-	v.String("case", &x.Case)
-	v.String("order", &x.Order)
-	v.String("sku", &x.SKU)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("skill", &x.Skill)
-	v.Bool("person", &x.Person)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Medium).String(x.Kind).String(x.Case).
+			String(x.Order).String(x.SKU).String(x.Channel).String(x.Location).String(x.Skill).Bool(x.Person))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(9).String(&x.Medium).String(&x.Kind).String(&x.Case).String(&x.Order).String(&x.SKU).String(&x.Channel).String(&x.Location).String(&x.Skill).
+			Bool(&x.Person)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46+len(x.Medium)+len(x.Kind)+len(x.Case)+len(x.Order)+len(x.SKU)+len(x.Channel)+len(x.Location)+len(x.Skill)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("medium", &x.Medium)
+		v.String("kind", &x.Kind)
+		v.String("case", &x.Case)
+		v.String("order", &x.Order)
+		v.String("sku", &x.SKU)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("skill", &x.Skill)
+		v.Bool("person", &x.Person)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ServiceResolved) Visit(v state.Visitor) {
-	v.String("case", &x.Case)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("outcome", &x.Outcome)
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Case).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Staff).String(x.Order).
+			String(x.Outcome).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Case)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(4).String(&x.Staff).String(&x.Order).String(&x.Outcome).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30+len(x.Case)+len(x.Staff)+len(x.Order)+len(x.Outcome)+len(x.Reason)).AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		v.String("case", &x.Case)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("staff", &x.Staff)
+		v.String("order", &x.Order)
+		v.String("outcome", &x.Outcome)
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AgentStatus) Visit(v state.Visitor) {
-	v.String("staff", &x.Staff)
-	v.Bool("available", &x.Available)
-	v.Bool("suspended", &x.Suspended)
-	v.Int("capacity", &x.Capacity)
-	state.VisitStrings(v, "skills", &x.Skills)
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Staff).Bool(x.Available).Bool(x.Suspended).Int(x.Capacity).Strings(e, x.Skills).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Staff).Bool(&x.Available).Bool(&x.Suspended).Int(&x.Capacity)
+		state.VisitStrings(v, "skills", &x.Skills)
+		d.Fields(1).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26 + len(x.Staff) + len(x.Reason)).AddStrings(x.Skills)
+	} else {
+		v.String("staff", &x.Staff)
+		v.Bool("available", &x.Available)
+		v.Bool("suspended", &x.Suspended)
+		v.Int("capacity", &x.Capacity)
+		state.VisitStrings(v, "skills", &x.Skills)
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *SocialPosted) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("platform", &x.Platform)
-	v.String("post", &x.Post)
-	v.String("kind", &x.Kind)
-	v.String("reason", &x.Reason)
-	v.String("brand", &x.Brand)
-	v.String("sku", &x.SKU)
-	v.String("order", &x.Order)
-	v.String("location", &x.Location)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Platform).String(x.Post).String(x.Kind).
+			String(x.Reason).String(x.Brand).String(x.SKU).String(x.Order).String(x.Location))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(8).String(&x.Platform).String(&x.Post).String(&x.Kind).String(&x.Reason).String(&x.Brand).String(&x.SKU).String(&x.Order).String(&x.Location)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45+len(x.Platform)+len(x.Post)+len(x.Kind)+len(x.Reason)+len(x.Brand)+len(x.SKU)+len(x.Order)+len(x.Location)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("platform", &x.Platform)
+		v.String("post", &x.Post)
+		v.String("kind", &x.Kind)
+		v.String("reason", &x.Reason)
+		v.String("brand", &x.Brand)
+		v.String("sku", &x.SKU)
+		v.String("order", &x.Order)
+		v.String("location", &x.Location)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *SocialFollowed) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("platform", &x.Platform)
-	v.String("brand", &x.Brand)
-	v.Bool("ended", &x.Ended)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Platform).String(x.Brand).Bool(x.Ended))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(3).String(&x.Platform).String(&x.Brand).Bool(&x.Ended)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16+len(x.Platform)+len(x.Brand)).AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("platform", &x.Platform)
+		v.String("brand", &x.Brand)
+		v.Bool("ended", &x.Ended)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *SocialShared) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("platform", &x.Platform)
-	v.String("post", &x.Post)
-	v.String("brand", &x.Brand)
-	v.String("sku", &x.SKU)
-	v.String("campaign", &x.Campaign)
-	v.String("url", &x.URL)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Platform).String(x.Post).String(x.Brand).
+			String(x.SKU).String(x.Campaign).String(x.URL))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(6).String(&x.Platform).String(&x.Post).String(&x.Brand).String(&x.SKU).String(&x.Campaign).String(&x.URL)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Platform)+len(x.Post)+len(x.Brand)+len(x.SKU)+len(x.Campaign)+len(x.URL)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("platform", &x.Platform)
+		v.String("post", &x.Post)
+		v.String("brand", &x.Brand)
+		v.String("sku", &x.SKU)
+		v.String("campaign", &x.Campaign)
+		v.String("url", &x.URL)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *VisitorErased) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Identifier))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Identifier)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Identifier))
+	} else {
+		v.String("identifier", &x.Identifier)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Fact) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.Time("time", &x.Time)
-	v.Time("until", &x.Until)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("district", &x.District)
-	v.String("sku", &x.SKU)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
-	v.Int("quantity", &x.Quantity)
-	v.Decimal("amount", &x.Amount)
-	v.String("currency", &x.Currency)
-	v.String("staff", &x.Staff)
-	v.String("order", &x.Order)
-	v.String("receipt", &x.Receipt)
-	v.String("case", &x.Case)
-	v.String("campaign", &x.Campaign)
-	v.String("medium", &x.Medium)
-	v.String("query", &x.Query)
-	v.String("reason", &x.Reason)
-	v.Int("score", &x.Score)
-	state.VisitOptional(v, "destination", &x.Destination)
-	state.VisitStructs(v, "items", &x.Items)
-	v.Time("ordered", &x.Ordered)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(27).String(x.Kind).Int(int64(x.Time)).Int(int64(x.Until)).String(x.Source).String(x.ID).String(x.Channel).String(x.Location).String(x.Zone).
+			String(x.District).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Quantity).Int(int64(x.Amount)).String(x.Currency).String(x.Staff).String(x.Order).
+			String(x.Receipt).String(x.Case).String(x.Campaign).String(x.Medium).String(x.Query).String(x.Reason).Int(x.Score).
+			Optional(e, x.Destination != nil, x.Destination).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Ordered)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(24).String(&x.Kind).Int((*int64)(&x.Time)).Int((*int64)(&x.Until)).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).
+			String(&x.Zone).String(&x.District).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Quantity).Int((*int64)(&x.Amount)).String(&x.Currency).
+			String(&x.Staff).String(&x.Order).String(&x.Receipt).String(&x.Case).String(&x.Campaign).String(&x.Medium).String(&x.Query).String(&x.Reason).Int(&x.Score)
+		state.VisitOptional(v, "destination", &x.Destination)
+		state.VisitStructs(v, "items", &x.Items)
+		d.Fields(1).Int((*int64)(&x.Ordered))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(159+len(x.Kind)+len(x.Source)+len(x.ID)+len(x.Channel)+len(x.Location)+len(x.Zone)+len(x.District)+len(x.SKU)+len(x.Brand)+len(x.Category)+len(x.Currency)+
+			len(x.Staff)+len(x.Order)+len(x.Receipt)+len(x.Case)+len(x.Campaign)+len(x.Medium)+len(x.Query)+len(x.Reason)).AddStruct(x.Destination != nil, x.Destination).
+			AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		v.String("kind", &x.Kind)
+		v.Time("time", &x.Time)
+		v.Time("until", &x.Until)
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("district", &x.District)
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.String("category", &x.Category)
+		v.Int("quantity", &x.Quantity)
+		v.Decimal("amount", &x.Amount)
+		v.String("currency", &x.Currency)
+		v.String("staff", &x.Staff)
+		v.String("order", &x.Order)
+		v.String("receipt", &x.Receipt)
+		v.String("case", &x.Case)
+		v.String("campaign", &x.Campaign)
+		v.String("medium", &x.Medium)
+		v.String("query", &x.Query)
+		v.String("reason", &x.Reason)
+		v.Int("score", &x.Score)
+		state.VisitOptional(v, "destination", &x.Destination)
+		state.VisitStructs(v, "items", &x.Items)
+		v.Time("ordered", &x.Ordered)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *FactItem) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
-	v.Int("quantity", &x.Quantity)
-	v.Decimal("amount", &x.Amount)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Quantity).Int(int64(x.Amount)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Quantity).Int((*int64)(&x.Amount))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.SKU) + len(x.Brand) + len(x.Category))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.String("category", &x.Category)
+		v.Int("quantity", &x.Quantity)
+		v.Decimal("amount", &x.Amount)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ActivityRecorded) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	state.VisitStruct(v, "fact", &x.Fact)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).Struct(e, &x.Fact))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).AddStruct(true, &x.Fact)
+	} else {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		state.VisitStruct(v, "fact", &x.Fact)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CustomerMerged) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("loser", &x.Loser)
-	state.VisitOptional(v, "link", &x.Link)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Customer).String(x.Loser).Optional(e, x.Link != nil, x.Link))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).String(&x.Loser)
+		state.VisitOptional(v, "link", &x.Link)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Customer)+len(x.Loser)).AddStruct(x.Link != nil, x.Link)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("loser", &x.Loser)
+		state.VisitOptional(v, "link", &x.Link)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CustomerSplit) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.String("other", &x.Other)
-	state.VisitOptional(v, "link", &x.Link)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Customer).String(x.Other).Optional(e, x.Link != nil, x.Link))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).String(&x.Other)
+		state.VisitOptional(v, "link", &x.Link)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Customer)+len(x.Other)).AddStruct(x.Link != nil, x.Link)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("other", &x.Other)
+		state.VisitOptional(v, "link", &x.Link)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *LinkEvidence) Visit(v state.Visitor) {
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.String("rule", &x.Rule)
-	v.Time("time", &x.Time)
-	v.Bool("authenticated", &x.Authenticated)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Source).String(x.ID).String(x.Rule).Int(int64(x.Time)).Bool(x.Authenticated))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Source).String(&x.ID).String(&x.Rule).Int((*int64)(&x.Time)).Bool(&x.Authenticated)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Source) + len(x.ID) + len(x.Rule))
+	} else {
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		v.String("rule", &x.Rule)
+		v.Time("time", &x.Time)
+		v.Bool("authenticated", &x.Authenticated)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CustomerValue) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Decimal("index", &x.Index)
-	state.VisitStruct(v, "terms", &x.Terms)
-	v.String("tier", &x.Tier)
-	v.String("stage", &x.Stage)
-	v.String("strategy", &x.Strategy)
-	state.VisitStrings(v, "entitlements", &x.Entitlements)
-	state.VisitStruct(v, "policy", &x.Policy)
-	v.String("trend", &x.Trend)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Customer).Int(int64(x.Index)).Struct(e, &x.Terms).String(x.Tier).String(x.Stage).String(x.Strategy).Strings(e, x.Entitlements).
+			Struct(e, &x.Policy).String(x.Trend))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).Int((*int64)(&x.Index))
+		state.VisitStruct(v, "terms", &x.Terms)
+		d.Fields(3).String(&x.Tier).String(&x.Stage).String(&x.Strategy)
+		state.VisitStrings(v, "entitlements", &x.Entitlements)
+		state.VisitStruct(v, "policy", &x.Policy)
+		d.Fields(1).String(&x.Trend)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(49+len(x.Customer)+len(x.Tier)+len(x.Stage)+len(x.Strategy)+len(x.Trend)).AddStruct(true, &x.Terms).AddStrings(x.Entitlements).AddStruct(true, &x.Policy)
+	} else {
+		v.String("customer", &x.Customer)
+		v.Decimal("index", &x.Index)
+		state.VisitStruct(v, "terms", &x.Terms)
+		v.String("tier", &x.Tier)
+		v.String("stage", &x.Stage)
+		v.String("strategy", &x.Strategy)
+		state.VisitStrings(v, "entitlements", &x.Entitlements)
+		state.VisitStruct(v, "policy", &x.Policy)
+		v.String("trend", &x.Trend)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ValueTerms) Visit(v state.Visitor) {
-	state.VisitStrings(v, "channels", &x.Channels)
-	v.Decimal("channel_factor", &x.ChannelFactor)
-	v.Decimal("behaviour", &x.Behaviour)
-	v.Decimal("expected", &x.Expected)
-	v.Decimal("expected_purchases", &x.Purchases)
-	v.Decimal("expected_spend", &x.Spend)
-	v.Decimal("alive", &x.Alive)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Strings(e, x.Channels).Int(int64(x.ChannelFactor)).Int(int64(x.Behaviour)).Int(int64(x.Expected)).Int(int64(x.Purchases)).Int(int64(x.Spend)).
+			Int(int64(x.Alive)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "channels", &x.Channels)
+		d.Fields(6).Int((*int64)(&x.ChannelFactor)).Int((*int64)(&x.Behaviour)).Int((*int64)(&x.Expected)).Int((*int64)(&x.Purchases)).Int((*int64)(&x.Spend)).
+			Int((*int64)(&x.Alive))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(59).AddStrings(x.Channels)
+	} else {
+		state.VisitStrings(v, "channels", &x.Channels)
+		v.Decimal("channel_factor", &x.ChannelFactor)
+		v.Decimal("behaviour", &x.Behaviour)
+		v.Decimal("expected", &x.Expected)
+		v.Decimal("expected_purchases", &x.Purchases)
+		v.Decimal("expected_spend", &x.Spend)
+		v.Decimal("alive", &x.Alive)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CustomerProfile) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	state.VisitStruct(v, "value", &x.Value)
-	state.VisitOptional(v, "presence", &x.Presence)
-	state.VisitStructs(v, "interests", &x.Interests)
-	state.VisitStructs(v, "bought", &x.Bought)
-	state.VisitStrings(v, "brands", &x.Brands)
-	state.VisitStrings(v, "cases", &x.Cases)
-	state.VisitStructs(v, "consents", &x.Consents)
-	state.VisitStrings(v, "media", &x.Media)
-	v.String("timezone", &x.Timezone)
-	v.Int("visits", &x.Visits)
-	v.Int("purchases", &x.Purchases)
-	v.Time("last", &x.Last)
-	state.VisitStructs(v, "stages", &x.Stages)
-	state.VisitStructs(v, "tastes", &x.Tastes)
-	state.VisitOptional(v, "first_touch", &x.FirstTouch)
-	state.VisitOptional(v, "last_touch", &x.LastTouch)
-	state.VisitOptional(v, "destination", &x.Destination)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(18).String(x.Customer).Struct(e, &x.Value).Optional(e, x.Presence != nil, x.Presence).
+			Structs(e, len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
+			Structs(e, len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).Strings(e, x.Brands).Strings(e, x.Cases).
+			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).Strings(e, x.Media).String(x.Timezone).Int(x.Visits).Int(x.Purchases).
+			Int(int64(x.Last)).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).
+			Structs(e, len(x.Tastes), func(i int) state.Visitable { return &x.Tastes[i] }).Optional(e, x.FirstTouch != nil, x.FirstTouch).
+			Optional(e, x.LastTouch != nil, x.LastTouch).Optional(e, x.Destination != nil, x.Destination))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Customer)
+		state.VisitStruct(v, "value", &x.Value)
+		state.VisitOptional(v, "presence", &x.Presence)
+		state.VisitStructs(v, "interests", &x.Interests)
+		state.VisitStructs(v, "bought", &x.Bought)
+		state.VisitStrings(v, "brands", &x.Brands)
+		state.VisitStrings(v, "cases", &x.Cases)
+		state.VisitStructs(v, "consents", &x.Consents)
+		state.VisitStrings(v, "media", &x.Media)
+		d.Fields(4).String(&x.Timezone).Int(&x.Visits).Int(&x.Purchases).Int((*int64)(&x.Last))
+		state.VisitStructs(v, "stages", &x.Stages)
+		state.VisitStructs(v, "tastes", &x.Tastes)
+		state.VisitOptional(v, "first_touch", &x.FirstTouch)
+		state.VisitOptional(v, "last_touch", &x.LastTouch)
+		state.VisitOptional(v, "destination", &x.Destination)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(102+len(x.Customer)+len(x.Timezone)).AddStruct(true, &x.Value).AddStruct(x.Presence != nil, x.Presence).
+			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
+			AddStructs(len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).AddStrings(x.Brands).AddStrings(x.Cases).
+			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).AddStrings(x.Media).
+			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStructs(len(x.Tastes), func(i int) state.Visitable { return &x.Tastes[i] }).
+			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).AddStruct(x.Destination != nil, x.Destination)
+	} else {
+		v.String("customer", &x.Customer)
+		state.VisitStruct(v, "value", &x.Value)
+		state.VisitOptional(v, "presence", &x.Presence)
+		state.VisitStructs(v, "interests", &x.Interests)
+		state.VisitStructs(v, "bought", &x.Bought)
+		state.VisitStrings(v, "brands", &x.Brands)
+		state.VisitStrings(v, "cases", &x.Cases)
+		state.VisitStructs(v, "consents", &x.Consents)
+		state.VisitStrings(v, "media", &x.Media)
+		v.String("timezone", &x.Timezone)
+		v.Int("visits", &x.Visits)
+		v.Int("purchases", &x.Purchases)
+		v.Time("last", &x.Last)
+		state.VisitStructs(v, "stages", &x.Stages)
+		state.VisitStructs(v, "tastes", &x.Tastes)
+		state.VisitOptional(v, "first_touch", &x.FirstTouch)
+		state.VisitOptional(v, "last_touch", &x.LastTouch)
+		state.VisitOptional(v, "destination", &x.Destination)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Presence) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("district", &x.District)
-	v.Time("since", &x.Since)
-	v.String("staff", &x.Staff)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Location).String(x.Zone).String(x.District).Int(int64(x.Since)).String(x.Staff))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Location).String(&x.Zone).String(&x.District).Int((*int64)(&x.Since)).String(&x.Staff)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Location) + len(x.Zone) + len(x.District) + len(x.Staff))
+	} else {
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("district", &x.District)
+		v.Time("since", &x.Since)
+		v.String("staff", &x.Staff)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Interest) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
-	v.Int("viewed", &x.Viewed)
-	v.Int("tried", &x.Tried)
-	v.Bool("favourite", &x.Favourite)
-	v.Int("in_cart", &x.InCart)
-	v.Int("bought", &x.Bought)
-	v.Time("last", &x.Last)
-	v.Time("last_bought", &x.LastBought)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Bool(x.Favourite).Int(x.InCart).Int(x.Bought).Int(int64(x.Last)).
+			Int(int64(x.LastBought)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Bool(&x.Favourite).Int(&x.InCart).Int(&x.Bought).
+			Int((*int64)(&x.Last)).Int((*int64)(&x.LastBought))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(70 + len(x.SKU) + len(x.Brand) + len(x.Category))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("brand", &x.Brand)
+		v.String("category", &x.Category)
+		v.Int("viewed", &x.Viewed)
+		v.Int("tried", &x.Tried)
+		v.Bool("favourite", &x.Favourite)
+		v.Int("in_cart", &x.InCart)
+		v.Int("bought", &x.Bought)
+		v.Time("last", &x.Last)
+		v.Time("last_bought", &x.LastBought)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Consent) Visit(v state.Visitor) {
-	v.String("purpose", &x.Purpose)
-	v.String("medium", &x.Medium)
-	v.String("brand", &x.Brand)
-	v.Bool("granted", &x.Granted)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Purpose).String(x.Medium).String(x.Brand).Bool(x.Granted).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Purpose).String(&x.Medium).String(&x.Brand).Bool(&x.Granted).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Purpose) + len(x.Medium) + len(x.Brand))
+	} else {
+		v.String("purpose", &x.Purpose)
+		v.String("medium", &x.Medium)
+		v.String("brand", &x.Brand)
+		v.Bool("granted", &x.Granted)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *BrandStage) Visit(v state.Visitor) {
-	v.String("brand", &x.Brand)
-	v.String("stage", &x.Stage)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Brand).String(x.Stage))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Brand).String(&x.Stage)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Brand) + len(x.Stage))
+	} else {
+		v.String("brand", &x.Brand)
+		v.String("stage", &x.Stage)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Taste) Visit(v state.Visitor) {
-	v.String("category", &x.Category)
-	v.Decimal("price_tier", &x.PriceTier)
-	state.VisitStructs(v, "attributes", &x.Attributes)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Category).Int(int64(x.PriceTier)).Structs(e, len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Category).Int((*int64)(&x.PriceTier))
+		state.VisitStructs(v, "attributes", &x.Attributes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Category)).AddStructs(len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] })
+	} else {
+		v.String("category", &x.Category)
+		v.Decimal("price_tier", &x.PriceTier)
+		state.VisitStructs(v, "attributes", &x.Attributes)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Touch) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.String("kind", &x.Kind)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("campaign", &x.Campaign)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.Time)).String(x.Kind).String(x.Channel).String(x.Location).String(x.Campaign))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int((*int64)(&x.Time)).String(&x.Kind).String(&x.Channel).String(&x.Location).String(&x.Campaign)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Kind) + len(x.Channel) + len(x.Location) + len(x.Campaign))
+	} else {
+		v.Time("time", &x.Time)
+		v.String("kind", &x.Kind)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("campaign", &x.Campaign)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StageMoved) Visit(v state.Visitor) {
-	v.String("brand", &x.Brand)
-	v.String("from", &x.From)
-	v.String("to", &x.To)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Brand).String(x.From).String(x.To))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Brand).String(&x.From).String(&x.To)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Brand) + len(x.From) + len(x.To))
+	} else {
+		v.String("brand", &x.Brand)
+		v.String("from", &x.From)
+		v.String("to", &x.To)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *OrdersCounted) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("channel", &x.Channel)
-	v.Time("time", &x.Time)
-	v.Int("orders", &x.Orders)
-	v.Int("unnamed", &x.Unnamed)
-	v.Int("found", &x.Found)
-	v.Int("visits", &x.Visits)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Location).String(x.Channel).Int(int64(x.Time)).Int(x.Orders).Int(x.Unnamed).Int(x.Found).Int(x.Visits))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Location).String(&x.Channel).Int((*int64)(&x.Time)).Int(&x.Orders).Int(&x.Unnamed).Int(&x.Found).Int(&x.Visits)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55 + len(x.Location) + len(x.Channel))
+	} else {
+		v.String("location", &x.Location)
+		v.String("channel", &x.Channel)
+		v.Time("time", &x.Time)
+		v.Int("orders", &x.Orders)
+		v.Int("unnamed", &x.Unnamed)
+		v.Int("found", &x.Found)
+		v.Int("visits", &x.Visits)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *EPCISEvent) Visit(v state.Visitor) {
-	v.String("hash", &x.Hash)
-	v.String("event_id", &x.EventID)
-	v.String("sender", &x.Sender)
-	v.Time("declared", &x.Declared)
-	v.String("gln", &x.GLN)
-	v.String("step", &x.Step)
-	state.VisitStructs(v, "objects", &x.Objects)
-	state.VisitStructs(v, "consumed", &x.Consumed)
-	v.String("parent", &x.Parent)
-	v.String("action", &x.Action)
-	state.VisitStructs(v, "children", &x.Children)
-	v.Bytes("body", &x.Body)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).String(x.Hash).String(x.EventID).String(x.Sender).Int(int64(x.Declared)).String(x.GLN).String(x.Step).
+			Structs(e, len(x.Objects), func(i int) state.Visitable { return &x.Objects[i] }).
+			Structs(e, len(x.Consumed), func(i int) state.Visitable { return &x.Consumed[i] }).String(x.Parent).String(x.Action).
+			Structs(e, len(x.Children), func(i int) state.Visitable { return &x.Children[i] }).Bytes(x.Body))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Hash).String(&x.EventID).String(&x.Sender).Int((*int64)(&x.Declared)).String(&x.GLN).String(&x.Step)
+		state.VisitStructs(v, "objects", &x.Objects)
+		state.VisitStructs(v, "consumed", &x.Consumed)
+		d.Fields(2).String(&x.Parent).String(&x.Action)
+		state.VisitStructs(v, "children", &x.Children)
+		d.Fields(1).Bytes(&x.Body)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(64+len(x.Hash)+len(x.EventID)+len(x.Sender)+len(x.GLN)+len(x.Step)+len(x.Parent)+len(x.Action)+len(x.Body)).
+			AddStructs(len(x.Objects), func(i int) state.Visitable { return &x.Objects[i] }).
+			AddStructs(len(x.Consumed), func(i int) state.Visitable { return &x.Consumed[i] }).
+			AddStructs(len(x.Children), func(i int) state.Visitable { return &x.Children[i] })
+	} else {
+		v.String("hash", &x.Hash)
+		v.String("event_id", &x.EventID)
+		v.String("sender", &x.Sender)
+		v.Time("declared", &x.Declared)
+		v.String("gln", &x.GLN)
+		v.String("step", &x.Step)
+		state.VisitStructs(v, "objects", &x.Objects)
+		state.VisitStructs(v, "consumed", &x.Consumed)
+		v.String("parent", &x.Parent)
+		v.String("action", &x.Action)
+		state.VisitStructs(v, "children", &x.Children)
+		v.Bytes("body", &x.Body)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Object) Visit(v state.Visitor) {
-	v.String("key", &x.Key)
-	v.String("gtin", &x.GTIN)
-	v.Bool("class", &x.Class)
-	v.Decimal("quantity", &x.Quantity)
-	v.String("unit", &x.Unit)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Key).String(x.GTIN).Bool(x.Class).Int(int64(x.Quantity)).String(x.Unit))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Key).String(&x.GTIN).Bool(&x.Class).Int((*int64)(&x.Quantity)).String(&x.Unit)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25 + len(x.Key) + len(x.GTIN) + len(x.Unit))
+	} else {
+		v.String("key", &x.Key)
+		v.String("gtin", &x.GTIN)
+		v.Bool("class", &x.Class)
+		v.Decimal("quantity", &x.Quantity)
+		v.String("unit", &x.Unit)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CaptureJob) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.Bytes("body", &x.Body)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.ID).Bytes(x.Body))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.ID).Bytes(&x.Body)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.ID) + len(x.Body))
+	} else {
+		v.String("id", &x.ID)
+		v.Bytes("body", &x.Body)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Sublocation) Visit(v state.Visitor) {
-	v.String("gln", &x.GLN)
-	v.String("zone", &x.Zone)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.GLN).String(x.Zone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.GLN).String(&x.Zone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.GLN) + len(x.Zone))
+	} else {
+		v.String("gln", &x.GLN)
+		v.String("zone", &x.Zone)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *GoodsBooked) Visit(v state.Visitor) {
-	v.Uint("id", &x.ID)
-	v.String("kind", &x.Kind)
-	v.String("sku", &x.SKU)
-	v.String("document", &x.Document)
-	v.Int("quantity", &x.Quantity)
-	v.Time("time", &x.Time)
-	v.Time("arrives", &x.Arrives)
-	state.VisitStrings(v, "epcs", &x.EPCs)
-}
-
-// Visit lists the fields of x.
-func (x *TransferScanned) Visit(v state.Visitor) {
-	v.String("document", &x.Document)
-	v.String("location", &x.Location)
-	v.Int("seen", &x.Seen)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *GateReport) Visit(v state.Visitor) {
-	state.VisitStructs(v, "tags", &x.Tags)
-	v.String("movement", &x.Movement)
-	state.VisitStructs(v, "differences", &x.Differences)
-}
-
-// Visit lists the fields of x.
-func (x *DeliveryDifference) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Int("expected", &x.Expected)
-	v.Int("found", &x.Found)
-	v.Int("missing", &x.Missing)
-	v.Int("surplus", &x.Surplus)
-}
-
-// Visit lists the fields of x.
-func (x *AlertRevised) Visit(v state.Visitor) {
-	v.String("alert", &x.Alert)
-	v.String("kind", &x.Kind)
-	v.String("location", &x.Location)
-	v.String("document", &x.Document)
-	state.VisitStructs(v, "tags", &x.Tags)
-	v.Int("remaining", &x.Remaining)
-}
-
-// Visit lists the fields of x.
-func (x *DeliveryConfirmed) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("movement", &x.Movement)
-	v.String("document", &x.Document)
-	v.Int("units", &x.Units)
-}
-
-// Visit lists the fields of x.
-func (x *AvailabilityRequested) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("resource", &x.Resource)
-	v.Int("quantity", &x.Quantity)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-}
-
-// Visit lists the fields of x.
-func (x *AvailabilityAnswered) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("resource", &x.Resource)
-	v.String("fault", &x.Fault)
-	state.VisitStructs(v, "places", &x.Places)
-	state.VisitStructs(v, "inbound", &x.Inbound)
-}
-
-// Visit lists the fields of x.
-func (x *Available) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("reserved", &x.Reserved)
-	v.Int("withheld", &x.Withheld)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("atp", &x.ATP)
-	v.Decimal("confidence", &x.Confidence)
-	v.Int("undecided", &x.Undecided)
-}
-
-// Visit lists the fields of x.
-func (x *Inbound) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.Time("arrives", &x.Arrives)
-}
-
-// Visit lists the fields of x.
-func (x *HoldPart) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-}
-
-// Visit lists the fields of x.
-func (x *HoldRequested) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.Bool("final", &x.Final)
-	v.String("resource", &x.Resource)
-	state.VisitStructs(v, "parts", &x.Parts)
-}
-
-// Visit lists the fields of x.
-func (x *HoldAnswered) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("resource", &x.Resource)
-	v.Bool("granted", &x.Granted)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "places", &x.Places)
-}
-
-// Visit lists the fields of x.
-func (x *HoldDecided) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("resource", &x.Resource)
-}
-
-// Visit lists the fields of x.
-func (x *HoldReleased) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("resource", &x.Resource)
-	v.String("reason", &x.Reason)
-	v.Int("number", &x.Number)
-	state.VisitStructs(v, "parts", &x.Parts)
-}
-
-// Visit lists the fields of x.
-func (x *HoldSettled) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.String("resource", &x.Resource)
-	v.String("document", &x.Document)
-	state.VisitStructs(v, "parts", &x.Parts)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *GoodsMoved) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("kind", &x.Kind)
-	v.String("document", &x.Document)
-	v.Int("line", &x.Line)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.Time("time", &x.Time)
-	if v.Level() >= 5 {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Uint(x.ID).String(x.Kind).String(x.SKU).String(x.Document).Int(x.Quantity).Int(int64(x.Time)).Int(int64(x.Arrives)).Strings(e, x.EPCs))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Uint(&x.ID).String(&x.Kind).String(&x.SKU).String(&x.Document).Int(&x.Quantity).Int((*int64)(&x.Time)).Int((*int64)(&x.Arrives))
+		state.VisitStrings(v, "epcs", &x.EPCs)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(56 + len(x.Kind) + len(x.SKU) + len(x.Document)).AddStrings(x.EPCs)
+	} else {
+		v.Uint("id", &x.ID)
+		v.String("kind", &x.Kind)
+		v.String("sku", &x.SKU)
+		v.String("document", &x.Document)
+		v.Int("quantity", &x.Quantity)
+		v.Time("time", &x.Time)
+		v.Time("arrives", &x.Arrives)
 		state.VisitStrings(v, "epcs", &x.EPCs)
 	}
 }
 
-// Visit lists the fields of x.
-func (x *ShortfallFound) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.String("sku", &x.SKU)
-	v.Int("left", &x.Left)
-	state.VisitStructs(v, "parts", &x.Parts)
-}
-
-// Visit lists the fields of x.
-func (x *BackorderRequested) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("sku", &x.SKU)
-	v.Int("line", &x.Line)
-	v.Int("quantity", &x.Quantity)
-}
-
-// Visit lists the fields of x.
-func (x *BackorderReady) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("sku", &x.SKU)
-	v.Int("line", &x.Line)
-}
-
-// Visit lists the fields of x.
-func (x *TotalsAdded) Visit(v state.Visitor) {
-	v.String("currency", &x.Currency)
-	v.String("outcome", &x.Outcome)
-	v.Int("documents", &x.Documents)
-	v.Int("lines", &x.Lines)
-	v.Int("units", &x.Units)
-	v.Decimal("amount", &x.Amount)
-}
-
-// Visit lists the fields of x.
-func (x *IdentityLinked) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	v.Bool("authenticated", &x.Authenticated)
-	v.String("rule", &x.Rule)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *IdentitySplit) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	v.String("rule", &x.Rule)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *ConsentChanged) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	v.String("purpose", &x.Purpose)
-	v.String("medium", &x.Medium)
-	v.String("brand", &x.Brand)
-	v.Bool("granted", &x.Granted)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *SubjectErased) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	v.String("document", &x.Document)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *IdentityDescribed) Visit(v state.Visitor) {
-	state.VisitStructs(v, "identifiers", &x.Identifiers)
-	state.VisitStructs(v, "fields", &x.Fields)
-}
-
-// Visit lists the fields of x.
-func (x *DescribedField) Visit(v state.Visitor) {
-	v.String("field", &x.Field)
-	v.String("text", &x.Text)
-}
-
-// Visit lists the fields of x.
-func (x *CandidateUpdated) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
-	v.String("name", &x.Name)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.Time("time", &x.Time)
-	state.VisitStructs(v, "fields", &x.Fields)
-	v.Bool("erased", &x.Erased)
-	v.Int("policy", &x.Policy)
-}
-
-// Visit lists the fields of x.
-func (x *PairMatched) Visit(v state.Visitor) {
-	v.String("block", &x.Block)
-	v.String("other", &x.Other)
-	v.String("name", &x.Name)
-	state.VisitOptional(v, "evidence", &x.Evidence)
-	v.Bool("certain", &x.Certain)
-}
-
-// Visit lists the fields of x.
-func (x *Likeness) Visit(v state.Visitor) {
-	v.String("other", &x.Other)
-	v.String("name", &x.Name)
-}
-
-// Visit lists the fields of x.
-func (x *MemberUpdated) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
-	v.String("name", &x.Name)
-	v.Int("move", &x.Move)
-	v.Int("hops", &x.Hops)
-	state.VisitOptional(v, "fact", &x.Fact)
-	state.VisitOptional(v, "consent", &x.Consent)
-	state.VisitOptional(v, "link", &x.Link)
-	state.VisitOptional(v, "meeting", &x.Meeting)
-	state.VisitOptional(v, "likeness", &x.Likeness)
-	v.String("leave", &x.Leave)
-	v.Bool("follow", &x.Follow)
-	v.Int("cleared", &x.Cleared)
-	v.Time("erased", &x.Erased)
-}
-
-// Visit lists the fields of x.
-func (x *MemberLink) Visit(v state.Visitor) {
-	v.String("other", &x.Other)
-	state.VisitOptional(v, "evidence", &x.Evidence)
-	state.VisitOptional(v, "because", &x.Because)
-	v.Time("since", &x.Since)
-}
-
-// Visit lists the fields of x.
-func (x *HomeMerge) Visit(v state.Visitor) {
-	v.String("home", &x.Home)
-	v.String("other", &x.Other)
-	v.Int("size", &x.Size)
-	v.Int("turns", &x.Turns)
-}
-
-// Visit lists the fields of x.
-func (x *MemberPlaced) Visit(v state.Visitor) {
-	v.String("home", &x.Home)
-	v.Bool("left", &x.Left)
-	v.Int("move", &x.Move)
-}
-
-// Visit lists the fields of x.
-func (x *PairUpdated) Visit(v state.Visitor) {
-	v.String("other", &x.Other)
-	state.VisitStruct(v, "evidence", &x.Evidence)
-	v.Bool("split", &x.Split)
-	v.Bool("met", &x.Met)
-	v.Bool("parted", &x.Parted)
-	v.Bool("forget", &x.Forget)
-	v.Bool("back", &x.Back)
-}
-
-// Visit lists the fields of x.
-func (x *IdentifierErased) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *CustomerErased) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-}
-
-// Visit lists the fields of x.
-func (x *CustomerValued) Visit(v state.Visitor) {
-	v.String("identifier", &x.Identifier)
-	v.Int("version", &x.Version)
-	state.VisitOptional(v, "value", &x.Value)
-}
-
-// Visit lists the fields of x.
-func (x *IdentityAlert) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.String("identifier", &x.Identifier)
-	v.String("customer", &x.Customer)
-	v.String("other", &x.Other)
-	v.Int("size", &x.Size)
-}
-
-// Visit lists the fields of x.
-func (x *Identifier) Visit(v state.Visitor) {
-	v.String("type", &x.Type)
-	v.String("value", &x.Value)
-	v.Bool("authenticated", &x.Authenticated)
-}
-
-// Visit lists the fields of x.
-func (x *Destination) Visit(v state.Visitor) {
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-	v.String("region", &x.Region)
-}
-
-// Visit lists the fields of x.
-func (x *Line) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	v.Int("quantity", &x.Quantity)
-	v.Decimal("unit_price", &x.UnitPrice)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
+func (x *TransferScanned) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Document).String(x.Location).Int(x.Seen).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Document).String(&x.Location).Int(&x.Seen).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Document) + len(x.Location))
+	} else {
+		v.String("document", &x.Document)
+		v.String("location", &x.Location)
+		v.Int("seen", &x.Seen)
+		v.Time("time", &x.Time)
 	}
 }
 
-// Visit lists the fields of x.
-func (x *OrderPlaced) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-	v.String("currency", &x.Currency)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("payment_token", &x.PaymentToken)
-	state.VisitOptional(v, "destination", &x.Destination)
-	v.Time("promised_by", &x.PromisedBy)
-	v.Bool("backorder", &x.Backorder)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *OrderDecided) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Time("time", &x.Time)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-	v.String("currency", &x.Currency)
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("payment_token", &x.PaymentToken)
-	state.VisitOptional(v, "destination", &x.Destination)
-	state.VisitStructs(v, "lines", &x.Lines)
-	state.VisitStructs(v, "failed", &x.Failed)
-}
-
-// Visit lists the fields of x.
-func (x *OrderCancelled) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("document", &x.Document)
-	v.String("currency", &x.Currency)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *OrderShipped) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("document", &x.Document)
-	v.String("location", &x.Location)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *OrderRejected) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("document", &x.Document)
-	v.String("location", &x.Location)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *AllocationDecided) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	state.VisitStructs(v, "lines", &x.Lines)
-	state.VisitStruct(v, "origin", &x.Origin)
-	state.VisitStruct(v, "cost", &x.Cost)
-	v.String("because", &x.Because)
-	v.Int("candidates", &x.Candidate)
-	state.VisitStruct(v, "policy", &x.Policy)
-}
-
-// Visit lists the fields of x.
-func (x *DecidedLine) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	v.Int("quantity", &x.Quantity)
-	v.String("outcome", &x.Outcome)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "parts", &x.Parts)
-}
-
-// Visit lists the fields of x.
-func (x *Part) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-}
-
-// Visit lists the fields of x.
-func (x *Origin) Visit(v state.Visitor) {
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-}
-
-// Visit lists the fields of x.
-func (x *Cost) Visit(v state.Visitor) {
-	v.String("currency", &x.Currency)
-	v.Decimal("total", &x.Total)
-	state.VisitStruct(v, "terms", &x.Terms)
-}
-
-// Visit lists the fields of x.
-func (x *CostTerms) Visit(v state.Visitor) {
-	v.Decimal("shipping", &x.Shipping)
-	v.Decimal("handling", &x.Handling)
-	v.Decimal("split", &x.Split)
-	v.Decimal("capacity", &x.Capacity)
-	v.Decimal("opportunity", &x.Opportunity)
-	v.Decimal("markdown", &x.Markdown)
-	v.Decimal("acceptance", &x.Acceptance)
-	v.Decimal("rules", &x.Rules)
-}
-
-// Visit lists the fields of x.
-func (x *PolicyRef) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.Int("version", &x.Version)
-}
-
-// Visit lists the fields of x.
-func (x *AllocationReleased) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *ReleasedLine) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	state.VisitStructs(v, "parts", &x.Parts)
-}
-
-// Visit lists the fields of x.
-func (x *ShadowCompared) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Time("time", &x.Time)
-	v.Int("version", &x.Version)
-	v.Int("shadow", &x.Shadow)
-	v.Bool("same", &x.Same)
-	v.Int("wanted", &x.Wanted)
-	state.VisitStruct(v, "chosen", &x.Chosen)
-	state.VisitStruct(v, "instead", &x.Instead)
-}
-
-// Visit lists the fields of x.
-func (x *Choice) Visit(v state.Visitor) {
-	v.Int("filled", &x.Filled)
-	v.Decimal("cost", &x.Cost)
-	state.VisitStrings(v, "from", &x.From)
-	state.VisitStrings(v, "rules", &x.Rules)
-}
-
-// Visit lists the fields of x.
-func (x *RequestMade) Visit(v state.Visitor) {
-	v.String("key", &x.Key)
-	v.String("content", &x.Content)
-	v.Bool("withdrawn", &x.Withdrawn)
-}
-
-// Visit lists the fields of x.
-func (x *PolicyPublished) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.String("author", &x.Author)
-	v.String("comment", &x.Comment)
-	state.VisitOptional(v, "allocation", &x.Allocation)
-	v.Bool("shadow", &x.Shadow)
-	state.VisitOptional(v, "value", &x.Value)
-	state.VisitOptional(v, "actions", &x.Actions)
-	state.VisitOptional(v, "identity", &x.Identity)
-	if v.Level() >= 5 {
-		state.VisitOptional(v, "stock", &x.Stock)
+func (x *GateReport) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }).String(x.Movement).
+			Structs(e, len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "tags", &x.Tags)
+		d.Fields(1).String(&x.Movement)
+		state.VisitStructs(v, "differences", &x.Differences)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Movement)).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }).
+			AddStructs(len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] })
+	} else {
+		state.VisitStructs(v, "tags", &x.Tags)
+		v.String("movement", &x.Movement)
+		state.VisitStructs(v, "differences", &x.Differences)
 	}
 }
 
-// Visit lists the fields of x.
-func (x *Policy) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.Int("version", &x.Version)
-	v.Time("published", &x.Published)
-	v.String("author", &x.Author)
-	v.String("comment", &x.Comment)
-	state.VisitOptional(v, "allocation", &x.Allocation)
-	v.Bool("shadow", &x.Shadow)
-	state.VisitOptional(v, "value", &x.Value)
-	state.VisitOptional(v, "actions", &x.Actions)
-	state.VisitOptional(v, "identity", &x.Identity)
-	if v.Level() >= 5 {
-		state.VisitOptional(v, "stock", &x.Stock)
+func (x *DeliveryDifference) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).Int(x.Expected).Int(x.Found).Int(x.Missing).Int(x.Surplus))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).Int(&x.Expected).Int(&x.Found).Int(&x.Missing).Int(&x.Surplus)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("expected", &x.Expected)
+		v.Int("found", &x.Found)
+		v.Int("missing", &x.Missing)
+		v.Int("surplus", &x.Surplus)
 	}
 }
 
-// Visit lists the fields of x.
-func (x *AllocationPolicy) Visit(v state.Visitor) {
-	v.Decimal("shipping_per_parcel", &x.ShippingPerParcel)
-	v.Decimal("shipping_per_km", &x.ShippingPerKM)
-	v.Decimal("split_per_parcel", &x.SplitPerParcel)
-	v.Decimal("handling_per_unit", &x.HandlingPerUnit)
-	v.Decimal("capacity_price", &x.CapacityPrice)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("return_days", &x.ReturnDays)
-	v.Time("order_timeout_us", &x.OrderTimeout)
-	v.Time("reservation_ttl_us", &x.ReservationTTL)
-	v.String("returns_to", &x.ReturnsTo)
-	v.Bool("partial_orders", &x.PartialOrders)
-	v.Decimal("confidence_floor", &x.ConfidenceFloor)
-	state.VisitStructs(v, "pools", &x.Pools)
-	state.VisitStructs(v, "franchises", &x.Franchises)
-	v.Decimal("confidence_weight", &x.ConfidenceWeight)
-	v.Decimal("rejection_cost", &x.RejectionCost)
-	v.Decimal("acceptance_floor", &x.AcceptanceFloor)
-	v.String("depletion_alerts", &x.DepletionAlerts)
-	state.VisitStructs(v, "rules", &x.Rules)
-	if v.Level() >= 5 {
-		v.Bool("online_demand", &x.OnlineDemand)
+func (x *AlertRevised) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Alert).String(x.Kind).String(x.Location).String(x.Document).
+			Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }).Int(x.Remaining))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Alert).String(&x.Kind).String(&x.Location).String(&x.Document)
+		state.VisitStructs(v, "tags", &x.Tags)
+		d.Fields(1).Int(&x.Remaining)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(34+len(x.Alert)+len(x.Kind)+len(x.Location)+len(x.Document)).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] })
+	} else {
+		v.String("alert", &x.Alert)
+		v.String("kind", &x.Kind)
+		v.String("location", &x.Location)
+		v.String("document", &x.Document)
+		state.VisitStructs(v, "tags", &x.Tags)
+		v.Int("remaining", &x.Remaining)
 	}
 }
 
-// Visit lists the fields of x.
-func (x *AllocationRule) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.String("when", &x.When)
-	v.String("effect", &x.Effect)
-	v.Decimal("cost", &x.Cost)
-}
-
-// Visit lists the fields of x.
-func (x *PoolRule) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.String("pool", &x.Pool)
-	state.VisitStrings(v, "channels", &x.Channels)
-}
-
-// Visit lists the fields of x.
-func (x *OwnerRule) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.String("owner", &x.Owner)
-	state.VisitStrings(v, "channels", &x.Channels)
-}
-
-// Visit lists the fields of x.
-func (x *IdentityPolicy) Visit(v state.Visitor) {
-	state.VisitStrings(v, "unique", &x.Unique)
-	state.VisitStrings(v, "known", &x.Known)
-	state.VisitStructs(v, "limits", &x.Limits)
-	state.VisitStructs(v, "rules", &x.Rules)
-	state.VisitStrings(v, "persons", &x.Persons)
-	v.Int("shared_above", &x.SharedAbove)
-	v.Time("shared_within_us", &x.SharedWithin)
-	v.Int("alert_above", &x.AlertAbove)
-	v.Int("most_together", &x.MostTogether)
-	state.VisitOptional(v, "matching", &x.Matching)
-}
-
-// Visit lists the fields of x.
-func (x *IdentifierLimit) Visit(v state.Visitor) {
-	v.String("type", &x.Type)
-	v.Int("most", &x.Most)
-	v.Time("within_us", &x.Within)
-}
-
-// Visit lists the fields of x.
-func (x *LinkRule) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.Int("weight", &x.Weight)
-}
-
-// Visit lists the fields of x.
-func (x *MatchingModel) Visit(v state.Visitor) {
-	v.Decimal("prior_log2", &x.Prior)
-	v.Decimal("certain_log2", &x.Certain)
-	state.VisitStrings(v, "blocks", &x.Blocks)
-	state.VisitStructs(v, "fields", &x.Fields)
-}
-
-// Visit lists the fields of x.
-func (x *MatchingField) Visit(v state.Visitor) {
-	v.String("field", &x.Field)
-	v.Decimal("equal_log2", &x.Equal)
-	v.Decimal("close_log2", &x.Close)
-	v.Decimal("similar_log2", &x.Similar)
-	v.Decimal("same_tone_log2", &x.SameTone)
-	v.Decimal("different_log2", &x.Different)
-	state.VisitStructs(v, "common", &x.Common)
-}
-
-// Visit lists the fields of x.
-func (x *CommonValue) Visit(v state.Visitor) {
-	v.String("hash", &x.Hash)
-	v.Decimal("weight_log2", &x.Weight)
-}
-
-// Visit lists the fields of x.
-func (x *ValuePolicy) Visit(v state.Visitor) {
-	v.Int("channel_days", &x.ChannelDays)
-	state.VisitStructs(v, "channel_factors", &x.ChannelFactors)
-	v.Int("half_life_days", &x.HalfLifeDays)
-	state.VisitStruct(v, "worth", &x.Worth)
-	state.VisitStruct(v, "stage_days", &x.StageDays)
-	v.Int("trend_days", &x.TrendDays)
-	state.VisitStructs(v, "tiers", &x.Tiers)
-	v.Decimal("tier_slack", &x.TierSlack)
-	state.VisitStructs(v, "strategies", &x.Strategies)
-	state.VisitStruct(v, "purchases", &x.Purchases)
-	state.VisitStruct(v, "spend", &x.Spend)
-	state.VisitStructs(v, "prices", &x.Prices)
-}
-
-// Visit lists the fields of x.
-func (x *ChannelFactor) Visit(v state.Visitor) {
-	v.Int("channels", &x.Channels)
-	v.Decimal("factor", &x.Factor)
-}
-
-// Visit lists the fields of x.
-func (x *EngagementWorth) Visit(v state.Visitor) {
-	v.Decimal("seen", &x.Seen)
-	v.Decimal("looked", &x.Looked)
-	v.Decimal("wanted", &x.Wanted)
-	v.Decimal("visited", &x.Visited)
-	v.Decimal("tried", &x.Tried)
-	v.Decimal("recommended", &x.Recommended)
-	v.Decimal("bought", &x.Bought)
-	v.Decimal("share_of_spent", &x.Spent)
-}
-
-// Visit lists the fields of x.
-func (x *StageDays) Visit(v state.Visitor) {
-	v.Int("aware", &x.Aware)
-	v.Int("interested", &x.Interested)
-	v.Int("purchased", &x.Purchased)
-	v.Int("loyal", &x.Loyal)
-}
-
-// Visit lists the fields of x.
-func (x *ValueTier) Visit(v state.Visitor) {
-	v.String("tier", &x.Tier)
-	v.Decimal("from", &x.From)
-	state.VisitStrings(v, "entitlements", &x.Entitlements)
-}
-
-// Visit lists the fields of x.
-func (x *Strategy) Visit(v state.Visitor) {
-	v.String("strategy", &x.Strategy)
-	state.VisitStrings(v, "tiers", &x.Tiers)
-	state.VisitStrings(v, "stages", &x.Stages)
-	state.VisitStrings(v, "trends", &x.Trends)
-}
-
-// Visit lists the fields of x.
-func (x *PurchaseModel) Visit(v state.Visitor) {
-	v.Decimal("r", &x.R)
-	v.Decimal("alpha", &x.Alpha)
-	v.Decimal("a", &x.A)
-	v.Decimal("b", &x.B)
-	v.Int("horizon_weeks", &x.Horizon)
-	state.VisitStructs(v, "expected", &x.Expected)
-}
-
-// Visit lists the fields of x.
-func (x *ExpectedDays) Visit(v state.Visitor) {
-	v.Int("repeated", &x.Repeated)
-	state.VisitStructs(v, "since", &x.Since)
-}
-
-// Visit lists the fields of x.
-func (x *ExpectedSince) Visit(v state.Visitor) {
-	v.Int("weeks", &x.Weeks)
-	v.Decimal("days", &x.Days)
-}
-
-// Visit lists the fields of x.
-func (x *SpendModel) Visit(v state.Visitor) {
-	v.Decimal("p", &x.P)
-	v.Decimal("q", &x.Q)
-	v.Decimal("gamma", &x.Gamma)
-}
-
-// Visit lists the fields of x.
-func (x *CategoryPricing) Visit(v state.Visitor) {
-	v.String("category", &x.Category)
-	v.Decimal("second", &x.Second)
-	v.Decimal("third", &x.Third)
-	v.Decimal("fourth", &x.Fourth)
-	v.Decimal("fifth", &x.Fifth)
-}
-
-// Visit lists the fields of x.
-func (x *ActionPolicy) Visit(v state.Visitor) {
-	state.VisitStructs(v, "rules", &x.Rules)
-	state.VisitStructs(v, "caps", &x.Caps)
-	v.String("quiet_from", &x.QuietFrom)
-	v.String("quiet_until", &x.QuietUntil)
-	v.String("timezone", &x.Timezone)
-	v.Time("cool_down_us", &x.CoolDown)
-	v.Decimal("new_share", &x.NewShare)
-	v.Decimal("nothing", &x.Nothing)
-	v.Decimal("half_value", &x.HalfValue)
-	v.Time("delivery_us", &x.Delivery)
-}
-
-// Visit lists the fields of x.
-func (x *ActionRule) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.String("action", &x.Action)
-	v.String("purpose", &x.Purpose)
-	state.VisitStrings(v, "on", &x.On)
-	v.String("when", &x.When)
-	v.String("about", &x.About)
-	v.String("suits", &x.Suits)
-	v.String("to", &x.To)
-	v.String("once", &x.Once)
-	v.Time("again_us", &x.Again)
-	v.Time("valid_us", &x.Valid)
-	v.Decimal("propensity", &x.Propensity)
-	v.Decimal("context", &x.Context)
-	v.Decimal("lever", &x.Lever)
-	state.VisitStructs(v, "escalation", &x.Escalation)
-	v.String("say", &x.Say)
-	v.Time("after_us", &x.After)
-	v.Bool("warranty", &x.Warranty)
-	v.Bool("restocked", &x.Restocked)
-}
-
-// Visit lists the fields of x.
-func (x *TimeOut) Visit(v state.Visitor) {
-	v.Time("after_us", &x.After)
-}
-
-// Visit lists the fields of x.
-func (x *ContactCap) Visit(v state.Visitor) {
-	v.String("cap", &x.Cap)
-	state.VisitStrings(v, "actions", &x.Actions)
-	v.Int("most", &x.Most)
-	v.Int("days", &x.Days)
-}
-
-// Visit lists the fields of x.
-func (x *EPCISPolicy) Visit(v state.Visitor) {
-	state.VisitStrings(v, "sources", &x.Sources)
-}
-
-// Visit lists the fields of x.
-func (x *GatesPolicy) Visit(v state.Visitor) {
-	v.Time("sale_window_us", &x.SaleWindow)
-	v.Time("incident_gap_us", &x.IncidentGap)
-	v.Time("dock_quiet_us", &x.DockQuiet)
-	v.Time("dock_wait_us", &x.DockWait)
-	v.Time("dock_window_us", &x.DockWindow)
-	v.Bool("book_transfers", &x.BookTransfers)
-}
-
-// Visit lists the fields of x.
-func (x *PresencePolicy) Visit(v state.Visitor) {
-	v.Int("sold_hours", &x.SoldHours)
-}
-
-// Visit lists the fields of x.
-func (x *ProposalsPolicy) Visit(v state.Visitor) {
-	v.Bool("enabled", &x.Enabled)
-	v.Time("min_pause_us", &x.MinPause)
-	v.Time("max_pause_us", &x.MaxPause)
-	v.Time("pace_window_us", &x.PaceWindow)
-	v.Int("min_sold", &x.MinSold)
-	v.Time("lead_time_us", &x.LeadTime)
-	v.Decimal("short_below", &x.ShortBelow)
-	v.Time("cover_us", &x.Cover)
-	v.Decimal("donor_keeps", &x.DonorKeeps)
-	v.Int("min_transfer", &x.MinTransfer)
-	v.Time("slow_after_us", &x.SlowAfter)
-	v.Time("slow_cover_us", &x.SlowCover)
-	v.Time("remove_after_us", &x.RemoveAfter)
-	v.Decimal("price_step", &x.PriceStep)
-	v.Decimal("price_spread", &x.PriceSpread)
-	v.Int("min_demand", &x.MinDemand)
-}
-
-// Visit lists the fields of x.
-func (x *ShelvesPolicy) Visit(v state.Visitor) {
-	v.Time("missing_after_us", &x.MissingAfter)
-	v.Time("surplus_after_us", &x.SurplusAfter)
-	v.Time("misplaced_after_us", &x.MisplacedAfter)
-	v.Bool("promise_missing", &x.PromiseMissing)
-	v.String("book", &x.Book)
-	state.VisitStrings(v, "book_locations", &x.BookLocations)
-	v.String("tagged", &x.Tagged)
-	state.VisitStrings(v, "untagged_categories", &x.UntaggedCategories)
-	state.VisitStrings(v, "storage_zones", &x.StorageZones)
-	v.Time("count_grace_us", &x.CountGrace)
-	v.Time("count_timeout_us", &x.CountTimeout)
-}
-
-// Visit lists the fields of x.
-func (x *StockPolicy) Visit(v state.Visitor) {
-	state.VisitStruct(v, "presence", &x.Presence)
-	state.VisitStruct(v, "shelves", &x.Shelves)
-	state.VisitStruct(v, "gates", &x.Gates)
-	state.VisitStruct(v, "epcis", &x.EPCIS)
-	state.VisitStruct(v, "proposals", &x.Proposals)
-}
-
-// Visit lists the fields of x.
-func (x *Outlook) Visit(v state.Visitor) {
-	v.Int("free", &x.Free)
-	v.Int("in_transit", &x.InTransit)
-	v.Decimal("per_day", &x.PerDay)
-	v.Time("runs_out", &x.RunsOut)
-	v.Time("until", &x.Until)
-	v.String("campaign", &x.Campaign)
-	v.Int("at_risk", &x.AtRisk)
-	v.Int("surplus", &x.Surplus)
-}
-
-// Visit lists the fields of x.
-func (x *TransferSuggested) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.String("to", &x.To)
-	v.String("to_pool", &x.ToPool)
-	v.Int("quantity", &x.Quantity)
-	state.VisitStruct(v, "outlook", &x.Outlook)
-	state.VisitStruct(v, "donor", &x.Donor)
-}
-
-// Visit lists the fields of x.
-func (x *PriceSuggested) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("kind", &x.Kind)
-	v.String("channel", &x.Channel)
-	v.Decimal("price", &x.Price)
-	v.Decimal("suggested", &x.Suggested)
-	v.String("currency", &x.Currency)
-	state.VisitStruct(v, "outlook", &x.Outlook)
-}
-
-// Visit lists the fields of x.
-func (x *AssortmentSuggested) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.String("location", &x.Location)
-	v.String("sku", &x.SKU)
-	v.String("query", &x.Query)
-	v.Int("here", &x.Here)
-	v.Int("online", &x.Online)
-	v.Int("asked", &x.Asked)
-	v.Int("searched", &x.Searched)
-	v.Int("expected", &x.Expected)
-}
-
-// Visit lists the fields of x.
-func (x *ChannelPrice) Visit(v state.Visitor) {
-	v.String("channel", &x.Channel)
-	v.Decimal("price", &x.Price)
-	v.String("currency", &x.Currency)
-}
-
-// Visit lists the fields of x.
-func (x *ReviewRequested) Visit(v state.Visitor) {
-	v.Bool("urgent", &x.Urgent)
-}
-
-// Visit lists the fields of x.
-func (x *PositionsRequested) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-}
-
-// Visit lists the fields of x.
-func (x *PositionsReported) Visit(v state.Visitor) {
-	v.String("fault", &x.Fault)
-	state.VisitStructs(v, "places", &x.Places)
-}
-
-// Visit lists the fields of x.
-func (x *StockPosition) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("free", &x.Free)
-	v.Int("in_transit", &x.InTransit)
-	v.Int("supplied", &x.Supplied)
-	v.Int("sold", &x.Sold)
-}
-
-// Visit lists the fields of x.
-func (x *DemandObserved) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-	v.String("query", &x.Query)
-	state.VisitStructs(v, "items", &x.Items)
-}
-
-// Visit lists the fields of x.
-func (x *ItemDemand) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Int("online", &x.Online)
-	v.Int("asked", &x.Asked)
-	v.Int("searched", &x.Searched)
-}
-
-// Visit lists the fields of x.
-func (x *PlaceServed) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Bool("rejected", &x.Rejected)
-}
-
-// Visit lists the fields of x.
-func (x *Acceptance) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Decimal("probability", &x.Probability)
-}
-
-// Visit lists the fields of x.
-func (x *ItemSold) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Int("units", &x.Units)
-}
-
-// Visit lists the fields of x.
-func (x *Bestsellers) Visit(v state.Visitor) {
-	v.String("category", &x.Category)
-	state.VisitStructs(v, "items", &x.Items)
-}
-
-// Visit lists the fields of x.
-func (x *Seller) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Decimal("units", &x.Units)
-}
-
-// Visit lists the fields of x.
-func (x *Location) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("owner", &x.Owner)
-	v.String("kind", &x.Kind)
-	v.String("format", &x.Format)
-	v.String("channel", &x.Channel)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-	v.String("region", &x.Region)
-	v.String("city", &x.City)
-	v.Int("tier", &x.Tier)
-	v.String("timezone", &x.Timezone)
-	v.String("opens", &x.Opens)
-	v.String("closes", &x.Closes)
-	v.Int("daily_capacity", &x.DailyCapacity)
-	v.Bool("takes_returns", &x.TakesReturns)
-	v.Decimal("handling_cost", &x.HandlingCost)
-	v.Decimal("shipping_cost", &x.ShippingCost)
-	state.VisitStrings(v, "pools", &x.Pools)
-	v.Bool("deleted", &x.Deleted)
-	if v.Level() >= 5 {
-		v.String("gln", &x.GLN)
-	}
-	if v.Level() >= 5 {
-		state.VisitStructs(v, "sublocations", &x.Sublocations)
-	}
-}
-
-// Visit lists the fields of x.
-func (x *ProductDescribed) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	if v.Level() >= 5 {
-		v.Bool("repriced", &x.Repriced)
-	}
-	if v.Level() >= 5 {
-		v.Bool("resent", &x.Resent)
-	}
-}
-
-// Visit lists the fields of x.
-func (x *Product) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("gtin", &x.GTIN)
-	v.String("brand", &x.Brand)
-	v.String("category", &x.Category)
-	state.VisitStructs(v, "attributes", &x.Attributes)
-	v.Decimal("price", &x.Price)
-	v.String("currency", &x.Currency)
-	v.Int("return_days", &x.ReturnDays)
-	v.Int("warranty_days", &x.WarrantyDays)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Bool("deleted", &x.Deleted)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
-	}
-}
-
-// Visit lists the fields of x.
-func (x *Attribute) Visit(v state.Visitor) {
-	v.String("name", &x.Name)
-	v.String("value", &x.Value)
-}
-
-// Visit lists the fields of x.
-func (x *Price) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("channel", &x.Channel)
-	v.Decimal("price", &x.Price)
-	v.String("currency", &x.Currency)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *Staff) Visit(v state.Visitor) {
-	v.String("staff", &x.Staff)
-	v.String("role", &x.Role)
-	v.String("manager", &x.Manager)
-	v.String("location", &x.Location)
-	state.VisitStructs(v, "own", &x.Own)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *Reader) Visit(v state.Visitor) {
-	v.String("reader", &x.Reader)
-	v.Int("antenna", &x.Antenna)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("role", &x.Role)
-	v.Bool("deleted", &x.Deleted)
-	if v.Level() >= 5 {
-		v.String("pool", &x.Pool)
-	}
-}
-
-// Visit lists the fields of x.
-func (x *Beacon) Visit(v state.Visitor) {
-	v.String("beacon", &x.Beacon)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("district", &x.District)
-	v.Bool("deleted", &x.Deleted)
-	v.Decimal("enter_dbm", &x.Enter)
-	v.Decimal("exit_dbm", &x.Exit)
-}
-
-// Visit lists the fields of x.
-func (x *Survey) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	state.VisitStructs(v, "spots", &x.Spots)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *SurveySpot) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	state.VisitStructs(v, "heard", &x.Heard)
-}
-
-// Visit lists the fields of x.
-func (x *BeaconHeard) Visit(v state.Visitor) {
-	v.String("beacon", &x.Beacon)
-	v.Decimal("rssi_dbm", &x.RSSI)
-}
-
-// Visit lists the fields of x.
-func (x *District) Visit(v state.Visitor) {
-	v.String("district", &x.District)
-	v.String("name", &x.Name)
-	v.String("region", &x.Region)
-	v.String("city", &x.City)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-	v.Int("radius_m", &x.Radius)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *Campaign) Visit(v state.Visitor) {
-	v.String("campaign", &x.Campaign)
-	v.String("name", &x.Name)
-	state.VisitStrings(v, "brands", &x.Brands)
-	state.VisitStrings(v, "locations", &x.Locations)
-	state.VisitStrings(v, "districts", &x.Districts)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Int("budget", &x.Budget)
-	v.Int("per_person", &x.PerPerson)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *TagsRead) Visit(v state.Visitor) {
-	v.String("reader", &x.Reader)
-	v.String("session", &x.Session)
-	v.String("zone", &x.Zone)
-	v.Time("sent", &x.Sent)
-	state.VisitStructs(v, "reads", &x.Reads)
-	v.Int("folded", &x.Folded)
-}
-
-// Visit lists the fields of x.
-func (x *EpochRead) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.Int("antenna", &x.Antenna)
-	v.Int("epoch", &x.Epoch)
-	v.Int("count", &x.Count)
-	v.Decimal("rssi_dbm", &x.RSSI)
-}
-
-// Visit lists the fields of x.
-func (x *Tag) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.String("gtin", &x.GTIN)
-	v.String("sku", &x.SKU)
-}
-
-// Visit lists the fields of x.
-func (x *TagPassed) Visit(v state.Visitor) {
-	state.VisitStruct(v, "tag", &x.Tag)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("role", &x.Role)
-	v.String("reader", &x.Reader)
-	v.Time("time", &x.Time)
-	v.String("pool", &x.Pool)
-	v.Bool("sold", &x.Sold)
-}
-
-// Visit lists the fields of x.
-func (x *TagMarked) Visit(v state.Visitor) {
-	v.Bool("sold", &x.Sold)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *TagSighted) Visit(v state.Visitor) {
-	state.VisitStruct(v, "tag", &x.Tag)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("pool", &x.Pool)
-	v.String("role", &x.Role)
-	v.String("reader", &x.Reader)
-	v.String("session", &x.Session)
-	v.Time("time", &x.Time)
-	v.Bool("gone", &x.Gone)
-}
-
-// Visit lists the fields of x.
-func (x *ReaderAssigned) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	v.String("location", &x.Location)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Time("grace_us", &x.Grace)
-}
-
-// Visit lists the fields of x.
-func (x *TagDescribed) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.String("sku", &x.SKU)
-	v.Bool("deleted", &x.Deleted)
-}
-
-// Visit lists the fields of x.
-func (x *TagCounted) Visit(v state.Visitor) {
-	state.VisitStruct(v, "tag", &x.Tag)
-	v.String("session", &x.Session)
-	v.String("zone", &x.Zone)
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *PresenceChanged) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("pool", &x.Pool)
-	v.String("role", &x.Role)
-	v.String("gtin", &x.GTIN)
-	v.String("sku", &x.SKU)
-	v.Int("bucket", &x.Bucket)
-	v.Int("tags", &x.Tags)
-}
-
-// Visit lists the fields of x.
-func (x *CountStarted) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	v.String("location", &x.Location)
-	state.VisitStrings(v, "zones", &x.Zones)
-	state.VisitStrings(v, "readers", &x.Readers)
-}
-
-// Visit lists the fields of x.
-func (x *CountEnded) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	v.Bool("cancelled", &x.Cancelled)
-}
-
-// Visit lists the fields of x.
-func (x *ZoneTags) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	v.String("pool", &x.Pool)
-	v.Int("tags", &x.Tags)
-}
-
-// Visit lists the fields of x.
-func (x *CountScope) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	v.String("location", &x.Location)
-	state.VisitStrings(v, "zones", &x.Zones)
-	state.VisitStrings(v, "pools", &x.Pools)
-	v.Time("started", &x.Started)
-	v.Time("ended", &x.Ended)
-}
-
-// Visit lists the fields of x.
-func (x *Tally) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	v.String("gtin", &x.GTIN)
-	v.String("sku", &x.SKU)
-	state.VisitStruct(v, "seen", &x.Seen)
-	v.Time("first", &x.First)
-	v.Time("last", &x.Last)
-}
-
-// Visit lists the fields of x.
-func (x *ItemCounted) Visit(v state.Visitor) {
-	state.VisitStruct(v, "scope", &x.Scope)
-	v.String("sku", &x.SKU)
-	v.String("gtin", &x.GTIN)
-	state.VisitStructs(v, "zones", &x.Zones)
-	v.Time("first", &x.First)
-	v.Time("last", &x.Last)
-	v.Bool("category_seen", &x.CategorySeen)
-}
-
-// Visit lists the fields of x.
-func (x *ItemCompared) Visit(v state.Visitor) {
-	state.VisitStruct(v, "item", &x.Item)
-	v.Bool("booked", &x.Booked)
-	v.String("fault", &x.Fault)
-}
-
-// Visit lists the fields of x.
-func (x *CountDistributed) Visit(v state.Visitor) {
-	v.Int("items", &x.Items)
-}
-
-// Visit lists the fields of x.
-func (x *ItemSeen) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	state.VisitStructs(v, "zones", &x.Zones)
-	state.VisitStrings(v, "shelved", &x.Shelved)
-}
-
-// Visit lists the fields of x.
-func (x *IndexRequested) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-}
-
-// Visit lists the fields of x.
-func (x *ShelfItem) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("gtin", &x.GTIN)
-	v.Bool("observed", &x.Observed)
-	v.Int("book", &x.Book)
-	v.Int("seen", &x.Seen)
-	v.Time("counted", &x.Counted)
-	state.VisitStructs(v, "zones", &x.Zones)
-	state.VisitStructs(v, "differences", &x.Differences)
-}
-
-// Visit lists the fields of x.
-func (x *Difference) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	v.String("kind", &x.Kind)
-	v.String("sku", &x.SKU)
-	v.String("gtin", &x.GTIN)
-	v.String("pool", &x.Pool)
-	v.Int("units", &x.Units)
-	v.Int("expected", &x.Expected)
-	v.Int("found", &x.Found)
-	v.String("home", &x.Home)
-	v.Bool("lasting", &x.Lasting)
-}
-
-// Visit lists the fields of x.
-func (x *StockCounted) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.String("document", &x.Document)
-}
-
-// Visit lists the fields of x.
-func (x *StockReceived) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.String("document", &x.Document)
-	v.String("transfer", &x.Transfer)
-}
-
-// Visit lists the fields of x.
-func (x *StockTransferred) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.String("to", &x.To)
-	v.String("to_pool", &x.ToPool)
-	v.Int("quantity", &x.Quantity)
-	v.String("document", &x.Document)
-	v.Time("arrives", &x.Arrives)
-}
-
-// Visit lists the fields of x.
-func (x *StockAdjusted) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.String("document", &x.Document)
-	v.String("reason", &x.Reason)
-}
-
-// Visit lists the fields of x.
-func (x *StockWithheld) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.String("document", &x.Document)
-}
-
-// Visit lists the fields of x.
-func (x *StockReleased) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.String("document", &x.Document)
-}
-
-// Visit lists the fields of x.
-func (x *StockAsked) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.String("channel", &x.Channel)
-	v.String("staff", &x.Staff)
-	state.VisitStructs(v, "customer", &x.Customer)
-}
-
-// Visit lists the fields of x.
-func (x *StockAwaited) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Bool("gone", &x.Gone)
-}
-
-// Visit lists the fields of x.
-func (x *StockReplenished) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Bool("already", &x.Already)
-	v.String("via", &x.Via)
-}
-
-// Visit lists the fields of x.
-func (x *StockRequested) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("number", &x.Number)
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
-	v.Bool("returns", &x.Returns)
-}
-
-// Visit lists the fields of x.
-func (x *StockFound) Visit(v state.Visitor) {
-	v.String("customer", &x.Customer)
-	v.Int("number", &x.Number)
-	v.String("sku", &x.SKU)
-	v.String("fault", &x.Fault)
-	v.Int("here", &x.Here)
-	v.Int("elsewhere", &x.Elsewhere)
-	state.VisitStructs(v, "places", &x.Places)
-}
-
-// Visit lists the fields of x.
-func (x *StockLevel) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("reserved", &x.Reserved)
-	v.Int("withheld", &x.Withheld)
-	v.Int("in_transit", &x.InTransit)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("atp", &x.ATP)
-	v.Decimal("confidence", &x.Confidence)
-}
-
-// Visit lists the fields of x.
-func (x *StockAlert) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("expected", &x.Expected)
-	v.Int("found", &x.Found)
-	v.String("document", &x.Document)
-	v.Int("here", &x.Here)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("elsewhere", &x.Elsewhere)
-	state.VisitStructs(v, "places", &x.Places)
-	v.String("staff", &x.Staff)
-	if v.Level() >= 5 {
+func (x *DeliveryConfirmed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Location).String(x.Zone).String(x.Movement).String(x.Document).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Location).String(&x.Zone).String(&x.Movement).String(&x.Document).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Location) + len(x.Zone) + len(x.Movement) + len(x.Document))
+	} else {
+		v.String("location", &x.Location)
 		v.String("zone", &x.Zone)
+		v.String("movement", &x.Movement)
+		v.String("document", &x.Document)
+		v.Int("units", &x.Units)
 	}
-	if v.Level() >= 5 {
-		v.String("home", &x.Home)
+}
+
+func (x *AvailabilityRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).Int(x.Quantity).Int(int64(x.Lat)).Int(int64(x.Lon)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).Int(&x.Quantity).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55 + len(x.Order) + len(x.Resource))
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("resource", &x.Resource)
+		v.Int("quantity", &x.Quantity)
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
 	}
-	if v.Level() >= 5 {
-		state.VisitOptional(v, "gate", &x.Gate)
+}
+
+func (x *AvailabilityAnswered) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).String(x.Fault).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).String(&x.Fault)
+		state.VisitStructs(v, "places", &x.Places)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Order)+len(x.Resource)+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
+			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("resource", &x.Resource)
+		v.String("fault", &x.Fault)
+		state.VisitStructs(v, "places", &x.Places)
+		state.VisitStructs(v, "inbound", &x.Inbound)
 	}
-	if v.Level() >= 5 {
+}
+
+func (x *Available) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.SafetyStock).Int(x.ATP).Int(int64(x.Confidence)).
+			Int(x.Undecided))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.SafetyStock).Int(&x.ATP).Int((*int64)(&x.Confidence)).
+			Int(&x.Undecided)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(73 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("withheld", &x.Withheld)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Int("atp", &x.ATP)
+		v.Decimal("confidence", &x.Confidence)
+		v.Int("undecided", &x.Undecided)
+	}
+}
+
+func (x *Inbound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).String(x.Pool).Int(x.Quantity).Int(int64(x.Arrives)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Arrives))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.Time("arrives", &x.Arrives)
+	}
+}
+
+func (x *HoldPart) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Line).String(x.Location).String(x.Pool).Int(x.Quantity))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Line).String(&x.Location).String(&x.Pool).Int(&x.Quantity)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Location) + len(x.Pool))
+	} else {
+		v.Int("line", &x.Line)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
 		v.Int("quantity", &x.Quantity)
 	}
-	if v.Level() >= 5 {
-		state.VisitOptional(v, "outlook", &x.Outlook)
+}
+
+func (x *HoldRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Order).Int(x.Attempt).Int(x.Round).Bool(x.Final).String(x.Resource).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Order).Int(&x.Attempt).Int(&x.Round).Bool(&x.Final).String(&x.Resource)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(34+len(x.Order)+len(x.Resource)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Bool("final", &x.Final)
+		v.String("resource", &x.Resource)
+		state.VisitStructs(v, "parts", &x.Parts)
 	}
-	if v.Level() >= 5 {
+}
+
+func (x *HoldAnswered) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).Bool(x.Granted).String(x.Reason).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).Bool(&x.Granted).String(&x.Reason)
+		state.VisitStructs(v, "places", &x.Places)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39+len(x.Order)+len(x.Resource)+len(x.Reason)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("resource", &x.Resource)
+		v.Bool("granted", &x.Granted)
+		v.String("reason", &x.Reason)
+		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
+func (x *HoldDecided) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Order) + len(x.Resource))
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("resource", &x.Resource)
+	}
+}
+
+func (x *HoldReleased) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).String(x.Reason).Int(x.Number).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).String(&x.Reason).Int(&x.Number)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47+len(x.Order)+len(x.Resource)+len(x.Reason)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("resource", &x.Resource)
+		v.String("reason", &x.Reason)
+		v.Int("number", &x.Number)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
+}
+
+func (x *HoldSettled) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Order).Int(x.Attempt).String(x.Resource).String(x.Document).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).Int(&x.Attempt).String(&x.Resource).String(&x.Document)
+		state.VisitStructs(v, "parts", &x.Parts)
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Order)+len(x.Resource)+len(x.Document)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.String("resource", &x.Resource)
+		v.String("document", &x.Document)
+		state.VisitStructs(v, "parts", &x.Parts)
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *GoodsMoved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.SKU).String(x.Kind).String(x.Document).Int(x.Line).String(x.Location).String(x.Pool).Int(x.Quantity).Int(int64(x.Time)))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Strings(e, x.EPCs))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.SKU).String(&x.Kind).String(&x.Document).Int(&x.Line).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time))
+		if d.Level() >= 5 {
+			state.VisitStrings(v, "epcs", &x.EPCs)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(52 + len(x.SKU) + len(x.Kind) + len(x.Document) + len(x.Location) + len(x.Pool))
+		if b.Level() >= 5 {
+			b.Add(5).AddStrings(x.EPCs)
+		}
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("kind", &x.Kind)
+		v.String("document", &x.Document)
+		v.Int("line", &x.Line)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.Time("time", &x.Time)
+		if v.Level() >= 5 {
+			state.VisitStrings(v, "epcs", &x.EPCs)
+		}
+	}
+}
+
+func (x *ShortfallFound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Order).Int(x.Attempt).String(x.SKU).Int(x.Left).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).Int(&x.Attempt).String(&x.SKU).Int(&x.Left)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33+len(x.Order)+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.String("sku", &x.SKU)
+		v.Int("left", &x.Left)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
+}
+
+func (x *BackorderRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Order).String(x.SKU).Int(x.Line).Int(x.Quantity))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).String(&x.SKU).Int(&x.Line).Int(&x.Quantity)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Order) + len(x.SKU))
+	} else {
+		v.String("order", &x.Order)
+		v.String("sku", &x.SKU)
+		v.Int("line", &x.Line)
+		v.Int("quantity", &x.Quantity)
+	}
+}
+
+func (x *BackorderReady) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Order).String(x.SKU).Int(x.Line))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Order).String(&x.SKU).Int(&x.Line)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Order) + len(x.SKU))
+	} else {
+		v.String("order", &x.Order)
+		v.String("sku", &x.SKU)
+		v.Int("line", &x.Line)
+	}
+}
+
+func (x *TotalsAdded) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Currency).String(x.Outcome).Int(x.Documents).Int(x.Lines).Int(x.Units).Int(int64(x.Amount)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Currency).String(&x.Outcome).Int(&x.Documents).Int(&x.Lines).Int(&x.Units).Int((*int64)(&x.Amount))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46 + len(x.Currency) + len(x.Outcome))
+	} else {
+		v.String("currency", &x.Currency)
+		v.String("outcome", &x.Outcome)
+		v.Int("documents", &x.Documents)
+		v.Int("lines", &x.Lines)
+		v.Int("units", &x.Units)
+		v.Decimal("amount", &x.Amount)
+	}
+}
+
+func (x *IdentityLinked) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).Bool(x.Authenticated).String(x.Rule).
+			String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		d.Fields(3).Bool(&x.Authenticated).String(&x.Rule).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(16+len(x.Rule)+len(x.Reason)).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] })
+	} else {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		v.Bool("authenticated", &x.Authenticated)
+		v.String("rule", &x.Rule)
+		v.String("reason", &x.Reason)
+	}
+}
+
+func (x *IdentitySplit) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).String(x.Rule).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		d.Fields(2).String(&x.Rule).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Rule)+len(x.Reason)).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] })
+	} else {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		v.String("rule", &x.Rule)
+		v.String("reason", &x.Reason)
+	}
+}
+
+func (x *ConsentChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).String(x.Purpose).String(x.Medium).String(x.Brand).
+			Bool(x.Granted).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		d.Fields(5).String(&x.Purpose).String(&x.Medium).String(&x.Brand).Bool(&x.Granted).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26+len(x.Purpose)+len(x.Medium)+len(x.Brand)+len(x.Reason)).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] })
+	} else {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		v.String("purpose", &x.Purpose)
+		v.String("medium", &x.Medium)
+		v.String("brand", &x.Brand)
+		v.Bool("granted", &x.Granted)
+		v.String("reason", &x.Reason)
+	}
+}
+
+func (x *SubjectErased) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).String(x.Document).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		d.Fields(2).String(&x.Document).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Document)+len(x.Reason)).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] })
+	} else {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		v.String("document", &x.Document)
+		v.String("reason", &x.Reason)
+	}
+}
+
+func (x *IdentityDescribed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).
+			Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).
+			AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] })
+	} else {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		state.VisitStructs(v, "fields", &x.Fields)
+	}
+}
+
+func (x *DescribedField) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Field).String(x.Text))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Field).String(&x.Text)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Field) + len(x.Text))
+	} else {
+		v.String("field", &x.Field)
+		v.String("text", &x.Text)
+	}
+}
+
+func (x *CandidateUpdated) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Identifier).String(x.Name).String(x.Source).String(x.ID).Int(int64(x.Time)).
+			Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }).Bool(x.Erased).Int(x.Policy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Identifier).String(&x.Name).String(&x.Source).String(&x.ID).Int((*int64)(&x.Time))
+		state.VisitStructs(v, "fields", &x.Fields)
+		d.Fields(2).Bool(&x.Erased).Int(&x.Policy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(44+len(x.Identifier)+len(x.Name)+len(x.Source)+len(x.ID)).AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] })
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.String("name", &x.Name)
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		v.Time("time", &x.Time)
+		state.VisitStructs(v, "fields", &x.Fields)
+		v.Bool("erased", &x.Erased)
+		v.Int("policy", &x.Policy)
+	}
+}
+
+func (x *PairMatched) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Block).String(x.Other).String(x.Name).Optional(e, x.Evidence != nil, x.Evidence).Bool(x.Certain))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Block).String(&x.Other).String(&x.Name)
+		state.VisitOptional(v, "evidence", &x.Evidence)
+		d.Fields(1).Bool(&x.Certain)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(21+len(x.Block)+len(x.Other)+len(x.Name)).AddStruct(x.Evidence != nil, x.Evidence)
+	} else {
+		v.String("block", &x.Block)
+		v.String("other", &x.Other)
+		v.String("name", &x.Name)
+		state.VisitOptional(v, "evidence", &x.Evidence)
+		v.Bool("certain", &x.Certain)
+	}
+}
+
+func (x *Likeness) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Other).String(x.Name))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Other).String(&x.Name)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Other) + len(x.Name))
+	} else {
+		v.String("other", &x.Other)
+		v.String("name", &x.Name)
+	}
+}
+
+func (x *MemberUpdated) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Identifier).String(x.Name).Int(x.Move).Int(x.Hops).Optional(e, x.Fact != nil, x.Fact).Optional(e, x.Consent != nil, x.Consent).
+			Optional(e, x.Link != nil, x.Link).Optional(e, x.Meeting != nil, x.Meeting).Optional(e, x.Likeness != nil, x.Likeness).String(x.Leave).Bool(x.Follow).
+			Int(x.Cleared).Int(int64(x.Erased)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Identifier).String(&x.Name).Int(&x.Move).Int(&x.Hops)
+		state.VisitOptional(v, "fact", &x.Fact)
+		state.VisitOptional(v, "consent", &x.Consent)
+		state.VisitOptional(v, "link", &x.Link)
+		state.VisitOptional(v, "meeting", &x.Meeting)
+		state.VisitOptional(v, "likeness", &x.Likeness)
+		d.Fields(4).String(&x.Leave).Bool(&x.Follow).Int(&x.Cleared).Int((*int64)(&x.Erased))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(77+len(x.Identifier)+len(x.Name)+len(x.Leave)).AddStruct(x.Fact != nil, x.Fact).AddStruct(x.Consent != nil, x.Consent).AddStruct(x.Link != nil, x.Link).
+			AddStruct(x.Meeting != nil, x.Meeting).AddStruct(x.Likeness != nil, x.Likeness)
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.String("name", &x.Name)
+		v.Int("move", &x.Move)
+		v.Int("hops", &x.Hops)
+		state.VisitOptional(v, "fact", &x.Fact)
+		state.VisitOptional(v, "consent", &x.Consent)
+		state.VisitOptional(v, "link", &x.Link)
+		state.VisitOptional(v, "meeting", &x.Meeting)
+		state.VisitOptional(v, "likeness", &x.Likeness)
+		v.String("leave", &x.Leave)
+		v.Bool("follow", &x.Follow)
+		v.Int("cleared", &x.Cleared)
+		v.Time("erased", &x.Erased)
+	}
+}
+
+func (x *MemberLink) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Other).Optional(e, x.Evidence != nil, x.Evidence).Optional(e, x.Because != nil, x.Because).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Other)
+		state.VisitOptional(v, "evidence", &x.Evidence)
+		state.VisitOptional(v, "because", &x.Because)
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24+len(x.Other)).AddStruct(x.Evidence != nil, x.Evidence).AddStruct(x.Because != nil, x.Because)
+	} else {
+		v.String("other", &x.Other)
+		state.VisitOptional(v, "evidence", &x.Evidence)
+		state.VisitOptional(v, "because", &x.Because)
+		v.Time("since", &x.Since)
+	}
+}
+
+func (x *HomeMerge) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Home).String(x.Other).Int(x.Size).Int(x.Turns))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Home).String(&x.Other).Int(&x.Size).Int(&x.Turns)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Home) + len(x.Other))
+	} else {
+		v.String("home", &x.Home)
+		v.String("other", &x.Other)
+		v.Int("size", &x.Size)
+		v.Int("turns", &x.Turns)
+	}
+}
+
+func (x *MemberPlaced) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Home).Bool(x.Left).Int(x.Move))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Home).Bool(&x.Left).Int(&x.Move)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Home))
+	} else {
+		v.String("home", &x.Home)
+		v.Bool("left", &x.Left)
+		v.Int("move", &x.Move)
+	}
+}
+
+func (x *PairUpdated) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Other).Struct(e, &x.Evidence).Bool(x.Split).Bool(x.Met).Bool(x.Parted).Bool(x.Forget).Bool(x.Back))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Other)
+		state.VisitStruct(v, "evidence", &x.Evidence)
+		d.Fields(5).Bool(&x.Split).Bool(&x.Met).Bool(&x.Parted).Bool(&x.Forget).Bool(&x.Back)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Other)).AddStruct(true, &x.Evidence)
+	} else {
+		v.String("other", &x.Other)
+		state.VisitStruct(v, "evidence", &x.Evidence)
+		v.Bool("split", &x.Split)
+		v.Bool("met", &x.Met)
+		v.Bool("parted", &x.Parted)
+		v.Bool("forget", &x.Forget)
+		v.Bool("back", &x.Back)
+	}
+}
+
+func (x *IdentifierErased) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *CustomerErased) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Customer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Customer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Customer))
+	} else {
+		v.String("customer", &x.Customer)
+	}
+}
+
+func (x *CustomerValued) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Identifier).Int(x.Version).Optional(e, x.Value != nil, x.Value))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Identifier).Int(&x.Version)
+		state.VisitOptional(v, "value", &x.Value)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Identifier)).AddStruct(x.Value != nil, x.Value)
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.Int("version", &x.Version)
+		state.VisitOptional(v, "value", &x.Value)
+	}
+}
+
+func (x *IdentityAlert) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Kind).String(x.Identifier).String(x.Customer).String(x.Other).Int(x.Size))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Kind).String(&x.Identifier).String(&x.Customer).String(&x.Other).Int(&x.Size)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Kind) + len(x.Identifier) + len(x.Customer) + len(x.Other))
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("identifier", &x.Identifier)
+		v.String("customer", &x.Customer)
+		v.String("other", &x.Other)
+		v.Int("size", &x.Size)
+	}
+}
+
+func (x *Identifier) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Type).String(x.Value).Bool(x.Authenticated))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Type).String(&x.Value).Bool(&x.Authenticated)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Type) + len(x.Value))
+	} else {
+		v.String("type", &x.Type)
+		v.String("value", &x.Value)
+		v.Bool("authenticated", &x.Authenticated)
+	}
+}
+
+func (x *Destination) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Lat)).Int(int64(x.Lon)).String(x.Region))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).String(&x.Region)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Region))
+	} else {
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.String("region", &x.Region)
+	}
+}
+
+func (x *Line) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(int64(x.UnitPrice)))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Int(x.Decimals))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice))
+		if d.Level() >= 4 {
+			d.Fields(1).Int(&x.Decimals)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.SKU))
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.Decimal("unit_price", &x.UnitPrice)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+		}
+	}
+}
+
+func (x *OrderPlaced) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.Order).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
+			Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).Optional(e, x.Destination != nil, x.Destination).
+			Int(int64(x.PromisedBy)).Bool(x.Backorder).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Order).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(1).String(&x.PaymentToken)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55+len(x.Order)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.PaymentToken)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).AddStruct(x.Destination != nil, x.Destination).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("payment_token", &x.PaymentToken)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		v.Bool("backorder", &x.Backorder)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *OrderDecided) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Order).Int(int64(x.Time)).String(x.Source).String(x.ID).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
+			Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).Optional(e, x.Destination != nil, x.Destination).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Structs(e, len(x.Failed), func(i int) state.Visitable { return &x.Failed[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Order).Int((*int64)(&x.Time)).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(1).String(&x.PaymentToken)
+		state.VisitOptional(v, "destination", &x.Destination)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "failed", &x.Failed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(69+len(x.Order)+len(x.Source)+len(x.ID)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.PaymentToken)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).AddStruct(x.Destination != nil, x.Destination).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStructs(len(x.Failed), func(i int) state.Visitable { return &x.Failed[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Time("time", &x.Time)
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("payment_token", &x.PaymentToken)
+		state.VisitOptional(v, "destination", &x.Destination)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "failed", &x.Failed)
+	}
+}
+
+func (x *OrderCancelled) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Order).String(x.Document).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Order).String(&x.Document).String(&x.Currency)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Order)+len(x.Document)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("document", &x.Document)
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *OrderShipped) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Order).String(x.Document).String(x.Location).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Order).String(&x.Document).String(&x.Location)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Order)+len(x.Document)+len(x.Location)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("document", &x.Document)
+		v.String("location", &x.Location)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *OrderRejected) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Order).String(x.Document).String(x.Location).String(x.Reason).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).String(&x.Document).String(&x.Location).String(&x.Reason)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.Order)+len(x.Document)+len(x.Location)+len(x.Reason)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("document", &x.Document)
+		v.String("location", &x.Location)
+		v.String("reason", &x.Reason)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *AllocationDecided) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Order).Int(x.Attempt).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Struct(e, &x.Origin).
+			Struct(e, &x.Cost).String(x.Because).Int(x.Candidate).Struct(e, &x.Policy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Order).Int(&x.Attempt)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStruct(v, "origin", &x.Origin)
+		state.VisitStruct(v, "cost", &x.Cost)
+		d.Fields(2).String(&x.Because).Int(&x.Candidate)
+		state.VisitStruct(v, "policy", &x.Policy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(48+len(x.Order)+len(x.Because)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStruct(true, &x.Origin).
+			AddStruct(true, &x.Cost).AddStruct(true, &x.Policy)
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStruct(v, "origin", &x.Origin)
+		state.VisitStruct(v, "cost", &x.Cost)
+		v.String("because", &x.Because)
+		v.Int("candidates", &x.Candidate)
+		state.VisitStruct(v, "policy", &x.Policy)
+	}
+}
+
+func (x *DecidedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Line).String(x.SKU).Int(x.Quantity).String(x.Outcome).String(x.Reason).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).String(&x.Outcome).String(&x.Reason)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.SKU)+len(x.Outcome)+len(x.Reason)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.String("outcome", &x.Outcome)
+		v.String("reason", &x.Reason)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
+}
+
+func (x *Part) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).String(x.Pool).Int(x.Quantity))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Location).String(&x.Pool).Int(&x.Quantity)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+	}
+}
+
+func (x *Origin) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Channel).String(x.Location).String(x.Staff))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Channel).String(&x.Location).String(&x.Staff)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Channel) + len(x.Location) + len(x.Staff))
+	} else {
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+	}
+}
+
+func (x *Cost) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Currency).Int(int64(x.Total)).Struct(e, &x.Terms))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Currency).Int((*int64)(&x.Total))
+		state.VisitStruct(v, "terms", &x.Terms)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Currency)).AddStruct(true, &x.Terms)
+	} else {
+		v.String("currency", &x.Currency)
+		v.Decimal("total", &x.Total)
+		state.VisitStruct(v, "terms", &x.Terms)
+	}
+}
+
+func (x *CostTerms) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Int(int64(x.Shipping)).Int(int64(x.Handling)).Int(int64(x.Split)).Int(int64(x.Capacity)).Int(int64(x.Opportunity)).Int(int64(x.Markdown)).
+			Int(int64(x.Acceptance)).Int(int64(x.Rules)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Int((*int64)(&x.Shipping)).Int((*int64)(&x.Handling)).Int((*int64)(&x.Split)).Int((*int64)(&x.Capacity)).Int((*int64)(&x.Opportunity)).
+			Int((*int64)(&x.Markdown)).Int((*int64)(&x.Acceptance)).Int((*int64)(&x.Rules))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(72)
+	} else {
+		v.Decimal("shipping", &x.Shipping)
+		v.Decimal("handling", &x.Handling)
+		v.Decimal("split", &x.Split)
+		v.Decimal("capacity", &x.Capacity)
+		v.Decimal("opportunity", &x.Opportunity)
+		v.Decimal("markdown", &x.Markdown)
+		v.Decimal("acceptance", &x.Acceptance)
+		v.Decimal("rules", &x.Rules)
+	}
+}
+
+func (x *PolicyRef) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Name).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Name).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Name))
+	} else {
+		v.String("name", &x.Name)
+		v.Int("version", &x.Version)
+	}
+}
+
+func (x *AllocationReleased) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Order).Int(x.Attempt).String(x.Reason).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Order).Int(&x.Attempt).String(&x.Reason)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24+len(x.Order)+len(x.Reason)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.String("reason", &x.Reason)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *ReleasedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Line).String(x.SKU).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Line).String(&x.SKU)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
+}
+
+func (x *ShadowCompared) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Name).String(x.Order).Int(x.Attempt).Int(int64(x.Time)).Int(x.Version).Int(x.Shadow).Bool(x.Same).Int(x.Wanted).
+			Struct(e, &x.Chosen).Struct(e, &x.Instead))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Name).String(&x.Order).Int(&x.Attempt).Int((*int64)(&x.Time)).Int(&x.Version).Int(&x.Shadow).Bool(&x.Same).Int(&x.Wanted)
+		state.VisitStruct(v, "chosen", &x.Chosen)
+		state.VisitStruct(v, "instead", &x.Instead)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(66+len(x.Name)+len(x.Order)).AddStruct(true, &x.Chosen).AddStruct(true, &x.Instead)
+	} else {
+		v.String("name", &x.Name)
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Time("time", &x.Time)
+		v.Int("version", &x.Version)
+		v.Int("shadow", &x.Shadow)
+		v.Bool("same", &x.Same)
+		v.Int("wanted", &x.Wanted)
+		state.VisitStruct(v, "chosen", &x.Chosen)
+		state.VisitStruct(v, "instead", &x.Instead)
+	}
+}
+
+func (x *Choice) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Filled).Int(int64(x.Cost)).Strings(e, x.From).Strings(e, x.Rules))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Filled).Int((*int64)(&x.Cost))
+		state.VisitStrings(v, "from", &x.From)
+		state.VisitStrings(v, "rules", &x.Rules)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28).AddStrings(x.From).AddStrings(x.Rules)
+	} else {
+		v.Int("filled", &x.Filled)
+		v.Decimal("cost", &x.Cost)
+		state.VisitStrings(v, "from", &x.From)
+		state.VisitStrings(v, "rules", &x.Rules)
+	}
+}
+
+func (x *RequestMade) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Key).String(x.Content).Bool(x.Withdrawn))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Key).String(&x.Content).Bool(&x.Withdrawn)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Key) + len(x.Content))
+	} else {
+		v.String("key", &x.Key)
+		v.String("content", &x.Content)
+		v.Bool("withdrawn", &x.Withdrawn)
+	}
+}
+
+func (x *PolicyPublished) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Name).String(x.Author).String(x.Comment).Optional(e, x.Allocation != nil, x.Allocation).Bool(x.Shadow).
+			Optional(e, x.Value != nil, x.Value).Optional(e, x.Actions != nil, x.Actions).Optional(e, x.Identity != nil, x.Identity))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
+		state.VisitOptional(v, "allocation", &x.Allocation)
+		d.Fields(1).Bool(&x.Shadow)
+		state.VisitOptional(v, "value", &x.Value)
+		state.VisitOptional(v, "actions", &x.Actions)
+		state.VisitOptional(v, "identity", &x.Identity)
+		if d.Level() >= 5 {
+			state.VisitOptional(v, "stock", &x.Stock)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
+			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
+		if b.Level() >= 5 {
+			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
+		}
+	} else {
+		v.String("name", &x.Name)
+		v.String("author", &x.Author)
+		v.String("comment", &x.Comment)
+		state.VisitOptional(v, "allocation", &x.Allocation)
+		v.Bool("shadow", &x.Shadow)
+		state.VisitOptional(v, "value", &x.Value)
+		state.VisitOptional(v, "actions", &x.Actions)
+		state.VisitOptional(v, "identity", &x.Identity)
+		if v.Level() >= 5 {
+			state.VisitOptional(v, "stock", &x.Stock)
+		}
+	}
+}
+
+func (x *Policy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Name).Int(x.Version).Int(int64(x.Published)).String(x.Author).String(x.Comment).Optional(e, x.Allocation != nil, x.Allocation).
+			Bool(x.Shadow).Optional(e, x.Value != nil, x.Value).Optional(e, x.Actions != nil, x.Actions).Optional(e, x.Identity != nil, x.Identity))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
+		state.VisitOptional(v, "allocation", &x.Allocation)
+		d.Fields(1).Bool(&x.Shadow)
+		state.VisitOptional(v, "value", &x.Value)
+		state.VisitOptional(v, "actions", &x.Actions)
+		state.VisitOptional(v, "identity", &x.Identity)
+		if d.Level() >= 5 {
+			state.VisitOptional(v, "stock", &x.Stock)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
+			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
+		if b.Level() >= 5 {
+			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
+		}
+	} else {
+		v.String("name", &x.Name)
+		v.Int("version", &x.Version)
+		v.Time("published", &x.Published)
+		v.String("author", &x.Author)
+		v.String("comment", &x.Comment)
+		state.VisitOptional(v, "allocation", &x.Allocation)
+		v.Bool("shadow", &x.Shadow)
+		state.VisitOptional(v, "value", &x.Value)
+		state.VisitOptional(v, "actions", &x.Actions)
+		state.VisitOptional(v, "identity", &x.Identity)
+		if v.Level() >= 5 {
+			state.VisitOptional(v, "stock", &x.Stock)
+		}
+	}
+}
+
+func (x *AllocationPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(19).Int(int64(x.ShippingPerParcel)).Int(int64(x.ShippingPerKM)).Int(int64(x.SplitPerParcel)).Int(int64(x.HandlingPerUnit)).
+			Int(int64(x.CapacityPrice)).Int(x.SafetyStock).Int(x.ReturnDays).Int(int64(x.OrderTimeout)).Int(int64(x.ReservationTTL)).String(x.ReturnsTo).
+			Bool(x.PartialOrders).Int(int64(x.ConfidenceFloor)).Structs(e, len(x.Pools), func(i int) state.Visitable { return &x.Pools[i] }).
+			Structs(e, len(x.Franchises), func(i int) state.Visitable { return &x.Franchises[i] }).Int(int64(x.ConfidenceWeight)).Int(int64(x.RejectionCost)).
+			Int(int64(x.AcceptanceFloor)).String(x.DepletionAlerts).Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Bool(x.OnlineDemand))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(12).Int((*int64)(&x.ShippingPerParcel)).Int((*int64)(&x.ShippingPerKM)).Int((*int64)(&x.SplitPerParcel)).Int((*int64)(&x.HandlingPerUnit)).
+			Int((*int64)(&x.CapacityPrice)).Int(&x.SafetyStock).Int(&x.ReturnDays).Int((*int64)(&x.OrderTimeout)).Int((*int64)(&x.ReservationTTL)).String(&x.ReturnsTo).
+			Bool(&x.PartialOrders).Int((*int64)(&x.ConfidenceFloor))
+		state.VisitStructs(v, "pools", &x.Pools)
+		state.VisitStructs(v, "franchises", &x.Franchises)
+		d.Fields(4).Int((*int64)(&x.ConfidenceWeight)).Int((*int64)(&x.RejectionCost)).Int((*int64)(&x.AcceptanceFloor)).String(&x.DepletionAlerts)
+		state.VisitStructs(v, "rules", &x.Rules)
+		if d.Level() >= 5 {
+			d.Fields(1).Bool(&x.OnlineDemand)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(143+len(x.ReturnsTo)+len(x.DepletionAlerts)).AddStructs(len(x.Pools), func(i int) state.Visitable { return &x.Pools[i] }).
+			AddStructs(len(x.Franchises), func(i int) state.Visitable { return &x.Franchises[i] }).
+			AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] })
+		if b.Level() >= 5 {
+			b.Add(1)
+		}
+	} else {
+		v.Decimal("shipping_per_parcel", &x.ShippingPerParcel)
+		v.Decimal("shipping_per_km", &x.ShippingPerKM)
+		v.Decimal("split_per_parcel", &x.SplitPerParcel)
+		v.Decimal("handling_per_unit", &x.HandlingPerUnit)
+		v.Decimal("capacity_price", &x.CapacityPrice)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Int("return_days", &x.ReturnDays)
+		v.Time("order_timeout_us", &x.OrderTimeout)
+		v.Time("reservation_ttl_us", &x.ReservationTTL)
+		v.String("returns_to", &x.ReturnsTo)
+		v.Bool("partial_orders", &x.PartialOrders)
+		v.Decimal("confidence_floor", &x.ConfidenceFloor)
+		state.VisitStructs(v, "pools", &x.Pools)
+		state.VisitStructs(v, "franchises", &x.Franchises)
+		v.Decimal("confidence_weight", &x.ConfidenceWeight)
+		v.Decimal("rejection_cost", &x.RejectionCost)
+		v.Decimal("acceptance_floor", &x.AcceptanceFloor)
+		v.String("depletion_alerts", &x.DepletionAlerts)
+		state.VisitStructs(v, "rules", &x.Rules)
+		if v.Level() >= 5 {
+			v.Bool("online_demand", &x.OnlineDemand)
+		}
+	}
+}
+
+func (x *AllocationRule) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Rule).String(x.When).String(x.Effect).Int(int64(x.Cost)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Rule).String(&x.When).String(&x.Effect).Int((*int64)(&x.Cost))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24 + len(x.Rule) + len(x.When) + len(x.Effect))
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("when", &x.When)
+		v.String("effect", &x.Effect)
+		v.Decimal("cost", &x.Cost)
+	}
+}
+
+func (x *PoolRule) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Rule).String(x.Pool).Strings(e, x.Channels))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).String(&x.Pool)
+		state.VisitStrings(v, "channels", &x.Channels)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Rule) + len(x.Pool)).AddStrings(x.Channels)
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("pool", &x.Pool)
+		state.VisitStrings(v, "channels", &x.Channels)
+	}
+}
+
+func (x *OwnerRule) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Rule).String(x.Owner).Strings(e, x.Channels))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).String(&x.Owner)
+		state.VisitStrings(v, "channels", &x.Channels)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Rule) + len(x.Owner)).AddStrings(x.Channels)
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("owner", &x.Owner)
+		state.VisitStrings(v, "channels", &x.Channels)
+	}
+}
+
+func (x *IdentityPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Strings(e, x.Unique).Strings(e, x.Known).Structs(e, len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
+			Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).Strings(e, x.Persons).Int(x.SharedAbove).Int(int64(x.SharedWithin)).
+			Int(x.AlertAbove).Int(x.MostTogether).Optional(e, x.Matching != nil, x.Matching))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "unique", &x.Unique)
+		state.VisitStrings(v, "known", &x.Known)
+		state.VisitStructs(v, "limits", &x.Limits)
+		state.VisitStructs(v, "rules", &x.Rules)
+		state.VisitStrings(v, "persons", &x.Persons)
+		d.Fields(4).Int(&x.SharedAbove).Int((*int64)(&x.SharedWithin)).Int(&x.AlertAbove).Int(&x.MostTogether)
+		state.VisitOptional(v, "matching", &x.Matching)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(66).AddStrings(x.Unique).AddStrings(x.Known).AddStructs(len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
+			AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).AddStrings(x.Persons).AddStruct(x.Matching != nil, x.Matching)
+	} else {
+		state.VisitStrings(v, "unique", &x.Unique)
+		state.VisitStrings(v, "known", &x.Known)
+		state.VisitStructs(v, "limits", &x.Limits)
+		state.VisitStructs(v, "rules", &x.Rules)
+		state.VisitStrings(v, "persons", &x.Persons)
+		v.Int("shared_above", &x.SharedAbove)
+		v.Time("shared_within_us", &x.SharedWithin)
+		v.Int("alert_above", &x.AlertAbove)
+		v.Int("most_together", &x.MostTogether)
+		state.VisitOptional(v, "matching", &x.Matching)
+	}
+}
+
+func (x *IdentifierLimit) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Type).Int(x.Most).Int(int64(x.Within)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Type).Int(&x.Most).Int((*int64)(&x.Within))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Type))
+	} else {
+		v.String("type", &x.Type)
+		v.Int("most", &x.Most)
+		v.Time("within_us", &x.Within)
+	}
+}
+
+func (x *LinkRule) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Rule).Int(x.Weight))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).Int(&x.Weight)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Rule))
+	} else {
+		v.String("rule", &x.Rule)
+		v.Int("weight", &x.Weight)
+	}
+}
+
+func (x *MatchingModel) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Prior)).Int(int64(x.Certain)).Strings(e, x.Blocks).Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Prior)).Int((*int64)(&x.Certain))
+		state.VisitStrings(v, "blocks", &x.Blocks)
+		state.VisitStructs(v, "fields", &x.Fields)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28).AddStrings(x.Blocks).AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] })
+	} else {
+		v.Decimal("prior_log2", &x.Prior)
+		v.Decimal("certain_log2", &x.Certain)
+		state.VisitStrings(v, "blocks", &x.Blocks)
+		state.VisitStructs(v, "fields", &x.Fields)
+	}
+}
+
+func (x *MatchingField) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Field).Int(int64(x.Equal)).Int(int64(x.Close)).Int(int64(x.Similar)).Int(int64(x.SameTone)).Int(int64(x.Different)).
+			Structs(e, len(x.Common), func(i int) state.Visitable { return &x.Common[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Field).Int((*int64)(&x.Equal)).Int((*int64)(&x.Close)).Int((*int64)(&x.Similar)).Int((*int64)(&x.SameTone)).Int((*int64)(&x.Different))
+		state.VisitStructs(v, "common", &x.Common)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55+len(x.Field)).AddStructs(len(x.Common), func(i int) state.Visitable { return &x.Common[i] })
+	} else {
+		v.String("field", &x.Field)
+		v.Decimal("equal_log2", &x.Equal)
+		v.Decimal("close_log2", &x.Close)
+		v.Decimal("similar_log2", &x.Similar)
+		v.Decimal("same_tone_log2", &x.SameTone)
+		v.Decimal("different_log2", &x.Different)
+		state.VisitStructs(v, "common", &x.Common)
+	}
+}
+
+func (x *CommonValue) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Hash).Int(int64(x.Weight)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Hash).Int((*int64)(&x.Weight))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Hash))
+	} else {
+		v.String("hash", &x.Hash)
+		v.Decimal("weight_log2", &x.Weight)
+	}
+}
+
+func (x *ValuePolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).Int(x.ChannelDays).Structs(e, len(x.ChannelFactors), func(i int) state.Visitable { return &x.ChannelFactors[i] }).Int(x.HalfLifeDays).
+			Struct(e, &x.Worth).Struct(e, &x.StageDays).Int(x.TrendDays).Structs(e, len(x.Tiers), func(i int) state.Visitable { return &x.Tiers[i] }).
+			Int(int64(x.TierSlack)).Structs(e, len(x.Strategies), func(i int) state.Visitable { return &x.Strategies[i] }).Struct(e, &x.Purchases).Struct(e, &x.Spend).
+			Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.ChannelDays)
+		state.VisitStructs(v, "channel_factors", &x.ChannelFactors)
+		d.Fields(1).Int(&x.HalfLifeDays)
+		state.VisitStruct(v, "worth", &x.Worth)
+		state.VisitStruct(v, "stage_days", &x.StageDays)
+		d.Fields(1).Int(&x.TrendDays)
+		state.VisitStructs(v, "tiers", &x.Tiers)
+		d.Fields(1).Int((*int64)(&x.TierSlack))
+		state.VisitStructs(v, "strategies", &x.Strategies)
+		state.VisitStruct(v, "purchases", &x.Purchases)
+		state.VisitStruct(v, "spend", &x.Spend)
+		state.VisitStructs(v, "prices", &x.Prices)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(76).AddStructs(len(x.ChannelFactors), func(i int) state.Visitable { return &x.ChannelFactors[i] }).AddStruct(true, &x.Worth).
+			AddStruct(true, &x.StageDays).AddStructs(len(x.Tiers), func(i int) state.Visitable { return &x.Tiers[i] }).
+			AddStructs(len(x.Strategies), func(i int) state.Visitable { return &x.Strategies[i] }).AddStruct(true, &x.Purchases).AddStruct(true, &x.Spend).
+			AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
+	} else {
+		v.Int("channel_days", &x.ChannelDays)
+		state.VisitStructs(v, "channel_factors", &x.ChannelFactors)
+		v.Int("half_life_days", &x.HalfLifeDays)
+		state.VisitStruct(v, "worth", &x.Worth)
+		state.VisitStruct(v, "stage_days", &x.StageDays)
+		v.Int("trend_days", &x.TrendDays)
+		state.VisitStructs(v, "tiers", &x.Tiers)
+		v.Decimal("tier_slack", &x.TierSlack)
+		state.VisitStructs(v, "strategies", &x.Strategies)
+		state.VisitStruct(v, "purchases", &x.Purchases)
+		state.VisitStruct(v, "spend", &x.Spend)
 		state.VisitStructs(v, "prices", &x.Prices)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *ChannelFactor) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Channels).Int(int64(x.Factor)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Channels).Int((*int64)(&x.Factor))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("channels", &x.Channels)
+		v.Decimal("factor", &x.Factor)
+	}
+}
+
+func (x *EngagementWorth) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Int(int64(x.Seen)).Int(int64(x.Looked)).Int(int64(x.Wanted)).Int(int64(x.Visited)).Int(int64(x.Tried)).Int(int64(x.Recommended)).
+			Int(int64(x.Bought)).Int(int64(x.Spent)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Int((*int64)(&x.Seen)).Int((*int64)(&x.Looked)).Int((*int64)(&x.Wanted)).Int((*int64)(&x.Visited)).Int((*int64)(&x.Tried)).
+			Int((*int64)(&x.Recommended)).Int((*int64)(&x.Bought)).Int((*int64)(&x.Spent))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(72)
+	} else {
+		v.Decimal("seen", &x.Seen)
+		v.Decimal("looked", &x.Looked)
+		v.Decimal("wanted", &x.Wanted)
+		v.Decimal("visited", &x.Visited)
+		v.Decimal("tried", &x.Tried)
+		v.Decimal("recommended", &x.Recommended)
+		v.Decimal("bought", &x.Bought)
+		v.Decimal("share_of_spent", &x.Spent)
+	}
+}
+
+func (x *StageDays) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Aware).Int(x.Interested).Int(x.Purchased).Int(x.Loyal))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Aware).Int(&x.Interested).Int(&x.Purchased).Int(&x.Loyal)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("aware", &x.Aware)
+		v.Int("interested", &x.Interested)
+		v.Int("purchased", &x.Purchased)
+		v.Int("loyal", &x.Loyal)
+	}
+}
+
+func (x *ValueTier) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Tier).Int(int64(x.From)).Strings(e, x.Entitlements))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Tier).Int((*int64)(&x.From))
+		state.VisitStrings(v, "entitlements", &x.Entitlements)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Tier)).AddStrings(x.Entitlements)
+	} else {
+		v.String("tier", &x.Tier)
+		v.Decimal("from", &x.From)
+		state.VisitStrings(v, "entitlements", &x.Entitlements)
+	}
+}
+
+func (x *Strategy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Strategy).Strings(e, x.Tiers).Strings(e, x.Stages).Strings(e, x.Trends))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Strategy)
+		state.VisitStrings(v, "tiers", &x.Tiers)
+		state.VisitStrings(v, "stages", &x.Stages)
+		state.VisitStrings(v, "trends", &x.Trends)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Strategy)).AddStrings(x.Tiers).AddStrings(x.Stages).AddStrings(x.Trends)
+	} else {
+		v.String("strategy", &x.Strategy)
+		state.VisitStrings(v, "tiers", &x.Tiers)
+		state.VisitStrings(v, "stages", &x.Stages)
+		state.VisitStrings(v, "trends", &x.Trends)
+	}
+}
+
+func (x *PurchaseModel) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.R)).Int(int64(x.Alpha)).Int(int64(x.A)).Int(int64(x.B)).Int(x.Horizon).
+			Structs(e, len(x.Expected), func(i int) state.Visitable { return &x.Expected[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int((*int64)(&x.R)).Int((*int64)(&x.Alpha)).Int((*int64)(&x.A)).Int((*int64)(&x.B)).Int(&x.Horizon)
+		state.VisitStructs(v, "expected", &x.Expected)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(50).AddStructs(len(x.Expected), func(i int) state.Visitable { return &x.Expected[i] })
+	} else {
+		v.Decimal("r", &x.R)
+		v.Decimal("alpha", &x.Alpha)
+		v.Decimal("a", &x.A)
+		v.Decimal("b", &x.B)
+		v.Int("horizon_weeks", &x.Horizon)
+		state.VisitStructs(v, "expected", &x.Expected)
+	}
+}
+
+func (x *ExpectedDays) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Repeated).Structs(e, len(x.Since), func(i int) state.Visitable { return &x.Since[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Repeated)
+		state.VisitStructs(v, "since", &x.Since)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStructs(len(x.Since), func(i int) state.Visitable { return &x.Since[i] })
+	} else {
+		v.Int("repeated", &x.Repeated)
+		state.VisitStructs(v, "since", &x.Since)
+	}
+}
+
+func (x *ExpectedSince) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Weeks).Int(int64(x.Days)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Weeks).Int((*int64)(&x.Days))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("weeks", &x.Weeks)
+		v.Decimal("days", &x.Days)
+	}
+}
+
+func (x *SpendModel) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.P)).Int(int64(x.Q)).Int(int64(x.Gamma)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.P)).Int((*int64)(&x.Q)).Int((*int64)(&x.Gamma))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Decimal("p", &x.P)
+		v.Decimal("q", &x.Q)
+		v.Decimal("gamma", &x.Gamma)
+	}
+}
+
+func (x *CategoryPricing) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Category).Int(int64(x.Second)).Int(int64(x.Third)).Int(int64(x.Fourth)).Int(int64(x.Fifth)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Category).Int((*int64)(&x.Second)).Int((*int64)(&x.Third)).Int((*int64)(&x.Fourth)).Int((*int64)(&x.Fifth))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Category))
+	} else {
+		v.String("category", &x.Category)
+		v.Decimal("second", &x.Second)
+		v.Decimal("third", &x.Third)
+		v.Decimal("fourth", &x.Fourth)
+		v.Decimal("fifth", &x.Fifth)
+	}
+}
+
+func (x *ActionPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
+			Structs(e, len(x.Caps), func(i int) state.Visitable { return &x.Caps[i] }).String(x.QuietFrom).String(x.QuietUntil).String(x.Timezone).Int(int64(x.CoolDown)).
+			Int(int64(x.NewShare)).Int(int64(x.Nothing)).Int(int64(x.HalfValue)).Int(int64(x.Delivery)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "rules", &x.Rules)
+		state.VisitStructs(v, "caps", &x.Caps)
+		d.Fields(8).String(&x.QuietFrom).String(&x.QuietUntil).String(&x.Timezone).Int((*int64)(&x.CoolDown)).Int((*int64)(&x.NewShare)).Int((*int64)(&x.Nothing)).
+			Int((*int64)(&x.HalfValue)).Int((*int64)(&x.Delivery))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(70+len(x.QuietFrom)+len(x.QuietUntil)+len(x.Timezone)).AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
+			AddStructs(len(x.Caps), func(i int) state.Visitable { return &x.Caps[i] })
+	} else {
+		state.VisitStructs(v, "rules", &x.Rules)
+		state.VisitStructs(v, "caps", &x.Caps)
+		v.String("quiet_from", &x.QuietFrom)
+		v.String("quiet_until", &x.QuietUntil)
+		v.String("timezone", &x.Timezone)
+		v.Time("cool_down_us", &x.CoolDown)
+		v.Decimal("new_share", &x.NewShare)
+		v.Decimal("nothing", &x.Nothing)
+		v.Decimal("half_value", &x.HalfValue)
+		v.Time("delivery_us", &x.Delivery)
+	}
+}
+
+func (x *ActionRule) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(19).String(x.Rule).String(x.Action).String(x.Purpose).Strings(e, x.On).String(x.When).String(x.About).String(x.Suits).String(x.To).
+			String(x.Once).Int(int64(x.Again)).Int(int64(x.Valid)).Int(int64(x.Propensity)).Int(int64(x.Context)).Int(int64(x.Lever)).
+			Structs(e, len(x.Escalation), func(i int) state.Visitable { return &x.Escalation[i] }).String(x.Say).Int(int64(x.After)).Bool(x.Warranty).Bool(x.Restocked))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Rule).String(&x.Action).String(&x.Purpose)
+		state.VisitStrings(v, "on", &x.On)
+		d.Fields(10).String(&x.When).String(&x.About).String(&x.Suits).String(&x.To).String(&x.Once).Int((*int64)(&x.Again)).Int((*int64)(&x.Valid)).
+			Int((*int64)(&x.Propensity)).Int((*int64)(&x.Context)).Int((*int64)(&x.Lever))
+		state.VisitStructs(v, "escalation", &x.Escalation)
+		d.Fields(4).String(&x.Say).Int((*int64)(&x.After)).Bool(&x.Warranty).Bool(&x.Restocked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(111+len(x.Rule)+len(x.Action)+len(x.Purpose)+len(x.When)+len(x.About)+len(x.Suits)+len(x.To)+len(x.Once)+len(x.Say)).AddStrings(x.On).
+			AddStructs(len(x.Escalation), func(i int) state.Visitable { return &x.Escalation[i] })
+	} else {
+		v.String("rule", &x.Rule)
+		v.String("action", &x.Action)
+		v.String("purpose", &x.Purpose)
+		state.VisitStrings(v, "on", &x.On)
+		v.String("when", &x.When)
+		v.String("about", &x.About)
+		v.String("suits", &x.Suits)
+		v.String("to", &x.To)
+		v.String("once", &x.Once)
+		v.Time("again_us", &x.Again)
+		v.Time("valid_us", &x.Valid)
+		v.Decimal("propensity", &x.Propensity)
+		v.Decimal("context", &x.Context)
+		v.Decimal("lever", &x.Lever)
+		state.VisitStructs(v, "escalation", &x.Escalation)
+		v.String("say", &x.Say)
+		v.Time("after_us", &x.After)
+		v.Bool("warranty", &x.Warranty)
+		v.Bool("restocked", &x.Restocked)
+	}
+}
+
+func (x *TimeOut) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.After)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.After))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("after_us", &x.After)
+	}
+}
+
+func (x *ContactCap) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Cap).Strings(e, x.Actions).Int(x.Most).Int(x.Days))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Cap)
+		state.VisitStrings(v, "actions", &x.Actions)
+		d.Fields(2).Int(&x.Most).Int(&x.Days)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Cap)).AddStrings(x.Actions)
+	} else {
+		v.String("cap", &x.Cap)
+		state.VisitStrings(v, "actions", &x.Actions)
+		v.Int("most", &x.Most)
+		v.Int("days", &x.Days)
+	}
+}
+
+func (x *EPCISPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Sources))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Sources)
+	} else {
+		state.VisitStrings(v, "sources", &x.Sources)
+	}
+}
+
+func (x *GatesPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.SaleWindow)).Int(int64(x.IncidentGap)).Int(int64(x.DockQuiet)).Int(int64(x.DockWait)).Int(int64(x.DockWindow)).
+			Bool(x.BookTransfers))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int((*int64)(&x.SaleWindow)).Int((*int64)(&x.IncidentGap)).Int((*int64)(&x.DockQuiet)).Int((*int64)(&x.DockWait)).Int((*int64)(&x.DockWindow)).
+			Bool(&x.BookTransfers)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46)
+	} else {
+		v.Time("sale_window_us", &x.SaleWindow)
+		v.Time("incident_gap_us", &x.IncidentGap)
+		v.Time("dock_quiet_us", &x.DockQuiet)
+		v.Time("dock_wait_us", &x.DockWait)
+		v.Time("dock_window_us", &x.DockWindow)
+		v.Bool("book_transfers", &x.BookTransfers)
+	}
+}
+
+func (x *PresencePolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.SoldHours))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.SoldHours)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("sold_hours", &x.SoldHours)
+	}
+}
+
+func (x *ProposalsPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(16).Bool(x.Enabled).Int(int64(x.MinPause)).Int(int64(x.MaxPause)).Int(int64(x.PaceWindow)).Int(x.MinSold).Int(int64(x.LeadTime)).
+			Int(int64(x.ShortBelow)).Int(int64(x.Cover)).Int(int64(x.DonorKeeps)).Int(x.MinTransfer).Int(int64(x.SlowAfter)).Int(int64(x.SlowCover)).
+			Int(int64(x.RemoveAfter)).Int(int64(x.PriceStep)).Int(int64(x.PriceSpread)).Int(x.MinDemand))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(16).Bool(&x.Enabled).Int((*int64)(&x.MinPause)).Int((*int64)(&x.MaxPause)).Int((*int64)(&x.PaceWindow)).Int(&x.MinSold).Int((*int64)(&x.LeadTime)).
+			Int((*int64)(&x.ShortBelow)).Int((*int64)(&x.Cover)).Int((*int64)(&x.DonorKeeps)).Int(&x.MinTransfer).Int((*int64)(&x.SlowAfter)).Int((*int64)(&x.SlowCover)).
+			Int((*int64)(&x.RemoveAfter)).Int((*int64)(&x.PriceStep)).Int((*int64)(&x.PriceSpread)).Int(&x.MinDemand)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(136)
+	} else {
+		v.Bool("enabled", &x.Enabled)
+		v.Time("min_pause_us", &x.MinPause)
+		v.Time("max_pause_us", &x.MaxPause)
+		v.Time("pace_window_us", &x.PaceWindow)
+		v.Int("min_sold", &x.MinSold)
+		v.Time("lead_time_us", &x.LeadTime)
+		v.Decimal("short_below", &x.ShortBelow)
+		v.Time("cover_us", &x.Cover)
+		v.Decimal("donor_keeps", &x.DonorKeeps)
+		v.Int("min_transfer", &x.MinTransfer)
+		v.Time("slow_after_us", &x.SlowAfter)
+		v.Time("slow_cover_us", &x.SlowCover)
+		v.Time("remove_after_us", &x.RemoveAfter)
+		v.Decimal("price_step", &x.PriceStep)
+		v.Decimal("price_spread", &x.PriceSpread)
+		v.Int("min_demand", &x.MinDemand)
+	}
+}
+
+func (x *ShelvesPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).Int(int64(x.MissingAfter)).Int(int64(x.SurplusAfter)).Int(int64(x.MisplacedAfter)).Bool(x.PromiseMissing).String(x.Book).
+			Strings(e, x.BookLocations).String(x.Tagged).Strings(e, x.UntaggedCategories).Strings(e, x.StorageZones).Int(int64(x.CountGrace)).Int(int64(x.CountTimeout)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int((*int64)(&x.MissingAfter)).Int((*int64)(&x.SurplusAfter)).Int((*int64)(&x.MisplacedAfter)).Bool(&x.PromiseMissing).String(&x.Book)
+		state.VisitStrings(v, "book_locations", &x.BookLocations)
+		d.Fields(1).String(&x.Tagged)
+		state.VisitStrings(v, "untagged_categories", &x.UntaggedCategories)
+		state.VisitStrings(v, "storage_zones", &x.StorageZones)
+		d.Fields(2).Int((*int64)(&x.CountGrace)).Int((*int64)(&x.CountTimeout))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(71 + len(x.Book) + len(x.Tagged)).AddStrings(x.BookLocations).AddStrings(x.UntaggedCategories).AddStrings(x.StorageZones)
+	} else {
+		v.Time("missing_after_us", &x.MissingAfter)
+		v.Time("surplus_after_us", &x.SurplusAfter)
+		v.Time("misplaced_after_us", &x.MisplacedAfter)
+		v.Bool("promise_missing", &x.PromiseMissing)
+		v.String("book", &x.Book)
+		state.VisitStrings(v, "book_locations", &x.BookLocations)
+		v.String("tagged", &x.Tagged)
+		state.VisitStrings(v, "untagged_categories", &x.UntaggedCategories)
+		state.VisitStrings(v, "storage_zones", &x.StorageZones)
+		v.Time("count_grace_us", &x.CountGrace)
+		v.Time("count_timeout_us", &x.CountTimeout)
+	}
+}
+
+func (x *StockPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Presence).Struct(e, &x.Shelves).Struct(e, &x.Gates).Struct(e, &x.EPCIS).Struct(e, &x.Proposals))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25).AddStruct(true, &x.Presence).AddStruct(true, &x.Shelves).AddStruct(true, &x.Gates).AddStruct(true, &x.EPCIS).AddStruct(true, &x.Proposals)
+	} else {
+		state.VisitStruct(v, "presence", &x.Presence)
+		state.VisitStruct(v, "shelves", &x.Shelves)
+		state.VisitStruct(v, "gates", &x.Gates)
+		state.VisitStruct(v, "epcis", &x.EPCIS)
+		state.VisitStruct(v, "proposals", &x.Proposals)
+	}
+}
+
+func (x *Outlook) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Int(x.Free).Int(x.InTransit).Int(int64(x.PerDay)).Int(int64(x.RunsOut)).Int(int64(x.Until)).String(x.Campaign).Int(x.AtRisk).Int(x.Surplus))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).Int(&x.Free).Int(&x.InTransit).Int((*int64)(&x.PerDay)).Int((*int64)(&x.RunsOut)).Int((*int64)(&x.Until)).String(&x.Campaign).Int(&x.AtRisk).
+			Int(&x.Surplus)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(68 + len(x.Campaign))
+	} else {
+		v.Int("free", &x.Free)
+		v.Int("in_transit", &x.InTransit)
+		v.Decimal("per_day", &x.PerDay)
+		v.Time("runs_out", &x.RunsOut)
+		v.Time("until", &x.Until)
+		v.String("campaign", &x.Campaign)
+		v.Int("at_risk", &x.AtRisk)
+		v.Int("surplus", &x.Surplus)
+	}
+}
+
+func (x *TransferSuggested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.SKU).String(x.Location).String(x.Pool).String(x.To).String(x.ToPool).Int(x.Quantity).Struct(e, &x.Outlook).Struct(e, &x.Donor))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.Location).String(&x.Pool).String(&x.To).String(&x.ToPool).Int(&x.Quantity)
+		state.VisitStruct(v, "outlook", &x.Outlook)
+		state.VisitStruct(v, "donor", &x.Donor)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(44+len(x.SKU)+len(x.Location)+len(x.Pool)+len(x.To)+len(x.ToPool)).AddStruct(true, &x.Outlook).AddStruct(true, &x.Donor)
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.String("to", &x.To)
+		v.String("to_pool", &x.ToPool)
+		v.Int("quantity", &x.Quantity)
+		state.VisitStruct(v, "outlook", &x.Outlook)
+		state.VisitStruct(v, "donor", &x.Donor)
+	}
+}
+
+func (x *PriceSuggested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.SKU).String(x.Kind).String(x.Channel).Int(int64(x.Price)).Int(int64(x.Suggested)).String(x.Currency).Struct(e, &x.Outlook))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.Kind).String(&x.Channel).Int((*int64)(&x.Price)).Int((*int64)(&x.Suggested)).String(&x.Currency)
+		state.VisitStruct(v, "outlook", &x.Outlook)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.SKU)+len(x.Kind)+len(x.Channel)+len(x.Currency)).AddStruct(true, &x.Outlook)
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("kind", &x.Kind)
+		v.String("channel", &x.Channel)
+		v.Decimal("price", &x.Price)
+		v.Decimal("suggested", &x.Suggested)
+		v.String("currency", &x.Currency)
+		state.VisitStruct(v, "outlook", &x.Outlook)
+	}
+}
+
+func (x *AssortmentSuggested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Kind).String(x.Location).String(x.SKU).String(x.Query).Int(x.Here).Int(x.Online).Int(x.Asked).Int(x.Searched).Int(x.Expected))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.Kind).String(&x.Location).String(&x.SKU).String(&x.Query).Int(&x.Here).Int(&x.Online).Int(&x.Asked).Int(&x.Searched).Int(&x.Expected)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(65 + len(x.Kind) + len(x.Location) + len(x.SKU) + len(x.Query))
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("location", &x.Location)
+		v.String("sku", &x.SKU)
+		v.String("query", &x.Query)
+		v.Int("here", &x.Here)
+		v.Int("online", &x.Online)
+		v.Int("asked", &x.Asked)
+		v.Int("searched", &x.Searched)
+		v.Int("expected", &x.Expected)
+	}
+}
+
+func (x *ChannelPrice) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Channel).Int(int64(x.Price)).String(x.Currency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Channel).Int((*int64)(&x.Price)).String(&x.Currency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Channel) + len(x.Currency))
+	} else {
+		v.String("channel", &x.Channel)
+		v.Decimal("price", &x.Price)
+		v.String("currency", &x.Currency)
+	}
+}
+
+func (x *ReviewRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Urgent))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Urgent)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("urgent", &x.Urgent)
+	}
+}
+
+func (x *PositionsRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+	}
+}
+
+func (x *PositionsReported) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Fault).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Fault)
+		state.VisitStructs(v, "places", &x.Places)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+	} else {
+		v.String("fault", &x.Fault)
+		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
+func (x *StockPosition) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Location).String(x.Pool).Int(x.Free).Int(x.InTransit).Int(x.Supplied).Int(x.Sold))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Location).String(&x.Pool).Int(&x.Free).Int(&x.InTransit).Int(&x.Supplied).Int(&x.Sold)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("free", &x.Free)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("supplied", &x.Supplied)
+		v.Int("sold", &x.Sold)
+	}
+}
+
+func (x *DemandObserved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Location).Int(int64(x.Lat)).Int(int64(x.Lon)).String(x.Query).
+			Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).String(&x.Query)
+		state.VisitStructs(v, "items", &x.Items)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33+len(x.Location)+len(x.Query)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.String("query", &x.Query)
+		state.VisitStructs(v, "items", &x.Items)
+	}
+}
+
+func (x *ItemDemand) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.SKU).Int(x.Online).Int(x.Asked).Int(x.Searched))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SKU).Int(&x.Online).Int(&x.Asked).Int(&x.Searched)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("online", &x.Online)
+		v.Int("asked", &x.Asked)
+		v.Int("searched", &x.Searched)
+	}
+}
+
+func (x *PlaceServed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).Bool(x.Rejected))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).Bool(&x.Rejected)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Bool("rejected", &x.Rejected)
+	}
+}
+
+func (x *Acceptance) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).Int(int64(x.Probability)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).Int((*int64)(&x.Probability))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Decimal("probability", &x.Probability)
+	}
+}
+
+func (x *ItemSold) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.SKU).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.SKU).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Bestsellers) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Category).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Category)
+		state.VisitStructs(v, "items", &x.Items)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Category)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		v.String("category", &x.Category)
+		state.VisitStructs(v, "items", &x.Items)
+	}
+}
+
+func (x *Seller) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.SKU).Int(int64(x.Units)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.SKU).Int((*int64)(&x.Units))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Decimal("units", &x.Units)
+	}
+}
+
+func (x *Location) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(19).String(x.Location).String(x.Owner).String(x.Kind).String(x.Format).String(x.Channel).Int(int64(x.Lat)).Int(int64(x.Lon)).String(x.Region).
+			String(x.City).Int(x.Tier).String(x.Timezone).String(x.Opens).String(x.Closes).Int(x.DailyCapacity).Bool(x.TakesReturns).Int(int64(x.HandlingCost)).
+			Int(int64(x.ShippingCost)).Strings(e, x.Pools).Bool(x.Deleted))
+		if e.Level() >= 5 {
+			e.End(e.Fields(2).String(x.GLN).Structs(e, len(x.Sublocations), func(i int) state.Visitable { return &x.Sublocations[i] }))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(17).String(&x.Location).String(&x.Owner).String(&x.Kind).String(&x.Format).String(&x.Channel).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).
+			String(&x.Region).String(&x.City).Int(&x.Tier).String(&x.Timezone).String(&x.Opens).String(&x.Closes).Int(&x.DailyCapacity).Bool(&x.TakesReturns).
+			Int((*int64)(&x.HandlingCost)).Int((*int64)(&x.ShippingCost))
+		state.VisitStrings(v, "pools", &x.Pools)
+		d.Fields(1).Bool(&x.Deleted)
+		if d.Level() >= 5 {
+			d.Fields(1).String(&x.GLN)
+			state.VisitStructs(v, "sublocations", &x.Sublocations)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(111 + len(x.Location) + len(x.Owner) + len(x.Kind) + len(x.Format) + len(x.Channel) + len(x.Region) + len(x.City) + len(x.Timezone) + len(x.Opens) + len(x.Closes)).
+			AddStrings(x.Pools)
+		if b.Level() >= 5 {
+			b.Add(10+len(x.GLN)).AddStructs(len(x.Sublocations), func(i int) state.Visitable { return &x.Sublocations[i] })
+		}
+	} else {
+		v.String("location", &x.Location)
+		v.String("owner", &x.Owner)
+		v.String("kind", &x.Kind)
+		v.String("format", &x.Format)
+		v.String("channel", &x.Channel)
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.String("region", &x.Region)
+		v.String("city", &x.City)
+		v.Int("tier", &x.Tier)
+		v.String("timezone", &x.Timezone)
+		v.String("opens", &x.Opens)
+		v.String("closes", &x.Closes)
+		v.Int("daily_capacity", &x.DailyCapacity)
+		v.Bool("takes_returns", &x.TakesReturns)
+		v.Decimal("handling_cost", &x.HandlingCost)
+		v.Decimal("shipping_cost", &x.ShippingCost)
+		state.VisitStrings(v, "pools", &x.Pools)
+		v.Bool("deleted", &x.Deleted)
+		if v.Level() >= 5 {
+			v.String("gln", &x.GLN)
+			state.VisitStructs(v, "sublocations", &x.Sublocations)
+		}
+	}
+}
+
+func (x *ProductDescribed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.SKU))
+		if e.Level() >= 5 {
+			e.End(e.Fields(2).Bool(x.Repriced).Bool(x.Resent))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+		if d.Level() >= 5 {
+			d.Fields(2).Bool(&x.Repriced).Bool(&x.Resent)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.SKU))
+		if b.Level() >= 5 {
+			b.Add(2)
+		}
+	} else {
+		v.String("sku", &x.SKU)
+		if v.Level() >= 5 {
+			v.Bool("repriced", &x.Repriced)
+			v.Bool("resent", &x.Resent)
+		}
+	}
+}
+
+func (x *Product) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.SKU).String(x.GTIN).String(x.Brand).String(x.Category).
+			Structs(e, len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] }).Int(int64(x.Price)).String(x.Currency).Int(x.ReturnDays).
+			Int(x.WarrantyDays).Int(x.SafetyStock).Bool(x.Deleted))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Int(x.Decimals))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SKU).String(&x.GTIN).String(&x.Brand).String(&x.Category)
+		state.VisitStructs(v, "attributes", &x.Attributes)
+		d.Fields(6).Int((*int64)(&x.Price)).String(&x.Currency).Int(&x.ReturnDays).Int(&x.WarrantyDays).Int(&x.SafetyStock).Bool(&x.Deleted)
+		if d.Level() >= 4 {
+			d.Fields(1).Int(&x.Decimals)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(67+len(x.SKU)+len(x.GTIN)+len(x.Brand)+len(x.Category)+len(x.Currency)).
+			AddStructs(len(x.Attributes), func(i int) state.Visitable { return &x.Attributes[i] })
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("gtin", &x.GTIN)
+		v.String("brand", &x.Brand)
+		v.String("category", &x.Category)
+		state.VisitStructs(v, "attributes", &x.Attributes)
+		v.Decimal("price", &x.Price)
+		v.String("currency", &x.Currency)
+		v.Int("return_days", &x.ReturnDays)
+		v.Int("warranty_days", &x.WarrantyDays)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Bool("deleted", &x.Deleted)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+		}
+	}
+}
+
+func (x *Attribute) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Name).String(x.Value))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Name).String(&x.Value)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Name) + len(x.Value))
+	} else {
+		v.String("name", &x.Name)
+		v.String("value", &x.Value)
+	}
+}
+
+func (x *Price) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.SKU).String(x.Channel).Int(int64(x.Price)).String(x.Currency).Int(int64(x.From)).Int(int64(x.Until)).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.SKU).String(&x.Channel).Int((*int64)(&x.Price)).String(&x.Currency).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43 + len(x.SKU) + len(x.Channel) + len(x.Currency))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("channel", &x.Channel)
+		v.Decimal("price", &x.Price)
+		v.String("currency", &x.Currency)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *Staff) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Staff).String(x.Role).String(x.Manager).String(x.Location).Structs(e, len(x.Own), func(i int) state.Visitable { return &x.Own[i] }).
+			Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Staff).String(&x.Role).String(&x.Manager).String(&x.Location)
+		state.VisitStructs(v, "own", &x.Own)
+		d.Fields(1).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26+len(x.Staff)+len(x.Role)+len(x.Manager)+len(x.Location)).AddStructs(len(x.Own), func(i int) state.Visitable { return &x.Own[i] })
+	} else {
+		v.String("staff", &x.Staff)
+		v.String("role", &x.Role)
+		v.String("manager", &x.Manager)
+		v.String("location", &x.Location)
+		state.VisitStructs(v, "own", &x.Own)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *Reader) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Reader).Int(x.Antenna).String(x.Location).String(x.Zone).String(x.Role).Bool(x.Deleted))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).String(x.Pool))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Reader).Int(&x.Antenna).String(&x.Location).String(&x.Zone).String(&x.Role).Bool(&x.Deleted)
+		if d.Level() >= 5 {
+			d.Fields(1).String(&x.Pool)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30 + len(x.Reader) + len(x.Location) + len(x.Zone) + len(x.Role))
+		if b.Level() >= 5 {
+			b.Add(5 + len(x.Pool))
+		}
+	} else {
+		v.String("reader", &x.Reader)
+		v.Int("antenna", &x.Antenna)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("role", &x.Role)
+		v.Bool("deleted", &x.Deleted)
+		if v.Level() >= 5 {
+			v.String("pool", &x.Pool)
+		}
+	}
+}
+
+func (x *Beacon) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Beacon).String(x.Location).String(x.Zone).String(x.District).Bool(x.Deleted).Int(int64(x.Enter)).Int(int64(x.Exit)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Beacon).String(&x.Location).String(&x.Zone).String(&x.District).Bool(&x.Deleted).Int((*int64)(&x.Enter)).Int((*int64)(&x.Exit))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39 + len(x.Beacon) + len(x.Location) + len(x.Zone) + len(x.District))
+	} else {
+		v.String("beacon", &x.Beacon)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("district", &x.District)
+		v.Bool("deleted", &x.Deleted)
+		v.Decimal("enter_dbm", &x.Enter)
+		v.Decimal("exit_dbm", &x.Exit)
+	}
+}
+
+func (x *Survey) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).Structs(e, len(x.Spots), func(i int) state.Visitable { return &x.Spots[i] }).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Location)
+		state.VisitStructs(v, "spots", &x.Spots)
+		d.Fields(1).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11+len(x.Location)).AddStructs(len(x.Spots), func(i int) state.Visitable { return &x.Spots[i] })
+	} else {
+		v.String("location", &x.Location)
+		state.VisitStructs(v, "spots", &x.Spots)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *SurveySpot) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Zone).Structs(e, len(x.Heard), func(i int) state.Visitable { return &x.Heard[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Zone)
+		state.VisitStructs(v, "heard", &x.Heard)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Zone)).AddStructs(len(x.Heard), func(i int) state.Visitable { return &x.Heard[i] })
+	} else {
+		v.String("zone", &x.Zone)
+		state.VisitStructs(v, "heard", &x.Heard)
+	}
+}
+
+func (x *BeaconHeard) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Beacon).Int(int64(x.RSSI)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Beacon).Int((*int64)(&x.RSSI))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Beacon))
+	} else {
+		v.String("beacon", &x.Beacon)
+		v.Decimal("rssi_dbm", &x.RSSI)
+	}
+}
+
+func (x *District) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.District).String(x.Name).String(x.Region).String(x.City).Int(int64(x.Lat)).Int(int64(x.Lon)).Int(x.Radius).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.District).String(&x.Name).String(&x.Region).String(&x.City).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).Int(&x.Radius).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(48 + len(x.District) + len(x.Name) + len(x.Region) + len(x.City))
+	} else {
+		v.String("district", &x.District)
+		v.String("name", &x.Name)
+		v.String("region", &x.Region)
+		v.String("city", &x.City)
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.Int("radius_m", &x.Radius)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *Campaign) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Campaign).String(x.Name).Strings(e, x.Brands).Strings(e, x.Locations).Strings(e, x.Districts).Int(int64(x.From)).
+			Int(int64(x.Until)).Int(x.Budget).Int(x.PerPerson).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Campaign).String(&x.Name)
+		state.VisitStrings(v, "brands", &x.Brands)
+		state.VisitStrings(v, "locations", &x.Locations)
+		state.VisitStrings(v, "districts", &x.Districts)
+		d.Fields(5).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).Int(&x.Budget).Int(&x.PerPerson).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(62 + len(x.Campaign) + len(x.Name)).AddStrings(x.Brands).AddStrings(x.Locations).AddStrings(x.Districts)
+	} else {
+		v.String("campaign", &x.Campaign)
+		v.String("name", &x.Name)
+		state.VisitStrings(v, "brands", &x.Brands)
+		state.VisitStrings(v, "locations", &x.Locations)
+		state.VisitStrings(v, "districts", &x.Districts)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Int("budget", &x.Budget)
+		v.Int("per_person", &x.PerPerson)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *TagsRead) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Reader).String(x.Session).String(x.Zone).Int(int64(x.Sent)).
+			Structs(e, len(x.Reads), func(i int) state.Visitable { return &x.Reads[i] }).Int(x.Folded))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Reader).String(&x.Session).String(&x.Zone).Int((*int64)(&x.Sent))
+		state.VisitStructs(v, "reads", &x.Reads)
+		d.Fields(1).Int(&x.Folded)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Reader)+len(x.Session)+len(x.Zone)).AddStructs(len(x.Reads), func(i int) state.Visitable { return &x.Reads[i] })
+	} else {
+		v.String("reader", &x.Reader)
+		v.String("session", &x.Session)
+		v.String("zone", &x.Zone)
+		v.Time("sent", &x.Sent)
+		state.VisitStructs(v, "reads", &x.Reads)
+		v.Int("folded", &x.Folded)
+	}
+}
+
+func (x *EpochRead) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.EPC).Int(x.Antenna).Int(x.Epoch).Int(x.Count).Int(int64(x.RSSI)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.EPC).Int(&x.Antenna).Int(&x.Epoch).Int(&x.Count).Int((*int64)(&x.RSSI))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.EPC))
+	} else {
+		v.String("epc", &x.EPC)
+		v.Int("antenna", &x.Antenna)
+		v.Int("epoch", &x.Epoch)
+		v.Int("count", &x.Count)
+		v.Decimal("rssi_dbm", &x.RSSI)
+	}
+}
+
+func (x *Tag) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.EPC).String(x.GTIN).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.EPC).String(&x.GTIN).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.EPC) + len(x.GTIN) + len(x.SKU))
+	} else {
+		v.String("epc", &x.EPC)
+		v.String("gtin", &x.GTIN)
+		v.String("sku", &x.SKU)
+	}
+}
+
+func (x *TagPassed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Struct(e, &x.Tag).String(x.Location).String(x.Zone).String(x.Role).String(x.Reader).Int(int64(x.Time)).String(x.Pool).Bool(x.Sold))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(7).String(&x.Location).String(&x.Zone).String(&x.Role).String(&x.Reader).Int((*int64)(&x.Time)).String(&x.Pool).Bool(&x.Sold)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(40+len(x.Location)+len(x.Zone)+len(x.Role)+len(x.Reader)+len(x.Pool)).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("role", &x.Role)
+		v.String("reader", &x.Reader)
+		v.Time("time", &x.Time)
+		v.String("pool", &x.Pool)
+		v.Bool("sold", &x.Sold)
+	}
+}
+
+func (x *TagMarked) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Bool(x.Sold).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Bool(&x.Sold).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10)
+	} else {
+		v.Bool("sold", &x.Sold)
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *TagSighted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Struct(e, &x.Tag).String(x.Location).String(x.Zone).String(x.Pool).String(x.Role).String(x.Reader).String(x.Session).Int(int64(x.Time)).
+			Bool(x.Gone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(8).String(&x.Location).String(&x.Zone).String(&x.Pool).String(&x.Role).String(&x.Reader).String(&x.Session).Int((*int64)(&x.Time)).Bool(&x.Gone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45+len(x.Location)+len(x.Zone)+len(x.Pool)+len(x.Role)+len(x.Reader)+len(x.Session)).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("pool", &x.Pool)
+		v.String("role", &x.Role)
+		v.String("reader", &x.Reader)
+		v.String("session", &x.Session)
+		v.Time("time", &x.Time)
+		v.Bool("gone", &x.Gone)
+	}
+}
+
+func (x *ReaderAssigned) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Session).String(x.Location).Int(int64(x.From)).Int(int64(x.Until)).Int(int64(x.Grace)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Session).String(&x.Location).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).Int((*int64)(&x.Grace))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37 + len(x.Session) + len(x.Location))
+	} else {
+		v.String("session", &x.Session)
+		v.String("location", &x.Location)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Time("grace_us", &x.Grace)
+	}
+}
+
+func (x *TagDescribed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.EPC).String(x.SKU).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.EPC).String(&x.SKU).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.EPC) + len(x.SKU))
+	} else {
+		v.String("epc", &x.EPC)
+		v.String("sku", &x.SKU)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *TagCounted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Tag).String(x.Session).String(x.Zone).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(3).String(&x.Session).String(&x.Zone).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24+len(x.Session)+len(x.Zone)).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.String("session", &x.Session)
+		v.String("zone", &x.Zone)
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *PresenceChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Location).String(x.Zone).String(x.Pool).String(x.Role).String(x.GTIN).String(x.SKU).Int(x.Bucket).Int(x.Tags))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Location).String(&x.Zone).String(&x.Pool).String(&x.Role).String(&x.GTIN).String(&x.SKU).Int(&x.Bucket).Int(&x.Tags)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(48 + len(x.Location) + len(x.Zone) + len(x.Pool) + len(x.Role) + len(x.GTIN) + len(x.SKU))
+	} else {
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("pool", &x.Pool)
+		v.String("role", &x.Role)
+		v.String("gtin", &x.GTIN)
+		v.String("sku", &x.SKU)
+		v.Int("bucket", &x.Bucket)
+		v.Int("tags", &x.Tags)
+	}
+}
+
+func (x *CountStarted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Session).String(x.Location).Strings(e, x.Zones).Strings(e, x.Readers))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Session).String(&x.Location)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "readers", &x.Readers)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Session) + len(x.Location)).AddStrings(x.Zones).AddStrings(x.Readers)
+	} else {
+		v.String("session", &x.Session)
+		v.String("location", &x.Location)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "readers", &x.Readers)
+	}
+}
+
+func (x *CountEnded) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Session).Bool(x.Cancelled))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Session).Bool(&x.Cancelled)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Session))
+	} else {
+		v.String("session", &x.Session)
+		v.Bool("cancelled", &x.Cancelled)
+	}
+}
+
+func (x *ZoneTags) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Zone).String(x.Pool).Int(x.Tags))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Zone).String(&x.Pool).Int(&x.Tags)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Zone) + len(x.Pool))
+	} else {
+		v.String("zone", &x.Zone)
+		v.String("pool", &x.Pool)
+		v.Int("tags", &x.Tags)
+	}
+}
+
+func (x *CountScope) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Session).String(x.Location).Strings(e, x.Zones).Strings(e, x.Pools).Int(int64(x.Started)).Int(int64(x.Ended)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Session).String(&x.Location)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "pools", &x.Pools)
+		d.Fields(2).Int((*int64)(&x.Started)).Int((*int64)(&x.Ended))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38 + len(x.Session) + len(x.Location)).AddStrings(x.Zones).AddStrings(x.Pools)
+	} else {
+		v.String("session", &x.Session)
+		v.String("location", &x.Location)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "pools", &x.Pools)
+		v.Time("started", &x.Started)
+		v.Time("ended", &x.Ended)
+	}
+}
+
+func (x *Tally) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Session).String(x.GTIN).String(x.SKU).Struct(e, &x.Seen).Int(int64(x.First)).Int(int64(x.Last)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Session).String(&x.GTIN).String(&x.SKU)
+		state.VisitStruct(v, "seen", &x.Seen)
+		d.Fields(2).Int((*int64)(&x.First)).Int((*int64)(&x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.Session)+len(x.GTIN)+len(x.SKU)).AddStruct(true, &x.Seen)
+	} else {
+		v.String("session", &x.Session)
+		v.String("gtin", &x.GTIN)
+		v.String("sku", &x.SKU)
+		state.VisitStruct(v, "seen", &x.Seen)
+		v.Time("first", &x.First)
+		v.Time("last", &x.Last)
+	}
+}
+
+func (x *ItemCounted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Struct(e, &x.Scope).String(x.SKU).String(x.GTIN).Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).
+			Int(int64(x.First)).Int(int64(x.Last)).Bool(x.CategorySeen))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "scope", &x.Scope)
+		d.Fields(2).String(&x.SKU).String(&x.GTIN)
+		state.VisitStructs(v, "zones", &x.Zones)
+		d.Fields(3).Int((*int64)(&x.First)).Int((*int64)(&x.Last)).Bool(&x.CategorySeen)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39+len(x.SKU)+len(x.GTIN)).AddStruct(true, &x.Scope).AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] })
+	} else {
+		state.VisitStruct(v, "scope", &x.Scope)
+		v.String("sku", &x.SKU)
+		v.String("gtin", &x.GTIN)
+		state.VisitStructs(v, "zones", &x.Zones)
+		v.Time("first", &x.First)
+		v.Time("last", &x.Last)
+		v.Bool("category_seen", &x.CategorySeen)
+	}
+}
+
+func (x *ItemCompared) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Item).Bool(x.Booked).String(x.Fault))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "item", &x.Item)
+		d.Fields(2).Bool(&x.Booked).String(&x.Fault)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11+len(x.Fault)).AddStruct(true, &x.Item)
+	} else {
+		state.VisitStruct(v, "item", &x.Item)
+		v.Bool("booked", &x.Booked)
+		v.String("fault", &x.Fault)
+	}
+}
+
+func (x *CountDistributed) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Items))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Items)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("items", &x.Items)
+	}
+}
+
+func (x *ItemSeen) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).Strings(e, x.Shelved))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Location)
+		state.VisitStructs(v, "zones", &x.Zones)
+		state.VisitStrings(v, "shelved", &x.Shelved)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Location)).AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).AddStrings(x.Shelved)
+	} else {
+		v.String("location", &x.Location)
+		state.VisitStructs(v, "zones", &x.Zones)
+		state.VisitStrings(v, "shelved", &x.Shelved)
+	}
+}
+
+func (x *IndexRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Location))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Location)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+	}
+}
+
+func (x *ShelfItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.SKU).String(x.GTIN).Bool(x.Observed).Int(x.Book).Int(x.Seen).Int(int64(x.Counted)).
+			Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).
+			Structs(e, len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.GTIN).Bool(&x.Observed).Int(&x.Book).Int(&x.Seen).Int((*int64)(&x.Counted))
+		state.VisitStructs(v, "zones", &x.Zones)
+		state.VisitStructs(v, "differences", &x.Differences)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(48+len(x.SKU)+len(x.GTIN)).AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).
+			AddStructs(len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("gtin", &x.GTIN)
+		v.Bool("observed", &x.Observed)
+		v.Int("book", &x.Book)
+		v.Int("seen", &x.Seen)
+		v.Time("counted", &x.Counted)
+		state.VisitStructs(v, "zones", &x.Zones)
+		state.VisitStructs(v, "differences", &x.Differences)
+	}
+}
+
+func (x *Difference) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Zone).String(x.Kind).String(x.SKU).String(x.GTIN).String(x.Pool).Int(x.Units).Int(x.Expected).Int(x.Found).String(x.Home).
+			Bool(x.Lasting))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Zone).String(&x.Kind).String(&x.SKU).String(&x.GTIN).String(&x.Pool).Int(&x.Units).Int(&x.Expected).Int(&x.Found).String(&x.Home).
+			Bool(&x.Lasting)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(58 + len(x.Zone) + len(x.Kind) + len(x.SKU) + len(x.GTIN) + len(x.Pool) + len(x.Home))
+	} else {
+		v.String("zone", &x.Zone)
+		v.String("kind", &x.Kind)
+		v.String("sku", &x.SKU)
+		v.String("gtin", &x.GTIN)
+		v.String("pool", &x.Pool)
+		v.Int("units", &x.Units)
+		v.Int("expected", &x.Expected)
+		v.Int("found", &x.Found)
+		v.String("home", &x.Home)
+		v.Bool("lasting", &x.Lasting)
+	}
+}
+
+func (x *StockCounted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Quantity).String(x.Document))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Quantity).String(&x.Document)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Document))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.String("document", &x.Document)
+	}
+}
+
+func (x *StockReceived) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Quantity).String(x.Document).String(x.Transfer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Quantity).String(&x.Document).String(&x.Transfer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(34 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Document) + len(x.Transfer))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.String("document", &x.Document)
+		v.String("transfer", &x.Transfer)
+	}
+}
+
+func (x *StockTransferred) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.SKU).String(x.Location).String(x.Pool).String(x.To).String(x.ToPool).Int(x.Quantity).String(x.Document).Int(int64(x.Arrives)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.SKU).String(&x.Location).String(&x.Pool).String(&x.To).String(&x.ToPool).Int(&x.Quantity).String(&x.Document).Int((*int64)(&x.Arrives))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(48 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.To) + len(x.ToPool) + len(x.Document))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.String("to", &x.To)
+		v.String("to_pool", &x.ToPool)
+		v.Int("quantity", &x.Quantity)
+		v.String("document", &x.Document)
+		v.Time("arrives", &x.Arrives)
+	}
+}
+
+func (x *StockAdjusted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Quantity).String(x.Document).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Quantity).String(&x.Document).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(34 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Document) + len(x.Reason))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.String("document", &x.Document)
+		v.String("reason", &x.Reason)
+	}
+}
+
+func (x *StockWithheld) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Quantity).String(x.Document))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Quantity).String(&x.Document)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Document))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.String("document", &x.Document)
+	}
+}
+
+func (x *StockReleased) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Quantity).String(x.Document))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Quantity).String(&x.Document)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.SKU) + len(x.Location) + len(x.Pool) + len(x.Document))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.String("document", &x.Document)
+	}
+}
+
+func (x *StockAsked) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Quantity).String(x.Channel).String(x.Staff).
+			Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Quantity).String(&x.Channel).String(&x.Staff)
+		state.VisitStructs(v, "customer", &x.Customer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(39+len(x.SKU)+len(x.Location)+len(x.Pool)+len(x.Channel)+len(x.Staff)).AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.String("channel", &x.Channel)
+		v.String("staff", &x.Staff)
+		state.VisitStructs(v, "customer", &x.Customer)
+	}
+}
+
+func (x *StockAwaited) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Customer).Bool(x.Gone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Customer).Bool(&x.Gone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Customer))
+	} else {
+		v.String("customer", &x.Customer)
+		v.Bool("gone", &x.Gone)
+	}
+}
+
+func (x *StockReplenished) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.SKU).Bool(x.Already).String(x.Via))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Bool(&x.Already).String(&x.Via)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.SKU) + len(x.Via))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Bool("already", &x.Already)
+		v.String("via", &x.Via)
+	}
+}
+
+func (x *StockRequested) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Customer).Int(x.Number).String(x.SKU).String(x.Location).Int(int64(x.Lat)).Int(int64(x.Lon)).Bool(x.Returns))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Customer).Int(&x.Number).String(&x.SKU).String(&x.Location).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).Bool(&x.Returns)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43 + len(x.Customer) + len(x.SKU) + len(x.Location))
+	} else {
+		v.String("customer", &x.Customer)
+		v.Int("number", &x.Number)
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.Bool("returns", &x.Returns)
+	}
+}
+
+func (x *StockFound) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Customer).Int(x.Number).String(x.SKU).String(x.Fault).Int(x.Here).Int(x.Elsewhere).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Customer).Int(&x.Number).String(&x.SKU).String(&x.Fault).Int(&x.Here).Int(&x.Elsewhere)
+		state.VisitStructs(v, "places", &x.Places)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47+len(x.Customer)+len(x.SKU)+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+	} else {
+		v.String("customer", &x.Customer)
+		v.Int("number", &x.Number)
+		v.String("sku", &x.SKU)
+		v.String("fault", &x.Fault)
+		v.Int("here", &x.Here)
+		v.Int("elsewhere", &x.Elsewhere)
+		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
+func (x *StockLevel) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.SKU).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.InTransit).Int(x.SafetyStock).Int(x.ATP).
+			Int(int64(x.Confidence)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.InTransit).Int(&x.SafetyStock).
+			Int(&x.ATP).Int((*int64)(&x.Confidence))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(78 + len(x.SKU) + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("withheld", &x.Withheld)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Int("atp", &x.ATP)
+		v.Decimal("confidence", &x.Confidence)
+	}
+}
+
+func (x *StockAlert) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).String(x.Kind).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Expected).Int(x.Found).String(x.Document).Int(x.Here).
+			Int(x.SafetyStock).Int(x.Elsewhere).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).String(x.Staff))
+		if e.Level() >= 5 {
+			e.End(e.Fields(6).String(x.Zone).String(x.Home).Optional(e, x.Gate != nil, x.Gate).Int(x.Quantity).Optional(e, x.Outlook != nil, x.Outlook).
+				Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Kind).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Expected).Int(&x.Found).String(&x.Document).Int(&x.Here).
+			Int(&x.SafetyStock).Int(&x.Elsewhere)
+		state.VisitStructs(v, "places", &x.Places)
+		d.Fields(1).String(&x.Staff)
+		if d.Level() >= 5 {
+			d.Fields(2).String(&x.Zone).String(&x.Home)
+			state.VisitOptional(v, "gate", &x.Gate)
+			d.Fields(1).Int(&x.Quantity)
+			state.VisitOptional(v, "outlook", &x.Outlook)
+			state.VisitStructs(v, "prices", &x.Prices)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(80+len(x.Kind)+len(x.SKU)+len(x.Location)+len(x.Pool)+len(x.Document)+len(x.Staff)).
+			AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+		if b.Level() >= 5 {
+			b.Add(34+len(x.Zone)+len(x.Home)).AddStruct(x.Gate != nil, x.Gate).AddStruct(x.Outlook != nil, x.Outlook).
+				AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
+		}
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("expected", &x.Expected)
+		v.Int("found", &x.Found)
+		v.String("document", &x.Document)
+		v.Int("here", &x.Here)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Int("elsewhere", &x.Elsewhere)
+		state.VisitStructs(v, "places", &x.Places)
+		v.String("staff", &x.Staff)
+		if v.Level() >= 5 {
+			v.String("zone", &x.Zone)
+			v.String("home", &x.Home)
+			state.VisitOptional(v, "gate", &x.Gate)
+			v.Int("quantity", &x.Quantity)
+			state.VisitOptional(v, "outlook", &x.Outlook)
+			state.VisitStructs(v, "prices", &x.Prices)
+		}
+	}
+}
+
 func (x *StockThere) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("atp", &x.ATP)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).String(x.Pool).Int(x.ATP))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Location).String(&x.Pool).Int(&x.ATP)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("atp", &x.ATP)
+	}
 }

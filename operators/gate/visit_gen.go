@@ -2,127 +2,240 @@
 
 package gate
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Passage) Visit(v state.Visitor) {
-	state.VisitStruct(v, "tag", &x.Tag)
-	v.String("role", &x.Role)
-	v.String("zone", &x.Zone)
-	v.Time("time", &x.Time)
-	v.Bool("cleared", &x.Cleared)
-	v.Bool("back", &x.Back)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Struct(e, &x.Tag).String(x.Role).String(x.Zone).Int(int64(x.Time)).Bool(x.Cleared).Bool(x.Back))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(5).String(&x.Role).String(&x.Zone).Int((*int64)(&x.Time)).Bool(&x.Cleared).Bool(&x.Back)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26+len(x.Role)+len(x.Zone)).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.String("role", &x.Role)
+		v.String("zone", &x.Zone)
+		v.Time("time", &x.Time)
+		v.Bool("cleared", &x.Cleared)
+		v.Bool("back", &x.Back)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TagCovered) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Bool("revoked", &x.Revoked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Bool(x.Revoked))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Bool(&x.Revoked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10)
+	} else {
+		v.Time("time", &x.Time)
+		v.Bool("revoked", &x.Revoked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Marks) Visit(v state.Visitor) {
-	v.Time("sold", &x.Sold)
-	v.Time("till", &x.Till)
-	v.Time("covered", &x.Covered)
-	v.Time("returned", &x.Returned)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Sold)).Int(int64(x.Till)).Int(int64(x.Covered)).Int(int64(x.Returned)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Sold)).Int((*int64)(&x.Till)).Int((*int64)(&x.Covered)).Int((*int64)(&x.Returned))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Time("sold", &x.Sold)
+		v.Time("till", &x.Till)
+		v.Time("covered", &x.Covered)
+		v.Time("returned", &x.Returned)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Stays) Visit(v state.Visitor) {
-	state.VisitStructs(v, "list", &x.List)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
+	} else {
+		state.VisitStructs(v, "list", &x.List)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Stay) Visit(v state.Visitor) {
-	state.VisitStruct(v, "passage", &x.Passage)
-	v.String("location", &x.Location)
-	v.Time("until", &x.Until)
-	v.Bool("ended", &x.Ended)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Passage).String(x.Location).Int(int64(x.Until)).Bool(x.Ended))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "passage", &x.Passage)
+		d.Fields(3).String(&x.Location).Int((*int64)(&x.Until)).Bool(&x.Ended)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Location)).AddStruct(true, &x.Passage)
+	} else {
+		state.VisitStruct(v, "passage", &x.Passage)
+		v.String("location", &x.Location)
+		v.Time("until", &x.Until)
+		v.Bool("ended", &x.Ended)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Delivery) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.String("document", &x.Document)
-	v.String("load", &x.Load)
-	v.Time("complete", &x.Complete)
-	v.Time("overdue", &x.Overdue)
-	v.Uint("reported", &x.Reported)
-	v.String("alert", &x.Alert)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Kind).String(x.Document).String(x.Load).Int(int64(x.Complete)).Int(int64(x.Overdue)).Uint(x.Reported).String(x.Alert))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Kind).String(&x.Document).String(&x.Load).Int((*int64)(&x.Complete)).Int((*int64)(&x.Overdue)).Uint(&x.Reported).String(&x.Alert)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47 + len(x.Kind) + len(x.Document) + len(x.Load) + len(x.Alert))
+	} else {
+		v.String("kind", &x.Kind)
+		v.String("document", &x.Document)
+		v.String("load", &x.Load)
+		v.Time("complete", &x.Complete)
+		v.Time("overdue", &x.Overdue)
+		v.Uint("reported", &x.Reported)
+		v.String("alert", &x.Alert)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Load) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Int("skus", &x.SKUs)
-	v.Bool("open", &x.Open)
-	v.String("owner", &x.Owner)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Zone).Int(int64(x.From)).Int(int64(x.Until)).Int(x.SKUs).Bool(x.Open).String(x.Owner))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).Int(&x.SKUs).Bool(&x.Open).String(&x.Owner)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38 + len(x.Zone) + len(x.Owner))
+	} else {
+		v.String("zone", &x.Zone)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Int("skus", &x.SKUs)
+		v.Bool("open", &x.Open)
+		v.String("owner", &x.Owner)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Lot) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.String("load", &x.Load)
-	v.Int("units", &x.Units)
-	v.Int("surplus", &x.Surplus)
-	v.String("delivery", &x.Delivery)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).String(x.Load).Int(x.Units).Int(x.Surplus).String(x.Delivery))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.SKU).String(&x.Load).Int(&x.Units).Int(&x.Surplus).String(&x.Delivery)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.SKU) + len(x.Load) + len(x.Delivery))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("load", &x.Load)
+		v.Int("units", &x.Units)
+		v.Int("surplus", &x.Surplus)
+		v.String("delivery", &x.Delivery)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Unmatched) Visit(v state.Visitor) {
-	v.Time("from", &x.From)
-	v.Time("due", &x.Due)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.From)).Int(int64(x.Due)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.From)).Int((*int64)(&x.Due))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("from", &x.From)
+		v.Time("due", &x.Due)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Verdict) Visit(v state.Visitor) {
-	state.VisitStruct(v, "passage", &x.Passage)
-	v.String("kind", &x.Kind)
-	v.String("cover", &x.Cover)
-	v.String("incident", &x.Incident)
-	v.Bool("returned", &x.Returned)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Passage).String(x.Kind).String(x.Cover).String(x.Incident).Bool(x.Returned))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "passage", &x.Passage)
+		d.Fields(4).String(&x.Kind).String(&x.Cover).String(&x.Incident).Bool(&x.Returned)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(21+len(x.Kind)+len(x.Cover)+len(x.Incident)).AddStruct(true, &x.Passage)
+	} else {
+		state.VisitStruct(v, "passage", &x.Passage)
+		v.String("kind", &x.Kind)
+		v.String("cover", &x.Cover)
+		v.String("incident", &x.Incident)
+		v.Bool("returned", &x.Returned)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Incident) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.String("alert", &x.Alert)
-	v.Bool("pending", &x.Pending)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Zone).Int(int64(x.From)).Int(int64(x.Until)).String(x.Alert).Bool(x.Pending))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Alert).Bool(&x.Pending)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Zone) + len(x.Alert))
+	} else {
+		v.String("zone", &x.Zone)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.String("alert", &x.Alert)
+		v.Bool("pending", &x.Pending)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Suspect) Visit(v state.Visitor) {
-	state.VisitStruct(v, "tag", &x.Tag)
-	v.Bool("unsold", &x.Unsold)
-	v.Bool("reported", &x.Reported)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Tag).Bool(x.Unsold).Bool(x.Reported))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "tag", &x.Tag)
+		d.Fields(2).Bool(&x.Unsold).Bool(&x.Reported)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(7).AddStruct(true, &x.Tag)
+	} else {
+		state.VisitStruct(v, "tag", &x.Tag)
+		v.Bool("unsold", &x.Unsold)
+		v.Bool("reported", &x.Reported)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Movement) Visit(v state.Visitor) {
-	v.Uint("id", &x.ID)
-	v.String("kind", &x.Kind)
-	v.String("sku", &x.SKU)
-	v.String("delivery", &x.Delivery)
-	v.Time("time", &x.Time)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
-	v.Int("quantity", &x.Quantity)
-	v.Int("exited", &x.Exited)
-	state.VisitStructs(v, "docked", &x.Docked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Uint(x.ID).String(x.Kind).String(x.SKU).String(x.Delivery).Int(int64(x.Time)).Int(int64(x.From)).Int(int64(x.Until)).Int(x.Quantity).
+			Int(x.Exited).Structs(e, len(x.Docked), func(i int) state.Visitable { return &x.Docked[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).Uint(&x.ID).String(&x.Kind).String(&x.SKU).String(&x.Delivery).Int((*int64)(&x.Time)).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).
+			Int(&x.Quantity).Int(&x.Exited)
+		state.VisitStructs(v, "docked", &x.Docked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(74+len(x.Kind)+len(x.SKU)+len(x.Delivery)).AddStructs(len(x.Docked), func(i int) state.Visitable { return &x.Docked[i] })
+	} else {
+		v.Uint("id", &x.ID)
+		v.String("kind", &x.Kind)
+		v.String("sku", &x.SKU)
+		v.String("delivery", &x.Delivery)
+		v.Time("time", &x.Time)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.Int("quantity", &x.Quantity)
+		v.Int("exited", &x.Exited)
+		state.VisitStructs(v, "docked", &x.Docked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Match) Visit(v state.Visitor) {
-	v.String("load", &x.Load)
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Load).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Load).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Load))
+	} else {
+		v.String("load", &x.Load)
+		v.Int("units", &x.Units)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Ref) Visit(v state.Visitor) {
-	v.String("row", &x.Row)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Row))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Row)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Row))
+	} else {
+		v.String("row", &x.Row)
+	}
 }

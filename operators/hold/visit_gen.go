@@ -2,59 +2,123 @@
 
 package hold
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Marks) Visit(v state.Visitor) {
-	v.Int("reserved", &x.Reserved)
-	v.Int("undecided", &x.Undecided)
-	v.Int("queued", &x.Queued)
-	v.Int("last", &x.Last)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Reserved).Int(x.Undecided).Int(x.Queued).Int(x.Last))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Reserved).Int(&x.Undecided).Int(&x.Queued).Int(&x.Last)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("reserved", &x.Reserved)
+		v.Int("undecided", &x.Undecided)
+		v.Int("queued", &x.Queued)
+		v.Int("last", &x.Last)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Claim) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("state", &x.State)
-	v.Bool("final", &x.Final)
-	v.Int("number", &x.Number)
-	state.VisitStructs(v, "parts", &x.Parts)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.State).Bool(x.Final).Int(x.Number).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.State).Bool(&x.Final).Int(&x.Number)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Order)+len(x.State)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("state", &x.State)
+		v.Bool("final", &x.Final)
+		v.Int("number", &x.Number)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Closed) Visit(v state.Visitor) {
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Reason))
+	} else {
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Pointer) Visit(v state.Visitor) {
-	v.String("claim", &x.Claim)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Claim))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Claim)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Claim))
+	} else {
+		v.String("claim", &x.Claim)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CapacityDay) Visit(v state.Visitor) {
-	v.Int("sent", &x.Sent)
-	state.VisitStruct(v, "marks", &x.Marks)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Sent).Struct(e, &x.Marks))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Sent)
+		state.VisitStruct(v, "marks", &x.Marks)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Marks)
+	} else {
+		v.Int("sent", &x.Sent)
+		state.VisitStruct(v, "marks", &x.Marks)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CapacityDocument) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CapacityQuestion) Visit(v state.Visitor) {
-	v.Int("holds", &x.Holds)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Holds))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Holds)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("holds", &x.Holds)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CapacityAnswer) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Int("limit", &x.Limit)
-	v.Int("sent", &x.Sent)
-	v.Int("reserved", &x.Reserved)
-	v.Int("waiting", &x.Waiting)
-	state.VisitStructs(v, "holds", &x.Holds)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Location).Int(x.Limit).Int(x.Sent).Int(x.Reserved).Int(x.Waiting).
+			Structs(e, len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Location).Int(&x.Limit).Int(&x.Sent).Int(&x.Reserved).Int(&x.Waiting)
+		state.VisitStructs(v, "holds", &x.Holds)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46+len(x.Location)).AddStructs(len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.Int("limit", &x.Limit)
+		v.Int("sent", &x.Sent)
+		v.Int("reserved", &x.Reserved)
+		v.Int("waiting", &x.Waiting)
+		state.VisitStructs(v, "holds", &x.Holds)
+	}
 }

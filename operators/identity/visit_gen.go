@@ -2,95 +2,209 @@
 
 package identity
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Traits) Visit(v state.Visitor) {
-	v.Int("size", &x.Size)
-	v.String("oldest", &x.Founder)
-	v.String("id", &x.ID)
-	v.Time("first", &x.First)
-	v.Uint("unique", &x.Unique)
-	v.Bool("known", &x.Known)
-	state.VisitStructs(v, "types", &x.Types)
-}
-
-// Visit lists the fields of x.
-func (x *TypeTimes) Visit(v state.Visitor) {
-	v.String("type", &x.Type)
-	state.VisitStructs(v, "firsts", &x.Firsts)
-}
-
-// Visit lists the fields of x.
-func (x *FirstSeen) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *AbandonedBlock) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-}
-
-// Visit lists the fields of x.
-func (x *Description) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-	state.VisitStructs(v, "fields", &x.Fields)
-	state.VisitStrings(v, "blocks", &x.Blocks)
-}
-
-// Visit lists the fields of x.
-func (x *Match) Visit(v state.Visitor) {
-	v.String("block", &x.Block)
-	state.VisitStruct(v, "evidence", &x.Evidence)
-	v.Bool("certain", &x.Certain)
-	if v.Level() >= 4 {
-		state.VisitOptional(v, "review", &x.Review)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Int(x.Size).String(x.Founder).String(x.ID).Int(int64(x.First)).Uint(x.Unique).Bool(x.Known).
+			Structs(e, len(x.Types), func(i int) state.Visitable { return &x.Types[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Size).String(&x.Founder).String(&x.ID).Int((*int64)(&x.First)).Uint(&x.Unique).Bool(&x.Known)
+		state.VisitStructs(v, "types", &x.Types)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43+len(x.Founder)+len(x.ID)).AddStructs(len(x.Types), func(i int) state.Visitable { return &x.Types[i] })
+	} else {
+		v.Int("size", &x.Size)
+		v.String("oldest", &x.Founder)
+		v.String("id", &x.ID)
+		v.Time("first", &x.First)
+		v.Uint("unique", &x.Unique)
+		v.Bool("known", &x.Known)
+		state.VisitStructs(v, "types", &x.Types)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *TypeTimes) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Type).Structs(e, len(x.Firsts), func(i int) state.Visitable { return &x.Firsts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Type)
+		state.VisitStructs(v, "firsts", &x.Firsts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Type)).AddStructs(len(x.Firsts), func(i int) state.Visitable { return &x.Firsts[i] })
+	} else {
+		v.String("type", &x.Type)
+		state.VisitStructs(v, "firsts", &x.Firsts)
+	}
+}
+
+func (x *FirstSeen) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *AbandonedBlock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("time", &x.Time)
+	}
+}
+
+func (x *Description) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.Time)).String(x.Source).String(x.ID).Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }).
+			Strings(e, x.Blocks))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Time)).String(&x.Source).String(&x.ID)
+		state.VisitStructs(v, "fields", &x.Fields)
+		state.VisitStrings(v, "blocks", &x.Blocks)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29+len(x.Source)+len(x.ID)).AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }).AddStrings(x.Blocks)
+	} else {
+		v.Time("time", &x.Time)
+		v.String("source", &x.Source)
+		v.String("id", &x.ID)
+		state.VisitStructs(v, "fields", &x.Fields)
+		state.VisitStrings(v, "blocks", &x.Blocks)
+	}
+}
+
+func (x *Match) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Block).Struct(e, &x.Evidence).Bool(x.Certain))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Optional(e, x.Review != nil, x.Review))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Block)
+		state.VisitStruct(v, "evidence", &x.Evidence)
+		d.Fields(1).Bool(&x.Certain)
+		if d.Level() >= 4 {
+			state.VisitOptional(v, "review", &x.Review)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11+len(x.Block)).AddStruct(true, &x.Evidence)
+		if b.Level() >= 4 {
+			b.Add(5).AddStruct(x.Review != nil, x.Review)
+		}
+	} else {
+		v.String("block", &x.Block)
+		state.VisitStruct(v, "evidence", &x.Evidence)
+		v.Bool("certain", &x.Certain)
+		if v.Level() >= 4 {
+			state.VisitOptional(v, "review", &x.Review)
+		}
+	}
+}
+
 func (x *Status) Visit(v state.Visitor) {
-	v.String("home", &x.Home)
-	v.Int("move", &x.Move)
-	v.Bool("following", &x.Following)
-	v.Int("waiting", &x.Waiting)
-	v.String("barred", &x.Excluded)
-	v.Time("erased", &x.Erased)
-	v.Int("erasures", &x.Erasures)
-	v.Int("dropped", &x.Dropped)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Home).Int(x.Move).Bool(x.Following).Int(x.Waiting).String(x.Excluded).Int(int64(x.Erased)).Int(x.Erasures).Int(x.Dropped))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Home).Int(&x.Move).Bool(&x.Following).Int(&x.Waiting).String(&x.Excluded).Int((*int64)(&x.Erased)).Int(&x.Erasures).Int(&x.Dropped)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(56 + len(x.Home) + len(x.Excluded))
+	} else {
+		v.String("home", &x.Home)
+		v.Int("move", &x.Move)
+		v.Bool("following", &x.Following)
+		v.Int("waiting", &x.Waiting)
+		v.String("barred", &x.Excluded)
+		v.Time("erased", &x.Erased)
+		v.Int("erasures", &x.Erasures)
+		v.Int("dropped", &x.Dropped)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Trace) Visit(v state.Visitor) {
-	v.Int("move", &x.Move)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Move))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Move)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("move", &x.Move)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Partner) Visit(v state.Visitor) {
-	v.Time("met", &x.Met)
-	state.VisitStructs(v, "ways", &x.Rules)
-	state.VisitStructs(v, "splits", &x.Splits)
-	state.VisitStructs(v, "alike", &x.Matches)
-	state.VisitOptional(v, "told", &x.Reported)
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(int64(x.Met)).Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
+			Structs(e, len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).Structs(e, len(x.Matches), func(i int) state.Visitable { return &x.Matches[i] }).
+			Optional(e, x.Reported != nil, x.Reported).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Met))
+		state.VisitStructs(v, "ways", &x.Rules)
+		state.VisitStructs(v, "splits", &x.Splits)
+		state.VisitStructs(v, "alike", &x.Matches)
+		state.VisitOptional(v, "told", &x.Reported)
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38).AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).
+			AddStructs(len(x.Splits), func(i int) state.Visitable { return &x.Splits[i] }).AddStructs(len(x.Matches), func(i int) state.Visitable { return &x.Matches[i] }).
+			AddStruct(x.Reported != nil, x.Reported)
+	} else {
+		v.Time("met", &x.Met)
+		state.VisitStructs(v, "ways", &x.Rules)
+		state.VisitStructs(v, "splits", &x.Splits)
+		state.VisitStructs(v, "alike", &x.Matches)
+		state.VisitOptional(v, "told", &x.Reported)
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *RuleEvidence) Visit(v state.Visitor) {
-	state.VisitStruct(v, "first", &x.First)
-	v.Time("last", &x.Last)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.First).Int(int64(x.Last)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "first", &x.First)
+		d.Fields(1).Int((*int64)(&x.Last))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.First)
+	} else {
+		state.VisitStruct(v, "first", &x.First)
+		v.Time("last", &x.Last)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Split) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Rule).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Rule))
+	} else {
+		v.String("rule", &x.Rule)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Review) Visit(v state.Visitor) {
-	v.Time("due", &x.Due)
-	v.String("name", &x.Name)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Due)).String(x.Name))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Due)).String(&x.Name)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Name))
+	} else {
+		v.Time("due", &x.Due)
+		v.String("name", &x.Name)
+	}
 }

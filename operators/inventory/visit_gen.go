@@ -2,234 +2,485 @@
 
 package inventory
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Watcher) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Finding) Visit(v state.Visitor) {
-	state.VisitStruct(v, "difference", &x.Difference)
-	v.Time("since", &x.Since)
-	v.Time("ended", &x.Ended)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Difference).Int(int64(x.Since)).Int(int64(x.Ended)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "difference", &x.Difference)
+		d.Fields(2).Int((*int64)(&x.Since)).Int((*int64)(&x.Ended))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStruct(true, &x.Difference)
+	} else {
+		state.VisitStruct(v, "difference", &x.Difference)
+		v.Time("since", &x.Since)
+		v.Time("ended", &x.Ended)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Listing) Visit(v state.Visitor) {
-	v.Bool("begun", &x.Begun)
-	v.Bool("tagged", &x.Tagged)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Bool(x.Begun).Bool(x.Tagged))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Bool(&x.Begun).Bool(&x.Tagged)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(2)
+	} else {
+		v.Bool("begun", &x.Begun)
+		v.Bool("tagged", &x.Tagged)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Observation) Visit(v state.Visitor) {
-	state.VisitStructs(v, "live", &x.Live)
-	state.VisitStructs(v, "counts", &x.Counts)
-	state.VisitStructs(v, "balances", &x.Balances)
-	state.VisitStructs(v, "findings", &x.Findings)
-	v.Time("fully_counted", &x.FullyCounted)
-	v.Time("changed", &x.Changed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Structs(e, len(x.Live), func(i int) state.Visitable { return &x.Live[i] }).
+			Structs(e, len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] }).
+			Structs(e, len(x.Balances), func(i int) state.Visitable { return &x.Balances[i] }).
+			Structs(e, len(x.Findings), func(i int) state.Visitable { return &x.Findings[i] }).Int(int64(x.FullyCounted)).Int(int64(x.Changed)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "live", &x.Live)
+		state.VisitStructs(v, "counts", &x.Counts)
+		state.VisitStructs(v, "balances", &x.Balances)
+		state.VisitStructs(v, "findings", &x.Findings)
+		d.Fields(2).Int((*int64)(&x.FullyCounted)).Int((*int64)(&x.Changed))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38).AddStructs(len(x.Live), func(i int) state.Visitable { return &x.Live[i] }).
+			AddStructs(len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] }).
+			AddStructs(len(x.Balances), func(i int) state.Visitable { return &x.Balances[i] }).
+			AddStructs(len(x.Findings), func(i int) state.Visitable { return &x.Findings[i] })
+	} else {
+		state.VisitStructs(v, "live", &x.Live)
+		state.VisitStructs(v, "counts", &x.Counts)
+		state.VisitStructs(v, "balances", &x.Balances)
+		state.VisitStructs(v, "findings", &x.Findings)
+		v.Time("fully_counted", &x.FullyCounted)
+		v.Time("changed", &x.Changed)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ZoneCount) Visit(v state.Visitor) {
-	state.VisitStruct(v, "seen", &x.Seen)
-	v.Time("ended", &x.Ended)
-	v.Int("left", &x.Left)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Seen).Int(int64(x.Ended)).Int(x.Left))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "seen", &x.Seen)
+		d.Fields(2).Int((*int64)(&x.Ended)).Int(&x.Left)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStruct(true, &x.Seen)
+	} else {
+		state.VisitStruct(v, "seen", &x.Seen)
+		v.Time("ended", &x.Ended)
+		v.Int("left", &x.Left)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Balance) Visit(v state.Visitor) {
-	v.String("pool", &x.Pool)
-	v.Bool("watched", &x.Watched)
-	v.Time("counted", &x.Counted)
-	v.Int("gap", &x.Gap)
-	v.Int("hidden", &x.Hidden)
-	v.String("lost", &x.Lost)
-	v.Int("sighted", &x.Sighted)
-	v.Time("gained", &x.Gained)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Pool).Bool(x.Watched).Int(int64(x.Counted)).Int(x.Gap).Int(x.Hidden).String(x.Lost).Int(x.Sighted).Int(int64(x.Gained)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Pool).Bool(&x.Watched).Int((*int64)(&x.Counted)).Int(&x.Gap).Int(&x.Hidden).String(&x.Lost).Int(&x.Sighted).Int((*int64)(&x.Gained))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(56 + len(x.Pool) + len(x.Lost))
+	} else {
+		v.String("pool", &x.Pool)
+		v.Bool("watched", &x.Watched)
+		v.Time("counted", &x.Counted)
+		v.Int("gap", &x.Gap)
+		v.Int("hidden", &x.Hidden)
+		v.String("lost", &x.Lost)
+		v.Int("sighted", &x.Sighted)
+		v.Time("gained", &x.Gained)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Unseen) Visit(v state.Visitor) {
-	v.Int("units", &x.Units)
-	v.Decimal("doubt", &x.Doubt)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Units).Int(int64(x.Doubt)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Units).Int((*int64)(&x.Doubt))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("units", &x.Units)
+		v.Decimal("doubt", &x.Doubt)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StockQuestion) Visit(v state.Visitor) {
-	state.VisitOptional(v, "near", &x.Near)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Optional(e, x.Near != nil, x.Near))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStruct(x.Near != nil, x.Near)
+	} else {
+		state.VisitOptional(v, "near", &x.Near)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Position) Visit(v state.Visitor) {
-	v.Decimal("lat", &x.Lat)
-	v.Decimal("lon", &x.Lon)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Lat)).Int(int64(x.Lon)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StockAnswer) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	state.VisitStructs(v, "places", &x.Places)
-	state.VisitStructs(v, "inbound", &x.Inbound)
-	state.VisitStructs(v, "unmet", &x.Unmet)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.SKU).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
+			Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).Structs(e, len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+		state.VisitStructs(v, "places", &x.Places)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+		state.VisitStructs(v, "unmet", &x.Unmet)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.SKU)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
+			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).AddStructs(len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		state.VisitStructs(v, "places", &x.Places)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+		state.VisitStructs(v, "unmet", &x.Unmet)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StockPlace) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("reserved", &x.Reserved)
-	v.Int("withheld", &x.Withheld)
-	v.Int("in_transit", &x.InTransit)
-	v.Int("safety_stock", &x.SafetyStock)
-	v.Int("atp", &x.ATP)
-	v.Decimal("confidence", &x.Confidence)
-	v.Time("counted", &x.Counted)
-	v.Bool("described", &x.Described)
-	v.Int("distance_m", &x.Distance)
-	v.Decimal("acceptance", &x.Acceptance)
-	if v.Level() >= 5 {
-		v.Int("missing", &x.Missing)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.InTransit).Int(x.SafetyStock).Int(x.ATP).
+			Int(int64(x.Confidence)).Int(int64(x.Counted)).Bool(x.Described).Int(x.Distance).Int(int64(x.Acceptance)))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Int(x.Missing))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(13).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.InTransit).Int(&x.SafetyStock).Int(&x.ATP).
+			Int((*int64)(&x.Confidence)).Int((*int64)(&x.Counted)).Bool(&x.Described).Int(&x.Distance).Int((*int64)(&x.Acceptance))
+		if d.Level() >= 5 {
+			d.Fields(1).Int(&x.Missing)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(101 + len(x.Location) + len(x.Pool))
+		if b.Level() >= 5 {
+			b.Add(9)
+		}
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("withheld", &x.Withheld)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("safety_stock", &x.SafetyStock)
+		v.Int("atp", &x.ATP)
+		v.Decimal("confidence", &x.Confidence)
+		v.Time("counted", &x.Counted)
+		v.Bool("described", &x.Described)
+		v.Int("distance_m", &x.Distance)
+		v.Decimal("acceptance", &x.Acceptance)
+		if v.Level() >= 5 {
+			v.Int("missing", &x.Missing)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *LedgerQuestion) Visit(v state.Visitor) {
-	v.Int("holds", &x.Holds)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Holds))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Holds)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("holds", &x.Holds)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *LedgerAnswer) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	state.VisitStruct(v, "accounts", &x.Accounts)
-	v.Int("sum", &x.Sum)
-	v.Int("open_holds", &x.Open)
-	v.Int("backorders", &x.Backorders)
-	state.VisitStructs(v, "holds", &x.Holds)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.SKU).Struct(e, &x.Accounts).Int(x.Sum).Int(x.Open).Int(x.Backorders).
+			Structs(e, len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+		state.VisitStruct(v, "accounts", &x.Accounts)
+		d.Fields(3).Int(&x.Sum).Int(&x.Open).Int(&x.Backorders)
+		state.VisitStructs(v, "holds", &x.Holds)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42+len(x.SKU)).AddStruct(true, &x.Accounts).AddStructs(len(x.Holds), func(i int) state.Visitable { return &x.Holds[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		state.VisitStruct(v, "accounts", &x.Accounts)
+		v.Int("sum", &x.Sum)
+		v.Int("open_holds", &x.Open)
+		v.Int("backorders", &x.Backorders)
+		state.VisitStructs(v, "holds", &x.Holds)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Supply) Visit(v state.Visitor) {
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("units", &x.Units)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Shelf) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("withheld", &x.Withheld)
-	v.Int("in_transit", &x.InTransit)
-	state.VisitStruct(v, "marks", &x.Marks)
-	v.Decimal("doubt", &x.Doubt)
-	v.Bool("discrepant", &x.Discrepant)
-	v.Time("counted", &x.Counted)
-	v.String("count_document", &x.CountDocument)
-	v.Int("difference", &x.Difference)
-	v.Time("moved", &x.Moved)
-	v.Int("found", &x.Found)
-	v.Time("found_at", &x.FoundAt)
-	v.Int("safety", &x.Safety)
-	v.Int("promised", &x.Promised)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(16).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Withheld).Int(x.InTransit).Struct(e, &x.Marks).Int(int64(x.Doubt)).Bool(x.Discrepant).
+			Int(int64(x.Counted)).String(x.CountDocument).Int(x.Difference).Int(int64(x.Moved)).Int(x.Found).Int(int64(x.FoundAt)).Int(x.Safety).Int(x.Promised))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Withheld).Int(&x.InTransit)
+		state.VisitStruct(v, "marks", &x.Marks)
+		d.Fields(10).Int((*int64)(&x.Doubt)).Bool(&x.Discrepant).Int((*int64)(&x.Counted)).String(&x.CountDocument).Int(&x.Difference).Int((*int64)(&x.Moved)).
+			Int(&x.Found).Int((*int64)(&x.FoundAt)).Int(&x.Safety).Int(&x.Promised)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(120+len(x.Location)+len(x.Pool)+len(x.CountDocument)).AddStruct(true, &x.Marks)
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("withheld", &x.Withheld)
+		v.Int("in_transit", &x.InTransit)
+		state.VisitStruct(v, "marks", &x.Marks)
+		v.Decimal("doubt", &x.Doubt)
+		v.Bool("discrepant", &x.Discrepant)
+		v.Time("counted", &x.Counted)
+		v.String("count_document", &x.CountDocument)
+		v.Int("difference", &x.Difference)
+		v.Time("moved", &x.Moved)
+		v.Int("found", &x.Found)
+		v.Time("found_at", &x.FoundAt)
+		v.Int("safety", &x.Safety)
+		v.Int("promised", &x.Promised)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Movement) Visit(v state.Visitor) {
-	v.Int("delta", &x.Delta)
-	v.Int("found", &x.Found)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Delta).Int(x.Found))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Delta).Int(&x.Found)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("delta", &x.Delta)
+		v.Int("found", &x.Found)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Find) Visit(v state.Visitor) {
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("units", &x.Units)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Accounts) Visit(v state.Visitor) {
-	v.Int("supplier", &x.Supplier)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("in_transit", &x.InTransit)
-	v.Int("sold", &x.Sold)
-	v.Int("returned", &x.Returned)
-	v.Int("shrink", &x.Shrink)
-	v.Int("found", &x.Found)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Int(x.Supplier).Int(x.OnHand).Int(x.InTransit).Int(x.Sold).Int(x.Returned).Int(x.Shrink).Int(x.Found))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Int(&x.Supplier).Int(&x.OnHand).Int(&x.InTransit).Int(&x.Sold).Int(&x.Returned).Int(&x.Shrink).Int(&x.Found)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(63)
+	} else {
+		v.Int("supplier", &x.Supplier)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("sold", &x.Sold)
+		v.Int("returned", &x.Returned)
+		v.Int("shrink", &x.Shrink)
+		v.Int("found", &x.Found)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Document) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	if v.Level() >= 4 {
-		v.Uint("content", &x.Content)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Uint(x.Content))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+		if d.Level() >= 4 {
+			d.Fields(1).Uint(&x.Content)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.Time("time", &x.Time)
+		if v.Level() >= 4 {
+			v.Uint("content", &x.Content)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Transfer) Visit(v state.Visitor) {
-	v.String("document", &x.Document)
-	v.Bool("known", &x.Known)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("sent", &x.Sent)
-	v.Int("received", &x.Received)
-	v.Int("excess", &x.Excess)
-	v.Time("arrives", &x.Arrives)
-	if v.Level() >= 5 {
-		v.Int("scanned", &x.Scanned)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Document).Bool(x.Known).String(x.Location).String(x.Pool).Int(x.Sent).Int(x.Received).Int(x.Excess).Int(int64(x.Arrives)))
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Int(x.Scanned))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Document).Bool(&x.Known).String(&x.Location).String(&x.Pool).Int(&x.Sent).Int(&x.Received).Int(&x.Excess).Int((*int64)(&x.Arrives))
+		if d.Level() >= 5 {
+			d.Fields(1).Int(&x.Scanned)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(52 + len(x.Document) + len(x.Location) + len(x.Pool))
+		if b.Level() >= 5 {
+			b.Add(9)
+		}
+	} else {
+		v.String("document", &x.Document)
+		v.Bool("known", &x.Known)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("sent", &x.Sent)
+		v.Int("received", &x.Received)
+		v.Int("excess", &x.Excess)
+		v.Time("arrives", &x.Arrives)
+		if v.Level() >= 5 {
+			v.Int("scanned", &x.Scanned)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Inbound) Visit(v state.Visitor) {
-	v.String("document", &x.Document)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Document))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Document)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Document))
+	} else {
+		v.String("document", &x.Document)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Backorder) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.Int("line", &x.Line)
-	v.Int("quantity", &x.Quantity)
-	v.Uint("number", &x.Number)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Order).Int(x.Line).Int(x.Quantity).Uint(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Order).Int(&x.Line).Int(&x.Quantity).Uint(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Order))
+	} else {
+		v.String("order", &x.Order)
+		v.Int("line", &x.Line)
+		v.Int("quantity", &x.Quantity)
+		v.Uint("number", &x.Number)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Turn) Visit(v state.Visitor) {
-	v.String("backorder", &x.Backorder)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Backorder))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Backorder)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Backorder))
+	} else {
+		v.String("backorder", &x.Backorder)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Woken) Visit(v state.Visitor) {
-	v.Uint("number", &x.Number)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("number", &x.Number)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Backlog) Visit(v state.Visitor) {
-	v.Uint("last", &x.Last)
-	v.Uint("served", &x.Served)
-	v.Time("retry", &x.Retry)
-	v.Time("pause", &x.Pause)
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Uint(x.Last).Uint(x.Served).Int(int64(x.Retry)).Int(int64(x.Pause)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Uint(&x.Last).Uint(&x.Served).Int((*int64)(&x.Retry)).Int((*int64)(&x.Pause)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Uint("last", &x.Last)
+		v.Uint("served", &x.Served)
+		v.Time("retry", &x.Retry)
+		v.Time("pause", &x.Pause)
+		v.Int("units", &x.Units)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Condition) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Enquiry) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Time("time", &x.Time)
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).Int(int64(x.Time)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Location).Int((*int64)(&x.Time)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Time("time", &x.Time)
+		v.Int("units", &x.Units)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Unmet) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("day", &x.Day)
-	v.Int("customers", &x.Customers)
-	v.Int("anonymous", &x.Anonymous)
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Location).String(x.Day).Int(x.Customers).Int(x.Anonymous).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Location).String(&x.Day).Int(&x.Customers).Int(&x.Anonymous).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(37 + len(x.Location) + len(x.Day))
+	} else {
+		v.String("location", &x.Location)
+		v.String("day", &x.Day)
+		v.Int("customers", &x.Customers)
+		v.Int("anonymous", &x.Anonymous)
+		v.Int("units", &x.Units)
+	}
 }

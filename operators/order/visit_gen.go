@@ -2,375 +2,788 @@
 
 package order
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Edit) Visit(v state.Visitor) {
-	v.Int("number", &x.Number)
-	state.VisitOptional(v, "destination", &x.Destination)
-	v.Time("promised_by", &x.PromisedBy)
-	v.Bool("backorder", &x.Backorder)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
+	} else {
+		v.Int("number", &x.Number)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		v.Bool("backorder", &x.Backorder)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Removal) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("time", &x.Time)
+		v.Int("units", &x.Units)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Decision) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.Time("time", &x.Time)
-	v.Bool("failed", &x.Failed)
-	v.String("because", &x.Because)
-	v.Int("policy", &x.Policy)
-	state.VisitStruct(v, "cost", &x.Cost)
-	v.Bytes("plan", &x.Plan)
-	v.Bytes("lines", &x.Lines)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed).String(x.Because).Int(x.Policy).Struct(e, &x.Cost).Bytes(x.Plan).
+			Bytes(x.Lines))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Int(x.Decimals))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because).Int(&x.Policy)
+		state.VisitStruct(v, "cost", &x.Cost)
+		d.Fields(2).Bytes(&x.Plan).Bytes(&x.Lines)
+		if d.Level() >= 4 {
+			d.Fields(1).Int(&x.Decimals)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(62+len(x.ID)+len(x.Because)+len(x.Plan)+len(x.Lines)).AddStruct(true, &x.Cost)
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.String("id", &x.ID)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Time("time", &x.Time)
+		v.Bool("failed", &x.Failed)
+		v.String("because", &x.Because)
+		v.Int("policy", &x.Policy)
+		state.VisitStruct(v, "cost", &x.Cost)
+		v.Bytes("plan", &x.Plan)
+		v.Bytes("lines", &x.Lines)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Explanation) Visit(v state.Visitor) {
-	v.Bytes("facts", &x.Facts)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Facts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Facts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Facts))
+	} else {
+		v.Bytes("facts", &x.Facts)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *DecisionRow) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.Time("time", &x.Time)
-	v.Bool("failed", &x.Failed)
-	v.String("because", &x.Because)
-	state.VisitStruct(v, "policy", &x.Policy)
-	state.VisitStruct(v, "origin", &x.Origin)
-	state.VisitStruct(v, "cost", &x.Cost)
-	v.Int("compared", &x.Compared)
-	v.Int("pruned", &x.Pruned)
-	state.VisitStructs(v, "plans", &x.Plans)
-	state.VisitStructs(v, "places", &x.Places)
-	v.String("bound", &x.Bound)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(14).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed).String(x.Because).Struct(e, &x.Policy).Struct(e, &x.Origin).
+			Struct(e, &x.Cost).Int(x.Compared).Int(x.Pruned).Structs(e, len(x.Plans), func(i int) state.Visitable { return &x.Plans[i] }).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).String(x.Bound))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Int(x.Decimals))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because)
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStruct(v, "origin", &x.Origin)
+		state.VisitStruct(v, "cost", &x.Cost)
+		d.Fields(2).Int(&x.Compared).Int(&x.Pruned)
+		state.VisitStructs(v, "plans", &x.Plans)
+		state.VisitStructs(v, "places", &x.Places)
+		d.Fields(1).String(&x.Bound)
+		if d.Level() >= 4 {
+			d.Fields(1).Int(&x.Decimals)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(86+len(x.ID)+len(x.Because)+len(x.Bound)).AddStruct(true, &x.Policy).AddStruct(true, &x.Origin).AddStruct(true, &x.Cost).
+			AddStructs(len(x.Plans), func(i int) state.Visitable { return &x.Plans[i] }).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.String("id", &x.ID)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Time("time", &x.Time)
+		v.Bool("failed", &x.Failed)
+		v.String("because", &x.Because)
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStruct(v, "origin", &x.Origin)
+		state.VisitStruct(v, "cost", &x.Cost)
+		v.Int("compared", &x.Compared)
+		v.Int("pruned", &x.Pruned)
+		state.VisitStructs(v, "plans", &x.Plans)
+		state.VisitStructs(v, "places", &x.Places)
+		v.String("bound", &x.Bound)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *PlanCost) Visit(v state.Visitor) {
-	state.VisitStrings(v, "locations", &x.Locations)
-	v.Int("unfilled", &x.Unfilled)
-	v.Decimal("total", &x.Total)
-	if v.Level() >= 4 {
-		state.VisitOptional(v, "terms", &x.Terms)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Strings(e, x.Locations).Int(x.Unfilled).Int(int64(x.Total)))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Optional(e, x.Terms != nil, x.Terms))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "locations", &x.Locations)
+		d.Fields(2).Int(&x.Unfilled).Int((*int64)(&x.Total))
+		if d.Level() >= 4 {
+			state.VisitOptional(v, "terms", &x.Terms)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStrings(x.Locations)
+		if b.Level() >= 4 {
+			b.Add(5).AddStruct(x.Terms != nil, x.Terms)
+		}
+	} else {
+		state.VisitStrings(v, "locations", &x.Locations)
+		v.Int("unfilled", &x.Unfilled)
+		v.Decimal("total", &x.Total)
+		if v.Level() >= 4 {
+			state.VisitOptional(v, "terms", &x.Terms)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *PlaceTerms) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Int("metres", &x.Metres)
-	v.Decimal("shipping", &x.Shipping)
-	v.Decimal("distance", &x.Distance)
-	v.Decimal("capacity", &x.Capacity)
-	v.Decimal("split", &x.Split)
-	v.Decimal("handling", &x.Handling)
-	v.Decimal("opportunity", &x.Opportunity)
-	v.Decimal("markdown", &x.Markdown)
-	v.Int("fills", &x.Fills)
-	v.Decimal("alone", &x.Alone)
-	v.Int("free", &x.Free)
-	v.Bool("chosen", &x.Chosen)
-	v.String("why", &x.Why)
-	v.Decimal("acceptance", &x.Acceptance)
-	v.Decimal("rules", &x.Rules)
-	state.VisitStructs(v, "added", &x.Added)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(17).String(x.Location).Int(x.Metres).Int(int64(x.Shipping)).Int(int64(x.Distance)).Int(int64(x.Capacity)).Int(int64(x.Split)).
+			Int(int64(x.Handling)).Int(int64(x.Opportunity)).Int(int64(x.Markdown)).Int(x.Fills).Int(int64(x.Alone)).Int(x.Free).Bool(x.Chosen).String(x.Why).
+			Int(int64(x.Acceptance)).Int(int64(x.Rules)).Structs(e, len(x.Added), func(i int) state.Visitable { return &x.Added[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(16).String(&x.Location).Int(&x.Metres).Int((*int64)(&x.Shipping)).Int((*int64)(&x.Distance)).Int((*int64)(&x.Capacity)).Int((*int64)(&x.Split)).
+			Int((*int64)(&x.Handling)).Int((*int64)(&x.Opportunity)).Int((*int64)(&x.Markdown)).Int(&x.Fills).Int((*int64)(&x.Alone)).Int(&x.Free).Bool(&x.Chosen).
+			String(&x.Why).Int((*int64)(&x.Acceptance)).Int((*int64)(&x.Rules))
+		state.VisitStructs(v, "added", &x.Added)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(133+len(x.Location)+len(x.Why)).AddStructs(len(x.Added), func(i int) state.Visitable { return &x.Added[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.Int("metres", &x.Metres)
+		v.Decimal("shipping", &x.Shipping)
+		v.Decimal("distance", &x.Distance)
+		v.Decimal("capacity", &x.Capacity)
+		v.Decimal("split", &x.Split)
+		v.Decimal("handling", &x.Handling)
+		v.Decimal("opportunity", &x.Opportunity)
+		v.Decimal("markdown", &x.Markdown)
+		v.Int("fills", &x.Fills)
+		v.Decimal("alone", &x.Alone)
+		v.Int("free", &x.Free)
+		v.Bool("chosen", &x.Chosen)
+		v.String("why", &x.Why)
+		v.Decimal("acceptance", &x.Acceptance)
+		v.Decimal("rules", &x.Rules)
+		state.VisitStructs(v, "added", &x.Added)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *RuleCost) Visit(v state.Visitor) {
-	v.String("rule", &x.Rule)
-	v.Decimal("cost", &x.Cost)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Rule).Int(int64(x.Cost)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).Int((*int64)(&x.Cost))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Rule))
+	} else {
+		v.String("rule", &x.Rule)
+		v.Decimal("cost", &x.Cost)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *LineExplanation) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	v.Int("quantity", &x.Quantity)
-	v.String("outcome", &x.Outcome)
-	v.String("reason", &x.Reason)
-	state.VisitStructs(v, "parts", &x.Parts)
-	state.VisitStructs(v, "candidates", &x.Candidates)
-	v.Int("omitted", &x.Omitted)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Int(x.Line).String(x.SKU).Int(x.Quantity).String(x.Outcome).String(x.Reason).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
+			Structs(e, len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).Int(x.Omitted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).String(&x.Outcome).String(&x.Reason)
+		state.VisitStructs(v, "parts", &x.Parts)
+		state.VisitStructs(v, "candidates", &x.Candidates)
+		d.Fields(1).Int(&x.Omitted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(52+len(x.SKU)+len(x.Outcome)+len(x.Reason)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
+			AddStructs(len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] })
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.String("outcome", &x.Outcome)
+		v.String("reason", &x.Reason)
+		state.VisitStructs(v, "parts", &x.Parts)
+		state.VisitStructs(v, "candidates", &x.Candidates)
+		v.Int("omitted", &x.Omitted)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *LineOffered) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("on_hand", &x.OnHand)
-	v.Int("reserved", &x.Reserved)
-	v.Int("withheld", &x.Withheld)
-	v.Int("safety_stock", &x.Safety)
-	v.Int("atp", &x.ATP)
-	v.Decimal("confidence", &x.Confidence)
-	v.Int("taken", &x.Taken)
-	v.String("why", &x.Why)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.Safety).Int(x.ATP).Int(int64(x.Confidence)).
+			Int(x.Taken).String(x.Why))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.Safety).Int(&x.ATP).Int((*int64)(&x.Confidence)).
+			Int(&x.Taken).String(&x.Why)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(78 + len(x.Location) + len(x.Pool) + len(x.Why))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("withheld", &x.Withheld)
+		v.Int("safety_stock", &x.Safety)
+		v.Int("atp", &x.ATP)
+		v.Decimal("confidence", &x.Confidence)
+		v.Int("taken", &x.Taken)
+		v.String("why", &x.Why)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Question) Visit(v state.Visitor) {
-	v.Bool("explained", &x.Explained)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Explained))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Explained)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("explained", &x.Explained)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *State) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	v.String("state", &x.State)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.Time("placed", &x.Placed)
-	v.String("currency", &x.Currency)
-	state.VisitStruct(v, "origin", &x.Origin)
-	v.Time("promised_by", &x.PromisedBy)
-	state.VisitOptional(v, "destination", &x.Destination)
-	v.Bool("backorder", &x.Backorder)
-	v.Int("reserved", &x.Reserved)
-	state.VisitStructs(v, "lines", &x.Lines)
-	state.VisitStructs(v, "decisions", &x.Decisions)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Order).String(x.State).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
+			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
+		state.VisitStruct(v, "origin", &x.Origin)
+		d.Fields(1).Int((*int64)(&x.PromisedBy))
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Bool(&x.Backorder).Int(&x.Reserved)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
+	} else {
+		v.String("order", &x.Order)
+		v.String("state", &x.State)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Time("placed", &x.Placed)
+		v.String("currency", &x.Currency)
+		state.VisitStruct(v, "origin", &x.Origin)
+		v.Time("promised_by", &x.PromisedBy)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Bool("backorder", &x.Backorder)
+		v.Int("reserved", &x.Reserved)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *DecisionQuestion) Visit(v state.Visitor) {
-	v.String("id", &x.ID)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.ID))
+	} else {
+		v.String("id", &x.ID)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *DecisionState) Visit(v state.Visitor) {
-	v.String("order", &x.Order)
-	state.VisitStruct(v, "decision", &x.Decision)
-	state.VisitStructs(v, "lines", &x.Lines)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Order).Struct(e, &x.Decision).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Order)
+		state.VisitStruct(v, "decision", &x.Decision)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Order)).AddStruct(true, &x.Decision).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		state.VisitStruct(v, "decision", &x.Decision)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Buyer) Visit(v state.Visitor) {
-	state.VisitStructs(v, "customer", &x.Customer)
-	v.String("payment_token", &x.PaymentToken)
-	v.String("source", &x.Source)
-	v.String("id", &x.ID)
-}
-
-// Visit lists the fields of x.
-func (x *RequestContent) Visit(v state.Visitor) {
-	v.String("digest", &x.Digest)
-}
-
-// Visit lists the fields of x.
-func (x *Head) Visit(v state.Visitor) {
-	v.String("state", &x.State)
-	v.String("channel", &x.Channel)
-	v.String("location", &x.Location)
-	v.String("staff", &x.Staff)
-	v.String("currency", &x.Currency)
-	state.VisitOptional(v, "destination", &x.Destination)
-	v.Time("promised_by", &x.PromisedBy)
-	v.Bool("backorder", &x.Backorder)
-	v.Time("placed", &x.Placed)
-	v.Int("lines", &x.Lines)
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.Int("pending", &x.Pending)
-	v.Int("refused", &x.Refused)
-	v.Time("started", &x.Started)
-	v.String("request", &x.Request)
-	v.Int("reserved", &x.Reserved)
-	v.Time("expiry", &x.Expiry)
-	state.VisitOptional(v, "small", &x.Small)
-	v.Bool("known", &x.Known)
-	v.Int("releases", &x.Releases)
-	v.Int("policy", &x.Policy)
-	if v.Level() >= 4 {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).String(x.Source).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(3).String(&x.PaymentToken).String(&x.Source).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.PaymentToken)+len(x.Source)+len(x.ID)).AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] })
+	} else {
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("payment_token", &x.PaymentToken)
 		v.String("source", &x.Source)
-	}
-	if v.Level() >= 4 {
-		v.Uint("event", &x.Event)
+		v.String("id", &x.ID)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *RequestContent) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Digest))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Digest)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Digest))
+	} else {
+		v.String("digest", &x.Digest)
+	}
+}
+
+func (x *Head) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(22).String(x.State).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).Optional(e, x.Destination != nil, x.Destination).
+			Int(int64(x.PromisedBy)).Bool(x.Backorder).Int(int64(x.Placed)).Int(x.Lines).Int(x.Attempt).Int(x.Round).Int(x.Pending).Int(x.Refused).Int(int64(x.Started)).
+			String(x.Request).Int(x.Reserved).Int(int64(x.Expiry)).Optional(e, x.Small != nil, x.Small).Bool(x.Known).Int(x.Releases).Int(x.Policy))
+		if e.Level() >= 4 {
+			e.End(e.Fields(2).String(x.Source).Uint(x.Event))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.State).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(12).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder).Int((*int64)(&x.Placed)).Int(&x.Lines).Int(&x.Attempt).Int(&x.Round).Int(&x.Pending).
+			Int(&x.Refused).Int((*int64)(&x.Started)).String(&x.Request).Int(&x.Reserved).Int((*int64)(&x.Expiry))
+		state.VisitOptional(v, "small", &x.Small)
+		d.Fields(3).Bool(&x.Known).Int(&x.Releases).Int(&x.Policy)
+		if d.Level() >= 4 {
+			d.Fields(2).String(&x.Source).Uint(&x.Event)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(150+len(x.State)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.Request)).AddStruct(x.Destination != nil, x.Destination).
+			AddStruct(x.Small != nil, x.Small)
+		if b.Level() >= 4 {
+			b.Add(14 + len(x.Source))
+		}
+	} else {
+		v.String("state", &x.State)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("currency", &x.Currency)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		v.Bool("backorder", &x.Backorder)
+		v.Time("placed", &x.Placed)
+		v.Int("lines", &x.Lines)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Int("pending", &x.Pending)
+		v.Int("refused", &x.Refused)
+		v.Time("started", &x.Started)
+		v.String("request", &x.Request)
+		v.Int("reserved", &x.Reserved)
+		v.Time("expiry", &x.Expiry)
+		state.VisitOptional(v, "small", &x.Small)
+		v.Bool("known", &x.Known)
+		v.Int("releases", &x.Releases)
+		v.Int("policy", &x.Policy)
+		if v.Level() >= 4 {
+			v.String("source", &x.Source)
+			v.Uint("event", &x.Event)
+		}
+	}
+}
+
 func (x *Line) Visit(v state.Visitor) {
-	v.Int("line", &x.Line)
-	v.String("sku", &x.SKU)
-	v.Int("quantity", &x.Quantity)
-	v.Decimal("unit_price", &x.UnitPrice)
-	v.Int("waiting", &x.Waiting)
-	v.Int("backordered", &x.Backordered)
-	v.Int("failed", &x.Failed)
-	v.Int("cancelled", &x.Cancelled)
-	v.Int("expired", &x.Expired)
-	v.Int("shipped", &x.Shipped)
-	v.Int("returned", &x.Returned)
-	v.Time("shipped_at", &x.ShippedAt)
-	state.VisitStructs(v, "parts", &x.Parts)
-	state.VisitStructs(v, "former", &x.Former)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(14).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(int64(x.UnitPrice)).Int(x.Waiting).Int(x.Backordered).Int(x.Failed).Int(x.Cancelled).
+			Int(x.Expired).Int(x.Shipped).Int(x.Returned).Int(int64(x.ShippedAt)).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
+			Structs(e, len(x.Former), func(i int) state.Visitable { return &x.Former[i] }))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Int(x.Decimals))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(12).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Waiting).Int(&x.Backordered).Int(&x.Failed).Int(&x.Cancelled).
+			Int(&x.Expired).Int(&x.Shipped).Int(&x.Returned).Int((*int64)(&x.ShippedAt))
+		state.VisitStructs(v, "parts", &x.Parts)
+		state.VisitStructs(v, "former", &x.Former)
+		if d.Level() >= 4 {
+			d.Fields(1).Int(&x.Decimals)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(114+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
+			AddStructs(len(x.Former), func(i int) state.Visitable { return &x.Former[i] })
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.Decimal("unit_price", &x.UnitPrice)
+		v.Int("waiting", &x.Waiting)
+		v.Int("backordered", &x.Backordered)
+		v.Int("failed", &x.Failed)
+		v.Int("cancelled", &x.Cancelled)
+		v.Int("expired", &x.Expired)
+		v.Int("shipped", &x.Shipped)
+		v.Int("returned", &x.Returned)
+		v.Time("shipped_at", &x.ShippedAt)
+		state.VisitStructs(v, "parts", &x.Parts)
+		state.VisitStructs(v, "former", &x.Former)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *FormerPart) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.Bool("expired", &x.Expired)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).String(x.Pool).Int(x.Quantity).Bool(x.Expired))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Bool(&x.Expired)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.Bool("expired", &x.Expired)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ReservedPart) Visit(v state.Visitor) {
-	v.Int("attempt", &x.Attempt)
-	v.Int("round", &x.Round)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.Int("quantity", &x.Quantity)
-	v.Time("expires", &x.Expires)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Attempt).Int(x.Round).String(x.Location).String(x.Pool).Int(x.Quantity).Int(int64(x.Expires)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Attempt).Int(&x.Round).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Expires))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(46 + len(x.Location) + len(x.Pool))
+	} else {
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("quantity", &x.Quantity)
+		v.Time("expires", &x.Expires)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Demand) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Int("line", &x.Line)
-	v.Int("quantity", &x.Quantity)
-	v.Bool("waited", &x.Waited)
-	state.VisitStructs(v, "parts", &x.Parts)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.SKU).Int(x.Line).Int(x.Quantity).Bool(x.Waited).Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Int(x.Decimals))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SKU).Int(&x.Line).Int(&x.Quantity).Bool(&x.Waited)
+		state.VisitStructs(v, "parts", &x.Parts)
+		if d.Level() >= 4 {
+			d.Fields(1).Int(&x.Decimals)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("line", &x.Line)
+		v.Int("quantity", &x.Quantity)
+		v.Bool("waited", &x.Waited)
+		state.VisitStructs(v, "parts", &x.Parts)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Resource) Visit(v state.Visitor) {
-	v.String("key", &x.Key)
-	v.String("state", &x.State)
-	v.Int("round", &x.Round)
-	v.Bool("final", &x.Final)
-	v.String("fault", &x.Fault)
-	state.VisitStructs(v, "places", &x.Places)
-	state.VisitStructs(v, "inbound", &x.Inbound)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Key).String(x.State).Int(x.Round).Bool(x.Final).String(x.Fault).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Key).String(&x.State).Int(&x.Round).Bool(&x.Final).String(&x.Fault)
+		state.VisitStructs(v, "places", &x.Places)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Key)+len(x.State)+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
+			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] })
+	} else {
+		v.String("key", &x.Key)
+		v.String("state", &x.State)
+		v.Int("round", &x.Round)
+		v.Bool("final", &x.Final)
+		v.String("fault", &x.Fault)
+		state.VisitStructs(v, "places", &x.Places)
+		state.VisitStructs(v, "inbound", &x.Inbound)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Plan) Visit(v state.Visitor) {
-	v.Bytes("facts", &x.Facts)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Facts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Facts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Facts))
+	} else {
+		v.Bytes("facts", &x.Facts)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Parcel) Visit(v state.Visitor) {
-	v.Int("attempt", &x.Attempt)
-	v.String("capacity", &x.Capacity)
-	v.Int("round", &x.Round)
-	v.Int("reserved", &x.Reserved)
-	v.Bool("shipped", &x.Shipped)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Attempt).String(x.Capacity).Int(x.Round).Int(x.Reserved).Bool(x.Shipped))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Attempt).String(&x.Capacity).Int(&x.Round).Int(&x.Reserved).Bool(&x.Shipped)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.Capacity))
+	} else {
+		v.Int("attempt", &x.Attempt)
+		v.String("capacity", &x.Capacity)
+		v.Int("round", &x.Round)
+		v.Int("reserved", &x.Reserved)
+		v.Bool("shipped", &x.Shipped)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Rejection) Visit(v state.Visitor) {
-	v.Int("attempt", &x.Attempt)
-	v.String("reason", &x.Reason)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Attempt).String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Attempt).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Reason))
+	} else {
+		v.Int("attempt", &x.Attempt)
+		v.String("reason", &x.Reason)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Document) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	if v.Level() >= 4 {
-		v.Uint("content", &x.Content)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Time)))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Uint(x.Content))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+		if d.Level() >= 4 {
+			d.Fields(1).Uint(&x.Content)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+		if b.Level() >= 4 {
+			b.Add(9)
+		}
+	} else {
+		v.Time("time", &x.Time)
+		if v.Level() >= 4 {
+			v.Uint("content", &x.Content)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Parked) Visit(v state.Visitor) {
-	v.String("kind", &x.Kind)
-	v.Bool("told", &x.Told)
-	v.Time("time", &x.Time)
-	v.Time("since", &x.Since)
-	v.String("document", &x.Document)
-	v.String("location", &x.Location)
-	v.String("pool", &x.Pool)
-	v.String("channel", &x.Channel)
-	v.String("reason", &x.Reason)
-	v.String("currency", &x.Currency)
-	v.Int("attempt", &x.Attempt)
-	v.String("sku", &x.SKU)
-	state.VisitStructs(v, "lines", &x.Lines)
-	state.VisitStructs(v, "parts", &x.Parts)
-	if v.Level() >= 4 {
-		state.VisitOptional(v, "edit", &x.Edit)
-	}
-	if v.Level() >= 5 {
-		state.VisitStructs(v, "tags", &x.Tags)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(14).String(x.Kind).Bool(x.Told).Int(int64(x.Time)).Int(int64(x.Since)).String(x.Document).String(x.Location).String(x.Pool).String(x.Channel).
+			String(x.Reason).String(x.Currency).Int(x.Attempt).String(x.SKU).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		if e.Level() >= 4 {
+			e.End(e.Fields(1).Optional(e, x.Edit != nil, x.Edit))
+		}
+		if e.Level() >= 5 {
+			e.End(e.Fields(1).Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(12).String(&x.Kind).Bool(&x.Told).Int((*int64)(&x.Time)).Int((*int64)(&x.Since)).String(&x.Document).String(&x.Location).String(&x.Pool).
+			String(&x.Channel).String(&x.Reason).String(&x.Currency).Int(&x.Attempt).String(&x.SKU)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "parts", &x.Parts)
+		if d.Level() >= 4 {
+			state.VisitOptional(v, "edit", &x.Edit)
+		}
+		if d.Level() >= 5 {
+			state.VisitStructs(v, "tags", &x.Tags)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(78+len(x.Kind)+len(x.Document)+len(x.Location)+len(x.Pool)+len(x.Channel)+len(x.Reason)+len(x.Currency)+len(x.SKU)).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		if b.Level() >= 4 {
+			b.Add(5).AddStruct(x.Edit != nil, x.Edit)
+		}
+		if b.Level() >= 5 {
+			b.Add(5).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] })
+		}
+	} else {
+		v.String("kind", &x.Kind)
+		v.Bool("told", &x.Told)
+		v.Time("time", &x.Time)
+		v.Time("since", &x.Since)
+		v.String("document", &x.Document)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.String("channel", &x.Channel)
+		v.String("reason", &x.Reason)
+		v.String("currency", &x.Currency)
+		v.Int("attempt", &x.Attempt)
+		v.String("sku", &x.SKU)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "parts", &x.Parts)
+		if v.Level() >= 4 {
+			state.VisitOptional(v, "edit", &x.Edit)
+		}
+		if v.Level() >= 5 {
+			state.VisitStructs(v, "tags", &x.Tags)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Resumed) Visit(v state.Visitor) {
-	v.String("row", &x.Row)
-}
-
-// Visit lists the fields of x.
-func (x *Receipt) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Uint("sold", &x.Sold)
-}
-
-// Visit lists the fields of x.
-func (x *ReceiptContent) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("currency", &x.Currency)
-	state.VisitStructs(v, "lines", &x.Lines)
-}
-
-// Visit lists the fields of x.
-func (x *Small) Visit(v state.Visitor) {
-	state.VisitStructs(v, "lines", &x.Lines)
-	state.VisitStructs(v, "demands", &x.Demands)
-	state.VisitStructs(v, "resources", &x.Resources)
-	v.Bytes("plan", &x.Plan)
-}
-
-// Visit lists the fields of x.
-func (x *TotalsQuestion) Visit(v state.Visitor) {
-	v.String("outcome", &x.Outcome)
-}
-
-// Visit lists the fields of x.
-func (x *TotalsAnswer) Visit(v state.Visitor) {
-	v.String("currency", &x.Currency)
-	state.VisitStructs(v, "outcomes", &x.Outcomes)
-}
-
-// Visit lists the fields of x.
-func (x *Total) Visit(v state.Visitor) {
-	v.String("outcome", &x.Outcome)
-	v.Int("documents", &x.Documents)
-	v.Int("lines", &x.Lines)
-	v.Int("units", &x.Units)
-	v.Decimal("amount", &x.Amount)
-	if v.Level() >= 2 {
-		v.Time("changed", &x.Changed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Row))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Row)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Row))
+	} else {
+		v.String("row", &x.Row)
 	}
 }
 
-// Visit lists the fields of x.
+func (x *Receipt) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Uint(x.Sold))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Uint(&x.Sold)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("time", &x.Time)
+		v.Uint("sold", &x.Sold)
+	}
+}
+
+func (x *ReceiptContent) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).String(&x.Currency)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Location)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
+func (x *Small) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
+			Structs(e, len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] }).Bytes(x.Plan))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "demands", &x.Demands)
+		state.VisitStructs(v, "resources", &x.Resources)
+		d.Fields(1).Bytes(&x.Plan)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Plan)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
+			AddStructs(len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] })
+	} else {
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "demands", &x.Demands)
+		state.VisitStructs(v, "resources", &x.Resources)
+		v.Bytes("plan", &x.Plan)
+	}
+}
+
+func (x *TotalsQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Outcome))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Outcome)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Outcome))
+	} else {
+		v.String("outcome", &x.Outcome)
+	}
+}
+
+func (x *TotalsAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Currency).Structs(e, len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Currency)
+		state.VisitStructs(v, "outcomes", &x.Outcomes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Currency)).AddStructs(len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] })
+	} else {
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "outcomes", &x.Outcomes)
+	}
+}
+
+func (x *Total) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Outcome).Int(x.Documents).Int(x.Lines).Int(x.Units).Int(int64(x.Amount)))
+		if e.Level() >= 2 {
+			e.End(e.Fields(1).Int(int64(x.Changed)))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Outcome).Int(&x.Documents).Int(&x.Lines).Int(&x.Units).Int((*int64)(&x.Amount))
+		if d.Level() >= 2 {
+			d.Fields(1).Int((*int64)(&x.Changed))
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Outcome))
+		if b.Level() >= 2 {
+			b.Add(9)
+		}
+	} else {
+		v.String("outcome", &x.Outcome)
+		v.Int("documents", &x.Documents)
+		v.Int("lines", &x.Lines)
+		v.Int("units", &x.Units)
+		v.Decimal("amount", &x.Amount)
+		if v.Level() >= 2 {
+			v.Time("changed", &x.Changed)
+		}
+	}
+}
+
 func (x *Version) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Uint("goods", &x.Goods)
-	v.Uint("content", &x.Content)
-	v.Int("edits", &x.Edits)
-	v.Int("applied", &x.Applied)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.Time)).Uint(x.Goods).Uint(x.Content).Int(x.Edits).Int(x.Applied))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int((*int64)(&x.Time)).Uint(&x.Goods).Uint(&x.Content).Int(&x.Edits).Int(&x.Applied)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Time("time", &x.Time)
+		v.Uint("goods", &x.Goods)
+		v.Uint("content", &x.Content)
+		v.Int("edits", &x.Edits)
+		v.Int("applied", &x.Applied)
+	}
 }

@@ -2,63 +2,122 @@
 
 package policy
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Newest) Visit(v state.Visitor) {
-	v.Int("version", &x.Version)
-	v.Int("in_force", &x.InForce)
-	state.VisitStructs(v, "replaced", &x.Replaced)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Version).Int(x.InForce).Structs(e, len(x.Replaced), func(i int) state.Visitable { return &x.Replaced[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Version).Int(&x.InForce)
+		state.VisitStructs(v, "replaced", &x.Replaced)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStructs(len(x.Replaced), func(i int) state.Visitable { return &x.Replaced[i] })
+	} else {
+		v.Int("version", &x.Version)
+		v.Int("in_force", &x.InForce)
+		state.VisitStructs(v, "replaced", &x.Replaced)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Question) Visit(v state.Visitor) {
-	v.Bool("history", &x.History)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.History))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.History)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("history", &x.History)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Answer) Visit(v state.Visitor) {
-	state.VisitStruct(v, "current", &x.Current)
-	state.VisitStructs(v, "history", &x.History)
-	state.VisitOptional(v, "shadow", &x.Shadow)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Current).Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Optional(e, x.Shadow != nil, x.Shadow))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.Current).AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] }).AddStruct(x.Shadow != nil, x.Shadow)
+	} else {
+		state.VisitStruct(v, "current", &x.Current)
+		state.VisitStructs(v, "history", &x.History)
+		state.VisitOptional(v, "shadow", &x.Shadow)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Replaced) Visit(v state.Visitor) {
-	v.Int("version", &x.Version)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("version", &x.Version)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Shadow) Visit(v state.Visitor) {
-	v.Int("version", &x.Version)
-	state.VisitStruct(v, "counts", &x.Counts)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Version).Struct(e, &x.Counts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Version)
+		state.VisitStruct(v, "counts", &x.Counts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Counts)
+	} else {
+		v.Int("version", &x.Version)
+		state.VisitStruct(v, "counts", &x.Counts)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Counts) Visit(v state.Visitor) {
-	v.Int("compared", &x.Compared)
-	v.Int("different", &x.Different)
-	v.Int("fills_more", &x.FillsMore)
-	v.Int("fills_less", &x.FillsLess)
-	v.Int("cheaper", &x.Cheaper)
-	v.Int("dearer", &x.Dearer)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Compared).Int(x.Different).Int(x.FillsMore).Int(x.FillsLess).Int(x.Cheaper).Int(x.Dearer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Compared).Int(&x.Different).Int(&x.FillsMore).Int(&x.FillsLess).Int(&x.Cheaper).Int(&x.Dearer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54)
+	} else {
+		v.Int("compared", &x.Compared)
+		v.Int("different", &x.Different)
+		v.Int("fills_more", &x.FillsMore)
+		v.Int("fills_less", &x.FillsLess)
+		v.Int("cheaper", &x.Cheaper)
+		v.Int("dearer", &x.Dearer)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Difference) Visit(v state.Visitor) {
-	v.Int("number", &x.Number)
-	v.String("order", &x.Order)
-	v.Int("attempt", &x.Attempt)
-	v.Time("time", &x.Time)
-	v.Int("version", &x.Version)
-	v.Int("wanted", &x.Wanted)
-	state.VisitStruct(v, "chosen", &x.Chosen)
-	state.VisitStruct(v, "instead", &x.Instead)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Int(x.Number).String(x.Order).Int(x.Attempt).Int(int64(x.Time)).Int(x.Version).Int(x.Wanted).Struct(e, &x.Chosen).Struct(e, &x.Instead))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Number).String(&x.Order).Int(&x.Attempt).Int((*int64)(&x.Time)).Int(&x.Version).Int(&x.Wanted)
+		state.VisitStruct(v, "chosen", &x.Chosen)
+		state.VisitStruct(v, "instead", &x.Instead)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(60+len(x.Order)).AddStruct(true, &x.Chosen).AddStruct(true, &x.Instead)
+	} else {
+		v.Int("number", &x.Number)
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.Time("time", &x.Time)
+		v.Int("version", &x.Version)
+		v.Int("wanted", &x.Wanted)
+		state.VisitStruct(v, "chosen", &x.Chosen)
+		state.VisitStruct(v, "instead", &x.Instead)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ShadowState) Visit(v state.Visitor) {
-	state.VisitStruct(v, "policy", &x.Policy)
-	state.VisitStruct(v, "counts", &x.Counts)
-	state.VisitStructs(v, "differences", &x.Differences)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Policy).Struct(e, &x.Counts).Structs(e, len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.Policy).AddStruct(true, &x.Counts).AddStructs(len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] })
+	} else {
+		state.VisitStruct(v, "policy", &x.Policy)
+		state.VisitStruct(v, "counts", &x.Counts)
+		state.VisitStructs(v, "differences", &x.Differences)
+	}
 }

@@ -2,79 +2,166 @@
 
 package proposal
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Demand) Visit(v state.Visitor) {
-	state.VisitStructs(v, "days", &x.Days)
-	v.Bool("suggested", &x.Suggested)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).Bool(x.Suggested))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "days", &x.Days)
+		d.Fields(1).Bool(&x.Suggested)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] })
+	} else {
+		state.VisitStructs(v, "days", &x.Days)
+		v.Bool("suggested", &x.Suggested)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *DailyDemand) Visit(v state.Visitor) {
-	v.Int("day", &x.Day)
-	v.Int("online", &x.Online)
-	v.Int("asked", &x.Asked)
-	v.Int("searched", &x.Searched)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Day).Int(x.Online).Int(x.Asked).Int(x.Searched))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Day).Int(&x.Online).Int(&x.Asked).Int(&x.Searched)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36)
+	} else {
+		v.Int("day", &x.Day)
+		v.Int("online", &x.Online)
+		v.Int("asked", &x.Asked)
+		v.Int("searched", &x.Searched)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CampaignVersion) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	state.VisitStrings(v, "brands", &x.Brands)
-	v.String("next", &x.Next)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Time)).Strings(e, x.Brands).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Time))
+		state.VisitStrings(v, "brands", &x.Brands)
+		d.Fields(1).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Next)).AddStrings(x.Brands)
+	} else {
+		v.Time("time", &x.Time)
+		state.VisitStrings(v, "brands", &x.Brands)
+		v.String("next", &x.Next)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Nearest) Visit(v state.Visitor) {
-	v.String("store", &x.Store)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Store))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Store)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Store))
+	} else {
+		v.String("store", &x.Store)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Head) Visit(v state.Visitor) {
-	v.Time("reviewed", &x.Reviewed)
-	v.Time("due", &x.Due)
-	v.Time("pause", &x.Pause)
-	v.Bool("diverged", &x.Diverged)
-	state.VisitStructs(v, "repriced", &x.Repriced)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(int64(x.Reviewed)).Int(int64(x.Due)).Int(int64(x.Pause)).Bool(x.Diverged).
+			Structs(e, len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Reviewed)).Int((*int64)(&x.Due)).Int((*int64)(&x.Pause)).Bool(&x.Diverged)
+		state.VisitStructs(v, "repriced", &x.Repriced)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33).AddStructs(len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] })
+	} else {
+		v.Time("reviewed", &x.Reviewed)
+		v.Time("due", &x.Due)
+		v.Time("pause", &x.Pause)
+		v.Bool("diverged", &x.Diverged)
+		state.VisitStructs(v, "repriced", &x.Repriced)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Place) Visit(v state.Visitor) {
-	state.VisitStruct(v, "stock", &x.Stock)
-	v.Time("at", &x.At)
-	state.VisitStruct(v, "usual", &x.Usual)
-	v.String("campaign", &x.Campaign)
-	state.VisitStruct(v, "promoted", &x.Promoted)
-	v.Time("stocked", &x.Stocked)
-	v.Time("unsold", &x.Unsold)
-	state.VisitOptional(v, "shortage", &x.Shortage)
-	v.Bool("slow", &x.Slow)
-	v.Bool("delisted", &x.Delisted)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Struct(e, &x.Stock).Int(int64(x.At)).Struct(e, &x.Usual).String(x.Campaign).Struct(e, &x.Promoted).Int(int64(x.Stocked)).
+			Int(int64(x.Unsold)).Optional(e, x.Shortage != nil, x.Shortage).Bool(x.Slow).Bool(x.Delisted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "stock", &x.Stock)
+		d.Fields(1).Int((*int64)(&x.At))
+		state.VisitStruct(v, "usual", &x.Usual)
+		d.Fields(1).String(&x.Campaign)
+		state.VisitStruct(v, "promoted", &x.Promoted)
+		d.Fields(2).Int((*int64)(&x.Stocked)).Int((*int64)(&x.Unsold))
+		state.VisitOptional(v, "shortage", &x.Shortage)
+		d.Fields(2).Bool(&x.Slow).Bool(&x.Delisted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54+len(x.Campaign)).AddStruct(true, &x.Stock).AddStruct(true, &x.Usual).AddStruct(true, &x.Promoted).AddStruct(x.Shortage != nil, x.Shortage)
+	} else {
+		state.VisitStruct(v, "stock", &x.Stock)
+		v.Time("at", &x.At)
+		state.VisitStruct(v, "usual", &x.Usual)
+		v.String("campaign", &x.Campaign)
+		state.VisitStruct(v, "promoted", &x.Promoted)
+		v.Time("stocked", &x.Stocked)
+		v.Time("unsold", &x.Unsold)
+		state.VisitOptional(v, "shortage", &x.Shortage)
+		v.Bool("slow", &x.Slow)
+		v.Bool("delisted", &x.Delisted)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Pace) Visit(v state.Visitor) {
-	v.Decimal("units", &x.Units)
-	v.Time("span", &x.Span)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Units)).Int(int64(x.Span)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Units)).Int((*int64)(&x.Span))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Decimal("units", &x.Units)
+		v.Time("span", &x.Span)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Repricing) Visit(v state.Visitor) {
-	v.String("campaign", &x.Campaign)
-	v.String("kind", &x.Kind)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Campaign).String(x.Kind))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Campaign).String(&x.Kind)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Campaign) + len(x.Kind))
+	} else {
+		v.String("campaign", &x.Campaign)
+		v.String("kind", &x.Kind)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Shortage) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
-	v.Int("suggested", &x.Suggested)
-	v.Int("arrived", &x.Arrived)
-	state.VisitStructs(v, "earmarks", &x.Earmarks)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Since)).Int(x.Suggested).Int(x.Arrived).Structs(e, len(x.Earmarks), func(i int) state.Visitable { return &x.Earmarks[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Since)).Int(&x.Suggested).Int(&x.Arrived)
+		state.VisitStructs(v, "earmarks", &x.Earmarks)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32).AddStructs(len(x.Earmarks), func(i int) state.Visitable { return &x.Earmarks[i] })
+	} else {
+		v.Time("since", &x.Since)
+		v.Int("suggested", &x.Suggested)
+		v.Int("arrived", &x.Arrived)
+		state.VisitStructs(v, "earmarks", &x.Earmarks)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Earmark) Visit(v state.Visitor) {
-	v.String("place", &x.Place)
-	v.Int("units", &x.Units)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Place).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Place).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Place))
+	} else {
+		v.String("place", &x.Place)
+		v.Int("units", &x.Units)
+	}
 }

@@ -2,38 +2,78 @@
 
 package rates
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *AcceptanceDay) Visit(v state.Visitor) {
-	v.Int("accepted", &x.Accepted)
-	v.Int("rejected", &x.Rejected)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Accepted).Int(x.Rejected))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Accepted).Int(&x.Rejected)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("accepted", &x.Accepted)
+		v.Int("rejected", &x.Rejected)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AcceptanceAnswer) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.Decimal("probability", &x.Probability)
-	v.Decimal("accepted", &x.Accepted)
-	v.Decimal("rejected", &x.Rejected)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).Int(int64(x.Probability)).Int(int64(x.Accepted)).Int(int64(x.Rejected)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).Int((*int64)(&x.Probability)).Int((*int64)(&x.Accepted)).Int((*int64)(&x.Rejected))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Decimal("probability", &x.Probability)
+		v.Decimal("accepted", &x.Accepted)
+		v.Decimal("rejected", &x.Rejected)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *BestsellerCounts) Visit(v state.Visitor) {
-	v.Int("day", &x.Day)
-	state.VisitStructs(v, "items", &x.Items)
-	v.Bool("pending", &x.Pending)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Day).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Bool(x.Pending))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Day)
+		state.VisitStructs(v, "items", &x.Items)
+		d.Fields(1).Bool(&x.Pending)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		v.Int("day", &x.Day)
+		state.VisitStructs(v, "items", &x.Items)
+		v.Bool("pending", &x.Pending)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *PropensityDay) Visit(v state.Visitor) {
-	v.Int("taken", &x.Taken)
-	v.Int("left", &x.Left)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Taken).Int(x.Left))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Taken).Int(&x.Left)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("taken", &x.Taken)
+		v.Int("left", &x.Left)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *PropensityName) Visit(v state.Visitor) {
-	v.String("action", &x.Action)
-	v.String("segment", &x.Segment)
-	v.Bool("pending", &x.Pending)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Action).String(x.Segment).Bool(x.Pending))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Action).String(&x.Segment).Bool(&x.Pending)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Action) + len(x.Segment))
+	} else {
+		v.String("action", &x.Action)
+		v.String("segment", &x.Segment)
+		v.Bool("pending", &x.Pending)
+	}
 }

@@ -2,59 +2,131 @@
 
 package reference
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Gate) Visit(v state.Visitor) {
-	v.String("role", &x.Role)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Role))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Role)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Role))
+	} else {
+		v.String("role", &x.Role)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Latest) Visit(v state.Visitor) {
-	v.Time("time", &x.Time)
-	v.Bool("deleted", &x.Deleted)
-	if v.Level() >= 4 {
-		v.Int("decimals", &x.Decimals)
-	}
-	if v.Level() >= 4 {
-		v.Bool("unseen", &x.Unseen)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Bool(x.Deleted))
+		if e.Level() >= 4 {
+			e.End(e.Fields(2).Int(x.Decimals).Bool(x.Unseen))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Bool(&x.Deleted)
+		if d.Level() >= 4 {
+			d.Fields(2).Int(&x.Decimals).Bool(&x.Unseen)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10)
+		if b.Level() >= 4 {
+			b.Add(10)
+		}
+	} else {
+		v.Time("time", &x.Time)
+		v.Bool("deleted", &x.Deleted)
+		if v.Level() >= 4 {
+			v.Int("decimals", &x.Decimals)
+			v.Bool("unseen", &x.Unseen)
+		}
 	}
 }
 
-// Visit lists the fields of x.
 func (x *Item) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *StaffRef) Visit(v state.Visitor) {
-	v.String("staff", &x.Staff)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Staff))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Staff)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Staff))
+	} else {
+		v.String("staff", &x.Staff)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Indexed) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Site) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Location))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Location)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Survey) Visit(v state.Visitor) {
-	state.VisitStrings(v, "zones", &x.Zones)
-	state.VisitStrings(v, "beacons", &x.Beacons)
-	state.VisitStructs(v, "spots", &x.Spots)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Strings(e, x.Zones).Strings(e, x.Beacons).Structs(e, len(x.Spots), func(i int) state.Visitable { return &x.Spots[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStrings(x.Zones).AddStrings(x.Beacons).AddStructs(len(x.Spots), func(i int) state.Visitable { return &x.Spots[i] })
+	} else {
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "beacons", &x.Beacons)
+		state.VisitStructs(v, "spots", &x.Spots)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Spot) Visit(v state.Visitor) {
-	v.Int("zone", &x.Zone)
-	state.VisitStructs(v, "levels", &x.Levels)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Zone).Structs(e, len(x.Levels), func(i int) state.Visitable { return &x.Levels[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Zone)
+		state.VisitStructs(v, "levels", &x.Levels)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStructs(len(x.Levels), func(i int) state.Visitable { return &x.Levels[i] })
+	} else {
+		v.Int("zone", &x.Zone)
+		state.VisitStructs(v, "levels", &x.Levels)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Level) Visit(v state.Visitor) {
-	v.Int("tenths", &x.Tenths)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Tenths))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Tenths)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("tenths", &x.Tenths)
+	}
 }

@@ -2,203 +2,413 @@
 
 package rfid
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *track) Visit(v state.Visitor) {
-	state.VisitStruct(v, "filter", &x.Filter)
-	v.Uint("home", &x.Home)
-	v.Bool("item", &x.Item)
-	v.String("sku", &x.SKU)
-	v.Int("sold_until", &x.SoldUntil)
-	v.Int("placed", &x.Placed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Struct(e, &x.Filter).Uint(x.Home).Bool(x.Item).String(x.SKU).Int(x.SoldUntil).Int(x.Placed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "filter", &x.Filter)
+		d.Fields(5).Uint(&x.Home).Bool(&x.Item).String(&x.SKU).Int(&x.SoldUntil).Int(&x.Placed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.SKU)).AddStruct(true, &x.Filter)
+	} else {
+		state.VisitStruct(v, "filter", &x.Filter)
+		v.Uint("home", &x.Home)
+		v.Bool("item", &x.Item)
+		v.String("sku", &x.SKU)
+		v.Int("sold_until", &x.SoldUntil)
+		v.Int("placed", &x.Placed)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *tagCount) Visit(v state.Visitor) {
-	v.Int("tags", &x.Tags)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Tags))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Tags)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("tags", &x.Tags)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *readerRounds) Visit(v state.Visitor) {
-	state.VisitStructs(v, "antennas", &x.Antennas)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Antennas), func(i int) state.Visitable { return &x.Antennas[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Antennas), func(i int) state.Visitable { return &x.Antennas[i] })
+	} else {
+		state.VisitStructs(v, "antennas", &x.Antennas)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *latestRound) Visit(v state.Visitor) {
-	v.Int("antenna", &x.Antenna)
-	v.Uint("id", &x.ID)
-	v.Int("round", &x.Round)
-	v.Int("interval", &x.Interval)
-	v.Time("begun", &x.Begun)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Antenna).Uint(x.ID).Int(x.Round).Int(x.Interval).Int(int64(x.Begun)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Antenna).Uint(&x.ID).Int(&x.Round).Int(&x.Interval).Int((*int64)(&x.Begun))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Int("antenna", &x.Antenna)
+		v.Uint("id", &x.ID)
+		v.Int("round", &x.Round)
+		v.Int("interval", &x.Interval)
+		v.Time("begun", &x.Begun)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *sweepState) Visit(v state.Visitor) {
-	v.Int("credit", &x.Credit)
-	v.Time("scheduled", &x.Scheduled)
-	v.Time("lagged", &x.Lagged)
-	v.String("next", &x.Next)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Credit).Int(int64(x.Scheduled)).Int(int64(x.Lagged)).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int(&x.Credit).Int((*int64)(&x.Scheduled)).Int((*int64)(&x.Lagged)).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Next))
+	} else {
+		v.Int("credit", &x.Credit)
+		v.Time("scheduled", &x.Scheduled)
+		v.Time("lagged", &x.Lagged)
+		v.String("next", &x.Next)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *readerClock) Visit(v state.Visitor) {
-	v.Int("since", &x.Since)
-	v.Int("offset", &x.Offset)
-	v.Int("newest", &x.Newest)
-	v.Int("run_lag", &x.RunLag)
-	v.Int("run_start", &x.RunStart)
-	v.Int("run_length", &x.RunLength)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Since).Int(x.Offset).Int(x.Newest).Int(x.RunLag).Int(x.RunStart).Int(x.RunLength))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Since).Int(&x.Offset).Int(&x.Newest).Int(&x.RunLag).Int(&x.RunStart).Int(&x.RunLength)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54)
+	} else {
+		v.Int("since", &x.Since)
+		v.Int("offset", &x.Offset)
+		v.Int("newest", &x.Newest)
+		v.Int("run_lag", &x.RunLag)
+		v.Int("run_start", &x.RunStart)
+		v.Int("run_length", &x.RunLength)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *tagFact) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
-	v.Time("time", &x.Time)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.SKU).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.SKU).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Time("time", &x.Time)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Person) Visit(v state.Visitor) {
-	state.VisitStruct(v, "who", &x.Who)
-	state.VisitStructs(v, "stays", &x.Stays)
-	state.VisitStructs(v, "zones", &x.Zones)
-	v.Time("heard", &x.Heard)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Who).Structs(e, len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
+			Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).Int(int64(x.Heard)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "who", &x.Who)
+		state.VisitStructs(v, "stays", &x.Stays)
+		state.VisitStructs(v, "zones", &x.Zones)
+		d.Fields(1).Int((*int64)(&x.Heard))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24).AddStruct(true, &x.Who).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
+			AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] })
+	} else {
+		state.VisitStruct(v, "who", &x.Who)
+		state.VisitStructs(v, "stays", &x.Stays)
+		state.VisitStructs(v, "zones", &x.Zones)
+		v.Time("heard", &x.Heard)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ZoneStay) Visit(v state.Visitor) {
-	v.String("zone", &x.Zone)
-	v.Time("from", &x.From)
-	v.Time("until", &x.Until)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Zone).Int(int64(x.From)).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Zone))
+	} else {
+		v.String("zone", &x.Zone)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Assistance) Visit(v state.Visitor) {
-	state.VisitStructs(v, "who", &x.Who)
-	v.Time("time", &x.Time)
-	v.String("sku", &x.SKU)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Who), func(i int) state.Visitable { return &x.Who[i] }).Int(int64(x.Time)).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "who", &x.Who)
+		d.Fields(2).Int((*int64)(&x.Time)).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.SKU)).AddStructs(len(x.Who), func(i int) state.Visitable { return &x.Who[i] })
+	} else {
+		state.VisitStructs(v, "who", &x.Who)
+		v.Time("time", &x.Time)
+		v.String("sku", &x.SKU)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Waiting) Visit(v state.Visitor) {
-	state.VisitStruct(v, "fact", &x.Fact)
-	v.Time("heard", &x.Heard)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Fact).Int(int64(x.Heard)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "fact", &x.Fact)
+		d.Fields(1).Int((*int64)(&x.Heard))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Fact)
+	} else {
+		state.VisitStruct(v, "fact", &x.Fact)
+		v.Time("heard", &x.Heard)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Tally) Visit(v state.Visitor) {
-	v.Int("known", &x.Known)
-	v.Int("anonymous", &x.Anonymous)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Known).Int(x.Anonymous))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Known).Int(&x.Anonymous)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("known", &x.Known)
+		v.Int("anonymous", &x.Anonymous)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TallyQuestion) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ReadsRelayed) Visit(v state.Visitor) {
-	state.VisitStruct(v, "batch", &x.Batch)
-	v.Bool("tried", &x.Tried)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Batch).Bool(x.Tried))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "batch", &x.Batch)
+		d.Fields(1).Bool(&x.Tried)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Batch)
+	} else {
+		state.VisitStruct(v, "batch", &x.Batch)
+		v.Bool("tried", &x.Tried)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *AntennaMissed) Visit(v state.Visitor) {
-	v.String("reader", &x.Reader)
-	v.Int("antenna", &x.Antenna)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Reader).Int(x.Antenna))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Reader).Int(&x.Antenna)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Reader))
+	} else {
+		v.String("reader", &x.Reader)
+		v.Int("antenna", &x.Antenna)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *RoundsReported) Visit(v state.Visitor) {
-	v.Time("sent", &x.Sent)
-	state.VisitStructs(v, "antennas", &x.Antennas)
-	state.VisitStructs(v, "sightings", &x.Sightings)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Sent)).Structs(e, len(x.Antennas), func(i int) state.Visitable { return &x.Antennas[i] }).
+			Structs(e, len(x.Sightings), func(i int) state.Visitable { return &x.Sightings[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Sent))
+		state.VisitStructs(v, "antennas", &x.Antennas)
+		state.VisitStructs(v, "sightings", &x.Sightings)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStructs(len(x.Antennas), func(i int) state.Visitable { return &x.Antennas[i] }).
+			AddStructs(len(x.Sightings), func(i int) state.Visitable { return &x.Sightings[i] })
+	} else {
+		v.Time("sent", &x.Sent)
+		state.VisitStructs(v, "antennas", &x.Antennas)
+		state.VisitStructs(v, "sightings", &x.Sightings)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *antennaRound) Visit(v state.Visitor) {
-	state.VisitStruct(v, "antenna", &x.Antenna)
-	v.Uint("id", &x.ID)
-	v.Uint("zone_id", &x.ZoneID)
-	v.Int("interval", &x.Interval)
-	v.Int("round", &x.Round)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Antenna).Uint(x.ID).Uint(x.ZoneID).Int(x.Interval).Int(x.Round))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "antenna", &x.Antenna)
+		d.Fields(4).Uint(&x.ID).Uint(&x.ZoneID).Int(&x.Interval).Int(&x.Round)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41).AddStruct(true, &x.Antenna)
+	} else {
+		state.VisitStruct(v, "antenna", &x.Antenna)
+		v.Uint("id", &x.ID)
+		v.Uint("zone_id", &x.ZoneID)
+		v.Int("interval", &x.Interval)
+		v.Int("round", &x.Round)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *sighting) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.Bool("item", &x.Item)
-	v.Int("antenna", &x.Antenna)
-	v.Int("epoch", &x.Epoch)
-	v.Int("round", &x.Round)
-	v.Decimal("rssi_dbm", &x.RSSI)
-	v.Int("interval", &x.Interval)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.EPC).Bool(x.Item).Int(x.Antenna).Int(x.Epoch).Int(x.Round).Int(int64(x.RSSI)).Int(x.Interval))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.EPC).Bool(&x.Item).Int(&x.Antenna).Int(&x.Epoch).Int(&x.Round).Int((*int64)(&x.RSSI)).Int(&x.Interval)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(51 + len(x.EPC))
+	} else {
+		v.String("epc", &x.EPC)
+		v.Bool("item", &x.Item)
+		v.Int("antenna", &x.Antenna)
+		v.Int("epoch", &x.Epoch)
+		v.Int("round", &x.Round)
+		v.Decimal("rssi_dbm", &x.RSSI)
+		v.Int("interval", &x.Interval)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TagMoved) Visit(v state.Visitor) {
-	state.VisitStruct(v, "place", &x.Place)
-	v.Bool("vanished", &x.Vanished)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Place).Bool(x.Vanished))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "place", &x.Place)
+		d.Fields(1).Bool(&x.Vanished)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Place)
+	} else {
+		state.VisitStruct(v, "place", &x.Place)
+		v.Bool("vanished", &x.Vanished)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *place) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.Time("time", &x.Time)
-	v.Bool("item", &x.Item)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).String(x.Zone).Int(int64(x.Time)).Bool(x.Item))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Zone).Int((*int64)(&x.Time)).Bool(&x.Item)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Location) + len(x.Zone))
+	} else {
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.Time("time", &x.Time)
+		v.Bool("item", &x.Item)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TagLabelled) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.String("sku", &x.SKU)
-	v.Int("sold_until", &x.SoldUntil)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.EPC).String(x.SKU).Int(x.SoldUntil))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.EPC).String(&x.SKU).Int(&x.SoldUntil)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.EPC) + len(x.SKU))
+	} else {
+		v.String("epc", &x.EPC)
+		v.String("sku", &x.SKU)
+		v.Int("sold_until", &x.SoldUntil)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *page) Visit(v state.Visitor) {
-	v.Bytes("packed", &x.Packed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Packed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Packed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Packed))
+	} else {
+		v.Bytes("packed", &x.Packed)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TagStatus) Visit(v state.Visitor) {
-	v.String("epc", &x.EPC)
-	v.String("gtin", &x.GTIN)
-	v.String("sku", &x.SKU)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.Bool("present", &x.Present)
-	v.Time("time", &x.Time)
-	v.Bool("sold", &x.Sold)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.EPC).String(x.GTIN).String(x.SKU).String(x.Location).String(x.Zone).Bool(x.Present).Int(int64(x.Time)).Bool(x.Sold))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.EPC).String(&x.GTIN).String(&x.SKU).String(&x.Location).String(&x.Zone).Bool(&x.Present).Int((*int64)(&x.Time)).Bool(&x.Sold)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36 + len(x.EPC) + len(x.GTIN) + len(x.SKU) + len(x.Location) + len(x.Zone))
+	} else {
+		v.String("epc", &x.EPC)
+		v.String("gtin", &x.GTIN)
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.Bool("present", &x.Present)
+		v.Time("time", &x.Time)
+		v.Bool("sold", &x.Sold)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *parking) Visit(v state.Visitor) {
-	v.Uint("next", &x.Next)
-	v.Bool("missed", &x.Missed)
-	v.Int("antenna", &x.Antenna)
-	state.VisitStructs(v, "awaited", &x.Awaited)
-	v.Time("parked", &x.Parked)
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Next).Bool(x.Missed).Int(x.Antenna).Structs(e, len(x.Awaited), func(i int) state.Visitable { return &x.Awaited[i] }).
+			Int(int64(x.Parked)).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Next).Bool(&x.Missed).Int(&x.Antenna)
+		state.VisitStructs(v, "awaited", &x.Awaited)
+		d.Fields(2).Int((*int64)(&x.Parked)).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42).AddStructs(len(x.Awaited), func(i int) state.Visitable { return &x.Awaited[i] })
+	} else {
+		v.Uint("next", &x.Next)
+		v.Bool("missed", &x.Missed)
+		v.Int("antenna", &x.Antenna)
+		state.VisitStructs(v, "awaited", &x.Awaited)
+		v.Time("parked", &x.Parked)
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *awaitedAntenna) Visit(v state.Visitor) {
-	v.Int("number", &x.Number)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("number", &x.Number)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *antennaClock) Visit(v state.Visitor) {
-	state.VisitStruct(v, "rounds", &x.Rounds)
-	v.Int("since", &x.Since)
-	v.Int("shift", &x.Shift)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Rounds).Int(x.Since).Int(x.Shift))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "rounds", &x.Rounds)
+		d.Fields(2).Int(&x.Since).Int(&x.Shift)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStruct(true, &x.Rounds)
+	} else {
+		state.VisitStruct(v, "rounds", &x.Rounds)
+		v.Int("since", &x.Since)
+		v.Int("shift", &x.Shift)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *TryOns) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.String("sku", &x.SKU)
-	state.VisitStructs(v, "spans", &x.Spans)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).String(x.Zone).String(x.SKU).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Location).String(&x.Zone).String(&x.SKU)
+		state.VisitStructs(v, "spans", &x.Spans)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Location)+len(x.Zone)+len(x.SKU)).AddStructs(len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.String("sku", &x.SKU)
+		state.VisitStructs(v, "spans", &x.Spans)
+	}
 }

@@ -2,73 +2,149 @@
 
 package shelf
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Distribution) Visit(v state.Visitor) {
-	state.VisitStruct(v, "scope", &x.Scope)
-	v.String("next", &x.Next)
-	v.Int("items", &x.Items)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Scope).String(x.Next).Int(x.Items))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "scope", &x.Scope)
+		d.Fields(2).String(&x.Next).Int(&x.Items)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Next)).AddStruct(true, &x.Scope)
+	} else {
+		state.VisitStruct(v, "scope", &x.Scope)
+		v.String("next", &x.Next)
+		v.Int("items", &x.Items)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Unknown) Visit(v state.Visitor) {
-	v.String("gtin", &x.GTIN)
-	state.VisitStructs(v, "counts", &x.Counts)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.GTIN).Structs(e, len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.GTIN)
+		state.VisitStructs(v, "counts", &x.Counts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.GTIN)).AddStructs(len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] })
+	} else {
+		v.String("gtin", &x.GTIN)
+		state.VisitStructs(v, "counts", &x.Counts)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Mark) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Join) Visit(v state.Visitor) {
-	v.String("sku", &x.SKU)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.SKU))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Question) Visit(v state.Visitor) {
-	v.Bool("differences", &x.Differences)
-	v.String("zone", &x.Zone)
-	v.String("after", &x.After)
-	v.Int("limit", &x.Limit)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Bool(x.Differences).String(x.Zone).String(x.After).Int(x.Limit))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Bool(&x.Differences).String(&x.Zone).String(&x.After).Int(&x.Limit)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Zone) + len(x.After))
+	} else {
+		v.Bool("differences", &x.Differences)
+		v.String("zone", &x.Zone)
+		v.String("after", &x.After)
+		v.Int("limit", &x.Limit)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Page) Visit(v state.Visitor) {
-	v.Int("total_items", &x.TotalItems)
-	v.Int("total_differences", &x.TotalDifferences)
-	state.VisitStructs(v, "items", &x.Items)
-	state.VisitStructs(v, "differences", &x.Differences)
-	v.String("next", &x.Next)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.TotalItems).Int(x.TotalDifferences).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).
+			Structs(e, len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] }).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.TotalItems).Int(&x.TotalDifferences)
+		state.VisitStructs(v, "items", &x.Items)
+		state.VisitStructs(v, "differences", &x.Differences)
+		d.Fields(1).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33+len(x.Next)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).
+			AddStructs(len(x.Differences), func(i int) state.Visitable { return &x.Differences[i] })
+	} else {
+		v.Int("total_items", &x.TotalItems)
+		v.Int("total_differences", &x.TotalDifferences)
+		state.VisitStructs(v, "items", &x.Items)
+		state.VisitStructs(v, "differences", &x.Differences)
+		v.String("next", &x.Next)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *ShelfAnswer) Visit(v state.Visitor) {
-	v.String("location", &x.Location)
-	state.VisitStruct(v, "page", &x.Page)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).Struct(e, &x.Page))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Location)
+		state.VisitStruct(v, "page", &x.Page)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Location)).AddStruct(true, &x.Page)
+	} else {
+		v.String("location", &x.Location)
+		state.VisitStruct(v, "page", &x.Page)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *CountAnswer) Visit(v state.Visitor) {
-	state.VisitStruct(v, "count", &x.Count)
-	state.VisitStruct(v, "page", &x.Page)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Count).Struct(e, &x.Page))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Count).AddStruct(true, &x.Page)
+	} else {
+		state.VisitStruct(v, "count", &x.Count)
+		state.VisitStruct(v, "page", &x.Page)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Count) Visit(v state.Visitor) {
-	v.String("session", &x.Session)
-	v.String("status", &x.Status)
-	v.String("location", &x.Location)
-	state.VisitStrings(v, "zones", &x.Zones)
-	state.VisitStrings(v, "readers", &x.Readers)
-	v.Time("started", &x.Started)
-	v.Time("ended", &x.Ended)
-	v.Int("tags", &x.Tags)
-	v.Int("unidentified", &x.Unidentified)
-	v.Int("outside", &x.Outside)
-	v.Int("late", &x.Late)
-	v.Int("booked", &x.Booked)
-	v.Int("skipped", &x.Skipped)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Session).String(x.Status).String(x.Location).Strings(e, x.Zones).Strings(e, x.Readers).Int(int64(x.Started)).Int(int64(x.Ended)).
+			Int(x.Tags).Int(x.Unidentified).Int(x.Outside).Int(x.Late).Int(x.Booked).Int(x.Skipped))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Session).String(&x.Status).String(&x.Location)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "readers", &x.Readers)
+		d.Fields(8).Int((*int64)(&x.Started)).Int((*int64)(&x.Ended)).Int(&x.Tags).Int(&x.Unidentified).Int(&x.Outside).Int(&x.Late).Int(&x.Booked).Int(&x.Skipped)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(97 + len(x.Session) + len(x.Status) + len(x.Location)).AddStrings(x.Zones).AddStrings(x.Readers)
+	} else {
+		v.String("session", &x.Session)
+		v.String("status", &x.Status)
+		v.String("location", &x.Location)
+		state.VisitStrings(v, "zones", &x.Zones)
+		state.VisitStrings(v, "readers", &x.Readers)
+		v.Time("started", &x.Started)
+		v.Time("ended", &x.Ended)
+		v.Int("tags", &x.Tags)
+		v.Int("unidentified", &x.Unidentified)
+		v.Int("outside", &x.Outside)
+		v.Int("late", &x.Late)
+		v.Int("booked", &x.Booked)
+		v.Int("skipped", &x.Skipped)
+	}
 }

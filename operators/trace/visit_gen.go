@@ -2,125 +2,253 @@
 
 package trace
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Entry) Visit(v state.Visitor) {
-	v.String("position", &x.Position)
-	v.String("hash", &x.Hash)
-	v.String("event_id", &x.EventID)
-	v.Time("recorded", &x.Recorded)
-	v.Bytes("body", &x.Body)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Position).String(x.Hash).String(x.EventID).Int(int64(x.Recorded)).Bytes(x.Body))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Position).String(&x.Hash).String(&x.EventID).Int((*int64)(&x.Recorded)).Bytes(&x.Body)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.Position) + len(x.Hash) + len(x.EventID) + len(x.Body))
+	} else {
+		v.String("position", &x.Position)
+		v.String("hash", &x.Hash)
+		v.String("event_id", &x.EventID)
+		v.Time("recorded", &x.Recorded)
+		v.Bytes("body", &x.Body)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Range) Visit(v state.Visitor) {
-	v.String("from", &x.From)
-	v.String("until", &x.Until)
-	v.Bool("descending", &x.Descending)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.From).String(x.Until).Bool(x.Descending))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.From).String(&x.Until).Bool(&x.Descending)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.From) + len(x.Until))
+	} else {
+		v.String("from", &x.From)
+		v.String("until", &x.Until)
+		v.Bool("descending", &x.Descending)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Page) Visit(v state.Visitor) {
-	state.VisitStructs(v, "entries", &x.Entries)
-	v.Bool("more", &x.More)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Entries), func(i int) state.Visitable { return &x.Entries[i] }).Bool(x.More))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "entries", &x.Entries)
+		d.Fields(1).Bool(&x.More)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStructs(len(x.Entries), func(i int) state.Visitable { return &x.Entries[i] })
+	} else {
+		state.VisitStructs(v, "entries", &x.Entries)
+		v.Bool("more", &x.More)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Share) Visit(v state.Visitor) {
-	state.VisitStruct(v, "move", &x.Move)
-	state.VisitStruct(v, "object", &x.Object)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Move).Struct(e, &x.Object))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(true, &x.Move).AddStruct(true, &x.Object)
+	} else {
+		state.VisitStruct(v, "move", &x.Move)
+		state.VisitStruct(v, "object", &x.Object)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Refusal) Visit(v state.Visitor) {
-	v.String("hash", &x.Hash)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Hash))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Hash)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Hash))
+	} else {
+		v.String("hash", &x.Hash)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *total) Visit(v state.Visitor) {
-	state.VisitStruct(v, "sum", &x.Sum)
-	v.String("sku", &x.SKU)
-	v.Int("decimals", &x.Decimals)
-	v.Int("booked", &x.Booked)
-	v.Int("lines", &x.Lines)
-	v.Bool("refused", &x.Refused)
-	v.Decimal("unnamed", &x.Unnamed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Struct(e, &x.Sum).String(x.SKU).Int(x.Decimals).Int(x.Booked).Int(x.Lines).Bool(x.Refused).Int(int64(x.Unnamed)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "sum", &x.Sum)
+		d.Fields(6).String(&x.SKU).Int(&x.Decimals).Int(&x.Booked).Int(&x.Lines).Bool(&x.Refused).Int((*int64)(&x.Unnamed))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47+len(x.SKU)).AddStruct(true, &x.Sum)
+	} else {
+		state.VisitStruct(v, "sum", &x.Sum)
+		v.String("sku", &x.SKU)
+		v.Int("decimals", &x.Decimals)
+		v.Int("booked", &x.Booked)
+		v.Int("lines", &x.Lines)
+		v.Bool("refused", &x.Refused)
+		v.Decimal("unnamed", &x.Unnamed)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Packing) Visit(v state.Visitor) {
-	v.String("hash", &x.Hash)
-	v.Time("time", &x.Time)
-	v.String("action", &x.Action)
-	state.VisitStructs(v, "children", &x.Children)
-	v.Bool("withdrawn", &x.Withdrawn)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Hash).Int(int64(x.Time)).String(x.Action).Structs(e, len(x.Children), func(i int) state.Visitable { return &x.Children[i] }).
+			Bool(x.Withdrawn))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Hash).Int((*int64)(&x.Time)).String(&x.Action)
+		state.VisitStructs(v, "children", &x.Children)
+		d.Fields(1).Bool(&x.Withdrawn)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25+len(x.Hash)+len(x.Action)).AddStructs(len(x.Children), func(i int) state.Visitable { return &x.Children[i] })
+	} else {
+		v.String("hash", &x.Hash)
+		v.Time("time", &x.Time)
+		v.String("action", &x.Action)
+		state.VisitStructs(v, "children", &x.Children)
+		v.Bool("withdrawn", &x.Withdrawn)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *link) Visit(v state.Visitor) {
-	v.String("hash", &x.Hash)
-	v.Time("time", &x.Time)
-	v.String("action", &x.Action)
-	state.VisitStruct(v, "child", &x.Child)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Hash).Int(int64(x.Time)).String(x.Action).Struct(e, &x.Child))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Hash).Int((*int64)(&x.Time)).String(&x.Action)
+		state.VisitStruct(v, "child", &x.Child)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24+len(x.Hash)+len(x.Action)).AddStruct(true, &x.Child)
+	} else {
+		v.String("hash", &x.Hash)
+		v.Time("time", &x.Time)
+		v.String("action", &x.Action)
+		state.VisitStruct(v, "child", &x.Child)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *status) Visit(v state.Visitor) {
-	v.Bool("captured", &x.Captured)
-	v.Bool("declared", &x.Declared)
-	v.String("booked_by", &x.BookedBy)
-	v.Bool("reversed", &x.Reversed)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Bool(x.Captured).Bool(x.Declared).String(x.BookedBy).Bool(x.Reversed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Bool(&x.Captured).Bool(&x.Declared).String(&x.BookedBy).Bool(&x.Reversed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(8 + len(x.BookedBy))
+	} else {
+		v.Bool("captured", &x.Captured)
+		v.Bool("declared", &x.Declared)
+		v.String("booked_by", &x.BookedBy)
+		v.Bool("reversed", &x.Reversed)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *mark) Visit(v state.Visitor) {
-	v.Time("since", &x.Since)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(int64(x.Since)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int((*int64)(&x.Since))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Time("since", &x.Since)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *batch) Visit(v state.Visitor) {
-	v.Int("number", &x.Number)
-	state.VisitStruct(v, "cause", &x.Cause)
-	state.VisitStruct(v, "moved", &x.Moved)
-	state.VisitStructs(v, "objects", &x.Objects)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Number).Struct(e, &x.Cause).Struct(e, &x.Moved).Structs(e, len(x.Objects), func(i int) state.Visitable { return &x.Objects[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+		state.VisitStruct(v, "cause", &x.Cause)
+		state.VisitStruct(v, "moved", &x.Moved)
+		state.VisitStructs(v, "objects", &x.Objects)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24).AddStruct(true, &x.Cause).AddStruct(true, &x.Moved).AddStructs(len(x.Objects), func(i int) state.Visitable { return &x.Objects[i] })
+	} else {
+		v.Int("number", &x.Number)
+		state.VisitStruct(v, "cause", &x.Cause)
+		state.VisitStruct(v, "moved", &x.Moved)
+		state.VisitStructs(v, "objects", &x.Objects)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *IndexRow) Visit(v state.Visitor) {
-	v.String("row", &x.Row)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Row))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Row)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Row))
+	} else {
+		v.String("row", &x.Row)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Move) Visit(v state.Visitor) {
-	v.String("hash", &x.Hash)
-	v.Time("time", &x.Time)
-	v.String("step", &x.Step)
-	v.String("gln", &x.GLN)
-	v.String("location", &x.Location)
-	v.String("zone", &x.Zone)
-	v.Bool("books", &x.Books)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Hash).Int(int64(x.Time)).String(x.Step).String(x.GLN).String(x.Location).String(x.Zone).Bool(x.Books))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Hash).Int((*int64)(&x.Time)).String(&x.Step).String(&x.GLN).String(&x.Location).String(&x.Zone).Bool(&x.Books)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35 + len(x.Hash) + len(x.Step) + len(x.GLN) + len(x.Location) + len(x.Zone))
+	} else {
+		v.String("hash", &x.Hash)
+		v.Time("time", &x.Time)
+		v.String("step", &x.Step)
+		v.String("gln", &x.GLN)
+		v.String("location", &x.Location)
+		v.String("zone", &x.Zone)
+		v.Bool("books", &x.Books)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Moved) Visit(v state.Visitor) {
-	state.VisitStruct(v, "move", &x.Move)
-	state.VisitStruct(v, "object", &x.Object)
-	state.VisitStrings(v, "path", &x.Path)
-	v.Bool("withdrawn", &x.Withdrawn)
-	v.Int("reach", &x.Reach)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Move).Struct(e, &x.Object).Strings(e, x.Path).Bool(x.Withdrawn).Int(x.Reach))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "move", &x.Move)
+		state.VisitStruct(v, "object", &x.Object)
+		state.VisitStrings(v, "path", &x.Path)
+		d.Fields(2).Bool(&x.Withdrawn).Int(&x.Reach)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25).AddStruct(true, &x.Move).AddStruct(true, &x.Object).AddStrings(x.Path)
+	} else {
+		state.VisitStruct(v, "move", &x.Move)
+		state.VisitStruct(v, "object", &x.Object)
+		state.VisitStrings(v, "path", &x.Path)
+		v.Bool("withdrawn", &x.Withdrawn)
+		v.Int("reach", &x.Reach)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *moveRecord) Visit(v state.Visitor) {
-	state.VisitStruct(v, "moved", &x.Moved)
-	state.VisitStrings(v, "via", &x.Via)
-	v.Bool("booked", &x.Booked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Moved).Strings(e, x.Via).Bool(x.Booked))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "moved", &x.Moved)
+		state.VisitStrings(v, "via", &x.Via)
+		d.Fields(1).Bool(&x.Booked)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11).AddStruct(true, &x.Moved).AddStrings(x.Via)
+	} else {
+		state.VisitStruct(v, "moved", &x.Moved)
+		state.VisitStrings(v, "via", &x.Via)
+		v.Bool("booked", &x.Booked)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *placement) Visit(v state.Visitor) {
-	state.VisitStruct(v, "sighted", &x.Sighted)
-	v.Bool("sold", &x.Sold)
-	v.Time("marked", &x.Marked)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Sighted).Bool(x.Sold).Int(int64(x.Marked)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "sighted", &x.Sighted)
+		d.Fields(2).Bool(&x.Sold).Int((*int64)(&x.Marked))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.Sighted)
+	} else {
+		state.VisitStruct(v, "sighted", &x.Sighted)
+		v.Bool("sold", &x.Sold)
+		v.Time("marked", &x.Marked)
+	}
 }

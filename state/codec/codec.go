@@ -13,6 +13,9 @@
 // before anything is allocated, and bytes left over are an error. It never
 // panics and never keeps the bytes it was given.
 //
+// [Encoder] and [Decoder] are exported for generated Visit methods, which write and read runs
+// of fields directly. Other code needs only [state.Visitor].
+//
 // The package also says what stored keys and stored rows look like and how they
 // are hashed into a shard's digest; that is in row.go.
 //
@@ -21,7 +24,6 @@ package codec
 
 import (
 	"errors"
-	"fmt"
 	"sync"
 
 	"anabranch.dev/state"
@@ -45,65 +47,62 @@ func New() *Codec { return &Codec{} }
 // Append appends v, written in the format of a feature level.
 func (c *Codec) Append(b []byte, level uint8, v state.Visitable) ([]byte, error) {
 	e := c.acquireEncoder()
-	e.b, e.level = b, level
-	e.appendValue(v)
-	out, err := e.b, e.err
-	c.releaseEncoder(e)
-	if err != nil {
-		return b, err
-	}
-	return out, nil
+	b, err := e.encode(b, level, v)
+	c.encoders.Put(e)
+	return b, err
 }
 
 // Size is the number of bytes that Append would add.
 func (c *Codec) Size(level uint8, v state.Visitable) int {
 	e := c.acquireEncoder()
-	e.b, e.level = e.scratch[:0], level
-	e.appendValue(v)
-	n := len(e.b)
-	if cap(e.b) <= maxScratchBytes {
-		e.scratch = e.b
-	}
-	c.releaseEncoder(e)
+	n := e.measure(level, v)
+	c.encoders.Put(e)
 	return n
 }
 
 // Decode reads what Append wrote into v, which must be empty.
 func (c *Codec) Decode(b []byte, v state.Visitable) error {
-	d, _ := c.decoders.Get().(*decoder)
+	d, _ := c.decoders.Get().(*Decoder)
 	if d == nil {
-		d = new(decoder)
+		d = new(Decoder)
 	}
-	d.b = b
-	d.readValue(v)
-	err := d.err
-	if err == nil && len(d.b) != d.pos {
-		err = fmt.Errorf("%w: %d bytes left over", ErrCorrupt, len(d.b)-d.pos)
-	}
-	d.reset()
+	err := d.decode(b, v)
 	c.decoders.Put(d)
 	return err
 }
 
+func (c *Codec) acquireEncoder() *Encoder {
+	if e, ok := c.encoders.Get().(*Encoder); ok {
+		return e
+	}
+	return new(Encoder)
+}
+
+// Unshared returns a codec that does what c does, for one goroutine at a time. It saves taking
+// an encoder or decoder from a pool for each value.
+func Unshared(c state.Codec) state.Codec {
+	if _, ok := c.(*Codec); ok {
+		return new(unshared)
+	}
+	return c
+}
+
+type unshared struct {
+	e Encoder
+	d Decoder
+}
+
+func (u *unshared) Append(b []byte, level uint8, v state.Visitable) ([]byte, error) {
+	return u.e.encode(b, level, v)
+}
+
+func (u *unshared) Size(level uint8, v state.Visitable) int  { return u.e.measure(level, v) }
+func (u *unshared) Decode(b []byte, v state.Visitable) error { return u.d.decode(b, v) }
+
 // DecodeLevel returns the feature level that a value was written in, so that a reader
 // which doesn't know it can wait instead of decoding.
 func DecodeLevel(b []byte) (uint8, error) {
-	d := decoder{b: b}
+	d := Decoder{r: FieldReader{b: b}}
 	d.openValue()
-	return d.level, d.err
-}
-
-// maxScratchBytes is the largest buffer that is kept for the next call.
-const maxScratchBytes = 64 << 10
-
-func (c *Codec) acquireEncoder() *encoder {
-	if e, ok := c.encoders.Get().(*encoder); ok {
-		return e
-	}
-	return &encoder{}
-}
-
-func (c *Codec) releaseEncoder(e *encoder) {
-	e.reset()
-	c.encoders.Put(e)
+	return d.level, d.r.err
 }

@@ -82,6 +82,10 @@ func TestNestedValueOrRaw(t *testing.T) {
 		}
 		value := encode(t, &operators.Event{ID: "x", Payload: state.Nested{Value: o}})
 		raw := encode(t, &operators.Event{ID: "x", Payload: state.Nested{Raw: encode(t, o)}})
+		var bound state.SizeBound
+		if e := (&operators.Event{Payload: state.Nested{Value: o}}); bound.Measure(1, e) != bound.Measure(1, fieldByField{e}) {
+			t.Errorf("event with %d lines: generated and visited bounds differ", n)
+		}
 		if !bytes.Equal(value, raw) {
 			t.Errorf("event with %d lines: encodings of payload as value and as bytes differ", n)
 		}
@@ -150,6 +154,29 @@ func TestLevels(t *testing.T) {
 	}
 	if len(old) >= len(now) {
 		t.Errorf("level 1 has %d bytes, level 2 %d", len(old), len(now))
+	}
+}
+
+// noted embeds a generated type and adds a field on each side.
+type noted struct {
+	event.StockLevel
+	before, after string
+}
+
+func (n *noted) Visit(v state.Visitor) {
+	v.String("before", &n.before)
+	n.StockLevel.Visit(v)
+	v.String("after", &n.after)
+}
+
+func TestOverriddenVisitCounts(t *testing.T) {
+	v, got := &noted{*level(), "a", "z"}, &noted{}
+	if err := codec.New().Decode(encode(t, v), got); err != nil || !reflect.DeepEqual(got, v) {
+		t.Errorf("Decode(Append(%+v)) = %+v, %v", v, got, err)
+	}
+	var bound state.SizeBound
+	if n, want := bound.Measure(1, v), bound.Measure(1, level())+2*(state.MaxHeaderBytes+1); n != want {
+		t.Errorf("Measure(%+v) = %d; want %d", v, n, want)
 	}
 }
 

@@ -177,9 +177,9 @@ func DecodeStored(key, stored []byte) (r state.StoredRow, err error) {
 
 // DecodeExpiry reads when a stored row expires, and where its value begins.
 func DecodeExpiry(stored []byte) (expires state.Time, value int, err error) {
-	d := decoder{b: stored, left: 1}
-	d.Time("", &expires)
-	return expires, d.pos, d.err
+	r := FieldReader{b: stored}
+	r.Int((*int64)(&expires))
+	return expires, r.pos, r.err
 }
 
 // StoredLevel returns the feature level that a stored row was written at.

@@ -2,46 +2,76 @@
 
 package smurf
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/state"
+	statecodec "anabranch.dev/state/codec"
+)
 
-// Visit lists the fields of x.
 func (x *Clock) Visit(v state.Visitor) {
-	v.Int("epoch", &x.Epoch)
-	v.Int("round", &x.Round)
-	v.Uint("counted", &x.Counted)
-	v.Int("interval", &x.Interval)
-	v.Uint("probe", &x.Probe)
-	v.Int("probe_round", &x.ProbeRound)
-	v.Int("patience", &x.Patience)
-	v.Int("samples", &x.Samples)
-	v.Int("gap", &x.Gap)
-	v.Uint("candidate", &x.Candidate)
-	v.Int("candidate_round", &x.CandidateRound)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).Int(x.Epoch).Int(x.Round).Uint(x.Counted).Int(x.Interval).Uint(x.Probe).Int(x.ProbeRound).Int(x.Patience).Int(x.Samples).Int(x.Gap).
+			Uint(x.Candidate).Int(x.CandidateRound))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(11).Int(&x.Epoch).Int(&x.Round).Uint(&x.Counted).Int(&x.Interval).Uint(&x.Probe).Int(&x.ProbeRound).Int(&x.Patience).Int(&x.Samples).Int(&x.Gap).
+			Uint(&x.Candidate).Int(&x.CandidateRound)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(99)
+	} else {
+		v.Int("epoch", &x.Epoch)
+		v.Int("round", &x.Round)
+		v.Uint("counted", &x.Counted)
+		v.Int("interval", &x.Interval)
+		v.Uint("probe", &x.Probe)
+		v.Int("probe_round", &x.ProbeRound)
+		v.Int("patience", &x.Patience)
+		v.Int("samples", &x.Samples)
+		v.Int("gap", &x.Gap)
+		v.Uint("candidate", &x.Candidate)
+		v.Int("candidate_round", &x.CandidateRound)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Filter) Visit(v state.Visitor) {
-	state.VisitStruct(v, "home", &x.Home)
-	state.VisitStruct(v, "rival", &x.Rival)
-	v.Uint("antenna", &x.Antenna)
-	v.Int("round", &x.Round)
-	v.Int("lag", &x.Lag)
-	v.Int("rounds", &x.Rounds)
-	v.Int("gaps", &x.Gaps)
-	v.Int("window", &x.Window)
-	v.Int("epochs", &x.Epochs)
-	v.Int("dwell", &x.Dwell)
-	v.Int("lead", &x.Lead)
-	v.Int("streak", &x.Streak)
-	v.Int("flaps", &x.Flaps)
-	v.Int("dropped", &x.Dropped)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(14).Struct(e, &x.Home).Struct(e, &x.Rival).Uint(x.Antenna).Int(x.Round).Int(x.Lag).Int(x.Rounds).Int(x.Gaps).Int(x.Window).Int(x.Epochs).
+			Int(x.Dwell).Int(x.Lead).Int(x.Streak).Int(x.Flaps).Int(x.Dropped))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "home", &x.Home)
+		state.VisitStruct(v, "rival", &x.Rival)
+		d.Fields(12).Uint(&x.Antenna).Int(&x.Round).Int(&x.Lag).Int(&x.Rounds).Int(&x.Gaps).Int(&x.Window).Int(&x.Epochs).Int(&x.Dwell).Int(&x.Lead).Int(&x.Streak).
+			Int(&x.Flaps).Int(&x.Dropped)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(118).AddStruct(true, &x.Home).AddStruct(true, &x.Rival)
+	} else {
+		state.VisitStruct(v, "home", &x.Home)
+		state.VisitStruct(v, "rival", &x.Rival)
+		v.Uint("antenna", &x.Antenna)
+		v.Int("round", &x.Round)
+		v.Int("lag", &x.Lag)
+		v.Int("rounds", &x.Rounds)
+		v.Int("gaps", &x.Gaps)
+		v.Int("window", &x.Window)
+		v.Int("epochs", &x.Epochs)
+		v.Int("dwell", &x.Dwell)
+		v.Int("lead", &x.Lead)
+		v.Int("streak", &x.Streak)
+		v.Int("flaps", &x.Flaps)
+		v.Int("dropped", &x.Dropped)
+	}
 }
 
-// Visit lists the fields of x.
 func (x *Track) Visit(v state.Visitor) {
-	v.Uint("zone", &x.Zone)
-	v.Int("epoch", &x.Epoch)
-	v.Uint("seen", &x.Seen)
-	v.Int("reads", &x.Reads)
-	v.Int("loss", &x.Loss)
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Uint(x.Zone).Int(x.Epoch).Uint(x.Seen).Int(x.Reads).Int(x.Loss))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Uint(&x.Zone).Int(&x.Epoch).Uint(&x.Seen).Int(&x.Reads).Int(&x.Loss)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45)
+	} else {
+		v.Uint("zone", &x.Zone)
+		v.Int("epoch", &x.Epoch)
+		v.Uint("seen", &x.Seen)
+		v.Int("reads", &x.Reads)
+		v.Int("loss", &x.Loss)
+	}
 }
