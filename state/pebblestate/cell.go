@@ -33,18 +33,23 @@ type tableRef struct {
 // Approximate sizes in memory.
 const (
 	cellBytes  = 240
-	tableBytes = 192
+	tableBytes = 224
 	slotBytes  = 176
 )
 
 // Get implements [state.Cell].
 func (c *cell) Get(t *state.Table, row string) state.Visitable {
-	if tb := c.findTable(c.checkAccess(t)); tb != nil {
-		if sl := tb.findSlot(tb.hashRow(row), row); sl != nil {
-			return sl.readValue()
-		}
+	tb := c.accessTable(t)
+	if tb == nil {
+		return nil
 	}
-	return nil
+	var sl *slot
+	if list := tb.slots.list; len(list) == 1 && list[0].row == row { // many tables have one row
+		sl = list[0].slot
+	} else if sl = tb.findSlot(tb.hashRow(row), row); sl == nil {
+		return nil
+	}
+	return sl.readValue()
 }
 
 // Set implements [state.Cell].
@@ -52,26 +57,30 @@ func (c *cell) Set(t *state.Table, row string, value state.Visitable, expires st
 	if value == nil {
 		state.Faultf("set row %q of %s to nil", row, t)
 	}
-	c.openTable(c.checkAccess(t)).setRow(row, version{value, expires, c.s.level})
+	tb := c.accessTable(t)
+	if tb == nil {
+		tb = c.addTable(t.ID)
+	}
+	tb.setRow(row, version{value, expires, c.s.level})
 }
 
 // Delete implements [state.Cell].
 func (c *cell) Delete(t *state.Table, row string) {
-	if tb := c.findTable(c.checkAccess(t)); tb != nil {
+	if tb := c.accessTable(t); tb != nil {
 		tb.deleteRow(row)
 	}
 }
 
 // Scan implements [state.Cell].
 func (c *cell) Scan(t *state.Table, prefix, from string, fn func(row string, value state.Visitable) bool) {
-	if tb := c.findTable(c.checkAccess(t)); tb != nil {
+	if tb := c.accessTable(t); tb != nil {
 		tb.scanRows(prefix, max(prefix, from), fn)
 	}
 }
 
 // Count implements [state.Cell].
 func (c *cell) Count(t *state.Table) int {
-	if tb := c.findTable(c.checkAccess(t)); tb != nil {
+	if tb := c.accessTable(t); tb != nil {
 		return tb.countRows()
 	}
 	return 0
@@ -79,25 +88,29 @@ func (c *cell) Count(t *state.Table) int {
 
 // Expire implements [state.Cell].
 func (c *cell) Expire(t *state.Table, now state.Time, limit int) state.Time {
-	if tb := c.findTable(c.checkAccess(t)); tb != nil {
+	if tb := c.accessTable(t); tb != nil {
 		return tb.expireRows(now, limit)
 	}
 	return 0
 }
 
-// checkAccess returns the table's id. It raises a fault for a stale handle or an undeclared table.
-func (c *cell) checkAccess(t *state.Table) state.TableID {
-	s := c.s
-	if c.tick != s.tick {
+// checkAccess raises a fault for a stale handle or an undeclared table.
+func (c *cell) checkAccess(t *state.Table) {
+	if c.tick != c.s.tick {
 		state.Faultf("cell %q used after the entry that it was opened for", c.id.Key)
 	}
-	if checked := &s.checked[t.ID%checkedTables]; *checked != t {
-		if s.tables[t.ID] == nil {
-			state.Faultf("table %s was not declared when the store was opened", t)
-		}
-		*checked = t
+	if c.s.tables[t.ID] == nil {
+		state.Faultf("table %s was not declared when the store was opened", t)
 	}
-	return t.ID
+	c.s.checked[t.ID%checkedTables] = t
+}
+
+// accessTable checks the access, and returns the table or nil.
+func (c *cell) accessTable(t *state.Table) *table {
+	if c.tick != c.s.tick || c.s.checked[t.ID%checkedTables] != t {
+		c.checkAccess(t)
+	}
+	return c.findTable(t.ID)
 }
 
 func (c *cell) findTable(id state.TableID) *table {
@@ -114,9 +127,13 @@ func (c *cell) openTable(id state.TableID) *table {
 	if tb := c.findTable(id); tb != nil {
 		return tb
 	}
+	return c.addTable(id)
+}
+
+func (c *cell) addTable(id state.TableID) *table {
 	tb := c.s.freeTables.get()
-	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), c.hash^(uint64(id)+1)*goldenRatio
-	tb.counted, tb.oldest, tb.slots.list = true, maxAddress, tb.inline[:0]
+	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), mixHash(c.hash, uint64(id)+1)&^c.s.opts.limits.lostHashBits
+	tb.counted, tb.oldest, tb.slots.list, tb.expiries = true, maxAddress, tb.inline[:0], noExpiries
 	c.tables = append(c.tables, tableRef{id, tb})
 	c.s.decodedBytes += tableBytes
 	return tb

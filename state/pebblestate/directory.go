@@ -2,9 +2,9 @@ package pebblestate
 
 import (
 	"encoding/binary"
+	"hash/maphash"
+	"math/bits"
 	"slices"
-
-	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -45,12 +45,12 @@ func (s *Store) pinCell(id state.CellID) *cell {
 
 // A closed cell is a record in the row log, its directory, with one entry per table:
 //
-//	id (4 bytes) | count, 0 if not counted (8) | newest (8) | oldest (8)
+//	id (4 bytes) | count, 0 if not counted (8) | newest (8) | oldest (8) | earliest expiry (8)
 //
 // The directory follows all records of the cell's rows and so is evicted last. A cell that is
 // not open and has no directory therefore has nothing in memory, and Pebble is up to date on
 // it.
-const directoryEntryBytes = 28
+const directoryEntryBytes = 36
 
 func (c *cell) readDirectory() {
 	s := c.s
@@ -65,7 +65,8 @@ func (c *cell) readDirectory() {
 	for b := s.log.recordAt(c.directory).value(); len(b) > 0; b = b[directoryEntryBytes:] {
 		tb := c.openTable(state.TableID(le.Uint32(b)))
 		tb.count, tb.newest, tb.oldest = int(le.Uint64(b[4:])), address(le.Uint64(b[12:])), address(le.Uint64(b[20:]))
-		tb.counted = tb.count > 0
+		tb.counted, tb.expiries.bound = tb.count > 0, state.Time(le.Uint64(b[28:]))
+		tb.expiries.exact = tb.expiries.bound != unknownExpiries.bound
 	}
 }
 
@@ -82,7 +83,11 @@ func (c *cell) appendDirectory() {
 		}
 		b = le.AppendUint64(le.AppendUint32(b, uint32(tb.id)), uint64(count))
 		b = le.AppendUint64(le.AppendUint64(b, uint64(tb.newest)), uint64(tb.oldest))
-		flags = flagCell
+		earliest, known := tb.expiries.earliest()
+		if !known {
+			earliest = unknownExpiries.bound
+		}
+		b, flags = le.AppendUint64(b, uint64(earliest)), flagCell
 	}
 	s.scratch = endRecord(b, keyEnd, flags)
 	stage := stageKey(c.id.Shard, c.id.Stage)
@@ -101,6 +106,7 @@ func (c *cell) close() {
 	}
 	for _, tb := range c.tables {
 		tb.dropOrder()
+		tb.dropExpiryList()
 		s.freeTables.put(tb.table)
 	}
 	s.decodedBytes -= cellBytes + int64(len(c.id.Key)+tableBytes*len(c.tables))
@@ -166,6 +172,15 @@ func stageKey(shard state.Shard, stage state.StageID) uint64 {
 	return uint64(stage)<<16 | uint64(shard)
 }
 
+// hashSeed differs between processes. No hash made with it is stored.
+var hashSeed = maphash.MakeSeed()
+
 func hashCell(id state.CellID) uint64 {
-	return xxh3.HashStringSeed(id.Key, stageKey(id.Shard, id.Stage))
+	return mixHash(maphash.String(hashSeed, id.Key), stageKey(id.Shard, id.Stage))
+}
+
+// mixHash derives a hash from another and a number.
+func mixHash(hash, n uint64) uint64 {
+	hi, lo := bits.Mul64(hash^n, goldenRatio)
+	return hi ^ lo
 }

@@ -31,6 +31,7 @@ func compareHistory(t *testing.T, rng *rand.Rand) {
 	o.limits.loadRows, o.limits.noteRows, o.limits.smallRows = pick(rng, 4, 512), pick(rng, 8, 1000), pick(rng, 2, 32)
 	o.limits.deferredRows, o.limits.probationUses = pick(rng, 3, 1000), pick(rng, 0, 10, 1000)
 	o.limits.lostHashBits = pick[uint64](rng, 0, 0, 1<<58-1)
+	o.limits.listedRows = pick(rng, 0, 2, 16)
 	cells, rows := pick(rng, 1, 4, 40), pick(rng, 3, 20, 400)
 	s, model := start(t, o), memstate.New(testTables, o.Codec)
 	for index := uint64(1); index <= 300; index++ {
@@ -122,6 +123,9 @@ func checkAccounts(t *testing.T, s *Store) {
 			for _, tb := range c.tables {
 				if decoded += tableBytes; tb.order != nil {
 					decoded += tb.order.memoryBytes()
+				}
+				if l := tb.expiries.listed; l != nil {
+					decoded += l.bytes
 				}
 				for _, sl := range tb.slots.list {
 					if decoded += slotBytes + int64(sl.size); sl.deferred != 0 {

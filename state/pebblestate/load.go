@@ -76,6 +76,7 @@ func (c *cell) loadTables() {
 	for it.SeekPrefixGE(prefix); it.Valid(); {
 		id, _ := splitRow(it.Key(), len(prefix))
 		tb := c.openTable(id)
+		tb.expiries = unknownExpiries
 		tb.count, tb.counted = tb.loadRows(it, s.opts.limits)
 		if c.changed = true; !tb.counted {
 			if id+1 == 0 {

@@ -466,6 +466,7 @@ func TestAgainstModel(t *testing.T) {
 					few.loadRows, few.loadBytes, few.smallRows = 4, 400, 3
 					few.noteRows = rapid.SampledFrom([]int{5, 100}).Draw(t, "noted")
 				}
+				few.listedRows = rapid.SampledFrom([]int{16, 2, 0}).Draw(t, "listed")
 				few.deferredRows = rapid.SampledFrom([]int{100, 2, 0}).Draw(t, "deferred")
 				few.probationUses = rapid.SampledFrom([]int{0, 3, 1000}).Draw(t, "probation")
 				few.lostHashBits = rapid.SampledFrom([]uint64{0, 1<<63 - 1}).Draw(t, "lost bits")

@@ -89,6 +89,7 @@ type limits struct {
 	loadRows, loadBytes int    // the largest table that is loaded whole
 	noteRows            int    // the largest table whose keys are noted on load
 	smallRows           int    // the largest table that is reloaded whole on a miss
+	listedRows          int    // the fewest rows that a walk lists as expiring next
 	deferredRows        int    // the most rows whose encoding is deferred
 	probationUses       int    // a new resident must be reused within this many cell uses to stay
 	ingestBytes         int    // runs of this size are ingested as sstables, smaller ones batched
@@ -96,7 +97,7 @@ type limits struct {
 	lostHashBits        uint64 // for tests to make hashes collide
 }
 
-var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32,
+var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32, listedRows: 16,
 	deferredRows: 8 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 16 << 10}
 
 // diskReader loads rows from Pebble for the apply goroutine. Opening an iterator costs more

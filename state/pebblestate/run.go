@@ -75,6 +75,10 @@ type sortKey struct {
 // sortRecords sorts by key, and records of one key by age. The keys agree before depth. They
 // share long prefixes, so it compares a word at a time, and reads each word once.
 func (r *run) sortRecords(keys []sortKey, depth int) {
+	if len(keys) <= fewRecords {
+		r.sortFew(keys)
+		return
+	}
 	ended, sorted := true, true
 	for i := range keys {
 		key := r.recordAt(keys[i].at).key()
@@ -106,6 +110,18 @@ func (r *run) sortRecords(keys []sortKey, depth int) {
 			r.sortRecords(keys[:n], depth+8)
 		}
 		keys = keys[n:]
+	}
+}
+
+// fewRecords is the most records that are sorted by whole keys, such as the rows of a small cell.
+const fewRecords = 4
+
+func (r *run) sortFew(keys []sortKey) {
+	for i := 1; i < len(keys); i++ {
+		key := r.recordAt(keys[i].at).key()
+		for j := i; j > 0 && bytes.Compare(key, r.recordAt(keys[j-1].at).key()) < 0; j-- {
+			keys[j], keys[j-1] = keys[j-1], keys[j]
+		}
 	}
 }
 
@@ -167,17 +183,17 @@ func (r *run) emitRows(to rowSink) (rows int, err error) {
 				r.prefetchRecords(keys[i:loaded])
 			}
 			first := r.recordAt(keys[i].at)
-			last := first
-			for i++; i < len(keys) && bytes.Equal(r.recordAt(keys[i].at).key(), first.key()); i++ {
+			last, key := first, first.key()
+			for i++; i < len(keys) && keys[i].word == keys[i-1].word && bytes.Equal(r.recordAt(keys[i].at).key(), key); i++ {
 				last = r.recordAt(keys[i].at)
 			}
 			switch {
 			case !last.hasFlag(flagDeleted):
-				err = to.set(last.key(), last.value())
+				err = to.set(key, last.value())
 			case first.hasFlag(flagCreated):
 				continue // created and deleted within this run
 			default:
-				err = to.delete(last.key())
+				err = to.delete(key)
 			}
 			if err != nil {
 				return rows, err
@@ -195,7 +211,7 @@ func (r *run) prefetchRecords(keys []sortKey) {
 	var sum byte
 	for _, k := range keys {
 		b := r.recordAt(k.at)
-		for at := min(b.size(), 16*cacheLine) - 1; at >= headerBytes; at -= cacheLine { // links may be changing
+		for at := min(b.size(), 4*cacheLine) - 1; at >= headerBytes; at -= cacheLine { // links may be changing
 			sum += b[at]
 		}
 	}

@@ -14,10 +14,10 @@ import (
 // scanRows visits the rows with a prefix in order, starting at from, which must not be below prefix.
 func (tb *table) scanRows(prefix, from string, fn func(row string, value state.Visitable) bool) {
 	s := tb.cell.s
-	if tb.allInSlots() && (tb.slots.sorted || len(tb.slots.list) <= fewSlots) {
+	if tb.allInSlots() && (tb.slots.sorted || len(tb.slots.list) <= sortedSlots) {
 		tb.dropOrder()
 		for _, sl := range tb.slots.sortedFrom(from) {
-			if !strings.HasPrefix(sl.row, prefix) || sl.value != nil && !fn(sl.row, sl.readValue()) {
+			if prefix != "" && !strings.HasPrefix(sl.row, prefix) || sl.value != nil && !fn(sl.row, sl.readValue()) {
 				return
 			}
 		}
@@ -211,63 +211,4 @@ func (tb *table) hasRows() (found bool) {
 	}
 	tb.ascendRows("", "", func(foundRow) bool { found = true; return false })
 	return found
-}
-
-// eachExpiry visits all rows, in no order and without decoding them.
-func (tb *table) eachExpiry(fn func(row []byte, expires state.Time)) {
-	var buf []byte
-	visit := func(r foundRow) bool {
-		if buf = append(buf[:0], r.row...); r.slot != nil {
-			fn(buf, r.slot.expires)
-		} else {
-			fn(buf, tb.decodeExpiry(r.stored))
-		}
-		return true
-	}
-	if !tb.allInMemory() {
-		tb.ascendRows("", "", visit)
-		return
-	}
-	for _, sl := range tb.slots.list {
-		if sl.value != nil {
-			visit(foundRow{row: sl.row, slot: sl.slot})
-		}
-	}
-	if !tb.allInSlots() {
-		tb.eachRecord(tb.cell.s.log.start, func(row, stored []byte) { fn(row, tb.decodeExpiry(stored)) })
-	}
-}
-
-// expireRows is [state.Cell.Expire].
-func (tb *table) expireRows(now state.Time, limit int) (next state.Time) {
-	type dueRow struct {
-		row     string
-		expires state.Time
-	}
-	var due []dueRow
-	var beyond string // if set, limit rows are due before it
-	keep := func(expires state.Time) {
-		if expires != 0 && (next == 0 || expires < next) {
-			next = expires
-		}
-	}
-	trimDue := func() {
-		slices.SortFunc(due, func(a, b dueRow) int { return strings.Compare(a.row, b.row) })
-		for ; len(due) > max(limit, 0); due = due[:len(due)-1] {
-			keep(due[len(due)-1].expires)
-			beyond = due[len(due)-1].row
-		}
-	}
-	tb.eachExpiry(func(row []byte, expires state.Time) {
-		if expires == 0 || expires > now || beyond != "" && string(row) > beyond {
-			keep(expires)
-		} else if due = append(due, dueRow{string(row), expires}); len(due)/2 > limit {
-			trimDue()
-		}
-	})
-	trimDue()
-	for _, d := range due {
-		tb.deleteRow(d.row)
-	}
-	return next
 }

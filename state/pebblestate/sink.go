@@ -147,45 +147,40 @@ type tableSink struct {
 	fs    vfs.FS
 	dir   string
 	o     sstable.WriterOptions
-	w     *sstable.Writer
+	w     sstable.RawWriter
 	bytes int
 	paths []string
 }
 
 const tablePrefix = "run-" // of sstables that are not ingested yet
 
-func (t *tableSink) writerFor(bytes int) (*sstable.Writer, error) {
-	if t.w != nil && t.bytes < tableFileBytes {
-		t.bytes += bytes
-		return t.w, nil
-	}
+func (t *tableSink) beginTable() error {
 	if err := t.finishTable(); err != nil {
-		return nil, err
+		return err
 	}
 	path := t.fs.PathJoin(t.dir, fmt.Sprint(tablePrefix, len(t.paths)))
 	file, err := t.fs.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	t.w, t.bytes = sstable.NewWriter(&tableFile{f: file}, t.o), bytes
-	t.paths = append(t.paths, path)
-	return t.w, nil
+	t.w, t.bytes, t.paths = sstable.NewRawWriter(&tableFile{f: file}, t.o), 0, append(t.paths, path)
+	return nil
 }
 
 func (t *tableSink) set(key, value []byte) error {
-	w, err := t.writerFor(len(key) + len(value))
-	if err != nil {
-		return err
-	}
-	return w.Set(key, value)
+	return t.addRow(key, pebble.InternalKeyKindSet, value)
 }
 
-func (t *tableSink) delete(key []byte) error {
-	w, err := t.writerFor(len(key))
-	if err != nil {
-		return err
+func (t *tableSink) delete(key []byte) error { return t.addRow(key, pebble.InternalKeyKindDelete, nil) }
+
+func (t *tableSink) addRow(key []byte, kind pebble.InternalKeyKind, value []byte) error {
+	if t.w == nil || t.bytes >= tableFileBytes {
+		if err := t.beginTable(); err != nil {
+			return err
+		}
 	}
-	return w.Delete(key)
+	t.bytes += len(key) + len(value)
+	return t.w.Add(pebble.MakeInternalKey(key, 0, kind), value, false)
 }
 
 // finishTable closes and syncs the current sstable.

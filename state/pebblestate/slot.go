@@ -1,9 +1,6 @@
 package pebblestate
 
 import (
-	"slices"
-	"strings"
-
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -25,7 +22,7 @@ type slot struct {
 	writes   int32        // in the journal
 	changed  bool         // it is in Store.changed
 	queued   bool         // it is in an eviction queue
-	_        [14]byte     // pads to two cache lines
+	next     *slot        // in its bucket
 }
 
 // version is a state of a row.
@@ -37,85 +34,6 @@ type version struct {
 
 // undecoded stands for the value of a row that was opened only to be overwritten.
 var undecoded = &codec.Raw{}
-
-// slotSet is the slots of a table.
-type slotSet struct {
-	list   []hashedSlot
-	byRow  map[string]*slot // built above fewSlots
-	sorted bool
-}
-
-type hashedSlot struct {
-	hash uint64
-	*slot
-}
-
-// fewSlots is the most slots that are searched linearly.
-const fewSlots = 128
-
-func (s *slotSet) findByRow(hash uint64, row string) *slot {
-	if s.byRow != nil {
-		return s.byRow[row]
-	}
-	for _, h := range s.list {
-		if h.hash == hash && h.row == row {
-			return h.slot
-		}
-	}
-	return nil
-}
-
-func (s *slotSet) add(sl *slot) {
-	sl.position, s.sorted = int32(len(s.list)), len(s.list) == 0
-	s.list = append(s.list, hashedSlot{sl.hash, sl})
-	if s.byRow != nil {
-		s.byRow[sl.row] = sl
-	} else if len(s.list) > fewSlots {
-		s.buildMap()
-	}
-}
-
-func (s *slotSet) buildMap() {
-	s.byRow = make(map[string]*slot, len(s.list))
-	for _, h := range s.list {
-		s.byRow[h.row] = h.slot
-	}
-}
-
-func (s *slotSet) remove(sl *slot) {
-	last := len(s.list) - 1
-	if int(sl.position) != last {
-		s.list[sl.position], s.sorted = s.list[last], false
-		s.list[last].position = sl.position
-	}
-	s.list[last] = hashedSlot{}
-	s.list = s.list[:last]
-	if s.byRow == nil {
-		return
-	}
-	delete(s.byRow, sl.row)
-	if last < cap(s.list)/8 { // neither a map nor a slice shrinks by itself
-		if s.list, s.byRow = slices.Clone(s.list), nil; last > fewSlots {
-			s.buildMap()
-		}
-	}
-}
-
-// sortedFrom lists the slots that are not before a row, in order.
-func (s *slotSet) sortedFrom(row string) []hashedSlot {
-	if !s.sorted {
-		slices.SortFunc(s.list, func(a, b hashedSlot) int { return strings.Compare(a.row, b.row) })
-		for i, h := range s.list {
-			h.position = int32(i)
-		}
-		s.sorted = true
-	}
-	if row == "" {
-		return s.list
-	}
-	at, _ := slices.BinarySearchFunc(s.list, row, func(h hashedSlot, row string) int { return strings.Compare(h.row, row) })
-	return s.list[at:]
-}
 
 // freeList recycles objects while they are still in the processor's cache.
 type freeList[T any] []*T
@@ -139,12 +57,16 @@ func (f *freeList[T]) put(p *T) {
 
 // readValue returns the row's value, decoding it on first use.
 func (sl *slot) readValue() state.Visitable {
+	sl.used = sl.tb.cell.tick
+	if raw, ok := sl.value.(*codec.Raw); ok && raw == undecoded {
+		sl.decodeValue()
+	}
+	return sl.value
+}
+
+func (sl *slot) decodeValue() {
 	tb := sl.tb
 	s := tb.cell.s
-	sl.used = s.tick
-	if raw, ok := sl.value.(*codec.Raw); !ok || raw != undecoded {
-		return sl.value
-	}
 	s.admitSlot(sl)
 	if !s.log.inMemory(sl.address) {
 		a := tb.fetchRow(sl.hash, sl.row)
@@ -157,7 +79,6 @@ func (sl *slot) readValue() state.Visitable {
 	stored := s.log.recordAt(sl.address).value()
 	sl.version = tb.decodeRow(sl.row, stored)
 	sl.updateSize(len(stored))
-	return sl.value
 }
 
 // writeVersion changes the row inside the current entry.
@@ -172,25 +93,32 @@ func (sl *slot) writeVersion(v version) {
 	sl.setVersion(v)
 }
 
-// setVersion keeps the table's count and order in step with a row.
+// setVersion keeps the table's count, order and expiries in step with a row.
 func (sl *slot) setVersion(v version) {
-	tb, existed, exists := sl.tb, sl.value != nil, v.value != nil
+	tb, existed, expired := sl.tb, sl.value != nil, sl.expires
 	sl.version = v
-	switch {
-	case exists == existed:
-		return
-	case exists:
+	if exists := v.value != nil; exists != existed {
+		tb.countRow(sl.row, exists)
+	}
+	if v.expires != expired {
+		tb.replaceExpiry(sl.row, expired, v.expires)
+	}
+}
+
+// countRow notes that a row with a slot was created or deleted.
+func (tb *table) countRow(row string, exists bool) {
+	if exists {
 		tb.count++
 		tb.live++
 		if tb.lowest != "" {
-			tb.lowest = min(tb.lowest, sl.row)
+			tb.lowest = min(tb.lowest, row)
 		}
-	default:
+	} else {
 		tb.count--
 		tb.live--
 	}
 	if tb.order != nil {
-		tb.updateOrder(sl.row, exists)
+		tb.updateOrder(row, exists)
 	}
 }
 

@@ -1,7 +1,7 @@
 package pebblestate
 
 import (
-	"github.com/zeebo/xxh3"
+	"hash/maphash"
 
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -28,11 +28,15 @@ type table struct {
 	order  *rowOrder
 	// lowest is a lower bound of the row keys. Without it, every scan of a table used as a queue
 	// would step over all recent tombstones in Pebble.
-	lowest string
+	lowest   string
+	expiries expiries
 }
 
 func (tb *table) hashRow(row string) uint64 {
-	return xxh3.HashStringSeed(row, tb.seed) &^ tb.cell.s.opts.limits.lostHashBits
+	if row == "" {
+		return tb.seed
+	}
+	return tb.seed ^ maphash.String(hashSeed, row)&^tb.cell.s.opts.limits.lostHashBits
 }
 
 // allInSlots says that every row has a slot.
