@@ -132,7 +132,7 @@ func (c *cell) openTable(id state.TableID) *table {
 
 func (c *cell) addTable(id state.TableID) *table {
 	tb := c.s.freeTables.get()
-	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), mixHash(c.hash, uint64(id)+1)&^c.s.opts.limits.lostHashBits
+	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), mixHash(c.hash, uint64(id))
 	tb.counted, tb.oldest, tb.slots.list, tb.expiries = true, maxAddress, tb.inline[:0], noExpiries
 	c.tables = append(c.tables, tableRef{id, tb})
 	c.s.decodedBytes += tableBytes

@@ -2,8 +2,6 @@ package pebblestate
 
 import (
 	"encoding/binary"
-	"hash/maphash"
-	"math/bits"
 	"slices"
 
 	"anabranch.dev/state"
@@ -170,17 +168,4 @@ func (s *Store) borrowCell(id state.CellID, fn func(c *cell)) {
 // stageKey names a stage in a shard.
 func stageKey(shard state.Shard, stage state.StageID) uint64 {
 	return uint64(stage)<<16 | uint64(shard)
-}
-
-// hashSeed differs between processes. No hash made with it is stored.
-var hashSeed = maphash.MakeSeed()
-
-func hashCell(id state.CellID) uint64 {
-	return mixHash(maphash.String(hashSeed, id.Key), stageKey(id.Shard, id.Stage))
-}
-
-// mixHash derives a hash from another and a number.
-func mixHash(hash, n uint64) uint64 {
-	hi, lo := bits.Mul64(hash^n, goldenRatio)
-	return hi ^ lo
 }

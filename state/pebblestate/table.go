@@ -1,8 +1,6 @@
 package pebblestate
 
 import (
-	"hash/maphash"
-
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -33,10 +31,7 @@ type table struct {
 }
 
 func (tb *table) hashRow(row string) uint64 {
-	if row == "" {
-		return tb.seed
-	}
-	return tb.seed ^ maphash.String(hashSeed, row)&^tb.cell.s.opts.limits.lostHashBits
+	return hashString(tb.seed, row) &^ tb.cell.s.opts.limits.lostHashBits
 }
 
 // allInSlots says that every row has a slot.
