@@ -2,6 +2,7 @@ package reference
 
 import (
 	"math"
+	"math/rand/v2"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -95,4 +96,18 @@ func TestRank(t *testing.T) {
 			t.Fatalf("%d m is ranked before %d m", metres[0], metres[1])
 		}
 	})
+}
+
+// Stored decisions rest on both giving the same metres.
+func TestPositionsAreAsFarAsPoints(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for i := range 300_000 {
+		lat, lon := state.Decimal(random.Int64N(182*degree)-91*degree), state.Decimal(random.Int64N(362*degree)-181*degree)
+		reach := int64(2) << (i % 28) // from 20 cm to half the globe
+		lat2, lon2 := lat+state.Decimal(random.Int64N(reach)-reach/2), lon+state.Decimal(random.Int64N(reach)-reach/2)
+		p, q := NewPosition(lat, lon), NewPosition(lat2, lon2)
+		if got, want := p.MetresTo(&q), Metres(lat, lon, lat2, lon2); got != want {
+			t.Fatalf("MetresTo from %v, %v to %v, %v = %d; want %d", lat, lon, lat2, lon2, got, want)
+		}
+	}
 }
