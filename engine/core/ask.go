@@ -8,22 +8,30 @@ import (
 	"anabranch.dev/topology"
 )
 
-// Ask implements [operators.Asker]: where it can, it handles a request inside the caller's
+// Ask implements [operators.Asker].
+func (c *call) Ask(out *operators.OutPort, key string, request state.Visitable) state.Visitable {
+	answer, handled := c.TryAsk(out, key, request)
+	if !handled {
+		c.Emit(out, key, request)
+	}
+	return answer
+}
+
+// TryAsk is what [operators.TryAsk] asks for: where it can, it handles a request inside the caller's
 // call. The callee's effects are buffered with the caller's, so a failing caller undoes both.
 // A failing callee is rolled back and gets the request as a message, so dead letters and
 // refusals arise in one place only.
-func (c *call) Ask(out *operators.OutPort, key string, request state.Visitable) state.Visitable {
+func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool) {
 	if r, shard := c.router.routes[out], c.cfg.shardOf(key); c.mayCallDirectly(r, shard, key) {
 		c.countEffect()
 		to, first := &r.targets[0], len(*c.effects)
 		handler := func(callee *call) error { return to.port.Handle(callee, request) }
 		if c.callee.runHandler(to.stage, shard, key, c.message, handler) == nil {
 			c.callee.saveMeta()
-			return c.takeAnswer(r.answer, first)
+			return c.takeAnswer(r.answer, first), true
 		}
 	}
-	c.Emit(out, key, request)
-	return nil
+	return nil, false
 }
 
 // directCallLevel is the feature level that introduced direct calls.

@@ -21,6 +21,7 @@ type broadcasts struct {
 
 	received map[state.Shard]uint64 // by publishing shard
 	cells    []broadcastCell        // few, so searched linearly
+	changes  uint64                 // of rows, since the part was loaded
 }
 
 // broadcastKey is the key, in the group shard, of the cell with a stage's broadcast tables.
@@ -88,6 +89,7 @@ func (b *broadcasts) publishIfErasure(from state.Shard, key string, event state.
 }
 
 func (b *broadcasts) applyRow(m *Message) {
+	b.changes++
 	switch t := b.cfg.Plan.Table(state.TableID(m.Port)); {
 	case m.Port == uint64(tabErased.ID):
 		b.erasures.recordErasure(m.Key)

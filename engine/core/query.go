@@ -82,3 +82,6 @@ func (r *cellReader) BroadcastRow(t *state.Table, row string) state.Visitable {
 func (r *cellReader) ScanBroadcast(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
 	r.broadcasts.cellOf(t).Scan(t, prefix, from, fn)
 }
+
+// BroadcastChanges is what [operators.BroadcastVersion] asks for.
+func (r *cellReader) BroadcastChanges() uint64 { return r.broadcasts.changes }

@@ -26,6 +26,9 @@ type AvailabilityRequested struct {
 	Quantity int64         `v:"quantity"`
 	Lat      state.Decimal `v:"lat"`
 	Lon      state.Decimal `v:"lon"`
+
+	// Room is memory for the answer, whose Places may be reused too. Only a direct call has it.
+	Room *AvailabilityAnswered
 }
 
 // AvailabilityAnswered ("availability.answered", resource → order).

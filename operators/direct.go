@@ -1,0 +1,33 @@
+package operators
+
+import "anabranch.dev/state"
+
+// TryAsk is [Ask] for a request in memory that the caller reuses, such as its [Scratch]. It never
+// sends the request: unless handled, nothing has happened, and the caller must emit a copy. The
+// answer to a handled request is nil if it follows as a message.
+func TryAsk[A, E any](c Context, out Out[E], key string, request *E) (answer *A, handled bool) {
+	asker, ok := c.(interface {
+		TryAsk(out *OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool)
+	})
+	if !ok {
+		return nil, false
+	}
+	a, handled := asker.TryAsk(out.OutPort, key, any(request).(state.Visitable))
+	answer, _ = any(a).(*A)
+	return answer, handled
+}
+
+// BroadcastVersion lets an operator keep in its [Scratch] what it has read of broadcast tables.
+type BroadcastVersion struct{ seen uint64 }
+
+// Update reports whether any broadcast table may have changed since the last Update. The first
+// always does.
+func (v *BroadcastVersion) Update(r Reader) (changed bool) {
+	tables, ok := r.(interface{ BroadcastChanges() uint64 })
+	if !ok {
+		return true
+	}
+	now := tables.BroadcastChanges() + 1
+	changed, v.seen = now != v.seen, now
+	return changed
+}
