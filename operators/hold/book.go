@@ -11,7 +11,7 @@ type Book struct {
 	claims  operators.Table[Claim]   // by order and attempt
 	closed  operators.Table[Closed]  // by order, attempt and round
 	queue   operators.Table[Pointer] // by place and number, oldest first
-	decided operators.Table[Pointer] // by place and number, newest first
+	decided operators.Table[Pointer] // by place and number, newest first; see index.go
 }
 
 // Place is one place of a resource.
@@ -125,11 +125,13 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 		return err
 	}
 	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts}
-	if old := b.closed.Stored(c, closedKey(claim.Order, claim.Attempt, claim.Round)); old != nil {
+	closed := closedKey(e.Order, e.Attempt, e.Round)
+	if old := b.closed.Stored(c, closed); old != nil {
 		r.Answer(claim, false, old.Reason)
 		return nil
 	}
-	if open := b.claims.Stored(c, claimKey(e.Order, e.Attempt)); open != nil {
+	key := claimKeyIn(closed)
+	if open := b.claims.Stored(c, key); open != nil {
 		old := *open
 		switch {
 		case old.Round == e.Round && old.State == Queued:
@@ -142,12 +144,12 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 		}
 		b.closeClaim(c, r, &old)
 	}
-	b.admitClaim(c, r, claim)
+	b.admitClaim(c, r, claim, key)
 	return nil
 }
 
-// admitClaim grants, queues or refuses a new claim.
-func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim) {
+// admitClaim grants, queues or refuses a new claim, which it may keep.
+func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim, key string) {
 	var buf [2]placeSum
 	sums := sumParts(buf[:0], claim.Parts)
 	fits, possible, waited := true, true, false
@@ -163,15 +165,15 @@ func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim) {
 	case claim.Round <= 1 && waited:
 		b.refuseClaim(c, r, claim, Busy)
 	case fits && !waited:
-		b.grantClaim(c, r, claim, sums)
+		b.grantClaim(c, r, claim, key, sums)
 	case claim.Round > 1:
-		b.enqueueClaim(c, r, claim, sums)
+		b.enqueueClaim(c, r, claim, key, sums)
 	default:
 		b.refuseClaim(c, r, claim, Short)
 	}
 }
 
-func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, sums []placeSum) {
+func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key string, sums []placeSum) {
 	for _, s := range sums {
 		m := r.Marks(s.at)
 		m.Reserved += s.units
@@ -180,11 +182,10 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, sums []
 			panic("hold: granted above the limit")
 		}
 	}
-	key := claimKey(claim.Order, claim.Attempt)
 	if claim.State = Granted; claim.Final {
 		b.markDecided(c, r, claim, key, sums)
 	}
-	b.claims.Set(c, key, *claim)
+	b.storeClaim(c, key, claim)
 	r.Answer(claim, true, "")
 }
 
@@ -193,7 +194,9 @@ func (b *Book) markDecided(c operators.Context, r Resource, claim *Claim, key st
 	claim.State, claim.Number = Decided, nextNumber(r, sums)
 	for _, s := range sums {
 		r.Marks(s.at).Undecided -= s.units
-		b.decided.Set(c, decidedKey(s.at, claim.Number), Pointer{Claim: key})
+	}
+	if b.isIndexed(c) {
+		b.indexClaim(c, key, claim.Number, sums)
 	}
 }
 
@@ -218,7 +221,7 @@ func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided)
 	}
 	var buf [2]placeSum
 	b.markDecided(c, r, &claim, key, sumParts(buf[:0], claim.Parts))
-	b.claims.Set(c, key, claim)
+	b.claims.Put(c, key, &claim)
 	return nil
 }
 

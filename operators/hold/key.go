@@ -59,6 +59,11 @@ func closedKey(order string, attempt, round int64) string {
 	return string(append(strconv.AppendInt(b, round, 10), 0))
 }
 
+// claimKeyIn returns the claimKey with which a closedKey begins.
+func claimKeyIn(closed string) string {
+	return closed[:strings.LastIndexByte(closed[:len(closed)-1], 0)+1]
+}
+
 func queueKey(at Place, number int64) string {
 	return string(appendNumber(at.appendKey(make([]byte, 0, keyBufferBytes)), uint64(number)))
 }

@@ -8,14 +8,13 @@ import (
 )
 
 // enqueueClaim lets a claim wait at all its places.
-func (b *Book) enqueueClaim(c operators.Context, r Resource, claim *Claim, sums []placeSum) {
+func (b *Book) enqueueClaim(c operators.Context, r Resource, claim *Claim, key string, sums []placeSum) {
 	claim.State, claim.Number = Queued, nextNumber(r, sums)
-	key := claimKey(claim.Order, claim.Attempt)
 	for _, s := range sums {
 		r.Marks(s.at).Queued++
 		b.queue.Set(c, queueKey(s.at, claim.Number), Pointer{Claim: key})
 	}
-	b.claims.Set(c, key, *claim)
+	b.storeClaim(c, key, claim)
 }
 
 // dequeueClaim takes a claim out of the queues of its places.
@@ -88,7 +87,7 @@ func (b *Book) tryAnswer(c operators.Context, r Resource, claim *Claim, key stri
 		return false
 	}
 	b.dequeueClaim(c, r, claim, sums)
-	b.grantClaim(c, r, claim, sums)
+	b.grantClaim(c, r, claim, key, sums)
 	return true
 }
 

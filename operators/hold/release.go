@@ -43,6 +43,7 @@ func (b *Book) SettleHold(c operators.Context, r Resource, order string, attempt
 // budget claims are touched; it returns what is left of the budget, and how
 // many units it could not take: decided holds did not suffice, or the budget.
 func (b *Book) ReclaimUnits(c operators.Context, r Resource, at Place, units int64, budget int, fn func(claim *Claim, lost []event.HoldPart)) (int, int64) {
+	b.ensureIndex(c)
 	for units > 0 && budget > 0 {
 		key := firstClaim(c, b.decided, at)
 		if key == "" {
@@ -96,17 +97,16 @@ func (b *Book) removeParts(c operators.Context, r Resource, claim *Claim, parts 
 
 // storeRemainder stores what is left of a claim.
 func (b *Book) storeRemainder(c operators.Context, claim *Claim, left []event.HoldPart) {
-	before := sumParts(nil, claim.Parts)
 	rest := slices.DeleteFunc(left, func(p event.HoldPart) bool { return p.Quantity <= 0 })
-	claim.Parts = rest
-	after := sumParts(nil, rest)
-	if claim.State == Decided {
-		for _, s := range before {
+	if claim.State == Decided && b.decided.Count(c) > 0 {
+		after := sumParts(nil, rest)
+		for _, s := range sumParts(nil, claim.Parts) {
 			if !containsPlace(after, s.at) {
 				b.decided.Delete(c, decidedKey(s.at, claim.Number))
 			}
 		}
 	}
+	claim.Parts = rest
 	key := claimKey(claim.Order, claim.Attempt)
 	if len(rest) > 0 {
 		b.claims.Set(c, key, *claim)

@@ -11,14 +11,15 @@ import (
 )
 
 // listAvailability lists availability by location and pool. If not all places fit, half are those that
-// best serve the demand and half those that have most.
-func (tx *txn) listAvailability(w demand) []event.Available {
+// best serve the demand and half those that have most. It overwrites buffer.
+func (tx *txn) listAvailability(buffer []event.Available, w demand) []event.Available {
 	rows := tx.listShelves()
-	all, longest := make([]event.Available, len(rows)), 0
+	all, longest := slices.Grow(buffer[:0], len(rows))[:len(rows)], 0
 	for i, row := range rows {
-		all[i] = event.Available{Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
-			Reserved: row.Marks.Reserved, Withheld: row.Withheld, SafetyStock: tx.rules.keptBack(row),
-			ATP: tx.rules.atp(row), Confidence: row.Confidence(), Undecided: row.Marks.Undecided}
+		at := &all[i]
+		at.Location, at.Pool, at.OnHand, at.Withheld = row.Location, row.Pool, row.OnHand, row.Withheld
+		at.Reserved, at.Undecided, at.Confidence = row.Marks.Reserved, row.Marks.Undecided, row.Confidence()
+		at.SafetyStock, at.ATP = tx.rules.keptBack(row), tx.rules.atp(row)
 		longest = max(longest, len(row.Location)+len(row.Pool))
 	}
 	room := min(MaxPlaces, maxPlacesBytes/(placeBytes+longest))

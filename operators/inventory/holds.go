@@ -21,14 +21,20 @@ func (tx *txn) Answer(claim *hold.Claim, granted bool, reason string) {
 	a := &event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
 		Resource: tx.c.Key(), Granted: granted, Reason: reason}
 	if !granted {
-		a.Places = tx.listAvailability(tx.demandOf(claim))
+		a.Places = tx.listAvailability(nil, tx.demandOf(claim))
 	}
 	tx.o.HoldAnswered.Emit(tx.c, claim.Order, a)
 }
 
 func (o *Operator) answerAvailability(c operators.Context, e *event.AvailabilityRequested) error {
-	o.Answered.Emit(c, e.Order, &event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt, Round: e.Round,
-		Resource: c.Key(), Places: o.beginRead(c).listAvailability(demand{units: e.Quantity, lat: e.Lat, lon: e.Lon}), Inbound: o.promisableInbound(c)})
+	a := e.Room
+	if a == nil {
+		a = new(event.AvailabilityAnswered)
+	}
+	*a = event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Resource: c.Key(),
+		Places:  o.beginRead(c).listAvailability(a.Places, demand{units: e.Quantity, lat: e.Lat, lon: e.Lon}),
+		Inbound: o.promisableInbound(c)}
+	o.Answered.Emit(c, e.Order, a)
 	return nil
 }
 

@@ -173,3 +173,28 @@ func BenchmarkHold(b *testing.B) {
 		})
 	}
 }
+
+// The newest reservations are taken back, however many claims there have been: the index of them is
+// built late, and dropped with its last entry.
+func TestNewestAreReclaimed(t *testing.T) {
+	for _, claims := range []int{3, 255, 256, 257, 300} {
+		c := newCrowd(t, 1_000)
+		for _, series := range []string{"first", "second"} {
+			name := func(i int) string { return fmt.Sprint(series, i) }
+			for i := range claims {
+				if c.hold(name(i), 1); i > 0 {
+					c.decide(name(i), 1)
+				}
+			}
+			c.decide(name(0), 1) // the newest reservation is that of the oldest claim
+			c.tell("stock.counted", &event.StockCounted{SKU: sku, Location: "a", Quantity: int64(claims - 2), Document: series})
+			if got := c.hold(name(0), 1)["granted=false"] + c.hold(name(claims-1), 1)["granted=false"]; got != 2 || c.ledger().Open != int64(claims-2) {
+				t.Fatalf("%s %d claims: %d of the newest two have ended, %d are open; want both, and all others open", series, claims, got, c.ledger().Open)
+			}
+			for i := range claims {
+				c.tell("hold.released", &event.HoldReleased{Order: name(i), Attempt: 1, Round: 1, Resource: sku})
+			}
+			c.tell("stock.received", &event.StockReceived{SKU: sku, Location: "a", Quantity: 1_000})
+		}
+	}
+}

@@ -25,7 +25,9 @@ type txn struct {
 	shelves  []*shelf
 	replan   bool // what became free in this call is not supply
 
-	zones reference.TimeZones
+	zones   reference.TimeZones
+	version operators.BroadcastVersion
+	policy  *event.AllocationPolicy // of that version
 
 	rows       []*Shelf // buffer of listShelves
 	collectRow func(row string, value *Shelf) bool
@@ -60,7 +62,10 @@ type rules struct {
 }
 
 func (o *Operator) loadRules(r operators.Reader) rules {
-	p := policy.Allocation(r, o.Policies).Allocation
+	return o.rulesUnder(r, policy.Allocation(r, o.Policies).Allocation)
+}
+
+func (o *Operator) rulesUnder(r operators.Reader, p *event.AllocationPolicy) rules {
 	rs := rules{safety: p.SafetyStock, floor: p.ConfidenceFloor, weight: p.ConfidenceWeight,
 		inspect: p.ReturnsTo == policy.ReturnsToInspection, depleted: p.DepletionAlerts, unseen: o.unseen, reader: r}
 	if p := o.Products.Get(r, r.Key()); p != nil && !p.Deleted {
@@ -131,7 +136,10 @@ func (o *Operator) resolvePlace(r operators.Reader, location, pool string) hold.
 // beginRead starts a txn that is never committed.
 func (o *Operator) beginRead(c operators.Context) *txn {
 	tx := operators.Scratch[txn](c)
-	tx.o, tx.c, tx.rules, tx.shelves, tx.replan = o, c, o.loadRules(c), tx.shelves[:0], false
+	if tx.version.Update(c) {
+		tx.policy = policy.Allocation(c, o.Policies).Allocation
+	}
+	tx.o, tx.c, tx.rules, tx.shelves, tx.replan = o, c, o.rulesUnder(c, tx.policy), tx.shelves[:0], false
 	return tx
 }
 
@@ -235,16 +243,14 @@ func (tx *txn) storeChanges() error {
 
 // publishLevel emits a shelf's level if it changed.
 func (tx *txn) publishLevel(sh *shelf) {
-	if l := tx.levelOf(&sh.row); l != tx.levelOf(&sh.before) || !sh.known {
-		e := l
-		tx.o.Level.Emit(tx.c, RecordKey(tx.c.Key(), sh.at), &e)
+	row, was, sku := &sh.row, &sh.before, tx.c.Key()
+	if sh.known && row.Promised == was.Promised && row.OnHand == was.OnHand && row.Marks.Reserved == was.Marks.Reserved &&
+		row.Withheld == was.Withheld && row.InTransit == was.InTransit && row.Safety == was.Safety && row.Doubt == was.Doubt {
+		return
 	}
-}
-
-func (tx *txn) levelOf(row *Shelf) event.StockLevel {
-	return event.StockLevel{SKU: tx.c.Key(), Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
+	tx.o.Level.Emit(tx.c, RecordKey(sku, sh.at), &event.StockLevel{SKU: sku, Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
 		Reserved: row.Marks.Reserved, Withheld: row.Withheld, InTransit: row.InTransit,
-		SafetyStock: row.Safety, ATP: row.Promised, Confidence: row.Confidence()}
+		SafetyStock: row.Safety, ATP: row.Promised, Confidence: row.Confidence()})
 }
 
 // refreshProduct refreshes levels now and again in a minute, since the product's broadcast may arrive
