@@ -69,9 +69,9 @@ type Allocation struct {
 
 	heads        operators.Table[Head]
 	buyers       operators.Table[Buyer] // while the first attempt runs
-	lines        operators.Table[Line]
-	demands      operators.Table[Demand]
-	resources    operators.Table[Resource]
+	lineRows     operators.Table[Line]
+	demandRows   operators.Table[Demand]
+	resourceRows operators.Table[Resource]
 	plans        operators.Table[Plan] // the running round's
 	parcels      operators.Table[Parcel]
 	rejections   operators.Table[Rejection]
@@ -125,10 +125,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Shipped = operators.On(d, "order.shipped", o.shipOrder)
 	o.Rejected = operators.On(d, "order.rejected", o.rejectAllocation)
 	o.Returned = operators.On(d, "return.received", o.receiveReturn)
-	o.StockAnswered = operators.On(d, "availability.answered", onAnswer[event.AvailabilityAnswered](o, kindStock))
-	o.StockHeld = operators.On(d, "hold.answered", onAnswer[event.HoldAnswered](o, kindStock))
-	o.CapacityAnswered = operators.On(d, "capacity.answered", onAnswer[event.AvailabilityAnswered](o, kindCapacity))
-	o.CapacityHeld = operators.On(d, "capacity.hold.answered", onAnswer[event.HoldAnswered](o, kindCapacity))
+	o.StockAnswered = operators.On(d, "availability.answered", onAnswer(o, kindStock, availabilityOf))
+	o.StockHeld = operators.On(d, "hold.answered", onAnswer(o, kindStock, holdOf))
+	o.CapacityAnswered = operators.On(d, "capacity.answered", onAnswer(o, kindCapacity, availabilityOf))
+	o.CapacityHeld = operators.On(d, "capacity.hold.answered", onAnswer(o, kindCapacity, holdOf))
 	o.Shortfall = operators.On(d, "shortfall.found", o.handleShortfall)
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.handleSupply)
 	o.Resumed = operators.On(d, "event.resumed", o.resumeWork)
@@ -148,9 +148,9 @@ func (o *Allocation) declareTables(d *operators.Declaration) {
 	order := operators.Lifetime(Lifetime)
 	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1), order)
 	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), order)
-	o.lines = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), order)
-	o.demands = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), order)
-	o.resources = operators.Keeps[Resource](d, "resources", operators.MaxRows(event.MaxLines+maxPlaces), order)
+	o.lineRows = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), order)
+	o.demandRows = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), order)
+	o.resourceRows = operators.Keeps[Resource](d, "resources", operators.MaxRows(event.MaxLines+maxPlaces), order)
 	o.plans = operators.Keeps[Plan](d, "plans", operators.MaxRows(1), order)
 	o.parcels = operators.Keeps[Parcel](d, "parcels", order)
 	o.rejections = operators.Keeps[Rejection](d, "rejections", order)
@@ -193,8 +193,9 @@ func ReturnKey(e *event.ReturnReceived) string { return cmp.Or(e.Order, e.Docume
 
 // placeOrder stores an order and starts its first attempt.
 func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error {
-	if o.heads.Stored(c, rowHead) != nil {
-		return o.placeAgain(c, e)
+	order, known := o.openOrder(c)
+	if known {
+		return order.placeAgain(e)
 	}
 	if err := checkOrder(c, e); err != nil {
 		return err
@@ -202,41 +203,32 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 	if err := event.CheckDecimals(c, o.Products, e.Lines); err != nil {
 		return err
 	}
-	head := Head{
-		State: Decided, Channel: e.Channel, Location: e.Location, Staff: e.Staff,
-		Currency: e.Currency, Destination: e.Destination, PromisedBy: e.PromisedBy,
-		Known: len(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)) > 0, Backorder: e.Backorder, Placed: c.EventTime(), Lines: int64(len(e.Lines)), Request: c.Request(),
+	order.head = Head{
+		State: Decided, Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
+		Destination: e.Destination, PromisedBy: e.PromisedBy, Backorder: e.Backorder, Placed: c.EventTime(),
+		Known: len(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)) > 0, Lines: int64(len(e.Lines)), Request: c.Request(),
 	}
 	cause := c.Cause()
-	if c.Level() >= 4 {
-		head.Source, head.Event = cause.Source, hashID(cause.ID)
+	if order.level >= 4 {
+		order.head.Source, order.head.Event = cause.Source, hashID(cause.ID)
 	}
-	buyer := Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: cause.Source, ID: cause.ID}
-	if n := len(e.Lines); n <= maxSmallLines {
-		first := &operators.Scratch[scratch](c).first
-		head.first, first.answers, first.buyer = first, first.answers[:0], buyer
-		head.Small, head.own = &Small{Lines: make([]Line, 0, n), Demands: first.demands[:0], Resources: first.resources[:0]}, ownAll
-	} else {
-		o.storeBuyer(c, &head, buyer)
-	}
-	sum := o.newTotal(&head, outcomeOrdered)
+	order.beginFirstCall(Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: cause.Source, ID: cause.ID})
+	sum := order.newTotal(outcomeOrdered)
 	for i := range e.Lines {
 		l := &e.Lines[i]
-		o.setLine(c, &head, &Line{
+		order.setLine(&Line{
 			Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Waiting: l.Quantity, Decimals: l.Decimals,
 		})
-		o.setDemand(c, &head, &Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
+		order.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
-	sum.emit(c)
-	o.beginAttempt(c, &head)
+	sum.emit()
+	order.beginAttempt()
 	if e.Location != "" {
-		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
+		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, order.head.Placed, e.Customer))
 	}
-	if head.first != nil {
-		o.finishFirstCall(c, &head)
-	}
-	o.saveHead(c, &head)
+	order.finishFirstCall()
+	order.save()
 	return nil
 }
 
@@ -249,16 +241,17 @@ func checkOrder(c operators.Context, e *event.OrderPlaced) error {
 }
 
 func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error) {
-	head, known := o.heads.Get(r, rowHead)
+	order, known := o.readOrder(r)
 	if !known {
 		return nil, nil
 	}
+	head := &order.head
 	a := &State{
 		Order: r.Key(), State: head.State, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed,
 		Currency: head.Currency, PromisedBy: head.PromisedBy, Destination: head.Destination, Backorder: head.Backorder, Reserved: head.Reserved,
 		Origin: event.Origin{Channel: head.Channel, Location: head.Location, Staff: head.Staff},
 	}
-	for _, l := range o.listLines(nil, r, &head) {
+	for _, l := range order.listLines(nil) {
 		if l.Quantity == 0 { // removed by an edit
 			continue
 		}
@@ -268,7 +261,7 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 	}
 	if q.Explained {
 		o.decisions.Scan(r, "", func(_ string, d *Decision) bool {
-			a.Decisions = append(a.Decisions, d.Render(&head))
+			a.Decisions = append(a.Decisions, d.Render(head))
 			return true
 		})
 	}
@@ -286,8 +279,8 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if found == nil {
 		return nil, nil
 	}
-	head, _ := o.heads.Get(r, rowHead)
-	a := &DecisionState{Order: r.Key(), Decision: found.Render(&head)}
+	order, _ := o.readOrder(r)
+	a := &DecisionState{Order: r.Key(), Decision: found.Render(&order.head)}
 	a.Lines = renderLines(nil, found.Lines, &a.Decision)
 	o.explanations.Scan(r, zeroPad(found.Attempt, 6)+"/", func(_ string, e *Explanation) bool {
 		a.Lines = renderLines(a.Lines, e.Facts, &a.Decision)

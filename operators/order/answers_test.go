@@ -13,14 +13,16 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// Feature level 1 asks by messages and stores explanations in full. Direct calls and sparse
+// Feature level 1 asks by messages and stores explanations in full. Direct calls and shorter
 // explanations must not show, while stock and capacity run out.
 func TestDirectCallsDecideAsMessagesDo(t *testing.T) {
 	for seed := range uint64(30) {
-		want, got := explainRandomOrders(t, 1, seed), explainRandomOrders(t, 3, seed)
-		for i := range want {
-			if got[i] != want[i] {
-				t.Fatalf("seed %d, order %d at level 3 =\n%s\nwant as at level 1\n%s", seed, i, got[i], want[i])
+		want := explainRandomOrders(t, 1, seed)
+		for _, level := range []uint64{5, 6} {
+			for i, got := range explainRandomOrders(t, level, seed) {
+				if got != want[i] {
+					t.Fatalf("seed %d, order %d at level %d =\n%s\nwant as at level 1\n%s", seed, i, level, got, want[i])
+				}
 			}
 		}
 	}
@@ -28,7 +30,10 @@ func TestDirectCallsDecideAsMessagesDo(t *testing.T) {
 
 // explainRandomOrders returns the decision of each order, with its explanation.
 func explainRandomOrders(t *testing.T, level, seed uint64) (decisions []string) {
-	const places, skus = 5, 6
+	places, skus, maxLines := 5, 6, 4
+	if seed%5 == 0 { // more than an explanation lists, and than a small order has
+		places, skus, maxLines = 40, 12, 24
+	}
 	random := rand.New(rand.NewPCG(seed, 0))
 	rig, err := operatortest.NewRigAt(level, 1+int(seed%3/2), retailPlan(t), start)
 	if err != nil {
@@ -39,11 +44,12 @@ func explainRandomOrders(t *testing.T, level, seed uint64) (decisions []string) 
 			HandlingCost: state.Decimal(random.IntN(2)) * state.One, DailyCapacity: int64(seed%2) * random.Int64N(4)}
 		tell(t, rig, "location", place)
 		for s := range skus {
-			tell(t, rig, "stock.counted", &event.StockCounted{SKU: fmt.Sprint("S", s), Location: place.Location, Quantity: random.Int64N(9)})
+			tell(t, rig, "stock.counted", &event.StockCounted{SKU: fmt.Sprint("S", s), Location: place.Location,
+				Pool: []string{"store", "online"}[random.IntN(2)], Quantity: random.Int64N(9)})
 		}
 	}
 	for n := range 30 {
-		lines := make([]event.Line, 1+random.IntN(4))
+		lines := make([]event.Line, 1+random.IntN(maxLines))
 		for i := range lines {
 			lines[i] = event.Line{SKU: fmt.Sprint("S", random.IntN(skus+1)), Quantity: 1 + random.Int64N(4)}
 		}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/testing/planted"
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
 
@@ -20,8 +19,8 @@ func (a *attempt) assignParts(result *choice) int64 {
 		s := &a.skus[w]
 		if w != want {
 			line, want = 0, w
-			a.units = resizeBuffer(a.units, len(s.offers))
-			taken = a.units
+			a.numbers = resizeBuffer(a.numbers, len(s.offers))
+			taken = a.numbers
 			clear(taken)
 		}
 		assigned += quantity
@@ -56,6 +55,7 @@ func partsSum(parts []event.Part) int64 {
 }
 
 func (a *attempt) clearParts() {
+	a.tallied = false
 	for i := range a.skus {
 		for j := range a.skus[i].lines {
 			a.skus[i].lines[j].Parts = nil
@@ -81,7 +81,7 @@ func (a *attempt) storeClaims() {
 	for i := range a.skus {
 		s := &a.skus[i]
 		for j := range s.lines {
-			a.o.setDemand(a.c, a.head, &s.lines[j])
+			a.o.setDemand(&s.lines[j])
 		}
 		if s.hasParts() {
 			a.markClaimed(s.resource, claims == 1)
@@ -89,7 +89,7 @@ func (a *attempt) storeClaims() {
 	}
 	for _, k := range places {
 		if key := a.places[k].capacity; key != "" {
-			r, _ := a.o.readResource(a.c, a.head, kindCapacity+key)
+			r, _ := a.o.readResource(kindCapacity + key)
 			a.markClaimed(&r, false)
 		}
 	}
@@ -101,13 +101,13 @@ func (a *attempt) markClaimed(resource *Resource, final bool) {
 	if resource.State == resourceGranted && planted.Is("allocation: a claim given back counts in the next round") {
 		r.State = resourceGranted
 	}
-	a.o.setResource(a.c, a.head, &r)
+	a.o.setResource(&r)
 }
 
 // claimedRows are the resources this round claims, in row order.
 func (a *attempt) claimedRows() []string {
-	sc := operators.Scratch[scratch](a.c)
-	sc.resources, sc.keys = a.o.listResources(sc.resources[:0], a.c, a.head, ""), sc.keys[:0]
+	sc := a.o.scratch
+	sc.resources, sc.keys = a.o.listResources(sc.resources[:0], ""), sc.keys[:0]
 	for _, r := range sc.resources {
 		if r.isClaimed(a.head) {
 			sc.keys = append(sc.keys, r.Key)

@@ -3,7 +3,6 @@ package order
 import (
 	"cmp"
 	"slices"
-	"sort"
 	"strings"
 
 	"anabranch.dev/operators"
@@ -16,7 +15,7 @@ import (
 // attempt is one call's view of the running attempt: demand, offers and places, loaded from the
 // order's rows. Changes to it are stored only by storeClaims and by the decision.
 type attempt struct {
-	o          *Allocation
+	o          *Order
 	c          operators.Context
 	head       *Head
 	policy     *event.Policy
@@ -24,37 +23,27 @@ type attempt struct {
 	work       uint64        // spent on rules
 	skus       []skuDemand   // in order of SKU
 	places     []placeInfo   // in order of location
+	anyLimited bool          // some place has a capacity
 	timedOut   bool          // the order's timer forces the decision
 	optimistic bool          // count other orders' undecided holds as available
 
-	to reference.Point // of the destination, if there is one
+	to reference.Position // of the destination, if there is one
 
 	// decimals is the highest of any SKU. Sums over SKUs use it, so that a piece
 	// counts as much as a kilogram, not a gram.
 	decimals int64
 
-	search            search
-	solve             problem
-	covers            []cover
-	anyLowAcceptance  bool // some place's acceptance is below the usual
-	noteLowAcceptance func(string, *event.Acceptance) bool
-	used              []int   // places, see usedPlaces
-	units             []int64 // by place
-}
+	explained bool  // the places know where the plan's facts list them
+	compared  int64 // plans, by those facts
+	tallied   bool  // see [attempt.usedPlaces]
+	used      []int
 
-// scratch is memory that calls reuse.
-type scratch struct {
-	attempts [3]attempt
-	rules    [2]*policy.Rules // of the policy in force and of its shadow
-	compiler policy.Compiler
-	decision decision
-	first    firstCall
-	listed   [][]byte // names in a plan's facts
-	packed   []byte
-
-	demands   []*Demand
-	resources []*Resource
-	keys      []string
+	search  search
+	solve   problem
+	covers  []cover
+	listed  []int
+	numbers []int64 // a buffer
+	offers  []offer // a buffer
 }
 
 // skuDemand is what the attempt wants of one SKU.
@@ -92,22 +81,25 @@ func potentialATP(at *event.Available) int64 {
 
 // placeInfo is what is known of a place.
 type placeInfo struct {
-	location      string
-	owner         string
-	point         reference.Point // of row
+	*site
+	capacity string     // resource key, empty when not limited
+	why      string     // why the place is excluded, or ""
+	added    []RuleCost // by rules of the policy
+	placeNumbers
+}
+
+type placeNumbers struct {
 	metres        int64
 	shipping      state.Decimal
 	distance      state.Decimal
 	capacityPrice state.Decimal // of its capacity
 	risk          state.Decimal // what its rejections are expected to cost
 	handling      state.Decimal
-	row           *event.Location // reference data, or nil
-	capacity      string          // resource key, empty when not limited
-	free          int64           // parcels left, -1 when not limited
-	why           string          // why the place is excluded, or ""
-	offers        int64           // units it could promise if it were not for its capacity
-	added         []RuleCost      // by rules of the policy
-	ruleCost      state.Decimal   // the sum of it
+	ruleCost      state.Decimal // the sum of added
+	free          int64         // parcels left, -1 when not limited
+	offers        int64         // if it is limited: units it could promise if it were not
+	units         int64         // of the lines' parts; see [attempt.usedPlaces]
+	listed        int64         // position in the plan's facts, from 1
 }
 
 // cover is how much a place covers of what is wanted.
@@ -119,33 +111,34 @@ type cover struct {
 
 // loadAttempt loads the attempt into scratch slot number, 0 or 1. If optimistic, undecided holds count as
 // available.
-func (o *Allocation) loadAttempt(c operators.Context, head *Head, number int, optimistic bool) *attempt {
-	return o.loadUnderPolicy(c, head, o.attemptPolicy(c, head), number, optimistic)
+func (o *Order) loadAttempt(number int, optimistic bool) *attempt {
+	return o.loadUnderPolicy(o.attemptPolicy(), number, optimistic)
 }
 
-func (o *Allocation) loadUnderPolicy(c operators.Context, head *Head, p *event.Policy, number int, optimistic bool) *attempt {
-	sc := operators.Scratch[scratch](c)
+func (o *Order) loadUnderPolicy(p *event.Policy, number int, optimistic bool) *attempt {
+	sc := o.scratch
 	a := &sc.attempts[number]
 	a.policy = p
 	a.rules = sc.compileRules(inForce, a.policy.Allocation)
-	return a.loadRows(o, c, head, optimistic)
+	return a.loadRows(o, optimistic)
 }
 
 // loadRows gathers the attempt's rows under its policy.
-func (a *attempt) loadRows(o *Allocation, c operators.Context, head *Head, optimistic bool) *attempt {
-	sc := operators.Scratch[scratch](c)
-	a.o, a.c, a.head, a.optimistic, a.timedOut = o, c, head, optimistic, false
+func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
+	sc := o.scratch
+	a.o, a.c, a.head, a.optimistic = o, o.c, &o.head, optimistic
+	a.timedOut, a.explained, a.tallied, a.anyLimited = false, false, false, false
 	a.setOrderFacts()
 	a.skus, a.covers, a.decimals = a.skus[:0], a.covers[:0], 0
-	sc.resources = o.listResources(sc.resources[:0], c, head, kindStock)
+	sc.resources = o.listResources(sc.resources[:0], kindStock)
 	for _, r := range sc.resources {
 		n := len(a.skus)
 		a.skus = slices.Grow(a.skus, 1)[:n+1]
 		s := &a.skus[n]
-		*s = skuDemand{sku: r.Key[len(kindStock):], resource: r, lines: s.lines[:0], offers: s.offers[:0]}
+		*s = skuDemand{sku: resourceOf(r.Key), resource: r, lines: s.lines[:0], offers: s.offers[:0]}
 	}
 	i := 0
-	sc.demands = o.listDemands(sc.demands[:0], c, head, "")
+	sc.demands = o.listDemands(sc.demands[:0], "")
 	for _, d := range sc.demands {
 		for a.skus[i].sku != d.SKU {
 			i++
@@ -198,21 +191,18 @@ func (a *attempt) trimPlaces() {
 	slices.SortFunc(a.covers, func(x, y cover) int { return strings.Compare(x.location, y.location) })
 }
 
-// assessPlaces fills in the covered places. It reuses the previous order's points, which are
-// expensive and mostly the same.
+// assessPlaces fills in the covered places, which are mostly those of the previous order.
 func (a *attempt) assessPlaces() {
 	if d := a.head.Destination; d != nil {
-		a.to = reference.NewPoint(d.Lat, d.Lon)
+		a.to = reference.NewPosition(d.Lat, d.Lon)
 	}
 	a.places = resizeBuffer(a.places, len(a.covers))
-	a.scanAcceptances()
+	shared := a.o.shared()
 	for i := range a.places {
-		p, row := &a.places[i], a.o.Locations.Get(a.c, a.covers[i].location)
-		if row != nil && row != p.row {
-			p.point = reference.NewPoint(row.Lat, row.Lon)
-		}
-		*p = placeInfo{location: a.covers[i].location, row: row, point: p.point}
-		a.assessPlace(p)
+		p := &a.places[i]
+		*p = placeInfo{site: a.o.findSite(a.covers[i].location, p.site)}
+		a.assessPlace(p, shared)
+		a.anyLimited = a.anyLimited || p.capacity != ""
 	}
 }
 
@@ -222,9 +212,14 @@ const claimedCovers = 1 << 30
 // addCover adds units to a place. Answers are sorted, so next, the previous result, is mostly its
 // index.
 func (a *attempt) addCover(next int, location string, units int64) int {
-	if next >= len(a.covers) || a.covers[next].location != location {
-		next = sort.Search(len(a.covers), func(i int) bool { return a.covers[i].location >= location })
-		if next == len(a.covers) || a.covers[next].location != location {
+	n := len(a.covers)
+	switch {
+	case next == n && (n == 0 || a.covers[n-1].location < location):
+		a.covers = append(a.covers, cover{location: location})
+	case next == n || a.covers[next].location != location:
+		known := false
+		next, known = slices.BinarySearchFunc(a.covers, location, func(c cover, name string) int { return strings.Compare(c.location, name) })
+		if !known {
 			a.covers = slices.Insert(a.covers, next, cover{location: location})
 		}
 	}
@@ -233,48 +228,66 @@ func (a *attempt) addCover(next int, location string, units int64) int {
 }
 
 // findPlace finds a place by its location.
-func (a *attempt) findPlace(location string) (int, bool) {
-	k := sort.Search(len(a.places), func(i int) bool { return a.places[i].location >= location })
-	return k, k < len(a.places) && a.places[k].location == location
+func (a *attempt) findPlace(location string) (k int, known bool) {
+	for end := len(a.places); k < end; {
+		mid := (k + end) / 2
+		switch order := strings.Compare(a.places[mid].location, location); {
+		case order == 0:
+			return mid, true
+		case order > 0:
+			end = mid
+		default:
+			k = mid + 1
+		}
+	}
+	return k, false
 }
 
 // findOffers links each SKU's availability to places and notes exclusions.
 func (a *attempt) findOffers() {
+	pol, places := a.policy.Allocation, a.places
+	hasRules := len(pol.Pools) > 0 || a.rules != nil
 	for i := range a.skus {
 		s := &a.skus[i]
-		next, inOrder := 0, true
+		offers, k, inOrder := s.offers, -1, true
 		for j := range s.resource.Places {
 			at := &s.resource.Places[j]
-			k := next
-			if k >= len(a.places) || a.places[k].location != at.Location {
-				known := false
-				if k, known = a.findPlace(at.Location); !known {
-					continue
-				}
+			if k+1 < len(places) && places[k+1].location == at.Location {
+				k++
+			} else if found, known := a.findPlace(at.Location); known {
+				k, inOrder = found, inOrder && found >= k
+			} else {
+				continue
 			}
-			inOrder = inOrder && k+1 >= next
-			next = k + 1
-			if j+1 < len(s.resource.Places) && s.resource.Places[j+1].Location == at.Location {
-				next = k // another pool
+			p := &places[k]
+			why := p.why
+			if hasRules || at.Confidence < pol.ConfidenceFloor {
+				why = a.exclusionReason(p, at, s)
 			}
-			p := &a.places[k]
-			f := offer{place: k, at: at, why: a.exclusionReason(p, at, s)}
-			if f.why == "" {
+			if why == "" && p.capacity != "" {
 				p.offers += potentialATP(at)
 			}
-			s.offers = append(s.offers, f)
+			offers = append(offers, offer{place: k, at: at, why: why})
 		}
-		if !inOrder {
-			slices.SortStableFunc(s.offers, func(x, y offer) int { return x.place - y.place })
+		if s.offers = offers; !inOrder {
+			slices.SortStableFunc(offers, func(x, y offer) int { return x.place - y.place })
 		}
 	}
 }
 
-// sortOffersByDistance orders an SKU's offers for the explanation.
+// sortOffersByDistance orders an SKU's offers for the explanation; equally far ones stay in order.
 func (a *attempt) sortOffersByDistance(s *skuDemand) {
-	slices.SortStableFunc(s.offers, func(x, y offer) int {
-		return cmp.Or(cmp.Compare(a.places[x.place].metres, a.places[y.place].metres), x.place-y.place)
-	})
+	const indexBits = 20
+	keys := resizeBuffer(a.numbers, len(s.offers))
+	for i := range keys {
+		keys[i] = a.places[s.offers[i].place].metres<<indexBits | int64(i)
+	}
+	slices.Sort(keys)
+	sorted := resizeBuffer(a.offers, len(keys))
+	for i, key := range keys {
+		sorted[i] = s.offers[key&(1<<indexBits-1)]
+	}
+	a.numbers, a.offers, s.offers = keys, s.offers, sorted
 }
 
 // choosePlan solves the attempt's problem. The result is valid until the next one.
@@ -286,19 +299,19 @@ func (a *attempt) choosePlan() *choice {
 func (a *attempt) buildProblem() {
 	p := &a.solve
 	p.split, p.decimals = a.policy.Allocation.SplitPerParcel, a.decimals
-	p.places, p.wants = p.places[:0], p.wants[:0]
+	p.places, p.wants = resizeBuffer(p.places, len(a.places)), p.wants[:0]
 	for i := range a.places {
 		q := &a.places[i]
-		p.places = append(p.places, candidate{location: q.location, parcel: q.shipping + q.distance + q.capacityPrice + q.risk + q.ruleCost, unit: q.handling})
+		p.places[i] = candidate{parcel: q.shipping + q.distance + q.capacityPrice + q.risk + q.ruleCost, unit: q.handling}
 	}
 	for i := range a.skus {
 		s := &a.skus[i]
 		p.wants = slices.Grow(p.wants, 1)[:i+1]
-		w := &p.wants[i]
-		w.quantity, w.supply = s.quantity*a.scaleOf(s), w.supply[:0]
+		w, scale := &p.wants[i], a.scaleOf(s)
+		w.quantity, w.supply = s.quantity*scale, w.supply[:0]
 		for j := range s.offers {
 			f := &s.offers[j]
-			units := a.usableUnits(f) * a.scaleOf(s)
+			units := a.usableUnits(f) * scale
 			if units <= 0 {
 				continue
 			}
@@ -311,29 +324,32 @@ func (a *attempt) buildProblem() {
 	}
 }
 
-// unitsAt sums the parts by place, in the attempt's decimals. The result is valid until the next
-// call.
-func (a *attempt) unitsAt() []int64 {
-	a.units = resizeBuffer(a.units, len(a.places))
-	clear(a.units)
+// usedPlaces are the places that the lines' parts are at, in order. It also sums the parts in their
+// units, in the attempt's decimals. The result is valid until the parts change.
+func (a *attempt) usedPlaces() []int {
+	if a.tallied {
+		return a.used
+	}
+	a.tallied, a.used = true, a.used[:0]
+	for k := range a.places {
+		a.places[k].units = 0
+	}
+	k, known := 0, false
 	for i := range a.skus {
-		for j := range a.skus[i].lines {
-			for _, p := range a.skus[i].lines[j].Parts {
-				if k, known := a.findPlace(p.Location); known {
-					a.units[k] += p.Quantity * a.scaleOf(&a.skus[i])
+		s := &a.skus[i]
+		for j := range s.lines {
+			for _, p := range s.lines[j].Parts {
+				if !known || a.places[k].location != p.Location {
+					if k, known = a.findPlace(p.Location); !known {
+						continue
+					}
 				}
+				a.places[k].units += p.Quantity * a.scaleOf(s)
 			}
 		}
 	}
-	return a.units
-}
-
-// usedPlaces are the places that the lines' parts are at, in order. The result
-// is valid until the next call.
-func (a *attempt) usedPlaces() []int {
-	a.used = a.used[:0]
-	for k, n := range a.unitsAt() {
-		if n > 0 {
+	for k := range a.places {
+		if a.places[k].units > 0 {
 			a.used = append(a.used, k)
 		}
 	}

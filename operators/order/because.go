@@ -41,6 +41,11 @@ func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
 	return fmt.Sprintf("%d of %d units now, the rest when supply comes", now, wanted)
 }
 
+const (
+	becauseNearest  = "nearest with stock, no split"
+	becauseCheapest = "cheapest with stock, no split"
+)
+
 // describeSources describes a plan that fills everything.
 func (a *attempt) describeSources() string {
 	used, nearest := a.usedPlaces(), a.nearestWithAll()
@@ -51,39 +56,37 @@ func (a *attempt) describeSources() string {
 		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
 	}
 	if a.head.Destination != nil && nearest == used[0] {
-		return "nearest with stock, no split"
+		return becauseNearest
 	}
-	return "cheapest with stock, no split"
+	return becauseCheapest
 }
 
-// nearestWithAll is the nearest place that could fill everything alone.
+// nearestWithAll is the nearest place that could fill everything alone, or -1.
 func (a *attempt) nearestWithAll() int {
-	best, wanted := -1, a.wantedUnits()
-	for k := range a.places {
-		if a.fillsAlone(k) < wanted {
-			continue
+	a.numbers = resizeBuffer(a.numbers, len(a.places))
+	filled := a.numbers // SKUs, by place
+	clear(filled)
+	for i := range a.skus {
+		s := &a.skus[i]
+		var units int64
+		for j := range s.offers { // those of a place are adjacent
+			f := &s.offers[j]
+			if j > 0 && s.offers[j-1].place != f.place {
+				units = 0
+			}
+			before := units
+			if units += a.usableUnits(f); before < s.quantity && units >= s.quantity {
+				filled[f.place]++
+			}
 		}
-		if best < 0 || a.places[k].metres < a.places[best].metres {
+	}
+	best := -1
+	for k, n := range filled {
+		if n == int64(len(a.skus)) && (best < 0 || a.places[k].metres < a.places[best].metres) {
 			best = k
 		}
 	}
 	return best
-}
-
-// fillsAlone is how much of what is wanted a place could fill alone.
-func (a *attempt) fillsAlone(place int) int64 {
-	var n int64
-	for i := range a.skus {
-		s := &a.skus[i]
-		var units int64
-		for j := range s.offers {
-			if s.offers[j].place == place {
-				units += a.usableUnits(&s.offers[j])
-			}
-		}
-		n += min(units, s.quantity) * a.scaleOf(s)
-	}
-	return n
 }
 
 // describeFailure explains a decision without any source.
@@ -195,7 +198,7 @@ func (a *attempt) excludingRules() []string {
 	for i := range a.skus {
 		for j := range a.skus[i].offers {
 			f := &a.skus[i].offers[j]
-			if f.at.ATP > 0 && strings.HasPrefix(f.why, rulePrefix) && !slices.Contains(rules, f.why) {
+			if f.why != "" && f.at.ATP > 0 && strings.HasPrefix(f.why, rulePrefix) && !slices.Contains(rules, f.why) {
 				rules = append(rules, f.why)
 			}
 		}

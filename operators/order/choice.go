@@ -22,9 +22,9 @@ type search struct {
 
 // Bounds of the choice.
 const (
-	maxCandidates = 16  // places whose sets are compared exhaustively
-	maxKeptPlans  = 16  // compared plans that are kept for the explanation
-	maxPlaces     = 512 // places that are looked at for one order: as many as an SKU names
+	maxCandidates = 16            // places whose sets are compared exhaustively
+	maxKeptPlans  = maxCandidates // compared plans that are kept for the explanation
+	maxPlaces     = 512           // places that are looked at for one order: as many as an SKU names
 )
 
 // problem is the input of a search: demand, supply and costs. It knows no rows.
@@ -48,11 +48,10 @@ type supply struct {
 
 // candidate is a place with its costs.
 type candidate struct {
-	location string
-	parcel   state.Decimal // of the one parcel it would send: shipping, distance, capacity
-	unit     state.Decimal // of handling one unit
-	fills    int64         // units it could fill alone
-	alone    state.Decimal // what that would cost
+	parcel state.Decimal // of the one parcel it would send: shipping, distance, capacity
+	unit   state.Decimal // of handling one unit
+	fills  int64         // units it could fill alone
+	alone  state.Decimal // what that would cost
 }
 
 // plan is a set of places and what they can fill together.
@@ -129,16 +128,27 @@ func (s *search) scorePlaces() {
 
 // rankCandidates picks the candidates: places that fill most alone, then the cheapest.
 func (s *search) rankCandidates() {
-	for i := range s.p.places {
-		if s.p.places[i].fills > 0 {
-			s.candidates = append(s.candidates, i)
+	places, ranked := s.p.places, s.candidates
+	for i := range places {
+		c, at := &places[i], len(ranked)
+		if c.fills == 0 {
+			continue
 		}
+		ranked = append(ranked, i)
+		for ; at > 0 && c.isBetterAlone(&places[ranked[at-1]]); at-- {
+			ranked[at] = ranked[at-1]
+		}
+		ranked[at] = i
+		ranked = ranked[:min(len(ranked), maxCandidates)]
 	}
-	slices.SortFunc(s.candidates, func(a, b int) int {
-		x, y := &s.p.places[a], &s.p.places[b]
-		return cmp.Or(cmp.Compare(y.fills, x.fills), cmp.Compare(x.alone, y.alone), a-b)
-	})
-	s.candidates = s.candidates[:min(len(s.candidates), maxCandidates)]
+	s.candidates, s.width = ranked, len(ranked)
+}
+
+func (c *candidate) isBetterAlone(other *candidate) bool {
+	return c.fills > other.fills || c.fills == other.fills && c.alone < other.alone
+}
+
+func (s *search) buildMatrix() {
 	column := resizeBuffer(s.column, len(s.p.places))
 	s.column = column
 	for i := range column {
@@ -147,7 +157,6 @@ func (s *search) rankCandidates() {
 	for col, place := range s.candidates {
 		column[place] = col
 	}
-	s.width = len(s.candidates)
 	s.matrix = resizeBuffer(s.matrix, s.width*len(s.p.wants))
 	clear(s.matrix)
 	for i := range s.p.wants {
@@ -161,16 +170,19 @@ func (s *search) rankCandidates() {
 
 // compareSets compares all sets of one, two and three candidates.
 func (s *search) compareSets() {
-	var set [3]int
-	for a := range s.width {
-		set[0] = a
-		s.evaluateSet(set[:1])
+	for i, place := range s.candidates { // they are ranked as their plans are
+		s.plans = append(s.plans, plan{s.candidates[i : i+1 : i+1], s.p.places[place].fills, s.p.places[place].alone})
 	}
 	n := int64(s.width)
+	if s.compared = n; n > 0 {
+		s.best = s.plans[0]
+	}
 	if pairs := n * (n - 1) / 2; s.canPruneSize(2) {
 		s.pruned += pairs + pairs*(n-2)/3
 		return
 	}
+	s.buildMatrix()
+	var set [3]int
 	for a := range s.width {
 		for b := a + 1; b < s.width; b++ {
 			set[0], set[1] = a, b
@@ -206,18 +218,16 @@ func (s *search) canPruneSize(places int) bool {
 	return first >= 0 && s.p.split >= 0 && first+second+s.p.split*state.Decimal(places-1)+event.Amount(unit, s.possible, s.p.decimals) > s.best.cost
 }
 
-// evaluateSet evaluates a set of candidates unless its bound excludes it.
+// evaluateSet evaluates a set of two or three candidates unless its bound excludes it.
 func (s *search) evaluateSet(cols []int) {
-	if len(cols) > 1 && s.canPruneSet(cols) {
+	if s.canPruneSet(cols) {
 		s.pruned++
 		return
 	}
 	s.compared++
 	var order [3]int
 	byUnit := append(order[:0], cols...)
-	if len(cols) > 1 {
-		s.sortByUnit(byUnit)
-	}
+	s.sortByUnit(byUnit)
 	pl := plan{cost: s.p.split * state.Decimal(len(cols)-1)}
 	var units [3]int64
 	for i := range s.p.wants {
@@ -242,9 +252,7 @@ func (s *search) evaluateSet(cols []int) {
 		s.taken = append(s.taken, s.candidates[col])
 	}
 	pl.places = s.taken[n:len(s.taken):len(s.taken)]
-	if len(cols) > 1 {
-		slices.Sort(pl.places)
-	}
+	slices.Sort(pl.places)
 	s.keepPlan(pl)
 }
 

@@ -1,7 +1,6 @@
 package order
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -13,11 +12,10 @@ import (
 // drawProblem makes a small problem whose exact answer can be enumerated.
 func drawProblem(t *rapid.T) *problem {
 	p := &problem{split: state.Decimal(rapid.IntRange(0, 5).Draw(t, "split"))}
-	for i := range rapid.IntRange(1, 6).Draw(t, "places") {
+	for range rapid.IntRange(1, 6).Draw(t, "places") {
 		p.places = append(p.places, candidate{
-			location: fmt.Sprintf("p%d", i),
-			parcel:   state.Decimal(rapid.IntRange(0, 9).Draw(t, "parcel")),
-			unit:     state.Decimal(rapid.IntRange(0, 3).Draw(t, "unit")),
+			parcel: state.Decimal(rapid.IntRange(0, 9).Draw(t, "parcel")),
+			unit:   state.Decimal(rapid.IntRange(0, 3).Draw(t, "unit")),
 		})
 	}
 	for range rapid.IntRange(1, 3).Draw(t, "wants") {
@@ -150,7 +148,7 @@ func TestChooseAccountsForItsPlan(t *testing.T) {
 }
 
 func TestChooseTiesFallToTheFirstName(t *testing.T) {
-	p := &problem{places: []candidate{{location: "a", parcel: 3}, {location: "b", parcel: 3}, {location: "c", parcel: 3}},
+	p := &problem{places: []candidate{{parcel: 3}, {parcel: 3}, {parcel: 3}},
 		wants: []want{{quantity: 1, supply: []supply{{0, 1}, {1, 1}, {2, 1}}}}}
 	if got := new(search).run(p).best.places; !slices.Equal(got, []int{0}) {
 		t.Errorf("choose = %v; want the first place", got)
@@ -159,7 +157,7 @@ func TestChooseTiesFallToTheFirstName(t *testing.T) {
 
 func TestChoosePrefersFewerUnfilledToAnyCost(t *testing.T) {
 	p := &problem{split: 1_000_000,
-		places: []candidate{{location: "a", parcel: 1}, {location: "b", parcel: 1_000_000}},
+		places: []candidate{{parcel: 1}, {parcel: 1_000_000}},
 		wants:  []want{{quantity: 2, supply: []supply{{0, 1}, {1, 1}}}}}
 	if got := new(search).run(p).best; got.filled != 2 || len(got.places) != 2 {
 		t.Errorf("choose = %+v; want both places", got)
@@ -172,7 +170,7 @@ func TestChooseManyPlaces(t *testing.T) {
 	const n = 200
 	w := want{quantity: 50}
 	for i := range n {
-		p.places = append(p.places, candidate{location: fmt.Sprintf("p%03d", i), parcel: state.Decimal(5 + i%7)})
+		p.places = append(p.places, candidate{parcel: state.Decimal(5 + i%7)})
 		w.supply = append(w.supply, supply{place: i, quantity: 1})
 	}
 	p.wants = []want{w}
@@ -198,7 +196,7 @@ func TestChoosePrunes(t *testing.T) {
 	p := &problem{split: 2}
 	w := want{quantity: 1}
 	for i := range maxCandidates {
-		p.places = append(p.places, candidate{location: fmt.Sprintf("p%02d", i), parcel: 5, unit: 1})
+		p.places = append(p.places, candidate{parcel: 5, unit: 1})
 		w.supply = append(w.supply, supply{place: i, quantity: 1})
 	}
 	p.wants = []want{w}

@@ -46,15 +46,15 @@ const maxInline = 4_000
 
 // decideAttempt ends the attempt with what this round has been granted: one write of
 // the order after all answers.
-func (o *Allocation) decideAttempt(c operators.Context, head *Head, a *attempt) {
-	d := &operators.Scratch[scratch](c).decision
-	*d = decision{attempt: a, plan: o.readPlan(c, head),
-		row:    Decision{Attempt: head.Attempt, Round: head.Round, Policy: a.policy.Version, Decimals: a.decimals},
-		lines:  make([]event.DecidedLine, 0, o.countDemands(c, head)),
-		totals: [3]total{o.newTotal(head, outcomeAllocated), o.newTotal(head, outcomeBackordered), o.newTotal(head, outcomeFailed)},
+func (o *Order) decideAttempt(a *attempt) {
+	d := &o.scratch.decision
+	*d = decision{attempt: a, plan: o.readPlan(),
+		row:    Decision{Attempt: o.head.Attempt, Round: o.head.Round, Policy: a.policy.Version, Decimals: a.decimals},
+		lines:  make([]event.DecidedLine, 0, o.countDemands()),
+		totals: [3]total{o.newTotal(outcomeAllocated), o.newTotal(outcomeBackordered), o.newTotal(outcomeFailed)},
 	}
 	d.settleClaims()
-	expires := operators.Present(c) + a.policy.Allocation.ReservationTTL // nobody can ship before they hear of it
+	expires := operators.Present(o.c) + a.policy.Allocation.ReservationTTL // nobody can ship before they hear of it
 	for i := range a.skus {
 		d.writeSKU(&a.skus[i], expires)
 	}
@@ -72,24 +72,27 @@ func (d *decision) settleClaims() {
 		s := &d.skus[i]
 		if !d.isGranted(s.resource) {
 			if s.resource.State == resourceClaimed && s.resource.Round == d.head.Round {
-				d.o.releaseClaim(d.c, d.head, kindStock+s.sku, reasonReplan, nil)
+				d.o.releaseClaim(kindStock+s.sku, reasonReplan, nil)
 			}
-			s.dropParts(func(event.Part) bool { return true })
+			d.dropParts(s, func(event.Part) bool { return true })
 			continue
 		}
-		lost := s.dropParts(func(p event.Part) bool {
+		if !d.anyLimited {
+			continue
+		}
+		lost := d.dropParts(s, func(p event.Part) bool {
 			k, _ := d.findPlace(p.Location)
 			return !d.capacityGranted(k)
 		})
 		if len(lost) > 0 {
-			d.o.releaseClaim(d.c, d.head, kindStock+s.sku, reasonReplan, lost)
+			d.o.releaseClaim(kindStock+s.sku, reasonReplan, lost)
 		}
 	}
 	if d.failsWhole = d.mustFail(); d.failsWhole {
 		d.releaseStock()
 	}
 	used := d.usedPlaces()
-	for _, r := range d.o.listResources(nil, d.c, d.head, kindCapacity) {
+	for _, r := range d.o.listResources(nil, kindCapacity) {
 		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.places[k].capacity == r.Key }) {
 			d.releaseCapacity(r.Key[len(kindCapacity):])
 		}
@@ -118,7 +121,7 @@ func (d *decision) capacityGranted(k int) bool {
 		return true
 	}
 	for day := range state.Time(maxParcelDays) {
-		r, _ := d.o.readResource(d.c, d.head, kindCapacity+hold.CapacityKey(p.location, d.head.Started+day*state.Day))
+		r, _ := d.o.readResource(kindCapacity + hold.CapacityKey(p.location, d.head.Started+day*state.Day))
 		if r.Round == d.head.Round {
 			return false
 		}
@@ -127,7 +130,7 @@ func (d *decision) capacityGranted(k int) bool {
 }
 
 func (d *decision) parcelGranted(p *placeInfo) bool {
-	r, _ := d.o.readResource(d.c, d.head, kindCapacity+p.capacity)
+	r, _ := d.o.readResource(kindCapacity + p.capacity)
 	return d.isGranted(&r)
 }
 
@@ -135,22 +138,22 @@ func (d *decision) parcelGranted(p *placeInfo) bool {
 func (d *decision) releaseStock() {
 	for i := range d.skus {
 		if s := &d.skus[i]; s.hasParts() {
-			d.o.releaseClaim(d.c, d.head, kindStock+s.sku, reasonReplan, nil)
-			s.dropParts(func(event.Part) bool { return true })
+			d.o.releaseClaim(kindStock+s.sku, reasonReplan, nil)
+			d.dropParts(s, func(event.Part) bool { return true })
 		}
 	}
 }
 
 // releaseCapacity releases the claim on an unused parcel.
 func (d *decision) releaseCapacity(key string) {
-	r, _ := d.o.readResource(d.c, d.head, kindCapacity+key)
+	r, _ := d.o.readResource(kindCapacity + key)
 	if r.Round == d.head.Round && (r.State == resourceGranted || r.State == resourceClaimed) {
-		d.o.releaseClaim(d.c, d.head, kindCapacity+key, reasonReplan, nil)
+		d.o.releaseClaim(kindCapacity+key, reasonReplan, nil)
 	}
 }
 
 // dropParts takes the parts that fn names from the lines and returns them.
-func (s *skuDemand) dropParts(fn func(p event.Part) bool) []event.HoldPart {
+func (d *decision) dropParts(s *skuDemand, fn func(p event.Part) bool) []event.HoldPart {
 	var lost []event.HoldPart
 	for i := range s.lines {
 		l := &s.lines[i]
@@ -165,7 +168,7 @@ func (s *skuDemand) dropParts(fn func(p event.Part) bool) []event.HoldPart {
 			}
 			kept = append(kept, p)
 		}
-		l.Parts = kept
+		l.Parts, d.tallied = kept, false
 	}
 	return lost
 }
@@ -185,6 +188,7 @@ func (d *decision) publishDecision() {
 		d.sortOffersByDistance(&d.skus[i])
 	}
 	slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmp.Compare(a.Line, b.Line) })
+	d.adoptPlan(d.plan)
 	d.row.Cost = d.assignedCost()
 	d.row.Because = d.describeDecision(d.allocated, d.backordered, d.open)
 	d.row.Time = d.c.LogTime()
@@ -192,7 +196,7 @@ func (d *decision) publishDecision() {
 	e := &event.AllocationDecided{
 		Order: d.c.Key(), Attempt: d.head.Attempt, Lines: d.lines, Cost: d.row.Cost,
 		Origin:  event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff},
-		Because: d.row.Because, Candidate: comparedPlans(d.plan),
+		Because: d.row.Because, Candidate: d.compared,
 		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy},
 	}
 	out := d.o.Decided
@@ -200,10 +204,9 @@ func (d *decision) publishDecision() {
 		out = d.o.DecisionFailed
 	}
 	d.row.ID = out.Emit(d.c, d.c.Key(), e)
-	d.row.Plan, d.row.Lines = d.plan, d.explainLines()
-	d.o.decisions.Set(d.c, zeroPad(d.head.Attempt, 6), d.row)
+	d.storeExplanation()
 	for i := range d.totals {
-		d.totals[i].emit(d.c)
+		d.totals[i].emit()
 	}
 	if d.head.Request != "" {
 		d.c.Answer(d.head.Request, d.row.ID)
@@ -221,7 +224,7 @@ func (a *attempt) findSKU(name string) *skuDemand {
 func (d *decision) finishAttempt(expires state.Time) {
 	d.o.orderTimer.Clear(d.c, timerOrder)
 	d.o.stepTimer.Clear(d.c, timerStep)
-	d.o.clearAttempt(d.c, d.head)
+	d.o.clearAttempt()
 	d.head.State, d.head.Pending, d.head.Refused = Decided, 0, 0
 	if d.c.Level() >= 4 {
 		d.head.Started = 0 // of no more use, and the head is kept for long
@@ -249,7 +252,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 	supply := d.usableInbound(s)
 	for i := range s.lines {
 		want := &s.lines[i]
-		line, _ := d.o.readLine(d.c, d.head, want.Line)
+		line, _ := d.o.readLine(want.Line)
 		out := event.DecidedLine{Line: want.Line, SKU: s.sku, Quantity: want.Quantity, Parts: want.Parts}
 		got := partsSum(want.Parts)
 		open := want.Quantity - got
@@ -265,7 +268,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		line.Waiting -= want.Quantity
 		line.Backordered += later
 		line.Failed += open
-		d.o.setLine(d.c, d.head, &line)
+		d.o.setLine(&line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
 			d.waiting = append(d.waiting, event.BackorderRequested{
@@ -321,9 +324,9 @@ func (d *decision) setOutcome(s *skuDemand, out *event.DecidedLine, got, later, 
 // writeParcels notes what each place of limited capacity will send, and keeps
 // its capacity.
 func (d *decision) writeParcels() {
-	for k, n := range d.unitsAt() {
+	for _, k := range d.usedPlaces() {
 		p := &d.places[k]
-		if n == 0 || p.capacity == "" || !d.parcelGranted(p) {
+		if p.capacity == "" || !d.parcelGranted(p) {
 			continue
 		}
 		d.o.parcels.Set(d.c, parcelRow(d.head.Attempt, p.location), Parcel{

@@ -14,7 +14,7 @@
 // are parked until the decision. Answers to earlier rounds change nothing: their holds were
 // released on the same lane.
 //
-// Start at [Allocation], then saga.go, attempt.go, choice.go and decide.go. Later events are in
+// Start at [Allocation] and [Order], then saga.go, attempt.go, choice.go and decide.go. Later events are in
 // fulfilment.go, reallocate.go and returns.go; repeated numbers in document.go, version.go and
 // edit.go.
 package order

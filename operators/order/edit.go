@@ -34,20 +34,20 @@ type lineEdit struct {
 
 // applyEdit brings an order to a new version. Units that stay keep their reservations; added and
 // failed ones get another attempt. A removed line stays with quantity 0, for a late shipment.
-func (o *Allocation) applyEdit(c operators.Context, head *Head, p *Parked) error {
-	v, _ := o.versions.Get(c, rowVersion)
+func (o *Order) applyEdit(p *Parked) error {
+	v, _ := o.versions.Get(o.c, rowVersion)
 	if p.Edit.Number < v.Applied { // overtaken while it was parked
 		return nil
 	}
 	v.Applied = p.Edit.Number
-	o.versions.Set(c, rowVersion, v)
-	lines := o.listLines(nil, c, head)
+	o.versions.Set(o.c, rowVersion, v)
+	lines := o.listLines(nil)
 	if isCancelled(lines) {
 		return operators.Rejectf(CodeOrderCancelled, "nothing is left to edit")
 	}
 	edits := pairLines(lines, p.Lines)
 	keepShipped(edits)
-	b := editBatch{releaseBatch: o.newReleaseBatch(c, head), edit: p, released: o.newTotal(head, outcomeReleased)}
+	b := editBatch{releaseBatch: o.newReleaseBatch(), edit: p, released: o.newTotal(outcomeReleased)}
 	for i := range edits {
 		if err := b.editLine(&edits[i]); err != nil {
 			return err
@@ -56,25 +56,25 @@ func (o *Allocation) applyEdit(c operators.Context, head *Head, p *Parked) error
 	numberLines(edits)
 	for i := range edits {
 		l := &edits[i].line
-		o.setLine(c, head, l)
-		o.addDemand(c, head, l, l.Quantity-l.Accounted(), false)
-		if l.Backordered > 0 && head.PromisedBy != p.Edit.PromisedBy {
-			head.PromisedBy = p.Edit.PromisedBy
-			o.promiseTimer.Set(c, timerPromise, cmp.Or(head.PromisedBy, c.LogTime()+WaitLifetime))
+		o.setLine(l)
+		o.addDemand(l, l.Quantity-l.Accounted(), false)
+		if l.Backordered > 0 && o.head.PromisedBy != p.Edit.PromisedBy {
+			o.head.PromisedBy = p.Edit.PromisedBy
+			o.promiseTimer.Set(o.c, timerPromise, cmp.Or(o.head.PromisedBy, o.c.LogTime()+WaitLifetime))
 		}
 	}
-	head.Lines, head.Destination, head.PromisedBy, head.Backorder = int64(len(edits)), p.Edit.Destination, p.Edit.PromisedBy, p.Edit.Backorder
+	o.head.Lines, o.head.Destination, o.head.PromisedBy, o.head.Backorder = int64(len(edits)), p.Edit.Destination, p.Edit.PromisedBy, p.Edit.Backorder
 	b.releaseParts(reasonCancelled)
-	b.released.emit(c)
-	o.correctTotal(c, head, outcomeOrdered, b.ordered)
-	o.correctTotal(c, head, outcomeFailed, b.failed)
-	if o.countDemands(c, head) > 0 {
-		o.scheduleAttempt(c, head)
+	b.released.emit()
+	o.correctTotal(outcomeOrdered, b.ordered)
+	o.correctTotal(outcomeFailed, b.failed)
+	if o.countDemands() > 0 {
+		o.scheduleAttempt()
 	}
 	// Added units count on the day of the order, where refunds are booked too.
 	return cmp.Or(
-		o.notifyCustomer(c, head, &Parked{Time: p.Time, Document: p.Document}, "order.cancelled", b.removed),
-		o.notifyCustomer(c, head, &Parked{Time: head.Placed, Document: p.Document + " adds"}, factPlaced, b.added),
+		o.notifyCustomer(&Parked{Time: p.Time, Document: p.Document}, "order.cancelled", b.removed),
+		o.notifyCustomer(&Parked{Time: o.head.Placed, Document: p.Document + " adds"}, factPlaced, b.added),
 	)
 }
 
@@ -247,26 +247,26 @@ func addDifference(sum *event.TotalsAdded, before, after *Line) {
 }
 
 // correctTotal adds a signed difference to a total.
-func (o *Allocation) correctTotal(c operators.Context, head *Head, outcome string, sum event.TotalsAdded) {
+func (o *Order) correctTotal(outcome string, sum event.TotalsAdded) {
 	if sum != (event.TotalsAdded{}) {
-		sum.Currency, sum.Outcome = head.Currency, outcome
-		o.TotalsAdded.Emit(c, sum.Currency, &sum)
+		sum.Currency, sum.Outcome = o.head.Currency, outcome
+		o.TotalsAdded.Emit(o.c, sum.Currency, &sum)
 	}
 }
 
 // restoreUnits puts units back on a line that an edit removed after they had left.
-func (o *Allocation) restoreUnits(c operators.Context, head *Head, l *Line, units int64) {
+func (o *Order) restoreUnits(l *Line, units int64) {
 	before, sum := *l, event.TotalsAdded{}
 	l.Quantity += units
 	addDifference(&sum, &before, l)
-	o.correctTotal(c, head, outcomeOrdered, sum)
+	o.correctTotal(outcomeOrdered, sum)
 }
 
 // resolveLines corrects the line numbers of an event about an edited order, whose sender may
 // count differently by now. A number with another SKU, or of a removed line, means the SKU's
 // first line that the event does not name.
-func (o *Allocation) resolveLines(r operators.Reader, head *Head, given []event.Line) {
-	for _, e := range pairLines(o.listLines(nil, r, head), slices.Clone(given)) {
+func (o *Order) resolveLines(given []event.Line) {
+	for _, e := range pairLines(o.listLines(nil), slices.Clone(given)) {
 		if e.want.SKU != "" {
 			given[0] = e.want
 			given[0].Line = e.line.Line // 0, which no line has, if there is none

@@ -1,7 +1,6 @@
 package order
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,12 +17,13 @@ type Decision struct {
 	Round    int64      `v:"round"`
 	Time     state.Time `v:"time"` // log time
 	Failed   bool       `v:"failed"`
-	Because  string     `v:"because"`
+	Because  string     `v:"because" until:"6"`
 	Policy   int64      `v:"policy"` // its version
-	Cost     event.Cost `v:"cost"`
+	Cost     event.Cost `v:"cost" until:"6"`
 	Plan     []byte     `v:"plan"`               // facts about the plan
 	Lines    []byte     `v:"lines"`              // facts about lines, the first by number; others have rows of their own
 	Decimals int64      `v:"decimals" since:"4"` // of the quantities in Plan
+	Summary  []byte     `v:"summary" since:"6"`  // facts in place of Because and Cost
 }
 
 // Explanation holds line facts that did not fit into the [Decision].
@@ -153,62 +153,51 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 	row = DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
 		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.Policy},
 		Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Cost: d.Cost, Decimals: d.Decimals}
+	if len(d.Summary) > 0 {
+		row.Because, row.Cost = readSummary(d.Summary)
+	}
 	if len(d.Plan) == 0 {
 		return row
 	}
 	k := newFactReader(d.Plan)
 	row.Places = make([]PlaceTerms, k.readCount())
+	name := ""
 	for i := range row.Places {
-		row.Places[i].Location = k.readString()
+		name = k.readName(name)
+		row.Places[i].Location = name
 	}
 	row.Compared, row.Pruned = k.readInt(), k.readInt()
 	wanted := k.readInt()
 	best := plan{filled: k.readInt(), cost: state.Decimal(k.readInt())}
-	split := state.Decimal(k.readInt())
-	var last terms
+	split, pricePerKM := state.Decimal(k.readInt()), state.Decimal(0)
+	if k.layout == layoutCompact {
+		pricePerKM = state.Decimal(k.readInt())
+	}
 	for i := range row.Places {
 		t := &row.Places[i]
 		t.Split = split
-		k.readPlace(t, &last)
+		k.readPlace(t, pricePerKM)
 	}
 	row.Plans = make([]PlanCost, k.readCount())
+	alone := make([]*PlaceTerms, len(row.Plans))
 	for i := range row.Plans {
-		p := &row.Plans[i]
-		p.Unfilled, p.Total = wanted-k.readInt(), state.Decimal(k.readInt())
-		for range k.readCount() {
-			p.Locations = append(p.Locations, k.readPlaceRef(row.Places))
-		}
+		alone[i] = k.readPlan(&row.Plans[i], wanted, row.Places)
 	}
 	if more := k.readInt(); more > 0 {
 		row.Bound = fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
 			more, event.InUnits(k.readInt(), d.Decimals), state.Decimal(k.readInt()))
 	}
 	k.readRuleCosts(row.Places)
-	for i := range row.Plans {
-		row.Plans[i].deriveTerms(row.Places)
-	}
 	for i := range row.Places {
 		row.Places[i].compareWithBest(&best, d.Decimals)
 	}
-	return row
-}
-
-// readPlaceRef reads a place given by its index or, if unlisted, by name.
-func (k *factReader) readPlaceRef(places []PlaceTerms) string {
-	i := k.readInt()
-	if i >= 0 && i < int64(len(places)) {
-		return places[i].Location
+	for i, t := range alone {
+		if t != nil {
+			row.Plans[i] = PlanCost{Locations: []string{t.Location}, Unfilled: wanted - t.Fills, Total: t.Alone}
+		}
+		row.Plans[i].deriveTerms(row.Places)
 	}
-	return k.readString()
-}
-
-// readPlace reads a place's cost terms.
-func (k *factReader) readPlace(t *PlaceTerms, n *terms) {
-	k.readTerms(n[:])
-	t.Metres, t.Shipping, t.Distance = n[0], state.Decimal(n[1]), state.Decimal(n[2])
-	t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[3]), state.Decimal(n[4]), state.Decimal(n[5])
-	t.Fills, t.Free, t.Chosen = n[6], n[7], n[8] == 1
-	t.Why = k.readString()
+	return row
 }
 
 // compareWithBest computes what a place would cost alone and why it was not chosen.
@@ -235,16 +224,15 @@ func (t *PlaceTerms) compareWithBest(best *plan, decimals int64) {
 func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []LineExplanation {
 	k := newFactReader(stored)
 	for len(k.b) > 0 {
-		l := LineExplanation{Line: k.readInt(), SKU: k.readString(), Quantity: k.readInt(), Outcome: k.readString(), Reason: k.readString()}
+		l := LineExplanation{Line: k.readInt(), SKU: k.readString(), Quantity: k.readInt(), Outcome: k.readWord(), Reason: k.readWord()}
 		for range k.readCount() {
-			l.Parts = append(l.Parts, event.Part{Location: k.readString(), Pool: k.readString(), Quantity: k.readInt()})
+			l.Parts = append(l.Parts, k.readPart(row.Places))
 		}
-		offers, pool, last := k.readCount(), "", terms{}
+		offers := k.readCount()
 		l.Omitted = k.readInt()
-		for range offers {
-			o := k.readOffer(row, pool, &last)
-			pool = o.Pool
-			l.Candidates = append(l.Candidates, o)
+		k.beginList()
+		for i := range offers {
+			l.Candidates = append(l.Candidates, explainRefusal(k.readOffer(i, row.Places), row))
 		}
 		if !k.broken {
 			lines = append(lines, l)
@@ -253,12 +241,9 @@ func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []Lin
 	return lines
 }
 
-func (k *factReader) readOffer(row *DecisionRow, pool string, n *terms) LineOffered {
-	o := LineOffered{Location: k.readPlaceRef(row.Places), Pool: cmp.Or(k.readString(), pool)}
-	k.readTerms(n[:7])
-	o.OnHand, o.Reserved, o.Withheld, o.Safety, o.ATP = n[0], n[1], n[2], n[3], n[4]
-	o.Confidence, o.Taken = state.One-state.Decimal(n[5]), n[6]
-	switch o.Why = k.readString(); {
+// explainRefusal adds why nothing was taken from an offer that is not out.
+func explainRefusal(o LineOffered, row *DecisionRow) LineOffered {
+	switch {
 	case o.Why != "":
 	case o.ATP == o.Taken && o.Taken == 0:
 		o.Why = whyShort

@@ -1,118 +1,201 @@
 package order
 
-import "encoding/binary"
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+)
 
 // factWriter packs the facts of an explanation as a sequence of numbers and strings, much smaller than
-// their expanded form. explain.go defines the layout; explanation.go reads it on query.
+// their expanded form. explain.go says in which order they come; [factReader] reads them on query.
 type factWriter struct {
 	b      []byte
-	sparse bool // see [factWriter.appendTerms]
+	layout int64
+	last   terms  // of the list's last item
+	pool   string // of the list's last offer
+	legacy legacyTerms
 }
 
-// sparseMark starts facts from feature level 3 on. Earlier ones never start with a negative
-// number.
-const sparseMark = -1
+// layoutCompact starts facts from [leanLevel] on. The earlier layouts are in legacy_facts.go.
+const layoutCompact = -2
 
-func newFactWriter(buffer []byte, level uint8) factWriter {
-	f := factWriter{b: buffer[:0], sparse: level >= 3}
-	if f.sparse {
-		f.writeInt(sparseMark)
+// begin starts new facts in the memory of the last.
+func (f *factWriter) begin(level uint8) {
+	if f.b, f.layout = f.b[:0], layoutCompact; level < leanLevel {
+		f.layout = legacyLayout(level)
 	}
-	return f
+	if f.layout != layoutFull {
+		f.writeInt(f.layout)
+	}
+}
+
+// writeInt writes a varint.
+func (f *factWriter) writeInt(n int64) { f.writeUint(uint64(n<<1 ^ n>>63)) }
+
+func (f *factWriter) writeUint(u uint64) {
+	for ; u >= 0x80; u >>= 7 {
+		f.b = append(f.b, byte(u)|0x80)
+	}
+	f.b = append(f.b, byte(u))
+}
+
+func (f *factWriter) writeString(s string) {
+	f.writeUint(uint64(len(s)))
+	f.b = append(f.b, s...)
+}
+
+// words are stored by their position, so new ones go at the end.
+var words = [16]string{"", event.Allocated, "store", becauseNearest, becauseCheapest, event.Backordered, event.Failed, whyShort}
+
+// writeWord writes a string that is often one of the words.
+func (f *factWriter) writeWord(s string) {
+	if f.layout != layoutCompact {
+		f.writeString(s)
+	} else if i := slices.Index(words[:], s); i >= 0 {
+		f.b = append(f.b, byte(i))
+	} else {
+		f.writeUint(uint64(len(words) + len(s)))
+		f.b = append(f.b, s...)
+	}
+}
+
+// writeName writes how many bytes a name shares with the one before, then the rest.
+func (f *factWriter) writeName(before, name string) {
+	if f.layout == layoutCompact {
+		same := 0
+		for n := min(len(before), len(name)); same < n && before[same] == name[same]; {
+			same++
+		}
+		f.writeInt(int64(same))
+		name = name[same:]
+	}
+	f.writeString(name)
+}
+
+// writePlaceRef writes a place's index among those listed, or else -1 and its name.
+func (f *factWriter) writePlaceRef(listed int64, location string) {
+	if f.writeInt(listed - 1); listed == 0 {
+		f.writeString(location)
+	}
 }
 
 // terms are the numbers of one item of a list, such as the costs of a place.
-type terms [9]int64
+type terms [8]int64
 
-// appendTerms writes the next item of a list. Sparse facts hold a bit mask of the terms that
-// differ from the last item, then the differences.
-func (f *factWriter) appendTerms(last *terms, now ...int64) {
-	if !f.sparse {
-		for _, n := range now {
-			f.writeInt(n)
+func (f *factWriter) beginList() { f.last, f.legacy, f.pool = terms{}, legacyTerms{}, "" }
+
+// writeTerms writes a bit mask of the terms that differ from the last item's, then the differences.
+func (f *factWriter) writeTerms(t0, t1, t2, t3, t4, t5, t6, t7 int64) {
+	at, last := len(f.b), &f.last
+	f.b = append(f.b, 0)
+	write := func(i int, n int64) {
+		if n != last[i] {
+			f.writeDifference(at, i, n)
 		}
+	}
+	write(0, t0) // a loop would cost twice as much
+	write(1, t1)
+	write(2, t2)
+	write(3, t3)
+	write(4, t4)
+	write(5, t5)
+	write(6, t6)
+	write(7, t7)
+}
+
+func (f *factWriter) writeDifference(maskAt, i int, n int64) {
+	i &= len(f.last) - 1
+	f.b[maskAt] |= 1 << i
+	f.writeInt(n - f.last[i])
+	f.last[i] = n
+}
+
+// Flags in the last term of a place or an offer.
+const (
+	flagWhy      = 1 << iota // why it is out follows
+	flagChosen               // of a place
+	flagUnlisted             // of an offer: its location follows
+	flagNewPool              // of an offer: its pool follows
+	flagBits     = iota      // above them, an offer has the units taken
+)
+
+func flagIf(set bool, flag int64) int64 {
+	if set {
+		return flag
+	}
+	return 0
+}
+
+// writePlace writes a listed place. The cost of its distance follows from the metres.
+func (f *factWriter) writePlace(p *placeInfo, fills int64, chosen bool) {
+	if f.layout != layoutCompact {
+		f.writeLegacyPlace(p, fills, chosen)
 		return
 	}
-	var changed int64
-	for i, n := range now {
-		if n != last[i] {
-			changed |= 1 << i
+	f.writeTerms(p.metres, int64(p.shipping), int64(p.capacityPrice), int64(p.handling), int64(p.risk), fills, p.free,
+		flagIf(p.why != "", flagWhy)|flagIf(chosen, flagChosen))
+	if p.why != "" {
+		f.writeWord(p.why)
+	}
+}
+
+// writePlan writes the position of a listed place that is alone, from 1, since its terms say the
+// rest. For other plans it writes 0, the units filled, the cost and the places.
+func (f *factWriter) writePlan(pl *plan, places []placeInfo) {
+	if f.layout == layoutCompact {
+		if listed := places[pl.places[0]].listed; len(pl.places) == 1 && listed > 0 {
+			f.writeInt(listed)
+			return
 		}
+		f.writeInt(0)
 	}
-	f.writeInt(changed)
-	for i, n := range now {
-		if n != last[i] {
-			f.writeInt(n - last[i])
-			last[i] = n
-		}
+	f.writeInt(pl.filled)
+	f.writeInt(int64(pl.cost))
+	f.writeInt(int64(len(pl.places)))
+	for _, k := range pl.places {
+		f.writePlaceRef(places[k].listed, places[k].location)
 	}
 }
 
-func (f *factWriter) writeInt(n int64) { f.b = binary.AppendVarint(f.b, n) }
-
-func (f *factWriter) writeString(s string) {
-	f.b = append(binary.AppendUvarint(f.b, uint64(len(s))), s...)
-}
-
-// factReader unpacks facts. Past their end it returns zeros and sets broken.
-type factReader struct {
-	b      []byte
-	sparse bool
-	broken bool
-}
-
-func newFactReader(stored []byte) factReader {
-	if n, size := binary.Varint(stored); n == sparseMark {
-		return factReader{b: stored[size:], sparse: true}
-	}
-	return factReader{b: stored}
-}
-
-// readTerms turns the terms of a list's last item into those of the next.
-func (k *factReader) readTerms(t []int64) {
-	changed := int64(-1)
-	if k.sparse {
-		changed = k.readInt()
+func (f *factWriter) writePart(p *event.Part, listed int64) {
+	if f.layout == layoutCompact {
+		f.writePlaceRef(listed, p.Location)
 	} else {
-		clear(t)
+		f.writeString(p.Location)
 	}
-	for i := range t {
-		if changed>>i&1 == 1 {
-			t[i] += k.readInt()
-		}
+	f.writeWord(p.Pool)
+	f.writeInt(p.Quantity)
+}
+
+// writeOffer writes a line's offer number i. Offers mostly come in the order of the listed places,
+// and ATP is mostly what the other numbers leave, so it writes how far these two deviate.
+func (f *factWriter) writeOffer(i int, o *offer, listed, taken int64) {
+	if f.layout != layoutCompact {
+		f.writeLegacyOffer(o, listed, taken)
+		return
+	}
+	at := o.at
+	flags := taken<<flagBits | flagIf(o.why != "", flagWhy) | flagIf(listed == 0, flagUnlisted) | flagIf(at.Pool != f.pool, flagNewPool)
+	f.writeTerms(listed-int64(i+1), at.OnHand, at.Reserved, at.Withheld, at.SafetyStock,
+		at.ATP-(at.OnHand-at.Reserved-at.Withheld-at.SafetyStock), doubtOf(at), flags)
+	if flags&flagUnlisted != 0 {
+		f.writeString(at.Location)
+	}
+	if flags&flagNewPool != 0 {
+		f.writeWord(at.Pool)
+		f.pool = at.Pool
+	}
+	if flags&flagWhy != 0 {
+		f.writeWord(o.why)
 	}
 }
 
-func (k *factReader) readInt() int64 {
-	n, size := binary.Varint(k.b)
-	if size <= 0 {
-		k.broken, k.b = true, nil
-		return 0
-	}
-	k.b = k.b[size:]
-	return n
-}
-
-// readBytes reads a string without copying it.
-func (k *factReader) readBytes() []byte {
-	n, size := binary.Uvarint(k.b)
-	if size <= 0 || n > uint64(len(k.b)-size) {
-		k.broken, k.b = true, nil
-		return nil
-	}
-	name := k.b[size : size+int(n)]
-	k.b = k.b[size+int(n):]
-	return name
-}
-
-func (k *factReader) readString() string { return string(k.readBytes()) }
-
-// readCount is the length of a list whose items take a byte or more each.
-func (k *factReader) readCount() int {
-	n := k.readInt()
-	if n < 0 || n > int64(len(k.b)) {
-		k.broken, k.b = true, nil
-		return 0
-	}
-	return int(n)
+// writeSummary writes the fields of a decision that have no place of their own from [leanLevel] on.
+func (f *factWriter) writeSummary(d *Decision) {
+	t := &d.Cost.Terms
+	f.writeWord(d.Because)
+	f.writeString(d.Cost.Currency)
+	f.beginList()
+	f.writeTerms(int64(t.Shipping), int64(t.Handling), int64(t.Split), int64(t.Capacity),
+		int64(t.Acceptance), int64(t.Rules), int64(t.Opportunity), int64(t.Markdown))
 }

@@ -24,11 +24,11 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 		}
 		o.recordDocument(c, row, p)
 	}
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.State != Decided {
+	order, known := o.openOrder(c)
+	if !known || order.head.State != Decided {
 		return o.parkEvent(c, p, known)
 	}
-	return o.applyEvent(c, &head, p)
+	return order.applyEvent(p)
 }
 
 // Codes of events about an order that can't be applied.
@@ -82,43 +82,43 @@ func (o *Allocation) handleSupply(c operators.Context, e *event.BackorderReady) 
 func hasDocument(kind string) bool { return kind != kindShortfall && kind != kindReady }
 
 // applyEvent applies an event to a decided order.
-func (o *Allocation) applyEvent(c operators.Context, head *Head, p *Parked) error {
+func (o *Order) applyEvent(p *Parked) error {
 	var err error
 	switch p.Kind {
 	case kindCancelled:
-		err = o.applyCancel(c, head, p)
+		err = o.applyCancel(p)
 	case kindShipped:
-		err = o.applyShipment(c, head, p)
+		err = o.applyShipment(p)
 	case kindRejected:
-		err = o.applyRejection(c, head, p)
+		err = o.applyRejection(p)
 	case kindReturned:
-		err = o.applyReturn(c, head, p)
+		err = o.applyReturn(p)
 	case kindEdited:
-		err = o.applyEdit(c, head, p)
+		err = o.applyEdit(p)
 	case kindShortfall:
-		o.applyShortfall(c, head, p)
+		o.applyShortfall(p)
 	case kindReady:
-		o.applySupply(c, head, p)
+		o.applySupply(p)
 	default: // its kind begins with kindTold
-		o.emitFacts(c, head, p)
+		o.emitFacts(p)
 	}
 	if err != nil {
 		return err
 	}
-	if head.Reserved == 0 && head.Expiry != 0 {
-		head.Expiry = 0
-		o.expiryTimer.Clear(c, timerExpiry)
+	if o.head.Reserved == 0 && o.head.Expiry != 0 {
+		o.head.Expiry = 0
+		o.expiryTimer.Clear(o.c, timerExpiry)
 	}
-	o.saveHead(c, head)
+	o.save()
 	return nil
 }
 
 // matchLines returns the order lines that an event names, or all, in row order, with the event's
 // version of each. There, quantity 0 means all that is left, and the price defaults to the
 // order's.
-func (o *Allocation) matchLines(c operators.Context, head *Head, p *Parked) (lines []Line, given []event.Line, err error) {
+func (o *Order) matchLines(p *Parked) (lines []Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
-		for _, l := range o.listLines(nil, c, head) {
+		for _, l := range o.listLines(nil) {
 			lines = append(lines, *l)
 			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		}
@@ -128,12 +128,12 @@ func (o *Allocation) matchLines(c operators.Context, head *Head, p *Parked) (lin
 		return nil, nil, err
 	}
 	given = slices.Clone(p.Lines)
-	if o.isEdited(c) {
-		o.resolveLines(c, head, given)
+	if o.isEdited(o.c) {
+		o.resolveLines(given)
 	}
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := range given {
-		l, known := o.readLine(c, head, given[i].Line)
+		l, known := o.readLine(given[i].Line)
 		if !known || l.SKU != given[i].SKU {
 			return nil, nil, operators.Rejectf(CodeLineUnknown, "line %d with SKU %q", given[i].Line, given[i].SKU)
 		}
@@ -150,12 +150,12 @@ func (o *Allocation) matchLines(c operators.Context, head *Head, p *Parked) (lin
 
 // applyCancel cancels unshipped units: backordered first, then reserved, newest first, then failed
 // and expired.
-func (o *Allocation) applyCancel(c operators.Context, head *Head, p *Parked) error {
-	lines, given, err := o.matchLines(c, head, p)
+func (o *Order) applyCancel(p *Parked) error {
+	lines, given, err := o.matchLines(p)
 	if err != nil {
 		return err
 	}
-	u, sum, released := o.newReleaseBatch(c, head), o.newTotal(head, outcomeCancelled), o.newTotal(head, outcomeReleased)
+	u, sum, released := o.newReleaseBatch(), o.newTotal(outcomeCancelled), o.newTotal(outcomeReleased)
 	var changed []event.Line
 	for i := range lines {
 		l := &lines[i]
@@ -163,8 +163,8 @@ func (o *Allocation) applyCancel(c operators.Context, head *Head, p *Parked) err
 		units := given[i].Quantity
 		if len(p.Lines) == 0 {
 			units = left
-		} else if o.isEdited(c) {
-			units -= o.takeRemoved(c, l.SKU, units, p.Time)
+		} else if o.isEdited(o.c) {
+			units -= o.takeRemoved(o.c, l.SKU, units, p.Time)
 		}
 		if units > left {
 			return operators.Rejectf(CodeCancelExceeds, "line %d: %d to cancel, %d left", l.Line, units, left)
@@ -175,7 +175,7 @@ func (o *Allocation) applyCancel(c operators.Context, head *Head, p *Parked) err
 		l.Cancelled += units
 		sum.addLine(units, given[i].UnitPrice, l.Decimals)
 		bought := units
-		units -= o.cancelBackorder(c, l, units)
+		units -= o.cancelBackorder(o.c, l, units)
 		got := u.takeParts(l, units, true, anyPart)
 		l.addFormer(u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
@@ -184,15 +184,15 @@ func (o *Allocation) applyCancel(c operators.Context, head *Head, p *Parked) err
 		l.Failed -= gone
 		l.Expired -= units - gone
 		changed = l.appendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
-		o.setLine(c, head, l)
+		o.setLine(l)
 	}
 	if sum.sum.Units == 0 && len(p.Lines) == 0 {
 		return operators.Rejectf(CodeCancelExceeds, "nothing is left to cancel")
 	}
 	u.releaseParts(reasonCancelled)
-	sum.emit(c)
-	released.emit(c)
-	return o.notifyCustomer(c, head, p, "order.cancelled", changed)
+	sum.emit()
+	released.emit()
+	return o.notifyCustomer(p, "order.cancelled", changed)
 }
 
 // cancelBackorder takes units out of a line's backorder.
@@ -208,8 +208,8 @@ func (o *Allocation) cancelBackorder(c operators.Context, l *Line, units int64) 
 
 // applyShipment settles the reservations of shipped goods. Expired ones ship too if the event
 // names their location.
-func (o *Allocation) applyShipment(c operators.Context, head *Head, p *Parked) error {
-	lines, given, err := o.matchLines(c, head, p)
+func (o *Order) applyShipment(p *Parked) error {
+	lines, given, err := o.matchLines(p)
 	if err != nil {
 		return err
 	}
@@ -220,7 +220,7 @@ func (o *Allocation) applyShipment(c operators.Context, head *Head, p *Parked) e
 	there := slices.ContainsFunc(lines, func(l Line) bool {
 		return slices.ContainsFunc(l.Parts, func(r ReservedPart) bool { return at(&r) })
 	})
-	u, elsewhere, sum := o.newReleaseBatch(c, head), o.newReleaseBatch(c, head), o.newTotal(head, outcomeShipped)
+	u, elsewhere, sum := o.newReleaseBatch(), o.newReleaseBatch(), o.newTotal(outcomeShipped)
 	var changed []event.Line
 	for i := range lines {
 		l := &lines[i]
@@ -232,7 +232,7 @@ func (o *Allocation) applyShipment(c operators.Context, head *Head, p *Parked) e
 		}
 		got := u.takeParts(l, units, false, at)
 		if len(p.Lines) > 0 || !there { // without lines, current reservations take precedence
-			got += o.shipFormer(c, u, elsewhere, l, units-got, p.Location)
+			got += o.shipFormer(u, elsewhere, l, units-got, p.Location)
 		}
 		if got < units && len(p.Lines) > 0 {
 			return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved there", l.Line, units, got)
@@ -244,7 +244,7 @@ func (o *Allocation) applyShipment(c operators.Context, head *Head, p *Parked) e
 		l.ShippedAt = max(l.ShippedAt, p.Time)
 		sum.addLine(got, l.UnitPrice, l.Decimals)
 		changed = l.appendNotice(changed, got, l.UnitPrice)
-		o.setLine(c, head, l)
+		o.setLine(l)
 	}
 	if sum.sum.Units == 0 {
 		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there")
@@ -253,8 +253,8 @@ func (o *Allocation) applyShipment(c operators.Context, head *Head, p *Parked) e
 	u.sendParcels(p.Document)
 	elsewhere.releaseParts(reasonElsewhere)
 	u.creditPlaces()
-	sum.emit(c)
-	return o.notifyCustomer(c, head, p, "order.shipped", changed)
+	sum.emit()
+	return o.notifyCustomer(p, "order.shipped", changed)
 }
 
 // A shipment may arrive after the event that took its reservation away, such as a count of the
@@ -308,7 +308,7 @@ func (l *Line) takeFormer(location string, units int64, expired bool, fn func(po
 
 // shipFormer ships units from a place where they were formerly reserved, and returns how many.
 // Their replacement reservations are collected in elsewhere, for release.
-func (o *Allocation) shipFormer(c operators.Context, u, elsewhere *releaseBatch, l *Line, units int64, location string) int64 {
+func (o *Order) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64, location string) int64 {
 	if units == 0 || location == "" {
 		return 0
 	}
@@ -327,18 +327,18 @@ func (o *Allocation) shipFormer(c operators.Context, u, elsewhere *releaseBatch,
 		note("", unknown)
 	}
 	l.Expired -= expired
-	if units -= expired; !o.isEdited(c) {
+	if units -= expired; !o.isEdited(o.c) {
 		units = min(units, l.Reserved()+l.Backordered+l.Failed+l.Cancelled)
 	}
 	late := l.takeFormer(location, units, false, note)
 	late += l.takeFormer(location, units-late, true, note)
 	rest := late - elsewhere.takeParts(l, late, true, anyPart)
-	rest -= o.cancelBackorder(c, l, rest)
+	rest -= o.cancelBackorder(o.c, l, rest)
 	for _, bucket := range []*int64{&l.Failed, &l.Cancelled} {
 		rest -= takeUnits(bucket, rest)
 	}
 	if rest > 0 {
-		o.restoreUnits(c, u.head, l, rest)
+		o.restoreUnits(l, rest)
 	}
 	if len(gone.parts) > 0 {
 		u.claims = append(u.claims, gone)

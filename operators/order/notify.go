@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
@@ -13,17 +12,17 @@ import (
 )
 
 // notifyCustomer reports changed lines to the customer's history, now or in the next call.
-func (o *Allocation) notifyCustomer(c operators.Context, head *Head, p *Parked, kind string, changed []event.Line) error {
+func (o *Order) notifyCustomer(p *Parked, kind string, changed []event.Line) error {
 	rest := *p
 	rest.Kind, rest.Lines = kindNotice+kind, changed
-	if len(changed) <= maxInlineNotices || !head.Known {
-		o.emitFacts(c, head, &rest)
+	if len(changed) <= maxInlineNotices || !o.head.Known {
+		o.emitFacts(&rest)
 		return nil
 	}
-	if err := o.parkEvent(c, &rest, true); err != nil {
+	if err := o.parkEvent(o.c, &rest, true); err != nil {
 		return err
 	}
-	o.resumeParked(c)
+	o.resumeParked(o.c)
 	return nil
 }
 
@@ -45,32 +44,32 @@ func (l *Line) appendNotice(changed []event.Line, units int64, price state.Decim
 	return append(changed, event.Line{Line: l.Line, SKU: l.SKU, Quantity: units, UnitPrice: price, Decimals: l.Decimals})
 }
 
-func (o *Allocation) emitFacts(c operators.Context, head *Head, p *Parked) {
+func (o *Order) emitFacts(p *Parked) {
 	for i := range p.Lines {
 		l := &p.Lines[i]
-		o.emitFact(c, head, p, strings.TrimPrefix(p.Kind, kindNotice), l)
+		o.emitFact(p, strings.TrimPrefix(p.Kind, kindNotice), l)
 	}
 }
 
 // emitFact sends one line's fact to the order's case, which knows the buyer and can erase them.
-func (o *Allocation) emitFact(c operators.Context, head *Head, p *Parked, kind string, l *event.Line) {
-	if !head.Known || l.Quantity == 0 {
+func (o *Order) emitFact(p *Parked, kind string, l *event.Line) {
+	if !o.head.Known || l.Quantity == 0 {
 		return
 	}
 
-	ordered := head.Placed
+	ordered := o.head.Placed
 	if kind == factPlaced {
 		ordered = 0 // it would make a purchase a refund
 	}
 	var brand, category string
-	if p := o.Products.Get(c, l.SKU); p != nil {
+	if p := o.Products.Get(o.c, l.SKU); p != nil {
 		brand, category = p.Brand, p.Category
 	}
-	o.OrderChanged.Emit(c, event.OrderKey(c.Key()), &event.ActivityRecorded{Fact: event.Fact{
-		Kind: kind, Time: p.Time, Source: "allocation", ID: hold.Key(c.Key(), p.Document, strconv.FormatInt(l.Line, 10)),
-		Channel: cmp.Or(p.Channel, head.Channel), Location: p.Location, SKU: l.SKU, Brand: brand, Category: category,
+	o.OrderChanged.Emit(o.c, event.OrderKey(o.c.Key()), &event.ActivityRecorded{Fact: event.Fact{
+		Kind: kind, Time: p.Time, Source: "allocation", ID: hold.Key(o.c.Key(), p.Document, strconv.FormatInt(l.Line, 10)),
+		Channel: cmp.Or(p.Channel, o.head.Channel), Location: p.Location, SKU: l.SKU, Brand: brand, Category: category,
 		Quantity: event.WholeUnits(l.Quantity, l.Decimals), Amount: event.LineAmount(l),
-		Currency: head.Currency, Order: c.Key(), Reason: p.Reason, Ordered: ordered,
+		Currency: o.head.Currency, Order: o.c.Key(), Reason: p.Reason, Ordered: ordered,
 	}})
 }
 
@@ -85,19 +84,19 @@ type Buyer struct {
 
 const rowBuyer = "buyer"
 
-func (o *Allocation) storeBuyer(c operators.Context, head *Head, b Buyer) {
-	if head.Known {
-		o.buyers.Set(c, rowBuyer, b)
+func (o *Order) storeBuyer(b Buyer) {
+	if o.head.Known {
+		o.buyers.Set(o.c, rowBuyer, b)
 	}
 }
 
 // takeBuyer returns the buyer and deletes their row.
-func (o *Allocation) takeBuyer(c operators.Context, head *Head) (b Buyer, known bool) {
-	if head.first != nil {
-		return head.first.buyer, head.Known
+func (o *Order) takeBuyer() (b Buyer, known bool) {
+	if o.first != nil {
+		return o.first.buyer, o.head.Known
 	}
-	if b, known = o.buyers.Get(c, rowBuyer); known {
-		o.buyers.Delete(c, rowBuyer)
+	if b, known = o.buyers.Get(o.c, rowBuyer); known {
+		o.buyers.Delete(o.c, rowBuyer)
 	}
 	return b, known
 }
@@ -109,14 +108,14 @@ func (d *decision) notifyBuyer() {
 		d.notifyLost()
 		return
 	}
-	b, known := d.o.takeBuyer(d.c, d.head)
+	b, known := d.o.takeBuyer()
 	if !known {
 		return
 	}
 	h := d.head
 	e := &event.OrderDecided{Order: d.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
 		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination}
-	for _, l := range d.o.listLines(nil, d.c, h) {
+	for _, l := range d.o.listLines(nil) {
 		one := event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 		if one.Quantity = l.Quantity - l.Failed; one.Quantity > 0 {
 			e.Lines = append(e.Lines, one)
@@ -131,7 +130,7 @@ func (d *decision) notifyBuyer() {
 // notifyLost reports units that were promised and now fail as cancelled.
 func (d *decision) notifyLost() {
 	p := &Parked{Time: d.c.EventTime(), Document: "attempt " + strconv.FormatInt(d.head.Attempt, 10), Reason: event.Failed}
-	if err := d.o.notifyCustomer(d.c, d.head, p, "order.cancelled", d.lost); err != nil {
+	if err := d.o.notifyCustomer(p, "order.cancelled", d.lost); err != nil {
 		panic(err) // parking never rejects a notification
 	}
 }
@@ -144,7 +143,7 @@ func (d *decision) reportDemand() {
 	}
 	const grid = state.One / 100 // about a kilometre: no address leaves the order
 	e := &event.DemandObserved{Lat: h.Destination.Lat / grid * grid, Lon: h.Destination.Lon / grid * grid}
-	for _, l := range d.o.listLines(nil, d.c, h) {
+	for _, l := range d.o.listLines(nil) {
 		e.Items = append(e.Items, event.ItemDemand{SKU: l.SKU, Online: l.Quantity})
 	}
 	d.o.Demand.Emit(d.c, e.Origin(), e)

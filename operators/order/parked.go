@@ -132,10 +132,10 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 		o.resumeParked(c)
 		return nil
 	case resumeBegin:
-		head, known := o.heads.Get(c, rowHead)
-		if known && head.State == Starting {
-			o.beginAttempt(c, &head)
-			o.saveHead(c, &head)
+		order, known := o.openOrder(c)
+		if known && order.head.State == Starting {
+			order.beginAttempt()
+			order.save()
 		}
 		return nil
 	}
@@ -147,15 +147,15 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 	if p == nil {
 		return nil
 	}
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.State != Decided {
+	order, known := o.openOrder(c)
+	if !known || order.head.State != Decided {
 		again, _ := o.parked.Get(c, rows[0])
 		again.Told = false
 		o.parked.Set(c, rows[0], again) // until the running attempt is decided
 		return nil
 	}
 	o.deleteParked(c, event, rows)
-	return o.applyEvent(c, &head, p)
+	return order.applyEvent(p)
 }
 
 func (o *Allocation) deleteParked(c operators.Context, event string, rows []string) {
@@ -192,7 +192,7 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 // dropCorrected deletes a parked event that failed and has p's document number, and reports whether
 // there was one.
 func (o *Allocation) dropCorrected(c operators.Context, p *Parked) bool {
-	if head, known := o.heads.Get(c, rowHead); !known || head.State != Decided {
+	if order, known := o.openOrder(c); !known || order.head.State != Decided {
 		return false
 	}
 	faulty := ""
@@ -231,8 +231,8 @@ func (o *Allocation) loadParked(c operators.Context, prefix string) (*Parked, []
 
 // askBackorders asks for every line that waits.
 func (o *Allocation) askBackorders(c operators.Context) {
-	head, _ := o.heads.Get(c, rowHead)
-	for _, l := range o.listLines(nil, c, &head) {
+	order, _ := o.openOrder(c)
+	for _, l := range order.listLines(nil) {
 		if l.Backordered > 0 {
 			o.AskBackorder.Emit(c, l.SKU, &event.BackorderRequested{Order: c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered})
 		}

@@ -7,13 +7,13 @@ import (
 )
 
 // applyRejection excludes a place that can't serve the order and starts another attempt.
-func (o *Allocation) applyRejection(c operators.Context, head *Head, p *Parked) error {
-	lines, given, err := o.matchLines(c, head, p)
+func (o *Order) applyRejection(p *Parked) error {
+	lines, given, err := o.matchLines(p)
 	if err != nil {
 		return err
 	}
 	at := func(r *ReservedPart) bool { return r.Location == p.Location }
-	u, released := o.newReleaseBatch(c, head), o.newTotal(head, outcomeReleased)
+	u, released := o.newReleaseBatch(), o.newTotal(outcomeReleased)
 	for i := range lines {
 		l := &lines[i]
 		units := given[i].Quantity
@@ -26,26 +26,26 @@ func (o *Allocation) applyRejection(c operators.Context, head *Head, p *Parked) 
 			return operators.Rejectf(CodeRejectExceeds, "line %d: %d rejected, %d reserved at %s", l.Line, units, got, p.Location)
 		}
 		released.addLine(got, l.UnitPrice, l.Decimals)
-		o.addDemand(c, head, l, got, false)
+		o.addDemand(l, got, false)
 	}
 	if released.sum.Units == 0 {
 		return operators.Rejectf(CodeRejectExceeds, "nothing is reserved at %s", p.Location)
 	}
-	o.rejections.Set(c, p.Location, Rejection{Attempt: head.Attempt, Reason: p.Reason})
-	o.PlaceServed.Emit(c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
+	o.rejections.Set(o.c, p.Location, Rejection{Attempt: o.head.Attempt, Reason: p.Reason})
+	o.PlaceServed.Emit(o.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
 	u.releaseParts(reasonRejected)
-	released.emit(c)
-	o.scheduleAttempt(c, head)
+	released.emit()
+	o.scheduleAttempt()
 	return nil
 }
 
 // applyShortfall starts another attempt for lost units, which their SKU has already released. It
 // skips units that have left the order since.
-func (o *Allocation) applyShortfall(c operators.Context, head *Head, p *Parked) {
-	u, released := o.newReleaseBatch(c, head), o.newTotal(head, outcomeReleased)
+func (o *Order) applyShortfall(p *Parked) {
+	u, released := o.newReleaseBatch(), o.newTotal(outcomeReleased)
 	for i := range p.Parts {
 		part := &p.Parts[i]
-		l, known := o.readLine(c, head, part.Line)
+		l, known := o.readLine(part.Line)
 		if !known {
 			continue
 		}
@@ -54,56 +54,56 @@ func (o *Allocation) applyShortfall(c operators.Context, head *Head, p *Parked) 
 		})
 		l.addFormer(u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
-		o.addDemand(c, head, &l, got, false)
+		o.addDemand(&l, got, false)
 	}
 	if released.sum.Units == 0 {
 		return
 	}
 	u.shrinkParcels(reasonShortfall)
 	u.publishRelease(reasonShortfall)
-	released.emit(c)
-	o.scheduleAttempt(c, head)
+	released.emit()
+	o.scheduleAttempt()
 }
 
 // applySupply tries again for lines that have waited.
-func (o *Allocation) applySupply(c operators.Context, head *Head, p *Parked) {
+func (o *Order) applySupply(p *Parked) {
 	for i := range p.Lines {
-		l, known := o.readLine(c, head, p.Lines[i].Line)
-		if !known || l.SKU != p.Lines[i].SKU && o.isEdited(c) {
+		l, known := o.readLine(p.Lines[i].Line)
+		if !known || l.SKU != p.Lines[i].SKU && o.isEdited(o.c) {
 			continue
 		}
 		if l.Backordered == 0 { // let the SKU wake others
-			o.AskBackorder.Emit(c, l.SKU, &event.BackorderRequested{Order: c.Key(), SKU: l.SKU, Line: l.Line})
+			o.AskBackorder.Emit(o.c, l.SKU, &event.BackorderRequested{Order: o.c.Key(), SKU: l.SKU, Line: l.Line})
 			continue
 		}
 		units := l.Backordered
 		l.Backordered = 0
-		o.addDemand(c, head, &l, units, true)
+		o.addDemand(&l, units, true)
 	}
-	if o.countDemands(c, head) > 0 {
-		o.scheduleAttempt(c, head)
+	if o.countDemands() > 0 {
+		o.scheduleAttempt()
 	}
 }
 
 // scheduleAttempt starts the next attempt, in a call of its own if that is a large one.
-func (o *Allocation) scheduleAttempt(c operators.Context, head *Head) {
-	if o.countDemands(c, head) <= maxInline {
-		o.beginAttempt(c, head)
+func (o *Order) scheduleAttempt() {
+	if o.countDemands() <= maxInline {
+		o.beginAttempt()
 		return
 	}
-	head.State = Starting
-	o.Resume.Emit(c, c.Key(), &Resumed{Row: resumeBegin})
+	o.head.State = Starting
+	o.Resume.Emit(o.c, o.c.Key(), &Resumed{Row: resumeBegin})
 }
 
 // addDemand adds units of a line to the next attempt and stores the line.
-func (o *Allocation) addDemand(c operators.Context, head *Head, l *Line, units int64, waited bool) {
+func (o *Order) addDemand(l *Line, units int64, waited bool) {
 	if units == 0 {
 		return
 	}
-	d, _ := o.readDemand(c, head, l.SKU, l.Line)
-	o.setDemand(c, head, &Demand{SKU: l.SKU, Line: l.Line, Quantity: d.Quantity + units, Waited: waited, Decimals: l.Decimals})
+	d, _ := o.readDemand(l.SKU, l.Line)
+	o.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: d.Quantity + units, Waited: waited, Decimals: l.Decimals})
 	l.Waiting += units
-	o.setLine(c, head, l)
+	o.setLine(l)
 }
 
 // recheckDelay postpones a due timer while the order is being decided or the watermark lags.
@@ -113,22 +113,22 @@ const recheckDelay = state.Minute
 // not expire them: the watermark must have passed too, so that an outage can't
 // expire what was shipped meanwhile.
 func (o *Allocation) expireReservations(c operators.Context, _ string) error {
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.Expiry == 0 {
+	order, known := o.openOrder(c)
+	if !known || order.head.Expiry == 0 {
 		return nil
 	}
 	now := min(c.LogTime(), c.Watermark())
-	if head.State != Decided || now < head.Expiry {
+	if order.head.State != Decided || now < order.head.Expiry {
 		o.expiryTimer.Set(c, timerExpiry, c.LogTime()+recheckDelay)
 		return nil
 	}
 	var lines []Line
-	for _, l := range o.listLines(nil, c, &head) {
+	for _, l := range order.listLines(nil) {
 		if len(l.Parts) > 0 {
 			lines = append(lines, *l)
 		}
 	}
-	u, released := o.newReleaseBatch(c, &head), o.newTotal(&head, outcomeReleased)
+	u, released := order.newReleaseBatch(), order.newTotal(outcomeReleased)
 	next := state.Time(0)
 	for i := range lines {
 		l := &lines[i]
@@ -142,32 +142,32 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 		if got > 0 {
 			l.Expired += got
 			released.addLine(got, l.UnitPrice, l.Decimals)
-			o.setLine(c, &head, l)
+			order.setLine(l)
 		}
 	}
 	u.releaseParts(reasonExpired)
-	released.emit(c)
-	head.Expiry = next
+	released.emit()
+	order.head.Expiry = next
 	if next != 0 {
 		o.expiryTimer.Set(c, timerExpiry, next)
 	}
-	o.saveHead(c, &head)
+	order.save()
 	return nil
 }
 
 // expireBackorders makes a last attempt for backorders whose date has passed: their supply went to others
 // or never came. It waits for the watermark, as [Allocation.expireReservations] does.
 func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
-	head, known := o.heads.Get(c, rowHead)
+	order, known := o.openOrder(c)
 	if !known {
 		return nil
 	}
-	if head.State != Decided || c.Watermark() < head.PromisedBy {
+	if order.head.State != Decided || c.Watermark() < order.head.PromisedBy {
 		o.promiseTimer.Set(c, timerPromise, c.LogTime()+recheckDelay)
 		return nil
 	}
 	var lines []Line
-	for _, l := range o.listLines(nil, c, &head) {
+	for _, l := range order.listLines(nil) {
 		if l.Backordered > 0 {
 			lines = append(lines, *l)
 		}
@@ -175,12 +175,12 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	head.Backorder = false
+	order.head.Backorder = false
 	for i := range lines {
 		l := &lines[i]
-		o.addDemand(c, &head, l, o.cancelBackorder(c, l, l.Backordered), false)
+		order.addDemand(l, o.cancelBackorder(c, l, l.Backordered), false)
 	}
-	o.scheduleAttempt(c, &head)
-	o.saveHead(c, &head)
+	order.scheduleAttempt()
+	order.save()
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 // releaseBatch collects the reserved parts that one event releases or settles, so that each claim and
 // attempt gets one message. It updates the head and parcels; the caller stores the lines.
 type releaseBatch struct {
-	o        *Allocation
+	o        *Order
 	c        operators.Context
 	head     *Head
 	claims   []claimParts
@@ -34,8 +34,8 @@ type attemptLines struct {
 	lines   []event.ReleasedLine
 }
 
-func (o *Allocation) newReleaseBatch(c operators.Context, head *Head) *releaseBatch {
-	return &releaseBatch{o: o, c: c, head: head, byHold: map[claimKey]int{}}
+func (o *Order) newReleaseBatch() *releaseBatch {
+	return &releaseBatch{o: o, c: o.c, head: &o.head, byHold: map[claimKey]int{}}
 }
 
 // takeParts removes up to units from the line's parts that match fn, and returns how many. Releases

@@ -60,25 +60,27 @@ func (o *Allocation) returnWithoutOrder(c operators.Context, p *Parked) error {
 	if c.Key() != number {
 		number = c.Key() + "/" + number
 	}
-	sum := o.newTotal(&Head{Currency: p.Currency}, outcomeReturned)
+	order, _ := o.openOrder(c)
+	sum := order.newTotal(outcomeReturned)
+	sum.sum.Currency = p.Currency
 	epcs := groupEPCs(p.Tags)
 	for i := range p.Lines {
 		l := &p.Lines[i]
 		o.moveBack(c, p, l, number, epcs)
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}
-	sum.emit(c)
+	sum.emit()
 	return nil
 }
 
 // applyReturn takes goods of an order back: at most what was shipped and has
 // not come back, within the product's return days.
-func (o *Allocation) applyReturn(c operators.Context, head *Head, p *Parked) error {
-	lines, given, err := o.matchLines(c, head, p)
+func (o *Order) applyReturn(p *Parked) error {
+	lines, given, err := o.matchLines(p)
 	if err != nil {
 		return err
 	}
-	sum := o.newTotal(head, outcomeReturned)
+	sum := o.newTotal(outcomeReturned)
 	epcs := groupEPCs(p.Tags)
 	var changed []event.Line
 	for i := range lines {
@@ -86,17 +88,17 @@ func (o *Allocation) applyReturn(c operators.Context, head *Head, p *Parked) err
 		if left := l.Shipped - l.Returned; given[i].Quantity > left {
 			return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, given[i].Quantity, left)
 		}
-		if days := returnDays(c, o.Products, o.Policies, l.SKU); p.Time > l.ShippedAt+state.Time(days)*state.Day {
+		if days := returnDays(o.c, o.Products, o.Policies, l.SKU); p.Time > l.ShippedAt+state.Time(days)*state.Day {
 			return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
 		}
 		l.Returned += given[i].Quantity
 		sum.addLine(given[i].Quantity, given[i].UnitPrice, l.Decimals)
 		changed = l.appendNotice(changed, given[i].Quantity, given[i].UnitPrice)
-		o.setLine(c, head, l)
-		o.moveBack(c, p, &event.Line{Line: l.Line, SKU: l.SKU, Quantity: given[i].Quantity}, c.Key()+"/"+p.Document, epcs)
+		o.setLine(l)
+		o.moveBack(o.c, p, &event.Line{Line: l.Line, SKU: l.SKU, Quantity: given[i].Quantity}, o.c.Key()+"/"+p.Document, epcs)
 	}
-	sum.emit(c)
-	return o.notifyCustomer(c, head, p, "return.received", changed)
+	sum.emit()
+	return o.notifyCustomer(p, "return.received", changed)
 }
 
 // moveBack moves a line's goods to the place that received them.

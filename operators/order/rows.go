@@ -33,9 +33,14 @@ type Head struct {
 	Policy      int64              `v:"policy"`           // version of the attempt, fixed once all SKUs have answered
 	Source      string             `v:"source" since:"4"` // of the event that placed it: only that source may edit it
 	Event       uint64             `v:"event" since:"4"`  // hash of that event's id
+}
 
-	own   ownership  // what of Small this copy may write to
-	first *firstCall // nil in rows, and in all other calls
+// Small is what a small order keeps in its head; see [Order].
+type Small struct {
+	Lines     []Line     `v:"lines"`     // by number
+	Demands   []Demand   `v:"demands"`   // by SKU and line
+	Resources []Resource `v:"resources"` // by key
+	Plan      []byte     `v:"plan"`      // packed facts of the running round
 }
 
 // States of an order.
@@ -132,6 +137,9 @@ type Resource struct {
 	Inbound []event.Inbound   `v:"inbound"`
 }
 
+// isClaimed reports whether this round's claim is out.
+func (r *Resource) isClaimed(h *Head) bool { return r.State == resourceClaimed && r.Round == h.Round }
+
 // Plan holds the packed facts of the running round's plan.
 type Plan struct {
 	Facts []byte `v:"facts"`
@@ -202,7 +210,21 @@ const (
 
 	kindStock    = "1/" // resources are asked in row order: stock first,
 	kindCapacity = "2/" // then capacities
+	kindsEnd     = "3"
 )
+
+func isStock(row string) bool { return row[:len(kindStock)] == kindStock }
+
+// resourceOf is the SKU or capacity in a resource's key.
+func resourceOf(row string) string { return row[len(kindStock):] }
+
+// decisionRow is the key of an attempt's decision.
+func decisionRow(attempt int64) string {
+	if attempt == 1 {
+		return "000001" // saves most orders an allocation
+	}
+	return zeroPad(attempt, 6)
+}
 
 func lineRow(line int64) string { return zeroPad(line, 10) }
 

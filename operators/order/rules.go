@@ -88,18 +88,12 @@ func (a *attempt) setLineFacts(s *skuDemand) {
 
 // evalPlaceRules evaluates the rules over order and place. It returns why the place is excluded, or "".
 func (a *attempt) evalPlaceRules(p *placeInfo) string {
-	if a.rules == nil {
-		return ""
-	}
 	a.setPlaceFacts(p)
 	return a.evalRules(p, a.rules.Place)
 }
 
 // evalOfferRules evaluates the rules that also read a line or pool.
 func (a *attempt) evalOfferRules(p *placeInfo, pool string, s *skuDemand) string {
-	if a.rules == nil || len(a.rules.Offer) == 0 {
-		return ""
-	}
 	a.setPlaceFacts(p)
 	a.setLineFacts(s)
 	a.rules.Facts.SetText(policy.PlacePool, pool)

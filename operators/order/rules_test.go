@@ -23,7 +23,7 @@ func ruled(t *testing.T, rules ...event.AllocationRule) *attempt {
 func TestRulesThatAreNotReachedHold(t *testing.T) {
 	a := ruled(t, event.AllocationRule{Rule: "r", When: `place.location == "elsewhere"`, Effect: event.EffectForbid})
 	a.setOrderFacts()
-	p := &placeInfo{location: "shop"}
+	p := &placeInfo{site: &site{location: "shop"}}
 	if why := a.evalPlaceRules(p); why != "" || a.work == 0 {
 		t.Fatalf("rulePlace = %q after %d; want none, and some work", why, a.work)
 	}
@@ -48,7 +48,7 @@ func TestRuleCostsAreAddedOnce(t *testing.T) {
 	}
 	a := ruled(t, cost("big", "line.quantity > 1"), cost("bi", "line.quantity > 1"),
 		event.AllocationRule{Rule: "out", When: `line.sku == "B"`, Effect: event.EffectForbid})
-	p := &placeInfo{location: "shop"}
+	p := &placeInfo{site: &site{location: "shop"}}
 	if why := a.evalOfferRules(p, "store", &skuDemand{sku: "B", quantity: 2}); why != "rule:out" || p.ruleCost != 0 {
 		t.Errorf("ruleOffer(B) = %q, adds %s; want rule:out and nothing", why, p.ruleCost)
 	}
@@ -83,7 +83,7 @@ func BenchmarkRules(b *testing.B) {
 	}
 	a := &attempt{head: &Head{Channel: "own_online"}, rules: r}
 	a.setOrderFacts()
-	places := []placeInfo{{location: "a", row: &event.Location{Kind: "store"}}, {location: "b", row: &event.Location{Kind: "warehouse"}}}
+	places := []placeInfo{{site: &site{location: "a", row: &event.Location{Kind: "store"}}}, {site: &site{location: "b", row: &event.Location{Kind: "warehouse"}}}}
 	s := &skuDemand{sku: "A", quantity: 9}
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {

@@ -19,66 +19,66 @@ const (
 )
 
 // beginAttempt starts the next attempt over the demand rows: it asks every SKU once.
-func (o *Allocation) beginAttempt(c operators.Context, head *Head) {
-	head.Attempt++
-	head.Round, head.Refused, head.Pending = 0, 0, 0
-	head.State, head.Started = Asking, c.LogTime()
-	sc := operators.Scratch[scratch](c)
-	sc.demands = o.listDemands(sc.demands[:0], c, head, "")
+func (o *Order) beginAttempt() {
+	o.head.Attempt++
+	o.head.Round, o.head.Refused, o.head.Pending = 0, 0, 0
+	o.head.State, o.head.Started = Asking, o.c.LogTime()
+	sc := o.scratch
+	sc.demands = o.listDemands(sc.demands[:0], "")
 	for i := 0; i < len(sc.demands); {
-		ask := &event.AvailabilityRequested{Order: c.Key(), Attempt: head.Attempt, Resource: sc.demands[i].SKU}
-		if to := head.Destination; to != nil {
+		ask := event.AvailabilityRequested{Order: o.c.Key(), Attempt: o.head.Attempt, Resource: sc.demands[i].SKU}
+		if to := o.head.Destination; to != nil {
 			ask.Lat, ask.Lon = to.Lat, to.Lon
 		}
 		for ; i < len(sc.demands) && sc.demands[i].SKU == ask.Resource; i++ {
 			ask.Quantity += sc.demands[i].Quantity
 		}
-		o.setResource(c, head, &Resource{Key: kindStock + ask.Resource, State: resourceAsked})
-		sendRequest[event.AvailabilityAnswered](c, head, o.AskStock, kindStock, ask.Resource, ask)
-		head.Pending++
+		row := kindStock + ask.Resource
+		o.setResource(&Resource{Key: row, State: resourceAsked})
+		o.requestAvailability(o.AskStock, row, ask)
+		o.head.Pending++
 	}
-	if head.first == nil {
-		o.setOrderTimer(c)
+	if o.first == nil {
+		o.setOrderTimer()
 	}
 }
 
-func (o *Allocation) setOrderTimer(c operators.Context) {
-	timeout := policy.Allocation(c, o.Policies).Allocation.OrderTimeout
-	o.orderTimer.Set(c, timerOrder, c.LogTime()+timeout)
+func (o *Order) setOrderTimer() {
+	o.orderTimer.Set(o.c, timerOrder, o.c.LogTime()+o.shared().policy.Allocation.OrderTimeout)
 }
 
 // measureCapacity asks for the capacity of places that are limited and could serve.
-func (o *Allocation) measureCapacity(c operators.Context, head *Head) {
-	a := o.loadUnderPolicy(c, head, o.pinPolicy(c, head), 0, true)
+func (o *Order) measureCapacity() {
+	a := o.loadUnderPolicy(o.pinPolicy(), 0, true)
 	var keys []string
-	for i := range a.places {
+	for i := 0; a.anyLimited && i < len(a.places); i++ {
 		if p := &a.places[i]; p.capacity != "" && p.why == "" && p.offers > 0 {
 			keys = append(keys, p.capacity)
 		}
 	}
 	if len(keys) == 0 {
 		a.optimistic = false // it affects only capacities, and none is known
-		o.startRound(c, head, a)
+		o.startRound(a)
 		return
 	}
-	o.askCapacities(c, head, keys)
+	o.askCapacities(keys)
 }
 
 // measureLater requests the next day's capacity of stocked places that are full, and reports
 // whether there are any.
-func (o *Allocation) measureLater(c operators.Context, head *Head, a *attempt) bool {
+func (o *Order) measureLater(a *attempt) bool {
 	var keys []string
 	for i := range a.places {
 		p := &a.places[i]
 		if p.why != whyCapacity || !a.hasStock(i) {
 			continue
 		}
-		if _, asked := o.readResource(c, head, kindCapacity+p.capacity); !asked {
+		if _, asked := o.readResource(kindCapacity + p.capacity); !asked {
 			keys = append(keys, p.capacity)
 		}
 	}
 	if len(keys) > 0 {
-		o.askCapacities(c, head, keys)
+		o.askCapacities(keys)
 	}
 	return len(keys) > 0
 }
@@ -95,87 +95,88 @@ func (a *attempt) hasStock(place int) bool {
 	return false
 }
 
-func (o *Allocation) askCapacities(c operators.Context, head *Head, keys []string) {
-	head.State, head.Pending = Measuring, int64(len(keys))
+func (o *Order) askCapacities(keys []string) {
+	o.head.State, o.head.Pending = Measuring, int64(len(keys))
 	for _, key := range keys {
-		o.setResource(c, head, &Resource{Key: kindCapacity + key, State: resourceAsked})
-		sendRequest[event.AvailabilityAnswered](c, head, o.AskCapacity, kindCapacity, key, &event.AvailabilityRequested{Order: c.Key(), Attempt: head.Attempt, Resource: key})
+		row := kindCapacity + key
+		o.setResource(&Resource{Key: row, State: resourceAsked})
+		o.requestAvailability(o.AskCapacity, row, event.AvailabilityRequested{Order: o.c.Key(), Attempt: o.head.Attempt, Resource: key})
 	}
 }
 
 // nextRound chooses again from what is known now.
-func (o *Allocation) nextRound(c operators.Context, head *Head) {
-	if o.isPolicyDropped(c, head) {
-		head.State = Asking
-		o.measureCapacity(c, head)
+func (o *Order) nextRound() {
+	if o.isPolicyDropped() {
+		o.head.State = Asking
+		o.measureCapacity()
 		return
 	}
-	o.startRound(c, head, o.loadAttempt(c, head, 0, false))
+	o.startRound(o.loadAttempt(0, false))
 }
 
 // startRound chooses a plan and claims it, or decides at once if there is nothing to claim. If
 // undecided holds of other orders would fill more, it queues behind them.
-func (o *Allocation) startRound(c operators.Context, head *Head, a *attempt) {
+func (o *Order) startRound(a *attempt) {
 	result := a.choosePlan()
-	if result.best.filled < a.wantedUnits() && o.measureLater(c, head, a) {
+	if result.best.filled < a.wantedUnits() && o.measureLater(a) {
 		return
 	}
-	first := head.Round == 0
-	head.Round++
-	head.Refused, head.Pending = 0, 0
+	first := o.head.Round == 0
+	o.head.Round++
+	o.head.Refused, o.head.Pending = 0, 0
 	if result.best.filled < a.wantedUnits() {
-		b := o.loadAttempt(c, head, 1, true)
+		b := o.loadAttempt(1, true)
 		if more := b.choosePlan(); more.best.filled > result.best.filled {
 			a, result = b, more
-			head.Round = max(2, head.Round)
+			o.head.Round = max(2, o.head.Round)
 		}
 	}
-	o.setPlan(c, head, a.explainPlan(result))
+	o.setPlan(a.explainPlan(result))
 	none := a.assignParts(result) == 0 || a.mustFail()
 	if none {
 		a.clearParts()
 	}
 	if first {
-		o.compareShadow(a)
+		a.compareShadow()
 	}
 	if none {
-		o.decideAttempt(c, head, a)
+		o.decideAttempt(a)
 		return
 	}
 	a.storeClaims()
-	head.State = Holding
-	if head.Round > 1 {
-		o.claimNext(c, head, "")
+	o.head.State = Holding
+	if o.head.Round > 1 {
+		o.claimNext("")
 		return
 	}
-	if head.first != nil {
-		head.first.claiming = a
+	if o.first != nil {
+		o.first.claiming = a
 	}
 	for _, row := range a.claimedRows() {
-		o.sendClaim(c, head, row, a)
-		head.Pending++
+		o.sendClaim(row, a)
+		o.head.Pending++
 	}
 }
 
 // claimNext sends the next claim at or after a row, in the global order. After the last it ends
 // the round.
-func (o *Allocation) claimNext(c operators.Context, head *Head, from string) {
-	next := o.claimFrom(c, head, from)
+func (o *Order) claimNext(from string) {
+	next := o.claimFrom(from)
 	if next == "" {
-		o.stepTimer.Set(c, timerStep, c.LogTime())
+		o.stepTimer.Set(o.c, timerStep, o.c.LogTime())
 		return
 	}
-	head.Pending = 1
-	o.sendClaim(c, head, next, nil)
+	o.head.Pending = 1
+	o.sendClaim(next, nil)
 }
 
 // sendClaim asks a resource for this round's parts.
-func (o *Allocation) sendClaim(c operators.Context, head *Head, row string, a *attempt) {
-	r, known := o.readResource(c, head, row)
-	ask := &event.HoldRequested{Order: c.Key(), Attempt: head.Attempt, Round: head.Round, Final: r.Final, Resource: row[len(kindStock):]}
-	if row[:len(kindStock)] == kindStock {
-		ask.Parts = o.claimedParts(c, head, ask.Resource)
-		sendRequest[event.HoldAnswered](c, head, o.HoldStock, kindStock, ask.Resource, ask)
+func (o *Order) sendClaim(row string, a *attempt) {
+	r, known := o.readResource(row)
+	ask := event.HoldRequested{Order: o.c.Key(), Attempt: o.head.Attempt, Round: o.head.Round, Final: r.Final, Resource: resourceOf(row)}
+	if isStock(row) {
+		ask.Parts = o.claimedParts(ask.Resource)
+		o.requestHold(o.HoldStock, row, ask)
 		return
 	}
 	location := ""
@@ -185,13 +186,13 @@ func (o *Allocation) sendClaim(c operators.Context, head *Head, row string, a *a
 		location = r.Places[0].Location
 	}
 	ask.Parts = []event.HoldPart{{Location: location, Quantity: 1}}
-	sendRequest[event.HoldAnswered](c, head, o.HoldCapacity, kindCapacity, ask.Resource, ask)
+	o.requestHold(o.HoldCapacity, row, ask)
 }
 
 // claimedParts are this round's parts of an SKU, all its lines together.
-func (o *Allocation) claimedParts(c operators.Context, head *Head, sku string) []event.HoldPart {
-	sc := operators.Scratch[scratch](c)
-	sc.demands = o.listDemands(sc.demands[:0], c, head, sku)
+func (o *Order) claimedParts(sku string) []event.HoldPart {
+	sc := o.scratch
+	sc.demands = o.listDemands(sc.demands[:0], sku)
 	n := 0
 	for _, d := range sc.demands {
 		n += len(d.Parts)
@@ -208,90 +209,90 @@ func (o *Allocation) claimedParts(c operators.Context, head *Head, sku string) [
 
 // advanceRound continues after an answer. Round 1 waits for all; later rounds claim one by one, and all
 // but the last stop at the first refusal.
-func (o *Allocation) advanceRound(c operators.Context, head *Head, row string) {
-	head.Pending--
+func (o *Order) advanceRound(row string) {
+	o.head.Pending--
 	switch {
-	case head.Round > 1 && head.Refused > 0 && head.Round < MaxRounds:
-		o.stepTimer.Set(c, timerStep, c.LogTime())
-	case head.Round > 1:
-		o.claimNext(c, head, row)
-	case head.Pending == 0:
-		o.endRound(c, head)
+	case o.head.Round > 1 && o.head.Refused > 0 && o.head.Round < MaxRounds:
+		o.stepTimer.Set(o.c, timerStep, o.c.LogTime())
+	case o.head.Round > 1:
+		o.claimNext(row)
+	case o.head.Pending == 0:
+		o.endRound()
 	}
 }
 
 // endRound decides, or retries if a claim was refused and rounds are left or the attempt's policy
 // is no longer kept.
-func (o *Allocation) endRound(c operators.Context, head *Head) {
-	if head.Refused > 0 && head.Round < MaxRounds || o.isPolicyDropped(c, head) {
-		o.releaseClaims(c, head, resourceGranted)
-		o.nextRound(c, head)
+func (o *Order) endRound() {
+	if o.head.Refused > 0 && o.head.Round < MaxRounds || o.isPolicyDropped() {
+		o.releaseClaims(resourceGranted)
+		o.nextRound()
 		return
 	}
-	o.decideAttempt(c, head, o.loadClaimed(c, head))
+	o.decideAttempt(o.loadClaimed())
 }
 
 // endQueuedRound ends a round after the first. It is a timer, due at once, because such a
 // round often ends when another order decides: a queue of orders must not become
 // a chain of causes as long as the queue.
 func (o *Allocation) endQueuedRound(c operators.Context, _ string) error {
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.State != Holding || head.Round < 2 || head.Pending > 0 {
+	order, known := o.openOrder(c)
+	if !known || order.head.State != Holding || order.head.Round < 2 || order.head.Pending > 0 {
 		return nil
 	}
-	o.endRound(c, &head)
-	o.saveHead(c, &head)
+	order.endRound()
+	order.save()
 	return nil
 }
 
 // releaseClaims releases this round's claims that are in one of the states.
-func (o *Allocation) releaseClaims(c operators.Context, head *Head, states ...string) {
-	for _, r := range o.listResources(nil, c, head, "") {
-		if r.Round == head.Round && slices.Contains(states, r.State) {
-			o.releaseClaim(c, head, r.Key, reasonReplan, nil)
+func (o *Order) releaseClaims(states ...string) {
+	for _, r := range o.listResources(nil, "") {
+		if r.Round == o.head.Round && slices.Contains(states, r.State) {
+			o.releaseClaim(r.Key, reasonReplan, nil)
 		}
 	}
 }
 
 // releaseClaim gives a claim of this round back, or parts of it.
-func (o *Allocation) releaseClaim(c operators.Context, head *Head, row, reason string, parts []event.HoldPart) {
+func (o *Order) releaseClaim(row, reason string, parts []event.HoldPart) {
 	e := &event.HoldReleased{
-		Order: c.Key(), Attempt: head.Attempt, Round: head.Round,
-		Resource: row[len(kindStock):], Reason: reason, Parts: parts,
+		Order: o.c.Key(), Attempt: o.head.Attempt, Round: o.head.Round,
+		Resource: resourceOf(row), Reason: reason, Parts: parts,
 	}
 	if len(parts) > 0 {
-		head.Releases++
-		e.Number = head.Releases
+		o.head.Releases++
+		e.Number = o.head.Releases
 	}
-	if row[:len(kindStock)] == kindStock {
-		o.ReleaseStock.Emit(c, e.Resource, e)
+	if isStock(row) {
+		o.ReleaseStock.Emit(o.c, e.Resource, e)
 		return
 	}
-	o.ReleaseCapacity.Emit(c, e.Resource, e)
+	o.ReleaseCapacity.Emit(o.c, e.Resource, e)
 }
 
 // forceDecision forces the decision with what has been granted so far.
 func (o *Allocation) forceDecision(c operators.Context, _ string) error {
-	head, known := o.heads.Get(c, rowHead)
-	if !known || head.State == Decided {
+	order, known := o.openOrder(c)
+	if !known || order.head.State == Decided {
 		return nil
 	}
-	if head.State == Holding && o.isPolicyDropped(c, &head) {
-		o.releaseClaims(c, &head, resourceGranted, resourceClaimed)
-		o.setPlan(c, &head, nil)
-		head.State = Asking
+	if order.head.State == Holding && order.isPolicyDropped() {
+		order.releaseClaims(resourceGranted, resourceClaimed)
+		order.setPlan(nil)
+		order.head.State = Asking
 	}
-	if head.State == Asking || o.isPolicyDropped(c, &head) {
-		o.pinPolicy(c, &head)
+	if order.head.State == Asking || order.isPolicyDropped() {
+		order.pinPolicy()
 	}
-	a := o.loadAttempt(c, &head, 0, false)
+	a := order.loadAttempt(0, false)
 	a.timedOut = true
-	if head.State != Holding {
-		head.Round = 0
+	if order.head.State != Holding {
+		order.head.Round = 0
 		a.clearParts()
 	}
-	o.decideAttempt(c, &head, a)
-	o.saveHead(c, &head)
+	order.decideAttempt(a)
+	order.save()
 	return nil
 }
 
@@ -300,20 +301,20 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 // dropped, the attempt chooses again under the current one.
 
 // pinPolicy binds the attempt to the version in force.
-func (o *Allocation) pinPolicy(c operators.Context, head *Head) *event.Policy {
-	p := policy.Allocation(c, o.Policies)
-	head.Policy = p.Version
+func (o *Order) pinPolicy() *event.Policy {
+	p := o.shared().policy
+	o.head.Policy = p.Version
 	return p
 }
 
 // attemptPolicy returns the attempt's version, or nil if it is no longer kept.
-func (o *Allocation) attemptPolicy(c operators.Context, head *Head) *event.Policy {
-	if planted.Is("allocation: policy changes in an attempt") {
-		return policy.Allocation(c, o.Policies)
+func (o *Order) attemptPolicy() *event.Policy {
+	if p := o.shared().policy; p.Version == o.head.Policy || planted.Is("allocation: policy changes in an attempt") {
+		return p
 	}
-	return policy.AllocationVersion(c, o.Policies, head.Policy)
+	return policy.AllocationVersion(o.c, o.Policies, o.head.Policy)
 }
 
-func (o *Allocation) isPolicyDropped(c operators.Context, head *Head) bool {
-	return o.attemptPolicy(c, head) == nil
+func (o *Order) isPolicyDropped() bool {
+	return o.attemptPolicy() == nil
 }

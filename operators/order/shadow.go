@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 )
@@ -21,15 +20,16 @@ const maxChoiceNames = 8
 
 // compareShadow reports to the policy stage what the shadow policy would have chosen instead. It uses
 // the same answers: a place whose capacity was not requested counts as full.
-func (o *Allocation) compareShadow(a *attempt) {
-	p := policy.AllocationShadow(a.c, o.Policies)
-	if p == nil || a.policy.Version != policy.Allocation(a.c, o.Policies).Version {
+func (a *attempt) compareShadow() {
+	o := a.o
+	p := o.shared().shadow
+	if p == nil || a.policy.Version != o.shared().policy.Version {
 		return // an attempt under an earlier policy says nothing about the one in force
 	}
-	sc := operators.Scratch[scratch](a.c)
+	sc := o.scratch
 	b := &sc.attempts[shadowAttempt]
 	b.policy, b.rules = p, sc.compileRules(shadow, p.Allocation)
-	b.chooseLike(o, a)
+	b.chooseAlone(o)
 	e := &event.ShadowCompared{
 		Name: policy.NameAllocation, Order: a.c.Key(), Attempt: a.head.Attempt, Time: a.c.LogTime(),
 		Version: a.policy.Version, Shadow: p.Version, Wanted: event.WholeUnits(a.wantedUnits(), a.decimals), Same: a.servesLike(b),
@@ -38,14 +38,14 @@ func (o *Allocation) compareShadow(a *attempt) {
 	o.Compared.Emit(a.c, e.Name, e)
 }
 
-// chooseLike plans another attempt's demand under a's policy, counting undecided holds when
+// chooseAlone plans an order's demand under a's policy, counting undecided holds when
 // startRound would.
-func (a *attempt) chooseLike(o *Allocation, other *attempt) {
-	result := a.loadRows(o, other.c, other.head, false).choosePlan()
+func (a *attempt) chooseAlone(o *Order) {
+	result := a.loadRows(o, false).choosePlan()
 	if filled := result.best.filled; filled < a.wantedUnits() {
-		result = a.loadRows(o, other.c, other.head, true).choosePlan()
+		result = a.loadRows(o, true).choosePlan()
 		if result.best.filled <= filled {
-			result = a.loadRows(o, other.c, other.head, false).choosePlan()
+			result = a.loadRows(o, false).choosePlan()
 		}
 	}
 	if a.assignParts(result) == 0 || a.mustFail() {
@@ -71,12 +71,8 @@ func (a *attempt) summariseChoice() event.Choice {
 	for _, rule := range a.excludingRules() {
 		c.Rules = appendName(c.Rules, strings.TrimPrefix(rule, rulePrefix))
 	}
-	units := a.unitsAt()
-	for k, n := range units {
-		if n == 0 {
-			continue
-		}
-		c.Filled += n
+	for _, k := range a.usedPlaces() {
+		c.Filled += a.places[k].units
 		c.From = appendName(c.From, a.places[k].location)
 		for _, added := range a.places[k].added {
 			c.Rules = appendName(c.Rules, added.Rule)

@@ -199,6 +199,7 @@ func TestSmallOrderOfManyPlaces(t *testing.T) {
 			t.Errorf("decision %+v; want all lines from p0", e)
 		}
 	}
+	tell(t, rig, "order.rejected", &event.OrderRejected{Order: "O1", Document: "R1", Location: "p0"}) // later attempts ask by message
 	rows := 0
 	err := rig.Rows(retail.StageAllocation, "O1", func(table *state.Table, row string, value state.Visitable) {
 		switch head, isHead := value.(*order.Head); {
@@ -213,7 +214,6 @@ func TestSmallOrderOfManyPlaces(t *testing.T) {
 	if err != nil || rows != lines {
 		t.Errorf("%d rows of lines, error %v; want %d", rows, err, lines)
 	}
-	tell(t, rig, "order.rejected", &event.OrderRejected{Order: "O1", Document: "R1", Location: "p0"})
 	tell(t, rig, "order.shipped", &event.OrderShipped{Order: "O1", Document: "S1"})
 	answer, err := rig.Query(retail.StageAllocation, "order", "O1", &order.Question{})
 	if err != nil {

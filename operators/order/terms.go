@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -22,41 +21,36 @@ const (
 
 // assessPlace computes a place's costs and whether it is excluded. Without reference data it has the
 // policy's costs and no distance.
-func (a *attempt) assessPlace(p *placeInfo) {
-	pol := a.policy.Allocation
+func (a *attempt) assessPlace(p *placeInfo, shared *sharedData) {
+	pol, owner := a.policy.Allocation, ""
 	p.free = -1
 	p.shipping, p.handling = pol.ShippingPerParcel, pol.HandlingPerUnit
 	if loc := p.row; loc != nil {
-		p.owner = loc.Owner
+		owner = loc.Owner
 		p.shipping += loc.ShippingCost
 		p.handling += loc.HandlingCost
 		if a.head.Destination != nil && (loc.Lat != 0 || loc.Lon != 0) {
-			p.metres = p.point.MetresTo(a.to)
+			p.metres = p.position.MetresTo(&a.to)
 		}
 		p.distance = perKM(pol.ShippingPerKM, p.metres)
 		if loc.DailyCapacity > 0 {
 			a.pickParcelDay(p, pol.CapacityPrice)
 		}
 	}
-	if a.hasRejected(p.location) {
+	if a.head.Attempt > 1 && a.o.rejections.Stored(a.c, p.location) != nil {
 		p.why = whyRejected
-	} else if rule := a.ownerRule(p.owner); rule != "" {
-		p.why = rulePrefix + rule
-	} else if why := a.evalPlaceRules(p); why != "" {
-		p.why = why
-	} else if p.free == 0 && a.head.State != Asking {
+	} else if owner != "" {
+		p.why = a.ownerRule(owner)
+	}
+	if p.why == "" && a.rules != nil {
+		p.why = a.evalPlaceRules(p)
+	}
+	if p.why == "" && p.free == 0 && a.head.State != Asking {
 		p.why = whyCapacity
 	}
-	a.applyAcceptance(p)
-}
-
-// hasRejected reports whether a place could not serve this order before.
-func (a *attempt) hasRejected(location string) bool {
-	if a.head.Attempt < 2 {
-		return false // saves most orders a read
+	if shared.anyLowAcceptance {
+		a.applyAcceptance(p)
 	}
-	_, out := a.o.rejections.Get(a.c, location)
-	return out
 }
 
 // maxParcelDays is the number of days whose capacity an order may use, within its promise date.
@@ -70,7 +64,7 @@ func (a *attempt) pickParcelDay(p *placeInfo, price state.Decimal) {
 			return
 		}
 		p.capacity, p.free = hold.CapacityKey(p.location, at), 0
-		r, asked := a.o.readResource(a.c, a.head, kindCapacity+p.capacity)
+		r, asked := a.o.readResource(kindCapacity + p.capacity)
 		if !asked || len(r.Places) == 0 {
 			return
 		}
@@ -112,14 +106,14 @@ func (a *attempt) exclusionReason(p *placeInfo, at *event.Available, s *skuDeman
 			return rulePrefix + r.Rule
 		}
 	}
+	if a.rules == nil || len(a.rules.Offer) == 0 {
+		return ""
+	}
 	return a.evalOfferRules(p, at.Pool, s)
 }
 
-// ownerRule is the rule that keeps this order from an owner's stock, or "".
+// ownerRule says why this order may not have an owner's stock, or "".
 func (a *attempt) ownerRule(owner string) string {
-	if owner == "" {
-		return ""
-	}
 	for i := range a.policy.Allocation.Franchises {
 		r := &a.policy.Allocation.Franchises[i]
 		if r.Owner != owner {
@@ -127,36 +121,27 @@ func (a *attempt) ownerRule(owner string) string {
 		}
 		if len(r.Channels) > 0 {
 			if slices.Contains(r.Channels, a.head.Channel) {
-				return r.Rule
+				return prefixRule(r.Rule)
 			}
 			continue
 		}
 		if origin := a.o.Locations.Get(a.c, a.head.Location); origin == nil || origin.Owner != owner {
-			return r.Rule
+			return prefixRule(r.Rule)
 		}
 	}
 	return ""
 }
 
-// scanAcceptances notes whether any place is known to reject more than usual. Mostly
-// none is, and then no place needs to be looked up.
-func (a *attempt) scanAcceptances() {
-	if a.noteLowAcceptance == nil {
-		a.noteLowAcceptance = func(string, *event.Acceptance) bool {
-			a.anyLowAcceptance = true
-			return false
-		}
+// prefixRule turns a rule's name into a reason. A franchise rule without a name excludes nothing.
+func prefixRule(name string) string {
+	if name == "" {
+		return ""
 	}
-	a.anyLowAcceptance = false
-	a.o.Acceptances.Scan(a.c, "", a.noteLowAcceptance)
+	return rulePrefix + name
 }
 
 // applyAcceptance adds the expected cost of rejections, and excludes a place that rejects too often.
 func (a *attempt) applyAcceptance(p *placeInfo) {
-	p.risk = 0
-	if !a.anyLowAcceptance {
-		return
-	}
 	at := a.o.Acceptances.Get(a.c, p.location)
 	if at == nil {
 		return
@@ -181,11 +166,8 @@ func (a *attempt) usableInbound(s *skuDemand) int64 {
 		if in.Arrives == 0 || a.head.PromisedBy != 0 && in.Arrives > a.head.PromisedBy {
 			continue
 		}
-		p := placeInfo{location: in.Location, row: a.o.Locations.Get(a.c, in.Location)}
-		if p.row != nil {
-			p.point = reference.NewPoint(p.row.Lat, p.row.Lon)
-		}
-		a.assessPlace(&p)
+		p := placeInfo{site: a.o.findSite(in.Location, nil)}
+		a.assessPlace(&p, a.o.shared())
 		if p.why == whyCapacity { // of today
 			p.why = ""
 		}

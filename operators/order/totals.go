@@ -77,12 +77,12 @@ func (o *Totals) addTotals(c operators.Context, e *event.TotalsAdded) error {
 
 // total collects what is added to the totals of the order's currency.
 type total struct {
-	o   *Allocation
+	o   *Order
 	sum event.TotalsAdded
 }
 
-func (o *Allocation) newTotal(head *Head, outcome string) total {
-	return total{o: o, sum: event.TotalsAdded{Currency: head.Currency, Outcome: outcome, Documents: 1}}
+func (o *Order) newTotal(outcome string) total {
+	return total{o: o, sum: event.TotalsAdded{Currency: o.head.Currency, Outcome: outcome, Documents: 1}}
 }
 
 func (t *total) addLine(units int64, price state.Decimal, decimals int64) {
@@ -95,12 +95,12 @@ func (t *total) addLine(units int64, price state.Decimal, decimals int64) {
 }
 
 // emit sends the total unless nothing was added.
-func (t *total) emit(c operators.Context) {
+func (t *total) emit() {
 	if t.sum.Units == 0 || t.sum.Currency == "" {
 		return
 	}
 	sum := t.sum
-	t.o.TotalsAdded.Emit(c, sum.Currency, &sum)
+	t.o.TotalsAdded.Emit(t.o.c, sum.Currency, &sum)
 }
 
 // Outcomes in totals.

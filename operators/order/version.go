@@ -33,27 +33,27 @@ const (
 )
 
 // placeAgain handles an order whose number is known: a retry, an edit or another order.
-func (o *Allocation) placeAgain(c operators.Context, e *event.OrderPlaced) error {
-	head, _ := o.heads.Get(c, rowHead)
+func (o *Order) placeAgain(e *event.OrderPlaced) error {
+	c := o.c
 	// An order placed below level 4 has no source to compare. A request for a decision never
 	// edits: the API answers it with the first decision or a conflict.
-	if head.Source == "" || c.Request() != "" {
+	if o.head.Source == "" || c.Request() != "" {
 		return operators.ErrDuplicate
 	}
 	isSeen := func(kind string, hash uint64) bool { return o.documents.Stored(c, versionRow(kind, hash)) != nil }
-	newest, now := o.readVersion(c, &head), versionOf(e, c.EventTime())
+	newest, now := o.readVersion(), versionOf(e, c.EventTime())
 	repeat, _ := o.documents.Get(c, versionRow(kindVersionContent, newest.Content))
 	newest.Time = max(newest.Time, repeat.Time)
-	id, sameSource := hashID(c.Cause().ID), c.Cause().Source == head.Source
+	id, sameSource := hashID(c.Cause().ID), c.Cause().Source == o.head.Source
 	switch {
-	case sameSource && (id == head.Event || isSeen(kindVersionID, id)):
+	case sameSource && (id == o.head.Event || isSeen(kindVersionID, id)):
 		return operators.ErrDuplicate
-	case !sameSource || e.Channel != head.Channel || e.Currency != head.Currency:
+	case !sameSource || e.Channel != o.head.Channel || e.Currency != o.head.Currency:
 		if now.Goods == newest.Goods || isSeen(kindVersionGoods, now.Goods) {
 			return operators.ErrDuplicate
 		}
 		return operators.Rejectf(CodeOrderReused, "number %s is taken by the order of %s from source %s (%s, %s)",
-			c.Key(), head.Placed, head.Source, head.Channel, head.Currency)
+			c.Key(), o.head.Placed, o.head.Source, o.head.Channel, o.head.Currency)
 	case now.Content == newest.Content && now.Time > newest.Time:
 		// The order may have changed and changed back, with the version between still on its way.
 		o.documents.Set(c, versionRow(kindVersionContent, now.Content), Document{Time: now.Time})
@@ -75,10 +75,10 @@ func (o *Allocation) placeAgain(c operators.Context, e *event.OrderPlaced) error
 	o.versions.Set(c, rowVersion, now)
 	p := &Parked{Kind: kindEdited, Time: now.Time, Document: "edit " + strconv.FormatInt(now.Edits, 10), Lines: e.Lines,
 		Edit: &Edit{Number: now.Edits, Destination: e.Destination, PromisedBy: e.PromisedBy, Backorder: e.Backorder}}
-	if head.State != Decided {
+	if o.head.State != Decided {
 		return o.parkEvent(c, p, true)
 	}
-	return o.applyEvent(c, &head, p)
+	return o.applyEvent(p)
 }
 
 func versionRow(kind string, hash uint64) string { return documentRow(kind, hold.Number(hash)) }
@@ -94,15 +94,15 @@ func (o *Allocation) isEdited(r operators.Reader) bool {
 
 // readVersion returns the newest version. The first is derived from the order, so that placing
 // one need not hash it.
-func (o *Allocation) readVersion(r operators.Reader, head *Head) Version {
-	if v, edited := o.versions.Get(r, rowVersion); edited {
+func (o *Order) readVersion() Version {
+	if v, edited := o.versions.Get(o.r, rowVersion); edited {
 		return v
 	}
-	e := event.OrderPlaced{Destination: head.Destination, PromisedBy: head.PromisedBy}
-	for _, l := range o.listLines(nil, r, head) {
+	e := event.OrderPlaced{Destination: o.head.Destination, PromisedBy: o.head.PromisedBy}
+	for _, l := range o.listLines(nil) {
 		e.Lines = append(e.Lines, event.Line{SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice})
 	}
-	return versionOf(&e, head.Placed)
+	return versionOf(&e, o.head.Placed)
 }
 
 // versionOf hashes an order, whatever the sequence and numbers of its lines.

@@ -39,22 +39,52 @@ func (x *Removal) Visit(v state.Visitor) {
 
 func (x *Decision) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(10).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed).String(x.Because).Int(x.Policy).Struct(e, &x.Cost).Bytes(x.Plan).
-			Bytes(x.Lines))
+		e.End(e.Fields(5).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed))
+		if e.Level() < 6 {
+			e.End(e.Fields(1).String(x.Because))
+		}
+		e.End(e.Fields(1).Int(x.Policy))
+		if e.Level() < 6 {
+			e.End(e.Fields(1).Struct(e, &x.Cost))
+		}
+		e.End(e.Fields(2).Bytes(x.Plan).Bytes(x.Lines))
 		if e.Level() >= 4 {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Bytes(x.Summary))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because).Int(&x.Policy)
-		state.VisitStruct(v, "cost", &x.Cost)
+		d.Fields(5).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed)
+		if d.Level() < 6 {
+			d.Fields(1).String(&x.Because)
+		}
+		d.Fields(1).Int(&x.Policy)
+		if d.Level() < 6 {
+			state.VisitStruct(v, "cost", &x.Cost)
+		}
 		d.Fields(2).Bytes(&x.Plan).Bytes(&x.Lines)
 		if d.Level() >= 4 {
 			d.Fields(1).Int(&x.Decimals)
 		}
+		if d.Level() >= 6 {
+			d.Fields(1).Bytes(&x.Summary)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(62+len(x.ID)+len(x.Because)+len(x.Plan)+len(x.Lines)).AddStruct(true, &x.Cost)
+		b.Add(33 + len(x.ID))
+		if b.Level() < 6 {
+			b.Add(5 + len(x.Because))
+		}
+		b.Add(9)
+		if b.Level() < 6 {
+			b.Add(5).AddStruct(true, &x.Cost)
+		}
+		b.Add(10 + len(x.Plan) + len(x.Lines))
 		if b.Level() >= 4 {
 			b.Add(9)
+		}
+		if b.Level() >= 6 {
+			b.Add(5 + len(x.Summary))
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -62,13 +92,20 @@ func (x *Decision) Visit(v state.Visitor) {
 		v.Int("round", &x.Round)
 		v.Time("time", &x.Time)
 		v.Bool("failed", &x.Failed)
-		v.String("because", &x.Because)
+		if v.Level() < 6 {
+			v.String("because", &x.Because)
+		}
 		v.Int("policy", &x.Policy)
-		state.VisitStruct(v, "cost", &x.Cost)
+		if v.Level() < 6 {
+			state.VisitStruct(v, "cost", &x.Cost)
+		}
 		v.Bytes("plan", &x.Plan)
 		v.Bytes("lines", &x.Lines)
 		if v.Level() >= 4 {
 			v.Int("decimals", &x.Decimals)
+		}
+		if v.Level() >= 6 {
+			v.Bytes("summary", &x.Summary)
 		}
 	}
 }
@@ -410,6 +447,28 @@ func (x *Head) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Small) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
+			Structs(e, len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] }).Bytes(x.Plan))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "demands", &x.Demands)
+		state.VisitStructs(v, "resources", &x.Resources)
+		d.Fields(1).Bytes(&x.Plan)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Plan)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
+			AddStructs(len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] })
+	} else {
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "demands", &x.Demands)
+		state.VisitStructs(v, "resources", &x.Resources)
+		v.Bytes("plan", &x.Plan)
+	}
+}
+
 func (x *Line) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(int64(x.UnitPrice)).Int(x.Waiting).Int(x.Backordered).Int(x.Failed).Int(x.Cancelled).
@@ -693,28 +752,6 @@ func (x *ReceiptContent) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "lines", &x.Lines)
-	}
-}
-
-func (x *Small) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			Structs(e, len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
-			Structs(e, len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] }).Bytes(x.Plan))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "demands", &x.Demands)
-		state.VisitStructs(v, "resources", &x.Resources)
-		d.Fields(1).Bytes(&x.Plan)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(20+len(x.Plan)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			AddStructs(len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
-			AddStructs(len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] })
-	} else {
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "demands", &x.Demands)
-		state.VisitStructs(v, "resources", &x.Resources)
-		v.Bytes("plan", &x.Plan)
 	}
 }
 

@@ -1,0 +1,149 @@
+package order
+
+import (
+	"math"
+	"slices"
+
+	"anabranch.dev/operators"
+)
+
+// list is a sorted list of an [Order]: a slice while the order is small, a table once it is large.
+type list[R any] struct {
+	order *Order
+	items []R
+	table operators.Table[R]
+	keyOf func(*R) itemKey
+	rowOf func(itemKey) string // rows sort as their keys do
+}
+
+// itemKey identifies an item by a name, a line or both.
+type itemKey struct {
+	name string
+	line int64
+}
+
+const lastLine = math.MaxInt64
+
+func (k itemKey) isBefore(other itemKey) bool {
+	if k.name == other.name {
+		return k.line < other.line
+	}
+	return k.name < other.name
+}
+
+// search returns the position in items at which a key is or would be.
+func (l *list[R]) search(k itemKey) (at int, found bool) {
+	for end := len(l.items); at < end; {
+		mid := (at + end) / 2
+		switch other := l.keyOf(&l.items[mid]); {
+		case other == k:
+			return mid, true
+		case k.isBefore(other):
+			end = mid
+		default:
+			at = mid + 1
+		}
+	}
+	return at, false
+}
+
+func (l *list[R]) get(k itemKey) (item R, found bool) {
+	if l.order.large {
+		return l.table.Get(l.order.r, l.rowOf(k))
+	}
+	if at, found := l.search(k); found {
+		return l.items[at], true
+	}
+	return item, false
+}
+
+func (l *list[R]) set(k itemKey, item *R) {
+	if l.order.large {
+		l.table.Set(l.order.c, l.rowOf(k), *item)
+		return
+	}
+	switch at, found := l.search(k); {
+	case found:
+		l.items[at] = *item
+	case at == len(l.items):
+		l.items = append(l.items, *item)
+	default:
+		l.items = slices.Insert(l.items, at, *item)
+	}
+	l.order.noteLegacySize()
+}
+
+func (l *list[R]) count() int {
+	if l.order.large {
+		return l.table.Count(l.order.r)
+	}
+	return len(l.items)
+}
+
+// scan visits the items from a key on, until fn returns false.
+func (l *list[R]) scan(from itemKey, fn func(*R) bool) {
+	if l.order.large {
+		l.table.ScanFrom(l.order.r, "", l.rowOf(from), func(_ string, item *R) bool { return fn(item) })
+		return
+	}
+	for at, _ := l.search(from); at < len(l.items) && fn(&l.items[at]); at++ {
+	}
+}
+
+func (l *list[R]) appendAll(to []*R) []*R {
+	if l.order.large {
+		return l.appendRows(to, itemKey{}, nil)
+	}
+	for i := range l.items {
+		to = append(to, &l.items[i])
+	}
+	return to
+}
+
+// appendRange appends the items from one key up to, but without, another.
+func (l *list[R]) appendRange(to []*R, from, until itemKey) []*R {
+	if l.order.large {
+		return l.appendRows(to, from, new(until))
+	}
+	for at, _ := l.search(from); at < len(l.items) && l.keyOf(&l.items[at]).isBefore(until); at++ {
+		to = append(to, &l.items[at])
+	}
+	return to
+}
+
+// appendRows is apart from its callers because its closure allocates.
+func (l *list[R]) appendRows(to []*R, from itemKey, until *itemKey) []*R {
+	l.scan(from, func(item *R) bool {
+		within := until == nil || l.keyOf(item).isBefore(*until)
+		if within {
+			to = append(to, item)
+		}
+		return within
+	})
+	return to
+}
+
+func (l *list[R]) clear() {
+	if l.items = l.items[:0]; l.order.large {
+		deleteRows(l.order.c, l.table, "")
+	}
+}
+
+// spill moves the items into the table.
+func (l *list[R]) spill() {
+	for i := range l.items {
+		l.table.Set(l.order.c, l.rowOf(l.keyOf(&l.items[i])), l.items[i])
+	}
+	l.items = l.items[:0]
+}
+
+func deleteRows[R any](c operators.Context, t operators.Table[R], prefix string) {
+	var rows []string
+	t.Scan(c, prefix, func(row string, _ *R) bool {
+		rows = append(rows, row)
+		return true
+	})
+	for _, row := range rows {
+		t.Delete(c, row)
+	}
+}

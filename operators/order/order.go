@@ -1,0 +1,233 @@
+package order
+
+import (
+	"bytes"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/policy"
+)
+
+// Order is one call's working copy of an order. It hides how the order is stored. A small order is
+// one row: its head holds its lines and the running attempt. A large one has a row for each, so
+// that a call's work does not grow with it. A small order that outgrows its row becomes large.
+//
+// Changes to the head, and all changes to a small order, count only once [Order.save] is called.
+type Order struct {
+	*Allocation
+	c       operators.Context // nil in a query
+	r       operators.Reader
+	level   uint8
+	scratch *scratch // nil in a query
+
+	head          Head
+	lines         list[Line]     // by number
+	demands       list[Demand]   // by SKU and line
+	resources     list[Resource] // by key
+	plan          []byte         // see [Order.setPlan]
+	large         bool
+	outgrown      bool       // see [Order.noteLegacySize]
+	first         *firstCall // nil in all other calls
+	sharedChecked bool       // see [Order.shared]
+}
+
+// scratch is memory that calls reuse.
+type scratch struct {
+	order    Order
+	first    firstCall
+	attempts [3]attempt
+	decision decision
+	shared   sharedData
+	rules    [2]*policy.Rules // of the policy in force and of its shadow
+	compiler policy.Compiler
+	plan     factWriter
+	facts    factWriter // of a decision
+
+	demands   []*Demand
+	resources []*Resource
+	keys      []string
+}
+
+// leanLevel is the feature level from which rows are short, and larger orders are asked for directly.
+const leanLevel = 6
+
+// Bounds of a small order.
+const (
+	maxSmallLines   = 8  // while it is being decided: every answer rewrites the row
+	maxDecidedLines = 64 // afterwards
+	maxSmallBytes   = 40 << 10
+)
+
+// openOrder returns the call's order, which is empty unless it is known. It is valid until the next.
+func (o *Allocation) openOrder(c operators.Context) (_ *Order, known bool) {
+	sc := operators.Scratch[scratch](c)
+	order := &sc.order
+	if order.Allocation == nil {
+		order.bindTables(o)
+	}
+	order.c, order.level, order.scratch, order.sharedChecked = c, c.Level(), sc, false
+	return order, order.load(c)
+}
+
+// readOrder is openOrder for a query.
+func (o *Allocation) readOrder(r operators.Reader) (_ *Order, known bool) {
+	order := new(Order)
+	order.bindTables(o)
+	return order, order.load(r)
+}
+
+func (o *Order) bindTables(a *Allocation) {
+	o.Allocation = a
+	o.lines = list[Line]{order: o, table: a.lineRows,
+		keyOf: func(l *Line) itemKey { return itemKey{line: l.Line} },
+		rowOf: func(k itemKey) string { return lineRow(k.line) }}
+	o.demands = list[Demand]{order: o, table: a.demandRows,
+		keyOf: func(d *Demand) itemKey { return itemKey{d.SKU, d.Line} },
+		rowOf: func(k itemKey) string { return demandRow(k.name, k.line) }}
+	o.resources = list[Resource]{order: o, table: a.resourceRows,
+		keyOf: func(r *Resource) itemKey { return itemKey{name: r.Key} },
+		rowOf: func(k itemKey) string { return k.name }}
+}
+
+func (o *Order) load(r operators.Reader) (known bool) {
+	o.r, o.first, o.outgrown, o.large, o.plan = r, nil, false, false, nil
+	o.lines.items, o.demands.items, o.resources.items = o.lines.items[:0], o.demands.items[:0], o.resources.items[:0]
+	stored := o.heads.Stored(r, rowHead)
+	if stored == nil {
+		o.head = Head{}
+		return false
+	}
+	o.head, o.large = *stored, stored.Small == nil
+	if s := stored.Small; s != nil {
+		o.head.Small, o.plan = nil, s.Plan
+		o.lines.items = append(o.lines.items, s.Lines...)
+		o.demands.items = append(o.demands.items, s.Demands...)
+		o.resources.items = append(o.resources.items, s.Resources...)
+	}
+	return true
+}
+
+// save stores the order. It ends a call.
+func (o *Order) save() {
+	if !o.large && !o.fitsHead() {
+		o.spill()
+	}
+	if o.large {
+		o.heads.Set(o.c, rowHead, o.head)
+		return
+	}
+	row := &struct { // one allocation for most orders
+		head  Head
+		small Small
+		line  [1]Line
+	}{head: o.head}
+	row.head.Small = &row.small
+	row.small.Lines = append(row.line[:0], o.lines.items...)
+	if o.head.State != Decided || len(o.demands.items) > 0 {
+		row.small.Demands, row.small.Resources = slices.Clone(o.demands.items), slices.Clone(o.resources.items)
+		row.small.Plan = bytes.Clone(o.plan)
+	}
+	o.heads.Put(o.c, rowHead, &row.head)
+}
+
+func (o *Order) fitsHead() bool {
+	if o.level < leanLevel {
+		return !o.outgrown
+	}
+	n := len(o.lines.items)
+	return (n <= maxSmallLines || n <= maxDecidedLines && o.head.State == Decided) && o.smallBytes() <= maxSmallBytes
+}
+
+func (o *Order) smallBytes() int {
+	s := Small{Lines: o.lines.items, Demands: o.demands.items, Resources: o.resources.items, Plan: o.plan}
+	return s.maxBytes()
+}
+
+// spill makes a small order large.
+func (o *Order) spill() {
+	o.large = true
+	o.lines.spill()
+	o.demands.spill()
+	o.resources.spill()
+	if len(o.plan) > 0 {
+		o.setPlan(o.plan)
+	}
+}
+
+// What the list methods return must not be changed, and is valid until the next item of its kind is set.
+
+func (o *Order) readLine(number int64) (Line, bool) { return o.lines.get(itemKey{line: number}) }
+
+func (o *Order) setLine(l *Line) { o.lines.set(itemKey{line: l.Line}, l) }
+
+// listLines appends the lines to a list, by number.
+func (o *Order) listLines(to []*Line) []*Line { return o.lines.appendAll(to) }
+
+func (o *Order) readDemand(sku string, line int64) (Demand, bool) {
+	return o.demands.get(itemKey{sku, line})
+}
+
+func (o *Order) setDemand(d *Demand) { o.demands.set(itemKey{d.SKU, d.Line}, d) }
+
+// listDemands appends the demands of an SKU, or with "" all, by SKU and line.
+func (o *Order) listDemands(to []*Demand, sku string) []*Demand {
+	if sku == "" {
+		return o.demands.appendAll(to)
+	}
+	return o.demands.appendRange(to, itemKey{name: sku}, itemKey{sku, lastLine})
+}
+
+func (o *Order) countDemands() int { return o.demands.count() }
+
+func (o *Order) readResource(key string) (Resource, bool) { return o.resources.get(itemKey{name: key}) }
+
+func (o *Order) setResource(r *Resource) { o.resources.set(itemKey{name: r.Key}, r) }
+
+// listResources appends the resources of a kind, or with "" all, by key.
+func (o *Order) listResources(to []*Resource, kind string) []*Resource {
+	switch kind {
+	case kindStock:
+		return o.resources.appendRange(to, itemKey{}, itemKey{name: kindCapacity})
+	case kindCapacity:
+		return o.resources.appendRange(to, itemKey{name: kindCapacity}, itemKey{name: kindsEnd})
+	}
+	return o.resources.appendAll(to)
+}
+
+// claimFrom returns the first key at or after from with an open claim of this round, or "".
+func (o *Order) claimFrom(from string) (key string) {
+	o.resources.scan(itemKey{name: from}, func(r *Resource) bool {
+		if r.isClaimed(&o.head) {
+			key = r.Key
+		}
+		return key == ""
+	})
+	return key
+}
+
+// setPlan keeps the facts of the running round's plan, which may be in scratch memory.
+func (o *Order) setPlan(facts []byte) {
+	if o.large {
+		o.plans.Set(o.c, rowPlan, Plan{Facts: bytes.Clone(facts)})
+		return
+	}
+	o.plan = facts
+	o.noteLegacySize()
+}
+
+func (o *Order) readPlan() []byte {
+	if o.large {
+		p, _ := o.plans.Get(o.r, rowPlan)
+		return p.Facts
+	}
+	return o.plan
+}
+
+// clearAttempt deletes the running attempt's demands, resources and plan.
+func (o *Order) clearAttempt() {
+	if o.plan = nil; o.large {
+		o.plans.Delete(o.c, rowPlan)
+	}
+	o.resources.clear()
+	o.demands.clear()
+}
