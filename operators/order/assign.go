@@ -37,6 +37,9 @@ func (a *attempt) assignParts(result *choice) int64 {
 					line++
 					continue
 				}
+				if l.Parts == nil {
+					l.Parts = a.o.scratch.parts.Make(1)[:0]
+				}
 				l.Parts = append(l.Parts, event.Part{Location: f.at.Location, Pool: f.at.Pool, Quantity: units})
 				taken[j] += units
 				quantity -= units

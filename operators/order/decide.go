@@ -50,7 +50,7 @@ func (o *Order) decideAttempt(a *attempt) {
 	d := &o.scratch.decision
 	*d = decision{attempt: a, plan: o.readPlan(),
 		row:    Decision{Attempt: o.head.Attempt, Round: o.head.Round, Policy: a.policy.Version, Decimals: a.decimals},
-		lines:  make([]event.DecidedLine, 0, o.countDemands()),
+		lines:  o.scratch.recordLines.Make(o.countDemands())[:0],
 		totals: [3]total{o.newTotal(outcomeAllocated), o.newTotal(outcomeBackordered), o.newTotal(outcomeFailed)},
 	}
 	d.settleClaims()
@@ -193,7 +193,8 @@ func (d *decision) publishDecision() {
 	d.row.Because = d.describeDecision(d.allocated, d.backordered, d.open)
 	d.row.Time = d.c.LogTime()
 	d.row.Failed = d.allocated == 0 && d.backordered == 0
-	e := &event.AllocationDecided{
+	e := d.o.scratch.records.New()
+	*e = event.AllocationDecided{
 		Order: d.c.Key(), Attempt: d.head.Attempt, Lines: d.lines, Cost: d.row.Cost,
 		Origin:  event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff},
 		Because: d.row.Because, Candidate: d.compared,
@@ -258,7 +259,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		open := want.Quantity - got
 		later := d.backorderUnits(want, open, &supply)
 		open -= later
-		line.Parts = append(make([]ReservedPart, 0, len(line.Parts)+len(want.Parts)), line.Parts...)
+		line.Parts = append(d.o.scratch.reserved.Make(len(line.Parts) + len(want.Parts))[:0], line.Parts...)
 		for _, p := range want.Parts {
 			line.Parts = append(line.Parts, ReservedPart{
 				Attempt: d.head.Attempt, Round: d.head.Round,

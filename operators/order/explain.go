@@ -167,7 +167,8 @@ func (d *decision) storeExplanation() {
 
 // storeDecision stores the decision's row, with the lines' facts in f.
 func (d *decision) storeDecision(f *factWriter) {
-	row, lines := new(d.row), len(f.b)
+	row, lines := d.o.scratch.decisionRows.New(), len(f.b)
+	*row = d.row
 	f.b = append(f.b, d.plan...)
 	if f.layout == layoutCompact {
 		f.writeSummary(row)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 )
 
@@ -42,6 +43,16 @@ type scratch struct {
 	compiler policy.Compiler
 	plan     factWriter
 	facts    factWriter // of a decision
+
+	// What most orders leave behind.
+	smallRows    operators.Slab[smallRow]
+	decisionRows operators.Slab[Decision]
+	records      operators.Slab[event.AllocationDecided]
+	recordLines  operators.Slab[event.DecidedLine]
+	parts        operators.Slab[event.Part]
+	heldParts    operators.Slab[event.HoldPart]
+	reserved     operators.Slab[ReservedPart]
+	totals       operators.Slab[event.TotalsAdded]
 
 	demands   []*Demand
 	resources []*Resource
@@ -107,6 +118,13 @@ func (o *Order) load(r operators.Reader) (known bool) {
 	return true
 }
 
+// smallRow is the memory of a small order's row, and of its line if it has only one.
+type smallRow struct {
+	head  Head
+	small Small
+	line  [1]Line
+}
+
 // save stores the order. It ends a call.
 func (o *Order) save() {
 	if !o.large && !o.fitsHead() {
@@ -116,11 +134,8 @@ func (o *Order) save() {
 		o.heads.Set(o.c, rowHead, o.head)
 		return
 	}
-	row := &struct { // one allocation for most orders
-		head  Head
-		small Small
-		line  [1]Line
-	}{head: o.head}
+	row := o.scratch.smallRows.New()
+	row.head = o.head
 	row.head.Small = &row.small
 	row.small.Lines = append(row.line[:0], o.lines.items...)
 	if o.head.State != Decided || len(o.demands.items) > 0 {

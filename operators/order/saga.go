@@ -197,7 +197,7 @@ func (o *Order) claimedParts(sku string) []event.HoldPart {
 	for _, d := range sc.demands {
 		n += len(d.Parts)
 	}
-	parts := make([]event.HoldPart, 0, n)
+	parts := sc.heldParts.Make(n)[:0]
 	for _, d := range sc.demands {
 		for i := range d.Parts {
 			p := &d.Parts[i]

@@ -99,8 +99,9 @@ func (t *total) emit() {
 	if t.sum.Units == 0 || t.sum.Currency == "" {
 		return
 	}
-	sum := t.sum
-	t.o.TotalsAdded.Emit(t.o.c, sum.Currency, &sum)
+	sum := t.o.scratch.totals.New()
+	*sum = t.sum
+	t.o.TotalsAdded.Emit(t.o.c, sum.Currency, sum)
 }
 
 // Outcomes in totals.

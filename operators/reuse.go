@@ -31,3 +31,25 @@ func (v *BroadcastVersion) Update(r Reader) (changed bool) {
 	changed, v.seen = now != v.seen, now
 	return changed
 }
+
+// Slab allocates small values of short-lived events and rows several at a time, which is cheaper.
+// Keep it in [Scratch]. What it returns is zeroed and never reused, but keeps its neighbours alive.
+type Slab[T any] struct{ free []T }
+
+const slabValues = 16
+
+// New is new(T).
+func (s *Slab[T]) New() *T { return &s.Make(1)[0] }
+
+// Make is make([]T, n).
+func (s *Slab[T]) Make(n int) []T {
+	if n > len(s.free) {
+		if n > slabValues/4 {
+			return make([]T, n)
+		}
+		s.free = make([]T, slabValues)
+	}
+	values := s.free[:n:n]
+	s.free = s.free[n:]
+	return values
+}
