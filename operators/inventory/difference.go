@@ -216,16 +216,16 @@ func spreadLoss(shelves []*shelf, units int64) []int64 {
 }
 
 func (tx *txn) markShelf(sh *shelf, differs bool, missing int64) {
-	was, marked := tx.o.unseen.Get(tx.c, sh.key)
+	was, marked := tx.o.unseen.Get(tx.c, sh.at.Key())
 	if !sh.counted { // which has cleared all doubt
 		sh.row.Doubt = max(0, sh.row.Doubt-was.Doubt)
 	}
 	if differs {
 		mark := Unseen{Units: missing, Doubt: min(DoubtStep, state.One-sh.row.Doubt)}
 		sh.row.Doubt += mark.Doubt
-		tx.o.unseen.Set(tx.c, sh.key, mark)
+		tx.o.unseen.Set(tx.c, sh.at.Key(), mark)
 	} else if marked {
-		tx.o.unseen.Delete(tx.c, sh.key)
+		tx.o.unseen.Delete(tx.c, sh.at.Key())
 	}
 	if missing < was.Units && tx.rules.atp(&sh.row) > 0 { // as if goods had arrived
 		tx.closeCondition(event.AlertOutOfStock, sh.at)

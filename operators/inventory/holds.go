@@ -18,7 +18,8 @@ func (tx *txn) Marks(p hold.Place) *hold.Marks { return &tx.loadShelf(p).row.Mar
 
 // Answer implements [hold.Resource]. A refusal says what could be promised now.
 func (tx *txn) Answer(claim *hold.Claim, granted bool, reason string) {
-	a := &event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
+	a := tx.answers.New()
+	*a = event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
 		Resource: tx.c.Key(), Granted: granted, Reason: reason}
 	if !granted {
 		a.Places = tx.listAvailability(nil, tx.demandOf(claim))

@@ -60,7 +60,7 @@ type Operator struct {
 	Review ReviewPorts
 
 	book       hold.Book
-	shelves    operators.Table[Shelf]     // by location and pool
+	shelves    shelfStore
 	movements  operators.Table[Movement]  // by location, pool and event time
 	finds      operators.Table[Find]      // as movements, of those that found units
 	accounts   operators.Table[Accounts]  // one row
@@ -184,7 +184,7 @@ func (o *Operator) declareObservations(d *operators.Declaration) {
 
 func (o *Operator) declareTables(d *operators.Declaration) {
 	o.book.Declare(d)
-	o.shelves = operators.Keeps[Shelf](d, "shelves", operators.MaxRows(MaxShelves))
+	o.shelves.declare(d)
 	o.movements = operators.Keeps[Movement](d, "movements", operators.Lifetime(MovementsKept))
 	o.finds = operators.Keeps[Find](d, "finds", operators.Lifetime(FindsKept))
 	o.accounts = operators.Keeps[Accounts](d, "accounts", operators.MaxRows(1))

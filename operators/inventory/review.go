@@ -48,8 +48,8 @@ func (tx *txn) recordSupply() {
 	due := false
 	for _, sh := range tx.shelves {
 		if units := sh.row.OnHand - sh.before.OnHand + sh.sold; units != 0 {
-			s, _ := tx.o.Review.supplies.Get(tx.c, sh.key)
-			tx.o.Review.supplies.Set(tx.c, sh.key, Supply{Units: s.Units + units})
+			s, _ := tx.o.Review.supplies.Get(tx.c, sh.at.Key())
+			tx.o.Review.supplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
 			due = true
 		}
 		due = due || sh.row.Withheld != sh.before.Withheld || (sh.row.Promised == 0) != (sh.atp == 0)

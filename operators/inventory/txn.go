@@ -29,6 +29,8 @@ type txn struct {
 	version operators.BroadcastVersion
 	policy  *event.AllocationPolicy // of that version
 
+	answers    operators.Slab[event.HoldAnswered]
+	levels     operators.Slab[event.StockLevel]
 	rows       []*Shelf // buffer of listShelves
 	collectRow func(row string, value *Shelf) bool
 }
@@ -36,7 +38,6 @@ type txn struct {
 // shelf is the working copy of a Shelf row.
 type shelf struct {
 	at         hold.Place
-	key        string // of the row
 	row        Shelf
 	before     Shelf
 	atp        int64 // as last published
@@ -156,9 +157,10 @@ func (tx *txn) loadShelf(at hold.Place) *shelf {
 		return sh
 	}
 	sh := tx.allocShelf()
-	*sh = shelf{at: at, key: at.Key()}
-	sh.row, sh.known = tx.o.shelves.Get(tx.c, sh.key)
-	if !sh.known {
+	*sh = shelf{at: at}
+	if row := tx.o.shelves.Find(tx.c, at); row != nil {
+		sh.row, sh.known = *row, true
+	} else {
 		sh.row.Location, sh.row.Pool = at.Location, at.Pool
 	}
 	sh.before, sh.atp = sh.row, sh.row.Promised
@@ -193,17 +195,20 @@ func (tx *txn) resolveShelf(location, pool string) *shelf {
 // listShelves returns all shelves as this call sees them, in row order. The result is valid until the next
 // use.
 func (tx *txn) listShelves() []*Shelf {
-	if tx.collectRow == nil {
-		tx.collectRow = func(_ string, row *Shelf) bool {
-			if sh := tx.loadedShelf(hold.Place{Location: row.Location, Pool: row.Pool}); sh != nil {
-				row = &sh.row
+	if tx.rows = append(tx.rows[:0], tx.o.shelves.listFew(tx.c)...); len(tx.rows) == 0 {
+		if tx.collectRow == nil {
+			tx.collectRow = func(_ string, row *Shelf) bool {
+				tx.rows = append(tx.rows, row)
+				return true
 			}
-			tx.rows = append(tx.rows, row)
-			return true
+		}
+		tx.o.shelves.many.Scan(tx.c, "", tx.collectRow)
+	}
+	for i := 0; len(tx.shelves) > 0 && i < len(tx.rows); i++ {
+		if sh := tx.loadedShelf(tx.rows[i].place()); sh != nil {
+			tx.rows[i] = &sh.row
 		}
 	}
-	tx.rows = tx.rows[:0]
-	tx.o.shelves.Scan(tx.c, "", tx.collectRow)
 	return tx.rows
 }
 
@@ -227,13 +232,13 @@ func (tx *txn) storeChanges() error {
 	}
 	for _, sh := range tx.shelves {
 		if sh.unfinished {
-			tx.o.resumeTimer.Set(tx.c, sh.key, tx.c.LogTime())
+			tx.o.resumeTimer.Set(tx.c, sh.at.Key(), tx.c.LogTime())
 		}
 		sh.row.Safety, sh.row.Promised = tx.rules.safety, tx.rules.atp(&sh.row)
 		if sh.row == sh.before {
 			continue
 		}
-		tx.o.shelves.Set(tx.c, sh.key, sh.row)
+		tx.o.shelves.Put(tx.c, new(sh.row))
 		tx.publishLevel(sh)
 	}
 	tx.announceSupply()
@@ -248,9 +253,11 @@ func (tx *txn) publishLevel(sh *shelf) {
 		row.Withheld == was.Withheld && row.InTransit == was.InTransit && row.Safety == was.Safety && row.Doubt == was.Doubt {
 		return
 	}
-	tx.o.Level.Emit(tx.c, RecordKey(sku, sh.at), &event.StockLevel{SKU: sku, Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
+	e := tx.levels.New()
+	*e = event.StockLevel{SKU: sku, Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
 		Reserved: row.Marks.Reserved, Withheld: row.Withheld, InTransit: row.InTransit,
-		SafetyStock: row.Safety, ATP: row.Promised, Confidence: row.Confidence()})
+		SafetyStock: row.Safety, ATP: row.Promised, Confidence: row.Confidence()}
+	tx.o.Level.Emit(tx.c, RecordKey(sku, sh.at), e)
 }
 
 // refreshProduct refreshes levels now and again in a minute, since the product's broadcast may arrive
@@ -333,11 +340,17 @@ func (o *Operator) catchUp(c operators.Context, id string) error {
 	if id == "" {
 		return o.refreshLevels(c)
 	}
-	row, known := o.shelves.Get(c, id)
-	if !known {
+	var row *Shelf
+	o.shelves.Scan(c, id, func(key string, s *Shelf) bool {
+		if key == id {
+			row = s
+		}
+		return false
+	})
+	if row == nil {
 		return nil
 	}
 	tx := o.beginTxn(c)
-	tx.loadShelf(hold.Place{Location: row.Location, Pool: row.Pool})
+	tx.loadShelf(row.place())
 	return tx.commit()
 }

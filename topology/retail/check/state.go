@@ -77,7 +77,7 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 		}
 	})
 	var onHand, inTransit int64
-	forEachRow(c, "shelves", func(_ string, s *inventory.Shelf) {
+	checkShelf := func(_ string, s *inventory.Shelf) {
 		at := hold.Place{Location: s.Location, Pool: s.Pool}
 		onHand += s.OnHand
 		inTransit += s.InTransit
@@ -90,6 +90,12 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 		}
 		if decided := s.Marks.Reserved - s.Marks.Undecided; decided > s.OnHand {
 			vs.addf(CodeOversell, sku, "%s/%s: %d reserved for decided orders, %d on hand", s.Location, s.Pool, decided, s.OnHand)
+		}
+	}
+	forEachRow(c, "shelves", checkShelf)
+	forEachRow(c, "few_shelves", func(row string, few *inventory.Shelves) {
+		for _, s := range few.List {
+			checkShelf(row, s)
 		}
 	})
 	forEachRow(c, "accounts", func(_ string, a *inventory.Accounts) {

@@ -1,0 +1,155 @@
+package inventory
+
+import (
+	"slices"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
+)
+
+// shelfStore hides how an SKU's shelves are stored. Every order reads all of them, so a few are one
+// row. Many have a row each, because a change stores its whole row. An SKU takes the form that suits
+// it when one of its shelves changes.
+type shelfStore struct {
+	few  operators.Table[Shelves] // one row
+	many operators.Table[Shelf]   // by location and pool
+}
+
+// Shelves is the row of an SKU that has few shelves, in order of location and pool.
+type Shelves struct{ List []*Shelf }
+
+const (
+	fewShelvesLevel = 6
+	maxFewShelves   = 16
+	maxFewNameBytes = 1 << 10 // of the names in one of them
+)
+
+// Visit implements [state.Visitable]. The shelves are pointers, so that a change copies only one.
+func (s *Shelves) Visit(v state.Visitor) {
+	if n := v.BeginList("shelves", len(s.List)); n != len(s.List) {
+		all := make([]Shelf, n)
+		s.List = make([]*Shelf, n)
+		for i := range all {
+			s.List[i] = &all[i]
+		}
+	}
+	for _, shelf := range s.List {
+		v.BeginStruct("")
+		shelf.Visit(v)
+		v.EndStruct()
+	}
+	v.EndList()
+}
+
+// MostBytes implements [operators.Sized].
+func (s *Shelves) MostBytes() int { return (len(s.List) + 1) * (maxFewNameBytes + 256) }
+
+func (s *shelfStore) declare(d *operators.Declaration) {
+	s.many = operators.Keeps[Shelf](d, "shelves", operators.MaxRows(MaxShelves))
+	s.few = operators.Keeps[Shelves](d, "few_shelves", operators.MaxRows(1))
+}
+
+func (s *Shelf) place() hold.Place { return hold.Place{Location: s.Location, Pool: s.Pool} }
+
+// listFew returns nil if the shelves have a row each, or there is none.
+func (s *shelfStore) listFew(r operators.Reader) []*Shelf {
+	if row := s.few.Stored(r, ""); row != nil {
+		return row.List
+	}
+	return nil
+}
+
+func findShelf(list []*Shelf, at hold.Place) int {
+	for i, shelf := range list {
+		if shelf.Location == at.Location && shelf.Pool == at.Pool {
+			return i
+		}
+	}
+	return -1
+}
+
+// Find returns a shelf, which must not be changed, or nil.
+func (s *shelfStore) Find(r operators.Reader, at hold.Place) *Shelf {
+	few := s.listFew(r)
+	if few == nil {
+		return s.many.Stored(r, at.Key())
+	}
+	if i := findShelf(few, at); i >= 0 {
+		return few[i]
+	}
+	return nil
+}
+
+func (s *shelfStore) Count(r operators.Reader) int { return len(s.listFew(r)) + s.many.Count(r) }
+
+// Scan and ScanFrom are those of [operators.Table], by [hold.Place.Key].
+func (s *shelfStore) Scan(r operators.Reader, prefix string, fn func(key string, shelf *Shelf) bool) {
+	s.ScanFrom(r, prefix, "", fn)
+}
+
+func (s *shelfStore) ScanFrom(r operators.Reader, prefix, from string, fn func(key string, shelf *Shelf) bool) {
+	few := s.listFew(r)
+	if few == nil {
+		s.many.ScanFrom(r, prefix, from, fn)
+	}
+	for _, shelf := range few {
+		if key := shelf.place().Key(); key >= from && strings.HasPrefix(key, prefix) && !fn(key, shelf) {
+			return
+		}
+	}
+}
+
+// Put stores a shelf, which must not be changed afterwards.
+func (s *shelfStore) Put(c operators.Context, shelf *Shelf) {
+	old := s.listFew(c)
+	if old == nil {
+		s.many.Put(c, shelf.place().Key(), shelf)
+		s.joinRows(c)
+		return
+	}
+	row := &struct { // one allocation for most SKUs
+		Shelves
+		room [maxFewShelves / 2]*Shelf
+	}{}
+	row.List = append(row.room[:0], old...)
+	if i := findShelf(old, shelf.place()); i >= 0 {
+		row.List[i] = shelf
+	} else {
+		row.List = append(row.List, shelf)
+		slices.SortFunc(row.List, func(a, b *Shelf) int { return strings.Compare(a.place().Key(), b.place().Key()) })
+	}
+	if len(row.List) <= maxFewShelves && hasShortNames(shelf) {
+		s.few.Put(c, "", &row.Shelves)
+		return
+	}
+	s.few.Delete(c, "")
+	for _, shelf := range row.List {
+		s.many.Put(c, shelf.place().Key(), shelf)
+	}
+}
+
+func hasShortNames(s *Shelf) bool {
+	return len(s.Location)+len(s.Pool)+len(s.CountDocument) <= maxFewNameBytes
+}
+
+// joinRows makes one row of the shelves' rows, if they are few.
+func (s *shelfStore) joinRows(c operators.Context) {
+	if c.Level() < fewShelvesLevel || s.many.Count(c) > maxFewShelves {
+		return
+	}
+	var all []*Shelf
+	short := true
+	s.many.Scan(c, "", func(_ string, shelf *Shelf) bool {
+		all, short = append(all, shelf), hasShortNames(shelf)
+		return short
+	})
+	if !short {
+		return
+	}
+	for _, shelf := range all {
+		s.many.Delete(c, shelf.place().Key())
+	}
+	s.few.Put(c, "", &Shelves{List: all})
+}
