@@ -271,7 +271,7 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
 	o.decisions.Scan(r, "", func(_ string, d *Decision) bool {
-		if q.ID == "" || d.ID == q.ID {
+		if q.ID == "" || d.expandSummary().ID == q.ID {
 			found = d
 		}
 		return true

@@ -22,7 +22,7 @@ const (
 //	places: how many, their names
 //	plans evaluated, plans pruned, units wanted, units the best fills, its cost, cost of a split, of a kilometre
 //	of each place: see writePlace
-//	plans: how many, and of each: see writePlan
+//	plans: see writePlans
 //	places that are not listed but could fill something, and if any: units and cost of the last candidate
 //	rules: see explainRules
 func (a *attempt) explainPlan(result *choice) []byte {
@@ -46,10 +46,7 @@ func (a *attempt) explainPlan(result *choice) []byte {
 	for i, k := range listed {
 		f.writePlace(&a.places[k], a.solve.places[k].fills, i < len(result.best.places))
 	}
-	f.writeInt(int64(len(result.plans)))
-	for i := range result.plans {
-		f.writePlan(&result.plans[i], a.places)
-	}
+	f.writePlans(result.plans, a.places)
 	more := a.countSuppliers() - len(result.candidates)
 	f.writeInt(int64(more))
 	if more > 0 {
@@ -175,7 +172,7 @@ func (d *decision) storeDecision(f *factWriter) {
 	}
 	all, plan := slices.Clone(f.b), lines+len(d.plan)
 	row.Lines, row.Plan, row.Summary = all[:lines], all[lines:plan], all[plan:]
-	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
+	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt, d.o.level), row)
 }
 
 // explainLine writes one line's facts, cut to what a line may take:

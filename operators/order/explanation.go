@@ -12,7 +12,7 @@ import (
 // Decision is the stored form of a decision, with its explanation packed by a [factWriter].
 // Queries expand it to a [DecisionRow] and [LineExplanation]s.
 type Decision struct {
-	ID       string     `v:"id"`
+	ID       string     `v:"id" until:"6"`
 	Attempt  int64      `v:"attempt"`
 	Round    int64      `v:"round"`
 	Time     state.Time `v:"time"` // log time
@@ -23,7 +23,7 @@ type Decision struct {
 	Plan     []byte     `v:"plan"`               // facts about the plan
 	Lines    []byte     `v:"lines"`              // facts about lines, the first by number; others have rows of their own
 	Decimals int64      `v:"decimals" since:"4"` // of the quantities in Plan
-	Summary  []byte     `v:"summary" since:"6"`  // facts in place of Because and Cost
+	Summary  []byte     `v:"summary" since:"6"`  // facts in place of ID, Because and Cost
 }
 
 // Explanation holds line facts that did not fit into the [Decision].
@@ -150,12 +150,10 @@ type DecisionState struct {
 
 // Render expands a stored decision.
 func (d *Decision) Render(h *Head) (row DecisionRow) {
+	d = d.expandSummary()
 	row = DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
 		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.Policy},
 		Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Cost: d.Cost, Decimals: d.Decimals}
-	if len(d.Summary) > 0 {
-		row.Because, row.Cost = readSummary(d.Summary)
-	}
 	if len(d.Plan) == 0 {
 		return row
 	}
@@ -178,11 +176,8 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 		t.Split = split
 		k.readPlace(t, pricePerKM)
 	}
-	row.Plans = make([]PlanCost, k.readCount())
-	alone := make([]*PlaceTerms, len(row.Plans))
-	for i := range row.Plans {
-		alone[i] = k.readPlan(&row.Plans[i], wanted, row.Places)
-	}
+	var alone []*PlaceTerms
+	row.Plans, alone = k.readPlans(wanted, row.Places)
 	if more := k.readInt(); more > 0 {
 		row.Bound = fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
 			more, event.InUnits(k.readInt(), d.Decimals), state.Decimal(k.readInt()))

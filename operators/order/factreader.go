@@ -2,6 +2,7 @@ package order
 
 import (
 	"encoding/binary"
+	"encoding/hex"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -125,18 +126,21 @@ func (k *factReader) readPlace(t *PlaceTerms, pricePerKM state.Decimal) {
 	}
 }
 
-// readPlan returns the plan's place instead, if its terms say it all.
-func (k *factReader) readPlan(p *PlanCost, wanted int64, places []PlaceTerms) (alone *PlaceTerms) {
+// readPlans leaves a plan empty if the terms of its one place say it all, and returns that place.
+func (k *factReader) readPlans(wanted int64, places []PlaceTerms) (plans []PlanCost, alone []*PlaceTerms) {
 	if k.layout == layoutCompact {
-		if listed := k.readInt(); listed > 0 && listed <= int64(len(places)) {
-			return &places[listed-1]
+		for i := range min(k.readInt(), int64(len(places))) {
+			plans, alone = append(plans, PlanCost{}), append(alone, &places[i])
 		}
 	}
-	p.Unfilled, p.Total = wanted-k.readInt(), state.Decimal(k.readInt())
 	for range k.readCount() {
-		p.Locations = append(p.Locations, k.readPlaceRef(places))
+		p := PlanCost{Unfilled: wanted - k.readInt(), Total: state.Decimal(k.readInt())}
+		for range k.readCount() {
+			p.Locations = append(p.Locations, k.readPlaceRef(places))
+		}
+		plans, alone = append(plans, p), append(alone, nil)
 	}
-	return nil
+	return plans, alone
 }
 
 func (k *factReader) readPart(places []PlaceTerms) (p event.Part) {
@@ -175,12 +179,24 @@ func (k *factReader) readOffer(i int, places []PlaceTerms) LineOffered {
 
 func doubtOf(at *event.Available) int64 { return int64(state.One - at.Confidence) }
 
-func readSummary(summary []byte) (because string, cost event.Cost) {
-	k := factReader{b: summary, layout: layoutCompact}
-	because, cost.Currency = k.readWord(), k.readString()
+func (k *factReader) readID() string {
+	if raw := k.readBytes(k.readUint()); len(raw) > 0 {
+		return idPrefix + hex.EncodeToString(raw)
+	}
+	return k.readString()
+}
+
+// expandSummary returns the decision with the fields that its summary holds.
+func (d *Decision) expandSummary() *Decision {
+	if len(d.Summary) == 0 {
+		return d
+	}
+	d = new(*d)
+	k, cost := factReader{b: d.Summary, layout: layoutCompact}, &d.Cost
+	d.ID, d.Because, cost.Currency = k.readID(), k.readWord(), k.readString()
 	n := k.readTerms()
 	cost.Terms = event.CostTerms{Shipping: state.Decimal(n[0]), Handling: state.Decimal(n[1]), Split: state.Decimal(n[2]), Capacity: state.Decimal(n[3]),
 		Acceptance: state.Decimal(n[4]), Rules: state.Decimal(n[5]), Opportunity: state.Decimal(n[6]), Markdown: state.Decimal(n[7])}
 	cost.Total = sumTerms(&cost.Terms)
-	return because, cost
+	return d
 }

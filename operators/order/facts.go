@@ -1,7 +1,9 @@
 package order
 
 import (
+	"encoding/hex"
 	"slices"
+	"strings"
 
 	"anabranch.dev/operators/event"
 )
@@ -139,21 +141,26 @@ func (f *factWriter) writePlace(p *placeInfo, fills int64, chosen bool) {
 	}
 }
 
-// writePlan writes the position of a listed place that is alone, from 1, since its terms say the
-// rest. For other plans it writes 0, the units filled, the cost and the places.
-func (f *factWriter) writePlan(pl *plan, places []placeInfo) {
+// writePlans writes how many of the plans are the first listed places, each alone: their terms say the
+// rest. Then come the other plans: how many, and of each the units filled, the cost and the places.
+func (f *factWriter) writePlans(plans []plan, places []placeInfo) {
 	if f.layout == layoutCompact {
-		if listed := places[pl.places[0]].listed; len(pl.places) == 1 && listed > 0 {
-			f.writeInt(listed)
-			return
+		n := 0
+		for n < len(plans) && len(plans[n].places) == 1 && places[plans[n].places[0]].listed == int64(n+1) {
+			n++
 		}
-		f.writeInt(0)
+		f.writeInt(int64(n))
+		plans = plans[n:]
 	}
-	f.writeInt(pl.filled)
-	f.writeInt(int64(pl.cost))
-	f.writeInt(int64(len(pl.places)))
-	for _, k := range pl.places {
-		f.writePlaceRef(places[k].listed, places[k].location)
+	f.writeInt(int64(len(plans)))
+	for i := range plans {
+		pl := &plans[i]
+		f.writeInt(pl.filled)
+		f.writeInt(int64(pl.cost))
+		f.writeInt(int64(len(pl.places)))
+		for _, k := range pl.places {
+			f.writePlaceRef(places[k].listed, places[k].location)
+		}
 	}
 }
 
@@ -193,9 +200,26 @@ func (f *factWriter) writeOffer(i int, o *offer, listed, taken int64) {
 // writeSummary writes the fields of a decision that have no place of their own from [leanLevel] on.
 func (f *factWriter) writeSummary(d *Decision) {
 	t := &d.Cost.Terms
+	f.writeID(d.ID)
 	f.writeWord(d.Because)
 	f.writeString(d.Cost.Currency)
 	f.beginList()
 	f.writeTerms(int64(t.Shipping), int64(t.Handling), int64(t.Split), int64(t.Capacity),
 		int64(t.Acceptance), int64(t.Rules), int64(t.Opportunity), int64(t.Markdown))
+}
+
+const idPrefix = "d-"
+
+// writeID writes the bytes that a decision id spells in hex, or else none and the id.
+func (f *factWriter) writeID(id string) {
+	var buffer [16]byte
+	digits, _ := strings.CutPrefix(id, idPrefix)
+	raw, err := hex.AppendDecode(buffer[:0], []byte(digits))
+	if err != nil || len(raw) == 0 || len(digits) == len(id) {
+		f.writeUint(0)
+		f.writeString(id)
+		return
+	}
+	f.writeUint(uint64(len(raw)))
+	f.b = append(f.b, raw...)
 }

@@ -218,10 +218,10 @@ func isStock(row string) bool { return row[:len(kindStock)] == kindStock }
 // resourceOf is the SKU or capacity in a resource's key.
 func resourceOf(row string) string { return row[len(kindStock):] }
 
-// decisionRow is the key of an attempt's decision.
-func decisionRow(attempt int64) string {
-	if attempt == 1 {
-		return "000001" // saves most orders an allocation
+// decisionRow is the key of an attempt's decision. That of the first, which all orders have, is short.
+func decisionRow(attempt int64, level uint8) string {
+	if attempt == 1 && level >= leanLevel {
+		return ""
 	}
 	return zeroPad(attempt, 6)
 }

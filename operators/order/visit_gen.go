@@ -39,7 +39,10 @@ func (x *Removal) Visit(v state.Visitor) {
 
 func (x *Decision) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed))
+		if e.Level() < 6 {
+			e.End(e.Fields(1).String(x.ID))
+		}
+		e.End(e.Fields(4).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed))
 		if e.Level() < 6 {
 			e.End(e.Fields(1).String(x.Because))
 		}
@@ -55,7 +58,10 @@ func (x *Decision) Visit(v state.Visitor) {
 			e.End(e.Fields(1).Bytes(x.Summary))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed)
+		if d.Level() < 6 {
+			d.Fields(1).String(&x.ID)
+		}
+		d.Fields(4).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed)
 		if d.Level() < 6 {
 			d.Fields(1).String(&x.Because)
 		}
@@ -71,7 +77,10 @@ func (x *Decision) Visit(v state.Visitor) {
 			d.Fields(1).Bytes(&x.Summary)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(33 + len(x.ID))
+		if b.Level() < 6 {
+			b.Add(5 + len(x.ID))
+		}
+		b.Add(28)
 		if b.Level() < 6 {
 			b.Add(5 + len(x.Because))
 		}
@@ -87,7 +96,9 @@ func (x *Decision) Visit(v state.Visitor) {
 			b.Add(5 + len(x.Summary))
 		}
 	} else {
-		v.String("id", &x.ID)
+		if v.Level() < 6 {
+			v.String("id", &x.ID)
+		}
 		v.Int("attempt", &x.Attempt)
 		v.Int("round", &x.Round)
 		v.Time("time", &x.Time)
