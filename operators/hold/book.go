@@ -8,7 +8,7 @@ import (
 
 // Book keeps the claims on one resource. It writes only its own tables and the resource's [Marks].
 type Book struct {
-	claims  operators.Table[Claim]   // by order and attempt
+	claims  operators.Table[Claim]   // by order and attempt; see claimrow.go
 	closed  operators.Table[Closed]  // by order, attempt and round
 	queue   operators.Table[Pointer] // by place and number, oldest first
 	decided operators.Table[Pointer] // by place and number, newest first; see index.go
@@ -32,7 +32,7 @@ type Resource interface {
 	// Marks gives the place's marks to read and to change.
 	Marks(p Place) *Marks
 	// Answer sends the result of a claim to its order.
-	Answer(claim *Claim, granted bool, reason string)
+	Answer(claim Claim, granted bool, reason string)
 }
 
 // Claim states.
@@ -104,11 +104,11 @@ func (b *Book) Declare(d *operators.Declaration) {
 
 // ListClaims returns up to limit open claims, in row order.
 func (b *Book) ListClaims(r operators.Reader, limit int64) (claims []Claim) {
-	b.claims.Scan(r, "", func(_ string, claim *Claim) bool {
+	b.scanClaims(r, "", func(_ string, claim Claim) bool {
 		if int64(len(claims)) >= limit {
 			return false
 		}
-		claims = append(claims, *claim)
+		claims = append(claims, claim)
 		return true
 	})
 	return claims
@@ -127,17 +127,16 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts}
 	closed := closedKey(e.Order, e.Attempt, e.Round)
 	if old := b.closed.Stored(c, closed); old != nil {
-		r.Answer(claim, false, old.Reason)
+		r.Answer(*claim, false, old.Reason)
 		return nil
 	}
 	key := claimKeyIn(closed)
-	if open := b.claims.Stored(c, key); open != nil {
-		old := *open
+	if old, open := b.readClaim(c, key); open {
 		switch {
 		case old.Round == e.Round && old.State == Queued:
 			return nil // the answer follows when its turn comes
 		case old.Round == e.Round:
-			r.Answer(&old, true, "")
+			r.Answer(old, true, "")
 			return nil
 		case old.Round > e.Round || old.State == Decided:
 			return operators.Rejectf(CodeRoundPassed, "order %s attempt %d: round %d after round %d", e.Order, e.Attempt, e.Round, old.Round)
@@ -148,7 +147,7 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 	return nil
 }
 
-// admitClaim grants, queues or refuses a new claim, which it may keep.
+// admitClaim grants, queues or refuses a new claim.
 func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim, key string) {
 	var buf [2]placeSum
 	sums := sumParts(buf[:0], claim.Parts)
@@ -186,7 +185,7 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key str
 		b.markDecided(c, r, claim, key, sums)
 	}
 	b.storeClaim(c, key, claim)
-	r.Answer(claim, true, "")
+	r.Answer(*claim, true, "")
 }
 
 // markDecided turns a granted claim into a reservation.
@@ -202,14 +201,14 @@ func (b *Book) markDecided(c operators.Context, r Resource, claim *Claim, key st
 
 func (b *Book) refuseClaim(c operators.Context, r Resource, claim *Claim, reason string) {
 	b.closed.Set(c, closedKey(claim.Order, claim.Attempt, claim.Round), Closed{Reason: reason})
-	r.Answer(claim, false, reason)
+	r.Answer(*claim, false, reason)
 }
 
 // DecideHold turns a grant into a reservation. Deciding twice does nothing, nor
 // does deciding what has ended since.
 func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided) error {
 	key := claimKey(e.Order, e.Attempt)
-	claim, open := b.claims.Get(c, key)
+	claim, open := b.readClaim(c, key)
 	if open && claim.Round == e.Round && claim.State == Decided {
 		return nil
 	}
@@ -221,7 +220,7 @@ func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided)
 	}
 	var buf [2]placeSum
 	b.markDecided(c, r, &claim, key, sumParts(buf[:0], claim.Parts))
-	b.claims.Put(c, key, &claim)
+	b.writeClaim(c, key, &claim)
 	return nil
 }
 

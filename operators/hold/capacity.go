@@ -150,7 +150,7 @@ func (tx *txn) Marks(p Place) *Marks {
 }
 
 // Answer implements [Resource].
-func (tx *txn) Answer(claim *Claim, granted bool, reason string) {
+func (tx *txn) Answer(claim Claim, granted bool, reason string) {
 	a := &event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
 		Resource: tx.c.Key(), Granted: granted, Reason: reason}
 	if !granted {

@@ -21,10 +21,10 @@ func (b *Book) indexClaim(c operators.Context, key string, number int64, sums []
 	}
 }
 
-// storeClaim stores a claim that may be new. It must not be changed afterwards.
+// storeClaim stores a claim that may be new.
 func (b *Book) storeClaim(c operators.Context, key string, claim *Claim) {
 	before := b.claims.Count(c)
-	if b.claims.Put(c, key, claim); before == maxUnindexed-1 {
+	if b.writeClaim(c, key, claim); before == maxUnindexed-1 {
 		b.ensureIndex(c)
 	}
 }
@@ -33,7 +33,7 @@ func (b *Book) ensureIndex(c operators.Context) {
 	if b.decided.Count(c) > 0 || b.claims.Count(c) > maxUnindexed {
 		return // with more claims, an empty index is complete
 	}
-	b.claims.Scan(c, "", func(key string, claim *Claim) bool {
+	b.scanClaims(c, "", func(key string, claim Claim) bool {
 		if claim.State == Decided {
 			b.indexClaim(c, key, claim.Number, sumParts(nil, claim.Parts))
 		}

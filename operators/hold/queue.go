@@ -49,7 +49,7 @@ func (b *Book) ServeQueue(c operators.Context, r Resource, at Place, budget int)
 			work = work[:len(work)-1]
 			continue
 		}
-		claim, open := b.claims.Get(c, key)
+		claim, open := b.readClaim(c, key)
 		if !open || claim.State != Queued {
 			panic("hold: the queue names a claim that does not wait")
 		}
@@ -102,7 +102,7 @@ func (b *Book) repeatGrants(c operators.Context, r Resource, waited *Claim) {
 		return
 	}
 	from, left := claimKey(waited.Order, waited.Attempt), MaxGrantScan
-	look := func(_ string, claim *Claim) bool {
+	look := func(_ string, claim Claim) bool {
 		if claim.State == Granted && slices.ContainsFunc(claim.Parts, func(p event.HoldPart) bool {
 			return containsPlace(sums, Place{p.Location, p.Pool})
 		}) {
@@ -111,8 +111,8 @@ func (b *Book) repeatGrants(c operators.Context, r Resource, waited *Claim) {
 		left--
 		return left > 0
 	}
-	b.claims.ScanFrom(c, "", from, look)
+	b.scanClaims(c, from, look)
 	if left > 0 {
-		b.claims.Scan(c, "", func(key string, claim *Claim) bool { return key < from && look(key, claim) })
+		b.scanClaims(c, "", func(key string, claim Claim) bool { return key < from && look(key, claim) })
 	}
 }

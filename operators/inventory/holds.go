@@ -17,12 +17,12 @@ func (tx *txn) Limit(p hold.Place) int64 { return tx.rules.reservableUnits(&tx.l
 func (tx *txn) Marks(p hold.Place) *hold.Marks { return &tx.loadShelf(p).row.Marks }
 
 // Answer implements [hold.Resource]. A refusal says what could be promised now.
-func (tx *txn) Answer(claim *hold.Claim, granted bool, reason string) {
+func (tx *txn) Answer(claim hold.Claim, granted bool, reason string) {
 	a := tx.answers.New()
 	*a = event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
 		Resource: tx.c.Key(), Granted: granted, Reason: reason}
 	if !granted {
-		a.Places = tx.listAvailability(nil, tx.demandOf(claim))
+		a.Places = tx.listAvailability(nil, tx.demandOf(&claim))
 	}
 	tx.o.HoldAnswered.Emit(tx.c, claim.Order, a)
 }

@@ -60,7 +60,8 @@ type reservation struct {
 func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	sku := c.id.Key
 	reserved, undecided := map[hold.Place]int64{}, map[hold.Place]int64{}
-	forEachRow(c, "claims", func(_ string, claim *hold.Claim) {
+	forEachRow(c, "claims", func(key string, row *hold.Claim) {
+		claim := hold.ExpandClaim(key, row)
 		for _, p := range claim.Parts {
 			at := hold.Place{Location: p.Location, Pool: p.Pool}
 			switch claim.State {
@@ -113,7 +114,8 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	day := c.id.Key
 	var reserved, undecided int64
-	forEachRow(c, "claims", func(_ string, claim *hold.Claim) {
+	forEachRow(c, "claims", func(key string, row *hold.Claim) {
+		claim := hold.ExpandClaim(key, row)
 		for _, p := range claim.Parts {
 			switch claim.State {
 			case hold.Decided:
@@ -141,7 +143,7 @@ func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 func checkOrder(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	number := c.id.Key
 	var head *order.Head
-	forEachRow(c, "heads", func(_ string, h *order.Head) { head = h })
+	forEachRow(c, "heads", func(_ string, h *order.Head) { head = new(h.Expand()) })
 	if head == nil {
 		return // a return without order, or a tombstone
 	}
