@@ -70,7 +70,7 @@ func (o *Allocation) isSameParcel(c operators.Context, row string, p *Parked, co
 
 // isCorrection reports whether p has the number of a parked event that was tried and failed.
 func (o *Allocation) isCorrection(c operators.Context, p *Parked) (found bool) {
-	if head := o.heads.Stored(c, rowHead); head == nil || head.State != Decided || p.Document == "" {
+	if head := o.heads.Stored(c, rowHead); head == nil || head.Expand().State != Decided || p.Document == "" {
 		return false
 	}
 	o.parked.Scan(c, "", func(_ string, x *Parked) bool {

@@ -108,7 +108,7 @@ func (o *Order) load(r operators.Reader) (known bool) {
 		o.head = Head{}
 		return false
 	}
-	o.head, o.large = *stored, stored.Small == nil
+	o.head, o.large = stored.Expand(), stored.Small == nil
 	if s := stored.Small; s != nil {
 		o.head.Small, o.plan = nil, s.Plan
 		o.lines.items = append(o.lines.items, s.Lines...)
@@ -130,12 +130,14 @@ func (o *Order) save() {
 	if !o.large && !o.fitsHead() {
 		o.spill()
 	}
+	row := o.scratch.smallRows.New()
+	if row.head = o.head; o.level >= leanLevel && o.head.State == Decided {
+		row.head.State = ""
+	}
 	if o.large {
-		o.heads.Set(o.c, rowHead, o.head)
+		o.heads.Set(o.c, rowHead, row.head)
 		return
 	}
-	row := o.scratch.smallRows.New()
-	row.head = o.head
 	row.head.Small = &row.small
 	row.small.Lines = append(row.line[:0], o.lines.items...)
 	if o.head.State != Decided || len(o.demands.items) > 0 {

@@ -14,7 +14,7 @@ type releaseBatch struct {
 	c        operators.Context
 	head     *Head
 	claims   []claimParts
-	byHold   map[claimKey]int
+	byHold   map[claimKey]int // positions in claims, of all but the first few
 	attempts []attemptLines
 	taken    []event.HoldPart // by the last takeParts
 }
@@ -35,7 +35,7 @@ type attemptLines struct {
 }
 
 func (o *Order) newReleaseBatch() *releaseBatch {
-	return &releaseBatch{o: o, c: o.c, head: &o.head, byHold: map[claimKey]int{}}
+	return &releaseBatch{o: o, c: o.c, head: &o.head}
 }
 
 // takeParts removes up to units from the line's parts that match fn, and returns how many. Releases
@@ -69,23 +69,36 @@ func anyPart(*ReservedPart) bool { return true }
 
 // recordPart records n units of a part under its claim and attempt.
 func (u *releaseBatch) recordPart(l *Line, p *ReservedPart, n int64) {
-	key := claimKey{p.Attempt, p.Round, l.SKU}
-	i, known := u.byHold[key]
-	if !known {
-		i = len(u.claims)
-		u.byHold[key] = i
-		u.claims = append(u.claims, claimParts{claimKey: key})
-	}
-	u.claims[i].parts = append(u.claims[i].parts, event.HoldPart{
-		Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: n})
+	k := u.claimOf(claimKey{p.Attempt, p.Round, l.SKU})
+	k.parts = append(k.parts, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: n})
 
 	t := u.attemptOf(p.Attempt)
 	part := event.Part{Location: p.Location, Pool: p.Pool, Quantity: n}
-	if k := len(t.lines); k > 0 && t.lines[k-1].Line == l.Line {
-		t.lines[k-1].Parts = append(t.lines[k-1].Parts, part)
+	if last := len(t.lines) - 1; last >= 0 && t.lines[last].Line == l.Line {
+		t.lines[last].Parts = append(t.lines[last].Parts, part)
 		return
 	}
 	t.lines = append(t.lines, event.ReleasedLine{Line: l.Line, SKU: l.SKU, Parts: []event.Part{part}})
+}
+
+func (u *releaseBatch) claimOf(key claimKey) *claimParts {
+	const few = 8
+	for i := range u.claims[:min(len(u.claims), few)] {
+		if u.claims[i].claimKey == key {
+			return &u.claims[i]
+		}
+	}
+	if len(u.claims) >= few {
+		if i, known := u.byHold[key]; known {
+			return &u.claims[i]
+		}
+		if u.byHold == nil {
+			u.byHold = map[claimKey]int{}
+		}
+		u.byHold[key] = len(u.claims)
+	}
+	u.claims = append(u.claims, claimParts{key, u.o.scratch.heldParts.Make(1)[:0]})
+	return &u.claims[len(u.claims)-1]
 }
 
 func (u *releaseBatch) attemptOf(attempt int64) *attemptLines {
@@ -124,6 +137,9 @@ func (u *releaseBatch) settleParts(p *Parked) {
 
 // forEachParcel calls keep with the units taken per attempt and location.
 func (u *releaseBatch) forEachParcel(keep func(attempt int64, row, location string, units int64)) {
+	if u.o.parcels.Count(u.c) == 0 {
+		return
+	}
 	for i := range u.attempts {
 		t := &u.attempts[i]
 		var places []string

@@ -1,6 +1,7 @@
 package order
 
 import (
+	"cmp"
 	"strconv"
 
 	"anabranch.dev/operators/event"
@@ -33,6 +34,13 @@ type Head struct {
 	Policy      int64              `v:"policy"`           // version of the attempt, fixed once all SKUs have answered
 	Source      string             `v:"source" since:"4"` // of the event that placed it: only that source may edit it
 	Event       uint64             `v:"event" since:"4"`  // hash of that event's id
+}
+
+// Expand returns the head that a row stands for. From [leanLevel] on a row leaves out the usual state.
+func (h *Head) Expand() Head {
+	head := *h
+	head.State = cmp.Or(head.State, Decided)
+	return head
 }
 
 // Small is what a small order keeps in its head; see [Order].
