@@ -21,7 +21,7 @@ type cell struct {
 	s         *Store
 	pinned    uint64      // tick of the last entry that pinned it
 	directory address     // the record it was opened from, or 0
-	tables    []tableRef  // all that have rows, in any layer
+	tables    []tableRef  // all that have rows, in any layer, in the order of their ids
 	inline    [5]tableRef // initial storage of tables
 }
 
@@ -135,6 +135,9 @@ func (c *cell) addTable(id state.TableID) *table {
 	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), mixHash(c.hash, uint64(id))
 	tb.counted, tb.oldest, tb.slots.list, tb.expiries = true, maxAddress, tb.inline[:0], noExpiries
 	c.tables = append(c.tables, tableRef{id, tb})
+	for i := len(c.tables) - 1; i > 0 && c.tables[i-1].id > id; i-- {
+		c.tables[i-1], c.tables[i] = c.tables[i], c.tables[i-1]
+	}
 	c.s.decodedBytes += tableBytes
 	return tb
 }

@@ -145,10 +145,23 @@ func (tb *table) loadRecord(hash uint64, it *pebble.Iterator) address {
 }
 
 // reloadRows loads the evicted rows of a table with at most maxRows, and reports whether all rows
-// are then in memory.
+// are then in memory. The cell's small tables come with it: they are mostly in the same blocks,
+// and finding those costs far more than reading them.
 func (tb *table) reloadRows(maxRows int) bool {
-	return tb.counted && !tb.large && tb.count <= maxRows && tb.reloadWithin(tb.cell.s.opts.limits)
+	if !tb.canReload(maxRows) {
+		return false
+	}
+	s := tb.cell.s
+	s.counts.loads++
+	for _, other := range tb.cell.tables {
+		if other.table == tb || other.canReload(s.opts.limits.smallRows) && !other.allInMemory() {
+			other.reloadWithin(s.opts.limits)
+		}
+	}
+	return tb.allInMemory()
 }
+
+func (tb *table) canReload(maxRows int) bool { return tb.counted && !tb.large && tb.count <= maxRows }
 
 // rowsPerScan is how many rows can be loaded in the time that beginning a scan of Pebble takes.
 const rowsPerScan = 16
@@ -164,6 +177,7 @@ func (tb *table) reloadScanned() {
 	if tb.diskScans++; int(tb.diskScans)*rowsPerScan < max(tb.count, limits.loadRows) {
 		return
 	}
+	tb.cell.s.counts.loads++
 	limits.loadRows, limits.loadBytes = limits.noteRows, int(min(opts.HotBytes/64, 4<<20))
 	if tb.large, tb.diskScans = false, 0; !tb.reloadWithin(limits) {
 		tb.diskScans = math.MinInt32 // too many bytes: don't try again
@@ -171,9 +185,7 @@ func (tb *table) reloadScanned() {
 }
 
 func (tb *table) reloadWithin(limits limits) bool {
-	s := tb.cell.s
-	s.counts.loads++
-	it := s.disk.openIterator()
+	it := tb.cell.s.disk.openIterator()
 	it.SeekPrefixGE(tb.rowKey(""))
 	tb.loadRows(it, limits)
 	return tb.allInMemory()

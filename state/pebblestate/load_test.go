@@ -185,3 +185,50 @@ func TestScannedTableIsLoaded(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// One miss brings back all small tables of a cell, and an expiry that finds nothing due reads none.
+func TestEvictedCellIsLoadedOnce(t *testing.T) {
+	s, id := startInMemory(t, Options{HotBytes: 256 << 10}), state.CellID{Key: "k"}
+	for _, table := range testTables {
+		s.Cell(id).Set(table, "a", &item{}, 10)
+		s.Cell(id).Set(table, "b", &item{}, 20)
+	}
+	for s.Commit(1); s.Cell(id).(*cell).tables[0].allInMemory(); s.Commit(s.Applied() + 1) {
+		s.Cell(state.CellID{}).Set(testTables[0], fmt.Sprint(s.Applied()), &item{Text: reasons[:8<<10]}, 0)
+		written(t, s)
+	}
+	before := s.counts.loads
+	if next := s.Cell(id).Expire(testTables[0], 9, 100); next != 10 || s.counts.loads != before {
+		t.Errorf("Expire(9) = %d after %d loads; want 10 after none", next, s.counts.loads-before)
+	}
+	for _, table := range testTables {
+		if s.Cell(id).Get(table, "b") == nil {
+			t.Errorf("row of %s is gone", table)
+		}
+	}
+	if n := s.counts.loads - before; n != 1 {
+		t.Errorf("%d loads for the tables of one cell; want 1", n)
+	}
+}
+
+func TestExpiryRarelyWalks(t *testing.T) {
+	const rows = 2000
+	s, table, walks := startInMemory(t, Options{}), testTables[0], 0
+	for i := range rows {
+		s.Cell(state.CellID{}).Set(table, fmt.Sprint(i), &item{}, state.Time(i+1))
+	}
+	s.Commit(1)
+	c := s.pinCell(state.CellID{})
+	for now := state.Time(1); now < rows; now++ {
+		before := c.tables[0].expiries.listed
+		if next := c.Expire(table, now, 10); next != now+1 {
+			t.Fatalf("Expire(%d) = %d; want %d", now, next, now+1)
+		}
+		if after := c.tables[0].expiries.listed; after != before && after != nil {
+			walks++
+		}
+	}
+	if walks == 0 || walks > 30 {
+		t.Errorf("%d walks for %d rows that expire one by one; want 1 to 30", walks, rows)
+	}
+}

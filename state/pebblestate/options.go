@@ -76,7 +76,7 @@ func (o Options) withDefaults() Options {
 }
 
 // decodedBytes bounds slots and open cells. The row log gets what they leave of HotBytes.
-func (o *Options) decodedBytes() int64 { return o.HotBytes / 2 }
+func (o *Options) decodedBytes() int64 { return o.HotBytes / 4 }
 
 // deferredBytes bounds the values of deferred changes.
 func (o *Options) deferredBytes() int64 { return min(o.HotBytes/16, 32<<20) }
@@ -98,7 +98,7 @@ type limits struct {
 }
 
 var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32, listedRows: 16,
-	deferredRows: 8 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 16 << 10}
+	deferredRows: 8 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 8 << 10}
 
 // diskReader loads rows from Pebble for the apply goroutine. Opening an iterator costs more
 // than using it, so it keeps one even after newer rows are written: those are all in memory
