@@ -42,7 +42,8 @@ type devSystem struct {
 
 type devFlags struct {
 	clock, data, kafka, durability, http string
-	delivery, onGap                      string
+	delivery, onGap, hotMemory           string
+	hotBytes                             int64 // of each node: hotMemory, or the default
 	noSample, quiet                      bool
 	nodes, groups, kafkaPort             int
 	exactPort                            bool // --kafka-port was given
@@ -81,12 +82,13 @@ stopped.`,
 	cmd.Flags().StringVar(&f.delivery, "delivery", node.ExactlyOnce, "exactly_once: in transactions; at_least_once: without, consumers drop repeated ids")
 	cmd.Flags().StringVar(&f.onGap, "on-gap", node.GapStop, "if input records were deleted before they were read: stop that input, or skip and record the gap")
 	cmd.Flags().StringVar(&f.http, "http", "127.0.0.1:8470", "address of the HTTP API; the next free port if it is taken")
+	cmd.Flags().StringVar(&f.hotMemory, "hot-memory", "", "memory for each node's rows, such as 512MiB (default 64MiB; under the replay clock what the machine can spare, up to 2GiB)")
 	if p.NewDemo != nil {
 		cmd.Long += "\n\nA sample shop produces events, and the API serves a web console."
 		cmd.Flags().BoolVar(&f.noSample, "no-sample", false, "do not run the sample shop")
 	}
 	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print no decisions after the first")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		for _, c := range []struct{ name, value, one, other string }{
 			{"clock", f.clock, node.ClockWall, node.ClockReplay},
 			{"durability", f.durability, node.DurabilityDisk, node.DurabilityMemory},
@@ -105,6 +107,9 @@ stopped.`,
 		}
 		if f.kafkaPort < 0 || f.kafkaPort > 65535 {
 			return ui.Usagef("--kafka-port %d is not a port", f.kafkaPort)
+		}
+		if f.hotBytes, err = f.chooseHotMemory(assembly.SpareMemory()); err != nil {
+			return err
 		}
 		// A script may have built --kafka from a variable of this name.
 		_, inherited := os.LookupEnv(ui.EnvName("kafka-port"))
@@ -132,22 +137,6 @@ func runDev(ctx context.Context, p *Program, f *devFlags, out, errs io.Writer) (
 	return d.run(ctx)
 }
 
-// Soft memory limits. The sample needs little; real work gets more, so that garbage
-// collection does not slow it down.
-const (
-	sampleMemory = 220 << 20
-	workMemory   = 1 << 30
-	nodeMemory   = 100 << 20 // for each node after the first
-)
-
-func (d *devSystem) limitMemory() {
-	limit := int64(sampleMemory)
-	if d.program.NewDemo == nil || d.flags.noSample || d.flags.clock == node.ClockReplay {
-		limit = workMemory
-	}
-	assembly.Tune(limit + int64(d.flags.nodes-1)*nodeMemory)
-}
-
 // open acquires everything that can fail, before anything runs.
 func (d *devSystem) open(ctx context.Context) (err error) {
 	plans := make([]*topology.Plan, d.flags.nodes) // nodes share no operators
@@ -168,7 +157,7 @@ func (d *devSystem) open(ctx context.Context) (err error) {
 	d.cluster, err = assembly.OpenCluster(d.flags.nodes, func(i int, cfg *assembly.Config) {
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.HTTP = d.dir.NodeDir(i), d.dir.Key, d.brokers, d.listeners[i].Addr().String()
 		cfg.Durability, cfg.Clock, cfg.Delivery, cfg.OnGap = d.flags.durability, d.flags.clock, d.flags.delivery, d.flags.onGap
-		cfg.Groups, cfg.Kafka.Compression, cfg.Log = d.flags.groups, d.flags.compression, d.log
+		cfg.Groups, cfg.HotMemory, cfg.Kafka.Compression, cfg.Log = d.flags.groups, d.flags.hotBytes, d.flags.compression, d.log
 		if !isLoopback(cfg.HTTP) {
 			cfg.Warnings = []string{noTokenWarning(cfg.HTTP) + "; leave out --http, or use 'anabranch serve' with tokens"}
 			logExposure(d.log, cfg.Warnings)

@@ -21,6 +21,7 @@ const (
 	maxRecord    = 1 << 20
 	minRecord    = 1 << 10
 	minHotMemory = 1 << 20
+	maxHotMemory = 1 << 50
 	minLog       = 1 << 20
 )
 
@@ -74,7 +75,7 @@ func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 		key{"peer.tls.cert_file", textVar(&p.peerTLS.Cert, "", nil), true},
 		key{"peer.tls.key_file", textVar(&p.peerTLS.Key, "", nil), true},
 		key{"limits.record", sizeVar(&l.Record, maxRecord, minRecord, maxRecord), false},
-		key{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, 1<<50), false},
+		key{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, maxHotMemory), false},
 		key{"limits.log", sizeVar(&l.Log, 64<<20, minLog, 1<<40), false},
 		key{"limits.request_rate", numberVar(&l.RequestRate, 5000, 1, 1_000_000), false},
 		key{"limits.connections", numberVar(&l.Connections, 16384, 1, 1_000_000), false},

@@ -140,6 +140,12 @@ func (v sizeValue) parseText(s string) error {
 
 func (v sizeValue) String() string { return formatSize(*v.p) }
 
+// ParseHotMemory reads a size as limits.hot_memory takes it.
+func ParseHotMemory(s string) (bytes int64, err error) {
+	err = sizeValue{&bytes, minHotMemory, maxHotMemory}.parseText(s)
+	return bytes, err
+}
+
 func parseSize(s string) (int64, error) {
 	for _, u := range units {
 		digits, ok := strings.CutSuffix(s, u.name)
