@@ -110,7 +110,8 @@ func (tb *table) expireByWalk(now state.Time, limit int) state.Time {
 	tb.dropExpiryList()
 	tb.expiries, tb.cell.changed = unknownExpiries, true
 	due := selection{compare: compareRows, limit: limit, rest: never}
-	next := selection{compare: compareExpiries, limit: min(tb.cell.s.opts.limits.listedRows+tb.count/8, 1<<14), rest: never}
+	// The count of a table that was never counted may be negative.
+	next := selection{compare: compareExpiries, limit: min(tb.cell.s.opts.limits.listedRows+max(tb.count, 0)/8, 1<<14), rest: never}
 	tb.eachExpiry(func(row []byte, expires state.Time) {
 		switch {
 		case expires == 0:

@@ -232,3 +232,26 @@ func TestExpiryRarelyWalks(t *testing.T) {
 		t.Errorf("%d walks for %d rows that expire one by one; want 1 to 30", walks, rows)
 	}
 }
+
+func TestExpiryOfUncountedTable(t *testing.T) {
+	const rows = 500
+	o, table := Options{FS: vfs.NewMem(), limits: defaultLimits}, testTables[0]
+	o.limits.loadRows, o.limits.noteRows = 4, 8
+	s := start(t, o)
+	for i := range rows {
+		s.Cell(state.CellID{}).Set(table, fmt.Sprint(i), &item{}, state.Time(i+1))
+	}
+	s.Commit(1)
+	if err := s.end(); err != nil {
+		t.Fatal(err)
+	}
+	s = start(t, o)
+	for _, now := range []state.Time{300, 400} {
+		if next := s.Cell(state.CellID{}).Expire(table, now, rows); next != now+1 {
+			t.Errorf("Expire(%d) = %d; want %d", now, next, now+1)
+		}
+	}
+	if err := s.end(); err != nil {
+		t.Fatal(err)
+	}
+}
