@@ -52,7 +52,7 @@ func Emits[E any, P ptr[E]](d *Declaration, name string) Out[E] {
 	return Out[E]{out}
 }
 
-// Bound limits a table; see [MaxRows] and [Lifetime].
+// Bound limits a table; see [MaxRows], [Main] and [Lifetime].
 type Bound func(t *state.Table)
 
 // MaxRows bounds a table to n rows per key; a call that would exceed it fails
@@ -61,6 +61,11 @@ func MaxRows(n int) Bound { return func(t *state.Table) { t.MaxRows = n } }
 
 // Lifetime lets rows expire after they were last set, in log time.
 func Lifetime(d state.Time) Bound { return func(t *state.Table) { t.Lifetime = d } }
+
+// Main is MaxRows(1) for the table that most calls of a stage write. From feature level 6 its row
+// is stored together with the key's timers and record numbers, which saves a row. A stage has at
+// most one, and a table that has been main must stay so.
+func Main() Bound { return func(t *state.Table) { t.MaxRows, t.Main = 1, true } }
 
 // Keeps declares a table. At least one bound must be given.
 func Keeps[R any, P ptr[R]](d *Declaration, name string, bounds ...Bound) Table[R] {

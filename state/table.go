@@ -71,6 +71,8 @@ type Table struct {
 	Lifetime Time
 	// MaxBytes is the limit of one stored row.
 	MaxBytes int
+	// Main marks the table whose one row the core may store with its own row of the cell.
+	Main bool
 }
 
 // ExpiryGrain is how coarse the core's expiry of rows is.

@@ -124,7 +124,12 @@ func (b *Builder) checkPorts() {
 // checkTables refuses tables that could grow for ever.
 func (b *Builder) checkTables() {
 	for _, s := range b.plan.Stages {
+		hasMain := false
 		for _, t := range s.Decl.Tables {
+			if t.Main && (hasMain || t.MaxRows != 1) {
+				b.faultf("table %s: a stage has at most one main table, of one row", t)
+			}
+			hasMain = hasMain || t.Main
 			if t.MaxRows == 0 && t.Lifetime == 0 {
 				b.faultf("table %s: has neither a bound nor a lifetime; pass operators.MaxRows or operators.Lifetime to Keeps", t)
 			}

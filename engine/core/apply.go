@@ -49,6 +49,9 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 	}()
 	t.beginEntry(index)
 	if c.level.acceptEntry(e) {
+		if e.Level >= BlockLevel && !t.inBlocks {
+			c.outbox.beginBlocks()
+		}
 		c.watermarks.resumeOrderedClocks()
 		t.advanceLogTime(e.Time)
 		t.present, t.reached = e.Present, e.Reached
@@ -64,7 +67,6 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 	}
 	c.inputs.flushPositions()
 	c.outcomes.flushCounters()
-	c.timers.updateIndex()
 	c.watermarks.flushAndAnnounce()
 	c.commitEntry()
 	delete(t.skips, index)

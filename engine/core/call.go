@@ -28,7 +28,6 @@ type call struct {
 	// runHandler resets the rest.
 	stage       *topology.Stage
 	message     *Message
-	meta        keyMeta
 	scratch     *any // looked up on first use
 	effectCount int
 	minLifetime state.Time // of the rows set, 0 if none expires
@@ -62,7 +61,7 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	savepoint, effects := c.store.Savepoint(), len(*c.effects)
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
-	c.meta = keyMeta{id: c.id, cell: c.cell}
+	c.meta.switchTo(c.id, c.cell)
 	c.stage, c.message, c.scratch, c.effectCount, c.minLifetime = stage, m, nil, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
@@ -110,7 +109,7 @@ func (c *call) countEffect() {
 
 func (c *call) addEffect(e *effect) {
 	c.countEffect()
-	e.from, e.stage = c.id, c.stage
+	e.from = c.id
 	*c.effects = append(*c.effects, *e)
 }
 
@@ -147,7 +146,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
-	case t.MaxRows > 0 && c.cell.Count(t) >= t.MaxRows && c.cell.Get(t, row) == nil:
+	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && c.Row(t, row) == nil:
 		abortCall(operators.CodeTooManyRows)
 	}
 	c.checkSize(value, t.MaxBytes, operators.CodeRowTooLarge)
@@ -155,11 +154,18 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	if t.Lifetime > 0 {
 		expires, c.minLifetime = c.logTime+t.Lifetime, earlierOf(c.minLifetime, t.Lifetime)
 	}
-	c.cell.Set(t, row, value, expires)
+	if t.Main && c.inBlocks {
+		c.meta.setMain(t, row, value, expires)
+	} else {
+		c.cell.Set(t, row, value, expires)
+	}
 }
 
 func (c *call) DeleteRow(t *state.Table, row string) {
 	c.checkOwnTable(t)
+	if c.meta.holdsMain(t) && c.meta.main.key == row {
+		c.meta.deleteMain()
+	}
 	c.cell.Delete(t, row)
 }
 

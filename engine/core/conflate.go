@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -9,26 +10,36 @@ import (
 )
 
 // conflater is the part that keeps the latest record per key of conflated sinks, and moves
-// these to the outbox every [topology.ConflateEvery].
+// these to the outbox every [topology.ConflateEvery]. Records wait in a queue, in which a later
+// one supersedes those with its key. What an entry has added is a block in the group shard.
 //
 // Invariants: a record is numbered only when it is flushed, so replaced records leave no
-// gaps. A flush is scheduled whenever a served shard has records.
+// gaps. A flush is scheduled whenever records wait. None of a frozen shard is in the queue.
 type conflater struct {
 	*txn
 	outbox    *outbox
 	timers    *timers
 	decisions *decisions
 
-	cells  cellCache
-	shards []state.Shard      // served shards that have records
-	due    state.Time         // of the next flush, 0 for none
-	batch  []keyedConflateRow // reused by flushShard
+	due state.Time // of the next flush, 0 for none
+
+	queue   []conflateRow
+	latest  map[conflateKey]int // positions in queue
+	flushed int                 // queue[:flushed] has left
+	blocks  []queuedBlock       // the stored beginning of queue
+	batch   []*conflateRow      // reused by flushRecords
+
+	legacyShards []state.Shard // served shards that have legacy rows
 }
 
 var (
-	tabConflate   = newTable[conflateRow]("!conflate", "latest") // row key: port, record key
-	stageConflate = stageID(tabConflate.Stage)
+	tabConflateBlock = newTable[conflateBlock]("!conflate", "block", allowLargeRows) // row key: number
+	stageConflate    = stageID(tabConflateBlock.Stage)
 )
+
+type conflateBlock struct {
+	Rows []conflateRow `v:"rows"`
+}
 
 type conflateRow struct {
 	Stage  uint64           `v:"stage"` // with Key, the cell that emitted it
@@ -36,47 +47,65 @@ type conflateRow struct {
 	Record operators.Record `v:"record"`
 }
 
-type keyedConflateRow struct {
-	rowKey string
-	*conflateRow
+type conflateKey struct {
+	shardAndPort uint64
+	key          string
 }
 
-// maxFlushRecords bounds one flush. The remaining records are due at once.
-const maxFlushRecords = 64
-
-func newConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Time) *conflater {
-	return &conflater{txn: t, outbox: o, timers: timers, decisions: d, cells: newCellCache(t), due: due}
+func (r *conflateRow) conflateKey() conflateKey {
+	return conflateKey{r.Record.Shard<<32 | r.Record.Port, r.Record.Key}
 }
 
-func (c *conflater) cellOf(shard state.Shard) state.Cell {
-	return c.cells.openCell(c.txn, shard, stageConflate, "")
+// queuedBlock is the stored form of queue[from:to].
+type queuedBlock struct {
+	number   uint64
+	from, to int
 }
 
-func (c *conflater) loadShard(shard state.Shard) {
-	if c.cellOf(shard).Count(tabConflate) > 0 {
-		c.shards = append(c.shards, shard)
+const (
+	maxFlushRecords  = 64       // bounds one flush; the remaining records are due at once
+	maxQueuedRecords = 16 << 10 // a longer queue is due at once, even if log time stands still
+)
+
+func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Time) *conflater {
+	c := &conflater{txn: t, outbox: o, timers: timers, decisions: d, due: due, latest: map[conflateKey]int{}}
+	c.cellOf(t.groupShard).Scan(tabConflateBlock, "", "", func(row string, v state.Visitable) bool {
+		number, _ := parseNumberKey(row)
+		from := len(c.queue)
+		c.queue = append(c.queue, v.(*conflateBlock).Rows...)
+		c.blocks = append(c.blocks, queuedBlock{number, from, len(c.queue)})
+		return true
+	})
+	for i := range c.queue {
+		c.latest[c.queue[i].conflateKey()] = i
 	}
+	return c
 }
 
-func (c *conflater) unloadShard(shard state.Shard) {
-	c.shards = slices.DeleteFunc(c.shards, func(s state.Shard) bool { return s == shard })
-}
+func (c *conflater) cellOf(shard state.Shard) state.Cell { return c.openCell(shard, stageConflate, "") }
 
-// keepLatest stores a copy of r, replacing the record with the same port and key.
+// keepLatest keeps a copy of r, replacing the record with the same port and key.
 func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
-	cell := c.cellOf(from.Shard)
-	if cell.Count(tabConflate) == 0 {
-		c.shards = append(c.shards, from.Shard)
-	}
-	cell.Set(tabConflate, portKey(uint32(r.Port), r.Key), &conflateRow{uint64(from.Stage), from.Key, *r}, 0)
 	if c.due == 0 {
 		c.due = c.logTime + topology.ConflateEvery
 	}
+	if !c.inBlocks {
+		c.keepLegacyRow(from, r)
+		return
+	}
+	r.Shard = uint64(from.Shard)
+	c.queue = append(c.queue, conflateRow{uint64(from.Stage), from.Key, *r})
+	last := len(c.queue) - 1
+	if c.latest[c.queue[last].conflateKey()] = last; last-c.flushed >= maxQueuedRecords {
+		c.due = min(c.due, c.logTime)
+	}
 }
+
+func (c *conflater) hasRecords() bool { return c.flushed < len(c.queue) || len(c.legacyShards) > 0 }
 
 // scheduleBacklog makes waiting records due at once, unless a flush is scheduled.
 func (c *conflater) scheduleBacklog() {
-	if c.due == 0 && len(c.shards) > 0 {
+	if c.due == 0 && c.hasRecords() {
 		c.due = c.logTime
 	}
 }
@@ -85,39 +114,91 @@ func (c *conflater) isDueBy(t state.Time) bool { return c.due != 0 && c.due <= t
 
 func (c *conflater) rewindTo(to state.Time) { c.due = min(c.due, to) }
 
+// flushRecords moves the records that have waited longest to the outbox, by shard, port and key.
 func (c *conflater) flushRecords() {
-	slices.Sort(c.shards) // the order of arrival would not survive a restart
-	for left := maxFlushRecords; left > 0 && len(c.shards) > 0; {
-		flushed, more := c.flushShard(c.shards[0], left)
-		left -= flushed
-		if !more {
-			c.shards = c.shards[1:]
+	batch := c.batch[:0]
+	for room := c.flushLegacyRows(maxFlushRecords); len(batch) < room && c.flushed < len(c.queue); c.flushed++ {
+		if row := &c.queue[c.flushed]; c.latest[row.conflateKey()] == c.flushed {
+			batch = append(batch, row)
 		}
 	}
-	c.due = 0
+	slices.SortFunc(batch, func(a, b *conflateRow) int {
+		x, y := a.conflateKey(), b.conflateKey()
+		if x.shardAndPort != y.shardAndPort {
+			return cmp.Compare(x.shardAndPort, y.shardAndPort)
+		}
+		return cmp.Compare(x.key, y.key)
+	})
+	for _, row := range batch {
+		c.publishRow(state.Shard(row.Record.Shard), row)
+	}
+	c.batch, c.due = batch, 0
 	c.scheduleBacklog()
 }
 
-func (c *conflater) flushShard(shard state.Shard, limit int) (flushed int, more bool) {
-	cell := c.cellOf(shard)
-	count := min(limit, cell.Count(tabConflate))
-	c.batch = c.batch[:0]
-	cell.Scan(tabConflate, "", "", func(rowKey string, v state.Visitable) bool {
-		c.batch = append(c.batch, keyedConflateRow{rowKey, v.(*conflateRow)})
-		return len(c.batch) < count
-	})
-	for _, row := range c.batch {
-		cell.Delete(tabConflate, row.rowKey)
-		stage := c.stages[state.StageID(row.Stage)]
-		if stage == nil {
-			continue // the plan no longer has the stage, nor its topic
-		}
-		r := c.outbox.decodeRecord(row.Record)
-		meta := c.timers.openMeta(state.CellID{Shard: shard, Stage: stage.ID, Key: row.Key})
-		r.Number, r.ID = c.decisions.numberRecord(meta, stage.Name, r.Topic, r.Key)
-		c.timers.saveMeta(meta)
-		c.outbox.appendRecord(shard, r)
+func (c *conflater) flushAll() {
+	for c.hasRecords() {
+		c.flushRecords()
 	}
-	clear(c.batch)
-	return len(c.batch), cell.Count(tabConflate) > 0
+}
+
+// publishRow numbers the record of a row, which it changes, and appends it to the outbox.
+func (c *conflater) publishRow(shard state.Shard, row *conflateRow) {
+	stage, r := c.stages[state.StageID(row.Stage)], &row.Record
+	if stage == nil {
+		return // the plan no longer has the stage, nor its topic
+	}
+	c.outbox.decodeRecord(r)
+	meta := c.timers.openMeta(state.CellID{Shard: shard, Stage: stage.ID, Key: row.Key})
+	r.Number, r.ID = c.decisions.numberRecord(meta, stage.Name, r.Topic, r.Key)
+	c.timers.saveMeta(meta)
+	c.outbox.appendRecord(shard, r)
+}
+
+// flushEntry makes the blocks hold exactly the records that have not left the queue.
+func (c *conflater) flushEntry() {
+	if len(c.queue) == 0 {
+		return
+	}
+	cell := c.cellOf(c.groupShard)
+	for len(c.blocks) > 0 && c.blocks[0].to <= c.flushed {
+		cell.Delete(tabConflateBlock, numberKey(c.blocks[0].number))
+		c.blocks = c.blocks[1:]
+	}
+	next := queuedBlock{from: c.flushed}
+	if n := len(c.blocks); n > 0 {
+		if first := &c.blocks[0]; first.from < c.flushed {
+			first.from = c.flushed
+			c.storeBlock(cell, *first)
+		}
+		next = queuedBlock{number: c.blocks[n-1].number + 1, from: c.blocks[n-1].to}
+	}
+	for ; next.from < len(c.queue); next.number, next.from = next.number+1, next.to {
+		next.to = next.from
+		for size := int64(0); size < maxBlockBytes && next.to < len(c.queue); next.to++ {
+			size += estimateSize(&c.queue[next.to].Record)
+		}
+		c.storeBlock(cell, next)
+		c.blocks = append(c.blocks, next)
+	}
+	if 2*c.flushed >= len(c.queue) {
+		c.dropFlushed()
+	}
+}
+
+func (c *conflater) storeBlock(cell state.Cell, b queuedBlock) {
+	cell.Set(tabConflateBlock, numberKey(b.number), &conflateBlock{slices.Clone(c.queue[b.from:b.to])}, 0)
+}
+
+// dropFlushed moves the waiting records to the beginning of the queue.
+func (c *conflater) dropFlushed() {
+	c.queue = slices.Delete(c.queue, 0, c.flushed)
+	for i := range c.blocks {
+		c.blocks[i].from, c.blocks[i].to = c.blocks[i].from-c.flushed, c.blocks[i].to-c.flushed
+	}
+	c.flushed = 0
+	clear(c.latest)
+	for i := range c.queue {
+		c.latest[c.queue[i].conflateKey()] = i
+	}
 }

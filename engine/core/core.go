@@ -23,6 +23,7 @@ type Core struct {
 	lanes       *lanes
 	outbox      *outbox
 	watermarks  *watermarks
+	agenda      *agenda
 	timers      *timers
 	decisions   *decisions
 	conflater   *conflater
@@ -109,10 +110,11 @@ func (c *Core) loadParts() {
 	c.lanes = loadLanes(t, c.placement)
 	c.outbox = newOutbox(t, c.placement, group.Position, group.Progress)
 	c.watermarks = loadWatermarks(t, c.placement, c.inputs, c.lanes)
-	c.timers = newTimers(t, c.placement, c.watermarks)
+	c.agenda = loadAgenda(t)
+	c.timers = newTimers(t, c.placement, c.watermarks, c.agenda)
 	dedup := &dedup{t, c.timers}
-	c.decisions = newDecisions(t, c.timers)
-	c.conflater = newConflater(t, c.outbox, c.timers, c.decisions, group.Conflate)
+	c.decisions = &decisions{txn: t, placement: c.placement, timers: c.timers}
+	c.conflater = loadConflater(t, c.outbox, c.timers, c.decisions, group.Conflate)
 	c.deadLetters = &deadLetters{txn: t, placement: c.placement, outbox: c.outbox}
 	c.erasures = loadErasures(t, c.placement, c.deadLetters)
 	c.broadcasts = loadBroadcasts(t, c.lanes, c.erasures)
@@ -122,12 +124,12 @@ func (c *Core) loadParts() {
 	invoker := &invoker{call, c.outbox, dedup, c.decisions, c.conflater, c.broadcasts, router}
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}
-	c.scheduler = &scheduler{t, c.timers, c.conflater, dispatcher}
+	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, dispatcher: dispatcher}
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
 		dispatcher: dispatcher, scheduler: c.scheduler}
-	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.deadLetters, dispatcher}
+	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}
 
-	caches := &shardCaches{c.inputs, c.outbox, c.timers, c.conflater, c.deadLetters}
+	caches := &shardCaches{c.inputs, c.outbox, c.timers, c.decisions, c.conflater, c.deadLetters}
 	c.importer = &importer{t, c.placement, c.lanes, c.watermarks, c.erasures, c.broadcasts, caches}
 	c.mover = &mover{t, c.placement, c.lanes, c.watermarks, caches, c.importer}
 	c.inbox = &inbox{t, c.placement, c.watermarks, c.broadcasts, dispatcher, c.scheduler, c.mover}
@@ -137,6 +139,7 @@ func (c *Core) loadParts() {
 			caches.loadDueWork(shard)
 		}
 	}
+	c.outbox.loadBlocks()
 }
 
 // groupRow gathers the values that change with almost every entry into one write.
@@ -149,9 +152,14 @@ type groupRow struct {
 
 var tabGroup = newTable[groupRow](groupStageName, "group")
 
-// commitEntry stores the group row and ends the store's entry.
+// commitEntry stores the open blocks and the group row, and ends the store's entry.
 func (c *Core) commitEntry() {
 	t := c.txn
+	c.decisions.flushIndex()
+	c.timers.updateIndex()
+	c.agenda.flushEntry()
+	c.conflater.flushEntry()
+	c.outbox.flushEntry()
 	t.groupCell.Set(tabGroup, "", &groupRow{t.logTime, c.outbox.position, c.outbox.progress, c.conflater.due}, 0)
 	t.store.Commit(t.index)
 }

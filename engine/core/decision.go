@@ -10,31 +10,25 @@ import (
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // decisions is the part that gives outgoing records their numbers and decision ids, and
-// indexes the ids of indexed sinks.
+// indexes the ids of indexed sinks, in decision_index.go.
 //
 // Invariants: numbers run from 1 without gaps per topic and record key. An id is the same on
-// every replica, is never given twice, and names the index cell that holds it.
+// every replica, is never given twice, and names its shard and hour.
 type decisions struct {
 	*txn
-	timers *timers
+	placement *placement
+	timers    *timers
 
-	cells   cellCache
-	hour    state.Time // of log time, when hourKey was formatted
-	hourKey string
+	pending     []byte // index items that are not stored yet
+	pendingHour int64
 }
 
-var (
-	// tabNumber is for record keys other than the cell's own, whose numbers are in its
-	// [keyMeta]. Row key: topic, record key.
-	tabNumber = newTable[numberRow](cellStageName, "number", operators.Lifetime(numberLifetime))
-	// tabDecision is the index. Cell key: the id's hour; row key: its hash.
-	tabDecision   = newTable[decisionRow]("!decision", "decision", operators.Lifetime(topology.IndexLifetime))
-	stageDecision = stageID(tabDecision.Stage)
-)
+// tabNumber is for record keys other than the cell's own, whose numbers are in its [keyMeta].
+// Row key: topic, record key.
+var tabNumber = newTable[numberRow](cellStageName, "number", operators.Lifetime(numberLifetime))
 
 const (
 	// A key without a record for numberLifetime starts at 1 again. Its ids still differ, by their hour.
@@ -42,16 +36,6 @@ const (
 	// idHashOffset is where the hash begins in a decision id.
 	idHashOffset = 12
 )
-
-// decisionRow names the cell that made a decision.
-type decisionRow struct {
-	Stage string `v:"stage"`
-	Key   string `v:"key"`
-}
-
-func newDecisions(t *txn, timers *timers) *decisions {
-	return &decisions{txn: t, timers: timers, cells: newCellCache(t)}
-}
 
 // numberRecord returns the number and decision id of the next record that meta's cell emits
 // for a topic and key.
@@ -100,23 +84,4 @@ func ParseDecisionID(id string) (shard state.Shard, hour string, ok bool) {
 		return 0, "", false
 	}
 	return shard, strconv.FormatInt(h, 16), true
-}
-
-func (d *decisions) indexDecision(id string, shard state.Shard, stage, key string) {
-	if hour := d.logTime / state.Hour; hour != d.hour || d.hourKey == "" {
-		d.hour, d.hourKey = hour, strconv.FormatInt(int64(hour), 16)
-	}
-	first := !d.cells.isOpen(d.txn, shard, d.hourKey)
-	cell := d.cells.openCell(d.txn, shard, stageDecision, d.hourKey)
-	cell.Set(tabDecision, id[idHashOffset:], &decisionRow{stage, key}, d.logTime+tabDecision.Lifetime)
-	if first { // the entry's later rows in this cell expire no earlier
-		d.timers.scheduleExpiry(state.CellID{Shard: shard, Stage: stageDecision, Key: d.hourKey}, cell, tabDecision.Lifetime)
-	}
-}
-
-func (d *decisions) findDecision(id string, shard state.Shard, hour string) (stage, key string, ok bool) {
-	if row, ok := d.openCell(shard, stageDecision, hour).Get(tabDecision, id[idHashOffset:]).(*decisionRow); ok {
-		return row.Stage, row.Key, true
-	}
-	return "", "", false
 }

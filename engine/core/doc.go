@@ -25,6 +25,7 @@
 //	lanes         lane.go        messages to other shards, until acknowledged
 //	outbox        outbox.go      records for Kafka, until acknowledged
 //	watermarks    watermark.go   event clocks
+//	agenda        agenda.go      when to look into which cell
 //	timers        timer.go       timers, their index, row expiry
 //	dedup         dedup.go       (source, id) of applied events
 //	decisions     decision.go    record numbers, decision ids and their index

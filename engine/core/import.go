@@ -138,8 +138,11 @@ func (im *importer) storePiece(s state.Shard, piece *Import) (code string) {
 		return code
 	}
 	for _, r := range piece.Rows {
-		im.store.Put(state.StoredRow{Cell: state.CellID{Shard: s, Stage: state.StageID(r.Stage), Key: r.Key},
-			Table: state.TableID(r.Table), Row: r.Row, Expires: r.Expires, Value: r.Value})
+		id := state.CellID{Shard: s, Stage: state.StageID(r.Stage), Key: r.Key}
+		im.store.Put(state.StoredRow{Cell: id, Table: state.TableID(r.Table), Row: r.Row, Expires: r.Expires, Value: r.Value})
+		if r.Table == uint64(tabCell.ID) {
+			im.caches.timers.remindOfImport(id)
+		}
 	}
 	m := *im.placement.moves[s]
 	sum := state.Digest{Hi: m.Hi, Lo: m.Lo}.Add(state.Digest{Hi: got.Hi, Lo: got.Lo})

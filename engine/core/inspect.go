@@ -15,8 +15,17 @@ import (
 // outboxes and lanes have no gaps, the timer index matches the timers, and every event has
 // an outcome. It only reads. shards are those that have rows. Violations go to fault; a
 // returned error is the reader's.
-func Inspect(cfg Config, r state.Reader, shards []state.Shard, fault func(place, what string)) error {
+func Inspect(cfg Config, r state.Reader, shards []state.Shard, fault func(place, what string)) (err error) {
 	n := &inspector{cfg: cfg, reader: r, report: fault, isOperator: map[state.StageID]bool{}, outcomes: map[string]counterRow{}, ignored: map[string]int64{}, drained: true}
+	defer func() {
+		if p := recover(); p != nil {
+			f, ok := p.(*state.Fault)
+			if !ok {
+				panic(p)
+			}
+			n.faultf("%v", f.Err)
+		}
+	}()
 	for _, s := range cfg.Plan.Stages {
 		n.isOperator[s.ID] = true
 	}
@@ -30,6 +39,9 @@ func Inspect(cfg Config, r state.Reader, shards []state.Shard, fault func(place,
 		n.faultf("group %d has rows, and no row of its own", cfg.Group)
 	}
 	if err := n.readPlacement(); err != nil {
+		return err
+	}
+	if err := n.readBlocks(); err != nil {
 		return err
 	}
 	for _, shard := range shards {
@@ -55,8 +67,13 @@ type inspector struct {
 	positions []*positionRow
 	outcomes  map[string]counterRow // by origin
 	ignored   map[string]int64      // by origin
+	inBlocks  map[state.Shard]*shardInBlocks
+	meta      keyMeta // reused
+	expiry    expiryCheck
+	list      blockListCheck
 
 	// Reset for each shard.
+	remindedAt    map[uint64]state.Time // by hashCell
 	shard         state.Shard
 	outbox        queueCheck
 	lane          queueCheck // the current lane
@@ -90,9 +107,13 @@ func (n *inspector) inspectShard(shard state.Shard) error {
 		n.faultf("has rows, and is not one of group %d's", n.cfg.Group)
 		return nil
 	}
+	n.beginShardInBlocks()
 	if err := n.reader.Rows(shard, n.checkRow); err != nil {
 		return err
 	}
+	n.enterCell(state.CellID{})
+	n.endBlockList()
+	n.endShardInBlocks()
 	n.checkHead(&n.lane)
 	n.checkHead(&n.outbox)
 	if n.head.Count != n.letters {
@@ -129,7 +150,16 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 	if n.isOperator[id.Stage] && id.Key != broadcastKey && n.cfg.shardOf(id.Key) != id.Shard {
 		n.faultf("%s at %q belongs to shard %d", t, id.Key, n.cfg.shardOf(id.Key))
 	}
+	if n.enterCell(id); t.Lifetime > 0 {
+		n.expiry.table = t
+	}
 	switch v := value.(type) {
+	case *cellRow:
+		n.checkCellRow(id, v)
+	case *packedBlock:
+		if t.ID == tabReminders.ID { // those of decisions have gaps while they expire
+			n.checkSealed(row, v)
+		}
 	case *operators.Record:
 		n.checkRecord(row, v)
 	case *queueHead:
@@ -150,7 +180,7 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 			at := timerRef{CellID: id, port: portMeta}
 			n.wanted[indexRow{logClockKey, at.dueKey(next)}] = fmt.Sprintf("register of %q", id.Key)
 		}
-		n.timersCounted[id] = v.TimerRows
+		n.timersCounted[id], n.expiry.isScheduled = v.TimerRows, v.Expiry != 0
 	case *timerRow:
 		n.checkTimerRow(id, row, v)
 	case *dueRow:

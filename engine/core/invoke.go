@@ -26,7 +26,6 @@ type invoker struct {
 // route is set, a broadcast row if table is, otherwise the answer to a command.
 type effect struct {
 	from       state.CellID
-	stage      *topology.Stage
 	route      *route
 	table      *state.Table
 	key        string // target or record key, row key, or the command's request id
@@ -73,8 +72,8 @@ func (v *invoker) emitRecord(e *effect, m *Message) {
 		v.conflater.keepLatest(e.from, &r)
 		return
 	}
-	v.outbox.appendRecord(e.from.Shard, new(r))
+	v.outbox.appendRecord(e.from.Shard, &r)
 	if sink.Indexed {
-		v.decisions.indexDecision(e.decisionID, e.from.Shard, e.stage.Name, e.from.Key)
+		v.decisions.indexDecision(e.decisionID, e.from)
 	}
 }

@@ -8,17 +8,19 @@ import (
 )
 
 // keyMeta is a working copy of the core's bookkeeping for one cell: its next expiry, its
-// log-clock timers and its record numbers. They share a row so that a typical call reads and
-// writes one. It is read on first use and stored only by [timers.saveMeta]; a failed call
-// drops it.
+// log-clock timers and its record numbers. They share a row with the operator's main row, so
+// that a typical call reads and writes one. It is read on first use and stored only by
+// [timers.saveMeta]; a failed call drops it. It is reused for one cell after the other.
 type keyMeta struct {
 	id   state.CellID
 	cell state.Cell
 
-	row             keyMetaRow // shares its slices with the stored row until they change
-	storedDue       state.Time // nextDue of the stored row
-	loaded, changed bool
-	timersCopied    bool
+	row                     keyMetaRow // its slices are reused
+	main                    mainRow
+	storedDue               state.Time // nextDue of the stored row
+	loaded, legacy, changed bool
+
+	lastTopic packedTopicID
 }
 
 type keyMetaRow struct {
@@ -40,9 +42,10 @@ type inlineTimer struct {
 
 // recordNumber is the last number on a topic of the records that have the cell's key.
 type recordNumber struct {
-	Topic   string     `v:"topic"`
+	Topic   string     `v:"topic"` // not kept in a [cellRow]
 	Last    uint64     `v:"last"`
 	Expires state.Time `v:"expires"`
+	topicID uint32     // [state.IDOf] the topic
 }
 
 // nextDue returns the earliest of the expiry and the timers, 0 for none. r may be nil.
@@ -57,18 +60,34 @@ func (r *keyMetaRow) nextDue() state.Time {
 	return first
 }
 
-func (r *keyMetaRow) isEmpty() bool {
-	return r.Expiry == 0 && r.TimerRows == 0 && len(r.Timers) == 0 && len(r.Numbers) == 0
+func (m *keyMeta) isEmpty() bool {
+	r := &m.row
+	return r.Expiry == 0 && r.TimerRows == 0 && len(r.Timers) == 0 && len(r.Numbers) == 0 && !m.main.isSet()
+}
+
+func (m *keyMeta) switchTo(id state.CellID, cell state.Cell) {
+	m.id, m.cell, m.loaded, m.changed = id, cell, false, false
 }
 
 func (m *keyMeta) loadRow() *keyMetaRow {
 	if !m.loaded {
-		m.loaded = true
-		if stored, ok := m.cell.Get(tabKeyMeta, "").(*keyMetaRow); ok {
-			m.row, m.storedDue = *stored, stored.nextDue()
-		}
+		m.readStored()
 	}
 	return &m.row
+}
+
+func (m *keyMeta) readStored() {
+	if stored, ok := m.cell.Get(tabCell, "").(*cellRow); ok {
+		m.unpackRow(stored)
+		return
+	}
+	m.resetRow()
+	m.readLegacyRow()
+}
+
+func (m *keyMeta) resetRow() {
+	m.row.Expiry, m.row.Timers, m.row.TimerRows, m.row.Numbers = 0, m.row.Timers[:0], 0, m.row.Numbers[:0]
+	m.main, m.storedDue, m.loaded, m.legacy = mainRow{}, 0, true, false
 }
 
 // editRow is loadRow for a caller that changes the row.
@@ -87,22 +106,21 @@ func (m *keyMeta) scheduleExpiry(expires, lifetime state.Time) {
 }
 
 func (m *keyMeta) nextNumber(topic string, now state.Time) uint64 {
-	row, expires := m.editRow(), now+numberLifetime
+	row, id, expires := m.editRow(), state.IDOf(topic), now+numberLifetime
 	m.scheduleExpiry(expires, numberLifetime)
-	row.Numbers = cloneWithRoom(row.Numbers)
 	for i := range row.Numbers {
-		if n := &row.Numbers[i]; n.Topic == topic {
+		if n := &row.Numbers[i]; n.topicID == id {
 			n.Last, n.Expires = n.Last+1, expires
 			return n.Last
 		}
 	}
-	row.Numbers = append(row.Numbers, recordNumber{Topic: topic, Last: 1, Expires: expires})
+	row.Numbers = append(row.Numbers, recordNumber{topic, 1, expires, id})
 	return 1
 }
 
 func (m *keyMeta) expireNumbers(now state.Time) {
 	row := m.editRow()
-	row.Numbers = slices.DeleteFunc(slices.Clone(row.Numbers), func(n recordNumber) bool { return n.Expires <= now })
+	row.Numbers = slices.DeleteFunc(row.Numbers, func(n recordNumber) bool { return n.Expires <= now })
 	for _, n := range row.Numbers {
 		m.scheduleExpiry(n.Expires, numberLifetime)
 	}
@@ -119,24 +137,17 @@ func (m *keyMeta) findTimer(port uint32, id string) int {
 	return -1
 }
 
-// editTimers returns the inline timers in a slice that may be written to.
-func (m *keyMeta) editTimers() []inlineTimer {
-	if !m.timersCopied {
-		m.row.Timers, m.timersCopied = cloneWithRoom(m.editRow().Timers), true
-	}
-	return m.row.Timers
-}
-
 // putTimer replaces or adds an inline timer. It returns false if there is no room.
-func (m *keyMeta) putTimer(t inlineTimer) bool {
-	switch i := m.findTimer(uint32(t.Port), t.ID); {
-	case i >= 0:
-		m.editTimers()[i] = t
-	case len(m.row.Timers) < maxInlineTimers:
-		m.row.Timers = append(m.editTimers(), t)
-	default:
-		return false
+func (m *keyMeta) putTimer(port uint32, id string, due state.Time, cause *Message) bool {
+	i := m.findTimer(port, id)
+	if i < 0 {
+		if i = len(m.row.Timers); i == maxInlineTimers {
+			return false
+		}
+		m.row.Timers = slices.Grow(m.row.Timers, 1)[:i+1]
 	}
+	t := &m.editRow().Timers[i]
+	t.Port, t.ID, t.Due, t.Cause, t.TopicID = uint64(port), id, due, cause.Cause, cause.TopicID
 	return true
 }
 
@@ -144,10 +155,7 @@ func (m *keyMeta) putTimer(t inlineTimer) bool {
 func (m *keyMeta) removeTimer(port uint32, id string) bool {
 	i := m.findTimer(port, id)
 	if i >= 0 {
-		m.row.Timers = slices.Delete(m.editTimers(), i, i+1)
+		m.row.Timers, m.changed = append(m.row.Timers[:i], m.row.Timers[i+1:]...), true
 	}
 	return i >= 0
 }
-
-// cloneWithRoom copies s with capacity for one more element.
-func cloneWithRoom[T any](s []T) []T { return append(make([]T, 0, len(s)+1), s...) }

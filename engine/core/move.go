@@ -93,9 +93,9 @@ func (v *mover) freezeShard(k *Control) (code string) {
 	case v.placement.countFrozen() >= MaxFrozen:
 		return CodeMovesFull
 	}
+	v.caches.prepareMove(s)
 	v.placement.setMove(s, moveRow{Phase: PhaseFrozen, From: uint64(v.cfg.Group), To: k.Group, Move: v.index,
 		Version: v.placement.versionOf(s) + 1})
-	v.caches.pauseShard(s)
 	v.addShardChange(ShardChange{Shard: s, Change: ShardFrozen})
 	return ""
 }
@@ -159,6 +159,7 @@ func (v *mover) applySweep(w *Sweep) (code string) {
 	}
 	if w.Last {
 		v.placement.deleteMove(s)
+		v.caches.timers.agenda.resumeParked() // to drop the shard's
 	}
 	return ""
 }

@@ -10,78 +10,166 @@ import (
 	"anabranch.dev/topology"
 )
 
-// outbox is the part that keeps records for Kafka until their delivery is acknowledged.
+// outbox is the part that keeps records for Kafka until their delivery is acknowledged. The
+// records of an entry form a block in the group shard, which is deleted with the last of them.
+// outbox_head.go keeps each shard's numbers.
 //
-// Invariants: a shard's records are numbered from 1 without gaps, and exactly the
-// unacknowledged ones are stored. Positions order the records of all shards by emission.
+// Invariants: a shard's records are numbered from 1 without gaps, and all unacknowledged ones
+// are stored. Positions order the records of all shards by emission.
 type outbox struct {
 	*txn
 	placement *placement
 
-	cells          cellCache
 	shards         []shardOutbox
 	position       uint64 // of the last record
 	progress       int64  // offset in the progress partition where a new leader starts reading
 	unackedRecords int
 	unackedBytes   int64
+
+	open      []operators.Record // not yet in a block; reused
+	openBytes int64
+	openUse   *blockUse
+
+	heads        []byte // of the [outboxHeads]
+	changedHeads []state.Shard
 }
 
 type shardOutbox struct {
 	queueHead
-	sizes []int64 // of the unacknowledged records
+	unacked []unackedRecord
+	changed bool // it is in outbox.changedHeads
+}
+
+type unackedRecord struct {
+	size  int64
+	block *blockUse // nil if the record has a row of its own
+}
+
+// blockUse counts the unacknowledged records of a block.
+type blockUse struct {
+	row     string
+	time    state.Time // of its first record
+	unacked int
 }
 
 var (
-	tabOutbox     = newTable[operators.Record]("!outbox", "outbox", allowLargeRows) // row key: number
-	tabOutboxHead = newTable[queueHead]("!outbox", "head")
-	stageOutbox   = stageID(tabOutbox.Stage)
+	tabOutboxBlock = newTable[outboxBlock]("!outbox", "block", allowLargeRows) // row key: first position
+	stageOutbox    = stageID(tabOutboxBlock.Stage)
 )
 
-// recordOverheadBytes estimates the size of a record without its payload.
-const recordOverheadBytes = 512
+type outboxBlock struct {
+	Records []operators.Record `v:"records"`
+}
+
+// estimateSize returns the size of a record with its envelope.
+func estimateSize(r *operators.Record) int64 { return 512 + int64(r.Bytes) }
 
 func newOutbox(t *txn, p *placement, position uint64, progress int64) *outbox {
-	return &outbox{txn: t, placement: p, cells: newCellCache(t), shards: make([]shardOutbox, t.cfg.totalShards()),
-		position: position, progress: progress}
+	o := &outbox{txn: t, placement: p, shards: make([]shardOutbox, t.cfg.totalShards()), position: position, progress: progress}
+	o.loadHeads()
+	return o
 }
 
-func (o *outbox) cellOf(shard state.Shard) state.Cell {
-	return o.cells.openCell(o.txn, shard, stageOutbox, "")
-}
+func (o *outbox) cellOf(shard state.Shard) state.Cell { return o.openCell(shard, stageOutbox, "") }
 
 func (o *outbox) loadShard(shard state.Shard) {
 	cell, s := o.cellOf(shard), &o.shards[shard]
-	*s = shardOutbox{queueHead: readQueueHead(cell, tabOutboxHead)}
+	if s.Next == 0 {
+		s.queueHead = readQueueHead(cell, tabOutboxHead)
+	}
 	for _, r := range unackedRows[operators.Record](cell, tabOutbox, s.queueHead) {
-		o.countRecord(s, r)
+		o.countRecord(s, r, nil)
 	}
 }
 
-func (o *outbox) unloadShard(shard state.Shard) {
-	s := &o.shards[shard]
-	o.uncountOldest(s, len(s.sizes))
-	*s = shardOutbox{}
+// loadBlocks must follow loadShard of all shards.
+func (o *outbox) loadBlocks() {
+	o.scanBlocks(func(row string, records []operators.Record) {
+		use := &blockUse{row: row, time: records[0].Time}
+		for i := range records {
+			if r := &records[i]; o.isUnacked(r) {
+				o.countRecord(&o.shards[r.Shard], r, use)
+			}
+		}
+	})
 }
 
-// appendRecord numbers, stamps and stores a record, and adds it to the output.
+func (o *outbox) scanBlocks(fn func(row string, records []operators.Record)) {
+	o.cellOf(o.groupShard).Scan(tabOutboxBlock, "", "", func(row string, v state.Visitable) bool {
+		fn(row, v.(*outboxBlock).Records)
+		return true
+	})
+}
+
+func (o *outbox) isUnacked(r *operators.Record) bool { return r.Outbox > o.shards[r.Shard].Acked }
+
+// unloadShard forgets a shard that has left, and takes its records out of the blocks. It has
+// unacknowledged ones only in a recovered cluster in which two groups had the shard.
+func (o *outbox) unloadShard(shard state.Shard) {
+	o.closeBlock()
+	s, cell := &o.shards[shard], o.cellOf(o.groupShard)
+	o.releaseOldest(s, len(s.unacked))
+	s.queueHead = queueHead{}
+	if !o.inBlocks {
+		return
+	}
+	o.markHeadChanged(shard)
+	var rows []string
+	isOfShard := func(r operators.Record) bool { return r.Shard == uint64(shard) }
+	o.scanBlocks(func(row string, records []operators.Record) {
+		if slices.ContainsFunc(records, isOfShard) {
+			rows = append(rows, row)
+		}
+	})
+	for _, row := range rows {
+		records := slices.Clone(cell.Get(tabOutboxBlock, row).(*outboxBlock).Records)
+		cell.Set(tabOutboxBlock, row, &outboxBlock{slices.DeleteFunc(records, isOfShard)}, 0)
+	}
+}
+
+// appendRecord numbers and stamps r, and stores a copy. That is in the output after closeBlock.
 func (o *outbox) appendRecord(shard state.Shard, r *operators.Record) {
-	cell, s := o.cellOf(shard), &o.shards[shard]
+	s := &o.shards[shard]
 	o.position++
 	r.Shard, r.Outbox, r.Position, r.Time = uint64(shard), s.Next, o.position, o.logTime
 	s.Next++
-	cell.Set(tabOutbox, numberKey(r.Outbox), r, 0)
-	cell.Set(tabOutboxHead, "", new(s.queueHead), 0)
-	o.countRecord(s, r)
-	o.out.Records = append(o.out.Records, r)
+	if !o.inBlocks {
+		o.appendLegacyRecord(shard, *r)
+		return
+	}
+	if len(o.open) == 0 {
+		o.openUse = &blockUse{row: numberKey(r.Position), time: r.Time}
+	}
+	o.open = append(o.open, *r)
+	o.countRecord(s, r, o.openUse)
+	o.markHeadChanged(shard)
+	if o.openBytes += estimateSize(r); o.openBytes >= maxBlockBytes {
+		o.closeBlock()
+	}
 }
 
-// applyAck deletes the records that are known to be in Kafka.
+// closeBlock stores the records appended so far, and adds them to the output.
+func (o *outbox) closeBlock() {
+	if len(o.open) == 0 {
+		return
+	}
+	records := slices.Clone(o.open)
+	clear(o.open)
+	o.open, o.openBytes = o.open[:0], 0
+	o.cellOf(o.groupShard).Set(tabOutboxBlock, o.openUse.row, &outboxBlock{records}, 0)
+	o.out.Records = slices.Grow(o.out.Records, len(records))
+	for i := range records {
+		o.out.Records = append(o.out.Records, &records[i])
+	}
+}
+
+// applyAck releases the records that are known to be in Kafka.
 func (o *outbox) applyAck(a *Ack) {
 	shard := state.Shard(a.Shard)
 	if !o.placement.ownsShard(shard) {
 		return // the shard left after everything was acknowledged
 	}
-	cell, s := o.cellOf(shard), &o.shards[shard]
+	s := &o.shards[shard]
 	if a.Through >= s.Next {
 		o.haltUnlessSkipped("ack_beyond_outbox")
 		return
@@ -90,43 +178,65 @@ func (o *outbox) applyAck(a *Ack) {
 	if a.Through <= s.Acked {
 		return
 	}
-	if planted.Is("core: acknowledgement trims one too many") && a.Through+1 < s.Next {
-		cell.Delete(tabOutbox, numberKey(a.Through+1))
+	o.closeBlock()
+	count := int(a.Through - s.Acked)
+	o.deleteLegacyRecords(shard, count)
+	if planted.Is("core: acknowledgement trims one too many") && count < len(s.unacked) {
+		o.deleteLegacyRecords(shard, count+1)
+		if next := s.unacked[count].block; next != nil {
+			o.cellOf(o.groupShard).Delete(tabOutboxBlock, next.row)
+		}
 	}
-	for n := s.Acked + 1; n <= a.Through; n++ {
-		cell.Delete(tabOutbox, numberKey(n))
-	}
-	o.uncountOldest(s, int(a.Through-s.Acked))
+	o.releaseOldest(s, count)
 	s.Acked = a.Through
-	cell.Set(tabOutboxHead, "", new(s.queueHead), 0)
+	if o.inBlocks {
+		o.markHeadChanged(shard)
+	}
+	if !o.inBlocks || o.placement.frozen[shard] {
+		o.storeShardHead(shard)
+	}
 	o.out.Trimmed = append(o.out.Trimmed, *a)
 }
 
 func (o *outbox) resetProgress() { o.progress = 0 }
 
-func (o *outbox) countRecord(s *shardOutbox, r *operators.Record) {
-	size := recordOverheadBytes + int64(r.Bytes)
-	s.sizes = append(s.sizes, size)
+func (o *outbox) countRecord(s *shardOutbox, r *operators.Record, block *blockUse) {
+	size := estimateSize(r)
+	s.unacked = append(s.unacked, unackedRecord{size, block})
 	o.unackedRecords++
 	o.unackedBytes += size
+	if block != nil {
+		block.unacked++
+	}
 }
 
-func (o *outbox) uncountOldest(s *shardOutbox, records int) {
-	records = min(records, len(s.sizes))
-	for _, size := range s.sizes[:records] {
-		o.unackedBytes -= size
+// releaseOldest uncounts a shard's oldest records, and deletes the blocks that have no others.
+func (o *outbox) releaseOldest(s *shardOutbox, records int) {
+	records = min(records, len(s.unacked))
+	for _, r := range s.unacked[:records] {
+		if o.unackedBytes -= r.size; r.block == nil {
+			continue
+		}
+		if r.block.unacked--; r.block.unacked == 0 {
+			o.cellOf(o.groupShard).Delete(tabOutboxBlock, r.block.row)
+		}
 	}
 	o.unackedRecords -= records
-	s.sizes = slices.Delete(s.sizes, 0, records)
+	s.unacked = s.unacked[:copy(s.unacked, s.unacked[records:])]
 }
 
-// hasUnacked reports whether a record emitted up to a log time is unacknowledged.
+// hasUnacked reports whether a record emitted up to a log time may still be stored.
 func (o *outbox) hasUnacked(upTo state.Time) bool {
 	for shard := range o.placement.ownedShards {
-		if s := &o.shards[shard]; len(s.sizes) > 0 {
-			if oldest, ok := o.cellOf(shard).Get(tabOutbox, numberKey(s.Acked+1)).(*operators.Record); ok && oldest.Time <= upTo {
+		unacked := o.shards[shard].unacked
+		if i := slices.IndexFunc(unacked, func(r unackedRecord) bool { return r.block != nil }); i >= 0 && unacked[i].block.time <= upTo {
+			return true
+		}
+		for _, oldest := range o.legacyRecords(shard) {
+			if oldest.Time <= upTo {
 				return true
 			}
+			break
 		}
 	}
 	return false
@@ -135,24 +245,29 @@ func (o *outbox) hasUnacked(upTo state.Time) bool {
 func (o *outbox) visitUnacked(fn func(*operators.Record) bool) {
 	var all []*operators.Record
 	for shard := range o.placement.ownedShards {
-		if s := &o.shards[shard]; len(s.sizes) > 0 {
-			for _, r := range unackedRows[operators.Record](o.cellOf(shard), tabOutbox, s.queueHead) {
-				all = append(all, r)
-			}
+		for _, r := range o.legacyRecords(shard) {
+			all = append(all, r)
 		}
 	}
 	slices.SortFunc(all, func(a, b *operators.Record) int { return cmp.Compare(a.Position, b.Position) })
-	for _, r := range all {
-		if !fn(o.decodeRecord(*r)) {
+	o.scanBlocks(func(_ string, records []operators.Record) {
+		for i := range records {
+			if o.isUnacked(&records[i]) {
+				all = append(all, &records[i])
+			}
+		}
+	})
+	for _, stored := range all {
+		r := *stored
+		if o.decodeRecord(&r); !fn(&r) {
 			return
 		}
 	}
 }
 
-// decodeRecord returns a copy of a stored record with its payload decoded.
-func (o *outbox) decodeRecord(r operators.Record) *operators.Record {
-	o.decodePayload(&r.Payload, func() state.Visitable { return newPayload(o.cfg.Plan, &r) })
-	return &r
+// decodeRecord decodes the payload in a copy of a stored record.
+func (o *outbox) decodeRecord(r *operators.Record) {
+	o.decodePayload(&r.Payload, func() state.Visitable { return newPayload(o.cfg.Plan, r) })
 }
 
 // newPayload returns an empty payload for r, or nil if the plan no longer has its port.

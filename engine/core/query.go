@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // Query answers a stage's read-only query for one key, as of the last applied entry. A nil
@@ -40,9 +41,15 @@ func (c *Core) QueryStale(stage, query, key string, q state.Visitable) (answer s
 	}()
 	id := state.CellID{Shard: shard, Stage: cfg.Plan.Stage(stage).ID, Key: key}
 	c.txn.store.Look(id, func(cell state.Cell) {
-		answer, err = port.Ask(&cellReader{c.txn, c.broadcasts, id, cell}, q)
+		answer, err = port.Ask(c.newCellReader(id, cell), q)
 	})
 	return answer, err
+}
+
+// ReadKey calls fn with the rows of a stage's key as its operator sees them. It is for tests.
+func (c *Core) ReadKey(stage *topology.Stage, key string, fn func(r operators.Reader)) {
+	id := state.CellID{Shard: c.txn.cfg.shardOf(key), Stage: stage.ID, Key: key}
+	c.txn.store.Look(id, func(cell state.Cell) { fn(c.newCellReader(id, cell)) })
 }
 
 // FindDecision returns the stage and key that made a decision within [topology.IndexLifetime].
@@ -64,15 +71,39 @@ type cellReader struct {
 	broadcasts *broadcasts
 	id         state.CellID
 	cell       state.Cell
+	meta       keyMeta
 }
 
-func (r *cellReader) Key() string                                    { return r.id.Key }
-func (r *cellReader) LogTime() state.Time                            { return r.logTime }
-func (r *cellReader) Row(t *state.Table, row string) state.Visitable { return r.cell.Get(t, row) }
-func (r *cellReader) CountRows(t *state.Table) int                   { return r.cell.Count(t) }
+func (c *Core) newCellReader(id state.CellID, cell state.Cell) *cellReader {
+	return &cellReader{c.txn, c.broadcasts, id, cell, keyMeta{id: id, cell: cell}}
+}
+
+func (r *cellReader) Key() string         { return r.id.Key }
+func (r *cellReader) LogTime() state.Time { return r.logTime }
+
+func (r *cellReader) Row(t *state.Table, row string) state.Visitable {
+	switch {
+	case !r.meta.holdsMain(t):
+		return r.cell.Get(t, row)
+	case r.meta.main.key == row:
+		return r.decodeMain(&r.meta, t)
+	}
+	return nil
+}
+
+func (r *cellReader) CountRows(t *state.Table) int {
+	if r.meta.holdsMain(t) {
+		return 1
+	}
+	return r.cell.Count(t)
+}
 
 func (r *cellReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	r.cell.Scan(t, prefix, from, fn)
+	if !r.meta.holdsMain(t) {
+		r.cell.Scan(t, prefix, from, fn)
+	} else if row := r.meta.main.key; isInScan(row, prefix, from) {
+		fn(row, r.decodeMain(&r.meta, t))
+	}
 }
 
 func (r *cellReader) BroadcastRow(t *state.Table, row string) state.Visitable {

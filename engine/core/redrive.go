@@ -14,6 +14,7 @@ type redriver struct {
 	placement   *placement
 	inputs      *inputs
 	outcomes    *outcomes
+	outbox      *outbox
 	deadLetters *deadLetters
 	dispatcher  *dispatcher
 }
@@ -31,8 +32,10 @@ func (r *redriver) redriveLetter(k *Control) Reply {
 	r.deadLetters.deleteLetter(shard, l.ID)
 	m := &Message{Kind: KindEvent, Port: l.Port, Key: l.Key, Time: l.Cause.Time, Cause: l.Cause, TopicID: l.TopicID, Payload: l.Payload}
 	counter := r.outcomes.touchCounter(m)
+	r.outbox.closeBlock()
 	replies, records, before := len(r.out.Replies), len(r.out.Records), *counter
 	r.retryMessage(shard, m, l, k.Event)
+	r.outbox.closeBlock()
 	r.out.Replies = r.out.Replies[:replies] // the redrive's reply replaces them
 	switch {
 	case counter.Duplicates > before.Duplicates:

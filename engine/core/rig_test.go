@@ -54,7 +54,7 @@ type tally struct {
 }
 
 func (o *tally) Declare(d *operators.Declaration) {
-	o.counts = operators.Keeps[told](d, "counts", operators.MaxRows(10))
+	o.counts = operators.Keeps[told](d, "counts", operators.Main())
 	o.brief = operators.Keeps[told](d, "brief", operators.Lifetime(2*state.Hour))
 	o.few = operators.Keeps[told](d, "few", operators.MaxRows(2))
 	o.Told = operators.On(d, "told", o.told)

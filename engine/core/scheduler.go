@@ -16,6 +16,8 @@ type scheduler struct {
 	timers     *timers
 	conflater  *conflater
 	dispatcher *dispatcher
+
+	message Message // reused by fireTimer
 }
 
 // maxCatchUpPasses stops catchUp when timers keep setting timers that are due at once.
@@ -31,7 +33,7 @@ func (s *scheduler) nextMessage() (skip bool) {
 func (s *scheduler) fireDueTimers() (worked bool) {
 	if s.timers.mayHaveDue() {
 		for _, t := range s.timers.collectDue() {
-			s.fireTimer(&t)
+			s.fireTimer(t)
 		}
 		worked = true
 	}
@@ -53,7 +55,10 @@ func (s *scheduler) catchUp() {
 }
 
 func (s *scheduler) fireTimer(t *dueTimer) {
-	meta := s.timers.openMeta(t.CellID)
+	if t.cell == nil {
+		t.cell = s.store.Cell(t.CellID)
+	}
+	meta := s.timers.openMetaIn(t.CellID, t.cell)
 	if !t.isStillSet(meta) {
 		return
 	}
@@ -65,10 +70,8 @@ func (s *scheduler) fireTimer(t *dueTimer) {
 	if !planted.Is("core: timer fires twice") || s.messageCount%8 != 0 {
 		s.timers.consumeTimer(meta, t)
 	}
-	m := &Message{Port: uint64(t.port), Key: t.Key, Time: t.due, TopicID: t.TopicID}
-	if t.Cause != nil {
-		m.Cause = *t.Cause
-	}
+	m := &s.message
+	*m = Message{Port: uint64(t.port), Key: t.Key, Time: t.due, Cause: t.cause, TopicID: t.topicID}
 	if skip {
 		s.dispatcher.failTimer(t.Shard, m, t.id, &operators.Rejection{Code: operators.CodeSkipped})
 		return

@@ -3,11 +3,12 @@ package core
 import "anabranch.dev/state"
 
 // shardCaches loads and unloads a shard in the parts that cache its rows: at start, and when
-// the shard freezes, thaws, arrives or leaves. It writes no row.
+// the shard freezes, thaws, arrives or leaves. They write what a move needs.
 type shardCaches struct {
 	inputs      *inputs
 	outbox      *outbox
 	timers      *timers
+	decisions   *decisions
 	conflater   *conflater
 	deadLetters *deadLetters
 }
@@ -22,19 +23,31 @@ func (c *shardCaches) loadShard(s state.Shard) {
 // loadDueWork loads what is cached only for served shards.
 func (c *shardCaches) loadDueWork(s state.Shard) {
 	c.timers.loadShard(s)
-	c.conflater.loadShard(s)
+	c.conflater.loadLegacyShard(s)
 }
 
-// pauseShard stops a shard's due work. Timers check for themselves that a shard is served.
-func (c *shardCaches) pauseShard(s state.Shard) { c.conflater.unloadShard(s) }
+// prepareMove sorts a shard out of the group's blocks, before it freezes. Its records stay there
+// until they are acknowledged, and the new group makes its own reminders.
+func (c *shardCaches) prepareMove(s state.Shard) {
+	if c.outbox.inBlocks {
+		c.conflater.flushAll()
+		c.decisions.copyToShard(s)
+		c.outbox.storeShardHead(s)
+	}
+	c.conflater.unloadLegacyShard(s)
+}
 
 func (c *shardCaches) resumeShard(s state.Shard) {
 	c.loadDueWork(s)
 	c.conflater.scheduleBacklog()
+	c.timers.agenda.resumeParked()
 }
 
 func (c *shardCaches) unloadShard(s state.Shard) {
-	c.pauseShard(s) // in a recovered cluster it may leave without having been frozen
+	c.conflater.unloadLegacyShard(s)
+	if !c.timers.placement.frozen[s] && c.outbox.inBlocks { // only in a recovered cluster
+		c.conflater.flushAll()
+	}
 	c.inputs.unloadShard(s)
 	c.outbox.unloadShard(s)
 	c.deadLetters.unloadShard(s)

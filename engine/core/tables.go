@@ -18,12 +18,13 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabPosition, tabCounter, tabIgnored, tabGroup, tabWatermark, tabWatermarkPending, tabWatermarkAnnounced, tabWatermarkReceived,
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabNumber, tabTimer, tabKeyMeta,
-		tabMembers, tabLevel, tabErased, tabErasing)
+		tabMembers, tabLevel, tabErased, tabErasing,
+		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken)
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.
 func expiringTables(plan *topology.Plan) map[state.StageID][]*state.Table {
-	tables := map[state.StageID][]*state.Table{stageDecision: {tabDecision}}
+	tables := map[state.StageID][]*state.Table{stageDecision: {tabDecision, tabDecisionBlock}}
 	for _, s := range plan.Stages {
 		tables[s.ID] = []*state.Table{tabSeen, tabNumber}
 		for _, t := range s.Decl.Tables {

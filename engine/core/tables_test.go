@@ -19,6 +19,15 @@ func TestEachTableHasOneWriter(t *testing.T) {
 		t.Fatal(err)
 	}
 	writers := map[string]string{}
+	noteWriter := func(table, writer string) {
+		if !strings.HasPrefix(table, "tab") {
+			return
+		}
+		if other, ok := writers[table]; ok && other != writer {
+			t.Errorf("%s is written by %s and %s; want one part", table, other, writer)
+		}
+		writers[table] = writer
+	}
 	for _, path := range paths {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 		if err != nil {
@@ -31,16 +40,15 @@ func TestEachTableHasOneWriter(t *testing.T) {
 				if writer = n.Name.Name; n.Recv != nil {
 					writer = types.ExprString(n.Recv.List[0].Type)
 				}
+			case *ast.CompositeLit:
+				if n.Type != nil && types.ExprString(n.Type) == "blockList" && len(n.Elts) > 1 {
+					noteWriter(types.ExprString(n.Elts[1]), writer)
+				}
 			case *ast.CallExpr:
 				if f, ok := n.Fun.(*ast.SelectorExpr); !ok || f.Sel.Name != "Set" && f.Sel.Name != "Delete" {
 					continue
 				}
-				if table := types.ExprString(n.Args[0]); strings.HasPrefix(table, "tab") {
-					if other, ok := writers[table]; ok && other != writer {
-						t.Errorf("%s is written by %s and %s; want one part", table, other, writer)
-					}
-					writers[table] = writer
-				}
+				noteWriter(types.ExprString(n.Args[0]), writer)
 			}
 		}
 	}

@@ -8,29 +8,28 @@ import (
 // timers is the part that stores timers and deletes expired rows. timer_index.go finds what
 // is due, and [scheduler] fires it.
 //
-// A log-clock timer is stored inline in its cell's [keyMeta], and the shard's index lists the
-// cell once, at its earliest timer or expiry. Event-clock timers, and those that don't fit
-// inline, have one row in their cell and one in the index.
+// A log-clock timer is stored inline in its cell's [keyMeta], and the [agenda] has a reminder of
+// the cell. Event-clock timers, and those that don't fit inline, have one row in their cell and
+// one in their shard's index.
 //
-// Invariants: a timer is stored in exactly one of the two ways. After [timers.updateIndex]
-// the index lists all that is scheduled and nothing else.
+// Invariants: a timer is stored in exactly one of the two ways. After [timers.updateIndex] a
+// reminder of each cell comes by its next due time, and the index lists exactly the timer rows.
 type timers struct {
 	*txn
 	placement  *placement
 	watermarks *watermarks
+	agenda     *agenda
 
-	expiring   map[state.StageID][]*state.Table
-	clocks     []timerClock // the log clock, then one per stage with event-clock timers
-	indexCells cellCache    // of the log clock
-	stale      []staleCell
-	queue      *timerQueue // while an ordered stage's timers fire
-	meta       keyMeta     // reused for work outside operator calls
+	expiring           map[state.StageID][]*state.Table
+	clocks             []timerClock // the log clock, then one per stage with event-clock timers
+	stale, legacyStale []staleCell
+	queue              *timerQueue // while an ordered stage's timers fire
+	meta               keyMeta     // reused for work outside operator calls
+	packed             []byte      // reused by saveMeta
+	reminded           []reminder  // reused by appendReminded
 }
 
-var (
-	tabKeyMeta = newTable[keyMetaRow](cellStageName, "register")
-	tabTimer   = newTable[timerRow](cellStageName, "timer") // row key: port, id
-)
+var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id
 
 type timerRow struct {
 	Due state.Time `v:"due"`
@@ -44,21 +43,22 @@ type timerRef struct {
 }
 
 const (
-	// portMeta stands for a cell's [keyMeta] in the index, and for its expiry among due
-	// timers. The ports of operators are hashes.
+	// portMeta stands for a cell's expiry among due timers, and for a legacy [keyMeta] in the
+	// index. The ports of operators are hashes.
 	portMeta = 0
 	// maxExpiredRows is how many rows of a table one expiry deletes.
 	maxExpiredRows = 1000
 )
 
-func newTimers(t *txn, p *placement, w *watermarks) *timers {
-	return &timers{txn: t, placement: p, watermarks: w, expiring: expiringTables(t.cfg.Plan),
-		clocks: newTimerClocks(&t.cfg), indexCells: newCellCache(t)}
+func newTimers(t *txn, p *placement, w *watermarks, a *agenda) *timers {
+	return &timers{txn: t, placement: p, watermarks: w, agenda: a, expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg)}
 }
 
 // openMeta opens a cell's [keyMeta] outside an operator call. Only one is open at a time.
-func (t *timers) openMeta(id state.CellID) *keyMeta {
-	t.meta = keyMeta{id: id, cell: t.store.Cell(id)}
+func (t *timers) openMeta(id state.CellID) *keyMeta { return t.openMetaIn(id, t.store.Cell(id)) }
+
+func (t *timers) openMetaIn(id state.CellID, cell state.Cell) *keyMeta {
+	t.meta.switchTo(id, cell)
 	return &t.meta
 }
 
@@ -67,12 +67,25 @@ func (t *timers) saveMeta(m *keyMeta) {
 	if !m.changed {
 		return
 	}
-	if m.row.isEmpty() {
-		m.cell.Delete(tabKeyMeta, "")
-	} else {
-		m.cell.Set(tabKeyMeta, "", new(m.row), 0)
+	if m.changed = false; !t.inBlocks {
+		t.saveLegacyMeta(m)
+		return
 	}
-	m.changed, m.timersCopied = false, false
+	if m.legacy {
+		t.deleteLegacyMeta(m)
+	}
+	if m.main.value.Raw != nil { // or it would keep its level here, and not on a replica that has the value
+		if table := findMainTable(t.stages[m.id.Stage]); table != nil {
+			t.decodeMain(m, table)
+		}
+	}
+	if m.isEmpty() {
+		m.cell.Delete(tabCell, "")
+	} else {
+		var row *cellRow
+		row, t.packed = m.packRow(t.packed)
+		m.cell.Set(tabCell, "", row, 0)
+	}
 	if due := m.row.nextDue(); due != m.storedDue {
 		t.markStale(m.id, m.cell, m.storedDue)
 		m.storedDue = due
@@ -83,7 +96,7 @@ func (t *timers) saveMeta(m *keyMeta) {
 func (t *timers) setTimer(m *keyMeta, port *operators.TimerPort, id string, due state.Time, msg *Message) {
 	due = max(due, 1) // 0 means none
 	t.clearTimerRow(m, port, id)
-	if port.Clock == operators.LogClock && m.putTimer(inlineTimer{uint64(port.ID), id, due, msg.Cause, msg.TopicID}) {
+	if port.Clock == operators.LogClock && m.putTimer(port.ID, id, due, msg) {
 		return
 	}
 	ref, clock := timerRef{m.id, port.ID, id}, t.clockKeyOf(m.id.Stage, port)
@@ -143,9 +156,9 @@ func (t *timers) consumeTimer(m *keyMeta, d *dueTimer) {
 
 // scheduleExpiry is [keyMeta.scheduleExpiry] for a row just written outside an operator call.
 func (t *timers) scheduleExpiry(id state.CellID, cell state.Cell, lifetime state.Time) {
-	t.meta = keyMeta{id: id, cell: cell}
-	t.meta.scheduleExpiry(t.logTime+lifetime, lifetime)
-	t.saveMeta(&t.meta)
+	m := t.openMetaIn(id, cell)
+	m.scheduleExpiry(t.logTime+lifetime, lifetime)
+	t.saveMeta(m)
 }
 
 // expireRows deletes a cell's expired rows and schedules its next expiry.
@@ -155,6 +168,7 @@ func (t *timers) expireRows(m *keyMeta) {
 		if next := m.cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
 			m.scheduleExpiry(next, table.Lifetime)
 		}
+		m.expireMain(table, t.logTime)
 	}
 	m.expireNumbers(t.logTime)
 	t.saveMeta(m)

@@ -12,9 +12,8 @@ import (
 	"anabranch.dev/topology"
 )
 
-// This file is the half of [timers] that finds what is due. Each shard has one index cell per
-// clock, sorted by due time. Inline timers are indexed only between messages, so a timer that
-// one message sets and clears costs no index write.
+// This file finds what is due for [timers]. For timers with rows of their own, each shard has
+// one index cell per clock, sorted by due time.
 
 var (
 	tabDue     = newTable[dueRow]("!timer", "due") // cell key: the clock's; row key: [timerRef.dueKey]
@@ -26,9 +25,6 @@ type dueRow struct {
 	Cause   *operators.Cause `v:"cause"`
 	TopicID string           `v:"topic_id"`
 }
-
-// metaDueRow is the value of all index rows with [portMeta].
-var metaDueRow = &dueRow{}
 
 // logClockKey is the key of the log clock. An event clock's key is the name of its stage.
 const logClockKey = ""
@@ -46,17 +42,12 @@ type timerClock struct {
 // dueTimer is a timer, or a cell's expiry, that was found due.
 type dueTimer struct {
 	timerRef
-	dueRow
-	due   state.Time
-	clock string
-	steps int // timers that led to this one without time advancing
-}
-
-// staleCell is a cell whose index row may be out of date.
-type staleCell struct {
-	id        state.CellID
-	cell      state.Cell
-	indexedAt state.Time
+	cell    state.Cell // nil unless it was opened to find the timer
+	cause   operators.Cause
+	topicID string
+	due     state.Time
+	clock   string
+	steps   int // timers that led to this one without time advancing
 }
 
 func (r timerRef) dueKey(due state.Time) string {
@@ -103,9 +94,6 @@ func (t *timers) clockKeyOf(stage state.StageID, port *operators.TimerPort) stri
 }
 
 func (t *timers) indexCell(shard state.Shard, clock string) state.Cell {
-	if clock == logClockKey {
-		return t.indexCells.openCell(t.txn, shard, stageTimer, clock)
-	}
 	return t.openCell(shard, stageTimer, clock)
 }
 
@@ -126,48 +114,34 @@ func (t *timers) lowerBound(shard state.Shard, clock string, due state.Time) {
 	}
 }
 
-// markStale queues a cell for updateIndex. Repeats are harmless, so only the last few are checked.
-func (t *timers) markStale(id state.CellID, cell state.Cell, indexedAt state.Time) {
-	for i := len(t.stale) - 1; i >= max(0, len(t.stale)-8); i-- {
-		if t.stale[i].id == id {
-			return
-		}
-	}
-	t.stale = append(t.stale, staleCell{id, cell, indexedAt})
-}
-
-// updateIndex moves the index row of each stale cell to the cell's next due time.
 func (t *timers) updateIndex() {
-	for _, s := range t.stale {
-		row, _ := s.cell.Get(tabKeyMeta, "").(*keyMetaRow)
-		due := row.nextDue()
-		if due != 0 {
-			t.lowerBound(s.id.Shard, logClockKey, due)
-		}
-		if due == s.indexedAt {
-			continue
-		}
-		index, ref := t.indexCell(s.id.Shard, logClockKey), timerRef{CellID: s.id, port: portMeta}
-		if s.indexedAt != 0 {
-			index.Delete(tabDue, ref.dueKey(s.indexedAt))
-		}
-		if due != 0 {
-			index.Set(tabDue, ref.dueKey(due), metaDueRow, 0)
-		}
+	if len(t.stale) > 0 {
+		t.addReminders()
 	}
-	clear(t.stale)
-	t.stale = t.stale[:0]
+	if len(t.legacyStale) > 0 {
+		t.updateLegacyIndex()
+	}
 }
 
-func (t *timers) nextLogClockDue() state.Time { return t.clocks[0].first }
+func (t *timers) nextLogClockDue() state.Time {
+	return earlierOf(t.clocks[0].first, t.agenda.nextDue())
+}
 
-// mayHaveDue updates the index and reports whether a clock has reached its bound.
+// mayHaveDue updates the index and reports whether a reminder has come, or a clock has reached its bound.
 func (t *timers) mayHaveDue() bool {
 	t.updateIndex()
-	return slices.ContainsFunc(t.clocks, t.hasReachedBound)
+	if first := t.agenda.nextDue(); first != 0 && first <= t.logTime {
+		return true
+	}
+	for i := range t.clocks {
+		if c := &t.clocks[i]; c.first != 0 && t.hasReachedBound(c) {
+			return true
+		}
+	}
+	return false
 }
 
-func (t *timers) hasReachedBound(c timerClock) bool {
+func (t *timers) hasReachedBound(c *timerClock) bool {
 	if c.stage == nil {
 		return c.first != 0 && c.first <= t.logTime
 	}
@@ -175,10 +149,10 @@ func (t *timers) hasReachedBound(c timerClock) bool {
 }
 
 // collectDue returns the due timers of the served shards in firing order, and tightens the bounds.
-func (t *timers) collectDue() (due []dueTimer) {
+func (t *timers) collectDue() (due []*dueTimer) {
 	for i := range t.clocks {
 		c, now := &t.clocks[i], t.logTime
-		if !t.hasReachedBound(*c) {
+		if !t.hasReachedBound(c) {
 			continue
 		}
 		if c.stage != nil {
@@ -186,10 +160,11 @@ func (t *timers) collectDue() (due []dueTimer) {
 		}
 		due = t.appendDue(due, c, now)
 	}
+	due = t.appendReminded(due)
 	if planted.MapOrder("core: timers fire in map order", due) {
 		return due
 	}
-	slices.SortStableFunc(due, func(a, b dueTimer) int { return compareTimers(&a, &b) })
+	slices.SortFunc(due, compareTimers)
 	return due
 }
 
@@ -197,12 +172,14 @@ func compareTimers(a, b *dueTimer) int {
 	if a.due != b.due {
 		return cmp.Compare(a.due, b.due)
 	}
-	return cmp.Or(cmp.Compare(a.Shard, b.Shard), cmp.Compare(a.Stage, b.Stage),
-		cmp.Compare(a.port, b.port), cmp.Compare(a.Key, b.Key), cmp.Compare(a.id, b.id))
+	if a.Shard != b.Shard {
+		return cmp.Compare(a.Shard, b.Shard)
+	}
+	return cmp.Or(cmp.Compare(a.Stage, b.Stage), cmp.Compare(a.port, b.port), cmp.Compare(a.Key, b.Key), cmp.Compare(a.id, b.id))
 }
 
 // appendDue appends what is due by one clock.
-func (t *timers) appendDue(due []dueTimer, c *timerClock, now state.Time) []dueTimer {
+func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*dueTimer {
 	c.first = 0
 	for shard, bound := range c.bounds {
 		if bound == 0 || !t.placement.servesShard(state.Shard(shard)) {
@@ -219,38 +196,26 @@ func (t *timers) appendDue(due []dueTimer, c *timerClock, now state.Time) []dueT
 
 // appendIndexed appends what is due in one index cell, and sets its new bound. The scan starts
 // at the old bound, to skip the tombstones of fired timers.
-func (t *timers) appendIndexed(due []dueTimer, shard state.Shard, clock string, bound, now state.Time) []dueTimer {
-	var cells []dueTimer
+func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string, bound, now state.Time) []*dueTimer {
+	var cells []reminder
 	t.indexCell(shard, clock).Scan(tabDue, "", numberKey(uint64(bound)), func(rowKey string, v state.Visitable) bool {
 		switch ref, at := parseDueKey(shard, rowKey); {
 		case at > now:
 			t.lowerBound(shard, clock, at)
 			return false
 		case ref.port == portMeta:
-			cells = append(cells, dueTimer{timerRef: ref, due: at})
+			cells = append(cells, reminder{id: ref.CellID, due: at})
 		default:
-			due = append(due, dueTimer{ref, *v.(*dueRow), at, clock, 0})
+			row, found := v.(*dueRow), &dueTimer{timerRef: ref, due: at, clock: clock}
+			if found.topicID = row.TopicID; row.Cause != nil {
+				found.cause = *row.Cause
+			}
+			due = append(due, found)
 		}
 		return true
 	})
 	for _, c := range cells {
-		due = t.appendInline(due, c.CellID, c.due, now)
-	}
-	return due
-}
-
-// appendInline appends what is due in a cell's [keyMeta], and marks the cell stale.
-func (t *timers) appendInline(due []dueTimer, id state.CellID, indexedAt, now state.Time) []dueTimer {
-	cell := t.store.Cell(id)
-	t.markStale(id, cell, indexedAt)
-	row := rowOr(cell, tabKeyMeta, "", keyMetaRow{})
-	if row.Expiry != 0 && row.Expiry <= now {
-		due = append(due, dueTimer{timerRef: timerRef{CellID: id, port: portMeta}, due: row.Expiry})
-	}
-	for i := range row.Timers {
-		if in := &row.Timers[i]; in.Due <= now {
-			due = append(due, dueTimer{timerRef{id, uint32(in.Port), in.ID}, dueRow{&in.Cause, in.TopicID}, in.Due, logClockKey, 0})
-		}
+		due = t.appendLegacyInline(due, c.id, c.due, now)
 	}
 	return due
 }

@@ -67,10 +67,8 @@ func (s *scheduler) fireOrderedTimers() {
 }
 
 func (s *scheduler) drainClock(c *timerClock, now state.Time) {
-	q, due := &timerQueue{clock: c.key, now: now}, s.timers.appendDue(nil, c, now)
-	for i := range due {
-		heap.Push(q, &due[i])
-	}
+	q := &timerQueue{clock: c.key, now: now, due: s.timers.appendDue(nil, c, now)}
+	heap.Init(q)
 	for s.timers.queue = q; q.Len() > 0; {
 		q.firing = heap.Pop(q).(*dueTimer)
 		s.fireTimer(q.firing)
@@ -90,7 +88,7 @@ func (q *timerQueue) addIfDue(ref timerRef, clock string, due state.Time, cause 
 	if clock != q.clock || due > q.now {
 		return
 	}
-	t := &dueTimer{timerRef: ref, dueRow: dueRow{new(cause.Cause), cause.TopicID}, due: due, clock: clock}
+	t := &dueTimer{timerRef: ref, cause: cause.Cause, topicID: cause.TopicID, due: due, clock: clock}
 	if due <= q.firing.due {
 		t.steps = q.firing.steps + 1
 	}

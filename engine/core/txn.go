@@ -18,6 +18,7 @@ type txn struct {
 
 	index            uint64
 	level            uint8 // feature level that the entry writes in
+	inBlocks         bool  // the group has had an entry at [BlockLevel]
 	logTime          state.Time
 	present, reached state.Time // see [Entry]; 0 between entries
 	out              *Output
@@ -121,25 +122,3 @@ func (t *txn) openCell(shard state.Shard, stage state.StageID, key string) state
 }
 
 func (t *txn) openGroupCell() state.Cell { return t.openCell(t.groupShard, stageGroup, "") }
-
-// cellCache keeps one cell per shard open for an epoch, for cells that most events touch.
-type cellCache []cachedCell
-
-type cachedCell struct {
-	epoch uint64
-	key   string
-	cell  state.Cell
-}
-
-func newCellCache(t *txn) cellCache { return make(cellCache, t.cfg.totalShards()) }
-
-func (c cellCache) isOpen(t *txn, shard state.Shard, key string) bool {
-	return c[shard].epoch == t.epoch && c[shard].key == key
-}
-
-func (c cellCache) openCell(t *txn, shard state.Shard, stage state.StageID, key string) state.Cell {
-	if !c.isOpen(t, shard, key) {
-		c[shard] = cachedCell{t.epoch, key, t.openCell(shard, stage, key)}
-	}
-	return c[shard].cell
-}

@@ -7,6 +7,20 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *packedBlock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Bytes(x.Items).Uint(x.Sealed).Int(int64(x.First)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Bytes(&x.Items).Uint(&x.Sealed).Int((*int64)(&x.First))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Items))
+	} else {
+		v.Bytes("items", &x.Items)
+		v.Uint("sealed", &x.Sealed)
+		v.Time("first", &x.First)
+	}
+}
+
 func (x *broadcastPosition) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Uint(x.Shard).Uint(x.Number))
@@ -17,6 +31,16 @@ func (x *broadcastPosition) Visit(v state.Visitor) {
 	} else {
 		v.Uint("shard", &x.Shard)
 		v.Uint("number", &x.Number)
+	}
+}
+
+func (x *conflateBlock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] })
+	} else {
+		state.VisitStructs(v, "rows", &x.Rows)
 	}
 }
 
@@ -60,19 +84,6 @@ func (x *deadLetterHead) Visit(v state.Visitor) {
 	} else {
 		v.Uint("next", &x.Next)
 		v.Int("count", &x.Count)
-	}
-}
-
-func (x *decisionRow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Stage).String(x.Key))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Stage).String(&x.Key)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10 + len(x.Stage) + len(x.Key))
-	} else {
-		v.String("stage", &x.Stage)
-		v.String("key", &x.Key)
 	}
 }
 
@@ -493,6 +504,19 @@ func (x *recordNumber) Visit(v state.Visitor) {
 	}
 }
 
+func (x *cellRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Meta).Nested(e, x.Main.Value, x.Main.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Meta).Nested(&x.Main.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Meta)).AddNested(x.Main.Value, &x.Main.Raw)
+	} else {
+		v.String("meta", &x.Meta)
+		v.Nested("main", x.Main.Value, &x.Main.Raw)
+	}
+}
+
 func (x *laneRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Uint(x.Index).Struct(e, &x.Message))
@@ -504,6 +528,19 @@ func (x *laneRow) Visit(v state.Visitor) {
 	} else {
 		v.Uint("index", &x.Index)
 		state.VisitStruct(v, "message", &x.Message)
+	}
+}
+
+func (x *decisionRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Stage).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Stage).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Stage) + len(x.Key))
+	} else {
+		v.String("stage", &x.Stage)
+		v.String("key", &x.Key)
 	}
 }
 
@@ -581,6 +618,28 @@ func (x *RowName) Visit(v state.Visitor) {
 		v.String("key", &x.Key)
 		v.Uint("table", &x.Table)
 		v.String("row", &x.Row)
+	}
+}
+
+func (x *outboxBlock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Records), func(i int) state.Visitable { return &x.Records[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Records), func(i int) state.Visitable { return &x.Records[i] })
+	} else {
+		state.VisitStructs(v, "records", &x.Records)
+	}
+}
+
+func (x *outboxHeads) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bytes(x.Changes))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bytes(&x.Changes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Changes))
+	} else {
+		v.Bytes("changes", &x.Changes)
 	}
 }
 

@@ -187,13 +187,14 @@ func (r *Rig) Rows(stage, key string, fn func(t *state.Table, row string, value 
 	if s == nil {
 		return fmt.Errorf("plan %s: no stage %q", r.plan.Name, stage)
 	}
-	cell := r.groupOfKey(key).store.Cell(state.CellID{Shard: state.ShardOf(key, shards), Stage: s.ID, Key: key})
-	for _, t := range s.Decl.Tables {
-		cell.Scan(t, "", "", func(row string, v state.Visitable) bool {
-			fn(t, row, v)
-			return true
-		})
-	}
+	r.groupOfKey(key).core.ReadKey(s, key, func(rows operators.Reader) {
+		for _, t := range s.Decl.Tables {
+			rows.ScanRows(t, "", "", func(row string, v state.Visitable) bool {
+				fn(t, row, v)
+				return true
+			})
+		}
+	})
 	return nil
 }
 

@@ -146,7 +146,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 
 func (o *Allocation) declareTables(d *operators.Declaration) {
 	order := operators.Lifetime(Lifetime)
-	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1), order)
+	o.heads = operators.Keeps[Head](d, "heads", operators.Main(), order)
 	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), order)
 	o.lineRows = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), order)
 	o.demandRows = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), order)

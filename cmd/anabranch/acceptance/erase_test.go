@@ -210,11 +210,11 @@ func (f *fleet) holding(texts []string) (files []string) {
 
 // tombstones are the tables that may have rows under the key of an identifier, or the id
 // of a customer, that was erased: that it was, and which events have come to it.
-var tombstones = []string{"identifier/place", "visit/erasures", "trail/erasures", "action/heads", "directory/entries", "!cell/seen", "!cell/register"}
+var tombstones = []string{"identifier/place", "visit/erasures", "trail/erasures", "action/heads", "directory/entries", "!cell/seen", "!cell/register", "!cell/cell"}
 
 // expiring are tables that name them under other keys until their rows expire: to which
 // customer's id an alert went.
-var expiring = []string{"alert/owners", "!decision/decision"}
+var expiring = []string{"alert/owners", "!decision/decision", "!decision/block"}
 
 // holdsOnlyTombstones looks for names in all files, then stops the nodes and looks for
 // them in their rows.
@@ -229,7 +229,7 @@ func (f *fleet) holdsOnlyTombstones(names map[string]string) {
 	for i := range f.nodes {
 		for group := range 2 {
 			f.eachRow(i, group, func(id state.CellID, table *state.Table, row string, value state.Visitable) {
-				b, err := codec.New().Append(nil, 1, value)
+				b, err := codec.New().Append(nil, core.Level, value)
 				if err != nil {
 					f.t.Fatal(err)
 				}
@@ -237,7 +237,7 @@ func (f *fleet) holdsOnlyTombstones(names map[string]string) {
 					inKey, inRow := strings.Contains(id.Key, name), strings.Contains(row, name) || bytes.Contains(b, []byte(name))
 					switch at := table.String(); {
 					case !inKey && !inRow, inKey && !inRow && slices.Contains(tombstones, at), slices.Contains(expiring, at):
-					case at == "!timer/due": // of the tombstones
+					case at == "!timer/due", at == "!agenda/reminders": // of the tombstones
 					default:
 						f.t.Errorf("n%d: his %s stands in %s at %q: %q %+v", i+1, what, at, id.Key, row, value)
 					}

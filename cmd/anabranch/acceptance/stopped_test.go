@@ -108,7 +108,8 @@ func withStore(ctx context.Context, o pebblestate.Options, fn func(r state.Reade
 	if err != nil {
 		return err
 	}
-	return errors.Join(fn(r), r.Close())
+	plan, err := retail.Plan()
+	return errors.Join(err, fn(core.WithMainRows(r, plan, o.Codec)), r.Close())
 }
 
 // digest adds up the rows of the operators' tables.

@@ -1,0 +1,73 @@
+package core
+
+import "anabranch.dev/state"
+
+// BlockLevel is the feature level from which the core keeps its queues in blocks, rows of many
+// items, and a cell's main row with its [keyMeta]. The files named legacy*.go write the rows of
+// the levels before, and drain them afterwards.
+const BlockLevel = 6
+
+const (
+	// sealBytes is the size at which an open block is sealed. It is small because the store may
+	// have to encode an open block after each entry.
+	sealBytes = 768
+	// maxPendingBytes is how many packed items are gathered before they are appended.
+	maxPendingBytes = 16 << 10
+	// maxBlockBytes ends a block of records, by their estimated size.
+	maxBlockBytes = 256 << 10
+)
+
+// packedBlock is a row of a [blockList].
+type packedBlock struct {
+	Items []byte `v:"items"`
+	// The rest describes the whole list, and is set in its open block.
+	Sealed uint64     `v:"sealed"` // bytes in sealed blocks
+	First  state.Time `v:"first"`  // the earliest time that an item is due at
+}
+
+// blockList is a list of packed items that only grows, until it is deleted. Its open block is
+// the row with its name. The sealed ones follow, under the name and their offset.
+type blockList struct {
+	cell  state.Cell
+	table *state.Table
+	name  string
+}
+
+// appendItems returns the size of the list. It extends the open block in place: the row that
+// it replaces ends before the new items, so nobody sees that one change.
+func (l blockList) appendItems(items []byte, first, expires state.Time) (size uint64) {
+	open := rowOr(l.cell, l.table, l.name, packedBlock{})
+	open.Items, open.First = append(open.Items, items...), earlierOf(open.First, first)
+	if size = open.Sealed + uint64(len(open.Items)); len(open.Items) >= sealBytes {
+		l.cell.Set(l.table, l.name+numberKey(open.Sealed), &packedBlock{Items: open.Items}, expires)
+		open.Items, open.Sealed = nil, size
+	}
+	l.cell.Set(l.table, l.name, &open, expires)
+	return size
+}
+
+// visitBlocks calls fn with the items of each block, the open one last. fn may delete the row.
+func (l blockList) visitBlocks(fn func(row string, items []byte)) {
+	open, ok := l.cell.Get(l.table, l.name).(*packedBlock)
+	if !ok {
+		return
+	}
+	for offset := uint64(0); offset < open.Sealed; {
+		row := l.name + numberKey(offset)
+		sealed, ok := l.cell.Get(l.table, row).(*packedBlock)
+		if !ok || len(sealed.Items) == 0 {
+			state.Faultf("%w: block %x of %s is missing", state.ErrDamaged, row, l.table)
+		}
+		fn(row, sealed.Items)
+		offset += uint64(len(sealed.Items))
+	}
+	fn(l.name, open.Items)
+}
+
+// takeBlocks is visitBlocks, and deletes the list.
+func (l blockList) takeBlocks(fn func(items []byte)) {
+	l.visitBlocks(func(row string, items []byte) {
+		fn(items)
+		l.cell.Delete(l.table, row)
+	})
+}

@@ -1,0 +1,157 @@
+package core
+
+import (
+	"encoding/binary"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// This file is the half of [Inspect] that checks the group's blocks against the shards' rows.
+
+// shardInBlocks is what the group's blocks hold about one shard.
+type shardInBlocks struct {
+	head      queueHead // Next is 0 if the shard's own row counts
+	records   []*operators.Record
+	reminders []hashedReminder
+}
+
+// hashedReminder is small, because those of the whole group are held at once.
+type hashedReminder struct {
+	cell uint64
+	due  state.Time
+}
+
+func hashCell(id state.CellID) uint64 { return xxh3.HashStringSeed(id.Key, uint64(id.Stage)) }
+
+func (n *inspector) blocksOf(shard state.Shard) *shardInBlocks {
+	if n.inBlocks[shard] == nil {
+		n.inBlocks[shard] = &shardInBlocks{}
+	}
+	return n.inBlocks[shard]
+}
+
+func (n *inspector) readBlocks() error {
+	n.shard, n.inBlocks = GroupShard(n.cfg.Shards, n.cfg.Group), map[state.Shard]*shardInBlocks{}
+	if err := n.readOutboxBlocks(); err != nil {
+		return err
+	}
+	id := state.CellID{Shard: n.shard, Stage: stageAgenda}
+	row, err := n.reader.Get(id, tabTaken, "")
+	if err != nil {
+		return err
+	}
+	var taken state.Time
+	if row != nil {
+		taken = row.(*floorRow).Time
+	}
+	return n.reader.Scan(id, tabReminders, "", "", func(row string, v state.Visitable) bool {
+		bucket := binary.BigEndian.Uint64([]byte(row))
+		visitReminders(bucket, v.(*packedBlock).Items, func(r reminder) {
+			if b := n.blocksOf(r.id.Shard); bucket < firstTimeBucket || r.due > taken {
+				b.reminders = append(b.reminders, hashedReminder{hashCell(r.id), r.due})
+			}
+		})
+		return true
+	})
+}
+
+func (n *inspector) readOutboxBlocks() error {
+	id := state.CellID{Shard: n.shard, Stage: stageOutbox}
+	heads, err := n.reader.Get(id, tabOutboxHeads, "")
+	if err != nil {
+		return err
+	}
+	if heads != nil {
+		heads.(*outboxHeads).visitChanges(func(shard state.Shard, head queueHead) { n.blocksOf(shard).head = head })
+	}
+	return n.reader.Scan(id, tabOutboxBlock, "", "", func(row string, v state.Visitable) bool {
+		records, needed := v.(*outboxBlock).Records, false
+		for i := range records {
+			r := &records[i]
+			if !n.ownsShard(state.Shard(r.Shard)) {
+				n.faultf("outbox block %x holds a record of shard %d, which is not one of group %d's", row, r.Shard, n.cfg.Group)
+			}
+			if b := n.blocksOf(state.Shard(r.Shard)); r.Outbox > b.head.Acked {
+				b.records, needed = append(b.records, r), true
+			}
+		}
+		if !needed {
+			n.faultf("outbox block %x holds only acknowledged records", row)
+		}
+		return true
+	})
+}
+
+// beginShardInBlocks must precede the shard's rows.
+func (n *inspector) beginShardInBlocks() {
+	n.remindedAt = map[uint64]state.Time{}
+	for _, r := range n.blocksOf(n.shard).reminders {
+		if at, ok := n.remindedAt[r.cell]; !ok || r.due < at {
+			n.remindedAt[r.cell] = r.due
+		}
+	}
+}
+
+// endShardInBlocks adds the records that follow those in the shard's rows.
+func (n *inspector) endShardInBlocks() {
+	b := n.blocksOf(n.shard)
+	for _, r := range b.records {
+		n.checkRecord(numberKey(r.Outbox), r)
+	}
+	if b.head.Next != 0 {
+		n.outbox.queueHead = b.head
+	}
+}
+
+func (n *inspector) checkCellRow(id state.CellID, row *cellRow) {
+	n.meta.unpackRow(row)
+	due := n.meta.row.nextDue()
+	if at, ok := n.remindedAt[hashCell(id)]; due != 0 && (!ok || at > due) || due != row.nextDue() {
+		n.faultf("register of %q is not in the index of timers, for %s", id.Key, due)
+	}
+	n.timersCounted[id] = n.meta.row.TimerRows
+	n.expiry.isScheduled = n.meta.row.Expiry != 0
+}
+
+// expiryCheck collects whether the current cell has rows with a lifetime, and will delete them.
+type expiryCheck struct {
+	id          state.CellID
+	table       *state.Table
+	isScheduled bool
+}
+
+// enterCell finishes the previous cell if this is another.
+func (n *inspector) enterCell(id state.CellID) {
+	if e := &n.expiry; id != e.id {
+		if e.table != nil && !e.isScheduled {
+			n.faultf("%q has rows of %s, and no register that lets them expire", e.id.Key, e.table)
+		}
+		*e = expiryCheck{id: id}
+	}
+}
+
+// checkSealed checks that a list's sealed blocks, which follow its open one, have no gaps.
+func (n *inspector) checkSealed(row string, b *packedBlock) {
+	const nameBytes = 8
+	if len(row) == nameBytes {
+		n.endBlockList()
+		n.list.sealed = b.Sealed
+		return
+	}
+	if offset, _ := parseNumberKey(row[nameBytes:]); offset != n.list.found {
+		n.faultf("block %x follows %d bytes of its list", row, n.list.found)
+	}
+	n.list.found += uint64(len(b.Items))
+}
+
+type blockListCheck struct{ sealed, found uint64 }
+
+func (n *inspector) endBlockList() {
+	if n.list.found != n.list.sealed {
+		n.faultf("a list of blocks counts %d bytes, %d are there", n.list.sealed, n.list.found)
+	}
+	n.list = blockListCheck{}
+}

@@ -1,0 +1,107 @@
+package core
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// This file is the stored form of a [keyMeta].
+
+var tabCell = newTable[cellRow](cellStageName, "cell", allowLargeRows)
+
+// cellRow is a cell's [keyMeta] and main row.
+type cellRow struct {
+	// Meta is packed: the next due time, to which most other times are relative; the expiry; the
+	// count of timer rows; the timers; the record numbers; the main row's key and expiry, if any.
+	Meta string       `v:"meta"`
+	Main state.Nested `v:"main"`
+}
+
+// nextDue is [keyMetaRow.nextDue]. r may be nil.
+func (r *cellRow) nextDue() state.Time {
+	if r == nil {
+		return 0
+	}
+	return (&unpacker{packed: r.Meta}).readTime(0)
+}
+
+// packRow returns the stored form. buf is scratch space, and returned for reuse.
+func (m *keyMeta) packRow(buf []byte) (*cellRow, []byte) {
+	r, due := &m.row, m.row.nextDue()
+	b := binary.AppendUvarint(packTime(packTime(buf[:0], due, 0), r.Expiry, 0), r.TimerRows)
+	b = append(b, byte(len(r.Timers)))
+	for i := range r.Timers {
+		t := &r.Timers[i]
+		b = packTime(packString(binary.BigEndian.AppendUint32(b, uint32(t.Port)), t.ID), t.Due, due)
+		b = packCause(append(b, m.lastTopic.pack(t.TopicID)...), &t.Cause, due)
+	}
+	b = binary.AppendUvarint(b, uint64(len(r.Numbers)))
+	for i := range r.Numbers {
+		n := &r.Numbers[i]
+		b = packTime(binary.AppendUvarint(binary.BigEndian.AppendUint32(b, n.topicID), n.Last), n.Expires, due)
+	}
+	if m.main.isSet() {
+		b = packTime(packString(b, m.main.key), m.main.expires, due)
+	}
+	return &cellRow{string(b), m.main.value}, b
+}
+
+func (m *keyMeta) unpackRow(stored *cellRow) {
+	m.resetRow()
+	r, u := &m.row, unpacker{packed: stored.Meta}
+	due := u.readTime(0)
+	m.storedDue, r.Expiry, r.TimerRows = due, u.readTime(0), u.readUint()
+	for i := range int(u.readUint()) {
+		r.Timers = slices.Grow(r.Timers, 1)[:i+1]
+		t := &r.Timers[i]
+		t.Port, t.ID, t.Due, t.TopicID = uint64(u.readID()), u.readString(), u.readTime(due), m.lastTopic.unpack(&u)
+		u.readCause(&t.Cause, due)
+	}
+	for range u.readUint() {
+		r.Numbers = append(r.Numbers, recordNumber{topicID: u.readID(), Last: u.readUint(), Expires: u.readTime(due)})
+	}
+	if u.hasMore() {
+		m.main = mainRow{key: u.readString(), expires: u.readTime(due), value: stored.Main}
+	}
+}
+
+func packCause(b []byte, c *operators.Cause, base state.Time) []byte {
+	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(packString(b, c.Topic), c.Partition), c.Offset), c.Index)
+	return packString(packTime(packString(packString(b, c.Source), c.ID), c.Time, base), c.Trace)
+}
+
+func (u *unpacker) readCause(c *operators.Cause, base state.Time) {
+	c.Topic, c.Partition, c.Offset, c.Index = u.readString(), u.readInt(), u.readInt(), u.readInt()
+	c.Source, c.ID, c.Time, c.Trace = u.readString(), u.readString(), u.readTime(base), u.readString()
+}
+
+// packedTopicID converts topic ids, and remembers the last because they come in runs. An id is
+// packed as twice its length, plus one if it stands for hex digits, and its bytes.
+type packedTopicID struct{ text, packed string }
+
+func (p *packedTopicID) pack(text string) string {
+	if p.packed == "" || text != p.text {
+		raw, isHex := []byte(text), uint64(0)
+		if b, err := hex.DecodeString(text); err == nil && hex.EncodeToString(b) == text {
+			raw, isHex = b, 1
+		}
+		p.text, p.packed = text, string(append(binary.AppendUvarint(nil, uint64(len(raw))<<1|isHex), raw...))
+	}
+	return p.packed
+}
+
+func (p *packedTopicID) unpack(u *unpacker) (text string) {
+	from := u.at
+	header := u.readUint()
+	if text = u.readFixed(header >> 1); header&1 == 0 {
+		return text
+	}
+	if packed := u.packed[from:u.at]; packed != p.packed {
+		p.text, p.packed = hex.EncodeToString([]byte(text)), packed
+	}
+	return p.text
+}
