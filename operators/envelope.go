@@ -78,6 +78,17 @@ type Erasing interface {
 	Erases(key string) (name string, erases bool)
 }
 
+// Summable is an event that only adds to counts, in any order. From feature level 6 the engine may
+// deliver the sum of several in their place, with the cause of the first, and after later
+// messages of the same entry. Log time is the same.
+type Summable interface {
+	state.Visitable
+	// AddsUpWith reports whether another event for the same key adds to the same counts.
+	AddsUpWith(other state.Visitable) bool
+	// Add adds such an event to this one, which may be empty.
+	Add(other state.Visitable)
+}
+
 // Counted is an outgoing event that anabranch_outbox_outcomes_total counts. Outcomes must
 // be a few fixed words; "" is not counted.
 type Counted interface{ Outcome() string }

@@ -64,6 +64,7 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 			c.scheduler.fireDueTimers()
 		}
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement below
+		c.dispatcher.deliverSums()
 	}
 	c.inputs.flushPositions()
 	c.outcomes.flushCounters()
@@ -74,6 +75,9 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 }
 
 func (c *Core) applyItem(it *Item) {
+	if it.Range == nil || it.Range.Time > c.txn.logTime {
+		c.dispatcher.deliverSums()
+	}
 	switch {
 	case it.Range != nil:
 		c.ingester.applyRange(it.Range)

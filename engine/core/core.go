@@ -30,6 +30,7 @@ type Core struct {
 	deadLetters *deadLetters
 	erasures    *erasures
 	broadcasts  *broadcasts
+	dispatcher  *dispatcher
 	scheduler   *scheduler
 	ingester    *ingester
 	redriver    *redriver
@@ -124,6 +125,7 @@ func (c *Core) loadParts() {
 	invoker := &invoker{call, c.outbox, dedup, c.decisions, c.conflater, c.broadcasts, router}
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}
+	c.dispatcher = dispatcher
 	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, dispatcher: dispatcher}
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
 		dispatcher: dispatcher, scheduler: c.scheduler}

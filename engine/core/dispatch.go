@@ -24,6 +24,7 @@ type dispatcher struct {
 	invoker     *invoker
 
 	derived Message // reused by runQueue
+	sum     Message // reused by deliverSums
 }
 
 // maxCalls bounds the calls that one message causes. One more halts the group.

@@ -18,6 +18,7 @@ type router struct {
 
 	routes map[*operators.OutPort]*route
 	queue  []queuedMessage
+	sums   []pendingSum
 }
 
 // route is where the plan leads an output port.
@@ -27,6 +28,7 @@ type route struct {
 	targets   []target
 	answer    *operators.OutPort // nil unless requests may be direct calls; see [call.Ask]
 	addsDepth bool               // false for requests and answers
+	summable  bool               // see sum.go
 }
 
 // target is an input port and its stage.
@@ -61,6 +63,8 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 				r.targets = append(r.targets, target{in, plan.Stage(in.Stage)})
 				r.addsDepth = r.addsDepth && in.Refuse == nil
 			}
+			_, sums := out.New().(operators.Summable)
+			r.summable = sums && len(r.targets) == 1 && r.addsDepth
 			routes[out] = r
 		}
 	}
@@ -88,6 +92,9 @@ func (r *router) forwardIfRemote(from, to state.Shard, m *Message) bool {
 
 // sendEvent sends an event to a key in each target of a route.
 func (r *router) sendEvent(from state.Shard, cause *Message, via *route, key string, depth uint64, event state.Visitable) {
+	if via.summable && r.inBlocks && r.addToSum(cause, via, key, depth, event) {
+		return
+	}
 	for i := range via.targets {
 		q := queuedMessage{&via.targets[i], r.cfg.shardOf(key), key, depth, event}
 		if r.isLocal(from, q.shard) {

@@ -288,6 +288,18 @@ type OrdersCounted struct {
 	Visits   int64      `v:"visits"`
 }
 
+// AddsUpWith implements operators.Summable.
+func (n *OrdersCounted) AddsUpWith(other state.Visitable) bool {
+	o := other.(*OrdersCounted)
+	return n.Channel == o.Channel && min(n.Time, o.Time) >= 0 && n.Time/state.Day == o.Time/state.Day
+}
+
+// Add implements operators.Summable.
+func (n *OrdersCounted) Add(other state.Visitable) {
+	o := other.(*OrdersCounted)
+	*n = OrdersCounted{o.Location, o.Channel, o.Time, n.Orders + o.Orders, n.Unnamed + o.Unnamed, n.Found + o.Found, n.Visits + o.Visits}
+}
+
 // CountOrder counts an order or a sale, and whether it names anybody.
 func CountOrder(location, channel string, t state.Time, customer []Identifier) *OrdersCounted {
 	n := &OrdersCounted{Location: location, Channel: channel, Time: t, Orders: 1}

@@ -202,3 +202,14 @@ type TotalsAdded struct {
 	Units     int64         `v:"units"`
 	Amount    state.Decimal `v:"amount"` // Σ quantity × unit price
 }
+
+// AddsUpWith implements operators.Summable.
+func (t *TotalsAdded) AddsUpWith(other state.Visitable) bool {
+	return t.Outcome == other.(*TotalsAdded).Outcome
+}
+
+// Add implements operators.Summable.
+func (t *TotalsAdded) Add(other state.Visitable) {
+	o := other.(*TotalsAdded)
+	*t = TotalsAdded{o.Currency, o.Outcome, t.Documents + o.Documents, t.Lines + o.Lines, t.Units + o.Units, t.Amount + o.Amount}
+}

@@ -1,0 +1,64 @@
+package core
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// This file adds up [operators.Summable] events for [router], from [BlockLevel] on.
+//
+// Invariants: a sum is delivered within its entry, and before log time moves or anything but
+// a range is applied. It leaves from the group shard, because its events came from many.
+
+// pendingSum is the events for one key that have been added up.
+type pendingSum struct {
+	via     *route
+	message Message // of the first event, with the sum as its payload
+	copied  bool    // the payload is no longer that event itself
+}
+
+// maxPendingSums keeps the search short. Events beyond it are sent one by one.
+const maxPendingSums = 32
+
+// addToSum returns false if the event has to be sent as it is.
+func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, event state.Visitable) bool {
+	for i := range r.sums {
+		s := &r.sums[i]
+		if s.via != via || s.message.Key != key {
+			continue
+		}
+		if sum := s.message.Payload.Value.(operators.Summable); sum.AddsUpWith(event) {
+			if !s.copied {
+				sum = via.port.New().(operators.Summable)
+				sum.Add(s.message.Payload.Value)
+				s.message.Payload.Value, s.copied = sum, true
+			}
+			sum.Add(event)
+			return true
+		}
+	}
+	if len(r.sums) == maxPendingSums {
+		return false
+	}
+	r.sums = append(r.sums, pendingSum{via: via, message: Message{Port: uint64(via.targets[0].port.ID), Key: key, Time: cause.Time,
+		Depth: depth, Cause: cause.Cause, TopicID: cause.TopicID, Payload: state.Nested{Value: event}}})
+	return true
+}
+
+// deliverSums delivers each sum as a message of its own.
+func (d *dispatcher) deliverSums() {
+	for r := d.router; len(r.sums) > 0; {
+		m := &d.sum
+		*m = r.sums[0].message
+		r.sums = slices.Delete(r.sums, 0, 1)
+		switch shard := d.cfg.shardOf(m.Key); {
+		case r.forwardIfRemote(d.groupShard, shard, m):
+		case d.beginMessage():
+			d.skipMessage(shard, m)
+		default:
+			d.receiveDerived(shard, m)
+		}
+	}
+}
