@@ -113,17 +113,12 @@ func arcsine(x uint64) uint64 {
 		half := (fixedOne - min(x, fixedOne)) / 2
 		return rightAngle - 2*arcsine(squareRoot(fixed128{hi: half >> 2, lo: half << 62}))
 	}
-	return arcsineWithin(x, 0)
-}
-
-// arcsineWithin sums the series up to the first term that is at most negligible.
-func arcsineWithin(x, negligible uint64) uint64 {
 	squared := mulShift(x, x, 62)
 	term := x >> 1
 	sum := term
 	for _, r := range arcsineTerms {
 		term = mulShift(mulShift(term, squared, 62), r, 63)
-		if term <= negligible {
+		if term == 0 {
 			break
 		}
 		sum += term

@@ -6,20 +6,20 @@ import (
 	"anabranch.dev/state"
 )
 
-// Position is a [Point] that is prepared further, which pays from its second distance on.
+// Position is a place on the unit sphere, prepared for distances to many others.
 type Position struct {
-	point   Point
-	x, y, z int64 // on the unit sphere, times 2⁶¹
+	lat, lon state.Decimal
+	x, y, z  int64 // times 2⁶¹
 }
 
 // NewPosition prepares a position.
 func NewPosition(lat, lon state.Decimal) Position {
-	p := NewPoint(lat, lon)
-	north, east := absDiff(p.lat, 0), absDiff(p.lon, 0)
-	return Position{point: p,
-		x: withSign(mulFixed(p.cosine, cosine(min(east, 180*degree-east))), 90*degree-east),
-		y: withSign(mulFixed(p.cosine, cosine(90*degree-east)), p.lon),
-		z: withSign(cosine(90*degree-north), p.lat)}
+	north, east := clampLatitude(int64(lat)), wrapAngle(int64(lon))
+	ring, turn := estimateSine(90*degree-absDiff(north, 0)), absDiff(east, 0)
+	return Position{lat: lat, lon: lon,
+		x: withSign(mulFixed(ring, estimateSine(absDiff(90*degree, turn))), 90*degree-turn),
+		y: withSign(mulFixed(ring, estimateSine(min(turn, 180*degree-turn))), east),
+		z: withSign(estimateSine(absDiff(north, 0)), north)}
 }
 
 func withSign(fixed uint64, of int64) int64 {
@@ -29,7 +29,7 @@ func withSign(fixed uint64, of int64) int64 {
 	return int64(fixed >> 1)
 }
 
-// MetresTo is [Metres] to the last digit, in a fifth of the work. It estimates the arc over the chord
+// MetresTo is [Metres] to the last digit, in a sixth of the work. It estimates the arc over the chord
 // to within 5 mm, and asks the haversine formula only where that leaves the rounding in doubt, and
 // for points more than 60° apart.
 func (p *Position) MetresTo(q *Position) int64 {
@@ -39,13 +39,13 @@ func (p *Position) MetresTo(q *Position) int64 {
 	)
 	squared := square(uint64(absDiff(p.x, q.x))).plus(square(uint64(absDiff(p.y, q.y)))).plus(square(uint64(absDiff(p.z, q.z))))
 	if squared.hi > 0 && squared.hi < 1<<58 {
-		arc, _ := bits.Mul64(arcsineWithin(estimateRoot(squared), 1<<25), 2*EarthRadius<<(3+fractionBits))
+		arc := mulHigh(estimateArcsine(estimateRoot(squared)), 2*EarthRadius<<(2+fractionBits))
 		arc += 1 << fractionBits / 2
 		if (arc-doubt)>>fractionBits == (arc+doubt)>>fractionBits {
 			return int64(arc >> fractionBits)
 		}
 	}
-	return p.point.MetresTo(q.point)
+	return Metres(p.lat, p.lon, q.lat, q.lon)
 }
 
 // estimateRoot is the square root to 31 bits, of a number from 2⁶⁴ on: three steps of Newton's method
@@ -58,4 +58,41 @@ func estimateRoot(a fixed128) uint64 {
 	x = (x + n/x) / 2
 	x = (x + n/x) / 2
 	return x << ((32 - shift/2) & 63)
+}
+
+// sineFactors are 2⁶² · 4ⁿ/(2n+1)!, for n from 0.
+var sineFactors = func() (f [9]uint64) {
+	f[0] = fixedOne
+	for n := uint64(1); n < uint64(len(f)); n++ {
+		f[n] = f[n-1] / (2 * n * (2*n + 1)) * 4
+	}
+	return f
+}()
+
+// estimateSine is the sine to 44 bits, of up to 90 million millionths of a degree, by Horner's rule.
+func estimateSine(micro int64) uint64 {
+	angle := mulShift(uint64(micro), perMicro, perMicroShift-1) // times 2⁶²
+	quarter, sum := mulFixed(angle, angle), uint64(0)           // of its square, times 2⁶⁴
+	for n := len(sineFactors) - 1; n >= 0; n-- {
+		sum = sineFactors[n] - mulHigh(sum, quarter)
+	}
+	return mulFixed(angle, sum)
+}
+
+// estimateArcsine is [arcsine] to 36 bits, of up to a half, and times 2⁶².
+func estimateArcsine(x uint64) uint64 {
+	squared := mulHigh(x<<2, x<<2)
+	term, sum := x, x
+	for _, ratio := range arcsineTerms {
+		if term = mulHigh(mulHigh(term, squared), ratio<<1); term < 1<<26 {
+			break
+		}
+		sum += term
+	}
+	return sum
+}
+
+func mulHigh(a, b uint64) uint64 {
+	hi, _ := bits.Mul64(a, b)
+	return hi
 }
