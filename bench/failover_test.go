@@ -15,7 +15,7 @@ func buildBinary(t *testing.T) string {
 		t.Skip("skipped: runs a cluster of processes; run without -short")
 	}
 	binary := filepath.Join(t.TempDir(), "anabranch")
-	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "anabranch.dev/cmd/anabranch").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-pgo=off", "-ldflags=-s -w", "-o", binary, "anabranch.dev/cmd/anabranch").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
 	}
 	return binary

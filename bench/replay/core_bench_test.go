@@ -50,10 +50,14 @@ func BenchmarkCore(b *testing.B) {
 			m := newMachine(b, core.ClockWall)
 			m.stockShop(load)
 			m.measureEntries(b, m.encodeOrders(load, b.N))
-			if m.failed > 0 || len(m.dead) > 0 || m.decided != b.N {
-				b.Fatalf("%d decisions of %d orders, %d failed, dead letters %v", m.decided, b.N, m.failed, m.dead)
-			}
+			m.checkDecided(b.N)
 		})
+	}
+}
+
+func (m *machine) checkDecided(orders int) {
+	if m.failed > 0 || len(m.dead) > 0 || m.decided != orders {
+		m.t.Fatalf("%d decisions of %d orders, %d failed, dead letters %v", m.decided, orders, m.failed, m.dead)
 	}
 }
 

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"time"
 
@@ -23,6 +24,7 @@ type machine struct {
 	t       testing.TB
 	core    *core.Core
 	store   *pebblestate.Store
+	stop    func() // ends the store's writer, which first makes all rows durable
 	decoder connectors.Decoder
 	codec   state.Codec
 	index   uint64
@@ -61,18 +63,21 @@ func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *me
 	if err != nil {
 		t.Fatal(err)
 	}
-	store, err := pebblestate.Open(pebblestate.Options{Dir: t.TempDir(), Tables: core.Tables(plan), Codec: codec.New()})
+	store, err := pebblestate.Open(pebblestate.Options{Dir: t.TempDir(), Tables: core.Tables(plan), Codec: codec.New(), FlushEvery: *flushEvery})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- store.Run(ctx) }()
-	t.Cleanup(func() {
+	stop := sync.OnceFunc(func() {
 		cancel()
 		if err := <-stopped; err != nil {
 			t.Error(err)
 		}
+	})
+	t.Cleanup(func() {
+		stop()
 		if err := store.Close(); err != nil {
 			t.Error(err)
 		}
@@ -86,7 +91,7 @@ func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *me
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &machine{t: t, core: c, store: store, decoder: wire.NewDecoder(pseudonyms), codec: codec.New(),
+	m := &machine{t: t, core: c, store: store, stop: stop, decoder: wire.NewDecoder(pseudonyms), codec: codec.New(),
 		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
 	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}}})
 	return m

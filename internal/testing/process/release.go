@@ -69,7 +69,7 @@ func compileRelease(t testing.TB, commit, path string) {
 	run(sources, "tar", "-xf", archive)
 	// The release never calls this library. With the tree's, Pebble is compiled already.
 	run(sources, "go", "mod", "edit", "-replace=github.com/DataDog/zstd="+tree+"/state/pebblestate/zstd")
-	run(sources, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", partial, "./cmd/anabranch")
+	run(sources, "go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w", "-o", partial, "./cmd/anabranch")
 	if err := os.Rename(partial, path); err != nil {
 		t.Fatal(err)
 	}

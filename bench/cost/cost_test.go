@@ -1,0 +1,50 @@
+package main
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestCompareFigures(t *testing.T) {
+	recorded := figures{Load: "plain", Instructions: 80_000, Allocations: 20, StoredRows: 2, StoredBytes: 600}
+	for _, c := range []struct {
+		change func(*figures)
+		failed string // the unit of the line that must fail
+	}{
+		{func(*figures) {}, ""},
+		{func(f *figures) { f.Instructions, f.Allocations, f.StoredBytes = 80_500, 20.1, 601 }, ""},
+		{func(f *figures) { f.Instructions, f.Allocations = 40_000, 10 }, ""},
+		{func(f *figures) { f.Instructions = 82_000 }, "instructions"},
+		{func(f *figures) { f.Instructions, f.Allocations = 40_000, 21 }, "allocations"},
+		{func(f *figures) { f.StoredRows = 2.1 }, "stored rows"},
+		{func(f *figures) { f.StoredBytes = 609 }, "stored bytes"},
+	} {
+		got, out := recorded, new(strings.Builder)
+		c.change(&got)
+		risen := compareFigures(out, got, recorded)
+		_, failure, _ := strings.Cut(out.String(), "--- FAIL: plain")
+		failure, _, _ = strings.Cut(failure, "\n")
+		if risen != (c.failed != "") || risen != (failure != "") || !strings.Contains(failure, c.failed) {
+			t.Errorf("compareFigures(%+v) = %t and\n%swant a failure of %q", got, risen, out, c.failed)
+		}
+	}
+}
+
+func TestProfileLeavesOutCalls(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "counts")
+	for text, want := range map[string]profile{
+		"events: Ir\nfn=a/b.F[go.shape.[]int].g\n12 100\ncfn=c.G\ncalls=1 7\n* 40\n+2 20\n\nfn=c.G\n7 40\n-1\n\ntotals: 160\n": {"a/b.F.g": 60, "c.G": 20},
+		"events: Ir\nsummary: 0\n\ntotals: 0\n": {},
+	} {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		got := profile{}
+		if err := got.addFile(path, 0.5); !maps.Equal(got, want) || (err != nil) != (len(want) == 0) {
+			t.Errorf("addFile(%q) = %v, %v; want %v", text, got, err, want)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+)
+
+// recording is the file of recorded figures. It also says which loads are run, and how long.
+type recording struct {
+	Go    string    `json:"go"`
+	Loads []figures `json:"loads"`
+}
+
+// figures are the cost of one order of a load.
+type figures struct {
+	Load         string  `json:"load"`
+	Orders       int     `json:"orders"`
+	Instructions float64 `json:"instructions"`
+	Allocations  float64 `json:"allocations"`
+	StoredRows   float64 `json:"stored_rows"`
+	StoredBytes  float64 `json:"stored_bytes"`
+}
+
+// By what share a figure may exceed the recorded one: a few times the spread between runs.
+const (
+	instructionsNoise = 0.02
+	allocationsNoise  = 0.01
+	storedNoise       = 0.01
+)
+
+func readRecorded(path string) (r recording, err error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return r, err
+	}
+	return r, json.Unmarshal(text, &r)
+}
+
+func (r recording) write(path string) error {
+	text, err := json.MarshalIndent(r, "", "  ")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, append(text, '\n'), 0o644)
+}
+
+// compareFigures prints a line for each figure and reports whether one has risen beyond its noise.
+func compareFigures(w io.Writer, got, want figures) (risen bool) {
+	for _, f := range []struct {
+		unit             string
+		got, want, noise float64
+	}{
+		{"instructions", got.Instructions, want.Instructions, instructionsNoise},
+		{"allocations", got.Allocations, want.Allocations, allocationsNoise},
+		{"stored rows", got.StoredRows, want.StoredRows, storedNoise},
+		{"stored bytes", got.StoredBytes, want.StoredBytes, storedNoise},
+	} {
+		line := fmt.Sprintf("%-9s %10.2f %-12s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
+		switch {
+		case f.got > f.want*(1+f.noise):
+			line, risen = fmt.Sprintf("--- FAIL: %s, above the noise of %g%%", line, 100*f.noise), true
+		case f.got < f.want*(1-f.noise):
+			line += ", keep the gain with --record"
+		}
+		fmt.Fprintln(w, line)
+	}
+	return risen
+}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+)
+
+// testName is the file name of the built tests of bench/replay.
+const testName = "replay.test"
+
+func buildTest(ctx context.Context, dir string) error {
+	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-ldflags=-w", "-o", filepath.Join(dir, testName), "./bench/replay")
+	if out, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("build bench/replay: %w\n%s", err, out)
+	}
+	return nil
+}
+
+// measureLoad runs TestCost of bench/replay under valgrind. It returns the figures and the
+// functions' instructions, both per order.
+func measureLoad(ctx context.Context, dir, load string, orders int) (figures, profile, error) {
+	counts := filepath.Join(dir, load)
+	test := exec.CommandContext(ctx, "valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes",
+		"--separate-recs=1", "--compress-strings=no", "--callgrind-out-file="+counts,
+		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$", fmt.Sprint("-cost.orders=", orders), "-cost.flush=24h")
+	// With one processor no thread spins for work, and callgrind can't follow the signals of preemption.
+	test.Env = append(os.Environ(), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1", "GOGC=100", "GOMEMLIMIT=off", "TMPDIR="+dir)
+	out, err := test.CombinedOutput()
+	if err != nil {
+		return figures{}, nil, fmt.Errorf("valgrind: %w\n%s", err, out)
+	}
+	var allocations, rows, stored, collection float64
+	_, report, _ := bytes.Cut(out, []byte("cost: "))
+	if _, err := fmt.Sscanf(string(report), "%g allocations, %g rows, %g bytes, %g of a collection", &allocations, &rows, &stored, &collection); err != nil {
+		return figures{}, nil, fmt.Errorf("TestCost reported no figures: %w\n%s", err, out)
+	}
+	n, functions := float64(orders), profile{}
+	if err := errors.Join(functions.addFile(counts+".1", 1/n), functions.addFile(counts+".2", collection/n)); err != nil {
+		return figures{}, nil, err
+	}
+	perOrder := func(total float64) float64 { return math.Round(1000*total/n) / 1000 }
+	return figures{Load: load, Orders: orders, Instructions: math.Round(functions.sum()),
+		Allocations: perOrder(allocations), StoredRows: perOrder(rows), StoredBytes: perOrder(stored)}, functions, nil
+}

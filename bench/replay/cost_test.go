@@ -1,0 +1,83 @@
+package replay
+
+import (
+	"flag"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"testing"
+
+	"anabranch.dev/bench/cost/callgrind"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/assembly"
+)
+
+var (
+	costOrders = flag.Int("cost.orders", 0, "how many orders TestCost applies")
+	flushEvery = flag.Duration("cost.flush", 0, "longest wall time between the store's runs; 0: as in production")
+)
+
+// TestCost is what bench/cost runs under valgrind: a load of [BenchmarkCore], set up once.
+// The count begins with nothing left to write or to collect. It takes in the making of the
+// entries, and ends when the store's writer has stopped. A second count is of one more collection:
+// the orders owe the share of it by which they have filled the heap.
+func TestCost(t *testing.T) {
+	if *costOrders == 0 {
+		t.Skip("for go run ./bench/cost")
+	}
+	for _, load := range orderLoads {
+		t.Run(load.name, func(t *testing.T) {
+			defer debug.SetGCPercent(debug.SetGCPercent(assembly.GCPercent))
+			m := newMachine(t, core.ClockWall)
+			m.stockShop(load)
+			m.flushStore()
+			m.seen = nil
+			stored := m.store.Stats()
+			runtime.GC()
+
+			callgrind.Start()
+			entries := m.encodeOrders(load, *costOrders)
+			before := countAllocations()
+			for _, raw := range entries {
+				m.applyBytes(raw)
+			}
+			m.awaitWriter()
+			awaited := m.store.Stats()
+			m.stop()
+			allocations := countAllocations() - before
+			callgrind.Dump()
+			growth := measureHeapGrowth()
+			runtime.GC()
+			callgrind.Dump()
+			callgrind.Stop()
+
+			m.checkDecided(*costOrders)
+			closed := m.store.Stats()
+			if closed.BatchBytes != awaited.BatchBytes {
+				t.Errorf("%d bytes were stored only at the end: BenchmarkCore misses them", closed.BatchBytes-awaited.BatchBytes)
+			}
+			fmt.Printf("cost: %d allocations, %d rows, %d bytes, %g of a collection\n",
+				allocations, closed.Rows-stored.Rows, closed.BatchBytes-stored.BatchBytes, growth)
+		})
+	}
+}
+
+// flushStore returns when all that was applied is in Pebble's files.
+func (m *machine) flushStore() {
+	wait, err := m.store.BeginCheckpoint(m.t.TempDir() + "/checkpoint")
+	if err == nil {
+		_, err = wait(m.t.Context())
+	}
+	if err != nil {
+		m.t.Fatal(err)
+	}
+}
+
+// measureHeapGrowth returns how far the heap is on its way from one collection to the next, from 0 to 1.
+func measureHeapGrowth() float64 {
+	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/goal:bytes"}}
+	metrics.Read(s)
+	live, now, goal := float64(s[0].Value.Uint64()), float64(s[1].Value.Uint64()), float64(s[2].Value.Uint64())
+	return min(max((now-live)/(goal-live), 0), 1)
+}
