@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -302,8 +303,10 @@ var keyEscaper = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // RecordKey is the key of the stock records of a place: sku/location/pool.
 func RecordKey(sku string, at hold.Place) string {
-	if key := sku + "/" + at.Location + "/" + at.Pool; strings.Count(key, "/") == 2 && !strings.Contains(key, "%") {
-		return key
+	key := append(append(make([]byte, 0, 96), sku...), '/')
+	key = append(append(append(key, at.Location...), '/'), at.Pool...)
+	if bytes.Count(key, []byte{'/'}) == 2 && bytes.IndexByte(key, '%') < 0 {
+		return string(key)
 	}
 	return keyEscaper.Replace(sku) + "/" + keyEscaper.Replace(at.Location) + "/" + keyEscaper.Replace(at.Pool)
 }

@@ -48,17 +48,28 @@ const (
 
 // describeSources describes a plan that fills everything.
 func (a *attempt) describeSources() string {
-	used, nearest := a.usedPlaces(), a.nearestWithAll()
+	used := a.usedPlaces()
 	if len(used) > 1 {
-		if nearest < 0 {
+		if a.nearestWithAll() < 0 {
 			return fmt.Sprintf("split over %d places, none has all", len(used))
 		}
 		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
 	}
-	if a.head.Destination != nil && nearest == used[0] {
+	if a.head.Destination != nil && (a.isNearest(used[0]) || a.nearestWithAll() == used[0]) {
 		return becauseNearest
 	}
 	return becauseCheapest
+}
+
+// isNearest spares most orders nearestWithAll: all other places are farther than the one that this
+// call has chosen for everything.
+func (a *attempt) isNearest(place int) bool {
+	for k := range a.places {
+		if k != place && a.places[k].metres <= a.places[place].metres {
+			return false
+		}
+	}
+	return a.explained && !a.optimistic
 }
 
 // nearestWithAll is the nearest place that could fill everything alone, or -1.
@@ -195,10 +206,10 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 // excludingRules lists the rules that excluded available stock, each once.
 func (a *attempt) excludingRules() []string {
 	var rules []string
-	for i := range a.skus {
+	for i := 0; a.anyExcluded && i < len(a.skus); i++ {
 		for j := range a.skus[i].offers {
 			f := &a.skus[i].offers[j]
-			if f.why != "" && f.at.ATP > 0 && strings.HasPrefix(f.why, rulePrefix) && !slices.Contains(rules, f.why) {
+			if f.at.ATP > 0 && strings.HasPrefix(f.why, rulePrefix) && !slices.Contains(rules, f.why) {
 				rules = append(rules, f.why)
 			}
 		}
