@@ -64,7 +64,8 @@ func Lifetime(d state.Time) Bound { return func(t *state.Table) { t.Lifetime = d
 
 // Main is MaxRows(1) for the table that most calls of a stage write. From feature level 6 its row
 // is stored together with the key's timers and record numbers, which saves a row. A stage has at
-// most one, and a table that has been main must stay so.
+// most one, and a table that has been main must stay so. The key stays stored until its
+// last due time even if all is deleted, so it must not identify a person.
 func Main() Bound { return func(t *state.Table) { t.MaxRows, t.Main = 1, true } }
 
 // Keeps declares a table. At least one bound must be given.

@@ -107,10 +107,12 @@ func (c *call) countEffect() {
 	}
 }
 
-func (c *call) addEffect(e *effect) {
-	c.countEffect()
-	e.from = c.id
-	*c.effects = append(*c.effects, *e)
+// addEffect returns a new effect, to be completed in place. The caller must count it.
+func (c *call) addEffect(key string, payload state.Visitable) *effect {
+	*c.effects = append(*c.effects, effect{})
+	e := &(*c.effects)[len(*c.effects)-1]
+	e.from, e.key, e.payload = c.id, key, payload
+	return e
 }
 
 func (c *call) Level() uint8           { return c.level }
@@ -173,21 +175,23 @@ func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) s
 	if !isValidKey(key, c.level) {
 		abortCall(operators.CodeKeyInvalid)
 	}
-	e := effect{route: c.router.routes[out], key: key, payload: event, depth: c.message.Depth}
-	if e.route.addsDepth {
-		e.depth++
+	via, depth := c.router.routes[out], c.message.Depth
+	if via.addsDepth {
+		depth++
 	}
-	if e.depth > maxDepth {
+	if depth > maxDepth {
 		abortCall(operators.CodeTooDeep)
 	}
-	if sink := e.route.sink; sink != nil {
+	e := c.addEffect(key, event)
+	e.route, e.depth = via, depth
+	if sink := via.sink; sink != nil {
 		limit := state.MaxOutboxBytes - envelopeBytes - max(0, len(key)-state.MaxKeyBytes)
 		e.maxBytes = uint64(c.checkSize(event, limit, operators.CodeRecordTooLarge))
 		if !sink.Conflated {
 			e.number, e.decisionID = c.decisions.numberRecord(&c.meta, c.stage.Name, sink.Topic, key)
 		}
 	}
-	c.addEffect(&e)
+	c.countEffect()
 	return e.decisionID
 }
 
@@ -198,7 +202,8 @@ func (c *call) Publish(p *operators.PublicationPort, row string, value state.Vis
 	if value != nil {
 		c.checkSize(value, state.MaxRowBytes, operators.CodeRowTooLarge)
 	}
-	c.addEffect(&effect{table: p.Table, key: row, payload: value})
+	c.countEffect()
+	c.addEffect(row, value).table = p.Table
 }
 
 func (c *call) Answer(request, decisionID string) {
@@ -210,7 +215,8 @@ func (c *call) Answer(request, decisionID string) {
 		// Failing makes Ask send the request as a message.
 		abortCall(operators.CodeOperatorPanic)
 	}
-	c.addEffect(&effect{key: request, decisionID: decisionID})
+	c.countEffect()
+	c.addEffect(request, nil).decisionID = decisionID
 }
 
 func (c *call) SetTimer(t *operators.TimerPort, id string, due state.Time) {
@@ -233,7 +239,8 @@ func (c *call) RestoreCause(cause operators.Cause) {
 func (c *call) SetErasing(unfinished bool) {
 	c.erasures.setUnfinished(c.id.Shard, c.stage.Name, c.id.Key, unfinished)
 	if !unfinished {
-		c.addEffect(&effect{table: tabErased})
+		c.countEffect()
+		c.addEffect("", nil).table = tabErased
 	}
 }
 

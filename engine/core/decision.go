@@ -2,7 +2,6 @@ package core
 
 import (
 	"encoding/binary"
-	"encoding/hex"
 	"strconv"
 
 	"github.com/zeebo/xxh3"
@@ -64,13 +63,25 @@ func (d *decisions) formatID(shard state.Shard, stage, topic, key string, number
 	buf = append(append(buf, stage...), 0)
 	buf = append(append(buf, topic...), 0)
 	buf = append(append(buf, key...), 0)
-	sum := xxh3.Hash128(binary.BigEndian.AppendUint64(buf, number)).Bytes()
-	hour := uint32(d.logTime / state.Hour)
-	raw := [15]byte{byte(shard >> 8), byte(shard), byte(hour >> 16), byte(hour >> 8), byte(hour)}
-	copy(raw[5:], sum[:10])
-	id := [32]byte{'d', '-'}
-	hex.Encode(id[2:], raw[:])
+	sum := xxh3.Hash128(binary.BigEndian.AppendUint64(buf, number))
+	head := uint64(shard)<<40 | uint64(d.logTime/state.Hour)&0xffffff<<16 | sum.Hi>>48
+	var id [32]byte
+	putHex(id[0:], uint32(head>>32))
+	putHex(id[8:], uint32(head))
+	putHex(id[16:], uint32(sum.Hi>>16))
+	putHex(id[24:], uint32(sum.Hi<<16|sum.Lo>>48))
+	id[0], id[1] = 'd', '-'
 	return string(id[:])
+}
+
+// putHex writes the eight hex digits of n. It spreads them over a word and converts all at once.
+func putHex(b []byte, n uint32) {
+	const ones = 0x0101010101010101
+	x := (uint64(n)<<16 | uint64(n)) & 0x0000ffff0000ffff
+	x = (x<<8 | x) & 0x00ff00ff00ff00ff
+	x = (x<<4 | x) & (0x0f * ones)
+	letters := (x + 6*ones) >> 4 & ones
+	binary.BigEndian.PutUint64(b, x+'0'*ones+letters*('a'-'0'-10))
 }
 
 // ParseDecisionID returns the shard of a decision and its hour of log time, in hex.

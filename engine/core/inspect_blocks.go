@@ -2,6 +2,7 @@ package core
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"github.com/zeebo/xxh3"
 
@@ -109,7 +110,13 @@ func (n *inspector) endShardInBlocks() {
 func (n *inspector) checkCellRow(id state.CellID, row *cellRow) {
 	n.meta.unpackRow(row)
 	due := n.meta.row.nextDue()
-	if at, ok := n.remindedAt[hashCell(id)]; due != 0 && (!ok || at > due) || due != row.nextDue() {
+	switch at, ok := n.remindedAt[hashCell(id)]; {
+	case due != row.nextDue():
+		n.faultf("register of %q is due at %s, and says %s", id.Key, due, row.nextDue())
+	case due == 0:
+	case !row.isInAgenda(id):
+		n.wanted[indexRow{logClockKey, timerRef{CellID: id, port: portMeta}.dueKey(due)}] = fmt.Sprintf("register of %q", id.Key)
+	case !ok || at > due:
 		n.faultf("register of %q is not in the index of timers, for %s", id.Key, due)
 	}
 	n.timersCounted[id] = n.meta.row.TimerRows

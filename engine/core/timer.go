@@ -8,25 +8,25 @@ import (
 // timers is the part that stores timers and deletes expired rows. timer_index.go finds what
 // is due, and [scheduler] fires it.
 //
-// A log-clock timer is stored inline in its cell's [keyMeta], and the [agenda] has a reminder of
-// the cell. Event-clock timers, and those that don't fit inline, have one row in their cell and
+// A log-clock timer is stored inline in its cell's [keyMeta], and the cell is listed once; see
+// timer_inline.go. Event-clock timers, and those that don't fit inline, have one row in their cell and
 // one in their shard's index.
 //
 // Invariants: a timer is stored in exactly one of the two ways. After [timers.updateIndex] a
-// reminder of each cell comes by its next due time, and the index lists exactly the timer rows.
+// reminder of each cell in the agenda comes by its next due time, and the index lists exactly the rest.
 type timers struct {
 	*txn
 	placement  *placement
 	watermarks *watermarks
 	agenda     *agenda
 
-	expiring           map[state.StageID][]*state.Table
-	clocks             []timerClock // the log clock, then one per stage with event-clock timers
-	stale, legacyStale []staleCell
-	queue              *timerQueue // while an ordered stage's timers fire
-	meta               keyMeta     // reused for work outside operator calls
-	packed             []byte      // reused by saveMeta
-	reminded           []reminder  // reused by appendReminded
+	expiring            map[state.StageID][]*state.Table
+	clocks              []timerClock // the log clock, then one per stage with event-clock timers
+	stale, staleIndexed []staleCell
+	queue               *timerQueue // while an ordered stage's timers fire
+	meta                keyMeta     // reused for work outside operator calls
+	packed              []byte      // reused by saveMeta
+	reminded            []reminder  // reused by appendReminded
 }
 
 var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id
@@ -43,7 +43,7 @@ type timerRef struct {
 }
 
 const (
-	// portMeta stands for a cell's expiry among due timers, and for a legacy [keyMeta] in the
+	// portMeta stands for a cell's expiry among due timers, and for its [keyMeta] in the
 	// index. The ports of operators are hashes.
 	portMeta = 0
 	// maxExpiredRows is how many rows of a table one expiry deletes.
@@ -67,12 +67,18 @@ func (t *timers) saveMeta(m *keyMeta) {
 	if !m.changed {
 		return
 	}
-	if m.changed = false; !t.inBlocks {
+	if m.changed = false; t.inBlocks {
+		t.saveCellRow(m)
+	} else {
 		t.saveLegacyMeta(m)
-		return
 	}
+	t.noteNextDue(m)
+}
+
+func (t *timers) saveCellRow(m *keyMeta) {
 	if m.legacy {
-		t.deleteLegacyMeta(m)
+		m.legacy = false
+		m.cell.Delete(tabKeyMeta, "")
 	}
 	if m.main.value.Raw != nil { // or it would keep its level here, and not on a replica that has the value
 		if table := findMainTable(t.stages[m.id.Stage]); table != nil {
@@ -81,15 +87,11 @@ func (t *timers) saveMeta(m *keyMeta) {
 	}
 	if m.isEmpty() {
 		m.cell.Delete(tabCell, "")
-	} else {
-		var row *cellRow
-		row, t.packed = m.packRow(t.packed)
-		m.cell.Set(tabCell, "", row, 0)
+		return
 	}
-	if due := m.row.nextDue(); due != m.storedDue {
-		t.markStale(m.id, m.cell, m.storedDue)
-		m.storedDue = due
-	}
+	var row *cellRow
+	row, t.packed = m.packRow(t.packed)
+	m.cell.Set(tabCell, "", row, 0)
 }
 
 // setTimer sets or replaces a timer of m's cell. The timer inherits the message's cause.

@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/topology"
 )
 
-// This file finds what is due for [timers]. For timers with rows of their own, each shard has
+// This file finds what is due for [timers]. For all but the [agenda], each shard has
 // one index cell per clock, sorted by due time.
 
 var (
@@ -118,8 +118,8 @@ func (t *timers) updateIndex() {
 	if len(t.stale) > 0 {
 		t.addReminders()
 	}
-	if len(t.legacyStale) > 0 {
-		t.updateLegacyIndex()
+	if len(t.staleIndexed) > 0 {
+		t.moveIndexRows()
 	}
 }
 
@@ -215,7 +215,7 @@ func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string,
 		return true
 	})
 	for _, c := range cells {
-		due = t.appendLegacyInline(due, c.id, c.due, now)
+		due = t.appendIndexedCell(due, c.id, c.due, now)
 	}
 	return due
 }

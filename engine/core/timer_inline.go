@@ -7,9 +7,39 @@ import (
 	"anabranch.dev/state"
 )
 
-// This file keeps, for [timers], the [agenda] in step with the cells' inline
-// timers and expiries. It does so only between messages, so a timer that one message sets and
-// clears costs no reminder.
+// This file lists cells for [timers] at the earliest of their inline timers and expiry. It does
+// so only between messages, so a timer that one message sets and clears costs nothing.
+//
+// Cells with a main row, of which there are many, and those of the decision index get reminders
+// in the [agenda]. All others have a row in their shard's index, which is moved at each change:
+// a reminder can't be withdrawn, and would keep the key of a person who was erased.
+
+// metaDueRow is the value of all index rows with [portMeta].
+var metaDueRow = &dueRow{}
+
+// isInAgenda reports whether the cell with this row gets reminders. r may be nil.
+func (r *cellRow) isInAgenda(id state.CellID) bool {
+	return r != nil && (r.Main.Value != nil || r.Main.Raw != nil || id.Stage == stageDecision)
+}
+
+// noteNextDue marks a cell stale if saving m has changed when or where it is to be listed.
+func (t *timers) noteNextDue(m *keyMeta) {
+	due, inAgenda := m.row.nextDue(), t.inBlocks && (m.main.isSet() || m.id.Stage == stageDecision)
+	if inAgenda != m.storedInAgenda {
+		if inAgenda && m.storedDue != 0 {
+			markStale(&t.staleIndexed, m.id, m.cell, m.storedDue)
+		}
+		m.storedDue, m.storedInAgenda = 0, inAgenda
+	}
+	switch {
+	case due == m.storedDue:
+	case inAgenda:
+		markStale(&t.stale, m.id, m.cell, m.storedDue)
+	default:
+		markStale(&t.staleIndexed, m.id, m.cell, m.storedDue)
+	}
+	m.storedDue = due
+}
 
 // staleCell is a cell whose next due time may not be listed.
 type staleCell struct {
@@ -18,21 +48,48 @@ type staleCell struct {
 	listedAt state.Time // it will be looked into by then; 0 for never
 }
 
-// findRecent looks for a cell among the last few of a list.
-func findRecent(list []staleCell, id state.CellID) *staleCell {
-	for i := len(list) - 1; i >= max(0, len(list)-8); i-- {
-		if list[i].id == id {
-			return &list[i]
+// markStale adds a cell to a list. Repeats are harmless, so only the last few are checked.
+func markStale(list *[]staleCell, id state.CellID, cell state.Cell, listedAt state.Time) {
+	for _, s := range (*list)[max(0, len(*list)-8):] {
+		if s.id == id {
+			return
 		}
 	}
-	return nil
+	*list = append(*list, staleCell{id, cell, listedAt})
 }
 
-// markStale queues a cell for addReminders. A repeat that it misses costs a reminder.
-func (t *timers) markStale(id state.CellID, cell state.Cell, listedAt state.Time) {
-	if findRecent(t.stale, id) == nil {
-		t.stale = append(t.stale, staleCell{id, cell, listedAt})
+// moveIndexRows moves the index row of each stale cell to the cell's next due time.
+func (t *timers) moveIndexRows() {
+	for _, s := range t.staleIndexed {
+		var due state.Time
+		if row, ok := s.cell.Get(tabCell, "").(*cellRow); !ok {
+			legacy, _ := s.cell.Get(tabKeyMeta, "").(*keyMetaRow)
+			due = legacy.nextDue()
+		} else if !row.isInAgenda(s.id) {
+			due = row.nextDue()
+		}
+		if due != 0 {
+			t.lowerBound(s.id.Shard, logClockKey, due)
+		}
+		if due == s.listedAt {
+			continue
+		}
+		index, ref := t.indexCell(s.id.Shard, logClockKey), timerRef{CellID: s.id, port: portMeta}
+		if s.listedAt != 0 {
+			index.Delete(tabDue, ref.dueKey(s.listedAt))
+		}
+		if due != 0 {
+			index.Set(tabDue, ref.dueKey(due), metaDueRow, 0)
+		}
 	}
+	t.staleIndexed = slices.Delete(t.staleIndexed, 0, len(t.staleIndexed))
+}
+
+// appendIndexedCell appends what is due in a cell that the index lists, and leaves it stale.
+func (t *timers) appendIndexedCell(due []*dueTimer, id state.CellID, indexedAt, now state.Time) []*dueTimer {
+	meta := t.openMeta(id)
+	markStale(&t.staleIndexed, id, meta.cell, indexedAt)
+	return meta.appendDue(due, now)
 }
 
 // addReminders adds a reminder for each stale cell that would be looked into too late.
@@ -40,7 +97,7 @@ func (t *timers) addReminders() {
 	for i := range t.stale {
 		s := &t.stale[i]
 		row, _ := s.cell.Get(tabCell, "").(*cellRow)
-		if due := row.nextDue(); due != 0 && (s.listedAt == 0 || due < s.listedAt) {
+		if due := row.nextDue(); due != 0 && row.isInAgenda(s.id) && (s.listedAt == 0 || due < s.listedAt) {
 			t.agenda.addReminder(reminder{s.id, due, s.listedAt})
 		}
 	}
@@ -48,7 +105,7 @@ func (t *timers) addReminders() {
 }
 
 // remindOfImport lists a cell whose [cellRow] was imported. The old group's reminders stay there.
-func (t *timers) remindOfImport(id state.CellID) { t.markStale(id, t.store.Cell(id), 0) }
+func (t *timers) remindOfImport(id state.CellID) { markStale(&t.stale, id, t.store.Cell(id), 0) }
 
 // appendReminded appends what is due in the cells of the reminders that have come. It opens
 // them in the order of their stored keys, and leaves them stale.
@@ -73,7 +130,7 @@ func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
 			r.next = 0 // the other reminder has come too
 		}
 		meta := t.openMeta(r.id)
-		if row, ok := meta.cell.Get(tabCell, "").(*cellRow); ok {
+		if row, _ := meta.cell.Get(tabCell, "").(*cellRow); row.isInAgenda(r.id) {
 			if t.stale = append(t.stale, staleCell{r.id, meta.cell, r.next}); row.nextDue() <= t.logTime {
 				due = meta.appendDue(due, t.logTime)
 			}

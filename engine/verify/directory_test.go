@@ -84,7 +84,7 @@ func harms() []harm {
 			forge(t, filepath.Join(g, "state"), table(t, "!timer/due"), gone, true)
 		}, Core, "shard ", "is not in the index of timers"},
 		{"index without its register", func(t *testing.T, _, g string) {
-			forge(t, filepath.Join(g, "state"), table(t, "!cell/register"), gone, true)
+			forge(t, filepath.Join(g, "state"), table(t, "!cell/cell"), gone, true)
 		}, Core, "shard ", "index of timers names"},
 		{"identity", func(t *testing.T, dir, _ string) { alter(t, filepath.Join(dir, "node.json"), flipIn(t, `"groups": 2`)) },
 			Identity, "node.json", ""},

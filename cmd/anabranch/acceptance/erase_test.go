@@ -237,7 +237,7 @@ func (f *fleet) holdsOnlyTombstones(names map[string]string) {
 					inKey, inRow := strings.Contains(id.Key, name), strings.Contains(row, name) || bytes.Contains(b, []byte(name))
 					switch at := table.String(); {
 					case !inKey && !inRow, inKey && !inRow && slices.Contains(tombstones, at), slices.Contains(expiring, at):
-					case at == "!timer/due", at == "!agenda/reminders": // of the tombstones
+					case at == "!timer/due": // of the tombstones
 					default:
 						f.t.Errorf("n%d: his %s stands in %s at %q: %q %+v", i+1, what, at, id.Key, row, value)
 					}
