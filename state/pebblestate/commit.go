@@ -71,7 +71,7 @@ func (s *Store) endEntry(index uint64) {
 			s.admitCell(c)
 		}
 	}
-	s.journal, s.changed, s.opened = resetList(s.journal), resetList(s.changed), resetList(s.opened)
+	s.resetBuffers()
 	s.tick++
 	s.freeMemory()
 	s.counts.cells, s.counts.hot = s.cells.count, s.hotBytes()
@@ -112,11 +112,28 @@ func (s *Store) prefetchChanges(slots []*slot) {
 	s.prefetched = sum
 }
 
-// resetList empties a list for reuse, or drops it if an unusual entry has made it large.
-func resetList[T any](list []T) []T {
-	if cap(list) > 1<<16 {
-		return nil
+const (
+	largeEntryWrites = 2048
+	calmEntries      = 64 // without a large one, after which its buffers are given back
+)
+
+// resetBuffers empties the entry's lists. They stay large while large entries keep coming, as in
+// a replay, since growing them again costs as much as filling them.
+func (s *Store) resetBuffers() {
+	if s.sinceLarge++; len(s.journal) > largeEntryWrites {
+		s.sinceLarge = 0
 	}
+	s.journal, s.changed, s.opened = resetList(s.journal), resetList(s.changed), resetList(s.opened)
+	if s.sinceLarge == calmEntries {
+		s.journal, s.changed, s.opened = nil, nil, nil
+	}
+	if s.sinceLarge >= calmEntries {
+		s.freeSlots.trimTo(largeEntryWrites)
+		s.freeTables.trimTo(largeEntryWrites)
+	}
+}
+
+func resetList[T any](list []T) []T {
 	clear(list)
 	return list[:0]
 }

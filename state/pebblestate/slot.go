@@ -1,6 +1,8 @@
 package pebblestate
 
 import (
+	"slices"
+
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -50,8 +52,14 @@ func (f *freeList[T]) get() *T {
 
 func (f *freeList[T]) put(p *T) {
 	var zero T
-	if *p = zero; len(*f) < 2048 {
+	if *p = zero; len(*f) < 32<<10 {
 		*f = append(*f, p)
+	}
+}
+
+func (f *freeList[T]) trimTo(n int) {
+	if len(*f) > n {
+		*f = slices.Clone((*f)[len(*f)-n/2:])
 	}
 }
 
