@@ -14,7 +14,8 @@
 //
 // Memory is bounded: the row log drops its oldest records once they are written. Bloom filters
 // remember evicted keys, so new keys are not looked up on disk. A cell is loaded whole, except
-// for large tables, whose rows are fetched one by one. All this affects only timing.
+// for large tables, whose rows are fetched one by one. Tables know when their rows expire
+// (expiry.go). All this affects only timing.
 //
 // The store never returns a row that was not stored, and never continues after a disk fault:
 // row access raises [state.Fault], [Store.Failed] is closed, and nothing more is written.
