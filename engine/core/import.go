@@ -6,6 +6,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
 )
 
@@ -140,7 +141,7 @@ func (im *importer) storePiece(s state.Shard, piece *Import) (code string) {
 	for _, r := range piece.Rows {
 		id := state.CellID{Shard: s, Stage: state.StageID(r.Stage), Key: r.Key}
 		im.store.Put(state.StoredRow{Cell: id, Table: state.TableID(r.Table), Row: r.Row, Expires: r.Expires, Value: r.Value})
-		if r.Table == uint64(tabCell.ID) {
+		if r.Table == uint64(tabCell.ID) && !planted.Is("core: imported cell gets no reminder") {
 			im.caches.timers.remindOfImport(id)
 		}
 	}

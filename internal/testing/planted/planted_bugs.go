@@ -27,6 +27,7 @@ var Bugs = []string{
 	"core: gap applied twice",
 	"core: topic made anew taken for the old one",
 	"core: frozen shard goes on",
+	"core: imported cell gets no reminder",
 	"core: lane message taken for a shard that has left",
 	"core: a dead letter shows what only the proposer has",
 	"leader: stale fetch accepted",

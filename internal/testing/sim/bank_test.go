@@ -122,7 +122,7 @@ func (a *accounts) Declare(d *operators.Declaration) {
 	a.receipt = operators.Emits[receipt](d, "receipt")
 	a.done = operators.Emits[receipt](d, "move.settled")
 	a.levels = operators.Emits[balance](d, "balance")
-	a.balances = operators.Keeps[balance](d, "balance", operators.MaxRows(1))
+	a.balances = operators.Keeps[balance](d, "balance", operators.Main())
 	a.open = operators.Keeps[pending](d, "pending", operators.MaxRows(10_000))
 	a.notes = operators.Keeps[receipt](d, "notes", operators.MaxRows(100_000))
 	a.limits = operators.Reads[limit](d, "limits")

@@ -38,6 +38,7 @@ func (w *world) checkInvariants(checkers []Checker) {
 		w.checkOutput(w.kafka.outputs[g.id])
 		w.checkModels(g, rows)
 		w.checkValues(g)
+		w.inspectRows(g)
 	}
 	w.report.Tables = fmt.Sprintf("%016x", sum.Sum64())
 	w.checkAccounts(f)
@@ -49,6 +50,21 @@ func (w *world) checkInvariants(checkers []Checker) {
 		if err := g.View.Close(); err != nil {
 			w.failf("close view: %w", err)
 		}
+	}
+}
+
+// inspectRows checks the core's own rows, as `anabranch verify` does.
+func (w *world) inspectRows(g *group) {
+	r := g.leader.r
+	var shards []state.Shard
+	r.store.Digests(func(_ uint64, all []state.ShardDigest) {
+		for _, d := range all {
+			shards = append(shards, d.Shard)
+		}
+	})
+	cfg := w.coreConfig(g.id, w.incarnation, newestLevel)
+	if err := core.Inspect(cfg, r.store.View(), shards, func(place, what string) { w.failf("g%d: %s: %s", g.id, place, what) }); err != nil {
+		w.failf("g%d: inspect: %w", g.id, err)
 	}
 }
 
