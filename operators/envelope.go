@@ -80,7 +80,7 @@ type Erasing interface {
 
 // Summable is an event that only adds to counts, in any order. From feature level 6 the engine may
 // deliver the sum of several in their place, with the cause of the first, and after later
-// messages of the same entry. Log time is the same.
+// messages of the same entry. Log time is the same. It never does so ahead of an event clock.
 type Summable interface {
 	state.Visitable
 	// AddsUpWith reports whether another event for the same key adds to the same counts.

@@ -176,7 +176,8 @@ func (c *conflater) flushEntry() {
 	for ; next.from < len(c.queue); next.number, next.from = next.number+1, next.to {
 		next.to = next.from
 		for size := int64(0); size < maxBlockBytes && next.to < len(c.queue); next.to++ {
-			size += estimateSize(&c.queue[next.to].Record)
+			row := &c.queue[next.to]
+			size += estimateSize(&row.Record) + int64(len(row.Key))
 		}
 		c.storeBlock(cell, next)
 		c.blocks = append(c.blocks, next)
@@ -186,7 +187,11 @@ func (c *conflater) flushEntry() {
 	}
 }
 
+// storeBlock decodes the payloads first: bytes read after a restart would keep their old level.
 func (c *conflater) storeBlock(cell state.Cell, b queuedBlock) {
+	for i := b.from; i < b.to; i++ {
+		c.outbox.decodeRecord(&c.queue[i].Record)
+	}
 	cell.Set(tabConflateBlock, numberKey(b.number), &conflateBlock{slices.Clone(c.queue[b.from:b.to])}, 0)
 }
 

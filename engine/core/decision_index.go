@@ -68,8 +68,14 @@ func (d *decisions) flushIndex() {
 	if len(d.pending) == 0 {
 		return
 	}
-	size := d.appendToHour(d.groupShard, d.pendingHour, d.pending)
-	if d.pending = d.pending[:0]; size >= dealBytesPerShard*uint64(d.cfg.Shards) {
+	size, full := d.appendToHour(d.groupShard, d.pendingHour, d.pending), dealBytesPerShard*uint64(d.cfg.Shards)
+	if size == uint64(len(d.pending)) { // every move would read what the hour before has left here
+		before := rowOr(d.store.Cell(hourCellID(d.groupShard, d.pendingHour-1)), tabDecisionBlock, "", packedBlock{})
+		if before.Sealed >= full/8 {
+			d.dealOut(d.pendingHour - 1)
+		}
+	}
+	if d.pending = d.pending[:0]; size >= full {
 		d.dealOut(d.pendingHour)
 	}
 }

@@ -62,7 +62,7 @@ type outboxBlock struct {
 }
 
 // estimateSize returns the size of a record with its envelope.
-func estimateSize(r *operators.Record) int64 { return 512 + int64(r.Bytes) }
+func estimateSize(r *operators.Record) int64 { return 512 + int64(len(r.Key)) + int64(r.Bytes) }
 
 func newOutbox(t *txn, p *placement, position uint64, progress int64) *outbox {
 	o := &outbox{txn: t, placement: p, shards: make([]shardOutbox, t.cfg.totalShards()), position: position, progress: progress}
@@ -103,7 +103,7 @@ func (o *outbox) scanBlocks(fn func(row string, records []operators.Record)) {
 
 func (o *outbox) isUnacked(r *operators.Record) bool { return r.Outbox > o.shards[r.Shard].Acked }
 
-// unloadShard forgets a shard that has left, and takes its records out of the blocks. It has
+// unloadShard forgets a shard that has left, and takes its records out of the blocks and the output. It has
 // unacknowledged ones only in a recovered cluster in which two groups had the shard.
 func (o *outbox) unloadShard(shard state.Shard) {
 	o.closeBlock()
@@ -114,6 +114,8 @@ func (o *outbox) unloadShard(shard state.Shard) {
 		return
 	}
 	o.markHeadChanged(shard)
+	// A copy, because a halt restores the earlier output.
+	o.out.Records = slices.DeleteFunc(slices.Clone(o.out.Records), func(r *operators.Record) bool { return r.Shard == uint64(shard) })
 	var rows []string
 	isOfShard := func(r operators.Record) bool { return r.Shard == uint64(shard) }
 	o.scanBlocks(func(row string, records []operators.Record) {
@@ -122,8 +124,11 @@ func (o *outbox) unloadShard(shard state.Shard) {
 		}
 	})
 	for _, row := range rows {
-		records := slices.Clone(cell.Get(tabOutboxBlock, row).(*outboxBlock).Records)
-		cell.Set(tabOutboxBlock, row, &outboxBlock{slices.DeleteFunc(records, isOfShard)}, 0)
+		records := slices.DeleteFunc(slices.Clone(cell.Get(tabOutboxBlock, row).(*outboxBlock).Records), isOfShard)
+		for i := range records {
+			o.decodeRecord(&records[i]) // as in conflater.storeBlock
+		}
+		cell.Set(tabOutboxBlock, row, &outboxBlock{records}, 0)
 	}
 }
 

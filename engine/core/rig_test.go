@@ -80,6 +80,11 @@ func (o *tally) told(c operators.Context, e *told) error {
 	switch e.Do {
 	case "":
 		o.Counted.Emit(c, c.Key(), &row)
+	case "drop":
+		o.counts.Delete(c, "")
+	case "drop-wake":
+		o.counts.Delete(c, "")
+		o.wake.Set(c, "w", c.LogTime()+state.Time(e.Deep))
 	case "panic":
 		panic("told to")
 	case "reject":

@@ -64,7 +64,7 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 				r.addsDepth = r.addsDepth && in.Refuse == nil
 			}
 			_, sums := out.New().(operators.Summable)
-			r.summable = sums && len(r.targets) == 1 && r.addsDepth
+			r.summable = sums && len(r.targets) == 1 && r.addsDepth && !reachesClock(plan, r.targets[0].stage, map[*topology.Stage]bool{})
 			routes[out] = r
 		}
 	}

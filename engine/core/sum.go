@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // This file adds up [operators.Summable] events for [router], from [BlockLevel] on.
@@ -21,6 +22,17 @@ type pendingSum struct {
 
 // maxPendingSums keeps the search short. Events beyond it are sent one by one.
 const maxPendingSums = 32
+
+// reachesClock reports whether a stage or one downstream has an event clock. A sum would come late there.
+func reachesClock(plan *topology.Plan, s *topology.Stage, seen map[*topology.Stage]bool) bool {
+	if seen[s] {
+		return false
+	}
+	seen[s] = true
+	return s.HasClock() || slices.ContainsFunc(s.Decl.Outs, func(out *operators.OutPort) bool {
+		return slices.ContainsFunc(plan.Targets(out), func(in *operators.InPort) bool { return reachesClock(plan, plan.Stage(in.Stage), seen) })
+	})
+}
 
 // addToSum returns false if the event has to be sent as it is.
 func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, event state.Visitable) bool {
