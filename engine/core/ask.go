@@ -22,7 +22,7 @@ func (c *call) Ask(out *operators.OutPort, key string, request state.Visitable) 
 // A failing callee is rolled back and gets the request as a message, so dead letters and
 // refusals arise in one place only.
 func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool) {
-	if r, shard := c.router.routes[out], c.cfg.shardOf(key); c.mayCallDirectly(r, shard, key) {
+	if r, shard := c.router.routeOf(out), c.cfg.shardOf(key); c.mayCallDirectly(r, shard, key) {
 		c.countEffect()
 		to, first := &r.targets[0], len(*c.effects)
 		handler := func(callee *call) error { return to.port.Handle(callee, request) }

@@ -175,7 +175,7 @@ func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) s
 	if !isValidKey(key, c.level) {
 		abortCall(operators.CodeKeyInvalid)
 	}
-	via, depth := c.router.routes[out], c.message.Depth
+	via, depth := c.router.routeOf(out), c.message.Depth
 	if via.addsDepth {
 		depth++
 	}

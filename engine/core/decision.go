@@ -7,7 +7,6 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/internal/testing/planted"
-	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -25,10 +24,6 @@ type decisions struct {
 	pendingHour int64
 }
 
-// tabNumber is for record keys other than the cell's own, whose numbers are in its [keyMeta].
-// Row key: topic, record key.
-var tabNumber = newTable[numberRow](cellStageName, "number", operators.Lifetime(numberLifetime))
-
 const (
 	// A key without a record for numberLifetime starts at 1 again. Its ids still differ, by their hour.
 	numberLifetime = 400 * state.Day
@@ -42,12 +37,7 @@ func (d *decisions) numberRecord(meta *keyMeta, stage, topic, key string) (numbe
 	if key == meta.id.Key {
 		number = meta.nextNumber(topic, d.logTime)
 	} else {
-		rowKey, expires := topic+"\x00"+key, d.logTime+numberLifetime
-		number = rowOr(meta.cell, tabNumber, rowKey, numberRow{}).Last + 1
-		if number == 1 { // otherwise the replaced row has scheduled an earlier expiry
-			meta.scheduleExpiry(expires, numberLifetime)
-		}
-		meta.cell.Set(tabNumber, rowKey, &numberRow{number}, expires)
+		number = d.nextForeignNumber(meta, topic, key)
 	}
 	return number, d.formatID(meta.id.Shard, stage, topic, key, number)
 }

@@ -87,7 +87,7 @@ func (d *dispatcher) failDerived(in *operators.InPort, shard state.Shard, m *Mes
 	d.deadLetters.addLetter(shard, l)
 	if in.Refuse != nil && value != nil {
 		out, key, refusal := in.Refuse(value, l.Code)
-		d.router.sendEvent(shard, m, d.router.routes[out], key, m.Depth, refusal)
+		d.router.sendEvent(shard, m, d.router.routeOf(out), key, m.Depth, refusal)
 	}
 }
 

@@ -32,7 +32,7 @@ func (r *cellRow) nextDue() state.Time {
 // packRow returns the stored form. buf is scratch space, and returned for reuse.
 func (m *keyMeta) packRow(buf []byte) (*cellRow, []byte) {
 	r, due := &m.row, m.row.nextDue()
-	b := binary.AppendUvarint(packTime(packTime(buf[:0], due, 0), r.Expiry, 0), r.TimerRows)
+	b := binary.AppendUvarint(packTime(packTime(buf[:0], due, 0), r.Expiry, due), r.TimerRows)
 	b = append(b, byte(len(r.Timers)))
 	for i := range r.Timers {
 		t := &r.Timers[i]
@@ -40,12 +40,14 @@ func (m *keyMeta) packRow(buf []byte) (*cellRow, []byte) {
 		b = packCause(append(b, m.lastTopic.pack(t.TopicID)...), &t.Cause, due)
 	}
 	b = binary.AppendUvarint(b, uint64(len(r.Numbers)))
+	last := due // expiries mostly equal the one before
 	for i := range r.Numbers {
 		n := &r.Numbers[i]
-		b = packTime(binary.AppendUvarint(binary.BigEndian.AppendUint32(b, n.topicID), n.Last), n.Expires, due)
+		b = packTime(binary.AppendUvarint(binary.BigEndian.AppendUint32(b, n.topicID), n.Last), n.Expires, last)
+		last = n.Expires
 	}
 	if m.main.isSet() {
-		b = packTime(packString(b, m.main.key), m.main.expires, due)
+		b = packTime(packString(b, m.main.key), m.main.expires, last)
 	}
 	return &cellRow{string(b), m.main.value}, b
 }
@@ -54,18 +56,20 @@ func (m *keyMeta) unpackRow(stored *cellRow) {
 	m.resetRow()
 	r, u := &m.row, unpacker{packed: stored.Meta}
 	due := u.readTime(0)
-	m.storedDue, r.Expiry, r.TimerRows = due, u.readTime(0), u.readUint()
+	m.storedDue, r.Expiry, r.TimerRows = due, u.readTime(due), u.readUint()
 	for i := range int(u.readUint()) {
 		r.Timers = slices.Grow(r.Timers, 1)[:i+1]
 		t := &r.Timers[i]
 		t.Port, t.ID, t.Due, t.TopicID = uint64(u.readID()), u.readString(), u.readTime(due), m.lastTopic.unpack(&u)
 		u.readCause(&t.Cause, due)
 	}
+	last := due
 	for range u.readUint() {
-		r.Numbers = append(r.Numbers, recordNumber{topicID: u.readID(), Last: u.readUint(), Expires: u.readTime(due)})
+		n := recordNumber{topicID: u.readID(), Last: u.readUint(), Expires: u.readTime(last)}
+		r.Numbers, last = append(r.Numbers, n), n.Expires
 	}
 	if u.hasMore() {
-		m.main = mainRow{key: u.readString(), expires: u.readTime(due), value: stored.Main}
+		m.main = mainRow{key: u.readString(), expires: u.readTime(last), value: stored.Main}
 	}
 }
 

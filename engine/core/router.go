@@ -17,6 +17,7 @@ type router struct {
 	lanes     *lanes
 
 	routes map[*operators.OutPort]*route
+	recent [256]*route // by the port's id; cheaper than the map
 	queue  []queuedMessage
 	sums   []pendingSum
 }
@@ -69,6 +70,14 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 		}
 	}
 	return &router{txn: t, placement: p, lanes: l, routes: routes}
+}
+
+func (r *router) routeOf(out *operators.OutPort) *route {
+	recent := &r.recent[uint8(out.ID)]
+	if *recent == nil || (*recent).port != out {
+		*recent = r.routes[out]
+	}
+	return *recent
 }
 
 func answerPortOf(request *operators.InPort) *operators.OutPort {
