@@ -177,7 +177,7 @@ func (s *Store) commitRow(sl *slot, index uint64) {
 func (s *Store) measureDeferred(sl *slot) {
 	kind := sl.tb.kind
 	if kind.rowBytes == 0 || rand.Uint32()%sampleEvery == 0 {
-		kind.rowBytes = max(s.opts.Codec.Size(sl.level, sl.value), kind.rowBytes*3/4)
+		kind.rowBytes = max(s.codec.Size(sl.level, sl.value), kind.rowBytes*3/4)
 	}
 	sl.updateSize(kind.rowBytes)
 	s.deferredBytes += int64(sl.size)
@@ -227,7 +227,7 @@ func (s *Store) logChange(ch *change) {
 		flags |= flagCreated
 	}
 	if !created || ch.value != nil {
-		r, err := ch.encodeRecord(s.opts.Codec, s.scratch, flags)
+		r, err := ch.encodeRecord(s.codec, s.scratch, flags)
 		if err != nil {
 			state.Faultf("%w", err)
 		}

@@ -49,6 +49,7 @@ type Store struct {
 	db     *pebble.DB
 
 	// Owned by the apply goroutine.
+	codec      state.Codec
 	applied    uint64
 	level      uint8
 	tick       uint64                      // counts entries; stamps what the current one touches
@@ -116,7 +117,7 @@ type undoEntry struct {
 
 func newStore(o Options) *Store {
 	s := &Store{
-		opts: o, tables: make(map[state.TableID]*state.Table, len(o.Tables)), level: 1, tick: 1,
+		opts: o, codec: codec.Unshared(o.Codec), tables: make(map[state.TableID]*state.Table, len(o.Tables)), level: 1, tick: 1,
 		kinds: make(map[uint64]*tableKind), directories: make(map[uint64]address), queue: newQueue(&o),
 		stopped: make(chan struct{}), failed: make(chan struct{}), views: make(map[*view]struct{}),
 	}

@@ -102,7 +102,7 @@ func (tb *table) openRecord(hash uint64, row string, a address) *slot {
 func (tb *table) decodeRow(row string, stored []byte) version {
 	v := version{value: tb.kind.New()}
 	var err error
-	if v.expires, err = codec.DecodeRow(tb.cell.s.opts.Codec, stored, v.value); err == nil {
+	if v.expires, err = codec.DecodeRow(tb.cell.s.codec, stored, v.value); err == nil {
 		v.level, err = codec.StoredLevel(stored)
 	}
 	if err != nil {

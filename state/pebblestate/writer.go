@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"anabranch.dev/state/codec"
+
 	"anabranch.dev/state"
 )
 
@@ -93,7 +95,7 @@ func (w *writer) serveBarriers(all bool) error {
 	for _, b := range w.s.queue.takeBarriers(all) {
 		err := w.s.Err()
 		if err == nil && b.cut != nil {
-			if err = b.cut.encodeDeferred(w.s.opts.Codec); err == nil && !b.digestsOnly {
+			if err = b.cut.encodeDeferred(codec.Unshared(w.s.opts.Codec)); err == nil && !b.digestsOnly {
 				err = w.writeRun(newRun(b.cut), b.frequent)
 			}
 		}
