@@ -29,10 +29,10 @@ func (tx *txn) listAvailability(buffer []event.Available, w demand) []event.Avai
 	first := all[0]
 	all = slices.DeleteFunc(all, func(at event.Available) bool { return potentialATP(&at) <= 0 })
 	if len(all) == 0 {
-		return append(all, first) // the SKU is known, and sold out
+		return []event.Available{first} // the SKU is known, and sold out
 	}
 	if len(all) <= room {
-		return all
+		return slices.Clone(all) // the asker may keep the memory
 	}
 	return tx.selectPlaces(all, w, room)
 }

@@ -259,7 +259,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		open := want.Quantity - got
 		later := d.backorderUnits(want, open, &supply)
 		open -= later
-		line.Parts = append(d.o.scratch.reserved.Make(len(line.Parts) + len(want.Parts))[:0], line.Parts...)
+		line.Parts = append(d.o.reserved.Make(len(line.Parts) + len(want.Parts))[:0], line.Parts...)
 		for _, p := range want.Parts {
 			line.Parts = append(line.Parts, ReservedPart{
 				Attempt: d.head.Attempt, Round: d.head.Round,

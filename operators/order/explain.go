@@ -36,11 +36,14 @@ func (a *attempt) explainPlan(result *choice) []byte {
 		f.writeName(before, a.places[k].location)
 		before = a.places[k].location
 	}
-	for _, n := range [...]int64{result.compared, result.pruned, a.wantedUnits(), result.best.filled, int64(result.best.cost), int64(pol.SplitPerParcel)} {
+	for _, n := range [...]int64{result.compared, result.pruned, a.wantedUnits(), result.best.filled, int64(result.best.cost)} {
 		f.writeInt(n)
 	}
 	if f.layout == layoutCompact {
+		f.writeInt(shorten(pol.SplitPerParcel))
 		f.writeInt(int64(pol.ShippingPerKM))
+	} else {
+		f.writeInt(int64(pol.SplitPerParcel))
 	}
 	f.beginList()
 	for i, k := range listed {

@@ -169,7 +169,7 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 	best := plan{filled: k.readInt(), cost: state.Decimal(k.readInt())}
 	split, pricePerKM := state.Decimal(k.readInt()), state.Decimal(0)
 	if k.layout == layoutCompact {
-		pricePerKM = state.Decimal(k.readInt())
+		split, pricePerKM = lengthen(int64(split)), state.Decimal(k.readInt())
 	}
 	for i := range row.Places {
 		t := &row.Places[i]

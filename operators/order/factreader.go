@@ -118,8 +118,8 @@ func (k *factReader) readPlace(t *PlaceTerms, pricePerKM state.Decimal) {
 		return
 	}
 	n := k.readTerms()
-	t.Metres, t.Distance, t.Shipping = n[0], perKM(pricePerKM, n[0]), state.Decimal(n[1])
-	t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[2]), state.Decimal(n[3]), state.Decimal(n[4])
+	t.Metres, t.Distance, t.Shipping = n[0], perKM(pricePerKM, n[0]), lengthen(n[1])
+	t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[2]), lengthen(n[3]), state.Decimal(n[4])
 	t.Fills, t.Free, t.Chosen = n[5], n[6], n[7]&flagChosen != 0
 	if n[7]&flagWhy != 0 {
 		t.Why = k.readWord()
@@ -195,7 +195,7 @@ func (d *Decision) expandSummary() *Decision {
 	k, cost := factReader{b: d.Summary, layout: layoutCompact}, &d.Cost
 	d.ID, d.Because, cost.Currency = k.readID(), k.readWord(), k.readString()
 	n := k.readTerms()
-	cost.Terms = event.CostTerms{Shipping: state.Decimal(n[0]), Handling: state.Decimal(n[1]), Split: state.Decimal(n[2]), Capacity: state.Decimal(n[3]),
+	cost.Terms = event.CostTerms{Shipping: state.Decimal(n[0]), Handling: state.Decimal(n[1]), Split: lengthen(n[2]), Capacity: state.Decimal(n[3]),
 		Acceptance: state.Decimal(n[4]), Rules: state.Decimal(n[5]), Opportunity: state.Decimal(n[6]), Markdown: state.Decimal(n[7])}
 	cost.Total = sumTerms(&cost.Terms)
 	return d

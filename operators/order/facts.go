@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // factWriter packs the facts of an explanation as a sequence of numbers and strings, much smaller than
@@ -45,6 +46,23 @@ func (f *factWriter) writeString(s string) {
 	f.writeUint(uint64(len(s)))
 	f.b = append(f.b, s...)
 }
+
+// shorten makes a number of whole cents, as most prices are, a smaller one; lengthen undoes it.
+func shorten(price state.Decimal) int64 {
+	if price%cent == 0 {
+		return int64(price / cent << 1)
+	}
+	return int64(price<<1 | 1)
+}
+
+func lengthen(n int64) state.Decimal {
+	if n&1 == 0 {
+		return state.Decimal(n>>1) * cent
+	}
+	return state.Decimal(n >> 1)
+}
+
+const cent = state.One / 100
 
 // words are stored by their position, so new ones go at the end.
 var words = [16]string{"", event.Allocated, "store", becauseNearest, becauseCheapest, event.Backordered, event.Failed, whyShort}
@@ -134,7 +152,7 @@ func (f *factWriter) writePlace(p *placeInfo, fills int64, chosen bool) {
 		f.writeLegacyPlace(p, fills, chosen)
 		return
 	}
-	f.writeTerms(p.metres, int64(p.shipping), int64(p.capacityPrice), int64(p.handling), int64(p.risk), fills, p.free,
+	f.writeTerms(p.metres, shorten(p.shipping), int64(p.capacityPrice), shorten(p.handling), int64(p.risk), fills, p.free,
 		flagIf(p.why != "", flagWhy)|flagIf(chosen, flagChosen))
 	if p.why != "" {
 		f.writeWord(p.why)
@@ -204,7 +222,7 @@ func (f *factWriter) writeSummary(d *Decision) {
 	f.writeWord(d.Because)
 	f.writeString(d.Cost.Currency)
 	f.beginList()
-	f.writeTerms(int64(t.Shipping), int64(t.Handling), int64(t.Split), int64(t.Capacity),
+	f.writeTerms(int64(t.Shipping), int64(t.Handling), shorten(t.Split), int64(t.Capacity),
 		int64(t.Acceptance), int64(t.Rules), int64(t.Opportunity), int64(t.Markdown))
 }
 

@@ -40,8 +40,9 @@ func (o *Order) requestAvailability(out operators.Out[event.AvailabilityRequeste
 		for len(first.room) <= at {
 			first.room = append(first.room, new(event.AvailabilityAnswered))
 		}
-		first.question = e
-		first.question.Room = first.room[at]
+		if first.question = e; o.level >= leanLevel { // below it, answers may become rows at any time
+			first.question.Room = first.room[at]
+		}
 		if askDirectly[event.AvailabilityAnswered](o, out, row, &first.question) {
 			if len(first.answers) == at { // the answer follows as a message, in that memory
 				first.room[at] = new(event.AvailabilityAnswered)
@@ -94,7 +95,7 @@ func (o *Order) finishFirstCall() {
 // loadClaimed returns the attempt once all claims are answered. It reuses the one that claimed in
 // this call, unless places were trimmed or have a capacity, which claims change.
 func (o *Order) loadClaimed() *attempt {
-	if o.first != nil && o.head.Round == 1 {
+	if o.first != nil && o.head.Round == 1 && !o.large {
 		if a := o.first.claiming; len(a.places) < maxPlaces && !a.anyLimited {
 			return a
 		}

@@ -1,9 +1,9 @@
 package order
 
-// noteLegacySize must follow every change of a small order. Below [leanLevel] an order is large
-// once it has outgrown its row, even if it would fit again when the call ends.
-func (o *Order) noteLegacySize() {
-	if o.level < leanLevel && !o.outgrown {
-		o.outgrown = o.smallBytes() > maxSmallBytes
+// spillLegacy must follow every change of a small order. Below [leanLevel] an order is large as
+// soon as it outgrows its row, even if it would fit again when the call ends.
+func (o *Order) spillLegacy() {
+	if o.level < leanLevel && o.smallBytes() > maxSmallBytes {
+		o.spill()
 	}
 }

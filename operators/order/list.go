@@ -70,7 +70,7 @@ func (l *list[R]) set(k itemKey, item *R) {
 	default:
 		l.items = slices.Insert(l.items, at, *item)
 	}
-	l.order.noteLegacySize()
+	l.order.spillLegacy()
 }
 
 func (l *list[R]) count() int {

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
 )
 
 // Order is one call's working copy of an order. It hides how the order is stored. A small order is
@@ -26,8 +27,8 @@ type Order struct {
 	demands       list[Demand]   // by SKU and line
 	resources     list[Resource] // by key
 	plan          []byte         // see [Order.setPlan]
+	reserved      operators.Slab[ReservedPart]
 	large         bool
-	outgrown      bool       // see [Order.noteLegacySize]
 	first         *firstCall // nil in all other calls
 	sharedChecked bool       // see [Order.shared]
 }
@@ -51,7 +52,6 @@ type scratch struct {
 	recordLines  operators.Slab[event.DecidedLine]
 	parts        operators.Slab[event.Part]
 	heldParts    operators.Slab[event.HoldPart]
-	reserved     operators.Slab[ReservedPart]
 	totals       operators.Slab[event.TotalsAdded]
 
 	demands   []*Demand
@@ -101,7 +101,7 @@ func (o *Order) bindTables(a *Allocation) {
 }
 
 func (o *Order) load(r operators.Reader) (known bool) {
-	o.r, o.first, o.outgrown, o.large, o.plan = r, nil, false, false, nil
+	o.r, o.first, o.large, o.plan = r, nil, false, nil
 	o.lines.items, o.demands.items, o.resources.items = o.lines.items[:0], o.demands.items[:0], o.resources.items[:0]
 	stored := o.heads.Stored(r, rowHead)
 	if stored == nil {
@@ -112,6 +112,7 @@ func (o *Order) load(r operators.Reader) (known bool) {
 	if s := stored.Small; s != nil {
 		o.head.Small, o.plan = nil, s.Plan
 		o.lines.items = append(o.lines.items, s.Lines...)
+		o.replaceExpiry(o.lines.items, 0, o.head.Expiry)
 		o.demands.items = append(o.demands.items, s.Demands...)
 		o.resources.items = append(o.resources.items, s.Resources...)
 	}
@@ -127,7 +128,7 @@ type smallRow struct {
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
-	if !o.large && !o.fitsHead() {
+	if !o.large && o.level >= leanLevel && !o.fitsHead() {
 		o.spill()
 	}
 	row := o.scratch.smallRows.New()
@@ -140,6 +141,9 @@ func (o *Order) save() {
 	}
 	row.head.Small = &row.small
 	row.small.Lines = append(row.line[:0], o.lines.items...)
+	if o.level >= leanLevel {
+		o.replaceExpiry(row.small.Lines, o.head.Expiry, 0)
+	}
 	if o.head.State != Decided || len(o.demands.items) > 0 {
 		row.small.Demands, row.small.Resources = slices.Clone(o.demands.items), slices.Clone(o.resources.items)
 		row.small.Plan = bytes.Clone(o.plan)
@@ -147,10 +151,24 @@ func (o *Order) save() {
 	o.heads.Put(o.c, rowHead, &row.head)
 }
 
-func (o *Order) fitsHead() bool {
-	if o.level < leanLevel {
-		return !o.outgrown
+// replaceExpiry changes when reservations expire, in copies of them. In a small order's row, 0 stands
+// for the head's expiry.
+func (o *Order) replaceExpiry(lines []Line, old, with state.Time) {
+	for i := range lines {
+		l := &lines[i]
+		if !slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return p.Expires == old }) {
+			continue
+		}
+		l.Parts = append(o.reserved.Make(len(l.Parts))[:0], l.Parts...)
+		for j := range l.Parts {
+			if l.Parts[j].Expires == old {
+				l.Parts[j].Expires = with
+			}
+		}
 	}
+}
+
+func (o *Order) fitsHead() bool {
 	n := len(o.lines.items)
 	return (n <= maxSmallLines || n <= maxDecidedLines && o.head.State == Decided) && o.smallBytes() <= maxSmallBytes
 }
@@ -229,7 +247,7 @@ func (o *Order) setPlan(facts []byte) {
 		return
 	}
 	o.plan = facts
-	o.noteLegacySize()
+	o.spillLegacy()
 }
 
 func (o *Order) readPlan() []byte {
