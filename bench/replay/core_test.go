@@ -35,7 +35,8 @@ type machine struct {
 	seen    map[string]int // decisions by id; nil in benchmarks
 	failed  int
 	decided int
-	acks    []core.Ack // by shard: what the next entry acknowledges
+	observe func(*operators.Record) // may be nil
+	acks    []core.Ack              // by shard: what the next entry acknowledges
 }
 
 func retailPlan(t testing.TB) *topology.Plan {
@@ -54,6 +55,11 @@ func newMachine(t testing.TB, clock core.Clock) *machine {
 
 // newMachineOf starts at the build's feature level, as a new cluster does. meter may be nil.
 func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
+	t.Helper()
+	return newMachineAt(t, core.Level, plan, clock, meter)
+}
+
+func newMachineAt(t testing.TB, level uint64, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
 	t.Helper()
 	key, err := wire.CreateKey(t.TempDir() + "/key")
 	if err != nil {
@@ -93,7 +99,7 @@ func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *me
 	}
 	m := &machine{t: t, core: c, store: store, stop: stop, decoder: wire.NewDecoder(pseudonyms), codec: codec.New(),
 		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
-	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}}})
+	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: level}}})
 	return m
 }
 
@@ -147,7 +153,9 @@ func (m *machine) applyBytes(raw []byte) {
 
 // countRecord counts output, as a consumer would.
 func (m *machine) countRecord(r *operators.Record) {
-	m.records++
+	if m.records++; m.observe != nil {
+		m.observe(r)
+	}
 	m.acks[r.Shard] = core.Ack{Shard: r.Shard, Through: r.Outbox}
 	switch r.Topic {
 	case "allocations":

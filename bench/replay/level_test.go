@@ -1,0 +1,63 @@
+package replay
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// Level 6 stores other rows, and publishes the same of real invoices: each record's id and content.
+// Of conflated records only the last of a key counts. ANABRANCH_FULL=1 takes the whole year.
+func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
+	if testing.Short() {
+		t.Skip("skipped: replays invoices twice; run without -short")
+	}
+	options := Options{To: time.Date(2010, 12, 18, 0, 0, 0, 0, time.UTC)}
+	if os.Getenv("ANABRANCH_FULL") == "1" {
+		options = Options{}
+	}
+	s, err := UCI(dataset.Path(t, "uci-online-retail"), options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	type recordName struct{ topic, key, id string }
+	plan := retailPlan(t)
+	old, now := newMachineAt(t, 5, plan, core.ClockReplay, nil), newMachineAt(t, 6, plan, core.ClockReplay, nil)
+	now.decoder = old.decoder // for the same pseudonyms
+	publish := func(m *machine) map[recordName]uint64 {
+		contents := map[recordName]uint64{}
+		m.observe = func(r *operators.Record) {
+			name := recordName{r.Topic, r.Key, r.ID}
+			if out := plan.Out(uint32(r.Port)); out != nil && plan.SinkOf(out).Conflated {
+				name.id = ""
+			}
+			payload, err := m.codec.Append(nil, 5, r.Payload.Value)
+			if err != nil {
+				t.Fatal(err)
+			}
+			contents[name] = xxh3.Hash(payload)
+		}
+		m.run(s)
+		end := state.TimeOf(s.Events[len(s.Events)-1].Time) + state.Minute // so that conflated records leave
+		m.apply([]core.Item{{Range: &core.Range{Partition: partitionOf("sales"), From: m.next["sales"], To: m.next["sales"] + 1, Time: end}}})
+		return contents
+	}
+	want, got := publish(old), publish(now)
+	differing := map[string]int{}
+	for name, content := range want {
+		if got[name] != content {
+			differing[name.topic]++
+		}
+	}
+	if len(differing) > 0 || len(got) != len(want) || now.decided == 0 {
+		t.Errorf("%d records at level 6, of which %v differ; want the %d of level 5", len(got), differing, len(want))
+	}
+	t.Logf("%d records, %d of them decisions", len(got), now.decided)
+}
