@@ -198,7 +198,7 @@ func (a *attempt) assessPlaces() {
 		a.to = reference.NewPosition(d.Lat, d.Lon)
 	}
 	a.places = resizeBuffer(a.places, len(a.covers))
-	shared := a.o.shared()
+	shared := a.o.loadShared()
 	for i := range a.places {
 		p := &a.places[i]
 		*p = placeInfo{site: a.o.findSite(a.covers[i].location, p.site)}

@@ -30,7 +30,7 @@ type Order struct {
 	reserved      operators.Slab[ReservedPart]
 	large         bool
 	first         *firstCall // nil in all other calls
-	sharedChecked bool       // see [Order.shared]
+	sharedChecked bool       // see [Order.loadShared]
 }
 
 // scratch is memory that calls reuse.

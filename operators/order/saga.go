@@ -44,7 +44,7 @@ func (o *Order) beginAttempt() {
 }
 
 func (o *Order) setOrderTimer() {
-	o.orderTimer.Set(o.c, timerOrder, o.c.LogTime()+o.shared().policy.Allocation.OrderTimeout)
+	o.orderTimer.Set(o.c, timerOrder, o.c.LogTime()+o.loadShared().policy.Allocation.OrderTimeout)
 }
 
 // measureCapacity asks for the capacity of places that are limited and could serve.
@@ -302,14 +302,14 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 
 // pinPolicy binds the attempt to the version in force.
 func (o *Order) pinPolicy() *event.Policy {
-	p := o.shared().policy
+	p := o.loadShared().policy
 	o.head.Policy = p.Version
 	return p
 }
 
 // attemptPolicy returns the attempt's version, or nil if it is no longer kept.
 func (o *Order) attemptPolicy() *event.Policy {
-	if p := o.shared().policy; p.Version == o.head.Policy || planted.Is("allocation: policy changes in an attempt") {
+	if p := o.loadShared().policy; p.Version == o.head.Policy || planted.Is("allocation: policy changes in an attempt") {
 		return p
 	}
 	return policy.AllocationVersion(o.c, o.Policies, o.head.Policy)

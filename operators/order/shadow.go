@@ -22,8 +22,8 @@ const maxChoiceNames = 8
 // the same answers: a place whose capacity was not requested counts as full.
 func (a *attempt) compareShadow() {
 	o := a.o
-	p := o.shared().shadow
-	if p == nil || a.policy.Version != o.shared().policy.Version {
+	p := o.loadShared().shadow
+	if p == nil || a.policy.Version != o.loadShared().policy.Version {
 		return // an attempt under an earlier policy says nothing about the one in force
 	}
 	sc := o.scratch

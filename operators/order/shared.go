@@ -27,7 +27,7 @@ type site struct {
 // maxSites bounds the memory of sites: stock events may name any location.
 const maxSites = 1 << 16
 
-func (o *Order) shared() *sharedData {
+func (o *Order) loadShared() *sharedData {
 	s := &o.scratch.shared
 	if !o.sharedChecked && s.version.Update(o.r) {
 		s.generation++
@@ -42,7 +42,7 @@ func (o *Order) shared() *sharedData {
 	return s
 }
 
-// findSite returns a location's site, which is likely to be guess. It must follow [Order.shared].
+// findSite returns a location's site, which is likely to be guess. It must follow [Order.loadShared].
 func (o *Order) findSite(location string, guess *site) *site {
 	s := &o.scratch.shared
 	if guess != nil && guess.generation == s.generation && guess.location == location {

@@ -167,7 +167,7 @@ func (a *attempt) usableInbound(s *skuDemand) int64 {
 			continue
 		}
 		p := placeInfo{site: a.o.findSite(in.Location, nil)}
-		a.assessPlace(&p, a.o.shared())
+		a.assessPlace(&p, a.o.loadShared())
 		if p.why == whyCapacity { // of today
 			p.why = ""
 		}
