@@ -16,8 +16,9 @@ import (
 // does not pin old files and memtables.
 const readerEntries = 4096
 
-// openIterator returns an iterator that sees every row that is not in memory.
+// openIterator returns an iterator that sees every row that is not in memory, for one seek.
 func (d *diskReader) openIterator() *pebble.Iterator {
+	d.s.compactor.countSeek()
 	if d.it != nil && d.s.evictedIndex <= d.index {
 		return d.it
 	}

@@ -88,6 +88,8 @@ type Store struct {
 	swept   atomic.Pointer[state.Swept]
 	writer  writer
 
+	compactor compactor
+
 	compress atomic.Bool // the store is large enough to compress new sstables
 	running  atomic.Bool
 	stopped  chan struct{} // closed when Run has returned
@@ -127,7 +129,7 @@ func newStore(o Options) *Store {
 	s.log = rowLog{start: maxSegmentBytes, segmentBytes: int(min(o.HotBytes/32, maxSegmentBytes)),
 		wanted: make(chan struct{}, 1), prepared: make(chan segment)}
 	s.index = newRowIndex(&s.log, &o)
-	s.disk.s, s.writer.s = s, s
+	s.disk.s, s.writer.s, s.compactor.wake = s, s, make(chan struct{}, 1)
 	return s
 }
 

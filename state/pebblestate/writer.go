@@ -1,9 +1,9 @@
 package pebblestate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"anabranch.dev/state/codec"
@@ -37,13 +37,18 @@ func (s *Store) Run(ctx context.Context) error {
 	if s.running.Swap(true) {
 		return nil // Close came first, and the log is gone
 	}
-	done, prepared := make(chan struct{}), make(chan error)
-	go func() { prepared <- s.log.prepareSegments(done) }()
-	err := s.writer.run(ctx)
-	close(done)
-	if err := cmp.Or(err, <-prepared); err != nil {
-		s.fail(err)
+	failOn := func(err error) {
+		if err != nil {
+			s.fail(err)
+		}
 	}
+	var helpers sync.WaitGroup
+	writing, stop := context.WithCancel(context.WithoutCancel(ctx))
+	helpers.Go(func() { failOn(s.log.prepareSegments(writing.Done())) })
+	helpers.Go(func() { failOn(s.compactForReads(writing)) })
+	failOn(s.writer.run(ctx))
+	stop()
+	helpers.Wait()
 	s.queue.close(state.ErrClosed)
 	if failure := s.Err(); failure != nil {
 		return fmt.Errorf("state %s: %w", s.opts.Dir, failure)

@@ -1,0 +1,54 @@
+package pebblestate
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+)
+
+// compactor merges the runs early while rows are read back from them. Pebble lets many runs
+// overlap, which is best while rows are only written. But a cell that keeps changing is in every
+// run, so no Bloom filter helps, and each seek reads a block of each. The compactor rewrites the
+// store once seeks have lost as much time as that takes, so it at most doubles the loss.
+type compactor struct {
+	seeks atomic.Int64
+	wake  chan struct{} // has a token after every seeksPerCheck seeks
+}
+
+const (
+	seeksPerCheck = 1024
+	seekBytes     = 512 // can be compacted in the time that a seek spends in one run
+)
+
+// countSeek is safe for any goroutine.
+func (c *compactor) countSeek() {
+	if c.seeks.Add(1)%seeksPerCheck == 0 {
+		trySignal(c.wake)
+	}
+}
+
+// compactForReads is the compactor's goroutine. It leaves a store of several levels to Pebble,
+// because runs would pile up while all of it is rewritten.
+func (s *Store) compactForReads(ctx context.Context) (err error) {
+	defer recoverFault(&err)
+	for lost := int64(0); ; {
+		select {
+		case <-s.compactor.wake:
+		case <-ctx.Done():
+			return nil
+		}
+		m := s.db.Metrics()
+		size, runs := m.Total().TablesSize, m.Levels[0].Sublevels
+		if runs < 2 || size > baseBytes {
+			continue
+		}
+		if lost += seeksPerCheck * seekBytes * int64(runs); lost < size {
+			continue
+		}
+		if err := s.db.Compact(ctx, []byte{0}, []byte{0xff}, false); err != nil && ctx.Err() == nil {
+			return fmt.Errorf("compact: %w", err)
+		}
+		lost = 0
+		s.disk.renew.Store(true)
+	}
+}
