@@ -37,6 +37,7 @@ type Core struct {
 	importer    *importer
 	mover       *mover
 	inbox       *inbox
+	prefetcher  *prefetcher
 
 	halt *Halt
 	held []heldEntry // the entry that halted the group, and all later ones
@@ -135,6 +136,8 @@ func (c *Core) loadParts() {
 	c.importer = &importer{t, c.placement, c.lanes, c.watermarks, c.erasures, c.broadcasts, caches}
 	c.mover = &mover{t, c.placement, c.lanes, c.watermarks, caches, c.importer}
 	c.inbox = &inbox{t, c.placement, c.watermarks, c.broadcasts, dispatcher, c.scheduler, c.mover}
+	c.prefetcher = &prefetcher{txn: t, placement: c.placement, watermarks: c.watermarks, agenda: c.agenda, timers: c.timers,
+		dispatcher: dispatcher, clocksUntil: make([]state.Time, len(c.timers.clocks))}
 	for shard := range c.placement.ownedShards {
 		caches.loadShard(shard)
 		if c.placement.servesShard(shard) {

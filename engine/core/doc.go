@@ -42,6 +42,7 @@
 //	importer      import.go      takes in a shard from another group
 //	mover         move.go        gives a shard up
 //	inbox         inbox.go       takes in messages from lanes
+//	prefetcher    prefetch.go    names the cells that the store should read ahead
 //
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
 // its effects leave through outbox.go or lane.go.

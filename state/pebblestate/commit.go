@@ -73,6 +73,7 @@ func (s *Store) endEntry(index uint64) {
 	}
 	s.resetBuffers()
 	s.tick++
+	s.dropCopies()
 	s.freeMemory()
 	s.counts.cells, s.counts.hot = s.cells.count, s.hotBytes()
 	s.queue.counts = s.counts

@@ -50,20 +50,37 @@ func (s *Store) pinCell(id state.CellID) *cell {
 // it.
 const directoryEntryBytes = 36
 
+type directoryEntry struct {
+	id             state.TableID
+	count          int
+	newest, oldest address
+	earliest       state.Time
+}
+
+func decodeDirectoryEntry(b []byte) directoryEntry {
+	le := binary.LittleEndian
+	return directoryEntry{state.TableID(le.Uint32(b)), int(le.Uint64(b[4:])),
+		address(le.Uint64(b[12:])), address(le.Uint64(b[20:])), state.Time(le.Uint64(b[28:]))}
+}
+
+// mayBeOnDisk reports whether Pebble may have rows of a cell that has no directory.
+func (s *Store) mayBeOnDisk(id state.CellID, hash uint64) bool {
+	found := s.storedKeys.Load()
+	return found == nil || s.index.mayBeEvicted(hash) || found.mayContain(hashCell(id))
+}
+
 func (c *cell) readDirectory() {
 	s := c.s
 	s.key = appendCellKey(s.key[:0], c.id)
 	if c.directory = s.index.findRecord(c.hash, s.key); c.directory == 0 {
 		s.counts.misses++
-		found := s.storedKeys.Load()
-		c.unread = found == nil || s.index.mayBeEvicted(c.hash) || found.mayContain(hashCell(c.id))
+		c.unread = s.mayBeOnDisk(c.id, c.hash)
 		return
 	}
-	le := binary.LittleEndian
 	for b := s.log.recordAt(c.directory).value(); len(b) > 0; b = b[directoryEntryBytes:] {
-		tb := c.openTable(state.TableID(le.Uint32(b)))
-		tb.count, tb.newest, tb.oldest = int(le.Uint64(b[4:])), address(le.Uint64(b[12:])), address(le.Uint64(b[20:]))
-		tb.counted, tb.expiries.bound = tb.count > 0, state.Time(le.Uint64(b[28:]))
+		e := decodeDirectoryEntry(b)
+		tb := c.openTable(e.id)
+		tb.count, tb.counted, tb.newest, tb.oldest, tb.expiries.bound = e.count, e.count > 0, e.newest, e.oldest, e.earliest
 		tb.expiries.exact = tb.expiries.bound != unknownExpiries.bound
 	}
 }

@@ -66,7 +66,7 @@ func (s *Store) admitCell(c *cell) {
 
 // hotBytes estimates the memory of rows, decoded or encoded.
 func (s *Store) hotBytes() int64 {
-	return s.decodedBytes + s.log.bytes + int64(s.index.size)*indexEntryBytes
+	return s.decodedBytes + s.log.bytes + int64(s.index.size)*indexEntryBytes + s.prefetcher.bytes.Load()
 }
 
 // freeMemory frees memory. Its work is proportional to what was admitted since the last call.
@@ -145,6 +145,7 @@ func (s *Store) evictSegments() {
 			break
 		}
 		s.evictedIndex = max(s.evictedIndex, oldest.index)
+		s.cold = s.cold || !wasted
 		s.counts.trims++
 		s.counts.evictions += uint64(oldest.cells)
 		if err := log.dropOldest(); err != nil {

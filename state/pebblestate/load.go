@@ -16,6 +16,24 @@ import (
 // does not pin old files and memtables.
 const readerEntries = 4096
 
+// rowIterator is what loading needs of a [pebble.Iterator].
+type rowIterator interface {
+	SeekPrefixGE(key []byte) bool
+	Next() bool
+	Valid() bool
+	Key() []byte
+	ValueAndErr() ([]byte, error)
+	Error() error
+}
+
+// openRows returns an iterator that sees the rows of a cell or table that are not in memory.
+func (s *Store) openRows(hash uint64, prefix []byte) rowIterator {
+	if c := s.takeCopy(hash, prefix); c != nil {
+		return c
+	}
+	return s.disk.openIterator()
+}
+
 // openIterator returns an iterator that sees every row that is not in memory, for one seek.
 func (d *diskReader) openIterator() *pebble.Iterator {
 	d.s.compactor.countSeek()
@@ -72,8 +90,8 @@ var errRowLost = fmt.Errorf("%w: a row that was written is missing", state.ErrDa
 func (c *cell) loadTables() {
 	s := c.s
 	s.counts.loads++
-	it := s.disk.openIterator()
 	prefix := appendCellKey(s.key[:0], c.id)
+	it := s.openRows(c.hash, prefix)
 	for it.SeekPrefixGE(prefix); it.Valid(); {
 		id, _ := splitRow(it.Key(), len(prefix))
 		tb := c.openTable(id)
@@ -94,7 +112,7 @@ func (c *cell) loadTables() {
 
 // loadRows copies the table's rows into the log, from an iterator at the first. Beyond
 // limits.loadRows it only notes their keys, and beyond limits.noteRows it stops.
-func (tb *table) loadRows(it *pebble.Iterator, limits limits) (rows int, all bool) {
+func (tb *table) loadRows(it rowIterator, limits limits) (rows int, all bool) {
 	s, size := tb.cell.s, 0
 	s.disk.prefix = append(s.disk.prefix[:0], tb.rowKey("")...)
 	tb.oldest = 0
@@ -122,7 +140,7 @@ func (tb *table) loadRows(it *pebble.Iterator, limits limits) (rows int, all boo
 
 // loadRow gives a row in Pebble a record that is not about to be evicted; otherwise the table
 // would soon be loaded again.
-func (tb *table) loadRow(hash uint64, row string, it *pebble.Iterator) {
+func (tb *table) loadRow(hash uint64, row string, it rowIterator) {
 	s := tb.cell.s
 	sl, a := tb.slots.findByRow(hash, row), s.index.findRecord(hash, it.Key())
 	switch {
@@ -138,7 +156,7 @@ func (tb *table) loadRow(hash uint64, row string, it *pebble.Iterator) {
 	}
 }
 
-func (tb *table) loadRecord(hash uint64, it *pebble.Iterator) address {
+func (tb *table) loadRecord(hash uint64, it rowIterator) address {
 	s := tb.cell.s
 	b := append(beginRecord(s.scratch), it.Key()...)
 	s.scratch = endRecord(append(b, valueOf(it)...), len(b), 0)
@@ -160,6 +178,15 @@ func (tb *table) reloadRows(maxRows int) bool {
 		}
 	}
 	return tb.allInMemory()
+}
+
+// reloadableRows is the size up to which a miss of one row reloads the table.
+func (tb *table) reloadableRows() int {
+	s := tb.cell.s
+	if s.prefetcher.waiting[tb.seed] != nil {
+		return s.opts.limits.loadRows
+	}
+	return s.opts.limits.smallRows
 }
 
 func (tb *table) canReload(maxRows int) bool { return tb.counted && !tb.large && tb.count <= maxRows }
@@ -186,8 +213,8 @@ func (tb *table) reloadScanned() {
 }
 
 func (tb *table) reloadWithin(limits limits) bool {
-	it := tb.cell.s.disk.openIterator()
-	it.SeekPrefixGE(tb.rowKey(""))
+	it := tb.cell.s.openRows(tb.seed, tb.rowKey(""))
+	it.SeekPrefixGE(tb.rowKey(tb.lowest))
 	tb.loadRows(it, limits)
 	return tb.allInMemory()
 }
@@ -210,7 +237,7 @@ func splitRow(key []byte, prefix int) (state.TableID, []byte) {
 	return state.TableID(binary.BigEndian.Uint32(key[prefix:])), key[prefix+4:]
 }
 
-func valueOf(it *pebble.Iterator) []byte {
+func valueOf(it rowIterator) []byte {
 	stored, err := it.ValueAndErr()
 	if err != nil {
 		state.Faultf("read row %x: %w", it.Key(), classifyDamage(err))

@@ -199,6 +199,7 @@ func (m *machine) actions() map[string]func(*rapid.T) {
 		"commit":       m.use(m.commit),
 		"commit again": m.use(m.commit),
 		"to and fro":   m.use(m.toAndFro),
+		"prefetch":     m.use(m.prefetch),
 		"hold":         m.use(m.hold),
 		"flush":        m.use(m.flush),
 		"cells":        m.use(m.visitCells),
@@ -351,6 +352,14 @@ func (m *machine) toAndFro() {
 		}
 		m.commit()
 		m.s.settle()
+	}
+}
+
+// prefetch names cells, and lets what follows either find their copies or race with the prefetcher.
+func (m *machine) prefetch() {
+	m.s.Prefetch([]state.CellID{m.id(), m.id(), m.id()}, state.Time(rapid.IntRange(0, 20).Draw(m.t, "expiring")))
+	if rapid.IntRange(0, 3).Draw(m.t, "race") > 0 {
+		m.s.awaitCopies()
 	}
 }
 

@@ -185,7 +185,7 @@ func (s *Store) readMeta() error {
 		return fmt.Errorf("%w: it has no format", ErrForeign)
 	}
 	s.writer.needsFormat = version == 0
-	if s.applied == 0 {
+	if s.cold = s.applied != 0; !s.cold {
 		s.storedKeys.Store(&storedKeys{})
 	}
 	s.written.Store(s.applied)

@@ -81,6 +81,9 @@ func (o *Options) decodedBytes() int64 { return o.HotBytes / 4 }
 // deferredBytes bounds the values of deferred changes.
 func (o *Options) deferredBytes() int64 { return min(o.HotBytes/16, 32<<20) }
 
+// prefetchBytes bounds the rows that are read ahead. They count towards HotBytes.
+func (o *Options) prefetchBytes() int64 { return max(o.HotBytes/8, 64<<10) }
+
 // filterBytes bounds the Bloom filters of keys in Pebble. It allows at least 25 million keys.
 func (o *Options) filterBytes() int64 { return max(o.HotBytes/4, 64<<20) }
 

@@ -185,7 +185,7 @@ func (tb *table) ascendRows(prefix, from string, fn func(r foundRow) bool) {
 }
 
 // checkMove returns found, or raises the iterator's error.
-func (tb *table) checkMove(it *pebble.Iterator, found bool) bool {
+func (tb *table) checkMove(it rowIterator, found bool) bool {
 	if !found {
 		tb.raiseFault(it.Error())
 	}

@@ -15,7 +15,8 @@
 // Memory is bounded: the row log drops its oldest records once they are written. Bloom filters
 // remember evicted keys, so new keys are not looked up on disk. A cell is loaded whole, except
 // for large tables, whose rows are fetched one by one. Tables know when their rows expire
-// (expiry.go). All this affects only timing.
+// (expiry.go). Cells that the core names are read ahead (readahead.go), and runs are merged early
+// while they are read (compact.go). All this affects only timing.
 //
 // The store never returns a row that was not stored, and never continues after a disk fault:
 // row access raises [state.Fault], [Store.Failed] is closed, and nothing more is written.
@@ -23,8 +24,9 @@
 // [Store.Scrub]; the error wraps [state.ErrDamaged].
 //
 // The apply goroutine owns everything not documented as safe for others; [Store.Run] is the
-// writer. Start at [table.findSlot] and [Store.Commit]. Writing goes through queue.go,
-// writer.go, run.go and sink.go; manifest.go, fence.go and scrub.go guard the files.
+// writer, and owns the goroutines of prefetcher and compactor. Start at [table.findSlot] and
+// [Store.Commit]. Writing goes through queue.go, writer.go, run.go and sink.go; manifest.go,
+// fence.go and scrub.go guard the files.
 package pebblestate
 
 import (
@@ -68,6 +70,7 @@ type Store struct {
 	directories  map[uint64]address         // by stageKey: the last one, which links to those before
 	storedKeys   atomic.Pointer[storedKeys] // keys that Pebble had at the first scrub; nil while unknown
 	evictedIndex uint64                     // every evicted row had been written by this index
+	cold         bool                       // Pebble had rows at the start, or memory has been short
 	disk         diskReader
 	key          []byte // a buffer
 	scratch      record // a buffer
@@ -88,7 +91,8 @@ type Store struct {
 	swept   atomic.Pointer[state.Swept]
 	writer  writer
 
-	compactor compactor
+	compactor  compactor
+	prefetcher prefetcher
 
 	compress atomic.Bool // the store is large enough to compress new sstables
 	running  atomic.Bool
@@ -130,6 +134,7 @@ func newStore(o Options) *Store {
 		wanted: make(chan struct{}, 1), prepared: make(chan segment)}
 	s.index = newRowIndex(&s.log, &o)
 	s.disk.s, s.writer.s, s.compactor.wake = s, s, make(chan struct{}, 1)
+	s.prefetcher.batches, s.prefetcher.waiting = make(chan []*rowCopy, prefetchBatches), make(map[uint64]*rowCopy)
 	return s
 }
 

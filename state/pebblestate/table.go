@@ -63,7 +63,7 @@ func (tb *table) findSlot(hash uint64, row string) *slot {
 		if tb.allInMemory() || (tb.counted || s.storedKeys.Load().lacksRow(key, row)) && !s.index.mayBeEvicted(hash) {
 			return nil
 		}
-		if tb.reloadRows(s.opts.limits.smallRows) {
+		if tb.reloadRows(tb.reloadableRows()) {
 			return tb.findSlot(hash, row)
 		}
 		if a = tb.fetchRow(hash, row); a == 0 {

@@ -46,6 +46,7 @@ func (s *Store) Run(ctx context.Context) error {
 	writing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	helpers.Go(func() { failOn(s.log.prepareSegments(writing.Done())) })
 	helpers.Go(func() { failOn(s.compactForReads(writing)) })
+	helpers.Go(func() { failOn(s.copyBatches(writing)) })
 	failOn(s.writer.run(ctx))
 	stop()
 	helpers.Wait()

@@ -1,0 +1,143 @@
+package core
+
+import (
+	"encoding/binary"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// prefetcher is the part that names to the store the cells that will soon be opened: those of an
+// entry's events and messages, and those in which timers and expiries come due. It writes no row,
+// and no other part reads it, so replicas may differ in what they name.
+type prefetcher struct {
+	*txn
+	placement  *placement
+	watermarks *watermarks
+	agenda     *agenda
+	timers     *timers
+	dispatcher *dispatcher
+
+	until       state.Time   // reminders up to this log time have been named
+	clocksUntil []state.Time // the same for the index of each of [timers.clocks]
+	cells       []state.CellID
+}
+
+// prefetchLead is the least log time by which a timer's cell is named before it is due, as long as
+// entries keep coming. The most is twice that.
+const prefetchLead = state.Second
+
+// prefetchEntry runs before an entry's items.
+func (p *prefetcher) prefetchEntry(e *Entry) {
+	end := p.logTime
+	for i := range e.Items {
+		switch it := &e.Items[i]; {
+		case it.Range != nil:
+			end = max(end, it.Range.Time)
+			for j := range it.Range.Events {
+				p.nameEvent(&it.Range.Events[j], true)
+			}
+		case it.Command != nil:
+			p.nameEvent(&it.Command.Event, false)
+		case it.Lane != nil:
+			p.nameMessages(it.Lane)
+		}
+	}
+	if len(p.cells) == 1 { // it is opened at once
+		p.cells = p.cells[:0]
+	}
+	if until := end + 2*prefetchLead; until < p.until || until >= p.until+prefetchLead {
+		p.nameReminded(until)
+		p.nameIndexed(until)
+		p.until = until
+	}
+	if len(p.cells) > 0 {
+		p.store.Prefetch(p.cells, p.until)
+	}
+	if clear(p.cells); cap(p.cells) > maxReusedCells {
+		p.cells = nil
+	}
+	p.cells = p.cells[:0]
+}
+
+const maxReusedCells = 16 << 10
+
+func (p *prefetcher) nameCell(id state.CellID) {
+	if p.placement.servesShard(id.Shard) {
+		p.cells = append(p.cells, id)
+	}
+}
+
+func (p *prefetcher) nameEvent(e *operators.Event, fromTopic bool) {
+	if r, code := p.dispatcher.resolveEvent(e, fromTopic); code == "" {
+		p.nameCell(state.CellID{Shard: p.cfg.shardOf(r.key), Stage: p.cfg.Plan.Stage(r.input.Port.Stage).ID, Key: r.key})
+	}
+}
+
+func (p *prefetcher) nameMessages(l *Lane) {
+	for i := range l.Messages {
+		m := &l.Messages[i]
+		if in := p.cfg.Plan.In(uint32(m.Port)); in != nil && (m.Kind == KindEvent || m.Kind == KindPrimary) {
+			p.nameCell(state.CellID{Shard: p.cfg.shardOf(m.Key), Stage: p.cfg.Plan.Stage(in.Stage).ID, Key: m.Key})
+		}
+	}
+}
+
+// nameReminded names the cells of the agenda's reminders after p.until and up to until.
+func (p *prefetcher) nameReminded(until state.Time) {
+	a := p.agenda
+	name := func(r reminder) {
+		if r.due > p.until && r.due <= until {
+			p.nameCell(r.id)
+		}
+	}
+	a.current.visitUntil(0, until, name)
+	if a.later == 0 || a.later > until {
+		return
+	}
+	var buckets []uint64
+	a.cell().Scan(tabReminders, "", numberKey(bucketOf(max(a.later, p.until))), func(row string, v state.Visitable) bool {
+		open := v.(*packedBlock).First // 0 in a sealed block
+		if open != 0 && open <= until {
+			buckets = append(buckets, binary.BigEndian.Uint64([]byte(row)))
+		}
+		return open <= until
+	})
+	for _, bucket := range buckets {
+		a.listOf(bucket).visitBlocks(func(_ string, items []byte) { visitReminders(bucket, items, name) })
+	}
+}
+
+// visitUntil visits the reminders up to a time at and below a position of the heap.
+func (h reminderHeap) visitUntil(i int, until state.Time, fn func(r reminder)) {
+	if i < len(h) && h[i].due <= until {
+		fn(h[i])
+		h.visitUntil(2*i+1, until, fn)
+		h.visitUntil(2*i+2, until, fn)
+	}
+}
+
+// nameIndexed names the cells that the shards' indexes list. It expects an event clock to advance as
+// far as log time does.
+func (p *prefetcher) nameIndexed(logUntil state.Time) {
+	for i := range p.timers.clocks {
+		c, from, until := &p.timers.clocks[i], p.clocksUntil[i]+1, logUntil
+		if c.stage != nil {
+			until += p.watermarks.stageTime(c.stage) - p.logTime
+		}
+		for shard, bound := range c.bounds {
+			if bound == 0 || bound > until || !p.placement.servesShard(state.Shard(shard)) {
+				continue
+			}
+			index := p.timers.indexCell(state.Shard(shard), c.key)
+			index.Scan(tabDue, "", numberKey(uint64(max(bound, from))), func(rowKey string, _ state.Visitable) bool {
+				ref, due := parseDueKey(state.Shard(shard), rowKey)
+				if due <= until {
+					p.nameCell(ref.CellID)
+				}
+				return due <= until
+			})
+		}
+		p.clocksUntil[i] = until
+	}
+}
