@@ -59,8 +59,8 @@ type Operator struct {
 	relatedIDs operators.Table[RelatedID]    // by customer
 	reviews    operators.Table[Review]       // by hash of both customers
 
-	reminders operators.Table[event.Reminder]        // by rule and trigger
-	profiles  operators.Table[event.CustomerProfile] // one row, while there are reminders
+	reminders operators.Table[event.Reminder] // by rule and trigger
+	profiles  operators.Table[StoredProfile]  // one row, while there are reminders
 
 	escalateTimer operators.Timer // id: alert
 	remindTimer   operators.Timer // id: reminder
@@ -75,7 +75,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.alerts = operators.Keeps[Alert](d, "alerts", operators.Lifetime(AlertsKept))
 	o.relatedIDs = operators.Keeps[RelatedID](d, "others", operators.Lifetime(RelatedIDsKept))
 	o.reminders = operators.Keeps[event.Reminder](d, "reminders", operators.MaxRows(maxReminders))
-	o.profiles = operators.Keeps[event.CustomerProfile](d, "portraits", operators.MaxRows(1))
+	o.profiles = operators.Keeps[StoredProfile](d, "portraits", operators.MaxRows(1))
 	o.reviews = operators.Keeps[Review](d, "reviews", operators.Lifetime(reviewsKept))
 
 	o.Forward = operators.Emits[event.ActionTriggered](d, "action.asked")

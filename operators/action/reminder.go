@@ -31,8 +31,7 @@ func (o *Operator) scheduleReminders(c operators.Context, tx *txn) {
 		if o.addReminder(c, e) && e.Awaits != "" {
 			o.AwaitStock.Emit(c, e.Awaits, &event.StockAwaited{Customer: c.Key()})
 		}
-		tx.completeProfile()
-		o.storeProfile(c, tx.profile)
+		o.storeProfile(c, &tx.request)
 	}
 }
 
@@ -67,7 +66,7 @@ func (o *Operator) addReminder(c operators.Context, r *event.Reminder) (another 
 			return true
 		}
 		items := itemsOf(&before.Trigger)
-		more := slices.DeleteFunc(itemsOf(t), func(x event.FactItem) bool { return containsSKU(items, x.SKU) })
+		more := slices.DeleteFunc(slices.Clone(itemsOf(t)), func(x event.FactItem) bool { return containsSKU(items, x.SKU) })
 		if sizeOf(items)+sizeOf(more) <= maxReminderBytes {
 			before.Trigger.Items = slices.Concat(items, more)
 			o.reminders.Set(c, row, before)
@@ -76,7 +75,13 @@ func (o *Operator) addReminder(c operators.Context, r *event.Reminder) (another 
 	}
 }
 
-func itemsOf(f *event.Fact) []event.FactItem { return slices.Collect(f.Goods) }
+// itemsOf returns a fact's goods, which must not be changed.
+func itemsOf(f *event.Fact) []event.FactItem {
+	if len(f.Items) > 0 {
+		return f.Items
+	}
+	return slices.Collect(f.Goods)
+}
 
 func containsSKU(items []event.FactItem, sku string) bool {
 	return slices.ContainsFunc(items, func(x event.FactItem) bool { return x.SKU == sku })
@@ -100,13 +105,6 @@ func (o *Operator) evictReminder(c operators.Context, due state.Time) bool {
 	return true
 }
 
-// storeProfile keeps a profile for reminders. One of a former id never replaces another.
-func (o *Operator) storeProfile(c operators.Context, p *event.CustomerProfile) {
-	if fitsInRow(p, nil) && (isProfileOf(p, c.Key()) || o.profiles.Count(c) == 0) {
-		o.profiles.Set(c, "", *p)
-	}
-}
-
 // fireReminder evaluates a due reminder. It drops one that waited for stock in vain, and an
 // alias's, which was handed over.
 func (o *Operator) fireReminder(c operators.Context, row string) error {
@@ -114,21 +112,20 @@ func (o *Operator) fireReminder(c operators.Context, row string) error {
 	if !known {
 		return nil
 	}
-	profile, seen := o.dropReminder(c, row)
-	if head, _ := o.heads.Get(c, ""); seen && head.SurvivorID == "" && r.Awaits == "" {
-		o.triggerReminder(c, &r, &profile)
+	profile := o.profiles.Stored(c, "")
+	o.dropReminder(c, row)
+	if head, _ := o.heads.Get(c, ""); profile != nil && head.SurvivorID == "" && r.Awaits == "" {
+		o.triggerReminder(c, &r, new(profile.complete()))
 	}
 	return nil
 }
 
-// dropReminder deletes a reminder, and the profile with the last one. It returns the profile.
-func (o *Operator) dropReminder(c operators.Context, row string) (p event.CustomerProfile, seen bool) {
-	p, seen = o.profiles.Get(c, "")
+// dropReminder deletes a reminder, and the profile with the last one.
+func (o *Operator) dropReminder(c operators.Context, row string) {
 	o.reminders.Delete(c, row)
 	if o.reminders.Count(c) == 0 {
 		o.profiles.Delete(c, "")
 	}
-	return p, seen
 }
 
 // triggerReminder evaluates the rule now, or after a backlog, which may end the reminder or its
@@ -139,7 +136,7 @@ func (o *Operator) triggerReminder(c operators.Context, r *event.Reminder, p *ev
 		later := *r
 		later.Awaits, later.Due = "", c.LogTime()+wait
 		o.addReminder(c, &later)
-		o.storeProfile(c, p)
+		o.storeProfile(c, &event.ActionTriggered{Portrait: *p})
 		return
 	}
 	r.Trigger.Until = c.LogTime()
@@ -176,10 +173,10 @@ func (o *Operator) handleRestock(c operators.Context, e *event.StockReplenished)
 		o.ForwardRestock.Emit(c, head.SurvivorID, &event.StockReplenished{SKU: e.SKU, Already: e.Already, Via: c.Key()})
 		return nil
 	}
-	profile, seen := o.profiles.Get(c, "")
+	profile := o.profiles.Stored(c, "")
 	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return r.Awaits == e.SKU }) {
-		if seen && !e.Already {
-			o.triggerReminder(c, &r, &profile)
+		if profile != nil && !e.Already {
+			o.triggerReminder(c, &r, new(profile.complete()))
 		}
 	}
 	return nil

@@ -99,8 +99,7 @@ func (o *Operator) recordTrigger(c operators.Context, head *Head, e *event.Actio
 		}
 	}
 	if o.reminders.Count(c) > 0 {
-		e.CompletePortrait()
-		o.storeProfile(c, &e.Portrait)
+		o.storeProfile(c, e)
 	}
 }
 

@@ -31,6 +31,7 @@ type txn struct {
 
 	now   state.Time // when an offer would reach its addressee; see [operators.Present]
 	zones reference.TimeZones
+	sizer state.SizeBound
 
 	day, minute int64 // local time, if clocked
 	clocked     bool

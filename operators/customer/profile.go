@@ -65,6 +65,19 @@ func (r *ranker) Rank(p *event.CustomerProfile) {
 	p.Brands, p.Tastes = topBrands(r.brands), tastesOf(all.Categories)
 }
 
+// MostBytes implements [event.Ranker]. An SKU can be in two lists.
+func (r *ranker) MostBytes() int {
+	const perEntry = 160 // besides its names
+	names := 0
+	for i := range r.sources {
+		names += nameBytes(r.sources[i].base.SKUs)
+		for _, more := range r.sources[i].journal {
+			names += nameBytes(more.SKUs)
+		}
+	}
+	return (2*event.MaxInterests+maxProfileBrands+maxTastes)*perEntry + 2*names + nameBytes(r.brands) + maxCategories.bytes
+}
+
 // topInterests returns the SKUs with the highest positive rank, the newest first among equals.
 func topInterests(skus []SKU, rank func(*SKU) int64) (list []event.Interest) {
 	type place struct {

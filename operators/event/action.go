@@ -18,7 +18,11 @@ type ActionTriggered struct {
 
 // Ranker fills in the ranked lists of a portrait, with the same result at any time and on any
 // goroutine.
-type Ranker interface{ Rank(p *CustomerProfile) }
+type Ranker interface {
+	Rank(p *CustomerProfile)
+	// MostBytes is an upper bound of the lists' stored size.
+	MostBytes() int
+}
 
 // CompletePortrait replaces the Ranker by its lists. Events are shared: call it on a copy.
 func (e *ActionTriggered) CompletePortrait() {
