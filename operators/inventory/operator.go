@@ -170,7 +170,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 }
 
 func (o *Operator) declareObservations(d *operators.Declaration) {
-	o.listing = operators.Keeps[Listing](d, "listing", operators.MaxRows(1))
+	o.listing = operators.Keeps[Listing](d, "listing", operators.Main())
 	o.observations = operators.Keeps[Observation](d, "observations", operators.MaxRows(MaxShelves))
 	o.unseen = operators.Keeps[Unseen](d, "unseen", operators.MaxRows(MaxShelves))
 	o.Listed = operators.Emits[event.ShelfItem](d, "item.listed")

@@ -63,7 +63,7 @@ const settleTime = state.Minute
 
 // Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
-	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1))
+	o.heads = operators.Keeps[Head](d, "heads", operators.Main())
 	o.places = operators.Keeps[Place](d, "places", operators.MaxRows(inventory.MaxShelves))
 	o.demands = operators.Keeps[Demand](d, "demands", operators.Lifetime(demandDays*state.Day))
 	o.AskPositions = operators.Emits[event.PositionsRequested](d, "positions.requested")
