@@ -73,6 +73,8 @@ type Table struct {
 	MaxBytes int
 	// Main marks the table whose one row the core may store with its own row of the cell.
 	Main bool
+	// Sized says that the rows have a method MostBytes, an upper bound of their stored size.
+	Sized bool
 }
 
 // ExpiryGrain is how coarse the core's expiry of rows is.
@@ -80,7 +82,8 @@ const ExpiryGrain = Hour
 
 // NewTable makes the table with its stored id.
 func NewTable(stage, name string, newRow func() Visitable) *Table {
-	return &Table{Stage: stage, Name: name, ID: TableID(IDOf(stage + "/" + name)), New: newRow, MaxBytes: MaxRowBytes}
+	_, sized := newRow().(interface{ MostBytes() int })
+	return &Table{Stage: stage, Name: name, ID: TableID(IDOf(stage + "/" + name)), New: newRow, MaxBytes: MaxRowBytes, Sized: sized}
 }
 
 // String is the table's name as used in messages.

@@ -82,6 +82,23 @@ func VisitStructs[T any, P visitablePtr[T]](v Visitor, name string, p *[]T) {
 	v.EndList()
 }
 
+// VisitPointers is [VisitStructs] for a list of pointers, none of which is nil.
+func VisitPointers[T any, P visitablePtr[T]](v Visitor, name string, p *[]*T) {
+	if n := v.BeginList(name, len(*p)); n != len(*p) {
+		all := make([]T, n)
+		*p = make([]*T, n)
+		for i := range all {
+			(*p)[i] = &all[i]
+		}
+	}
+	for _, item := range *p {
+		v.BeginStruct("")
+		P(item).Visit(v)
+		v.EndStruct()
+	}
+	v.EndList()
+}
+
 // VisitStrings visits a list of strings.
 func VisitStrings(v Visitor, name string, p *[]string) {
 	n := v.BeginList(name, len(*p))

@@ -53,7 +53,10 @@ func (c *call) takeAnswer(port *operators.OutPort, first int) state.Visitable {
 		return nil
 	}
 	answer := effects[i].payload
-	*c.effects = slices.Delete(effects, i, i+1)
+	if i+1 < len(effects) {
+		copy(effects[i:], effects[i+1:])
+	}
+	*c.effects = effects[:len(effects)-1]
 	return answer
 }
 
@@ -61,7 +64,7 @@ func (c *call) takeAnswer(port *operators.OutPort, first int) state.Visitable {
 func (c *call) findMessage(stage *topology.Stage, key string) int {
 	for i := range *c.effects {
 		e := &(*c.effects)[i]
-		if e.route != nil && e.key == key && slices.ContainsFunc(e.route.targets, func(to target) bool { return to.stage == stage }) {
+		if e.route != nil && slices.ContainsFunc(e.route.targets, func(to target) bool { return to.stage == stage }) && e.key == key {
 			return i
 		}
 	}

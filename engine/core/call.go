@@ -62,7 +62,10 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.switchTo(c.id, c.cell)
-	c.stage, c.message, c.scratch, c.effectCount, c.minLifetime = stage, m, nil, 0, 0
+	if stage != c.stage {
+		c.stage, c.scratch = stage, nil
+	}
+	c.message, c.effectCount, c.minLifetime = m, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
@@ -151,7 +154,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && c.Row(t, row) == nil:
 		abortCall(operators.CodeTooManyRows)
 	}
-	c.checkSize(value, t.MaxBytes, operators.CodeRowTooLarge)
+	c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
 	var expires state.Time
 	if t.Lifetime > 0 {
 		expires, c.minLifetime = c.logTime+t.Lifetime, earlierOf(c.minLifetime, t.Lifetime)
@@ -186,7 +189,7 @@ func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) s
 	e.route, e.depth = via, depth
 	if sink := via.sink; sink != nil {
 		limit := state.MaxOutboxBytes - envelopeBytes - max(0, len(key)-state.MaxKeyBytes)
-		e.maxBytes = uint64(c.checkSize(event, limit, operators.CodeRecordTooLarge))
+		e.maxBytes = uint64(c.checkSize(event, via.sized, limit, operators.CodeRecordTooLarge))
 		if !sink.Conflated {
 			e.number, e.decisionID = c.decisions.numberRecord(&c.meta, c.stage.Name, sink.Topic, key)
 		}
@@ -200,7 +203,7 @@ func (c *call) Publish(p *operators.PublicationPort, row string, value state.Vis
 		abortCall(operators.CodeRowTooLarge)
 	}
 	if value != nil {
-		c.checkSize(value, state.MaxRowBytes, operators.CodeRowTooLarge)
+		c.checkSize(value, p.Table.Sized, state.MaxRowBytes, operators.CodeRowTooLarge)
 	}
 	c.countEffect()
 	c.addEffect(row, value).table = p.Table
@@ -252,9 +255,9 @@ func (c *call) checkOwnTable(t *state.Table) {
 
 // checkSize returns an upper bound of v's stored size, trying the cheapest estimate first.
 // It aborts the call with code if the exact size exceeds limit.
-func (c *call) checkSize(v state.Visitable, limit int, code string) int {
-	if s, ok := v.(operators.Sized); ok {
-		if size := s.MostBytes(); size <= limit {
+func (c *call) checkSize(v state.Visitable, sized bool, limit int, code string) int {
+	if sized {
+		if size := v.(operators.Sized).MostBytes(); size <= limit {
 			return size
 		}
 	}

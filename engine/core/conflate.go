@@ -23,11 +23,11 @@ type conflater struct {
 
 	due state.Time // of the next flush, 0 for none
 
-	queue   []conflateRow
+	queue   []queuedRecord
 	latest  map[conflateKey]int // positions in queue
 	flushed int                 // queue[:flushed] has left
 	blocks  []queuedBlock       // the stored beginning of queue
-	batch   []*conflateRow      // reused by flushRecords
+	batch   []*queuedRecord     // reused by flushRecords
 
 	legacyShards []state.Shard // served shards that have legacy rows
 }
@@ -38,13 +38,33 @@ var (
 )
 
 type conflateBlock struct {
-	Rows []conflateRow `v:"rows"`
+	Rows []queuedRecord `v:"rows"`
 }
 
-type conflateRow struct {
-	Stage  uint64           `v:"stage"` // with Key, the cell that emitted it
-	Key    string           `v:"key"`
-	Record operators.Record `v:"record"`
+// queuedRecord is a record that waits, and the cell that emitted it.
+type queuedRecord struct {
+	shard, stage uint64
+	key          string
+	record       *operators.Record
+}
+
+// Visit leaves out the fields that publishing sets, so that the record can go to the outbox
+// while an older block still has it.
+func (q *queuedRecord) Visit(v state.Visitor) {
+	if q.record == nil {
+		q.record = new(operators.Record)
+	}
+	r := q.record
+	v.Uint("shard", &q.shard)
+	v.Uint("stage", &q.stage)
+	v.String("cell", &q.key)
+	v.String("topic", &r.Topic)
+	v.String("type", &r.Type)
+	v.Uint("port", &r.Port)
+	v.String("key", &r.Key)
+	state.VisitStruct(v, "cause", &r.Cause)
+	v.Uint("bytes", &r.Bytes)
+	v.Nested("payload", r.Payload.Value, &r.Payload.Raw)
 }
 
 type conflateKey struct {
@@ -52,8 +72,8 @@ type conflateKey struct {
 	key          string
 }
 
-func (r *conflateRow) conflateKey() conflateKey {
-	return conflateKey{r.Record.Shard<<32 | r.Record.Port, r.Record.Key}
+func (q *queuedRecord) conflateKey() conflateKey {
+	return conflateKey{q.shard<<32 | q.record.Port, q.record.Key}
 }
 
 // queuedBlock is the stored form of queue[from:to].
@@ -77,6 +97,7 @@ func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Ti
 		return true
 	})
 	for i := range c.queue {
+		c.queue[i].record = o.copyDecoded(c.queue[i].record)
 		c.latest[c.queue[i].conflateKey()] = i
 	}
 	return c
@@ -84,7 +105,7 @@ func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Ti
 
 func (c *conflater) cellOf(shard state.Shard) state.Cell { return c.openCell(shard, stageConflate, "") }
 
-// keepLatest keeps a copy of r, replacing the record with the same port and key.
+// keepLatest keeps r, replacing the record with the same port and key.
 func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 	if c.due == 0 {
 		c.due = c.logTime + topology.ConflateEvery
@@ -93,8 +114,7 @@ func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 		c.keepLegacyRow(from, r)
 		return
 	}
-	r.Shard = uint64(from.Shard)
-	c.queue = append(c.queue, conflateRow{uint64(from.Stage), from.Key, *r})
+	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, r})
 	last := len(c.queue) - 1
 	if c.latest[c.queue[last].conflateKey()] = last; last-c.flushed >= maxQueuedRecords {
 		c.due = min(c.due, c.logTime)
@@ -122,7 +142,7 @@ func (c *conflater) flushRecords() {
 			batch = append(batch, row)
 		}
 	}
-	slices.SortFunc(batch, func(a, b *conflateRow) int {
+	slices.SortFunc(batch, func(a, b *queuedRecord) int {
 		x, y := a.conflateKey(), b.conflateKey()
 		if x.shardAndPort != y.shardAndPort {
 			return cmp.Compare(x.shardAndPort, y.shardAndPort)
@@ -130,7 +150,7 @@ func (c *conflater) flushRecords() {
 		return cmp.Compare(x.key, y.key)
 	})
 	for _, row := range batch {
-		c.publishRow(state.Shard(row.Record.Shard), row)
+		c.publishRecord(row)
 	}
 	c.batch, c.due = batch, 0
 	c.scheduleBacklog()
@@ -142,14 +162,13 @@ func (c *conflater) flushAll() {
 	}
 }
 
-// publishRow numbers the record of a row, which it changes, and appends it to the outbox.
-func (c *conflater) publishRow(shard state.Shard, row *conflateRow) {
-	stage, r := c.stages[state.StageID(row.Stage)], &row.Record
+// publishRecord numbers a record and appends it to the outbox.
+func (c *conflater) publishRecord(q *queuedRecord) {
+	shard, stage, r := state.Shard(q.shard), c.stages[state.StageID(q.stage)], q.record
 	if stage == nil {
 		return // the plan no longer has the stage, nor its topic
 	}
-	c.outbox.decodeRecord(r)
-	meta := c.timers.openMeta(state.CellID{Shard: shard, Stage: stage.ID, Key: row.Key})
+	meta := c.timers.openMeta(state.CellID{Shard: shard, Stage: stage.ID, Key: q.key})
 	r.Number, r.ID = c.decisions.numberRecord(meta, stage.Name, r.Topic, r.Key)
 	c.timers.saveMeta(meta)
 	c.outbox.appendRecord(shard, r)
@@ -177,7 +196,7 @@ func (c *conflater) flushEntry() {
 		next.to = next.from
 		for size := int64(0); size < maxBlockBytes && next.to < len(c.queue); next.to++ {
 			row := &c.queue[next.to]
-			size += estimateSize(&row.Record) + int64(len(row.Key))
+			size += estimateSize(row.record) + int64(len(row.key))
 		}
 		c.storeBlock(cell, next)
 		c.blocks = append(c.blocks, next)
@@ -187,11 +206,7 @@ func (c *conflater) flushEntry() {
 	}
 }
 
-// storeBlock decodes the payloads first: bytes read after a restart would keep their old level.
 func (c *conflater) storeBlock(cell state.Cell, b queuedBlock) {
-	for i := b.from; i < b.to; i++ {
-		c.outbox.decodeRecord(&c.queue[i].Record)
-	}
 	cell.Set(tabConflateBlock, numberKey(b.number), &conflateBlock{slices.Clone(c.queue[b.from:b.to])}, 0)
 }
 

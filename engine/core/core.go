@@ -123,7 +123,7 @@ func (c *Core) loadParts() {
 
 	router := newRouter(t, c.placement, c.lanes)
 	call := newCall(t, c.watermarks, c.timers, c.decisions, c.erasures, c.broadcasts, router)
-	invoker := &invoker{call, c.outbox, dedup, c.decisions, c.conflater, c.broadcasts, router}
+	invoker := &invoker{call: call, outbox: c.outbox, dedup: dedup, decisions: c.decisions, conflater: c.conflater, broadcasts: c.broadcasts, router: router}
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}
 	c.dispatcher = dispatcher

@@ -59,10 +59,8 @@ func (d *decisions) indexDecision(id string, from state.CellID) {
 	if hour != d.pendingHour || len(d.pending) >= maxPendingBytes {
 		d.flushIndex()
 	}
-	b := binary.AppendUvarint(d.pending, uint64(from.Shard))
-	for i := idHashOffset; i+1 < len(id); i += 2 { // formatID has made it: its digits need no check
-		b = append(b, (id[i]&15+id[i]>>6*9)<<4|(id[i+1]&15+id[i+1]>>6*9))
-	}
+	packed, _ := operators.PackDecisionID(id) // formatID has made it
+	b := append(binary.AppendUvarint(d.pending, uint64(from.Shard)), packed[len(packed)-idHashBytes:]...)
 	d.pending, d.pendingHour = packString(binary.BigEndian.AppendUint32(b, uint32(from.Stage)), from.Key), hour
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // dispatcher is the part that runs a message to completion: its operator call, then all
@@ -25,6 +26,9 @@ type dispatcher struct {
 
 	derived Message // reused by runQueue
 	sum     Message // reused by deliverSums
+
+	lastInput *topology.Input // of the last outside event
+	lastStage *topology.Stage
 }
 
 // maxCalls bounds the calls that one message causes. One more halts the group.

@@ -39,7 +39,7 @@ func (d *dispatcher) resolveEvent(e *operators.Event, fromTopic bool) (r resolve
 	if e.Reject != nil {
 		return r, e.Reject.Code
 	}
-	if r.input = d.cfg.Plan.Input(e.Type); r.input == nil || fromTopic && r.input.Topic == "" || r.input.Since > uint64(d.level) {
+	if r.input = d.findInputOf(e.Type); r.input == nil || fromTopic && r.input.Topic == "" || r.input.Since > uint64(d.level) {
 		return r, operators.CodeUnknownType
 	}
 	if r.value = d.decodePayload(&e.Payload, r.input.Port.New); r.value == nil {
@@ -49,6 +49,14 @@ func (d *dispatcher) resolveEvent(e *operators.Event, fromTopic bool) (r resolve
 		return r, operators.CodeKeyInvalid
 	}
 	return r, ""
+}
+
+// findInputOf returns the input of an event type, or nil. Events mostly come in runs of one type.
+func (d *dispatcher) findInputOf(eventType string) *topology.Input {
+	if d.lastInput == nil || d.lastInput.Type != eventType {
+		d.lastInput = d.cfg.Plan.Input(eventType)
+	}
+	return d.lastInput
 }
 
 // addressMessage makes m carry the event to its primary key.
@@ -94,7 +102,10 @@ func findInput(plan *topology.Plan, port uint64) *topology.Input {
 
 // deliverPrimary applies an outside event at its primary key, at most once.
 func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m *Message, value state.Visitable) {
-	stage := d.cfg.Plan.Stage(input.Port.Stage)
+	if d.lastStage == nil || d.lastStage.Name != input.Port.Stage {
+		d.lastStage = d.cfg.Plan.Stage(input.Port.Stage)
+	}
+	stage := d.lastStage
 	deduplicate := !input.Idempotent || !m.isFromTopic() // a repeated command needs its stored answer
 	var slot seenSlot
 	if deduplicate {

@@ -70,8 +70,7 @@ func (n *inspector) readOutboxBlocks() error {
 	}
 	return n.reader.Scan(id, tabOutboxBlock, "", "", func(row string, v state.Visitable) bool {
 		records, needed := v.(*outboxBlock).Records, false
-		for i := range records {
-			r := &records[i]
+		for _, r := range records {
 			if !n.ownsShard(state.Shard(r.Shard)) {
 				n.faultf("outbox block %x holds a record of shard %d, which is not one of group %d's", row, r.Shard, n.cfg.Group)
 			}

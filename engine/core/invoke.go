@@ -20,6 +20,8 @@ type invoker struct {
 	conflater  *conflater
 	broadcasts *broadcasts
 	router     *router
+
+	records operators.Slab[operators.Record]
 }
 
 // effect is something a call asked for beyond its own rows and timers: an emitted event if
@@ -66,13 +68,14 @@ func (v *invoker) applyEffect(e *effect, m *Message) {
 
 func (v *invoker) emitRecord(e *effect, m *Message) {
 	sink, port := e.route.sink, e.route.port
-	r := operators.Record{Topic: sink.Topic, Type: port.Name, Port: uint64(port.ID), Key: e.key, ID: e.decisionID,
-		Number: e.number, Cause: m.Cause, Bytes: e.maxBytes, Payload: state.Nested{Value: e.payload}}
+	r := v.records.New()
+	r.Topic, r.Type, r.Port, r.Key, r.ID = sink.Topic, port.Name, uint64(port.ID), e.key, e.decisionID
+	r.Number, r.Cause, r.Bytes, r.Payload.Value = e.number, m.Cause, e.maxBytes, e.payload
 	if sink.Conflated {
-		v.conflater.keepLatest(e.from, &r)
+		v.conflater.keepLatest(e.from, r)
 		return
 	}
-	v.outbox.appendRecord(e.from.Shard, &r)
+	v.outbox.appendRecord(e.from.Shard, r)
 	if sink.Indexed {
 		v.decisions.indexDecision(e.decisionID, e.from)
 	}

@@ -12,6 +12,12 @@ import (
 
 var tabConflate = newTable[conflateRow]("!conflate", "latest") // row key: port, record key
 
+type conflateRow struct {
+	Stage  uint64           `v:"stage"` // with Key, the cell that emitted it
+	Key    string           `v:"key"`
+	Record operators.Record `v:"record"`
+}
+
 func (c *conflater) loadLegacyShard(shard state.Shard) {
 	if c.cellOf(shard).Count(tabConflate) > 0 {
 		c.legacyShards = append(c.legacyShards, shard)
@@ -45,7 +51,7 @@ func (c *conflater) flushLegacyRows(room int) int {
 		for _, key := range keys {
 			row := rowOr(cell, tabConflate, key, conflateRow{})
 			cell.Delete(tabConflate, key)
-			c.publishRow(shard, &row)
+			c.publishRecord(&queuedRecord{uint64(shard), row.Stage, row.Key, c.outbox.copyDecoded(&row.Record)})
 		}
 		if room -= len(keys); cell.Count(tabConflate) == 0 {
 			c.legacyShards = c.legacyShards[1:]

@@ -11,11 +11,11 @@ import (
 
 var tabOutbox = newTable[operators.Record]("!outbox", "outbox", allowLargeRows) // row key: number
 
-func (o *outbox) appendLegacyRecord(shard state.Shard, r operators.Record) {
-	o.cellOf(shard).Set(tabOutbox, numberKey(r.Outbox), &r, 0)
+func (o *outbox) appendLegacyRecord(shard state.Shard, r *operators.Record) {
+	o.cellOf(shard).Set(tabOutbox, numberKey(r.Outbox), r, 0)
 	o.storeShardHead(shard)
-	o.countRecord(&o.shards[shard], &r, nil)
-	o.out.Records = append(o.out.Records, &r)
+	o.countRecord(&o.shards[shard], r, nil)
+	o.out.Records = append(o.out.Records, r)
 }
 
 func (s *shardOutbox) hasLegacyRecords() bool { return len(s.unacked) > 0 && s.unacked[0].block == nil }

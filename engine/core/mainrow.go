@@ -42,10 +42,9 @@ func (t *txn) decodeMain(m *keyMeta, table *state.Table) state.Visitable {
 }
 
 // holdsMain reports whether m holds the row of a table.
-func (m *keyMeta) holdsMain(t *state.Table) bool {
-	if !t.Main {
-		return false
-	}
+func (m *keyMeta) holdsMain(t *state.Table) bool { return t.Main && m.hasMain() }
+
+func (m *keyMeta) hasMain() bool {
 	m.loadRow()
 	return m.main.isSet()
 }

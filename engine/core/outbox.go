@@ -26,7 +26,7 @@ type outbox struct {
 	unackedRecords int
 	unackedBytes   int64
 
-	open      []operators.Record // not yet in a block; reused
+	open      []*operators.Record // not yet in a block; reused
 	openBytes int64
 	openUse   *blockUse
 
@@ -57,9 +57,10 @@ var (
 	stageOutbox    = stageID(tabOutboxBlock.Stage)
 )
 
-type outboxBlock struct {
-	Records []operators.Record `v:"records"`
-}
+// outboxBlock shares its records with the [Output].
+type outboxBlock struct{ Records []*operators.Record }
+
+func (b *outboxBlock) Visit(v state.Visitor) { state.VisitPointers(v, "records", &b.Records) }
 
 // estimateSize returns the size of a record with its envelope.
 func estimateSize(r *operators.Record) int64 { return 512 + int64(len(r.Key)) + int64(r.Bytes) }
@@ -84,17 +85,17 @@ func (o *outbox) loadShard(shard state.Shard) {
 
 // loadBlocks must follow loadShard of all shards.
 func (o *outbox) loadBlocks() {
-	o.scanBlocks(func(row string, records []operators.Record) {
+	o.scanBlocks(func(row string, records []*operators.Record) {
 		use := &blockUse{row: row, time: records[0].Time}
-		for i := range records {
-			if r := &records[i]; o.isUnacked(r) {
+		for _, r := range records {
+			if o.isUnacked(r) {
 				o.countRecord(&o.shards[r.Shard], r, use)
 			}
 		}
 	})
 }
 
-func (o *outbox) scanBlocks(fn func(row string, records []operators.Record)) {
+func (o *outbox) scanBlocks(fn func(row string, records []*operators.Record)) {
 	o.cellOf(o.groupShard).Scan(tabOutboxBlock, "", "", func(row string, v state.Visitable) bool {
 		fn(row, v.(*outboxBlock).Records)
 		return true
@@ -114,38 +115,38 @@ func (o *outbox) unloadShard(shard state.Shard) {
 		return
 	}
 	o.markHeadChanged(shard)
+	isOfShard := func(r *operators.Record) bool { return r.Shard == uint64(shard) }
 	// A copy, because a halt restores the earlier output.
-	o.out.Records = slices.DeleteFunc(slices.Clone(o.out.Records), func(r *operators.Record) bool { return r.Shard == uint64(shard) })
+	o.out.Records = slices.DeleteFunc(slices.Clone(o.out.Records), isOfShard)
 	var rows []string
-	isOfShard := func(r operators.Record) bool { return r.Shard == uint64(shard) }
-	o.scanBlocks(func(row string, records []operators.Record) {
+	o.scanBlocks(func(row string, records []*operators.Record) {
 		if slices.ContainsFunc(records, isOfShard) {
 			rows = append(rows, row)
 		}
 	})
 	for _, row := range rows {
 		records := slices.DeleteFunc(slices.Clone(cell.Get(tabOutboxBlock, row).(*outboxBlock).Records), isOfShard)
-		for i := range records {
-			o.decodeRecord(&records[i]) // as in conflater.storeBlock
+		for i, r := range records {
+			records[i] = o.copyDecoded(r)
 		}
 		cell.Set(tabOutboxBlock, row, &outboxBlock{records}, 0)
 	}
 }
 
-// appendRecord numbers and stamps r, and stores a copy. That is in the output after closeBlock.
+// appendRecord numbers, stamps and keeps r. It is in the output after closeBlock.
 func (o *outbox) appendRecord(shard state.Shard, r *operators.Record) {
 	s := &o.shards[shard]
 	o.position++
 	r.Shard, r.Outbox, r.Position, r.Time = uint64(shard), s.Next, o.position, o.logTime
 	s.Next++
 	if !o.inBlocks {
-		o.appendLegacyRecord(shard, *r)
+		o.appendLegacyRecord(shard, r)
 		return
 	}
 	if len(o.open) == 0 {
 		o.openUse = &blockUse{row: numberKey(r.Position), time: r.Time}
 	}
-	o.open = append(o.open, *r)
+	o.open = append(o.open, r)
 	o.countRecord(s, r, o.openUse)
 	o.markHeadChanged(shard)
 	if o.openBytes += estimateSize(r); o.openBytes >= maxBlockBytes {
@@ -162,10 +163,7 @@ func (o *outbox) closeBlock() {
 	clear(o.open)
 	o.open, o.openBytes = o.open[:0], 0
 	o.cellOf(o.groupShard).Set(tabOutboxBlock, o.openUse.row, &outboxBlock{records}, 0)
-	o.out.Records = slices.Grow(o.out.Records, len(records))
-	for i := range records {
-		o.out.Records = append(o.out.Records, &records[i])
-	}
+	o.out.Records = append(o.out.Records, records...)
 }
 
 // applyAck releases the records that are known to be in Kafka.
@@ -255,24 +253,26 @@ func (o *outbox) visitUnacked(fn func(*operators.Record) bool) {
 		}
 	}
 	slices.SortFunc(all, func(a, b *operators.Record) int { return cmp.Compare(a.Position, b.Position) })
-	o.scanBlocks(func(_ string, records []operators.Record) {
-		for i := range records {
-			if o.isUnacked(&records[i]) {
-				all = append(all, &records[i])
+	o.scanBlocks(func(_ string, records []*operators.Record) {
+		for _, r := range records {
+			if o.isUnacked(r) {
+				all = append(all, r)
 			}
 		}
 	})
 	for _, stored := range all {
-		r := *stored
-		if o.decodeRecord(&r); !fn(&r) {
+		if !fn(o.copyDecoded(stored)) {
 			return
 		}
 	}
 }
 
-// decodeRecord decodes the payload in a copy of a stored record.
-func (o *outbox) decodeRecord(r *operators.Record) {
+// copyDecoded returns a copy of a stored record, with its payload decoded. Only such a copy may be
+// stored again: bytes read after a restart would keep their old level, unlike on other replicas.
+func (o *outbox) copyDecoded(stored *operators.Record) *operators.Record {
+	r := new(*stored)
 	o.decodePayload(&r.Payload, func() state.Visitable { return newPayload(o.cfg.Plan, r) })
+	return r
 }
 
 // newPayload returns an empty payload for r, or nil if the plan no longer has its port.

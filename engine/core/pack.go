@@ -16,6 +16,9 @@ func packString(b []byte, s string) []byte {
 
 // packTime appends t as its distance from base, which is short if that is whole seconds.
 func packTime(b []byte, t, base state.Time) []byte {
+	if t == base {
+		return append(b, 0)
+	}
 	seconds, rest := int64((t-base)/state.Second), int64((t-base)%state.Second)
 	if rest == 0 {
 		return binary.AppendVarint(b, seconds<<1)

@@ -29,6 +29,7 @@ type route struct {
 	targets   []target
 	answer    *operators.OutPort // nil unless requests may be direct calls; see [call.Ask]
 	addsDepth bool               // false for requests and answers
+	sized     bool               // the events are [operators.Sized]
 	summable  bool               // see sum.go
 }
 
@@ -64,6 +65,7 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 				r.targets = append(r.targets, target{in, plan.Stage(in.Stage)})
 				r.addsDepth = r.addsDepth && in.Refuse == nil
 			}
+			_, r.sized = out.New().(operators.Sized)
 			_, sums := out.New().(operators.Summable)
 			r.summable = sums && len(r.targets) == 1 && r.addsDepth && !reachesClock(plan, r.targets[0].stage, map[*topology.Stage]bool{})
 			routes[out] = r

@@ -101,7 +101,8 @@ func (t *timers) addReminders() {
 			t.agenda.addReminder(reminder{s.id, due, s.listedAt})
 		}
 	}
-	t.stale = slices.Delete(t.stale, 0, len(t.stale))
+	clear(t.stale)
+	t.stale = t.stale[:0]
 }
 
 // remindOfImport lists a cell whose [cellRow] was imported. The old group's reminders stay there.

@@ -56,7 +56,7 @@ func (t *txn) Backlog() state.Time { return t.present - t.reached }
 func (t *txn) beginMessage() (skip bool) {
 	t.messageCount++
 	t.callCount = 0
-	return slices.Contains(t.skips[t.index], t.messageCount-1)
+	return len(t.skips) > 0 && slices.Contains(t.skips[t.index], t.messageCount-1)
 }
 
 // haltSignal is the panic that carries a broken invariant to [Core.applyEntry].

@@ -44,21 +44,6 @@ func (x *conflateBlock) Visit(v state.Visitor) {
 	}
 }
 
-func (x *conflateRow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Uint(x.Stage).String(x.Key).Struct(e, &x.Record))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Uint(&x.Stage).String(&x.Key)
-		state.VisitStruct(v, "record", &x.Record)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19+len(x.Key)).AddStruct(true, &x.Record)
-	} else {
-		v.Uint("stage", &x.Stage)
-		v.String("key", &x.Key)
-		state.VisitStruct(v, "record", &x.Record)
-	}
-}
-
 func (x *groupRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.LogTime)).Uint(x.Position).Int(x.Progress).Int(int64(x.Conflate)))
@@ -555,6 +540,21 @@ func (x *laneRow) Visit(v state.Visitor) {
 	}
 }
 
+func (x *conflateRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Stage).String(x.Key).Struct(e, &x.Record))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Stage).String(&x.Key)
+		state.VisitStruct(v, "record", &x.Record)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.Key)).AddStruct(true, &x.Record)
+	} else {
+		v.Uint("stage", &x.Stage)
+		v.String("key", &x.Key)
+		state.VisitStruct(v, "record", &x.Record)
+	}
+}
+
 func (x *decisionRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Stage).String(x.Key))
@@ -642,16 +642,6 @@ func (x *RowName) Visit(v state.Visitor) {
 		v.String("key", &x.Key)
 		v.Uint("table", &x.Table)
 		v.String("row", &x.Row)
-	}
-}
-
-func (x *outboxBlock) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Structs(e, len(x.Records), func(i int) state.Visitable { return &x.Records[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5).AddStructs(len(x.Records), func(i int) state.Visitable { return &x.Records[i] })
-	} else {
-		state.VisitStructs(v, "records", &x.Records)
 	}
 }
 

@@ -27,21 +27,7 @@ const (
 )
 
 // Visit implements [state.Visitable]. The shelves are pointers, so that a change copies only one.
-func (s *Shelves) Visit(v state.Visitor) {
-	if n := v.BeginList("shelves", len(s.List)); n != len(s.List) {
-		all := make([]Shelf, n)
-		s.List = make([]*Shelf, n)
-		for i := range all {
-			s.List[i] = &all[i]
-		}
-	}
-	for _, shelf := range s.List {
-		v.BeginStruct("")
-		shelf.Visit(v)
-		v.EndStruct()
-	}
-	v.EndList()
-}
+func (s *Shelves) Visit(v state.Visitor) { state.VisitPointers(v, "shelves", &s.List) }
 
 // MostBytes implements [operators.Sized].
 func (s *Shelves) MostBytes() int { return (len(s.List) + 1) * (maxFewNameBytes + 256) }

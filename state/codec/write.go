@@ -144,7 +144,13 @@ func (w FieldWriter) setArrayLen(start, n int) FieldWriter {
 
 //go:noinline
 func (w FieldWriter) setLongArrayLen(start, n int) FieldWriter {
-	return w.replaceHeader(start, 1, appendArrayLen(make([]byte, 0, 5), n))
+	if n > math.MaxUint16 {
+		return w.replaceHeader(start, 1, appendArrayLen(make([]byte, 0, 5), n))
+	}
+	w = append(w, 0, 0)
+	copy(w[start+3:], w[start+1:])
+	w[start], w[start+1], w[start+2] = codeArray16, byte(n>>8), byte(n)
+	return w
 }
 
 // replaceHeader replaces the bytes reserved at start by a header that is longer.
@@ -182,6 +188,27 @@ func appendBytesLen(b []byte, n int) []byte {
 //
 //go:noinline
 func appendString(b FieldWriter, s string) FieldWriter {
+	n, at := len(s), len(b)
+	if n > 16 || n == 0 || cap(b)-at <= 16 {
+		return appendAnyString(b, s)
+	}
+	// Most strings are short, and two overlapping moves cost less than a call.
+	to := (*[17]byte)(b[at : at+17])
+	switch to[0] = codeFixedStr | byte(n); {
+	case n >= 8:
+		binary.LittleEndian.PutUint64(to[1:], binary.LittleEndian.Uint64([]byte(s[:8])))
+		binary.LittleEndian.PutUint64(to[n-7:], binary.LittleEndian.Uint64([]byte(s[n-8:])))
+	case n >= 4:
+		binary.LittleEndian.PutUint32(to[1:], binary.LittleEndian.Uint32([]byte(s[:4])))
+		binary.LittleEndian.PutUint32(to[n-3:], binary.LittleEndian.Uint32([]byte(s[n-4:])))
+	default:
+		to[1], to[1+n/2], to[n] = s[0], s[n/2], s[n-1]
+	}
+	return b[:at+1+n]
+}
+
+//go:noinline
+func appendAnyString(b FieldWriter, s string) FieldWriter {
 	switch n := len(s); {
 	case n < 32:
 		b = append(b, codeFixedStr|byte(n))

@@ -71,8 +71,11 @@ func (s *Store) mayBeOnDisk(id state.CellID, hash uint64) bool {
 
 func (c *cell) readDirectory() {
 	s := c.s
-	s.key = appendCellKey(s.key[:0], c.id)
-	if c.directory = s.index.findRecord(c.hash, s.key); c.directory == 0 {
+	if s.index.hasHash(c.hash) {
+		s.key = appendCellKey(s.key[:0], c.id)
+		c.directory = s.index.findRecord(c.hash, s.key)
+	}
+	if c.directory == 0 {
 		s.counts.misses++
 		c.unread = s.mayBeOnDisk(c.id, c.hash)
 		return
@@ -126,7 +129,7 @@ func (c *cell) close() {
 	}
 	s.decodedBytes -= cellBytes + int64(len(c.id.Key)+tableBytes*len(c.tables))
 	s.cells.removeCell(c)
-	c.tables = nil
+	c.tables, c.present = nil, 0
 	clear(c.inline[:])
 }
 

@@ -69,6 +69,19 @@ func (x *rowIndex) probePart(p *indexPart, hash uint64, key []byte) *indexEntry 
 	}
 }
 
+// hasHash reports whether a key with this hash may have a record.
+func (x *rowIndex) hasHash(hash uint64) bool {
+	p := &x.parts[x.partOf(hash)]
+	if p.used == 0 {
+		return false
+	}
+	i := p.firstPosition(hash)
+	for p.entries[i].ref != 0 && p.entries[i].hash != hash {
+		i = p.nextPosition(i)
+	}
+	return p.entries[i].ref != 0
+}
+
 // findRecord returns the address of a key's record, 0 if the log has none.
 func (x *rowIndex) findRecord(hash uint64, key []byte) address {
 	p := &x.parts[x.partOf(hash)]

@@ -57,6 +57,9 @@ func (tb *table) findSlot(hash uint64, row string) *slot {
 		return sl
 	}
 	s := tb.cell.s
+	if tb.allInMemory() && !s.index.hasHash(hash) { // a new row needs no key yet
+		return nil
+	}
 	key := tb.rowKey(row)
 	a := s.index.findRecord(hash, key)
 	if a == 0 {
