@@ -79,8 +79,10 @@ type Allocation struct {
 	versions     operators.Table[Version]
 	removals     operators.Table[Removal]
 	parked       operators.Table[Parked]
-	decisions    operators.Table[Decision]
-	explanations operators.Table[Explanation]
+	decisions    operators.Table[Explanation] // see [factWriter.writeDecision]
+	explanations operators.Table[Explanation] // of the lines that don't fit there
+
+	legacyDecisions operators.Table[Decision]
 
 	orderTimer   operators.Timer
 	stepTimer    operators.Timer
@@ -156,7 +158,8 @@ func (o *Allocation) declareTables(d *operators.Declaration) {
 	o.rejections = operators.Keeps[Rejection](d, "rejections", order)
 	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentLifetime))
 	o.parked = operators.Keeps[Parked](d, "parked", operators.Lifetime(ParkedLifetime))
-	o.decisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
+	o.decisions = operators.Keeps[Explanation](d, "packed_decisions", operators.Lifetime(ExplanationLifetime))
+	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.explanations = operators.Keeps[Explanation](d, "explanations", operators.Lifetime(ExplanationLifetime))
 	o.versions = operators.Keeps[Version](d, "versions", operators.MaxRows(1), order)
 	o.removals = operators.Keeps[Removal](d, "removals", operators.Lifetime(DocumentLifetime))
@@ -260,22 +263,20 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		a.Lines = append(a.Lines, line)
 	}
 	if q.Explained {
-		o.decisions.Scan(r, "", func(_ string, d *Decision) bool {
+		for _, d := range o.listDecisions(r) {
 			a.Decisions = append(a.Decisions, d.Render(head))
-			return true
-		})
+		}
 	}
 	return a, nil
 }
 
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
-	o.decisions.Scan(r, "", func(_ string, d *Decision) bool {
-		if q.ID == "" || d.expandSummary().ID == q.ID {
+	for _, d := range o.listDecisions(r) {
+		if q.ID == "" || d.ID == q.ID {
 			found = d
 		}
-		return true
-	})
+	}
 	if found == nil {
 		return nil, nil
 	}

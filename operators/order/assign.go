@@ -23,13 +23,11 @@ func (a *attempt) assignParts(result *choice) int64 {
 			taken = a.numbers
 			clear(taken)
 		}
-		assigned += quantity
+		assigned, a.recent = assigned+quantity, place
 		quantity /= a.scaleOf(s)
-		for j := range s.offers {
+		first := slices.IndexFunc(s.offers, func(f offer) bool { return f.place == place })
+		for j := first; j < len(s.offers) && s.offers[j].place == place; j++ {
 			f := &s.offers[j]
-			if f.place != place {
-				continue
-			}
 			for quantity > 0 && taken[j] < a.usableUnits(f) {
 				l := &s.lines[line]
 				units := min(quantity, a.usableUnits(f)-taken[j], l.Quantity-partsSum(l.Parts))

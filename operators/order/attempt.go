@@ -1,9 +1,7 @@
 package order
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -38,11 +36,12 @@ type attempt struct {
 	compared  int64 // plans, by those facts
 	tallied   bool  // see [attempt.usedPlaces]
 	used      []int
+	recent    int // see [attempt.findPlace]
 
 	search  search
 	solve   problem
-	covers  []cover
-	listed  []int
+	sites   []*site // of the places
+	listed  [maxExplainedPlaces]int
 	numbers []int64 // a buffer
 	offers  []offer // a buffer
 }
@@ -103,13 +102,6 @@ type placeNumbers struct {
 	listed        int64         // position in the plan's facts, from 1
 }
 
-// cover is how much a place covers of what is wanted.
-type cover struct {
-	location string
-	units    int64
-	far      int64 // see [attempt.trimPlaces]
-}
-
 // loadAttempt loads the attempt into scratch slot number, 0 or 1. If optimistic, undecided holds count as
 // available.
 func (o *Order) loadAttempt(number int, optimistic bool) *attempt {
@@ -130,7 +122,7 @@ func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 	a.o, a.c, a.head, a.optimistic = o, o.c, &o.head, optimistic
 	a.timedOut, a.explained, a.tallied, a.anyLimited, a.anyExcluded = false, false, false, false, false
 	a.setOrderFacts()
-	a.skus, a.covers, a.decimals = a.skus[:0], a.covers[:0], 0
+	a.skus, a.used, a.decimals = a.skus[:0], a.used[:0], 0
 	sc.resources = o.listResources(sc.resources[:0], kindStock)
 	for _, r := range sc.resources {
 		n := len(a.skus)
@@ -149,148 +141,26 @@ func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 		s.quantity += d.Quantity
 		s.decimals, a.decimals = d.Decimals, max(a.decimals, d.Decimals)
 	}
-	a.findPlaces()
 	a.findOffers()
-	return a
-}
-
-// findPlaces lists the places that any SKU names, at most [maxPlaces].
-func (a *attempt) findPlaces() {
-	for i := range a.skus {
-		s := &a.skus[i]
-		next := 0
-		for j := range s.resource.Places {
-			at := &s.resource.Places[j]
-			next = a.addCover(next, at.Location, event.WholeUnits(min(potentialATP(at), s.quantity), s.decimals))
-		}
-		for j := range s.lines {
-			for _, p := range s.lines[j].Parts {
-				a.addCover(0, p.Location, claimedCovers)
-			}
-		}
-	}
-	if len(a.covers) > maxPlaces {
-		a.trimPlaces()
-	}
 	a.assessPlaces()
-}
-
-// trimPlaces keeps [maxPlaces] of more places: those that cover most, of equals the nearest.
-func (a *attempt) trimPlaces() {
-	if to := a.head.Destination; to != nil {
-		around := reference.NewPoint(to.Lat, to.Lon)
-		for i := range a.covers {
-			if l := a.o.Locations.Get(a.c, a.covers[i].location); l != nil && (l.Lat != 0 || l.Lon != 0) {
-				a.covers[i].far = around.Rank(l.Lat, l.Lon)
-			}
-		}
-	}
-	slices.SortFunc(a.covers, func(x, y cover) int {
-		return cmp.Or(cmp.Compare(y.units, x.units), cmp.Compare(x.far, y.far), strings.Compare(x.location, y.location))
-	})
-	a.covers = a.covers[:maxPlaces]
-	slices.SortFunc(a.covers, func(x, y cover) int { return strings.Compare(x.location, y.location) })
-}
-
-// assessPlaces fills in the covered places, which are mostly those of the previous order.
-func (a *attempt) assessPlaces() {
-	if d := a.head.Destination; d != nil {
-		a.to = reference.NewPosition(d.Lat, d.Lon)
-	}
-	a.places = resizeBuffer(a.places, len(a.covers))
-	shared := a.o.loadShared()
-	for i := range a.places {
-		p := &a.places[i]
-		*p = placeInfo{site: a.o.findSite(a.covers[i].location, p.site)}
-		a.assessPlace(p, shared)
-		a.anyLimited = a.anyLimited || p.capacity != ""
-	}
-}
-
-// claimedCovers makes sure that a place with claimed parts is among the places.
-const claimedCovers = 1 << 30
-
-// addCover adds units to a place. Answers are sorted, so next, the previous result, is mostly its
-// index.
-func (a *attempt) addCover(next int, location string, units int64) int {
-	n := len(a.covers)
-	switch {
-	case next == n && (n == 0 || a.covers[n-1].location < location):
-		a.covers = append(a.covers, cover{location: location})
-	case next == n || a.covers[next].location != location:
-		known := false
-		next, known = slices.BinarySearchFunc(a.covers, location, func(c cover, name string) int { return strings.Compare(c.location, name) })
-		if !known {
-			a.covers = slices.Insert(a.covers, next, cover{location: location})
-		}
-	}
-	a.covers[next].units += units
-	return next + 1
-}
-
-// findPlace finds a place by its location.
-func (a *attempt) findPlace(location string) (k int, known bool) {
-	for end := len(a.places); k < end; {
-		mid := (k + end) / 2
-		switch order := strings.Compare(a.places[mid].location, location); {
-		case order == 0:
-			return mid, true
-		case order > 0:
-			end = mid
-		default:
-			k = mid + 1
-		}
-	}
-	return k, false
-}
-
-// findOffers links each SKU's availability to places and notes exclusions.
-func (a *attempt) findOffers() {
-	pol, places := a.policy.Allocation, a.places
-	hasRules := len(pol.Pools) > 0 || a.rules != nil
-	for i := range a.skus {
-		s := &a.skus[i]
-		offers, k, inOrder := s.offers, -1, true
-		for j := range s.resource.Places {
-			at := &s.resource.Places[j]
-			if k+1 < len(places) && places[k+1].location == at.Location {
-				k++
-			} else if found, known := a.findPlace(at.Location); known {
-				k, inOrder = found, inOrder && found >= k
-			} else {
-				continue
-			}
-			p := &places[k]
-			why := p.why
-			if hasRules || at.Confidence < pol.ConfidenceFloor {
-				why = a.exclusionReason(p, at, s)
-			}
-			if why != "" {
-				a.anyExcluded = true
-			} else if p.capacity != "" {
-				p.offers += potentialATP(at)
-			}
-			offers = append(offers, offer{place: k, at: at, why: why})
-		}
-		if s.offers = offers; !inOrder {
-			slices.SortStableFunc(offers, func(x, y offer) int { return x.place - y.place })
-		}
-	}
+	a.excludeOffers()
+	return a
 }
 
 // sortOffersByDistance orders an SKU's offers for the explanation; equally far ones stay in order.
 func (a *attempt) sortOffersByDistance(s *skuDemand) {
 	const indexBits = 20
 	keys := resizeBuffer(a.numbers, len(s.offers))
-	for i := range keys {
-		keys[i] = a.places[s.offers[i].place].metres<<indexBits | int64(i)
+	places, offers := a.places, s.offers
+	for i := range offers {
+		keys[i] = places[offers[i].place].metres<<indexBits | int64(i)
 	}
 	slices.Sort(keys)
 	sorted := resizeBuffer(a.offers, len(keys))
 	for i, key := range keys {
-		sorted[i] = s.offers[key&(1<<indexBits-1)]
+		sorted[i] = offers[key&(1<<indexBits-1)]
 	}
-	a.numbers, a.offers, s.offers = keys, s.offers, sorted
+	a.numbers, a.offers, s.offers = keys, offers, sorted
 }
 
 // choosePlan solves the attempt's problem. The result is valid until the next one.
@@ -302,61 +172,68 @@ func (a *attempt) choosePlan() *choice {
 func (a *attempt) buildProblem() {
 	p := &a.solve
 	p.split, p.decimals = a.policy.Allocation.SplitPerParcel, a.decimals
-	p.places, p.wants = resizeBuffer(p.places, len(a.places)), p.wants[:0]
-	for i := range a.places {
-		q := &a.places[i]
-		p.places[i] = candidate{parcel: q.shipping + q.distance + q.capacityPrice + q.risk + q.ruleCost, unit: q.handling}
+	places, candidates := a.places, resizeBuffer(p.places, len(a.places))
+	p.places, p.wants = candidates, resizeBuffer(p.wants, len(a.skus))
+	for i := range places {
+		q := &places[i]
+		candidates[i] = candidate{parcel: q.shipping + q.distance + q.capacityPrice + q.risk + q.ruleCost, unit: q.handling}
 	}
 	for i := range a.skus {
 		s := &a.skus[i]
-		p.wants = slices.Grow(p.wants, 1)[:i+1]
 		w, scale := &p.wants[i], a.scaleOf(s)
-		w.quantity, w.supply = s.quantity*scale, w.supply[:0]
-		for j := range s.offers {
-			f := &s.offers[j]
-			units := a.usableUnits(f) * scale
-			if units <= 0 {
-				continue
-			}
-			if n := len(w.supply); n > 0 && w.supply[n-1].place == f.place {
-				w.supply[n-1].quantity += units
-				continue
-			}
-			w.supply = append(w.supply, supply{place: f.place, quantity: units})
+		w.quantity, w.supply = s.quantity*scale, a.sumSupply(resizeBuffer(w.supply, len(s.offers)), s.offers, scale)
+	}
+}
+
+// sumSupply sums the usable units of offers by place, into a buffer that has room for them.
+func (a *attempt) sumSupply(sums []supply, offers []offer, scale int64) []supply {
+	n := 0
+	for j := range offers {
+		f := &offers[j]
+		switch units := a.usableUnits(f) * scale; {
+		case units <= 0:
+		case n > 0 && sums[n-1].place == f.place:
+			sums[n-1].quantity += units
+		default:
+			sums[n] = supply{place: f.place, quantity: units}
+			n++
 		}
 	}
+	return sums[:n]
 }
 
 // usedPlaces are the places that the lines' parts are at, in order. It also sums the parts in their
 // units, in the attempt's decimals. The result is valid until the parts change.
 func (a *attempt) usedPlaces() []int {
-	if a.tallied {
-		return a.used
+	if !a.tallied {
+		a.tallyParts()
 	}
-	a.tallied, a.used = true, a.used[:0]
-	for k := range a.places {
+	return a.used
+}
+
+func (a *attempt) tallyParts() {
+	for _, k := range a.used {
 		a.places[k].units = 0
 	}
-	k, known := 0, false
+	a.tallied, a.used = true, a.used[:0]
 	for i := range a.skus {
 		s := &a.skus[i]
 		for j := range s.lines {
 			for _, p := range s.lines[j].Parts {
-				if !known || a.places[k].location != p.Location {
-					if k, known = a.findPlace(p.Location); !known {
-						continue
-					}
+				k, known := a.findPlace(p.Location)
+				if !known {
+					continue
+				}
+				if a.places[k].units == 0 && p.Quantity > 0 {
+					a.used = append(a.used, k)
 				}
 				a.places[k].units += p.Quantity * a.scaleOf(s)
 			}
 		}
 	}
-	for k := range a.places {
-		if a.places[k].units > 0 {
-			a.used = append(a.used, k)
-		}
+	if len(a.used) > 1 {
+		slices.Sort(a.used)
 	}
-	return a.used
 }
 
 func (a *attempt) locationOf(capacity string) string {

@@ -16,8 +16,9 @@ type search struct {
 	matrix []int64
 	column []int // by place: its column in the matrix, or -1
 	width  int
-	left   []int64 // wants still open
-	taken  []int   // places of the plans
+	ranked [maxCandidates + 1]int // the memory of candidates
+	left   []int64                // wants still open
+	taken  []int                  // places of the plans
 }
 
 // Bounds of the choice.
@@ -96,7 +97,7 @@ type choice struct {
 // result does not depend on the order of the input. It is valid until the next run.
 func (s *search) run(p *problem) *choice {
 	s.p = p
-	s.choice = choice{plans: s.plans[:0], candidates: s.candidates[:0]}
+	s.choice = choice{plans: s.plans[:0]}
 	s.taken = s.taken[:0]
 	s.scorePlaces()
 	s.rankCandidates()
@@ -109,43 +110,40 @@ func (s *search) run(p *problem) *choice {
 
 // scorePlaces computes what each place could fill alone, and at what cost.
 func (s *search) scorePlaces() {
-	p := s.p
-	for i := range p.wants {
-		w := &p.wants[i]
+	places, decimals := s.p.places, s.p.decimals
+	for _, w := range s.p.wants {
 		var all int64
 		for _, a := range w.supply {
 			take := min(a.quantity, w.quantity)
 			all += take
-			p.places[a.place].fills += take
+			places[a.place].fills += take
 		}
 		s.possible += min(all, w.quantity)
 	}
-	for i := range p.places {
-		c := &p.places[i]
-		c.alone = c.parcel + event.Amount(c.unit, c.fills, s.p.decimals)
+	for i := range places {
+		c := &places[i]
+		c.alone = c.parcel + event.Amount(c.unit, c.fills, decimals)
 	}
 }
 
 // rankCandidates picks the candidates: places that fill most alone, then the cheapest.
 func (s *search) rankCandidates() {
-	places, ranked := s.p.places, s.candidates
+	places, ranked, n := s.p.places, &s.ranked, 0
 	for i := range places {
-		c, at := &places[i], len(ranked)
-		if c.fills == 0 {
+		fills, cost, at := places[i].fills, places[i].alone, n
+		if fills == 0 {
 			continue
 		}
-		ranked = append(ranked, i)
-		for ; at > 0 && c.isBetterAlone(&places[ranked[at-1]]); at-- {
-			ranked[at] = ranked[at-1]
+		for ; at > 0; at-- {
+			before := ranked[at-1]
+			if c := &places[before]; c.fills > fills || c.fills == fills && c.alone <= cost {
+				break
+			}
+			ranked[at] = before
 		}
-		ranked[at] = i
-		ranked = ranked[:min(len(ranked), maxCandidates)]
+		ranked[at], n = i, min(n+1, maxCandidates)
 	}
-	s.candidates, s.width = ranked, len(ranked)
-}
-
-func (c *candidate) isBetterAlone(other *candidate) bool {
-	return c.fills > other.fills || c.fills == other.fills && c.alone < other.alone
+	s.candidates, s.width = ranked[:n], n
 }
 
 func (s *search) buildMatrix() {
@@ -170,9 +168,11 @@ func (s *search) buildMatrix() {
 
 // compareSets compares all sets of one, two and three candidates.
 func (s *search) compareSets() {
-	for i, place := range s.candidates { // they are ranked as their plans are
-		s.plans = append(s.plans, plan{s.candidates[i : i+1 : i+1], s.p.places[place].fills, s.p.places[place].alone})
+	ranked, places, plans := s.candidates, s.p.places, resizeBuffer(s.plans, s.width)
+	for i, place := range ranked { // they are ranked as their plans are
+		plans[i] = plan{ranked[i : i+1 : i+1], places[place].fills, places[place].alone}
 	}
+	s.plans = plans
 	n := int64(s.width)
 	if s.compared = n; n > 0 {
 		s.best = s.plans[0]

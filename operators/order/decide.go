@@ -18,7 +18,6 @@ import (
 type decision struct {
 	*attempt
 	row          Decision
-	plan         []byte
 	lines        []event.DecidedLine
 	allocated    int64
 	backordered  int64
@@ -48,8 +47,8 @@ const maxInline = 4_000
 // the order after all answers.
 func (o *Order) decideAttempt(a *attempt) {
 	d := &o.scratch.decision
-	*d = decision{attempt: a, plan: o.readPlan(),
-		row:    Decision{Attempt: o.head.Attempt, Round: o.head.Round, Policy: a.policy.Version, Decimals: a.decimals},
+	*d = decision{attempt: a,
+		row:    Decision{Attempt: o.head.Attempt, Round: o.head.Round, Policy: a.policy.Version, Plan: o.readPlan(), Decimals: a.decimals},
 		lines:  o.scratch.recordLines.Make(o.countDemands())[:0],
 		totals: [3]total{o.newTotal(outcomeAllocated), o.newTotal(outcomeBackordered), o.newTotal(outcomeFailed)},
 	}
@@ -188,7 +187,7 @@ func (d *decision) publishDecision() {
 		d.sortOffersByDistance(&d.skus[i])
 	}
 	slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmp.Compare(a.Line, b.Line) })
-	d.adoptPlan(d.plan)
+	d.adoptPlan(d.row.Plan)
 	d.row.Cost = d.assignedCost()
 	d.row.Because = d.describeDecision(d.allocated, d.backordered, d.open)
 	d.row.Time = d.c.LogTime()

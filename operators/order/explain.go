@@ -2,8 +2,10 @@ package order
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -21,7 +23,7 @@ const (
 //
 //	places: how many, their names
 //	plans evaluated, plans pruned, units wanted, units the best fills, its cost, cost of a split, of a kilometre
-//	of each place: see writePlace
+//	their terms: see writePlaces
 //	plans: see writePlans
 //	places that are not listed but could fill something, and if any: units and cost of the last candidate
 //	rules: see explainRules
@@ -31,31 +33,20 @@ func (a *attempt) explainPlan(result *choice) []byte {
 	f := &a.o.scratch.plan
 	f.begin(a.o.level)
 	f.writeInt(int64(len(listed)))
-	before := ""
-	for _, k := range listed {
-		f.writeName(before, a.places[k].location)
-		before = a.places[k].location
-	}
-	for _, n := range [...]int64{result.compared, result.pruned, a.wantedUnits(), result.best.filled, int64(result.best.cost)} {
-		f.writeInt(n)
-	}
+	f.writeNames(a.places, listed)
+	f.writeInts(result.compared, result.pruned, a.wantedUnits(), result.best.filled, int64(result.best.cost))
 	if f.layout == layoutCompact {
-		f.writeInt(shorten(pol.SplitPerParcel))
-		f.writeInt(int64(pol.ShippingPerKM))
+		f.writeInts(shorten(pol.SplitPerParcel), int64(pol.ShippingPerKM))
 	} else {
 		f.writeInt(int64(pol.SplitPerParcel))
 	}
-	f.beginList()
-	for i, k := range listed {
-		f.writePlace(&a.places[k], a.solve.places[k].fills, i < len(result.best.places))
-	}
+	f.writePlaces(a.places, a.solve.places, listed, len(result.best.places))
 	f.writePlans(result.plans, a.places)
 	more := a.countSuppliers() - len(result.candidates)
 	f.writeInt(int64(more))
 	if more > 0 {
 		last := &a.solve.places[result.candidates[len(result.candidates)-1]]
-		f.writeInt(last.fills)
-		f.writeInt(int64(last.alone))
+		f.writeInts(last.fills, int64(last.alone))
 	}
 	a.explainRules(f, listed)
 	return f.b
@@ -63,11 +54,12 @@ func (a *attempt) explainPlan(result *choice) []byte {
 
 // listPlaces picks the places to explain: those chosen, then the other candidates, then the rest.
 func (a *attempt) listPlaces(result *choice) []int {
-	listed := a.listed[:0]
+	places, n := a.places, 0
+	listed := a.listed[:min(len(places), maxExplainedPlaces)]
 	add := func(k int) {
-		if p := &a.places[k]; p.listed == 0 && len(listed) < maxExplainedPlaces {
-			listed = append(listed, k)
-			p.listed = int64(len(listed))
+		if p := &places[k]; p.listed == 0 && n < len(listed) {
+			listed[n], p.listed = k, int64(n+1)
+			n++
 		}
 	}
 	for _, k := range result.best.places {
@@ -76,10 +68,9 @@ func (a *attempt) listPlaces(result *choice) []int {
 	for _, k := range result.candidates {
 		add(k)
 	}
-	for k := 0; len(listed) < min(len(a.places), maxExplainedPlaces); k++ {
+	for k := 0; n < len(listed); k++ {
 		add(k)
 	}
-	a.listed = listed
 	return listed
 }
 
@@ -101,8 +92,8 @@ func (a *attempt) adoptPlan(facts []byte) {
 // countSuppliers counts the places that could fill anything.
 func (a *attempt) countSuppliers() int {
 	n := 0
-	for i := range a.solve.places {
-		if a.solve.places[i].fills > 0 {
+	for _, c := range a.solve.places {
+		if c.fills > 0 {
 			n++
 		}
 	}
@@ -152,7 +143,7 @@ func (d *decision) storeExplanation() {
 			continue
 		}
 		if chunk == 0 {
-			d.storeDecision(f)
+			d.storeDecision(f.b)
 		} else {
 			d.o.explanations.Set(d.c, explanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(f.b)})
 		}
@@ -160,29 +151,43 @@ func (d *decision) storeExplanation() {
 		f.begin(d.o.level)
 	}
 	if chunk == 0 { // it has no lines
-		f.b = f.b[:0]
-		d.storeDecision(f)
+		d.storeDecision(nil)
 	}
 }
 
-// storeDecision stores the decision's row, with the lines' facts in f.
-func (d *decision) storeDecision(f *factWriter) {
-	row, lines := d.o.scratch.decisionRows.New(), len(f.b)
-	*row = d.row
-	f.b = append(f.b, d.plan...)
-	if f.layout == layoutCompact {
-		f.writeSummary(row)
+// storeDecision stores the decision's row, with the facts of its first lines.
+func (d *decision) storeDecision(lines []byte) {
+	if d.o.level < leanLevel {
+		d.storeLegacyDecision(lines)
+		return
 	}
-	all, plan := slices.Clone(f.b), lines+len(d.plan)
-	row.Lines, row.Plan, row.Summary = all[:lines], all[lines:plan], all[plan:]
-	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt, d.o.level), row)
+	f, row := &d.o.scratch.summary, d.o.scratch.decisionRows.New()
+	f.b, f.layout = f.b[:0], layoutCompact
+	f.writeDecision(&d.row)
+	row.Facts = make([]byte, len(f.b)+len(lines))
+	copy(row.Facts[copy(row.Facts, f.b):], lines)
+	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
+}
+
+// listDecisions returns the decisions that are kept, oldest first.
+func (o *Allocation) listDecisions(r operators.Reader) (list []*Decision) {
+	o.legacyDecisions.Scan(r, "", func(_ string, d *Decision) bool {
+		list = append(list, d)
+		return true
+	})
+	o.decisions.Scan(r, "", func(_ string, e *Explanation) bool {
+		list = append(list, readDecision(e.Facts))
+		return true
+	})
+	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
+	return list
 }
 
 // explainLine writes one line's facts, cut to what a line may take:
 //
 //	line, SKU, quantity, outcome, reason
 //	parts: how many, and of each: see writePart
-//	offers: how many, how many more there were, and of each: see writeOffer
+//	offers: how many, how many more there were, then see writeOffers
 func (a *attempt) explainLine(f *factWriter, s *skuDemand, d *event.DecidedLine) {
 	f.writeInt(d.Line)
 	f.writeString(d.SKU)
@@ -213,20 +218,13 @@ func (a *attempt) explainLine(f *factWriter, s *skuDemand, d *event.DecidedLine)
 	a.numbers = taken
 	fit := 0
 	for ; fit < min(len(offers), maxExplainedOffers); fit++ {
-		if size += len(offers[fit].at.Location) + len(offers[fit].at.Pool) + 48; size > maxExplainedBytes {
+		at := offers[fit].at
+		if size += len(at.Location) + len(at.Pool) + 48; size > maxExplainedBytes {
 			break
 		}
 	}
-	f.writeInt(int64(fit))
-	f.writeInt(int64(len(offers) - fit))
-	f.beginList()
-	for i := range offers[:fit] {
-		o, units := &offers[i], int64(0)
-		if i < len(taken) {
-			units = taken[i]
-		}
-		f.writeOffer(i, o, a.places[o.place].listed, units)
-	}
+	f.writeInts(int64(fit), int64(len(offers)-fit))
+	f.writeOffers(a.places, offers[:fit], taken[:min(len(taken), fit)])
 }
 
 // moveOffer moves an offer forward in a copy of the list, since the SKU's other lines need its order.

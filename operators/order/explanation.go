@@ -9,24 +9,23 @@ import (
 	"anabranch.dev/state"
 )
 
-// Decision is the stored form of a decision, with its explanation packed by a [factWriter].
-// Queries expand it to a [DecisionRow] and [LineExplanation]s.
+// Decision is a decision, with its explanation packed by a [factWriter]. From [leanLevel] on the rest
+// is stored packed too. Queries expand it to a [DecisionRow] and [LineExplanation]s.
 type Decision struct {
-	ID       string     `v:"id" until:"6"`
+	ID       string     `v:"id"`
 	Attempt  int64      `v:"attempt"`
 	Round    int64      `v:"round"`
 	Time     state.Time `v:"time"` // log time
 	Failed   bool       `v:"failed"`
-	Because  string     `v:"because" until:"6"`
+	Because  string     `v:"because"`
 	Policy   int64      `v:"policy"` // its version
-	Cost     event.Cost `v:"cost" until:"6"`
+	Cost     event.Cost `v:"cost"`
 	Plan     []byte     `v:"plan"`               // facts about the plan
 	Lines    []byte     `v:"lines"`              // facts about lines, the first by number; others have rows of their own
 	Decimals int64      `v:"decimals" since:"4"` // of the quantities in Plan
-	Summary  []byte     `v:"summary" since:"6"`  // facts in place of ID, Because and Cost
 }
 
-// Explanation holds line facts that did not fit into the [Decision].
+// Explanation is a row of packed facts.
 type Explanation struct {
 	Facts []byte `v:"facts"`
 }
@@ -150,7 +149,6 @@ type DecisionState struct {
 
 // Render expands a stored decision.
 func (d *Decision) Render(h *Head) (row DecisionRow) {
-	d = d.expandSummary()
 	row = DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
 		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.Policy},
 		Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Cost: d.Cost, Decimals: d.Decimals}
@@ -171,11 +169,7 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 	if k.layout == layoutCompact {
 		split, pricePerKM = lengthen(int64(split)), state.Decimal(k.readInt())
 	}
-	for i := range row.Places {
-		t := &row.Places[i]
-		t.Split = split
-		k.readPlace(t, pricePerKM)
-	}
+	k.readPlaces(row.Places, pricePerKM)
 	var alone []*PlaceTerms
 	row.Plans, alone = k.readPlans(wanted, row.Places)
 	if more := k.readInt(); more > 0 {
@@ -184,6 +178,7 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 	}
 	k.readRuleCosts(row.Places)
 	for i := range row.Places {
+		row.Places[i].Split = split
 		row.Places[i].compareWithBest(&best, d.Decimals)
 	}
 	for i, t := range alone {
@@ -223,11 +218,11 @@ func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []Lin
 		for range k.readCount() {
 			l.Parts = append(l.Parts, k.readPart(row.Places))
 		}
-		offers := k.readCount()
+		offers := make([]LineOffered, k.readCount())
 		l.Omitted = k.readInt()
-		k.beginList()
-		for i := range offers {
-			l.Candidates = append(l.Candidates, explainRefusal(k.readOffer(i, row.Places), row))
+		k.readOffers(offers, row.Places)
+		for _, o := range offers {
+			l.Candidates = append(l.Candidates, explainRefusal(o, row))
 		}
 		if !k.broken {
 			lines = append(lines, l)

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -15,8 +16,6 @@ type factReader struct {
 	layout int64
 	broken bool
 	last   terms
-	pool   string
-	legacy legacyTerms
 }
 
 func newFactReader(stored []byte) factReader {
@@ -57,6 +56,13 @@ func (k *factReader) readBytes(n uint64) (b []byte) {
 	return b
 }
 
+func (k *factReader) readByte() int64 {
+	for _, b := range k.readBytes(1) {
+		return int64(b)
+	}
+	return 0
+}
+
 func (k *factReader) readString() string { return string(k.readBytes(k.readUint())) }
 
 // readCount is the length of a list whose items take a byte or more each.
@@ -84,12 +90,16 @@ func (k *factReader) readName(before string) string {
 	if k.layout != layoutCompact {
 		return k.readString()
 	}
-	same := k.readInt()
-	if same < 0 || same > int64(len(before)) {
+	first := k.readByte()
+	shared, rest := int(first>>nameLengthBits), uint64(first&longName)
+	if rest == longName {
+		rest = k.readUint()
+	}
+	if shared > len(before) {
 		k.fail()
 		return ""
 	}
-	return before[:same] + k.readString()
+	return before[:shared] + string(k.readBytes(rest))
 }
 
 func (k *factReader) readPlaceRef(places []PlaceTerms) string {
@@ -99,30 +109,42 @@ func (k *factReader) readPlaceRef(places []PlaceTerms) string {
 	return k.readString()
 }
 
-func (k *factReader) beginList() { k.last, k.legacy, k.pool = terms{}, legacyTerms{}, "" }
-
-func (k *factReader) readTerms() *terms {
-	for _, changed := range k.readBytes(1) {
-		for i := range k.last {
-			if changed>>i&1 == 1 {
-				k.last[i] += k.readInt()
-			}
+// readTerms updates the first count terms in k.last. It returns the mask, with its flags.
+func (k *factReader) readTerms(count int) (mask int64) {
+	mask = k.readByte()
+	for i := range count {
+		if mask>>i&1 == 1 {
+			k.last[i] += k.readInt()
 		}
 	}
-	return &k.last
+	return mask
 }
 
-func (k *factReader) readPlace(t *PlaceTerms, pricePerKM state.Decimal) {
+// readItem returns by how much an item's number differs from the last, and reads its terms if they follow.
+func (k *factReader) readItem(terms int) (more, flags int64) {
+	if more = k.readInt(); more&1 == 1 {
+		flags = k.readTerms(terms)
+	}
+	return more >> 1, flags
+}
+
+func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
 	if k.layout != layoutCompact {
-		k.readLegacyPlace(t)
+		k.readLegacyPlaces(places)
 		return
 	}
-	n := k.readTerms()
-	t.Metres, t.Distance, t.Shipping = n[0], perKM(pricePerKM, n[0]), lengthen(n[1])
-	t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[2]), lengthen(n[3]), state.Decimal(n[4])
-	t.Fills, t.Free, t.Chosen = n[5], n[6], n[7]&flagChosen != 0
-	if n[7]&flagWhy != 0 {
-		t.Why = k.readWord()
+	k.last = terms{}
+	chosen, metres, n := k.readInt(), int64(0), &k.last
+	for i := range places {
+		farther, flags := k.readItem(6)
+		metres += farther
+		t := &places[i]
+		t.Metres, t.Distance, t.Shipping = metres, perKM(pricePerKM, metres), lengthen(n[0])
+		t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[1]), lengthen(n[2]), state.Decimal(n[3])
+		t.Fills, t.Free, t.Chosen = n[4], n[5], int64(i) < chosen
+		if flags&flagWhy != 0 {
+			t.Why = k.readWord()
+		}
 	}
 }
 
@@ -153,50 +175,64 @@ func (k *factReader) readPart(places []PlaceTerms) (p event.Part) {
 	return p
 }
 
-func (k *factReader) readOffer(i int, places []PlaceTerms) LineOffered {
+func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 	if k.layout != layoutCompact {
-		return k.readLegacyOffer(places)
+		k.readLegacyOffers(offers, places)
+		return
 	}
-	n := k.readTerms()
-	o := LineOffered{OnHand: n[1], Reserved: n[2], Withheld: n[3], Safety: n[4], ATP: n[5] + n[1] - n[2] - n[3] - n[4],
-		Confidence: state.One - state.Decimal(n[6]), Taken: n[7] >> flagBits}
-	switch at := n[0] + int64(i); {
-	case n[7]&flagUnlisted != 0:
-		o.Location = k.readString()
-	case at >= 0 && at < int64(len(places)):
-		o.Location = places[at].Location
-	default:
-		k.fail()
+	k.last = terms{}
+	for i := range k.readCount() {
+		if units := k.readInt(); i < len(offers) {
+			offers[i].Taken = units
+		}
 	}
-	if n[7]&flagNewPool != 0 {
-		k.pool = k.readWord()
+	before, n := &LineOffered{}, &k.last
+	for i := range offers {
+		o := &offers[i]
+		o.Reserved = before.Reserved + k.readInt()
+		more, flags := k.readItem(5)
+		o.OnHand, o.Withheld, o.Safety, o.Confidence = before.OnHand+more, n[2], n[3], state.One-state.Decimal(n[4])
+		o.ATP = n[1] + o.OnHand - o.Reserved - o.Withheld - o.Safety
+		switch at := n[0] + int64(i); {
+		case flags&flagUnlisted != 0:
+			o.Location = k.readString()
+		case at >= 0 && at < int64(len(places)):
+			o.Location = places[at].Location
+		default:
+			k.fail()
+		}
+		if o.Pool = before.Pool; flags&flagNewPool != 0 {
+			o.Pool = k.readWord()
+		}
+		if flags&flagWhy != 0 {
+			o.Why = k.readWord()
+		}
+		before = o
 	}
-	if o.Pool = k.pool; n[7]&flagWhy != 0 {
-		o.Why = k.readWord()
-	}
-	return o
 }
 
 func doubtOf(at *event.Available) int64 { return int64(state.One - at.Confidence) }
 
 func (k *factReader) readID() string {
 	if raw := k.readBytes(k.readUint()); len(raw) > 0 {
-		return idPrefix + hex.EncodeToString(raw)
+		return operators.DecisionIDPrefix + hex.EncodeToString(raw)
 	}
 	return k.readString()
 }
 
-// expandSummary returns the decision with the fields that its summary holds.
-func (d *Decision) expandSummary() *Decision {
-	if len(d.Summary) == 0 {
-		return d
-	}
-	d = new(*d)
-	k, cost := factReader{b: d.Summary, layout: layoutCompact}, &d.Cost
+// readDecision reads what [factWriter.writeDecision] wrote, and the facts that follow.
+func readDecision(stored []byte) *Decision {
+	k, d := factReader{b: stored, layout: layoutCompact}, new(Decision)
+	cost, n := &d.Cost, &k.last
 	d.ID, d.Because, cost.Currency = k.readID(), k.readWord(), k.readString()
-	n := k.readTerms()
-	cost.Terms = event.CostTerms{Shipping: state.Decimal(n[0]), Handling: state.Decimal(n[1]), Split: lengthen(n[2]), Capacity: state.Decimal(n[3]),
+	k.readTerms(6)
+	d.Attempt, d.Round, d.Time, d.Failed, d.Policy, d.Decimals = n[0], n[1], state.Time(n[2]), n[3] == 1, n[4], n[5]
+	k.last = terms{}
+	k.readTerms(8)
+	cost.Terms = event.CostTerms{Shipping: state.Decimal(n[0]), Handling: lengthen(n[1]), Split: lengthen(n[2]), Capacity: state.Decimal(n[3]),
 		Acceptance: state.Decimal(n[4]), Rules: state.Decimal(n[5]), Opportunity: state.Decimal(n[6]), Markdown: state.Decimal(n[7])}
 	cost.Total = sumTerms(&cost.Terms)
+	d.Plan = k.readBytes(k.readUint())
+	d.Lines = k.b
 	return d
 }

@@ -1,10 +1,11 @@
 package order
 
 import (
-	"encoding/hex"
+	"encoding/binary"
+	"math/bits"
 	"slices"
-	"strings"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -14,9 +15,7 @@ import (
 type factWriter struct {
 	b      []byte
 	layout int64
-	last   terms  // of the list's last item
-	pool   string // of the list's last offer
-	legacy legacyTerms
+	last   terms // of the list's last item
 }
 
 // layoutCompact starts facts from [leanLevel] on. The earlier layouts are in legacy_facts.go.
@@ -35,12 +34,15 @@ func (f *factWriter) begin(level uint8) {
 // writeInt writes a varint.
 func (f *factWriter) writeInt(n int64) { f.writeUint(uint64(n<<1 ^ n>>63)) }
 
-func (f *factWriter) writeUint(u uint64) {
-	for ; u >= 0x80; u >>= 7 {
-		f.b = append(f.b, byte(u)|0x80)
+func (f *factWriter) writeInts(numbers ...int64) {
+	b := f.b
+	for _, n := range numbers {
+		b = binary.AppendVarint(b, n)
 	}
-	f.b = append(f.b, byte(u))
+	f.b = b
 }
+
+func (f *factWriter) writeUint(u uint64) { f.b = binary.AppendUvarint(f.b, u) }
 
 func (f *factWriter) writeString(s string) {
 	f.writeUint(uint64(len(s)))
@@ -79,18 +81,42 @@ func (f *factWriter) writeWord(s string) {
 	}
 }
 
-// writeName writes how many bytes a name shares with the one before, then the rest.
-func (f *factWriter) writeName(before, name string) {
-	if f.layout == layoutCompact {
-		same := 0
-		for n := min(len(before), len(name)); same < n && before[same] == name[same]; {
-			same++
-		}
-		f.writeInt(int64(same))
-		name = name[same:]
+// The first byte of a name has, from its highest bit down: how many bytes the name shares with the one
+// before, at most maxSharedBytes, and how many follow. longName stands for a number after that byte.
+const (
+	maxSharedBytes = 7
+	nameLengthBits = 5
+	longName       = 1<<nameLengthBits - 1
+)
+
+// writeNames writes the names of the listed places.
+func (f *factWriter) writeNames(places []placeInfo, listed []int) {
+	if f.layout != layoutCompact {
+		f.writeLegacyNames(places, listed)
+		return
 	}
-	f.writeString(name)
+	b, before := f.b, &noSite
+	for _, k := range listed {
+		s := places[k].site
+		shared := min(bits.LeadingZeros64(s.initials^before.initials)/8, len(s.location), len(before.location), maxSharedBytes)
+		rest := s.location[shared:]
+		if b = append(b, byte(shared<<nameLengthBits|min(len(rest), longName))); len(rest) >= longName {
+			b = binary.AppendUvarint(b, uint64(len(rest)))
+		}
+		for i := range len(rest) { // mostly too few for a copy to pay
+			b = append(b, rest[i])
+		}
+		before = s
+	}
+	f.b = b
 }
+
+// What the first item of a list is compared with.
+var (
+	noSite      site
+	noPlace     placeInfo
+	noAvailable = event.Available{Confidence: state.One}
+)
 
 // writePlaceRef writes a place's index among those listed, or else -1 and its name.
 func (f *factWriter) writePlaceRef(listed int64, location string) {
@@ -99,44 +125,27 @@ func (f *factWriter) writePlaceRef(listed int64, location string) {
 	}
 }
 
-// terms are the numbers of one item of a list, such as the costs of a place.
+// terms are numbers of one item of a list, such as the costs of a place.
 type terms [8]int64
 
-func (f *factWriter) beginList() { f.last, f.legacy, f.pool = terms{}, legacyTerms{}, "" }
-
-// writeTerms writes a bit mask of the terms that differ from the last item's, then the differences.
-func (f *factWriter) writeTerms(t0, t1, t2, t3, t4, t5, t6, t7 int64) {
-	at, last := len(f.b), &f.last
-	f.b = append(f.b, 0)
-	write := func(i int, n int64) {
-		if n != last[i] {
-			f.writeDifference(at, i, n)
+// writeTerms writes a bit mask of the terms that differ from the last ones, then the differences.
+// The bits of flags must be above those of the terms.
+func (f *factWriter) writeTerms(flags int64, now ...int64) {
+	at, b := len(f.b), append(f.b, byte(flags))
+	for i, n := range now {
+		if last := &f.last[i]; n != *last {
+			b[at] |= 1 << i
+			b, *last = binary.AppendVarint(b, n-*last), n
 		}
 	}
-	write(0, t0) // a loop would cost twice as much
-	write(1, t1)
-	write(2, t2)
-	write(3, t3)
-	write(4, t4)
-	write(5, t5)
-	write(6, t6)
-	write(7, t7)
+	f.b = b
 }
 
-func (f *factWriter) writeDifference(maskAt, i int, n int64) {
-	i &= len(f.last) - 1
-	f.b[maskAt] |= 1 << i
-	f.writeInt(n - f.last[i])
-	f.last[i] = n
-}
-
-// Flags in the last term of a place or an offer.
+// Flags of a place or an offer.
 const (
-	flagWhy      = 1 << iota // why it is out follows
-	flagChosen               // of a place
-	flagUnlisted             // of an offer: its location follows
-	flagNewPool              // of an offer: its pool follows
-	flagBits     = iota      // above them, an offer has the units taken
+	flagWhy      = 1 << (7 - iota) // why it is out follows
+	flagUnlisted                   // of an offer: its location follows
+	flagNewPool                    // of an offer: its pool follows
 )
 
 func flagIf(set bool, flag int64) int64 {
@@ -146,17 +155,31 @@ func flagIf(set bool, flag int64) int64 {
 	return 0
 }
 
-// writePlace writes a listed place. The cost of its distance follows from the metres.
-func (f *factWriter) writePlace(p *placeInfo, fills int64, chosen bool) {
+// writePlaces writes how many of the listed places are chosen, and of each place how many metres it
+// is farther than the one before. That number is doubled, and odd if the place's terms follow.
+func (f *factWriter) writePlaces(places []placeInfo, candidates []candidate, listed []int, chosen int) {
 	if f.layout != layoutCompact {
-		f.writeLegacyPlace(p, fills, chosen)
+		f.writeLegacyPlaces(places, candidates, listed, chosen)
 		return
 	}
-	f.writeTerms(p.metres, shorten(p.shipping), int64(p.capacityPrice), shorten(p.handling), int64(p.risk), fills, p.free,
-		flagIf(p.why != "", flagWhy)|flagIf(chosen, flagChosen))
-	if p.why != "" {
-		f.writeWord(p.why)
+	f.last = terms{}
+	b, before, filled := binary.AppendVarint(f.b, int64(chosen)), &noPlace, int64(0)
+	for _, k := range listed {
+		p, fills := &places[k], candidates[k].fills
+		farther := (p.metres - before.metres) << 1
+		if p.why == "" && fills == filled && p.shipping == before.shipping && p.handling == before.handling &&
+			p.capacityPrice == before.capacityPrice && p.risk == before.risk && p.free == before.free {
+			b, before = binary.AppendVarint(b, farther), p
+			continue
+		}
+		f.b = binary.AppendVarint(b, farther|1)
+		f.writeTerms(flagIf(p.why != "", flagWhy), shorten(p.shipping), int64(p.capacityPrice), shorten(p.handling), int64(p.risk), fills, p.free)
+		if p.why != "" {
+			f.writeWord(p.why)
+		}
+		b, before, filled = f.b, p, fills
 	}
+	f.b = b
 }
 
 // writePlans writes how many of the plans are the first listed places, each alone: their terms say the
@@ -192,52 +215,69 @@ func (f *factWriter) writePart(p *event.Part, listed int64) {
 	f.writeInt(p.Quantity)
 }
 
-// writeOffer writes a line's offer number i. Offers mostly come in the order of the listed places,
-// and ATP is mostly what the other numbers leave, so it writes how far these two deviate.
-func (f *factWriter) writeOffer(i int, o *offer, listed, taken int64) {
+// writeOffers writes what is taken from the first offers, and of each offer how much more is reserved
+// and on hand than of the one before. The last number is doubled, and odd if the offer's terms follow.
+// Offers mostly come in the order of the listed places, and ATP is mostly what the other numbers
+// leave, so the terms say how far these two deviate.
+func (f *factWriter) writeOffers(places []placeInfo, offers []offer, taken []int64) {
 	if f.layout != layoutCompact {
-		f.writeLegacyOffer(o, listed, taken)
+		f.writeLegacyOffers(places, offers, taken)
 		return
 	}
-	at := o.at
-	flags := taken<<flagBits | flagIf(o.why != "", flagWhy) | flagIf(listed == 0, flagUnlisted) | flagIf(at.Pool != f.pool, flagNewPool)
-	f.writeTerms(listed-int64(i+1), at.OnHand, at.Reserved, at.Withheld, at.SafetyStock,
-		at.ATP-(at.OnHand-at.Reserved-at.Withheld-at.SafetyStock), doubtOf(at), flags)
-	if flags&flagUnlisted != 0 {
-		f.writeString(at.Location)
+	f.last = terms{}
+	f.writeInt(int64(len(taken)))
+	for _, units := range taken {
+		f.writeInt(units)
 	}
-	if flags&flagNewPool != 0 {
-		f.writeWord(at.Pool)
-		f.pool = at.Pool
+	b, before := f.b, &noAvailable
+	for i := range offers {
+		o := &offers[i]
+		at, listed, samePool := o.at, places[o.place].listed, o.at.Pool == before.Pool
+		b = binary.AppendVarint(b, at.Reserved-before.Reserved)
+		more, moved, rest := (at.OnHand-before.OnHand)<<1, listed-int64(i+1), at.ATP-(at.OnHand-at.Reserved-at.Withheld-at.SafetyStock)
+		if samePool && o.why == "" && listed != 0 && moved == f.last[0] && rest == f.last[1] &&
+			at.Withheld == before.Withheld && at.SafetyStock == before.SafetyStock && at.Confidence == before.Confidence {
+			b, before = binary.AppendVarint(b, more), at
+			continue
+		}
+		f.b = binary.AppendVarint(b, more|1)
+		f.writeTerms(flagIf(o.why != "", flagWhy)|flagIf(listed == 0, flagUnlisted)|flagIf(!samePool, flagNewPool),
+			moved, rest, at.Withheld, at.SafetyStock, doubtOf(at))
+		if listed == 0 {
+			f.writeString(at.Location)
+		}
+		if !samePool {
+			f.writeWord(at.Pool)
+		}
+		if o.why != "" {
+			f.writeWord(o.why)
+		}
+		b, before = f.b, at
 	}
-	if flags&flagWhy != 0 {
-		f.writeWord(o.why)
-	}
+	f.b = b
 }
 
-// writeSummary writes the fields of a decision that have no place of their own from [leanLevel] on.
-func (f *factWriter) writeSummary(d *Decision) {
+// writeDecision writes all of a decision but the facts of its lines, which must follow.
+func (f *factWriter) writeDecision(d *Decision) {
 	t := &d.Cost.Terms
 	f.writeID(d.ID)
 	f.writeWord(d.Because)
 	f.writeString(d.Cost.Currency)
-	f.beginList()
-	f.writeTerms(int64(t.Shipping), int64(t.Handling), shorten(t.Split), int64(t.Capacity),
+	f.last = terms{}
+	f.writeTerms(0, d.Attempt, d.Round, int64(d.Time), flagIf(d.Failed, 1), d.Policy, d.Decimals)
+	f.last = terms{}
+	f.writeTerms(0, int64(t.Shipping), shorten(t.Handling), shorten(t.Split), int64(t.Capacity),
 		int64(t.Acceptance), int64(t.Rules), int64(t.Opportunity), int64(t.Markdown))
+	f.writeUint(uint64(len(d.Plan)))
+	f.b = append(f.b, d.Plan...)
 }
-
-const idPrefix = "d-"
 
 // writeID writes the bytes that a decision id spells in hex, or else none and the id.
 func (f *factWriter) writeID(id string) {
-	var buffer [16]byte
-	digits, _ := strings.CutPrefix(id, idPrefix)
-	raw, err := hex.AppendDecode(buffer[:0], []byte(digits))
-	if err != nil || len(raw) == 0 || len(digits) == len(id) {
-		f.writeUint(0)
-		f.writeString(id)
+	if packed, ok := operators.PackDecisionID(id); ok {
+		f.b = append(append(f.b, byte(len(packed))), packed[:]...)
 		return
 	}
-	f.writeUint(uint64(len(raw)))
-	f.b = append(f.b, raw...)
+	f.writeUint(0)
+	f.writeString(id)
 }

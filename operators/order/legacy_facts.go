@@ -1,6 +1,7 @@
 package order
 
 import (
+	"bytes"
 	"cmp"
 
 	"anabranch.dev/state"
@@ -23,7 +24,7 @@ type legacyTerms [9]int64
 
 // writeLegacyTerms writes the next item of a list. Sparse facts hold a bit mask of the terms that
 // differ from the last item, then the differences.
-func (f *factWriter) writeLegacyTerms(now ...int64) {
+func (f *factWriter) writeLegacyTerms(last *legacyTerms, now ...int64) {
 	if f.layout == layoutFull {
 		for _, n := range now {
 			f.writeInt(n)
@@ -32,19 +33,19 @@ func (f *factWriter) writeLegacyTerms(now ...int64) {
 	}
 	var changed int64
 	for i, n := range now {
-		changed |= flagIf(n != f.legacy[i], 1<<i)
+		changed |= flagIf(n != last[i], 1<<i)
 	}
 	f.writeInt(changed)
 	for i, n := range now {
-		if n != f.legacy[i] {
-			f.writeInt(n - f.legacy[i])
-			f.legacy[i] = n
+		if n != last[i] {
+			f.writeInt(n - last[i])
+			last[i] = n
 		}
 	}
 }
 
-func (k *factReader) readLegacyTerms(count int) []int64 {
-	t, changed := k.legacy[:count], int64(-1)
+func (k *factReader) readLegacyTerms(last *legacyTerms, count int) []int64 {
+	t, changed := last[:count], int64(-1)
 	if k.layout == layoutSparse {
 		changed = k.readInt()
 	} else {
@@ -58,39 +59,66 @@ func (k *factReader) readLegacyTerms(count int) []int64 {
 	return t
 }
 
-func (f *factWriter) writeLegacyPlace(p *placeInfo, fills int64, chosen bool) {
-	f.writeLegacyTerms(p.metres, int64(p.shipping), int64(p.distance), int64(p.capacityPrice), int64(p.handling), int64(p.risk),
-		fills, p.free, flagIf(chosen, 1))
-	f.writeString(p.why)
-}
-
-func (k *factReader) readLegacyPlace(t *PlaceTerms) {
-	n := k.readLegacyTerms(9)
-	t.Metres, t.Shipping, t.Distance = n[0], state.Decimal(n[1]), state.Decimal(n[2])
-	t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[3]), state.Decimal(n[4]), state.Decimal(n[5])
-	t.Fills, t.Free, t.Chosen = n[6], n[7], n[8] == 1
-	t.Why = k.readString()
-}
-
-// writeLegacyOffer writes "" for the pool of the offer before.
-func (f *factWriter) writeLegacyOffer(o *offer, listed, taken int64) {
-	at := o.at
-	f.writePlaceRef(listed, at.Location)
-	if at.Pool == f.pool {
-		f.writeString("")
-	} else {
-		f.writeString(at.Pool)
+func (f *factWriter) writeLegacyNames(places []placeInfo, listed []int) {
+	for _, k := range listed {
+		f.writeString(places[k].location)
 	}
-	f.pool = at.Pool
-	f.writeLegacyTerms(at.OnHand, at.Reserved, at.Withheld, at.SafetyStock, at.ATP, doubtOf(at), taken)
-	f.writeString(o.why)
 }
 
-func (k *factReader) readLegacyOffer(places []PlaceTerms) LineOffered {
-	o := LineOffered{Location: k.readPlaceRef(places), Pool: cmp.Or(k.readString(), k.pool)}
-	n := k.readLegacyTerms(7)
-	o.OnHand, o.Reserved, o.Withheld, o.Safety, o.ATP = n[0], n[1], n[2], n[3], n[4]
-	o.Confidence, o.Taken, o.Why = state.One-state.Decimal(n[5]), n[6], k.readString()
-	k.pool = o.Pool
-	return o
+func (f *factWriter) writeLegacyPlaces(places []placeInfo, candidates []candidate, listed []int, chosen int) {
+	var last legacyTerms
+	for i, k := range listed {
+		p := &places[k]
+		f.writeLegacyTerms(&last, p.metres, int64(p.shipping), int64(p.distance), int64(p.capacityPrice), int64(p.handling), int64(p.risk),
+			candidates[k].fills, p.free, flagIf(i < chosen, 1))
+		f.writeString(p.why)
+	}
+}
+
+func (k *factReader) readLegacyPlaces(places []PlaceTerms) {
+	var last legacyTerms
+	for i := range places {
+		t, n := &places[i], k.readLegacyTerms(&last, 9)
+		t.Metres, t.Shipping, t.Distance = n[0], state.Decimal(n[1]), state.Decimal(n[2])
+		t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[3]), state.Decimal(n[4]), state.Decimal(n[5])
+		t.Fills, t.Free, t.Chosen = n[6], n[7], n[8] == 1
+		t.Why = k.readString()
+	}
+}
+
+// writeLegacyOffers writes "" for the pool of the offer before.
+func (f *factWriter) writeLegacyOffers(places []placeInfo, offers []offer, taken []int64) {
+	var last legacyTerms
+	for i, o := range offers {
+		at, pool, units := o.at, o.at.Pool, int64(0)
+		if i > 0 && pool == offers[i-1].at.Pool {
+			pool = ""
+		}
+		if i < len(taken) {
+			units = taken[i]
+		}
+		f.writePlaceRef(places[o.place].listed, at.Location)
+		f.writeString(pool)
+		f.writeLegacyTerms(&last, at.OnHand, at.Reserved, at.Withheld, at.SafetyStock, at.ATP, doubtOf(at), units)
+		f.writeString(o.why)
+	}
+}
+
+func (k *factReader) readLegacyOffers(offers []LineOffered, places []PlaceTerms) {
+	last, pool := legacyTerms{}, ""
+	for i := range offers {
+		o := &offers[i]
+		o.Location, o.Pool = k.readPlaceRef(places), cmp.Or(k.readString(), pool)
+		n := k.readLegacyTerms(&last, 7)
+		o.OnHand, o.Reserved, o.Withheld, o.Safety, o.ATP = n[0], n[1], n[2], n[3], n[4]
+		o.Confidence, o.Taken, o.Why = state.One-state.Decimal(n[5]), n[6], k.readString()
+		pool = o.Pool
+	}
+}
+
+// storeLegacyDecision stores a decision as a row with a field for each of its parts.
+func (d *decision) storeLegacyDecision(lines []byte) {
+	row := d.row
+	row.Plan, row.Lines = bytes.Clone(row.Plan), bytes.Clone(lines)
+	d.o.legacyDecisions.Set(d.c, zeroPad(row.Attempt, 6), row)
 }

@@ -43,11 +43,12 @@ type scratch struct {
 	rules    [2]*policy.Rules // of the policy in force and of its shadow
 	compiler policy.Compiler
 	plan     factWriter
-	facts    factWriter // of a decision
+	facts    factWriter // of a decision's lines
+	summary  factWriter // of all else in a decision
 
 	// What most orders leave behind.
 	smallRows    operators.Slab[smallRow]
-	decisionRows operators.Slab[Decision]
+	decisionRows operators.Slab[Explanation]
 	records      operators.Slab[event.AllocationDecided]
 	recordLines  operators.Slab[event.DecidedLine]
 	parts        operators.Slab[event.Part]

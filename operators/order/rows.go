@@ -227,8 +227,8 @@ func isStock(row string) bool { return row[:len(kindStock)] == kindStock }
 func resourceOf(row string) string { return row[len(kindStock):] }
 
 // decisionRow is the key of an attempt's decision. That of the first, which all orders have, is short.
-func decisionRow(attempt int64, level uint8) string {
-	if attempt == 1 && level >= leanLevel {
+func decisionRow(attempt int64) string {
+	if attempt == 1 {
 		return ""
 	}
 	return zeroPad(attempt, 6)

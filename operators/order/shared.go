@@ -1,6 +1,8 @@
 package order
 
 import (
+	"encoding/binary"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -13,15 +15,22 @@ type sharedData struct {
 	policy, shadow   *event.Policy // the shadow may be nil
 	anyLowAcceptance bool          // mostly there is none, and then no place needs to be looked up
 	sites            map[string]*site
+	first            site   // is before all others
 	generation       uint64 // counts versions
+	loads            uint64 // of attempts
 }
 
-// site is a place's reference data.
+// site is a place's reference data, and a number for it while an attempt is loaded.
 type site struct {
 	location   string
+	initials   uint64             // the first eight bytes of location
 	row        *event.Location    // nil if there is none
 	position   reference.Position // of row
 	generation uint64
+	next       *site // has followed it in an answer, and comes later by location
+
+	load  uint64 // the last that has listed it
+	place int    // its position in that list
 }
 
 // maxSites bounds the memory of sites: stock events may name any location.
@@ -42,18 +51,22 @@ func (o *Order) loadShared() *sharedData {
 	return s
 }
 
-// findSite returns a location's site, which is likely to be guess. It must follow [Order.loadShared].
-func (o *Order) findSite(location string, guess *site) *site {
-	s := &o.scratch.shared
-	if guess != nil && guess.generation == s.generation && guess.location == location {
-		return guess
+// beginLoad starts a new list of sites.
+func (s *sharedData) beginLoad() {
+	if s.loads++; s.sites == nil || len(s.sites) >= maxSites {
+		s.sites, s.first.next = map[string]*site{}, nil
 	}
+}
+
+// findSite returns a location's site, and remembers it as the one that follows another. It must
+// come after [sharedData.beginLoad].
+func (o *Order) findSite(location string, before *site) *site {
+	s := &o.scratch.shared
 	found := s.sites[location]
 	if found == nil {
-		if s.sites == nil || len(s.sites) == maxSites {
-			s.sites = map[string]*site{}
-		}
-		found = &site{location: location}
+		var initials [8]byte
+		copy(initials[:], location)
+		found = &site{location: location, initials: binary.BigEndian.Uint64(initials[:])}
 		s.sites[location] = found
 	}
 	if found.generation != s.generation {
@@ -62,6 +75,9 @@ func (o *Order) findSite(location string, guess *site) *site {
 			found.position = reference.NewPosition(row.Lat, row.Lon)
 		}
 		found.row, found.generation = row, s.generation
+	}
+	if before != nil && before.location < location {
+		before.next = found
 	}
 	return found
 }

@@ -39,84 +39,36 @@ func (x *Removal) Visit(v state.Visitor) {
 
 func (x *Decision) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		if e.Level() < 6 {
-			e.End(e.Fields(1).String(x.ID))
-		}
-		e.End(e.Fields(4).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed))
-		if e.Level() < 6 {
-			e.End(e.Fields(1).String(x.Because))
-		}
-		e.End(e.Fields(1).Int(x.Policy))
-		if e.Level() < 6 {
-			e.End(e.Fields(1).Struct(e, &x.Cost))
-		}
-		e.End(e.Fields(2).Bytes(x.Plan).Bytes(x.Lines))
+		e.End(e.Fields(10).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed).String(x.Because).Int(x.Policy).Struct(e, &x.Cost).Bytes(x.Plan).
+			Bytes(x.Lines))
 		if e.Level() >= 4 {
 			e.End(e.Fields(1).Int(x.Decimals))
 		}
-		if e.Level() >= 6 {
-			e.End(e.Fields(1).Bytes(x.Summary))
-		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		if d.Level() < 6 {
-			d.Fields(1).String(&x.ID)
-		}
-		d.Fields(4).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed)
-		if d.Level() < 6 {
-			d.Fields(1).String(&x.Because)
-		}
-		d.Fields(1).Int(&x.Policy)
-		if d.Level() < 6 {
-			state.VisitStruct(v, "cost", &x.Cost)
-		}
+		d.Fields(7).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because).Int(&x.Policy)
+		state.VisitStruct(v, "cost", &x.Cost)
 		d.Fields(2).Bytes(&x.Plan).Bytes(&x.Lines)
 		if d.Level() >= 4 {
 			d.Fields(1).Int(&x.Decimals)
 		}
-		if d.Level() >= 6 {
-			d.Fields(1).Bytes(&x.Summary)
-		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		if b.Level() < 6 {
-			b.Add(5 + len(x.ID))
-		}
-		b.Add(28)
-		if b.Level() < 6 {
-			b.Add(5 + len(x.Because))
-		}
-		b.Add(9)
-		if b.Level() < 6 {
-			b.Add(5).AddStruct(true, &x.Cost)
-		}
-		b.Add(10 + len(x.Plan) + len(x.Lines))
+		b.Add(62+len(x.ID)+len(x.Because)+len(x.Plan)+len(x.Lines)).AddStruct(true, &x.Cost)
 		if b.Level() >= 4 {
 			b.Add(9)
 		}
-		if b.Level() >= 6 {
-			b.Add(5 + len(x.Summary))
-		}
 	} else {
-		if v.Level() < 6 {
-			v.String("id", &x.ID)
-		}
+		v.String("id", &x.ID)
 		v.Int("attempt", &x.Attempt)
 		v.Int("round", &x.Round)
 		v.Time("time", &x.Time)
 		v.Bool("failed", &x.Failed)
-		if v.Level() < 6 {
-			v.String("because", &x.Because)
-		}
+		v.String("because", &x.Because)
 		v.Int("policy", &x.Policy)
-		if v.Level() < 6 {
-			state.VisitStruct(v, "cost", &x.Cost)
-		}
+		state.VisitStruct(v, "cost", &x.Cost)
 		v.Bytes("plan", &x.Plan)
 		v.Bytes("lines", &x.Lines)
 		if v.Level() >= 4 {
 			v.Int("decimals", &x.Decimals)
-		}
-		if v.Level() >= 6 {
-			v.Bytes("summary", &x.Summary)
 		}
 	}
 }

@@ -72,11 +72,9 @@ var sineFactors = func() (f [9]uint64) {
 // estimateSine is the sine to 44 bits, of up to 90 million millionths of a degree, by Horner's rule.
 func estimateSine(micro int64) uint64 {
 	angle := mulShift(uint64(micro), perMicro, perMicroShift-1) // times 2⁶²
-	quarter, sum := mulFixed(angle, angle), uint64(0)           // of its square, times 2⁶⁴
-	for n := len(sineFactors) - 1; n >= 0; n-- {
-		sum = sineFactors[n] - mulHigh(sum, quarter)
-	}
-	return mulFixed(angle, sum)
+	q, f := mulFixed(angle, angle), &sineFactors                // a quarter of its square, times 2⁶⁴
+	sum := f[4] - mulHigh(q, f[5]-mulHigh(q, f[6]-mulHigh(q, f[7]-mulHigh(q, f[8]))))
+	return mulFixed(angle, f[0]-mulHigh(q, f[1]-mulHigh(q, f[2]-mulHigh(q, f[3]-mulHigh(q, sum)))))
 }
 
 // estimateArcsine is [arcsine] to 36 bits, of up to a half, and times 2⁶².
