@@ -1,8 +1,6 @@
 package core
 
 import (
-	"slices"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -24,11 +22,12 @@ func (c *call) Ask(out *operators.OutPort, key string, request state.Visitable) 
 func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool) {
 	if r, shard := c.router.routeOf(out), c.cfg.shardOf(key); c.mayCallDirectly(r, shard, key) {
 		c.countEffect()
-		to, first := &r.targets[0], len(*c.effects)
+		to := &r.targets[0]
+		c.callee.answerPort, c.callee.answer = r.answer, nil
 		handler := func(callee *call) error { return to.port.Handle(callee, request) }
 		if c.callee.runHandler(to.stage, shard, key, c.message, handler) == nil {
 			c.callee.saveMeta()
-			return c.takeAnswer(r.answer, first), true
+			return c.callee.answer, true
 		}
 	}
 	return nil, false
@@ -42,33 +41,23 @@ const directCallLevel = 3
 func (c *call) mayCallDirectly(r *route, shard state.Shard, key string) bool {
 	return c.level >= directCallLevel && r.answer != nil && !c.isCallee() && isValidKey(key, c.level) &&
 		c.router.isIdle() && c.router.isLocal(c.id.Shard, shard) && c.router.isLocal(shard, c.id.Shard) &&
-		c.findMessage(r.targets[0].stage, key) < 0
+		!c.hasMessageTo(r.targets[0].stage, key)
 }
 
-// takeAnswer removes the answer from the effects that begin at first, unless another message
-// to the caller is ahead of it.
-func (c *call) takeAnswer(port *operators.OutPort, first int) state.Visitable {
-	effects, i := *c.effects, c.findMessage(c.stage, c.id.Key)
-	if i < first || effects[i].route.port != port {
-		return nil
-	}
-	answer := effects[i].payload
-	if i+1 < len(effects) {
-		copy(effects[i:], effects[i+1:])
-	}
-	*c.effects = effects[:len(effects)-1]
-	return answer
+// isDirectAnswer reports whether an event of a callee is the answer that its caller waits for, and
+// no other message to the caller is ahead of it.
+func (c *call) isDirectAnswer(out *operators.OutPort, key string) bool {
+	return out == c.answerPort && c.answer == nil && key == c.caller.id.Key && !c.hasMessageTo(c.caller.stage, key)
 }
 
-// findMessage returns the position of the first effect that is a message to a cell, or -1.
-func (c *call) findMessage(stage *topology.Stage, key string) int {
+// hasMessageTo reports whether one of the effects is a message to a cell.
+func (c *call) hasMessageTo(stage *topology.Stage, key string) bool {
 	for i := range *c.effects {
-		e := &(*c.effects)[i]
-		if e.route != nil && slices.ContainsFunc(e.route.targets, func(to target) bool { return to.stage == stage }) && e.key == key {
-			return i
+		if e := &(*c.effects)[i]; e.route != nil && e.route.leadsTo(stage) && e.key == key {
+			return true
 		}
 	}
-	return -1
+	return false
 }
 
 // findDirectAnswerPort returns the port that answers out's requests. It returns nil if more

@@ -20,7 +20,11 @@ type call struct {
 	erasures   *erasures
 	router     *router
 
-	callee    *call     // context of a direct request; nil in the callee itself
+	callee     *call // context of a direct request; nil in the callee itself
+	caller     *call // set in the callee, as are the next two
+	answerPort *operators.OutPort
+	answer     state.Visitable
+
 	effects   *[]effect // shared by caller and callee
 	scratches map[state.StageID]*any
 	sizer     sizeBound
@@ -52,6 +56,7 @@ func newCall(t *txn, w *watermarks, timers *timers, d *decisions, e *erasures, b
 		c.scratches[s.ID] = new(any)
 	}
 	c.callee = new(c)
+	c.callee.caller = &c
 	return &c
 }
 
@@ -151,6 +156,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
+	case t.MaxRows == 1 && c.Row(t, row) != nil: // the usual case needs no count
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && c.Row(t, row) == nil:
 		abortCall(operators.CodeTooManyRows)
 	}
@@ -175,6 +181,11 @@ func (c *call) DeleteRow(t *state.Table, row string) {
 }
 
 func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) string {
+	if c.isDirectAnswer(out, key) {
+		c.countEffect()
+		c.answer = event
+		return ""
+	}
 	if !isValidKey(key, c.level) {
 		abortCall(operators.CodeKeyInvalid)
 	}

@@ -1,8 +1,6 @@
 package core
 
 import (
-	"slices"
-
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/operators"
@@ -37,24 +35,36 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	}
 	hash, today := xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), int64(d.logTime/state.Day)
 	stored := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers
-	list := slices.DeleteFunc(cloneWithRoom(stored), func(n listedNumber) bool { return n.Day+int64(numberLifetime/state.Day) < today })
-	at := slices.IndexFunc(list, func(n listedNumber) bool { return n.Hash == hash })
+	row := &struct { // one allocation for most cells
+		numberList
+		room [maxListedNumbers / 2]listedNumber
+	}{}
+	list, at := row.room[:0], -1
+	for _, n := range stored {
+		if n.Day+int64(numberLifetime/state.Day) >= today {
+			if n.Hash == hash {
+				at = len(list)
+			}
+			list = append(list, n)
+		}
+	}
 	if at < 0 {
 		if at = len(list); at == maxListedNumbers {
 			return d.nextRowNumber(meta, topic, key)
 		}
 		list = append(list, listedNumber{Hash: hash})
 		if meta.cell.Count(tabNumber) > 0 {
-			row := numberRowKey(topic, key)
-			list[at].Last = rowOr(meta.cell, tabNumber, row, numberRow{}).Last
-			meta.cell.Delete(tabNumber, row)
+			own := numberRowKey(topic, key)
+			list[at].Last = rowOr(meta.cell, tabNumber, own, numberRow{}).Last
+			meta.cell.Delete(tabNumber, own)
 		}
 	}
 	list[at].Last, list[at].Day = list[at].Last+1, today
 	if len(stored) == 0 { // otherwise the replaced row has scheduled an earlier expiry
 		meta.scheduleExpiry(d.logTime+numberLifetime, numberLifetime)
 	}
-	meta.cell.Set(tabNumberList, "", &numberList{list}, d.logTime+numberLifetime)
+	row.Numbers = list
+	meta.cell.Set(tabNumberList, "", &row.numberList, d.logTime+numberLifetime)
 	return list[at].Last
 }
 
@@ -69,6 +79,3 @@ func (d *decisions) nextRowNumber(meta *keyMeta, topic, key string) uint64 {
 }
 
 func numberRowKey(topic, key string) string { return topic + "\x00" + key }
-
-// cloneWithRoom copies s with capacity for one more element.
-func cloneWithRoom[T any](s []T) []T { return append(make([]T, 0, len(s)+1), s...) }

@@ -33,6 +33,15 @@ type route struct {
 	summable  bool               // see sum.go
 }
 
+func (r *route) leadsTo(stage *topology.Stage) bool {
+	for i := range r.targets {
+		if r.targets[i].stage == stage {
+			return true
+		}
+	}
+	return false
+}
+
 // target is an input port and its stage.
 type target struct {
 	port  *operators.InPort

@@ -16,8 +16,9 @@ import (
 // pendingSum is the events for one key that have been added up.
 type pendingSum struct {
 	via     *route
-	message Message // of the first event, with the sum as its payload
-	copied  bool    // the payload is no longer that event itself
+	message Message            // of the first event, with the sum as its payload
+	sum     operators.Summable // that payload
+	copied  bool               // the payload is no longer that event itself
 }
 
 // maxPendingSums keeps the search short. Events beyond it are sent one by one.
@@ -41,20 +42,20 @@ func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, 
 		if s.via != via || s.message.Key != key {
 			continue
 		}
-		if sum := s.message.Payload.Value.(operators.Summable); sum.AddsUpWith(event) {
+		if s.sum.AddsUpWith(event) {
 			if !s.copied {
-				sum = via.port.New().(operators.Summable)
-				sum.Add(s.message.Payload.Value)
-				s.message.Payload.Value, s.copied = sum, true
+				s.sum = via.port.New().(operators.Summable)
+				s.sum.Add(s.message.Payload.Value)
+				s.message.Payload.Value, s.copied = s.sum, true
 			}
-			sum.Add(event)
+			s.sum.Add(event)
 			return true
 		}
 	}
 	if len(r.sums) == maxPendingSums {
 		return false
 	}
-	r.sums = append(r.sums, pendingSum{via: via, message: Message{Port: uint64(via.targets[0].port.ID), Key: key, Time: cause.Time,
+	r.sums = append(r.sums, pendingSum{via: via, sum: event.(operators.Summable), message: Message{Port: uint64(via.targets[0].port.ID), Key: key, Time: cause.Time,
 		Depth: depth, Cause: cause.Cause, TopicID: cause.TopicID, Payload: state.Nested{Value: event}}})
 	return true
 }

@@ -29,7 +29,7 @@ type Marks struct {
 type Resource interface {
 	// Limit is how many units of a place may be reserved at all.
 	Limit(p Place) int64
-	// Marks gives the place's marks to read and to change.
+	// Marks gives the place's marks to read and to change, for the whole call.
 	Marks(p Place) *Marks
 	// Answer sends the result of a claim to its order.
 	Answer(claim Claim, granted bool, reason string)
@@ -150,10 +150,10 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 // admitClaim grants, queues or refuses a new claim.
 func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim, key string) {
 	var buf [2]placeSum
-	sums := sumParts(buf[:0], claim.Parts)
+	sums := findMarks(r, sumParts(buf[:0], claim.Parts))
 	fits, possible, waited := true, true, false
 	for _, s := range sums {
-		m, limit := r.Marks(s.at), r.Limit(s.at)
+		m, limit := s.marks, r.Limit(s.at)
 		fits = fits && s.units <= limit-m.Reserved
 		possible = possible && s.units <= limit-(m.Reserved-m.Undecided)
 		waited = waited || m.Queued > 0
@@ -166,7 +166,7 @@ func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim, key str
 	case fits && !waited:
 		b.grantClaim(c, r, claim, key, sums)
 	case claim.Round > 1:
-		b.enqueueClaim(c, r, claim, key, sums)
+		b.enqueueClaim(c, claim, key, sums)
 	default:
 		b.refuseClaim(c, r, claim, Short)
 	}
@@ -174,7 +174,7 @@ func (b *Book) admitClaim(c operators.Context, r Resource, claim *Claim, key str
 
 func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key string, sums []placeSum) {
 	for _, s := range sums {
-		m := r.Marks(s.at)
+		m := s.marks
 		m.Reserved += s.units
 		m.Undecided += s.units
 		if m.Reserved > r.Limit(s.at) {
@@ -182,17 +182,17 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key str
 		}
 	}
 	if claim.State = Granted; claim.Final {
-		b.markDecided(c, r, claim, key, sums)
+		b.markDecided(c, claim, key, sums)
 	}
 	b.storeClaim(c, key, claim)
 	r.Answer(*claim, true, "")
 }
 
 // markDecided turns a granted claim into a reservation.
-func (b *Book) markDecided(c operators.Context, r Resource, claim *Claim, key string, sums []placeSum) {
-	claim.State, claim.Number = Decided, nextNumber(r, sums)
+func (b *Book) markDecided(c operators.Context, claim *Claim, key string, sums []placeSum) {
+	claim.State, claim.Number = Decided, nextNumber(sums)
 	for _, s := range sums {
-		r.Marks(s.at).Undecided -= s.units
+		s.marks.Undecided -= s.units
 	}
 	if b.isIndexed(c) {
 		b.indexClaim(c, key, claim.Number, sums)
@@ -219,19 +219,19 @@ func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided)
 		return operators.Rejectf(CodeHoldUnknown, "order %s attempt %d round %d: nothing granted", e.Order, e.Attempt, e.Round)
 	}
 	var buf [2]placeSum
-	b.markDecided(c, r, &claim, key, sumParts(buf[:0], claim.Parts))
+	b.markDecided(c, &claim, key, findMarks(r, sumParts(buf[:0], claim.Parts)))
 	b.writeClaim(c, key, &claim)
 	return nil
 }
 
 // nextNumber takes a number above all that were given at any of the places.
-func nextNumber(r Resource, sums []placeSum) int64 {
+func nextNumber(sums []placeSum) int64 {
 	last := int64(0)
 	for _, s := range sums {
-		last = max(last, r.Marks(s.at).Last)
+		last = max(last, s.marks.Last)
 	}
 	for _, s := range sums {
-		r.Marks(s.at).Last = last + 1
+		s.marks.Last = last + 1
 	}
 	return last + 1
 }
@@ -240,6 +240,15 @@ func nextNumber(r Resource, sums []placeSum) int64 {
 type placeSum struct {
 	at    Place
 	units int64
+	marks *Marks // see findMarks
+}
+
+// findMarks gives sums the marks of their places, which all that grants or queues a claim needs.
+func findMarks(r Resource, sums []placeSum) []placeSum {
+	for i := range sums {
+		sums[i].marks = r.Marks(sums[i].at)
+	}
+	return sums
 }
 
 // sumParts sums parts by place into sums, which must be empty.
@@ -253,7 +262,7 @@ next:
 				continue next
 			}
 		}
-		sums = append(sums, placeSum{at, p.Quantity})
+		sums = append(sums, placeSum{at: at, units: p.Quantity})
 	}
 	return sums
 }

@@ -8,10 +8,10 @@ import (
 )
 
 // enqueueClaim lets a claim wait at all its places.
-func (b *Book) enqueueClaim(c operators.Context, r Resource, claim *Claim, key string, sums []placeSum) {
-	claim.State, claim.Number = Queued, nextNumber(r, sums)
+func (b *Book) enqueueClaim(c operators.Context, claim *Claim, key string, sums []placeSum) {
+	claim.State, claim.Number = Queued, nextNumber(sums)
 	for _, s := range sums {
-		r.Marks(s.at).Queued++
+		s.marks.Queued++
 		b.queue.Set(c, queueKey(s.at, claim.Number), Pointer{Claim: key})
 	}
 	b.storeClaim(c, key, claim)
@@ -87,7 +87,7 @@ func (b *Book) tryAnswer(c operators.Context, r Resource, claim *Claim, key stri
 		return false
 	}
 	b.dequeueClaim(c, r, claim, sums)
-	b.grantClaim(c, r, claim, key, sums)
+	b.grantClaim(c, r, claim, key, findMarks(r, sums))
 	return true
 }
 

@@ -15,11 +15,14 @@ import (
 func (tx *txn) listAvailability(buffer []event.Available, w demand) []event.Available {
 	rows := tx.listShelves()
 	all, longest := slices.Grow(buffer[:0], len(rows))[:len(rows)], 0
+	rules := &tx.rules
 	for i, row := range rows {
 		at := &all[i]
 		at.Location, at.Pool, at.OnHand, at.Withheld = row.Location, row.Pool, row.OnHand, row.Withheld
 		at.Reserved, at.Undecided, at.Confidence = row.Marks.Reserved, row.Marks.Undecided, row.Confidence()
-		at.SafetyStock, at.ATP = tx.rules.keptBack(row), tx.rules.atp(row)
+		if at.SafetyStock, at.ATP = rules.safety, max(0, rules.undoubtedUnits(row)-at.Reserved); row.Doubt != 0 {
+			at.SafetyStock, at.ATP = rules.keptBack(row), rules.atp(row)
+		}
 		longest = max(longest, len(row.Location)+len(row.Pool))
 	}
 	room := min(MaxPlaces, maxPlacesBytes/(placeBytes+longest))

@@ -80,19 +80,15 @@ func (o *Operator) deleteBackorder(c operators.Context, key string, number uint6
 
 // announceSupply wakes backorders and schedules restock notices if this call raised ATP.
 func (tx *txn) announceSupply() {
-	// A woken order may still be deciding, and return for the rest.
-	orders, customers := tx.o.backorders.Count(tx.c)+tx.o.woken.Count(tx.c) > 0, tx.o.watchers.Count(tx.c) > 0
-	if !orders && !customers {
-		return
-	}
 	more := false
 	for _, sh := range tx.shelves {
 		more = more || tx.rules.atp(&sh.row) > sh.atp
 	}
-	if more && customers {
+	if more && tx.o.watchers.Count(tx.c) > 0 {
 		tx.o.restockTimer.Set(tx.c, "", tx.c.LogTime())
 	}
-	if !more || !orders {
+	// A woken order may still be deciding, and return for the rest.
+	if !more || tx.o.backorders.Count(tx.c)+tx.o.woken.Count(tx.c) == 0 {
 		return
 	}
 	q, _ := tx.o.backlog.Get(tx.c, "")

@@ -259,7 +259,7 @@ func (o *Operator) recordPresence(c operators.Context, e *event.ItemSeen) error 
 
 // isRebooked reports whether the call has changed a shelf's stock, as no reservation does.
 func (sh *shelf) isRebooked() bool {
-	return sh.row.OnHand != sh.before.OnHand || sh.counted || sh.carried != 0 || !sh.known && sh.row != sh.before
+	return sh.row.OnHand != sh.before.OnHand || sh.counted || sh.carried != 0 || sh.stored == nil && sh.row != sh.before
 }
 
 // followBook brings indexes and observations up to date with what the call has booked.
@@ -270,7 +270,7 @@ func (tx *txn) followBook() error {
 			continue
 		}
 		locations = append(locations, sh.at.Location)
-		if !sh.known {
+		if sh.stored == nil {
 			tx.o.listAt(tx.c, sh.at.Location)
 		}
 	}

@@ -87,8 +87,8 @@ func (s *shelfStore) ScanFrom(r operators.Reader, prefix, from string, fn func(k
 	}
 }
 
-// Put stores a shelf, which must not be changed afterwards.
-func (s *shelfStore) Put(c operators.Context, shelf *Shelf) {
+// Put stores a shelf, which must not be changed afterwards. found is what Find gave for its place.
+func (s *shelfStore) Put(c operators.Context, shelf, found *Shelf) {
 	old := s.listFew(c)
 	if old == nil {
 		s.many.Put(c, shelf.place().Key(), shelf)
@@ -100,7 +100,11 @@ func (s *shelfStore) Put(c operators.Context, shelf *Shelf) {
 		room [maxFewShelves / 2]*Shelf
 	}{}
 	row.List = append(row.room[:0], old...)
-	if i := findShelf(old, shelf.place()); i >= 0 {
+	i := slices.Index(old, found)
+	if i < 0 {
+		i = findShelf(old, shelf.place())
+	}
+	if i >= 0 {
 		row.List[i] = shelf
 	} else {
 		row.List = append(row.List, shelf)

@@ -29,6 +29,7 @@ type txn struct {
 	zones   reference.TimeZones
 	version operators.BroadcastVersion
 	policy  *event.AllocationPolicy // of that version
+	sku     string                  // whose rules are known under that version
 
 	answers    operators.Slab[event.HoldAnswered]
 	levels     operators.Slab[event.StockLevel]
@@ -41,10 +42,10 @@ type shelf struct {
 	at         hold.Place
 	row        Shelf
 	before     Shelf
-	atp        int64 // as last published
-	sold       int64 // in this call, less returns
-	known      bool  // the row existed
-	unfinished bool  // waiting claims or a shortfall are left for another call
+	stored     *Shelf // nil for a new one
+	atp        int64  // as last published
+	sold       int64  // in this call, less returns
+	unfinished bool   // waiting claims or a shortfall are left for another call
 
 	counted   bool  // in this call
 	carried   int64 // units that really came or left in this call, unlike corrections
@@ -78,17 +79,22 @@ func (o *Operator) rulesUnder(r operators.Reader, p *event.AllocationPolicy) rul
 
 // reservableUnits is how many units of a shelf may be reserved at all.
 func (rs *rules) reservableUnits(s *Shelf) int64 {
-	if s.Confidence() < rs.floor {
-		return 0
-	}
-	units := max(0, s.OnHand-s.Withheld-rs.safety)
-	if planted.Is("inventory: withheld units promised") {
-		units = max(0, s.OnHand-rs.safety)
-	}
-	if s.Doubt > 0 {
+	units := rs.undoubtedUnits(s)
+	if s.Doubt > 0 && units > 0 {
 		units -= rs.doubtDiscount(units, s)
 	}
 	return units
+}
+
+// undoubtedUnits is reservableUnits before the discount for doubt.
+func (rs *rules) undoubtedUnits(s *Shelf) int64 {
+	switch {
+	case s.Confidence() < rs.floor:
+		return 0
+	case planted.Is("inventory: withheld units promised"):
+		return max(0, s.OnHand-rs.safety)
+	}
+	return max(0, s.OnHand-s.Withheld-rs.safety)
 }
 
 // doubtDiscount is how many of a shelf's units not to promise because of doubt: those whose tags are
@@ -139,9 +145,12 @@ func (o *Operator) resolvePlace(r operators.Reader, location, pool string) hold.
 func (o *Operator) beginRead(c operators.Context) *txn {
 	tx := operators.Scratch[txn](c)
 	if tx.version.Update(c) {
-		tx.policy = policy.Allocation(c, o.Policies).Allocation
+		tx.policy, tx.sku = policy.Allocation(c, o.Policies).Allocation, ""
 	}
-	tx.o, tx.c, tx.rules, tx.shelves, tx.replan = o, c, o.rulesUnder(c, tx.policy), tx.shelves[:0], false
+	if sku := c.Key(); sku != tx.sku {
+		tx.rules, tx.sku = o.rulesUnder(c, tx.policy), sku
+	}
+	tx.o, tx.c, tx.rules.reader, tx.shelves, tx.replan = o, c, c, tx.shelves[:0], false
 	return tx
 }
 
@@ -159,8 +168,8 @@ func (tx *txn) loadShelf(at hold.Place) *shelf {
 	}
 	sh := tx.allocShelf()
 	*sh = shelf{at: at}
-	if row := tx.o.shelves.Find(tx.c, at); row != nil {
-		sh.row, sh.known = *row, true
+	if sh.stored = tx.o.shelves.Find(tx.c, at); sh.stored != nil {
+		sh.row = *sh.stored
 	} else {
 		sh.row.Location, sh.row.Pool = at.Location, at.Pool
 	}
@@ -239,7 +248,7 @@ func (tx *txn) storeChanges() error {
 		if sh.row == sh.before {
 			continue
 		}
-		tx.o.shelves.Put(tx.c, new(sh.row))
+		tx.o.shelves.Put(tx.c, new(sh.row), sh.stored)
 		tx.publishLevel(sh)
 	}
 	tx.announceSupply()
@@ -250,7 +259,7 @@ func (tx *txn) storeChanges() error {
 // publishLevel emits a shelf's level if it changed.
 func (tx *txn) publishLevel(sh *shelf) {
 	row, was, sku := &sh.row, &sh.before, tx.c.Key()
-	if sh.known && row.Promised == was.Promised && row.OnHand == was.OnHand && row.Marks.Reserved == was.Marks.Reserved &&
+	if sh.stored != nil && row.Promised == was.Promised && row.OnHand == was.OnHand && row.Marks.Reserved == was.Marks.Reserved &&
 		row.Withheld == was.Withheld && row.InTransit == was.InTransit && row.Safety == was.Safety && row.Doubt == was.Doubt {
 		return
 	}

@@ -228,7 +228,9 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 	sum.emit()
 	order.beginAttempt()
 	if e.Location != "" {
-		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, order.head.Placed, e.Customer))
+		count := order.scratch.counts.New()
+		*count = *event.CountOrder(e.Location, e.Channel, order.head.Placed, e.Customer)
+		o.Counted.Emit(c, e.Location, count)
 	}
 	order.finishFirstCall()
 	order.save()
@@ -263,7 +265,7 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		a.Lines = append(a.Lines, line)
 	}
 	if q.Explained {
-		for _, d := range o.listDecisions(r) {
+		for _, d := range o.listDecisions(r, head) {
 			a.Decisions = append(a.Decisions, d.Render(head))
 		}
 	}
@@ -272,7 +274,8 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
-	for _, d := range o.listDecisions(r) {
+	order, _ := o.readOrder(r)
+	for _, d := range o.listDecisions(r, &order.head) {
 		if q.ID == "" || d.ID == q.ID {
 			found = d
 		}
@@ -280,7 +283,6 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if found == nil {
 		return nil, nil
 	}
-	order, _ := o.readOrder(r)
 	a := &DecisionState{Order: r.Key(), Decision: found.Render(&order.head)}
 	a.Lines = renderLines(nil, found.Lines, &a.Decision)
 	o.explanations.Scan(r, zeroPad(found.Attempt, 6)+"/", func(_ string, e *Explanation) bool {

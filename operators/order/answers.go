@@ -41,15 +41,15 @@ func (o *Order) applyAvailability(row string, e *event.AvailabilityAnswered) boo
 	if o.head.State != in || o.head.Attempt != e.Attempt {
 		return false
 	}
-	res, asked := o.readResource(row)
-	if !asked || res.State != resourceAsked {
+	res := o.editResource(row)
+	if res == nil || res.State != resourceAsked {
 		return false
 	}
 	res.State, res.Places, res.Inbound = resourceKnown, e.Places, e.Inbound
 	if e.Fault != "" {
 		res.State, res.Fault = resourceUnusable, e.Fault
 	}
-	o.setResource(&res)
+	o.setResource(res)
 	switch o.head.Pending--; {
 	case o.head.Pending != 0:
 	case isStock(row):
@@ -66,8 +66,8 @@ func (o *Order) applyHoldAnswer(row string, e *event.HoldAnswered) bool {
 		o.answerStaleGrant(e, row)
 		return false
 	}
-	res, asked := o.readResource(row)
-	if !asked || res.State != resourceClaimed || res.Round != e.Round {
+	res := o.editResource(row)
+	if res == nil || res.State != resourceClaimed || res.Round != e.Round {
 		return false
 	}
 	res.State = resourceGranted
@@ -75,7 +75,7 @@ func (o *Order) applyHoldAnswer(row string, e *event.HoldAnswered) bool {
 		res.State, res.Places = resourceRefused, e.Places
 		o.head.Refused++
 	}
-	o.setResource(&res)
+	o.setResource(res)
 	o.advanceRound(row)
 	return true
 }

@@ -252,7 +252,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 	supply := d.usableInbound(s)
 	for i := range s.lines {
 		want := &s.lines[i]
-		line, _ := d.o.readLine(want.Line)
+		line := d.o.editLine(want.Line)
 		out := event.DecidedLine{Line: want.Line, SKU: s.sku, Quantity: want.Quantity, Parts: want.Parts}
 		got := partsSum(want.Parts)
 		open := want.Quantity - got
@@ -268,7 +268,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		line.Waiting -= want.Quantity
 		line.Backordered += later
 		line.Failed += open
-		d.o.setLine(&line)
+		d.o.setLine(line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
 			d.waiting = append(d.waiting, event.BackorderRequested{

@@ -163,20 +163,20 @@ func (d *decision) storeDecision(lines []byte) {
 	}
 	f, row := &d.o.scratch.summary, d.o.scratch.decisionRows.New()
 	f.b, f.layout = f.b[:0], layoutCompact
-	f.writeDecision(&d.row)
+	f.writeDecision(&d.row, d.head)
 	row.Facts = make([]byte, len(f.b)+len(lines))
 	copy(row.Facts[copy(row.Facts, f.b):], lines)
 	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
 }
 
 // listDecisions returns the decisions that are kept, oldest first.
-func (o *Allocation) listDecisions(r operators.Reader) (list []*Decision) {
+func (o *Allocation) listDecisions(r operators.Reader, head *Head) (list []*Decision) {
 	o.legacyDecisions.Scan(r, "", func(_ string, d *Decision) bool {
 		list = append(list, d)
 		return true
 	})
 	o.decisions.Scan(r, "", func(_ string, e *Explanation) bool {
-		list = append(list, readDecision(e.Facts))
+		list = append(list, readDecision(e.Facts, head))
 		return true
 	})
 	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })

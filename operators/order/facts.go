@@ -257,14 +257,14 @@ func (f *factWriter) writeOffers(places []placeInfo, offers []offer, taken []int
 	f.b = b
 }
 
-// writeDecision writes all of a decision but the facts of its lines, which must follow.
-func (f *factWriter) writeDecision(d *Decision) {
+// writeDecision writes all of a decision but the facts of its lines, which must follow. It relies on
+// the order's currency and time, which never change.
+func (f *factWriter) writeDecision(d *Decision, h *Head) {
 	t := &d.Cost.Terms
 	f.writeID(d.ID)
 	f.writeWord(d.Because)
-	f.writeString(d.Cost.Currency)
 	f.last = terms{}
-	f.writeTerms(0, d.Attempt, d.Round, int64(d.Time), flagIf(d.Failed, 1), d.Policy, d.Decimals)
+	f.writeTerms(0, d.Attempt, d.Round, int64(d.Time-h.Placed), flagIf(d.Failed, 1), d.Policy, d.Decimals)
 	f.last = terms{}
 	f.writeTerms(0, int64(t.Shipping), shorten(t.Handling), shorten(t.Split), int64(t.Capacity),
 		int64(t.Acceptance), int64(t.Rules), int64(t.Opportunity), int64(t.Markdown))

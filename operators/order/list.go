@@ -14,6 +14,9 @@ type list[R any] struct {
 	table operators.Table[R]
 	keyOf func(*R) itemKey
 	rowOf func(itemKey) string // rows sort as their keys do
+
+	edited *R // by the last edit, in items
+	copy   R  // what is edited of a large order
 }
 
 // itemKey identifies an item by a name, a line or both.
@@ -57,11 +60,32 @@ func (l *list[R]) get(k itemKey) (item R, found bool) {
 	return item, false
 }
 
+// edit returns an item to be changed and then set, or nil. It is valid until the list's next use.
+func (l *list[R]) edit(k itemKey) *R {
+	if l.edited = nil; l.order.large {
+		if stored := l.table.Stored(l.order.r, l.rowOf(k)); stored != nil {
+			l.copy = *stored
+			return &l.copy
+		}
+	} else if at, found := l.search(k); found {
+		l.edited = &l.items[at]
+	}
+	return l.edited
+}
+
 func (l *list[R]) set(k itemKey, item *R) {
 	if l.order.large {
 		l.table.Set(l.order.c, l.rowOf(k), *item)
 		return
 	}
+	if item != l.edited {
+		l.insert(k, item)
+	}
+	l.edited = nil
+	l.order.spillLegacy()
+}
+
+func (l *list[R]) insert(k itemKey, item *R) {
 	switch at, found := l.search(k); {
 	case found:
 		l.items[at] = *item
@@ -70,7 +94,6 @@ func (l *list[R]) set(k itemKey, item *R) {
 	default:
 		l.items = slices.Insert(l.items, at, *item)
 	}
-	l.order.spillLegacy()
 }
 
 func (l *list[R]) count() int {

@@ -54,6 +54,7 @@ type scratch struct {
 	parts        operators.Slab[event.Part]
 	heldParts    operators.Slab[event.HoldPart]
 	totals       operators.Slab[event.TotalsAdded]
+	counts       operators.Slab[event.OrdersCounted]
 
 	demands   []*Demand
 	resources []*Resource
@@ -194,6 +195,8 @@ func (o *Order) spill() {
 
 func (o *Order) readLine(number int64) (Line, bool) { return o.lines.get(itemKey{line: number}) }
 
+func (o *Order) editLine(number int64) *Line { return o.lines.edit(itemKey{line: number}) }
+
 func (o *Order) setLine(l *Line) { o.lines.set(itemKey{line: l.Line}, l) }
 
 // listLines appends the lines to a list, by number.
@@ -216,6 +219,8 @@ func (o *Order) listDemands(to []*Demand, sku string) []*Demand {
 func (o *Order) countDemands() int { return o.demands.count() }
 
 func (o *Order) readResource(key string) (Resource, bool) { return o.resources.get(itemKey{name: key}) }
+
+func (o *Order) editResource(key string) *Resource { return o.resources.edit(itemKey{name: key}) }
 
 func (o *Order) setResource(r *Resource) { o.resources.set(itemKey{name: r.Key}, r) }
 

@@ -25,7 +25,7 @@ func (a *attempt) findOffers() {
 			at := &available[j]
 			if next := last.next; next != nil && next.generation == shared.generation && next.location == at.Location {
 				last = next
-			} else {
+			} else if j == 0 || last.location != at.Location {
 				last = a.o.findSite(at.Location, last)
 			}
 			offers[j] = offer{place: a.listSite(last, shared), at: at}

@@ -1,8 +1,6 @@
 package pebblestate
 
 import (
-	"math/bits"
-
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -23,7 +21,7 @@ type cell struct {
 	s         *Store
 	pinned    uint64      // tick of the last entry that pinned it
 	directory address     // the record it was opened from, or 0
-	present   uint64      // has the [tableBit] of each of its tables
+	starts    [16]uint8   // by the highest bits of an id: no such table is before this position, from 1; 0 for none
 	tables    []tableRef  // all that have rows, in any layer, in the order of their ids
 	inline    [5]tableRef // initial storage of tables
 }
@@ -117,18 +115,15 @@ func (c *cell) accessTable(t *state.Table) *table {
 }
 
 func (c *cell) findTable(id state.TableID) *table {
-	if bit := tableBit(id); c.present&bit != 0 {
-		for _, ref := range c.tables[bits.OnesCount64(c.present&(bit-1)):] {
-			if ref.id == id {
-				return ref.table
-			}
+	for at := int(c.starts[id>>startShift]) - 1; uint(at) < uint(len(c.tables)); at++ {
+		if ref := &c.tables[at]; ref.id == id {
+			return ref.table
 		}
 	}
 	return nil
 }
 
-// tableBit rises with the id, so that a table follows at least as many as there are lower bits.
-func tableBit(id state.TableID) uint64 { return 1 << (id >> 26) }
+const startShift = 28
 
 // openTable finds a table, or adds it without rows.
 func (c *cell) openTable(id state.TableID) *table {
@@ -142,9 +137,12 @@ func (c *cell) addTable(id state.TableID) *table {
 	tb := c.s.freeTables.get()
 	tb.cell, tb.kind, tb.seed = c, c.s.kindOf(c.id.Stage, id), mixHash(c.hash, uint64(id))
 	tb.counted, tb.oldest, tb.slots.list, tb.expiries = true, maxAddress, tb.inline[:0], noExpiries
-	c.tables, c.present = append(c.tables, tableRef{id, tb}), c.present|tableBit(id)
+	c.tables = append(c.tables, tableRef{id, tb})
 	for i := len(c.tables) - 1; i > 0 && c.tables[i-1].id > id; i-- {
 		c.tables[i-1], c.tables[i] = c.tables[i], c.tables[i-1]
+	}
+	for i := len(c.tables) - 1; i >= 0; i-- {
+		c.starts[c.tables[i].id>>startShift] = uint8(min(i+1, 255))
 	}
 	c.s.decodedBytes += tableBytes
 	return tb

@@ -129,7 +129,7 @@ func (c *cell) close() {
 	}
 	s.decodedBytes -= cellBytes + int64(len(c.id.Key)+tableBytes*len(c.tables))
 	s.cells.removeCell(c)
-	c.tables, c.present = nil, 0
+	c.tables = nil
 	clear(c.inline[:])
 }
 
