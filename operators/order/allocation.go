@@ -283,10 +283,10 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if found == nil {
 		return nil, nil
 	}
-	a := &DecisionState{Order: r.Key(), Decision: found.Render(&order.head)}
-	a.Lines = renderLines(nil, found.Lines, &a.Decision)
+	row, listed := found.render(&order.head)
+	a := &DecisionState{Order: r.Key(), Decision: row, Lines: renderLines(nil, found.Lines, listed)}
 	o.explanations.Scan(r, zeroPad(found.Attempt, 6)+"/", func(_ string, e *Explanation) bool {
-		a.Lines = renderLines(a.Lines, e.Facts, &a.Decision)
+		a.Lines = renderLines(a.Lines, e.Facts, listed)
 		return true
 	})
 	return a, nil

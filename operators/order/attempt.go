@@ -42,18 +42,20 @@ type attempt struct {
 	solve   problem
 	sites   []*site // of the places
 	listed  [maxExplainedPlaces]int
-	numbers []int64 // a buffer
-	offers  []offer // a buffer
+	numbers []int64      // a buffer
+	offers  []offer      // a buffer
+	taken   []takenUnits // a buffer
 }
 
 // skuDemand is what the attempt wants of one SKU.
 type skuDemand struct {
-	sku      string
-	resource *Resource // must not be changed
-	lines    []Demand
-	quantity int64
-	decimals int64
-	offers   []offer // in order of place
+	sku        string
+	resource   *Resource // must not be changed
+	lines      []Demand
+	quantity   int64
+	decimals   int64
+	offers     []offer // in order of place, or by distance
+	byDistance bool
 }
 
 // offer is the availability of the SKU at one place and pool.
@@ -150,6 +152,10 @@ func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 // sortOffersByDistance orders an SKU's offers for the explanation; equally far ones stay in order.
 func (a *attempt) sortOffersByDistance(s *skuDemand) {
 	const indexBits = 20
+	if s.byDistance {
+		return
+	}
+	s.byDistance = true
 	keys := resizeBuffer(a.numbers, len(s.offers))
 	places, offers := a.places, s.offers
 	for i := range offers {

@@ -17,6 +17,7 @@ type search struct {
 	column []int // by place: its column in the matrix, or -1
 	width  int
 	ranked [maxCandidates + 1]int // the memory of candidates
+	single [1]int                 // the places of the best plan, if it has one
 	left   []int64                // wants still open
 	taken  []int                  // places of the plans
 }
@@ -80,10 +81,11 @@ func (p *plan) isBetter(q *plan) bool {
 // choice is the result of [search.run].
 type choice struct {
 	best       plan
-	plans      []plan // the best of those compared, best first, at most [maxKeptPlans]
+	plans      []plan // the best of those compared, best first, at most [maxKeptPlans]; see [search.rankPlans]
 	compared   int64
 	pruned     int64
-	candidates []int // the places whose sets were compared, best alone first
+	candidates []int // the places whose sets were compared; best alone first, once there are plans
+	suppliers  int   // places that could fill anything
 	possible   int64 // units that all places together could fill
 }
 
@@ -100,7 +102,12 @@ func (s *search) run(p *problem) *choice {
 	s.choice = choice{plans: s.plans[:0]}
 	s.taken = s.taken[:0]
 	s.scorePlaces()
-	s.rankCandidates()
+	s.findCandidates()
+	if n := int64(s.width); s.canPruneSize(2) { // most orders need no ranking
+		s.pruned = n*(n-1)/2 + n*(n-1)*(n-2)/6
+		return &s.choice
+	}
+	s.rankPlans()
 	s.compareSets()
 	if s.best.filled < s.possible {
 		s.extendGreedily()
@@ -126,7 +133,43 @@ func (s *search) scorePlaces() {
 	}
 }
 
-// rankCandidates picks the candidates: places that fill most alone, then the cheapest.
+// findCandidates picks the candidates, and the best plan of one place.
+func (s *search) findCandidates() {
+	places, n, best := s.p.places, 0, &candidate{}
+	for i := range places {
+		c := &places[i]
+		if c.fills == 0 {
+			continue
+		}
+		if c.fills > best.fills || c.fills == best.fills && c.alone < best.alone {
+			best, s.single[0] = c, i
+		}
+		s.ranked[min(n, maxCandidates)] = i
+		n++
+	}
+	s.suppliers, s.width = n, min(n, maxCandidates)
+	if s.candidates, s.compared = s.ranked[:s.width], int64(s.width); n > maxCandidates {
+		s.rankCandidates()
+	}
+	if n > 0 {
+		s.best = plan{s.single[:], best.fills, best.alone}
+	}
+}
+
+// rankPlans lists the plans of one place, unless there are plans already.
+func (s *search) rankPlans() {
+	if len(s.plans) > 0 {
+		return
+	}
+	if s.suppliers <= maxCandidates {
+		s.rankCandidates()
+	}
+	for i, place := range s.candidates {
+		s.plans = append(s.plans, plan{s.candidates[i : i+1 : i+1], s.p.places[place].fills, s.p.places[place].alone})
+	}
+}
+
+// rankCandidates makes candidates of the places that fill most alone, then the cheapest.
 func (s *search) rankCandidates() {
 	places, ranked, n := s.p.places, &s.ranked, 0
 	for i := range places {
@@ -143,7 +186,6 @@ func (s *search) rankCandidates() {
 		}
 		ranked[at], n = i, min(n+1, maxCandidates)
 	}
-	s.candidates, s.width = ranked[:n], n
 }
 
 func (s *search) buildMatrix() {
@@ -166,21 +208,8 @@ func (s *search) buildMatrix() {
 	}
 }
 
-// compareSets compares all sets of one, two and three candidates.
+// compareSets compares all sets of two and three candidates.
 func (s *search) compareSets() {
-	ranked, places, plans := s.candidates, s.p.places, resizeBuffer(s.plans, s.width)
-	for i, place := range ranked { // they are ranked as their plans are
-		plans[i] = plan{ranked[i : i+1 : i+1], places[place].fills, places[place].alone}
-	}
-	s.plans = plans
-	n := int64(s.width)
-	if s.compared = n; n > 0 {
-		s.best = s.plans[0]
-	}
-	if pairs := n * (n - 1) / 2; s.canPruneSize(2) {
-		s.pruned += pairs + pairs*(n-2)/3
-		return
-	}
 	s.buildMatrix()
 	var set [3]int
 	for a := range s.width {

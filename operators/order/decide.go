@@ -183,7 +183,7 @@ func (s *skuDemand) hasParts() bool {
 
 // publishDecision emits the decision and stores its explanation.
 func (d *decision) publishDecision() {
-	for i := range d.skus {
+	for i := 0; i < len(d.skus) && (d.anyExcluded || d.allocated == 0); i++ { // the reason names the nearest first
 		d.sortOffersByDistance(&d.skus[i])
 	}
 	slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmp.Compare(a.Line, b.Line) })

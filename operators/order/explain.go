@@ -28,6 +28,9 @@ const (
 //	places that are not listed but could fill something, and if any: units and cost of the last candidate
 //	rules: see explainRules
 func (a *attempt) explainPlan(result *choice) []byte {
+	if a.o.level < leanLevel {
+		a.search.rankPlans()
+	}
 	listed, pol := a.listPlaces(result), a.policy.Allocation
 	a.explained, a.compared = true, result.compared
 	f := &a.o.scratch.plan
@@ -40,9 +43,9 @@ func (a *attempt) explainPlan(result *choice) []byte {
 	} else {
 		f.writeInt(int64(pol.SplitPerParcel))
 	}
-	f.writePlaces(a.places, a.solve.places, listed, len(result.best.places))
-	f.writePlans(result.plans, a.places)
-	more := a.countSuppliers() - len(result.candidates)
+	f.writePlaces(a.places, a.solve.places, listed, result.best.places)
+	f.writePlans(result, a.places)
+	more := result.suppliers - len(result.candidates)
 	f.writeInt(int64(more))
 	if more > 0 {
 		last := &a.solve.places[result.candidates[len(result.candidates)-1]]
@@ -53,6 +56,7 @@ func (a *attempt) explainPlan(result *choice) []byte {
 }
 
 // listPlaces picks the places to explain: those chosen, then the other candidates, then the rest.
+// From [leanLevel] on they are stored by location, and put in that order when they are read.
 func (a *attempt) listPlaces(result *choice) []int {
 	places, n := a.places, 0
 	listed := a.listed[:min(len(places), maxExplainedPlaces)]
@@ -62,14 +66,25 @@ func (a *attempt) listPlaces(result *choice) []int {
 			n++
 		}
 	}
-	for _, k := range result.best.places {
-		add(k)
+	if len(listed) < len(places) || a.o.level < leanLevel {
+		for _, k := range result.best.places {
+			add(k)
+		}
+		for _, k := range result.candidates {
+			add(k)
+		}
+		for k := 0; n < len(listed); k++ {
+			add(k)
+		}
+		if a.o.level < leanLevel {
+			return listed
+		}
 	}
-	for _, k := range result.candidates {
-		add(k)
-	}
-	for k := 0; n < len(listed); k++ {
-		add(k)
+	for k, all, i := 0, n == 0, 0; k < len(places); k++ {
+		if p := &places[k]; all || p.listed != 0 {
+			listed[i], p.listed = k, int64(i+1)
+			i++
+		}
 	}
 	return listed
 }
@@ -87,17 +102,6 @@ func (a *attempt) adoptPlan(facts []byte) {
 		}
 	}
 	a.compared = r.readInt()
-}
-
-// countSuppliers counts the places that could fill anything.
-func (a *attempt) countSuppliers() int {
-	n := 0
-	for _, c := range a.solve.places {
-		if c.fills > 0 {
-			n++
-		}
-	}
-	return n
 }
 
 func (a *attempt) wantedUnits() int64 {
@@ -204,27 +208,51 @@ func (a *attempt) explainLine(f *factWriter, s *skuDemand, d *event.DecidedLine)
 		f.writePart(p, listed)
 		size += len(p.Location) + len(p.Pool) + 8
 	}
-	// What was taken comes first.
-	offers, taken := s.offers, a.numbers[:0]
+	a.explainOffers(f, s, d.Parts, maxExplainedBytes-size)
+}
+
+// explainOffers writes the offers that fit into room: first those that parts are from, then the nearest.
+// If all fit and the plan's facts have their distances, it leaves the sorting to the reader.
+func (a *attempt) explainOffers(f *factWriter, s *skuDemand, parts []event.Part, room int) {
+	offers, taken := s.offers, a.taken[:0]
+	unsorted := f.layout == layoutCompact && a.explained && len(a.places) <= maxExplainedPlaces && countFitting(offers, room) == len(offers)
+	if !unsorted {
+		a.sortOffersByDistance(s)
+		offers = s.offers
+	}
 	a.usedPlaces()
-	for i := 0; i < len(offers) && len(taken) < len(d.Parts); i++ {
-		if units := a.takenFrom(&offers[i], d.Parts); units > 0 {
-			if i > len(taken) {
-				offers = a.moveOffer(offers, i, len(taken))
+	for i := 0; i < len(offers) && len(taken) < len(parts); i++ {
+		if units := a.takenFrom(&offers[i], parts); units > 0 {
+			at := i
+			if !unsorted && i > len(taken) {
+				offers, at = a.moveOffer(offers, i, len(taken)), len(taken)
 			}
-			taken = append(taken, units)
+			taken = append(taken, takenUnits{at, units})
 		}
 	}
-	a.numbers = taken
-	fit := 0
-	for ; fit < min(len(offers), maxExplainedOffers); fit++ {
-		at := offers[fit].at
-		if size += len(at.Location) + len(at.Pool) + 48; size > maxExplainedBytes {
-			break
-		}
+	a.taken = taken
+	fit := len(offers)
+	if !unsorted {
+		fit = countFitting(offers, room)
 	}
 	f.writeInts(int64(fit), int64(len(offers)-fit))
-	f.writeOffers(a.places, offers[:fit], taken[:min(len(taken), fit)])
+	f.writeOffers(a.places, offers[:fit], taken[:min(len(taken), fit)], unsorted)
+}
+
+// takenUnits are what a line takes from the offer at a position.
+type takenUnits struct {
+	offer int
+	units int64
+}
+
+func countFitting(offers []offer, room int) int {
+	offers = offers[:min(len(offers), maxExplainedOffers)]
+	for i := range offers {
+		if room -= len(offers[i].at.Location) + len(offers[i].at.Pool) + 48; room < 0 {
+			return i
+		}
+	}
+	return len(offers)
 }
 
 // moveOffer moves an offer forward in a copy of the list, since the SKU's other lines need its order.

@@ -1,6 +1,7 @@
 package order
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -148,12 +149,18 @@ type DecisionState struct {
 }
 
 // Render expands a stored decision.
-func (d *Decision) Render(h *Head) (row DecisionRow) {
+func (d *Decision) Render(h *Head) DecisionRow {
+	row, _ := d.render(h)
+	return row
+}
+
+// render also returns the places as the facts list them, which is how the facts of lines name them.
+func (d *Decision) render(h *Head) (row DecisionRow, listed []PlaceTerms) {
 	row = DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
 		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.Policy},
 		Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Cost: d.Cost, Decimals: d.Decimals}
 	if len(d.Plan) == 0 {
-		return row
+		return row, nil
 	}
 	k := newFactReader(d.Plan)
 	row.Places = make([]PlaceTerms, k.readCount())
@@ -170,8 +177,7 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 		split, pricePerKM = lengthen(int64(split)), state.Decimal(k.readInt())
 	}
 	k.readPlaces(row.Places, pricePerKM)
-	var alone []*PlaceTerms
-	row.Plans, alone = k.readPlans(wanted, row.Places)
+	alone, others := k.readPlans(wanted, row.Places)
 	if more := k.readInt(); more > 0 {
 		row.Bound = fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
 			more, event.InUnits(k.readInt(), d.Decimals), state.Decimal(k.readInt()))
@@ -181,13 +187,38 @@ func (d *Decision) Render(h *Head) (row DecisionRow) {
 		row.Places[i].Split = split
 		row.Places[i].compareWithBest(&best, d.Decimals)
 	}
-	for i, t := range alone {
-		if t != nil {
-			row.Plans[i] = PlanCost{Locations: []string{t.Location}, Unfilled: wanted - t.Fills, Total: t.Alone}
+	if listed = row.Places; k.layout == layoutCompact {
+		var candidates []PlaceTerms
+		row.Places, candidates = rankPlaces(listed)
+		for _, t := range candidates[:max(0, min(alone, int64(len(candidates))))] {
+			row.Plans = append(row.Plans, PlanCost{Locations: []string{t.Location}, Unfilled: wanted - t.Fills, Total: t.Alone})
 		}
+	}
+	row.Plans = append(row.Plans, others...)
+	for i := range row.Plans {
 		row.Plans[i].deriveTerms(row.Places)
 	}
-	return row
+	return row, listed
+}
+
+// rankPlaces takes places by location and orders them as [attempt.listPlaces] picks them. It also
+// returns the candidates, best alone first.
+func rankPlaces(places []PlaceTerms) (all, candidates []PlaceTerms) {
+	candidates = slices.DeleteFunc(slices.Clone(places), func(t PlaceTerms) bool { return t.Fills == 0 })
+	slices.SortStableFunc(candidates, func(a, b PlaceTerms) int { return cmp.Or(cmp.Compare(b.Fills, a.Fills), cmp.Compare(a.Alone, b.Alone)) })
+	candidates = candidates[:min(len(candidates), maxCandidates)]
+	rank := map[string]int{} // 0 for the rest
+	for i, t := range candidates {
+		rank[t.Location] = i - len(candidates)
+	}
+	for _, t := range places {
+		if t.Chosen {
+			rank[t.Location] = -len(candidates) - 1
+		}
+	}
+	all = slices.Clone(places)
+	slices.SortStableFunc(all, func(a, b PlaceTerms) int { return rank[a.Location] - rank[b.Location] })
+	return all, candidates
 }
 
 // compareWithBest computes what a place would cost alone and why it was not chosen.
@@ -211,18 +242,18 @@ func (t *PlaceTerms) compareWithBest(best *plan, decimals int64) {
 }
 
 // renderLines expands stored line facts.
-func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []LineExplanation {
+func renderLines(lines []LineExplanation, stored []byte, listed []PlaceTerms) []LineExplanation {
 	k := newFactReader(stored)
 	for len(k.b) > 0 {
 		l := LineExplanation{Line: k.readInt(), SKU: k.readString(), Quantity: k.readInt(), Outcome: k.readWord(), Reason: k.readWord()}
 		for range k.readCount() {
-			l.Parts = append(l.Parts, k.readPart(row.Places))
+			l.Parts = append(l.Parts, k.readPart(listed))
 		}
 		offers := make([]LineOffered, k.readCount())
 		l.Omitted = k.readInt()
-		k.readOffers(offers, row.Places)
+		k.readOffers(offers, listed)
 		for _, o := range offers {
-			l.Candidates = append(l.Candidates, explainRefusal(o, row))
+			l.Candidates = append(l.Candidates, explainRefusal(o, listed))
 		}
 		if !k.broken {
 			lines = append(lines, l)
@@ -232,22 +263,22 @@ func renderLines(lines []LineExplanation, stored []byte, row *DecisionRow) []Lin
 }
 
 // explainRefusal adds why nothing was taken from an offer that is not out.
-func explainRefusal(o LineOffered, row *DecisionRow) LineOffered {
+func explainRefusal(o LineOffered, places []PlaceTerms) LineOffered {
 	switch {
 	case o.Why != "":
 	case o.ATP == o.Taken && o.Taken == 0:
 		o.Why = whyShort
 	case o.Taken == 0:
-		o.Why = whyOf(row, o.Location)
+		o.Why = whyOf(places, o.Location)
 	}
 	return o
 }
 
 // whyOf returns why a place is not in the plan, or "" if it is.
-func whyOf(row *DecisionRow, location string) string {
-	for i := range row.Places {
-		if row.Places[i].Location == location {
-			return row.Places[i].Why
+func whyOf(places []PlaceTerms, location string) string {
+	for i := range places {
+		if places[i].Location == location {
+			return places[i].Why
 		}
 	}
 	return "beyond the bound"

@@ -1,8 +1,10 @@
 package order
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -75,6 +77,16 @@ func (k *factReader) readCount() int {
 	return int(n)
 }
 
+// readIndex returns a position in a list, or -1 if the facts are broken.
+func (k *factReader) readIndex(length int) int {
+	at := k.readInt()
+	if at < 0 || at >= int64(length) {
+		k.fail()
+		return -1
+	}
+	return int(at)
+}
+
 func (k *factReader) readWord() string {
 	if k.layout != layoutCompact {
 		return k.readString()
@@ -134,35 +146,38 @@ func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
 		return
 	}
 	k.last = terms{}
-	chosen, metres, n := k.readInt(), int64(0), &k.last
+	for range k.readCount() {
+		if at := k.readIndex(len(places)); at >= 0 {
+			places[at].Chosen = true
+		}
+	}
+	metres, n := int64(0), &k.last
 	for i := range places {
 		farther, flags := k.readItem(6)
 		metres += farther
 		t := &places[i]
 		t.Metres, t.Distance, t.Shipping = metres, perKM(pricePerKM, metres), lengthen(n[0])
 		t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[1]), lengthen(n[2]), state.Decimal(n[3])
-		t.Fills, t.Free, t.Chosen = n[4], n[5], int64(i) < chosen
+		t.Fills, t.Free = n[4], n[5]
 		if flags&flagWhy != 0 {
 			t.Why = k.readWord()
 		}
 	}
 }
 
-// readPlans leaves a plan empty if the terms of its one place say it all, and returns that place.
-func (k *factReader) readPlans(wanted int64, places []PlaceTerms) (plans []PlanCost, alone []*PlaceTerms) {
+// readPlans returns how many of the best candidates are a plan alone, and the plans after these.
+func (k *factReader) readPlans(wanted int64, places []PlaceTerms) (alone int64, plans []PlanCost) {
 	if k.layout == layoutCompact {
-		for i := range min(k.readInt(), int64(len(places))) {
-			plans, alone = append(plans, PlanCost{}), append(alone, &places[i])
-		}
+		alone = k.readInt()
 	}
 	for range k.readCount() {
 		p := PlanCost{Unfilled: wanted - k.readInt(), Total: state.Decimal(k.readInt())}
 		for range k.readCount() {
 			p.Locations = append(p.Locations, k.readPlaceRef(places))
 		}
-		plans, alone = append(plans, p), append(alone, nil)
+		plans = append(plans, p)
 	}
-	return plans, alone
+	return alone, plans
 }
 
 func (k *factReader) readPart(places []PlaceTerms) (p event.Part) {
@@ -181,12 +196,13 @@ func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 		return
 	}
 	k.last = terms{}
-	for i := range k.readCount() {
-		if units := k.readInt(); i < len(offers) {
-			offers[i].Taken = units
+	header := k.readInt()
+	for range min(header>>1, int64(len(offers))) {
+		if at := k.readIndex(len(offers)); at >= 0 {
+			offers[at].Taken = k.readInt()
 		}
 	}
-	before, n := &LineOffered{}, &k.last
+	before, n, metres := &LineOffered{}, &k.last, map[string]int64{}
 	for i := range offers {
 		o := &offers[i]
 		o.Reserved = before.Reserved + k.readInt()
@@ -197,7 +213,7 @@ func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 		case flags&flagUnlisted != 0:
 			o.Location = k.readString()
 		case at >= 0 && at < int64(len(places)):
-			o.Location = places[at].Location
+			o.Location, metres[places[at].Location] = places[at].Location, places[at].Metres
 		default:
 			k.fail()
 		}
@@ -208,6 +224,11 @@ func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 			o.Why = k.readWord()
 		}
 		before = o
+	}
+	if header&1 == 1 {
+		slices.SortStableFunc(offers, func(a, b LineOffered) int {
+			return cmp.Or(cmp.Compare(flagIf(a.Taken == 0, 1), flagIf(b.Taken == 0, 1)), cmp.Compare(metres[a.Location], metres[b.Location]))
+		})
 	}
 }
 

@@ -16,6 +16,8 @@ type factWriter struct {
 	b      []byte
 	layout int64
 	last   terms // of the list's last item
+	named  []*site
+	names  []byte // of those, packed
 }
 
 // layoutCompact starts facts from [leanLevel] on. The earlier layouts are in legacy_facts.go.
@@ -89,14 +91,26 @@ const (
 	longName       = 1<<nameLengthBits - 1
 )
 
-// writeNames writes the names of the listed places.
+// writeNames writes the names of the listed places, which are mostly those of the last plan.
 func (f *factWriter) writeNames(places []placeInfo, listed []int) {
 	if f.layout != layoutCompact {
 		f.writeLegacyNames(places, listed)
 		return
 	}
-	b, before := f.b, &noSite
-	for _, k := range listed {
+	same := len(listed) == len(f.named)
+	for i := 0; same && i < len(listed); i++ {
+		same = places[listed[i]].site == f.named[i]
+	}
+	if !same {
+		f.packNames(places, listed)
+	}
+	f.b = append(f.b, f.names...)
+}
+
+func (f *factWriter) packNames(places []placeInfo, listed []int) {
+	b, before := f.names[:0], &noSite
+	f.named = resizeBuffer(f.named, len(listed))
+	for i, k := range listed {
 		s := places[k].site
 		shared := min(bits.LeadingZeros64(s.initials^before.initials)/8, len(s.location), len(before.location), maxSharedBytes)
 		rest := s.location[shared:]
@@ -106,9 +120,9 @@ func (f *factWriter) writeNames(places []placeInfo, listed []int) {
 		for i := range len(rest) { // mostly too few for a copy to pay
 			b = append(b, rest[i])
 		}
-		before = s
+		before, f.named[i] = s, s
 	}
-	f.b = b
+	f.names = b
 }
 
 // What the first item of a list is compared with.
@@ -155,15 +169,20 @@ func flagIf(set bool, flag int64) int64 {
 	return 0
 }
 
-// writePlaces writes how many of the listed places are chosen, and of each place how many metres it
+// writePlaces writes which of the listed places are chosen, and of each place how many metres it
 // is farther than the one before. That number is doubled, and odd if the place's terms follow.
-func (f *factWriter) writePlaces(places []placeInfo, candidates []candidate, listed []int, chosen int) {
+func (f *factWriter) writePlaces(places []placeInfo, candidates []candidate, listed, chosen []int) {
 	if f.layout != layoutCompact {
-		f.writeLegacyPlaces(places, candidates, listed, chosen)
+		f.writeLegacyPlaces(places, candidates, listed, len(chosen))
 		return
 	}
 	f.last = terms{}
-	b, before, filled := binary.AppendVarint(f.b, int64(chosen)), &noPlace, int64(0)
+	chosen = chosen[:min(len(chosen), len(listed))]
+	f.writeInt(int64(len(chosen)))
+	for _, k := range chosen {
+		f.writeInt(places[k].listed - 1)
+	}
+	b, before, filled := f.b, &noPlace, int64(0)
 	for _, k := range listed {
 		p, fills := &places[k], candidates[k].fills
 		farther := (p.metres - before.metres) << 1
@@ -182,16 +201,19 @@ func (f *factWriter) writePlaces(places []placeInfo, candidates []candidate, lis
 	f.b = b
 }
 
-// writePlans writes how many of the plans are the first listed places, each alone: their terms say the
+// writePlans writes how many of the plans are the best candidates, each alone: their terms say the
 // rest. Then come the other plans: how many, and of each the units filled, the cost and the places.
-func (f *factWriter) writePlans(plans []plan, places []placeInfo) {
+func (f *factWriter) writePlans(result *choice, places []placeInfo) {
+	plans := result.plans
 	if f.layout == layoutCompact {
 		n := 0
-		for n < len(plans) && len(plans[n].places) == 1 && places[plans[n].places[0]].listed == int64(n+1) {
+		for n < len(plans) && len(plans[n].places) == 1 && places[plans[n].places[0]].listed != 0 {
 			n++
 		}
+		if plans = plans[n:]; len(result.plans) == 0 { // they were never ranked
+			n = len(result.candidates)
+		}
 		f.writeInt(int64(n))
-		plans = plans[n:]
 	}
 	f.writeInt(int64(len(plans)))
 	for i := range plans {
@@ -215,19 +237,19 @@ func (f *factWriter) writePart(p *event.Part, listed int64) {
 	f.writeInt(p.Quantity)
 }
 
-// writeOffers writes what is taken from the first offers, and of each offer how much more is reserved
+// writeOffers writes whether they are yet to be sorted, what is taken from which, and of each offer how much more is reserved
 // and on hand than of the one before. The last number is doubled, and odd if the offer's terms follow.
 // Offers mostly come in the order of the listed places, and ATP is mostly what the other numbers
 // leave, so the terms say how far these two deviate.
-func (f *factWriter) writeOffers(places []placeInfo, offers []offer, taken []int64) {
+func (f *factWriter) writeOffers(places []placeInfo, offers []offer, taken []takenUnits, unsorted bool) {
 	if f.layout != layoutCompact {
 		f.writeLegacyOffers(places, offers, taken)
 		return
 	}
 	f.last = terms{}
-	f.writeInt(int64(len(taken)))
-	for _, units := range taken {
-		f.writeInt(units)
+	f.writeInt(int64(len(taken))<<1 | flagIf(unsorted, 1))
+	for _, t := range taken {
+		f.writeInts(int64(t.offer), t.units)
 	}
 	b, before := f.b, &noAvailable
 	for i := range offers {

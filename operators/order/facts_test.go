@@ -17,11 +17,11 @@ func FuzzRender(f *testing.F) {
 	f.Add([]byte{}, []byte{2, 1, 'A', 4, 0, 0, 0, 2, 0})
 	f.Fuzz(func(t *testing.T, plan, lines []byte) {
 		d := &Decision{Plan: plan, Lines: lines}
-		row := d.Render(&Head{})
+		row, listed := d.render(&Head{})
 		if got := len(row.Places) + len(row.Plans); got > len(plan) {
 			t.Errorf("%d places and plans from %d bytes", got, len(plan))
 		}
-		if got := len(renderLines(nil, lines, &row)); got > len(lines) {
+		if got := len(renderLines(nil, lines, listed)); got > len(lines) {
 			t.Errorf("%d lines from %d bytes", got, len(lines))
 		}
 	})

@@ -87,7 +87,7 @@ func (k *factReader) readLegacyPlaces(places []PlaceTerms) {
 }
 
 // writeLegacyOffers writes "" for the pool of the offer before.
-func (f *factWriter) writeLegacyOffers(places []placeInfo, offers []offer, taken []int64) {
+func (f *factWriter) writeLegacyOffers(places []placeInfo, offers []offer, taken []takenUnits) {
 	var last legacyTerms
 	for i, o := range offers {
 		at, pool, units := o.at, o.at.Pool, int64(0)
@@ -95,7 +95,7 @@ func (f *factWriter) writeLegacyOffers(places []placeInfo, offers []offer, taken
 			pool = ""
 		}
 		if i < len(taken) {
-			units = taken[i]
+			units = taken[i].units
 		}
 		f.writePlaceRef(places[o.place].listed, at.Location)
 		f.writeString(pool)
