@@ -1,6 +1,10 @@
 package operators
 
-import "anabranch.dev/state"
+import (
+	"strings"
+
+	"anabranch.dev/state"
+)
 
 // TryAsk is [Ask] for a request in memory that the caller reuses, such as its [Scratch]. It never
 // sends the request: unless handled, nothing has happened, and the caller must emit a copy. The
@@ -52,4 +56,20 @@ func (s *Slab[T]) Make(n int) []T {
 	values := s.free[:n:n]
 	s.free = s.free[n:]
 	return values
+}
+
+// TextSlab is a [Slab] for strings.
+type TextSlab struct{ b strings.Builder }
+
+const textSlabBytes = 512
+
+// New is string(text).
+func (s *TextSlab) New(text []byte) string {
+	if len(text) > s.b.Cap()-s.b.Len() {
+		s.b.Reset()
+		s.b.Grow(max(len(text), textSlabBytes))
+	}
+	from := s.b.Len()
+	s.b.Write(text)
+	return s.b.String()[from:]
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -20,6 +21,7 @@ type decisions struct {
 	placement *placement
 	timers    *timers
 
+	ids         operators.TextSlab
 	pending     []byte // index items that are not stored yet
 	pendingHour int64
 }
@@ -61,7 +63,7 @@ func (d *decisions) formatID(shard state.Shard, stage, topic, key string, number
 	putHex(id[16:], uint32(sum.Hi>>16))
 	putHex(id[24:], uint32(sum.Hi<<16|sum.Lo>>48))
 	id[0], id[1] = 'd', '-'
-	return string(id[:])
+	return d.ids.New(id[:])
 }
 
 // putHex writes the eight hex digits of n. It spreads them over a word and converts all at once.

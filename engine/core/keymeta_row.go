@@ -29,8 +29,8 @@ func (r *cellRow) nextDue() state.Time {
 	return (&unpacker{packed: r.Meta}).readTime(0)
 }
 
-// packRow returns the stored form. buf is scratch space, and returned for reuse.
-func (m *keyMeta) packRow(buf []byte) (*cellRow, []byte) {
+// packMeta overwrites buf with the Meta of the stored form.
+func (m *keyMeta) packMeta(buf []byte) []byte {
 	r, due := &m.row, m.row.nextDue()
 	b := binary.AppendUvarint(packTime(packTime(buf[:0], due, 0), r.Expiry, due), r.TimerRows)
 	b = append(b, byte(len(r.Timers)))
@@ -49,7 +49,7 @@ func (m *keyMeta) packRow(buf []byte) (*cellRow, []byte) {
 	if m.main.isSet() {
 		b = packTime(packString(b, m.main.key), m.main.expires, last)
 	}
-	return &cellRow{string(b), m.main.value}, b
+	return b
 }
 
 func (m *keyMeta) unpackRow(stored *cellRow) {

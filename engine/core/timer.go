@@ -26,7 +26,9 @@ type timers struct {
 	queue               *timerQueue // while an ordered stage's timers fire
 	meta                keyMeta     // reused for work outside operator calls
 	packed              []byte      // reused by saveMeta
-	reminded            []reminder  // reused by appendReminded
+	cellRows            operators.Slab[cellRow]
+	metas               operators.TextSlab
+	reminded            []reminder // reused by appendReminded
 }
 
 var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id
@@ -90,7 +92,12 @@ func (t *timers) saveCellRow(m *keyMeta) {
 		return
 	}
 	var row *cellRow
-	row, t.packed = m.packRow(t.packed)
+	if t.packed = m.packMeta(t.packed); m.main.isSet() { // such rows are many, and soon encoded
+		row = t.cellRows.New()
+		row.Meta, row.Main = t.metas.New(t.packed), m.main.value
+	} else {
+		row = &cellRow{Meta: string(t.packed)}
+	}
 	m.cell.Set(tabCell, "", row, 0)
 }
 

@@ -33,6 +33,7 @@ type txn struct {
 
 	answers    operators.Slab[event.HoldAnswered]
 	levels     operators.Slab[event.StockLevel]
+	keys       operators.TextSlab
 	rows       []*Shelf // buffer of listShelves
 	collectRow func(row string, value *Shelf) bool
 }
@@ -267,7 +268,7 @@ func (tx *txn) publishLevel(sh *shelf) {
 	*e = event.StockLevel{SKU: sku, Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
 		Reserved: row.Marks.Reserved, Withheld: row.Withheld, InTransit: row.InTransit,
 		SafetyStock: row.Safety, ATP: row.Promised, Confidence: row.Confidence()}
-	tx.o.Level.Emit(tx.c, RecordKey(sku, sh.at), e)
+	tx.o.Level.Emit(tx.c, tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e)
 }
 
 // refreshProduct refreshes levels now and again in a minute, since the product's broadcast may arrive
@@ -311,13 +312,16 @@ func (o *Operator) refreshLevels(c operators.Context) error {
 var keyEscaper = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // RecordKey is the key of the stock records of a place: sku/location/pool.
-func RecordKey(sku string, at hold.Place) string {
-	key := append(append(make([]byte, 0, 96), sku...), '/')
+func RecordKey(sku string, at hold.Place) string { return string(appendRecordKey(nil, sku, at)) }
+
+// appendRecordKey writes the key into an empty buffer.
+func appendRecordKey(buffer []byte, sku string, at hold.Place) []byte {
+	key := append(append(buffer, sku...), '/')
 	key = append(append(append(key, at.Location...), '/'), at.Pool...)
 	if bytes.Count(key, []byte{'/'}) == 2 && bytes.IndexByte(key, '%') < 0 {
-		return string(key)
+		return key
 	}
-	return keyEscaper.Replace(sku) + "/" + keyEscaper.Replace(at.Location) + "/" + keyEscaper.Replace(at.Pool)
+	return append(buffer, keyEscaper.Replace(sku)+"/"+keyEscaper.Replace(at.Location)+"/"+keyEscaper.Replace(at.Pool)...)
 }
 
 // checkInvariants asserts what must hold after every call; a broken assertion undoes it.

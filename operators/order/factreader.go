@@ -132,12 +132,13 @@ func (k *factReader) readTerms(count int) (mask int64) {
 	return mask
 }
 
-// readItem returns by how much an item's number differs from the last, and reads its terms if they follow.
-func (k *factReader) readItem(terms int) (more, flags int64) {
-	if more = k.readInt(); more&1 == 1 {
-		flags = k.readTerms(terms)
+// readRun returns the length of a run, of at most left items, and the mask of its terms.
+func (k *factReader) readRun(left, terms int) (length int, mask int64) {
+	if length = k.readIndex(left + 1); length < 1 {
+		k.fail()
+		return left, 0
 	}
-	return more >> 1, flags
+	return length, k.readTerms(terms)
 }
 
 func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
@@ -151,17 +152,20 @@ func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
 			places[at].Chosen = true
 		}
 	}
-	metres, n := int64(0), &k.last
-	for i := range places {
-		farther, flags := k.readItem(6)
-		metres += farther
-		t := &places[i]
-		t.Metres, t.Distance, t.Shipping = metres, perKM(pricePerKM, metres), lengthen(n[0])
-		t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[1]), lengthen(n[2]), state.Decimal(n[3])
-		t.Fills, t.Free = n[4], n[5]
+	for metres, n := int64(0), &k.last; len(places) > 0; {
+		length, flags := k.readRun(len(places), 6)
+		why := ""
 		if flags&flagWhy != 0 {
-			t.Why = k.readWord()
+			why = k.readWord()
 		}
+		for i := range length {
+			metres += k.readInt()
+			t := &places[i]
+			t.Metres, t.Distance, t.Shipping = metres, perKM(pricePerKM, metres), lengthen(n[0])
+			t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[1]), lengthen(n[2]), state.Decimal(n[3])
+			t.Fills, t.Free, t.Why = n[4], n[5], why
+		}
+		places = places[length:]
 	}
 }
 
@@ -202,28 +206,29 @@ func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 			offers[at].Taken = k.readInt()
 		}
 	}
-	before, n, metres := &LineOffered{}, &k.last, map[string]int64{}
-	for i := range offers {
-		o := &offers[i]
-		o.Reserved = before.Reserved + k.readInt()
-		more, flags := k.readItem(5)
-		o.OnHand, o.Withheld, o.Safety, o.Confidence = before.OnHand+more, n[2], n[3], state.One-state.Decimal(n[4])
-		o.ATP = n[1] + o.OnHand - o.Reserved - o.Withheld - o.Safety
-		switch at := n[0] + int64(i); {
-		case flags&flagUnlisted != 0:
+	o, n, metres := LineOffered{}, &k.last, map[string]int64{}
+	for i := 0; i < len(offers); {
+		length, flags := k.readRun(len(offers)-i, 5)
+		o.Withheld, o.Safety, o.Confidence, o.Why = n[2], n[3], state.One-state.Decimal(n[4]), ""
+		if flags&flagUnlisted != 0 {
 			o.Location = k.readString()
-		case at >= 0 && at < int64(len(places)):
-			o.Location, metres[places[at].Location] = places[at].Location, places[at].Metres
-		default:
-			k.fail()
 		}
-		if o.Pool = before.Pool; flags&flagNewPool != 0 {
+		if flags&flagNewPool != 0 {
 			o.Pool = k.readWord()
 		}
 		if flags&flagWhy != 0 {
 			o.Why = k.readWord()
 		}
-		before = o
+		for end := i + length; i < end; i++ {
+			if at := n[0] + int64(i); at >= 0 && at < int64(len(places)) {
+				o.Location, metres[places[at].Location] = places[at].Location, places[at].Metres
+			} else if flags&flagUnlisted == 0 {
+				k.fail()
+			}
+			o.OnHand, o.Reserved, o.Taken = o.OnHand+k.readInt(), o.Reserved+k.readInt(), offers[i].Taken
+			o.ATP = n[1] + o.OnHand - o.Reserved - o.Withheld - o.Safety
+			offers[i] = o
+		}
 	}
 	if header&1 == 1 {
 		slices.SortStableFunc(offers, func(a, b LineOffered) int {

@@ -128,8 +128,7 @@ func (f *factWriter) packNames(places []placeInfo, listed []int) {
 // What the first item of a list is compared with.
 var (
 	noSite      site
-	noPlace     placeInfo
-	noAvailable = event.Available{Confidence: state.One}
+	noAvailable event.Available
 )
 
 // writePlaceRef writes a place's index among those listed, or else -1 and its name.
@@ -169,36 +168,44 @@ func flagIf(set bool, flag int64) int64 {
 	return 0
 }
 
-// writePlaces writes which of the listed places are chosen, and of each place how many metres it
-// is farther than the one before. That number is doubled, and odd if the place's terms follow.
+// writePlaces writes which of the listed places are chosen. Then come runs of places with the same terms:
+// how many, the terms, and of each place how many metres it is farther than the one before.
 func (f *factWriter) writePlaces(places []placeInfo, candidates []candidate, listed, chosen []int) {
 	if f.layout != layoutCompact {
 		f.writeLegacyPlaces(places, candidates, listed, len(chosen))
 		return
 	}
-	f.last = terms{}
 	chosen = chosen[:min(len(chosen), len(listed))]
 	f.writeInt(int64(len(chosen)))
 	for _, k := range chosen {
 		f.writeInt(places[k].listed - 1)
 	}
-	b, before, filled := f.b, &noPlace, int64(0)
-	for _, k := range listed {
-		p, fills := &places[k], candidates[k].fills
-		farther := (p.metres - before.metres) << 1
-		if p.why == "" && fills == filled && p.shipping == before.shipping && p.handling == before.handling &&
-			p.capacityPrice == before.capacityPrice && p.risk == before.risk && p.free == before.free {
-			b, before = binary.AppendVarint(b, farther), p
-			continue
-		}
-		f.b = binary.AppendVarint(b, farther|1)
+	f.last = terms{}
+	for metres := int64(0); len(listed) > 0; {
+		p, fills, n := &places[listed[0]], candidates[listed[0]].fills, countLikePlaces(places, candidates, listed)
+		f.writeInt(int64(n))
 		f.writeTerms(flagIf(p.why != "", flagWhy), shorten(p.shipping), int64(p.capacityPrice), shorten(p.handling), int64(p.risk), fills, p.free)
 		if p.why != "" {
 			f.writeWord(p.why)
 		}
-		b, before, filled = f.b, p, fills
+		b := f.b
+		for _, k := range listed[:n] {
+			b, metres = binary.AppendVarint(b, places[k].metres-metres), places[k].metres
+		}
+		f.b, listed = b, listed[n:]
 	}
-	f.b = b
+}
+
+// countLikePlaces returns the length of the first run. A place that is out is a run of its own.
+func countLikePlaces(places []placeInfo, candidates []candidate, listed []int) int {
+	p, fills := &places[listed[0]], candidates[listed[0]].fills
+	for n, k := range listed {
+		if q := &places[k]; q.why != "" || candidates[k].fills != fills || q.shipping != p.shipping || q.handling != p.handling ||
+			q.capacityPrice != p.capacityPrice || q.risk != p.risk || q.free != p.free {
+			return max(n, 1)
+		}
+	}
+	return len(listed)
 }
 
 // writePlans writes how many of the plans are the best candidates, each alone: their terms say the
@@ -237,46 +244,58 @@ func (f *factWriter) writePart(p *event.Part, listed int64) {
 	f.writeInt(p.Quantity)
 }
 
-// writeOffers writes whether they are yet to be sorted, what is taken from which, and of each offer how much more is reserved
-// and on hand than of the one before. The last number is doubled, and odd if the offer's terms follow.
-// Offers mostly come in the order of the listed places, and ATP is mostly what the other numbers
-// leave, so the terms say how far these two deviate.
+// writeOffers writes whether the offers are yet to be sorted, and what is taken from which. Then come
+// runs of offers with the same terms: how many, the terms, and of each offer how much more is on hand
+// and reserved than of the one before. Offers mostly come in the order of the listed places, and ATP
+// is mostly what the other numbers leave, so the terms say how far these two deviate.
 func (f *factWriter) writeOffers(places []placeInfo, offers []offer, taken []takenUnits, unsorted bool) {
 	if f.layout != layoutCompact {
 		f.writeLegacyOffers(places, offers, taken)
 		return
 	}
-	f.last = terms{}
 	f.writeInt(int64(len(taken))<<1 | flagIf(unsorted, 1))
 	for _, t := range taken {
 		f.writeInts(int64(t.offer), t.units)
 	}
-	b, before := f.b, &noAvailable
-	for i := range offers {
-		o := &offers[i]
-		at, listed, samePool := o.at, places[o.place].listed, o.at.Pool == before.Pool
-		b = binary.AppendVarint(b, at.Reserved-before.Reserved)
-		more, moved, rest := (at.OnHand-before.OnHand)<<1, listed-int64(i+1), at.ATP-(at.OnHand-at.Reserved-at.Withheld-at.SafetyStock)
-		if samePool && o.why == "" && listed != 0 && moved == f.last[0] && rest == f.last[1] &&
-			at.Withheld == before.Withheld && at.SafetyStock == before.SafetyStock && at.Confidence == before.Confidence {
-			b, before = binary.AppendVarint(b, more), at
-			continue
-		}
-		f.b = binary.AppendVarint(b, more|1)
-		f.writeTerms(flagIf(o.why != "", flagWhy)|flagIf(listed == 0, flagUnlisted)|flagIf(!samePool, flagNewPool),
-			moved, rest, at.Withheld, at.SafetyStock, doubtOf(at))
-		if listed == 0 {
+	f.last = terms{}
+	for before, position := &noAvailable, int64(1); len(offers) > 0; {
+		o, n := &offers[0], countLikeOffers(places, offers)
+		at, listed := o.at, places[o.place].listed
+		flags := flagIf(o.why != "", flagWhy) | flagIf(listed == 0, flagUnlisted) | flagIf(at.Pool != before.Pool, flagNewPool)
+		f.writeInt(int64(n))
+		f.writeTerms(flags, listed-position, unexplainedATP(at), at.Withheld, at.SafetyStock, doubtOf(at))
+		if flags&flagUnlisted != 0 {
 			f.writeString(at.Location)
 		}
-		if !samePool {
+		if flags&flagNewPool != 0 {
 			f.writeWord(at.Pool)
 		}
-		if o.why != "" {
+		if flags&flagWhy != 0 {
 			f.writeWord(o.why)
 		}
-		b, before = f.b, at
+		b := f.b
+		for i := range offers[:n] {
+			at := offers[i].at
+			b, before = binary.AppendVarint(binary.AppendVarint(b, at.OnHand-before.OnHand), at.Reserved-before.Reserved), at
+		}
+		f.b, offers, position = b, offers[n:], position+int64(n)
 	}
-	f.b = b
+}
+
+func unexplainedATP(at *event.Available) int64 {
+	return at.ATP - (at.OnHand - at.Reserved - at.Withheld - at.SafetyStock)
+}
+
+// countLikeOffers returns the length of the first run. An offer that is out or not listed is a run of its own.
+func countLikeOffers(places []placeInfo, offers []offer) int {
+	first, listed := offers[0].at, places[offers[0].place].listed
+	for n, rest := 0, unexplainedATP(first); n < len(offers); n++ {
+		if at := offers[n].at; offers[n].why != "" || listed == 0 || places[offers[n].place].listed != listed+int64(n) || unexplainedATP(at) != rest ||
+			at.Withheld != first.Withheld || at.SafetyStock != first.SafetyStock || at.Confidence != first.Confidence || at.Pool != first.Pool {
+			return max(n, 1)
+		}
+	}
+	return len(offers)
 }
 
 // writeDecision writes all of a decision but the facts of its lines, which must follow. It relies on

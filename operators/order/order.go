@@ -54,6 +54,7 @@ type scratch struct {
 	parts        operators.Slab[event.Part]
 	heldParts    operators.Slab[event.HoldPart]
 	totals       operators.Slab[event.TotalsAdded]
+	texts        operators.TextSlab
 	counts       operators.Slab[event.OrdersCounted]
 
 	demands   []*Demand

@@ -33,7 +33,7 @@ func (o *Order) beginAttempt() {
 		for ; i < len(sc.demands) && sc.demands[i].SKU == ask.Resource; i++ {
 			ask.Quantity += sc.demands[i].Quantity
 		}
-		row := kindStock + ask.Resource
+		row := sc.texts.New(append(append(make([]byte, 0, 64), kindStock...), ask.Resource...))
 		o.setResource(&Resource{Key: row, State: resourceAsked})
 		o.requestAvailability(o.AskStock, row, ask)
 		o.head.Pending++

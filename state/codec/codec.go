@@ -47,9 +47,15 @@ func New() *Codec { return &Codec{} }
 // Append appends v, written in the format of a feature level.
 func (c *Codec) Append(b []byte, level uint8, v state.Visitable) ([]byte, error) {
 	e := c.acquireEncoder()
-	b, err := e.encode(b, level, v)
-	c.encoders.Put(e)
-	return b, err
+	defer c.encoders.Put(e)
+	if cap(b) > 0 {
+		return e.encode(b, level, v)
+	}
+	out, err := e.encodeInScratch(level, v) // growing from nothing would leave twice its size as garbage
+	if err != nil {
+		return b, err
+	}
+	return append(b, out...), nil
 }
 
 // Size is the number of bytes that Append would add.

@@ -18,7 +18,7 @@ type Encoder struct {
 	count   int // values written in the open array
 	depth   int
 	frames  [maxDepth]frame
-	scratch []byte // buffer of Size
+	scratch []byte // see encodeInScratch
 }
 
 // maxDepth bounds the nesting of structs, lists and nested values.
@@ -47,14 +47,20 @@ func (e *Encoder) encode(b []byte, level uint8, v state.Visitable) ([]byte, erro
 // maxScratchBytes is the largest buffer that is kept for the next call.
 const maxScratchBytes = 64 << 10
 
-// measure returns the length of v's encoding.
-func (e *Encoder) measure(level uint8, v state.Visitable) int {
+// encodeInScratch returns v's encoding, or its beginning and an error. It is valid until the next call.
+func (e *Encoder) encodeInScratch(level uint8, v state.Visitable) ([]byte, error) {
 	e.level, e.err, e.depth = level, nil, 0
 	out := FieldWriter(e.scratch[:0]).appendValue(e, v)
 	e.b = nil
 	if cap(out) <= maxScratchBytes {
 		e.scratch = out
 	}
+	return out, e.err
+}
+
+// measure returns the length of v's encoding.
+func (e *Encoder) measure(level uint8, v state.Visitable) int {
+	out, _ := e.encodeInScratch(level, v) // Append reports a value that is nested too deep
 	return len(out)
 }
 

@@ -93,7 +93,9 @@ func (w FieldWriter) Optional(e *Encoder, present bool, v state.Visitable) Field
 
 // Structs appends a list of n nested values.
 func (w FieldWriter) Structs(e *Encoder, n int, item func(int) state.Visitable) FieldWriter {
-	e.mayNest()
+	if e.mayNest(); n == 0 {
+		return append(w, codeFixedArray)
+	}
 	w = appendArrayLen(w, n)
 	e.depth++
 	for i := range n {

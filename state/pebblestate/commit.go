@@ -141,7 +141,7 @@ func resetList[T any](list []T) []T {
 
 const (
 	maxChurn    = 4096 // bounds how many rows it takes to unlearn that a table churns
-	sampleEvery = 32   // one in this many deferred rows is measured
+	sampleEvery = 128  // one in this many deferred rows is measured
 )
 
 // commitRow encodes a changed row while it is in the processor's cache, unless rows of its
