@@ -1,6 +1,8 @@
 package core
 
 import (
+	"encoding/binary"
+
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/operators"
@@ -19,53 +21,51 @@ var (
 
 const maxListedNumbers = 16
 
+// numberList has, of each key, the hash of topic and key, and a word with its last number above the
+// day of log time when that was given.
 type numberList struct {
-	Numbers []listedNumber `v:"numbers"`
+	Numbers []byte `v:"numbers"`
 }
 
-type listedNumber struct {
-	Hash uint64 `v:"hash"` // of topic and record key
-	Last uint64 `v:"last"`
-	Day  int64  `v:"day"` // of log time, when the last was given
-}
+const (
+	listedNumberBytes = 16
+	dayBits           = 20
+)
 
 func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	if !d.inBlocks {
 		return d.nextRowNumber(meta, topic, key)
 	}
-	hash, today := xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), int64(d.logTime/state.Day)
-	stored := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers
+	be, hash, today := binary.BigEndian, xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), uint64(min(max(d.logTime/state.Day, 0), 1<<dayBits-1))
+	stored, last := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers, uint64(0)
 	row := &struct { // one allocation for most cells
 		numberList
-		room [maxListedNumbers / 2]listedNumber
+		room [maxListedNumbers / 2 * listedNumberBytes]byte
 	}{}
-	list, at := row.room[:0], -1
-	for _, n := range stored {
-		if n.Day+int64(numberLifetime/state.Day) >= today {
-			if n.Hash == hash {
-				at = len(list)
-			}
-			list = append(list, n)
+	others := row.room[:0]
+	for rest := stored; len(rest) >= listedNumberBytes; rest = rest[listedNumberBytes:] {
+		switch of, word := be.Uint64(rest), be.Uint64(rest[8:]); {
+		case word&(1<<dayBits-1)+uint64(numberLifetime/state.Day) < today:
+		case of == hash:
+			last = word >> dayBits
+		default:
+			others = be.AppendUint64(be.AppendUint64(others, of), word)
 		}
 	}
-	if at < 0 {
-		if at = len(list); at == maxListedNumbers {
-			return d.nextRowNumber(meta, topic, key)
-		}
-		list = append(list, listedNumber{Hash: hash})
-		if meta.cell.Count(tabNumber) > 0 {
-			own := numberRowKey(topic, key)
-			list[at].Last = rowOr(meta.cell, tabNumber, own, numberRow{}).Last
-			meta.cell.Delete(tabNumber, own)
-		}
+	if len(others) == maxListedNumbers*listedNumberBytes {
+		return d.nextRowNumber(meta, topic, key)
 	}
-	list[at].Last, list[at].Day = list[at].Last+1, today
+	if last == 0 && meta.cell.Count(tabNumber) > 0 {
+		own := numberRowKey(topic, key)
+		last = rowOr(meta.cell, tabNumber, own, numberRow{}).Last
+		meta.cell.Delete(tabNumber, own)
+	}
 	if len(stored) == 0 { // otherwise the replaced row has scheduled an earlier expiry
 		meta.scheduleExpiry(d.logTime+numberLifetime, numberLifetime)
 	}
-	row.Numbers = list
+	row.Numbers = be.AppendUint64(be.AppendUint64(others, hash), (last+1)<<dayBits|today)
 	meta.cell.Set(tabNumberList, "", &row.numberList, d.logTime+numberLifetime)
-	return list[at].Last
+	return last + 1
 }
 
 func (d *decisions) nextRowNumber(meta *keyMeta, topic, key string) uint64 {

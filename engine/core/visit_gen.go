@@ -74,25 +74,13 @@ func (x *deadLetterHead) Visit(v state.Visitor) {
 
 func (x *numberList) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Structs(e, len(x.Numbers), func(i int) state.Visitable { return &x.Numbers[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5).AddStructs(len(x.Numbers), func(i int) state.Visitable { return &x.Numbers[i] })
-	} else {
-		state.VisitStructs(v, "numbers", &x.Numbers)
-	}
-}
-
-func (x *listedNumber) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Uint(x.Hash).Uint(x.Last).Int(x.Day))
+		e.End(e.Fields(1).Bytes(x.Numbers))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Uint(&x.Hash).Uint(&x.Last).Int(&x.Day)
+		d.Fields(1).Bytes(&x.Numbers)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(27)
+		b.Add(5 + len(x.Numbers))
 	} else {
-		v.Uint("hash", &x.Hash)
-		v.Uint("last", &x.Last)
-		v.Int("day", &x.Day)
+		v.Bytes("numbers", &x.Numbers)
 	}
 }
 

@@ -49,12 +49,15 @@ func (s *shelfStore) listFew(r operators.Reader) []*Shelf {
 
 func findShelf(list []*Shelf, at hold.Place) int {
 	for i, shelf := range list {
-		if shelf.Location == at.Location && shelf.Pool == at.Pool {
+		if endsAlike(shelf.Location, at.Location) && shelf.Location == at.Location && shelf.Pool == at.Pool {
 			return i
 		}
 	}
 	return -1
 }
+
+// endsAlike tells most numbered names apart without a call.
+func endsAlike(a, b string) bool { return a == "" || b == "" || a[len(a)-1] == b[len(b)-1] }
 
 // Find returns a shelf, which must not be changed, or nil.
 func (s *shelfStore) Find(r operators.Reader, at hold.Place) *Shelf {

@@ -168,7 +168,8 @@ func (tx *txn) loadShelf(at hold.Place) *shelf {
 		return sh
 	}
 	sh := tx.allocShelf()
-	*sh = shelf{at: at}
+	*sh = shelf{}
+	sh.at = at
 	if sh.stored = tx.o.shelves.Find(tx.c, at); sh.stored != nil {
 		sh.row = *sh.stored
 	} else {
@@ -265,9 +266,8 @@ func (tx *txn) publishLevel(sh *shelf) {
 		return
 	}
 	e := tx.levels.New()
-	*e = event.StockLevel{SKU: sku, Location: row.Location, Pool: row.Pool, OnHand: row.OnHand,
-		Reserved: row.Marks.Reserved, Withheld: row.Withheld, InTransit: row.InTransit,
-		SafetyStock: row.Safety, ATP: row.Promised, Confidence: row.Confidence()}
+	e.SKU, e.Location, e.Pool, e.OnHand, e.Reserved = sku, row.Location, row.Pool, row.OnHand, row.Marks.Reserved
+	e.Withheld, e.InTransit, e.SafetyStock, e.ATP, e.Confidence = row.Withheld, row.InTransit, row.Safety, row.Promised, row.Confidence()
 	tx.o.Level.Emit(tx.c, tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e)
 }
 

@@ -85,7 +85,7 @@ func (a *attempt) storeClaims() {
 			a.o.setDemand(&s.lines[j])
 		}
 		if s.hasParts() {
-			a.markClaimed(s.resource, claims == 1)
+			a.markClaimed(a.o.editResource(s.resource.Key), claims == 1)
 		}
 	}
 	for _, k := range places {
@@ -96,13 +96,12 @@ func (a *attempt) storeClaims() {
 	}
 }
 
-func (a *attempt) markClaimed(resource *Resource, final bool) {
-	r := *resource
-	r.State, r.Round, r.Final = resourceClaimed, a.head.Round, final
-	if resource.State == resourceGranted && planted.Is("allocation: a claim given back counts in the next round") {
-		r.State = resourceGranted
+func (a *attempt) markClaimed(r *Resource, final bool) {
+	if r.State != resourceGranted || !planted.Is("allocation: a claim given back counts in the next round") {
+		r.State = resourceClaimed
 	}
-	a.o.setResource(&r)
+	r.Round, r.Final = a.head.Round, final
+	a.o.setResource(r)
 }
 
 // claimedRows are the resources this round claims, in row order.

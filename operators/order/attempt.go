@@ -22,6 +22,7 @@ type attempt struct {
 	skus        []skuDemand   // in order of SKU
 	places      []placeInfo   // in order of location
 	anyLimited  bool          // some place has a capacity
+	anyOut      bool          // some place is excluded
 	anyExcluded bool          // some offer has a reason why nothing is taken from it
 	timedOut    bool          // the order's timer forces the decision
 	optimistic  bool          // count other orders' undecided holds as available
@@ -122,7 +123,7 @@ func (o *Order) loadUnderPolicy(p *event.Policy, number int, optimistic bool) *a
 func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 	sc := o.scratch
 	a.o, a.c, a.head, a.optimistic = o, o.c, &o.head, optimistic
-	a.timedOut, a.explained, a.tallied, a.anyLimited, a.anyExcluded = false, false, false, false, false
+	a.timedOut, a.explained, a.tallied, a.anyLimited, a.anyOut, a.anyExcluded = false, false, false, false, false, false
 	a.setOrderFacts()
 	a.skus, a.used, a.decimals = a.skus[:0], a.used[:0], 0
 	sc.resources = o.listResources(sc.resources[:0], kindStock)

@@ -115,9 +115,9 @@ func (s *search) run(p *problem) *choice {
 	return &s.choice
 }
 
-// scorePlaces computes what each place could fill alone, and at what cost.
+// scorePlaces computes what each place could fill alone.
 func (s *search) scorePlaces() {
-	places, decimals := s.p.places, s.p.decimals
+	places := s.p.places
 	for _, w := range s.p.wants {
 		var all int64
 		for _, a := range w.supply {
@@ -127,21 +127,17 @@ func (s *search) scorePlaces() {
 		}
 		s.possible += min(all, w.quantity)
 	}
-	for i := range places {
-		c := &places[i]
-		c.alone = c.parcel + event.Amount(c.unit, c.fills, decimals)
-	}
 }
 
-// findCandidates picks the candidates, and the best plan of one place.
+// findCandidates prices the places that could fill anything, and picks the candidates and the best plan of one place.
 func (s *search) findCandidates() {
-	places, n, best := s.p.places, 0, &candidate{}
+	places, decimals, n, best := s.p.places, s.p.decimals, 0, &candidate{}
 	for i := range places {
 		c := &places[i]
 		if c.fills == 0 {
 			continue
 		}
-		if c.fills > best.fills || c.fills == best.fills && c.alone < best.alone {
+		if c.alone = c.parcel + event.Amount(c.unit, c.fills, decimals); c.fills > best.fills || c.fills == best.fills && c.alone < best.alone {
 			best, s.single[0] = c, i
 		}
 		s.ranked[min(n, maxCandidates)] = i
@@ -235,8 +231,9 @@ func (s *search) canPruneSize(places int) bool {
 		return s.width < places
 	}
 	first, second, unit := state.Decimal(1<<62), state.Decimal(1<<62), state.Decimal(1<<62)
+	all := s.p.places
 	for _, place := range s.candidates {
-		c := &s.p.places[place]
+		c := &all[place]
 		if c.parcel < first {
 			first, second = c.parcel, first
 		} else {

@@ -47,10 +47,11 @@ const maxInline = 4_000
 // the order after all answers.
 func (o *Order) decideAttempt(a *attempt) {
 	d := &o.scratch.decision
-	*d = decision{attempt: a,
-		row:    Decision{Attempt: o.head.Attempt, Round: o.head.Round, Policy: a.policy.Version, Plan: o.readPlan(), Decimals: a.decimals},
-		lines:  o.scratch.recordLines.Make(o.countDemands())[:0],
-		totals: [3]total{o.newTotal(outcomeAllocated), o.newTotal(outcomeBackordered), o.newTotal(outcomeFailed)},
+	*d = decision{}
+	d.attempt, d.lines = a, o.scratch.recordLines.Make(o.countDemands())[:0]
+	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = o.head.Attempt, o.head.Round, a.policy.Version, o.readPlan(), a.decimals
+	for i, outcome := range [...]string{outcomeAllocated, outcomeBackordered, outcomeFailed} {
+		d.totals[i].begin(o, outcome)
 	}
 	d.settleClaims()
 	expires := operators.Present(o.c) + a.policy.Allocation.ReservationTTL // nobody can ship before they hear of it
@@ -90,17 +91,23 @@ func (d *decision) settleClaims() {
 	if d.failsWhole = d.mustFail(); d.failsWhole {
 		d.releaseStock()
 	}
-	used := d.usedPlaces()
-	for _, r := range d.o.listResources(nil, kindCapacity) {
-		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.places[k].capacity == r.Key }) {
-			d.releaseCapacity(r.Key[len(kindCapacity):])
-		}
+	if d.o.resources.count() > len(d.skus) {
+		d.releaseUnusedCapacities()
 	}
 	for i := range d.skus {
 		if s := &d.skus[i]; s.hasParts() && !s.resource.Final {
 			d.o.DecideStock.Emit(d.c, s.sku, &event.HoldDecided{
 				Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: s.sku,
 			})
+		}
+	}
+}
+
+func (d *decision) releaseUnusedCapacities() {
+	used := d.usedPlaces()
+	for _, r := range d.o.listResources(nil, kindCapacity) {
+		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.places[k].capacity == r.Key }) {
+			d.releaseCapacity(r.Key[len(kindCapacity):])
 		}
 	}
 }
@@ -186,24 +193,23 @@ func (d *decision) publishDecision() {
 	for i := 0; i < len(d.skus) && (d.anyExcluded || d.allocated == 0); i++ { // the reason names the nearest first
 		d.sortOffersByDistance(&d.skus[i])
 	}
-	slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmp.Compare(a.Line, b.Line) })
+	if len(d.lines) > 1 {
+		slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmp.Compare(a.Line, b.Line) })
+	}
 	d.adoptPlan(d.row.Plan)
 	d.row.Cost = d.assignedCost()
 	d.row.Because = d.describeDecision(d.allocated, d.backordered, d.open)
 	d.row.Time = d.c.LogTime()
 	d.row.Failed = d.allocated == 0 && d.backordered == 0
 	e := d.o.scratch.records.New()
-	*e = event.AllocationDecided{
-		Order: d.c.Key(), Attempt: d.head.Attempt, Lines: d.lines, Cost: d.row.Cost,
-		Origin:  event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff},
-		Because: d.row.Because, Candidate: d.compared,
-		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy},
-	}
+	e.Order, e.Attempt, e.Lines, e.Cost, e.Because, e.Candidate = d.c.Key(), d.head.Attempt, d.lines, d.row.Cost, d.row.Because, d.compared
+	e.Origin = event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff}
+	e.Policy = event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy}
 	out := d.o.Decided
 	if d.row.Failed {
 		out = d.o.DecisionFailed
 	}
-	d.row.ID = out.Emit(d.c, d.c.Key(), e)
+	d.row.ID = out.Emit(d.c, e.Order, e)
 	d.storeExplanation()
 	for i := range d.totals {
 		d.totals[i].emit()

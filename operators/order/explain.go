@@ -222,7 +222,10 @@ func (a *attempt) explainOffers(f *factWriter, s *skuDemand, parts []event.Part,
 	}
 	a.usedPlaces()
 	for i := 0; i < len(offers) && len(taken) < len(parts); i++ {
-		if units := a.takenFrom(&offers[i], parts); units > 0 {
+		if a.places[offers[i].place].units == 0 {
+			continue
+		}
+		if units := takenFrom(offers[i].at, parts); units > 0 {
 			at := i
 			if !unsorted && i > len(taken) {
 				offers, at = a.moveOffer(offers, i, len(taken)), len(taken)
@@ -264,13 +267,11 @@ func (a *attempt) moveOffer(offers []offer, from, to int) []offer {
 	return a.offers
 }
 
-// takenFrom is how many units of parts are from an offer. It must follow [attempt.usedPlaces].
-func (a *attempt) takenFrom(o *offer, parts []event.Part) int64 {
-	if a.places[o.place].units > 0 {
-		for i := range parts {
-			if parts[i].Location == o.at.Location && parts[i].Pool == o.at.Pool {
-				return parts[i].Quantity
-			}
+// takenFrom is how many units of parts are from a place and pool.
+func takenFrom(at *event.Available, parts []event.Part) int64 {
+	for i := range parts {
+		if parts[i].Location == at.Location && parts[i].Pool == at.Pool {
+			return parts[i].Quantity
 		}
 	}
 	return 0

@@ -3,7 +3,6 @@ package order
 import (
 	"encoding/binary"
 	"math/bits"
-	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -75,12 +74,16 @@ var words = [16]string{"", event.Allocated, "store", becauseNearest, becauseChea
 func (f *factWriter) writeWord(s string) {
 	if f.layout != layoutCompact {
 		f.writeString(s)
-	} else if i := slices.Index(words[:], s); i >= 0 {
-		f.b = append(f.b, byte(i))
-	} else {
-		f.writeUint(uint64(len(words) + len(s)))
-		f.b = append(f.b, s...)
+		return
 	}
+	for i := range words {
+		if words[i] == s {
+			f.b = append(f.b, byte(i))
+			return
+		}
+	}
+	f.writeUint(uint64(len(words) + len(s)))
+	f.b = append(f.b, s...)
 }
 
 // The first byte of a name has, from its highest bit down: how many bytes the name shares with the one

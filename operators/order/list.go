@@ -86,12 +86,11 @@ func (l *list[R]) set(k itemKey, item *R) {
 }
 
 func (l *list[R]) insert(k itemKey, item *R) {
-	switch at, found := l.search(k); {
-	case found:
-		l.items[at] = *item
-	case at == len(l.items):
+	if len(l.items) == 0 {
 		l.items = append(l.items, *item)
-	default:
+	} else if at, found := l.search(k); found {
+		l.items[at] = *item
+	} else {
 		l.items = slices.Insert(l.items, at, *item)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
 )
 
 // This file finds the places of an [attempt] in the answers of its SKUs.
@@ -126,7 +127,7 @@ func (a *attempt) assessPlaces() {
 	for k, s := range a.sites {
 		places[k].site = s
 		a.assessPlace(&places[k], shared)
-		a.anyLimited = a.anyLimited || places[k].capacity != ""
+		a.anyLimited, a.anyOut = a.anyLimited || places[k].capacity != "", a.anyOut || places[k].why != ""
 	}
 }
 
@@ -137,6 +138,9 @@ func (a *attempt) excludeOffers() {
 	for i := range a.skus {
 		s := &a.skus[i]
 		offers, inOrder := s.offers, true
+		if !hasRules && !a.anyLimited && !a.anyOut && isPlain(offers, pol.ConfidenceFloor) {
+			continue
+		}
 		for j := range offers {
 			f := &offers[j]
 			p := &places[f.place]
@@ -154,6 +158,18 @@ func (a *attempt) excludeOffers() {
 			slices.SortStableFunc(offers, func(x, y offer) int { return x.place - y.place })
 		}
 	}
+}
+
+// isPlain reports whether offers are in order of place, and all confident enough.
+func isPlain(offers []offer, floor state.Decimal) bool {
+	last := 0
+	for i := range offers {
+		if offers[i].at.Confidence < floor || offers[i].place < last {
+			return false
+		}
+		last = offers[i].place
+	}
+	return true
 }
 
 // findPlace finds a place by its location. That is mostly the one found or assigned last.

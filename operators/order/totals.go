@@ -81,8 +81,14 @@ type total struct {
 	sum event.TotalsAdded
 }
 
-func (o *Order) newTotal(outcome string) total {
-	return total{o: o, sum: event.TotalsAdded{Currency: o.head.Currency, Outcome: outcome, Documents: 1}}
+func (o *Order) newTotal(outcome string) (t total) {
+	t.begin(o, outcome)
+	return t
+}
+
+// begin makes an empty total that of an order and an outcome.
+func (t *total) begin(o *Order, outcome string) {
+	t.o, t.sum.Currency, t.sum.Outcome, t.sum.Documents = o, o.head.Currency, outcome, 1
 }
 
 func (t *total) addLine(units int64, price state.Decimal, decimals int64) {

@@ -45,7 +45,7 @@ func (c *cell) Get(t *state.Table, row string) state.Visitable {
 		return nil
 	}
 	var sl *slot
-	if list := tb.slots.list; len(list) == 1 && list[0].row == row { // many tables have one row
+	if list := tb.slots.list; len(list) == 1 && len(list[0].row) == len(row) && (row == "" || list[0].row == row) { // many tables have one row
 		sl = list[0].slot
 	} else if sl = tb.findSlot(tb.hashRow(row), row); sl == nil {
 		return nil
@@ -151,18 +151,24 @@ func (c *cell) addTable(id state.TableID) *table {
 // tableKind holds the statistics of one table across all cells of a stage.
 type tableKind struct {
 	*state.Table
-	churn    int // positive while most rows are replaced or deleted soon after they are set
-	rowBytes int // decaying maximum of the encoded row size
+	key      uint64 // in Store.kinds
+	churn    int    // positive while most rows are replaced or deleted soon after they are set
+	rowBytes int    // decaying maximum of the encoded row size
 }
 
 func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
 	key := uint64(stage)<<32 | uint64(id)
+	recent := &s.recentKinds[(uint32(stage)^uint32(id))%uint32(len(s.recentKinds))]
+	if *recent != nil && (*recent).key == key {
+		return *recent
+	}
 	kind := s.kinds[key]
 	if kind == nil {
-		if kind = (&tableKind{Table: s.tables[id]}); kind.Table == nil {
+		if kind = (&tableKind{Table: s.tables[id], key: key}); kind.Table == nil {
 			kind.Table = codec.UnknownTable(id)
 		}
 		s.kinds[key] = kind
 	}
+	*recent = kind
 	return kind
 }

@@ -164,7 +164,9 @@ func (s *Store) commitRow(sl *slot, index uint64) {
 		}
 		return
 	}
-	ch := change{sl, &sl.tb.cell.id, kind.Table, sl.row, sl.version, sl.digest, index, index}
+	var ch change // a literal would be built twice
+	ch.slot, ch.cell, ch.table, ch.row = sl, &sl.tb.cell.id, kind.Table, sl.row
+	ch.version, ch.replaces, ch.first, ch.last = sl.version, sl.digest, index, index
 	if sl.value == nil || kind.churn <= 0 {
 		s.logChange(&ch)
 		return

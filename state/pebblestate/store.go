@@ -51,19 +51,20 @@ type Store struct {
 	db     *pebble.DB
 
 	// Owned by the apply goroutine.
-	codec      state.Codec
-	applied    uint64
-	level      uint8
-	tick       uint64                      // counts entries; stamps what the current one touches
-	checked    [checkedTables]*state.Table // cache of tables known to be declared
-	kinds      map[uint64]*tableKind       // by stage and table
-	cells      cellSet
-	opened     []*cell // by the current entry
-	journal    []undoEntry
-	changed    []*slot // written to in the current entry, even if that was undone
-	sinceLarge int     // entries since the last large one
-	scans      int     // scans in progress; they suspend eviction
-	counts     counters
+	codec       state.Codec
+	applied     uint64
+	level       uint8
+	tick        uint64                      // counts entries; stamps what the current one touches
+	checked     [checkedTables]*state.Table // cache of tables known to be declared
+	kinds       map[uint64]*tableKind       // by stage and table
+	recentKinds [256]*tableKind             // cheaper than the map
+	cells       cellSet
+	opened      []*cell // by the current entry
+	journal     []undoEntry
+	changed     []*slot // written to in the current entry, even if that was undone
+	sinceLarge  int     // entries since the last large one
+	scans       int     // scans in progress; they suspend eviction
+	counts      counters
 
 	log          rowLog
 	index        rowIndex
