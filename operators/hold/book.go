@@ -60,6 +60,15 @@ type Claim struct {
 	Parts   []event.HoldPart `v:"parts"`
 }
 
+// MostBytes implements [operators.Sized].
+func (c *Claim) MostBytes() int {
+	n := 64 + len(c.Order) + len(c.State)
+	for i := range c.Parts {
+		n += 40 + len(c.Parts[i].Location) + len(c.Parts[i].Pool)
+	}
+	return n
+}
+
 // Closed remembers a claim that was refused or has ended.
 type Closed struct {
 	Reason string `v:"reason"`

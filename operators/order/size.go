@@ -49,3 +49,6 @@ func (h *Head) MostBytes() int {
 	}
 	return n
 }
+
+// MostBytes implements [operators.Sized].
+func (e *Explanation) MostBytes() int { return 32 + len(e.Facts) }

@@ -72,11 +72,22 @@ func (r *FieldReader) Bool(p *bool) *FieldReader {
 // String reads a string.
 func (r *FieldReader) String(p *string) *FieldReader {
 	code := r.nextCode()
+	n, left := int(code^codeFixedStr), r.textEnd-r.pos
+	switch {
+	case n == 0:
+		*p = ""
+	case n < 32 && n <= left: // most are short, and in the copy that was made for one before
+		*p, r.pos = r.text[len(r.text)-left:][:n], r.pos+n
+	default:
+		r.readString(code, p)
+	}
+	return r
+}
+
+// readString reads the rest of a string after its code.
+func (r *FieldReader) readString(code byte, p *string) {
 	var n uint64
 	switch {
-	case code == codeFixedStr:
-		*p = ""
-		return r
 	case code&^31 == codeFixedStr:
 		n = uint64(code & 31)
 	case code == codeStr8:
@@ -91,7 +102,7 @@ func (r *FieldReader) String(p *string) *FieldReader {
 	from := r.pos
 	if n > uint64(len(r.b)-from) || r.err != nil {
 		r.takeBytes(n) // fails
-		return r
+		return
 	}
 	r.pos += int(n)
 	if r.pos > r.textEnd {
@@ -99,7 +110,6 @@ func (r *FieldReader) String(p *string) *FieldReader {
 		r.text = string(r.b[from:r.textEnd])
 	}
 	*p = r.text[len(r.text)-(r.textEnd-from):][:n]
-	return r
 }
 
 // Bytes reads a byte string.
