@@ -156,7 +156,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
-	case t.MaxRows == 1 && c.Row(t, row) != nil: // the usual case needs no count
+	case t.MaxRows == 1 && !t.Main && c.Row(t, row) != nil: // the usual case needs no count
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && c.Row(t, row) == nil:
 		abortCall(operators.CodeTooManyRows)
 	}

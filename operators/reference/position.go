@@ -80,6 +80,10 @@ func estimateSine(micro int64) uint64 {
 // estimateArcsine is [arcsine] to 36 bits, of up to a half, and times 2⁶².
 func estimateArcsine(x uint64) uint64 {
 	squared := mulHigh(x<<2, x<<2)
+	if x < fixedOne/8 { // up to 1,600 km four more terms suffice
+		const top = 1 << 64 / 40320
+		return x + mulHigh(mulHigh(x, squared), top*6720+mulHigh(squared, top*3024+mulHigh(squared, top*1800+mulHigh(squared, top*1225))))
+	}
 	term, sum := x, x
 	for _, ratio := range arcsineTerms {
 		if term = mulHigh(mulHigh(term, squared), ratio<<1); term < 1<<26 {
