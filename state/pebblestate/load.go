@@ -26,12 +26,18 @@ type rowIterator interface {
 	Error() error
 }
 
-// openRows returns an iterator that sees the rows of a cell or table that are not in memory.
-func (s *Store) openRows(hash uint64, prefix []byte) rowIterator {
-	if c := s.takeCopy(hash, prefix); c != nil {
-		return c
+// stepsPerSeek is how many rows an iterator passes in the time of a seek.
+const stepsPerSeek = 16
+
+// advanceTo is SeekPrefixGE for an iterator that is in the key's cell and has passed no row from the key on.
+func advanceTo(it rowIterator, key []byte) {
+	for steps := 0; it.Valid() && bytes.Compare(it.Key(), key) < 0; steps++ {
+		if steps == stepsPerSeek {
+			it.SeekPrefixGE(key)
+			return
+		}
+		it.Next()
 	}
-	return s.disk.openIterator()
 }
 
 // openIterator returns an iterator that sees every row that is not in memory, for one seek.
@@ -91,7 +97,10 @@ func (c *cell) loadTables() {
 	s := c.s
 	s.counts.loads++
 	prefix := appendCellKey(s.key[:0], c.id)
-	it := s.openRows(c.hash, prefix)
+	it := s.takeCopy(c.hash, prefix)
+	if it == nil {
+		it = s.disk.openIterator()
+	}
 	for it.SeekPrefixGE(prefix); it.Valid(); {
 		id, _ := splitRow(it.Key(), len(prefix))
 		tb := c.openTable(id)
@@ -172,9 +181,10 @@ func (tb *table) reloadRows(maxRows int) bool {
 	}
 	s := tb.cell.s
 	s.counts.loads++
+	var it *pebble.Iterator
 	for _, other := range tb.cell.tables {
 		if other.table == tb || other.canReload(s.opts.limits.smallRows) && !other.allInMemory() {
-			other.reloadWithin(s.opts.limits)
+			it = other.reloadWithin(s.opts.limits, it)
 		}
 	}
 	return tb.allInMemory()
@@ -207,16 +217,27 @@ func (tb *table) reloadScanned() {
 	}
 	tb.cell.s.counts.loads++
 	limits.loadRows, limits.loadBytes = limits.noteRows, int(min(opts.HotBytes/64, 4<<20))
-	if tb.large, tb.diskScans = false, 0; !tb.reloadWithin(limits) {
+	tb.large, tb.diskScans = false, 0
+	if tb.reloadWithin(limits, nil); !tb.allInMemory() {
 		tb.diskScans = math.MinInt32 // too many bytes: don't try again
 	}
 }
 
-func (tb *table) reloadWithin(limits limits) bool {
-	it := tb.cell.s.openRows(tb.seed, tb.rowKey(""))
-	it.SeekPrefixGE(tb.rowKey(tb.lowest))
+// reloadWithin takes and returns the iterator that has read an earlier table of the cell, or nil.
+func (tb *table) reloadWithin(limits limits, it *pebble.Iterator) *pebble.Iterator {
+	s := tb.cell.s
+	if copied := s.takeCopy(tb.seed, tb.rowKey("")); copied != nil {
+		tb.loadRows(copied, limits)
+		return it
+	}
+	if it == nil {
+		it = s.disk.openIterator()
+		it.SeekPrefixGE(tb.rowKey(tb.lowest))
+	} else {
+		advanceTo(it, tb.rowKey(tb.lowest))
+	}
 	tb.loadRows(it, limits)
-	return tb.allInMemory()
+	return it
 }
 
 // fetchRow copies one row from Pebble into the log; 0 if there is none.

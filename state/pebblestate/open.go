@@ -110,6 +110,8 @@ const (
 	baseBytes       = 1 << 30 // size of the level they are compacted into
 	mergedFileBytes = 64 << 20
 	compressedBytes = 2 << 30 // disk usage above which compression pays
+	// runIndexBytes holds the whole index of a run's sstable, which saves every seek a block.
+	runIndexBytes = 256 << 10
 	// manifestBytes is the size from which Pebble may rotate the MANIFEST, which it does only once
 	// the edits outweigh the live files. It is small because a sweep needs a rotation.
 	manifestBytes = 4 << 10
@@ -165,6 +167,7 @@ func (s *Store) pebbleOptions() *pebble.Options {
 			return sstable.NoCompression
 		}
 	}
+	o.Levels[0].IndexBlockSize, o.Levels[1].IndexBlockSize = runIndexBytes, s.opts.limits.blockBytes
 	o.EnsureDefaults()
 	return o
 }

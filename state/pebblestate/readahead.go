@@ -104,7 +104,7 @@ func (s *Store) requestCopy(hash uint64, prefix []byte) {
 }
 
 // takeCopy returns the copy of the rows with a prefix, if it is ready and still valid.
-func (s *Store) takeCopy(hash uint64, prefix []byte) *rowCopy {
+func (s *Store) takeCopy(hash uint64, prefix []byte) rowIterator {
 	c := s.prefetcher.waiting[hash]
 	if c == nil || !bytes.Equal(c.prefix, prefix) {
 		return nil
@@ -165,13 +165,19 @@ func (s *Store) copyBatch(ctx context.Context, batch []*rowCopy) (err error) {
 		return err
 	}
 	defer func() { err = cmp.Or(err, it.Close()) }()
-	var rows []byte
+	var rows, cell []byte
 	for _, c := range batch {
 		p, whole := &s.prefetcher, false
 		if ctx.Err() != nil || c.status.Load() != copyWanted || p.bytes.Load() > s.opts.prefetchBytes() {
 			continue
 		}
-		s.compactor.countSeek()
+		if n := cellLen(c.prefix); bytes.Equal(c.prefix[:n], cell) { // a later table of the same cell
+			advanceTo(it, c.prefix)
+		} else {
+			cell = c.prefix[:n]
+			s.compactor.countSeek()
+			it.SeekPrefixGE(c.prefix)
+		}
 		if rows, whole, err = appendRows(rows[:0], it, c.prefix, s.opts.limits); err != nil {
 			return err
 		}
@@ -186,9 +192,10 @@ func (s *Store) copyBatch(ctx context.Context, batch []*rowCopy) (err error) {
 	return nil
 }
 
-// appendRows appends the rows with a prefix as records, unless they are more than is loaded whole.
+// appendRows appends the rows with a prefix as records, from an iterator at the first, unless they
+// are more than is loaded whole.
 func appendRows(b []byte, it *pebble.Iterator, prefix []byte, limits limits) (_ []byte, whole bool, _ error) {
-	for ok, n := it.SeekPrefixGE(prefix), 0; ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
+	for n := 0; it.Valid() && bytes.HasPrefix(it.Key(), prefix); it.Next() {
 		if n++; n > limits.loadRows || len(b) > limits.loadBytes {
 			return b, false, nil
 		}
