@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+
+	"github.com/cockroachdb/pebble/v2"
 )
 
 // compactor merges the runs early while rows are read back from them. Pebble lets many runs
@@ -17,7 +19,7 @@ type compactor struct {
 
 const (
 	seeksPerCheck = 1024
-	seekBytes     = 512 // can be compacted in the time that a seek spends in one run
+	seekBytes     = 2048 // can be compacted in the time that a seek spends in an sstable that has its cell
 )
 
 // countSeek is safe for any goroutine.
@@ -31,24 +33,31 @@ func (c *compactor) countSeek() {
 // because runs would pile up while all of it is rewritten.
 func (s *Store) compactForReads(ctx context.Context) (err error) {
 	defer recoverFault(&err)
-	for lost := int64(0); ; {
+	var start int64 // extra visits that merging the present runs would not have saved
+	for {
 		select {
 		case <-s.compactor.wake:
 		case <-ctx.Done():
 			return nil
 		}
 		m := s.db.Metrics()
-		size, runs := m.Total().TablesSize, m.Levels[0].Sublevels
-		if runs < 2 || size > baseBytes {
+		size, extra := m.Total().TablesSize, s.countExtraVisits(m)
+		if m.Levels[0].Sublevels < 2 || size > baseBytes || extra < start {
+			start = extra
 			continue
 		}
-		if lost += seeksPerCheck * seekBytes * int64(runs); lost < size {
+		if (extra-start)*seekBytes < size {
 			continue
 		}
 		if err := s.db.Compact(ctx, []byte{0}, []byte{0xff}, false); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("compact: %w", err)
 		}
-		lost = 0
+		start = s.countExtraVisits(s.db.Metrics())
 		s.disk.renew.Store(true)
 	}
+}
+
+// countExtraVisits returns how many more sstables than one per seek have passed their Bloom filter.
+func (s *Store) countExtraVisits(m *pebble.Metrics) int64 {
+	return m.Filter.Misses - s.compactor.seeks.Load()
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -149,11 +150,16 @@ func TestRunsAreMergedOnceTheyAreRead(t *testing.T) {
 	if n := s.db.Metrics().Levels[0].Sublevels; n < runs {
 		t.Errorf("%d runs overlap while nothing is read; want at least %d", n, runs)
 	}
-	for i := range seeksPerCheck {
-		s.Cell(state.CellID{Key: fmt.Sprint(i)})
+	if err := s.disk.closeIterator(); err != nil { // it is older than the runs
+		t.Fatal(err)
 	}
-	for s.db.Metrics().Levels[0].Sublevels > 0 && s.Err() == nil {
-		runtime.Gosched()
+	for range seeksPerCheck {
+		s.pinCell(ids[0]).loadTables()
+	}
+	for deadline := time.Now().Add(time.Minute); s.db.Metrics().Levels[0].Sublevels > 0; runtime.Gosched() {
+		if time.Now().After(deadline) {
+			t.Fatalf("runs still overlap after %d seeks through all of them", seeksPerCheck)
+		}
 	}
 	if err := s.end(); err != nil {
 		t.Fatal(err)
