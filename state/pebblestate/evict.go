@@ -80,7 +80,7 @@ func (s *Store) freeMemory() {
 func (s *Store) evictResidents() {
 	wait := uint64(s.opts.limits.probationUses)
 	for work := 32 + 4*s.admitted; ; work-- {
-		full := s.decodedBytes > s.opts.decodedBytes()
+		full := s.decodedBytes > s.maxDecodedBytes
 		q := &s.probation
 		switch {
 		case !full && work <= 0:
@@ -107,7 +107,7 @@ func (s *Store) evictResident(r resident, force bool) bool {
 	case sl == nil && c.slots > 0:
 		c.queued = false // until its last slot goes
 		return true
-	case sl == nil && s.decodedBytes <= s.opts.decodedBytes() && slices.ContainsFunc(c.tables, tableRef.hasCostlyOrder):
+	case sl == nil && s.decodedBytes <= s.maxDecodedBytes && slices.ContainsFunc(c.tables, tableRef.hasCostlyOrder):
 		used = s.tick + 1
 	case sl == nil:
 		used = c.used
@@ -145,7 +145,9 @@ func (s *Store) evictSegments() {
 			break
 		}
 		s.evictedIndex = max(s.evictedIndex, oldest.index)
-		s.cold = s.cold || !wasted
+		if !wasted {
+			s.cold, s.maxDecodedBytes = true, s.opts.decodedBytes()/2
+		}
 		s.counts.trims++
 		s.counts.evictions += uint64(oldest.cells)
 		if err := log.dropOldest(); err != nil {

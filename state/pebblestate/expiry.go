@@ -183,6 +183,7 @@ func (tb *table) eachExpiry(fn func(row []byte, expires state.Time)) {
 		tb.ascendRows("", "", visit)
 		return
 	}
+	tb.renewRows()
 	for _, sl := range tb.slots.list {
 		if sl.value != nil {
 			visit(foundRow{row: sl.row, slot: sl.slot})

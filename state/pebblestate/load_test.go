@@ -255,3 +255,21 @@ func TestExpiryOfUncountedTable(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// Rows that only scans or expiries read are in use as well.
+func TestWalkedTableIsNotEvicted(t *testing.T) {
+	o := Options{HotBytes: 256 << 10, limits: defaultLimits}
+	o.limits.probationUses = 0
+	s, id, table := startInMemory(t, o), state.CellID{Key: "k"}, testTables[0]
+	for i := range 20 {
+		s.Cell(id).Set(table, fmt.Sprint(i), &item{}, 0)
+	}
+	for s.Commit(1); s.counts.trims < 100; s.Commit(s.Applied() + 1) {
+		s.Cell(state.CellID{}).Set(table, fmt.Sprint(s.Applied()), &item{Text: reasons[:4<<10]}, 0)
+		scanned(s.Cell(id), table, "", "", 1, false)
+		written(t, s)
+	}
+	if n := s.counts.loads; n != 0 {
+		t.Errorf("%d loads of a table that every entry scans; want none", n)
+	}
+}

@@ -27,7 +27,7 @@ func (tb *table) scanRows(prefix, from string, fn func(row string, value state.V
 		tb.reloadScanned()
 	}
 	tb.ascendRows(prefix, from, func(r foundRow) bool {
-		if r.address != 0 && s.decodedBytes < s.opts.decodedBytes() {
+		if r.address != 0 && s.decodedBytes < s.maxDecodedBytes {
 			r.slot = tb.openRecord(r.hash, r.row, r.address)
 		}
 		if r.slot != nil {
@@ -141,6 +141,9 @@ func (tb *table) locateRow(row string, onDisk *pebble.Iterator) (r foundRow, exi
 func (tb *table) ascendRows(prefix, from string, fn func(r foundRow) bool) {
 	s := tb.cell.s
 	whole := tb.allInMemory() || tb.reloadRows(s.opts.limits.loadRows)
+	if whole {
+		tb.renewRows()
+	}
 	if tb.order == nil || whole && !tb.order.whole {
 		tb.buildOrder(whole)
 	}

@@ -78,7 +78,8 @@ type Store struct {
 	prefetched   uint64 // never read: keeps the compiler from dropping loads
 
 	decodedBytes         int64 // estimated memory of open cells and slots
-	deferredBytes        int64 // of that, the values of deferred changes
+	maxDecodedBytes      int64 // halved once memory is short, because the log holds several times as many rows in it
+	deferredBytes        int64 // of decodedBytes, the values of deferred changes
 	drainCursor          int   // in queue.deferred
 	probation, protected residentQueue
 	clock                uint64 // counts uses of cells, one per cell and entry
@@ -133,7 +134,7 @@ func newStore(o Options) *Store {
 	}
 	s.log = rowLog{start: maxSegmentBytes, segmentBytes: int(min(o.HotBytes/32, maxSegmentBytes)),
 		wanted: make(chan struct{}, 1), prepared: make(chan segment)}
-	s.index = newRowIndex(&s.log, &o)
+	s.index, s.maxDecodedBytes = newRowIndex(&s.log, &o), o.decodedBytes()
 	s.disk.s, s.writer.s, s.compactor.wake = s, s, make(chan struct{}, 1)
 	s.prefetcher.batches, s.prefetcher.waiting = make(chan []*rowCopy, prefetchBatches), make(map[uint64]*rowCopy)
 	return s

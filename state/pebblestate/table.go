@@ -1,6 +1,9 @@
 package pebblestate
 
 import (
+	"bytes"
+	"slices"
+
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -61,6 +64,9 @@ func (tb *table) findSlot(hash uint64, row string) *slot {
 		return nil
 	}
 	key := tb.rowKey(row)
+	if tb.count == 1 && s.log.inMemory(tb.newest) && bytes.Equal(s.log.recordAt(tb.newest).key(), key) {
+		return tb.openRecord(hash, row, tb.newest) // without a cache miss in the index
+	}
 	a := s.index.findRecord(hash, key)
 	if a == 0 {
 		if tb.allInMemory() || (tb.counted || s.storedKeys.Load().lacksRow(key, row)) && !s.index.mayBeEvicted(hash) {
@@ -164,12 +170,41 @@ func (tb *table) appendRecord(hash uint64, r record, index uint64) address {
 // renewRecord moves a record that is in use to the end of the log, if it would be evicted soon.
 func (tb *table) renewRecord(hash uint64, a address) address {
 	s := tb.cell.s
-	if a >= s.log.segmentStart(len(s.log.segments)/4) || s.hotBytes() < s.opts.HotBytes-s.opts.HotBytes/4 {
+	if !s.isNearEviction(a) {
 		return a
 	}
 	r := s.log.recordAt(a)
 	s.scratch = endRecord(append(beginRecord(s.scratch), r[headerBytes:r.size()]...), r.keyEnd(), 0)
 	return tb.appendRecord(hash, s.scratch, s.log.segmentOf(a).index)
+}
+
+// renewRows is renewRecord for a small table that is in memory and is used as a whole.
+func (tb *table) renewRows() {
+	s := tb.cell.s
+	if !s.isNearEviction(tb.oldest) || !tb.canReload(s.opts.limits.loadRows) || tb.allInSlots() {
+		return
+	}
+	var buf [64]address
+	records, skip := buf[:0], len(tb.rowKey(""))
+	for a := tb.newest; s.log.inMemory(a); a = s.log.recordAt(a).olderAddress() {
+		records = append(records, a)
+	}
+	tb.oldest = maxAddress
+	for _, a := range slices.Backward(records) {
+		row := string(s.log.recordAt(a).key()[skip:])
+		hash := tb.hashRow(row)
+		if sl := tb.slots.findByRow(hash, row); sl == nil {
+			a = tb.renewRecord(hash, a)
+			tb.oldest = min(tb.oldest, a)
+		} else if sl.deferred == 0 {
+			sl.address = tb.renewRecord(hash, a)
+		}
+	}
+}
+
+// isNearEviction reports whether a record is in the older half of a log that is nearly full.
+func (s *Store) isNearEviction(a address) bool {
+	return a < s.log.segmentStart(len(s.log.segments)/2) && s.hotBytes() >= s.opts.HotBytes-s.opts.HotBytes/4
 }
 
 func (tb *table) unlinkRecord(a address) {
