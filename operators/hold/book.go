@@ -8,7 +8,7 @@ import (
 
 // Book keeps the claims on one resource. It writes only its own tables and the resource's [Marks].
 type Book struct {
-	claims  operators.Table[Claim]   // by order and attempt; see claimrow.go
+	claims  claimStore
 	closed  operators.Table[Closed]  // by order, attempt and round
 	queue   operators.Table[Pointer] // by place and number, oldest first
 	decided operators.Table[Pointer] // by place and number, newest first; see index.go
@@ -81,7 +81,7 @@ type Pointer struct {
 
 // Limits of a book.
 const (
-	// MaxClaims is how many claims can be open on one resource.
+	// MaxClaims is how many claims can be open on one resource, beside those that share a row.
 	MaxClaims = 1 << 20
 	// MaxAnswers is how many waiting claims one call answers, and from how
 	// many orders it takes reservations back.
@@ -105,7 +105,7 @@ const MaxQuantity = 1_000_000
 
 // Declare adds the book's tables to an operator's declaration.
 func (b *Book) Declare(d *operators.Declaration) {
-	b.claims = operators.Keeps[Claim](d, "claims", operators.MaxRows(MaxClaims))
+	b.claims.declare(d)
 	b.closed = operators.Keeps[Closed](d, "closed_claims", operators.Lifetime(ClosedLifetime))
 	b.queue = operators.Keeps[Pointer](d, "claim_queue", operators.MaxRows(MaxClaims))
 	b.decided = operators.Keeps[Pointer](d, "decided_claims", operators.MaxRows(MaxClaims))
@@ -113,7 +113,7 @@ func (b *Book) Declare(d *operators.Declaration) {
 
 // ListClaims returns up to limit open claims, in row order.
 func (b *Book) ListClaims(r operators.Reader, limit int64) (claims []Claim) {
-	b.scanClaims(r, "", func(_ string, claim Claim) bool {
+	b.claims.scan(r, "", func(_ string, claim Claim) bool {
 		if int64(len(claims)) >= limit {
 			return false
 		}
@@ -124,7 +124,7 @@ func (b *Book) ListClaims(r operators.Reader, limit int64) (claims []Claim) {
 }
 
 // CountClaims is the number of open claims.
-func (b *Book) CountClaims(r operators.Reader) int { return b.claims.Count(r) }
+func (b *Book) CountClaims(r operators.Reader) int { return b.claims.count(r) }
 
 // RequestHold grants, queues or refuses a claim. Asking again with the same order,
 // attempt and round repeats the answer, except that a claim given back since is
@@ -140,7 +140,7 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 		return nil
 	}
 	key := claimKeyIn(closed)
-	if old, open := b.readClaim(c, key); open {
+	if old, open := b.claims.read(c, key); open {
 		switch {
 		case old.Round == e.Round && old.State == Queued:
 			return nil // the answer follows when its turn comes
@@ -217,7 +217,7 @@ func (b *Book) refuseClaim(c operators.Context, r Resource, claim *Claim, reason
 // does deciding what has ended since.
 func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided) error {
 	key := claimKey(e.Order, e.Attempt)
-	claim, open := b.readClaim(c, key)
+	claim, open := b.claims.read(c, key)
 	if open && claim.Round == e.Round && claim.State == Decided {
 		return nil
 	}
@@ -229,7 +229,7 @@ func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided)
 	}
 	var buf [2]placeSum
 	b.markDecided(c, &claim, key, findMarks(r, sumParts(buf[:0], claim.Parts)))
-	b.writeClaim(c, key, &claim)
+	b.storeClaim(c, key, &claim)
 	return nil
 }
 

@@ -49,7 +49,7 @@ func (b *Book) ServeQueue(c operators.Context, r Resource, at Place, budget int)
 			work = work[:len(work)-1]
 			continue
 		}
-		claim, open := b.readClaim(c, key)
+		claim, open := b.claims.read(c, key)
 		if !open || claim.State != Queued {
 			panic("hold: the queue names a claim that does not wait")
 		}
@@ -75,7 +75,7 @@ func (b *Book) tryAnswer(c operators.Context, r Resource, claim *Claim, key stri
 		m, limit := r.Marks(s.at), r.Limit(s.at)
 		if s.units > limit-(m.Reserved-m.Undecided) {
 			b.dequeueClaim(c, r, claim, sums)
-			b.claims.Delete(c, key)
+			b.claims.delete(c, key)
 			b.refuseClaim(c, r, claim, Short)
 			return true
 		}
@@ -111,8 +111,8 @@ func (b *Book) repeatGrants(c operators.Context, r Resource, waited *Claim) {
 		left--
 		return left > 0
 	}
-	b.scanClaims(c, from, look)
+	b.claims.scan(c, from, look)
 	if left > 0 {
-		b.scanClaims(c, "", func(key string, claim Claim) bool { return key < from && look(key, claim) })
+		b.claims.scan(c, "", func(key string, claim Claim) bool { return key < from && look(key, claim) })
 	}
 }

@@ -11,7 +11,7 @@ import (
 // ReleaseHold frees parts of a hold, or without parts ends the claim, queued or granted. It returns
 // the freed parts and whether they were decided. Units that are not held are ignored.
 func (b *Book) ReleaseHold(c operators.Context, r Resource, e *event.HoldReleased) (given []event.HoldPart, decided bool) {
-	claim, open := b.readClaim(c, claimKey(e.Order, e.Attempt))
+	claim, open := b.claims.read(c, claimKey(e.Order, e.Attempt))
 	if !open || claim.Round != e.Round {
 		return nil, false
 	}
@@ -31,7 +31,7 @@ func (b *Book) ReleaseHold(c operators.Context, r Resource, e *event.HoldRelease
 // SettleHold ends the reservations of shipped goods, decided or not, and returns the parts that were
 // reserved.
 func (b *Book) SettleHold(c operators.Context, r Resource, order string, attempt int64, parts []event.HoldPart) []event.HoldPart {
-	claim, open := b.readClaim(c, claimKey(order, attempt))
+	claim, open := b.claims.read(c, claimKey(order, attempt))
 	if !open || claim.State == Queued {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, at Place, units int
 		if key == "" {
 			return budget, units
 		}
-		claim, open := b.readClaim(c, key)
+		claim, open := b.claims.read(c, key)
 		if !open || claim.State != Decided {
 			panic("hold: the index names a claim that is not decided")
 		}
@@ -109,10 +109,10 @@ func (b *Book) storeRemainder(c operators.Context, claim *Claim, left []event.Ho
 	claim.Parts = rest
 	key := claimKey(claim.Order, claim.Attempt)
 	if len(rest) > 0 {
-		b.writeClaim(c, key, claim)
+		b.storeClaim(c, key, claim)
 		return
 	}
-	b.claims.Delete(c, key)
+	b.claims.delete(c, key)
 	b.closed.Set(c, closedKey(claim.Order, claim.Attempt, claim.Round), Closed{Reason: Released})
 }
 
@@ -130,7 +130,7 @@ func (b *Book) closeClaim(c operators.Context, r Resource, claim *Claim) {
 			b.decided.Delete(c, decidedKey(s.at, claim.Number))
 		}
 	}
-	b.claims.Delete(c, claimKey(claim.Order, claim.Attempt))
+	b.claims.delete(c, claimKey(claim.Order, claim.Attempt))
 	b.closed.Set(c, closedKey(claim.Order, claim.Attempt, claim.Round), Closed{Reason: Released})
 }
 

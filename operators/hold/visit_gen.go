@@ -122,3 +122,16 @@ func (x *CapacityAnswer) Visit(v state.Visitor) {
 		state.VisitStructs(v, "holds", &x.Holds)
 	}
 }
+
+func (x *Claims) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Tags).String(x.Packed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Tags).String(&x.Packed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Tags) + len(x.Packed))
+	} else {
+		v.String("tags", &x.Tags)
+		v.String("packed", &x.Packed)
+	}
+}

@@ -60,8 +60,7 @@ type reservation struct {
 func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	sku := c.id.Key
 	reserved, undecided := map[hold.Place]int64{}, map[hold.Place]int64{}
-	forEachRow(c, "claims", func(key string, row *hold.Claim) {
-		claim := hold.ExpandClaim(key, row)
+	forEachClaim(c, func(claim hold.Claim) {
 		for _, p := range claim.Parts {
 			at := hold.Place{Location: p.Location, Pool: p.Pool}
 			switch claim.State {
@@ -110,12 +109,20 @@ func checkSKU(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	})
 }
 
+func forEachClaim(c *cell, fn func(claim hold.Claim)) {
+	forEachRow(c, "claims", func(key string, row *hold.Claim) { fn(hold.ExpandClaim(key, row)) })
+	forEachRow(c, "few_claims", func(_ string, few *hold.Claims) {
+		for _, k := range few.List() {
+			fn(k.Claim)
+		}
+	})
+}
+
 // checkDay checks the parcels of one location's day.
 func checkDay(c *cell, vs *Violations, held map[reservation]int64, quiet bool) {
 	day := c.id.Key
 	var reserved, undecided int64
-	forEachRow(c, "claims", func(key string, row *hold.Claim) {
-		claim := hold.ExpandClaim(key, row)
+	forEachClaim(c, func(claim hold.Claim) {
 		for _, p := range claim.Parts {
 			switch claim.State {
 			case hold.Decided:
