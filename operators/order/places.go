@@ -116,18 +116,20 @@ func (a *attempt) trimSites() {
 	a.sites = a.sites[:maxPlaces]
 }
 
-// assessPlaces makes places of the sites.
-func (a *attempt) assessPlaces() {
+// makePlaces makes places of the sites.
+func (a *attempt) makePlaces() {
 	if d := a.head.Destination; d != nil {
 		a.to = reference.NewPosition(d.Lat, d.Lon)
 	}
-	shared, places := a.o.loadShared(), resizeBuffer(a.places, len(a.sites))
+	places := resizeBuffer(a.places, len(a.sites))
 	clear(places)
-	a.places = places
 	for k, s := range a.sites {
 		places[k].site = s
-		a.assessPlace(&places[k], shared)
-		a.anyLimited, a.anyOut = a.anyLimited || places[k].capacity != "", a.anyOut || places[k].why != ""
+	}
+	a.places = places
+	a.assessPlaces(places)
+	for k := 0; a.anyRestricted && k < len(places); k++ {
+		a.anyLimited = a.anyLimited || places[k].capacity != ""
 	}
 }
 
@@ -138,7 +140,7 @@ func (a *attempt) excludeOffers() {
 	for i := range a.skus {
 		s := &a.skus[i]
 		offers, inOrder := s.offers, true
-		if !hasRules && !a.anyLimited && !a.anyOut && isPlain(offers, pol.ConfidenceFloor) {
+		if !hasRules && !a.anyRestricted && isPlain(offers, pol.ConfidenceFloor) {
 			continue
 		}
 		for j := range offers {

@@ -124,7 +124,8 @@ func (w *writer) ingestRun(r *run) error {
 	if err := w.awaitCompactions(); err != nil {
 		return err
 	}
-	o := s.pebble.MakeWriterOptions(0, s.db.TableFormat())
+	// Plain blocks of rows cost a third less to write than Pebble's blocks of columns, which compactions make of them.
+	o := s.pebble.MakeWriterOptions(0, sstable.TableFormatPebblev2)
 	o.DisableValueBlocks = true
 	t := &tableSink{fs: s.pebble.FS, dir: s.opts.Dir, o: o}
 	if err := cmp.Or(w.emitRun(r, t), t.finishTable()); err != nil {
