@@ -130,7 +130,7 @@ func toMicros(d time.Duration) float64 { return float64(d/100) / 10 }
 func newReport(what string, cfg *Config) *Report {
 	gogc := os.Getenv("GOGC")
 	if gogc == "" {
-		gogc = strconv.Itoa(assembly.GCPercent)
+		gogc = "400 to " + strconv.Itoa(assembly.GCPercent)
 	}
 	return &Report{What: what, Commit: Commit(), SharedWith: cfg.SharedWith, GOGC: gogc, Command: strings.Join(append([]string{filepath.Base(os.Args[0])}, os.Args[1:]...), " "),
 		Machine: ThisMachine(),

@@ -16,8 +16,11 @@ func Tune(memory int64) { tuneRuntime(memoryBudget{bytes: memory}) }
 
 const (
 	// GCPercent trades memory, within the limit, for fewer collections. The live heap
-	// is small compared with the rows, and each collection delays decisions.
-	GCPercent = 400
+	// is small compared with the rows, and each collection delays decisions. It holds for
+	// a live heap of up to 16 MiB; see [chooseGCPercent].
+	GCPercent      = 1600
+	leastGCPercent = 400
+	garbageBytes   = 256 << 20
 	// extraProcs raises GOMAXPROCS above the number of CPUs. Flushes, compactions and
 	// collections hold a P for milliseconds. Without spare Ps a decision would wait for
 	// them in Go's run queue; with them, the kernel shares the CPUs.
@@ -29,16 +32,17 @@ const (
 func TuneResident(memory int64) { tuneRuntime(memoryBudget{bytes: memory, resident: true}) }
 
 func tuneRuntime(budget memoryBudget) {
-	if os.Getenv("GOMEMLIMIT") == "" {
-		processLimiter.setBudget(budget)
-	}
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(GCPercent)
-	}
+	processLimiter.setBudget(budget)
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.SetDefaultGOMAXPROCS()
 		addSpareProcs(runtime.NumCPU())
 	}
+}
+
+// chooseGCPercent lets garbage grow to garbageBytes between collections, or to four times the
+// live heap if that is more.
+func chooseGCPercent(live int64) int {
+	return int(min(max(100*garbageBytes/max(live, 1), leastGCPercent), GCPercent))
 }
 
 // addSpareProcs does nothing if Go has found a container's quota below the machine's CPUs.
@@ -56,7 +60,7 @@ type memoryBudget struct {
 	resident bool // memory outside the Go runtime counts too
 }
 
-// memoryLimiter adjusts the runtime's memory limit after each garbage collection. With a
+// memoryLimiter adjusts the runtime's memory limit and GC percentage after each garbage collection. With a
 // fixed limit that the heap outgrows, the runtime would collect continuously.
 type memoryLimiter struct {
 	start sync.Once
@@ -91,7 +95,13 @@ func (l *memoryLimiter) watchCollections() {
 func (l *memoryLimiter) adjustLimit() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	debug.SetMemoryLimit(l.nextLimit(readMemoryUsage()))
+	u := readMemoryUsage()
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(l.nextLimit(u))
+	}
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(chooseGCPercent(u.live))
+	}
 }
 
 // nextLimit returns the budget, raised if needed so that the process can allocate a third
