@@ -46,5 +46,9 @@ func (d *devSystem) limitMemory() {
 	if d.program.NewDemo == nil || d.flags.noSample || d.flags.clock == node.ClockReplay {
 		limit = workMemory
 	}
-	assembly.Tune(limit + (nodes-1)*nodeMemory + nodes*max(0, d.flags.hotBytes-devHotMemory))
+	limit += (nodes-1)*nodeMemory + nodes*max(0, d.flags.hotBytes-devHotMemory)
+	if d.flags.clock == node.ClockReplay {
+		assembly.UseHugePages(limit)
+	}
+	assembly.Tune(limit)
 }

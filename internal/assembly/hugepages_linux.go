@@ -1,0 +1,35 @@
+package assembly
+
+import (
+	"runtime"
+	"runtime/debug"
+	"sync"
+	"syscall"
+)
+
+const (
+	maxHugePageBytes = 4 << 30
+	// hugePagePiece is small because the runtime clears, and so touches, all of an allocation
+	// that begins in memory which was used before.
+	hugePagePiece = 16 << 20
+)
+
+var hugePagesOnce sync.Once
+
+// UseHugePages asks Linux to back the next bytes of the Go heap with huge pages. It suits a process
+// that fills a large heap and can spare the memory: page faults and address translation are
+// otherwise a tenth of its processor time. Call it before [Tune]. Only the first call counts.
+//
+// The runtime has no setting for it. So this allocates the range without touching it, advises the
+// kernel, and frees it; the heap then grows into it.
+func UseHugePages(bytes int64) {
+	hugePagesOnce.Do(func() {
+		pieces := make([][]byte, min(bytes, maxHugePageBytes)/hugePagePiece)
+		for i := range pieces {
+			pieces[i] = make([]byte, hugePagePiece)
+			_ = syscall.Madvise(pieces[i], syscall.MADV_HUGEPAGE) // a kernel without huge pages refuses
+		}
+		runtime.KeepAlive(pieces)
+		debug.FreeOSMemory()
+	})
+}
