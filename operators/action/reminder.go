@@ -61,14 +61,16 @@ func (o *Operator) addReminder(c operators.Context, r *event.Reminder) (another 
 			if o.reminders.Count(c) >= maxReminders && !o.evictReminder(c, r.Due) {
 				return false
 			}
-			o.reminders.Set(c, row, *r)
+			first := *r
+			first.Trigger.Items = slices.Clip(t.Items) // spare room belongs to one row
+			o.reminders.Put(c, row, &first)
 			o.remindTimer.Set(c, row, r.Due)
 			return true
 		}
 		items := itemsOf(&before.Trigger)
 		more := slices.DeleteFunc(slices.Clone(itemsOf(t)), func(x event.FactItem) bool { return containsSKU(items, x.SKU) })
 		if sizeOf(items)+sizeOf(more) <= maxReminderBytes {
-			before.Trigger.Items = slices.Concat(items, more)
+			before.Trigger.Items = append(items, more...) // in place: the replaced row ends before the new items
 			o.reminders.Set(c, row, before)
 			return false
 		}
