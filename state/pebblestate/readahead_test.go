@@ -23,6 +23,9 @@ func (r *running) awaitCopies() {
 		case <-r.failed:
 		}
 	}
+	for len(r.prefetcher.batches) > 0 && r.Err() == nil { // or the next hint would be dropped
+		runtime.Gosched()
+	}
 }
 
 // evictAll writes other rows until nothing that is in the log now is left.
@@ -131,6 +134,10 @@ func TestFaultWhileReadingAheadFailsTheStore(t *testing.T) {
 	broken.Store(true)
 	s.Prefetch(ids, 0)
 	s.awaitCopies()
+	if s.Err() == nil {
+		t.Fatal("the store has not failed")
+	}
+	<-s.stopped // commits are refused a moment after the failure shows
 	if err := faulted(func() { s.Commit(2) }); !errors.Is(err, syscall.EIO) || !errors.Is(err, state.ErrDamaged) {
 		t.Errorf("Commit raised %v; want %v as damage", err, syscall.EIO)
 	}
