@@ -8,17 +8,21 @@ import (
 	"slices"
 )
 
+// Prefetcher is a [Store] that takes hints.
+type Prefetcher interface {
+	// HasColdRows reports whether some rows may be on disk only. Otherwise Prefetch is of no use.
+	HasColdRows() bool
+	// Prefetch is a hint that cells will soon be opened, and their rows expired up to a time. It
+	// does not wait, keeps no reference to ids, and affects only timing.
+	Prefetch(ids []CellID, expiring Time)
+}
+
 // Store is the state of one group, as its core sees it. It has one user, the
 // goroutine that applies entries, and takes no lock for it.
 type Store interface {
 	// Cell opens one key of one stage, loading its rows when they are cold.
 	// The handle is good until Commit.
 	Cell(id CellID) Cell
-	// HasColdRows reports whether some rows may be on disk only. Otherwise Prefetch is of no use.
-	HasColdRows() bool
-	// Prefetch is a hint that cells will soon be opened, and their rows expired up to a time. It
-	// does not wait, keeps no reference to ids, and affects only timing.
-	Prefetch(ids []CellID, expiring Time)
 	// Put stores a row as another store has it, byte for byte. Its table may be
 	// one that this build doesn't know: the row is then kept as it is. A row of a
 	// known table that can't be decoded is a [Fault].

@@ -55,8 +55,8 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 		c.watermarks.resumeOrderedClocks()
 		t.advanceLogTime(e.Time)
 		t.present, t.reached = e.Present, e.Reached
-		if t.store.HasColdRows() {
-			c.prefetcher.prefetchEntry(e)
+		if store, ok := t.store.(state.Prefetcher); ok && store.HasColdRows() {
+			c.prefetcher.prefetchEntry(store, e)
 		}
 		for i := range e.Items {
 			c.applyItem(&e.Items[i])

@@ -28,7 +28,7 @@ type prefetcher struct {
 const prefetchLead = state.Second
 
 // prefetchEntry runs before an entry's items.
-func (p *prefetcher) prefetchEntry(e *Entry) {
+func (p *prefetcher) prefetchEntry(store state.Prefetcher, e *Entry) {
 	end := p.logTime
 	for i := range e.Items {
 		switch it := &e.Items[i]; {
@@ -52,7 +52,7 @@ func (p *prefetcher) prefetchEntry(e *Entry) {
 		p.until = until
 	}
 	if len(p.cells) > 0 {
-		p.store.Prefetch(p.cells, p.until)
+		store.Prefetch(p.cells, p.until)
 	}
 	if clear(p.cells); cap(p.cells) > maxReusedCells {
 		p.cells = nil

@@ -177,7 +177,11 @@ func BenchmarkHold(b *testing.B) {
 // The newest reservations are taken back, however many claims there have been: the index of them is
 // built late, and dropped with its last entry.
 func TestNewestAreReclaimed(t *testing.T) {
-	for _, claims := range []int{3, 255, 256, 257, 300} {
+	counts := []int{3, 40, 400}
+	for n := 280; n <= 305; n++ { // around 256 more than share a row
+		counts = append(counts, n)
+	}
+	for _, claims := range counts {
 		c := newCrowd(t, 1_000)
 		for _, series := range []string{"first", "second"} {
 			name := func(i int) string { return fmt.Sprint(series, i) }

@@ -104,12 +104,6 @@ func (s *Store) copyOnWrite(prefix string) *rows {
 	return r
 }
 
-// HasColdRows implements [state.Store].
-func (s *Store) HasColdRows() bool { return false }
-
-// Prefetch implements [state.Store].
-func (s *Store) Prefetch([]state.CellID, state.Time) {}
-
 // Put implements [state.Store].
 func (s *Store) Put(r state.StoredRow) {
 	next := &row{table: r.Table, key: r.Row, expires: r.Expires, stored: string(codec.AppendStored(nil, &r))}

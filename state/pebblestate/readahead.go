@@ -46,10 +46,10 @@ const (
 	prefetchBatches = 16
 )
 
-// HasColdRows implements [state.Store].
+// HasColdRows implements [state.Prefetcher].
 func (s *Store) HasColdRows() bool { return s.cold }
 
-// Prefetch implements [state.Store]. It asks for what a miss would load, and for the larger tables
+// Prefetch implements [state.Prefetcher]. It asks for what a miss would load, and for the larger tables
 // that an expiry would.
 func (s *Store) Prefetch(ids []state.CellID, expiring state.Time) {
 	p := &s.prefetcher

@@ -115,7 +115,10 @@ type Store struct {
 
 const checkedTables = 1024
 
-var _ state.Store = (*Store)(nil)
+var (
+	_ state.Store      = (*Store)(nil)
+	_ state.Prefetcher = (*Store)(nil)
+)
 
 // undoEntry is a row's version before a write in the current entry.
 type undoEntry struct {
