@@ -13,19 +13,19 @@ import (
 // attempt is one call's view of the running attempt: demand, offers and places, loaded from the
 // order's rows. Changes to it are stored only by storeClaims and by the decision.
 type attempt struct {
-	o             *Order
-	c             operators.Context
-	head          *Head
-	policy        *event.Policy
-	rules         *policy.Rules // nil: the policy has none
-	work          uint64        // spent on rules
-	skus          []skuDemand   // in order of SKU
-	places        []placeInfo   // in order of location
-	anyLimited    bool          // some place has a capacity
-	anyRestricted bool          // some place may be limited or excluded
-	anyExcluded   bool          // some offer has a reason why nothing is taken from it
-	timedOut      bool          // the order's timer forces the decision
-	optimistic    bool          // count other orders' undecided holds as available
+	o           *Order
+	c           operators.Context
+	head        *Head
+	policy      *event.Policy
+	rules       *policy.Rules // nil: the policy has none
+	work        uint64        // spent on rules
+	skus        []skuDemand   // in order of SKU
+	places      []placeInfo   // in order of location
+	anyLimited  bool          // some place has a capacity
+	anyOut      bool          // some place is excluded
+	anyExcluded bool          // some offer has a reason why nothing is taken from it
+	timedOut    bool          // the order's timer forces the decision
+	optimistic  bool          // count other orders' undecided holds as available
 
 	to reference.Position // of the destination, if there is one
 
@@ -123,7 +123,7 @@ func (o *Order) loadUnderPolicy(p *event.Policy, number int, optimistic bool) *a
 func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 	sc := o.scratch
 	a.o, a.c, a.head, a.optimistic = o, o.c, &o.head, optimistic
-	a.timedOut, a.explained, a.tallied, a.anyLimited, a.anyRestricted, a.anyExcluded = false, false, false, false, false, false
+	a.timedOut, a.explained, a.tallied, a.anyLimited, a.anyOut, a.anyExcluded = false, false, false, false, false, false
 	a.setOrderFacts()
 	a.skus, a.used, a.decimals = a.skus[:0], a.used[:0], 0
 	sc.resources = o.listResources(sc.resources[:0], kindStock)
@@ -145,7 +145,7 @@ func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 		s.decimals, a.decimals = d.Decimals, max(a.decimals, d.Decimals)
 	}
 	a.findOffers()
-	a.makePlaces()
+	a.assessPlaces()
 	a.excludeOffers()
 	return a
 }

@@ -116,20 +116,18 @@ func (a *attempt) trimSites() {
 	a.sites = a.sites[:maxPlaces]
 }
 
-// makePlaces makes places of the sites.
-func (a *attempt) makePlaces() {
+// assessPlaces makes places of the sites.
+func (a *attempt) assessPlaces() {
 	if d := a.head.Destination; d != nil {
 		a.to = reference.NewPosition(d.Lat, d.Lon)
 	}
-	places := resizeBuffer(a.places, len(a.sites))
+	shared, places := a.o.loadShared(), resizeBuffer(a.places, len(a.sites))
 	clear(places)
+	a.places = places
 	for k, s := range a.sites {
 		places[k].site = s
-	}
-	a.places = places
-	a.assessPlaces(places)
-	for k := 0; a.anyRestricted && k < len(places); k++ {
-		a.anyLimited = a.anyLimited || places[k].capacity != ""
+		a.assessPlace(&places[k], shared)
+		a.anyLimited, a.anyOut = a.anyLimited || places[k].capacity != "", a.anyOut || places[k].why != ""
 	}
 }
 
@@ -140,7 +138,7 @@ func (a *attempt) excludeOffers() {
 	for i := range a.skus {
 		s := &a.skus[i]
 		offers, inOrder := s.offers, true
-		if !hasRules && !a.anyRestricted && isPlain(offers, pol.ConfidenceFloor) {
+		if !hasRules && !a.anyLimited && !a.anyOut && isPlain(offers, pol.ConfidenceFloor) {
 			continue
 		}
 		for j := range offers {

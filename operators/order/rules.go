@@ -49,8 +49,14 @@ func (a *attempt) setOrderFacts() {
 	f.SetNumber(policy.OrderLines, a.head.Lines)
 }
 
+// unknownPlace is a place without reference data.
+var unknownPlace event.Location
+
 func (a *attempt) setPlaceFacts(p *placeInfo) {
-	f, loc := a.rules.Facts, p.described()
+	f, loc := a.rules.Facts, p.row
+	if loc == nil {
+		loc = &unknownPlace
+	}
 	f.SetText(policy.PlaceLocation, p.location)
 	f.SetText(policy.PlaceKind, loc.Kind)
 	f.SetText(policy.PlaceFormat, loc.Format)

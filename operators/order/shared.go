@@ -33,16 +33,6 @@ type site struct {
 	place int    // its position in that list
 }
 
-// unknownPlace is a place without reference data.
-var unknownPlace event.Location
-
-func (s *site) described() *event.Location {
-	if s.row == nil {
-		return &unknownPlace
-	}
-	return s.row
-}
-
 // maxSites bounds the memory of sites: stock events may name any location.
 const maxSites = 1 << 16
 

@@ -19,36 +19,28 @@ const (
 	rulePrefix    = "rule:"
 )
 
-// assessPlaces computes the costs of places and whether they are excluded. One without reference data has
-// the policy's costs and no distance.
-func (a *attempt) assessPlaces(places []placeInfo) {
-	pol, shared, routed := a.policy.Allocation, a.o.loadShared(), a.head.Destination != nil
-	restrictsAll := a.head.Attempt > 1 || a.rules != nil || shared.anyLowAcceptance
-	for k := range places {
-		p := &places[k]
-		loc := p.described()
-		p.free, p.shipping, p.handling = -1, pol.ShippingPerParcel+loc.ShippingCost, pol.HandlingPerUnit+loc.HandlingCost
-		restricted := restrictsAll || loc.DailyCapacity > 0 || loc.Owner != ""
-		if routed && (loc.Lat != 0 || loc.Lon != 0) {
+// assessPlace computes a place's costs and whether it is excluded. Without reference data it has the
+// policy's costs and no distance.
+func (a *attempt) assessPlace(p *placeInfo, shared *sharedData) {
+	pol, owner := a.policy.Allocation, ""
+	p.free = -1
+	p.shipping, p.handling = pol.ShippingPerParcel, pol.HandlingPerUnit
+	if loc := p.row; loc != nil {
+		owner = loc.Owner
+		p.shipping += loc.ShippingCost
+		p.handling += loc.HandlingCost
+		if a.head.Destination != nil && (loc.Lat != 0 || loc.Lon != 0) {
 			p.metres = p.position.MetresTo(&a.to)
-			p.distance = perKM(pol.ShippingPerKM, p.metres)
 		}
-		if restricted {
-			a.restrictPlace(p, shared)
+		p.distance = perKM(pol.ShippingPerKM, p.metres)
+		if loc.DailyCapacity > 0 {
+			a.pickParcelDay(p, pol.CapacityPrice)
 		}
-	}
-}
-
-// restrictPlace applies a place's capacity, and all that may exclude it or make it dearer.
-func (a *attempt) restrictPlace(p *placeInfo, shared *sharedData) {
-	loc := p.described()
-	if a.anyRestricted = true; loc.DailyCapacity > 0 {
-		a.pickParcelDay(p, a.policy.Allocation.CapacityPrice)
 	}
 	if a.head.Attempt > 1 && a.o.rejections.Stored(a.c, p.location) != nil {
 		p.why = whyRejected
-	} else if loc.Owner != "" {
-		p.why = a.ownerRule(loc.Owner)
+	} else if owner != "" {
+		p.why = a.ownerRule(owner)
 	}
 	if p.why == "" && a.rules != nil {
 		p.why = a.evalPlaceRules(p)
@@ -174,14 +166,13 @@ func (a *attempt) usableInbound(s *skuDemand) int64 {
 		if in.Arrives == 0 || a.head.PromisedBy != 0 && in.Arrives > a.head.PromisedBy {
 			continue
 		}
-		one := []placeInfo{{site: a.o.findSite(in.Location, nil)}}
-		a.assessPlaces(one)
-		p := &one[0]
+		p := placeInfo{site: a.o.findSite(in.Location, nil)}
+		a.assessPlace(&p, a.o.loadShared())
 		if p.why == whyCapacity { // of today
 			p.why = ""
 		}
 		at := event.Available{Location: in.Location, Pool: in.Pool, Confidence: state.One}
-		if a.exclusionReason(p, &at, s) == "" {
+		if a.exclusionReason(&p, &at, s) == "" {
 			units += in.Quantity
 		}
 	}
