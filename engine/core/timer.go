@@ -92,11 +92,11 @@ func (t *timers) saveCellRow(m *keyMeta) {
 		return
 	}
 	var row *cellRow
-	if t.packed = m.packMeta(t.packed); m.main.isSet() { // such rows are many, and soon encoded
+	if t.packed = m.packMeta(t.packed); m.main.expires != 0 { // such rows are many, and soon encoded
 		row = t.cellRows.New()
 		row.Meta, row.Main = t.metas.New(t.packed), m.main.value
 	} else {
-		row = &cellRow{Meta: string(t.packed)}
+		row = &cellRow{string(t.packed), m.main.value}
 	}
 	m.cell.Set(tabCell, "", row, 0)
 }

@@ -31,7 +31,9 @@ func randomEntry(rng *rand.Rand, index uint64, stores ...state.Store) {
 	next := state.CellID{Shard: testShards[index%3], Stage: testStages[index%2], Key: fmt.Sprint(index / 6 % 12)}
 	for _, s := range stores {
 		s.Commit(index)
-		s.Prefetch([]state.CellID{next}, 0)
+		if p, ok := s.(state.Prefetcher); ok {
+			p.Prefetch([]state.CellID{next}, 0)
+		}
 	}
 }
 

@@ -42,8 +42,14 @@ func (s *Store) rewriteFiles(ctx context.Context) error {
 	done := s.Swept()
 	var old []string
 	var from uint64
+	if err := s.runAtBarrier(ctx, func() error { from = s.written.Load(); return nil }, nil); err != nil {
+		return err
+	}
+	// The views must go first. A compaction beside them keeps the deleted rows, and might leave nothing to compact.
+	if err := s.awaitViews(ctx); err != nil {
+		return err
+	}
 	err := s.runAtBarrier(ctx, func() (err error) {
-		from = s.written.Load()
 		// Two sstables, because a single one would only be moved.
 		if err = errors.Join(s.writeSwept(done), s.writeSwept(done)); err == nil {
 			old, err = listFiles(s.opts.FS, s.opts.Dir, isDataFile)
@@ -51,9 +57,6 @@ func (s *Store) rewriteFiles(ctx context.Context) error {
 		return err
 	}, nil)
 	if err != nil {
-		return err
-	}
-	if err := s.awaitViews(ctx); err != nil {
 		return err
 	}
 	if err := s.db.Compact(ctx, []byte{0}, []byte{0xff}, false); err != nil {

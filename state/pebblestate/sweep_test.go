@@ -14,6 +14,54 @@ import (
 	"anabranch.dev/state"
 )
 
+// A compaction while the sweep waits for an old view keeps the deleted row. The sweep must rewrite its output too.
+func TestSweepOutlastsACompactionBesideAnOldView(t *testing.T) {
+	const secret = "whoever-it-was"
+	for _, runs := range []int{34, 36, 38} { // with others, renewing the MANIFEST happens to compact again
+		o := Options{Dir: t.TempDir(), HotBytes: 1}
+		s, index, row := start(t, o), uint64(0), testTables[0]
+		set := func(id state.CellID, value *item) {
+			if value == nil {
+				s.Cell(id).Delete(row, "r")
+			} else {
+				s.Cell(id).Set(row, "r", value, 0)
+			}
+			index++
+			s.Commit(index)
+			if err := s.Flush(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for n := range runs + 2 {
+			set(state.CellID{Key: "other"}, &item{Number: int64(n)})
+		}
+		set(state.CellID{Shard: 3, Key: "person"}, &item{Text: secret})
+		v, err := s.View(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		set(state.CellID{Shard: 3, Key: "person"}, nil)
+		swept := make(chan error, 1)
+		go func() { swept <- s.Sweep(t.Context()) }()
+		for range 50 {
+			if err := errors.Join(s.Flush(t.Context()), s.db.Compact(t.Context(), []byte{0}, []byte{0xff}, false)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		err = v.Close()
+		for len(swept) == 0 {
+			index++
+			s.Commit(index)
+		}
+		if err := errors.Join(err, <-swept); err != nil {
+			t.Fatal(err)
+		}
+		if files := holding(t, o.Dir, secret); files != nil {
+			t.Errorf("after %d runs and a sweep %s stands in %v", runs, secret, files)
+		}
+	}
+}
+
 // After a sweep no file holds what was deleted or overwritten before, as key or as
 // value, though the state is read and written meanwhile. The store remembers it.
 func TestSweep(t *testing.T) {
