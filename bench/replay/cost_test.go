@@ -35,6 +35,9 @@ func TestCost(t *testing.T) {
 			m.seen = nil
 			stored := m.store.Stats()
 			runtime.GC()
+			live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+			metrics.Read(live)
+			debug.SetGCPercent(assembly.ChooseGCPercent(int64(live[0].Value.Uint64())))
 
 			callgrind.Start()
 			entries := m.encodeOrders(load, *costOrders)

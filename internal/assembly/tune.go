@@ -17,7 +17,7 @@ func Tune(memory int64) { tuneRuntime(memoryBudget{bytes: memory}) }
 const (
 	// GCPercent trades memory, within the limit, for fewer collections. The live heap
 	// is small compared with the rows, and each collection delays decisions. It holds for
-	// a live heap of up to 16 MiB; see [chooseGCPercent].
+	// a live heap of up to 16 MiB; see [ChooseGCPercent].
 	GCPercent      = 1600
 	leastGCPercent = 400
 	garbageBytes   = 256 << 20
@@ -39,9 +39,9 @@ func tuneRuntime(budget memoryBudget) {
 	}
 }
 
-// chooseGCPercent lets garbage grow to garbageBytes between collections, or to four times the
+// ChooseGCPercent lets garbage grow to garbageBytes between collections, or to four times the
 // live heap if that is more.
-func chooseGCPercent(live int64) int {
+func ChooseGCPercent(live int64) int {
 	return int(min(max(100*garbageBytes/max(live, 1), leastGCPercent), GCPercent))
 }
 
@@ -100,7 +100,7 @@ func (l *memoryLimiter) adjustLimit() {
 		debug.SetMemoryLimit(l.nextLimit(u))
 	}
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(chooseGCPercent(u.live))
+		debug.SetGCPercent(ChooseGCPercent(u.live))
 	}
 }
 

@@ -107,8 +107,8 @@ func TestProcessorsFollowQuota(t *testing.T) {
 
 func TestGarbageGrowsToItsSizeWithinBounds(t *testing.T) {
 	for live, want := range map[int64]int{0: 1600, 16 << 20: 1600, 32 << 20: 800, 64 << 20: 400, 8 << 30: 400} {
-		if got := chooseGCPercent(live); got != want {
-			t.Errorf("chooseGCPercent(%d) = %d; want %d", live, got, want)
+		if got := ChooseGCPercent(live); got != want {
+			t.Errorf("ChooseGCPercent(%d) = %d; want %d", live, got, want)
 		}
 	}
 }
