@@ -82,8 +82,11 @@ const ExpiryGrain = Hour
 
 // NewTable makes the table with its stored id.
 func NewTable(stage, name string, newRow func() Visitable) *Table {
-	_, sized := newRow().(interface{ MostBytes() int })
-	return &Table{Stage: stage, Name: name, ID: TableID(IDOf(stage + "/" + name)), New: newRow, MaxBytes: MaxRowBytes, Sized: sized}
+	t := &Table{Stage: stage, Name: name, ID: TableID(IDOf(stage + "/" + name)), New: newRow, MaxBytes: MaxRowBytes}
+	if newRow != nil { // a caller may set New later
+		_, t.Sized = newRow().(interface{ MostBytes() int })
+	}
+	return t
 }
 
 // String is the table's name as used in messages.

@@ -75,7 +75,7 @@ func runRandomShop(t *testing.T, size shopSize, seed, level uint64, raise bool) 
 	for p := range s.places {
 		s.describePlace(namePlace(p))
 		for range s.skus + 1 { // an SKU may be in both pools, or in none
-			s.tell("stock.counted", &event.StockCounted{SKU: s.pickSKU(), Location: namePlace(p), Pool: s.pickPool(), Quantity: s.Int64N(s.units)})
+			s.tellEvent("stock.counted", &event.StockCounted{SKU: s.pickSKU(), Location: namePlace(p), Pool: s.pickPool(), Quantity: s.Int64N(s.units)})
 		}
 	}
 	rig.Slow(s.groups > 1)
@@ -96,25 +96,25 @@ func runRandomShop(t *testing.T, size shopSize, seed, level uint64, raise bool) 
 func (s *randomShop) takeStep(document string) {
 	switch s.IntN(20) {
 	case 0:
-		s.tell("order.placed", s.makeOrder(s.pickOrder())) // an edit
+		s.tellEvent("order.placed", s.makeOrder(s.pickOrder())) // an edit
 	case 1:
-		s.tell("order.cancelled", &event.OrderCancelled{Order: s.pickOrder(), Document: document})
+		s.tellEvent("order.cancelled", &event.OrderCancelled{Order: s.pickOrder(), Document: document})
 	case 2:
-		s.tell("order.shipped", &event.OrderShipped{Order: s.pickOrder(), Document: document})
+		s.tellEvent("order.shipped", &event.OrderShipped{Order: s.pickOrder(), Document: document})
 	case 3, 4:
-		s.tell("order.rejected", &event.OrderRejected{Order: s.pickOrder(), Document: document, Location: s.pickPlace()})
+		s.tellEvent("order.rejected", &event.OrderRejected{Order: s.pickOrder(), Document: document, Location: s.pickPlace()})
 	case 5, 6, 7:
-		s.tell("stock.counted", &event.StockCounted{SKU: s.pickSKU(), Location: s.pickPlace(), Pool: s.pickPool(),
+		s.tellEvent("stock.counted", &event.StockCounted{SKU: s.pickSKU(), Location: s.pickPlace(), Pool: s.pickPool(),
 			Quantity: s.Int64N(2) * s.Int64N(3*s.units), Document: document})
 	case 8:
 		s.describePlace(s.pickPlace())
 	case 9:
-		s.tell("policy.published", &event.PolicyPublished{Name: "allocation", Allocation: s.makePolicy()})
+		s.tellEvent("policy.published", &event.PolicyPublished{Name: "allocation", Allocation: s.makePolicy()})
 	case 10:
 		_, err := s.rig.Step([]state.Time{state.Second, 31 * state.Second, 20 * state.Minute}[s.IntN(3)])
 		s.check(err)
 	default:
-		s.tell("order.placed", s.makeOrder(fmt.Sprint("O", s.orders)))
+		s.tellEvent("order.placed", s.makeOrder(fmt.Sprint("O", s.orders)))
 		s.orders++
 	}
 }
@@ -141,7 +141,7 @@ func (s *randomShop) describePlace(name string) {
 	if s.limited {
 		l.DailyCapacity = s.Int64N(4)
 	}
-	s.tell("location", l)
+	s.tellEvent("location", l)
 }
 
 func (s *randomShop) makeOrder(number string) *event.OrderPlaced {
@@ -179,7 +179,7 @@ func (s *randomShop) pickPool() string  { return []string{"store", "online"}[s.I
 func (s *randomShop) pickSKU() string   { return fmt.Sprint("S", s.IntN(s.skus)) }
 func (s *randomShop) pickOrder() string { return fmt.Sprint("O", max(0, s.orders-1-s.IntN(6))) }
 
-func (s *randomShop) tell(eventType string, e state.Visitable) {
+func (s *randomShop) tellEvent(eventType string, e state.Visitable) {
 	_, err := s.rig.Tell(eventType, e, operatortest.Envelope{})
 	s.check(err)
 }
