@@ -8,6 +8,8 @@ import (
 
 // Book keeps the claims on one resource. It writes only its own tables and the resource's [Marks].
 type Book struct {
+	Tombstones Tombstones // of ended claims; the operator may add its own
+
 	claims  claimStore
 	closed  operators.Table[Closed]  // by order, attempt and round
 	queue   operators.Table[Pointer] // by place and number, oldest first
@@ -106,6 +108,7 @@ const MaxQuantity = 1_000_000
 // Declare adds the book's tables to an operator's declaration.
 func (b *Book) Declare(d *operators.Declaration) {
 	b.claims.declare(d)
+	b.Tombstones.declare(d)
 	b.closed = operators.Keeps[Closed](d, "closed_claims", operators.Lifetime(ClosedLifetime))
 	b.queue = operators.Keeps[Pointer](d, "claim_queue", operators.MaxRows(MaxClaims))
 	b.decided = operators.Keeps[Pointer](d, "decided_claims", operators.MaxRows(MaxClaims))
@@ -135,8 +138,8 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 	}
 	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts}
 	closed := closedKey(e.Order, e.Attempt, e.Round)
-	if old := b.closed.Stored(c, closed); old != nil {
-		r.Answer(*claim, false, old.Reason)
+	if reason := b.findClosed(c, closed); reason != "" {
+		r.Answer(*claim, false, reason)
 		return nil
 	}
 	key := claimKeyIn(closed)
@@ -213,6 +216,17 @@ func (b *Book) refuseClaim(c operators.Context, r Resource, claim *Claim, reason
 	r.Answer(*claim, false, reason)
 }
 
+// findClosed returns why the claim with a closedKey was refused or has ended, or "".
+func (b *Book) findClosed(r operators.Reader, key string) (reason string) {
+	if b.Tombstones.Has(r, key, ClosedLifetime) {
+		return Released
+	}
+	if old := b.closed.Stored(r, key); old != nil {
+		return old.Reason
+	}
+	return ""
+}
+
 // DecideHold turns a grant into a reservation. Deciding twice does nothing, nor
 // does deciding what has ended since.
 func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided) error {
@@ -222,7 +236,7 @@ func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided)
 		return nil
 	}
 	if !open || claim.Round != e.Round || claim.State != Granted {
-		if old, known := b.closed.Get(c, closedKey(e.Order, e.Attempt, e.Round)); known && old.Reason == Released {
+		if b.findClosed(c, closedKey(e.Order, e.Attempt, e.Round)) == Released {
 			return nil
 		}
 		return operators.Rejectf(CodeHoldUnknown, "order %s attempt %d round %d: nothing granted", e.Order, e.Attempt, e.Round)

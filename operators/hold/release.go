@@ -107,13 +107,20 @@ func (b *Book) storeRemainder(c operators.Context, claim *Claim, left []event.Ho
 		}
 	}
 	claim.Parts = rest
-	key := claimKey(claim.Order, claim.Attempt)
 	if len(rest) > 0 {
-		b.storeClaim(c, key, claim)
+		b.storeClaim(c, claimKey(claim.Order, claim.Attempt), claim)
 		return
 	}
-	b.claims.delete(c, key)
-	b.closed.Set(c, closedKey(claim.Order, claim.Attempt, claim.Round), Closed{Reason: Released})
+	b.deleteClaim(c, claim)
+}
+
+// deleteClaim remembers that a claim has ended, in place of the claim.
+func (b *Book) deleteClaim(c operators.Context, claim *Claim) {
+	closed := closedKey(claim.Order, claim.Attempt, claim.Round)
+	b.claims.delete(c, claimKeyIn(closed))
+	if !b.Tombstones.Add(c, closed, ClosedLifetime) {
+		b.closed.Set(c, closed, Closed{Reason: Released})
+	}
 }
 
 // closeClaim closes a whole claim, whatever its state.
@@ -130,8 +137,7 @@ func (b *Book) closeClaim(c operators.Context, r Resource, claim *Claim) {
 			b.decided.Delete(c, decidedKey(s.at, claim.Number))
 		}
 	}
-	b.claims.delete(c, claimKey(claim.Order, claim.Attempt))
-	b.closed.Set(c, closedKey(claim.Order, claim.Attempt, claim.Round), Closed{Reason: Released})
+	b.deleteClaim(c, claim)
 }
 
 func (b *Book) freeUnits(r Resource, claim *Claim, at Place, units int64) {

@@ -135,3 +135,15 @@ func (x *Claims) Visit(v state.Visitor) {
 		v.String("packed", &x.Packed)
 	}
 }
+
+func (x *TombstoneList) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Packed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Packed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Packed))
+	} else {
+		v.String("packed", &x.Packed)
+	}
+}

@@ -11,16 +11,18 @@ func (tx *txn) recordDocument(kind, document string, more ...string) bool {
 	if document == "" {
 		return true
 	}
-	key := documentKey(kind, document, more...)
-	if _, known := tx.o.documents.Get(tx.c, key); known {
+	key, few := documentKey(kind, document, more...), &tx.o.book.Tombstones
+	if few.Has(tx.c, key, DocumentsKept) || tx.o.documents.Stored(tx.c, key) != nil {
 		return false
 	}
-	tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime()})
+	if !few.Add(tx.c, key, DocumentsKept) {
+		tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime()})
+	}
 	return true
 }
 
 func documentKey(kind, document string, more ...string) string {
-	return hold.Key(append([]string{kind, document}, more...)...)
+	return hold.Key(append(append(make([]string, 0, 5), kind, document), more...)...)
 }
 
 func hashMovement(quantity int64, details ...string) uint64 {

@@ -3,7 +3,6 @@ package inventory
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
 )
 
@@ -23,18 +22,17 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	if account != &tx.accounts.Shrink && account != &tx.accounts.Found {
 		sh.carried, sh.carriedAt = sh.carried+units, at
 	}
-	key := movementKey(sh.at, at)
-	m, _ := tx.o.movements.Get(tx.c, key)
+	m, _ := tx.readMovement(sh, at)
 	m.Delta += units
 	sh.row.Moved = max(sh.row.Moved, at)
 	if short := -sh.row.OnHand; short > 0 {
 		tx.bookFound(sh, short, -units)
 		m.Found += short
-		tx.adjustFind(key, short)
+		tx.adjustFind(movementKey(sh.at, at), short)
 		sh.row.Found += short
 		sh.row.FoundAt = max(sh.row.FoundAt, at)
 	}
-	tx.o.movements.Set(tx.c, key, m)
+	tx.storeMovement(sh, at, m)
 	if units > 0 && sh.row.Found > 0 && at <= sh.row.FoundAt {
 		tx.reverseFinds(sh, units, at)
 	}
@@ -89,18 +87,15 @@ func (tx *txn) reverseFinds(sh *shelf, units int64, at state.Time) {
 	})
 	for _, ch := range changes {
 		tx.adjustFind(ch.key, -ch.back)
-		if m, kept := tx.o.movements.Get(tx.c, ch.key); kept {
+		moved := parseMovementTime(ch.key)
+		if m, kept := tx.readMovement(sh, moved); kept {
 			m.Found = max(0, m.Found-ch.back)
-			tx.o.movements.Set(tx.c, ch.key, m)
+			tx.storeMovement(sh, moved, m)
 		}
 	}
 	if len(changes) > 0 && sh.row.Found == 0 {
 		tx.closeDiscrepancy(sh)
 	}
-}
-
-func movementKey(at hold.Place, t state.Time) string {
-	return at.Key() + hold.Number(uint64(t)^1<<63) // negative times sort first
 }
 
 // DoubtStep is what a discrepancy or rejection takes off a shelf's confidence.
@@ -191,17 +186,7 @@ func (tx *txn) replayMovements(sh *shelf, counted int64, at state.Time) (onHand,
 	if at >= sh.row.Moved {
 		return onHand, 0, 0, 0
 	}
-	type change struct {
-		key  string
-		row  Movement
-		more int64 // change in found units
-	}
-	var changes []change
-	after := movementKey(sh.at, at)
-	tx.o.movements.ScanFrom(tx.c, sh.at.Key(), after, func(key string, m *Movement) bool {
-		if key == after {
-			return true
-		}
+	for _, m := range tx.listMovements(sh, at) {
 		foundBefore += m.Found
 		onHand += m.Delta
 		short := max(0, -onHand)
@@ -212,13 +197,9 @@ func (tx *txn) replayMovements(sh *shelf, counted int64, at state.Time) (onHand,
 			foundAt = sh.row.Moved
 		}
 		if short != m.Found {
-			changes = append(changes, change{key, Movement{Delta: m.Delta, Found: short}, short - m.Found})
+			tx.storeMovement(sh, m.at, Movement{Delta: m.Delta, Found: short})
+			tx.adjustFind(movementKey(sh.at, m.at), short-m.Found)
 		}
-		return true
-	})
-	for _, ch := range changes {
-		tx.o.movements.Set(tx.c, ch.key, ch.row)
-		tx.adjustFind(ch.key, ch.more)
 	}
 	return onHand, found, foundBefore, foundAt
 }

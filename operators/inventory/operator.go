@@ -61,7 +61,7 @@ type Operator struct {
 
 	book       hold.Book
 	shelves    shelfStore
-	movements  operators.Table[Movement]  // by location, pool and event time
+	movements  operators.Table[Movement]  // by location, pool and event time; see history.go
 	finds      operators.Table[Find]      // as movements, of those that found units
 	accounts   operators.Table[Accounts]  // one row
 	documents  operators.Table[Document]  // by kind, number and what else tells them apart
@@ -99,7 +99,7 @@ const (
 	// FindsKept is how long a late receipt can explain a find: the age limit of events.
 	FindsKept = 31 * state.Day
 	// DocumentsKept is how long document numbers are known.
-	DocumentsKept = 31 * state.Day
+	DocumentsKept = hold.MaxTombstoneLifetime
 	// TransferKept is how long an open transfer may be idle before it is written off.
 	TransferKept = 90 * state.Day
 	// MaxTransfers is how many transfers of an SKU are known at a time.

@@ -18,7 +18,7 @@ type ReviewPorts struct {
 	Requested operators.Out[event.ReviewRequested]   // key SKU
 	Demand    operators.Out[event.DemandObserved]    // key origin
 
-	supplies operators.Table[Supply] // as shelves
+	legacySupplies operators.Table[Supply] // as shelves; written below [shelfSupplyLevel]
 }
 
 // Supply is the sum of a shelf's changes other than sales and returns, since [ReviewLevel].
@@ -29,9 +29,12 @@ type Supply struct {
 // ReviewLevel is the feature level from which supply is metered.
 const ReviewLevel = 5
 
+// shelfSupplyLevel is the feature level from which the meter is in the shelf's row.
+const shelfSupplyLevel = 6
+
 func (o *Operator) declareReview(d *operators.Declaration) {
 	r := &o.Review
-	r.supplies = operators.Keeps[Supply](d, "supplies", operators.MaxRows(MaxShelves))
+	r.legacySupplies = operators.Keeps[Supply](d, "supplies", operators.MaxRows(MaxShelves))
 	r.Positions = operators.Emits[event.PositionsReported](d, "positions.reported")
 	r.Requested = operators.Emits[event.ReviewRequested](d, "review.requested")
 	r.Demand = operators.Emits[event.DemandObserved](d, "demand.unmet")
@@ -39,35 +42,44 @@ func (o *Operator) declareReview(d *operators.Declaration) {
 	r.AlertRaised = operators.On(d, "review.alerted", o.relayAlert)
 }
 
-// recordSupply meters what a call has changed apart from sales. That, and a place's last unit, ask
-// for a review.
-func (tx *txn) recordSupply() {
-	if tx.c.Level() < ReviewLevel {
-		return
+// suppliedUnits is what a call has changed apart from sales.
+func (sh *shelf) suppliedUnits() int64 { return sh.row.OnHand - sh.before.OnHand + sh.sold }
+
+func (tx *txn) meterSupply(sh *shelf) {
+	switch units := sh.suppliedUnits(); {
+	case units == 0:
+	case tx.c.Level() >= shelfSupplyLevel:
+		sh.row.Supplied += units
+	case tx.c.Level() >= ReviewLevel:
+		s, _ := tx.o.Review.legacySupplies.Get(tx.c, sh.at.Key())
+		tx.o.Review.legacySupplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
 	}
+}
+
+// requestReview asks for a review after supply, and when a place's last unit goes or returns.
+func (tx *txn) requestReview() {
 	due := false
 	for _, sh := range tx.shelves {
-		if units := sh.row.OnHand - sh.before.OnHand + sh.sold; units != 0 {
-			s, _ := tx.o.Review.supplies.Get(tx.c, sh.at.Key())
-			tx.o.Review.supplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
-			due = true
-		}
-		due = due || sh.row.Withheld != sh.before.Withheld || (sh.row.Promised == 0) != (sh.atp == 0)
+		due = due || sh.suppliedUnits() != 0 || sh.row.Withheld != sh.before.Withheld || (sh.row.Promised == 0) != (sh.atp == 0)
 	}
-	if due {
+	if due && tx.c.Level() >= ReviewLevel {
 		tx.o.Review.Requested.Emit(tx.c, tx.c.Key(), &event.ReviewRequested{})
 	}
 }
 
 func (o *Operator) reportPositions(c operators.Context, _ *event.PositionsRequested) error {
-	rules, places := o.loadRules(c), make([]event.StockPosition, 0, o.shelves.Count(c))
-	o.shelves.Scan(c, "", func(key string, s *Shelf) bool {
-		supply, _ := o.Review.supplies.Get(c, key)
-		places = append(places, event.StockPosition{Location: s.Location, Pool: s.Pool, Free: max(0, rules.decidedATP(s)),
-			InTransit: s.InTransit, Supplied: supply.Units + s.InTransit,
-			Sold: supply.Units - s.OnHand + s.Marks.Reserved - s.Marks.Undecided})
-		return true
-	})
+	tx, hasLegacy := o.beginRead(c), o.Review.legacySupplies.Count(c) > 0
+	shelves := tx.listShelves()
+	places := make([]event.StockPosition, len(shelves))
+	for i, s := range shelves {
+		supplied := s.Supplied
+		if hasLegacy {
+			legacy, _ := o.Review.legacySupplies.Get(c, s.place().Key())
+			supplied += legacy.Units
+		}
+		places[i] = event.StockPosition{Location: s.Location, Pool: s.Pool, Free: max(0, tx.rules.decidedATP(s)),
+			InTransit: s.InTransit, Supplied: supplied + s.InTransit, Sold: supplied - s.OnHand + s.Marks.Reserved - s.Marks.Undecided}
+	}
 	o.Review.Positions.Emit(c, c.Key(), &event.PositionsReported{Places: places})
 	return nil
 }

@@ -30,6 +30,10 @@ type Shelf struct {
 	// changed since.
 	Safety   int64 `v:"safety"`
 	Promised int64 `v:"promised"`
+	// Supplied is a [Supply], to which that of the shelf's legacy row adds.
+	Supplied int64 `v:"supplied" since:"6"`
+	// Movements are some of the recent ones, packed; see history.go.
+	Movements string `v:"movements" since:"6"`
 }
 
 // Confidence is how far the book is to be trusted.

@@ -127,10 +127,9 @@ func (v *comparison) applySession(e *event.ItemCounted) *event.ItemCompared {
 // sumMovements adds up what came to and what left shelves after an event time.
 func (tx *txn) sumMovements(shelves []*shelf, after state.Time) (came, left int64) {
 	for _, sh := range shelves {
-		tx.o.movements.ScanFrom(tx.c, sh.at.Key(), movementKey(sh.at, after+1), func(_ string, m *Movement) bool {
+		for _, m := range tx.listMovements(sh, after) {
 			came, left = came+max(0, m.Delta), left+max(0, -m.Delta)
-			return true
-		})
+		}
 	}
 	return came, left
 }

@@ -30,7 +30,9 @@ const (
 func (s *Shelves) Visit(v state.Visitor) { state.VisitPointers(v, "shelves", &s.List) }
 
 // MostBytes implements [operators.Sized].
-func (s *Shelves) MostBytes() int { return (len(s.List) + 1) * (maxFewNameBytes + 256) }
+func (s *Shelves) MostBytes() int {
+	return (len(s.List) + 1) * (maxFewNameBytes + maxMovementsBytes + 256)
+}
 
 func (s *shelfStore) declare(d *operators.Declaration) {
 	s.many = operators.Keeps[Shelf](d, "shelves", operators.MaxRows(MaxShelves))

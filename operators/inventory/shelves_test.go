@@ -8,20 +8,12 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
-	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
 // However an SKU's shelves are stored, it answers as at level 5, where each has a row.
 func TestShelvesChangeTheirForm(t *testing.T) {
-	var rigs []*crowd
-	for _, level := range []uint64{5, 6} {
-		rig, err := operatortest.NewRigAt(level, 1, plan(t), start)
-		if err != nil {
-			t.Fatal(err)
-		}
-		rigs = append(rigs, &crowd{t: t, rig: rig})
-	}
+	rigs := []*crowd{{t: t, rig: newRigAt(t, 5)}, {t: t, rig: newRigAt(t, 6)}}
 	count := func(location, document string, wantRows int) {
 		t.Helper()
 		var answers [2]state.Visitable

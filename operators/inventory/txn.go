@@ -247,14 +247,14 @@ func (tx *txn) storeChanges() error {
 			tx.o.resumeTimer.Set(tx.c, sh.at.Key(), tx.c.LogTime())
 		}
 		sh.row.Safety, sh.row.Promised = tx.rules.safety, tx.rules.atp(&sh.row)
-		if sh.row == sh.before {
+		if tx.meterSupply(sh); sh.row == sh.before {
 			continue
 		}
 		tx.o.shelves.Put(tx.c, new(sh.row), sh.stored)
 		tx.publishLevel(sh)
 	}
 	tx.announceSupply()
-	tx.recordSupply()
+	tx.requestReview()
 	return nil
 }
 

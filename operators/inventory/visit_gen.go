@@ -251,13 +251,22 @@ func (x *Shelf) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(16).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Withheld).Int(x.InTransit).Struct(e, &x.Marks).Int(int64(x.Doubt)).Bool(x.Discrepant).
 			Int(int64(x.Counted)).String(x.CountDocument).Int(x.Difference).Int(int64(x.Moved)).Int(x.Found).Int(int64(x.FoundAt)).Int(x.Safety).Int(x.Promised))
+		if e.Level() >= 6 {
+			e.End(e.Fields(2).Int(x.Supplied).String(x.Movements))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Withheld).Int(&x.InTransit)
 		state.VisitStruct(v, "marks", &x.Marks)
 		d.Fields(10).Int((*int64)(&x.Doubt)).Bool(&x.Discrepant).Int((*int64)(&x.Counted)).String(&x.CountDocument).Int(&x.Difference).Int((*int64)(&x.Moved)).
 			Int(&x.Found).Int((*int64)(&x.FoundAt)).Int(&x.Safety).Int(&x.Promised)
+		if d.Level() >= 6 {
+			d.Fields(2).Int(&x.Supplied).String(&x.Movements)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(120+len(x.Location)+len(x.Pool)+len(x.CountDocument)).AddStruct(true, &x.Marks)
+		if b.Level() >= 6 {
+			b.Add(14 + len(x.Movements))
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("pool", &x.Pool)
@@ -275,6 +284,10 @@ func (x *Shelf) Visit(v state.Visitor) {
 		v.Time("found_at", &x.FoundAt)
 		v.Int("safety", &x.Safety)
 		v.Int("promised", &x.Promised)
+		if v.Level() >= 6 {
+			v.Int("supplied", &x.Supplied)
+			v.String("movements", &x.Movements)
+		}
 	}
 }
 

@@ -1,0 +1,90 @@
+package inventory_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+)
+
+// Level 5 has a row for each movement, document and ended claim. Level 6 packs some of them, and
+// must book and answer alike: when they overflow, when they expire, and after a raise.
+func TestLevelsBookAlike(t *testing.T) {
+	const steps = 3000
+	for seed, raiseAt := range []int{0, 0, steps / 10, steps / 2} {
+		random := rand.New(rand.NewPCG(uint64(seed), 0))
+		old, raised := newRigAt(t, 5), newRigAt(t, 5)
+		for step := range steps {
+			if step == raiseAt {
+				if err := raised.Raise(6); err != nil {
+					t.Fatal(err)
+				}
+			}
+			pause := state.Minute / 2
+			if step%250 == 249 { // well clear of the moments of expiry, which differ by hours
+				pause = []state.Time{3 * state.Day, 3 * state.Day, 40 * state.Day}[random.IntN(3)]
+			}
+			kind, e := randomStockEvent(random)
+			age := state.Time(random.IntN(20)) * state.Minute
+			want, got := bookEvent(t, old, kind, e, age, pause), bookEvent(t, raised, kind, e, age, pause)
+			if !reflect.DeepEqual(got, want) {
+				t.Fatalf("seed %d, step %d, %s %+v:\n got %s\nwant %s", seed, step, kind, e, got, want)
+			}
+		}
+	}
+}
+
+func newRigAt(t *testing.T, level uint64) *operatortest.Rig {
+	t.Helper()
+	rig, err := operatortest.NewRigAt(level, 1, plan(t), start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rig
+}
+
+// randomStockEvent draws names from small sets, so that many events are repeats.
+func randomStockEvent(random *rand.Rand) (kind string, e state.Visitable) {
+	location, units := fmt.Sprint("store-", random.IntN(3)), 1+random.Int64N(3)
+	document, order := fmt.Sprint(random.IntN(300)), fmt.Sprint(random.IntN(30))
+	parts := []event.HoldPart{{Line: 1, Location: location, Pool: "store", Quantity: units}}
+	switch random.IntN(10) {
+	case 0:
+		return "stock.counted", &event.StockCounted{SKU: sku, Location: location, Quantity: random.Int64N(12), Document: document}
+	case 1, 2:
+		return "stock.received", &event.StockReceived{SKU: sku, Location: location, Quantity: 2 * units, Document: document}
+	case 3, 4:
+		return "hold.asked", &event.HoldRequested{Order: order, Attempt: 1, Round: 1, Final: true, Resource: sku, Parts: parts}
+	case 5:
+		return "hold.released", &event.HoldReleased{Order: order, Attempt: 1, Round: 1, Resource: sku, Number: random.Int64N(3)}
+	case 6, 7:
+		return "hold.settled", &event.HoldSettled{Order: order, Attempt: 1, Resource: sku, Document: document[:1], Parts: parts}
+	}
+	return "goods.moved", &event.GoodsMoved{SKU: sku, Kind: inventory.KindSale, Location: location, Quantity: units, Document: document}
+}
+
+// bookEvent sends an event, lets time pass, and describes all that came of it and the books.
+func bookEvent(t *testing.T, rig *operatortest.Rig, kind string, e state.Visitable, age, pause state.Time) (seen []string) {
+	t.Helper()
+	told, err := rig.Tell(kind, e, operatortest.Envelope{Time: rig.Now() - age})
+	if err != nil {
+		t.Fatal(err)
+	}
+	later, err := rig.Step(pause)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range append(told.Records, later.Records...) {
+		seen = append(seen, fmt.Sprintf("%s %s %+v", r.Type, r.Key, r.Payload.Value))
+	}
+	books, err := rig.Query("inventory", "ledger", sku, &inventory.LedgerQuestion{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return append(seen, fmt.Sprintf("duplicate=%t %+v", told.Duplicate, books))
+}
