@@ -15,13 +15,14 @@ import (
 // stock, or before a warranty ends. The rule needs the profile as of then, so the latest one
 // is stored while reminders exist, and no longer.
 
-func (o *Operator) scheduleReminders(c operators.Context, tx *txn) {
+func (o *Operator) scheduleReminders(c operators.Context, tx *txn, items []event.FactItem) {
 	for _, r := range tx.deferred {
 		due, known := tx.reminderDue(r)
 		if !known || tx.now > due+r.Valid {
 			continue
 		}
 		e := &event.Reminder{Rule: r.Rule, Trigger: trimTrigger(tx.trigger), Causes: tx.causes, Due: due, Owned: r.Warranty}
+		e.Trigger.Items = items
 		if r.Restocked {
 			if !canBeKey(e.Trigger.SKU) {
 				continue

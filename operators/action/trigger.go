@@ -37,15 +37,24 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 		}
 		return nil
 	}
+	if e.Trigger.IsJoined() {
+		o.decideLines(c, tx, &e.Trigger)
+		return nil
+	}
 	for item := range e.Trigger.Goods {
 		own.Trigger.NarrowTo(item)
-		tx.matchRules(o, c)
-		o.scheduleReminders(c, tx)
-		if !tx.collectItems() || !o.requestStock(c, tx) {
-			o.decideAction(c, tx)
-		}
+		o.decideItem(c, tx, nil)
 	}
 	return nil
+}
+
+// decideItem applies the rules to a request about one item. Its reminders are about remindOf, if set.
+func (o *Operator) decideItem(c operators.Context, tx *txn, remindOf []event.FactItem) {
+	tx.matchRules(o, c)
+	o.scheduleReminders(c, tx, remindOf)
+	if !tx.collectItems() || !o.requestStock(c, tx) {
+		o.decideAction(c, tx)
+	}
 }
 
 // hasOvertakenBacklog reports whether a trigger came through the API ahead of unread records, which
@@ -110,7 +119,7 @@ func (o *Operator) zoneOf(r operators.Reader, e *event.ActionTriggered) string {
 		return zone
 	}
 	at := ""
-	if e.Trigger.Kind != "order.shipped" {
+	if e.Trigger.Kind != event.FactShipped {
 		at = e.Trigger.Location
 	}
 	if p := e.Portrait.Presence; p != nil && p.Location != "" {

@@ -94,7 +94,8 @@ func (o *Cases) attributeFact(c operators.Context, table operators.Table[Case], 
 	case len(who) > 0:
 		o.emitFact(c, who, f)
 	case len(known.Waiting) < maxWaiting:
-		known.Waiting = append(slices.Clip(known.Waiting), *f)
+		known.Waiting = slices.AppendSeq(slices.Clip(known.Waiting), f.Lines)
+		known.Waiting = known.Waiting[:min(len(known.Waiting), maxWaiting)]
 		table.Set(c, rowCase, known)
 	}
 }

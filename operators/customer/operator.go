@@ -43,7 +43,7 @@ type Operator struct {
 	links            operators.Table[Link]   // row: both keys, the link's owner first
 	partials         operators.Table[PartialProfile]
 	goods            operators.Table[Goods]               // row: key; see journal.go
-	timeline         operators.Table[event.Fact]          // row: key, time, event
+	timeline         operators.Table[event.Fact]          // row: key, time, event; see timeline.go
 	consents         operators.Table[event.Consent]       // row: key, purpose, medium, brand
 	forwardings      operators.Table[Forwarding]          // row: key of an identifier that has left, number of the move
 	inactivityChecks operators.Table[InactivityCheck]     // row: customer
@@ -86,7 +86,7 @@ type Member struct {
 	Strategy     string             `v:"strategy"`
 	Stages       []event.BrandStage `v:"stages"` // as counted by [StageCounts] for OwnID
 	Identified   bool               `v:"found"`  // its anonymous orders are counted as identified
-	TimelineRows int64              `v:"items"`  // above 0 if there are any; the rest is counted in [PartialProfile]
+	TimelineRows int64              `v:"items"`  // facts: above 0 if there are any; the rest is counted in [PartialProfile]
 	Consents     int64              `v:"consents"`
 	Whereabouts  Whereabouts        `v:"stay"`
 	Moves        int64              `v:"moves"`

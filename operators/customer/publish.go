@@ -29,12 +29,22 @@ func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fa
 	}
 	profile, lists := unrankedProfile(now.profile, &now.Value, now.Stages), tx.newRanker(list, now)
 	tx.completeProfile(&profile, list, at)
+	request := func(f *event.Fact) {
+		tx.o.RequestAction.Emit(tx.c, id, &event.ActionTriggered{Trigger: *f, Causes: causes, Portrait: profile, Ranker: lists})
+	}
+	var rest *event.Fact
+	if triggers && changed && trigger.CountLines() > 1 { // the new value follows from the first line
+		lines := slices.Collect(trigger.Lines)
+		trigger, rest = &lines[0], trigger.WithLines(lines[1:])
+	}
 	if triggers {
-		tx.o.RequestAction.Emit(tx.c, id, &event.ActionTriggered{Trigger: *trigger, Causes: causes, Portrait: profile, Ranker: lists})
+		request(trigger)
 	}
 	if changed {
-		revalued := event.Fact{Kind: "customer.value", Time: now.At, Reason: reason}
-		tx.o.RequestAction.Emit(tx.c, id, &event.ActionTriggered{Trigger: revalued, Causes: causes, Portrait: profile, Ranker: lists})
+		request(&event.Fact{Kind: "customer.value", Time: now.At, Reason: reason})
+	}
+	if rest != nil {
+		request(rest)
 	}
 	return now
 }

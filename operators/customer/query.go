@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -47,10 +46,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 		v.Identifiers = append(v.Identifiers, identity.ShortKey(list[i].key))
 	}
 	for _, key := range in.latestActive(list) {
-		o.timeline.Scan(r, hold.Key(key), func(_ string, f *event.Fact) bool {
-			v.Timeline = append(v.Timeline, *f)
-			return true
-		})
+		v.Timeline = append(v.Timeline, in.readTimeline(key)...)
 	}
 	v.Timeline = buildTimeline(v.Timeline)
 	return v, nil

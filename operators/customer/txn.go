@@ -4,7 +4,6 @@ import (
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -122,7 +121,7 @@ func (tx *txn) reactToFact(key string, f *event.Fact) {
 		tx.planPass("", nil)
 		tx.submitTask(Task{Kind: taskReact, Key: key, Fact: f})
 	} else if m := tx.o.members.Stored(tx.c, key); m != nil {
-		tx.publishCustomer(tx.customerID(m.Customer), false, f, f.ID)
+		tx.publishCustomer(tx.customerID(m.Customer), false, f, f.FirstID())
 	}
 }
 
@@ -139,28 +138,5 @@ func (tx *txn) markSeen(key string, m Member, t state.Time) {
 		tx.indexSighting(&resident{key: key, Member: before}, t)
 	} else if older && tx.o.members.Count(tx.c) > 1 {
 		tx.partitionHome(nil)
-	}
-}
-
-func factRow(key string, f *event.Fact) string {
-	return hold.Key(key, hold.Number(uint64(f.Time)), f.Source, f.ID, f.Kind, f.SKU)
-}
-
-// addToTimeline stores a fact and drops the oldest beyond [MaxTimeline]. Rows are counted in
-// part, which unlike the member is rewritten by every fact anyway. part must not include f
-// yet.
-func (tx *txn) addToTimeline(key string, m *Member, part *PartialProfile, f *event.Fact) {
-	row := factRow(key, f)
-	if f.Time <= part.Newest && tx.o.timeline.Stored(tx.c, row) != nil {
-		return
-	}
-	tx.o.timeline.Put(tx.c, row, f)
-	switch {
-	case m.TimelineRows+part.TimelineRows >= MaxTimeline:
-		tx.o.timeline.Delete(tx.c, firstRows(tx.c, tx.o.timeline, hold.Key(key), 1)[0])
-	case m.TimelineRows == 0 || tx.c.Level() < journalLevel:
-		m.TimelineRows++
-	default:
-		part.TimelineRows++
 	}
 }

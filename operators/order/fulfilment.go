@@ -118,7 +118,9 @@ func (o *Order) applyEvent(p *Parked) error {
 // order's.
 func (o *Order) matchLines(p *Parked) (lines []Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
-		for _, l := range o.listLines(nil) {
+		n := o.lines.count()
+		lines, given = make([]Line, 0, n), make([]event.Line, 0, n)
+		for _, l := range o.listLines(make([]*Line, 0, n)) {
 			lines = append(lines, *l)
 			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		}
@@ -127,7 +129,7 @@ func (o *Order) matchLines(p *Parked) (lines []Line, given []event.Line, err err
 	if err := event.CheckLines(p.Lines, 0); err != nil {
 		return nil, nil, err
 	}
-	given = slices.Clone(p.Lines)
+	lines, given = make([]Line, 0, len(p.Lines)), slices.Clone(p.Lines)
 	if o.isEdited(o.c) {
 		o.resolveLines(given)
 	}
@@ -221,7 +223,7 @@ func (o *Order) applyShipment(p *Parked) error {
 		return slices.ContainsFunc(l.Parts, func(r ReservedPart) bool { return at(&r) })
 	})
 	u, elsewhere, sum := o.newReleaseBatch(), o.newReleaseBatch(), o.newTotal(outcomeShipped)
-	var changed []event.Line
+	changed := given[:0] // overwrites only lines that are done
 	for i := range lines {
 		l := &lines[i]
 		units := given[i].Quantity
@@ -254,7 +256,7 @@ func (o *Order) applyShipment(p *Parked) error {
 	elsewhere.releaseParts(reasonElsewhere)
 	u.creditPlaces()
 	sum.emit()
-	return o.notifyCustomer(p, "order.shipped", changed)
+	return o.notifyCustomer(p, event.FactShipped, changed)
 }
 
 // A shipment may arrive after the event that took its reservation away, such as a count of the

@@ -44,33 +44,63 @@ func (l *Line) appendNotice(changed []event.Line, units int64, price state.Decim
 	return append(changed, event.Line{Line: l.Line, SKU: l.SKU, Quantity: units, UnitPrice: price, Decimals: l.Decimals})
 }
 
+// emitFacts sends the lines' facts to the order's case, which knows the buyer and can erase them.
 func (o *Order) emitFacts(p *Parked) {
-	for i := range p.Lines {
-		l := &p.Lines[i]
-		o.emitFact(p, strings.TrimPrefix(p.Kind, kindNotice), l)
+	if !o.head.Known {
+		return
+	}
+	kind := strings.TrimPrefix(p.Kind, kindNotice)
+	for lines := p.Lines; len(lines) > 0; {
+		e := &event.ActivityRecorded{Fact: event.Fact{
+			Kind: kind, Time: p.Time, Source: event.SourceAllocation, ID: hold.Key(o.c.Key(), p.Document),
+			Channel: cmp.Or(p.Channel, o.head.Channel), Location: p.Location, Currency: o.head.Currency, Order: o.c.Key(), Reason: p.Reason,
+		}}
+		f := &e.Fact
+		if kind != factPlaced { // it would make a purchase a refund
+			f.Ordered = o.head.Placed
+		}
+		if kind == event.FactShipped && o.level >= leanLevel {
+			o.joinLines(f, lines)
+		}
+		if !f.IsJoined() {
+			f.ID += hold.Key(strconv.FormatInt(lines[0].Line, 10))
+			f.NarrowTo(o.itemOf(&lines[0]))
+		}
+		if f.IsJoined() || lines[0].Quantity != 0 {
+			o.OrderChanged.Emit(o.c, event.OrderKey(o.c.Key()), e)
+		}
+		lines = lines[f.CountLines():]
 	}
 }
 
-// emitFact sends one line's fact to the order's case, which knows the buyer and can erase them.
-func (o *Order) emitFact(p *Parked, kind string, l *event.Line) {
-	if !o.head.Known || l.Quantity == 0 {
-		return
-	}
+// Bounds of a joined fact. An item counts as itemBytes plus its texts.
+const (
+	maxJoinedBytes = 12 << 10 // leaves room in the rows that hold it
+	maxItemBytes   = 464      // so that a whole timeline of them fits in a row
+	itemBytes      = 64
+)
 
-	ordered := o.head.Placed
-	if kind == factPlaced {
-		ordered = 0 // it would make a purchase a refund
+// joinLines adds lines to a shipment's fact, up to the first that does not fit.
+func (o *Order) joinLines(f *event.Fact, lines []event.Line) {
+	id, total := append(make([]byte, 0, 256), f.ID...), 0
+	f.Items = make([]event.FactItem, 0, min(len(lines), maxJoinedBytes/itemBytes))
+	for i := range lines {
+		item := o.itemOf(&lines[i])
+		size := itemBytes + len(item.SKU) + len(item.Brand) + len(item.Category)
+		if total += size; size > maxItemBytes || total > maxJoinedBytes {
+			break
+		}
+		f.Items, id = append(f.Items, item), append(strconv.AppendInt(id, lines[i].Line, 10), 0)
 	}
-	var brand, category string
+	f.ID = string(id)
+}
+
+func (o *Order) itemOf(l *event.Line) event.FactItem {
+	item := event.FactItem{SKU: l.SKU, Quantity: event.WholeUnits(l.Quantity, l.Decimals), Amount: event.LineAmount(l)}
 	if p := o.Products.Get(o.c, l.SKU); p != nil {
-		brand, category = p.Brand, p.Category
+		item.Brand, item.Category = p.Brand, p.Category
 	}
-	o.OrderChanged.Emit(o.c, event.OrderKey(o.c.Key()), &event.ActivityRecorded{Fact: event.Fact{
-		Kind: kind, Time: p.Time, Source: "allocation", ID: hold.Key(o.c.Key(), p.Document, strconv.FormatInt(l.Line, 10)),
-		Channel: cmp.Or(p.Channel, o.head.Channel), Location: p.Location, SKU: l.SKU, Brand: brand, Category: category,
-		Quantity: event.WholeUnits(l.Quantity, l.Decimals), Amount: event.LineAmount(l),
-		Currency: o.head.Currency, Order: o.c.Key(), Reason: p.Reason, Ordered: ordered,
-	}})
+	return item
 }
 
 // Buyer is who placed an order. The row lasts only until the first decision settles what they

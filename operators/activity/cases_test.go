@@ -1,0 +1,54 @@
+package activity_test
+
+import (
+	"strconv"
+	"testing"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/activity"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// Of a shipment that overtakes its buyer, a hundred lines wait, joined or not.
+func TestShipmentWaitsByLine(t *testing.T) {
+	b := topology.New("case test")
+	cases := topology.Add(b, "case", &activity.Cases{})
+	key := func(*event.ActivityRecorded) string { return event.OrderKey("O1") }
+	topology.Source(b, "cases", cases.Opened, key)
+	topology.Source(b, "cases", cases.Happened, key)
+	topology.Source(b, "cases", cases.Resolved, func(e *event.ServiceResolved) string { return e.Case })
+	topology.Source(b, "cases", cases.Forget, func(*event.IdentifierErased) string { return event.OrderKey("O1") })
+	topology.Sink(b, cases.Activity, "told")
+	plan, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rig, err := operatortest.NewRig(plan, state.Day)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []event.Fact
+	rig.Emitted = func(r *operators.Record) { got = append(got, r.Payload.Value.(*event.ActivityRecorded).Fact) }
+	tell := func(eventType string, e *event.ActivityRecorded) {
+		if _, err := rig.Tell(eventType, e, operatortest.Envelope{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	shipment := event.Fact{Kind: event.FactShipped, Source: event.SourceAllocation, ID: hold.Key("O1", "D1")}
+	for line := range 120 {
+		shipment.ID += hold.Key(strconv.Itoa(line))
+		shipment.Items = append(shipment.Items, event.FactItem{SKU: "S" + strconv.Itoa(line)})
+	}
+	tell("order.happened", &event.ActivityRecorded{Fact: shipment})
+	tell("case.opened", &event.ActivityRecorded{Identifiers: []event.Identifier{{Type: "email", Value: "w"}}})
+	if len(got) != 100 {
+		t.Fatalf("%d facts; want 100", len(got))
+	}
+	if f, want := got[99], hold.Key("O1", "D1", "99"); f.ID != want || f.SKU != "S99" {
+		t.Errorf("last fact = %q of %s; want %q of S99", f.ID, f.SKU, want)
+	}
+}

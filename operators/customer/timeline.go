@@ -1,0 +1,82 @@
+package customer
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+)
+
+// An identifier's timeline is its newest [MaxTimeline] facts. Each has a row, but the lines of a
+// shipment share one, which stays until none of them is among the newest.
+
+func factRow(key string, f *event.Fact) string {
+	return hold.Key(key, hold.Number(uint64(f.Time)), f.Source, f.BaseID(), f.Kind, f.SKU)
+}
+
+// addToTimeline stores a fact and drops the oldest. Facts are counted in part, which unlike the
+// member is rewritten by every fact anyway. part must not include f yet.
+func (tx *txn) addToTimeline(key string, m *Member, part *PartialProfile, f *event.Fact) {
+	row, added := factRow(key, f), int64(0)
+	if f.Time <= part.Newest {
+		if before := tx.o.timeline.Stored(tx.c, row); before != nil && !f.IsJoined() {
+			return
+		} else if before != nil {
+			f, added = f.WithLines(newestLines([]event.Fact{*before, *f})), -int64(before.CountLines())
+		}
+	}
+	tx.o.timeline.Put(tx.c, row, f)
+	added += int64(f.CountLines())
+	added -= tx.dropOldestFacts(key, m.TimelineRows+part.TimelineRows+added-MaxTimeline)
+	if m.TimelineRows == 0 || tx.c.Level() < journalLevel {
+		m.TimelineRows += added
+	} else {
+		part.TimelineRows += added
+	}
+}
+
+// dropOldestFacts deletes rows of up to excess facts, and returns how many facts those were.
+func (tx *txn) dropOldestFacts(key string, excess int64) int64 {
+	if excess <= 0 {
+		return 0
+	}
+	rows, left := []string(nil), excess
+	tx.o.timeline.Scan(tx.c, hold.Key(key), func(row string, f *event.Fact) bool {
+		n := int64(f.CountLines())
+		if n > left {
+			return false
+		}
+		rows, left = append(rows, row), left-n
+		return left > 0
+	})
+	for _, row := range rows {
+		tx.o.timeline.Delete(tx.c, row)
+	}
+	return excess - left
+}
+
+// readTimeline returns an identifier's timeline, oldest first.
+func (v *view) readTimeline(key string) []event.Fact {
+	var rows []event.Fact
+	v.o.timeline.Scan(v.r, hold.Key(key), func(_ string, f *event.Fact) bool {
+		rows = append(rows, *f)
+		return true
+	})
+	return newestLines(rows)
+}
+
+// newestLines splits joined facts and returns the newest [MaxTimeline] facts, in the order of
+// [factRow]. Of two with the same row the first stays.
+func newestLines(facts []event.Fact) (lines []event.Fact) {
+	for i := range facts {
+		lines = slices.AppendSeq(lines, facts[i].Lines)
+	}
+	compare := func(a, b event.Fact) int {
+		return cmp.Or(cmp.Compare(uint64(a.Time), uint64(b.Time)), cmp.Compare(a.Source, b.Source), cmp.Compare(a.ID, b.ID),
+			cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.SKU, b.SKU))
+	}
+	slices.SortStableFunc(lines, compare)
+	lines = slices.CompactFunc(lines, func(a, b event.Fact) bool { return compare(a, b) == 0 })
+	return lines[max(0, len(lines)-MaxTimeline):]
+}
