@@ -100,6 +100,7 @@ func (p *PartialProfile) setToFact(f *event.Fact, r *ValueRules) {
 		return
 	}
 	one := *f
+	p.SKUs = slices.Grow(p.SKUs, len(f.Items))
 	for item := range f.Goods {
 		one.NarrowTo(item)
 		p.addItem(&one, d, r)
