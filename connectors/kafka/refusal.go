@@ -83,13 +83,8 @@ func nameFailedTopic(records []*kgo.Record, topic string, err error) error {
 // measureRecords counts the records for a topic, and their bytes before compression.
 func measureRecords(records []*kgo.Record, topic string) (count, bytes int) {
 	for _, r := range records {
-		if r.Topic != topic {
-			continue
-		}
-		count++
-		bytes += len(r.Key) + len(r.Value)
-		for _, h := range r.Headers {
-			bytes += len(h.Key) + len(h.Value)
+		if r.Topic == topic {
+			count, bytes = count+1, bytes+measureRecord(r)
 		}
 	}
 	return count, bytes

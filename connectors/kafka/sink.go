@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -145,7 +143,7 @@ func (s *Sink) currentMark() int64 { return progressMark{s.round, s.next}.pack()
 
 func (s *Sink) producerOptions(transactionalID string) []kgo.Opt {
 	opts := []kgo.Opt{
-		// Nothing is sent before a flush: one batch per partition and call.
+		// Nothing is sent before a flush: one batch per partition and flush.
 		kgo.ManualFlushing(),
 		kgo.ProducerLinger(0),
 		kgo.MaxBufferedRecords(1 << 20),
@@ -212,42 +210,6 @@ func (s *Sink) sendTransaction(ctx context.Context, producer *kgo.Client, record
 		return fmt.Errorf("commit transaction: %w", classifyCommitError(err))
 	}
 	return nil
-}
-
-// produceRecords sends records and waits for all of them. It returns the worst error:
-// an EndTransaction would commit whatever succeeded.
-func produceRecords(ctx context.Context, producer *kgo.Client, records []*kgo.Record) error {
-	if len(records) == 0 {
-		return nil
-	}
-	var mu sync.Mutex           // guards failed
-	var failed map[string]error // the worst error of each topic
-	note := func(r *kgo.Record, err error) {
-		if err == nil {
-			return
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		if failed == nil {
-			failed = map[string]error{}
-		}
-		if errorSeverity(err) > errorSeverity(failed[r.Topic]) {
-			failed[r.Topic] = err
-		}
-	}
-	now := time.Now()
-	for _, r := range records {
-		r.Timestamp = now // else the client reads the clock for each
-		producer.Produce(ctx, r, note)
-	}
-	err := producer.Flush(ctx)
-	mu.Lock()
-	errs := maps.Clone(failed)
-	mu.Unlock()
-	if len(errs) == 0 {
-		return err
-	}
-	return explainWorst(ctx, producer, records, errs)
 }
 
 // abortTransaction ends a transaction that can't be committed, at once, because readers
