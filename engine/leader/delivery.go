@@ -34,7 +34,7 @@ type Delivery struct {
 	retryAt        state.Time
 	backoff        state.Time
 	refusal        *refusal   // nil unless Kafka refuses
-	batchLimit     int        // Limits.BatchBytes, or less after a refusal
+	batchLimit     int        // in bytes; see [Delivery.growBatch]
 	growAt         state.Time // from when batchLimit may grow again
 
 	queue    []*operators.Record // not known to be in Kafka, in order of emission
@@ -43,7 +43,9 @@ type Delivery struct {
 	position uint64              // of the last record queued
 	slot     int
 	full     bool       // the batch hit a limit
-	sendAt   state.Time // start of the transaction in flight; else the earliest start of the next
+	sendAt   state.Time // earliest start of the next transaction
+	sentAt   state.Time // start of the last transaction
+	behind   bool       // a replay has longBacklog unread records, or more
 
 	shards       map[uint64]*Outbox // acknowledged by the broker or the log
 	moved        map[uint64]bool    // shards that have changed groups: their progress may be stale
@@ -97,7 +99,7 @@ type Op struct {
 }
 
 func newDelivery(cfg Config, limits Limits, s Start) *Delivery {
-	d := &Delivery{limits: limits, slots: max(cfg.Slots, 1), interval: cfg.SendInterval, state: Closed, backoff: limits.RetryAfter, batchLimit: limits.BatchBytes,
+	d := &Delivery{limits: limits, slots: max(cfg.Slots, 1), interval: cfg.SendInterval, state: Closed, backoff: limits.RetryAfter, batchLimit: min(limits.BatchBytes, safeBatchBytes),
 		shards: map[uint64]*Outbox{}, moved: map[uint64]bool{}, progress: s.Progress, prevProgress: s.Progress, watch: progressWatch{enabled: cfg.ChecksProgress}}
 	for _, o := range s.Outboxes {
 		d.shards[o.Shard] = &o
@@ -183,33 +185,11 @@ func (d *Delivery) NextOp(now state.Time) Op {
 			return Op{Kind: OpRepair, Lead: d.watch.lead, From: d.progress, Records: slices.Clone(d.queue)}
 		}
 		return Op{Kind: OpOpen, From: d.prevProgress}
-	case d.state == Ready && len(d.queue) > 0 && (now >= d.sendAt || d.sendAt-now > maxSendPause): // a pause ends if the clock is set back
-		d.state, d.sendAt = Sending, now
+	case d.state == Ready && len(d.queue) > 0 && (now >= d.nextSendAt() || now < d.sendAt-maxSendPause): // a pause ends if the clock is set back
+		d.state, d.sentAt = Sending, now
 		return d.cutBatch()
 	}
 	return Op{}
-}
-
-// cutBatch takes a batch from the head of the queue.
-func (d *Delivery) cutBatch() Op {
-	bytes := 0
-	d.through = map[uint16]uint64{}
-	for d.batch = 0; d.batch < min(len(d.queue), d.limits.BatchRecords); d.batch++ {
-		r := d.queue[d.batch]
-		bytes += recordBytes(r)
-		if d.batch > 0 && bytes > d.batchLimit {
-			break
-		}
-		d.through[uint16(r.Shard)] = r.Outbox
-	}
-	d.full = d.batch < len(d.queue)
-	return Op{Kind: OpSend, Slot: d.slot, Records: slices.Clone(d.queue[:d.batch]), Through: d.through}
-}
-
-// recordBytes estimates a record's stored size. The core has measured its payload.
-func recordBytes(r *operators.Record) int {
-	c := &r.Cause
-	return recordOverhead + int(r.Bytes) + len(r.Type) + len(r.Key) + len(r.ID) + len(c.Source) + len(c.ID) + len(c.Trace)
 }
 
 // finishOpen takes the result of OpOpen, and checks the progress against the outboxes.
@@ -271,24 +251,12 @@ func (d *Delivery) finishSend(offset int64, err error, now state.Time) {
 	clear(d.queue[:d.batch])
 	d.queue, d.batch = d.queue[d.batch:], 0
 	d.markSuccess()
-	d.growBatch(now)
+	took := max(0, now-d.sentAt)
+	d.growBatch(took, now)
 	d.slot = (d.slot + 1) % d.slots
 	d.state = Ready
-	d.sendAt = now + d.pauseAfter(max(0, now-d.sendAt))
+	d.sendAt = now + d.pauseAfter(took)
 }
-
-// pauseAfter returns the pause after a transaction: the rest of Config.SendInterval, and, if
-// the transaction was not full, at least as long as it took. The broker needs about that long
-// to write its markers after answering, so a trickle would keep it as busy as a flood.
-func (d *Delivery) pauseAfter(took state.Time) state.Time {
-	pause := max(0, d.interval-took)
-	if d.slots > 1 && !d.full {
-		pause = max(pause, took)
-	}
-	return min(pause, maxSendPause)
-}
-
-const maxSendPause = 2 * state.Millisecond
 
 // queueAcks queues acks in order of shard. They carry the offset from which the next
 // leader will find the matching progress.
@@ -313,7 +281,7 @@ func (d *Delivery) handleError(err error, now state.Time) {
 		return
 	}
 	d.expireRefusal(now)
-	d.lastErr, d.batch = err, 0
+	d.lastErr, d.batch, d.batchLimit = err, 0, min(d.batchLimit, safeBatchBytes)
 	if errors.Is(err, connectors.ErrFenced) {
 		d.fences = append(d.fences[max(0, len(d.fences)-fenceLimit+1):], now)
 	}
@@ -373,7 +341,7 @@ func (d *Delivery) wakeAt() state.Time {
 		return d.retryAt
 	case d.state != Ready || d.watch.checking:
 	case len(d.queue) > 0:
-		return d.sendAt
+		return d.nextSendAt()
 	case d.watch.enabled:
 		return d.watch.nextCheckAt()
 	}

@@ -50,13 +50,6 @@ func (d *Delivery) handleRefusal(cause *connectors.RefusedError, now state.Time)
 	d.backOff(now)
 }
 
-// growBatch doubles a lowered batch limit that has held records back.
-func (d *Delivery) growBatch(now state.Time) {
-	if d.full && now >= d.growAt {
-		d.batchLimit = min(2*d.batchLimit, d.limits.BatchBytes)
-	}
-}
-
 // markSuccess ends the refusal if its records have left. The pause keeps growing until then.
 func (d *Delivery) markSuccess() {
 	if d.refusal == nil || len(d.queue) == 0 || d.queue[0].Position > d.refusal.through {
