@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,11 +23,15 @@ type Demo struct {
 	Banner   string   // lines added to dev's banner
 	Commands []string // that the banner suggests, without program and --addr
 	Topics   []string // aliases of the output topics to read
-	// HandleRecord gets the value of each new committed record, on one goroutine.
+	// HandleRecord gets the value of each new committed record, on one goroutine. It
+	// returns [ErrSeenEnough] to get no more.
 	HandleRecord func(value []byte) error
 	// Run produces input until ctx ends. It may be nil.
 	Run func(ctx context.Context) error
 }
+
+// ErrSeenEnough ends dev's reading of the output topics.
+var ErrSeenEnough = errors.New("no more records are wanted")
 
 // DemoEnv is what dev provides to a [Demo].
 type DemoEnv struct {
@@ -41,12 +46,11 @@ type DemoEnv struct {
 
 // newDefaultDemo prints the records of all output topics as they are.
 func newDefaultDemo(env DemoEnv) (*Demo, error) {
-	first := true
 	demo := &Demo{HandleRecord: func(value []byte) error {
-		if first || !env.Quiet {
-			ui.Printf(env.Out, "%s\n", value)
+		ui.Printf(env.Out, "%s\n", value)
+		if env.Quiet {
+			return ErrSeenEnough
 		}
-		first = false
 		return nil
 	}}
 	for _, t := range env.Node.Plan.Topics {
@@ -134,7 +138,7 @@ func (r *outputReader) seekEnd(ctx context.Context) error {
 
 const pollRetryInterval = 500 * time.Millisecond
 
-// run handles records until ctx ends, and waits while Kafka is down.
+// run handles records until ctx ends or no more are wanted, and waits while Kafka is down.
 func (r *outputReader) run(ctx context.Context) error {
 	var gone []connectors.PartitionID
 	for ctx.Err() == nil {
@@ -151,7 +155,9 @@ func (r *outputReader) run(ctx context.Context) error {
 			if f.Final() {
 				gone = append(gone, f.Partition)
 			}
-			if err := r.handleRecords(f.Records); err != nil {
+			if err := r.handleRecords(f.Records); errors.Is(err, ErrSeenEnough) {
+				return nil
+			} else if err != nil {
 				return fmt.Errorf("read %s/%d: %w", f.Partition.Topic, f.Partition.Partition, err)
 			}
 		}
@@ -178,7 +184,9 @@ func (r *outputReader) handleRecords(records []connectors.RawRecord) error {
 		if records[i].Control || records[i].Value == nil {
 			continue
 		}
-		if err := r.handle(records[i].Value); err != nil {
+		if err := r.handle(records[i].Value); errors.Is(err, ErrSeenEnough) {
+			return cmp.Or(errors.Join(faults...), err)
+		} else if err != nil {
 			faults = append(faults, fmt.Errorf("offset %d: %w", records[i].Offset, err))
 		}
 	}

@@ -48,7 +48,7 @@ func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
 	screen := newScreen(env.Out, env.Quiet)
 	demo.HandleRecord = func(value []byte) error {
 		if env.Quiet && !screen.first && shop == nil {
-			return nil // nobody wants it decoded
+			return cli.ErrSeenEnough
 		}
 		if isStock, err := screen.printStockRecord(value); isStock || err != nil {
 			return err
