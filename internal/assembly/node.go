@@ -133,8 +133,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
 		Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.ShownFields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
-			s, err := pebblestate.Open(pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: cfg.Log, HotBytes: o.HotMemory,
-				CacheBytes: blockCacheBytes(cfg.Groups)})
+			s, err := pebblestate.Open(cfg.storeOptions(o))
 			if err != nil {
 				return nil, err
 			}
@@ -173,6 +172,16 @@ func (c Config) withDefaults() Config {
 		c.Metrics = metrics.New()
 	}
 	return c
+}
+
+// storeOptions gives a replay with much memory larger runs: more of its rows are then replaced or
+// deleted before they are written. After a crash it applies more of its log again.
+func (c *Config) storeOptions(o node.StoreOptions) pebblestate.Options {
+	opts := pebblestate.Options{Dir: o.Dir, Tables: o.Tables, Codec: codec.New(), Log: c.Log, HotBytes: o.HotMemory, CacheBytes: blockCacheBytes(c.Groups)}
+	if c.Clock == node.ClockReplay && o.HotMemory > 512<<20 {
+		opts.FlushBytes, opts.FlushEvery = min(o.HotMemory/8, 256<<20), 15*time.Second
+	}
+	return opts
 }
 
 // blockCacheBytes is a group's share of Pebble's cache: many groups must fit in the same
