@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -43,6 +44,16 @@ func tuneRuntime(budget memoryBudget) {
 // live heap if that is more.
 func ChooseGCPercent(live int64) int {
 	return int(min(max(100*garbageBytes/max(live, 1), leastGCPercent), GCPercent))
+}
+
+// rampGCPercent is [ChooseGCPercent], but lets garbage exceed garbageBytes and the live heap only as
+// the process goes on allocating. A page that is touched for the first time costs up to four
+// times as much as marking it, in a virtual machine, and a short run never earns that back. With
+// g bytes of garbage the cost is allocated/g × live + 4g, which is least at √(allocated × live)/2.
+func rampGCPercent(live, allocated int64) int {
+	live = max(live, 1)
+	garbage := max(garbageBytes, live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
+	return int(min(100*garbage/live, int64(ChooseGCPercent(live))))
 }
 
 // addSpareProcs does nothing if Go has found a container's quota below the machine's CPUs.
@@ -100,7 +111,7 @@ func (l *memoryLimiter) adjustLimit() {
 		debug.SetMemoryLimit(l.nextLimit(u))
 	}
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(ChooseGCPercent(u.live))
+		debug.SetGCPercent(rampGCPercent(u.live, u.allocated))
 	}
 }
 

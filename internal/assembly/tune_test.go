@@ -8,6 +8,8 @@ import (
 	"runtime/debug"
 	"syscall"
 	"testing"
+
+	"anabranch.dev/engine/node"
 )
 
 // inOwnProcess runs a test again in a process whose runtime it may tune, and is true there.
@@ -109,6 +111,30 @@ func TestGarbageGrowsToItsSizeWithinBounds(t *testing.T) {
 	for live, want := range map[int64]int{0: 1600, 16 << 20: 1600, 32 << 20: 800, 64 << 20: 400, 8 << 30: 400} {
 		if got := ChooseGCPercent(live); got != want {
 			t.Errorf("ChooseGCPercent(%d) = %d; want %d", live, got, want)
+		}
+	}
+}
+
+func TestGarbageOfALargeHeapGrowsWithWhatWasAllocated(t *testing.T) {
+	const mib, gib = 1 << 20, 1 << 30
+	for _, c := range []struct {
+		live, allocated int64
+		want            int
+	}{{0, 0, 1600}, {32 * mib, 32 * mib, 800}, {128 * mib, gib, 200}, {gib, gib, 100}, {gib, 16 * gib, 200}, {gib, 64 * gib, 400}, {gib, 1 << 60, 400}} {
+		if got := rampGCPercent(c.live, c.allocated); got != c.want {
+			t.Errorf("rampGCPercent(%d, %d) = %d; want %d", c.live, c.allocated, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAReplayWithMuchMemoryWritesLargerRuns(t *testing.T) {
+	for _, c := range []struct {
+		clock     string
+		hot, want int64
+	}{{node.ClockWall, 2 << 30, 0}, {node.ClockReplay, 64 << 20, 0}, {node.ClockReplay, 1 << 30, 128 << 20}, {node.ClockReplay, 8 << 30, 256 << 20}} {
+		cfg := Config{Clock: c.clock}
+		if got := cfg.storeOptions(node.StoreOptions{HotMemory: c.hot}).FlushBytes; got != c.want {
+			t.Errorf("%s clock, %d bytes for rows: FlushBytes = %d; want %d", c.clock, c.hot, got, c.want)
 		}
 	}
 }
