@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"os"
 	"syscall"
 	"time"
 
@@ -88,6 +89,7 @@ leadership is handed over. A second signal exits at once.`,
 
 func (s *server) run(ctx context.Context) (err error) {
 	cfg := s.cfg
+	assembly.UseHugePages(chooseHugePageBytes(cfg.Limits.HotMemory, os.Getenv("GOMEMLIMIT")))
 	assembly.TuneResident(2*cfg.Limits.HotMemory + memoryOverhead)
 	defer func() { err = joinErrorLines(summariseDiskFull(cfg.Node.Data, errors.Join(err, s.close()))) }()
 	if err := s.open(ctx); err != nil {
@@ -102,6 +104,16 @@ func (s *server) run(ctx context.Context) (err error) {
 
 // memoryOverhead is what a node needs in addition to its rows and their garbage.
 const memoryOverhead = 512 << 20
+
+// chooseHugePageBytes returns a part of the heap that the memory limit always leaves to it. The
+// kernel fills up huge pages of which the runtime has given back a part, and so would undo a limit
+// that the operator has set.
+func chooseHugePageBytes(hotMemory int64, goMemoryLimit string) int64 {
+	if goMemoryLimit != "" {
+		return 0
+	}
+	return hotMemory / 4
+}
 
 // open acquires everything that can fail, before anything runs.
 func (s *server) open(ctx context.Context) error {

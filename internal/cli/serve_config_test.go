@@ -33,3 +33,11 @@ func TestTopicsOfConfiguration(t *testing.T) {
 		t.Errorf("topics = %v; want %v", s.cfg.Topics, want)
 	}
 }
+
+func TestServeAsksForHugePagesUnlessGoHasAMemoryLimit(t *testing.T) {
+	for limit, want := range map[string]int64{"": 512 << 20, "300MiB": 0} {
+		if got := chooseHugePageBytes(2<<30, limit); got != want {
+			t.Errorf("chooseHugePageBytes(2 GiB, %q) = %d; want %d", limit, got, want)
+		}
+	}
+}
