@@ -9,7 +9,8 @@ import (
 )
 
 // An identifier's timeline is its newest [MaxTimeline] facts. Each has a row, but the lines of a
-// shipment share one, which stays until none of them is among the newest.
+// shipment share one, which stays until none of them is among the newest. Among facts of the same
+// time and document, that row counts as the oldest.
 
 func factRow(key string, f *event.Fact) string {
 	return hold.Key(key, hold.Number(uint64(f.Time)), f.Source, f.BaseID(), f.Kind, f.SKU)

@@ -31,10 +31,13 @@ const (
 	tombstoneBytes  = hashBytes + 4
 	// MaxTombstoneLifetime is the longest that a tombstone can be kept.
 	MaxTombstoneLifetime = 31 * state.Day
+	// tombstoneGrace is added to each lifetime, because an event that was stamped ahead of log time
+	// stays within an age limit for longer.
+	tombstoneGrace = state.Hour
 )
 
 func (t *Tombstones) declare(d *operators.Declaration) {
-	t.table = operators.Keeps[TombstoneList](d, "tombstones", operators.MaxRows(1), operators.Lifetime(MaxTombstoneLifetime))
+	t.table = operators.Keeps[TombstoneList](d, "tombstones", operators.MaxRows(1), operators.Lifetime(MaxTombstoneLifetime+tombstoneGrace))
 }
 
 // Has reports whether a key was added with this lifetime, and has not expired.
@@ -78,7 +81,7 @@ func (t *Tombstones) Add(c operators.Context, key string, lifetime state.Time) b
 	}
 	b.WriteString(row.Packed[from:])
 	added := binary.LittleEndian.AppendUint64(make([]byte, 0, tombstoneBytes), hashTombstone(key, lifetime))
-	b.Write(binary.LittleEndian.AppendUint32(added, uint32((now+lifetime)/state.Minute+1)))
+	b.Write(binary.LittleEndian.AppendUint32(added, uint32((now+lifetime+tombstoneGrace)/state.Minute)))
 	t.table.Set(c, "", TombstoneList{b.String()})
 	return true
 }

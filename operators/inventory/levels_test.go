@@ -88,3 +88,14 @@ func bookEvent(t *testing.T, rig *operatortest.Rig, kind string, e state.Visitab
 	}
 	return append(seen, fmt.Sprintf("duplicate=%t %+v", told.Duplicate, books))
 }
+
+// A sale that was stamped ahead of log time passes the age limit of events for a little longer.
+func TestDocumentOutlastsTheAgeLimit(t *testing.T) {
+	rig := newRigAt(t, 6)
+	sale := &event.GoodsMoved{SKU: sku, Kind: inventory.KindSale, Location: "a", Quantity: 1, Document: "T1"}
+	first := bookEvent(t, rig, "goods.moved", sale, 0, inventory.DocumentsKept+5*state.Minute)
+	again := bookEvent(t, rig, "goods.moved", sale, 0, state.Minute)
+	if want := first[len(first)-1:]; !reflect.DeepEqual(again, want) {
+		t.Errorf("after the repeat: %s; want only %s", again, want)
+	}
+}
