@@ -13,6 +13,7 @@ type cell struct {
 	id      state.CellID // never changes: the writer reads it
 	tick    uint64       // the entry for which the handle is valid
 	used    uint64       // tick of its last use
+	lastUse uint64       // counters.uses at that time
 	slots   int32        // of all tables
 	changed bool         // the directory is out of date
 	unread  bool         // its tables have yet to be read from Pebble

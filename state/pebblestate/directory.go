@@ -24,7 +24,10 @@ func (s *Store) openCell(id state.CellID) *cell {
 	if c.unread {
 		c.loadTables()
 	}
-	if c.used != s.tick {
+	if c.slots > 1 && s.counts.uses-c.lastUse > coldUses {
+		c.touchRows()
+	}
+	if c.lastUse = s.counts.uses; c.used != s.tick {
 		c.used = s.tick
 		s.clock++
 	}

@@ -1,0 +1,37 @@
+package pebblestate
+
+import "unsafe"
+
+const (
+	// coldUses is how many uses of other cells push one out of the processor's cache.
+	coldUses = 512
+	// touchedSlots is the size of the largest table of which a call is expected to read much.
+	touchedSlots = 8
+)
+
+// touchRows loads the small tables of a cell into the processor's cache. A row is three pointers
+// away, and an operator would wait for each of them in turn. In these loops the misses of all rows
+// overlap.
+func (c *cell) touchRows() {
+	var found [32]*slot
+	slots, sum := found[:0], uint64(0)
+	for _, ref := range c.tables {
+		sum += ref.seed + uint64(ref.count) // in different cache lines
+	}
+	for _, ref := range c.tables {
+		if list := ref.slots.list; len(list) <= min(touchedSlots, cap(slots)-len(slots)) {
+			for _, h := range list {
+				slots, sum = append(slots, h.slot), sum+uint64(len(h.row))+uint64(h.writes)
+			}
+		}
+	}
+	for _, sl := range slots {
+		if value := (*[2]*byte)(unsafe.Pointer(&sl.value))[1]; value != nil { // an interface's data word
+			sum += uint64(*value)
+		}
+		if sl.row != "" {
+			sum += uint64(sl.row[0])
+		}
+	}
+	c.s.prefetched = sum
+}
