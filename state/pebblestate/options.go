@@ -67,7 +67,7 @@ func (o Options) withDefaults() Options {
 	o.FlushBytes = cmp.Or(o.FlushBytes, min(max(o.HotBytes/4, mib), 64*mib))
 	o.QueueBytes = cmp.Or(o.QueueBytes, max(2*o.FlushBytes, 4*mib))
 	o.FlushEvery = cmp.Or(o.FlushEvery, 5*time.Second)
-	o.limits = cmp.Or(o.limits, defaultLimits)
+	o.limits = cmp.Or(o.limits, defaultLimits.scaleTo(o.FlushBytes))
 	if o.FS == nil {
 		o.FS = defaultFS()
 	}
@@ -79,7 +79,7 @@ func (o Options) withDefaults() Options {
 func (o *Options) decodedBytes() int64 { return o.HotBytes / 4 }
 
 // deferredBytes bounds the values of deferred changes.
-func (o *Options) deferredBytes() int64 { return min(o.HotBytes/16, 32<<20) }
+func (o *Options) deferredBytes() int64 { return min(o.HotBytes/16, max(o.FlushBytes/2, 32<<20)) }
 
 // prefetchBytes bounds the rows that are read ahead. They count towards HotBytes.
 func (o *Options) prefetchBytes() int64 { return max(o.HotBytes/8, 64<<10) }
@@ -102,6 +102,14 @@ type limits struct {
 
 var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32, listedRows: 16,
 	deferredRows: 8 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 8 << 10}
+
+// scaleTo lets more rows stay decoded and deferred if runs are larger than by default. A row has to be
+// encoded only once for each run, but a cut stops the apply goroutine while it copies those deferred.
+func (l limits) scaleTo(flushBytes int64) limits {
+	factor := int(max(flushBytes/(32<<20)-1, 1))
+	l.deferredRows, l.probationUses = factor*l.deferredRows, factor*l.probationUses
+	return l
+}
 
 // diskReader loads rows from Pebble for the apply goroutine. Opening an iterator costs more
 // than using it, so it keeps one even after newer rows are written: those are all in memory

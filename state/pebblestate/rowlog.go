@@ -96,8 +96,10 @@ func (l *rowLog) segmentOf(a address) *segment { return &l.segments[(a-l.start)>
 func (l *rowLog) recordAt(a address) record    { return l.segmentOf(a).data[a.offset():] }
 func (l *rowLog) segmentStart(i int) address   { return l.start + address(i)<<offsetBits }
 
-// isRecent says whether a record is in one of the last segments.
-func (l *rowLog) isRecent(a address) bool { return a >= l.segmentStart(max(0, len(l.segments)-3)) }
+// isRecent says whether a record is in the last three segments, or about the last bytes of the log.
+func (l *rowLog) isRecent(a address, bytes int64) bool {
+	return a >= l.segmentStart(max(0, len(l.segments)-max(3, int(bytes/maxSegmentBytes))))
+}
 
 // appendRecord copies a record in. It is not evicted before the entry index is written.
 func (l *rowLog) appendRecord(r record, index uint64) address {
