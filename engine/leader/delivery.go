@@ -45,7 +45,7 @@ type Delivery struct {
 	full     bool       // the batch hit a limit
 	sendAt   state.Time // earliest start of the next transaction
 	sentAt   state.Time // start of the last transaction
-	behind   bool       // a replay has longBacklog unread records, or more
+	fillFor  state.Time // see [chooseFillTime]
 
 	shards       map[uint64]*Outbox // acknowledged by the broker or the log
 	moved        map[uint64]bool    // shards that have changed groups: their progress may be stale

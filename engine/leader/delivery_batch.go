@@ -50,11 +50,22 @@ func (d *Delivery) growBatch(took, now state.Time) {
 	d.batchLimit = min(d.batchLimit, most)
 }
 
-// nextSendAt returns when the next transaction may start. While a replay has much left to read,
-// records wait to fill it: each transaction writes markers, and progress for every shard.
+// chooseFillTime returns how long records may wait to fill a transaction, which writes markers, and
+// progress for every shard. They wait only while so much is unread that decisions are late anyway.
+func chooseFillTime(unread int64, replay bool) state.Time {
+	switch {
+	case unread < longBacklog:
+		return 0
+	case replay:
+		return replayFillTime
+	}
+	return backlogFillTime
+}
+
+// nextSendAt returns when the next transaction may start.
 func (d *Delivery) nextSendAt() state.Time {
-	if d.behind && !d.full && len(d.queue) < d.limits.BatchRecords {
-		return max(d.sendAt, d.sentAt+backlogSendInterval)
+	if d.fillFor > 0 && !d.full && len(d.queue) < d.limits.BatchRecords {
+		return max(d.sendAt, d.sentAt+d.fillFor)
 	}
 	return d.sendAt
 }
@@ -71,7 +82,8 @@ func (d *Delivery) pauseAfter(took state.Time) state.Time {
 }
 
 const (
-	maxSendPause        = 2 * state.Millisecond
-	backlogSendInterval = 500 * state.Millisecond
-	longBacklog         = 2_000
+	maxSendPause    = 2 * state.Millisecond
+	backlogFillTime = 50 * state.Millisecond
+	replayFillTime  = 500 * state.Millisecond
+	longBacklog     = 2_000
 )

@@ -45,7 +45,7 @@ func (s *sending) send(from, to float64, err error) int {
 	return len(op.Records)
 }
 
-func TestOnlyAReplayWithABacklogWaitsToFillTransactions(t *testing.T) {
+func TestOnlyABacklogWaitsToFillTransactions(t *testing.T) {
 	for _, c := range []struct {
 		clock  core.Clock
 		unread int64
@@ -53,11 +53,12 @@ func TestOnlyAReplayWithABacklogWaitsToFillTransactions(t *testing.T) {
 	}{
 		{core.ClockReplay, longBacklog, []int{1, 0, 0, 3}},
 		{core.ClockReplay, longBacklog - 1, []int{1, 1, 1, 1}},
-		{core.ClockWall, 100 * longBacklog, []int{1, 1, 1, 1}},
+		{core.ClockWall, longBacklog, []int{1, 0, 2, 1}},
+		{core.ClockWall, longBacklog - 1, []int{1, 1, 1, 1}},
 	} {
 		s := newSending(c.clock, c.unread)
 		var got []int
-		for _, now := range []float64{2, 2.125, 2.25, 2.5} {
+		for _, now := range []float64{2, 2.03125, 2.0625, 2.5} {
 			s.emit(1)
 			got = append(got, s.send(now, now, nil))
 		}

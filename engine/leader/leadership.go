@@ -27,7 +27,7 @@ func New(cfg Config, s Start) *Leadership {
 	limits := cfg.Limits
 	if cfg.Clock == core.ClockReplay {
 		limits.InFlight = 1 // a dropped entry must not let a later one pass
-		limits.BatchRecords, limits.BatchBytes = cmp.Or(limits.BatchRecords, 16_000), cmp.Or(limits.BatchBytes, 4<<20)
+		limits.BatchRecords = cmp.Or(limits.BatchRecords, 16_000)
 	}
 	limits = limits.withDefaults()
 	if cfg.First == nil {
@@ -142,7 +142,7 @@ func (t *Leadership) HandleApplied(a Applied) {
 	t.applyShardChanges(a.Output.Moved)
 	proof := t.Proposer.handleApplied(a)
 	t.Delivery.queueRecords(a.Output.Records)
-	t.Delivery.behind = t.Proposer.replay && t.Intake.countUnread() >= longBacklog
+	t.Delivery.fillFor = chooseFillTime(t.Intake.countUnread(), t.Proposer.replay)
 	if out := a.Output.Lanes; len(out) > 0 {
 		t.Lanes.queueMessages(out, t.Proposer.pace.noteWork())
 	}
