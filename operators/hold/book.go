@@ -14,6 +14,8 @@ type Book struct {
 	closed  operators.Table[Closed]  // by order, attempt and round
 	queue   operators.Table[Pointer] // by place and number, oldest first
 	decided operators.Table[Pointer] // by place and number, newest first; see index.go
+
+	indexing operators.Table[IndexProgress] // one row
 }
 
 // Place is one place of a resource.
@@ -112,6 +114,7 @@ func (b *Book) Declare(d *operators.Declaration) {
 	b.closed = operators.Keeps[Closed](d, "closed_claims", operators.Lifetime(ClosedLifetime))
 	b.queue = operators.Keeps[Pointer](d, "claim_queue", operators.MaxRows(MaxClaims))
 	b.decided = operators.Keeps[Pointer](d, "decided_claims", operators.MaxRows(MaxClaims))
+	b.indexing = operators.Keeps[IndexProgress](d, "index_progress", operators.MaxRows(1))
 }
 
 // ListClaims returns up to limit open claims, in row order.
@@ -196,7 +199,7 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key str
 	if claim.State = Granted; claim.Final {
 		b.markDecided(c, claim, key, sums)
 	}
-	b.storeClaim(c, key, claim)
+	b.claims.write(c, key, claim)
 	r.Answer(*claim, true, "")
 }
 
@@ -243,7 +246,7 @@ func (b *Book) DecideHold(c operators.Context, r Resource, e *event.HoldDecided)
 	}
 	var buf [2]placeSum
 	b.markDecided(c, &claim, key, findMarks(r, sumParts(buf[:0], claim.Parts)))
-	b.storeClaim(c, key, &claim)
+	b.claims.write(c, key, &claim)
 	return nil
 }
 

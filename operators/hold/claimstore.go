@@ -67,8 +67,7 @@ func (s *claimStore) scan(r operators.Reader, from string, fn func(key string, c
 	}
 }
 
-// write stores a claim, and reports whether it has a row of its own.
-func (s *claimStore) write(c operators.Context, key string, claim *Claim) (ownRow bool) {
+func (s *claimStore) write(c operators.Context, key string, claim *Claim) {
 	row, stored := *claim, s.readFew(c)
 	if c.Level() >= fewClaimsLevel || stored.count() > 0 {
 		if strings.IndexByte(row.Order, 0) < 0 { // else the key has it escaped
@@ -80,14 +79,13 @@ func (s *claimStore) write(c operators.Context, key string, claim *Claim) (ownRo
 		few, removed := stored.without(key)
 		if few.hasRoom(key, &row) && (removed || s.many.Stored(c, key) == nil) {
 			s.few.Set(c, "", few.with(key, &row))
-			return false
+			return
 		}
 		if removed {
 			s.storeFew(c, few)
 		}
 	}
 	s.many.Set(c, key, row)
-	return true
 }
 
 func (s *claimStore) delete(c operators.Context, key string) {

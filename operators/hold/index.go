@@ -3,16 +3,22 @@ package hold
 import "anabranch.dev/operators"
 
 // The index of decided claims serves only to take units back, which most resources never do. So from
-// feature level 6 on it is either complete or empty. It is built when units must be taken back, and
-// when a resource reaches maxUnindexed claims with a row each, which bounds the work of building it.
+// feature level 6 on it is empty until then. It is built in steps, which bounds the work of a call.
+//
+// Invariant: an index that is neither empty nor being built is complete.
 const (
 	lazyIndexLevel = 6
-	maxUnindexed   = 256
+	maxIndexStep   = 512 // claims
 )
+
+// IndexProgress is the row of a book whose index is being built.
+type IndexProgress struct {
+	Next string `v:"next"` // key of the first claim that may be missing
+}
 
 // isIndexed reports whether a claim that is decided now must enter the index.
 func (b *Book) isIndexed(c operators.Context) bool {
-	return c.Level() < lazyIndexLevel || b.decided.Count(c) > 0 || b.claims.many.Count(c) >= maxUnindexed
+	return c.Level() < lazyIndexLevel || b.decided.Count(c) > 0 || b.indexing.Count(c) > 0
 }
 
 func (b *Book) indexClaim(c operators.Context, key string, number int64, sums []placeSum) {
@@ -21,20 +27,26 @@ func (b *Book) indexClaim(c operators.Context, key string, number int64, sums []
 	}
 }
 
-func (b *Book) storeClaim(c operators.Context, key string, claim *Claim) {
-	if b.claims.write(c, key, claim) && b.claims.many.Count(c) == maxUnindexed {
-		b.ensureIndex(c)
+// extendIndex takes the next step of building the index, if one is needed, and reports whether the
+// index is complete.
+func (b *Book) extendIndex(c operators.Context) (complete bool) {
+	progress, begun := b.indexing.Get(c, "")
+	if !begun && b.isIndexed(c) {
+		return true
 	}
-}
-
-func (b *Book) ensureIndex(c operators.Context) {
-	if b.decided.Count(c) > 0 || b.claims.many.Count(c) > maxUnindexed {
-		return // with more claims, an empty index is complete
-	}
-	b.claims.scan(c, "", func(key string, claim Claim) bool {
+	seen := 0
+	b.claims.scan(c, progress.Next, func(key string, claim Claim) bool {
+		if seen++; seen > maxIndexStep {
+			b.indexing.Set(c, "", IndexProgress{Next: key})
+			return false
+		}
 		if claim.State == Decided {
 			b.indexClaim(c, key, claim.Number, sumParts(nil, claim.Parts))
 		}
 		return true
 	})
+	if seen <= maxIndexStep {
+		b.indexing.Delete(c, "")
+	}
+	return seen <= maxIndexStep
 }

@@ -14,7 +14,7 @@ func (b *Book) enqueueClaim(c operators.Context, claim *Claim, key string, sums 
 		s.marks.Queued++
 		b.queue.Set(c, queueKey(s.at, claim.Number), Pointer{Claim: key})
 	}
-	b.storeClaim(c, key, claim)
+	b.claims.write(c, key, claim)
 }
 
 // dequeueClaim takes a claim out of the queues of its places.

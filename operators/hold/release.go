@@ -42,8 +42,11 @@ func (b *Book) SettleHold(c operators.Context, r Resource, order string, attempt
 // calls fn with each claim and the parts it lost, last line first. At most
 // budget claims are touched; it returns what is left of the budget, and how
 // many units it could not take: decided holds did not suffice, or the budget.
+// A step of building the index uses up the budget, unless it is the last.
 func (b *Book) ReclaimUnits(c operators.Context, r Resource, at Place, units int64, budget int, fn func(claim *Claim, lost []event.HoldPart)) (int, int64) {
-	b.ensureIndex(c)
+	if budget == 0 || !b.extendIndex(c) {
+		return 0, units
+	}
 	for units > 0 && budget > 0 {
 		key := firstClaim(c, b.decided, at)
 		if key == "" {
@@ -108,7 +111,7 @@ func (b *Book) storeRemainder(c operators.Context, claim *Claim, left []event.Ho
 	}
 	claim.Parts = rest
 	if len(rest) > 0 {
-		b.storeClaim(c, claimKey(claim.Order, claim.Attempt), claim)
+		b.claims.write(c, claimKey(claim.Order, claim.Attempt), claim)
 		return
 	}
 	b.deleteClaim(c, claim)

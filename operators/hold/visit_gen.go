@@ -136,6 +136,18 @@ func (x *Claims) Visit(v state.Visitor) {
 	}
 }
 
+func (x *IndexProgress) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Next))
+	} else {
+		v.String("next", &x.Next)
+	}
+}
+
 func (x *TombstoneList) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Packed))

@@ -175,14 +175,10 @@ func BenchmarkHold(b *testing.B) {
 }
 
 // The newest reservations are taken back, however many claims there have been: the index of them is
-// built late, and dropped with its last entry.
+// built late and in steps, and dropped with its last entry.
 func TestNewestAreReclaimed(t *testing.T) {
-	counts := []int{3, 40, 400}
-	for n := 280; n <= 305; n++ { // around 256 more than share a row
-		counts = append(counts, n)
-	}
-	for _, claims := range counts {
-		c := newCrowd(t, 1_000)
+	for _, claims := range []int{3, 40, 511, 512, 513, 1_024, 1_025, 1_800} { // a step of building takes 512
+		c := newCrowd(t, 2_000)
 		for _, series := range []string{"first", "second"} {
 			name := func(i int) string { return fmt.Sprint(series, i) }
 			for i := range claims {
@@ -198,7 +194,7 @@ func TestNewestAreReclaimed(t *testing.T) {
 			for i := range claims {
 				c.tell("hold.released", &event.HoldReleased{Order: name(i), Attempt: 1, Round: 1, Resource: sku})
 			}
-			c.tell("stock.received", &event.StockReceived{SKU: sku, Location: "a", Quantity: 1_000})
+			c.tell("stock.received", &event.StockReceived{SKU: sku, Location: "a", Quantity: 2_000})
 		}
 	}
 }
