@@ -13,6 +13,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
@@ -25,6 +26,29 @@ type stopped struct {
 	index   uint64
 	rows    int
 	digests map[string]state.Digest // by operators' table
+}
+
+// commandsBetween lists the entries of a stopped node's log, from first to last, that are for the
+// state. A new leader's no-op and barrier count as applied, but never reach it.
+func commandsBetween(t *testing.T, data string, first, last uint64) (commands []uint64) {
+	t.Helper()
+	if first > last {
+		return nil
+	}
+	log := raftlog.Inspection{
+		Dir: filepath.Join(data, "node", "group-0", "log"), Snapshot: first - 1,
+		Entry: func(index uint64, _ []byte) error {
+			if first <= index && index <= last {
+				commands = append(commands, index)
+			}
+			return nil
+		},
+		Fault: func(place string, err error) { t.Errorf("%s: %v", place, err) },
+	}.Run()
+	if log.First > first || log.Last < last {
+		t.Errorf("the log has entries %d to %d; want %d to %d among them", log.First, log.Last, first, last)
+	}
+	return commands
 }
 
 // openStopped reads the state in a data directory of a node that has ended in

@@ -158,8 +158,8 @@ func stop(t *testing.T, d *process.Dev, data string) *stopped {
 	s := d.Status()
 	interrupt(t, d)
 	left := openStopped(t, data)
-	if left.index < s.Groups[0].Applied {
-		t.Errorf("the state is at index %d; want at least %d, which was applied", left.index, s.Groups[0].Applied)
+	if lost := commandsBetween(t, data, left.index+1, s.Groups[0].Applied); len(lost) > 0 {
+		t.Errorf("the state is at index %d, and lacks the entries %v, which were applied", left.index, lost)
 	}
 	return left
 }
