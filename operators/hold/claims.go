@@ -2,6 +2,7 @@ package hold
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 	"strings"
 
@@ -11,12 +12,16 @@ import (
 // Claims is the row that a resource's first claims share. They are packed, so that neither finding
 // nor adding one has to look at the others.
 type Claims struct {
-	Tags   string `v:"tags"`   // of each claim, a byte that its key hashes to
-	Packed string `v:"packed"` // of each, its key and its fields, both behind their length
+	Tags   string `v:"tags"`   // of each claim, a byte that its key hashes to and a byte with its packed size
+	Packed string `v:"packed"` // of each, its key behind its length, and its fields
 }
 
-// maxPackedBytes bounds the row, which each change copies. It holds about 32 claims.
-const maxPackedBytes = 1280
+const (
+	// maxPackedBytes is the size at which the row, which each change copies, takes no more claims.
+	// It then holds about 32.
+	maxPackedBytes = 1152
+	tagBytes       = 2
+)
 
 // KeyedClaim is a claim with its key in the book.
 type KeyedClaim struct {
@@ -26,15 +31,17 @@ type KeyedClaim struct {
 
 // List returns the claims by key.
 func (c Claims) List() (list []KeyedClaim) {
-	for u := unpacker(c.Packed); u != ""; {
+	for at, from := 0, 0; at < len(c.Tags); at += tagBytes {
+		u := unpacker(c.Packed[from:][:c.Tags[at+1]])
+		from += len(u)
 		key := u.readString()
-		list = append(list, KeyedClaim{key, unpackClaim(key, u.readString())})
+		list = append(list, KeyedClaim{key, unpackClaim(key, string(u))})
 	}
 	slices.SortFunc(list, func(a, b KeyedClaim) int { return strings.Compare(a.Key, b.Key) })
 	return list
 }
 
-func (c Claims) count() int { return len(c.Tags) }
+func (c Claims) count() int { return len(c.Tags) / tagBytes }
 
 func tagOf(key string) (tag byte) {
 	for i := range len(key) {
@@ -43,16 +50,18 @@ func tagOf(key string) (tag byte) {
 	return tag
 }
 
-// locate returns the position of the claim with a key, or -1, and where it begins and ends in Packed.
+// locate returns where the claim with a key is in Tags, or -1, and where it begins and ends in Packed.
+// It begins with the newest, which is most often asked for.
 func (c Claims) locate(key string) (at, from, to int) {
-	tag, u := tagOf(key), unpacker(c.Packed)
+	tag := tagOf(key)
 	if strings.IndexByte(c.Tags, tag) < 0 {
 		return -1, 0, 0
 	}
-	for at := range len(c.Tags) {
-		from = len(c.Packed) - len(u)
-		if found, _ := u.readString(), u.readString(); c.Tags[at] == tag && found == key {
-			return at, from, len(c.Packed) - len(u)
+	for at, to = len(c.Tags)-tagBytes, len(c.Packed); at >= 0; at, to = at-tagBytes, from {
+		if from = to - int(c.Tags[at+1]); c.Tags[at] == tag {
+			if u := unpacker(c.Packed[from:to]); u.readString() == key {
+				return at, from, to
+			}
 		}
 	}
 	return -1, 0, 0
@@ -66,35 +75,45 @@ func (c Claims) find(key string) (fields string, found bool) {
 	}
 	u := unpacker(c.Packed[from:to])
 	u.readString()
-	return u.readString(), true
+	return string(u), true
 }
 
 func (c Claims) without(key string) (rest Claims, removed bool) {
-	at, from, to := c.locate(key)
-	if at < 0 {
+	switch at, from, to := c.locate(key); {
+	case at < 0:
 		return c, false
+	case to == len(c.Packed):
+		return Claims{c.Tags[:at], c.Packed[:from]}, true
+	default:
+		both, n := c.Tags[:at]+c.Tags[at+tagBytes:]+c.Packed[:from]+c.Packed[to:], len(c.Tags)-tagBytes // one allocation
+		return Claims{both[:n], both[n:]}, true
 	}
-	return Claims{c.Tags[:at] + c.Tags[at+1:], c.Packed[:from] + c.Packed[to:]}, true
 }
 
-func (c Claims) hasRoom(key string, claim *Claim) bool {
-	return len(c.Packed)+len(key)+claim.MostBytes() <= maxPackedBytes
-}
+func (c Claims) hasRoom() bool { return len(c.Packed) < maxPackedBytes }
 
-// with adds a claim whose key is new.
-func (c Claims) with(key string, claim *Claim) Claims {
-	fields, final := appendString(appendString(make([]byte, 0, 128), claim.Order), claim.State), int64(0)
+// with adds a claim whose key is new, unless that is too large.
+func (c Claims) with(key string, claim *Claim) (all Claims, fits bool) {
+	b, final := appendString(appendString(appendString(make([]byte, 0, 128), key), claim.Order), claim.State), int64(0)
 	if claim.Final {
 		final = 1
 	}
-	fields = appendInt(appendInt(appendInt(fields, claim.Attempt), claim.Round<<1|final), claim.Number)
+	b = appendInt(appendInt(appendInt(b, claim.Attempt), claim.Round<<1|final), claim.Number)
 	for i := range claim.Parts {
 		p := &claim.Parts[i]
-		fields = appendInt(appendString(appendString(appendInt(fields, p.Line), p.Location), p.Pool), p.Quantity)
+		b = appendInt(appendString(appendString(appendInt(b, p.Line), p.Location), p.Pool), p.Quantity)
 	}
-	head := appendInt(appendString(make([]byte, 0, keyBufferBytes), key), int64(len(fields)))
-	both, n := c.Tags+string([]byte{tagOf(key)})+c.Packed+string(head)+string(fields), c.count()+1 // one allocation
-	return Claims{both[:n], both[n:]}
+	if len(b) > math.MaxUint8 {
+		return c, false
+	}
+	n := len(c.Tags) + tagBytes
+	var both strings.Builder // one allocation
+	both.Grow(n + len(c.Packed) + len(b))
+	both.WriteString(c.Tags)
+	both.Write([]byte{tagOf(key), byte(len(b))})
+	both.WriteString(c.Packed)
+	both.Write(b)
+	return Claims{both.String()[:n], both.String()[n:]}, true
 }
 
 func unpackClaim(key, fields string) Claim {

@@ -77,9 +77,11 @@ func (s *claimStore) write(c operators.Context, key string, claim *Claim) {
 			row.State = ""
 		}
 		few, removed := stored.without(key)
-		if few.hasRoom(key, &row) && (removed || s.many.Stored(c, key) == nil) {
-			s.few.Set(c, "", few.with(key, &row))
-			return
+		if removed || few.hasRoom() && s.many.Stored(c, key) == nil {
+			if all, fits := few.with(key, &row); fits {
+				s.few.Set(c, "", all)
+				return
+			}
 		}
 		if removed {
 			s.storeFew(c, few)

@@ -15,8 +15,9 @@ type list[R any] struct {
 	keyOf func(*R) itemKey
 	rowOf func(itemKey) string // rows sort as their keys do
 
-	edited *R // by the last edit, in items
-	copy   R  // what is edited of a large order
+	last   int // result of the last search
+	edited *R  // by the last edit, in items
+	copy   R   // what is edited of a large order
 }
 
 // itemKey identifies an item by a name, a line or both.
@@ -36,17 +37,22 @@ func (k itemKey) isBefore(other itemKey) bool {
 
 // search returns the position in items at which a key is or would be.
 func (l *list[R]) search(k itemKey) (at int, found bool) {
-	for end := len(l.items); at < end; {
-		mid := (at + end) / 2
+	// Items are mostly used in order, so the first two looks are where the last search ended, and next to that.
+	for end, mid, looks := len(l.items), min(l.last, len(l.items)-1), 1; at < end; looks++ {
 		switch other := l.keyOf(&l.items[mid]); {
 		case other == k:
+			l.last = mid
 			return mid, true
 		case k.isBefore(other):
-			end = mid
+			end, mid = mid, mid-1
 		default:
-			at = mid + 1
+			at, mid = mid+1, mid+1
+		}
+		if looks > 1 {
+			mid = (at + end) / 2
 		}
 	}
+	l.last = at
 	return at, false
 }
 

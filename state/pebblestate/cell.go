@@ -1,6 +1,8 @@
 package pebblestate
 
 import (
+	"unsafe"
+
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -155,6 +157,8 @@ type tableKind struct {
 	key      uint64 // in Store.kinds
 	churn    int    // positive while most rows are replaced or deleted soon after they are set
 	rowBytes int    // decaying maximum of the encoded row size
+
+	packedType unsafe.Pointer // see [findPackedType]
 }
 
 func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
@@ -168,7 +172,7 @@ func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
 		if kind = (&tableKind{Table: s.tables[id], key: key}); kind.Table == nil {
 			kind.Table = codec.UnknownTable(id)
 		}
-		s.kinds[key] = kind
+		s.kinds[key], kind.packedType = kind, findPackedType(kind.Table)
 	}
 	*recent = kind
 	return kind

@@ -1,19 +1,24 @@
 package pebblestate
 
-import "unsafe"
+import (
+	"reflect"
+	"unsafe"
+
+	"anabranch.dev/state"
+)
 
 const (
 	// coldUses is how many uses of other cells push one out of the processor's cache.
-	coldUses = 512
+	coldUses = 256
 	// touchedSlots is the size of the largest table of which a call is expected to read much.
-	touchedSlots = 8
+	touchedSlots = 16
 )
 
 // touchRows loads the small tables of a cell into the processor's cache. A row is three pointers
 // away, and an operator would wait for each of them in turn. In these loops the misses of all rows
 // overlap.
 func (c *cell) touchRows() {
-	var found [32]*slot
+	var found [3 * touchedSlots]*slot
 	slots, sum := found[:0], uint64(0)
 	for _, ref := range c.tables {
 		sum += ref.seed + uint64(ref.count) // in different cache lines
@@ -26,12 +31,36 @@ func (c *cell) touchRows() {
 		}
 	}
 	for _, sl := range slots {
-		if value := (*[2]*byte)(unsafe.Pointer(&sl.value))[1]; value != nil { // an interface's data word
-			sum += uint64(*value)
+		if value := wordsOf(&sl.value); value.data != nil {
+			sum += uint64(*(*byte)(value.data))
 		}
 		if sl.row != "" {
 			sum += uint64(sl.row[0])
 		}
 	}
+	for _, sl := range slots {
+		if value := wordsOf(&sl.value); value.data != nil && value.typ == sl.tb.kind.packedType {
+			if packed := *(*string)(value.data); packed != "" {
+				sum += uint64(packed[0]) + uint64(packed[len(packed)/2]) + uint64(packed[len(packed)-1])
+			}
+		}
+	}
 	c.s.prefetched = sum
+}
+
+// interfaceWords is how Go lays out an interface.
+type interfaceWords struct{ typ, data unsafe.Pointer }
+
+func wordsOf(v *state.Visitable) interfaceWords { return *(*interfaceWords)(unsafe.Pointer(v)) }
+
+// findPackedType returns the type word of a table's rows if they begin with a string, as those do
+// that pack many items into one. Otherwise it returns nil.
+func findPackedType(t *state.Table) unsafe.Pointer {
+	row := t.New()
+	if p := reflect.TypeOf(row); p.Kind() == reflect.Pointer {
+		if s := p.Elem(); s.Kind() == reflect.Struct && s.NumField() > 0 && s.Field(0).Type.Kind() == reflect.String {
+			return wordsOf(&row).typ
+		}
+	}
+	return nil
 }
