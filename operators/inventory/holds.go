@@ -184,14 +184,21 @@ func sumUnits(parts []event.HoldPart) (n int64) {
 	return n
 }
 
-// serveQueues answers waiting claims wherever something changed.
+// postponedShortfallLevel is the feature level from which a call may meet a shelf whose shortfall an
+// earlier call has left to its timer.
+const postponedShortfallLevel = 6
+
+// serveQueues answers waiting claims wherever something changed. That loads their other shelves.
 func (tx *txn) serveQueues() {
-	budget := hold.MaxAnswers
+	budget, reclaimed := hold.MaxAnswers, len(tx.shelves)
 	for i := 0; i < len(tx.shelves); i++ {
 		if sh := tx.shelves[i]; sh.row.Marks.Queued > 0 {
 			if budget = tx.o.book.ServeQueue(tx.c, tx, sh.at, budget); budget == 0 {
 				sh.unfinished = sh.unfinished || sh.row.Marks.Queued > 0
 			}
 		}
+	}
+	for _, sh := range tx.shelves[reclaimed:] {
+		sh.unfinished = sh.unfinished || sh.before.isOverbooked() && tx.c.Level() >= postponedShortfallLevel
 	}
 }

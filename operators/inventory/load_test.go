@@ -198,3 +198,41 @@ func TestNewestAreReclaimed(t *testing.T) {
 		}
 	}
 }
+
+// While a shortfall is taken back in steps, events at another shelf can reach it through a claim
+// that waits at both.
+func TestEventsBetweenStepsOfShortfall(t *testing.T) {
+	const decided, undecided = 2_000, 5
+	n := operatortest.NewNetwork(plan(t), 1)
+	at := func(location string, units int64) event.HoldPart {
+		return event.HoldPart{Line: 1, Location: location, Pool: "store", Quantity: units}
+	}
+	ask := func(order string, round int64, parts ...event.HoldPart) {
+		n.Deliver("hold.asked", &event.HoldRequested{Order: order, Attempt: 1, Round: round, Resource: sku, Parts: parts})
+	}
+	n.Deliver("stock.received", &event.StockReceived{SKU: sku, Location: "a", Quantity: decided + undecided})
+	n.Deliver("stock.received", &event.StockReceived{SKU: sku, Location: "b", Quantity: 1})
+	for i := range decided {
+		ask(fmt.Sprint("o", i), 1, at("a", 1))
+		n.Deliver("hold.decided", &event.HoldDecided{Order: fmt.Sprint("o", i), Attempt: 1, Round: 1, Resource: sku})
+	}
+	ask("slow", 1, at("a", undecided))
+	ask("waits", 2, at("a", 1), at("b", 1))
+	shortfalls := func() (count int) {
+		for _, r := range n.Records {
+			if r.Type == "shortfall.found" {
+				count++
+			}
+		}
+		return count
+	}
+
+	n.Deliver("stock.counted", &event.StockCounted{SKU: sku, Location: "a", Quantity: decided + undecided - 3})
+	n.Deliver("stock.received", &event.StockReceived{SKU: sku, Location: "b", Quantity: 1})
+	if got := shortfalls(); got != 0 {
+		t.Fatalf("%d shortfalls before the timers; want the receipt to come first", got)
+	}
+	if n.Settle(); shortfalls() != 3 || len(n.Dead) > 0 {
+		t.Errorf("%d shortfalls, dead letters %v; want 3 and none", shortfalls(), n.Dead)
+	}
+}

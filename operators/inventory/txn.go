@@ -324,6 +324,12 @@ func appendRecordKey(buffer []byte, sku string, at hold.Place) []byte {
 	return append(buffer, keyEscaper.Replace(sku)+"/"+keyEscaper.Replace(at.Location)+"/"+keyEscaper.Replace(at.Pool)...)
 }
 
+// isOverbooked reports whether reservations must be taken back. Undecided holds may exceed the stock,
+// and are reclaimed once decided.
+func (s *Shelf) isOverbooked() bool {
+	return s.Marks.Reserved > s.OnHand && s.Marks.Reserved > s.Marks.Undecided
+}
+
 // checkInvariants asserts what must hold after every call; a broken assertion undoes it.
 func (tx *txn) checkInvariants() {
 	onHand, inTransit := tx.before.OnHand, tx.before.InTransit
@@ -337,9 +343,7 @@ func (tx *txn) checkInvariants() {
 		if m.Undecided < 0 || m.Reserved < m.Undecided || m.Queued < 0 {
 			panic("inventory: marks out of order")
 		}
-		// Only undecided holds, which are reclaimed once decided, and work left for another call may
-		// exceed the stock.
-		if m.Reserved > row.OnHand && m.Reserved > m.Undecided && !sh.unfinished {
+		if row.isOverbooked() && !sh.unfinished {
 			panic("inventory: reserved more than there is")
 		}
 	}
