@@ -88,11 +88,12 @@ func runCalmly(t *testing.T, data string, records int64) (*decisions, process.St
 	log := newDecisions(t)
 	log.tail(d.Kafka).toEnd()
 	log.good()
-	stop(t, d, data)
+	left := stop(t, d, data)
 	// A start that finds nothing to do changes nothing.
 	d = process.StartDev(t, "--clock", "replay", "--no-sample", "--quiet", "--data", data)
 	settle(t, d, records)
-	return log, status, stop(t, d, data)
+	left.same(t, stop(t, d, data))
+	return log, status, left
 }
 
 // runAndKill kills the process whenever as many records are on the topic as its
