@@ -29,7 +29,7 @@ func measureLoad(ctx context.Context, dir, load string, orders int) (figures, pr
 	counts := filepath.Join(dir, load)
 	test := exec.CommandContext(ctx, "valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes",
 		"--separate-recs=1", "--compress-strings=no", "--callgrind-out-file="+counts,
-		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$", fmt.Sprint("-cost.orders=", orders), "-cost.flush=24h")
+		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$", fmt.Sprint("-cost.events=", orders), "-cost.flush=24h")
 	// With one processor no thread spins for work, and callgrind can't follow the signals of preemption.
 	test.Env = append(os.Environ(), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1", "GOGC=100", "GOMEMLIMIT=off", "TMPDIR="+dir)
 	out, err := test.CombinedOutput()

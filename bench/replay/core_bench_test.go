@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"syscall"
 	"testing"
@@ -18,46 +19,97 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// orderLoad is a stream of orders for SKUs that are picked at random.
-type orderLoad struct {
-	name                           string
-	skus, places, lines, customers int
-	span                           state.Time // of log time over the whole run; 0: 20,000 lines a second
+// eventLoad is a stream of events on one topic, in the shop of [machine.stockShop].
+type eventLoad struct {
+	name, topic  string
+	skus, places int
+	perEntry     int        // events
+	interval     state.Time // of log time between events
+	span         state.Time // if set, of log time over the whole run
+	warmup       int        // events before the measurement, after which journals are full and timers fire
+	prepare      func(*machine)
+	newEvents    func() eventMaker
 }
 
-var orderLoads = []orderLoad{
-	{name: "plain", skus: 2000, places: 8, lines: 1},
-	{name: "customers=5000", skus: 2000, places: 8, lines: 1, customers: 5000},
-	{name: "customers=100000", skus: 2000, places: 8, lines: 1, customers: 100_000},
-	{name: "places=64", skus: 2000, places: 64, lines: 1},
-	{name: "hot", skus: 1, places: 8, lines: 1},
-	{name: "days=28", skus: 2000, places: 8, lines: 1, span: 28 * state.Day}, // reservations and explanations expire
-	{name: "lines=20", skus: 2000, places: 8, lines: 20},
-	{name: "lines=1114", skus: 2000, places: 8, lines: 1114},
-}
+// eventMaker returns the type and payload of the n-th event. It is called for each in turn.
+type eventMaker func(n int) (eventType string, payload state.Visitable)
+
+var eventLoads = append([]eventLoad{
+	orderLoad{skus: 2000, places: 8, lines: 1}.named("plain"),
+	orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.named("customers=5000"),
+	orderLoad{skus: 2000, places: 8, lines: 1, customers: 100_000}.named("customers=100000"),
+	orderLoad{skus: 2000, places: 64, lines: 1}.named("places=64"),
+	orderLoad{skus: 1, places: 8, lines: 1}.named("hot"),
+	orderLoad{skus: 2000, places: 8, lines: 1, span: 28 * state.Day}.named("days=28"), // reservations and explanations expire
+	orderLoad{skus: 2000, places: 8, lines: 20}.named("lines=20"),
+	orderLoad{skus: 2000, places: 8, lines: 1114}.named("lines=1114"),
+}, streamLoads...)
 
 const (
 	linesPerEntry = 100
 	loadStart     = 20_454 * state.Day // 2026
 )
 
-// BenchmarkCore measures the core over the production store, per order: entry bytes in,
+// BenchmarkCore measures the core over the production store, per event: entry bytes in,
 // rows and records out, acknowledgements included. cpu-ns/op is of the whole process until
 // all rows are in Pebble: the writer, compactions so far and the collector too.
 func BenchmarkCore(b *testing.B) {
-	for _, load := range orderLoads {
+	for _, load := range eventLoads {
 		b.Run(load.name, func(b *testing.B) {
-			m := newMachine(b, core.ClockWall)
-			m.stockShop(load)
-			m.measureEntries(b, m.encodeOrders(load, b.N))
-			m.checkDecided(b.N)
+			if b.N == 1 { // a trial
+				load.warmup = 0
+			}
+			run := newMachine(b, core.ClockWall).beginLoad(load, b.N)
+			run.measureEntries(b, run.encodeNext(b.N))
+			run.checkApplied()
 		})
 	}
 }
 
-func (m *machine) checkDecided(orders int) {
-	if m.failed > 0 || len(m.dead) > 0 || m.decided != orders {
-		m.t.Fatalf("%d decisions of %d orders, %d failed, dead letters %v", m.decided, orders, m.failed, m.dead)
+// loadRun is a load on a machine.
+type loadRun struct {
+	*machine
+	load      eventLoad
+	makeEvent eventMaker
+	made      int
+	before    int64 // events of the topic that prepared the shop
+}
+
+// beginLoad prepares the shop and warms it up, for so many events more.
+func (m *machine) beginLoad(load eventLoad, events int) *loadRun {
+	m.stockShop(load)
+	load.interval = max(load.interval, load.span/state.Time(events))
+	r := &loadRun{machine: m, load: load, makeEvent: load.newEvents(), before: m.next[load.topic]}
+	for m.seen = nil; r.made < load.warmup; {
+		for _, raw := range r.encodeNext(min(load.warmup-r.made, 10*linesPerEntry)) {
+			m.applyBytes(raw)
+		}
+	}
+	return r
+}
+
+// encodeNext makes the entries of the next events.
+func (r *loadRun) encodeNext(events int) (entries [][]byte) {
+	var batch []operators.Event
+	for end := r.made + events; r.made < end; r.made++ {
+		eventType, payload := r.makeEvent(r.made)
+		if batch = append(batch, operators.Event{Type: eventType, Payload: state.Nested{Value: payload}}); len(batch) == r.load.perEntry || r.made == end-1 {
+			entries = append(entries, r.encodeRange(r.load.topic, loadStart+state.Minute+state.Time(r.made)*r.load.interval, batch))
+			batch = batch[:0]
+		}
+	}
+	return entries
+}
+
+// checkApplied fails unless each event was applied, and each order allocated.
+func (r *loadRun) checkApplied() {
+	for _, p := range r.core.Partitions() {
+		if p.Partition.Topic == r.load.topic && p.Applied-r.before != int64(r.made) {
+			r.t.Fatalf("%d of %d events were applied, %d were duplicates, dead letters %v", p.Applied-r.before, r.made, p.Duplicates, r.dead)
+		}
+	}
+	if eventType, _ := r.makeEvent(r.made); r.failed > 0 || len(r.dead) > 0 || eventType == "order.placed" && r.decided != r.made {
+		r.t.Fatalf("%d decisions after %d events, %d failed, dead letters %v", r.decided, r.made, r.failed, r.dead)
 	}
 }
 
@@ -96,8 +148,12 @@ func skuName(i int) string   { return "sku-" + strconv.Itoa(i) }
 func placeName(i int) string { return "place-" + strconv.Itoa(i) }
 
 // stockShop describes the places and counts enough of each SKU at each of them.
-func (m *machine) stockShop(load orderLoad) {
-	m.openTopics(retail.TopicReference, retail.TopicSales, retail.TopicStock)
+func (m *machine) stockShop(load eventLoad) {
+	topics := []string{retail.TopicReference, retail.TopicStock}
+	if load.topic != retail.TopicStock {
+		topics = slices.Insert(topics, 1, load.topic)
+	}
+	m.openTopics(topics...)
 	for p := range load.places {
 		m.applyBytes(m.encodeEvents(retail.TopicReference, "location", loadStart, &event.Location{Location: placeName(p), Kind: "store",
 			Lat: state.Decimal(30_000_000 + p%8*900_000), Lon: state.Decimal(110_000_000 + p*150_000)}))
@@ -109,39 +165,67 @@ func (m *machine) stockShop(load orderLoad) {
 		}
 		m.applyBytes(m.encodeEvents(retail.TopicStock, "stock.counted", loadStart+state.Time(i)*10*state.Millisecond, counts...))
 	}
-	m.applyAt(loadStart+state.Minute, []core.Item{{Inputs: &core.Inputs{Status: []core.InputStatus{
-		{Partition: partitionOf(retail.TopicReference), Idle: true}, {Partition: partitionOf(retail.TopicStock), Idle: true}}}}})
+	if load.prepare != nil {
+		load.prepare(m)
+	}
+	m.markIdle(retail.TopicReference, retail.TopicStock)
 }
 
-// encodeOrders makes the entries of so many orders.
-func (m *machine) encodeOrders(load orderLoad, orders int) (entries [][]byte) {
-	random := rand.New(rand.NewPCG(1, 2))
-	interval := max(load.span/state.Time(orders), state.Time(50*load.lines))
-	var batch []state.Visitable
-	for n := range orders {
+// markIdle lets the watermark pass topics.
+func (m *machine) markIdle(topics ...string) {
+	var inputs core.Inputs
+	for _, topic := range topics {
+		inputs.Status = append(inputs.Status, core.InputStatus{Partition: partitionOf(topic), Idle: true})
+	}
+	m.applyAt(loadStart+state.Minute, []core.Item{{Inputs: &inputs}})
+}
+
+// orderLoad is a stream of orders for SKUs that are picked at random, 20,000 lines a second.
+type orderLoad struct {
+	skus, places, lines, customers int
+	span                           state.Time
+}
+
+func (l orderLoad) named(name string) eventLoad {
+	return eventLoad{name: name, topic: retail.TopicSales, skus: l.skus, places: l.places, perEntry: (linesPerEntry + l.lines - 1) / l.lines,
+		interval: state.Time(50 * l.lines), span: l.span, newEvents: l.newOrders}
+}
+
+func (l orderLoad) newOrders() eventMaker {
+	random := newRandom()
+	return func(n int) (string, state.Visitable) {
 		o := &event.OrderPlaced{Order: "o" + strconv.Itoa(1e8+n), Channel: "own_online", Location: placeName(0), Currency: "EUR",
 			Destination: &event.Destination{Lat: state.Decimal(30e6 + random.IntN(7e6)), Lon: state.Decimal(110e6 + random.IntN(9e6))}}
-		first := random.IntN(load.skus)
-		for l := range load.lines {
-			o.Lines = append(o.Lines, event.Line{Line: int64(l + 1), SKU: skuName((first + l*31) % load.skus), Quantity: 1, UnitPrice: 9_990_000})
+		first := random.IntN(l.skus)
+		for line := range l.lines {
+			o.Lines = append(o.Lines, event.Line{Line: int64(line + 1), SKU: skuName((first + line*31) % l.skus), Quantity: 1, UnitPrice: 9_990_000})
 		}
-		if load.customers > 0 {
-			o.Customer = []event.Identifier{{Type: "loyalty", Value: fmt.Sprintf("%032x", random.IntN(load.customers))}}
+		if l.customers > 0 {
+			o.Customer = []event.Identifier{{Type: "loyalty", Value: pseudonymOf(random.IntN(l.customers))}}
 		}
-		if batch = append(batch, o); len(batch)*load.lines >= linesPerEntry || n == orders-1 {
-			entries = append(entries, m.encodeEvents(retail.TopicSales, "order.placed", loadStart+state.Minute+state.Time(n)*interval, batch...))
-			batch = batch[:0]
-		}
+		return "order.placed", o
 	}
-	return entries
 }
+
+func newRandom() *rand.Rand { return rand.New(rand.NewPCG(1, 2)) }
+
+func pseudonymOf(n int) string { return fmt.Sprintf("%032x", n) }
 
 // encodeEvents makes an entry of the next events of a topic.
 func (m *machine) encodeEvents(topic, eventType string, at state.Time, payloads ...state.Visitable) []byte {
-	r := &core.Range{Partition: partitionOf(topic), From: m.next[topic], To: m.next[topic]}
+	var events []operators.Event
 	for _, p := range payloads {
-		r.Events = append(r.Events, operators.Event{Offset: r.To, Source: "bench", ID: strconv.FormatInt(r.To, 10), Type: eventType,
-			Time: at, Payload: state.Nested{Value: p}})
+		events = append(events, operators.Event{Type: eventType, Payload: state.Nested{Value: p}})
+	}
+	return m.encodeRange(topic, at, events)
+}
+
+// encodeRange is encodeEvents for events that have only a type and a payload.
+func (m *machine) encodeRange(topic string, at state.Time, events []operators.Event) []byte {
+	r := &core.Range{Partition: partitionOf(topic), From: m.next[topic], To: m.next[topic], Events: events}
+	for i := range events {
+		e := &events[i]
+		e.Offset, e.Source, e.ID, e.Time = r.To, "bench", strconv.FormatInt(r.To, 10), at
 		r.To++
 	}
 	m.next[topic] = r.To

@@ -14,25 +14,25 @@ import (
 )
 
 var (
-	costOrders = flag.Int("cost.orders", 0, "how many orders TestCost applies")
+	costEvents = flag.Int("cost.events", 0, "how many events TestCost counts")
+	costWarmup = flag.Int("cost.warmup", 0, "how many it applies first, besides the load's own warm-up")
 	flushEvery = flag.Duration("cost.flush", 0, "longest wall time between the store's runs; 0: as in production")
 )
 
 // TestCost is what bench/cost runs under valgrind: a load of [BenchmarkCore], set up once.
 // The count begins with nothing left to write or to collect. It takes in the making of the
 // entries, and ends when the store's writer has stopped. A second count is of one more collection:
-// the orders owe the share of it by which they have filled the heap.
+// the events owe the share of it by which they have filled the heap.
 func TestCost(t *testing.T) {
-	if *costOrders == 0 {
+	if *costEvents == 0 {
 		t.Skip("for go run ./bench/cost")
 	}
-	for _, load := range orderLoads {
+	for _, load := range eventLoads {
 		t.Run(load.name, func(t *testing.T) {
 			defer debug.SetGCPercent(debug.SetGCPercent(assembly.GCPercent))
-			m := newMachine(t, core.ClockWall)
-			m.stockShop(load)
+			load.warmup += *costWarmup
+			m := newMachine(t, core.ClockWall).beginLoad(load, *costEvents)
 			m.flushStore()
-			m.seen = nil
 			stored := m.store.Stats()
 			runtime.GC()
 			live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
@@ -40,7 +40,7 @@ func TestCost(t *testing.T) {
 			debug.SetGCPercent(assembly.ChooseGCPercent(int64(live[0].Value.Uint64())))
 
 			callgrind.Start()
-			entries := m.encodeOrders(load, *costOrders)
+			entries := m.encodeNext(*costEvents)
 			before := countAllocations()
 			for _, raw := range entries {
 				m.applyBytes(raw)
@@ -55,7 +55,7 @@ func TestCost(t *testing.T) {
 			callgrind.Dump()
 			callgrind.Stop()
 
-			m.checkDecided(*costOrders)
+			m.checkApplied()
 			closed := m.store.Stats()
 			if closed.BatchBytes != awaited.BatchBytes {
 				t.Errorf("%d bytes were stored only at the end: BenchmarkCore misses them", closed.BatchBytes-awaited.BatchBytes)

@@ -64,7 +64,7 @@ func (c meteredCell) Delete(t *state.Table, row string) {
 func TestWorkPerOrder(t *testing.T) {
 	for customers, most := range map[int]work{0: {calls: 6, reads: 40, writes: 19}, 100: {calls: 11.1, reads: 67, writes: 27}} {
 		t.Run(fmt.Sprint("customers=", customers), func(t *testing.T) {
-			got := meterOrders(t, orderLoad{skus: 200, places: 8, lines: 1, customers: customers})
+			got := meterOrders(t, orderLoad{skus: 200, places: 8, lines: 1, customers: customers}.named(""))
 			if got.calls > most.calls || got.reads > most.reads || got.writes > most.writes {
 				t.Errorf("work per order = %+.1f; want at most %+.1f", got, most)
 			}
@@ -73,7 +73,7 @@ func TestWorkPerOrder(t *testing.T) {
 }
 
 // meterOrders logs and returns the work per order, after as many orders to warm up.
-func meterOrders(t *testing.T, load orderLoad) (sum work) {
+func meterOrders(t *testing.T, load eventLoad) (sum work) {
 	const orders = 2000
 	plan, store := retailPlan(t), &meteredStore{codec: codec.New(), work: map[string]*work{}}
 	for _, stage := range plan.Stages {
@@ -84,10 +84,16 @@ func meterOrders(t *testing.T, load orderLoad) (sum work) {
 				return handle(c, e)
 			}
 		}
+		for _, timer := range stage.Decl.Timers {
+			fire := timer.Fire
+			timer.Fire = func(c operators.Context, id string) error {
+				store.workOf(stage.Name+" @ "+timer.Name).calls++
+				return fire(c, id)
+			}
+		}
 	}
-	m := newMachineOf(t, plan, core.ClockWall, store)
-	m.stockShop(load)
-	entries := m.encodeOrders(load, 2*orders)
+	m := newMachineOf(t, plan, core.ClockWall, store).beginLoad(load, 2*orders)
+	entries := m.encodeNext(2 * orders)
 	for i, raw := range entries {
 		if i == len(entries)/2 {
 			clear(store.work)
