@@ -68,6 +68,12 @@ func Lifetime(d state.Time) Bound { return func(t *state.Table) { t.Lifetime = d
 // last due time even if all is deleted, so it must not identify a person.
 func Main() Bound { return func(t *state.Table) { t.MaxRows, t.Main = 1, true } }
 
+// PersonalMain is [Main] for keys that may identify a person. One stays stored for at most an
+// hour after all is deleted. Timers and expiries further ahead cost a row.
+func PersonalMain() Bound {
+	return func(t *state.Table) { t.MaxRows, t.Main, t.Personal = 1, true, true }
+}
+
 // Keeps declares a table. At least one bound must be given.
 func Keeps[R any, P ptr[R]](d *Declaration, name string, bounds ...Bound) Table[R] {
 	t := state.NewTable(d.Stage, name, func() state.Visitable { return P(new(R)) })

@@ -176,5 +176,26 @@ func (b Broadcast[R]) Scan(r Reader, prefix string, fn func(row string, value *R
 	})
 }
 
+// First returns the first row whose key starts with prefix, or nil. It is cheaper than a scan.
+func (b Broadcast[R]) First(r Reader, prefix string) (row string, value *R) {
+	tables, ok := r.(interface {
+		FirstBroadcast(t *state.Table, prefix string) (string, state.Visitable)
+	})
+	if !ok {
+		return b.scanFirst(r, prefix)
+	}
+	row, found := tables.FirstBroadcast(b.Table, prefix)
+	value, _ = any(found).(*R)
+	return row, value
+}
+
+func (b Broadcast[R]) scanFirst(r Reader, prefix string) (first string, value *R) {
+	b.Scan(r, prefix, func(row string, found *R) bool {
+		first, value = row, found
+		return false
+	})
+	return first, value
+}
+
 // Query is a typed handle on a query.
 type Query[Q, A any] struct{ *QueryPort }

@@ -73,6 +73,8 @@ type Table struct {
 	MaxBytes int
 	// Main marks the table whose one row the core may store with its own row of the cell.
 	Main bool
+	// Personal says of a main table that its keys may identify people.
+	Personal bool
 	// Sized says that the rows have a method MostBytes, an upper bound of their stored size.
 	Sized bool
 }

@@ -22,6 +22,7 @@ type broadcasts struct {
 	received map[state.Shard]uint64 // by publishing shard
 	cells    []broadcastCell        // few, so searched linearly
 	changes  uint64                 // of rows, since the part was loaded
+	first    firstRow
 }
 
 // broadcastKey is the key, in the group shard, of the cell with a stage's broadcast tables.
@@ -61,6 +62,25 @@ func (b *broadcasts) cellOf(t *state.Table) state.Cell {
 		c.epoch, c.cell = b.epoch, b.openCell(b.groupShard, stageID(t.Stage), broadcastKey)
 	}
 	return c.cell
+}
+
+// firstRow takes the first row of a scan. It is reused, so that no closure is allocated.
+type firstRow struct {
+	key   string
+	value state.Visitable
+	take  func(string, state.Visitable) bool
+}
+
+func (b *broadcasts) findFirst(t *state.Table, prefix string) (string, state.Visitable) {
+	f := &b.first
+	if f.key, f.value = "", nil; f.take == nil {
+		f.take = func(key string, value state.Visitable) bool {
+			f.key, f.value = key, value
+			return false
+		}
+	}
+	b.cellOf(t).Scan(t, prefix, "", f.take)
+	return f.key, f.value
 }
 
 // publishRow sets a row in every group, or deletes it if value is nil.

@@ -34,6 +34,7 @@ type call struct {
 	message     *Message
 	scratch     *any // looked up on first use
 	effectCount int
+	watermark   state.Time // computed on first use
 	minLifetime state.Time // of the rows set, 0 if none expires
 }
 
@@ -70,7 +71,7 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	if stage != c.stage {
 		c.stage, c.scratch = stage, nil
 	}
-	c.message, c.effectCount, c.minLifetime = m, 0, 0
+	c.message, c.effectCount, c.watermark, c.minLifetime = m, 0, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
@@ -134,7 +135,10 @@ func (c *call) Watermark() state.Time {
 	if c.stage.Decl.Ordered {
 		return c.watermarks.ordered[c.stage]
 	}
-	return c.watermarks.stageTime(c.stage)
+	if c.watermark == 0 {
+		c.watermark = c.watermarks.stageTime(c.stage)
+	}
+	return c.watermark
 }
 
 func (c *call) Request() string {

@@ -18,7 +18,7 @@ type inputs struct {
 
 	positions   []*position
 	byPartition map[Partition]*position
-	byTopic     map[string][]*position
+	byTopic     topicMap[[]*position]
 }
 
 var (
@@ -50,11 +50,38 @@ func (p *position) setEventClock(high state.Time, idle bool) {
 	p.High, p.Idle, p.dirty = high, idle, true
 }
 
+// topicMap has a value for each topic. They are so few that a list is faster than a map.
+type topicMap[V any] []topicValue[V]
+
+type topicValue[V any] struct {
+	topic string
+	value V
+}
+
+func (m topicMap[V]) get(topic string) (value V) {
+	for i := range m {
+		if m[i].topic == topic {
+			return m[i].value
+		}
+	}
+	return value
+}
+
+func (m *topicMap[V]) set(topic string, value V) {
+	for i := range *m {
+		if e := &(*m)[i]; e.topic == topic {
+			e.value = value
+			return
+		}
+	}
+	*m = append(*m, topicValue[V]{topic, value})
+}
+
 // PartitionShard returns the shard that keeps a partition's position. Its group reads the partition.
 func PartitionShard(p Partition, shards int) state.Shard { return state.ShardOf(p.String(), shards) }
 
 func newInputs(t *txn, p *placement) *inputs {
-	return &inputs{txn: t, placement: p, byPartition: map[Partition]*position{}, byTopic: map[string][]*position{}}
+	return &inputs{txn: t, placement: p, byPartition: map[Partition]*position{}}
 }
 
 func (in *inputs) loadShard(shard state.Shard) {
@@ -79,7 +106,7 @@ func (in *inputs) unloadShard(shard state.Shard) {
 func (in *inputs) addPosition(p *position) {
 	in.positions = append(in.positions, p)
 	in.byPartition[p.Partition] = p
-	in.byTopic[p.Partition.Topic] = append(in.byTopic[p.Partition.Topic], p)
+	in.byTopic.set(p.Partition.Topic, append(in.byTopic.get(p.Partition.Topic), p))
 }
 
 // findServed returns a partition's position, or nil unless it is open and served here.
@@ -101,7 +128,7 @@ func (in *inputs) openPartition(k *Control) (code string) {
 	}
 	row := positionRow{Partition: *k.Partition, Next: k.From, Idle: true}
 	if planted.Is("core: topic made anew taken for the old one") {
-		for _, old := range in.byTopic[k.Partition.Topic] {
+		for _, old := range in.byTopic.get(k.Partition.Topic) {
 			row.Next = max(row.Next, old.Next)
 		}
 	}

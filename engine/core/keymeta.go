@@ -18,7 +18,7 @@ type keyMeta struct {
 	row                     keyMetaRow // its slices are reused
 	main                    mainRow
 	storedDue               state.Time // nextDue of the stored row
-	storedInAgenda          bool       // [cellRow.isInAgenda]
+	indexedAt               state.Time // of the cell's row in the index of timers, 0 for none
 	loaded, legacy, changed bool
 
 	lastTopic packedTopicID
@@ -80,7 +80,6 @@ func (m *keyMeta) loadRow() *keyMetaRow {
 func (m *keyMeta) readStored() {
 	if stored, ok := m.cell.Get(tabCell, "").(*cellRow); ok {
 		m.unpackRow(stored)
-		m.storedInAgenda = stored.isInAgenda(m.id)
 		return
 	}
 	m.resetRow()
@@ -89,7 +88,7 @@ func (m *keyMeta) readStored() {
 
 func (m *keyMeta) resetRow() {
 	m.row.Expiry, m.row.Timers, m.row.TimerRows, m.row.Numbers = 0, m.row.Timers[:0], 0, m.row.Numbers[:0]
-	m.main, m.storedDue, m.storedInAgenda, m.loaded, m.legacy = mainRow{}, 0, false, true, false
+	m.main, m.storedDue, m.indexedAt, m.loaded, m.legacy = mainRow{}, 0, 0, true, false
 }
 
 // editRow is loadRow for a caller that changes the row.

@@ -15,24 +15,58 @@ var tabCell = newTable[cellRow](cellStageName, "cell", allowLargeRows)
 
 // cellRow is a cell's [keyMeta] and main row.
 type cellRow struct {
-	// Meta is packed: the next due time, to which most other times are relative; the expiry; the
+	// Meta is packed: the [cellListing], to whose due time most other times are relative; the expiry; the
 	// count of timer rows; the timers; the record numbers; the main row's key and expiry, if any.
 	Meta string       `v:"meta"`
 	Main state.Nested `v:"main"`
+
+	decodedMain state.Visitable // of Main.Raw, once a call has read it
 }
 
-// nextDue is [keyMetaRow.nextDue]. r may be nil.
-func (r *cellRow) nextDue() state.Time {
-	if r == nil {
-		return 0
+// cellListing is when a cell is to be looked into, and how it is found then.
+type cellListing struct {
+	due        state.Time // [keyMetaRow.nextDue]
+	indexedAt  state.Time // 0 without a row in the index
+	impersonal bool
+}
+
+// The flags of a packed [cellListing].
+const (
+	listingImpersonal = 1 << iota
+	listingIndexed
+)
+
+func (l cellListing) pack(b []byte) []byte {
+	flags := byte(0)
+	if b = packTime(b, l.due, 0); l.impersonal {
+		flags = listingImpersonal
 	}
-	return (&unpacker{packed: r.Meta}).readTime(0)
+	if l.indexedAt == 0 {
+		return append(b, flags)
+	}
+	return packTime(append(b, flags|listingIndexed), l.indexedAt, l.due)
+}
+
+func (u *unpacker) readListing() (l cellListing) {
+	l.due = u.readTime(0)
+	flags := u.readUint()
+	if l.impersonal = flags&listingImpersonal != 0; flags&listingIndexed != 0 {
+		l.indexedAt = u.readTime(l.due)
+	}
+	return l
+}
+
+func (r *cellRow) readListing() cellListing { return (&unpacker{packed: r.Meta}).readListing() }
+
+func (r *cellRow) isDueBy(t state.Time) bool {
+	due := r.readListing().due
+	return due != 0 && due <= t
 }
 
 // packMeta overwrites buf with the Meta of the stored form.
 func (m *keyMeta) packMeta(buf []byte) []byte {
 	r, due := &m.row, m.row.nextDue()
-	b := binary.AppendUvarint(packTime(packTime(buf[:0], due, 0), r.Expiry, due), r.TimerRows)
+	b := binary.AppendUvarint(packTime(cellListing{due, m.indexedAt, m.isImpersonal()}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
 	b = append(b, byte(len(r.Timers)))
 	for i := range r.Timers {
 		t := &r.Timers[i]
@@ -55,8 +89,9 @@ func (m *keyMeta) packMeta(buf []byte) []byte {
 func (m *keyMeta) unpackRow(stored *cellRow) {
 	m.resetRow()
 	r, u := &m.row, unpacker{packed: stored.Meta}
-	due := u.readTime(0)
-	m.storedDue, r.Expiry, r.TimerRows = due, u.readTime(due), u.readUint()
+	listing := u.readListing()
+	due := listing.due
+	m.storedDue, m.indexedAt, r.Expiry, r.TimerRows = due, listing.indexedAt, u.readTime(due), u.readUint()
 	for i := range int(u.readUint()) {
 		r.Timers = slices.Grow(r.Timers, 1)[:i+1]
 		t := &r.Timers[i]
@@ -69,7 +104,10 @@ func (m *keyMeta) unpackRow(stored *cellRow) {
 		r.Numbers, last = append(r.Numbers, n), n.Expires
 	}
 	if u.hasMore() {
-		m.main = mainRow{key: u.readString(), expires: u.readTime(last), value: stored.Main}
+		m.main = mainRow{key: u.readString(), expires: u.readTime(last), value: stored.Main, personal: !listing.impersonal, stored: stored}
+		if stored.decodedMain != nil {
+			m.main.value = state.Nested{Value: stored.decodedMain}
+		}
 	}
 }
 

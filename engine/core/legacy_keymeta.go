@@ -6,7 +6,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// Below [BlockLevel] a [keyMeta] has a row of its own, which is replaced when it next changes.
+// Below [BlockLevel] a [keyMeta] has a row of its own, which is replaced when it next changes. The
+// index lists its cell at exactly its next due time.
 
 var tabKeyMeta = newTable[keyMetaRow](cellStageName, "register")
 
@@ -20,6 +21,7 @@ func (m *keyMeta) readLegacyRow() {
 		m.row.Numbers[i].topicID = state.IDOf(n.Topic)
 	}
 	m.storedDue = stored.nextDue()
+	m.indexedAt = m.storedDue
 }
 
 func (t *timers) saveLegacyMeta(m *keyMeta) {
@@ -27,5 +29,14 @@ func (t *timers) saveLegacyMeta(m *keyMeta) {
 		m.cell.Delete(tabKeyMeta, "")
 	} else {
 		m.cell.Set(tabKeyMeta, "", &keyMetaRow{r.Expiry, slices.Clone(r.Timers), r.TimerRows, slices.Clone(r.Numbers)}, 0)
+	}
+}
+
+func (t *timers) moveLegacyIndexRow(s *staleCell) {
+	stored, _ := s.cell.Get(tabKeyMeta, "").(*keyMetaRow)
+	if due := stored.nextDue(); due != s.listedAt {
+		t.moveIndexRow(s.id, s.listedAt, due)
+	} else {
+		t.lowerBound(s.id.Shard, logClockKey, due)
 	}
 }

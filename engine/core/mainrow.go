@@ -13,9 +13,11 @@ import (
 //
 // Invariant: a cell has the row in at most one of the two places.
 type mainRow struct {
-	key     string
-	expires state.Time
-	value   state.Nested
+	key      string
+	expires  state.Time
+	value    state.Nested
+	personal bool
+	stored   *cellRow // that value was read from; nil once it is set
 }
 
 func (m *mainRow) isSet() bool { return m.value.Value != nil || m.value.Raw != nil }
@@ -34,10 +36,13 @@ func findMainTable(stage *topology.Stage) *state.Table {
 
 // decodeMain returns the value of a main row, which must be set.
 func (t *txn) decodeMain(m *keyMeta, table *state.Table) state.Visitable {
+	if m.main.value.Value != nil {
+		return m.main.value.Value
+	}
 	if t.decodePayload(&m.main.value, table.New) == nil {
 		state.Faultf("%w: the row of %s at %q is not readable", state.ErrDamaged, table, m.id.Key)
 	}
-	m.main.value.Raw = nil
+	m.main.value.Raw, m.main.stored.decodedMain = nil, m.main.value.Value
 	return m.main.value.Value
 }
 
@@ -53,7 +58,7 @@ func (m *keyMeta) setMain(t *state.Table, row string, value state.Visitable, exp
 	if !m.holdsMain(t) {
 		m.cell.Delete(t, row)
 	}
-	m.main, m.changed = mainRow{row, expires, state.Nested{Value: value}}, true
+	m.main, m.changed = mainRow{key: row, expires: expires, value: state.Nested{Value: value}, personal: t.Personal}, true
 }
 
 func (m *keyMeta) deleteMain() { m.main, m.changed = mainRow{}, true }

@@ -114,5 +114,10 @@ func (r *cellReader) ScanBroadcast(t *state.Table, prefix, from string, fn func(
 	r.broadcasts.cellOf(t).Scan(t, prefix, from, fn)
 }
 
+// FirstBroadcast is what [operators.Broadcast.First] asks for.
+func (r *cellReader) FirstBroadcast(t *state.Table, prefix string) (string, state.Visitable) {
+	return r.broadcasts.findFirst(t, prefix)
+}
+
 // BroadcastChanges is what [operators.BroadcastVersion] asks for.
 func (r *cellReader) BroadcastChanges() uint64 { return r.broadcasts.changes }

@@ -13,22 +13,22 @@ import (
 // one in their shard's index.
 //
 // Invariants: a timer is stored in exactly one of the two ways. After [timers.updateIndex] a
-// reminder of each cell in the agenda comes by its next due time, and the index lists exactly the rest.
+// reminder or the index row of each cell comes by its next due time.
 type timers struct {
 	*txn
 	placement  *placement
 	watermarks *watermarks
 	agenda     *agenda
 
-	expiring            map[state.StageID][]*state.Table
-	clocks              []timerClock // the log clock, then one per stage with event-clock timers
-	stale, staleIndexed []staleCell
-	queue               *timerQueue // while an ordered stage's timers fire
-	meta                keyMeta     // reused for work outside operator calls
-	packed              []byte      // reused by saveMeta
-	cellRows            operators.Slab[cellRow]
-	metas               operators.TextSlab
-	reminded            []reminder // reused by appendReminded
+	expiring map[state.StageID][]*state.Table
+	clocks   []timerClock // the log clock, then one per stage with event-clock timers
+	stale    []staleCell
+	queue    *timerQueue // while an ordered stage's timers fire
+	meta     keyMeta     // reused for work outside operator calls
+	packed   []byte      // reused by saveMeta
+	cellRows operators.Slab[cellRow]
+	metas    operators.TextSlab
+	reminded []reminder // reused by appendReminded
 }
 
 var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id
@@ -87,6 +87,10 @@ func (t *timers) saveCellRow(m *keyMeta) {
 			t.decodeMain(m, table)
 		}
 	}
+	if m.indexedAt != 0 && m.row.nextDue() == 0 {
+		t.moveIndexRow(m.id, m.indexedAt, 0)
+		m.indexedAt = 0
+	}
 	if m.isEmpty() {
 		m.cell.Delete(tabCell, "")
 		return
@@ -96,7 +100,7 @@ func (t *timers) saveCellRow(m *keyMeta) {
 		row = t.cellRows.New()
 		row.Meta, row.Main = t.metas.New(t.packed), m.main.value
 	} else {
-		row = &cellRow{string(t.packed), m.main.value}
+		row = &cellRow{Meta: string(t.packed), Main: m.main.value}
 	}
 	m.cell.Set(tabCell, "", row, 0)
 }

@@ -114,15 +114,6 @@ func (t *timers) lowerBound(shard state.Shard, clock string, due state.Time) {
 	}
 }
 
-func (t *timers) updateIndex() {
-	if len(t.stale) > 0 {
-		t.addReminders()
-	}
-	if len(t.staleIndexed) > 0 {
-		t.moveIndexRows()
-	}
-}
-
 func (t *timers) nextLogClockDue() state.Time {
 	return earlierOf(t.clocks[0].first, t.agenda.nextDue())
 }
@@ -165,7 +156,8 @@ func (t *timers) collectDue() (due []*dueTimer) {
 		return due
 	}
 	slices.SortFunc(due, compareTimers)
-	return due
+	// The index and a reminder may have led to the same cell.
+	return slices.CompactFunc(due, func(a, b *dueTimer) bool { return a.timerRef == b.timerRef && a.due == b.due })
 }
 
 func compareTimers(a, b *dueTimer) int {

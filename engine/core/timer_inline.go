@@ -7,36 +7,29 @@ import (
 	"anabranch.dev/state"
 )
 
-// This file lists cells for [timers] at the earliest of their inline timers and expiry. It does
-// so only between messages, so a timer that one message sets and clears costs nothing.
+// This file lists cells for [timers], so that each is looked into by the earliest of its inline
+// timers and expiry. It does so only between messages, so a timer that one message sets and clears
+// costs nothing.
 //
-// Cells with a main row, of which there are many, and those of the decision index get reminders
-// in the [agenda]. All others have a row in their shard's index, which is moved at each change:
-// a reminder can't be withdrawn, and would keep the key of a person who was erased.
+// A reminder in the [agenda] is cheaper than a row in the shard's index, but can't be withdrawn, and
+// would keep the key of a person who was erased. So only impersonal cells get reminders for any
+// time. The others get them up to [maxPersonalReminder] ahead, and an index row beyond.
+
+const maxPersonalReminder = state.Hour
 
 // metaDueRow is the value of all index rows with [portMeta].
 var metaDueRow = &dueRow{}
 
-// isInAgenda reports whether the cell with this row gets reminders. r may be nil.
-func (r *cellRow) isInAgenda(id state.CellID) bool {
-	return r != nil && (r.Main.Value != nil || r.Main.Raw != nil || id.Stage == stageDecision)
+// isImpersonal reports whether the cell's key is known to identify nobody.
+func (m *keyMeta) isImpersonal() bool {
+	return m.main.isSet() && !m.main.personal || m.id.Stage == stageDecision
 }
 
-// noteNextDue marks a cell stale if saving m has changed when or where it is to be listed.
+// noteNextDue marks a cell stale if saving m has made it due earlier.
 func (t *timers) noteNextDue(m *keyMeta) {
-	due, inAgenda := m.row.nextDue(), t.inBlocks && (m.main.isSet() || m.id.Stage == stageDecision)
-	if inAgenda != m.storedInAgenda {
-		if inAgenda && m.storedDue != 0 {
-			markStale(&t.staleIndexed, m.id, m.cell, m.storedDue)
-		}
-		m.storedDue, m.storedInAgenda = 0, inAgenda
-	}
-	switch {
-	case due == m.storedDue:
-	case inAgenda:
-		markStale(&t.stale, m.id, m.cell, m.storedDue)
-	default:
-		markStale(&t.staleIndexed, m.id, m.cell, m.storedDue)
+	due := m.row.nextDue()
+	if t.inBlocks && due != 0 && (m.storedDue == 0 || due < m.storedDue) || !t.inBlocks && due != m.storedDue {
+		t.markStale(m, m.storedDue)
 	}
 	m.storedDue = due
 }
@@ -46,67 +39,95 @@ type staleCell struct {
 	id       state.CellID
 	cell     state.Cell
 	listedAt state.Time // it will be looked into by then; 0 for never
+	since    state.Time // log time may move before the cell is listed
 }
 
-// markStale adds a cell to a list. Repeats are harmless, so only the last few are checked.
-func markStale(list *[]staleCell, id state.CellID, cell state.Cell, listedAt state.Time) {
-	for _, s := range (*list)[max(0, len(*list)-8):] {
-		if s.id == id {
+// markStale adds m's cell to the list. Repeats are harmless, so only the last few are checked.
+func (t *timers) markStale(m *keyMeta, listedAt state.Time) {
+	for i := max(0, len(t.stale)-8); i < len(t.stale); i++ {
+		if s := &t.stale[i]; s.id == m.id {
+			if listedAt == 0 && t.inBlocks { // its index row may be gone
+				s.listedAt = 0
+			}
 			return
 		}
 	}
-	*list = append(*list, staleCell{id, cell, listedAt})
+	t.stale = append(t.stale, staleCell{m.id, m.cell, listedAt, t.logTime})
 }
 
-// moveIndexRows moves the index row of each stale cell to the cell's next due time.
-func (t *timers) moveIndexRows() {
-	for _, s := range t.staleIndexed {
-		var due state.Time
-		if row, ok := s.cell.Get(tabCell, "").(*cellRow); !ok {
-			legacy, _ := s.cell.Get(tabKeyMeta, "").(*keyMetaRow)
-			due = legacy.nextDue()
-		} else if !row.isInAgenda(s.id) {
-			due = row.nextDue()
-		}
-		if due != 0 {
-			t.lowerBound(s.id.Shard, logClockKey, due)
-		}
-		if due == s.listedAt {
-			continue
-		}
-		index, ref := t.indexCell(s.id.Shard, logClockKey), timerRef{CellID: s.id, port: portMeta}
-		if s.listedAt != 0 {
-			index.Delete(tabDue, ref.dueKey(s.listedAt))
-		}
-		if due != 0 {
-			index.Set(tabDue, ref.dueKey(due), metaDueRow, 0)
-		}
+func (t *timers) updateIndex() {
+	if len(t.stale) == 0 {
+		return
 	}
-	t.staleIndexed = slices.Delete(t.staleIndexed, 0, len(t.staleIndexed))
-}
-
-// appendIndexedCell appends what is due in a cell that the index lists, and leaves it stale.
-func (t *timers) appendIndexedCell(due []*dueTimer, id state.CellID, indexedAt, now state.Time) []*dueTimer {
-	meta := t.openMeta(id)
-	markStale(&t.staleIndexed, id, meta.cell, indexedAt)
-	return meta.appendDue(due, now)
-}
-
-// addReminders adds a reminder for each stale cell that would be looked into too late.
-func (t *timers) addReminders() {
 	for i := range t.stale {
-		s := &t.stale[i]
-		row, _ := s.cell.Get(tabCell, "").(*cellRow)
-		if due := row.nextDue(); due != 0 && row.isInAgenda(s.id) && (s.listedAt == 0 || due < s.listedAt) {
-			t.agenda.addReminder(reminder{s.id, due, s.listedAt})
+		if s := &t.stale[i]; !t.inBlocks {
+			t.moveLegacyIndexRow(s)
+		} else if row, ok := s.cell.Get(tabCell, "").(*cellRow); ok {
+			t.listCell(s, row.readListing())
 		}
 	}
 	clear(t.stale)
 	t.stale = t.stale[:0]
 }
 
-// remindOfImport lists a cell whose [cellRow] was imported. The old group's reminders stay there.
-func (t *timers) remindOfImport(id state.CellID) { markStale(&t.stale, id, t.store.Cell(id), 0) }
+// listCell adds a reminder or moves the index row, unless the cell will be looked into in time.
+func (t *timers) listCell(s *staleCell, l cellListing) {
+	indexAt := l.indexedAt
+	if indexAt != 0 && indexAt <= s.since { // it has come
+		indexAt, s.listedAt = 0, 0
+	}
+	switch {
+	case l.due == 0, indexAt != 0 && indexAt <= l.due, s.listedAt != 0 && s.listedAt <= l.due:
+	case l.impersonal && l.indexedAt == 0:
+		t.agenda.addReminder(reminder{s.id, l.due, s.listedAt})
+	case l.impersonal || l.due <= s.since+maxPersonalReminder:
+		t.agenda.addReminder(reminder{id: s.id, due: l.due})
+	default:
+		indexAt = l.due
+	}
+	if indexAt != l.indexedAt {
+		m := t.openMetaIn(s.id, s.cell)
+		m.loadRow()
+		t.moveIndexRow(m.id, m.indexedAt, indexAt)
+		m.indexedAt = indexAt
+		t.saveCellRow(m)
+	}
+}
+
+// moveIndexRow lists a cell at another time. 0 stands for no row.
+func (t *timers) moveIndexRow(id state.CellID, from, to state.Time) {
+	index, ref := t.indexCell(id.Shard, logClockKey), timerRef{CellID: id, port: portMeta}
+	if from != 0 {
+		index.Delete(tabDue, ref.dueKey(from))
+	}
+	if to != 0 {
+		index.Set(tabDue, ref.dueKey(to), metaDueRow, 0)
+		t.lowerBound(id.Shard, logClockKey, to)
+	}
+}
+
+// appendIndexedCell appends what is due in a cell that the index lists, and leaves it stale.
+func (t *timers) appendIndexedCell(due []*dueTimer, id state.CellID, indexedAt, now state.Time) []*dueTimer {
+	meta := t.openMeta(id)
+	if t.inBlocks {
+		indexedAt = 0
+	}
+	t.markStale(meta, indexedAt)
+	return meta.appendDue(due, now)
+}
+
+// remindOfImport lists a cell whose [cellRow] was imported, without changing its shard. The old
+// group's reminders stay there.
+func (t *timers) remindOfImport(id state.CellID) {
+	l := t.store.Cell(id).Get(tabCell, "").(*cellRow).readListing()
+	if l.due == 0 || l.indexedAt != 0 && l.indexedAt <= l.due {
+		return
+	}
+	if !l.impersonal {
+		l.due = min(l.due, t.logTime+maxPersonalReminder)
+	}
+	t.agenda.addReminder(reminder{id: id, due: l.due})
+}
 
 // appendReminded appends what is due in the cells of the reminders that have come. It opens
 // them in the order of their stored keys, and leaves them stale.
@@ -127,14 +148,16 @@ func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
 			}
 			continue
 		}
+		meta := t.openMeta(r.id)
+		row, ok := meta.cell.Get(tabCell, "").(*cellRow)
+		if !ok {
+			continue
+		}
 		if r.next <= t.logTime {
 			r.next = 0 // the other reminder has come too
 		}
-		meta := t.openMeta(r.id)
-		if row, _ := meta.cell.Get(tabCell, "").(*cellRow); row.isInAgenda(r.id) {
-			if t.stale = append(t.stale, staleCell{r.id, meta.cell, r.next}); row.nextDue() <= t.logTime {
-				due = meta.appendDue(due, t.logTime)
-			}
+		if t.stale = append(t.stale, staleCell{r.id, meta.cell, r.next, t.logTime}); row.isDueBy(t.logTime) {
+			due = meta.appendDue(due, t.logTime)
 		}
 	}
 	if clear(list); cap(list) <= maxReusedReminders {

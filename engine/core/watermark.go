@@ -22,10 +22,10 @@ type watermarks struct {
 	inputs    *inputs
 	lanes     *lanes
 
-	topics   []string              // consumed by a stage with an event clock, sorted
-	maxDepth int                   // of those stages
-	floors   map[string]state.Time // by topic: the local watermark is at least this
-	dirty    []string              // topics whose floor changed in this entry
+	topics   []string             // consumed by a stage with an event clock, sorted
+	maxDepth int                  // of those stages
+	floors   topicMap[state.Time] // the local watermark is at least this
+	dirty    []string             // topics whose floor changed in this entry
 
 	ordered map[*topology.Stage]state.Time // see timer_ordered.go
 
@@ -48,8 +48,7 @@ type watermark struct {
 }
 
 func loadWatermarks(t *txn, p *placement, in *inputs, l *lanes) *watermarks {
-	w := &watermarks{txn: t, placement: p, inputs: in, lanes: l, floors: map[string]state.Time{},
-		ordered: map[*topology.Stage]state.Time{}}
+	w := &watermarks{txn: t, placement: p, inputs: in, lanes: l, ordered: map[*topology.Stage]state.Time{}}
 	for _, s := range t.cfg.Plan.Stages {
 		if s.HasClock() {
 			w.topics, w.maxDepth = append(w.topics, s.Topics...), max(w.maxDepth, s.Depth)
@@ -58,7 +57,7 @@ func loadWatermarks(t *txn, p *placement, in *inputs, l *lanes) *watermarks {
 	slices.Sort(w.topics)
 	w.topics = slices.Compact(w.topics)
 	for _, topic := range w.topics {
-		w.floors[topic] = rowOr(t.groupCell, tabWatermark, topic, floorRow{}).Time
+		w.floors.set(topic, rowOr(t.groupCell, tabWatermark, topic, floorRow{}).Time)
 	}
 	w.loadExchange()
 	return w
@@ -103,8 +102,8 @@ func (w *watermarks) topicTime(topic string, depth int) state.Time {
 // hold a backlog, all of which would be late.
 func (w *watermarks) localTime(topic string) state.Time {
 	if len(w.cfg.Plan.Ordered) > 0 {
-		if all := w.inputs.byTopic[topic]; len(all) == 0 || slices.ContainsFunc(all, func(p *position) bool { return p.Idle }) {
-			return w.floors[topic]
+		if all := w.inputs.byTopic.get(topic); len(all) == 0 || slices.ContainsFunc(all, func(p *position) bool { return p.Idle }) {
+			return w.floors.get(topic)
 		}
 	}
 	return w.activeTime(topic)
@@ -123,12 +122,19 @@ func (w *watermarks) passIdlePartitions() {
 // activeTime is the watermark of a topic's active partitions. Without any it follows log time.
 func (w *watermarks) activeTime(topic string) state.Time {
 	mark, active := w.logTime, false
-	for _, p := range w.inputs.byTopic[topic] {
+	for _, p := range w.inputs.byTopic.get(topic) {
 		if !p.Idle && (!active || p.High < mark) {
 			mark, active = p.High, true
 		}
 	}
 	mark -= w.cfg.Lateness
+	if len(w.placement.moves) > 0 {
+		mark = w.holdForImports(topic, mark)
+	}
+	return max(mark, w.floors.get(topic))
+}
+
+func (w *watermarks) holdForImports(topic string, mark state.Time) state.Time {
 	for _, m := range w.placement.moves { // a minimum: the order of the map does not matter
 		for _, hold := range m.Holds {
 			if m.Phase == PhaseImporting && hold.Topic == topic {
@@ -136,28 +142,28 @@ func (w *watermarks) activeTime(topic string) state.Time {
 			}
 		}
 	}
-	return max(mark, w.floors[topic])
+	return mark
 }
 
 // raiseFloor keeps a topic's local watermark from going back below its current value. Call it
 // around changes to partitions, at points that don't depend on how the log is cut into entries.
 func (w *watermarks) raiseFloor(topic string) {
-	if _, tracked := slices.BinarySearch(w.topics, topic); !tracked {
+	if !slices.Contains(w.topics, topic) {
 		return
 	}
-	if mark := w.localTime(topic); mark > w.floors[topic] {
+	if mark := w.localTime(topic); mark > w.floors.get(topic) {
 		w.setFloor(topic, mark)
 	}
 }
 
 func (w *watermarks) lowerFloor(topic string, to state.Time) {
-	if w.floors[topic] > to {
+	if w.floors.get(topic) > to {
 		w.setFloor(topic, to)
 	}
 }
 
 func (w *watermarks) setFloor(topic string, to state.Time) {
-	w.floors[topic] = to
+	w.floors.set(topic, to)
 	if !slices.Contains(w.dirty, topic) {
 		w.dirty = append(w.dirty, topic)
 	}
@@ -166,7 +172,7 @@ func (w *watermarks) setFloor(topic string, to state.Time) {
 // flushAndAnnounce ends an entry: it stores changed floors and tells the other groups.
 func (w *watermarks) flushAndAnnounce() {
 	for _, topic := range w.dirty {
-		w.groupCell.Set(tabWatermark, topic, &floorRow{w.floors[topic]}, 0)
+		w.groupCell.Set(tabWatermark, topic, &floorRow{w.floors.get(topic)}, 0)
 	}
 	w.dirty = w.dirty[:0]
 	if w.maxDepth > 0 && w.cfg.Clock != ClockReplay {
@@ -186,7 +192,7 @@ func (w *watermarks) rewindTo(to state.Time) {
 func (w *watermarks) listHolds(frozen state.Shard) (holds []watermark) {
 	for _, topic := range w.topics {
 		var highs []state.Time
-		for _, p := range w.inputs.byTopic[topic] {
+		for _, p := range w.inputs.byTopic.get(topic) {
 			if p.shard == frozen && !p.Idle {
 				highs = append(highs, p.High)
 			}

@@ -24,7 +24,7 @@ func identifierOf(key string) event.Identifier {
 	return event.Identifier{Type: kind, Value: value}
 }
 
-func (tx *txn) isStaff() bool { return reference.IsStaff(tx.c, tx.o.StaffIndex, tx.id) }
+func (tx *txn) isStaff() bool { return reference.IsStaff(tx.c, tx.o.StaffIndex, tx.c.Key()) }
 
 // Outcomes of a reading. A ping's outcome is the greatest of its readings'.
 const (

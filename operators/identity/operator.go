@@ -2,7 +2,6 @@ package identity
 
 import (
 	"slices"
-	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -134,19 +133,13 @@ func (o *Operator) beginTxn(c operators.Context) *txn {
 	p, _ := o.status.Get(c, rowStatus)
 	tx := operators.Scratch[txn](c)
 	*tx = txn{o: o, c: c, status: p, before: p, guards: Guards{policy.Identity(c, o.Policies).Identity}}
-	switch staff := isStaff(c, o.StaffIndex); {
+	switch staff := reference.IsStaff(c, o.StaffIndex, c.Key()); {
 	case staff && p.Excluded == "":
 		tx.excludeIdentifier(Staff)
 	case !staff && p.Excluded == Staff: // no longer an employee
 		tx.status.Excluded = ""
 	}
 	return tx
-}
-
-// isStaff reports whether the key is an employee's own device or card.
-func isStaff(r operators.Reader, owners operators.Broadcast[reference.StaffRef]) bool {
-	typ, value, _ := strings.Cut(r.Key(), ":")
-	return reference.IsStaff(r, owners, event.Identifier{Type: typ, Value: value})
 }
 
 // finishCall stores a changed status and returns the call's error.
@@ -165,7 +158,7 @@ func (q *Question) Visit(state.Visitor) {}
 
 func (o *Operator) queryStatus(r operators.Reader, _ *Question) (*Status, error) {
 	p, known := o.status.Get(r, rowStatus)
-	switch staff := isStaff(r, o.StaffIndex); {
+	switch staff := reference.IsStaff(r, o.StaffIndex, r.Key()); {
 	case staff && p.Excluded == "":
 		p.Excluded, known = Staff, true
 	case !staff && p.Excluded == Staff:

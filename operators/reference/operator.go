@@ -226,20 +226,16 @@ func RolePrefix(location, role string) string { return hold.Key("post", location
 
 // FindItem looks up the SKU of a GTIN, the first of several.
 func FindItem(r operators.Reader, items operators.Broadcast[Item], gtin string) (sku string) {
-	items.Scan(r, ItemRows(gtin), func(_ string, i *Item) bool {
-		sku = i.SKU
-		return false
-	})
-	return sku
+	if _, item := items.First(r, ItemRows(gtin)); item != nil {
+		return item.SKU
+	}
+	return ""
 }
 
-// IsStaff reports whether a device or card is an employee's.
-func IsStaff(r operators.Reader, owners operators.Broadcast[StaffRef], i event.Identifier) (staff bool) {
-	owners.Scan(r, IdentifierPrefix(i), func(string, *StaffRef) bool {
-		staff = true
-		return false
-	})
-	return staff
+// IsStaff reports whether the device or card with an [event.IdentifierKey] is an employee's.
+func IsStaff(r operators.Reader, owners operators.Broadcast[StaffRef], key string) bool {
+	row, _ := owners.First(r, key) // the rows of its [IdentifierPrefix] come first
+	return len(row) > len(key) && row[len(key)] == 0
 }
 
 // itemRows lists where a product is found; the SKU at the end keeps two products
