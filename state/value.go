@@ -29,7 +29,7 @@ func (t Time) String() string {
 	if t == 0 {
 		return "-"
 	}
-	return t.Wall().Format("2006-01-02T15:04:05.999999Z07:00")
+	return t.Wall().Format(time.RFC3339Nano)
 }
 
 // Decimal is a decimal number in millionths (10⁻⁶): money, scores and degrees.
