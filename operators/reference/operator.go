@@ -68,7 +68,7 @@ func SurveyKey(e *event.Survey) string    { return "survey/" + e.Location }
 
 // ReaderRow is the row of an antenna of a reader.
 func ReaderRow(reader string, antenna int64) string {
-	return reader + "/" + strconv.FormatInt(antenna, 10)
+	return string(strconv.AppendInt(append(append(make([]byte, 0, 64), reader...), '/'), antenna, 10))
 }
 
 // BeaconRow is the row of a beacon by its name; see [SignalRow].
@@ -212,11 +212,6 @@ type Indexed struct {
 	Since state.Time `v:"since"` // event time of the version that put it there
 }
 
-// ItemRows is the row prefix of the SKUs with a GTIN, padded to 14 digits.
-func ItemRows(gtin string) string {
-	return hold.Key(strings.Repeat("0", max(0, 14-len(gtin))) + gtin)
-}
-
 // IdentifierPrefix is the row prefix of the employees with a device or card.
 func IdentifierPrefix(i event.Identifier) string { return hold.Key(event.IdentifierKey(i)) }
 
@@ -224,27 +219,10 @@ func IdentifierPrefix(i event.Identifier) string { return hold.Key(event.Identif
 // which has a colon.
 func RolePrefix(location, role string) string { return hold.Key("post", location, role) }
 
-// FindItem looks up the SKU of a GTIN, the first of several.
-func FindItem(r operators.Reader, items operators.Broadcast[Item], gtin string) (sku string) {
-	if _, item := items.First(r, ItemRows(gtin)); item != nil {
-		return item.SKU
-	}
-	return ""
-}
-
 // IsStaff reports whether the device or card with an [event.IdentifierKey] is an employee's.
 func IsStaff(r operators.Reader, owners operators.Broadcast[StaffRef], key string) bool {
 	row, _ := owners.First(r, key) // the rows of its [IdentifierPrefix] come first
 	return len(row) > len(key) && row[len(key)] == 0
-}
-
-// itemRows lists where a product is found; the SKU at the end keeps two products
-// with one GTIN apart.
-func itemRows(e *event.Product) []string {
-	if e.Deleted || e.GTIN == "" {
-		return nil
-	}
-	return []string{ItemRows(e.GTIN) + e.SKU}
 }
 
 func staffIndexRows(e *event.Staff, level uint8) (rows []string) {
