@@ -1,8 +1,7 @@
 package activity
 
 import (
-	"cmp"
-	"slices"
+	"sort"
 
 	"anabranch.dev/state"
 )
@@ -37,8 +36,7 @@ type Reading struct {
 }
 
 func firstReadingAt(readings []Reading, t state.Time) int {
-	i, _ := slices.BinarySearchFunc(readings, t, func(r Reading, t state.Time) int { return cmp.Compare(r.At, t) })
-	return i
+	return sort.Search(len(readings), func(i int) bool { return readings[i].At >= t })
 }
 
 // States of a device at a place.
@@ -79,17 +77,17 @@ func (m *Detector) consumeReadings(at *site, readings []Reading, through state.T
 // consumeSecond advances by the last second of readings.
 func (m *Detector) consumeSecond(at *site, readings []Reading, now state.Time, stays []Stay) []Stay {
 	heard := readings[firstReadingAt(readings, max(now-smoothingWindow+1, m.Began)):]
-	strength, zone := at.smoothedStrength(heard), ""
+	zone := ""
 	if m.State != stateOutside {
 		zone = m.chooseZone(at, heard)
 	}
 	switch m.State {
 	case stateOutside:
-		if strength >= state.One {
+		if at.reachesStrength(heard, state.One) {
 			m.State, m.Since, m.Hits, m.Scores = stateEntering, now, 1, nil
 		}
 	case stateEntering:
-		if m.Hits++; strength < 0 {
+		if m.Hits++; !at.reachesStrength(heard, 0) {
 			m.State = stateOutside
 		} else if m.Hits >= confirmReadings {
 			m.State, m.Entered = stateInside, m.Since
@@ -97,11 +95,11 @@ func (m *Detector) consumeSecond(at *site, readings []Reading, now state.Time, s
 			stays = append(stays, Stay{From: m.Entered}, Stay{From: m.Moved, Zone: m.Zone, InZone: true})
 		}
 	case stateInside:
-		if strength < 0 {
+		if !at.reachesStrength(heard, 0) {
 			m.State, m.Since = stateLeaving, now
 		}
 	case stateLeaving:
-		if strength >= 0 {
+		if at.reachesStrength(heard, 0) {
 			m.State = stateInside
 		} else if now-m.Since >= exitDelay {
 			stays = m.endStay(m.Since, stays)

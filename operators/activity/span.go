@@ -66,13 +66,15 @@ func SpanWait(c operators.Context, last, heard, pause state.Time) state.Time {
 // splitEndedSpans separates ended from open spans, and returns the shortest wait of the open
 // ones, or 0.
 func splitEndedSpans(c operators.Context, spans []Span, pause state.Time) (over, left []Span, wait state.Time) {
-	for _, s := range spans {
-		w := SpanWait(c, s.Until, s.Heard, pause)
-		if w == 0 {
+	for i, s := range spans {
+		switch w := SpanWait(c, s.Until, s.Heard, pause); {
+		case w == 0:
 			over = append(over, s)
-			continue
+		case over == nil:
+			left, wait = spans[:i+1:i+1], ShorterWait(wait, w)
+		default:
+			left, wait = append(left, s), ShorterWait(wait, w)
 		}
-		left, wait = append(left, s), ShorterWait(wait, w)
 	}
 	return over, left, wait
 }

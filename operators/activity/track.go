@@ -1,7 +1,6 @@
 package activity
 
 import (
-	"cmp"
 	"slices"
 
 	"anabranch.dev/operators/event"
@@ -36,6 +35,16 @@ const (
 	maxBeacons  = 64 // further beacons are ignored
 )
 
+// MostBytes implements [operators.Sized].
+func (t *Track) MostBytes() int {
+	const number, header = state.MaxNumberBytes, state.MaxHeaderBytes
+	n := 256 + len(t.Place) + len(t.Detector.Zone) + len(t.Readings)*(header+3*number) + len(t.Detector.Scores)*(header+number)
+	for i := range t.Beacons {
+		n += 3*header + 2*number + len(t.Beacons[i].Row) + len(t.Beacons[i].Zone)
+	}
+	return n
+}
+
 // maxSilence returns the silence that ends a stay. Districts have gaps between their beacons.
 func (t *Track) maxSilence() state.Time {
 	if t.District {
@@ -61,9 +70,11 @@ func (t *Track) newSite(survey *reference.Survey, level uint8) *site {
 
 // addReading inserts a reading and reports whether the track changed.
 func (t *Track) addReading(r Reading) bool {
-	i, there := slices.BinarySearchFunc(t.Readings, r, func(a, b Reading) int {
-		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Beacon, b.Beacon))
-	})
+	i := len(t.Readings) // most readings are the newest
+	for i > 0 && (t.Readings[i-1].At > r.At || t.Readings[i-1].At == r.At && t.Readings[i-1].Beacon >= r.Beacon) {
+		i--
+	}
+	there := i < len(t.Readings) && t.Readings[i].At == r.At && t.Readings[i].Beacon == r.Beacon
 	if there && t.Readings[i].RSSI >= r.RSSI {
 		return false
 	}

@@ -33,20 +33,20 @@ const (
 	applied
 )
 
-// recordReading adds a reading to the track of a place. t names the place and receives the
-// stored track.
-func (tx *txn) recordReading(t *Track, beacon string, b *event.Beacon, rssi state.Decimal) int {
+// recordReading adds a reading to the track of one of a beacon's places.
+func (tx *txn) recordReading(b *knownBeacon, p *beaconPlace, rssi state.Decimal) int {
 	o, c := tx.o, tx.c
-	row, at := placeRow(t.District, t.Place), c.EventTime()-c.EventTime()%state.Second
-	before, known := o.tracks.Get(c, row)
+	row, at := p.row, c.EventTime()-c.EventTime()%state.Second
+	before, t := o.tracks.Stored(c, row), &Track{District: p.district, Place: p.name}
+	known := before != nil
 	if known {
-		*t = before
+		*t = *before
 	} else if tx.isErased() || tx.isStaff() {
 		return applied
 	} else if tx.isRepeatedReading(row, at) {
 		return repeated
 	}
-	r := Reading{At: at, Beacon: t.addBeacon(beacon, b), RSSI: max(rssi, -maxAttenuation)}
+	r := Reading{At: at, Beacon: t.addBeacon(b.row, b.Beacon), RSSI: max(rssi, -maxAttenuation)}
 	if r.Beacon < 0 {
 		return applied
 	}
@@ -57,7 +57,7 @@ func (tx *txn) recordReading(t *Track, beacon string, b *event.Beacon, rssi stat
 		return repeated
 	}
 	t.Heard = c.LogTime()
-	place := tx.surveyedSite(t)
+	place := t.newSite(p.survey, c.Level())
 	tx.emitStays(t, t.advanceDetector(place, c.Watermark()))
 	if t.Announced == 0 {
 		if since, ok := t.presentSince(place); ok && !tx.isRepeatedStay(t, since, t.lastHeard()) {
@@ -76,11 +76,11 @@ func (tx *txn) recordReading(t *Track, beacon string, b *event.Beacon, rssi stat
 // maxAttenuation clamps signals, in dB below a milliwatt.
 const maxAttenuation = 200 * state.One
 
-func (tx *txn) surveyedSite(t *Track) *site {
+func (tx *txn) findSurvey(t *Track) *reference.Survey {
 	if t.District {
-		return t.newSite(nil, tx.c.Level())
+		return nil
 	}
-	return t.newSite(tx.o.Surveys.Get(tx.c, t.Place), tx.c.Level())
+	return tx.o.Surveys.Get(tx.c, t.Place)
 }
 
 // classifyLate classifies a reading that the detector has passed. It is harmless inside a
@@ -125,7 +125,7 @@ func (tx *txn) closeTrack(t *Track) (wait state.Time) {
 	if wait = SpanWait(tx.c, last+state.Second, t.Heard, t.maxSilence()); wait > 0 {
 		return wait
 	}
-	tx.emitStays(t, t.Detector.endBySilence(t.Detector.consumeReadings(tx.surveyedSite(t), t.Readings, last, nil)))
+	tx.emitStays(t, t.Detector.endBySilence(t.Detector.consumeReadings(t.newSite(tx.findSurvey(t), tx.c.Level()), t.Readings, last, nil)))
 	if t.Announced != 0 {
 		tx.withdrawArrival(t)
 	}
@@ -198,10 +198,9 @@ func (tx *txn) emitDeparture(t *Track, s *Stay) {
 	if t.District {
 		f.Kind = event.FactDistrictLeft
 	}
-	tx.emitFact(t, &f)
-	tx.emitPresence(t, &f)
-	if !t.District && !tx.isStaff() {
-		channel := cmp.Or(tx.newMessage(t, &f).Fact.Channel, "own_store")
+	if msg := tx.emitFact(t, &f); msg != nil && !t.District {
+		tx.o.Present.Emit(tx.c, t.Place, msg)
+		channel := cmp.Or(msg.Fact.Channel, "own_store")
 		tx.o.Counted.Emit(tx.c, t.Place, &event.OrdersCounted{Location: t.Place, Channel: channel, Time: s.From, Visits: 1})
 	}
 }
@@ -216,16 +215,19 @@ func (tx *txn) emitZoneChange(t *Track, s *Stay) {
 	if s.Until != 0 {
 		f.Kind = event.FactZoneLeft
 	}
-	tx.emitFact(t, &f)
-	tx.emitPresence(t, &f)
+	if msg := tx.emitFact(t, &f); msg != nil {
+		tx.o.Present.Emit(tx.c, t.Place, msg)
+	}
 }
 
-// emitFact sends a fact to the identifier, unless it is an employee's.
-func (tx *txn) emitFact(t *Track, f *event.Fact) {
+// emitFact sends a fact to the identifier and returns the message. For an employee's it returns nil.
+func (tx *txn) emitFact(t *Track, f *event.Fact) *event.ActivityRecorded {
 	if tx.isStaff() {
-		return
+		return nil
 	}
-	tx.o.Activity.Emit(tx.c, event.IdentifierKey(tx.id), tx.newMessage(t, f))
+	msg := tx.newMessage(t, f)
+	tx.o.Activity.Emit(tx.c, event.IdentifierKey(tx.id), msg)
+	return msg
 }
 
 // emitPresence sends a fact to the location, for attributing try-ons.

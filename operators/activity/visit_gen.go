@@ -72,6 +72,40 @@ func (x *Reading) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Evidence) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] })
+	} else {
+		state.VisitStructs(v, "spans", &x.Spans)
+	}
+}
+
+func (x *FewEvidence) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+	} else {
+		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
+func (x *PlaceEvidence) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Place).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Place)
+		state.VisitStructs(v, "spans", &x.Spans)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Place)).AddStructs(len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] })
+	} else {
+		v.String("place", &x.Place)
+		state.VisitStructs(v, "spans", &x.Spans)
+	}
+}
+
 func (x *Sessions) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }).Struct(e, &x.Last))
@@ -107,18 +141,6 @@ func (x *Erasure) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Score) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Int(x.Score))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int(&x.Score)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
-	} else {
-		v.Int("score", &x.Score)
-	}
-}
-
 func (x *Span) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Int(int64(x.From)).Int(int64(x.Until)).Int(x.Count).String(x.Kind).Bool(x.Announced).Int(int64(x.Heard)))
@@ -133,6 +155,18 @@ func (x *Span) Visit(v state.Visitor) {
 		v.String("kind", &x.Kind)
 		v.Bool("told", &x.Announced)
 		v.Time("heard", &x.Heard)
+	}
+}
+
+func (x *Score) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Score))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Score)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("score", &x.Score)
 	}
 }
 
@@ -182,15 +216,5 @@ func (x *Stays) Visit(v state.Visitor) {
 		b.Add(5).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] })
 	} else {
 		state.VisitStructs(v, "stays", &x.Stays)
-	}
-}
-
-func (x *Evidence) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Structs(e, len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5).AddStructs(len(x.Spans), func(i int) state.Visitable { return &x.Spans[i] })
-	} else {
-		state.VisitStructs(v, "spans", &x.Spans)
 	}
 }

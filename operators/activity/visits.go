@@ -1,8 +1,6 @@
 package activity
 
 import (
-	"slices"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
@@ -36,7 +34,7 @@ type Visits struct {
 
 	tracks       operators.Table[Track]
 	stays        operators.Table[Stays]
-	evidence     operators.Table[Evidence]
+	evidence     evidenceStore
 	erasures     operators.Table[Erasure]
 	silenceTimer operators.Timer
 }
@@ -48,11 +46,6 @@ const CodeBeaconUnknown = "beacon_unknown"
 // Stays are the latest visits to a place, kept to recognise repeated pings.
 type Stays struct {
 	Stays []Stay `v:"stays"` // in the order in which they were completed
-}
-
-// Evidence is a person's activity at a location, other than pings.
-type Evidence struct {
-	Spans []Span `v:"spans"`
 }
 
 // Limits per identifier.
@@ -73,7 +66,7 @@ func deviceOf(e *event.BeaconPing) event.Identifier {
 func (o *Visits) Declare(d *operators.Declaration) {
 	o.tracks = operators.Keeps[Track](d, "tracks", operators.MaxRows(maxPlaces))
 	o.stays = operators.Keeps[Stays](d, "stays", operators.Lifetime(visitRetention))
-	o.evidence = operators.Keeps[Evidence](d, "evidence", operators.MaxRows(maxPlaces))
+	o.evidence.declare(d)
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(visitRetention))
 	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
 	o.Counted = operators.Emits[event.OrdersCounted](d, "orders.counted")
@@ -91,26 +84,22 @@ func (o *Visits) Declare(d *operators.Declaration) {
 }
 
 func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
-	row := reference.SignalRow(&e.Beacon)
-	b := o.Beacons.Get(c, row)
+	b := o.findBeacon(c, &e.Beacon)
 	tx, best := &txn{o: o, c: c, id: deviceOf(e)}, repeated
 	switch {
 	case b == nil && tx.isErased():
 		return nil // a dead letter would hold the erased identifier
 	case b == nil:
-		return operators.Rejectf(CodeBeaconUnknown, "beacon %s is not in the reference data", operators.Public(row))
+		return operators.Rejectf(CodeBeaconUnknown, "beacon %s is not in the reference data", operators.Public(reference.SignalRow(&e.Beacon)))
 	}
-	if b.Location != "" {
-		best = max(best, tx.recordReading(&Track{Place: b.Location}, row, b, e.RSSI))
-	}
-	if b.District != "" {
-		best = max(best, tx.recordReading(&Track{District: true, Place: b.District}, row, b, e.RSSI))
+	for i := range b.places {
+		best = max(best, tx.recordReading(b, &b.places[i], e.RSSI))
 	}
 	switch best {
 	case repeated:
 		return operators.ErrDuplicate
 	case late:
-		return operators.Rejectf(operators.CodeLate, "ping of beacon %s at %s, later ones are decided", operators.Public(row), c.EventTime())
+		return operators.Rejectf(operators.CodeLate, "ping of beacon %s at %s, later ones are decided", operators.Public(b.row), c.EventTime())
 	}
 	return nil
 }
@@ -118,14 +107,10 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 // closeIdleVisits ends the tracks and the evidence that nothing can extend any more.
 func (o *Visits) closeIdleVisits(c operators.Context, _ string) error {
 	tx := &txn{o: o, c: c, id: identifierOf(c.Key())}
-	var tracks []Track
-	o.tracks.Scan(c, "", func(_ string, t *Track) bool {
-		tracks = append(tracks, *t)
-		return true
-	})
 	next := state.Time(0)
-	for i := range tracks {
-		next = ShorterWait(next, tx.closeTrack(&tracks[i]))
+	for _, row := range rowKeys(c, o.tracks) {
+		t, _ := o.tracks.Get(c, row)
+		next = ShorterWait(next, tx.closeTrack(&t))
 	}
 	if next = ShorterWait(next, tx.closeEvidence()); next != 0 {
 		o.silenceTimer.Set(c, "", c.LogTime()+next)
@@ -140,86 +125,6 @@ func placeRow(district bool, place string) string {
 	return hold.Key("location", place)
 }
 
-const (
-	evidenceGap   = 30 * state.Minute // largest gap within one visit
-	evidenceSlack = 5 * state.Minute  // evidence this close to a detected stay belongs to it
-)
-
-// EvidenceKey prefers a person's device, so that evidence and pings meet at one key.
-func EvidenceKey(ids []event.Identifier) string {
-	for _, i := range ids {
-		if i.Type == "device" {
-			return event.IdentifierKey(i)
-		}
-	}
-	return event.IdentifierKey(ids[0])
-}
-
-// recordEvidence starts or extends a visit from activity in a store.
-func (o *Visits) recordEvidence(c operators.Context, e *event.ActivityRecorded) error {
-	tx, place := &txn{o: o, c: c, id: identifierOf(c.Key())}, e.Fact.Location
-	if place == "" || tx.isErased() || tx.isStaff() {
-		return nil
-	}
-	row, _ := o.evidence.Get(c, place)
-	spans, at := AddSpan(row.Spans, Span{From: c.EventTime(), Until: c.EventTime(), Count: 1,
-		Kind: e.Fact.Kind, Heard: c.LogTime()}, evidenceGap)
-	if s := &spans[at]; !s.Announced && !tx.isCoveredByBeacons(place, s) {
-		s.Announced = true
-		tx.emitFact(&Track{Place: place}, &event.Fact{Kind: event.FactVisitStarted, Time: s.From, Reason: s.Kind,
-			Source: e.Fact.Source, ID: e.Fact.ID})
-	}
-	o.evidence.Set(c, place, Evidence{Spans: spans})
-	o.silenceTimer.Set(c, "", c.LogTime()+SpanGrace)
-	return nil
-}
-
-// evidenceAt returns the evidence that belongs to a stay beginning at since, or nil.
-func (tx *txn) evidenceAt(t *Track, since state.Time) *Span {
-	if t.District {
-		return nil
-	}
-	row, _ := tx.o.evidence.Get(tx.c, t.Place)
-	i := slices.IndexFunc(row.Spans, func(s Span) bool { return s.From-evidenceSlack <= since && since <= s.Until+evidenceSlack })
-	if i < 0 {
-		return nil
-	}
-	return &row.Spans[i]
-}
-
-// isCoveredByBeacons reports whether pings already show the visit that s is evidence of.
-func (tx *txn) isCoveredByBeacons(place string, s *Span) bool {
-	row := placeRow(false, place)
-	if t, ok := tx.o.tracks.Get(tx.c, row); ok {
-		if since, ok := t.presentSince(tx.surveyedSite(&t)); ok && since <= s.Until+evidenceSlack {
-			return true
-		}
-	}
-	past, _ := tx.o.stays.Get(tx.c, row)
-	return slices.ContainsFunc(past.Stays, func(stay Stay) bool {
-		return stay.From <= s.Until+evidenceSlack && s.From <= stay.Until+evidenceSlack
-	})
-}
-
-// closeEvidence emits the ended visits that only evidence shows, and returns the next wait.
-func (tx *txn) closeEvidence() (wait state.Time) {
-	for _, place := range rowKeys(tx.c, tx.o.evidence) {
-		over, left, next := splitEndedSpans(tx.c, tx.o.evidence.Stored(tx.c, place).Spans, evidenceGap)
-		for i := range over {
-			if s := &over[i]; !tx.isCoveredByBeacons(place, s) {
-				tx.emitFact(&Track{Place: place}, &event.Fact{Kind: event.FactVisitEnded, Time: s.From, Until: s.Until, Reason: s.Kind,
-					Source: visitSource, ID: place + "@" + s.From.String()})
-			}
-		}
-		if wait = ShorterWait(wait, next); len(left) == 0 {
-			tx.o.evidence.Delete(tx.c, place)
-		} else if len(over) > 0 {
-			tx.o.evidence.Set(tx.c, place, Evidence{Spans: left})
-		}
-	}
-	return wait
-}
-
 const rowErased = "erased"
 
 // eraseIdentifier deletes the identifier's rows and blocks late pings. An older erasure is
@@ -231,13 +136,18 @@ func (o *Visits) eraseIdentifier(c operators.Context, e *event.IdentifierErased)
 	o.erasePresence(c)
 	clearTable(c, o.tracks)
 	clearTable(c, o.stays)
-	clearTable(c, o.evidence)
+	o.evidence.deleteAll(c)
 	o.silenceTimer.Clear(c, "")
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
 	return nil
 }
 
-func rowKeys[R any](c operators.Context, t operators.Table[R]) (rows []string) {
+func rowKeys[R any](c operators.Context, t operators.Table[R]) []string {
+	n := t.Count(c)
+	if n == 0 {
+		return nil
+	}
+	rows := make([]string, 0, n)
 	t.Scan(c, "", func(row string, _ *R) bool {
 		rows = append(rows, row)
 		return true
