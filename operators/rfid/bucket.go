@@ -60,7 +60,7 @@ func bucketOf(key string) int {
 	return int(state.ShardOf(cmp.Or(gtinOfKey(key), row), buckets))
 }
 
-func bucketKey(location string, bucket int) string { return location + "/" + string(rune('0'+bucket)) }
+func bucketKey(location string, bucket int) string { return location + "/0/1/2/3"[2*bucket:][:2] }
 
 // Declare implements operators.Operator.
 func (o *Bucket) Declare(d *operators.Declaration) {
@@ -155,6 +155,7 @@ func (o *Bucket) placeTag(c operators.Context, e *event.TagSighted) error {
 		k.Filter.EndPresence()
 		k.Home, k.Item = antennaID(&home), e.Tag.GTIN != ""
 		o.homes.Set(c, hold.Number(k.Home), home)
+		t.homeID = 0
 		t.emitMove(epc, &k, k.Placed, false)
 	}
 	t.saveTrack(epc, &before, &k)

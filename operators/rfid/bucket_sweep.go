@@ -54,17 +54,20 @@ const (
 func (o *Bucket) recordRounds(c operators.Context, antennas []antennaRound) (advanced bool) {
 	reader := antennas[0].Antenna.Reader
 	row, _ := o.rounds.Get(c, reader)
-	rounds := slices.Clone(row.Antennas)
+	rounds := row.Antennas
 	for i := range antennas {
 		a := &antennas[i]
 		at := slices.IndexFunc(rounds, func(r latestRound) bool { return r.Antenna == a.Antenna.Antenna })
-		if at < 0 {
-			at, rounds = len(rounds), append(rounds, latestRound{})
-		}
-		if rounds[at].ID != a.ID {
+		if at < 0 || rounds[at].ID != a.ID {
 			o.homes.Set(c, hold.Number(a.ID), a.Antenna)
 		} else if a.Round <= rounds[at].Round {
 			continue
+		}
+		if !advanced {
+			rounds = slices.Clone(rounds)
+		}
+		if at < 0 {
+			at, rounds = len(rounds), append(rounds, latestRound{})
 		}
 		rounds[at], advanced = latestRound{Antenna: a.Antenna.Antenna, ID: a.ID, Round: a.Round, Interval: a.Interval, Begun: c.LogTime()}, true
 	}
@@ -79,6 +82,8 @@ func (o *Bucket) scheduleSweep(c operators.Context, e *RoundsReported, advanced 
 	now := c.LogTime()
 	if now-e.Sent > maxLag {
 		s.Lagged = now
+	} else if s.Scheduled != 0 && c.Level() >= fewRowsLevel {
+		return // the sweep will take all credit
 	}
 	if s.Credit += int64(len(e.Sightings)); advanced {
 		s.Credit += readsPerRound

@@ -20,17 +20,28 @@ type bucketTxn struct {
 
 	changed []event.PresenceChanged       // Tags holds the difference until emitCounts
 	indexes map[event.PresenceChanged]int // in changed, without Role and Tags
+
+	homeID uint64 // of the last findHome, or 0
+	home   *event.Reader
 }
+
+// maxReusedCounts bounds the map of counts that the next call clears, which costs by its size.
+const maxReusedCounts = 8
 
 func (o *Bucket) beginTxn(c operators.Context) *bucketTxn {
 	t := operators.Scratch[bucketTxn](c)
 	if t.pages == nil {
 		t.pages, t.codec = map[string]*page{}, newTrackCodec()
 	}
+	if t.indexes == nil || len(t.indexes) > maxReusedCounts {
+		t.indexes = map[event.PresenceChanged]int{}
+	} else if len(t.indexes) > 0 {
+		clear(t.indexes)
+	}
 	for _, row := range t.rows {
 		delete(t.pages, row)
 	}
-	*t = bucketTxn{Bucket: o, c: c, codec: t.codec, pages: t.pages, rows: t.rows[:0]}
+	*t = bucketTxn{Bucket: o, c: c, codec: t.codec, pages: t.pages, rows: t.rows[:0], indexes: t.indexes}
 	return t
 }
 
@@ -73,7 +84,7 @@ func (t *bucketTxn) editPage(row string) *page {
 	p := t.pages[row]
 	if p == nil {
 		stored, _ := t.present.Get(t.c, row)
-		p = &page{Packed: slices.Clone(stored.Packed)}
+		p = &page{Packed: append(make([]byte, 0, len(stored.Packed)+usualTrackBytes), stored.Packed...)}
 		t.pages[row], t.rows = p, append(t.rows, row)
 	}
 	return p
@@ -100,7 +111,12 @@ func (t *bucketTxn) saveTrack(epc string, before, k *track) {
 	}
 }
 
-func (t *bucketTxn) findHome(id uint64) *event.Reader { return t.homes.Stored(t.c, hold.Number(id)) }
+func (t *bucketTxn) findHome(id uint64) *event.Reader {
+	if id != t.homeID {
+		t.homeID, t.home = id, t.homes.Stored(t.c, hold.Number(id))
+	}
+	return t.home
+}
 
 func (t *bucketTxn) emitMove(epc string, k *track, epoch int64, vanished bool) {
 	home := t.findHome(k.Home)
@@ -116,9 +132,6 @@ func (t *bucketTxn) countTag(epc string, k *track, delta int64) {
 	count := event.PresenceChanged{Location: home.Location, Zone: home.Zone, Pool: home.Pool, SKU: k.SKU, Bucket: int64(bucketOf(epc))}
 	if k.SKU == "" {
 		count.GTIN = gtinOfKey(epc)
-	}
-	if t.indexes == nil {
-		t.indexes = map[event.PresenceChanged]int{}
 	}
 	i, listed := t.indexes[count]
 	if !listed {

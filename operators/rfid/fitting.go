@@ -26,7 +26,7 @@ type Fitting struct {
 
 	persons     operators.Table[Person]
 	assistances operators.Table[Assistance]
-	waiting     operators.Table[Waiting]
+	waiting     operators.Table[Waiting] // row: see waitingKey
 	tallies     operators.Table[Tally]
 	decideTimer operators.Timer
 }
@@ -148,34 +148,27 @@ func (o *Fitting) eraseVisitor(c operators.Context, e *event.VisitorErased) erro
 	return nil
 }
 
+// waitingKey sorts by time, and behind the rows of earlier levels, whose key is the id.
+func waitingKey(f *event.Fact) string { return "\xff" + hold.Number(uint64(f.Time)) + f.ID }
+
 func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) error {
 	if o.waiting.Count(c) == 0 { // resetting a running timer could postpone it for ever
 		o.decideTimer.Set(c, "", c.LogTime()+activity.SpanGrace)
 	}
-	o.waiting.Set(c, e.Fact.ID, Waiting{Fact: e.Fact, Heard: c.LogTime()})
+	row := e.Fact.ID
+	if c.Level() >= fewRowsLevel && o.waiting.Stored(c, row) == nil {
+		row = waitingKey(&e.Fact)
+	}
+	o.waiting.Set(c, row, Waiting{Fact: e.Fact, Heard: c.LogTime()})
 	return nil
 }
 
 // attributeTryOns decides the try-ons whose wait is over.
 func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
-	var ready []event.Fact
-	next := state.Time(0)
-	o.waiting.Scan(c, "", func(_ string, w *Waiting) bool {
-		if len(ready) == decideBatch {
-			next = 1 // continue at once
-			return false
-		}
-		// A replayed visit needs its own grace period after the try-on's.
-		if wait := activity.SpanWait(c, w.Fact.Time, w.Heard+activity.SpanGrace, presenceDelay); wait == 0 {
-			ready = append(ready, w.Fact)
-		} else {
-			next = activity.ShorterWait(next, wait)
-		}
-		return true
-	})
-	for i := range ready {
-		f := &ready[i]
-		o.waiting.Delete(c, f.ID)
+	rows, next := o.listReady(c)
+	for _, row := range rows {
+		f := &o.waiting.Stored(c, row).Fact
+		o.waiting.Delete(c, row)
 		t, _ := o.tallies.Get(c, f.SKU)
 		if who := o.findCustomer(c, f); who != nil {
 			t.Known++
@@ -189,6 +182,26 @@ func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
 		o.decideTimer.Set(c, "", c.LogTime()+next)
 	}
 	return nil
+}
+
+// listReady returns the rows of the try-ons whose wait is over, and the shortest wait of the others.
+func (o *Fitting) listReady(c operators.Context) (rows []string, next state.Time) {
+	o.waiting.Scan(c, "", func(row string, w *Waiting) bool {
+		if len(rows) == decideBatch {
+			next = 1 // continue at once
+			return false
+		}
+		// A replayed visit needs its own grace period after the try-on's.
+		if wait := activity.SpanWait(c, w.Fact.Time, w.Heard+activity.SpanGrace, presenceDelay); wait == 0 {
+			rows = append(rows, row)
+		} else {
+			next = activity.ShorterWait(next, wait)
+		}
+		// A try-on has also waited at its tag, so later ones can't be ready before this time.
+		earliest := w.Fact.Time + 3*activity.SpanGrace
+		return next == 0 || row == w.Fact.ID || earliest < c.LogTime()+next
+	})
+	return rows, next
 }
 
 // findCustomer returns who tried an item on, or nil. It prefers, in order: who was helped with
@@ -272,7 +285,11 @@ func (p *Person) zoneAt(t state.Time, stay *ZoneStay) string {
 }
 
 // findAssisted returns who was helped with sku closest in time to a try-on, or nil.
-func (o *Fitting) findAssisted(c operators.Context, f *event.Fact, sku string) (who []event.Identifier) {
+func (o *Fitting) findAssisted(c operators.Context, f *event.Fact, sku string) []event.Identifier {
+	if o.assistances.Count(c) == 0 {
+		return nil
+	}
+	var who []event.Identifier
 	best := assistanceWindow + 1
 	o.assistances.Scan(c, "", func(_ string, h *Assistance) bool {
 		if away := max(h.Time-f.Time, f.Time-h.Time); away < best && h.SKU == sku {

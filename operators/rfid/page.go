@@ -17,6 +17,7 @@ type page struct {
 const (
 	noDigit          = 0
 	trackHeaderBytes = 3
+	usualTrackBytes  = 56
 )
 
 // splitKey returns the row of a tag's page, and its digit there.
@@ -102,22 +103,23 @@ func (c *trackCodec) packTrack(digit byte, k *track) []byte {
 }
 
 func (c *trackCodec) unpackTrack(packed []byte) track {
-	at := trackHeaderBytes
-	readNumber := func() uint64 {
-		if b := packed[at]; b < 0x80 {
-			at++
-			return uint64(b)
-		}
-		n, size := binary.Uvarint(packed[at:])
-		at += size
-		return n
-	}
+	at, n := trackHeaderBytes, uint64(0)
 	for _, p := range c.numbers.ints {
-		*p = int64(readNumber())
+		n, at = readVarint(packed, at)
+		*p = int64(n)
 	}
 	for _, p := range c.numbers.uints {
-		*p = readNumber()
+		*p, at = readVarint(packed, at)
 	}
 	c.track.Item, c.track.SKU = packed[at] == 1, string(packed[at+1:])
 	return c.track
+}
+
+// readVarint is [binary.Uvarint] for bytes that are known to be valid.
+func readVarint(b []byte, at int) (n uint64, next int) {
+	shift := 0
+	for ; b[at] >= 0x80; at, shift = at+1, shift+7 {
+		n |= uint64(b[at]&0x7f) << (shift & 63)
+	}
+	return n | uint64(b[at])<<(shift&63), at + 1
 }

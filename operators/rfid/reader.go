@@ -54,6 +54,9 @@ type awaitedAntenna struct {
 // presenceLevel is the feature level that introduced everything but try-ons.
 const presenceLevel = 5
 
+// fewRowsLevel is the feature level from which a try-on and a report store and scan fewer rows.
+const fewRowsLevel = 6
+
 const (
 	maxReadsPerCall   = 2000 // each causes up to three effects in its bucket
 	maxAntennas       = 1024

@@ -19,13 +19,19 @@ type antennaClock struct {
 	Shift  int64       `v:"shift"` // keeps epochs ascending when that clock is set back
 }
 
-// readerTxn is the working state of a call that routes reads.
+// readerTxn is the working state of a call that routes reads. Calls reuse one.
 type readerTxn struct {
 	*Reader
 	c       operators.Context
 	time    readerClock
 	routes  []antennaRoute
 	reports []*locationReport
+
+	slabs struct {
+		reports  operators.Slab[locationReport]
+		antennas operators.Slab[antennaRound]
+		messages operators.Slab[RoundsReported]
+	}
 }
 
 // antennaRoute is where the reads of one antenna go.
@@ -55,7 +61,8 @@ func antennaID(a *event.Reader) uint64 {
 }
 
 func (o *Reader) routeReads(c operators.Context, e *ReadsRelayed) error {
-	t, batch := readerTxn{Reader: o, c: c}, &e.Batch
+	t, batch := operators.Scratch[readerTxn](c), &e.Batch
+	t.Reader, t.c, t.routes, t.reports = o, c, t.routes[:0], t.reports[:0]
 	t.time, _ = o.clock.Get(c, "")
 	sessions := o.listSessions(c, batch.Session)
 	var unknown []event.EpochRead
@@ -99,11 +106,15 @@ func newSighted(tag event.Tag, a *event.Reader, at state.Time) *event.TagSighted
 }
 
 // listSessions returns the sessions that a batch may belong to. One that it names takes all reads.
-func (o *Reader) listSessions(c operators.Context, named string) (sessions []*event.ReaderAssigned) {
+func (o *Reader) listSessions(c operators.Context, named string) []*event.ReaderAssigned {
 	if named != "" {
 		s, _ := o.sessions.Get(c, named)
 		return []*event.ReaderAssigned{{Session: named, Location: s.Location}}
 	}
+	if o.sessions.Count(c) == 0 {
+		return nil
+	}
+	var sessions []*event.ReaderAssigned
 	o.sessions.Scan(c, "", func(_ string, s *event.ReaderAssigned) bool {
 		sessions = append(sessions, s)
 		return true
@@ -147,7 +158,8 @@ func (t *readerTxn) openRoute(r *antennaRoute, epoch int64) {
 	a := r.antenna
 	i := slices.IndexFunc(t.reports, func(l *locationReport) bool { return l.location == a.Location })
 	if i < 0 {
-		i, t.reports = len(t.reports), append(t.reports, &locationReport{location: a.Location})
+		i, t.reports = len(t.reports), append(t.reports, t.slabs.reports.New())
+		t.reports[i].location, t.reports[i].antennas = a.Location, t.slabs.antennas.Make(1)[:0]
 	}
 	r.report, r.index = t.reports[i], len(t.reports[i].antennas)
 	r.report.antennas = append(r.report.antennas, antennaRound{Antenna: *a, ID: antennaID(a), ZoneID: smurf.HashName(a.Location, a.Zone, a.Pool)})
@@ -187,7 +199,9 @@ func (t *readerTxn) sendReports(sent state.Time) {
 	for _, l := range t.reports {
 		for bucket, sightings := range l.sightings {
 			if l.advanced || len(sightings) > 0 {
-				t.Reported.Emit(t.c, bucketKey(l.location, bucket), &RoundsReported{Sent: sent, Antennas: l.antennas, Sightings: sightings})
+				e := t.slabs.messages.New()
+				e.Sent, e.Antennas, e.Sightings = sent, l.antennas, sightings
+				t.Reported.Emit(t.c, bucketKey(l.location, bucket), e)
 			}
 		}
 	}

@@ -39,7 +39,8 @@ type Tag struct {
 	mark        operators.Table[event.TagMarked]
 	fact        operators.Table[tagFact]
 	deletedFact operators.Table[tagFact]
-	tryOns      operators.Table[TryOns]
+	firstTryOns operators.Table[TryOns] // of one zone, as most tags are only tried on in one
+	tryOns      operators.Table[TryOns] // of the others, by location and zone
 	emitTimer   operators.Timer
 }
 
@@ -64,8 +65,8 @@ const (
 
 // TagKey returns the same key for every encoding of a tag.
 func TagKey(e *event.TagRead) string {
-	if code, err := epc.ParseLegacy(e.EPC); err == nil {
-		return code.Key()
+	if id, ok := epc.IdentifyLegacy(e.EPC); ok {
+		return id.Key
 	}
 	return "invalid/" + e.Reader
 }
@@ -73,6 +74,7 @@ func TagKey(e *event.TagRead) string {
 // Declare implements operators.Operator.
 func (o *Tag) Declare(d *operators.Declaration) {
 	o.tryOns = operators.Keeps[TryOns](d, "tries", operators.MaxRows(maxZones), operators.Lifetime(tryOnRetention))
+	o.firstTryOns = operators.Keeps[TryOns](d, "first_tries", operators.Main(), operators.Lifetime(tryOnRetention))
 	o.Tried = operators.Emits[event.ActivityRecorded](d, "tag.tried")
 	o.Readers = operators.Reads[event.Reader](d, "readers")
 	o.Items = operators.Reads[reference.Item](d, "items")
@@ -92,8 +94,8 @@ func (o *Tag) recordRead(c operators.Context, e *event.TagRead) error {
 	sku := ""
 	if r != nil && r.Role == event.RoleFitting {
 		// Other shops' tags are ignored: their dead letters would push out all others.
-		if code, err := epc.ParseLegacy(e.EPC); err == nil && code.IsItem() {
-			sku = o.findSKU(c, code.GTIN())
+		if id, _ := epc.IdentifyLegacy(e.EPC); id.GTIN != "" {
+			sku = o.findSKU(c, id.GTIN)
 		}
 	}
 	if c.Level() >= presenceLevel {
@@ -106,9 +108,19 @@ func (o *Tag) recordRead(c operators.Context, e *event.TagRead) error {
 	return o.recordTryOn(c, r.Location, r.Zone, sku, readSpan(c, e))
 }
 
+// locateTryOns returns where the try-ons of a zone are stored, or are to be.
+func (o *Tag) locateTryOns(c operators.Context, location, zone string) (table operators.Table[TryOns], row string) {
+	first := o.firstTryOns.Stored(c, "")
+	if first != nil && first.Location == location && first.Zone == zone ||
+		first == nil && c.Level() >= fewRowsLevel && o.tryOns.Count(c) == 0 {
+		return o.firstTryOns, ""
+	}
+	return o.tryOns, hold.Key(location, zone)
+}
+
 func (o *Tag) recordTryOn(c operators.Context, location, zone, sku string, s activity.Span) error {
-	row := hold.Key(location, zone)
-	t, _ := o.tryOns.Get(c, row)
+	table, row := o.locateTryOns(c, location, zone)
+	t, _ := table.Get(c, row)
 	t.Location, t.Zone, t.SKU = location, zone, sku
 	for i := range t.Spans {
 		if t.Spans[i].From <= s.From && s.Until <= t.Spans[i].Until {
@@ -119,7 +131,7 @@ func (o *Tag) recordTryOn(c operators.Context, location, zone, sku string, s act
 	try := &spans[at]
 	try.Heard = firstHeard(t.Spans, try)
 	t.Spans = spans[max(0, len(spans)-maxTryOns):]
-	o.tryOns.Set(c, row, t)
+	table.Set(c, row, t)
 	if !try.Announced && try.Count == 1 { // it has just begun
 		o.emitTimer.Set(c, "", c.LogTime()+activity.SpanGrace)
 	}
@@ -150,12 +162,10 @@ func readSpan(c operators.Context, e *event.TagRead) activity.Span {
 // emitTryOns emits the try-ons whose start is final.
 func (o *Tag) emitTryOns(c operators.Context, _ string) error {
 	next := state.Time(0)
-	changed := map[string]TryOns{}
-	var rows []string
-	o.tryOns.Scan(c, "", func(row string, t *TryOns) bool {
-		spans, news := slices.Clone(t.Spans), false
-		for i := range spans {
-			s := &spans[i]
+	for _, t := range o.listTryOns(c) {
+		var spans []activity.Span // a copy, once one is announced
+		for i := range t.Spans {
+			s := &t.Spans[i]
 			if s.Announced {
 				continue
 			}
@@ -163,21 +173,33 @@ func (o *Tag) emitTryOns(c operators.Context, _ string) error {
 				next = activity.ShorterWait(next, wait)
 				continue
 			}
-			s.Announced, news = true, true
+			if spans == nil {
+				spans = slices.Clone(t.Spans)
+			}
+			spans[i].Announced = true
 			o.Tried.Emit(c, t.Location, &event.ActivityRecorded{Fact: event.Fact{Kind: event.FactTriedOn, Time: s.From,
 				Location: t.Location, Zone: t.Zone, SKU: t.SKU, Source: "presence", ID: c.Key() + "@" + s.From.String()}})
 		}
-		if news {
-			rows = append(rows, row)
-			changed[row] = TryOns{Location: t.Location, Zone: t.Zone, SKU: t.SKU, Spans: spans}
+		if spans != nil {
+			table, row := o.locateTryOns(c, t.Location, t.Zone)
+			table.Set(c, row, TryOns{Location: t.Location, Zone: t.Zone, SKU: t.SKU, Spans: spans})
 		}
-		return true
-	})
-	for _, row := range rows {
-		o.tryOns.Set(c, row, changed[row])
 	}
 	if next != 0 {
 		o.emitTimer.Set(c, "", c.LogTime()+next)
 	}
 	return nil
+}
+
+func (o *Tag) listTryOns(c operators.Context) (list []*TryOns) {
+	if first := o.firstTryOns.Stored(c, ""); first != nil {
+		list = append(list, first)
+	}
+	if o.tryOns.Count(c) > 0 {
+		o.tryOns.Scan(c, "", func(_ string, t *TryOns) bool {
+			list = append(list, t)
+			return true
+		})
+	}
+	return list
 }

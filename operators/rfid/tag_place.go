@@ -119,7 +119,7 @@ func (o *Tag) findSKU(r operators.Reader, gtin string) string {
 	if f, ok := o.fact.Get(r, ""); ok || gtin == "" {
 		return f.SKU
 	}
-	return reference.FindItem(r, o.Items, gtin)
+	return reference.FindCachedItem(r, o.Items, gtin)
 }
 
 func (o *Tag) recordMark(c operators.Context, e *event.TagMarked) error {

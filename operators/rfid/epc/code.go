@@ -314,12 +314,8 @@ func withCheckDigit(digits string) string { return digits + string(rune('0'+chec
 
 func checkDigit[T string | []byte](digits T) byte {
 	sum := 0
-	for i := range len(digits) {
-		d := int(digits[i] - '0')
-		if (len(digits)-i)%2 == 1 {
-			d *= 3
-		}
-		sum += d
+	for i, weight := len(digits)-1, 3; i >= 0; i, weight = i-1, 4-weight {
+		sum += int(digits[i]-'0') * weight
 	}
 	return byte((10 - sum%10) % 10)
 }

@@ -19,7 +19,7 @@ type Identity struct {
 // Identify never fails, since tags need not follow the standard: the key of any other code is
 // the code itself, in upper case if it is hexadecimal.
 func Identify(s string) Identity {
-	if id, ok := identifySGTIN96(s); ok {
+	if id, ok := identifySaleItem(s); ok {
 		return id
 	}
 	c, err := Parse(s)
@@ -29,6 +29,22 @@ func Identify(s string) Identity {
 		}
 		return Identity{Key: s}
 	}
+	return c.identify()
+}
+
+// IdentifyLegacy is [Identify] for the codes that [ParseLegacy] accepts.
+func IdentifyLegacy(s string) (id Identity, ok bool) {
+	if id, ok := identifySaleItem(s); ok {
+		return id, true
+	}
+	c, err := ParseLegacy(s)
+	if err != nil {
+		return Identity{}, false
+	}
+	return c.identify(), true
+}
+
+func (c *Code) identify() Identity {
 	key := c.Key()
 	if c.IsItem() {
 		return Identity{Key: key, GTIN: cutGTIN(key)}
@@ -36,8 +52,32 @@ func Identify(s string) Identity {
 	return Identity{Key: key, Container: c.Kind == "sgtin" || c.Kind == "sscc"}
 }
 
-// identifySGTIN96 is a shortcut with one allocation for nearly all reads: sale items in
-// hexadecimal SGTIN-96.
+// identifySaleItem is a shortcut with one allocation for nearly all reads: sale items in
+// hexadecimal SGTIN-96, or as a pure identity with a numeric serial number.
+func identifySaleItem(s string) (Identity, bool) {
+	if parts, ok := strings.CutPrefix(s, "urn:epc:id:sgtin:"); ok {
+		return identifyPureSGTIN(parts)
+	}
+	return identifySGTIN96(s)
+}
+
+// identifyPureSGTIN takes the company prefix, the item reference and the serial number, with dots.
+func identifyPureSGTIN(s string) (Identity, bool) {
+	const secondDot = gtinDigits // after all digits but the check digit, and a dot
+	dot := strings.IndexByte(s, '.')
+	if dot <= 12-partitions || dot > 12 || len(s) <= secondDot || s[secondDot] != '.' {
+		return Identity{}, false
+	}
+	prefix, item, serial := s[:dot], s[dot+1:secondDot], s[secondDot+1:]
+	if !isDigits(prefix) || !isDigits(item) || !isDigits(serial) || len(serial) > keySGTIN.maxSerial {
+		return Identity{}, false
+	}
+	key := append(append(append(append(make([]byte, 0, 48), "(01)"...), item[0]), prefix...), item[1:]...)
+	key = append(key, '0'+checkDigit(key[len("(01)"):]))
+	text := string(append(append(key, "(21)"...), serial...))
+	return Identity{Key: text, GTIN: cutGTIN(text)}, true
+}
+
 func identifySGTIN96(s string) (Identity, bool) {
 	var raw [12]byte
 	if len(s) != 2*len(raw) || s[:2] != "30" {

@@ -40,6 +40,34 @@ func TestShortcutAgreesWithParse(t *testing.T) {
 	}
 }
 
+func TestURIShortcutAgreesWithParse(t *testing.T) {
+	r, valid := rand.New(rand.NewPCG(1, 2)), 0
+	draw := func(n int) string {
+		text := make([]byte, max(0, n))
+		for i := range text {
+			if text[i] = '0' + byte(r.IntN(10)); r.IntN(60) == 0 {
+				text[i] = ".A/%"[r.IntN(4)]
+			}
+		}
+		return string(text)
+	}
+	for range 20_000 {
+		prefix := 4 + r.IntN(11)
+		code := "urn:epc:id:sgtin:" + draw(prefix) + "." + draw(13-prefix+r.IntN(5)/4-r.IntN(5)/4) + "." + draw(r.IntN(23))
+		var want epc.Identity
+		if c, err := epc.ParseLegacy(code); err == nil {
+			want = epc.Identity{Key: c.Key(), GTIN: c.GTIN()}
+			valid++
+		}
+		if got, _ := epc.IdentifyLegacy(code); got != want {
+			t.Fatalf("IdentifyLegacy(%s) = %+v; want %+v", code, got, want)
+		}
+	}
+	if valid < 2000 {
+		t.Errorf("only %d codes were valid", valid)
+	}
+}
+
 func TestEncodeSGTIN96(t *testing.T) {
 	if got, err := epc.EncodeSGTIN96("80614141123458", 6789); err != nil || got != "3034257BF7194E4000001A85" {
 		t.Errorf("EncodeSGTIN96 = %s, %v", got, err)
