@@ -25,7 +25,7 @@ const (
 // there.
 func (o *Operator) joinItem(c operators.Context, sku, gtin string) string {
 	if sku == "" {
-		sku = reference.FindItem(c, o.Items, gtin)
+		sku = reference.FindCachedItem(c, o.Items, gtin)
 		if was, _ := o.joins.Get(c, gtin); was.SKU != sku || sku != "" && o.unknown.Stored(c, gtin) != nil {
 			o.moveTags(c, gtin, was.SKU, sku)
 		}

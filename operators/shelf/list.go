@@ -58,21 +58,26 @@ func differenceKey(d *event.Difference) string {
 	return zoneKey(d.Zone) + itemKey(d.SKU, d.GTIN) + hold.Key(d.Kind, d.Pool)
 }
 
+// putItem stores an item, which must not be changed afterwards.
 func (l *list) putItem(c operators.Context, item *event.ShelfItem) {
 	key := itemKey(item.SKU, item.GTIN)
-	l.removeItem(c, key)
-	l.items.Set(c, key, *item)
+	l.removeDifferences(c, key)
+	l.items.Put(c, key, item)
 	for _, d := range item.Differences {
 		l.differences.Set(c, differenceKey(&d), d)
 	}
 }
 
 func (l *list) removeItem(c operators.Context, key string) {
-	if item, known := l.items.Get(c, key); known {
-		for _, d := range item.Differences {
-			l.differences.Delete(c, differenceKey(&d))
+	l.removeDifferences(c, key)
+	l.items.Delete(c, key)
+}
+
+func (l *list) removeDifferences(c operators.Context, key string) {
+	if item := l.items.Stored(c, key); item != nil {
+		for i := range item.Differences {
+			l.differences.Delete(c, differenceKey(&item.Differences[i]))
 		}
-		l.items.Delete(c, key)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -29,12 +28,12 @@ type Operator struct {
 	Shelf operators.Query[Question, ShelfAnswer]
 
 	list
-	present       operators.Table[event.PresenceChanged] // by item as its tags name it, zone, pool and bucket
-	joins         operators.Table[Join]                  // by GTIN
-	unknown       operators.Table[Unknown]               // by GTIN
-	categories    operators.Table[Mark]                  // of which a tag was seen
-	tallies       operators.Table[event.Tally]           // by session, item as its tags name it, and zone
-	distributions operators.Table[Distribution]          // by session
+	present       presenceStore
+	joins         operators.Table[Join]         // by GTIN
+	unknown       operators.Table[Unknown]      // by GTIN
+	categories    operators.Table[Mark]         // of which a tag was seen
+	tallies       operators.Table[event.Tally]  // by session, item as its tags name it, and zone
+	distributions operators.Table[Distribution] // by session
 
 	joinTimer operators.Timer // id: the next unknown GTIN to look up
 	stepTimer operators.Timer // id: session
@@ -61,7 +60,7 @@ const (
 func (o *Operator) Declare(d *operators.Declaration) {
 	bound := operators.MaxRows(maxRows)
 	o.declareTables(d, bound)
-	o.present = operators.Keeps[event.PresenceChanged](d, "present", bound)
+	o.present.declareTables(d, bound)
 	o.joins = operators.Keeps[Join](d, "joins", bound)
 	o.unknown = operators.Keeps[Unknown](d, "unknown", bound)
 	o.categories = operators.Keeps[Mark](d, "categories", bound)
@@ -111,11 +110,7 @@ func (o *Operator) updatePresence(c operators.Context, e *event.PresenceChanged)
 	if e.SKU == "" && e.GTIN == "" {
 		return nil
 	}
-	if key := itemKey(e.SKU, e.GTIN) + hold.Key(e.Zone, e.Pool, e.Role) + hold.Number(uint64(e.Bucket)); e.Tags > 0 {
-		o.present.Set(c, key, *e)
-	} else {
-		o.present.Delete(c, key)
-	}
+	o.present.storeCount(c, e)
 	if sku := o.joinItem(c, e.SKU, e.GTIN); sku != "" {
 		o.sendPresence(c, sku)
 	} else {
@@ -127,7 +122,7 @@ func (o *Operator) updatePresence(c operators.Context, e *event.PresenceChanged)
 // findGTIN returns the 14 digits whose tags count for an SKU, or "".
 func (o *Operator) findGTIN(r operators.Reader, sku string) string {
 	p := o.Products.Get(r, sku)
-	if p == nil || p.GTIN == "" || reference.FindItem(r, o.Items, p.GTIN) != sku {
+	if p == nil || p.GTIN == "" || reference.FindCachedItem(r, o.Items, p.GTIN) != sku {
 		return ""
 	}
 	return event.PadGTIN(p.GTIN)
@@ -141,13 +136,12 @@ func (o *Operator) sendPresence(c operators.Context, sku string) {
 func (o *Operator) sumPresence(r operators.Reader, items ...string) *event.ItemSeen {
 	seen := &event.ItemSeen{Location: r.Key()}
 	for _, item := range items {
-		o.present.Scan(r, item, func(_ string, p *event.PresenceChanged) bool {
+		for _, p := range o.present.listCounts(r, item) {
 			seen.Zones = event.AddTags(seen.Zones, event.ZoneTags{Zone: p.Zone, Pool: p.Pool, Tags: p.Tags})
 			if p.Role != event.RoleFitting && !slices.Contains(seen.Shelved, p.Pool) {
 				seen.Shelved = append(seen.Shelved, p.Pool)
 			}
-			return true
-		})
+		}
 	}
 	return seen
 }

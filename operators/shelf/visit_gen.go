@@ -60,6 +60,16 @@ func (x *Join) Visit(v state.Visitor) {
 	}
 }
 
+func (x *FewCounts) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Counts), func(i int) state.Visitable { return &x.Counts[i] })
+	} else {
+		state.VisitStructs(v, "counts", &x.Counts)
+	}
+}
+
 func (x *Question) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Bool(x.Differences).String(x.Zone).String(x.After).Int(x.Limit))
