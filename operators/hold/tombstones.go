@@ -2,7 +2,6 @@ package hold
 
 import (
 	"encoding/binary"
-	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -61,29 +60,30 @@ func (t *Tombstones) Add(c operators.Context, key string, lifetime state.Time) b
 		return false
 	}
 	row, _ := t.table.Get(c, "")
-	now, live := c.LogTime(), 0
-	for rest := row.Packed; rest != ""; rest = rest[tombstoneBytes:] {
-		if expiryOf(rest) > now {
-			live++
+	now, live := c.LogTime(), row.Packed
+	for at := 0; at < len(live); at += tombstoneBytes {
+		if expiryOf(live[at:]) <= now {
+			live = dropExpired(live, now)
+			break
 		}
 	}
-	if live >= maxTombstones {
+	if len(live) >= maxTombstones*tombstoneBytes {
 		return false
 	}
-	var b strings.Builder
-	b.Grow((live + 1) * tombstoneBytes)
-	from := 0
-	for at := 0; at < len(row.Packed); at += tombstoneBytes {
-		if expiryOf(row.Packed[at:]) <= now {
-			b.WriteString(row.Packed[from:at])
-			from = at + tombstoneBytes
+	added := binary.LittleEndian.AppendUint64(make([]byte, 0, tombstoneBytes), hashTombstone(key, lifetime))
+	added = binary.LittleEndian.AppendUint32(added, uint32((now+lifetime+tombstoneGrace)/state.Minute))
+	t.table.Set(c, "", TombstoneList{live + string(added)})
+	return true
+}
+
+func dropExpired(packed string, now state.Time) string {
+	live := make([]byte, 0, maxTombstones*tombstoneBytes)
+	for ; packed != ""; packed = packed[tombstoneBytes:] {
+		if expiryOf(packed) > now {
+			live = append(live, packed[:tombstoneBytes]...)
 		}
 	}
-	b.WriteString(row.Packed[from:])
-	added := binary.LittleEndian.AppendUint64(make([]byte, 0, tombstoneBytes), hashTombstone(key, lifetime))
-	b.Write(binary.LittleEndian.AppendUint32(added, uint32((now+lifetime+tombstoneGrace)/state.Minute)))
-	t.table.Set(c, "", TombstoneList{b.String()})
-	return true
+	return string(live)
 }
 
 func hashTombstone(key string, lifetime state.Time) uint64 {

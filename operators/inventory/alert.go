@@ -111,8 +111,7 @@ func conditionKey(kind string, at hold.Place) string { return hold.Key(kind, at.
 
 // isAlerted reports whether a condition was alerted and has not ended.
 func (tx *txn) isAlerted(kind string, at hold.Place) bool {
-	_, told := tx.o.conditions.Get(tx.c, conditionKey(kind, at))
-	return told
+	return tx.o.conditions.Count(tx.c) > 0 && tx.o.conditions.Stored(tx.c, conditionKey(kind, at)) != nil
 }
 
 // openCondition records a condition and sends its alert.

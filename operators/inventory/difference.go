@@ -119,7 +119,7 @@ func (v *comparison) listDifferences() (list []event.Difference) {
 	}
 	list = append(list, v.listMisplaced(zones)...)
 	for i := range list {
-		list[i].SKU, list[i].GTIN = v.tx.c.Key(), v.product.GTIN
+		list[i].SKU, list[i].GTIN = v.tx.c.Key(), v.gtin
 	}
 	return list
 }
@@ -154,6 +154,9 @@ func (v *comparison) listMisplaced(zones []event.ZoneTags) (list []event.Differe
 	storage, homes := v.policy.StorageZones, v.listHomes()
 	if len(storage) == 0 {
 		storage = []string{"backroom", "stockroom"}
+	}
+	if len(homes) == 0 && len(zones) < 2 { // a tag can only have strayed from another zone
+		return nil
 	}
 	zones = slices.DeleteFunc(slices.Clone(zones), func(z event.ZoneTags) bool { return z.Zone == "" || slices.Contains(storage, z.Zone) })
 	for _, z := range zones {
@@ -216,6 +219,9 @@ func spreadLoss(shelves []*shelf, units int64) []int64 {
 }
 
 func (tx *txn) markShelf(sh *shelf, differs bool, missing int64) {
+	if !differs && tx.o.unseen.Count(tx.c) == 0 {
+		return
+	}
 	was, marked := tx.o.unseen.Get(tx.c, sh.at.Key())
 	if !sh.counted { // which has cleared all doubt
 		sh.row.Doubt = max(0, sh.row.Doubt-was.Doubt)

@@ -39,7 +39,12 @@ func (tx *txn) recordMovement(content uint64, kind, document string, more ...str
 		return tx.recordDocument(kind, document, more...)
 	}
 	key := documentKey(kind, document, more...)
-	first, further := tx.o.documents.Stored(tx.c, key), key+hold.Number(content)
+	return tx.recordContent(key, tx.o.documents.Stored(tx.c, key), content)
+}
+
+// recordContent records what an event of a document says. first is the document's row, or nil.
+func (tx *txn) recordContent(key string, first *Document, content uint64) bool {
+	further := key + hold.Number(content)
 	if first != nil && first.matches(content) || tx.o.documents.Stored(tx.c, further) != nil {
 		return false
 	}
@@ -54,12 +59,27 @@ func (tx *txn) recordMovement(content uint64, kind, document string, more ...str
 // return to an earlier result.
 func (tx *txn) recordCount(e *event.StockCounted) bool {
 	const kind = "counted"
-	key, content := documentKey(kind, e.Document, e.Location, e.Pool), hashMovement(e.Quantity)
-	newest, known := tx.o.documents.Get(tx.c, key)
-	if !known || newest.matches(content) || tx.c.EventTime() <= newest.Time {
-		return tx.recordMovement(content, kind, e.Document, e.Location, e.Pool)
+	if tx.c.Level() < 4 || e.Document == "" {
+		return tx.recordDocument(kind, e.Document, e.Location, e.Pool)
 	}
-	tx.o.documents.Set(tx.c, key+hold.Number(newest.Content), newest)
+	key := documentKey(kind, e.Document, e.Location, e.Pool)
+	newest := tx.o.documents.Stored(tx.c, key)
+	if newest == nil {
+		switch units, at, known := tx.findFirstCount(key); {
+		case known && units == e.Quantity:
+			return false
+		case known:
+			newest = &Document{Time: at, Content: hashMovement(units)}
+			tx.o.documents.Put(tx.c, key, newest)
+		case tx.addFirstCount(key, e.Quantity):
+			return true
+		}
+	}
+	content := hashMovement(e.Quantity)
+	if newest == nil || newest.matches(content) || tx.c.EventTime() <= newest.Time {
+		return tx.recordContent(key, newest, content)
+	}
+	tx.o.documents.Set(tx.c, key+hold.Number(newest.Content), *newest)
 	tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime(), Content: content})
 	return true
 }

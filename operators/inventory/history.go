@@ -19,14 +19,13 @@ import (
 const (
 	shelfMovementsLevel = 6
 	maxShelfMovements   = 8
-	maxMovementsBytes   = maxShelfMovements * 4 * binary.MaxVarintLen64
+	maxMovementsBytes   = maxShelfMovements * (movementHeadBytes + 2*binary.MaxVarintLen64)
 )
 
 // datedMovement is a movement with its event time.
 type datedMovement struct {
 	Movement
-	at      state.Time
-	expires state.Time // log time; only of those in a shelf's row
+	at state.Time
 }
 
 func movementKey(at hold.Place, t state.Time) string {
@@ -41,41 +40,38 @@ func parseMovementTime(key string) state.Time {
 	return state.Time(n ^ 1<<63)
 }
 
-// unpackMovements appends the movements in a shelf's row that have not expired.
-func (tx *txn) unpackMovements(list []datedMovement, sh *shelf) []datedMovement {
-	for rest := append(make([]byte, 0, maxMovementsBytes), sh.row.Movements...); len(rest) > 0; {
-		var fields [4]int64
-		for i := range fields {
-			n, size := binary.Varint(rest)
-			if size <= 0 {
-				panic("inventory: a shelf's movements are cut off")
-			}
-			fields[i], rest = n, rest[size:]
+// A packed movement is its event time, the minute at which it expires, and two varints.
+const movementHeadBytes = 8 + 4
+
+// cutMovement returns the event time and expiry of the first of some packed movements, and its length.
+func cutMovement(packed string) (at, expires state.Time, size int) {
+	size = movementHeadBytes
+	for range 2 {
+		for packed[size] >= 0x80 {
+			size++
 		}
-		m := datedMovement{Movement{Delta: fields[0], Found: fields[1]}, state.Time(fields[2]), state.Time(fields[3]) * state.Minute}
-		if m.expires > tx.c.LogTime() {
-			list = append(list, m)
-		}
+		size++
 	}
-	return list
+	le := binary.LittleEndian
+	return state.Time(le.Uint64([]byte(packed[:8]))), state.Time(le.Uint32([]byte(packed[8:movementHeadBytes]))) * state.Minute, size
 }
 
-func packMovements(list []datedMovement) string {
-	b := make([]byte, 0, maxMovementsBytes)
-	for _, m := range list {
-		for _, n := range [...]int64{m.Delta, m.Found, int64(m.at), int64(m.expires / state.Minute)} {
-			b = binary.AppendVarint(b, n)
-		}
-	}
-	return string(b)
+func unpackMovement(packed string) (m Movement) {
+	varints := []byte(packed[movementHeadBytes:])
+	delta, size := binary.Varint(varints)
+	m.Delta = delta
+	m.Found, _ = binary.Varint(varints[size:])
+	return m
 }
 
 // readMovement returns a shelf's movement at an event time, and whether it is kept.
 func (tx *txn) readMovement(sh *shelf, at state.Time) (Movement, bool) {
-	for _, m := range tx.unpackMovements(make([]datedMovement, 0, maxShelfMovements), sh) {
-		if m.at == at {
-			return m.Movement, true
+	for rest := sh.row.Movements; rest != ""; {
+		of, expires, size := cutMovement(rest)
+		if of == at && expires > tx.c.LogTime() {
+			return unpackMovement(rest[:size]), true
 		}
+		rest = rest[size:]
 	}
 	if tx.o.movements.Count(tx.c) == 0 {
 		return Movement{}, false
@@ -84,23 +80,36 @@ func (tx *txn) readMovement(sh *shelf, at state.Time) (Movement, bool) {
 }
 
 func (tx *txn) storeMovement(sh *shelf, at state.Time, m Movement) {
-	list := tx.unpackMovements(make([]datedMovement, 0, maxShelfMovements), sh)
-	i := slices.IndexFunc(list, func(m datedMovement) bool { return m.at == at })
-	if i < 0 {
-		if tx.c.Level() < shelfMovementsLevel || len(list) >= maxShelfMovements ||
-			tx.o.movements.Count(tx.c) > 0 && tx.o.movements.Stored(tx.c, movementKey(sh.at, at)) != nil {
-			tx.o.movements.Set(tx.c, movementKey(sh.at, at), m)
-			return
+	now, packed, others, replaces := tx.c.LogTime(), make([]byte, 0, maxMovementsBytes), 0, false
+	for rest := sh.row.Movements; rest != ""; {
+		of, expires, size := cutMovement(rest)
+		if expires > now && of == at {
+			replaces = true
+		} else if expires > now {
+			packed, others = append(packed, rest[:size]...), others+1
 		}
-		i, list = len(list), append(list, datedMovement{})
+		rest = rest[size:]
 	}
-	list[i] = datedMovement{m, at, tx.c.LogTime() + MovementsKept + state.Minute}
-	sh.row.Movements = packMovements(list)
+	if !replaces && (tx.c.Level() < shelfMovementsLevel || others >= maxShelfMovements ||
+		tx.o.movements.Count(tx.c) > 0 && tx.o.movements.Stored(tx.c, movementKey(sh.at, at)) != nil) {
+		tx.o.movements.Set(tx.c, movementKey(sh.at, at), m)
+		return
+	}
+	le := binary.LittleEndian
+	packed = le.AppendUint32(le.AppendUint64(packed, uint64(at)), uint32((now+MovementsKept)/state.Minute+1))
+	sh.row.Movements = string(binary.AppendVarint(binary.AppendVarint(packed, m.Delta), m.Found))
 }
 
 // listMovements returns a shelf's movements after an event time, in the order of their times.
 func (tx *txn) listMovements(sh *shelf, after state.Time) []datedMovement {
-	list := slices.DeleteFunc(tx.unpackMovements(nil, sh), func(m datedMovement) bool { return m.at <= after })
+	var list []datedMovement
+	for rest := sh.row.Movements; rest != ""; {
+		at, expires, size := cutMovement(rest)
+		if at > after && expires > tx.c.LogTime() {
+			list = append(list, datedMovement{unpackMovement(rest[:size]), at})
+		}
+		rest = rest[size:]
+	}
 	tx.o.movements.ScanFrom(tx.c, sh.at.Key(), movementKey(sh.at, after+1), func(key string, m *Movement) bool {
 		list = append(list, datedMovement{Movement: *m, at: parseMovementTime(key)})
 		return true

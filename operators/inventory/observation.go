@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -57,27 +56,25 @@ type comparison struct {
 	tx       *txn
 	location string
 	policy   *event.ShelvesPolicy
-	product  event.Product
+	product  *event.Product
+	gtin     string // of 14 digits
 }
+
+var undescribed = &event.Product{}
 
 func (tx *txn) beginComparison(location string) *comparison {
 	v := &comparison{tx: tx, location: location, policy: &policy.Stock(tx.c, tx.o.Policies).Stock.Shelves}
-	if p := tx.o.Products.Get(tx.c, tx.c.Key()); p != nil {
-		v.product = *p
-		v.product.GTIN = event.PadGTIN(p.GTIN)
-	}
+	v.product = cmp.Or(tx.o.Products.Get(tx.c, tx.c.Key()), undescribed)
+	v.gtin = event.PadGTIN(v.product.GTIN)
 	v.Observation, _ = tx.o.observations.Get(tx.c, location)
 	v.Counts, v.Balances = slices.Clone(v.Counts), slices.Clone(v.Balances)
 	if len(v.Balances) == 0 {
 		v.Balances = []Balance{{}}
 	}
-	var pools []string
-	tx.o.shelves.Scan(tx.c, hold.Key(location), func(_ string, s *Shelf) bool {
-		pools = append(pools, s.Pool)
-		return true
-	})
-	for _, pool := range pools {
-		tx.loadShelf(hold.Place{Location: location, Pool: pool})
+	for _, s := range tx.o.shelves.listAtLeast(tx.c, location) {
+		if s.Location == location {
+			tx.loadShelf(s.place())
+		}
 	}
 	for i := range v.Balances {
 		v.settleBalance(&v.Balances[i])
@@ -140,13 +137,20 @@ func (v *comparison) balanceOf(pool string) *Balance {
 	return &v.Balances[max(0, slices.IndexFunc(v.Balances, func(b Balance) bool { return b.Pool == pool }))]
 }
 
+func (v *comparison) isShelfOf(b *Balance, sh *shelf) bool {
+	return sh.at.Location == v.location && v.balanceOf(sh.at.Pool) == b
+}
+
 // shelvesOf lists a balance's shelves in the order in which they take a difference: the location's
 // first pool, then by name.
 func (v *comparison) shelvesOf(b *Balance) (list []*shelf) {
 	for _, sh := range v.tx.shelves {
-		if sh.at.Location == v.location && v.balanceOf(sh.at.Pool) == b {
+		if v.isShelfOf(b, sh) {
 			list = append(list, sh)
 		}
+	}
+	if len(list) < 2 {
+		return list
 	}
 	first := v.tx.o.resolvePlace(v.tx.c, v.location, "")
 	rank := func(sh *shelf) string {
@@ -161,8 +165,10 @@ func (v *comparison) shelvesOf(b *Balance) (list []*shelf) {
 
 // sumBook is what a balance had on hand before this call, and has now.
 func (v *comparison) sumBook(b *Balance) (before, now int64) {
-	for _, sh := range v.shelvesOf(b) {
-		before, now = before+sh.before.OnHand, now+sh.row.OnHand
+	for _, sh := range v.tx.shelves {
+		if v.isShelfOf(b, sh) {
+			before, now = before+sh.before.OnHand, now+sh.row.OnHand
+		}
 	}
 	return before, now
 }
@@ -202,6 +208,9 @@ func (v *comparison) listProvenGaps() []int64 {
 
 // coverPools lets a surplus in zones without a pool, such as fitting rooms, explain what pools lack.
 func coverPools(gaps []int64) []int64 {
+	if len(gaps) < 2 {
+		return gaps
+	}
 	gaps = slices.Clone(gaps)
 	for i := 1; i < len(gaps); i++ {
 		covered := max(0, min(gaps[0], -gaps[i]))
@@ -334,7 +343,7 @@ func (v *comparison) saveObservation() {
 }
 
 func (v *comparison) describeItem() event.ShelfItem {
-	item := event.ShelfItem{SKU: v.tx.c.Key(), GTIN: v.product.GTIN, Observed: true, Zones: v.listZones()}
+	item := event.ShelfItem{SKU: v.tx.c.Key(), GTIN: v.gtin, Observed: true, Zones: v.listZones()}
 	item.Seen = event.SumTags(item.Zones)
 	for i := range v.Balances {
 		_, book := v.sumBook(&v.Balances[i])

@@ -59,18 +59,19 @@ type Operator struct {
 
 	Review ReviewPorts
 
-	book       hold.Book
-	shelves    shelfStore
-	movements  operators.Table[Movement]  // by location, pool and event time; see history.go
-	finds      operators.Table[Find]      // as movements, of those that found units
-	accounts   operators.Table[Accounts]  // one row
-	documents  operators.Table[Document]  // by kind, number and what else tells them apart
-	transfers  operators.Table[Transfer]  // by document
-	inbound    operators.Table[Inbound]   // by arrival and document, of dated transfers on their way
-	backorders operators.Table[Backorder] // by order and line
-	turns      operators.Table[Turn]      // by number
-	woken      operators.Table[Woken]     // by order and line
-	backlog    operators.Table[Backlog]   // one row
+	book        hold.Book
+	shelves     shelfStore
+	movements   operators.Table[Movement]    // by location, pool and event time; see history.go
+	finds       operators.Table[Find]        // as movements, of those that found units
+	accounts    operators.Table[Accounts]    // one row
+	documents   operators.Table[Document]    // by kind, number and what else tells them apart
+	firstCounts operators.Table[FirstCounts] // one row
+	transfers   operators.Table[Transfer]    // by document
+	inbound     operators.Table[Inbound]     // by arrival and document, of dated transfers on their way
+	backorders  operators.Table[Backorder]   // by order and line
+	turns       operators.Table[Turn]        // by number
+	woken       operators.Table[Woken]       // by order and line
+	backlog     operators.Table[Backlog]     // one row
 
 	conditions operators.Table[Condition] // open alerts, by kind, location and pool
 	askers     operators.Table[Enquiry]   // by day and customer
@@ -189,6 +190,7 @@ func (o *Operator) declareTables(d *operators.Declaration) {
 	o.finds = operators.Keeps[Find](d, "finds", operators.Lifetime(FindsKept))
 	o.accounts = operators.Keeps[Accounts](d, "accounts", operators.MaxRows(1))
 	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentsKept))
+	o.firstCounts = operators.Keeps[FirstCounts](d, "first_counts", operators.MaxRows(1), operators.Lifetime(firstCountsKept))
 	o.transfers = operators.Keeps[Transfer](d, "transfers", operators.MaxRows(MaxTransfers))
 	o.inbound = operators.Keeps[Inbound](d, "inbound", operators.MaxRows(MaxTransfers))
 	o.backorders = operators.Keeps[Backorder](d, "backorders", operators.MaxRows(MaxBackorders))

@@ -144,24 +144,31 @@ func (o *Operator) findNearby(r operators.Reader, zones *reference.TimeZones, e 
 	if l := o.lookupLocation(r, e.Location); l != nil && lat == 0 && lon == 0 {
 		lat, lon = l.Lat, l.Lon
 	}
-	rules := o.loadRules(r)
-	o.shelves.Scan(r, "", func(_ string, row *Shelf) bool {
+	rules, origin := o.loadRules(r), reference.NewPoint(lat, lon)
+	shelves := o.shelves.listAtLeast(r)
+	for _, row := range shelves {
 		atp := rules.atp(row)
 		if atp <= 0 {
-			return true
+			continue
 		}
 		l := o.lookupLocation(r, row.Location)
 		if e.Returns && (l == nil || !l.TakesReturns || !zones.IsOpen(l.Timezone, l.Opens, l.Closes, r.LogTime())) {
-			return true
+			continue
 		}
 		if row.Location == e.Location {
 			a.Here += atp
-			return true
+			continue
+		}
+		if a.Places == nil {
+			a.Places = make([]event.StockNear, 0, min(len(shelves), MaxNear))
 		}
 		a.Elsewhere += atp
-		a.Places = insertNearest(a.Places, event.StockNear{Location: row.Location, Pool: row.Pool, ATP: atp, Metres: distanceTo(l, lat, lon)})
-		return true
-	})
+		near := event.StockNear{Location: row.Location, Pool: row.Pool, ATP: atp}
+		if l != nil && (l.Lat != 0 || l.Lon != 0) && (lat != 0 || lon != 0) { // 0 metres stand for unknown
+			near.Metres = max(1, origin.MetresTo(reference.NewPoint(l.Lat, l.Lon)))
+		}
+		a.Places = insertNearest(a.Places, near)
+	}
 	return a
 }
 
@@ -179,14 +186,6 @@ func insertNearest(list []event.StockNear, p event.StockNear) []event.StockNear 
 		return list
 	}
 	return slices.Insert(list[:min(len(list), MaxNear-1)], i, p)
-}
-
-// distanceTo is how far a place is, at least one; 0 where that is not known.
-func distanceTo(l *event.Location, lat, lon state.Decimal) int64 {
-	if l == nil || l.Lat == 0 && l.Lon == 0 || lat == 0 && lon == 0 {
-		return 0
-	}
-	return max(1, reference.Metres(lat, lon, l.Lat, l.Lon))
 }
 
 // refuseStockRequest is the answer to a question that failed with code.

@@ -75,6 +75,20 @@ func (s *shelfStore) Find(r operators.Reader, at hold.Place) *Shelf {
 
 func (s *shelfStore) Count(r operators.Reader) int { return len(s.listFew(r)) + s.many.Count(r) }
 
+// listAtLeast returns at least the shelves of a location, or all if none is given, in row order. Unlike
+// a scan it makes no keys. They must not be changed.
+func (s *shelfStore) listAtLeast(r operators.Reader, location ...string) []*Shelf {
+	if few := s.listFew(r); few != nil {
+		return few
+	}
+	var list []*Shelf
+	s.many.Scan(r, hold.Key(location...), func(_ string, shelf *Shelf) bool {
+		list = append(list, shelf)
+		return true
+	})
+	return list
+}
+
 // Scan and ScanFrom are those of [operators.Table], by [hold.Place.Key].
 func (s *shelfStore) Scan(r operators.Reader, prefix string, fn func(key string, shelf *Shelf) bool) {
 	s.ScanFrom(r, prefix, "", fn)

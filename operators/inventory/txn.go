@@ -312,7 +312,9 @@ func (o *Operator) refreshLevels(c operators.Context) error {
 var keyEscaper = strings.NewReplacer("%", "%25", "/", "%2F")
 
 // RecordKey is the key of the stock records of a place: sku/location/pool.
-func RecordKey(sku string, at hold.Place) string { return string(appendRecordKey(nil, sku, at)) }
+func RecordKey(sku string, at hold.Place) string {
+	return string(appendRecordKey(make([]byte, 0, 96), sku, at))
+}
 
 // appendRecordKey writes the key into an empty buffer.
 func appendRecordKey(buffer []byte, sku string, at hold.Place) []byte {

@@ -34,6 +34,18 @@ func (x *Finding) Visit(v state.Visitor) {
 	}
 }
 
+func (x *FirstCounts) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Packed))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Packed)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Packed))
+	} else {
+		v.String("packed", &x.Packed)
+	}
+}
+
 func (x *Listing) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Bool(x.Begun).Bool(x.Tagged))
