@@ -29,9 +29,10 @@ type Operator struct {
 	Campaigns operators.Broadcast[event.Campaign]
 	Policies  operators.Broadcast[event.Policy]
 
-	heads       operators.Table[Head]   // one row
-	places      operators.Table[Place]  // by location and pool
-	demands     operators.Table[Demand] // by store
+	heads       operators.Table[Head]      // one row
+	fewPlaces   operators.Table[FewPlaces] // one row
+	places      operators.Table[Place]     // the others, by location and pool
+	demands     operators.Table[Demand]    // by store
 	reviewTimer operators.Timer
 }
 
@@ -65,6 +66,7 @@ const settleTime = state.Minute
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.heads = operators.Keeps[Head](d, "heads", operators.Main())
 	o.places = operators.Keeps[Place](d, "places", operators.MaxRows(inventory.MaxShelves))
+	o.fewPlaces = operators.Keeps[FewPlaces](d, "few_places", operators.MaxRows(1))
 	o.demands = operators.Keeps[Demand](d, "demands", operators.Lifetime(demandDays*state.Day))
 	o.AskPositions = operators.Emits[event.PositionsRequested](d, "positions.requested")
 	o.Alert = operators.Emits[event.StockAlert](d, "review.alerted")

@@ -18,6 +18,7 @@ type txn struct {
 	now    state.Time
 	scale  int64
 	head   Head
+	few    []Place    // as stored
 	places []place    // in key order
 	next   state.Time // when the next review is needed; 0: no date is known
 	opened int        // conditions
@@ -45,6 +46,8 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 	*tx = txn{o: o, c: c, policy: readPolicy(c, o.Policies), now: c.LogTime(), scale: o.readScale(c),
 		places: slices.Grow(tx.places[:0], len(stock))[:len(stock)]}
 	tx.head, _ = o.heads.Get(c, "")
+	few, _ := o.fewPlaces.Get(c, "")
+	tx.few = few.Places
 	campaigns := tx.listCampaigns()
 	for i := range stock {
 		p := &tx.places[i]
@@ -57,7 +60,7 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 // loadPlace reads a place's row and adds the sales since the last review.
 func (tx *txn) loadPlace(p *place, stock *event.StockPosition) {
 	*p = place{key: hold.Key(stock.Location, stock.Pool)}
-	row, known := tx.o.places.Get(tx.c, p.key)
+	row, known := tx.findPlace(p.key, stock)
 	if !known {
 		// New stock asks for a review, so it is no older than the shortest pause.
 		row = Place{Stock: *stock, At: tx.now}
@@ -155,13 +158,10 @@ func (tx *txn) raiseAlert(kind string, p *place, quantity int64) {
 
 // commitChanges writes what has changed and schedules the next review. Without stock none is needed.
 func (tx *txn) commitChanges() {
+	tx.storePlaces()
 	stocked := false
 	for i := range tx.places {
-		p := &tx.places[i]
-		if p.row != p.idle {
-			tx.o.places.Set(tx.c, p.key, p.row)
-		}
-		stocked = stocked || p.countSupply() > 0
+		stocked = stocked || tx.places[i].countSupply() > 0
 	}
 	pause := state.Time(0)
 	if stocked {

@@ -124,6 +124,16 @@ func (x *Pace) Visit(v state.Visitor) {
 	}
 }
 
+func (x *FewPlaces) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+	} else {
+		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
 func (x *Repricing) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Campaign).String(x.Kind))

@@ -1,0 +1,41 @@
+package proposal_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"anabranch.dev/state"
+)
+
+// Level 6 keeps a few places in one row. It must propose the same as level 5: after a raise, when
+// shortages begin and end, and when the places become many.
+func TestLevelsProposeAlike(t *testing.T) {
+	const steps = 1200
+	plan := buildPlan(t)
+	old, raised := openShop(t, plan, 5), openShop(t, plan, 5)
+	random := rand.New(rand.NewPCG(1, 2))
+	for step := range steps {
+		if step == steps/6 {
+			if err := raised.rig.Raise(6); err != nil {
+				t.Fatal(err)
+			}
+		}
+		location, supply := fmt.Sprint(random.IntN(3+step*20/steps)), random.IntN(12) == 0
+		for _, s := range []*shop{old, raised} {
+			if supply {
+				s.receiveUnits(location, 40)
+			}
+			s.sellUnits(location, 2)
+			s.passTime(state.Hour)
+		}
+	}
+	if !slices.Equal(raised.alerts, old.alerts) {
+		t.Errorf("alerts:\n got %s\nwant %s", raised.alerts, old.alerts)
+	}
+	if n := strings.Count(fmt.Sprint(old.alerts), "kind=replenish"); n < 20 {
+		t.Errorf("only %d shortages", n)
+	}
+}
