@@ -344,6 +344,48 @@ func (x *Buyer) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Receipt) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Uint(x.Sold))
+		if e.Level() >= 6 {
+			e.End(e.Fields(2).Int(int64(x.Booked)).Optional(e, x.Content != nil, x.Content))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Uint(&x.Sold)
+		if d.Level() >= 6 {
+			d.Fields(1).Int((*int64)(&x.Booked))
+			state.VisitOptional(v, "content", &x.Content)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+		if b.Level() >= 6 {
+			b.Add(14).AddStruct(x.Content != nil, x.Content)
+		}
+	} else {
+		v.Time("time", &x.Time)
+		v.Uint("sold", &x.Sold)
+		if v.Level() >= 6 {
+			v.Time("booked", &x.Booked)
+			state.VisitOptional(v, "content", &x.Content)
+		}
+	}
+}
+
+func (x *ReceiptContent) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).String(&x.Currency)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Location)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("location", &x.Location)
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "lines", &x.Lines)
+	}
+}
+
 func (x *RequestContent) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Digest))
@@ -687,34 +729,6 @@ func (x *Resumed) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Row))
 	} else {
 		v.String("row", &x.Row)
-	}
-}
-
-func (x *Receipt) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(int64(x.Time)).Uint(x.Sold))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Time)).Uint(&x.Sold)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-	} else {
-		v.Time("time", &x.Time)
-		v.Uint("sold", &x.Sold)
-	}
-}
-
-func (x *ReceiptContent) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Location).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Location).String(&x.Currency)
-		state.VisitStructs(v, "lines", &x.Lines)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(15+len(x.Location)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-	} else {
-		v.String("location", &x.Location)
-		v.String("currency", &x.Currency)
-		state.VisitStructs(v, "lines", &x.Lines)
 	}
 }
 
