@@ -57,7 +57,7 @@ var outcomes = []string{OutcomeBought, OutcomeDeclined, OutcomeNotMet, OutcomeIg
 
 // Declare implements [operators.Operator].
 func (o *AlertRouter) Declare(d *operators.Declaration) {
-	o.owners = operators.Keeps[AlertOwner](d, "owners", operators.MaxRows(1), operators.Lifetime(AlertOwnerKept))
+	o.owners = operators.Keeps[AlertOwner](d, "owners", operators.Main(), operators.Lifetime(AlertOwnerKept))
 	o.early = operators.Keeps[event.AlertAnswered](d, "early", operators.MaxRows(maxEarly), operators.Lifetime(state.Day))
 	o.Answered = operators.Emits[event.AlertAnswered](d, "alert.answered")
 	o.Registered = operators.On(d, "alert.told", o.registerAlert)
