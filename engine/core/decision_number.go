@@ -38,20 +38,19 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	}
 	be, hash, today := binary.BigEndian, xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), uint64(min(max(d.logTime/state.Day, 0), 1<<dayBits-1))
 	stored, last := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers, uint64(0)
-	row := &struct { // one allocation for most cells
-		numberList
-		room [maxListedNumbers / 2 * listedNumberBytes]byte
-	}{}
-	others := row.room[:0]
-	for rest := stored; len(rest) >= listedNumberBytes; rest = rest[listedNumberBytes:] {
-		switch of, word := be.Uint64(rest), be.Uint64(rest[8:]); {
+	others, from := make([]byte, 0, len(stored)+listedNumberBytes), 0
+	for at := 0; at+listedNumberBytes <= len(stored); at += listedNumberBytes {
+		item := (*[listedNumberBytes]byte)(stored[at:])
+		switch word := be.Uint64(item[8:]); {
 		case word&(1<<dayBits-1)+uint64(numberLifetime/state.Day) < today:
-		case of == hash:
+		case be.Uint64(item[:]) == hash:
 			last = word >> dayBits
 		default:
-			others = be.AppendUint64(be.AppendUint64(others, of), word)
+			continue
 		}
+		others, from = append(others, stored[from:at]...), at+listedNumberBytes
 	}
+	others = append(others, stored[from:]...)
 	if len(others) == maxListedNumbers*listedNumberBytes {
 		return d.nextRowNumber(meta, topic, key)
 	}
@@ -63,8 +62,8 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	if len(stored) == 0 { // otherwise the replaced row has scheduled an earlier expiry
 		meta.scheduleExpiry(d.logTime+numberLifetime, numberLifetime)
 	}
-	row.Numbers = be.AppendUint64(be.AppendUint64(others, hash), (last+1)<<dayBits|today)
-	meta.cell.Set(tabNumberList, "", &row.numberList, d.logTime+numberLifetime)
+	row := &numberList{be.AppendUint64(be.AppendUint64(others, hash), (last+1)<<dayBits|today)}
+	meta.cell.Set(tabNumberList, "", row, d.logTime+numberLifetime)
 	return last + 1
 }
 
