@@ -24,6 +24,7 @@ type Fetcher struct {
 	clients      [2]*kgo.Client // by class: a client has one connection for fetching from a broker
 	adm          *kadm.Client
 	decompressor kgo.Decompressor
+	records      recordPool
 
 	// Requests end with this context, which Close cancels.
 	ctx     context.Context

@@ -152,7 +152,9 @@ func (f *Fetcher) decodePartition(p *partition, rp *kmsg.FetchResponseTopicParti
 		IsolationLevel:     kgo.ReadCommitted(),
 		Topic:              p.id.Topic,
 		Partition:          p.id.Partition,
+		Pools:              []kgo.Pool{&f.records},
 	}, rp, unpack, nil)
+	defer f.records.reset()
 	fetch := connectors.Fetch{Partition: p.id, From: p.position, Position: next, Stable: rp.LastStableOffset}
 	if large, ok := errors.AsType[*kgo.ErrDecompressTooLarge](got.Err); ok {
 		if unpack.left > 0 { // otherwise the next response begins with this batch

@@ -60,7 +60,7 @@ func DecodeFetch(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch
 		one := decodedRecord{offset: r.Offset}
 		first := len(events)
 		one.mark = d.Decode(alias, r, emit).Time
-		one.events = events[first:len(events):len(events)]
+		one.events = events[first:] // with the capacity that joinEvents needs
 		extra := max(r.Unpacked-len(r.Value), 0)
 		for j := range one.events {
 			e := &one.events[j]

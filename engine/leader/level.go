@@ -1,6 +1,8 @@
 package leader
 
 import (
+	"slices"
+
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -34,6 +36,7 @@ func (p *Proposer) rejectLaterFields(e *core.Entry) {
 	for i := range e.Items {
 		switch it := &e.Items[i]; {
 		case it.Range != nil:
+			it.Range.Events = slices.Clone(it.Range.Events) // the source may offer them again
 			for j := range it.Range.Events {
 				RejectAboveLevel(&it.Range.Events[j], e.Level, p.plan, &p.levelCheck)
 			}

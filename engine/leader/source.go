@@ -25,6 +25,7 @@ type Source struct {
 	read    int64   // fetched up to
 	stable  int64   // last stable offset seen, -1 if none
 	pieces  []piece // [next, read) without trailing holes, in order
+	room    []piece // the whole array of pieces
 	offered int     // pieces[:offered] are in proposed entries
 	tail    int64   // holes up to here are in proposed entries
 	bytes   int     // of all pieces
@@ -137,7 +138,7 @@ func (s *Source) addBatch(b *Batch, logTime, now state.Time) {
 		return
 	}
 	known := len(s.pieces) - s.offered
-	s.pieces = slices.Grow(s.pieces, len(b.records))
+	s.growPieces(len(b.records))
 	for i := range b.records {
 		r := &b.records[i]
 		if r.offset < s.read {
@@ -155,6 +156,19 @@ func (s *Source) addBatch(b *Batch, logTime, now state.Time) {
 		s.arrivals.estimate(s.pieces[s.offered:], known, now)
 	}
 	s.trackIdleness(now)
+}
+
+// growPieces makes room for n more, if it can where the applied ones were.
+func (s *Source) growPieces(n int) {
+	if n += len(s.pieces); n <= cap(s.pieces) {
+		return
+	}
+	if len(s.room) < 2*n || len(s.room) > 16*n {
+		s.room = make([]piece, 3*n)
+	}
+	kept := copy(s.room, s.pieces)
+	clear(s.pieces) // they lie beyond the copy, since the array has more than twice their room
+	s.pieces = s.room[:kept]
 }
 
 func (s *Source) trackIdleness(now state.Time) {
@@ -239,7 +253,7 @@ func (s *Source) rewindTo(next int64) {
 	s.offered, s.tail = 0, next
 	if next < s.next {
 		s.next, s.read, s.assign = next, next, true
-		s.pieces, s.bytes = nil, 0
+		s.pieces, s.room, s.bytes = nil, nil, 0
 	}
 	s.gapSent = false
 }
@@ -262,20 +276,46 @@ func (s *Source) takeRange(through state.Time, budget int, alone bool) (r *core.
 		bytes += pieces[n].bytes
 	}
 	for i := range n {
-		if r = s.extendRange(r, &pieces[i]); i == 0 {
-			r.Events = slices.Grow(r.Events, n-1)
-		}
+		r = s.offerPiece(r, &pieces[i])
+	}
+	if r != nil {
+		r.Events = joinEvents(pieces[:n])
 	}
 	return r, bytes
 }
 
+// joinEvents returns the events of some pieces. They must not be changed: those of one fetch are not copied.
+func joinEvents(pieces []piece) []operators.Event {
+	n, all := 0, pieces[0].events[:cap(pieces[0].events)]
+	for i := range pieces {
+		if events := pieces[i].events; len(events) > 0 && (n+len(events) > len(all) || &all[n] != &events[0]) {
+			all = nil
+		}
+		n += len(pieces[i].events)
+	}
+	if all != nil {
+		return all[:n:n]
+	}
+	all = slices.Grow(all, n)
+	for i := range pieces {
+		all = append(all, pieces[i].events...)
+	}
+	return all
+}
+
 // extendRange offers one piece as part of a range.
 func (s *Source) extendRange(r *core.Range, p *piece) *core.Range {
+	r = s.offerPiece(r, p)
+	r.Events = append(r.Events, p.events...)
+	return r
+}
+
+// offerPiece is extendRange without the events.
+func (s *Source) offerPiece(r *core.Range, p *piece) *core.Range {
 	if r == nil {
 		r = &core.Range{Partition: s.partition, From: p.from}
 	}
 	r.To = p.to
-	r.Events = append(r.Events, p.events...)
 	if p.timed {
 		s.reportedIdle = false // the core ends idleness by itself
 	}

@@ -2,6 +2,7 @@ package leader
 
 import (
 	"errors"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -196,4 +197,32 @@ func TestSourceOfRefusedIsIdle(t *testing.T) {
 	expect(t, "entry with one more", ten.Proposer.NextEntry(sec(7)), "sales/0 [6,7) 6:bad")
 	apply(ten, sec(7))
 	expect(t, "entry after it", ten.Proposer.NextEntry(sec(8)), "nothing")
+}
+
+// Ranges share the events of one fetch, and buffers are reused, so fetches and ranges end at all kinds of places.
+func TestRangesHaveEachEventOnce(t *testing.T) {
+	ten := newTestLeadership(nil)
+	p, id := part("sales", 0)
+	ten.Intake.AddSource(p, id, 0, false)
+	ten.Intake.TakeActions(sec(0))
+	s, random, read, next := ten.Intake.Source(p), rand.New(rand.NewPCG(1, 1)), int64(0), int64(0)
+	for range 500 {
+		records := make([]connectors.RawRecord, random.IntN(9))
+		for i := range records {
+			records[i] = record(read+int64(i), "e")
+		}
+		fetched(ten.Intake, id, read, read+int64(len(records)), sec(0), records...)
+		read += int64(len(records))
+		if r, _ := s.takeRange(never, random.IntN(12)*recordOverhead, true); r != nil {
+			for _, e := range r.Events {
+				if next++; e.Offset != next-1 {
+					t.Fatalf("event at offset %d; want %d", e.Offset, next-1)
+				}
+			}
+			if next != r.To {
+				t.Fatalf("the events of a range up to %d end at %d", r.To, next)
+			}
+			s.advanceTo(r.From)
+		}
+	}
 }
