@@ -46,13 +46,13 @@ func ChooseGCPercent(live int64) int {
 	return int(min(max(100*garbageBytes/max(live, 1), leastGCPercent), GCPercent))
 }
 
-// rampGCPercent is [ChooseGCPercent], but lets garbage exceed garbageBytes and the live heap only as
-// the process goes on allocating. A page that is touched for the first time costs up to four
+// rampGCPercent is [ChooseGCPercent], but lets garbage reach garbageBytes, and exceed it and the live
+// heap, only as the process goes on allocating. A page that is touched for the first time costs up to four
 // times as much as marking it, in a virtual machine, and a short run never earns that back. With
 // g bytes of garbage the cost is allocated/g × live + 4g, which is least at √(allocated × live)/2.
 func rampGCPercent(live, allocated int64) int {
 	live = max(live, 1)
-	garbage := max(garbageBytes, live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
+	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
 	return int(min(100*garbage/live, int64(ChooseGCPercent(live))))
 }
 

@@ -115,12 +115,12 @@ func TestGarbageGrowsToItsSizeWithinBounds(t *testing.T) {
 	}
 }
 
-func TestGarbageOfALargeHeapGrowsWithWhatWasAllocated(t *testing.T) {
+func TestGarbageGrowsWithWhatWasAllocated(t *testing.T) {
 	const mib, gib = 1 << 20, 1 << 30
 	for _, c := range []struct {
 		live, allocated int64
 		want            int
-	}{{0, 0, 1600}, {32 * mib, 32 * mib, 800}, {128 * mib, gib, 200}, {gib, gib, 100}, {gib, 16 * gib, 200}, {gib, 64 * gib, 400}, {gib, 1 << 60, 400}} {
+	}{{0, 0, 1600}, {32 * mib, 32 * mib, 200}, {32 * mib, gib, 400}, {32 * mib, 2 * gib, 800}, {128 * mib, 2 * gib, 200}, {gib, gib, 100}, {gib, 16 * gib, 200}, {gib, 64 * gib, 400}, {gib, 1 << 60, 400}} {
 		if got := rampGCPercent(c.live, c.allocated); got != c.want {
 			t.Errorf("rampGCPercent(%d, %d) = %d; want %d", c.live, c.allocated, got, c.want)
 		}
