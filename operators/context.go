@@ -136,3 +136,17 @@ type Deferring interface {
 	// meanwhile, and all groups do afterwards.
 	SetErasing(unfinished bool)
 }
+
+// Queuing extends the engine's [Context] with timers that cost no row, for stages that declare
+// [OrdersTimers].
+type Queuing interface {
+	// EnqueueTimer is [Timer.Set] for an [EventClock] timer that can be neither cleared nor replaced. It
+	// may carry an event. Those with one id and due time fire in the order they were added. It does
+	// nothing, and returns false, below feature level 6 and if the stage's clock has reached due.
+	EnqueueTimer(t *TimerPort, id string, due state.Time, event state.Visitable) bool
+	// ReadTimerEvent fills event with the one that the firing timer carries.
+	ReadTimerEvent(event state.Visitable)
+	// HasTiedTimer reports whether a queued timer of this key and kind is due at the same time as
+	// the firing one, and follows it.
+	HasTiedTimer() bool
+}

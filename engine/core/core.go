@@ -163,6 +163,7 @@ func (c *Core) commitEntry() {
 	c.decisions.flushIndex()
 	c.timers.updateIndex()
 	c.agenda.flushEntry()
+	c.timers.flushQueues()
 	c.conflater.flushEntry()
 	c.outbox.flushEntry()
 	t.groupCell.Set(tabGroup, "", &groupRow{t.logTime, c.outbox.position, c.outbox.progress, c.conflater.due}, 0)

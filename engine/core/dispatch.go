@@ -137,7 +137,7 @@ func (d *dispatcher) deliverTimer(shard state.Shard, m *Message, id string) {
 // failTimer dead-letters a timer. A redrive finds the timer's id in the first field.
 func (d *dispatcher) failTimer(shard state.Shard, m *Message, id string, err error) {
 	l := newDeadLetter(m, "timer", operators.CodeOf(err))
-	l.Port, l.Fields = m.Port, []operators.Field{{Name: "timer", Value: id}}
+	l.Port, l.Payload, l.Fields = m.Port, m.Payload, []operators.Field{{Name: "timer", Value: id}}
 	d.deadLetters.addDetail(l, err)
 	if port := d.cfg.Plan.Timer(uint32(m.Port)); port != nil {
 		l.Stage, l.Type = port.Stage, "timer:"+port.Name

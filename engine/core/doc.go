@@ -26,6 +26,7 @@
 //	outbox        outbox.go      records for Kafka, until acknowledged
 //	watermarks    watermark.go   event clocks
 //	agenda        agenda.go      when to look into which cell
+//	timerQueue    timer_queue.go an ordered stage's timers that are never cleared
 //	timers        timer.go       timers, their index, row expiry
 //	dedup         dedup.go       (source, id) of applied events
 //	decisions     decision.go    record numbers, decision ids and their index

@@ -157,7 +157,7 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 	case *cellRow:
 		n.checkCellRow(id, v)
 	case *packedBlock:
-		if t.ID == tabReminders.ID { // those of decisions have gaps while they expire
+		if t.ID == tabReminders.ID || t.ID == tabQueued.ID { // those of decisions have gaps while they expire
 			n.checkSealed(row, v)
 		}
 	case *operators.Record:

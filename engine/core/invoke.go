@@ -25,16 +25,17 @@ type invoker struct {
 }
 
 // effect is something a call asked for beyond its own rows and timers: an emitted event if
-// route is set, a broadcast row if table is, otherwise the answer to a command.
+// route is set, a broadcast row if table is, a queued timer if timer is, otherwise the answer to a command.
 type effect struct {
 	from       state.CellID
 	route      *route
 	table      *state.Table
-	key        string // target or record key, row key, or the command's request id
+	timer      *operators.TimerPort
+	key        string // target or record key, row key, timer id, or the command's request id
 	payload    state.Visitable
 	depth      uint64
 	decisionID string
-	number     uint64
+	number     uint64 // of a record; a timer's due time
 	maxBytes   uint64 // of the stored payload
 }
 
@@ -61,6 +62,8 @@ func (v *invoker) applyEffect(e *effect, m *Message) {
 		v.router.sendEvent(e.from.Shard, m, e.route, e.key, e.depth, e.payload)
 	case e.table != nil:
 		v.broadcasts.publishRow(e.from.Shard, e.table, e.key, e.payload)
+	case e.timer != nil:
+		v.call.timers.findQueue(e.from.Stage).addTimer(e, m)
 	default:
 		v.dedup.answerCommand(&v.call.meta, e.key, e.decisionID)
 	}

@@ -2,6 +2,7 @@ package core
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -138,6 +139,21 @@ func (p *prefetcher) nameIndexed(logUntil state.Time) {
 				return due <= until
 			})
 		}
+		if c.stage != nil && c.stage.Decl.Ordered {
+			p.nameQueued(p.timers.findQueue(c.stage.ID), from, until)
+		}
 		p.clocksUntil[i] = until
+	}
+}
+
+func (p *prefetcher) nameQueued(q *timerQueue, from, until state.Time) {
+	for _, bucket := range q.listBuckets(p.groupShard, from, until) {
+		q.listOf(p.groupShard, bucket).visitBlocks(func(_ string, items []byte) {
+			visitQueued(bucket, items, func(t queuedTimer) {
+				if t.due >= from && t.due <= until {
+					p.nameCell(state.CellID{Shard: t.shard, Stage: q.stage.ID, Key: strings.Clone(t.key)})
+				}
+			})
+		})
 	}
 }

@@ -3,6 +3,7 @@ package core
 import (
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
+	"anabranch.dev/state"
 )
 
 // scheduler is the part that runs due work between messages: timers, row expiry and the flush
@@ -17,7 +18,8 @@ type scheduler struct {
 	conflater  *conflater
 	dispatcher *dispatcher
 
-	message Message // reused by fireTimer
+	message Message     // reused by deliverTimer
+	pass    orderedPass // reused by drainStage
 }
 
 // maxCatchUpPasses stops catchUp when timers keep setting timers that are due at once.
@@ -70,8 +72,12 @@ func (s *scheduler) fireTimer(t *dueTimer) {
 	if !planted.Is("core: timer fires twice") || s.messageCount%8 != 0 {
 		s.timers.consumeTimer(meta, t)
 	}
+	s.deliverTimer(t, skip)
+}
+
+func (s *scheduler) deliverTimer(t *dueTimer, skip bool) {
 	m := &s.message
-	*m = Message{Port: uint64(t.port), Key: t.Key, Time: t.due, Cause: t.cause, TopicID: t.topicID}
+	*m = Message{Port: uint64(t.port), Key: t.Key, Time: t.due, Cause: t.cause, TopicID: t.topicID, Payload: state.Nested{Raw: t.event}}
 	if skip {
 		s.dispatcher.failTimer(t.Shard, m, t.id, &operators.Rejection{Code: operators.CodeSkipped})
 		return

@@ -34,6 +34,7 @@ func (c *shardCaches) prepareMove(s state.Shard) {
 		c.decisions.copyToShard(s)
 		c.outbox.storeShardHead(s)
 	}
+	c.timers.exportQueued(s)
 	c.conflater.unloadLegacyShard(s)
 }
 
@@ -41,12 +42,14 @@ func (c *shardCaches) resumeShard(s state.Shard) {
 	c.loadDueWork(s)
 	c.conflater.scheduleBacklog()
 	c.timers.agenda.resumeParked()
+	c.timers.importQueued(s)
 }
 
 func (c *shardCaches) unloadShard(s state.Shard) {
 	c.conflater.unloadLegacyShard(s)
 	if !c.timers.placement.frozen[s] && c.outbox.inBlocks { // only in a recovered cluster
 		c.conflater.flushAll()
+		c.timers.exportQueued(s)
 	}
 	c.inputs.unloadShard(s)
 	c.outbox.unloadShard(s)

@@ -19,7 +19,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
 		tabMembers, tabLevel, tabErased, tabErasing,
-		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken)
+		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken, tabQueued)
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.

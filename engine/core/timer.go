@@ -10,9 +10,9 @@ import (
 //
 // A log-clock timer is stored inline in its cell's [keyMeta], and the cell is listed once; see
 // timer_inline.go. Event-clock timers, and those that don't fit inline, have one row in their cell and
-// one in their shard's index.
+// one in their shard's index. Those that an ordered stage will never clear are in its [timerQueue] instead.
 //
-// Invariants: a timer is stored in exactly one of the two ways. After [timers.updateIndex] a
+// Invariants: a timer is stored in exactly one of these ways. After [timers.updateIndex] a
 // reminder or the index row of each cell comes by its next due time.
 type timers struct {
 	*txn
@@ -23,9 +23,10 @@ type timers struct {
 	expiring map[state.StageID][]*state.Table
 	clocks   []timerClock // the log clock, then one per stage with event-clock timers
 	stale    []staleCell
-	queue    *timerQueue // while an ordered stage's timers fire
-	meta     keyMeta     // reused for work outside operator calls
-	packed   []byte      // reused by saveMeta
+	queues   []*timerQueue // by position in the plan's ordered stages
+	pass     *orderedPass  // while an ordered stage's timers fire
+	meta     keyMeta       // reused for work outside operator calls
+	packed   []byte        // reused by saveMeta
 	cellRows operators.Slab[cellRow]
 	metas    operators.TextSlab
 	reminded []reminder // reused by appendReminded
@@ -53,7 +54,8 @@ const (
 )
 
 func newTimers(t *txn, p *placement, w *watermarks, a *agenda) *timers {
-	return &timers{txn: t, placement: p, watermarks: w, agenda: a, expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg)}
+	return &timers{txn: t, placement: p, watermarks: w, agenda: a, expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg),
+		queues: loadTimerQueues(t)}
 }
 
 // openMeta opens a cell's [keyMeta] outside an operator call. Only one is open at a time.
@@ -117,8 +119,8 @@ func (t *timers) setTimer(m *keyMeta, port *operators.TimerPort, id string, due 
 	m.cell.Set(tabTimer, portKey(port.ID, id), &timerRow{due}, 0)
 	t.indexCell(ref.Shard, clock).Set(tabDue, ref.dueKey(due), &dueRow{new(msg.Cause), msg.TopicID}, 0)
 	t.lowerBound(ref.Shard, clock, due)
-	if t.queue != nil {
-		t.queue.addIfDue(ref, clock, due, msg)
+	if t.pass != nil {
+		t.pass.addIfDue(ref, clock, due, msg)
 	}
 }
 

@@ -47,7 +47,8 @@ type dueTimer struct {
 	topicID string
 	due     state.Time
 	clock   string
-	steps   int // timers that led to this one without time advancing
+	event   []byte // encoded; only a queued timer may have one
+	steps   int    // timers that led to this one without time advancing
 }
 
 func (r timerRef) dueKey(due state.Time) string {

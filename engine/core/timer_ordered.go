@@ -2,7 +2,6 @@ package core
 
 import (
 	"container/heap"
-	"math"
 	"slices"
 
 	"anabranch.dev/state"
@@ -33,13 +32,60 @@ func (t *timers) nextOrderedDue() (due state.Time) {
 	if t.watermarks.cfg.Clock != ClockReplay {
 		return 0
 	}
-	for i := range t.clocks {
-		if c := &t.clocks[i]; c.stage != nil && c.stage.Decl.Ordered && c.first != 0 {
-			lag := t.watermarks.orderedLag(c.stage)
-			due = earlierOf(due, min(c.first, math.MaxInt64-lag)+lag)
+	for _, q := range t.queues {
+		if first := t.findFirstOrdered(q); first != 0 {
+			lag := t.watermarks.orderedLag(q.stage)
+			due = earlierOf(due, min(first, neverDue-lag)+lag)
 		}
 	}
 	return due
+}
+
+// findFirstOrdered returns a lower bound of the due times of q's stage, 0 for none.
+func (t *timers) findFirstOrdered(q *timerQueue) state.Time {
+	if c := t.findClock(q.stage); c != nil {
+		return earlierOf(c.first, q.first)
+	}
+	return 0
+}
+
+// findClock returns nil for a stage without event-clock timers.
+func (t *timers) findClock(s *topology.Stage) *timerClock {
+	for i := range t.clocks {
+		if t.clocks[i].stage == s {
+			return &t.clocks[i]
+		}
+	}
+	return nil
+}
+
+func loadTimerQueues(t *txn) (queues []*timerQueue) {
+	for _, s := range t.cfg.Plan.Ordered {
+		queues = append(queues, loadTimerQueue(t, s))
+	}
+	return queues
+}
+
+func (t *timers) findQueue(stage state.StageID) *timerQueue {
+	return t.queues[slices.IndexFunc(t.queues, func(q *timerQueue) bool { return q.stage.ID == stage })]
+}
+
+func (t *timers) flushQueues() {
+	for _, q := range t.queues {
+		q.flushEntry()
+	}
+}
+
+func (t *timers) exportQueued(s state.Shard) {
+	for _, q := range t.queues {
+		q.exportShard(s)
+	}
+}
+
+func (t *timers) importQueued(s state.Shard) {
+	for _, q := range t.queues {
+		q.importShard(s)
+	}
 }
 
 func (w *watermarks) advanceOrderedClock(s *topology.Stage) state.Time {
@@ -56,52 +102,70 @@ func (w *watermarks) resumeOrderedClocks() {
 }
 
 func (s *scheduler) fireOrderedTimers() {
-	for _, stage := range s.cfg.Plan.Ordered {
-		now := s.timers.watermarks.advanceOrderedClock(stage)
-		for i := range s.timers.clocks {
-			if c := &s.timers.clocks[i]; c.stage == stage && c.first != 0 && c.first <= now {
-				s.drainClock(c, now)
-			}
+	for _, q := range s.timers.queues {
+		now := s.timers.watermarks.advanceOrderedClock(q.stage)
+		if first := s.timers.findFirstOrdered(q); first != 0 && first <= now {
+			s.drainStage(q, now)
 		}
 	}
 }
 
-func (s *scheduler) drainClock(c *timerClock, now state.Time) {
-	q := &timerQueue{clock: c.key, now: now, due: s.timers.appendDue(nil, c, now)}
-	heap.Init(q)
-	for s.timers.queue = q; q.Len() > 0; {
-		q.firing = heap.Pop(q).(*dueTimer)
-		s.fireTimer(q.firing)
+// drainStage fires a stage's timers up to now, from its index and its queue in one order.
+func (s *scheduler) drainStage(q *timerQueue, now state.Time) {
+	c, p := s.timers.findClock(q.stage), &s.pass
+	if *p = (orderedPass{clock: c.key, now: now}); c.first != 0 && c.first <= now {
+		p.due = s.timers.appendDue(nil, c, now)
+		heap.Init(p)
 	}
-	s.timers.queue = nil
+	for s.timers.pass = p; ; {
+		switch t := q.peekDue(now); {
+		case t != nil && (p.Len() == 0 || t.isBefore(p.due[0])):
+			q.unpackTimer(&p.firing, t)
+			q.dropFirst()
+			p.noteTie(q.peekDue(p.firing.due))
+			s.deliverTimer(&p.firing, s.beginMessage())
+		case p.Len() > 0:
+			p.firing = *heap.Pop(p).(*dueTimer)
+			p.noteTie(t)
+			s.fireTimer(&p.firing)
+		default:
+			s.timers.pass = nil
+			return
+		}
+	}
 }
 
-// timerQueue is a heap of one clock's due timers. Some may have been cleared or rolled back.
-type timerQueue struct {
+// orderedPass is a heap of the due timers in one clock's index. Some may have been cleared or rolled back.
+type orderedPass struct {
 	clock  string
 	now    state.Time
 	due    []*dueTimer
-	firing *dueTimer
+	firing dueTimer
+	tied   bool // see [operators.Queuing]
 }
 
-func (q *timerQueue) addIfDue(ref timerRef, clock string, due state.Time, cause *Message) {
-	if clock != q.clock || due > q.now {
+func (p *orderedPass) noteTie(next *queuedTimer) {
+	p.tied = next != nil && next.due == p.firing.due && next.port == p.firing.port && next.key == p.firing.Key
+}
+
+func (p *orderedPass) addIfDue(ref timerRef, clock string, due state.Time, cause *Message) {
+	if clock != p.clock || due > p.now {
 		return
 	}
 	t := &dueTimer{timerRef: ref, cause: cause.Cause, topicID: cause.TopicID, due: due, clock: clock}
-	if due <= q.firing.due {
-		t.steps = q.firing.steps + 1
+	if due <= p.firing.due {
+		t.steps = p.firing.steps + 1
 	}
-	heap.Push(q, t)
+	heap.Push(p, t)
 }
 
-func (q *timerQueue) Len() int           { return len(q.due) }
-func (q *timerQueue) Less(i, j int) bool { return compareTimers(q.due[i], q.due[j]) < 0 }
-func (q *timerQueue) Swap(i, j int)      { q.due[i], q.due[j] = q.due[j], q.due[i] }
-func (q *timerQueue) Push(t any)         { q.due = append(q.due, t.(*dueTimer)) }
+func (p *orderedPass) Len() int           { return len(p.due) }
+func (p *orderedPass) Less(i, j int) bool { return compareTimers(p.due[i], p.due[j]) < 0 }
+func (p *orderedPass) Swap(i, j int)      { p.due[i], p.due[j] = p.due[j], p.due[i] }
+func (p *orderedPass) Push(t any)         { p.due = append(p.due, t.(*dueTimer)) }
 
-func (q *timerQueue) Pop() any {
-	t := q.due[len(q.due)-1]
-	q.due = q.due[:len(q.due)-1]
+func (p *orderedPass) Pop() any {
+	t := p.due[len(p.due)-1]
+	p.due = p.due[:len(p.due)-1]
 	return t
 }

@@ -126,5 +126,5 @@ func (s *side[E, O]) emitPairs(c operators.Context, row string, e candidate[E]) 
 		s.emitPair(c, &e.event, &p.event)
 	}
 	s.own.Put(c, row, &e)
-	s.timer.Set(c, row, due)
+	setFinalTimer(c, s.timer, row, due)
 }

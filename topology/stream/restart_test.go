@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/stream"
 )
 
@@ -22,6 +23,23 @@ type cluster struct {
 	stores  []*memstate.Store
 	now     state.Time
 	records []*operators.Record
+}
+
+// startCluster also opens the one partition of the input.
+func startCluster(t *testing.T, plan *topology.Plan, clock core.Clock, groups int) (*cluster, core.Partition) {
+	c := &cluster{t: t, now: start - second}
+	c.cfg = core.Config{Plan: plan, Codec: codec.New(), Shards: 16, Groups: groups, Incarnation: 1,
+		Clock: clock, Lateness: lateness, GroupOf: c.findGroup}
+	for range groups {
+		c.stores = append(c.stores, memstate.New(core.Tables(plan), c.cfg.Codec))
+	}
+	for g := range groups {
+		c.applyItems(g, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}})
+	}
+	p := core.Partition{Topic: "in", TopicID: strings.Repeat("0", 32)}
+	reader := c.findGroup(core.PartitionShard(p, c.cfg.Shards))
+	c.applyItems(reader, core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}})
+	return c, p
 }
 
 func (c *cluster) loadCore(group int) *core.Core {
@@ -38,11 +56,20 @@ func (c *cluster) findGroup(s state.Shard) int {
 	return int(s) % c.cfg.Groups
 }
 
+func (c *cluster) findOwner(s state.Shard) int {
+	for g := 0; g < len(c.stores) && int(s) < c.cfg.Shards; g++ {
+		if c.loadCore(g).ServesShard(s) {
+			return g
+		}
+	}
+	return c.findGroup(s)
+}
+
 // applyItems applies an entry, and then what follows from it in other groups.
 func (c *cluster) applyItems(group int, items ...core.Item) {
 	groups, entries := []int{group}, [][]core.Item{items}
 	queueItem := func(to state.Shard, it core.Item) {
-		groups, entries = append(groups, c.findGroup(to)), append(entries, []core.Item{it})
+		groups, entries = append(groups, c.findOwner(to)), append(entries, []core.Item{it})
 	}
 	for i := 0; i < len(groups); i++ {
 		k := c.loadCore(groups[i])
@@ -91,18 +118,8 @@ func checkRestarts(t *testing.T, clock core.Clock, groups int) {
 	stream.To(stream.Aggregate(s, "total", stream.Windows{Size: 8 * second, Grace: second}, addItem), "out", "sum")
 	plan, err := b.Build()
 	require(t, err)
-	c := &cluster{t: t, now: start - second}
-	c.cfg = core.Config{Plan: plan, Codec: codec.New(), Shards: 16, Groups: groups, Incarnation: 1,
-		Clock: clock, Lateness: lateness, GroupOf: c.findGroup}
-	for range groups {
-		c.stores = append(c.stores, memstate.New(core.Tables(plan), c.cfg.Codec))
-	}
-	for g := range groups {
-		c.applyItems(g, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}})
-	}
-	p := core.Partition{Topic: "in", TopicID: strings.Repeat("0", 32)}
-	reader := c.findGroup(core.PartitionShard(p, c.cfg.Shards))
-	c.applyItems(reader, core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}})
+	c, p := startCluster(t, plan, clock, groups)
+	reader := c.findOwner(core.PartitionShard(p, c.cfg.Shards))
 	passTime := func(to state.Time, idle bool) {
 		c.advanceClock(to)
 		for g := 0; g < groups && clock == core.ClockWall; g++ {

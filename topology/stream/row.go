@@ -26,6 +26,13 @@ func checkOpen(c operators.Context, neededBy state.Time) error {
 	return nil
 }
 
+// setFinalTimer sets a timer that will be neither cleared nor replaced, which is cheaper.
+func setFinalTimer(c operators.Context, t operators.Timer, id string, due state.Time) {
+	if !c.(operators.Queuing).EnqueueTimer(t.TimerPort, id, due, nil) {
+		t.Set(c, id, due)
+	}
+}
+
 // visitValue visits a nested value, whose type the operator's signature has checked.
 func visitValue(v state.Visitor, name string, value any) {
 	v.BeginStruct(name)

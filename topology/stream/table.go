@@ -1,6 +1,8 @@
 package stream
 
 import (
+	"cmp"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -21,26 +23,27 @@ func declareValue[V any, P ptr[V]](s stage, t Table) operators.Table[V] {
 
 // sortEvents holds each event of s until the stage's clock reaches it, and then calls release. last
 // says that the key has no further event of that time.
-func sortEvents[E any, P ptr[E]](s *Stream[E], d *operators.Declaration, release func(c operators.Context, e *timed[E], last bool)) {
-	waiting, arrivals := operators.Keeps[timed[E]](d, "waiting", operators.MaxRows(maxRows)), declareArrivals(d)
+func sortEvents[E any, P ptr[E]](s *Stream[E], d *operators.Declaration, release func(c operators.Context, e *E, at state.Time, last bool)) {
+	legacy := declareWaitingRows[E](d)
 	due := operators.OnTimer(d, "release", operators.EventClock, func(c operators.Context, row string) error {
-		e, last := waiting.Stored(c, row), true
-		waiting.Delete(c, row)
-		arrivals.releaseEvent(c)
-		waiting.ScanFrom(c, formatKey(e.time), row, func(string, *timed[E]) bool {
-			last = false
-			return false
-		})
-		release(c, e, last)
+		queue := c.(operators.Queuing)
+		if row != "" {
+			e, at, last := legacy.takeEvent(c, row)
+			release(c, e, at, last && !queue.HasTiedTimer())
+			return nil
+		}
+		e := new(E)
+		queue.ReadTimerEvent(P(e))
+		release(c, e, c.EventTime(), !queue.HasTiedTimer())
 		return nil
 	})
 	feedStage[E, P](s, d, "event", func(c operators.Context, e *E) error {
 		if err := checkOpen(c, c.EventTime()); err != nil {
 			return err
 		}
-		_, row := arrivals.holdEvent(c)
-		waiting.Set(c, row, timed[E]{c.EventTime(), *e})
-		due.Set(c, row, c.EventTime())
+		if !c.(operators.Queuing).EnqueueTimer(due.TimerPort, "", c.EventTime(), P(e)) {
+			legacy.holdEvent(c, due, e)
+		}
 		return nil
 	})
 }
@@ -50,9 +53,9 @@ func sortEvents[E any, P ptr[E]](s *Stream[E], d *operators.Declaration, release
 func Fold[E, A any, PE ptr[E], PA ptr[A]](s *Stream[E], name string, t Table, add func(A, *E) A) *Stream[A] {
 	out := addOrderedStage[A](s.builder, name, t.Grace)
 	values := declareValue[A, PA](out.stage, t)
-	sortEvents[E, PE](s, out.decl, func(c operators.Context, e *timed[E], last bool) {
+	sortEvents[E, PE](s, out.decl, func(c operators.Context, e *E, _ state.Time, last bool) {
 		value, _ := values.Get(c, "")
-		value = add(value, &e.event)
+		value = add(value, e)
 		values.Put(c, "", &value)
 		if last {
 			out.emitEvent(c, c.Key(), &value)
@@ -81,7 +84,8 @@ func LeftJoinTable[E, V, R any, PE ptr[E], PV ptr[V]](s *Stream[E], updates *Str
 	values := declareValue[timed[V]](out.stage, t)
 	pending := operators.Keeps[timed[V]](out.decl, "updates", operators.MaxRows(maxRows))
 	due := operators.OnTimer(out.decl, "update", operators.EventClock, func(c operators.Context, row string) error {
-		if update, old := pending.Stored(c, row), values.Stored(c, ""); old == nil || old.time <= update.time {
+		update := pending.Stored(c, row) // nil for all but the first of several updates with one time
+		if old := values.Stored(c, ""); update != nil && (old == nil || old.time <= update.time) {
 			values.Put(c, "", update)
 		}
 		pending.Delete(c, row)
@@ -90,17 +94,19 @@ func LeftJoinTable[E, V, R any, PE ptr[E], PV ptr[V]](s *Stream[E], updates *Str
 	feedStage[V, PV](updates, out.decl, "update", func(c operators.Context, v *V) error {
 		row := formatKey(c.EventTime())
 		pending.Set(c, row, timed[V]{c.EventTime(), *v})
-		due.Set(c, row, c.EventTime())
+		setFinalTimer(c, due, row, c.EventTime())
 		return nil
 	})
-	sortEvents[E, PE](s, out.decl, func(c operators.Context, e *timed[E], _ bool) {
+	sortEvents[E, PE](s, out.decl, func(c operators.Context, e *E, at state.Time, _ bool) {
+		v := values.Stored(c, "")
+		if pending.Count(c) > 0 { // the timer of an update with the event's time may fire after this one
+			v = cmp.Or(pending.Stored(c, formatKey(at)), v)
+		}
 		var value *V
-		if v := pending.Stored(c, formatKey(e.time)); v != nil { // its timer may fire after this one
-			value = &v.event
-		} else if v := values.Stored(c, ""); v != nil {
+		if v != nil {
 			value = &v.event
 		}
-		out.emitEvent(c, c.Key(), join(&e.event, value))
+		out.emitEvent(c, c.Key(), join(e, value))
 	})
 	return out
 }

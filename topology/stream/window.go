@@ -61,7 +61,7 @@ func Aggregate[E, A any, PE ptr[E], PA ptr[A]](s *Stream[E], name string, w Wind
 			window, known := open.Get(c, row)
 			if !known {
 				window = Windowed[A]{Key: c.Key(), Start: start, End: end}
-				closing.Set(c, row, end-1)
+				setFinalTimer(c, closing, row, end-1)
 			}
 			window.Value = add(window.Value, e)
 			open.Put(c, row, &window)
@@ -112,6 +112,25 @@ func (o *sessions[E, A]) addEvent(c operators.Context, e *E) error {
 	if err := checkOpen(c, at); err != nil {
 		return err
 	}
+	if !o.extendOnlySession(c, e, at) {
+		o.mergeSessions(c, e, at)
+	}
+	return nil
+}
+
+// extendOnlySession is the usual case of mergeSessions, without its scan.
+func (o *sessions[E, A]) extendOnlySession(c operators.Context, e *E, at state.Time) bool {
+	row := o.rowOf(at)
+	s := o.open.Stored(c, row)
+	if s == nil || o.open.Count(c) > 1 {
+		return false
+	}
+	o.open.Put(c, row, &Windowed[A]{s.Key, min(s.Start, at), max(s.End, at), o.add(s.Value, e)})
+	return true
+}
+
+// mergeSessions makes one session of an event and those within its gap.
+func (o *sessions[E, A]) mergeSessions(c operators.Context, e *E, at state.Time) {
 	session, rows := Windowed[A]{Key: c.Key(), Start: at, End: at}, []string(nil)
 	o.open.ScanFrom(c, "", o.rowOf(at-o.gap), func(row string, s *Windowed[A]) bool {
 		switch {
@@ -139,7 +158,6 @@ func (o *sessions[E, A]) addEvent(c operators.Context, e *E) error {
 		o.closing.Set(c, row, session.End+o.gap)
 	}
 	o.open.Put(c, row, &session)
-	return nil
 }
 
 func (o *sessions[E, A]) closeSession(c operators.Context, row string) error {
