@@ -8,13 +8,14 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // dedup is the part that remembers the (source, id) of applied outside events, and the
 // answers to commands, for [seenLifetime]. Its rows are in the cell of the primary key.
 //
 // Invariants: an event is remembered only if its call succeeded, so a failed one can be sent
-// again. Remembering it never overwrites its answer.
+// again. Remembering it never overwrites its answer. It has a row, or is in its cell's [burstRow].
 type dedup struct {
 	*txn
 	timers *timers
@@ -33,16 +34,23 @@ type seenSlot struct {
 	id     state.CellID
 	cell   state.Cell
 	rowKey string
+	burst  *burstRow // nil if the cell has none
 }
 
 // findEvent returns an event's slot and, if the event is a duplicate, its row.
 func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *seenRow) {
-	slot := seenSlot{id, d.store.Cell(id), seenKey(cause.Source, cause.ID)}
+	slot := seenSlot{id: id, cell: d.store.Cell(id), rowKey: seenKey(cause.Source, cause.ID)}
+	if slot.burst, _ = slot.cell.Get(tabBurst, "").(*burstRow); slot.burst != nil && slot.burst.holdsEvent(cause) {
+		return slot, &seenRow{}
+	}
 	row, _ := slot.cell.Get(tabSeen, slot.rowKey).(*seenRow)
 	return slot, row
 }
 
-func (d *dedup) rememberEvent(slot *seenSlot) {
+func (d *dedup) rememberEvent(slot *seenSlot, stage *topology.Stage, m *Message) {
+	if d.inBlocks && len(stage.Decl.Tables) == 0 && m.isFromTopic() && d.addToBurst(slot, &m.Cause) {
+		return
+	}
 	row := rowOr(slot.cell, tabSeen, slot.rowKey, seenRow{}) // the call may have answered already
 	slot.cell.Set(tabSeen, slot.rowKey, &row, d.logTime+seenLifetime)
 	d.timers.scheduleExpiry(slot.id, slot.cell, seenLifetime)

@@ -142,7 +142,7 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 		return
 	}
 	if deduplicate {
-		d.dedup.rememberEvent(&slot)
+		d.dedup.rememberEvent(&slot, stage, m)
 	}
 	d.broadcasts.publishIfErasure(shard, m.Key, value)
 	d.outcomes.countApplied(m)

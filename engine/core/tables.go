@@ -19,14 +19,14 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
 		tabMembers, tabLevel, tabErased, tabErasing,
-		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken, tabQueued)
+		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken, tabQueued, tabBurst)
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.
 func expiringTables(plan *topology.Plan) map[state.StageID][]*state.Table {
 	tables := map[state.StageID][]*state.Table{stageDecision: {tabDecision, tabDecisionBlock}}
 	for _, s := range plan.Stages {
-		tables[s.ID] = []*state.Table{tabSeen, tabNumber, tabNumberList}
+		tables[s.ID] = []*state.Table{tabSeen, tabBurst, tabNumber, tabNumberList}
 		for _, t := range s.Decl.Tables {
 			if t.Lifetime > 0 {
 				tables[s.ID] = append(tables[s.ID], t)

@@ -96,6 +96,19 @@ func (x *seenRow) Visit(v state.Visitor) {
 	}
 }
 
+func (x *burstRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Bytes(x.Hashes).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Bytes(&x.Hashes).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Hashes))
+	} else {
+		v.Bytes("hashes", &x.Hashes)
+		v.Time("until", &x.Until)
+	}
+}
+
 func (x *Entry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Uint(x.Level).Int(int64(x.Time)).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }))

@@ -1,0 +1,55 @@
+package core
+
+import (
+	"bytes"
+	"encoding/binary"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// This file lets [dedup] remember a key's first burst of events in one row. That is for stages
+// without tables, such as those that only route events, where a row for each would be the main cost.
+
+var tabBurst = newTable[burstRow](cellStageName, "burst", operators.Lifetime(seenLifetime))
+
+// burstRow holds 64-bit hashes of the (source, id) of events from topics.
+type burstRow struct {
+	Hashes []byte     `v:"hashes"`
+	Until  state.Time `v:"until"` // log time up to which it takes more
+}
+
+// The row is stored whole with each change, which is cheap only while the store holds changes back.
+const (
+	burstSpan     = 10 * state.Second
+	maxBurstBytes = 8 << 10
+)
+
+func hashEvent(cause *operators.Cause) (hash [8]byte) {
+	binary.LittleEndian.PutUint64(hash[:], xxh3.HashStringSeed(cause.ID, xxh3.HashString(cause.Source)))
+	return hash
+}
+
+func (r *burstRow) holdsEvent(cause *operators.Cause) bool {
+	hash := hashEvent(cause)
+	return bytes.Contains(r.Hashes, hash[:])
+}
+
+// addToBurst returns false if the burst has ended. It extends the hashes in place, as [blockList] does.
+func (d *dedup) addToBurst(slot *seenSlot, cause *operators.Cause) bool {
+	var row burstRow
+	switch {
+	case slot.burst == nil:
+		row = burstRow{make([]byte, 0, 64), d.logTime + burstSpan}
+		d.timers.scheduleExpiry(slot.id, slot.cell, burstSpan+seenLifetime)
+	case slot.burst.Until < d.logTime || len(slot.burst.Hashes) >= maxBurstBytes:
+		return false
+	default:
+		row = *slot.burst
+	}
+	hash := hashEvent(cause)
+	slot.cell.Set(tabBurst, "", &burstRow{append(row.Hashes, hash[:]...), row.Until}, row.Until+seenLifetime)
+	return true
+}
