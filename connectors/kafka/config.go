@@ -37,7 +37,8 @@ type Config struct {
 	// readers of its partitions, and how long a Send may take. 10 s by default.
 	TransactionTimeout time.Duration
 	// FetchBytes bounds the compressed size of one fetch response, 8 MiB by default. At most three
-	// are held per broker: one returned, two in flight. A single larger batch is still read.
+	// are held per broker: one returned, two in flight. Four more may wait for paused partitions.
+	// A single larger batch is still read.
 	FetchBytes int32
 	// FetchWait is how long a broker holds a request that finds nothing, 100
 	// ms by default. New records end the wait at once; a newly assigned

@@ -36,7 +36,8 @@ type Fetcher struct {
 	order      []*partition  // request order; a request's first partition moves to the end
 	busy       map[link]bool // with a request in flight
 	results    chan fetchResult
-	ready      []connectors.Fetch // failures for the next Poll to return
+	ready      []connectors.Fetch // for the next Poll to return
+	held       []fetchResult      // see holdResult
 
 	lookupFailures int // consecutive failed leader lookups
 	nextLookup     time.Time
@@ -142,11 +143,10 @@ func (f *Fetcher) Remove(id connectors.PartitionID) {
 	f.order = slices.DeleteFunc(f.order, func(other *partition) bool { return other == p })
 }
 
-// Pause stops fetching a partition. What is in flight is dropped and read again.
+// Pause stops fetching a partition. What is in flight waits for Resume, or is read again.
 func (f *Fetcher) Pause(id connectors.PartitionID) {
-	if p := f.partitions[id]; p != nil && !p.paused {
+	if p := f.partitions[id]; p != nil {
 		p.paused = true
-		p.generation++
 	}
 }
 
@@ -162,6 +162,7 @@ func (f *Fetcher) Resume(id connectors.PartitionID) {
 // be called again at once.
 func (f *Fetcher) Poll(ctx context.Context) ([]connectors.Fetch, error) {
 	for {
+		f.releaseHeld(ctx)
 		err := f.lookUpLeaders(ctx)
 		if out := f.ready; len(out) > 0 {
 			f.ready = nil

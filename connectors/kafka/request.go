@@ -85,7 +85,7 @@ func (f *Fetcher) handleResult(ctx context.Context, a *fetchResult) (out []conne
 	if a.err != nil {
 		// The broker is down or was replaced: look the leaders up again.
 		for _, q := range a.requested {
-			if f.isCurrent(&q) {
+			if f.isCurrent(&q) && !q.p.paused {
 				f.recordFailure(q.p, a.err)
 			}
 		}
@@ -102,16 +102,22 @@ func (f *Fetcher) handleResult(ctx context.Context, a *fetchResult) (out []conne
 			parts[key{t.TopicID, t.Partitions[j].Partition}] = &t.Partitions[j]
 		}
 	}
+	var paused []requestedPartition
 	for _, q := range a.requested {
 		rp := parts[key{q.p.topicID, q.p.id.Partition}]
 		if rp == nil || !f.isCurrent(&q) {
 			continue // the response was full, or is stale for this partition
 		}
-		if fetch, ok := f.advancePartition(ctx, q.p, rp); ok {
+		if q.p.paused {
+			if len(rp.RecordBatches) > 0 {
+				paused = append(paused, q)
+			}
+		} else if fetch, ok := f.advancePartition(ctx, q.p, rp); ok {
 			fetch.AsOf, fetch.Wait = a.asOf, f.cfg.FetchWait
 			out = append(out, fetch)
 		}
 	}
+	f.holdResult(a, paused)
 	return out
 }
 
