@@ -28,12 +28,12 @@ func parsePlainInteger(text []byte) (n int64, ok, over bool) {
 	if negative {
 		digits = text[1:]
 	}
-	if len(digits) == 0 || !isDigits(digits) {
+	if len(digits) == 0 {
 		return 0, false, false
 	}
 	for _, c := range digits {
-		if n > (1<<63-1-9)/10 {
-			return 0, false, true
+		if c-'0' > 9 || n > (1<<63-1-9)/10 {
+			return 0, false, isDigits(digits)
 		}
 		n = n*10 + int64(c-'0')
 	}
