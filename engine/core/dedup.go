@@ -48,7 +48,7 @@ func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *s
 }
 
 func (d *dedup) rememberEvent(slot *seenSlot, stage *topology.Stage, m *Message) {
-	if d.inBlocks && len(stage.Decl.Tables) == 0 && m.isFromTopic() && d.addToBurst(slot, &m.Cause) {
+	if d.inBlocks && isStateless(stage) && m.isFromTopic() && d.addToBurst(slot, &m.Cause) {
 		return
 	}
 	row := rowOr(slot.cell, tabSeen, slot.rowKey, seenRow{}) // the call may have answered already

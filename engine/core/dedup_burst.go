@@ -1,7 +1,6 @@
 package core
 
 import (
-	"bytes"
 	"encoding/binary"
 
 	"github.com/zeebo/xxh3"
@@ -10,8 +9,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// This file lets [dedup] remember a key's first burst of events in one row. That is for stages
-// without tables, such as those that only route events, where a row for each would be the main cost.
+// This file lets [dedup] remember a key's first burst of events in one row. That is for
+// stateless stages, which only route events: there a row for each would be the main cost.
 
 var tabBurst = newTable[burstRow](cellStageName, "burst", operators.Lifetime(seenLifetime))
 
@@ -27,14 +26,18 @@ const (
 	maxBurstBytes = 8 << 10
 )
 
-func hashEvent(cause *operators.Cause) (hash [8]byte) {
-	binary.LittleEndian.PutUint64(hash[:], xxh3.HashStringSeed(cause.ID, xxh3.HashString(cause.Source)))
-	return hash
+func hashEvent(cause *operators.Cause) uint64 {
+	return xxh3.HashStringSeed(cause.ID, xxh3.HashString(cause.Source))
 }
 
 func (r *burstRow) holdsEvent(cause *operators.Cause) bool {
 	hash := hashEvent(cause)
-	return bytes.Contains(r.Hashes, hash[:])
+	for b := r.Hashes; len(b) >= 8; b = b[8:] {
+		if binary.LittleEndian.Uint64(b) == hash {
+			return true
+		}
+	}
+	return false
 }
 
 // addToBurst returns false if the burst has ended. It extends the hashes in place, as [blockList] does.
@@ -49,7 +52,7 @@ func (d *dedup) addToBurst(slot *seenSlot, cause *operators.Cause) bool {
 	default:
 		row = *slot.burst
 	}
-	hash := hashEvent(cause)
-	slot.cell.Set(tabBurst, "", &burstRow{append(row.Hashes, hash[:]...), row.Until}, row.Until+seenLifetime)
+	row.Hashes = binary.LittleEndian.AppendUint64(row.Hashes, hashEvent(cause))
+	slot.cell.Set(tabBurst, "", &row, row.Until+seenLifetime)
 	return true
 }

@@ -20,6 +20,7 @@ type keyMeta struct {
 	storedDue               state.Time // nextDue of the stored row
 	indexedAt               state.Time // of the cell's row in the index of timers, 0 for none
 	loaded, legacy, changed bool
+	stateless               bool // its stage is; set before the row is packed
 
 	lastTopic packedTopicID
 }

@@ -97,6 +97,7 @@ func (t *timers) saveCellRow(m *keyMeta) {
 		m.cell.Delete(tabCell, "")
 		return
 	}
+	m.stateless = !m.main.isSet() && isStateless(t.stages[m.id.Stage])
 	var row *cellRow
 	if t.packed = m.packMeta(t.packed); m.main.expires != 0 { // such rows are many, and soon encoded
 		row = t.cellRows.New()

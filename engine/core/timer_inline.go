@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // This file lists cells for [timers], so that each is looked into by the earliest of its inline
@@ -20,9 +21,16 @@ const maxPersonalReminder = state.Hour
 // metaDueRow is the value of all index rows with [portMeta].
 var metaDueRow = &dueRow{}
 
-// isImpersonal reports whether the cell's key is known to identify nobody.
+// isImpersonal reports whether the cell's key is known to identify nobody, or if no reminder can
+// outlast its rows.
 func (m *keyMeta) isImpersonal() bool {
-	return m.main.isSet() && !m.main.personal || m.id.Stage == stageDecision
+	return m.main.isSet() && !m.main.personal || m.id.Stage == stageDecision || m.stateless
+}
+
+// isStateless reports whether a stage's cells hold only the core's rows, which nothing but expiry
+// deletes. stage may be nil.
+func isStateless(stage *topology.Stage) bool {
+	return stage != nil && len(stage.Decl.Tables)+len(stage.Decl.Timers) == 0
 }
 
 // noteNextDue marks a cell stale if saving m has made it due earlier.

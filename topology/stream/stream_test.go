@@ -248,3 +248,24 @@ func TestEndlessTimerIsDeadLettered(t *testing.T) {
 		t.Errorf("records = %v; want one dead letter, too_deep", records)
 	}
 }
+
+func TestEventsAreRememberedForTwoDays(t *testing.T) {
+	b, left, _ := addSources()
+	stream.To(left, "out", "item")
+	plan, err := b.Build()
+	require(t, err)
+	rig, err := operatortest.NewRig(plan, start)
+	require(t, err)
+	for _, c := range []struct {
+		after   state.Time
+		records int
+	}{{0, 1}, {0, 0}, {48*state.Hour - 1, 0}, {2 * state.Hour, 1}} {
+		_, err := rig.Step(c.after)
+		require(t, err)
+		effects, err := rig.Tell("left", &item{"a", 1}, operatortest.Envelope{Source: "till", ID: "1"})
+		require(t, err)
+		if len(effects.Records) != c.records {
+			t.Errorf("at %s the event gives %d records; want %d", rig.Now(), len(effects.Records), c.records)
+		}
+	}
+}
