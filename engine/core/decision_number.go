@@ -32,13 +32,28 @@ const (
 	dayBits           = 20
 )
 
+// newNumberList returns an empty list with room for size bytes. For most cells that is one allocation.
+func newNumberList(size int) *numberList {
+	const usualBytes = maxListedNumbers / 2 * listedNumberBytes
+	if size > usualBytes {
+		return &numberList{make([]byte, 0, maxListedNumbers*listedNumberBytes)}
+	}
+	row := &struct {
+		numberList
+		room [usualBytes]byte
+	}{}
+	row.Numbers = row.room[:0]
+	return &row.numberList
+}
+
 func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	if !d.inBlocks {
 		return d.nextRowNumber(meta, topic, key)
 	}
 	be, hash, today := binary.BigEndian, xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), uint64(min(max(d.logTime/state.Day, 0), 1<<dayBits-1))
 	stored, last := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers, uint64(0)
-	others, from := make([]byte, 0, len(stored)+listedNumberBytes), 0
+	row := newNumberList(len(stored))
+	others, from := row.Numbers, 0
 	for at := 0; at+listedNumberBytes <= len(stored); at += listedNumberBytes {
 		item := (*[listedNumberBytes]byte)(stored[at:])
 		switch word := be.Uint64(item[8:]); {
@@ -62,7 +77,7 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	if len(stored) == 0 { // otherwise the replaced row has scheduled an earlier expiry
 		meta.scheduleExpiry(d.logTime+numberLifetime, numberLifetime)
 	}
-	row := &numberList{be.AppendUint64(be.AppendUint64(others, hash), (last+1)<<dayBits|today)}
+	row.Numbers = be.AppendUint64(be.AppendUint64(others, hash), (last+1)<<dayBits|today)
 	meta.cell.Set(tabNumberList, "", row, d.logTime+numberLifetime)
 	return last + 1
 }
