@@ -3,6 +3,7 @@ package activity
 import (
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -88,8 +89,12 @@ func (t *Track) addReading(r Reading) bool {
 }
 
 // advanceDetector consumes the readings that are final, and drops those behind the window.
-func (t *Track) advanceDetector(at *site, watermark state.Time) []Stay {
-	through := min(watermark-watermark%state.Second, t.lastHeard()-maxDisorder) - 1
+func (t *Track) advanceDetector(c operators.Context, at *site) []Stay {
+	through := t.lastHeard() - maxDisorder - 1
+	if through >= max(t.Detector.Last+state.Second, t.Readings[0].At) { // else there is nothing to consume
+		watermark := c.Watermark()
+		through = min(through, watermark-watermark%state.Second-1)
+	}
 	if len(t.Readings) > maxReadings {
 		through = max(through, t.Readings[len(t.Readings)-maxReadings/2].At)
 	}

@@ -58,7 +58,7 @@ func (tx *txn) recordReading(b *knownBeacon, p *beaconPlace, rssi state.Decimal)
 	}
 	t.Heard = c.LogTime()
 	place := t.newSite(p.survey, c.Level())
-	tx.emitStays(t, t.advanceDetector(place, c.Watermark()))
+	tx.emitStays(t, t.advanceDetector(c, place))
 	if t.Announced == 0 {
 		if since, ok := t.presentSince(place); ok && !tx.isRepeatedStay(t, since, t.lastHeard()) {
 			tx.emitArrival(t, since)
@@ -115,6 +115,9 @@ func (tx *txn) isRepeatedReading(row string, at state.Time) bool {
 // isRepeatedStay reports whether a stay is a past one whose pings came again. It can seem to
 // begin earlier, because repeated readings are skipped.
 func (tx *txn) isRepeatedStay(t *Track, from, until state.Time) bool {
+	if tx.o.stays.Count(tx.c) == 0 {
+		return false
+	}
 	past, _ := tx.o.stays.Get(tx.c, placeRow(t.District, t.Place))
 	return slices.ContainsFunc(past.Stays, func(s Stay) bool { return from >= s.From-smoothingWindow && until <= s.Until+exitDelay })
 }

@@ -21,18 +21,15 @@ type signalRange struct {
 	least, most state.Decimal // dBm
 }
 
-func (r *signalRange) addSignal(rssi state.Decimal) {
-	if r.count++; r.count == 1 {
-		r.least, r.most = rssi, rssi
-	}
-	r.least, r.most = min(r.least, rssi), max(r.most, rssi)
-}
-
 // strongestZone returns the zone that is heard best, or current if none is clearly better.
 func (p *site) strongestZone(heard []Reading, current string) string {
 	ranges := slices.Grow(make([]signalRange, 0, 8), len(p.beacons))[:len(p.beacons)]
+	for b := range ranges {
+		ranges[b].least, ranges[b].most = math.MaxInt64, math.MinInt64
+	}
 	for i := range heard {
-		ranges[heard[i].Beacon].addSignal(heard[i].RSSI)
+		r, rssi := &ranges[heard[i].Beacon], heard[i].RSSI
+		r.count, r.least, r.most = r.count+1, min(r.least, rssi), max(r.most, rssi)
 	}
 	n := p.expectedReadings(heard, ranges)
 	if p.isClearlyIn(current, ranges, n) {

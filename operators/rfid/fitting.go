@@ -112,7 +112,7 @@ func (o *Fitting) recordPresence(c operators.Context, e *event.ActivityRecorded)
 	case event.FactVisitStarted, event.FactVisitEnded:
 		p.addStay(ZoneStay{From: f.Time, Until: f.Until})
 	case event.FactZoneEntered, event.FactZoneLeft:
-		zones := slices.DeleteFunc(slices.Clone(p.Zones), func(z ZoneStay) bool { return z.From == f.Time })
+		zones := slices.DeleteFunc(append(make([]ZoneStay, 0, len(p.Zones)+1), p.Zones...), func(z ZoneStay) bool { return z.From == f.Time })
 		zones = append(zones, ZoneStay{Zone: f.Zone, From: f.Time, Until: f.Until})
 		p.Zones = zones[max(0, len(zones)-maxStays):]
 	}
