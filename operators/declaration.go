@@ -52,7 +52,7 @@ func Emits[E any, P ptr[E]](d *Declaration, name string) Out[E] {
 	return Out[E]{out}
 }
 
-// Bound limits a table; see [MaxRows], [Main] and [Lifetime].
+// Bound limits a table; see [MaxRows], [Inline], [Main] and [Lifetime].
 type Bound func(t *state.Table)
 
 // MaxRows bounds a table to n rows per key; a call that would exceed it fails
@@ -62,17 +62,15 @@ func MaxRows(n int) Bound { return func(t *state.Table) { t.MaxRows = n } }
 // Lifetime lets rows expire after they were last set, in log time.
 func Lifetime(d state.Time) Bound { return func(t *state.Table) { t.Lifetime = d } }
 
-// Main is MaxRows(1) for the table that most calls of a stage write. From feature level 6 its row
-// is stored together with the key's timers and record numbers, which saves a row. A stage has at
-// most one, and a table that has been main must stay so. The key stays stored until its
-// last due time even if all is deleted, so it must not identify a person.
-func Main() Bound { return func(t *state.Table) { t.MaxRows, t.Main = 1, true } }
+// Inline is for a table that mostly has one small row, which changes seldom or together with the key's
+// timers and other inline rows. From feature level 6 that row is stored with those, which saves a row. A
+// table that has been inline must stay so.
+func Inline() Bound { return func(t *state.Table) { t.Inline = true } }
 
-// PersonalMain is [Main] for keys that may identify a person. One stays stored for at most an
-// hour after all is deleted. Timers and expiries further ahead cost a row.
-func PersonalMain() Bound {
-	return func(t *state.Table) { t.MaxRows, t.Main, t.Personal = 1, true, true }
-}
+// Main is MaxRows(1) and [Inline], at any size, for the table that most calls of a stage write. It also
+// makes the stage's distant timers and expiries cheaper: the key stays stored until its last due time
+// even if all is deleted. So the stage's keys must not identify a person. A stage has at most one.
+func Main() Bound { return func(t *state.Table) { t.MaxRows, t.Inline, t.Main = 1, true, true } }
 
 // Keeps declares a table. At least one bound must be given.
 func Keeps[R any, P ptr[R]](d *Declaration, name string, bounds ...Bound) Table[R] {

@@ -1,6 +1,10 @@
 package operators
 
-import "anabranch.dev/state"
+import (
+	"slices"
+
+	"anabranch.dev/state"
+)
 
 // ptr constrains *T to be visitable.
 type ptr[T any] interface {
@@ -144,8 +148,51 @@ func (t Table[R]) ScanFrom(r Reader, prefix, from string, fn func(row string, va
 	})
 }
 
+// Each is Scan for a caller that visits all rows with the prefix. It allocates nothing for a few.
+func (t Table[R]) Each(r Reader, prefix string, fn func(row string, value *R)) {
+	var room [8]ListedRow
+	for _, listed := range append(room[:0], listRows(r, t.Spec, prefix)...) {
+		fn(listed.Key, any(listed.Value).(*R))
+	}
+}
+
+// ListedRow is a row of any table.
+type ListedRow struct {
+	Key   string
+	Value state.Visitable
+}
+
+// listRows returns a list that is valid until its next call.
+func listRows(r Reader, t *state.Table, prefix string) []ListedRow {
+	if lister, ok := r.(interface {
+		ListRows(t *state.Table, prefix string) []ListedRow
+	}); ok {
+		return lister.ListRows(t, prefix)
+	}
+	var rows []ListedRow
+	r.ScanRows(t, prefix, "", func(row string, value state.Visitable) bool {
+		rows = append(rows, ListedRow{row, value})
+		return true
+	})
+	return rows
+}
+
+// Keys returns the keys of the rows with a prefix, in order.
+func (t Table[R]) Keys(r Reader, prefix string) []string {
+	rows := listRows(r, t.Spec, prefix)
+	keys := slices.Grow([]string(nil), len(rows))
+	for i := range rows {
+		keys = append(keys, rows[i].Key)
+	}
+	return keys
+}
+
 // Sized is a row or event that knows an upper bound of its stored size without encoding.
 type Sized interface{ MostBytes() int }
+
+// Lazy is an event that a receiver in the same chain of calls may get unfinished. Wherever it has to
+// wait, the engine replaces it by its Complete, which equals what its fields decode to.
+type Lazy interface{ Complete() state.Visitable }
 
 // Publication is a typed handle on a broadcast table that the stage publishes.
 type Publication[R any] struct{ *PublicationPort }

@@ -71,10 +71,10 @@ type Table struct {
 	Lifetime Time
 	// MaxBytes is the limit of one stored row.
 	MaxBytes int
-	// Main marks the table whose one row the core may store with its own row of the cell.
+	// Inline lets the core store one of its rows with its own row of the cell.
+	Inline bool
+	// Main marks an inline table of one row, in a stage whose keys identify nobody.
 	Main bool
-	// Personal says of a main table that its keys may identify people.
-	Personal bool
 	// Sized says that the rows have a method MostBytes, an upper bound of their stored size.
 	Sized bool
 }

@@ -3,7 +3,6 @@ package core
 import (
 	"container/heap"
 	"encoding/binary"
-	"maps"
 	"slices"
 	"strings"
 
@@ -167,7 +166,12 @@ func (a *agenda) storePending() {
 	if len(a.pending) == 0 {
 		return
 	}
-	for _, bucket := range slices.Sorted(maps.Keys(a.pending)) {
+	buckets := make([]uint64, 0, 16)
+	for bucket := range a.pending { // the order of the map does not matter: they are sorted below
+		buckets = append(buckets, bucket)
+	}
+	slices.Sort(buckets)
+	for _, bucket := range buckets {
 		p := a.pending[bucket]
 		a.listOf(bucket).appendItems(p.items, p.first, 0)
 		a.spare = append(a.spare, p)

@@ -165,7 +165,9 @@ func TestInspectBlocks(t *testing.T) {
 	r := newRig(t, 1)
 	r.raiseTo(core.BlockLevel)
 	r.tell(told{Key: "a"}, told{Key: "a", Do: "wake", Deep: int64(state.Minute)})
-	r.tell(told{Key: "a"})
+	for range 40 { // more than its cell's row can remember
+		r.tell(told{Key: "a"})
+	}
 	for table, want := range map[string]string{"!outbox/block": "should be there", "!outbox/heads": "and no head",
 		"!agenda/reminders": "is not in the index of timers", "!cell/cell": "no register"} {
 		s := r.stores[0].Clone()

@@ -20,7 +20,7 @@ type broadcasts struct {
 	erasures *erasures
 
 	received map[state.Shard]uint64 // by publishing shard
-	cells    []broadcastCell        // few, so searched linearly
+	cells    [256]broadcastCell     // recently used, by the table's id
 	changes  uint64                 // of rows, since the part was loaded
 	first    firstRow
 }
@@ -53,13 +53,9 @@ func loadBroadcasts(t *txn, l *lanes, e *erasures) *broadcasts {
 }
 
 func (b *broadcasts) cellOf(t *state.Table) state.Cell {
-	i := slices.IndexFunc(b.cells, func(c broadcastCell) bool { return c.table == t })
-	if i < 0 {
-		i, b.cells = len(b.cells), append(b.cells, broadcastCell{table: t})
-	}
-	c := &b.cells[i]
-	if c.epoch != b.epoch {
-		c.epoch, c.cell = b.epoch, b.openCell(b.groupShard, stageID(t.Stage), broadcastKey)
+	c := &b.cells[uint8(t.ID)]
+	if c.epoch != b.epoch || c.table != t {
+		c.table, c.epoch, c.cell = t, b.epoch, b.openCell(b.groupShard, stageID(t.Stage), broadcastKey)
 	}
 	return c.cell
 }

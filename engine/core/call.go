@@ -27,12 +27,12 @@ type call struct {
 
 	effects   *[]effect // shared by caller and callee
 	scratches map[state.StageID]*any
+	recent    [256]recentScratch // by the stage's id; cheaper than the map
 	sizer     sizeBound
 
 	// runHandler resets the rest.
 	stage       *topology.Stage
 	message     *Message
-	scratch     *any // looked up on first use
 	effectCount int
 	watermark   state.Time // computed on first use
 	minLifetime state.Time // of the rows set, 0 if none expires
@@ -68,10 +68,7 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.switchTo(c.id, c.cell)
-	if stage != c.stage {
-		c.stage, c.scratch = stage, nil
-	}
-	c.message, c.effectCount, c.watermark, c.minLifetime = m, 0, 0, 0
+	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
@@ -149,10 +146,16 @@ func (c *call) Request() string {
 }
 
 func (c *call) Scratch() *any {
-	if c.scratch == nil {
-		c.scratch = c.scratches[c.stage.ID]
+	recent := &c.recent[uint8(c.stage.ID)]
+	if recent.stage != c.stage {
+		*recent = recentScratch{c.stage, c.scratches[c.stage.ID]}
 	}
-	return c.scratch
+	return recent.slot
+}
+
+type recentScratch struct {
+	stage *topology.Stage
+	slot  *any
 }
 
 func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
@@ -160,28 +163,31 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
-	case t.MaxRows == 1 && !t.Main && c.Row(t, row) != nil: // the usual case needs no count
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && c.Row(t, row) == nil:
 		abortCall(operators.CodeTooManyRows)
 	}
-	c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
+	size := c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
 	var expires state.Time
 	if t.Lifetime > 0 {
 		expires, c.minLifetime = c.logTime+t.Lifetime, earlierOf(c.minLifetime, t.Lifetime)
 	}
-	if t.Main && c.inBlocks {
-		c.meta.setMain(t, row, value, expires)
-	} else {
-		c.cell.Set(t, row, value, expires)
+	if t.Inline && c.inBlocks {
+		// Size is only a bound, which another build may estimate otherwise.
+		large := size > maxInlineBytes && !t.Main && c.cfg.Codec.Size(c.level, value) > maxInlineBytes
+		if c.meta.setInline(t, row, value, expires, large) {
+			return
+		}
 	}
+	c.cell.Set(t, row, value, expires)
 }
 
 func (c *call) DeleteRow(t *state.Table, row string) {
 	c.checkOwnTable(t)
-	if c.meta.holdsMain(t) && c.meta.main.key == row {
-		c.meta.deleteMain()
+	if r := c.meta.findInline(t); r != nil && r.Key == row {
+		c.meta.deleteInline(t)
+	} else {
+		c.cell.Delete(t, row)
 	}
-	c.cell.Delete(t, row)
 }
 
 func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) string {

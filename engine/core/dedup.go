@@ -1,6 +1,7 @@
 package core
 
 import (
+	"encoding/binary"
 	"encoding/hex"
 	"strings"
 
@@ -8,7 +9,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // dedup is the part that remembers the (source, id) of applied outside events, and the
@@ -29,30 +29,80 @@ type seenRow struct {
 	Answer string `v:"answer"` // decision id, for a command that asked for one
 }
 
+// From [BlockLevel] on, a cell's first events are a list, which is mostly stored with a row that
+// the event changes anyway. Further ones, and answers, have a row each.
+var tabSeenList = newTable[seenList](cellStageName, "seen_list", operators.MaxRows(1), operators.Inline(), operators.Lifetime(seenLifetime))
+
+// seenList has, of each event, a 64-bit hash and the hour of log time after which it is forgotten. The oldest is first.
+type seenList struct {
+	Events string `v:"events"`
+}
+
+const (
+	listedEventBytes = 12
+	maxListedEvents  = 32
+)
+
 // seenSlot is where an event is, or would be, remembered.
 type seenSlot struct {
-	id     state.CellID
-	cell   state.Cell
-	rowKey string
-	burst  *burstRow // nil if the cell has none
+	id            state.CellID
+	cell          state.Cell
+	source, event string
+	fromTopic     bool
+	hash          uint64
+	list          string    // without the events that are forgotten
+	stateless     bool      // its stage is
+	burst         *burstRow // nil if the cell has none
 }
+
+var seenWithoutAnswer = &seenRow{}
 
 // findEvent returns an event's slot and, if the event is a duplicate, its row.
 func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *seenRow) {
-	slot := seenSlot{id: id, cell: d.store.Cell(id), rowKey: seenKey(cause.Source, cause.ID)}
-	if slot.burst, _ = slot.cell.Get(tabBurst, "").(*burstRow); slot.burst != nil && slot.burst.holdsEvent(cause) {
-		return slot, &seenRow{}
+	slot := seenSlot{id: id, cell: d.store.Cell(id), source: cause.Source, event: cause.ID, fromTopic: cause.Topic != "", stateless: isStateless(d.stages[id.Stage])}
+	if !d.inBlocks || !isEmptyTable(slot.cell, tabSeen) {
+		if row, ok := slot.cell.Get(tabSeen, seenKey(cause.Source, cause.ID)).(*seenRow); ok || !d.inBlocks {
+			return slot, row
+		}
 	}
-	row, _ := slot.cell.Get(tabSeen, slot.rowKey).(*seenRow)
-	return slot, row
+	slot.hash = xxh3.HashStringSeed(cause.ID, xxh3.HashString(cause.Source))
+	if slot.burst, _ = slot.cell.Get(tabBurst, "").(*burstRow); slot.burst != nil && slot.burst.holdsEvent(slot.hash) {
+		return slot, seenWithoutAnswer
+	}
+	if stored, ok := d.readRow(d.timers.openMetaIn(id, slot.cell), tabSeenList, "").(*seenList); ok {
+		slot.list = stored.Events
+	}
+	for slot.list != "" && state.Time(binary.BigEndian.Uint32([]byte(slot.list[8:12])))*state.Hour <= d.logTime {
+		slot.list = slot.list[listedEventBytes:]
+	}
+	for at := 0; at < len(slot.list); at += listedEventBytes {
+		if binary.BigEndian.Uint64([]byte(slot.list[at:at+8])) == slot.hash {
+			return slot, seenWithoutAnswer
+		}
+	}
+	return slot, nil
 }
 
-func (d *dedup) rememberEvent(slot *seenSlot, stage *topology.Stage, m *Message) {
-	if d.inBlocks && isStateless(stage) && m.isFromTopic() && d.addToBurst(slot, &m.Cause) {
+func (s *seenSlot) goesInList() bool {
+	return s.hash != 0 && s.fromTopic && !s.stateless && len(s.list) < maxListedEvents*listedEventBytes
+}
+
+// listEvent remembers an event in the list of meta's cell, which is that of its call.
+func (d *dedup) listEvent(slot *seenSlot, meta *keyMeta) {
+	expires := d.logTime + seenLifetime
+	b := binary.BigEndian.AppendUint64(append(make([]byte, 0, maxListedEvents*listedEventBytes), slot.list...), slot.hash)
+	meta.setInline(tabSeenList, "", &seenList{string(binary.BigEndian.AppendUint32(b, uint32(expires/state.Hour+1)))}, expires, false)
+	meta.scheduleExpiry(expires, seenLifetime)
+}
+
+// rememberEvent stores an event that does not go in the list.
+func (d *dedup) rememberEvent(slot *seenSlot) {
+	if d.inBlocks && slot.stateless && slot.fromTopic && d.addToBurst(slot) {
 		return
 	}
-	row := rowOr(slot.cell, tabSeen, slot.rowKey, seenRow{}) // the call may have answered already
-	slot.cell.Set(tabSeen, slot.rowKey, &row, d.logTime+seenLifetime)
+	key := seenKey(slot.source, slot.event)
+	row := rowOr(slot.cell, tabSeen, key, seenRow{}) // the call may have answered already
+	slot.cell.Set(tabSeen, key, &row, d.logTime+seenLifetime)
 	d.timers.scheduleExpiry(slot.id, slot.cell, seenLifetime)
 }
 

@@ -3,8 +3,6 @@ package core
 import (
 	"encoding/binary"
 
-	"github.com/zeebo/xxh3"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -26,12 +24,7 @@ const (
 	maxBurstBytes = 8 << 10
 )
 
-func hashEvent(cause *operators.Cause) uint64 {
-	return xxh3.HashStringSeed(cause.ID, xxh3.HashString(cause.Source))
-}
-
-func (r *burstRow) holdsEvent(cause *operators.Cause) bool {
-	hash := hashEvent(cause)
+func (r *burstRow) holdsEvent(hash uint64) bool {
 	for b := r.Hashes; len(b) >= 8; b = b[8:] {
 		if binary.LittleEndian.Uint64(b) == hash {
 			return true
@@ -41,7 +34,7 @@ func (r *burstRow) holdsEvent(cause *operators.Cause) bool {
 }
 
 // addToBurst returns false if the burst has ended. It extends the hashes in place, as [blockList] does.
-func (d *dedup) addToBurst(slot *seenSlot, cause *operators.Cause) bool {
+func (d *dedup) addToBurst(slot *seenSlot) bool {
 	var row burstRow
 	switch {
 	case slot.burst == nil:
@@ -52,7 +45,7 @@ func (d *dedup) addToBurst(slot *seenSlot, cause *operators.Cause) bool {
 	default:
 		row = *slot.burst
 	}
-	row.Hashes = binary.LittleEndian.AppendUint64(row.Hashes, hashEvent(cause))
+	row.Hashes = binary.LittleEndian.AppendUint64(row.Hashes, slot.hash)
 	slot.cell.Set(tabBurst, "", &row, row.Until+seenLifetime)
 	return true
 }

@@ -26,13 +26,14 @@ func TestBurstIsRememberedInOneRow(t *testing.T) {
 	} {
 		k := newBareCore(t)
 		k.txn.inBlocks, k.txn.logTime = c.inBlocks, state.Day
-		d, id, stage := &dedup{k.txn, k.timers}, state.CellID{Key: "k"}, &topology.Stage{Decl: &operators.Declaration{}}
+		d, id := &dedup{k.txn, k.timers}, state.CellID{Key: "k"}
+		d.stages[id.Stage] = &topology.Stage{Decl: &operators.Declaration{}}
 		for _, again := range []bool{false, true} {
 			for i := range c.events {
 				m := &Message{Cause: operators.Cause{Topic: c.topic, Source: fmt.Sprint(i % 2), ID: fmt.Sprint(i / 2)}}
 				slot, seen := d.findEvent(id, &m.Cause)
 				if checkEqual(t, fmt.Sprint(c.name, ": event ", i, " is a duplicate"), seen != nil, again); !again {
-					d.rememberEvent(&slot, stage, m)
+					d.rememberEvent(&slot)
 					k.txn.logTime += c.pause
 				}
 			}

@@ -80,7 +80,7 @@ func (d *dispatcher) deliverDerived(to *target, shard state.Shard, m *Message) {
 // nil if the payload can't be decoded.
 func (d *dispatcher) failDerived(in *operators.InPort, shard state.Shard, m *Message, value state.Visitable, err error) {
 	l := newDeadLetter(m, in.Stage, operators.CodeOf(err))
-	l.Type, l.Payload = in.Name, m.Payload
+	l.Type, l.Payload = in.Name, completePayload(m.Payload)
 	if value != nil {
 		l.Fields = d.cfg.Fields(value)
 	}
@@ -115,7 +115,7 @@ func (d *dispatcher) skipMessage(shard state.Shard, m *Message) {
 // failUndelivered dead-letters a lane message that has reached no stage.
 func (d *dispatcher) failUndelivered(shard state.Shard, m *Message, code string) {
 	l := newDeadLetter(m, "lane", code)
-	l.Port, l.Payload = m.Port, m.Payload
+	l.Port, l.Payload = m.Port, completePayload(m.Payload)
 	d.deadLetters.addLetter(shard, l)
 }
 

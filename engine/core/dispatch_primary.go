@@ -125,6 +125,9 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 			if noted = errors.Is(err, operators.ErrDuplicateNoted); noted {
 				return nil
 			}
+			if err == nil && slot.goesInList() { // within the call, so that its cell's row is stored once
+				d.dedup.listEvent(&slot, &c.meta)
+			}
 			return err
 		})
 		if noted {
@@ -141,8 +144,8 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 		d.failPrimary(input.Port, shard, m, value, err)
 		return
 	}
-	if deduplicate {
-		d.dedup.rememberEvent(&slot, stage, m)
+	if deduplicate && !slot.goesInList() {
+		d.dedup.rememberEvent(&slot)
 	}
 	d.broadcasts.publishIfErasure(shard, m.Key, value)
 	d.outcomes.countApplied(m)

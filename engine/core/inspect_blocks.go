@@ -119,6 +119,15 @@ func (n *inspector) checkCellRow(id state.CellID, row *cellRow) {
 	case !ok || at > due:
 		n.faultf("register of %q is not in the index of timers, for %s", id.Key, due)
 	}
+	for _, r := range row.Inline {
+		switch t := findInlineTable(n.cfg.Plan, r.Table); {
+		case t == nil:
+		case !t.Inline:
+			n.faultf("%q has an inline row of %s, which is no longer declared inline", id.Key, t)
+		case r.Expires != 0:
+			n.expiry.table = t
+		}
+	}
 	n.timersCounted[id] = n.meta.row.TimerRows
 	n.expiry.isScheduled = n.meta.row.Expiry != 0
 }

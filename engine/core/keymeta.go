@@ -8,19 +8,23 @@ import (
 )
 
 // keyMeta is a working copy of the core's bookkeeping for one cell: its next expiry, its
-// log-clock timers and its record numbers. They share a row with the operator's main row, so
+// log-clock timers and its record numbers. They share a row with the operator's inline rows, so
 // that a typical call reads and writes one. It is read on first use and stored only by
 // [timers.saveMeta]; a failed call drops it. It is reused for one cell after the other.
 type keyMeta struct {
 	id   state.CellID
 	cell state.Cell
 
+	stored *cellRow // nil if there is none
+	opened bool     // stored and inline are read
+
+	inline, ownInline []inlineRow // inline is the stored row's until it changes; ownInline is reused
+	inlineChanged     bool
+
 	row                     keyMetaRow // its slices are reused
-	main                    mainRow
 	storedDue               state.Time // nextDue of the stored row
 	indexedAt               state.Time // of the cell's row in the index of timers, 0 for none
-	loaded, legacy, changed bool
-	stateless               bool // its stage is; set before the row is packed
+	loaded, legacy, changed bool       // of row
 
 	lastTopic packedTopicID
 }
@@ -63,24 +67,40 @@ func (r *keyMetaRow) nextDue() state.Time {
 }
 
 func (m *keyMeta) isEmpty() bool {
-	r := &m.row
-	return r.Expiry == 0 && r.TimerRows == 0 && len(r.Timers) == 0 && len(r.Numbers) == 0 && !m.main.isSet()
+	if len(m.inline) > 0 {
+		return false
+	}
+	r := m.loadRow()
+	return r.Expiry == 0 && r.TimerRows == 0 && len(r.Timers) == 0 && len(r.Numbers) == 0
 }
 
 func (m *keyMeta) switchTo(id state.CellID, cell state.Cell) {
-	m.id, m.cell, m.loaded, m.changed = id, cell, false, false
+	m.id, m.cell, m.opened, m.inlineChanged, m.loaded, m.changed = id, cell, false, false, false, false
+}
+
+func (m *keyMeta) openStored() {
+	if !m.opened {
+		m.readStored()
+	}
+}
+
+func (m *keyMeta) readStored() {
+	m.stored, _ = m.cell.Get(tabCell, "").(*cellRow)
+	if m.opened, m.inline = true, nil; m.stored != nil {
+		m.inline = m.stored.Inline
+	}
 }
 
 func (m *keyMeta) loadRow() *keyMetaRow {
 	if !m.loaded {
-		m.readStored()
+		m.unpackStored()
 	}
 	return &m.row
 }
 
-func (m *keyMeta) readStored() {
-	if stored, ok := m.cell.Get(tabCell, "").(*cellRow); ok {
-		m.unpackRow(stored)
+func (m *keyMeta) unpackStored() {
+	if m.openStored(); m.stored != nil {
+		m.unpackRow(m.stored)
 		return
 	}
 	m.resetRow()
@@ -89,7 +109,7 @@ func (m *keyMeta) readStored() {
 
 func (m *keyMeta) resetRow() {
 	m.row.Expiry, m.row.Timers, m.row.TimerRows, m.row.Numbers = 0, m.row.Timers[:0], 0, m.row.Numbers[:0]
-	m.main, m.storedDue, m.indexedAt, m.loaded, m.legacy = mainRow{}, 0, 0, true, false
+	m.storedDue, m.indexedAt, m.loaded, m.legacy = 0, 0, true, false
 }
 
 // editRow is loadRow for a caller that changes the row.
@@ -101,8 +121,12 @@ func (m *keyMeta) editRow() *keyMetaRow {
 // scheduleExpiry has a row deleted after it expires, late by at most [state.ExpiryGrain] or
 // a 32nd of its lifetime.
 func (m *keyMeta) scheduleExpiry(expires, lifetime state.Time) {
-	row, grain := m.loadRow(), max(state.ExpiryGrain, lifetime/32)
-	if due := (expires/grain + 1) * grain; row.Expiry == 0 || due < row.Expiry {
+	grain := max(state.ExpiryGrain, lifetime/32)
+	due := (expires/grain + 1) * grain
+	if m.openStored(); !m.loaded && m.stored != nil && m.stored.expiresBy(due) { // the usual case needs no unpacking
+		return
+	}
+	if row := m.loadRow(); row.Expiry == 0 || due < row.Expiry {
 		row.Expiry, m.changed = due, true
 	}
 }

@@ -13,47 +13,40 @@ import (
 
 var tabCell = newTable[cellRow](cellStageName, "cell", allowLargeRows)
 
-// cellRow is a cell's [keyMeta] and main row.
+// cellRow is a cell's [keyMeta] and inline rows.
 type cellRow struct {
 	// Meta is packed: the [cellListing], to whose due time most other times are relative; the expiry; the
-	// count of timer rows; the timers; the record numbers; the main row's key and expiry, if any.
-	Meta string       `v:"meta"`
-	Main state.Nested `v:"main"`
-
-	decodedMain state.Visitable // of Main.Raw, once a call has read it
+	// count of timer rows; the timers; the record numbers.
+	Meta   string      `v:"meta"`
+	Level  uint64      `v:"level"` // of the inline rows
+	Inline []inlineRow `v:"inline"`
 }
 
 // cellListing is when a cell is to be looked into, and how it is found then.
 type cellListing struct {
-	due        state.Time // [keyMetaRow.nextDue]
-	indexedAt  state.Time // 0 without a row in the index
-	impersonal bool
+	due       state.Time // [keyMetaRow.nextDue]
+	indexedAt state.Time // 0 without a row in the index
 }
 
-// The flags of a packed [cellListing].
-const (
-	listingImpersonal = 1 << iota
-	listingIndexed
-)
-
 func (l cellListing) pack(b []byte) []byte {
-	flags := byte(0)
-	if b = packTime(b, l.due, 0); l.impersonal {
-		flags = listingImpersonal
+	if b = binary.LittleEndian.AppendUint64(b, uint64(l.due)); l.indexedAt == 0 {
+		return append(b, 0)
 	}
-	if l.indexedAt == 0 {
-		return append(b, flags)
-	}
-	return packTime(append(b, flags|listingIndexed), l.indexedAt, l.due)
+	return packTime(append(b, 1), l.indexedAt, l.due)
 }
 
 func (u *unpacker) readListing() (l cellListing) {
-	l.due = u.readTime(0)
-	flags := u.readUint()
-	if l.impersonal = flags&listingImpersonal != 0; flags&listingIndexed != 0 {
+	head := u.readFixed(9)
+	if l.due = state.Time(binary.LittleEndian.Uint64([]byte(head[:8]))); head[8] != 0 {
 		l.indexedAt = u.readTime(l.due)
 	}
 	return l
+}
+
+func (r *cellRow) expiresBy(t state.Time) bool {
+	u := unpacker{packed: r.Meta}
+	expiry := u.readTime(u.readListing().due)
+	return expiry != 0 && expiry <= t
 }
 
 func (r *cellRow) readListing() cellListing { return (&unpacker{packed: r.Meta}).readListing() }
@@ -66,7 +59,7 @@ func (r *cellRow) isDueBy(t state.Time) bool {
 // packMeta overwrites buf with the Meta of the stored form.
 func (m *keyMeta) packMeta(buf []byte) []byte {
 	r, due := &m.row, m.row.nextDue()
-	b := binary.AppendUvarint(packTime(cellListing{due, m.indexedAt, m.isImpersonal()}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
+	b := binary.AppendUvarint(packTime(cellListing{due, m.indexedAt}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
 	b = append(b, byte(len(r.Timers)))
 	for i := range r.Timers {
 		t := &r.Timers[i]
@@ -79,9 +72,6 @@ func (m *keyMeta) packMeta(buf []byte) []byte {
 		n := &r.Numbers[i]
 		b = packTime(binary.AppendUvarint(binary.BigEndian.AppendUint32(b, n.topicID), n.Last), n.Expires, last)
 		last = n.Expires
-	}
-	if m.main.isSet() {
-		b = packTime(packString(b, m.main.key), m.main.expires, last)
 	}
 	return b
 }
@@ -102,12 +92,6 @@ func (m *keyMeta) unpackRow(stored *cellRow) {
 	for range u.readUint() {
 		n := recordNumber{topicID: u.readID(), Last: u.readUint(), Expires: u.readTime(last)}
 		r.Numbers, last = append(r.Numbers, n), n.Expires
-	}
-	if u.hasMore() {
-		m.main = mainRow{key: u.readString(), expires: u.readTime(last), value: stored.Main, personal: !listing.impersonal, stored: stored}
-		if stored.decodedMain != nil {
-			m.main.value = state.Nested{Value: stored.decodedMain}
-		}
 	}
 }
 

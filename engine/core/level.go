@@ -61,7 +61,9 @@ func (f *featureLevel) acceptEntry(e *Entry) bool {
 		f.haltUnlessSkipped("level_not_in_force")
 		return false
 	}
-	f.setWriteLevel(e.Level)
+	if f.setWriteLevel(e.Level); f.inBlocks && e.Level < BlockLevel { // a late entry must not lower the inline rows that it only copies
+		f.setWriteLevel(BlockLevel)
+	}
 	return true
 }
 

@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -72,39 +73,66 @@ type cellReader struct {
 	id         state.CellID
 	cell       state.Cell
 	meta       keyMeta
+
+	listed  []operators.ListedRow // reused by ListRows, as is listRow
+	listRow func(string, state.Visitable) bool
 }
 
 func (c *Core) newCellReader(id state.CellID, cell state.Cell) *cellReader {
-	return &cellReader{c.txn, c.broadcasts, id, cell, keyMeta{id: id, cell: cell}}
+	return &cellReader{txn: c.txn, broadcasts: c.broadcasts, id: id, cell: cell, meta: keyMeta{id: id, cell: cell}}
 }
 
 func (r *cellReader) Key() string         { return r.id.Key }
 func (r *cellReader) LogTime() state.Time { return r.logTime }
 
 func (r *cellReader) Row(t *state.Table, row string) state.Visitable {
-	switch {
-	case !r.meta.holdsMain(t):
-		return r.cell.Get(t, row)
-	case r.meta.main.key == row:
-		return r.decodeMain(&r.meta, t)
+	if t.Inline {
+		return r.readRow(&r.meta, t, row)
 	}
-	return nil
+	return r.cell.Get(t, row)
 }
 
 func (r *cellReader) CountRows(t *state.Table) int {
-	if r.meta.holdsMain(t) {
-		return 1
+	if t.Inline && r.meta.findInline(t) != nil {
+		return 1 + r.cell.Count(t)
 	}
 	return r.cell.Count(t)
 }
 
 func (r *cellReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	if !r.meta.holdsMain(t) {
+	switch inline := r.meta.findInline(t); {
+	case inline == nil || !isInScan(inline.Key, prefix, from):
 		r.cell.Scan(t, prefix, from, fn)
-	} else if row := r.meta.main.key; isInScan(row, prefix, from) {
-		fn(row, r.decodeMain(&r.meta, t))
+	case isEmptyTable(r.cell, t):
+		fn(inline.Key, r.decodeInline(&r.meta, inline, t))
+	default:
+		scanWithInline(inline.Key, r.decodeInline(&r.meta, inline, t), fn, func(fn func(string, state.Visitable) bool) { r.cell.Scan(t, prefix, from, fn) })
 	}
 }
+
+// ListRows is what [operators.Table.Each] asks for.
+func (r *cellReader) ListRows(t *state.Table, prefix string) []operators.ListedRow {
+	if r.listRow == nil {
+		r.listRow = func(row string, value state.Visitable) bool {
+			r.listed = append(r.listed, operators.ListedRow{Key: row, Value: value})
+			return true
+		}
+	}
+	if r.listed = r.listed[:0]; cap(r.listed) > maxReusedRows {
+		r.listed = nil
+	}
+	r.cell.Scan(t, prefix, "", r.listRow)
+	if inline := r.meta.findInline(t); inline != nil && isInScan(inline.Key, prefix, "") {
+		at := 0
+		for at < len(r.listed) && r.listed[at].Key < inline.Key {
+			at++
+		}
+		r.listed = slices.Insert(r.listed, at, operators.ListedRow{Key: inline.Key, Value: r.decodeInline(&r.meta, inline, t)})
+	}
+	return r.listed
+}
+
+const maxReusedRows = 256
 
 func (r *cellReader) BroadcastRow(t *state.Table, row string) state.Visitable {
 	return r.broadcasts.cellOf(t).Get(t, row)

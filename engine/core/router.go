@@ -116,18 +116,25 @@ func (r *router) sendEvent(from state.Shard, cause *Message, via *route, key str
 		return
 	}
 	for i := range via.targets {
-		q := queuedMessage{&via.targets[i], r.cfg.shardOf(key), key, depth, event}
-		if r.isLocal(from, q.shard) {
-			r.queue = append(r.queue, q)
+		if to := r.cfg.shardOf(key); r.isLocal(from, to) {
+			r.queue = append(r.queue, queuedMessage{&via.targets[i], to, key, depth, event})
 		} else {
-			r.sendOnLane(from, cause, q)
+			r.sendOnLane(from, cause, queuedMessage{&via.targets[i], to, key, depth, event})
 		}
 	}
 }
 
 func (r *router) sendOnLane(from state.Shard, cause *Message, q queuedMessage) {
 	r.lanes.sendMessage(laneID{from, q.shard}, &Message{Port: uint64(q.to.port.ID), Key: q.key, Time: cause.Time,
-		Depth: q.depth, Cause: cause.Cause, TopicID: cause.TopicID, Payload: state.Nested{Value: q.payload}})
+		Depth: q.depth, Cause: cause.Cause, TopicID: cause.TopicID, Payload: completePayload(state.Nested{Value: q.payload})})
+}
+
+// completePayload returns a payload that may be stored. See [operators.Lazy].
+func completePayload(n state.Nested) state.Nested {
+	if lazy, ok := n.Value.(operators.Lazy); ok {
+		n.Value = lazy.Complete()
+	}
+	return n
 }
 
 // isIdle reports whether the queue is neither holding messages nor being drained.

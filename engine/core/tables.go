@@ -17,7 +17,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 	return append(plan.Tables(),
 		tabPosition, tabCounter, tabIgnored, tabGroup, tabWatermark, tabWatermarkPending, tabWatermarkAnnounced, tabWatermarkReceived,
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
-		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
+		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
 		tabMembers, tabLevel, tabErased, tabErasing,
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken, tabQueued, tabBurst)
 }
@@ -26,7 +26,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 func expiringTables(plan *topology.Plan) map[state.StageID][]*state.Table {
 	tables := map[state.StageID][]*state.Table{stageDecision: {tabDecision, tabDecisionBlock}}
 	for _, s := range plan.Stages {
-		tables[s.ID] = []*state.Table{tabSeen, tabBurst, tabNumber, tabNumberList}
+		tables[s.ID] = []*state.Table{tabSeen, tabSeenList, tabBurst, tabNumber, tabNumberList}
 		for _, t := range s.Decl.Tables {
 			if t.Lifetime > 0 {
 				tables[s.ID] = append(tables[s.ID], t)

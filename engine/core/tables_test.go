@@ -45,7 +45,7 @@ func TestEachTableHasOneWriter(t *testing.T) {
 					noteWriter(types.ExprString(n.Elts[1]), writer)
 				}
 			case *ast.CallExpr:
-				if f, ok := n.Fun.(*ast.SelectorExpr); !ok || f.Sel.Name != "Set" && f.Sel.Name != "Delete" {
+				if f, ok := n.Fun.(*ast.SelectorExpr); !ok || f.Sel.Name != "Set" && f.Sel.Name != "Delete" && f.Sel.Name != "setInline" {
 					continue
 				}
 				noteWriter(types.ExprString(n.Args[0]), writer)

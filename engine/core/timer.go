@@ -20,16 +20,18 @@ type timers struct {
 	watermarks *watermarks
 	agenda     *agenda
 
-	expiring map[state.StageID][]*state.Table
-	clocks   []timerClock // the log clock, then one per stage with event-clock timers
-	stale    []staleCell
-	queues   []*timerQueue // by position in the plan's ordered stages
-	pass     *orderedPass  // while an ordered stage's timers fire
-	meta     keyMeta       // reused for work outside operator calls
-	packed   []byte        // reused by saveMeta
-	cellRows operators.Slab[cellRow]
-	metas    operators.TextSlab
-	reminded []reminder // reused by appendReminded
+	impersonal []state.StageID // see isImpersonal
+	expiring   map[state.StageID][]*state.Table
+	clocks     []timerClock // the log clock, then one per stage with event-clock timers
+	stale      []staleCell
+	queues     []*timerQueue // by position in the plan's ordered stages
+	pass       *orderedPass  // while an ordered stage's timers fire
+	meta       keyMeta       // reused for work outside operator calls
+	packed     []byte        // reused by saveMeta
+	cellRows   operators.Slab[cellRow]
+	inlineRows operators.Slab[inlineRow]
+	metas      operators.TextSlab
+	reminded   []reminder // reused by appendReminded
 }
 
 var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id
@@ -54,8 +56,8 @@ const (
 )
 
 func newTimers(t *txn, p *placement, w *watermarks, a *agenda) *timers {
-	return &timers{txn: t, placement: p, watermarks: w, agenda: a, expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg),
-		queues: loadTimerQueues(t)}
+	return &timers{txn: t, placement: p, watermarks: w, agenda: a, impersonal: listImpersonal(t.cfg.Plan),
+		expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg), queues: loadTimerQueues(t)}
 }
 
 // openMeta opens a cell's [keyMeta] outside an operator call. Only one is open at a time.
@@ -64,48 +66,6 @@ func (t *timers) openMeta(id state.CellID) *keyMeta { return t.openMetaIn(id, t.
 func (t *timers) openMetaIn(id state.CellID, cell state.Cell) *keyMeta {
 	t.meta.switchTo(id, cell)
 	return &t.meta
-}
-
-// saveMeta stores m if it has changed.
-func (t *timers) saveMeta(m *keyMeta) {
-	if !m.changed {
-		return
-	}
-	if m.changed = false; t.inBlocks {
-		t.saveCellRow(m)
-	} else {
-		t.saveLegacyMeta(m)
-	}
-	t.noteNextDue(m)
-}
-
-func (t *timers) saveCellRow(m *keyMeta) {
-	if m.legacy {
-		m.legacy = false
-		m.cell.Delete(tabKeyMeta, "")
-	}
-	if m.main.value.Raw != nil { // or it would keep its level here, and not on a replica that has the value
-		if table := findMainTable(t.stages[m.id.Stage]); table != nil {
-			t.decodeMain(m, table)
-		}
-	}
-	if m.indexedAt != 0 && m.row.nextDue() == 0 {
-		t.moveIndexRow(m.id, m.indexedAt, 0)
-		m.indexedAt = 0
-	}
-	if m.isEmpty() {
-		m.cell.Delete(tabCell, "")
-		return
-	}
-	m.stateless = !m.main.isSet() && isStateless(t.stages[m.id.Stage])
-	var row *cellRow
-	if t.packed = m.packMeta(t.packed); m.main.expires != 0 { // such rows are many, and soon encoded
-		row = t.cellRows.New()
-		row.Meta, row.Main = t.metas.New(t.packed), m.main.value
-	} else {
-		row = &cellRow{Meta: string(t.packed), Main: m.main.value}
-	}
-	m.cell.Set(tabCell, "", row, 0)
 }
 
 // setTimer sets or replaces a timer of m's cell. The timer inherits the message's cause.
@@ -184,7 +144,7 @@ func (t *timers) expireRows(m *keyMeta) {
 		if next := m.cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
 			m.scheduleExpiry(next, table.Lifetime)
 		}
-		m.expireMain(table, t.logTime)
+		m.expireInline(table, t.logTime)
 	}
 	m.expireNumbers(t.logTime)
 	t.saveMeta(m)

@@ -21,10 +21,15 @@ const maxPersonalReminder = state.Hour
 // metaDueRow is the value of all index rows with [portMeta].
 var metaDueRow = &dueRow{}
 
-// isImpersonal reports whether the cell's key is known to identify nobody, or if no reminder can
-// outlast its rows.
-func (m *keyMeta) isImpersonal() bool {
-	return m.main.isSet() && !m.main.personal || m.id.Stage == stageDecision || m.stateless
+// listImpersonal returns the stages whose keys are known to identify nobody, or whose rows no reminder can outlast.
+func listImpersonal(plan *topology.Plan) []state.StageID {
+	stages := []state.StageID{stageDecision}
+	for _, s := range plan.Stages {
+		if isStateless(s) || slices.ContainsFunc(s.Decl.Tables, func(t *state.Table) bool { return t.Main }) {
+			stages = append(stages, s.ID)
+		}
+	}
+	return stages
 }
 
 // isStateless reports whether a stage's cells hold only the core's rows, which nothing but expiry
@@ -32,6 +37,8 @@ func (m *keyMeta) isImpersonal() bool {
 func isStateless(stage *topology.Stage) bool {
 	return stage != nil && len(stage.Decl.Tables)+len(stage.Decl.Timers) == 0
 }
+
+func (t *timers) isImpersonal(stage state.StageID) bool { return slices.Contains(t.impersonal, stage) }
 
 // noteNextDue marks a cell stale if saving m has made it due earlier.
 func (t *timers) noteNextDue(m *keyMeta) {
@@ -86,19 +93,20 @@ func (t *timers) listCell(s *staleCell, l cellListing) {
 	}
 	switch {
 	case l.due == 0, indexAt != 0 && indexAt <= l.due, s.listedAt != 0 && s.listedAt <= l.due:
-	case l.impersonal && l.indexedAt == 0:
+	case t.isImpersonal(s.id.Stage) && l.indexedAt == 0:
 		t.agenda.addReminder(reminder{s.id, l.due, s.listedAt})
-	case l.impersonal || l.due <= s.since+maxPersonalReminder:
+	case t.isImpersonal(s.id.Stage) || l.due <= s.since+maxPersonalReminder:
 		t.agenda.addReminder(reminder{id: s.id, due: l.due})
 	default:
 		indexAt = l.due
 	}
 	if indexAt != l.indexedAt {
 		m := t.openMetaIn(s.id, s.cell)
-		m.loadRow()
+		m.editRow()
 		t.moveIndexRow(m.id, m.indexedAt, indexAt)
 		m.indexedAt = indexAt
 		t.saveCellRow(m)
+		m.changed = false
 	}
 }
 
@@ -131,7 +139,7 @@ func (t *timers) remindOfImport(id state.CellID) {
 	if l.due == 0 || l.indexedAt != 0 && l.indexedAt <= l.due {
 		return
 	}
-	if !l.impersonal {
+	if !t.isImpersonal(id.Stage) {
 		l.due = min(l.due, t.logTime+maxPersonalReminder)
 	}
 	t.agenda.addReminder(reminder{id: id, due: l.due})

@@ -96,6 +96,18 @@ func (x *seenRow) Visit(v state.Visitor) {
 	}
 }
 
+func (x *seenList) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Events))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Events)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Events))
+	} else {
+		v.String("events", &x.Events)
+	}
+}
+
 func (x *burstRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Bytes(x.Hashes).Int(int64(x.Until)))
@@ -444,6 +456,21 @@ func (x *inboxRow) Visit(v state.Visitor) {
 	}
 }
 
+func (x *inlineRow) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Uint(x.Table).String(x.Key).Int(int64(x.Expires)).Nested(e, x.Value.Value, x.Value.Raw))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Uint(&x.Table).String(&x.Key).Int((*int64)(&x.Expires)).Nested(&x.Value.Raw)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.Key)).AddNested(x.Value.Value, &x.Value.Raw)
+	} else {
+		v.Uint("table", &x.Table)
+		v.String("key", &x.Key)
+		v.Time("expires", &x.Expires)
+		v.Nested("value", x.Value.Value, &x.Value.Raw)
+	}
+}
+
 func (x *positionRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).Int(int64(x.High)).Bool(x.Idle).String(x.Gap))
@@ -516,14 +543,16 @@ func (x *recordNumber) Visit(v state.Visitor) {
 
 func (x *cellRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Meta).Nested(e, x.Main.Value, x.Main.Raw))
+		e.End(e.Fields(3).String(x.Meta).Uint(x.Level).Structs(e, len(x.Inline), func(i int) state.Visitable { return &x.Inline[i] }))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Meta).Nested(&x.Main.Raw)
+		d.Fields(2).String(&x.Meta).Uint(&x.Level)
+		state.VisitStructs(v, "inline", &x.Inline)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10+len(x.Meta)).AddNested(x.Main.Value, &x.Main.Raw)
+		b.Add(19+len(x.Meta)).AddStructs(len(x.Inline), func(i int) state.Visitable { return &x.Inline[i] })
 	} else {
 		v.String("meta", &x.Meta)
-		v.Nested("main", x.Main.Value, &x.Main.Raw)
+		v.Uint("level", &x.Level)
+		state.VisitStructs(v, "inline", &x.Inline)
 	}
 }
 

@@ -176,7 +176,7 @@ func (c *replicaCheck) checkRows(found *pebblestate.Inspection) error {
 		return err
 	}
 	whole := slices.DeleteFunc(slices.Clone(found.Shards), func(s state.Shard) bool { return partial[s] })
-	return c.cfg.Invariants(core.WithMainRows(found.Reader, c.cfg.Plan, c.cfg.Codec), whole, func(place, what string) { c.addFinding(Invariant, place, what) })
+	return c.cfg.Invariants(core.WithInlineRows(found.Reader, c.cfg.Plan, c.cfg.Codec), whole, func(place, what string) { c.addFinding(Invariant, place, what) })
 }
 
 func (c *replicaCheck) checkSnapshotState(ctx context.Context, s raftlog.InspectedSnapshot) error {

@@ -53,7 +53,7 @@ const (
 
 func (s *evidenceStore) declare(d *operators.Declaration) {
 	s.many = operators.Keeps[Evidence](d, "evidence", operators.MaxRows(maxPlaces))
-	s.few = operators.Keeps[FewEvidence](d, "few_evidence", operators.PersonalMain())
+	s.few = operators.Keeps[FewEvidence](d, "few_evidence", operators.MaxRows(1), operators.Inline())
 }
 
 func findPlace(list []PlaceEvidence, place string) (at int, found bool) {

@@ -1,8 +1,6 @@
 package pebblestate
 
 import (
-	"unsafe"
-
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -47,11 +45,14 @@ func (c *cell) Get(t *state.Table, row string) state.Visitable {
 	if tb == nil {
 		return nil
 	}
-	var sl *slot
-	if list := tb.slots.list; len(list) == 1 && len(list[0].row) == len(row) && (row == "" || list[0].row == row) { // many tables have one row
-		sl = list[0].slot
-	} else if sl = tb.findSlot(tb.hashRow(row), row); sl == nil {
-		return nil
+	sl := tb.slots.findAmongFew(row)
+	if sl == nil {
+		if len(tb.slots.list) <= fewSlots && tb.allInSlots() {
+			return nil
+		}
+		if sl = tb.findSlot(tb.hashRow(row), row); sl == nil {
+			return nil
+		}
 	}
 	return sl.readValue()
 }
@@ -88,6 +89,12 @@ func (c *cell) Count(t *state.Table) int {
 		return tb.countRows()
 	}
 	return 0
+}
+
+// IsEmpty is Count(t) == 0, without reading all of a large table.
+func (c *cell) IsEmpty(t *state.Table) bool {
+	tb := c.accessTable(t)
+	return tb == nil || !tb.hasRows()
 }
 
 // Expire implements [state.Cell].
@@ -157,8 +164,6 @@ type tableKind struct {
 	key      uint64 // in Store.kinds
 	churn    int    // positive while most rows are replaced or deleted soon after they are set
 	rowBytes int    // decaying maximum of the encoded row size
-
-	packedType unsafe.Pointer // see [findPackedType]
 }
 
 func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
@@ -172,7 +177,7 @@ func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
 		if kind = (&tableKind{Table: s.tables[id], key: key}); kind.Table == nil {
 			kind.Table = codec.UnknownTable(id)
 		}
-		s.kinds[key], kind.packedType = kind, findPackedType(kind.Table)
+		s.kinds[key] = kind
 	}
 	*recent = kind
 	return kind

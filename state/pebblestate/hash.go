@@ -31,8 +31,8 @@ func hashString(hash uint64, s string) uint64 {
 		}
 	} else {
 		last = binary.LittleEndian.Uint64([]byte(s[len(s)-8:]))
-		for rest := s; len(rest) > 8; rest = rest[8:] {
-			hash = mixHash(hash, binary.LittleEndian.Uint64([]byte(rest[:8])))
+		for at := 0; at+8 < len(s); at += 8 {
+			hash = mixHash(hash, binary.LittleEndian.Uint64([]byte(s[at:at+8])))
 		}
 	}
 	return mixHash(mixHash(hash, last), uint64(len(s)))

@@ -100,6 +100,9 @@ func (r *run) sortRecords(keys []sortKey, depth int) {
 	}
 	if !sorted {
 		r.sortWords(keys)
+	} else if keys[0].word == keys[len(keys)-1].word {
+		r.sortRecords(keys, r.findDifference(keys, depth+8))
+		return
 	}
 	for len(keys) > 0 {
 		n := 1
@@ -111,6 +114,22 @@ func (r *run) sortRecords(keys []sortKey, depth int) {
 		}
 		keys = keys[n:]
 	}
+}
+
+// findDifference returns the first position from depth on at which keys differ, or one has ended.
+func (r *run) findDifference(keys []sortKey, depth int) int {
+	common := r.recordAt(keys[0].at).key()
+	for i := len(keys) - 1; i > 0 && len(common) > depth; i-- {
+		key, n := r.recordAt(keys[i].at).key(), depth
+		if len(key) >= len(common) && string(key[depth:len(common)]) == string(common[depth:]) {
+			continue
+		}
+		for n < min(len(key), len(common)) && key[n] == common[n] {
+			n++
+		}
+		common = common[:n]
+	}
+	return max(depth, len(common))
 }
 
 // fewRecords is the most records that are sorted by whole keys, such as the rows of a small cell.

@@ -18,6 +18,7 @@ type hashedSlot struct {
 }
 
 const (
+	fewSlots    = 3   // the most slots that are searched by their rows
 	linearSlots = 16  // the most slots that are searched linearly
 	sortedSlots = 128 // the most slots that a scan sorts
 )
@@ -35,6 +36,18 @@ func (s *slotSet) findByRow(hash uint64, row string) *slot {
 	for _, h := range s.list {
 		if h.hash == hash && h.row == row {
 			return h.slot
+		}
+	}
+	return nil
+}
+
+// findAmongFew spares the hash. It finds nothing in a larger set.
+func (s *slotSet) findAmongFew(row string) *slot {
+	if len(s.list) <= fewSlots {
+		for _, h := range s.list {
+			if len(h.row) == len(row) && (row == "" || h.row == row) {
+				return h.slot
+			}
 		}
 	}
 	return nil

@@ -134,6 +134,10 @@ func (tb *table) raiseFault(err error) {
 }
 
 func (tb *table) setRow(row string, v version) {
+	if sl := tb.slots.findAmongFew(row); sl != nil {
+		sl.writeVersion(v)
+		return
+	}
 	hash := tb.hashRow(row)
 	sl := tb.findSlot(hash, row)
 	if sl == nil {

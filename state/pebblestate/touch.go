@@ -1,7 +1,6 @@
 package pebblestate
 
 import (
-	"reflect"
 	"unsafe"
 
 	"anabranch.dev/state"
@@ -38,13 +37,6 @@ func (c *cell) touchRows() {
 			sum += uint64(sl.row[0])
 		}
 	}
-	for _, sl := range slots {
-		if value := wordsOf(&sl.value); value.data != nil && value.typ == sl.tb.kind.packedType {
-			if packed := *(*string)(value.data); packed != "" {
-				sum += uint64(packed[0]) + uint64(packed[len(packed)/2]) + uint64(packed[len(packed)-1])
-			}
-		}
-	}
 	c.s.prefetched = sum
 }
 
@@ -52,15 +44,3 @@ func (c *cell) touchRows() {
 type interfaceWords struct{ typ, data unsafe.Pointer }
 
 func wordsOf(v *state.Visitable) interfaceWords { return *(*interfaceWords)(unsafe.Pointer(v)) }
-
-// findPackedType returns the type word of a table's rows if they begin with a string, as those do
-// that pack many items into one. Otherwise it returns nil.
-func findPackedType(t *state.Table) unsafe.Pointer {
-	row := t.New()
-	if p := reflect.TypeOf(row); p.Kind() == reflect.Pointer {
-		if s := p.Elem(); s.Kind() == reflect.Struct && s.NumField() > 0 && s.Field(0).Type.Kind() == reflect.String {
-			return wordsOf(&row).typ
-		}
-	}
-	return nil
-}

@@ -29,7 +29,7 @@ func (w *world) checkInvariants(checkers []Checker) {
 			}
 		}
 		r := g.leader.r
-		view := core.WithMainRows(r.store.View(), w.plan, w.codec)
+		view := core.WithInlineRows(r.store.View(), w.plan, w.codec)
 		f.Groups = append(f.Groups, FinalGroup{Core: r.core, View: view})
 		rows := w.tableRows(view)
 		for _, row := range rows {

@@ -182,7 +182,7 @@ func (m *model) appliedEvents() (n int64) {
 
 // compareRows fails the run if the model's rows differ from the group's.
 func (w *world) compareRows(what string, g *group, rows []string, m *model) {
-	view := core.WithMainRows(m.store.View(), w.plan, w.codec)
+	view := core.WithInlineRows(m.store.View(), w.plan, w.codec)
 	modelled := w.tableRows(view)
 	for i := range min(len(rows), len(modelled)) {
 		if rows[i] != modelled[i] {

@@ -210,7 +210,7 @@ func TestWhatIsSentAgainIsNotDoneAgain(t *testing.T) {
 		}
 		var views []check.View
 		for g, s := range l.stores {
-			v := check.View{Reader: core.WithMainRows(s.View(), l.plan, codec.New())}
+			v := check.View{Reader: core.WithInlineRows(s.View(), l.plan, codec.New())}
 			for shard := range rebornShards {
 				if l.groupOf(state.Shard(shard)) == g {
 					v.Shards = append(v.Shards, state.Shard(shard))

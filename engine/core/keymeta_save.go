@@ -1,0 +1,81 @@
+package core
+
+// This file is how [timers] stores a [keyMeta].
+
+// saveMeta stores m if it has changed.
+func (t *timers) saveMeta(m *keyMeta) {
+	switch {
+	case !m.changed && !m.inlineChanged:
+		return
+	case t.inBlocks:
+		t.saveCellRow(m)
+	default:
+		t.saveLegacyMeta(m)
+	}
+	if m.changed {
+		m.changed = false
+		t.noteNextDue(m)
+	}
+}
+
+func (t *timers) saveCellRow(m *keyMeta) {
+	if m.stored != nil && m.stored.Level != uint64(t.level) {
+		t.raiseInline(m)
+	}
+	if m.changed || m.stored == nil {
+		t.prepareRow(m)
+	}
+	if m.isEmpty() {
+		m.cell.Delete(tabCell, "")
+		m.stored, m.inlineChanged = nil, false
+		return
+	}
+	row := t.newCellRow(m)
+	m.cell.Set(tabCell, "", row, 0)
+	m.stored, m.inline, m.inlineChanged = row, row.Inline, false
+}
+
+// prepareRow settles what else is stored for m, and packs it.
+func (t *timers) prepareRow(m *keyMeta) {
+	row := m.loadRow()
+	if m.legacy {
+		m.legacy = false
+		m.cell.Delete(tabKeyMeta, "")
+	}
+	switch due := row.nextDue(); {
+	case due == 0 && m.indexedAt != 0:
+		t.moveIndexRow(m.id, m.indexedAt, 0)
+		m.indexedAt = 0
+	case m.stored == nil && m.indexedAt == 0 && due == row.Expiry && due > t.logTime+maxPersonalReminder && !t.isImpersonal(m.id.Stage):
+		t.moveIndexRow(m.id, 0, due) // [timers.listCell] would have to store the row again
+		m.indexedAt = due
+	}
+	t.packed = m.packMeta(t.packed)
+}
+
+func (t *timers) newCellRow(m *keyMeta) (row *cellRow) {
+	slabs := len(m.inline) > 0 && m.inline[0].Expires != 0 && t.isImpersonal(m.id.Stage) // such rows are many, and soon encoded
+	switch {
+	case slabs:
+		row = t.cellRows.New()
+		row.Inline = t.inlineRows.Make(len(m.inline))[:0]
+	case len(m.inline) == 0 || len(m.inline) > 2:
+		row = new(cellRow)
+	default:
+		both := &struct {
+			cellRow
+			room [2]inlineRow
+		}{}
+		row, both.Inline = &both.cellRow, both.room[:0]
+	}
+	row.Level, row.Inline = uint64(t.level), append(row.Inline, m.inline...)
+	switch {
+	case !m.changed && m.stored != nil:
+		row.Meta = m.stored.Meta
+	case slabs:
+		row.Meta = t.metas.New(t.packed)
+	default:
+		row.Meta = string(t.packed)
+	}
+	return row
+}
