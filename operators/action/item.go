@@ -101,7 +101,7 @@ func (tx *txn) unseenBestseller(category string) string {
 	return ""
 }
 
-func canBeKey(name string) bool { return event.CheckName("", name) == nil }
+func canBeKey(name string) bool { return name != "" && event.CheckName("", name) == nil }
 
 func (tx *txn) addItem(sku string, exchange bool) {
 	if !canBeKey(sku) ||

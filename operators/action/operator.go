@@ -9,6 +9,9 @@ import (
 
 // Operator decides the actions for one customer. Its key is the customer's id.
 type Operator struct {
+	// UnpackRanker undoes [event.Ranker.Pack]. It is nil if triggers come without a ranker.
+	UnpackRanker func(packed string) event.Ranker
+
 	Triggered  operators.In[event.ActionTriggered]
 	StockFound operators.In[event.StockFound]
 	Restocked  operators.In[event.StockReplenished]
@@ -69,11 +72,11 @@ type Operator struct {
 
 // Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
-	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1), operators.Lifetime(HeadsKept))
+	o.heads = operators.Keeps[Head](d, "heads", operators.MaxRows(1), operators.Lifetime(HeadsKept), operators.Inline())
 	o.waiting = operators.Keeps[Waiting](d, "waiting", operators.MaxRows(maxWaiting))
-	o.causes = operators.Keeps[HandledCause](d, "causes", operators.Lifetime(CausesKept))
+	o.causes = operators.Keeps[HandledCause](d, "causes", operators.Lifetime(CausesKept), operators.Inline())
 	o.alerts = operators.Keeps[Alert](d, "alerts", operators.Lifetime(AlertsKept))
-	o.relatedIDs = operators.Keeps[RelatedID](d, "others", operators.Lifetime(RelatedIDsKept))
+	o.relatedIDs = operators.Keeps[RelatedID](d, "others", operators.Lifetime(RelatedIDsKept), operators.Inline())
 	o.reminders = operators.Keeps[event.Reminder](d, "reminders", operators.MaxRows(maxReminders))
 	o.profiles = operators.Keeps[StoredProfile](d, "portraits", operators.MaxRows(1))
 	o.reviews = operators.Keeps[Review](d, "reviews", operators.Lifetime(reviewsKept))
@@ -224,16 +227,19 @@ func clearTable[R any](c operators.Context, t operators.Table[R]) (rows []string
 
 // matchingRows returns keys, so that the caller can write to the table, which a scan must not.
 func matchingRows[R any](r operators.Reader, t operators.Table[R], matches func(*R) bool) (rows []string) {
-	t.Scan(r, "", func(row string, value *R) bool {
+	t.Each(r, "", func(row string, value *R) {
 		if matches(value) {
 			rows = append(rows, row)
 		}
-		return true
 	})
 	return rows
 }
 
-func hasRow[R any](r operators.Reader, t operators.Table[R], matches func(*R) bool) (found bool) {
+func hasRow[R any](r operators.Reader, t operators.Table[R], matches func(*R) bool) bool {
+	if t.Count(r) == 0 {
+		return false
+	}
+	found := false
 	t.Scan(r, "", func(_ string, row *R) bool {
 		found = matches(row)
 		return !found

@@ -9,27 +9,42 @@ import (
 )
 
 // StoredProfile is the profile that reminders are evaluated with. Every fact replaces it and few
-// read it, so its lists are ranked only when it is read or encoded.
+// read it, so its lists are ranked only when it is read, or is encoded and can't be packed.
 type StoredProfile struct {
 	profile   event.CustomerProfile
-	ranker    event.Ranker // nil if the profile is complete
+	ranker    event.Ranker // nil if the profile is complete, or was decoded
+	packed    string       // of a decoded one: see [event.Ranker]
+	packs     bool         // the stage can unpack it
 	mostBytes int
 }
 
-func (s *StoredProfile) complete() event.CustomerProfile {
-	p := s.profile
-	if s.ranker != nil {
-		s.ranker.Rank(&p)
+// packLevel is the feature level from which a stored profile may have a packed ranker.
+const packLevel = 6
+
+func (o *Operator) completeProfile(s *StoredProfile) *event.CustomerProfile {
+	p, ranker := s.profile, s.ranker
+	if s.packed != "" {
+		ranker = o.UnpackRanker(s.packed)
 	}
-	return p
+	if ranker != nil {
+		ranker.Rank(&p, nil)
+	}
+	return &p
 }
 
-// Visit implements [state.Visitable]: it lists the fields of the complete profile.
+// Visit implements [state.Visitable]. It lists the fields of the profile, and its packed ranker.
 func (s *StoredProfile) Visit(v state.Visitor) {
 	if s.ranker != nil {
-		new(s.complete()).Visit(v)
-	} else {
-		s.profile.Visit(v)
+		lazy := s.ranker
+		if s = (&StoredProfile{profile: s.profile, packs: s.packs}); s.packs && v.Level() >= packLevel {
+			s.packed = lazy.Pack()
+		}
+		if s.packed == "" {
+			lazy.Rank(&s.profile, nil)
+		}
+	}
+	if s.profile.Visit(v); v.Level() >= packLevel {
+		v.String("ranker", &s.packed)
 	}
 }
 
@@ -38,7 +53,7 @@ func (s *StoredProfile) MostBytes() int {
 	if s.ranker != nil {
 		return s.mostBytes
 	}
-	return new(state.SizeBound).Measure(math.MaxUint8, &s.profile)
+	return new(state.SizeBound).Measure(math.MaxUint8, s)
 }
 
 // storeProfile keeps a trigger's profile for reminders. One of a former id never replaces another.
@@ -46,12 +61,12 @@ func (o *Operator) storeProfile(c operators.Context, e *event.ActionTriggered) {
 	if !isProfileOf(&e.Portrait, c.Key()) && o.profiles.Count(c) > 0 {
 		return
 	}
-	row := &StoredProfile{profile: e.Portrait, ranker: e.Ranker}
+	row := &StoredProfile{profile: e.Portrait, ranker: e.Ranker, packs: o.UnpackRanker != nil}
 	if e.Ranker != nil {
 		row.mostBytes = e.Ranker.MostBytes() + operators.Scratch[txn](c).sizer.Measure(c.Level(), &row.profile)
 	}
 	if row.mostBytes > maxProfileBytes { // only the lists themselves tell whether they fit
-		*row = StoredProfile{profile: row.complete()}
+		*row = StoredProfile{profile: *o.completeProfile(row)}
 	}
 	if fitsInRow(&row.profile, nil) {
 		o.profiles.Put(c, "", row)

@@ -118,7 +118,7 @@ func (o *Operator) fireReminder(c operators.Context, row string) error {
 	profile := o.profiles.Stored(c, "")
 	o.dropReminder(c, row)
 	if head, _ := o.heads.Get(c, ""); profile != nil && head.SurvivorID == "" && r.Awaits == "" {
-		o.triggerReminder(c, &r, new(profile.complete()))
+		o.triggerReminder(c, &r, o.completeProfile(profile))
 	}
 	return nil
 }
@@ -176,10 +176,13 @@ func (o *Operator) handleRestock(c operators.Context, e *event.StockReplenished)
 		o.ForwardRestock.Emit(c, head.SurvivorID, &event.StockReplenished{SKU: e.SKU, Already: e.Already, Via: c.Key()})
 		return nil
 	}
-	profile := o.profiles.Stored(c, "")
+	var profile *StoredProfile
+	if !e.Already {
+		profile = o.profiles.Stored(c, "")
+	}
 	for _, r := range o.takeReminders(c, func(r *event.Reminder) bool { return r.Awaits == e.SKU }) {
-		if profile != nil && !e.Already {
-			o.triggerReminder(c, &r, new(profile.complete()))
+		if profile != nil {
+			o.triggerReminder(c, &r, o.completeProfile(profile))
 		}
 	}
 	return nil

@@ -101,7 +101,7 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 		o.HandContacts.Emit(c, to, e)
 	}
 	e := part()
-	o.causes.Scan(c, "", func(cause string, t *HandledCause) bool {
+	o.causes.Each(c, "", func(cause string, t *HandledCause) {
 		if t.Suppressed == "" {
 			e.Causes = append(e.Causes, event.AlertedCause{Cause: cause, Time: t.Time})
 		}
@@ -109,24 +109,21 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 			o.HandContacts.Emit(c, to, e)
 			e = part()
 		}
-		return true
 	})
 	e.Last, e.Idle = true, o.isIdleAlias(c, head)
-	o.relatedIDs.Scan(c, "", func(customer string, x *RelatedID) bool {
+	o.relatedIDs.Each(c, "", func(customer string, x *RelatedID) {
 		if x.Expected > x.Received && customer != to {
 			e.Awaited = append(e.Awaited, event.Awaited{Customer: customer, Version: x.Expected})
 		}
-		return true
 	})
 	e.Zone = head.Zone
-	o.reminders.Scan(c, "", func(_ string, r *event.Reminder) bool {
+	o.reminders.Each(c, "", func(_ string, r *event.Reminder) {
 		if len(e.Reminders) == maxRemindersHanded {
 			some := part()
 			some.Reminders, e.Reminders = e.Reminders, nil
 			o.HandContacts.Emit(c, to, some)
 		}
 		e.Reminders = append(e.Reminders, *r)
-		return true
 	})
 	o.HandContacts.Emit(c, to, e)
 }

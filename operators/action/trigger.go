@@ -146,7 +146,7 @@ func (o *Operator) reportSale(c operators.Context, f *event.FactItem) {
 func (o *Operator) refreshWaiting(c operators.Context, e *event.ActionTriggered) {
 	for _, row := range matchingRows(c, o.waiting, func(w *Waiting) bool { return w.Request.Portrait.Last <= e.Portrait.Last }) {
 		w, _ := o.waiting.Get(c, row)
-		e.CompletePortrait()
+		e.CompletePortrait(&operators.Scratch[txn](c).ranking)
 		w.Request.Portrait = e.Portrait
 		o.waiting.Put(c, row, &w)
 	}
@@ -155,7 +155,7 @@ func (o *Operator) refreshWaiting(c operators.Context, e *event.ActionTriggered)
 // parkTrigger stores a trigger until the handovers are complete, and returns its row. Without
 // room it drops the trigger, which is then one of a flood, and returns "".
 func (o *Operator) parkTrigger(c operators.Context, e *event.ActionTriggered) (row string) {
-	e.CompletePortrait()
+	e.CompletePortrait(&operators.Scratch[txn](c).ranking)
 	slot, free := o.freeSlot(c)
 	if !free || !fitsInRow(&e.Portrait, e.Trigger.Items) {
 		return ""

@@ -23,15 +23,17 @@ type txn struct {
 	profile *event.CustomerProfile // points into request
 	causes  []string
 
+	policies operators.BroadcastVersion // of the next four
 	policy   *event.Policy
 	actions  *event.ActionPolicy
 	rules    *policy.ActionRules
 	facts    *policy.Facts
 	factsSet bool // facts are those of this trigger
 
-	now   state.Time // when an offer would reach its addressee; see [operators.Present]
-	zones reference.TimeZones
-	sizer state.SizeBound
+	now     state.Time // when an offer would reach its addressee; see [operators.Present]
+	zones   reference.TimeZones
+	sizer   state.SizeBound
+	ranking any // see [event.Ranker]
 
 	day, minute int64 // local time, if clocked
 	clocked     bool
@@ -45,6 +47,9 @@ type txn struct {
 }
 
 func (tx *txn) loadRules(o *Operator, r operators.Reader) {
+	if !tx.policies.Update(r) {
+		return
+	}
 	tx.policy = policy.Actions(r, o.Policies)
 	tx.actions = tx.policy.Actions
 	if tx.rules == nil || !tx.rules.BuiltFrom(tx.actions) {
@@ -124,7 +129,7 @@ func (tx *txn) evaluateRule(r *policy.ActionRule) bool {
 
 func (tx *txn) completeProfile() {
 	if tx.request.Ranker != nil {
-		tx.request.CompletePortrait()
+		tx.request.CompletePortrait(&tx.ranking)
 		tx.setFacts()
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 )
 
@@ -32,14 +33,15 @@ type Case struct {
 const (
 	rowCase        = "case"
 	caseRetention  = 365 * state.Day
-	orderRetention = 62 * state.Day // longer than shipping and a return take
+	orderRetention = event.BuyerRetention
 	maxWaiting     = 100
+	mainLevel      = 6 // the feature level from which main rows are cheap
 )
 
 // Declare implements [operators.Operator].
 func (o *Cases) Declare(d *operators.Declaration) {
 	o.cases = operators.Keeps[Case](d, "cases", operators.MaxRows(1), operators.Lifetime(caseRetention))
-	o.orders = operators.Keeps[Case](d, "orders", operators.MaxRows(1), operators.Lifetime(orderRetention))
+	o.orders = operators.Keeps[Case](d, "orders", operators.Main(), operators.Lifetime(orderRetention))
 	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
 	o.expiry = operators.OnTimer(d, "expiry", operators.LogClock, o.expireCase)
 	o.Opened = operators.On(d, "case.opened", o.openCase)
@@ -58,8 +60,8 @@ func (o *Cases) Declare(d *operators.Declaration) {
 // openCase records the customer, once, and emits the waiting facts.
 func (o *Cases) openCase(c operators.Context, e *event.ActivityRecorded) error {
 	table := o.cases
-	if e.Fact.Case == "" {
-		table = o.orders
+	if e.Fact.Case == "" || c.Level() >= mainLevel && e.Fact.Until != 0 && e.Fact.Until <= c.LogTime()+orderRetention {
+		table = o.orders // also for most receipts, since its row costs less
 	}
 	known, _ := table.Get(c, rowCase)
 	if len(known.Who) > 0 {
@@ -101,7 +103,7 @@ func (o *Cases) attributeFact(c operators.Context, table operators.Table[Case], 
 }
 
 func (o *Cases) emitFact(c operators.Context, who []event.Identifier, f *event.Fact) {
-	who = strongestFirst(who)
+	who = identity.StrongestFirst(who)
 	o.Activity.Emit(c, event.IdentifierKey(who[0]), &event.ActivityRecorded{Identifiers: who, Fact: *f})
 }
 
@@ -118,5 +120,6 @@ func (o *Interactions) openReceiptCase(c operators.Context, e *event.ActivityRec
 // expireCase forgets the buyer of a receipt when its return period ends.
 func (o *Cases) expireCase(c operators.Context, _ string) error {
 	o.cases.Delete(c, rowCase)
+	o.orders.Delete(c, rowCase)
 	return nil
 }

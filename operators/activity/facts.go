@@ -56,14 +56,9 @@ func totalPrice(price state.Decimal, quantity, decimals int64) state.Decimal {
 	return event.Amount(price, quantity, decimals)
 }
 
-// inStore reports whether a channel can be a physical store.
-func inStore(channel string) bool {
-	return channel == "" || channel == "own_store" || channel == "franchise_store"
-}
-
 // emitVisitEvidence passes a fact that happened in a store on to [Visits].
 func (o *Interactions) emitVisitEvidence(c operators.Context, msg *event.ActivityRecorded) {
-	if msg != nil && msg.Fact.Location != "" && inStore(msg.Fact.Channel) {
+	if msg != nil && msg.Fact.MayBeInStore() {
 		o.VisitEvidence.Emit(c, EvidenceKey(msg.Identifiers), msg)
 	}
 }
@@ -158,7 +153,7 @@ func (o *Interactions) recordStockInquiry(c operators.Context, e *event.StockAsk
 
 func (o *Interactions) recordSale(c operators.Context, e *event.SaleCompleted) error {
 	f := event.Fact{Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency, Receipt: e.Receipt}
-	o.emitVisitEvidence(c, o.emitPurchase(c, "sale.completed", e.Customer, e.PaymentToken, e.Lines, f))
+	o.emitVisitEvidence(c, o.emitPurchase(c, "sale.completed", e.Customer, e.PaymentToken, e.Lines, f, false))
 	return nil
 }
 
@@ -166,14 +161,16 @@ func (o *Interactions) recordSale(c operators.Context, e *event.SaleCompleted) e
 func (o *Interactions) recordOrder(c operators.Context, e *event.OrderDecided) error {
 	f := event.Fact{Time: e.Time, Source: e.Source, ID: e.ID, Channel: e.Channel, Location: e.Location,
 		Staff: e.Staff, Currency: e.Currency, Order: e.Order, Destination: e.Destination}
-	msg := o.emitPurchase(c, "order.placed", e.Customer, e.PaymentToken, e.Lines, f)
+	msg := o.emitPurchase(c, "order.placed", e.Customer, e.PaymentToken, e.Lines, f, e.KeepsBuyer)
 	f.Destination = nil
-	if failed := o.emitLines(c, event.FactOrderFailed, identity.BuyerIdentifiers(e.Customer, e.PaymentToken), e.Failed, f); msg == nil {
-		msg = failed
+	if len(e.Failed) > 0 {
+		msg = cmp.Or(msg, o.emitLines(c, event.FactOrderFailed, identity.BuyerIdentifiers(e.Customer, e.PaymentToken), e.Failed, f, e.KeepsBuyer))
 	}
 	o.emitVisitEvidence(c, msg)
-	key := event.OrderKey(e.Order)
-	if msg != nil && (o.orders.Count(c) < maxCases || o.orders.Stored(c, key) != nil) {
+	switch key := event.OrderKey(e.Order); {
+	case e.KeepsBuyer && msg == nil:
+		o.ForgetBuyer.Emit(c, e.Order, &event.BuyerForgotten{Erased: true})
+	case !e.KeepsBuyer && msg != nil && (o.orders.Count(c) < maxCases || o.orders.Stored(c, key) != nil):
 		o.orders.Set(c, key, CaseRef{Time: e.Time})
 		o.CaseOpen.Emit(c, key, msg)
 	}
@@ -189,20 +186,20 @@ const (
 
 // emitPurchase is emitLines with an extra fact for a purchase that has only a payment token,
 // whose holder may become known later.
-func (o *Interactions) emitPurchase(c operators.Context, kind string, customer []event.Identifier, token string, lines []event.Line, f event.Fact) *event.ActivityRecorded {
+func (o *Interactions) emitPurchase(c operators.Context, kind string, customer []event.Identifier, token string, lines []event.Line, f event.Fact, kept bool) *event.ActivityRecorded {
 	who := identity.BuyerIdentifiers(customer, token)
 	if len(customer) == 0 {
 		o.emitFact(c, event.FactUnnamed, who, event.Fact{Time: f.Time, Source: f.Source, ID: f.ID, Channel: f.Channel, Location: f.Location})
 	}
-	return o.emitLines(c, kind, who, lines, f)
+	return o.emitLines(c, kind, who, lines, f, kept)
 }
 
 // fewItems cost less to send along than a copy of their fact without them.
 const fewItems = 4
 
 // emitLines emits a fact about lines, in parts if they are many. It returns the last part,
-// possibly without items, or nil.
-func (o *Interactions) emitLines(c operators.Context, kind string, who []event.Identifier, lines []event.Line, f event.Fact) (msg *event.ActivityRecorded) {
+// possibly without items, or nil. kept is [event.ActivityRecorded.KeptByOrder].
+func (o *Interactions) emitLines(c operators.Context, kind string, who []event.Identifier, lines []event.Line, f event.Fact, kept bool) (msg *event.ActivityRecorded) {
 	id := cmp.Or(f.ID, c.Cause().ID)
 	for first := lines; len(lines) > 0; {
 		part := f
@@ -210,9 +207,11 @@ func (o *Interactions) emitLines(c operators.Context, kind string, who []event.I
 			part.ID += "/" + strconv.FormatInt(lines[0].Line, 10)
 		}
 		lines = lines[o.fillItems(c, &part, lines):]
-		if msg = o.emitFact(c, kind, who, part); msg == nil {
+		if msg = o.newMessage(c, kind, who, &part); msg == nil {
 			return nil
 		}
+		msg.KeptByOrder = kept
+		o.Activity.Emit(c, c.Key(), msg)
 	}
 	if msg != nil && (c.Level() < 2 || len(msg.Fact.Items) > fewItems) {
 		msg = &event.ActivityRecorded{Identifiers: msg.Identifiers, Fact: msg.Fact}
@@ -223,7 +222,7 @@ func (o *Interactions) emitLines(c operators.Context, kind string, who []event.I
 
 // fillItems adds lines to a fact until it is full, and returns how many fit.
 func (o *Interactions) fillItems(c operators.Context, f *event.Fact, lines []event.Line) int {
-	f.Items = make([]event.FactItem, 0, min(len(lines), maxItemsBytes/itemBytes))
+	f.Items = operators.Scratch[slabs](c).items.Make(min(len(lines), maxItemsBytes/itemBytes))[:0]
 	size := 0
 	for i := range lines {
 		l := &lines[i]

@@ -2,7 +2,6 @@ package activity
 
 import (
 	"cmp"
-	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -38,6 +37,7 @@ type Interactions struct {
 	AskStock      operators.Out[event.StockAsked]       // to the SKU
 	Demand        operators.Out[event.DemandObserved]   // to the catchment of an empty search
 	Forget        operators.Out[event.IdentifierErased] // to the person's cases and orders
+	ForgetBuyer   operators.Out[event.BuyerForgotten]   // to an order of an erased person
 	ForgetVisitor operators.Out[event.VisitorErased]    // to the locations that Assistance went to
 
 	Products operators.Broadcast[event.Product]
@@ -80,7 +80,7 @@ func clickIdentifiers(e *event.Click) []event.Identifier {
 
 // Declare implements operators.Operator.
 func (o *Interactions) Declare(d *operators.Declaration) {
-	o.sessions = operators.Keeps[Sessions](d, "sessions", operators.MaxRows(len(event.ChannelClasses)+1))
+	o.sessions = operators.Keeps[Sessions](d, "sessions", operators.MaxRows(len(event.ChannelClasses)+1), operators.Inline())
 	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
 	o.VisitEvidence = operators.Emits[event.ActivityRecorded](d, "visit.evidence")
 	o.Assistance = operators.Emits[event.ActivityRecorded](d, "person.named")
@@ -88,9 +88,10 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.AskStock = operators.Emits[event.StockAsked](d, "stock.asked")
 	o.Demand = operators.Emits[event.DemandObserved](d, "demand.searched")
 	o.Forget = operators.Emits[event.IdentifierErased](d, "case.forgotten")
+	o.ForgetBuyer = operators.Emits[event.BuyerForgotten](d, "buyer.forgotten")
 	o.ForgetVisitor = operators.Emits[event.VisitorErased](d, "visitor.erased")
 	o.assistedAt = operators.Keeps[CaseRef](d, "assisted_at", operators.MaxRows(maxErasedPlaces), operators.Lifetime(state.Day))
-	o.cases = operators.Keeps[CaseRef](d, "cases", operators.MaxRows(maxCases), operators.Lifetime(caseRetention))
+	o.cases = operators.Keeps[CaseRef](d, "cases", operators.MaxRows(maxCases), operators.Lifetime(caseRetention), operators.Inline())
 	o.orders = operators.Keeps[CaseRef](d, "orders", operators.MaxRows(maxCases), operators.Lifetime(orderRetention))
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(31*state.Day))
 	o.Products = operators.Reads[event.Product](d, "products")
@@ -116,9 +117,23 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	operators.ReadsWatermark(d)
 }
 
+// slabs allocate what is mostly garbage once a fact has reached its home.
+type slabs struct {
+	messages operators.Slab[event.ActivityRecorded]
+	items    operators.Slab[event.FactItem]
+}
+
 // emitFact completes a fact and sends it to the identifier. It returns nil if the person is
 // anonymous or erased.
 func (o *Interactions) emitFact(c operators.Context, kind string, who []event.Identifier, f event.Fact) *event.ActivityRecorded {
+	msg := o.newMessage(c, kind, who, &f)
+	if msg != nil {
+		o.Activity.Emit(c, c.Key(), msg)
+	}
+	return msg
+}
+
+func (o *Interactions) newMessage(c operators.Context, kind string, who []event.Identifier, f *event.Fact) *event.ActivityRecorded {
 	f.Kind = kind
 	if f.Time == 0 { // default to the causing event
 		f.Time, f.Source = c.EventTime(), c.Cause().Source
@@ -129,21 +144,14 @@ func (o *Interactions) emitFact(c operators.Context, kind string, who []event.Id
 	if f.ID == "" { // the event has no other facts
 		f.ID = c.Cause().ID
 	}
-	if p := o.Products.Get(c, f.SKU); p != nil && f.SKU != "" {
-		f.Brand, f.Category = cmp.Or(f.Brand, p.Brand), cmp.Or(f.Category, p.Category)
+	if f.SKU != "" {
+		if p := o.Products.Get(c, f.SKU); p != nil {
+			f.Brand, f.Category = cmp.Or(f.Brand, p.Brand), cmp.Or(f.Category, p.Category)
+		}
 	}
-	msg := &event.ActivityRecorded{Identifiers: strongestFirst(who), Fact: f}
-	o.Activity.Emit(c, c.Key(), msg)
+	msg := operators.Scratch[slabs](c).messages.New()
+	msg.Identifiers, msg.Fact = identity.StrongestFirst(who), *f
 	return msg
-}
-
-func strongestFirst(who []event.Identifier) []event.Identifier {
-	if len(who) == 1 {
-		return who
-	}
-	who = slices.Clone(who)
-	slices.SortFunc(who, func(a, b event.Identifier) int { return identity.Compare(&a, &b) })
-	return who
 }
 
 // Clicks lists the event types that count as clicks.
@@ -166,8 +174,16 @@ func (o *Interactions) extendSession(c operators.Context, channel string) {
 	}
 	o.sessions.Set(c, channel, row)
 	if len(row.Spans) == 1 && row.Spans[0].Count == 1 {
-		o.idleTimer.Set(c, "", c.LogTime()+SpanGrace)
+		o.idleTimer.Set(c, "", c.LogTime()+o.firstWait(c))
 	}
+}
+
+// firstWait returns when to look at a new session. Only a replayed one, or that of another channel, can end soon.
+func (o *Interactions) firstWait(c operators.Context) state.Time {
+	if c.Level() < mainLevel || c.EventTime()+SpanGrace < c.LogTime() || o.sessions.Count(c) > 1 {
+		return SpanGrace
+	}
+	return min(SpanWait(c, c.EventTime(), c.LogTime(), sessionGap), sessionGap+SpanGrace) // a lagging watermark may catch up
 }
 
 // maxSessions bounds the open sessions of one identifier and channel.
@@ -176,7 +192,7 @@ const maxSessions = 64
 // closeIdleSessions ends the sessions that no click can extend any more.
 func (o *Interactions) closeIdleSessions(c operators.Context, _ string) error {
 	next := state.Time(0)
-	for _, channel := range rowKeys(c, o.sessions) {
+	for _, channel := range o.sessions.Keys(c, "") {
 		row, _ := o.sessions.Get(c, channel)
 		over, left, wait := splitEndedSpans(c, row.Spans, sessionGap)
 		next = ShorterWait(next, wait)

@@ -74,7 +74,7 @@ func (v *view) mergeConsents(list []resident) (all []event.Consent) {
 		if list[i].Consents == 0 {
 			continue
 		}
-		v.o.consents.Scan(v.r, hold.Key(list[i].key), func(_ string, consent *event.Consent) bool {
+		v.o.consents.Each(v.r, hold.Key(list[i].key), func(_ string, consent *event.Consent) {
 			n, known := slices.BinarySearchFunc(all, consent, func(a event.Consent, b *event.Consent) int {
 				return cmp.Or(cmp.Compare(a.Purpose, b.Purpose), cmp.Compare(a.Medium, b.Medium), cmp.Compare(a.Brand, b.Brand))
 			})
@@ -83,7 +83,6 @@ func (v *view) mergeConsents(list []resident) (all []event.Consent) {
 			} else if overridesConsent(consent, &all[n]) {
 				all[n] = *consent
 			}
-			return true
 		})
 	}
 	return all
@@ -97,9 +96,8 @@ func (tx *txn) indexConsent(label string, consent *event.Consent) {
 }
 
 func (v *view) indexedConsents(label string) (all []event.Consent) {
-	v.o.latestConsents.Scan(v.r, hold.Key(label), func(_ string, consent *event.Consent) bool {
+	v.o.latestConsents.Each(v.r, hold.Key(label), func(_ string, consent *event.Consent) {
 		all = append(all, *consent)
-		return true
 	})
 	return all
 }

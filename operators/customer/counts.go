@@ -175,12 +175,21 @@ func (o *OrderCounts) Declare(d *operators.Declaration) {
 	operators.Answers(d, "orders", o.queryOrders)
 }
 
+// lastDay is the row that was last counted in. Formatting a date costs as much as the rest of the call.
+type lastDay struct {
+	start        state.Time
+	channel, row string
+}
+
 func (o *OrderCounts) addCounts(c operators.Context, e *event.OrdersCounted) error {
 	if err := event.CheckChannel(e.Channel); err != nil {
 		return err
 	}
-	day := e.Time.Wall().Format(time.DateOnly)
-	row := day + "/" + e.Channel
+	last := operators.Scratch[lastDay](c)
+	if start := e.Time - e.Time%state.Day; start != last.start || e.Channel != last.channel || start <= 0 {
+		*last = lastDay{start, e.Channel, e.Time.Wall().Format(time.DateOnly) + "/" + e.Channel}
+	}
+	row, day := last.row, last.row[:len(last.row)-len(e.Channel)-1]
 	sum, _ := o.days.Get(c, row)
 	o.days.Set(c, row, OrderDay{Day: day, Channel: e.Channel, Orders: sum.Orders + e.Orders, Anonymous: sum.Anonymous + e.Unnamed, Identified: sum.Identified + e.Found,
 		Visits: sum.Visits + e.Visits})
@@ -258,8 +267,9 @@ func (tx *txn) setIdentified(r *resident, known bool) {
 		return
 	}
 	r.Identified = known
-	part, _ := tx.o.partials.Get(tx.c, r.key)
-	tx.emitIdentifiedOrders(&part, !known)
+	if part := tx.readPartial(r.key); part != nil {
+		tx.emitIdentifiedOrders(part, !known)
+	}
 }
 
 // emitIdentifiedOrders sends the correction to each order's location, if it has one.
@@ -276,8 +286,7 @@ func (tx *txn) recordAnonymousOrder(key string, m Member, f *event.Fact) {
 	if f.Location == "" {
 		return
 	}
-	part, _ := tx.o.partials.Get(tx.c, key)
-	tx.addFact(key, &m, &part, f)
+	tx.addFact(key, &m, f)
 	if m.Identified {
 		var one PartialProfile
 		one.AddFact(f, tx.rules)

@@ -21,10 +21,12 @@ const (
 	pointBits        = 10
 )
 
+var affinityDecay = listDecayFactors(affinityHalfLife)
+
 // pointsOn returns points earned on a day.
 func pointsOn(day, points int64) Points {
 	// Points earned late in a period are worth up to twice those at its start.
-	late := decayFactor(uint64(affinityHalfLife-day%affinityHalfLife), affinityHalfLife) >> (62 - pointBits)
+	late := affinityDecay[affinityHalfLife-day%affinityHalfLife] >> (62 - pointBits)
 	return Points{Period: day / affinityHalfLife, Sum: points * int64(late) << exactPeriods}
 }
 
@@ -68,6 +70,14 @@ func decayFactor(age, halfLife uint64) uint64 {
 		}
 	}
 	return power >> whole
+}
+
+// listDecayFactors returns the [decayFactor] of each age below two half-lives.
+func listDecayFactors(halfLife uint64) (factors []uint64) {
+	for age := range 2 * halfLife {
+		factors = append(factors, decayFactor(age, halfLife))
+	}
+	return factors
 }
 
 // Profiles use fixed-point arithmetic, so that every machine computes the same bits.

@@ -38,7 +38,7 @@ const rowEntry = "entry"
 
 // Declare implements operators.Operator.
 func (o *Directory) Declare(d *operators.Declaration) {
-	o.entries = operators.Keeps[DirectoryEntry](d, "entries", operators.MaxRows(1))
+	o.entries = operators.Keeps[DirectoryEntry](d, "entries", operators.MaxRows(1), operators.Inline())
 	o.MergedOut = operators.Emits[event.CustomerMerged](d, "customer.merged")
 	o.SplitOut = operators.Emits[event.CustomerSplit](d, "customer.split")
 	o.Value = operators.Emits[event.CustomerValue](d, "customer.value")

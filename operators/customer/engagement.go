@@ -63,17 +63,24 @@ var engagements = map[string]engagement{
 	"social.posted":        noEngagement,
 }
 
-// exposures count as seen, but are not a person's own acts.
-var exposures = map[string]bool{"ad.shown": true}
+// kindExposure counts as seen, but is not a person's own act.
+const kindExposure = "ad.shown"
 
 // affinityPoints weights engagements for brand and category affinity.
 var affinityPoints = [...]int64{seen: 1, looked: 2, wanted: 6, visited: 2, tried: 8, bought: 16, recommended: 16}
 
-// setToFact makes p the partial of a single fact, ready to be merged. It reuses p's lists,
-// except those of goods.
-func (p *PartialProfile) setToFact(f *event.Fact, r *ValueRules) {
-	*p = PartialProfile{Newest: max(f.Time, f.Until), Stays: p.Stays[:0], Days: p.Days[:0], Purchases: p.Purchases[:0],
-		Weeks: p.Weeks[:0], Channels: p.Channels[:0], Brands: p.Brands[:0]}
+// engagementOf also reports whether the fact is an act or an exposure at all.
+func engagementOf(kind string) (d engagement, acted, counts bool) {
+	if d, acted = engagements[kind]; !acted && kind == kindExposure {
+		return seen, false, true
+	}
+	return d, acted, acted
+}
+
+// setToFact makes p the partial of a single fact without its goods, ready to be merged. It reuses p's lists.
+func (p *PartialProfile) setToFact(f *event.Fact) {
+	p.clear()
+	p.Newest = max(f.Time, f.Until)
 	switch {
 	case f.Case == "":
 	case f.Kind == "service.contacted":
@@ -87,39 +94,31 @@ func (p *PartialProfile) setToFact(f *event.Fact, r *ValueRules) {
 	if f.Destination != nil {
 		p.Destination = Destination{Time: f.Time, Lat: f.Destination.Lat, Lon: f.Destination.Lon}
 	}
-	d, acted := engagements[f.Kind]
+	d, acted, counts := engagementOf(f.Kind)
 	if acted {
 		p.First = touchOf(f)
 		p.Last = p.First
 		if c := channelOf(f); c != "" {
 			p.Channels = append(p.Channels, ChannelUse{Channel: c, Last: f.Time})
 		}
-	} else if exposures[f.Kind] {
-		d = seen
-	} else {
+	} else if !counts {
 		return
 	}
-	one := *f
-	p.SKUs = slices.Grow(p.SKUs, len(f.Items))
 	for item := range f.Goods {
-		one.NarrowTo(item)
-		p.addItem(&one, d, r)
+		p.addItem(f, &item, d)
 	}
 }
 
 // addItem adds the engagement and spending for one item of the fact.
-func (p *PartialProfile) addItem(f *event.Fact, d engagement, r *ValueRules) {
-	if f.SKU != "" {
-		p.SKUs = addEntry(p.SKUs, skuOf(f))
-	}
-	amount := min(state.Decimal(saturatingAbs(int64(f.Amount))), maxAmount)
+func (p *PartialProfile) addItem(f *event.Fact, item *event.FactItem, d engagement) {
+	amount := min(state.Decimal(saturatingAbs(int64(item.Amount))), maxAmount)
 	spent := state.Decimal(0)
 	switch {
 	case d == bought:
 		p.Days = addEntry(p.Days, daysWith(dayOf(f.Time)))
 		p.Spent = saturatingAdd(p.Spent, amount)
 		p.FirstSpent, spent = p.Spent, amount
-		p.Purchases = addEntry(p.Purchases, purchaseOf(f, amount))
+		p.Purchases = addEntry(p.Purchases, purchaseOf(f, item, amount))
 	case d == visited:
 		p.Visits, p.Stays = p.Visits+1, addEntry(p.Stays, stayOf(f))
 	case f.Kind == "return.received" || f.Kind == "order.cancelled":
@@ -127,7 +126,7 @@ func (p *PartialProfile) addItem(f *event.Fact, d engagement, r *ValueRules) {
 		if f.Ordered != 0 {
 			day := dayOf(f.Ordered)
 			p.FirstRefundDay, p.FirstRefund = state.Time(day)*state.Day, p.Returned
-			p.Purchases = addEntry(p.Purchases, purchaseOf(f, amount))
+			p.Purchases = addEntry(p.Purchases, purchaseOf(f, item, amount))
 			p.Weeks = addEntry(p.Weeks, Week{Week: day / daysPerWeek, Refunded: amount})
 		}
 	}
@@ -135,10 +134,7 @@ func (p *PartialProfile) addItem(f *event.Fact, d engagement, r *ValueRules) {
 		return
 	}
 	p.Weeks = addEntry(p.Weeks, weekWith(dayOf(f.Time), d, spent))
-	p.Brands = addEntry(p.Brands, brandOf(f.Brand, d, f.Time))
-	if f.Category != "" {
-		p.Categories = addEntry(p.Categories, categoryOf(f, d, r))
-	}
+	p.Brands = addEntry(p.Brands, brandOf(item.Brand, d, f.Time))
 }
 
 // maxAmount is more than anybody pays for one line.
@@ -154,18 +150,6 @@ func channelOf(f *event.Fact) string {
 		return "own_store"
 	}
 	return ""
-}
-
-func categoryOf(f *event.Fact, d engagement, r *ValueRules) Category {
-	day := dayOf(f.Time)
-	c := Category{Category: f.Category, Affinity: pointsOn(day, affinityPoints[d]), Last: f.Time}
-	if d != bought || f.Quantity <= 0 || f.Amount <= 0 {
-		return c
-	}
-	if quintile := r.priceQuintile(f.Category, f.Amount/state.Decimal(f.Quantity)); quintile > 0 {
-		c.Priced, c.Prices = pointsOn(day, 1), pointsOn(day, quintile)
-	}
-	return c
 }
 
 // WeeksKept is how many weeks of engagement a profile keeps.

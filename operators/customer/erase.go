@@ -97,11 +97,12 @@ func (tx *txn) eraseMember(key string, at state.Time) {
 
 func (tx *txn) deleteMemberData(r *resident) {
 	tx.setIdentified(r, false)
-	tx.deletePartial(r.key)
-	for _, row := range rowKeys(tx.c, tx.o.timeline, hold.Key(r.key)) {
+	tx.takeHistory(r.key)
+	tx.deleteLegacyPartial(r.key)
+	for _, row := range tx.o.timeline.Keys(tx.c, hold.Key(r.key)) {
 		tx.o.timeline.Delete(tx.c, row)
 	}
-	for _, row := range rowKeys(tx.c, tx.o.consents, hold.Key(r.key)) {
+	for _, row := range tx.o.consents.Keys(tx.c, hold.Key(r.key)) {
 		tx.o.consents.Delete(tx.c, row)
 	}
 	tx.cancelCheck(r.OwnID)

@@ -9,6 +9,6 @@ func WithLimits(members, step int) *Operator {
 // NewInactivity starts at the newest fact of a customer with a previous tier.
 func NewInactivity(customer string, parts []*PartialProfile, tier string, r *ValueRules) *Inactivity {
 	s := &Inactivity{}
-	s.startAtNewestFact(customer, parts, tier, r)
+	s.startAtNewestFact(customer, foldPartials(parts), tier, r)
 	return s
 }

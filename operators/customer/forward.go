@@ -1,12 +1,12 @@
 package customer
 
 import (
-	"fmt"
 	"strconv"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/identity"
 )
 
 // Forwarding is the address that an identifier leaves at its old home. Messages follow it move
@@ -31,14 +31,14 @@ func (tx *txn) forwardInOrder(e *event.MemberUpdated) {
 		tx.o.Seek.Emit(tx.c, e.Identifier, e)
 		return
 	}
-	waits, last := false, fmt.Sprintf("%016d", 0)
-	tx.o.relayQueue.Scan(tx.c, row, func(other string, _ *event.MemberUpdated) bool {
-		waits, last = true, nextSequence(other[len(row):])
-		return true
-	})
-	if !waits && e.Hops < maxHops {
+	waiting := tx.o.relayQueue.Keys(tx.c, row)
+	if len(waiting) == 0 && e.Hops < maxHops {
 		tx.forwardNow(e)
 		return
+	}
+	last := identity.FormatSequence(0)
+	if len(waiting) > 0 {
+		last = nextSequence(waiting[len(waiting)-1][len(row):])
 	}
 	tx.o.relayQueue.Set(tx.c, row+last, *e)
 	tx.o.relayTimer.Set(tx.c, "", tx.c.LogTime())
@@ -47,7 +47,7 @@ func (tx *txn) forwardInOrder(e *event.MemberUpdated) {
 // nextSequence increments the number in a row key.
 func nextSequence(number string) string {
 	n, _ := strconv.ParseInt(number, 10, 64) // forwardInOrder wrote it
-	return fmt.Sprintf("%016d", n+1)
+	return identity.FormatSequence(n + 1)
 }
 
 func (o *Operator) relayQueued(c operators.Context, _ string) error {
@@ -82,7 +82,9 @@ func (tx *txn) forwardNow(e *event.MemberUpdated) {
 	tx.o.Forward.Emit(tx.c, to.Home, &on)
 }
 
-func forwardingRow(key string, move int64) string { return hold.Key(key, fmt.Sprintf("%016d", move)) }
+func forwardingRow(key string, move int64) string {
+	return hold.Key(key, identity.FormatSequence(move))
+}
 
 // findForwarding returns the move after a given one, or the last for [event.Wherever].
 func (v *view) findForwarding(key string, move int64) (row string, to Forwarding, known bool) {
@@ -91,16 +93,15 @@ func (v *view) findForwarding(key string, move int64) (row string, to Forwarding
 		to, known = v.o.forwardings.Get(v.r, row)
 		return row, to, known
 	}
-	v.o.forwardings.Scan(v.r, hold.Key(key), func(last string, m *Forwarding) bool {
+	v.o.forwardings.Each(v.r, hold.Key(key), func(last string, m *Forwarding) {
 		row, to, known = last, *m, true
-		return true
 	})
 	return row, to, known
 }
 
 // deleteForwardings deletes an identifier's forwardings up to a move.
 func (tx *txn) deleteForwardings(key string, move int64) {
-	for _, row := range rowKeys(tx.c, tx.o.forwardings, hold.Key(key)) {
+	for _, row := range tx.o.forwardings.Keys(tx.c, hold.Key(key)) {
 		if row <= forwardingRow(key, move) {
 			tx.o.forwardings.Delete(tx.c, row)
 		}

@@ -7,6 +7,63 @@ import (
 	"anabranch.dev/state"
 )
 
+// Goods is a person's engagement with SKUs and categories. It is most of a profile's bytes, and
+// the customer's value does not depend on it.
+type Goods struct {
+	SKUs       []SKU      `v:"skus"`
+	Categories []Category `v:"categories"`
+}
+
+func (p *PartialProfile) inlineGoods() Goods { return Goods{p.SKUs, p.Categories} }
+
+func (p *PartialProfile) setGoods(g Goods) {
+	p.SKUs, p.Categories, p.Journal = g.SKUs, g.Categories, nil
+}
+
+// addFact adds a fact's goods in place, with its [ValueRules.priceQuintiles].
+func (g *Goods) addFact(f *event.Fact, quintiles string) {
+	d, _, counts := engagementOf(f.Kind)
+	if !counts {
+		return
+	}
+	for item := range f.Goods {
+		quintile := int64(0)
+		if quintiles != "" {
+			quintile, quintiles = int64(quintiles[0]), quintiles[1:]
+		}
+		if item.SKU != "" {
+			g.SKUs = addEntry(g.SKUs, skuOf(f, &item))
+		}
+		if item.Category != "" && d != noEngagement {
+			g.Categories = addEntry(g.Categories, categoryOf(item.Category, d, f.Time, quintile))
+		}
+	}
+}
+
+func (g *Goods) trimToLimits() {
+	if len(g.SKUs) > maxSKUs.entries || g.countSKUBytes() > maxSKUs.bytes {
+		g.SKUs = keepWithin(g.SKUs, maxSKUs)
+	}
+	if len(g.Categories) > maxCategories.entries || g.countCategoryBytes() > maxCategories.bytes {
+		g.Categories = keepWithin(g.Categories, maxCategories)
+	}
+}
+
+// countSKUBytes and countCategoryBytes are [nameBytes] without a call for each entry.
+func (g *Goods) countSKUBytes() (n int) {
+	for i := range g.SKUs {
+		n += g.SKUs[i].countBytes()
+	}
+	return n
+}
+
+func (g *Goods) countCategoryBytes() (n int) {
+	for i := range g.Categories {
+		n += len(g.Categories[i].Category)
+	}
+	return n
+}
+
 // SKU is a person's engagement with one SKU. Like [Brand] and [Category] it is an entry of a
 // [PartialProfile], from which interests are ranked.
 type SKU struct {
@@ -23,9 +80,9 @@ type SKU struct {
 	Last       state.Time   `v:"last"`
 }
 
-func skuOf(f *event.Fact) SKU {
-	s := SKU{SKU: f.SKU, Brand: f.Brand, Category: f.Category, Last: f.Time}
-	units := max(1, min(saturatingAbs(f.Quantity), maxUnits))
+func skuOf(f *event.Fact, item *event.FactItem) SKU {
+	s := SKU{SKU: item.SKU, Brand: item.Brand, Category: item.Category, Last: f.Time}
+	units := max(1, min(saturatingAbs(item.Quantity), maxUnits))
 	switch f.Kind {
 	case "product.viewed", "code.scanned":
 		s.Viewed = 1
@@ -73,8 +130,10 @@ func (s *SKU) ageAndSize() (state.Time, int) {
 	if s.LastBought != 0 {
 		kept = max(kept, s.LastBought+purchaseRetention)
 	}
-	return kept, len(s.SKU) + len(s.Brand) + len(s.Category)
+	return kept, s.countBytes()
 }
+
+func (s *SKU) countBytes() int { return len(s.SKU) + len(s.Brand) + len(s.Category) }
 
 func (s *SKU) isFavourite() bool { return s.Favoured != 0 && s.Favoured >= s.Unfavoured }
 
@@ -114,11 +173,13 @@ func (s *SKU) interestScore(now state.Time) int64 {
 		return 0
 	}
 	days := dayOf(max(0, now-s.Last))
-	return n * int64(decayFactor(uint64(days), interestHalfLife)>>43)
+	return n * int64(interestDecay[days%interestHalfLife]>>(days/interestHalfLife)>>43)
 }
 
 // interestHalfLife is the number of days in which interest in one product halves.
 const interestHalfLife = 30
+
+var interestDecay = listDecayFactors(interestHalfLife)
 
 func (s *SKU) asInterest() event.Interest {
 	return event.Interest{
@@ -185,6 +246,15 @@ type Category struct {
 	Priced   Points     `v:"priced"` // one point per purchase with a known price quintile
 	Prices   Points     `v:"prices"` // sum of those quintiles; 1 is the cheapest
 	Last     state.Time `v:"last"`
+}
+
+func categoryOf(name string, d engagement, t state.Time, quintile int64) Category {
+	day := dayOf(t)
+	c := Category{Category: name, Affinity: pointsOn(day, affinityPoints[d]), Last: t}
+	if quintile > 0 {
+		c.Priced, c.Prices = pointsOn(day, 1), pointsOn(day, quintile)
+	}
+	return c
 }
 
 func (c *Category) compareKey(o *Category) int { return cmp.Compare(c.Category, o.Category) }

@@ -27,8 +27,8 @@ type Inactivity struct {
 // InactivityStep is the interval at which an inactive customer is revalued.
 const InactivityStep = 7 * state.Day
 
-func (s *Inactivity) startAtNewestFact(customer string, parts []*PartialProfile, tier string, r *ValueRules) {
-	p := foldPartials(parts).dedupeVisits().dropRefunded()
+func (s *Inactivity) startAtNewestFact(customer string, fold *PartialProfile, tier string, r *ValueRules) {
+	p := fold.dedupeVisits().dropRefunded()
 	*s = Inactivity{At: p.Newest, PreviousTier: tier, customer: customer, profile: p, rules: r}
 	s.computeValue()
 }
@@ -92,18 +92,22 @@ const checkDelay = state.Hour
 const decayLevel = 4
 
 // valueCustomer values a customer as of the watermark, and schedules the next check.
-func (tx *txn) valueCustomer(id string, list []resident, parts []*PartialProfile, newest state.Time) *Inactivity {
+func (tx *txn) valueCustomer(id string, list []resident, profile *PartialProfile) *Inactivity {
+	newest := profile.Newest
 	check, _ := tx.o.inactivityChecks.Get(tx.c, id)
 	before, tier := check, check.Tier
 	if i := founderIndex(list, id); i >= 0 && newest >= check.Since { // active, or active again
-		tier = list[i].Tier
+		tier, tx.rules.stages = list[i].Tier, list[i].Stages
 	}
 	s := &tx.valuation
-	s.startAtNewestFact(id, parts, tier, tx.rules)
+	s.startAtNewestFact(id, profile, tier, tx.rules)
 	if newest == 0 || s.Value.Stage == "" && tier == "" { // no engagement yet
 		return s
 	}
-	now := tx.c.Watermark()
+	now := newest
+	if tx.c.LogTime()-newest >= InactivityStep-state.Hour { // the watermark is at most minutes later
+		now = tx.c.Watermark()
+	}
 	if s.AdvanceTo(now); now-s.At >= InactivityStep && tx.c.Level() >= decayLevel {
 		// Tier and stages are the same at the latest step, but the index has decayed further.
 		s.Value.Index, s.Value.Terms = tx.rules.valueIndex(s.profile, now-(now-s.At)%InactivityStep)
@@ -147,7 +151,7 @@ func (o *Operator) checkInactivity(c operators.Context, id string) error {
 		return nil
 	}
 	list := tx.relevantMembers(id)
-	_, newest := tx.readPartials(id, list)
+	newest := tx.foldCustomer(id, list).Newest
 	if newest == 0 || founderIndex(list, id) < 0 { // moved, removed or merged
 		o.inactivityChecks.Delete(c, id)
 		return nil
@@ -188,11 +192,10 @@ func (tx *txn) cancelCheck(name string) {
 
 // resumeChecks restarts the checks after a handover, which does not carry them.
 func (tx *txn) resumeChecks() {
-	tx.o.members.Scan(tx.c, "", func(_ string, m *Member) bool {
+	tx.o.members.Each(tx.c, "", func(_ string, m *Member) {
 		if m.OwnID == m.Customer && !m.Erased {
 			tx.resumeCheck(m)
 		}
-		return true
 	})
 }
 

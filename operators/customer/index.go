@@ -157,6 +157,7 @@ type Evicted struct {
 func (p *PartialProfile) accumulatePartial(o *PartialProfile, overflow overflow) {
 	rest := *o
 	rest.Brands, rest.Cases, rest.Anonymous = nil, nil, nil
+	p.copyListsOf(&rest)
 	p.mergePartial(&rest)
 	p.trimToLimits()
 	p.SKUs = accumulateList(p.SKUs, o.SKUs, maxSKUs, overflow,

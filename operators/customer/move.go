@@ -31,6 +31,7 @@ type HandedMember struct {
 	Partial    PartialProfile  `v:"partial"`
 	Timeline   []event.Fact    `v:"timeline"`
 	Consents   []event.Consent `v:"consents"`
+	History    *HandedHistory  `v:"history" since:"6"` // if it has one; then Partial and Timeline are empty
 }
 
 // Limits of one [Handover].
@@ -71,19 +72,44 @@ func (tx *txn) updateLink(key string, l *event.MemberLink) {
 	}
 }
 
+// answerGuest admits a guest to a small home, or declines. Its link follows, and until then a pass would
+// hand it over to its own key. The result is what is left of the message to dispatch, or nil.
+func (tx *txn) answerGuest(e *event.MemberUpdated) *event.MemberUpdated {
+	g, host := e.Guest, tx.o.members.Stored(tx.c, e.Identifier)
+	answer := &event.MemberPlaced{Home: tx.c.Key(), Move: g.Move, Asked: true}
+	switch guest := tx.o.members.Stored(tx.c, g.Identifier); {
+	case guest != nil: // repeated after a recovery
+		answer.Move = guest.Moves
+	case tx.large != nil || tx.c.Key() > g.Identifier || host == nil && e.Name == "" || host != nil && host.Erased:
+		answer = &event.MemberPlaced{Asked: true}
+	default:
+		tx.o.members.Set(tx.c, g.Identifier, Member{OwnID: g.Name, Customer: g.Name, Moves: g.Move})
+	}
+	if tx.o.Placed.Emit(tx.c, g.Identifier, answer); e.Name == "" {
+		return nil
+	}
+	return &event.MemberUpdated{Identifier: e.Identifier, Name: e.Name, Move: e.Move} // the host is new too
+}
+
 // newInvitation asks the home of key to meet the home where other lives.
 func (tx *txn) newInvitation(key, other, home string) *event.MemberUpdated {
-	return &event.MemberUpdated{Identifier: key, Move: event.Wherever, Meeting: &event.HomeMerge{Home: home, Other: other, Size: int64(tx.o.members.Count(tx.c))}}
+	both := &struct {
+		event.MemberUpdated
+		meeting event.HomeMerge
+	}{meeting: event.HomeMerge{Home: home, Other: other, Size: int64(tx.o.members.Count(tx.c))}}
+	both.Identifier, both.Move, both.Meeting = key, event.Wherever, &both.meeting
+	return &both.MemberUpdated
 }
 
 // handleInvitation brings key, which is here, and m.Other into the home with the smaller key.
 func (tx *txn) handleInvitation(key string, m *event.HomeMerge) {
 	self := tx.c.Key()
-	_, here := tx.o.members.Get(tx.c, m.Other)
-	_, linked := tx.o.links.Get(tx.c, hold.Key(key, m.Other))
+	other, linked := tx.o.members.Stored(tx.c, m.Other), tx.o.links.Stored(tx.c, hold.Key(key, m.Other)) != nil
+	here := other != nil
 	switch {
 	case !here && !linked && identity.OwnsLink(key, m.Other): // the link was withdrawn meanwhile
 	case here && tx.large != nil: // the link was indexed on arrival
+	case here && tx.c.Level() >= historyLevel && key != m.Other && other.Customer == tx.o.members.Stored(tx.c, key).Customer: // they have met
 	case here:
 		tx.partitionHome(nil)
 	case m.Size+int64(tx.o.members.Count(tx.c)) > MaxMembers && m.Home != self:
@@ -138,12 +164,14 @@ func (tx *txn) refuseInvitation(key string, m *event.HomeMerge) {
 
 // connectedMembers returns the members connected with key by links made up to a time.
 func (tx *txn) connectedMembers(key string, until state.Time) []string {
+	if tx.large == nil && tx.o.members.Count(tx.c) == 1 {
+		return []string{key}
+	}
 	var links []identity.Link
-	tx.o.links.Scan(tx.c, "", func(_ string, l *Link) bool {
+	tx.o.links.Each(tx.c, "", func(_ string, l *Link) {
 		if l.Since <= until {
 			links = append(links, identity.Link{A: l.A, B: l.B})
 		}
-		return true
 	})
 	parts := identity.Components(links, asMembers(tx.allResidents()))
 	i := slices.IndexFunc(parts, func(p identity.Customer) bool { return containsSorted(p.Members, key) })
@@ -184,12 +212,14 @@ func (tx *txn) handMembers(keys []string, to string, last bool) {
 		tx.o.members.Set(tx.c, key, m)
 		tx.o.forwardings.Set(tx.c, forwardingRow(key, m.Moves), Forwarding{Home: to, Move: m.Moves})
 	}
-	for i := 0; i < len(keys); i += membersPerMessage {
-		end := min(i+membersPerMessage, len(keys))
-		handed := &Handover{Last: last && end == len(keys), From: tx.senderKey()}
-		for _, key := range keys[i:end] {
-			handed.Members = append(handed.Members, tx.takeMember(key))
+	for rest := keys; len(rest) > 0; {
+		handed, full := &Handover{From: tx.senderKey()}, false
+		for ; len(rest) > 0 && !full; rest = rest[1:] {
+			m := tx.takeMember(rest[0])
+			handed.Members = append(handed.Members, m)
+			full = len(handed.Members) == membersPerMessage || m.History != nil && m.History.History.SealedLines > MaxTimeline
 		}
+		handed.Last = last && len(rest) == 0
 		tx.o.HandOver.Emit(tx.c, to, handed)
 	}
 	for _, key := range keys {
@@ -201,14 +231,12 @@ func (tx *txn) handMembers(keys []string, to string, last bool) {
 // takeMember deletes and returns a member's rows.
 func (tx *txn) takeMember(key string) HandedMember {
 	m, _ := tx.o.members.Get(tx.c, key)
-	part := tx.wholePartial(key)
-	m.TimelineRows, part.TimelineRows = m.TimelineRows+part.TimelineRows, 0
-	p := HandedMember{Identifier: key, Member: m, Partial: *part,
-		Timeline: takeRows(tx.c, tx.o.timeline, hold.Key(key)),
-		Consents: takeRows(tx.c, tx.o.consents, hold.Key(key)),
+	p := HandedMember{Identifier: key, Member: m, History: tx.takeHistory(key)}
+	if p.History == nil {
+		tx.takeLegacyRows(&p)
 	}
+	p.Consents = takeRows(tx.c, tx.o.consents, hold.Key(key))
 	tx.o.members.Delete(tx.c, key)
-	tx.deletePartial(key)
 	return p
 }
 
@@ -220,9 +248,10 @@ func (o *Operator) receiveHandover(c operators.Context, e *Handover) error {
 		p := &e.Members[i]
 		key := p.Identifier
 		o.members.Set(c, key, p.Member)
-		o.partials.Set(c, key, p.Partial)
-		for j := range p.Timeline {
-			o.timeline.Set(c, factRow(key, &p.Timeline[j]), p.Timeline[j])
+		if p.History != nil {
+			o.storeHistory(c, key, p.History)
+		} else if c.Level() < historyLevel || p.Partial.Newest != 0 {
+			o.storeLegacyRows(c, p)
 		}
 		for j := range p.Consents {
 			o.consents.Set(c, consentRow(key, &p.Consents[j]), p.Consents[j])
@@ -232,11 +261,20 @@ func (o *Operator) receiveHandover(c operators.Context, e *Handover) error {
 		tx.noteArrival(e)
 		tx.finishCall()
 	} else if e.Last {
-		o.inviteAllTimer.Set(c, "", c.LogTime())
+		if c.Level() < historyLevel || tx.hasAbsentLink() {
+			o.inviteAllTimer.Set(c, "", c.LogTime())
+		}
 		tx.partitionHome(nil)
 		tx.resumeChecks()
 	}
 	return nil
+}
+
+func (tx *txn) hasAbsentLink() (absent bool) {
+	tx.o.links.Each(tx.c, "", func(_ string, l *Link) {
+		absent = absent || tx.o.members.Stored(tx.c, l.A) == nil || tx.o.members.Stored(tx.c, l.B) == nil
+	})
+	return absent
 }
 
 // inviteAbsent invites every linked identifier that lives elsewhere: it may have moved on

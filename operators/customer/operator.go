@@ -39,15 +39,20 @@ type Operator struct {
 	Locations operators.Broadcast[event.Location]
 	Products  operators.Broadcast[event.Product]
 
-	members          operators.Table[Member] // row: identifier's key
-	links            operators.Table[Link]   // row: both keys, the link's owner first
-	partials         operators.Table[PartialProfile]
-	goods            operators.Table[Goods]               // row: key; see journal.go
-	timeline         operators.Table[event.Fact]          // row: key, time, event; see timeline.go
+	members          operators.Table[Member]              // row: identifier's key
+	links            operators.Table[Link]                // row: both keys, the link's owner first
+	histories        operators.Table[History]             // row: key
+	packedGoods      operators.Table[PackedGoods]         // row: key
+	blocks           operators.Table[FactBlock]           // row: key, number
 	consents         operators.Table[event.Consent]       // row: key, purpose, medium, brand
 	forwardings      operators.Table[Forwarding]          // row: key of an identifier that has left, number of the move
 	inactivityChecks operators.Table[InactivityCheck]     // row: customer
 	relayQueue       operators.Table[event.MemberUpdated] // row: that of the forwarding, sequence number
+
+	// An identifier without a history may have these.
+	partials operators.Table[PartialProfile] // row: key
+	goods    operators.Table[Goods]          // row: key
+	timeline operators.Table[event.Fact]     // row: key, time, event
 
 	// Only large homes have these.
 	large          operators.Table[Large]
@@ -86,11 +91,21 @@ type Member struct {
 	Strategy     string             `v:"strategy"`
 	Stages       []event.BrandStage `v:"stages"` // as counted by [StageCounts] for OwnID
 	Identified   bool               `v:"found"`  // its anonymous orders are counted as identified
-	TimelineRows int64              `v:"items"`  // facts: above 0 if there are any; the rest is counted in [PartialProfile]
+	TimelineRows int64              `v:"items"`  // above 0 if it has facts
 	Consents     int64              `v:"consents"`
 	Whereabouts  Whereabouts        `v:"stay"`
 	Moves        int64              `v:"moves"`
 	Erased       bool               `v:"erased"` // its data is deleted and it is about to leave
+}
+
+// MostBytes implements operators.Sized.
+func (m *Member) MostBytes() int {
+	w := &m.Whereabouts
+	n := 200 + len(m.OwnID) + len(m.Customer) + len(m.AliasOf) + len(m.Tier) + len(m.Stage) + len(m.Strategy) + len(w.Location) + len(w.Zone) + len(w.District) + len(w.Staff)
+	for i := range m.Stages {
+		n += 8 + len(m.Stages[i].Brand) + len(m.Stages[i].Stage)
+	}
+	return n
 }
 
 // Link is the evidence that two identifiers belong to one person.
@@ -108,15 +123,18 @@ const strictLevel = 4
 
 // Declare implements operators.Operator.
 func (o *Operator) Declare(d *operators.Declaration) {
-	o.members = operators.Keeps[Member](d, "members", operators.MaxRows(2*MaxMembers))
+	o.members = operators.Keeps[Member](d, "members", operators.MaxRows(2*MaxMembers), operators.Inline())
 	o.links = operators.Keeps[Link](d, "links", operators.MaxRows(maxLinks))
+	o.histories = operators.Keeps[History](d, "histories", operators.MaxRows(2*MaxMembers))
+	o.packedGoods = operators.Keeps[PackedGoods](d, "packed_goods", operators.MaxRows(2*MaxMembers))
+	o.blocks = operators.Keeps[FactBlock](d, "fact_blocks", operators.MaxRows(2*MaxMembers*maxFactBlocks))
 	o.partials = operators.Keeps[PartialProfile](d, "partials", operators.MaxRows(2*MaxMembers))
 	o.goods = operators.Keeps[Goods](d, "goods", operators.MaxRows(2*MaxMembers))
 	o.timeline = operators.Keeps[event.Fact](d, "timeline", operators.MaxRows(2*MaxMembers*MaxTimeline))
 	o.consents = operators.Keeps[event.Consent](d, "consents", operators.MaxRows(2*MaxMembers*maxConsents))
-	o.forwardings = operators.Keeps[Forwarding](d, "moved", operators.MaxRows(100*MaxMembers))
+	o.forwardings = operators.Keeps[Forwarding](d, "moved", operators.MaxRows(100*MaxMembers), operators.Inline())
 	o.relayQueue = operators.Keeps[event.MemberUpdated](d, "passing", operators.MaxRows(100*MaxMembers))
-	o.inactivityChecks = operators.Keeps[InactivityCheck](d, "faded", operators.MaxRows(2*MaxMembers))
+	o.inactivityChecks = operators.Keeps[InactivityCheck](d, "faded", operators.MaxRows(2*MaxMembers), operators.Inline())
 	o.declareLarge(d)
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Locations = operators.Reads[event.Location](d, "locations")

@@ -2,14 +2,13 @@ package customer
 
 import (
 	"slices"
-	"sort"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// PartialProfile aggregates the facts of one identifier in a row of bounded size. Stored rows
-// are shared, so a change copies a list instead of modifying it.
+// PartialProfile aggregates the facts of one identifier in a row of bounded size. A partial
+// that is a row shares its lists, which must not be changed.
 //
 // A customer's profile is the fold of their identifiers' partials. The fold is the same for
 // any division and order of the facts, so a merge counts nothing twice and a split leaves
@@ -37,7 +36,7 @@ type PartialProfile struct {
 	FirstRefundDay state.Time    `v:"undone_day"`
 	FirstRefund    state.Decimal `v:"undone"`
 
-	// A home keeps SKUs and Categories apart from level 3 on; see journal.go.
+	// A home keeps SKUs and Categories apart at levels 3 to 5; see legacy_journal.go.
 	Journal      []Goods `v:"journal" since:"3"`
 	TimelineRows int64   `v:"items" since:"3"` // in addition to [Member.TimelineRows]
 }
@@ -74,15 +73,41 @@ func (p *PartialProfile) MostBytes() int {
 
 // AddFact adds a fact. Each must be added once, in any order.
 func (p *PartialProfile) AddFact(f *event.Fact, r *ValueRules) {
-	p.setGoods(p.inlineGoods().applyJournal(p.addWithoutGoods(f, r)))
+	p.setGoods(p.inlineGoods().applyJournal(p.addToCopy(f, r)))
 }
 
-// addWithoutGoods adds a fact except for its goods, which it returns.
-func (p *PartialProfile) addWithoutGoods(f *event.Fact, r *ValueRules) Goods {
-	r.delta.setToFact(f, r)
-	p.mergePartial(&r.delta)
-	p.trimToLimits()
-	return r.delta.inlineGoods()
+// addToCopy is addWithoutGoods for a partial that shares its lists. It returns the fact's goods.
+func (p *PartialProfile) addToCopy(f *event.Fact, r *ValueRules) (g Goods) {
+	r.delta.setToFact(f)
+	p.copyListsOf(&r.delta)
+	p.addWithoutGoods(&r.delta)
+	g.addFact(f, r.priceQuintiles(f))
+	return g
+}
+
+// addWithoutGoods merges in place and trims.
+func (p *PartialProfile) addWithoutGoods(o *PartialProfile) {
+	before := p.countEntries()
+	if p.mergePartial(o); p.countEntries() > before {
+		p.trimToLimits()
+	}
+}
+
+func (p *PartialProfile) countEntries() int {
+	return len(p.Days) + len(p.Purchases) + len(p.Weeks) + len(p.Brands) + len(p.Cases) + len(p.Anonymous) + len(p.Stays)
+}
+
+// copyListsOf gives p its own copies of the lists that merging o changes.
+func (p *PartialProfile) copyListsOf(o *PartialProfile) {
+	p.Days, p.Purchases, p.Weeks = copyToMerge(p.Days, o.Days), copyToMerge(p.Purchases, o.Purchases), copyToMerge(p.Weeks, o.Weeks)
+	p.Channels, p.Brands, p.Cases = copyToMerge(p.Channels, o.Channels), copyToMerge(p.Brands, o.Brands), copyToMerge(p.Cases, o.Cases)
+	p.Anonymous, p.Stays = copyToMerge(p.Anonymous, o.Anonymous), copyToMerge(p.Stays, o.Stays)
+}
+
+// clear empties p, and keeps the memory of its lists.
+func (p *PartialProfile) clear() {
+	*p = PartialProfile{Stays: p.Stays[:0], Days: p.Days[:0], Purchases: p.Purchases[:0], Weeks: p.Weeks[:0],
+		Channels: p.Channels[:0], Brands: p.Brands[:0], Cases: p.Cases[:0], Anonymous: p.Anonymous[:0]}
 }
 
 // foldPartials merges partials, except for their goods.
@@ -98,7 +123,7 @@ func foldPartials(parts []*PartialProfile) *PartialProfile {
 	return p
 }
 
-// mergePartial adds another partial, except for its goods.
+// mergePartial adds another partial in place, except for its goods.
 func (p *PartialProfile) mergePartial(o *PartialProfile) {
 	p.FirstSpent = firstSpent(p, o)
 	p.FirstRefundDay, p.FirstRefund = firstRefund(p, o)
@@ -109,22 +134,25 @@ func (p *PartialProfile) mergePartial(o *PartialProfile) {
 	if o.Destination.compare(&p.Destination) > 0 {
 		p.Destination = o.Destination
 	}
-	p.Days = mergeLists(p.Days, o.Days)
-	p.Purchases = mergeLists(p.Purchases, o.Purchases)
-	p.Weeks = mergeLists(p.Weeks, o.Weeks)
-	p.Channels = mergeLists(p.Channels, o.Channels)
-	p.Brands = mergeLists(p.Brands, o.Brands)
-	p.Cases = mergeLists(p.Cases, o.Cases)
-	p.Anonymous = mergeLists(p.Anonymous, o.Anonymous)
-	p.Stays = mergeLists(p.Stays, o.Stays)
+	p.Days = mergeInto(p.Days, o.Days)
+	p.Purchases = mergeInto(p.Purchases, o.Purchases)
+	p.Weeks = mergeInto(p.Weeks, o.Weeks)
+	p.Channels = mergeInto(p.Channels, o.Channels)
+	p.Brands = mergeInto(p.Brands, o.Brands)
+	p.Cases = mergeInto(p.Cases, o.Cases)
+	p.Anonymous = mergeInto(p.Anonymous, o.Anonymous)
+	p.Stays = mergeInto(p.Stays, o.Stays)
 }
 
 // firstSpent returns the spending on the earliest purchase day of both.
 func firstSpent(p, o *PartialProfile) state.Decimal {
+	if len(o.Days) == 0 {
+		return p.FirstSpent
+	}
 	_, first, _ := countDays(p.Days)
 	_, other, _ := countDays(o.Days)
 	switch {
-	case len(o.Days) == 0 || len(p.Days) > 0 && first < other:
+	case len(p.Days) > 0 && first < other:
 		return p.FirstSpent
 	case len(p.Days) == 0 || other < first:
 		return o.FirstSpent
@@ -165,7 +193,18 @@ type entry[T any] interface {
 // findEntry is a binary search that, unlike slices.BinarySearchFunc, copies no entry to the
 // heap.
 func findEntry[T any, P entry[T]](list []T, one *T) (int, bool) {
-	return sort.Find(len(list), func(i int) int { return P(one).compareKey(&list[i]) })
+	from, to := 0, len(list)
+	for from < to {
+		switch at := (from + to) / 2; P(one).compareKey(&list[at]) {
+		case 0:
+			return at, true
+		case 1:
+			from = at + 1
+		default:
+			to = at
+		}
+	}
+	return from, false
 }
 
 // mergeInto merges entries into a list, in place.
@@ -174,7 +213,10 @@ func mergeInto[T any, P entry[T]](list, more []T) []T {
 		if at, found := findEntry[T, P](list, &more[i]); found {
 			P(&list[at]).mergeFrom(&more[i])
 		} else {
-			list = slices.Insert(list, at, more[i])
+			one := more[i] // it may be right behind the list
+			list = append(list, one)
+			copy(list[at+1:], list[at:])
+			list[at] = one
 		}
 	}
 	return list
@@ -188,17 +230,23 @@ func mergeLists[T any, P entry[T]](a, b []T) []T {
 	if len(b) == 0 {
 		return a
 	}
-	room := len(b)
-	if _, found := findEntry[T, P](a, &b[0]); found {
-		room--
+	return mergeInto[T, P](copyToMerge(a, b), b)
+}
+
+// copyToMerge returns a, or a copy if merging b will change it.
+func copyToMerge[T any](a, b []T) []T {
+	if len(b) == 0 {
+		return a
 	}
-	return mergeInto[T, P](cloneToGrow(a, room), b)
+	return cloneToGrow(a, len(b))
 }
 
 // addEntry is [mergeInto] for one entry, staged behind the list to keep it off the heap.
 func addEntry[T any, P entry[T]](list []T, one T) []T {
 	n := len(list)
-	list = append(list, one)
+	if list = append(list, one); n == 0 {
+		return list
+	}
 	return mergeInto[T, P](list[:n], list[n:])
 }
 

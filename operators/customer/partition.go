@@ -44,8 +44,9 @@ func (tx *txn) partitionHome(because *event.LinkEvidence) {
 	tx.loadGuards()
 	s := tx.newRegrouping(tx.allResidents(), tx.allLinks())
 	s.because, s.budget = because, maxChangesPerCall
-	parts := slices.DeleteFunc(identity.Components(s.links, asMembers(s.residents)), s.incompleteFilter())
-	customers, refused := identity.Partition(s.links, s.membersOf(parts), tx.guards)
+	members := asMembers(s.residents)
+	parts := slices.DeleteFunc(identity.Components(s.links, members), s.incompleteFilter())
+	customers, refused := identity.Partition(s.links, membersOf(parts, members), tx.guards)
 	s.setCustomers(customers)
 	joined := s.reassignMembers(customers)
 	for _, c := range s.changed {
@@ -79,10 +80,17 @@ func (tx *txn) loadGuards() {
 	tx.guards, tx.policyVersion = identity.NewGuards(p.Identity), p.Version
 }
 
+// newRegrouping ends the one before.
 func (tx *txn) newRegrouping(residents []resident, links []identity.Link) *regrouping {
-	n := len(residents)
-	s := &regrouping{txn: tx, links: links, residents: residents, budget: math.MaxInt, sizes: map[string]int{},
-		byKey: make(map[string]*resident, n), byOwnID: make(map[string]*resident, n), customerOf: make(map[string]string, n)}
+	s := &tx.regrouping
+	if s.byKey == nil || len(s.residents) > tx.o.limits.members {
+		s.byKey, s.byOwnID, s.sizes, s.customerOf = map[string]*resident{}, map[string]*resident{}, map[string]int{}, map[string]string{}
+	}
+	*s = regrouping{txn: tx, links: links, residents: residents, budget: math.MaxInt, byKey: s.byKey, byOwnID: s.byOwnID, sizes: s.sizes, customerOf: s.customerOf}
+	clear(s.byKey)
+	clear(s.byOwnID)
+	clear(s.sizes)
+	clear(s.customerOf)
 	if tx.excluded != nil {
 		s.byOwnID[tx.excluded.OwnID] = &resident{Member: *tx.excluded}
 	}
@@ -115,18 +123,16 @@ func (s *regrouping) reassignMembers(customers []identity.Customer) map[string]*
 	return joined
 }
 
-func (s *regrouping) membersOf(parts []identity.Customer) (list []identity.Member) {
+func membersOf(parts []identity.Customer, all []identity.Member) []identity.Member {
+	if len(parts) == 1 && len(parts[0].Members) == len(all) {
+		return all
+	}
 	var keys []string
 	for i := range parts {
 		keys = append(keys, parts[i].Members...)
 	}
 	slices.Sort(keys)
-	for _, m := range asMembers(s.residents) {
-		if containsSorted(keys, m.Key) {
-			list = append(list, m)
-		}
-	}
-	return list
+	return slices.DeleteFunc(all, func(m identity.Member) bool { return !containsSorted(keys, m.Key) })
 }
 
 func containsSorted(sorted []string, key string) bool {

@@ -13,8 +13,8 @@ import (
 // or the new value may call for an action.
 func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fact, causes ...string) *Inactivity {
 	list := tx.relevantMembers(id)
-	parts, newest := tx.readPartials(id, list)
-	now := tx.valueCustomer(id, list, parts, newest)
+	now := tx.valueCustomer(id, list, tx.foldCustomer(id, list))
+	newest := now.profile.Newest
 	changed, reason := tx.publishValuation(list, membersChanged, now, newest != 0)
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
@@ -27,10 +27,12 @@ func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fa
 	if trigger != nil {
 		at = trigger.Time
 	}
-	profile, lists := unrankedProfile(now.profile, &now.Value, now.Stages), tx.newRanker(list, now)
+	lists := tx.newRanker(list, now)
+	profile := lists.beginProfile(now.profile, &now.Value, now.Stages)
 	tx.completeProfile(&profile, list, at)
+	kept := append(lists.cause[:0], causes...) // so that the usual case allocates no list
 	request := func(f *event.Fact) {
-		tx.o.RequestAction.Emit(tx.c, id, &event.ActionTriggered{Trigger: *f, Causes: causes, Portrait: profile, Ranker: lists})
+		tx.o.RequestAction.Emit(tx.c, id, &event.ActionTriggered{Trigger: *f, Causes: kept, Portrait: profile, Ranker: lists})
 	}
 	var rest *event.Fact
 	if triggers && changed && trigger.CountLines() > 1 { // the new value follows from the first line
@@ -47,21 +49,6 @@ func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fa
 		request(rest)
 	}
 	return now
-}
-
-// newRanker collects the rows from which the ranked lists can be built on demand.
-func (tx *txn) newRanker(list []resident, now *Inactivity) *ranker {
-	r := &ranker{brands: now.profile.Brands, now: now.At}
-	if tx.large != nil {
-		r.sources = []journaledGoods{{base: now.profile.inlineGoods()}}
-		return r
-	}
-	for i := range list {
-		if part := tx.o.partials.Stored(tx.c, list[i].key); part != nil {
-			r.sources = append(r.sources, tx.readGoods(list[i].key, part))
-		}
-	}
-	return r
 }
 
 // kindRegrouped is a trigger that matches no rule. It supplies the current profile for
@@ -144,19 +131,22 @@ func (v *view) completeProfile(p *event.CustomerProfile, list []resident, at sta
 	}
 }
 
-// readPartials returns a customer's partials and the time of the newest fact.
-func (tx *txn) readPartials(id string, list []resident) (parts []*PartialProfile, newest state.Time) {
+// foldCustomer returns the fold of a customer's partials. It must not be changed, and is valid until the next call.
+func (tx *txn) foldCustomer(id string, list []resident) *PartialProfile {
 	if tx.large != nil {
-		total := tx.readTotal(tx.findSummary(id).Label)
-		return []*PartialProfile{total}, total.Newest
+		return tx.readTotal(tx.findSummary(id).Label)
 	}
-	tx.partBuf = tx.partBuf[:0]
+	fold := &tx.workspace.fold
+	fold.clear()
 	for i := range list {
-		if part := tx.o.partials.Stored(tx.c, list[i].key); part != nil {
-			tx.partBuf, newest = append(tx.partBuf, part), max(newest, part.Newest)
+		if part := tx.readPartial(list[i].key); part != nil && len(list) == 1 {
+			return part
+		} else if part != nil {
+			fold.mergePartial(part)
 		}
 	}
-	return tx.partBuf, newest
+	fold.trimToLimits()
+	return fold
 }
 
 // contactMedia lists the media by which a customer can be reached.

@@ -21,12 +21,12 @@ type Purchase struct {
 }
 
 // purchaseOf converts a fact. A refund is booked on the day of its order.
-func purchaseOf(f *event.Fact, amount state.Decimal) Purchase {
-	units := max(1, min(saturatingAbs(f.Quantity), maxUnits))
+func purchaseOf(f *event.Fact, item *event.FactItem, amount state.Decimal) Purchase {
+	units := max(1, min(saturatingAbs(item.Quantity), maxUnits))
 	if f.Ordered != 0 {
-		return Purchase{Day: dayOf(f.Ordered), Brand: f.Brand, Units: -units, Refunded: amount}
+		return Purchase{Day: dayOf(f.Ordered), Brand: item.Brand, Units: -units, Refunded: amount}
 	}
-	return Purchase{Day: dayOf(f.Time), Brand: f.Brand, Last: f.Time, Units: units, Spent: amount}
+	return Purchase{Day: dayOf(f.Time), Brand: item.Brand, Last: f.Time, Units: units, Spent: amount}
 }
 
 func (x *Purchase) compareKey(o *Purchase) int {

@@ -26,7 +26,7 @@ type View struct {
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
-	in := &view{o, r, NewValueRules(policy.Value(r, o.Policies)), o.large.Stored(r, "")}
+	in := &view{o, r, NewValueRules(policy.Value(r, o.Policies)), o.large.Stored(r, ""), new(workspace)}
 	m, here := o.members.Get(r, q.Identifier)
 	if _, to, moved := in.findForwarding(q.Identifier, event.Wherever); !here && moved {
 		return &View{Moved: to.Home}, nil
@@ -84,10 +84,11 @@ func (v *view) latestActive(list []resident) (keys []string) {
 		return keys
 	}
 	newest := make(map[string]state.Time, len(keys))
-	v.o.partials.Scan(v.r, "", func(key string, p *PartialProfile) bool {
-		newest[key] = p.Newest
-		return true
-	})
+	for _, key := range keys {
+		if p := v.readPartial(key); p != nil {
+			newest[key] = p.Newest
+		}
+	}
 	slices.SortFunc(keys, func(a, b string) int { return cmp.Or(cmp.Compare(newest[b], newest[a]), cmp.Compare(a, b)) })
 	slices.Sort(keys[:maxTimelines])
 	return keys[:maxTimelines]

@@ -73,7 +73,7 @@ func (tx *txn) beginPass(residents int) {
 			return !l.Erasing
 		})
 	}
-	for _, row := range rowKeys(tx.c, tx.o.arrivals, arrivalComplete) {
+	for _, row := range tx.o.arrivals.Keys(tx.c, arrivalComplete) {
 		tx.o.arrivals.Delete(tx.c, row)
 	}
 	tx.submitTask(Task{Kind: taskClearIndex})

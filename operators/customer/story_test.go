@@ -106,6 +106,8 @@ func planWith(t testing.TB, homes *customer.Operator) *topology.Plan {
 	topology.Connect(b, c.HandOver, c.Handover)
 	topology.Connect(b, c.Seek, i.Routed)
 	topology.Connect(b, c.Placed, i.Placed)
+	topology.Connect(b, i.Decline, i.Placed)
+	topology.Sink(b, i.ForgetBuyer, "buyers")
 	topology.Connect(b, c.Erase, i.EraseRequested)
 	topology.Connect(b, c.Merged, d.Merged)
 	topology.Connect(b, c.Split, d.Split)

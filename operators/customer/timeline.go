@@ -2,69 +2,108 @@ package customer
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
 )
 
-// An identifier's timeline is its newest [MaxTimeline] facts. Each has a row, but the lines of a
-// shipment share one, which stays until none of them is among the newest. Among facts of the same
-// time and document, that row counts as the oldest.
+// An identifier's timeline is its newest [MaxTimeline] facts, with each line of a shipment as one. They are
+// stored as they came, in blocks and then in the journal of its [History], and are sorted when they are read.
 
-func factRow(key string, f *event.Fact) string {
-	return hold.Key(key, hold.Number(uint64(f.Time)), f.Source, f.BaseID(), f.Kind, f.SKU)
+// FactBlock is facts that have left the journal.
+type FactBlock struct {
+	Facts  string     `v:"facts"` // packed
+	Lines  int64      `v:"lines"`
+	Oldest state.Time `v:"oldest"`
+	Newest state.Time `v:"newest"`
 }
 
-// addToTimeline stores a fact and drops the oldest. Facts are counted in part, which unlike the
-// member is rewritten by every fact anyway. part must not include f yet.
-func (tx *txn) addToTimeline(key string, m *Member, part *PartialProfile, f *event.Fact) {
-	row, added := factRow(key, f), int64(0)
-	if f.Time <= part.Newest {
-		if before := tx.o.timeline.Stored(tx.c, row); before != nil && !f.IsJoined() {
-			return
-		} else if before != nil {
-			f, added = f.WithLines(newestLines([]event.Fact{*before, *f})), -int64(before.CountLines())
+const (
+	trimmedLines   = 3 * MaxTimeline / 2 // in blocks, above which old blocks are deleted
+	maxSealedLines = 3 * MaxTimeline     // above which the blocks are rewritten, if that has not helped
+	rewrittenBytes = 4 << 10             // of a block that is not a sealed journal
+	maxFactBlocks  = 2 * maxSealedLines
+)
+
+func newFactBlock() *FactBlock { return &FactBlock{Oldest: math.MaxInt64, Newest: math.MinInt64} }
+
+func (b *FactBlock) countFact(t state.Time, lines int64) {
+	b.Lines, b.Oldest, b.Newest = b.Lines+lines, min(b.Oldest, t), max(b.Newest, t)
+}
+
+func (tx *txn) appendBlock(key string, h *History, b *FactBlock) {
+	tx.o.blocks.Put(tx.c, blockRow(key, h.NextBlock), b)
+	h.NextBlock, h.SealedLines = h.NextBlock+1, h.SealedLines+b.Lines
+}
+
+func blockRow(key string, number int64) string { return hold.Key(key, hold.Number(uint64(number))) }
+
+// storeLines appends facts in new blocks.
+func (tx *txn) storeLines(key string, h *History, lines []event.Fact) {
+	for len(lines) > 0 {
+		block, packed := newFactBlock(), packer(nil)
+		for ; len(lines) > 0 && len(packed) < rewrittenBytes; lines = lines[1:] {
+			packed = packed.addFact(&lines[0], "")
+			block.countFact(lines[0].Time, 1)
 		}
-	}
-	tx.o.timeline.Put(tx.c, row, f)
-	added += int64(f.CountLines())
-	added -= tx.dropOldestFacts(key, m.TimelineRows+part.TimelineRows+added-MaxTimeline)
-	if m.TimelineRows == 0 || tx.c.Level() < journalLevel {
-		m.TimelineRows += added
-	} else {
-		part.TimelineRows += added
+		block.Facts = string(packed)
+		tx.appendBlock(key, h, block)
 	}
 }
 
-// dropOldestFacts deletes rows of up to excess facts, and returns how many facts those were.
-func (tx *txn) dropOldestFacts(key string, excess int64) int64 {
-	if excess <= 0 {
-		return 0
+// trimTimeline deletes the blocks that are older than a full timeline. Facts that came out of order
+// can keep all of them; then only the newest facts are kept.
+func (tx *txn) trimTimeline(key string, h *History) {
+	if h.SealedLines <= trimmedLines {
+		return
 	}
-	rows, left := []string(nil), excess
-	tx.o.timeline.Scan(tx.c, hold.Key(key), func(row string, f *event.Fact) bool {
-		n := int64(f.CountLines())
-		if n > left {
-			return false
-		}
-		rows, left = append(rows, row), left-n
-		return left > 0
+	rows, blocks := []string(nil), []*FactBlock(nil)
+	tx.o.blocks.Each(tx.c, hold.Key(key), func(row string, b *FactBlock) {
+		rows, blocks = append(rows, row), append(blocks, b)
 	})
-	for _, row := range rows {
-		tx.o.timeline.Delete(tx.c, row)
+	for i, b := range blocks {
+		newer := int64(0)
+		for _, other := range blocks {
+			if other.Oldest > b.Newest {
+				newer += other.Lines
+			}
+		}
+		if newer >= MaxTimeline {
+			tx.o.blocks.Delete(tx.c, rows[i])
+			h.SealedLines -= b.Lines
+		}
 	}
-	return excess - left
+	if h.SealedLines > maxSealedLines {
+		var facts []event.Fact
+		for _, b := range takeRows(tx.c, tx.o.blocks, hold.Key(key)) {
+			facts = appendFacts(facts, b.Facts)
+		}
+		h.SealedLines = 0
+		tx.storeLines(key, h, newestLines(facts))
+	}
+}
+
+func appendFacts(facts []event.Fact, packed string) []event.Fact {
+	for u := (unpacker{packed: packed}); u.hasMore(); {
+		facts = append(facts, u.readFact())
+	}
+	return facts
 }
 
 // readTimeline returns an identifier's timeline, oldest first.
 func (v *view) readTimeline(key string) []event.Fact {
-	var rows []event.Fact
-	v.o.timeline.Scan(v.r, hold.Key(key), func(_ string, f *event.Fact) bool {
-		rows = append(rows, *f)
-		return true
+	h := v.findHistory(key)
+	if h == nil {
+		return newestLines(v.readLegacyTimeline(key))
+	}
+	var facts []event.Fact
+	v.o.blocks.Each(v.r, hold.Key(key), func(_ string, b *FactBlock) {
+		facts = appendFacts(facts, b.Facts)
 	})
-	return newestLines(rows)
+	return newestLines(appendFacts(facts, h.Journal))
 }
 
 // newestLines splits joined facts and returns the newest [MaxTimeline] facts, in the order of

@@ -20,18 +20,26 @@ type txn struct {
 	meter         *meter           // large homes only
 	plan          []Task           // large homes only: runs before the stored tasks
 
+	policies   operators.BroadcastVersion // of rules
+	regrouping regrouping                 // reused by newRegrouping
+
 	// Buffers, valid until the next customer is read.
 	memberBuf []resident
-	partBuf   []*PartialProfile
 	valuation Inactivity
 }
 
 func (o *Operator) beginTxn(c operators.Context) *txn {
 	tx := operators.Scratch[txn](c)
-	if p := policy.Value(c, o.Policies); !tx.rules.BuiltFrom(p) {
-		tx.rules = NewValueRules(p)
+	if tx.policies.Update(c) {
+		if p := policy.Value(c, o.Policies); !tx.rules.BuiltFrom(p) {
+			tx.rules = NewValueRules(p)
+		}
 	}
-	*tx = txn{view: view{o: o, r: c, rules: tx.rules}, c: c, memberBuf: tx.memberBuf, partBuf: tx.partBuf}
+	if tx.workspace == nil {
+		tx.workspace = new(workspace)
+	}
+	tx.o, tx.r, tx.c, tx.large = o, c, c, nil
+	tx.guards, tx.excluded, tx.policyVersion, tx.meter, tx.plan = nil, nil, 0, nil, nil
 	tx.openLarge()
 	return tx
 }
@@ -41,6 +49,12 @@ func (o *Operator) handleMessage(c operators.Context, e *event.MemberUpdated) er
 	if number != 0 { // it comes from the inbox
 		released := *e
 		released.Hops, e = 0, &released
+	}
+	if e.Guest != nil {
+		if e = tx.answerGuest(e); e == nil {
+			tx.finishCall()
+			return nil
+		}
 	}
 	if tx.large == nil {
 		tx.dispatchMessage(e)
@@ -96,12 +110,8 @@ func (tx *txn) dispatchMessage(e *event.MemberUpdated) {
 }
 
 func (tx *txn) recordFact(key string, m Member, f *event.Fact) {
-	part, _ := tx.o.partials.Get(tx.c, key)
 	stay, items := m.Whereabouts, m.TimelineRows
-	if f.Kind != event.FactDescribed { // a description is not an activity
-		tx.addToTimeline(key, &m, &part, f)
-	}
-	tx.addFact(key, &m, &part, f)
+	tx.addFact(key, &m, f)
 	if m.Whereabouts.applyFact(f); tx.large != nil {
 		tx.indexStay(m.Customer, key, stay, m.Whereabouts)
 	}

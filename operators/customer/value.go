@@ -16,6 +16,10 @@ type ValueRules struct {
 	decayByAge []uint64       // factor by days, times 2³²; filled on demand
 	priced     map[string]int // index into Prices, by category
 	delta      PartialProfile // of the fact that is being added
+
+	// The last lists of a valuation are shared with the next, unless they differ.
+	channels, channelBuf []string
+	stages, stageBuf     []event.BrandStage
 }
 
 // NewValueRules prepares a policy whose Value is set.
@@ -46,11 +50,13 @@ func (r *ValueRules) valueOf(customer, tier string, p *PartialProfile, now state
 // valueIndex returns channel factor × (decayed engagement + expected spending), with its
 // terms.
 func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.Decimal, t event.ValueTerms) {
+	r.channelBuf = r.channelBuf[:0]
 	for _, use := range p.Channels {
 		if use.Last > now-state.Time(r.ChannelDays)*state.Day {
-			t.Channels = append(t.Channels, use.Channel)
+			r.channelBuf = append(r.channelBuf, use.Channel)
 		}
 	}
+	t.Channels = shareList(&r.channels, r.channelBuf)
 	t.ChannelFactor = r.ChannelFactors[min(max(1, len(t.Channels)), len(r.ChannelFactors))-1].Factor
 	t.Behaviour = r.decayedEngagement(p, dayOf(now))
 	if h, bought := p.purchaseHistory(now); bought {
@@ -60,6 +66,17 @@ func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.
 		t.Expected = mulDecimal(t.Purchases, t.Spend)
 	}
 	return mulDecimal(t.ChannelFactor, saturatingAdd(t.Behaviour, t.Expected)), t
+}
+
+// shareList returns a copy of a list that never changes: last if that is equal.
+func shareList[T comparable](last *[]T, list []T) []T {
+	if len(list) == 0 {
+		return nil
+	}
+	if !slices.Equal(*last, list) {
+		*last = append(make([]T, 0, len(list)), list...)
+	}
+	return *last
 }
 
 func (r *ValueRules) decayedEngagement(p *PartialProfile, today int64) (all state.Decimal) {
@@ -104,6 +121,22 @@ func (r *ValueRules) applyDecay(worth state.Decimal, days int64) state.Decimal {
 	return state.Decimal(mulShift(uint64(worth), *part, 32))
 }
 
+// priceQuintiles returns a byte with the priceQuintile of each of a purchase's goods. It may be empty if all are 0.
+func (r *ValueRules) priceQuintiles(f *event.Fact) string {
+	if len(r.priced) == 0 || engagements[f.Kind] != bought {
+		return ""
+	}
+	var list []byte
+	for item := range f.Goods {
+		quintile := int64(0)
+		if item.Quantity > 0 && item.Amount > 0 {
+			quintile = r.priceQuintile(item.Category, item.Amount/state.Decimal(item.Quantity))
+		}
+		list = append(list, byte(quintile))
+	}
+	return string(list)
+}
+
 // priceQuintile places a price in its category, from 1 (cheapest) to 5; 0 if the policy has no
 // prices for it.
 func (r *ValueRules) priceQuintile(category string, price state.Decimal) int64 {
@@ -124,34 +157,35 @@ func (r *ValueRules) priceQuintile(category string, price state.Decimal) int64 {
 // stageNames lists the lifecycle stages from none to the highest.
 var stageNames = [...]string{"", event.StageAware, event.StageInterested, event.StagePurchased, event.StageLoyal}
 
-// stageOf is the highest stage for which there is evidence that has not lapsed.
+// stageOf is the index of the highest stage for which there is evidence that has not lapsed.
 func (r *ValueRules) stageOf(b *Brand, now state.Time) int {
-	for i, evidence := range [...]struct {
-		newest state.Time
-		days   int64
-	}{
-		{max(b.BoughtBefore, b.Recommended), r.StageDays.Loyal},
-		{b.Bought, r.StageDays.Purchased},
-		{max(b.Looked, b.Bought), r.StageDays.Interested},
-		{max(b.Seen, b.Looked, b.Bought), r.StageDays.Aware},
-	} {
-		if evidence.newest != 0 && evidence.newest > now-state.Time(evidence.days)*state.Day {
-			return len(stageNames) - 1 - i
-		}
+	isFresh := func(newest state.Time, days int64) bool {
+		return newest != 0 && newest > now-state.Time(days)*state.Day
+	}
+	switch days := &r.StageDays; {
+	case isFresh(max(b.BoughtBefore, b.Recommended), days.Loyal):
+		return 4
+	case isFresh(b.Bought, days.Purchased):
+		return 3
+	case isFresh(max(b.Looked, b.Bought), days.Interested):
+		return 2
+	case isFresh(max(b.Seen, b.Looked, b.Bought), days.Aware):
+		return 1
 	}
 	return 0
 }
 
 // stagesOf returns the stage with each brand, sorted by brand, and the highest.
 func (r *ValueRules) stagesOf(p *PartialProfile, now state.Time) (list []event.BrandStage, highest string) {
-	top := 0
+	top, list := 0, r.stageBuf[:0]
 	for i := range p.Brands {
 		if stage := r.stageOf(&p.Brands[i], now); stage > 0 {
-			list = append(slices.Grow(list, len(p.Brands)-i), event.BrandStage{Brand: p.Brands[i].Brand, Stage: stageNames[stage]})
+			list = append(list, event.BrandStage{Brand: p.Brands[i].Brand, Stage: stageNames[stage]})
 			top = max(top, stage)
 		}
 	}
-	return list, stageNames[top]
+	r.stageBuf = list
+	return shareList(&r.stages, list), stageNames[top]
 }
 
 // trendOf compares recent engagement in all channels with that of the period before.

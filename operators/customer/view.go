@@ -10,10 +10,11 @@ import (
 
 // view is read-only access to the rows of one home, shared by calls and queries.
 type view struct {
-	o     *Operator
-	r     operators.Reader
-	rules *ValueRules
-	large *Large // nil in a small home
+	o         *Operator
+	r         operators.Reader
+	rules     *ValueRules
+	large     *Large // nil in a small home
+	workspace *workspace
 }
 
 // resident is a member with its key.
@@ -30,34 +31,31 @@ func (r *resident) asMember() identity.Member {
 // allResidents returns the members that are not erased, sorted by key.
 func (v *view) allResidents() []resident {
 	list, label, id := make([]resident, 0, v.o.members.Count(v.r)), "", ""
-	v.o.members.Scan(v.r, "", func(row string, m *Member) bool {
+	v.o.members.Each(v.r, "", func(row string, m *Member) {
 		if !m.Erased {
 			if m.Customer != label {
 				label, id = m.Customer, v.customerID(m.Customer)
 			}
 			list = append(list, resident{row, id, *m})
 		}
-		return true
 	})
 	return list
 }
 
 // appendMembers appends a customer's members. In a large home id is the label.
 func (v *view) appendMembers(list []resident, id string) []resident {
-	v.o.members.Scan(v.r, "", func(row string, m *Member) bool {
+	v.o.members.Each(v.r, "", func(row string, m *Member) {
 		if m.Customer == id && !m.Erased {
 			list = append(list, resident{row, m.Customer, *m})
 		}
-		return true
 	})
 	return list
 }
 
 func (v *view) allLinks() []identity.Link {
 	list := make([]identity.Link, 0, v.o.links.Count(v.r))
-	v.o.links.Scan(v.r, "", func(_ string, l *Link) bool {
+	v.o.links.Each(v.r, "", func(_ string, l *Link) {
 		list = append(list, identity.Link{A: l.A, B: l.B, Evidence: l.Evidence, Strict: l.Strict})
-		return true
 	})
 	return list
 }
@@ -86,27 +84,21 @@ func founderIndex(list []resident, id string) int {
 	return slices.IndexFunc(list, func(r resident) bool { return r.OwnID == id })
 }
 
-func rowKeys[R any](c operators.Context, t operators.Table[R], prefix string) (rows []string) {
+func firstRows[R any](c operators.Context, t operators.Table[R], prefix string, n int) []string {
+	if t.Count(c) == 0 {
+		return nil
+	}
+	var rows []string
 	t.Scan(c, prefix, func(row string, _ *R) bool {
 		rows = append(rows, row)
-		return true
+		return len(rows) < n
 	})
-	return rows
-}
-
-func firstRows[R any](c operators.Context, t operators.Table[R], prefix string, n int) (rows []string) {
-	if t.Count(c) > 0 {
-		t.Scan(c, prefix, func(row string, _ *R) bool {
-			rows = append(rows, row)
-			return len(rows) < n
-		})
-	}
 	return rows
 }
 
 // takeRows deletes and returns the rows with a prefix.
 func takeRows[R any](c operators.Context, t operators.Table[R], prefix string) (list []R) {
-	rows := rowKeys(c, t, prefix)
+	rows := t.Keys(c, prefix)
 	for _, row := range rows {
 		r, _ := t.Get(c, row)
 		list = append(list, r)

@@ -51,17 +51,16 @@ func (s *StoreVisit) continuesVisit(before *StoreVisit) bool {
 // dedupeVisits returns p with each visit counted once: a phone, a card and a scanned code at
 // one location and time are one person. Visits older than the kept stays remain as counted.
 func (p *PartialProfile) dedupeVisits() *PartialProfile {
-	latest := map[string]*StoreVisit{} // by location, the one that ends last
+	latest := make([]*StoreVisit, 0, 16) // of each location, the one that ends last
 	one := p
 	for i := range p.Stays {
 		s := &p.Stays[i]
 		again := s.Times - 1
-		last := latest[s.Location]
-		if last != nil && s.continuesVisit(last) {
-			again++
-		}
-		if last == nil || s.Until >= last.Until {
-			latest[s.Location] = s
+		at := slices.IndexFunc(latest, func(last *StoreVisit) bool { return last.Location == s.Location })
+		if at < 0 {
+			latest = append(latest, s)
+		} else if again += countOf(s.continuesVisit(latest[at])); s.Until >= latest[at].Until {
+			latest[at] = s
 		}
 		if again == 0 {
 			continue

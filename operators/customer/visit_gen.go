@@ -221,6 +221,19 @@ func (x *Forwarding) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Goods) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
+			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
+			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] })
+	} else {
+		state.VisitStructs(v, "skus", &x.SKUs)
+		state.VisitStructs(v, "categories", &x.Categories)
+	}
+}
+
 func (x *SKU) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(11).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Int(int64(x.Favoured)).Int(int64(x.Unfavoured)).
@@ -297,6 +310,46 @@ func (x *Category) Visit(v state.Visitor) {
 		state.VisitStruct(v, "priced", &x.Priced)
 		state.VisitStruct(v, "prices", &x.Prices)
 		v.Time("last", &x.Last)
+	}
+}
+
+func (x *History) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Partial).String(x.Journal).Int(x.NextBlock).Int(x.SealedLines))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Partial).String(&x.Journal).Int(&x.NextBlock).Int(&x.SealedLines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Partial) + len(x.Journal))
+	} else {
+		v.String("partial", &x.Partial)
+		v.String("journal", &x.Journal)
+		v.Int("next_block", &x.NextBlock)
+		v.Int("sealed_lines", &x.SealedLines)
+	}
+}
+
+func (x *PackedGoods) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Goods).Int(x.SKUBytes))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Goods).Int(&x.SKUBytes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Goods))
+	} else {
+		v.String("goods", &x.Goods)
+		v.Int("sku_bytes", &x.SKUBytes)
+	}
+}
+
+func (x *HandedHistory) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.History).Struct(e, &x.Goods).Structs(e, len(x.Blocks), func(i int) state.Visitable { return &x.Blocks[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15).AddStruct(true, &x.History).AddStruct(true, &x.Goods).AddStructs(len(x.Blocks), func(i int) state.Visitable { return &x.Blocks[i] })
+	} else {
+		state.VisitStruct(v, "history", &x.History)
+		state.VisitStruct(v, "goods", &x.Goods)
+		state.VisitStructs(v, "blocks", &x.Blocks)
 	}
 }
 
@@ -401,19 +454,6 @@ func (x *Evicted) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Goods) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
-			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10).AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
-			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] })
-	} else {
-		state.VisitStructs(v, "skus", &x.SKUs)
-		state.VisitStructs(v, "categories", &x.Categories)
-	}
-}
-
 func (x *Large) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Bool(x.Stale).Bool(x.Dirty).Int(int64(x.Earliest)).Bool(x.Misplaced).Bool(x.Erasing).Int(x.Policy).Int(int64(x.Resume)).Int(int64(x.Wake)).
@@ -478,22 +518,34 @@ func (x *HandedMember) Visit(v state.Visitor) {
 		e.End(e.Fields(5).String(x.Identifier).Struct(e, &x.Member).Struct(e, &x.Partial).
 			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Optional(e, x.History != nil, x.History))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
 		state.VisitStruct(v, "member", &x.Member)
 		state.VisitStruct(v, "partial", &x.Partial)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStructs(v, "consents", &x.Consents)
+		if d.Level() >= 6 {
+			state.VisitOptional(v, "history", &x.History)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Identifier)).AddStruct(true, &x.Member).AddStruct(true, &x.Partial).
 			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] })
+		if b.Level() >= 6 {
+			b.Add(5).AddStruct(x.History != nil, x.History)
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		state.VisitStruct(v, "member", &x.Member)
 		state.VisitStruct(v, "partial", &x.Partial)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStructs(v, "consents", &x.Consents)
+		if v.Level() >= 6 {
+			state.VisitOptional(v, "history", &x.History)
+		}
 	}
 }
 
@@ -777,6 +829,21 @@ func (x *Tasks) Visit(v state.Visitor) {
 		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
 	} else {
 		state.VisitStructs(v, "list", &x.List)
+	}
+}
+
+func (x *FactBlock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Facts).Int(x.Lines).Int(int64(x.Oldest)).Int(int64(x.Newest)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Facts).Int(&x.Lines).Int((*int64)(&x.Oldest)).Int((*int64)(&x.Newest))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Facts))
+	} else {
+		v.String("facts", &x.Facts)
+		v.Int("lines", &x.Lines)
+		v.Time("oldest", &x.Oldest)
+		v.Time("newest", &x.Newest)
 	}
 }
 

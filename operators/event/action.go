@@ -19,15 +19,25 @@ type ActionTriggered struct {
 // Ranker fills in the ranked lists of a portrait, with the same result at any time and on any
 // goroutine.
 type Ranker interface {
-	Rank(p *CustomerProfile)
+	// Rank may keep memory in scratch for its next call, unless that is nil.
+	Rank(p *CustomerProfile, scratch *any)
 	// MostBytes is an upper bound of the lists' stored size.
 	MostBytes() int
+	// Pack returns bytes from which the same Ranker can be made, or "". They are fewer than MostBytes.
+	Pack() string
+}
+
+// Complete implements operators.Lazy.
+func (e *ActionTriggered) Complete() state.Visitable {
+	e = new(*e)
+	e.CompletePortrait(nil)
+	return e
 }
 
 // CompletePortrait replaces the Ranker by its lists. Events are shared: call it on a copy.
-func (e *ActionTriggered) CompletePortrait() {
+func (e *ActionTriggered) CompletePortrait(scratch *any) {
 	if e.Ranker != nil {
-		e.Ranker.Rank(&e.Portrait)
+		e.Ranker.Rank(&e.Portrait, scratch)
 		e.Ranker = nil
 	}
 }
@@ -35,8 +45,7 @@ func (e *ActionTriggered) CompletePortrait() {
 // Visit lists the fields of e, with its portrait complete.
 func (e *ActionTriggered) Visit(v state.Visitor) {
 	if e.Ranker != nil {
-		e = new(*e)
-		e.CompletePortrait()
+		e = e.Complete().(*ActionTriggered)
 	}
 	state.VisitStruct(v, "trigger", &e.Trigger)
 	state.VisitStrings(v, "causes", &e.Causes)

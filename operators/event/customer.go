@@ -1,6 +1,10 @@
 package event
 
-import "anabranch.dev/state"
+import (
+	"strings"
+
+	"anabranch.dev/state"
+)
 
 // Fact is one item of a person's history. Kind is the type of the input event or a derived kind
 // below; only the fields that apply to it are set. Quantities are [WholeUnits].
@@ -62,6 +66,11 @@ func (f *Fact) itemAt(i int) FactItem {
 	return f.Items[i]
 }
 
+// MayBeInStore reports whether the fact has a location, and a channel that can be a physical store.
+func (f *Fact) MayBeInStore() bool {
+	return f.Location != "" && (f.Channel == "" || f.Channel == "own_store" || f.Channel == "franchise_store")
+}
+
 // NarrowTo makes the fact one about a single item.
 func (f *Fact) NarrowTo(x FactItem) {
 	f.SKU, f.Brand, f.Category, f.Quantity, f.Amount, f.Items = x.SKU, x.Brand, x.Category, x.Quantity, x.Amount, nil
@@ -99,6 +108,8 @@ const FactDescribed = "identity.described"
 type ActivityRecorded struct {
 	Identifiers []Identifier `v:"identifiers"` // the strongest first; several link each other
 	Fact        Fact         `v:"fact"`
+	// KeptByOrder says that the fact's order keeps the first identifier, until it gets [BuyerForgotten].
+	KeptByOrder bool `v:"kept_by_order" since:"6"`
 }
 
 // OrderKey is the key of the case that holds an order's buyer.
@@ -106,6 +117,12 @@ func OrderKey(order string) string { return "order/" + order }
 
 // IdentifierKey is the key of an identifier: its type, a colon, its pseudonym.
 func IdentifierKey(i Identifier) string { return i.Type + ":" + i.Value }
+
+// IdentifierOf undoes [IdentifierKey].
+func IdentifierOf(key string) Identifier {
+	typ, value, _ := strings.Cut(key, ":")
+	return Identifier{Type: typ, Value: value}
+}
 
 // CustomerMerged ("customer.merged") says that two customers are one.
 type CustomerMerged struct {

@@ -96,6 +96,14 @@ type MemberUpdated struct {
 	Follow     bool        `v:"follow"`  // last message on this route: the home replies with its address
 	Cleared    int64       `v:"cleared"` // number of a move whose origin gets no more messages
 	Erased     state.Time  `v:"erased"`  // event time up to which it is erased
+	Guest      *Guest      `v:"guest" since:"6"`
+}
+
+// Guest is an identifier without a home that asks to live with one that it is about to be linked with.
+type Guest struct {
+	Identifier string `v:"identifier"`
+	Name       string `v:"name"` // the customer id derived from it
+	Move       int64  `v:"move"`
 }
 
 // Wherever addresses an identifier at its current home, unordered with other messages.
@@ -120,9 +128,10 @@ type HomeMerge struct {
 // MemberPlaced ("member.placed", home → identifier) says where an identifier is
 // kept, or that it has left.
 type MemberPlaced struct {
-	Home string `v:"home"` // empty: nothing is kept of it
-	Left bool   `v:"left"`
-	Move int64  `v:"move"` // how often it has moved
+	Home  string `v:"home"` // empty: nothing is kept of it
+	Left  bool   `v:"left"`
+	Move  int64  `v:"move"`            // how often it has moved
+	Asked bool   `v:"asked" since:"6"` // it answers a [Guest], who is declined if Home is empty
 }
 
 // PairUpdated ("pair.told", identifier → identifier) sends evidence about a pair to the identifier

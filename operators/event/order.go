@@ -60,7 +60,19 @@ type OrderDecided struct {
 	Destination  *Destination `v:"destination"`
 	Lines        []Line       `v:"lines"` // allocated or backordered
 	Failed       []Line       `v:"failed"`
+	KeepsBuyer   bool         `v:"keeps_buyer" since:"6"` // see [ActivityRecorded.KeptByOrder]; otherwise its case must
 }
+
+// BuyerRetention is how long an order's buyer is known: longer than shipping and a return take.
+const BuyerRetention = 62 * state.Day
+
+// BuyerForgotten ("buyer.forgotten", buyer → order) makes an order forget who placed it.
+type BuyerForgotten struct {
+	Erased bool `v:"erased"` // otherwise the identifier is excluded, or has too many orders for an erasure to reach
+}
+
+// Erases implements operators.Erasing.
+func (e *BuyerForgotten) Erases(string) (name string, erases bool) { return "", e.Erased }
 
 // OrderCancelled ("order.cancelled") takes back what is not shipped. Without
 // lines the whole order is meant.

@@ -859,11 +859,26 @@ func (x *FactItem) Visit(v state.Visitor) {
 func (x *ActivityRecorded) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).Struct(e, &x.Fact))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Bool(x.KeptByOrder))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "identifiers", &x.Identifiers)
+		state.VisitStruct(v, "fact", &x.Fact)
+		if d.Level() >= 6 {
+			d.Fields(1).Bool(&x.KeptByOrder)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10).AddStructs(len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).AddStruct(true, &x.Fact)
+		if b.Level() >= 6 {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStructs(v, "identifiers", &x.Identifiers)
 		state.VisitStruct(v, "fact", &x.Fact)
+		if v.Level() >= 6 {
+			v.Bool("kept_by_order", &x.KeptByOrder)
+		}
 	}
 }
 
@@ -1756,6 +1771,9 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		e.End(e.Fields(13).String(x.Identifier).String(x.Name).Int(x.Move).Int(x.Hops).Optional(e, x.Fact != nil, x.Fact).Optional(e, x.Consent != nil, x.Consent).
 			Optional(e, x.Link != nil, x.Link).Optional(e, x.Meeting != nil, x.Meeting).Optional(e, x.Likeness != nil, x.Likeness).String(x.Leave).Bool(x.Follow).
 			Int(x.Cleared).Int(int64(x.Erased)))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Optional(e, x.Guest != nil, x.Guest))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Identifier).String(&x.Name).Int(&x.Move).Int(&x.Hops)
 		state.VisitOptional(v, "fact", &x.Fact)
@@ -1764,9 +1782,15 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		state.VisitOptional(v, "meeting", &x.Meeting)
 		state.VisitOptional(v, "likeness", &x.Likeness)
 		d.Fields(4).String(&x.Leave).Bool(&x.Follow).Int(&x.Cleared).Int((*int64)(&x.Erased))
+		if d.Level() >= 6 {
+			state.VisitOptional(v, "guest", &x.Guest)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(77+len(x.Identifier)+len(x.Name)+len(x.Leave)).AddStruct(x.Fact != nil, x.Fact).AddStruct(x.Consent != nil, x.Consent).AddStruct(x.Link != nil, x.Link).
 			AddStruct(x.Meeting != nil, x.Meeting).AddStruct(x.Likeness != nil, x.Likeness)
+		if b.Level() >= 6 {
+			b.Add(5).AddStruct(x.Guest != nil, x.Guest)
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
 		v.String("name", &x.Name)
@@ -1781,6 +1805,23 @@ func (x *MemberUpdated) Visit(v state.Visitor) {
 		v.Bool("follow", &x.Follow)
 		v.Int("cleared", &x.Cleared)
 		v.Time("erased", &x.Erased)
+		if v.Level() >= 6 {
+			state.VisitOptional(v, "guest", &x.Guest)
+		}
+	}
+}
+
+func (x *Guest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Identifier).String(x.Name).Int(x.Move))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Identifier).String(&x.Name).Int(&x.Move)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Identifier) + len(x.Name))
+	} else {
+		v.String("identifier", &x.Identifier)
+		v.String("name", &x.Name)
+		v.Int("move", &x.Move)
 	}
 }
 
@@ -1820,14 +1861,26 @@ func (x *HomeMerge) Visit(v state.Visitor) {
 func (x *MemberPlaced) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Home).Bool(x.Left).Int(x.Move))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Bool(x.Asked))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Home).Bool(&x.Left).Int(&x.Move)
+		if d.Level() >= 6 {
+			d.Fields(1).Bool(&x.Asked)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15 + len(x.Home))
+		if b.Level() >= 6 {
+			b.Add(1)
+		}
 	} else {
 		v.String("home", &x.Home)
 		v.Bool("left", &x.Left)
 		v.Int("move", &x.Move)
+		if v.Level() >= 6 {
+			v.Bool("asked", &x.Asked)
+		}
 	}
 }
 
@@ -1997,6 +2050,9 @@ func (x *OrderDecided) Visit(v state.Visitor) {
 		e.End(e.Fields(13).String(x.Order).Int(int64(x.Time)).String(x.Source).String(x.ID).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
 			Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).Optional(e, x.Destination != nil, x.Destination).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Structs(e, len(x.Failed), func(i int) state.Visitable { return &x.Failed[i] }))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Bool(x.KeepsBuyer))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Order).Int((*int64)(&x.Time)).String(&x.Source).String(&x.ID).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
 		state.VisitStructs(v, "customer", &x.Customer)
@@ -2004,10 +2060,16 @@ func (x *OrderDecided) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		state.VisitStructs(v, "lines", &x.Lines)
 		state.VisitStructs(v, "failed", &x.Failed)
+		if d.Level() >= 6 {
+			d.Fields(1).Bool(&x.KeepsBuyer)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(69+len(x.Order)+len(x.Source)+len(x.ID)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.PaymentToken)).
 			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStructs(len(x.Failed), func(i int) state.Visitable { return &x.Failed[i] })
+		if b.Level() >= 6 {
+			b.Add(1)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Time("time", &x.Time)
@@ -2022,6 +2084,21 @@ func (x *OrderDecided) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		state.VisitStructs(v, "lines", &x.Lines)
 		state.VisitStructs(v, "failed", &x.Failed)
+		if v.Level() >= 6 {
+			v.Bool("keeps_buyer", &x.KeepsBuyer)
+		}
+	}
+}
+
+func (x *BuyerForgotten) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Erased))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Erased)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("erased", &x.Erased)
 	}
 }
 

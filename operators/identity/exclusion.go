@@ -12,8 +12,9 @@ import (
 // employee's or erased. It leaves its partners, its match blocks and its home.
 func (tx *txn) excludeIdentifier(reason string) {
 	tx.status.Excluded = reason
+	tx.leaveOrders(reason == Erased)
 	if reason != Erased {
-		for _, other := range rowKeys(tx.c, tx.o.partners) {
+		for _, other := range tx.o.partners.Keys(tx.c, "") {
 			tx.o.partners.Delete(tx.c, other)
 			if reason == Staff {
 				tx.notifyUnlinked(other)
@@ -73,11 +74,10 @@ func (tx *txn) admitPartner() bool {
 
 func (tx *txn) hasTooManyPartners(typ string) bool {
 	var times []state.Time
-	tx.o.partners.Scan(tx.c, typ+":", func(_ string, p *Partner) bool {
+	tx.o.partners.Each(tx.c, typ+":", func(_ string, p *Partner) {
 		if p.Met != 0 {
 			times = append(times, p.Met)
 		}
-		return true
 	})
 	slices.Sort(times)
 	return exceedsRate(times, int(tx.guards.SharedAbove), tx.guards.SharedWithin)
@@ -120,7 +120,7 @@ func (o *Operator) eraseIdentifier(c operators.Context, e *event.IdentifierErase
 // eraseLinks drops the evidence up to the erasure, here and at the partners. Later
 // authenticated evidence readmits the identifier.
 func (tx *txn) eraseLinks() {
-	all := rowKeys(tx.c, tx.o.partners)
+	all := tx.o.partners.Keys(tx.c, "")
 	for _, other := range all {
 		p, _ := tx.o.partners.Get(tx.c, other)
 		p.dropUpTo(tx.status.Erased)

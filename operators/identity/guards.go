@@ -58,12 +58,12 @@ func (g *Guards) newTree(i int, m *Member) tree {
 	if n := slices.Index(g.Unique, typ); n >= 0 {
 		t.unique = 1 << n
 	}
-	if len(g.Limits) > 0 {
-		t.firsts = make([][]state.Time, len(g.Limits))
-		for n := range g.Limits {
-			if g.Limits[n].Type == typ {
-				t.firsts[n] = []state.Time{m.First}
+	for n := range g.Limits {
+		if g.Limits[n].Type == typ {
+			if t.firsts == nil {
+				t.firsts = make([][]state.Time, len(g.Limits))
 			}
+			t.firsts[n] = []state.Time{m.First}
 		}
 	}
 	return t
@@ -81,7 +81,7 @@ func (g *Guards) refusalReason(a, b *tree, proved bool) string {
 	}
 	for i := range g.Limits {
 		l := &g.Limits[i]
-		if len(a.firsts[i]) == 0 || len(b.firsts[i]) == 0 {
+		if len(a.firstsOf(i)) == 0 || len(b.firstsOf(i)) == 0 {
 			continue
 		}
 		if exceedsRate(mergeTimes(a.firsts[i], b.firsts[i]), int(l.Most), l.Within) {
@@ -140,9 +140,9 @@ func (g *Guards) TraitsOf(customers []Customer, links []Link, members []Member) 
 	for i := range customers {
 		t, firsts := &all[i], make([][]state.Time, len(g.Limits))
 		for _, key := range customers[i].Members {
-			n := f.index[key]
-			one := &f.trees[n]
-			t.considerFounder(f.members[n])
+			n, _ := f.findMember(key)
+			one := &f.nodes[n].tree
+			t.considerFounder(f.nodes[n].Member)
 			t.Size, t.Unique, t.Known = t.Size+1, t.Unique|one.unique, t.Known || one.known
 			for j := range one.firsts {
 				firsts[j] = append(firsts[j], one.firsts[j]...)

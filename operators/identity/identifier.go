@@ -31,12 +31,25 @@ func AnchorKey(ids []event.Identifier) string {
 	return ""
 }
 
+// StrongestFirst returns the identifiers in the order of [Compare].
+func StrongestFirst(ids []event.Identifier) []event.Identifier {
+	if len(ids) == 1 {
+		return ids
+	}
+	ids = slices.Clone(ids)
+	slices.SortFunc(ids, func(a, b event.Identifier) int { return Compare(&a, &b) })
+	return ids
+}
+
 // typesByStrength lists identifier types, the most reliable first.
 var typesByStrength = []string{"loyalty", "wechat_openid", "account", "phone", "email", "weibo", "card", "payment_token", "device", "cookie"}
 
 // Compare orders identifiers, the strongest first.
 func Compare(a, b *event.Identifier) int {
-	return cmp.Or(cmp.Compare(typeRank(a.Type), typeRank(b.Type)), cmp.Compare(a.Type, b.Type), cmp.Compare(a.Value, b.Value))
+	if a.Type == b.Type {
+		return cmp.Compare(a.Value, b.Value)
+	}
+	return cmp.Or(cmp.Compare(typeRank(a.Type), typeRank(b.Type)), cmp.Compare(a.Type, b.Type))
 }
 
 func typeRank(typ string) int {
@@ -67,8 +80,9 @@ func ShortKey(key string) string {
 // CustomerID derives an id from a founder's key by a one-way hash. Each erasure gives a new
 // id.
 func CustomerID(key string, erasures int64) string {
-	sum := sha256.Sum256([]byte("customer\x00" + strconv.FormatInt(erasures, 10) + "\x00" + key))
-	return "c-" + hex.EncodeToString(sum[:12])
+	b := strconv.AppendInt(append(make([]byte, 0, 128), "customer\x00"...), erasures, 10)
+	sum := sha256.Sum256(append(append(b, 0), key...))
+	return string(hex.AppendEncode(append(b[:0], "c-"...), sum[:12]))
 }
 
 const paymentToken = "payment_token"

@@ -89,7 +89,7 @@ func (o *MatchBlock) emitVerdict(c operators.Context, a, b *event.CandidateUpdat
 
 // abandonBlock withdraws all of the block's verdicts.
 func (o *MatchBlock) abandonBlock(c operators.Context) {
-	for _, key := range rowKeys(c, o.candidates) {
+	for _, key := range o.candidates.Keys(c, "") {
 		o.candidates.Delete(c, key)
 		o.Matched.Emit(c, key, &event.PairMatched{Block: c.Key()})
 	}
@@ -225,7 +225,7 @@ func (o *Operator) recordMatch(c operators.Context, e *event.PairMatched) error 
 	if tx.status.Excluded == "" && e.Other != "" {
 		tx.updateMatch(e.Other, e)
 	} else if tx.status.Excluded == "" {
-		for _, other := range rowKeys(c, o.partners) {
+		for _, other := range o.partners.Keys(c, "") {
 			tx.updateMatch(other, e)
 		}
 	}

@@ -27,11 +27,14 @@ type Operator struct {
 	Placed         operators.In[event.MemberPlaced]
 	EraseRequested operators.In[event.IdentifierErased]
 
-	Member operators.Out[event.MemberUpdated]    // to the home
-	Seek   operators.Out[event.MemberUpdated]    // to other identifiers
-	Pair   operators.Out[event.PairUpdated]      // to other identifiers
-	Erase  operators.Out[event.IdentifierErased] // to other identifiers
-	Alert  operators.Out[event.IdentityAlert]
+	Member  operators.Out[event.MemberUpdated]    // to the home
+	Seek    operators.Out[event.MemberUpdated]    // to other identifiers
+	Pair    operators.Out[event.PairUpdated]      // to other identifiers
+	Decline operators.Out[event.MemberPlaced]     // to a guest
+	Erase   operators.Out[event.IdentifierErased] // to other identifiers
+	Alert   operators.Out[event.IdentityAlert]
+
+	ForgetBuyer operators.Out[event.BuyerForgotten] // to an order
 
 	Policies   operators.Broadcast[event.Policy]
 	StaffIndex operators.Broadcast[reference.StaffRef] // devices and cards of employees
@@ -45,6 +48,7 @@ type Operator struct {
 	traces   operators.Table[Trace]               // row: a former home that still forwards
 
 	descriptions operators.Table[Description] // one row
+	orders       operators.Table[OrderRef]    // row: the order
 }
 
 // MaxPartners bounds an identifier's links. Beyond it, as with a card that gets a new token
@@ -62,14 +66,15 @@ const (
 
 // Status says where an identifier's home is, or why it has none.
 type Status struct {
-	Home      string     `v:"home"`      // empty if nothing is stored yet
-	Move      int64      `v:"move"`      // number of the move that led there
-	Following bool       `v:"following"` // messages wait until the home answers
-	Waiting   int64      `v:"waiting"`   // sequence number of the last waiting message
-	Excluded  string     `v:"barred"`    // [Shared], [Staff], [Erased] or empty
-	Erased    state.Time `v:"erased"`    // event time
-	Erasures  int64      `v:"erasures"`  // also counts becoming staff; each gives a new customer id
-	Dropped   int64      `v:"dropped"`   // events ignored because of an exclusion
+	Home      string     `v:"home"`             // empty if nothing is stored yet
+	Move      int64      `v:"move"`             // number of the move that led there
+	Following bool       `v:"following"`        // messages wait until the home answers
+	Waiting   int64      `v:"waiting"`          // sequence number of the last waiting message
+	Excluded  string     `v:"barred"`           // [Shared], [Staff], [Erased] or empty
+	Erased    state.Time `v:"erased"`           // event time
+	Erasures  int64      `v:"erasures"`         // also counts becoming staff; each gives a new customer id
+	Dropped   int64      `v:"dropped"`          // events ignored because of an exclusion
+	Asking    bool       `v:"asking" since:"6"` // to be a guest; it is Following too
 }
 
 // Trace is a move whose forwarding a former home still keeps.
@@ -88,17 +93,19 @@ const rowStatus = "place"
 
 // Declare implements operators.Operator.
 func (o *Operator) Declare(d *operators.Declaration) {
-	o.status = operators.Keeps[Status](d, "place", operators.MaxRows(1))
-	o.partners = operators.Keeps[Partner](d, "partners", operators.MaxRows(MaxPartners))
-	o.waiting = operators.Keeps[event.MemberUpdated](d, "waiting", operators.MaxRows(maxWaiting))
+	o.status = operators.Keeps[Status](d, "place", operators.MaxRows(1), operators.Inline())
+	o.partners = operators.Keeps[Partner](d, "partners", operators.MaxRows(MaxPartners), operators.Inline())
+	o.waiting = operators.Keeps[event.MemberUpdated](d, "waiting", operators.MaxRows(maxWaiting), operators.Inline())
 	o.traces = operators.Keeps[Trace](d, "traces", operators.MaxRows(maxWaiting))
 	o.descriptions = operators.Keeps[Description](d, "descriptions", operators.MaxRows(1))
+	o.declareOrders(d)
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.StaffIndex = operators.Reads[reference.StaffRef](d, "owners")
 
 	o.Member = operators.Emits[event.MemberUpdated](d, "member.told")
 	o.Seek = operators.Emits[event.MemberUpdated](d, "member.sought")
 	o.Pair = operators.Emits[event.PairUpdated](d, "pair.told")
+	o.Decline = operators.Emits[event.MemberPlaced](d, "member.placed")
 	o.Erase = operators.Emits[event.IdentifierErased](d, "identifier.erased")
 	o.Candidate = operators.Emits[event.CandidateUpdated](d, "candidate.told")
 	o.Alert = operators.Emits[event.IdentityAlert](d, "identity.alert")
@@ -121,18 +128,24 @@ func (o *Operator) Declare(d *operators.Declaration) {
 
 // txn is the working state of one call at an identifier.
 type txn struct {
-	o      *Operator
-	c      operators.Context
-	status Status
-	before Status
-	guards Guards
-	err    error // undoes the call
+	o          *Operator
+	c          operators.Context
+	status     Status
+	before     Status
+	guards     Guards
+	err        error // undoes the call
+	mayBeGuest bool
+
+	policies operators.BroadcastVersion // of guards
+	messages operators.Slab[event.MemberUpdated]
 }
 
 func (o *Operator) beginTxn(c operators.Context) *txn {
 	p, _ := o.status.Get(c, rowStatus)
 	tx := operators.Scratch[txn](c)
-	*tx = txn{o: o, c: c, status: p, before: p, guards: Guards{policy.Identity(c, o.Policies).Identity}}
+	if tx.o, tx.c, tx.status, tx.before, tx.err, tx.mayBeGuest = o, c, p, p, nil, false; tx.policies.Update(c) {
+		tx.guards = Guards{policy.Identity(c, o.Policies).Identity}
+	}
 	switch staff := reference.IsStaff(c, o.StaffIndex, c.Key()); {
 	case staff && p.Excluded == "":
 		tx.excludeIdentifier(Staff)
@@ -183,8 +196,19 @@ func (o *Operator) recordActivity(c operators.Context, e *event.ActivityRecorded
 	}
 	tx := o.beginTxn(c)
 	tx.linkCooccurring(e.Identifiers, e.Fact.Time, e.Fact.Source, e.Fact.ID)
-	if tx.admitEvent(e.Fact.Time, false) {
-		tx.sendToHome(&event.MemberUpdated{Fact: &e.Fact})
+	admitted := tx.admitEvent(e.Fact.Time, false)
+	if e.KeptByOrder { // this call must not fail, or no erasure would reach the order
+		tx.listOrder(e.Fact.Order, admitted)
+		tx.err = nil // a pair with too many rules is linked by those
+	}
+	switch {
+	case !admitted:
+	case e.KeptByOrder && tx.status.Following && o.waiting.Count(c) >= maxWaiting:
+		o.Seek.Emit(c, c.Key(), &event.MemberUpdated{Fact: &e.Fact})
+	default:
+		m := tx.messages.New()
+		m.Fact = &e.Fact
+		tx.sendToHome(m)
 	}
 	return tx.finishCall()
 }
@@ -199,6 +223,7 @@ func (o *Operator) linkIdentifiers(c operators.Context, e *event.IdentityLinked)
 	}
 	tx := o.beginTxn(c)
 	tx.admitEvent(c.EventTime(), e.Authenticated)
+	tx.mayBeGuest = c.Level() >= guestLevel
 	tx.linkToAnchor(e.Identifiers, &event.LinkEvidence{Source: c.Cause().Source, ID: c.Cause().ID, Rule: e.Rule,
 		Time: c.EventTime(), Authenticated: e.Authenticated})
 	return tx.finishCall()

@@ -113,7 +113,9 @@ func (tx *txn) reportLink(other string, p *Partner) {
 	if best == nil {
 		link.Because = p.Reported
 	}
-	p.Reported, p.Since = best, since
+	if p.Reported, p.Since = best, since; tx.mayBeGuest && best != nil {
+		tx.askToBeGuest(other)
+	}
 	tx.sendToHome(&event.MemberUpdated{Link: link})
 }
 

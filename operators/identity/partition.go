@@ -19,8 +19,8 @@ func Partition(links []Link, members []Member, g *Guards) ([]Customer, []Refusal
 	f := newForest(members, links, g)
 	var refused []Refusal
 	for _, l := range g.sortLinks(links) {
-		a, okA := f.index[l.A]
-		b, okB := f.index[l.B]
+		a, okA := f.findMember(l.A)
+		b, okB := f.findMember(l.B)
 		if !okA || !okB {
 			continue
 		}
@@ -72,8 +72,8 @@ var anyLink = NewGuards(&event.IdentityPolicy{MostTogether: math.MaxInt64})
 func Components(links []Link, members []Member) []Customer {
 	f := newForest(members, links, anyLink)
 	for i := range links {
-		a, okA := f.index[links[i].A]
-		if b, okB := f.index[links[i].B]; okA && okB {
+		a, okA := f.findMember(links[i].A)
+		if b, okB := f.findMember(links[i].B); okA && okB {
 			f.joinTrees(f.findRoot(a), f.findRoot(b), true)
 		}
 	}
@@ -103,11 +103,16 @@ func (g *Guards) sortLinks(links []Link) []*Link {
 
 // forest is a union-find structure with one tree per customer.
 type forest struct {
-	guards  *Guards
-	members []Member
-	index   map[string]int // by key; only looked up
-	parent  []int          // a root is its own parent
-	trees   []tree         // of the roots
+	guards *Guards
+	nodes  []node
+	index  map[string]int // by key, unless there are few; only looked up
+}
+
+type node struct {
+	Member
+	parent int  // a root is its own parent
+	tree   tree // of a root
+	listed int  // position of a root's customer in the result, from 1
 }
 
 // tree is what the guards need to know of a customer.
@@ -116,36 +121,64 @@ type tree struct {
 	founder int    // index of the oldest member
 	unique  uint64 // a bit for each unique type present
 	known   bool
-	firsts  [][]state.Time // per limit, when the members of its type were first seen; sorted
+	firsts  [][]state.Time // per limit, when the members of its type were first seen; sorted. May be nil
 }
 
-func newForest(members []Member, links []Link, g *Guards) *forest {
-	f := &forest{guards: g, members: slices.Clone(members), index: make(map[string]int, len(members)),
-		parent: make([]int, len(members)), trees: make([]tree, len(members))}
-	for i := range f.members {
-		f.index[f.members[i].Key] = i
+func (t *tree) firstsOf(limit int) []state.Time {
+	if t.firsts == nil {
+		return nil
+	}
+	return t.firsts[limit]
+}
+
+// fewMembers are searched faster than a map is built.
+const fewMembers = 8
+
+func newForest(members []Member, links []Link, g *Guards) forest {
+	f := forest{guards: g, nodes: make([]node, len(members))}
+	if len(members) > fewMembers {
+		f.index = make(map[string]int, len(members))
+	}
+	for i := range members {
+		if f.nodes[i].Member = members[i]; f.index != nil {
+			f.index[members[i].Key] = i
+		}
 	}
 	for i := range links {
 		l := &links[i]
 		for _, key := range [...]string{l.A, l.B} {
-			if n, ok := f.index[key]; ok && isEarlier(l.Evidence.Time, f.members[n].First) {
-				f.members[n].First = l.Evidence.Time
+			if n, ok := f.findMember(key); ok && isEarlier(l.Evidence.Time, f.nodes[n].First) {
+				f.nodes[n].First = l.Evidence.Time
 			}
 		}
 	}
-	for i := range f.members {
-		f.parent[i], f.trees[i] = i, g.newTree(i, &f.members[i])
+	for i := range f.nodes {
+		n := &f.nodes[i]
+		n.parent, n.tree = i, g.newTree(i, &n.Member)
 	}
 	return f
+}
+
+func (f *forest) findMember(key string) (int, bool) {
+	if f.index != nil {
+		i, ok := f.index[key]
+		return i, ok
+	}
+	for i := range f.nodes {
+		if f.nodes[i].Key == key {
+			return i, true
+		}
+	}
+	return 0, false
 }
 
 // isEarlier compares times, with 0 as never.
 func isEarlier(a, b state.Time) bool { return a != 0 && (b == 0 || a < b) }
 
 func (f *forest) findRoot(i int) int {
-	for f.parent[i] != i {
-		f.parent[i] = f.parent[f.parent[i]]
-		i = f.parent[i]
+	for f.nodes[i].parent != i {
+		f.nodes[i].parent = f.nodes[f.nodes[i].parent].parent
+		i = f.nodes[i].parent
 	}
 	return i
 }
@@ -155,10 +188,10 @@ func (f *forest) joinTrees(a, b int, proved bool) (refused string) {
 	if a == b {
 		return ""
 	}
-	if f.trees[a].size < f.trees[b].size {
+	if f.nodes[a].tree.size < f.nodes[b].tree.size {
 		a, b = b, a
 	}
-	x, y := &f.trees[a], &f.trees[b]
+	x, y := &f.nodes[a].tree, &f.nodes[b].tree
 	if reason := f.guards.refusalReason(x, y, proved); reason != "" {
 		return reason
 	}
@@ -170,15 +203,19 @@ func (f *forest) joinTrees(a, b int, proved bool) (refused string) {
 		x.unique |= y.unique
 	}
 	x.known = x.known || y.known
-	for i := range x.firsts {
-		x.firsts[i] = mergeTimes(x.firsts[i], y.firsts[i])
+	if x.firsts == nil {
+		x.firsts = y.firsts
+	} else {
+		for i := range y.firsts {
+			x.firsts[i] = mergeTimes(x.firsts[i], y.firsts[i])
+		}
 	}
-	f.parent[b] = a
+	f.nodes[b].parent = a
 	return ""
 }
 
 func (f *forest) isOlder(a, b int) bool {
-	x, y := &f.members[a], &f.members[b]
+	x, y := &f.nodes[a], &f.nodes[b]
 	if x.First != y.First {
 		return isEarlier(x.First, y.First)
 	}
@@ -187,16 +224,14 @@ func (f *forest) isOlder(a, b int) bool {
 
 func (f *forest) listCustomers() []Customer {
 	list := make([]Customer, 0, 1)
-	at := make(map[int]int, 1) // by root; only looked up
-	for i := range f.members {
-		root := f.findRoot(i)
-		n, ok := at[root]
-		if !ok {
-			n = len(list)
-			at[root] = n
-			list = append(list, Customer{ID: f.members[f.trees[root].founder].Name})
+	for i := range f.nodes {
+		root := &f.nodes[f.findRoot(i)]
+		if root.listed == 0 {
+			list = append(list, Customer{ID: f.nodes[root.tree.founder].Name, Members: make([]string, 0, root.tree.size)})
+			root.listed = len(list)
 		}
-		list[n].Members = append(list[n].Members, f.members[i].Key)
+		c := &list[root.listed-1]
+		c.Members = append(c.Members, f.nodes[i].Key)
 	}
 	for i := range list {
 		slices.Sort(list[i].Members)

@@ -43,7 +43,7 @@ func (p *Partner) pendingReview() *Review {
 // sendReviews reports the due matches, unless they were linked or split meanwhile.
 func (o *Operator) sendReviews(c operators.Context, due string) error {
 	tx := o.beginTxn(c)
-	for _, other := range rowKeys(c, o.partners) {
+	for _, other := range o.partners.Keys(c, "") {
 		p, _ := o.partners.Get(c, other)
 		r := p.pendingReview()
 		if r == nil || r.Due.String() != due {

@@ -17,11 +17,14 @@ func (tx *txn) sendToHome(m *event.MemberUpdated) {
 	m.Identifier = tx.c.Key()
 	if tx.status.Following {
 		tx.status.Waiting++
-		tx.o.waiting.Put(tx.c, fmt.Sprintf("%016d", tx.status.Waiting), m)
+		tx.o.waiting.Put(tx.c, FormatSequence(tx.status.Waiting), m)
 		return
 	}
 	tx.emitToHome(m)
 }
+
+// FormatSequence returns a row key of 16 digits.
+func FormatSequence(n int64) string { return fmt.Sprintf("%016d", n) }
 
 func (tx *txn) emitToHome(m *event.MemberUpdated) {
 	m.Move = tx.status.Move
@@ -35,10 +38,26 @@ func (tx *txn) emitToHome(m *event.MemberUpdated) {
 	}
 }
 
+// guestLevel is the feature level from which a new identifier may begin in another's home.
+const guestLevel = 6
+
+// askToBeGuest spares a new identifier a home of its own, which it would leave at once for that of a
+// partner with a smaller key. Its messages wait for the answer.
+func (tx *txn) askToBeGuest(partner string) {
+	if key, s := tx.c.Key(), &tx.status; s.Home == "" && !s.Following && partner < key {
+		s.Home, s.Following, s.Asking = key, true, true
+		tx.o.Seek.Emit(tx.c, partner, &event.MemberUpdated{Identifier: partner, Guest: &event.Guest{Identifier: key, Name: CustomerID(key, s.Erasures), Move: s.Move}})
+	}
+}
+
 // handlePlacement handles a home's notice that the identifier has left it, or its answer.
 func (o *Operator) handlePlacement(c operators.Context, e *event.MemberPlaced) error {
 	tx := o.beginTxn(c)
 	switch {
+	case e.Asked && !tx.status.Asking: // repeated after a recovery
+	case e.Asked && e.Home == "":
+		tx.status.Home, tx.status.Following, tx.status.Asking = "", false, false
+		tx.sendWaiting()
 	case !e.Left:
 		tx.switchHome(e)
 	case e.Move <= tx.status.Move:
@@ -70,19 +89,12 @@ func (o *Operator) followMove(c operators.Context, _ string) error {
 // switchHome sends the queued messages to the new home. All earlier ones have arrived, so
 // former homes can stop forwarding.
 func (tx *txn) switchHome(e *event.MemberPlaced) {
-	tx.status.Home, tx.status.Move, tx.status.Following = e.Home, e.Move, false
+	tx.status.Home, tx.status.Move, tx.status.Following, tx.status.Asking = e.Home, e.Move, false, false
 	if e.Home == "" && tx.status.Erased != 0 {
 		tx.eraseLinks()
 	}
-	for _, row := range rowKeys(tx.c, tx.o.waiting) {
-		if tx.status.Following {
-			break
-		}
-		m, _ := tx.o.waiting.Get(tx.c, row)
-		tx.o.waiting.Delete(tx.c, row)
-		tx.emitToHome(&m)
-	}
-	for _, home := range rowKeys(tx.c, tx.o.traces) {
+	tx.sendWaiting()
+	for _, home := range tx.o.traces.Keys(tx.c, "") {
 		if t, _ := tx.o.traces.Get(tx.c, home); t.Move <= e.Move {
 			tx.o.traces.Delete(tx.c, home)
 			tx.clearForwarding(home, t.Move)
@@ -90,12 +102,15 @@ func (tx *txn) switchHome(e *event.MemberPlaced) {
 	}
 }
 
-func rowKeys[R any](c operators.Context, t operators.Table[R]) (rows []string) {
-	t.Scan(c, "", func(row string, _ *R) bool {
-		rows = append(rows, row)
-		return true
-	})
-	return rows
+func (tx *txn) sendWaiting() {
+	for _, row := range tx.o.waiting.Keys(tx.c, "") {
+		if tx.status.Following {
+			break
+		}
+		m, _ := tx.o.waiting.Get(tx.c, row)
+		tx.o.waiting.Delete(tx.c, row)
+		tx.emitToHome(&m)
+	}
 }
 
 // routeMessage passes on a message whose sender does not know the home.
@@ -104,6 +119,8 @@ func (o *Operator) routeMessage(c operators.Context, e *event.MemberUpdated) err
 	m := *e
 	m.Name = ""
 	switch {
+	case m.Guest != nil && (tx.status.Following || tx.status.Excluded != ""): // guests of guests would make a long chain of causes
+		o.Decline.Emit(c, m.Guest.Identifier, &event.MemberPlaced{Asked: true})
 	case m.Consent != nil && !tx.admitEvent(m.Consent.Time, m.Consent.Granted):
 	case m.Fact != nil && tx.status.predatesErasure(m.Fact.Time):
 	case m.Follow, m.Leave != "": // it has left for good, and the home's answer is under way

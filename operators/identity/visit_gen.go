@@ -115,10 +115,19 @@ func (x *Match) Visit(v state.Visitor) {
 func (x *Status) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Home).Int(x.Move).Bool(x.Following).Int(x.Waiting).String(x.Excluded).Int(int64(x.Erased)).Int(x.Erasures).Int(x.Dropped))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Bool(x.Asking))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Home).Int(&x.Move).Bool(&x.Following).Int(&x.Waiting).String(&x.Excluded).Int((*int64)(&x.Erased)).Int(&x.Erasures).Int(&x.Dropped)
+		if d.Level() >= 6 {
+			d.Fields(1).Bool(&x.Asking)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Home) + len(x.Excluded))
+		if b.Level() >= 6 {
+			b.Add(1)
+		}
 	} else {
 		v.String("home", &x.Home)
 		v.Int("move", &x.Move)
@@ -128,6 +137,9 @@ func (x *Status) Visit(v state.Visitor) {
 		v.Time("erased", &x.Erased)
 		v.Int("erasures", &x.Erasures)
 		v.Int("dropped", &x.Dropped)
+		if v.Level() >= 6 {
+			v.Bool("asking", &x.Asking)
+		}
 	}
 }
 

@@ -43,8 +43,9 @@ type Allocation struct {
 	SettleCapacity   operators.Out[event.HoldSettled]
 
 	// With itself: parked events whose time has come.
-	Resumed operators.In[Resumed]
-	Resume  operators.Out[Resumed]
+	Resumed     operators.In[Resumed]
+	ForgetBuyer operators.In[event.BuyerForgotten]
+	Resume      operators.Out[Resumed]
 
 	// To the outside.
 	Decided        operators.Out[event.AllocationDecided]
@@ -57,7 +58,8 @@ type Allocation struct {
 	PlaceServed   operators.Out[event.PlaceServed]      // key location
 	BuyerNotified operators.Out[event.OrderDecided]     // to the buyer, if known
 	Demand        operators.Out[event.DemandObserved]   // to the catchment of the destination
-	OrderChanged  operators.Out[event.ActivityRecorded] // to the case that holds the buyer
+	Activity      operators.Out[event.ActivityRecorded] // to the buyer's identifier
+	OrderChanged  operators.Out[event.ActivityRecorded] // to the case, which holds the buyer below [leanLevel]
 	Counted       operators.Out[event.OrdersCounted]    // to where the order was taken
 
 	// What all orders share.
@@ -68,6 +70,7 @@ type Allocation struct {
 	Acceptances operators.Broadcast[event.Acceptance]
 
 	heads        operators.Table[Head]
+	buyerKeys    operators.Table[BuyerKey]
 	buyers       operators.Table[Buyer] // while the first attempt runs
 	lineRows     operators.Table[Line]
 	demandRows   operators.Table[Demand]
@@ -133,6 +136,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.CapacityHeld = operators.On(d, "capacity.hold.answered", onAnswer(o, kindCapacity, holdOf))
 	o.Shortfall = operators.On(d, "shortfall.found", o.handleShortfall)
 	o.BackorderSupplied = operators.On(d, "backorder.ready", o.handleSupply)
+	o.ForgetBuyer = operators.On(d, "buyer.forgotten", o.forgetBuyer)
 	o.Resumed = operators.On(d, "event.resumed", o.resumeWork)
 
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
@@ -149,6 +153,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 func (o *Allocation) declareTables(d *operators.Declaration) {
 	order := operators.Lifetime(Lifetime)
 	o.heads = operators.Keeps[Head](d, "heads", operators.Main(), order)
+	o.buyerKeys = operators.Keeps[BuyerKey](d, "buyer_key", operators.MaxRows(1), operators.Lifetime(event.BuyerRetention), operators.Inline())
 	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), order)
 	o.lineRows = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), order)
 	o.demandRows = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), order)
@@ -158,7 +163,7 @@ func (o *Allocation) declareTables(d *operators.Declaration) {
 	o.rejections = operators.Keeps[Rejection](d, "rejections", order)
 	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentLifetime))
 	o.parked = operators.Keeps[Parked](d, "parked", operators.Lifetime(ParkedLifetime))
-	o.decisions = operators.Keeps[Explanation](d, "packed_decisions", operators.Lifetime(ExplanationLifetime))
+	o.decisions = operators.Keeps[Explanation](d, "packed_decisions", operators.Lifetime(ExplanationLifetime), operators.Inline())
 	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.explanations = operators.Keeps[Explanation](d, "explanations", operators.Lifetime(ExplanationLifetime))
 	o.versions = operators.Keeps[Version](d, "versions", operators.MaxRows(1), order)
@@ -188,6 +193,7 @@ func (o *Allocation) declareOuts(d *operators.Declaration) {
 	o.BuyerNotified = operators.Emits[event.OrderDecided](d, "order.told")
 	o.Demand = operators.Emits[event.DemandObserved](d, "demand.ordered")
 	o.Counted = operators.Emits[event.OrdersCounted](d, "orders.counted")
+	o.Activity = operators.Emits[event.ActivityRecorded](d, "person.told")
 	o.OrderChanged = operators.Emits[event.ActivityRecorded](d, "order.happened")
 }
 

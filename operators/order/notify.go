@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/identity"
@@ -44,14 +45,18 @@ func (l *Line) appendNotice(changed []event.Line, units int64, price state.Decim
 	return append(changed, event.Line{Line: l.Line, SKU: l.SKU, Quantity: units, UnitPrice: price, Decimals: l.Decimals})
 }
 
-// emitFacts sends the lines' facts to the order's case, which knows the buyer and can erase them.
+// emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
 func (o *Order) emitFacts(p *Parked) {
 	if !o.head.Known {
 		return
 	}
-	kind := strings.TrimPrefix(p.Kind, kindNotice)
+	kind, out, to := strings.TrimPrefix(p.Kind, kindNotice), o.OrderChanged, event.OrderKey(o.c.Key())
+	var who []event.Identifier
+	if buyer := o.buyerKeys.Stored(o.c, ""); buyer != nil {
+		out, to, who = o.Activity, buyer.Key, []event.Identifier{event.IdentifierOf(buyer.Key)}
+	}
 	for lines := p.Lines; len(lines) > 0; {
-		e := &event.ActivityRecorded{Fact: event.Fact{
+		e := &event.ActivityRecorded{Identifiers: who, Fact: event.Fact{
 			Kind: kind, Time: p.Time, Source: event.SourceAllocation, ID: hold.Key(o.c.Key(), p.Document),
 			Channel: cmp.Or(p.Channel, o.head.Channel), Location: p.Location, Currency: o.head.Currency, Order: o.c.Key(), Reason: p.Reason,
 		}}
@@ -67,7 +72,7 @@ func (o *Order) emitFacts(p *Parked) {
 			f.NarrowTo(o.itemOf(&lines[0]))
 		}
 		if f.IsJoined() || lines[0].Quantity != 0 {
-			o.OrderChanged.Emit(o.c, event.OrderKey(o.c.Key()), e)
+			out.Emit(o.c, to, e)
 		}
 		lines = lines[f.CountLines():]
 	}
@@ -104,7 +109,7 @@ func (o *Order) itemOf(l *event.Line) event.FactItem {
 }
 
 // Buyer is who placed an order. The row lasts only until the first decision settles what they
-// bought. Afterwards only the order's case, which erasure reaches, knows them.
+// bought. Afterwards there is only a [BuyerKey].
 type Buyer struct {
 	Customer     []event.Identifier `v:"customer"`
 	PaymentToken string             `v:"payment_token"`
@@ -113,6 +118,17 @@ type Buyer struct {
 }
 
 const rowBuyer = "buyer"
+
+// BuyerKey is the buyer's strongest identifier, whose erasure reaches the order. Below [leanLevel]
+// the order's case holds it instead.
+type BuyerKey struct {
+	Key string `v:"key"`
+}
+
+func (o *Allocation) forgetBuyer(c operators.Context, _ *event.BuyerForgotten) error {
+	o.buyerKeys.Delete(c, "")
+	return nil
+}
 
 func (o *Order) storeBuyer(b Buyer) {
 	if o.head.Known {
@@ -142,9 +158,17 @@ func (d *decision) notifyBuyer() {
 	if !known {
 		return
 	}
-	h := d.head
+	h, who := d.head, identity.BuyerIdentifiers(b.Customer, b.PaymentToken)
+	buyer, keeps := identity.AnchorKey(who), d.o.level >= leanLevel
+	if keeps {
+		d.o.buyerKeys.Put(d.c, "", &BuyerKey{buyer})
+		if msg := d.newPurchase(&b, who); msg != nil {
+			d.o.Activity.Emit(d.c, buyer, msg)
+			return
+		}
+	}
 	e := &event.OrderDecided{Order: d.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
-		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination}
+		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination, KeepsBuyer: keeps}
 	for _, l := range d.o.listLines(nil) {
 		one := event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 		if one.Quantity = l.Quantity - l.Failed; one.Quantity > 0 {
@@ -154,7 +178,37 @@ func (d *decision) notifyBuyer() {
 			e.Failed = append(e.Failed, one)
 		}
 	}
-	d.o.BuyerNotified.Emit(d.c, identity.AnchorKey(identity.BuyerIdentifiers(b.Customer, b.PaymentToken)), e)
+	d.o.BuyerNotified.Emit(d.c, buyer, e)
+}
+
+const (
+	maxDirectItems       = 7 // fit into one fact even with the longest names
+	maxDirectIdentifiers = 8
+)
+
+// newPurchase returns the fact of the usual order, or nil. That is a small one, away from a store, of a
+// customer who is named, with nothing failed. Any other needs package activity.
+func (d *decision) newPurchase(b *Buyer, who []event.Identifier) *event.ActivityRecorded {
+	h := d.head
+	if len(b.Customer) == 0 || len(who) > maxDirectIdentifiers || h.Lines > maxDirectItems || h.Placed == 0 || b.ID == "" {
+		return nil
+	}
+	msg := d.o.scratch.purchases.New()
+	msg.Identifiers, msg.KeptByOrder = identity.StrongestFirst(who), true
+	f, lines := &msg.Fact, d.o.listLines(nil)
+	f.Kind, f.Time, f.Source, f.ID, f.Order, f.Destination = factPlaced, h.Placed, b.Source, b.ID, d.c.Key(), h.Destination
+	f.Channel, f.Location, f.Staff, f.Currency, f.Items = h.Channel, h.Location, h.Staff, h.Currency, d.o.scratch.items.Make(len(lines))
+	for i, l := range lines {
+		if l.Failed > 0 || l.Quantity <= 0 {
+			return nil
+		}
+		f.Items[i] = d.o.itemOf(&event.Line{SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+		f.Quantity, f.Amount = f.Quantity+f.Items[i].Quantity, f.Amount+f.Items[i].Amount
+	}
+	if f.MayBeInStore() || len(lines) == 0 {
+		return nil
+	}
+	return msg
 }
 
 // notifyLost reports units that were promised and now fail as cancelled.

@@ -35,16 +35,18 @@ type Order struct {
 
 // scratch is memory that calls reuse.
 type scratch struct {
-	order    Order
-	first    firstCall
-	attempts [3]attempt
-	decision decision
-	shared   sharedData
-	rules    [2]*policy.Rules // of the policy in force and of its shadow
-	compiler policy.Compiler
-	plan     factWriter
-	facts    factWriter // of a decision's lines
-	summary  factWriter // of all else in a decision
+	purchases operators.Slab[event.ActivityRecorded]
+	items     operators.Slab[event.FactItem]
+	order     Order
+	first     firstCall
+	attempts  [3]attempt
+	decision  decision
+	shared    sharedData
+	rules     [2]*policy.Rules // of the policy in force and of its shadow
+	compiler  policy.Compiler
+	plan      factWriter
+	facts     factWriter // of a decision's lines
+	summary   factWriter // of all else in a decision
 
 	// What most orders leave behind.
 	smallRows    operators.Slab[smallRow]

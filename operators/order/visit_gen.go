@@ -344,6 +344,18 @@ func (x *Buyer) Visit(v state.Visitor) {
 	}
 }
 
+func (x *BuyerKey) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Key))
+	} else {
+		v.String("key", &x.Key)
+	}
+}
+
 func (x *Receipt) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Time)).Uint(x.Sold))

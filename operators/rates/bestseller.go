@@ -39,6 +39,9 @@ type BestsellerCounts struct {
 	Pending bool           `v:"pending"` // something is to be broadcast, the timer runs
 }
 
+// MostBytes implements [operators.Sized].
+func (c *BestsellerCounts) MostBytes() int { return 32 + len(c.Items)*(16+event.MaxText) }
+
 // Declare implements [operators.Operator].
 func (o *Bestsellers) Declare(d *operators.Declaration) {
 	o.counts = operators.Keeps[BestsellerCounts](d, "counts", operators.MaxRows(1))
@@ -49,8 +52,12 @@ func (o *Bestsellers) Declare(d *operators.Declaration) {
 
 func (o *Bestsellers) countSale(c operators.Context, e *event.ItemSold) error {
 	counts, _ := o.counts.Get(c, "")
+	day := counts.Day
 	counts.decayTo(int64(c.LogTime() / state.Day))
 	counts.addUnits(e.SKU, state.Decimal(min(max(1, e.Units), event.MaxQuantity))*state.One)
+	if counts.Day != day { // rounding has made ties
+		slices.SortStableFunc(counts.Items, compareSellers)
+	}
 	if !counts.Pending {
 		counts.Pending = true
 		o.publishTimer.Set(c, "", c.LogTime()+BestsellerInterval)
@@ -77,14 +84,21 @@ func (c *BestsellerCounts) addUnits(sku string, units state.Decimal) {
 	case i >= 0:
 		c.Items[i].Units += units
 	case len(c.Items) < BestsellerCounters:
-		c.Items = append(c.Items, event.Seller{SKU: sku, Units: units})
+		i, c.Items = len(c.Items), append(c.Items, event.Seller{SKU: sku, Units: units})
 	default:
-		lowest := &c.Items[len(c.Items)-1]
-		lowest.SKU, lowest.Units = sku, lowest.Units+units
+		i = len(c.Items) - 1
+		c.Items[i] = event.Seller{SKU: sku, Units: c.Items[i].Units + units}
 	}
-	slices.SortStableFunc(c.Items, func(a, b event.Seller) int {
-		return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.SKU, b.SKU))
-	})
+	for ; i > 0 && compareSellers(c.Items[i], c.Items[i-1]) < 0; i-- {
+		c.Items[i], c.Items[i-1] = c.Items[i-1], c.Items[i]
+	}
+}
+
+func compareSellers(a, b event.Seller) int {
+	if a.Units != b.Units {
+		return cmp.Compare(b.Units, a.Units)
+	}
+	return cmp.Compare(a.SKU, b.SKU)
 }
 
 func (o *Bestsellers) publishRanking(c operators.Context, _ string) error {

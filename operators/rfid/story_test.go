@@ -65,6 +65,7 @@ func plan(t testing.TB) *topology.Plan {
 	topology.Connect(b, v.ForgetVisitor, fitting.Erased)
 	topology.Connect(b, tr.ForgetVisitor, fitting.Erased)
 	topology.Connect(b, tr.Forget, cases.Forget)
+	topology.Sink(b, tr.ForgetBuyer, "buyers")
 	topology.Sink(b, v.Activity, "visits")
 	topology.Sink(b, ref.Described, "products")
 	topology.Sink(b, fitting.Activity, "tries")

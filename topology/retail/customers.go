@@ -61,7 +61,7 @@ func addCustomerStages(b *topology.Builder) customerStages {
 		block:        topology.Add(b, StageBlock, &identity.MatchBlock{}),
 		customer:     topology.Add(b, StageCustomer, &customer.Operator{}),
 		directory:    topology.Add(b, StageDirectory, &customer.Directory{}),
-		action:       topology.Add(b, StageAction, &action.Operator{}),
+		action:       topology.Add(b, StageAction, &action.Operator{UnpackRanker: customer.UnpackRanker}),
 		alert:        topology.Add(b, StageAlert, &action.AlertRouter{}),
 		propensity:   topology.Add(b, StagePropensity, &rates.Propensity{}),
 		bestseller:   topology.Add(b, StageBestseller, &rates.Bestsellers{}),
@@ -129,6 +129,7 @@ func (g *graph) wireIdentities() {
 	topology.Connect(g.b, g.fitting.Activity, i.Activity)
 	topology.Connect(g.b, g.interactions.Activity, i.Activity)
 	topology.Connect(g.b, g.cases.Activity, i.Activity)
+	topology.Connect(g.b, g.allocation.Activity, i.Activity)
 
 	topology.Connect(g.b, i.Member, c.Message)
 	topology.Connect(g.b, i.Seek, i.Routed)
@@ -137,6 +138,7 @@ func (g *graph) wireIdentities() {
 	topology.Connect(g.b, c.HandOver, c.Handover)
 	topology.Connect(g.b, c.Seek, i.Routed)
 	topology.Connect(g.b, c.Placed, i.Placed)
+	topology.Connect(g.b, i.Decline, i.Placed)
 	topology.Connect(g.b, c.Merged, d.Merged)
 	topology.Connect(g.b, c.Split, d.Split)
 	topology.Connect(g.b, c.Valued, d.Valued)
@@ -170,6 +172,8 @@ func (g *graph) wireErasure() {
 	topology.Connect(g.b, g.customer.Erase, g.visit.Erased, topology.Aside())
 	topology.Connect(g.b, g.customer.Erase, g.interactions.Erased, topology.Aside())
 	topology.Connect(g.b, g.interactions.Forget, g.cases.Forget, topology.Aside())
+	topology.Connect(g.b, g.identifier.ForgetBuyer, g.allocation.ForgetBuyer, topology.Aside())
+	topology.Connect(g.b, g.interactions.ForgetBuyer, g.allocation.ForgetBuyer, topology.Aside())
 	topology.Connect(g.b, g.visit.ForgetVisitor, g.fitting.Erased, topology.Aside())
 	topology.Connect(g.b, g.interactions.ForgetVisitor, g.fitting.Erased, topology.Aside())
 	topology.Connect(g.b, g.customer.Erased, g.directory.Erased, topology.Aside())

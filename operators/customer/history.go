@@ -1,0 +1,192 @@
+package customer
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+)
+
+// History is the one row that a fact changes: the partial that values the customer, and a journal of
+// the latest facts. Goods and timeline are folded from the journal when they are read, or when it is full.
+type History struct {
+	Partial     string `v:"partial"` // packed
+	Journal     string `v:"journal"` // packed facts
+	NextBlock   int64  `v:"next_block"`
+	SealedLines int64  `v:"sealed_lines"` // in its blocks
+}
+
+// MostBytes implements operators.Sized.
+func (h *History) MostBytes() int { return len(h.Partial) + len(h.Journal) + 32 }
+
+// PackedGoods is an identifier's [Goods] without those of its journal.
+type PackedGoods struct {
+	Goods    string `v:"goods"`
+	SKUBytes int64  `v:"sku_bytes"` // see [Goods.countSKUBytes]
+}
+
+const (
+	// historyLevel is the feature level from which an identifier's next fact gives it a history.
+	historyLevel = 6
+	// fullJournalBytes weighs copying the journal with every fact against rewriting the goods.
+	fullJournalBytes = 1024
+)
+
+// workspace is the memory in which histories are unpacked. The zero value is ready.
+type workspace struct {
+	added       PartialProfile // of the last fact's identifier, which is mostly read next
+	addedPacked string         // the same, packed; empty while it is being changed
+	other, fold PartialProfile
+	ranking     rankingBuffers
+	packed      packer
+}
+
+// isActivity reports whether a fact belongs in the timeline. Others have no goods either.
+func isActivity(f *event.Fact) bool {
+	return f.Kind != event.FactDescribed && f.Kind != event.FactUnnamed
+}
+
+// findHistory returns nil for an identifier without facts, or with the rows of an earlier level.
+func (v *view) findHistory(key string) *History {
+	if v.o.histories.Count(v.r) == 0 { // unlike a read, this is not work in a large home
+		return nil
+	}
+	return v.o.histories.Stored(v.r, key)
+}
+
+func (tx *txn) addFact(key string, m *Member, f *event.Fact) {
+	if stored := tx.findHistory(key); stored != nil {
+		tx.addToHistory(key, m, *stored, f)
+	} else if tx.c.Level() < historyLevel {
+		tx.addLegacyFact(key, m, f)
+	} else if tx.o.partials.Stored(tx.c, key) != nil {
+		tx.addToHistory(key, m, tx.convertLegacyRows(key), f)
+	} else {
+		tx.addToHistory(key, m, History{}, f)
+	}
+	if tx.large != nil {
+		var one PartialProfile
+		one.AddFact(f, tx.rules)
+		tx.addToTotal(m.Customer, &one)
+	}
+}
+
+func (tx *txn) addToHistory(key string, m *Member, h History, f *event.Fact) {
+	w := tx.workspace
+	if h.Partial == "" {
+		w.added.clear()
+	} else if h.Partial != w.addedPacked {
+		w.added.unpack(h.Partial)
+	}
+	w.addedPacked = ""
+	tx.rules.delta.setToFact(f)
+	w.added.addWithoutGoods(&tx.rules.delta)
+	partial := w.added.pack(w.packed[:0])
+	if w.packed = append(partial, h.Journal...); isActivity(f) {
+		w.packed = w.packed.addFact(f, tx.rules.priceQuintiles(f))
+		m.TimelineRows = max(m.TimelineRows, 1)
+	}
+	if len(w.packed)-len(partial) < fullJournalBytes {
+		both := string(w.packed)
+		h.Partial, h.Journal = both[:len(partial)], both[len(partial):]
+	} else {
+		h.Partial, h.Journal = string(partial), string(w.packed[len(partial):])
+		tx.sealJournal(key, &h)
+	}
+	w.addedPacked = h.Partial
+	tx.o.histories.Put(tx.c, key, &h)
+}
+
+// sealJournal folds the journal into the goods, and makes it a block of the timeline.
+func (tx *txn) sealJournal(key string, h *History) {
+	stored, _ := tx.o.packedGoods.Get(tx.c, key)
+	b, block := &tx.workspace.ranking, newFactBlock()
+	b.goods.unpack(stored.Goods)
+	if b.goods.addJournal(h.Journal, &b.fact, block); countEntries(b.goods) > 0 {
+		tx.storeGoods(key, &b.goods)
+	}
+	block.Facts, h.Journal = h.Journal, ""
+	tx.appendBlock(key, h, block)
+	tx.trimTimeline(key, h)
+}
+
+// addJournal adds packed facts in place. It counts them in block, unless that is nil.
+func (g *Goods) addJournal(journal string, buffer *event.Fact, block *FactBlock) {
+	roomy := g.countSKUBytes()+g.countCategoryBytes()+len(journal) <= maxCategories.bytes // the lower limit of names
+	for u := (unpacker{packed: journal}); u.hasMore(); {
+		lines, quintiles, _ := u.readFactGoods(buffer)
+		if g.addFact(buffer, quintiles); !roomy || len(g.SKUs) > maxSKUs.entries || len(g.Categories) > maxCategories.entries {
+			g.trimToLimits()
+		}
+		if block != nil {
+			block.countFact(buffer.Time, lines)
+		}
+	}
+}
+
+func (tx *txn) storeGoods(key string, g *Goods) {
+	w := tx.workspace
+	w.packed = g.pack(w.packed[:0])
+	tx.o.packedGoods.Put(tx.c, key, &PackedGoods{string(w.packed), int64(g.countSKUBytes())})
+}
+
+// readPartial returns an identifier's partial without its goods, or nil. It must not be changed, and is
+// valid until the next call.
+func (v *view) readPartial(key string) *PartialProfile {
+	switch h, w := v.findHistory(key), v.workspace; {
+	case h == nil:
+		return v.o.partials.Stored(v.r, key)
+	case h.Partial == w.addedPacked:
+		return &w.added
+	default:
+		w.other.unpack(h.Partial)
+		return &w.other
+	}
+}
+
+// wholePartial returns an identifier's partial including its goods.
+func (v *view) wholePartial(key string) *PartialProfile {
+	h := v.findHistory(key)
+	if h == nil {
+		return v.wholeLegacyPartial(key)
+	}
+	stored, _ := v.o.packedGoods.Get(v.r, key)
+	part, goods := new(PartialProfile), Goods{}
+	part.unpack(h.Partial)
+	goods.unpack(stored.Goods)
+	goods.addJournal(h.Journal, new(event.Fact), nil)
+	part.setGoods(goods)
+	return part
+}
+
+// HandedHistory is a [History] with the rows that belong to it.
+type HandedHistory struct {
+	History History     `v:"history"`
+	Goods   PackedGoods `v:"goods"`
+	Blocks  []FactBlock `v:"blocks"`
+}
+
+// takeHistory deletes and returns an identifier's history, or nil.
+func (tx *txn) takeHistory(key string) *HandedHistory {
+	h := tx.findHistory(key)
+	if h == nil {
+		return nil
+	}
+	handed := &HandedHistory{History: *h}
+	handed.Goods, _ = tx.o.packedGoods.Get(tx.c, key)
+	if h.SealedLines > 0 {
+		handed.Blocks = takeRows(tx.c, tx.o.blocks, hold.Key(key))
+	}
+	tx.o.packedGoods.Delete(tx.c, key)
+	tx.o.histories.Delete(tx.c, key)
+	return handed
+}
+
+func (o *Operator) storeHistory(c operators.Context, key string, handed *HandedHistory) {
+	o.histories.Set(c, key, handed.History)
+	if handed.Goods.Goods != "" {
+		o.packedGoods.Set(c, key, handed.Goods)
+	}
+	for i, b := range handed.Blocks {
+		o.blocks.Set(c, blockRow(key, int64(i)), b)
+	}
+}

@@ -1,0 +1,248 @@
+package customer
+
+import (
+	"cmp"
+	"encoding/binary"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// This file is the packed form of partials, goods and facts. The bytes name no feature level, so
+// another field needs a new field of their row.
+
+// pack appends p without its goods. The brands come first, for a [ranker].
+func (p *PartialProfile) pack(b packer) packer {
+	b = b.addLength(len(p.Brands))
+	for i := range p.Brands {
+		x := &p.Brands[i]
+		b = b.addText(x.Brand).addNumbers(x.Affinity.Period, x.Affinity.Sum, int64(x.Seen), int64(x.Looked), int64(x.Bought), int64(x.BoughtBefore), int64(x.Recommended))
+	}
+	b = b.addNumbers(int64(p.Newest), int64(p.Newest-p.First.Time), int64(p.Newest-p.Last.Time), p.Visits, int64(p.FirstSpent), int64(p.Spent), int64(p.Returned),
+		int64(p.Destination.Time), int64(p.Destination.Lat), int64(p.Destination.Lon), int64(p.FirstRefundDay), int64(p.FirstRefund))
+	for _, t := range [...]*event.Touch{&p.First, &p.Last} {
+		b = b.addText(t.Kind).addText(t.Channel).addText(t.Location).addText(t.Campaign)
+	}
+	b = b.addLength(len(p.Stays))
+	for i := range p.Stays {
+		x := &p.Stays[i]
+		b = b.addText(x.Location).addNumbers(int64(x.From), int64(x.Until-x.From), x.Times, countOf(x.Inferred))
+	}
+	b = b.addLength(len(p.Days))
+	for _, x := range p.Days {
+		b = b.addNumbers(x.From, int64(x.Set))
+	}
+	b = b.addLength(len(p.Purchases))
+	for i := range p.Purchases {
+		x := &p.Purchases[i]
+		b = b.addText(x.Brand).addNumbers(x.Day, int64(x.Last), x.Units, int64(x.Spent), int64(x.Refunded))
+	}
+	b = b.addLength(len(p.Weeks))
+	for i := range p.Weeks {
+		x := &p.Weeks[i]
+		b = b.addNumbers(x.Week, x.Seen, x.Looked, x.Wanted, x.Visited, x.Tried, x.Recommended, int64(x.Spent), int64(x.Refunded))
+	}
+	b = b.addLength(len(p.Channels))
+	for _, x := range p.Channels {
+		b = b.addText(x.Channel).addNumbers(int64(p.Newest - x.Last))
+	}
+	b = b.addLength(len(p.Cases))
+	for _, x := range p.Cases {
+		b = b.addText(x.Case).addNumbers(int64(x.Asked), int64(x.Resolved))
+	}
+	b = b.addLength(len(p.Anonymous))
+	for _, x := range p.Anonymous {
+		b = b.addText(x.Channel).addText(x.Location).addNumbers(x.Day, x.Orders)
+	}
+	return b
+}
+
+func countOf(set bool) int64 {
+	if set {
+		return 1
+	}
+	return 0
+}
+
+func (u *unpacker) readBrands(old []Brand) []Brand {
+	list := readList(u, old)
+	var n [7]int64
+	for i := range list {
+		x := &list[i]
+		x.Brand = u.readText()
+		u.readNumbers(n[:])
+		x.Affinity, x.Seen, x.Looked = Points{n[0], n[1]}, state.Time(n[2]), state.Time(n[3])
+		x.Bought, x.BoughtBefore, x.Recommended = state.Time(n[4]), state.Time(n[5]), state.Time(n[6])
+	}
+	return list
+}
+
+// cutBrands returns the beginning of a packed partial that [unpacker.readBrands] reads.
+func cutBrands(partial string) string {
+	u := unpacker{packed: partial}
+	u.readBrands(make([]Brand, 0, 8))
+	return partial[:u.at]
+}
+
+// unpack overwrites p, which must own its lists, except for its goods.
+func (p *PartialProfile) unpack(packed string) {
+	u := &unpacker{packed: packed}
+	p.Brands = u.readBrands(p.Brands)
+	var n [12]int64
+	u.readNumbers(n[:])
+	p.Newest, p.First.Time, p.Last.Time, p.Visits = state.Time(n[0]), state.Time(n[0]-n[1]), state.Time(n[0]-n[2]), n[3]
+	p.FirstSpent, p.Spent, p.Returned = state.Decimal(n[4]), state.Decimal(n[5]), state.Decimal(n[6])
+	p.Destination, p.FirstRefundDay, p.FirstRefund = Destination{state.Time(n[7]), state.Decimal(n[8]), state.Decimal(n[9])}, state.Time(n[10]), state.Decimal(n[11])
+	for _, t := range [...]*event.Touch{&p.First, &p.Last} {
+		t.Kind, t.Channel, t.Location, t.Campaign = u.readText(), u.readText(), u.readText(), u.readText()
+	}
+	p.Stays = readList(u, p.Stays)
+	for i := range p.Stays {
+		location := u.readText()
+		u.readNumbers(n[:4])
+		p.Stays[i] = StoreVisit{From: state.Time(n[0]), Until: state.Time(n[0] + n[1]), Location: location, Times: n[2], Inferred: n[3] != 0}
+	}
+	p.Days = readList(u, p.Days)
+	for i := range p.Days {
+		u.readNumbers(n[:2])
+		p.Days[i] = Days{n[0], uint64(n[1])}
+	}
+	p.Purchases = readList(u, p.Purchases)
+	for i := range p.Purchases {
+		brand := u.readText()
+		u.readNumbers(n[:5])
+		p.Purchases[i] = Purchase{n[0], brand, state.Time(n[1]), n[2], state.Decimal(n[3]), state.Decimal(n[4])}
+	}
+	p.Weeks = readList(u, p.Weeks)
+	for i := range p.Weeks {
+		u.readNumbers(n[:9])
+		p.Weeks[i] = Week{n[0], n[1], n[2], n[3], n[4], n[5], n[6], state.Decimal(n[7]), state.Decimal(n[8])}
+	}
+	p.Channels = readList(u, p.Channels)
+	for i := range p.Channels {
+		channel := u.readText()
+		u.readNumbers(n[:1])
+		p.Channels[i] = ChannelUse{channel, p.Newest - state.Time(n[0])}
+	}
+	p.Cases = readList(u, p.Cases)
+	for i := range p.Cases {
+		name := u.readText()
+		u.readNumbers(n[:2])
+		p.Cases[i] = Case{name, state.Time(n[0]), state.Time(n[1])}
+	}
+	p.Anonymous = readList(u, p.Anonymous)
+	for i := range p.Anonymous {
+		channel, location := u.readText(), u.readText()
+		u.readNumbers(n[:2])
+		p.Anonymous[i] = AnonymousOrders{n[0], channel, location, n[1]}
+	}
+}
+
+func (g *Goods) pack(b packer) packer {
+	b = b.addLength(len(g.SKUs))
+	for i := range g.SKUs {
+		x := &g.SKUs[i]
+		b = b.addText(x.SKU).addText(x.Brand).addText(x.Category).
+			addNumbers(int64(x.Last), x.Viewed, x.Tried, int64(x.Favoured), int64(x.Unfavoured), x.Bought, int64(x.LastBought)).addLength(len(x.Carted))
+		for _, c := range x.Carted {
+			b = b.addNumbers(int64(c.Time), c.Units)
+		}
+	}
+	b = b.addLength(len(g.Categories))
+	for i := range g.Categories {
+		x := &g.Categories[i]
+		b = b.addText(x.Category).addNumbers(x.Affinity.Period, x.Affinity.Sum, x.Priced.Period, x.Priced.Sum, x.Prices.Period, x.Prices.Sum, int64(x.Last))
+	}
+	return b
+}
+
+// unpack overwrites g, which must own its lists. No bytes are no goods.
+func (g *Goods) unpack(packed string) {
+	if g.SKUs, g.Categories = g.SKUs[:0], g.Categories[:0]; packed == "" {
+		return
+	}
+	u := &unpacker{packed: packed}
+	var n [7]int64
+	g.SKUs = readList(u, g.SKUs)
+	for i := range g.SKUs {
+		x := &g.SKUs[i]
+		x.SKU, x.Brand, x.Category = u.readText(), u.readText(), u.readText()
+		u.readNumbers(n[:])
+		x.Last, x.Viewed, x.Tried, x.Favoured, x.Unfavoured = state.Time(n[0]), n[1], n[2], state.Time(n[3]), state.Time(n[4])
+		x.Bought, x.LastBought, x.Carted = n[5], state.Time(n[6]), readList[CartChange](u, nil)
+		for j := range x.Carted {
+			u.readNumbers(n[:2])
+			x.Carted[j] = CartChange{state.Time(n[0]), n[1]}
+		}
+	}
+	g.Categories = readList(u, g.Categories)
+	for i := range g.Categories {
+		name := u.readText()
+		u.readNumbers(n[:])
+		g.Categories[i] = Category{name, Points{n[0], n[1]}, Points{n[2], n[3]}, Points{n[4], n[5]}, state.Time(n[6])}
+	}
+}
+
+// addFact appends a fact with its [ValueRules.priceQuintiles], which a later policy could not tell. What
+// [Goods.addFact] needs comes first.
+func (b packer) addFact(f *event.Fact, quintiles string) packer {
+	b = b.addNumbers(int64(f.Time), f.Quantity, int64(f.CountLines())).addText(f.Kind).addText(f.SKU).addText(f.Brand).addText(f.Category).
+		addText(quintiles).addLength(len(f.Items))
+	for i := range f.Items {
+		x := &f.Items[i]
+		b = b.addText(x.SKU).addText(x.Brand).addText(x.Category).addNumbers(x.Quantity, int64(x.Amount))
+	}
+	start, to := len(b), cmp.Or(f.Destination, nowhere)
+	b = append(b, 0, 0).addNumbers(int64(f.Until), int64(f.Amount), f.Score, int64(f.Ordered), countOf(f.Destination != nil), int64(to.Lat), int64(to.Lon)).
+		addText(f.Source).addText(f.ID).addText(f.Channel).addText(f.Location).addText(f.Zone).addText(f.District).addText(f.Currency).addText(f.Staff).
+		addText(f.Order).addText(f.Receipt).addText(f.Case).addText(f.Campaign).addText(f.Medium).addText(f.Query).addText(f.Reason).addText(to.Region)
+	binary.LittleEndian.PutUint16(b[start:], uint16(len(b)-start)) // a row holds no more
+	return b
+}
+
+var nowhere = &event.Destination{}
+
+// readFactGoods reads a fact's kind, time and goods, in the memory of f's items. It returns the packed rest.
+func (u *unpacker) readFactGoods(f *event.Fact) (lines int64, quintiles, rest string) {
+	var n [3]int64
+	u.readNumbers(n[:])
+	f.Time, f.Quantity, lines = state.Time(n[0]), n[1], n[2]
+	f.Kind, f.SKU, f.Brand, f.Category, quintiles = u.readText(), u.readText(), u.readText(), u.readText(), u.readText()
+	f.Items = readList(u, f.Items)
+	for i := range f.Items {
+		x := &f.Items[i]
+		x.SKU, x.Brand, x.Category = u.readText(), u.readText(), u.readText()
+		u.readNumbers(n[:2])
+		x.Quantity, x.Amount = n[0], state.Decimal(n[1])
+	}
+	start := u.at
+	u.at += int(u.packed[start]) | int(u.packed[start+1])<<8
+	return lines, quintiles, u.packed[start+2 : u.at]
+}
+
+// addGoodsOf appends, as a text, packed facts with only what [unpacker.readFactGoods] reads.
+func (b packer) addGoodsOf(facts string) packer {
+	goods, f := make(packer, 0, 2*fullJournalBytes), event.Fact{Items: make([]event.FactItem, 0, 4)}
+	for u := (unpacker{packed: facts}); u.hasMore(); {
+		start := u.at
+		_, _, rest := u.readFactGoods(&f)
+		goods = append(append(goods, facts[start:u.at-len(rest)-2]...), 2, 0)
+	}
+	return append(b.addLength(len(goods)), goods...)
+}
+
+func (u *unpacker) readFact() (f event.Fact) {
+	_, _, rest := u.readFactGoods(&f)
+	u = &unpacker{packed: rest}
+	var n [7]int64
+	u.readNumbers(n[:])
+	f.Until, f.Amount, f.Score, f.Ordered = state.Time(n[0]), state.Decimal(n[1]), n[2], state.Time(n[3])
+	for _, text := range [...]*string{&f.Source, &f.ID, &f.Channel, &f.Location, &f.Zone, &f.District, &f.Currency, &f.Staff,
+		&f.Order, &f.Receipt, &f.Case, &f.Campaign, &f.Medium, &f.Query, &f.Reason} {
+		*text = u.readText()
+	}
+	if n[4] != 0 {
+		f.Destination = &event.Destination{Lat: state.Decimal(n[5]), Lon: state.Decimal(n[6]), Region: u.readText()}
+	}
+	return f
+}

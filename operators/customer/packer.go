@@ -1,0 +1,112 @@
+package customer
+
+import (
+	"encoding/binary"
+	"math/bits"
+	"slices"
+)
+
+// Rows that change with every fact are packed by hand. That is a third of the codec's work, and
+// the result is one string, which costs the collector nothing. A number below longNumber is a byte.
+// Others are longNumber plus their length less one, and their little-endian bytes. A text
+// or a list follows its length, which is a byte too, or longNumber and three.
+
+const longNumber = 248
+
+// packer is the bytes packed so far.
+type packer []byte
+
+func (b packer) addNumbers(numbers ...int64) packer {
+	at := len(b)
+	b = slices.Grow(b, 9*len(numbers))
+	b = b[:cap(b)]
+	for _, n := range numbers {
+		if uint64(n) < longNumber {
+			b[at] = byte(n)
+			at++
+			continue
+		}
+		size, to := (bits.Len64(uint64(n))+7)>>3, b[at:at+9]
+		to[0] = byte(longNumber - 1 + size)
+		binary.LittleEndian.PutUint64(to[1:], uint64(n))
+		at += 1 + size
+	}
+	return b[:at]
+}
+
+func (b packer) addLength(n int) packer {
+	if n < longNumber {
+		return append(b, byte(n))
+	}
+	return append(b, longNumber, byte(n), byte(n>>8), byte(n>>16))
+}
+
+func (b packer) addText(s string) packer {
+	if s == "" { // most are, and this is inlined
+		return append(b, 0)
+	}
+	return addSomeText(b, s)
+}
+
+//go:noinline
+func addSomeText(b packer, s string) packer { return append(b.addLength(len(s)), s...) }
+
+// unpacker reads packed bytes. The texts that it returns share their memory.
+type unpacker struct {
+	packed string
+	at     int
+}
+
+func (u *unpacker) hasMore() bool { return u.at < len(u.packed) }
+
+func (u *unpacker) readNumbers(into []int64) {
+	packed, at := u.packed, u.at
+	for i := range into {
+		first := packed[at]
+		if at++; first < longNumber {
+			into[i] = int64(first)
+			continue
+		}
+		// The eight bytes that end with the number's need no mask.
+		size, word := int(first&7)+1, uint64(0)
+		if at += size; at >= 8 {
+			word = binary.LittleEndian.Uint64([]byte(packed[at-8 : at]))
+		} else {
+			word = readFirstWord(packed[:at])
+		}
+		into[i] = int64(word >> ((64 - 8*size) & 63))
+	}
+	u.at = at
+}
+
+func readFirstWord(packed string) (word uint64) {
+	for i := range len(packed) {
+		word = word>>8 | uint64(packed[i])<<56
+	}
+	return word
+}
+
+func (u *unpacker) readLength() int {
+	n := int(u.packed[u.at])
+	if u.at++; n == longNumber {
+		n = int(u.packed[u.at]) | int(u.packed[u.at+1])<<8 | int(u.packed[u.at+2])<<16
+		u.at += 3
+	}
+	return n
+}
+
+func (u *unpacker) readText() string {
+	n := u.readLength()
+	u.at += n
+	return u.packed[u.at-n : u.at]
+}
+
+// readList returns a list of the length that follows, in the memory of an old one. Its entries
+// must be overwritten.
+func readList[T any](u *unpacker, old []T) []T {
+	n := u.readLength()
+	if n > cap(old) {
+		return make([]T, n, n+n/2)
+	}
+	return old[:n]
+}
