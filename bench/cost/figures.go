@@ -13,10 +13,11 @@ type recording struct {
 	Loads []figures `json:"loads"`
 }
 
-// figures are the cost of one order of a load.
+// figures are the cost of one event of a load.
 type figures struct {
 	Load         string  `json:"load"`
-	Orders       int     `json:"orders"`
+	Events       int     `json:"events"`
+	Warmup       int     `json:"warmup,omitempty"` // events before them, if the load has no warm-up of its own
 	Instructions float64 `json:"instructions"`
 	Allocations  float64 `json:"allocations"`
 	StoredRows   float64 `json:"stored_rows"`
@@ -57,7 +58,7 @@ func compareFigures(w io.Writer, got, want figures) (risen bool) {
 		{"stored rows", got.StoredRows, want.StoredRows, storedNoise},
 		{"stored bytes", got.StoredBytes, want.StoredBytes, storedNoise},
 	} {
-		line := fmt.Sprintf("%-9s %10.2f %-12s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
+		line := fmt.Sprintf("%-16s %10.2f %-12s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
 		switch {
 		case f.got > f.want*(1+f.noise):
 			line, risen = fmt.Sprintf("--- FAIL: %s, above the noise of %g%%", line, 100*f.noise), true

@@ -1,4 +1,4 @@
-// Command cost counts what an order costs in the core and the store, and fails if that is more
+// Command cost counts what an event costs in the core and the store, and fails if that is more
 // than is recorded in bench/cost/recorded.json. Run it in the repository's root:
 //
 //	go run ./bench/cost [--top N] [--record] [LOAD…]
@@ -58,27 +58,24 @@ func run(ctx context.Context, names []string, top int, record bool) error {
 		return err
 	}
 	risen := false
-	for i, want := range recorded.Loads {
-		if len(names) > 0 && !slices.Contains(names, want.Load) {
+	for i, m := range measureLoads(ctx, dir, recorded.Loads, names) {
+		if m.err != nil {
+			return fmt.Errorf("%s: %w", recorded.Loads[i].Load, m.err)
+		}
+		if m.functions == nil {
 			continue
 		}
-		got, functions, err := measureLoad(ctx, dir, want.Load, want.Orders)
-		if err != nil {
-			return fmt.Errorf("%s: %w", want.Load, err)
+		if m.functions.printTop(os.Stdout, top); record {
+			recorded.Loads[i] = m.figures
 		}
-		functions.printTop(os.Stdout, top)
-		if record {
-			want = got
-		}
-		risen = compareFigures(os.Stdout, got, want) || risen
-		recorded.Loads[i] = got
+		risen = compareFigures(os.Stdout, m.figures, recorded.Loads[i]) || risen
 	}
 	if record {
 		recorded.Go = runtime.Version()
 		return recorded.write(recordedPath)
 	}
 	if risen {
-		return fmt.Errorf("an order costs more than was recorded with %s (this is %s): see where with --top 40, and accept it with --record",
+		return fmt.Errorf("an event costs more than was recorded with %s (this is %s): see where with --top 40, and accept it with --record",
 			recorded.Go, runtime.Version())
 	}
 	return nil

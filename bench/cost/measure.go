@@ -10,6 +10,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
+	"slices"
+	"sync"
 )
 
 // testName is the file name of the built tests of bench/replay.
@@ -23,13 +26,39 @@ func buildTest(ctx context.Context, dir string) error {
 	return nil
 }
 
+// measurement is empty for a load that was not asked for.
+type measurement struct {
+	figures   figures
+	functions profile
+	err       error
+}
+
+// measureLoads measures the named loads, or all, one on each processor.
+func measureLoads(ctx context.Context, dir string, loads []figures, names []string) []measurement {
+	all, slots := make([]measurement, len(loads)), make(chan struct{}, runtime.NumCPU())
+	var running sync.WaitGroup
+	for i, load := range loads {
+		if len(names) == 0 || slices.Contains(names, load.Load) {
+			slots <- struct{}{}
+			running.Go(func() {
+				all[i].figures, all[i].functions, all[i].err = measureLoad(ctx, dir, load)
+				<-slots
+			})
+		}
+	}
+	running.Wait()
+	return all
+}
+
 // measureLoad runs TestCost of bench/replay under valgrind. It returns the figures and the
-// functions' instructions, both per order.
-func measureLoad(ctx context.Context, dir, load string, orders int) (figures, profile, error) {
+// functions' instructions, both per event.
+func measureLoad(ctx context.Context, dir string, l figures) (figures, profile, error) {
+	load := l.Load
 	counts := filepath.Join(dir, load)
 	test := exec.CommandContext(ctx, "valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes",
 		"--separate-recs=1", "--compress-strings=no", "--callgrind-out-file="+counts,
-		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$", fmt.Sprint("-cost.events=", orders), "-cost.flush=24h")
+		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$",
+		fmt.Sprint("-cost.events=", l.Events), fmt.Sprint("-cost.warmup=", l.Warmup), "-cost.flush=24h")
 	// With one processor no thread spins for work, and callgrind can't follow the signals of preemption.
 	test.Env = append(os.Environ(), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1", "GOGC=100", "GOMEMLIMIT=off", "TMPDIR="+dir)
 	out, err := test.CombinedOutput()
@@ -41,11 +70,11 @@ func measureLoad(ctx context.Context, dir, load string, orders int) (figures, pr
 	if _, err := fmt.Sscanf(string(report), "%g allocations, %g rows, %g bytes, %g of a collection", &allocations, &rows, &stored, &collection); err != nil {
 		return figures{}, nil, fmt.Errorf("TestCost reported no figures: %w\n%s", err, out)
 	}
-	n, functions := float64(orders), profile{}
+	n, functions := float64(l.Events), profile{}
 	if err := errors.Join(functions.addFile(counts+".1", 1/n), functions.addFile(counts+".2", collection/n)); err != nil {
 		return figures{}, nil, err
 	}
-	perOrder := func(total float64) float64 { return math.Round(1000*total/n) / 1000 }
-	return figures{Load: load, Orders: orders, Instructions: math.Round(functions.sum()),
-		Allocations: perOrder(allocations), StoredRows: perOrder(rows), StoredBytes: perOrder(stored)}, functions, nil
+	perEvent := func(total float64) float64 { return math.Round(1000*total/n) / 1000 }
+	return figures{Load: load, Events: l.Events, Warmup: l.Warmup, Instructions: math.Round(functions.sum()),
+		Allocations: perEvent(allocations), StoredRows: perEvent(rows), StoredBytes: perEvent(stored)}, functions, nil
 }
