@@ -133,7 +133,7 @@ func withStore(ctx context.Context, o pebblestate.Options, fn func(r state.Reade
 		return err
 	}
 	plan, err := retail.Plan()
-	return errors.Join(err, fn(core.WithMainRows(r, plan, o.Codec)), r.Close())
+	return errors.Join(err, fn(core.WithInlineRows(r, plan, o.Codec)), r.Close())
 }
 
 // digest adds up the rows of the operators' tables.
