@@ -46,7 +46,7 @@ func (t *timers) prepareRow(m *keyMeta) {
 	case due == 0 && m.indexedAt != 0:
 		t.moveIndexRow(m.id, m.indexedAt, 0)
 		m.indexedAt = 0
-	case m.stored == nil && m.indexedAt == 0 && due == row.Expiry && due > t.logTime+maxPersonalReminder && !t.isImpersonal(m.id.Stage):
+	case m.stored == nil && m.indexedAt == 0 && due == row.Expiry && due > t.logTime && !t.isImpersonal(m.id.Stage):
 		t.moveIndexRow(m.id, 0, due) // [timers.listCell] would have to store the row again
 		m.indexedAt = due
 	}

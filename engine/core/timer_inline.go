@@ -14,9 +14,7 @@ import (
 //
 // A reminder in the [agenda] is cheaper than a row in the shard's index, but can't be withdrawn, and
 // would keep the key of a person who was erased. So only impersonal cells get reminders for any
-// time. The others get them up to [maxPersonalReminder] ahead, and an index row beyond.
-
-const maxPersonalReminder = state.Hour
+// time. The others get one only for what is due already, and else an index row.
 
 // metaDueRow is the value of all index rows with [portMeta].
 var metaDueRow = &dueRow{}
@@ -95,7 +93,7 @@ func (t *timers) listCell(s *staleCell, l cellListing) {
 	case l.due == 0, indexAt != 0 && indexAt <= l.due, s.listedAt != 0 && s.listedAt <= l.due:
 	case t.isImpersonal(s.id.Stage) && l.indexedAt == 0:
 		t.agenda.addReminder(reminder{s.id, l.due, s.listedAt})
-	case t.isImpersonal(s.id.Stage) || l.due <= s.since+maxPersonalReminder:
+	case t.isImpersonal(s.id.Stage) || l.due <= s.since:
 		t.agenda.addReminder(reminder{id: s.id, due: l.due})
 	default:
 		indexAt = l.due
@@ -140,7 +138,7 @@ func (t *timers) remindOfImport(id state.CellID) {
 		return
 	}
 	if !t.isImpersonal(id.Stage) {
-		l.due = min(l.due, t.logTime+maxPersonalReminder)
+		l.due = min(l.due, t.logTime)
 	}
 	t.agenda.addReminder(reminder{id: id, due: l.due})
 }
