@@ -11,7 +11,8 @@ import (
 
 // conflater is the part that keeps the latest record per key of conflated sinks, and moves
 // these to the outbox every [topology.ConflateEvery]. Records wait in a queue, in which a later
-// one supersedes those with its key. What an entry has added is a block in the group shard.
+// one supersedes those with its key and round. A large round leaves in slices, so that no decision
+// waits for all of it. What an entry has added is a block in the group shard.
 //
 // Invariants: a record is numbered only when it is flushed, so replaced records leave no
 // gaps. A flush is scheduled whenever records wait. None of a frozen shard is in the queue.
@@ -45,6 +46,7 @@ type conflateBlock struct {
 type queuedRecord struct {
 	shard, stage uint64
 	key          string
+	round        state.Time // when it is due, with all that are emitted until it begins to leave
 	record       *operators.Record
 }
 
@@ -58,6 +60,7 @@ func (q *queuedRecord) Visit(v state.Visitor) {
 	v.Uint("shard", &q.shard)
 	v.Uint("stage", &q.stage)
 	v.String("cell", &q.key)
+	v.Time("round", &q.round)
 	v.String("topic", &r.Topic)
 	v.String("type", &r.Type)
 	v.Uint("port", &r.Port)
@@ -69,11 +72,12 @@ func (q *queuedRecord) Visit(v state.Visitor) {
 
 type conflateKey struct {
 	shardAndPort uint64
+	round        state.Time
 	key          string
 }
 
 func (q *queuedRecord) conflateKey() conflateKey {
-	return conflateKey{q.shard<<32 | q.record.Port, q.record.Key}
+	return conflateKey{q.shard<<32 | q.record.Port, q.round, q.record.Key}
 }
 
 // queuedBlock is the stored form of queue[from:to].
@@ -83,7 +87,8 @@ type queuedBlock struct {
 }
 
 const (
-	maxFlushRecords  = 64       // bounds one flush; the remaining records are due at once
+	maxFlushRecords  = 64       // bounds one flush
+	sliceRecords     = 8        // bounds each flush of a larger round, unless it is late
 	maxQueuedRecords = 16 << 10 // a longer queue is due at once, even if log time stands still
 )
 
@@ -114,8 +119,11 @@ func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 		c.keepLegacyRow(from, r)
 		return
 	}
-	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, r})
-	last := len(c.queue) - 1
+	last, round := len(c.queue), c.logTime+topology.ConflateEvery
+	if last > c.flushed && !c.isLeaving(c.queue[last-1].round) {
+		round = c.queue[last-1].round
+	}
+	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r})
 	if c.latest[c.queue[last].conflateKey()] = last; last-c.flushed >= maxQueuedRecords {
 		c.due = min(c.due, c.logTime)
 	}
@@ -132,12 +140,34 @@ func (c *conflater) scheduleBacklog() {
 
 func (c *conflater) isDueBy(t state.Time) bool { return c.due != 0 && c.due <= t }
 
+// isLeaving reports whether a round's first slice has left.
+func (c *conflater) isLeaving(round state.Time) bool { return round < c.due }
+
+// nextTick returns when a flush needs an entry of its own, or 0. The rest of a round waits a little
+// for entries that come anyway.
+func (c *conflater) nextTick() state.Time {
+	if c.flushed < len(c.queue) && c.isLeaving(c.queue[c.flushed].round) {
+		return c.due + 5*state.Millisecond
+	}
+	return c.due
+}
+
+// holdsRecordsOf reports whether a record may wait that was emitted at or before a time.
+func (c *conflater) holdsRecordsOf(at state.Time) bool {
+	at += topology.ConflateEvery
+	return c.isDueBy(at) || c.flushed < len(c.queue) && c.queue[c.flushed].round <= at
+}
+
 func (c *conflater) rewindTo(to state.Time) { c.due = min(c.due, to) }
 
 // flushRecords moves the records that have waited longest to the outbox, by shard, port and key.
 func (c *conflater) flushRecords() {
-	batch := c.batch[:0]
-	for room := c.flushLegacyRows(maxFlushRecords); len(batch) < room && c.flushed < len(c.queue); c.flushed++ {
+	if len(c.legacyShards) > 0 || c.flushed == len(c.queue) {
+		c.flushLegacyRows()
+		return
+	}
+	batch, round, room := c.batch[:0], c.queue[c.flushed].round, c.chooseFlushSize()
+	for ; len(batch) < room && c.flushed < len(c.queue) && c.queue[c.flushed].round == round; c.flushed++ {
 		if row := &c.queue[c.flushed]; c.latest[row.conflateKey()] == c.flushed {
 			batch = append(batch, row)
 		}
@@ -152,8 +182,38 @@ func (c *conflater) flushRecords() {
 	for _, row := range batch {
 		c.publishRecord(row)
 	}
-	c.batch, c.due = batch, 0
-	c.scheduleBacklog()
+	c.batch, c.due = batch, c.chooseNextDue(round)
+}
+
+func (c *conflater) chooseFlushSize() int {
+	waiting := c.queue[c.flushed:]
+	switch {
+	case c.logTime-c.due >= topology.ConflateEvery || len(waiting) >= maxQueuedRecords:
+		return maxFlushRecords
+	case c.isLeaving(waiting[0].round):
+		return sliceRecords
+	}
+	for i, latest := 0, 0; i < len(waiting); i++ {
+		if c.latest[waiting[i].conflateKey()] != c.flushed+i {
+			continue
+		}
+		if latest++; latest > maxFlushRecords {
+			return sliceRecords
+		}
+	}
+	return maxFlushRecords
+}
+
+// chooseNextDue spreads the rest of a round over up to half of the time until the next one.
+func (c *conflater) chooseNextDue(round state.Time) state.Time {
+	waiting := c.queue[c.flushed:]
+	switch {
+	case len(waiting) == 0:
+		return 0
+	case waiting[0].round != round:
+		return min(waiting[0].round, c.logTime+topology.ConflateEvery) // log time may have been rewound
+	}
+	return c.due + min(state.Millisecond, sliceRecords*topology.ConflateEvery/10/state.Time(len(waiting)))
 }
 
 func (c *conflater) flushAll() {

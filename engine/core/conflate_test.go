@@ -1,9 +1,14 @@
 package core_test
 
 import (
+	"fmt"
+	"maps"
+	"slices"
 	"testing"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 func TestConflationKeepsTheLatest(t *testing.T) {
@@ -32,5 +37,56 @@ func TestConflatedRecordsSurviveARestart(t *testing.T) {
 	}
 	if got, ok := out.Records[0].Payload.Value.(*told); !ok || got.N != 7 {
 		t.Errorf("payload = %+v; want the event that was emitted", out.Records[0].Payload)
+	}
+}
+
+// tellLatest has so many keys emit a conflated record each.
+func (r *rig) tellLatest(keys int) {
+	events := make([]told, keys)
+	for i := range events {
+		events[i] = told{Key: fmt.Sprint("k", i), N: 1, Do: "latest"}
+	}
+	r.tell(events...)
+}
+
+// A key that changes all the time is published in every round, though its record is the last to leave.
+func TestLargeRoundLeavesInSlices(t *testing.T) {
+	const keys = 200
+	r := newRig(t, 1)
+	r.raiseTo(core.BlockLevel)
+	r.tellLatest(keys)
+	began, published := r.now, map[string]int{}
+	for r.now += topology.ConflateEvery; r.now < began+2*topology.ConflateEvery; r.now += state.Millisecond {
+		out := r.tell(told{Key: fmt.Sprint("k", keys-1), N: 1, Do: "latest"})
+		if len(out.Records) > 8 {
+			t.Fatalf("one entry published %d records; want at most 8", len(out.Records))
+		}
+		for _, record := range out.Records {
+			published[record.Key]++
+		}
+		if len(published) == keys/2+4 {
+			r.restart()
+		}
+	}
+	if len(published) != keys || slices.Max(slices.Collect(maps.Values(published))) != 1 {
+		t.Errorf("one round published %v; want each of %d keys once", published, keys)
+	}
+	if out := r.apply(0); len(out.Records) != 1 || out.Records[0].Payload.Value.(*told).N != 101 {
+		t.Errorf("the next round = %+v; want the busy key with the sum 101", out.Records)
+	}
+}
+
+func TestLargeRoundLeavesWithoutFurtherEvents(t *testing.T) {
+	const keys = 2000
+	r := newRig(t, 1)
+	r.raiseTo(core.BlockLevel)
+	r.tellLatest(keys)
+	published := 0
+	for end := r.now + 2*topology.ConflateEvery; r.cores[0].NextTimer() <= end; {
+		r.now = max(r.now, r.cores[0].NextTimer())
+		published += len(r.apply(0).Records)
+	}
+	if published != keys {
+		t.Errorf("%d records left before the next round; want %d", published, keys)
 	}
 }

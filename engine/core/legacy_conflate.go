@@ -36,10 +36,10 @@ func (c *conflater) keepLegacyRow(from state.CellID, r *operators.Record) {
 	cell.Set(tabConflate, portKey(uint32(r.Port), r.Key), &conflateRow{uint64(from.Stage), from.Key, *r}, 0)
 }
 
-// flushLegacyRows flushes up to room rows and returns the room that is left.
-func (c *conflater) flushLegacyRows(room int) int {
+// flushLegacyRows flushes some rows. The others are due at once.
+func (c *conflater) flushLegacyRows() {
 	slices.Sort(c.legacyShards) // the order of arrival would not survive a restart
-	for room > 0 && len(c.legacyShards) > 0 {
+	for room := maxFlushRecords; room > 0 && len(c.legacyShards) > 0; {
 		shard := c.legacyShards[0]
 		cell := c.cellOf(shard)
 		count := min(room, cell.Count(tabConflate))
@@ -51,11 +51,12 @@ func (c *conflater) flushLegacyRows(room int) int {
 		for _, key := range keys {
 			row := rowOr(cell, tabConflate, key, conflateRow{})
 			cell.Delete(tabConflate, key)
-			c.publishRecord(&queuedRecord{uint64(shard), row.Stage, row.Key, c.outbox.copyDecoded(&row.Record)})
+			c.publishRecord(&queuedRecord{shard: uint64(shard), stage: row.Stage, key: row.Key, record: c.outbox.copyDecoded(&row.Record)})
 		}
 		if room -= len(keys); cell.Count(tabConflate) == 0 {
 			c.legacyShards = c.legacyShards[1:]
 		}
 	}
-	return room
+	c.due = 0
+	c.scheduleBacklog()
 }

@@ -6,7 +6,6 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // This file is the read-only view of a [Core] that drivers use between entries: to resume
@@ -29,7 +28,7 @@ func (c *Core) Members() *Members { return c.membership.readMembers() }
 
 // NextTimer returns a lower bound of the log time at which work is next due, 0 for never.
 func (c *Core) NextTimer() state.Time {
-	return earlierOf(earlierOf(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.due)
+	return earlierOf(earlierOf(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.nextTick())
 }
 
 // PartitionState is a partition's position, with the outcomes of its events in this group.
@@ -112,7 +111,7 @@ func (c *Core) HasUnfinishedErasure() bool { return c.erasures.hasUnfinished() }
 // HasUnacked reports whether a message or record from up to an entry, and its log time, is still
 // unacknowledged. It stays stored until then, even if it mentions an erased person.
 func (c *Core) HasUnacked(index uint64, at state.Time) bool {
-	return c.lanes.hasUnacked(index) || c.outbox.hasUnacked(at) || c.conflater.isDueBy(at+topology.ConflateEvery)
+	return c.lanes.hasUnacked(index) || c.outbox.hasUnacked(at) || c.conflater.holdsRecordsOf(at)
 }
 
 // Shards lists this group's shards in order, the group shard last.
