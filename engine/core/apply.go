@@ -4,12 +4,18 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
 // Apply applies the next log entry. Entries at or below the store's applied index are
 // ignored, so a log may be replayed over a store that is ahead of it.
-func (c *Core) Apply(index uint64, e *Entry) *Output {
+func (c *Core) Apply(index uint64, e *Entry) *Output { return c.ApplyAndAnnounce(index, e, nil) }
+
+// ApplyAndAnnounce is [Core.Apply], and passes the output's records to announce, if there are any.
+// That happens as soon as they are final, before the entry's rows are stored. announce must not
+// call the core.
+func (c *Core) ApplyAndAnnounce(index uint64, e *Entry, announce func([]*operators.Record)) *Output {
 	out := &Output{Index: index}
 	c.txn.out = out
 	switch {
@@ -18,8 +24,9 @@ func (c *Core) Apply(index uint64, e *Entry) *Output {
 		c.held = append(c.held, heldEntry{index, e})
 		if slices.ContainsFunc(e.Items, c.halt.isSkippedBy) {
 			c.skipAndResume()
+			c.announceRecords(announce)
 		}
-	case !c.applyEntry(index, e):
+	case !c.applyEntry(index, e, announce):
 		c.held = append(c.held, heldEntry{index, e})
 	}
 	out.Halt, out.Time, out.Level = c.halt, c.txn.logTime, c.level.inForce
@@ -28,7 +35,7 @@ func (c *Core) Apply(index uint64, e *Entry) *Output {
 
 // applyEntry applies an entry completely or not at all. It returns false if the entry halts
 // the group, and raises a [state.Fault] if it needs a feature level unknown to this build.
-func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
+func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Record)) (ok bool) {
 	t := c.txn
 	savepoint, outBefore := t.store.Savepoint(), *t.out
 	defer func() {
@@ -69,12 +76,20 @@ func (c *Core) applyEntry(index uint64, e *Entry) (ok bool) {
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement below
 		c.dispatcher.deliverSums()
 	}
+	c.outbox.closeBlock()
+	c.announceRecords(announce) // only a message can halt the group, and the last one is over
 	c.inputs.flushPositions()
 	c.outcomes.flushCounters()
 	c.watermarks.flushAndAnnounce()
 	c.commitEntry()
 	delete(t.skips, index)
 	return true
+}
+
+func (c *Core) announceRecords(announce func([]*operators.Record)) {
+	if records := c.txn.out.Records; announce != nil && len(records) > 0 {
+		announce(records)
+	}
 }
 
 func (c *Core) applyItem(it *Item) {
@@ -124,7 +139,7 @@ func (c *Core) skipAndResume() {
 	held := c.held
 	c.halt, c.held = nil, nil
 	for i, h := range held {
-		if !c.applyEntry(h.index, h.entry) {
+		if !c.applyEntry(h.index, h.entry, nil) {
 			c.held = held[i:]
 			return
 		}

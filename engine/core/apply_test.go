@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"slices"
 	"testing"
 
 	"anabranch.dev/engine/core"
@@ -36,5 +37,34 @@ func TestHaltAndSkip(t *testing.T) {
 	out = r.apply(0, skip)
 	if out.Halt != nil || r.total("a").N != 111 {
 		t.Errorf("after the skip: halt %+v, total %d; want none, 111", out.Halt, r.total("a").N)
+	}
+}
+
+// What is announced is never taken back, and all that is output is announced, once.
+func TestRecordsAreAnnouncedBeforeTheCommit(t *testing.T) {
+	r := newRig(t, 1)
+	r.raiseTo(core.BlockLevel)
+	apply := func(items ...core.Item) (out *core.Output, committed bool) {
+		var announced []*operators.Record
+		r.index[0]++
+		out = r.cores[0].ApplyAndAnnounce(r.index[0], &core.Entry{Level: core.BlockLevel, Time: r.now, Items: items}, func(records []*operators.Record) {
+			announced, committed = append(announced, records...), r.stores[0].Applied() == r.index[0]
+		})
+		if !slices.Equal(announced, out.Records) {
+			t.Errorf("entry %d announced %v; want its output %v", out.Index, announced, out.Records)
+		}
+		return out, committed
+	}
+	out, committed := apply(core.Item{Range: r.rangeOf(told{Key: "a", N: 1})})
+	if len(out.Records) != 1 || committed {
+		t.Fatalf("%d records, announced after the commit = %t; want one, before it", len(out.Records), committed)
+	}
+	out, _ = apply(core.Item{Range: r.rangeOf(told{Key: "a", N: 10})}, core.Item{Ack: &core.Ack{Shard: out.Records[0].Shard, Through: 99}})
+	if out.Halt == nil {
+		t.Fatal("an acknowledgement beyond the outbox did not halt the group")
+	}
+	apply(core.Item{Range: r.rangeOf(told{Key: "a", N: 100})})
+	if out, _ = apply(core.Item{Control: &core.Control{Kind: core.ControlSkip, Index: out.Halt.Index, Message: out.Halt.Message}}); len(out.Records) != 2 {
+		t.Errorf("%d records after the skip; want those of both held entries", len(out.Records))
 	}
 }

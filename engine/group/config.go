@@ -65,8 +65,8 @@ type Config struct {
 	// process must exit, as Run may never return. May be nil.
 	Stalled func(err error)
 
-	// Records receives the outgoing records of each entry, on the apply goroutine. It must not
-	// block.
+	// Records receives the outgoing records of each entry, on the apply goroutine and before
+	// the entry's rows are stored. It must not block.
 	Records func(records []*operators.Record)
 	// Fetch passes the actions of a leadership's sources to the fetcher. It must not block.
 	Fetch func(leadership uint64, actions []leader.Action)

@@ -65,8 +65,9 @@ func (f *fsm) applyCommand(l *raft.Log) {
 		f.failure.stopReplica("apply", fmt.Errorf("decode entry %d: %w", l.Index, err))
 		return
 	}
-	if own != nil {
-		f.cfg.Metrics.ObserveCommit(time.Since(own.at))
+	if own != nil { // deferred, so that the decision does not wait for it
+		defer f.cfg.Metrics.ObserveCommit(time.Since(own.at))
+		defer f.cfg.Metrics.ObserveProposal(len(l.Data), countEvents(entry))
 	}
 	f.replica.applyEntry(l.Index, entry, func(a leader.Applied) {
 		a.Own = own != nil
@@ -99,9 +100,6 @@ func (f *fsm) publishOutput(a leader.Applied, entry *core.Entry) {
 	}
 	f.replica.announceChanges(out)
 	f.lead.postApplied(appliedEntry{a, entry})
-	if len(out.Records) > 0 { // last, because the goroutine that is woken last runs first
-		f.cfg.Records(out.Records)
-	}
 }
 
 func (f *fsm) countRecords(records []*operators.Record) {

@@ -39,9 +39,10 @@ type leadership struct {
 	sink     *sinkWorker
 	inputs   inputs
 	latency  latencyTracker
-	spare    work   // emptied, to be swapped with the inbox's
-	encoded  []byte // buffer for encoding entries
-	lost     error  // see work.lost
+	spare    work       // emptied, to be swapped with the inbox's
+	encoded  []byte     // buffer for encoding entries
+	timerAt  state.Time // when the loop's timer fires; 0 if it does not
+	lost     error      // see work.lost
 }
 
 func newLeaderConfig(cfg *Config, c *core.Core, sink connectors.Sink) leader.Config {
@@ -94,16 +95,21 @@ func (l *leadership) driveMachines(ctx context.Context) error {
 			}
 		case <-l.inbox.wake:
 		case <-timer.C:
+			l.timerAt = 0
 		}
 	}
 }
 
+// setTimer leaves a timer alone that is right already: setting one may wake another thread.
 func (l *leadership) setTimer(timer *time.Timer) {
 	now := l.clock.now()
-	if at := l.machines.WakeAt(now); at != 0 {
-		timer.Reset(time.Duration(at-now) * time.Microsecond)
-	} else {
+	switch at := l.machines.WakeAt(now); {
+	case at == 0:
 		timer.Stop()
+		l.timerAt = 0
+	case at != l.timerAt:
+		timer.Reset(time.Duration(at-now) * time.Microsecond)
+		l.timerAt = at
 	}
 }
 
@@ -191,7 +197,6 @@ func (l *leadership) proposeEntries(now state.Time) (err error) {
 			return fmt.Errorf("encode entry: %w", err)
 		}
 		tag := l.inbox.addProposal(e)
-		l.cfg.Metrics.ObserveProposal(len(l.encoded), countEvents(e))
 		l.futures <- l.raft.ApplyLog(raft.Log{Data: slices.Clone(l.encoded), Extensions: tag}, 0)
 	}
 	return nil
