@@ -114,7 +114,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.kafka = &kafkaHealth{cfg: cfg, changes: n.changes}
 	n.poller = &poller{cfg: cfg, placements: n.placements, replicas: n.replicas, kafka: n.kafka,
 		aliases: cfg.inputAliasesByName(), readers: map[connectors.PartitionID]uint64{},
-		failing: map[connectors.PartitionID]bool{}}
+		failing: map[connectors.PartitionID]bool{}, routes: map[connectors.PartitionID]route{}}
 	n.sideFetcher = &sideFetcher{cfg: cfg, replicas: n.replicas, kafka: n.kafka}
 	n.inputs = &inputs{cfg: cfg, changes: n.changes, replicas: n.replicas, peers: n.peers, router: n.router,
 		kafka: n.kafka, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},

@@ -57,7 +57,7 @@ func (in *inputs) listPartitions(id int, g *group.Group, open topicIDs, all bool
 		var own []group.Input
 		for n := range info.Partitions {
 			p := core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(n)}
-			if in.poller.groupOf(p) == id {
+			if in.poller.placements.groupOf(core.PartitionShard(p, in.cfg.Shards)) == id {
 				own = append(own, in.newInput(p, info.Starts[n]))
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
+	"anabranch.dev/state"
 )
 
 // poller fetches from Kafka for all groups that are led here, over one connection and on one
@@ -29,6 +30,14 @@ type poller struct {
 	// Used only by run's goroutine.
 	readers map[connectors.PartitionID]uint64 // the leadership that reads each partition
 	failing map[connectors.PartitionID]bool   // partitions whose fetches fail
+	routes  map[connectors.PartitionID]route  // of the partitions that were assigned
+	pollCtx context.Context                   // of all polls until one is interrupted
+}
+
+// route says where a partition's records go.
+type route struct {
+	alias string
+	shard state.Shard
 }
 
 // fetchAction is a leadership's instruction to the fetcher.
@@ -68,18 +77,18 @@ func (po *poller) run(ctx context.Context, f connectors.Fetcher) {
 
 // pollOnce applies the queued actions, then polls until records or new actions arrive.
 func (po *poller) pollOnce(ctx context.Context, f connectors.Fetcher) ([]connectors.Fetch, error) {
-	pollCtx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	po.mu.Lock()
 	actions := po.actions
 	po.actions = nil
-	po.wake = cancel
+	if po.pollCtx == nil || po.pollCtx.Err() != nil {
+		po.pollCtx, po.wake = context.WithCancel(ctx)
+	}
 	po.mu.Unlock()
 	for i := range actions {
 		po.applyAction(f, &actions[i])
 	}
-	fetches, err := f.Poll(pollCtx)
-	if err != nil && pollCtx.Err() != nil {
+	fetches, err := f.Poll(po.pollCtx)
+	if err != nil && po.pollCtx.Err() != nil {
 		err = nil // interrupted by new actions, or by the stop
 	}
 	return fetches, err
@@ -88,7 +97,7 @@ func (po *poller) pollOnce(ctx context.Context, f connectors.Fetcher) ([]connect
 func (po *poller) applyAction(f connectors.Fetcher, action *fetchAction) {
 	p := action.Partition
 	if action.Kind == leader.Assign {
-		if at, known := po.logPartition(p); known && po.groupOf(at) != action.group {
+		if to, known := po.findRoute(p); known && po.placements.groupOf(to.shard) != action.group {
 			return // the group does not know yet that the shard has left
 		}
 		po.readers[p] = action.leadership
@@ -110,13 +119,13 @@ func (po *poller) applyAction(f connectors.Fetcher, action *fetchAction) {
 }
 
 func (po *poller) deliverFetch(f *connectors.Fetch) {
-	p, ok := po.logPartition(f.Partition)
+	to, ok := po.findRoute(f.Partition)
 	if !ok {
 		return
 	}
 	po.trackFailures(f)
-	if g := po.replicas.group(po.groupOf(p)); g != nil {
-		g.HandleBatch(leader.DecodeFetch(po.cfg.Decoder, p.Topic, f), f.AsOf)
+	if g := po.replicas.group(po.placements.groupOf(to.shard)); g != nil {
+		g.HandleBatch(leader.DecodeFetch(po.cfg.Decoder, to.alias, f), f.AsOf)
 	}
 }
 
@@ -134,12 +143,14 @@ func (po *poller) trackFailures(f *connectors.Fetch) {
 	}
 }
 
-// logPartition translates Kafka's name of a partition to the log's.
-func (po *poller) logPartition(id connectors.PartitionID) (p core.Partition, known bool) {
-	alias, known := po.aliases[id.Topic]
-	return core.Partition{Topic: alias, TopicID: id.TopicID, Partition: int64(id.Partition)}, known
-}
-
-func (po *poller) groupOf(p core.Partition) int {
-	return po.placements.groupOf(core.PartitionShard(p, po.cfg.Shards))
+// findRoute translates Kafka's name of a partition to the log's.
+func (po *poller) findRoute(id connectors.PartitionID) (to route, known bool) {
+	if to, known = po.routes[id]; known {
+		return to, true
+	}
+	if to.alias, known = po.aliases[id.Topic]; known {
+		to.shard = core.PartitionShard(core.Partition{Topic: to.alias, TopicID: id.TopicID, Partition: int64(id.Partition)}, po.cfg.Shards)
+		po.routes[id] = to
+	}
+	return to, known
 }

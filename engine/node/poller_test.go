@@ -61,8 +61,8 @@ func TestReaderOfAPartition(t *testing.T) {
 			cfg.Groups = 2
 			n, f := newNode(cfg, nil), &notes{}
 			id := connectors.PartitionID{Topic: "t.numbers", TopicID: "x"}
-			at, _ := n.poller.logPartition(id)
-			shard := core.PartitionShard(at, n.cfg.Shards)
+			to, _ := n.poller.findRoute(id)
+			shard := to.shard
 			tell := func(w fetchAction) {
 				t.Helper()
 				w.Partition = id
