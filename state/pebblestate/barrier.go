@@ -18,6 +18,7 @@ type barrier struct {
 
 	cut         *cut // nil if the previous run has all entries
 	digestsOnly bool // the cut is not written
+	periodic    bool // the cut is written only because its time has come
 	frequent    bool // such barriers are frequent: avoid making sstables for each
 
 	ready     chan struct{}
@@ -26,6 +27,9 @@ type barrier struct {
 	abandoned bool
 	err       error
 }
+
+// isAwaited reports whether a caller or the apply goroutine may be waiting for the barrier.
+func (b *barrier) isAwaited() bool { return !b.digestsOnly && !b.periodic }
 
 func (b *barrier) runTask() {
 	err := b.run()

@@ -137,11 +137,19 @@ func (q *queue) requestRun(index uint64) {
 func (q *queue) takeBarriers(all bool) (barriers []*barrier) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if (all || q.requested.Load() > q.runIndex) && !q.torn && q.index > q.runIndex {
-		q.addBarrierLocked(&barrier{})
+	if requested := q.requested.Load() > q.runIndex; (all || requested) && !q.torn && q.index > q.runIndex {
+		q.addBarrierLocked(&barrier{periodic: !requested})
 	}
 	barriers, q.barriers = q.barriers, nil
 	return barriers
+}
+
+// isAwaited reports whether somebody waits for the writer, or the queue is half full.
+// written is the last entry that Pebble has.
+func (q *queue) isAwaited(written uint64) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.requested.Load() > written || q.bytes+q.unwritten.bytes > q.maxBytes/2 || slices.ContainsFunc(q.barriers, (*barrier).isAwaited)
 }
 
 // finishRun frees the room of a written run.

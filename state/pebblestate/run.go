@@ -14,6 +14,7 @@ import (
 // the writer uses it.
 type run struct {
 	*cut
+	slicer     *slicer
 	shards     [][]spanOffset // the dirty records of each
 	size       int            // of their keys and values
 	unsorted   []sortKey      // a buffer
@@ -22,11 +23,11 @@ type run struct {
 
 // encodeDeferred applies the deferred changes to the cut's digests, and appends those that no
 // earlier run has written as further spans.
-func (c *cut) encodeDeferred(with state.Codec) (err error) {
+func (c *cut) encodeDeferred(with state.Codec, slicer *slicer) (err error) {
 	var r record
 	var span []byte
 	for i := range c.deferred {
-		yieldPeriodically(i)
+		slicer.countStep()
 		ch := &c.deferred[i]
 		if r, err = ch.encodeRecord(with, r, flagDirty); err != nil {
 			return err
@@ -49,10 +50,9 @@ type spanOffset uint64
 
 func (c *cut) recordAt(at spanOffset) record { return c.spans[at>>32][uint32(at):] }
 
-func newRun(c *cut) *run {
+func newRun(c *cut, slicer *slicer) *run {
 	shards, size := make([][]spanOffset, len(c.digests)), 0
 	for i, span := range c.spans {
-		yieldPeriodically(0)
 		for at := 0; at < len(span); {
 			r := record(span[at:])
 			if r.hasFlag(flagDirty) {
@@ -61,9 +61,10 @@ func newRun(c *cut) *run {
 				size += r.size() - headerBytes
 			}
 			at += r.size()
+			slicer.countStep()
 		}
 	}
-	return &run{cut: c, shards: shards, size: size}
+	return &run{cut: c, slicer: slicer, shards: shards, size: size}
 }
 
 // sortKey is a record with eight bytes of its key.
@@ -79,6 +80,7 @@ func (r *run) sortRecords(keys []sortKey, depth int) {
 		r.sortFew(keys)
 		return
 	}
+	r.slicer.countStep()
 	ended, sorted := true, true
 	for i := range keys {
 		key := r.recordAt(keys[i].at).key()
@@ -201,6 +203,7 @@ func (r *run) emitRows(to rowSink) (rows int, err error) {
 				loaded = min(i+prefetchRows, len(keys))
 				r.prefetchRecords(keys[i:loaded])
 			}
+			r.slicer.countStep()
 			first := r.recordAt(keys[i].at)
 			last, key := first, first.key()
 			for i++; i < len(keys) && keys[i].word == keys[i-1].word && bytes.Equal(r.recordAt(keys[i].at).key(), key); i++ {
@@ -218,7 +221,6 @@ func (r *run) emitRows(to rowSink) (rows int, err error) {
 				return rows, err
 			}
 			rows++
-			yieldPeriodically(rows)
 		}
 	}
 	return rows, nil

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"runtime"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
@@ -75,14 +74,6 @@ func (w *writer) emitRun(r *run, to rowSink) error {
 	rows, err := r.emitRows(to)
 	w.stats.countRun(rows, int64(r.size))
 	return err
-}
-
-// yieldPeriodically yields the processor every few rows. With few processors the apply goroutine, which
-// needs microseconds, would otherwise wait milliseconds for the writer to be preempted.
-func yieldPeriodically(row int) {
-	if row%256 == 0 {
-		runtime.Gosched()
-	}
 }
 
 // insertRun writes a small run into Pebble's memtable, to be flushed later.

@@ -3,6 +3,7 @@ package pebblestate
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,7 +12,10 @@ import (
 	"anabranch.dev/state"
 )
 
-const maxFlushes = 2 // flushes under way at which the writer waits
+const (
+	maxFlushes     = 2                       // flushes under way at which the writer waits
+	maxRestingTime = 2500 * time.Millisecond // after which the writer finishes its work at full speed
+)
 
 // writer is the goroutine of [Store.Run]: it takes cuts from the queue, writes them to Pebble
 // and advances the written and durable indexes. It never touches cells or slots.
@@ -21,6 +25,7 @@ type writer struct {
 	needsFormat bool    // the format is not written yet
 	inserted    int64   // bytes put in the memtable since the last flush began
 	flushes     []flush // under way, oldest first
+	slicer      slicer
 	stats       writerStats
 }
 
@@ -69,17 +74,17 @@ func (w *writer) run(ctx context.Context) (err error) {
 		select {
 		case <-ctx.Done():
 			w.s.queue.close(state.ErrClosed)
-			return w.drainQueue()
+			return w.drainQueue(ctx)
 		case <-w.s.failed:
 			return w.s.failure
 		case <-oldest:
 			err = w.completeFlush()
 		case <-ticker.C:
-			if err = w.serveBarriers(true); err == nil && w.inserted > 0 {
+			if err = w.serveBarriers(ctx, true); err == nil && w.inserted > 0 {
 				err = w.startFlush()
 			}
 		case <-w.s.queue.wake:
-			err = w.serveBarriers(false)
+			err = w.serveBarriers(ctx, false)
 		}
 		if err != nil {
 			return err
@@ -88,8 +93,8 @@ func (w *writer) run(ctx context.Context) (err error) {
 }
 
 // drainQueue makes all committed entries durable.
-func (w *writer) drainQueue() error {
-	if err := w.serveBarriers(true); err != nil {
+func (w *writer) drainQueue(ctx context.Context) error {
+	if err := w.serveBarriers(ctx, true); err != nil {
 		return err
 	}
 	return w.flushAndWait()
@@ -97,12 +102,16 @@ func (w *writer) drainQueue() error {
 
 // serveBarriers writes the cuts of the barriers that wait and runs their tasks. With all,
 // it also writes the entries behind them.
-func (w *writer) serveBarriers(all bool) error {
-	for _, b := range w.s.queue.takeBarriers(all) {
+func (w *writer) serveBarriers(ctx context.Context, all bool) error {
+	barriers := w.s.queue.takeBarriers(all)
+	if w.slicer = (slicer{}); !slices.ContainsFunc(barriers, (*barrier).isAwaited) {
+		w.slicer.allowRests(min(w.s.opts.FlushEvery/2, maxRestingTime), func() bool { return ctx.Err() != nil || w.s.queue.isAwaited(w.s.written.Load()) })
+	}
+	for _, b := range barriers {
 		err := w.s.Err()
 		if err == nil && b.cut != nil {
-			if err = b.cut.encodeDeferred(codec.Unshared(w.s.opts.Codec)); err == nil && !b.digestsOnly {
-				err = w.writeRun(newRun(b.cut), b.frequent)
+			if err = b.cut.encodeDeferred(codec.Unshared(w.s.opts.Codec), &w.slicer); err == nil && !b.digestsOnly {
+				err = w.writeRun(newRun(b.cut, &w.slicer), b.frequent)
 			}
 		}
 		if err != nil {
