@@ -3,9 +3,13 @@ package assembly
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
 )
 
 func TestHugePagesAreAdvisedAndNotTouched(t *testing.T) {
@@ -30,5 +34,36 @@ func TestHugePagesAreAdvisedAndNotTouched(t *testing.T) {
 	}
 	if advised < bytes {
 		t.Errorf("UseHugePages(%d) advised %d bytes; want all", bytes, advised)
+	}
+}
+
+func TestFaultingInKeepsTheContent(t *testing.T) {
+	piece, err := unix.Mmap(-1, 0, hugePagePiece, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unix.Munmap(piece)
+	if unix.Madvise(piece[:1], unix.MADV_POPULATE_WRITE) != nil {
+		t.Skip("skipped: the kernel is older than 5.14")
+	}
+	piece[0] = 7
+	faultInPieces([]uintptr{uintptr(unsafe.Pointer(&piece[0]))})
+	pages := make([]byte, hugePagePiece/os.Getpagesize())
+	if _, _, errno := unix.Syscall(unix.SYS_MINCORE, uintptr(unsafe.Pointer(&piece[0])), hugePagePiece, uintptr(unsafe.Pointer(&pages[0]))); errno != 0 {
+		t.Fatal(errno)
+	}
+	if missing := slices.Index(pages, 0); missing >= 0 || piece[0] != 7 {
+		t.Errorf("first missing page = %d, first byte = %d; want none and 7", missing, piece[0])
+	}
+}
+
+func TestReserveWaitsUntilTheProcessAllocates(t *testing.T) {
+	var l memoryLimiter
+	l.setReserve(make([]uintptr, 2*reserveBytes/hugePagePiece)) // not mapped, so the kernel refuses
+	if l.faultInReserve(readMemoryUsage().allocated); l.faultedIn != 0 {
+		t.Errorf("an idle process faulted in %d bytes; want none", l.faultedIn)
+	}
+	if l.faultInReserve(readMemoryUsage().allocated + garbageBytes); l.faultedIn != reserveBytes {
+		t.Errorf("a busy process faulted in %d bytes; want %d", l.faultedIn, reserveBytes)
 	}
 }

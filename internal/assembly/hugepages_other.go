@@ -4,3 +4,5 @@ package assembly
 
 // UseHugePages does nothing on this system.
 func UseHugePages(int64) {}
+
+func faultInPieces([]uintptr) {}

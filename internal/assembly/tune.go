@@ -22,6 +22,11 @@ const (
 	GCPercent      = 1600
 	leastGCPercent = 400
 	garbageBytes   = 256 << 20
+	// reserveBytes of the heap are faulted in ahead: the garbage, and a small live heap.
+	reserveBytes = garbageBytes + garbageBytes/2
+	// hugePagePiece is small because the runtime clears, and so touches, all of an allocation
+	// that begins in memory which was used before.
+	hugePagePiece = 16 << 20
 	// extraProcs raises GOMAXPROCS above the number of CPUs. Flushes, compactions and
 	// collections hold a P for milliseconds. Without spare Ps a decision would wait for
 	// them in Go's run queue; with them, the kernel shares the CPUs.
@@ -50,9 +55,10 @@ func ChooseGCPercent(live int64) int {
 // heap, only as the process goes on allocating. A page that is touched for the first time costs up to four
 // times as much as marking it, in a virtual machine, and a short run never earns that back. With
 // g bytes of garbage the cost is allocated/g × live + 4g, which is least at √(allocated × live)/2.
-func rampGCPercent(live, allocated int64) int {
+// Memory that is faulted in already is free to use.
+func rampGCPercent(live, allocated, faultedIn int64) int {
 	live = max(live, 1)
-	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
+	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, faultedIn-live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
 	return int(min(100*garbage/live, int64(ChooseGCPercent(live))))
 }
 
@@ -81,6 +87,10 @@ type memoryLimiter struct {
 	outside int64 // peak resident memory outside the Go runtime
 	floor   int64 // lowest limit that leaves room between collections
 	last    memoryUsage
+
+	reserve   []uintptr // pieces of the heap from [UseHugePages] that are not faulted in yet
+	reserveAt int64     // bytes allocated from which they are
+	faultedIn int64
 }
 
 // processLimiter is the only one, as the runtime has one limit.
@@ -107,11 +117,27 @@ func (l *memoryLimiter) adjustLimit() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	u := readMemoryUsage()
+	l.faultInReserve(u.allocated)
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(l.nextLimit(u))
 	}
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(rampGCPercent(u.live, u.allocated))
+		debug.SetGCPercent(rampGCPercent(u.live, u.allocated, l.faultedIn))
+	}
+}
+
+func (l *memoryLimiter) setReserve(pieces []uintptr) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.reserve, l.reserveAt = pieces[:min(len(pieces), reserveBytes/hugePagePiece)], readMemoryUsage().allocated+garbageBytes/8
+}
+
+// faultInReserve prepares the heap in the background, once the process has shown that it is not
+// idle. A page that is touched for the first time can stop a decision for milliseconds.
+func (l *memoryLimiter) faultInReserve(allocated int64) {
+	if len(l.reserve) > 0 && allocated >= l.reserveAt {
+		go faultInPieces(l.reserve)
+		l.reserve, l.faultedIn = nil, int64(len(l.reserve))*hugePagePiece
 	}
 }
 
