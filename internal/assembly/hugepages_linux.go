@@ -7,11 +7,14 @@ import (
 	"sync"
 	"syscall"
 	"unsafe"
-
-	"golang.org/x/sys/unix"
 )
 
-const maxHugePageBytes = 4 << 30
+const (
+	maxHugePageBytes = 4 << 30
+	// hugePagePiece is small because the runtime clears, and so touches, all of an allocation
+	// that begins in memory which was used before.
+	hugePagePiece = 16 << 20
+)
 
 var hugePagesOnce sync.Once
 
@@ -20,7 +23,7 @@ var hugePagesOnce sync.Once
 // otherwise a tenth of its processor time. Call it before [Tune]. Only the first call counts.
 //
 // The runtime has no setting for it. So this allocates the range without touching it, advises the
-// kernel, and frees it; the heap then grows into it.
+// kernel, and frees it; the heap then grows into it. A goroutine faults its beginning in when that pays.
 func UseHugePages(bytes int64) {
 	hugePagesOnce.Do(func() {
 		var addresses []uintptr
@@ -33,17 +36,6 @@ func UseHugePages(bytes int64) {
 		runtime.KeepAlive(pieces)
 		debug.FreeOSMemory()
 		slices.Sort(addresses) // the heap takes the lowest free one
-		processLimiter.setReserve(addresses)
+		go processLimiter.faultInReserve(addresses)
 	})
-}
-
-// faultInPieces has the kernel back pieces of the heap with memory, and leaves their content as it is.
-// Kernels before 5.14 refuse, and leave it to the first write.
-func faultInPieces(addresses []uintptr) {
-	const hugePage = 2 << 20 // one at a time, because the call holds a lock on the address space
-	for _, piece := range addresses {
-		for at := piece; at < piece+hugePagePiece; at += hugePage {
-			_, _, _ = unix.Syscall(unix.SYS_MADVISE, at, hugePage, unix.MADV_POPULATE_WRITE)
-		}
-	}
 }

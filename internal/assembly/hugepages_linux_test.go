@@ -56,14 +56,3 @@ func TestFaultingInKeepsTheContent(t *testing.T) {
 		t.Errorf("first missing page = %d, first byte = %d; want none and 7", missing, piece[0])
 	}
 }
-
-func TestReserveWaitsUntilTheProcessAllocates(t *testing.T) {
-	var l memoryLimiter
-	l.setReserve(make([]uintptr, 2*reserveBytes/hugePagePiece)) // not mapped, so the kernel refuses
-	if l.faultInReserve(readMemoryUsage().allocated); l.faultedIn != 0 {
-		t.Errorf("an idle process faulted in %d bytes; want none", l.faultedIn)
-	}
-	if l.faultInReserve(readMemoryUsage().allocated + garbageBytes); l.faultedIn != reserveBytes {
-		t.Errorf("a busy process faulted in %d bytes; want %d", l.faultedIn, reserveBytes)
-	}
-}

@@ -4,5 +4,3 @@ package assembly
 
 // UseHugePages does nothing on this system.
 func UseHugePages(int64) {}
-
-func faultInPieces([]uintptr) {}

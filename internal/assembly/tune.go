@@ -22,11 +22,6 @@ const (
 	GCPercent      = 1600
 	leastGCPercent = 400
 	garbageBytes   = 256 << 20
-	// reserveBytes of the heap are faulted in ahead: the garbage, and a small live heap.
-	reserveBytes = garbageBytes + garbageBytes/2
-	// hugePagePiece is small because the runtime clears, and so touches, all of an allocation
-	// that begins in memory which was used before.
-	hugePagePiece = 16 << 20
 	// extraProcs raises GOMAXPROCS above the number of CPUs. Flushes, compactions and
 	// collections hold a P for milliseconds. Without spare Ps a decision would wait for
 	// them in Go's run queue; with them, the kernel shares the CPUs.
@@ -88,9 +83,7 @@ type memoryLimiter struct {
 	floor   int64 // lowest limit that leaves room between collections
 	last    memoryUsage
 
-	reserve   []uintptr // pieces of the heap from [UseHugePages] that are not faulted in yet
-	reserveAt int64     // bytes allocated from which they are
-	faultedIn int64
+	faultedIn int64 // bytes of the heap; see faultInReserve
 }
 
 // processLimiter is the only one, as the runtime has one limit.
@@ -117,27 +110,11 @@ func (l *memoryLimiter) adjustLimit() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	u := readMemoryUsage()
-	l.faultInReserve(u.allocated)
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(l.nextLimit(u))
 	}
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(rampGCPercent(u.live, u.allocated, l.faultedIn))
-	}
-}
-
-func (l *memoryLimiter) setReserve(pieces []uintptr) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.reserve, l.reserveAt = pieces[:min(len(pieces), reserveBytes/hugePagePiece)], readMemoryUsage().allocated+garbageBytes/8
-}
-
-// faultInReserve prepares the heap in the background, once the process has shown that it is not
-// idle. A page that is touched for the first time can stop a decision for milliseconds.
-func (l *memoryLimiter) faultInReserve(allocated int64) {
-	if len(l.reserve) > 0 && allocated >= l.reserveAt {
-		go faultInPieces(l.reserve)
-		l.reserve, l.faultedIn = nil, int64(len(l.reserve))*hugePagePiece
 	}
 }
 
@@ -170,12 +147,14 @@ type memoryUsage struct {
 	outside           int64 // resident, and not the runtime's
 }
 
+func readRuntimeMetric(name string) int64 {
+	sample := []metrics.Sample{{Name: name}}
+	metrics.Read(sample)
+	return int64(sample[0].Value.Uint64())
+}
+
 func readMemoryUsage() memoryUsage {
-	read := func(name string) int64 {
-		sample := []metrics.Sample{{Name: name}}
-		metrics.Read(sample)
-		return int64(sample[0].Value.Uint64())
-	}
+	read := readRuntimeMetric
 	// Sample twice, so that what the runtime maps or releases meanwhile does not count as outside.
 	before := residentBytes()
 	mapped := read("/memory/classes/total:bytes") - read("/memory/classes/heap/released:bytes")

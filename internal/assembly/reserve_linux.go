@@ -1,0 +1,56 @@
+package assembly
+
+import (
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// reserveBytes of the heap are faulted in ahead: the garbage, and a small live heap.
+const reserveBytes = garbageBytes + garbageBytes/2
+
+// A flow is steady if the process allocates within these bounds in each of several periods.
+const (
+	flowPeriod     = 250 * time.Millisecond
+	flowPeriods    = 3
+	leastFlowBytes = 256 << 10
+	mostFlowBytes  = 32 << 20
+)
+
+// faultInReserve prepares the first pieces of the heap once events flow steadily, because a page that is
+// touched for the first time can stop a decision for milliseconds. An idle process is spared the
+// memory, and one that reads a backlog the time.
+func (l *memoryLimiter) faultInReserve(pieces []uintptr) {
+	pieces = pieces[:min(len(pieces), reserveBytes/hugePagePiece)]
+	if len(pieces) == 0 {
+		return
+	}
+	awaitSteadyFlow(func() int64 { return readRuntimeMetric("/gc/heap/allocs:bytes") })
+	faultInPieces(pieces)
+	l.mu.Lock()
+	l.faultedIn = int64(len(pieces)) * hugePagePiece
+	l.mu.Unlock()
+	l.adjustLimit()
+}
+
+func awaitSteadyFlow(allocated func() int64) {
+	for before, periods := allocated(), 0; periods < flowPeriods; {
+		time.Sleep(flowPeriod)
+		now := allocated()
+		if periods++; now-before < leastFlowBytes || now-before > mostFlowBytes {
+			periods = 0
+		}
+		before = now
+	}
+}
+
+// faultInPieces has the kernel back pieces of the heap with memory, and leaves their content as it is.
+// Kernels before 5.14 refuse, and leave it to the first write.
+func faultInPieces(addresses []uintptr) {
+	const hugePage = 2 << 20 // one at a time, because the call holds a lock on the address space
+	for _, piece := range addresses {
+		for at := piece; at < piece+hugePagePiece; at += hugePage {
+			_, _, _ = unix.Syscall(unix.SYS_MADVISE, at, hugePage, unix.MADV_POPULATE_WRITE)
+		}
+	}
+}
