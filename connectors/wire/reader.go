@@ -29,6 +29,7 @@ type reader struct {
 	respelled []respelling // of all lists of the event
 
 	currency string // the last one that was found valid
+	minute   knownMinute
 }
 
 // frame is the object or array whose fields are visited.
