@@ -1,6 +1,7 @@
 package core
 
 import (
+	"bytes"
 	"encoding/binary"
 
 	"anabranch.dev/operators"
@@ -25,12 +26,14 @@ const (
 )
 
 func (r *burstRow) holdsEvent(hash uint64) bool {
-	for b := r.Hashes; len(b) >= 8; b = b[8:] {
-		if binary.LittleEndian.Uint64(b) == hash {
-			return true
+	var wanted [8]byte
+	binary.LittleEndian.PutUint64(wanted[:], hash)
+	for at := 0; ; at++ { // the search for one byte takes 32 at a time
+		i := bytes.IndexByte(r.Hashes[at:], wanted[0])
+		if at += i; i < 0 || at%8 == 0 && bytes.HasPrefix(r.Hashes[at:], wanted[:]) {
+			return i >= 0
 		}
 	}
-	return false
 }
 
 // addToBurst returns false if the burst has ended. It extends the hashes in place, as [blockList] does.

@@ -9,8 +9,9 @@ import "anabranch.dev/state"
 // where that was decided. A redrive moves its count.
 type outcomes struct {
 	*txn
-	counters map[string]*counter // by origin
-	dirty    []*counter
+	counters    map[string]*counter // by origin
+	dirty       []*counter
+	byPartition map[Partition]*counter // spares formatting the origin
 	// Events of one partition come in runs, so the last look-up is kept.
 	lastPartition Partition
 	lastCounter   *counter
@@ -46,7 +47,7 @@ type counter struct {
 }
 
 func loadOutcomes(t *txn) *outcomes {
-	o := &outcomes{txn: t, counters: map[string]*counter{}}
+	o := &outcomes{txn: t, counters: map[string]*counter{}, byPartition: map[Partition]*counter{}}
 	o.scanCounters(func(origin string, row *counterRow) {
 		k := o.ensureCounter(origin)
 		k.counterRow, k.ignoredRow = *row, o.readIgnored(origin)
@@ -95,7 +96,10 @@ func (o *outcomes) touchCounter(m *Message) *counter {
 	case !m.isFromTopic():
 		k = o.ensureCounter(apiOrigin)
 	case p != o.lastPartition:
-		k = o.ensureCounter(p.String())
+		if k = o.byPartition[p]; k == nil {
+			k = o.ensureCounter(p.String())
+			o.byPartition[p] = k
+		}
 		o.lastPartition, o.lastCounter = p, k
 	}
 	if !k.dirty {

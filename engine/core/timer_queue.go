@@ -1,11 +1,11 @@
 package core
 
 import (
-	"container/heap"
 	"encoding/binary"
 	"maps"
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -20,15 +20,16 @@ type timerQueue struct {
 	*txn
 	stage *topology.Stage
 
-	first state.Time // earliest due time, 0 for none
-	open  queuedHeap // the first bucket's timers that have not fired, or empty if it is not read yet
-	fired state.Time // latest due time of those that have, 0 for none
-	moved bool       // first has, in this entry and within the bucket
+	first state.Time     // earliest due time, 0 for none
+	open  []*queuedTimer // the first bucket's timers that have not fired, in order, or empty if it is not read yet
+	fired state.Time     // latest due time of those that have, 0 for none
+	moved bool           // first has, in this entry and within the bucket
 
 	pending      map[uint64]*pendingBucket // not stored yet
 	pendingBytes int
 	spare        []byte // for the next pending bucket
 	arrivals     uint64
+	slab         operators.Slab[queuedTimer]
 	lastTopic    packedTopicID
 	item         []byte // reused by packTimer
 }
@@ -91,7 +92,7 @@ func (q *timerQueue) addItem(due state.Time, item []byte) {
 	case bucket < queueBucketOf(q.first):
 		q.open = nil
 	case bucket == queueBucketOf(q.first) && len(q.open) > 0:
-		q.pushItems(bucket, item)
+		visitQueued(bucket, item, q.insertTimer)
 	}
 	q.first = earlierOf(q.first, due)
 	p := q.pending[bucket]
@@ -141,6 +142,7 @@ func (q *timerQueue) peekDue(now state.Time) *queuedTimer {
 		if p := q.pending[bucket]; p != nil {
 			q.readItems(bucket, p.items)
 		}
+		slices.SortFunc(q.open, compareQueued)
 	}
 	return q.open[0]
 }
@@ -151,24 +153,30 @@ func (q *timerQueue) readItems(bucket uint64, items []byte) {
 		if t.due < q.first {
 			q.fired = max(q.fired, t.due)
 		} else {
-			q.pushTimer(t)
+			q.open = append(q.open, q.numberTimer(t))
 		}
 	})
 }
 
-func (q *timerQueue) pushItems(bucket uint64, items []byte) { visitQueued(bucket, items, q.pushTimer) }
+func (q *timerQueue) insertTimer(t queuedTimer) {
+	numbered := q.numberTimer(t)
+	at, _ := slices.BinarySearchFunc(q.open, numbered, compareQueued)
+	q.open = slices.Insert(q.open, at, numbered)
+}
 
-func (q *timerQueue) pushTimer(t queuedTimer) {
+// numberTimer returns a copy with the next arrival.
+func (q *timerQueue) numberTimer(t queuedTimer) *queuedTimer {
+	numbered := q.slab.New()
 	q.arrivals++
-	t.arrival = q.arrivals
-	heap.Push(&q.open, &t)
+	*numbered, numbered.arrival = t, q.arrivals
+	return numbered
 }
 
 // dropFirst removes the timer that peekDue has returned. Timers that are due at the same time
 // must all be removed in one entry.
 func (q *timerQueue) dropFirst() {
-	t := heap.Pop(&q.open).(*queuedTimer)
-	if len(q.open) > 0 {
+	t := q.open[0]
+	if q.open = q.open[1:]; len(q.open) > 0 {
 		q.first, q.fired, q.moved = q.open[0].due, t.due, true
 		return
 	}
@@ -183,7 +191,7 @@ func (q *timerQueue) deleteOpen() {
 		q.pendingBytes -= len(p.items)
 		delete(q.pending, bucket)
 	}
-	q.open, q.fired, q.moved = q.open[:0], 0, false
+	q.open, q.fired, q.moved = nil, 0, false
 }
 
 // dropFired stores the first bucket anew without the timers that have fired, and closes it.
@@ -193,7 +201,6 @@ func (q *timerQueue) dropFired() {
 		return
 	}
 	q.deleteOpen()
-	slices.SortFunc(left, compareQueued)
 	for _, t := range left {
 		q.addItem(t.due, []byte(t.item))
 	}

@@ -77,17 +77,3 @@ func (t *queuedTimer) isBefore(d *dueTimer) bool {
 	order := cmp.Or(cmp.Compare(t.due, d.due), cmp.Compare(t.shard, d.Shard), cmp.Compare(t.port, d.port), strings.Compare(t.key, d.Key))
 	return order < 0 || order == 0 && t.id != "" && t.id < d.id
 }
-
-type queuedHeap []*queuedTimer
-
-func (h *queuedHeap) Len() int           { return len(*h) }
-func (h *queuedHeap) Less(i, j int) bool { return compareQueued((*h)[i], (*h)[j]) < 0 }
-func (h *queuedHeap) Swap(i, j int)      { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }
-func (h *queuedHeap) Push(t any)         { *h = append(*h, t.(*queuedTimer)) }
-
-func (h *queuedHeap) Pop() any {
-	last := len(*h) - 1
-	t := (*h)[last]
-	(*h)[last], *h = nil, (*h)[:last]
-	return t
-}
