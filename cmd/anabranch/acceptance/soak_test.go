@@ -12,7 +12,6 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/process"
-	"anabranch.dev/topology/retail"
 )
 
 // Variables of the mixed soak.
@@ -50,8 +49,8 @@ type soakPlan struct {
 	faults      []soakFault
 }
 
-// soak is three processes on Apache Kafka under a light load, with an operator who does
-// only what the status tells him to.
+// soak is three processes on Apache Kafka under a light load on every stream, with an operator
+// who does only what the status tells him to.
 type soak struct {
 	*trial
 	plan    soakPlan
@@ -63,14 +62,15 @@ type soak struct {
 	trouble string // the worst of the last status that named any
 	turn    int    // of the nodes in being asked
 
-	deadLetters *tail
-	refused     map[string]int // by id of an event that no stage takes: its dead letters
-	second      *secondCluster // nil before the first
+	outputs   *tail // all but the allocations
+	published published
+	refused   map[string]int // by id of an event that no stage takes: its dead letters
+	second    *secondCluster // nil before the first
 }
 
 // Nodes are killed, topics deleted and shortened, clocks set wrong, and odd customers,
-// events and neighbours turn up, in seeded order. No decision is lost or doubled, no
-// replica is quarantined, and the status does not say that all is well while orders wait.
+// events and neighbours turn up, in seeded order. No event or decision is lost or doubled,
+// no replica is quarantined, and the status does not say that all is well while orders wait.
 func TestMixedSoak(t *testing.T) {
 	t.Parallel()
 	skipShort(t, "kills processes and deletes topics for a minute")
@@ -135,10 +135,11 @@ func newSoak(t *testing.T, plan soakPlan, seed uint64) *soak {
 	s.trial = &trial{t: t, fleet: f, shop: newShop(t, s.broker.address()), also: s.logFailedOrder}
 	t.Cleanup(s.explain)
 	s.shop.opening(1_000_000)
+	openKiosk(s.shop)
 	s.settle(s.shop.sent())
 	s.shop.spread = true
-	s.load = &soakLoad{shop: s.shop}
-	s.deadLetters = newTail(t, s.broker.address(), s.countDeadLetter, retail.DefaultTopics()[retail.TopicDeadLetters])
+	s.load = &soakLoad{shop: s.shop, ordersPerShopper: plan.rate}
+	s.followOutputs()
 	s.begin(flow(t, plan.rate, s.load.placeOrder))
 	s.awaitDecisions(20) // so that every group has delivered
 	return s
@@ -171,16 +172,22 @@ func (s *soak) checkTotals() {
 	s.t.Helper()
 	status := s.finish()
 	events, dead := accounted(s.t, &status)
-	if events != s.shop.sent() || dead != int64(len(s.refused)) {
-		s.t.Errorf("%d events, %d dead letters; want %d and %d", events, dead, s.shop.sent(), len(s.refused))
+	if events != s.load.countEvents() || dead != int64(len(s.refused)) {
+		s.t.Errorf("%d events, %d dead letters; want %d and %d", events, dead, s.load.countEvents(), len(s.refused))
+	}
+	for _, in := range status.Inputs {
+		if in.Duplicates > 0 {
+			s.t.Errorf("%s/%d: %d duplicates; none was sent", in.Topic, in.Partition, in.Duplicates)
+		}
 	}
 	if n := s.released(); n > 0 {
 		s.t.Errorf("%d orders were released; want none", n)
 	}
+	s.checkStreams()
 	s.awaitDeadLetters()
 	s.stop()
 	s.checkQuarantine()
-	s.t.Logf("%d events, of them %d clicks and %d dead letters; %d orders got nothing", events, s.load.clicks, dead, s.log.out.Failed)
+	s.t.Logf("%d events, of them %d clicks of the largest customer and %d dead letters; %d orders got nothing", events, s.load.clicks, dead, s.log.out.Failed)
 }
 
 // logFailedOrder tells of an order that got nothing, though there is stock for all.

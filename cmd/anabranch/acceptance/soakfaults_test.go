@@ -155,7 +155,7 @@ func (s *soak) sendRefused() int {
 }
 
 // countDeadLetter wants none but one for each event of sendRefused.
-func (s *soak) countDeadLetter(_ string, r *connectors.RawRecord) {
+func (s *soak) countDeadLetter(r *connectors.RawRecord) {
 	var letter struct {
 		Reason string
 		Origin struct{ ID string }
@@ -172,7 +172,7 @@ func (s *soak) countDeadLetter(_ string, r *connectors.RawRecord) {
 func (s *soak) awaitDeadLetters() {
 	s.t.Helper()
 	s.await("a dead letter for each event that no stage takes", func() bool {
-		s.deadLetters.toEnd()
+		s.outputs.toEnd()
 		for _, n := range s.refused {
 			if n == 0 {
 				return false

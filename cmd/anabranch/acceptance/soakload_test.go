@@ -20,6 +20,9 @@ type soakLoad struct {
 	decided int // how many of placed are, from the first on
 	cookies int // of the largest customer, who clicks with every order
 	clicks  int
+
+	ordersPerShopper int
+	shoppers         []time.Time // when each came
 }
 
 type placedOrder struct {
@@ -36,6 +39,12 @@ func (l *soakLoad) placeOrder(ctx context.Context, id string) error {
 	for _, id := range l.backlog {
 		l.placed = append(l.placed, placedOrder{id, time.Now()})
 		if err := l.queueLocked(ctx, retail.TopicSales, id, order(id, 1)); err != nil {
+			return err
+		}
+		if len(l.placed)%l.ordersPerShopper != 0 {
+			continue
+		}
+		if err := l.sendShopperLocked(ctx); err != nil {
 			return err
 		}
 	}

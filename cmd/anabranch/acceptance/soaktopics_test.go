@@ -88,7 +88,7 @@ func (s *soak) deleteOutput() string {
 	s.await(topic+" is made again", func() bool { return s.listTopics().Has(topic) })
 	s.topic = decisions
 	s.topic.connect(s.broker.address())
-	s.deadLetters.connect(s.broker.address())
+	s.outputs.connect(s.broker.address())
 	s.awaitDeadLetters()
 	return hit
 }

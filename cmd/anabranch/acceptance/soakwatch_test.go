@@ -123,7 +123,7 @@ func (s *soak) whileDrained(do func()) {
 	s.awaitDecisions(0)
 	s.settle(0)
 	s.topic.toEnd()
-	s.deadLetters.toEnd()
+	s.outputs.toEnd()
 	do()
 }
 
