@@ -64,7 +64,7 @@ func Lifetime(d state.Time) Bound { return func(t *state.Table) { t.Lifetime = d
 
 // Inline is for a table that mostly has one small row, which changes seldom or together with the key's
 // timers and other inline rows. From feature level 6 that row is stored with those, which saves a row. A
-// table that has been inline must stay so.
+// table that has been inline must stay so: a node refuses to start otherwise.
 func Inline() Bound { return func(t *state.Table) { t.Inline = true } }
 
 // Main is MaxRows(1) and [Inline], at any size, for the table that most calls of a stage write. It also

@@ -32,7 +32,12 @@ type notebook struct {
 func (o *notebook) Declare(d *operators.Declaration) {
 	var tables []operators.Table[note]
 	for _, name := range o.tables {
-		tables = append(tables, operators.Keeps[note](d, name, operators.Lifetime(state.Day)))
+		bounds := []operators.Bound{operators.Lifetime(state.Day)}
+		name, inline := strings.CutSuffix(name, ":inline")
+		if inline {
+			bounds = append(bounds, operators.Inline())
+		}
+		tables = append(tables, operators.Keeps[note](d, name, bounds...))
 	}
 	o.noted = operators.On(d, "noted", func(c operators.Context, n *note) error {
 		tables[0].Set(c, "", *n)
@@ -106,4 +111,8 @@ func TestChangedTopology(t *testing.T) {
 	open("diary", "pages", "", fmt.Sprintf("lacks stage %#08x", state.IDOf("book")))
 	open("book", "sheets", "", `of stage "book"`)
 	open("book", "pages", "", accepted)
+
+	open("book", "pages:inline", "", accepted)
+	open("book", "pages", "", `table "book/pages" of topology notes was inline`)
+	open("book", "sheets", "book/pages", accepted)
 }

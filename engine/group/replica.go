@@ -115,7 +115,7 @@ func (r *replica) openStore() (store Store, c *core.Core, err error) {
 	if c, err = core.New(r.cfg.Core, store); err != nil {
 		return store, nil, err
 	}
-	return store, c, checkTopology(r.cfg, store)
+	return store, c, checkTopology(r.cfg, store, c.Level())
 }
 
 // startWriter runs the store's write-behind and watches it for faults.

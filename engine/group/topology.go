@@ -31,7 +31,7 @@ type topologyNames struct {
 var topologyFormat = stored.Format{VersionMember: "version", Version: 1, First: 1}
 
 // checkTopology refuses a state that has rows of stages or tables unknown to the plan.
-func checkTopology(cfg *Config, store Store) error {
+func checkTopology(cfg *Config, store Store, level uint64) error {
 	path, names := filepath.Join(cfg.Dir, topologyFile), storedNames(cfg.Core.Plan)
 	var before topologyNames
 	text, err := faultdisk.ReadFile(path)
@@ -43,6 +43,9 @@ func checkTopology(cfg *Config, store Store) error {
 	}
 	if slices.Equal(before.Names, names) {
 		return nil
+	}
+	if err := refuseHiddenRows(cfg.Core.Plan, before.Names); err != nil && level >= core.BlockLevel {
+		return err
 	}
 	if err := refuseUnknownRows(store, cfg.Core.Plan, before.Names); err != nil {
 		return err
@@ -59,9 +62,25 @@ func storedNames(plan *topology.Plan) []string {
 	names := slices.Concat(plan.Names(), plan.Retired)
 	for _, t := range core.Tables(plan) {
 		names = append(names, t.Stage, t.Stage+"/"+t.Name)
+		if t.Inline {
+			names = append(names, inlineName(t))
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+func inlineName(t *state.Table) string { return t.Stage + "/" + t.Name + " (inline)" }
+
+// refuseHiddenRows refuses a table that is no longer inline, because its inline rows would not be found.
+func refuseHiddenRows(plan *topology.Plan, formerNames []string) error {
+	for _, t := range core.Tables(plan) {
+		if !t.Inline && slices.Contains(formerNames, inlineName(t)) {
+			return fmt.Errorf("%w: table %q of topology %s was inline: declare it with operators.Inline again, or retire it and use a new table",
+				ErrTopologyChanged, t.Stage+"/"+t.Name, plan.Name)
+		}
+	}
+	return nil
 }
 
 func namesByID(names []string) map[uint32]string {
