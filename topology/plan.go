@@ -72,15 +72,15 @@ type Input struct {
 type SinkLink struct {
 	Topic string // alias, such as "allocations"
 	Port  *operators.OutPort
-	// Conflated ports publish only the latest event per record key, at most
-	// every ConflateEvery of log time; their topic is compacted.
+	// Conflated ports publish only the latest event per record key, in rounds
+	// that are ConflateEvery of log time apart; their topic is compacted.
 	Conflated bool
 	// Indexed ports keep decision id → key for IndexLifetime, so that a
 	// decision can be found by its id.
 	Indexed bool
 }
 
-// ConflateEvery is how often, in log time, a conflated record may be published.
+// ConflateEvery is the least log time between two rounds of conflated records.
 const ConflateEvery = 100 * state.Millisecond
 
 // IndexLifetime is how long a decision can be found by its id.

@@ -46,7 +46,7 @@ type conflateBlock struct {
 type queuedRecord struct {
 	shard, stage uint64
 	key          string
-	round        state.Time // when it is due, with all that are emitted until it begins to leave
+	round        state.Time // when its round is due; a round takes records until it begins to leave
 	record       *operators.Record
 }
 
@@ -88,8 +88,13 @@ type queuedBlock struct {
 
 const (
 	maxFlushRecords  = 64       // bounds one flush
-	sliceRecords     = 8        // bounds each flush of a larger round, unless it is late
-	maxQueuedRecords = 16 << 10 // a longer queue is due at once, even if log time stands still
+	maxQueuedRecords = 16 << 10 // records beyond these are due at once, even if log time stands still
+
+	// A round of more than maxFlushRecords leaves in slices, which ride on entries that come anyway.
+	sliceRecords  = 8
+	maxSliceGap   = state.Millisecond
+	spreadTime    = 10 * state.Millisecond
+	slicePatience = 5 * state.Millisecond // after which a slice gets an entry, and is a whole flush
 )
 
 func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Time) *conflater {
@@ -103,8 +108,8 @@ func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Ti
 	})
 	for i := range c.queue {
 		c.queue[i].record = o.copyDecoded(c.queue[i].record)
-		c.latest[c.queue[i].conflateKey()] = i
 	}
+	c.indexQueue()
 	return c
 }
 
@@ -140,14 +145,13 @@ func (c *conflater) scheduleBacklog() {
 
 func (c *conflater) isDueBy(t state.Time) bool { return c.due != 0 && c.due <= t }
 
-// isLeaving reports whether a round's first slice has left.
+// isLeaving reports whether a round's first slice has left: only a slice moves due beyond its round.
 func (c *conflater) isLeaving(round state.Time) bool { return round < c.due }
 
-// nextTick returns when a flush needs an entry of its own, or 0. The rest of a round waits a little
-// for entries that come anyway.
+// nextTick returns when a flush needs an entry of its own, or 0.
 func (c *conflater) nextTick() state.Time {
 	if c.flushed < len(c.queue) && c.isLeaving(c.queue[c.flushed].round) {
-		return c.due + 5*state.Millisecond
+		return c.due + slicePatience
 	}
 	return c.due
 }
@@ -158,7 +162,24 @@ func (c *conflater) holdsRecordsOf(at state.Time) bool {
 	return c.isDueBy(at) || c.flushed < len(c.queue) && c.queue[c.flushed].round <= at
 }
 
-func (c *conflater) rewindTo(to state.Time) { c.due = min(c.due, to) }
+// rewindTo makes all waiting records due by a time.
+func (c *conflater) rewindTo(to state.Time) {
+	c.due = min(c.due, to)
+	for i := range c.queue {
+		c.queue[i].round = min(c.queue[i].round, to)
+	}
+	c.indexQueue()
+	for _, b := range c.blocks {
+		c.storeBlock(c.cellOf(c.groupShard), b)
+	}
+}
+
+func (c *conflater) indexQueue() {
+	clear(c.latest)
+	for i := range c.queue {
+		c.latest[c.queue[i].conflateKey()] = i
+	}
+}
 
 // flushRecords moves the records that have waited longest to the outbox, by shard, port and key.
 func (c *conflater) flushRecords() {
@@ -182,13 +203,13 @@ func (c *conflater) flushRecords() {
 	for _, row := range batch {
 		c.publishRecord(row)
 	}
-	c.batch, c.due = batch, c.chooseNextDue(round)
+	c.batch, c.due = batch, c.chooseNextDue(round, room)
 }
 
 func (c *conflater) chooseFlushSize() int {
 	waiting := c.queue[c.flushed:]
 	switch {
-	case c.logTime-c.due >= topology.ConflateEvery || len(waiting) >= maxQueuedRecords:
+	case c.cfg.Clock == ClockReplay || c.logTime-c.due >= slicePatience || len(waiting) >= maxQueuedRecords:
 		return maxFlushRecords
 	case c.isLeaving(waiting[0].round):
 		return sliceRecords
@@ -204,16 +225,19 @@ func (c *conflater) chooseFlushSize() int {
 	return maxFlushRecords
 }
 
-// chooseNextDue spreads the rest of a round over up to half of the time until the next one.
-func (c *conflater) chooseNextDue(round state.Time) state.Time {
+// chooseNextDue follows a flush with room for so many records. Each takes a share of spreadTime that
+// grows as fewer wait, so that the largest round leaves in about five times that.
+func (c *conflater) chooseNextDue(round state.Time, room int) state.Time {
 	waiting := c.queue[c.flushed:]
 	switch {
 	case len(waiting) == 0:
 		return 0
 	case waiting[0].round != round:
-		return min(waiting[0].round, c.logTime+topology.ConflateEvery) // log time may have been rewound
+		return waiting[0].round
+	case c.cfg.Clock == ClockReplay: // nobody waits for a single decision
+		return c.due
 	}
-	return c.due + min(state.Millisecond, sliceRecords*topology.ConflateEvery/10/state.Time(len(waiting)))
+	return c.due + state.Time(room)*min(maxSliceGap/sliceRecords, spreadTime/state.Time(len(waiting))+1)
 }
 
 func (c *conflater) flushAll() {
@@ -277,8 +301,5 @@ func (c *conflater) dropFlushed() {
 		c.blocks[i].from, c.blocks[i].to = c.blocks[i].from-c.flushed, c.blocks[i].to-c.flushed
 	}
 	c.flushed = 0
-	clear(c.latest)
-	for i := range c.queue {
-		c.latest[c.queue[i].conflateKey()] = i
-	}
+	c.indexQueue()
 }

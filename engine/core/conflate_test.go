@@ -56,7 +56,7 @@ func TestLargeRoundLeavesInSlices(t *testing.T) {
 	r.raiseTo(core.BlockLevel)
 	r.tellLatest(keys)
 	began, published := r.now, map[string]int{}
-	for r.now += topology.ConflateEvery; r.now < began+2*topology.ConflateEvery; r.now += state.Millisecond {
+	for r.now += topology.ConflateEvery; r.now < began+2*topology.ConflateEvery; r.now += state.Millisecond / 2 {
 		out := r.tell(told{Key: fmt.Sprint("k", keys-1), N: 1, Do: "latest"})
 		if len(out.Records) > 8 {
 			t.Fatalf("one entry published %d records; want at most 8", len(out.Records))
@@ -71,8 +71,8 @@ func TestLargeRoundLeavesInSlices(t *testing.T) {
 	if len(published) != keys || slices.Max(slices.Collect(maps.Values(published))) != 1 {
 		t.Errorf("one round published %v; want each of %d keys once", published, keys)
 	}
-	if out := r.apply(0); len(out.Records) != 1 || out.Records[0].Payload.Value.(*told).N != 101 {
-		t.Errorf("the next round = %+v; want the busy key with the sum 101", out.Records)
+	if out := r.apply(0); len(out.Records) != 1 || out.Records[0].Payload.Value.(*told).N != 201 {
+		t.Errorf("the next round = %+v; want the busy key with the sum 201", out.Records)
 	}
 }
 
@@ -81,12 +81,33 @@ func TestLargeRoundLeavesWithoutFurtherEvents(t *testing.T) {
 	r := newRig(t, 1)
 	r.raiseTo(core.BlockLevel)
 	r.tellLatest(keys)
-	published := 0
-	for end := r.now + 2*topology.ConflateEvery; r.cores[0].NextTimer() <= end; {
+	published, entries := 0, 0
+	for end := r.now + 2*topology.ConflateEvery; r.cores[0].NextTimer() <= end; entries++ {
 		r.now = max(r.now, r.cores[0].NextTimer())
 		published += len(r.apply(0).Records)
 	}
-	if published != keys {
-		t.Errorf("%d records left before the next round; want %d", published, keys)
+	if published != keys || entries > keys/50 {
+		t.Errorf("%d records left before the next round, in %d entries; want %d, in at most %d", published, entries, keys, keys/50)
+	}
+}
+
+func TestBusyKeyIsPublishedAfterARewind(t *testing.T) {
+	r := newRig(t, 1)
+	r.raiseTo(core.BlockLevel)
+	r.tellLatest(300)
+	r.now -= state.Day
+	r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRewind, To: int64(r.now)}})
+	r.restart()
+	busy := 0
+	for n := range 3500 {
+		r.now += state.Millisecond / 10
+		for _, record := range r.tell(told{Key: fmt.Sprint("k", n%300), N: 1, Do: "latest"}, told{Key: "busy", N: 1, Do: "latest"}).Records {
+			if record.Key == "busy" {
+				busy++
+			}
+		}
+	}
+	if busy != 3 {
+		t.Errorf("the busy key was published %d times in 350 ms; want 3", busy)
 	}
 }

@@ -26,7 +26,7 @@ func (c *Core) Knows() uint64 { return c.txn.cfg.Knows }
 // Members returns the cluster's nodes, or nil if they never changed. It must not be modified.
 func (c *Core) Members() *Members { return c.membership.readMembers() }
 
-// NextTimer returns a lower bound of the log time at which work is next due, 0 for never.
+// NextTimer returns the log time by which an entry is needed for due work, or an earlier one; 0 for never.
 func (c *Core) NextTimer() state.Time {
 	return earlierOf(earlierOf(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.nextTick())
 }
