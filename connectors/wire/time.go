@@ -124,7 +124,7 @@ const minuteBytes = len("2006-01-02T15:04:")
 // parseSecondsUTC reads what follows the minute of a time in RFC 3339, if that ends with Z.
 func parseSecondsUTC(text []byte) (within state.Time, ok bool) {
 	const longest = minuteBytes + len("05.999999999Z")
-	if len(text) < minuteBytes+len("05Z") || len(text) > longest || text[minuteBytes-1] != ':' || text[len(text)-1] != 'Z' {
+	if len(text) < minuteBytes+len("05Z") || len(text) > longest || text[13] != ':' || text[16] != ':' || text[len(text)-1] != 'Z' {
 		return 0, false
 	}
 	seconds := text[minuteBytes : len(text)-1]
