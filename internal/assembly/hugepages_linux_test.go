@@ -18,9 +18,9 @@ func TestHugePagesAreAdvisedAndNotTouched(t *testing.T) {
 	}
 	const bytes = 1 << 30
 	before := residentBytes()
-	UseHugePages(bytes)
+	adviseHugePages(bytes)
 	if grown := residentBytes() - before; grown > bytes/4 {
-		t.Errorf("UseHugePages(%d) made %d bytes resident; want hardly any", bytes, grown)
+		t.Errorf("adviseHugePages(%d) made %d bytes resident; want hardly any", bytes, grown)
 	}
 	mappings, err := os.ReadFile("/proc/self/smaps")
 	if err != nil {
@@ -33,7 +33,7 @@ func TestHugePagesAreAdvisedAndNotTouched(t *testing.T) {
 		}
 	}
 	if advised < bytes {
-		t.Errorf("UseHugePages(%d) advised %d bytes; want all", bytes, advised)
+		t.Errorf("adviseHugePages(%d) advised %d bytes; want all", bytes, advised)
 	}
 }
 
@@ -47,7 +47,9 @@ func TestFaultingInKeepsTheContent(t *testing.T) {
 		t.Skip("skipped: the kernel is older than 5.14")
 	}
 	piece[0] = 7
-	faultInPieces([]uintptr{uintptr(unsafe.Pointer(&piece[0]))})
+	if err := faultInPiece(uintptr(unsafe.Pointer(&piece[0]))); err != nil {
+		t.Fatal(err)
+	}
 	pages := make([]byte, hugePagePiece/os.Getpagesize())
 	if _, _, errno := unix.Syscall(unix.SYS_MINCORE, uintptr(unsafe.Pointer(&piece[0])), hugePagePiece, uintptr(unsafe.Pointer(&pages[0]))); errno != 0 {
 		t.Fatal(errno)

@@ -26,10 +26,14 @@ func (l *memoryLimiter) faultInReserve(pieces []uintptr) {
 		return
 	}
 	awaitSteadyFlow(func() int64 { return readRuntimeMetric("/gc/heap/allocs:bytes") })
-	faultInPieces(pieces)
-	l.mu.Lock()
-	l.faultedIn = int64(len(pieces)) * hugePagePiece
-	l.mu.Unlock()
+	for _, piece := range pieces {
+		if faultInPiece(piece) != nil {
+			break // kernels before 5.14 refuse, and leave it to the first write
+		}
+		l.mu.Lock()
+		l.faultedIn += hugePagePiece
+		l.mu.Unlock()
+	}
 	l.adjustLimit()
 }
 
@@ -44,13 +48,13 @@ func awaitSteadyFlow(allocated func() int64) {
 	}
 }
 
-// faultInPieces has the kernel back pieces of the heap with memory, and leaves their content as it is.
-// Kernels before 5.14 refuse, and leave it to the first write.
-func faultInPieces(addresses []uintptr) {
+// faultInPiece has the kernel back a piece of the heap with memory, and leaves its content as it is.
+func faultInPiece(piece uintptr) error {
 	const hugePage = 2 << 20 // one at a time, because the call holds a lock on the address space
-	for _, piece := range addresses {
-		for at := piece; at < piece+hugePagePiece; at += hugePage {
-			_, _, _ = unix.Syscall(unix.SYS_MADVISE, at, hugePage, unix.MADV_POPULATE_WRITE)
+	for at := piece; at < piece+hugePagePiece; at += hugePage {
+		if _, _, errno := unix.Syscall(unix.SYS_MADVISE, at, hugePage, unix.MADV_POPULATE_WRITE); errno != 0 {
+			return errno
 		}
 	}
+	return nil
 }

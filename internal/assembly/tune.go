@@ -133,8 +133,8 @@ func (l *memoryLimiter) nextLimit(u memoryUsage) int64 {
 	}
 	limit := l.budget.bytes
 	if l.budget.resident {
-		l.outside = max(l.outside, u.outside)
-		limit -= l.outside + limit/16 // for what grows until the next collection
+		l.outside = max(l.outside, u.outside-max(0, l.faultedIn-u.inUse)) // the heap will grow into what is faulted in
+		limit -= l.outside + limit/16                                     // for what grows until the next collection
 	}
 	return max(limit, l.floor)
 }
