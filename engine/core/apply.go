@@ -73,7 +73,7 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		if t.messageCount == 0 && (t.cfg.Clock == ClockWall || e.Time != 0) {
 			c.scheduler.fireDueTimers()
 		}
-		c.scheduler.fireOrderedTimers() // their results must precede the announcement below
+		c.scheduler.fireOrderedTimers() // their results must precede the announcement of watermarks
 		c.dispatcher.deliverSums()
 	}
 	c.outbox.closeBlock()

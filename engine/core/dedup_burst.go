@@ -28,7 +28,7 @@ const (
 func (r *burstRow) holdsEvent(hash uint64) bool {
 	var wanted [8]byte
 	binary.LittleEndian.PutUint64(wanted[:], hash)
-	for at := 0; ; at++ { // the search for one byte takes 32 at a time
+	for at := 0; ; at++ { // searching for the first byte is faster than comparing every hash
 		i := bytes.IndexByte(r.Hashes[at:], wanted[0])
 		if at += i; i < 0 || at%8 == 0 && bytes.HasPrefix(r.Hashes[at:], wanted[:]) {
 			return i >= 0

@@ -65,14 +65,15 @@ func (f *fsm) applyCommand(l *raft.Log) {
 		f.failure.stopReplica("apply", fmt.Errorf("decode entry %d: %w", l.Index, err))
 		return
 	}
-	if own != nil { // deferred, so that the decision does not wait for it
-		defer f.cfg.Metrics.ObserveCommit(time.Since(own.at))
-		defer f.cfg.Metrics.ObserveProposal(len(l.Data), countEvents(entry))
-	}
+	committed := time.Now()
 	f.replica.applyEntry(l.Index, entry, func(a leader.Applied) {
 		a.Own = own != nil
 		f.publishOutput(a, entry)
 	})
+	if own != nil { // only now, so that the decision does not wait for it
+		f.cfg.Metrics.ObserveCommit(committed.Sub(own.at))
+		f.cfg.Metrics.ObserveProposal(len(l.Data), countEvents(entry))
+	}
 }
 
 // decodeEntry skips decoding for the leader's own proposal, unless that is written at an older

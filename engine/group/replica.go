@@ -4,14 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
-	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -168,7 +166,7 @@ func (r *replica) applyEntry(index uint64, entry *core.Entry, publish func(leade
 		}
 	}()
 	indexBefore, timeBefore := r.store.Applied(), r.core.LogTime()
-	out := r.core.ApplyAndAnnounce(index, entry, r.announceRecords)
+	out := r.core.ApplyAndAnnounce(index, entry, r.cfg.Records)
 	if digestDue(r.cfg.Core.Clock, timeBefore, r.core.LogTime(), indexBefore, r.store.Applied()) {
 		r.store.Digests(r.digests.addDigest)
 	}
@@ -176,13 +174,6 @@ func (r *replica) applyEntry(index uint64, entry *core.Entry, publish func(leade
 	a.OutboxRecords, a.OutboxBytes = r.core.OutboxDepth()
 	r.cfg.Metrics.ObserveApply(time.Since(start))
 	publish(a)
-}
-
-// announceRecords hands an entry's records to the node, and lets the goroutines that this wakes
-// run before the entry's rows are stored: waking another thread for them would take longer.
-func (r *replica) announceRecords(records []*operators.Record) {
-	r.cfg.Records(records)
-	runtime.Gosched()
 }
 
 // announceChanges records what an entry changed about members, level, halt and shards, and

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"runtime"
 	"sync"
 
 	"anabranch.dev/connectors"
@@ -41,8 +42,15 @@ func (s *watchers) addWatcher(ctx context.Context) <-chan connectors.Watched {
 	return w.ch
 }
 
-// publishRecords runs on the groups' apply goroutines.
+// publishRecords runs on the groups' apply goroutines. It lets the watchers run before the entry's
+// rows are stored: waking another thread for them would take longer.
 func (s *watchers) publishRecords(records []*operators.Record) {
+	if s.sendRecords(records) {
+		runtime.Gosched()
+	}
+}
+
+func (s *watchers) sendRecords(records []*operators.Record) (watched bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for w := range s.all {
@@ -55,4 +63,5 @@ func (s *watchers) publishRecords(records []*operators.Record) {
 			}
 		}
 	}
+	return len(s.all) > 0
 }

@@ -105,7 +105,7 @@ func (w *writer) drainQueue(ctx context.Context) error {
 func (w *writer) serveBarriers(ctx context.Context, all bool) error {
 	barriers := w.s.queue.takeBarriers(all)
 	if w.slicer = (slicer{}); !slices.ContainsFunc(barriers, (*barrier).isAwaited) {
-		w.slicer.allowRests(min(w.s.opts.FlushEvery/2, maxRestingTime), func() bool { return ctx.Err() != nil || w.s.queue.isAwaited(w.s.written.Load()) })
+		w.slicer.allowRests(min(w.s.opts.FlushEvery/2, maxRestingTime), func() bool { return ctx.Err() != nil || w.s.Err() != nil || w.s.queue.isAwaited(w.s.written.Load()) })
 	}
 	for _, b := range barriers {
 		err := w.s.Err()
