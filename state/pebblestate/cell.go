@@ -83,6 +83,28 @@ func (c *cell) Scan(t *state.Table, prefix, from string, fn func(row string, val
 	}
 }
 
+// ScanKeys is Scan without a prefix and without decoding.
+func (c *cell) ScanKeys(t *state.Table, from string, fn func(row string) bool) {
+	if tb := c.accessTable(t); tb != nil {
+		tb.scanKeys(from, fn)
+	}
+}
+
+// Has is Get(t, row) != nil without decoding.
+func (c *cell) Has(t *state.Table, row string) bool {
+	tb := c.accessTable(t)
+	if tb == nil {
+		return false
+	}
+	sl := tb.slots.findAmongFew(row)
+	if sl == nil {
+		if sl = tb.findSlot(tb.hashRow(row), row); sl != nil && sl.value != nil {
+			c.s.admitSlot(sl)
+		}
+	}
+	return sl != nil && sl.value != nil
+}
+
 // Count implements [state.Cell].
 func (c *cell) Count(t *state.Table) int {
 	if tb := c.accessTable(t); tb != nil {

@@ -180,7 +180,7 @@ func (tb *table) eachExpiry(fn func(row []byte, expires state.Time)) {
 		return true
 	}
 	if !tb.allInMemory() && !tb.reloadRows(tb.cell.s.opts.limits.loadRows) {
-		tb.ascendRows("", "", visit)
+		tb.ascendRows("", "", false, visit)
 		return
 	}
 	tb.renewRows()

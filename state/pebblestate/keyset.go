@@ -21,7 +21,10 @@ func appendKey[K string | []byte](page []byte, key K) []byte {
 
 // keyAt returns the key at an offset of a page, and the offset of the next.
 func keyAt(page []byte, at int) (key []byte, next int) {
-	n, size := binary.Uvarint(page[at:])
+	n, size := uint64(page[at]), 1
+	if n >= 0x80 {
+		n, size = binary.Uvarint(page[at:])
+	}
 	next = at + size + int(n)
 	return page[at+size : next], next
 }

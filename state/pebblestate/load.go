@@ -212,7 +212,7 @@ func (tb *table) reloadScanned() {
 	if !tb.counted || tb.count > limits.noteRows || tb.allInMemory() {
 		return
 	}
-	if tb.diskScans++; int(tb.diskScans)*rowsPerScan < max(tb.count, limits.loadRows) {
+	if int(tb.diskScans+1)*rowsPerScan < max(tb.count, limits.loadRows) {
 		return
 	}
 	tb.cell.s.counts.loads++

@@ -184,6 +184,8 @@ func (m *machine) actions() map[string]func(*rapid.T) {
 	return map[string]func(*rapid.T){
 		"":             m.use(m.check),
 		"get":          m.use(m.get),
+		"has":          m.use(m.has),
+		"scan keys":    m.use(m.scanKeys),
 		"set":          m.use(m.set),
 		"set again":    m.use(m.set),
 		"same":         m.use(m.same),
@@ -224,6 +226,21 @@ func (m *machine) get() {
 	real, model := m.cells()
 	t, row := m.table(), m.row()
 	m.equal(fmt.Sprintf("Get(%s, %q)", t, row), real.Get(t, row), model.Get(t, row))
+}
+
+func (m *machine) has() {
+	real, model := m.cells()
+	t, row := m.table(), m.row()
+	m.equal(fmt.Sprintf("Has(%s, %q)", t, row), real.(*cell).Has(t, row), model.Get(t, row) != nil)
+}
+
+func (m *machine) scanKeys() {
+	real, model := m.cells()
+	t, from, limit := m.table(), m.row(), rapid.IntRange(1, 8).Draw(m.t, "limit")
+	var got, want []string
+	real.(*cell).ScanKeys(t, from, func(row string) bool { got = append(got, row); return len(got) < limit })
+	model.Scan(t, "", from, func(row string, _ state.Visitable) bool { want = append(want, row); return len(want) < limit })
+	m.equal("ScanKeys", fmt.Sprintf("%q", got), fmt.Sprintf("%q", want))
 }
 
 func (m *machine) set() {

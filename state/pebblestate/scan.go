@@ -26,7 +26,7 @@ func (tb *table) scanRows(prefix, from string, fn func(row string, value state.V
 	if s.scans == 0 {
 		tb.reloadScanned()
 	}
-	tb.ascendRows(prefix, from, func(r foundRow) bool {
+	tb.ascendRows(prefix, from, false, func(r foundRow) bool {
 		if r.address != 0 && s.decodedBytes < s.maxDecodedBytes {
 			r.slot = tb.openRecord(r.hash, r.row, r.address)
 		}
@@ -37,12 +37,20 @@ func (tb *table) scanRows(prefix, from string, fn func(row string, value state.V
 	})
 }
 
+func (tb *table) scanKeys(from string, fn func(row string) bool) {
+	if tb.cell.s.scans == 0 {
+		tb.reloadScanned()
+	}
+	tb.ascendRows("", from, true, func(r foundRow) bool { return fn(r.row) })
+}
+
 // rowOrder is the sorted row keys of a table, at least those that Pebble lacks. The first scan
 // that needs it builds it, and writes keep it up to date.
 type rowOrder struct {
 	keySet
-	whole bool  // it has all keys
-	limit int64 // size above which it is rebuilt without the keys that Pebble has
+	whole  bool   // it has all keys
+	window window // it has all keys in there
+	limit  int64  // size above which it is rebuilt without the keys that Pebble has
 }
 
 func (o *rowOrder) memoryBytes() int64 { return keyPageBytes + o.bytes*3/2 }
@@ -119,8 +127,11 @@ type foundRow struct {
 	address address // of stored, if that is in the log
 }
 
-// locateRow finds the current version of a row. onDisk is positioned at the row, or nil.
-func (tb *table) locateRow(row string, onDisk *pebble.Iterator) (r foundRow, exists bool) {
+// isInMemory is false for a row that [table.locateRow] has not found.
+func (r *foundRow) isInMemory() bool { return r.slot != nil || r.address != 0 }
+
+// locateRow finds the current version of a row that Pebble or the order has, unless that is only in Pebble.
+func (tb *table) locateRow(row string) (r foundRow, exists bool) {
 	s := tb.cell.s
 	r.row, r.hash = row, tb.hashRow(row)
 	if r.slot = tb.slots.findByRow(r.hash, row); r.slot != nil {
@@ -130,58 +141,85 @@ func (tb *table) locateRow(row string, onDisk *pebble.Iterator) (r foundRow, exi
 		r.stored = s.log.recordAt(r.address).value()
 		return r, !s.log.recordAt(r.address).hasFlag(flagDeleted)
 	}
-	if onDisk == nil {
-		tb.raiseFault(errRowLost)
-	}
-	r.stored = valueOf(onDisk)
 	return r, true
 }
 
-// ascendRows is scanRows without decoding. It merges memory and, if necessary, Pebble.
-func (tb *table) ascendRows(prefix, from string, fn func(r foundRow) bool) {
+// openIterator returns an iterator over the table's rows with a prefix, and where the row begins in its keys.
+func (tb *table) openIterator(prefix string) (it *pebble.Iterator, skip int) {
+	tb.diskScans++
+	lower := bytes.Clone(tb.rowKey(prefix))
+	it, err := tb.cell.s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: codec.PrefixEnd(lower)})
+	tb.raiseFault(err)
+	return it, len(lower) - len(prefix)
+}
+
+// ascendRows is scanRows without decoding. It merges memory and, if necessary, Pebble. With keysOnly,
+// fn may read only the key of a row.
+func (tb *table) ascendRows(prefix, from string, keysOnly bool, fn func(r foundRow) bool) {
 	s := tb.cell.s
 	whole := tb.allInMemory() || tb.reloadRows(s.opts.limits.loadRows)
 	if whole {
 		tb.renewRows()
 	}
-	if tb.order == nil || whole && !tb.order.whole {
+	if o := tb.order; o == nil || whole && !o.whole || !whole && o.bytes > o.limit {
 		tb.buildOrder(whole)
+	}
+	atStart := from <= tb.lowest
+	from = max(from, tb.lowest)
+	order := tb.order
+	if !whole && prefix == "" && !order.window.contains(from) && s.scans == 0 { // an outer scan may have a cursor in the order
+		tb.loadWindow(from)
+	}
+	known := order.window
+	if whole {
+		known = window{open: true}
 	}
 	s.scans++
 	defer func() { s.scans-- }()
-	atStart := from <= tb.lowest
-	from = max(from, tb.lowest)
-	var it *pebble.Iterator
-	onDisk, skip := false, 0
-	if !whole {
-		lower := bytes.Clone(tb.rowKey(prefix))
-		var err error
-		it, err = s.db.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: codec.PrefixEnd(lower)})
-		tb.raiseFault(err)
-		defer func() { tb.raiseFault(it.Close()) }()
-		onDisk, skip = tb.checkMove(it, it.SeekGE(tb.rowKey(from))), len(lower)-len(prefix)
+	visit := func(r foundRow) bool {
+		if atStart {
+			tb.lowest, atStart = r.row, false
+		}
+		return fn(r)
 	}
-	cursor, _ := tb.order.seekKey(from)
+	more := true
+	if known.contains(from) {
+		from, more = tb.visitWindow(order, known, prefix, from, keysOnly, visit)
+	}
+	if more {
+		tb.mergeRows(order, prefix, from, visit)
+	}
+}
+
+// mergeRows visits the rows of Pebble and of the table's order together.
+func (tb *table) mergeRows(order *rowOrder, prefix, from string, fn func(r foundRow) bool) {
+	it, skip := tb.openIterator(prefix)
+	defer func() { tb.raiseFault(it.Close()) }()
+	onDisk := tb.checkMove(it, it.SeekGE(tb.rowKey(from)))
+	cursor, _ := order.seekKey(from)
 	for key, inMemory := cursor.nextKey(); inMemory || onDisk; {
-		row, source := key, (*pebble.Iterator)(nil)
-		if onDisk && (!inMemory || bytes.Compare(it.Key()[skip:], key) <= 0) {
-			row, source = it.Key()[skip:], it
+		row, isStored := key, onDisk && (!inMemory || bytes.Compare(it.Key()[skip:], key) <= 0)
+		if isStored {
+			row = it.Key()[skip:]
 		}
 		if !bytes.HasPrefix(row, []byte(prefix)) {
 			return
 		}
-		if r, exists := tb.locateRow(string(row), source); exists {
-			if atStart {
-				tb.lowest, atStart = r.row, false
-			}
-			if !fn(r) {
-				return
-			}
+		r, exists := tb.locateRow(string(row))
+		switch {
+		case r.isInMemory():
+		case isStored:
+			r.stored = valueOf(it)
+		default:
+			tb.raiseFault(errRowLost)
+		}
+		if exists && !fn(r) {
+			return
 		}
 		if inMemory && bytes.Equal(row, key) {
 			key, inMemory = cursor.nextKey()
 		}
-		if source != nil {
+		if isStored {
 			onDisk = tb.checkMove(it, it.Next())
 		}
 	}
@@ -198,7 +236,7 @@ func (tb *table) checkMove(it rowIterator, found bool) bool {
 func (tb *table) countRows() int {
 	if !tb.counted {
 		n := 0
-		tb.ascendRows("", "", func(r foundRow) bool {
+		tb.ascendRows("", "", false, func(r foundRow) bool {
 			tb.cell.s.index.noteEvicted(r.hash)
 			n++
 			return true
@@ -212,6 +250,6 @@ func (tb *table) hasRows() (found bool) {
 	if tb.counted {
 		return tb.count > 0
 	}
-	tb.ascendRows("", "", func(foundRow) bool { found = true; return false })
+	tb.ascendRows("", "", true, func(foundRow) bool { found = true; return false })
 	return found
 }
