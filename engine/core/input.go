@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"slices"
 
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
@@ -18,7 +19,7 @@ type inputs struct {
 
 	positions   []*position
 	byPartition map[Partition]*position
-	byTopic     topicMap[[]*position]
+	byTopic     map[string]*topicPositions
 }
 
 var (
@@ -50,38 +51,21 @@ func (p *position) setEventClock(high state.Time, idle bool) {
 	p.High, p.Idle, p.dirty = high, idle, true
 }
 
-// topicMap has a value for each topic. They are so few that a list is faster than a map.
-type topicMap[V any] []topicValue[V]
+// topicPositions are the positions in one topic. [watermarks] keeps a pointer to them.
+type topicPositions struct{ list []*position }
 
-type topicValue[V any] struct {
-	topic string
-	value V
-}
-
-func (m topicMap[V]) get(topic string) (value V) {
-	for i := range m {
-		if m[i].topic == topic {
-			return m[i].value
-		}
+func (in *inputs) positionsOf(topic string) *topicPositions {
+	if in.byTopic[topic] == nil {
+		in.byTopic[topic] = &topicPositions{}
 	}
-	return value
-}
-
-func (m *topicMap[V]) set(topic string, value V) {
-	for i := range *m {
-		if e := &(*m)[i]; e.topic == topic {
-			e.value = value
-			return
-		}
-	}
-	*m = append(*m, topicValue[V]{topic, value})
+	return in.byTopic[topic]
 }
 
 // PartitionShard returns the shard that keeps a partition's position. Its group reads the partition.
 func PartitionShard(p Partition, shards int) state.Shard { return state.ShardOf(p.String(), shards) }
 
 func newInputs(t *txn, p *placement) *inputs {
-	return &inputs{txn: t, placement: p, byPartition: map[Partition]*position{}}
+	return &inputs{txn: t, placement: p, byPartition: map[Partition]*position{}, byTopic: map[string]*topicPositions{}}
 }
 
 func (in *inputs) loadShard(shard state.Shard) {
@@ -94,19 +78,22 @@ func (in *inputs) loadShard(shard state.Shard) {
 }
 
 func (in *inputs) unloadShard(shard state.Shard) {
-	all := in.positions
-	*in = *newInputs(in.txn, in.placement)
-	for _, p := range all {
-		if p.shard != shard {
-			in.addPosition(p)
+	leaves := func(p *position) bool { return p.shard == shard }
+	for _, p := range in.positions {
+		if leaves(p) {
+			delete(in.byPartition, p.Partition)
+			topic := in.positionsOf(p.Partition.Topic)
+			topic.list = slices.DeleteFunc(topic.list, leaves)
 		}
 	}
+	in.positions = slices.DeleteFunc(in.positions, leaves)
 }
 
 func (in *inputs) addPosition(p *position) {
 	in.positions = append(in.positions, p)
 	in.byPartition[p.Partition] = p
-	in.byTopic.set(p.Partition.Topic, append(in.byTopic.get(p.Partition.Topic), p))
+	topic := in.positionsOf(p.Partition.Topic)
+	topic.list = append(topic.list, p)
 }
 
 // findServed returns a partition's position, or nil unless it is open and served here.
@@ -128,7 +115,7 @@ func (in *inputs) openPartition(k *Control) (code string) {
 	}
 	row := positionRow{Partition: *k.Partition, Next: k.From, Idle: true}
 	if planted.Is("core: topic made anew taken for the old one") {
-		for _, old := range in.byTopic.get(k.Partition.Topic) {
+		for _, old := range in.positionsOf(k.Partition.Topic).list {
 			row.Next = max(row.Next, old.Next)
 		}
 	}

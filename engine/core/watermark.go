@@ -22,17 +22,24 @@ type watermarks struct {
 	inputs    *inputs
 	lanes     *lanes
 
-	topics   []string             // consumed by a stage with an event clock, sorted
-	maxDepth int                  // of those stages
-	floors   topicMap[state.Time] // the local watermark is at least this
-	dirty    []string             // topics whose floor changed in this entry
+	topics   []*topicClock // consumed by a stage with an event clock, sorted
+	byStage  map[*topology.Stage][]*topicClock
+	maxDepth int // of those stages
 
 	ordered map[*topology.Stage]state.Time // see timer_ordered.go
 
 	received  map[remoteWatermarkID]state.Time
-	remoteMin map[string][]state.Time  // by topic and depth: minimum of received, up to that depth
 	pending   map[int]*announcementRow // by group
 	announced map[int][]watermark      // by group, so that only changes are sent
+}
+
+// topicClock is what a topic's watermarks follow from.
+type topicClock struct {
+	name      string
+	positions *topicPositions
+	floor     state.Time   // the local watermark is at least this
+	dirty     bool         // floor has changed in this entry
+	remoteMin []state.Time // by depth: minimum of what was received, up to that depth
 }
 
 var tabWatermark = newTable[floorRow](groupStageName, "watermark") // row key: topic
@@ -48,19 +55,35 @@ type watermark struct {
 }
 
 func loadWatermarks(t *txn, p *placement, in *inputs, l *lanes) *watermarks {
-	w := &watermarks{txn: t, placement: p, inputs: in, lanes: l, ordered: map[*topology.Stage]state.Time{}}
+	w := &watermarks{txn: t, placement: p, inputs: in, lanes: l, ordered: map[*topology.Stage]state.Time{}, byStage: map[*topology.Stage][]*topicClock{}}
+	var names []string
 	for _, s := range t.cfg.Plan.Stages {
 		if s.HasClock() {
-			w.topics, w.maxDepth = append(w.topics, s.Topics...), max(w.maxDepth, s.Depth)
+			names, w.maxDepth = append(names, s.Topics...), max(w.maxDepth, s.Depth)
 		}
 	}
-	slices.Sort(w.topics)
-	w.topics = slices.Compact(w.topics)
-	for _, topic := range w.topics {
-		w.floors.set(topic, rowOr(t.groupCell, tabWatermark, topic, floorRow{}).Time)
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		topic := &topicClock{name: name, positions: in.positionsOf(name), floor: rowOr(t.groupCell, tabWatermark, name, floorRow{}).Time}
+		w.topics = append(w.topics, topic)
+		for _, s := range t.cfg.Plan.Stages {
+			if slices.Contains(s.Topics, name) {
+				w.byStage[s] = append(w.byStage[s], topic)
+			}
+		}
 	}
 	w.loadExchange()
 	return w
+}
+
+// findTopic returns nil if no stage reads the topic's watermark.
+func (w *watermarks) findTopic(name string) *topicClock {
+	for _, topic := range w.topics {
+		if topic.name == name {
+			return topic
+		}
+	}
+	return nil
 }
 
 // stageTime returns a stage's event clock.
@@ -69,7 +92,7 @@ func (w *watermarks) stageTime(s *topology.Stage) state.Time {
 		return w.logTime
 	}
 	mark := state.Time(math.MaxInt64)
-	for _, topic := range s.Topics {
+	for _, topic := range w.byStage[s] {
 		mark = min(mark, w.topicTime(topic, s.Depth))
 	}
 	return mark
@@ -81,29 +104,25 @@ func (w *watermarks) hasReached(s *topology.Stage, t state.Time) bool {
 	if w.cfg.Clock == ClockReplay || len(s.Topics) == 0 {
 		return t <= w.logTime
 	}
-	return !slices.ContainsFunc(s.Topics, func(topic string) bool { return w.topicTime(topic, s.Depth) < t })
+	return !slices.ContainsFunc(w.byStage[s], func(topic *topicClock) bool { return w.topicTime(topic, s.Depth) < t })
 }
 
 // topicTime returns a topic's watermark at a depth.
-func (w *watermarks) topicTime(topic string, depth int) state.Time {
+func (w *watermarks) topicTime(topic *topicClock, depth int) state.Time {
 	mark := w.localTime(topic)
 	if depth <= 0 || w.cfg.Groups == 1 {
 		return mark
 	}
-	mark = truncateToSecond(mark)
-	if remote := w.remoteMin[topic]; len(remote) > 0 {
-		mark = min(mark, remote[depth-1])
-	}
-	return mark
+	return min(truncateToSecond(mark), topic.remoteMin[depth-1])
 }
 
 // localTime returns a topic's local watermark. In a plan with ordered stages only a heartbeat
 // takes it past idle or unopened partitions: at the first start or after an outage they may
 // hold a backlog, all of which would be late.
-func (w *watermarks) localTime(topic string) state.Time {
+func (w *watermarks) localTime(topic *topicClock) state.Time {
 	if len(w.cfg.Plan.Ordered) > 0 {
-		if all := w.inputs.byTopic.get(topic); len(all) == 0 || slices.ContainsFunc(all, func(p *position) bool { return p.Idle }) {
-			return w.floors.get(topic)
+		if all := topic.positions.list; len(all) == 0 || slices.ContainsFunc(all, func(p *position) bool { return p.Idle }) {
+			return topic.floor
 		}
 	}
 	return w.activeTime(topic)
@@ -115,23 +134,23 @@ func (w *watermarks) passIdlePartitions() {
 		return
 	}
 	for _, topic := range w.topics {
-		w.setFloor(topic, w.activeTime(topic))
+		topic.setFloor(w.activeTime(topic))
 	}
 }
 
 // activeTime is the watermark of a topic's active partitions. Without any it follows log time.
-func (w *watermarks) activeTime(topic string) state.Time {
+func (w *watermarks) activeTime(topic *topicClock) state.Time {
 	mark, active := w.logTime, false
-	for _, p := range w.inputs.byTopic.get(topic) {
+	for _, p := range topic.positions.list {
 		if !p.Idle && (!active || p.High < mark) {
 			mark, active = p.High, true
 		}
 	}
 	mark -= w.cfg.Lateness
 	if len(w.placement.moves) > 0 {
-		mark = w.holdForImports(topic, mark)
+		mark = w.holdForImports(topic.name, mark)
 	}
-	return max(mark, w.floors.get(topic))
+	return max(mark, topic.floor)
 }
 
 func (w *watermarks) holdForImports(topic string, mark state.Time) state.Time {
@@ -147,34 +166,30 @@ func (w *watermarks) holdForImports(topic string, mark state.Time) state.Time {
 
 // raiseFloor keeps a topic's local watermark from going back below its current value. Call it
 // around changes to partitions, at points that don't depend on how the log is cut into entries.
-func (w *watermarks) raiseFloor(topic string) {
-	if !slices.Contains(w.topics, topic) {
-		return
-	}
-	if mark := w.localTime(topic); mark > w.floors.get(topic) {
-		w.setFloor(topic, mark)
-	}
-}
-
-func (w *watermarks) lowerFloor(topic string, to state.Time) {
-	if w.floors.get(topic) > to {
-		w.setFloor(topic, to)
+func (w *watermarks) raiseFloor(name string) {
+	if topic := w.findTopic(name); topic != nil {
+		if mark := w.localTime(topic); mark > topic.floor {
+			topic.setFloor(mark)
+		}
 	}
 }
 
-func (w *watermarks) setFloor(topic string, to state.Time) {
-	w.floors.set(topic, to)
-	if !slices.Contains(w.dirty, topic) {
-		w.dirty = append(w.dirty, topic)
+func (w *watermarks) lowerFloor(name string, to state.Time) {
+	if topic := w.findTopic(name); topic != nil && topic.floor > to {
+		topic.setFloor(to)
 	}
 }
+
+func (c *topicClock) setFloor(to state.Time) { c.floor, c.dirty = to, true }
 
 // flushAndAnnounce ends an entry: it stores changed floors and tells the other groups.
 func (w *watermarks) flushAndAnnounce() {
-	for _, topic := range w.dirty {
-		w.groupCell.Set(tabWatermark, topic, &floorRow{w.floors.get(topic)}, 0)
+	for _, topic := range w.topics {
+		if topic.dirty {
+			topic.dirty = false
+			w.groupCell.Set(tabWatermark, topic.name, &floorRow{topic.floor}, 0)
+		}
 	}
-	w.dirty = w.dirty[:0]
 	if w.maxDepth > 0 && w.cfg.Clock != ClockReplay {
 		w.announceChanges()
 	}
@@ -182,7 +197,7 @@ func (w *watermarks) flushAndAnnounce() {
 
 func (w *watermarks) rewindTo(to state.Time) {
 	for _, topic := range w.topics {
-		w.lowerFloor(topic, to-w.cfg.Lateness)
+		w.lowerFloor(topic.name, to-w.cfg.Lateness)
 	}
 	w.announceLowered(w.listOutgoing())
 }
@@ -192,13 +207,13 @@ func (w *watermarks) rewindTo(to state.Time) {
 func (w *watermarks) listHolds(frozen state.Shard) (holds []watermark) {
 	for _, topic := range w.topics {
 		var highs []state.Time
-		for _, p := range w.inputs.byTopic.get(topic) {
+		for _, p := range topic.positions.list {
 			if p.shard == frozen && !p.Idle {
 				highs = append(highs, p.High)
 			}
 		}
 		if len(highs) > 0 {
-			holds = append(holds, watermark{Topic: topic, Time: max(slices.Min(highs)-w.cfg.Lateness, w.localTime(topic))})
+			holds = append(holds, watermark{Topic: topic.name, Time: max(slices.Min(highs)-w.cfg.Lateness, w.localTime(topic))})
 		}
 	}
 	return holds
@@ -236,16 +251,19 @@ func (w *watermarks) releaseShard(shard state.Shard) {
 func (w *watermarks) listVisible() []watermark { return w.listMarks(1, w.topicTime) }
 
 // listMarks evaluates timeOf for every topic, at maxDepth depths beginning with first.
-func (w *watermarks) listMarks(first int, timeOf func(topic string, depth int) state.Time) []watermark {
+func (w *watermarks) listMarks(first int, timeOf func(topic *topicClock, depth int) state.Time) []watermark {
 	marks := slices.Grow([]watermark(nil), len(w.topics)*w.maxDepth)
 	for _, topic := range w.topics {
 		for depth := first; depth < first+w.maxDepth; depth++ {
-			marks = append(marks, watermark{topic, int64(depth), timeOf(topic, depth)})
+			marks = append(marks, watermark{topic.name, int64(depth), timeOf(topic, depth)})
 		}
 	}
 	return marks
 }
 
 func (w *watermarks) isBehind(other []watermark) bool {
-	return slices.ContainsFunc(other, func(m watermark) bool { return w.topicTime(m.Topic, int(m.Depth)) < m.Time })
+	return slices.ContainsFunc(other, func(m watermark) bool {
+		topic := w.findTopic(m.Topic)
+		return topic != nil && w.topicTime(topic, int(m.Depth)) < m.Time
+	})
 }

@@ -41,7 +41,7 @@ type remoteWatermarkID struct {
 func truncateToSecond(t state.Time) state.Time { return t - t%state.Second }
 
 func (w *watermarks) loadExchange() {
-	w.received, w.remoteMin = map[remoteWatermarkID]state.Time{}, map[string][]state.Time{}
+	w.received = map[remoteWatermarkID]state.Time{}
 	w.pending, w.announced = map[int]*announcementRow{}, map[int][]watermark{}
 	for g := range w.cfg.Groups {
 		key := strconv.Itoa(g)
@@ -61,8 +61,8 @@ func (w *watermarks) listOutgoing() []watermark {
 	marks := make([]watermark, 0, len(w.topics)*w.maxDepth)
 	for _, topic := range w.topics {
 		mark := w.localTime(topic)
-		for depth, remote := range w.remoteMin[topic] {
-			marks = append(marks, watermark{topic, int64(depth), truncateToSecond(mark)})
+		for depth, remote := range topic.remoteMin {
+			marks = append(marks, watermark{topic.name, int64(depth), truncateToSecond(mark)})
 			mark = min(mark, remote)
 		}
 	}
@@ -176,20 +176,24 @@ func (w *watermarks) applyAnnouncement(m *Message) {
 		id := remoteWatermarkID{group, mark.Topic, int(mark.Depth)}
 		if old := w.received[id]; lowered && mark.Time < old || !lowered && mark.Time > old {
 			w.received[id] = mark.Time
-			w.updateRemoteMin(mark.Topic)
+			if topic := w.findTopic(mark.Topic); topic != nil {
+				w.updateRemoteMin(topic)
+			}
 		}
 	}
-	all := w.listMarks(0, func(topic string, depth int) state.Time { return w.received[remoteWatermarkID{group, topic, depth}] })
+	all := w.listMarks(0, func(topic *topicClock, depth int) state.Time {
+		return w.received[remoteWatermarkID{group, topic.name, depth}]
+	})
 	w.groupCell.Set(tabWatermarkReceived, strconv.Itoa(group), &watermarkList{all}, 0)
 }
 
-func (w *watermarks) updateRemoteMin(topic string) {
+func (w *watermarks) updateRemoteMin(topic *topicClock) {
 	byDepth, mark := make([]state.Time, w.maxDepth), state.Time(math.MaxInt64)
 	for depth := range byDepth {
 		for g := range w.otherGroups {
-			mark = min(mark, w.received[remoteWatermarkID{g, topic, depth}])
+			mark = min(mark, w.received[remoteWatermarkID{g, topic.name, depth}])
 		}
 		byDepth[depth] = mark
 	}
-	w.remoteMin[topic] = byDepth
+	topic.remoteMin = byDepth
 }
