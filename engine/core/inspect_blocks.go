@@ -109,13 +109,15 @@ func (n *inspector) endShardInBlocks() {
 func (n *inspector) checkCellRow(id state.CellID, row *cellRow) {
 	n.meta.unpackRow(row)
 	due, l := n.meta.row.nextDue(), row.readListing()
-	if l.indexedAt != 0 {
-		n.wanted[indexRow{logClockKey, timerRef{CellID: id, port: portMeta}.dueKey(l.indexedAt)}] = fmt.Sprintf("register of %q", id.Key)
+	for _, at := range []state.Time{l.indexed.first, l.indexed.second} {
+		if at != 0 {
+			n.wanted[indexRow{logClockKey, timerRef{CellID: id, port: portMeta}.dueKey(at)}] = fmt.Sprintf("register of %q", id.Key)
+		}
 	}
 	switch at, ok := n.remindedAt[hashCell(id)]; {
 	case due != l.due:
 		n.faultf("register of %q is due at %s, and says %s", id.Key, due, l.due)
-	case due == 0, l.indexedAt != 0 && l.indexedAt <= due:
+	case due == 0, l.indexed.comesBy(due):
 	case !ok || at > due:
 		n.faultf("register of %q is not in the index of timers, for %s", id.Key, due)
 	}

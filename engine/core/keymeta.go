@@ -23,8 +23,8 @@ type keyMeta struct {
 
 	row                     keyMetaRow // its slices are reused
 	storedDue               state.Time // nextDue of the stored row
-	indexedAt               state.Time // of the cell's row in the index of timers, 0 for none
-	loaded, legacy, changed bool       // of row
+	indexed                 indexTimes
+	loaded, legacy, changed bool // of row
 
 	lastTopic packedTopicID
 }
@@ -109,7 +109,7 @@ func (m *keyMeta) unpackStored() {
 
 func (m *keyMeta) resetRow() {
 	m.row.Expiry, m.row.Timers, m.row.TimerRows, m.row.Numbers = 0, m.row.Timers[:0], 0, m.row.Numbers[:0]
-	m.storedDue, m.indexedAt, m.loaded, m.legacy = 0, 0, true, false
+	m.storedDue, m.indexed, m.loaded, m.legacy = 0, indexTimes{}, true, false
 }
 
 // editRow is loadRow for a caller that changes the row.

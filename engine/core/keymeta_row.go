@@ -24,21 +24,27 @@ type cellRow struct {
 
 // cellListing is when a cell is to be looked into, and how it is found then.
 type cellListing struct {
-	due       state.Time // [keyMetaRow.nextDue]
-	indexedAt state.Time // 0 without a row in the index
+	due     state.Time // [keyMetaRow.nextDue]
+	indexed indexTimes
 }
 
 func (l cellListing) pack(b []byte) []byte {
-	if b = binary.LittleEndian.AppendUint64(b, uint64(l.due)); l.indexedAt == 0 {
+	switch b = binary.LittleEndian.AppendUint64(b, uint64(l.due)); {
+	case l.indexed.first == 0:
 		return append(b, 0)
+	case l.indexed.second == 0:
+		return packTime(append(b, 1), l.indexed.first, l.due)
 	}
-	return packTime(append(b, 1), l.indexedAt, l.due)
+	return packTime(packTime(append(b, 2), l.indexed.first, l.due), l.indexed.second, l.due)
 }
 
 func (u *unpacker) readListing() (l cellListing) {
 	head := u.readFixed(9)
 	if l.due = state.Time(binary.LittleEndian.Uint64([]byte(head[:8]))); head[8] != 0 {
-		l.indexedAt = u.readTime(l.due)
+		l.indexed.first = u.readTime(l.due)
+	}
+	if head[8] == 2 {
+		l.indexed.second = u.readTime(l.due)
 	}
 	return l
 }
@@ -59,7 +65,7 @@ func (r *cellRow) isDueBy(t state.Time) bool {
 // packMeta overwrites buf with the Meta of the stored form.
 func (m *keyMeta) packMeta(buf []byte) []byte {
 	r, due := &m.row, m.row.nextDue()
-	b := binary.AppendUvarint(packTime(cellListing{due, m.indexedAt}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
+	b := binary.AppendUvarint(packTime(cellListing{due, m.indexed}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
 	b = append(b, byte(len(r.Timers)))
 	for i := range r.Timers {
 		t := &r.Timers[i]
@@ -81,7 +87,7 @@ func (m *keyMeta) unpackRow(stored *cellRow) {
 	r, u := &m.row, unpacker{packed: stored.Meta}
 	listing := u.readListing()
 	due := listing.due
-	m.storedDue, m.indexedAt, r.Expiry, r.TimerRows = due, listing.indexedAt, u.readTime(due), u.readUint()
+	m.storedDue, m.indexed, r.Expiry, r.TimerRows = due, listing.indexed, u.readTime(due), u.readUint()
 	for i := range int(u.readUint()) {
 		r.Timers = slices.Grow(r.Timers, 1)[:i+1]
 		t := &r.Timers[i]

@@ -43,12 +43,12 @@ func (t *timers) prepareRow(m *keyMeta) {
 		m.cell.Delete(tabKeyMeta, "")
 	}
 	switch due := row.nextDue(); {
-	case due == 0 && m.indexedAt != 0:
-		t.moveIndexRow(m.id, m.indexedAt, 0)
-		m.indexedAt = 0
-	case m.stored == nil && m.indexedAt == 0 && due == row.Expiry && due > t.logTime && !t.isImpersonal(m.id.Stage):
-		t.moveIndexRow(m.id, 0, due) // [timers.listCell] would have to store the row again
-		m.indexedAt = due
+	case due == 0:
+		m.indexed = t.moveIndexRows(m.id, m.indexed, indexTimes{})
+	case due > t.logTime && (m.storedDue == 0 || due < m.storedDue) && !t.isImpersonal(m.id.Stage):
+		if ahead := m.indexed.dropUntil(t.logTime); !ahead.comesBy(due) { // [timers.listCell] would have to store the row again
+			m.indexed = t.moveIndexRows(m.id, m.indexed, ahead.addFirst(due))
+		}
 	}
 	t.packed = m.packMeta(t.packed)
 }

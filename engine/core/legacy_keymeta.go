@@ -21,7 +21,7 @@ func (m *keyMeta) readLegacyRow() {
 		m.row.Numbers[i].topicID = state.IDOf(n.Topic)
 	}
 	m.storedDue = stored.nextDue()
-	m.indexedAt = m.storedDue
+	m.indexed = indexTimes{first: m.storedDue}
 }
 
 func (t *timers) saveLegacyMeta(m *keyMeta) {
@@ -35,7 +35,7 @@ func (t *timers) saveLegacyMeta(m *keyMeta) {
 func (t *timers) moveLegacyIndexRow(s *staleCell) {
 	stored, _ := s.cell.Get(tabKeyMeta, "").(*keyMetaRow)
 	if due := stored.nextDue(); due != s.listedAt {
-		t.moveIndexRow(s.id, s.listedAt, due)
+		t.moveIndexRows(s.id, indexTimes{first: s.listedAt}, indexTimes{first: due})
 	} else {
 		t.lowerBound(s.id.Shard, logClockKey, due)
 	}

@@ -22,6 +22,7 @@ type prefetcher struct {
 	until       state.Time   // reminders up to this log time have been named
 	clocksUntil []state.Time // the same for the index of each of [timers.clocks]
 	cells       []state.CellID
+	indexReader indexReader
 }
 
 // prefetchLead is the least log time by which a timer's cell is named before it is due, as long as
@@ -130,14 +131,11 @@ func (p *prefetcher) nameIndexed(logUntil state.Time) {
 			if bound == 0 || bound > until || !p.placement.servesShard(state.Shard(shard)) {
 				continue
 			}
-			index := p.timers.indexCell(state.Shard(shard), c.key)
-			index.Scan(tabDue, "", numberKey(uint64(max(bound, from))), func(rowKey string, _ state.Visitable) bool {
-				ref, due := parseDueKey(state.Shard(shard), rowKey)
-				if due <= until {
-					p.nameCell(ref.CellID)
-				}
-				return due <= until
-			})
+			keys, _ := p.indexReader.listDue(p.timers.indexCell(state.Shard(shard), c.key), max(bound, from), until)
+			for _, rowKey := range keys {
+				ref, _ := parseDueKey(state.Shard(shard), rowKey)
+				p.nameCell(ref.CellID)
+			}
 		}
 		if c.stage != nil && c.stage.Decl.Ordered {
 			p.nameQueued(p.timers.findQueue(c.stage.ID), from, until)

@@ -20,18 +20,19 @@ type timers struct {
 	watermarks *watermarks
 	agenda     *agenda
 
-	impersonal []state.StageID // see isImpersonal
-	expiring   map[state.StageID][]*state.Table
-	clocks     []timerClock // the log clock, then one per stage with event-clock timers
-	stale      []staleCell
-	queues     []*timerQueue // by position in the plan's ordered stages
-	pass       *orderedPass  // while an ordered stage's timers fire
-	meta       keyMeta       // reused for work outside operator calls
-	packed     []byte        // reused by saveMeta
-	cellRows   operators.Slab[cellRow]
-	inlineRows operators.Slab[inlineRow]
-	metas      operators.TextSlab
-	reminded   []reminder // reused by appendReminded
+	impersonal  []state.StageID // see isImpersonal
+	expiring    map[state.StageID][]*state.Table
+	clocks      []timerClock // the log clock, then one per stage with event-clock timers
+	stale       []staleCell
+	queues      []*timerQueue // by position in the plan's ordered stages
+	pass        *orderedPass  // while an ordered stage's timers fire
+	meta        keyMeta       // reused for work outside operator calls
+	packed      []byte        // reused by saveMeta
+	cellRows    operators.Slab[cellRow]
+	inlineRows  operators.Slab[inlineRow]
+	metas       operators.TextSlab
+	indexReader indexReader
+	reminded    []reminder // reused by appendReminded
 }
 
 var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id

@@ -190,25 +190,56 @@ func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*du
 // appendIndexed appends what is due in one index cell, and sets its new bound. The scan starts
 // at the old bound, to skip the tombstones of fired timers.
 func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string, bound, now state.Time) []*dueTimer {
-	var cells []reminder
-	t.indexCell(shard, clock).Scan(tabDue, "", numberKey(uint64(bound)), func(rowKey string, v state.Visitable) bool {
-		switch ref, at := parseDueKey(shard, rowKey); {
-		case at > now:
-			t.lowerBound(shard, clock, at)
-			return false
-		case ref.port == portMeta:
-			cells = append(cells, reminder{id: ref.CellID, due: at})
-		default:
-			row, found := v.(*dueRow), &dueTimer{timerRef: ref, due: at, clock: clock}
-			if found.topicID = row.TopicID; row.Cause != nil {
-				found.cause = *row.Cause
-			}
-			due = append(due, found)
+	index := t.indexCell(shard, clock)
+	keys, next := t.indexReader.listDue(index, bound, now)
+	t.lowerBound(shard, clock, next)
+	for _, rowKey := range keys {
+		ref, at := parseDueKey(shard, rowKey)
+		if ref.port == portMeta {
+			due = t.appendIndexedCell(due, ref.CellID, at, now)
+			continue
 		}
-		return true
-	})
-	for _, c := range cells {
-		due = t.appendIndexedCell(due, c.id, c.due, now)
+		row, found := index.Get(tabDue, rowKey).(*dueRow), &dueTimer{timerRef: ref, due: at, clock: clock}
+		if found.topicID = row.TopicID; row.Cause != nil {
+			found.cause = *row.Cause
+		}
+		due = append(due, found)
 	}
 	return due
+}
+
+// indexReader lists the rows of an index cell. It is reused, so that no closure is allocated.
+type indexReader struct {
+	until, next state.Time
+	keys        []string
+	take        func(rowKey string) bool
+}
+
+// listDue returns the keys of the rows that are due in [from, until], and when the next is, or 0. They are
+// valid until the next call. No row is decoded if the store can avoid that.
+func (r *indexReader) listDue(index state.Cell, from, until state.Time) (keys []string, next state.Time) {
+	if r.take == nil {
+		r.take = func(rowKey string) bool {
+			if at := parseDueTime(rowKey); at > r.until {
+				r.next = at
+				return false
+			}
+			r.keys = append(r.keys, rowKey)
+			return true
+		}
+	}
+	if clear(r.keys); cap(r.keys) > maxReusedRows {
+		r.keys = nil
+	}
+	r.until, r.next, r.keys = until, 0, r.keys[:0]
+	if c, ok := index.(keyScanner); ok {
+		c.ScanKeys(tabDue, numberKey(uint64(from)), r.take)
+	} else {
+		index.Scan(tabDue, "", numberKey(uint64(from)), func(rowKey string, _ state.Visitable) bool { return r.take(rowKey) })
+	}
+	return r.keys, r.next
+}
+
+type keyScanner interface {
+	ScanKeys(t *state.Table, from string, fn func(row string) bool)
 }

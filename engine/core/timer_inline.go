@@ -9,8 +9,7 @@ import (
 )
 
 // This file lists cells for [timers], so that each is looked into by the earliest of its inline
-// timers and expiry. It does so only between messages, so a timer that one message sets and clears
-// costs nothing.
+// timers and expiry. Reminders are added only between messages, because they can't be rolled back.
 //
 // A reminder in the [agenda] is cheaper than a row in the shard's index, but can't be withdrawn, and
 // would keep the key of a person who was erased. So only impersonal cells get reminders for any
@@ -83,41 +82,62 @@ func (t *timers) updateIndex() {
 	t.stale = t.stale[:0]
 }
 
-// listCell adds a reminder or moves the index row, unless the cell will be looked into in time.
+// listCell adds a reminder or an index row, unless the cell will be looked into in time.
 func (t *timers) listCell(s *staleCell, l cellListing) {
-	indexAt := l.indexedAt
-	if indexAt != 0 && indexAt <= s.since { // it has come
-		indexAt, s.listedAt = 0, 0
+	ahead := l.indexed.dropUntil(s.since)
+	if ahead != l.indexed {
+		s.listedAt = 0
 	}
 	switch {
-	case l.due == 0, indexAt != 0 && indexAt <= l.due, s.listedAt != 0 && s.listedAt <= l.due:
-	case t.isImpersonal(s.id.Stage) && l.indexedAt == 0:
+	case l.due == 0, ahead.comesBy(l.due), s.listedAt != 0 && s.listedAt <= l.due:
+	case t.isImpersonal(s.id.Stage) && l.indexed.first == 0:
 		t.agenda.addReminder(reminder{s.id, l.due, s.listedAt})
 	case t.isImpersonal(s.id.Stage) || l.due <= s.since:
 		t.agenda.addReminder(reminder{id: s.id, due: l.due})
 	default:
-		indexAt = l.due
+		ahead = ahead.addFirst(l.due)
 	}
-	if indexAt != l.indexedAt {
+	if ahead != l.indexed {
 		m := t.openMetaIn(s.id, s.cell)
 		m.editRow()
-		t.moveIndexRow(m.id, m.indexedAt, indexAt)
-		m.indexedAt = indexAt
+		m.indexed = t.moveIndexRows(m.id, m.indexed, ahead)
 		t.saveCellRow(m)
 		m.changed = false
 	}
 }
 
-// moveIndexRow lists a cell at another time. 0 stands for no row.
-func (t *timers) moveIndexRow(id state.CellID, from, to state.Time) {
+// indexTimes are the times of a cell's rows in the index, 0 for none. The second is later. Without it,
+// the row for a distant expiry would be deleted and set again for each short timer.
+type indexTimes struct{ first, second state.Time }
+
+func (x indexTimes) comesBy(t state.Time) bool { return x.first != 0 && x.first <= t }
+
+func (x indexTimes) dropUntil(t state.Time) indexTimes {
+	for x.comesBy(t) {
+		x = indexTimes{first: x.second}
+	}
+	return x
+}
+
+// addFirst adds an earlier time, and keeps the latest.
+func (x indexTimes) addFirst(t state.Time) indexTimes { return indexTimes{t, max(x.first, x.second)} }
+
+// moveIndexRows lists a cell at other times, which it returns.
+func (t *timers) moveIndexRows(id state.CellID, from, to indexTimes) indexTimes {
+	if from == to {
+		return to
+	}
 	index, ref := t.indexCell(id.Shard, logClockKey), timerRef{CellID: id, port: portMeta}
-	if from != 0 {
-		index.Delete(tabDue, ref.dueKey(from))
+	for _, at := range [...]state.Time{from.first, from.second} {
+		if at != 0 && at != to.first && at != to.second {
+			index.Delete(tabDue, ref.dueKey(at))
+		}
 	}
-	if to != 0 {
-		index.Set(tabDue, ref.dueKey(to), metaDueRow, 0)
-		t.lowerBound(id.Shard, logClockKey, to)
+	if at := to.first; at != 0 && at != from.first && at != from.second {
+		index.Set(tabDue, ref.dueKey(at), metaDueRow, 0)
+		t.lowerBound(id.Shard, logClockKey, at)
 	}
+	return to
 }
 
 // appendIndexedCell appends what is due in a cell that the index lists, and leaves it stale.
@@ -134,7 +154,7 @@ func (t *timers) appendIndexedCell(due []*dueTimer, id state.CellID, indexedAt, 
 // group's reminders stay there.
 func (t *timers) remindOfImport(id state.CellID) {
 	l := t.store.Cell(id).Get(tabCell, "").(*cellRow).readListing()
-	if l.due == 0 || l.indexedAt != 0 && l.indexedAt <= l.due {
+	if l.due == 0 || l.indexed.comesBy(l.due) {
 		return
 	}
 	if !t.isImpersonal(id.Stage) {

@@ -139,7 +139,7 @@ func TestTimersOfACell(t *testing.T) {
 	}
 }
 
-// A timer that one message sets and clears never gets into the index, nor does
+// A timer that one call sets and clears never gets into the index, nor does
 // one of a call that fails.
 func TestTimersThatComeToNothing(t *testing.T) {
 	k := newClock(t)
@@ -152,6 +152,43 @@ func TestTimersThatComeToNothing(t *testing.T) {
 	}
 	k.rings(20)
 	k.rings(state.Hour, "kept")
+}
+
+// A person's cell keeps the index row of its expiry while earlier timers come and go, and has none once it is empty.
+func TestShortTimersLeaveTheExpiryListed(t *testing.T) {
+	k := newClock(t)
+	k.entry(core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.BlockLevel}})
+	wantRows := func(want int) {
+		t.Helper()
+		if got := k.indexed(); got != want {
+			t.Errorf("%d rows in the index; want %d", got, want)
+		}
+		k.inspect()
+	}
+	k.tell("clear", "none", 0) // its id is remembered
+	wantRows(1)
+	k.tell("set", "late", state.Hour)
+	k.tell("set", "soon", state.Minute)
+	wantRows(2)
+	k.rings(state.Minute, "soon")
+	wantRows(2)
+	k.tell("set", "late", state.Hour) // its row comes too early
+	k.rings(state.Hour - 1)
+	wantRows(2)
+	k.rings(1, "late")
+	wantRows(1)
+	k.tell("set", "last", state.Minute)
+	k.rings(7*state.Day, "last") // both rows come at once
+	wantRows(0)
+}
+
+func (k *clock) inspect() {
+	k.t.Helper()
+	cfg := core.Config{Plan: k.plan, Codec: codec.New(), Shards: shards, Groups: 1, GroupOf: func(state.Shard) int { return 0 }}
+	err := core.Inspect(cfg, k.store.View(), []state.Shard{state.ShardOf("key", shards)}, func(place, what string) { k.t.Errorf("%s: %s", place, what) })
+	if err != nil {
+		k.t.Fatal(err)
+	}
 }
 
 // A timer that sets itself for at once fires again in every pass.
