@@ -1,6 +1,7 @@
 package core
 
 import (
+	"encoding/binary"
 	"maps"
 	"slices"
 
@@ -19,9 +20,10 @@ type broadcasts struct {
 	lanes    *lanes
 	erasures *erasures
 
-	received map[state.Shard]uint64 // by publishing shard
-	cells    [256]broadcastCell     // recently used, by the table's id
-	changes  uint64                 // of rows, since the part was loaded
+	received map[state.Shard]uint64        // by publishing shard
+	cells    [256]broadcastCell            // recently used, by the table's id
+	changes  uint64                        // of rows, since the part was loaded
+	recent   [1 << recentRowBits]recentRow // by a hash of table and key
 	first    firstRow
 }
 
@@ -58,6 +60,28 @@ func (b *broadcasts) cellOf(t *state.Table) state.Cell {
 		c.table, c.epoch, c.cell = t, b.epoch, b.openCell(b.groupShard, stageID(t.Stage), broadcastKey)
 	}
 	return c.cell
+}
+
+// recentRow is a row that was read, or its absence. One event's calls mostly ask for the same few.
+type recentRow struct {
+	table   *state.Table
+	key     string
+	value   state.Visitable
+	changes uint64 // it is valid until the next
+}
+
+const recentRowBits = 10
+
+func (b *broadcasts) readRow(t *state.Table, key string) state.Visitable {
+	hash := uint32(t.ID)
+	if len(key) >= 4 { // names mostly differ at their end
+		hash ^= binary.LittleEndian.Uint32([]byte(key[len(key)-4:]))
+	}
+	r := &b.recent[hash*0x9e3779b1>>(32-recentRowBits)]
+	if r.table != t || r.changes != b.changes || r.key != key {
+		*r = recentRow{t, key, b.cellOf(t).Get(t, key), b.changes}
+	}
+	return r.value
 }
 
 // firstRow takes the first row of a scan. It is reused, so that no closure is allocated.

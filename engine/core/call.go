@@ -163,7 +163,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
-	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && c.Row(t, row) == nil:
+	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && !c.meta.hasRow(t, row):
 		abortCall(operators.CodeTooManyRows)
 	}
 	size := c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
@@ -173,7 +173,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	}
 	if t.Inline && c.inBlocks {
 		// Size is only a bound, which another build may estimate otherwise.
-		large := size > maxInlineBytes && !t.Main && c.cfg.Codec.Size(c.level, value) > maxInlineBytes
+		large := size > maxInlineBytes && !t.Main && c.codec.Size(c.level, value) > maxInlineBytes
 		if c.meta.setInline(t, row, value, expires, large) {
 			return
 		}
@@ -289,7 +289,7 @@ func (c *call) checkSize(v state.Visitable, sized bool, limit int, code string) 
 	if size := c.sizer.measureValue(level, v); size <= limit {
 		return size
 	}
-	size := c.cfg.Codec.Size(level, v)
+	size := c.codec.Size(level, v)
 	if size > limit {
 		abortCall(code)
 	}

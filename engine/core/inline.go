@@ -130,6 +130,19 @@ func isEmptyTable(cell state.Cell, t *state.Table) bool {
 	return cell.Count(t) == 0
 }
 
+// hasRow decodes the row only if the store has no cheaper way.
+func (m *keyMeta) hasRow(t *state.Table, row string) bool {
+	if r := m.findInline(t); r != nil && r.Key == row {
+		return true
+	}
+	if c, ok := m.cell.(interface {
+		Has(*state.Table, string) bool
+	}); ok {
+		return c.Has(t, row)
+	}
+	return m.cell.Get(t, row) != nil
+}
+
 func isInScan(row, prefix, from string) bool { return strings.HasPrefix(row, prefix) && row >= from }
 
 // scanWithInline visits an inline row at its place among those of scan.

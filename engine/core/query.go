@@ -135,7 +135,7 @@ func (r *cellReader) ListRows(t *state.Table, prefix string) []operators.ListedR
 const maxReusedRows = 256
 
 func (r *cellReader) BroadcastRow(t *state.Table, row string) state.Visitable {
-	return r.broadcasts.cellOf(t).Get(t, row)
+	return r.broadcasts.readRow(t, row)
 }
 
 func (r *cellReader) ScanBroadcast(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {

@@ -13,6 +13,7 @@ import (
 type txn struct {
 	cfg        Config
 	store      state.Store
+	codec      state.Codec // cfg.Codec, for this goroutine
 	stages     map[state.StageID]*topology.Stage
 	groupShard state.Shard
 
@@ -31,8 +32,11 @@ type txn struct {
 }
 
 func newTxn(cfg Config, store state.Store) *txn {
-	t := &txn{cfg: cfg, store: store, groupShard: GroupShard(cfg.Shards, cfg.Group),
+	t := &txn{cfg: cfg, store: store, codec: cfg.Codec, groupShard: GroupShard(cfg.Shards, cfg.Group),
 		stages: map[state.StageID]*topology.Stage{}, skips: map[uint64][]uint64{}}
+	if shared, ok := cfg.Codec.(interface{ Unshared() state.Codec }); ok {
+		t.codec = shared.Unshared()
+	}
 	for _, s := range cfg.Plan.Stages {
 		t.stages[s.ID] = s
 	}
@@ -109,7 +113,7 @@ func (t *txn) otherGroups(yield func(group int) bool) {
 func (t *txn) decodePayload(n *state.Nested, newValue func() state.Visitable) state.Visitable {
 	if n.Value == nil {
 		v := newValue()
-		if v == nil || t.cfg.Codec.Decode(n.Raw, v) != nil {
+		if v == nil || t.codec.Decode(n.Raw, v) != nil {
 			return nil
 		}
 		n.Value = v

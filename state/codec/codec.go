@@ -93,6 +93,9 @@ func Unshared(c state.Codec) state.Codec {
 	return c
 }
 
+// Unshared is the function [Unshared], for callers that know only [state.Codec].
+func (c *Codec) Unshared() state.Codec { return Unshared(c) }
+
 type unshared struct {
 	e Encoder
 	d Decoder
