@@ -114,15 +114,20 @@ func (tx *txn) timeZone() string {
 	return cmp.Or(tx.o.zoneOf(tx.r, &tx.request), tx.head.Zone, tx.actions.Timezone)
 }
 
-// rankedFacts are the variables that need the profile's ranked lists.
-var rankedFacts = []int{policy.TriggerBought, policy.CustomerBrands, policy.CustomerInterests, policy.CustomerFavourites, policy.CustomerInCart}
+// rankedFacts are the variables that always need the profile's ranked lists.
+var rankedFacts = []int{policy.CustomerBrands, policy.CustomerInterests, policy.CustomerFavourites, policy.CustomerInCart}
 
 func (tx *txn) evaluateRule(r *policy.ActionRule) bool {
-	if slices.ContainsFunc(rankedFacts, r.DependsOn) {
+	asksBought := r.DependsOn(policy.TriggerBought)
+	witnessed := asksBought && tx.isPurchaseWitnessed()
+	if asksBought && !witnessed || slices.ContainsFunc(rankedFacts, r.DependsOn) {
 		tx.completeProfile()
 	}
 	if !tx.factsSet {
 		tx.setFacts()
+	}
+	if witnessed {
+		tx.facts.SetFlag(policy.TriggerBought, true)
 	}
 	return r.MatchesTrigger(tx.facts)
 }
@@ -189,15 +194,21 @@ const (
 
 // boughtDuring reports whether the customer bought during the trigger or on their way out.
 func (tx *txn) boughtDuring() bool {
-	t := tx.trigger
-	if t.Until == 0 {
-		return false
-	}
-	until := t.Until + checkoutSlack
+	t, until := tx.trigger, checkoutEnd(tx.trigger)
+	return t.Until != 0 && slices.ContainsFunc(tx.profile.Bought, func(b event.Interest) bool { return b.LastBought >= t.Time && b.LastBought <= until })
+}
+
+// isPurchaseWitnessed reports whether boughtDuring is sure to hold once the profile is complete.
+func (tx *txn) isPurchaseWitnessed() bool {
+	witness, ok := tx.request.Ranker.(event.PurchaseWitness)
+	return ok && tx.trigger.Until != 0 && tx.profile.Last <= checkoutEnd(tx.trigger) && witness.HasBoughtSince(tx.trigger.Time)
+}
+
+func checkoutEnd(t *event.Fact) state.Time {
 	if t.Kind == event.FactVisitEnded && t.Reason != "" {
-		until = t.Until + inferredCheckoutSlack
+		return t.Until + inferredCheckoutSlack
 	}
-	return slices.ContainsFunc(tx.profile.Bought, func(b event.Interest) bool { return b.LastBought >= t.Time && b.LastBought <= until })
+	return t.Until + checkoutSlack
 }
 
 func (tx *txn) setItemFacts(it *item) {

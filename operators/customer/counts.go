@@ -108,8 +108,9 @@ func (tx *txn) updateStages(m *resident, now []event.BrandStage) bool {
 }
 
 func (tx *txn) emitStageMoves(before, now []event.BrandStage) {
-	for _, m := range StageMoves(before, now) {
-		tx.o.StageMoved.Emit(tx.c, BrandKey(m.Brand), &m)
+	moves := StageMoves(before, now)
+	for i := range moves {
+		tx.o.StageMoved.Emit(tx.c, BrandKey(moves[i].Brand), &moves[i])
 	}
 }
 
@@ -117,17 +118,17 @@ func (tx *txn) emitStageMoves(before, now []event.BrandStage) {
 func StageMoves(before, now []event.BrandStage) (moves []event.StageMoved) {
 	for len(before) > 0 || len(now) > 0 {
 		switch {
-		case len(now) == 0 || len(before) > 0 && before[0].Brand < now[0].Brand:
-			moves = append(moves, event.StageMoved{Brand: before[0].Brand, From: before[0].Stage})
-			before = before[1:]
-		case len(before) == 0 || now[0].Brand < before[0].Brand:
-			moves = append(moves, event.StageMoved{Brand: now[0].Brand, To: now[0].Stage})
-			now = now[1:]
-		default:
+		case len(before) > 0 && len(now) > 0 && before[0].Brand == now[0].Brand:
 			if before[0].Stage != now[0].Stage {
 				moves = append(moves, event.StageMoved{Brand: now[0].Brand, From: before[0].Stage, To: now[0].Stage})
 			}
 			before, now = before[1:], now[1:]
+		case len(now) == 0 || len(before) > 0 && before[0].Brand < now[0].Brand:
+			moves = append(moves, event.StageMoved{Brand: before[0].Brand, From: before[0].Stage})
+			before = before[1:]
+		default:
+			moves = append(moves, event.StageMoved{Brand: now[0].Brand, To: now[0].Stage})
+			now = now[1:]
 		}
 	}
 	return moves

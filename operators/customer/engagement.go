@@ -22,59 +22,36 @@ const (
 	recommended             // reviewed or shared it
 )
 
-// engagements lists the facts that are a person's own acts. Only those show that they are
-// still active.
-var engagements = map[string]engagement{
-	"product.searched":   seen,
-	"product.listed":     seen,
-	"promotion.viewed":   seen,
-	"product.clicked":    looked,
-	"product.viewed":     looked,
-	"promotion.clicked":  looked,
-	"code.scanned":       looked,
-	"staff.assisted":     looked,
-	"cart.viewed":        looked,
-	"product.favourited": wanted,
-	"cart.added":         wanted,
-	"checkout.started":   wanted,
-	"stock.asked":        wanted,
-	"coupon.claimed":     wanted,
-	"social.followed":    wanted,
-
-	event.FactVisitEnded: visited, // not the start, which is provisional and depends on arrival order
-	event.FactTriedOn:    tried,
-
-	event.FactOrderFailed: wanted,
-
-	"order.placed":     bought,
-	"sale.completed":   bought,
-	"product.reviewed": recommended,
-	"product.shared":   recommended,
-	"social.shared":    recommended,
-
-	"product.unfavourited": noEngagement,
-	event.FactUnfollowed:   noEngagement,
-	"cart.removed":         noEngagement,
-	"coupon.redeemed":      noEngagement, // the purchase counts
-	"feedback.given":       noEngagement,
-	"return.received":      noEngagement,
-	"order.cancelled":      noEngagement,
-	"service.contacted":    noEngagement,
-	"social.posted":        noEngagement,
-}
-
-// kindExposure counts as seen, but is not a person's own act.
-const kindExposure = "ad.shown"
-
 // affinityPoints weights engagements for brand and category affinity.
 var affinityPoints = [...]int64{seen: 1, looked: 2, wanted: 6, visited: 2, tried: 8, bought: 16, recommended: 16}
 
-// engagementOf also reports whether the fact is an act or an exposure at all.
+// engagementOf also reports whether a fact is a person's own act, as only those show that they are
+// still active, and whether it is an act or an exposure at all.
 func engagementOf(kind string) (d engagement, acted, counts bool) {
-	if d, acted = engagements[kind]; !acted && kind == kindExposure {
+	switch kind {
+	case "ad.shown":
 		return seen, false, true
+	case "product.searched", "product.listed", "promotion.viewed":
+		d = seen
+	case "product.clicked", "product.viewed", "promotion.clicked", "code.scanned", "staff.assisted", "cart.viewed":
+		d = looked
+	case "product.favourited", "cart.added", "checkout.started", "stock.asked", "coupon.claimed", "social.followed", event.FactOrderFailed:
+		d = wanted
+	case event.FactVisitEnded: // not the start, which is provisional and depends on arrival order
+		d = visited
+	case event.FactTriedOn:
+		d = tried
+	case "order.placed", "sale.completed":
+		d = bought
+	case "product.reviewed", "product.shared", "social.shared":
+		d = recommended
+	case "coupon.redeemed": // the purchase counts
+	case "product.unfavourited", event.FactUnfollowed, "cart.removed", "feedback.given", "return.received", "order.cancelled",
+		"service.contacted", "social.posted":
+	default:
+		return noEngagement, false, false
 	}
-	return d, acted, acted
+	return d, true, true
 }
 
 // setToFact makes p the partial of a single fact without its goods, ready to be merged. It reuses p's lists.

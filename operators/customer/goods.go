@@ -2,6 +2,7 @@ package customer
 
 import (
 	"cmp"
+	"strings"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -107,7 +108,7 @@ func skuOf(f *event.Fact, item *event.FactItem) SKU {
 // maxUnits bounds what one fact can add, so that sums never overflow.
 const maxUnits = 1_000_000
 
-func (s *SKU) compareKey(o *SKU) int { return cmp.Compare(s.SKU, o.SKU) }
+func (s *SKU) compareKey(o *SKU) int { return strings.Compare(s.SKU, o.SKU) }
 
 func (s *SKU) mergeFrom(o *SKU) {
 	// If facts disagree on brand or category, max picks the same one in any order.
@@ -198,6 +199,8 @@ type Brand struct {
 	Bought       state.Time `v:"bought"`      // the newest purchase
 	BoughtBefore state.Time `v:"before"`      // the newest purchase on an earlier day
 	Recommended  state.Time `v:"recommended"` // reviewed or shared
+
+	packed packedEntry
 }
 
 func brandOf(brand string, d engagement, t state.Time) Brand {
@@ -215,9 +218,10 @@ func brandOf(brand string, d engagement, t state.Time) Brand {
 	return b
 }
 
-func (b *Brand) compareKey(o *Brand) int { return cmp.Compare(b.Brand, o.Brand) }
+func (b *Brand) compareKey(o *Brand) int { return strings.Compare(b.Brand, o.Brand) }
 
 func (b *Brand) mergeFrom(o *Brand) {
+	b.packed = ""
 	b.Affinity.add(o.Affinity)
 	b.Seen, b.Looked = max(b.Seen, o.Seen), max(b.Looked, o.Looked)
 	b.Recommended = max(b.Recommended, o.Recommended)
@@ -257,7 +261,7 @@ func categoryOf(name string, d engagement, t state.Time, quintile int64) Categor
 	return c
 }
 
-func (c *Category) compareKey(o *Category) int { return cmp.Compare(c.Category, o.Category) }
+func (c *Category) compareKey(o *Category) int { return strings.Compare(c.Category, o.Category) }
 
 func (c *Category) mergeFrom(o *Category) {
 	c.Affinity.add(o.Affinity)

@@ -1,6 +1,8 @@
 package customer
 
 import (
+	"github.com/zeebo/xxh3"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
@@ -33,11 +35,22 @@ const (
 
 // workspace is the memory in which histories are unpacked. The zero value is ready.
 type workspace struct {
-	added       PartialProfile // of the last fact's identifier, which is mostly read next
-	addedPacked string         // the same, packed; empty while it is being changed
+	recent      [recentPartials]*recentPartial // by a hash of the identifier, whose facts come in runs
 	other, fold PartialProfile
 	ranking     rankingBuffers
 	packed      packer
+}
+
+const recentPartials = 512
+
+// recentPartial is the partial that a fact was last added to.
+type recentPartial struct {
+	PartialProfile
+	packed string // the same; empty while it is being changed
+}
+
+func (w *workspace) findRecent(key string) **recentPartial {
+	return &w.recent[xxh3.HashString(key)%recentPartials]
 }
 
 // isActivity reports whether a fact belongs in the timeline. Others have no goods either.
@@ -72,15 +85,20 @@ func (tx *txn) addFact(key string, m *Member, f *event.Fact) {
 
 func (tx *txn) addToHistory(key string, m *Member, h History, f *event.Fact) {
 	w := tx.workspace
-	if h.Partial == "" {
-		w.added.clear()
-	} else if h.Partial != w.addedPacked {
-		w.added.unpack(h.Partial)
+	recent := w.findRecent(key)
+	if *recent == nil {
+		*recent = new(recentPartial)
 	}
-	w.addedPacked = ""
+	p := *recent
+	if h.Partial == "" {
+		p.clear()
+	} else if h.Partial != p.packed {
+		p.unpack(h.Partial)
+	}
+	p.packed = ""
 	tx.rules.delta.setToFact(f)
-	w.added.addWithoutGoods(&tx.rules.delta)
-	partial := w.added.pack(w.packed[:0])
+	p.addWithoutGoods(&tx.rules.delta)
+	partial := p.pack(w.packed[:0])
 	if w.packed = append(partial, h.Journal...); isActivity(f) {
 		w.packed = w.packed.addFact(f, tx.rules.priceQuintiles(f))
 		m.TimelineRows = max(m.TimelineRows, 1)
@@ -92,7 +110,7 @@ func (tx *txn) addToHistory(key string, m *Member, h History, f *event.Fact) {
 		h.Partial, h.Journal = string(partial), string(w.packed[len(partial):])
 		tx.sealJournal(key, &h)
 	}
-	w.addedPacked = h.Partial
+	p.packed = h.Partial
 	tx.o.histories.Put(tx.c, key, &h)
 }
 
@@ -132,15 +150,15 @@ func (tx *txn) storeGoods(key string, g *Goods) {
 // readPartial returns an identifier's partial without its goods, or nil. It must not be changed, and is
 // valid until the next call.
 func (v *view) readPartial(key string) *PartialProfile {
-	switch h, w := v.findHistory(key), v.workspace; {
-	case h == nil:
+	h, w := v.findHistory(key), v.workspace
+	if h == nil {
 		return v.o.partials.Stored(v.r, key)
-	case h.Partial == w.addedPacked:
-		return &w.added
-	default:
-		w.other.unpack(h.Partial)
-		return &w.other
 	}
+	if p := *w.findRecent(key); p != nil && p.packed == h.Partial {
+		return &p.PartialProfile
+	}
+	w.other.unpack(h.Partial)
+	return &w.other
 }
 
 // wholePartial returns an identifier's partial including its goods.

@@ -11,12 +11,19 @@ import (
 // This file is the packed form of partials, goods and facts. The bytes name no feature level, so
 // another field needs a new field of their row.
 
+// packedEntry is the bytes that an entry of a long list was unpacked from. A fact changes few entries,
+// and the others are copied. Whatever changes an entry must empty it.
+type packedEntry string
+
 // pack appends p without its goods. The brands come first, for a [ranker].
 func (p *PartialProfile) pack(b packer) packer {
 	b = b.addLength(len(p.Brands))
 	for i := range p.Brands {
-		x := &p.Brands[i]
-		b = b.addText(x.Brand).addNumbers(x.Affinity.Period, x.Affinity.Sum, int64(x.Seen), int64(x.Looked), int64(x.Bought), int64(x.BoughtBefore), int64(x.Recommended))
+		if x := &p.Brands[i]; x.packed != "" {
+			b = append(b, x.packed...)
+		} else {
+			b = b.addText(x.Brand).addNumbers(x.Affinity.Period, x.Affinity.Sum, int64(x.Seen), int64(x.Looked), int64(x.Bought), int64(x.BoughtBefore), int64(x.Recommended))
+		}
 	}
 	b = b.addNumbers(int64(p.Newest), int64(p.Newest-p.First.Time), int64(p.Newest-p.Last.Time), p.Visits, int64(p.FirstSpent), int64(p.Spent), int64(p.Returned),
 		int64(p.Destination.Time), int64(p.Destination.Lat), int64(p.Destination.Lon), int64(p.FirstRefundDay), int64(p.FirstRefund))
@@ -25,8 +32,11 @@ func (p *PartialProfile) pack(b packer) packer {
 	}
 	b = b.addLength(len(p.Stays))
 	for i := range p.Stays {
-		x := &p.Stays[i]
-		b = b.addText(x.Location).addNumbers(int64(x.From), int64(x.Until-x.From), x.Times, countOf(x.Inferred))
+		if x := &p.Stays[i]; x.packed != "" {
+			b = append(b, x.packed...)
+		} else {
+			b = b.addText(x.Location).addNumbers(int64(x.From), int64(x.Until-x.From), x.Times, countOf(x.Inferred))
+		}
 	}
 	b = b.addLength(len(p.Days))
 	for _, x := range p.Days {
@@ -34,8 +44,11 @@ func (p *PartialProfile) pack(b packer) packer {
 	}
 	b = b.addLength(len(p.Purchases))
 	for i := range p.Purchases {
-		x := &p.Purchases[i]
-		b = b.addText(x.Brand).addNumbers(x.Day, int64(x.Last), x.Units, int64(x.Spent), int64(x.Refunded))
+		if x := &p.Purchases[i]; x.packed != "" {
+			b = append(b, x.packed...)
+		} else {
+			b = b.addText(x.Brand).addNumbers(x.Day, int64(x.Last), x.Units, int64(x.Spent), int64(x.Refunded))
+		}
 	}
 	b = b.addLength(len(p.Weeks))
 	for i := range p.Weeks {
@@ -68,9 +81,10 @@ func (u *unpacker) readBrands(old []Brand) []Brand {
 	list := readList(u, old)
 	var n [7]int64
 	for i := range list {
-		x := &list[i]
+		x, from := &list[i], u.at
 		x.Brand = u.readText()
 		u.readNumbers(n[:])
+		x.packed = packedEntry(u.packed[from:u.at])
 		x.Affinity, x.Seen, x.Looked = Points{n[0], n[1]}, state.Time(n[2]), state.Time(n[3])
 		x.Bought, x.BoughtBefore, x.Recommended = state.Time(n[4]), state.Time(n[5]), state.Time(n[6])
 	}
@@ -98,9 +112,10 @@ func (p *PartialProfile) unpack(packed string) {
 	}
 	p.Stays = readList(u, p.Stays)
 	for i := range p.Stays {
-		location := u.readText()
+		x, from := &p.Stays[i], u.at
+		x.Location = u.readText()
 		u.readNumbers(n[:4])
-		p.Stays[i] = StoreVisit{From: state.Time(n[0]), Until: state.Time(n[0] + n[1]), Location: location, Times: n[2], Inferred: n[3] != 0}
+		x.From, x.Until, x.Times, x.Inferred, x.packed = state.Time(n[0]), state.Time(n[0]+n[1]), n[2], n[3] != 0, packedEntry(packed[from:u.at])
 	}
 	p.Days = readList(u, p.Days)
 	for i := range p.Days {
@@ -109,9 +124,11 @@ func (p *PartialProfile) unpack(packed string) {
 	}
 	p.Purchases = readList(u, p.Purchases)
 	for i := range p.Purchases {
-		brand := u.readText()
+		x, from := &p.Purchases[i], u.at
+		x.Brand = u.readText()
 		u.readNumbers(n[:5])
-		p.Purchases[i] = Purchase{n[0], brand, state.Time(n[1]), n[2], state.Decimal(n[3]), state.Decimal(n[4])}
+		x.Day, x.Last, x.Units, x.Spent, x.Refunded = n[0], state.Time(n[1]), n[2], state.Decimal(n[3]), state.Decimal(n[4])
+		x.packed = packedEntry(packed[from:u.at])
 	}
 	p.Weeks = readList(u, p.Weeks)
 	for i := range p.Weeks {

@@ -209,6 +209,13 @@ func findEntry[T any, P entry[T]](list []T, one *T) (int, bool) {
 
 // mergeInto merges entries into a list, in place.
 func mergeInto[T any, P entry[T]](list, more []T) []T {
+	if len(more) == 0 { // most lists of a fact are, and this is inlined
+		return list
+	}
+	return mergeSome[T, P](list, more)
+}
+
+func mergeSome[T any, P entry[T]](list, more []T) []T {
 	for i := range more {
 		if at, found := findEntry[T, P](list, &more[i]); found {
 			P(&list[at]).mergeFrom(&more[i])

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/bits"
 	"slices"
+	"strings"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -18,6 +19,8 @@ type Purchase struct {
 	Units    int64         `v:"units"` // less those refunded
 	Spent    state.Decimal `v:"spent"`
 	Refunded state.Decimal `v:"undone"`
+
+	packed packedEntry
 }
 
 // purchaseOf converts a fact. A refund is booked on the day of its order.
@@ -30,11 +33,11 @@ func purchaseOf(f *event.Fact, item *event.FactItem, amount state.Decimal) Purch
 }
 
 func (x *Purchase) compareKey(o *Purchase) int {
-	return cmp.Or(cmp.Compare(x.Day, o.Day), cmp.Compare(x.Brand, o.Brand))
+	return cmp.Or(cmp.Compare(x.Day, o.Day), strings.Compare(x.Brand, o.Brand))
 }
 
 func (x *Purchase) mergeFrom(o *Purchase) {
-	x.Last = max(x.Last, o.Last)
+	x.Last, x.packed = max(x.Last, o.Last), ""
 	x.Units += o.Units
 	x.Spent, x.Refunded = saturatingAdd(x.Spent, o.Spent), saturatingAdd(x.Refunded, o.Refunded)
 }
@@ -85,7 +88,7 @@ func (p *PartialProfile) undoBrandPurchase(undone *Purchase) {
 		return
 	}
 	b := &p.Brands[i]
-	b.Looked = max(b.Looked, undone.Last)
+	b.Looked, b.packed = max(b.Looked, undone.Last), ""
 	var left Brand
 	for _, t := range [...]state.Time{b.Bought, b.BoughtBefore} {
 		if dayOf(t) != undone.Day {

@@ -2,7 +2,6 @@ package customer
 
 import (
 	"cmp"
-	"slices"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -105,6 +104,32 @@ func (r *ranker) Rank(p *event.CustomerProfile, scratch *any) {
 	p.Brands, p.Tastes = topBrands(b.brands), tastesOf(all.Categories)
 }
 
+// HasBoughtSince implements [event.PurchaseWitness]. It looks only into the journals. An SKU that was bought
+// within [purchaseRetention] is evicted only for one that was bought later.
+func (r *ranker) HasBoughtSince(t state.Time) bool {
+	if t <= max(0, r.now-purchaseRetention) {
+		return false
+	}
+	f := event.Fact{Items: make([]event.FactItem, 0, 4)}
+	for _, s := range r.sources {
+		if s.history == nil {
+			continue
+		}
+		for u := (unpacker{packed: s.history.Journal}); u.hasMore(); {
+			u.readFactGoods(&f)
+			if d, _, _ := engagementOf(f.Kind); d != bought || f.Time < t {
+				continue
+			}
+			for item := range f.Goods {
+				if item.SKU != "" {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
 // maxPackedRanker is below any [ranker.MostBytes].
 const maxPackedRanker = 16 << 10
 
@@ -176,6 +201,14 @@ func insertRanked(list []rankedEntry, e rankedEntry) []rankedEntry {
 	return list
 }
 
+// makeList returns nil for no entries, as decoding does.
+func makeList[T any](n int) []T {
+	if n == 0 {
+		return nil
+	}
+	return make([]T, n)
+}
+
 // topInterests returns the SKUs with the highest positive rank, the newest first among equals.
 func topInterests(skus []SKU, rank func(*SKU) int64) []event.Interest {
 	top := make([]rankedEntry, 0, event.MaxInterests)
@@ -184,7 +217,7 @@ func topInterests(skus []SKU, rank func(*SKU) int64) []event.Interest {
 			top = insertRanked(top, rankedEntry{n, skus[i].Last, i})
 		}
 	}
-	list := slices.Grow([]event.Interest(nil), len(top))[:len(top):len(top)]
+	list := makeList[event.Interest](len(top))
 	for i, e := range top {
 		list[i] = skus[e.at].asInterest()
 	}
@@ -199,7 +232,7 @@ func tastesOf(categories []Category) []event.Taste {
 	for i := range categories {
 		top = insertRanked(top, rankedEntry{rank: categories[i].Affinity.valueIn(period), at: i})
 	}
-	list := slices.Grow([]event.Taste(nil), len(top))[:len(top):len(top)]
+	list := makeList[event.Taste](len(top))
 	for i, e := range top {
 		list[i] = event.Taste{Category: categories[e.at].Category, PriceTier: categories[e.at].priceTier()}
 	}
@@ -218,7 +251,7 @@ func topBrands(brands []Brand) []string {
 	for i := range brands {
 		top = insertRanked(top, rankedEntry{rank: brands[i].Affinity.valueIn(period), at: i})
 	}
-	names := slices.Grow([]string(nil), len(top))[:len(top):len(top)]
+	names := makeList[string](len(top))
 	for i, e := range top {
 		names[i] = brands[e.at].Brand
 	}

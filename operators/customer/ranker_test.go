@@ -3,6 +3,7 @@ package customer
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -36,5 +37,59 @@ func TestRankedListsStayWithinTheirBound(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func drawFact(random *rand.Rand, at state.Time) *event.Fact {
+	kinds := []string{"product.viewed", "sale.completed", "order.placed", "return.received", event.FactVisitEnded}
+	f := &event.Fact{Kind: kinds[random.IntN(len(kinds))], Time: at, Location: fmt.Sprint(random.IntN(2)), Brand: fmt.Sprint(random.IntN(40)), Quantity: 1, Amount: state.One}
+	if random.IntN(4) > 0 {
+		f.SKU = fmt.Sprint(random.IntN(200))
+	}
+	return f
+}
+
+// Entries that a fact leaves alone are copied as they were packed.
+func TestRepackingKeepsEveryChange(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var plain, delta PartialProfile
+	packed := string(plain.pack(nil))
+	for i := range 1000 {
+		var p PartialProfile
+		p.unpack(packed)
+		delta.setToFact(drawFact(random, 1000*state.Day+state.Time(i/100+random.IntN(3))*state.Day))
+		p.addWithoutGoods(&delta)
+		if plain.addWithoutGoods(&delta); string(p.pack(nil)) != string(plain.pack(nil)) {
+			t.Fatalf("after fact %d the partial is %+v; want %+v", i, p, plain)
+		}
+		packed = string(p.pack(nil))
+	}
+}
+
+func TestWitnessAgreesWithRanking(t *testing.T) {
+	random, witnessed := rand.New(rand.NewPCG(1, 2)), 0
+	for range 2000 {
+		const now = 1000 * state.Day
+		span := state.Time(1+random.IntN(2)*900) * state.Day
+		var journal packer
+		for range 1 << random.IntN(9) {
+			f := drawFact(random, now-state.Time(random.Int64N(int64(span))))
+			if span > state.Day && f.Time > now-purchaseRetention { // views that evict old purchases
+				f.Kind = "product.viewed"
+			}
+			journal = journal.addFact(f, "")
+		}
+		r := &ranker{now: now, sources: []rankedSource{{history: &History{Partial: string(new(PartialProfile).pack(nil)), Journal: string(journal)}}}}
+		var p event.CustomerProfile
+		r.Rank(&p, nil)
+		since := now - state.Time(random.Int64N(int64(span)))
+		got, want := r.HasBoughtSince(since), len(p.Bought) > 0 && p.Bought[0].LastBought >= since
+		if got && !want || got != want && span == state.Day {
+			t.Fatalf("HasBoughtSince(%s) = %t; bought are %v", since, got, p.Bought)
+		}
+		witnessed += int(countOf(got))
+	}
+	if witnessed == 0 {
+		t.Error("no purchase was witnessed")
 	}
 }

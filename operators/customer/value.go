@@ -123,7 +123,7 @@ func (r *ValueRules) applyDecay(worth state.Decimal, days int64) state.Decimal {
 
 // priceQuintiles returns a byte with the priceQuintile of each of a purchase's goods. It may be empty if all are 0.
 func (r *ValueRules) priceQuintiles(f *event.Fact) string {
-	if len(r.priced) == 0 || engagements[f.Kind] != bought {
+	if d, _, _ := engagementOf(f.Kind); len(r.priced) == 0 || d != bought {
 		return ""
 	}
 	var list []byte

@@ -16,6 +16,8 @@ type StoreVisit struct {
 	Location string     `v:"location"`
 	Times    int64      `v:"times"`   // identifiers that show exactly this visit
 	Inferred bool       `v:"unheard"` // from activity in the store, not from beacons
+
+	packed packedEntry
 }
 
 func stayOf(f *event.Fact) StoreVisit {
@@ -28,7 +30,7 @@ func (s *StoreVisit) compareKey(o *StoreVisit) int {
 
 func (s *StoreVisit) mergeFrom(o *StoreVisit) {
 	s.Times += o.Times
-	s.Inferred = s.Inferred && o.Inferred
+	s.Inferred, s.packed = s.Inferred && o.Inferred, ""
 }
 
 func (s *StoreVisit) ageAndSize() (state.Time, int) { return s.From, len(s.Location) }

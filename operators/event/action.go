@@ -27,6 +27,12 @@ type Ranker interface {
 	Pack() string
 }
 
+// PurchaseWitness is a [Ranker] that can often tell of a recent purchase without ranking.
+type PurchaseWitness interface {
+	// HasBoughtSince is true only if Bought would begin with a purchase at or after t.
+	HasBoughtSince(t state.Time) bool
+}
+
 // Complete implements operators.Lazy.
 func (e *ActionTriggered) Complete() state.Visitable {
 	e = new(*e)

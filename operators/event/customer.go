@@ -116,7 +116,9 @@ type ActivityRecorded struct {
 func OrderKey(order string) string { return "order/" + order }
 
 // IdentifierKey is the key of an identifier: its type, a colon, its pseudonym.
-func IdentifierKey(i Identifier) string { return i.Type + ":" + i.Value }
+func IdentifierKey(i Identifier) string {
+	return string(append(append(append(make([]byte, 0, 64), i.Type...), ':'), i.Value...)) // two thirds of the work of +
+}
 
 // IdentifierOf undoes [IdentifierKey].
 func IdentifierOf(key string) Identifier {

@@ -1,0 +1,41 @@
+package action
+
+import (
+	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+// onePurchase is the ranker of a customer who has bought once.
+type onePurchase state.Time
+
+func (p onePurchase) MostBytes() int                   { return 100 }
+func (p onePurchase) Pack() string                     { return "" }
+func (p onePurchase) HasBoughtSince(t state.Time) bool { return state.Time(p) >= t }
+
+func (p onePurchase) Rank(profile *event.CustomerProfile, _ *any) {
+	profile.Bought = []event.Interest{{SKU: "mug", Bought: 1, LastBought: state.Time(p)}}
+}
+
+// A purchase during a visit is known without ranking. One before it, or long after, is not the visit's.
+func TestWitnessedPurchaseNeedsNoRanking(t *testing.T) {
+	const from, until = 1000 * state.Day, 1000*state.Day + state.Hour
+	rules, err := policy.NewActionRules(&event.ActionPolicy{Rules: []event.ActionRule{{On: []string{event.FactVisitEnded}, When: "trigger.bought"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		at     state.Time
+		during bool
+	}{{from - 1, false}, {from, true}, {until + checkoutSlack, true}, {until + checkoutSlack + 1, false}} {
+		tx := &txn{facts: rules.Facts, request: event.ActionTriggered{Trigger: event.Fact{Kind: event.FactVisitEnded, Time: from, Until: until},
+			Portrait: event.CustomerProfile{Last: max(test.at, until)}, Ranker: onePurchase(test.at)}}
+		tx.trigger, tx.profile = &tx.request.Trigger, &tx.request.Portrait
+		holds := tx.evaluateRule(rules.ForTrigger(event.FactVisitEnded)[0])
+		if ranked := tx.request.Ranker == nil; holds != test.during || ranked == test.during {
+			t.Errorf("bought at %s: the rule holds %t, ranked %t; want %t, %t", test.at, holds, ranked, test.during, !test.during)
+		}
+	}
+}
