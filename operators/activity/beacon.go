@@ -21,7 +21,7 @@ type beaconPlace struct {
 	survey   *reference.Survey // or nil
 }
 
-// beaconCache is the scratch memory of [Visits]: all pings come from a few beacons.
+// beaconCache spares lookups: all pings come from a few beacons.
 type beaconCache struct {
 	version operators.BroadcastVersion
 	beacons map[event.BeaconSignal]*knownBeacon // under that version
@@ -30,8 +30,7 @@ type beaconCache struct {
 const maxCachedBeacons = 1 << 14
 
 // findBeacon returns nil for a signal without reference data.
-func (o *Visits) findBeacon(c operators.Context, signal *event.BeaconSignal) *knownBeacon {
-	cache := operators.Scratch[beaconCache](c)
+func (o *Visits) findBeacon(c operators.Context, cache *beaconCache, signal *event.BeaconSignal) *knownBeacon {
 	if cache.version.Update(c) || len(cache.beacons) == maxCachedBeacons {
 		cache.beacons = map[event.BeaconSignal]*knownBeacon{}
 	}

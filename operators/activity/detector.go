@@ -77,9 +77,10 @@ func (m *Detector) consumeReadings(at *site, readings []Reading, through state.T
 // consumeSecond advances by the last second of readings.
 func (m *Detector) consumeSecond(at *site, readings []Reading, now state.Time, stays []Stay) []Stay {
 	heard := readings[firstReadingAt(readings, max(now-smoothingWindow+1, m.Began)):]
-	zone := ""
+	zone, ranges := "", make([]signalRange, 0, 8)
 	if m.State != stateOutside {
-		zone = m.chooseZone(at, heard)
+		ranges = at.measureRanges(ranges, heard)
+		zone = m.chooseZone(at, heard, ranges)
 	}
 	switch m.State {
 	case stateOutside:
@@ -87,7 +88,7 @@ func (m *Detector) consumeSecond(at *site, readings []Reading, now state.Time, s
 			m.State, m.Since, m.Hits, m.Scores = stateEntering, now, 1, nil
 		}
 	case stateEntering:
-		if m.Hits++; !at.reachesStrength(heard, 0) {
+		if m.Hits++; !at.staysAboveExit(heard, ranges) {
 			m.State = stateOutside
 		} else if m.Hits >= confirmReadings {
 			m.State, m.Entered = stateInside, m.Since
@@ -95,11 +96,11 @@ func (m *Detector) consumeSecond(at *site, readings []Reading, now state.Time, s
 			stays = append(stays, Stay{From: m.Entered}, Stay{From: m.Moved, Zone: m.Zone, InZone: true})
 		}
 	case stateInside:
-		if !at.reachesStrength(heard, 0) {
+		if !at.staysAboveExit(heard, ranges) {
 			m.State, m.Since = stateLeaving, now
 		}
 	case stateLeaving:
-		if at.reachesStrength(heard, 0) {
+		if at.staysAboveExit(heard, ranges) {
 			m.State = stateInside
 		} else if now-m.Since >= exitDelay {
 			stays = m.endStay(m.Since, stays)
@@ -137,9 +138,9 @@ func (m *Detector) endStay(at state.Time, stays []Stay) []Stay {
 	return stays
 }
 
-func (m *Detector) chooseZone(at *site, heard []Reading) string {
+func (m *Detector) chooseZone(at *site, heard []Reading, ranges []signalRange) string {
 	if at.survey != nil {
 		return m.likeliestZone(at, heard)
 	}
-	return at.strongestZone(heard, m.Zone)
+	return at.strongestZone(heard, ranges, m.Zone)
 }

@@ -42,7 +42,8 @@ func shareRight(walks []*walk, level uint8, surveyed bool) float64 {
 				m = Detector{Began: r.At}
 			}
 			m.Last = r.At
-			m.Zone = m.chooseZone(at, w.Readings[firstReadingAt(w.Readings, max(m.Began, r.At-smoothingWindow+1)):i+1])
+			heard := w.Readings[firstReadingAt(w.Readings, max(m.Began, r.At-smoothingWindow+1)) : i+1]
+			m.Zone = m.chooseZone(at, heard, at.measureRanges(nil, heard))
 			if all++; m.Zone == w.zones[i] {
 				right++
 			}

@@ -2,7 +2,6 @@ package activity
 
 import (
 	"math"
-	"slices"
 
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -76,14 +75,21 @@ func sumLeast(values []state.Decimal, sign state.Decimal, n int) (sum state.Deci
 // reachesStrength reports whether the trimmed mean of each second's strongest beacon is at least
 // threshold.
 func (p *site) reachesStrength(heard []Reading, threshold state.Decimal) bool {
-	if threshold == 0 && !slices.ContainsFunc(heard, func(r Reading) bool { return r.RSSI < p.beacons[r.Beacon].Exit }) {
-		return true // as most of the time inside
-	}
 	var s strengths
 	for i := range heard {
 		s.keepStrongest(heard[i].At, p.scaledStrength(&heard[i]))
 	}
 	return s.trimmedMean(0) >= threshold
+}
+
+// staysAboveExit is reachesStrength for 0. Inside, mostly no reading is below that.
+func (p *site) staysAboveExit(heard []Reading, ranges []signalRange) bool {
+	for b := range ranges {
+		if ranges[b].least < p.beacons[b].Exit {
+			return p.reachesStrength(heard, 0)
+		}
+	}
+	return true
 }
 
 // scaledStrength maps a signal to its beacon's thresholds: 0 at exit, 1 at entry.

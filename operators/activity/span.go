@@ -1,7 +1,6 @@
 package activity
 
 import (
-	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -31,19 +30,24 @@ const SpanGrace = 30 * state.Second
 func AddSpan(spans []Span, s Span, pause state.Time) (all []Span, at int) {
 	all = make([]Span, 0, len(spans)+1)
 	for _, o := range spans {
-		if o.Until+pause < s.From || s.Until+pause < o.From {
+		switch {
+		case o.Until+pause < s.From:
+			all, at = append(all, o), at+1
+		case s.Until+pause < o.From:
 			all = append(all, o)
-			continue
+		default:
+			s = joinSpans(o, s)
 		}
-		s = joinSpans(o, s)
 	}
-	at, _ = slices.BinarySearchFunc(all, s, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	if at == len(all) {
+		return append(all, s), at
+	}
 	return slices.Insert(all, at, s), at
 }
 
 func joinSpans(a, b Span) Span {
 	kind := a.Kind
-	if cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Kind, b.Kind)) > 0 {
+	if b.From < a.From || b.From == a.From && b.Kind < a.Kind {
 		kind = b.Kind
 	}
 	return Span{From: min(a.From, b.From), Until: max(a.Until, b.Until), Count: a.Count + b.Count,

@@ -56,9 +56,13 @@ func (t *Track) maxSilence() state.Time {
 
 // addBeacon returns a beacon's index, adding it if it is new, or -1 if the track is full.
 func (t *Track) addBeacon(row string, b *event.Beacon) int64 {
-	i := slices.IndexFunc(t.Beacons, func(o Beacon) bool { return o.Row == row })
-	if i >= 0 || len(t.Beacons) == maxBeacons {
-		return int64(i)
+	for i := len(t.Beacons) - 1; i >= 0; i-- { // the newest is the likeliest
+		if t.Beacons[i].Row == row {
+			return int64(i)
+		}
+	}
+	if len(t.Beacons) == maxBeacons {
+		return -1
 	}
 	enter, exit := reference.Thresholds(b)
 	t.Beacons = append(slices.Clip(t.Beacons), Beacon{Row: row, Zone: b.Zone, Enter: enter, Exit: exit})
@@ -69,11 +73,16 @@ func (t *Track) newSite(survey *reference.Survey, level uint8) *site {
 	return &site{beacons: t.Beacons, survey: survey, maxSilence: t.maxSilence(), lossy: level >= lossLevel}
 }
 
-// addReading inserts a reading and reports whether the track changed.
+// addReading inserts a reading and reports whether the track changed. It appends the newest in place: the
+// row that it replaces ends before it, so nobody sees that one change.
 func (t *Track) addReading(r Reading) bool {
 	i := len(t.Readings) // most readings are the newest
 	for i > 0 && (t.Readings[i-1].At > r.At || t.Readings[i-1].At == r.At && t.Readings[i-1].Beacon >= r.Beacon) {
 		i--
+	}
+	if i == len(t.Readings) {
+		t.Readings = append(t.Readings, r)
+		return true
 	}
 	there := i < len(t.Readings) && t.Readings[i].At == r.At && t.Readings[i].Beacon == r.Beacon
 	if there && t.Readings[i].RSSI >= r.RSSI {

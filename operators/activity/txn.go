@@ -33,13 +33,13 @@ const (
 	applied
 )
 
-// recordReading adds a reading to the track of one of a beacon's places.
-func (tx *txn) recordReading(b *knownBeacon, p *beaconPlace, rssi state.Decimal) int {
+// recordReading adds a reading to the track of one of a beacon's places. t is memory for its next version.
+func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi state.Decimal) int {
 	o, c := tx.o, tx.c
 	row, at := p.row, c.EventTime()-c.EventTime()%state.Second
-	before, t := o.tracks.Stored(c, row), &Track{District: p.district, Place: p.name}
+	before := o.tracks.Stored(c, row)
 	known := before != nil
-	if known {
+	if t.District, t.Place = p.district, p.name; known {
 		*t = *before
 	} else if tx.isErased() || tx.isStaff() {
 		return applied

@@ -83,8 +83,14 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	operators.ReadsWatermark(d)
 }
 
+type visitsScratch struct {
+	beacons beaconCache
+	tracks  operators.Slab[Track] // each ping replaces one
+}
+
 func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
-	b := o.findBeacon(c, &e.Beacon)
+	memory := operators.Scratch[visitsScratch](c)
+	b := o.findBeacon(c, &memory.beacons, &e.Beacon)
 	tx, best := &txn{o: o, c: c, id: deviceOf(e)}, repeated
 	switch {
 	case b == nil && tx.isErased():
@@ -93,7 +99,7 @@ func (o *Visits) recordPing(c operators.Context, e *event.BeaconPing) error {
 		return operators.Rejectf(CodeBeaconUnknown, "beacon %s is not in the reference data", operators.Public(reference.SignalRow(&e.Beacon)))
 	}
 	for i := range b.places {
-		best = max(best, tx.recordReading(b, &b.places[i], e.RSSI))
+		best = max(best, tx.recordReading(memory.tracks.New(), b, &b.places[i], e.RSSI))
 	}
 	switch best {
 	case repeated:
@@ -143,16 +149,10 @@ func (o *Visits) eraseIdentifier(c operators.Context, e *event.IdentifierErased)
 }
 
 func rowKeys[R any](c operators.Context, t operators.Table[R]) []string {
-	n := t.Count(c)
-	if n == 0 {
+	if t.Count(c) == 0 {
 		return nil
 	}
-	rows := make([]string, 0, n)
-	t.Scan(c, "", func(row string, _ *R) bool {
-		rows = append(rows, row)
-		return true
-	})
-	return rows
+	return t.Keys(c, "")
 }
 
 func clearTable[R any](c operators.Context, t operators.Table[R]) {

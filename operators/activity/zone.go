@@ -21,16 +21,20 @@ type signalRange struct {
 	least, most state.Decimal // dBm
 }
 
-// strongestZone returns the zone that is heard best, or current if none is clearly better.
-func (p *site) strongestZone(heard []Reading, current string) string {
-	ranges := slices.Grow(make([]signalRange, 0, 8), len(p.beacons))[:len(p.beacons)]
-	for b := range ranges {
-		ranges[b].least, ranges[b].most = math.MaxInt64, math.MinInt64
+// measureRanges returns the range of each beacon, in the memory of an empty list.
+func (p *site) measureRanges(ranges []signalRange, heard []Reading) []signalRange {
+	for range p.beacons {
+		ranges = append(ranges, signalRange{least: math.MaxInt64, most: math.MinInt64})
 	}
 	for i := range heard {
 		r, rssi := &ranges[heard[i].Beacon], heard[i].RSSI
 		r.count, r.least, r.most = r.count+1, min(r.least, rssi), max(r.most, rssi)
 	}
+	return ranges
+}
+
+// strongestZone returns the zone that is heard best, or current if none is clearly better.
+func (p *site) strongestZone(heard []Reading, ranges []signalRange, current string) string {
 	n := p.expectedReadings(heard, ranges)
 	if p.isClearlyIn(current, ranges, n) {
 		return current

@@ -56,6 +56,9 @@ func TestShortcutsAgreeWithSorting(t *testing.T) {
 				t.Fatalf("reachesStrength(%v, %s) = %t; the strength is %s", heard, threshold, got, strength)
 			}
 		}
+		if got := p.staysAboveExit(heard, p.measureRanges(nil, heard)); got != (strength >= 0) {
+			t.Fatalf("staysAboveExit(%v) = %t; the strength is %s", heard, got, strength)
+		}
 		means, want := map[string]state.Decimal{}, p.beacons[0].Zone
 		for _, b := range p.beacons {
 			means[b.Zone] = sortAndTrim(p, heard, unheardStrength, p.expectedReadings(heard, ranges), func(o *Beacon) bool { return o.Zone == b.Zone })
@@ -67,7 +70,7 @@ func TestShortcutsAgreeWithSorting(t *testing.T) {
 		if here, known := means[current]; known && here > unheardStrength && means[want] < here+zoneHysteresis {
 			want = current
 		}
-		if got := p.strongestZone(heard, current); got != want {
+		if got := p.strongestZone(heard, p.measureRanges(nil, heard), current); got != want {
 			t.Fatalf("strongestZone(%v, %s) = %s; want %s of %v", heard, current, got, want, means)
 		}
 	}
