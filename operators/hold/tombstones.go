@@ -2,6 +2,7 @@ package hold
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -18,14 +19,18 @@ type Tombstones struct {
 	table operators.Table[TombstoneList] // one row
 }
 
-// TombstoneList is the row of [Tombstones]. Expired ones stay until the next is added.
+// TombstoneList is the row of [Tombstones]. Expired ones stay until it is next pruned.
 type TombstoneList struct {
-	Packed string `v:"packed"` // of each, its hash and the minute of log time at which it expires
+	Packed []byte `v:"packed"` // of each, its hash and the minute of log time at which it expires
 }
+
+// MostBytes implements [operators.Sized].
+func (l *TombstoneList) MostBytes() int { return len(l.Packed) + 16 }
 
 const (
 	tombstonesLevel = 6
 	maxTombstones   = 128
+	pruneEvery      = 16 // tombstones in the row; it divides maxTombstones
 	hashBytes       = 8
 	tombstoneBytes  = hashBytes + 4
 	// MaxTombstoneLifetime is the longest that a tombstone can be kept.
@@ -46,44 +51,45 @@ func (t *Tombstones) Has(r operators.Reader, key string, lifetime state.Time) bo
 		return false
 	}
 	hash := hashTombstone(key, lifetime)
-	for rest := row.Packed; rest != ""; rest = rest[tombstoneBytes:] {
-		if binary.LittleEndian.Uint64([]byte(rest[:hashBytes])) == hash && expiryOf(rest) > r.LogTime() {
+	for rest := row.Packed; len(rest) >= tombstoneBytes; rest = rest[tombstoneBytes:] {
+		if binary.LittleEndian.Uint64(rest) == hash && expiryOf(rest) > r.LogTime() {
 			return true
 		}
 	}
 	return false
 }
 
-// Add remembers a key, and returns false if it can't.
+// Add remembers a key, and returns false if it can't. It extends the list in place: the row that it
+// replaces ends before the new key, so nobody sees that one change.
 func (t *Tombstones) Add(c operators.Context, key string, lifetime state.Time) bool {
 	if c.Level() < tombstonesLevel {
 		return false
 	}
 	row, _ := t.table.Get(c, "")
 	now, live := c.LogTime(), row.Packed
-	for at := 0; at < len(live); at += tombstoneBytes {
-		if expiryOf(live[at:]) <= now {
-			live = dropExpired(live, now)
-			break
-		}
+	if len(live)%(pruneEvery*tombstoneBytes) == 0 {
+		live = dropExpired(live, now)
 	}
 	if len(live) >= maxTombstones*tombstoneBytes {
 		return false
 	}
-	added := binary.LittleEndian.AppendUint64(make([]byte, 0, tombstoneBytes), hashTombstone(key, lifetime))
-	added = binary.LittleEndian.AppendUint32(added, uint32((now+lifetime+tombstoneGrace)/state.Minute))
-	t.table.Set(c, "", TombstoneList{live + string(added)})
+	live = binary.LittleEndian.AppendUint64(slices.Grow(live, tombstoneBytes), hashTombstone(key, lifetime))
+	t.table.Set(c, "", TombstoneList{binary.LittleEndian.AppendUint32(live, uint32((now+lifetime+tombstoneGrace)/state.Minute))})
 	return true
 }
 
-func dropExpired(packed string, now state.Time) string {
+// dropExpired returns a copy of the tombstones if any has expired.
+func dropExpired(packed []byte, now state.Time) []byte {
 	live := make([]byte, 0, maxTombstones*tombstoneBytes)
-	for ; packed != ""; packed = packed[tombstoneBytes:] {
-		if expiryOf(packed) > now {
-			live = append(live, packed[:tombstoneBytes]...)
+	for one := range slices.Chunk(packed, tombstoneBytes) {
+		if expiryOf(one) > now {
+			live = append(live, one...)
 		}
 	}
-	return string(live)
+	if len(live) == len(packed) {
+		return packed
+	}
+	return slices.Clone(live)
 }
 
 func hashTombstone(key string, lifetime state.Time) uint64 {
@@ -91,6 +97,6 @@ func hashTombstone(key string, lifetime state.Time) uint64 {
 }
 
 // expiryOf reads the expiry of the first of some packed tombstones.
-func expiryOf(packed string) state.Time {
-	return state.Time(binary.LittleEndian.Uint32([]byte(packed[hashBytes:tombstoneBytes]))) * state.Minute
+func expiryOf(packed []byte) state.Time {
+	return state.Time(binary.LittleEndian.Uint32(packed[hashBytes:])) * state.Minute
 }

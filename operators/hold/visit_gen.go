@@ -150,12 +150,12 @@ func (x *IndexProgress) Visit(v state.Visitor) {
 
 func (x *TombstoneList) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).String(x.Packed))
+		e.End(e.Fields(1).Bytes(x.Packed))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Packed)
+		d.Fields(1).Bytes(&x.Packed)
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Packed))
 	} else {
-		v.String("packed", &x.Packed)
+		v.Bytes("packed", &x.Packed)
 	}
 }

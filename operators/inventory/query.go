@@ -130,22 +130,22 @@ func (o *Operator) answerLedger(r operators.Reader, q *LedgerQuestion) (*LedgerA
 const MaxNear = 8
 
 func (o *Operator) answerStockRequest(c operators.Context, e *event.StockRequested) error {
-	o.Found.Emit(c, e.Customer, o.findNearby(c, &o.beginRead(c).zones, e))
+	tx := o.beginRead(c)
+	o.Found.Emit(c, e.Customer, o.findNearby(c, &tx.zones, &tx.distances, e))
 	return nil
 }
 
 func (o *Operator) answerNear(r operators.Reader, e *event.StockRequested) (*event.StockFound, error) {
-	return o.findNearby(r, &reference.TimeZones{}, e), nil
+	return o.findNearby(r, &reference.TimeZones{}, &reference.Distances{}, e), nil
 }
 
-func (o *Operator) findNearby(r operators.Reader, zones *reference.TimeZones, e *event.StockRequested) *event.StockFound {
+func (o *Operator) findNearby(r operators.Reader, zones *reference.TimeZones, distances *reference.Distances, e *event.StockRequested) *event.StockFound {
 	a := &event.StockFound{Customer: e.Customer, Number: e.Number, SKU: r.Key()}
 	lat, lon := e.Lat, e.Lon
 	if l := o.lookupLocation(r, e.Location); l != nil && lat == 0 && lon == 0 {
 		lat, lon = l.Lat, l.Lon
 	}
-	rules, origin := o.loadRules(r), reference.NewPoint(lat, lon)
-	shelves := o.shelves.listAtLeast(r)
+	rules, shelves := o.loadRules(r), o.shelves.listAtLeast(r)
 	for _, row := range shelves {
 		atp := rules.atp(row)
 		if atp <= 0 {
@@ -165,7 +165,7 @@ func (o *Operator) findNearby(r operators.Reader, zones *reference.TimeZones, e 
 		a.Elsewhere += atp
 		near := event.StockNear{Location: row.Location, Pool: row.Pool, ATP: atp}
 		if l != nil && (l.Lat != 0 || l.Lon != 0) && (lat != 0 || lon != 0) { // 0 metres stand for unknown
-			near.Metres = max(1, origin.MetresTo(reference.NewPoint(l.Lat, l.Lon)))
+			near.Metres = max(1, distances.Metres(lat, lon, l.Lat, l.Lon))
 		}
 		a.Places = insertNearest(a.Places, near)
 	}
@@ -175,13 +175,11 @@ func (o *Operator) findNearby(r operators.Reader, zones *reference.TimeZones, e 
 // insertNearest inserts a place among the [MaxNear] nearest. Unknown distances sort last; ties go to the
 // higher ATP.
 func insertNearest(list []event.StockNear, p event.StockNear) []event.StockNear {
-	i, _ := slices.BinarySearchFunc(list, p, func(x, p event.StockNear) int {
-		// As unsigned numbers unknown distances are the largest.
-		if order := cmp.Or(cmp.Compare(uint64(x.Metres-1), uint64(p.Metres-1)), cmp.Compare(p.ATP, x.ATP)); order != 0 {
-			return order
-		}
-		return -1 // stable
-	})
+	i := len(list)
+	// As unsigned numbers unknown distances are the largest.
+	for i > 0 && (uint64(list[i-1].Metres-1) > uint64(p.Metres-1) || list[i-1].Metres == p.Metres && list[i-1].ATP < p.ATP) {
+		i--
+	}
 	if i == MaxNear {
 		return list
 	}

@@ -26,10 +26,11 @@ type txn struct {
 	shelves  []*shelf
 	replan   bool // what became free in this call is not supply
 
-	zones   reference.TimeZones
-	version operators.BroadcastVersion
-	policy  *event.AllocationPolicy // of that version
-	sku     string                  // whose rules are known under that version
+	zones     reference.TimeZones
+	distances reference.Distances
+	version   operators.BroadcastVersion
+	policy    *event.AllocationPolicy // of that version
+	sku       string                  // whose rules are known under that version
 
 	answers    operators.Slab[event.HoldAnswered]
 	levels     operators.Slab[event.StockLevel]

@@ -31,6 +31,26 @@ func (p Point) MetresTo(q Point) int64 {
 	return metresOf(squareRoot(along.plus(across.times(mulFixed(p.cosine, q.cosine)))))
 }
 
+// Distances remembers recent results of [Metres], for callers that mostly measure between locations.
+// The zero value is ready. It is not safe for concurrent use.
+type Distances struct{ known map[[4]state.Decimal]int64 }
+
+const maxDistances = 1 << 14
+
+// Metres is [Metres].
+func (d *Distances) Metres(lat1, lon1, lat2, lon2 state.Decimal) int64 {
+	key := [4]state.Decimal{lat1, lon1, lat2, lon2}
+	metres, known := d.known[key]
+	if !known {
+		if d.known == nil || len(d.known) == maxDistances {
+			d.known = map[[4]state.Decimal]int64{}
+		}
+		metres = Metres(lat1, lon1, lat2, lon2)
+		d.known[key] = metres
+	}
+	return metres
+}
+
 // Point is a position, prepared for distances to many others.
 type Point struct {
 	lat, lon int64

@@ -111,3 +111,15 @@ func TestPositionsAreAsFarAsPoints(t *testing.T) {
 		}
 	}
 }
+
+func TestDistancesAgreeWithMetres(t *testing.T) {
+	var d Distances
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 3 * maxDistances {
+		draw := func() state.Decimal { return state.Decimal(random.IntN(14)) * state.One }
+		a, b, c, e := draw(), draw(), draw(), draw()
+		if got, want := d.Metres(a, b, c, e), Metres(a, b, c, e); got != want || len(d.known) > maxDistances {
+			t.Fatalf("Metres(%s, %s, %s, %s) = %d with %d known; want %d", a, b, c, e, got, len(d.known), want)
+		}
+	}
+}
