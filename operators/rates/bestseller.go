@@ -37,10 +37,19 @@ type BestsellerCounts struct {
 	Day     int64          `v:"day"`
 	Items   []event.Seller `v:"items"`
 	Pending bool           `v:"pending"` // something is to be broadcast, the timer runs
+	// Sales are of Day, and not yet in Items. Counting each at once would copy all of those.
+	Sales []event.Seller `v:"sales" since:"6"`
 }
 
+const (
+	salesLevel = 6
+	maxSales   = 16
+)
+
 // MostBytes implements [operators.Sized].
-func (c *BestsellerCounts) MostBytes() int { return 32 + len(c.Items)*(16+event.MaxText) }
+func (c *BestsellerCounts) MostBytes() int {
+	return 32 + (len(c.Items)+len(c.Sales))*(16+event.MaxText)
+}
 
 // Declare implements [operators.Operator].
 func (o *Bestsellers) Declare(d *operators.Declaration) {
@@ -52,11 +61,18 @@ func (o *Bestsellers) Declare(d *operators.Declaration) {
 
 func (o *Bestsellers) countSale(c operators.Context, e *event.ItemSold) error {
 	counts, _ := o.counts.Get(c, "")
-	day := counts.Day
-	counts.decayTo(int64(c.LogTime() / state.Day))
-	counts.addUnits(e.SKU, state.Decimal(min(max(1, e.Units), event.MaxQuantity))*state.One)
-	if counts.Day != day { // rounding has made ties
-		slices.SortStableFunc(counts.Items, compareSellers)
+	sale := event.Seller{SKU: e.SKU, Units: state.Decimal(min(max(1, e.Units), event.MaxQuantity)) * state.One}
+	switch day := int64(c.LogTime() / state.Day); {
+	case day > counts.Day:
+		counts.foldSales()
+		counts.decayTo(day)
+		counts.addUnits(sale)
+		slices.SortStableFunc(counts.Items, compareSellers) // rounding has made ties
+	case c.Level() < salesLevel || len(counts.Sales) == maxSales:
+		counts.foldSales()
+		counts.addUnits(sale)
+	default: // in place: the row that this replaces ends before it
+		counts.Sales = append(slices.Grow(counts.Sales, maxSales-len(counts.Sales)), sale)
 	}
 	if !counts.Pending {
 		counts.Pending = true
@@ -66,19 +82,25 @@ func (o *Bestsellers) countSale(c operators.Context, e *event.ItemSold) error {
 	return nil
 }
 
-// decayTo ages the counts to a day. It copies Items, which the stored row shares.
-func (c *BestsellerCounts) decayTo(day int64) {
+// foldSales counts the sales in a copy of Items, which the stored row shares.
+func (c *BestsellerCounts) foldSales() {
 	c.Items = slices.Clone(c.Items)
-	if day <= c.Day {
-		return
+	for _, sale := range c.Sales {
+		c.addUnits(sale)
 	}
+	c.Sales = nil
+}
+
+// decayTo ages the counts to a later day.
+func (c *BestsellerCounts) decayTo(day int64) {
 	for i := range c.Items {
 		c.Items[i].Units = decayCount(c.Items[i].Units, day-c.Day)
 	}
 	c.Day = day
 }
 
-func (c *BestsellerCounts) addUnits(sku string, units state.Decimal) {
+func (c *BestsellerCounts) addUnits(sale event.Seller) {
+	sku, units := sale.SKU, sale.Units
 	i := slices.IndexFunc(c.Items, func(s event.Seller) bool { return s.SKU == sku })
 	switch {
 	case i >= 0:
@@ -103,6 +125,7 @@ func compareSellers(a, b event.Seller) int {
 
 func (o *Bestsellers) publishRanking(c operators.Context, _ string) error {
 	counts, _ := o.counts.Get(c, "")
+	counts.foldSales()
 	counts.Pending = false
 	o.counts.Set(c, "", counts)
 	o.Bestsellers.Publish(c, c.Key(), event.Bestsellers{Category: c.Key(), Items: counts.Items[:min(len(counts.Items), BestsellersNamed)]})

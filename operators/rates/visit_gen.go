@@ -38,16 +38,28 @@ func (x *AcceptanceAnswer) Visit(v state.Visitor) {
 func (x *BestsellerCounts) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Int(x.Day).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Bool(x.Pending))
+		if e.Level() >= 6 {
+			e.End(e.Fields(1).Structs(e, len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int(&x.Day)
 		state.VisitStructs(v, "items", &x.Items)
 		d.Fields(1).Bool(&x.Pending)
+		if d.Level() >= 6 {
+			state.VisitStructs(v, "sales", &x.Sales)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+		if b.Level() >= 6 {
+			b.Add(5).AddStructs(len(x.Sales), func(i int) state.Visitable { return &x.Sales[i] })
+		}
 	} else {
 		v.Int("day", &x.Day)
 		state.VisitStructs(v, "items", &x.Items)
 		v.Bool("pending", &x.Pending)
+		if v.Level() >= 6 {
+			state.VisitStructs(v, "sales", &x.Sales)
+		}
 	}
 }
 
