@@ -19,8 +19,8 @@ const (
 // declarePlace declares what follows a tag beyond fitting rooms.
 func (o *Tag) declarePlace(d *operators.Declaration) {
 	// The bucket says when a place ends, so a present tag needs no expiry.
-	o.place = operators.Keeps[place](d, "place", operators.MaxRows(1))
-	o.sightings = operators.Keeps[place](d, "sightings", operators.Lifetime(sightingRetention))
+	o.place = operators.Keeps[place](d, "place", operators.MaxRows(1), operators.Inline())
+	o.sightings = operators.Keeps[place](d, "sightings", operators.Lifetime(sightingRetention), operators.Inline())
 	o.mark = operators.Keeps[event.TagMarked](d, "mark", operators.Lifetime(markRetention))
 	o.fact = operators.Keeps[tagFact](d, "fact", operators.MaxRows(1))
 	o.deletedFact = operators.Keeps[tagFact](d, "deleted_fact", operators.Lifetime(sightingRetention))
