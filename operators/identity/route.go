@@ -2,6 +2,7 @@ package identity
 
 import (
 	"fmt"
+	"strconv"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -23,8 +24,13 @@ func (tx *txn) sendToHome(m *event.MemberUpdated) {
 	tx.emitToHome(m)
 }
 
-// FormatSequence returns a row key of 16 digits.
-func FormatSequence(n int64) string { return fmt.Sprintf("%016d", n) }
+// FormatSequence returns a row key of 16 digits, as %016d does.
+func FormatSequence(n int64) string {
+	if n < 0 || n >= 1e16 {
+		return fmt.Sprintf("%016d", n)
+	}
+	return string(strconv.AppendInt(make([]byte, 0, 17), 1e16+n, 10)[1:])
+}
 
 func (tx *txn) emitToHome(m *event.MemberUpdated) {
 	m.Move = tx.status.Move
