@@ -35,14 +35,14 @@ type eventLoad struct {
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
 var eventLoads = append([]eventLoad{
-	orderLoad{skus: 2000, places: 8, lines: 1}.named("plain"),
-	orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.named("customers=5000"),
-	orderLoad{skus: 2000, places: 8, lines: 1, customers: 100_000}.named("customers=100000"),
-	orderLoad{skus: 2000, places: 64, lines: 1}.named("places=64"),
-	orderLoad{skus: 1, places: 8, lines: 1}.named("hot"),
-	orderLoad{skus: 2000, places: 8, lines: 1, span: 28 * state.Day}.named("days=28"), // reservations and explanations expire
-	orderLoad{skus: 2000, places: 8, lines: 20}.named("lines=20"),
-	orderLoad{skus: 2000, places: 8, lines: 1114}.named("lines=1114"),
+	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
+	orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.buildLoad("customers=5000"),
+	orderLoad{skus: 2000, places: 8, lines: 1, customers: 100_000}.buildLoad("customers=100000"),
+	orderLoad{skus: 2000, places: 64, lines: 1}.buildLoad("places=64"),
+	orderLoad{skus: 1, places: 8, lines: 1}.buildLoad("hot"),
+	orderLoad{skus: 2000, places: 8, lines: 1, span: 28 * state.Day}.buildLoad("days=28"), // reservations and explanations expire
+	orderLoad{skus: 2000, places: 8, lines: 20}.buildLoad("lines=20"),
+	orderLoad{skus: 2000, places: 8, lines: 1114}.buildLoad("lines=1114"),
 }, streamLoads...)
 
 const (
@@ -186,7 +186,7 @@ type orderLoad struct {
 	span                           state.Time
 }
 
-func (l orderLoad) named(name string) eventLoad {
+func (l orderLoad) buildLoad(name string) eventLoad {
 	return eventLoad{name: name, topic: retail.TopicSales, skus: l.skus, places: l.places, perEntry: (linesPerEntry + l.lines - 1) / l.lines,
 		interval: state.Time(50 * l.lines), span: l.span, newEvents: l.newOrders}
 }

@@ -64,7 +64,7 @@ func (c meteredCell) Delete(t *state.Table, row string) {
 func TestWorkPerOrder(t *testing.T) {
 	for customers, most := range map[int]work{0: {calls: 6, reads: 40, writes: 19}, 100: {calls: 11.1, reads: 67, writes: 27}} {
 		t.Run(fmt.Sprint("customers=", customers), func(t *testing.T) {
-			got := meterOrders(t, orderLoad{skus: 200, places: 8, lines: 1, customers: customers}.named(""))
+			got := meterOrders(t, orderLoad{skus: 200, places: 8, lines: 1, customers: customers}.buildLoad(""))
 			if got.calls > most.calls || got.reads > most.reads || got.writes > most.writes {
 				t.Errorf("work per order = %+.1f; want at most %+.1f", got, most)
 			}
