@@ -9,6 +9,7 @@ import (
 // knownBeacon is what reference data say about a signal.
 type knownBeacon struct {
 	*event.Beacon
+	signal event.BeaconSignal
 	row    string // its [reference.BeaconRow]
 	places []beaconPlace
 }
@@ -25,6 +26,7 @@ type beaconPlace struct {
 type beaconCache struct {
 	version operators.BroadcastVersion
 	beacons map[event.BeaconSignal]*knownBeacon // under that version
+	recent  [256]*knownBeacon                   // some of those, by their numbers; cheaper than the map
 }
 
 const maxCachedBeacons = 1 << 14
@@ -32,12 +34,16 @@ const maxCachedBeacons = 1 << 14
 // findBeacon returns nil for a signal without reference data.
 func (o *Visits) findBeacon(c operators.Context, cache *beaconCache, signal *event.BeaconSignal) *knownBeacon {
 	if cache.version.Update(c) || len(cache.beacons) == maxCachedBeacons {
-		cache.beacons = map[event.BeaconSignal]*knownBeacon{}
+		*cache = beaconCache{version: cache.version, beacons: map[event.BeaconSignal]*knownBeacon{}}
 	}
-	if b := cache.beacons[*signal]; b != nil {
-		return b
+	recent := &cache.recent[uint8(37*signal.Major+signal.Minor)]
+	if *recent == nil || (*recent).signal != *signal {
+		*recent = cache.beacons[*signal]
 	}
-	b := &knownBeacon{row: reference.SignalRow(signal)}
+	if *recent != nil {
+		return *recent
+	}
+	b := &knownBeacon{signal: *signal, row: reference.SignalRow(signal)}
 	if b.Beacon = o.Beacons.Get(c, b.row); b.Beacon == nil {
 		return nil
 	}
