@@ -74,8 +74,8 @@ func TestWitnessAgreesWithRanking(t *testing.T) {
 		var journal packer
 		for range 1 << random.IntN(9) {
 			f := drawFact(random, now-state.Time(random.Int64N(int64(span))))
-			if span > state.Day && f.Time > now-purchaseRetention { // views that evict old purchases
-				f.Kind = "product.viewed"
+			if span > state.Day && len(journal) > 0 { // views that evict an old purchase
+				f.Kind, f.Time = "product.viewed", now
 			}
 			journal = journal.addFact(f, "")
 		}
