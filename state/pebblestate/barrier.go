@@ -19,7 +19,7 @@ type barrier struct {
 	cut         *cut // nil if the previous run has all entries
 	digestsOnly bool // the cut is not written
 	periodic    bool // the cut is written only because its time has come
-	frequent    bool // such barriers are frequent: avoid making sstables for each
+	frequent    bool // such barriers may be frequent: avoid making sstables for each
 
 	ready     chan struct{}
 	mu        sync.Mutex // guards what follows

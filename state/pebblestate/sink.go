@@ -17,12 +17,12 @@ import (
 // writeRun writes a run to Pebble atomically with its index and digests. Its spans must not be
 // read once it counts as written, because their segments are reused.
 //
-// Large runs are ingested as sstables. The threshold is higher if the memtable is not empty or
-// the barrier is a frequent one: small sstables would be compacted over and over.
+// Large runs are ingested as sstables. The threshold is higher if the memtable is not empty, or
+// if the barrier may be a frequent one and sstables have piled up: small ones would be compacted over and over.
 func (w *writer) writeRun(r *run, frequent bool) error {
 	s := w.s
 	write, large := w.insertRun, s.opts.limits.ingestBytes
-	if w.inserted > 0 || frequent {
+	if w.inserted > 0 || frequent && r.size >= large && s.db.Metrics().Levels[0].Sublevels >= mergedRuns/4 {
 		large *= 4
 	}
 	if r.size >= large {
