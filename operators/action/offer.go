@@ -1,7 +1,6 @@
 package action
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
@@ -264,7 +263,7 @@ func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.Sto
 	}
 	at, _, _ := tx.customerPosition()
 	if at != "" {
-		text += fmt.Sprint(event.InUnits(here, decimals)) + " here"
+		text += event.FormatUnits(here, decimals) + " here"
 	}
 	switch {
 	case near == nil && at == "":
@@ -273,7 +272,7 @@ func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.Sto
 		text += ", "
 		fallthrough
 	case near != nil:
-		text += fmt.Sprint(event.InUnits(near.ATP, decimals)) + " at " + near.Location
+		text += event.FormatUnits(near.ATP, decimals) + " at " + near.Location
 	}
 	return text
 }

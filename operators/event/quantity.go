@@ -3,6 +3,7 @@ package event
 import (
 	"fmt"
 	"slices"
+	"strconv"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -73,10 +74,12 @@ func InUnits(quantity, decimals int64) fmt.Formatter { return quantityText{quant
 type quantityText struct{ quantity, decimals int64 }
 
 // Format implements [fmt.Formatter].
-func (q quantityText) Format(f fmt.State, _ rune) {
-	if q.decimals == Weighed {
-		fmt.Fprintf(f, "%d.%03d", q.quantity/1000, q.quantity%1000)
-	} else {
-		fmt.Fprint(f, q.quantity)
+func (q quantityText) Format(f fmt.State, _ rune) { fmt.Fprint(f, FormatUnits(q.quantity, q.decimals)) }
+
+// FormatUnits returns what [InUnits] prints.
+func FormatUnits(quantity, decimals int64) string {
+	if decimals == Weighed {
+		return fmt.Sprintf("%d.%03d", quantity/1000, quantity%1000)
 	}
+	return strconv.FormatInt(quantity, 10)
 }
