@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"time"
 
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -150,7 +151,7 @@ func (l *rowLog) takeSegment() (seg segment) {
 	select {
 	case seg = <-l.prepared:
 	default:
-		seg = mapSegment()
+		seg = mapSegment(true)
 	}
 	trySignal(l.wanted)
 	return seg
@@ -160,20 +161,35 @@ func (l *rowLog) takeSegment() (seg segment) {
 // That takes up to milliseconds, which an entry should not wait for.
 func (l *rowLog) prepareSegments(done <-chan struct{}) (err error) {
 	defer recoverFault(&err)
-	for {
+	for last := time.Now(); ; last = time.Now() {
 		select {
 		case <-l.wanted:
 		case <-done:
 			return nil
 		}
-		seg := mapSegment()
-		seg.populate()
+		seg := prepareSegment(time.Since(last) < slowSegmentTime)
 		select {
 		case l.prepared <- seg:
 		case <-done:
 			return seg.unmap()
 		}
 	}
+}
+
+// slowSegmentTime is how long a segment lasts at least in a log that grows slowly.
+const slowSegmentTime = 100 * time.Millisecond
+
+// prepareSegment uses a huge page only in a hurry. Faulting one in holds a processor for
+// milliseconds in a virtual machine, while small pages can come in slices.
+func prepareSegment(hurried bool) segment {
+	const sliceBytes = 64 << 10
+	seg := mapSegment(hurried)
+	for at := 0; at < maxSegmentBytes; at += sliceBytes {
+		if seg.populate(at, at+sliceBytes); !hurried {
+			time.Sleep(restTime)
+		}
+	}
+	return seg
 }
 
 // dropOldest evicts the first segment.

@@ -7,15 +7,17 @@ import (
 	"anabranch.dev/state"
 )
 
-// mapSegment maps a huge page outside the Go heap. On the heap, segments would raise the
+// mapSegment maps memory, on request a huge page, outside the Go heap. On the heap, segments would raise the
 // collector's target, and garbage would grow onto pages that must be faulted in.
-func mapSegment() segment {
+func mapSegment(huge bool) segment {
 	// Twice the size has an aligned page in it; the rest is never touched.
 	mapping, err := syscall.Mmap(-1, 0, 2*maxSegmentBytes, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE|syscall.MAP_NORESERVE)
 	if err != nil {
 		state.Faultf("map memory for rows: %w", err)
 	}
-	_ = syscall.Madvise(mapping, syscall.MADV_HUGEPAGE) // a kernel without huge pages refuses, and uses small ones
+	if huge {
+		_ = syscall.Madvise(mapping, syscall.MADV_HUGEPAGE) // a kernel without huge pages refuses, and uses small ones
+	}
 	at := -uintptr(unsafe.Pointer(&mapping[0])) % maxSegmentBytes
 	return segment{data: mapping[at : at : at+maxSegmentBytes], mapping: mapping}
 }
@@ -27,9 +29,9 @@ func (s segment) unmap() error {
 	return syscall.Munmap(s.mapping)
 }
 
-// populate faults the segment in by a system call, during which the runtime need not wait
+// populate faults a part of the segment in by a system call, during which the runtime need not wait
 // for this goroutine. Kernels before 5.14 refuse, and leave it to the first write.
-func (s segment) populate() {
+func (s segment) populate(from, to int) {
 	const madvPopulateWrite = 23
-	_ = syscall.Madvise(s.data[:cap(s.data)], madvPopulateWrite)
+	_ = syscall.Madvise(s.data[from:to], madvPopulateWrite)
 }

@@ -191,7 +191,7 @@ type tableFile struct {
 	buf []byte
 }
 
-const tableWriteBytes = 256 << 10
+const tableWriteBytes = 64 << 10
 
 // Write copies p.
 func (t *tableFile) Write(p []byte) error {

@@ -3,6 +3,7 @@ package pebblestate
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -64,7 +65,8 @@ func (s *Store) Run(ctx context.Context) error {
 
 func (w *writer) run(ctx context.Context) (err error) {
 	defer recoverFault(&err)
-	ticker := time.NewTicker(w.s.opts.FlushEvery)
+	every := w.s.opts.FlushEvery
+	ticker := time.NewTicker(every - rand.N(every)/2) // so that stores which start together don't write together
 	defer ticker.Stop()
 	for {
 		var oldest <-chan struct{}
@@ -80,6 +82,7 @@ func (w *writer) run(ctx context.Context) (err error) {
 		case <-oldest:
 			err = w.completeFlush()
 		case <-ticker.C:
+			ticker.Reset(every)
 			if err = w.serveBarriers(ctx, true); err == nil && w.inserted > 0 {
 				err = w.startFlush()
 			}
