@@ -14,19 +14,19 @@ func TestWriterRestsUntilSomebodyWaits(t *testing.T) {
 	}{
 		"nobody waits":   {time.Hour, slices, slices},
 		"somebody waits": {time.Hour, 30, 30},
-		"time is up":     {10 * (sliceTime + restTime), slices, 10},
+		"time is up":     {10*restTime - 1, slices, 10},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var s slicer
 			began, done := time.Now(), 0
 			s.allowRests(c.within, func() bool { return done >= c.awaitedAt })
 			for ; done < slices; done++ {
-				time.Sleep(sliceTime) // the work, on the test's own clock
+				s.began = s.began.Add(-sliceTime) // the work of a slice
 				for range 64 {
 					s.countStep()
 				}
 			}
-			if rests := int((time.Since(began) - slices*sliceTime) / restTime); rests != c.wanted {
+			if rests := int(time.Since(began) / restTime); rests != c.wanted {
 				t.Errorf("%s: %d rests; want %d", name, rests, c.wanted)
 			}
 		})
