@@ -98,7 +98,8 @@ func (t Timer) Set(c Context, id string, due state.Time) { c.SetTimer(t.TimerPor
 func (t Timer) Clear(c Context, id string) { c.ClearTimer(t.TimerPort, id) }
 
 // Table is a typed handle on one table of the stage. Values are copies; slices
-// inside them are shared and must not be written to.
+// inside them are shared and must not be written to. Appending to one in place is safe only if no
+// version of the row is ever shortened at its end.
 type Table[R any] struct{ Spec *state.Table }
 
 // Get returns a row and whether it is there.

@@ -17,7 +17,7 @@ func newBenchSummary() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "summary FILE…",
 		Short:   "Show the reports of several runs, and their medians",
-		Example: "  anabranch bench summary bench/results/decide-1node-memory-5k.1.json bench/results/decide-1node-memory-5k.2.json",
+		Example: "  anabranch bench summary bench/results/decide-1node-memory-2k.1.json bench/results/decide-1node-memory-2k.2.json",
 		Args:    cobra.MinimumNArgs(1),
 	}
 	cmd.RunE = func(cmd *cobra.Command, paths []string) error {
