@@ -3,6 +3,7 @@ package group
 import (
 	"fmt"
 	"io"
+	"runtime"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -33,6 +34,12 @@ func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
 // ApplyBatch implements raft.BatchingFSM.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
+	if isBacklog(logs) {
+		// Go interrupts a busy goroutine every 10 ms and resumes it on any thread. The kernel then sees
+		// several light threads, and may leave them all waiting on one processor while another is idle.
+		runtime.LockOSThread()
+		defer runtime.UnlockOSThread()
+	}
 	for _, l := range logs {
 		if f.failure.isStopped() {
 			break
@@ -46,6 +53,17 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 		f.replica.applied.advanceTo(l.Index)
 	}
 	return make([]any, len(logs))
+}
+
+// backlogBytes of entries take milliseconds to apply.
+const backlogBytes = 8 << 10
+
+func isBacklog(logs []*raft.Log) bool {
+	size := 0
+	for _, l := range logs {
+		size += len(l.Data)
+	}
+	return size >= backlogBytes
 }
 
 func (f *fsm) applyConfiguration(index uint64, c raft.Configuration) {
