@@ -38,6 +38,11 @@ type Fetcher interface {
 	Close()
 }
 
+// Recycler is a [Fetcher] that can use the memory of a fetch's records again, once its caller is done with them.
+type Recycler interface {
+	RecycleRecords(records []RawRecord)
+}
+
 // PartitionID names a partition of an input topic by its Kafka name and id.
 type PartitionID struct {
 	Topic     string // Kafka's topic name

@@ -25,6 +25,7 @@ type Fetcher struct {
 	adm          *kadm.Client
 	decompressor kgo.Decompressor
 	records      recordPool
+	spare        spareRecords
 
 	// Requests end with this context, which Close cancels.
 	ctx     context.Context

@@ -1,6 +1,10 @@
 package kafka
 
-import "github.com/twmb/franz-go/pkg/kgo"
+import (
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"anabranch.dev/connectors"
+)
 
 // recordPool is a [kgo.PoolRecords] for the records of one response, which are converted at once
 // and would otherwise be as much garbage as the response itself.
@@ -31,4 +35,29 @@ func (p *recordPool) reset() {
 		clear(p.records[:min(p.used, len(p.records))])
 	}
 	p.used = 0
+}
+
+// spareRecords are lists that the caller has given back.
+type spareRecords [][]connectors.RawRecord
+
+const maxSpareLists = 8
+
+var _ connectors.Recycler = (*Fetcher)(nil)
+
+// RecycleRecords implements [connectors.Recycler].
+func (f *Fetcher) RecycleRecords(records []connectors.RawRecord) {
+	if len(records) > 0 && len(records) <= maxPooledRecords && len(f.spare) < maxSpareLists {
+		clear(records) // they point into their response
+		f.spare = append(f.spare, records)
+	}
+}
+
+func (s *spareRecords) take(n int) []connectors.RawRecord {
+	if last := len(*s) - 1; last >= 0 {
+		records := (*s)[last]
+		if *s = (*s)[:last]; n <= cap(records) {
+			return records[:n]
+		}
+	}
+	return make([]connectors.RawRecord, n, n+n/8)
 }

@@ -177,7 +177,7 @@ func (f *Fetcher) decodePartition(p *partition, rp *kmsg.FetchResponseTopicParti
 		fetch.Position = got.Records[n-1].Offset + 1
 	}
 	if n > 0 {
-		fetch.Records = make([]connectors.RawRecord, n)
+		fetch.Records = f.spare.take(n)
 		for i, r := range got.Records {
 			fetch.Records[i] = rawRecord(r)
 		}

@@ -273,7 +273,7 @@ func (d *document) findMember(object uint32, name string) (member uint32, twice 
 	member = none
 	for i := d.buckets[bucketOf(o, name)]; i != 0; i = d.nodes[i].chain {
 		n := &d.nodes[i]
-		if d.hasName(n, name) {
+		if n.nameEscaped && d.hasName(n, name) || !n.nameEscaped && string(d.src[n.nameFrom:n.nameTo]) == name {
 			member, twice = i, member != none // the chain ends with the first
 		}
 	}

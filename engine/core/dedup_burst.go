@@ -17,6 +17,8 @@ var tabBurst = newTable[burstRow](cellStageName, "burst", operators.Lifetime(see
 type burstRow struct {
 	Hashes []byte     `v:"hashes"`
 	Until  state.Time `v:"until"` // log time up to which it takes more
+
+	filter *burstFilter // not stored; the row's successors share it
 }
 
 // The row is stored whole with each change, which is cheap only while the store holds changes back.
@@ -25,7 +27,20 @@ const (
 	maxBurstBytes = 8 << 10
 )
 
+// burstFilter has a bit set for each hash of a long burst, and maybe for some that were rolled back.
+type burstFilter [maxBurstBytes / 64]uint64
+
+// filteredBytes is the size from which a burst has a filter.
+const filteredBytes = 256
+
+func (f *burstFilter) addHash(hash uint64) { f[hash>>6%uint64(len(f))] |= 1 << (hash % 64) }
+
+func (f *burstFilter) mayHold(hash uint64) bool { return f[hash>>6%uint64(len(f))]&(1<<(hash%64)) != 0 }
+
 func (r *burstRow) holdsEvent(hash uint64) bool {
+	if r.filter != nil && !r.filter.mayHold(hash) {
+		return false
+	}
 	var wanted [8]byte
 	binary.LittleEndian.PutUint64(wanted[:], hash)
 	for at := 0; ; at++ { // searching for the first byte is faster than comparing every hash
@@ -36,19 +51,34 @@ func (r *burstRow) holdsEvent(hash uint64) bool {
 	}
 }
 
-// addToBurst returns false if the burst has ended. It extends the hashes in place, as [blockList] does.
+// addHash extends the hashes in place, as [blockList] does.
+func (r *burstRow) addHash(hash uint64) {
+	r.Hashes = binary.LittleEndian.AppendUint64(r.Hashes, hash)
+	if r.filter != nil {
+		r.filter.addHash(hash)
+	} else if len(r.Hashes) >= filteredBytes {
+		r.filter = new(burstFilter)
+		for at := 0; at < len(r.Hashes); at += 8 {
+			r.filter.addHash(binary.LittleEndian.Uint64(r.Hashes[at:]))
+		}
+	}
+}
+
+// addToBurst returns false if the burst has ended.
 func (d *dedup) addToBurst(slot *seenSlot) bool {
 	var row burstRow
 	switch {
+	case slot.list != "": // from when the stage had state; see findEvent
+		return false
 	case slot.burst == nil:
-		row = burstRow{make([]byte, 0, 64), d.logTime + burstSpan}
+		row = burstRow{Hashes: make([]byte, 0, 64), Until: d.logTime + burstSpan}
 		d.timers.scheduleExpiry(slot.id, slot.cell, burstSpan+seenLifetime)
 	case slot.burst.Until < d.logTime || len(slot.burst.Hashes) >= maxBurstBytes:
 		return false
 	default:
 		row = *slot.burst
 	}
-	row.Hashes = binary.LittleEndian.AppendUint64(row.Hashes, slot.hash)
+	row.addHash(slot.hash)
 	slot.cell.Set(tabBurst, "", &row, row.Until+seenLifetime)
 	return true
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -16,10 +17,13 @@ import (
 // This file has the node's calls to the current leadership. They may come from any goroutine,
 // reach the machines only through the inbox, and do nothing unless this replica leads.
 
-// HandleBatch takes a batch fetched from an input partition; asOf is that of [connectors.Fetch].
-func (lp *leadLoop) HandleBatch(b *leader.Batch, asOf time.Time) {
+// spareBatches are cleared.
+var spareBatches = sync.Pool{New: func() any { return new(leader.Batch) }}
+
+// HandleFetch decodes and takes what was fetched from an input partition. alias is its topic's name in the topology.
+func (lp *leadLoop) HandleFetch(d connectors.Decoder, alias string, f *connectors.Fetch) {
 	if l := lp.current.Load(); l != nil {
-		l.inbox.postBatch(b, asOf)
+		l.inbox.postBatch(spareBatches.Get().(*leader.Batch).Decode(d, alias, f), f.AsOf)
 	}
 }
 

@@ -123,6 +123,8 @@ func (l *leadership) drainInbox(now state.Time) {
 		l.latency.recordArrival(b)
 		b.Age = state.Time(time.Since(b.asOf).Microseconds())
 		l.machines.Intake.AddBatch(b.Batch, now)
+		b.Clear()
+		spareBatches.Put(b.Batch)
 	}
 	for _, lane := range w.lanes {
 		l.machines.Proposer.QueueLane(lane) // if it is refused, its sender repeats it

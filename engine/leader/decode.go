@@ -1,6 +1,8 @@
 package leader
 
 import (
+	"slices"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -40,11 +42,16 @@ const maxFetchGrowth = 16 << 20
 // DecodeFetch decodes a fetch: a pure function of it, safe on any goroutine. alias
 // is the topic's name in the topology.
 func DecodeFetch(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch {
-	b := &Batch{Partition: f.Partition, From: f.From, Position: f.Position, Stable: f.Stable, Err: f.Err, Start: f.Start, Wait: state.Second}
+	return new(Batch).Decode(d, alias, f)
+}
+
+// Decode is [DecodeFetch] into a batch that is new or was cleared.
+func (b *Batch) Decode(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch {
+	*b = Batch{Partition: f.Partition, From: f.From, Position: f.Position, Stable: f.Stable, Err: f.Err, Start: f.Start, Wait: state.Second,
+		records: slices.Grow(b.records, len(f.Records))}
 	if !f.AsOf.IsZero() {
 		b.Wait = state.Time(f.Wait.Microseconds())
 	}
-	b.records = make([]decodedRecord, 0, len(f.Records))
 	events := make([]operators.Event, 0, len(f.Records)) // most records have one
 	emit := func(e operators.Event) { events = append(events, e) }
 	growth := 0
@@ -81,4 +88,10 @@ func DecodeFetch(d connectors.Decoder, alias string, f *connectors.Fetch) *Batch
 		}
 	}
 	return b
+}
+
+// Clear drops the batch's records and keeps their memory. [Intake.AddBatch] has no further use for them.
+func (b *Batch) Clear() {
+	clear(b.records)
+	b.records = b.records[:0]
 }

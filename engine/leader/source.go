@@ -158,16 +158,19 @@ func (s *Source) addBatch(b *Batch, logTime, now state.Time) {
 	s.trackIdleness(now)
 }
 
+// minRoom spares a source that has few pieces at a time from making room for each.
+const minRoom = 8
+
 // growPieces makes room for n more, if it can where the applied ones were.
 func (s *Source) growPieces(n int) {
 	if n += len(s.pieces); n <= cap(s.pieces) {
 		return
 	}
-	if len(s.room) < 2*n || len(s.room) > 16*n {
-		s.room = make([]piece, 3*n)
+	if len(s.room) < n+n/4 || len(s.room) > 16*n+minRoom {
+		s.room = make([]piece, n+n/2+minRoom)
 	}
 	kept := copy(s.room, s.pieces)
-	clear(s.pieces) // they lie beyond the copy, since the array has more than twice their room
+	clear(s.room[kept:])
 	s.pieces = s.room[:kept]
 }
 

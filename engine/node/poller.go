@@ -63,10 +63,13 @@ func (po *poller) enqueueActions(group int, leadership uint64, actions []leader.
 }
 
 func (po *poller) run(ctx context.Context, f connectors.Fetcher) {
+	recycler, _ := f.(connectors.Recycler)
 	for ctx.Err() == nil {
 		fetches, err := po.pollOnce(ctx, f)
 		for i := range fetches {
-			po.deliverFetch(&fetches[i])
+			if po.deliverFetch(&fetches[i]); recycler != nil {
+				recycler.RecycleRecords(fetches[i].Records)
+			}
 		}
 		if err != nil {
 			po.kafka.recordResult(err)
@@ -125,7 +128,7 @@ func (po *poller) deliverFetch(f *connectors.Fetch) {
 	}
 	po.trackFailures(f)
 	if g := po.replicas.group(po.placements.groupOf(to.shard)); g != nil {
-		g.HandleBatch(leader.DecodeFetch(po.cfg.Decoder, to.alias, f), f.AsOf)
+		g.HandleFetch(po.cfg.Decoder, to.alias, f)
 	}
 }
 

@@ -33,6 +33,7 @@ func UseHugePages(bytes int64) {
 // The runtime has no setting for it. So this allocates the range without touching it, advises the
 // kernel, and frees it.
 func adviseHugePages(bytes int64) (addresses []uintptr) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // each doubling would start a collection
 	pieces := make([][]byte, min(bytes, maxHugePageBytes)/hugePagePiece)
 	for i := range pieces {
 		pieces[i] = make([]byte, hugePagePiece)

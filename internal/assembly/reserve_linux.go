@@ -14,7 +14,7 @@ const (
 	flowPeriod     = 250 * time.Millisecond
 	flowPeriods    = 3
 	leastFlowBytes = 256 << 10
-	mostFlowBytes  = 32 << 20
+	mostFlowBytes  = 12 << 20
 )
 
 // faultInReserve prepares the first pieces of the heap once events flow steadily, because a page that is

@@ -52,6 +52,7 @@ func (ch *change) encodeRecord(c state.Codec, buf []byte, flags byte) (record, e
 
 // endEntry and the functions below it run under the queue's lock.
 func (s *Store) endEntry(index uint64) {
+	s.log.hurried = len(s.changed) >= hurriedRows
 	for i, sl := range s.changed {
 		if i%prefetchRows == 0 {
 			s.prefetchChanges(s.changed[i:min(i+prefetchRows, len(s.changed))])

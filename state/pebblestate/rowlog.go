@@ -21,7 +21,8 @@ type rowLog struct {
 	bytes, live  int64   // of all segments; of their current records
 	records      int
 
-	wanted   chan struct{} // has a token when a segment is to be prepared
+	hurried  bool      // the current entry is a large one
+	wanted   chan bool // has hurried when a segment is to be prepared
 	prepared chan segment
 }
 
@@ -153,7 +154,10 @@ func (l *rowLog) takeSegment() (seg segment) {
 	default:
 		seg = mapSegment(true)
 	}
-	trySignal(l.wanted)
+	select {
+	case l.wanted <- l.hurried:
+	default:
+	}
 	return seg
 }
 
@@ -161,13 +165,14 @@ func (l *rowLog) takeSegment() (seg segment) {
 // That takes up to milliseconds, which an entry should not wait for.
 func (l *rowLog) prepareSegments(done <-chan struct{}) (err error) {
 	defer recoverFault(&err)
-	for last := time.Now(); ; last = time.Now() {
+	for {
+		var seg segment
 		select {
-		case <-l.wanted:
+		case hurried := <-l.wanted:
+			seg = prepareSegment(hurried)
 		case <-done:
 			return nil
 		}
-		seg := prepareSegment(time.Since(last) < slowSegmentTime)
 		select {
 		case l.prepared <- seg:
 		case <-done:
@@ -176,8 +181,8 @@ func (l *rowLog) prepareSegments(done <-chan struct{}) (err error) {
 	}
 }
 
-// slowSegmentTime is how long a segment lasts at least in a log that grows slowly.
-const slowSegmentTime = 100 * time.Millisecond
+// hurriedRows in one entry are a sign of a backlog. Such an entry takes a millisecond by itself.
+const hurriedRows = 128
 
 // prepareSegment uses a huge page only in a hurry. Faulting one in holds a processor for
 // milliseconds in a virtual machine, while small pages can come in slices.

@@ -4,6 +4,8 @@ import (
 	"syscall"
 	"unsafe"
 
+	"golang.org/x/sys/unix"
+
 	"anabranch.dev/state"
 )
 
@@ -32,6 +34,5 @@ func (s segment) unmap() error {
 // populate faults a part of the segment in by a system call, during which the runtime need not wait
 // for this goroutine. Kernels before 5.14 refuse, and leave it to the first write.
 func (s segment) populate(from, to int) {
-	const madvPopulateWrite = 23
-	_ = syscall.Madvise(s.data[from:to], madvPopulateWrite)
+	_ = syscall.Madvise(s.data[from:to], unix.MADV_POPULATE_WRITE)
 }

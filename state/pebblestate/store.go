@@ -136,7 +136,7 @@ func newStore(o Options) *Store {
 		s.tables[t.ID] = t
 	}
 	s.log = rowLog{start: maxSegmentBytes, segmentBytes: int(min(o.HotBytes/32, maxSegmentBytes)),
-		wanted: make(chan struct{}, 1), prepared: make(chan segment)}
+		wanted: make(chan bool, 1), prepared: make(chan segment)}
 	s.index, s.maxDecodedBytes = newRowIndex(&s.log, &o), o.decodedBytes()
 	s.disk.s, s.writer.s, s.compactor.wake = s, s, make(chan struct{}, 1)
 	s.prefetcher.batches, s.prefetcher.waiting = make(chan []*rowCopy, prefetchBatches), make(map[uint64]*rowCopy)
