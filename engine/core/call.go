@@ -64,7 +64,7 @@ func newCall(t *txn, w *watermarks, timers *timers, d *decisions, e *erasures, b
 // runHandler runs handler for a cell, and takes back its writes and effects if it fails.
 // After a success the caller must call saveMeta.
 func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, m *Message, handler func(*call) error) error {
-	savepoint, effects := c.store.Savepoint(), len(*c.effects)
+	savepoint, effects, edits := c.store.Savepoint(), len(*c.effects), len(c.timers.indexEdits)
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.switchTo(c.id, c.cell)
@@ -73,7 +73,7 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
 		}
-		*c.effects = (*c.effects)[:effects]
+		*c.effects, c.timers.indexEdits = (*c.effects)[:effects], c.timers.indexEdits[:edits]
 		return err
 	}
 	if c.minLifetime != 0 {

@@ -58,7 +58,7 @@ func (d *dispatcher) receiveDerived(shard state.Shard, m *Message) {
 		d.failUndelivered(shard, m, operators.CodeUnknownType)
 		return
 	}
-	d.deliverDerived(&target{in, d.cfg.Plan.Stage(in.Stage)}, shard, m)
+	d.deliverDerived(&target{port: in, stage: d.cfg.Plan.Stage(in.Stage)}, shard, m)
 	d.runQueue(m)
 }
 
@@ -69,6 +69,7 @@ func (d *dispatcher) deliverDerived(to *target, shard state.Shard, m *Message) {
 		return
 	}
 	switch err := d.invoker.invokeHandler(to.stage, shard, m, func(c *call) error { return to.port.Handle(c, value) }); {
+	case err == nil && to.erasesNothing:
 	case err == nil:
 		d.broadcasts.publishIfErasure(shard, m.Key, value)
 	case !errors.Is(err, operators.ErrDuplicate):

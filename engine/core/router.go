@@ -46,6 +46,8 @@ func (r *route) leadsTo(stage *topology.Stage) bool {
 type target struct {
 	port  *operators.InPort
 	stage *topology.Stage
+
+	erasesNothing bool // its events are known not to be [operators.Erasing]; asking each costs more
 }
 
 // queuedMessage is a message without its cause and time, which are the current message's.
@@ -70,8 +72,9 @@ func newRouter(t *txn, p *placement, l *lanes) *router {
 	for _, s := range plan.Stages {
 		for _, out := range s.Decl.Outs {
 			r := &route{port: out, sink: plan.SinkOf(out), answer: findDirectAnswerPort(plan, out), addsDepth: !isAnswer[out]}
+			_, erases := out.New().(operators.Erasing)
 			for _, in := range plan.Targets(out) {
-				r.targets = append(r.targets, target{in, plan.Stage(in.Stage)})
+				r.targets = append(r.targets, target{in, plan.Stage(in.Stage), !erases})
 				r.addsDepth = r.addsDepth && in.Refuse == nil
 			}
 			_, r.sized = out.New().(operators.Sized)

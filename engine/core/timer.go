@@ -24,6 +24,7 @@ type timers struct {
 	expiring    map[state.StageID][]*state.Table
 	clocks      []timerClock // the log clock, then one per stage with event-clock timers
 	stale       []staleCell
+	indexEdits  []indexEdit   // not stored yet; a failed call takes its own back
 	queues      []*timerQueue // by position in the plan's ordered stages
 	pass        *orderedPass  // while an ordered stage's timers fire
 	meta        keyMeta       // reused for work outside operator calls

@@ -67,10 +67,17 @@ func (t *timers) markStale(m *keyMeta, listedAt state.Time) {
 	t.stale = append(t.stale, staleCell{m.id, m.cell, listedAt, t.logTime})
 }
 
+// updateIndex must run before the index is read or stored.
 func (t *timers) updateIndex() {
-	if len(t.stale) == 0 {
-		return
+	if len(t.stale) > 0 {
+		t.listStaleCells()
 	}
+	if len(t.indexEdits) > 0 {
+		t.storeIndexEdits()
+	}
+}
+
+func (t *timers) listStaleCells() {
 	for i := range t.stale {
 		if s := &t.stale[i]; !t.inBlocks {
 			t.moveLegacyIndexRow(s)
@@ -122,11 +129,31 @@ func (x indexTimes) dropUntil(t state.Time) indexTimes {
 // addFirst adds an earlier time, and keeps the latest.
 func (x indexTimes) addFirst(t state.Time) indexTimes { return indexTimes{t, max(x.first, x.second)} }
 
-// moveIndexRows lists a cell at other times, which it returns.
+// indexEdit is a change of a cell's rows in the index. It waits for [timers.updateIndex], which
+// follows the announcement of an entry's records.
+type indexEdit struct {
+	id       state.CellID
+	from, to indexTimes
+}
+
+// moveIndexRows has a cell listed at other times, which it returns.
 func (t *timers) moveIndexRows(id state.CellID, from, to indexTimes) indexTimes {
-	if from == to {
-		return to
+	if from != to {
+		t.indexEdits = append(t.indexEdits, indexEdit{id, from, to})
 	}
+	return to
+}
+
+func (t *timers) storeIndexEdits() {
+	for i := range t.indexEdits {
+		e := &t.indexEdits[i]
+		t.storeIndexRows(e.id, e.from, e.to)
+		e.id.Key = ""
+	}
+	t.indexEdits = t.indexEdits[:0]
+}
+
+func (t *timers) storeIndexRows(id state.CellID, from, to indexTimes) {
 	index, ref := t.indexCell(id.Shard, logClockKey), timerRef{CellID: id, port: portMeta}
 	for _, at := range [...]state.Time{from.first, from.second} {
 		if at != 0 && at != to.first && at != to.second {
@@ -137,7 +164,6 @@ func (t *timers) moveIndexRows(id state.CellID, from, to indexTimes) indexTimes 
 		index.Set(tabDue, ref.dueKey(at), metaDueRow, 0)
 		t.lowerBound(id.Shard, logClockKey, at)
 	}
-	return to
 }
 
 // appendIndexedCell appends what is due in a cell that the index lists, and leaves it stale.

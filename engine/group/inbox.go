@@ -84,18 +84,25 @@ func (in *inbox) postApplied(a appliedEntry) {
 // wakeAfterRecords is how many records might fill an entry.
 const wakeAfterRecords = 32
 
-// postBatch does not wake the loop for a few records while an entry is in flight: only a full
-// entry could be proposed then, and the one in flight wakes the loop when it is applied.
+// postBatch does not wake the loop for a few records: see [inbox.hasIdleBatches].
 func (in *inbox) postBatch(b *leader.Batch, asOf time.Time) {
 	now := time.Now()
 	in.mu.Lock()
 	in.work.batches = append(in.work.batches, fetchedBatch{b, now, cmp.Or(asOf, now)})
 	in.work.fetched += max(1, b.Position-b.From)
-	due := in.unapplied == 0 || in.work.fetched >= wakeAfterRecords
+	due := in.work.fetched >= wakeAfterRecords
 	in.mu.Unlock()
 	if due {
 		notify(in.wake)
 	}
+}
+
+// hasIdleBatches reports whether a few records wait, and nothing will wake the loop for them. While an entry
+// is in flight only a full one could be proposed, and that entry wakes the loop when it is applied.
+func (in *inbox) hasIdleBatches() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.unapplied == 0 && in.work.fetched > 0 && in.work.fetched < wakeAfterRecords
 }
 
 // swapWork returns the posted work, and collects further work in empty.

@@ -15,15 +15,23 @@ import (
 )
 
 // This file has the node's calls to the current leadership. They may come from any goroutine,
-// reach the machines only through the inbox, and do nothing unless this replica leads.
+// reach the machines only through the inbox or under their mutex, and do nothing unless this replica leads.
 
 // spareBatches are cleared.
 var spareBatches = sync.Pool{New: func() any { return new(leader.Batch) }}
 
 // HandleFetch decodes and takes what was fetched from an input partition. alias is its topic's name in the topology.
+// [Group.ProposeFetched] must follow.
 func (lp *leadLoop) HandleFetch(d connectors.Decoder, alias string, f *connectors.Fetch) {
 	if l := lp.current.Load(); l != nil {
 		l.inbox.postBatch(spareBatches.Get().(*leader.Batch).Decode(d, alias, f), f.AsOf)
+	}
+}
+
+// ProposeFetched ends the fetches of one poll, which can so share an entry.
+func (lp *leadLoop) ProposeFetched() {
+	if l := lp.current.Load(); l != nil && l.inbox.hasIdleBatches() && !l.tryStep() {
+		notify(l.inbox.wake)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -34,7 +35,11 @@ type leadership struct {
 	inbox   *inbox
 	futures chan raft.ApplyFuture // to watchFutures
 
-	// Owned by the lead loop's goroutine.
+	// mu guards what follows while driving is set. Before and after, the lead loop's goroutine owns it.
+	mu       sync.Mutex
+	driving  bool
+	ended    error // why a step has failed
+	timer    *time.Timer
 	machines *leader.Leadership
 	sink     *sinkWorker
 	inputs   inputs
@@ -69,46 +74,81 @@ func (l *leadership) startMachines(cfg leader.Config, start leader.Start) {
 
 // driveMachines runs until the leadership ends, and returns why.
 func (l *leadership) driveMachines(ctx context.Context) error {
-	timer := time.NewTimer(time.Hour)
-	defer timer.Stop()
-	for {
-		now := l.clock.now()
-		l.drainInbox(now)
-		if err := l.checkLeading(); err != nil {
+	l.mu.Lock()
+	l.driving, l.timer = true, time.NewTimer(time.Hour)
+	defer func() {
+		l.driving = false
+		l.timer.Stop()
+		l.mu.Unlock()
+	}()
+	for l.takeStep(); l.ended == nil; l.takeStep() {
+		l.mu.Unlock()
+		fired, err := l.awaitWork(ctx)
+		if l.mu.Lock(); err != nil {
 			return err
 		}
-		if l.clock.hasDiverged(now, l.cfg.Wall) {
-			return errClockSet
-		}
-		if err := l.startWork(now); err != nil {
-			return err
-		}
-		l.setTimer(timer)
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-l.failure.done:
-			return l.failure.Err()
-		case leads := <-l.raft.LeaderCh():
-			if !leads {
-				return errLeadershipLost
-			}
-		case <-l.inbox.wake:
-		case <-timer.C:
+		if fired {
 			l.timerAt = 0
 		}
 	}
+	return l.ended
+}
+
+func (l *leadership) awaitWork(ctx context.Context) (timerFired bool, err error) {
+	select {
+	case <-ctx.Done():
+		return false, ctx.Err()
+	case <-l.failure.done:
+		return false, l.failure.Err()
+	case leads := <-l.raft.LeaderCh():
+		if !leads {
+			return false, errLeadershipLost
+		}
+	case <-l.inbox.wake:
+	case <-l.timer.C:
+		return true, nil
+	}
+	return false, nil
+}
+
+// takeStep hands the inbox's work to the machines and carries out what they want, unless a step has failed.
+func (l *leadership) takeStep() {
+	if l.ended != nil {
+		return
+	}
+	now := l.clock.now()
+	l.drainInbox(now)
+	if l.ended = l.checkLeading(); l.ended == nil && l.clock.hasDiverged(now, l.cfg.Wall) {
+		l.ended = errClockSet
+	}
+	if l.ended == nil {
+		l.ended = l.startWork(now)
+	}
+	l.setTimer()
+}
+
+// tryStep takes a step on the caller's goroutine, which spares a decision one wake-up. It returns
+// false if the loop has to be woken nevertheless.
+func (l *leadership) tryStep() bool {
+	if !l.mu.TryLock() {
+		return false
+	}
+	defer l.mu.Unlock()
+	if l.driving {
+		l.takeStep()
+	}
+	return l.driving && l.ended == nil
 }
 
 // setTimer leaves a timer alone that is right already: setting one may wake another thread.
-func (l *leadership) setTimer(timer *time.Timer) {
+func (l *leadership) setTimer() {
 	now := l.clock.now()
 	switch at := l.machines.WakeAt(now); {
 	case at == 0:
-		timer.Stop()
+		l.timer.Stop()
 		l.timerAt = 0
 	case at != l.timerAt:
-		timer.Reset(time.Duration(at-now) * time.Microsecond)
+		l.timer.Reset(time.Duration(at-now) * time.Microsecond)
 		l.timerAt = at
 	}
 }

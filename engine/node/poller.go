@@ -2,11 +2,13 @@ package node
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/state"
 )
@@ -31,6 +33,7 @@ type poller struct {
 	readers map[connectors.PartitionID]uint64 // the leadership that reads each partition
 	failing map[connectors.PartitionID]bool   // partitions whose fetches fail
 	routes  map[connectors.PartitionID]route  // of the partitions that were assigned
+	fed     []*group.Group                    // by the current poll
 	pollCtx context.Context                   // of all polls until one is interrupted
 }
 
@@ -71,7 +74,11 @@ func (po *poller) run(ctx context.Context, f connectors.Fetcher) {
 				recycler.RecycleRecords(fetches[i].Records)
 			}
 		}
-		if err != nil {
+		for _, g := range po.fed {
+			g.ProposeFetched()
+		}
+		clear(po.fed)
+		if po.fed = po.fed[:0]; err != nil {
 			po.kafka.recordResult(err)
 			sleep(ctx, kafkaRetryEvery)
 		}
@@ -128,7 +135,9 @@ func (po *poller) deliverFetch(f *connectors.Fetch) {
 	}
 	po.trackFailures(f)
 	if g := po.replicas.group(po.placements.groupOf(to.shard)); g != nil {
-		g.HandleFetch(po.cfg.Decoder, to.alias, f)
+		if g.HandleFetch(po.cfg.Decoder, to.alias, f); !slices.Contains(po.fed, g) {
+			po.fed = append(po.fed, g)
+		}
 	}
 }
 

@@ -50,9 +50,18 @@ const (
 	Memory Durability = "memory"
 )
 
-// syncDelay is how long [Memory] batches writes before a sync. With the sync itself that
-// stays within 10 ms on an ordinary disk.
-const syncDelay = 4 * time.Millisecond
+// [Memory] batches writes for at least leastSyncDelay, and for longer while syncs are quick: each takes
+// a processor from deciding.
+const (
+	syncWithin     = 10 * time.Millisecond
+	leastSyncDelay = 4 * time.Millisecond
+	timerLateness  = time.Millisecond // of Go's timers in an idle process
+)
+
+// chooseSyncDelay leaves time for two syncs of the given length, since a write may just miss one.
+func chooseSyncDelay(took time.Duration) time.Duration {
+	return max(leastSyncDelay, syncWithin-timerLateness-2*took)
+}
 
 // Op is a kind of disk access, for [Options.Fault].
 type Op string
@@ -97,7 +106,7 @@ func (d *disk) close() error {
 
 func (d *disk) syncLoop() {
 	defer close(d.stopped)
-	for {
+	for took := syncWithin; ; { // a decaying maximum
 		select {
 		case <-d.stop:
 			return
@@ -106,11 +115,13 @@ func (d *disk) syncLoop() {
 		select {
 		case <-d.stop:
 			return
-		case <-time.After(syncDelay):
+		case <-time.After(chooseSyncDelay(took)):
 		}
+		began := time.Now()
 		if d.syncDirty() != nil {
 			return // already reported; nothing is written any more
 		}
+		took = max(min(time.Since(began), syncWithin), took-took/8)
 	}
 }
 

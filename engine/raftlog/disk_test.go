@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"time"
 	"testing/synctest"
 
 	"github.com/hashicorp/raft"
@@ -63,7 +64,7 @@ func TestMemoryDurability(t *testing.T) {
 			t.Fatalf("synced %d with %d syncs at once; want none", l.Synced(), syncs.Load())
 		}
 		synctest.Wait()
-		pulse(t, syncDelay)
+		pulse(t, leastSyncDelay)
 		if l.Synced() != 50 || syncs.Load() != 1 {
 			t.Fatalf("synced %d with %d syncs after the delay; want 50 with 1", l.Synced(), syncs.Load())
 		}
@@ -116,7 +117,7 @@ func TestFaultStopsTheLog(t *testing.T) {
 					appendEntries(t, l, 1, 10)
 					full = true
 					err := l.StoreLog(entry(11))
-					pulse(t, syncDelay)
+					pulse(t, leastSyncDelay)
 					if late := d == Memory && bad == OpSync; late != (err == nil) {
 						t.Fatalf("StoreLog on a full disk = %v; want an error only if it is noticed at once", err)
 					}
@@ -138,6 +139,15 @@ func TestFaultStopsTheLog(t *testing.T) {
 					}
 				})
 			})
+		}
+	}
+}
+
+func TestQuickSyncsComeLessOftenAndStillInTime(t *testing.T) {
+	const ms = time.Millisecond
+	for took, want := range map[time.Duration]time.Duration{ms / 2: 8 * ms, 2 * ms: 5 * ms, 3 * ms: 4 * ms, syncWithin: 4 * ms} {
+		if got := chooseSyncDelay(took); got != want {
+			t.Errorf("delay after a sync of %v = %v; want %v", took, got, want)
 		}
 	}
 }
