@@ -21,6 +21,18 @@ func TryAsk[A, E any](c Context, out Out[E], key string, request *E) (answer *A,
 	return answer, handled
 }
 
+// TryRead returns the answer that a request would get, without sending it: whatever its handler
+// changes or emits is dropped. So it may pass messages to other keys, which [Ask] does not. It
+// returns nil if the answer can't be had at once, and the caller must reach the same result by messages.
+func TryRead[A, E any](c Context, out Out[E], key string, request *E) (answer *A) {
+	if reader, ok := c.(interface {
+		TryRead(out *OutPort, key string, request state.Visitable) state.Visitable
+	}); ok {
+		answer, _ = any(reader.TryRead(out.OutPort, key, any(request).(state.Visitable))).(*A)
+	}
+	return answer
+}
+
 // BroadcastVersion lets an operator keep in its [Scratch] what it has read of broadcast tables.
 type BroadcastVersion struct{ seen uint64 }
 

@@ -20,27 +20,46 @@ func (c *call) Ask(out *operators.OutPort, key string, request state.Visitable) 
 // A failing callee is rolled back and gets the request as a message, so dead letters and
 // refusals arise in one place only.
 func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool) {
-	if r, shard := c.router.routeOf(out), c.cfg.shardOf(key); c.mayCallDirectly(r, shard, key) {
-		c.countEffect()
-		to := &r.targets[0]
-		c.callee.answerPort, c.callee.answer = r.answer, nil
-		handler := func(callee *call) error { return to.port.Handle(callee, request) }
-		if c.callee.runHandler(to.stage, shard, key, c.message, handler) == nil {
-			c.callee.saveMeta()
-			return c.callee.answer, true
-		}
+	r, shard := c.router.routeOf(out), c.cfg.shardOf(key)
+	if c.level < directCallLevel || !c.router.isIdle() || !c.mayCallDirectly(r, shard, key) {
+		return nil, false
 	}
-	return nil, false
+	if c.countEffect(); c.runCallee(r, shard, key, request) != nil {
+		return nil, false
+	}
+	c.callee.saveMeta()
+	return c.callee.answer, true
+}
+
+// TryRead is what [operators.TryRead] asks for.
+func (c *call) TryRead(out *operators.OutPort, key string, request state.Visitable) state.Visitable {
+	r, shard := c.router.routeOf(out), c.cfg.shardOf(key)
+	if !c.inBlocks || !c.mayCallDirectly(r, shard, key) || c.router.mayHoldMessageTo(r.targets[0].stage, key) {
+		return nil
+	}
+	savepoint, effects := c.store.Savepoint(), len(*c.effects)
+	if c.runCallee(r, shard, key, request) != nil {
+		return nil
+	}
+	c.store.Rollback(savepoint)
+	*c.effects = (*c.effects)[:effects]
+	return c.callee.answer
+}
+
+func (c *call) runCallee(r *route, shard state.Shard, key string, request state.Visitable) error {
+	to := &r.targets[0]
+	c.callee.answerPort, c.callee.answer = r.answer, nil
+	return c.callee.runHandler(to.stage, shard, key, c.message, func(callee *call) error { return to.port.Handle(callee, request) })
 }
 
 // directCallLevel is the feature level that introduced direct calls.
 const directCallLevel = 3
 
 // mayCallDirectly reports whether neither a request nor its answer would overtake a message:
-// on a lane, in the local queue or among the effects so far.
+// on a lane or among the effects so far.
 func (c *call) mayCallDirectly(r *route, shard state.Shard, key string) bool {
-	return c.level >= directCallLevel && r.answer != nil && !c.isCallee() && isValidKey(key, c.level) &&
-		c.router.isIdle() && c.router.isLocal(c.id.Shard, shard) && c.router.isLocal(shard, c.id.Shard) &&
+	return r.answer != nil && !c.isCallee() && isValidKey(key, c.level) &&
+		c.router.isLocal(c.id.Shard, shard) && c.router.isLocal(shard, c.id.Shard) &&
 		!c.hasMessageTo(r.targets[0].stage, key)
 }
 

@@ -103,6 +103,13 @@ func (o *tally) told(c operators.Context, e *told) error {
 		if e.Do == "call-and-fail" {
 			panic("told to")
 		}
+	case "read", "read-behind":
+		if e.Do == "read-behind" {
+			o.Ask.Emit(c, "bank/"+e.Key, &told{Key: c.Key(), N: 100})
+		}
+		if answer := operators.TryRead[told](c, o.Ask, "bank/"+e.Key, &told{Key: c.Key(), N: e.N}); answer != nil {
+			o.Counted.Emit(c, c.Key(), &told{Do: fmt.Sprint("read ", answer.N)})
+		}
 	case "ask-refused":
 		o.Ask.Emit(c, "bank/"+e.Key, &told{Key: c.Key(), N: -1, Do: c.Request()})
 	case "ask-too-much":

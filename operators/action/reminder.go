@@ -16,24 +16,38 @@ import (
 // is stored while reminders exist, and no longer.
 
 func (o *Operator) scheduleReminders(c operators.Context, tx *txn, items []event.FactItem) {
+	scheduled := false
 	for _, r := range tx.deferred {
 		due, known := tx.reminderDue(r)
-		if !known || tx.now > due+r.Valid {
+		if !known || tx.now > due+r.Valid || r.Restocked && o.needsNoRestock(c, tx.trigger.SKU) {
 			continue
 		}
 		e := &event.Reminder{Rule: r.Rule, Trigger: trimTrigger(tx.trigger), Causes: tx.causes, Due: due, Owned: r.Warranty}
 		e.Trigger.Items = items
 		if r.Restocked {
-			if !canBeKey(e.Trigger.SKU) {
-				continue
-			}
 			e.Awaits = e.Trigger.SKU
 		}
 		if o.addReminder(c, e) && e.Awaits != "" {
 			o.AwaitStock.Emit(c, e.Awaits, &event.StockAwaited{Customer: c.Key()})
 		}
+		scheduled = true
+	}
+	if scheduled {
 		o.storeProfile(c, &tx.request)
 	}
+}
+
+// needsNoRestock reports whether a reminder would wait for an SKU in vain. Mostly it is in stock, and
+// its answer to [event.StockAwaited] would only drop the reminder again, with any other for that SKU.
+func (o *Operator) needsNoRestock(c operators.Context, sku string) bool {
+	if !canBeKey(sku) {
+		return true
+	}
+	if o.reminders.Count(c) >= maxReminders || hasRow(c, o.reminders, func(r *event.Reminder) bool { return r.Awaits == sku }) {
+		return false
+	}
+	found := operators.TryRead[event.StockFound](c, o.RequestStock, sku, &event.StockRequested{Customer: c.Key(), SKU: sku})
+	return found != nil && found.Here+found.Elsewhere > 0
 }
 
 // reminderDue returns false for a warranty rule on a product without a warranty.
