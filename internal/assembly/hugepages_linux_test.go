@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"errors"
 	"os"
 	"regexp"
 	"slices"
@@ -43,7 +44,7 @@ func TestFaultingInKeepsTheContent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer unix.Munmap(piece)
-	if unix.Madvise(piece[:1], unix.MADV_POPULATE_WRITE) != nil {
+	if errors.Is(unix.Madvise(piece[:1], unix.MADV_POPULATE_WRITE), unix.EINVAL) {
 		t.Skip("skipped: the kernel is older than 5.14")
 	}
 	piece[0] = 7
@@ -56,5 +57,17 @@ func TestFaultingInKeepsTheContent(t *testing.T) {
 	}
 	if missing := slices.Index(pages, 0); missing >= 0 || piece[0] != 7 {
 		t.Errorf("first missing page = %d, first byte = %d; want none and 7", missing, piece[0])
+	}
+}
+
+func TestOnlyTheProgramsWholeReadOnlyPagesAreCollapsed(t *testing.T) {
+	const maps = `00402000-00a01000 r-xp 00002000 fe:00 17   /opt/my app
+00a01000-00e00000 r--p 00601000 fe:00 17   /opt/my app
+00e00000-01400000 rw-p 00a00000 fe:00 17   /opt/my app
+7f0000000000-7f0000400000 r-xp 00000000 fe:00 9   /lib/libc.so.6
+`
+	want := []uintptr{0x600000, 0x800000, 0xc00000}
+	if got := listHugePages(maps, "/opt/my app"); !slices.Equal(got, want) {
+		t.Errorf("pages = %x; want %x", got, want)
 	}
 }

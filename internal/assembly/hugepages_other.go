@@ -4,3 +4,6 @@ package assembly
 
 // UseHugePages does nothing on this system.
 func UseHugePages(int64) {}
+
+// PrepareHeap does nothing on this system.
+func PrepareHeap(int64, int) {}

@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// reserveBytes of the heap are faulted in ahead: the garbage, and a small live heap.
+// reserveBytes of the heap are faulted in ahead for each node: the garbage, and a small live heap.
 const reserveBytes = garbageBytes + garbageBytes/2
 
 // A flow is steady if the process allocates within these bounds in each of several periods.
@@ -17,16 +17,14 @@ const (
 	mostFlowBytes  = 12 << 20
 )
 
-// faultInReserve prepares the first pieces of the heap once events flow steadily, because a page that is
-// touched for the first time can stop a decision for milliseconds. An idle process is spared the
-// memory, and one that reads a backlog the time.
-func (l *memoryLimiter) faultInReserve(pieces []uintptr) {
-	pieces = pieces[:min(len(pieces), reserveBytes/hugePagePiece)]
-	if len(pieces) == 0 {
-		return
-	}
-	awaitSteadyFlow(func() int64 { return readRuntimeMetric("/gc/heap/allocs:bytes") })
-	for _, piece := range pieces {
+// faultInReserve prepares the first pieces of the heap, because a page that is touched for the first
+// time can stop a decision for milliseconds.
+func (l *memoryLimiter) faultInReserve(pieces []uintptr, nodes int) {
+	l.mu.Lock()
+	l.nodes = int64(nodes)
+	l.mu.Unlock()
+	collapseProgram()
+	for _, piece := range pieces[:min(len(pieces), nodes*(reserveBytes/hugePagePiece))] {
 		if faultInPiece(piece) != nil {
 			break // kernels before 5.14 refuse, and leave it to the first write
 		}
@@ -37,6 +35,7 @@ func (l *memoryLimiter) faultInReserve(pieces []uintptr) {
 	l.adjustLimit()
 }
 
+// awaitSteadyFlow spares an idle process the reserve's memory, and one that reads a backlog its time.
 func awaitSteadyFlow(allocated func() int64) {
 	for before, periods := allocated(), 0; periods < flowPeriods; {
 		time.Sleep(flowPeriod)
@@ -50,8 +49,7 @@ func awaitSteadyFlow(allocated func() int64) {
 
 // faultInPiece has the kernel back a piece of the heap with memory, and leaves its content as it is.
 func faultInPiece(piece uintptr) error {
-	const hugePage = 2 << 20 // one at a time, because the call holds a lock on the address space
-	for at := piece; at < piece+hugePagePiece; at += hugePage {
+	for at := piece; at < piece+hugePagePiece; at += hugePage { // one at a time, because the call holds a lock on the address space
 		if _, _, errno := unix.Syscall(unix.SYS_MADVISE, at, hugePage, unix.MADV_POPULATE_WRITE); errno != 0 {
 			return errno
 		}

@@ -79,6 +79,7 @@ type memoryLimiter struct {
 
 	mu      sync.Mutex // guards what follows
 	budget  memoryBudget
+	nodes   int64 // in this process; see [PrepareHeap]
 	outside int64 // peak resident memory outside the Go runtime
 	floor   int64 // lowest limit that leaves room between collections
 	last    memoryUsage
@@ -87,7 +88,7 @@ type memoryLimiter struct {
 }
 
 // processLimiter is the only one, as the runtime has one limit.
-var processLimiter memoryLimiter
+var processLimiter = memoryLimiter{nodes: 1}
 
 func (l *memoryLimiter) setBudget(budget memoryBudget) {
 	l.mu.Lock()
@@ -114,7 +115,7 @@ func (l *memoryLimiter) adjustLimit() {
 		debug.SetMemoryLimit(l.nextLimit(u))
 	}
 	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(rampGCPercent(u.live, u.allocated, l.faultedIn))
+		debug.SetGCPercent(rampGCPercent(u.live/l.nodes, u.allocated/l.nodes, l.faultedIn/l.nodes))
 	}
 }
 
