@@ -148,6 +148,25 @@ func (tx *txn) addInterests() {
 	}
 }
 
+// readStock fills in the stock of all items and returns true, if this group can tell it at once.
+func (o *Operator) readStock(c operators.Context, tx *txn) bool {
+	var few [maxInterests + 2]*event.StockFound
+	answers := few[:0]
+	at, lat, lon := tx.customerPosition()
+	for i := range tx.items {
+		tx.stockRequest = tx.items[i].stockRequest(c.Key(), int64(i), at, lat, lon)
+		found := operators.TryRead[event.StockFound](c, o.RequestStock, tx.items[i].SKU, &tx.stockRequest)
+		if found == nil {
+			return false
+		}
+		answers = append(answers, found)
+	}
+	for i, found := range answers {
+		tx.items[i].Known, tx.items[i].Found = true, *found
+	}
+	return true
+}
+
 // requestStock asks each SKU for its stock and stores the trigger until all have answered. It
 // returns false if there is no room; the decision is then made without stock.
 func (o *Operator) requestStock(c operators.Context, tx *txn) bool {

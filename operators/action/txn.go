@@ -44,6 +44,8 @@ type txn struct {
 	matched    []*policy.ActionRule
 	items      []item
 	candidates []candidate
+
+	stockRequest event.StockRequested // reused by readStock
 }
 
 func (tx *txn) loadRules(o *Operator, r operators.Reader) {
