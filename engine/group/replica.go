@@ -170,9 +170,10 @@ func (r *replica) applyEntry(index uint64, entry *core.Entry, publish func(leade
 	if digestDue(r.cfg.Core.Clock, timeBefore, r.core.LogTime(), indexBefore, r.store.Applied()) {
 		r.store.Digests(r.digests.addDigest)
 	}
-	a := leader.Applied{Output: out, NextTimer: r.core.NextTimer()}
+	took := time.Since(start)
+	a := leader.Applied{Output: out, NextTimer: r.core.NextTimer(), Took: state.Time(took.Microseconds())}
 	a.OutboxRecords, a.OutboxBytes = r.core.OutboxDepth()
-	r.cfg.Metrics.ObserveApply(time.Since(start))
+	r.cfg.Metrics.ObserveApply(took)
 	publish(a)
 }
 

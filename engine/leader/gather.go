@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// gatherItems fills an entry from the queues and the sources, up to Limits.EntryBytes.
+// gatherItems fills an entry from the queues and the sources, up to its size.
 func (p *Proposer) gatherItems(e *core.Entry, now state.Time) {
 	p.gatherLaneAcks(e, now)
 	for _, c := range p.controls {
@@ -21,17 +21,35 @@ func (p *Proposer) gatherItems(e *core.Entry, now state.Time) {
 	// first in every other entry, lane messages and commands alternately in the rest.
 	p.turn++
 	rangesFirst, commandsFirst := p.turn%2 == 1, p.turn%4 == 0
-	left := p.limits.EntryBytes
+	left := p.entryBytes
 	if rangesFirst {
 		left -= p.gatherRanges(e, left, true)
 	}
 	if commandsFirst {
 		left -= p.gatherCommands(e, now, left)
 	}
-	left -= p.gatherLanes(e, now, left, left == p.limits.EntryBytes)
+	left -= p.gatherLanes(e, now, left, left == p.entryBytes)
 	left -= p.gatherCommands(e, now, left)
 	if !rangesFirst {
-		p.gatherRanges(e, left, left == p.limits.EntryBytes)
+		p.gatherRanges(e, left, left == p.entryBytes)
+	}
+}
+
+// Entries of a backlog grow while they are quick to apply, because each costs a sync and several wake-ups.
+const (
+	backlogEvents  = 256
+	quickEntryTime = 8 * state.Millisecond
+	maxEntryGrowth = 4
+)
+
+// resizeEntries follows an applied entry. Commands wait behind the entries in flight, so a slow one
+// ends the growth. With several groups it is the lanes that limit reading.
+func (p *Proposer) resizeEntries(events int, took state.Time) {
+	switch {
+	case events < backlogEvents || took == 0 || took > 3*quickEntryTime || p.pace.several:
+		p.entryBytes = p.limits.EntryBytes
+	case took < quickEntryTime:
+		p.entryBytes = min(2*p.entryBytes, maxEntryGrowth*p.limits.EntryBytes)
 	}
 }
 
@@ -107,7 +125,7 @@ func (p *Proposer) gatherCommands(e *core.Entry, now state.Time, left int) (byte
 	if len(p.commands.items) == 0 || p.holdsCommands() || p.pausesCommands(now) {
 		return 0
 	}
-	return p.commands.popUpTo(left, left == p.limits.EntryBytes, func(c *core.Command) { e.Items = append(e.Items, core.Item{Command: c}) })
+	return p.commands.popUpTo(left, left == p.entryBytes, func(c *core.Command) { e.Items = append(e.Items, core.Item{Command: c}) })
 }
 
 // gatherLanes adds other groups' messages to an entry, and returns their size.

@@ -1,10 +1,13 @@
 package leader
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
 )
 
 // Acknowledgements go along with an entry, and make one of their own only when
@@ -88,5 +91,27 @@ func TestProposerTakesLargeUnderLoad(t *testing.T) {
 	}
 	if len(waiting) > 0 {
 		t.Errorf("after 12 entries there still wait: %v", waiting)
+	}
+}
+
+func TestEntriesOfABacklogGrowWhileTheyAreQuick(t *testing.T) {
+	const ms, events = state.Millisecond, 300
+	l := newTestLeadership(func(cfg *Config, _ *Start) { cfg.Limits.EntryBytes = events * (recordOverhead + 1) })
+	id := connectors.PartitionID{Topic: "t"}
+	l.Intake.AddSource(core.Partition{Topic: "t"}, id, 0, false)
+	l.Intake.TakeActions(sec(0))
+	records := make([]connectors.RawRecord, 20*events)
+	for i := range records {
+		records[i] = record(int64(i), "e")
+	}
+	fetched(l.Intake, id, 0, int64(len(records)), sec(0), records...)
+	var got []int
+	for _, took := range []state.Time{ms, ms, ms, 10 * ms, 30 * ms, 10 * ms, 0} {
+		e := l.Proposer.NextEntry(sec(0))
+		got = append(got, countRangeEvents(e)/events)
+		l.HandleApplied(Applied{Output: &core.Output{}, Own: true, Took: took})
+	}
+	if want := []int{1, 2, 4, 4, 4, 1, 1}; !slices.Equal(got, want) {
+		t.Errorf("sizes of the entries = %v; want %v", got, want)
 	}
 }

@@ -124,6 +124,7 @@ type Applied struct {
 	NextTimer     state.Time // core.NextTimer
 	OutboxRecords int        // core.OutboxDepth
 	OutboxBytes   int64
+	Took          state.Time // to apply it; 0 if unknown
 }
 
 // HandleApplied must be called for every applied entry, in order. Sources advance or rewind, and

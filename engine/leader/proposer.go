@@ -39,6 +39,7 @@ type Proposer struct {
 	deposed      bool
 	barrier      bool // an entry is wanted, even an empty one
 
+	entryBytes   int // see [Proposer.resizeEntries]
 	inFlight     []*core.Entry
 	reading      int                        // events in the ranges of those
 	unapplied    map[*core.Entry][]core.Ack // those in flight, as delivery gave them
@@ -61,8 +62,8 @@ func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *P
 		away[shard] = true
 	}
 	p := &Proposer{
-		unapplied: map[*core.Entry][]core.Ack{},
-		away:      away, codec: cfg.Codec, replay: cfg.Clock == core.ClockReplay, limits: limits, intake: in, keepAlive: cfg.KeepAliveEvery,
+		unapplied: map[*core.Entry][]core.Ack{}, entryBytes: limits.EntryBytes,
+		away: away, codec: cfg.Codec, replay: cfg.Clock == core.ClockReplay, limits: limits, intake: in, keepAlive: cfg.KeepAliveEvery,
 		clock: &in.logClock, level: s.Level, plan: cfg.Plan,
 		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, outgoing: sent,
 	}
@@ -126,7 +127,7 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	p.updatePace(now)
 	p.sampleBacklog(now)
 	p.releaseCommands(now)
-	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.limits.EntryBytes || p.isRewinding() {
+	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.entryBytes || p.isRewinding() {
 		return nil
 	}
 	if len(p.acks) > 0 && p.ackBy == 0 {
@@ -230,6 +231,7 @@ func (p *Proposer) handleApplied(a Applied) (proof bool) {
 		p.proof = nil
 	}
 	p.endFlight(0)
+	p.resizeEntries(countRangeEvents(e), a.Took)
 	for i := range e.Items {
 		switch it := &e.Items[i]; {
 		case it.Range != nil:

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
