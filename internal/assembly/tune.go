@@ -47,13 +47,13 @@ func ChooseGCPercent(live int64) int {
 }
 
 // rampGCPercent is [ChooseGCPercent], but lets garbage reach garbageBytes, and exceed it and the live
-// heap, only as the process goes on allocating. In a virtual machine a huge page that is touched for
-// the first time costs as much as marking it, and a short run never earns that back. With g bytes
-// of garbage the cost is allocated/g × live + g, which is least at √(allocated × live).
+// heap, only as the process goes on allocating. A page that is touched for the first time costs up to four
+// times as much as marking it, in a virtual machine, and a short run never earns that back. With
+// g bytes of garbage the cost is allocated/g × live + 4g, which is least at √(allocated × live)/2.
 // Memory that is faulted in already is free to use.
 func rampGCPercent(live, allocated, faultedIn int64) int {
 	live = max(live, 1)
-	garbage := max(min(max(allocated/8, garbageBytes/2), garbageBytes), live, faultedIn-live, int64(math.Sqrt(float64(allocated)*float64(live))))
+	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, faultedIn-live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
 	return int(min(100*garbage/live, int64(ChooseGCPercent(live))))
 }
 
