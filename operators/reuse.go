@@ -22,8 +22,8 @@ func TryAsk[A, E any](c Context, out Out[E], key string, request *E) (answer *A,
 }
 
 // TryRead returns the answer that a request would get, without sending it: whatever its handler
-// changes or emits is dropped. So it may pass messages to other keys, which [Ask] does not. It
-// returns nil if the answer can't be had at once, and the caller must reach the same result by messages.
+// changes or emits is dropped. Unlike [Ask] it works while messages wait for other keys, or for the
+// port that is being handled. It returns nil if the answer can't be had at once; the caller must then use messages.
 func TryRead[A, E any](c Context, out Out[E], key string, request *E) (answer *A) {
 	if reader, ok := c.(interface {
 		TryRead(out *OutPort, key string, request state.Visitable) state.Visitable

@@ -291,3 +291,18 @@ func testPollEndsWithItsContextAndWithClose(t *testing.T, b *testBroker) {
 		t.Errorf("Poll after Close: %v; want %v", err, errClosed)
 	}
 }
+
+func TestRecycledRecordsAreEmptiedAndUsedOnce(t *testing.T) {
+	var f Fetcher
+	given := []connectors.RawRecord{{Value: []byte("a")}, {Value: []byte("b")}}
+	f.RecycleRecords(given)
+	if given[1].Value != nil {
+		t.Error("a recycled record keeps its response alive")
+	}
+	if first, second := f.spare.take(1), f.spare.take(1); &first[0] != &given[0] || &second[0] == &given[0] {
+		t.Error("the memory must serve the next fetch, and only that")
+	}
+	if f.RecycleRecords(given); len(f.spare.take(3)) != 3 {
+		t.Error("a larger fetch did not get its size")
+	}
+}

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -34,7 +36,7 @@ func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitabl
 // TryRead is what [operators.TryRead] asks for.
 func (c *call) TryRead(out *operators.OutPort, key string, request state.Visitable) state.Visitable {
 	r, shard := c.router.routeOf(out), c.cfg.shardOf(key)
-	if !c.inBlocks || !c.mayCallDirectly(r, shard, key) || c.router.mayHoldMessageTo(r.targets[0].stage, key) {
+	if !c.inBlocks || !c.mayCallDirectly(r, shard, key) || c.mayOvertakeQueued(r.targets[0].stage, key) {
 		return nil
 	}
 	savepoint, effects := c.store.Savepoint(), len(*c.effects)
@@ -44,6 +46,17 @@ func (c *call) TryRead(out *operators.OutPort, key string, request state.Visitab
 	c.store.Rollback(savepoint)
 	*c.effects = (*c.effects)[:effects]
 	return c.callee.answer
+}
+
+// maxSearchedMessages keeps a long chain of calls from searching its queue again and again.
+const maxSearchedMessages = 64
+
+// mayOvertakeQueued reports whether a request to a cell, or its answer, might pass a message in the local queue.
+// Further messages to the port that is being handled do not count: each is done before the next.
+func (c *call) mayOvertakeQueued(callee *topology.Stage, key string) bool {
+	return len(c.router.queue) > maxSearchedMessages || slices.ContainsFunc(c.router.queue, func(q queuedMessage) bool {
+		return q.key == key && q.to.stage == callee || q.key == c.id.Key && q.to.stage == c.stage && uint64(q.to.port.ID) != c.message.Port
+	})
 }
 
 func (c *call) runCallee(r *route, shard state.Shard, key string, request state.Visitable) error {

@@ -69,7 +69,9 @@ func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *s
 	if slot.burst, _ = slot.cell.Get(tabBurst, "").(*burstRow); slot.burst != nil && slot.burst.holdsEvent(slot.hash) {
 		return slot, seenWithoutAnswer
 	}
-	if slot.burst != nil && slot.stateless { // a burst begins only where no list is
+	// A burst begins only where no list is. Only a stage that gains state and loses it again within
+	// seenLifetime can have a later one, whose events it then forgets.
+	if slot.burst != nil && slot.stateless {
 		return slot, nil
 	}
 	if stored, ok := d.readRow(d.timers.openMetaIn(id, slot.cell), tabSeenList, "").(*seenList); ok {

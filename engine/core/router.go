@@ -1,8 +1,6 @@
 package core
 
 import (
-	"slices"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -144,15 +142,6 @@ func completePayload(n state.Nested) state.Nested {
 
 // isIdle reports whether the queue is neither holding messages nor being drained.
 func (r *router) isIdle() bool { return len(r.queue) == 0 }
-
-// maxSearchedMessages keeps a long chain of calls from searching its queue again and again.
-const maxSearchedMessages = 64
-
-// mayHoldMessageTo reports false if the queue certainly has no message for a cell.
-func (r *router) mayHoldMessageTo(stage *topology.Stage, key string) bool {
-	return len(r.queue) > maxSearchedMessages ||
-		slices.ContainsFunc(r.queue, func(q queuedMessage) bool { return q.key == key && q.to.stage == stage })
-}
 
 // drainQueue calls fn for each queued message in order, including those that fn adds.
 func (r *router) drainQueue(fn func(queuedMessage)) {

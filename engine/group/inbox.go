@@ -84,7 +84,7 @@ func (in *inbox) postApplied(a appliedEntry) {
 // wakeAfterRecords is how many records might fill an entry.
 const wakeAfterRecords = 32
 
-// postBatch does not wake the loop for a few records: see [inbox.hasIdleBatches].
+// postBatch does not wake the loop for a few records: see [inbox.hasUnattendedBatches].
 func (in *inbox) postBatch(b *leader.Batch, asOf time.Time) {
 	now := time.Now()
 	in.mu.Lock()
@@ -97,12 +97,18 @@ func (in *inbox) postBatch(b *leader.Batch, asOf time.Time) {
 	}
 }
 
-// hasIdleBatches reports whether a few records wait, and nothing will wake the loop for them. While an entry
+// hasUnattendedBatches reports whether a few records wait, and nothing will wake the loop for them. While an entry
 // is in flight only a full one could be proposed, and that entry wakes the loop when it is applied.
-func (in *inbox) hasIdleBatches() bool {
+func (in *inbox) hasUnattendedBatches() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	return in.unapplied == 0 && in.work.fetched > 0 && in.work.fetched < wakeAfterRecords
+}
+
+func (in *inbox) hasCalls() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return len(in.work.calls) > 0
 }
 
 // swapWork returns the posted work, and collects further work in empty.

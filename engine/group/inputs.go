@@ -10,7 +10,7 @@ import (
 )
 
 // inputs opens a leadership's input partitions in the log, and then starts their sources. It
-// belongs to the lead loop's goroutine.
+// belongs to the leadership's steps.
 type inputs struct {
 	cfg      *Config
 	replica  *replica

@@ -17,7 +17,7 @@ import (
 // This file has the node's calls to the current leadership. They may come from any goroutine,
 // reach the machines only through the inbox or under their mutex, and do nothing unless this replica leads.
 
-// spareBatches are cleared.
+// spareBatches holds emptied batches for reuse.
 var spareBatches = sync.Pool{New: func() any { return new(leader.Batch) }}
 
 // HandleFetch decodes and takes what was fetched from an input partition. alias is its topic's name in the topology.
@@ -30,7 +30,7 @@ func (lp *leadLoop) HandleFetch(d connectors.Decoder, alias string, f *connector
 
 // ProposeFetched ends the fetches of one poll, which can so share an entry.
 func (lp *leadLoop) ProposeFetched() {
-	if l := lp.current.Load(); l != nil && l.inbox.hasIdleBatches() && !l.tryStep() {
+	if l := lp.current.Load(); l != nil && l.inbox.hasUnattendedBatches() && !l.tryStep() {
 		notify(l.inbox.wake)
 	}
 }

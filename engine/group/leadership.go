@@ -134,10 +134,11 @@ func (l *leadership) tryStep() bool {
 		return false
 	}
 	defer l.mu.Unlock()
-	if l.driving {
-		l.takeStep()
+	if !l.driving || len(l.inputs.opening) > 0 || l.inbox.hasCalls() { // these may wait for the apply mutex, and the caller must not
+		return false
 	}
-	return l.driving && l.ended == nil
+	l.takeStep()
+	return l.ended == nil
 }
 
 // setTimer leaves a timer alone that is right already: setting one may wake another thread.

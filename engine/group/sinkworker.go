@@ -21,7 +21,7 @@ type sinkWorker struct {
 	ops  chan leader.Op
 	done chan struct{} // closed when the goroutine has ended
 
-	// Owned by the lead loop's goroutine.
+	// Owned by the leadership's steps.
 	cancel context.CancelFunc
 	busy   bool
 }

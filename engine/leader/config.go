@@ -42,7 +42,7 @@ type Config struct {
 
 // Limits bounds a leadership's buffers and batches. Zero values mean the defaults.
 type Limits struct {
-	EntryBytes     int        // an entry gathers up to this much, and four times that of cheap events: 256 KiB
+	EntryBytes     int        // an entry gathers up to this much, or up to four times that while entries apply quickly: 256 KiB
 	InFlight       int        // entries proposed and not applied: 4, under the replay clock always 1
 	BufferBytes    int        // fetched and not applied, per partition: 2 MiB; above it fetching pauses
 	QueueBytes     int        // commands and lane messages waiting, each: 8 MiB

@@ -51,16 +51,17 @@ const (
 )
 
 // [Memory] batches writes for at least leastSyncDelay, and for longer while syncs are quick: each takes
-// a processor from deciding.
+// a processor from deciding. The longest delay still leaves 3 ms for a sync that is slow unexpectedly.
 const (
 	syncWithin     = 10 * time.Millisecond
 	leastSyncDelay = 4 * time.Millisecond
+	mostSyncDelay  = 6 * time.Millisecond
 	timerLateness  = time.Millisecond // of Go's timers in an idle process
 )
 
 // chooseSyncDelay leaves time for two syncs of the given length, since a write may just miss one.
 func chooseSyncDelay(took time.Duration) time.Duration {
-	return max(leastSyncDelay, syncWithin-timerLateness-2*took)
+	return min(max(leastSyncDelay, syncWithin-timerLateness-2*took), mostSyncDelay)
 }
 
 // Op is a kind of disk access, for [Options.Fault].

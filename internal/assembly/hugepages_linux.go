@@ -34,6 +34,7 @@ func UseHugePages(bytes int64) {
 			go func() {
 				awaitSteadyFlow(func() int64 { return readRuntimeMetric("/gc/heap/allocs:bytes") })
 				processLimiter.faultInReserve(pieces, 1)
+				processLimiter.adjustLimit()
 			}()
 		}
 	})

@@ -32,7 +32,6 @@ func (l *memoryLimiter) faultInReserve(pieces []uintptr, nodes int) {
 		l.faultedIn += hugePagePiece
 		l.mu.Unlock()
 	}
-	l.adjustLimit()
 }
 
 // awaitSteadyFlow spares an idle process the reserve's memory, and one that reads a backlog its time.

@@ -22,7 +22,7 @@ type rowLog struct {
 	records      int
 
 	hurried  bool      // the current entry is a large one
-	wanted   chan bool // has hurried when a segment is to be prepared
+	wanted   chan bool // asks for a segment to be prepared; true means in a hurry
 	prepared chan segment
 }
 
