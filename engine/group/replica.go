@@ -229,7 +229,7 @@ func (r *replica) beginCheckpoint(dir string) (c checkpoint, err error) {
 		return c, r.failure.Err()
 	case r.core != nil && r.core.Halted() != nil:
 		return c, errHalted
-	case r.core == nil, r.applied.Load() < r.store.Applied():
+	case r.core == nil, r.applied.Load() < r.openedAt.Load():
 		return c, errReplaying // Raft would label a snapshot with an index below its content
 	}
 	c.index, c.logTime = r.store.Applied(), r.core.LogTime()
