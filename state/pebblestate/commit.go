@@ -149,7 +149,7 @@ const (
 // kind tend to change again soon: counters and outboxes are hardly ever encoded.
 func (s *Store) commitRow(sl *slot, index uint64) {
 	q, kind := s.queue, sl.tb.kind
-	if sl.deferred != 0 || s.log.isRecent(sl.address, s.opts.FlushBytes/10) {
+	if sl.deferred != 0 || s.log.isRecent(sl.address, s.opts.FlushBytes/3) {
 		kind.churn = min(kind.churn+2, maxChurn)
 	}
 	if sl.value != nil {
