@@ -54,9 +54,9 @@ const (
 // a processor from deciding. The longest delay still leaves 3 ms for a sync that is slow unexpectedly.
 const (
 	syncWithin     = 10 * time.Millisecond
-	leastSyncDelay = 4 * time.Millisecond
-	mostSyncDelay  = 6 * time.Millisecond
-	timerLateness  = time.Millisecond // of Go's timers in an idle process
+	leastSyncDelay = 3 * time.Millisecond
+	mostSyncDelay  = 5 * time.Millisecond
+	timerLateness  = 2 * time.Millisecond // in an idle process: one from Go, and one from the kernel's timer slack
 )
 
 // chooseSyncDelay leaves time for two syncs of the given length, since a write may just miss one.

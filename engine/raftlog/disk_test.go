@@ -145,7 +145,7 @@ func TestFaultStopsTheLog(t *testing.T) {
 
 func TestQuickSyncsComeLessOftenAndStillInTime(t *testing.T) {
 	const ms = time.Millisecond
-	for took, want := range map[time.Duration]time.Duration{ms / 2: 6 * ms, 2 * ms: 5 * ms, 3 * ms: 4 * ms, syncWithin: 4 * ms} {
+	for took, want := range map[time.Duration]time.Duration{ms / 2: 5 * ms, 2 * ms: 4 * ms, 3 * ms: 3 * ms, syncWithin: 3 * ms} {
 		if got := chooseSyncDelay(took); got != want {
 			t.Errorf("delay after a sync of %v = %v; want %v", took, got, want)
 		}
