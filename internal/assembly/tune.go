@@ -50,11 +50,12 @@ func ChooseGCPercent(live int64) int {
 // heap, only as the process goes on allocating. A page that is touched for the first time costs up to four
 // times as much as marking it, in a virtual machine, and a short run never earns that back. With
 // g bytes of garbage the cost is allocated/g × live + 4g, which is least at √(allocated × live)/2.
-// Memory that is faulted in already is free to use.
+// Memory that is faulted in already is free to use, even beyond garbageBytes.
 func rampGCPercent(live, allocated, faultedIn int64) int {
 	live = max(live, 1)
-	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, faultedIn-live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
-	return int(min(100*garbage/live, int64(ChooseGCPercent(live))))
+	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
+	ramped := min(100*garbage/live, int64(ChooseGCPercent(live)))
+	return int(max(ramped, min(100*(faultedIn-live)/live, GCPercent)))
 }
 
 // addSpareProcs does nothing if Go has found a container's quota below the machine's CPUs.

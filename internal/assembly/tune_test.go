@@ -129,7 +129,7 @@ func TestGarbageGrowsWithWhatWasAllocated(t *testing.T) {
 
 func TestGarbageFillsMemoryThatIsFaultedIn(t *testing.T) {
 	const live = 32 << 20
-	for faultedIn, want := range map[int64]int{4 * live: 300, 12 * live: 800} {
+	for faultedIn, want := range map[int64]int{4 * live: 300, 12 * live: 1100, 32 * live: GCPercent} {
 		if got := rampGCPercent(live, live, faultedIn); got != want {
 			t.Errorf("GC percentage with %d MiB faulted in = %d; want %d", faultedIn>>20, got, want)
 		}
