@@ -130,7 +130,7 @@ func (c *call) Watermark() state.Time {
 		panic("the stage has not declared that it reads its watermark")
 	}
 	if c.stage.Decl.Ordered {
-		return c.watermarks.ordered[c.stage]
+		return c.watermarks.byStage[c.stage].reached
 	}
 	if c.watermark == 0 {
 		c.watermark = c.watermarks.stageTime(c.stage)

@@ -114,7 +114,7 @@ func (c *Core) loadParts() {
 	c.watermarks = loadWatermarks(t, c.placement, c.inputs, c.lanes)
 	c.agenda = loadAgenda(t)
 	c.timers = newTimers(t, c.placement, c.watermarks, c.agenda)
-	dedup := &dedup{t, c.timers}
+	dedup := &dedup{txn: t, timers: c.timers}
 	c.decisions = &decisions{txn: t, placement: c.placement, timers: c.timers}
 	c.conflater = loadConflater(t, c.outbox, c.timers, c.decisions, group.Conflate)
 	c.deadLetters = &deadLetters{txn: t, placement: c.placement, outbox: c.outbox}

@@ -19,6 +19,8 @@ import (
 type dedup struct {
 	*txn
 	timers *timers
+
+	bursts operators.Slab[burstRow]
 }
 
 const seenLifetime = 48 * state.Hour

@@ -66,19 +66,19 @@ func (r *burstRow) addHash(hash uint64) {
 
 // addToBurst returns false if the burst has ended.
 func (d *dedup) addToBurst(slot *seenSlot) bool {
-	var row burstRow
+	row := d.bursts.New()
 	switch {
 	case slot.list != "": // from when the stage had state; see findEvent
 		return false
 	case slot.burst == nil:
-		row = burstRow{Hashes: make([]byte, 0, 64), Until: d.logTime + burstSpan}
+		*row = burstRow{Hashes: make([]byte, 0, 64), Until: d.logTime + burstSpan}
 		d.timers.scheduleExpiry(slot.id, slot.cell, burstSpan+seenLifetime)
 	case slot.burst.Until < d.logTime || len(slot.burst.Hashes) >= maxBurstBytes:
 		return false
 	default:
-		row = *slot.burst
+		*row = *slot.burst
 	}
 	row.addHash(slot.hash)
-	slot.cell.Set(tabBurst, "", &row, row.Until+seenLifetime)
+	slot.cell.Set(tabBurst, "", row, row.Until+seenLifetime)
 	return true
 }

@@ -26,7 +26,7 @@ func TestBurstIsRememberedInOneRow(t *testing.T) {
 	} {
 		k := newBareCore(t)
 		k.txn.inBlocks, k.txn.logTime = c.inBlocks, state.Day
-		d, id := &dedup{k.txn, k.timers}, state.CellID{Key: "k"}
+		d, id := &dedup{txn: k.txn, timers: k.timers}, state.CellID{Key: "k"}
 		d.stages[id.Stage] = &topology.Stage{Decl: &operators.Declaration{}}
 		for _, again := range []bool{false, true} {
 			for i := range c.events {

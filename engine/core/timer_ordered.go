@@ -88,22 +88,21 @@ func (t *timers) importQueued(s state.Shard) {
 	}
 }
 
-func (w *watermarks) advanceOrderedClock(s *topology.Stage) state.Time {
-	now := w.stageTime(s) - w.orderedLag(s)
-	w.ordered[s] = now
-	return now
+func (w *watermarks) advanceOrderedClock(c *stageClock) state.Time {
+	c.reached = w.readClock(c) - w.orderedLag(c.stage)
+	return c.reached
 }
 
 // resumeOrderedClocks sets the clocks to where the last entry left them.
 func (w *watermarks) resumeOrderedClocks() {
-	for _, s := range w.cfg.Plan.Ordered {
-		w.advanceOrderedClock(s)
+	for _, c := range w.ordered {
+		w.advanceOrderedClock(c)
 	}
 }
 
 func (s *scheduler) fireOrderedTimers() {
-	for _, q := range s.timers.queues {
-		now := s.timers.watermarks.advanceOrderedClock(q.stage)
+	for i, q := range s.timers.queues {
+		now := s.timers.watermarks.advanceOrderedClock(s.timers.watermarks.ordered[i])
 		if first := s.timers.findFirstOrdered(q); first != 0 && first <= now {
 			s.drainStage(q, now)
 		}

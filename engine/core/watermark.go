@@ -23,14 +23,21 @@ type watermarks struct {
 	lanes     *lanes
 
 	topics   []*topicClock // consumed by a stage with an event clock, sorted
-	byStage  map[*topology.Stage][]*topicClock
+	byStage  map[*topology.Stage]*stageClock
 	maxDepth int // of those stages
 
-	ordered map[*topology.Stage]state.Time // see timer_ordered.go
+	ordered []*stageClock // as in the plan; see timer_ordered.go
 
 	received  map[remoteWatermarkID]state.Time
 	pending   map[int]*announcementRow // by group
 	announced map[int][]watermark      // by group, so that only changes are sent
+}
+
+// stageClock is what a stage's event clock follows from.
+type stageClock struct {
+	stage   *topology.Stage
+	topics  []*topicClock
+	reached state.Time // of an ordered stage: up to where its timers have fired, or are firing
 }
 
 // topicClock is what a topic's watermarks follow from.
@@ -55,9 +62,10 @@ type watermark struct {
 }
 
 func loadWatermarks(t *txn, p *placement, in *inputs, l *lanes) *watermarks {
-	w := &watermarks{txn: t, placement: p, inputs: in, lanes: l, ordered: map[*topology.Stage]state.Time{}, byStage: map[*topology.Stage][]*topicClock{}}
+	w := &watermarks{txn: t, placement: p, inputs: in, lanes: l, byStage: map[*topology.Stage]*stageClock{}}
 	var names []string
 	for _, s := range t.cfg.Plan.Stages {
+		w.byStage[s] = &stageClock{stage: s}
 		if s.HasClock() {
 			names, w.maxDepth = append(names, s.Topics...), max(w.maxDepth, s.Depth)
 		}
@@ -68,9 +76,12 @@ func loadWatermarks(t *txn, p *placement, in *inputs, l *lanes) *watermarks {
 		w.topics = append(w.topics, topic)
 		for _, s := range t.cfg.Plan.Stages {
 			if slices.Contains(s.Topics, name) {
-				w.byStage[s] = append(w.byStage[s], topic)
+				w.byStage[s].topics = append(w.byStage[s].topics, topic)
 			}
 		}
+	}
+	for _, s := range t.cfg.Plan.Ordered {
+		w.ordered = append(w.ordered, w.byStage[s])
 	}
 	w.loadExchange()
 	return w
@@ -87,13 +98,15 @@ func (w *watermarks) findTopic(name string) *topicClock {
 }
 
 // stageTime returns a stage's event clock.
-func (w *watermarks) stageTime(s *topology.Stage) state.Time {
-	if w.cfg.Clock == ClockReplay || len(s.Topics) == 0 {
+func (w *watermarks) stageTime(s *topology.Stage) state.Time { return w.readClock(w.byStage[s]) }
+
+func (w *watermarks) readClock(c *stageClock) state.Time {
+	if w.cfg.Clock == ClockReplay || len(c.stage.Topics) == 0 {
 		return w.logTime
 	}
 	mark := state.Time(math.MaxInt64)
-	for _, topic := range w.byStage[s] {
-		mark = min(mark, w.topicTime(topic, s.Depth))
+	for _, topic := range c.topics {
+		mark = min(mark, w.topicTime(topic, c.stage.Depth))
 	}
 	return mark
 }
@@ -104,7 +117,7 @@ func (w *watermarks) hasReached(s *topology.Stage, t state.Time) bool {
 	if w.cfg.Clock == ClockReplay || len(s.Topics) == 0 {
 		return t <= w.logTime
 	}
-	return !slices.ContainsFunc(w.byStage[s], func(topic *topicClock) bool { return w.topicTime(topic, s.Depth) < t })
+	return !slices.ContainsFunc(w.byStage[s].topics, func(topic *topicClock) bool { return w.topicTime(topic, s.Depth) < t })
 }
 
 // topicTime returns a topic's watermark at a depth.
