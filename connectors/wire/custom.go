@@ -107,8 +107,11 @@ func (d *Decoder) AddType(t Type) {
 
 // kindOf finds an event type by the bytes of its name, or nil.
 func (tx *txn) kindOf(name []byte) *kind {
-	if k := tx.decoder.custom[string(name)]; k != nil {
+	if k := tx.lastKind; k != nil && k.name == string(name) { // a record asks up to three times, and the next is often alike
 		return k
 	}
-	return kindOf(name)
+	if tx.lastKind = tx.decoder.custom[string(name)]; tx.lastKind == nil {
+		tx.lastKind = kindOf(name)
+	}
+	return tx.lastKind
 }

@@ -63,6 +63,8 @@ type txn struct {
 	event   operators.Event // kept here so that the reader can set its strings
 	records uint            // decoded with this memory
 
+	lastKind *kind // see kindOf
+
 	siblings     []operators.Event // of an analytics call about several products, all but the first
 	siblingCount int               // in the whole record
 
