@@ -22,8 +22,6 @@ const (
 	GCPercent      = 1600
 	leastGCPercent = 400
 	garbageBytes   = 256 << 20
-	// earlyGarbageBytes are allowed from the start, when a backlog makes the heap grow anyway.
-	earlyGarbageBytes = 160 << 20
 	// extraProcs raises GOMAXPROCS above the number of CPUs. Flushes, compactions and
 	// collections hold a P for milliseconds. Without spare Ps a decision would wait for
 	// them in Go's run queue; with them, the kernel shares the CPUs.
@@ -55,7 +53,7 @@ func ChooseGCPercent(live int64) int {
 // Memory that is faulted in already is free to use, even beyond garbageBytes.
 func rampGCPercent(live, allocated, faultedIn int64) int {
 	live = max(live, 1)
-	garbage := max(min(max(allocated/4, earlyGarbageBytes), garbageBytes), live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
+	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
 	ramped := min(100*garbage/live, int64(ChooseGCPercent(live)))
 	return int(max(ramped, min(100*(faultedIn-live)/live, GCPercent)))
 }

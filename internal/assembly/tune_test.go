@@ -120,7 +120,7 @@ func TestGarbageGrowsWithWhatWasAllocated(t *testing.T) {
 	for _, c := range []struct {
 		live, allocated int64
 		want            int
-	}{{0, 0, 1600}, {32 * mib, 32 * mib, 500}, {32 * mib, 768 * mib, 600}, {32 * mib, 2 * gib, 800}, {128 * mib, 2 * gib, 200}, {gib, gib, 100}, {gib, 16 * gib, 200}, {gib, 64 * gib, 400}, {gib, 1 << 60, 400}} {
+	}{{0, 0, 1600}, {32 * mib, 32 * mib, 200}, {32 * mib, gib, 400}, {32 * mib, 2 * gib, 800}, {128 * mib, 2 * gib, 200}, {gib, gib, 100}, {gib, 16 * gib, 200}, {gib, 64 * gib, 400}, {gib, 1 << 60, 400}} {
 		if got := rampGCPercent(c.live, c.allocated, 0); got != c.want {
 			t.Errorf("rampGCPercent(%d, %d) = %d; want %d", c.live, c.allocated, got, c.want)
 		}
@@ -129,7 +129,7 @@ func TestGarbageGrowsWithWhatWasAllocated(t *testing.T) {
 
 func TestGarbageFillsMemoryThatIsFaultedIn(t *testing.T) {
 	const live = 32 << 20
-	for faultedIn, want := range map[int64]int{7 * live: 600, 12 * live: 1100, 32 * live: GCPercent} {
+	for faultedIn, want := range map[int64]int{4 * live: 300, 12 * live: 1100, 32 * live: GCPercent} {
 		if got := rampGCPercent(live, live, faultedIn); got != want {
 			t.Errorf("GC percentage with %d MiB faulted in = %d; want %d", faultedIn>>20, got, want)
 		}
