@@ -10,10 +10,11 @@ import (
 // of them, and each collection that this saves would have delayed the decisions of some 40 ms.
 const reserveBytes = 512 << 20
 
-// A flow is steady if the process allocates within these bounds in each of several periods.
+// A flow is steady if the process allocates within these bounds in each of several periods. The start
+// and the end of a short backlog look like that too, but not for two seconds.
 const (
 	flowPeriod     = 250 * time.Millisecond
-	flowPeriods    = 3
+	flowPeriods    = 8
 	leastFlowBytes = 256 << 10
 	mostFlowBytes  = 12 << 20
 )

@@ -1,13 +1,15 @@
 package assembly
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 )
 
 func TestOnlyASteadyFlowFaultsTheHeapIn(t *testing.T) {
 	const idle, steady, backlog = 10 << 10, 8 << 20, 100 << 20
-	periods := []int64{0, idle, idle, idle, steady, steady, backlog, backlog, backlog, steady, idle, steady, steady, steady, steady}
+	periods := []int64{0, idle, idle, idle, steady, steady, backlog, backlog, backlog, steady, steady, steady, idle}
+	periods = append(periods, slices.Repeat([]int64{steady}, flowPeriods+1)...)
 	synctest.Test(t, func(t *testing.T) {
 		var allocated int64
 		awaitSteadyFlow(func() int64 {
@@ -16,6 +18,6 @@ func TestOnlyASteadyFlowFaultsTheHeapIn(t *testing.T) {
 		})
 	})
 	if len(periods) != 1 {
-		t.Errorf("%d periods were left; want the wait to end at the third steady one in a row", len(periods))
+		t.Errorf("%d periods were left; want the wait to end after %d steady ones in a row", len(periods), flowPeriods)
 	}
 }
