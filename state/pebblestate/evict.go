@@ -114,6 +114,8 @@ func (s *Store) evictResident(r resident, force bool) bool {
 	case sl.tb == nil:
 		s.freeSlot(sl)
 		return true
+	case sl.deferred != 0 && !force:
+		c, used = sl.tb.cell, s.tick+1 // it stays protected: starting again on probation, it would be evicted early
 	case sl.deferred != 0:
 		sl.queued = false // until it is encoded
 		return true
