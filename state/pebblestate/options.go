@@ -101,13 +101,13 @@ type limits struct {
 }
 
 var defaultLimits = limits{loadRows: 512, loadBytes: 256 << 10, noteRows: 16 << 10, smallRows: 32, listedRows: 16,
-	deferredRows: 16 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 8 << 10}
+	deferredRows: 8 << 10, probationUses: 32 << 10, ingestBytes: 1 << 20, blockBytes: 8 << 10}
 
-// scaleTo lets more rows stay decoded and deferred if runs are larger than by default. A row has to be
+// scaleTo lets more rows stay decoded and deferred if runs are large. A row has to be
 // encoded only once for each run, but a cut stops the apply goroutine while it copies those deferred.
 func (l limits) scaleTo(flushBytes int64) limits {
-	factor := int(max(flushBytes/(32<<20)-1, 1))
-	l.deferredRows, l.probationUses = factor*l.deferredRows, factor*l.probationUses
+	factor := int(flushBytes / (32 << 20))
+	l.deferredRows, l.probationUses = max(factor, 1)*l.deferredRows, max(factor-1, 1)*l.probationUses
 	return l
 }
 
