@@ -2,9 +2,10 @@
 
 package assembly
 
-// The kernel may let this process's timers fire up to a millisecond late, which is how exact Go's own
-// timers are. With Linux's default of 50 µs, the runtime's monitor thread interrupts each decision
-// several times. That is a tenth of its latency, and a fifth of the processor time at a low rate.
+// The kernel may fire this process's timers up to a millisecond late. With Linux's default of 50 µs, the
+// runtime's monitor thread interrupts each decision several times. That is a tenth of its latency, and a
+// fifth of the processor time at a low rate. In return, an idle process's sleeps take up to a millisecond
+// longer, and so may the runtime to hand work from a busy or blocked thread to another.
 //
 // A thread can set only its own slack, and inherits that of its creator. The monitor starts before
 // any Go code runs, so this is a constructor in C. A slack that the parent process has chosen stays.
