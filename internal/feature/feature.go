@@ -112,6 +112,7 @@ const (
 	Pickups           = 6 // an order may be collected at a store
 	PlaceScores       = 6 // a place is scored for its service and its execution
 	Reservations      = 6 // stock may be reserved without a sale, for an order to take over
+	Segments          = 6 // a policy may define segments of customers, and have them followed on a topic
 	ServiceRouting    = 6 // a service contact is routed to an agent, a robot or a queue
 	ShelfMovements    = 6 // a shelf's row holds its recent movements
 	ShelfSupply       = 6 // a shelf's row holds its supply meter

@@ -9,6 +9,9 @@ const (
 	consentAutomated = "automated_decision"
 )
 
+// ConsentPurposes lists them.
+var ConsentPurposes = []string{consentMarketing, consentProfile, consentAutomated}
+
 // Consents are a customer's consents and refusals.
 type Consents []Consent
 
@@ -48,4 +51,10 @@ func (s Consents) AllowsContact(to *Addressee, brand string) bool {
 		return s.AllowsMarketing(to.Medium, brand)
 	}
 	return slices.ContainsFunc(s, func(x Consent) bool { return s.AllowsMarketing(x.Medium, brand) })
+}
+
+// AllowsSegment reports whether the customer may be put into a segment.
+func (s Consents) AllowsSegment(d *Segment) bool {
+	last := s.findLatest(d.Purpose, d.Medium, d.Brand)
+	return (d.Purpose == "" || last != nil && last.Granted) && !s.OptedOut()
 }

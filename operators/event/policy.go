@@ -10,7 +10,7 @@ import (
 type PolicyPublished struct {
 	_ operators.Input `type:"policy.published"`
 
-	Name       string            `v:"name" privacy:"kept" rules:"required"` // `allocation`, `identity`, `value`, `actions`, `stock`, `credit`, `service`, `coupons`, `scores` or `traits`
+	Name       string            `v:"name" privacy:"kept" rules:"required"` // `allocation`, `identity`, `value`, `actions`, `stock`, `credit`, `service`, `coupons`, `scores`, `traits` or `segments`
 	Author     string            `v:"author" privacy:"remark"`              // free text for the history, at most 1,000 bytes
 	Comment    string            `v:"comment" privacy:"remark"`             // free text for the history, at most 1,000 bytes
 	Allocation *AllocationPolicy `v:"allocation"`                           // required for the policy of that name
@@ -25,6 +25,8 @@ type PolicyPublished struct {
 	Coupons *CouponsPolicy `v:"coupons" since:"feature.Coupons" rare:"true"`        // as `stock`, for the policy of that name
 	Scores  *ScoresPolicy  `v:"scores" since:"feature.PlaceScores" rare:"true"`     // as `stock`, for the policy of that name
 	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`          // as `stock`, for the policy of that name
+
+	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"` // as `stock`, for the policy of that name; see docs/segments.md
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -47,6 +49,9 @@ func (e *PolicyPublished) PresetSections(has func(section string) bool) {
 	if has("traits") {
 		e.Traits = DefaultTraitsPolicy()
 	}
+	if has("segments") {
+		e.Segments = DefaultSegmentsPolicy()
+	}
 }
 
 // NeededTopics implements [operators.TopicUser].
@@ -56,6 +61,8 @@ func (e *PolicyPublished) NeededTopics() []string {
 		return []string{"credits"}
 	case e.Service != nil && e.Service.Enabled:
 		return []string{"service"}
+	case e.Segments != nil && e.Segments.HasLive():
+		return []string{"segments"}
 	case e.Coupons != nil && e.Coupons.Enabled, e.Scores != nil && e.Scores.Enabled:
 		return []string{"alerts"}
 	}
@@ -81,6 +88,8 @@ type Policy struct {
 	Coupons *CouponsPolicy `v:"coupons" since:"feature.Coupons" rare:"true"`
 	Scores  *ScoresPolicy  `v:"scores" since:"feature.PlaceScores" rare:"true"`
 	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`
+
+	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`
 }
 
 // AllocationPolicy shapes allocation decisions. Costs are in millionths of the

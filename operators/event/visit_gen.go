@@ -3170,20 +3170,23 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
+		}
+		if e.Level() >= feature.Segments && (x.Segments != nil) {
+			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -3210,26 +3213,32 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.Traits && d.VisitsRare(false) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
+		if d.Level() >= feature.Segments && d.VisitsRare(false) {
+			state.VisitOptional(v, "segments", &x.Segments)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
+		}
+		if b.Level() >= feature.Segments && (x.Segments != nil) {
+			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3243,20 +3252,23 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
+		}
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil) {
+			state.VisitOptional(v, "segments", &x.Segments)
 		}
 	}
 }
@@ -3268,20 +3280,23 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
+		}
+		if e.Level() >= feature.Segments && (x.Segments != nil) {
+			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -3308,26 +3323,32 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Traits && d.VisitsRare(false) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
+		if d.Level() >= feature.Segments && d.VisitsRare(false) {
+			state.VisitOptional(v, "segments", &x.Segments)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
+		}
+		if b.Level() >= feature.Segments && (x.Segments != nil) {
+			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3343,20 +3364,23 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
+		}
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil) {
+			state.VisitOptional(v, "segments", &x.Segments)
 		}
 	}
 }
@@ -5305,6 +5329,53 @@ func (x *ScoreTerm) Visit(v state.Visitor) {
 		v.Decimal("share", &x.Share)
 		v.Decimal("target", &x.Target)
 		v.Decimal("factor", &x.Factor)
+	}
+}
+
+func (x *SegmentsPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Structs(e, len(x.Declared), func(i int) state.Visitable { return &x.Declared[i] }).Int(int64(x.ReviewEvery)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "declared", &x.Declared)
+		d.Fields(1).Int((*int64)(&x.ReviewEvery))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStructs(len(x.Declared), func(i int) state.Visitable { return &x.Declared[i] })
+	} else {
+		state.VisitStructs(v, "declared", &x.Declared)
+		v.Time("review_every_us", &x.ReviewEvery)
+	}
+}
+
+func (x *Segment) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Segment).String(x.When).String(x.Purpose).String(x.Medium).String(x.Brand).Bool(x.Live))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Segment).String(&x.When).String(&x.Purpose).String(&x.Medium).String(&x.Brand).Bool(&x.Live)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(26 + len(x.Segment) + len(x.When) + len(x.Purpose) + len(x.Medium) + len(x.Brand))
+	} else {
+		v.String("segment", &x.Segment)
+		v.String("when", &x.When)
+		v.String("purpose", &x.Purpose)
+		v.String("medium", &x.Medium)
+		v.String("brand", &x.Brand)
+		v.Bool("live", &x.Live)
+	}
+}
+
+func (x *SegmentChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Customer).String(x.Segment).String(x.Reason).Struct(e, &x.Policy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Customer).String(&x.Segment).String(&x.Reason)
+		state.VisitStruct(v, "policy", &x.Policy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20+len(x.Customer)+len(x.Segment)+len(x.Reason)).AddStruct(true, &x.Policy)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("segment", &x.Segment)
+		v.String("reason", &x.Reason)
+		state.VisitStruct(v, "policy", &x.Policy)
 	}
 }
 

@@ -42,6 +42,7 @@ func (k *checker) listSections(e *event.PolicyPublished) []section {
 		{NameCoupons, feature.Coupons, e.Coupons != nil, func() { k.checkCoupons(e.Coupons) }},
 		{NameScores, feature.PlaceScores, e.Scores != nil, func() { k.checkScores(e.Scores) }},
 		{NameTraits, feature.Traits, e.Traits != nil, func() { k.checkTraits(e.Traits) }},
+		{NameSegments, feature.Segments, e.Segments != nil, func() { k.checkSegments(e.Segments) }},
 	}, func(s section) bool { return k.level < s.since })
 }
 

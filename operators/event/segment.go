@@ -1,0 +1,52 @@
+package event
+
+import (
+	"slices"
+
+	"anabranch.dev/state"
+)
+
+// SegmentsPolicy defines the segments of customers. A document is read over [DefaultSegmentsPolicy].
+type SegmentsPolicy struct {
+	Declared    []Segment  `v:"declared"`        // at most 32
+	ReviewEvery state.Time `v:"review_every_us"` // 1 min to 7 days: how often live segments are checked for customers who do nothing; default: a day
+}
+
+// Segment is the customers who meet a condition and have given the consent that it needs.
+type Segment struct {
+	Segment string `v:"segment" privacy:"kept"` // its name: 1 to 40 of a-z, 0-9, - and _
+	When    string `v:"when" privacy:"kept"`    // a condition in CEL; see docs/segments.md#conditions
+	Purpose string `v:"purpose" privacy:"kept"` // of the consent: `marketing`, `profiling` or `automated_decision`; required if it is `live`
+	Medium  string `v:"medium" privacy:"kept"`  // that the consent must cover; default: it must name no medium
+	Brand   string `v:"brand" privacy:"kept"`   // that the consent must cover; default: it must name no brand
+	Live    bool   `v:"live"`                   // who enters and leaves it is written to the topic
+}
+
+// DefaultSegmentsPolicy returns the built-in policy, which has no segments.
+func DefaultSegmentsPolicy() *SegmentsPolicy { return &SegmentsPolicy{ReviewEvery: state.Day} }
+
+// HasLive reports whether any segment is followed on the topic.
+func (p *SegmentsPolicy) HasLive() bool {
+	return slices.ContainsFunc(p.Declared, func(s Segment) bool { return s.Live })
+}
+
+// SegmentChanged ("segment.entered", "segment.left") says that a customer id has entered or left a live segment.
+type SegmentChanged struct {
+	Customer string    `v:"customer"`
+	Segment  string    `v:"segment"`
+	Reason   string    `v:"reason"` // activity, traits, consent, identity, time, policy; for `segment.left` also merged, excluded, erased
+	Policy   PolicyRef `v:"policy"` // by which the customer was last judged
+}
+
+// Reasons of a [SegmentChanged].
+const (
+	SegmentByActivity = "activity"
+	SegmentByTraits   = "traits"
+	SegmentByConsent  = "consent"
+	SegmentByIdentity = "identity" // the customer has gained or lost identifiers
+	SegmentByTime     = "time"
+	SegmentByPolicy   = "policy"
+	SegmentMerged     = "merged"   // the id has become an alias
+	SegmentExcluded   = "excluded" // the id's identifier is shared or an employee's
+	SegmentErased     = "erased"
+)

@@ -1,0 +1,103 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// NameSegments names the policy that defines segments of customers.
+const NameSegments = "segments"
+
+const maxSegments = 32
+
+var builtInSegments = Default(NameSegments)
+
+// Segments returns the segments policy in force. It must not be modified.
+func Segments(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
+	return cmp.Or(policies.Get(r, NameSegments), builtInSegments)
+}
+
+// Segmenter says which segments a profile is in. It is for one goroutine at a time and shares nothing
+// with other segmenters. Making one compiles the conditions, so keep it for many profiles.
+type Segmenter struct {
+	declared   []event.Segment
+	conditions []*Expression
+	facts      *Facts
+}
+
+// NewSegmenter compiles a policy. It fails only for one that [Check] refuses.
+func NewSegmenter(p *event.SegmentsPolicy) (*Segmenter, error) {
+	s := &Segmenter{declared: p.Declared}
+	if len(p.Declared) == 0 {
+		return s, nil
+	}
+	v, err := newSegmentVocabulary()
+	if err != nil {
+		return nil, err
+	}
+	s.facts = v.NewFacts()
+	for _, d := range p.Declared {
+		e, fault := v.Compile(d.When)
+		if fault != nil {
+			return nil, fmt.Errorf("segment %s: %w", d.Segment, fault)
+		}
+		s.conditions = append(s.conditions, e)
+	}
+	return s, nil
+}
+
+// ListSegments returns the names of a customer's segments, in the policy's order. The profile must be
+// complete and valued as of now: with its ranked lists, consents and traits.
+func (s *Segmenter) ListSegments(p *event.CustomerProfile, now state.Time) (names []string) {
+	if len(s.declared) == 0 || p.Last == 0 && len(p.Consents)+len(p.Traits) == 0 { // mere links make no customer
+		return nil
+	}
+	setSegmentFacts(s.facts, p, now)
+	for i := range s.declared {
+		// A condition whose arithmetic overflows does not hold.
+		if holds, _ := s.conditions[i].Holds(s.facts); holds && event.Consents(p.Consents).AllowsSegment(&s.declared[i]) {
+			names = append(names, s.declared[i].Segment)
+		}
+	}
+	return names
+}
+
+func (k *checker) checkSegments(p *event.SegmentsPolicy) {
+	if p.ReviewEvery < state.Minute || p.ReviewEvery > 7*state.Day {
+		k.faultf("review_every_us: %d is not between 1 min and 7 d", int64(p.ReviewEvery))
+	}
+	if n := len(p.Declared); n > maxSegments {
+		k.faultf("declared: %d segments, at most %d", n, maxSegments)
+		return
+	}
+	v, err := newSegmentVocabulary()
+	if err != nil {
+		k.faultf("declared: %v", err)
+		return
+	}
+	var names []string
+	for i, d := range p.Declared {
+		field := fmt.Sprintf("declared[%d]", i)
+		names = k.checkTraitWord(field+".segment", d.Segment, names)
+		if d.When == "" {
+			k.faultf("%s.when: is missing", field)
+		} else if _, fault := v.Compile(d.When); fault != nil {
+			k.addExpressionFault(field+".when", fault)
+		}
+		switch {
+		case d.Purpose != "":
+			k.checkOneOf(field+".purpose", []string{d.Purpose}, event.ConsentPurposes)
+		case d.Live:
+			k.faultf("%s.purpose: is missing; a live segment needs consent for one of %v", field, event.ConsentPurposes)
+		case d.Medium+d.Brand != "":
+			k.faultf("%s.purpose: is missing; medium and brand only say what the consent for it must cover", field)
+		}
+		if len(d.Medium) > maxRuleName || len(d.Brand) > maxRuleName {
+			k.faultf("%s: medium or brand is above %d bytes", field, maxRuleName)
+		}
+	}
+}
