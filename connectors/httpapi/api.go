@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"maps"
 	"net/http"
 	"net/http/pprof"
 	"strings"
@@ -38,10 +39,15 @@ type Config struct {
 	MaxBodyBytes int64
 	// Timeout is how long a request may take; 0: 10 s. The live feed has none.
 	Timeout time.Duration
-	// Tokens are the bearer tokens accepted below /v1 and /debug; none: no authentication.
+	// Tokens are the bearer tokens accepted below /v1 and /debug. They have all rights.
+	// Without these and NamedTokens there is no authentication.
 	Tokens []string
+	// NamedTokens are further tokens, each with its roles and locations.
+	NamedTokens []Token
+	// Audit, if set, records reads of customers.
+	Audit AuditFunc
 	// MetricsTokens grant access to /metrics only. If there are any, /metrics requires one of them
-	// or of Tokens; otherwise it is open.
+	// or a token that may operate; otherwise it is open.
 	MetricsTokens []string
 	// Hosts are the Host headers that a node without Tokens accepts, besides localhost and IP
 	// addresses. "*.example.org" matches every name below example.org.
@@ -72,7 +78,7 @@ func (c *Config) Validate() error {
 	require(c.Timeout >= 0, "Timeout is negative")
 	require(c.RequestRate >= 0, "RequestRate is negative")
 	require(c.LiveFeeds.Total >= 0 && c.LiveFeeds.PerHost >= 0, "LiveFeeds is negative")
-	return errors.Join(faults...)
+	return errors.Join(append(faults, c.checkTokens()...)...)
 }
 
 // api holds what handlers share. It is not changed after New.
@@ -81,6 +87,8 @@ type api struct {
 	huma    huma.API
 	schemas *schemas
 	feeds   *feedHub
+	tokens  tokenSet
+	rules   map[string]rule // by method and path
 }
 
 // New builds the handler of the whole API.
@@ -100,7 +108,7 @@ func New(cfg Config) (http.Handler, error) {
 	}
 	registerProfiles(mux)
 	mux.HandleFunc("/", unknownPathHandler(mux))
-	return followEPCISBinding(a.cfg.MaxBodyBytes, guardAccess(&cfg, limitLiveFeeds(cfg.LiveFeeds, mux))), nil
+	return followEPCISBinding(a.cfg.MaxBodyBytes, guardAccess(&cfg, a.tokens, limitLiveFeeds(cfg.LiveFeeds, mux))), nil
 }
 
 // OpenAPI is the OpenAPI document of the operations for a plan.
@@ -135,7 +143,8 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	hc.Transformers = []huma.Transformer{convertHumaError}
 	format := huma.Format{Marshal: writeJSON, Unmarshal: json.Unmarshal}
 	hc.Formats = map[string]huma.Format{"application/json": format, "json": format}
-	a := &api{cfg: cfg, huma: humago.New(mux, hc), feeds: &feedHub{cfg: &cfg}}
+	a := &api{cfg: cfg, huma: humago.New(mux, hc), feeds: &feedHub{cfg: &cfg},
+		tokens: newTokenSet(cfg.Tokens, cfg.NamedTokens), rules: maps.Clone(routeRules)}
 	a.schemas = &schemas{registry: a.huma.OpenAPI().Components.Schemas, plan: cfg.Plan}
 	a.huma.UseMiddleware(a.prepareRequest)
 
@@ -149,6 +158,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	a.registerEPCIS()
 	a.registerDeadLetters()
 	a.registerStatus()
+	a.registerToken()
 	a.registerCluster()
 	a.registerMembers()
 	a.registerRepairs()
@@ -159,18 +169,27 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 
 // prepareRequest checks every request, and bounds all but the live feed.
 func (a *api) prepareRequest(ctx huma.Context, next func(huma.Context)) {
+	request, w := humago.Unwrap(ctx)
+	op := ctx.Operation()
+	admitted, err := a.admitCaller(op, request)
+	if err != nil {
+		writeProblem(w, problemOf(op.OperationID, err))
+		return
+	}
+	if a.cfg.Audit != nil {
+		admitted = context.WithValue(admitted, routeKey{}, op.Method+" "+op.Path)
+	}
 	r := &requestContext{}
 	if p := a.checkRequest(ctx, &r.unknown); p != nil {
-		_, w := humago.Unwrap(ctx)
 		writeProblem(w, p)
 		return
 	}
-	if ctx.Operation().Path == livePath {
+	if op.Path == livePath {
 		r.unknown.setHeaders(ctx)
-		next(ctx)
+		next(huma.WithContext(ctx, admitted))
 		return
 	}
-	bounded, cancel := context.WithTimeout(ctx.Context(), a.cfg.Timeout)
+	bounded, cancel := context.WithTimeout(admitted, a.cfg.Timeout)
 	defer cancel()
 	r.humaContext = huma.WithContext(ctx, bounded)
 	next(r)

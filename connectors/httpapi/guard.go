@@ -1,8 +1,6 @@
 package httpapi
 
 import (
-	"crypto/sha256"
-	"crypto/subtle"
 	"net"
 	"net/http"
 	"slices"
@@ -15,18 +13,29 @@ import (
 // guardAccess wraps the API in origin checks, token authentication and the rate limit. Health checks,
 // the OpenAPI document and the console's files stay open, as do metrics unless they have their
 // own tokens.
-func guardAccess(cfg *Config, next http.Handler) http.Handler {
-	tokens, metricsTokens := hashTokens(cfg.Tokens), hashTokens(slices.Concat(cfg.MetricsTokens, cfg.Tokens))
+func guardAccess(cfg *Config, tokens tokenSet, next http.Handler) http.Handler {
+	metricsTokens := newTokenSet(slices.Concat(cfg.MetricsTokens, cfg.Tokens), cfg.NamedTokens)
 	limiter := rate.NewLimiter(rate.Inf, 0)
 	if cfg.RequestRate > 0 {
 		// The burst is a tenth of a second's worth.
 		limiter = rate.NewLimiter(rate.Limit(cfg.RequestRate), max(cfg.RequestRate/10, 1))
 	}
 	return requireSameOrigin(cfg, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch path := r.URL.Path; {
-		case path == metricsPath && len(cfg.MetricsTokens) > 0 && !hasToken(r, metricsTokens),
-			isProtected(path) && len(tokens) > 0 && !hasToken(r, tokens):
-			writeProblem(w, newProblem(http.StatusUnauthorized, codeTokenMissing, "this node wants the header Authorization: Bearer with one of its tokens"))
+		path, c := r.URL.Path, anonymous
+		if isProtected(path) {
+			c = tokens.findCaller(r)
+		} else if path == metricsPath && len(cfg.MetricsTokens) > 0 {
+			c = metricsTokens.findCaller(r)
+		}
+		switch {
+		case c == nil:
+			writeProblem(w, problemOfMissingToken())
+		case path == metricsPath || strings.HasPrefix(path, profilesPath): // no operations, so they have no rules of their own
+			if err := c.checkRule(path, operatorsOnly); err != nil {
+				writeProblem(w, problemOf(path, err))
+				return
+			}
+			next.ServeHTTP(w, r)
 		case isProtected(path) && isRateLimited(path) && !limiter.Allow():
 			writeProblem(w, newProblem(http.StatusTooManyRequests, codeOverloaded, "this node takes no more requests in this second"))
 		default:
@@ -40,13 +49,6 @@ func isProtected(path string) bool {
 	return strings.HasPrefix(path, "/v1/") || strings.HasPrefix(path, profilesPath)
 }
 
-func hashTokens(tokens []string) (sums [][sha256.Size]byte) {
-	for _, t := range tokens {
-		sums = append(sums, sha256.Sum256([]byte(t)))
-	}
-	return sums
-}
-
 // requireSameOrigin refuses cross-origin writes from browsers. Without tokens it also checks the Host
 // header, so that DNS rebinding gives a foreign page no access.
 func requireSameOrigin(cfg *Config, next http.Handler) http.Handler {
@@ -56,7 +58,7 @@ func requireSameOrigin(cfg *Config, next http.Handler) http.Handler {
 			writeProblem(w, newProblem(http.StatusForbidden, codeOriginForeign, "a web page of another origin has sent this: "+err.Error()))
 			return
 		}
-		if len(cfg.Tokens) == 0 && needsHostCheck(r) && !isOwnHost(r.Host, cfg.Hosts) {
+		if len(cfg.Tokens)+len(cfg.NamedTokens) == 0 && needsHostCheck(r) && !isOwnHost(r.Host, cfg.Hosts) {
 			writeProblem(w, newProblem(http.StatusForbidden, codeOriginForeign,
 				"a node without tokens is asked as localhost, by its IP address or by a name in its configuration, not as "+
 					strconv.Quote(r.Host)+"; if that name is yours, add it to http.hosts"))
@@ -86,17 +88,6 @@ func isOwnHost(header string, names []string) bool {
 		}
 		return host == canonical(name)
 	})
-}
-
-// hasToken reports, in constant time, whether a request carries one of the tokens.
-func hasToken(r *http.Request, tokens [][sha256.Size]byte) bool {
-	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	sum := sha256.Sum256([]byte(strings.TrimSpace(token)))
-	found := 0
-	for i := range tokens {
-		found |= subtle.ConstantTimeCompare(sum[:], tokens[i][:])
-	}
-	return found == 1 && strings.EqualFold(scheme, "Bearer")
 }
 
 // isRateLimited reports whether the rate limit applies to a path. Administration is exempt, so that

@@ -125,6 +125,9 @@ func (a *api) registerLookups() error {
 		}
 		op := huma.Operation{Method: http.MethodGet, Path: l.Lookup.Route, OperationID: "get-" + l.Name, Summary: l.Lookup.Help,
 			Parameters: append(key, l.Parameters...)}
+		if !isShipped(l.NewAnswer()) {
+			a.setRule("GET "+op.Path, allRightsOnly)
+		}
 		addRoute(a, op, nil, a.schemas.describeAnswer(l.QueryPort, l.nameSchema()), func(ctx context.Context, in *lookupInput) (*rawResponse, error) {
 			return a.answerLookup(ctx, l, in)
 		})

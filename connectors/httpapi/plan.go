@@ -62,6 +62,7 @@ func (a *api) registerPlanQuery(q *operators.QueryPort) {
 	name := url.PathEscape(q.Stage) + "/" + url.PathEscape(q.Name)
 	fields := slices.Sorted(maps.Keys(contract.OutputSchema(q.NewQuestion()).Properties))
 	known := "the question's fields: " + cmp.Or(strings.Join(fields, ", "), "none")
+	a.setRule("GET /v1/queries/"+name+"/{key}", allRightsOnly)
 	addQueryRoute(a, "/v1/queries/"+name+"/{key}", "query/"+name, "Query "+q.Name+" of stage "+q.Stage+"; "+known,
 		contract.OutputSchema(q.NewAnswer()), func(ctx context.Context, in *questionInput) (*rawResponse, error) {
 			question := q.NewQuestion()

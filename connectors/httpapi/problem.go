@@ -54,13 +54,17 @@ const (
 	codeShared        = "identifier_shared"
 	codeStaff         = "identifier_of_staff"
 	codeErased        = "person_erased"
+
+	codeRoleMissing       = "role_missing"
+	codeLocationForbidden = "location_forbidden"
+	codeAuditFailed       = "audit_failed"
 )
 
 // codesByStatus lists the API's own codes by status, for the OpenAPI document.
 var codesByStatus = map[int][]string{
 	http.StatusBadRequest:            {codeBadRequest, codeBadParameter, codeKeyMissing, operators.CodeKeyInvalid, wire.CodeDryRun},
 	http.StatusUnauthorized:          {codeTokenMissing},
-	http.StatusForbidden:             {codeOriginForeign},
+	http.StatusForbidden:             {codeOriginForeign, codeRoleMissing, codeLocationForbidden},
 	http.StatusNotFound:              {codeNotFound, codeUnknownPath, codeShared, codeStaff, codeErased},
 	http.StatusNotAcceptable:         {codeNotAcceptable},
 	http.StatusRequestTimeout:        {codeTimeout},
@@ -69,7 +73,7 @@ var codesByStatus = map[int][]string{
 	http.StatusUnsupportedMediaType:  {codeMediaType},
 	http.StatusUnprocessableEntity:   {codeBadParameter, codeKeyReused, codeManyEvents, codeWrongType, "and those of dead letters"},
 	http.StatusTooManyRequests:       {codeOverloaded},
-	http.StatusServiceUnavailable:    {codeUnavailable},
+	http.StatusServiceUnavailable:    {codeUnavailable, codeAuditFailed},
 	http.StatusGatewayTimeout:        {codeUnknown, codeTimeout},
 }
 

@@ -16,6 +16,7 @@ import (
 // addRoute registers an operation with huma and returns its completed OpenAPI description. in and out are
 // the schemas of raw bodies, or nil where huma derives them from the handler's types.
 func addRoute[I, O any](a *api, op huma.Operation, in, out *huma.Schema, fn func(context.Context, *I) (*O, error)) *huma.Operation {
+	a.attachRule(&op)
 	huma.Register(a.huma, op, fn)
 	item := a.huma.OpenAPI().Paths[op.Path]
 	registered := item.Get
