@@ -16,7 +16,8 @@ type Viewer interface {
 
 // View is the state of all groups, each as of one entry. It is read from disk, so no decision waits
 // for it. It is for one goroutine, and a callback may call the view again. A reader is valid until its
-// callback returns. Once a replica's files are replaced or swept, reads fail with [ErrUnavailable].
+// callback returns. Once a replica's files are replaced, reads fail with [ErrUnavailable].
+// An erasure's sweep waits until the view is closed.
 type View interface {
 	// Positions lists the entry of each group.
 	Positions() []Position

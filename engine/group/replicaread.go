@@ -3,6 +3,7 @@ package group
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -54,6 +55,27 @@ func (r *replica) currentStore() Store {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.store
+}
+
+// BrowseRows opens the rows for reading in bulk; see [Store.Browse].
+func (r *replica) BrowseRows(ctx context.Context, fresh bool) (state.Browser, error) {
+	store := r.currentStore()
+	if store == nil || r.failure.isStopped() {
+		return nil, fmt.Errorf("%w: group %d has no state on this node", connectors.ErrUnavailable, r.cfg.Core.Group)
+	}
+	rows, err := store.Browse(ctx, fresh)
+	if err != nil {
+		return nil, fmt.Errorf("%w: group %d: %w", connectors.ErrUnavailable, r.cfg.Core.Group, err)
+	}
+	return rows, nil
+}
+
+// LastApplied returns the last entry that this replica has applied.
+func (r *replica) LastApplied() uint64 { return r.applied.Load() }
+
+// AwaitApplied waits until this replica has applied an entry.
+func (r *replica) AwaitApplied(ctx context.Context, index uint64) error {
+	return r.applied.waitFor(ctx, index)
 }
 
 // knownLevel returns the highest feature level that the core knows. It takes no lock, and is

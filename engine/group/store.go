@@ -20,6 +20,10 @@ type Store interface {
 	// View returns the whole store as it was after the last entry committed
 	// before the call. It is safe for any goroutine.
 	View(ctx context.Context) (state.Reader, error)
+	// Browse is like View. Unless fresh, it shows what was last handed to the disk.
+	Browse(ctx context.Context, fresh bool) (state.Browser, error)
+	// ReportChanges has report called with the changed keys of some stages, once Browse shows them. It must precede Run.
+	ReportChanges(stages []state.StageID, report func([]state.ChangedKeys))
 	// ScanKeys reports the stage and table of every row on disk. It also works before Run.
 	ScanKeys(fn func(state.StageID, state.TableID)) error
 	// BeginCheckpoint starts copying the state as of the last committed index to dir, which

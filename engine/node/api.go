@@ -13,6 +13,8 @@ import (
 var (
 	_ connectors.Cluster  = (*Node)(nil)
 	_ connectors.Repairer = (*Node)(nil)
+	_ connectors.Lister   = (*Node)(nil)
+	_ connectors.Viewer   = (*Node)(nil)
 )
 
 // PeerAddr returns the address that the peer port listens on.
@@ -30,6 +32,20 @@ func (n *Node) Ready(ctx context.Context) error {
 // Ask implements [connectors.Cluster].
 func (n *Node) Ask(ctx context.Context, stage, query, key string, question state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 	return n.requests.askQuery(ctx, stage, query, key, question, c)
+}
+
+// OpenView implements [connectors.Viewer].
+func (n *Node) OpenView(ctx context.Context, c connectors.Consistency) (connectors.View, error) {
+	v, err := n.views.openView(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	return v, nil
+}
+
+// ReadPage implements [connectors.Lister].
+func (n *Node) ReadPage(ctx context.Context, q connectors.PageQuestion) (connectors.Page, error) {
+	return n.index.ReadPage(ctx, q)
 }
 
 // Submit implements [connectors.Cluster].

@@ -64,6 +64,8 @@ type Config struct {
 
 	Lateness  time.Duration // how far behind the newest event a watermark stays. Default 10 s
 	HotMemory int64         // bytes of rows kept in memory, shared by the groups. Default 1 GiB
+	// IndexMemory bounds the index of lists, in bytes. Default 256 MiB; negative: there is none.
+	IndexMemory int64
 
 	MaxOutboxBytes int64 // outbox above which a group pauses its inputs. Default 64 MiB
 	// SnapshotBytes is how much log a group writes between snapshots. Default 64 MiB
@@ -153,6 +155,7 @@ func (c Config) WithDefaults() Config {
 	setDefault(&c.OnGap, GapStop)
 	setDefault(&c.Lateness, 10*time.Second)
 	setDefault(&c.HotMemory, 1<<30)
+	setDefault(&c.IndexMemory, 256<<20)
 	setDefault(&c.MaxOutboxBytes, 64<<20)
 	setDefault(&c.SnapshotBytes, 64<<20)
 	setDefault(&c.MaxRequests, 5000)

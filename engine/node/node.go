@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/index"
 )
 
 // Node is one process of a cluster. It wires its parts together, owns their goroutines
@@ -28,6 +29,10 @@ type Node struct {
 	transport *transport
 	router    *router
 	lanes     *lanes
+
+	// Reading in bulk.
+	views *views
+	index *index.Index
 
 	// Reading Kafka.
 	kafka       *kafkaHealth
@@ -111,6 +116,9 @@ func newNode(config Config, dir *directory) *Node {
 	n.lanes = &lanes{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas,
 		transport: n.transport, router: n.router}
 
+	n.views = &views{cfg: cfg, changes: n.changes, replicas: n.replicas, router: n.router}
+	n.index = index.New(index.Config{Plan: cfg.Plan, Shards: cfg.Shards, MaxBytes: cfg.IndexMemory, OpenView: n.views.openView, Applied: n.views.sumApplied, Log: cfg.Log})
+
 	n.kafka = &kafkaHealth{cfg: cfg, changes: n.changes}
 	n.poller = &poller{cfg: cfg, placements: n.placements, replicas: n.replicas, kafka: n.kafka,
 		aliases: cfg.inputAliasesByName(), readers: map[connectors.PartitionID]uint64{},
@@ -137,7 +145,7 @@ func newNode(config Config, dir *directory) *Node {
 		prober: n.prober, membership: n.membership}
 
 	n.opener = &opener{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, watchers: n.watchers,
-		transport: n.transport, lanes: n.lanes, poller: n.poller, balancer: n.balancer, absences: n.absences, stalled: n.stalled}
+		transport: n.transport, lanes: n.lanes, poller: n.poller, balancer: n.balancer, absences: n.absences, index: n.index, stalled: n.stalled}
 	n.supervisor = &supervisor{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, prober: n.prober, membership: n.membership, opener: n.opener}
 	n.digests = &digestChecker{replicas: n.replicas, transport: n.transport,
@@ -157,7 +165,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
 	n.reporter = &reporter{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, router: n.router, inputs: n.inputs, readiness: n.readiness, prober: n.prober,
-		alarms: n.alarms, started: time.Now()}
+		alarms: n.alarms, index: n.index, started: time.Now()}
 
 	n.handlers = n.newHandlers()
 	return n

@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/index"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/state"
@@ -28,6 +29,7 @@ type opener struct {
 	poller     *poller
 	balancer   *balancer
 	absences   *absences
+	index      *index.Index
 
 	stalled chan<- error // makes Run return
 }
@@ -67,7 +69,13 @@ func (o *opener) groupConfig(s *slot) group.Config {
 		Dir: o.dir.groupDir(id), Replica: s.replicaID(), Voters: founders, Level: identity.Level,
 		Core:       cfg.coreConfig(id, identity.Incarnation),
 		Durability: raftlog.Durability(cfg.Durability),
-		OpenStore:  cfg.storeOpener(id),
+		OpenStore: func(dir string, copy bool) (group.Store, error) {
+			store, err := cfg.storeOpener(id)(dir, copy)
+			if err == nil && !copy {
+				o.index.FollowStore(store)
+			}
+			return store, err
+		},
 		NewSink: func() (connectors.Sink, error) {
 			return cfg.NewSink(SinkOptions{Cluster: cfg.Cluster, Origin: identity.origin(), Incarnation: identity.Incarnation, Group: id, Groups: cfg.Groups})
 		},

@@ -22,6 +22,7 @@ const (
 	callStatus       = "status"
 	callShards       = "shards"
 	callAsk          = "ask"
+	callReadIndex    = "read_index"
 	callSubmit       = "submit"
 	callFindDecision = "find_decision"
 	callDeadLetters  = "dead_letters"
@@ -62,6 +63,7 @@ func (n *Node) newHandlers() map[string]handler {
 		callShards:       newHandler(n.reporter.serveShards),
 		callErasures:     newHandler(n.erasures.serveProgress),
 		callAsk:          newHandler(n.requests.serveAsk),
+		callReadIndex:    newHandler(n.views.serveReadIndex),
 		callSubmit:       newHandler(n.requests.serveSubmit),
 		callFindDecision: newHandler(n.requests.serveFindDecision),
 		callDeadLetters:  newHandler(n.deadLetters.serveList),

@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/index"
 	"anabranch.dev/state"
 )
 
@@ -28,6 +29,7 @@ type reporter struct {
 	readiness *readiness
 	prober    *prober
 	alarms    *alarms
+	index     *index.Index
 
 	started time.Time
 }

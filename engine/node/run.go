@@ -43,6 +43,7 @@ func (n *Node) Run(ctx context.Context) error {
 		groups.Go(func() { n.merger.run(groupCtx) })
 		groups.Go(func() { n.pacer.run(groupCtx) })
 		groups.Go(func() { n.mover.run(groupCtx) })
+		groups.Go(func() { n.index.Run(groupCtx) })
 		groups.Go(func() { n.alarms.logChanges(groupCtx) })
 		for _, s := range n.replicas.slots {
 			groups.Go(func() { reportExit(n.supervisor.runSlot(groupCtx, s)) })

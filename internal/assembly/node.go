@@ -53,6 +53,8 @@ type Config struct {
 	Durability string
 	Clock      string
 	HotMemory  int64 // default 64 MiB
+	// IndexMemory bounds the index of lists; see node.Config.
+	IndexMemory int64
 	// SnapshotBytes of log trigger a snapshot.
 	SnapshotBytes int64
 	MaxRecord     int // bytes of an incoming record. Default wire.MaxRecordBytes
@@ -141,7 +143,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
-		Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.ShownFields,
+		IndexMemory: cfg.IndexMemory, Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.ShownFields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
 			s, err := pebblestate.Open(cfg.storeOptions(o))
 			if err != nil {

@@ -31,6 +31,9 @@ func (w *writer) writeRun(r *run, frequent bool) error {
 	if err := write(r); err != nil {
 		return fmt.Errorf("write up to entry %d: %w", r.index, err)
 	}
+	if w.changes != nil {
+		w.changes.endRun()
+	}
 	w.digests = r.digests
 	s.queue.finishRun(r.backlog)
 	if w.inserted >= s.opts.FlushBytes {
@@ -70,6 +73,9 @@ func (w *writer) emitRun(r *run, to rowSink) error {
 			return err
 		}
 		w.needsFormat = false
+	}
+	if w.changes != nil {
+		w.changes.rowSink, to = to, w.changes
 	}
 	rows, err := r.emitRows(to)
 	w.stats.countRun(rows, int64(r.size))

@@ -20,8 +20,9 @@ type view struct {
 	s     *Store
 	index uint64
 
-	mu       sync.Mutex // held while the snapshot is read; guards it
+	mu       sync.Mutex // held while the snapshot is read; guards what follows
 	snapshot *pebble.Snapshot
+	it       *pebble.Iterator // of a browser
 }
 
 // View returns a reader of the state at the index of the last entry committed
@@ -30,8 +31,7 @@ func (s *Store) View(ctx context.Context) (state.Reader, error) {
 	v := &view{s: s}
 	b := &barrier{frequent: true, ready: make(chan struct{}), run: func() error {
 		v.index = s.written.Load()
-		v.snapshot = s.db.NewSnapshot()
-		return s.registerView(v)
+		return s.openSnapshot(v)
 	}, undo: func() { _ = v.Close() }}
 	err := s.queue.addBarrier(b)
 	if err == nil {
@@ -43,13 +43,14 @@ func (s *Store) View(ctx context.Context) (state.Reader, error) {
 	return v, nil
 }
 
-// registerView tracks a view, so that it is closed before Pebble is.
-func (s *Store) registerView(v *view) error {
+// openSnapshot also tracks the view, so that it is closed before Pebble is.
+func (s *Store) openSnapshot(v *view) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
-		return cmp.Or(v.closeSnapshot(), state.ErrClosed)
+		return state.ErrClosed
 	}
+	v.snapshot = s.db.NewSnapshot()
 	s.views[v] = struct{}{}
 	return nil
 }
@@ -74,6 +75,9 @@ func (v *view) closeSnapshot() error {
 	}
 	snapshot := v.snapshot
 	v.snapshot = nil
+	if v.it != nil {
+		return cmp.Or(v.it.Close(), snapshot.Close())
+	}
 	return snapshot.Close()
 }
 

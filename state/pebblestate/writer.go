@@ -27,6 +27,7 @@ type writer struct {
 	inserted    int64   // bytes put in the memtable since the last flush began
 	flushes     []flush // under way, oldest first
 	slicer      slicer
+	changes     *changeSink // nil unless changes are reported
 	stats       writerStats
 }
 

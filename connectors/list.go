@@ -1,0 +1,39 @@
+package connectors
+
+import (
+	"context"
+	"errors"
+
+	"anabranch.dev/state"
+)
+
+// Lister is implemented by a [Cluster] that keeps an index of the plan's lists; see operators.List.
+type Lister interface {
+	// ReadPage answers from this node. A linearizable page waits until the index is up to date.
+	ReadPage(ctx context.Context, q PageQuestion) (Page, error)
+}
+
+// PageQuestion asks for the items of a list that meet all its conditions.
+type PageQuestion struct {
+	List        string
+	Filters     map[string][]string // an item needs one of the values of each
+	Prefix      string              // of the id, in upper or lower case
+	From, Until state.Time          // Until is excluded; 0: no bound
+	After       string              // the Next of the page before
+	Limit       int
+	Consistency Consistency
+}
+
+// Page is a part of a list.
+type Page struct {
+	Items     []state.Visitable
+	Next      string     // empty on the last page
+	Since     state.Time // older items are left out for lack of memory; 0: none is
+	Positions []Position // as of which the items are shown
+}
+
+// Errors of a [Lister].
+var (
+	ErrBadCursor = errors.New("after is not the next of a page of this list")
+	ErrNoIndex   = errors.New("this node keeps no index, because its limits.index_memory is 0")
+)

@@ -1,0 +1,144 @@
+package index
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/view"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// ReadPage implements [connectors.Lister].
+func (x *Index) ReadPage(ctx context.Context, q connectors.PageQuestion) (page connectors.Page, err error) {
+	l := x.lists[q.List]
+	after, err := parseCursor(q.List, q.After)
+	switch {
+	case l == nil:
+		return page, fmt.Errorf("%w: list %s", connectors.ErrNotFound, q.List)
+	case x.cfg.MaxBytes <= 0:
+		return page, connectors.ErrNoIndex
+	case q.Limit < 1:
+		return page, fmt.Errorf("the limit is %d; want 1 or more", q.Limit)
+	case err != nil:
+		return page, err
+	}
+	if err := x.awaitChanges(ctx, q.Consistency); err != nil {
+		return page, err
+	}
+	v, err := x.cfg.OpenView(ctx, connectors.Stale)
+	if err != nil {
+		return page, err
+	}
+	defer func() { err = errors.Join(err, v.Close()) }()
+	page.Positions = v.Positions()
+	// The rows may be newer than the index, and then refute some candidates.
+	for wanted := q.Limit + 1; ctx.Err() == nil; wanted = min(2*wanted, q.Limit+maxRefuted) {
+		var found []candidate
+		if found, page.Since, err = x.findCandidates(l, newSearch(l, &q, after, wanted)); err != nil {
+			return page, err
+		}
+		if err := readItems(v, q.Filters, found); err != nil {
+			return page, err
+		}
+		for i, c := range found {
+			if c.item != nil && len(page.Items) == q.Limit {
+				page.Next = formatCursor(q.List, after)
+				return page, nil
+			}
+			if after = &found[i].position; c.item != nil {
+				page.Items = append(page.Items, c.item)
+			}
+		}
+		if len(found) < wanted {
+			return page, nil
+		}
+	}
+	return page, ctx.Err()
+}
+
+// maxRefuted bounds the candidates that one search finds beyond those of a page.
+const maxRefuted = 4096
+
+// readItems sets the item of each candidate that its rows confirm. It reads each key once.
+func readItems(v *view.View, filters map[string][]string, found []candidate) error {
+	type cell struct {
+		source *source
+		key    string
+	}
+	cells := map[cell]map[string]*candidate{}
+	for i, c := range found {
+		at := cell{c.source, string(c.key)}
+		if cells[at] == nil {
+			cells[at] = map[string]*candidate{}
+		}
+		cells[at][string(c.id)] = &found[i]
+	}
+	for at, wanted := range cells {
+		if err := v.ReadKey(at.source.stage, at.key, func(r operators.Reader) error {
+			at.source.read(r, &itemReader{filters: filters, wanted: wanted})
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// itemReader is the [operators.Listing] that takes the items of a page.
+type itemReader struct {
+	filters map[string][]string
+	wanted  map[string]*candidate // by id
+	current *candidate
+	met     []string // the filters that it has a tag for
+}
+
+// Add implements [operators.Listing], as do the methods below.
+func (r *itemReader) Add(id string, _ state.Time) { r.current, r.met = r.wanted[id], r.met[:0] }
+
+func (r *itemReader) Tag(filter, value string) {
+	if r.current != nil && value != "" && !slices.Contains(r.met, filter) && slices.Contains(r.filters[filter], value) {
+		r.met = append(r.met, filter)
+	}
+}
+
+func (r *itemReader) ReadAgain(state.Time) {}
+
+func (r *itemReader) IsWanted() bool { return r.current != nil && len(r.met) == len(r.filters) }
+
+func (r *itemReader) Selects(filter, value string) bool {
+	values, filtered := r.filters[filter]
+	return !filtered || slices.Contains(values, value)
+}
+
+func (r *itemReader) Show(item state.Visitable) {
+	if r.IsWanted() {
+		r.current.item = item
+	}
+}
+
+// formatCursor ends with a checksum that covers the list's name, so that a cursor that is cut off or misplaced is refused.
+func formatCursor(list string, p *position) string {
+	b := append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, uint64(p.time)), p.keyHash), p.id...)
+	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, hashTag(list, string(b))))
+}
+
+func parseCursor(list, cursor string) (*position, error) {
+	if cursor == "" {
+		return nil, nil
+	}
+	b, err := base64.RawURLEncoding.DecodeString(cursor)
+	if err != nil || len(b) < 16 {
+		return nil, connectors.ErrBadCursor
+	}
+	p := &position{time: state.Time(binary.BigEndian.Uint64(b)), keyHash: binary.BigEndian.Uint32(b[8:]), id: b[12 : len(b)-4]}
+	if formatCursor(list, p) != cursor {
+		return nil, connectors.ErrBadCursor
+	}
+	return p, nil
+}

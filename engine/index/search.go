@@ -1,0 +1,137 @@
+package index
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"math"
+	"slices"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/state"
+)
+
+// position is an item's place in its list. It is the same on every node.
+type position struct {
+	time    state.Time // 0 in a list that is sorted by id
+	id      []byte
+	keyHash uint32
+}
+
+func (p *position) compare(other *position) int {
+	if p.time != other.time {
+		return cmp.Compare(other.time, p.time)
+	}
+	return cmp.Or(bytes.Compare(p.id, other.id), cmp.Compare(p.keyHash, other.keyHash))
+}
+
+// candidate is an item that meets a question's conditions, as far as the index knows.
+type candidate struct {
+	position
+	source *source
+	key    []byte
+	item   state.Visitable // once its rows have confirmed that
+}
+
+// search finds the first candidates after a position.
+type search struct {
+	byID           bool
+	oldest, newest state.Time // both included. They close in as candidates are found
+	prefix         []byte
+	tags           [][]uint32 // one of each is needed; sorted
+	tagBits        uint32     // that every candidate has
+	after, last    *position  // last is set once there are enough
+	wanted         int
+	found          []candidate
+}
+
+func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int) *search {
+	s := &search{byID: l.byID, oldest: cmp.Or(q.From, math.MinInt64), newest: cmp.Or(q.Until, math.MaxInt64) - 1, prefix: []byte(q.Prefix), after: after, wanted: wanted}
+	if after != nil && !l.byID {
+		s.newest = min(s.newest, after.time)
+	}
+	for filter, values := range q.Filters {
+		tags, common := make([]uint32, len(values)), ^uint32(0)
+		for i, value := range values {
+			tags[i] = hashTag(filter, value)
+			common &= bitsOf(tags[i])
+		}
+		slices.Sort(tags)
+		s.tags, s.tagBits = append(s.tags, tags), s.tagBits|common
+	}
+	return s
+}
+
+// findCandidates returns them in order, and the time before which the list has lost items.
+func (x *Index) findCandidates(l *list, s *search) (_ []candidate, since state.Time, _ error) {
+	x.items.RLock()
+	defer x.items.RUnlock()
+	for _, src := range l.sources {
+		for shard := range src.segments {
+			if err := src.segments[shard].err; err != nil {
+				return nil, 0, fmt.Errorf("stage %s, shard %d: %w", src.stage, shard, err)
+			}
+			s.searchSegment(src, &src.segments[shard])
+		}
+	}
+	s.keepFirst()
+	for i := range s.found {
+		s.found[i].id, s.found[i].key = bytes.Clone(s.found[i].id), bytes.Clone(s.found[i].key)
+	}
+	return s.found, l.since, nil
+}
+
+// searchSegment reads backwards, because the newest items are mostly the last.
+func (s *search) searchSegment(src *source, g *segment) {
+	for i := len(g.entries) - 1; i >= 0; i-- {
+		e := &g.entries[i]
+		if e.time < s.oldest || e.time > s.newest || e.tagBits&s.tagBits != s.tagBits || !s.hasTags(g, e) {
+			continue
+		}
+		key, id, _ := g.readNames(e)
+		if len(id) < len(s.prefix) || !bytes.EqualFold(id[:len(s.prefix)], s.prefix) {
+			continue
+		}
+		at := position{e.time, id, e.keyHash}
+		if s.byID {
+			at.time = 0
+		}
+		if s.after != nil && at.compare(s.after) <= 0 || s.last != nil && at.compare(s.last) >= 0 {
+			continue
+		}
+		if s.found = append(s.found, candidate{position: at, source: src, key: key}); len(s.found) == 2*s.wanted {
+			s.keepFirst()
+		}
+	}
+}
+
+// fewTags is the most values of a filter that are tried on an entry's bits.
+const fewTags = 8
+
+func (s *search) hasTags(g *segment, e *entry) bool {
+	for _, oneOf := range s.tags {
+		if len(oneOf) <= fewTags && !slices.ContainsFunc(oneOf, func(tag uint32) bool { return e.tagBits&bitsOf(tag) == bitsOf(tag) }) {
+			return false
+		}
+		found := false
+		for tags, _ := g.readTags(e); len(tags) > 0 && !found; tags = tags[4:] {
+			_, found = slices.BinarySearch(oneOf, binary.LittleEndian.Uint32(tags))
+		}
+		if !found {
+			return false
+		}
+	}
+	return true
+}
+
+// keepFirst sorts the candidates, and drops those that are not wanted.
+func (s *search) keepFirst() {
+	slices.SortFunc(s.found, func(a, b candidate) int { return a.compare(&b.position) })
+	if len(s.found) < s.wanted {
+		return
+	}
+	if s.found, s.last = s.found[:s.wanted], new(s.found[s.wanted-1].position); !s.byID {
+		s.oldest = s.last.time
+	}
+}

@@ -1,0 +1,181 @@
+package index
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/state"
+)
+
+// segment is a source's items in one shard, unsorted. A page reads all entries of its list: that takes
+// a few milliseconds for a million, serves every combination of filters, and leaves an update nothing to sort.
+// Neither slice has pointers for the garbage collector to follow.
+type segment struct {
+	entries []entry
+	records []byte // of each entry: its key, its id unless that is the key, and its tags, each behind its length
+	unused  int    // bytes of records, which are zeroed
+	recheck uint32 // the earliest of the entries, or 0
+	err     error  // why the shard could not be read
+}
+
+// entry is the part of an item that rules most of them out.
+type entry struct {
+	time    state.Time
+	tagBits uint32 // a Bloom filter
+	keyHash uint32
+	record  uint32 // where it begins
+	recheck uint32 // the second of log time at which its key is read again, or 0
+}
+
+const entryBytes = 24
+
+func hashKey(key string) uint32 { return uint32(xxh3.HashString(key)) }
+
+func hashTag(filter, value string) uint32 {
+	return uint32(xxh3.HashStringSeed(value, xxh3.HashString(filter)))
+}
+
+func bitsOf(tag uint32) uint32 { return 1<<(tag&31) | 1<<(tag>>5&31) }
+
+func (g *segment) countBytes() int64 { return int64(cap(g.entries)*entryBytes + cap(g.records)) }
+
+// readNames returns an entry's key and id, and where the length of its tags is.
+func (g *segment) readNames(e *entry) (key, id []byte, next int) {
+	b := g.records[e.record:]
+	keyEnd := 2 + int(binary.LittleEndian.Uint16(b))
+	idEnd := keyEnd + 2 + int(binary.LittleEndian.Uint16(b[keyEnd:]))
+	if key, id = b[2:keyEnd], b[keyEnd+2:idEnd]; len(id) == 0 {
+		id = key
+	}
+	return key, id, int(e.record) + idEnd
+}
+
+// readTags returns an entry's tags, of four bytes each, and its whole record.
+func (g *segment) readTags(e *entry) (tags, record []byte) {
+	_, _, at := g.readNames(e)
+	end := at + 4 + int(binary.LittleEndian.Uint32(g.records[at:]))
+	return g.records[at+4 : end], g.records[e.record:end]
+}
+
+func (g *segment) noteRecheck(second uint32) {
+	if second != 0 && (g.recheck == 0 || second < g.recheck) {
+		g.recheck = second
+	}
+}
+
+// appendDue appends the keys that are to be read again by a log time.
+func (g *segment) appendDue(keys []string, now state.Time) []string {
+	isDue := func(second uint32) bool { return second != 0 && state.Time(second)*state.Second <= now }
+	for i := 0; isDue(g.recheck) && i < len(g.entries); i++ {
+		if isDue(g.entries[i].recheck) {
+			key, _, _ := g.readNames(&g.entries[i])
+			keys = append(keys, string(key))
+		}
+	}
+	return keys
+}
+
+// replaceKeys deletes the items of sorted keys, and adds those of another segment.
+func (g *segment) replaceKeys(keys []string, with *segment) {
+	var hashes [128]uint64 // a bit for each key, which spares most entries the search
+	for _, key := range keys {
+		h := hashKey(key)
+		hashes[h>>6%128] |= 1 << (h % 64)
+	}
+	g.deleteEntries(func(e *entry) bool {
+		if hashes[e.keyHash>>6%128]&(1<<(e.keyHash%64)) == 0 {
+			return false
+		}
+		key, _, _ := g.readNames(e)
+		_, found := slices.BinarySearch(keys, string(key))
+		return found
+	})
+	if g.unused > len(g.records)/4 {
+		g.compact()
+	}
+	g.entries = slices.Grow(g.entries, len(with.entries))
+	for _, e := range with.entries {
+		e.record += uint32(len(g.records))
+		g.entries = append(g.entries, e)
+		g.noteRecheck(e.recheck)
+	}
+	g.records = append(g.records, with.records...)
+}
+
+func (g *segment) deleteEntries(isDeleted func(*entry) bool) {
+	kept := g.entries[:0]
+	g.recheck = 0
+	for i := range g.entries {
+		if e := &g.entries[i]; isDeleted(e) {
+			_, record := g.readTags(e)
+			g.unused += len(record)
+			clear(record) // it may name an erased person
+		} else {
+			kept = append(kept, *e)
+			g.noteRecheck(e.recheck)
+		}
+	}
+	clear(g.entries[len(kept):])
+	g.entries = kept
+}
+
+// compact gives unused memory back.
+func (g *segment) compact() {
+	entries, records := make([]entry, len(g.entries)), make([]byte, 0, len(g.records)-g.unused)
+	for i, e := range g.entries {
+		_, record := g.readTags(&e)
+		e.record = uint32(len(records))
+		entries[i], records = e, append(records, record...)
+	}
+	g.entries, g.records, g.unused = entries, records, 0
+}
+
+// builder is the operators.Listing that fills a segment.
+type builder struct {
+	segment
+	since  state.Time // of the list
+	key    string
+	tagsAt int // in records; 0 while an item is left out
+}
+
+// Add implements operators.Listing, as do the methods below.
+func (b *builder) Add(id string, at state.Time) {
+	if b.tagsAt = 0; at < b.since && b.since != 0 {
+		return
+	}
+	if id == "" || len(id) > math.MaxUint16 {
+		panic("an item's id must have 1 to 65,535 bytes")
+	}
+	b.entries = append(b.entries, entry{time: at, keyHash: hashKey(b.key), record: uint32(len(b.records))})
+	if id == b.key {
+		id = ""
+	}
+	for _, name := range [...]string{b.key, id} {
+		b.records = append(binary.LittleEndian.AppendUint16(b.records, uint16(len(name))), name...)
+	}
+	b.records = append(b.records, 0, 0, 0, 0)
+	b.tagsAt = len(b.records)
+}
+
+func (b *builder) Tag(filter, value string) {
+	if b.tagsAt == 0 || value == "" {
+		return
+	}
+	tag := hashTag(filter, value)
+	b.entries[len(b.entries)-1].tagBits |= bitsOf(tag)
+	b.records = binary.LittleEndian.AppendUint32(b.records, tag)
+	binary.LittleEndian.PutUint32(b.records[b.tagsAt-4:], uint32(len(b.records)-b.tagsAt))
+}
+
+func (b *builder) ReadAgain(after state.Time) {
+	if b.tagsAt != 0 {
+		b.entries[len(b.entries)-1].recheck = uint32(min(max(after/state.Second+1, 1), math.MaxUint32))
+	}
+}
+
+func (*builder) IsWanted() bool           { return false }
+func (*builder) Selects(_, _ string) bool { return true }
+func (*builder) Show(state.Visitable)     {}

@@ -1,0 +1,226 @@
+package index
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/view"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// update is the keys that must be read again.
+type update struct {
+	rebuild bool
+	whole   map[stageShard]bool
+	keys    map[stageShard][]byte // as in [state.ChangedKeys]
+	bytes   int64                 // of keys
+	awaited bool
+	done    chan struct{}
+}
+
+type stageShard struct {
+	stage state.StageID
+	shard state.Shard
+}
+
+func newUpdate() *update {
+	return &update{whole: map[stageShard]bool{}, keys: map[stageShard][]byte{}, done: make(chan struct{})}
+}
+
+const (
+	// updateRest leaves an update about 3 % of a processor, while the node is deciding and nobody waits for a page.
+	updateRest = 6 * time.Millisecond
+	// viewLifetime bounds how long an update keeps deleted rows on disk.
+	viewLifetime = 5 * time.Second
+	// retryPause is the wait for a replica that is being opened or replaced.
+	retryPause = 100 * time.Millisecond
+)
+
+// updater is the state of [Index.Run].
+type updater struct {
+	*Index
+	throttle *view.Throttle
+	moves    []uint64  // by shard, when it was last read
+	fresh    []builder // by source of the stage that is being read
+}
+
+// Run keeps the index current until ctx ends.
+func (x *Index) Run(ctx context.Context) {
+	w := &updater{Index: x, throttle: view.NewThrottle(x.cfg.Applied), moves: make([]uint64, x.cfg.Shards)}
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-x.wake:
+		}
+		x.mu.Lock()
+		u := x.next
+		x.next = newUpdate()
+		x.hurried.Store(u.awaited)
+		x.mu.Unlock()
+		if !w.applyUpdate(ctx, u) {
+			return
+		}
+		x.mu.Lock()
+		x.built = !x.next.rebuild
+		x.mu.Unlock()
+		close(u.done)
+	}
+}
+
+// applyUpdate goes on after errors, which are those of a replica that reports them itself. It returns false if ctx has ended.
+func (w *updater) applyUpdate(ctx context.Context, u *update) bool {
+	for w.shards.Store(0); w.shards.Load() < int64(w.cfg.Shards); {
+		if err := w.updateShards(ctx, u); err != nil {
+			w.cfg.Log.Debug("the index of lists waits for a replica", "error", err)
+			select {
+			case <-ctx.Done():
+				return false
+			case <-time.After(retryPause):
+			}
+		}
+	}
+	return true
+}
+
+// updateShards reads the next shards, for as long as one view may stay open.
+func (w *updater) updateShards(ctx context.Context, u *update) (err error) {
+	v, err := w.cfg.OpenView(ctx, connectors.Stale)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, v.Close()) }()
+	for opened := time.Now(); w.shards.Load() < int64(w.cfg.Shards) && time.Since(opened) < viewLifetime; w.shards.Add(1) {
+		shard := state.Shard(w.shards.Load())
+		for _, s := range w.stages {
+			at := stageShard{s.ID, shard}
+			whole := u.rebuild || u.whole[at] || v.CountMoves(shard) != w.moves[shard]
+			if keys := s.listOutdated(shard, u.keys[at], v.LogTimeOf(shard)); whole || len(keys) > 0 {
+				if err := w.updateSegments(ctx, v, s, shard, keys, whole || s.sources[0].segments[shard].err != nil); err != nil {
+					return err
+				}
+			}
+		}
+		w.moves[shard] = v.CountMoves(shard)
+		w.dropOldest()
+	}
+	return nil
+}
+
+// listOutdated returns the keys that have changed or have asked to be read again by now, sorted.
+func (s *stage) listOutdated(shard state.Shard, changed []byte, now state.Time) (keys []string) {
+	if len(changed) > 0 {
+		keys = strings.Split(string(changed[:len(changed)-1]), "\x00")
+	}
+	for _, src := range s.sources {
+		keys = src.segments[shard].appendDue(keys, now)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// updateSegments replaces the items of some keys, or of a whole shard. An operator's fault is kept for the
+// readers of its lists, and holds up no other list.
+func (w *updater) updateSegments(ctx context.Context, v *view.View, s *stage, shard state.Shard, keys []string, whole bool) (err error) {
+	w.fresh = w.fresh[:0]
+	for _, src := range s.sources {
+		w.fresh = append(w.fresh, builder{since: src.list.since})
+	}
+	readItems := func(r operators.Reader) error {
+		for i, src := range s.sources {
+			w.fresh[i].key = r.Key()
+			src.read(r, &w.fresh[i])
+		}
+		w.rest()
+		return ctx.Err()
+	}
+	if whole {
+		err = v.ScanShard(s.Name, shard, readItems)
+	}
+	for i := 0; !whole && err == nil && i < len(keys); i++ {
+		err = v.ReadKey(s.Name, keys[i], readItems)
+	}
+	if errors.Is(err, connectors.ErrUnavailable) || ctx.Err() != nil {
+		return errors.Join(err, ctx.Err())
+	}
+	for i, src := range s.sources {
+		w.editSegment(src, shard, func(g *segment) {
+			if whole || err != nil {
+				*g = segment{err: err}
+			}
+			g.replaceKeys(keys, &w.fresh[i].segment)
+		})
+	}
+	clear(w.fresh)
+	return nil
+}
+
+func (w *updater) rest() {
+	if w.hurried.Load() {
+		w.throttle.RestIfDue(0)
+	} else {
+		w.throttle.RestIfDue(updateRest)
+	}
+}
+
+func (w *updater) editSegment(src *source, shard state.Shard, edit func(*segment)) {
+	defer w.rest()
+	w.items.Lock()
+	defer w.items.Unlock()
+	g := &src.segments[shard]
+	before := g.countBytes()
+	edit(g)
+	src.list.bytes += g.countBytes() - before
+	w.bytes.Add(g.countBytes() - before)
+}
+
+// dropOldest takes the oldest eighth from the largest list, until the items fit.
+func (w *updater) dropOldest() {
+	for w.bytes.Load() > w.cfg.MaxBytes-w.cfg.MaxBytes/changedShare {
+		var largest *list
+		for _, l := range w.lists {
+			if largest == nil || l.weighBytes() > largest.weighBytes() {
+				largest = l
+			}
+		}
+		times := largest.sampleTimes()
+		w.items.Lock()
+		largest.since = max(times[len(times)/8]+1, 1)
+		w.items.Unlock()
+		for _, src := range largest.sources {
+			for shard := range src.segments {
+				w.editSegment(src, state.Shard(shard), func(g *segment) {
+					g.deleteEntries(func(e *entry) bool { return e.time < largest.since })
+					g.compact()
+				})
+			}
+		}
+	}
+}
+
+// weighBytes spares catalogues, whose old items are as useful as their new ones.
+func (l *list) weighBytes() int64 {
+	if l.byID {
+		return l.bytes / 4
+	}
+	return l.bytes
+}
+
+// sampleTimes returns the times of about a thousand items and at least one of each segment, sorted.
+func (l *list) sampleTimes() (times []state.Time) {
+	step := int(l.bytes>>16) + 1
+	for _, src := range l.sources {
+		for _, g := range src.segments {
+			for i := min(step, len(g.entries)) / 2; i < len(g.entries); i += step {
+				times = append(times, g.entries[i].time)
+			}
+		}
+	}
+	slices.Sort(times)
+	return times
+}

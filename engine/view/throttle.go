@@ -1,0 +1,41 @@
+package view
+
+import (
+	"runtime"
+	"time"
+)
+
+// Throttle divides background work into short slices while the node is deciding. A thread that wakes on
+// a busy processor may wait there for milliseconds, even if another is idle.
+type Throttle struct {
+	applied func() uint64
+	seen    uint64
+	busy    time.Time // when applied was last seen to grow
+	began   time.Time // of this slice
+}
+
+const (
+	sliceTime = 200 * time.Microsecond
+	idleAfter = 100 * time.Millisecond // without an entry
+)
+
+// NewThrottle takes a number that grows whenever the node applies an entry.
+func NewThrottle(applied func() uint64) *Throttle {
+	return &Throttle{applied: applied, seen: applied(), began: time.Now()}
+}
+
+// RestIfDue is called between small steps. At the end of a slice it sleeps, unless the node is idle.
+func (t *Throttle) RestIfDue(rest time.Duration) {
+	if time.Since(t.began) < sliceTime {
+		return
+	}
+	if applied := t.applied(); applied != t.seen {
+		t.seen, t.busy = applied, time.Now()
+	}
+	if rest > 0 && time.Since(t.busy) < idleAfter {
+		time.Sleep(rest)
+	} else {
+		runtime.Gosched()
+	}
+	t.began = time.Now()
+}

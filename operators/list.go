@@ -1,0 +1,51 @@
+package operators
+
+import "anabranch.dev/state"
+
+// Lister is an operator whose rows can be listed across keys.
+type Lister interface {
+	// Lists is called after Declare.
+	Lists() []List
+}
+
+// List describes what a stage contributes to a list. Several stages may contribute to a list of the same
+// name, and must then differ only in Read.
+type List struct {
+	Name    string // a plural, such as "orders". The route is /v1/NAME
+	Help    string
+	ByID    bool // the items are sorted by id; otherwise the newest come first
+	Filters []Filter
+	NewItem func() state.Visitable
+
+	// Read adds the items of one key. It runs beside the stage's calls, whenever the key's rows have
+	// changed and again for a page. So its items and their tags must change only together with those rows.
+	Read func(r Reader, to Listing)
+}
+
+// Filter selects the items that have a tag of its name.
+type Filter struct {
+	Name, Help string
+	Values     []string // all that there are, if they are few
+}
+
+// FilterLocation is the filter by which a token that is limited to locations sees only its own items.
+const FilterLocation = "location"
+
+// FilterCustomer is the filter that takes a customer id. Its tags are customer ids or the keys of identifiers.
+const FilterCustomer = "customer"
+
+// Listing receives the items of one key. Each is an Add, followed by its tags, and by Show if it is wanted.
+type Listing interface {
+	// Add begins an item. Its id is unique among those of the key.
+	Add(id string, at state.Time)
+	// Tag lets a filter select the item. An item may have several values; an empty one is ignored.
+	Tag(filter, value string)
+	// ReadAgain says that the item's tags change by themselves once a log time has passed.
+	ReadAgain(after state.Time)
+	// IsWanted reports whether the item is on the page that is being read.
+	IsWanted() bool
+	// Selects reports whether the page's filter accepts a value, for an item that shows only such parts.
+	Selects(filter, value string) bool
+	// Show gives the content of a wanted item.
+	Show(item state.Visitable)
+}
