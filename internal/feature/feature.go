@@ -119,6 +119,7 @@ const (
 	ShelfSupply       = 6 // a shelf's row holds its supply meter
 	ShipmentsAsSent   = 6 // a shipment is booked as it happened, whatever was reserved, and may be voided
 	ShortCases        = 6 // the case of a purchase that is kept no longer than an order takes the order's cheaper row
+	Statistics        = 6 // sales, returns, feedback and empty searches are summed by day, and a return may give its reason
 	SteppedShortfalls = 6 // a call may meet a shortfall that an earlier call has left to its timer
 	StockAlertLookup  = 6 // stock alerts are kept, and can be looked up by id
 	SupplierOrders    = 6 // goods that are ordered from a supplier are dated supply

@@ -26,7 +26,7 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 		if o.emitFact(c, kind, clickIdentifiers(e), f) != nil {
 			o.extendSession(c, e.Channel)
 		}
-		if kind == "product.searched" && e.Found == 0 && e.Location != "" && c.Level() >= feature.Proposals {
+		if kind == "product.searched" && e.Found == 0 && c.Level() >= feature.Proposals {
 			o.reportEmptySearch(c, e)
 		}
 		return nil
@@ -34,6 +34,11 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 }
 
 func (o *Interactions) reportEmptySearch(c operators.Context, e *event.Click) {
+	s := event.Statistic{Subject: event.StatisticSearches, Location: e.Location, Channel: e.Channel, Term: event.NormaliseQuery(cmp.Or(e.Query, e.SKU, e.Category, e.Brand))}
+	s.EmitItems(c, o.Statistics, c.EventTime(), event.StatisticItem{Count: 1})
+	if e.Location == "" {
+		return
+	}
 	d := &event.DemandObserved{Location: e.Location}
 	if e.SKU != "" {
 		d.Items = []event.ItemDemand{{SKU: e.SKU, Searched: 1}}
@@ -101,6 +106,8 @@ func (o *Interactions) recordAd(c operators.Context, e *event.AdShown) error {
 }
 
 func (o *Interactions) recordFeedback(c operators.Context, e *event.FeedbackGiven) error {
+	s := event.Statistic{Subject: event.StatisticFeedback, Location: e.Location, Channel: e.Channel, Kind: e.Kind, Reason: e.Reason}
+	s.EmitItems(c, o.Statistics, c.EventTime(), event.StatisticItem{SKU: e.SKU, Count: 1})
 	o.reportComplaint(c, e.Kind, e.Order, e.Location, "", "")
 	o.emitFact(c, "feedback.given", e.Customer, event.Fact{Channel: e.Channel, Location: e.Location, Staff: e.Staff,
 		Order: e.Order, SKU: e.SKU, Reason: joinReason(e.Kind, e.Reason), Score: e.Score})

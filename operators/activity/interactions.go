@@ -51,6 +51,8 @@ type Interactions struct {
 	OrderComplained operators.Out[event.OrderComplained] `name:"order.complained" since:"feature.PlaceScores"` // to the order
 	PlaceObserved   operators.Out[event.PlaceObserved]   `name:"place.observed" since:"feature.PlaceScores"`   // to the location of a complaint without an order
 
+	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
 

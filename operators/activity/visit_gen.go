@@ -60,6 +60,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.OrderComplained.Since = feature.PlaceScores
 	o.PlaceObserved = operators.Emits[event.PlaceObserved](d, "place.observed")
 	o.PlaceObserved.Since = feature.PlaceScores
+	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
+	o.Statistics.Since = feature.Statistics
 	o.Redeem = operators.Emits[event.RedemptionRequested](d, "redemption.forwarded")
 	o.Redeem.Since = feature.Coupons
 	o.Assisted = operators.On(d, operators.InputType[event.StaffAssisted](), o.recordAssistance)

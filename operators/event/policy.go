@@ -10,7 +10,7 @@ import (
 type PolicyPublished struct {
 	_ operators.Input `type:"policy.published"`
 
-	Name       string            `v:"name" privacy:"kept" rules:"required"` // `allocation`, `identity`, `value`, `actions`, `stock`, `credit`, `service`, `coupons`, `scores`, `traits` or `segments`
+	Name       string            `v:"name" privacy:"kept" rules:"required"` // `allocation`, `identity`, `value`, `actions`, `stock`, `credit`, `service`, `coupons`, `scores`, `traits`, `segments` or `reports`
 	Author     string            `v:"author" privacy:"remark"`              // free text for the history, at most 1,000 bytes
 	Comment    string            `v:"comment" privacy:"remark"`             // free text for the history, at most 1,000 bytes
 	Allocation *AllocationPolicy `v:"allocation"`                           // required for the policy of that name
@@ -26,7 +26,8 @@ type PolicyPublished struct {
 	Scores  *ScoresPolicy  `v:"scores" since:"feature.PlaceScores" rare:"true"`     // as `stock`, for the policy of that name
 	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`          // as `stock`, for the policy of that name
 
-	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"` // as `stock`, for the policy of that name; see docs/segments.md
+	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`  // as `stock`, for the policy of that name; see docs/segments.md
+	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"` // required for the policy of that name; see docs/reports.md#count-sales
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -90,6 +91,7 @@ type Policy struct {
 	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`
 
 	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`
+	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"`
 }
 
 // AllocationPolicy shapes allocation decisions. Costs are in millionths of the

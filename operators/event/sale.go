@@ -25,11 +25,22 @@ type ReturnReceived struct {
 	Receipt         string `wire:"receipt" privacy:"shown" rules:"key"`          // the sale that the goods are from, instead of an `order`; see docs/topics/sales.md#return-against-a-receipt
 	ReceiptLocation string `wire:"receipt_location" privacy:"shown" rules:"key"` // the `location` of that sale; required with `receipt`
 	ReceiptDay      string `wire:"receipt_day" privacy:"shown"`                  // its day in that location's time zone, such as `2026-11-20`; required with `receipt`
+
+	Reason string `wire:"reason" privacy:"reason"` // a code for why the goods came back, such as `too_small`; see docs/reports.md#returns
 }
 
 // NamesReceipt reports whether the return says anything about a receipt.
 func (e *ReturnReceived) NamesReceipt() bool {
 	return e.Receipt != "" || e.ReceiptLocation != "" || e.ReceiptDay != ""
+}
+
+// TrimToLevel lets a return with a reason be booked during an upgrade, as earlier releases did.
+func (e *ReturnReceived) TrimToLevel(level uint64) state.Visitable {
+	trimmed := *e
+	if level < feature.Statistics {
+		trimmed.Reason = ""
+	}
+	return &trimmed
 }
 
 // Visit is not generated, because of [LineEPCs].
@@ -41,10 +52,11 @@ func (e *ReturnReceived) Visit(v state.Visitor) {
 	v.String("pool", &e.Pool)
 	v.String("currency", &e.Currency)
 	e.EPCs.visitWith(v, "lines", &e.Lines)
-	if v.Level() >= feature.TillReceipts && state.VisitsRare(v, e.NamesReceipt()) {
+	if v.Level() >= feature.TillReceipts && state.VisitsRare(v, e.NamesReceipt() || e.Reason != "") {
 		v.String("receipt", &e.Receipt)
 		v.String("receipt_location", &e.ReceiptLocation)
 		v.String("receipt_day", &e.ReceiptDay)
+		v.String("reason", &e.Reason)
 	}
 }
 

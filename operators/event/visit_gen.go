@@ -3170,23 +3170,26 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
+		}
+		if e.Level() >= feature.Statistics && (x.Reports != nil) {
+			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -3216,29 +3219,35 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.Segments && d.VisitsRare(false) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
+		if d.Level() >= feature.Statistics && d.VisitsRare(false) {
+			state.VisitOptional(v, "reports", &x.Reports)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
+		}
+		if b.Level() >= feature.Statistics && (x.Reports != nil) {
+			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3252,23 +3261,26 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
+		}
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil) {
+			state.VisitOptional(v, "reports", &x.Reports)
 		}
 	}
 }
@@ -3280,23 +3292,26 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
+		}
+		if e.Level() >= feature.Statistics && (x.Reports != nil) {
+			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -3326,29 +3341,35 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Segments && d.VisitsRare(false) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
+		if d.Level() >= feature.Statistics && d.VisitsRare(false) {
+			state.VisitOptional(v, "reports", &x.Reports)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
+		}
+		if b.Level() >= feature.Statistics && (x.Reports != nil) {
+			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3364,23 +3385,26 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
+		}
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil) {
+			state.VisitOptional(v, "reports", &x.Reports)
 		}
 	}
 }
@@ -5776,6 +5800,67 @@ func (x *Difference) Visit(v state.Visitor) {
 		v.Int("found", &x.Found)
 		v.String("home", &x.Home)
 		v.Bool("lasting", &x.Lasting)
+	}
+}
+
+func (x *ReportsPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.CountSales))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.CountSales)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("count_sales", &x.CountSales)
+	}
+}
+
+func (x *Statistic) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Subject).String(x.Location).String(x.Origin).String(x.Channel).String(x.Currency).String(x.Kind).String(x.Reason).String(x.Term))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Subject).String(&x.Location).String(&x.Origin).String(&x.Channel).String(&x.Currency).String(&x.Kind).String(&x.Reason).String(&x.Term)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(40 + len(x.Subject) + len(x.Location) + len(x.Origin) + len(x.Channel) + len(x.Currency) + len(x.Kind) + len(x.Reason) + len(x.Term))
+	} else {
+		v.String("subject", &x.Subject)
+		v.String("location", &x.Location)
+		v.String("origin", &x.Origin)
+		v.String("channel", &x.Channel)
+		v.String("currency", &x.Currency)
+		v.String("kind", &x.Kind)
+		v.String("reason", &x.Reason)
+		v.String("term", &x.Term)
+	}
+}
+
+func (x *StatisticAdded) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Struct(e, &x.Statistic).Int(int64(x.Time)).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "statistic", &x.Statistic)
+		d.Fields(1).Int((*int64)(&x.Time))
+		state.VisitStructs(v, "items", &x.Items)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStruct(true, &x.Statistic).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		state.VisitStruct(v, "statistic", &x.Statistic)
+		v.Time("time", &x.Time)
+		state.VisitStructs(v, "items", &x.Items)
+	}
+}
+
+func (x *StatisticItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.SKU).Int(x.Count).Int(int64(x.Amount)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Int(&x.Count).Int((*int64)(&x.Amount))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("count", &x.Count)
+		v.Decimal("amount", &x.Amount)
 	}
 }
 

@@ -91,6 +91,8 @@ type Allocation struct {
 	LowScores     operators.Broadcast[event.LowScore] `name:"low_scores"`
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
 
+	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
 	// What all orders share.
 	Locations operators.Broadcast[event.Location]        `name:"locations"`
 	Products  operators.Broadcast[event.Product]         `name:"products"`

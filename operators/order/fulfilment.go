@@ -324,5 +324,6 @@ func (o *Order) applyReturn(p *Parked) error {
 	}
 	sum.emit()
 	o.observeRefund(changed)
+	o.countReturn(o.c, p, o.head.Currency, listPositiveGoods(changed))
 	return o.notifyCustomer(p, "return.received", changed)
 }

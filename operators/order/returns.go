@@ -44,7 +44,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 	return &Parked{
-		Kind: kindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool,
+		Kind: kindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
 		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), withoutOrder: e.Order == "",
 	}
 }
@@ -142,6 +142,7 @@ func (o *Allocation) bookReturn(c operators.Context, p *Parked, goods []GoodsLin
 		rest = rest[n:]
 	}
 	emitGoodsTotal(c, o.TotalsAdded, p.Currency, outcomeReturned, goods)
+	o.countReturn(c, p, p.Currency, goods)
 	return nil
 }
 

@@ -32,6 +32,7 @@ type Sales struct {
 	PlaceObserved operators.Out[event.PlaceObserved]    `name:"place.observed" since:"feature.PlaceScores"`    // to the location
 	Stated        operators.Out[event.SaleStated]       `name:"sale.stated" since:"feature.Credits"`           // this and the next: to the ledger
 	Reversed      operators.Out[event.SaleRefunded]     `name:"sale.refunded" since:"feature.Credits"`
+	Statistics    operators.Out[event.StatisticAdded]   `name:"statistic.added" since:"feature.Statistics"`
 
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
@@ -47,6 +48,9 @@ type Sales struct {
 type salesScratch struct {
 	zones  reference.TimeZones
 	scores policy.ScoresSwitch
+
+	policies              operators.BroadcastVersion // of what follows
+	creditOn, countsSales bool
 }
 
 // ReceiptKey is the location and number of a sale's receipt: tills of two places may count alike.
@@ -86,12 +90,19 @@ func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
 	if who := identity.BuyerIdentifiers(e.Customer, e.PaymentToken); len(who) > 0 {
 		o.BuyerNotified.Emit(c, identity.AnchorKey(who), booked)
 	}
+	memory := operators.Scratch[salesScratch](c)
+	if memory.policies.Update(c) {
+		memory.creditOn, memory.countsSales = policy.Credit(c, o.Policies).Credit.Enabled, policy.CountsSales(c, o.Policies)
+	}
+	if memory.countsSales {
+		o.countSale(c, booked)
+	}
 	if sells {
 		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
-		if policy.Credit(c, o.Policies).Credit.Enabled {
+		if memory.creditOn {
 			o.stateSale(c, e)
 		}
-		if operators.Scratch[salesScratch](c).scores.IsOn(c, o.Policies) {
+		if memory.scores.IsOn(c, o.Policies) {
 			o.PlaceObserved.Emit(c, e.Location, event.ObserveCase(event.ObservedSale, len(e.Customer) == 0))
 		}
 	}
@@ -141,5 +152,6 @@ func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, reso
 	}
 	emitGoodsTotal(c, o.Totals, e.Currency, outcomeSold, sold)
 	emitGoodsTotal(c, o.Totals, e.Currency, outcomeReturned, returned)
+	countGoods(c, o.Statistics, event.Statistic{Subject: event.StatisticReturns, Location: e.Location, Channel: e.Channel, Currency: e.Currency}, c.EventTime(), returned)
 	return &booked, sells
 }

@@ -16,6 +16,7 @@ type sharedData struct {
 	anyLowAcceptance bool          // mostly there is none, and then no place needs to be looked up
 	scoresOn         bool
 	creditOn         bool
+	countsSales      bool
 	anyLowScore      bool                     // some place ranks last
 	services         []*event.DeliveryService // by name
 	sites            map[string]*site
@@ -62,6 +63,7 @@ func (o *Order) refreshShared() {
 		s.scoresOn = policy.Scores(o.r, o.Policies).Scores.Enabled
 		s.anyLowScore = s.scoresOn && low != nil
 		s.creditOn = policy.Credit(o.r, o.Policies).Credit.Enabled
+		s.countsSales = policy.CountsSales(o.r, o.Policies)
 		s.services = s.services[:0]
 		o.Services.Scan(o.r, "", func(_ string, service *event.DeliveryService) bool {
 			s.services = append(s.services, service)

@@ -68,6 +68,9 @@ func (o *Order) applyShipment(p *Parked) (err error) {
 	s.elsewhere.releaseParts(reasonElsewhere)
 	s.sent.creditPlaces()
 	o.observeShipment(&s)
+	if o.loadShared().countsSales {
+		o.countShipment(p.Time, s.sent.listChanged(), changed, 1)
+	}
 	s.sum.emit()
 	if s.unreserved != nil || o.extras().Changes > 0 {
 		if err := o.recordShipment(&s); err != nil {

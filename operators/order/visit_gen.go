@@ -60,6 +60,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Stated.Since = feature.Credits
 	o.PlaceObserved = operators.Emits[event.PlaceObserved](d, "place.observed")
 	o.PlaceObserved.Since = feature.PlaceScores
+	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
+	o.Statistics.Since = feature.Statistics
 	o.Placed = operators.On(d, operators.InputType[event.OrderPlaced](), o.placeOrder)
 	o.Placed.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderPlaced); return e.Order }, Idempotent: true, AfterBacklog: true}
 	o.Cancelled = operators.On(d, operators.InputType[event.OrderCancelled](), o.cancelOrder)
@@ -178,6 +180,8 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Stated.Since = feature.Credits
 	o.Reversed = operators.Emits[event.SaleRefunded](d, "sale.refunded")
 	o.Reversed.Since = feature.Credits
+	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
+	o.Statistics.Since = feature.Statistics
 	o.Sold = operators.On(d, operators.InputType[event.SaleCompleted](), o.bookSale)
 	o.Sold.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.SaleCompleted); return ReceiptKey(e) }, Idempotent: true}
 	o.Returned = operators.OnRequest(d, "return.received", o.matchReturn, o.Matched, refuseReturn)

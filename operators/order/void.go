@@ -45,7 +45,7 @@ func (o *Order) applyVoid(p *Parked) (err error) {
 		}
 	}
 	var unshipped, ordered, uncancelled event.TotalsAdded // signed
-	var added, removed []event.Line
+	var added, removed, fees []event.Line
 	var locations []string
 	released := o.newTotal(outcomeReleased)
 	for _, c := range shipped {
@@ -78,10 +78,14 @@ func (o *Order) applyVoid(p *Parked) (err error) {
 		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && !o.hasShipped() {
 			addDifference(&unshipped, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
+			fees = l.appendNotice(fees, units, l.UnitPrice)
 			o.setLine(&l)
 		}
 	}
 	o.noteShippers(shipped, -1)
+	if o.loadShared().countsSales {
+		o.countShipment(p.Time, shipped, fees, -1)
+	}
 	unshipped.Documents = -1
 	o.correctTotal(outcomeShipped, unshipped)
 	o.correctTotal(outcomeOrdered, ordered)

@@ -43,6 +43,7 @@ func (k *checker) listSections(e *event.PolicyPublished) []section {
 		{NameScores, feature.PlaceScores, e.Scores != nil, func() { k.checkScores(e.Scores) }},
 		{NameTraits, feature.Traits, e.Traits != nil, func() { k.checkTraits(e.Traits) }},
 		{NameSegments, feature.Segments, e.Segments != nil, func() { k.checkSegments(e.Segments) }},
+		{NameReports, feature.Statistics, e.Reports != nil, func() {}},
 	}, func(s section) bool { return k.level < s.since })
 }
 

@@ -1,8 +1,6 @@
 package proposal
 
 import (
-	"strings"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -89,7 +87,7 @@ func (o *Catchment) findStore(c operators.Context, e *event.DemandObserved) stri
 }
 
 func (o *Catchment) countSearch(c operators.Context, store, query string) {
-	term := normaliseQuery(query)
+	term := event.NormaliseQuery(query)
 	key := operators.RowNumber(event.HashContent(nil, term))
 	d, known := o.searches.Get(c, key)
 	if term == "" || !known && o.searches.Count(c) >= maxTerms {
@@ -101,16 +99,6 @@ func (o *Catchment) countSearch(c operators.Context, store, query string) {
 		o.Suggested.Emit(c, c.Key(), &event.AssortmentSuggested{Kind: event.AssortmentAdd, Location: store, Query: term, Searched: n, Expected: n})
 	}
 	o.searches.Set(c, key, d)
-}
-
-// normaliseQuery folds blanks and ASCII case. Unicode's case tables may differ between builds.
-func normaliseQuery(query string) string {
-	return strings.Map(func(r rune) rune {
-		if 'A' <= r && r <= 'Z' {
-			return r - 'A' + 'a'
-		}
-		return r
-	}, strings.Join(strings.Fields(query), " "))
 }
 
 func (o *Catchment) relaySuggestion(c operators.Context, e *event.AssortmentSuggested) error {

@@ -182,13 +182,16 @@ func (g *graph) connectCredit() {
 	topology.Connect(g.b, a.Post, a.Posted, aside)
 }
 
-// connectCounts counts orders, visits and customers.
+// connectCounts leads to the stages that count for reports.
 func (g *graph) connectCounts() {
 	topology.Connect(g.b, g.receipt.Counted, g.orders.Counted)
 	topology.Connect(g.b, g.allocation.Counted, g.orders.Counted)
 	topology.Connect(g.b, g.visit.Counted, g.orders.Counted)
 	topology.Connect(g.b, g.customer.Counted, g.orders.Counted)
 	topology.Connect(g.b, g.customer.StageMoved, g.stages.Moved)
+	topology.Connect(g.b, g.allocation.Statistics, g.statistics.Added, aside)
+	topology.Connect(g.b, g.receipt.Statistics, g.statistics.Added, aside)
+	topology.Connect(g.b, g.interactions.Statistics, g.statistics.Added, aside)
 }
 
 // connectActions connects next best actions, their stock lookups and their outcomes.

@@ -22,6 +22,7 @@ import (
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/operators/service"
 	"anabranch.dev/operators/shelf"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/operators/trace"
 	"anabranch.dev/topology"
 )
@@ -57,6 +58,7 @@ const (
 	StageBestseller   = "bestseller"
 	StageOrders       = "orders"
 	StageStages       = "stages"
+	StageStatistics   = "statistics"
 	StageReader       = "reader"
 	StageBucket       = "bucket"
 	StageTagFact      = "tagfact"
@@ -139,6 +141,7 @@ type graph struct {
 	bestseller   *rates.Bestsellers
 	orders       *customer.OrderCounts
 	stages       *customer.StageCounts
+	statistics   *statistics.Operator
 	reader       *rfid.Reader
 	bucket       *rfid.Bucket
 	tagFact      *rfid.Facts
@@ -219,6 +222,7 @@ func Plan() (*topology.Plan, error) {
 	g.desk = topology.Attach(b, StageDesk, &service.Desk{})
 	g.ledger = topology.Attach(b, StageLedger, &credit.Ledger{})
 	g.account = topology.Attach(b, StageAccount, &credit.Accounts{})
+	g.statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
 	g.connectStages()
 	return b.Build()
 }

@@ -1,0 +1,96 @@
+// Package statistics keeps the daily sums that reports need and no other stage has: sales, returns,
+// feedback and searches that found nothing.
+//
+// The stage that owns an event sends it here once, so the sums equal a batch count over the applied events.
+// Nothing is decided from them, and they name no person.
+package statistics
+
+//go:generate go run anabranch.dev/internal/visitgen .
+
+import (
+	"cmp"
+	"math"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// Operator adds up one subject at one location on one day by UTC; see [event.Statistic.EmitItems].
+type Operator struct {
+	Added operators.In[event.StatisticAdded] `name:"statistic.added" call:"addItems" since:"feature.Statistics"`
+
+	Locations operators.Broadcast[event.Location] `name:"locations"`
+	Products  operators.Broadcast[event.Product]  `name:"products"`
+
+	sums     operators.Table[Sum] `name:"sums" lifetime:"DaysKept*state.Day"`           // row: see [Sum.rowKey]
+	searches operators.Table[Sum] `name:"searches" lifetime:"SearchDaysKept*state.Day"` // likewise
+}
+
+// Limits of the sums.
+const (
+	DaysKept       = 400
+	SearchDaysKept = 92     // shorter, since people may type anything
+	MaxSums        = 20_000 // of one key, beyond which further details become [Other]
+)
+
+// Other stands for the details that found no room.
+const Other = "(other)"
+
+// Sum is what has been added with the same details.
+type Sum struct {
+	Statistic event.Statistic `v:"statistic"`
+	Day       string          `v:"day"` // in the location's time zone
+	SKU       string          `v:"sku"` // empty for sales, which would need a row for most lines
+	Brand     string          `v:"brand"`
+	Category  string          `v:"category"`
+	Count     int64           `v:"count"`
+	Amount    state.Decimal   `v:"amount"`
+}
+
+func (s *Sum) rowKey() string {
+	x := &s.Statistic
+	return operators.RowNumber(event.HashContent(nil, s.Day, s.SKU, s.Brand, s.Category, x.Origin, x.Channel, x.Currency, x.Kind, x.Reason, x.Term))
+}
+
+func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error {
+	zone, table := "", o.sums
+	if l := o.Locations.Get(c, cmp.Or(e.Statistic.Location, e.Statistic.Origin)); l != nil {
+		zone = l.Timezone
+	}
+	if e.Statistic.Subject == event.StatisticSearches {
+		table = o.searches
+	}
+	day := operators.Scratch[reference.TimeZones](c).LocalDate(zone, e.Time)
+	for _, item := range e.Items {
+		s := Sum{Statistic: e.Statistic, Day: day, Count: item.Count}
+		if e.Statistic.Subject != event.StatisticSales {
+			s.SKU = item.SKU
+		}
+		if e.Statistic.Currency != "" {
+			s.Amount = item.Amount
+		}
+		if p := o.Products.Get(c, item.SKU); p != nil {
+			s.Brand, s.Category = p.Brand, p.Category
+		}
+		addSum(c, table, s)
+	}
+	return nil
+}
+
+func addSum(c operators.Context, table operators.Table[Sum], s Sum) {
+	row := s.rowKey()
+	if table.Count(c) >= MaxSums && table.Stored(c, row) == nil {
+		x := &s.Statistic
+		s.SKU, s.Brand, s.Category, x.Kind, x.Reason, x.Term = Other, Other, Other, Other, Other, Other
+		row = s.rowKey()
+	}
+	before, _ := table.Get(c, row)
+	for max(before.Amount, -before.Amount) > math.MaxInt64/2 { // it continues in another row before it can overflow
+		row += "+"
+		before, _ = table.Get(c, row)
+	}
+	s.Count, s.Amount = s.Count+before.Count, s.Amount+before.Amount
+	table.Set(c, row, s)
+}
