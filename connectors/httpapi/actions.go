@@ -88,6 +88,9 @@ func (a *api) postActions(ctx context.Context, in *eventBody) (*rawResponse, err
 	if err != nil {
 		return nil, err
 	}
+	if err := a.auditCustomers(ctx, p.Profile.Customer); err != nil {
+		return nil, err
+	}
 	trigger := defaultTrigger(&p.Profile)
 	if q.Context != nil {
 		trigger = q.Context.toFact(&p.Profile)

@@ -89,6 +89,8 @@ type api struct {
 	feeds   *feedHub
 	tokens  tokenSet
 	rules   map[string]rule // by method and path
+
+	recordRules map[string]rule // of the live feed, by type
 }
 
 // New builds the handler of the whole API.
@@ -135,7 +137,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	}
 	hc.Info.Description += " Fields and parameters that were ignored are named in the headers Anabranch-Unknown-Fields and " +
 		"Anabranch-Unknown-Parameters and, except for EPCIS, in the answer's unknown_fields and unknown_parameters."
-	hc.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer", Description: "where the node has tokens"}}
+	hc.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer", Description: "where the node has tokens; x-access of each operation says which rights it needs"}}
 	hc.Security = []map[string][]string{{}, {"token": {}}}
 	hc.DocsPath = ""     // huma's own page loads third-party scripts
 	hc.CreateHooks = nil // no $schema fields in bodies
@@ -144,7 +146,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	format := huma.Format{Marshal: writeJSON, Unmarshal: json.Unmarshal}
 	hc.Formats = map[string]huma.Format{"application/json": format, "json": format}
 	a := &api{cfg: cfg, huma: humago.New(mux, hc), feeds: &feedHub{cfg: &cfg},
-		tokens: newTokenSet(cfg.Tokens, cfg.NamedTokens), rules: maps.Clone(routeRules)}
+		tokens: newTokenSet(cfg.Tokens, cfg.NamedTokens), rules: maps.Clone(routeRules), recordRules: listRecordRules(cfg.Plan)}
 	a.schemas = &schemas{registry: a.huma.OpenAPI().Components.Schemas, plan: cfg.Plan}
 	a.huma.UseMiddleware(a.prepareRequest)
 
@@ -164,6 +166,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	a.registerRepairs()
 	a.registerSnapshots()
 	a.registerLive()
+	a.documentTypeRules()
 	return a, mux, a.registerLookups()
 }
 

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"net/http"
+	"regexp"
 	"slices"
 )
 
@@ -28,4 +29,25 @@ func (a *api) auditCustomers(ctx context.Context, customers ...string) error {
 		return newProblem(http.StatusServiceUnavailable, codeAuditFailed, "customers are not shown while the audit can't be written: "+err.Error())
 	}
 	return nil
+}
+
+// allCustomers stands in the audit for a read of everybody.
+const allCustomers = "*"
+
+// customerID matches what identity.CustomerID returns.
+var customerID = regexp.MustCompile(`c-[0-9a-f]{24}\b`)
+
+// auditTexts audits the customer ids in encoded answers. It needs no knowledge of their fields, so
+// it also serves dead letters and a user's own types.
+func (a *api) auditTexts(ctx context.Context, texts ...[]byte) error {
+	if a.cfg.Audit == nil {
+		return nil
+	}
+	var customers []string
+	for _, text := range texts {
+		for _, id := range customerID.FindAll(text, -1) {
+			customers = append(customers, string(id))
+		}
+	}
+	return a.auditCustomers(ctx, customers...)
 }

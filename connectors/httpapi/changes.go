@@ -41,6 +41,9 @@ func (a *api) editOrder(ctx context.Context, in *editInput) (*rawResponse, error
 	if _, err := readOrder(); err != nil { // a parked edit could be refused after its answer
 		return nil, err
 	}
+	if err := a.checkEvents(ctx, []operators.Event{e}); err != nil {
+		return nil, err
+	}
 	return a.submitAndRead(ctx, "edit of order "+in.Order, e, readOrder)
 }
 
@@ -48,6 +51,9 @@ func (a *api) editOrder(ctx context.Context, in *editInput) (*rawResponse, error
 func (a *api) placeReservation(ctx context.Context, in *eventBody) (*rawResponse, error) {
 	e, placed, err := decodeCommand[event.ReservationPlaced](a, in.RawBody, in.headers, "reservation.placed")
 	if err != nil {
+		return nil, err
+	}
+	if err := a.checkEvents(ctx, []operators.Event{e}); err != nil {
 		return nil, err
 	}
 	return a.submitAndRead(ctx, "reservation "+placed.Reservation, e, func() (*rawResponse, error) {
@@ -128,7 +134,7 @@ func awaitAnswer[A any, P interface {
 	for {
 		answer, index, err := queryStage[A](ctx, a, "allocation", query, key, question, connectors.Linearizable)
 		if err != nil || isFinal(answer) {
-			return encodeAnswer(what, P(answer), index, err)
+			return a.revealAnswer(ctx, what, P(answer), index, err)
 		}
 		select {
 		case <-ctx.Done():

@@ -85,6 +85,9 @@ func (a *api) submitEvent(ctx context.Context, in *eventBody) (*response[outcome
 	if err != nil {
 		return nil, err
 	}
+	if err := a.checkEvents(ctx, members...); err != nil {
+		return nil, err
+	}
 	if len(members) == 1 {
 		return a.submitWithVariants(ctx, members[0])
 	}

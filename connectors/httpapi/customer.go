@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // registerCustomers adds the routes for customers, their alerts and their erasure.
@@ -70,6 +71,9 @@ func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse,
 	if err != nil {
 		return nil, err
 	}
+	if err := a.auditCustomers(ctx, p.Profile.Customer); err != nil {
+		return nil, err
+	}
 	next, err := a.rankActions(ctx, &p.Profile, defaultTrigger(&p.Profile), in.Consistency)
 	if err != nil {
 		return nil, err
@@ -83,19 +87,30 @@ func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse,
 	}, p.index, nil)
 }
 
-// getAlert finds the customer that an alert was about, and queries the alert there. A stock alert is
-// kept under its own id.
 func (a *api) getAlert(ctx context.Context, in *alertInput) (*rawResponse, error) {
-	stage, key, err := a.cfg.Cluster.FindDecision(ctx, in.ID)
-	if errors.Is(err, connectors.ErrNotFound) && a.cfg.Plan.Query("alert", "stock") != nil && checkKey("alert", in.ID) == nil {
-		answer, index, err := a.askStage(ctx, "alert", "stock", in.ID, &action.AlertQuestion{}, in.Consistency)
-		return encodeAnswer("alert "+in.ID, answer, index, err)
+	answer, index, err := a.findAlert(ctx, in.ID, in.Consistency)
+	if alert, ok := answer.(*action.Alert); err == nil && ok && alert.Stock == nil {
+		err = callerOf(ctx).requireRole("an alert about a customer", RoleCustomers)
+	}
+	return a.revealAnswer(ctx, "alert "+in.ID, answer, index, err)
+}
+
+// findAlert finds the customer that an alert was about, and queries the alert there. A stock alert is
+// kept under its own id.
+func (a *api) findAlert(ctx context.Context, id string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
+	stage, key, err := a.cfg.Cluster.FindDecision(ctx, id)
+	if errors.Is(err, connectors.ErrNotFound) && a.cfg.Plan.Query("alert", "stock") != nil && checkKey("alert", id) == nil {
+		return a.askStage(ctx, "alert", "stock", id, &action.AlertQuestion{}, consistency)
 	}
 	if err != nil {
-		return nil, problemOf("alert "+in.ID, err)
+		return nil, 0, err
 	}
 	if a.cfg.Plan.Query(stage, "alert") == nil {
-		return nil, newProblem(http.StatusNotFound, codeNotFound, in.ID+" is no alert: see /v1/decisions/"+in.ID)
+		return nil, 0, newProblem(http.StatusNotFound, codeNotFound, id+" is no alert: see /v1/decisions/"+id)
 	}
-	return a.queryByID(ctx, stage, "alert", key, in.ID, in.Consistency)
+	answer, index, err := a.askByID(ctx, stage, "alert", key, id, consistency)
+	if errors.Is(err, connectors.ErrNotFound) {
+		err = connectors.ErrNotFound // without the key, which is a customer's id
+	}
+	return answer, index, err
 }

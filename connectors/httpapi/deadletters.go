@@ -63,13 +63,16 @@ func (a *api) listDeadLetters(ctx context.Context, in *deadLettersInput) (*rawRe
 		body.Next = connectors.DeadLetterCursor(&list[len(list)-1])
 	}
 	for i := range list {
-		if body.DeadLetters[i], err = wire.MarshalJSON(publicDeadLetter{&list[i]}); err != nil {
+		if body.DeadLetters[i], err = encodeDeadLetter(callerOf(ctx), list[i]); err != nil {
 			return nil, problemOf("dead letter "+list[i].ID, err)
 		}
 	}
 	b, err := json.Marshal(body)
 	if err != nil {
 		return nil, problemOf("dead letters", err)
+	}
+	if err := a.auditTexts(ctx, b); err != nil {
+		return nil, err
 	}
 	return rawJSON(index, b), nil
 }
@@ -80,7 +83,28 @@ func (a *api) getDeadLetter(ctx context.Context, in *deadLetterInput) (*rawRespo
 		return nil, problemOf("dead letter "+in.ID, err)
 	}
 	letter, err := a.cfg.Cluster.DeadLetter(ctx, in.ID)
-	return encodeAnswer("dead letter "+in.ID, publicDeadLetter{&letter}, index, err)
+	if err != nil {
+		return nil, problemOf("dead letter "+in.ID, err)
+	}
+	b, err := encodeDeadLetter(callerOf(ctx), letter)
+	if err == nil {
+		err = a.auditTexts(ctx, b)
+	}
+	if err != nil {
+		return nil, problemOf("dead letter "+in.ID, err)
+	}
+	return rawJSON(index, b), nil
+}
+
+// encodeDeadLetter hides customer ids and the payload, which may hold a whole profile, from a caller
+// that may not read customers.
+func encodeDeadLetter(c *caller, letter operators.DeadLetter) ([]byte, error) {
+	if c.hasRole(RoleCustomers) {
+		return wire.MarshalJSON(publicDeadLetter{&letter})
+	}
+	letter.Payload = state.Nested{}
+	b, err := wire.MarshalJSON(publicDeadLetter{&letter})
+	return customerID.ReplaceAllLiteral(b, []byte(wire.Hidden)), err
 }
 
 // publicDeadLetter is a dead letter without its internal fields.

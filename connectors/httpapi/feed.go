@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -18,7 +19,8 @@ import (
 // The readers own its goroutine: the first starts it, and the last stops it and waits.
 type feed struct {
 	encoder    connectors.Encoder
-	readers    int // guarded by feedHub.mu
+	readers    int          // guarded by feedHub.mu
+	limited    atomic.Int64 // readers that are limited to locations
 	stop       context.CancelFunc
 	watchEnded chan struct{} // closed when the watch has ended
 	done       chan struct{} // closed when the goroutine has ended
@@ -50,6 +52,7 @@ const (
 // Keys of subscriptions and counts, besides event types.
 const (
 	keyAll  = ""
+	keyNone = "\x00none"
 	keyLost = "\x00lost"
 )
 
@@ -61,14 +64,14 @@ type feedHub struct {
 }
 
 // joinFeed adds a reader of future records of these event types, or of all if there are none.
-func (s *feedHub) joinFeed(types []string) (*feed, *feedReader) {
+func (s *feedHub) joinFeed(c *caller, types []string) (*feed, *feedReader) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.current == nil || s.current.hasEnded() {
 		s.current = s.startFeed()
 	}
 	s.current.readers++
-	return s.current, s.current.addReader(types)
+	return s.current, s.current.addReader(c, types)
 }
 
 // leaveFeed removes a reader. The last one stops the feed and waits for its goroutine.
@@ -109,13 +112,16 @@ func (f *feed) hasEnded() bool {
 	}
 }
 
-func (f *feed) addReader(types []string) *feedReader {
+func (f *feed) addReader(c *caller, types []string) *feedReader {
+	if c.isLimited() {
+		f.limited.Add(1)
+	}
 	if len(types) == 0 {
 		types = []string{keyAll}
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	r := &feedReader{keys: types, wake: make(chan struct{}, 1), next: f.next, seen: map[string]uint64{keyLost: f.added[keyLost]}}
+	r := &feedReader{caller: c, keys: types, wake: make(chan struct{}, 1), next: f.next, seen: map[string]uint64{keyLost: f.added[keyLost]}}
 	for _, key := range append([]string{keyLost}, r.keys...) {
 		r.seen[key] = f.added[key]
 		if f.subscribers[key] == nil {
@@ -127,6 +133,9 @@ func (f *feed) addReader(types []string) *feedReader {
 }
 
 func (f *feed) removeReader(r *feedReader) {
+	if r.caller.isLimited() {
+		f.limited.Add(-1)
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, key := range append([]string{keyLost}, r.keys...) {
@@ -210,7 +219,11 @@ func (f *feed) publishRecord(watched connectors.Watched) {
 	b.WriteString("id: " + watched.Record.ID + "\nevent: " + watched.Record.Type + "\ndata: ")
 	b.Write(bytes.ReplaceAll(out.Value, []byte("\n"), []byte(" ")))
 	b.WriteString("\n\n")
-	f.appendFrame(frame{key: watched.Record.Type, weight: 1, text: b.Bytes()})
+	fr := frame{key: watched.Record.Type, weight: 1, text: b.Bytes()}
+	if f.limited.Load() > 0 {
+		fr.owners = listRecordOwners(watched.Record.Payload.Value)
+	}
+	f.appendFrame(fr)
 }
 
 func (f *feed) hasSubscribers(eventType string) bool {

@@ -11,14 +11,16 @@ type frame struct {
 	key    string
 	weight uint64
 	text   []byte
+	owners []string // its locations; set only while a limited caller reads
 }
 
 // feedReader is one client's position in a feed. feed.mu guards next and seen.
 type feedReader struct {
-	keys []string
-	wake chan struct{}
-	next uint64            // number of the frame to read next
-	seen map[string]uint64 // records before it, by key
+	caller *caller
+	keys   []string
+	wake   chan struct{}
+	next   uint64            // number of the frame to read next
+	seen   map[string]uint64 // records before it, by key
 }
 
 func (r *feedReader) subscribesTo(key string) bool {
@@ -87,6 +89,10 @@ func (f *feed) readFrames(r *feedReader) (texts [][]byte, more bool) {
 	for ; r.next < f.next; r.next++ {
 		fr := &f.frames[r.next%uint64(len(f.frames))]
 		if !r.subscribesTo(fr.key) {
+			continue
+		}
+		if fr.key != keyLost && !r.caller.hasLocation(fr.owners...) {
+			r.markSeen(fr)
 			continue
 		}
 		if size += len(fr.text); size > feedBatch && len(texts) > 0 {

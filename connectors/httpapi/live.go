@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"maps"
 	"net"
 	"net/http"
 	"slices"
@@ -11,8 +12,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
-
-	"anabranch.dev/engine/core"
 )
 
 // registerLive adds the route that streams outgoing records from the shared [feed].
@@ -23,11 +22,12 @@ func (a *api) registerLive() {
 			"A reader that is too slow gets an event \"lost\" with {\"records\":N} in place of what it missed.",
 		Responses: map[string]*huma.Response{"200": {Description: "OK", Content: map[string]*huma.MediaType{
 			"text/event-stream": {Schema: &huma.Schema{Type: huma.TypeString}}}}}}, nil, nil,
-		func(_ context.Context, in *liveInput) (*huma.StreamResponse, error) {
-			if err := a.checkTypes(parseTypes(in.Types)); err != nil {
+		func(ctx context.Context, in *liveInput) (*huma.StreamResponse, error) {
+			types, err := a.chooseTypes(callerOf(ctx), parseTypes(in.Types))
+			if err != nil {
 				return nil, err
 			}
-			return &huma.StreamResponse{Body: func(ctx huma.Context) { a.streamFeed(ctx, in) }}, nil
+			return &huma.StreamResponse{Body: func(ctx huma.Context) { a.streamFeed(ctx, types) }}, nil
 		})
 	if !HasConsole(a.cfg.Plan) { // the example names retail types
 		op.Parameters[0].Example, op.Parameters[0].Schema.Examples = nil, nil
@@ -45,12 +45,12 @@ const (
 )
 
 type liveInput struct {
-	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all" example:"allocation.decided,allocation.failed"`
+	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all that the token may read, but none about customers while those are audited" example:"allocation.decided,allocation.failed"`
 }
 
 // streamFeed copies the feed to the client until one of them ends. The feed, not this
 // goroutine, drops what a slow client has no room for.
-func (a *api) streamFeed(hctx huma.Context, in *liveInput) {
+func (a *api) streamFeed(hctx huma.Context, types []string) {
 	ctx := hctx.Context()
 	hctx.SetHeader("Content-Type", "text/event-stream")
 	hctx.SetHeader("Cache-Control", "no-store")
@@ -61,10 +61,13 @@ func (a *api) streamFeed(hctx huma.Context, in *liveInput) {
 	limitSocketBuffer(ctx)
 	_, w := humago.Unwrap(hctx)
 	out := liveWriter{w: w, control: http.NewResponseController(w)}
+	if a.cfg.Audit != nil && slices.ContainsFunc(types, func(t string) bool { return a.recordRules[t].revealsCustomers() }) {
+		out.audit = func(texts [][]byte) error { return a.auditTexts(ctx, texts...) }
+	}
 	// The server's read timeout would end the feed. Writers without deadlines (in tests) return an
 	// error, which is ignored here and below.
 	_ = out.control.SetReadDeadline(time.Time{})
-	feed, reader := a.feeds.joinFeed(parseTypes(in.Types))
+	feed, reader := a.feeds.joinFeed(callerOf(ctx), types)
 	defer a.feeds.leaveFeed(feed, reader)
 	if !out.writeFrames([]byte("retry: 1000\n: live\n\n")) {
 		return
@@ -97,6 +100,7 @@ func (a *api) streamFeed(hctx huma.Context, in *liveInput) {
 type liveWriter struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
+	audit   func(texts [][]byte) error // nil if no frame needs it
 }
 
 // writeFrames writes texts and says whether the client is still there.
@@ -110,11 +114,18 @@ func (o *liveWriter) writeFrames(texts ...[]byte) bool {
 	return o.control.Flush() == nil
 }
 
-// drainFeed writes all pending frames, and reports whether the client is still there.
+// drainFeed writes all pending frames, and reports whether the feed can go on.
 func (o *liveWriter) drainFeed(f *feed, reader *feedReader) bool {
 	for more := true; more; {
 		var texts [][]byte
-		if texts, more = f.readFrames(reader); len(texts) > 0 && !o.writeFrames(texts...) {
+		texts, more = f.readFrames(reader)
+		if o.audit != nil {
+			if err := o.audit(texts); err != nil { // the status is sent, so a comment must tell why the feed ends
+				o.writeFrames([]byte(": " + strings.ReplaceAll(err.Error(), "\n", " ") + "\n\n"))
+				return false
+			}
+		}
+		if len(texts) > 0 && !o.writeFrames(texts...) {
 			return false
 		}
 	}
@@ -132,20 +143,30 @@ func limitSocketBuffer(ctx context.Context) {
 	}
 }
 
-// checkTypes refuses event types that are never emitted: their reader would wait forever.
-func (a *api) checkTypes(types []string) error {
-	known := []string{core.DeadLetterType}
-	for _, s := range a.cfg.Plan.Sinks {
-		known = append(known, s.Port.Name)
-	}
-	slices.Sort(known)
-	for _, t := range types {
+// chooseTypes returns the record types that a caller gets; none means all. It refuses to be asked for
+// types that are forbidden or never emitted: their reader would wait forever.
+func (a *api) chooseTypes(c *caller, asked []string) ([]string, error) {
+	known := slices.Sorted(maps.Keys(a.recordRules))
+	for _, t := range asked {
 		if !slices.Contains(known, t) {
-			return newProblem(http.StatusUnprocessableEntity, codeBadParameter,
-				"types: "+strconv.Quote(t)+" is none of "+strings.Join(slices.Compact(known), ", "))
+			return nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, "types: "+strconv.Quote(t)+" is none of "+strings.Join(known, ", "))
+		}
+		if err := c.checkRule(t, a.recordRules[t]); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	if len(asked) > 0 || c.hasAllRights() && a.cfg.Audit == nil {
+		return asked, nil
+	}
+	// An open dashboard must not fill the audit with every customer.
+	allowed := slices.DeleteFunc(known, func(t string) bool {
+		r := a.recordRules[t]
+		return c.checkRule(t, r) != nil || a.cfg.Audit != nil && r.revealsCustomers()
+	})
+	if len(allowed) == 0 {
+		return []string{keyNone}, nil
+	}
+	return allowed, nil
 }
 
 // parseTypes reads a list of types separated by commas; none means all.

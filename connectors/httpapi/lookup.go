@@ -170,6 +170,11 @@ func (a *api) answerLookup(ctx context.Context, l Lookup, in *lookupInput) (*raw
 	if err := checkKey(l.Name, l.Lookup.Prefix+name); err != nil && l.Key != "" {
 		return nil, err
 	}
+	if l.Key == "location" { // before asking, since 404 would tell something of that location
+		if err := callerOf(ctx).requireLocation(l.Name, name); err != nil {
+			return nil, err
+		}
+	}
 	answer, index, err := a.askStage(ctx, l.Stage, l.Name, cmp.Or(l.Lookup.Key, l.Lookup.Prefix+name), question, in.Consistency)
-	return encodeAnswer(strings.TrimSpace(l.Name+" "+name), answer, index, err)
+	return a.revealAnswer(ctx, strings.TrimSpace(l.Name+" "+name), answer, index, err)
 }

@@ -17,6 +17,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 )
@@ -36,6 +37,9 @@ func (a *api) placeOrder(ctx context.Context, in *orderBody) (*rawResponse, erro
 	if !isOrder || e.Type != "order.placed" {
 		return nil, newProblem(http.StatusUnprocessableEntity, codeWrongType,
 			"the body's type is "+e.Type+"; orders are order.placed, anything else goes to /v1/events")
+	}
+	if err := a.checkEvents(ctx, append([]operators.Event{e}, variants...)); err != nil {
+		return nil, err
 	}
 	c, err := claimOf(in.Key, &e)
 	if err != nil {
@@ -116,6 +120,9 @@ func (a *api) answerDuplicateOrder(ctx context.Context, placed *event.OrderPlace
 		before, _, err := queryStage[order.State](ctx, a, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
 		if err != nil {
 			return nil, problemOf("order "+key, err)
+		}
+		if err := a.checkOwner(ctx, "order "+key, before); err != nil {
+			return nil, err
 		}
 		if !hasSameContent(placed, before) {
 			return nil, newProblem(http.StatusConflict, codeOrderExists,

@@ -55,7 +55,7 @@ func (a *api) queryJSON(ctx context.Context, stage, query, key string, question 
 		return nil, err
 	}
 	answer, index, err := a.askStage(ctx, stage, query, key, question, consistency)
-	return encodeAnswer(query+" "+key, answer, index, err)
+	return a.revealAnswer(ctx, query+" "+key, answer, index, err)
 }
 
 // queryStage runs a query whose answer has type A.
@@ -74,16 +74,16 @@ func (a *api) askStage(ctx context.Context, stage, query, key string, question s
 	return a.cfg.Cluster.Ask(ctx, stage, query, key, question, consistency)
 }
 
-// queryByID asks the stage that made a decision about it. The stage may be a user's, with a question of its own type.
-func (a *api) queryByID(ctx context.Context, stage, query, key, id string, consistency connectors.Consistency) (*rawResponse, error) {
+// askByID asks the stage that made a decision about it. The stage may be a user's, with a question of its own type.
+func (a *api) askByID(ctx context.Context, stage, query, key, id string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
 	var question state.Visitable
 	if q := a.cfg.Plan.Query(stage, query); q != nil {
 		question = q.NewQuestion()
 		if err := setFields(question, map[string]any{"id": id}); err != nil {
-			return nil, problemOf(query+" "+id, err)
+			return nil, 0, err
 		}
 	}
-	return a.queryJSON(ctx, stage, query, key, question, consistency)
+	return a.askStage(ctx, stage, query, key, question, consistency)
 }
 
 // checkKey refuses an invalid key.
@@ -145,5 +145,6 @@ func (a *api) queryDecision(ctx context.Context, id string, consistency connecto
 	if a.cfg.Plan.Query(stage, "alert") != nil {
 		return nil, newProblem(http.StatusNotFound, codeNotFound, id+" is an alert: see /v1/alerts/"+id)
 	}
-	return a.queryByID(ctx, stage, "decision", key, id, consistency)
+	answer, index, err := a.askByID(ctx, stage, "decision", key, id, consistency)
+	return a.revealAnswer(ctx, "decision "+id, answer, index, err)
 }

@@ -29,8 +29,9 @@ func (a *api) quoteOrder(ctx context.Context, in *quoteInput) (*rawResponse, err
 	if placed.Reservation != "" {
 		held, _, err := queryStage[order.ReservationState](ctx, a, "allocation", "reservation", order.ReservationPrefix+placed.Reservation, &order.ReservationQuestion{}, in.Consistency)
 		if err == nil {
-			q.Reserved = held.Lines
-		} else if !errors.Is(err, connectors.ErrNotFound) {
+			q.Reserved, err = held.Lines, a.checkOwner(ctx, "reservation "+placed.Reservation, held)
+		}
+		if err != nil && !errors.Is(err, connectors.ErrNotFound) {
 			return nil, problemOf("quote", err)
 		}
 	}

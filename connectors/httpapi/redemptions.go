@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -22,6 +23,9 @@ func (a *api) redeemCoupon(ctx context.Context, in *orderBody) (*rawResponse, er
 	if !ok {
 		return nil, newProblem(http.StatusUnprocessableEntity, codeWrongType, "the body's type is "+e.Type+", want "+eventType)
 	}
+	if err := a.checkEvents(ctx, append([]operators.Event{e}, variants...)); err != nil {
+		return nil, err
+	}
 	request := redeemed.RequestRedemption(e.Source, e.ID)
 	if request.Coupon == "" {
 		index, err := a.appliedIndex(ctx)
@@ -33,6 +37,9 @@ func (a *api) redeemCoupon(ctx context.Context, in *orderBody) (*rawResponse, er
 	return a.submitAndRead(ctx, what, direct, func() (*rawResponse, error) {
 		answer, index, err := queryStage[event.Redemption](ctx, a, "coupon", "redemption", request.Coupon,
 			&event.EventRef{Source: e.Source, ID: e.ID}, connectors.Linearizable)
+		if err == nil { // a repeated source and id may be another shop's
+			err = a.checkOwner(ctx, what, answer)
+		}
 		if err != nil || !answer.Accepted || len(redeemed.Customer) == 0 {
 			return encodeAnswer(what, answer, index, err)
 		}

@@ -96,6 +96,9 @@ func (a *api) readSnapshot(ctx context.Context, in *snapshotFileInput) (*rawResp
 	if err != nil {
 		return nil, problemOf("status", err)
 	}
+	if err := a.auditCustomers(ctx, allCustomers); err != nil {
+		return nil, err
+	}
 	return &rawResponse{Index: index, ContentType: "application/octet-stream", Body: b}, nil
 }
 

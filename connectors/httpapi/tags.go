@@ -32,5 +32,5 @@ func (a *api) getTag(ctx context.Context, in *tagInput) (*rawResponse, error) {
 	if former := rfid.IdentifyTag(in.EPC).EPC; former != key && errors.Is(err, connectors.ErrNotFound) && checkKey("tag", former) == nil {
 		status, index, err = queryStage[rfid.TagStatus](ctx, a, "tag", "status", former, &rfid.TagQuestion{}, in.Consistency)
 	}
-	return encodeAnswer("tag "+key, status, index, err)
+	return a.revealAnswer(ctx, "tag "+key, status, index, err)
 }

@@ -106,8 +106,8 @@ type TokenBody struct {
 // registerToken adds the route by which a client learns what it may offer to its user.
 func (a *api) registerToken() {
 	addTypedRoute(a, http.MethodGet, "/v1/token", "describe-token", "The name, roles and locations of the caller's token",
-		func(ctx context.Context, _ *struct{}) (*struct{ Body TokenBody }, error) {
+		func(ctx context.Context, _ *struct{}) (*response[TokenBody], error) {
 			c := callerOf(ctx)
-			return &struct{ Body TokenBody }{TokenBody{c.name, c.roles, c.locations, a.cfg.Audit != nil}}, nil
+			return respondWithIndex(ctx, a, "status", TokenBody{c.name, c.roles, c.locations, a.cfg.Audit != nil})
 		})
 }

@@ -28,25 +28,28 @@ import (
 // HTTP APIs, and a [Demo]. It owns them all and the data directory.
 type devSystem struct {
 	closers
-	program   *Program
-	flags     *devFlags
-	out       io.Writer
-	lines     *lineLog
-	log       *slog.Logger // writes to lines
-	dir       *assembly.DataDir
-	fresh     bool             // the cluster is formed by this run
-	listeners []net.Listener   // for HTTP, one per node
-	busyAddr  string           // the requested HTTP address, if it was in use
-	broker    *embedded.Broker // nil with --kafka
-	brokers   []string
-	cluster   *assembly.Cluster
+	program    *Program
+	flags      *devFlags
+	out        io.Writer
+	lines      *lineLog
+	log        *slog.Logger // writes to lines
+	dir        *assembly.DataDir
+	fresh      bool             // the cluster is formed by this run
+	listeners  []net.Listener   // for HTTP, one per node
+	busyAddr   string           // the requested HTTP address, if it was in use
+	broker     *embedded.Broker // nil with --kafka
+	brokers    []string
+	auditTopic string // "" without --audit
+	cluster    *assembly.Cluster
 }
+
+const devAuditTopic = "anabranch.audit"
 
 type devFlags struct {
 	clock, data, kafka, durability, http string
 	delivery, onGap, hotMemory           string
 	hotBytes                             int64 // of each node: hotMemory, or the default
-	noSample, quiet                      bool
+	noSample, quiet, audit               bool
 	nodes, groups, kafkaPort             int
 	exactPort                            bool // --kafka-port was given
 	compression                          kafka.Compression
@@ -89,6 +92,7 @@ stopped.`,
 		cmd.Long += "\n\nA sample shop produces events, and the API serves a web console."
 		cmd.Flags().BoolVar(&f.noSample, "no-sample", false, "do not run the sample shop")
 	}
+	cmd.Flags().BoolVar(&f.audit, "audit", false, "record reads of customers on the topic "+devAuditTopic)
 	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print no decisions after the first")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		for _, c := range []struct{ name, value, one, other string }{
@@ -155,6 +159,12 @@ func (d *devSystem) open(ctx context.Context) (err error) {
 	}
 	if err := d.openKafka(ctx, plans[0]); err != nil {
 		return err
+	}
+	if d.flags.audit {
+		d.auditTopic = devAuditTopic
+		if err := ensureTopics(ctx, d.brokers, kafka.Delivery(d.flags.delivery), listAuditTopics(d.auditTopic)); err != nil {
+			return err
+		}
 	}
 	d.cluster, err = assembly.OpenCluster(d.flags.nodes, func(i int, cfg *assembly.Config) {
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.HTTP = d.dir.NodeDir(i), d.dir.Key, d.brokers, d.listeners[i].Addr().String()
@@ -284,11 +294,17 @@ func (d *devSystem) prepareDemo(ctx context.Context, demo *Demo) {
 	}
 }
 
-func (d *devSystem) serveAPI(ctx context.Context, i int) error {
+func (d *devSystem) serveAPI(ctx context.Context, i int) (err error) {
 	n := d.cluster.Nodes[i]
+	var opened closers
+	defer func() { err = errors.Join(err, opened.close()) }()
+	audit, err := opened.openAudit(kafka.Config{Brokers: d.brokers, Compression: d.flags.compression}, d.auditTopic, n.ID)
+	if err != nil {
+		return err
+	}
 	handler, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder,
 		Metrics: n.Metrics.Handler(), Version: d.program.Version, Hosts: ownHosts(d.flags.http), Brokers: d.brokers,
-		CountUnknownParameter: n.Metrics.CountUnknownParameter})
+		Audit: audit, CountUnknownParameter: n.Metrics.CountUnknownParameter})
 	if err != nil {
 		return err
 	}

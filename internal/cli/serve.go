@@ -38,9 +38,11 @@ type server struct {
 	admin    *kafka.Admin
 	node     *assembly.Node
 
-	tokens, metricsTokens []string
-	hosts                 []string // host names that the API answers to
-	warnings              []string // about ports that are open to the network
+	audit         httpapi.AuditFunc
+	tokens        []httpapi.Token
+	metricsTokens []string
+	hosts         []string // host names that the API answers to
+	warnings      []string // about ports that are open to the network
 }
 
 func newServe(p *Program) *cobra.Command {
@@ -135,6 +137,9 @@ func (s *server) open(ctx context.Context) error {
 	if err := s.refuseUnfitKafka(ctx); err != nil {
 		return err
 	}
+	if s.audit, err = s.openAudit(s.kafkaConfig(), s.cfg.HTTP.AuditTopic, s.cfg.Node.ID); err != nil {
+		return err
+	}
 	s.node, err = assembly.Open(s.nodeConfig())
 	return err
 }
@@ -182,7 +187,7 @@ func (s *server) listenHTTP() error {
 	if s.tokens, err = readTokens("http.auth.tokens_file", s.cfg.HTTP.TokensFile); err != nil {
 		return err
 	}
-	if s.metricsTokens, err = readTokens("http.metrics.tokens_file", s.cfg.HTTP.MetricsTokensFile); err != nil {
+	if s.metricsTokens, err = readMetricsTokens(s.cfg.HTTP.MetricsTokensFile); err != nil {
 		return err
 	}
 	if s.listener, err = net.Listen("tcp", s.cfg.Node.HTTP); err != nil {
@@ -208,7 +213,8 @@ func (s *server) serveAPI(ctx context.Context) error {
 	handler, err := httpapi.New(httpapi.Config{Cluster: s.node, Plan: s.node.Plan, Decoder: s.node.Decoder, Encoder: s.node.Encoder,
 		Metrics: s.node.Metrics.Handler(), Version: s.program.Version, Brokers: s.cfg.Kafka.Brokers,
 		MaxBodyBytes: s.cfg.Limits.Record, RequestRate: s.cfg.Limits.RequestRate,
-		Tokens: s.tokens, MetricsTokens: s.metricsTokens, Hosts: s.hosts, LiveFeeds: feeds, CountUnknownParameter: s.node.Metrics.CountUnknownParameter})
+		NamedTokens: s.tokens, MetricsTokens: s.metricsTokens, Audit: s.audit,
+		Hosts: s.hosts, LiveFeeds: feeds, CountUnknownParameter: s.node.Metrics.CountUnknownParameter})
 	if err != nil {
 		return err
 	}

@@ -64,6 +64,8 @@ func (s *server) prepareTopicsOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, topicsTimeout)
 	defer cancel()
 	topics, outputs := assembly.NamedTopics(s.node.Plan, s.node.Topics), assembly.OutputTopics(s.node.Plan, s.node.Topics)
+	audit := listAuditTopics(s.cfg.HTTP.AuditTopic)
+	topics, outputs = append(topics, audit...), append(outputs, audit...)
 	if err := s.admin.CheckBrokers(ctx, topics); err != nil {
 		return err
 	}

@@ -79,7 +79,7 @@ func (c *Config) checkTLS(f *Faults) {
 func (c *Config) checkTopics(f *Faults) {
 	used := map[string]string{}
 	for _, k := range c.keys {
-		if parentSection(k.path) != "topics" || k.value.String() == "" {
+		if parentSection(k.path) != "topics" && k.path != "http.audit.topic" || k.value.String() == "" {
 			continue
 		}
 		name := k.value.String()

@@ -75,6 +75,7 @@ type HTTP struct {
 	TLS               *Files   // without CA; nil: plain text
 	TokensFile        string   // "": no token is required
 	MetricsTokensFile string   // "": /metrics is open
+	AuditTopic        string   // "": reads of customers are not recorded
 	Hosts             []string // further host names that a node without tokens answers to
 }
 

@@ -69,6 +69,7 @@ func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 		key{"http.auth.tokens_file", textVar(&c.HTTP.TokensFile, "", nil), true},
 		key{"http.metrics.tokens_file", textVar(&c.HTTP.MetricsTokensFile, "", nil), true},
 		key{"http.hosts", listVar(&c.HTTP.Hosts, checkHostName), false},
+		key{"http.audit.topic", textVar(&c.HTTP.AuditTopic, "", checkTopicName), true},
 		key{"privacy.pseudonym_key_file", textVar(&c.Privacy.KeyFile, "", nil), false},
 		key{"privacy.phone_region", textVar(&c.Privacy.PhoneRegion, "", nil), false},
 		key{"peer.tls.ca_file", textVar(&p.peerTLS.CA, "", nil), true},

@@ -27,6 +27,8 @@ type Reader struct {
 
 	Readers operators.Broadcast[event.Reader] `name:"readers"`
 
+	locationsQuery operators.Query[operators.NoQuestion, ReaderLocations] `name:"locations" call:"queryLocations"`
+
 	clock       operators.Table[readerClock]          `name:"clock" lifetime:"readerRetention"`
 	antennas    operators.Table[antennaClock]         `name:"antennas" rows:"maxAntennas"`
 	sessions    operators.Table[event.ReaderAssigned] `name:"sessions" lifetime:"sessionRetention"`
@@ -193,4 +195,29 @@ func (o *Reader) releaseParked(c operators.Context) {
 	for _, row := range rows {
 		o.parked.Delete(c, row)
 	}
+}
+
+// ReaderLocations says where a reader's reads count: at its antennas, and in its open count sessions.
+type ReaderLocations struct {
+	Locations []string `v:"locations"`
+}
+
+func (o *Reader) queryLocations(r operators.Reader, _ *operators.NoQuestion) (*ReaderLocations, error) {
+	var locations []string
+	o.Readers.Scan(r, r.Key()+"/", func(_ string, antenna *event.Reader) bool {
+		if antenna.Reader == r.Key() { // names may contain a slash
+			locations = append(locations, antenna.Location)
+		}
+		return true
+	})
+	o.sessions.Scan(r, "", func(_ string, s *event.ReaderAssigned) bool {
+		if s.Until == 0 {
+			locations = append(locations, s.Location)
+		}
+		return true
+	})
+	if locations == nil {
+		return nil, nil
+	}
+	return &ReaderLocations{Locations: slices.Compact(locations)}, nil
 }

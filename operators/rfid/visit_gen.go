@@ -69,6 +69,7 @@ func (o *Reader) Declare(d *operators.Declaration) {
 	o.Relayed = operators.On(d, "reads.relayed", o.routeReads)
 	o.Missed = operators.On(d, "antenna.missed", o.requireAntenna)
 	o.Readers = operators.Reads[event.Reader](d, "readers")
+	o.locationsQuery = operators.Answers(d, "locations", o.queryLocations)
 	o.clock = operators.Keeps[readerClock](d, "clock", operators.Lifetime(readerRetention))
 	o.antennas = operators.Keeps[antennaClock](d, "antennas", operators.MaxRows(maxAntennas))
 	o.sessions = operators.Keeps[event.ReaderAssigned](d, "sessions", operators.Lifetime(sessionRetention))
@@ -460,6 +461,16 @@ func (x *awaitedAntenna) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Int("number", &x.Number)
+	}
+}
+
+func (x *ReaderLocations) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Locations))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Locations)
+	} else {
+		state.VisitStrings(v, "locations", &x.Locations)
 	}
 }
 

@@ -170,12 +170,12 @@ func (c *Client) initTransport() error {
 	return nil
 }
 
-// firstToken returns the first line that is not a comment, so that a node's tokens file
+// firstToken returns the token on the first line that is not a comment, so that a node's tokens file
 // works as a client's too.
 func firstToken(text string) string {
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			return line
+			return strings.Fields(line)[0]
 		}
 	}
 	return ""

@@ -51,6 +51,8 @@ for an identifier that was unknown. See docs/security.md.`,
 		switch lookupProblemCode(cmd.Context(), c, typ, value) {
 		case "not_found":
 			ui.Printf(cmd.ErrOrStderr(), "nothing is known of %s:…; check type and spelling\n", typ)
+		case "role_missing":
+			ui.Printf(cmd.ErrOrStderr(), "without the role customers, a misspelt or shared %s:… goes unnoticed, and erases nobody\n", typ)
 		case "identifier_shared": // the node would accept the request and erase nothing
 			return fmt.Errorf("not erased: so many persons use %s:… that it stands for none of them; name an identifier that is theirs alone", typ)
 		}

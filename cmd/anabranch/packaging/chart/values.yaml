@@ -9,6 +9,7 @@ replicas: 3
 init: true
 
 # An existing Secret with people.key and tokens, mounted at /etc/anabranch/secrets.
+# The first token must have all rights, because commands in the pods use it.
 # Kafka's passwords and certificates can go there too. Default: the release's name.
 secret: ""
 # TLS for the API and between nodes. The Secret then needs ca.pem, and POD.pem and POD.key of each pod.

@@ -1,0 +1,168 @@
+package httpapi
+
+import (
+	"context"
+	"reflect"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/coupon"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/rfid"
+	"anabranch.dev/operators/shelf"
+	"anabranch.dev/state"
+)
+
+// revealAnswer is [encodeAnswer] for an answer that belongs to locations or may name customers. It refuses
+// a caller that has none of the locations, and audits the customers.
+func (a *api) revealAnswer(ctx context.Context, what string, answer state.Visitable, index uint64, err error) (*rawResponse, error) {
+	if err == nil {
+		err = a.checkOwner(ctx, what, answer)
+	}
+	encoded, err := encodeAnswer(what, answer, index, err)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.auditTexts(ctx, []byte(what), encoded.Body); err != nil {
+		return nil, err
+	}
+	return encoded, nil
+}
+
+// checkOwner refuses a limited caller an answer that belongs to none of its locations.
+func (a *api) checkOwner(ctx context.Context, what string, answer state.Visitable) error {
+	c := callerOf(ctx)
+	if !c.hasAllRights() && !isShipped(answer) { // a user's stage may answer for its decisions and alerts
+		return c.checkRule(what, allRightsOnly)
+	}
+	if !c.isLimited() || c.hasLocation(listOwners(answer)...) {
+		return nil
+	}
+	var key string // of an order, of which the answer shows only a part
+	switch v := answer.(type) {
+	case *order.State:
+		key = v.Order
+	case *order.DecisionState:
+		key = v.Order
+	case *order.ReservationState:
+		key = order.ReservationPrefix + v.Reservation
+	default:
+		return c.requireOwner(what)
+	}
+	whole, err := a.readOrder(ctx, key)
+	if err != nil {
+		return err
+	}
+	return c.requireOwner(what, listOwners(whole)...)
+}
+
+// readOrder reads an order or a reservation with its decisions.
+func (a *api) readOrder(ctx context.Context, key string) (*order.State, error) {
+	if err := checkKey("order", key); err != nil {
+		return nil, err
+	}
+	s, _, err := queryStage[order.State](ctx, a, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
+	return s, err
+}
+
+// listOwners returns the locations that an answer belongs to. One of another type belongs to none.
+func listOwners(answer state.Visitable) []string {
+	switch v := answer.(type) {
+	case *order.State:
+		return listOrderOwners(v)
+	case *order.DecisionState:
+		return []string{v.Decision.Origin.Location}
+	case *action.Alert:
+		if v.Stock != nil {
+			return []string{v.Stock.Location}
+		}
+		owners := []string{v.Offer.To.Location}
+		for _, l := range v.Levels {
+			owners = append(owners, l.To.Location)
+		}
+		return owners
+	case *coupon.State:
+		if v.Redemption != nil {
+			return []string{v.Place, v.Redemption.Location}
+		}
+		return []string{v.Place}
+	case *shelf.CountAnswer:
+		return []string{v.Count.Location}
+	case *shelf.ShelfAnswer, *rates.PlaceScores, *rfid.TagStatus, *event.Redemption:
+		return []string{readLocation(v)}
+	}
+	return nil
+}
+
+// listOrderOwners returns where an order was placed, where it is collected, and the places that serve or have served it.
+func listOrderOwners(s *order.State) []string {
+	owners := []string{s.Origin.Location}
+	if s.Pickup != nil {
+		owners = append(owners, s.Pickup.Location)
+	}
+	for i := range s.Lines {
+		for _, p := range s.Lines[i].Parts {
+			owners = append(owners, p.Location)
+		}
+	}
+	for i := range s.Decisions {
+		for _, p := range s.Decisions[i].Places {
+			if p.Chosen {
+				owners = append(owners, p.Location)
+			}
+		}
+	}
+	for i := range s.History {
+		owners = append(owners, listRecordOwners(&s.History[i])...)
+	}
+	return owners
+}
+
+// listRecordOwners returns the locations that an outgoing record names as those it is about.
+func listRecordOwners(payload state.Visitable) []string {
+	owners := []string{readLocation(payload)}
+	addParts := func(parts []event.Part) {
+		for _, p := range parts {
+			owners = append(owners, p.Location)
+		}
+	}
+	var decided []event.DecidedLine
+	var released []event.ReleasedLine
+	switch v := payload.(type) {
+	case *event.AllocationDecided:
+		owners, decided = append(owners, v.Origin.Location), v.Lines
+	case *event.ReservationDecided:
+		decided = v.Lines
+	case *event.AllocationReleased:
+		released = v.Lines
+	case *event.ReservationReleased:
+		released = v.Lines
+	case *event.OrderChanged:
+		for _, l := range v.Lines {
+			addParts(l.Parts)
+		}
+	case *event.TransferSuggested:
+		owners = append(owners, v.To)
+	case *event.ActionOffered:
+		owners = append(owners, v.To.Location)
+	}
+	for _, l := range decided {
+		addParts(l.Parts)
+	}
+	for _, l := range released {
+		addParts(l.Parts)
+	}
+	return owners
+}
+
+// readLocation returns a struct's field Location, or "" if it has none.
+func readLocation(v state.Visitable) string {
+	if s := reflect.Indirect(reflect.ValueOf(v)); s.Kind() == reflect.Struct {
+		if field := s.FieldByName("Location"); field.Kind() == reflect.String {
+			return field.String()
+		}
+	}
+	return ""
+}

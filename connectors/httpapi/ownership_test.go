@@ -1,0 +1,89 @@
+package httpapi_test
+
+import (
+	"bufio"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/coupon"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/rfid"
+	"anabranch.dev/state"
+)
+
+// Orders, reservations, counts and readers are tested on a real node, by TestServeWithRoles.
+func TestAnswersBelongToLocations(t *testing.T) {
+	for location, want := range map[string]int{"here": 200, "there": 403, "": 403} {
+		h := newHandler(t, fakeWithAnswers(map[string]state.Visitable{
+			"tag/status":    &rfid.TagStatus{Location: location},
+			"coupon/coupon": &coupon.State{Place: location},
+			"action/alert":  &action.Alert{Offer: event.ActionOffered{To: event.Addressee{Location: location}}},
+		}), addTokens)
+		for route, body := range map[string]string{"GET /v1/tags/a": "", "GET /v1/coupons/a": "", "GET /v1/alerts/a": "",
+			"POST /v1/events": `{"id":"1","type":"alert.acknowledged","alert":"a"}`} {
+			if w := callAs(t, h, "all@here", route, body); w.Code != want || strings.Contains(w.Body.String(), "there") {
+				t.Errorf("%s at %q = %d %s; want %d", route, location, w.Code, w.Body, want)
+			}
+		}
+		if w := callAs(t, h, "act", "GET /v1/alerts/a", ""); !strings.Contains(w.Body.String(), "needs the role customers") {
+			t.Errorf("an alert about a customer without that role = %d %s", w.Code, w.Body)
+		}
+	}
+}
+
+// openFeedAs returns once the node has registered the reader.
+func openFeedAs(t *testing.T, address, token, types string) *bufio.Reader {
+	t.Helper()
+	request, err := http.NewRequest("GET", address+"/v1/live?types="+types, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header.Set("Authorization", "Bearer secret-"+token)
+	resp, err := (&http.Client{Timeout: time.Minute}).Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { resp.Body.Close() })
+	r := bufio.NewReader(resp.Body)
+	readUntil(t, r, ": live")
+	return r
+}
+
+func (f *fake) emitRecord(id, recordType string, payload state.Visitable) {
+	f.watch <- connectors.Watched{Record: &operators.Record{Topic: "alerts", Type: recordType, ID: id, Payload: state.Nested{Value: payload}}}
+}
+
+func TestLiveFeedIsFiltered(t *testing.T) {
+	f := &fake{watch: make(chan connectors.Watched)}
+	address, _ := serve(t, newHandler(t, f, addTokens))
+	want := map[string]string{"all": "abcdefgh", "all@here": "abdfg", "orders": "abc", "orders@here": "ab", "stock@here": "d",
+		"act": "f", "customers": "h", "customers@here": "", "operate": ""}
+	feeds := map[string]*bufio.Reader{}
+	for token := range want {
+		feeds[token] = openFeedAs(t, address, token, "")
+	}
+	f.emitRecord("a", "allocation.decided", &event.AllocationDecided{Origin: event.Origin{Location: "here"}})
+	f.emitRecord("b", "allocation.decided", &event.AllocationDecided{Lines: []event.DecidedLine{{Parts: []event.Part{{Location: "here"}}}}})
+	f.emitRecord("c", "allocation.decided", &event.AllocationDecided{})
+	f.emitRecord("d", "stock.level", &event.StockLevel{Location: "here"})
+	f.emitRecord("e", "stock.level", &event.StockLevel{Location: "there"})
+	f.emitRecord("f", "stock.alert", &event.StockAlert{Location: "here"})
+	f.emitRecord("g", "action.offered", &event.ActionOffered{To: event.Addressee{Location: "here"}})
+	f.emitRecord("h", "customer.value", &event.CustomerValue{})
+	f.watch <- connectors.Watched{Lost: 1} // which every reader is told
+	for token, feed := range feeds {
+		got := ""
+		for _, id := range regexp.MustCompile(`(?m)^id: (.)$`).FindAllStringSubmatch(readUntil(t, feed, "event: lost"), -1) {
+			got += id[1]
+		}
+		if got != want[token] {
+			t.Errorf("%s reads the records %q; want %q", token, got, want[token])
+		}
+	}
+}
