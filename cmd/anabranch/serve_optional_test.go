@@ -20,7 +20,7 @@ import (
 // A node may neither create nor write the topics of credit and service. It works without them, and there
 // is no way to switch their policies on.
 func TestServeWithoutOptionalTopics(t *testing.T) {
-	broker, dir := startKafkaWithout(t, "retail.credits", "retail.service"), t.TempDir()
+	broker, dir := startKafkaWithout(t, "retail.credits", "retail.service", "retail.segments"), t.TempDir()
 	if code, out, errs := run(t, "key", "create", dir+"/people.key"); code != ui.ExitOK {
 		t.Fatalf("key create = %d: %s%s", code, out, errs)
 	}

@@ -45,7 +45,8 @@ type Customer struct {
 	Cases       []string            `v:"cases"` // open ones
 	Consents    []event.Consent     `v:"consents"`
 	Traits      []event.Trait       `v:"traits"`
-	Media       []string            `v:"media"` // by which they can be reached
+	Segments    []string            `v:"segments"` // live or not, in the order of the policy
+	Media       []string            `v:"media"`    // by which they can be reached
 	FirstTouch  *event.Touch        `v:"first_touch"`
 	LastTouch   *event.Touch        `v:"last_touch"`
 	Timeline    []event.Fact        `v:"timeline"` // newest first
@@ -83,7 +84,7 @@ func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse,
 		Customer: k.Customer, Aliases: p.Aliases, Identifiers: p.Identifiers, Value: k.Value, Stages: k.Stages, Visits: k.Visits,
 		Purchases: k.Purchases, Presence: k.Presence, Interests: k.Interests, Bought: k.Bought, Brands: k.Brands, Tastes: k.Tastes,
 		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
-		Timeline: p.Timeline, Next: *next,
+		Segments: p.Segments, Timeline: p.Timeline, Next: *next,
 	}, p.index, nil)
 }
 

@@ -56,14 +56,15 @@ func (x *Ranked) Visit(v state.Visitor) {
 
 func (x *Customer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(20).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
+		e.End(e.Fields(21).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
 			Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Int(x.Visits).Int(x.Purchases).Optional(e, x.Presence != nil, x.Presence).
 			Structs(e, len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			Structs(e, len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).Strings(e, x.Brands).
 			Structs(e, len(x.Tastes), func(i int) state.Visitable { return &x.Tastes[i] }).Strings(e, x.Cases).
 			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
-			Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).Strings(e, x.Media).Optional(e, x.FirstTouch != nil, x.FirstTouch).
-			Optional(e, x.LastTouch != nil, x.LastTouch).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next))
+			Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).Strings(e, x.Segments).Strings(e, x.Media).
+			Optional(e, x.FirstTouch != nil, x.FirstTouch).Optional(e, x.LastTouch != nil, x.LastTouch).
+			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -79,20 +80,22 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStrings(v, "cases", &x.Cases)
 		state.VisitStructs(v, "consents", &x.Consents)
 		state.VisitStructs(v, "traits", &x.Traits)
+		state.VisitStrings(v, "segments", &x.Segments)
 		state.VisitStrings(v, "media", &x.Media)
 		state.VisitOptional(v, "first_touch", &x.FirstTouch)
 		state.VisitOptional(v, "last_touch", &x.LastTouch)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStruct(v, "next", &x.Next)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(108+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
+		b.Add(113+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			AddStructs(len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).AddStrings(x.Brands).
 			AddStructs(len(x.Tastes), func(i int) state.Visitable { return &x.Tastes[i] }).AddStrings(x.Cases).
 			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
-			AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).AddStrings(x.Media).AddStruct(x.FirstTouch != nil, x.FirstTouch).
-			AddStruct(x.LastTouch != nil, x.LastTouch).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next)
+			AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).AddStrings(x.Segments).AddStrings(x.Media).
+			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).
+			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next)
 	} else {
 		v.String("customer", &x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -109,6 +112,7 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStrings(v, "cases", &x.Cases)
 		state.VisitStructs(v, "consents", &x.Consents)
 		state.VisitStructs(v, "traits", &x.Traits)
+		state.VisitStrings(v, "segments", &x.Segments)
 		state.VisitStrings(v, "media", &x.Media)
 		state.VisitOptional(v, "first_touch", &x.FirstTouch)
 		state.VisitOptional(v, "last_touch", &x.LastTouch)

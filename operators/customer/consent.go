@@ -8,6 +8,8 @@ import (
 	"anabranch.dev/operators/event"
 )
 
+const kindConsentChanged = "consent.changed"
+
 // recordConsent stores a consent or refusal with its identifier, one row per purpose, medium
 // and brand. When the rows are full a consent may be dropped, but a refusal is widened.
 func (tx *txn) recordConsent(key string, m Member, consent *event.Consent) {
@@ -30,7 +32,7 @@ func (tx *txn) recordConsent(key string, m Member, consent *event.Consent) {
 	}
 	tx.markSeen(key, m, consent.Time)
 	cause := tx.c.Cause()
-	tx.reactToFact(key, &event.Fact{Kind: "consent.changed", Time: consent.Time, Source: cause.Source, ID: cause.ID, Brand: consent.Brand,
+	tx.reactToFact(key, &event.Fact{Kind: kindConsentChanged, Time: consent.Time, Source: cause.Source, ID: cause.ID, Brand: consent.Brand,
 		Medium: consent.Medium, Reason: consent.Purpose})
 }
 

@@ -19,6 +19,7 @@
 //
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. [StageCounts] and [OrderCounts] count across customers.
+// [Memberships] publishes the live segments that homes find (segment.go).
 //
 // Start at [Operator] and txn.go.
 package customer

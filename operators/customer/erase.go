@@ -35,6 +35,9 @@ func (tx *txn) excludeMember(key string, m Member, e *event.MemberUpdated) {
 	}
 	tx.removeMember(key, e.Leave)
 	tx.partitionHome(nil)
+	if tx.segments.anyLive { // those who stay have lost its facts and consents
+		tx.reviewHome()
+	}
 }
 
 // removeMember deletes a member whose links are gone, and notifies its identifier.
@@ -43,7 +46,10 @@ func (tx *txn) removeMember(key, reason string) {
 	tx.deleteMemberData(&resident{key: key, Member: m})
 	tx.o.members.Delete(tx.c, key)
 	tx.o.Placed.Emit(tx.c, key, &event.MemberPlaced{Move: m.Moves})
-	if reason != identity.Erased {
+	if reason == identity.Erased {
+		tx.endFollowing(&m, event.SegmentErased)
+	} else {
+		tx.endFollowing(&m, event.SegmentExcluded)
 		tx.excluded = &m
 		if tx.o.journeys.Count(tx.c) > 0 { // its touches were somebody else's
 			tx.updateJourneys(m.Customer, (*credit.Customer).Regroup)
@@ -86,6 +92,7 @@ func (tx *txn) eraseMember(key string, at state.Time) {
 	tx.o.Erase.Emit(tx.c, key, &event.IdentifierErased{Time: at})
 	tx.deleteMemberData(&r)
 	tx.emitStageMoves(r.Stages, nil)
+	tx.endFollowing(&r.Member, event.SegmentErased)
 	r.Erased, r.Customer, r.Stages = true, "", nil
 	r.TimelineRows, r.Consents, r.Whereabouts = 0, 0, Whereabouts{}
 	tx.o.members.Set(tx.c, key, r.Member)

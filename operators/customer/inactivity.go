@@ -198,6 +198,9 @@ func (tx *txn) resumeChecks() {
 }
 
 func (tx *txn) resumeCheck(founder *Member) {
+	if tx.segments.anyLive || founder.Following != nil {
+		tx.reviewSoon(founder)
+	}
 	if _, known := tx.o.inactivityChecks.Get(tx.c, founder.OwnID); !known && founder.Tier != "" {
 		tx.o.inactivityTimer.Set(tx.c, founder.OwnID, tx.c.LogTime())
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 )
@@ -99,6 +100,9 @@ func (tx *txn) assignMember(key, label string, a *Assignment) {
 	if !a.Founder && len(r.Stages) > 0 {
 		tx.emitStageMoves(r.Stages, nil)
 		r.Stages = nil
+	}
+	if !a.Founder && r.Following != nil && !planted.Is("segment: an alias stays in its segments") {
+		tx.endFollowing(&r.Member, event.SegmentMerged)
 	}
 	tx.setIdentified(&r, a.Identified)
 	r.Customer, r.Published, r.AliasOf, r.Version = label, a.Published, a.AliasOf, a.Version

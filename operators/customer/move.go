@@ -213,6 +213,9 @@ func (tx *txn) handMembers(keys []string, to string, last bool) {
 		if m.OwnID == m.Customer || tx.c.Level() >= feature.LargeHomes { // an alias's leftover check would outlive an erasure
 			tx.cancelCheck(m.OwnID)
 		}
+		if m.Following != nil { // the new home sets its own
+			tx.o.segmentTimer.Clear(tx.c, m.OwnID)
+		}
 		m.Moves++
 		tx.o.members.Set(tx.c, key, m)
 		tx.o.forwardings.Set(tx.c, forwardingRow(key, m.Moves), Forwarding{Home: to, Move: m.Moves})

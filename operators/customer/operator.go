@@ -33,7 +33,8 @@ type Operator struct {
 
 	RateMissing operators.Out[event.ExchangeRateMissing] `name:"exchange_rate.missing" since:"feature.HomeCurrency"` // to the pair of currencies
 
-	SaleLed operators.Out[event.SaleLed] `name:"sale.led" since:"feature.ServiceRouting"` // to the service desk
+	SaleLed   operators.Out[event.SaleLed] `name:"sale.led" since:"feature.ServiceRouting"`     // to the service desk
+	Segmented operators.Out[Segmented]     `name:"customer.segmented" since:"feature.Segments"` // to the memberships
 
 	Requests    identity.Requests `opts:"part"`
 	Successions Successions       `opts:"part"`
@@ -45,6 +46,7 @@ type Operator struct {
 	inactivityTimer operators.Timer `name:"look" call:"checkInactivity"`  // id: customer
 	workTimer       operators.Timer `name:"work" call:"continueWork"`     // takes the next step of a large home
 	ratesTimer      operators.Timer `name:"rates" call:"checkRates"`      // id: identifier
+	segmentTimer    operators.Timer `name:"review" call:"reviewSegments"` // id: customer
 
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`
@@ -117,6 +119,8 @@ type Member struct {
 	Whereabouts  Whereabouts        `v:"stay"`
 	Moves        int64              `v:"moves"`
 	Erased       bool               `v:"erased"` // its data is deleted and it is about to leave
+
+	Following *Following `v:"following" since:"feature.Segments" rare:"true"` // of OwnID
 }
 
 // MostBytes implements operators.Sized.
@@ -125,6 +129,9 @@ func (m *Member) MostBytes() int {
 	n := 200 + len(m.OwnID) + len(m.Customer) + len(m.AliasOf) + len(m.Tier) + len(m.Stage) + len(m.Strategy) + len(w.Location) + len(w.Zone) + len(w.District) + len(w.Staff)
 	if a := w.Agents; a != nil {
 		n += 40 + len(a.Last.Staff) + len(a.Exclusive.Staff)
+	}
+	if m.Following != nil {
+		n += 40 + 48*len(m.Following.Segments)
 	}
 	for i := range m.Stages {
 		n += 8 + len(m.Stages[i].Brand) + len(m.Stages[i].Stage)

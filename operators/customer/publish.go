@@ -16,6 +16,9 @@ func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fa
 	now := tx.valueCustomer(id, list, tx.foldCustomer(id, list))
 	newest := now.profile.Newest
 	changed, reason := tx.publishValuation(list, membersChanged, now, newest != 0)
+	if tx.segments.policy.Version > 0 {
+		tx.followSegments(id, list, segmentReason(membersChanged, trigger))
+	}
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
 		if !membersChanged || newest == 0 { // the usual case: no profile is needed

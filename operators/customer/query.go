@@ -23,6 +23,8 @@ type View struct {
 	Timeline    []event.Fact          `v:"timeline"`    // newest first
 	Aliases     []string              `v:"aliases"`     // published ids that were merged into this one
 	Moved       string                `v:"moved"`       // the identifier's new home; nothing else is set then
+
+	Segments []string `v:"segments" since:"feature.Segments" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -49,6 +51,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 		v.Timeline = append(v.Timeline, in.readTimeline(key)...)
 	}
 	v.Timeline = buildTimeline(v.Timeline)
+	v.Segments = o.querySegments(r, &v.Profile)
 	return v, nil
 }
 

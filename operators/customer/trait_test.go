@@ -78,7 +78,7 @@ func tellRandomTraits(t *testing.T, plan *topology.Plan, seed uint64) {
 
 func (o *observer) lookUp(key string) *customer.View {
 	place, err := o.rig.Query("identifier", "place", key, &identity.Question{})
-	if o.must(nil, err); place == nil {
+	if o.must(nil, err); place == nil || place.(*identity.Status).Home == "" {
 		return nil
 	}
 	answer, err := o.rig.Query("customer", "customer", place.(*identity.Status).Home, &customer.Question{Identifier: key})

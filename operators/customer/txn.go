@@ -25,6 +25,7 @@ type txn struct {
 	published  publishedPolicies
 	routing    bool // the service policy is on
 	credit     credit.Customer
+	segments   segmentRules
 	days       countingDays
 	regrouping regrouping // reused by newRegrouping
 
@@ -42,6 +43,7 @@ func (o *Operator) beginTxn(c operators.Context) *txn {
 		}
 		tx.routing = policy.Service(c, o.Policies).Service.Enabled
 		tx.credit.Policy = policy.Credit(c, o.Policies).Credit
+		tx.segments.setPolicy(policy.Segments(c, o.Policies))
 	}
 	if tx.workspace == nil {
 		tx.workspace = new(workspace)

@@ -45,6 +45,18 @@ func (o *Directory) Declare(d *operators.Declaration) {
 }
 
 // Declare implements [operators.Operator].
+func (o *Memberships) Declare(d *operators.Declaration) {
+	o.Entered = operators.Emits[event.SegmentChanged](d, "segment.entered")
+	o.Entered.Sink = &operators.Sink{Topic: "segments"}
+	o.Left = operators.Emits[event.SegmentChanged](d, "segment.left")
+	o.Left.Sink = &operators.Sink{Topic: "segments"}
+	o.Segmented = operators.On(d, "customer.segmented", o.publishChanges)
+	o.Segmented.Since = feature.Segments
+	o.current = operators.Keeps[Membership](d, "current", operators.Inline(), operators.MaxRows(1), operators.Erase("by_handler"))
+	o.emptied = operators.Keeps[Membership](d, "emptied", operators.Lifetime(30*state.Day), operators.Erase("remains"))
+}
+
+// Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
 	o.Forward = operators.Emits[event.MemberUpdated](d, "member.told")
 	o.Seek = operators.Emits[event.MemberUpdated](d, "member.sought")
@@ -66,6 +78,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateMissing.Since = feature.HomeCurrency
 	o.SaleLed = operators.Emits[event.SaleLed](d, "sale.led")
 	o.SaleLed.Since = feature.ServiceRouting
+	o.Segmented = operators.Emits[Segmented](d, "customer.segmented")
+	o.Segmented.Since = feature.Segments
 	o.Message = operators.On(d, "member.told", o.handleMessage)
 	o.Handover = operators.On(d, "member.handed", o.receiveHandover)
 	o.Requests.Declare(d)
@@ -77,6 +91,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.inactivityTimer = operators.OnTimer(d, "look", operators.LogClock, o.checkInactivity)
 	o.workTimer = operators.OnTimer(d, "work", operators.LogClock, o.continueWork)
 	o.ratesTimer = operators.OnTimer(d, "rates", operators.LogClock, o.checkRates)
+	o.segmentTimer = operators.OnTimer(d, "review", operators.LogClock, o.reviewSegments)
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Locations = operators.Reads[event.Location](d, "locations")
@@ -617,6 +632,36 @@ func (x *Large) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Segmented) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Strings(e, x.Segments).String(x.Reason).Int(x.Policy).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "segments", &x.Segments)
+		d.Fields(3).String(&x.Reason).Int(&x.Policy).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Reason)).AddStrings(x.Segments)
+	} else {
+		state.VisitStrings(v, "segments", &x.Segments)
+		v.String("reason", &x.Reason)
+		v.Int("policy", &x.Policy)
+		v.Int("moves", &x.Moves)
+	}
+}
+
+func (x *Membership) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Strings(e, x.Segments).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "segments", &x.Segments)
+		d.Fields(1).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStrings(x.Segments)
+	} else {
+		state.VisitStrings(v, "segments", &x.Segments)
+		v.Int("moves", &x.Moves)
+	}
+}
+
 func (x *Conversions) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Home).Int(x.LastEarlierDay).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }))
@@ -746,6 +791,9 @@ func (x *Member) Visit(v state.Visitor) {
 		e.End(e.Fields(16).String(x.OwnID).Int(int64(x.FirstSeen)).String(x.Customer).Bool(x.Published).String(x.AliasOf).Int(x.Version).String(x.Tier).String(x.Stage).
 			String(x.Strategy).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Bool(x.Identified).Int(x.TimelineRows).Int(x.Consents).
 			Struct(e, &x.Whereabouts).Int(x.Moves).Bool(x.Erased))
+		if e.Level() >= feature.Segments && (x.Following != nil) {
+			e.End(e.Fields(1).Optional(e, x.Following != nil, x.Following))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.OwnID).Int((*int64)(&x.FirstSeen)).String(&x.Customer).Bool(&x.Published).String(&x.AliasOf).Int(&x.Version).String(&x.Tier).
 			String(&x.Stage).String(&x.Strategy)
@@ -753,9 +801,15 @@ func (x *Member) Visit(v state.Visitor) {
 		d.Fields(3).Bool(&x.Identified).Int(&x.TimelineRows).Int(&x.Consents)
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		d.Fields(2).Int(&x.Moves).Bool(&x.Erased)
+		if d.Level() >= feature.Segments && d.VisitsRare(false) {
+			state.VisitOptional(v, "following", &x.Following)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(88+len(x.OwnID)+len(x.Customer)+len(x.AliasOf)+len(x.Tier)+len(x.Stage)+len(x.Strategy)).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(true, &x.Whereabouts)
+		if b.Level() >= feature.Segments && (x.Following != nil) {
+			b.Add(5).AddStruct(x.Following != nil, x.Following)
+		}
 	} else {
 		v.String("name", &x.OwnID)
 		v.Time("first", &x.FirstSeen)
@@ -773,6 +827,9 @@ func (x *Member) Visit(v state.Visitor) {
 		state.VisitStruct(v, "stay", &x.Whereabouts)
 		v.Int("moves", &x.Moves)
 		v.Bool("erased", &x.Erased)
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Following != nil) {
+			state.VisitOptional(v, "following", &x.Following)
+		}
 	}
 }
 
@@ -962,21 +1019,48 @@ func (x *View) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Strings(e, x.Aliases).String(x.Moved))
+		if e.Level() >= feature.Segments && (len(x.Segments) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Segments))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "portrait", &x.Profile)
 		state.VisitStrings(v, "identifiers", &x.Identifiers)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		d.Fields(1).String(&x.Moved)
+		if d.Level() >= feature.Segments && d.VisitsRare(false) {
+			state.VisitStrings(v, "segments", &x.Segments)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStrings(x.Aliases)
+		if b.Level() >= feature.Segments && (len(x.Segments) > 0) {
+			b.Add(5).AddStrings(x.Segments)
+		}
 	} else {
 		state.VisitStruct(v, "portrait", &x.Profile)
 		state.VisitStrings(v, "identifiers", &x.Identifiers)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		v.String("moved", &x.Moved)
+		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0) {
+			state.VisitStrings(v, "segments", &x.Segments)
+		}
+	}
+}
+
+func (x *Following) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Strings(e, x.Segments).Int(x.Policy).Int(int64(x.Due)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "segments", &x.Segments)
+		d.Fields(2).Int(&x.Policy).Int((*int64)(&x.Due))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStrings(x.Segments)
+	} else {
+		state.VisitStrings(v, "segments", &x.Segments)
+		v.Int("policy", &x.Policy)
+		v.Time("due", &x.Due)
 	}
 }
 

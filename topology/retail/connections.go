@@ -126,6 +126,7 @@ func (g *graph) connectIdentities() {
 	topology.Connect(g.b, c.Merged, d.Merged)
 	topology.Connect(g.b, c.Split, d.Split)
 	topology.Connect(g.b, c.Valued, d.Valued)
+	topology.Connect(g.b, c.Segmented, g.membership.Segmented, aside)
 	topology.Connect(g.b, c.RateMissing, g.reference.RateMissing, aside)
 }
 

@@ -77,6 +77,7 @@ const (
 	StageCoupon       = "coupon"
 	StageLedger       = "ledger"
 	StageAccount      = "account"
+	StageMembership   = "membership"
 	StageEPCISEvent   = "epcis_event"
 	StageEPCISObject  = "epcis_object"
 	StageEPCISBooking = "epcis_booking"
@@ -100,6 +101,7 @@ const (
 	TopicCustomers    = "customers"
 	TopicCredits      = "credits"
 	TopicService      = "service"
+	TopicSegments     = "segments"
 	TopicDeadLetters  = "dead-letters" // the core's own
 )
 
@@ -108,7 +110,7 @@ func DefaultTopics() map[string]string {
 	names := map[string]string{}
 	for _, alias := range []string{
 		TopicSales, TopicStock, TopicInteractions, TopicClicks, TopicBeacons, TopicRFID, TopicIdentities, TopicReference,
-		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicDeadLetters,
+		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicSegments, TopicDeadLetters,
 	} {
 		names[alias] = "retail." + alias
 	}
@@ -160,6 +162,7 @@ type graph struct {
 	coupon       *coupon.Coupon
 	ledger       *credit.Ledger
 	account      *credit.Accounts
+	membership   *customer.Memberships
 	epcis        *trace.Event
 	object       *trace.Object
 	booking      *trace.Booking
@@ -174,6 +177,7 @@ func Plan() (*topology.Plan, error) {
 	topology.InputTopic(b, TopicReference, true) // other events refer to it, so it is read first
 	topology.OptionalOutput(b, TopicCredits)
 	topology.OptionalOutput(b, TopicService)
+	topology.OptionalOutput(b, TopicSegments)
 	g := &graph{b: b}
 	g.reference = topology.Attach(b, StageReference, &reference.Operator{})
 	g.policy = topology.Attach(b, StagePolicy, &policy.Operator{})
@@ -223,6 +227,7 @@ func Plan() (*topology.Plan, error) {
 	g.ledger = topology.Attach(b, StageLedger, &credit.Ledger{})
 	g.account = topology.Attach(b, StageAccount, &credit.Accounts{})
 	g.statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
+	g.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	g.connectStages()
 	return b.Build()
 }

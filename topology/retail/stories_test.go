@@ -117,7 +117,7 @@ func who(t *testing.T, story *operatortest.Story, d *datadriven.TestData) string
 	view := answer.(*customer.View)
 	var out strings.Builder
 	fmt.Fprintln(&out, operatortest.Print(view, "identifiers", "portrait.customer", "portrait.visits", "portrait.purchases",
-		"portrait.interests.sku", "portrait.interests.viewed", "portrait.interests.tried", "portrait.cases", "portrait.traits.trait", "portrait.traits.value"))
+		"portrait.interests.sku", "portrait.interests.viewed", "portrait.interests.tried", "portrait.cases", "portrait.traits.trait", "portrait.traits.value", "segments"))
 	fmt.Fprintln(&out, operatortest.Print(&view.Profile.Value, "index", "terms", "tier", "stage", "strategy"))
 	if d.HasArg("timeline") {
 		for i := range view.Timeline {

@@ -28,7 +28,7 @@ import (
 // newDemo connects dev's output records to the screen and, on the wall clock, to the
 // sample shop, which reacts to them as a warehouse and its staff would.
 func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
-	demo = &cli.Demo{Topics: []string{retail.TopicAllocations, retail.TopicAlerts, retail.TopicCustomers, retail.TopicService, retail.TopicCredits, retail.TopicDeadLetters}}
+	demo = &cli.Demo{Topics: []string{retail.TopicAllocations, retail.TopicAlerts, retail.TopicCustomers, retail.TopicService, retail.TopicCredits, retail.TopicSegments, retail.TopicDeadLetters}}
 	var shop *sample.Shop
 	switch {
 	case env.NoSample:

@@ -56,6 +56,7 @@ func renderCustomer(a *httpapi.Customer, w *ui.Page) {
 		{"known by", strings.Join(a.Identifiers, ", ")},
 		{"also", strings.Join(a.Aliases, ", ")},
 		{"traits", formatTraits(a.Traits)},
+		{"segments", strings.Join(a.Segments, ", ")},
 		{"worth", formatIndex(&a.Value)},
 		{"because", explainIndex(&a.Value.Terms)},
 		{"treat", joinNonEmpty(a.Value.Strategy, ": ", strings.Join(a.Value.Entitlements, ", "))},

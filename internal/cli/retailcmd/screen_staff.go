@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-// staffLines words the records about service, coupons, credit and scores. It never shows a coupon's code.
+// staffLines words the records about service, coupons, credit, segments and scores. It never shows a coupon's code.
 var staffLines = map[string]lineFormat{
 	"contact.assigned": describeAs(func(r *event.ContactAssigned) (string, string) {
 		return "assigned", fmt.Sprintf("%s contact to %s: %s", r.About.Medium, cmp.Or(r.Agent, "the robot"), r.Because)
@@ -37,6 +37,12 @@ var staffLines = map[string]lineFormat{
 	"coupon.accepted": describeAs(func(r *event.Redemption) (string, string) { return "redeemed", describeRedemption(r) }),
 	"coupon.declined": describeAs(func(r *event.Redemption) (string, string) { return "declined", describeRedemption(r) }),
 	"credit.booked":   describeAs(describeBooking),
+	"segment.entered": describeAs(func(r *event.SegmentChanged) (string, string) {
+		return "entered", "segment " + r.Segment + " (" + r.Reason + ")"
+	}),
+	"segment.left": describeAs(func(r *event.SegmentChanged) (string, string) {
+		return "left", "segment " + r.Segment + " (" + r.Reason + ")"
+	}),
 	"points.booked": describeAs(func(r *event.PointsBooked) (string, string) {
 		return "points", fmt.Sprintf("%+d for %s: %s", r.Points, r.Kind, r.Because)
 	}),

@@ -12,7 +12,7 @@ import (
 
 // The shop's club shows the features that policies switch on. This file sets it up, and member.go has what its members do.
 
-const clubLevel = max(feature.Credits, feature.ServiceRouting, feature.Coupons, feature.PlaceScores)
+const clubLevel = max(feature.Credits, feature.ServiceRouting, feature.Coupons, feature.PlaceScores, feature.Segments)
 
 // Names to look up.
 const (
@@ -35,20 +35,28 @@ var (
 		{Trait: "age_band", Values: []string{"18-24", "25-34", "35-49", "50-plus"}},
 		{Trait: "life_stage", Values: []string{"student", "single", "parent", "retired"}},
 	}
+	segments = []event.Segment{
+		{Segment: "prospects", When: "customer.stage == 'interested' && customer.purchases == 0", Purpose: "marketing", Live: true},
+		{Segment: "young-buyers", When: "customer.purchases > 0 && ['age_band:18-24', 'age_band:25-34'].exists(t, t in customer.traits)", Purpose: "marketing", Live: true},
+		{Segment: "lapsed", When: "customer.purchases > 0 && customer.days_since_purchase >= 90", Purpose: "marketing", Live: true},
+		{Segment: "online-and-store", When: "'own_online' in customer.channels && 'own_store' in customer.channels"},
+	}
 )
 
 // EnableFeatures publishes the policies that are off by default, unless a user has published them. forShop adapts them to the sample shop.
 func EnableFeatures(ctx context.Context, cluster Cluster, forShop bool) error {
 	credit, service, coupons, scores := event.DefaultCreditPolicy(), event.DefaultServicePolicy(), event.DefaultCouponsPolicy(), event.DefaultScoresPolicy()
 	credit.Enabled, service.Enabled, coupons.Enabled, scores.Enabled = true, true, true, true
+	policies := []*event.PolicyPublished{{Name: "credit", Credit: credit}, {Name: "service", Service: service}, {Name: "coupons", Coupons: coupons},
+		{Name: "scores", Scores: scores}, {Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}}
 	if forShop {
+		policies = append(policies, &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{Declared: segments, ReviewEvery: state.Day}})
 		service.RobotKinds = []string{robotKind}
 		// The bars are so high that a few rejections show. Most of the sample's receipts are anonymous.
 		const percent = state.One / 100
 		scores.Service.Bar, scores.Execution.Bar, scores.Execution.Recovered, scores.Execution.KnownCustomers = 90*percent, 90*percent, 95*percent, 5*percent
 	}
-	for _, p := range []*event.PolicyPublished{{Name: "credit", Credit: credit}, {Name: "service", Service: service}, {Name: "coupons", Coupons: coupons},
-		{Name: "scores", Scores: scores}, {Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}} {
+	for _, p := range policies {
 		p.Author, p.Comment = "sample", "switched on by anabranch dev"
 		if _, err := cluster.ReplaceDefault(ctx, p); err != nil {
 			return err

@@ -98,6 +98,9 @@ var CouponBugs = []string{
 	"coupon: a merge forgets the alias's coupons",
 }
 
+// SegmentBugs show only where segments are live.
+var SegmentBugs = []string{"segment: an alias stays in its segments"}
+
 // CreditBugs show only where sales are credited.
 var CreditBugs = []string{
 	"credit: a late link credits a sale twice",
@@ -136,7 +139,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, DivisionBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

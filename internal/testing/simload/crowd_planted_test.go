@@ -31,6 +31,11 @@ func TestPlantedBugsOfCredit(t *testing.T) {
 	})
 }
 
+// TestPlantedBugsOfSegments checks that the comparison of the topic with the profiles finds its bug.
+func TestPlantedBugsOfSegments(t *testing.T) {
+	findPlantedBugs(t, planted.SegmentBugs, runSegments, map[string]string{"segment: an alias stays in its segments": "the topic says true, the profile false"})
+}
+
 // findPlantedBugs wants that for each bug, the first seed that fails shows the bug's symptom.
 func findPlantedBugs(t *testing.T, bugs []string, run func(seed uint64) (*sim.Report, error), symptoms map[string]string) {
 	const seeds = 10

@@ -86,6 +86,8 @@ func NewSuite(groups int) (*operatortest.Suite, error) {
 			"contact.queued":      {"contact", "customer", "skill", "position", "because"},
 			"contact.ended":       {"contact", "agent", "reason"},
 			"customer.split":      {"customer", "other"},
+			"segment.entered":     {"customer", "segment", "reason"},
+			"segment.left":        {"customer", "segment", "reason"},
 			"customer.value":      {"index", "terms.channels", "tier", "stage", "strategy"},
 		}}, nil
 }

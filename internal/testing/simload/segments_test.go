@@ -1,0 +1,18 @@
+package simload_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/internal/testing/simload"
+)
+
+// A consumer of the topic ends with the segments of the profiles, whatever happens to people, shards and leaders.
+func TestSegments(t *testing.T) {
+	runCrowd(t, runSegments, "segment.entered: activity", "segment.entered: identity", "segment.left: identity",
+		"segment.left: consent", "segment.left: merged", "segment.left: erased")
+}
+
+func runSegments(seed uint64) (*sim.Report, error) {
+	return simload.RunSegments(crowdConfig("TestSegments", seed), 150)
+}

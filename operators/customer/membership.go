@@ -1,0 +1,65 @@
+package customer
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+)
+
+// Memberships publishes who enters and leaves live segments. Its key is a customer id.
+//
+// Homes send whole lists, and this stage publishes how each differs from the one before. The records
+// of an id and a segment therefore alternate, whichever homes the lists come from.
+type Memberships struct {
+	Segmented operators.In[Segmented] `name:"customer.segmented" call:"publishChanges" since:"feature.Segments"`
+
+	Entered operators.Out[event.SegmentChanged] `name:"segment.entered" topic:"segments"`
+	Left    operators.Out[event.SegmentChanged] `name:"segment.left" topic:"segments"`
+
+	// An id has one of these rows. An empty list is kept only to refuse older ones.
+	current operators.Table[Membership] `name:"current" rows:"1" opts:"inline" erase:"by_handler"`
+	emptied operators.Table[Membership] `name:"emptied" lifetime:"30*state.Day" erase:"remains"`
+}
+
+// Segmented ("customer.segmented") lists all live segments of a customer id.
+type Segmented struct {
+	Segments []string `v:"segments"`
+	Reason   string   `v:"reason"`
+	Policy   int64    `v:"policy"` // version
+	Moves    int64    `v:"moves"`  // of the founder: one home's lists arrive in order, but a later home's may overtake them
+}
+
+// Membership is what is published about a customer id.
+type Membership struct {
+	Segments []string `v:"segments"`
+	Moves    int64    `v:"moves"`
+}
+
+func (o *Memberships) publishChanges(c operators.Context, e *Segmented) error {
+	before, known := o.current.Get(c, "")
+	if !known {
+		before, _ = o.emptied.Get(c, "")
+	}
+	if e.Moves < before.Moves {
+		return nil
+	}
+	publish := func(out operators.Out[event.SegmentChanged], names, except []string) {
+		for _, name := range names {
+			if !slices.Contains(except, name) {
+				out.Emit(c, c.Key(), &event.SegmentChanged{Customer: c.Key(), Segment: name, Reason: e.Reason,
+					Policy: event.PolicyRef{Name: policy.NameSegments, Version: e.Policy}})
+			}
+		}
+	}
+	publish(o.Left, before.Segments, e.Segments)
+	publish(o.Entered, e.Segments, before.Segments)
+	keep, drop := o.current, o.emptied
+	if len(e.Segments) == 0 {
+		keep, drop = drop, keep
+	}
+	drop.Delete(c, "")
+	keep.Set(c, "", Membership{Segments: e.Segments, Moves: e.Moves})
+	return nil
+}

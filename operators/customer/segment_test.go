@@ -1,0 +1,109 @@
+package customer_test
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"testing"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// After every event, the records add up to the segments that queries give.
+func TestSegmentRecordsFollowProfiles(t *testing.T) {
+	for name, plan := range map[string]*topology.Plan{"small homes": planOf(t), "large homes": planWithLimits(t, 2, 200)} {
+		for seed := range uint64(8) {
+			t.Run(fmt.Sprint(name, " ", seed), func(t *testing.T) { followRandomSegments(t, plan, seed) })
+		}
+	}
+}
+
+func followRandomSegments(t *testing.T, plan *topology.Plan, seed uint64) {
+	rig, err := operatortest.NewRigOf(1+int(seed%2), plan, start)
+	o, r, folded, records := &observer{t: t, rig: rig}, rand.New(rand.NewPCG(seed, 9)), map[string]bool{}, 0
+	o.must(nil, err)
+	rig.Emitted = func(rec *operators.Record) {
+		switch e := rec.Payload.Value.(type) {
+		case *operators.DeadLetter:
+			t.Errorf("dead letter %s at %s", e.Code, e.Stage)
+		case *event.SegmentChanged:
+			pair := e.Customer + " " + e.Segment
+			if records++; folded[pair] == (rec.Type == "segment.entered") {
+				t.Errorf("%s of %s does not alternate", rec.Type, pair)
+			}
+			if folded[pair] = !folded[pair]; !folded[pair] {
+				delete(folded, pair)
+			}
+		}
+	}
+	publishSegments := func() {
+		o.tell(&happening{typ: "policy.published", e: &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{ReviewEvery: state.Minute,
+			Declared: []event.Segment{{Segment: "all", When: "true", Purpose: "marketing", Live: true},
+				{Segment: "fond", When: fmt.Sprint("customer.favourites > ", r.IntN(3)), Purpose: "marketing", Live: true}}}}})
+		o.must(rig.Step(state.Minute))
+	}
+	publishSegments()
+	const devices = 8
+	pick := func() event.Identifier { return event.IdentifierOf(fmt.Sprint("device:", r.IntN(devices))) }
+	var links [][]event.Identifier
+	for step := range 80 {
+		ids, at := []event.Identifier{pick(), pick()}, rig.Now()-state.Time(r.IntN(600))*state.Second // a late event may rename its customer
+		switch n := r.IntN(30); {
+		case n == 0:
+			publishSegments()
+		case n == 1 && step > 50:
+			o.tell(&happening{typ: "subject.erased", e: &event.SubjectErased{Identifiers: ids[:1]}})
+		case n < 4: // the employee's former device is a customer's again
+			o.tell(&happening{typ: "staff", e: &event.Staff{Staff: "G", Role: "guide", Own: ids[:1]}})
+		case n < 11 && ids[0] != ids[1]:
+			links = append(links, ids)
+			o.tell(&happening{typ: "identity.linked", e: &event.IdentityLinked{Identifiers: ids, Authenticated: true}})
+		case n < 16 && len(links) > 0:
+			o.tell(&happening{typ: "identity.split", e: &event.IdentitySplit{Identifiers: links[r.IntN(len(links))]}})
+		case n < 24:
+			o.tell(&happening{typ: "consent.changed", time: at, e: &event.ConsentChanged{Identifiers: ids[:1], Purpose: "marketing", Granted: n < 22}})
+		default:
+			o.tell(&happening{typ: "person.told", e: &event.ActivityRecorded{Identifiers: ids[:1], Fact: event.Fact{Kind: "product.favourited", SKU: fmt.Sprint(n), Time: at}}})
+		}
+		o.must(rig.Step(state.Second))
+		want := map[string]bool{}
+		for i := range devices {
+			if view := o.lookUp(fmt.Sprint("device:", i)); view != nil {
+				for _, segment := range view.Segments {
+					want[view.Profile.Customer+" "+segment] = true
+				}
+			}
+		}
+		if !maps.Equal(folded, want) {
+			t.Fatalf("after step %d the records give %v; want %v", step, folded, want)
+		}
+	}
+	if records == 0 {
+		t.Fatal("nobody ever entered a segment")
+	}
+}
+
+// A list from a former home must not bring an erased customer back into a segment.
+func TestOvertakenSegmentsAreDropped(t *testing.T) {
+	b := topology.New("memberships")
+	topology.Attach(b, "membership", &customer.Memberships{})
+	topology.FeedPort(b, "lists", "membership<customer.segmented", func(*customer.Segmented) string { return "c-1" })
+	plan, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	rig, err := operatortest.NewRig(plan, start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, e := range []*customer.Segmented{{Moves: 1, Reason: event.SegmentErased}, {Segments: []string{"a"}}, {Segments: []string{"a"}, Moves: 1}} {
+		if effects, err := rig.Tell("customer.segmented", e, operatortest.Envelope{}); err != nil || len(effects.Records) != i/2 {
+			t.Errorf("Tell(%+v) = %+v, %v; want %d records", e, effects, err, i/2)
+		}
+	}
+}

@@ -1,0 +1,50 @@
+package policy
+
+import (
+	"strings"
+	"testing"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+func TestCheckSegments(t *testing.T) {
+	for want, declared := range map[string][]event.Segment{
+		`declared[0].segment: "Big Spenders" is not`:       {{Segment: "Big Spenders", When: "true"}},
+		`declared[1].segment: "a" is there twice`:          {{Segment: "a", When: "true"}, {Segment: "a", When: "true"}},
+		"declared[0].when: is missing":                     {{Segment: "a"}},
+		"customer.age is not in the vocabulary":            {{Segment: "a", When: "customer.age > 3"}},
+		"declared[0].when: not_bool":                       {{Segment: "a", When: "customer.tier"}},
+		"purpose: is missing; a live segment needs":        {{Segment: "a", When: "true", Live: true}},
+		"purpose: is missing; medium and brand":            {{Segment: "a", When: "true", Medium: "email"}},
+		`declared[0].purpose: "ads" is none of [marketing`: {{Segment: "a", When: "true", Purpose: "ads"}},
+		"33 segments, at most 32":                          make([]event.Segment, 33),
+	} {
+		got := CheckInDetail(&event.PolicyPublished{Name: NameSegments, Segments: &event.SegmentsPolicy{Declared: declared, ReviewEvery: state.Day}})
+		if len(got) != 1 || !strings.Contains(got[0], want) {
+			t.Errorf("CheckInDetail(%+v) = %q; want %q", declared, got, want)
+		}
+	}
+}
+
+func TestSegmentVariables(t *testing.T) {
+	const now = 100 * state.Day
+	p := &event.CustomerProfile{Last: now, Visits: 2, Purchases: 3, Cases: []string{"k"}, Brands: []string{"Halda"}, Media: []string{"email"},
+		Value: event.CustomerValue{Tier: "gold", Stage: "loyal", Strategy: "keep", Trend: "steady", Index: 15 * state.One / 2,
+			Entitlements: []string{"lounge"}, Terms: event.ValueTerms{Channels: []string{"social"}}},
+		Interests:  []event.Interest{{Favourite: true, InCart: 4}, {InCart: 1}},
+		Bought:     []event.Interest{{Category: "returned", LastBought: now}, {Category: "shoes", Bought: 1, LastBought: now - 9*state.Day + 1}},
+		FirstTouch: &event.Touch{Time: now - 30*state.Day}, LastTouch: &event.Touch{Time: now - 6*state.Day},
+		Stages: []event.BrandStage{{Brand: "Halda", Stage: "aware"}}, Tastes: []event.Taste{{Category: "hats"}}, Traits: []event.Trait{{Trait: "a", Value: "b"}}}
+	for _, when := range strings.Fields(`tier=='gold' stage=='loyal' strategy=='keep' trend=='steady' value==7 visits==2 purchases==3 cases==1
+		favourites==1 in_cart==5 days_since_first_seen==30 days_since_seen==6 days_since_purchase==8 traits==['a:b'] entitlements==['lounge']
+		channels==['social'] media==['email'] brand_stages==['Halda:aware'] liked_brands==['Halda'] liked_categories==['hats'] bought_categories==['shoes']`) {
+		s, err := NewSegmenter(&event.SegmentsPolicy{Declared: []event.Segment{{Segment: "s", When: "customer." + when}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if full, empty := s.ListSegments(p, now), s.ListSegments(&event.CustomerProfile{Last: now}, now); len(full) != 1 || len(empty) != 0 {
+			t.Errorf("segments by %s = %v, and of an empty profile %v; want one and none", when, full, empty)
+		}
+	}
+}
