@@ -18,6 +18,7 @@ import (
 // state. Each request is a pair of methods: one routes it, the other serves it on the leader.
 type requests struct {
 	cfg        *Config
+	dir        *directory
 	placements *placements
 	replicas   *replicas
 	router     *router
@@ -75,8 +76,10 @@ func (rq *requests) serveAsk(ctx context.Context, q *askRequest) (*askAnswer, er
 }
 
 func (rq *requests) submitEvent(ctx context.Context, e operators.Event, answer bool) (connectors.Reply, error) {
-	if level := rq.replicas.highestLevel(); level < core.Level { // a call to the leader is encoded at it
-		leader.RejectAboveLevel(&e, level, rq.cfg.Plan, new(state.LevelCheck))
+	if rq.replicas.highestLevel() < core.Level {
+		if err := rq.fitToLevel(ctx, &e); err != nil {
+			return connectors.Reply{}, err
+		}
 	}
 	q := &submitRequest{Event: e, Answer: answer}
 	shard, err := rq.shardOfEvent(&q.Event)
@@ -85,6 +88,38 @@ func (rq *requests) submitEvent(ctx context.Context, e operators.Event, answer b
 	}
 	a, err := routeToShard(ctx, rq.router, shard, callSubmit, atMostOnce, q, rq.serveSubmit)
 	return a.toReply(), err
+}
+
+// fitToLevel rejects or trims an event that needs a higher feature level than this node has applied, because a
+// call to the leader is encoded at that one. New replicas begin at the first level, so such an event first waits
+// for the level that the cluster was formed at.
+func (rq *requests) fitToLevel(ctx context.Context, e *operators.Event) error {
+	level, input, check := rq.replicas.highestLevel(), rq.cfg.Plan.Input(e.Type), new(state.LevelCheck)
+	if e.Payload.Value != nil && (input != nil && input.Since > level || check.FindLostField(e.Payload.Value, uint8(level)) != "") {
+		if err := rq.awaitFoundingLevel(ctx); err != nil {
+			return err
+		}
+	}
+	leader.RejectAboveLevel(e, rq.replicas.highestLevel(), rq.cfg.Plan, check)
+	return nil
+}
+
+func (rq *requests) awaitFoundingLevel(ctx context.Context) error {
+	if !rq.router.gate.isOpen() {
+		return errNotFormed
+	}
+	defer rq.router.waiting.Add(-1)
+	if rq.router.waiting.Add(1) > int64(rq.cfg.MaxRequests) {
+		return connectors.ErrOverloaded
+	}
+	ctx, cancel := context.WithTimeout(ctx, leaderTimeout)
+	defer cancel()
+	for founding := rq.dir.identity().Level; rq.replicas.highestLevel() < founding; {
+		if !rq.router.changes.waitBriefly(ctx) {
+			return fmt.Errorf("%w: this node has not applied feature level %d yet", connectors.ErrUnavailable, founding)
+		}
+	}
+	return nil
 }
 
 func (rq *requests) serveSubmit(ctx context.Context, q *submitRequest) (*replyAnswer, error) {

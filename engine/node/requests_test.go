@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 
 	"anabranch.dev/connectors"
@@ -108,4 +109,31 @@ func TestForwarding(t *testing.T) {
 	if list, err := other.Nodes(ctx); err != nil || list[gone].Unreachable == "" {
 		t.Errorf("Nodes = %+v, %v; want a reason why node %d does not answer", list, err, gone+1)
 	}
+}
+
+// An event that comes before the first leader is not refused for a level that the cluster is about to have.
+func TestFirstEventWaitsForFoundingLevel(t *testing.T) {
+	t.Parallel()
+	r, ctx := newRig(t, 3, nil), patient(t)
+	r.startAll()
+	var submitters sync.WaitGroup
+	defer submitters.Wait()
+	for _, n := range r.nodes {
+		submitters.Go(func() {
+			e := countertest.Event(n.cfg.ID, "a", 1)
+			e.Payload.Value.(*countertest.Added).More = 5 // a field of level 2
+			select {
+			case <-n.router.gate.opened:
+			case <-ctx.Done():
+			}
+			reply, err := n.Submit(ctx, e, false)
+			for leaderless(err) && ctx.Err() == nil {
+				reply, err = n.Submit(ctx, e, false)
+			}
+			if err != nil || reply.Outcome != core.OutcomeApplied && reply.Outcome != core.OutcomeDuplicate {
+				t.Errorf("Submit at %s = %+v, %v; want it applied", n.cfg.ID, reply, err)
+			}
+		})
+	}
+	r.nodes[0].mustForm()
 }

@@ -16,7 +16,6 @@ import (
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/sample"
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
@@ -34,7 +33,7 @@ func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
 	case env.NoSample:
 		demo.Banner = "  sample   off\n"
 		if env.Fresh && env.Clock == node.ClockWall { // a replay and stored data must give what they gave before
-			demo.Prepare = sampleCluster{env}.enableFeatures
+			demo.Prepare = func(ctx context.Context) error { return sample.EnableFeatures(ctx, sampleCluster{env}, false) }
 		}
 	case env.Clock == node.ClockReplay:
 		demo.Banner = "  sample   off under the replay clock; the replay command brings events\n"
@@ -174,21 +173,6 @@ func (c sampleCluster) ReadLevel(ctx context.Context) (int, error) {
 		return err
 	})
 	return status.LevelInForce, err
-}
-
-// enableFeatures is for a new cluster, which would refuse the policies until it has put its level in force.
-func (c sampleCluster) enableFeatures(ctx context.Context) error {
-	err := retryRequest(ctx, func() error {
-		level, err := c.ReadLevel(ctx)
-		if err == nil && level < feature.Newest {
-			return connectors.ErrUnavailable
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return sample.EnableFeatures(ctx, c, false)
 }
 
 // retryRequest repeats a request while its subject or a leader is missing.
