@@ -33,8 +33,8 @@ func newTill(t *testing.T, level uint64, groups int) till {
 	return till{t, rig}
 }
 
-// tell returns the code of an event's dead letter, or "".
-func (s till) tell(eventType string, e state.Visitable) (code string) {
+// sendEvent returns the code of an event's dead letter, or "".
+func (s till) sendEvent(eventType string, e state.Visitable) (code string) {
 	s.t.Helper()
 	effects, err := s.Tell(eventType, e, operatortest.Envelope{})
 	if err != nil {
@@ -49,11 +49,11 @@ func (s till) tell(eventType string, e state.Visitable) (code string) {
 }
 
 func (s till) sell(receipt string, lines ...event.Line) string {
-	return s.tell("sale.completed", &event.SaleCompleted{Receipt: receipt, Channel: "own_store", Location: "shop", Currency: "EUR", Lines: lines})
+	return s.sendEvent("sale.completed", &event.SaleCompleted{Receipt: receipt, Channel: "own_store", Location: "shop", Currency: "EUR", Lines: lines})
 }
 
 func (s till) takeBack(document, receipt, sku string, units int64) string {
-	return s.tell("return.received", &event.ReturnReceived{Document: document, Location: "shop", Receipt: receipt, ReceiptLocation: "shop",
+	return s.sendEvent("return.received", &event.ReturnReceived{Document: document, Location: "shop", Receipt: receipt, ReceiptLocation: "shop",
 		ReceiptDay: "2024-10-04", Lines: []event.Line{{Line: 1, SKU: sku, Quantity: units}}})
 }
 
@@ -92,7 +92,7 @@ func TestReceiptOfAnEarlierLevel(t *testing.T) {
 // Its rows hold the longest SKUs, also once something of each has come back.
 func TestLongReceipt(t *testing.T) {
 	s, long := newTill(t, 6, 1), strings.Repeat("x", event.MaxText-3)
-	s.tell("product", &event.Product{SKU: long, Parts: []event.BundlePart{{SKU: long + "a", Quantity: 1}, {SKU: long + "b", Quantity: 2}}})
+	s.sendEvent("product", &event.Product{SKU: long, Parts: []event.BundlePart{{SKU: long + "a", Quantity: 1}, {SKU: long + "b", Quantity: 2}}})
 	var lines []event.Line
 	for i := range int64(100) {
 		lines = append(lines, event.Line{Line: i + 1, SKU: long, Quantity: 1, UnitPrice: 10 * state.One})
