@@ -37,7 +37,7 @@ func TestClubShowsEveryFeature(t *testing.T) {
 		r.sent = nil
 	}
 	want := map[string]int{"coupon.bundled": 2, "coupon.granted": 6, "coupon.refused": 2, "coupon.accepted": 2, "coupon.declined": 1,
-		"skill_group": 4, "robot": 2, "queue": 2, "own_agent": 2, "contact.ended": 10, "contact_captured": 2, "sale_saved": 1, "segment.entered": 4, "segment.left": 2,
+		"skill_group": 4, "robot": 2, "queue": 2, "own_agent": 2, "contact.ended": 10, "contact_captured": 2, "sale_saved": 1, "young-buyers": 2, "segment.left": 2,
 		event.CreditAssister: 1, event.CreditService: 2, event.CreditMedia: 2, event.CreditReferrer: 1, "execution.alert": 1, "message.dead_lettered": 0}
 	for what, n := range want {
 		if seen[what] != n {
@@ -58,6 +58,8 @@ func (r *rig) reactToRecord(record *operators.Record, seen map[string]int) {
 		if e.Claim != nil {
 			r.HandleGrant(event.EventRef{Source: "sample", ID: e.Claim.ID}, e.Coupon) // inside the cluster, the id stands for the code
 		}
+	case *event.SegmentChanged:
+		seen[e.Segment]++
 	case *event.ContactAssigned:
 		seen[e.Reason]++
 	case *event.PointsBooked:
