@@ -125,7 +125,7 @@ func (a *api) registerLookups() error {
 		}
 		op := huma.Operation{Method: http.MethodGet, Path: l.Lookup.Route, OperationID: "get-" + l.Name, Summary: l.Lookup.Help,
 			Parameters: append(key, l.Parameters...)}
-		if !isShipped(l.NewAnswer()) {
+		if _, stated := a.rules["GET "+op.Path]; !stated || !isShipped(l.NewAnswer()) {
 			a.setRule("GET "+op.Path, allRightsOnly)
 		}
 		addRoute(a, op, nil, a.schemas.describeAnswer(l.QueryPort, l.nameSchema()), func(ctx context.Context, in *lookupInput) (*rawResponse, error) {

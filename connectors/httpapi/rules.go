@@ -8,7 +8,7 @@ var (
 )
 
 // routeRules says who may use each route. A route that has no rule, here or from [api.setRule], is
-// refused to everybody.
+// refused to everybody; a lookup without one needs all rights.
 var routeRules = map[string]rule{
 	"GET /healthz":  {Open: true},
 	"GET /readyz":   {Open: true},

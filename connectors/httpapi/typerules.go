@@ -23,9 +23,10 @@ var inputRules = map[string]rule{
 
 // eventRules holds the event types whose rule is not that of their topic.
 var eventRules = map[string]rule{
-	"coupon.redeemed": allow(scopeOwn, RoleOrders),
-	"subject.erased":  operatorsOnly,
-	event.TypeEPCIS:   allow(scopeNone, RoleAct),
+	"coupon.redeemed":  allow(scopeOwn, RoleOrders),
+	"subject.erased":   operatorsOnly,
+	"policy.published": operatorsOnly,
+	event.TypeEPCIS:    allow(scopeNone, RoleAct),
 }
 
 // findEventRule says who may send an event type. input is nil if the plan has no such type.
