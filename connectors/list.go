@@ -35,5 +35,5 @@ type Page struct {
 // Errors of a [Lister].
 var (
 	ErrBadCursor = errors.New("after is not the next of a page of this list")
-	ErrNoIndex   = errors.New("this node keeps no index, because its limits.index_memory is 0")
+	ErrNoIndex   = errors.New("this node keeps no index, because its limits.index_memory is 0B")
 )

@@ -34,7 +34,7 @@ const FilterLocation = "location"
 // FilterCustomer is the filter that takes a customer id. Its tags are customer ids or the keys of identifiers.
 const FilterCustomer = "customer"
 
-// Listing receives the items of one key. Each is an Add, followed by its tags, and by Show if it is wanted.
+// Listing receives the items of one key. Each is an Add, followed by its tags, and then by Show.
 type Listing interface {
 	// Add begins an item. Its id is unique among those of the key.
 	Add(id string, at state.Time)
@@ -46,6 +46,6 @@ type Listing interface {
 	IsWanted() bool
 	// Selects reports whether the page's filter accepts a value, for an item that shows only such parts.
 	Selects(filter, value string) bool
-	// Show gives the content of a wanted item.
+	// Show gives the content of the item. It is ignored unless that is wanted.
 	Show(item state.Visitable)
 }

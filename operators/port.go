@@ -125,6 +125,12 @@ func (p Publication[R]) Publish(c Context, row string, value R) {
 // Withdraw deletes a row for every reader in every group.
 func (p Publication[R]) Withdraw(c Context, row string) { c.Publish(p.PublicationPort, row, nil) }
 
+// Get returns a row as this group has it, which must not be changed, or nil.
+func (p Publication[R]) Get(r Reader, row string) *R {
+	value, _ := any(r.BroadcastRow(p.Table, row)).(*R)
+	return value
+}
+
 // Broadcast is a typed handle on a broadcast table that the stage reads.
 type Broadcast[R any] struct{ *ReadPort }
 

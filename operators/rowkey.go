@@ -13,6 +13,18 @@ func RowKey(parts ...string) string {
 	return string(b)
 }
 
+// SplitRowKey returns the parts of a [RowKey] of text, and last whatever follows them.
+func SplitRowKey(key string) (parts []string) {
+	for part := range strings.SplitSeq(key, "\x00") {
+		if rest, escaped := strings.CutPrefix(part, "\xff"); escaped && len(parts) > 0 {
+			parts[len(parts)-1] += "\x00" + rest
+		} else {
+			parts = append(parts, part)
+		}
+	}
+	return parts
+}
+
 // RowKeyBytes is the size of a buffer that fits most row keys.
 const RowKeyBytes = 96
 

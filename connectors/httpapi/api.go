@@ -122,7 +122,7 @@ func OpenAPI(plan *topology.Plan, version string) ([]byte, error) {
 	return contract.MarshalDocument(a.huma.OpenAPI())
 }
 
-// newAPI registers all operations. It fails only on a faulty lookup.
+// newAPI registers all operations. It fails only on a faulty list or lookup.
 func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	cfg.MaxBodyBytes = cmp.Or(cfg.MaxBodyBytes, 1<<20)
 	cfg.Timeout = cmp.Or(cfg.Timeout, 10*time.Second)
@@ -167,7 +167,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	a.registerSnapshots()
 	a.registerLive()
 	a.documentTypeRules()
-	return a, mux, a.registerLookups()
+	return a, mux, errors.Join(a.registerLists(), a.registerLookups())
 }
 
 // prepareRequest checks every request, and bounds all but the live feed.

@@ -20,6 +20,7 @@ import (
 // identifier's type and six digits of its pseudonym.
 type person struct {
 	*customer.View
+	home  string
 	index uint64 // log index of the home's group
 }
 
@@ -99,7 +100,7 @@ func (a *api) queryHome(ctx context.Context, home, key string, consistency conne
 		case err != nil:
 			return nil, err
 		case view.Moved == "":
-			return &person{view, index}, nil
+			return &person{view, home, index}, nil
 		}
 		home = view.Moved
 	}

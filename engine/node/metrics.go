@@ -26,6 +26,7 @@ func (rp *reporter) emitMetrics(emit metrics.Emit) {
 		emit("anabranch_node_alarms", help, metrics.Gauge, counts[false], "level", "warning")
 	}
 	rp.emitPeerMetrics(emit)
+	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
 	for _, slot := range rp.replicas.slots {
 		rp.emitSlotMetrics(slot, emit)
 		if g := slot.group(); g != nil {

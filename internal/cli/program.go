@@ -57,9 +57,10 @@ func (p *Program) Main() {
 // Execute runs one command and returns its exit code.
 func (p *Program) Execute(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	root := p.newFixedCommands()
-	// Only get needs the plan to be parsed. Help and completion are not there yet, and so find the root.
+	// Only get and list need the plan to be parsed. List, help and completion are not there yet, and so find the root.
 	if cmd, _, _ := root.Find(args); cmd == root || cmd.CommandPath() == p.Name+" get" {
 		p.addLookups(root)
+		p.addLists(root)
 	}
 	ui.EnforceUsage(root)
 	root.SetArgs(append([]string{}, args...)) // cobra replaces nil with os.Args
@@ -80,6 +81,7 @@ func (p *Program) Execute(ctx context.Context, args []string, stdout, stderr io.
 func (p *Program) NewRoot() *cobra.Command {
 	root := p.newFixedCommands()
 	p.addLookups(root)
+	p.addLists(root)
 	ui.EnforceUsage(root)
 	return root
 }

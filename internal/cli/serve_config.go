@@ -44,7 +44,7 @@ func (s *server) nodeConfig() assembly.Config {
 		Peer: c.Node.Peer, Advertise: c.Node.Advertise, Join: c.Cluster.Join, HTTP: advertisedAddr(http, c.Node.AdvertisedPeer()),
 		Shards: c.Cluster.Shards, Groups: c.Cluster.Groups, Lateness: c.Kafka.Lateness,
 		Durability: c.Cluster.Durability, Clock: c.Cluster.Clock,
-		HotMemory: c.Limits.HotMemory, SnapshotBytes: c.Limits.Log, MaxRecord: int(c.Limits.Record), Log: s.log,
+		HotMemory: c.Limits.HotMemory, IndexMemory: cmp.Or(c.Limits.IndexMemory, -1), SnapshotBytes: c.Limits.Log, MaxRecord: int(c.Limits.Record), Log: s.log,
 		Warnings: s.warnings,
 	}
 	if t := c.Peer.TLS; t != nil {

@@ -94,6 +94,7 @@ type Peer struct {
 type Limits struct {
 	Record      int64 // bytes of an incoming record
 	HotMemory   int64 // bytes of rows
+	IndexMemory int64 // bytes of the index of lists; 0: there is none
 	Log         int64 // bytes of log after which a group takes a snapshot
 	RequestRate int   // API requests per second
 

@@ -22,7 +22,9 @@ const (
 	minRecord    = 1 << 10
 	minHotMemory = 1 << 20
 	maxHotMemory = 1 << 50
-	minLog       = 1 << 20
+	// maxIndexMemory keeps the offsets within a shard below 32 bits, even if there is only one.
+	maxIndexMemory = 4 << 30
+	minLog         = 1 << 20
 )
 
 // allKeys binds every setting to its field and stores the defaults. Print uses this order.
@@ -77,6 +79,7 @@ func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 		key{"peer.tls.key_file", textVar(&p.peerTLS.Key, "", nil), true},
 		key{"limits.record", sizeVar(&l.Record, maxRecord, minRecord, maxRecord), false},
 		key{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, maxHotMemory), false},
+		key{"limits.index_memory", sizeVar(&l.IndexMemory, 256<<20, 0, maxIndexMemory), false},
 		key{"limits.log", sizeVar(&l.Log, 64<<20, minLog, 1<<40), false},
 		key{"limits.request_rate", numberVar(&l.RequestRate, 5000, 1, 1_000_000), false},
 		key{"limits.connections", numberVar(&l.Connections, 16384, 1, 1_000_000), false},

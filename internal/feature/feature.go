@@ -102,7 +102,7 @@ const (
 	JoinedShipments   = 6 // the lines of a shipment travel as one fact
 	LateSessionChecks = 6 // a live session is first looked at when it can have ended
 	LazyClaimIndex    = 6 // decided claims are indexed only once units must be taken back
-	ListedMovements   = 6 // a receipt keeps its units, and a transfer its origin and time, for lists
+	Lists             = 6 // receipts, transfers and proposed search terms keep what their lists show
 	LocationURIs      = 6 // EPCIS events may name a location by any URI
 	OneRowReceipts    = 6 // a short receipt holds its content in its own row
 	OrderChanges      = 6 // an order may be picked, readdressed, reopened, and edited by any source that says so

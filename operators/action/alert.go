@@ -29,6 +29,8 @@ type Alert struct {
 	Levels     []Level             `v:"levels"` // escalations so far
 
 	Stock *event.StockAlert `v:"stock" since:"feature.StockAlertLookup"` // of a stock alert, which has no offer, trigger or candidates
+
+	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 }
 
 func (a *Alert) isOpenAt(now state.Time) bool { return a.State == StateOpen && now <= a.Offer.Valid }

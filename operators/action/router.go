@@ -18,6 +18,8 @@ type AlertRouter struct {
 	Answered     operators.Out[event.AlertAnswered]    `name:"alert.answered"` // key customer
 	Explain      operators.Query[AlertQuestion, Alert] `name:"stock" call:"queryStockAlert"`
 
+	Products operators.Broadcast[event.Product] `name:"products"`
+
 	owners      operators.Table[AlertOwner]          `name:"owners" lifetime:"AlertOwnerKept" opts:"main" erase:"remains"` // one row
 	early       operators.Table[event.AlertAnswered] `name:"early" rows:"maxEarly" lifetime:"state.Day"`                   // answers that wait for the alert, by number
 	expiryTimer operators.Timer                      `name:"nobody" call:"rejectEarlyAnswer"`                              // id: number
@@ -33,6 +35,8 @@ type AlertOwner struct {
 	Sent      state.Time           `v:"sent" since:"feature.StockAlertLookup"`
 	Answer    *event.AlertAnswered `v:"answer" since:"feature.StockAlertLookup"`
 	Withdrawn bool                 `v:"withdrawn" since:"feature.StockAlertLookup"`
+
+	Execution *event.ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 }
 
 const (
@@ -69,6 +73,8 @@ func (o *AlertRouter) registerAlert(c operators.Context, e *event.AlertRegistere
 	owner := AlertOwner{Customer: e.Customer, First: e.First}
 	if e.Stock != nil {
 		owner = AlertOwner{Stock: fitStockAlert(e.Stock), Sent: c.LogTime()}
+	} else if e.Execution != nil {
+		owner = AlertOwner{Execution: e.Execution, Sent: c.LogTime()}
 	}
 	o.owners.Set(c, "", owner)
 	for n := range o.early.Count(c) {

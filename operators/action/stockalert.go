@@ -36,11 +36,16 @@ func fitStockAlert(a *event.StockAlert) *event.StockAlert {
 }
 
 func (o *AlertRouter) queryStockAlert(r operators.Reader, _ *AlertQuestion) (*Alert, error) {
+	return o.readKeptAlert(r), nil
+}
+
+// readKeptAlert returns nil unless the alert is about stock or a store.
+func (o *AlertRouter) readKeptAlert(r operators.Reader) *Alert {
 	kept, _ := o.owners.Get(r, "")
-	if kept.Stock == nil {
-		return nil, nil
+	if kept.Stock == nil && kept.Execution == nil {
+		return nil
 	}
-	a := &Alert{ID: r.Key(), Time: kept.Sent, State: StateOpen, Stock: kept.Stock}
+	a := &Alert{ID: r.Key(), Time: kept.Sent, State: StateOpen, Stock: kept.Stock, Execution: kept.Execution}
 	if kept.Answer != nil {
 		a.State, a.Outcome, a.Staff = StateAcknowledged, kept.Answer.Outcome, kept.Answer.Staff
 	}
@@ -49,14 +54,14 @@ func (o *AlertRouter) queryStockAlert(r operators.Reader, _ *AlertQuestion) (*Al
 	} else if a.Outcome != "" {
 		a.State = StateAnswered
 	}
-	return a, nil
+	return a
 }
 
 // answerStockAlert keeps the last answer, until one has an outcome.
 func (o *AlertRouter) answerStockAlert(c operators.Context, e event.AlertAnswered) {
 	kept, _ := o.owners.Get(c, "")
 	before := cmp.Or(kept.Answer, &event.AlertAnswered{})
-	if kept.Stock != nil && before.Outcome == "" {
+	if (kept.Stock != nil || kept.Execution != nil) && before.Outcome == "" {
 		kept.Answer = &event.AlertAnswered{Outcome: e.Outcome, Staff: cmp.Or(e.Staff, before.Staff)}
 		o.owners.Set(c, "", kept)
 	}

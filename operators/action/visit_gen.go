@@ -73,6 +73,7 @@ func (o *AlertRouter) Declare(d *operators.Declaration) {
 	o.Outcome = operators.On(d, operators.InputType[event.AlertOutcome](), o.routeOutcome)
 	o.Outcome.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.AlertOutcome); return e.Alert }}
 	o.Explain = operators.Answers(d, "stock", o.queryStockAlert)
+	o.Products = operators.Reads[event.Product](d, "products")
 	o.owners = operators.Keeps[AlertOwner](d, "owners", operators.Main(), operators.Lifetime(AlertOwnerKept), operators.Erase("remains"))
 	o.early = operators.Keeps[event.AlertAnswered](d, "early", operators.MaxRows(maxEarly), operators.Lifetime(state.Day))
 	o.expiryTimer = operators.OnTimer(d, "nobody", operators.LogClock, o.rejectEarlyAnswer)
@@ -87,6 +88,9 @@ func (x *Alert) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil) {
+			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.ID).Int((*int64)(&x.Time)).String(&x.State).String(&x.Outcome).String(&x.Staff)
 		state.VisitStruct(v, "offer", &x.Offer)
@@ -98,6 +102,9 @@ func (x *Alert) Visit(v state.Visitor) {
 		if d.Level() >= feature.StockAlertLookup {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
+		if d.Level() >= feature.PlaceScores && d.VisitsRare(false) {
+			state.VisitOptional(v, "execution", &x.Execution)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(64+len(x.ID)+len(x.State)+len(x.Outcome)+len(x.Staff)+len(x.Purpose)+len(x.Segment)).AddStruct(true, &x.Offer).AddStruct(true, &x.Trigger).
 			AddStructs(len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).
@@ -105,6 +112,9 @@ func (x *Alert) Visit(v state.Visitor) {
 			AddStructs(len(x.Levels), func(i int) state.Visitable { return &x.Levels[i] })
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
+		}
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil) {
+			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
 		}
 	} else {
 		v.String("id", &x.ID)
@@ -121,6 +131,9 @@ func (x *Alert) Visit(v state.Visitor) {
 		state.VisitStructs(v, "levels", &x.Levels)
 		if v.Level() >= feature.StockAlertLookup {
 			state.VisitOptional(v, "stock", &x.Stock)
+		}
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil) {
+			state.VisitOptional(v, "execution", &x.Execution)
 		}
 	}
 }
@@ -170,6 +183,30 @@ func (x *Review) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Time("asked", &x.Asked)
+	}
+}
+
+func (x *AlertItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).String(x.ID).Int(int64(x.Time)).String(x.State).String(x.About).String(x.Kind).String(x.Location).String(x.Staff).String(x.SKU).
+			String(x.Customer).String(x.Outcome).String(x.Message))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(11).String(&x.ID).Int((*int64)(&x.Time)).String(&x.State).String(&x.About).String(&x.Kind).String(&x.Location).String(&x.Staff).String(&x.SKU).
+			String(&x.Customer).String(&x.Outcome).String(&x.Message)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(59 + len(x.ID) + len(x.State) + len(x.About) + len(x.Kind) + len(x.Location) + len(x.Staff) + len(x.SKU) + len(x.Customer) + len(x.Outcome) + len(x.Message))
+	} else {
+		v.String("id", &x.ID)
+		v.Time("time", &x.Time)
+		v.String("state", &x.State)
+		v.String("about", &x.About)
+		v.String("kind", &x.Kind)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("sku", &x.SKU)
+		v.String("customer", &x.Customer)
+		v.String("outcome", &x.Outcome)
+		v.String("message", &x.Message)
 	}
 }
 
@@ -329,6 +366,9 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(4).Optional(e, x.Stock != nil, x.Stock).Int(int64(x.Sent)).Optional(e, x.Answer != nil, x.Answer).Bool(x.Withdrawn))
 		}
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil) {
+			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Customer).String(&x.First)
 		if d.Level() >= feature.StockAlertLookup {
@@ -337,10 +377,16 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 			state.VisitOptional(v, "answer", &x.Answer)
 			d.Fields(1).Bool(&x.Withdrawn)
 		}
+		if d.Level() >= feature.PlaceScores && d.VisitsRare(false) {
+			state.VisitOptional(v, "execution", &x.Execution)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10 + len(x.Customer) + len(x.First))
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(20).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.Answer != nil, x.Answer)
+		}
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil) {
+			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -350,6 +396,9 @@ func (x *AlertOwner) Visit(v state.Visitor) {
 			v.Time("sent", &x.Sent)
 			state.VisitOptional(v, "answer", &x.Answer)
 			v.Bool("withdrawn", &x.Withdrawn)
+		}
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil) {
+			state.VisitOptional(v, "execution", &x.Execution)
 		}
 	}
 }

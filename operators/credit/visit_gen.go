@@ -255,6 +255,24 @@ func (x *SaleAnswer) Visit(v state.Visitor) {
 	}
 }
 
+func (x *CreditItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Sale).Int(int64(x.Time)).String(x.Location).Int(int64(x.Amount)).String(x.Currency).Strings(e, x.Accounts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Sale).Int((*int64)(&x.Time)).String(&x.Location).Int((*int64)(&x.Amount)).String(&x.Currency)
+		state.VisitStrings(v, "accounts", &x.Accounts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38 + len(x.Sale) + len(x.Location) + len(x.Currency)).AddStrings(x.Accounts)
+	} else {
+		v.String("sale", &x.Sale)
+		v.Time("time", &x.Time)
+		v.String("location", &x.Location)
+		v.Decimal("amount", &x.Amount)
+		v.String("currency", &x.Currency)
+		state.VisitStrings(v, "accounts", &x.Accounts)
+	}
+}
+
 func (x *Party) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Role).String(x.Account).String(x.Department).Int(int64(x.Weight)).String(x.Target).String(x.Because))

@@ -89,8 +89,9 @@ type Operator struct {
 
 	limits limits
 
-	customerQuery operators.Query[Question, View] `name:"customer" call:"queryCustomer"`
-	_             operators.Watermark             `opts:"of_input"`
+	customerQuery operators.Query[Question, View]    `name:"customer" call:"queryCustomer"`
+	membersQuery  operators.Query[Question, Members] `name:"members" call:"queryMembers"`
+	_             operators.Watermark                `opts:"of_input"`
 }
 
 // Limits of a home.

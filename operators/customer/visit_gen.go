@@ -125,6 +125,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.awaited = operators.Keeps[MemberRef](d, "awaited", operators.MaxRows(maxLinks), operators.Erase("by_handler"))
 	o.withdrawn = operators.Keeps[event.LinkEvidence](d, "withdrawn", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.customerQuery = operators.Answers(d, "customer", o.queryCustomer)
+	o.membersQuery = operators.Answers(d, "members", o.queryMembers)
 	operators.ReadsWatermarkOfInput(d)
 	o.declareMore(d)
 }
@@ -629,6 +630,16 @@ func (x *Large) Visit(v state.Visitor) {
 		v.Bool("erasure_open", &x.ErasureOpen)
 		v.Int("erasure_upto", &x.ErasureUpTo)
 		state.VisitStruct(v, "invitation", &x.Invitation)
+	}
+}
+
+func (x *Members) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Keys))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Keys)
+	} else {
+		state.VisitStrings(v, "keys", &x.Keys)
 	}
 }
 

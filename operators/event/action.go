@@ -179,6 +179,8 @@ type AlertRegistered struct {
 	Stock     *StockAlert   `v:"stock" since:"feature.StockAlertLookup"`    // of a stock alert: what it says
 	Extended  *AlertRevised `v:"extended" since:"feature.StockAlertLookup"` // or how it has changed
 	Withdrawn *AlertRevised `v:"withdrawn" since:"feature.StockAlertLookup"`
+
+	Execution *ExecutionAlert `v:"execution" since:"feature.PlaceScores" rare:"true"` // in place of Stock
 }
 
 // RegisterStockAlert returns the registration of a stock alert that has been sent, as a level has it.

@@ -218,6 +218,9 @@ func (x *AlertRegistered) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockAlertLookup {
 			e.End(e.Fields(3).Optional(e, x.Stock != nil, x.Stock).Optional(e, x.Extended != nil, x.Extended).Optional(e, x.Withdrawn != nil, x.Withdrawn))
 		}
+		if e.Level() >= feature.PlaceScores && (x.Execution != nil) {
+			e.End(e.Fields(1).Optional(e, x.Execution != nil, x.Execution))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Alert).String(&x.Customer).String(&x.First)
 		if d.Level() >= feature.StockAlertLookup {
@@ -225,10 +228,16 @@ func (x *AlertRegistered) Visit(v state.Visitor) {
 			state.VisitOptional(v, "extended", &x.Extended)
 			state.VisitOptional(v, "withdrawn", &x.Withdrawn)
 		}
+		if d.Level() >= feature.PlaceScores && d.VisitsRare(false) {
+			state.VisitOptional(v, "execution", &x.Execution)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15 + len(x.Alert) + len(x.Customer) + len(x.First))
 		if b.Level() >= feature.StockAlertLookup {
 			b.Add(15).AddStruct(x.Stock != nil, x.Stock).AddStruct(x.Extended != nil, x.Extended).AddStruct(x.Withdrawn != nil, x.Withdrawn)
+		}
+		if b.Level() >= feature.PlaceScores && (x.Execution != nil) {
+			b.Add(5).AddStruct(x.Execution != nil, x.Execution)
 		}
 	} else {
 		v.String("alert", &x.Alert)
@@ -238,6 +247,9 @@ func (x *AlertRegistered) Visit(v state.Visitor) {
 			state.VisitOptional(v, "stock", &x.Stock)
 			state.VisitOptional(v, "extended", &x.Extended)
 			state.VisitOptional(v, "withdrawn", &x.Withdrawn)
+		}
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Execution != nil) {
+			state.VisitOptional(v, "execution", &x.Execution)
 		}
 	}
 }

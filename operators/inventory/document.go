@@ -45,11 +45,22 @@ func (tx *txn) recordMovement(content uint64, kind, document string, more ...str
 		return tx.recordDocument(kind, document, more...)
 	}
 	key := documentKey(kind, document, more...)
-	return tx.recordContent(key, tx.o.documents.Stored(tx.c, key), content)
+	return tx.recordContent(key, tx.o.documents.Stored(tx.c, key), content, 0)
+}
+
+const kindReceived = "received"
+
+// recordReceipt is recordMovement for a receipt, whose units are kept for its list.
+func (tx *txn) recordReceipt(content uint64, e *event.StockReceived) bool {
+	if tx.c.Level() < feature.Lists || e.Document == "" {
+		return tx.recordMovement(content, kindReceived, e.Document, e.Location, e.Pool)
+	}
+	key := documentKey(kindReceived, e.Document, e.Location, e.Pool)
+	return tx.recordContent(key, tx.o.documents.Stored(tx.c, key), content, e.Quantity)
 }
 
 // recordContent records what an event of a document says. first is the document's row, or nil.
-func (tx *txn) recordContent(key string, first *Document, content uint64) bool {
+func (tx *txn) recordContent(key string, first *Document, content uint64, units int64) bool {
 	further := key + operators.RowNumber(content)
 	if first != nil && first.matches(content) || tx.o.documents.Stored(tx.c, further) != nil {
 		return false
@@ -57,7 +68,7 @@ func (tx *txn) recordContent(key string, first *Document, content uint64) bool {
 	if first != nil {
 		key = further
 	}
-	tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime(), Content: content})
+	tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime(), Content: content, Quantity: units})
 	return true
 }
 
@@ -83,7 +94,7 @@ func (tx *txn) recordCount(e *event.StockCounted) bool {
 	}
 	content := hashMovement(e.Quantity)
 	if newest == nil || newest.matches(content) || tx.c.EventTime() <= newest.Time {
-		return tx.recordContent(key, newest, content)
+		return tx.recordContent(key, newest, content, 0)
 	}
 	tx.o.documents.Set(tx.c, key+operators.RowNumber(newest.Content), *newest)
 	tx.o.documents.Set(tx.c, key, Document{Time: tx.c.EventTime(), Content: content})

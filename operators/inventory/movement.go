@@ -177,7 +177,7 @@ func (o *Operator) receiveStock(c operators.Context, e *event.StockReceived) err
 		content = hashMovement(e.Quantity, "", e.SupplierOrder)
 	}
 	tx := o.beginTxn(c)
-	if !tx.recordMovement(content, "received", e.Document, e.Location, e.Pool) {
+	if !tx.recordReceipt(content, e) {
 		return operators.ErrDuplicate
 	}
 	sh := tx.resolveShelf(e.Location, e.Pool)
@@ -224,6 +224,9 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 		if t.Coming() == 0 || e.Arrives > t.Arrives { // a transfer has one date: promise the later
 			t.Arrives = e.Arrives
 		}
+		if c.Level() >= feature.Lists && !t.Known {
+			t.From = e.Location
+		}
 		t.Document, t.Known, t.Sent = e.Document, true, t.Sent+e.Quantity
 		t.Location, t.Pool = to.at.Location, to.at.Pool
 	}, to)
@@ -234,6 +237,9 @@ func (o *Operator) transferStock(c operators.Context, e *event.StockTransferred)
 // supply, excess booked as found, and its expiry.
 func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf) {
 	coming, dated := t.Coming(), inboundKey(&t)
+	if tx.c.Level() >= feature.Lists && t.Sent+t.Received == 0 {
+		t.Began = tx.c.EventTime()
+	}
 	change(&t)
 	excess := max(0, t.Received-t.Sent) - t.Excess
 	t.Excess += excess

@@ -207,6 +207,8 @@ func (a *Accounts) Sum() int64 {
 type Document struct {
 	Time    state.Time `v:"time"`
 	Content uint64     `v:"content" since:"feature.DocumentContent"` // see [event.HashContent]
+
+	Quantity int64 `v:"quantity" since:"feature.Lists" rare:"true"` // of a receipt
 }
 
 // Transfer is goods between two places, by the transfer's document number. One
@@ -221,6 +223,9 @@ type Transfer struct {
 	Excess   int64      `v:"excess"` // received beyond what was sent, booked as found
 	Arrives  state.Time `v:"arrives"`
 	Scanned  int64      `v:"scanned" since:"feature.Gates"` // received by a dock door, and by no receipt yet
+
+	From  string     `v:"from" since:"feature.Lists" rare:"true"`  // the location of its first consignment
+	Began state.Time `v:"began" since:"feature.Lists" rare:"true"` // event time
 }
 
 // Coming is how much of a transfer is still to come.

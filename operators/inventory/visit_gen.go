@@ -195,6 +195,69 @@ func (x *Listing) Visit(v state.Visitor) {
 	}
 }
 
+func (x *StockItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.SKU).Int(x.Locations).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.InTransit).Int(x.ATP).Int(x.Decimals).
+			Int(int64(x.Changed)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.SKU).Int(&x.Locations).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.InTransit).Int(&x.ATP).Int(&x.Decimals).
+			Int((*int64)(&x.Changed))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(77 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("locations", &x.Locations)
+		v.Int("on_hand", &x.OnHand)
+		v.Int("reserved", &x.Reserved)
+		v.Int("withheld", &x.Withheld)
+		v.Int("in_transit", &x.InTransit)
+		v.Int("atp", &x.ATP)
+		v.Int("decimals", &x.Decimals)
+		v.Time("changed", &x.Changed)
+	}
+}
+
+func (x *ReceiptItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Document).Int(int64(x.Time)).String(x.Location).String(x.Pool).String(x.SKU).Int(x.Quantity).Int(x.Decimals))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Document).Int((*int64)(&x.Time)).String(&x.Location).String(&x.Pool).String(&x.SKU).Int(&x.Quantity).Int(&x.Decimals)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47 + len(x.Document) + len(x.Location) + len(x.Pool) + len(x.SKU))
+	} else {
+		v.String("document", &x.Document)
+		v.Time("time", &x.Time)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.Int("decimals", &x.Decimals)
+	}
+}
+
+func (x *TransferItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).String(x.Document).Int(int64(x.Time)).String(x.State).String(x.SKU).String(x.From).String(x.To).Int(x.Sent).Int(x.Received).Int(x.Decimals).
+			Int(int64(x.Arrives)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(10).String(&x.Document).Int((*int64)(&x.Time)).String(&x.State).String(&x.SKU).String(&x.From).String(&x.To).Int(&x.Sent).Int(&x.Received).
+			Int(&x.Decimals).Int((*int64)(&x.Arrives))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(70 + len(x.Document) + len(x.State) + len(x.SKU) + len(x.From) + len(x.To))
+	} else {
+		v.String("document", &x.Document)
+		v.Time("time", &x.Time)
+		v.String("state", &x.State)
+		v.String("sku", &x.SKU)
+		v.String("from", &x.From)
+		v.String("to", &x.To)
+		v.Int("sent", &x.Sent)
+		v.Int("received", &x.Received)
+		v.Int("decimals", &x.Decimals)
+		v.Time("arrives", &x.Arrives)
+	}
+}
+
 func (x *Observation) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Structs(e, len(x.Live), func(i int) state.Visitable { return &x.Live[i] }).
@@ -373,20 +436,32 @@ func (x *Document) Visit(v state.Visitor) {
 		if e.Level() >= feature.DocumentContent {
 			e.End(e.Fields(1).Uint(x.Content))
 		}
+		if e.Level() >= feature.Lists && (x.Quantity != 0) {
+			e.End(e.Fields(1).Int(x.Quantity))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Time))
 		if d.Level() >= feature.DocumentContent {
 			d.Fields(1).Uint(&x.Content)
+		}
+		if d.Level() >= feature.Lists && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Quantity)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
 		if b.Level() >= feature.DocumentContent {
 			b.Add(9)
 		}
+		if b.Level() >= feature.Lists && (x.Quantity != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("time", &x.Time)
 		if v.Level() >= feature.DocumentContent {
 			v.Uint("content", &x.Content)
+		}
+		if v.Level() >= feature.Lists && state.VisitsRare(v, x.Quantity != 0) {
+			v.Int("quantity", &x.Quantity)
 		}
 	}
 }
@@ -397,15 +472,24 @@ func (x *Transfer) Visit(v state.Visitor) {
 		if e.Level() >= feature.Gates {
 			e.End(e.Fields(1).Int(x.Scanned))
 		}
+		if e.Level() >= feature.Lists && (x.From != "" || x.Began != 0) {
+			e.End(e.Fields(2).String(x.From).Int(int64(x.Began)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Document).Bool(&x.Known).String(&x.Location).String(&x.Pool).Int(&x.Sent).Int(&x.Received).Int(&x.Excess).Int((*int64)(&x.Arrives))
 		if d.Level() >= feature.Gates {
 			d.Fields(1).Int(&x.Scanned)
 		}
+		if d.Level() >= feature.Lists && d.VisitsRare(false) {
+			d.Fields(2).String(&x.From).Int((*int64)(&x.Began))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(52 + len(x.Document) + len(x.Location) + len(x.Pool))
 		if b.Level() >= feature.Gates {
 			b.Add(9)
+		}
+		if b.Level() >= feature.Lists && (x.From != "" || x.Began != 0) {
+			b.Add(14 + len(x.From))
 		}
 	} else {
 		v.String("document", &x.Document)
@@ -418,6 +502,10 @@ func (x *Transfer) Visit(v state.Visitor) {
 		v.Time("arrives", &x.Arrives)
 		if v.Level() >= feature.Gates {
 			v.Int("scanned", &x.Scanned)
+		}
+		if v.Level() >= feature.Lists && state.VisitsRare(v, x.From != "" || x.Began != 0) {
+			v.String("from", &x.From)
+			v.Time("began", &x.Began)
 		}
 	}
 }

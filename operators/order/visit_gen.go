@@ -591,6 +591,71 @@ func (x *GoodsLine) Visit(v state.Visitor) {
 	}
 }
 
+func (x *OrderItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Order).Int(int64(x.Placed)).Strings(e, x.States).String(x.Channel).String(x.Location).Strings(e, x.ServedBy).Int(x.Lines).
+			Int(int64(x.Amount)).String(x.Currency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Order).Int((*int64)(&x.Placed))
+		state.VisitStrings(v, "states", &x.States)
+		d.Fields(2).String(&x.Channel).String(&x.Location)
+		state.VisitStrings(v, "served_by", &x.ServedBy)
+		d.Fields(3).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy)
+	} else {
+		v.String("order", &x.Order)
+		v.Time("placed", &x.Placed)
+		state.VisitStrings(v, "states", &x.States)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		state.VisitStrings(v, "served_by", &x.ServedBy)
+		v.Int("lines", &x.Lines)
+		v.Decimal("amount", &x.Amount)
+		v.String("currency", &x.Currency)
+	}
+}
+
+func (x *DecisionItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.ID).Int(int64(x.Time)).String(x.Order).Int(x.Attempt).String(x.Outcome).Strings(e, x.Chosen).Int(int64(x.Cost)).String(x.Currency).
+			String(x.Because))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.ID).Int((*int64)(&x.Time)).String(&x.Order).Int(&x.Attempt).String(&x.Outcome)
+		state.VisitStrings(v, "chosen", &x.Chosen)
+		d.Fields(3).Int((*int64)(&x.Cost)).String(&x.Currency).String(&x.Because)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(57 + len(x.ID) + len(x.Order) + len(x.Outcome) + len(x.Currency) + len(x.Because)).AddStrings(x.Chosen)
+	} else {
+		v.String("id", &x.ID)
+		v.Time("time", &x.Time)
+		v.String("order", &x.Order)
+		v.Int("attempt", &x.Attempt)
+		v.String("outcome", &x.Outcome)
+		state.VisitStrings(v, "chosen", &x.Chosen)
+		v.Decimal("cost", &x.Cost)
+		v.String("currency", &x.Currency)
+		v.String("because", &x.Because)
+	}
+}
+
+func (x *SaleItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Receipt).Int(int64(x.Time)).String(x.Location).Int(x.Lines).Int(int64(x.Amount)).String(x.Currency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Receipt).Int((*int64)(&x.Time)).String(&x.Location).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.Receipt) + len(x.Location) + len(x.Currency))
+	} else {
+		v.String("receipt", &x.Receipt)
+		v.Time("time", &x.Time)
+		v.String("location", &x.Location)
+		v.Int("lines", &x.Lines)
+		v.Decimal("amount", &x.Amount)
+		v.String("currency", &x.Currency)
+	}
+}
+
 func (x *Buyer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).String(x.Source).String(x.ID))

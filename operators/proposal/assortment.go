@@ -16,6 +16,8 @@ const demandDays = 28
 type Demand struct {
 	Days      []DailyDemand `v:"days"`
 	Suggested bool          `v:"suggested"`
+
+	Query string `v:"query" since:"feature.Lists" rare:"true"` // the search term, once it was suggested
 }
 
 // DailyDemand is the demand of one day of event time, in UTC.

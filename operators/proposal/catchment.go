@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -94,7 +95,9 @@ func (o *Catchment) countSearch(c operators.Context, store, query string) {
 		return
 	}
 	if d.addDemand(c, DailyDemand{Searched: 1}, readPolicy(c, o.Policies).MinDemand) {
-		d.Suggested = true
+		if d.Suggested = true; c.Level() >= feature.Lists {
+			d.Query = term
+		}
 		n := d.sumDays(c.LogTime()).Searched
 		o.Suggested.Emit(c, c.Key(), &event.AssortmentSuggested{Kind: event.AssortmentAdd, Location: store, Query: term, Searched: n, Expected: n})
 	}

@@ -77,14 +77,26 @@ func (o *Operator) Declare(d *operators.Declaration) {
 func (x *Demand) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).Bool(x.Suggested))
+		if e.Level() >= feature.Lists && (x.Query != "") {
+			e.End(e.Fields(1).String(x.Query))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "days", &x.Days)
 		d.Fields(1).Bool(&x.Suggested)
+		if d.Level() >= feature.Lists && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Query)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(6).AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] })
+		if b.Level() >= feature.Lists && (x.Query != "") {
+			b.Add(5 + len(x.Query))
+		}
 	} else {
 		state.VisitStructs(v, "days", &x.Days)
 		v.Bool("suggested", &x.Suggested)
+		if v.Level() >= feature.Lists && state.VisitsRare(v, x.Query != "") {
+			v.String("query", &x.Query)
+		}
 	}
 }
 
@@ -142,6 +154,28 @@ func (x *CouponDistricts) Visit(v state.Visitor) {
 	} else {
 		v.String("campaign", &x.Campaign)
 		state.VisitStrings(v, "districts", &x.Districts)
+	}
+}
+
+func (x *ProposalItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.SKU).String(x.Kind).String(x.Location).String(x.Pool).String(x.From).Int(x.Quantity).Int(x.Decimals).String(x.Query).
+			String(x.Because))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.SKU).String(&x.Kind).String(&x.Location).String(&x.Pool).String(&x.From).Int(&x.Quantity).Int(&x.Decimals).String(&x.Query).
+			String(&x.Because)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(53 + len(x.SKU) + len(x.Kind) + len(x.Location) + len(x.Pool) + len(x.From) + len(x.Query) + len(x.Because))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("kind", &x.Kind)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.String("from", &x.From)
+		v.Int("quantity", &x.Quantity)
+		v.Int("decimals", &x.Decimals)
+		v.String("query", &x.Query)
+		v.String("because", &x.Because)
 	}
 }
 

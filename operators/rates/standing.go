@@ -116,9 +116,10 @@ func (o *Acceptance) judgeExecution(c operators.Context, s *Standing, p *event.P
 		s.Alert = ""
 	case score < targets.Bar && s.Alert == "" && p.Scores.Enabled:
 		list := append([]event.ScoreTerm(nil), terms[:]...)
-		s.Alert = o.Alert.Emit(c, alertKeyPrefix+c.Key(), &event.ExecutionAlert{Location: c.Key(), Score: score, Bar: targets.Bar,
-			Weakest: findWeakest(list), Terms: list, Policy: event.PolicyRef{Name: p.Name, Version: p.Version}})
-		o.AlertRegistered.Emit(c, s.Alert, &event.AlertRegistered{Alert: s.Alert, First: s.Alert})
+		alert := &event.ExecutionAlert{Location: c.Key(), Score: score, Bar: targets.Bar,
+			Weakest: findWeakest(list), Terms: list, Policy: event.PolicyRef{Name: p.Name, Version: p.Version}}
+		s.Alert = o.Alert.Emit(c, alertKeyPrefix+c.Key(), alert)
+		o.AlertRegistered.Emit(c, s.Alert, &event.AlertRegistered{Alert: s.Alert, First: s.Alert, Execution: alert})
 	}
 	return score
 }

@@ -221,6 +221,25 @@ func (x *Link) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ContactItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.Contact).Int(int64(x.Time)).String(x.State).String(x.Agent).String(x.Kind).String(x.Medium).String(x.Skill).String(x.Order))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Contact).Int((*int64)(&x.Time)).String(&x.State).String(&x.Agent).String(&x.Kind).String(&x.Medium).String(&x.Skill).String(&x.Order)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(44 + len(x.Contact) + len(x.State) + len(x.Agent) + len(x.Kind) + len(x.Medium) + len(x.Skill) + len(x.Order))
+	} else {
+		v.String("contact", &x.Contact)
+		v.Time("time", &x.Time)
+		v.String("state", &x.State)
+		v.String("agent", &x.Agent)
+		v.String("kind", &x.Kind)
+		v.String("medium", &x.Medium)
+		v.String("skill", &x.Skill)
+		v.String("order", &x.Order)
+	}
+}
+
 func (x *Ref) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Contact).String(x.Row).Int(x.Round))

@@ -118,13 +118,7 @@ func NewLookupCommand(cmd *cobra.Command, route string, view View) *cobra.Comman
 	client, out := AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.Args = cobra.ExactArgs(min(1, strings.Count(route, "{"))) // TYPE:VALUE is one argument for two parameters
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		l := &Lookup{Client: client, Out: out, Key: strings.Join(args, ""), Query: url.Values{}, route: route}
-		for _, f := range parameters {
-			if f.Changed {
-				l.Query.Set(strings.ReplaceAll(f.Name, "-", "_"), f.Value.String())
-			}
-		}
-		return view(cmd.Context(), l)
+		return view(cmd.Context(), &Lookup{Client: client, Out: out, Key: strings.Join(args, ""), Query: EncodeFlags(parameters), route: route})
 	}
 	return cmd
 }
@@ -141,4 +135,19 @@ func (l *Lookup) Request() Request {
 		segments[i] = l.Key
 	}
 	return Get(l.Query, segments...)
+}
+
+// EncodeFlags returns the flags that are set as URL parameters.
+func EncodeFlags(flags []*pflag.Flag) url.Values {
+	query := url.Values{}
+	for _, f := range flags {
+		values := []string{f.Value.String()}
+		if repeated, ok := f.Value.(pflag.SliceValue); ok {
+			values = repeated.GetSlice()
+		}
+		if f.Changed {
+			query[strings.ReplaceAll(f.Name, "-", "_")] = values
+		}
+	}
+	return query
 }

@@ -49,6 +49,29 @@ func (p *Page) PrintObject(doc []byte) {
 	}
 }
 
+// PrintItems appends JSON objects as a table, or the line none. It leaves out the columns that are empty or false throughout.
+func (p *Page) PrintItems(items []json.RawMessage, none string) {
+	if len(items) == 0 {
+		p.Println(none)
+		return
+	}
+	rows, used := make([][]field, len(items)), map[string]bool{}
+	for i, item := range items {
+		d := json.NewDecoder(bytes.NewReader(item))
+		d.UseNumber()
+		if rows[i], p.err = readFields(d, ""); p.err != nil {
+			return
+		}
+		for _, f := range rows[i] {
+			used[f.name] = used[f.name] || f.text != "" && f.text != "false"
+		}
+	}
+	for i := range rows {
+		rows[i] = slices.DeleteFunc(rows[i], func(f field) bool { return !used[f.name] })
+	}
+	p.PrintTable(tabulateRows(rows))
+}
+
 // readFields reads the next value, keeping the order of fields and the digits of numbers.
 func readFields(d *json.Decoder, path string) (fields []field, err error) {
 	token, err := d.Token()

@@ -1,0 +1,133 @@
+package action
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// stateExpired is how a list shows an open alert whose offer is no longer valid.
+const stateExpired = "expired"
+
+// What an alert is about.
+const (
+	AboutCustomer = "customer"
+	AboutStock    = "stock"
+	AboutStore    = "store"
+)
+
+// AlertItem is an alert in a list.
+type AlertItem struct {
+	ID       string     `v:"id"`
+	Time     state.Time `v:"time"` // log time
+	State    string     `v:"state"`
+	About    string     `v:"about"`
+	Kind     string     `v:"kind"` // of a stock alert, or the action
+	Location string     `v:"location"`
+	Staff    string     `v:"staff"` // who has taken care of it, or else was last told
+	SKU      string     `v:"sku"`
+	Customer string     `v:"customer"`
+	Outcome  string     `v:"outcome"`
+	Message  string     `v:"message"`
+}
+
+func describeAlerts(read func(operators.Reader, operators.Listing)) []operators.List {
+	return []operators.List{{
+		Name: "alerts", Help: "Alerts of the last 7 days", Read: read,
+		NewItem: func() state.Visitable { return new(AlertItem) },
+		Filters: []operators.Filter{
+			{Name: "state", Help: "of the alert", Values: []string{StateOpen, StateAcknowledged, StateAnswered, StateWithdrawn, stateExpired}},
+			{Name: "about", Help: "what it concerns", Values: []string{AboutCustomer, AboutStock, AboutStore}},
+			{Name: "kind", Help: "of a stock alert, such as unsold_exit, or the action, such as tell_guide"},
+			{Name: operators.FilterLocation, Help: "that should act"}, {Name: "staff", Help: "who was told, or has taken care of it"},
+			{Name: "sku", Help: "of a stock alert"}, {Name: operators.FilterCustomer, Help: "the id of the customer"}},
+	}}
+}
+
+func (a *AlertItem) addTo(to operators.Listing) {
+	to.Add(a.ID, a.Time)
+	for _, tag := range [...][2]string{{"state", a.State}, {"about", a.About}, {"kind", a.Kind}, {operators.FilterLocation, a.Location},
+		{"staff", a.Staff}, {"sku", a.SKU}, {operators.FilterCustomer, a.Customer}} {
+		to.Tag(tag[0], tag[1])
+	}
+}
+
+// Lists implements [operators.Lister].
+func (o *Operator) Lists() []operators.List { return describeAlerts(o.addAlertItems) }
+
+func (o *Operator) addAlertItems(r operators.Reader, to operators.Listing) {
+	o.alerts.Each(r, "", func(_ string, a *Alert) {
+		notified := []string{a.Offer.To.Staff}
+		for _, l := range a.Levels {
+			notified = append(notified, l.To.Staff)
+		}
+		item := &AlertItem{ID: a.ID, Time: a.Time, State: a.State, About: AboutCustomer, Kind: a.Offer.Action, Location: a.Offer.To.Location,
+			Staff: cmp.Or(a.Staff, notified[len(notified)-1]), Customer: r.Key(), Outcome: a.Outcome, Message: a.Offer.Message}
+		if a.State == StateOpen && !a.isOpenAt(r.LogTime()) {
+			item.State = stateExpired
+		}
+		if item.addTo(to); item.State == StateOpen {
+			to.ReadAgain(a.Offer.Valid)
+		}
+		for _, staff := range notified {
+			to.Tag("staff", staff)
+		}
+		to.Show(item)
+	})
+}
+
+// Lists implements [operators.Lister].
+func (o *AlertRouter) Lists() []operators.List { return describeAlerts(o.addAlertItem) }
+
+func (o *AlertRouter) addAlertItem(r operators.Reader, to operators.Listing) {
+	a := o.readKeptAlert(r)
+	if a == nil {
+		return
+	}
+	item := &AlertItem{ID: a.ID, Time: a.Time, State: a.State, Staff: a.Staff, Outcome: a.Outcome}
+	if e := a.Execution; e != nil {
+		item.About, item.Kind, item.Location = AboutStore, "execution", e.Location
+		item.Message = fmt.Sprintf("The execution score is %s, below the bar of %s. Its weakest term is %s.", e.Score, e.Bar, e.Weakest)
+	} else {
+		item.About, item.Kind, item.Location, item.SKU = AboutStock, a.Stock.Kind, a.Stock.Location, a.Stock.SKU
+	}
+	if item.addTo(to); to.IsWanted() && a.Stock != nil {
+		item.Message = describeStockAlert(a.Stock, cmp.Or(o.Products.Get(r, item.SKU), new(event.Product)).Decimals)
+	}
+	to.Show(item)
+}
+
+func describeStockAlert(a *event.StockAlert, decimals int64) string {
+	units := func(n int64) string { return fmt.Sprintf("%d", event.InUnits(n, decimals)) }
+	switch a.Kind {
+	case event.AlertDiscrepancy:
+		return "The book said " + units(a.Expected) + ", and " + units(a.Found) + " were found."
+	case event.AlertOutOfStock:
+		return "Nothing can be promised here, but " + units(a.Elsewhere) + " elsewhere."
+	case event.AlertMisplaced:
+		return "Goods lie in zone " + a.Zone + ", and belong in " + a.Home + "."
+	case event.AlertBelowSafety:
+		return "The free stock is " + units(a.Here) + ", below the safety stock of " + units(a.SafetyStock) + "."
+	case event.AlertUnsoldExit:
+		return "Unsold goods have passed the exit. Tags: " + strconv.FormatInt(a.Found, 10) + "."
+	case event.AlertDeliveryMismatch:
+		return "What passed the dock door differs from " + cmp.Or(a.Document, "every document") + "."
+	case event.AlertReplenish:
+		return "The stock will run out. Order " + units(a.Quantity) + "."
+	case event.AlertSlowSeller:
+		return "The stock of " + units(a.Here) + " hardly sells."
+	case event.AlertPriceDiverges:
+		return "The channels ask different prices."
+	case event.AlertSupplyReduced:
+		return "Supplier order " + a.Document + " was cut, and backorders wait for more than is due."
+	case event.AlertSupplyDelayed:
+		return "Supplier order " + a.Document + " was postponed while backorders wait."
+	case event.AlertSupplyOverdue:
+		return "Supplier order " + a.Document + " has missed its date."
+	}
+	return a.Kind
+}

@@ -1,0 +1,224 @@
+package order
+
+import (
+	"slices"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// orderStates are the states that an order's units can be in, in the order of [OrderItem.countLine].
+var orderStates = [...]string{Deciding, "reserved", event.Backordered, event.Failed, "shipped", "returned", reasonCancelled, reasonExpired}
+
+var (
+	locationFilter = operators.Filter{Name: operators.FilterLocation, Help: "where the order was placed, or is served from"}
+	skuFilter      = operators.Filter{Name: "sku", Help: "of one of the lines"}
+)
+
+// Lists implements [operators.Lister].
+func (o *Allocation) Lists() []operators.List {
+	return []operators.List{{
+		Name: "orders", Help: "Orders, by the time at which they were placed", Read: o.addOrderItem,
+		NewItem: func() state.Visitable { return new(OrderItem) },
+		Filters: []operators.Filter{{Name: "state", Help: "that some of its units are in", Values: orderStates[:]}, locationFilter, skuFilter,
+			{Name: "channel", Help: "in which it was placed", Values: event.ChannelClasses[:]},
+			{Name: operators.FilterCustomer, Help: "the id of the buyer, whom an order knows for 62 days"}},
+	}, {
+		Name: "decisions", Help: "Allocation decisions of the last 7 days", Read: o.addDecisionItems,
+		NewItem: func() state.Visitable { return new(DecisionItem) },
+		Filters: []operators.Filter{{Name: "outcome", Help: "of the decision", Values: []string{Decided, event.Failed}}, locationFilter},
+	}}
+}
+
+// OrderItem is an order in a list.
+type OrderItem struct {
+	Order    string        `v:"order"`
+	Placed   state.Time    `v:"placed"`
+	States   []string      `v:"states"` // that some of its units are in
+	Channel  string        `v:"channel"`
+	Location string        `v:"location"`  // where it was placed
+	ServedBy []string      `v:"served_by"` // the locations that hold or have sent its goods
+	Lines    int64         `v:"lines"`
+	Amount   state.Decimal `v:"amount"` // as ordered
+	Currency string        `v:"currency"`
+}
+
+// countLine adds a line to the sums, and returns the states of its units as bits.
+func (item *OrderItem) countLine(l *Line) (states uint) {
+	item.Lines++
+	item.Amount += event.Amount(l.UnitPrice, l.Quantity, l.Decimals)
+	for i, units := range [len(orderStates)]int64{l.Waiting, l.Reserved() + l.Unshipped, l.Backordered, l.Failed, l.Shipped, l.Returned, l.Cancelled, l.Expired} {
+		if units > 0 {
+			states |= 1 << i
+		}
+	}
+	return states
+}
+
+// readListed returns an order as it is stored, which is much cheaper than its working copy. The head is nil for a reservation.
+func (o *Allocation) readListed(r operators.Reader) (h *Head, lines []Line) {
+	switch h = o.heads.Stored(r, rowHead); {
+	case h == nil || h.Extras != nil && h.Extras.Owner != "":
+		return nil, nil
+	case h.Small != nil:
+		return h, h.Small.Lines
+	}
+	o.lineRows.Each(r, "", func(_ string, l *Line) { lines = append(lines, *l) })
+	return h, lines
+}
+
+// listServing returns the locations that hold or have sent an order's goods, sorted.
+func (o *Allocation) listServing(r operators.Reader, h *Head, lines []Line) (locations []string) {
+	shipped := false
+	for i := range lines {
+		for _, p := range lines[i].Parts {
+			locations = append(locations, p.Location)
+		}
+		shipped = shipped || lines[i].Shipped > 0
+	}
+	if h.Extras != nil && h.Extras.Store != "" {
+		locations = append(locations, h.Extras.Store)
+	}
+	if shipped {
+		locations = append(locations, o.listSenders(r, h)...)
+	}
+	slices.Sort(locations)
+	return slices.Compact(locations)
+}
+
+// listSenders returns who has shipped. Unless that is recorded, it is those who were chosen and have not rejected the order.
+func (o *Allocation) listSenders(r operators.Reader, h *Head) (locations []string) {
+	if locations = o.shippers.Keys(r, ""); len(locations) > 0 {
+		return locations
+	}
+	for _, d := range o.listDecisions(r, h) {
+		locations = append(locations, d.listChosen(h)...)
+	}
+	return slices.DeleteFunc(locations, func(location string) bool { return o.rejections.Stored(r, location) != nil })
+}
+
+func (d *Decision) listChosen(h *Head) (locations []string) {
+	for _, p := range d.Render(h).Places {
+		if p.Chosen {
+			locations = append(locations, p.Location)
+		}
+	}
+	return locations
+}
+
+func tagLocations(to operators.Listing, h *Head, serving []string) {
+	to.Tag(operators.FilterLocation, h.Location)
+	for _, location := range serving {
+		to.Tag(operators.FilterLocation, location)
+	}
+}
+
+func (o *Allocation) addOrderItem(r operators.Reader, to operators.Listing) {
+	h, lines := o.readListed(r)
+	if h == nil {
+		return
+	}
+	item, states := OrderItem{Order: r.Key(), Placed: h.Placed, Channel: h.Channel, Location: h.Location, ServedBy: o.listServing(r, h, lines), Currency: h.Currency}, uint(0)
+	to.Add(item.Order, h.Placed)
+	to.Tag("channel", h.Channel)
+	tagLocations(to, h, item.ServedBy)
+	if buyer := o.buyerKeys.Stored(r, ""); buyer != nil {
+		to.Tag(operators.FilterCustomer, buyer.Key)
+	}
+	for i := range lines {
+		if l := &lines[i]; l.Quantity > 0 { // else an edit has removed it
+			states |= item.countLine(l)
+			if to.Tag(skuFilter.Name, l.SKU); l.Bundle != nil {
+				to.Tag(skuFilter.Name, l.Bundle.SKU)
+			}
+		}
+	}
+	for i, name := range orderStates {
+		if states&(1<<i) != 0 {
+			to.Tag("state", name)
+			item.States = append(item.States, name)
+		}
+	}
+	if to.IsWanted() {
+		to.Show(new(item))
+	}
+}
+
+// DecisionItem is a decision in a list.
+type DecisionItem struct {
+	ID       string        `v:"id"`
+	Time     state.Time    `v:"time"` // log time
+	Order    string        `v:"order"`
+	Attempt  int64         `v:"attempt"`
+	Outcome  string        `v:"outcome"` // decided or failed
+	Chosen   []string      `v:"chosen"`  // locations
+	Cost     state.Decimal `v:"cost"`
+	Currency string        `v:"currency"`
+	Because  string        `v:"because"`
+}
+
+func (o *Allocation) addDecisionItems(r operators.Reader, to operators.Listing) {
+	h, lines := o.readListed(r)
+	if h == nil {
+		return
+	}
+	serving := o.listServing(r, h, lines)
+	for _, d := range o.listDecisions(r, h) {
+		outcome := Decided
+		if d.Failed {
+			outcome = event.Failed
+		}
+		to.Add(d.ID, d.Time)
+		to.Tag("outcome", outcome)
+		if tagLocations(to, h, serving); to.IsWanted() {
+			to.Show(&DecisionItem{ID: d.ID, Time: d.Time, Order: r.Key(), Attempt: d.Attempt, Outcome: outcome, Chosen: d.listChosen(h),
+				Cost: d.Cost.Total, Currency: d.Cost.Currency, Because: d.Because})
+		}
+	}
+}
+
+// Lists implements [operators.Lister].
+func (o *Sales) Lists() []operators.List {
+	return []operators.List{{
+		Name: "sales", Help: "Till receipts of the last 31 days", Read: o.addSaleItem,
+		NewItem: func() state.Visitable { return new(SaleItem) },
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the till"}, skuFilter},
+	}}
+}
+
+// SaleItem is a till's receipt in a list. Its lines are known until its return period ends.
+type SaleItem struct {
+	Receipt  string        `v:"receipt"`
+	Time     state.Time    `v:"time"`
+	Location string        `v:"location"`
+	Lines    int64         `v:"lines"`
+	Amount   state.Decimal `v:"amount"`
+	Currency string        `v:"currency"`
+}
+
+var unescaper = strings.NewReplacer("~0", "~", "~1", "/")
+
+func (o *Sales) addSaleItem(r operators.Reader, to operators.Listing) {
+	stored := o.receipts.Stored(r, rowReceipt)
+	if stored == nil {
+		return
+	}
+	location, number, _ := strings.Cut(r.Key(), "/")
+	item := &SaleItem{Receipt: number, Time: stored.Time, Location: unescaper.Replace(location)}
+	to.Add(number, stored.Time)
+	to.Tag(operators.FilterLocation, item.Location)
+	addLines := func(_ string, c *ReceiptContent) {
+		for i := range c.Lines {
+			to.Tag(skuFilter.Name, c.Lines[i].SKU)
+			item.Lines, item.Amount, item.Currency = item.Lines+1, item.Amount+event.LineAmount(&c.Lines[i]), c.Currency
+		}
+	}
+	if stored.Content != nil {
+		addLines("", stored.Content)
+	} else {
+		o.contents.Each(r, stored.Time.String()+"/", addLines)
+	}
+	to.Show(item)
+}

@@ -1,0 +1,147 @@
+package proposal
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+const kindTransfer = "transfer"
+
+// ProposalItem is a proposal whose condition lasts.
+type ProposalItem struct {
+	SKU      string `v:"sku"`
+	Kind     string `v:"kind"`
+	Location string `v:"location"` // that it is made for; empty for a price
+	Pool     string `v:"pool"`
+	From     string `v:"from"`     // the location that a transfer takes from
+	Quantity int64  `v:"quantity"` // to be transferred or ordered, or expected to sell in 28 days
+	Decimals int64  `v:"decimals"`
+	Query    string `v:"query"` // in place of an SKU: what was searched for in vain
+	Because  string `v:"because"`
+}
+
+func describeProposals(read func(operators.Reader, operators.Listing)) []operators.List {
+	return []operators.List{{
+		Name: "proposals", Help: "Open proposals for stock, prices and assortment, by SKU", ByID: true, Read: read,
+		NewItem: func() state.Visitable { return new(ProposalItem) },
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "that it is made for, or takes goods from"}, {Name: "sku", Help: "that it is about"},
+			{Name: "kind", Help: "of the proposal", Values: []string{kindTransfer, event.AlertReplenish, "price_" + event.PriceUp, "price_" + event.PriceDown,
+				event.AssortmentAdd, event.AssortmentDeepen, event.AssortmentRemove}}},
+	}}
+}
+
+// addTo lists the proposal. detail tells it from others of its kind at its place.
+func (p ProposalItem) addTo(to operators.Listing, at state.Time, detail string) {
+	to.Add(operators.RowKey(cmp.Or(p.SKU, p.Query), p.Kind, p.Location, p.Pool, detail), at)
+	to.Tag("sku", p.SKU)
+	to.Tag("kind", p.Kind)
+	to.Tag(operators.FilterLocation, p.Location)
+	to.Tag(operators.FilterLocation, p.From)
+	to.Show(&p)
+}
+
+// Lists implements [operators.Lister].
+func (o *Operator) Lists() []operators.List { return describeProposals(o.addProposalItems) }
+
+func (o *Operator) addProposalItems(r operators.Reader, to operators.Listing) {
+	head, _ := o.heads.Get(r, "")
+	base := ProposalItem{SKU: r.Key(), Decimals: cmp.Or(o.Products.Get(r, r.Key()), new(event.Product)).Decimals}
+	for _, change := range head.Repriced {
+		p := base
+		if p.Kind, p.Because = "price_"+change.Kind, "the stock sells too slowly"; change.Kind == event.PriceUp {
+			p.Because = "the stock of all places will run out early"
+		}
+		if change.Campaign != "" {
+			p.Because += " in campaign " + change.Campaign
+		}
+		p.addTo(to, head.Reviewed, change.Campaign)
+	}
+	supply, carried := map[string]int64{}, map[string]bool{} // by location
+	addPlace := func(_ string, at *Place) {
+		p := base
+		p.Location, p.Pool = at.Stock.Location, at.Stock.Pool
+		supply[p.Location] += at.Stock.Free + at.Stock.InTransit
+		carried[p.Location] = carried[p.Location] || supply[p.Location] > 0 || at.Usual.Units > 0
+		if at.Shortage != nil {
+			at.Shortage.addItems(to, p)
+		}
+		if at.Delisted && at.Stock.Free > 0 {
+			p.Kind, p.Because = event.AssortmentRemove, fmt.Sprintf("nothing has sold for %d days or more", at.Unsold/state.Day)
+			p.addTo(to, head.Reviewed, "")
+		}
+	}
+	few, _ := o.fewPlaces.Get(r, "")
+	for i := range few.Places {
+		addPlace("", &few.Places[i])
+	}
+	o.places.Each(r, "", addPlace)
+	o.demands.Each(r, "", func(store string, d *Demand) {
+		p := base
+		if p.Kind, p.Location = event.AssortmentAdd, store; carried[store] {
+			p.Kind = event.AssortmentDeepen
+		}
+		d.addItem(r, to, p, supply[store])
+	})
+}
+
+// addItems lists what is left of a shortage's proposals. Once some goods have come, their donors are not known.
+func (s *Shortage) addItems(to operators.Listing, p ProposalItem) {
+	p.Kind, p.Quantity, p.Because = event.AlertReplenish, s.Suggested-s.Arrived, "the place will run out, and no other can spare this"
+	if s.Arrived > 0 {
+		p.Because = "only a part of what was proposed has come"
+	}
+	for _, e := range s.Earmarks {
+		transfer := p
+		transfer.Kind, transfer.From, transfer.Quantity = kindTransfer, operators.SplitRowKey(e.Place)[0], e.Units
+		transfer.Because = "the place will run out, and " + transfer.From + " can spare this"
+		transfer.addTo(to, s.Since, e.Place)
+		p.Quantity -= e.Units
+	}
+	if p.Quantity > 0 {
+		p.addTo(to, s.Since, "")
+	}
+}
+
+// addItem lists a demand that was reported, while it exceeds the store's supply.
+func (d *Demand) addItem(r operators.Reader, to operators.Listing, p ProposalItem, supply int64) {
+	if p.Quantity = d.sumDays(r.LogTime()).sumSignals(); d.Suggested && p.Quantity > supply {
+		p.Because = "customers in the store's catchment have wanted more than it has"
+		p.addTo(to, state.Time(d.Days[len(d.Days)-1].Day)*state.Day, "")
+		to.ReadAgain((r.LogTime()/state.Day + 1) * state.Day)
+	}
+}
+
+// Lists implements [operators.Lister].
+func (o *Catchment) Lists() []operators.List {
+	return describeProposals(func(r operators.Reader, to operators.Listing) {
+		o.searches.Each(r, "", func(_ string, d *Demand) {
+			if _, store, _ := strings.Cut(r.Key(), "/"); d.Query != "" {
+				d.addItem(r, to, ProposalItem{Kind: event.AssortmentAdd, Location: store, Query: d.Query}, 0)
+			}
+		})
+	})
+}
+
+// Lists implements [operators.Lister].
+func (o *Campaigns) Lists() []operators.List {
+	return []operators.List{{
+		Name: "campaigns", Help: "Campaigns that have an end still to come, and all that grant coupons", ByID: true, NewItem: o.Campaigns.Table.New,
+		Filters: []operators.Filter{{Name: "brand", Help: "that the campaign names"}},
+		Read: func(r operators.Reader, to operators.Listing) {
+			_, name, _ := strings.Cut(r.Key(), "/")
+			if k := cmp.Or(o.Coupons.Campaigns.Get(r, name), o.Campaigns.Get(r, r.Key())); k != nil {
+				version, _ := o.versions.Get(r, "")
+				to.Add(name, version.Time)
+				for _, brand := range k.Brands {
+					to.Tag("brand", brand)
+				}
+				to.Show(k)
+			}
+		},
+	}}
+}

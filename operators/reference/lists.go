@@ -1,0 +1,51 @@
+package reference
+
+import (
+	"cmp"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Lists implements [operators.Lister]. An item is the record that is in force.
+func (o *Operator) Lists() []operators.List {
+	const location = operators.FilterLocation
+	return []operators.List{
+		listRecords(o, "locations", "Stores, warehouses and web shops", "location/", o.Locations, []string{"kind", "city", "format", "owner"},
+			func(e *event.Location) []string { return []string{e.Kind, e.City, e.Format, e.Owner} }),
+		listRecords(o, "products", "Products", "product/", o.Products, []string{"brand", "category", "gtin"},
+			func(e *event.Product) []string { return []string{e.Brand, e.Category, e.GTIN} }),
+		listRecords(o, "readers", "The antennas of RFID readers", "reader/", o.Readers, []string{location, "role"},
+			func(e *event.Reader) []string { return []string{e.Location, cmp.Or(e.Role, "shelf")} }),
+		listRecords(o, "staff", "Employees, without their own devices and cards", "staff/", o.StaffList, []string{location, "role", "manager"},
+			func(e *event.Staff) []string {
+				e.Own = nil
+				return []string{e.Location, e.Role, e.Manager}
+			}),
+	}
+}
+
+// listRecords lists a broadcast table whose rows are published by the keys with a prefix. prepare gets the copy
+// that will be shown, and returns its value for each filter.
+func listRecords[E any](o *Operator, name, help, prefix string, p operators.Publication[E], filters []string, prepare func(*E) []string) operators.List {
+	l := operators.List{Name: name, Help: help, ByID: true, NewItem: p.Table.New}
+	for _, filter := range filters {
+		l.Filters = append(l.Filters, operators.Filter{Name: filter, Help: "as in the record"})
+	}
+	l.Read = func(r operators.Reader, to operators.Listing) {
+		row, isOfKind := strings.CutPrefix(r.Key(), prefix)
+		if !isOfKind || p.Get(r, row) == nil {
+			return
+		}
+		latest, _ := o.latest.Get(r, rowLatest)
+		record := new(*p.Get(r, row))
+		to.Add(row, latest.Time)
+		for i, value := range prepare(record) {
+			to.Tag(filters[i], value)
+		}
+		to.Show(any(record).(state.Visitable))
+	}
+	return l
+}
