@@ -12,7 +12,7 @@ func (o *Ledger) Lists() []operators.List {
 	return []operators.List{{
 		Name: "credits", Help: "Sales, and who is credited with them", Read: o.addSaleItem,
 		NewItem: func() state.Visitable { return new(CreditItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the sale"}, {Name: "account", Help: "that has a share, such as staff/g-12"}},
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the sale"}, {Name: "account", Help: "that has a share, such as staff:g-12"}},
 	}}
 }
 

@@ -32,6 +32,7 @@
 //	repeat event=E times=N every=1s … the same event N times, the clock in step;
 //	                               with ago=1h of that long ago, all at once
 //	show stage=S key=K [table=T]   rows of one key
+//	list name=N stage=S key=K      what one key adds to a list, with its tags
 //	query stage=S query=Q key=K …  a query's answer, … being its fields
 //
 // [Rig] is the same without text, for tests that make their own events. [Network]

@@ -97,6 +97,8 @@ func (s *Story) Tell(d *datadriven.TestData) (string, error) {
 		return s.repeatEvent(d)
 	case "show":
 		return s.showRows(given)
+	case "list":
+		return s.showItems(given)
 	case "query":
 		return s.runQuery(given)
 	}
@@ -137,7 +139,7 @@ func (s *Story) applyEvent(word string, given fields, input string) (string, err
 		for _, in := range s.suite.Plan.Inputs {
 			known = append(known, in.Type)
 		}
-		return "", fmt.Errorf("neither a verb nor an event type; write one of %s, clock, clock-behind, query, show, repeat", strings.Join(known, ", "))
+		return "", fmt.Errorf("neither a verb nor an event type; write one of %s, clock, clock-behind, list, query, show, repeat", strings.Join(known, ", "))
 	}
 	for _, values := range given {
 		for i, value := range values {
