@@ -90,7 +90,7 @@ func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse,
 
 func (a *api) getAlert(ctx context.Context, in *alertInput) (*rawResponse, error) {
 	answer, index, err := a.findAlert(ctx, in.ID, in.Consistency)
-	if alert, ok := answer.(*action.Alert); err == nil && ok && alert.Stock == nil {
+	if alert, ok := answer.(*action.Alert); err == nil && ok && alert.Stock == nil && alert.Execution == nil {
 		err = callerOf(ctx).requireRole("an alert about a customer", RoleCustomers)
 	}
 	return a.revealAnswer(ctx, "alert "+in.ID, answer, index, err)

@@ -78,6 +78,9 @@ func listOwners(answer state.Visitable) []string {
 		if v.Stock != nil {
 			return []string{v.Stock.Location}
 		}
+		if v.Execution != nil {
+			return []string{v.Execution.Location}
+		}
 		owners := []string{v.Offer.To.Location}
 		for _, l := range v.Levels {
 			owners = append(owners, l.To.Location)

@@ -8,8 +8,11 @@ import (
 // Browser shows a group's stored rows as its operators see them. It shares nothing with a running [Core].
 // Like the rows that it reads, it raises a [state.Fault].
 type Browser struct {
-	rows state.Browser
-	core Core // only the parts that queries use
+	rows       state.Browser
+	txn        *txn
+	placement  *placement
+	broadcasts *broadcasts
+	scratches  map[state.StageID]*any
 }
 
 // browsedStore is as much of a store as reading takes.
@@ -24,15 +27,15 @@ func (s browsedStore) Cell(id state.CellID) state.Cell { return s.rows.Cell(id) 
 func NewBrowser(cfg Config, rows state.Browser) *Browser {
 	t := newTxn(cfg, browsedStore{rows: rows})
 	t.logTime, t.level = rowOr(t.groupCell, tabGroup, "", groupRow{}).LogTime, uint8(rowOr(t.groupCell, tabLevel, "", levelRow{FirstLevel}).Level)
-	return &Browser{rows, Core{txn: t, placement: loadPlacement(t), broadcasts: &broadcasts{txn: t}, queryScratches: map[state.StageID]*any{}}}
+	return &Browser{rows, t, loadPlacement(t), &broadcasts{txn: t}, map[state.StageID]*any{}}
 }
 
 // LogTime is that of the last entry.
-func (b *Browser) LogTime() state.Time { return b.core.txn.logTime }
+func (b *Browser) LogTime() state.Time { return b.txn.logTime }
 
 // PlacementOf says which group owns a shard, as far as this group knows.
 func (b *Browser) PlacementOf(s state.Shard) Placement {
-	return Placement{Shard: s, Group: b.core.placement.groupOf(s), Version: b.core.placement.versionOf(s)}
+	return Placement{Shard: s, Group: b.placement.groupOf(s), Version: b.placement.versionOf(s)}
 }
 
 // ReadCell returns the rows of one key.
@@ -46,5 +49,5 @@ func (b *Browser) ScanCells(shard state.Shard, stage state.StageID, from string,
 }
 
 func (b *Browser) newReader(id state.CellID, cell state.Cell) operators.Reader {
-	return queryReader{b.core.newCellReader(id, cell), b.core.queryScratches}
+	return queryReader{newCellReader(b.txn, b.broadcasts, id, cell), b.scratches}
 }

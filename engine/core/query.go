@@ -45,7 +45,7 @@ func (c *Core) QueryStale(stage, query, key string, q state.Visitable) (answer s
 		c.queryScratches = map[state.StageID]*any{}
 	}
 	c.txn.store.Look(id, func(cell state.Cell) {
-		answer, err = port.Ask(queryReader{c.newCellReader(id, cell), c.queryScratches}, q)
+		answer, err = port.Ask(queryReader{newCellReader(c.txn, c.broadcasts, id, cell), c.queryScratches}, q)
 	})
 	return answer, err
 }
@@ -68,7 +68,7 @@ func (r queryReader) QueryScratch() *any {
 // ReadKey calls fn with the rows of a stage's key as its operator sees them. It is for tests.
 func (c *Core) ReadKey(stage *topology.Stage, key string, fn func(r operators.Reader)) {
 	id := state.CellID{Shard: c.txn.cfg.shardOf(key), Stage: stage.ID, Key: key}
-	c.txn.store.Look(id, func(cell state.Cell) { fn(c.newCellReader(id, cell)) })
+	c.txn.store.Look(id, func(cell state.Cell) { fn(newCellReader(c.txn, c.broadcasts, id, cell)) })
 }
 
 // FindDecision returns the stage and key that made a decision within [topology.IndexLifetime].
@@ -96,8 +96,8 @@ type cellReader struct {
 	listRow func(string, state.Visitable) bool
 }
 
-func (c *Core) newCellReader(id state.CellID, cell state.Cell) *cellReader {
-	return &cellReader{txn: c.txn, broadcasts: c.broadcasts, id: id, cell: cell, meta: keyMeta{id: id, cell: cell}}
+func newCellReader(t *txn, b *broadcasts, id state.CellID, cell state.Cell) *cellReader {
+	return &cellReader{txn: t, broadcasts: b, id: id, cell: cell, meta: keyMeta{id: id, cell: cell}}
 }
 
 func (r *cellReader) Key() string         { return r.id.Key }

@@ -170,7 +170,7 @@ func TestListsOfACustomerUntilErased(t *testing.T) {
 	}
 	s.sendEvent("order.shipped", "'order':'W-1','document':'S','location':'A'")
 	s.sendEvent("identity.linked", "'identifiers':[%s,%s],'authenticated':true", card, phone)
-	s.sendEvent("consent.changed", "'identifiers':[%s],'purpose':'profiling','granted':true", phone)
+	s.sendEvent("consent.changed", "'identifiers':[%s],'purpose':'marketing','granted':true", phone)
 	s.sendEvent("stock.counted", "'sku':'lamp','location':'B','quantity':9")
 	s.sendEvent("product.viewed", "'customer':[%s],'sku':'lamp','channel':'own_online'", phone)
 	s.sendEvent("code.scanned", "'code':'door','customer':[%s],'channel':'own_store','location':'B'", phone)

@@ -61,20 +61,21 @@ func (o *Operator) Lists() []operators.List { return describeAlerts(o.addAlertIt
 
 func (o *Operator) addAlertItems(r operators.Reader, to operators.Listing) {
 	o.alerts.Each(r, "", func(_ string, a *Alert) {
-		notified := []string{a.Offer.To.Staff}
+		notified := []event.Addressee{a.Offer.To}
 		for _, l := range a.Levels {
-			notified = append(notified, l.To.Staff)
+			notified = append(notified, l.To)
 		}
 		item := &AlertItem{ID: a.ID, Time: a.Time, State: a.State, About: AboutCustomer, Kind: a.Offer.Action, Location: a.Offer.To.Location,
-			Staff: cmp.Or(a.Staff, notified[len(notified)-1]), Customer: r.Key(), Outcome: a.Outcome, Message: a.Offer.Message}
+			Staff: cmp.Or(a.Staff, notified[len(notified)-1].Staff), Customer: r.Key(), Outcome: a.Outcome, Message: a.Offer.Message}
 		if a.State == StateOpen && !a.isOpenAt(r.LogTime()) {
 			item.State = stateExpired
 		}
 		if item.addTo(to); item.State == StateOpen {
 			to.ReadAgain(a.Offer.Valid)
 		}
-		for _, staff := range notified {
-			to.Tag("staff", staff)
+		for _, who := range notified {
+			to.Tag("staff", who.Staff)
+			to.Tag(operators.FilterLocation, who.Location)
 		}
 		to.Show(item)
 	})

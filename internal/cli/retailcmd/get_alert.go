@@ -24,6 +24,11 @@ func renderAlert(a *action.Alert, w *ui.Page) {
 		renderStockAlert(a, w)
 		return
 	}
+	if e := a.Execution; e != nil {
+		w.Printf("execution at %s, sent %s\nthe score %s is below the bar of %s; the weakest term is %s\n",
+			e.Location, formatLocalTime(a.Time), roundDecimal(e.Score), e.Bar, e.Weakest)
+		return
+	}
 	o := &a.Offer
 	w.Printf("%s for customer %s: %s\ntold %s at %s, good until %s\nbecause of %s (%s), rule %s of policy %s version %d\n\n",
 		o.Action, o.Customer, o.Message, formatAddressee(o.To), formatLocalTime(a.Time), formatLocalTime(o.Valid),
