@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"anabranch.dev/connectors/report"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
 )
@@ -24,6 +25,8 @@ type Config struct {
 	SharedWith string        // what else ran on the machine
 	HotMemory  int64         // bytes of rows that a node keeps in memory; default 128 MiB, and room for State
 	State      int64         // bytes of rows that earlier orders have left in each node's memory when [Decide] begins
+	Profiles   int           // customers with a history, who are loaded before [Decide] begins
+	Measure    string        // of a report that runs again and again while [Decide] measures
 
 	// tamper says how often the checks see an order's decision. Tests use it to lose or double one.
 	tamper func(order int) int
@@ -61,6 +64,10 @@ func (c *Config) Validate() error {
 	faults.addIf(c.Rate <= 0 || c.Rate > 1e6, "rate is %g; want more than 0, up to 1,000,000 a second", c.Rate)
 	faults.addIf(c.Duration <= 0, "duration is %v; want more than 0", c.Duration)
 	faults.addIf(c.State < 0, "state is %d bytes; want 0 or more", c.State)
+	faults.addIf(c.Profiles < 0, "customers is %d; want 0 or more", c.Profiles)
+	if c.Measure != "" {
+		faults = append(faults, report.Question{Measure: c.Measure}.Validate())
+	}
 	return errors.Join(append(faults, c.validateCluster())...)
 }
 

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -51,7 +52,11 @@ func runDecide(ctx context.Context, what string, cfg Config, progress io.Writer)
 }
 
 func newDecideRun(cfg Config, progress io.Writer) *decideRun {
-	r := &decideRun{memoryRun: newMemoryRun(cfg, progress, retail.TopicSales, retail.TopicStock, retail.TopicReference),
+	topics := []string{retail.TopicSales, retail.TopicStock, retail.TopicReference}
+	if cfg.Profiles > 0 {
+		topics = append(topics, retail.TopicIdentities, retail.TopicClicks)
+	}
+	r := &decideRun{memoryRun: newMemoryRun(cfg, progress, topics...),
 		seen: newDeliveryCounter(cfg.totalEvents(), cfg.tamper), meter: newLatencyMeter(cfg.warmupEvents(), cfg.totalEvents())}
 	decisions := retail.DefaultTopics()[retail.TopicAllocations]
 	r.kafka.delivered = func(out *connectors.OutRecord) {
@@ -89,6 +94,9 @@ func (r *decideRun) measureOrders(ctx context.Context, report *Report) error {
 	if err := r.loadShop(ctx); err != nil {
 		return err
 	}
+	if err := r.loadCustomers(ctx); err != nil {
+		return err
+	}
 	if err := r.fillState(ctx); err != nil {
 		return err
 	}
@@ -104,8 +112,9 @@ func (r *decideRun) measureOrders(ctx context.Context, report *Report) error {
 		return err
 	}
 	m := startUsageMeter(r.cluster, r.leaderships.Load())
+	stopReports := r.startReports(ctx, report)
 	busy, err := s.offerEvents(ctx, r.cfg.warmupEvents(), r.cfg.totalEvents(), r.publishOrders)
-	if err != nil {
+	if err := errors.Join(err, stopReports()); err != nil {
 		return err
 	}
 	// What is missing when nothing has come for a while counts as lost.

@@ -56,6 +56,7 @@ type Report struct {
 	Claims    *ClaimTimes    `json:"claims,omitempty"`
 	Contacts  *ContactTimes  `json:"contacts,omitempty"`
 	RFID      *RFIDTimes     `json:"rfid,omitempty"`
+	Reports   *ReportTimes   `json:"reports,omitempty"`
 
 	CPUSeconds float64 `json:"cpu_seconds"`
 	// GeneratorCPUSeconds is an upper bound on the load generator's share of CPUSeconds.

@@ -158,6 +158,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	a.registerCustomers()
 	a.registerCommands()
 	a.registerEPCIS()
+	a.registerReports()
 	a.registerDeadLetters()
 	a.registerStatus()
 	a.registerToken()

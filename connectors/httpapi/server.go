@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"anabranch.dev/connectors/report"
 )
 
 // Serve answers requests on the listener until ctx ends, then ends the live
@@ -25,6 +27,9 @@ func ServeLimited(ctx context.Context, l net.Listener, h http.Handler, connectio
 	limited := &limitedListener{Listener: l, quota: newQuota(connections, defaultConnections), log: log,
 		logRate: rate.Sometimes{Interval: 30 * time.Second}}
 	requests := context.WithValue(context.WithoutCancel(ctx), shutdownKey{}, ctx.Done())
+	reports := report.NewRuns()
+	defer reports.Close()
+	requests = context.WithValue(requests, reportRunsKey{}, reports)
 	s := &http.Server{
 		Handler:           h,
 		ReadHeaderTimeout: 5 * time.Second,

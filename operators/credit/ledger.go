@@ -30,7 +30,9 @@ type Ledger struct {
 }
 
 const (
-	kept = 400 * state.Day // as long as an order
+	// DaysKept is how long sales and the days of accounts are kept: as long as an order.
+	DaysKept = 400
+	kept     = DaysKept * state.Day
 
 	// touchTimeout is how long a sale waits for its touches, whose request may have become a dead letter.
 	touchTimeout = state.Minute

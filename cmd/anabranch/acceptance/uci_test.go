@@ -83,6 +83,7 @@ func TestUCI(t *testing.T) {
 	path, facts := invoiceRows(t)
 	data := filepath.Join(t.TempDir(), "data")
 	d := process.StartDev(t, "--clock", "replay", "--no-sample", "--quiet", "--data", data)
+	publishPolicy(t, d, "reports", jsonObject{"count_sales": true})
 
 	began := time.Now()
 	if code, out := replayUCI(t, d, path); code != 0 {
@@ -110,6 +111,7 @@ func TestUCI(t *testing.T) {
 		check.Amount{What: "cancelled", Amount: -all["cancelled"].money(t)}, check.Amount{What: "returned", Amount: -all["returned"].money(t)},
 		check.Amount{What: "dead-lettered", Amount: letters.amount}))
 
+	checkInvoiceReports(t, d, path)
 	before := stop(t, d, data)
 	t.Logf("%d rows of operators at index %d", before.rows, before.index)
 

@@ -30,7 +30,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		CheckInvariants: checkInvariants,
 		NewDemo:         newDemo,
 		LookupViews:     lookupViews,
-		Commands:        []*cobra.Command{newGet(), newOrder(), newAction(), newErase(), newPolicy()},
+		Commands:        []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy()},
 	}
 }
 

@@ -48,7 +48,8 @@ func EnableFeatures(ctx context.Context, cluster Cluster, forShop bool) error {
 	credit, service, coupons, scores := event.DefaultCreditPolicy(), event.DefaultServicePolicy(), event.DefaultCouponsPolicy(), event.DefaultScoresPolicy()
 	credit.Enabled, service.Enabled, coupons.Enabled, scores.Enabled = true, true, true, true
 	policies := []*event.PolicyPublished{{Name: "credit", Credit: credit}, {Name: "service", Service: service}, {Name: "coupons", Coupons: coupons},
-		{Name: "scores", Scores: scores}, {Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}}
+		{Name: "scores", Scores: scores}, {Name: "reports", Reports: &event.ReportsPolicy{CountSales: true}},
+		{Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}}
 	if forShop {
 		policies = append(policies, &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{Declared: segments, ReviewEvery: state.Day}})
 		service.RobotKinds = []string{robotKind}

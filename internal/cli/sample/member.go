@@ -54,6 +54,12 @@ func (m member) eventsAt(tick int64) []plannedEvent {
 		if m%2 == 1 {
 			send("interactions", "code.scanned", &event.CodeScanned{Code: "invitation", Customer: who, Referrer: (m - 1).loyaltyID()})
 		}
+	case 12:
+		send("clicks", "product.searched", &event.Click{Customer: who, Channel: "own_online", Location: "web", Quantity: 1, Query: []string{"umbrella", "gift card", "rain coat"}[r.IntN(3)]})
+	case 64:
+		send("interactions", "stock.asked", &event.StockAsked{Customer: who, Channel: store.Channel, Location: store.Location, SKU: "umbrella-1", Quantity: 1}) // which no place has
+		send("interactions", "feedback.given", &event.FeedbackGiven{Customer: who, Channel: store.Channel, Location: store.Location, SKU: wants.SKU,
+			Kind: []string{"praise", "wish"}[m%2], Reason: []string{"quality", "more_colours"}[m%2]})
 	case 16, 28, 40:
 		send("beacons", "beacon.ping", &event.BeaconPing{Device: phone.Value, Beacon: event.BeaconSignal{Namespace: beaconSpace, Instance: district}, RSSI: -55 * state.One})
 	case claimAt, claimAt + 6: // the second is one too many

@@ -95,7 +95,7 @@ func (s *Shop) HandleOffer(alert, staff string, causes []string) {
 	}
 	if n%6 == 3 {
 		s.scheduleEvent(bringAfter, v.newEvent("return", "sales", "return.received", &event.ReturnReceived{Document: "B-" + v.documentNumber(), Channel: v.at.Channel,
-			Location: v.at.Location, Currency: currency, Lines: []event.Line{{Line: 1, SKU: v.wants.SKU, Quantity: 1}}}))
+			Location: v.at.Location, Currency: currency, Reason: "changed_mind", Lines: []event.Line{{Line: 1, SKU: v.wants.SKU, Quantity: 1, UnitPrice: v.wants.Price}}}))
 	}
 	s.scheduleEvent(buyAfter, v.newEvent("outcome", "interactions", "alert.outcome", outcome))
 }

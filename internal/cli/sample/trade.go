@@ -159,5 +159,5 @@ func pickReturn(order, number string, lines []event.DecidedLine) *event.ReturnRe
 	at := &locations[r.IntN(stores)]
 	l := &lines[0]
 	return &event.ReturnReceived{Order: order, Document: "B-" + number, Channel: at.Channel, Location: at.Location, Currency: currency,
-		Lines: []event.Line{{Line: l.Line, SKU: l.SKU, Quantity: 1}}}
+		Lines: []event.Line{{Line: l.Line, SKU: l.SKU, Quantity: 1}}, Reason: []string{"damaged", "wrong_size", "changed_mind"}[r.IntN(3)]}
 }

@@ -50,6 +50,10 @@ func renderReport(w *ui.Page, r *bench.Report) {
 		t.AddRow("contacts", fmt.Sprintf("%d to agents, %d to the robot, %d queued, %d ended at once; %s of CPU per contact and replica",
 			c.Assigned, c.Robot, c.Queued, c.Ended, formatMicros(c.CPU)))
 	}
+	if x := r.Reports; x != nil {
+		t.AddRow("reports", fmt.Sprintf("%s over %d customers: %d ended, the longest in %.2f s; the next was at %d %%",
+			x.Measure, x.Customers, len(x.Seconds), slices.Max(append(x.Seconds, 0)), x.LastPercent))
+	}
 	if r.RFID != nil {
 		addRFIDRows(t, r.RFID)
 	}

@@ -1,0 +1,148 @@
+package report
+
+import (
+	"cmp"
+	"hash/maphash"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
+)
+
+const stageOfHomes = "customer"
+
+// census is a scan of all customers.
+//
+// Groups are read at different moments, so an identifier that moves between two of them may be in neither home, or
+// in both. The census looks for either case, and warns of it.
+type census struct {
+	*scan
+	homes     *customer.Census
+	segmenter *policy.Segmenter // nil unless the question needs it
+	count     func(*census, *fact)
+
+	// Of the customer who is being counted.
+	customer *customer.Record
+	brand    *customer.Brand // nil unless the question is about brands
+	segments []string        // only "" if they are in none
+	goods    *customer.Goods // nil until they are read
+
+	severalGroups bool
+	seed          maphash.Seed
+	seen          []uint64 // hashes of identifiers, if there are several groups
+	leftOut       int      // identifiers
+	full          int      // customers with as many SKUs as are kept
+}
+
+// maxSeen bounds the memory for finding identifiers in two homes or in none, to 64 MiB.
+const maxSeen = 8 << 20
+
+// readCustomers has count called for each customer. If the question is about brands or segments, it is called for each of theirs.
+func readCustomers(count func(*census, *fact)) func(*scan, operators.Reader) (readKey, error) {
+	return func(s *scan, r operators.Reader) (readKey, error) {
+		c := &census{scan: s, count: count, segments: inNoSegment, severalGroups: len(s.view.Positions()) > 1, seed: maphash.MakeSeed(),
+			homes: s.plan.Stage(stageOfHomes).Operator.(*customer.Operator).NewCensus(r)}
+		if c.severalGroups {
+			s.laterPasses = []pass{c.checkIdentifiers()}
+		}
+		if s.finish = c.addWarnings; s.uses(bySegment) {
+			return c.readHome, c.compileSegments(r)
+		}
+		return c.readHome, nil
+	}
+}
+
+var inNoSegment = []string{""}
+
+func (c *census) compileSegments(r operators.Reader) (err error) {
+	p := policy.Segments(r, c.findPolicies()).Segments
+	var names []string
+	for _, declared := range p.Declared {
+		names = append(names, declared.Segment)
+	}
+	if name := c.filters[bySegment]; name != "" && !slices.Contains(names, name) {
+		return refusef("there is no segment %q; the policy segments declares %s", name, cmp.Or(strings.Join(names, ", "), "none"))
+	}
+	c.warnIf(names == nil, "No segment is declared. Publish the policy segments.")
+	c.segmenter, err = policy.NewSegmenter(p)
+	return err
+}
+
+func (c *census) readHome(r operators.Reader) error {
+	c.leftOut += c.homes.ReadHome(r, c.countCustomer)
+	if c.severalGroups && len(c.seen) < maxSeen {
+		for _, key := range c.homes.ListIdentifiers(r) {
+			c.seen = append(c.seen, maphash.String(c.seed, key))
+		}
+	}
+	return nil
+}
+
+// checkIdentifiers returns the pass that counts the identifiers which have a home, and were in none.
+func (c *census) checkIdentifiers() pass {
+	const stage = "identifier"
+	sortSeen := sync.OnceFunc(func() { slices.Sort(c.seen) })
+	return pass{stage, readRowsOf(c.plan, stage, "place", func(r operators.Reader, status *identity.Status) {
+		sortSeen()
+		if _, found := slices.BinarySearch(c.seen, maphash.String(c.seed, r.Key())); !found && status.Home != "" && status.Excluded == "" && len(c.seen) < maxSeen {
+			c.leftOut++
+		}
+	})}
+}
+
+func (c *census) countCustomer(x *customer.Record) {
+	c.customer, c.goods = x, nil
+	if c.segmenter != nil {
+		if c.segments = c.segmenter.ListSegments(new(x.ReadProfile()), c.reader.LogTime()); len(c.segments) == 0 {
+			c.segments = inNoSegment
+		}
+	}
+	var f fact
+	if first := &x.Facts.First; first.Kind != "" {
+		f[byPlace], f[byChannel], f[byDay] = first.Location, first.Channel, first.Time.Wall().Format(time.DateOnly)
+	}
+	if !c.uses(byBrand) {
+		c.countSegments(&f)
+		return
+	}
+	for i := range x.Facts.Brands {
+		c.brand, f[byBrand] = &x.Facts.Brands[i], x.Facts.Brands[i].Brand
+		c.countSegments(&f)
+	}
+}
+
+func (c *census) countSegments(f *fact) {
+	highest := 0
+	for _, with := range c.customer.Stages {
+		if c.brand == nil || c.brand.Brand == with.Brand {
+			highest = max(highest, slices.Index(stages, with.Stage))
+		}
+	}
+	for _, segment := range c.segments {
+		f[byStage], f[bySegment] = stages[highest], segment
+		c.count(c, f)
+	}
+}
+
+func (c *census) readGoods() *customer.Goods {
+	if c.goods == nil {
+		goods, full := c.customer.ReadGoods()
+		if c.goods = &goods; full && (c.Places == nil || slices.Contains(c.Places, c.customer.Facts.First.Location)) {
+			c.full++
+		}
+	}
+	return c.goods
+}
+
+func (c *census) addWarnings() {
+	twice := len(c.seen) - len(slices.Compact(c.seen))
+	c.warnIf(c.leftOut > 0, "Identifiers that were being added, merged or split, and are left out: %d. Ask again to count them.", c.leftOut)
+	c.warnIf(twice > 0, "Identifiers that moved between groups, and are counted twice: %d. Ask again to count them once.", twice)
+	c.warnIf(len(c.seen) >= maxSeen, "There are more than %d identifiers, so those that were moving between groups are not all reported.", maxSeen)
+	c.warnIf(c.full > 0 && c.uses(byCategory), "Customers who have reached the limit of SKUs, and may have bought in more categories: %d.", c.full)
+}

@@ -1,0 +1,144 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/identity"
+)
+
+// This file has the measures of customers. census.go reads the customers for them.
+
+func byCustomer(more ...dimension) []dimension {
+	return slices.Concat([]dimension{byPlace, byCityTier, byStoreFormat, byChannel, byDay, byCohort, byStage, bySegment}, more)
+}
+
+var (
+	limitOfFirstTouch = "A customer's place, channel, day and cohort are those of their first touch, by UTC."
+	limitOfBrands     = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", customer.CensusLimits.Brands)
+	limitOfSKUs       = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", customer.CensusLimits.SKUs)
+)
+
+var customers = &measure{
+	name: "customers", help: "How many customers are recognisable, understood, reachable and serviceable", role: "customers", stage: stageOfHomes,
+	dimensions: byCustomer(byBrand), usual: []dimension{byChannel},
+	figures: []figure{
+		newCount("customers", 0, "People with any activity, consent or trait, however anonymous"),
+		newCount("recognisable", 1, "Those with an identifier other than a cookie, a session, a device or a payment token"),
+		newCount("understood", 2, "Those who have engaged with a brand or a category"),
+		newCount("reachable", 3, "Those with an address, and consent to marketing by its medium"),
+		newCount("serviceable", 4, "Recognisable ones who have visited a store or given an order a destination"),
+	},
+	limits: []string{limitOfFirstTouch, limitOfBrands},
+	begin: readCustomers(func(c *census, f *fact) {
+		x := c.customer
+		recognisable := slices.ContainsFunc(x.Identifiers, namesPerson)
+		understood := slices.ContainsFunc(x.Facts.Brands, func(b customer.Brand) bool { return b.Brand != "" }) || len(c.readGoods().Categories) > 0
+		serviceable := recognisable && (x.Facts.Visits > 0 || x.Facts.Destination.Time != 0)
+		c.add(f, 1, countIf(recognisable), countIf(understood), countIf(x.IsReachable(f[byBrand])), countIf(serviceable))
+	}),
+}
+
+func namesPerson(identifier string) bool {
+	return !slices.Contains([]string{"cookie", "session", "device", "payment_token"}, identity.TypeOf(identifier))
+}
+
+var customerStages = &measure{
+	name: "stages", help: "Customers who are aware, interested, have purchased or are loyal", role: "customers", stage: stageOfHomes,
+	dimensions: byCustomer(byBrand), always: []dimension{byStage},
+	figures: []figure{newCount("customers", 0, "Customers in the stage"), newShare("share", 0, sumOfBase, "Of the customers in all stages")},
+	limits:  []string{limitOfFirstTouch, limitOfBrands},
+	begin: readCustomers(func(c *census, f *fact) {
+		c.addToBase(f)
+		c.add(f, 1)
+	}),
+}
+
+var stageFlow = &measure{
+	name: "stage-flow", help: "How often customers have moved from one stage with a brand to another", role: "customers", stage: "stages",
+	dimensions: []dimension{byBrand, byFromStage, byToStage}, usual: []dimension{byBrand, byFromStage, byToStage},
+	figures: []figure{newCount("moves", 0, "Moves since the cluster was formed")},
+	limits:  []string{"A customer who is merged into another, or erased, moves to none.", limitOfBrands},
+	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+		return readRows(s, "flows", func(r operators.Reader, flow *customer.Flow) {
+			brand := strings.TrimPrefix(r.Key(), customer.BrandKey(""))
+			s.add(&fact{byBrand: brand, byFromStage: cmp.Or(flow.From, noStage), byToStage: cmp.Or(flow.To, noStage)}, flow.Customers)
+		}), nil
+	},
+}
+
+var revisit = &measure{
+	name: "revisit", help: "Customers who have visited a store, and who came again", role: "customers", stage: stageOfHomes,
+	dimensions: byCustomer(), usual: []dimension{byCohort},
+	figures: []figure{
+		newCount("customers", 0, "All customers"),
+		newCount("visitors", 1, "Those with a completed visit to any store"),
+		newCount("repeat_visitors", 2, "Those with at least two"),
+		newShare("revisit_rate", 2, 1, "repeat_visitors ÷ visitors"),
+	},
+	limits: []string{limitOfFirstTouch, fmt.Sprintf("A visit that two identifiers show counts once if it is among the last %d.", customer.CensusLimits.Visits)},
+	begin: readCustomers(func(c *census, f *fact) {
+		visits := c.customer.Facts.Visits
+		c.add(f, 1, countIf(visits > 0), countIf(visits > 1))
+	}),
+}
+
+var repurchase = &measure{
+	name: "repurchase", help: "Customers who have bought, and who bought again", role: "customers", stage: stageOfHomes,
+	dimensions: byCustomer(byBrand), usual: []dimension{byCohort},
+	figures: []figure{
+		newCount("customers", 0, "All customers"),
+		newCount("buyers", 1, "Those with a purchase that was not wholly cancelled or returned"),
+		newCount("repeat_buyers", 2, "Those with such purchases on at least two days"),
+		newShare("conversion", 1, 0, "buyers ÷ customers"),
+		newShare("repurchase_rate", 2, 1, "repeat_buyers ÷ buyers"),
+	},
+	limits: []string{limitOfFirstTouch, limitOfBrands, fmt.Sprintf("A refund undoes a purchase among the last %d combinations of day and brand.", customer.CensusLimits.Purchases)},
+	begin: readCustomers(func(c *census, f *fact) {
+		if b := c.brand; b != nil {
+			c.add(f, 1, countIf(b.Bought != 0), countIf(b.BoughtBefore != 0))
+			return
+		}
+		c.add(f, 1, countIf(c.customer.PurchaseDays > 0), countIf(c.customer.PurchaseDays > 1))
+	}),
+}
+
+var penetration = &measure{
+	name: "penetration", help: "The share of buyers who have bought in each category", role: "customers", stage: stageOfHomes,
+	dimensions: byCustomer(byBrand, byCategory), always: []dimension{byCategory},
+	figures: []figure{
+		newCount("buyers", 0, "Customers who have bought and kept a unit of the category"),
+		newCount("all_buyers", sumOfBase, "Customers who have bought and kept a unit of any category"),
+		newShare("penetration", 0, sumOfBase, "buyers ÷ all_buyers"),
+	},
+	limits: []string{limitOfFirstTouch, limitOfSKUs, limitOfBrands},
+	begin: readCustomers(func(c *census, f *fact) {
+		var categories []string
+		for _, sku := range c.readGoods().SKUs {
+			if sku.Bought > 0 && (c.brand == nil || c.brand.Brand == sku.Brand) && !slices.Contains(categories, sku.Category) {
+				categories, f[byCategory] = append(categories, sku.Category), sku.Category
+				c.add(f, 1)
+			}
+		}
+		if categories != nil {
+			c.addToBase(f)
+		}
+	}),
+}
+
+var segments = &measure{
+	name: "segments", help: "Customers in each segment of the policy", role: "customers", stage: stageOfHomes,
+	dimensions: byCustomer(byBrand), always: []dimension{bySegment},
+	figures: []figure{newCount("customers", 0, "Customers in the segment"), newShare("share", 0, sumOfBase, "Of all customers")},
+	limits:  []string{"A customer may be in several segments. The row without a segment has those who are in none.", limitOfFirstTouch, limitOfSKUs, limitOfBrands},
+	begin: readCustomers(func(c *census, f *fact) {
+		if f[bySegment] == c.segments[0] {
+			c.addToBase(f)
+		}
+		c.add(f, 1)
+	}),
+}

@@ -1,0 +1,91 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/rates"
+	"anabranch.dev/state"
+)
+
+// This file has the measures of how people and places perform: credit, points and scores.
+
+var limitsOfCredit = []string{describeRetention(credit.DaysKept), "Only what happened while the policy credit was on counts. An employee's place is their present one."}
+
+var credits = &measure{
+	name: "credits", help: "The shares of sales that staff, places, media and referrers have earned", role: "act", stage: "account",
+	dimensions: byPlaceAndDay(byAccount, byKind, byRole, byCurrency), usual: []dimension{byKind, byRole}, always: []dimension{byCurrency},
+	figures: []figure{newAmount(0, "Credit, after the corrections that were booked on these days")},
+	limits:  limitsOfCredit,
+	begin: readPostings(func(s *scan, f *fact, p *credit.Posting) {
+		for i, amount := range p.Balance.Roles.ByRole() {
+			if f[byRole] = event.CreditRoles[i]; *amount != 0 {
+				s.add(f, int64(*amount))
+			}
+		}
+	}),
+}
+
+var points = &measure{
+	name: "points", help: "The points of staff for captured contacts and saved sales", role: "act", stage: "account",
+	dimensions: byPlaceAndDay(byAccount), usual: []dimension{byAccount},
+	figures: []figure{newCount("points", 0, "Points, without those that were taken back")},
+	limits:  limitsOfCredit,
+	begin: readPostings(func(s *scan, f *fact, p *credit.Posting) {
+		if p.Points != 0 {
+			s.add(f, p.Points)
+		}
+	}),
+}
+
+func readPostings(add func(*scan, *fact, *credit.Posting)) func(*scan, operators.Reader) (readKey, error) {
+	return func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnIf(!policy.Credit(r, s.findPolicies()).Credit.Enabled, "Credit is switched off. Publish the policy credit with enabled: true.")
+		staff := findBroadcast[event.Staff](s, "staff")
+		return readRows(s, "days", func(r operators.Reader, p *credit.Posting) {
+			kind, name, _ := strings.Cut(r.Key(), ":")
+			f := fact{byAccount: r.Key(), byKind: kind, byDay: p.Day, byCurrency: p.Currency}
+			switch kind {
+			case credit.AccountSales, "department": // they only sum the others
+				return
+			case "location":
+				f[byPlace] = name
+			case "staff":
+				if employee := staff.Get(r, name); employee != nil {
+					f[byPlace] = employee.Location
+				}
+			}
+			add(s, &f, p)
+		}), nil
+	}
+}
+
+var scores = &measure{
+	name: "scores", help: "The service and execution scores of places", role: "act", stage: "acceptance",
+	dimensions: []dimension{byPlace, byCityTier, byStoreFormat}, usual: []dimension{byPlace},
+	figures: []figure{
+		newCount("places", 0, "Places of which there is evidence"),
+		{Column{Name: "service", Type: TypeScore, Help: "Their mean service score, from 0 to 1"}, 1, 2},
+		{Column{Name: "execution", Type: TypeScore, Help: "The mean execution score of the stores among them"}, 3, 4},
+		newCount("ranking_last", 5, "Places whose service score is below the bar"),
+		newCount("alerted", 6, "Stores that have not recovered from an execution alert"),
+	},
+	limits: []string{fmt.Sprintf("Evidence loses half its weight in %d days, and is kept for %d.", rates.HalfLife, rates.DaysKept)},
+	begin: func(s *scan, r operators.Reader) (readKey, error) {
+		s.warnIf(!policy.Scores(r, s.findPolicies()).Scores.Enabled, "Scores are switched off, so only shipments and rejections count. Publish the policy scores with enabled: true.")
+		query := s.plan.Query(s.measure.stage, "scores")
+		return func(r operators.Reader) error {
+			answer, err := query.Ask(r, &operators.NoQuestion{})
+			if p, _ := answer.(*rates.PlaceScores); p != nil {
+				const best = int64(state.One)
+				stores := countIf(len(p.ExecutionTerms) > 0)
+				s.add(&fact{byPlace: r.Key()}, 1, int64(p.Service), best, stores*int64(p.Execution), stores*best, countIf(p.RanksLast), countIf(p.Alert != ""))
+			}
+			return err
+		}, nil
+	},
+}

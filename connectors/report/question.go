@@ -1,0 +1,150 @@
+package report
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"anabranch.dev/connectors"
+)
+
+// Question asks for a report.
+type Question struct {
+	Measure     string                 `json:"measure"`
+	By          []string               `json:"by"` // none: the measure's usual ones; see also [Total]
+	Filters     map[string]string      `json:"filters,omitempty" doc:"the value that each of some dimensions must have"`
+	From        string                 `json:"from,omitempty" doc:"the first day"`
+	To          string                 `json:"to,omitempty" doc:"the last day"`
+	Places      []string               `json:"places,omitempty" doc:"the locations to which the token is limited"` // nil: all
+	Consistency connectors.Consistency `json:"-"`
+}
+
+// Total in [Question.By] asks for no dimension.
+const Total = "total"
+
+// ErrQuestion is a question that can't be answered as it is asked.
+var ErrQuestion = errors.New("invalid question")
+
+func refusef(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", ErrQuestion, fmt.Sprintf(format, args...))
+}
+
+// Validate returns an [ErrQuestion] that says what is wrong.
+func (q Question) Validate() error {
+	_, err := checkQuestion(q)
+	return err
+}
+
+// query is a checked question.
+type query struct {
+	Question
+	measure *measure
+	by      []dimension
+	filters fact
+}
+
+func checkQuestion(asked Question) (*query, error) {
+	at := slices.IndexFunc(measures, func(m *measure) bool { return m.name == asked.Measure })
+	if at < 0 {
+		return nil, refusef("there is no measure %q", asked.Measure)
+	}
+	q := &query{Question: asked, measure: measures[at]}
+	for _, check := range []func() error{q.checkGrouping, q.checkFilters, q.checkDays} {
+		if err := check(); err != nil {
+			return nil, err
+		}
+	}
+	return q, nil
+}
+
+func (q *query) findDimension(name string) (dimension, error) {
+	names := nameDimensions(q.measure.dimensions)
+	if at := slices.Index(names, name); at >= 0 {
+		return q.measure.dimensions[at], nil
+	}
+	return 0, refusef("%s has no dimension %q; it has %s", q.Measure, name, strings.Join(names, ", "))
+}
+
+func (q *query) checkGrouping() error {
+	if len(q.By) == 0 {
+		q.By = nameDimensions(q.measure.usual)
+	} else if slices.Equal(q.By, []string{Total}) {
+		q.By = nil
+	}
+	for _, name := range slices.Concat(q.By, nameDimensions(q.measure.always)) {
+		d, err := q.findDimension(strings.TrimSpace(name))
+		if err != nil {
+			return err
+		}
+		if !slices.Contains(q.by, d) {
+			q.by = append(q.by, d)
+		}
+	}
+	q.By = nameDimensions(q.by)
+	return nil
+}
+
+func (q *query) checkFilters() error {
+	for _, name := range slices.Sorted(maps.Keys(q.Filters)) {
+		d, err := q.findDimension(name)
+		if err != nil {
+			return err
+		}
+		q.filters[d] = q.Filters[name]
+		if err := checkValue(name, d, q.filters[d]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (q *query) checkDays() error {
+	for _, end := range [...]struct{ name, day string }{{"from", q.From}, {"to", q.To}} {
+		if end.day == "" {
+			continue
+		}
+		if _, err := q.findDimension(Dimensions[byDay].Name); err != nil {
+			return err
+		}
+		if err := checkValue(end.name, byDay, end.day); err != nil {
+			return err
+		}
+	}
+	if q.To != "" && q.From > q.To {
+		return refusef("from %s is after to %s", q.From, q.To)
+	}
+	return nil
+}
+
+const monthLayout = "2006-01"
+
+// checkValue refuses a value that no row can have, since an empty report would hide the mistake.
+func checkValue(name string, d dimension, value string) error {
+	c := &Dimensions[d]
+	if layout := map[string]string{TypeDay: time.DateOnly, TypeMonth: monthLayout}[c.Type]; layout != "" {
+		if _, err := time.Parse(layout, value); err != nil {
+			return refusef("%s %q is no %s such as %s", name, value, c.Type, "2026-11-20"[:len(layout)])
+		}
+	}
+	if c.Values != nil && !slices.Contains(c.Values, value) {
+		return refusef("%s %q is none of %s", name, value, strings.Join(c.Values, ", "))
+	}
+	return nil
+}
+
+// uses reports whether the question groups or filters by a dimension.
+func (q *query) uses(d dimension) bool { return q.filters[d] != "" || slices.Contains(q.by, d) }
+
+// admits reports whether a fact passes the filters, apart from those on some dimensions.
+func (q *query) admits(f *fact, ignored []dimension) bool {
+	for _, d := range q.measure.dimensions {
+		if q.filters[d] != "" && q.filters[d] != f[d] && !slices.Contains(ignored, d) {
+			return false
+		}
+	}
+	day := f[byDay]
+	return q.From <= day && (q.To == "" || day != "" && day <= q.To) && (q.Places == nil || slices.Contains(q.Places, f[byPlace]))
+}

@@ -1,0 +1,159 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/statistics"
+	"anabranch.dev/state"
+)
+
+// This file has the measures of orders, sales and demand. All are read from sums by day.
+
+func describeRetention(days int) string {
+	return fmt.Sprintf("Figures are kept for %d days after they last changed.", days)
+}
+
+const limitOfOrderDays = "Orders without a location are left out. Days are those of UTC, unless the policy allocation says local_days."
+
+var anonymousOrders = &measure{
+	name: "anonymous-orders", help: "Orders and till sales without a customer, at order time and after later links", role: "orders", stage: "orders",
+	dimensions: byPlaceAndDay(byChannel), usual: []dimension{byPlace},
+	figures: []figure{
+		newCount("orders", 0, "Orders placed and till sales, whatever became of them"),
+		newCount("anonymous_at_order", 1, "Those that named no customer"),
+		newCount("anonymous_now", 2, "Those whose payment token has not been linked to a person since"),
+		newShare("share_at_order", 1, 0, "anonymous_at_order ÷ orders"),
+		newShare("share_now", 2, 0, "anonymous_now ÷ orders"),
+	},
+	limits: []string{describeRetention(customer.CensusLimits.OrderDays), limitOfOrderDays,
+		fmt.Sprintf("A link reaches the last %d combinations of day, place and channel of a payment token.", customer.CensusLimits.AnonymousDays)},
+	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
+			if d.Orders > 0 {
+				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, d.Orders, d.Anonymous, d.Anonymous-d.Identified)
+			}
+		}), nil
+	},
+}
+
+var conversion = &measure{
+	name: "conversion", help: "Visits to stores, and orders per visit", role: "orders", stage: "orders",
+	dimensions: byPlaceAndDay(byChannel), usual: []dimension{byPlace},
+	figures: []figure{
+		newCount("visits", 0, "Completed visits that beacons have detected"),
+		newCount("orders", 1, "Orders and till sales of the same place, channel and day"),
+		newShare("conversion", 1, 0, "orders ÷ visits"),
+	},
+	limits: []string{describeRetention(customer.CensusLimits.OrderDays), limitOfOrderDays,
+		"Only places and days with visits count. Beacons miss buyers without a device, so conversion can exceed 100 %."},
+	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+		s.finish = func() {
+			exceeds := false
+			for _, x := range s.rows {
+				exceeds = exceeds || x.sums[1].Cmp(&x.sums[0]) > 0
+			}
+			s.warnIf(exceeds, "There are more orders than visits, so beacons miss many visitors. Read conversion only as a trend.")
+		}
+		return readRows(s, "days", func(r operators.Reader, d *customer.OrderDay) {
+			if d.Visits > 0 {
+				s.add(&fact{byPlace: r.Key(), byDay: d.Day, byChannel: d.Channel}, d.Visits, d.Orders)
+			}
+		}), nil
+	},
+}
+
+var unmetDemand = &measure{
+	name: "unmet-demand", help: "Goods that were asked for where too few could be promised", role: "stock", stage: "inventory",
+	dimensions: byPlaceAndDay(byBrand, byCategory, bySKU), usual: []dimension{bySKU},
+	figures: []figure{
+		newCount("enquiries", 0, "A known customer counts once per SKU and day"),
+		newCount("anonymous", 1, "Those that named no customer"),
+		newCount("units", 2, "Units asked for"),
+	},
+	limits: []string{describeRetention(int(inventory.UnmetKept / state.Day))},
+	begin: func(s *scan, _ operators.Reader) (readKey, error) {
+		products := findBroadcast[event.Product](s, "products")
+		return readRows(s, "unmet_demand", func(r operators.Reader, u *inventory.Unmet) {
+			f, units := fact{byPlace: u.Location, byDay: u.Day, bySKU: r.Key()}, u.Units
+			if p := products.Get(r, r.Key()); p != nil {
+				f[byBrand], f[byCategory], units = p.Brand, p.Category, event.WholeUnits(units, p.Decimals)
+			}
+			s.add(&f, u.Customers+u.Anonymous, u.Anonymous, units)
+		}), nil
+	},
+}
+
+var (
+	salesByOrigin    = newSalesMeasure("sales-by-origin", "Goods shipped, collected or sold at a till, by where the sale was taken", byOrigin, byFulfiller)
+	salesByFulfiller = newSalesMeasure("sales-by-fulfiller", "The same sales, by where the goods left", byFulfiller, byOrigin)
+)
+
+// newSalesMeasure returns the measure whose place is one side of a sale.
+func newSalesMeasure(name, help string, place, otherSide dimension) *measure {
+	return &measure{
+		name: name, help: help, role: "orders", stage: "statistics",
+		dimensions: byPlaceAndDay(byChannel, otherSide, byBrand, byCategory, byCurrency), usual: []dimension{byPlace}, always: []dimension{byCurrency},
+		figures: []figure{newCount("units", 0, "Units that have left"), newAmount(1, "Their price after discounts, before returns")},
+		limits: []string{describeRetention(statistics.DaysKept),
+			"An order counts when it ships, and only while the policy reports says count_sales. Its fees and discounts have no fulfiller."},
+		begin: func(s *scan, r operators.Reader) (readKey, error) {
+			s.warnIf(!policy.CountsSales(r, s.findPolicies()), "Sales are not being counted. Publish the policy reports with count_sales: true.")
+			return readSums(event.StatisticSales, "sums", place)(s, r)
+		},
+	}
+}
+
+const limitOfStatistics = "Counting begins with feature level 6."
+
+var returns = &measure{
+	name: "returns", help: "Goods that came back, and why", role: "orders", stage: "statistics",
+	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byReason, byCurrency), usual: []dimension{bySKU, byReason}, always: []dimension{byCurrency},
+	figures: []figure{newCount("units", 0, "Units that came back"), newAmount(1, "What was paid back for them")},
+	limits:  []string{describeRetention(statistics.DaysKept), limitOfStatistics},
+	begin:   readSums(event.StatisticReturns, "sums", byPlace),
+}
+
+var feedback = &measure{
+	name: "feedback", help: "Praise, complaints and wishes, and their reasons", role: "act", stage: "statistics",
+	dimensions: byPlaceAndDay(byChannel, byBrand, byCategory, bySKU, byKind, byReason), usual: []dimension{bySKU, byKind, byReason},
+	figures: []figure{newCount("feedback", 0, "Events of the type feedback.given")},
+	limits:  []string{describeRetention(statistics.DaysKept), limitOfStatistics},
+	begin:   readSums(event.StatisticFeedback, "sums", byPlace),
+}
+
+var emptySearches = &measure{
+	name: "empty-searches", help: "Searches that found nothing", role: "act", stage: "statistics",
+	dimensions: byPlaceAndDay(byChannel, byTerm), usual: []dimension{byTerm},
+	figures: []figure{newCount("searches", 0, "Events of the type product.searched whose found is 0 or missing")},
+	limits:  []string{describeRetention(statistics.SearchDaysKept), limitOfStatistics},
+	begin:   readSums(event.StatisticSearches, "searches", byPlace),
+}
+
+// readSums reads one subject of the statistics. place is the dimension that serves as the place.
+func readSums(subject, table string, place dimension) func(*scan, operators.Reader) (readKey, error) {
+	return func(s *scan, _ operators.Reader) (readKey, error) {
+		overflowed := false
+		s.finish = func() {
+			s.warnIf(overflowed, "A place had more than %d combinations on one day. The details of the rest read %s, and filters miss them.", statistics.MaxSums, statistics.Other)
+		}
+		read := readRows(s, table, func(_ operators.Reader, sum *statistics.Sum) {
+			x := &sum.Statistic
+			f := fact{byPlace: x.Location, byFulfiller: x.Location, byOrigin: x.Origin, byDay: sum.Day, byChannel: x.Channel, byCurrency: x.Currency,
+				byBrand: sum.Brand, byCategory: sum.Category, bySKU: sum.SKU, byKind: x.Kind, byReason: x.Reason, byTerm: x.Term}
+			f[byPlace], overflowed = f[place], overflowed || x.Reason == statistics.Other
+			s.add(&f, sum.Count, int64(sum.Amount))
+		})
+		return func(r operators.Reader) error {
+			if !strings.HasPrefix(r.Key(), subject+"/") {
+				return nil
+			}
+			return read(r)
+		}, nil
+	}
+}

@@ -1,0 +1,61 @@
+package report
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"anabranch.dev/operators/statistics"
+)
+
+func (s *shop) expectSums(q Question, want string) {
+	s.t.Helper()
+	if got := fmt.Sprint(s.compute(s.copyStages("statistics"), q).Rows); got != want {
+		s.t.Errorf("%+v = %s; want %s", q, got, want)
+	}
+}
+
+func TestSalesFollowShipmentsAndVoids(t *testing.T) {
+	s, q := openShop(t), Question{Measure: "sales-by-fulfiller"}
+	s.send("policy.published", `"name":"reports","reports":{"count_sales":true}`)
+	s.send("product", `"sku":"fee","without_stock":true`)
+	s.send("stock.counted", `"sku":"mug","location":"depot","quantity":9,"document":"1"`)
+	s.send("order.placed", `"order":"A","channel":"own_online","location":"web","currency":"EUR","lines":[{"line":1,"sku":"mug","quantity":2,"unit_price":"10"},`+
+		`{"line":2,"sku":"fee","quantity":1,"unit_price":"5"},{"line":3,"sku":"mug","quantity":1,"unit_price":"-2"}]`)
+	s.expectSums(q, "[]")
+	s.send("order.shipped", `"order":"A","document":"1"`)
+	s.send("order.shipped", `"order":"A","document":"1"`)
+	s.expectSums(q, "[[ EUR 1 3.00] [depot EUR 2 20.00]]")
+	s.send("shipment.voided", `"order":"A","document":"1"`)
+	s.send("order.shipped", `"order":"A","document":"2","location":"shop"`)
+	s.expectSums(q, "[[ EUR 1 3.00] [depot EUR 0 0.00] [shop EUR 2 20.00]]")
+	s.expectSums(Question{Measure: "sales-by-origin"}, "[[web EUR 3 23.00]]")
+	s.expectSums(Question{Measure: "sales-by-fulfiller", By: []string{Total}, Places: []string{"shop"}}, "[[EUR 2 20.00]]")
+}
+
+func TestLargeAmountsAndReturnsOfReceipts(t *testing.T) {
+	s := openShop(t)
+	s.send("policy.published", `"name":"reports","reports":{"count_sales":true}`)
+	for i := range 1_100 {
+		s.send("sale.completed", `"receipt":"%d","channel":"own_store","location":"shop","currency":"VND","lines":[{"line":1,"sku":"car","quantity":1,"unit_price":"9000000000"}]`, i)
+	}
+	s.expectSums(Question{Measure: "sales-by-origin"}, "[[shop VND 1100 9900000000000.00]]")
+	s.send("return.received", `"document":"1","location":"shop","receipt":"7","receipt_location":"shop","receipt_day":"2024-10-04","reason":"dent","lines":[{"line":1,"sku":"car","quantity":1}]`)
+	s.expectSums(Question{Measure: "returns"}, "[[car dent VND 1 9000000000.00]]")
+}
+
+func TestTooManyTerms(t *testing.T) {
+	s := openShop(t)
+	for i := range statistics.MaxSums + 5 {
+		s.send("product.searched", `"query":"%0500d"`, i)
+	}
+	v := s.copyStages("statistics")
+	a := s.compute(v, Question{Measure: "empty-searches", Filters: map[string]string{"term": statistics.Other}})
+	if fmt.Sprint(a.Rows) != "[[(other) 5]]" || !strings.Contains(fmt.Sprint(a.Warnings), "combinations") {
+		t.Errorf("the rest = %v with warnings %q; want 5 and a warning", a.Rows, a.Warnings)
+	}
+	if _, err := Compute(t.Context(), Source{s.plan, v}, Question{Measure: "empty-searches"}, nil); !errors.Is(err, ErrQuestion) {
+		t.Errorf("10 MB of terms = %v; want a refusal", err)
+	}
+}
