@@ -157,3 +157,12 @@ type Queuing interface {
 	// the firing one, and follows it.
 	HasTiedTimer() bool
 }
+
+// KeyLister extends the engine's [Context] for operators that must reach every key of a stage.
+type KeyLister interface {
+	// ListKeys returns the first keys of a stage that have rows or timers in the shard of the call's own key,
+	// in order and from a key on. It may read the disk, so keep limit small.
+	ListKeys(stage, from string, limit int) []string
+	// CountShards is the number of shards; see [state.ShardOf].
+	CountShards() int
+}

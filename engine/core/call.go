@@ -42,6 +42,7 @@ var (
 	_ operators.Context   = (*call)(nil)
 	_ operators.Asker     = (*call)(nil)
 	_ operators.Deferring = (*call)(nil)
+	_ operators.KeyLister = (*call)(nil)
 )
 
 const (
@@ -272,6 +273,12 @@ func (c *call) SetErasing(unfinished bool) {
 		c.countEffect()
 		c.addEffect("", nil).table = tabErased
 	}
+}
+
+func (c *call) CountShards() int { return c.cfg.Shards }
+
+func (c *call) ListKeys(stage, from string, limit int) []string {
+	return c.store.Keys(c.id.Shard, c.cfg.Plan.Stage(stage).ID, from, limit)
 }
 
 func (c *call) checkOwnTable(t *state.Table) {

@@ -14,6 +14,7 @@ import (
 type Operator struct {
 	Message  operators.In[event.MemberUpdated] `name:"member.told" call:"handleMessage"` // from identifiers and from other homes
 	Handover operators.In[Handover]            `name:"member.handed" call:"receiveHandover"`
+	Walked   operators.In[event.SegmentWalk]   `name:"segments.due" call:"reviewForWalk" since:"feature.Segments"`
 
 	Forward  operators.Out[event.MemberUpdated]    `name:"member.told"`   // to another home
 	Seek     operators.Out[event.MemberUpdated]    `name:"member.sought"` // to an identifier whose home is not known

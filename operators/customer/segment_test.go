@@ -88,6 +88,29 @@ func followRandomSegments(t *testing.T, plan *topology.Plan, seed uint64) {
 	}
 }
 
+// The first policy finds those who gave their consent before it, and the last one lets them go.
+func TestPolicyReachesSilentCustomers(t *testing.T) {
+	const customers = 700 // more than one step for each shard
+	rig, err := operatortest.NewRigOf(2, planOf(t), start)
+	o, seen := &observer{t: t, rig: rig}, map[string]int{}
+	o.must(nil, err)
+	rig.Emitted = func(rec *operators.Record) { seen[rec.Type]++ }
+	for i := range customers {
+		who := []event.Identifier{{Type: "device", Value: fmt.Sprint(i)}}
+		o.must(rig.Tell("consent.changed", &event.ConsentChanged{Identifiers: who, Purpose: "marketing", Granted: true}, operatortest.Envelope{}))
+	}
+	for _, want := range []string{"segment.entered", "segment.left"} {
+		o.tell(&happening{typ: "policy.published", e: &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{ReviewEvery: state.Day,
+			Declared: []event.Segment{{Segment: "all", When: "true", Purpose: "marketing", Live: want == "segment.entered"}}}}})
+		for range 100 {
+			o.must(rig.Step(50 * state.Millisecond))
+		}
+		if seen[want] != customers {
+			t.Errorf("%d records of %s; want %d", seen[want], want, customers)
+		}
+	}
+}
+
 // A list from a former home must not bring an erased customer back into a segment.
 func TestOvertakenSegmentsAreDropped(t *testing.T) {
 	b := topology.New("memberships")

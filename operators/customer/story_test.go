@@ -54,7 +54,7 @@ func (homeCurrency) Declare(d *operators.Declaration) {
 
 // planOf is identifiers, homes and the directory. Facts come from a topic.
 func planOf(t testing.TB) *topology.Plan {
-	stages := []string{"reference", "policy", "identifier", "block", "customer", "directory", "membership", "stages", "orders"}
+	stages := []string{"reference", "policy", "identifier", "block", "customer", "directory", "membership", "walker", "stages", "orders"}
 	return storytest.CutPlan(t, stages, func(b *topology.Builder) {
 		topology.FeedPort(b, "facts", "identifier<person.told", func(e *event.ActivityRecorded) string { return event.IdentifierKey(e.Identifiers[0]) })
 		topology.FeedPort(b, "facts", "orders<orders.counted", func(e *event.OrdersCounted) string { return e.Location })

@@ -82,6 +82,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Segmented.Since = feature.Segments
 	o.Message = operators.On(d, "member.told", o.handleMessage)
 	o.Handover = operators.On(d, "member.handed", o.receiveHandover)
+	o.Walked = operators.On(d, "segments.due", o.reviewForWalk)
+	o.Walked.Since = feature.Segments
 	o.Requests.Declare(d)
 	o.Successions.Declare(d)
 	o.Credit.Declare(d)
@@ -134,6 +136,17 @@ func (o *Operator) Declare(d *operators.Declaration) {
 func (o *Successions) Declare(d *operators.Declaration) {
 	o.Wallet = operators.Emits[event.CustomerSucceeded](d, "wallet.succeeded")
 	o.Wallet.Since = feature.Coupons
+}
+
+// Declare implements [operators.Operator].
+func (o *Walker) Declare(d *operators.Declaration) {
+	o.PassOn = operators.Emits[event.SegmentWalk](d, "segments.walk")
+	o.Review = operators.Emits[event.SegmentWalk](d, "segments.due")
+	o.Begun = operators.On(d, "segments.walk", o.beginShard)
+	o.Begun.Since = feature.Segments
+	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.progress = operators.Keeps[WalkProgress](d, "progress", operators.MaxRows(1), operators.Erase("by_handler"))
+	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.visitHomes)
 }
 
 func (x *Flow) Visit(v state.Visitor) {
@@ -1169,5 +1182,19 @@ func (x *StoreVisit) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		v.Int("times", &x.Times)
 		v.Bool("unheard", &x.Inferred)
+	}
+}
+
+func (x *WalkProgress) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Walk).String(x.Next))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "walk", &x.Walk)
+		d.Fields(1).String(&x.Next)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Next)).AddStruct(true, &x.Walk)
+	} else {
+		state.VisitStruct(v, "walk", &x.Walk)
+		v.String("next", &x.Next)
 	}
 }

@@ -50,3 +50,9 @@ const (
 	SegmentExcluded   = "excluded" // the id's identifier is shared or an employee's
 	SegmentErased     = "erased"
 )
+
+// SegmentWalk ("segments.walk") has all customers judged by a new policy, shard by shard.
+type SegmentWalk struct {
+	Policy     int64 `v:"policy"` // version
+	ShardsDone int64 `v:"shards_done"`
+}

@@ -5415,6 +5415,19 @@ func (x *SegmentChanged) Visit(v state.Visitor) {
 	}
 }
 
+func (x *SegmentWalk) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Policy).Int(x.ShardsDone))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Policy).Int(&x.ShardsDone)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("policy", &x.Policy)
+		v.Int("shards_done", &x.ShardsDone)
+	}
+}
+
 func (x *AgentDedicated) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.Staff))

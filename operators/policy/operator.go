@@ -18,6 +18,8 @@ type Operator struct {
 	Compared  operators.In[event.ShadowCompared]  `name:"shadow.compared" call:"recordComparison"`
 	Policies  operators.Publication[event.Policy] `name:"policies"` // rows: name, name/shadow, name/version
 
+	BeginWalk operators.Out[event.SegmentWalk] `name:"segments.walk" since:"feature.Segments"`
+
 	history     operators.Table[event.Policy] `name:"history" rows:"KeptVersions+1"` // row: version, 12 digits
 	newest      operators.Table[Newest]       `name:"newest" rows:"1"`
 	shadows     operators.Table[Shadow]       `name:"shadows" rows:"1"`
@@ -60,6 +62,11 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 	if p.Actions != nil && c.Level() >= feature.ZoneNames {
 		p.Actions = new(*p.Actions)
 		p.Actions.Timezone = reference.TranslateZone(p.Actions.Timezone)
+	}
+	if p.Segments != nil {
+		if before := o.history.Stored(c, versionRow(n.InForce)); p.Segments.HasLive() || before != nil && before.Segments.HasLive() {
+			o.BeginWalk.Emit(c, NameSegments, &event.SegmentWalk{Policy: p.Version})
+		}
 	}
 	if !e.Shadow {
 		o.keepReplaced(c, e.Name, &n)

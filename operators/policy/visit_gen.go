@@ -3,6 +3,7 @@
 package policy
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -11,6 +12,8 @@ import (
 
 // Declare implements [operators.Operator].
 func (o *Operator) Declare(d *operators.Declaration) {
+	o.BeginWalk = operators.Emits[event.SegmentWalk](d, "segments.walk")
+	o.BeginWalk.Since = feature.Segments
 	o.Published = operators.On(d, operators.InputType[event.PolicyPublished](), o.publishPolicy)
 	o.Published.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.PolicyPublished); return e.Name }}
 	o.Compared = operators.On(d, "shadow.compared", o.recordComparison)

@@ -7,7 +7,7 @@ import (
 )
 
 // Census asks every product's SKU to enter itself in its locations' indexes, once in a cluster's
-// life. Keys can't be listed, so older stock of an SKU without a product follows when it next moves.
+// life. It lists no keys, so older stock of an SKU without a product follows when it next moves.
 type Census struct {
 	Requested operators.In[event.IndexRequested]  `name:"index.requested" call:"beginCensus"`
 	Request   operators.Out[event.IndexRequested] `name:"index.requested"` // key SKU

@@ -161,6 +161,18 @@ func (s *Store) Cells(shard state.Shard, stage state.StageID, fn func(key string
 	}
 }
 
+// Keys implements [state.Store].
+func (s *Store) Keys(shard state.Shard, stage state.StageID, from string, limit int) (keys []string) {
+	err := s.walkKeys(shard, stage, from, func(key string) bool {
+		keys = append(keys, key)
+		return len(keys) < limit
+	})
+	if err != nil {
+		state.Faultf("%w", err)
+	}
+	return keys[:min(len(keys), limit)]
+}
+
 // Digest is the digest of a shard, as of the last write.
 func (s *Store) Digest(shard state.Shard) state.Digest {
 	d, _ := s.digests.Get(shard)

@@ -2,6 +2,7 @@ package pebblestate
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"anabranch.dev/state"
@@ -139,7 +140,7 @@ func (c *cell) close() {
 // Cells implements [state.Store]. fn may write to the cell; an unchanged cell may be evicted as
 // soon as fn returns.
 func (s *Store) Cells(shard state.Shard, stage state.StageID, fn func(key string, c state.Cell) bool) {
-	keys, err := s.listKeys(shard, stage)
+	keys, err := s.listKeys(shard, stage, "", math.MaxInt)
 	if err != nil {
 		state.Faultf("read cells of shard %d: %w", shard, classifyDamage(err))
 	}
@@ -152,8 +153,30 @@ func (s *Store) Cells(shard state.Shard, stage state.StageID, fn func(key string
 	}
 }
 
-// listKeys lists the keys of a shard and stage that have rows, and maybe some that have none.
-func (s *Store) listKeys(shard state.Shard, stage state.StageID) (keys []string, err error) {
+// Keys implements [state.Store].
+func (s *Store) Keys(shard state.Shard, stage state.StageID, from string, limit int) (keys []string) {
+	for len(keys) < limit {
+		candidates, err := s.listKeys(shard, stage, from, limit)
+		if err != nil {
+			state.Faultf("read keys of shard %d: %w", shard, classifyDamage(err))
+		}
+		for _, key := range candidates {
+			s.borrowCell(state.CellID{Shard: shard, Stage: stage, Key: key}, func(c *cell) {
+				if len(keys) < limit && slices.ContainsFunc(c.tables, tableRef.hasRows) {
+					keys = append(keys, key)
+				}
+			})
+		}
+		if len(candidates) < limit {
+			break
+		}
+		from = candidates[limit-1] + "\x00"
+	}
+	return keys
+}
+
+// listKeys lists the first keys of a shard and stage that have rows, from a key on, and maybe some that have none.
+func (s *Store) listKeys(shard state.Shard, stage state.StageID, from string, limit int) (keys []string, err error) {
 	for c := range s.cells.inShard(shard) {
 		if c.id.Stage == stage {
 			keys = append(keys, c.id.Key)
@@ -167,12 +190,19 @@ func (s *Store) listKeys(shard state.Shard, stage state.StageID) (keys []string,
 		}
 		keys = append(keys, id.Key)
 	}
-	err = iterateCells(s.db, shard, stage, "", func(key string) bool {
+	inMemory := len(keys)
+	err = iterateCells(s.db, shard, stage, from, func(key string) bool {
 		keys = append(keys, key)
-		return true
+		return len(keys)-inMemory < limit
 	})
+	full, last := len(keys)-inMemory == limit, ""
+	if full { // what follows cannot be among the first, and need not be sorted
+		last = keys[len(keys)-1]
+	}
+	keys = slices.DeleteFunc(keys, func(key string) bool { return key < from || full && key > last })
 	slices.Sort(keys)
-	return slices.Compact(keys), err
+	keys = slices.Compact(keys)
+	return keys[:min(len(keys), limit)], err
 }
 
 // borrowCell calls fn with a cell, which is pinned only during the call unless fn writes.

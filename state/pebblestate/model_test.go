@@ -413,6 +413,9 @@ func (m *machine) visitCells() {
 		})
 		return all
 	}
+	from := rapid.SampledFrom(append(m.model.Keys(shard, stage, "", 100), "")).Draw(m.t, "from")
+	limit := rapid.IntRange(1, 3).Draw(m.t, "limit")
+	m.equal("Keys", m.s.Keys(shard, stage, from, limit), m.model.Keys(shard, stage, from, limit))
 	m.equal("Cells", list(m.s), list(m.model))
 }
 

@@ -127,6 +127,9 @@ func (g *graph) connectIdentities() {
 	topology.Connect(g.b, c.Split, d.Split)
 	topology.Connect(g.b, c.Valued, d.Valued)
 	topology.Connect(g.b, c.Segmented, g.membership.Segmented, aside)
+	topology.Connect(g.b, g.policy.BeginWalk, g.walker.Begun, aside)
+	topology.Connect(g.b, g.walker.PassOn, g.walker.Begun, aside)
+	topology.Connect(g.b, g.walker.Review, c.Walked, aside)
 	topology.Connect(g.b, c.RateMissing, g.reference.RateMissing, aside)
 }
 

@@ -78,6 +78,7 @@ const (
 	StageLedger       = "ledger"
 	StageAccount      = "account"
 	StageMembership   = "membership"
+	StageWalker       = "walker"
 	StageEPCISEvent   = "epcis_event"
 	StageEPCISObject  = "epcis_object"
 	StageEPCISBooking = "epcis_booking"
@@ -163,6 +164,7 @@ type graph struct {
 	ledger       *credit.Ledger
 	account      *credit.Accounts
 	membership   *customer.Memberships
+	walker       *customer.Walker
 	epcis        *trace.Event
 	object       *trace.Object
 	booking      *trace.Booking
@@ -228,6 +230,7 @@ func Plan() (*topology.Plan, error) {
 	g.account = topology.Attach(b, StageAccount, &credit.Accounts{})
 	g.statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
 	g.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
+	g.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
 	g.connectStages()
 	return b.Build()
 }

@@ -10,20 +10,23 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
 
 // Segments is a workload in which people browse, buy, and give and withdraw consent, while their
-// identifiers are linked, split and erased.
+// identifiers are linked, split and erased. The first policy comes when half of that has happened.
 type Segments struct {
 	crowd
+	half   int               // of the actions
+	probed map[string]string // customer id by event id
 }
 
 // RunSegments runs a seed with the given number of random actions.
 func RunSegments(cfg sim.Config, actions int) (*sim.Report, error) {
-	w := &Segments{}
+	w := &Segments{half: actions / 2, probed: map[string]string{}}
 	return w.runWorkload(cfg, actions, w)
 }
 
@@ -40,8 +43,11 @@ func (w *Segments) Produce(r *rand.Rand, now state.Time, emit func(sim.Input)) b
 	sendConsent := func(who event.Identifier, granted bool, after state.Time) {
 		w.sendEvent(emit, retail.TopicIdentities, "consent.changed", now, &event.ConsentChanged{Identifiers: []event.Identifier{who}, Purpose: "marketing", Granted: granted}, after)
 	}
-	known := w.awaitPolicy(now, emit, newSegmentsPolicy(), func() {
-		w.sendProbes(policy.NameSegments, func(who event.Identifier) { sendConsent(who, true, 0) })
+	known := w.left > w.half || w.awaitPolicy(now, emit, newSegmentsPolicy(), func() {
+		w.sendProbes(policy.NameSegments, func(who event.Identifier) {
+			sendConsent(who, true, 0)
+			w.probed[w.lastSent().ID] = identity.CustomerID(event.IdentifierKey(who), 0)
+		})
 	})
 	if !known || r.IntN(4) > 0 { // the pauses spread the events over more faults
 		return true
@@ -67,7 +73,11 @@ func (w *Segments) Topics() []sim.Topic {
 // Delivered implements sim.Workload.
 func (w *Segments) Delivered(rec *operators.Record, _ *rand.Rand, _ state.Time, _ func(sim.Input)) {
 	if rec.Type == "segment.entered" {
-		w.noteAnswer(rec.Cause.ID)
+		for id, customer := range w.probed {
+			if customer == rec.Key { // the cause may be the policy
+				w.noteAnswer(id)
+			}
+		}
 	}
 }
 

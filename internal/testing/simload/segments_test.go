@@ -10,7 +10,7 @@ import (
 // A consumer of the topic ends with the segments of the profiles, whatever happens to people, shards and leaders.
 func TestSegments(t *testing.T) {
 	runCrowd(t, runSegments, "segment.entered: activity", "segment.entered: identity", "segment.left: identity",
-		"segment.left: consent", "segment.left: merged", "segment.left: erased")
+		"segment.entered: policy", "segment.left: consent", "segment.left: merged", "segment.left: erased")
 }
 
 func runSegments(seed uint64) (*sim.Report, error) {
