@@ -121,7 +121,7 @@ func (r *memoryRun) offerAll(ctx context.Context, alias string) error {
 	for p := range r.cfg.Partitions {
 		from := r.partitionOf(alias, p)
 		until += int(from.endOffset())
-		from.publishRecords(len(from.ends))
+		from.published.Store(from.endOffset())
 	}
 	r.kafka.wakeFetchers()
 	applied, inputs := 0, localInputs(r.cluster)
