@@ -17,3 +17,9 @@ type ChangedKeys struct {
 	Stage StageID
 	Keys  []byte // each is followed by a zero byte, which no operator's key contains
 }
+
+// KeyLister is a [Store] whose keys can be read page by page. Both shipped stores are.
+type KeyLister interface {
+	// Keys lists the first keys that Cells would visit, from a key on. It reads only that part of the disk.
+	Keys(shard Shard, stage StageID, from string, limit int) []string
+}

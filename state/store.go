@@ -48,8 +48,6 @@ type Store interface {
 	// Cells visits, in key order, every cell of a shard and stage until fn
 	// returns false. It may read the disk; the core uses it when it starts.
 	Cells(shard Shard, stage StageID, fn func(key string, c Cell) bool)
-	// Keys lists the first keys that Cells would visit, from a key on. It reads only that part of the disk.
-	Keys(shard Shard, stage StageID, from string, limit int) []string
 	// Digests requests the digests of all shards as of the last commit. Call it between
 	// entries; it returns at once. report is called once, possibly later on another goroutine,
 	// and must not block. It is not called if the store fails or closes first.

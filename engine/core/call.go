@@ -278,7 +278,7 @@ func (c *call) SetErasing(unfinished bool) {
 func (c *call) CountShards() int { return c.cfg.Shards }
 
 func (c *call) ListKeys(stage, from string, limit int) []string {
-	return c.store.Keys(c.id.Shard, c.cfg.Plan.Stage(stage).ID, from, limit)
+	return c.store.(state.KeyLister).Keys(c.id.Shard, c.cfg.Plan.Stage(stage).ID, from, limit)
 }
 
 func (c *call) checkOwnTable(t *state.Table) {

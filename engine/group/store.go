@@ -11,6 +11,7 @@ import (
 // Production uses state/pebblestate.
 type Store interface {
 	state.Store
+	state.KeyLister
 	// Run writes behind until ctx ends, then brings everything committed so
 	// far to disk and returns.
 	Run(ctx context.Context) error

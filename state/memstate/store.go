@@ -161,7 +161,7 @@ func (s *Store) Cells(shard state.Shard, stage state.StageID, fn func(key string
 	}
 }
 
-// Keys implements [state.Store].
+// Keys implements [state.KeyLister].
 func (s *Store) Keys(shard state.Shard, stage state.StageID, from string, limit int) (keys []string) {
 	err := s.walkKeys(shard, stage, from, func(key string) bool {
 		keys = append(keys, key)

@@ -153,7 +153,7 @@ func (s *Store) Cells(shard state.Shard, stage state.StageID, fn func(key string
 	}
 }
 
-// Keys implements [state.Store].
+// Keys implements [state.KeyLister].
 func (s *Store) Keys(shard state.Shard, stage state.StageID, from string, limit int) (keys []string) {
 	for len(keys) < limit {
 		candidates, err := s.listKeys(shard, stage, from, limit)
