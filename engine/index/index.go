@@ -48,6 +48,8 @@ type Index struct {
 	wake    chan struct{}
 	hurried atomic.Bool  // somebody waits for an update
 	shards  atomic.Int64 // that the running update has finished
+
+	failure atomic.Pointer[error] // why the running update must try again, or nil
 }
 
 // list is the items of one name, of all stages.
@@ -167,6 +169,9 @@ func (x *Index) awaitChanges(ctx context.Context, c connectors.Consistency) erro
 	case <-u.done:
 		return nil
 	case <-ctx.Done():
+		if cause := x.failure.Load(); cause != nil {
+			return fmt.Errorf("%w: this node can't update its index of lists: %w", connectors.ErrUnavailable, *cause)
+		}
 		return fmt.Errorf("%w: this node is updating its index of lists, and has read %d of %d shards", connectors.ErrUnavailable, x.shards.Load(), x.cfg.Shards)
 	}
 }

@@ -73,10 +73,11 @@ func (x *Index) Run(ctx context.Context) {
 	}
 }
 
-// applyUpdate goes on after errors, which are those of a replica that reports them itself. It returns false if ctx has ended.
+// applyUpdate tries again after an error, such as that of a replica that is being replaced. It returns false if ctx has ended.
 func (w *updater) applyUpdate(ctx context.Context, u *update) bool {
 	for w.shards.Store(0); w.shards.Load() < int64(w.cfg.Shards); {
 		if err := w.updateShards(ctx, u); err != nil {
+			w.failure.Store(&err)
 			w.cfg.Log.Debug("the index of lists waits for a replica", "error", err)
 			select {
 			case <-ctx.Done():
@@ -107,6 +108,7 @@ func (w *updater) updateShards(ctx context.Context, u *update) (err error) {
 			}
 		}
 		w.moves[shard] = v.CountMoves(shard)
+		w.failure.Store(nil)
 		w.dropOldest()
 	}
 	return nil
