@@ -116,6 +116,7 @@ func TestWhoIsAdmitted(t *testing.T) {
 		{"GET /v1/shelves/there", "", "stock all"},
 		{"POST /v1/orders", "", "orders orders@here all all@here"},
 		{"GET /v1/customers/loyalty/1", "", "customers all"},
+		{"GET /v1/credits", "", "orders all"},
 		{"POST /v1/actions", "", "customers all"},
 		{"GET /v1/policies/stock", "", "operate all"},
 		{"GET /v1/dead-letters", "", "operate all"},

@@ -17,6 +17,23 @@ import (
 	"anabranch.dev/state"
 )
 
+// depotLister adds a user's list to an operator.
+type depotLister struct{ operators.Operator }
+
+func (depotLister) Lists() []operators.List {
+	return []operators.List{{Name: "depots", Help: "Depots", NewItem: newDepotQuestion, Read: func(operators.Reader, operators.Listing) {}}}
+}
+
+// fakeWithItem has the same item in every list.
+type fakeWithItem struct {
+	*fake
+	item state.Visitable
+}
+
+func (f fakeWithItem) ReadPage(context.Context, connectors.PageQuestion) (connectors.Page, error) {
+	return connectors.Page{Items: []state.Visitable{f.item}, Positions: []connectors.Position{{Index: 1}}}, nil
+}
+
 func TestReadsOfCustomersAreAudited(t *testing.T) {
 	id := identity.CustomerID("a", 0)
 	f := fakeWithAnswers(map[string]state.Visitable{
@@ -32,6 +49,8 @@ func TestReadsOfCustomersAreAudited(t *testing.T) {
 	h := newHandler(t, f, func(c *httpapi.Config) {
 		addTokens(c)
 		declareLookup(c.Plan, "inventory", "ledger", "/v1/depots/{depot}", newDepotQuestion)
+		stage := c.Plan.Stage("inventory")
+		stage.Operator, c.Cluster = depotLister{stage.Operator}, fakeWithItem{f, &depotQuestion{Carrier: id}}
 		c.Audit = func(_ context.Context, token, route string, customers []string) error {
 			audited += token + " " + route + " " + strings.Join(customers, ",")
 			return outage
@@ -43,6 +62,7 @@ func TestReadsOfCustomersAreAudited(t *testing.T) {
 		{"GET /v1/alerts/a", "", "GET /v1/alerts/{id} " + id},
 		{"GET /v1/dead-letters", "", "GET /v1/dead-letters " + id},
 		{"GET /v1/dead-letters/d", "", "GET /v1/dead-letters/{id} " + id},
+		{"GET /v1/depots", "", "GET /v1/depots " + id},
 		{"GET /v1/depots/a", "", "GET /v1/depots/{depot} " + id},
 		{"GET /v1/queries/inventory/ledger/a", "", "GET /v1/queries/inventory/ledger/{key} " + id},
 		{"GET /v1/cluster/snapshots/s1/file?group=0&name=000012.sst", "", "GET /v1/cluster/snapshots/{id}/file *"},

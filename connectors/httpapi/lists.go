@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -14,7 +15,6 @@ import (
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/action"
 	"anabranch.dev/topology"
 )
 
@@ -30,7 +30,7 @@ var listRules = map[string]rule{
 	"orders":    allow(scopeOwn, RoleOrders),
 	"decisions": allow(scopeOwn, RoleOrders),
 	"sales":     allow(scopeOwn, RoleOrders),
-	"credits":   allow(scopeOwn, RoleOrders),
+	"credits":   allow(scopeNone, RoleOrders),
 	"alerts":    allow(scopeOwn, RoleAct),
 	"proposals": allow(scopeOwn, RoleAct),
 	"staff":     allow(scopeOwn, RoleAct),
@@ -152,17 +152,12 @@ func (a *api) answerPage(ctx context.Context, l *operators.List, s scope, in *pa
 	case err != nil:
 		return nil, problemOf("list "+l.Name, err)
 	}
-	for _, item := range page.Items {
-		if alert, ok := item.(*action.AlertItem); ok {
-			customers = append(customers, alert.Customer)
-		}
-	}
-	if err := a.auditCustomers(ctx, customers...); err != nil {
-		return nil, err
-	}
 	body, err := encodePage(&page)
 	if err != nil {
 		return nil, problemOf("list "+l.Name, err)
+	}
+	if err := a.auditTexts(ctx, []byte(strings.Join(customers, " ")), body); err != nil {
+		return nil, err
 	}
 	return rawJSON(page.Positions[0].Index, body), nil
 }

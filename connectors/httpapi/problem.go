@@ -65,7 +65,7 @@ var codesByStatus = map[int][]string{
 	http.StatusBadRequest:            {codeBadRequest, codeBadParameter, codeKeyMissing, operators.CodeKeyInvalid, wire.CodeDryRun},
 	http.StatusUnauthorized:          {codeTokenMissing},
 	http.StatusForbidden:             {codeOriginForeign, codeRoleMissing, codeLocationForbidden},
-	http.StatusNotFound:              {codeNotFound, codeUnknownPath, codeShared, codeStaff, codeErased},
+	http.StatusNotFound:              {codeNotFound, codeUnknownPath, codeShared, codeStaff, codeErased, codeIndexOff},
 	http.StatusNotAcceptable:         {codeNotAcceptable},
 	http.StatusRequestTimeout:        {codeTimeout},
 	http.StatusConflict:              append([]string{codeOrderExists, codeRefused, trace.CodeIDTaken}, orderConflicts...),
