@@ -23,7 +23,7 @@ type Config struct {
 	Partitions int32         // of each topic; default 4
 	Workload   Workload      // default 1,000 items at 8 places
 	SharedWith string        // what else ran on the machine
-	HotMemory  int64         // bytes of rows that a node keeps in memory; default 128 MiB, and room for State
+	HotMemory  int64         // bytes of rows that a node keeps in memory; default 128 MiB, and room for State and Profiles
 	State      int64         // bytes of rows that earlier orders have left in each node's memory when [Decide] begins
 	Profiles   int           // customers with a history, who are loaded before [Decide] begins
 	Measure    string        // of a report that runs again and again while [Decide] measures
@@ -41,7 +41,7 @@ func (c *Config) setDefaults() {
 	c.Warmup = cmp.Or(c.Warmup, 2*time.Second)
 	c.Partitions = cmp.Or(c.Partitions, assembly.Partitions)
 	c.Workload = cmp.Or(c.Workload, Workload{SKUs: 1000, Locations: 8, Units: 900_000})
-	c.HotMemory = cmp.Or(c.HotMemory, hotMemory+c.State+c.State/4)
+	c.HotMemory = cmp.Or(c.HotMemory, hotMemory+c.State+c.State/4+int64(c.Profiles)*profileBytes)
 	c.SharedWith = cmp.Or(c.SharedWith, "load generator in the same process")
 	c.idleTimeout = cmp.Or(c.idleTimeout, 20*time.Second)
 	if c.tamper == nil {
@@ -85,8 +85,9 @@ func (c *Config) totalEvents() int  { return c.warmupEvents() + int(c.Rate*c.Dur
 
 // Memory limits of a run. As in a long-running system, all SKUs fit but not all past orders.
 const (
-	memoryLimit = 4 << 30
-	hotMemory   = 128 << 20
+	memoryLimit  = 4 << 30
+	hotMemory    = 128 << 20
+	profileBytes = 16 << 10 // of all rows that are written for one of the Profiles
 )
 
 // withReport prepares the data directory and a report with the disk's speed, and calls fn.

@@ -139,6 +139,9 @@ func (r *decideRun) fillReport(report *Report) {
 	r.meter.timeMissed(r.seen)
 	r.meter.fillReport(report)
 	r.seen.fillOutcomes(report, r.meter.schedule.Load().began)
+	if t := report.Reports; t != nil {
+		t.During, t.Between = latencyOf(t.during), latencyOf(t.between)
+	}
 	w := r.cfg.Workload
 	report.Checks.Oversold += max(0, report.Outcomes.Allocated-w.Units*int64(w.SKUs)*int64(w.Locations))
 }

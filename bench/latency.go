@@ -11,7 +11,7 @@ import (
 )
 
 // latencyMeter times the first response to each event, such as an order's decision. One
-// goroutine owns it; others may call only setSchedule and timedCount.
+// goroutine owns it; others may only set the phase, and call setSchedule and timedCount.
 type latencyMeter struct {
 	warmups  int
 	schedule atomic.Pointer[schedule]
@@ -25,6 +25,8 @@ type latencyMeter struct {
 	longest time.Duration
 
 	atDelivery int64 // events timed by timeMissed
+
+	phase atomic.Pointer[hdrhistogram.Histogram] // if it is set, it gets each latency too
 }
 
 func newLatencyMeter(warmups, total int) *latencyMeter {
@@ -58,6 +60,9 @@ func (o *latencyMeter) recordDecision(n int, now time.Time) {
 			o.first = s.dueAt(o.warmups)
 		}
 		recordDuration(o.latency, now.Sub(due))
+		if phase := o.phase.Load(); phase != nil {
+			recordDuration(phase, now.Sub(due))
+		}
 		// A stall cannot start before the order is due.
 		o.recordStall(now.Sub(laterOf(o.last, due)))
 	}

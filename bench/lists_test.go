@@ -48,8 +48,8 @@ func BenchmarkListPage(b *testing.B) {
 
 func timePages(b *testing.B, api http.Handler, middle time.Time) {
 	var answer struct {
-		httpapi.Page
-		Customer string
+		Items           []json.RawMessage
+		Since, Customer string
 	}
 	get := func(path string) time.Duration {
 		w, began := httptest.NewRecorder(), time.Now()

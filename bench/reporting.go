@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/topology/retail"
@@ -19,6 +21,11 @@ type ReportTimes struct {
 	Seconds   []float64 `json:"seconds"`   // of each report that ended during the load
 	// LastPercent is how far the next one was when the load ended.
 	LastPercent int `json:"last_percent"`
+	// The latencies of decisions.
+	During  Latency `json:"during"`
+	Between Latency `json:"between"`
+
+	during, between *hdrhistogram.Histogram
 }
 
 // loadCustomers gives each customer three or four identifiers, a consent, three clicks and a till sale.
@@ -53,12 +60,13 @@ func (r *decideRun) loadCustomers(ctx context.Context) error {
 	return nil
 }
 
-// startReports keeps a report running on the leader until stop is called.
+// startReports has reports run on the leader until stop is called. Each is followed by a pause of its own length, so
+// that one run compares decisions with and without a report.
 func (r *decideRun) startReports(ctx context.Context, into *Report) (stop func() error) {
 	if r.cfg.Measure == "" {
 		return func() error { return nil }
 	}
-	into.Reports = &ReportTimes{Measure: r.cfg.Measure, Customers: r.cfg.Profiles}
+	into.Reports = &ReportTimes{Measure: r.cfg.Measure, Customers: r.cfg.Profiles, during: newHistogram(), between: newHistogram()}
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() { ended <- r.repeatReport(ctx, into.Reports) }()
@@ -71,7 +79,7 @@ func (r *decideRun) startReports(ctx context.Context, into *Report) (stop func()
 func (r *decideRun) repeatReport(ctx context.Context, times *ReportTimes) error {
 	for {
 		began, node := time.Now(), leaderOf(r.cluster)
-		times.LastPercent = 0
+		r.meter.phase.Store(times.during)
 		_, err := report.Compute(ctx, report.Source{Plan: node.Plan, Viewer: node}, report.Question{Measure: times.Measure, Consistency: connectors.Linearizable},
 			func(done, shards int) { times.LastPercent = 100 * done / shards })
 		switch {
@@ -81,5 +89,12 @@ func (r *decideRun) repeatReport(ctx context.Context, times *ReportTimes) error 
 			return fmt.Errorf("report %s: %w", times.Measure, err)
 		}
 		times.Seconds = append(times.Seconds, round3(time.Since(began).Seconds()))
+		times.LastPercent = 0
+		r.meter.phase.Store(times.between)
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(time.Since(began)):
+		}
 	}
 }

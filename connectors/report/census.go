@@ -28,6 +28,7 @@ type census struct {
 
 	// Of the customer who is being counted.
 	customer *customer.Record
+	fact     fact
 	brand    *customer.Brand // nil unless the question is about brands
 	segments []string        // only "" if they are in none
 	goods    *customer.Goods // nil until they are read
@@ -102,17 +103,18 @@ func (c *census) countCustomer(x *customer.Record) {
 			c.segments = inNoSegment
 		}
 	}
-	var f fact
+	f := &c.fact
+	clear(f[:])
 	if first := &x.Facts.First; first.Kind != "" {
 		f[byPlace], f[byChannel], f[byDay] = first.Location, first.Channel, first.Time.Wall().Format(time.DateOnly)
 	}
 	if !c.uses(byBrand) {
-		c.countSegments(&f)
+		c.countSegments(f)
 		return
 	}
 	for i := range x.Facts.Brands {
 		c.brand, f[byBrand] = &x.Facts.Brands[i], x.Facts.Brands[i].Brand
-		c.countSegments(&f)
+		c.countSegments(f)
 	}
 }
 

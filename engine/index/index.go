@@ -71,7 +71,8 @@ type source struct {
 // stage is a stage that has lists.
 type stage struct {
 	*topology.Stage
-	sources []*source
+	mostKeys []int // that each shard can have
+	sources  []*source
 }
 
 // New returns an empty index.
@@ -82,7 +83,7 @@ func New(cfg Config) *Index {
 		if !ok {
 			continue
 		}
-		listed := &stage{Stage: s}
+		listed := &stage{Stage: s, mostKeys: make([]int, cfg.Shards)}
 		for _, declared := range lister.Lists() {
 			if x.lists[declared.Name] == nil {
 				x.lists[declared.Name] = &list{byID: declared.ByID}

@@ -39,11 +39,16 @@ type search struct {
 	byID           bool
 	oldest, newest state.Time // both included. They close in as candidates are found
 	prefix         []byte
-	tags           [][]uint32 // one of each is needed; sorted
-	tagBits        uint32     // that every candidate has
-	after, last    *position  // last is set once there are enough
+	filters        []filter
+	after, last    *position // last is set once there are enough
 	wanted         int
 	found          []candidate
+}
+
+// filter is the tags of which a candidate needs one.
+type filter struct {
+	tags []uint32 // sorted
+	bits []uint64 // of each. If they are many, it is a single 0, which every entry has
 }
 
 func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int) *search {
@@ -51,14 +56,15 @@ func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int)
 	if after != nil && !l.byID {
 		s.newest = min(s.newest, after.time)
 	}
-	for filter, values := range q.Filters {
-		tags, common := make([]uint32, len(values)), ^uint32(0)
-		for i, value := range values {
-			tags[i] = hashTag(filter, value)
-			common &= bitsOf(tags[i])
+	for name, values := range q.Filters {
+		var f filter
+		for _, value := range values {
+			f.tags, f.bits = append(f.tags, hashTag(name, value)), append(f.bits, bitsOf(hashTag(name, value)))
 		}
-		slices.Sort(tags)
-		s.tags, s.tagBits = append(s.tags, tags), s.tagBits|common
+		if slices.Sort(f.tags); len(values) > fewTags {
+			f.bits = []uint64{0}
+		}
+		s.filters = append(s.filters, f)
 	}
 	return s
 }
@@ -86,7 +92,7 @@ func (x *Index) findCandidates(l *list, s *search) (_ []candidate, since state.T
 func (s *search) searchSegment(src *source, g *segment) {
 	for i := len(g.entries) - 1; i >= 0; i-- {
 		e := &g.entries[i]
-		if e.time < s.oldest || e.time > s.newest || e.tagBits&s.tagBits != s.tagBits || !s.hasTags(g, e) {
+		if e.time < s.oldest || e.time > s.newest || !s.hasBits(e.tagBits) || !s.hasTags(g, e) {
 			continue
 		}
 		key, id, _ := g.readNames(e)
@@ -107,16 +113,26 @@ func (s *search) searchSegment(src *source, g *segment) {
 }
 
 // fewTags is the most values of a filter that are tried on an entry's bits.
-const fewTags = 8
+const fewTags = 24
+
+func (s *search) hasBits(has uint64) bool {
+filters:
+	for i := range s.filters {
+		for _, bits := range s.filters[i].bits {
+			if has&bits == bits {
+				continue filters
+			}
+		}
+		return false
+	}
+	return true
+}
 
 func (s *search) hasTags(g *segment, e *entry) bool {
-	for _, oneOf := range s.tags {
-		if len(oneOf) <= fewTags && !slices.ContainsFunc(oneOf, func(tag uint32) bool { return e.tagBits&bitsOf(tag) == bitsOf(tag) }) {
-			return false
-		}
+	for _, f := range s.filters {
 		found := false
 		for tags, _ := g.readTags(e); len(tags) > 0 && !found; tags = tags[4:] {
-			_, found = slices.BinarySearch(oneOf, binary.LittleEndian.Uint32(tags))
+			_, found = slices.BinarySearch(f.tags, binary.LittleEndian.Uint32(tags))
 		}
 		if !found {
 			return false

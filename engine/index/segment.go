@@ -15,19 +15,19 @@ import (
 // Neither slice has pointers for the garbage collector to follow.
 type segment struct {
 	entries []entry
-	records []byte // of each entry: its key, its id unless that is the key, and its tags, each behind its length
+	records []byte // see [entry]
 	unused  int    // bytes of records, which are zeroed
-	recheck uint32 // the earliest of the entries, or 0
+	recheck uint32 // no entry is to be read again before this second; 0: none ever is
 	err     error  // why the shard could not be read
 }
 
-// entry is the part of an item that rules most of them out.
+// entry is the part of an item that rules most of them out. Its record has the second of log time at which its key
+// is read again, or 0. Then come its key, its id unless that is the key, and its tags, each behind its length.
 type entry struct {
 	time    state.Time
-	tagBits uint32 // a Bloom filter
+	tagBits uint64 // a Bloom filter
 	keyHash uint32
 	record  uint32 // where it begins
-	recheck uint32 // the second of log time at which its key is read again, or 0
 }
 
 const entryBytes = 24
@@ -38,19 +38,21 @@ func hashTag(filter, value string) uint32 {
 	return uint32(xxh3.HashStringSeed(value, xxh3.HashString(filter)))
 }
 
-func bitsOf(tag uint32) uint32 { return 1<<(tag&31) | 1<<(tag>>5&31) }
+func bitsOf(tag uint32) uint64 {
+	return 1<<(tag&63) | 1<<(tag>>6&63) | 1<<(tag>>12&63) | 1<<(tag>>18&63)
+}
 
 func (g *segment) countBytes() int64 { return int64(cap(g.entries)*entryBytes + cap(g.records)) }
 
 // readNames returns an entry's key and id, and where the length of its tags is.
 func (g *segment) readNames(e *entry) (key, id []byte, next int) {
-	b := g.records[e.record:]
+	b := g.records[e.record+4:]
 	keyEnd := 2 + int(binary.LittleEndian.Uint16(b))
 	idEnd := keyEnd + 2 + int(binary.LittleEndian.Uint16(b[keyEnd:]))
 	if key, id = b[2:keyEnd], b[keyEnd+2:idEnd]; len(id) == 0 {
 		id = key
 	}
-	return key, id, int(e.record) + idEnd
+	return key, id, int(e.record) + 4 + idEnd
 }
 
 // readTags returns an entry's tags, of four bytes each, and its whole record.
@@ -69,8 +71,13 @@ func (g *segment) noteRecheck(second uint32) {
 // appendDue appends the keys that are to be read again by a log time.
 func (g *segment) appendDue(keys []string, now state.Time) []string {
 	isDue := func(second uint32) bool { return second != 0 && state.Time(second)*state.Second <= now }
-	for i := 0; isDue(g.recheck) && i < len(g.entries); i++ {
-		if isDue(g.entries[i].recheck) {
+	if !isDue(g.recheck) {
+		return keys
+	}
+	g.recheck = 0
+	for i := range g.entries {
+		second := binary.LittleEndian.Uint32(g.records[g.entries[i].record:])
+		if g.noteRecheck(second); isDue(second) {
 			key, _, _ := g.readNames(&g.entries[i])
 			keys = append(keys, string(key))
 		}
@@ -100,14 +107,13 @@ func (g *segment) replaceKeys(keys []string, with *segment) {
 	for _, e := range with.entries {
 		e.record += uint32(len(g.records))
 		g.entries = append(g.entries, e)
-		g.noteRecheck(e.recheck)
 	}
+	g.noteRecheck(with.recheck)
 	g.records = append(g.records, with.records...)
 }
 
 func (g *segment) deleteEntries(isDeleted func(*entry) bool) {
 	kept := g.entries[:0]
-	g.recheck = 0
 	for i := range g.entries {
 		if e := &g.entries[i]; isDeleted(e) {
 			_, record := g.readTags(e)
@@ -115,7 +121,6 @@ func (g *segment) deleteEntries(isDeleted func(*entry) bool) {
 			clear(record) // it may name an erased person
 		} else {
 			kept = append(kept, *e)
-			g.noteRecheck(e.recheck)
 		}
 	}
 	clear(g.entries[len(kept):])
@@ -150,6 +155,7 @@ func (b *builder) Add(id string, at state.Time) {
 		panic("an item's id must have 1 to 65,535 bytes")
 	}
 	b.entries = append(b.entries, entry{time: at, keyHash: hashKey(b.key), record: uint32(len(b.records))})
+	b.records = append(b.records, 0, 0, 0, 0)
 	if id == b.key {
 		id = ""
 	}
@@ -172,7 +178,9 @@ func (b *builder) Tag(filter, value string) {
 
 func (b *builder) ReadAgain(after state.Time) {
 	if b.tagsAt != 0 {
-		b.entries[len(b.entries)-1].recheck = uint32(min(max(after/state.Second+1, 1), math.MaxUint32))
+		second := uint32(min(max(after/state.Second+1, 1), math.MaxUint32))
+		binary.LittleEndian.PutUint32(b.records[b.entries[len(b.entries)-1].record:], second)
+		b.noteRecheck(second)
 	}
 }
 

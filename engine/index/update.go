@@ -37,6 +37,8 @@ const (
 	updateRest = 6 * time.Millisecond
 	// viewLifetime bounds how long an update keeps deleted rows on disk.
 	viewLifetime = 5 * time.Second
+	// seekCost is how many keys a scan passes in the time of one seek. Many changed keys are found by a scan.
+	seekCost, minScannedKeys = 10, 16
 	// retryPause is the wait for a replica that is being opened or replaced.
 	retryPause = 100 * time.Millisecond
 )
@@ -75,10 +77,13 @@ func (x *Index) Run(ctx context.Context) {
 
 // applyUpdate tries again after an error, such as that of a replica that is being replaced. It returns false if ctx has ended.
 func (w *updater) applyUpdate(ctx context.Context, u *update) bool {
+	failures := 0
 	for w.shards.Store(0); w.shards.Load() < int64(w.cfg.Shards); {
 		if err := w.updateShards(ctx, u); err != nil {
 			w.failure.Store(&err)
-			w.cfg.Log.Debug("the index of lists waits for a replica", "error", err)
+			if failures++; failures == int(time.Minute/retryPause) {
+				w.cfg.Log.Warn("lists have not been updated for a minute; it is tried again", "error", err)
+			}
 			select {
 			case <-ctx.Done():
 				return false
@@ -141,11 +146,21 @@ func (w *updater) updateSegments(ctx context.Context, v *view.View, s *stage, sh
 		w.rest()
 		return ctx.Err()
 	}
-	if whole {
-		err = v.ScanShard(s.Name, shard, readItems)
-	}
-	for i := 0; !whole && err == nil && i < len(keys); i++ {
-		err = v.ReadKey(s.Name, keys[i], readItems)
+	if whole || len(keys) >= minScannedKeys && len(keys)*seekCost > s.mostKeys[shard] {
+		s.mostKeys[shard] = 0
+		err = v.ScanShard(s.Name, shard, func(r operators.Reader) error {
+			s.mostKeys[shard]++
+			if _, changed := slices.BinarySearch(keys, r.Key()); changed || whole {
+				return readItems(r)
+			}
+			w.rest()
+			return ctx.Err()
+		})
+	} else {
+		s.mostKeys[shard] += len(keys)
+		for i := 0; err == nil && i < len(keys); i++ {
+			err = v.ReadKey(s.Name, keys[i], readItems)
+		}
 	}
 	if errors.Is(err, connectors.ErrUnavailable) || ctx.Err() != nil {
 		return errors.Join(err, ctx.Err())

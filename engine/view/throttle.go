@@ -16,6 +16,7 @@ type Throttle struct {
 
 const (
 	sliceTime = 200 * time.Microsecond
+	maxSlices = 16                     // that one rest makes up for
 	idleAfter = 100 * time.Millisecond // without an entry
 )
 
@@ -24,16 +25,18 @@ func NewThrottle(applied func() uint64) *Throttle {
 	return &Throttle{applied: applied, seen: applied(), began: time.Now()}
 }
 
-// RestIfDue is called between small steps. At the end of a slice it sleeps, unless the node is idle.
+// RestIfDue is called between small steps. At the end of a slice it sleeps, unless the node is idle. It sleeps longer after
+// a slice that has run over, because a step was large or others needed the processor.
 func (t *Throttle) RestIfDue(rest time.Duration) {
-	if time.Since(t.began) < sliceTime {
+	took := time.Since(t.began)
+	if took < sliceTime {
 		return
 	}
 	if applied := t.applied(); applied != t.seen {
 		t.seen, t.busy = applied, time.Now()
 	}
 	if rest > 0 && time.Since(t.busy) < idleAfter {
-		time.Sleep(rest)
+		time.Sleep(rest * min(took, maxSlices*sliceTime) / sliceTime)
 	} else {
 		runtime.Gosched()
 	}

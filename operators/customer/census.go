@@ -11,8 +11,9 @@ import (
 
 // Census reads the customers of many homes, for a report. It is for one goroutine.
 type Census struct {
-	view   view
-	record Record
+	view      view
+	record    Record
+	residents []resident // reused
 }
 
 // NewCensus prepares a census under the policies that r sees.
@@ -39,7 +40,8 @@ func (c *Census) ReadHome(r operators.Reader, fn func(*Record)) (leftOut int) {
 	if v.r, v.large = r, v.o.large.Stored(r, ""); v.inTransition() {
 		return v.o.members.Count(r)
 	}
-	rest := v.allResidents()
+	c.residents = v.appendResidents(c.residents[:0])
+	rest := c.residents
 	slices.SortStableFunc(rest, func(a, b resident) int { return strings.Compare(a.formerID, b.formerID) })
 	for len(rest) > 0 {
 		n := 1

@@ -33,7 +33,11 @@ func (r *resident) asMember() identity.Member {
 
 // allResidents returns the members that are not erased, sorted by key.
 func (v *view) allResidents() []resident {
-	list, label, id := make([]resident, 0, v.o.members.Count(v.r)), "", ""
+	return v.appendResidents(make([]resident, 0, v.o.members.Count(v.r)))
+}
+
+func (v *view) appendResidents(list []resident) []resident {
+	label, id := "", ""
 	v.o.members.Each(v.r, "", func(row string, m *Member) {
 		if !m.Erased {
 			if m.Customer != label {

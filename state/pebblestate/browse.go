@@ -18,6 +18,7 @@ import (
 type browser struct {
 	*view
 	codec state.Codec
+	spare *chunk // of the last scan
 }
 
 // The bounds of a chunk. Most cells fit into one, and then cost one seek however many tables are read.
@@ -35,7 +36,7 @@ func (s *Store) Browse(ctx context.Context, fresh bool) (state.Browser, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &browser{v.(*view), codec.Unshared(s.opts.Codec)}, nil
+		return &browser{view: v.(*view), codec: codec.Unshared(s.opts.Codec)}, nil
 	}
 	v := &view{s: s}
 	if err := s.openSnapshot(v); err != nil {
@@ -47,7 +48,7 @@ func (s *Store) Browse(ctx context.Context, fresh bool) (state.Browser, error) {
 	}); err != nil {
 		return nil, cmp.Or(err, v.Close())
 	}
-	return &browser{v, codec.Unshared(s.opts.Codec)}, nil
+	return &browser{view: v, codec: codec.Unshared(s.opts.Codec)}, nil
 }
 
 // copiedRow is a row with its key in Pebble.
@@ -56,8 +57,15 @@ type copiedRow struct {
 	value       state.Visitable // once it was decoded
 }
 
+// chunk is the memory of copied rows. A scan reuses it, because each garbage collection delays decisions.
+type chunk struct {
+	rows  []copiedRow
+	bytes []byte
+}
+
 // copyRows returns up to limit rows with a prefix, from a key on, and whether more follow.
-func (b *browser) copyRows(prefix, from []byte, limit int) (rows []copiedRow, more bool) {
+func (b *browser) copyRows(into *chunk, prefix, from []byte, limit int) (rows []copiedRow, more bool) {
+	rows, into.bytes = into.rows[:0], into.bytes[:0]
 	err := b.withSnapshot("browse", func(r pebble.Reader) (err error) {
 		if b.it == nil {
 			if b.it, err = r.NewIter(nil); err != nil {
@@ -66,55 +74,61 @@ func (b *browser) copyRows(prefix, from []byte, limit int) (rows []copiedRow, mo
 		}
 		seek := b.it.SeekGE
 		if cellLen(prefix) > 0 {
-			seek = b.it.SeekPrefixGE // which asks the Bloom filters
+			seek = b.it.SeekPrefixGE   // which asks the Bloom filters
+			b.s.compactor.seeks.Add(1) // or its first sstable would count as an extra one
 		}
 		b.it.SetBounds(prefix, codec.PrefixEnd(prefix)) // or it would step over all deleted rows that follow
-		for ok, size := seek(from), 0; ok; ok = b.it.Next() {
-			if more = len(rows) == limit || size > chunkBytes; more {
+		for ok := seek(from); ok; ok = b.it.Next() {
+			if more = len(rows) == limit || len(into.bytes) > chunkBytes; more {
 				break
 			}
 			stored, err := b.it.ValueAndErr()
 			if err != nil {
 				return err
 			}
-			both, n := slices.Concat(b.it.Key(), stored), len(b.it.Key())
-			rows, size = append(rows, copiedRow{key: both[:n:n], stored: both[n:]}), size+len(both)
+			start, n := len(into.bytes), len(b.it.Key())
+			into.bytes = append(append(slices.Grow(into.bytes, n+len(stored)), b.it.Key()...), stored...)
+			rows = append(rows, copiedRow{key: into.bytes[start:][:n:n], stored: into.bytes[start+n:]})
 		}
 		return b.it.Error()
 	})
 	if err != nil {
 		panic(&state.Fault{Err: err})
 	}
+	into.rows = rows
 	return rows, more
 }
 
 // Cell implements [state.Browser].
 func (b *browser) Cell(id state.CellID) state.Cell {
 	c := &browsedCell{b: b, prefix: cellKey(id)}
-	c.rows, c.large = b.copyRows(c.prefix, c.prefix, cellChunkRows)
+	c.rows, c.large = b.copyRows(new(chunk), c.prefix, c.prefix, cellChunkRows)
 	return c
 }
 
 // Cells implements [state.Browser].
 func (b *browser) Cells(shard state.Shard, stage state.StageID, from string, fn func(key string, c state.Cell) bool) {
 	prefix, next := codec.AppendStage([]byte{rowSpace}, shard, stage), cellKey(state.CellID{Shard: shard, Stage: stage, Key: from})
+	memory, c := cmp.Or(b.spare, new(chunk)), new(browsedCell)
+	b.spare = nil
+	defer func() { b.spare = memory }()
 	for {
-		rows, more := b.copyRows(prefix, next, scanChunkRows)
-		var c *browsedCell
+		rows, more := b.copyRows(memory, prefix, next, scanChunkRows)
+		c.prefix = nil
 		for len(rows) > 0 {
 			cell, n := rows[0].key[:comparer.Split(rows[0].key)], 1
 			for n < len(rows) && bytes.HasPrefix(rows[n].key, cell) {
 				n++
 			}
 			cut := more && n == len(rows)
-			if cut && c != nil {
+			if cut && c.prefix != nil {
 				break // the next chunk begins with it
 			}
 			id, err := codec.DecodeCell(cell[1:])
 			if err != nil {
 				panic(&state.Fault{Err: classifyDamage(err)})
 			}
-			if c, rows = (&browsedCell{b: b, prefix: cell, rows: rows[:n], large: cut}), rows[n:]; !fn(id.Key, c) {
+			if *c, rows = (browsedCell{b: b, prefix: cell, rows: rows[:n], large: cut}), rows[n:]; !fn(id.Key, c) {
 				return
 			}
 		}
@@ -135,8 +149,8 @@ type browsedCell struct {
 	large  bool
 }
 
-// visitRows visits a table's rows without decoding them. chunk is how many of a large cell are copied at first.
-func (c *browsedCell) visitRows(t *state.Table, prefix, from string, chunk int, fn func(row []byte, r *copiedRow) bool) {
+// visitRows visits a table's rows without decoding them. limit is how many of a large cell are copied at first.
+func (c *browsedCell) visitRows(t *state.Table, prefix, from string, limit int, fn func(row []byte, r *copiedRow) bool) {
 	table := codec.AppendTable(make([]byte, 0, 4), t.ID)
 	rowAt := len(c.prefix) + len(table)
 	if !c.large {
@@ -149,8 +163,8 @@ func (c *browsedCell) visitRows(t *state.Table, prefix, from string, chunk int, 
 		return
 	}
 	within, next := slices.Concat(c.prefix, table, []byte(prefix)), slices.Concat(c.prefix, table, []byte(max(prefix, from)))
-	for bytes.HasPrefix(next, within) {
-		rows, more := c.b.copyRows(within, next, chunk)
+	for memory := new(chunk); bytes.HasPrefix(next, within); {
+		rows, more := c.b.copyRows(memory, within, next, limit)
 		for i := range rows {
 			if !fn(rows[i].key[rowAt:], &rows[i]) {
 				return
@@ -159,7 +173,7 @@ func (c *browsedCell) visitRows(t *state.Table, prefix, from string, chunk int, 
 		if !more {
 			return
 		}
-		next, chunk = append(rows[len(rows)-1].key, 0), scanChunkRows
+		next, limit = append(rows[len(rows)-1].key, 0), scanChunkRows
 	}
 }
 

@@ -33,7 +33,7 @@ decision is lost or duplicated.`,
 	f.addLoadFlags(cmd, 5000, "orders")
 	state := cmd.Flags().Int64("state-mib", 0, "first fill each node's memory with this many MiB of rows")
 	cmd.Flags().IntVar(&cfg.Profiles, "customers", 0, "first load this many customers, each with identifiers, a consent, clicks and a sale")
-	cmd.Flags().StringVar(&cfg.Measure, "report", "", "keep a report of this measure running on the leader, such as customers")
+	cmd.Flags().StringVar(&cfg.Measure, "report", "", "run reports of this measure, such as customers, for half of the time")
 	cmd.PreRun = func(*cobra.Command, []string) { cfg.State = *state << 20 }
 	return bindBenchmark(cmd, f, &cfg, bench.Decide)
 }

@@ -53,6 +53,7 @@ func renderReport(w *ui.Page, r *bench.Report) {
 	if x := r.Reports; x != nil {
 		t.AddRow("reports", fmt.Sprintf("%s over %d customers: %d ended, the longest in %.2f s; the next was at %d %%",
 			x.Measure, x.Customers, len(x.Seconds), slices.Max(append(x.Seconds, 0)), x.LastPercent))
+		t.AddRow("p99", formatMicros(x.During.P99)+" during reports, "+formatMicros(x.Between.P99)+" between them")
 	}
 	if r.RFID != nil {
 		addRFIDRows(t, r.RFID)
