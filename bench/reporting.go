@@ -9,6 +9,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/report"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
 
@@ -28,7 +30,7 @@ type ReportTimes struct {
 	during, between *hdrhistogram.Histogram
 }
 
-// loadCustomers gives each customer three or four identifiers, a consent, three clicks and a till sale.
+// loadCustomers gives each customer three or four identifiers, a consent, three clicks and a till sale. It also declares three segments.
 func (r *decideRun) loadCustomers(ctx context.Context) error {
 	n, w := r.cfg.Profiles, r.cfg.Workload
 	if n == 0 {
@@ -57,7 +59,11 @@ func (r *decideRun) loadCustomers(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return r.publishPolicy(ctx, &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{ReviewEvery: state.Day, Declared: []event.Segment{
+		{Segment: "lapsed", When: "customer.purchases > 0 && customer.days_since_purchase >= 90"},
+		{Segment: "buyers", When: "customer.purchases > 0", Purpose: event.PurposeMarketing},
+		{Segment: "gold", When: "customer.tier == 'gold'"},
+	}}})
 }
 
 // startReports has reports run on the leader until stop is called. Each is followed by a pause of its own length, so

@@ -120,6 +120,10 @@ func (r *memoryRun) openShop(ctx context.Context, p *event.PolicyPublished) erro
 	if err := r.loadShop(ctx); err != nil {
 		return err
 	}
+	return r.publishPolicy(ctx, p)
+}
+
+func (r *memoryRun) publishPolicy(ctx context.Context, p *event.PolicyPublished) error {
 	reply, err := leaderOf(r.cluster).Submit(ctx, operators.Event{Source: "bench", ID: "policy", Type: "policy.published", Time: state.TimeOf(time.Now()),
 		Payload: state.Nested{Value: p}}, false)
 	if err == nil && reply.Outcome != core.OutcomeApplied {

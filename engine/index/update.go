@@ -179,9 +179,9 @@ func (w *updater) updateSegments(ctx context.Context, v *view.View, s *stage, sh
 
 func (w *updater) rest() {
 	if w.hurried.Load() {
-		w.throttle.RestIfDue(0)
+		w.throttle.RestIfDue(0, 0)
 	} else {
-		w.throttle.RestIfDue(updateRest)
+		w.throttle.RestIfDue(updateRest, 3*updateRest)
 	}
 }
 

@@ -16,7 +16,6 @@ type Throttle struct {
 
 const (
 	sliceTime = 200 * time.Microsecond
-	maxSlices = 16                     // that one rest makes up for
 	idleAfter = 100 * time.Millisecond // without an entry
 )
 
@@ -25,9 +24,9 @@ func NewThrottle(applied func() uint64) *Throttle {
 	return &Throttle{applied: applied, seen: applied(), began: time.Now()}
 }
 
-// RestIfDue is called between small steps. At the end of a slice it sleeps, unless the node is idle. It sleeps longer after
-// a slice that has run over, because a step was large or others needed the processor.
-func (t *Throttle) RestIfDue(rest time.Duration) {
+// RestIfDue is called between small steps. At the end of a slice it sleeps, unless the node is idle. After a slice that
+// has run over, it sleeps so much longer, up to longest.
+func (t *Throttle) RestIfDue(rest, longest time.Duration) {
 	took := time.Since(t.began)
 	if took < sliceTime {
 		return
@@ -36,7 +35,7 @@ func (t *Throttle) RestIfDue(rest time.Duration) {
 		t.seen, t.busy = applied, time.Now()
 	}
 	if rest > 0 && time.Since(t.busy) < idleAfter {
-		time.Sleep(rest * min(took, maxSlices*sliceTime) / sliceTime)
+		time.Sleep(min(rest*took/sliceTime, longest))
 	} else {
 		runtime.Gosched()
 	}

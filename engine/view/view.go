@@ -126,7 +126,7 @@ func (v *View) ScanStage(ctx context.Context, stage string, progress func(done, 
 	throttle := NewThrottle(v.applied)
 	for shard := range v.placements {
 		err := v.ScanShard(stage, state.Shard(shard), func(r operators.Reader) error {
-			if throttle.RestIfDue(scanRest); ctx.Err() != nil {
+			if throttle.RestIfDue(scanRest, scanRest); ctx.Err() != nil {
 				return ctx.Err()
 			}
 			return fn(r)
@@ -134,7 +134,7 @@ func (v *View) ScanStage(ctx context.Context, stage string, progress func(done, 
 		if err != nil {
 			return err
 		}
-		if throttle.RestIfDue(scanRest); progress != nil {
+		if throttle.RestIfDue(scanRest, scanRest); progress != nil {
 			progress(shard+1, len(v.placements))
 		}
 	}
