@@ -40,6 +40,7 @@ type NodeStatus struct {
 	// FeatureLevel is the highest that its build knows.
 	FeatureLevel int
 	Alarms       []Alarm
+	Inputs       []InputStatus // those that it reads, without Topic, Next and counts
 }
 
 // GroupStatus is one group, as one of its replicas sees it.
@@ -133,3 +134,20 @@ const (
 	ErasureDone        = "done"
 	ErasureUnknown     = "unknown" // the replica is damaged, or does not answer
 )
+
+// ActivityReader is implemented by a [Cluster] that remembers how busy it was.
+type ActivityReader interface {
+	// ReadActivity returns the steps of the last hour, oldest first. They must not be changed.
+	ReadActivity() []Activity
+}
+
+// ActivityStep is the usual length of an [Activity].
+const ActivityStep = 5 * time.Second
+
+// Activity is what a node's replicas have applied in one step. Rates are per second.
+type Activity struct {
+	End                 time.Time
+	Events, DeadLetters float64
+	Records             map[string]float64 // by type
+	ApplyP50, ApplyP99  time.Duration      // from arrival until applied, in the groups led here; 0 if nothing was measured
+}

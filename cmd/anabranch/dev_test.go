@@ -50,6 +50,7 @@ func TestDevFirstScreen(t *testing.T) {
 		`credited +\S+ sold, in CNY: .*[\d.]+ to staff:\w+ as`, `web +redeemed +coupon of campaign welcome`} {
 		d.AwaitOutput(line)
 	}
+	awaitSampleAnswers(t, d)
 	if rss := d.RSSMiB(); rss >= 300 {
 		t.Errorf("RSS = %d MiB; want below 300", rss)
 	}
@@ -59,6 +60,26 @@ func TestDevFirstScreen(t *testing.T) {
 	left, err := os.ReadDir(tmp)
 	if err != nil || len(left) > 0 {
 		t.Errorf("left behind in the temporary folder: %v, %v", left, err)
+	}
+}
+
+// awaitSampleAnswers wants the sample shop to have given each page of the console something to show.
+func awaitSampleAnswers(t *testing.T, d *process.Dev) {
+	for path, want := range map[string]string{
+		"/v1/activity":                    `"events":[1-9][^}]*"decisions":[1-9][^}]*"apply_p99_us":[1-9]`,
+		"/v1/activity?after=2200-01-01":   `"points":\[\]`,
+		"/v1/policies":                    `"name":"allocation","version":1,[^}]*"shadow_version":2.*"name":"reports"`,
+		"/v1/customers?stage=purchased":   `"customer":"c-`,
+		"/v1/customers/loyalty/shopper-1": `"rule":"login"[^}]*"accepted":true`,
+		"/v1/orders?state=failed":         `F-0000`,
+		"/v1/transfers":                   `TR-0000`,
+		"/v1/proposals":                   `vase-0`,
+		"/v1/dead-letter-counts":          `channel_unknown`,
+	} {
+		process.WaitUntil(t, process.Timeout, want+" at "+path, func() bool {
+			var answer json.RawMessage
+			return d.Get(path, &answer) == nil && regexp.MustCompile(want).Match(answer)
+		})
 	}
 }
 

@@ -84,7 +84,7 @@ func (a *api) postActions(ctx context.Context, in *eventBody) (*rawResponse, err
 	if q.Context != nil && q.Context.Trigger != "" && !slices.Contains(event.Triggers, q.Context.Trigger) {
 		return nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, "context.trigger: want one of "+strings.Join(event.Triggers, ", "))
 	}
-	p, err := a.findPerson(ctx, q.Customer.Type, q.Customer.Value, connectors.Linearizable)
+	p, err := a.findPerson(ctx, q.Customer.Type, q.Customer.Value, profileOnly, connectors.Linearizable)
 	if err != nil {
 		return nil, err
 	}

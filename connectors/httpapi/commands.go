@@ -47,6 +47,7 @@ func (a *api) registerCommands() {
 	if q := findShipped(a.cfg.Plan, "policy", "policy"); q != nil {
 		addCommandRoute(a, "/v1/policies", "publish-policy", "Publish the next version of a policy",
 			a.schemas.describeEvent("policy.published"), a.schemas.describeAnswer(q, "Policy"), a.publishPolicy)
+		addTypedRoute(a, http.MethodGet, "/v1/policies", "list-policies", "All policies, each with its version in force", a.listPolicies)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -51,6 +52,9 @@ type Customer struct {
 	LastTouch   *event.Touch        `v:"last_touch"`
 	Timeline    []event.Fact        `v:"timeline"` // newest first
 	Next        Actions             `v:"next"`     // next best actions
+
+	Links      []customer.ShownLink `v:"links"` // at most 100: the refused ones, then the newest
+	LinksTotal int64                `v:"links_total"`
 }
 
 type customerInput struct {
@@ -68,11 +72,15 @@ type alertInput struct {
 const customersPath = "/v1/customers/"
 
 func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse, error) {
-	p, err := a.findPerson(ctx, in.Type, in.Value, in.Consistency)
+	p, err := a.findPerson(ctx, in.Type, in.Value, withLinks, in.Consistency)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.auditCustomers(ctx, p.Profile.Customer); err != nil {
+	revealed := []string{p.Profile.Customer}
+	for _, l := range p.Links {
+		revealed = append(revealed, l.Other)
+	}
+	if err := a.auditCustomers(ctx, revealed...); err != nil {
 		return nil, err
 	}
 	next, err := a.rankActions(ctx, &p.Profile, defaultTrigger(&p.Profile), in.Consistency)
@@ -84,7 +92,7 @@ func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse,
 		Customer: k.Customer, Aliases: p.Aliases, Identifiers: p.Identifiers, Value: k.Value, Stages: k.Stages, Visits: k.Visits,
 		Purchases: k.Purchases, Presence: k.Presence, Interests: k.Interests, Bought: k.Bought, Brands: k.Brands, Tastes: k.Tastes,
 		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
-		Segments: p.Segments, Timeline: p.Timeline, Next: *next,
+		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal,
 	}, p.index, nil)
 }
 

@@ -3,8 +3,10 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -23,6 +25,7 @@ func (a *api) registerDeadLetters() {
 			"dead_letters": {Type: huma.TypeArray, Items: ref},
 			"next":         {Type: huma.TypeString, Description: "where to go on after, if there may be more"}}, Required: []string{"dead_letters"}}, a.listDeadLetters)
 	addQueryRoute(a, "/v1/dead-letters/{id}", "get-dead-letter", "One dead letter", ref, a.getDeadLetter)
+	addTypedRoute(a, http.MethodGet, "/v1/dead-letter-counts", "count-dead-letters", "How many dead letters are kept of each code", a.countDeadLetters)
 
 	addTypedRoute(a, http.MethodPost, "/v1/dead-letters/{id}/redrive", "redrive-dead-letter", "Try a dead letter again, after its cause is mended",
 		func(ctx context.Context, in *deadLetterInput) (*response[outcomeBody], error) {
@@ -75,6 +78,33 @@ func (a *api) listDeadLetters(ctx context.Context, in *deadLettersInput) (*rawRe
 		return nil, err
 	}
 	return rawJSON(index, b), nil
+}
+
+type deadLetterCountsBody struct {
+	Counts   []deadLetterCount `json:"counts" doc:"the most frequent first"`
+	Complete bool              `json:"complete" doc:"false if only the oldest 10,000 were counted"`
+}
+
+type deadLetterCount struct {
+	Code  string `json:"code"`
+	Count int    `json:"count"`
+}
+
+// maxCountedLetters bounds the dead letters that a count holds in memory.
+const maxCountedLetters = 10_000
+
+func (a *api) countDeadLetters(ctx context.Context, _ *struct{}) (*response[deadLetterCountsBody], error) {
+	list, err := a.cfg.Cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Limit: maxCountedLetters + 1})
+	if err != nil {
+		return nil, problemOf("dead letters", err)
+	}
+	byCode := map[string]int{}
+	for i := range min(len(list), maxCountedLetters) {
+		byCode[list[i].Code]++
+	}
+	counts := bodiesOf(slices.Sorted(maps.Keys(byCode)), func(code string) deadLetterCount { return deadLetterCount{code, byCode[code]} })
+	slices.SortStableFunc(counts, func(a, b deadLetterCount) int { return b.Count - a.Count })
+	return respondWithIndex(ctx, a, "dead letters", deadLetterCountsBody{Counts: counts, Complete: len(list) <= maxCountedLetters})
 }
 
 func (a *api) getDeadLetter(ctx context.Context, in *deadLetterInput) (*rawResponse, error) {

@@ -25,6 +25,7 @@ func TestDeadLetters(t *testing.T) {
 		{"/v1/dead-letters/x-3", `{"type":"phone","value":"cdcdcd"`, "cdcdcdcd"},
 		{"/v1/dead-letters?limit=1", `"hash":"ab"`, "x-2"},
 		{"/v1/dead-letters?code=none", `{"dead_letters":[]}`, "x-1"},
+		{"/v1/dead-letter-counts", `[{"code":"late","count":2},{"code":"channel_unknown","count":1}],"complete":true`, ""},
 		{"/v1/dead-letters/x-1", `"fields":[{"name":"order","value":"W-1"}]`, `"port"`},
 	}
 	for _, tt := range tests {

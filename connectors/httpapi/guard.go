@@ -93,7 +93,7 @@ func isOwnHost(header string, names []string) bool {
 // isRateLimited reports whether the rate limit applies to a path. Administration is exempt, so that
 // an overloaded node can still be managed.
 func isRateLimited(path string) bool {
-	for _, free := range []string{"/v1/cluster", "/v1/groups/", "/v1/shards", livePath, profilesPath} {
+	for _, free := range []string{"/v1/cluster", "/v1/groups/", "/v1/shards", "/v1/activity", livePath, profilesPath} {
 		if path == free || strings.HasPrefix(path, strings.TrimSuffix(free, "/")+"/") {
 			return false
 		}

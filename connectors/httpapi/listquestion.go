@@ -135,7 +135,7 @@ func (a *api) listCustomerNames(ctx context.Context, id string, consistency conn
 	if err != nil {
 		return nil, err
 	}
-	p, err := a.findByKey(ctx, key, consistency)
+	p, err := a.findByKey(ctx, key, profileOnly, consistency)
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,7 @@ var listRules = map[string]rule{
 	"staff":     allow(scopeOwn, RoleAct),
 	"contacts":  allow(scopeNone, RoleAct),
 	"campaigns": allow(scopeNone, RoleAct),
+	"customers": allow(scopeNone, RoleCustomers),
 }
 
 // List is what a route and a command are derived from.

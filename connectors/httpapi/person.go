@@ -24,6 +24,14 @@ type person struct {
 	index uint64 // log index of the home's group
 }
 
+// detail says how much of a person a lookup reads.
+type detail int
+
+const (
+	profileOnly detail = iota
+	withLinks
+)
+
 // typeCustomer is the identifier type for a lookup by customer id.
 const typeCustomer = "customer"
 
@@ -35,13 +43,13 @@ const (
 )
 
 // findPerson tries each pseudonym that an erasure would reach, the current one first.
-func (a *api) findPerson(ctx context.Context, typ, value string, consistency connectors.Consistency) (*person, error) {
+func (a *api) findPerson(ctx context.Context, typ, value string, d detail, consistency connectors.Consistency) (*person, error) {
 	if strings.EqualFold(typ, typeCustomer) {
 		key, err := a.keyOfCustomer(ctx, value, consistency)
 		if err != nil {
 			return nil, err
 		}
-		return a.findByKey(ctx, key, consistency)
+		return a.findByKey(ctx, key, d, consistency)
 	}
 	keys, err := a.identifierKeys(typ, value)
 	if err != nil {
@@ -49,7 +57,7 @@ func (a *api) findPerson(ctx context.Context, typ, value string, consistency con
 	}
 	var reason *Problem
 	for _, key := range keys {
-		found, err := a.findByKey(ctx, key, consistency)
+		found, err := a.findByKey(ctx, key, d, consistency)
 		var p *Problem
 		if !errors.As(err, &p) || p.Status != http.StatusNotFound {
 			return found, err
@@ -61,7 +69,7 @@ func (a *api) findPerson(ctx context.Context, typ, value string, consistency con
 	return nil, reason
 }
 
-func (a *api) findByKey(ctx context.Context, key string, consistency connectors.Consistency) (*person, error) {
+func (a *api) findByKey(ctx context.Context, key string, d detail, consistency connectors.Consistency) (*person, error) {
 	shown := identity.ShortKey(key)
 	for until := time.Now().Add(moveTimeout); time.Now().Before(until); {
 		place, _, err := queryStage[identity.Status](ctx, a, "identifier", "place", key, &identity.Question{}, consistency)
@@ -71,7 +79,7 @@ func (a *api) findByKey(ctx context.Context, key string, consistency connectors.
 		if place == nil || place.Excluded != "" || place.Home == "" {
 			return nil, problemOfIdentifier(shown, place)
 		}
-		p, err := a.queryHome(ctx, place.Home, key, consistency)
+		p, err := a.queryHome(ctx, place.Home, key, d, consistency)
 		if err != nil {
 			return nil, problemOf(shown, err)
 		}
@@ -91,9 +99,9 @@ func (a *api) findByKey(ctx context.Context, key string, consistency connectors.
 const maxMoves = 8
 
 // queryHome queries a home and follows the customer's moves. It returns nil while they are in transit.
-func (a *api) queryHome(ctx context.Context, home, key string, consistency connectors.Consistency) (*person, error) {
+func (a *api) queryHome(ctx context.Context, home, key string, d detail, consistency connectors.Consistency) (*person, error) {
 	for range maxMoves {
-		view, index, err := queryStage[customer.View](ctx, a, "customer", "customer", home, &customer.Question{Identifier: key}, consistency)
+		view, index, err := queryStage[customer.View](ctx, a, "customer", "customer", home, &customer.Question{Identifier: key, Links: d == withLinks}, consistency)
 		switch {
 		case errors.Is(err, connectors.ErrNotFound):
 			return nil, nil

@@ -14,6 +14,8 @@ var routeRules = map[string]rule{
 	"GET /readyz":   {Open: true},
 	"GET /v1/token": allow(scopeAny, allRoles...),
 
+	"GET /v1/activity": allow(scopeAny, allRoles...),
+
 	// Each event and each record has a rule of its own.
 	"POST /v1/events": allow(scopeOwn, RoleOrders, RoleAct, RoleOperate),
 	"GET /v1/live":    allow(scopeOwn, allRoles...),
@@ -53,6 +55,8 @@ var routeRules = map[string]rule{
 
 	"GET /v1/policies/{name}":              operatorsOnly,
 	"POST /v1/policies":                    operatorsOnly,
+	"GET /v1/policies":                     operatorsOnly,
+	"GET /v1/dead-letter-counts":           operatorsOnly,
 	"GET /v1/dead-letters":                 operatorsOnly,
 	"GET /v1/dead-letters/{id}":            operatorsOnly,
 	"POST /v1/dead-letters/{id}/redrive":   operatorsOnly,

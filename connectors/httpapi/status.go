@@ -9,6 +9,7 @@ import (
 // registerStatus adds the read-only routes for status and health.
 func (a *api) registerStatus() {
 	addTypedRoute(a, http.MethodGet, "/v1/cluster", "get-cluster", "The cluster as this node sees it, and what every node says of itself", a.getCluster)
+	addTypedRoute(a, http.MethodGet, "/v1/activity", "get-activity", "Rates and latency over the last hour", a.getActivity)
 	addTypedRoute(a, http.MethodGet, "/v1/groups/{g}", "get-group", "One group", a.getGroup)
 	addTypedRoute(a, http.MethodGet, "/v1/shards", "list-shards", "Every shard with its digest", a.listShards)
 	addTypedRoute(a, http.MethodGet, "/healthz", "healthz", "Alive",

@@ -70,3 +70,16 @@ func TestNodes(t *testing.T) {
 		t.Errorf("GET /v1/cluster of a node that knows no other = %d: %s; want its own view", w.Code, w.Body)
 	}
 }
+
+func TestFollowerShowsTheProblemsOfTheLeader(t *testing.T) {
+	f := running()
+	f.status.Inputs[0].End = -1
+	f.nodes = []connectors.NodeStatus{{Node: "n3", Unreachable: "gone"},
+		{Node: "n2", Ready: true, Inputs: []connectors.InputStatus{{Name: "retail.sales", Partition: 2, End: 70, State: "stopped: retention"}}}}
+	w := call(t, newHandler(t, f, nil), "GET", "/v1/cluster", "")
+	for _, want := range []string{`"end":70`, `"problems":[{"code":"input_not_read","severity":"stopped"`, `{"code":"node_unreachable"`} {
+		if !strings.Contains(w.Body.String(), want) {
+			t.Errorf("GET /v1/cluster = %s; want it to hold %s", w.Body, want)
+		}
+	}
+}

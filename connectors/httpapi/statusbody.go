@@ -28,6 +28,7 @@ type ClusterBody struct {
 	Nodes        []NodeBody  `json:"nodes" doc:"every member, as itself says"`
 	NodesUnknown string      `json:"nodes_unknown,omitempty" doc:"why the members can't be listed"`
 	Alarms       []AlarmBody `json:"alarms,omitempty" doc:"of the node that answers"`
+	Problems     []Finding   `json:"problems" doc:"what is wrong in the whole cluster, worst first"`
 }
 
 // AlarmBody is a condition that needs attention.
@@ -127,7 +128,24 @@ func clusterOf(s connectors.Status, nodes []connectors.NodeStatus, nodesErr erro
 	if nodesErr != nil {
 		b.NodesUnknown = nodesErr.Error()
 	}
+	for _, n := range nodes {
+		b.completeInputs(n.Inputs)
+	}
+	known := b
+	known.Nodes = b.ListNodes()
+	b.Problems = append([]Finding{}, known.FindProblems(time.Now())...)
 	return b
+}
+
+// completeInputs adds what only the node that reads a partition knows.
+func (s *ClusterBody) completeInputs(read []connectors.InputStatus) {
+	for _, theirs := range read {
+		for i := range s.Inputs {
+			if in := &s.Inputs[i]; in.End < 0 && in.Partition == theirs.Partition && in.Name == theirs.Name && in.TopicID == theirs.TopicID {
+				in.End, in.State = theirs.End, theirs.State
+			}
+		}
+	}
 }
 
 // bodiesOf converts a list. It never returns nil, which JSON would show as null.

@@ -56,7 +56,7 @@ func (x *Ranked) Visit(v state.Visitor) {
 
 func (x *Customer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(21).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
+		e.End(e.Fields(23).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
 			Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Int(x.Visits).Int(x.Purchases).Optional(e, x.Presence != nil, x.Presence).
 			Structs(e, len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			Structs(e, len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).Strings(e, x.Brands).
@@ -64,7 +64,8 @@ func (x *Customer) Visit(v state.Visitor) {
 			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
 			Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).Strings(e, x.Segments).Strings(e, x.Media).
 			Optional(e, x.FirstTouch != nil, x.FirstTouch).Optional(e, x.LastTouch != nil, x.LastTouch).
-			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next))
+			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next).
+			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -86,8 +87,10 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitOptional(v, "last_touch", &x.LastTouch)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStruct(v, "next", &x.Next)
+		state.VisitStructs(v, "links", &x.Links)
+		d.Fields(1).Int(&x.LinksTotal)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(113+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
+		b.Add(127+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			AddStructs(len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).AddStrings(x.Brands).
@@ -95,7 +98,8 @@ func (x *Customer) Visit(v state.Visitor) {
 			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }).
 			AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).AddStrings(x.Segments).AddStrings(x.Media).
 			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).
-			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next)
+			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).AddStruct(true, &x.Next).
+			AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
 	} else {
 		v.String("customer", &x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -118,5 +122,7 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitOptional(v, "last_touch", &x.LastTouch)
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStruct(v, "next", &x.Next)
+		state.VisitStructs(v, "links", &x.Links)
+		v.Int("links_total", &x.LinksTotal)
 	}
 }

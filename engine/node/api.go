@@ -15,6 +15,8 @@ var (
 	_ connectors.Repairer = (*Node)(nil)
 	_ connectors.Lister   = (*Node)(nil)
 	_ connectors.Viewer   = (*Node)(nil)
+
+	_ connectors.ActivityReader = (*Node)(nil)
 )
 
 // PeerAddr returns the address that the peer port listens on.
@@ -170,4 +172,9 @@ func (n *Node) Nodes(ctx context.Context) ([]connectors.NodeStatus, error) {
 // Shards implements [connectors.Cluster].
 func (n *Node) Shards(ctx context.Context) ([]connectors.ShardStatus, error) {
 	return n.reporter.describeShards(ctx)
+}
+
+// ReadActivity implements [connectors.ActivityReader].
+func (n *Node) ReadActivity() []connectors.Activity {
+	return n.activity.listSteps()
 }

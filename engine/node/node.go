@@ -66,6 +66,7 @@ type Node struct {
 	erasures    *erasures
 	alarms      *alarms
 	reporter    *reporter
+	activity    *activity
 
 	handlers     map[string]handler // by call name
 	opened       chan struct{}      // closed once calls can be answered
@@ -163,6 +164,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.repairer = &repairer{cfg: cfg, replicas: n.replicas, router: n.router}
 	n.erasures = &erasures{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, transport: n.transport}
 	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
+	n.activity = &activity{cfg: cfg, replicas: n.replicas, readiness: n.readiness}
 	n.reporter = &reporter{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, router: n.router, inputs: n.inputs, readiness: n.readiness, prober: n.prober,
 		alarms: n.alarms, index: n.index, started: time.Now()}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -36,6 +37,9 @@ type reporter struct {
 
 // statusTimeout bounds how long another node may take to describe itself.
 const statusTimeout = 2 * time.Second
+
+// silentTimeout replaces it for a node whose last probe has failed, so that a frozen node does not slow every status.
+const silentTimeout = 500 * time.Millisecond
 
 // Roles of a replica beside Raft's.
 const (
@@ -129,6 +133,11 @@ func (rp *reporter) fetchStatus(ctx context.Context, node string) (*statusAnswer
 	if node == rp.cfg.ID {
 		return rp.serveStatus(ctx, &empty{})
 	}
+	if v := rp.peers.viewOf(node); v != nil && v.fault != "" {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, silentTimeout)
+		defer cancel()
+	}
 	return callNode[statusAnswer](ctx, rp.transport, node, callStatus, &empty{})
 }
 
@@ -153,6 +162,11 @@ func (rp *reporter) serveStatus(ctx context.Context, _ *empty) (*statusAnswer, e
 		return nil, err
 	}
 	a := &statusAnswer{Peer: rp.prober.advertisedAddr(), HTTP: rp.cfg.HTTP, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Knows: rp.cfg.maxLevel}
+	for _, in := range s.Inputs {
+		if in.State != "waiting" && !strings.HasPrefix(in.State, "read by ") {
+			a.Inputs = append(a.Inputs, readInput{in.Name, in.TopicID, int64(in.Partition), in.End, in.State})
+		}
+	}
 	for _, one := range s.Alarms {
 		a.Alarms = append(a.Alarms, alarm(one))
 	}
@@ -171,6 +185,9 @@ func (rp *reporter) serveStatus(ctx context.Context, _ *empty) (*statusAnswer, e
 
 func (a *statusAnswer) toNodeStatus(m member) connectors.NodeStatus {
 	s := connectors.NodeStatus{Node: m.ID, Peer: cmp.Or(a.Peer, m.Peer), HTTP: a.HTTP, State: displayState(m.State), Version: a.Version, Ready: a.Ready, NotReady: a.NotReady, FeatureLevel: int(a.Knows)}
+	for _, in := range a.Inputs {
+		s.Inputs = append(s.Inputs, connectors.InputStatus{Name: in.Name, TopicID: in.TopicID, Partition: int32(in.Partition), End: in.End, State: in.State})
+	}
 	for _, one := range a.Alarms {
 		s.Alarms = append(s.Alarms, connectors.Alarm(one))
 	}
@@ -241,6 +258,15 @@ type statusAnswer struct {
 	Groups   []groupStatus `v:"groups"`
 	Knows    uint64        `v:"knows"`
 	Alarms   []alarm       `v:"alarms" since:"feature.NodeAlarms"`
+	Inputs   []readInput   `v:"inputs" since:"feature.Lists"`
+}
+
+type readInput struct {
+	Name      string `v:"name"`
+	TopicID   string `v:"topic_id"`
+	Partition int64  `v:"partition"`
+	End       int64  `v:"end"`
+	State     string `v:"state"`
 }
 
 type alarm struct {

@@ -45,6 +45,7 @@ func (n *Node) Run(ctx context.Context) error {
 		groups.Go(func() { n.mover.run(groupCtx) })
 		groups.Go(func() { n.index.Run(groupCtx) })
 		groups.Go(func() { n.alarms.logChanges(groupCtx) })
+		groups.Go(func() { n.activity.run(groupCtx) })
 		for _, s := range n.replicas.slots {
 			groups.Go(func() { reportExit(n.supervisor.runSlot(groupCtx, s)) })
 		}

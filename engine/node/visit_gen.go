@@ -600,6 +600,9 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if e.Level() >= feature.NodeAlarms {
 			e.End(e.Fields(1).Structs(e, len(x.Alarms), func(i int) state.Visitable { return &x.Alarms[i] }))
 		}
+		if e.Level() >= feature.Lists {
+			e.End(e.Fields(1).Structs(e, len(x.Inputs), func(i int) state.Visitable { return &x.Inputs[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Peer).String(&x.HTTP).String(&x.Version).Bool(&x.Ready).String(&x.NotReady)
 		state.VisitStructs(v, "groups", &x.Groups)
@@ -607,10 +610,16 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if d.Level() >= feature.NodeAlarms {
 			state.VisitStructs(v, "alarms", &x.Alarms)
 		}
+		if d.Level() >= feature.Lists {
+			state.VisitStructs(v, "inputs", &x.Inputs)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Peer)+len(x.HTTP)+len(x.Version)+len(x.NotReady)).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] })
 		if b.Level() >= feature.NodeAlarms {
 			b.Add(5).AddStructs(len(x.Alarms), func(i int) state.Visitable { return &x.Alarms[i] })
+		}
+		if b.Level() >= feature.Lists {
+			b.Add(5).AddStructs(len(x.Inputs), func(i int) state.Visitable { return &x.Inputs[i] })
 		}
 	} else {
 		v.String("peer", &x.Peer)
@@ -623,6 +632,25 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if v.Level() >= feature.NodeAlarms {
 			state.VisitStructs(v, "alarms", &x.Alarms)
 		}
+		if v.Level() >= feature.Lists {
+			state.VisitStructs(v, "inputs", &x.Inputs)
+		}
+	}
+}
+
+func (x *readInput) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Name).String(x.TopicID).Int(x.Partition).Int(x.End).String(x.State))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Name).String(&x.TopicID).Int(&x.Partition).Int(&x.End).String(&x.State)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33 + len(x.Name) + len(x.TopicID) + len(x.State))
+	} else {
+		v.String("name", &x.Name)
+		v.String("topic_id", &x.TopicID)
+		v.Int("partition", &x.Partition)
+		v.Int("end", &x.End)
+		v.String("state", &x.State)
 	}
 }
 

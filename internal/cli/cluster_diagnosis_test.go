@@ -150,7 +150,7 @@ func TestVerdict(t *testing.T) {
 func TestClockOfAskedNodeIsOff(t *testing.T) {
 	s := clusterStatus{ClusterBody: httpapi.ClusterBody{Node: "n1", Nodes: []httpapi.NodeBody{
 		{Node: "n1", Ready: true}, {Node: "n2", Ready: true, ClockAheadUS: -9e6}, {Node: "n3", Ready: true, ClockAheadUS: -9e6 - 1}}}}
-	if list := s.findProblems(time.Now()); len(list) != 1 || list[0].what != "node n1: its clock is 9s off that of n2" {
+	if list := s.FindProblems(time.Now()); len(list) != 1 || list[0].Message != "node n1: its clock is 9s off that of n2" {
 		t.Errorf("troubles = %v; want n1 alone blamed", list)
 	}
 }

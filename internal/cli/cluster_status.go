@@ -91,7 +91,7 @@ func nodeTable(s clusterStatus) *ui.Table {
 
 func replicaTable(s clusterStatus) *ui.Table {
 	t := ui.NewTable(">GROUP", "NODE", "REPLICA", "ROLE", ">TERM", ">COMMIT", ">APPLIED", ">BEHIND", ">WRITTEN", ">OUTBOX", ">DEAD LETTERS", "DELIVERY")
-	commit := s.commitIndexes()
+	commit := s.CommitIndexes()
 	type replica struct {
 		node string
 		httpapi.GroupBody
@@ -133,7 +133,7 @@ func inputTable(s clusterStatus) *ui.Table {
 }
 
 // fetchInputsFromLeaders completes s.Inputs. Only a group's leader knows the state of its
-// inputs: the queried node may be healthy while the leader cannot reach Kafka.
+// inputs: the queried node may be healthy while the leader cannot reach Kafka. Below feature level 6, nodes do not pass that on.
 func (s *clusterStatus) fetchInputsFromLeaders(ctx context.Context, c *api.Client) {
 	for _, n := range s.Nodes {
 		leads := slices.ContainsFunc(n.Groups, func(g httpapi.GroupBody) bool { return g.Role == "leader" })
@@ -142,8 +142,8 @@ func (s *clusterStatus) fetchInputsFromLeaders(ctx context.Context, c *api.Clien
 		}
 		theirs, err := fetchInputs(ctx, c, n.HTTP)
 		if err != nil {
-			s.readerProblems = append(s.readerProblems, problem{severityNotice, fmt.Sprintf("how node %s gets on with the inputs that it reads is not known: %v", n.Node, err),
-				"ask that node itself, with --addr"})
+			s.readerProblems = append(s.readerProblems, httpapi.Finding{Message: fmt.Sprintf("how node %s gets on with the inputs that it reads is not known: %v", n.Node, err),
+				Action: "ask that node itself, with --addr"})
 			continue
 		}
 		for i := range s.Inputs {
@@ -163,46 +163,4 @@ func fetchInputs(ctx context.Context, c *api.Client, addr string) ([]httpapi.Inp
 	defer cancel()
 	s, _, err := fetchStatus(ctx, c.ForNode(addr))
 	return s.Inputs, err
-}
-
-// diagnoseCatchUp sums up what the leaders say of a backlog.
-func (s *clusterStatus) diagnoseCatchUp(now time.Time) []problem {
-	var all *httpapi.CatchUpBody
-	estimated := true
-	for i := range s.Nodes {
-		for _, g := range s.Nodes[i].Groups {
-			c := g.CatchingUp
-			if c == nil {
-				continue
-			}
-			if all == nil {
-				all = &httpapi.CatchUpBody{Reached: c.Reached}
-			}
-			if c.Reached.Before(all.Reached) {
-				all.Reached = c.Reached
-			}
-			all.Records += c.Records
-			all.EstimateSeconds = max(all.EstimateSeconds, c.EstimateSeconds)
-			all.WaitsForGroups = all.WaitsForGroups || c.WaitsForGroups
-			estimated = estimated && (c.EstimateSeconds > 0 || c.Records == 0)
-		}
-	}
-	if all == nil {
-		return nil
-	}
-	t := problem{severityLate, "the cluster is catching up",
-		"wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/on-call.md, Catching up"}
-	if !all.Reached.IsZero() {
-		t.what += fmt.Sprintf(": it has reached %s, %s ago", all.Reached.UTC().Format(time.RFC3339), max(0, now.Sub(all.Reached)).Round(time.Second))
-	}
-	t.what += fmt.Sprintf("; %d records are left", all.Records)
-	switch {
-	case all.WaitsForGroups:
-		t.what += ", and none is read until every group has a leader that answers"
-	case estimated && all.EstimateSeconds > 0:
-		t.what += fmt.Sprintf(", for about %s", time.Duration(all.EstimateSeconds)*time.Second)
-	default:
-		t.what += ", no estimate yet"
-	}
-	return []problem{t}
 }

@@ -15,14 +15,12 @@ import (
 type clusterStatus struct {
 	httpapi.ClusterBody
 
-	readerProblems []problem // leaders that could not be asked about their inputs
+	readerProblems []httpapi.Finding // leaders that could not be asked about their inputs
 }
 
 func fetchStatus(ctx context.Context, c *api.Client) (clusterStatus, []byte, error) {
 	s, doc, err := api.Call[clusterStatus](ctx, c, api.Get(nil, "cluster"))
-	if len(s.Nodes) == 0 { // the node knows only itself
-		s.Nodes = []httpapi.NodeBody{{Node: s.Node, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Groups: s.Groups, Alarms: s.Alarms}}
-	}
+	s.Nodes = s.ListNodes()
 	return s, doc, err
 }
 
@@ -64,15 +62,4 @@ func (s *clusterStatus) findNode(id string) *httpapi.NodeBody {
 		return &s.Nodes[i]
 	}
 	return nil
-}
-
-// commitIndexes returns, by group, the highest commit index that any node knows.
-func (s *clusterStatus) commitIndexes() map[int]uint64 {
-	highest := map[int]uint64{}
-	for _, n := range s.Nodes {
-		for _, g := range n.Groups {
-			highest[g.Group] = max(highest[g.Group], g.Commit)
-		}
-	}
-	return highest
 }

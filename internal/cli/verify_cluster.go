@@ -173,7 +173,7 @@ func (r *clusterReport) checkSettings(first, s *clusterStatus) {
 
 // checkGroups checks each replica's health, and that each group has one leader.
 func (r *clusterReport) checkGroups(s *clusterStatus) {
-	commits, leaders := s.commitIndexes(), map[int][]string{}
+	commits, leaders := s.CommitIndexes(), map[int][]string{}
 	for _, n := range s.Nodes {
 		for _, g := range n.Groups {
 			if g.Role == "leader" {

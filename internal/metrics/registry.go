@@ -16,6 +16,7 @@ import (
 // Registry holds the metrics of one node.
 type Registry struct {
 	reg    *prometheus.Registry
+	totals *prometheus.Registry // only what [Totals] is made of
 	groups groupVectors
 
 	unknownFields, unknownParameters nameCounter
@@ -40,6 +41,8 @@ func New() *Registry {
 	r := &Registry{reg: prometheus.NewRegistry(), watchers: map[string]func(emit Emit){}}
 	r.reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	r.groups.registerAll(r.reg)
+	r.totals = prometheus.NewRegistry()
+	r.totals.MustRegister(r.groups.records, r.groups.deadLetters, r.groups.decision)
 	r.unknownFields.register(r.reg, "anabranch_node_unknown_fields_total", "Fields of events that were ignored.", "type", "field")
 	r.unknownParameters.register(r.reg, "anabranch_api_unknown_parameters_total", "Query parameters that were ignored.", "operation", "parameter")
 	r.reg.MustRegister(watchCollector{r})

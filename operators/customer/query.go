@@ -13,7 +13,8 @@ import (
 
 // Question asks for the customer of an identifier.
 type Question struct {
-	Identifier string `v:"identifier"` // its key
+	Identifier string `v:"identifier"`                  // its key
+	Links      bool   `v:"links" since:"feature.Lists"` // also list the links
 }
 
 // View answers a [Question]. Building it only reads the home.
@@ -24,7 +25,9 @@ type View struct {
 	Aliases     []string              `v:"aliases"`     // published ids that were merged into this one
 	Moved       string                `v:"moved"`       // the identifier's new home; nothing else is set then
 
-	Segments []string `v:"segments" since:"feature.Segments" rare:"true"`
+	Segments   []string    `v:"segments" since:"feature.Segments" rare:"true"`
+	Links      []ShownLink `v:"links" since:"feature.Lists" rare:"true"`
+	LinksTotal int64       `v:"links_total" since:"feature.Lists" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -52,6 +55,9 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	}
 	v.Timeline = buildTimeline(v.Timeline)
 	v.Segments = o.querySegments(r, &v.Profile)
+	if q.Links {
+		v.Links, v.LinksTotal = in.listLinks(m.Customer)
+	}
 	return v, nil
 }
 

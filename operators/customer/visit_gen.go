@@ -646,6 +646,42 @@ func (x *Large) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Item) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Customer).String(x.Tier).String(x.Stage).String(x.Strategy).Int(int64(x.FirstSeen)).Int(x.Identifiers))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Customer).String(&x.Tier).String(&x.Stage).String(&x.Strategy).Int((*int64)(&x.FirstSeen)).Int(&x.Identifiers)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38 + len(x.Customer) + len(x.Tier) + len(x.Stage) + len(x.Strategy))
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("tier", &x.Tier)
+		v.String("stage", &x.Stage)
+		v.String("strategy", &x.Strategy)
+		v.Time("first_seen", &x.FirstSeen)
+		v.Int("identifiers", &x.Identifiers)
+	}
+}
+
+func (x *ShownLink) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.A).String(x.B).String(x.Rule).String(x.Source).Int(int64(x.Time)).Bool(x.Authenticated).Bool(x.Accepted).String(x.Other))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.A).String(&x.B).String(&x.Rule).String(&x.Source).Int((*int64)(&x.Time)).Bool(&x.Authenticated).Bool(&x.Accepted).String(&x.Other)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36 + len(x.A) + len(x.B) + len(x.Rule) + len(x.Source) + len(x.Other))
+	} else {
+		v.String("a", &x.A)
+		v.String("b", &x.B)
+		v.String("rule", &x.Rule)
+		v.String("source", &x.Source)
+		v.Time("time", &x.Time)
+		v.Bool("authenticated", &x.Authenticated)
+		v.Bool("accepted", &x.Accepted)
+		v.String("other", &x.Other)
+	}
+}
+
 func (x *Members) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Strings(e, x.Keys))
@@ -1030,12 +1066,24 @@ func (x *Days) Visit(v state.Visitor) {
 func (x *Question) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Identifier))
+		if e.Level() >= feature.Lists {
+			e.End(e.Fields(1).Bool(x.Links))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
+		if d.Level() >= feature.Lists {
+			d.Fields(1).Bool(&x.Links)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Identifier))
+		if b.Level() >= feature.Lists {
+			b.Add(1)
+		}
 	} else {
 		v.String("identifier", &x.Identifier)
+		if v.Level() >= feature.Lists {
+			v.Bool("links", &x.Links)
+		}
 	}
 }
 
@@ -1043,8 +1091,11 @@ func (x *View) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Strings(e, x.Aliases).String(x.Moved))
-		if e.Level() >= feature.Segments && (len(x.Segments) > 0) {
+		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
 			e.End(e.Fields(1).Strings(e, x.Segments))
+		}
+		if e.Level() >= feature.Lists && (len(x.Links) > 0 || x.LinksTotal != 0) {
+			e.End(e.Fields(2).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -1055,11 +1106,18 @@ func (x *View) Visit(v state.Visitor) {
 		if d.Level() >= feature.Segments && d.VisitsRare(false) {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
+		if d.Level() >= feature.Lists && d.VisitsRare(false) {
+			state.VisitStructs(v, "links", &x.Links)
+			d.Fields(1).Int(&x.LinksTotal)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStrings(x.Aliases)
-		if b.Level() >= feature.Segments && (len(x.Segments) > 0) {
+		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
 			b.Add(5).AddStrings(x.Segments)
+		}
+		if b.Level() >= feature.Lists && (len(x.Links) > 0 || x.LinksTotal != 0) {
+			b.Add(14).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
 		}
 	} else {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -1067,8 +1125,12 @@ func (x *View) Visit(v state.Visitor) {
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		v.String("moved", &x.Moved)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
 			state.VisitStrings(v, "segments", &x.Segments)
+		}
+		if v.Level() >= feature.Lists && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0) {
+			state.VisitStructs(v, "links", &x.Links)
+			v.Int("links_total", &x.LinksTotal)
 		}
 	}
 }

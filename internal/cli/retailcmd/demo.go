@@ -44,6 +44,9 @@ func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
 			return nil, err
 		}
 		demo.Run = shop.Run
+		if env.Fresh {
+			demo.Prepare = sampleCluster{env}.publishAllocation
+		}
 		demo.Commands = []string{"get customer loyalty:" + sample.FirstShopper}
 		if env.Fresh || shop.HasBoutique() {
 			demo.Commands = append(demo.Commands, "get shelf "+sample.Boutique)
@@ -147,11 +150,34 @@ func (c sampleCluster) AwaitStock(ctx context.Context, sku string) error {
 	})
 }
 
+// publishAllocation gives a new cluster's allocation policy a history and a shadow. The version in force chooses as the default does.
+func (c sampleCluster) publishAllocation(ctx context.Context) error {
+	inForce := *policy.Default(policy.NameAllocation).Allocation
+	inForce.OrderTimeout *= 2
+	shadow := inForce
+	shadow.ShippingPerKM = 0
+	for version, p := range []*event.PolicyPublished{
+		{Comment: "more time to decide an order", Allocation: &inForce},
+		{Comment: "what if the carrier charged a flat rate?", Allocation: &shadow, Shadow: true},
+	} {
+		p.Name, p.Author = policy.NameAllocation, "sample"
+		if _, err := c.replaceVersion(ctx, int64(version), p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (c sampleCluster) ReplaceDefault(ctx context.Context, p *event.PolicyPublished) (bool, error) {
+	return c.replaceVersion(ctx, 0, p)
+}
+
+// replaceVersion publishes a policy, unless a later version than the given one is in force.
+func (c sampleCluster) replaceVersion(ctx context.Context, version int64, p *event.PolicyPublished) (bool, error) {
 	var reply connectors.Reply
 	err := retryRequest(ctx, func() error {
 		answer, _, err := c.Node.Ask(ctx, retail.StagePolicy, "policy", p.Name, &policy.Question{}, connectors.Linearizable)
-		if err != nil || answer.(*policy.Answer).Current.Version > 0 {
+		if err != nil || answer.(*policy.Answer).Current.Version > version {
 			return err
 		}
 		reply, err = c.Node.Submit(ctx, operators.Event{Source: p.Author, ID: rand.Text(), Type: policyType,

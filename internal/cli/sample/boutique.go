@@ -74,12 +74,14 @@ func newStockPolicy() *event.PolicyPublished {
 	p := event.DefaultStockPolicy()
 	p.Shelves.MissingAfter, p.Shelves.MisplacedAfter = 15*state.Second, 15*state.Second
 	p.Shelves.CountGrace, p.Gates.DockQuiet = 5*state.Second, 5*state.Second
+	p.Proposals.MinPause = 3 * state.Second
 	return &event.PolicyPublished{Name: "stock", Author: "sample", Comment: "seconds instead of minutes, for the sample shop", Stock: p}
 }
 
 // boutiqueSetupEvents returns the boutique's reference data and opening counts.
 func boutiqueSetupEvents() []plannedEvent {
-	batch := []plannedEvent{describeFact("location", Boutique, &event.Location{Location: Boutique, Kind: "store", Format: "street", Channel: "own_store"})}
+	batch := []plannedEvent{describeFact("location", Boutique, &event.Location{Location: Boutique, Kind: "store", Format: "street", Channel: "own_store",
+		Lat: fromDegrees(45.773), Lon: fromDegrees(126.619), Region: "HL", City: "Harbin"})}
 	for i := int64(wall); i <= backDoor; i++ {
 		batch = append(batch, describeFact("reader", fmt.Sprintf("%s/%d", gateway, i),
 			&event.Reader{Reader: gateway, Antenna: i, Location: Boutique, Zone: antennas[i].zone, Role: antennas[i].role}))

@@ -99,3 +99,25 @@ func (s *Shop) HandleOffer(alert, staff string, causes []string) {
 	}
 	s.scheduleEvent(buyAfter, v.newEvent("outcome", "interactions", "alert.outcome", outcome))
 }
+
+// A crowd of anonymous visitors comes and goes, so that the stores have more visits than sales.
+const (
+	crowdEvery = 3   // ticks
+	crowdSize  = 301 // distinct phones, which come in turn and each time to the next store
+)
+
+// crowdPingsAt returns the pings of a tick. Each visitor is heard three times, more than a second apart.
+func crowdPingsAt(tick int64) (batch []plannedEvent) {
+	if tick%crowdEvery != 0 {
+		return nil
+	}
+	for ping := range int64(3) {
+		if n := tick/crowdEvery - 4*ping; n > 0 {
+			phone := fmt.Sprintf("phone-of-visitor-%d", n%crowdSize)
+			batch = append(batch, plannedEvent{topic: "beacons", key: phone, id: fmt.Sprintf("U-%06d-%d", n, ping), typ: "beacon.ping",
+				payload: &event.BeaconPing{Device: phone, RSSI: -60 * state.One,
+					Beacon: event.BeaconSignal{Namespace: beaconSpace, Instance: locations[n%stores].Location + "-" + entrance}}})
+		}
+	}
+	return batch
+}

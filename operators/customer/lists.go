@@ -1,0 +1,101 @@
+package customer
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// Item is a customer in the list of customers. Tier, stage and strategy are as last published.
+type Item struct {
+	Customer    string     `v:"customer"`
+	Tier        string     `v:"tier"`
+	Stage       string     `v:"stage"`
+	Strategy    string     `v:"strategy"`
+	FirstSeen   state.Time `v:"first_seen"`
+	Identifiers int64      `v:"identifiers"`
+}
+
+// Lists implements [operators.Lister].
+func (o *Operator) Lists() []operators.List {
+	return []operators.List{{
+		Name: "customers", Help: "Customers who have engaged", Read: o.addCustomerItems,
+		NewItem: func() state.Visitable { return new(Item) },
+		Filters: []operators.Filter{{Name: "tier", Help: "as the value policy names it"},
+			{Name: "stage", Help: "the highest over all brands", Values: []string{"aware", "interested", "purchased", "loyal"}}},
+	}}
+}
+
+// addCustomerItems builds no profile, because it runs whenever a home has changed.
+func (o *Operator) addCustomerItems(r operators.Reader, to operators.Listing) {
+	in := &view{o: o, r: r, large: o.large.Stored(r, "")}
+	residents := in.appendResidents(nil)
+	for _, founder := range residents {
+		if founder.OwnID != founder.formerID || founder.Tier == "" {
+			continue
+		}
+		item := &Item{Customer: founder.OwnID, Tier: founder.Tier, Stage: founder.Stage, Strategy: founder.Strategy}
+		for i := range residents {
+			if m := &residents[i]; m.formerID == item.Customer {
+				if item.Identifiers++; m.FirstSeen != 0 { // even a founder may be known only by a link
+					item.FirstSeen = min(cmp.Or(item.FirstSeen, m.FirstSeen), m.FirstSeen)
+				}
+			}
+		}
+		to.Add(item.Customer, item.FirstSeen)
+		to.Tag("tier", item.Tier)
+		to.Tag("stage", item.Stage)
+		to.Show(item)
+	}
+}
+
+// ShownLink is a [Link] of which at least one end is the customer's.
+type ShownLink struct {
+	A             string     `v:"a"` // type and the first six digits of the pseudonym
+	B             string     `v:"b"`
+	Rule          string     `v:"rule"`
+	Source        string     `v:"source"`
+	Time          state.Time `v:"time"`
+	Authenticated bool       `v:"authenticated"`
+	Accepted      bool       `v:"accepted"` // both ends are this customer's
+	Other         string     `v:"other"`    // otherwise the customer at the other end
+}
+
+// A query shows so many links of a customer, and reads so many of their home.
+const maxShownLinks, maxReadLinks = 100, 10_000
+
+// listLinks returns a customer's refused links and then the others, each newest first. In a large home id is the label.
+func (v *view) listLinks(id string) (shown []ShownLink, total int64) {
+	customerOf := map[string]string{}
+	for _, m := range v.allResidents() {
+		customerOf[m.key] = m.Customer
+	}
+	var accepted, refused []ShownLink
+	read := 0
+	v.o.links.Scan(v.r, "", func(_ string, l *Link) bool {
+		own, other := customerOf[l.A], customerOf[l.B]
+		if own != id {
+			own, other = other, own
+		}
+		if e := &l.Evidence; own == id && other != "" { // a link to an absent identifier is not judged yet
+			link := ShownLink{A: identity.ShortKey(l.A), B: identity.ShortKey(l.B), Rule: e.Rule, Source: e.Source, Time: e.Time,
+				Authenticated: e.Authenticated, Accepted: other == id}
+			if link.Accepted {
+				accepted = append(accepted, link)
+			} else {
+				link.Other = v.customerID(other)
+				refused = append(refused, link)
+			}
+		}
+		read++
+		return read < maxReadLinks
+	})
+	for _, list := range [][]ShownLink{refused, accepted} {
+		slices.SortStableFunc(list, func(a, b ShownLink) int { return cmp.Compare(b.Time, a.Time) })
+		shown = append(shown, list[:min(len(list), maxShownLinks-len(shown))]...)
+	}
+	return shown, int64(len(refused) + len(accepted))
+}
