@@ -255,9 +255,9 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-// The policies that policies.md shows can be published.
+// The policies that policies.md and segments.md show can be published.
 func TestPolicyExample(t *testing.T) {
-	for _, b := range blocks(t, "policies.md", "yaml", "policy") {
+	for _, b := range append(blocks(t, "policies.md", "yaml", "policy"), blocks(t, "segments.md", "yaml", "policy")...) {
 		var doc map[string]any
 		if err := yaml.Unmarshal([]byte(b.text), &doc); err != nil {
 			t.Fatalf("%s: %v", b.at, err)

@@ -119,6 +119,7 @@ var pageReaders = map[string]string{
 	"docs/topics.md json mark":             "TestCloudEventsExamples",
 	"docs/topics json output":              "TestOutputExamples",
 	"docs/policies.md yaml policy":         "TestPolicyExample",
+	"docs/segments.md yaml policy":         "TestPolicyExample",
 	"docs/operating.md yaml configuration": "TestConfigurationExamples",
 	"docs/first-changes.md diff ":          "TestFirstChanges",
 }

@@ -83,5 +83,6 @@ func (c *apis) useOptionalParts(f *fleet, named known) {
 		})
 	}
 	maps.Copy(named, more)
+	named["/v1/reports/{measure}"] = "anonymous-orders"
 	named["%code"] = granted.Code
 }
