@@ -2,6 +2,9 @@ module anabranch.dev
 
 go 1.26.0
 
+// Some of the console's tools ship Go files.
+ignore node_modules
+
 require (
 	cel.dev/cel-go v0.33.2
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0

@@ -24,7 +24,7 @@ func TestRelativeLinks(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if d.IsDir() && page != ".." && strings.HasPrefix(d.Name(), ".") {
+		if d.IsDir() && page != ".." && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules") {
 			return fs.SkipDir
 		}
 		if filepath.Ext(page) == ".md" {

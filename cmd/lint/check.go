@@ -178,6 +178,9 @@ func (c *checker) checkModule() error {
 // checkFiles checks every Go file's size and text.
 func (c *checker) checkFiles() error {
 	return filepath.WalkDir(c.root, func(path string, d os.DirEntry, err error) error {
+		if err == nil && d.Name() == "node_modules" {
+			return filepath.SkipDir
+		}
 		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_gen.go") {
 			return err
 		}

@@ -3,10 +3,8 @@ package httpapi
 import (
 	"cmp"
 	"context"
-	"embed"
 	"encoding/json"
 	"errors"
-	"io/fs"
 	"maps"
 	"net/http"
 	"net/http/pprof"
@@ -105,9 +103,7 @@ func New(cfg Config) (http.Handler, error) {
 	if cfg.Metrics != nil {
 		mux.Handle("GET "+metricsPath, cfg.Metrics)
 	}
-	if HasConsole(cfg.Plan) {
-		registerConsole(mux)
-	}
+	registerConsole(mux)
 	registerProfiles(mux)
 	mux.HandleFunc("/", unknownPathHandler(mux))
 	return followEPCISBinding(a.cfg.MaxBodyBytes, guardAccess(&cfg, a.tokens, limitLiveFeeds(cfg.LiveFeeds, mux))), nil
@@ -233,25 +229,4 @@ func registerProfiles(mux *http.ServeMux) {
 	mux.HandleFunc("GET "+profilesPath, pprof.Index)
 	mux.HandleFunc("GET "+profilesPath+"profile", pprof.Profile)
 	mux.HandleFunc("GET "+profilesPath+"trace", pprof.Trace)
-}
-
-//go:embed console
-var consoleFiles embed.FS
-
-// registerConsole serves the console page at / and its files beside it.
-func registerConsole(mux *http.ServeMux) {
-	files, err := fs.Sub(consoleFiles, "console")
-	if err != nil {
-		panic(err) // the name is a constant
-	}
-	server := http.FileServerFS(files)
-	serve := func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Security-Policy", "default-src 'self'")
-		w.Header().Set("Cache-Control", "no-cache")
-		server.ServeHTTP(w, r)
-	}
-	mux.HandleFunc("GET /{$}", serve)
-	for _, name := range []string{"console.js", "console.css"} {
-		mux.HandleFunc("GET /"+name, serve)
-	}
 }

@@ -83,15 +83,6 @@ func TestOpenAPI(t *testing.T) {
 	}
 }
 
-func TestConsole(t *testing.T) {
-	h := newHandler(t, running(), nil)
-	for path, want := range map[string]string{"/": "<h1>Anabranch</h1>", "/console.js": "v1/live", "/console.css": "color-scheme"} {
-		if w := call(t, h, "GET", path, ""); w.Code != 200 || !strings.Contains(w.Body.String(), want) {
-			t.Errorf("GET %s = %d; want it to hold %q", path, w.Code, want)
-		}
-	}
-}
-
 func TestMetrics(t *testing.T) {
 	metrics := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("anabranch_up 1\n")) })
 	h := newHandler(t, running(), func(c *httpapi.Config) { c.Metrics = metrics })

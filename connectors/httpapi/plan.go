@@ -32,7 +32,8 @@ func isShipped(v state.Visitable) bool {
 	return strings.HasPrefix(reflect.TypeOf(v).Elem().PkgPath(), reflect.TypeFor[operators.Event]().PkgPath()+"/")
 }
 
-// HasConsole reports whether a plan has the stock and the orders that the console shows.
+// HasConsole reports whether a plan has the stock and the orders that the console's retail pages show.
+// Any other plan gets only the pages about the cluster and dead letters.
 func HasConsole(plan *topology.Plan) bool {
 	return findShipped(plan, "inventory", "stock") != nil && findShipped(plan, "allocation", "order") != nil
 }

@@ -124,7 +124,7 @@ func TestOwnEventsAndQueries(t *testing.T) {
 	}
 }
 
-var retailWords = regexp.MustCompile(`(?i).{0,30}\b(retail|stock|orders|order\.placed|customer|allocation|console|sample|v1/totals|v1/policies).{0,30}`)
+var retailWords = regexp.MustCompile(`(?i).{0,30}\b(retail|stock|orders|order\.placed|customer|allocation|sample|v1/totals|v1/policies).{0,30}`)
 
 func TestHelpIsNotAboutRetail(t *testing.T) {
 	subcommand, seen := regexp.MustCompile(`(?m)^  ([a-z-]+) `), 0

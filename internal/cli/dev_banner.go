@@ -8,7 +8,6 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/cli/ui"
 )
 
@@ -23,11 +22,8 @@ func (d *devSystem) printBanner(demo *Demo) {
 		nodes = fmt.Sprintf("%d nodes", d.flags.nodes)
 	}
 	ui.Printf(d.out, "Anabranch %s, %s, durability %s, clock %s\n", d.program.Version, nodes, d.flags.durability, d.flags.clock)
-	if httpapi.HasConsole(d.cluster.Nodes[0].Plan) {
-		ui.Printf(d.out, "  console  http://%s/%s\n", address, note)
-		note = ""
-	}
-	ui.Printf(d.out, "  API      http://%s/openapi.json%s\n", address, note)
+	ui.Printf(d.out, "  console  http://%s/%s\n", address, note)
+	ui.Printf(d.out, "  API      http://%s/openapi.json\n", address)
 	for i, n := range d.cluster.Nodes {
 		if d.flags.nodes > 1 {
 			ui.Printf(d.out, "  node %s  http://%s/  peers %s\n", n.ID, d.listeners[i].Addr(), n.PeerAddr())

@@ -1,0 +1,90 @@
+import type { components, paths } from "./openapi";
+
+export type Schemas = components["schemas"];
+export type Path = keyof paths;
+type Method = "get" | "post";
+type Json<T> = { content: { "application/json": T } };
+type Present<T> = [NonNullable<T>] extends [never] ? unknown : NonNullable<T>;
+
+export type Answer<P extends Path, M extends Method = "get"> = paths[P][M] extends { responses: { 200: Json<infer T> } }
+  ? T
+  : never;
+export type ItemOf<P extends Path> = Answer<P> extends { items: (infer T)[] } ? T : never;
+/** The parameters of an operation's path and query, in one object. */
+type Params<P extends Path, M extends Method> = paths[P][M] extends { parameters: { path?: infer A; query?: infer B } }
+  ? Present<A> & Present<B>
+  : never;
+type Body<P extends Path> = paths[P]["post"] extends { requestBody?: Json<infer T> } ? T : never;
+
+const timeoutMs = 15_000;
+
+/** A failed request. The status is 0 if the node did not answer. */
+export class ApiError extends Error {
+  constructor(
+    readonly status: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+export function buildAddress(path: Path, params: unknown): string {
+  const query = new URLSearchParams();
+  let address: string = path;
+  for (const [name, value] of Object.entries(params ?? {})) {
+    const values = [value ?? ""].flat().map(String).filter(Boolean);
+    const [key = ""] = values;
+    if (!path.includes(`{${name}}`)) {
+      for (const each of values) query.append(name, each);
+    } else if ([".", "..", "/"].includes(key)) {
+      // These keys can't stand in a path, so the API takes them in the query.
+      address = address.replace(`{${name}}`, "-");
+      query.set("key", key);
+    } else {
+      address = address.replace(`{${name}}`, encodeURIComponent(key));
+    }
+  }
+  return query.size ? `${address}?${query}` : address;
+}
+
+/** Asks the node that served the page. Addresses are relative, so that a proxy may add a prefix. */
+export async function sendRequest(address: string, init: RequestInit = {}): Promise<Response> {
+  const headers = new Headers(init.headers);
+  const token = sessionStorage.getItem("token");
+  if (token) headers.set("Authorization", `Bearer ${token}`);
+  const response = await fetch(`.${address}`, {
+    signal: AbortSignal.timeout(timeoutMs),
+    cache: "no-store",
+    ...init,
+    headers,
+  }).catch(() => {
+    throw new ApiError(0, "The node does not answer.");
+  });
+  if (response.ok) return response;
+  if (response.status === 401) dispatchEvent(new Event("tokenrefused"));
+  const isProblem = response.headers.get("Content-Type")?.includes("json");
+  const problem: Partial<Schemas["Problem"]> = isProblem ? await response.json() : {};
+  throw new ApiError(response.status, problem.detail ?? `The answer was ${response.status} ${response.statusText}.`);
+}
+
+export async function get<P extends Path>(path: P, params?: Params<P, "get">): Promise<Answer<P>> {
+  return (await sendRequest(buildAddress(path, params))).json();
+}
+
+export async function post<P extends Path>(
+  path: P,
+  { body, params }: { body?: Body<P>; params?: Params<P, "post"> },
+): Promise<Answer<P, "post">> {
+  const init = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
+  return (await sendRequest(buildAddress(path, params), init)).json();
+}
+
+/** For `catch`, where having nothing is an ordinary answer. */
+export function allowMissing(error: unknown): null {
+  if (error instanceof ApiError && error.status === 404) return null;
+  throw error;
+}
+
+export function toError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}

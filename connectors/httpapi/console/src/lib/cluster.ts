@@ -1,0 +1,23 @@
+import { createContext } from "svelte";
+import { get, type Schemas } from "./api";
+import { Poll } from "./poll.svelte";
+import { session } from "./session.svelte";
+import type { Tone } from "./words";
+
+const [readContext, writeContext] = createContext<Poll<Schemas["ClusterBody"] | null>>();
+
+/** Keeps one status for all components within the caller. It is null if the token may not read it. */
+export function watchCluster() {
+  writeContext(new Poll(async () => (session.allows("/v1/cluster") ? get("/v1/cluster") : null), { everyMs: 1000 }));
+}
+
+export function useCluster() {
+  return readContext();
+}
+
+export const severities = {
+  stopped: { tone: "bad", text: "Work has stopped" },
+  late: { tone: "warn", text: "Running late" },
+  unsafe: { tone: "warn", text: "At risk" },
+  notice: { tone: "info", text: "Worth a look" },
+} satisfies Record<string, { tone: Tone; text: string }>;

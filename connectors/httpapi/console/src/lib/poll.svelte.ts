@@ -1,0 +1,58 @@
+import { toError } from "./api";
+import { session } from "./session.svelte";
+
+interface Options {
+  /** The pause between two reads; 0 reads once. */
+  everyMs?: number;
+  /** The answer can name customers. While that is audited, only a person's wish reads it again. */
+  personal?: boolean;
+}
+
+/** Only reads that a person waits for are linearizable, because those make the node write. */
+type Load<T> = (consistency: "linearizable" | "stale") => Promise<T>;
+
+/** An answer that is kept current while its component exists and the tab is visible. */
+export class Poll<T> {
+  value = $state.raw<T>();
+  error = $state.raw<Error>();
+  readonly isAudited: boolean;
+  #load: Load<T>;
+  #everyMs: number;
+  #timer?: number;
+  #round = 0;
+  #stopped = false;
+
+  /** Starts over whenever state changes that `load` reads before its first await. */
+  constructor(load: Load<T>, { everyMs = 5000, personal = false }: Options = {}) {
+    this.isAudited = personal && session.hasRole("customers") && Boolean(session.caller?.audited);
+    this.#load = load;
+    this.#everyMs = this.isAudited ? 0 : everyMs;
+    $effect(() => {
+      this.value = this.error = undefined;
+      this.#stopped = false;
+      void this.refresh();
+      document.addEventListener("visibilitychange", this.#repeat);
+      return () => {
+        this.#stopped = true;
+        clearTimeout(this.#timer);
+        document.removeEventListener("visibilitychange", this.#repeat);
+      };
+    });
+  }
+
+  refresh = () => this.#read("linearizable");
+
+  #repeat = () => {
+    if (this.#everyMs && !document.hidden) void this.#read("stale");
+  };
+
+  async #read(consistency: Parameters<Load<T>>[0]) {
+    clearTimeout(this.#timer);
+    const round = ++this.#round;
+    const [result] = await Promise.allSettled([this.#load(consistency)]);
+    if (this.#stopped || round !== this.#round) return;
+    if (result.status === "fulfilled") this.value = result.value;
+    this.error = result.status === "rejected" ? toError(result.reason) : undefined;
+    this.#timer = window.setTimeout(this.#repeat, this.#everyMs);
+  }
+}

@@ -1,0 +1,51 @@
+import { get, sendRequest, type Path, type Schemas } from "./api";
+
+interface Access {
+  open?: boolean;
+  roles?: string[];
+  also?: string[];
+  locations?: "any" | "own" | "none";
+}
+type Operations = Partial<Record<Path, Record<string, { "x-access": Access }>>>;
+
+/** What this node offers, and what the token may do of that. */
+class Session {
+  caller = $state.raw<Schemas["TokenBody"]>();
+  needsToken = $state(false);
+  readonly hasToken = sessionStorage.getItem("token") !== null;
+  title = "Anabranch";
+  #operations: Operations = {};
+
+  async open() {
+    addEventListener("tokenrefused", () => (this.needsToken = true), { once: true });
+    const caller = await get("/v1/token");
+    const api: { info: { title: string }; paths: Operations } = await (await sendRequest("/openapi.json")).json();
+    this.title = api.info.title;
+    this.#operations = api.paths;
+    this.caller = caller;
+  }
+
+  /** Reloads the page, so that nothing that the former token has read stays in memory. */
+  changeToken(token?: string) {
+    if (token) sessionStorage.setItem("token", token);
+    else sessionStorage.removeItem("token");
+    location.reload();
+  }
+
+  /** A user's own topology may have lists with retail's names, but with other fields. */
+  get isRetail() {
+    return "/v1/quotes" in this.#operations;
+  }
+
+  hasRole = (role: string) => this.caller?.roles?.some((own) => own === role) ?? false;
+
+  hasPlace = (place: string) => this.caller?.locations?.includes(place) ?? true;
+
+  allows(path: Path, method = "get"): boolean {
+    const access = this.#operations[path]?.[method]?.["x-access"];
+    if (!access || (access.locations === "none" && this.caller?.locations)) return false;
+    return (access.roles?.some(this.hasRole) ?? true) && (access.also ?? []).every(this.hasRole);
+  }
+}
+
+export const session = new Session();

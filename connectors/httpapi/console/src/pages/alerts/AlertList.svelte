@@ -1,0 +1,37 @@
+<script lang="ts">
+  import type { Answer } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+  import Acknowledge from "./Acknowledge.svelte";
+
+  let { from }: { from: Poll<Answer<"/v1/alerts">> } = $props();
+</script>
+
+<List
+  {from}
+  key={(alert) => alert.id}
+  empty="No alert matches, so there is nothing to do here. Alerts are kept for 7 days."
+>
+  {#snippet row(alert)}
+    <Cell label="Alert" wide>
+      <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
+      <p class="muted">{alert.message}</p>
+    </Cell>
+    <Cell label="About"><Ref kind={alert.customer ? "customer" : "item"} id={alert.customer || alert.sku} /></Cell><Cell
+      label="Place"
+    >
+      <Ref kind="place" id={alert.location} />
+    </Cell><Cell label="Person"><Ref kind="staff" id={alert.staff} /></Cell><Cell label="Raised" wide>
+      <Time at={alert.time} />
+    </Cell>
+    <Cell label="State" wide numeric>
+      {#if alert.state === "open"}<Acknowledge alert={alert.id} ondone={from.refresh} />{:else}<Badge
+          code={alert.state}
+        />{/if}
+    </Cell>{/snippet}
+</List>

@@ -1,0 +1,79 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { formatRounded } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import BarChart from "$ui/BarChart.svelte";
+  import Card from "$ui/Card.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Moment from "$ui/Moment.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+  import Acknowledge from "./Acknowledge.svelte";
+
+  let { id }: { id: string } = $props();
+  const answer = new Poll(
+    async (consistency) => {
+      // Only the list puts an alert into words.
+      const [alert, list] = await Promise.all([
+        get("/v1/alerts/{id}", { id, consistency }),
+        get("/v1/alerts", { prefix: id, consistency }),
+      ]);
+      return { ...alert, summary: list.items[0] };
+    },
+    { personal: true },
+  );
+  const summary = $derived(answer.value?.summary);
+</script>
+
+<Page title={nameCode(summary?.kind ?? "alert")} about={summary?.message}>
+  {#snippet actions()}{#if summary?.state === "open"}<Acknowledge alert={id} ondone={answer.refresh} />{/if}{/snippet}
+  <Loaded from={answer}>
+    {#snippet children(alert)}
+      <Card>
+        <Facts>
+          <Fact label="State"><Badge code={summary?.state ?? alert.state} /></Fact><Fact label="Raised">
+            <Time at={alert.time} />
+          </Fact>
+          {#if summary?.location}<Fact label="Place"><Ref kind="place" id={summary.location} /></Fact>{/if}
+          {#if alert.stock?.zone}<Fact label="Zone">{alert.stock.zone}</Fact>{/if}
+          {#if summary?.sku}<Fact label="Item"><Ref kind="item" id={summary.sku} /></Fact>{/if}
+          {#if summary?.customer}<Fact label="Customer"><Ref kind="customer" id={summary.customer} /></Fact>{/if}
+          {#if summary?.staff}<Fact label="Person"><Ref kind="staff" id={summary.staff} /></Fact>{/if}
+          {#if alert.outcome}<Fact label="Outcome">{nameCode(alert.outcome)}</Fact>{/if}
+        </Facts>
+      </Card>
+      {#if alert.stock?.gate?.tags.length}<Card title="Goods at the gate">
+          <ul class="divided">
+            {#each alert.stock.gate.tags as tag, index (index)}<li class="inline spread">
+                <Ref kind="item" id={tag.sku} />
+                <code>{tag.epc}</code>
+              </li>{/each}
+          </ul>
+        </Card>{/if}
+      {#if alert.levels.length}<Card title="Who was told">
+          <ol class="padded">
+            {#each alert.levels as { time, to }, index (index)}<Moment title={nameCode(to.role || to.medium)} at={time}>
+                <Ref kind="staff" id={to.staff} />
+              </Moment>{/each}
+          </ol>
+        </Card>{/if}
+      {#if alert.candidates.length}<Card
+          title="Why this action"
+          about="The priority of each action that was considered."
+        >
+          <BarChart
+            bars={alert.candidates.map(({ action, fate, score }) => ({
+              name: `${nameCode(action)} · ${nameCode(fate)}`,
+              size: Number(score.priority),
+              text: formatRounded(score.priority),
+            }))}
+          />
+        </Card>{/if}
+    {/snippet}
+  </Loaded>
+</Page>

@@ -1,0 +1,40 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import Card from "$ui/Card.svelte";
+  import Filter from "$ui/Filter.svelte";
+  import Page from "$ui/Page.svelte";
+  import PlaceFilter from "$ui/PlaceFilter.svelte";
+  import Tabs from "$ui/Tabs.svelte";
+  import AlertList from "./AlertList.svelte";
+
+  const alerts = new Poll(
+    (consistency) =>
+      get("/v1/alerts", {
+        ...route.paging,
+        consistency,
+        state: route.query.state ? route.filter("state") : ["open"],
+        about: route.filter("about"),
+        location: route.filter("location"),
+        staff: route.filter("staff"),
+        sku: route.filter("sku"),
+        customer: route.filter("customer"),
+      }),
+    { personal: true },
+  );
+</script>
+
+<Page title="Alerts" about="Acknowledge an alert to tell the others that you are taking care of it.">
+  <Tabs name="state" codes={["open", "acknowledged", "answered", "withdrawn", "expired"]} />
+  <div class="fields">
+    <PlaceFilter /><Filter name="staff" label="Person" /><Filter name="sku" label="Item" /><Filter
+      name="about"
+      label="About"
+      codes={["stock", "store", ...(session.hasRole("customers") ? ["customer"] : [])]}
+    />
+    {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>Show all customers</a>{/if}
+  </div>
+  <Card><AlertList from={alerts} /></Card>
+</Page>

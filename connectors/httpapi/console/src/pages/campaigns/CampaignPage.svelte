@@ -1,0 +1,58 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { formatNumber } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import BarChart from "$ui/BarChart.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Page from "$ui/Page.svelte";
+  import Pager from "$ui/Pager.svelte";
+  import Table from "$ui/Table.svelte";
+
+  let { id }: { id: string } = $props();
+  const answer = new Poll((consistency) =>
+    get("/v1/campaigns/{campaign}", { campaign: id, after: route.query.after, consistency }),
+  );
+  const outcomes = [
+    ["granted", "Granted"],
+    ["redeemed", "Redeemed"],
+    ["refused", "Claims refused"],
+    ["declined", "Declined at a till"],
+    ["flagged", "Above the limit"],
+  ] as const;
+</script>
+
+<Page title="Campaign {id}">
+  <Loaded from={answer}>
+    {#snippet children(campaign)}
+      <Card>
+        <Facts>
+          <Fact
+            label="Coupons left"
+            figure={campaign.budget ? campaign.left : "–"}
+          />{#each outcomes as [field, label] (field)}<Fact {label} figure={campaign.total[field]} />{/each}
+        </Facts>
+      </Card>
+      {#if campaign.brands.length}<Card title="Granted by brand">
+          <BarChart
+            bars={campaign.brands.map(({ brand, counts }) => ({
+              name: brand || "Any brand",
+              size: counts.granted,
+              text: formatNumber(counts.granted),
+            }))}
+          />
+        </Card>{/if}
+      <Card title="By store or district">
+        <Table rows={campaign.places} empty="Nobody has claimed a coupon yet.">
+          {#snippet row(item)}<Cell label="Where" wide value={item.place} /><Cell
+              label="Brand"
+              value={item.brand}
+            />{#each outcomes as [field, label] (field)}<Cell {label} value={item.counts[field]} />{/each}{/snippet}
+        </Table><Pager next={campaign.next} />
+      </Card>{/snippet}
+  </Loaded>
+</Page>

@@ -1,0 +1,36 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import Filter from "$ui/Filter.svelte";
+  import List from "$ui/List.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+
+  const campaigns = new Poll((consistency) => get("/v1/campaigns", { ...route.paging, consistency }));
+</script>
+
+<Page title="Campaigns" about="Campaigns that grant coupons, or have yet to end.">
+  <div class="fields"><Filter name="prefix" label="Campaign" /></div>
+  <Card>
+    <List
+      from={campaigns}
+      key={(item) => item.campaign}
+      empty="No campaign matches. Clear the filter, or start one with a campaign record."
+    >
+      {#snippet row(item)}<Cell label="Campaign" wide>
+          <Ref kind="campaign" id={item.campaign} />
+          <p class="muted">{item.name}</p>
+        </Cell><Cell label="Brands" value={item.brands.join(", ")} /><Cell label="Begins">
+          <Time at={item.from} />
+        </Cell><Cell label="Ends"><Time at={item.until} /></Cell><Cell
+          label="Coupon budget"
+          numeric
+          value={item.budget || ""}
+        /><Cell label="Per person" numeric value={item.per_person || ""} />{/snippet}
+    </List>
+  </Card>
+</Page>

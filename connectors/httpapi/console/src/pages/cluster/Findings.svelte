@@ -1,0 +1,28 @@
+<!-- @component What is wrong with the cluster, and what to do about it. -->
+<script lang="ts">
+  import { severities, useCluster } from "$lib/cluster";
+  import { formatSentence } from "$lib/format";
+  import { nameCode } from "$lib/words";
+  import Notice from "$ui/Notice.svelte";
+
+  const cluster = useCluster();
+  const titles: Record<string, string> = {
+    node_unreachable: "A node does not answer",
+    delivery_refused: "Kafka refuses a topic",
+    backlog: "A backlog is being worked off",
+    no_leader: "A group has no leader",
+    halted: "A group has halted",
+    insecure: "Open to the network",
+  };
+</script>
+
+{#each cluster.value?.problems ?? [] as { code, severity, message, action }, index (index)}<Notice
+    tone={severities[severity].tone}
+    title={titles[code] ?? nameCode(code)}
+  >
+    <p>{formatSentence(message)}</p>
+    {#if action}<p>
+        <strong>What to do:</strong>
+        {action}
+      </p>{/if}
+  </Notice>{/each}

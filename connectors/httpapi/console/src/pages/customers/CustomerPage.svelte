@@ -1,0 +1,54 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { shortenId } from "$lib/references";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import RelatedLinks from "$ui/RelatedLinks.svelte";
+  import Identity from "./Identity.svelte";
+  import NextActions from "./NextActions.svelte";
+  import Timeline from "./Timeline.svelte";
+  import Worth from "./Worth.svelte";
+
+  let { id }: { id: string } = $props();
+  const answer = new Poll(
+    (consistency) => get("/v1/customers/{type}/{value}", { type: "customer", value: id, consistency }),
+    { personal: true },
+  );
+</script>
+
+<Page title="Customer {shortenId(id)}">
+  {#snippet actions()}<RelatedLinks query={{ customer: id }} />{/snippet}<Loaded from={answer}>
+    {#snippet children(customer)}
+      <Card>
+        <Facts>
+          <Fact label="Tier" figure={nameCode(customer.value.tier || "none")} /><Fact
+            label="Stage"
+            figure={nameCode(customer.value.stage || "none")}
+          /><Fact label="Purchases" figure={customer.purchases} /><Fact label="Now at">
+            <Ref kind="place" id={customer.presence?.location ?? ""} />
+          </Fact><Fact label="Segments">{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
+          <Fact label="Consent">
+            {#each customer.consents as { purpose, medium, brand, granted }, index (index)}<Badge
+                tone={granted ? "good" : "bad"}
+                text="{nameCode(purpose)}{medium && ` by ${medium}`}{brand && ` for ${brand}`}: {granted
+                  ? 'yes'
+                  : 'no'}"
+              />{:else}None given{/each}
+          </Fact>
+        </Facts>
+      </Card>
+      <div class="halves">
+        <div class="stack">
+          <NextActions ranked={customer.next.ranked} /><Worth value={customer.value} /><Identity {customer} />
+        </div>
+        <Timeline entries={customer.timeline} />
+      </div>{/snippet}
+  </Loaded>
+</Page>

@@ -1,0 +1,72 @@
+<script lang="ts">
+  import { linkTo } from "$lib/address";
+  import { get } from "$lib/api";
+  import { findCustomerId } from "$lib/lookups";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { reportOutcome } from "$lib/toast.svelte";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Tabs from "$ui/Tabs.svelte";
+  import Time from "$ui/Time.svelte";
+
+  const customers = new Poll(
+    (consistency) => get("/v1/customers", { ...route.paging, stage: route.filter("stage"), consistency }),
+    { personal: true },
+  );
+  const types = ["loyalty", "phone", "email", "account", "wechat_openid", "device", "cookie"];
+  let type = $state("loyalty");
+  let value = $state("");
+
+  function onsubmit(event: SubmitEvent) {
+    event.preventDefault();
+    void reportOutcome(async () => {
+      route.open(linkTo("customers", await findCustomerId(type, value.trim())));
+      return "";
+    });
+  }
+</script>
+
+<Page
+  title="Customers"
+  about="No names are kept. Find a person by something that they tell you, such as a loyalty number."
+>
+  <form class="fields" {onsubmit}>
+    <label>
+      Kind
+      <select bind:value={type}>
+        {#each types as code (code)}<option value={code}>{nameCode(code)}</option>{/each}
+      </select>
+    </label>
+    <label>
+      Number or address
+      <input required autocomplete="off" bind:value />
+    </label>
+    <button class="primary">Find the customer</button>
+  </form>
+  <Tabs name="stage" codes={["", "aware", "interested", "purchased", "loyal"]} />
+  <Card>
+    <List
+      from={customers}
+      key={(item) => item.customer}
+      empty="No customer is at this stage. Customers appear with their first click, visit or order."
+    >
+      {#snippet row(item)}<Cell label="Customer" wide><Ref kind="customer" id={item.customer} /></Cell><Cell
+          label="Stage"
+        >
+          <Badge code={item.stage || "none"} />
+        </Cell><Cell label="Tier" value={nameCode(item.tier)} /><Cell
+          label="Approach"
+          value={nameCode(item.strategy)}
+        /><Cell label="First seen"><Time at={item.first_seen} /></Cell><Cell
+          label="Identifiers"
+          value={item.identifiers}
+        />{/snippet}
+    </List>
+  </Card>
+</Page>

@@ -1,0 +1,54 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { formatNumber, sumBy } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { nameCode } from "$lib/words";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+  import Advice from "./Advice.svelte";
+  import Redrive from "./Redrive.svelte";
+
+  const reasons = new Poll(() => get("/v1/dead-letter-counts"), { everyMs: 60_000 }); // the node scans for these
+  const letters = new Poll(
+    async () => {
+      const page = await get("/v1/dead-letters", { code: route.query.code, after: route.query.after, limit: 25 });
+      return { items: page.dead_letters, next: page.next };
+    },
+    { personal: true, everyMs: 10_000 },
+  );
+  const refreshBoth = () => Promise.all([reasons.refresh(), letters.refresh()]);
+</script>
+
+<Page title="Dead letters" about="Events that could not be applied. Mend the cause, then redrive them to try again.">
+  <Loaded from={reasons}>
+    {#snippet children({ counts, complete })}<nav class="inline" aria-label="Reasons">
+        {#each [{ code: "", count: sumBy(counts ?? [], (each) => each.count) }, ...(counts ?? [])] as { code, count } (code)}
+          {const primary = $derived(code === (route.query.code ?? ""))}
+          <a class={["button", { primary }]} aria-current={primary} href={route.linkWith({ code })}>
+            {nameCode(code || "all reasons")} · {formatNumber(count)}{complete ? "" : "+"}
+          </a>{/each}
+      </nav>{/snippet}
+  </Loaded>
+  {#if route.query.code}<Advice code={route.query.code} />{/if}
+  <Card>
+    <List
+      from={letters}
+      key={(letter) => letter.id}
+      empty="There are no dead letters here, so there is nothing to mend."
+    >
+      {#snippet row(letter)}
+        <Cell label="Reason" wide><Ref kind="letter" id={letter.id} text={nameCode(letter.code)} /></Cell><Cell
+          label="Event"
+          value={nameCode(letter.type)}
+        /><Cell label="About" value={letter.key || letter.cause.id} /><Cell label="Time">
+          <Time at={letter.log_time} />
+        </Cell><Cell label="Action" wide numeric><Redrive id={letter.id} ondone={refreshBoth} /></Cell>{/snippet}
+    </List>
+  </Card>
+</Page>

@@ -1,0 +1,16 @@
+import reference from "../../../../../../docs/topics/dead-letters.md?raw";
+import { formatSentence } from "$lib/format";
+
+/** Reads a code's cause and remedy from the tables of the documentation, so that they are written only once. */
+export function explainCode(code: string): { cause: string; remedy: string } {
+  const row = reference.split("\n").find((line) => line.startsWith(`| \`${code}\` |`)) ?? "";
+  const [, , cause, remedy] = row
+    .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
+    .replace(/`([^`]*)`/g, "“$1”")
+    .split("|")
+    .map((cell) => formatSentence(cell.trim()));
+  return {
+    cause: cause || "An operator has refused the event.",
+    remedy: remedy || "If the event itself is wrong, send a corrected one. Otherwise mend the cause, and redrive it.",
+  };
+}

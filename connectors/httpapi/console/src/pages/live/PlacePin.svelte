@@ -1,0 +1,71 @@
+<script lang="ts">
+  import GlobeIcon from "@lucide/svelte/icons/globe";
+  import StoreIcon from "@lucide/svelte/icons/store";
+  import WarehouseIcon from "@lucide/svelte/icons/warehouse";
+  import { linkTo } from "$lib/address";
+  import { nameCode } from "$lib/words";
+  import type { Site } from "./layout";
+
+  interface Props {
+    pin: Site & { x: number; y: number };
+    taken: number;
+    served: number;
+    onpoint: (isPointed: boolean) => void;
+  }
+  let { pin, taken, served, onpoint }: Props = $props();
+  const Symbol = $derived({ warehouse: WarehouseIcon, web: GlobeIcon }[pin.kind] ?? StoreIcon);
+</script>
+
+<a
+  href={linkTo("places", pin.location)}
+  title="{pin.location}{pin.city && `, ${pin.city}`}: {taken} ordered here, {served} served from here"
+  style:left="{pin.x}px"
+  style:top="{pin.y}px"
+  onpointerenter={() => onpoint(true)}
+  onpointerleave={() => onpoint(false)}
+  onfocus={() => onpoint(true)}
+  onblur={() => onpoint(false)}
+>
+  <span data-tone={served ? "good" : taken ? "info" : "neutral"}><Symbol size={16} /></span>
+  <strong>{pin.location}</strong>
+  <small class="figures">
+    {served ? `${served} served` : taken ? `${taken} ordered` : pin.city || nameCode(pin.kind)}
+  </small>
+</a>
+
+<style>
+  a {
+    position: absolute;
+    display: grid;
+    grid-template-columns: auto minmax(0, 1fr);
+    align-items: center;
+    column-gap: 7px;
+    width: 138px;
+    padding: 6px;
+    translate: -50% -50%;
+    border: 1px solid var(--line-strong);
+    border-radius: var(--radius);
+    background: var(--surface);
+    color: var(--text);
+    box-shadow: var(--shadow);
+    line-height: 1.25;
+    text-decoration: none;
+  }
+  a:hover {
+    border-color: var(--accent);
+  }
+  span {
+    display: grid;
+    grid-row: span 2;
+    padding: 7px;
+    border-radius: var(--radius-small);
+    background: var(--tone-soft);
+    color: var(--tone);
+  }
+  strong,
+  small {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+</style>

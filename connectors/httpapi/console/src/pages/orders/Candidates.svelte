@@ -1,0 +1,34 @@
+<script lang="ts">
+  import type { Schemas } from "$lib/api";
+  import { formatQuantity } from "$lib/format";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Table from "$ui/Table.svelte";
+  import { describeHolding, explainReason } from "./reasons";
+
+  let { explanation, order }: { explanation: Schemas["Decision"]; order: Schemas["Order"] } = $props();
+  const rows = $derived(
+    explanation.lines.flatMap(({ sku, candidates }) => {
+      const decimals = order.lines.find((line) => line.sku === sku)?.decimals;
+      return candidates.map((candidate) => ({ ...candidate, sku, decimals }));
+    }),
+  );
+</script>
+
+<Card title="Stock when it was decided">
+  <Table {rows} empty="No place had these items. Book a delivery or a count for them.">
+    {#snippet row({ decimals, ...stock })}
+      <Cell label="Item"><Ref kind="item" id={stock.sku} /></Cell><Cell label="Place">
+        <Ref kind="place" id={stock.location} />
+      </Cell><Cell label="Free" value={stock.atp} {decimals} />
+      <Cell label="Result" wide>
+        {#if stock.taken}<Badge tone="good" text="{formatQuantity(stock.taken, decimals)} taken" />{:else}<span
+            class="muted"
+          >
+            {explainReason(stock.why === "short" ? describeHolding(stock, decimals) : stock.why)}
+          </span>{/if}
+      </Cell>{/snippet}
+  </Table>
+</Card>

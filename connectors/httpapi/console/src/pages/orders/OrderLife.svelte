@@ -1,0 +1,50 @@
+<script lang="ts">
+  import type { Schemas } from "$lib/api";
+  import { formatSentence } from "$lib/format";
+  import { route } from "$lib/route.svelte";
+  import { chooseTone, nameCode } from "$lib/words";
+  import Card from "$ui/Card.svelte";
+  import Moment from "$ui/Moment.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import { explainReason } from "./reasons";
+
+  let { order, shown }: { order: Schemas["Order"]; shown?: string } = $props();
+
+  interface Step {
+    at: string | null;
+    code: string;
+    text?: string;
+    places?: string[];
+    decision?: string;
+  }
+
+  const steps = $derived.by(() => {
+    const all: Step[] = order.decisions.map((decision) => ({
+      at: decision.time,
+      code: decision.failed ? "failed" : "decided",
+      text: explainReason(decision.because),
+      places: decision.places.filter((place) => place.chosen).map((place) => place.location),
+      decision: decision.id,
+    }));
+    for (const { at, change, because, location } of order.history ?? [])
+      all.push({ at, code: change, text: formatSentence(because), places: location ? [location] : [] });
+    // An ordinary shipment is only recorded on its lines.
+    for (const { shipped_at: at } of order.lines) {
+      if (at && !all.some((step) => step.at === at && !step.decision)) all.push({ at, code: "shipped" });
+    }
+    return all.sort((a, b) => Date.parse(a.at ?? "") - Date.parse(b.at ?? ""));
+  });
+</script>
+
+<Card title="Life of the order">
+  <ol class="padded">
+    <Moment title="Placed" at={order.placed} />
+    {#each steps as step, index (index)}<Moment title={nameCode(step.code)} at={step.at} tone={chooseTone(step.code)}>
+        {#if step.places?.length}<Ref kind="place" id={step.places} />{/if}
+        <span>{step.text}</span>
+        {#if step.decision && step.decision !== shown}<a href={route.linkWith({ decision: step.decision })}>
+            Explain this decision
+          </a>{/if}
+      </Moment>{/each}
+  </ol>
+</Card>

@@ -1,0 +1,43 @@
+<script lang="ts">
+  import { linkTo } from "$lib/address";
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { salesChannels } from "$lib/words";
+  import Card from "$ui/Card.svelte";
+  import Filter from "$ui/Filter.svelte";
+  import Page from "$ui/Page.svelte";
+  import PlaceFilter from "$ui/PlaceFilter.svelte";
+  import Tabs from "$ui/Tabs.svelte";
+  import OrderList from "./OrderList.svelte";
+
+  const orders = new Poll((consistency) =>
+    get("/v1/orders", {
+      ...route.paging,
+      consistency,
+      state: route.filter("state"),
+      location: route.filter("location"),
+      sku: route.filter("sku"),
+      channel: route.filter("channel"),
+      customer: route.filter("customer"),
+    }),
+  );
+</script>
+
+<Page title="Orders" about="Every order, the newest first. Open one to see why it is served from where it is.">
+  {#snippet actions()}<a class="button" href={linkTo("receipts")}>Till receipts</a>
+    <a class="button primary" href={linkTo("quote")}>Try a quote</a>{/snippet}
+  <Tabs
+    name="state"
+    codes={["", "failed", "backordered", "deciding", "reserved", "shipped", "returned", "cancelled", "expired"]}
+  />
+  <div class="fields">
+    <Filter name="prefix" label="Order number" /><PlaceFilter /><Filter name="sku" label="Item" /><Filter
+      name="channel"
+      label="Channel"
+      codes={salesChannels}
+    />
+    {#if route.query.customer}<a class="button" href={route.linkWith({ customer: "" })}>Show all customers</a>{/if}
+  </div>
+  <Card><OrderList from={orders} /></Card>
+</Page>

@@ -1,0 +1,39 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { formatMoney } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import Filter from "$ui/Filter.svelte";
+  import List from "$ui/List.svelte";
+  import Page from "$ui/Page.svelte";
+  import PlaceFilter from "$ui/PlaceFilter.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+
+  let { id }: { id?: string } = $props();
+  const sales = new Poll((consistency) =>
+    get("/v1/sales", {
+      ...route.paging,
+      prefix: id ?? route.query.prefix,
+      location: route.filter("location"),
+      consistency,
+    }),
+  );
+</script>
+
+<Page title={id ? `Receipt ${id}` : "Till receipts"} about="Sales at a till are kept for 31 days.">
+  {#if !id}<div class="fields"><Filter name="prefix" label="Receipt number" /><PlaceFilter /></div>{/if}
+  <Card>
+    <List from={sales} empty="No receipt matches. Check its number and its place.">
+      {#snippet row(sale)}<Cell label="Receipt" wide><Ref kind="receipt" id={sale.receipt} /></Cell><Cell label="Place">
+          <Ref kind="place" id={sale.location} />
+        </Cell><Cell label="Time"><Time at={sale.time} /></Cell><Cell
+          label="Amount"
+          numeric
+          value={formatMoney(sale.amount, sale.currency)}
+        />{/snippet}
+    </List>
+  </Card>
+</Page>

@@ -1,0 +1,17 @@
+<script lang="ts">
+  import type { Schemas } from "$lib/api";
+  import Notice from "$ui/Notice.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import { explainReason } from "./reasons";
+
+  let { explanation }: { explanation: Schemas["Decision"] } = $props();
+  const { decision, lines } = $derived(explanation);
+  const unserved = $derived(lines.filter((line) => line.reason));
+  const title = $derived(decision.failed ? "This order could not be served" : "Not everything could be served at once");
+</script>
+
+{#if decision.failed || unserved.length}<Notice tone={decision.failed ? "bad" : "warn"} {title}>
+    {#each unserved as line, index (index)}<p>
+        <Ref kind="item" id={line.sku} /> — {explainReason(line.reason)}
+      </p>{:else}<p>{explainReason(decision.because)}</p>{/each}
+  </Notice>{/if}

@@ -1,0 +1,74 @@
+<script lang="ts">
+  import BanIcon from "@lucide/svelte/icons/ban";
+  import type { Schemas } from "$lib/api";
+  import { formatCount, formatNumber, formatSentence } from "$lib/format";
+  import Card from "$ui/Card.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import PlanBar from "./PlanBar.svelte";
+  import { explainReason } from "./reasons";
+
+  let { explanation }: { explanation: Schemas["Decision"] } = $props();
+  const { decision, lines } = $derived(explanation);
+  const plans = $derived(decision.plans.filter((plan) => plan.locations.length));
+  const scale = $derived(Math.ceil(Math.max(...plans.map((plan) => Number(plan.total))) / 4) * 4 || 4);
+
+  // A place without free stock is only among the candidates of a line.
+  const excluded = $derived(
+    [...decision.places, ...lines.flatMap((line) => line.candidates)]
+      .filter((place) => place.why && !plans.some((plan) => plan.locations.includes(place.location)))
+      .filter((place, index, all) => all.findIndex((other) => other.location === place.location) === index),
+  );
+</script>
+
+<Card
+  title={plans.length && !decision.failed ? "Why this place" : "Why no place"}
+  about={decision.failed ? "" : explainReason(decision.because)}
+>
+  {#if plans.length}<ol aria-label="Plans">
+      {#each plans as plan, rank (rank)}<PlanBar {plan} {rank} {decision} {scale} />{/each}
+    </ol>
+    <div class="axis figures" aria-hidden="true">
+      {#each [0, 1, 2, 3, 4] as quarter (quarter)}<small>{formatNumber((scale * quarter) / 4)}</small>{/each}
+    </div>{/if}
+  <div class="divided">
+    {#if excluded.length}<div>
+        <h3>Places left out</h3>
+        <ul>
+          {#each excluded as place (place.location)}<li class="inline muted">
+              <BanIcon size={14} /><Ref kind="place" id={place.location} />
+              <span>{explainReason(place.why)}</span>
+            </li>{/each}
+        </ul>
+      </div>{/if}
+    <p>
+      <small>
+        Attempt {decision.attempt} compared {formatCount(decision.compared, "plan")} under <Ref
+          kind="policy"
+          id={decision.policy.name}
+          text="version {decision.policy.version} of the policy"
+        />. The plan that serves the most wins, and among those the cheapest. {formatSentence(decision.bound)}
+      </small>
+    </p>
+  </div>
+</Card>
+
+<style>
+  ol {
+    padding: 8px 8px 0;
+  }
+  li {
+    margin-top: 6px;
+  }
+  .axis {
+    display: flex;
+    justify-content: space-between;
+    margin: 4px 20px;
+    border-top: 1px solid var(--line-strong);
+  }
+  .axis small {
+    display: flex;
+    justify-content: center;
+    width: 0;
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,36 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+  import { policyPurposes } from "./settings";
+
+  const policies = new Poll(async () => ({ items: (await get("/v1/policies")).policies ?? [] }), { everyMs: 30_000 });
+</script>
+
+<Page title="Policies" about="The rules by which decisions are made. Change one with “anabranch policy publish”.">
+  <Card>
+    <List from={policies} empty="This node has no policies.">
+      {#snippet row(policy)}
+        <Cell label="Policy" wide>
+          <Ref kind="policy" id={policy.name} text={nameCode(policy.name)} />
+          {#if policy.shadow_version}<Badge tone="info" text="Version {policy.shadow_version} in shadow" />{/if}
+          <p class="muted">{policyPurposes.get(policy.name)}</p>
+        </Cell><Cell label="In force">
+          <Badge
+            tone={policy.version ? "good" : "neutral"}
+            text={policy.version ? `Version ${policy.version}` : "Built-in"}
+          />
+        </Cell><Cell label="Published"><Time at={policy.published} /></Cell><Cell
+          label="By"
+          value={policy.author}
+        />{/snippet}
+    </List>
+  </Card>
+</Page>

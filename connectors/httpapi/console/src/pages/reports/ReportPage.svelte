@@ -1,0 +1,68 @@
+<script lang="ts">
+  import { getAbortSignal } from "svelte";
+  import DownloadIcon from "@lucide/svelte/icons/download";
+  import { type Schemas, get } from "$lib/api";
+  import { formatSentence } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { nameCode } from "$lib/words";
+  import Action from "$ui/Action.svelte";
+  import Filter from "$ui/Filter.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Notice from "$ui/Notice.svelte";
+  import Page from "$ui/Page.svelte";
+  import PlaceFilter from "$ui/PlaceFilter.svelte";
+  import Time from "$ui/Time.svelte";
+  import ReportChart from "./ReportChart.svelte";
+  import ReportTable from "./ReportTable.svelte";
+  import { downloadReport, runReport } from "./report";
+
+  let { id }: { id: string } = $props();
+  let percent = $state(0);
+  const catalogue = new Poll(() => get("/v1/reports"), { everyMs: 0 });
+  const measure = $derived(catalogue.value?.measures?.find((each) => each.name === id));
+  const dimensions = $derived(measure?.dimensions ?? []);
+
+  // Taken apart, so that choosing another figure for the chart does not run the report again.
+  const { by, also, from, to, place } = $derived(route.query);
+  const run = $derived({
+    question: { measure: id, by: by && also && by !== also ? `${by},${also}` : by, from, to, place },
+    signal: getAbortSignal(),
+  });
+  const answer = new Poll(
+    async (): Promise<Schemas["ReportBody"]> => {
+      percent = 0;
+      return (await runReport(run.question, run.signal, (done) => (percent = done))).json();
+    },
+    { everyMs: 0 },
+  );
+</script>
+
+<Page title={nameCode(id)} about={formatSentence(measure?.help ?? "")}>
+  {#snippet actions()}<button onclick={answer.refresh}>Refresh</button>
+    <Action run={() => downloadReport(run.question)}><DownloadIcon size={14} />Download CSV</Action>{/snippet}
+  <Loaded from={catalogue}>
+    <div class="fields">
+      <Filter
+        name="by"
+        label="Group by"
+        codes={dimensions}
+        unset={measure?.default_by?.map(nameCode).join(", ") || "Default"}
+      />
+      {#if by}<Filter name="also" label="Then by" codes={dimensions} unset="Nothing" />{/if}
+      {#if dimensions.includes("place")}<PlaceFilter name="place" />{/if}
+      {#if dimensions.includes("day")}<Filter name="from" label="First day" type="date" /><Filter
+          name="to"
+          label="Last day"
+          type="date"
+        />{/if}
+    </div>
+  </Loaded>
+  {#if percent && !answer.value && !answer.error}<p class="muted">{percent}% of the data has been read…</p>{/if}
+  <Loaded from={answer}>
+    {#snippet children(report)}
+      {#each report.warnings ?? [] as title (title)}<Notice tone="warn" {title} />{/each}
+      {#if report.rows?.length}<ReportChart {report} />{/if}<ReportTable {report} />
+      <small>As of <Time at={report.positions?.[0]?.log_time} />. {report.limits?.join(" ")}</small>{/snippet}
+  </Loaded>
+</Page>

@@ -1,0 +1,31 @@
+<script lang="ts">
+  import { linkTo } from "$lib/address";
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Page from "$ui/Page.svelte";
+  import Contacts from "./Contacts.svelte";
+
+  let { id }: { id: string } = $props();
+  const answer = new Poll((consistency) => get("/v1/agents/{id}", { id, consistency }));
+</script>
+
+<Page title="Agent {id}">
+  {#snippet actions()}<a class="button" href={linkTo("staff", id)}>Show credit and alerts</a>{/snippet}
+  <Card>
+    <Loaded from={answer}>
+      {#snippet children(agent)}<Facts>
+          <Fact label="State"><Badge code={agent.status} /></Fact><Fact label="Skills">
+            {agent.skills.join(", ") || "General"}
+          </Fact><Fact label="Busy with" figure="{agent.load} of {agent.capacity}" /><Fact
+            label="Handled"
+            figure={agent.handled}
+          /><Fact label="Resolved" figure={agent.resolved} /><Fact label="Led to a sale" figure={agent.led_sales} />
+        </Facts>{/snippet}
+    </Loaded>
+  </Card><Contacts agent={[id]} />
+</Page>

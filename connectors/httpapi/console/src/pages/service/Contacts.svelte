@@ -1,0 +1,30 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+
+  let { agent, prefix }: { agent?: string[]; prefix?: string } = $props();
+  const contacts = new Poll((consistency) =>
+    get("/v1/contacts", { ...route.paging, prefix, agent, state: route.filter("state"), consistency }),
+  );
+</script>
+
+<Card title="Contacts">
+  <List from={contacts} empty="No contact matches. Contacts appear when customers ask for service.">
+    {#snippet row(contact)}
+      <Cell label="Contact"><Ref kind="contact" id={contact.contact} /></Cell><Cell label="State">
+        <Badge code={contact.state} />
+      </Cell><Cell label="Since"><Time at={contact.time} /></Cell><Cell label="Agent">
+        <Ref kind="agent" id={contact.agent} />
+      </Cell><Cell label="About" value={nameCode(contact.kind)} /><Cell label="Order">
+        <Ref kind="order" id={contact.order} />
+      </Cell>{/snippet}
+  </List>
+</Card>

@@ -1,0 +1,26 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import Badge from "$ui/Badge.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+
+  let { places }: { places: string[] } = $props();
+  const counts = new Poll((consistency) => get("/v1/counts", { ...route.paging, location: places, consistency }));
+</script>
+
+<List
+  from={counts}
+  key={(count) => count.session}
+  empty="No count matches. A count appears here when a store starts one with its RFID reader."
+>
+  {#snippet row(count)}
+    <Cell label="Count" wide><Ref kind="count" id={count.session} /></Cell><Cell label="Place">
+      <Ref kind="place" id={count.location} />
+    </Cell><Cell label="State"><Badge code={count.status} /></Cell><Cell label="Started">
+      <Time at={count.started} />
+    </Cell><Cell label="Tags read" value={count.tags} />{/snippet}
+</List>

@@ -1,0 +1,39 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import Badge from "$ui/Badge.svelte";
+  import Card from "$ui/Card.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Page from "$ui/Page.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+  import ShelfTable from "./ShelfTable.svelte";
+
+  let { id }: { id: string } = $props();
+  const answer = new Poll((consistency) =>
+    get("/v1/counts/{session}", { session: id, after: route.query.after, consistency }),
+  );
+</script>
+
+<Page title="Count {id}">
+  <Loaded from={answer}>
+    {#snippet children({ count, page })}
+      <Card>
+        <Facts>
+          <Fact label="State"><Badge code={count.status} /></Fact><Fact label="Place">
+            <Ref kind="place" id={count.location} />
+          </Fact><Fact label="Started"><Time at={count.started} /></Fact><Fact label="Ended">
+            <Time at={count.ended} />
+          </Fact><Fact label="Tags read" figure={count.tags} /><Fact
+            label="Differences"
+            figure={page.total_differences}
+          />
+        </Facts>
+      </Card>
+      <Card title="What was counted"><ShelfTable {page} /></Card>{/snippet}
+  </Loaded>
+</Page>

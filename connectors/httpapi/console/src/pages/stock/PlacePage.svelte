@@ -1,0 +1,49 @@
+<script lang="ts">
+  import { findPlace } from "$lib/lookups";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import { nameCode } from "$lib/words";
+  import Card from "$ui/Card.svelte";
+  import Empty from "$ui/Empty.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Page from "$ui/Page.svelte";
+  import RelatedLinks from "$ui/RelatedLinks.svelte";
+  import Tabs from "$ui/Tabs.svelte";
+  import CountList from "./CountList.svelte";
+  import Scores from "./Scores.svelte";
+  import Shelves from "./Shelves.svelte";
+  import StockList from "./StockList.svelte";
+
+  let { id }: { id: string } = $props();
+  const place = new Poll(async () => (await findPlace(id)) ?? null, { everyMs: 0 });
+  const views = [
+    ...(session.allows("/v1/stock") ? ["stock", "shelves", "counts"] : []),
+    ...(session.allows("/v1/scores/{location}") ? ["scores"] : []),
+  ];
+  const view = $derived(route.query.view ?? views[0]);
+</script>
+
+<Page title={id}>
+  {#snippet actions()}{#if session.hasPlace(id)}<RelatedLinks query={{ location: id }} />{/if}{/snippet}
+  <Card>
+    <Loaded from={place}>
+      {#snippet children(found)}{#if found}<Facts>
+            <Fact label="Kind">{nameCode(found.kind)}</Fact><Fact label="City">{found.city || "–"}</Fact><Fact
+              label="Opening hours"
+            >
+              {found.opens ? `${found.opens}–${found.closes} ${found.timezone}` : "Always open"}
+            </Fact><Fact label="Takes returns">{found.takes_returns ? "Yes" : "No"}</Fact>
+          </Facts>{:else}<Empty
+            text="Nobody has described this place. Check its spelling, or send a location record for it."
+          />{/if}{/snippet}
+    </Loaded>
+  </Card>
+  {#if view && session.hasPlace(id)}<Tabs name="view" codes={views} /><Card>
+      {#if view === "shelves"}<Shelves place={id} />{:else if view === "counts"}<CountList
+          places={[id]}
+        />{:else if view === "scores"}<Scores place={id} />{:else}<StockList places={[id]} />{/if}
+    </Card>{/if}
+</Page>

@@ -1,0 +1,35 @@
+<script lang="ts">
+  import { allowMissing, get } from "$lib/api";
+  import { capitalise, formatShare } from "$lib/format";
+  import { Poll } from "$lib/poll.svelte";
+  import { nameCode } from "$lib/words";
+  import Badge from "$ui/Badge.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import Empty from "$ui/Empty.svelte";
+  import Fact from "$ui/Fact.svelte";
+  import Facts from "$ui/Facts.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import Table from "$ui/Table.svelte";
+
+  let { place }: { place: string } = $props();
+  const answer = new Poll((consistency) =>
+    get("/v1/scores/{location}", { location: place, consistency }).catch(allowMissing),
+  );
+</script>
+
+<Loaded from={answer}>
+  {#snippet children(scores)}{#if scores?.enabled}{#each ["service", "execution"] as const as kind (kind)}
+        <Facts>
+          <Fact label="{capitalise(kind)} score" figure={formatShare(scores[kind])}>
+            It should be at least {formatShare(scores[`${kind}_bar`])}.
+          </Fact>
+        </Facts>
+        <Table rows={scores[`${kind}_terms`]} empty="Nothing has been measured yet.">
+          {#snippet row(term)}<Cell label="Measure" value={nameCode(term.term)} /><Cell label="Reached" numeric>
+              <Badge tone={Number(term.share) < Number(term.target) ? "warn" : "good"} text={formatShare(term.share)} />
+            </Cell><Cell label="Target" numeric value={formatShare(term.target)} />{/snippet}
+        </Table>{/each}
+    {:else}<Empty
+        text="This place has no scores. They are kept while the scores policy is switched on."
+      />{/if}{/snippet}
+</Loaded>

@@ -1,0 +1,14 @@
+<script lang="ts">
+  import { allowMissing, get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import Loaded from "$ui/Loaded.svelte";
+  import ShelfTable from "./ShelfTable.svelte";
+
+  let { place }: { place: string } = $props();
+  const shelf = new Poll((consistency) =>
+    get("/v1/shelves/{location}", { location: place, after: route.query.after, consistency }).catch(allowMissing),
+  );
+</script>
+
+<Loaded from={shelf}><ShelfTable page={shelf.value?.page} /></Loaded>

@@ -1,0 +1,32 @@
+<script lang="ts">
+  import { get } from "$lib/api";
+  import { Poll } from "$lib/poll.svelte";
+  import { route } from "$lib/route.svelte";
+  import Badge from "$ui/Badge.svelte";
+  import Cell from "$ui/Cell.svelte";
+  import List from "$ui/List.svelte";
+  import Ref from "$ui/Ref.svelte";
+  import Time from "$ui/Time.svelte";
+
+  let { places }: { places: string[] } = $props();
+  const stock = new Poll((consistency) => get("/v1/stock", { ...route.paging, location: places, consistency }));
+</script>
+
+<List from={stock} key={(item) => item.sku} empty="No stock matches. Clear a filter, or book a delivery or a count.">
+  {#snippet row({ decimals, ...item })}
+    <Cell label="Item" wide>
+      <Ref kind="item" id={item.sku} />
+      {#if item.atp <= 0}<Badge tone="bad" text="Sold out" />{/if}
+    </Cell>
+    <Cell label="In the book" value={item.on_hand} {decimals} /><Cell
+      label="Promised"
+      value={item.reserved}
+      {decimals}
+    /><Cell label="Free to promise" value={item.atp} {decimals} /><Cell
+      label="Held back"
+      value={item.withheld}
+      {decimals}
+    /><Cell label="On the way" value={item.in_transit} {decimals} /><Cell label="Changed" numeric>
+      <Time at={item.changed} />
+    </Cell>{/snippet}
+</List>

@@ -1,0 +1,22 @@
+<script lang="ts">
+  import { toError } from "$lib/api";
+  import { route } from "$lib/route.svelte";
+  import { session } from "$lib/session.svelte";
+  import { theme } from "$lib/theme.svelte";
+  import Failure from "$ui/Failure.svelte";
+  import Shell from "./Shell.svelte";
+  import SignIn from "./SignIn.svelte";
+
+  const opening = session.open();
+  $effect.pre(() => {
+    document.documentElement.dataset.theme = theme.name;
+  });
+</script>
+
+<svelte:window onhashchange={() => (route.hash = location.hash)} />
+{#await opening}<p class="padded muted" role="progressbar" aria-label="Loading">Connecting to the node…</p>
+{:then}{#if session.needsToken}<SignIn />{:else}<Shell />{/if}
+{:catch error}{#if session.needsToken}<SignIn />{:else}<Failure
+      error={toError(error)}
+      retry={() => location.reload()}
+    />{/if}{/await}

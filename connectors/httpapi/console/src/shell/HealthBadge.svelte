@@ -1,0 +1,20 @@
+<script lang="ts">
+  import { linkTo } from "$lib/address";
+  import { severities, useCluster } from "$lib/cluster";
+  import Badge from "$ui/Badge.svelte";
+
+  const cluster = useCluster();
+  const worst = $derived(cluster.value?.problems?.[0]);
+</script>
+
+{#if cluster.value}<a href={linkTo("cluster")}>
+    {#if cluster.error}<Badge tone="bad" text="State unknown" />{:else if worst}<Badge
+        {...severities[worst.severity]}
+      />{:else}<Badge tone="good" text="All is well" />{/if}
+  </a>{/if}
+
+<style>
+  a {
+    flex: none;
+  }
+</style>

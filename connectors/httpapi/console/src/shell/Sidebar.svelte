@@ -1,0 +1,68 @@
+<script lang="ts">
+  import LogOutIcon from "@lucide/svelte/icons/log-out";
+  import SunMoonIcon from "@lucide/svelte/icons/sun-moon";
+  import { linkTo } from "$lib/address";
+  import { session } from "$lib/session.svelte";
+  import { theme } from "$lib/theme.svelte";
+  import Brand from "./Brand.svelte";
+  import type { Section } from "./sections";
+
+  let { sections, current, onchoose }: { sections: Section[]; current?: Section; onchoose: () => void } = $props();
+  const entries = $derived(sections.filter((section) => section.group));
+</script>
+
+<div class="sidebar">
+  <Brand />
+  <nav aria-label="Pages">
+    {#each entries as entry, index (entry.name)}
+      {#if entry.group !== entries[index - 1]?.group}<small>{entry.group}</small>{/if}
+      <a href={linkTo(entry.name)} aria-current={entry.name === current?.name && "page"} onclick={onchoose}>
+        <entry.Symbol size={16} />{entry.title}
+      </a>{/each}
+  </nav>
+  {#if session.hasToken}<div>
+      <strong>{session.caller?.name}</strong>
+      <p class="muted">{session.caller?.locations?.join(", ") ?? "All places"}</p>
+    </div>
+    <button onclick={() => session.changeToken()}><LogOutIcon size={14} />Sign out</button>{/if}
+  <button onclick={theme.toggle}><SunMoonIcon size={16} />{theme.name === "dark" ? "Light" : "Dark"} theme</button>
+  <small>
+    Times are in {Intl.DateTimeFormat().resolvedOptions().timeZone}
+    <br />
+    <a href="console-licences.txt">Licences</a>
+  </small>
+</div>
+
+<style>
+  .sidebar {
+    display: flex;
+    flex-direction: column;
+    gap: 8px;
+    min-height: 100%;
+    padding: 13px 18px;
+  }
+  nav {
+    flex: 1;
+    margin-inline: -8px;
+    small {
+      display: block;
+      padding: 18px 8px 4px;
+    }
+    a {
+      display: flex;
+      align-items: center;
+      gap: 10px;
+      padding: 6px 8px;
+      border-radius: var(--radius-small);
+      color: var(--text);
+      text-decoration: none;
+    }
+    a:hover {
+      background: var(--sunken);
+    }
+    a[aria-current="page"] {
+      background: var(--accent-soft);
+      color: var(--accent);
+    }
+  }
+</style>

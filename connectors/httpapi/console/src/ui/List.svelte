@@ -1,0 +1,27 @@
+<!-- @component One page of a list of the API, as a table. -->
+<script lang="ts" generics="T">
+  import type { Snippet } from "svelte";
+  import { Poll } from "$lib/poll.svelte";
+  import Loaded from "./Loaded.svelte";
+  import Pager from "./Pager.svelte";
+  import Table from "./Table.svelte";
+  import Time from "./Time.svelte";
+
+  interface Props {
+    from: Poll<{ items: T[]; next?: string; since?: string | null }>;
+    key?: (item: T) => string;
+    empty: string;
+    /** For an excerpt: the address of the whole list. */
+    more?: string;
+    row: Snippet<[T]>;
+  }
+  let { from, key, empty, more, row }: Props = $props();
+</script>
+
+<Loaded {from}>
+  {#snippet children(page)}
+    <Table rows={page.items} {key} {empty} {row} />
+    {#if page.since}<p class="padded muted">This list is complete only from <Time at={page.since} />.</p>{/if}
+    {#if !more}<Pager next={page.next} />{:else if page.next}<div class="padded"><a href={more}>Show all</a></div>{/if}
+  {/snippet}
+</Loaded>

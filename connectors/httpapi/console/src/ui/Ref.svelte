@@ -1,0 +1,29 @@
+<!-- @component One or more ids, as links if the token may follow them. -->
+<script lang="ts">
+  import { type RefKind, findLink, shortenId } from "$lib/references";
+
+  let { kind, id, text }: { kind: RefKind; id: string | string[]; text?: string } = $props();
+  const ids = $derived([...new Set([id].flat())].filter(Boolean));
+</script>
+
+<span class="ids">
+  {#each ids as each (each)}
+    {const href = $derived(findLink(kind, each))}
+    <svelte:element this={href ? "a" : "span"} {href} title={each}>{text ?? shortenId(each)}</svelte:element>
+  {:else}<span class="muted">–</span>{/each}
+</span>
+
+<style>
+  .ids {
+    display: inline-flex;
+    flex-wrap: wrap;
+    gap: 0 10px;
+    max-width: 100%;
+  }
+  .ids > * {
+    overflow: hidden;
+    max-width: 32ch;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+</style>

@@ -1,0 +1,39 @@
+import { expect, type Page } from "@playwright/test";
+import { checkView, enterText, test } from "./fixtures";
+import { tokens } from "./rig";
+
+const expectHealth = (page: Page) => expect(page.getByText("All is well")).toBeVisible({ timeout: 90_000 });
+
+async function expectWithinFiveSeconds(page: Page, text: string) {
+  const start = Date.now();
+  await page.getByText(text).first().waitFor({ timeout: 5000 });
+  console.log(`"${text}" after ${Date.now() - start} ms`);
+}
+
+test("a stopped node shows on the first page, also if it served the page", async ({ page, rig }) => {
+  const { url, killNode } = await rig.startCluster(3);
+  await page.goto(url);
+  await enterText(page, "Token", tokens.admin);
+  await expectHealth(page);
+  await killNode("n3");
+  await expectWithinFiveSeconds(page, "Node n3 does not answer");
+  await expect(page.getByText("What to do").first()).toBeVisible();
+  await killNode("n1");
+  await expectWithinFiveSeconds(page, "The node that serves this page does not answer");
+  await expect(page.getByRole("link", { name: "Open this page on n2" })).toBeVisible();
+});
+
+test("a refused topic and a backlog show on the first page", async ({ page, rig }) => {
+  const { broker, kafka } = await rig.startBroker();
+  await page.goto(await rig.startDev(["--kafka", kafka, "--no-sample"]));
+  await expectHealth(page);
+  await broker.command("refuse retail.allocations");
+  await broker.command("orders 1");
+  await expectWithinFiveSeconds(page, "Kafka refuses a topic");
+  await expect(page.getByRole("main")).toContainText("retail.allocations");
+  await checkView(page);
+  await broker.command("allow retail.allocations");
+  await expectHealth(page);
+  await broker.command("orders 150000");
+  await expectWithinFiveSeconds(page, "A backlog is being worked off");
+});

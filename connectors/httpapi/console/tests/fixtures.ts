@@ -1,0 +1,85 @@
+import { AxeBuilder } from "@axe-core/playwright";
+import { test as base, expect, type Locator, type Page } from "@playwright/test";
+import { callApi, Rig, tokens } from "./rig";
+
+export const test = base.extend<{ rig: Rig }, { shop: string }>({
+  rig: async ({}, use) => {
+    const rig = new Rig();
+    await use(rig);
+    await rig.stop();
+  },
+
+  /** The address of a sample shop that the tests share. */
+  shop: [
+    async ({}, use) => {
+      const rig = new Rig();
+      try {
+        const url = await rig.startDev();
+        await expect(() => callApi(`${url}/v1/orders/F-0000`)).toPass({ timeout: 60_000 });
+        await use(url);
+      } finally {
+        await rig.stop();
+      }
+    },
+    { scope: "worker" },
+  ],
+
+  /** Fails any test in which a script throws, another host is asked, or an address holds a secret. */
+  page: async ({ page }, use) => {
+    const faults: string[] = [];
+    const addresses: string[] = [];
+    page.on("pageerror", (error) => faults.push(String(error)));
+    page.on("console", (message) => {
+      if (/Content.Security.Policy/.test(message.text())) faults.push(message.text());
+    });
+    page.on("request", (request) => addresses.push(request.url()));
+    page.on("framenavigated", (frame) => addresses.push(frame.url()));
+    await use(page);
+    const secrets = [...Object.values(tokens), "shopper-"];
+    expect(faults).toEqual([]);
+    expect(addresses.filter((address) => new URL(address).origin !== new URL(page.url()).origin)).toEqual([]);
+    expect(addresses.filter((address) => secrets.some((secret) => address.includes(secret)))).toEqual([]);
+  },
+});
+
+export const findCard = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
+export const findMenu = (page: Page) => page.getByRole("navigation", { name: "Pages" });
+export const findRow = (within: Page | Locator, text: string) => within.locator("tbody tr", { hasText: text }).first();
+export const clickLink = (within: Page | Locator, name: string | RegExp) =>
+  within.getByRole("link", { name, exact: true }).first().click();
+export const clickButton = (within: Page | Locator, name: string) =>
+  within.getByRole("button", { name, exact: true }).first().click();
+export const expectTitle = (page: Page, title: string | RegExp) => expect(page.locator("h1")).toHaveText(title);
+
+export async function openSection(page: Page, name: string) {
+  await clickLink(findMenu(page), name);
+  await expectTitle(page, name);
+}
+
+export async function enterText(page: Page, label: string, text: string) {
+  const field = page.getByLabel(label, { exact: true }).and(page.locator("input"));
+  await field.fill(text);
+  await field.press("Enter");
+}
+
+/** Checks that a view has loaded and that axe finds nothing serious: in light on a desk, and in dark on a phone. */
+export async function checkView(page: Page) {
+  await expect(page.getByRole("progressbar")).toHaveCount(0);
+  await expect(page.getByRole("button", { name: "Try again" })).toHaveCount(0);
+  for (const [colorScheme, width] of [
+    ["dark", 390],
+    ["light", 1440],
+  ] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 900 });
+    await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    // The legacy mode opens no second page, which only frames would need.
+    const { violations } = await new AxeBuilder({ page })
+      .setLegacyMode()
+      .options({ resultTypes: ["violations"], preload: false })
+      .analyze();
+    const serious = violations.filter(({ impact }) => impact === "serious" || impact === "critical");
+    expect.soft(serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`)).toEqual([]);
+    expect.soft(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
+  }
+}

@@ -1,0 +1,193 @@
+import { expect } from "@playwright/test";
+import { readFile } from "node:fs/promises";
+import {
+  checkView,
+  clickButton,
+  clickLink,
+  enterText,
+  expectTitle,
+  findCard,
+  findRow,
+  openSection,
+  test,
+} from "./fixtures";
+import { callApi, placeOrder, sendEvent } from "./rig";
+
+test.beforeEach(({ page, shop }) => page.goto(shop));
+
+test("two clicks say why an order failed and where its goods are", async ({ page }) => {
+  await clickLink(findCard(page, "Failed orders"), "Show all");
+  await expectTitle(page, "Orders");
+  await clickLink(page, "F-0000");
+  await expect(page.getByRole("alert")).toContainText("No place had any free to promise");
+  const goods = findCard(page, "Where the goods are");
+  await expect(goods).toContainText(/tianjin-dc\s+has 6 in stock: 6 held back/);
+  await expect(goods).toContainText("on the way to jingan");
+  await expect(findCard(page, "Why no place")).toContainText("sanlitun");
+  await checkView(page);
+  await clickLink(goods, /^vase/);
+  await expect(findCard(page, "By place")).toContainText("tianjin-dc");
+  await checkView(page);
+});
+
+test("an order's plans are bars on one scale, the winner first", async ({ page, shop }) => {
+  await openSection(page, "Orders");
+  await enterText(page, "Order number", "A-000003");
+  await expect(page.locator("tbody tr")).toHaveCount(1);
+  await expect(findRow(page, "A-000003")).toContainText("GMT+8");
+  await checkView(page);
+  await clickLink(page, "A-000003");
+  await page.reload();
+  const plans = page.getByRole("list", { name: "Plans" }).locator("> li");
+  await expect(plans.first()).toContainText("Chosen");
+  const decided: { total: string }[] = (await callApi(`${shop}/v1/orders/A-000003`)).decisions.at(-1).plans;
+  const widths = await plans
+    .getByRole("img")
+    .evaluateAll((bars) =>
+      bars.map((bar) => [...bar.children].reduce((sum, part) => sum + part.getBoundingClientRect().width, 0)),
+    );
+  const scales = decided.map((plan, index) => Number(widths[index]) / Number(plan.total));
+  expect(scales.length).toBeGreaterThan(1);
+  expect(Math.max(...scales) / Math.min(...scales)).toBeCloseTo(1);
+  await checkView(page);
+  await page.goBack();
+  await clickLink(page, "Failed");
+  await expect(page.getByText("No order matches")).toBeVisible();
+});
+
+test("a quote names the place that would serve", async ({ page }) => {
+  await openSection(page, "Orders");
+  await clickLink(page, "Try a quote");
+  await page.getByLabel("Item 1").fill("mug-4");
+  await clickButton(page, "Add an item");
+  await page.getByLabel("Item 2").fill("unheard-of");
+  await page.getByLabel("Deliver near").selectOption("jingan");
+  await clickButton(page, "Get the quote");
+  await expect(findRow(page, "mug-4")).toContainText(/1 from\s+\w+/);
+  await expect(findRow(page, "unheard-of")).toContainText("No place has ever had this item.");
+  await checkView(page);
+});
+
+test("Live shows places apart, charts and new decisions", async ({ page }) => {
+  const pins = findCard(page, "Order flow").locator("a[title]");
+  await expect(pins.filter({ hasText: "tianjin-dc" })).toContainText("served");
+  const boxes = await pins.evaluateAll((all) => all.map((pin): DOMRect => pin.getBoundingClientRect().toJSON()));
+  for (const a of boxes)
+    expect(boxes.filter((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).toEqual([
+      a,
+    ]);
+  const newest = findCard(page, "Latest decisions").getByRole("link").first();
+  // The list is read again only after 30 s, so this is the feed.
+  await expect(newest).not.toHaveText(await newest.innerText(), { timeout: 20_000 });
+  await expect(page.locator("canvas")).toHaveCount(2);
+  await clickButton(page, "Pause");
+  await checkView(page);
+});
+
+test("stock is listed in pages, and by place with shelves and counts", async ({ page, shop }) => {
+  await sendEvent(shop, { type: "count.started", session: "spring", location: "boutique" });
+  await openSection(page, "Stock");
+  await clickLink(page, "Next page");
+  await expect(findRow(page, "vase-0")).toBeVisible();
+  await checkView(page);
+  await openSection(page, "Places");
+  await checkView(page);
+  await clickLink(page, "boutique");
+  await clickLink(page, "Shelves");
+  await expect(findRow(page, "sunglasses-0")).toContainText("at wall");
+  await checkView(page);
+  await clickLink(page, "Scores");
+  await expect(page.getByText("Execution score")).toBeVisible();
+  await clickLink(page, "Counts");
+  await clickLink(page, "spring");
+  await expect(findCard(page, "What was counted")).toBeVisible();
+});
+
+test("a customer has a timeline, a value, links and a next action", async ({ page }) => {
+  await openSection(page, "Customers");
+  await checkView(page);
+  await enterText(page, "Number or address", "shopper-nobody");
+  await expect(page.getByRole("status")).toContainText("No customer has this identifier");
+  await enterText(page, "Number or address", "shopper-1");
+  await expect(findCard(page, "Timeline")).toContainText(/Own store.*Own web shop/s);
+  await expect(findCard(page, "Value")).toContainText("For using 2 channels");
+  await expect(findCard(page, "Who is who")).toContainText("Cookie");
+  await expect(findCard(page, "Next best action")).toContainText("Best");
+  await checkView(page);
+  await clickLink(page, /^V-/);
+  await expect(findRow(page, "V-")).toContainText("CNY");
+});
+
+test("a theft from before the page was opened is acknowledged", async ({ page, shop }) => {
+  await openSection(page, "Alerts");
+  await enterText(page, "Place", "boutique");
+  await checkView(page);
+  await clickLink(page, "Unsold goods left the store");
+  await expect(findCard(page, "Goods at the gate")).toContainText("sunglasses");
+  await clickButton(page, "Acknowledge");
+  await expect(page.getByText("Acknowledged", { exact: true })).toBeVisible();
+  expect((await callApi(page.url().replace(`${shop}/#`, `${shop}/v1`))).state).toBe("acknowledged");
+  await checkView(page);
+});
+
+test("proposals say why", async ({ page }) => {
+  await openSection(page, "Proposals");
+  await enterText(page, "Item", "vase");
+  await expect(findRow(page, "vase-0").locator("p")).not.toBeEmpty();
+  await checkView(page);
+});
+
+for (const { section, link, card, text } of [
+  { section: "Service", link: "an", card: "Contacts", text: "Resolved" },
+  { section: "Staff", link: "lin", card: "Credit for sales", text: "Made the sale" },
+  { section: "Campaigns", link: "stroll", card: "Granted by brand", text: "Halda" },
+  { section: "Policies", link: "Allocation", card: "Comparison in shadow", text: "Version 2" },
+]) {
+  test(`${section} leads to ${card}`, async ({ page }) => {
+    await openSection(page, section);
+    await checkView(page);
+    await clickLink(page, link);
+    await expectTitle(page, new RegExp(link));
+    await expect(findCard(page, card)).toContainText(text);
+    await checkView(page);
+  });
+}
+
+test("a report is a chart and a CSV", async ({ page }) => {
+  await openSection(page, "Reports");
+  await checkView(page);
+  await clickLink(page, /^Anonymous orders/);
+  await page.getByLabel("Group by").selectOption("channel");
+  await clickLink(page, "Share now");
+  await expect(page.getByRole("img", { name: /^Own store [\d.]+%/ })).toBeVisible();
+  const [download] = await Promise.all([page.waitForEvent("download"), clickButton(page, "Download CSV")]);
+  expect(await readFile(await download.path(), "utf8")).toMatch(/^channel,orders,.*\nown_store,\d+/s);
+  await checkView(page);
+});
+
+test("a dead letter is redriven once its cause is mended", async ({ page, shop }) => {
+  await expect(placeOrder(shop, "K-1", { sku: "mug-1" }, { pickup: { location: "kiosk" } })).rejects.toThrow(
+    "pickup_invalid",
+  );
+  await openSection(page, "Dead letters");
+  await clickLink(page, "Pickup invalid · 1");
+  await expect(page.getByText("Describe the location and redrive")).toBeVisible();
+  await clickButton(findRow(page, "K-1"), "Redrive");
+  await expect(page.getByRole("status")).toContainText("failed again");
+  await checkView(page);
+  await sendEvent(shop, { type: "location", location: "kiosk", kind: "store", channel: "own_store" });
+  await clickLink(page, "Pickup invalid");
+  await expectTitle(page, "Pickup invalid");
+  await checkView(page);
+  await clickButton(page, "Redrive");
+  await expect(page.getByRole("status")).toContainText("The event is applied.");
+  expect((await callApi(`${shop}/v1/orders/K-1`)).pickup.location).toBe("kiosk");
+});
+
+test("Cluster shows nodes, groups and topics", async ({ page }) => {
+  await openSection(page, "Cluster");
+  await expect(findCard(page, "Nodes")).toContainText("Ready");
+  await expect(findCard(page, "Groups")).toContainText("Leader");
+  await expect(findCard(page, "Input topics")).toContainText("retail.sales");
+  await checkView(page);
+});
