@@ -120,6 +120,8 @@ type rule struct {
 	Roles []Role `json:"roles,omitempty"` // the caller needs one of these
 	Also  []Role `json:"also,omitempty"`  // and all of these
 	Scope scope  `json:"locations,omitempty"`
+	// AllRights stands for Also where a plan has no use for the other roles; see [api.fitRule].
+	AllRights bool `json:"all_rights,omitempty"`
 }
 
 // allow returns the rule that admits each of the roles.
@@ -140,6 +142,9 @@ func (c *caller) checkRule(what string, r rule) error {
 		if err := c.requireRole(what, role); err != nil {
 			return err
 		}
+	}
+	if r.AllRights {
+		return c.checkRule(what, allRightsOnly)
 	}
 	if r.Scope == scopeNone {
 		return c.requireAllLocations(what)
@@ -164,11 +169,23 @@ func (a *api) attachRule(op *huma.Operation) {
 	if op.Extensions == nil {
 		op.Extensions = map[string]any{}
 	}
+	r = a.fitRule(r)
 	op.Extensions[ruleExtension] = r
 	op.Description = strings.TrimSpace(op.Description + " " + r.describe())
 }
 
+// fitRule adapts a rule to a plan without retail operators, where a token either operates or has all rights.
+func (a *api) fitRule(r rule) rule {
+	if r.Open || hasShippedStage(a.cfg.Plan) {
+		return r
+	}
+	return rule{Roles: []Role{RoleOperate}, Scope: r.Scope, AllRights: r.Also != nil || !slices.Contains(r.Roles, RoleOperate)}
+}
+
 func (r rule) describe() string {
+	if r.AllRights {
+		return "Needs a token with all rights."
+	}
 	if r.Open {
 		return "Needs no token."
 	}

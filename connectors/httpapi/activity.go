@@ -23,7 +23,7 @@ type activityBody struct {
 type activityPoint struct {
 	Time        time.Time `json:"time" doc:"end of the step"`
 	Events      float64   `json:"events" doc:"input events per second, in the whole cluster"`
-	Decisions   float64   `json:"decisions" doc:"allocation.decided and allocation.failed records per second"`
+	Decisions   float64   `json:"decisions" doc:"records that decide an order, per second"`
 	Records     float64   `json:"records" doc:"output records of all types per second"`
 	DeadLetters float64   `json:"dead_letters" doc:"per second"`
 	ApplyP50US  int64     `json:"apply_p50_us,omitempty" doc:"median time from the arrival of a Kafka fetch or an API event until it is replicated and applied, in the groups that this node leads; absent if there was none"`

@@ -45,7 +45,7 @@ const (
 )
 
 type liveInput struct {
-	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all that the token may read, but none about customers while those are audited" example:"allocation.decided,allocation.failed"`
+	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all that the token may read, but none about persons while those are audited" example:"allocation.decided,allocation.failed"`
 }
 
 // streamFeed copies the feed to the client until one of them ends. The feed, not this

@@ -32,6 +32,11 @@ func isShipped(v state.Visitable) bool {
 	return strings.HasPrefix(reflect.TypeOf(v).Elem().PkgPath(), reflect.TypeFor[operators.Event]().PkgPath()+"/")
 }
 
+func hasShippedStage(plan *topology.Plan) bool {
+	return slices.ContainsFunc(plan.Inputs, func(in *topology.Input) bool { return isShipped(in.Port.New()) }) ||
+		slices.ContainsFunc(plan.Sinks, func(s *topology.SinkLink) bool { return isShipped(s.Port.New()) })
+}
+
 // HasConsole reports whether a plan has the stock and the orders that the console's retail pages show.
 // Any other plan gets only the pages about the cluster and dead letters.
 func HasConsole(plan *topology.Plan) bool {

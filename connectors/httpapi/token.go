@@ -98,9 +98,9 @@ func problemOfMissingToken() *Problem {
 // TokenBody tells a caller its rights.
 type TokenBody struct {
 	Name      string   `json:"name" doc:"anonymous on a node without tokens"`
-	Roles     []Role   `json:"roles" enum:"stock,orders,customers,act,operate"`
+	Roles     []Role   `json:"roles" doc:"as in the x-access of each operation"`
 	Locations []string `json:"locations,omitempty" doc:"to which the token is limited; absent: all"`
-	Audited   bool     `json:"audited" doc:"whether this node records reads of customers"`
+	Audited   bool     `json:"audited" doc:"whether this node records who reads about a person"`
 }
 
 // registerToken adds the route by which a client learns what it may offer to its user.

@@ -79,11 +79,14 @@ func (r rule) revealsCustomers() bool {
 // documentTypeRules adds the rules of event and record types to the operations that carry them.
 func (a *api) documentTypeRules() {
 	const extension = ruleExtension + "-by-type"
-	events := map[string]rule{}
+	events, records := map[string]rule{}, map[string]rule{}
+	for name, r := range a.recordRules {
+		records[name] = a.fitRule(r)
+	}
 	for _, in := range a.cfg.Plan.Inputs {
-		events[in.Type] = findEventRule(a.cfg.Plan.Input(in.Type))
+		events[in.Type] = a.fitRule(findEventRule(a.cfg.Plan.Input(in.Type)))
 	}
 	paths := a.huma.OpenAPI().Paths
 	paths[eventsPath].Post.Extensions[extension] = events
-	paths[livePath].Get.Extensions[extension] = a.recordRules
+	paths[livePath].Get.Extensions[extension] = records
 }

@@ -92,7 +92,7 @@ stopped.`,
 		cmd.Long += "\n\nA sample shop produces events, and the API serves a web console."
 		cmd.Flags().BoolVar(&f.noSample, "no-sample", false, "do not run the sample shop")
 	}
-	cmd.Flags().BoolVar(&f.audit, "audit", false, "record reads of customers on the topic "+devAuditTopic)
+	cmd.Flags().BoolVar(&f.audit, "audit", false, "record who reads about a person, on the topic "+devAuditTopic)
 	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print no decisions after the first")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {
 		for _, c := range []struct{ name, value, one, other string }{

@@ -21,13 +21,13 @@ import (
 )
 
 // newToken groups the commands for files of API tokens, which serve reads with readTokens.
-func newToken() *cobra.Command {
+func newToken(p *Program) *cobra.Command {
 	return ui.NewGroup("token", "Create API tokens",
 		"  anabranch token create tokens",
-		newTokenCreate())
+		newTokenCreate(p))
 }
 
-func newTokenCreate() *cobra.Command {
+func newTokenCreate(p *Program) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create FILE",
 		Short: "Add a new token to a file, and print it",
@@ -39,13 +39,17 @@ or pass a file that holds it to --token-file.
 
 Without --roles the token has all roles, and without --locations all locations.`,
 		Example: `  anabranch token create tokens
-  anabranch token create tokens --for dashboard
-  anabranch token create tokens --name till-7 --roles stock,orders --locations riverside`,
+  anabranch token create tokens --for dashboard`,
 		Args: cobra.ExactArgs(1),
 	}
 	holder := cmd.Flags().String("for", "", "who the token is for; written as a comment above it")
 	cmd.Flags().String("name", "", "name of the token in refusals and in the audit")
-	cmd.Flags().StringSlice("roles", nil, "what it may do: stock, orders, customers, act, operate")
+	roles := "operate"
+	if p.NewDemo != nil { // the other roles are those of a shop
+		roles = "stock, orders, customers, act, operate"
+		cmd.Example += "\n  anabranch token create tokens --name till-7 --roles stock,orders --locations riverside"
+	}
+	cmd.Flags().StringSlice("roles", nil, "what it may do: "+roles)
 	cmd.Flags().StringSlice("locations", nil, "the locations that it is limited to")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if strings.ContainsFunc(*holder, func(r rune) bool { return r < ' ' }) {
