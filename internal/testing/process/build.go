@@ -82,15 +82,24 @@ func (b Build) Start(t testing.TB, args ...string) *Process {
 // StartServe is [StartServe] of this build.
 func (b Build) StartServe(t testing.TB, config string, args ...string) *Node {
 	t.Helper()
-	p := b.Start(t, append([]string{"serve", "--config", config}, args...)...)
+	p := startProgram(t, string(b), listServeEnv(), append([]string{"serve", "--config", config}, args...)...)
 	return newNode(p, p.AwaitOutput(servingPattern))
+}
+
+// listServeEnv gives a node about its default memory limit. Setting that keeps it from touching 512 MiB
+// in advance, which costs each of a test's nodes a second. The long tests run nodes as in production.
+func listServeEnv() []string {
+	if os.Getenv("ANABRANCH_FULL") != "" {
+		return nil
+	}
+	return []string{"GOMEMLIMIT=4GiB"}
 }
 
 // StartFaulty is [Build.StartServe] for a build with the tag faults, with folder on a
 // disk that [InjectFaults] controls.
 func (b Build) StartFaulty(t testing.TB, folder, config string) *Node {
 	t.Helper()
-	p := startProgram(t, string(b), []string{"ANABRANCH_FAULTS=" + folder}, "serve", "--config", config)
+	p := startProgram(t, string(b), append(listServeEnv(), "ANABRANCH_FAULTS="+folder), "serve", "--config", config)
 	return newNode(p, p.AwaitOutput(servingPattern))
 }
 
