@@ -57,7 +57,7 @@ async function listPolls(page: Page) {
   const paths: string[] = [];
   page.on("request", (request) => paths.push(new URL(request.url()).pathname));
   await page.clock.fastForward(60_000);
-  await page.evaluate(async () => (await fetch("readyz")).status); // is reported after any earlier request
+  await page.evaluate(async () => (await fetch("healthz")).status); // is reported after any earlier request
   return paths;
 }
 
@@ -71,5 +71,5 @@ test("audited customers and hidden tabs are not polled", async ({ page, rig }) =
   expect(await listPolls(page)).toContain("/v1/orders");
   await page.evaluate(() => void Object.defineProperty(document, "hidden", { value: true })); // a headless tab never is
   await openSection(page, "Stock");
-  expect(await listPolls(page)).toEqual(["/readyz"]);
+  expect(await listPolls(page)).toEqual(["/healthz"]);
 });

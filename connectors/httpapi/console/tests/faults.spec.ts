@@ -2,7 +2,7 @@ import { expect, type Page } from "@playwright/test";
 import { checkView, enterText, test } from "./fixtures";
 import { tokens } from "./rig";
 
-const expectHealth = (page: Page) => expect(page.getByText("All is well")).toBeVisible({ timeout: 90_000 });
+const expectHealth = (page: Page) => expect(page.getByText("Cluster healthy")).toBeVisible({ timeout: 90_000 });
 
 async function expectWithinFiveSeconds(page: Page, text: string) {
   const start = Date.now();
@@ -18,9 +18,10 @@ test("a stopped node shows on the first page, also if it served the page", async
   await killNode("n3");
   await expectWithinFiveSeconds(page, "Node n3 does not answer");
   await expect(page.getByText("What to do").first()).toBeVisible();
+  await killNode("n2");
+  await expect(page.getByText("The node that serves this page is not ready")).toBeVisible();
   await killNode("n1");
   await expectWithinFiveSeconds(page, "The node that serves this page does not answer");
-  await expect(page.getByRole("link", { name: "Open this page on n2" })).toBeVisible();
 });
 
 test("a refused topic and a backlog show on the first page", async ({ page, rig }) => {

@@ -1,4 +1,4 @@
-import { toError } from "./api";
+import { ApiError, toError } from "./api";
 import { session } from "./session.svelte";
 
 interface Options {
@@ -42,6 +42,12 @@ export class Poll<T> {
 
   refresh = () => this.#read("linearizable");
 
+  /** Begins the pause before the next read anew. */
+  postpone = () => {
+    clearTimeout(this.#timer);
+    this.#timer = window.setTimeout(this.#repeat, this.#everyMs);
+  };
+
   #repeat = () => {
     if (this.#everyMs && !document.hidden) void this.#read("stale");
   };
@@ -53,6 +59,8 @@ export class Poll<T> {
     if (this.#stopped || round !== this.#round) return;
     if (result.status === "fulfilled") this.value = result.value;
     this.error = result.status === "rejected" ? toError(result.reason) : undefined;
-    this.#timer = window.setTimeout(this.#repeat, this.#everyMs);
+    // What is gone, such as an erased customer, must not stay on the screen.
+    if (this.error instanceof ApiError && this.error.status === 404) this.value = undefined;
+    this.postpone();
   }
 }

@@ -10,7 +10,7 @@
 {#if cluster.value}<a href={linkTo("cluster")}>
     {#if cluster.error}<Badge tone="bad" text="State unknown" />{:else if worst}<Badge
         {...severities[worst.severity]}
-      />{:else}<Badge tone="good" text="All is well" />{/if}
+      />{:else}<Badge tone="good" text="Cluster healthy" />{/if}
   </a>{/if}
 
 <style>

@@ -1,6 +1,6 @@
-<!-- @component Says so when the node that served the page is gone. -->
+<!-- @component Says so when the node that served the page is gone, or not ready. -->
 <script lang="ts">
-  import { sendRequest } from "$lib/api";
+  import { ApiError, sendRequest } from "$lib/api";
   import { useCluster } from "$lib/cluster";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
@@ -8,7 +8,7 @@
   import Time from "$ui/Time.svelte";
 
   async function probeNode() {
-    await (await sendRequest("/healthz", { signal: AbortSignal.timeout(3000) })).text();
+    await (await sendRequest("/readyz", { signal: AbortSignal.timeout(3000) })).text();
     return new Date().toISOString();
   }
 
@@ -17,7 +17,12 @@
   const others = $derived(cluster.value?.nodes?.filter((node) => node.node !== cluster.value?.node && node.http) ?? []);
 </script>
 
-{#if lastAnswer.error}<Notice tone="bad" title="The node that serves this page does not answer">
+{#if lastAnswer.error instanceof ApiError && lastAnswer.error.status === 503}<Notice
+    tone="warn"
+    title="The node that serves this page is not ready"
+  >
+    What you see may be behind. If this lasts, tell whoever runs the cluster.
+  </Notice>{:else if lastAnswer.error}<Notice tone="bad" title="The node that serves this page does not answer">
     <p>
       What you see is from <Time at={lastAnswer.value} />. The page keeps trying. Check your network, and that the node
       is running.

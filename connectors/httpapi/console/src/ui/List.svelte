@@ -20,7 +20,8 @@
 
 <Loaded {from}>
   {#snippet children(page)}
-    <Table rows={page.items} {key} {empty} {row} />
+    <!-- Rows must not shift while somebody aims at one. -->
+    <div role="presentation" onpointermove={from.postpone}><Table rows={page.items} {key} {empty} {row} /></div>
     {#if page.since}<p class="padded muted">This list is complete only from <Time at={page.since} />.</p>{/if}
     {#if !more}<Pager next={page.next} />{:else if page.next}<div class="padded"><a href={more}>Show all</a></div>{/if}
   {/snippet}

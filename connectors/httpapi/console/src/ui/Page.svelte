@@ -22,6 +22,9 @@
 {@render children()}
 
 <style>
+  header {
+    row-gap: 10px;
+  }
   p {
     margin-top: 4px;
   }

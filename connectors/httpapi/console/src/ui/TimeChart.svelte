@@ -49,7 +49,7 @@
         {
           ...axis,
           size: 22,
-          space: 80,
+          space: 54,
           grid: { show: false },
           values: (_chart, ticks, _axis, _space, step) => ticks.map((tick) => formatTick(tick, step)),
         },

@@ -11,7 +11,10 @@
   let { report }: { report: Schemas["ReportBody"] } = $props();
   const maxBars = 31;
   const columns = $derived(report.columns ?? []);
-  const figures = $derived(columns.filter(isFigure));
+  // Shares and amounts come first, because counts are mostly what those are computed from.
+  const figures = $derived(
+    columns.filter(isFigure).sort((a, b) => Number(a.type === "count") - Number(b.type === "count")),
+  );
   const figure = $derived(figures.find((column) => column.name === route.query.figure) ?? figures[0]);
   const isOverTime = $derived(columns[0]?.type === "day" || columns[0]?.type === "month");
 

@@ -2,7 +2,7 @@
   import { get } from "$lib/api";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
-  import { session } from "$lib/session.svelte";
+
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Fact from "$ui/Fact.svelte";
