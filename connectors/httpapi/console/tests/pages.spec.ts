@@ -130,6 +130,24 @@ test("a theft from before the page was opened is acknowledged", async ({ page, s
   await checkView(page);
 });
 
+test("an alert about a customer says why this action", async ({ page }) => {
+  await openSection(page, "Staff");
+  await clickLink(page, "lin");
+  await clickLink(page, "Tell a guide");
+  await expect(findCard(page, "Why this action")).toContainText("Tell a guide");
+  await expect(findCard(page, "Who was told")).toContainText("lin");
+});
+
+test("the ids of a contact and of a decision lead to them", async ({ page, shop }) => {
+  await openSection(page, "Service");
+  await clickLink(page, /^K-/);
+  await expectTitle(page, /^Contact K-/);
+  await expect(findRow(page, "K-")).toBeVisible();
+  const [{ id }] = (await callApi(`${shop}/v1/orders/F-0000`)).decisions;
+  await page.goto(`${shop}/#/decisions/${id}`);
+  await expectTitle(page, "Order F-0000");
+});
+
 test("proposals say why", async ({ page }) => {
   await openSection(page, "Proposals");
   await enterText(page, "Item", "vase");

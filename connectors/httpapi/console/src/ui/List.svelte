@@ -11,11 +11,9 @@
     from: Poll<{ items: T[]; next?: string; since?: string | null }>;
     key?: (item: T) => string;
     empty: string;
-    /** For an excerpt: the address of the whole list. */
-    more?: string;
     row: Snippet<[T]>;
   }
-  let { from, key, empty, more, row }: Props = $props();
+  let { from, key, empty, row }: Props = $props();
 </script>
 
 <Loaded {from}>
@@ -23,6 +21,6 @@
     <!-- Rows must not shift while somebody aims at one. -->
     <div role="presentation" onpointermove={from.postpone}><Table rows={page.items} {key} {empty} {row} /></div>
     {#if page.since}<p class="padded muted">This list is complete only from <Time at={page.since} />.</p>{/if}
-    {#if !more}<Pager next={page.next} />{:else if page.next}<div class="padded"><a href={more}>Show all</a></div>{/if}
+    <Pager next={page.next} />
   {/snippet}
 </Loaded>

@@ -37,11 +37,7 @@
     onfocusout={releaseRows}
   >
     <Loaded from={earlier}>
-      <Table
-        rows={held ?? latest}
-        key={(entry) => entry.id}
-        empty="No decisions yet. Send an order, and it appears here at once."
-      >
+      <Table rows={held ?? latest} empty="No decisions yet. Send an order, and it appears here at once.">
         {#snippet row(entry)}
           <Cell label="Order"><Ref kind="order" id={entry.order} /></Cell><Cell label="Outcome">
             <Badge code={entry.outcome} />

@@ -9,15 +9,10 @@
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
 
-  let { from, more }: { from: Poll<Answer<"/v1/orders">>; more?: string } = $props();
+  let { from }: { from: Poll<Answer<"/v1/orders">> } = $props();
 </script>
 
-<List
-  {from}
-  {more}
-  key={(order) => order.order}
-  empty={more ? "No orders yet." : "No order matches. Clear a filter, or choose another outcome."}
->
+<List {from} key={(order) => order.order} empty="No order matches. Clear a filter, or choose another outcome.">
   {#snippet row(order)}
     <Cell label="Order" wide><Ref kind="order" id={order.order} /></Cell>
     <Cell label="Outcome">
