@@ -55,9 +55,12 @@
               </li>{/each}
           </ul>
         </Card>{/if}
-      {#if alert.levels.length}<Card title="Who was told">
+      {#if alert.offer && summary?.customer}<Card title="Who was told">
           <ol class="padded">
-            {#each alert.levels as { time, to }, index (index)}<Moment title={nameCode(to.role || to.medium)} at={time}>
+            {#each [{ time: alert.time, to: alert.offer.to }, ...alert.levels] as { time, to }, index (index)}<Moment
+                title={nameCode(to.role || to.medium)}
+                at={time}
+              >
                 <Ref kind="staff" id={to.staff} />
               </Moment>{/each}
           </ol>
