@@ -258,7 +258,7 @@ type statusAnswer struct {
 	Groups   []groupStatus `v:"groups"`
 	Knows    uint64        `v:"knows"`
 	Alarms   []alarm       `v:"alarms" since:"feature.NodeAlarms"`
-	Inputs   []readInput   `v:"inputs" since:"feature.Lists"`
+	Inputs   []readInput   `v:"inputs" since:"feature.PeerInputs"`
 }
 
 type readInput struct {

@@ -600,7 +600,7 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if e.Level() >= feature.NodeAlarms {
 			e.End(e.Fields(1).Structs(e, len(x.Alarms), func(i int) state.Visitable { return &x.Alarms[i] }))
 		}
-		if e.Level() >= feature.Lists {
+		if e.Level() >= feature.PeerInputs {
 			e.End(e.Fields(1).Structs(e, len(x.Inputs), func(i int) state.Visitable { return &x.Inputs[i] }))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
@@ -610,7 +610,7 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if d.Level() >= feature.NodeAlarms {
 			state.VisitStructs(v, "alarms", &x.Alarms)
 		}
-		if d.Level() >= feature.Lists {
+		if d.Level() >= feature.PeerInputs {
 			state.VisitStructs(v, "inputs", &x.Inputs)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
@@ -618,7 +618,7 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if b.Level() >= feature.NodeAlarms {
 			b.Add(5).AddStructs(len(x.Alarms), func(i int) state.Visitable { return &x.Alarms[i] })
 		}
-		if b.Level() >= feature.Lists {
+		if b.Level() >= feature.PeerInputs {
 			b.Add(5).AddStructs(len(x.Inputs), func(i int) state.Visitable { return &x.Inputs[i] })
 		}
 	} else {
@@ -632,7 +632,7 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if v.Level() >= feature.NodeAlarms {
 			state.VisitStructs(v, "alarms", &x.Alarms)
 		}
-		if v.Level() >= feature.Lists {
+		if v.Level() >= feature.PeerInputs {
 			state.VisitStructs(v, "inputs", &x.Inputs)
 		}
 	}

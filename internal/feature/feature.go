@@ -108,6 +108,7 @@ const (
 	OrderChanges      = 6 // an order may be picked, readdressed, reopened, and edited by any source that says so
 	OrderKeepsBuyer   = 6 // an order keeps its buyer itself, instead of a case
 	PackedRankers     = 6 // a stored profile may hold its ranker packed
+	PeerInputs        = 6 // a node's status tells its peers of the inputs that it reads
 	PendingSales      = 6 // bestsellers collect a few sales before they count them
 	OrderOptions      = 6 // an order may name a store, a delivery service and a reservation, and say that it edits or reopens
 	Pickups           = 6 // an order may be collected at a store
@@ -120,6 +121,7 @@ const (
 	ShipmentsAsSent   = 6 // a shipment is booked as it happened, whatever was reserved, and may be voided
 	ShortCases        = 6 // the case of a purchase that is kept no longer than an order takes the order's cheaper row
 	Statistics        = 6 // sales, returns, feedback and empty searches are summed by day, and a return may give its reason
+	ShownLinks        = 6 // a home answers with a customer's links
 	SteppedShortfalls = 6 // a call may meet a shortfall that an earlier call has left to its timer
 	StockAlertLookup  = 6 // stock alerts are kept, and can be looked up by id
 	SupplierOrders    = 6 // goods that are ordered from a supplier are dated supply

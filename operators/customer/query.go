@@ -13,8 +13,8 @@ import (
 
 // Question asks for the customer of an identifier.
 type Question struct {
-	Identifier string `v:"identifier"`                  // its key
-	Links      bool   `v:"links" since:"feature.Lists"` // also list the links
+	Identifier string `v:"identifier"`                       // its key
+	Links      bool   `v:"links" since:"feature.ShownLinks"` // also list the links
 }
 
 // View answers a [Question]. Building it only reads the home.
@@ -26,8 +26,8 @@ type View struct {
 	Moved       string                `v:"moved"`       // the identifier's new home; nothing else is set then
 
 	Segments   []string    `v:"segments" since:"feature.Segments" rare:"true"`
-	Links      []ShownLink `v:"links" since:"feature.Lists" rare:"true"`
-	LinksTotal int64       `v:"links_total" since:"feature.Lists" rare:"true"`
+	Links      []ShownLink `v:"links" since:"feature.ShownLinks" rare:"true"`
+	LinksTotal int64       `v:"links_total" since:"feature.ShownLinks" rare:"true"`
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {

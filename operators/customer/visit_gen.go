@@ -1066,22 +1066,22 @@ func (x *Days) Visit(v state.Visitor) {
 func (x *Question) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Identifier))
-		if e.Level() >= feature.Lists {
+		if e.Level() >= feature.ShownLinks {
 			e.End(e.Fields(1).Bool(x.Links))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Identifier)
-		if d.Level() >= feature.Lists {
+		if d.Level() >= feature.ShownLinks {
 			d.Fields(1).Bool(&x.Links)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.Identifier))
-		if b.Level() >= feature.Lists {
+		if b.Level() >= feature.ShownLinks {
 			b.Add(1)
 		}
 	} else {
 		v.String("identifier", &x.Identifier)
-		if v.Level() >= feature.Lists {
+		if v.Level() >= feature.ShownLinks {
 			v.Bool("links", &x.Links)
 		}
 	}
@@ -1094,7 +1094,7 @@ func (x *View) Visit(v state.Visitor) {
 		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
 			e.End(e.Fields(1).Strings(e, x.Segments))
 		}
-		if e.Level() >= feature.Lists && (len(x.Links) > 0 || x.LinksTotal != 0) {
+		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0) {
 			e.End(e.Fields(2).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
@@ -1106,7 +1106,7 @@ func (x *View) Visit(v state.Visitor) {
 		if d.Level() >= feature.Segments && d.VisitsRare(false) {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
-		if d.Level() >= feature.Lists && d.VisitsRare(false) {
+		if d.Level() >= feature.ShownLinks && d.VisitsRare(false) {
 			state.VisitStructs(v, "links", &x.Links)
 			d.Fields(1).Int(&x.LinksTotal)
 		}
@@ -1116,7 +1116,7 @@ func (x *View) Visit(v state.Visitor) {
 		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
 			b.Add(5).AddStrings(x.Segments)
 		}
-		if b.Level() >= feature.Lists && (len(x.Links) > 0 || x.LinksTotal != 0) {
+		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0) {
 			b.Add(14).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
 		}
 	} else {
@@ -1128,7 +1128,7 @@ func (x *View) Visit(v state.Visitor) {
 		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Lists && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0) {
+		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0) {
 			state.VisitStructs(v, "links", &x.Links)
 			v.Int("links_total", &x.LinksTotal)
 		}
