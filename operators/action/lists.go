@@ -118,7 +118,7 @@ func describeStockAlert(a *event.StockAlert, decimals int64) string {
 	case event.AlertDeliveryMismatch:
 		return "What passed the dock door differs from " + cmp.Or(a.Document, "every document") + "."
 	case event.AlertReplenish:
-		return "The stock will run out. Order " + units(a.Quantity) + "."
+		return "The stock will run out. Reorder " + units(a.Quantity) + "."
 	case event.AlertSlowSeller:
 		return "The stock of " + units(a.Here) + " hardly sells."
 	case event.AlertPriceDiverges:

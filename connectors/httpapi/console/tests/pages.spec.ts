@@ -98,9 +98,11 @@ test("stock is listed in pages, and by place with shelves and counts", async ({ 
   await checkView(page);
   await clickLink(page, "Scores");
   await expect(page.getByText("Execution score")).toBeVisible();
+  await checkView(page);
   await clickLink(page, "Counts");
   await clickLink(page, "spring");
   await expect(findCard(page, "What was counted")).toBeVisible();
+  await checkView(page);
 });
 
 test("a customer has a timeline, a value, links and a next action", async ({ page }) => {
@@ -116,6 +118,7 @@ test("a customer has a timeline, a value, links and a next action", async ({ pag
   await checkView(page);
   await clickLink(page, /^V-/);
   await expect(findRow(page, "V-")).toContainText("CNY");
+  await checkView(page);
 });
 
 test("a theft from before the page was opened is acknowledged", async ({ page, shop }) => {
@@ -136,6 +139,7 @@ test("an alert about a customer says why this action", async ({ page }) => {
   await clickLink(page, "Tell a guide");
   await expect(findCard(page, "Why this action")).toContainText("Tell a guide");
   await expect(findCard(page, "Who was told")).toContainText("lin");
+  await checkView(page);
 });
 
 test("the ids of a contact and of a decision lead to them", async ({ page, shop }) => {
@@ -143,6 +147,7 @@ test("the ids of a contact and of a decision lead to them", async ({ page, shop 
   await clickLink(page, /^K-/);
   await expectTitle(page, /^Contact K-/);
   await expect(findRow(page, "K-")).toBeVisible();
+  await checkView(page);
   const [{ id }] = (await callApi(`${shop}/v1/orders/F-0000`)).decisions;
   await page.goto(`${shop}/#/decisions/${id}`);
   await expectTitle(page, "Order F-0000");

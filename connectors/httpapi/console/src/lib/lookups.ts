@@ -21,3 +21,13 @@ export async function findCustomerId(type: string, value: string): Promise<strin
   if (!answer?.customer) throw new Error("No customer has this identifier. Check its kind and its spelling.");
   return answer.customer;
 }
+
+/** A list finds ids only by their start. This reads its pages until one has the very id. */
+export async function findExact<T>(
+  readPage: (after?: string) => Promise<{ items: T[]; next?: string }>,
+  isWanted: (item: T) => boolean,
+): Promise<{ items: T[] }> {
+  let page = await readPage();
+  while (page.next && !page.items.some(isWanted)) page = await readPage(page.next);
+  return { items: page.items.filter(isWanted) };
+}

@@ -5,7 +5,7 @@ interface Options {
   /** The pause between two reads; 0 reads once. */
   everyMs?: number;
   /** The answer can name customers. While that is audited, only a person's wish reads it again. */
-  personal?: boolean;
+  personal?: boolean | (() => boolean);
 }
 
 /** Only reads that a person waits for are linearizable, because those make the node write. */
@@ -15,7 +15,8 @@ type Load<T> = (consistency: "linearizable" | "stale") => Promise<T>;
 export class Poll<T> {
   value = $state.raw<T>();
   error = $state.raw<Error>();
-  readonly isAudited: boolean;
+  #personal: Options["personal"];
+  #reading = false;
   #load: Load<T>;
   #everyMs: number;
   #timer?: number;
@@ -24,9 +25,9 @@ export class Poll<T> {
 
   /** Starts over whenever state changes that `load` reads before its first await. */
   constructor(load: Load<T>, { everyMs = 5000, personal = false }: Options = {}) {
-    this.isAudited = personal && session.hasRole("customers") && Boolean(session.caller?.audited);
+    this.#personal = personal;
     this.#load = load;
-    this.#everyMs = this.isAudited ? 0 : everyMs;
+    this.#everyMs = everyMs;
     $effect(() => {
       this.value = this.error = undefined;
       this.#stopped = false;
@@ -40,6 +41,11 @@ export class Poll<T> {
     });
   }
 
+  get isAudited(): boolean {
+    const personal = typeof this.#personal === "function" ? this.#personal() : this.#personal;
+    return Boolean(personal && session.hasRole("customers") && session.caller?.audited);
+  }
+
   refresh = () => this.#read("linearizable");
 
   /** Begins the pause before the next read anew. */
@@ -49,14 +55,16 @@ export class Poll<T> {
   };
 
   #repeat = () => {
-    if (this.#everyMs && !document.hidden) void this.#read("stale");
+    if (this.#everyMs && !this.isAudited && !this.#reading && !document.hidden) void this.#read("stale");
   };
 
   async #read(consistency: Parameters<Load<T>>[0]) {
     clearTimeout(this.#timer);
     const round = ++this.#round;
+    this.#reading = true;
     const [result] = await Promise.allSettled([this.#load(consistency)]);
     if (this.#stopped || round !== this.#round) return;
+    this.#reading = false;
     if (result.status === "fulfilled") this.value = result.value;
     this.error = result.status === "rejected" ? toError(result.reason) : undefined;
     // What is gone, such as an erased customer, must not stay on the screen.

@@ -83,3 +83,15 @@ export function chooseTone(code: string): Tone {
 }
 
 export const salesChannels = ["own_online", "own_store", "franchise_store", "marketplace", "social"] as const;
+
+export const identifierTypes = [
+  "loyalty",
+  "phone",
+  "email",
+  "account",
+  "wechat_openid",
+  "weibo",
+  "device",
+  "cookie",
+  "payment_token",
+];

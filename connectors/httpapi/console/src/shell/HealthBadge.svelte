@@ -7,7 +7,7 @@
   const worst = $derived(cluster.value?.problems?.[0]);
 </script>
 
-{#if cluster.value}<a href={linkTo("cluster")}>
+{#if cluster.value || cluster.error}<a href={linkTo("cluster")}>
     {#if cluster.error}<Badge tone="bad" text="State unknown" />{:else if worst}<Badge
         {...severities[worst.severity]}
       />{:else}<Badge tone="good" text="Cluster healthy" />{/if}

@@ -3,6 +3,7 @@ import { get } from "$lib/api";
 import { findCustomerId } from "$lib/lookups";
 import { findLink, type RefKind } from "$lib/references";
 import { session } from "$lib/session.svelte";
+import { identifierTypes } from "$lib/words";
 
 export interface Match {
   kind: string;
@@ -10,10 +11,11 @@ export interface Match {
   link: string | (() => Promise<string>);
 }
 
-/** Finds the things whose id begins with the text. What looks like a person's identifier is put into no address. */
+/** Finds the things whose id begins with the text. An e-mail address, +… or KIND:… is put into no address. */
 export async function findMatches(text: string): Promise<Match[]> {
   if (!text || !session.isRetail) return [];
-  if (/^\+|[:@]/.test(text)) return session.allows("/v1/actions", "post") ? [matchCustomer(text)] : [];
+  const customers = /^\+|[:@]/.test(text) && session.allows("/v1/actions", "post") ? [matchCustomer(text)] : [];
+  if (/^\+|@/.test(text) || identifierTypes.some((type) => text.startsWith(`${type}:`))) return customers;
   const query = { prefix: text, limit: 5, consistency: "stale" } as const;
   const sources: [RefKind, () => Promise<string[]>][] = [
     ["order", async () => (await get("/v1/orders", query)).items.map((item) => item.order)],
@@ -28,7 +30,7 @@ export async function findMatches(text: string): Promise<Match[]> {
   const searches = sources
     .filter(([kind]) => findLink(kind, text))
     .map(async ([kind, list]) => (await list()).map((id) => ({ kind, text: id, link: findLink(kind, id) ?? "" })));
-  const matches: Match[] = (await Promise.all(searches)).flat();
+  const matches: Match[] = [...(await Promise.all(searches)).flat(), ...customers];
   // The lists above may be some seconds behind, but the page of orders is not.
   if (session.allows("/v1/orders"))
     matches.push({

@@ -2,14 +2,21 @@
 <script lang="ts">
   import { type RefKind, findLink, shortenId } from "$lib/references";
 
-  let { kind, id, text }: { kind: RefKind; id: string | string[]; text?: string } = $props();
+  let {
+    kind,
+    id,
+    text,
+    query = "",
+  }: { kind: RefKind; id: string | string[]; text?: string; query?: string } = $props();
   const ids = $derived([...new Set([id].flat())].filter(Boolean));
 </script>
 
 <span class="ids">
   {#each ids as each (each)}
     {const href = $derived(findLink(kind, each))}
-    <svelte:element this={href ? "a" : "span"} {href} title={each}>{text ?? shortenId(each)}</svelte:element>
+    <svelte:element this={href ? "a" : "span"} href={href && href + query} title={each}>
+      {text ?? shortenId(each)}
+    </svelte:element>
   {:else}<span class="muted">–</span>{/each}
 </span>
 

@@ -5,7 +5,7 @@
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { reportOutcome } from "$lib/toast.svelte";
-  import { nameCode } from "$lib/words";
+  import { nameCode, identifierTypes } from "$lib/words";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
   import Cell from "$ui/Cell.svelte";
@@ -19,7 +19,6 @@
     (consistency) => get("/v1/customers", { ...route.paging, stage: route.filter("stage"), consistency }),
     { personal: true },
   );
-  const types = ["loyalty", "phone", "email", "account", "wechat_openid", "device", "cookie"];
   let type = $state("loyalty");
   let value = $state("");
 
@@ -40,7 +39,7 @@
     <label>
       Kind
       <select bind:value={type}>
-        {#each types as code (code)}<option value={code}>{nameCode(code)}</option>{/each}
+        {#each identifierTypes as code (code)}<option value={code}>{nameCode(code)}</option>{/each}
       </select>
     </label>
     <label>

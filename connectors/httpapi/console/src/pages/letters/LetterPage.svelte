@@ -29,7 +29,7 @@
 <Page title={nameCode(answer.value?.code ?? "dead_letter")} about="Dead letter {id}">
   {#snippet actions()}{#if answer.value}<Redrive
         {id}
-        ondone={() => route.open(linkTo("dead-letters"))}
+        ondone={() => route.id === answer.value?.id && route.open(linkTo("dead-letters"))}
       />{/if}{/snippet}
   <Loaded from={answer}>
     {#snippet children({ cause, ...letter })}<Advice code={letter.code} />

@@ -13,11 +13,8 @@
   };
 
   async function redriveLetter() {
-    const {
-      outcome,
-      code = "",
-      detail,
-    } = await post("/v1/dead-letters/{id}/redrive", { params: { id } }).finally(ondone);
+    const { outcome, code = "", detail } = await post("/v1/dead-letters/{id}/redrive", { params: { id } });
+    await ondone();
     const success = successes[outcome];
     if (success) return success;
     throw new Error(

@@ -28,7 +28,12 @@
           <TriangleAlertIcon size={16} />
           <div>
             <Ref kind="alert" id={alert.id} text={nameCode(alert.kind)} />
-            <p><small>{[alert.sku, alert.location].filter(Boolean).join(" at ")} · <Time at={alert.time} /></small></p>
+            <p>
+              <small>
+                {#if alert.sku}<Ref kind="item" id={alert.sku} /> at{/if}
+                <Ref kind="place" id={alert.location} /> · <Time at={alert.time} />
+              </small>
+            </p>
           </div>
         </li>{:else}<li class="muted">No alert about stock or stores is open.</li>{/each}
     </ul>

@@ -11,16 +11,18 @@
   import Tabs from "$ui/Tabs.svelte";
   import OrderList from "./OrderList.svelte";
 
-  const orders = new Poll((consistency) =>
-    get("/v1/orders", {
-      ...route.paging,
-      consistency,
-      state: route.filter("state"),
-      location: route.filter("location"),
-      sku: route.filter("sku"),
-      channel: route.filter("channel"),
-      customer: route.filter("customer"),
-    }),
+  const orders = new Poll(
+    (consistency) =>
+      get("/v1/orders", {
+        ...route.paging,
+        consistency,
+        state: route.filter("state"),
+        location: route.filter("location"),
+        sku: route.filter("sku"),
+        channel: route.filter("channel"),
+        customer: route.filter("customer"),
+      }),
+    { personal: () => Boolean(route.query.customer) },
   );
 </script>
 

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { get } from "$lib/api";
   import { formatMoney } from "$lib/format";
+  import { findExact } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import Card from "$ui/Card.svelte";
@@ -14,12 +15,12 @@
 
   let { id }: { id?: string } = $props();
   const sales = new Poll((consistency) =>
-    get("/v1/sales", {
-      ...route.paging,
-      prefix: id ?? route.query.prefix,
-      location: route.filter("location"),
-      consistency,
-    }),
+    id
+      ? findExact(
+          (after) => get("/v1/sales", { prefix: id, after, limit: 1000, consistency }),
+          (sale) => sale.receipt === id,
+        )
+      : get("/v1/sales", { ...route.paging, location: route.filter("location"), consistency }),
   );
 </script>
 

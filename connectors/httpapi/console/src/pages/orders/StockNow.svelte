@@ -18,6 +18,7 @@
   {#each places.slice(0, 6) as place, index (index)}<p>
       <Ref kind="place" id={place.location} /> has {describeHolding(place, decimals)}
     </p>{:else}<p>No place has any now.</p>{/each}
+  {#if places.length > 6}<p><Ref kind="item" id={sku} text="All {places.length} places" /></p>{/if}
   {#each listInbound(stock.value) as delivery, index (index)}<p>
       {formatQuantity(delivery.quantity, decimals)} on the way to <Ref kind="place" id={delivery.location} />
     </p>{/each}

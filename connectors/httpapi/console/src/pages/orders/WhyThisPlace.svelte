@@ -46,6 +46,7 @@
           kind="policy"
           id={decision.policy.name}
           text="version {decision.policy.version} of the policy"
+          query="?version={decision.policy.version}"
         />. The plan that serves the most wins, and among those the cheapest. {formatSentence(decision.bound)}
       </small>
     </p>

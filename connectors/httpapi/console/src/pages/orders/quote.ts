@@ -16,6 +16,8 @@ async function buildLine(line: number, query: Query) {
   const decimals = product?.decimals ?? 0;
   const quantity = Number((Number(query[`quantity${line}`] ?? 1) * 10 ** decimals).toFixed(3));
   if (!Number.isInteger(quantity)) throw new ApiError(422, `The item ${sku} is not sold in such fractions.`);
+  if (product?.currency && product.currency !== query.currency?.toUpperCase())
+    throw new ApiError(422, `The item ${sku} is priced in ${product.currency}. Choose that currency.`);
   return { line, sku, quantity, decimals, unit_price: product?.price ?? "1" };
 }
 

@@ -36,8 +36,11 @@ export function explainReason(reason: string): string {
     formatSentence(
       reason
         .replace(/^(?:rule|pool|franchise):(.+)/, "the policy’s rule “$1” forbids it")
-        .replace(/^dearer by ([\d.]+)/, (_, amount: string) => `it costs ${formatMoney(amount)} more`)
-        .replace(/^fills (\d+) of (\d+) alone/, "it has only $1 of the $2 units"),
+        .replace(
+          /^dearer by ([\d.]+)/,
+          (_, amount: string) => `it costs ${Number(amount) < 0.005 ? "slightly" : formatMoney(amount)} more`,
+        )
+        .replace(/^fills (\d+) of (\d+) alone/, "alone it could serve only $1 of the order’s $2 units"),
     )
   );
 }
@@ -50,7 +53,6 @@ const termNames: [keyof Terms, string][] = [
   ["acceptance", "Risk of rejection"],
   ["rules", "Policy rules"],
   ["opportunity", "Lost sales"],
-  ["markdown", "Markdown"],
 ];
 
 /** The parts of a cost, always in the same order, so that each has the same colour in every bar. */

@@ -33,10 +33,10 @@
         currency: row?.[currencyAt],
       };
     });
-    const chosen = isOverTime ? bars.slice(-maxBars) : bars.sort((a, b) => b.size - a.size).slice(0, maxBars);
-    return [...new Set(chosen.map((bar) => bar.currency))].map((currency) =>
-      chosen.filter((bar) => bar.currency === currency),
-    );
+    return [...new Set(bars.map((bar) => bar.currency))].map((currency) => {
+      const own = bars.filter((bar) => bar.currency === currency);
+      return isOverTime ? own.slice(-maxBars) : own.sort((a, b) => b.size - a.size).slice(0, maxBars);
+    });
   }
 </script>
 

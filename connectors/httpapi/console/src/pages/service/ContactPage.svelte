@@ -5,4 +5,4 @@
   let { id }: { id: string } = $props();
 </script>
 
-<Page title="Contact {id}"><Contacts prefix={id} /></Page>
+<Page title="Contact {id}"><Contacts {id} /></Page>

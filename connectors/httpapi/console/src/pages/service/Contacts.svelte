@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
+  import { findExact } from "$lib/lookups";
   import { Poll } from "$lib/poll.svelte";
   import { route } from "$lib/route.svelte";
   import { nameCode } from "$lib/words";
@@ -10,9 +11,14 @@
   import Ref from "$ui/Ref.svelte";
   import Time from "$ui/Time.svelte";
 
-  let { agent, prefix }: { agent?: string[]; prefix?: string } = $props();
+  let { agent, id }: { agent?: string[]; id?: string } = $props();
   const contacts = new Poll((consistency) =>
-    get("/v1/contacts", { ...route.paging, prefix, agent, state: route.filter("state"), consistency }),
+    id
+      ? findExact(
+          (after) => get("/v1/contacts", { prefix: id, after, limit: 1000, consistency }),
+          (each) => each.contact === id,
+        )
+      : get("/v1/contacts", { ...route.paging, agent, state: route.filter("state"), consistency }),
   );
 </script>
 

@@ -16,7 +16,7 @@
   {#snippet row({ decimals, ...item })}
     <Cell label="Item" wide>
       <Ref kind="item" id={item.sku} />
-      {#if item.atp <= 0}<Badge tone="bad" text="Sold out" />{/if}
+      {#if item.atp <= 0}<Badge tone="bad" text="None free" />{/if}
     </Cell>
     <Cell label="In the book" value={item.on_hand} {decimals} /><Cell
       label="Promised"
