@@ -3,6 +3,7 @@ package acceptance
 import (
 	"bufio"
 	"bytes"
+	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -140,6 +141,12 @@ func (s *spec) judge(op *operation, a *answer) (faults []string) {
 		if a.header.Get(name) == "" {
 			faults = append(faults, "the header "+name+" is missing")
 		}
+	}
+	if media == "text/csv" {
+		if rows, err := csv.NewReader(bytes.NewReader(a.body)).ReadAll(); err != nil || len(rows) < 2 {
+			faults = append(faults, fmt.Sprintf("CSV of %d rows, %v; want a header and a row", len(rows), err))
+		}
+		return faults
 	}
 	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(a.body))
 	if err != nil {
