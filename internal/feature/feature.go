@@ -75,6 +75,7 @@ const (
 // Level 6 is not released yet. New gates join this group.
 const (
 	BacklogPacing     = 6 // log time follows a backlog, and groups keep pace with each other
+	BidPrices         = 6 // an allocation policy may price a unit by the later orders that could use it
 	Blocks            = 6 // the core keeps its queues in rows of many items, and inline rows with their key's timers
 	BuyerLeavesAfter  = 6 // a sale without EPCs covers the first tags that leave after it
 	CompactOrders     = 6 // orders and their decisions are stored in short rows, and larger orders ask directly
@@ -85,6 +86,7 @@ const (
 	Bundles           = 6 // a product may be without stock, or a bundle of others
 	Deficits          = 6 // every addition to a shelf first settles what was taken below zero
 	DeliveryServices  = 6 // delivery services give decisions their dates, and a location may be closed on some days
+	DemandPosterior   = 6 // proposals rest on a forecast with a spread, and are silent on thin evidence
 	EPCISContainers   = 6 // an object is in one container at a time
 	EPCISDoubts       = 6 // EPCIS goods that cannot be booked give a dead letter
 	EPCISEventIDs     = 6 // an eventID tells equal EPCIS events apart, and leads a declaration to its event
@@ -113,6 +115,7 @@ const (
 	OrderOptions      = 6 // an order may name a store, a delivery service and a reservation, and say that it edits or reopens
 	Pickups           = 6 // an order may be collected at a store
 	PlaceScores       = 6 // a place is scored for its service and its execution
+	Recommendations   = 6 // neighbours of products are taken, and a customer is recommended items that are in stock
 	Reservations      = 6 // stock may be reserved without a sale, for an order to take over
 	Segments          = 6 // a policy may define segments of customers, and have them followed on a topic
 	ServiceRouting    = 6 // a service contact is routed to an agent, a robot or a queue
@@ -131,5 +134,6 @@ const (
 	Tombstones        = 6 // ended claims and booked documents are remembered by their hashes
 	Traits            = 6 // a customer may have coarse traits, which action rules can read
 	UnitsSinceCount   = 6 // a shelf's items show what came and went since their count
+	Worklists         = 6 // proposals are ranked into a list per place and day, and can be answered
 	ZoneNames         = 6 // Windows' names of time zones are taken, and an unknown zone is refused
 )
