@@ -103,4 +103,8 @@ type ProposalsPolicy struct {
 	PriceStep   state.Decimal `v:"price_step"`      // share by which a price should change
 	PriceSpread state.Decimal `v:"price_spread"`    // share of the lowest price by which channels may differ
 	MinDemand   int64         `v:"min_demand"`      // in a catchment in 28 days, for a suggestion
+
+	ServiceLevel state.Decimal `v:"service_level" since:"feature.DemandPosterior" rare:"true"` // the chance that stock lasts as long as it should; 0 means 0.9
+	MinEvidence  int64         `v:"min_evidence" since:"feature.DemandPosterior" rare:"true"`  // fewer separate orders and sales prove no shortage; 0 means 8
+	PlainAverage bool          `v:"plain_average" since:"feature.DemandPosterior" rare:"true"` // true takes average sales for certain, however few they are
 }

@@ -25,6 +25,9 @@ type Outlook struct {
 	Surplus   int64         `v:"surplus"` // units that will be left
 
 	OnOrder int64 `v:"on_order" since:"feature.SupplierOrders" rare:"true"` // of one place: units that suppliers will deliver in time
+
+	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // low, medium or high
+	Demands    int64  `v:"demands" since:"feature.DemandPosterior" rare:"true"`    // the separate orders and sales that the pace rests on
 }
 
 // TransferSuggested ("transfer.suggested") proposes to move goods to a place that runs short.
@@ -62,6 +65,8 @@ type AssortmentSuggested struct {
 	Asked    int64  `v:"asked"`
 	Searched int64  `v:"searched"`
 	Expected int64  `v:"expected"` // the sum of these three
+
+	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // low, medium or high
 }
 
 // Kinds of price and assortment suggestions.
@@ -106,6 +111,8 @@ type StockPosition struct {
 	InTransit int64  `v:"in_transit"`
 	Supplied  int64  `v:"supplied"` // net of all but sales and returns, with what is in transit
 	Sold      int64  `v:"sold"`     // or reserved, less returns
+
+	Demands int64 `v:"demands" since:"feature.DemandPosterior" rare:"true"` // a meter of the separate orders and sales in Sold
 }
 
 // DemandObserved ("demand.observed", key [DemandObserved.Origin]) is demand that a store might have

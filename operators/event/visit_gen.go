@@ -4233,12 +4233,21 @@ func (x *ProposalsPolicy) Visit(v state.Visitor) {
 		e.End(e.Fields(16).Bool(x.Enabled).Int(int64(x.MinPause)).Int(int64(x.MaxPause)).Int(int64(x.PaceWindow)).Int(x.MinSold).Int(int64(x.LeadTime)).
 			Int(int64(x.ShortBelow)).Int(int64(x.Cover)).Int(int64(x.DonorKeeps)).Int(x.MinTransfer).Int(int64(x.SlowAfter)).Int(int64(x.SlowCover)).
 			Int(int64(x.RemoveAfter)).Int(int64(x.PriceStep)).Int(int64(x.PriceSpread)).Int(x.MinDemand))
+		if e.Level() >= feature.DemandPosterior && (x.ServiceLevel != 0 || x.MinEvidence != 0 || x.PlainAverage) {
+			e.End(e.Fields(3).Int(int64(x.ServiceLevel)).Int(x.MinEvidence).Bool(x.PlainAverage))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(16).Bool(&x.Enabled).Int((*int64)(&x.MinPause)).Int((*int64)(&x.MaxPause)).Int((*int64)(&x.PaceWindow)).Int(&x.MinSold).Int((*int64)(&x.LeadTime)).
 			Int((*int64)(&x.ShortBelow)).Int((*int64)(&x.Cover)).Int((*int64)(&x.DonorKeeps)).Int(&x.MinTransfer).Int((*int64)(&x.SlowAfter)).Int((*int64)(&x.SlowCover)).
 			Int((*int64)(&x.RemoveAfter)).Int((*int64)(&x.PriceStep)).Int((*int64)(&x.PriceSpread)).Int(&x.MinDemand)
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.ServiceLevel)).Int(&x.MinEvidence).Bool(&x.PlainAverage)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(136)
+		if b.Level() >= feature.DemandPosterior && (x.ServiceLevel != 0 || x.MinEvidence != 0 || x.PlainAverage) {
+			b.Add(19)
+		}
 	} else {
 		v.Bool("enabled", &x.Enabled)
 		v.Time("min_pause_us", &x.MinPause)
@@ -4256,6 +4265,11 @@ func (x *ProposalsPolicy) Visit(v state.Visitor) {
 		v.Decimal("price_step", &x.PriceStep)
 		v.Decimal("price_spread", &x.PriceSpread)
 		v.Int("min_demand", &x.MinDemand)
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.ServiceLevel != 0 || x.MinEvidence != 0 || x.PlainAverage) {
+			v.Decimal("service_level", &x.ServiceLevel)
+			v.Int("min_evidence", &x.MinEvidence)
+			v.Bool("plain_average", &x.PlainAverage)
+		}
 	}
 }
 
@@ -4290,8 +4304,11 @@ func (x *DeclaredTrait) Visit(v state.Visitor) {
 func (x *Outlook) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).Int(x.Free).Int(x.InTransit).Int(int64(x.PerDay)).Int(int64(x.RunsOut)).Int(int64(x.Until)).String(x.Campaign).Int(x.AtRisk).Int(x.Surplus))
-		if e.Level() >= feature.SupplierOrders && (x.OnOrder != 0) {
+		if e.Level() >= feature.SupplierOrders && (x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0) {
 			e.End(e.Fields(1).Int(x.OnOrder))
+		}
+		if e.Level() >= feature.DemandPosterior && (x.Confidence != "" || x.Demands != 0) {
+			e.End(e.Fields(2).String(x.Confidence).Int(x.Demands))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).Int(&x.Free).Int(&x.InTransit).Int((*int64)(&x.PerDay)).Int((*int64)(&x.RunsOut)).Int((*int64)(&x.Until)).String(&x.Campaign).Int(&x.AtRisk).
@@ -4299,10 +4316,16 @@ func (x *Outlook) Visit(v state.Visitor) {
 		if d.Level() >= feature.SupplierOrders && d.VisitsRare(false) {
 			d.Fields(1).Int(&x.OnOrder)
 		}
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Confidence).Int(&x.Demands)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(68 + len(x.Campaign))
-		if b.Level() >= feature.SupplierOrders && (x.OnOrder != 0) {
+		if b.Level() >= feature.SupplierOrders && (x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.DemandPosterior && (x.Confidence != "" || x.Demands != 0) {
+			b.Add(14 + len(x.Confidence))
 		}
 	} else {
 		v.Int("free", &x.Free)
@@ -4313,8 +4336,12 @@ func (x *Outlook) Visit(v state.Visitor) {
 		v.String("campaign", &x.Campaign)
 		v.Int("at_risk", &x.AtRisk)
 		v.Int("surplus", &x.Surplus)
-		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, x.OnOrder != 0) {
+		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, x.OnOrder != 0 || x.Confidence != "" || x.Demands != 0) {
 			v.Int("on_order", &x.OnOrder)
+		}
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Confidence != "" || x.Demands != 0) {
+			v.String("confidence", &x.Confidence)
+			v.Int("demands", &x.Demands)
 		}
 	}
 }
@@ -4362,10 +4389,19 @@ func (x *PriceSuggested) Visit(v state.Visitor) {
 func (x *AssortmentSuggested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Kind).String(x.Location).String(x.SKU).String(x.Query).Int(x.Here).Int(x.Online).Int(x.Asked).Int(x.Searched).Int(x.Expected))
+		if e.Level() >= feature.DemandPosterior && (x.Confidence != "") {
+			e.End(e.Fields(1).String(x.Confidence))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.Kind).String(&x.Location).String(&x.SKU).String(&x.Query).Int(&x.Here).Int(&x.Online).Int(&x.Asked).Int(&x.Searched).Int(&x.Expected)
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Confidence)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(65 + len(x.Kind) + len(x.Location) + len(x.SKU) + len(x.Query))
+		if b.Level() >= feature.DemandPosterior && (x.Confidence != "") {
+			b.Add(5 + len(x.Confidence))
+		}
 	} else {
 		v.String("kind", &x.Kind)
 		v.String("location", &x.Location)
@@ -4376,6 +4412,9 @@ func (x *AssortmentSuggested) Visit(v state.Visitor) {
 		v.Int("asked", &x.Asked)
 		v.Int("searched", &x.Searched)
 		v.Int("expected", &x.Expected)
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Confidence != "") {
+			v.String("confidence", &x.Confidence)
+		}
 	}
 }
 
@@ -4446,10 +4485,19 @@ func (x *PositionsReported) Visit(v state.Visitor) {
 func (x *StockPosition) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Location).String(x.Pool).Int(x.Free).Int(x.InTransit).Int(x.Supplied).Int(x.Sold))
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+			e.End(e.Fields(1).Int(x.Demands))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Location).String(&x.Pool).Int(&x.Free).Int(&x.InTransit).Int(&x.Supplied).Int(&x.Sold)
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Demands)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(46 + len(x.Location) + len(x.Pool))
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("pool", &x.Pool)
@@ -4457,6 +4505,9 @@ func (x *StockPosition) Visit(v state.Visitor) {
 		v.Int("in_transit", &x.InTransit)
 		v.Int("supplied", &x.Supplied)
 		v.Int("sold", &x.Sold)
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0) {
+			v.Int("demands", &x.Demands)
+		}
 	}
 }
 

@@ -72,4 +72,8 @@ func (k *checker) checkProposals(p *event.ProposalsPolicy) {
 	k.checkAmount("proposals.donor_keeps", p.DonorKeeps, state.One, 20*state.One)
 	k.checkAmount("proposals.price_step", p.PriceStep, state.One/100, state.One*9/10)
 	k.checkShare("proposals.price_spread", p.PriceSpread)
+	k.checkRange("proposals.min_evidence", p.MinEvidence, 0, event.MaxQuantity)
+	if p.ServiceLevel != 0 {
+		k.checkAmount("proposals.service_level", p.ServiceLevel, state.One/2, state.One*999/1000)
+	}
 }
