@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/topology/retail"
 )
 
@@ -93,6 +94,8 @@ func TestOutputExamples(t *testing.T) {
 			v.Places = make([]event.StockThere, 1)
 		case *event.ExecutionAlert:
 			v.Terms = make([]event.ScoreTerm, 1)
+		case *worklist.Worklist:
+			v.Items, v.LeftOut = []worklist.Item{{Lines: make([]worklist.Line, 1)}}, make([]worklist.Omission, 1)
 		case *event.AlertRevised:
 			v.Tags = make([]event.Tag, 1)
 		case *event.CreditBooked:

@@ -68,7 +68,7 @@ func (k *eventCheck) checkEvent(ctx context.Context, e *operators.Event) error {
 	if err := k.caller.checkRule(e.Type, findEventRule(input)); err != nil || !k.caller.isLimited() || e.Reject != nil {
 		return err
 	}
-	switch v := e.Payload.Value.(type) { // those without a location
+	switch v := e.Payload.Value.(type) { // those that their own location does not decide
 	case *event.OrderCancelled:
 		return k.checkOrigin(ctx, v.Order, false)
 	case *event.ReservationCancelled:
@@ -77,6 +77,10 @@ func (k *eventCheck) checkEvent(ctx context.Context, e *operators.Event) error {
 		return k.checkAlert(ctx, v.Alert)
 	case *event.AlertOutcome:
 		return k.checkAlert(ctx, v.Alert)
+	case *event.ProposalAnswered:
+		if v.Kind == event.ProposalTransfer && v.Outcome == event.ProposalDeclined && k.caller.hasLocation(v.From) {
+			return nil // a place may refuse to give its goods away
+		}
 	case *event.CountEnded:
 		return k.checkCount(ctx, v.Session, false)
 	case *event.TagRead:

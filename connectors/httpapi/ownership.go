@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/operators/shelf"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
 
@@ -93,7 +94,7 @@ func listOwners(answer state.Visitable) []string {
 		return []string{v.Place}
 	case *shelf.CountAnswer:
 		return []string{v.Count.Location}
-	case *shelf.ShelfAnswer, *rates.PlaceScores, *rfid.TagStatus, *event.Redemption:
+	case *shelf.ShelfAnswer, *rates.PlaceScores, *rfid.TagStatus, *event.Redemption, *worklist.Worklist:
 		return []string{readLocation(v)}
 	}
 	return nil

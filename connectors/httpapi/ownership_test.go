@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
 
@@ -33,6 +34,28 @@ func TestAnswersBelongToLocations(t *testing.T) {
 		}
 		if w := callAs(t, h, "act", "GET /v1/alerts/a", ""); !strings.Contains(w.Body.String(), "needs the role customers") {
 			t.Errorf("an alert about a customer without that role = %d %s", w.Code, w.Body)
+		}
+	}
+}
+
+func TestWorklistsBelongToLocations(t *testing.T) {
+	h := newHandler(t, fakeWithAnswers(map[string]state.Visitable{"worklist/worklist": &worklist.Worklist{Location: "here"}}), addTokens)
+	for _, test := range []struct {
+		token, location, from, outcome string
+		read, answer                   int
+	}{
+		{"all@here", "here", "there", "accepted", 200, 200},
+		{"all@here", "there", "here", "declined", 403, 200},
+		{"all@here", "there", "here", "accepted", 403, 403},
+		{"all@here", "there", "yonder", "declined", 403, 403},
+		{"act", "here", "there", "accepted", 200, 200},
+		{"orders", "here", "there", "declined", 403, 403},
+	} {
+		read := callAs(t, h, test.token, "GET /v1/worklists/"+test.location, "")
+		answer := callAs(t, h, test.token, "POST /v1/events",
+			`{"id":"1","type":"proposal.answered","kind":"transfer","location":"`+test.location+`","from":"`+test.from+`","outcome":"`+test.outcome+`"}`)
+		if read.Code != test.read || answer.Code != test.answer {
+			t.Errorf("read, answer = %d, %d; want %+v", read.Code, answer.Code, test)
 		}
 	}
 }

@@ -47,6 +47,7 @@ var routeRules = map[string]rule{
 
 	"GET /v1/alerts/{id}":          allow(scopeOwn, RoleAct), // one about a customer needs that role too
 	"GET /v1/scores/{location}":    allow(scopeOwn, RoleAct),
+	"GET /v1/worklists/{location}": allow(scopeOwn, RoleAct),
 	"GET /v1/service":              allow(scopeNone, RoleAct),
 	"GET /v1/agents/{id}":          allow(scopeNone, RoleAct),
 	"GET /v1/staff/{id}":           allow(scopeNone, RoleAct),

@@ -18,6 +18,8 @@ type AlertRouter struct {
 	Answered     operators.Out[event.AlertAnswered]    `name:"alert.answered"` // key customer
 	Explain      operators.Query[AlertQuestion, Alert] `name:"stock" call:"queryStockAlert"`
 
+	AnswerProposal operators.Out[event.ProposalAnswered] `name:"replenishment.answered" since:"feature.Worklists"` // key location
+
 	Products operators.Broadcast[event.Product] `name:"products"`
 
 	owners      operators.Table[AlertOwner]          `name:"owners" lifetime:"AlertOwnerKept" opts:"main" erase:"remains"` // one row

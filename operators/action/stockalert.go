@@ -64,8 +64,14 @@ func (o *AlertRouter) answerStockAlert(c operators.Context, e event.AlertAnswere
 	if (kept.Stock != nil || kept.Execution != nil) && before.Outcome == "" {
 		kept.Answer = &event.AlertAnswered{Outcome: e.Outcome, Staff: cmp.Or(e.Staff, before.Staff)}
 		o.owners.Set(c, "", kept)
+		if a, outcome := kept.Stock, proposalOutcomes[e.Outcome]; a != nil && a.Kind == event.AlertReplenish && outcome != "" {
+			o.AnswerProposal.Emit(c, a.Location, &event.ProposalAnswered{Location: a.Location, Kind: a.Kind, SKU: a.SKU, Outcome: outcome, Staff: kept.Answer.Staff})
+		}
 	}
 }
+
+// proposalOutcomes says which outcomes of a replenish alert also answer its proposal.
+var proposalOutcomes = map[string]string{OutcomeBought: event.ProposalAccepted, OutcomeDeclined: event.ProposalDeclined}
 
 // reviseStockAlert brings a gate's alert up to date. One that is withdrawn wholly keeps its last tags.
 func (o *AlertRouter) reviseStockAlert(c operators.Context, e *event.AlertRegistered) {

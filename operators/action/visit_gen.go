@@ -67,6 +67,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 // Declare implements [operators.Operator].
 func (o *AlertRouter) Declare(d *operators.Declaration) {
 	o.Answered = operators.Emits[event.AlertAnswered](d, "alert.answered")
+	o.AnswerProposal = operators.Emits[event.ProposalAnswered](d, "replenishment.answered")
+	o.AnswerProposal.Since = feature.Worklists
 	o.Registered = operators.On(d, "alert.told", o.registerAlert)
 	o.Acknowledged = operators.On(d, operators.InputType[event.AlertAcknowledged](), o.routeAcknowledgement)
 	o.Acknowledged.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.AlertAcknowledged); return e.Alert }}

@@ -10,7 +10,7 @@ import (
 type PolicyPublished struct {
 	_ operators.Input `type:"policy.published"`
 
-	Name       string            `v:"name" privacy:"kept" rules:"required"` // `allocation`, `identity`, `value`, `actions`, `stock`, `credit`, `service`, `coupons`, `scores`, `traits`, `segments` or `reports`
+	Name       string            `v:"name" privacy:"kept" rules:"required"` // `allocation`, `identity`, `value`, `actions`, `stock`, `credit`, `service`, `coupons`, `scores`, `traits`, `segments`, `reports` or `worklists`
 	Author     string            `v:"author" privacy:"remark"`              // free text for the history, at most 1,000 bytes
 	Comment    string            `v:"comment" privacy:"remark"`             // free text for the history, at most 1,000 bytes
 	Allocation *AllocationPolicy `v:"allocation"`                           // required for the policy of that name
@@ -28,6 +28,8 @@ type PolicyPublished struct {
 
 	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`  // as `stock`, for the policy of that name; see docs/segments.md
 	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"` // required for the policy of that name; see docs/reports.md#count-sales
+
+	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"` // as `stock`, for the policy of that name; see docs/policies.md#worklists
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -49,6 +51,9 @@ func (e *PolicyPublished) PresetSections(has func(section string) bool) {
 	}
 	if has("traits") {
 		e.Traits = DefaultTraitsPolicy()
+	}
+	if has("worklists") {
+		e.Worklists = DefaultWorklistsPolicy()
 	}
 	if has("segments") {
 		e.Segments = DefaultSegmentsPolicy()
@@ -92,6 +97,8 @@ type Policy struct {
 
 	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`
 	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"`
+
+	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"`
 }
 
 // AllocationPolicy shapes allocation decisions. Costs are in millionths of the
@@ -152,61 +159,6 @@ type OwnerRule struct {
 	Rule     string   `v:"rule" privacy:"kept"` // its name, which decisions cite
 	Owner    string   `v:"owner" privacy:"kept"`
 	Channels []string `v:"channels" privacy:"kept" rules:"channel"` // the channels that may not draw on the owner's stock; default: all orders but those taken at the owner's own locations
-}
-
-// IdentityPolicy says what may be taken for one person.
-type IdentityPolicy struct {
-	Unique       []string          `v:"unique" privacy:"kept"` // types of which a person has one identifier at most
-	Known        []string          `v:"known" privacy:"kept"`  // types that stand for an account: two with accounts are joined by authenticated links only
-	Limits       []IdentifierLimit `v:"limits"`
-	Rules        []LinkRule        `v:"rules"`                  // unlisted rules have weight 0
-	Persons      []string          `v:"persons" privacy:"kept"` // types that identify a person
-	SharedAbove  int64             `v:"shared_above"`           // an identifier is shared if linked to more of one such type
-	SharedWithin state.Time        `v:"shared_within_us"`       // within this much event time
-	AlertAbove   int64             `v:"alert_above"`            // identifiers of one customer
-	MostTogether int64             `v:"most_together"`          // identifiers of one customer: no link adds more
-	Matching     *MatchingModel    `v:"matching"`               // none: descriptions are not matched
-}
-
-// IdentifierLimit is how many identifiers of a type one person gets in a time.
-type IdentifierLimit struct {
-	Type   string     `v:"type" privacy:"kept"`
-	Most   int64      `v:"most"`
-	Within state.Time `v:"within_us"` // of event time, by when they were first seen
-}
-
-// LinkRule weights the links of one rule. Heavier links apply first; those that contradict them
-// are refused.
-type LinkRule struct {
-	Rule   string `v:"rule" privacy:"kept"`
-	Weight int64  `v:"weight"`
-}
-
-// MatchingModel says how likely two descriptions of persons mean the same one, where
-// nobody has linked them. Weights are log₂ of odds; see package matching. It is fitted to
-// descriptions that were hashed under the cluster's key.
-type MatchingModel struct {
-	Prior   state.Decimal   `v:"prior_log2"`            // log₂ of the odds that any two descriptions are one person's
-	Certain state.Decimal   `v:"certain_log2"`          // log₂ of the odds from which two are linked
-	Blocks  []string        `v:"blocks" privacy:"kept"` // what two must agree on to be compared: field, or ~field for how it sounds; joined by +
-	Fields  []MatchingField `v:"fields"`
-}
-
-// MatchingField holds a field's weight for each level of agreement.
-type MatchingField struct {
-	Field     string        `v:"field" privacy:"reason"`
-	Equal     state.Decimal `v:"equal_log2"`
-	Close     state.Decimal `v:"close_log2"`
-	Similar   state.Decimal `v:"similar_log2"`
-	SameTone  state.Decimal `v:"same_tone_log2"`
-	Different state.Decimal `v:"different_log2"`
-	Common    []CommonValue `v:"common"`
-}
-
-// CommonValue is the keyed hash of a frequent value, agreement on which is weaker evidence.
-type CommonValue struct {
-	Hash   string        `v:"hash" privacy:"kept"` // 16 hexadecimal digits
-	Weight state.Decimal `v:"weight_log2"`
 }
 
 // ValuePolicy says what customers are worth and how they are treated. Money is in

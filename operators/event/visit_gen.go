@@ -3182,26 +3182,29 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
+		}
+		if e.Level() >= feature.Worklists && (x.Worklists != nil) {
+			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Name).String(&x.Author).String(&x.Comment)
@@ -3234,32 +3237,38 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if d.Level() >= feature.Statistics && d.VisitsRare(false) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
+		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
+			state.VisitOptional(v, "worklists", &x.Worklists)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
+		}
+		if b.Level() >= feature.Worklists && (x.Worklists != nil) {
+			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3273,26 +3282,29 @@ func (x *PolicyPublished) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
+		}
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil) {
+			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
 	}
 }
@@ -3304,26 +3316,29 @@ func (x *Policy) Visit(v state.Visitor) {
 		if e.Level() >= feature.StockPolicy {
 			e.End(e.Fields(1).Optional(e, x.Stock != nil, x.Stock))
 		}
-		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Credit != nil, x.Credit))
 		}
-		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Service != nil, x.Service))
 		}
-		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Coupons != nil, x.Coupons))
 		}
-		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Scores != nil, x.Scores))
 		}
-		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Traits != nil, x.Traits))
 		}
-		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
+		if e.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Segments != nil, x.Segments))
 		}
-		if e.Level() >= feature.Statistics && (x.Reports != nil) {
+		if e.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
 			e.End(e.Fields(1).Optional(e, x.Reports != nil, x.Reports))
+		}
+		if e.Level() >= feature.Worklists && (x.Worklists != nil) {
+			e.End(e.Fields(1).Optional(e, x.Worklists != nil, x.Worklists))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Name).Int(&x.Version).Int((*int64)(&x.Published)).String(&x.Author).String(&x.Comment)
@@ -3356,32 +3371,38 @@ func (x *Policy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Statistics && d.VisitsRare(false) {
 			state.VisitOptional(v, "reports", &x.Reports)
 		}
+		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
+			state.VisitOptional(v, "worklists", &x.Worklists)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Name)+len(x.Author)+len(x.Comment)).AddStruct(x.Allocation != nil, x.Allocation).AddStruct(x.Value != nil, x.Value).
 			AddStruct(x.Actions != nil, x.Actions).AddStruct(x.Identity != nil, x.Identity)
 		if b.Level() >= feature.StockPolicy {
 			b.Add(5).AddStruct(x.Stock != nil, x.Stock)
 		}
-		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Credits && (x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Credit != nil, x.Credit)
 		}
-		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.ServiceRouting && (x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Service != nil, x.Service)
 		}
-		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Coupons && (x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Coupons != nil, x.Coupons)
 		}
-		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.PlaceScores && (x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Scores != nil, x.Scores)
 		}
-		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Traits && (x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Traits != nil, x.Traits)
 		}
-		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil) {
+		if b.Level() >= feature.Segments && (x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Segments != nil, x.Segments)
 		}
-		if b.Level() >= feature.Statistics && (x.Reports != nil) {
+		if b.Level() >= feature.Statistics && (x.Reports != nil || x.Worklists != nil) {
 			b.Add(5).AddStruct(x.Reports != nil, x.Reports)
+		}
+		if b.Level() >= feature.Worklists && (x.Worklists != nil) {
+			b.Add(5).AddStruct(x.Worklists != nil, x.Worklists)
 		}
 	} else {
 		v.String("name", &x.Name)
@@ -3397,26 +3418,29 @@ func (x *Policy) Visit(v state.Visitor) {
 		if v.Level() >= feature.StockPolicy {
 			state.VisitOptional(v, "stock", &x.Stock)
 		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Credit != nil || x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "credit", &x.Credit)
 		}
-		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Service != nil || x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "service", &x.Service)
 		}
-		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Coupons && state.VisitsRare(v, x.Coupons != nil || x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "coupons", &x.Coupons)
 		}
-		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.PlaceScores && state.VisitsRare(v, x.Scores != nil || x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "scores", &x.Scores)
 		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Traits && state.VisitsRare(v, x.Traits != nil || x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "traits", &x.Traits)
 		}
-		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, x.Segments != nil || x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil) {
+		if v.Level() >= feature.Statistics && state.VisitsRare(v, x.Reports != nil || x.Worklists != nil) {
 			state.VisitOptional(v, "reports", &x.Reports)
+		}
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Worklists != nil) {
+			state.VisitOptional(v, "worklists", &x.Worklists)
 		}
 	}
 }
@@ -3555,113 +3579,6 @@ func (x *OwnerRule) Visit(v state.Visitor) {
 		v.String("rule", &x.Rule)
 		v.String("owner", &x.Owner)
 		state.VisitStrings(v, "channels", &x.Channels)
-	}
-}
-
-func (x *IdentityPolicy) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(10).Strings(e, x.Unique).Strings(e, x.Known).Structs(e, len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
-			Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).Strings(e, x.Persons).Int(x.SharedAbove).Int(int64(x.SharedWithin)).
-			Int(x.AlertAbove).Int(x.MostTogether).Optional(e, x.Matching != nil, x.Matching))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "unique", &x.Unique)
-		state.VisitStrings(v, "known", &x.Known)
-		state.VisitStructs(v, "limits", &x.Limits)
-		state.VisitStructs(v, "rules", &x.Rules)
-		state.VisitStrings(v, "persons", &x.Persons)
-		d.Fields(4).Int(&x.SharedAbove).Int((*int64)(&x.SharedWithin)).Int(&x.AlertAbove).Int(&x.MostTogether)
-		state.VisitOptional(v, "matching", &x.Matching)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(66).AddStrings(x.Unique).AddStrings(x.Known).AddStructs(len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
-			AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).AddStrings(x.Persons).AddStruct(x.Matching != nil, x.Matching)
-	} else {
-		state.VisitStrings(v, "unique", &x.Unique)
-		state.VisitStrings(v, "known", &x.Known)
-		state.VisitStructs(v, "limits", &x.Limits)
-		state.VisitStructs(v, "rules", &x.Rules)
-		state.VisitStrings(v, "persons", &x.Persons)
-		v.Int("shared_above", &x.SharedAbove)
-		v.Time("shared_within_us", &x.SharedWithin)
-		v.Int("alert_above", &x.AlertAbove)
-		v.Int("most_together", &x.MostTogether)
-		state.VisitOptional(v, "matching", &x.Matching)
-	}
-}
-
-func (x *IdentifierLimit) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Type).Int(x.Most).Int(int64(x.Within)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).String(&x.Type).Int(&x.Most).Int((*int64)(&x.Within))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23 + len(x.Type))
-	} else {
-		v.String("type", &x.Type)
-		v.Int("most", &x.Most)
-		v.Time("within_us", &x.Within)
-	}
-}
-
-func (x *LinkRule) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Rule).Int(x.Weight))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Rule).Int(&x.Weight)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14 + len(x.Rule))
-	} else {
-		v.String("rule", &x.Rule)
-		v.Int("weight", &x.Weight)
-	}
-}
-
-func (x *MatchingModel) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(int64(x.Prior)).Int(int64(x.Certain)).Strings(e, x.Blocks).Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Prior)).Int((*int64)(&x.Certain))
-		state.VisitStrings(v, "blocks", &x.Blocks)
-		state.VisitStructs(v, "fields", &x.Fields)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28).AddStrings(x.Blocks).AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] })
-	} else {
-		v.Decimal("prior_log2", &x.Prior)
-		v.Decimal("certain_log2", &x.Certain)
-		state.VisitStrings(v, "blocks", &x.Blocks)
-		state.VisitStructs(v, "fields", &x.Fields)
-	}
-}
-
-func (x *MatchingField) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Field).Int(int64(x.Equal)).Int(int64(x.Close)).Int(int64(x.Similar)).Int(int64(x.SameTone)).Int(int64(x.Different)).
-			Structs(e, len(x.Common), func(i int) state.Visitable { return &x.Common[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Field).Int((*int64)(&x.Equal)).Int((*int64)(&x.Close)).Int((*int64)(&x.Similar)).Int((*int64)(&x.SameTone)).Int((*int64)(&x.Different))
-		state.VisitStructs(v, "common", &x.Common)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(55+len(x.Field)).AddStructs(len(x.Common), func(i int) state.Visitable { return &x.Common[i] })
-	} else {
-		v.String("field", &x.Field)
-		v.Decimal("equal_log2", &x.Equal)
-		v.Decimal("close_log2", &x.Close)
-		v.Decimal("similar_log2", &x.Similar)
-		v.Decimal("same_tone_log2", &x.SameTone)
-		v.Decimal("different_log2", &x.Different)
-		state.VisitStructs(v, "common", &x.Common)
-	}
-}
-
-func (x *CommonValue) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Hash).Int(int64(x.Weight)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Hash).Int((*int64)(&x.Weight))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14 + len(x.Hash))
-	} else {
-		v.String("hash", &x.Hash)
-		v.Decimal("weight_log2", &x.Weight)
 	}
 }
 
@@ -4050,6 +3967,113 @@ func (x *MediaWeight) Visit(v state.Visitor) {
 	} else {
 		v.String("name", &x.Name)
 		v.Decimal("weight", &x.Weight)
+	}
+}
+
+func (x *IdentityPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(10).Strings(e, x.Unique).Strings(e, x.Known).Structs(e, len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
+			Structs(e, len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).Strings(e, x.Persons).Int(x.SharedAbove).Int(int64(x.SharedWithin)).
+			Int(x.AlertAbove).Int(x.MostTogether).Optional(e, x.Matching != nil, x.Matching))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "unique", &x.Unique)
+		state.VisitStrings(v, "known", &x.Known)
+		state.VisitStructs(v, "limits", &x.Limits)
+		state.VisitStructs(v, "rules", &x.Rules)
+		state.VisitStrings(v, "persons", &x.Persons)
+		d.Fields(4).Int(&x.SharedAbove).Int((*int64)(&x.SharedWithin)).Int(&x.AlertAbove).Int(&x.MostTogether)
+		state.VisitOptional(v, "matching", &x.Matching)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(66).AddStrings(x.Unique).AddStrings(x.Known).AddStructs(len(x.Limits), func(i int) state.Visitable { return &x.Limits[i] }).
+			AddStructs(len(x.Rules), func(i int) state.Visitable { return &x.Rules[i] }).AddStrings(x.Persons).AddStruct(x.Matching != nil, x.Matching)
+	} else {
+		state.VisitStrings(v, "unique", &x.Unique)
+		state.VisitStrings(v, "known", &x.Known)
+		state.VisitStructs(v, "limits", &x.Limits)
+		state.VisitStructs(v, "rules", &x.Rules)
+		state.VisitStrings(v, "persons", &x.Persons)
+		v.Int("shared_above", &x.SharedAbove)
+		v.Time("shared_within_us", &x.SharedWithin)
+		v.Int("alert_above", &x.AlertAbove)
+		v.Int("most_together", &x.MostTogether)
+		state.VisitOptional(v, "matching", &x.Matching)
+	}
+}
+
+func (x *IdentifierLimit) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Type).Int(x.Most).Int(int64(x.Within)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Type).Int(&x.Most).Int((*int64)(&x.Within))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Type))
+	} else {
+		v.String("type", &x.Type)
+		v.Int("most", &x.Most)
+		v.Time("within_us", &x.Within)
+	}
+}
+
+func (x *LinkRule) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Rule).Int(x.Weight))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Rule).Int(&x.Weight)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Rule))
+	} else {
+		v.String("rule", &x.Rule)
+		v.Int("weight", &x.Weight)
+	}
+}
+
+func (x *MatchingModel) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(int64(x.Prior)).Int(int64(x.Certain)).Strings(e, x.Blocks).Structs(e, len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Prior)).Int((*int64)(&x.Certain))
+		state.VisitStrings(v, "blocks", &x.Blocks)
+		state.VisitStructs(v, "fields", &x.Fields)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28).AddStrings(x.Blocks).AddStructs(len(x.Fields), func(i int) state.Visitable { return &x.Fields[i] })
+	} else {
+		v.Decimal("prior_log2", &x.Prior)
+		v.Decimal("certain_log2", &x.Certain)
+		state.VisitStrings(v, "blocks", &x.Blocks)
+		state.VisitStructs(v, "fields", &x.Fields)
+	}
+}
+
+func (x *MatchingField) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Field).Int(int64(x.Equal)).Int(int64(x.Close)).Int(int64(x.Similar)).Int(int64(x.SameTone)).Int(int64(x.Different)).
+			Structs(e, len(x.Common), func(i int) state.Visitable { return &x.Common[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Field).Int((*int64)(&x.Equal)).Int((*int64)(&x.Close)).Int((*int64)(&x.Similar)).Int((*int64)(&x.SameTone)).Int((*int64)(&x.Different))
+		state.VisitStructs(v, "common", &x.Common)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55+len(x.Field)).AddStructs(len(x.Common), func(i int) state.Visitable { return &x.Common[i] })
+	} else {
+		v.String("field", &x.Field)
+		v.Decimal("equal_log2", &x.Equal)
+		v.Decimal("close_log2", &x.Close)
+		v.Decimal("similar_log2", &x.Similar)
+		v.Decimal("same_tone_log2", &x.SameTone)
+		v.Decimal("different_log2", &x.Different)
+		state.VisitStructs(v, "common", &x.Common)
+	}
+}
+
+func (x *CommonValue) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Hash).Int(int64(x.Weight)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Hash).Int((*int64)(&x.Weight))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Hash))
+	} else {
+		v.String("hash", &x.Hash)
+		v.Decimal("weight_log2", &x.Weight)
 	}
 }
 
@@ -6326,6 +6350,51 @@ func (x *Trait) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ProposalAnswered) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Location).String(x.Kind).String(x.From).String(x.SKU).Strings(e, x.SKUs).String(x.Query).String(x.Outcome).String(x.Staff).
+			String(x.Reason))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Kind).String(&x.From).String(&x.SKU)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		d.Fields(4).String(&x.Query).String(&x.Outcome).String(&x.Staff).String(&x.Reason)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45 + len(x.Location) + len(x.Kind) + len(x.From) + len(x.SKU) + len(x.Query) + len(x.Outcome) + len(x.Staff) + len(x.Reason)).AddStrings(x.SKUs)
+	} else {
+		v.String("location", &x.Location)
+		v.String("kind", &x.Kind)
+		v.String("from", &x.From)
+		v.String("sku", &x.SKU)
+		state.VisitStrings(v, "skus", &x.SKUs)
+		v.String("query", &x.Query)
+		v.String("outcome", &x.Outcome)
+		v.String("staff", &x.Staff)
+		v.String("reason", &x.Reason)
+	}
+}
+
+func (x *WorklistsPolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Bool(x.Enabled).Int(x.MaxItems).Int(int64(x.MaxSpend)).String(x.Currency).Int(int64(x.CostShare)).String(x.WriteAt).Int(int64(x.Gather)).
+			Int(int64(x.DeclinedRest)).Int(int64(x.AcceptedRest)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).Bool(&x.Enabled).Int(&x.MaxItems).Int((*int64)(&x.MaxSpend)).String(&x.Currency).Int((*int64)(&x.CostShare)).String(&x.WriteAt).
+			Int((*int64)(&x.Gather)).Int((*int64)(&x.DeclinedRest)).Int((*int64)(&x.AcceptedRest))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(65 + len(x.Currency) + len(x.WriteAt))
+	} else {
+		v.Bool("enabled", &x.Enabled)
+		v.Int("max_items", &x.MaxItems)
+		v.Decimal("max_spend", &x.MaxSpend)
+		v.String("currency", &x.Currency)
+		v.Decimal("cost_share", &x.CostShare)
+		v.String("write_at", &x.WriteAt)
+		v.Time("gather_us", &x.Gather)
+		v.Time("declined_rest_us", &x.DeclinedRest)
+		v.Time("accepted_rest_us", &x.AcceptedRest)
+	}
+}
+
 // Inputs has a constructor for each struct that is marked with operators.Input.
 var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(AdShown) },
@@ -6360,6 +6429,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(PolicyPublished) },
 	func() state.Visitable { return new(Price) },
 	func() state.Visitable { return new(Product) },
+	func() state.Visitable { return new(ProposalAnswered) },
 	func() state.Visitable { return new(Reader) },
 	func() state.Visitable { return new(ReservationCancelled) },
 	func() state.Visitable { return new(ReservationPlaced) },

@@ -57,7 +57,7 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 		Name: e.Name, Version: n.Version, Published: c.LogTime(),
 		Author: e.Author, Comment: e.Comment, Allocation: e.Allocation, Shadow: e.Shadow, Actions: e.Actions, Value: e.Value,
 		Identity: e.Identity, Stock: e.Stock, Credit: e.Credit, Service: e.Service, Coupons: e.Coupons, Scores: e.Scores, Traits: e.Traits,
-		Segments: e.Segments, Reports: e.Reports,
+		Segments: e.Segments, Reports: e.Reports, Worklists: e.Worklists,
 	}
 	if p.Actions != nil && c.Level() >= feature.ZoneNames {
 		p.Actions = new(*p.Actions)
@@ -155,6 +155,8 @@ func Default(name string) *event.Policy {
 		return &event.Policy{Name: name, Traits: event.DefaultTraitsPolicy()}
 	case NameSegments:
 		return &event.Policy{Name: name, Segments: event.DefaultSegmentsPolicy()}
+	case NameWorklists:
+		return &event.Policy{Name: name, Worklists: event.DefaultWorklistsPolicy()}
 	case NameReports:
 		return &event.Policy{Name: name, Reports: &event.ReportsPolicy{}}
 	}

@@ -44,6 +44,7 @@ func (k *checker) listSections(e *event.PolicyPublished) []section {
 		{NameTraits, feature.Traits, e.Traits != nil, func() { k.checkTraits(e.Traits) }},
 		{NameSegments, feature.Segments, e.Segments != nil, func() { k.checkSegments(e.Segments) }},
 		{NameReports, feature.Statistics, e.Reports != nil, func() {}},
+		{NameWorklists, feature.Worklists, e.Worklists != nil, func() { k.checkWorklists(e.Worklists) }},
 	}, func(s section) bool { return k.level < s.since })
 }
 

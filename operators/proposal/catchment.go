@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
 
@@ -23,6 +24,9 @@ type Catchment struct {
 
 	nearest  operators.Table[Nearest] `name:"nearest" lifetime:"state.Day"`             // one row
 	searches operators.Table[Demand]  `name:"searches" lifetime:"demandDays*state.Day"` // by the hash of the term
+
+	Worklists   worklist.Reporter `opts:"part"`
+	searchTimer operators.Timer   `name:"search" call:"reportSearch"` // id: the term
 }
 
 // Nearest caches the search through all locations.
@@ -49,7 +53,7 @@ func (o *Catchment) assignDemand(c operators.Context, e *event.DemandObserved) e
 			o.Assigned.Emit(c, e.Items[i].SKU, &event.DemandObserved{Location: store, Items: e.Items[i : i+1]})
 		}
 	case store == e.Location:
-		o.countSearch(c, store, e.Query)
+		return o.countSearch(c, store, e.Query)
 	default:
 		search := &event.DemandObserved{Location: store, Query: e.Query}
 		o.Forward.Emit(c, search.Origin(), search)
@@ -87,12 +91,12 @@ func (o *Catchment) findStore(c operators.Context, e *event.DemandObserved) stri
 	return store
 }
 
-func (o *Catchment) countSearch(c operators.Context, store, query string) {
+func (o *Catchment) countSearch(c operators.Context, store, query string) error {
 	term := event.NormaliseQuery(query)
 	key := operators.RowNumber(event.HashContent(nil, term))
 	d, known := o.searches.Get(c, key)
 	if term == "" || !known && o.searches.Count(c) >= maxTerms {
-		return
+		return nil
 	}
 	if d.addDemand(c, DailyDemand{Searched: 1}, readPolicy(c, o.Policies).MinDemand) {
 		if d.Suggested = true; c.Level() >= feature.Lists {
@@ -102,6 +106,10 @@ func (o *Catchment) countSearch(c operators.Context, store, query string) {
 		o.Suggested.Emit(c, c.Key(), &event.AssortmentSuggested{Kind: event.AssortmentAdd, Location: store, Query: term, Searched: n, Expected: n})
 	}
 	o.searches.Set(c, key, d)
+	if d.Query == "" || c.Level() < feature.Worklists {
+		return nil
+	}
+	return o.reportSearch(c, term)
 }
 
 func (o *Catchment) relaySuggestion(c operators.Context, e *event.AssortmentSuggested) error {

@@ -7,10 +7,9 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
-
-const kindTransfer = "transfer"
 
 // ProposalItem is a proposal whose condition lasts.
 type ProposalItem struct {
@@ -23,6 +22,12 @@ type ProposalItem struct {
 	Decimals int64  `v:"decimals"`
 	Query    string `v:"query"` // in place of an SKU: what was searched for in vain
 	Because  string `v:"because"`
+
+	Confidence string           `v:"confidence"` // low, medium or high; empty if none is stated
+	Stake      state.Decimal    `v:"stake"`
+	Currency   string           `v:"currency"`
+	State      string           `v:"state"` // open, accepted or declined; empty if it is on no worklist, and so can't be answered
+	Answer     *worklist.Answer `v:"answer"`
 }
 
 func describeProposals(read func(operators.Reader, operators.Listing)) []operators.List {
@@ -30,16 +35,43 @@ func describeProposals(read func(operators.Reader, operators.Listing)) []operato
 		Name: "proposals", Help: "Open proposals for stock, prices and assortment, by SKU", ByID: true, Read: read,
 		NewItem: func() state.Visitable { return new(ProposalItem) },
 		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "that it is made for, or takes goods from"}, {Name: "sku", Help: "that it is about"},
-			{Name: "kind", Help: "of the proposal", Values: []string{kindTransfer, event.AlertReplenish, "price_" + event.PriceUp, "price_" + event.PriceDown,
-				event.AssortmentAdd, event.AssortmentDeepen, event.AssortmentRemove}}},
+			{Name: "kind", Help: "of the proposal", Values: event.ProposalKinds},
+			{Name: "state", Help: "of the proposal", Values: []string{event.ProposalOpen, event.ProposalAccepted, event.ProposalDeclined}}},
 	}}
 }
 
-// addTo lists the proposal. detail tells it from others of its kind at its place.
-func (p ProposalItem) addTo(to operators.Listing, at state.Time, detail string) {
+// toProposal returns the item as a worklist knows it. detail tells it from others of its kind at its place:
+// it is the row key of a transfer's donor, or the campaign of a price.
+func (p ProposalItem) toProposal(detail string) worklist.Proposal {
+	line := worklist.Line{SKU: p.SKU, Query: p.Query, Pool: p.Pool, Quantity: p.Quantity, Decimals: p.Decimals}
+	if p.Kind == event.ProposalTransfer {
+		line.FromPool = operators.SplitRowKey(detail)[1]
+	} else {
+		line.Campaign = detail
+	}
+	return worklist.Proposal{Location: cmp.Or(p.Location, event.HeadOffice), Kind: p.Kind, From: p.From, Line: line}
+}
+
+// proposalListing receives the proposals of one key.
+type proposalListing struct {
+	operators.Listing
+	r         operators.Reader
+	worklists *worklist.Reporter
+}
+
+// addTo lists the proposal with its stake and its answer. detail is as in toProposal.
+func (p ProposalItem) addTo(to proposalListing, at state.Time, detail string) {
+	if entry := to.worklists.FindEntry(to.r, new(p.toProposal(detail))); entry != nil {
+		line := &entry.Proposal.Line
+		p.Confidence, p.Stake, p.Currency, p.State = line.Confidence, line.Stake, line.Currency, event.ProposalOpen
+		if entry.Answer != nil {
+			p.State, p.Answer = entry.Answer.Outcome, new(*entry.Answer)
+		}
+	}
 	to.Add(operators.RowKey(cmp.Or(p.SKU, p.Query), p.Kind, p.Location, p.Pool, detail), at)
 	to.Tag("sku", p.SKU)
 	to.Tag("kind", p.Kind)
+	to.Tag("state", p.State)
 	to.Tag(operators.FilterLocation, p.Location)
 	to.Tag(operators.FilterLocation, p.From)
 	to.Show(&p)
@@ -48,7 +80,8 @@ func (p ProposalItem) addTo(to operators.Listing, at state.Time, detail string) 
 // Lists implements [operators.Lister].
 func (o *Operator) Lists() []operators.List { return describeProposals(o.addProposalItems) }
 
-func (o *Operator) addProposalItems(r operators.Reader, to operators.Listing) {
+func (o *Operator) addProposalItems(r operators.Reader, listing operators.Listing) {
+	to := proposalListing{listing, r, &o.Worklists}
 	head, _ := o.heads.Get(r, "")
 	base := ProposalItem{SKU: r.Key(), Decimals: cmp.Or(o.Products.Get(r, r.Key()), new(event.Product)).Decimals}
 	for _, change := range head.Repriced {
@@ -68,7 +101,7 @@ func (o *Operator) addProposalItems(r operators.Reader, to operators.Listing) {
 		supply[p.Location] += at.Stock.Free + at.Stock.InTransit
 		carried[p.Location] = carried[p.Location] || supply[p.Location] > 0 || at.Usual.Units > 0
 		if at.Shortage != nil {
-			at.Shortage.addItems(to, p)
+			at.Shortage.visitItems(p, func(item ProposalItem, detail string) { item.addTo(to, at.Shortage.Since, detail) })
 		}
 		if at.Delisted && at.Stock.Free > 0 {
 			p.Kind, p.Because = event.AssortmentRemove, fmt.Sprintf("nothing has sold for %d days or more", at.Unsold/state.Day)
@@ -89,26 +122,26 @@ func (o *Operator) addProposalItems(r operators.Reader, to operators.Listing) {
 	})
 }
 
-// addItems lists what is left of a shortage's proposals. Once some goods have come, their donors are not known.
-func (s *Shortage) addItems(to operators.Listing, p ProposalItem) {
+// visitItems visits what is left of a shortage's proposals. Once some goods have come, their donors are not known.
+func (s *Shortage) visitItems(p ProposalItem, visit func(item ProposalItem, detail string)) {
 	p.Kind, p.Quantity, p.Because = event.AlertReplenish, s.Suggested-s.Arrived, "the place will run out, and no other can spare this"
 	if s.Arrived > 0 {
 		p.Because = "only a part of what was proposed has come"
 	}
 	for _, e := range s.Earmarks {
 		transfer := p
-		transfer.Kind, transfer.From, transfer.Quantity = kindTransfer, operators.SplitRowKey(e.Place)[0], e.Units
+		transfer.Kind, transfer.From, transfer.Quantity = event.ProposalTransfer, operators.SplitRowKey(e.Place)[0], e.Units
 		transfer.Because = "the place will run out, and " + transfer.From + " can spare this"
-		transfer.addTo(to, s.Since, e.Place)
+		visit(transfer, e.Place)
 		p.Quantity -= e.Units
 	}
 	if p.Quantity > 0 {
-		p.addTo(to, s.Since, "")
+		visit(p, "")
 	}
 }
 
 // addItem lists a demand that was reported, while it exceeds the store's supply.
-func (d *Demand) addItem(r operators.Reader, to operators.Listing, p ProposalItem, supply int64) {
+func (d *Demand) addItem(r operators.Reader, to proposalListing, p ProposalItem, supply int64) {
 	if p.Quantity = d.sumDays(r.LogTime()).sumSignals(); d.Suggested && p.Quantity > supply {
 		p.Because = "customers in the store's catchment have wanted more than it has"
 		p.addTo(to, state.Time(d.Days[len(d.Days)-1].Day)*state.Day, "")
@@ -116,12 +149,18 @@ func (d *Demand) addItem(r operators.Reader, to operators.Listing, p ProposalIte
 	}
 }
 
+// readStore returns the store whose key a call of [Catchment] has.
+func readStore(r operators.Reader) string {
+	_, store, _ := strings.Cut(r.Key(), "/")
+	return store
+}
+
 // Lists implements [operators.Lister].
 func (o *Catchment) Lists() []operators.List {
 	return describeProposals(func(r operators.Reader, to operators.Listing) {
 		o.searches.Each(r, "", func(_ string, d *Demand) {
-			if _, store, _ := strings.Cut(r.Key(), "/"); d.Query != "" {
-				d.addItem(r, to, ProposalItem{Kind: event.AssortmentAdd, Location: store, Query: d.Query}, 0)
+			if d.Query != "" {
+				d.addItem(r, proposalListing{to, r, &o.Worklists}, ProposalItem{Kind: event.AssortmentAdd, Location: readStore(r), Query: d.Query}, 0)
 			}
 		})
 	})

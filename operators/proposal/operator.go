@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 )
 
@@ -22,6 +23,8 @@ type Operator struct {
 	Transfer     operators.Out[event.TransferSuggested]   `name:"transfer.suggested" topic:"alerts"`
 	Price        operators.Out[event.PriceSuggested]      `name:"price.suggested" topic:"alerts"`
 	Assortment   operators.Out[event.AssortmentSuggested] `name:"assortment.reviewed"` // to the store's [Catchment]
+
+	Worklists worklist.Reporter `opts:"part"`
 
 	Locations     operators.Broadcast[event.Location]     `name:"locations"`
 	Districts     operators.Broadcast[event.District]     `name:"districts"`
@@ -129,6 +132,7 @@ func (o *Operator) reviewPositions(c operators.Context, e *event.PositionsReport
 	tx.reviewSlowSellers()
 	tx.reviewPrices()
 	tx.reviewAssortment()
+	tx.reportProposals()
 	tx.commitChanges()
 	return nil
 }

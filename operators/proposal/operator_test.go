@@ -37,7 +37,7 @@ func TestStories(t *testing.T) {
 	for _, groups := range []int{1, 3} {
 		datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 			story, err := operatortest.NewStory(&operatortest.Suite{Plan: buildPlan(t), Groups: groups, Sorted: true, Idles: true, Verbs: verbs,
-				Print: map[string][]string{"stock.level": {}, "allocation.decided": {}, "allocation.released": {}}})
+				Print: map[string][]string{"stock.level": {}, "worklist.suggested": {}, "allocation.decided": {}, "allocation.released": {}}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -67,7 +67,7 @@ type shop struct {
 func watchShop(t *testing.T, rig *operatortest.Rig) *shop {
 	s := &shop{t: t, rig: rig}
 	rig.Emitted = func(r *operators.Record) {
-		if r.Topic == retail.TopicAlerts || r.Topic == retail.TopicDeadLetters {
+		if r.Topic == retail.TopicAlerts && r.Type != "worklist.suggested" || r.Topic == retail.TopicDeadLetters {
 			s.alerts = append(s.alerts, r.Type+" "+operatortest.Print(r.Payload.Value))
 		}
 	}

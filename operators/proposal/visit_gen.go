@@ -36,6 +36,8 @@ func (o *Catchment) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.nearest = operators.Keeps[Nearest](d, "nearest", operators.Lifetime(state.Day))
 	o.searches = operators.Keeps[Demand](d, "searches", operators.Lifetime(demandDays*state.Day))
+	o.Worklists.Declare(d)
+	o.searchTimer = operators.OnTimer(d, "search", operators.LogClock, o.reportSearch)
 }
 
 // Declare implements [operators.Operator].
@@ -60,6 +62,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Requested = operators.On(d, "review.requested", o.advanceReview)
 	o.Positions = operators.On(d, "positions.reported", o.reviewPositions)
 	o.Demanded = operators.On(d, "demand.assigned", o.recordDemand)
+	o.Worklists.Declare(d)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Districts = operators.Reads[event.District](d, "districts")
 	o.Products = operators.Reads[event.Product](d, "products")
@@ -159,13 +162,15 @@ func (x *CouponDistricts) Visit(v state.Visitor) {
 
 func (x *ProposalItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(9).String(x.SKU).String(x.Kind).String(x.Location).String(x.Pool).String(x.From).Int(x.Quantity).Int(x.Decimals).String(x.Query).
-			String(x.Because))
+		e.End(e.Fields(14).String(x.SKU).String(x.Kind).String(x.Location).String(x.Pool).String(x.From).Int(x.Quantity).Int(x.Decimals).String(x.Query).
+			String(x.Because).String(x.Confidence).Int(int64(x.Stake)).String(x.Currency).String(x.State).Optional(e, x.Answer != nil, x.Answer))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(9).String(&x.SKU).String(&x.Kind).String(&x.Location).String(&x.Pool).String(&x.From).Int(&x.Quantity).Int(&x.Decimals).String(&x.Query).
-			String(&x.Because)
+		d.Fields(13).String(&x.SKU).String(&x.Kind).String(&x.Location).String(&x.Pool).String(&x.From).Int(&x.Quantity).Int(&x.Decimals).String(&x.Query).
+			String(&x.Because).String(&x.Confidence).Int((*int64)(&x.Stake)).String(&x.Currency).String(&x.State)
+		state.VisitOptional(v, "answer", &x.Answer)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(53 + len(x.SKU) + len(x.Kind) + len(x.Location) + len(x.Pool) + len(x.From) + len(x.Query) + len(x.Because))
+		b.Add(82+len(x.SKU)+len(x.Kind)+len(x.Location)+len(x.Pool)+len(x.From)+len(x.Query)+len(x.Because)+len(x.Confidence)+len(x.Currency)+len(x.State)).
+			AddStruct(x.Answer != nil, x.Answer)
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("kind", &x.Kind)
@@ -176,6 +181,11 @@ func (x *ProposalItem) Visit(v state.Visitor) {
 		v.Int("decimals", &x.Decimals)
 		v.String("query", &x.Query)
 		v.String("because", &x.Because)
+		v.String("confidence", &x.Confidence)
+		v.Decimal("stake", &x.Stake)
+		v.String("currency", &x.Currency)
+		v.String("state", &x.State)
+		state.VisitOptional(v, "answer", &x.Answer)
 	}
 }
 

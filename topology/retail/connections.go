@@ -283,6 +283,12 @@ func (g *graph) connectProposals() {
 	topology.Connect(g.b, g.catchment.Forward, g.catchment.Observed, aside)
 	topology.Connect(g.b, g.catchment.Assigned, g.proposal.Demanded, aside)
 	topology.Connect(g.b, g.proposal.Assortment, g.catchment.Reviewed, aside)
+
+	topology.Connect(g.b, g.proposal.Worklists.Report, g.worklist.Changed, aside)
+	topology.Connect(g.b, g.catchment.Worklists.Report, g.worklist.Changed, aside)
+	topology.Connect(g.b, g.worklist.MarkSKU, g.proposal.Worklists.Marked, aside)
+	topology.Connect(g.b, g.worklist.MarkSearch, g.catchment.Worklists.Marked, aside)
+	topology.Connect(g.b, g.alert.AnswerProposal, g.worklist.AlertAnswered, aside)
 }
 
 // connectEPCIS leads EPCIS events to their archive, to tags and to stock.

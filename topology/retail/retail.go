@@ -24,6 +24,7 @@ import (
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/operators/trace"
+	"anabranch.dev/operators/worklist"
 	"anabranch.dev/topology"
 )
 
@@ -70,6 +71,7 @@ const (
 	StageProposal     = "proposal"
 	StageCatchment    = "catchment"
 	StageCampaign     = "campaign"
+	StageWorklist     = "worklist"
 	StageWallet       = "wallet"
 	StageContact      = "contact"
 	StageDesk         = "desk"
@@ -156,6 +158,7 @@ type graph struct {
 	proposal     *proposal.Operator
 	catchment    *proposal.Catchment
 	campaign     *proposal.Campaigns
+	worklist     *worklist.Operator
 	wallet       *coupon.Wallet
 	contact      *service.Contacts
 	desk         *service.Desk
@@ -216,6 +219,7 @@ func Plan() (*topology.Plan, error) {
 	g.proposal = topology.Attach(b, StageProposal, &proposal.Operator{})
 	g.catchment = topology.Attach(b, StageCatchment, &proposal.Catchment{})
 	g.campaign = topology.Attach(b, StageCampaign, &proposal.Campaigns{})
+	g.worklist = topology.Attach(b, StageWorklist, &worklist.Operator{})
 	g.wallet = topology.Attach(b, StageWallet, &coupon.Wallet{})
 	g.budget = topology.Attach(b, StageBudget, &coupon.Budget{})
 	g.coupon = topology.Attach(b, StageCoupon, &coupon.Coupon{})

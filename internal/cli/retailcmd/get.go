@@ -29,6 +29,7 @@ var lookupViews = map[string]cli.LookupView{
 	"staff":       {Print: viewOf(renderAccount), Example: "s-204 --from 2026-11-01"},
 	"account":     {Print: viewOf(renderAccount), Example: "sales --daily"},
 	"credit":      {Example: "order:A-000003"},
+	"worklist":    {Print: viewOf(renderWorklist), Example: "sanlitun"},
 	"shelf":       {Print: printListing, Example: "sanlitun --differences", Sets: []string{"after", "limit"}},
 	"count":       {Print: printListing, Example: "sanlitun-2026-06-01 --zone window", Sets: []string{"after", "limit"}},
 }

@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/worklist"
 )
 
 // lineFormat words a record as a short label and a text. Without a label it is not shown.
@@ -41,6 +42,9 @@ var stockLines = map[string]lineFormat{
 			text += fmt.Sprintf(" from %s to %s %s", r.Price, r.Suggested, r.Currency)
 		}
 		return "suggested", text + ": " + formatOutlook(r.Outlook)
+	}),
+	"worklist.suggested": describeAs(func(r *worklist.Worklist) (string, string) {
+		return "worklist", fmt.Sprintf("%s for %s, with %s at stake", ui.Plural(int64(len(r.Items)), "item"), r.Day, formatEstimate(r.Stake, r.Currency))
 	}),
 	"assortment.suggested": describeAs(func(r *event.AssortmentSuggested) (string, string) {
 		return "suggested", fmt.Sprintf("%s %s: %d here; nearby %d ordered online, %d asked for, %d searched for",

@@ -12,7 +12,7 @@ import (
 
 // The shop's club shows the features that policies switch on. This file sets it up, and member.go has what its members do.
 
-const clubLevel = max(feature.Credits, feature.ServiceRouting, feature.Coupons, feature.PlaceScores, feature.Segments)
+const clubLevel = max(feature.Credits, feature.ServiceRouting, feature.Coupons, feature.PlaceScores, feature.Segments, feature.Worklists)
 
 // Names to look up.
 const (
@@ -51,6 +51,9 @@ func EnableFeatures(ctx context.Context, cluster Cluster, forShop bool) error {
 		{Name: "scores", Scores: scores}, {Name: "reports", Reports: &event.ReportsPolicy{CountSales: true}},
 		{Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}}
 	if forShop {
+		worklists := event.DefaultWorklistsPolicy()
+		worklists.WriteAt, worklists.Gather = "00:00", 10*state.Second
+		policies = append(policies, &event.PolicyPublished{Name: "worklists", Worklists: worklists})
 		policies = append(policies, &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{Declared: segments, ReviewEvery: state.Day}})
 		service.RobotKinds = []string{robotKind}
 		// The bars are so high that a few rejections show. Most of the sample's receipts are anonymous.

@@ -69,6 +69,7 @@ func NewSuite(groups int) (*operatortest.Suite, error) {
 			"stock.level":         {},
 			"stock.alert":         {"kind", "location", "pool", "here", "elsewhere", "places", "expected", "found", "staff", "gate"},
 			"price.suggested":     {"sku", "kind"},
+			"worklist.suggested":  {},
 			"allocation.decided":  {"order", "attempt", "origin", "because", "cost.total", "lines.line", "lines.outcome", "lines.parts"},
 			"allocation.failed":   {"order", "attempt", "because", "lines.line", "lines.outcome", "lines.reason"},
 			"allocation.released": {"order", "attempt", "reason", "lines.line", "lines.parts"},

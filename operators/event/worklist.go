@@ -1,0 +1,60 @@
+package event
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// HeadOffice stands in for a location on the worklist of prices, which concern all places.
+const HeadOffice = "head-office"
+
+// Kinds of proposals, besides [AlertReplenish] and those of the assortment.
+const (
+	ProposalTransfer  = "transfer"
+	ProposalPriceUp   = "price_" + PriceUp
+	ProposalPriceDown = "price_" + PriceDown
+)
+
+// ProposalKinds lists all kinds of proposals.
+var ProposalKinds = []string{ProposalTransfer, AlertReplenish, ProposalPriceUp, ProposalPriceDown, AssortmentAdd, AssortmentDeepen, AssortmentRemove}
+
+// States of a proposal. The last two are the outcomes of an answer.
+const (
+	ProposalOpen     = "open"
+	ProposalAccepted = "accepted"
+	ProposalDeclined = "declined"
+)
+
+// ProposalAnswered ("proposal.answered") says that a person accepts or declines a proposal or a bundle of transfers.
+type ProposalAnswered struct {
+	_ operators.Input `type:"proposal.answered"`
+
+	Location string   `v:"location" privacy:"shown" rules:"required,key"` // that the proposal is made for: the destination of a transfer, and `head-office` for a price
+	Kind     string   `v:"kind" privacy:"shown" rules:"required"`         // `transfer`, `replenish`, `price_up`, `price_down`, `add`, `deepen` or `remove`
+	From     string   `v:"from" privacy:"shown" rules:"key"`              // the location that a transfer takes from
+	SKU      string   `v:"sku" privacy:"shown" rules:"key"`               // a transfer without `sku` and `skus` means the whole bundle as it is now
+	SKUs     []string `v:"skus" privacy:"kept" rules:"key"`               // up to 100, to answer several proposals at once
+	Query    string   `v:"query" privacy:"query"`                         // in place of an SKU: the search term that is proposed
+	Outcome  string   `v:"outcome" privacy:"shown" rules:"required"`      // `accepted` or `declined`
+	Staff    string   `v:"staff" privacy:"kept" rules:"key"`
+	Reason   string   `v:"reason" privacy:"reason"`
+}
+
+// WorklistsPolicy says how much each location is asked to do in a day. A document is read over [DefaultWorklistsPolicy].
+type WorklistsPolicy struct {
+	Enabled      bool          `v:"enabled"`                                   // whether the daily records are written
+	MaxItems     int64         `v:"max_items"`                                 // a bundle is one item
+	MaxSpend     state.Decimal `v:"max_spend"`                                 // on goods; 0: no limit
+	Currency     string        `v:"currency" privacy:"shown" rules:"currency"` // of all lists, and of max_spend
+	CostShare    state.Decimal `v:"cost_share"`                                // what goods cost, as a share of their price
+	WriteAt      string        `v:"write_at" privacy:"kept"`                   // HH:MM, local time
+	Gather       state.Time    `v:"gather_us"`                                 // how long a first proposal waits for others
+	DeclinedRest state.Time    `v:"declined_rest_us"`
+	AcceptedRest state.Time    `v:"accepted_rest_us"`
+}
+
+// DefaultWorklistsPolicy returns the built-in policy.
+func DefaultWorklistsPolicy() *WorklistsPolicy {
+	return &WorklistsPolicy{Enabled: true, MaxItems: 20, CostShare: state.One, WriteAt: "06:00", Gather: state.Hour,
+		DeclinedRest: 28 * state.Day, AcceptedRest: 14 * state.Day}
+}

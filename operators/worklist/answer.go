@@ -1,0 +1,182 @@
+package worklist
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Codes of answers that are refused.
+const (
+	CodeUnknown = "proposal_unknown"
+	CodeInvalid = "proposal_answer_invalid"
+)
+
+// Answer keeps the proposals of a subject off the list for a time.
+type Answer struct {
+	Outcome string     `v:"outcome"`
+	Staff   string     `v:"staff"`
+	Reason  string     `v:"reason"`
+	Until   state.Time `v:"until"` // when the proposal is open again, if its condition lasts
+}
+
+// Usage is what the acceptances of one local day have taken of its budget.
+type Usage struct {
+	Day   int64   `v:"day"`
+	Items int64   `v:"items"`
+	Spent []Spent `v:"spent"`
+}
+
+// Spent is the cost of the accepted goods that are priced in one currency.
+type Spent struct {
+	Currency string        `v:"currency"`
+	Amount   state.Decimal `v:"amount"`
+}
+
+func checkAnswer(e *event.ProposalAnswered) error {
+	switch {
+	case e.Outcome != event.ProposalAccepted && e.Outcome != event.ProposalDeclined:
+		return operators.Rejectf(CodeInvalid, "outcome %q is neither accepted nor declined", e.Outcome)
+	case !slices.Contains(event.ProposalKinds, e.Kind):
+		return operators.Rejectf(CodeInvalid, "kind %q is none of %v", e.Kind, event.ProposalKinds)
+	case (e.Kind == event.ProposalTransfer) != (e.From != ""):
+		return operators.Rejectf(CodeInvalid, "a transfer needs the field from, and no other kind has it")
+	case e.Kind != event.ProposalTransfer && e.SKU == "" && e.Query == "" && len(e.SKUs) == 0:
+		return operators.Rejectf(CodeInvalid, "sku, skus and query are all missing")
+	case len(e.SKUs) > maxBundleLines:
+		return operators.Rejectf(CodeInvalid, "%d skus, at most %d", len(e.SKUs), maxBundleLines)
+	}
+	return nil
+}
+
+// answerProposals applies an answer to all that it names, or to nothing.
+func (o *Operator) answerProposals(c operators.Context, e *event.ProposalAnswered) error {
+	if err := checkAnswer(e); err != nil {
+		return err
+	}
+	tx := o.beginTxn(c)
+	var subjects []string
+	for _, sku := range tx.listAnsweredSKUs(e) {
+		subject := formatSubject(e.Kind, e.From, sku, event.NormaliseQuery(e.Query))
+		if !o.hasProposal(c, subject) {
+			return operators.Rejectf(CodeUnknown, "%s has no such proposal of kind %s for %q; it may have ended", e.Location, e.Kind, sku)
+		}
+		subjects = append(subjects, subject)
+	}
+	if len(subjects) == 0 {
+		return operators.Rejectf(CodeUnknown, "%s has no open bundle from %s", e.Location, e.From)
+	}
+	tx.answerSubjects(c, e, subjects...)
+	return nil
+}
+
+// listAnsweredSKUs returns the SKUs that an answer is about. That of a search term is empty.
+func (tx *txn) listAnsweredSKUs(e *event.ProposalAnswered) []string {
+	skus := slices.Clone(e.SKUs)
+	if e.SKU != "" || e.Query != "" {
+		skus = append(skus, e.SKU)
+	}
+	if len(skus) > 0 {
+		return skus
+	}
+	for _, item := range tx.newDraft().rankItems() {
+		if item.From == e.From {
+			for i := range item.Lines {
+				skus = append(skus, item.Lines[i].SKU)
+			}
+		}
+	}
+	return skus
+}
+
+// followAlertAnswer takes the outcome of a replenish alert. The alert can be answered after its proposal has ended.
+func (o *Operator) followAlertAnswer(c operators.Context, e *event.ProposalAnswered) error {
+	if subject := formatSubject(e.Kind, "", e.SKU, ""); e.Outcome == event.ProposalDeclined || o.hasProposal(c, subject) {
+		tx := o.beginTxn(c)
+		tx.answerSubjects(c, e, subject)
+	}
+	return nil
+}
+
+// answerSubjects replaces earlier answers. One with the same outcome stays, so nothing is charged twice.
+func (tx *txn) answerSubjects(c operators.Context, e *event.ProposalAnswered, subjects ...string) {
+	accepted, rest := e.Outcome == event.ProposalAccepted, tx.policy.DeclinedRest
+	if accepted {
+		rest = tx.policy.AcceptedRest
+	}
+	items := int64(0)
+	for _, subject := range subjects {
+		if old := tx.o.answers.Stored(c, subject); old != nil && old.Outcome == e.Outcome {
+			continue
+		}
+		tx.setAnswer(c, subject, &Answer{Outcome: e.Outcome, Staff: e.Staff, Reason: e.Reason, Until: c.LogTime() + rest})
+		if accepted {
+			items++
+			tx.o.proposals.Each(c, subject, func(_ string, p *Proposal) { tx.chargeGoods(p) })
+		}
+	}
+	if e.Kind == event.ProposalTransfer {
+		items = min(items, 1)
+	}
+	tx.head.Used.Items += items
+	tx.commitHead(c)
+}
+
+// estimateCost returns what following a proposal costs, in its own currency.
+func (tx *txn) estimateCost(p *Proposal) state.Decimal {
+	if !buysGoods(p.Kind) {
+		return 0
+	}
+	return p.Line.PriceQuantity(p.Line.Quantity, tx.policy.CostShare)
+}
+
+func (tx *txn) chargeGoods(p *Proposal) {
+	spent := slices.Clone(tx.head.Used.Spent)
+	i := slices.IndexFunc(spent, func(s Spent) bool { return s.Currency == p.Line.Currency })
+	if i < 0 {
+		i, spent = len(spent), append(spent, Spent{Currency: p.Line.Currency})
+	}
+	spent[i].Amount = addAmounts(spent[i].Amount, tx.estimateCost(p))
+	tx.head.Used.Spent = spent
+}
+
+// setAnswer gives a subject another answer, or with nil opens it again.
+func (tx *txn) setAnswer(c operators.Context, subject string, answer *Answer) {
+	o := tx.o
+	old := o.answers.Stored(c, subject)
+	for _, id := range o.proposals.Keys(c, subject) {
+		p := o.proposals.Stored(c, id)
+		tx.countProposal(c, p, old, -1)
+		tx.countProposal(c, p, answer, +1)
+		o.markProposal(c, p, answer)
+	}
+	if answer == nil {
+		o.answers.Delete(c, subject)
+		o.restTimer.Clear(c, subject)
+		return
+	}
+	o.answers.Set(c, subject, *answer)
+	o.restTimer.Set(c, subject, answer.Until)
+}
+
+func (o *Operator) endRest(c operators.Context, subject string) error {
+	tx := o.beginTxn(c)
+	tx.setAnswer(c, subject, nil)
+	tx.commitHead(c)
+	return nil
+}
+
+// markProposal tells the proposing stage of an answer, for the list of all proposals.
+func (o *Operator) markProposal(c operators.Context, p *Proposal, answer *Answer) {
+	port, key := o.MarkSKU, p.Line.SKU
+	if key == "" {
+		port, key = o.MarkSearch, (&event.DemandObserved{Location: p.Location}).Origin()
+	}
+	e := &Entry{Proposal: *p}
+	if answer != nil {
+		e.Answer = new(*answer)
+	}
+	port.Emit(c, key, e)
+}

@@ -1,0 +1,220 @@
+package worklist
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// Worklist ("worklist.suggested") is what a location should do on a day, the most money first.
+type Worklist struct {
+	Location      string        `v:"location"`
+	Day           string        `v:"day"`      // local
+	Currency      string        `v:"currency"` // of all amounts but those of lines
+	Stake         state.Decimal `v:"stake"`    // of the items
+	Spend         state.Decimal `v:"spend"`
+	MaxItems      int64         `v:"max_items"`
+	MaxSpend      state.Decimal `v:"max_spend"`      // 0: no limit
+	AcceptedItems int64         `v:"accepted_items"` // on this day; they count towards the limits
+	AcceptedSpend state.Decimal `v:"accepted_spend"`
+	Items         []Item        `v:"items"`
+	LeftOut       []Omission    `v:"left_out"`
+}
+
+// Item is one thing to do: all transfers from one location, or another proposal for one SKU.
+type Item struct {
+	Kind     string        `v:"kind"`
+	From     string        `v:"from"`  // of a transfer
+	SKU      string        `v:"sku"`   // of the other kinds
+	Query    string        `v:"query"` // in place of an SKU
+	Stake    state.Decimal `v:"stake"`
+	Spend    state.Decimal `v:"spend"`
+	Unpriced bool          `v:"unpriced"` // a line lacks a price or an exchange rate, and counts as 0
+	Lines    []Line        `v:"lines"`
+}
+
+// Omission counts the proposals that are not on a list for one reason.
+type Omission struct {
+	Reason    string        `v:"reason"`
+	Proposals int64         `v:"proposals"`
+	Stake     state.Decimal `v:"stake"` // 0 for those that were answered or not compared
+}
+
+// Reasons for an [Omission], besides the outcomes of answers.
+const (
+	ReasonMaxItems    = "max_items"
+	ReasonMaxSpend    = "max_spend"
+	ReasonCostUnknown = "cost_unknown"
+	ReasonTooLong     = "too_long"
+	ReasonNotCompared = "not_compared"
+)
+
+const (
+	maxCandidates  = 4096 // proposals that one list compares
+	maxBundleLines = 100
+	maxListBytes   = 512 << 10 // see estimateBytes
+)
+
+// draft is a list in the making.
+type draft struct {
+	*txn
+	list        *Worklist
+	candidates  []*Proposal
+	conversions map[string]reference.Conversion // to the list's currency
+}
+
+func (tx *txn) newDraft() *draft {
+	d := &draft{txn: tx, candidates: tx.readCandidates(), conversions: map[string]reference.Conversion{}}
+	d.list = &Worklist{Location: tx.r.Key(), Day: reference.FormatDay(tx.today), Currency: d.chooseCurrency(),
+		MaxItems: tx.policy.MaxItems, MaxSpend: tx.policy.MaxSpend, AcceptedItems: tx.head.Used.Items}
+	return d
+}
+
+// composeWorklist takes each item that still fits the day's budget, in the order of their stakes.
+func (tx *txn) composeWorklist() *Worklist {
+	d := tx.newDraft()
+	w, room := d.list, maxListBytes
+	for _, s := range tx.head.Used.Spent {
+		w.AcceptedSpend = addAmounts(w.AcceptedSpend, d.findConversion(s.Currency).Apply(s.Amount))
+	}
+	for _, item := range d.rankItems() {
+		if reason := w.findObstacle(&item, room); reason != "" {
+			w.leaveOut(reason, int64(len(item.Lines)), item.Stake)
+			continue
+		}
+		w.Items, room = append(w.Items, item), room-item.estimateBytes()
+		w.Stake, w.Spend = addAmounts(w.Stake, item.Stake), addAmounts(w.Spend, item.Spend)
+	}
+	w.leaveOut(ReasonNotCompared, int64(tx.o.ranks.Count(tx.r)-len(d.candidates)), 0)
+	w.leaveOut(event.ProposalAccepted, tx.head.Accepted, 0)
+	w.leaveOut(event.ProposalDeclined, tx.head.Declined, 0)
+	return w
+}
+
+// findObstacle returns the reason for which an item can't be added, if there is one.
+func (w *Worklist) findObstacle(item *Item, room int) string {
+	switch limited := w.MaxSpend > 0 && buysGoods(item.Kind); {
+	case w.AcceptedItems+int64(len(w.Items)) >= w.MaxItems:
+		return ReasonMaxItems
+	case limited && item.Unpriced:
+		return ReasonCostUnknown
+	case limited && w.AcceptedSpend+w.Spend+item.Spend > w.MaxSpend:
+		return ReasonMaxSpend
+	case item.estimateBytes() > room:
+		return ReasonTooLong
+	}
+	return ""
+}
+
+// estimateBytes is about the size of an item as JSON.
+func (item *Item) estimateBytes() int {
+	const withoutNames = 256
+	n := withoutNames + len(item.From) + len(item.SKU) + len(item.Query)
+	for i := range item.Lines {
+		l := &item.Lines[i]
+		n += withoutNames + len(l.SKU) + len(l.Query) + len(l.Pool) + len(l.FromPool) + len(l.Campaign)
+	}
+	return n
+}
+
+func (w *Worklist) leaveOut(reason string, proposals int64, stake state.Decimal) {
+	if i := slices.IndexFunc(w.LeftOut, func(o Omission) bool { return o.Reason == reason }); i >= 0 {
+		w.LeftOut[i] = Omission{reason, w.LeftOut[i].Proposals + proposals, addAmounts(w.LeftOut[i].Stake, stake)}
+	} else if proposals > 0 {
+		w.LeftOut = append(w.LeftOut, Omission{reason, proposals, stake})
+	}
+}
+
+// readCandidates returns the best proposals of each queue. If there are too many, the queues get equal shares.
+func (tx *txn) readCandidates() (candidates []*Proposal) {
+	o, r := tx.o, tx.r
+	queues := []string{""}
+	if o.ranks.Count(r) > maxCandidates {
+		queues = tx.listQueues()
+	}
+	for _, queue := range queues {
+		ranks, _ := o.ranks.Page(r, queue, "", maxCandidates/len(queues))
+		for _, rank := range ranks {
+			candidates = append(candidates, o.proposals.Stored(r, rank.ID))
+		}
+	}
+	return candidates
+}
+
+func (tx *txn) listQueues() (queues []string) {
+	for from := ""; len(queues) < maxCandidates; {
+		first, _ := tx.o.ranks.Page(tx.r, "", from, 1)
+		if len(first) == 0 {
+			break
+		}
+		queue := tx.o.proposals.Stored(tx.r, first[0].ID).queue()
+		queues, from = append(queues, queue), queue+"g" // after all hex digits
+	}
+	return queues
+}
+
+// chooseCurrency falls back on the currency in which most proposals are priced.
+func (d *draft) chooseCurrency() string {
+	counts, commonest := map[string]int{}, ""
+	for _, s := range d.head.Used.Spent { // in case nothing is left to do
+		commonest = cmp.Or(commonest, s.Currency)
+	}
+	for _, p := range d.candidates {
+		if currency := p.Line.Currency; currency != "" {
+			if counts[currency]++; counts[currency] > counts[commonest] {
+				commonest = currency
+			}
+		}
+	}
+	return cmp.Or(d.policy.Currency, d.location.Currency, policy.Allocation(d.r, d.o.Policies).Allocation.Currency, commonest)
+}
+
+// findConversion takes a price without a currency to be in that of the list.
+func (d *draft) findConversion(currency string) reference.Conversion {
+	if currency == "" || currency == d.list.Currency {
+		return reference.Conversion{Source: state.One, Target: state.One}
+	}
+	conversion, known := d.conversions[currency]
+	if !known {
+		conversion = reference.FindConversion(d.r, d.o.ExchangeRates, currency, d.list.Currency, d.r.LogTime())
+		d.conversions[currency] = conversion
+	}
+	return conversion
+}
+
+func (d *draft) convertStake(p *Proposal) state.Decimal {
+	return d.findConversion(p.Line.Currency).Apply(p.Line.Stake)
+}
+
+// rankItems bundles the candidates, and sorts both items and their lines by stake.
+func (d *draft) rankItems() (items []Item) {
+	slices.SortStableFunc(d.candidates, func(a, b *Proposal) int {
+		return cmp.Or(cmp.Compare(d.convertStake(b), d.convertStake(a)), cmp.Compare(b.Line.countUnits(), a.Line.countUnits()))
+	})
+	type name struct{ kind, from, sku, query string }
+	positions := map[name]int{}
+	for _, p := range d.candidates {
+		n := name{p.Kind, p.From, p.Line.SKU, p.Line.Query}
+		if p.Kind == event.ProposalTransfer {
+			n.sku = ""
+		}
+		if _, begun := positions[n]; !begun {
+			positions[n] = len(items)
+			items = append(items, Item{Kind: n.kind, From: n.from, SKU: n.sku, Query: n.query})
+		}
+		item, conversion := &items[positions[n]], d.findConversion(p.Line.Currency)
+		if len(item.Lines) == maxBundleLines {
+			d.list.leaveOut(ReasonTooLong, 1, d.convertStake(p))
+			continue
+		}
+		item.Lines = append(item.Lines, p.Line)
+		item.Stake, item.Spend = addAmounts(item.Stake, d.convertStake(p)), addAmounts(item.Spend, conversion.Apply(d.estimateCost(p)))
+		item.Unpriced = item.Unpriced || p.Line.Price == 0 || !conversion.IsKnown()
+	}
+	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(b.Stake, a.Stake) })
+	return items
+}
