@@ -180,7 +180,7 @@ func keyOf(topic, kind string, doc []byte) string {
 	if err := json.Unmarshal(doc, &e); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
 		return ""
 	}
-	if topic == "reference" && kind != "location" && kind != "product" {
+	if topic == "reference" && kind != "location" && kind != "product" && kind != "neighbours" {
 		e.names, e.Data = names{}, names{} // or compaction would keep one beacon per location
 	}
 	for _, id := range []any{e.Order, e.Data.Order, e.Receipt, e.Data.Receipt, e.SKU, e.Data.SKU, e.Location, e.Data.Location,

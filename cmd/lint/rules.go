@@ -89,7 +89,7 @@ var layers = []struct {
 	{"internal/cli/sample", []string{"state", "operators", "operators/event", "internal/stored"}},
 	{"internal/cli/retailcmd", []string{"state", "operators/...", "topology/...", "engine/node", "connectors/...", "internal/cli", "internal/cli/api", "internal/cli/ui", "internal/cli/sample", "internal/textfile"}},
 	{"internal/cli/toolcmd", []string{"..."}},
-	{"internal/fit/...", []string{"state", "operators/..."}},
+	{"internal/fit/...", []string{"state", "operators/...", "internal/textfile"}},
 	{"internal/testing/simload", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim", "connectors", "connectors/wire"}},
 	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/leader", "connectors"}},
 	{"internal/testing/rfidsim", []string{"state", "operators/...", "topology/..."}},

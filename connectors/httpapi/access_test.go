@@ -121,6 +121,7 @@ func TestWhoIsAdmitted(t *testing.T) {
 		{"GET /v1/policies", "", "operate all"},
 		{"GET /v1/dead-letter-counts", "", "operate all"},
 		{"POST /v1/actions", "", "customers all"},
+		{"GET /v1/customers/loyalty/L-1/recommendations", "", "customers all"},
 		{"GET /v1/policies/stock", "", "operate all"},
 		{"GET /v1/dead-letters", "", "operate all"},
 		{"GET /debug/pprof/", "", "operate all"},

@@ -140,8 +140,12 @@ func defaultTrigger(p *event.CustomerProfile) *event.Fact {
 	return f
 }
 
-// maxQuestions bounds the queries for one ranking: aliases and stock lookups each need another.
-const maxQuestions = 6
+const (
+	// maxAliases bounds the ids of one customer that are asked in turn.
+	maxAliases = 5
+	// maxQuestions bounds the queries for one ranking: aliases and stock lookups each need another.
+	maxQuestions = maxAliases + action.MaxStockRounds
+)
 
 // rankActions queries a customer's actions. It follows aliases, and looks up the stock that the action
 // stage asks for.

@@ -40,6 +40,7 @@ func TestReadsOfCustomersAreAudited(t *testing.T) {
 		"identifier/place":  &identity.Status{Home: "home"},
 		"customer/customer": &customer.View{Profile: event.CustomerProfile{Customer: id}},
 		"action/next":       &action.NextAnswer{},
+		"action/shortlist":  &action.Shortlist{},
 		"action/alert":      &action.Alert{Offer: event.ActionOffered{Customer: id}},
 		"inventory/ledger":  &depotQuestion{Carrier: id},
 	})
@@ -59,6 +60,7 @@ func TestReadsOfCustomersAreAudited(t *testing.T) {
 	for _, c := range []struct{ route, body, want string }{
 		{"GET /v1/customers/loyalty/L-1", "", "GET /v1/customers/{type}/{value} " + id},
 		{"POST /v1/actions", `{"customer":{"type":"loyalty","value":"L-1"}}`, "POST /v1/actions " + id},
+		{"GET /v1/customers/loyalty/L-1/recommendations", "", "GET /v1/customers/{type}/{value}/recommendations " + id},
 		{"GET /v1/alerts/a", "", "GET /v1/alerts/{id} " + id},
 		{"GET /v1/dead-letters", "", "GET /v1/dead-letters " + id},
 		{"GET /v1/dead-letters/d", "", "GET /v1/dead-letters/{id} " + id},

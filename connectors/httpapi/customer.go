@@ -24,6 +24,7 @@ func (a *api) registerCustomers() {
 	if q := findShipped(a.cfg.Plan, "action", "alert"); q != nil {
 		addQueryRoute(a, "/v1/alerts/{id}", "get-alert", "An alert with its full explanation", a.schemas.describeAnswer(q, "Alert"), a.getAlert)
 		a.registerActions()
+		a.registerRecommendations()
 	}
 }
 
@@ -55,6 +56,8 @@ type Customer struct {
 
 	Links      []customer.ShownLink `v:"links"` // at most 100: the refused ones, then the newest
 	LinksTotal int64                `v:"links_total"`
+
+	PurchaseChance state.Decimal `v:"purchase_chance"` // 0 to 1: of at least one purchase in the next 30 days; 0 before the first purchase
 }
 
 type customerInput struct {
@@ -92,7 +95,7 @@ func (a *api) getCustomer(ctx context.Context, in *customerInput) (*rawResponse,
 		Customer: k.Customer, Aliases: p.Aliases, Identifiers: p.Identifiers, Value: k.Value, Stages: k.Stages, Visits: k.Visits,
 		Purchases: k.Purchases, Presence: k.Presence, Interests: k.Interests, Bought: k.Bought, Brands: k.Brands, Tastes: k.Tastes,
 		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
-		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal,
+		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal, PurchaseChance: p.PurchaseChance,
 	}, p.index, nil)
 }
 

@@ -61,7 +61,15 @@ func (c *town) answer(stage, query, key string, q state.Visitable, _ connectors.
 			return &action.NextAnswer{Wants: []event.StockRequested{{SKU: "glasses-7", Location: "sanlitun"}}}, 6, nil
 		}
 		return &action.NextAnswer{Ranked: []action.Ranked{{Allowed: true, Candidate: action.Candidate{Action: "tell_guide", SKU: "glasses-7"}}}}, 6, nil
+	case *action.ShortlistQuestion:
+		if key == "c-1" { // merged since the profile was read
+			return &action.Shortlist{SurvivorID: "c-0"}, 6, nil
+		}
+		return &action.Shortlist{Location: q.Location, LocationKnown: q.Location == "empty", Items: []action.Recommendation{{SKU: "a"}, {SKU: "b"}}}, 6, nil
 	case *event.StockRequested:
+		if q.Location != "sanlitun" {
+			return &event.StockFound{SKU: key, Elsewhere: 2}, 7, nil
+		}
 		return &event.StockFound{SKU: key, Here: 2}, 7, nil
 	case *action.AlertQuestion:
 		return &action.Alert{ID: q.ID, Candidates: []action.Candidate{{Rule: "returning_browser", Fate: "offered"}}}, 8, nil

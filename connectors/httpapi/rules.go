@@ -45,6 +45,8 @@ var routeRules = map[string]rule{
 	"GET /v1/customers/{type}/{value}": allow(scopeNone, RoleCustomers),
 	"POST /v1/actions":                 allow(scopeNone, RoleCustomers),
 
+	"GET /v1/customers/{type}/{value}/recommendations": allow(scopeNone, RoleCustomers),
+
 	"GET /v1/alerts/{id}":          allow(scopeOwn, RoleAct), // one about a customer needs that role too
 	"GET /v1/scores/{location}":    allow(scopeOwn, RoleAct),
 	"GET /v1/worklists/{location}": allow(scopeOwn, RoleAct),

@@ -56,7 +56,7 @@ func (x *Ranked) Visit(v state.Visitor) {
 
 func (x *Customer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(23).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
+		e.End(e.Fields(24).String(x.Customer).Strings(e, x.Aliases).Strings(e, x.Identifiers).Struct(e, &x.Value).
 			Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).Int(x.Visits).Int(x.Purchases).Optional(e, x.Presence != nil, x.Presence).
 			Structs(e, len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			Structs(e, len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).Strings(e, x.Brands).
@@ -65,7 +65,7 @@ func (x *Customer) Visit(v state.Visitor) {
 			Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }).Strings(e, x.Segments).Strings(e, x.Media).
 			Optional(e, x.FirstTouch != nil, x.FirstTouch).Optional(e, x.LastTouch != nil, x.LastTouch).
 			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).Struct(e, &x.Next).
-			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
+			Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal).Int(int64(x.PurchaseChance)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStrings(v, "aliases", &x.Aliases)
@@ -88,9 +88,9 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStruct(v, "next", &x.Next)
 		state.VisitStructs(v, "links", &x.Links)
-		d.Fields(1).Int(&x.LinksTotal)
+		d.Fields(2).Int(&x.LinksTotal).Int((*int64)(&x.PurchaseChance))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(127+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
+		b.Add(136+len(x.Customer)).AddStrings(x.Aliases).AddStrings(x.Identifiers).AddStruct(true, &x.Value).
 			AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
 			AddStructs(len(x.Bought), func(i int) state.Visitable { return &x.Bought[i] }).AddStrings(x.Brands).
@@ -124,5 +124,27 @@ func (x *Customer) Visit(v state.Visitor) {
 		state.VisitStruct(v, "next", &x.Next)
 		state.VisitStructs(v, "links", &x.Links)
 		v.Int("links_total", &x.LinksTotal)
+		v.Decimal("purchase_chance", &x.PurchaseChance)
+	}
+}
+
+func (x *Recommendations) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Customer).String(x.Location).Bool(x.OptedOut).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).
+			Int(x.Asked).Struct(e, &x.Policy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Customer).String(&x.Location).Bool(&x.OptedOut)
+		state.VisitStructs(v, "items", &x.Items)
+		d.Fields(1).Int(&x.Asked)
+		state.VisitStruct(v, "policy", &x.Policy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30+len(x.Customer)+len(x.Location)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).AddStruct(true, &x.Policy)
+	} else {
+		v.String("customer", &x.Customer)
+		v.String("location", &x.Location)
+		v.Bool("opted_out", &x.OptedOut)
+		state.VisitStructs(v, "items", &x.Items)
+		v.Int("asked", &x.Asked)
+		state.VisitStruct(v, "policy", &x.Policy)
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // item is an SKU that an action may be about. Items come from the trigger, the profile and the
-// bestsellers, and their stock is requested before the decision.
+// ranking, and their stock is requested before the decision.
 type item struct {
 	StockLookup
 	interest   *event.Interest // or nil
@@ -18,9 +18,6 @@ type item struct {
 
 // maxInterests is how many interests an action mentions.
 const maxInterests = 3
-
-// maxCategories is how many categories are searched for a new item.
-const maxCategories = 4
 
 // collectItems lists the SKUs that the matching rules are about, and reports whether there are
 // any.
@@ -41,63 +38,6 @@ func (tx *txn) collectItems() bool {
 		}
 	}
 	return len(tx.items) > 0
-}
-
-// isNewItemDue reports whether the next offer needs a new item to keep the policy's share.
-func (h *Head) isNewItemDue(others int, share state.Decimal) bool {
-	if others == 0 {
-		return false
-	}
-	return state.Decimal(h.New+1)*state.One <= share*state.Decimal(h.Items+int64(others)+1)+state.One/2
-}
-
-// addNewItem adds a bestseller of the customer's categories that they have neither bought nor
-// seen.
-func (tx *txn) addNewItem() {
-	if tx.hasUnlistedPurchases() || slices.ContainsFunc(tx.items, func(it item) bool { return it.New }) {
-		return
-	}
-	var looked []string
-	for _, list := range [][]event.Interest{tx.profile.Interests, tx.profile.Bought} {
-		for i := range list {
-			category := list[i].Category
-			if p := tx.o.Products.Get(tx.r, list[i].SKU); p != nil && category == "" {
-				category = p.Category
-			}
-			if category == "" || slices.Contains(looked, category) {
-				continue
-			}
-			if sku := tx.unseenBestseller(category); sku != "" {
-				tx.items = append(tx.items, item{StockLookup: StockLookup{SKU: sku, New: true}})
-				return
-			}
-			if looked = append(looked, category); len(looked) == maxCategories {
-				return
-			}
-		}
-	}
-}
-
-// hasUnlistedPurchases reports whether recent purchases overflow the profile's list, as a
-// reseller's can. No item is certain to be new then.
-func (tx *txn) hasUnlistedPurchases() bool {
-	n := len(tx.profile.Bought)
-	return n >= event.MaxInterests && tx.profile.Bought[n-1].LastBought > tx.now-tx.actions.CoolDown
-}
-
-func (tx *txn) unseenBestseller(category string) string {
-	best := tx.o.Bestsellers.Get(tx.r, category)
-	if best == nil {
-		return ""
-	}
-	for i := range best.Items {
-		sku := best.Items[i].SKU
-		seen := func(x event.Interest) bool { return x.SKU == sku }
-		if !slices.ContainsFunc(tx.profile.Interests, seen) && !slices.ContainsFunc(tx.profile.Bought, seen) {
-			return sku
-		}
-	}
-	return ""
 }
 
 func canBeKey(name string) bool { return name != "" && event.CheckName("", name) == nil }
@@ -147,14 +87,30 @@ func (tx *txn) addInterests() {
 	}
 }
 
+// decideWithStock decides as soon as the stock of the items is known.
+func (o *Operator) decideWithStock(c operators.Context, tx *txn) {
+	for o.readStock(c, tx) {
+		if !tx.searchNewItem() {
+			o.decideAction(c, tx)
+			return
+		}
+	}
+	if !o.requestStock(c, tx) {
+		o.decideAction(c, tx)
+	}
+}
+
 // readStock fills in the stock of all items and returns true, if this group can tell it at once.
 func (o *Operator) readStock(c operators.Context, tx *txn) bool {
 	var few [maxInterests + 2]*event.StockFound
 	answers := few[:0]
 	at, lat, lon := tx.customerPosition()
 	for i := range tx.items {
-		tx.stockRequest = tx.requestFor(&tx.items[i], int64(i), at, lat, lon)
-		found := operators.TryRead[event.StockFound](c, o.RequestStock, tx.items[i].SKU, &tx.stockRequest)
+		found := &tx.items[i].Found
+		if !tx.items[i].Known {
+			tx.stockRequest = tx.requestFor(&tx.items[i], int64(i), at, lat, lon)
+			found = operators.TryRead[event.StockFound](c, o.RequestStock, tx.items[i].SKU, &tx.stockRequest)
+		}
 		if found == nil {
 			return false
 		}
@@ -174,11 +130,14 @@ func (o *Operator) requestStock(c operators.Context, tx *txn) bool {
 		return false
 	}
 	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: *tx.profile, Rule: tx.onlyRule},
-		Items: make([]StockLookup, len(tx.items)), Pending: int64(len(tx.items))}
+		Items: make([]StockLookup, len(tx.items)), NewAsked: int64(tx.newAsked)}
 	at, lat, lon := tx.customerPosition()
 	for i := range tx.items {
 		it := &tx.items[i]
-		w.Items[i] = it.StockLookup
+		if w.Items[i] = it.StockLookup; it.Known {
+			continue
+		}
+		w.Pending++
 		ask := tx.requestFor(it, int64(slot)<<itemBits|int64(i), at, lat, lon)
 		o.RequestStock.Emit(c, it.SKU, &ask)
 	}
@@ -241,8 +200,14 @@ func (o *Operator) recordStock(c operators.Context, e *event.StockFound) error {
 	tx.head, tx.request = head, w.Request
 	tx.matchRules(o, c)
 	for _, l := range w.Items {
-		tx.items = append(tx.items, tx.itemOf(l))
+		if !l.New || !tx.wasOffered(l.SKU) { // by another trigger, while this one waited
+			tx.items = append(tx.items, tx.itemOf(l))
+		}
 	}
-	o.decideAction(c, tx)
+	if tx.newAsked = int(w.NewAsked); tx.searchNewItem() {
+		o.decideWithStock(c, tx)
+	} else {
+		o.decideAction(c, tx)
+	}
 	return nil
 }

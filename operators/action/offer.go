@@ -81,6 +81,9 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {
 	if x.rule.Purpose == event.PurposeMarketing {
 		tx.countItems(x, &facts)
 	}
+	if x.item != nil && (x.item.New || x.rule.Purpose == event.PurposeMarketing) && c.Level() >= feature.Recommendations {
+		o.restOfferedItems(c, tx.now, x.item, facts.Others)
+	}
 	a := &Alert{ID: id, Time: tx.now, State: StateOpen, Offer: *e, Trigger: trimTrigger(tx.trigger), Purpose: x.rule.Purpose, Segment: tx.propensitySegment(),
 		Candidates: tx.explainCandidates(), Escalation: x.rule.Escalation}
 	o.alerts.Put(c, id, a)
@@ -257,7 +260,7 @@ func (tx *txn) describeStock(sku string, isNew bool, here int64, near *event.Sto
 	}
 	text := sku + ": "
 	if isNew {
-		text = tx.noveltyLabel() + text
+		text = tx.noveltyLabel() + sku + tx.explainNewItem() + ": "
 	}
 	at, _, _ := tx.customerPosition()
 	if at != "" {

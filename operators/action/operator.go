@@ -50,10 +50,13 @@ type Operator struct {
 	Policies     operators.Broadcast[event.Policy]       `name:"policies"`
 	Propensities operators.Broadcast[event.Propensity]   `name:"propensities"`
 	Bestsellers  operators.Broadcast[event.Bestsellers]  `name:"bestsellers"`
+	Neighbours   operators.Broadcast[event.Neighbours]   `name:"neighbours"`
+	PopularItems operators.Broadcast[reference.Item]     `name:"popular_items"`
 
-	// Explain and Next answer the API.
-	Explain operators.Query[AlertQuestion, Alert]     `name:"alert" call:"queryAlert"`
-	Next    operators.Query[NextQuestion, NextAnswer] `name:"next" call:"queryNext"`
+	// These answer the API.
+	Explain   operators.Query[AlertQuestion, Alert]         `name:"alert" call:"queryAlert"`
+	Next      operators.Query[NextQuestion, NextAnswer]     `name:"next" call:"queryNext"`
+	Shortlist operators.Query[ShortlistQuestion, Shortlist] `name:"shortlist" call:"queryShortlist"`
 
 	heads      operators.Table[Head]         `name:"heads" rows:"1" lifetime:"HeadsKept" opts:"inline" erase:"remains"`
 	waiting    operators.Table[Waiting]      `name:"waiting" rows:"maxWaiting" erase:"customer"`                     // by number
@@ -64,6 +67,8 @@ type Operator struct {
 
 	reminders operators.Table[event.Reminder] `name:"reminders" rows:"maxReminders" erase:"customer"` // by rule and trigger
 	profiles  operators.Table[StoredProfile]  `name:"portraits" rows:"1" erase:"customer"`            // one row, while there are reminders
+
+	offered operators.Table[OfferedItems] `name:"offered" rows:"1" lifetime:"offeredKept" erase:"customer"`
 
 	escalateTimer operators.Timer `name:"escalate" call:"escalateAlert"` // id: alert
 	remindTimer   operators.Timer `name:"remind" call:"fireReminder"`    // id: reminder
@@ -89,6 +94,8 @@ type Waiting struct {
 	Request event.ActionTriggered `v:"asked"`
 	Items   []StockLookup         `v:"items"`
 	Pending int64                 `v:"left"` // stock answers still missing
+
+	NewAsked int64 `v:"new_asked" since:"feature.Recommendations" rare:"true"` // new items that were asked for their stock
 }
 
 // StockLookup is an SKU and, once Known, its stock.
@@ -98,6 +105,8 @@ type StockLookup struct {
 	New      bool             `v:"new"`      // the customer has neither bought nor seen it
 	Known    bool             `v:"known"`
 	Found    event.StockFound `v:"found"`
+
+	BoughtWith string `v:"bought_with" since:"feature.Recommendations" rare:"true"` // of a new item: the customer's item whose neighbour it is
 }
 
 // HandledCause records when a cause was last offered or suppressed.

@@ -8,8 +8,8 @@ import (
 // NextQuestion ("next") is a dry run of a trigger: it emits and stores nothing. A trigger
 // without a time happens now.
 //
-// The answer's Wants lists the SKUs whose stock is needed. Ask again with Stock filled in for
-// the complete ranking.
+// The answer's Wants lists the SKUs whose stock is needed. Ask again with Stock filled in, until
+// it wants no more.
 type NextQuestion struct {
 	Asked event.ActionTriggered `v:"asked"`
 	Stock []StockLookup         `v:"stock"`
@@ -46,7 +46,7 @@ func (o *Operator) queryNext(r operators.Reader, q *NextQuestion) (*NextAnswer, 
 	tx.loadRules(o, r)
 	tx.matchRules(o, r)
 	a := &NextAnswer{Customer: r.Key(), Policy: tx.policyRef(), SurvivorID: head.SurvivorID, Awaits: head.PendingHandovers > 0}
-	if tx.collectItems() {
+	for more := tx.collectItems(); more; more = len(a.Wants) == 0 && tx.searchNewItem() {
 		at, lat, lon := tx.customerPosition()
 		for i := range tx.items {
 			it := &tx.items[i]

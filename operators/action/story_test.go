@@ -27,6 +27,9 @@ import (
 //	merge W X, split W X                                    who is who
 //	ack STAFF, outcome WHAT, explain W                      of the last alert
 //	next W visit.started location=S1                        what would be best now
+//	weekly W visit.started location=S1 weeks=26             the customer comes to S1 once a week
+//	recommend W location=S1                                 what the lookup answers
+//	popular 60                                              P-1 to P-60 sell well, P-1 best
 func TestStories(t *testing.T) {
 	for _, groups := range []int{1, 2} {
 		t.Run(fmt.Sprintf("%d groups", groups), func(t *testing.T) {
@@ -90,6 +93,16 @@ func (w *world) tell(t *testing.T, d *datadriven.TestData) string {
 		effects, err = w.Rig.Tell("alert.acknowledged", &event.AlertAcknowledged{Alert: w.last, Staff: d.CmdArgs[0].Key}, operatortest.Envelope{})
 	case "outcome":
 		effects, err = w.Rig.Tell("alert.outcome", &event.AlertOutcome{Alert: w.last, Outcome: d.CmdArgs[0].Key}, operatortest.Envelope{})
+	case "resting-off":
+		p := *policy.Default(policy.NameActions).Actions
+		p.CoolDown = 0
+		effects, err = w.Rig.Tell("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &p}, operatortest.Envelope{})
+	case "recommend":
+		return w.recommendItems(t, d)
+	case "popular":
+		return w.addPopularItems(t, d)
+	case "weekly":
+		return w.triggerWeekly(t, d)
 	case "explain":
 		return w.explain(t, d)
 	case "next":
@@ -153,7 +166,7 @@ func (w *world) trigger(t *testing.T, d *datadriven.TestData) (*operatortest.Eff
 func (w *world) next(t *testing.T, d *datadriven.TestData) string {
 	q := &action.NextQuestion{Asked: *w.happens(t, d)}
 	var a *action.NextAnswer
-	for range 2 {
+	for range action.MaxStockRounds + 1 {
 		answer, err := w.Query("action", "next", d.CmdArgs[0].Key, q)
 		if err != nil {
 			d.Fatalf(t, "next: %v", err)

@@ -91,7 +91,7 @@ const (
 	maxRemindersHanded = 8
 )
 
-// handOver sends contacts, causes, reminders and the ids that this one is waiting for.
+// handOver sends contacts, offered items, causes, reminders and the ids that this one is waiting for.
 func (o *Operator) handOver(c operators.Context, head *Head, to string, version int64) {
 	part := func() *event.ContactsTransferred {
 		return &event.ContactsTransferred{Customer: c.Key(), Version: version}
@@ -99,6 +99,11 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 	for some := range slices.Chunk(recentContacts(head.Contacts, c.LogTime()), maxHanded) {
 		e := part()
 		e.Contacts = some
+		o.HandContacts.Emit(c, to, e)
+	}
+	if offered := o.offered.Stored(c, ""); offered != nil {
+		e := part()
+		e.Offered = offered.Items
 		o.HandContacts.Emit(c, to, e)
 	}
 	e := part()
@@ -133,6 +138,7 @@ func (o *Operator) receiveHandover(c operators.Context, e *event.ContactsTransfe
 	head, _ := o.heads.Get(c, "")
 	head.Contacts = mergeContacts(recentContacts(head.Contacts, c.LogTime()), e.Contacts)
 	head.Zone = cmp.Or(head.Zone, e.Zone)
+	o.addOfferedItems(c, e.Offered)
 	for _, t := range e.Causes {
 		if mine, known := o.causes.Get(c, t.Cause); !known || mine.Suppressed != "" || mine.Time < t.Time {
 			o.causes.Set(c, t.Cause, HandledCause{Time: t.Time})

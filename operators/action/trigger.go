@@ -54,7 +54,9 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 func (o *Operator) decideItem(c operators.Context, tx *txn, remindOf []event.FactItem) {
 	tx.matchRules(o, c)
 	o.scheduleReminders(c, tx, remindOf)
-	if !tx.collectItems() || o.readStock(c, tx) || !o.requestStock(c, tx) {
+	if tx.collectItems() {
+		o.decideWithStock(c, tx)
+	} else {
 		o.decideAction(c, tx)
 	}
 }

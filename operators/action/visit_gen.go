@@ -49,8 +49,11 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Propensities = operators.Reads[event.Propensity](d, "propensities")
 	o.Bestsellers = operators.Reads[event.Bestsellers](d, "bestsellers")
+	o.Neighbours = operators.Reads[event.Neighbours](d, "neighbours")
+	o.PopularItems = operators.Reads[reference.Item](d, "popular_items")
 	o.Explain = operators.Answers(d, "alert", o.queryAlert)
 	o.Next = operators.Answers(d, "next", o.queryNext)
+	o.Shortlist = operators.Answers(d, "shortlist", o.queryShortlist)
 	o.heads = operators.Keeps[Head](d, "heads", operators.Inline(), operators.MaxRows(1), operators.Lifetime(HeadsKept), operators.Erase("remains"))
 	o.waiting = operators.Keeps[Waiting](d, "waiting", operators.MaxRows(maxWaiting), operators.Erase("customer"))
 	o.causes = operators.Keeps[HandledCause](d, "causes", operators.Inline(), operators.Lifetime(CausesKept), operators.Erase("customer"))
@@ -59,6 +62,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.reviews = operators.Keeps[Review](d, "reviews", operators.Lifetime(reviewsKept), operators.Erase("customer"))
 	o.reminders = operators.Keeps[event.Reminder](d, "reminders", operators.MaxRows(maxReminders), operators.Erase("customer"))
 	o.profiles = operators.Keeps[StoredProfile](d, "portraits", operators.MaxRows(1), operators.Erase("customer"))
+	o.offered = operators.Keeps[OfferedItems](d, "offered", operators.MaxRows(1), operators.Lifetime(offeredKept), operators.Erase("customer"))
 	o.escalateTimer = operators.OnTimer(d, "escalate", operators.LogClock, o.escalateAlert)
 	o.remindTimer = operators.OnTimer(d, "remind", operators.LogClock, o.fireReminder)
 	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeTrigger)
@@ -238,33 +242,57 @@ func (x *Head) Visit(v state.Visitor) {
 func (x *Waiting) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Struct(e, &x.Request).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(x.Pending))
+		if e.Level() >= feature.Recommendations && (x.NewAsked != 0) {
+			e.End(e.Fields(1).Int(x.NewAsked))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "asked", &x.Request)
 		state.VisitStructs(v, "items", &x.Items)
 		d.Fields(1).Int(&x.Pending)
+		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.NewAsked)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(19).AddStruct(true, &x.Request).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+		if b.Level() >= feature.Recommendations && (x.NewAsked != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "asked", &x.Request)
 		state.VisitStructs(v, "items", &x.Items)
 		v.Int("left", &x.Pending)
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.NewAsked != 0) {
+			v.Int("new_asked", &x.NewAsked)
+		}
 	}
 }
 
 func (x *StockLookup) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.SKU).Bool(x.Exchange).Bool(x.New).Bool(x.Known).Struct(e, &x.Found))
+		if e.Level() >= feature.Recommendations && (x.BoughtWith != "") {
+			e.End(e.Fields(1).String(x.BoughtWith))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.SKU).Bool(&x.Exchange).Bool(&x.New).Bool(&x.Known)
 		state.VisitStruct(v, "found", &x.Found)
+		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
+			d.Fields(1).String(&x.BoughtWith)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(13+len(x.SKU)).AddStruct(true, &x.Found)
+		if b.Level() >= feature.Recommendations && (x.BoughtWith != "") {
+			b.Add(5 + len(x.BoughtWith))
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.Bool("exchange", &x.Exchange)
 		v.Bool("new", &x.New)
 		v.Bool("known", &x.Known)
 		state.VisitStruct(v, "found", &x.Found)
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.BoughtWith != "") {
+			v.String("bought_with", &x.BoughtWith)
+		}
 	}
 }
 
@@ -359,6 +387,75 @@ func (x *AlertQuestion) Visit(v state.Visitor) {
 		b.Add(5 + len(x.ID))
 	} else {
 		v.String("id", &x.ID)
+	}
+}
+
+func (x *Recommendation) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.SKU).Int(int64(x.Score)).String(x.Reason).String(x.Because).String(x.Message).Bool(x.New).Bool(x.Consent).Int(x.Stock).
+			Int(x.Decimals))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).String(&x.SKU).Int((*int64)(&x.Score)).String(&x.Reason).String(&x.Because).String(&x.Message).Bool(&x.New).Bool(&x.Consent).Int(&x.Stock).
+			Int(&x.Decimals)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(49 + len(x.SKU) + len(x.Reason) + len(x.Because) + len(x.Message))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Decimal("score", &x.Score)
+		v.String("reason", &x.Reason)
+		v.String("because", &x.Because)
+		v.String("message", &x.Message)
+		v.Bool("new", &x.New)
+		v.Bool("consent", &x.Consent)
+		v.Int("stock", &x.Stock)
+		v.Int("decimals", &x.Decimals)
+	}
+}
+
+func (x *ShortlistQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Profile).String(x.Location).Bool(x.OnlyNew).Bool(x.IgnoreRest))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "profile", &x.Profile)
+		d.Fields(3).String(&x.Location).Bool(&x.OnlyNew).Bool(&x.IgnoreRest)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(12+len(x.Location)).AddStruct(true, &x.Profile)
+	} else {
+		state.VisitStruct(v, "profile", &x.Profile)
+		v.String("location", &x.Location)
+		v.Bool("only_new", &x.OnlyNew)
+		v.Bool("ignore_rest", &x.IgnoreRest)
+	}
+}
+
+func (x *Shortlist) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).String(x.Location).Bool(x.LocationKnown).Bool(x.OptedOut).
+			Struct(e, &x.Policy).String(x.SurvivorID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "items", &x.Items)
+		d.Fields(3).String(&x.Location).Bool(&x.LocationKnown).Bool(&x.OptedOut)
+		state.VisitStruct(v, "policy", &x.Policy)
+		d.Fields(1).String(&x.SurvivorID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(22+len(x.Location)+len(x.SurvivorID)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).AddStruct(true, &x.Policy)
+	} else {
+		state.VisitStructs(v, "items", &x.Items)
+		v.String("location", &x.Location)
+		v.Bool("location_known", &x.LocationKnown)
+		v.Bool("opted_out", &x.OptedOut)
+		state.VisitStruct(v, "policy", &x.Policy)
+		v.String("heir", &x.SurvivorID)
+	}
+}
+
+func (x *OfferedItems) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		state.VisitStructs(v, "items", &x.Items)
 	}
 }
 

@@ -35,8 +35,7 @@ func probabilityAlive(m *event.PurchaseModel, h purchaseHistory) state.Decimal {
 	if h.repeated == 0 {
 		return state.One
 	}
-	weeks := func(days int64) uint64 { return uint64(m.Alpha) + uint64(days)*uint64(state.One)/daysPerWeek }
-	silence := log2(weeks(h.age)) - log2(weeks(h.last))
+	silence := logWeeks(m, h.age) - logWeeks(m, h.last)
 	x := state.Decimal(h.repeated) * state.One
 	odds := log2(uint64(m.A)) - log2(uint64(m.B+x-state.One)) + int64(m.R+x)*silence/int64(state.One)
 	const one = 1 << 62
@@ -45,6 +44,23 @@ func probabilityAlive(m *event.PurchaseModel, h purchaseHistory) state.Decimal {
 		return mulDiv(state.One, state.Decimal(small), state.Decimal(one+small))
 	}
 	return mulDiv(state.One, one, state.Decimal(one+small))
+}
+
+// ChanceDays is how far the chance of a purchase looks ahead.
+const ChanceDays = 30
+
+// forecastChance returns the probability of at least one purchase within t = [ChanceDays]:
+// P(alive) · (1 − ((α+T)/(α+T+t))^(r+x)). In this model nobody leaves before their next purchase.
+func forecastChance(m *event.PurchaseModel, h purchaseHistory) state.Decimal {
+	stretch := logWeeks(m, h.age+ChanceDays) - logWeeks(m, h.age)
+	exponent := mulDecimal(m.R+state.Decimal(h.repeated)*state.One, state.Decimal(stretch))
+	none := mulShift(uint64(state.One), decayFactor(uint64(exponent), 1<<logBits), 63)
+	return mulDecimal(probabilityAlive(m, h), state.One-state.Decimal(none))
+}
+
+// logWeeks returns the [log2] of α plus so many days, in millionths of a week.
+func logWeeks(m *event.PurchaseModel, days int64) int64 {
+	return log2(uint64(m.Alpha) + uint64(days)*uint64(state.One)/daysPerWeek)
 }
 
 // forecastPurchases returns an active customer's expected purchase days within the horizon, by

@@ -28,6 +28,8 @@ type View struct {
 	Segments   []string    `v:"segments" since:"feature.Segments" rare:"true"`
 	Links      []ShownLink `v:"links" since:"feature.ShownLinks" rare:"true"`
 	LinksTotal int64       `v:"links_total" since:"feature.ShownLinks" rare:"true"`
+
+	PurchaseChance state.Decimal `v:"purchase_chance" since:"feature.Recommendations" rare:"true"` // within [ChanceDays]
 }
 
 func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error) {
@@ -42,6 +44,7 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 	list, id := in.appendMembers(nil, m.Customer), in.customerID(m.Customer)
 	v := &View{Profile: in.readProfile(id, list)}
 	in.addSharedAttributes(&v.Profile)
+	v.PurchaseChance = in.readChance(id, list)
 	for i := range list {
 		if list[i].OwnID == id {
 			AssignTier(&v.Profile.Value, list[i].Tier, in.rules)
@@ -64,7 +67,24 @@ func (o *Operator) queryCustomer(r operators.Reader, q *Question) (*View, error)
 // readProfile builds a profile as of now, so that its value has decayed even if no tier or
 // stage has changed since the newest fact.
 func (v *view) readProfile(id string, list []resident) event.CustomerProfile {
-	var parts []*PartialProfile
+	parts, now := v.readParts(id, list)
+	p := BuildProfile(id, parts, now, v.rules)
+	v.completeProfile(&p, list, v.r.LogTime())
+	return p
+}
+
+// readChance returns the chance of a purchase. The model says nothing before the first one.
+func (v *view) readChance(id string, list []resident) state.Decimal {
+	parts, now := v.readParts(id, list)
+	p := foldPartials(parts).dropRefunded()
+	if h, bought := p.purchaseHistory(max(now, p.Newest)); bought {
+		return forecastChance(&v.rules.Purchases, h)
+	}
+	return 0
+}
+
+// readParts returns a customer's partials, and the time as of which they are read.
+func (v *view) readParts(id string, list []resident) (parts []*PartialProfile, now state.Time) {
 	if v.large != nil {
 		parts = append(parts, v.readTotal(v.findSummary(id).Label))
 	} else {
@@ -73,9 +93,7 @@ func (v *view) readProfile(id string, list []resident) event.CustomerProfile {
 		}
 	}
 	check, _ := v.o.inactivityChecks.Get(v.r, id)
-	p := BuildProfile(id, parts, max(check.Since, v.r.LogTime()), v.rules)
-	v.completeProfile(&p, list, v.r.LogTime())
-	return p
+	return parts, max(check.Since, v.r.LogTime())
 }
 
 // maxTimelines is how many identifiers' timelines a query reads. The MaxTimeline most recently

@@ -1091,11 +1091,14 @@ func (x *View) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Profile).Strings(e, x.Identifiers).Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			Strings(e, x.Aliases).String(x.Moved))
-		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
+		if e.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
 			e.End(e.Fields(1).Strings(e, x.Segments))
 		}
-		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0) {
+		if e.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
 			e.End(e.Fields(2).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).Int(x.LinksTotal))
+		}
+		if e.Level() >= feature.Recommendations && (x.PurchaseChance != 0) {
+			e.End(e.Fields(1).Int(int64(x.PurchaseChance)))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -1110,14 +1113,20 @@ func (x *View) Visit(v state.Visitor) {
 			state.VisitStructs(v, "links", &x.Links)
 			d.Fields(1).Int(&x.LinksTotal)
 		}
+		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.PurchaseChance))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Moved)).AddStruct(true, &x.Profile).AddStrings(x.Identifiers).AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
 			AddStrings(x.Aliases)
-		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
+		if b.Level() >= feature.Segments && (len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
 			b.Add(5).AddStrings(x.Segments)
 		}
-		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0) {
+		if b.Level() >= feature.ShownLinks && (len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
 			b.Add(14).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] })
+		}
+		if b.Level() >= feature.Recommendations && (x.PurchaseChance != 0) {
+			b.Add(9)
 		}
 	} else {
 		state.VisitStruct(v, "portrait", &x.Profile)
@@ -1125,12 +1134,15 @@ func (x *View) Visit(v state.Visitor) {
 		state.VisitStructs(v, "timeline", &x.Timeline)
 		state.VisitStrings(v, "aliases", &x.Aliases)
 		v.String("moved", &x.Moved)
-		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0) {
+		if v.Level() >= feature.Segments && state.VisitsRare(v, len(x.Segments) > 0 || len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
 			state.VisitStrings(v, "segments", &x.Segments)
 		}
-		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0) {
+		if v.Level() >= feature.ShownLinks && state.VisitsRare(v, len(x.Links) > 0 || x.LinksTotal != 0 || x.PurchaseChance != 0) {
 			state.VisitStructs(v, "links", &x.Links)
 			v.Int("links_total", &x.LinksTotal)
+		}
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, x.PurchaseChance != 0) {
+			v.Decimal("purchase_chance", &x.PurchaseChance)
 		}
 	}
 }

@@ -259,6 +259,8 @@ type ContactsTransferred struct {
 	// unrequested.
 	Idle   bool `v:"idle" since:"feature.IdleAliases"`
 	Active bool `v:"active" since:"feature.IdleAliases"`
+
+	Offered []OfferedItem `v:"offered" since:"feature.Recommendations" rare:"true"`
 }
 
 // Contact is one time that a customer was approached.

@@ -271,7 +271,7 @@ type ActionPolicy struct {
 	QuietFrom  string        `v:"quiet_from" privacy:"kept"`  // start of quiet hours in the customer's zone, as "21:00"
 	QuietUntil string        `v:"quiet_until" privacy:"kept"` // their end; equal to the start: none
 	Timezone   string        `v:"timezone" privacy:"kept"`    // for customers without a known zone
-	CoolDown   state.Time    `v:"cool_down_us"`               // a purchase is not offered again within it
+	CoolDown   state.Time    `v:"cool_down_us"`               // what was bought or offered is not recommended within it; 0: nothing rests
 	NewShare   state.Decimal `v:"new_share"`                  // of items offered: neither bought nor looked at before, 0 to 1
 	Nothing    state.Decimal `v:"nothing"`                    // priority of doing nothing
 	HalfValue  state.Decimal `v:"half_value"`                 // value index of a customer who counts one and a half times
@@ -315,7 +315,7 @@ const (
 	AboutTrigger   = "trigger"   // the SKU that the trigger names
 	AboutInterests = "interests" // the customer's interests, now and then something new
 	AboutExchange  = "exchange"  // the SKU that the trigger names, at places that are open and take returns
-	AboutNew       = "new"       // unseen bestsellers of the customer's categories
+	AboutNew       = "new"       // the best recommendation that is new to the customer
 )
 
 // Who is asked to act.

@@ -333,6 +333,9 @@ func (x *ContactsTransferred) Visit(v state.Visitor) {
 		if e.Level() >= feature.IdleAliases {
 			e.End(e.Fields(2).Bool(x.Idle).Bool(x.Active))
 		}
+		if e.Level() >= feature.Recommendations && (len(x.Offered) > 0) {
+			e.End(e.Fields(1).Structs(e, len(x.Offered), func(i int) state.Visitable { return &x.Offered[i] }))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Customer).Int(&x.Version).Bool(&x.Last)
 		state.VisitStructs(v, "contacts", &x.Contacts)
@@ -343,12 +346,18 @@ func (x *ContactsTransferred) Visit(v state.Visitor) {
 		if d.Level() >= feature.IdleAliases {
 			d.Fields(2).Bool(&x.Idle).Bool(&x.Active)
 		}
+		if d.Level() >= feature.Recommendations && d.VisitsRare(false) {
+			state.VisitStructs(v, "offered", &x.Offered)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(40+len(x.Customer)+len(x.Zone)).AddStructs(len(x.Contacts), func(i int) state.Visitable { return &x.Contacts[i] }).
 			AddStructs(len(x.Causes), func(i int) state.Visitable { return &x.Causes[i] }).AddStructs(len(x.Awaited), func(i int) state.Visitable { return &x.Awaited[i] }).
 			AddStructs(len(x.Reminders), func(i int) state.Visitable { return &x.Reminders[i] })
 		if b.Level() >= feature.IdleAliases {
 			b.Add(2)
+		}
+		if b.Level() >= feature.Recommendations && (len(x.Offered) > 0) {
+			b.Add(5).AddStructs(len(x.Offered), func(i int) state.Visitable { return &x.Offered[i] })
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -362,6 +371,9 @@ func (x *ContactsTransferred) Visit(v state.Visitor) {
 		if v.Level() >= feature.IdleAliases {
 			v.Bool("idle", &x.Idle)
 			v.Bool("active", &x.Active)
+		}
+		if v.Level() >= feature.Recommendations && state.VisitsRare(v, len(x.Offered) > 0) {
+			state.VisitStructs(v, "offered", &x.Offered)
 		}
 	}
 }
@@ -2714,6 +2726,52 @@ func (x *IdentityAlert) Visit(v state.Visitor) {
 		v.String("customer", &x.Customer)
 		v.String("other", &x.Other)
 		v.Int("size", &x.Size)
+	}
+}
+
+func (x *Neighbours) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.SKU).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Popularity)).Int(int64(x.Repeat)).
+			Int(x.UsualUnits).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+		state.VisitStructs(v, "items", &x.Items)
+		d.Fields(4).Int((*int64)(&x.Popularity)).Int((*int64)(&x.Repeat)).Int(&x.UsualUnits).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(38+len(x.SKU)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		state.VisitStructs(v, "items", &x.Items)
+		v.Decimal("popularity", &x.Popularity)
+		v.Decimal("repeat", &x.Repeat)
+		v.Int("usual_units", &x.UsualUnits)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *Neighbour) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.SKU).Int(int64(x.Share)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.SKU).Int((*int64)(&x.Share))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Decimal("share", &x.Share)
+	}
+}
+
+func (x *OfferedItem) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.SKU).Int(int64(x.Time)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.SKU).Int((*int64)(&x.Time))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.SKU))
+	} else {
+		v.String("sku", &x.SKU)
+		v.Time("time", &x.Time)
 	}
 }
 
@@ -6420,6 +6478,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(IdentityLinked) },
 	func() state.Visitable { return new(IdentitySplit) },
 	func() state.Visitable { return new(Location) },
+	func() state.Visitable { return new(Neighbours) },
 	func() state.Visitable { return new(OrderCancelled) },
 	func() state.Visitable { return new(OrderCollected) },
 	func() state.Visitable { return new(OrderPlaced) },

@@ -27,6 +27,10 @@ type Operator struct {
 	Service  operators.In[event.DeliveryService]          `call:"updateService" topic:"reference" key:"ServiceKey(e)" since:"feature.DeliveryServices"`
 	Services operators.Publication[event.DeliveryService] `name:"delivery_services" since:"feature.DeliveryServices"` // row: service
 
+	Neighbours     operators.In[event.Neighbours]          `call:"updateNeighbours" topic:"reference" key:"NeighboursKey(e)" since:"feature.Recommendations"`
+	NeighbourLists operators.Publication[event.Neighbours] `name:"neighbours" since:"feature.Recommendations"`    // row: SKU
+	PopularItems   operators.Publication[Item]             `name:"popular_items" since:"feature.Recommendations"` // the most popular first
+
 	Locations  operators.Publication[event.Location] `name:"locations"` // row: location
 	Products   operators.Publication[event.Product]  `name:"products"`  // row: SKU
 	Prices     operators.Publication[event.Price]    `name:"prices"`    // row: [PriceRow]
@@ -189,7 +193,7 @@ func publishLatest[E any](o *Operator, c operators.Context, p operators.Publicat
 	return true, nil
 }
 
-// Item is an entry of the GTIN index.
+// Item is an entry of an index of SKUs, by GTIN or by popularity.
 type Item struct {
 	SKU string `v:"sku"`
 }

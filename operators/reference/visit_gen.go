@@ -43,6 +43,13 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Service.Since = feature.DeliveryServices
 	o.Services = operators.Publishes[event.DeliveryService](d, "delivery_services")
 	o.Services.Since = feature.DeliveryServices
+	o.Neighbours = operators.On(d, operators.InputType[event.Neighbours](), o.updateNeighbours)
+	o.Neighbours.Source = &operators.Source{Topic: "reference", Key: func(v state.Visitable) string { e := v.(*event.Neighbours); return NeighboursKey(e) }}
+	o.Neighbours.Since = feature.Recommendations
+	o.NeighbourLists = operators.Publishes[event.Neighbours](d, "neighbours")
+	o.NeighbourLists.Since = feature.Recommendations
+	o.PopularItems = operators.Publishes[Item](d, "popular_items")
+	o.PopularItems.Since = feature.Recommendations
 	o.Locations = operators.Publishes[event.Location](d, "locations")
 	o.Products = operators.Publishes[event.Product](d, "products")
 	o.Prices = operators.Publishes[event.Price](d, "prices")

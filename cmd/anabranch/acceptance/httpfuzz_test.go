@@ -47,6 +47,7 @@ var eventBodies = map[string][]string{
 		`{"id":"f-%d","type":"sale.completed","receipt":"R-%d","channel":"own_store","location":"riverside","currency":"CNY","lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"1.00"}]}`,
 		`[{"id":"f-%d-1","type":"stock.ordered","sku":"glasses-7","location":"riverside","quantity":1,"supplier_order":"P-%d","arrives":"%now"},
 		{"id":"f-%d-2","type":"exchange_rate","base":"EUR","currency":"CNY","day":"2026-01-02","rate":"7.%d"},
+		{"id":"f-%d-4","type":"neighbours","sku":"s-%d","popularity":"0.1","items":[{"sku":"glasses-7","share":"0.3"}]},
 		{"id":"f-%d-3","type":"delivery_service","service":"post","regions":["de"],"cutoff":"15:00","days":2,"price":"4.00"}]`,
 		`[{"id":"f-%d-1","type":"order.picking","order":"A-1"},{"id":"f-%d-2","type":"order.ready","order":"A-1","location":"riverside"},
 		{"id":"f-%d-3","type":"order.collected","order":"F-%d","document":"%d"},{"id":"f-%d-4","type":"shipment.voided","order":"F-%d","document":"%d"}]`,

@@ -18,7 +18,7 @@ import (
 func newGet() *cobra.Command {
 	return ui.NewGroup("get", "Query stock, shelves, tags, customers, orders, reservations, decisions and alerts",
 		"  anabranch get stock glasses-7 --near 39.93,116.45",
-		newGetStock(), newGetTag(), newGetCustomer(), newGetDecision(), newGetAlert())
+		newGetStock(), newGetTag(), newGetCustomer(), newGetRecommendations(), newGetDecision(), newGetAlert())
 }
 
 // lookupViews are for the lookups that have tables made for them.

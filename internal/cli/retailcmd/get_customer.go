@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 func newGetCustomer() *cobra.Command {
@@ -62,6 +63,7 @@ func renderCustomer(a *httpapi.Customer, w *ui.Page) {
 		{"treat", joinNonEmpty(a.Value.Strategy, ": ", strings.Join(a.Value.Entitlements, ", "))},
 		{"now", formatPresence(a.Presence)},
 		{"came", ui.Plural(a.Visits, "visit") + ", bought on " + ui.Plural(a.Purchases, "day")},
+		{"will buy", formatChance(a)},
 		{"wants", formatInterests(a.Interests)},
 		{"likes", strings.Join(a.Brands, ", ")},
 		{"open cases", strings.Join(a.Cases, ", ")},
@@ -75,6 +77,13 @@ func renderCustomer(a *httpapi.Customer, w *ui.Page) {
 	w.PrintFilledTables(tabulateFacts(a.Timeline[:min(len(a.Timeline), shownFacts)]))
 	w.Println()
 	renderActions(&a.Next, w)
+}
+
+func formatChance(a *httpapi.Customer) string {
+	if a.Purchases == 0 {
+		return ""
+	}
+	return fmt.Sprintf("with a chance of %d %% in the next 30 days", (100*a.PurchaseChance+state.One/2)/state.One)
 }
 
 func tabulateFacts(list []event.Fact) *ui.Table {

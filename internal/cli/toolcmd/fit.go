@@ -16,18 +16,22 @@ import (
 	"anabranch.dev/state"
 )
 
-// newFit groups the commands that fit a model to local data and write it as a policy file.
+// newFit groups the commands that fit a model to local data and write it to a file.
 // They publish nothing.
 func newFit() *cobra.Command {
-	return ui.NewGroup("fit", "Fit a policy to historical data",
+	return ui.NewGroup("fit", "Fit a policy, or the neighbours of products, to historical data",
 		"  anabranch fit value cdnow data/cdnow --until 1997-09-30",
-		newFitValue(), newFitIdentity(), newFitMedia())
+		newFitValue(), newFitIdentity(), newFitMedia(), newFitNeighbours())
 }
 
-// addPolicyFileFlags adds -f and --force. An existing file may have been edited by hand,
-// so it is refused before the fitting starts.
 func addPolicyFileFlags(cmd *cobra.Command, file *string, name string) {
-	cmd.Flags().StringVarP(file, "file", "f", name+".yaml", "write the policy to this file, for 'anabranch policy publish'; - for standard output")
+	addFileFlags(cmd, file, name+".yaml", "write the policy to this file, for 'anabranch policy publish'")
+}
+
+// addFileFlags adds -f and --force. An existing file may have been edited by hand,
+// so it is refused before the fitting starts.
+func addFileFlags(cmd *cobra.Command, file *string, name, usage string) {
+	cmd.Flags().StringVarP(file, "file", "f", name, usage+"; - for standard output")
 	force := cmd.Flags().Bool("force", false, "overwrite the file if it exists")
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if info, err := os.Stat(*file); err == nil && info.Mode().IsRegular() && *file != "-" && !*force {

@@ -1,0 +1,76 @@
+package main
+
+import (
+	"fmt"
+
+	"anabranch.dev/internal/fit/value"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+// bin sums up customers with a similar chance.
+type bin struct{ customers, expected, buyers, squaredError float64 }
+
+// measureChances compares each earlier buyer's chance with whether they bought.
+func measureChances(s *shop, data *sales) (bins [5]bin, all bin, err error) {
+	buyers := findFirstBaskets(data.later, data.start.AddDate(0, 0, customer.ChanceDays))
+	for name := range findFirstBaskets(data.past, data.start) {
+		view, err := s.readCustomer(name)
+		if err != nil {
+			return bins, all, fmt.Errorf("read customer %s: %w", name, err)
+		}
+		chance, bought := float64(view.PurchaseChance)/float64(state.One), float64(min(1, len(buyers[name].Lines)))
+		for _, b := range []*bin{&all, &bins[min(int(chance*float64(len(bins))), len(bins)-1)]} {
+			*b = bin{b.customers + 1, b.expected + chance, b.buyers + bought, b.squaredError + (chance-bought)*(chance-bought)}
+		}
+	}
+	return bins, all, nil
+}
+
+// scoreBrier also returns the score of giving everybody the base rate, which only hindsight knows.
+func (b bin) scoreBrier() (score, base float64) {
+	rate := b.buyers / b.customers
+	return b.squaredError / b.customers, rate * (1 - rate)
+}
+
+func printCalibration(s *shop, data *sales) error {
+	if err := printChances("built-in", s, data); err != nil {
+		return err
+	}
+	var lines []value.Line
+	for _, b := range data.past {
+		if n := int64(len(b.Lines)); b.Customer != "" { // the chance does not depend on amounts
+			lines = append(lines, value.Line{Customer: b.Customer, Time: state.TimeOf(b.Time), Units: n, Paid: state.Decimal(n) * state.One})
+		}
+	}
+	value.SortLines(lines)
+	p := *policy.Default(policy.NameValue).Value
+	fitted, err := value.Fit(lines, int64(state.TimeOf(data.start)/state.Day)-1, &p)
+	if err != nil {
+		return fmt.Errorf("fit the value policy: %w", err)
+	}
+	p.Purchases = fitted.Policy.Purchases
+	if s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameValue, Value: &p}); s.err != nil {
+		return s.err
+	}
+	return printChances("fitted", s, data)
+}
+
+func printChances(name string, s *shop, data *sales) error {
+	bins, all, err := measureChances(s, data)
+	if err != nil {
+		return err
+	}
+	score, base := all.scoreBrier()
+	fmt.Printf("\n%s value policy: Brier score %.4f, base rate's %.4f\n\n| chance | customers | expected | bought |\n|---|---|---|---|\n", name, score, base)
+	printBin := func(name string, b bin) {
+		fmt.Printf("| %s | %.0f | %.1f %% | %.1f %% |\n", name, b.customers, 100*b.expected/max(1, b.customers), 100*b.buyers/max(1, b.customers))
+	}
+	for i, b := range bins {
+		printBin(fmt.Sprintf("%d–%d %%", 100*i/len(bins), 100*(i+1)/len(bins)), b)
+	}
+	printBin("all", all)
+	return nil
+}

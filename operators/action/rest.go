@@ -1,0 +1,71 @@
+package action
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// OfferedItems are the SKUs that marketing offers to a customer have named, oldest first. Such an
+// item rests for the policy's cool-down, and is not new any more.
+type OfferedItems struct {
+	Items []event.OfferedItem `v:"items"`
+}
+
+const (
+	offeredKept     = 400 * state.Day // the longest cool-down
+	maxOffered      = 256
+	maxOfferedBytes = 16 << 10 // of their names
+)
+
+// restOfferedItems remembers the items of an offer. An interest that is sold out was not on offer.
+func (o *Operator) restOfferedItems(c operators.Context, now state.Time, about *item, others []event.ActionItem) {
+	named := make([]event.OfferedItem, 0, maxInterests+2)
+	if about.New || about.Found.Here+about.Found.Elsewhere > 0 {
+		named = append(named, event.OfferedItem{SKU: about.SKU, Time: now})
+	}
+	for _, x := range others {
+		if x.StockHere > 0 || x.Nearest != nil {
+			named = append(named, event.OfferedItem{SKU: x.SKU, Time: now})
+		}
+	}
+	o.addOfferedItems(c, named)
+}
+
+// addOfferedItems keeps the latest offer of each SKU, and forgets the oldest beyond the bounds.
+func (o *Operator) addOfferedItems(c operators.Context, more []event.OfferedItem) {
+	if len(more) == 0 {
+		return
+	}
+	stored, _ := o.offered.Get(c, "")
+	all := append(make([]event.OfferedItem, 0, len(stored.Items)+len(more)), stored.Items...)
+	for _, x := range more {
+		if i := findOffered(all, x.SKU); i >= 0 {
+			all[i].Time = max(all[i].Time, x.Time)
+		} else {
+			all = append(all, x)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b event.OfferedItem) int { return cmp.Compare(a.Time, b.Time) })
+	size := 0
+	for _, x := range all {
+		size += len(x.SKU)
+	}
+	for len(all) > maxOffered || size > maxOfferedBytes {
+		size, all = size-len(all[0].SKU), all[1:]
+	}
+	o.offered.Put(c, "", &OfferedItems{Items: all})
+}
+
+// wasOffered is false for all items while resting is off.
+func (tx *txn) wasOffered(sku string) bool {
+	row := tx.o.offered.Stored(tx.r, "")
+	return row != nil && tx.actions.CoolDown > 0 && findOffered(row.Items, sku) >= 0
+}
+
+func findOffered(list []event.OfferedItem, sku string) int {
+	return slices.IndexFunc(list, func(x event.OfferedItem) bool { return x.SKU == sku })
+}
