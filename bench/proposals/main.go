@@ -1,12 +1,13 @@
 // Command proposals compares stock proposals with doing nothing and with a fixed reorder point, on
-// the UCI Online Retail data set. Both rules are fitted on August and September 2011 and tested on
-// October. The assumptions are in month.go.
+// the UCI Online Retail data set. Both rules are fitted on the two months before the one that they
+// are tested on. The assumptions are in month.go.
 //
-//	go run ./bench/proposals DIR
+//	go run ./bench/proposals [--month 2011-10] DIR
 package main
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -19,7 +20,7 @@ import (
 )
 
 const (
-	testedSKUs = 1000 // those with most order lines before October
+	testedSKUs = 1000 // those with most order lines before the month
 	fitEvery   = 10   // of them is used for fitting
 )
 
@@ -35,14 +36,19 @@ type parameter struct {
 func (p parameter) currentValue() float64 { return p.values[p.at] }
 func (p parameter) String() string        { return fmt.Sprint(p.name, " ", p.currentValue()) }
 
-// Both rules search the same values of the parameters that they share.
 var (
-	sharedParameters = []parameter{
+	coverDays = []float64{3.5, 7, 14, 21, 28, 42}
+
+	reorderParameters = []parameter{
 		{"reorder days", []float64{3.5, 7, 14, 21, 28, 42, 56}, 3},
-		{"cover days", []float64{3.5, 7, 14, 21, 28, 42}, 2},
+		{"cover days", coverDays, 2},
 		{"window days", []float64{14, 28, historyDays}, 2},
 	}
-	transferParameters = []parameter{{"donor_keeps", []float64{1, 2, 4, 8}, 1}, {"min_transfer", []float64{1, 12, 48}, 1}}
+	proposalParameters = []parameter{
+		{"service_level", []float64{0.7, 0.8, 0.9, 0.95}, 2},
+		{"cover days", coverDays, 3},
+		{"min_evidence", []float64{2, 4, 8}, 1},
+	}
 )
 
 func buildReorderPoint(p []parameter) rule {
@@ -50,38 +56,48 @@ func buildReorderPoint(p []parameter) rule {
 }
 
 func buildProposals(p []parameter) rule {
-	const day, one = float64(state.Day), float64(state.One)
+	return makeProposals(p[0].currentValue(), p[1].currentValue(), p[2].currentValue())
+}
+
+func makeProposals(serviceLevel, coverDays, minEvidence float64) rule {
 	r := &event.DefaultStockPolicy().Proposals
-	r.LeadTime, r.ShortBelow = leadDays*state.Day, state.Decimal(p[0].currentValue()/leadDays*one)
-	r.Cover, r.PaceWindow = state.Time(p[1].currentValue()*day), state.Time(p[2].currentValue()*day)
-	r.DonorKeeps, r.MinTransfer = state.Decimal(p[3].currentValue()*one), int64(p[4].currentValue())
+	r.ServiceLevel, r.MinEvidence = state.Decimal(serviceLevel*float64(state.One)), int64(minEvidence)
+	r.LeadTime, r.Cover = leadDays*state.Day, state.Time(coverDays*float64(state.Day))
+	r.MaxPause = state.Day       // as often as the reorder point is checked
+	r.DonorKeeps = 4 * state.One // here a transfer costs more than a purchase
 	return rule{proposals: r}
 }
 
 func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "usage: proposals DIR, the folder of online_retail.csv")
+	name := flag.String("month", october.Format("2006-01"), "the month to test on")
+	flag.Parse()
+	start, err := time.Parse("2006-01", *name)
+	if err != nil || flag.NArg() != 1 {
+		fmt.Fprintln(os.Stderr, "usage: proposals [--month YYYY-MM] DIR, the folder of online_retail.csv")
 		os.Exit(2)
 	}
-	if err := compareRules(os.Args[1]); err != nil {
+	if err := compareRules(flag.Arg(0), start); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func compareRules(dir string) error {
+func compareRules(dir string, start time.Time) error {
 	demand, err := replay.ReadUCIDemand(dir)
 	if err != nil {
 		return err
 	}
-	past := selectPeriod(demand, time.Time{}, october)
+	past := selectPeriod(demand, time.Time{}, start)
+	if len(past) == 0 || len(past) == len(demand) {
+		return fmt.Errorf("test %s: the data set must have orders before and in that month", start.Format("2006-01"))
+	}
 	ranks, prices := rankSKUs(past)
 	training := selectSKUs(past, ranks, fitEvery)
-	fixed, err := fitRule("reorder point", training, prices, sharedParameters, buildReorderPoint)
+	fixed, err := fitRule("reorder point", training, prices, start, reorderParameters, buildReorderPoint)
 	if err != nil {
 		return err
 	}
-	fitted, err := fitRule("proposals", training, prices, slices.Concat(sharedParameters, transferParameters), buildProposals)
+	fitted, err := fitRule("proposals", training, prices, start, proposalParameters, buildProposals)
 	if err != nil {
 		return err
 	}
@@ -93,7 +109,7 @@ func compareRules(dir string) error {
 		{"nothing", rule{}}, {"fixed reorder point, fitted", fixed}, {"proposals, fitted", fitted},
 		{"proposals, built-in policy", rule{proposals: &event.DefaultStockPolicy().Proposals}},
 	} {
-		o, err := simulateMonth(selectSKUs(demand, ranks, 1), prices, october, r.rule)
+		o, err := simulateMonth(selectSKUs(demand, ranks, 1), prices, start, r.rule)
 		if err != nil {
 			return fmt.Errorf("test %s: %w", r.name, err)
 		}
@@ -126,15 +142,15 @@ func selectSKUs(demand []replay.Demand, ranks map[string]int, every int) []repla
 	})
 }
 
-// fitRule minimises the cost of August and September.
-func fitRule(name string, demand []replay.Demand, prices map[string]float64, start []parameter, build func([]parameter) rule) (rule, error) {
+// fitRule minimises the cost of the two months before the tested one.
+func fitRule(name string, demand []replay.Demand, prices map[string]float64, tested time.Time, start []parameter, build func([]parameter) rule) (rule, error) {
 	best, cost, err := searchParameters(start, func(p []parameter) (float64, error) {
-		august, err := simulateMonth(demand, prices, october.AddDate(0, -2, 0), build(p))
+		first, err := simulateMonth(demand, prices, tested.AddDate(0, -2, 0), build(p))
 		if err != nil {
 			return 0, err
 		}
-		september, err := simulateMonth(demand, prices, october.AddDate(0, -1, 0), build(p))
-		return august.cost + september.cost, err
+		second, err := simulateMonth(demand, prices, tested.AddDate(0, -1, 0), build(p))
+		return first.cost + second.cost, err
 	})
 	if err != nil {
 		return rule{}, fmt.Errorf("fit %s: %w", name, err)

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"context"
+	"os"
 	"sync"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -224,20 +226,36 @@ func parse(t testing.TB, text string) int64 {
 
 // TestUCIThroughTheCore replays a month through decoder, core and store, without
 // log or Kafka: where a wrong total comes from the rules, it shows here first.
+// It also bounds the alerts and proposals. ANABRANCH_FULL=1 takes the whole year.
 func TestUCIThroughTheCore(t *testing.T) {
 	if testing.Short() {
 		t.Skip("skipped: replays a month of invoices; run without -short")
 	}
-	s, err := UCI(dataset.Path(t, "uci-online-retail"), Options{To: time.Date(2011, 1, 1, 0, 0, 0, 0, time.UTC)})
+	// The month's stock is made to run out within it, so it has far more than its share of the alerts.
+	options, maxAlerts := Options{To: time.Date(2011, 1, 1, 0, 0, 0, 0, time.UTC)}, 4_000
+	if os.Getenv("ANABRANCH_FULL") == "1" {
+		options, maxAlerts = Options{}, 18_000
+	}
+	s, err := UCI(dataset.Path(t, "uci-online-retail"), options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	m := newMachine(t, core.ClockReplay)
+	alerts, kinds := 0, map[string]int{}
+	m.observe = func(r *operators.Record) {
+		if r.Topic == retail.TopicAlerts {
+			alerts++
+			kinds[nameAlert(r)]++
+		}
+	}
 	began := time.Now()
 	m.run(s)
 	took := time.Since(began)
 	t.Logf("%d events in %v: %.1f µs each; %d records out, dead letters %v", len(s.Events), took,
 		float64(took.Microseconds())/float64(len(s.Events)), m.records, m.dead)
+	if t.Logf("%d alerts and proposals: %v", alerts, kinds); alerts > maxAlerts || kinds[event.AlertReplenish] == 0 {
+		t.Errorf("alerts and proposals = %d; want at most %d, with some to replenish", alerts, maxAlerts)
+	}
 	for id, n := range m.seen {
 		if n != 1 {
 			t.Errorf("decision %s: %d times", id, n)
@@ -273,4 +291,11 @@ func TestUCIThroughTheCore(t *testing.T) {
 			t.Errorf("partition %v: %d events ≠ %d applied + %d duplicates + %d dead letters", p.Partition, p.Events, p.Applied, p.Duplicates, p.DeadLetters)
 		}
 	}
+}
+
+func nameAlert(r *operators.Record) string {
+	if a, ok := r.Payload.Value.(*event.StockAlert); ok {
+		return a.Kind
+	}
+	return r.Type
 }

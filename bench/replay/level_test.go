@@ -10,11 +10,13 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
 // Level 6 stores other rows, and publishes the same of real invoices: each record's id and content.
 // Of conflated records only the last of a key counts. ANABRANCH_FULL=1 takes the whole year.
+// Proposals are told to use the plain average, which is all that level 5 has.
 func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
 	if testing.Short() {
 		t.Skip("skipped: replays invoices twice; run without -short")
@@ -34,6 +36,9 @@ func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
 	publish := func(m *machine) map[recordName]uint64 {
 		contents := map[recordName]uint64{}
 		m.observe = func(r *operators.Record) {
+			if r.Type == "worklist.suggested" { // level 5 has none
+				return
+			}
 			name := recordName{r.Topic, r.Key, r.ID}
 			if out := plan.Out(uint32(r.Port)); out != nil && plan.SinkOf(out).Conflated {
 				name.id = ""
@@ -44,6 +49,9 @@ func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
 			}
 			contents[name] = xxh3.Hash(payload)
 		}
+		p := &event.PolicyPublished{Name: "stock", Stock: event.DefaultStockPolicy()}
+		p.Stock.Proposals.PlainAverage = m == now
+		m.apply([]core.Item{{Command: &core.Command{Event: operators.Event{Source: "test", ID: "stock", Type: "policy.published", Payload: state.Nested{Value: p}}}}})
 		m.run(s)
 		end := state.TimeOf(s.Events[len(s.Events)-1].Time) + state.Minute // so that conflated records leave
 		m.apply([]core.Item{{Range: &core.Range{Partition: partitionOf("sales"), From: m.next["sales"], To: m.next["sales"] + 1, Time: end}}})

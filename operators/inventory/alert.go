@@ -32,10 +32,16 @@ func (tx *txn) updateStockAlert(sh *shelf) {
 	was, is := tx.rules.decidedATP(&sh.before), tx.rules.decidedATP(&sh.row)
 	switch {
 	case was > 0 && is <= 0:
-		if tx.alertsOnDepletion(sh.at.Location) {
+		if tx.alertsOnDepletion(sh.at.Location) && max(0, sh.row.Demands+tx.countDemand(sh)) >= tx.readMinEvidence(sh) {
 			tx.alertOutOfStock(sh.at, is, nil)
 		}
 	case is > 0 && tx.rules.reservableUnits(&sh.row) > tx.rules.reservableUnits(&sh.before):
+		if sh.sold < 0 && tx.readMinEvidence(sh) > 0 { // a return does not restock a warehouse
+			if was <= 0 { // its condition may have expired
+				tx.o.conditions.Set(tx.c, conditionKey(event.AlertOutOfStock, sh.at), Condition{Since: tx.c.LogTime()})
+			}
+			return
+		}
 		tx.closeCondition(event.AlertOutOfStock, sh.at)
 		// An enquiry without a pool raised its alert on the first pool.
 		if first := tx.o.resolvePlace(tx.c, sh.at.Location, ""); first != sh.at {
@@ -59,6 +65,15 @@ func (tx *txn) alertsOnDepletion(location string) bool {
 	}
 	l := tx.o.lookupLocation(tx.c, location)
 	return l != nil && (l.Kind == "web" || slices.Contains(onlineChannels, l.Channel))
+}
+
+// readMinEvidence returns the demands that a shelf must have seen for its running out to be news. Only a
+// warehouse needs any: no customer sees its shelves, and orders go on to the places that have stock.
+func (tx *txn) readMinEvidence(sh *shelf) int64 {
+	if l := tx.o.lookupLocation(tx.c, sh.at.Location); l == nil || l.Kind != "warehouse" || tx.rules.depleted == policy.DepletionAll {
+		return 0
+	}
+	return policy.MinEvidence(tx.c.Level(), &policy.Stock(tx.c, tx.o.Policies).Stock.Proposals)
 }
 
 var onlineChannels = []string{"own_online", "marketplace", "social"}

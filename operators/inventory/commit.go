@@ -70,6 +70,7 @@ func (tx *txn) storeChanges() error {
 			tx.o.resumeTimer.Set(tx.c, sh.at.Key(), tx.c.LogTime())
 		}
 		sh.row.Safety, sh.row.Promised = tx.rules.safety, tx.rules.atp(&sh.row)
+		sh.row.Demands += tx.countDemand(sh)
 		if tx.meterSupply(sh); sh.row == sh.before {
 			continue
 		}
@@ -174,6 +175,19 @@ func (tx *txn) meterSupply(sh *shelf) {
 		s, _ := tx.o.legacySupplies.Get(tx.c, sh.at.Key())
 		tx.o.legacySupplies.Set(tx.c, sh.at.Key(), Supply{Units: s.Units + units})
 	}
+}
+
+// countDemand returns 1 for a call that has sold or reserved units, and -1 for one that has freed reserved units.
+func (tx *txn) countDemand(sh *shelf) int64 {
+	is, was := &sh.row.Marks, &sh.before.Marks
+	switch units := sh.sold + is.Reserved - is.Undecided - was.Reserved + was.Undecided; {
+	case units == 0 || sh.sameDemand || tx.c.Level() < feature.DemandPosterior:
+	case units > 0:
+		return 1
+	case sh.sold == 0:
+		return -1
+	}
+	return 0
 }
 
 // publishLevel emits a shelf's level if it changed.

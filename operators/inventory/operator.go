@@ -168,6 +168,8 @@ type Shelf struct {
 	Supplied int64 `v:"supplied" since:"feature.ShelfSupply"`
 	// Movements are some of the recent ones, packed; see ledger.go.
 	Movements string `v:"movements" since:"feature.ShelfMovements"`
+	// Demands is a meter of the separate orders and sales, less cancellations.
+	Demands int64 `v:"demands" since:"feature.DemandPosterior" rare:"true"`
 }
 
 // Confidence is how far the book is to be trusted.

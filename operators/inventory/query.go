@@ -238,7 +238,7 @@ func (o *Operator) reportPositions(c operators.Context, _ *event.PositionsReques
 			supplied += legacy.Units
 		}
 		places[i] = event.StockPosition{Location: s.Location, Pool: s.Pool, Free: max(0, tx.rules.decidedATP(s)),
-			InTransit: s.InTransit, Supplied: supplied + s.InTransit, Sold: supplied - s.OnHand + s.Marks.Reserved - s.Marks.Undecided}
+			InTransit: s.InTransit, Supplied: supplied + s.InTransit, Sold: supplied - s.OnHand + s.Marks.Reserved - s.Marks.Undecided, Demands: s.Demands}
 	}
 	o.Positions.Emit(c, c.Key(), &event.PositionsReported{Places: places, Ordered: o.listOrdered(c)})
 	return nil

@@ -48,6 +48,7 @@ type shelf struct {
 	stored     *Shelf // nil for a new one
 	atp        int64  // as last published
 	sold       int64  // in this call, less returns
+	sameDemand bool   // the call goes on with a sale that was counted
 	unfinished bool   // waiting claims or a shortfall are left for another call
 
 	counted   bool  // in this call

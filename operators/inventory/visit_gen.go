@@ -342,6 +342,9 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShelfMovements {
 			e.End(e.Fields(1).String(x.Movements))
 		}
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+			e.End(e.Fields(1).Int(x.Demands))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Withheld).Int(&x.InTransit)
 		state.VisitStruct(v, "marks", &x.Marks)
@@ -353,6 +356,9 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if d.Level() >= feature.ShelfMovements {
 			d.Fields(1).String(&x.Movements)
 		}
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Demands)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(120+len(x.Location)+len(x.Pool)+len(x.CountDocument)).AddStruct(true, &x.Marks)
 		if b.Level() >= feature.ShelfSupply {
@@ -360,6 +366,9 @@ func (x *Shelf) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.ShelfMovements {
 			b.Add(5 + len(x.Movements))
+		}
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+			b.Add(9)
 		}
 	} else {
 		v.String("location", &x.Location)
@@ -383,6 +392,9 @@ func (x *Shelf) Visit(v state.Visitor) {
 		}
 		if v.Level() >= feature.ShelfMovements {
 			v.String("movements", &x.Movements)
+		}
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0) {
+			v.Int("demands", &x.Demands)
 		}
 	}
 }

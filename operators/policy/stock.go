@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -17,6 +18,17 @@ var builtInStock = Default(NameStock)
 // Stock returns the stock policy in force. It must not be modified.
 func Stock(r operators.Reader, policies operators.Broadcast[event.Policy]) *event.Policy {
 	return cmp.Or(policies.Get(r, NameStock), builtInStock)
+}
+
+const defaultMinEvidence = 8
+
+// MinEvidence returns how many separate orders and sales it takes to show that an SKU is in demand.
+// It is 0 where evidence is not weighed, and average sales are taken for certain.
+func MinEvidence(level uint8, p *event.ProposalsPolicy) int64 {
+	if level < feature.DemandPosterior || p.PlainAverage {
+		return 0
+	}
+	return cmp.Or(p.MinEvidence, defaultMinEvidence)
 }
 
 const maxSoldHours = 365 * 24

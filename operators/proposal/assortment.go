@@ -1,9 +1,11 @@
 package proposal
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -11,6 +13,9 @@ import (
 
 // demandDays is how long demand counts.
 const demandDays = 28
+
+// minCatchmentDemands keeps one or two large orders from changing a store's range.
+const minCatchmentDemands = 3
 
 // Demand is a catchment's demand for an SKU or a search term.
 type Demand struct {
@@ -26,6 +31,8 @@ type DailyDemand struct {
 	Online   int64 `v:"online"`
 	Asked    int64 `v:"asked"`
 	Searched int64 `v:"searched"`
+
+	Repeats int64 `v:"repeats" since:"feature.DemandPosterior" rare:"true"` // the orders, enquiries and searches after the day's first
 }
 
 func (d *DailyDemand) addUnits(more DailyDemand) {
@@ -47,6 +54,16 @@ func (d *Demand) sumDays(now state.Time) (sum DailyDemand) {
 	return sum
 }
 
+// countDemands returns the number of separate orders, enquiries and searches.
+func (d *Demand) countDemands(now state.Time) (n int64) {
+	for _, day := range d.Days {
+		if !day.isStale(now) && day.sumSignals() > 0 {
+			n += 1 + day.Repeats
+		}
+	}
+	return n
+}
+
 // addDemand counts an event, and reports whether a suggestion may be due. An earlier one ends when
 // demand has fallen below half the threshold.
 func (d *Demand) addDemand(c operators.Context, more DailyDemand, threshold int64) bool {
@@ -57,6 +74,8 @@ func (d *Demand) addDemand(c operators.Context, more DailyDemand, threshold int6
 	i := slices.IndexFunc(d.Days, func(day DailyDemand) bool { return day.Day == today })
 	if i < 0 {
 		i, d.Days = len(d.Days), append(d.Days, DailyDemand{Day: today})
+	} else if c.Level() >= feature.DemandPosterior {
+		d.Days[i].Repeats += int64(cmp.Compare(more.sumSignals(), 0))
 	}
 	d.Days[i].addUnits(more)
 	return !d.Suggested && d.sumDays(now).sumSignals() >= threshold
@@ -85,7 +104,7 @@ func (tx *txn) reviewAssortment() {
 		p := &tx.places[i]
 		if p.unsold < tx.policy.RemoveAfter {
 			p.row.Delisted = false
-		} else if p.free > 0 && !p.row.Delisted && isStore(tx.locationOf(p)) {
+		} else if p.free > 0 && !p.row.Delisted && isStore(tx.locationOf(p)) && tx.isUnwanted(p) {
 			tx.reviewRemoval(p.row.Stock.Location)
 		}
 	}
@@ -105,16 +124,19 @@ func (tx *txn) reviewDemand(store string) {
 	d, _ := tx.o.demands.Get(tx.c, store)
 	sum := d.sumDays(tx.now)
 	_, here := tx.listPools(store)
+	if tx.weighs && d.countDemands(tx.now) < min(minCatchmentDemands, tx.minEvidence, tx.policy.MinDemand) {
+		return
+	}
 	if d.Suggested || sum.sumSignals() < tx.policy.MinDemand*tx.scale || here.countSupply() >= sum.sumSignals() || !tx.admitCondition() {
 		return
 	}
 	d.Suggested = true
 	tx.o.demands.Set(tx.c, store, d)
 	kind := event.AssortmentDeepen
-	if here.countSupply() == 0 && here.sold == 0 {
+	if here.countSupply() == 0 && here.pace.Units == 0 {
 		kind = event.AssortmentAdd
 	}
-	tx.suggestAssortment(kind, store, here.countSupply(), sum)
+	tx.suggestAssortment(kind, store, here.countSupply(), sum, gradeCatchment(tx.c, tx.policy, &d))
 }
 
 func (tx *txn) reviewRemoval(store string) {
@@ -126,11 +148,11 @@ func (tx *txn) reviewRemoval(store string) {
 	for i := range pools {
 		pools[i].row.Delisted = true
 	}
-	tx.suggestAssortment(event.AssortmentRemove, store, here.countSupply(), DailyDemand{})
+	tx.suggestAssortment(event.AssortmentRemove, store, here.countSupply(), DailyDemand{}, tx.gradeSurplus(&here))
 }
 
-func (tx *txn) suggestAssortment(kind, store string, here int64, d DailyDemand) {
+func (tx *txn) suggestAssortment(kind, store string, here int64, d DailyDemand, confidence string) {
 	at := event.DemandObserved{Location: store}
 	tx.o.Assortment.Emit(tx.c, at.Origin(), &event.AssortmentSuggested{Kind: kind, Location: store, SKU: tx.c.Key(), Here: here,
-		Online: d.Online, Asked: d.Asked, Searched: d.Searched, Expected: d.sumSignals()})
+		Online: d.Online, Asked: d.Asked, Searched: d.Searched, Expected: d.sumSignals(), Confidence: confidence})
 }

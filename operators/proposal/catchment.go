@@ -103,7 +103,9 @@ func (o *Catchment) countSearch(c operators.Context, store, query string) error 
 			d.Query = term
 		}
 		n := d.sumDays(c.LogTime()).Searched
-		o.Suggested.Emit(c, c.Key(), &event.AssortmentSuggested{Kind: event.AssortmentAdd, Location: store, Query: term, Searched: n, Expected: n})
+		e := &event.AssortmentSuggested{Kind: event.AssortmentAdd, Location: store, Query: term, Searched: n, Expected: n}
+		e.Confidence = gradeCatchment(c, readPolicy(c, o.Policies), &d)
+		o.Suggested.Emit(c, c.Key(), e)
 	}
 	o.searches.Set(c, key, d)
 	if d.Query == "" || c.Level() < feature.Worklists {

@@ -5,8 +5,9 @@
 // place's pace from the change since the last review, and reports the conditions that have begun. A
 // condition ends only well clear of its threshold. Times are log time.
 //
-// Start at [Operator], then txn.go. [Catchment] assigns demand to stores, and [Campaigns]
-// broadcasts the campaigns that have not ended.
+// Start at [Operator], then txn.go. The forecast is in posterior.go, and what it must show for a
+// proposal in evidence.go. [Categories] learns its prior, [Catchment] assigns demand to stores, and
+// [Campaigns] broadcasts the campaigns that have not ended.
 package proposal
 
 //go:generate go run anabranch.dev/internal/visitgen .

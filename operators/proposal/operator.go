@@ -22,7 +22,8 @@ type Operator struct {
 	Alert        operators.Out[event.StockAlert]          `name:"review.alerted"`
 	Transfer     operators.Out[event.TransferSuggested]   `name:"transfer.suggested" topic:"alerts"`
 	Price        operators.Out[event.PriceSuggested]      `name:"price.suggested" topic:"alerts"`
-	Assortment   operators.Out[event.AssortmentSuggested] `name:"assortment.reviewed"` // to the store's [Catchment]
+	Assortment   operators.Out[event.AssortmentSuggested] `name:"assortment.reviewed"`                           // to the store's [Catchment]
+	Report       operators.Out[Pace]                      `name:"pace.reported" since:"feature.DemandPosterior"` // to [Categories]
 
 	Worklists worklist.Reporter `opts:"part"`
 
@@ -33,6 +34,7 @@ type Operator struct {
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	Campaigns     operators.Broadcast[event.Campaign]     `name:"campaigns"`
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`
+	Priors        operators.Broadcast[Pace]               `name:"category_paces"`
 
 	heads       operators.Table[Head]      `name:"heads" opts:"main"` // one row
 	fewPlaces   operators.Table[FewPlaces] `name:"few_places" rows:"1"`
@@ -51,6 +53,8 @@ type Head struct {
 	Pause    state.Time  `v:"pause"` // current backoff
 	Diverged bool        `v:"diverged"`
 	Repriced []Repricing `v:"repriced"`
+
+	Reported state.Time `v:"reported" since:"feature.DemandPosterior" rare:"true"` // when its category was last told its pace
 }
 
 // Place is what reviews know of a location and pool. It is not written while only time passes.

@@ -43,8 +43,14 @@ func TestStories(t *testing.T) {
 			}
 			s := watchShop(t, story.Rig)
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-				if d.Cmd == "trade" {
+				switch d.Cmd {
+				case "trade":
 					return s.tradeDays(d)
+				case "rush":
+					return s.serveRush(d)
+				case "evidence":
+					s.changePolicy(func(p *event.ProposalsPolicy) { d.ScanArgs(t, "min", &p.MinEvidence) })
+					return ""
 				}
 				text, err := story.Tell(d)
 				if err != nil {
@@ -60,12 +66,13 @@ func TestStories(t *testing.T) {
 type shop struct {
 	t        *testing.T
 	rig      *operatortest.Rig
+	sku      string // that is received and sold
 	receipts int
 	alerts   []string
 }
 
 func watchShop(t *testing.T, rig *operatortest.Rig) *shop {
-	s := &shop{t: t, rig: rig}
+	s := &shop{t: t, rig: rig, sku: "H"}
 	rig.Emitted = func(r *operators.Record) {
 		if r.Topic == retail.TopicAlerts && r.Type != "worklist.suggested" || r.Topic == retail.TopicDeadLetters {
 			s.alerts = append(s.alerts, r.Type+" "+operatortest.Print(r.Payload.Value))
@@ -89,6 +96,12 @@ func (s *shop) sendEvent(eventType string, e state.Visitable) {
 	}
 }
 
+func (s *shop) changePolicy(change func(*event.ProposalsPolicy)) {
+	p := event.DefaultStockPolicy()
+	change(&p.Proposals)
+	s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameStock, Stock: p})
+}
+
 func (s *shop) passTime(d state.Time) {
 	if _, err := s.rig.Step(d); err != nil {
 		s.t.Fatal(err)
@@ -96,13 +109,13 @@ func (s *shop) passTime(d state.Time) {
 }
 
 func (s *shop) receiveUnits(location string, units int64) {
-	s.sendEvent("stock.received", &event.StockReceived{SKU: "H", Location: location, Quantity: units})
+	s.sendEvent("stock.received", &event.StockReceived{SKU: s.sku, Location: location, Quantity: units})
 }
 
 func (s *shop) sellUnits(location string, units int64) {
 	s.receipts++
 	s.sendEvent("sale.completed", &event.SaleCompleted{Receipt: fmt.Sprint(s.receipts), Channel: "own_store", Location: location,
-		Currency: "EUR", Lines: []event.Line{{Line: 1, SKU: "H", Quantity: units, UnitPrice: state.One}}})
+		Currency: "EUR", Lines: []event.Line{{Line: 1, SKU: s.sku, Quantity: units, UnitPrice: state.One}}})
 }
 
 // tradeDays sells single units at an even pace.
@@ -118,6 +131,23 @@ func (s *shop) tradeDays(d *datadriven.TestData) string {
 		for _, l := range locations {
 			s.sellUnits(l, 1)
 		}
+	}
+	return strings.Join(s.alerts, "\n")
+}
+
+// serveRush sells to one customer a minute.
+func (s *shop) serveRush(d *datadriven.TestData) string {
+	var location string
+	var customers, each int64
+	defer func(usual string) { s.sku = usual }(s.sku)
+	d.MaybeScanArgs(s.t, "sku", &s.sku)
+	d.ScanArgs(s.t, "at", &location)
+	d.ScanArgs(s.t, "customers", &customers)
+	d.ScanArgs(s.t, "each", &each)
+	s.alerts = nil
+	for range customers {
+		s.sellUnits(location, each)
+		s.passTime(state.Minute)
 	}
 	return strings.Join(s.alerts, "\n")
 }

@@ -11,6 +11,8 @@ import (
 type Pace struct {
 	Units state.Decimal `v:"units"`
 	Span  state.Time    `v:"span"`
+
+	Demands state.Decimal `v:"demands" since:"feature.DemandPosterior" rare:"true"` // the separate orders and sales among Units
 }
 
 // addSales adds a period, then shrinks the whole to the window, so that older periods fade.
@@ -18,8 +20,47 @@ func (p *Pace) addSales(units int64, span, window state.Time) {
 	const most = maxResult / int64(state.One)
 	p.Units = min(max(0, p.Units+state.Decimal(min(max(units, -most), most))*state.One), maxResult)
 	if p.Span += span; p.Span > window {
+		if p.Demands > 0 {
+			p.Demands = max(1, mulDiv(p.Demands, window, p.Span))
+		}
 		p.Units, p.Span = mulDiv(p.Units, window, p.Span), window
 	}
+}
+
+// outlierDemands is by how many usual demands a period's sales may exceed what their number suggests.
+const outlierDemands = 8
+
+// addDemands counts a period's demands, and returns how many of its units should count. One huge
+// order, or its cancellation, says little about the next.
+func (p *Pace) addDemands(demands, units int64) int64 {
+	if units > 0 {
+		demands = max(1, demands)
+	}
+	if p.Demands >= 2*state.One {
+		most := roundUnits(mulDiv(max(state.One, divide(p.Units, p.Demands)), max(demands, -demands)+outlierDemands, 1))
+		units = min(max(units, -most), most)
+	}
+	p.Demands = max(1, p.Demands+state.Decimal(demands)*state.One) // 0 would mean that they were not counted
+	return units
+}
+
+// assumeDemands completes a pace whose demands were not counted: one for each whole unit, but at most one in two days.
+func (p *Pace) assumeDemands(scale int64) {
+	if p.Units > 0 && p.Demands == 0 {
+		p.Demands = max(1, min(p.Units/state.Decimal(scale), max(state.One, mulDiv(state.One, p.Span, 2*state.Day))))
+	}
+}
+
+// isActive reports whether the last demand has not faded yet.
+func (p Pace) isActive() bool { return p.Demands >= state.One/4 && p.Units > 0 }
+
+func (p Pace) addPace(more Pace) Pace {
+	return Pace{Units: min(p.Units+more.Units, maxResult), Span: min(p.Span+more.Span, maxResult), Demands: min(p.Demands+more.Demands, maxResult)}
+}
+
+// scaleToDemands returns the same pace with the weight of so many demands.
+func (p Pace) scaleToDemands(demands state.Decimal) Pace {
+	return Pace{Units: mulDiv(p.Units, demands, p.Demands), Span: mulDiv(p.Span, demands, p.Demands), Demands: demands}
 }
 
 // maxResult leaves room to add two results.
@@ -41,7 +82,8 @@ const never = 100 * 365 * state.Day
 // forecast is the stock and pace of one place, or of several together.
 type forecast struct {
 	free, inTransit int64
-	sold            state.Decimal // what the pace rests on
+	pace            Pace  // what perDay rests on
+	allDemands      int64 // that one place has ever seen
 	perDay          state.Decimal
 	stocked, unsold state.Time // see [Place]
 	campaign        *event.Campaign
@@ -50,6 +92,8 @@ type forecast struct {
 
 func (f *forecast) countSupply() int64 { return f.free + f.inTransit }
 
+func (f *forecast) countDemands() int64 { return roundUnits(f.pace.Demands) }
+
 // estimateCover is how long the stock lasts.
 func (f *forecast) estimateCover() state.Time {
 	return min(never, mulDiv(state.Day*state.Time(state.One), f.countSupply(), int64(f.perDay)))
@@ -57,15 +101,16 @@ func (f *forecast) estimateCover() state.Time {
 
 // demandIn is the number of units that sell in a time, rounded.
 func (f *forecast) demandIn(span state.Time) int64 {
-	return int64((mulDiv(f.perDay, span, state.Day) + state.One/2) / state.One)
+	return roundUnits(mulDiv(f.perDay, span, state.Day))
 }
 
 func (f *forecast) addPlace(p *forecast) {
 	f.free += p.free
 	f.inTransit += p.inTransit
-	f.sold, f.perDay = min(f.sold+p.sold, maxResult), min(f.perDay+p.perDay, maxResult)
+	f.pace.Units, f.perDay = min(f.pace.Units+p.pace.Units, maxResult), min(f.perDay+p.perDay, maxResult)
+	f.pace.Demands, f.pace.Span = f.pace.Demands+p.pace.Demands, max(f.pace.Span, p.pace.Span)
 	f.stocked = max(f.stocked, p.stocked)
-	if p.free > 0 || p.sold > 0 {
+	if p.free > 0 || p.pace.Units > 0 {
 		f.unsold = min(f.unsold, p.unsold)
 	}
 }
@@ -77,10 +122,10 @@ func (f *forecast) campaignName() string {
 	return f.campaign.Campaign
 }
 
-func (f *forecast) outlookAt(now state.Time) event.Outlook {
+func (f *forecast) outlookAt(now state.Time, confidence string) event.Outlook {
 	missing := f.demandIn(f.left) - f.countSupply()
 	o := event.Outlook{Free: f.free, InTransit: f.inTransit, PerDay: f.perDay, Until: now + f.left,
-		Campaign: f.campaignName(), AtRisk: max(0, missing), Surplus: max(0, -missing)}
+		Campaign: f.campaignName(), AtRisk: max(0, missing), Surplus: max(0, -missing), Confidence: confidence, Demands: f.countDemands()}
 	if cover := f.estimateCover(); cover < never {
 		o.RunsOut = (now + cover) / state.Second * state.Second
 	}

@@ -7,10 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// Level 6 keeps a few places in one row. It must propose the same as level 5: after a raise, when
+// Level 6 keeps a few places in one row. With the plain average it must propose the same as level 5: after a raise, when
 // shortages begin and end, and when the places become many. No sale runs up a deficit, which the
 // levels settle differently.
 func TestLevelsProposeAlike(t *testing.T) {
@@ -24,6 +25,7 @@ func TestLevelsProposeAlike(t *testing.T) {
 			if err := raised.rig.Raise(6); err != nil {
 				t.Fatal(err)
 			}
+			raised.changePolicy(func(p *event.ProposalsPolicy) { p.PlainAverage = true })
 		}
 		location := fmt.Sprint(random.IntN(3 + step*20/steps))
 		supply := max(0, 2-onHand[location])

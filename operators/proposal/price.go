@@ -42,6 +42,13 @@ func (tx *txn) reviewPrices() {
 	tx.head.Repriced = open
 }
 
+func (tx *txn) gradePrice(kind string, f *forecast) string {
+	if kind == event.PriceDown {
+		return tx.gradeSurplus(f)
+	}
+	return tx.gradePace(f)
+}
+
 func (tx *txn) sumByCampaign() (sums []forecast) {
 	for i := range tx.places {
 		p := &tx.places[i].forecast
@@ -60,22 +67,33 @@ func (tx *txn) sumByCampaign() (sums []forecast) {
 func (tx *txn) judgePrice(f *forecast, was string) string {
 	cover, k := f.estimateCover(), f.campaign
 	switch {
-	case was == event.PriceUp && cover < f.left, f.free > 0 && cover < f.left/2 && tx.isSelling(f):
+	case was == event.PriceUp && cover < f.left, f.free > 0 && cover < f.left/2 && tx.isSelling(f) && tx.isSurelyGone(f, f.left):
 		return event.PriceUp
 	case k == nil:
 		// Stock for two lead times is normal where goods are bought again.
-		if cover > 2*f.left && tx.isSlow(f, was == event.PriceDown) {
+		if cover > 2*f.left && tx.isSlow(f, was == event.PriceDown) && (was == event.PriceDown || tx.isSurelyLeft(f, tx.prior, tx.policy.SlowCover)) {
 			return event.PriceDown
 		}
 	case was == event.PriceDown && cover > f.left:
 		return event.PriceDown
 	case f.free > 0 && cover > 2*f.left:
 		// Earlier the pace is not known, and later any stock outlasts the campaign.
-		if quarter := (k.Until - k.From) / 4; min(tx.now-k.From, f.stocked, f.left) >= quarter {
+		if quarter := (k.Until - k.From) / 4; min(tx.now-k.From, f.stocked, f.left) >= quarter && tx.isCampaignFailing(f) {
 			return event.PriceDown
 		}
 	}
 	return ""
+}
+
+// isCampaignFailing reports whether a campaign's low sales are more than chance. Within its first day
+// that takes an SKU whose demand is known.
+func (tx *txn) isCampaignFailing(f *forecast) bool {
+	var usual state.Decimal
+	for i := range tx.places {
+		usual += tx.places[i].row.Usual.Demands
+	}
+	known := !tx.weighs || tx.now-f.campaign.From >= state.Day || roundUnits(max(usual, f.pace.Demands)) >= tx.minEvidence
+	return known && tx.isSurelyLeft(f, Pace{}, f.left)
 }
 
 // suggestPrice names the lowest price for a rise and the highest for a cut, so that following it
@@ -84,7 +102,7 @@ func (tx *txn) suggestPrice(kind string, f *forecast, prices []event.ChannelPric
 	if p := tx.o.Products.Get(tx.c, tx.c.Key()); len(prices) == 0 && p != nil {
 		prices = []event.ChannelPrice{{Price: p.Price, Currency: p.Currency}}
 	}
-	e := &event.PriceSuggested{SKU: tx.c.Key(), Kind: kind, Outlook: f.outlookAt(tx.now)}
+	e := &event.PriceSuggested{SKU: tx.c.Key(), Kind: kind, Outlook: f.outlookAt(tx.now, tx.gradePrice(kind, f))}
 	if len(prices) > 0 {
 		prices = tx.sortByWorth(prices)
 		base, factor := prices[0], state.One+tx.policy.PriceStep
@@ -168,9 +186,11 @@ func (tx *txn) reviewSlowSellers() {
 		case !tx.isSlow(&p.forecast, p.row.Slow):
 			p.row.Slow = false
 		case p.row.Slow, tx.locationOf(p).Kind == "warehouse" && !tx.isSlow(&all, false):
+		case 2*p.free <= all.free && !tx.isUnwanted(p): // if all places are slow alike, the price is in question
+		case !tx.isSurelyLeft(&p.forecast, tx.sumPeers(p), tx.policy.SlowCover):
 		case tx.admitCondition():
 			p.row.Slow = true
-			tx.raiseAlert(event.AlertSlowSeller, p, 0)
+			tx.raiseAlert(event.AlertSlowSeller, p, 0, tx.gradeSurplus(&p.forecast))
 		}
 	}
 }

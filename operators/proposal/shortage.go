@@ -35,6 +35,22 @@ func (tx *txn) coverLimits(f *forecast) (short, full state.Time) {
 	return short, short + tx.policy.Cover
 }
 
+// refillLimits are the coverLimits of a place that is to be refilled. A young pace is not trusted far beyond the lead time.
+func (tx *txn) refillLimits(p *place) (short, full state.Time) {
+	short, full = tx.coverLimits(&p.forecast)
+	if tx.weighs && p.campaign == nil {
+		full = min(full, short+3*max(p.stocked, state.Day))
+	}
+	return short, full
+}
+
+// estimateSafeCover is how long a place's stock lasts, apart from what it needs against the spread of demand within a time.
+func (tx *txn) estimateSafeCover(p *place, span state.Time) state.Time {
+	f := p.withOrdered()
+	f.free -= min(f.countSupply(), max(0, tx.countNeeded(p, span)-p.demandIn(span)))
+	return f.estimateCover()
+}
+
 // countOrdered gives each place the goods on order that it may count on: those that are due before a full
 // refill would be used up, and are at most a lead time late.
 func (tx *txn) countOrdered(ordered []event.Inbound) {
@@ -59,8 +75,8 @@ func (p *place) withOrdered() *forecast {
 	return &f
 }
 
-func (p *place) describeOutlook(now state.Time) event.Outlook {
-	o := p.outlookAt(now)
+func (p *place) describeOutlook(now state.Time, confidence string) event.Outlook {
+	o := p.outlookAt(now, confidence)
 	o.OnOrder = p.onOrder
 	return o
 }
@@ -74,9 +90,9 @@ func (tx *txn) reviewShortages() {
 		if p.row.Shortage != nil || !tx.isSelling(&p.forecast) {
 			continue
 		}
-		short, full := tx.coverLimits(&p.forecast)
+		short, full := tx.refillLimits(p)
 		f := p.withOrdered()
-		if cover := f.estimateCover(); cover < short && f.demandIn(full) > f.countSupply() {
+		if cover := tx.estimateSafeCover(p, short); cover < short && tx.countNeeded(p, full) > f.countSupply() {
 			needy = append(needy, p)
 		} else if f.countSupply() > 0 {
 			tx.reviewBy(tx.now + max(cover-short, short/8, tx.policy.MinPause))
@@ -104,10 +120,10 @@ func (tx *txn) updateShortage(p *place) {
 	if p.arrived > 0 {
 		s = &Shortage{Since: s.Since, Suggested: s.Suggested, Arrived: s.Arrived + p.arrived}
 	}
-	short, full := tx.coverLimits(&p.forecast)
+	short, full := tx.refillLimits(p)
 	overdue := s.Since + tx.policy.LeadTime + tx.policy.LeadTime/4
 	switch {
-	case s.Arrived >= s.Suggested, s.Arrived > 0 && tx.now >= overdue, p.withOrdered().estimateCover() >= (short+full)/2:
+	case s.Arrived >= s.Suggested, s.Arrived > 0 && tx.now >= overdue, tx.estimateSafeCover(p, (short+full)/2) >= (short+full)/2:
 		s = nil
 	case s.Arrived > 0:
 		tx.reviewBy(overdue)
@@ -129,7 +145,7 @@ func (tx *txn) listDonors() map[string][]*place {
 	for i := range tx.places {
 		p := &tx.places[i]
 		_, full := tx.coverLimits(&p.forecast)
-		p.spare = p.free - earmarked[p.key] - p.demandIn(mulDiv(full, tx.policy.DonorKeeps, state.One))
+		p.spare = p.free - earmarked[p.key] - tx.countKept(p, mulDiv(full, tx.policy.DonorKeeps, state.One))
 		if p.spare > 0 {
 			all = append(all, p)
 		}
@@ -147,15 +163,20 @@ func (tx *txn) listDonors() map[string][]*place {
 
 // refillPlace suggests transfers, and replenishment if they leave the place well below full.
 func (tx *txn) refillPlace(p *place, donors []*place) {
-	short, full := tx.coverLimits(&p.forecast)
+	short, full := tx.refillLimits(p)
 	supply := p.withOrdered().countSupply()
-	need, s := p.demandIn(full)-supply, &Shortage{Since: tx.now}
+	need, s := tx.countNeeded(p, full)-supply, &Shortage{Since: tx.now}
+	confidence := tx.gradePace(&p.forecast)
+	least := tx.policy.MinTransfer * tx.scale
+	if tx.weighs { // a smaller transfer would not save the purchase
+		least = max(least, need/maxDonors)
+	}
 	for _, d := range donors {
 		if s.Suggested == need || len(s.Earmarks) == maxDonors {
 			break
 		}
 		units := min(need-s.Suggested, d.spare, event.MaxQuantity)
-		if units < min(tx.policy.MinTransfer*tx.scale, event.MaxQuantity) {
+		if units < min(least, event.MaxQuantity) {
 			continue
 		}
 		d.spare -= units
@@ -163,10 +184,11 @@ func (tx *txn) refillPlace(p *place, donors []*place) {
 		s.Earmarks = append(s.Earmarks, Earmark{Place: d.key, Units: units})
 		from, to := &d.row.Stock, &p.row.Stock
 		tx.o.Transfer.Emit(tx.c, tx.recordKey(), &event.TransferSuggested{SKU: tx.c.Key(), Location: from.Location, Pool: from.Pool,
-			To: to.Location, ToPool: to.Pool, Quantity: units, Outlook: p.describeOutlook(tx.now), Donor: d.outlookAt(tx.now)})
+			To: to.Location, ToPool: to.Pool, Quantity: units,
+			Outlook: p.describeOutlook(tx.now, confidence), Donor: d.outlookAt(tx.now, tx.gradePace(&d.forecast))})
 	}
-	if s.Suggested == 0 || supply+s.Suggested < p.demandIn((short+full)/2) {
-		tx.raiseAlert(event.AlertReplenish, p, need-s.Suggested)
+	if s.Suggested == 0 || supply+s.Suggested < tx.countNeeded(p, (short+full)/2) {
+		tx.raiseAlert(event.AlertReplenish, p, need-s.Suggested, confidence)
 		s.Suggested = need
 	}
 	p.row.Shortage = s

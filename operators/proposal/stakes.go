@@ -34,6 +34,7 @@ func (tx *txn) reportProposals() {
 			item := ProposalItem{Kind: event.AssortmentRemove, Location: p.row.Stock.Location, Pool: p.row.Stock.Pool, Quantity: p.free}
 			line := a.addProposal(item, "")
 			line.Stake = line.PriceQuantity(p.free, tx.policy.PriceStep)
+			line.Confidence = tx.gradeSurplus(&p.forecast)
 		}
 	}
 	for _, change := range tx.head.Repriced {
@@ -81,13 +82,13 @@ func (a *appraisal) choosePrice(item *ProposalItem) event.ChannelPrice {
 // addShortage shares the sales that the place would lose among its transfers and its replenishment.
 func (a *appraisal) addShortage(p *place) {
 	s := p.row.Shortage
-	_, full := a.coverLimits(&p.forecast)
+	_, full := a.refillLimits(p)
 	proposed := s.Suggested - s.Arrived
 	lost := min(max(p.demandIn(full)-p.countSupply()-p.onOrder, a.scale), proposed)
 	s.visitItems(ProposalItem{Location: p.row.Stock.Location, Pool: p.row.Stock.Pool}, func(item ProposalItem, detail string) {
 		line := a.addProposal(item, detail)
 		line.Stake = mulDiv(line.PriceQuantity(lost, state.One), item.Quantity, proposed)
-		line.Confidence = p.describeOutlook(a.now).Confidence
+		line.Confidence = a.gradePace(&p.forecast)
 	})
 }
 
@@ -97,14 +98,17 @@ func (a *appraisal) addRepricing(change Repricing) {
 	if change.Kind == event.PriceDown {
 		item.Kind, step = event.ProposalPriceDown, -step
 	}
+	var sum forecast
 	for i := range a.places {
 		if p := &a.places[i]; p.campaignName() == change.Campaign {
-			item.Quantity += p.countSupply()
+			sum.campaign = p.campaign
+			sum.addPlace(&p.forecast)
 		}
 	}
-	if item.Quantity > 0 {
+	if item.Quantity = sum.countSupply(); item.Quantity > 0 {
 		line := a.addProposal(item, change.Campaign)
 		line.Stake, line.Suggested = line.PriceQuantity(item.Quantity, a.policy.PriceStep), mulDiv(line.Price, state.One+step, state.One)
+		line.Confidence = a.gradePrice(change.Kind, &sum)
 	}
 }
 
@@ -116,12 +120,13 @@ func (a *appraisal) addDemand(store string) {
 	}
 	_, here := a.listPools(store)
 	item := ProposalItem{Kind: event.AssortmentDeepen, Location: store, Quantity: d.sumDays(a.now).sumSignals() - here.countSupply()}
-	if here.countSupply() == 0 && here.sold == 0 {
+	if here.countSupply() == 0 && here.pace.Units == 0 {
 		item.Kind = event.AssortmentAdd
 	}
 	if item.Quantity > 0 {
 		line := a.addProposal(item, "")
 		line.Stake = line.PriceQuantity(item.Quantity, state.One)
+		line.Confidence = gradeCatchment(a.c, a.policy, d)
 		a.reviewBy(d.findNextDrop(a.now)) // an SKU without stock has no other review
 	}
 }
@@ -145,6 +150,7 @@ func (o *Catchment) reportSearch(c operators.Context, term string) error {
 		o.Worklists.EndProposal(c, &p)
 		return nil
 	}
+	p.Line.Confidence = gradeCatchment(c, readPolicy(c, o.Policies), &d)
 	o.Worklists.ReportProposal(c, &p)
 	o.searchTimer.Set(c, term, d.findNextDrop(c.LogTime()))
 	return nil

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -22,12 +23,18 @@ type txn struct {
 	places []place    // in key order
 	next   state.Time // when the next review is needed; 0: no date is known
 	opened int        // conditions
+
+	weighs      bool // evidence; otherwise average sales are taken for certain
+	minEvidence int64
+	prior       Pace // of the category
+	pooled      []pooledPace
 }
 
 // place is the working copy of a Place row.
 type place struct {
 	forecast
 	key     string
+	belief  posterior // set if its pace is active
 	row     Place
 	idle    Place // the row if only time had passed
 	arrived int64 // supplied since the last review
@@ -45,7 +52,9 @@ const (
 func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *txn {
 	tx := operators.Scratch[txn](c)
 	*tx = txn{o: o, c: c, policy: readPolicy(c, o.Policies), now: c.LogTime(), scale: o.readScale(c),
-		places: slices.Grow(tx.places[:0], len(stock))[:len(stock)]}
+		places: slices.Grow(tx.places[:0], len(stock))[:len(stock)], pooled: tx.pooled[:0]}
+	tx.minEvidence = policy.MinEvidence(c.Level(), tx.policy)
+	tx.weighs = tx.minEvidence > 0
 	tx.head, _ = o.heads.Get(c, "")
 	few, _ := o.fewPlaces.Get(c, "")
 	tx.few = few.Places
@@ -54,6 +63,9 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 		p := &tx.places[i]
 		tx.loadPlace(p, &stock[i])
 		tx.forecastPlace(p, tx.findCampaign(campaigns, stock[i].Location))
+	}
+	if tx.weighs {
+		tx.estimatePlaces()
 	}
 	return tx
 }
@@ -66,14 +78,14 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition) {
 		// New stock asks for a review, so it is no older than the shortest pause.
 		row = Place{Stock: *stock, At: tx.now}
 		if tx.head.Reviewed != 0 { // else the meter may be older than the reviews
-			row.Stock.Sold, row.At = 0, max(tx.head.Reviewed, tx.now-tx.policy.MinPause)
+			row.Stock.Sold, row.Stock.Demands, row.At = 0, 0, max(tx.head.Reviewed, tx.now-tx.policy.MinPause)
 		}
 	}
 	sold := stock.Sold - row.Stock.Sold
 	if sold != 0 && row.At < tx.head.Reviewed {
 		row.countSales(0, tx.head.Reviewed, tx.policy.PaceWindow)
 	}
-	row.countSales(sold, tx.now, tx.policy.PaceWindow)
+	row.countSales(tx.countDemands(&row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
 	if known {
 		p.idle = row
 	}
@@ -91,11 +103,28 @@ func (p *Place) countSales(sold int64, until, window state.Time) {
 	if p.Unsold += span; sold > 0 {
 		p.Unsold = 0
 	}
+	p.currentPace().addSales(sold, span, window)
+}
+
+func (p *Place) currentPace() *Pace {
 	if p.Campaign != "" {
-		p.Promoted.addSales(sold, span, window)
-	} else {
-		p.Usual.addSales(sold, span, window)
+		return &p.Promoted
 	}
+	return &p.Usual
+}
+
+// countDemands adds the demands since the last review, and returns how many of the units sold should count.
+func (tx *txn) countDemands(row *Place, demands, sold int64) int64 {
+	if !tx.weighs {
+		row.Usual.Demands, row.Promoted.Demands = 0, 0
+		return sold
+	}
+	row.Usual.assumeDemands(tx.scale)
+	row.Promoted.assumeDemands(tx.scale)
+	if sold == 0 {
+		return 0
+	}
+	return row.currentPace().addDemands(demands, sold)
 }
 
 // forecastPlace derives the pace. A campaign has its own, so that neither the calm before it nor
@@ -103,7 +132,7 @@ func (p *Place) countSales(sold int64, until, window state.Time) {
 func (tx *txn) forecastPlace(p *place, k *event.Campaign) {
 	row := &p.row
 	p.forecast = forecast{free: row.Stock.Free, inTransit: row.Stock.InTransit, stocked: row.Stocked, unsold: row.Unsold,
-		campaign: k, left: tx.policy.LeadTime}
+		campaign: k, left: tx.policy.LeadTime, allDemands: row.Stock.Demands}
 	if name := p.campaignName(); name != row.Campaign {
 		row.Campaign, row.Promoted, row.Shortage = name, Pace{}, nil
 		if k != nil { // it may have run for a while
@@ -116,14 +145,13 @@ func (tx *txn) forecastPlace(p *place, k *event.Campaign) {
 	if k != nil {
 		pause := max(settleTime, (k.Until-k.From)/campaignReviews)
 		pace, minSpan, p.left = row.Promoted, min(minSpan, pause), k.Until-tx.now
+		if tx.weighs { // nor is the opening rush taken for the whole campaign
+			minSpan = max(minSpan, min(state.Day, (k.Until-k.From)/8))
+		}
 		tx.reviewBy(min(tx.now+pause, k.Until))
 	}
-	p.sold, p.perDay = pace.Units, mulDiv(pace.Units, state.Day, max(pace.Span, minSpan))
-}
-
-// isSelling reports whether enough was sold to trust a pace.
-func (tx *txn) isSelling(f *forecast) bool {
-	return f.sold >= state.Decimal(tx.policy.MinSold*tx.scale)*state.One
+	pace.Span = max(pace.Span, minSpan)
+	p.pace, p.perDay = pace, mulDiv(pace.Units, state.Day, pace.Span)
 }
 
 // reviewBy asks for another review no later than at a time, unless that has passed.
@@ -152,9 +180,9 @@ func (tx *txn) locationOf(p *place) *event.Location {
 // recordKey has a prefix, since locations and customers are keys on the same topic.
 func (tx *txn) recordKey() string { return "sku/" + tx.c.Key() }
 
-func (tx *txn) raiseAlert(kind string, p *place, quantity int64) {
+func (tx *txn) raiseAlert(kind string, p *place, quantity int64, confidence string) {
 	tx.o.Alert.Emit(tx.c, tx.c.Key(), &event.StockAlert{Kind: kind, Location: p.row.Stock.Location, Pool: p.row.Stock.Pool,
-		Here: p.free, Quantity: quantity, Outlook: new(p.describeOutlook(tx.now))})
+		Here: p.free, Quantity: quantity, Outlook: new(p.describeOutlook(tx.now, confidence))})
 }
 
 // commitChanges writes what has changed and schedules the next review. Without stock none is needed.

@@ -41,6 +41,16 @@ func (o *Catchment) Declare(d *operators.Declaration) {
 }
 
 // Declare implements [operators.Operator].
+func (o *Categories) Declare(d *operators.Declaration) {
+	o.Reported = operators.On(d, "pace.reported", o.learnPace)
+	o.Reported.Since = feature.DemandPosterior
+	o.Priors = operators.Publishes[Pace](d, "category_paces")
+	o.Priors.Since = feature.DemandPosterior
+	o.sums = operators.Keeps[CategorySum](d, "sums", operators.MaxRows(1))
+	o.publishTimer = operators.OnTimer(d, "publish", operators.LogClock, o.publishPrior)
+}
+
+// Declare implements [operators.Operator].
 func (o *CouponCampaigns) Declare(d *operators.Declaration) {
 	o.Campaigns = operators.Publishes[event.Campaign](d, "coupon_campaigns")
 	o.Campaigns.Since = feature.Coupons
@@ -59,6 +69,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Price = operators.Emits[event.PriceSuggested](d, "price.suggested")
 	o.Price.Sink = &operators.Sink{Topic: "alerts"}
 	o.Assortment = operators.Emits[event.AssortmentSuggested](d, "assortment.reviewed")
+	o.Report = operators.Emits[Pace](d, "pace.reported")
+	o.Report.Since = feature.DemandPosterior
 	o.Requested = operators.On(d, "review.requested", o.advanceReview)
 	o.Positions = operators.On(d, "positions.reported", o.reviewPositions)
 	o.Demanded = operators.On(d, "demand.assigned", o.recordDemand)
@@ -70,6 +82,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.Campaigns = operators.Reads[event.Campaign](d, "campaigns")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
+	o.Priors = operators.Reads[Pace](d, "category_paces")
 	o.heads = operators.Keeps[Head](d, "heads", operators.Main())
 	o.fewPlaces = operators.Keeps[FewPlaces](d, "few_places", operators.MaxRows(1))
 	o.places = operators.Keeps[Place](d, "places", operators.MaxRows(maxPlaces))
@@ -106,15 +119,27 @@ func (x *Demand) Visit(v state.Visitor) {
 func (x *DailyDemand) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(x.Day).Int(x.Online).Int(x.Asked).Int(x.Searched))
+		if e.Level() >= feature.DemandPosterior && (x.Repeats != 0) {
+			e.End(e.Fields(1).Int(x.Repeats))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int(&x.Day).Int(&x.Online).Int(&x.Asked).Int(&x.Searched)
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Repeats)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(36)
+		if b.Level() >= feature.DemandPosterior && (x.Repeats != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Int("day", &x.Day)
 		v.Int("online", &x.Online)
 		v.Int("asked", &x.Asked)
 		v.Int("searched", &x.Searched)
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Repeats != 0) {
+			v.Int("repeats", &x.Repeats)
+		}
 	}
 }
 
@@ -143,6 +168,20 @@ func (x *Nearest) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Store))
 	} else {
 		v.String("store", &x.Store)
+	}
+}
+
+func (x *CategorySum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Pace).Bool(x.Pending))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "pace", &x.Pace)
+		d.Fields(1).Bool(&x.Pending)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Pace)
+	} else {
+		state.VisitStruct(v, "pace", &x.Pace)
+		v.Bool("pending", &x.Pending)
 	}
 }
 
@@ -193,17 +232,29 @@ func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Reviewed)).Int(int64(x.Due)).Int(int64(x.Pause)).Bool(x.Diverged).
 			Structs(e, len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] }))
+		if e.Level() >= feature.DemandPosterior && (x.Reported != 0) {
+			e.End(e.Fields(1).Int(int64(x.Reported)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Reviewed)).Int((*int64)(&x.Due)).Int((*int64)(&x.Pause)).Bool(&x.Diverged)
 		state.VisitStructs(v, "repriced", &x.Repriced)
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Reported))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33).AddStructs(len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] })
+		if b.Level() >= feature.DemandPosterior && (x.Reported != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Time("reviewed", &x.Reviewed)
 		v.Time("due", &x.Due)
 		v.Time("pause", &x.Pause)
 		v.Bool("diverged", &x.Diverged)
 		state.VisitStructs(v, "repriced", &x.Repriced)
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0) {
+			v.Time("reported", &x.Reported)
+		}
 	}
 }
 
@@ -239,13 +290,25 @@ func (x *Place) Visit(v state.Visitor) {
 func (x *Pace) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Units)).Int(int64(x.Span)))
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+			e.End(e.Fields(1).Int(int64(x.Demands)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).Int((*int64)(&x.Units)).Int((*int64)(&x.Span))
+		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Demands))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(18)
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.Decimal("units", &x.Units)
 		v.Time("span", &x.Span)
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0) {
+			v.Decimal("demands", &x.Demands)
+		}
 	}
 }
 

@@ -276,6 +276,7 @@ func (g *graph) connectProposals() {
 	topology.Connect(g.b, g.proposal.AskPositions, g.inventory.PositionsAsked, aside)
 	topology.Connect(g.b, g.inventory.Positions, g.proposal.Positions)
 	topology.Connect(g.b, g.proposal.Alert, g.inventory.AlertRaised, aside)
+	topology.Connect(g.b, g.proposal.Report, g.category.Reported, aside)
 
 	topology.Connect(g.b, g.inventory.Demand, g.catchment.Observed, aside)
 	topology.Connect(g.b, g.allocation.Demand, g.catchment.Observed, aside)

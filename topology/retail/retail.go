@@ -72,6 +72,7 @@ const (
 	StageCatchment    = "catchment"
 	StageCampaign     = "campaign"
 	StageWorklist     = "worklist"
+	StageCategory     = "category"
 	StageWallet       = "wallet"
 	StageContact      = "contact"
 	StageDesk         = "desk"
@@ -159,6 +160,7 @@ type graph struct {
 	catchment    *proposal.Catchment
 	campaign     *proposal.Campaigns
 	worklist     *worklist.Operator
+	category     *proposal.Categories
 	wallet       *coupon.Wallet
 	contact      *service.Contacts
 	desk         *service.Desk
@@ -220,6 +222,7 @@ func Plan() (*topology.Plan, error) {
 	g.catchment = topology.Attach(b, StageCatchment, &proposal.Catchment{})
 	g.campaign = topology.Attach(b, StageCampaign, &proposal.Campaigns{})
 	g.worklist = topology.Attach(b, StageWorklist, &worklist.Operator{})
+	g.category = topology.Attach(b, StageCategory, &proposal.Categories{})
 	g.wallet = topology.Attach(b, StageWallet, &coupon.Wallet{})
 	g.budget = topology.Attach(b, StageBudget, &coupon.Budget{})
 	g.coupon = topology.Attach(b, StageCoupon, &coupon.Coupon{})

@@ -48,7 +48,7 @@ var stockLines = map[string]lineFormat{
 	}),
 	"assortment.suggested": describeAs(func(r *event.AssortmentSuggested) (string, string) {
 		return "suggested", fmt.Sprintf("%s %s: %d here; nearby %d ordered online, %d asked for, %d searched for",
-			r.Kind, cmp.Or(r.SKU, fmt.Sprintf("%q", r.Query)), r.Here, r.Online, r.Asked, r.Searched)
+			r.Kind, cmp.Or(r.SKU, fmt.Sprintf("%q", r.Query)), r.Here, r.Online, r.Asked, r.Searched) + formatConfidence(r.Confidence)
 	}),
 }
 
@@ -116,7 +116,14 @@ func describeStockAlert(r *event.StockAlert) (what, text string) {
 }
 
 func formatOutlook(o event.Outlook) string {
-	return fmt.Sprintf("%d free, %s sold a day", o.Free, roundDecimal(o.PerDay))
+	return fmt.Sprintf("%d free, %s sold a day", o.Free, roundDecimal(o.PerDay)) + formatConfidence(o.Confidence)
+}
+
+func formatConfidence(confidence string) string {
+	if confidence == "" {
+		return ""
+	}
+	return " (" + confidence + " confidence)"
 }
 
 // orEmpty returns an optional part of a record, or an empty one.

@@ -1,6 +1,10 @@
 package sample
 
-import "anabranch.dev/operators/event"
+import (
+	"fmt"
+
+	"anabranch.dev/operators/event"
+)
 
 // The vase has all the bad luck. Its units are withheld, kept as safety stock or in transit, so its order fails.
 // Its prices diverge, and a second order names an unknown channel.
@@ -11,7 +15,7 @@ func vaseEventsAt(tick int64) []plannedEvent {
 	const warehouse = "tianjin-dc"
 	switch tick {
 	case 1:
-		return []plannedEvent{describeProduct(&vase), newOpeningCount(vase.SKU, warehouse, 10), newOpeningCount(vase.SKU, "sanlitun", 4),
+		return []plannedEvent{describeProduct(&vase), newOpeningCount(vase.SKU, warehouse, 10), newOpeningCount(vase.SKU, "sanlitun", vasesSold+vase.SafetyStock),
 			describeFact("price", vase.SKU+"/own_store", &event.Price{SKU: vase.SKU, Channel: "own_store", Price: vase.Price, Currency: currency}),
 			describeFact("price", vase.SKU+"/marketplace", &event.Price{SKU: vase.SKU, Channel: "marketplace", Price: fromCents(32900), Currency: currency})}
 	case 4:
@@ -21,12 +25,23 @@ func vaseEventsAt(tick int64) []plannedEvent {
 			{topic: "stock", key: vase.SKU, id: "H-0000", typ: "stock.withheld",
 				payload: &event.StockWithheld{SKU: vase.SKU, Location: warehouse, Quantity: 6, Document: "H-0000"}}}
 	case 10: // the store sells all that it may, so a refill is proposed
-		return []plannedEvent{{topic: "sales", key: "R-vase", id: "R-vase", typ: "sale.completed", payload: &event.SaleCompleted{Receipt: "R-vase", Channel: "own_store",
-			Location: "sanlitun", Currency: currency, Lines: []event.Line{{Line: 1, SKU: vase.SKU, Quantity: 3, UnitPrice: vase.Price}}}}}
+		return sellVases()
 	case 20:
 		return []plannedEvent{newVaseOrder("F-0000", "own_online"), newVaseOrder("F-0001", "webshop")}
 	}
 	return nil
+}
+
+// vasesSold, each to another customer, are evidence enough for a proposal.
+const vasesSold = 8
+
+func sellVases() (sales []plannedEvent) {
+	for i := range vasesSold {
+		receipt := fmt.Sprint("R-vase-", i)
+		sales = append(sales, plannedEvent{topic: "sales", key: receipt, id: receipt, typ: "sale.completed", payload: &event.SaleCompleted{Receipt: receipt, Channel: "own_store",
+			Location: "sanlitun", Currency: currency, Lines: []event.Line{{Line: 1, SKU: vase.SKU, Quantity: 1, UnitPrice: vase.Price}}}})
+	}
+	return sales
 }
 
 func newVaseOrder(number, channel string) plannedEvent {
