@@ -26,6 +26,7 @@ type eventLoad struct {
 	perEntry     int        // events
 	interval     state.Time // of log time between events
 	span         state.Time // if set, of log time over the whole run
+	delay        state.Time // of log time that prepare takes
 	warmup       int        // events before the measurement, after which journals are full and timers fire
 	prepare      func(*machine)
 	newEvents    func() eventMaker
@@ -34,7 +35,9 @@ type eventLoad struct {
 // eventMaker returns the type and payload of the n-th event. It is called for each in turn.
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
-var eventLoads = append([]eventLoad{
+var eventLoads = slices.Concat(orderLoads, listBidLoads(), streamLoads)
+
+var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
 	orderLoad{skus: 2000, places: 8, lines: 1, customers: 5000}.buildLoad("customers=5000"),
 	orderLoad{skus: 2000, places: 8, lines: 1, customers: 100_000}.buildLoad("customers=100000"),
@@ -43,7 +46,7 @@ var eventLoads = append([]eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1, span: 28 * state.Day}.buildLoad("days=28"), // reservations and explanations expire
 	orderLoad{skus: 2000, places: 8, lines: 20}.buildLoad("lines=20"),
 	orderLoad{skus: 2000, places: 8, lines: 1114}.buildLoad("lines=1114"),
-}, streamLoads...)
+}
 
 const (
 	linesPerEntry = 100
@@ -94,7 +97,7 @@ func (r *loadRun) encodeNext(events int) (entries [][]byte) {
 	for end := r.made + events; r.made < end; r.made++ {
 		eventType, payload := r.makeEvent(r.made)
 		if batch = append(batch, operators.Event{Type: eventType, Payload: state.Nested{Value: payload}}); len(batch) == r.load.perEntry || r.made == end-1 {
-			entries = append(entries, r.encodeRange(r.load.topic, loadStart+state.Minute+state.Time(r.made)*r.load.interval, batch))
+			entries = append(entries, r.encodeRange(r.load.topic, loadStart+state.Minute+r.load.delay+state.Time(r.made)*r.load.interval, batch))
 			batch = batch[:0]
 		}
 	}

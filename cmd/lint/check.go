@@ -77,7 +77,7 @@ func (c *checker) checkImports(p *packages.Package) {
 			}
 		}
 		own, ok := strings.CutPrefix(path, module)
-		if !ok || own == "internal/feature" || own == "internal/testing/planted" || own == "internal/testing/faultdisk" || strings.HasPrefix(own, pkg+"/") {
+		if !ok || own == "internal/feature" || own == "operators/fixed" || own == "internal/testing/planted" || own == "internal/testing/faultdisk" || strings.HasPrefix(own, pkg+"/") {
 			continue
 		}
 		if own == "state/codec" && !importsByHand(p, path) {

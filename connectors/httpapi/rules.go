@@ -21,6 +21,7 @@ var routeRules = map[string]rule{
 	"GET /v1/live":    allow(scopeOwn, allRoles...),
 
 	"GET /v1/stock/{sku}":        allow(scopeAny, RoleStock),
+	"GET /v1/bids/{sku}":         allow(scopeNone, RoleStock),
 	"POST /v1/quotes":            allow(scopeAny, RoleOrders),
 	"GET /v1/shelves/{location}": allow(scopeOwn, RoleStock),
 	"GET /v1/counts/{session}":   allow(scopeOwn, RoleStock),

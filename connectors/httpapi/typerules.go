@@ -26,6 +26,7 @@ var eventRules = map[string]rule{
 	"coupon.redeemed":  allow(scopeOwn, RoleOrders),
 	"subject.erased":   operatorsOnly,
 	"policy.published": operatorsOnly,
+	"stock.valued":     operatorsOnly,
 	event.TypeEPCIS:    allow(scopeNone, RoleAct),
 }
 

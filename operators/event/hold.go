@@ -61,6 +61,8 @@ type Available struct {
 	ATP         int64         `v:"atp"`
 	Confidence  state.Decimal `v:"confidence"`
 	Undecided   int64         `v:"undecided"` // of Reserved: held by orders that are still deciding
+
+	BidPrice state.Decimal `v:"bid_price" since:"feature.BidPrices" rare:"true"` // per whole unit, on average over those that the order would take here
 }
 
 // Inbound is dated supply on its way to a place. An answer names the 64 earliest;

@@ -185,7 +185,7 @@ type CostTerms struct {
 	Handling    state.Decimal `v:"handling"`
 	Split       state.Decimal `v:"split"`
 	Capacity    state.Decimal `v:"capacity"`
-	Opportunity state.Decimal `v:"opportunity"` // bid prices; 0 until they are published
+	Opportunity state.Decimal `v:"opportunity"` // the bid prices of the units; 0 unless the policy uses them
 	Markdown    state.Decimal `v:"markdown"`
 	Acceptance  state.Decimal `v:"acceptance"` // what the places' rejections are expected to cost
 	Rules       state.Decimal `v:"rules"`      // what rules of the policy add

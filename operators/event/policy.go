@@ -130,6 +130,8 @@ type AllocationPolicy struct {
 	Readdress         bool       `v:"readdress" since:"feature.OrderChanges"`                                 // an edit with a new destination is decided again, as far as nothing is picked
 	PickupPreparation state.Time `v:"pickup_preparation_us" since:"feature.Pickups"`                          // 0 to 12 h: how long an open store takes to get an order ready for pickup
 	PickupWindow      state.Time `v:"pickup_window_us" since:"feature.Pickups"`                               // up to 365 days: how long a ready order waits to be collected; 0 means 7 days
+
+	BidPrices *BidPricePolicy `v:"bid_prices" since:"feature.BidPrices" rare:"true"` // adds the opportunity cost of scarce units; see docs/bid-prices.md
 }
 
 // AllocationRule forbids a place to an order, or makes a parcel from it more expensive,

@@ -857,6 +857,64 @@ func (x *VisitorErased) Visit(v state.Visitor) {
 	}
 }
 
+func (x *BidPricePolicy) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Bool(x.Enabled).Int(int64(x.Horizon)).Int(int64(x.SellThrough)).Int(int64(x.Margin)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Bool(&x.Enabled).Int((*int64)(&x.Horizon)).Int((*int64)(&x.SellThrough)).Int((*int64)(&x.Margin))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28)
+	} else {
+		v.Bool("enabled", &x.Enabled)
+		v.Time("horizon_us", &x.Horizon)
+		v.Decimal("sell_through", &x.SellThrough)
+		v.Decimal("margin", &x.Margin)
+	}
+}
+
+func (x *StockValued) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.SKU).Structs(e, len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] }).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.SKU)
+		state.VisitStructs(v, "prices", &x.Prices)
+		d.Fields(1).Int((*int64)(&x.Until))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19+len(x.SKU)).AddStructs(len(x.Prices), func(i int) state.Visitable { return &x.Prices[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		state.VisitStructs(v, "prices", &x.Prices)
+		v.Time("until", &x.Until)
+	}
+}
+
+func (x *BidPrice) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).Int(int64(x.Price)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).Int((*int64)(&x.Price))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Decimal("price", &x.Price)
+	}
+}
+
+func (x *OrderSampled) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(int64(x.Lat)).Int(int64(x.Lon)).Int(x.SKUs))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).Int(&x.SKUs)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.Int("skus", &x.SKUs)
+	}
+}
+
 func (x *Bundle) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(x.Line).String(x.SKU).Int(int64(x.UnitPrice)).Int(x.Each))
@@ -2119,11 +2177,20 @@ func (x *Available) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.SafetyStock).Int(x.ATP).Int(int64(x.Confidence)).
 			Int(x.Undecided))
+		if e.Level() >= feature.BidPrices && (x.BidPrice != 0) {
+			e.End(e.Fields(1).Int(int64(x.BidPrice)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(9).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.SafetyStock).Int(&x.ATP).Int((*int64)(&x.Confidence)).
 			Int(&x.Undecided)
+		if d.Level() >= feature.BidPrices && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.BidPrice))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(73 + len(x.Location) + len(x.Pool))
+		if b.Level() >= feature.BidPrices && (x.BidPrice != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("pool", &x.Pool)
@@ -2134,6 +2201,9 @@ func (x *Available) Visit(v state.Visitor) {
 		v.Int("atp", &x.ATP)
 		v.Decimal("confidence", &x.Confidence)
 		v.Int("undecided", &x.Undecided)
+		if v.Level() >= feature.BidPrices && state.VisitsRare(v, x.BidPrice != 0) {
+			v.Decimal("bid_price", &x.BidPrice)
+		}
 	}
 }
 
@@ -3522,6 +3592,9 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		if e.Level() >= feature.Pickups {
 			e.End(e.Fields(2).Int(int64(x.PickupPreparation)).Int(int64(x.PickupWindow)))
 		}
+		if e.Level() >= feature.BidPrices && (x.BidPrices != nil) {
+			e.End(e.Fields(1).Optional(e, x.BidPrices != nil, x.BidPrices))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(12).Int((*int64)(&x.ShippingPerParcel)).Int((*int64)(&x.ShippingPerKM)).Int((*int64)(&x.SplitPerParcel)).Int((*int64)(&x.HandlingPerUnit)).
 			Int((*int64)(&x.CapacityPrice)).Int(&x.SafetyStock).Int(&x.ReturnDays).Int((*int64)(&x.OrderTimeout)).Int((*int64)(&x.ReservationTTL)).String(&x.ReturnsTo).
@@ -3542,6 +3615,9 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		if d.Level() >= feature.Pickups {
 			d.Fields(2).Int((*int64)(&x.PickupPreparation)).Int((*int64)(&x.PickupWindow))
 		}
+		if d.Level() >= feature.BidPrices && d.VisitsRare(false) {
+			state.VisitOptional(v, "bid_prices", &x.BidPrices)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(143+len(x.ReturnsTo)+len(x.DepletionAlerts)).AddStructs(len(x.Pools), func(i int) state.Visitable { return &x.Pools[i] }).
 			AddStructs(len(x.Franchises), func(i int) state.Visitable { return &x.Franchises[i] }).
@@ -3557,6 +3633,9 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.Pickups {
 			b.Add(18)
+		}
+		if b.Level() >= feature.BidPrices && (x.BidPrices != nil) {
+			b.Add(5).AddStruct(x.BidPrices != nil, x.BidPrices)
 		}
 	} else {
 		v.Decimal("shipping_per_parcel", &x.ShippingPerParcel)
@@ -3591,6 +3670,9 @@ func (x *AllocationPolicy) Visit(v state.Visitor) {
 		if v.Level() >= feature.Pickups {
 			v.Time("pickup_preparation_us", &x.PickupPreparation)
 			v.Time("pickup_window_us", &x.PickupWindow)
+		}
+		if v.Level() >= feature.BidPrices && state.VisitsRare(v, x.BidPrices != nil) {
+			state.VisitOptional(v, "bid_prices", &x.BidPrices)
 		}
 	}
 }
@@ -6509,6 +6591,7 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(StockReceived) },
 	func() state.Visitable { return new(StockReleased) },
 	func() state.Visitable { return new(StockTransferred) },
+	func() state.Visitable { return new(StockValued) },
 	func() state.Visitable { return new(StockWithheld) },
 	func() state.Visitable { return new(SubjectErased) },
 	func() state.Visitable { return new(Survey) },

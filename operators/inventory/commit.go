@@ -79,6 +79,9 @@ func (tx *txn) storeChanges() error {
 	}
 	tx.announceSupply()
 	tx.requestReview()
+	if tx.pricing != nil {
+		tx.requestBidPrices()
+	}
 	return nil
 }
 

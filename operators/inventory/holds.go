@@ -22,7 +22,7 @@ func (o *Operator) answerAvailability(c operators.Context, e *event.Availability
 		a = new(event.AvailabilityAnswered)
 	}
 	*a = event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Resource: c.Key(),
-		Places:  o.beginRead(c).listAvailability(a.Places, demand{units: e.Quantity, lat: e.Lat, lon: e.Lon}),
+		Places:  o.beginRead(c).listAvailability(a.Places, demand{order: e.Order, units: e.Quantity, lat: e.Lat, lon: e.Lon}),
 		Inbound: o.promisableInbound(c)}
 	o.Answered.Emit(c, e.Order, a)
 	return nil
@@ -46,11 +46,14 @@ func (tx *txn) listAvailability(buffer []event.Available, w demand) []event.Avai
 	for i, row := range rows {
 		at := &all[i]
 		at.Location, at.Pool, at.OnHand, at.Withheld = row.Location, row.Pool, row.OnHand, row.Withheld
-		at.Reserved, at.Undecided, at.Confidence = row.Marks.Reserved, row.Marks.Undecided, row.Confidence()
+		at.Reserved, at.Undecided, at.Confidence, at.BidPrice = row.Marks.Reserved, row.Marks.Undecided, row.Confidence(), 0
 		if at.SafetyStock, at.ATP = rules.safety, max(0, rules.undoubtedUnits(row)-at.Reserved); row.Doubt != 0 {
 			at.SafetyStock, at.ATP = rules.keptBack(row), rules.atp(row)
 		}
 		longest = max(longest, len(row.Location)+len(row.Pool))
+	}
+	if tx.pricing != nil {
+		tx.priceOffers(all, w)
 	}
 	room := min(MaxPlaces, maxPlacesBytes/(placeBytes+longest))
 	if len(all) <= room {
@@ -72,11 +75,12 @@ const (
 	// MaxPlaces is how many an answer names.
 	MaxPlaces      = 512
 	maxPlacesBytes = 48 << 10
-	placeBytes     = 80 // of one, at most, without its names
+	placeBytes     = 80 // of one, at most, without its names and its bid price
 )
 
 // demand is the quantity and destination (0, 0 if unknown) that places are ranked for.
 type demand struct {
+	order    string // empty if the order has asked before
 	units    int64
 	lat, lon state.Decimal
 }

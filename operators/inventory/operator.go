@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/reference"
@@ -67,6 +68,16 @@ type Operator struct {
 	Ledger operators.Query[LedgerQuestion, LedgerAnswer]                            `name:"ledger" call:"answerLedger"`
 	Near   operators.Query[event.StockRequested, event.StockFound]                  `name:"near" call:"answerNear"`
 	Quoted operators.Query[event.AvailabilityRequested, event.AvailabilityAnswered] `name:"availability" call:"quoteAvailability"`
+
+	// For bid prices.
+	Valued        operators.In[event.StockValued]         `call:"takeBidPrices" topic:"stock" key:"e.SKU" since:"feature.BidPrices"`
+	DemandMap     operators.Broadcast[bidprice.DemandMap] `name:"demand_map"`
+	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
+	sheets        operators.Table[bidprice.Sheet]         `name:"bid_prices" rows:"1" lifetime:"sheetKept"`
+	tills         operators.Table[bidprice.Pace]          `name:"till_paces" lifetime:"tillKept"` // by location
+	solverTimer   operators.Timer                         `name:"bid_prices" call:"solveBidPrices"`
+
+	BidPrices operators.Query[operators.NoQuestion, BidPricesAnswer] `name:"bids" call:"answerBidPrices" route:"/v1/bids/{sku}" help:"The bid price of an SKU's next unit at each place"`
 
 	// With the periodic review.
 	PositionsAsked operators.In[event.PositionsRequested] `name:"positions.requested" call:"reportPositions" answer:"Positions" refuse:"refusePositions"`

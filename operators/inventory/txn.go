@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/policy"
@@ -32,6 +33,10 @@ type txn struct {
 	scoresOn  bool
 	policy    *event.AllocationPolicy // of that version
 	sku       string                  // whose rules are known under that version
+
+	pricing *event.AllocationPolicy // see [policy.FindBidPricing]
+	solver  bidprice.Solver
+	problem bidprice.Problem
 
 	answers    operators.Slab[event.HoldAnswered]
 	levels     operators.Slab[event.StockLevel]
@@ -59,6 +64,7 @@ type shelf struct {
 // rules are what policy and product say about an SKU.
 type rules struct {
 	safety   int64
+	decimals int64
 	floor    state.Decimal
 	weight   state.Decimal // how much of the doubt is taken off
 	inspect  bool
@@ -74,6 +80,7 @@ func (o *Operator) beginRead(c operators.Context) *txn {
 	if tx.version.Update(c) {
 		tx.policy, tx.sku = policy.Allocation(c, o.Policies).Allocation, ""
 		tx.scoresOn = policy.Scores(c, o.Policies).Scores.Enabled
+		tx.pricing = policy.FindBidPricing(c, o.Policies)
 	}
 	if sku := c.Key(); sku != tx.sku {
 		tx.rules, tx.sku = o.rulesUnder(c, tx.policy), sku
@@ -97,7 +104,7 @@ func (o *Operator) rulesUnder(r operators.Reader, p *event.AllocationPolicy) rul
 	rs := rules{safety: p.SafetyStock, floor: p.ConfidenceFloor, weight: p.ConfidenceWeight,
 		inspect: p.ReturnsTo == policy.ReturnsToInspection, depleted: p.DepletionAlerts, unseen: o.unseen, reader: r}
 	if p := o.Products.Get(r, r.Key()); p != nil && !p.Deleted {
-		rs.safety = cmp.Or(p.SafetyStock, rs.safety*event.Scale(p.Decimals))
+		rs.safety, rs.decimals = cmp.Or(p.SafetyStock, rs.safety*event.Scale(p.Decimals)), p.Decimals
 	}
 	return rs
 }

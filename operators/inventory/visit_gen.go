@@ -5,6 +5,7 @@ package inventory
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
@@ -76,6 +77,16 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Ledger = operators.Answers(d, "ledger", o.answerLedger)
 	o.Near = operators.Answers(d, "near", o.answerNear)
 	o.Quoted = operators.Answers(d, "availability", o.quoteAvailability)
+	o.Valued = operators.On(d, operators.InputType[event.StockValued](), o.takeBidPrices)
+	o.Valued.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockValued); return e.SKU }}
+	o.Valued.Since = feature.BidPrices
+	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
+	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
+	o.sheets = operators.Keeps[bidprice.Sheet](d, "bid_prices", operators.MaxRows(1), operators.Lifetime(sheetKept))
+	o.tills = operators.Keeps[bidprice.Pace](d, "till_paces", operators.Lifetime(tillKept))
+	o.solverTimer = operators.OnTimer(d, "bid_prices", operators.LogClock, o.solveBidPrices)
+	o.BidPrices = operators.Answers(d, "bids", o.answerBidPrices)
+	o.BidPrices.Lookup = &operators.Lookup{Route: "/v1/bids/{sku}", Help: "The bid price of an SKU's next unit at each place"}
 	o.PositionsAsked = operators.OnRequest(d, "positions.requested", o.reportPositions, o.Positions, refusePositions)
 	o.AlertRaised = operators.On(d, "review.alerted", o.relayAlert)
 	o.legacySupplies = operators.Keeps[Supply](d, "supplies", operators.MaxRows(MaxShelves))
@@ -124,6 +135,41 @@ func (x *Watcher) Visit(v state.Visitor) {
 		b.Add(9)
 	} else {
 		v.Time("since", &x.Since)
+	}
+}
+
+func (x *BidPricesAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.SKU).String(x.Use).String(x.Source).Int(int64(x.Solved)).Int(int64(x.Until)).Int(x.Forecast).
+			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.SKU).String(&x.Use).String(&x.Source).Int((*int64)(&x.Solved)).Int((*int64)(&x.Until)).Int(&x.Forecast)
+		state.VisitStructs(v, "places", &x.Places)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47+len(x.SKU)+len(x.Use)+len(x.Source)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("use", &x.Use)
+		v.String("source", &x.Source)
+		v.Time("solved", &x.Solved)
+		v.Time("until", &x.Until)
+		v.Int("forecast", &x.Forecast)
+		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
+func (x *PricedLocation) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).String(x.Pool).Int(x.ATP).Int(int64(x.BidPrice)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).String(&x.Pool).Int(&x.ATP).Int((*int64)(&x.BidPrice))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Location) + len(x.Pool))
+	} else {
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("atp", &x.ATP)
+		v.Decimal("bid_price", &x.BidPrice)
 	}
 }
 

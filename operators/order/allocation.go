@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -92,6 +93,10 @@ type Allocation struct {
 	shippers      operators.Table[Shipper]            `name:"shippers" lifetime:"Lifetime"` // by location
 
 	Statistics operators.Out[event.StatisticAdded] `name:"statistic.added" since:"feature.Statistics"` // for reports
+
+	// For bid prices.
+	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`
+	DemandMap operators.Broadcast[bidprice.DemandMap] `name:"demand_map"`
 
 	// What all orders share.
 	Locations operators.Broadcast[event.Location]        `name:"locations"`

@@ -30,6 +30,7 @@ type attempt struct {
 	timedOut    bool          // the order's timer forces the decision
 	optimistic  bool          // count other orders' undecided holds as available
 	needsLast   bool          // the last choice can not do without a place that ranks last
+	priced      bool          // some SKU has bid prices that count
 
 	to       reference.Position // of the destination
 	measures bool               // it has one, so places have distances
@@ -70,6 +71,7 @@ type skuDemand struct {
 	decimals   int64
 	offers     []offer // in order of place, or by distance
 	byDistance bool
+	maxPrice   state.Decimal // bounds its bid prices; 0 if they do not count
 }
 
 // offer is the availability of the SKU at one place and pool.
@@ -127,6 +129,11 @@ type placeNumbers struct {
 	listed        int64         // position in the plan's facts, from 1
 }
 
+// parcelCost is what the place costs whatever it sends.
+func (p *placeNumbers) parcelCost() state.Decimal {
+	return p.shipping + p.distance + p.capacityPrice + p.risk + p.ruleCost
+}
+
 // loadAttempt loads the attempt into scratch slot number, 0 or 1. If optimistic, undecided holds count as
 // available.
 func (o *Order) loadAttempt(number int, optimistic bool) *attempt {
@@ -170,6 +177,9 @@ func (a *attempt) loadRows(o *Order, optimistic bool) *attempt {
 	a.findOffers()
 	a.assessPlaces()
 	a.excludeOffers()
+	if a.priced = false; a.policy.Allocation.BidPrices != nil {
+		a.admitBidPrices()
+	}
 	return a
 }
 

@@ -27,7 +27,7 @@ func (a *attempt) buildProblem() {
 	p.places, p.wants = candidates, resizeBuffer(p.wants, len(a.skus))
 	for i := range places {
 		q := &places[i]
-		candidates[i] = candidate{parcel: q.shipping + q.distance + q.capacityPrice + q.risk + q.ruleCost, unit: q.handling}
+		candidates[i] = candidate{parcel: q.parcelCost(), unit: q.handling}
 	}
 	for i := range a.skus {
 		s := &a.skus[i]
@@ -36,6 +36,9 @@ func (a *attempt) buildProblem() {
 		for j := 0; a.extras.Bundles && j < len(s.lines); j++ {
 			w.quantity -= s.lines[j].Forgone * scale
 		}
+	}
+	if p.priced = a.priced; p.priced {
+		a.priceSupply()
 	}
 }
 
@@ -62,7 +65,8 @@ type search struct {
 	choice
 	p      *problem
 	matrix []int64
-	column []int // by place: its column in the matrix, or -1
+	prices []state.Decimal // laid out as the matrix
+	column []int           // by place: its column in the matrix, or -1
 	width  int
 	ranked [maxCandidates + 1]int // the memory of candidates
 	single [1]int                 // the places of the best plan, if it has one
@@ -83,6 +87,7 @@ type problem struct {
 	places   []candidate // in order of their location
 	split    state.Decimal
 	decimals int64 // of all quantities
+	priced   bool  // some supply has a bid price
 }
 
 // want is the demand for one SKU and its supply by place.
@@ -94,6 +99,7 @@ type want struct {
 type supply struct {
 	place    int
 	quantity int64
+	price    state.Decimal // the bid price of a whole unit
 }
 
 // candidate is a place with its costs.
@@ -109,6 +115,8 @@ type plan struct {
 	places []int // in order of their location
 	filled int64
 	cost   state.Decimal
+
+	opportunity state.Decimal // of its cost; known only if it has several places
 }
 
 // isBetter orders plans: more filled, then cheaper, then fewer places, then by
@@ -135,6 +143,8 @@ type choice struct {
 	candidates []int // the places whose sets were compared; best alone first, once there are plans
 	suppliers  int   // places that could fill anything
 	possible   int64 // units that all places together could fill
+
+	leastOpportunity state.Decimal // that filling those must cost
 }
 
 // run minimises (units unfilled, cost), in this order. Among sets of up to
@@ -150,6 +160,9 @@ func (s *search) run(p *problem) *choice {
 	s.choice = choice{plans: s.plans[:0]}
 	s.taken = s.taken[:0]
 	s.scorePlaces()
+	if p.priced {
+		s.scoreOpportunity()
+	}
 	s.findCandidates()
 	if n := int64(s.width); s.canPruneSize(2) { // most orders need no ranking
 		s.pruned = n*(n-1)/2 + n*(n-1)*(n-2)/6
@@ -185,7 +198,7 @@ func (s *search) findCandidates() {
 		if c.fills == 0 {
 			continue
 		}
-		if c.alone = c.parcel + event.Amount(c.unit, c.fills, decimals); c.fills > best.fills || c.fills == best.fills && c.alone < best.alone {
+		if c.alone += c.parcel + event.Amount(c.unit, c.fills, decimals); c.fills > best.fills || c.fills == best.fills && c.alone < best.alone {
 			best, s.single[0] = c, i
 		}
 		s.ranked[min(n, maxCandidates)] = i
@@ -196,7 +209,7 @@ func (s *search) findCandidates() {
 		s.rankCandidates()
 	}
 	if n > 0 {
-		s.best = plan{s.single[:], best.fills, best.alone}
+		s.best = plan{places: s.single[:], filled: best.fills, cost: best.alone}
 	}
 }
 
@@ -217,182 +230,6 @@ func (s *search) canPruneSize(places int) bool {
 		}
 		unit = min(unit, c.unit)
 	}
-	return first >= 0 && s.p.split >= 0 && first+second+s.p.split*state.Decimal(places-1)+event.Amount(unit, s.possible, s.p.decimals) > s.best.cost
-}
-
-// assignParts writes the chosen plan into the attempt's lines and returns the units
-// assigned. Within a place pools give in order of their name, lines take in
-// order of their number.
-func (a *attempt) assignParts(result *choice) int64 {
-	a.clearParts()
-	var assigned int64
-	line, want := 0, -1
-	var taken []int64 // of the offers of the current SKU
-	a.solve.distributeDemand(result.best.places, func(w, place int, quantity int64) {
-		s := &a.skus[w]
-		if w != want {
-			line, want = 0, w
-			a.numbers = resizeBuffer(a.numbers, len(s.offers))
-			taken = a.numbers
-			clear(taken)
-		}
-		assigned, a.recent = assigned+quantity, place
-		quantity /= a.scaleOf(s)
-		first := slices.IndexFunc(s.offers, func(f offer) bool { return f.place == place })
-		for j := first; j < len(s.offers) && s.offers[j].place == place; j++ {
-			f := &s.offers[j]
-			for quantity > 0 && taken[j] < a.usableUnits(f) {
-				l := &s.lines[line]
-				units := min(quantity, a.usableUnits(f)-taken[j], l.Quantity-l.Forgone-partsSum(l.Parts))
-				if units == 0 {
-					line++
-					continue
-				}
-				if l.Parts == nil {
-					l.Parts = a.o.scratch.parts.Make(1)[:0]
-				}
-				l.Parts = append(l.Parts, event.Part{Location: f.at.Location, Pool: f.at.Pool, Quantity: units})
-				taken[j] += units
-				quantity -= units
-			}
-		}
-	})
-	if a.extras.Held {
-		a.keepHeld()
-	}
-	return assigned
-}
-
-// distributeDemand divides the demand among places, cheapest handling first, and calls fn for each piece in
-// order of want.
-func (p *problem) distributeDemand(places []int, fn func(want, place int, quantity int64)) {
-	if len(places) == 1 {
-		p.takeFromPlace(places[0], fn)
-		return
-	}
-	byUnit := slices.Clone(places)
-	slices.SortFunc(byUnit, p.unitOrder)
-	has := make([]int64, len(p.places))
-	for i := range p.wants {
-		w := &p.wants[i]
-		for _, a := range w.supply {
-			has[a.place] = a.quantity
-		}
-		left := w.quantity
-		for _, place := range byUnit {
-			if take := min(left, has[place]); take > 0 {
-				fn(i, place, take)
-				left -= take
-			}
-		}
-		for _, a := range w.supply {
-			has[a.place] = 0
-		}
-	}
-}
-
-// takeFromPlace is distributeDemand for a single place.
-func (p *problem) takeFromPlace(place int, fn func(want, place int, quantity int64)) {
-	for i := range p.wants {
-		w := &p.wants[i]
-		for _, a := range w.supply {
-			if take := min(w.quantity, a.quantity); a.place == place && take > 0 {
-				fn(i, place, take)
-			}
-		}
-	}
-}
-
-func partsSum(parts []event.Part) int64 {
-	var n int64
-	for i := range parts {
-		n += parts[i].Quantity
-	}
-	return n
-}
-
-func (a *attempt) clearParts() {
-	a.tallied = false
-	for i := range a.skus {
-		for j := range a.skus[i].lines {
-			l := &a.skus[i].lines[j]
-			l.Parts, l.Kept = nil, nil
-		}
-	}
-}
-
-func (s *skuDemand) hasParts() bool {
-	for i := range s.lines {
-		if len(s.lines[i].Parts) > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// usedPlaces are the places that the lines' parts are at, in order. It also sums the parts in their
-// units, in the attempt's decimals. The result is valid until the parts change.
-func (a *attempt) usedPlaces() []int {
-	if !a.tallied {
-		a.tallyParts()
-	}
-	return a.used
-}
-
-func (a *attempt) tallyParts() {
-	for _, k := range a.used {
-		a.places[k].units = 0
-	}
-	a.tallied, a.used = true, a.used[:0]
-	for i := range a.skus {
-		s := &a.skus[i]
-		for j := range s.lines {
-			for _, p := range s.lines[j].Parts {
-				a.tallyPart(p.Location, p.Quantity*a.scaleOf(s))
-			}
-			for _, p := range s.lines[j].Kept {
-				a.tallyPart(p.Location, p.Quantity*a.scaleOf(s))
-			}
-		}
-	}
-	if len(a.used) > 1 {
-		slices.Sort(a.used)
-	}
-}
-
-func (a *attempt) tallyPart(location string, units int64) {
-	if k, known := a.findPlace(location); known {
-		if a.places[k].units == 0 && units > 0 {
-			a.used = append(a.used, k)
-		}
-		a.places[k].units += units
-	}
-}
-
-func (a *attempt) locationOf(capacity string) string {
-	for i := range a.places {
-		if a.places[i].capacity == capacity {
-			return a.places[i].location
-		}
-	}
-	return ""
-}
-
-// quantityAt sums the parts at a location unscaled, as shipments count them off a [Parcel].
-func (a *attempt) quantityAt(location string) (n int64) {
-	for i := range a.skus {
-		for _, l := range a.skus[i].lines {
-			for _, p := range l.Parts {
-				if p.Location == location {
-					n += p.Quantity
-				}
-			}
-			for _, p := range l.Kept {
-				if p.Location == location {
-					n += p.Quantity
-				}
-			}
-		}
-	}
-	return n
+	return first >= 0 && s.p.split >= 0 && first+second+s.p.split*state.Decimal(places-1)+event.Amount(unit, s.possible, s.p.decimals)+s.leastOpportunity > s.best.cost ||
+		s.p.priced && s.possible < int64(places)
 }

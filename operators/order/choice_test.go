@@ -11,7 +11,7 @@ import (
 
 // drawProblem makes a small problem whose exact answer can be enumerated.
 func drawProblem(t *rapid.T) *problem {
-	p := &problem{split: state.Decimal(rapid.IntRange(0, 5).Draw(t, "split"))}
+	p := &problem{split: state.Decimal(rapid.IntRange(0, 5).Draw(t, "split")), priced: rapid.Bool().Draw(t, "priced")}
 	for range rapid.IntRange(1, 6).Draw(t, "places") {
 		p.places = append(p.places, candidate{
 			parcel: state.Decimal(rapid.IntRange(0, 9).Draw(t, "parcel")),
@@ -23,11 +23,24 @@ func drawProblem(t *rapid.T) *problem {
 		for i := range p.places {
 			if n := rapid.IntRange(0, 3).Draw(t, "supply"); n > 0 {
 				w.supply = append(w.supply, supply{place: i, quantity: int64(n)})
+				if p.priced {
+					w.supply[len(w.supply)-1].price = state.Decimal(rapid.IntRange(0, 12).Draw(t, "price"))
+				}
 			}
 		}
 		p.wants = append(p.wants, w)
 	}
 	return p
+}
+
+func priceUnit(p *problem, w, place int) state.Decimal {
+	cost := p.places[place].unit
+	for _, a := range p.wants[w].supply {
+		if a.place == place {
+			cost += a.price
+		}
+	}
+	return cost
 }
 
 // enumerate calls fn with every way to take exactly units of want w from a set.
@@ -80,7 +93,7 @@ func bruteForce(p *problem) (int64, state.Decimal) {
 				enumerate(p, set, w, n, func(from map[int]int64) {
 					var c state.Decimal
 					for place, k := range from {
-						c += p.places[place].unit * state.Decimal(k)
+						c += priceUnit(p, w, place) * state.Decimal(k)
 					}
 					if units == 0 || c < least {
 						units, least = n, c
@@ -127,7 +140,7 @@ func TestChooseAccountsForItsPlan(t *testing.T) {
 		p.distributeDemand(result.best.places, func(w, place int, quantity int64) {
 			filled += quantity
 			given[[2]int{w, place}] += quantity
-			cost += p.places[place].unit * state.Decimal(quantity)
+			cost += priceUnit(p, w, place) * state.Decimal(quantity)
 			used[place] = true
 		})
 		for place := range used {

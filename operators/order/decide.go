@@ -77,6 +77,9 @@ func (o *Order) decideAttempt(a *attempt) {
 	d.publishDecision()
 	d.notifyBuyer()
 	d.reportDemand()
+	if o.scratch.shared.samplesOrders {
+		d.sampleOrder()
+	}
 	d.finishAttempt(expires)
 }
 
@@ -316,7 +319,7 @@ func (d *decision) publishDecision() {
 	}
 	d.adoptPlan(d.row.Plan)
 	d.row.Cost = d.assignedCost()
-	d.row.Because = d.describeDecision(d.allocated, d.backordered, d.open)
+	d.row.Because = d.describeDecision()
 	if anyLowScore {
 		d.row.Because += d.describeLowScores()
 	}

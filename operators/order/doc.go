@@ -13,7 +13,8 @@
 //  3. Price. loadRows (attempt.go) gathers the offers. assessPlace (terms.go) prices or excludes
 //     each place, with the rules of the policy (policy.go).
 //  4. Choose. choosePlan (choice.go) finds the places that fill most at the lowest cost. Sets of
-//     places are compared (split.go) only if a split could beat the best single place.
+//     places are compared (split.go) only if a split could beat the best single place. Bid prices
+//     add to the costs (opportunity.go), and assignParts (parts.go) divides the lines among the places.
 //  5. Hold. startRound (saga.go) claims the goods and parcels of that plan, and applyHoldAnswer
 //     collects grants and refusals. After a refusal, endRound releases the grants and chooses again.
 //  6. Decide. decideAttempt (decide.go) turns the grants into reservations; the other units wait

@@ -2,9 +2,7 @@ package order
 
 import (
 	"bytes"
-	"fmt"
 	"slices"
-	"strings"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
@@ -28,6 +26,7 @@ const (
 //	plans: see writePlans
 //	places that are not listed but could fill something, and if any: units and cost of the last candidate
 //	rules: see explainRules
+//	bid prices, if there are any: see explainOpportunity
 func (a *attempt) explainPlan(result *choice) []byte {
 	if a.o.level < feature.CompactOrders {
 		a.search.rankPlans()
@@ -53,6 +52,9 @@ func (a *attempt) explainPlan(result *choice) []byte {
 		f.writeInts(last.fills, int64(last.alone))
 	}
 	a.explainRules(f, listed)
+	if a.priced {
+		a.explainOpportunity(f, listed, result.plans)
+	}
 	return f.b
 }
 
@@ -121,130 +123,15 @@ func (a *attempt) assignedCost() event.Cost {
 	if len(used) > 1 {
 		t.Split = a.policy.Allocation.SplitPerParcel * state.Decimal(len(used)-1)
 	}
+	if a.priced {
+		t.Opportunity = a.assignedOpportunity()
+	}
 	cost.Total = sumTerms(t)
 	return cost
 }
 
 func sumTerms(t *event.CostTerms) state.Decimal {
 	return t.Shipping + t.Handling + t.Split + t.Capacity + t.Acceptance + t.Rules + t.Opportunity - t.Markdown
-}
-
-// describeDecision gives the reason for a decision in a few words. The words are stored and published:
-// change them only with a feature level.
-func (a *attempt) describeDecision(allocated, backordered, open int64) string {
-	text := a.describeOutcome(allocated, backordered, open)
-	for _, rule := range a.excludingRules() {
-		if !strings.Contains(text, rule) {
-			text += "; " + rule
-		}
-	}
-	return text
-}
-
-func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
-	if len(a.skus) == 0 && a.extras.WithoutStock {
-		return "needs no stock"
-	}
-	if !a.timedOut && allocated > 0 && backordered == 0 && open == 0 {
-		return a.describeSources()
-	}
-	now, later, wanted := event.InUnits(allocated, a.decimals), event.InUnits(backordered, a.decimals), event.InUnits(a.wantedUnits(), a.decimals)
-	switch {
-	case a.timedOut:
-		return fmt.Sprintf("time is up, %d of %d units", now, wanted)
-	case allocated == 0 && backordered == 0:
-		return a.describeFailure()
-	case backordered > 0 && open > 0:
-		return fmt.Sprintf("%d of %d units now, %d when supply comes, the rest is not to be had", now, wanted, later)
-	case allocated == 0:
-		return "backordered until supply comes"
-	case open > 0:
-		return fmt.Sprintf("all that can be promised, %d of %d units", now, wanted)
-	}
-	return fmt.Sprintf("%d of %d units now, the rest when supply comes", now, wanted)
-}
-
-const (
-	becauseNearest  = "nearest with stock, no split"
-	becauseCheapest = "cheapest with stock, no split"
-)
-
-// describeSources describes a plan that fills everything.
-func (a *attempt) describeSources() string {
-	used := a.usedPlaces()
-	switch x := a.extras; {
-	case x.Held && slices.ContainsFunc(used, func(k int) bool { return a.places[k].why == whyLate }):
-		return "kept, although no place can keep the promise"
-	case a.seeksStore():
-		return "pickup at the nearest store that has everything"
-	case x.Pickup != nil:
-		return "pickup at its store"
-	case x.Preferred != "" && len(used) == 1 && a.places[used[0]].location == x.Preferred:
-		return "where its voided shipment is"
-	}
-	if len(used) > 1 {
-		if a.nearestWithAll() < 0 {
-			return fmt.Sprintf("split over %d places, none has all", len(used))
-		}
-		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
-	}
-	if a.measures && (a.isNearest(used[0]) || a.nearestWithAll() == used[0]) {
-		return becauseNearest
-	}
-	return becauseCheapest
-}
-
-// isNearest reports whether this call has chosen a place that is nearer than all others. It is a
-// shortcut that saves most orders the work of nearestWithAll.
-func (a *attempt) isNearest(place int) bool {
-	for k := range a.places {
-		if k != place && a.places[k].metres <= a.places[place].metres {
-			return false
-		}
-	}
-	return a.explained && !a.optimistic
-}
-
-// nearestWithAll is the nearest place that could fill everything alone, or -1.
-func (a *attempt) nearestWithAll() int {
-	a.numbers = resizeBuffer(a.numbers, len(a.places))
-	filled := a.numbers // SKUs, by place
-	clear(filled)
-	for i := range a.skus {
-		s := &a.skus[i]
-		var units int64
-		for j := range s.offers { // those of a place are adjacent
-			f := &s.offers[j]
-			if j > 0 && s.offers[j-1].place != f.place {
-				units = 0
-			}
-			before := units
-			if units += a.usableUnits(f); before < s.quantity && units >= s.quantity {
-				filled[f.place]++
-			}
-		}
-	}
-	best := -1
-	for k, n := range filled {
-		if n == int64(len(a.skus)) && (best < 0 || a.places[k].metres < a.places[best].metres) {
-			best = k
-		}
-	}
-	return best
-}
-
-// excludingRules lists the rules that excluded available stock, each once.
-func (a *attempt) excludingRules() []string {
-	var rules []string
-	for i := 0; a.anyExcluded && i < len(a.skus); i++ {
-		for j := range a.skus[i].offers {
-			f := &a.skus[i].offers[j]
-			if f.at.ATP > 0 && strings.HasPrefix(f.why, rulePrefix) && !slices.Contains(rules, f.why) {
-				rules = append(rules, f.why)
-			}
-		}
-	}
-	return rules
 }
 
 // storeExplanation stores the decision with the facts of d.lines, which must be sorted. Those that
@@ -294,6 +181,8 @@ func (d *decision) storeDecision(lines []byte) {
 //	line, SKU, quantity, outcome, reason
 //	parts: how many, and of each: see writePart
 //	offers: how many, how many more there were, then see writeOffers
+//
+// If the offers have bid prices, the bits of the second count are inverted, and the prices follow it.
 func (a *attempt) explainLine(f *factWriter, s *skuDemand, d *event.DecidedLine) {
 	f.writeInt(d.Line)
 	f.writeString(d.SKU)
@@ -340,7 +229,10 @@ func (a *attempt) explainOffers(f *factWriter, s *skuDemand, parts []event.Part,
 	if !unsorted {
 		fit = countFitting(offers, room)
 	}
-	f.writeInts(int64(fit), int64(len(offers)-fit))
+	f.writeInts(int64(fit), int64(len(offers)-fit)^flagIf(s.maxPrice > 0, -1))
+	for i := 0; s.maxPrice > 0 && i < fit; i++ {
+		f.writeUint(uint64(s.bidPriceOf(&offers[i])))
+	}
 	f.writeOffers(a.places, offers[:fit], taken[:min(len(taken), fit)], unsorted)
 }
 

@@ -2,12 +2,10 @@ package order
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -140,16 +138,16 @@ type PlanCost struct {
 
 // PlaceTerms are a candidate's cost terms. A plan costs, for each place it uses,
 // Shipping + Distance + Capacity + Acceptance + Rules, plus the units it takes there × Handling, plus
-// Split for each place after the first.
+// Split for each place after the first, plus the bid price of each unit.
 type PlaceTerms struct {
 	Location    string        `v:"location"`
-	Metres      int64         `v:"metres"`   // great-circle distance to the destination
-	Shipping    state.Decimal `v:"shipping"` // per parcel
-	Distance    state.Decimal `v:"distance"` // per parcel
-	Capacity    state.Decimal `v:"capacity"` // per parcel
-	Split       state.Decimal `v:"split"`    // per parcel after the first
-	Handling    state.Decimal `v:"handling"` // per unit
-	Opportunity state.Decimal `v:"opportunity"`
+	Metres      int64         `v:"metres"`      // great-circle distance to the destination
+	Shipping    state.Decimal `v:"shipping"`    // per parcel
+	Distance    state.Decimal `v:"distance"`    // per parcel
+	Capacity    state.Decimal `v:"capacity"`    // per parcel
+	Split       state.Decimal `v:"split"`       // per parcel after the first
+	Handling    state.Decimal `v:"handling"`    // per unit
+	Opportunity state.Decimal `v:"opportunity"` // the bid prices of the units that it could fill alone
 	Markdown    state.Decimal `v:"markdown"`
 	Fills       int64         `v:"fills"` // units it could fill alone
 	Alone       state.Decimal `v:"alone"` // what that would cost
@@ -191,6 +189,8 @@ type LineOffered struct {
 	Confidence state.Decimal `v:"confidence"`
 	Taken      int64         `v:"taken"`
 	Why        string        `v:"why"` // why not, or why no more: short, rule:<name>, rejected, capacity, dearer by …
+
+	BidPrice state.Decimal `v:"bid_price" since:"feature.BidPrices" rare:"true"` // per whole unit
 }
 
 // Question asks for an order; the key is its number.
@@ -232,162 +232,4 @@ type DecisionState struct {
 	Order    string            `v:"order"`
 	Decision DecisionRow       `v:"decision"`
 	Lines    []LineExplanation `v:"lines"`
-}
-
-// Render expands a stored decision.
-func (d *Decision) Render(h *Head) DecisionRow {
-	row, _ := d.render(h)
-	return row
-}
-
-// render also returns the places as the facts list them, which is how the facts of lines name them.
-func (d *Decision) render(h *Head) (row DecisionRow, listed []PlaceTerms) {
-	row = DecisionRow{ID: d.ID, Attempt: d.Attempt, Round: d.Round, Time: d.Time, Failed: d.Failed, Because: d.Because,
-		Policy: event.PolicyRef{Name: policy.NameAllocation, Version: d.Policy},
-		Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Cost: d.Cost, Decimals: d.Decimals}
-	if len(d.Plan) == 0 {
-		return row, nil
-	}
-	k := newFactReader(d.Plan)
-	row.Places = make([]PlaceTerms, k.readCount())
-	name := ""
-	for i := range row.Places {
-		name = k.readName(name)
-		row.Places[i].Location = name
-	}
-	row.Compared, row.Pruned = k.readInt(), k.readInt()
-	wanted := k.readInt()
-	best := plan{filled: k.readInt(), cost: state.Decimal(k.readInt())}
-	split, pricePerKM := state.Decimal(k.readInt()), state.Decimal(0)
-	if k.layout == layoutCompact {
-		split, pricePerKM = lengthen(int64(split)), state.Decimal(k.readInt())
-	}
-	k.readPlaces(row.Places, pricePerKM)
-	alone, others := k.readPlans(wanted, row.Places)
-	if more := k.readInt(); more > 0 {
-		row.Bound = fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
-			more, event.InUnits(k.readInt(), d.Decimals), state.Decimal(k.readInt()))
-	}
-	k.readRuleCosts(row.Places)
-	for i := range row.Places {
-		row.Places[i].Split = split
-		row.Places[i].compareWithBest(&best, d.Decimals)
-	}
-	if listed = row.Places; k.layout == layoutCompact {
-		var candidates []PlaceTerms
-		row.Places, candidates = rankPlaces(listed)
-		for _, t := range candidates[:max(0, min(alone, int64(len(candidates))))] {
-			row.Plans = append(row.Plans, PlanCost{Locations: []string{t.Location}, Unfilled: wanted - t.Fills, Total: t.Alone})
-		}
-	}
-	row.Plans = append(row.Plans, others...)
-	for i := range row.Plans {
-		row.Plans[i].deriveTerms(row.Places)
-	}
-	return row, listed
-}
-
-// rankPlaces takes places by location and orders them as [attempt.listPlaces] picks them. It also
-// returns the candidates, best alone first.
-func rankPlaces(places []PlaceTerms) (all, candidates []PlaceTerms) {
-	candidates = slices.DeleteFunc(slices.Clone(places), func(t PlaceTerms) bool { return t.Fills == 0 })
-	slices.SortStableFunc(candidates, func(a, b PlaceTerms) int { return cmp.Or(cmp.Compare(b.Fills, a.Fills), cmp.Compare(a.Alone, b.Alone)) })
-	candidates = candidates[:min(len(candidates), maxCandidates)]
-	rank := map[string]int{} // 0 for the rest
-	for i, t := range candidates {
-		rank[t.Location] = i - len(candidates)
-	}
-	for _, t := range places {
-		if t.Chosen {
-			rank[t.Location] = -len(candidates) - 1
-		}
-	}
-	all = slices.Clone(places)
-	slices.SortStableFunc(all, func(a, b PlaceTerms) int { return rank[a.Location] - rank[b.Location] })
-	return all, candidates
-}
-
-// compareWithBest computes what a place would cost alone and why it was not chosen.
-func (t *PlaceTerms) compareWithBest(best *plan, decimals int64) {
-	if t.Fills > 0 {
-		t.Alone = t.Shipping + t.Distance + t.Capacity + t.Acceptance + t.Rules + event.Amount(t.Handling, t.Fills, decimals)
-	}
-	switch {
-	case t.Chosen:
-		t.Why = ""
-	case t.Why != "":
-	case t.Fills == 0:
-		t.Why = whyShort
-	case t.Fills < best.filled:
-		t.Why = fmt.Sprintf("fills %d of %d alone", event.InUnits(t.Fills, decimals), event.InUnits(best.filled, decimals))
-	case t.Alone > best.cost:
-		t.Why = "dearer by " + (t.Alone - best.cost).String()
-	default:
-		t.Why = "equal cost, later name"
-	}
-}
-
-// renderLines expands stored line facts.
-func renderLines(lines []LineExplanation, stored []byte, listed []PlaceTerms) []LineExplanation {
-	k := newFactReader(stored)
-	for len(k.b) > 0 {
-		l := LineExplanation{Line: k.readInt(), SKU: k.readString(), Quantity: k.readInt(), Outcome: k.readWord(), Reason: k.readWord()}
-		for range k.readCount() {
-			l.Parts = append(l.Parts, k.readPart(listed))
-		}
-		offers := make([]LineOffered, k.readCount())
-		l.Omitted = k.readInt()
-		k.readOffers(offers, listed)
-		for _, o := range offers {
-			l.Candidates = append(l.Candidates, explainRefusal(o, listed))
-		}
-		if !k.broken {
-			lines = append(lines, l)
-		}
-	}
-	return lines
-}
-
-// explainRefusal adds why nothing was taken from an offer that is not out.
-func explainRefusal(o LineOffered, places []PlaceTerms) LineOffered {
-	switch {
-	case o.Why != "":
-	case o.ATP == o.Taken && o.Taken == 0:
-		o.Why = whyShort
-	case o.Taken == 0:
-		o.Why = whyOf(places, o.Location)
-	}
-	return o
-}
-
-// whyOf returns why a place is not in the plan, or "" if it is.
-func whyOf(places []PlaceTerms, location string) string {
-	for i := range places {
-		if places[i].Location == location {
-			return places[i].Why
-		}
-	}
-	return "beyond the bound"
-}
-
-// deriveTerms splits a plan's total into terms. They need no storage: all but handling
-// are per parcel and kept with the places, and handling is the remainder.
-func (p *PlanCost) deriveTerms(places []PlaceTerms) {
-	var t event.CostTerms
-	for n, location := range p.Locations {
-		i := slices.IndexFunc(places, func(at PlaceTerms) bool { return at.Location == location })
-		if i < 0 {
-			return
-		}
-		at := &places[i]
-		t.Shipping += at.Shipping + at.Distance
-		t.Capacity += at.Capacity
-		t.Acceptance += at.Acceptance
-		t.Rules += at.Rules
-		if n > 0 {
-			t.Split += at.Split
-		}
-	}
-	t.Handling = p.Total - t.Shipping - t.Capacity - t.Acceptance - t.Rules - t.Split
-	p.Terms = &t
 }

@@ -226,7 +226,7 @@ func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 				k.fail()
 			}
 			o.OnHand, o.Reserved, o.Taken = o.OnHand+k.readInt(), o.Reserved+k.readInt(), offers[i].Taken
-			o.ATP = n[1] + o.OnHand - o.Reserved - o.Withheld - o.Safety
+			o.ATP, o.BidPrice = n[1]+o.OnHand-o.Reserved-o.Withheld-o.Safety, offers[i].BidPrice
 			offers[i] = o
 		}
 	}

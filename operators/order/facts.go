@@ -69,7 +69,7 @@ func lengthen(n int64) state.Decimal {
 const cent = state.One / 100
 
 // words are stored by their position, so new ones go at the end.
-var words = [16]string{"", event.Allocated, "store", becauseNearest, becauseCheapest, event.Backordered, event.Failed, whyShort}
+var words = [16]string{"", event.Allocated, "store", becauseNearest, becauseCheapest, event.Backordered, event.Failed, whyShort, becauseScarce}
 
 // writeWord writes a string that is often one of the words.
 func (f *factWriter) writeWord(s string) {

@@ -130,14 +130,19 @@ func (d *decision) reportDemand() {
 	if !d.policy.Allocation.OnlineDemand || h.Attempt > 1 || h.Destination == nil || d.o.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
 		return
 	}
-	const grid = state.One / 100 // about a kilometre: no address leaves the order
-	e := &event.DemandObserved{Lat: h.Destination.Lat / grid * grid, Lon: h.Destination.Lon / grid * grid}
+	e := &event.DemandObserved{Lat: blurDegrees(h.Destination.Lat), Lon: blurDegrees(h.Destination.Lon)}
 	for _, l := range d.o.listLines(nil) {
 		if !l.WithoutStock {
 			e.Items = append(e.Items, event.ItemDemand{SKU: l.SKU, Online: l.Quantity})
 		}
 	}
 	d.o.Demand.Emit(d.c, e.Origin(), e)
+}
+
+// blurDegrees rounds a coordinate to about a kilometre, so that no address leaves the order.
+func blurDegrees(degrees state.Decimal) state.Decimal {
+	const grid = state.One / 100
+	return degrees / grid * grid
 }
 
 // notifyCustomer reports changed lines to the customer's history, now or in the next call.

@@ -269,7 +269,8 @@ func (a *attempt) servesLike(b *attempt) bool {
 
 // summariseChoice sums up what is assigned.
 func (a *attempt) summariseChoice() event.Choice {
-	c := event.Choice{Cost: a.assignedCost().Total}
+	cost := a.assignedCost()
+	c := event.Choice{Cost: cost.Total - cost.Terms.Opportunity} // which is no expense, and which the other policy may lack
 	for _, rule := range a.excludingRules() {
 		c.Rules = appendName(c.Rules, strings.TrimPrefix(rule, rulePrefix))
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
@@ -17,6 +18,8 @@ type sharedData struct {
 	scoresOn         bool
 	creditOn         bool
 	countsSales      bool
+	samplesOrders    bool // for bid prices
+	demandMap        *bidprice.DemandMap
 	anyLowScore      bool                     // some place ranks last
 	services         []*event.DeliveryService // by name
 	sites            map[string]*site
@@ -64,6 +67,9 @@ func (o *Order) refreshShared() {
 		s.anyLowScore = s.scoresOn && low != nil
 		s.creditOn = policy.Credit(o.r, o.Policies).Credit.Enabled
 		s.countsSales = policy.CountsSales(o.r, o.Policies)
+		if s.samplesOrders = policy.FindBidPricing(o.r, o.Policies) != nil; s.samplesOrders {
+			s.demandMap = o.DemandMap.Get(o.r, event.DestinationsKey)
+		}
 		s.services = s.services[:0]
 		o.Services.Scan(o.r, "", func(_ string, service *event.DeliveryService) bool {
 			s.services = append(s.services, service)

@@ -17,7 +17,7 @@ func (s *search) rankPlans() {
 		s.rankCandidates()
 	}
 	for i, place := range s.candidates {
-		s.plans = append(s.plans, plan{s.candidates[i : i+1 : i+1], s.p.places[place].fills, s.p.places[place].alone})
+		s.plans = append(s.plans, plan{places: s.candidates[i : i+1 : i+1], filled: s.p.places[place].fills, cost: s.p.places[place].alone})
 	}
 }
 
@@ -50,11 +50,12 @@ func (s *search) buildMatrix() {
 		column[place] = col
 	}
 	s.matrix = resizeBuffer(s.matrix, s.width*len(s.p.wants))
+	s.prices = resizeBuffer(s.prices, len(s.matrix))
 	clear(s.matrix)
 	for i := range s.p.wants {
 		for _, a := range s.p.wants[i].supply {
 			if col := column[a.place]; col >= 0 {
-				s.matrix[i*s.width+col] = a.quantity
+				s.matrix[i*s.width+col], s.prices[i*s.width+col] = a.quantity, a.price
 			}
 		}
 	}
@@ -92,14 +93,11 @@ func (s *search) evaluateSet(cols []int) {
 	s.sortByUnit(byUnit)
 	pl := plan{cost: s.p.split * state.Decimal(len(cols)-1)}
 	var units [3]int64
-	for i := range s.p.wants {
-		left := s.p.wants[i].quantity
-		row := s.matrix[i*s.width : (i+1)*s.width]
-		for k, col := range byUnit {
-			take := min(left, row[col])
-			left -= take
-			units[k] += take
-		}
+	if s.p.priced {
+		pl.opportunity = s.takeByPrice(byUnit, &units)
+		pl.cost += pl.opportunity
+	} else {
+		s.takeInOrder(byUnit, &units)
 	}
 	for k, col := range byUnit {
 		if units[k] == 0 {
@@ -116,6 +114,19 @@ func (s *search) evaluateSet(cols []int) {
 	pl.places = s.taken[n:len(s.taken):len(s.taken)]
 	slices.Sort(pl.places)
 	s.keepPlan(pl)
+}
+
+// takeInOrder adds to units what each column gives, if each want takes from the first that has any.
+func (s *search) takeInOrder(cols []int, units *[3]int64) {
+	for i := range s.p.wants {
+		left := s.p.wants[i].quantity
+		row := s.matrix[i*s.width : (i+1)*s.width]
+		for k, col := range cols {
+			take := min(left, row[col])
+			left -= take
+			units[k] += take
+		}
+	}
 }
 
 // sortByUnit orders columns by handling cost, then location: the cheapest place supplies first.
@@ -145,6 +156,9 @@ func (s *search) canPruneSet(cols []int) bool {
 	most = min(most, s.possible)
 	if most != s.best.filled {
 		return most < s.best.filled
+	}
+	if most == s.possible {
+		bound += s.leastOpportunity
 	}
 	return bound+event.Amount(cheapest, most, s.p.decimals) > s.best.cost
 }
@@ -248,10 +262,16 @@ func (s *search) dropRedundant(set []int) []int {
 func (p *problem) evaluatePlaces(set []int) plan {
 	units := make([]int64, len(p.places))
 	var pl plan
-	p.distributeDemand(set, func(_, place int, quantity int64) {
+	count := func(_, place int, quantity int64) {
 		units[place] += quantity
 		pl.filled += quantity
-	})
+	}
+	if p.priced {
+		pl.opportunity = p.distributeByPrice(set, count)
+		pl.cost = pl.opportunity
+	} else {
+		p.distributeDemand(set, count)
+	}
 	for _, place := range set {
 		if units[place] == 0 {
 			continue

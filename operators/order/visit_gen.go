@@ -5,6 +5,7 @@ package order
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
@@ -62,6 +63,8 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.Sampled = operators.Emits[event.OrderSampled](d, "order.sampled")
+	o.Sampled.Since = feature.BidPrices
 	o.Placed = operators.On(d, operators.InputType[event.OrderPlaced](), o.placeOrder)
 	o.Placed.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderPlaced); return e.Order }, Idempotent: true, AfterBacklog: true}
 	o.Cancelled = operators.On(d, operators.InputType[event.OrderCancelled](), o.cancelOrder)
@@ -115,6 +118,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Complained.Since = feature.PlaceScores
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.shippers = operators.Keeps[Shipper](d, "shippers", operators.Lifetime(Lifetime))
+	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
@@ -458,11 +462,20 @@ func (x *LineOffered) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.Safety).Int(x.ATP).Int(int64(x.Confidence)).
 			Int(x.Taken).String(x.Why))
+		if e.Level() >= feature.BidPrices && (x.BidPrice != 0) {
+			e.End(e.Fields(1).Int(int64(x.BidPrice)))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.Safety).Int(&x.ATP).Int((*int64)(&x.Confidence)).
 			Int(&x.Taken).String(&x.Why)
+		if d.Level() >= feature.BidPrices && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.BidPrice))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(78 + len(x.Location) + len(x.Pool) + len(x.Why))
+		if b.Level() >= feature.BidPrices && (x.BidPrice != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.String("pool", &x.Pool)
@@ -474,6 +487,9 @@ func (x *LineOffered) Visit(v state.Visitor) {
 		v.Decimal("confidence", &x.Confidence)
 		v.Int("taken", &x.Taken)
 		v.String("why", &x.Why)
+		if v.Level() >= feature.BidPrices && state.VisitsRare(v, x.BidPrice != 0) {
+			v.Decimal("bid_price", &x.BidPrice)
+		}
 	}
 }
 

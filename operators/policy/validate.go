@@ -109,6 +109,7 @@ func (k *checker) checkAllocation(p *event.AllocationPolicy) {
 	k.checkCosts(p)
 	k.checkLimits(p)
 	k.checkAllocationRules(p)
+	k.checkBidPrices(p.BidPrices)
 }
 
 func (k *checker) checkRange(field string, n, least, most int64) {

@@ -40,6 +40,7 @@ func (g *graph) connectOrders() {
 	topology.Connect(g.b, g.allocation.AskHandover, g.allocation.HandoverAsked)
 	topology.Connect(g.b, g.allocation.HandOver, g.allocation.HandedOver)
 	topology.Connect(g.b, g.allocation.PlaceServed, g.acceptance.Served)
+	topology.Connect(g.b, g.allocation.Sampled, g.destinations.Sampled, aside)
 	topology.Connect(g.b, g.allocation.TotalsAdded, g.totals.Added)
 	topology.Connect(g.b, g.receipt.Totals, g.totals.Added)
 	topology.Connect(g.b, g.allocation.ClaimReturn, g.receipt.Returned, aside)

@@ -7,6 +7,7 @@ package retail
 import (
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/activity"
+	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/coupon"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/customer"
@@ -43,6 +44,7 @@ const (
 	StageReceipt      = "receipt"
 	StageTotals       = "totals"
 	StageAcceptance   = "acceptance"
+	StageDestinations = "destinations"
 	StageRequest      = "request"
 	StageVisit        = "visit"
 	StageTag          = "tag"
@@ -132,6 +134,7 @@ type graph struct {
 	receipt      *order.Sales
 	totals       *order.Totals
 	acceptance   *rates.Acceptance
+	destinations *bidprice.Destinations
 	visit        *activity.Visits
 	tag          *rfid.Tag
 	fitting      *rfid.Fitting
@@ -236,6 +239,7 @@ func Plan() (*topology.Plan, error) {
 	g.ledger = topology.Attach(b, StageLedger, &credit.Ledger{})
 	g.account = topology.Attach(b, StageAccount, &credit.Accounts{})
 	g.statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
+	g.destinations = topology.Attach(b, StageDestinations, &bidprice.Destinations{})
 	g.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	g.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
 	g.connectStages()

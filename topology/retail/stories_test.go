@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
 
@@ -62,10 +63,14 @@ func rush(t *testing.T, story *operatortest.Story, d *datadriven.TestData, place
 	var orders int
 	d.ScanArgs(t, "sku", &sku)
 	d.ScanArgs(t, "orders", &orders)
+	var to *event.Destination
+	if lat, lon := 0, 0; d.MaybeScanArgs(t, "lat", &lat) && d.MaybeScanArgs(t, "lon", &lon) {
+		to = &event.Destination{Lat: state.Decimal(lat) * state.One, Lon: state.Decimal(lon) * state.One}
+	}
 	counts, alerts := map[string]int{}, []string(nil)
 	for range orders {
 		*placed++
-		o := &event.OrderPlaced{Order: fmt.Sprintf("H%d", *placed), Location: "WEB", Currency: "CNY",
+		o := &event.OrderPlaced{Order: fmt.Sprintf("H%d", *placed), Location: "WEB", Currency: "CNY", Destination: to,
 			Channel: event.ChannelClasses[*placed%len(event.ChannelClasses)],
 			Lines:   []event.Line{{Line: 1, SKU: sku, Quantity: 1, UnitPrice: 899_000_000}}}
 		for range 2 {

@@ -110,6 +110,10 @@ func tabulatePlaces(d *order.DecisionRow) *ui.Table {
 	if rare {
 		columns = append(columns, ">ACCEPTANCE", ">RULES")
 	}
+	priced := slices.ContainsFunc(d.Places, func(p order.PlaceTerms) bool { return p.Opportunity != 0 })
+	if priced {
+		columns = append(columns, ">OPPORTUNITY")
+	}
 	t := ui.NewTable(append(columns, "WHY NOT")...)
 	for _, p := range d.Places {
 		cells := []any{p.Location, "", p.Fills, p.Alone, p.Shipping, p.Distance, p.Capacity, event.Amount(p.Handling, p.Fills, d.Decimals)}
@@ -121,6 +125,9 @@ func tabulatePlaces(d *order.DecisionRow) *ui.Table {
 		}
 		if rare {
 			cells = append(cells, p.Acceptance, p.Rules)
+		}
+		if priced {
+			cells = append(cells, p.Opportunity)
 		}
 		t.AddRow(append(cells, p.Why)...)
 	}

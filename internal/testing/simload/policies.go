@@ -28,6 +28,9 @@ func (l *Load) publishPolicy(r *rand.Rand, at state.Time, emit func(sim.Input)) 
 	if l.n%2 == 0 { // some attempts take longer
 		p.OrderTimeout = state.Time(1+l.n%4) * 20 * state.Millisecond
 	}
+	if l.n%3 == 0 {
+		p.BidPrices = &event.BidPricePolicy{Enabled: true, SellThrough: state.One, Margin: state.One / 2}
+	}
 	p.Rules = []event.AllocationRule{
 		{Rule: "everywhere", When: "order.lines > 0", Effect: event.EffectCost, Cost: state.Decimal(l.n)},
 		{Rule: "far", When: "place.metres > 200000", Effect: event.EffectCost, Cost: 2 * state.One},

@@ -1,0 +1,117 @@
+package bidprice
+
+import (
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/fixed"
+	"anabranch.dev/state"
+)
+
+// Sheet is the row of an SKU's bid prices, with what the next ones are computed from.
+type Sheet struct {
+	Curves []Curve    `v:"curves"` // in order of location
+	Until  state.Time `v:"until"`  // when they expire
+	Given  bool       `v:"given"`  // they come from an [event.StockValued]
+	Valued state.Time `v:"valued"` // the event time of the latest such event
+	Due    state.Time `v:"due"`    // of the solver's next run; 0: none is scheduled
+
+	// As of the solver's last run, which was at Sales.At.
+	Sales Pace  `v:"sales"`
+	Sold  int64 `v:"sold"` // a meter of what is sold or reserved
+	Free  int64 `v:"free"`
+
+	OrderSize int64 `v:"order_size"` // a moving average of the demand of sampled orders
+}
+
+// Bounds of a sheet's size.
+const (
+	curveBytes = 64 // without the name
+	sheetBytes = 60 << 10
+)
+
+// CountFitting returns how many of the first curves fit into a sheet.
+func CountFitting(curves []Curve) int {
+	room := sheetBytes
+	for i := range curves {
+		if room -= curveBytes + len(curves[i].Location); room < 0 || i == event.MaxBidPrices {
+			return i
+		}
+	}
+	return len(curves)
+}
+
+// PriceOffers sets the bid prices for an order of a quantity. The places must be in order of
+// location. The pools of a location share its price.
+func (s *Sheet) PriceOffers(places []event.Available, quantity, decimals int64) {
+	curves, wanted := s.Curves, event.WholeUnits(quantity, decimals)
+	for len(places) > 0 && len(curves) > 0 {
+		c := &curves[0]
+		pools, free := 0, int64(0)
+		for ; pools < len(places) && isSameName(places[pools].Location, c.Location); pools++ {
+			free += places[pools].ATP
+		}
+		if pools == 0 && places[0].Location < c.Location {
+			places = places[1:]
+			continue
+		}
+		left := max(1, event.WholeUnits(free, decimals)) // the order may get a unit that is held
+		price := c.PriceUnits(left, max(1, min(left, wanted)))
+		for i := range places[:pools] {
+			places[i].BidPrice = price
+		}
+		places, curves = places[pools:], curves[1:]
+	}
+}
+
+// isSameName tells most numbered names apart without a call.
+func isSameName(a, b string) bool {
+	return len(a) == len(b) && (a == "" || a[len(a)-1] == b[len(b)-1]) && a == b
+}
+
+// IsOld reports whether enough time has passed to solve again. The less history the prices rest on, the sooner that is.
+func (s *Sheet) IsOld(now, horizon state.Time) bool {
+	return now < s.Sales.At || now-s.Sales.At >= min(max(s.Sales.Span, state.Day), horizon/2)
+}
+
+// HasDrifted reports whether the stock has changed by a third, which is more than curves can follow.
+func (s *Sheet) HasDrifted(free, decimals int64) bool {
+	const leastOrders = 8 // among which the work of solving is shared
+	change := max(free-s.Free, s.Free-free)
+	return change > s.Free/3 && event.WholeUnits(change, decimals)*Unit >= leastOrders*max(Unit, s.OrderSize)
+}
+
+// AddOrder moves the average size towards that of an order.
+func (s *Sheet) AddOrder(units int64) {
+	if s.OrderSize == 0 {
+		s.OrderSize = units * Unit
+	}
+	s.OrderSize += (units*Unit - s.OrderSize) / 4
+}
+
+// Pace is the demand of a span of time that ends at At. Beyond [PaceWindow], both shrink in proportion.
+type Pace struct {
+	Demand int64      `v:"demand"`
+	Span   state.Time `v:"span"`
+	At     state.Time `v:"at"`
+}
+
+const (
+	// PaceWindow is about how far back a pace looks.
+	PaceWindow = 56 * state.Day
+	// minSpan keeps a first busy day from being taken for a usual one.
+	minSpan = 7 * state.Day
+)
+
+// Add counts the demand since At, which is negative if more was returned. The first call only starts the clock.
+func (p *Pace) Add(demand int64, now state.Time) {
+	if p.At != 0 {
+		p.Demand, p.Span = max(0, p.Demand+demand), p.Span+max(0, now-p.At)
+	}
+	if p.At = now; p.Span > PaceWindow {
+		p.Demand, p.Span = fixed.MulDiv(p.Demand, PaceWindow, p.Span), PaceWindow
+	}
+}
+
+// Forecast returns the demand of the next horizon.
+func (p *Pace) Forecast(now, horizon state.Time) int64 {
+	return fixed.MulDiv(p.Demand, horizon, max(minSpan, p.Span+max(0, now-p.At)))
+}

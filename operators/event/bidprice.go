@@ -1,0 +1,46 @@
+package event
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// BidPricePolicy says how the opportunity cost of a unit is estimated; see docs/bid-prices.md.
+type BidPricePolicy struct {
+	Enabled     bool          `v:"enabled" rules:"required"`
+	Horizon     state.Time    `v:"horizon_us"`   // 1 to 365 days: how long today's stock has to last; 0 means 28 days
+	SellThrough state.Decimal `v:"sell_through"` // 0 to 1: the least share of an SKU's stock that you expect to sell in that time, whatever it has sold so far
+	Margin      state.Decimal `v:"margin"`       // 0 to 1: the share of a product's `price` that is lost if a store's visitor finds it sold out
+}
+
+// Limits of an SKU's bid prices.
+const (
+	MaxBidPrice       = 1_000_000 * state.One
+	MaxBidPrices      = 512
+	MaxBidPricesAhead = 365 * state.Day
+)
+
+// StockValued ("stock.valued") gives an SKU bid prices from a solver of your own. The event with the latest time holds.
+type StockValued struct {
+	_ operators.Input `type:"stock.valued"`
+
+	SKU    string     `v:"sku" privacy:"shown" rules:"required,key"`
+	Prices []BidPrice `v:"prices"`                 // at most 512, no location twice; a location that is left out has the price 0
+	Until  state.Time `v:"until" rules:"required"` // when the built-in solver takes over again, at most 365 days ahead; a past time withdraws earlier prices
+}
+
+// BidPrice is the opportunity cost of a unit at one location.
+type BidPrice struct {
+	Location string        `v:"location" privacy:"kept" rules:"required,key"`
+	Price    state.Decimal `v:"price" rules:"required"` // per whole unit, at most 1,000,000, in the currency of the allocation policy's costs
+}
+
+// DestinationsKey is the only key of the stage that learns where orders go, and the row that it publishes.
+const DestinationsKey = "destinations"
+
+// OrderSampled ("order.sampled", order → destinations) describes one of a sample of orders. It names no person.
+type OrderSampled struct {
+	Lat  state.Decimal `v:"lat"`
+	Lon  state.Decimal `v:"lon"`
+	SKUs int64         `v:"skus"`
+}
