@@ -12,12 +12,13 @@ type Sheet struct {
 	Until  state.Time `v:"until"`  // when they expire
 	Given  bool       `v:"given"`  // they come from an [event.StockValued]
 	Valued state.Time `v:"valued"` // the event time of the latest such event
-	Due    state.Time `v:"due"`    // of the solver's next run; 0: none is scheduled
+	Due    state.Time `v:"due"`    // of the solver's next run, if that is still ahead
 
 	// As of the solver's last run, which was at Sales.At.
-	Sales Pace  `v:"sales"`
-	Sold  int64 `v:"sold"` // a meter of what is sold or reserved
-	Free  int64 `v:"free"`
+	Sales    Pace  `v:"sales"`
+	Sold     int64 `v:"sold"` // a meter of what is sold or reserved
+	Free     int64 `v:"free"`
+	Expected int64 `v:"expected"` // see [Problem.ExpectSales]
 
 	OrderSize int64 `v:"order_size"` // a moving average of the demand of sampled orders
 }
@@ -46,7 +47,7 @@ func (s *Sheet) PriceOffers(places []event.Available, quantity, decimals int64) 
 	for len(places) > 0 && len(curves) > 0 {
 		c := &curves[0]
 		pools, free := 0, int64(0)
-		for ; pools < len(places) && isSameName(places[pools].Location, c.Location); pools++ {
+		for ; pools < len(places) && places[pools].Location == c.Location; pools++ {
 			free += places[pools].ATP
 		}
 		if pools == 0 && places[0].Location < c.Location {
@@ -62,21 +63,15 @@ func (s *Sheet) PriceOffers(places []event.Available, quantity, decimals int64) 
 	}
 }
 
-// isSameName tells most numbered names apart without a call.
-func isSameName(a, b string) bool {
-	return len(a) == len(b) && (a == "" || a[len(a)-1] == b[len(b)-1]) && a == b
-}
-
 // IsOld reports whether enough time has passed to solve again. The less history the prices rest on, the sooner that is.
 func (s *Sheet) IsOld(now, horizon state.Time) bool {
 	return now < s.Sales.At || now-s.Sales.At >= min(max(s.Sales.Span, state.Day), horizon/2)
 }
 
-// HasDrifted reports whether the stock has changed by a third, which is more than curves can follow.
+// HasDrifted reports whether the stock has changed by a third of what was expected to sell. Curves can't follow it further.
 func (s *Sheet) HasDrifted(free, decimals int64) bool {
 	const leastOrders = 8 // among which the work of solving is shared
-	change := max(free-s.Free, s.Free-free)
-	return change > s.Free/3 && event.WholeUnits(change, decimals)*Unit >= leastOrders*max(Unit, s.OrderSize)
+	return event.WholeUnits(max(free-s.Free, s.Free-free), decimals)*Unit > max(s.Expected/3, leastOrders*max(Unit, s.OrderSize))
 }
 
 // AddOrder moves the average size towards that of an order.

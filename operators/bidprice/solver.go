@@ -25,6 +25,17 @@ type Problem struct {
 	LostSale    state.Decimal // what a unit costs that a store's visitor can't buy
 }
 
+// ExpectSales returns how much will be sold, and the demand of everybody and of the tills. Orders are served
+// as they come, so what is asked for after the last unit has gone does not matter.
+func (p *Problem) ExpectSales() (sold, demand, tills int64) {
+	var stock int64
+	for i := range p.Places {
+		stock, tills = stock+(p.Places[i].Free+p.Places[i].Coming)*Unit, tills+p.Places[i].Till
+	}
+	demand = max(p.Demand, tills, 1)
+	return min(stock, max(demand, fixed.MulDiv(stock, p.SellThrough, state.One))), demand, tills
+}
+
 // Place is one location of a [Problem].
 type Place struct {
 	Origin
@@ -52,13 +63,7 @@ const (
 
 // Solve returns the curves of an SKU's places, or none if it is nowhere scarce.
 func (s *Solver) Solve(p *Problem) []Curve {
-	var stock, tills int64
-	for i := range p.Places {
-		stock, tills = stock+(p.Places[i].Free+p.Places[i].Coming)*Unit, tills+p.Places[i].Till
-	}
-	// Orders are served as they come, so what is asked for after the last unit has gone does not matter.
-	demand := max(p.Demand, tills, 1)
-	sold := min(stock, max(demand, fixed.MulDiv(stock, p.SellThrough, state.One)))
+	sold, demand, tills := p.ExpectSales()
 	ordered := sold - fixed.MulDiv(tills, sold, demand)
 	s.curves, s.supplies = s.curves[:0], s.supplies[:0]
 	for i := range p.Places {

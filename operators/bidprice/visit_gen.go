@@ -68,15 +68,15 @@ func (x *Area) Visit(v state.Visitor) {
 
 func (x *Sheet) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(9).Structs(e, len(x.Curves), func(i int) state.Visitable { return &x.Curves[i] }).Int(int64(x.Until)).Bool(x.Given).Int(int64(x.Valued)).
-			Int(int64(x.Due)).Struct(e, &x.Sales).Int(x.Sold).Int(x.Free).Int(x.OrderSize))
+		e.End(e.Fields(10).Structs(e, len(x.Curves), func(i int) state.Visitable { return &x.Curves[i] }).Int(int64(x.Until)).Bool(x.Given).Int(int64(x.Valued)).
+			Int(int64(x.Due)).Struct(e, &x.Sales).Int(x.Sold).Int(x.Free).Int(x.Expected).Int(x.OrderSize))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "curves", &x.Curves)
 		d.Fields(4).Int((*int64)(&x.Until)).Bool(&x.Given).Int((*int64)(&x.Valued)).Int((*int64)(&x.Due))
 		state.VisitStruct(v, "sales", &x.Sales)
-		d.Fields(3).Int(&x.Sold).Int(&x.Free).Int(&x.OrderSize)
+		d.Fields(4).Int(&x.Sold).Int(&x.Free).Int(&x.Expected).Int(&x.OrderSize)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(65).AddStructs(len(x.Curves), func(i int) state.Visitable { return &x.Curves[i] }).AddStruct(true, &x.Sales)
+		b.Add(74).AddStructs(len(x.Curves), func(i int) state.Visitable { return &x.Curves[i] }).AddStruct(true, &x.Sales)
 	} else {
 		state.VisitStructs(v, "curves", &x.Curves)
 		v.Time("until", &x.Until)
@@ -86,6 +86,7 @@ func (x *Sheet) Visit(v state.Visitor) {
 		state.VisitStruct(v, "sales", &x.Sales)
 		v.Int("sold", &x.Sold)
 		v.Int("free", &x.Free)
+		v.Int("expected", &x.Expected)
 		v.Int("order_size", &x.OrderSize)
 	}
 }

@@ -7,10 +7,10 @@ import (
 
 // BidPricePolicy says how the opportunity cost of a unit is estimated; see docs/bid-prices.md.
 type BidPricePolicy struct {
-	Enabled     bool          `v:"enabled" rules:"required"`
-	Horizon     state.Time    `v:"horizon_us"`   // 1 to 365 days: how long today's stock has to last; 0 means 28 days
-	SellThrough state.Decimal `v:"sell_through"` // 0 to 1: the least share of an SKU's stock that you expect to sell in that time, whatever it has sold so far
-	Margin      state.Decimal `v:"margin"`       // 0 to 1: the share of a product's `price` that is lost if a store's visitor finds it sold out
+	Enabled     bool          `v:"enabled" rules:"required"` // true solves bid prices and adds them to the costs
+	Horizon     state.Time    `v:"horizon_us"`               // 1 to 365 days: how long today's stock has to last; 0 means 28 days
+	SellThrough state.Decimal `v:"sell_through"`             // 0 to 1: the least share of an SKU's stock that you expect to sell in that time, whatever it has sold so far
+	Margin      state.Decimal `v:"margin"`                   // 0 to 1: the share of a product's `price` that is lost if a store's visitor finds it sold out
 }
 
 // Limits of an SKU's bid prices.

@@ -52,7 +52,7 @@ func (tx *txn) priceOffers(all []event.Available, w demand) {
 	for i := range all {
 		free += all[i].ATP
 	}
-	isStale := stored.Due == 0 && (stored.IsOld(now, horizonOf(tx.pricing)) || stored.HasDrifted(free, tx.rules.decimals))
+	isStale := stored.Due <= now && (stored.IsOld(now, horizonOf(tx.pricing)) || stored.HasDrifted(free, tx.rules.decimals))
 	if !isStale && stored.OrderSize != 0 && !bidprice.IsSampled(w.order) {
 		return
 	}
@@ -79,7 +79,7 @@ func (tx *txn) requestBidPrices() {
 	}
 	stored, now := tx.o.readSheet(tx.c), tx.c.LogTime()
 	isSupplied := slices.ContainsFunc(tx.shelves, func(sh *shelf) bool { return sh.suppliedUnits() != 0 })
-	if stored.Due == 0 && (isSupplied || stored.IsOld(now, horizonOf(tx.pricing))) && tx.o.shelves.Count(tx.c) > 1 {
+	if stored.Due <= now && (isSupplied || stored.IsOld(now, horizonOf(tx.pricing))) && tx.o.shelves.Count(tx.c) > 1 {
 		sheet := *stored
 		tx.o.scheduleSolver(tx.c, &sheet, max(now, min(now, sheet.Sales.At)+supplyPause))
 		tx.o.sheets.Put(tx.c, "", &sheet)
@@ -105,7 +105,9 @@ func (o *Operator) solveBidPrices(c operators.Context, _ string) error {
 	case sheet.Given && now < sheet.Until:
 		o.scheduleSolver(c, &sheet, sheet.Until)
 	case tx.pricing != nil:
-		sheet.Curves, sheet.Until, sheet.Given = tx.solver.Solve(tx.buildProblem(&sheet)), now+horizonOf(tx.pricing), false
+		problem := tx.buildProblem(&sheet)
+		sheet.Expected, _, _ = problem.ExpectSales()
+		sheet.Curves, sheet.Until, sheet.Given = tx.solver.Solve(problem), now+horizonOf(tx.pricing), false
 	}
 	o.sheets.Put(c, "", &sheet)
 	return nil

@@ -162,7 +162,7 @@ func TestChooseAccountsForItsPlan(t *testing.T) {
 
 func TestChooseTiesFallToTheFirstName(t *testing.T) {
 	p := &problem{places: []candidate{{parcel: 3}, {parcel: 3}, {parcel: 3}},
-		wants: []want{{quantity: 1, supply: []supply{{0, 1}, {1, 1}, {2, 1}}}}}
+		wants: []want{{quantity: 1, supply: []supply{{place: 0, quantity: 1}, {place: 1, quantity: 1}, {place: 2, quantity: 1}}}}}
 	if got := new(search).run(p).best.places; !slices.Equal(got, []int{0}) {
 		t.Errorf("choose = %v; want the first place", got)
 	}
@@ -171,7 +171,7 @@ func TestChooseTiesFallToTheFirstName(t *testing.T) {
 func TestChoosePrefersFewerUnfilledToAnyCost(t *testing.T) {
 	p := &problem{split: 1_000_000,
 		places: []candidate{{parcel: 1}, {parcel: 1_000_000}},
-		wants:  []want{{quantity: 2, supply: []supply{{0, 1}, {1, 1}}}}}
+		wants:  []want{{quantity: 2, supply: []supply{{place: 0, quantity: 1}, {place: 1, quantity: 1}}}}}
 	if got := new(search).run(p).best; got.filled != 2 || len(got.places) != 2 {
 		t.Errorf("choose = %+v; want both places", got)
 	}
