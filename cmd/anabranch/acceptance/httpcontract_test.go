@@ -189,7 +189,7 @@ func (c *apis) stockAt(lead int) known {
 	return known{"/v1/cluster/snapshots/{id}": snapshot.ID, "/v1/cluster/snapshots/{id}/file": snapshot.ID, "/v1/cluster/snapshots/{id}/drop": "another",
 		"/v1/stock/{sku}": "glasses-7", "/v1/orders/{order}": "A-1", "/v1/reservations/{reservation}": "C-0", "/v1/decisions/{id}": decided.Decision.ID, "/v1/policies/{name}": "allocation",
 		"/v1/customers/{type}/{value}": knownPhone, "/v1/alerts/{id}": c.meet(lead),
-		"/v1/worklists/{location}":                     "riverside",
+		"/v1/worklists/{location}": "riverside", "/v1/bids/{sku}": "glasses-7",
 		"/v1/customers/{type}/{value}/recommendations": knownPhone,
 		"/v1/epcis/capture/{id}":                       job.CaptureID, "/v1/epcis/events/{id}": "urn:f:0",
 		"/v1/shelves/{location}": "riverside", "/v1/scores/{location}": "riverside", "/v1/counts/{session}": "C-1", "/v1/tags/{epc}": "E28011606000020000000001",
