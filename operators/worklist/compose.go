@@ -54,7 +54,10 @@ const (
 )
 
 const (
-	maxCandidates  = 4096 // proposals that one list compares
+	// A list compares so many proposals for each item that it may have, or the minimum.
+	candidatesPerItem = 20
+	minCandidates     = 1000
+
 	maxBundleLines = 100
 	maxListBytes   = 512 << 10 // see estimateBytes
 )
@@ -132,12 +135,12 @@ func (w *Worklist) leaveOut(reason string, proposals int64, stake state.Decimal)
 // readCandidates returns the best proposals of each queue. If there are too many, the queues get equal shares.
 func (tx *txn) readCandidates() (candidates []*Proposal) {
 	o, r := tx.o, tx.r
-	queues := []string{""}
-	if o.ranks.Count(r) > maxCandidates {
-		queues = tx.listQueues()
+	queues, limit := []string{""}, max(minCandidates, candidatesPerItem*int(tx.policy.MaxItems))
+	if o.ranks.Count(r) > limit {
+		queues = tx.listQueues(limit)
 	}
 	for _, queue := range queues {
-		ranks, _ := o.ranks.Page(r, queue, "", maxCandidates/len(queues))
+		ranks, _ := o.ranks.Page(r, queue, "", limit/len(queues))
 		for _, rank := range ranks {
 			candidates = append(candidates, o.proposals.Stored(r, rank.ID))
 		}
@@ -145,8 +148,8 @@ func (tx *txn) readCandidates() (candidates []*Proposal) {
 	return candidates
 }
 
-func (tx *txn) listQueues() (queues []string) {
-	for from := ""; len(queues) < maxCandidates; {
+func (tx *txn) listQueues(limit int) (queues []string) {
+	for from := ""; len(queues) < limit; {
 		first, _ := tx.o.ranks.Page(tx.r, "", from, 1)
 		if len(first) == 0 {
 			break

@@ -118,8 +118,8 @@ func TestLargePlaceComparesOnlyItsBest(t *testing.T) {
 	}
 	s.passDay(1)
 	list := s.lists[0]
-	if all, leftOut := countProposals(list); all != skus || leftOut[worklist.ReasonNotCompared] != skus-4096 || len(list.Items) != 20 {
-		t.Errorf("%d items, %d proposals, left out %v; want 20 items of 4096 that were compared", len(list.Items), all, leftOut)
+	if all, leftOut := countProposals(list); all != skus || leftOut[worklist.ReasonNotCompared] != skus-1000 || len(list.Items) != 20 {
+		t.Errorf("%d items, %d proposals, left out %v; want 20 items of 1000 that were compared", len(list.Items), all, leftOut)
 	}
 	for i, item := range list.Items {
 		if item.Stake != state.Decimal(skus-i) {
@@ -129,12 +129,12 @@ func TestLargePlaceComparesOnlyItsBest(t *testing.T) {
 }
 
 func TestLongestNamesAndLargestAmountsFit(t *testing.T) {
-	const lines = 1200
+	const lines = 960
 	s, name := openShop(t, cutPlan(t), feature.Worklists), func(i int) string { return fmt.Sprintf("%0512d", i) }
 	for i := range lines {
 		line := worklist.Line{SKU: name(i), Pool: name(0), FromPool: name(0), Quantity: event.MaxQuantity, Price: event.MaxAmount}
 		line.Stake = line.PriceQuantity(line.Quantity, state.One)
-		s.sendEvent("proposal.changed", &worklist.Change{Proposal: worklist.Proposal{Location: name(0), Kind: "transfer", From: name(i % 10), Line: line}})
+		s.sendEvent("proposal.changed", &worklist.Change{Proposal: worklist.Proposal{Location: name(0), Kind: "transfer", From: name(i % 8), Line: line}})
 	}
 	s.sendEvent("proposal.answered", &event.ProposalAnswered{Location: name(0), Kind: "transfer", From: name(1), Outcome: "declined"})
 	s.passDay(1)
