@@ -74,6 +74,7 @@ func awaitSampleAnswers(t *testing.T, d *process.Dev) {
 		"/v1/orders?state=failed":         `F-0000`,
 		"/v1/transfers":                   `TR-0000`,
 		"/v1/proposals":                   `vase-0`,
+		"/v1/worklists/sanlitun":          `"kind":"transfer"`,
 		"/v1/dead-letter-counts":          `channel_unknown`,
 	} {
 		process.WaitUntil(t, process.Timeout, want+" at "+path, func() bool {

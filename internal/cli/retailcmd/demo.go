@@ -55,7 +55,8 @@ func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
 			demo.Banner = fmt.Sprintf("  sample   on; order %s is a pickup, %s has a bundle, and %s gets changed\n", sample.FirstPickup, sample.FirstBundle, sample.FirstChanged)
 		}
 		if env.Fresh || shop.HasClub() {
-			demo.Commands = append(demo.Commands, "get staff "+sample.FirstGuide, "get service", "get campaign "+sample.WelcomeCampaign, "get scores "+sample.CarelessStore)
+			demo.Commands = append(demo.Commands, "get staff "+sample.FirstGuide, "get service", "get campaign "+sample.WelcomeCampaign, "get scores "+sample.CarelessStore,
+				"get worklist "+sample.BusyStore)
 		}
 	}
 	screen := newScreen(env.Out, env.Quiet)

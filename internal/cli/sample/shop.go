@@ -148,7 +148,7 @@ func (s *Shop) runTick(ctx context.Context) error {
 		batch = append(batch, s.planOrder(n/orderEvery)...)
 	}
 	if s.progress.Specials {
-		batch = slices.Concat(batch, specialOrdersAt(n), vaseEventsAt(n), crowdPingsAt(n))
+		batch = slices.Concat(batch, specialOrdersAt(n), vaseEventsAt(n), teaSetEventsAt(n), crowdPingsAt(n))
 	}
 	if s.progress.Club {
 		batch = append(batch, member(n/memberEvery).eventsAt(n%memberEvery)...)
