@@ -153,11 +153,21 @@ test("the ids of a contact and of a decision lead to them", async ({ page, shop 
   await expectTitle(page, "Order F-0000");
 });
 
-test("proposals say why", async ({ page }) => {
+test("proposals say why, and are answered from a worklist", async ({ page }) => {
   await openSection(page, "Proposals");
+  await enterText(page, "Place", "sanlitun");
   await enterText(page, "Item", "vase");
-  await expect(findRow(page, "vase-0").locator("p")).not.toBeEmpty();
+  const [worklist, proposal] = [findCard(page, "Worklist"), findRow(findCard(page, "All proposals"), "vase-0")];
+  await expect(proposal.locator("p")).not.toBeEmpty();
+  await expect(findRow(worklist, "vase-0")).toContainText("confidence");
   await checkView(page);
+  await clickButton(findRow(worklist, "vase-0"), "Decline");
+  await expect(proposal).toContainText("Declined");
+  await expect(findRow(worklist, "vase-0")).toBeHidden();
+  await clickButton(proposal, "Accept");
+  await expect(worklist).toContainText("1 of 20");
+  await clickButton(findRow(worklist, "Transfer"), "Accept");
+  await expect(worklist).toContainText("2 of 20");
 });
 
 for (const { section, link, card, text } of [

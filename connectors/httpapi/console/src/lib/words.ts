@@ -62,6 +62,7 @@ const tones: [Tone, string[]][] = [
       "collected",
       "ready",
       "answered",
+      "accepted",
       "resolved",
       "available",
       "done",

@@ -48,6 +48,8 @@
           text="version {decision.policy.version} of the policy"
           query="?version={decision.policy.version}"
         />. The plan that serves the most wins, and among those the cheapest. {formatSentence(decision.bound)}
+        {#if plans.some((plan) => Number(plan.terms?.opportunity))}Opportunity is what later orders lose when these
+          units are taken.{/if}
       </small>
     </p>
   </div>

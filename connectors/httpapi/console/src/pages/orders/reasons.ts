@@ -52,7 +52,7 @@ const termNames: [keyof Terms, string][] = [
   ["capacity", "Workload"],
   ["acceptance", "Risk of rejection"],
   ["rules", "Policy rules"],
-  ["opportunity", "Lost sales"],
+  ["opportunity", "Opportunity"],
 ];
 
 /** The parts of a cost, always in the same order, so that each has the same colour in every bar. */

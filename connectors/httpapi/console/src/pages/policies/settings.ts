@@ -7,6 +7,7 @@ export type PolicyVersion = Schemas["Policy"]["current"];
 export const policyPurposes = new Map([
   ["allocation", "Which place serves an order, and what that costs."],
   ["stock", "Shelves, gates and proposals."],
+  ["worklists", "How much a place is asked to do in a day."],
   ["identity", "When two identifiers are one person."],
   ["value", "What a customer is worth, and the tiers."],
   ["actions", "What to do next for a customer."],
