@@ -115,6 +115,8 @@ test("a customer has a timeline, a value, links and a next action", async ({ pag
   await expect(findCard(page, "Value")).toContainText("For using 2 channels");
   await expect(findCard(page, "Who is who")).toContainText("Cookie");
   await expect(findCard(page, "Next best action")).toContainText("Best");
+  await expect(findCard(page, "Recommended")).toContainText("In stock at");
+  await expect(page.getByText("Chance to buy in 30 days").locator("../..")).toContainText("%");
   await checkView(page);
   await clickLink(page, /^V-/);
   await expect(findRow(page, "V-")).toContainText("CNY");

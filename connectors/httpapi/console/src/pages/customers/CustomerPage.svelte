@@ -1,5 +1,6 @@
 <script lang="ts">
   import { get } from "$lib/api";
+  import { formatShare } from "$lib/format";
   import { Poll } from "$lib/poll.svelte";
   import { shortenId } from "$lib/references";
   import { nameCode } from "$lib/words";
@@ -13,6 +14,7 @@
   import RelatedLinks from "$ui/RelatedLinks.svelte";
   import Identity from "./Identity.svelte";
   import NextActions from "./NextActions.svelte";
+  import Recommendations from "./Recommendations.svelte";
   import Timeline from "./Timeline.svelte";
   import Worth from "./Worth.svelte";
 
@@ -31,7 +33,10 @@
           <Fact label="Tier" figure={nameCode(customer.value.tier || "none")} /><Fact
             label="Stage"
             figure={nameCode(customer.value.stage || "none")}
-          /><Fact label="Purchases" figure={customer.purchases} /><Fact label="Now at">
+          /><Fact label="Purchases" figure={customer.purchases} /><Fact
+            label="Chance to buy in 30 days"
+            figure={customer.purchases ? formatShare(customer.purchase_chance) : "–"}
+          /><Fact label="Now at">
             <Ref kind="place" id={customer.presence?.location ?? ""} />
           </Fact><Fact label="Segments">{customer.segments.map(nameCode).join(", ") || "–"}</Fact>
           <Fact label="Consent">
@@ -46,7 +51,9 @@
       </Card>
       <div class="halves">
         <div class="stack">
-          <NextActions ranked={customer.next.ranked} /><Worth value={customer.value} /><Identity {customer} />
+          <NextActions ranked={customer.next.ranked} /><Recommendations {id} /><Worth value={customer.value} /><Identity
+            {customer}
+          />
         </div>
         <Timeline entries={customer.timeline} />
       </div>{/snippet}
