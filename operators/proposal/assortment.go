@@ -97,7 +97,8 @@ func (o *Operator) recordDemand(c operators.Context, e *event.DemandObserved) er
 
 // reviewAssortment compares each store's stock with the demand of its catchment.
 func (tx *txn) reviewAssortment() {
-	for _, store := range tx.o.demands.Keys(tx.c, "") {
+	tx.stores = tx.o.demands.Keys(tx.c, "")
+	for _, store := range tx.stores {
 		tx.reviewDemand(store)
 	}
 	for i := range tx.places {

@@ -55,6 +55,7 @@ type Head struct {
 	Repriced []Repricing `v:"repriced"`
 
 	Reported state.Time `v:"reported" since:"feature.DemandPosterior" rare:"true"` // when its category was last told its pace
+	Listed   bool       `v:"listed" since:"feature.Worklists" rare:"true"`         // some of its proposals may be on a worklist
 }
 
 // Place is what reviews know of a location and pool. It is not written while only time passes.

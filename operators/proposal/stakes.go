@@ -40,12 +40,14 @@ func (tx *txn) reportProposals() {
 	for _, change := range tx.head.Repriced {
 		a.addRepricing(change)
 	}
-	if tx.o.demands.Count(tx.c) > 0 {
-		for _, store := range tx.o.demands.Keys(tx.c, "") {
-			a.addDemand(store)
-		}
+	for _, store := range tx.stores {
+		a.addDemand(store)
 	}
-	if !tx.o.Worklists.ReportAll(tx.c, a.proposals) {
+	if len(a.proposals) == 0 && !tx.head.Listed {
+		return
+	}
+	done := tx.o.Worklists.ReportAll(tx.c, a.proposals)
+	if tx.head.Listed = len(a.proposals) > 0 || !done; !done {
 		tx.reviewBy(tx.now + state.Second)
 	}
 }

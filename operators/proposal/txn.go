@@ -23,6 +23,7 @@ type txn struct {
 	places []place    // in key order
 	next   state.Time // when the next review is needed; 0: no date is known
 	opened int        // conditions
+	stores []string   // in whose catchments there is demand
 
 	weighs      bool // evidence; otherwise average sales are taken for certain
 	minEvidence int64

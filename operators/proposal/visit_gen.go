@@ -232,8 +232,11 @@ func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Reviewed)).Int(int64(x.Due)).Int(int64(x.Pause)).Bool(x.Diverged).
 			Structs(e, len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] }))
-		if e.Level() >= feature.DemandPosterior && (x.Reported != 0) {
+		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed) {
 			e.End(e.Fields(1).Int(int64(x.Reported)))
+		}
+		if e.Level() >= feature.Worklists && (x.Listed) {
+			e.End(e.Fields(1).Bool(x.Listed))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Reviewed)).Int((*int64)(&x.Due)).Int((*int64)(&x.Pause)).Bool(&x.Diverged)
@@ -241,10 +244,16 @@ func (x *Head) Visit(v state.Visitor) {
 		if d.Level() >= feature.DemandPosterior && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Reported))
 		}
+		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Listed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33).AddStructs(len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] })
-		if b.Level() >= feature.DemandPosterior && (x.Reported != 0) {
+		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.Worklists && (x.Listed) {
+			b.Add(1)
 		}
 	} else {
 		v.Time("reviewed", &x.Reviewed)
@@ -252,8 +261,11 @@ func (x *Head) Visit(v state.Visitor) {
 		v.Time("pause", &x.Pause)
 		v.Bool("diverged", &x.Diverged)
 		state.VisitStructs(v, "repriced", &x.Repriced)
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed) {
 			v.Time("reported", &x.Reported)
+		}
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed) {
+			v.Bool("listed", &x.Listed)
 		}
 	}
 }
