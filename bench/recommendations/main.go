@@ -33,7 +33,7 @@ func judgeMonth(path, products, month string) error {
 	if err != nil {
 		return err
 	}
-	s, err := openShop(data, products)
+	s, err := openShop(data, neighbours.Fit(data.past), products)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"time"
 
-	"anabranch.dev/internal/fit/neighbours"
 	"anabranch.dev/internal/textfile"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
@@ -26,7 +25,7 @@ type shop struct {
 	err error // the first of sending events
 }
 
-func openShop(data *sales, products string) (*shop, error) {
+func openShop(data *sales, fitted []event.Neighbours, products string) (*shop, error) {
 	categories, err := readCategories(products)
 	if err != nil {
 		return nil, err
@@ -47,10 +46,8 @@ func openShop(data *sales, products string) (*shop, error) {
 	actions, stock := *policy.Default(policy.NameActions).Actions, event.DefaultStockPolicy()
 	actions.CoolDown, stock.Proposals.Enabled = 0, false
 	s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameStock, Stock: stock})
-	for _, record := range neighbours.Fit(data.past) {
+	for _, record := range fitted {
 		s.sendEvent("product", &event.Product{SKU: record.SKU, Category: categories[record.SKU]})
-		s.sendEvent("neighbours", &record)
-		s.sendEvent("stock.counted", &event.StockCounted{SKU: record.SKU, Location: store, Quantity: event.MaxQuantity})
 	}
 	for i, b := range data.past {
 		if b.Customer == "" {
@@ -66,6 +63,10 @@ func openShop(data *sales, products string) (*shop, error) {
 		s.sendEvent("sale.completed", sale)
 	}
 	s.advanceClock(data.start)
+	for _, record := range fitted {
+		s.sendEvent("neighbours", &record)
+		s.sendEvent("stock.counted", &event.StockCounted{SKU: record.SKU, Location: store, Quantity: event.MaxQuantity})
+	}
 	s.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameActions, Actions: &actions})
 	return s, s.err
 }

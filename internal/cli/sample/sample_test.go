@@ -101,7 +101,7 @@ func TestEventsAreGood(t *testing.T) {
 	if len(rejected) != 1 || rejected[wire.CodeChannelUnknown] == 0 || rejected[wire.CodeChannelUnknown] > 5 {
 		t.Errorf("rejected = %v; want a few of %s only", rejected, wire.CodeChannelUnknown)
 	}
-	for _, typ := range []string{"location", "product", "stock.counted", "stock.received", "order.placed", "order.cancelled", "sale.completed", "order.ready", "order.collected",
+	for _, typ := range []string{"location", "product", "neighbours", "stock.counted", "stock.received", "order.placed", "order.cancelled", "sale.completed", "order.ready", "order.collected",
 		"staff", "beacon", "reader", "consent.changed", "identity.linked", "product.viewed", "beacon.ping", "tag.read"} {
 		if types[typ] == 0 {
 			t.Errorf("no %s among %v", typ, types)

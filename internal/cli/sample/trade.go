@@ -37,6 +37,7 @@ func (s *Shop) sendOpeningEvents(ctx context.Context) error {
 	for i := range products {
 		batch = append(batch, describeProduct(&products[i]))
 	}
+	batch = append(batch, describeNeighbours()...)
 	batch = append(batch, storeSetupEvents()...)
 	for i := range products {
 		for j := range stocked {

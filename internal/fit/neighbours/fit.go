@@ -41,7 +41,8 @@ func SortBaskets(baskets []Basket) {
 
 const (
 	// Half-lives of a basket's weight, in days.
-	popularityDays = 14
+	popularityDays = 7
+	seasonDays     = 60
 	repeatDays     = 30
 	togetherDays   = 90
 
@@ -49,9 +50,10 @@ const (
 	repeatPrior   = 10
 	togetherPrior = 5
 
-	anonymousWeight = 0.1 // recommendations are for known customers
-	maxBasket       = 100 // SKUs; a larger basket says little about any two of them
-	minTogether     = 2   // baskets
+	trendFloor      = 0.001 // of baskets; below it a trend is noise
+	anonymousWeight = 0.1   // recommendations are for known customers
+	maxBasket       = 100   // SKUs; a larger basket says little about any two of them
+	minTogether     = 2     // baskets
 	keptNeighbours  = 20
 )
 
@@ -60,6 +62,7 @@ type tally struct {
 	sku          string
 	units        []int64
 	popularity   float64
+	season       float64   // its popularity over a longer time
 	later, again float64   // baskets of those who had bought it, and those of them that hold it
 	baskets      []*paired // that hold it
 	weight       float64   // their sum
@@ -88,17 +91,18 @@ func Fit(baskets []Basket) (records []event.Neighbours) {
 		}
 		return decay(b, days) / math.Sqrt(visits[b.Customer])
 	}
-	total := 0.0
+	var total, seasonTotal float64
 	for _, b := range baskets {
-		p, weight := &paired{weight: decay(b, togetherDays)}, weigh(b, popularityDays)/math.Sqrt(float64(len(b.Lines)))
-		total += weight
+		p, size := &paired{weight: decay(b, togetherDays)}, math.Sqrt(float64(len(b.Lines)))
+		weight, season := weigh(b, popularityDays)/size, weigh(b, seasonDays)/size
+		total, seasonTotal = total+weight, seasonTotal+season
 		for _, l := range b.Lines {
 			t := tallies[l.SKU]
 			if t == nil {
 				t = &tally{sku: l.SKU}
 				tallies[l.SKU], all = t, append(all, t)
 			}
-			t.popularity += weight
+			t.popularity, t.season = t.popularity+weight, t.season+season
 			if b.Customer != "" {
 				t.units = append(t.units, l.Units)
 			}
@@ -110,8 +114,11 @@ func Fit(baskets []Basket) (records []event.Neighbours) {
 	usual := countRepeats(baskets, tallies, func(b Basket) float64 { return weigh(b, repeatDays) })
 	slices.SortFunc(all, func(a, b *tally) int { return cmp.Compare(a.sku, b.sku) })
 	for _, t := range all {
+		// What is going out of season will be bought again less often than it was.
+		trend := math.Sqrt((t.popularity/total + trendFloor) / (t.season/seasonTotal + trendFloor))
+		repeat := trend * (t.again + repeatPrior*usual/2) / (t.later + repeatPrior)
 		records = append(records, event.Neighbours{SKU: t.sku, Items: t.findNeighbours(), Popularity: roundShare(t.popularity / total),
-			Repeat: roundShare((t.again + repeatPrior*usual/2) / (t.later + repeatPrior)), UsualUnits: findMedian(t.units)})
+			Repeat: roundShare(min(1, repeat)), UsualUnits: findMedian(t.units)})
 	}
 	return records
 }
