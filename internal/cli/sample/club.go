@@ -52,7 +52,7 @@ func EnableFeatures(ctx context.Context, cluster Cluster, forShop bool) error {
 		{Name: "traits", Traits: &event.TraitsPolicy{Enabled: true, Declared: traits}}}
 	if forShop {
 		worklists := event.DefaultWorklistsPolicy()
-		worklists.WriteAt, worklists.Gather = "00:00", 10*state.Second
+		worklists.WriteAt, worklists.Gather, worklists.CostShare = "00:00", 10*state.Second, state.One*4/10
 		policies = append(policies, &event.PolicyPublished{Name: "worklists", Worklists: worklists})
 		policies = append(policies, &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{Declared: segments, ReviewEvery: state.Day}})
 		service.RobotKinds = []string{robotKind}

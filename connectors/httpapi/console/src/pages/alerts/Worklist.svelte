@@ -18,14 +18,15 @@
     too_long: "for which the list is too long",
     not_compared: "with too little at stake",
   };
+  const inCurrency = $derived(list.currency && `, in ${list.currency}`);
   const leftOut = $derived(
     list.left_out.map(({ reason, proposals }) => `${formatCount(proposals, "proposal")} ${reasons[reason] ?? reason}`),
   );
 </script>
 
 <Facts>
-  <Fact label="At stake" figure={formatMoney(list.stake, list.currency)} />
-  <Fact label="Goods to buy" figure={formatMoney(list.spend, list.currency)}>
+  <Fact label="At stake{inCurrency}" figure={formatMoney(list.stake)} />
+  <Fact label="Goods to buy{inCurrency}" figure={formatMoney(list.spend)}>
     {#if Number(list.max_spend)}{formatMoney(list.accepted_spend)} of {formatMoney(list.max_spend)} spent today{/if}
   </Fact>
   <Fact label="Accepted today" figure="{list.accepted_items} of {list.max_items}" />
