@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/fixed"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -145,14 +146,6 @@ func fadeScore(score state.Decimal, age state.Time, halfDays state.Decimal) stat
 	return score * halfDays / (halfDays + state.Decimal(max(0, age)/state.Day))
 }
 
-// squareRoot is Newton's method in integers, for x above 0 and up to a million.
 func squareRoot(x state.Decimal) state.Decimal {
-	root := max(x, state.One)
-	for {
-		next := (root + x*state.One/root) / 2
-		if next >= root {
-			return root
-		}
-		root = next
-	}
+	return state.Decimal(fixed.Sqrt(fixed.MulDiv(int64(x), state.One, 1)))
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 
+	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
 )
 
@@ -99,37 +100,6 @@ func mulShift(a, b uint64, n uint) uint64 {
 	return hi<<(64-n) | lo>>n
 }
 
-func mulDecimal(a, b state.Decimal) state.Decimal { return mulDiv(a, b, state.One) }
-
-// mulDiv returns a·b/c, for c above 0.
-func mulDiv(a, b, c state.Decimal) state.Decimal {
-	hi, lo := bits.Mul64(uint64(a), uint64(b))
-	if hi >= uint64(c) {
-		return math.MaxInt64
-	}
-	q, _ := bits.Div64(hi, lo, uint64(c))
-	return state.Decimal(min(q, math.MaxInt64))
-}
-
-// logBits is the number of fractional bits of a logarithm.
-const logBits = 24
-
-// log2 returns the binary logarithm of n > 0. Each squaring of the mantissa gives one
-// fractional bit.
-func log2(n uint64) int64 {
-	whole := bits.Len64(n) - 1
-	rest := n << (63 - whole) // from 1 to below 2, times 2⁶³
-	log := int64(whole)
-	for range logBits {
-		log <<= 1
-		hi, lo := bits.Mul64(rest, rest) // times 2¹²⁶
-		if hi>>63 == 1 {
-			log, rest = log|1, hi
-		} else {
-			rest = hi<<1 | lo>>63
-		}
-	}
-	return log
-}
+func mulDecimal(a, b state.Decimal) state.Decimal { return fixed.MulDiv(a, b, state.One) }
 
 func saturatingAbs(n int64) int64 { return max(n, -max(n, -math.MaxInt64)) }

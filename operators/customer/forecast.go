@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
 )
 
@@ -37,13 +38,13 @@ func probabilityAlive(m *event.PurchaseModel, h purchaseHistory) state.Decimal {
 	}
 	silence := logWeeks(m, h.age) - logWeeks(m, h.last)
 	x := state.Decimal(h.repeated) * state.One
-	odds := log2(uint64(m.A)) - log2(uint64(m.B+x-state.One)) + int64(m.R+x)*silence/int64(state.One)
+	odds := fixed.Log2(uint64(m.A)) - fixed.Log2(uint64(m.B+x-state.One)) + int64(m.R+x)*silence/int64(state.One)
 	const one = 1 << 62
-	small := decayFactor(uint64(saturatingAbs(odds)), 1<<logBits) >> 1
+	small := decayFactor(uint64(saturatingAbs(odds)), 1<<fixed.LogBits) >> 1
 	if odds > 0 {
-		return mulDiv(state.One, state.Decimal(small), state.Decimal(one+small))
+		return fixed.MulDiv(state.One, state.Decimal(small), state.Decimal(one+small))
 	}
-	return mulDiv(state.One, one, state.Decimal(one+small))
+	return fixed.MulDiv(state.One, one, state.Decimal(one+small))
 }
 
 // ChanceDays is how far the chance of a purchase looks ahead.
@@ -54,13 +55,13 @@ const ChanceDays = 30
 func forecastChance(m *event.PurchaseModel, h purchaseHistory) state.Decimal {
 	stretch := logWeeks(m, h.age+ChanceDays) - logWeeks(m, h.age)
 	exponent := mulDecimal(m.R+state.Decimal(h.repeated)*state.One, state.Decimal(stretch))
-	none := mulShift(uint64(state.One), decayFactor(uint64(exponent), 1<<logBits), 63)
+	none := mulShift(uint64(state.One), decayFactor(uint64(exponent), 1<<fixed.LogBits), 63)
 	return mulDecimal(probabilityAlive(m, h), state.One-state.Decimal(none))
 }
 
-// logWeeks returns the [log2] of α plus so many days, in millionths of a week.
+// logWeeks returns the [fixed.Log2] of α plus so many days, in millionths of a week.
 func logWeeks(m *event.PurchaseModel, days int64) int64 {
-	return log2(uint64(m.Alpha) + uint64(days)*uint64(state.One)/daysPerWeek)
+	return fixed.Log2(uint64(m.Alpha) + uint64(days)*uint64(state.One)/daysPerWeek)
 }
 
 // forecastPurchases returns an active customer's expected purchase days within the horizon, by
@@ -99,5 +100,5 @@ func findInterval(marks int, n int64, mark func(int) int64) (i int, far, width i
 // forecastSpend returns the expected spending per purchase day: p·(γ + spent) / (p·x + q − 1).
 func forecastSpend(m *event.SpendModel, h purchaseHistory) state.Decimal {
 	x := state.Decimal(h.repeated)
-	return mulDiv(m.P, saturatingAdd(m.Gamma, h.spent), m.P*x+m.Q-state.One)
+	return fixed.MulDiv(m.P, saturatingAdd(m.Gamma, h.spent), m.P*x+m.Q-state.One)
 }
