@@ -35,6 +35,11 @@ type Spent struct {
 	Amount   state.Decimal `v:"amount"`
 }
 
+// Charge says on which local day an item was last counted in a [Usage].
+type Charge struct {
+	Day int64 `v:"day"`
+}
+
 func checkAnswer(e *event.ProposalAnswered) error {
 	switch {
 	case e.Outcome != event.ProposalAccepted && e.Outcome != event.ProposalDeclined:
@@ -45,6 +50,8 @@ func checkAnswer(e *event.ProposalAnswered) error {
 		return operators.Rejectf(CodeInvalid, "a transfer needs the field from, and no other kind has it")
 	case e.Kind != event.ProposalTransfer && e.SKU == "" && e.Query == "" && len(e.SKUs) == 0:
 		return operators.Rejectf(CodeInvalid, "sku, skus and query are all missing")
+	case e.Query != "" && (e.SKU != "" || len(e.SKUs) > 0):
+		return operators.Rejectf(CodeInvalid, "query stands in place of sku and skus; answer them apart")
 	case len(e.SKUs) > maxBundleLines:
 		return operators.Rejectf(CodeInvalid, "%d skus, at most %d", len(e.SKUs), maxBundleLines)
 	}
@@ -100,28 +107,37 @@ func (o *Operator) followAlertAnswer(c operators.Context, e *event.ProposalAnswe
 	return nil
 }
 
-// answerSubjects replaces earlier answers. One with the same outcome stays, so nothing is charged twice.
+// answerSubjects replaces earlier answers. One with the same outcome stays.
 func (tx *txn) answerSubjects(c operators.Context, e *event.ProposalAnswered, subjects ...string) {
 	accepted, rest := e.Outcome == event.ProposalAccepted, tx.policy.DeclinedRest
 	if accepted {
 		rest = tx.policy.AcceptedRest
 	}
-	items := int64(0)
 	for _, subject := range subjects {
 		if old := tx.o.answers.Stored(c, subject); old != nil && old.Outcome == e.Outcome {
 			continue
 		}
 		tx.setAnswer(c, subject, &Answer{Outcome: e.Outcome, Staff: e.Staff, Reason: e.Reason, Until: c.LogTime() + rest})
 		if accepted {
-			items++
-			tx.o.proposals.Each(c, subject, func(_ string, p *Proposal) { tx.chargeGoods(p) })
+			tx.chargeItem(c, e, subject)
 		}
 	}
-	if e.Kind == event.ProposalTransfer {
-		items = min(items, 1)
-	}
-	tx.head.Used.Items += items
 	tx.commitHead(c)
+}
+
+// chargeItem takes an item off the day's budget. It does so once, even if a bundle is accepted
+// line by line, or a person changes their mind twice.
+func (tx *txn) chargeItem(c operators.Context, e *event.ProposalAnswered, subject string) {
+	item := subject
+	if e.Kind == event.ProposalTransfer {
+		item = formatSubject(e.Kind, e.From, "", "")
+	}
+	if last := tx.o.charges.Stored(c, item); last != nil && last.Day == tx.today {
+		return
+	}
+	tx.o.charges.Set(c, item, Charge{Day: tx.today})
+	tx.head.Used.Items++
+	tx.o.proposals.Each(c, subject, func(_ string, p *Proposal) { tx.chargeGoods(p) })
 }
 
 // estimateCost returns what following a proposal costs, in its own currency.

@@ -27,9 +27,10 @@ type Operator struct {
 	Policies      operators.Broadcast[event.Policy]       `name:"policies"`
 
 	heads     operators.Table[Head]     `name:"heads" rows:"1"`
-	proposals operators.Table[Proposal] `name:"proposals" rows:"maxProposals"` // by id
-	ranks     operators.Table[Rank]     `name:"ranks" rows:"maxProposals"`     // by rank key
-	answers   operators.Table[Answer]   `name:"answers" rows:"maxProposals"`   // by subject
+	proposals operators.Table[Proposal] `name:"proposals" rows:"maxProposals"`  // by id
+	ranks     operators.Table[Rank]     `name:"ranks" rows:"maxProposals"`      // by rank key
+	answers   operators.Table[Answer]   `name:"answers" rows:"maxProposals"`    // by subject
+	charges   operators.Table[Charge]   `name:"charges" lifetime:"2*state.Day"` // by subject; that of a bundle has no SKU
 	dayTimer  operators.Timer           `name:"day" call:"writeWorklist"`
 	restTimer operators.Timer           `name:"rest" call:"endRest"` // id: subject
 
@@ -116,6 +117,7 @@ func (o *Operator) applyChange(c operators.Context, e *Change) error {
 		o.markProposal(c, p, nil)                                                   // the answer may have reached a successor of this proposal
 		if answer.Outcome == event.ProposalAccepted && !o.hasProposal(c, subject) { // it was followed, so the next one is new work
 			tx.setAnswer(c, subject, nil)
+			o.charges.Delete(c, subject)
 		}
 	case old == nil:
 		o.markProposal(c, p, answer)

@@ -33,6 +33,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.proposals = operators.Keeps[Proposal](d, "proposals", operators.MaxRows(maxProposals))
 	o.ranks = operators.Keeps[Rank](d, "ranks", operators.MaxRows(maxProposals))
 	o.answers = operators.Keeps[Answer](d, "answers", operators.MaxRows(maxProposals))
+	o.charges = operators.Keeps[Charge](d, "charges", operators.Lifetime(2*state.Day))
 	o.dayTimer = operators.OnTimer(d, "day", operators.LogClock, o.writeWorklist)
 	o.restTimer = operators.OnTimer(d, "rest", operators.LogClock, o.endRest)
 	o.worklistQuery = operators.Answers(d, "worklist", o.queryWorklist)
@@ -88,6 +89,18 @@ func (x *Spent) Visit(v state.Visitor) {
 	} else {
 		v.String("currency", &x.Currency)
 		v.Decimal("amount", &x.Amount)
+	}
+}
+
+func (x *Charge) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Day))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Day)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("day", &x.Day)
 	}
 }
 
