@@ -199,12 +199,15 @@ func (o *Operator) recordStock(c operators.Context, e *event.StockFound) error {
 	tx.loadRules(o, c)
 	tx.head, tx.request = head, w.Request
 	tx.matchRules(o, c)
+	tx.ranksNew, tx.newAsked = w.NewAsked > 0, int(w.NewAsked)
 	for _, l := range w.Items {
-		if !l.New || !tx.wasOffered(l.SKU) { // by another trigger, while this one waited
-			tx.items = append(tx.items, tx.itemOf(l))
+		if l.New && tx.wasOffered(l.SKU) { // by another trigger, while this one waited
+			tx.newAsked = max(0, tx.newAsked-1) // it has left the ranking, so the next has moved up
+			continue
 		}
+		tx.items = append(tx.items, tx.itemOf(l))
 	}
-	if tx.newAsked = int(w.NewAsked); tx.searchNewItem() {
+	if tx.searchNewItem() {
 		o.decideWithStock(c, tx)
 	} else {
 		o.decideAction(c, tx)

@@ -34,7 +34,7 @@ func (tx *txn) addNewItem() {
 		return
 	}
 	if c, stored := tx.r.(operators.Context); !stored || c.Level() >= feature.Recommendations {
-		tx.addRankedItems(1)
+		tx.ranksNew = tx.addRankedItems(1)
 		return
 	}
 	k := ranking{o: tx.o, r: tx.r, profile: tx.profile}
@@ -56,6 +56,7 @@ func (tx *txn) hasUnlistedPurchases() bool {
 // addRankedItems adds the next n new items of the ranking, and reports whether there were any.
 func (tx *txn) addRankedItems(n int) (added bool) {
 	k := ranking{o: tx.o, r: tx.r, profile: tx.profile, now: tx.now, rest: tx.actions.CoolDown, onlyNew: true, limit: min(tx.newAsked+n, MaxRecommended)}
+	k.needsConsent = k.allowsOnlySomeBrands() // an item that can't be offered never rests, and would block the others
 	k.rankItems()
 	for ; tx.newAsked < len(k.list); tx.newAsked++ {
 		x := &k.list[tx.newAsked]
@@ -71,7 +72,7 @@ func (tx *txn) addRankedItems(n int) (added bool) {
 // searchNewItem drops all new items but the best in stock. If that is not where the customer is, it adds
 // further candidates and returns true: their stock is needed.
 func (tx *txn) searchNewItem() (needsStock bool) {
-	if tx.newAsked == 0 {
+	if !tx.ranksNew {
 		return false
 	}
 	at, _, _ := tx.customerPosition()

@@ -15,14 +15,15 @@ const MaxRecommended = 50
 // ranking orders items for one customer, whatever their stock. Scored items come first (score.go).
 // Live bestsellers fill the list up, and are all that is new in a shop without neighbours.
 type ranking struct {
-	o           *Operator
-	r           operators.Reader
-	profile     *event.CustomerProfile
-	now         state.Time
-	rest        state.Time // 0: nothing rests
-	onlyNew     bool
-	ignoresRest bool // what rests is listed, but not as new
-	limit       int
+	o            *Operator
+	r            operators.Reader
+	profile      *event.CustomerProfile
+	now          state.Time
+	rest         state.Time // 0: nothing rests
+	onlyNew      bool
+	ignoresRest  bool // what rests is listed, but not as new
+	needsConsent bool // brands without consent are left out, not only refused ones
+	limit        int
 
 	offered []event.OfferedItem
 	list    []Recommendation
@@ -49,6 +50,9 @@ func (k *ranking) rankItems() {
 // addVaried takes the best item again and again. Each lowers the scores of its neighbours, so that
 // the list is not one thing in ten colours.
 func (k *ranking) addVaried(s *scores) {
+	if k.needsConsent { // most items may fail, and each would cost a pass
+		s.items = slices.DeleteFunc(s.items, func(x *scoredItem) bool { return k.isBrandExcluded(x.SKU, nil) })
+	}
 	for left := s.items; len(left) > 0 && len(k.list) < k.limit; left = left[1:] {
 		for i, x := range left {
 			if x.Score > left[0].Score || x.Score == left[0].Score && x.SKU < left[0].SKU {
@@ -68,16 +72,13 @@ func (k *ranking) addVaried(s *scores) {
 
 // addItem appends an item unless it is listed, rests or is unwelcome.
 func (k *ranking) addItem(x Recommendation) (added bool) {
-	own := findInterest(k.profile.Bought, x.SKU)
-	if own == nil {
-		own = findInterest(k.profile.Interests, x.SKU)
-	}
+	own := k.findOwnItem(x.SKU)
 	if own != nil && (k.onlyNew || k.isResting(own.LastBought)) {
 		return false
 	}
 	offer := findOffered(k.offered, x.SKU)
 	if offer >= 0 && (k.onlyNew || k.isResting(k.offered[offer].Time)) ||
-		slices.ContainsFunc(k.list, func(y Recommendation) bool { return y.SKU == x.SKU }) || k.isBrandRefused(x.SKU, own) {
+		slices.ContainsFunc(k.list, func(y Recommendation) bool { return y.SKU == x.SKU }) || k.isBrandExcluded(x.SKU, own) {
 		return false
 	}
 	x.New = own == nil && offer < 0
@@ -89,8 +90,11 @@ func (k *ranking) isResting(since state.Time) bool {
 	return k.rest > 0 && !k.ignoresRest && since != 0 && since > k.now-k.rest
 }
 
-// isBrandRefused reports whether the customer has said no to this brand in particular.
-func (k *ranking) isBrandRefused(sku string, own *event.Interest) bool {
+// isBrandExcluded reports whether the customer has said no to this brand in particular, or has not given a consent that is needed.
+func (k *ranking) isBrandExcluded(sku string, own *event.Interest) bool {
+	if k.needsConsent {
+		return !k.allowsMarketing(k.o.brandOf(k.r, sku, own))
+	}
 	return slices.ContainsFunc(k.profile.Consents, func(c event.Consent) bool {
 		return !c.Granted && c.Brand != "" && c.Brand == k.o.brandOf(k.r, sku, own) && !k.allowsMarketing(c.Brand)
 	})
@@ -98,6 +102,20 @@ func (k *ranking) isBrandRefused(sku string, own *event.Interest) bool {
 
 func (k *ranking) allowsMarketing(brand string) bool {
 	return event.Consents(k.profile.Consents).AllowsContact(&event.Addressee{Role: roleGuide}, brand)
+}
+
+// allowsOnlySomeBrands reports whether the customer has consented for single brands, but not in general.
+func (k *ranking) allowsOnlySomeBrands() bool {
+	return slices.ContainsFunc(k.profile.Consents, func(c event.Consent) bool { return c.Brand != "" && k.allowsMarketing(c.Brand) }) &&
+		!k.allowsMarketing("")
+}
+
+// findOwnItem returns the customer's purchase of an SKU, or else their interest in it, or nil.
+func (k *ranking) findOwnItem(sku string) *event.Interest {
+	if bought := findInterest(k.profile.Bought, sku); bought != nil {
+		return bought
+	}
+	return findInterest(k.profile.Interests, sku)
 }
 
 func findInterest(list []event.Interest, sku string) *event.Interest {

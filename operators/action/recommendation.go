@@ -70,7 +70,7 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 	k.addShopBestsellers()
 	for _, x := range k.list {
 		x.Message = reasonWords[x.Reason] + x.Because
-		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, findInterest(k.profile.Interests, x.SKU)))
+		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, k.findOwnItem(x.SKU)))
 		if product := o.Products.Get(r, x.SKU); product != nil {
 			x.Decimals = product.Decimals
 		}

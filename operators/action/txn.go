@@ -43,7 +43,8 @@ type txn struct {
 	late       bool                 // a rule matched, but has expired
 	matched    []*policy.ActionRule
 	items      []item
-	newAsked   int // new items of the ranking that were added to items
+	ranksNew   bool // the new items come from the ranking
+	newAsked   int  // new items of the ranking that were added to items
 	candidates []candidate
 
 	stockRequest event.StockRequested // reused by readStock
@@ -72,7 +73,7 @@ func (tx *txn) matchRules(o *Operator, r operators.Reader) {
 	clear(tx.items)
 	clear(tx.candidates)
 	tx.matched, tx.items, tx.candidates = tx.matched[:0], tx.items[:0], tx.candidates[:0]
-	tx.onlyRule, tx.deferred, tx.newAsked = e.Rule, tx.deferred[:0], 0
+	tx.onlyRule, tx.deferred, tx.ranksNew, tx.newAsked = e.Rule, tx.deferred[:0], false, 0
 	routed := tx.trigger.Kind == event.FactServiceContacted && tx.isRoutedContact()
 	for _, r := range tx.rules.ForTrigger(tx.trigger.Kind) {
 		switch {
