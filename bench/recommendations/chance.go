@@ -36,6 +36,9 @@ func (b bin) scoreBrier() (score, base float64) {
 }
 
 func printCalibration(s *shop, data *sales) error {
+	if days := int(data.later[len(data.later)-1].Time.Sub(data.start).Hours()/24) + 1; days < customer.ChanceDays {
+		fmt.Printf("\nThe sales end after %d of the chance's %d days, so too few customers have bought below.\n", days, customer.ChanceDays)
+	}
 	if err := printChances("built-in", s, data); err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ func main() {
 	month := flag.String("month", "2011-10", "the month to judge")
 	products := flag.String("products", "", "a CSV file with product_id and product_category")
 	if flag.Parse(); flag.NArg() != 1 {
-		fmt.Fprintln(os.Stderr, "usage: recommendations [-month YYYY-MM] [-products FILE] SALES, a CSV file as for 'anabranch fit neighbours'")
+		fmt.Fprintln(os.Stderr, "usage: recommendations [-month YYYY-MM] [-products FILE] SALES, a CSV file as for 'anabranch fit neighbours'; only SKUs that begin with a digit count")
 		os.Exit(2)
 	}
 	if err := judgeMonth(flag.Arg(0), *products, *month); err != nil {

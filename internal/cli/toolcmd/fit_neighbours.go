@@ -121,6 +121,9 @@ func readBaskets(args []string, columns map[string]string) (baskets []neighbours
 	} else if !strings.Contains(filepath.Ext(strings.TrimSuffix(strings.ToLower(path), ".gz")), "json") {
 		return neighbours.ReadTable(path, columns)
 	}
+	if len(columns) > 0 {
+		return nil, nil, errors.New("--column is for a CSV file, not for events or a DATASET")
+	}
 	script, err := readDataset(dataset, path)
 	if err != nil {
 		return nil, nil, err

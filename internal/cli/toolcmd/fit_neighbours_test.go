@@ -70,6 +70,7 @@ func TestFitNeighboursExplainsFaults(t *testing.T) {
 		"want one of receipt":  {potsAndLids, "--column", "colour=sku"},
 		`:7: date "3/1/2020"`:  {potsAndLids + "3,pot,3/1/2020\n"},
 		"may have lost digits": {potsAndLids + "3,4.00638E+12,2020-03-01\n"},
+		"is for a CSV file":    {potsAndLids, "--column", "sku=Artikel", "events"},
 		"in the future":        {potsAndLids + "3,pot,2220-03-01\n"},
 		"no sales with a date": {potsAndLids, "--until", "2019-01-01"},
 		`receipt "" is empty`:  {potsAndLids + ",pot,2020-03-01\n"},
