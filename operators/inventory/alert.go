@@ -37,7 +37,7 @@ func (tx *txn) updateStockAlert(sh *shelf) {
 		}
 	case is > 0 && tx.rules.reservableUnits(&sh.row) > tx.rules.reservableUnits(&sh.before):
 		if sh.sold < 0 && tx.readMinEvidence(sh) > 0 { // a return does not restock a warehouse
-			if was <= 0 { // its condition may have expired
+			if was <= 0 && tx.alertsOnDepletion(sh.at.Location) { // its condition may have expired
 				tx.o.conditions.Set(tx.c, conditionKey(event.AlertOutOfStock, sh.at), Condition{Since: tx.c.LogTime()})
 			}
 			return

@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"encoding/binary"
+	"strconv"
 
 	"github.com/zeebo/xxh3"
 
@@ -18,7 +19,7 @@ func (tx *txn) recordDocument(kind, document string, more ...string) bool {
 		return true
 	}
 	key, few := documentKey(kind, document, more...), &tx.o.book.Tombstones
-	if few.Has(tx.c, key, DocumentsKept) || tx.o.documents.Stored(tx.c, key) != nil {
+	if tx.hasDocument(key) {
 		return false
 	}
 	if !few.Add(tx.c, key, DocumentsKept) {
@@ -162,4 +163,23 @@ func (tx *txn) addFirstCount(key string, units int64) bool {
 	added = le.AppendUint32(le.AppendUint32(added, uint32(units)), uint32((c.LogTime()+firstCountsKept)/state.Minute))
 	tx.o.firstCounts.Set(c, "", FirstCounts{packed + string(added)})
 	return true
+}
+
+// continuesReceipt reports whether one of a sale's last few lines had the same SKU, since a till may
+// give each unit a line. Times can't tell that: a batch of receipts may share one.
+func (tx *txn) continuesReceipt(e *event.GoodsMoved) bool {
+	const linesBack = 4
+	if tx.c.Level() < feature.DemandPosterior {
+		return false
+	}
+	for line := e.Line - 1; line >= max(1, e.Line-linesBack); line-- {
+		if tx.hasDocument(documentKey(e.Kind, e.Document, strconv.FormatInt(line, 10), e.Location)) {
+			return true
+		}
+	}
+	return false
+}
+
+func (tx *txn) hasDocument(key string) bool {
+	return tx.o.book.Tombstones.Has(tx.c, key, DocumentsKept) || tx.o.documents.Stored(tx.c, key) != nil
 }

@@ -133,7 +133,7 @@ func (o *Operator) moveGoods(c operators.Context, e *event.GoodsMoved) error {
 	}
 	tx.notifyGates(sh, e.Line, event.GoodsBooked{Kind: e.Kind, Document: e.Document, Quantity: e.Quantity, Time: at, EPCs: e.EPCs})
 	if e.Kind == KindSale {
-		sh.sameDemand = e.Line > 1 && at == sh.row.Moved // a till may give each unit a line
+		sh.sameDemand = e.Line > 1 && at <= max(sh.row.Moved, sh.row.Counted) && tx.continuesReceipt(e)
 		tx.countTillSale(e.Location, e.Quantity)
 		tx.bookMovement(sh, &tx.accounts.Sold, -e.Quantity, at)
 		return tx.commit()
