@@ -7,7 +7,7 @@ import (
 	"math/bits"
 )
 
-// MulDiv returns a·b/c, for c above 0, or the largest int64 if that is less.
+// MulDiv returns a·b/c, or the largest int64 if that is less or c is 0.
 func MulDiv[A, B ~int64](a A, b, c B) A {
 	hi, lo := bits.Mul64(uint64(a), uint64(b))
 	if hi >= uint64(c) {

@@ -125,7 +125,7 @@ func (tx *txn) reviewDemand(store string) {
 	d, _ := tx.o.demands.Get(tx.c, store)
 	sum := d.sumDays(tx.now)
 	_, here := tx.listPools(store)
-	if tx.weighs && d.countDemands(tx.now) < min(minCatchmentDemands, tx.minEvidence, tx.policy.MinDemand) {
+	if tx.usesPosterior && d.countDemands(tx.now) < min(minCatchmentDemands, tx.minEvidence, tx.policy.MinDemand) {
 		return
 	}
 	if d.Suggested || sum.sumSignals() < tx.policy.MinDemand*tx.scale || here.countSupply() >= sum.sumSignals() || !tx.admitCondition() {

@@ -15,6 +15,8 @@ const (
 	surplusDeviations = 3 * state.One
 	// seasonCycle is how long it takes to tell goods that sell nowhere from goods out of season.
 	seasonCycle = 365 * state.Day
+	// A place's usual pace is not known before it has had stock on each day of a week.
+	daysToKnowPace = 7
 )
 
 // estimatePlaces replaces each place's average with its posterior.
@@ -30,10 +32,27 @@ func (tx *txn) estimatePlaces() {
 		}
 	}
 	for i := range tx.places {
-		if p := &tx.places[i]; p.pace.isActive() {
-			p.belief = estimateDemand(p.pace, tx.sumPeers(p))
-			p.perDay = multiply(p.belief.rate, p.belief.size)
+		p := &tx.places[i]
+		if p.pace.isActive() {
+			p.setPosterior(estimateDemand(p.pace, tx.sumPeers(p)))
 		}
+		if p.campaign != nil && p.free == 0 && !tx.isSelling(&p.forecast) {
+			tx.fallBackToUsualPace(p)
+		}
+	}
+}
+
+func (p *place) setPosterior(demand posterior) {
+	p.posterior, p.perDay = demand, multiply(demand.rate, demand.size)
+}
+
+// fallBackToUsualPace serves a place that has sold out before its campaign's pace was known. Without
+// stock it gains no evidence, so it would get no refill until the campaign ends.
+func (tx *txn) fallBackToUsualPace(p *place) {
+	usual := forecast{pace: p.row.Usual, allDemands: p.allDemands}
+	usual.pace.Span = max(usual.pace.Span, state.Day)
+	if p.usesUsualPace = tx.isSelling(&usual); p.usesUsualPace {
+		p.setPosterior(measureDemand(usual.pace))
 	}
 }
 
@@ -70,7 +89,7 @@ func (tx *txn) isSelling(f *forecast) bool {
 	if f.pace.Units < state.Decimal(tx.policy.MinSold*tx.scale)*state.One {
 		return false
 	}
-	if !tx.weighs {
+	if !tx.usesPosterior {
 		return true
 	}
 	// Three quarters of the evidence must be recent and its own. The rest may be older, or come from other places.
@@ -78,12 +97,17 @@ func (tx *txn) isSelling(f *forecast) bool {
 		(f.campaign == nil && f.allDemands >= tx.minEvidence || roundUnits(tx.findPooled(f.campaign).Demands) >= tx.minEvidence)
 }
 
-// countNeeded returns the stock with which a place lasts for a time, at the service level.
+// countNeeded returns the stock with which a place lasts for a time, at the service level. A new place
+// gets its margin day by day, or the least evidence would cause the largest order.
 func (tx *txn) countNeeded(p *place, span state.Time) int64 {
-	if !tx.weighs {
+	if !tx.usesPosterior {
 		return p.demandIn(span)
 	}
-	return p.belief.boundDemand(span, tx.serviceDeviations())
+	deviations := tx.serviceDeviations()
+	if days := p.stocked / state.Day; days < daysToKnowPace && p.campaign == nil {
+		deviations = mulDiv(deviations, days, daysToKnowPace)
+	}
+	return p.posterior.boundDemand(span, deviations)
 }
 
 func (tx *txn) serviceDeviations() state.Decimal {
@@ -92,8 +116,11 @@ func (tx *txn) serviceDeviations() state.Decimal {
 
 // countKept returns the stock that a donor keeps for a time. A store is not emptied for having sold nothing yet.
 func (tx *txn) countKept(p *place, span state.Time) int64 {
-	if !tx.weighs || p.pace.isActive() || tx.locationOf(p).Kind == "warehouse" {
-		return tx.countNeeded(p, span)
+	switch {
+	case !tx.usesPosterior:
+		return p.demandIn(span)
+	case p.pace.isActive() || tx.locationOf(p).Kind == "warehouse":
+		return p.posterior.boundDemand(span, tx.serviceDeviations())
 	}
 	return estimateLatentDemand(p.pace, tx.sumPeers(p), tx.scale).boundDemand(span, tx.serviceDeviations())
 }
@@ -104,18 +131,18 @@ func (tx *txn) isSurelyLeft(f *forecast, peers Pace, span state.Time) bool {
 	if f.campaign == nil {
 		own.Span = max(own.Span, f.unsold)
 	}
-	return !tx.weighs || f.countSupply() > estimateLatentDemand(own, peers, tx.scale).boundDemand(span, surplusDeviations)
+	return !tx.usesPosterior || f.countSupply() > estimateLatentDemand(own, peers, tx.scale).boundDemand(span, surplusDeviations)
 }
 
 // isSurelyGone reports whether stock runs out within a time even if demand is lower than it seems.
 func (tx *txn) isSurelyGone(f *forecast, span state.Time) bool {
-	return !tx.weighs || f.countSupply() < measureDemand(f.pace).boundDemand(span, -tx.serviceDeviations())
+	return !tx.usesPosterior || f.countSupply() < measureDemand(f.pace).boundDemand(span, -tx.serviceDeviations())
 }
 
 // isUnwanted reports whether a place's lack of sales is more than chance or the season: its peers
 // have seen far more demands in the same time, or it has seen none for a year.
 func (tx *txn) isUnwanted(p *place) bool {
-	if !tx.weighs || p.unsold >= seasonCycle {
+	if !tx.usesPosterior || p.unsold >= seasonCycle {
 		return true
 	}
 	peers := tx.sumPeers(p)
@@ -132,12 +159,12 @@ func gradeCatchment(c operators.Context, p *event.ProposalsPolicy, d *Demand) st
 	return gradeDemands(d.countDemands(c.LogTime()))
 }
 
-// gradePace names the confidence in a pace. The usual pace is not known before each weekday was seen.
+// gradePace names the confidence in a pace.
 func (tx *txn) gradePace(f *forecast) string {
 	switch {
-	case !tx.weighs:
+	case !tx.usesPosterior:
 		return ""
-	case f.campaign == nil && f.stocked < 7*state.Day:
+	case f.campaign == nil && f.stocked < daysToKnowPace*state.Day:
 		return event.ConfidenceLow
 	}
 	return gradeDemands(f.countDemands())
@@ -145,7 +172,7 @@ func (tx *txn) gradePace(f *forecast) string {
 
 // gradeSurplus names the confidence that stock hardly sells, which grows with the time that it was on offer.
 func (tx *txn) gradeSurplus(f *forecast) string {
-	if !tx.weighs || f.campaign != nil {
+	if !tx.usesPosterior || f.campaign != nil {
 		return tx.gradePace(f)
 	}
 	return gradeEvidence(int64(f.stocked/state.Day), 56, 182)

@@ -3,11 +3,13 @@ package proposal_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"testing"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
@@ -61,16 +63,70 @@ func TestFewSalesProposeNothing(t *testing.T) {
 	}
 }
 
-func TestLinesOfOneReceiptAreOneDemand(t *testing.T) {
-	s := openShop(t, buildPlan(t), feature.DemandPosterior)
-	s.receiveUnits("A", 12)
-	sale := &event.SaleCompleted{Receipt: "R", Channel: "own_store", Location: "A", Currency: "EUR"}
-	for i := range int64(12) {
-		sale.Lines = append(sale.Lines, event.Line{Line: i + 1, SKU: "H", Quantity: 1, UnitPrice: state.One})
+func listLines(skus ...string) (lines []event.Line) {
+	for i, sku := range skus {
+		lines = append(lines, event.Line{Line: int64(i + 1), SKU: sku, Quantity: 1, UnitPrice: state.One})
 	}
-	s.sendEvent("sale.completed", sale)
-	s.passTime(state.Day)
-	s.expectAlerts("kind=", 0)
+	return lines
+}
+
+func (s *shop) sellLines(at state.Time, lines []event.Line) {
+	s.receipts++
+	sale := &event.SaleCompleted{Receipt: fmt.Sprint(s.receipts), Channel: "own_store", Location: "A", Currency: "EUR", Lines: lines}
+	if _, err := s.rig.Tell("sale.completed", sale, operatortest.Envelope{Time: at}); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// Eight units sell out in a category that sells fast. Only separate buyers are evidence.
+func TestDocumentIsOneDemand(t *testing.T) {
+	plan, eight := buildPlan(t), listLines(slices.Repeat([]string{"H"}, 8)...)
+	for _, c := range []struct {
+		name    string
+		sell    func(*shop)
+		refills int
+	}{
+		{"receipt", func(s *shop) { s.sellLines(0, eight) }, 0},
+		{"late receipt", func(s *shop) { s.sellLines(s.rig.Now()-state.Hour, eight) }, 0},
+		{"mixed receipt", func(s *shop) { s.sellLines(0, listLines(slices.Repeat([]string{"G", "H"}, 8)...)) }, 0},
+		{"order", func(s *shop) {
+			s.sendEvent("order.placed", &event.OrderPlaced{Order: "O", Channel: "own_online", Currency: "EUR", Lines: eight})
+		}, 0},
+		{"eight receipts of one time", func(s *shop) {
+			at := s.rig.Now()
+			for range 8 {
+				s.sellLines(at, listLines("G", "H"))
+			}
+		}, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := openShop(t, plan, feature.DemandPosterior)
+			s.sku = "G"
+			s.sendEvent("product", &event.Product{SKU: "G", Category: "fast"})
+			s.receiveUnits("A", 1000)
+			s.sellEvenly("A", 96, 4*state.Hour)
+			s.sku = "H"
+			s.sendEvent("product", &event.Product{SKU: "H", Category: "fast"})
+			s.receiveUnits("A", 8)
+			s.passTime(state.Minute)
+			c.sell(s)
+			s.passTime(state.Day)
+			s.expectAlerts("kind=replenish sku=H", c.refills)
+		})
+	}
+}
+
+func TestSteadySellerSellsOutEarlyInCampaign(t *testing.T) {
+	s := openShop(t, buildPlan(t), feature.DemandPosterior)
+	s.sendEvent("product", &event.Product{SKU: "H"})
+	s.receiveUnits("A", 50)
+	s.sellEvenly("A", 27, state.Day)
+	s.sendEvent("campaign", &event.Campaign{Campaign: "K", From: s.rig.Now() + state.Hour, Until: s.rig.Now() + 21*state.Day})
+	s.passTime(2 * state.Hour)
+	s.sellUnits("A", 23)
+	if got := s.measureRefill("A"); got < 27 || got > 30 {
+		t.Errorf("refill = %d; want 27 to 30, as at the usual pace", got)
+	}
 }
 
 // A place sells one unit a day, so a refill for 21 days is 21 units and what the spread adds.

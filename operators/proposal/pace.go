@@ -1,9 +1,8 @@
 package proposal
 
 import (
-	"math/bits"
-
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
 )
 
@@ -66,15 +65,8 @@ func (p Pace) scaleToDemands(demands state.Decimal) Pace {
 // maxResult leaves room to add two results.
 const maxResult = 1 << 61
 
-// mulDiv is a × b / c, rounded down and capped. None may be negative.
-func mulDiv[A, B ~int64](a A, b, c B) A {
-	hi, lo := bits.Mul64(uint64(a), uint64(b))
-	if hi >= uint64(c) {
-		return maxResult
-	}
-	q, _ := bits.Div64(hi, lo, uint64(c))
-	return A(min(q, maxResult))
-}
+// mulDiv is a × b / c, rounded down and capped. None may be negative. Dividing by 0 gives the cap.
+func mulDiv[A, B ~int64](a A, b, c B) A { return min(fixed.MulDiv(a, b, c), maxResult) }
 
 // never is the cover of stock that does not sell.
 const never = 100 * 365 * state.Day

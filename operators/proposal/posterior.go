@@ -1,8 +1,7 @@
 package proposal
 
 import (
-	"math/bits"
-
+	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
 )
 
@@ -73,17 +72,8 @@ func (p posterior) boundDemand(span state.Time, deviations state.Decimal) int64 
 
 func roundUnits(d state.Decimal) int64 { return int64((d + state.One/2) / state.One) }
 
-// squareRoot rounds down, by Newton's method.
 func squareRoot(d state.Decimal) state.Decimal {
-	square := uint64(divide(d, 1))
-	if square == 0 {
-		return 0
-	}
-	root := uint64(1) << ((bits.Len64(square) + 1) / 2)
-	for next := (root + square/root) / 2; next < root; next = (root + square/root) / 2 {
-		root = next
-	}
-	return state.Decimal(root)
+	return state.Decimal(fixed.Sqrt(mulDiv(int64(d), state.One, 1)))
 }
 
 // normalQuantiles are points of the standard normal distribution, in millionths.

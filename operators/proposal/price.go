@@ -92,7 +92,7 @@ func (tx *txn) isCampaignFailing(f *forecast) bool {
 	for i := range tx.places {
 		usual += tx.places[i].row.Usual.Demands
 	}
-	known := !tx.weighs || tx.now-f.campaign.From >= state.Day || roundUnits(max(usual, f.pace.Demands)) >= tx.minEvidence
+	known := !tx.usesPosterior || tx.now-f.campaign.From >= state.Day || roundUnits(max(usual, f.pace.Demands)) >= tx.minEvidence
 	return known && tx.isSurelyLeft(f, Pace{}, f.left)
 }
 

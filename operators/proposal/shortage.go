@@ -38,7 +38,7 @@ func (tx *txn) coverLimits(f *forecast) (short, full state.Time) {
 // refillLimits are the coverLimits of a place that is to be refilled. A young pace is not trusted far beyond the lead time.
 func (tx *txn) refillLimits(p *place) (short, full state.Time) {
 	short, full = tx.coverLimits(&p.forecast)
-	if tx.weighs && p.campaign == nil {
+	if tx.usesPosterior && p.campaign == nil {
 		full = min(full, short+3*max(p.stocked, state.Day))
 	}
 	return short, full
@@ -87,7 +87,7 @@ func (tx *txn) reviewShortages() {
 	for i := range tx.places {
 		p := &tx.places[i]
 		tx.updateShortage(p)
-		if p.row.Shortage != nil || !tx.isSelling(&p.forecast) {
+		if p.row.Shortage != nil || !p.usesUsualPace && !tx.isSelling(&p.forecast) {
 			continue
 		}
 		short, full := tx.refillLimits(p)
@@ -168,7 +168,7 @@ func (tx *txn) refillPlace(p *place, donors []*place) {
 	need, s := tx.countNeeded(p, full)-supply, &Shortage{Since: tx.now}
 	confidence := tx.gradePace(&p.forecast)
 	least := tx.policy.MinTransfer * tx.scale
-	if tx.weighs { // a smaller transfer would not save the purchase
+	if tx.usesPosterior { // a smaller transfer would not save the purchase
 		least = max(least, need/maxDonors)
 	}
 	for _, d := range donors {

@@ -25,22 +25,24 @@ type txn struct {
 	opened int        // conditions
 	stores []string   // in whose catchments there is demand
 
-	weighs      bool // evidence; otherwise average sales are taken for certain
-	minEvidence int64
-	prior       Pace // of the category
-	pooled      []pooledPace
+	usesPosterior bool // otherwise average sales are taken for certain
+	minEvidence   int64
+	prior         Pace // of the category
+	pooled        []pooledPace
 }
 
 // place is the working copy of a Place row.
 type place struct {
 	forecast
-	key     string
-	belief  posterior // set if its pace is active
-	row     Place
-	idle    Place // the row if only time had passed
-	arrived int64 // supplied since the last review
-	spare   int64 // see listDonors
-	onOrder int64 // see countOrdered
+	key       string
+	posterior posterior // set if its pace is active
+	row       Place
+	idle      Place // the row if only time had passed
+	arrived   int64 // supplied since the last review
+	spare     int64 // see listDonors
+	onOrder   int64 // see countOrdered
+
+	usesUsualPace bool // see fallBackToUsualPace
 }
 
 const (
@@ -55,7 +57,7 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 	*tx = txn{o: o, c: c, policy: readPolicy(c, o.Policies), now: c.LogTime(), scale: o.readScale(c),
 		places: slices.Grow(tx.places[:0], len(stock))[:len(stock)], pooled: tx.pooled[:0]}
 	tx.minEvidence = policy.MinEvidence(c.Level(), tx.policy)
-	tx.weighs = tx.minEvidence > 0
+	tx.usesPosterior = tx.minEvidence > 0
 	tx.head, _ = o.heads.Get(c, "")
 	few, _ := o.fewPlaces.Get(c, "")
 	tx.few = few.Places
@@ -65,7 +67,7 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 		tx.loadPlace(p, &stock[i])
 		tx.forecastPlace(p, tx.findCampaign(campaigns, stock[i].Location))
 	}
-	if tx.weighs {
+	if tx.usesPosterior {
 		tx.estimatePlaces()
 	}
 	return tx
@@ -86,7 +88,7 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition) {
 	if sold != 0 && row.At < tx.head.Reviewed {
 		row.countSales(0, tx.head.Reviewed, tx.policy.PaceWindow)
 	}
-	row.countSales(tx.countDemands(&row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
+	row.countSales(tx.recordDemands(&row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
 	if known {
 		p.idle = row
 	}
@@ -114,9 +116,9 @@ func (p *Place) currentPace() *Pace {
 	return &p.Usual
 }
 
-// countDemands adds the demands since the last review, and returns how many of the units sold should count.
-func (tx *txn) countDemands(row *Place, demands, sold int64) int64 {
-	if !tx.weighs {
+// recordDemands adds the demands since the last review, and returns how many of the units sold should count.
+func (tx *txn) recordDemands(row *Place, demands, sold int64) int64 {
+	if !tx.usesPosterior {
 		row.Usual.Demands, row.Promoted.Demands = 0, 0
 		return sold
 	}
@@ -146,7 +148,7 @@ func (tx *txn) forecastPlace(p *place, k *event.Campaign) {
 	if k != nil {
 		pause := max(settleTime, (k.Until-k.From)/campaignReviews)
 		pace, minSpan, p.left = row.Promoted, min(minSpan, pause), k.Until-tx.now
-		if tx.weighs { // nor is the opening rush taken for the whole campaign
+		if tx.usesPosterior { // nor is the opening rush taken for the whole campaign
 			minSpan = max(minSpan, min(state.Day, (k.Until-k.From)/8))
 		}
 		tx.reviewBy(min(tx.now+pause, k.Until))
