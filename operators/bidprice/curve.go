@@ -10,9 +10,10 @@ import (
 // nearly right between two runs of the solver.
 type Curve struct {
 	Location string        `v:"location"`
-	Stock    int64         `v:"stock"` // when it was solved
-	Price    state.Decimal `v:"price"` // what later orders lose with a unit, at that stock
-	Slope    state.Decimal `v:"slope"` // how much that rises with each unit that goes
+	Stock    int64         `v:"stock"`   // when it was solved
+	Price    state.Decimal `v:"price"`   // what later orders lose with a unit, at that stock
+	Slope    state.Decimal `v:"slope"`   // how much that rises with each unit that goes
+	Ceiling  state.Decimal `v:"ceiling"` // keeps the place the best choice of some area, or its stock would never ship
 
 	// The till loses LostSale with each of the last Needed units, nothing with those from Ample on, and in proportion between.
 	LostSale state.Decimal `v:"lost_sale"`
@@ -37,7 +38,7 @@ func (c *Curve) protectTill(demand, coming int64, lostSale state.Decimal) {
 func (c *Curve) PriceUnits(left, taken int64) state.Decimal {
 	const mostGrowth = 16 // of stock that still lowers the price; without a bound it could overflow
 	gone := max(c.Stock-left+(taken-1)/2, -mostGrowth*(c.Stock+1))
-	price := max(0, c.Price+c.Slope*state.Decimal(gone))
+	price := min(max(0, c.Price+c.Slope*state.Decimal(gone)), c.Ceiling)
 	if c.LostSale > 0 {
 		price += fixed.MulDiv(c.LostSale, c.sumRamp(left)-c.sumRamp(left-taken), taken*(c.Ample-c.Needed))
 	}

@@ -25,7 +25,7 @@ type Sheet struct {
 
 // Bounds of a sheet's size.
 const (
-	curveBytes = 64 // without the name
+	curveBytes = 72 // without the name
 	sheetBytes = 60 << 10
 )
 

@@ -76,7 +76,7 @@ func (s *Solver) Solve(p *Problem) []Curve {
 		}
 	}
 	s.priceOrders(p, ordered)
-	return keepDearest(slices.DeleteFunc(s.curves, func(c Curve) bool { return c.Price == 0 && c.Slope == 0 && c.LostSale == 0 }))
+	return keepDearest(slices.DeleteFunc(s.curves, func(c Curve) bool { return c.Ceiling == 0 && c.LostSale == 0 }))
 }
 
 // priceOrders adds to the curves what later orders would pay for a longer way.
@@ -111,9 +111,12 @@ func (s *Solver) priceOrders(p *Problem, ordered int64) {
 		return
 	}
 	rise := min(event.MaxBidPrice, fixed.MulDiv(fixed.MulDiv(t.detour, ordered, total), slopePercent*Unit/100, parcel))
-	for j, supply := range s.supplies {
-		if c := &s.curves[j]; supply > 0 {
-			c.Price = min(event.MaxBidPrice, fixed.MulDiv(t.readPrice(j), trustPercent*Unit/100, parcel))
+	perUnit := func(weight int64) state.Decimal {
+		return min(event.MaxBidPrice, fixed.MulDiv(t.priceWeight(weight), trustPercent*Unit/100, parcel))
+	}
+	for j, breakEven := range t.findBreakEvens() {
+		if c := &s.curves[j]; s.supplies[j] > 0 {
+			c.Price, c.Ceiling = perUnit(t.weights[j]), perUnit(breakEven)
 			c.Slope = fixed.MulDiv(rise, Unit, (c.Stock+p.Places[j].Coming)*Unit+cushion)
 		}
 	}

@@ -32,7 +32,7 @@ func TestPriceIsTheDetour(t *testing.T) {
 	p := &Problem{Map: &DemandMap{Orders: minOrders, Areas: []Area{{Lat: state.One, Orders: minOrders}}}, Demand: 20_000 * Unit, PerKM: state.One,
 		Places: []Place{{Location: "far", Origin: Origin{Lat: 2 * state.One}, Free: 30_000}, {Location: "near", Origin: Origin{Lat: state.One}, Free: 10_000}}}
 	curves := new(Solver).Solve(p)
-	if len(curves) != 2 || curves[0].Price != 0 || curves[1].Price < detour*6/10 || curves[1].Price > detour {
+	if near := curves[len(curves)-1]; near.PriceUnits(10_000, 1) < detour*6/10 || near.PriceUnits(1, 1) >= detour || len(curves) > 1 && curves[0].Price != 0 {
 		t.Errorf("Solve = %+v; want 0 at the far place, and most of %s at the near one", curves, state.Decimal(detour))
 	}
 	p.Demand = 4_000 * Unit

@@ -143,7 +143,29 @@ func (t *transport) fitWeights(supplies []int64) {
 	}
 }
 
-// readPrice returns the dual price of a parcel from a place that has supply.
-func (t *transport) readPrice(place int) state.Decimal {
-	return fixed.MulDiv(t.step, weightBits<<fixed.LogBits-fixed.Log2(uint64(t.weights[place])), 1<<fixed.LogBits)
+// findBreakEvens returns for each place the weight below which no area would choose it. The result is valid until the next problem.
+func (t *transport) findBreakEvens() []int64 {
+	least := t.loads
+	for j := range least {
+		least[j] = fullWeight
+	}
+	for i := range t.areas {
+		row, best, second := t.row(i), int64(0), int64(0)
+		for j, k := range row {
+			best, second = max(best, k*t.weights[j]), max(second, min(best, k*t.weights[j]))
+		}
+		for j, k := range row {
+			rival := best
+			if k*t.weights[j] == best {
+				rival = second
+			}
+			least[j] = min(least[j], rival/k)
+		}
+	}
+	return least
+}
+
+// priceWeight returns the price of a parcel that a weight stands for.
+func (t *transport) priceWeight(weight int64) state.Decimal {
+	return fixed.MulDiv(t.step, weightBits<<fixed.LogBits-fixed.Log2(uint64(max(1, weight))), 1<<fixed.LogBits)
 }

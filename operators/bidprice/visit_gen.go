@@ -20,16 +20,19 @@ func (o *Destinations) Declare(d *operators.Declaration) {
 
 func (x *Curve) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Location).Int(x.Stock).Int(int64(x.Price)).Int(int64(x.Slope)).Int(int64(x.LostSale)).Int(x.Needed).Int(x.Ample))
+		e.End(e.Fields(8).String(x.Location).Int(x.Stock).Int(int64(x.Price)).Int(int64(x.Slope)).Int(int64(x.Ceiling)).Int(int64(x.LostSale)).Int(x.Needed).
+			Int(x.Ample))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.Location).Int(&x.Stock).Int((*int64)(&x.Price)).Int((*int64)(&x.Slope)).Int((*int64)(&x.LostSale)).Int(&x.Needed).Int(&x.Ample)
+		d.Fields(8).String(&x.Location).Int(&x.Stock).Int((*int64)(&x.Price)).Int((*int64)(&x.Slope)).Int((*int64)(&x.Ceiling)).Int((*int64)(&x.LostSale)).
+			Int(&x.Needed).Int(&x.Ample)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(59 + len(x.Location))
+		b.Add(68 + len(x.Location))
 	} else {
 		v.String("location", &x.Location)
 		v.Int("stock", &x.Stock)
 		v.Decimal("price", &x.Price)
 		v.Decimal("slope", &x.Slope)
+		v.Decimal("ceiling", &x.Ceiling)
 		v.Decimal("lost_sale", &x.LostSale)
 		v.Int("needed", &x.Needed)
 		v.Int("ample", &x.Ample)

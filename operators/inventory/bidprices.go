@@ -180,7 +180,7 @@ const CodeBidPrices = "bid_prices_invalid"
 func (o *Operator) takeBidPrices(c operators.Context, e *event.StockValued) error {
 	var curves []bidprice.Curve
 	for _, p := range e.Prices {
-		curves = append(curves, bidprice.Curve{Location: p.Location, Price: p.Price})
+		curves = append(curves, bidprice.Curve{Location: p.Location, Price: p.Price, Ceiling: p.Price})
 	}
 	bidprice.SortCurves(curves)
 	if err := checkCurves(curves); err != nil {
