@@ -1,3 +1,0 @@
-package callgrind
-
-func sendRequest(words *[6]uint64)
