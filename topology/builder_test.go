@@ -1,4 +1,4 @@
-package topology
+package topology_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // declaration is an operator that is only its Declare.
@@ -23,11 +24,11 @@ func TestBroadcastsBindByName(t *testing.T) {
 		"both p0 and p1 publish it":                               {publish, publish},
 		"reads *topology.fact, but p0 publishes *operators.Field": {publishOther},
 	} {
-		b := New("rates")
+		b := topology.New("rates")
 		var rates operators.Broadcast[fact]
-		Add(b, "reader", declaration(func(d *operators.Declaration) { rates = operators.Reads[fact](d, "rates") }))
+		topology.Add(b, "reader", declaration(func(d *operators.Declaration) { rates = operators.Reads[fact](d, "rates") }))
 		for i, p := range publishers {
-			Add(b, fmt.Sprint("p", i), p)
+			topology.Add(b, fmt.Sprint("p", i), p)
 		}
 		if _, err := b.Build(); !strings.Contains(fmt.Sprint(err, rates.Table), want) {
 			t.Errorf("Build with %d publishers = %v, reading %v; want %s", len(publishers), err, rates.Table, want)
@@ -46,8 +47,8 @@ func (a *attached) Declare(d *operators.Declaration) {
 }
 
 func TestAttachTakesTheTopicsOfPorts(t *testing.T) {
-	b := New("attached")
-	a := Attach(b, "a", &attached{})
+	b := topology.New("attached")
+	a := topology.Attach(b, "a", &attached{})
 	plan, err := b.Build()
 	if err != nil {
 		t.Fatal(err)
@@ -61,10 +62,10 @@ func TestAttachTakesTheTopicsOfPorts(t *testing.T) {
 }
 
 func TestAddLeavesTheTopicsToThePlan(t *testing.T) {
-	b := New("added")
-	a := Add(b, "a", &attached{})
-	Source(b, "in", a.In, key)
-	Sink(b, a.Out, "out")
+	b := topology.New("added")
+	a := topology.Add(b, "a", &attached{})
+	topology.Source(b, "in", a.In, key)
+	topology.Sink(b, a.Out, "out")
 	plan, err := b.Build()
 	if err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package topology
+package topology_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // eraser is a stage with the ports and the table that its fields ask for.
@@ -37,63 +38,65 @@ func (o *eraser) Declare(d *operators.Declaration) {
 func TestErasuresAreConnected(t *testing.T) {
 	for _, test := range []struct {
 		name   string
-		finish func(b *Builder, early, root *eraser)
+		finish func(b *topology.Builder, early, root *eraser)
 		want   string
 	}{
-		{"by subject", func(*Builder, *eraser, *eraser) {}, "root<forget early<forget ."},
-		{"by hand", func(b *Builder, early, root *eraser) {
-			Connect(b, root.out, early.in)
-			Connect(b, root.out, root.in)
+		{"by subject", func(*topology.Builder, *eraser, *eraser) {}, "root<forget early<forget ."},
+		{"by hand", func(b *topology.Builder, early, root *eraser) {
+			topology.Connect(b, root.out, early.in)
+			topology.Connect(b, root.out, root.in)
 		}, "early<forget root<forget ."},
-		{"by hand, and a new stage", func(b *Builder, early, root *eraser) {
-			Connect(b, root.out, early.in)
-			Connect(b, root.out, root.in)
-			Attach(b, "new", &eraser{takes: true})
+		{"by hand, and a new stage", func(b *topology.Builder, early, root *eraser) {
+			topology.Connect(b, root.out, early.in)
+			topology.Connect(b, root.out, root.in)
+			topology.Attach(b, "new", &eraser{takes: true})
 		}, "early<forget root<forget new<forget ."},
-		{"a table alone", func(b *Builder, _, _ *eraser) { Attach(b, "new", &eraser{table: "member", since: 3}) },
+		{"a table alone", func(b *topology.Builder, _, _ *eraser) { topology.Attach(b, "new", &eraser{table: "member", since: 3}) },
 			"root<forget early<forget new<erased since 3 ."},
-		{"a table that remains", func(b *Builder, _, _ *eraser) { Attach(b, "new", &eraser{table: operators.EraseRemains}) },
+		{"a table that remains", func(b *topology.Builder, _, _ *eraser) {
+			topology.Attach(b, "new", &eraser{table: operators.EraseRemains})
+		},
 			"root<forget early<forget ."},
-		{"a misspelt subject", func(b *Builder, _, _ *eraser) { Attach(b, "new", &eraser{table: "membre"}) },
+		{"a misspelt subject", func(b *topology.Builder, _, _ *eraser) { topology.Attach(b, "new", &eraser{table: "membre"}) },
 			`table new/rows: no output erases "membre"`},
-		{"a new table of a released stage", func(b *Builder, _, _ *eraser) {
-			Released(b, "old")
-			Attach(b, "old", &eraser{table: "member"})
+		{"a new table of a released stage", func(b *topology.Builder, _, _ *eraser) {
+			topology.Released(b, "old")
+			topology.Attach(b, "old", &eraser{table: "member"})
 		}, "table old/rows: its stage was released without erasure"},
-		{"a table that was released without", func(b *Builder, _, _ *eraser) {
-			Released(b, "old", "old/rows")
-			Attach(b, "old", &eraser{table: "member"})
+		{"a table that was released without", func(b *topology.Builder, _, _ *eraser) {
+			topology.Released(b, "old", "old/rows")
+			topology.Attach(b, "old", &eraser{table: "member"})
 		}, "table old/rows: its stage was released without erasure"},
-		{"a new sender", func(b *Builder, _, _ *eraser) {
-			Attach(b, "late", &eraser{emits: true, takes: true}).out.Since = 3
+		{"a new sender", func(b *topology.Builder, _, _ *eraser) {
+			topology.Attach(b, "late", &eraser{emits: true, takes: true}).out.Since = 3
 		}, "root<forget early<forget late<forget ."},
-		{"a stage behind a new output", func(b *Builder, _, _ *eraser) {
+		{"a stage behind a new output", func(b *topology.Builder, _, _ *eraser) {
 			var out operators.Out[fact]
-			Add(b, "feeder", declaration(func(d *operators.Declaration) { out = operators.Emits[fact](d, "fed") }))
+			topology.Add(b, "feeder", declaration(func(d *operators.Declaration) { out = operators.Emits[fact](d, "fed") }))
 			out.Since = 4
-			Add(b, "new", declaration(func(d *operators.Declaration) {
+			topology.Add(b, "new", declaration(func(d *operators.Declaration) {
 				operators.Keeps[fact](d, "rows", operators.MaxRows(1), operators.Erase("member"))
-				Connect(b, out, operators.On(d, "fed", func(operators.Context, *fact) error { return nil }))
+				topology.Connect(b, out, operators.On(d, "fed", func(operators.Context, *fact) error { return nil }))
 			}))
 		}, "root<forget early<forget new<erased since 4 ."},
-		{"a released port", func(b *Builder, _, _ *eraser) {
-			Released(b, "old", "old/rows", "old<erased")
-			Attach(b, "old", &eraser{table: "member"})
+		{"a released port", func(b *topology.Builder, _, _ *eraser) {
+			topology.Released(b, "old", "old/rows", "old<erased")
+			topology.Attach(b, "old", &eraser{table: "member"})
 		}, "root<forget early<forget old<erased ."},
-		{"another type", func(b *Builder, _, _ *eraser) {
-			Add(b, "new", declaration(func(d *operators.Declaration) {
+		{"another type", func(b *topology.Builder, _, _ *eraser) {
+			topology.Add(b, "new", declaration(func(d *operators.Declaration) {
 				operators.On(d, "forget", func(operators.Context, *operators.Field) error { return nil }).Erases = "member"
 			}))
 		}, `port new<forget: erases "member" with *operators.Field, but root emits *topology.fact`},
 	} {
-		b := New("erasure")
-		early, root := Attach(b, "early", &eraser{takes: true}), Attach(b, "root", &eraser{emits: true, takes: true})
+		b := topology.New("erasure")
+		early, root := topology.Attach(b, "early", &eraser{takes: true}), topology.Attach(b, "root", &eraser{emits: true, takes: true})
 		test.finish(b, early, root)
 		plan, err := b.Build()
 		got := fmt.Sprint(err)
 		if err == nil {
 			got = describeTargets(plan, root.out.OutPort)
-			if cut, err := Cut(plan, plan.Names()[:len(plan.Stages)]...).Build(); err != nil || describeTargets(cut, root.out.OutPort) != got {
+			if cut, err := topology.Cut(plan, plan.Names()[:len(plan.Stages)]...).Build(); err != nil || describeTargets(cut, root.out.OutPort) != got {
 				t.Errorf("%s: a cut of all stages has other connections, or fails: %v", test.name, err)
 			}
 		}
@@ -103,7 +106,7 @@ func TestErasuresAreConnected(t *testing.T) {
 	}
 }
 
-func describeTargets(plan *Plan, out *operators.OutPort) (text string) {
+func describeTargets(plan *topology.Plan, out *operators.OutPort) (text string) {
 	for _, in := range plan.Targets(out) {
 		text += in.Stage + "<" + in.Name + " "
 		if in.Since > 0 {

@@ -1,4 +1,4 @@
-package topology
+package topology_test
 
 import (
 	"errors"
@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 type fact struct{ Key string }
@@ -50,20 +51,20 @@ func (r *relay) Declare(d *operators.Declaration) {
 func key(f *fact) string { return f.Key }
 
 func TestBuildReportsEveryFault(t *testing.T) {
-	b := New("broken")
-	a := Add(b, "a", &relay{event: true, loose: true})
-	c := Add(b, "b", &relay{})
-	Add(b, "c", &relay{})
-	Add(b, "a", &relay{})
-	Source(b, "in", a.In, key)
-	Source(b, "in", a.In, key)
-	Connect(b, a.Out, c.In)
-	Connect(b, a.Out, c.In)
-	Connect(b, c.Out, a.In)
-	Sink(b, a.Out, "in")
-	Connect(b, operators.Out[fact]{}, a.In)
+	b := topology.New("broken")
+	a := topology.Add(b, "a", &relay{event: true, loose: true})
+	c := topology.Add(b, "b", &relay{})
+	topology.Add(b, "c", &relay{})
+	topology.Add(b, "a", &relay{})
+	topology.Source(b, "in", a.In, key)
+	topology.Source(b, "in", a.In, key)
+	topology.Connect(b, a.Out, c.In)
+	topology.Connect(b, a.Out, c.In)
+	topology.Connect(b, c.Out, a.In)
+	topology.Sink(b, a.Out, "in")
+	topology.Connect(b, operators.Out[fact]{}, a.In)
 	_, err := b.Build()
-	var invalid *Invalid
+	var invalid *topology.Invalid
 	if !errors.As(err, &invalid) {
 		t.Fatalf("Build() = %v; want an *Invalid", err)
 	}
@@ -85,10 +86,10 @@ func TestBuildReportsEveryFault(t *testing.T) {
 }
 
 func TestSecondSourceAdvisesSharing(t *testing.T) {
-	b := New("shared")
-	first, second := Add(b, "a", &relay{}), Add(b, "b", &relay{})
-	Source(b, "in", first.In, key)
-	Source(b, "in", second.In, key)
+	b := topology.New("shared")
+	first, second := topology.Add(b, "a", &relay{}), topology.Add(b, "b", &relay{})
+	topology.Source(b, "in", first.In, key)
+	topology.Source(b, "in", second.In, key)
 	_, err := b.Build()
 	if err == nil || !strings.Contains(err.Error(), "stream.ToPort") || strings.Contains(err.Error(), "nothing feeds it") {
 		t.Errorf("Build() = %v; want advice to share a stream, and none to add a source", err)
@@ -96,16 +97,16 @@ func TestSecondSourceAdvisesSharing(t *testing.T) {
 }
 
 func TestClocks(t *testing.T) {
-	b := New("chain")
-	a := Add(b, "a", &relay{})
-	c := Add(b, "b", &relay{asks: true})
-	d := Add(b, "c", &relay{event: true})
-	Source(b, "in", a.In, key)
-	Connect(b, a.Out, c.In)
-	Connect(b, c.Out, d.In)
-	Connect(b, c.Reply, a.In) // an answer: neither a path nor a cycle
-	Connect(b, d.Out, a.In, Aside())
-	Sink(b, d.Out, "out")
+	b := topology.New("chain")
+	a := topology.Add(b, "a", &relay{})
+	c := topology.Add(b, "b", &relay{asks: true})
+	d := topology.Add(b, "c", &relay{event: true})
+	topology.Source(b, "in", a.In, key)
+	topology.Connect(b, a.Out, c.In)
+	topology.Connect(b, c.Out, d.In)
+	topology.Connect(b, c.Reply, a.In) // an answer: neither a path nor a cycle
+	topology.Connect(b, d.Out, a.In, topology.Aside())
+	topology.Sink(b, d.Out, "out")
 	p, err := b.Build()
 	if err != nil {
 		t.Fatal(err)
@@ -116,7 +117,7 @@ func TestClocks(t *testing.T) {
 			t.Errorf("stage %s: depth %d, topics %v; want %d, [in]", stage, s.Depth, s.Topics, depth)
 		}
 	}
-	if got := len(p.Topics); got != 3 || p.Topics[0].Alias != DeadLetterTopic {
+	if got := len(p.Topics); got != 3 || p.Topics[0].Alias != topology.DeadLetterTopic {
 		t.Errorf("topics = %+v; want dead-letters, in, out", p.Topics)
 	}
 	if p.In(d.In.ID) != d.In.InPort || p.Input("told").Port != a.In.InPort || len(p.Targets(a.Out.OutPort)) != 1 {
@@ -132,13 +133,13 @@ func TestClocks(t *testing.T) {
 // A stage that makes good what comes late has the clock of its topics, deep on a cycle as it
 // may lie.
 func TestClockOfTopics(t *testing.T) {
-	b := New("cycle")
-	a, c := Add(b, "a", &relay{}), Add(b, "b", &relay{})
-	d := Add(b, "c", &relay{topic: true})
-	Source(b, "in", a.In, key)
-	Connect(b, a.Out, c.In)
-	Connect(b, c.Out, d.In)
-	Connect(b, d.Out, d.In)
+	b := topology.New("cycle")
+	a, c := topology.Add(b, "a", &relay{}), topology.Add(b, "b", &relay{})
+	d := topology.Add(b, "c", &relay{topic: true})
+	topology.Source(b, "in", a.In, key)
+	topology.Connect(b, a.Out, c.In)
+	topology.Connect(b, c.Out, d.In)
+	topology.Connect(b, d.Out, d.In)
 	p, err := b.Build()
 	if err != nil {
 		t.Fatal(err)
@@ -150,9 +151,9 @@ func TestClockOfTopics(t *testing.T) {
 
 // A stage may offer answers that no other stage of the plan wants.
 func TestBuildAllowsIdleRequests(t *testing.T) {
-	b := New("idle")
-	a := Add(b, "a", &relay{asks: true})
-	Sink(b, a.Out, "out")
+	b := topology.New("idle")
+	a := topology.Add(b, "a", &relay{asks: true})
+	topology.Sink(b, a.Out, "out")
 	if _, err := b.Build(); err != nil {
 		t.Errorf("Build() = %v; want no fault", err)
 	}

@@ -250,7 +250,7 @@ func (u *unpacker) readString() string {
 //
 // A key is known by its 64-bit hash. Keys with different lifetimes are different keys.
 type Tombstones struct {
-	table operators.Table[TombstoneList] `name:"tombstones" rows:"1" lifetime:"MaxTombstoneLifetime+tombstoneGrace"`
+	table operators.Table[TombstoneList] `name:"tombstones" rows:"1" lifetime:"MaxTombstoneLifetime+TombstoneGrace"`
 }
 
 // TombstoneList is the row of [Tombstones]. Expired ones stay until it is next pruned.
@@ -262,15 +262,15 @@ type TombstoneList struct {
 func (l *TombstoneList) MostBytes() int { return len(l.Packed) + 16 }
 
 const (
-	maxTombstones  = 128
-	pruneEvery     = 16 // tombstones in the row; it divides maxTombstones
+	MaxTombstones  = 128
+	pruneEvery     = 16 // tombstones in the row; it divides MaxTombstones
 	hashBytes      = 8
 	tombstoneBytes = hashBytes + 4
 	// MaxTombstoneLifetime is the longest that a tombstone can be kept.
 	MaxTombstoneLifetime = 31 * state.Day
-	// tombstoneGrace is added to each lifetime, because an event that was stamped ahead of log time
+	// TombstoneGrace is added to each lifetime, because an event that was stamped ahead of log time
 	// stays within an age limit for longer.
-	tombstoneGrace = state.Hour
+	TombstoneGrace = state.Hour
 )
 
 // Has reports whether a key was added with this lifetime, and has not expired.
@@ -299,17 +299,17 @@ func (t *Tombstones) Add(c operators.Context, key string, lifetime state.Time) b
 	if len(live)%(pruneEvery*tombstoneBytes) == 0 {
 		live = dropExpired(live, now)
 	}
-	if len(live) >= maxTombstones*tombstoneBytes {
+	if len(live) >= MaxTombstones*tombstoneBytes {
 		return false
 	}
 	live = binary.LittleEndian.AppendUint64(slices.Grow(live, tombstoneBytes), hashTombstone(key, lifetime))
-	t.table.Set(c, "", TombstoneList{binary.LittleEndian.AppendUint32(live, uint32((now+lifetime+tombstoneGrace)/state.Minute))})
+	t.table.Set(c, "", TombstoneList{binary.LittleEndian.AppendUint32(live, uint32((now+lifetime+TombstoneGrace)/state.Minute))})
 	return true
 }
 
 // dropExpired returns a copy of the tombstones if any has expired.
 func dropExpired(packed []byte, now state.Time) []byte {
-	live := make([]byte, 0, maxTombstones*tombstoneBytes)
+	live := make([]byte, 0, MaxTombstones*tombstoneBytes)
 	for one := range slices.Chunk(packed, tombstoneBytes) {
 		if expiryOf(one) > now {
 			live = append(live, one...)

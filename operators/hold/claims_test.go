@@ -1,4 +1,4 @@
-package hold
+package hold_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/hold"
 	"anabranch.dev/state"
 )
 
@@ -22,9 +23,9 @@ func (c *oneRow) Row(*state.Table, string) state.Visitable           { return c.
 func (c *oneRow) SetRow(_ *state.Table, _ string, v state.Visitable) { c.row = v }
 
 func TestTombstonesMakeRoomAndRollBack(t *testing.T) {
-	var few Tombstones
+	var few hold.Tombstones
 	c := &oneRow{now: state.Day}
-	for i := range maxTombstones {
+	for i := range hold.MaxTombstones {
 		before := c.row
 		few.Add(c, "undone", state.Day)
 		if c.row = before; !few.Add(c, fmt.Sprint(i), state.Time(1+i%2)*state.Day) || few.Has(c, "undone", state.Day) {
@@ -34,12 +35,12 @@ func TestTombstonesMakeRoomAndRollBack(t *testing.T) {
 	if few.Add(c, "more", state.Day) {
 		t.Error("a full list took another")
 	}
-	full := c.row.(*TombstoneList).Packed
+	full := c.row.(*hold.TombstoneList).Packed
 	kept := string(full)
-	if c.now += state.Day + tombstoneGrace; !few.Add(c, "more", state.Day) || string(full) != kept {
+	if c.now += state.Day + hold.TombstoneGrace; !few.Add(c, "more", state.Day) || string(full) != kept {
 		t.Error("expired tombstones made no room, or the replaced row has changed")
 	}
-	for i := range maxTombstones {
+	for i := range hold.MaxTombstones {
 		if got := few.Has(c, fmt.Sprint(i), state.Time(1+i%2)*state.Day); got != (i%2 == 1) {
 			t.Errorf("Has(%d) = %t", i, got)
 		}

@@ -45,7 +45,7 @@ func (o *claimStore) Declare(d *operators.Declaration) {
 
 // Declare implements [operators.Operator].
 func (o *Tombstones) Declare(d *operators.Declaration) {
-	o.table = operators.Keeps[TombstoneList](d, "tombstones", operators.MaxRows(1), operators.Lifetime(MaxTombstoneLifetime+tombstoneGrace))
+	o.table = operators.Keeps[TombstoneList](d, "tombstones", operators.MaxRows(1), operators.Lifetime(MaxTombstoneLifetime+TombstoneGrace))
 }
 
 func (x *Marks) Visit(v state.Visitor) {

@@ -149,6 +149,9 @@ func NewVocabulary(variables []Variable) (*Vocabulary, error) {
 	return v, nil
 }
 
+// Env returns the library's environment, in which its own interpreter can check the results of ours.
+func (v *Vocabulary) Env() *cel.Env { return v.env }
+
 // allowedFunctions lists the functions of expressions. Nil overloads allow all.
 var allowedFunctions = []struct {
 	name      string

@@ -1,4 +1,4 @@
-package policy
+package policy_test
 
 import (
 	"math"
@@ -8,6 +8,8 @@ import (
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
+
+	"anabranch.dev/operators/policy"
 )
 
 // grammar makes flags (F), numbers (N), texts (T) and lists (L); the first three of each are leaves.
@@ -38,7 +40,7 @@ func expandSymbol(r *rand.Rand, symbol rune, depth int) string {
 
 // Conditions come out as by the library's interpreter, which the first release decides with.
 func TestEvaluationAgreesWithLibrary(t *testing.T) {
-	v, err := NewVocabulary([]Variable{{"a.flag", KindFlag}, {"a.n", KindNumber}, {"a.m", KindNumber}, {"a.text", KindText}})
+	v, err := policy.NewVocabulary([]policy.Variable{{"a.flag", policy.KindFlag}, {"a.n", policy.KindNumber}, {"a.m", policy.KindNumber}, {"a.text", policy.KindText}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,8 +58,8 @@ func TestEvaluationAgreesWithLibrary(t *testing.T) {
 			continue
 		}
 		compiled++
-		checked, _ := v.env.Compile(text) // it has just been
-		program, err := v.env.Program(checked)
+		checked, _ := v.Env().Compile(text) // it has just been
+		program, err := v.Env().Program(checked)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -83,11 +85,11 @@ func TestEvaluationAgreesWithLibrary(t *testing.T) {
 // The bound is on the estimate: what an evaluation costs must never be above it,
 // even with the longest texts.
 func TestEstimateBoundsTheCost(t *testing.T) {
-	v, err := NewVocabulary([]Variable{{Name: "a.text", Kind: KindText}, {Name: "b.text", Kind: KindText}, {Name: "a.number", Kind: KindNumber}})
+	v, err := policy.NewVocabulary([]policy.Variable{{Name: "a.text", Kind: policy.KindText}, {Name: "b.text", Kind: policy.KindText}, {Name: "a.number", Kind: policy.KindNumber}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	longest := strings.Repeat("x", MaxTextBytes)
+	longest := strings.Repeat("x", policy.MaxTextBytes)
 	f := map[string]any{"a.text": longest, "b.text": longest, "a.number": 0}
 	for _, text := range []string{
 		`a.text == b.text`,
@@ -103,11 +105,11 @@ func TestEstimateBoundsTheCost(t *testing.T) {
 			t.Errorf("Compile(%s) = %v, %s", text, fault, fault.Detail)
 			continue
 		}
-		parsed, issues := v.env.Compile(text)
+		parsed, issues := v.Env().Compile(text)
 		if issues.Err() != nil {
 			t.Fatal(issues.Err())
 		}
-		tracked, err := v.env.Program(parsed, cel.CostTracking(nil))
+		tracked, err := v.Env().Program(parsed, cel.CostTracking(nil))
 		if err != nil {
 			t.Fatal(err)
 		}

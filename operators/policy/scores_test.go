@@ -1,10 +1,11 @@
-package policy
+package policy_test
 
 import (
 	"strings"
 	"testing"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -18,7 +19,7 @@ func TestScoresPolicyLimits(t *testing.T) {
 	} {
 		p := event.DefaultScoresPolicy()
 		change(p)
-		faults := CheckInDetail(&event.PolicyPublished{Name: NameScores, Scores: p})
+		faults := policy.CheckInDetail(&event.PolicyPublished{Name: policy.NameScores, Scores: p})
 		if got, _, _ := strings.Cut(strings.Join(faults, ""), ":"); got != want || len(faults) > 1 {
 			t.Errorf("faults = %q; want one of %q", faults, want)
 		}

@@ -1,10 +1,11 @@
-package policy
+package policy_test
 
 import (
 	"strings"
 	"testing"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -20,7 +21,7 @@ func TestCheckSegments(t *testing.T) {
 		`declared[0].purpose: "ads" is none of [marketing`: {{Segment: "a", When: "true", Purpose: "ads"}},
 		"33 segments, at most 32":                          make([]event.Segment, 33),
 	} {
-		got := CheckInDetail(&event.PolicyPublished{Name: NameSegments, Segments: &event.SegmentsPolicy{Declared: declared, ReviewEvery: state.Day}})
+		got := policy.CheckInDetail(&event.PolicyPublished{Name: policy.NameSegments, Segments: &event.SegmentsPolicy{Declared: declared, ReviewEvery: state.Day}})
 		if len(got) != 1 || !strings.Contains(got[0], want) {
 			t.Errorf("CheckInDetail(%+v) = %q; want %q", declared, got, want)
 		}
@@ -39,7 +40,7 @@ func TestSegmentVariables(t *testing.T) {
 	for _, when := range strings.Fields(`tier=='gold' stage=='loyal' strategy=='keep' trend=='steady' value==7 visits==2 purchases==3 cases==1
 		favourites==1 in_cart==5 days_since_first_seen==30 days_since_seen==6 days_since_purchase==8 traits==['a:b'] entitlements==['lounge']
 		channels==['social'] media==['email'] brand_stages==['Halda:aware'] liked_brands==['Halda'] liked_categories==['hats'] bought_categories==['shoes']`) {
-		s, err := NewSegmenter(&event.SegmentsPolicy{Declared: []event.Segment{{Segment: "s", When: "customer." + when}}})
+		s, err := policy.NewSegmenter(&event.SegmentsPolicy{Declared: []event.Segment{{Segment: "s", When: "customer." + when}}})
 		if err != nil {
 			t.Fatal(err)
 		}

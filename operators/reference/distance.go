@@ -35,14 +35,15 @@ func (p Point) MetresTo(q Point) int64 {
 // The zero value is ready. It is not safe for concurrent use.
 type Distances struct{ known map[[4]state.Decimal]int64 }
 
-const maxDistances = 1 << 14
+// MaxDistances is how many results a [Distances] remembers.
+const MaxDistances = 1 << 14
 
 // Metres is [Metres].
 func (d *Distances) Metres(lat1, lon1, lat2, lon2 state.Decimal) int64 {
 	key := [4]state.Decimal{lat1, lon1, lat2, lon2}
 	metres, known := d.known[key]
 	if !known {
-		if d.known == nil || len(d.known) == maxDistances {
+		if d.known == nil || len(d.known) == MaxDistances {
 			d.known = map[[4]state.Decimal]int64{}
 		}
 		metres = Metres(lat1, lon1, lat2, lon2)

@@ -14,9 +14,9 @@ func ExchangeRateKey(e *event.ExchangeRate) string {
 	return "exchange_rate/" + e.Base + "/" + e.Currency + "/" + e.Day
 }
 
-// formatRateRow sorts a pair's rates from the latest day to the earliest, so that the first row at or
+// FormatRateRow sorts a pair's rates from the latest day to the earliest, so that the first row at or
 // after that of a day is the rate that holds on it. A currency's pairs are next to each other.
-func formatRateRow(base, currency string, day int64) string {
+func FormatRateRow(base, currency string, day int64) string {
 	return currency + "/" + base + "/" + operators.RowNumber(math.MaxInt64-uint64(day))
 }
 
@@ -30,7 +30,7 @@ func (o *Operator) updateExchangeRate(c operators.Context, e *event.ExchangeRate
 	if !isDate {
 		return rejectInvalid("exchange rate: day %q, want a date such as 2026-11-20", e.Day)
 	}
-	_, err := publishLatest(o, c, o.ExchangeRates, formatRateRow(e.Base, e.Currency, day), e, e.Deleted, checkExchangeRate)
+	_, err := publishLatest(o, c, o.ExchangeRates, FormatRateRow(e.Base, e.Currency, day), e, e.Deleted, checkExchangeRate)
 	return err
 }
 
@@ -89,7 +89,7 @@ func findRate(r operators.Reader, rates operators.Broadcast[event.ExchangeRate],
 	if base == currency {
 		return event.ExchangeRate{Rate: state.One, Day: "always"}
 	}
-	if e := rates.Seek(r, currency+"/"+base+"/", formatRateRow(base, currency, day)); e != nil {
+	if e := rates.Seek(r, currency+"/"+base+"/", FormatRateRow(base, currency, day)); e != nil {
 		return *e
 	}
 	return event.ExchangeRate{}

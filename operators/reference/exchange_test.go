@@ -1,4 +1,4 @@
-package reference
+package reference_test
 
 import (
 	"maps"
@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -20,7 +21,7 @@ type rateTable struct {
 }
 
 func (t *rateTable) addRate(base, currency string, day int64, rate state.Decimal) {
-	t.rows[formatRateRow(base, currency, day)] = &event.ExchangeRate{Base: base, Currency: currency, Day: FormatDay(day), Rate: rate}
+	t.rows[reference.FormatRateRow(base, currency, day)] = &event.ExchangeRate{Base: base, Currency: currency, Day: reference.FormatDay(day), Rate: rate}
 }
 
 func (t *rateTable) ScanBroadcast(_ *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
@@ -70,7 +71,7 @@ func TestConvert(t *testing.T) {
 	} {
 		for _, at := range []state.Time{state.Time(c.day) * state.Day, state.Time(c.day+1)*state.Day - 1} {
 			table.reads = 0
-			got, known := Convert(table, operators.Broadcast[event.ExchangeRate]{ReadPort: &operators.ReadPort{}}, c.amount, c.from, c.to, at)
+			got, known := reference.Convert(table, operators.Broadcast[event.ExchangeRate]{ReadPort: &operators.ReadPort{}}, c.amount, c.from, c.to, at)
 			if known != (c.want != unknown) || known && got != c.want {
 				t.Errorf("%s: Convert(%s %s to %s at %s) = %s, %t; want %s", c.name, c.amount, c.from, c.to, at, got, known, c.want)
 			}

@@ -1,10 +1,11 @@
-package retail
+package retail_test
 
 import (
 	"slices"
 	"testing"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/topology/retail"
 )
 
 // inputsOfLevel4 are the event types that were taken up to feature level 4.
@@ -27,7 +28,7 @@ var inputsOfLevel5 = slices.Concat(inputsOfLevel4, []string{
 
 // An older build would dead-letter an event that a newer one applies, so the two would diverge.
 func TestNewInputsWaitForTheirLevel(t *testing.T) {
-	plan, err := Plan()
+	plan, err := retail.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
