@@ -30,6 +30,11 @@ func (m *keyMeta) findInline(t *state.Table) *inlineRow {
 	if !t.Inline {
 		return nil
 	}
+	return m.searchInline(t)
+}
+
+// searchInline is apart from findInline, so that other tables pay for no call.
+func (m *keyMeta) searchInline(t *state.Table) *inlineRow {
 	m.openStored()
 	for i := range m.inline {
 		if m.inline[i].Table == uint64(t.ID) {

@@ -150,6 +150,8 @@ func (c *cell) findTable(id state.TableID) *table {
 	for at := int(c.starts[id>>startShift]) - 1; uint(at) < uint(len(c.tables)); at++ {
 		if ref := &c.tables[at]; ref.id == id {
 			return ref.table
+		} else if ref.id > id {
+			break
 		}
 	}
 	return nil
