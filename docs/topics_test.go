@@ -258,9 +258,9 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-// The policies that policies.md and segments.md show can be published.
+// The policies that the pages show can be published.
 func TestPolicyExample(t *testing.T) {
-	for _, b := range append(blocks(t, "policies.md", "yaml", "policy"), blocks(t, "segments.md", "yaml", "policy")...) {
+	for _, b := range slices.Concat(blocks(t, "policies.md", "yaml", "policy"), blocks(t, "segments.md", "yaml", "policy"), blocks(t, "bid-prices.md", "yaml", "policy")) {
 		var doc map[string]any
 		if err := yaml.Unmarshal([]byte(b.text), &doc); err != nil {
 			t.Fatalf("%s: %v", b.at, err)

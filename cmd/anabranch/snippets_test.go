@@ -120,6 +120,7 @@ var pageReaders = map[string]string{
 	"docs/topics json output":              "TestOutputExamples",
 	"docs/policies.md yaml policy":         "TestPolicyExample",
 	"docs/segments.md yaml policy":         "TestPolicyExample",
+	"docs/bid-prices.md yaml policy":       "TestPolicyExample",
 	"docs/operating.md yaml configuration": "TestConfigurationExamples",
 	"docs/first-changes.md diff ":          "TestFirstChanges",
 }

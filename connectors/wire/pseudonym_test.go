@@ -87,7 +87,7 @@ func TestNothingRawLeaves(t *testing.T) {
 "query":"glasses for wang.secret@example.com","url":"https://shop.example/me?name=secret-17850#tok_secret","sku":"a","quantity":QUANTITY,
 "reservation":"r","owner":"web","expires":"2026-11-22T09:00:00Z","supplier_order":"p","arrives":"2026-11-22T09:00:00Z","service":"s",
 "epc":"00","reader":"r","antenna":1,"beacon":BEACON,"rssi_dbm":-1,"campaign":"k","code":"c","case":"c","medium":"text","platform":"p",
-"purpose":"marketing","granted":true,"available":true,"alert":"d-1","kind":"add","outcome":"bought","text":"secret remark","district":"d","name":"n","reason":"secret remark","remark":"secret remark","name of":"Secret Wang","gift":{"note":"secret remark"},
+"purpose":"marketing","granted":true,"available":true,"alert":"d-1","until":"2026-11-22T09:00:00Z","kind":"add","outcome":"bought","text":"secret remark","district":"d","name":"n","reason":"secret remark","remark":"secret remark","name of":"Secret Wang","gift":{"note":"secret remark"},
 "lines":[{"line":1,"sku":"a","quantity":QUANTITY,"unit_price":"1.00","engraving":"Secret Wang"}]}`
 	for _, k := range kindsByName {
 		beacon := `{"uuid":"u"}`
