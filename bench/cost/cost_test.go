@@ -33,11 +33,11 @@ func TestCompareFigures(t *testing.T) {
 	}
 }
 
-func TestProfileSumsByFunction(t *testing.T) {
+func TestProfileLeavesOutCalls(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "counts")
 	for text, want := range map[string]profile{
-		"events: Ir\nfn=a/b.F[go.shape.[]int].g\n12 100\n14 20\nfl=c.go\nfn=c.G\n7 40\nsummary: 160\n": {"a/b.F.g": 60, "c.G": 20},
-		"events: Ir\nsummary: 0\n": {},
+		"events: Ir\nfn=a/b.F[go.shape.[]int].g\n12 100\ncfn=c.G\ncalls=1 7\n* 40\n+2 20\n\nfn=c.G\n7 40\n-1\n\ntotals: 160\n": {"a/b.F.g": 60, "c.G": 20},
+		"events: Ir\nsummary: 0\n\ntotals: 0\n": {},
 	} {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

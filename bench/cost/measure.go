@@ -55,26 +55,23 @@ func measureLoads(ctx context.Context, dir string, loads []figures, names []stri
 func measureLoad(ctx context.Context, dir string, l figures) (figures, profile, error) {
 	load := l.Load
 	counts := filepath.Join(dir, load)
-	test := exec.CommandContext(ctx, "valgrind", "--quiet", "--tool=cachegrind", "--cache-sim=no", "--instr-at-start=no", "--fair-sched=yes",
-		"--cachegrind-out-file="+counts+".%p",
+	test := exec.CommandContext(ctx, "valgrind", "--quiet", "--tool=callgrind", "--instr-atstart=no", "--fair-sched=yes",
+		"--separate-recs=1", "--compress-strings=no", "--callgrind-out-file="+counts,
 		filepath.Join(dir, testName), "-test.run=^TestCost$/^"+regexp.QuoteMeta(load)+"$",
 		fmt.Sprint("-cost.events=", l.Events), fmt.Sprint("-cost.warmup=", l.Warmup), "-cost.flush=24h")
-	// With one processor no thread spins for work, and the signals of preemption would come by the clock.
+	// With one processor no thread spins for work, and callgrind can't follow the signals of preemption.
 	test.Env = append(os.Environ(), "GOMAXPROCS=1", "GODEBUG=asyncpreemptoff=1", "GOGC=100", "GOMEMLIMIT=off", "TMPDIR="+dir)
 	out, err := test.CombinedOutput()
 	if err != nil {
-		return figures{}, nil, fmt.Errorf("valgrind, of which 3.22 or newer is needed: %w\n%s", err, out)
+		return figures{}, nil, fmt.Errorf("valgrind: %w\n%s", err, out)
 	}
 	var allocations, rows, stored, collection float64
-	var dump int
 	_, report, _ := bytes.Cut(out, []byte("cost: "))
-	if _, err := fmt.Sscanf(string(report), "%g allocations, %g rows, %g bytes, %g of a collection, dump %d", &allocations, &rows, &stored, &collection, &dump); err != nil {
+	if _, err := fmt.Sscanf(string(report), "%g allocations, %g rows, %g bytes, %g of a collection", &allocations, &rows, &stored, &collection); err != nil {
 		return figures{}, nil, fmt.Errorf("TestCost reported no figures: %w\n%s", err, out)
 	}
 	n, functions := float64(l.Events), profile{}
-	// The dump has the events, and the process's own file has them and one more collection.
-	if err := errors.Join(functions.addFile(fmt.Sprint(counts, ".", dump), (1-collection)/n),
-		functions.addFile(fmt.Sprint(counts, ".", test.Process.Pid), collection/n)); err != nil {
+	if err := errors.Join(functions.addFile(counts+".1", 1/n), functions.addFile(counts+".2", collection/n)); err != nil {
 		return figures{}, nil, err
 	}
 	perEvent := func(total float64) float64 { return math.Round(1000*total/n) / 1000 }

@@ -14,23 +14,24 @@ import (
 // profile is the instructions of each function itself, without those that it calls.
 type profile map[string]float64
 
-// addFile adds the counts of a cachegrind file, times weight. An empty count is an error, so that
+// addFile adds the counts of a callgrind file, times weight. An empty count is an error, so that
 // a counter which does not work can't pass for a gain.
 func (p profile) addFile(path string, weight float64) error {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	function, total := "", 0.0
+	function, previous, total := "", "", 0.0
 	for line := range strings.SplitSeq(string(text), "\n") {
 		if name, ok := strings.CutPrefix(line, "fn="); ok {
 			function = trimTypeArguments(name)
-		} else if line != "" && strings.ContainsAny(line[:1], "0123456789") {
+		} else if line != "" && strings.ContainsAny(line[:1], "0123456789+-*") && !strings.HasPrefix(previous, "calls=") {
 			_, count, _ := strings.Cut(line, " ") // after the position
 			n, _ := strconv.ParseFloat(count, 64) // 0 is left out
 			p[function] += n * weight
 			total += n
 		}
+		previous = line
 	}
 	if total == 0 {
 		return fmt.Errorf("%s: no instruction was counted", path)

@@ -8,7 +8,7 @@ import (
 	"runtime/metrics"
 	"testing"
 
-	"anabranch.dev/bench/cost/cachegrind"
+	"anabranch.dev/bench/cost/callgrind"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/assembly"
 )
@@ -39,7 +39,7 @@ func TestCost(t *testing.T) {
 			metrics.Read(live)
 			debug.SetGCPercent(assembly.ChooseGCPercent(int64(live[0].Value.Uint64())))
 
-			cachegrind.Start()
+			callgrind.Start()
 			entries := m.encodeNext(*costEvents)
 			before := countAllocations()
 			for _, raw := range entries {
@@ -49,21 +49,19 @@ func TestCost(t *testing.T) {
 			awaited := m.store.Stats()
 			m.stop()
 			allocations := countAllocations() - before
-			dump, err := cachegrind.Dump()
-			if err != nil {
-				t.Fatal(err)
-			}
+			callgrind.Dump()
 			growth := measureHeapGrowth()
 			runtime.GC()
-			cachegrind.Stop()
+			callgrind.Dump()
+			callgrind.Stop()
 
 			m.checkApplied()
 			closed := m.store.Stats()
 			if closed.BatchBytes != awaited.BatchBytes {
 				t.Errorf("%d bytes were stored only at the end: BenchmarkCore misses them", closed.BatchBytes-awaited.BatchBytes)
 			}
-			fmt.Printf("cost: %d allocations, %d rows, %d bytes, %g of a collection, dump %d\n",
-				allocations, closed.Rows-stored.Rows, closed.BatchBytes-stored.BatchBytes, growth, dump)
+			fmt.Printf("cost: %d allocations, %d rows, %d bytes, %g of a collection\n",
+				allocations, closed.Rows-stored.Rows, closed.BatchBytes-stored.BatchBytes, growth)
 		})
 	}
 }

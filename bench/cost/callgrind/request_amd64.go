@@ -1,0 +1,3 @@
+package callgrind
+
+func sendRequest(words *[6]uint64)

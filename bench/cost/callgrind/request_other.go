@@ -1,0 +1,5 @@
+//go:build !amd64
+
+package callgrind
+
+func sendRequest(*[6]uint64) {}
