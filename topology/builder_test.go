@@ -22,7 +22,7 @@ func TestBroadcastsBindByName(t *testing.T) {
 		"p0/broadcast:rates":                                      {publish},
 		"nothing publishes it":                                    nil,
 		"both p0 and p1 publish it":                               {publish, publish},
-		"reads *topology.fact, but p0 publishes *operators.Field": {publishOther},
+		"reads *topology_test.fact, but p0 publishes *operators.Field": {publishOther},
 	} {
 		b := topology.New("rates")
 		var rates operators.Broadcast[fact]

@@ -87,7 +87,7 @@ func TestErasuresAreConnected(t *testing.T) {
 			topology.Add(b, "new", declaration(func(d *operators.Declaration) {
 				operators.On(d, "forget", func(operators.Context, *operators.Field) error { return nil }).Erases = "member"
 			}))
-		}, `port new<forget: erases "member" with *operators.Field, but root emits *topology.fact`},
+		}, `port new<forget: erases "member" with *operators.Field, but root emits *topology_test.fact`},
 	} {
 		b := topology.New("erasure")
 		early, root := topology.Attach(b, "early", &eraser{takes: true}), topology.Attach(b, "root", &eraser{emits: true, takes: true})

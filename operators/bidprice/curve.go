@@ -29,7 +29,7 @@ func (c *Curve) protectTill(demand, coming int64, lostSale state.Decimal) {
 	}
 	reach := fixed.Sqrt(6 * demand * Unit) // half the width of a uniform distribution with that variance
 	c.Needed = max(1, (demand-reach)/Unit) - coming
-	if c.Ample = (demand+reach)/Unit + 2 - coming; c.Ample > max(1, c.Stock/2) {
+	if c.Ample = (demand+reach)/Unit + 2 - coming; c.Ample > 1 {
 		c.LostSale = lostSale - fixed.Halve(lostSale, demand, Unit) // with a chance of 2^−demand nobody comes
 	}
 }

@@ -64,11 +64,11 @@ const (
 // Solve returns the curves of an SKU's places, or none if it is nowhere scarce.
 func (s *Solver) Solve(p *Problem) []Curve {
 	sold, demand, tills := p.ExpectSales()
-	ordered := sold - fixed.MulDiv(tills, sold, demand)
+	ordered := sold - fixed.MulDiv(tills, min(sold, demand), demand)
 	s.curves, s.supplies = s.curves[:0], s.supplies[:0]
 	for i := range p.Places {
 		at := &p.Places[i]
-		curve, till := Curve{Location: at.Location, Stock: at.Free}, fixed.MulDiv(at.Till, sold, demand)
+		curve, till := Curve{Location: at.Location, Stock: at.Free}, fixed.MulDiv(at.Till, min(sold, demand), demand)
 		curve.protectTill(till, at.Coming, p.LostSale)
 		s.curves, s.supplies = append(s.curves, curve), append(s.supplies, max(0, (at.Free+at.Coming)*Unit-max(till, at.Closed*Unit)))
 		if at.Free > at.Closed { // an order may take it all the same

@@ -71,6 +71,13 @@ func TestSolveKeepsItsBounds(t *testing.T) {
 	})
 }
 
+func TestTillKeepsOnlyItsLastUnits(t *testing.T) {
+	p := &Problem{SellThrough: state.One, LostSale: state.One, Places: []Place{{Location: "depot", Free: 800}, {Location: "store", Free: 200, Till: 4 * Unit}}}
+	if curves := new(Solver).Solve(p); len(curves) != 1 || curves[0].PriceUnits(200, 1) != 0 || curves[0].PriceUnits(1, 1) < state.One/2 {
+		t.Errorf("Solve = %+v; want the store's next unit free, and its last one dear", curves)
+	}
+}
+
 func TestAreasFollowANewMarket(t *testing.T) {
 	m := newProblem(0).Map
 	m.decayCounts(halfLife)

@@ -51,7 +51,9 @@ func (l *Load) valueStock(at state.Time, emit func(sim.Input)) {
 	for i := range places {
 		valued.Prices = append(valued.Prices, event.BidPrice{Location: locationName(i), Price: state.Decimal((l.n+i)%4) * state.One})
 	}
-	emit(sim.Input{Command: new(l.newEvent("stock.valued", at, valued)), Key: valued.SKU})
+	e := l.newEvent("stock.valued", at, valued)
+	e.ID += "-bids" // the policy has the same number
+	emit(sim.Input{Command: &e, Key: valued.SKU})
 }
 
 // checkPolicies checks that each decision names a version that was in force, and used
