@@ -19,9 +19,9 @@ func TestBroadcastsBindByName(t *testing.T) {
 	publish := declaration(func(d *operators.Declaration) { operators.Publishes[fact](d, "rates") })
 	publishOther := declaration(func(d *operators.Declaration) { operators.Publishes[operators.Field](d, "rates") })
 	for want, publishers := range map[string][]declaration{
-		"p0/broadcast:rates":                                      {publish},
-		"nothing publishes it":                                    nil,
-		"both p0 and p1 publish it":                               {publish, publish},
+		"p0/broadcast:rates":        {publish},
+		"nothing publishes it":      nil,
+		"both p0 and p1 publish it": {publish, publish},
 		"reads *topology_test.fact, but p0 publishes *operators.Field": {publishOther},
 	} {
 		b := topology.New("rates")
