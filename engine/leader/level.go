@@ -50,9 +50,22 @@ func (p *Proposer) rejectLaterFields(e *core.Entry) {
 				RejectAboveLevel(&it.Range.Events[j], e.Level, p.plan, &p.levelCheck)
 			}
 		case it.Command != nil:
-			RejectAboveLevel(&it.Command.Event, e.Level, p.plan, &p.levelCheck)
+			p.fitCommand(&it.Command.Event, e.Level)
 		case it.Control != nil && it.Control.Event != nil:
-			RejectAboveLevel(it.Control.Event, e.Level, p.plan, &p.levelCheck)
+			p.fitCommand(it.Control.Event, e.Level)
 		}
 	}
+}
+
+// fitCommand is [RejectAboveLevel] for an event that another node may have forwarded. Its payload is
+// then still bytes, of that node's level. Bytes that can't be decoded are left for the core to refuse.
+func (p *Proposer) fitCommand(e *operators.Event, level uint64) {
+	if e.Payload.Value == nil && e.Reject == nil && p.plan != nil {
+		if input := p.plan.Input(e.Type); input != nil {
+			if v := input.Port.New(); p.codec.Decode(e.Payload.Raw, v) == nil {
+				e.Payload = state.Nested{Value: v}
+			}
+		}
+	}
+	RejectAboveLevel(e, level, p.plan, &p.levelCheck)
 }

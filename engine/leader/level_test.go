@@ -94,3 +94,38 @@ func TestLaterTypesAreRejected(t *testing.T) {
 		}
 	}
 }
+
+// boxed has a last field of level 4.
+type boxed struct{ quantity, boxes int64 }
+
+func (b *boxed) Visit(v state.Visitor) {
+	if v.Int("quantity", &b.quantity); v.Level() >= 4 {
+		v.Int("boxes", &b.boxes)
+	}
+}
+
+type packer struct{ boxed operators.In[boxed] }
+
+func (p *packer) Declare(d *operators.Declaration) {
+	p.boxed = operators.On(d, "boxed", func(operators.Context, *boxed) error { return nil })
+}
+
+func TestLaterFieldsOfForwardedCommandsAreRejected(t *testing.T) {
+	b := topology.New("test")
+	topology.Source(b, "sales", topology.Add(b, "packer", &packer{}).boxed, func(*boxed) string { return "k" })
+	plan, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for boxes := range int64(2) {
+		l := newTestLeadership(func(c *Config, s *Start) { c.Plan, s.Level = plan, 3 })
+		raw, err := l.Proposer.codec.Append(nil, core.Level, &boxed{12, boxes})
+		if err != nil {
+			t.Fatal(err)
+		}
+		queueCommand(l.Proposer, &core.Command{Event: operators.Event{Type: "boxed", Payload: state.Nested{Raw: raw}}})
+		if e := l.Proposer.NextEntry(sec(0)).Items[0].Command.Event; (e.Reject != nil) != (boxes > 0) {
+			t.Errorf("%d boxes: reject = %+v", boxes, e.Reject)
+		}
+	}
+}

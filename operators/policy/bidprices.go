@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -24,9 +23,6 @@ func FindBidPricing(r operators.Reader, policies operators.Broadcast[event.Polic
 func (k *checker) checkBidPrices(p *event.BidPricePolicy) {
 	if p == nil {
 		return
-	}
-	if k.level < feature.BidPrices { // a forwarded command can bring it, and the stored policy would lack it
-		k.faultf("bid_prices: run cluster upgrade first")
 	}
 	if p.Horizon != 0 && (p.Horizon < state.Day || p.Horizon > event.MaxBidPricesAhead) {
 		k.faultf("bid_prices.horizon_us: %d is not between 1 and 365 d", int64(p.Horizon))

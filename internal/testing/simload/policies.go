@@ -28,6 +28,10 @@ func (l *Load) publishPolicy(r *rand.Rand, at state.Time, emit func(sim.Input)) 
 	if l.n%2 == 0 { // some attempts take longer
 		p.OrderTimeout = state.Time(1+l.n%4) * 20 * state.Millisecond
 	}
+	if l.n%3 == 0 {
+		p.BidPrices = &event.BidPricePolicy{Enabled: true, SellThrough: state.One, Margin: state.One / 2}
+		l.valueStock(at, emit)
+	}
 	p.Rules = []event.AllocationRule{
 		{Rule: "everywhere", When: "order.lines > 0", Effect: event.EffectCost, Cost: state.Decimal(l.n)},
 		{Rule: "far", When: "place.metres > 200000", Effect: event.EffectCost, Cost: 2 * state.One},
@@ -39,6 +43,17 @@ func (l *Load) publishPolicy(r *rand.Rand, at state.Time, emit func(sim.Input)) 
 	e := l.newEvent("policy.published", at, &event.PolicyPublished{Name: policy.NameAllocation, Author: fmt.Sprint(l.n), Allocation: &p,
 		Shadow: r.IntN(3) == 0})
 	emit(sim.Input{Command: &e, Key: policy.NameAllocation, After: randomDelay(r)})
+}
+
+// valueStock gives an SKU bid prices, because most runs end before the solver's first.
+func (l *Load) valueStock(at state.Time, emit func(sim.Input)) {
+	valued := &event.StockValued{SKU: skuName(l.n / 3 % skus), Until: at + state.Minute}
+	for i := range places {
+		valued.Prices = append(valued.Prices, event.BidPrice{Location: locationName(i), Price: state.Decimal((l.n+i)%4) * state.One})
+	}
+	e := l.newEvent("stock.valued", at, valued)
+	e.ID += "-bids" // the policy has the same number
+	emit(sim.Input{Command: &e, Key: valued.SKU})
 }
 
 // checkPolicies checks that each decision names a version that was in force, and used
