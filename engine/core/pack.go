@@ -66,6 +66,10 @@ func (u *unpacker) readString() string { return u.readFixed(u.readUint()) }
 func (u *unpacker) readID() uint32 { return binary.BigEndian.Uint32([]byte(u.readFixed(4))) }
 
 func (u *unpacker) readTime(base state.Time) state.Time {
+	if at := uint(u.at); at < uint(len(u.packed)) && u.packed[at] == 0 {
+		u.at++
+		return base
+	}
 	n := u.readInt()
 	t := base + state.Time(n>>1)*state.Second
 	if n&1 != 0 {

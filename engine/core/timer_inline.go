@@ -3,6 +3,7 @@ package core
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -197,8 +198,11 @@ func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
 		if a.id.Shard != b.id.Shard {
 			return cmp.Compare(a.id.Shard, b.id.Shard)
 		}
+		if a.id.Stage != b.id.Stage {
+			return cmp.Compare(a.id.Stage, b.id.Stage)
+		}
 		// Of a cell's reminders the one that promises least comes first: 0, then the latest.
-		return cmp.Or(cmp.Compare(a.id.Stage, b.id.Stage), cmp.Compare(a.id.Key, b.id.Key), cmp.Compare(uint64(b.next-1), uint64(a.next-1)))
+		return cmp.Or(strings.Compare(a.id.Key, b.id.Key), cmp.Compare(uint64(b.next-1), uint64(a.next-1)))
 	})
 	list = slices.CompactFunc(list, func(a, b reminder) bool { return a.id == b.id })
 	for _, r := range list {

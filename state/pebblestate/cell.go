@@ -41,7 +41,10 @@ const (
 
 // Get implements [state.Cell].
 func (c *cell) Get(t *state.Table, row string) state.Visitable {
-	tb := c.accessTable(t)
+	if !c.isChecked(t) { // as in accessTable, which is too large to be inlined
+		c.checkAccess(t)
+	}
+	tb := c.findTable(t.ID)
 	if tb == nil {
 		return nil
 	}
@@ -127,6 +130,10 @@ func (c *cell) Expire(t *state.Table, now state.Time, limit int) state.Time {
 	return 0
 }
 
+func (c *cell) isChecked(t *state.Table) bool {
+	return c.tick == c.s.tick && c.s.checked[t.ID%checkedTables] == t
+}
+
 // checkAccess raises a fault for a stale handle or an undeclared table.
 func (c *cell) checkAccess(t *state.Table) {
 	if c.tick != c.s.tick {
@@ -140,7 +147,7 @@ func (c *cell) checkAccess(t *state.Table) {
 
 // accessTable checks the access, and returns the table or nil.
 func (c *cell) accessTable(t *state.Table) *table {
-	if c.tick != c.s.tick || c.s.checked[t.ID%checkedTables] != t {
+	if !c.isChecked(t) {
 		c.checkAccess(t)
 	}
 	return c.findTable(t.ID)
