@@ -64,7 +64,7 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 	campaigns := tx.listCampaigns()
 	for i := range stock {
 		p := &tx.places[i]
-		tx.loadPlace(p, &stock[i])
+		tx.loadPlace(p, &stock[i], i)
 		tx.forecastPlace(p, tx.findCampaign(campaigns, stock[i].Location))
 	}
 	if tx.usesPosterior {
@@ -74,12 +74,18 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 }
 
 // loadPlace reads a place's row and adds the sales since the last review.
-func (tx *txn) loadPlace(p *place, stock *event.StockPosition) {
-	*p = place{key: operators.RowKey(stock.Location, stock.Pool)}
-	row, known := tx.findPlace(p.key, stock)
-	if !known {
+func (tx *txn) loadPlace(p *place, stock *event.StockPosition, position int) {
+	key := p.key // of the SKU before, which mostly has the same places
+	if key == "" || !isSamePlace(&p.row.Stock, stock) {
+		key = operators.RowKey(stock.Location, stock.Pool)
+	}
+	*p = place{}
+	row, stored := &p.row, tx.findPlace(key, stock, position)
+	if stored != nil {
+		*row = *stored
+	} else {
 		// New stock asks for a review, so it is no older than the shortest pause.
-		row = Place{Stock: *stock, At: tx.now}
+		row.Stock, row.At = *stock, tx.now
 		if tx.head.Reviewed != 0 { // else the meter may be older than the reviews
 			row.Stock.Sold, row.Stock.Demands, row.At = 0, 0, max(tx.head.Reviewed, tx.now-tx.policy.MinPause)
 		}
@@ -88,12 +94,12 @@ func (tx *txn) loadPlace(p *place, stock *event.StockPosition) {
 	if sold != 0 && row.At < tx.head.Reviewed {
 		row.countSales(0, tx.head.Reviewed, tx.policy.PaceWindow)
 	}
-	row.countSales(tx.recordDemands(&row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
-	if known {
-		p.idle = row
+	row.countSales(tx.recordDemands(row, stock.Demands-row.Stock.Demands, sold), tx.now, tx.policy.PaceWindow)
+	if stored != nil {
+		p.idle = *row
 	}
-	p.arrived, row.Stock = stock.Supplied-row.Stock.Supplied, *stock
-	p.row = row
+	p.key, p.arrived = key, stock.Supplied-row.Stock.Supplied
+	row.Stock = *stock
 }
 
 // countSales counts the period up to a time. One without stock says nothing about demand.
@@ -224,18 +230,26 @@ const (
 
 func indexPlace(list []Place, at *event.StockPosition) int {
 	for i := range list {
-		if s := &list[i].Stock; s.Location == at.Location && s.Pool == at.Pool {
+		if isSamePlace(&list[i].Stock, at) {
 			return i
 		}
 	}
 	return -1
 }
 
-func (tx *txn) findPlace(key string, at *event.StockPosition) (row Place, known bool) {
-	if i := indexPlace(tx.few, at); i >= 0 {
-		return tx.few[i], true
+// findPlace returns a place's stored row or nil. Rows mostly have the position of their stock.
+func (tx *txn) findPlace(key string, at *event.StockPosition, position int) *Place {
+	if position < len(tx.few) && isSamePlace(&tx.few[position].Stock, at) {
+		return &tx.few[position]
 	}
-	return tx.o.places.Get(tx.c, key)
+	if i := indexPlace(tx.few, at); i >= 0 {
+		return &tx.few[i]
+	}
+	return tx.o.places.Stored(tx.c, key)
+}
+
+func isSamePlace(a, b *event.StockPosition) bool {
+	return a.Location == b.Location && a.Pool == b.Pool
 }
 
 // storePlaces writes the places that have changed.
