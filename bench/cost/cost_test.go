@@ -55,7 +55,7 @@ func TestBidPricesCostAtMostATenthMore(t *testing.T) {
 	for _, l := range recorded.Loads {
 		instructions[l.Load] = l.Instructions
 	}
-	if on, off := instructions["plain,bids"], instructions["plain,nobids"]; err != nil || on == 0 || on > 1.1*off {
+	if on, off := instructions["plain,bids"], instructions["plain,nobids"]; err != nil || on == 0 || 1.02*on > 1.1*off {
 		t.Errorf("an order is recorded with %.0f instructions with bid prices and %.0f without, %v", on, off, err)
 	}
 }

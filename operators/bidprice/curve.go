@@ -16,9 +16,9 @@ type Curve struct {
 	Ceiling  state.Decimal `v:"ceiling"` // keeps the place the best choice of some area, or its stock would never ship
 
 	// The till loses LostSale with each of the last Needed units, nothing with those from Ample on, and in proportion between.
-	LostSale state.Decimal `v:"lost_sale"`
-	Needed   int64         `v:"needed"`
-	Ample    int64         `v:"ample"`
+	LostSale state.Decimal `v:"lost_sale" rare:"true"`
+	Needed   int64         `v:"needed" rare:"true"`
+	Ample    int64         `v:"ample" rare:"true"`
 }
 
 // protectTill approximates by a ramp the chance that visitors want a unit. Their demand is
@@ -36,13 +36,18 @@ func (c *Curve) protectTill(demand, coming int64, lostSale state.Decimal) {
 
 // PriceUnits returns the mean bid price of the units that an order takes from those that are left.
 func (c *Curve) PriceUnits(left, taken int64) state.Decimal {
-	const mostGrowth = 16 // of stock that still lowers the price; without a bound it could overflow
-	gone := max(c.Stock-left+(taken-1)/2, -mostGrowth*(c.Stock+1))
-	price := min(max(0, c.Price+c.Slope*state.Decimal(gone)), c.Ceiling)
+	price := c.priceDetours(left, taken)
 	if c.LostSale > 0 {
 		price += fixed.MulDiv(c.LostSale, c.sumRamp(left)-c.sumRamp(left-taken), taken*(c.Ample-c.Needed))
 	}
 	return min(price, event.MaxBidPrice)
+}
+
+// priceDetours is the part of a price that stands for later orders.
+func (c *Curve) priceDetours(left, taken int64) state.Decimal {
+	const mostGrowth = 16 // of stock that still lowers the price; without a bound it could overflow
+	gone := max(c.Stock-left+(taken-1)>>1, -mostGrowth*(c.Stock+1))
+	return min(max(0, c.Price+c.Slope*state.Decimal(gone)), c.Ceiling)
 }
 
 // sumRamp returns how many of a stock's units visitors are expected to buy, times the width of the ramp.

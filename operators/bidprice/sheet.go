@@ -15,12 +15,11 @@ type Sheet struct {
 	Due    state.Time `v:"due"`    // of the solver's next run, if that is still ahead
 
 	// As of the solver's last run, which was at Sales.At.
-	Sales    Pace  `v:"sales"`
-	Sold     int64 `v:"sold"` // a meter of what is sold or reserved
-	Free     int64 `v:"free"`
-	Expected int64 `v:"expected"` // see [Problem.ExpectSales]
-
-	OrderSize int64 `v:"order_size"` // a moving average of the demand of sampled orders
+	Sales     Pace  `v:"sales"`
+	Sold      int64 `v:"sold"` // a meter of what is sold or reserved
+	Free      int64 `v:"free"`
+	Expected  int64 `v:"expected"` // see [Problem.ExpectSales]
+	OrderSize int64 `v:"order_size"`
 }
 
 // Bounds of a sheet's size.
@@ -43,24 +42,41 @@ func CountFitting(curves []Curve) int {
 // PriceOffers sets the bid prices for an order of a quantity. The places must be in order of
 // location. The pools of a location share its price.
 func (s *Sheet) PriceOffers(places []event.Available, quantity, decimals int64) {
-	curves, wanted := s.Curves, event.WholeUnits(quantity, decimals)
-	for len(places) > 0 && len(curves) > 0 {
-		c := &curves[0]
-		pools, free := 0, int64(0)
-		for ; pools < len(places) && places[pools].Location == c.Location; pools++ {
-			free += places[pools].ATP
+	curves, wanted := s.Curves, max(1, event.WholeUnits(quantity, decimals))
+	next := 0 // the first curve after those of earlier places
+	for i := 0; i < len(places); i++ {
+		switch at := &places[i]; {
+		case next < len(curves) && at.Location == curves[next].Location:
+			if c := &curves[next]; c.LostSale == 0 && decimals == 0 && at.ATP >= wanted { // the usual case needs no call
+				at.BidPrice = c.priceDetours(at.ATP, wanted)
+			} else {
+				at.BidPrice = c.priceOrder(event.WholeUnits(at.ATP, decimals), wanted)
+			}
+			next++
+		case next > 0 && at.Location == curves[next-1].Location:
+			i += curves[next-1].pricePools(places[i-1:], wanted, decimals) - 2
+		case next < len(curves) && at.Location > curves[next].Location:
+			i, next = i-1, next+1
 		}
-		if pools == 0 && places[0].Location < c.Location {
-			places = places[1:]
-			continue
-		}
-		left := max(1, event.WholeUnits(free, decimals)) // the order may get a unit that is held
-		price := c.PriceUnits(left, max(1, min(left, wanted)))
-		for i := range places[:pools] {
-			places[i].BidPrice = price
-		}
-		places, curves = places[pools:], curves[1:]
 	}
+}
+
+// pricePools prices the first places, which are the pools of the curve's location, and counts them.
+func (c *Curve) pricePools(places []event.Available, wanted, decimals int64) (pools int) {
+	var free int64
+	for ; pools < len(places) && places[pools].Location == c.Location; pools++ {
+		free += places[pools].ATP
+	}
+	price := c.priceOrder(event.WholeUnits(free, decimals), wanted)
+	for i := range pools {
+		places[i].BidPrice = price
+	}
+	return pools
+}
+
+func (c *Curve) priceOrder(free, wanted int64) state.Decimal {
+	free = max(1, free) // the order may get a unit that is held
+	return c.PriceUnits(free, min(free, wanted))
 }
 
 // IsOld reports whether enough time has passed to solve again. The less history the prices rest on, the sooner that is.
@@ -68,18 +84,28 @@ func (s *Sheet) IsOld(now, horizon state.Time) bool {
 	return now < s.Sales.At || now-s.Sales.At >= min(max(s.Sales.Span, state.Day), horizon/2)
 }
 
-// HasDrifted reports whether the stock has changed by a third of what was expected to sell. Curves can't follow it further.
-func (s *Sheet) HasDrifted(free, decimals int64) bool {
-	const leastOrders = 8 // among which the work of solving is shared
-	return event.WholeUnits(max(free-s.Free, s.Free-free), decimals)*Unit > max(s.Expected/3, leastOrders*max(Unit, s.OrderSize))
+// IsStale reports whether an order should have the SKU solved again. That is so if the prices are old, or if the stock has
+// changed by a third of what was expected to sell: curves can't follow it further.
+func (s *Sheet) IsStale(now, horizon state.Time, free, decimals int64) bool {
+	const leastOrders = 8 // among which the work of solving is shared, unless the prices would expire
+	change := event.WholeUnits(max(free-s.Free, s.Free-free), decimals) * Unit
+	if change <= leastOrders*max(Unit, s.OrderSize) {
+		return now < s.Sales.At || now-s.Sales.At >= horizon/2
+	}
+	return change > s.Expected/3 || s.IsOld(now, horizon)
 }
 
-// AddOrder moves the average size towards that of an order.
-func (s *Sheet) AddOrder(units int64) {
-	if s.OrderSize == 0 {
-		s.OrderSize = units * Unit
+// OrderSize is a moving average of the demand of sampled orders. It has a row of its own, because a sheet may be large.
+type OrderSize struct {
+	Mean int64 `v:"mean"`
+}
+
+// AddOrder moves the average towards the size of an order.
+func (s *OrderSize) AddOrder(units int64) {
+	if s.Mean == 0 {
+		s.Mean = units * Unit
 	}
-	s.OrderSize += (units*Unit - s.OrderSize) / 4
+	s.Mean += (units*Unit - s.Mean) / 4
 }
 
 // Pace is the demand of a span of time that ends at At. Beyond [PaceWindow], both shrink in proportion.

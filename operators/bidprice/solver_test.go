@@ -107,3 +107,20 @@ func BenchmarkSolve(b *testing.B) {
 		}
 	}
 }
+
+func TestPoolsShareTheirLocationsPrice(t *testing.T) {
+	var sheet Sheet
+	for _, location := range []string{"b", "c", "e", "f"} {
+		sheet.Curves = append(sheet.Curves, Curve{Location: location, Stock: 10, Slope: 1, Ceiling: 10})
+	}
+	var places []event.Available
+	for _, location := range "aabbbdeffg" {
+		places = append(places, event.Available{Location: string(location), ATP: 2})
+	}
+	sheet.PriceOffers(places, 1, 0)
+	for i, want := range []state.Decimal{0, 0, 4, 4, 4, 0, 8, 6, 6, 0} {
+		if places[i].BidPrice != want {
+			t.Errorf("place %d, at %s, has the price %d; want %d", i, places[i].Location, places[i].BidPrice, want)
+		}
+	}
+}

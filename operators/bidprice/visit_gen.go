@@ -20,22 +20,31 @@ func (o *Destinations) Declare(d *operators.Declaration) {
 
 func (x *Curve) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).String(x.Location).Int(x.Stock).Int(int64(x.Price)).Int(int64(x.Slope)).Int(int64(x.Ceiling)).Int(int64(x.LostSale)).Int(x.Needed).
-			Int(x.Ample))
+		e.End(e.Fields(5).String(x.Location).Int(x.Stock).Int(int64(x.Price)).Int(int64(x.Slope)).Int(int64(x.Ceiling)))
+		if x.LostSale != 0 || x.Needed != 0 || x.Ample != 0 {
+			e.End(e.Fields(3).Int(int64(x.LostSale)).Int(x.Needed).Int(x.Ample))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(8).String(&x.Location).Int(&x.Stock).Int((*int64)(&x.Price)).Int((*int64)(&x.Slope)).Int((*int64)(&x.Ceiling)).Int((*int64)(&x.LostSale)).
-			Int(&x.Needed).Int(&x.Ample)
+		d.Fields(5).String(&x.Location).Int(&x.Stock).Int((*int64)(&x.Price)).Int((*int64)(&x.Slope)).Int((*int64)(&x.Ceiling))
+		if d.VisitsRare(false) {
+			d.Fields(3).Int((*int64)(&x.LostSale)).Int(&x.Needed).Int(&x.Ample)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(68 + len(x.Location))
+		b.Add(41 + len(x.Location))
+		if x.LostSale != 0 || x.Needed != 0 || x.Ample != 0 {
+			b.Add(27)
+		}
 	} else {
 		v.String("location", &x.Location)
 		v.Int("stock", &x.Stock)
 		v.Decimal("price", &x.Price)
 		v.Decimal("slope", &x.Slope)
 		v.Decimal("ceiling", &x.Ceiling)
-		v.Decimal("lost_sale", &x.LostSale)
-		v.Int("needed", &x.Needed)
-		v.Int("ample", &x.Ample)
+		if state.VisitsRare(v, x.LostSale != 0 || x.Needed != 0 || x.Ample != 0) {
+			v.Decimal("lost_sale", &x.LostSale)
+			v.Int("needed", &x.Needed)
+			v.Int("ample", &x.Ample)
+		}
 	}
 }
 
@@ -91,6 +100,18 @@ func (x *Sheet) Visit(v state.Visitor) {
 		v.Int("free", &x.Free)
 		v.Int("expected", &x.Expected)
 		v.Int("order_size", &x.OrderSize)
+	}
+}
+
+func (x *OrderSize) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Mean))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Mean)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("mean", &x.Mean)
 	}
 }
 

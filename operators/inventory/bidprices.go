@@ -52,15 +52,17 @@ func (tx *txn) priceOffers(all []event.Available, w demand) {
 	for i := range all {
 		free += all[i].ATP
 	}
-	isStale := stored.Due <= now && (stored.IsOld(now, horizonOf(tx.pricing)) || stored.HasDrifted(free, tx.rules.decimals))
-	if !isStale && stored.OrderSize != 0 && !bidprice.IsSampled(w.order) {
-		return
+	isStale := stored.Due <= now && stored.IsStale(now, horizonOf(tx.pricing), free, tx.rules.decimals)
+	if isStale || stored.OrderSize == 0 || bidprice.IsSampled(w.order) {
+		size, _ := tx.o.orderSizes.Get(tx.c, "")
+		size.AddOrder(event.WholeUnits(w.units, tx.rules.decimals))
+		tx.o.orderSizes.Set(tx.c, "", size)
 	}
-	sheet := *stored
-	if sheet.AddOrder(event.WholeUnits(w.units, tx.rules.decimals)); isStale {
+	if isStale {
+		sheet := *stored
 		tx.o.scheduleSolver(tx.c, &sheet, now)
+		tx.o.sheets.Put(tx.c, "", &sheet)
 	}
-	tx.o.sheets.Put(tx.c, "", &sheet)
 }
 
 // countTillSale records demand that only one location can meet.
@@ -96,7 +98,8 @@ func (o *Operator) scheduleSolver(c operators.Context, sheet *bidprice.Sheet, fr
 func (o *Operator) solveBidPrices(c operators.Context, _ string) error {
 	tx, sheet, now := o.beginTxn(c), *o.readSheet(c), c.LogTime()
 	sold := tx.accounts.Sold
-	sheet.Free, sheet.Due = 0, 0
+	size, _ := o.orderSizes.Get(c, "")
+	sheet.Free, sheet.Due, sheet.OrderSize = 0, 0, size.Mean
 	for _, s := range tx.listShelves() {
 		sold, sheet.Free = sold+s.Marks.Reserved-s.Marks.Undecided, sheet.Free+tx.rules.atp(s)
 	}

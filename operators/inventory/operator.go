@@ -74,6 +74,7 @@ type Operator struct {
 	DemandMap     operators.Broadcast[bidprice.DemandMap] `name:"demand_map"`
 	ExchangeRates operators.Broadcast[event.ExchangeRate] `name:"exchange_rates"`
 	sheets        operators.Table[bidprice.Sheet]         `name:"bid_prices" rows:"1" lifetime:"sheetKept"`
+	orderSizes    operators.Table[bidprice.OrderSize]     `name:"order_size" rows:"1" lifetime:"sheetKept"`
 	tills         operators.Table[bidprice.Pace]          `name:"till_paces" lifetime:"tillKept"` // by location
 	solverTimer   operators.Timer                         `name:"bid_prices" call:"solveBidPrices"`
 

@@ -83,6 +83,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
 	o.ExchangeRates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
 	o.sheets = operators.Keeps[bidprice.Sheet](d, "bid_prices", operators.MaxRows(1), operators.Lifetime(sheetKept))
+	o.orderSizes = operators.Keeps[bidprice.OrderSize](d, "order_size", operators.MaxRows(1), operators.Lifetime(sheetKept))
 	o.tills = operators.Keeps[bidprice.Pace](d, "till_paces", operators.Lifetime(tillKept))
 	o.solverTimer = operators.OnTimer(d, "bid_prices", operators.LogClock, o.solveBidPrices)
 	o.BidPrices = operators.Answers(d, "bids", o.answerBidPrices)

@@ -32,18 +32,16 @@ func (a *attempt) buildProblem() {
 	for i := range a.skus {
 		s := &a.skus[i]
 		w, scale := &p.wants[i], a.scaleOf(s)
-		w.quantity, w.supply = s.quantity*scale, a.sumSupply(resizeBuffer(w.supply, len(s.offers)), s.offers, scale)
+		w.quantity, w.supply = s.quantity*scale, a.sumSupply(resizeBuffer(w.supply, len(s.offers)), s.offers, scale, s.maxPrice)
 		for j := 0; a.extras.Bundles && j < len(s.lines); j++ {
 			w.quantity -= s.lines[j].Forgone * scale
 		}
 	}
-	if p.priced = a.priced; p.priced {
-		a.priceSupply()
-	}
+	p.priced = a.priced
 }
 
 // sumSupply sums the usable units of offers by place, into a buffer that has room for them.
-func (a *attempt) sumSupply(sums []supply, offers []offer, scale int64) []supply {
+func (a *attempt) sumSupply(sums []supply, offers []offer, scale int64, maxPrice state.Decimal) []supply {
 	n := 0
 	for j := range offers {
 		f := &offers[j]
@@ -52,7 +50,7 @@ func (a *attempt) sumSupply(sums []supply, offers []offer, scale int64) []supply
 		case n > 0 && sums[n-1].place == f.place:
 			sums[n-1].quantity += units
 		default:
-			sums[n] = supply{place: f.place, quantity: units}
+			sums[n] = supply{place: f.place, quantity: units, price: min(f.at.BidPrice, maxPrice)}
 			n++
 		}
 	}

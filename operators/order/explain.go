@@ -230,8 +230,8 @@ func (a *attempt) explainOffers(f *factWriter, s *skuDemand, parts []event.Part,
 		fit = countFitting(offers, room)
 	}
 	f.writeInts(int64(fit), int64(len(offers)-fit)^flagIf(s.maxPrice > 0, -1))
-	for i := 0; s.maxPrice > 0 && i < fit; i++ {
-		f.writeUint(uint64(s.bidPriceOf(&offers[i])))
+	if s.maxPrice > 0 {
+		f.b = s.appendBidPrices(f.b, offers[:fit])
 	}
 	f.writeOffers(a.places, offers[:fit], taken[:min(len(taken), fit)], unsorted)
 }

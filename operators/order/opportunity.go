@@ -2,6 +2,7 @@ package order
 
 import (
 	"cmp"
+	"encoding/binary"
 	"math"
 	"slices"
 
@@ -36,16 +37,13 @@ func (a *attempt) admitBidPrices() {
 // bidPriceOf returns the opportunity cost of one whole unit of an offer.
 func (s *skuDemand) bidPriceOf(f *offer) state.Decimal { return min(f.at.BidPrice, s.maxPrice) }
 
-// priceSupply copies the offers' prices into the problem.
-func (a *attempt) priceSupply() {
-	for i := range a.skus {
-		s, supplies := &a.skus[i], a.solve.wants[i].supply
-		for j := 0; s.maxPrice > 0 && len(supplies) > 0; j++ {
-			if f := &s.offers[j]; f.place == supplies[0].place {
-				supplies[0].price, supplies = s.bidPriceOf(f), supplies[1:]
-			}
+func (s *skuDemand) bidPriceAt(place int) state.Decimal {
+	for j := range s.offers {
+		if f := &s.offers[j]; f.place == place {
+			return s.bidPriceOf(f)
 		}
 	}
+	return 0
 }
 
 // scoreOpportunity begins each place's cost alone with its opportunity cost, and finds a lower bound of that of any full plan.
@@ -116,10 +114,10 @@ func (p *problem) distributeByPrice(places []int, fn func(want, place int, quant
 // assignedOpportunity is the opportunity cost of the lines' parts.
 func (a *attempt) assignedOpportunity() (cost state.Decimal) {
 	for i := range a.skus {
-		s, last := &a.skus[i], -1
-		for j := 0; s.maxPrice > 0 && j < len(s.offers); j++ { // those of a place are adjacent
-			if f := &s.offers[j]; a.places[f.place].units > 0 && f.place != last {
-				cost, last = cost+event.Amount(s.bidPriceOf(f), s.quantityAt(f.at.Location), s.decimals), f.place
+		s := &a.skus[i]
+		for _, place := range a.usedPlaces() {
+			if quantity := s.quantityAt(a.places[place].location); quantity > 0 {
+				cost += event.Amount(s.bidPriceAt(place), quantity, s.decimals)
 			}
 		}
 	}
@@ -135,6 +133,9 @@ func (d *decision) sparesStock() bool {
 	}
 	a, cost := d.attempt, &d.row.Cost
 	paid, units, counted := cost.Total-cost.Terms.Opportunity, a.wantedUnits(), false
+	if a.explained && !a.optimistic { // this call's search knows what each place fills
+		return a.solve.canFillForLess(units, paid)
+	}
 	for k := range a.places {
 		if p := &a.places[k]; p.parcelCost()+event.Amount(p.handling, units, a.decimals) < paid {
 			if !counted {
@@ -148,21 +149,39 @@ func (d *decision) sparesStock() bool {
 	return false
 }
 
+func (p *problem) canFillForLess(units int64, cost state.Decimal) bool {
+	for k := range p.places {
+		if c := &p.places[k]; c.parcel < cost && c.fills == units && c.parcel+event.Amount(c.unit, units, p.decimals) < cost {
+			return true
+		}
+	}
+	return false
+}
+
 // explainOpportunity ends a plan's facts with the opportunity cost of each listed place alone, and of each plan of several places.
 func (a *attempt) explainOpportunity(f *factWriter, listed []int, plans []plan) {
 	if a.rules == nil {
 		f.writeInts(0, 0) // no rules have added anything
 	}
+	b, places, decimals := f.b, a.solve.places, a.decimals
 	for _, k := range listed {
-		if c := &a.solve.places[k]; c.fills > 0 {
-			f.writeUint(uint64(c.alone - c.parcel - event.Amount(c.unit, c.fills, a.decimals)))
+		if c := &places[k]; c.fills > 0 {
+			b = binary.AppendUvarint(b, uint64(c.alone-c.parcel-event.Amount(c.unit, c.fills, decimals)))
 		}
 	}
+	f.b = b
 	for i := range plans {
 		if len(plans[i].places) > 1 {
 			f.writeUint(uint64(plans[i].opportunity))
 		}
 	}
+}
+
+func (s *skuDemand) appendBidPrices(b []byte, offers []offer) []byte {
+	for i := range offers {
+		b = binary.AppendUvarint(b, uint64(s.bidPriceOf(&offers[i])))
+	}
+	return b
 }
 
 // readOpportunity reads what explainOpportunity wrote, if anything.
