@@ -66,6 +66,8 @@ type RawRecord struct {
 	Control bool
 	// TooLarge marks a placeholder for a batch that was too large to decompress. Only Offset is set.
 	TooLarge bool
+	// Partition is set only for the decoder of a mapping.
+	Partition int32
 	// Time is the Kafka timestamp. It is the event time of a tombstone, and of a CloudEvent without one.
 	Time state.Time
 	// Unpacked is set by a [Decoder] that expands Value: the bytes that budgets should count.

@@ -98,9 +98,11 @@ const (
 	FewTagRows        = 6 // a try-on and a reader's report store and scan fewer rows
 	FewerInvitations  = 6 // a home neither invites nor partitions for identifiers that have already met
 	FirstCounts       = 6 // an SKU's first count documents are remembered by their hashes
+	GoingLive         = 6 // topics can be added and removed, and a state of the replay clock can move to the wall clock
 	Guests            = 6 // a new identifier may begin in the home of one that it is linked with
 	HiddenAskers      = 6 // an SKU knows who has asked for it only by a name that leads to nobody
 	HomeCurrency      = 6 // exchange rates are taken, and policies may name a currency and ask for local days
+	Imports           = 6 // history, stock and open orders of any age can be imported
 	JoinedShipments   = 6 // the lines of a shipment travel as one fact
 	LateSessionChecks = 6 // a live session is first looked at when it can have ended
 	LazyClaimIndex    = 6 // decided claims are indexed only once units must be taken back
