@@ -209,6 +209,11 @@ func (a *agenda) takeDue(due []reminder) []reminder {
 	if a.overdue != 0 {
 		due, a.overdue = a.takeBucket(due, overdueBucket), 0
 	}
+	return a.takeTimely(due)
+}
+
+// takeTimely is takeDue without the overdue bucket.
+func (a *agenda) takeTimely(due []reminder) []reminder {
 	if first := a.nextDue(); first == 0 || first > a.logTime {
 		return due
 	}

@@ -56,6 +56,7 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		}
 	}()
 	t.beginEntry(index)
+	c.timers.leftOverdue = false
 	if c.level.acceptEntry(e) {
 		if e.Level >= feature.Blocks && !t.inBlocks {
 			c.outbox.beginBlocks()
@@ -63,7 +64,7 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		c.watermarks.resumeOrderedClocks()
 		t.advanceLogTime(e.Time)
 		t.present, t.reached = e.Present, e.Reached
-		if store, ok := t.store.(state.Prefetcher); ok && store.HasColdRows() {
+		if store, ok := t.store.(state.Prefetcher); ok && store.HasColdRows() && c.timers.goingLive == nil {
 			c.prefetcher.prefetchEntry(store, e)
 		}
 		for i := range e.Items {
@@ -75,7 +76,9 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 			c.scheduler.fireDueTimers()
 		}
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement of watermarks
-		c.dispatcher.deliverSums()
+		if c.dispatcher.deliverSums(); c.timers.goingLive != nil {
+			c.timers.trackGoingLive()
+		}
 	}
 	c.outbox.closeBlock()
 	c.announceRecords(announce) // only a message can halt the group, and the last one is over

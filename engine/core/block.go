@@ -24,7 +24,7 @@ type packedBlock struct {
 	First  state.Time `v:"first"`  // the earliest time that an item is due at
 }
 
-// blockList is a list of packed items that only grows, until it is deleted. Its open block is
+// blockList is a list of packed items that changes only at its end. Its open block is
 // the row with its name. The sealed ones follow, under the name and their offset.
 type blockList struct {
 	cell  state.Cell
@@ -69,4 +69,26 @@ func (l blockList) takeBlocks(fn func(items []byte)) {
 		fn(items)
 		l.cell.Delete(l.table, row)
 	})
+}
+
+// takeLastBlocks is takeBlocks for the blocks that begin within so many bytes of the open one. It reports whether others are left.
+func (l blockList) takeLastBlocks(bytes uint64, fn func(items []byte)) (more bool) {
+	open := rowOr(l.cell, l.table, l.name, packedBlock{})
+	if open.Sealed <= bytes {
+		l.takeBlocks(fn)
+		return false
+	}
+	var rows []string
+	l.cell.Scan(l.table, l.name, l.name+numberKey(open.Sealed-bytes), func(row string, block state.Visitable) bool {
+		items := block.(*packedBlock).Items
+		fn(items)
+		rows, open.Sealed = append(rows, row), open.Sealed-uint64(len(items))
+		return true
+	})
+	for _, row := range rows {
+		l.cell.Delete(l.table, row)
+	}
+	fn(open.Items)
+	l.cell.Set(l.table, l.name, &packedBlock{Sealed: open.Sealed, First: open.First}, 0)
+	return true
 }

@@ -15,6 +15,10 @@ func (c *Core) applyControl(k *Control) {
 	switch k.Kind {
 	case ControlOpen:
 		r.Code = c.inputs.openPartition(k)
+	case ControlClose:
+		r.Code = c.ingester.closePartition(k)
+	case ControlTopics:
+		r.Code = c.topicList.replaceTopics(k.Topics)
 	case ControlGap:
 		r.Code = c.inputs.acceptGap(k)
 	case ControlMove:

@@ -19,6 +19,7 @@ type Core struct {
 
 	level       *featureLevel
 	membership  *membership
+	topicList   *topicList
 	placement   *placement
 	outcomes    *outcomes
 	inputs      *inputs
@@ -108,6 +109,7 @@ func (c *Core) loadParts() {
 
 	c.level = loadFeatureLevel(t)
 	c.membership = &membership{t}
+	c.topicList = &topicList{t}
 	c.placement = loadPlacement(t)
 	c.outcomes = loadOutcomes(t)
 	c.inputs = newInputs(t, c.placement)
@@ -116,6 +118,7 @@ func (c *Core) loadParts() {
 	c.watermarks = loadWatermarks(t, c.placement, c.inputs, c.lanes)
 	c.agenda = loadAgenda(t)
 	c.timers = newTimers(t, c.placement, c.watermarks, c.agenda)
+	c.timers.goingLive, _ = t.groupCell.Get(tabGoingLive, "").(*floorRow)
 	dedup := &dedup{txn: t, timers: c.timers}
 	c.decisions = &decisions{txn: t, placement: c.placement, timers: c.timers}
 	c.conflater = loadConflater(t, c.outbox, c.timers, c.decisions, group.Conflate)

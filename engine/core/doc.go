@@ -19,6 +19,7 @@
 //
 //	featureLevel  level.go       the feature level in force
 //	membership    membership.go  the cluster's nodes
+//	topicList     topics.go      topics that were added, and mappings
 //	placement     placement.go   which group owns a shard; moves in progress
 //	outcomes      outcome.go     counts of applied, duplicate and dead-lettered events
 //	inputs        input.go       positions in Kafka partitions

@@ -36,7 +36,7 @@ type Item struct {
 // Partition names a Kafka partition. The topic id makes a re-created topic
 // another partition.
 type Partition struct {
-	Topic     string `v:"topic"`    // alias in the topology
+	Topic     string `v:"topic"`    // alias in the topology; see also [JoinAlias]
 	TopicID   string `v:"topic_id"` // Kafka's UUID, 32 hex digits
 	Partition int64  `v:"partition"`
 }
@@ -140,6 +140,8 @@ const (
 	ControlMembers = "members" // replace the list of the cluster's nodes
 	ControlRaise   = "raise"   // put a higher feature level in force
 	ControlRewind  = "rewind"  // set log time back to To
+	ControlTopics  = "topics"  // replace the list of topics
+	ControlClose   = "close"   // stop reading a partition
 )
 
 // Control is a command to the core from an administrator or the node.
@@ -151,12 +153,13 @@ type Control struct {
 	To         int64            `v:"to"`
 	Reason     string           `v:"reason"`
 	DeadLetter string           `v:"dead_letter"`
-	Event      *operators.Event `v:"event"`   // redrive: the event, read again
-	Index      uint64           `v:"index"`   // skip: the entry
-	Message    uint64           `v:"message"` // skip: the message in it, from 0
-	Shard      uint64           `v:"shard"`   // move and thaw
-	Group      uint64           `v:"group"`   // move: the new group
-	Move       uint64           `v:"move"`    // thaw and placed: which move, see [Move]
-	Members    *Members         `v:"members"` // members: the new list
-	Level      uint64           `v:"level"`   // raise: the level from the next entry on
+	Event      *operators.Event `v:"event"`                                        // redrive: the event, read again
+	Index      uint64           `v:"index"`                                        // skip: the entry
+	Message    uint64           `v:"message"`                                      // skip: the message in it, from 0
+	Shard      uint64           `v:"shard"`                                        // move and thaw
+	Group      uint64           `v:"group"`                                        // move: the new group
+	Move       uint64           `v:"move"`                                         // thaw and placed: which move, see [Move]
+	Members    *Members         `v:"members"`                                      // members: the new list
+	Level      uint64           `v:"level"`                                        // raise: the level from the next entry on
+	Topics     *Topics          `v:"topics" since:"feature.GoingLive" rare:"true"` // topics: the new list
 }

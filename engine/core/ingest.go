@@ -1,6 +1,7 @@
 package core
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -109,14 +110,25 @@ func (in *ingester) applyHeartbeat(heartbeat *Inputs) {
 	in.watermarks.passIdlePartitions()
 }
 
+func (in *ingester) closePartition(k *Control) (code string) {
+	if k.Partition == nil || in.level < feature.GoingLive {
+		return "control_unknown"
+	}
+	if p := in.inputs.findServed(*k.Partition); p != nil {
+		in.updateEventClock(p, p.High, true)
+		in.inputs.closePosition(p)
+	}
+	return ""
+}
+
 // updateEventClock changes a partition's event clock without letting the watermark go back.
 func (in *ingester) updateEventClock(p *position, high state.Time, idle bool) {
 	if high == p.High && idle == p.Idle {
 		return
 	}
 	if idle != p.Idle {
-		in.watermarks.raiseFloor(p.Partition.Topic)
+		in.watermarks.raiseFloor(p.input)
 	}
 	p.setEventClock(high, idle)
-	in.watermarks.raiseFloor(p.Partition.Topic)
+	in.watermarks.raiseFloor(p.input)
 }

@@ -12,7 +12,7 @@ import (
 // Positions change in memory and are stored when the entry ends.
 //
 // Invariants: a position is a row of the partition's shard and moves with it. Next only
-// grows, and skips offsets only by an explicit gap. High never exceeds log time.
+// grows, and skips offsets only by an explicit gap or start. High never exceeds log time.
 type inputs struct {
 	*txn
 	placement *placement
@@ -34,11 +34,13 @@ type positionRow struct {
 	High      state.Time `v:"high"` // highest event time seen, capped at log time
 	Idle      bool       `v:"idle"`
 	Gap       string     `v:"gap"` // the last gap, with its reason
+	Closed    bool       `v:"closed" since:"feature.GoingLive" rare:"true"`
 }
 
 type position struct {
 	positionRow
 	key   string
+	input string // the alias in the plan
 	shard state.Shard
 	dirty bool
 }
@@ -51,7 +53,7 @@ func (p *position) setEventClock(high state.Time, idle bool) {
 	p.High, p.Idle, p.dirty = high, idle, true
 }
 
-// topicPositions are the positions in one topic. [watermarks] keeps a pointer to them.
+// topicPositions are the open positions in the topics of one input. [watermarks] keeps a pointer to them.
 type topicPositions struct{ list []*position }
 
 func (in *inputs) positionsOf(topic string) *topicPositions {
@@ -82,7 +84,7 @@ func (in *inputs) unloadShard(shard state.Shard) {
 	for _, p := range in.positions {
 		if leaves(p) {
 			delete(in.byPartition, p.Partition)
-			topic := in.positionsOf(p.Partition.Topic)
+			topic := in.positionsOf(p.input)
 			topic.list = slices.DeleteFunc(topic.list, leaves)
 		}
 	}
@@ -92,26 +94,47 @@ func (in *inputs) unloadShard(shard state.Shard) {
 func (in *inputs) addPosition(p *position) {
 	in.positions = append(in.positions, p)
 	in.byPartition[p.Partition] = p
-	topic := in.positionsOf(p.Partition.Topic)
+	if p.input, _ = SplitAlias(p.Partition.Topic); !p.Closed {
+		in.joinEventClock(p)
+	}
+}
+
+func (in *inputs) joinEventClock(p *position) {
+	topic := in.positionsOf(p.input)
 	topic.list = append(topic.list, p)
+}
+
+// closePosition keeps the position only so that no offset is applied again if it is reopened.
+func (in *inputs) closePosition(p *position) {
+	p.Closed, p.Idle, p.dirty = true, true, true
+	topic := in.positionsOf(p.input)
+	topic.list = slices.DeleteFunc(topic.list, func(other *position) bool { return other == p })
 }
 
 // findServed returns a partition's position, or nil unless it is open and served here.
 func (in *inputs) findServed(partition Partition) *position {
-	if p := in.byPartition[partition]; p != nil && in.placement.servesShard(p.shard) {
+	if p := in.byPartition[partition]; p != nil && !p.Closed && in.placement.servesShard(p.shard) {
 		return p
 	}
 	return nil
 }
 
-// openPartition fixes the first offset of a partition. Opening it again does nothing.
+// openPartition fixes the first offset of a partition. Opening it again does nothing, unless it was closed.
 func (in *inputs) openPartition(k *Control) (code string) {
 	if k.Partition == nil {
 		return "partition_missing"
 	}
 	shard := PartitionShard(*k.Partition, in.cfg.Shards)
-	if code := in.placement.checkServed(shard); code != "" || in.byPartition[*k.Partition] != nil {
+	if code := in.placement.checkServed(shard); code != "" {
 		return code
+	}
+	if p := in.byPartition[*k.Partition]; p != nil {
+		if p.Closed {
+			p.Closed = false
+			p.advanceTo(max(p.Next, k.From), 0)
+			in.joinEventClock(p)
+		}
+		return ""
 	}
 	row := positionRow{Partition: *k.Partition, Next: k.From, Idle: true}
 	if planted.Is("core: topic made anew taken for the old one") {

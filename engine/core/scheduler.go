@@ -11,7 +11,7 @@ import (
 //
 // Invariants: one pass runs before every message, in (due, shard, stage, port, key, id) order.
 // A timer set during a pass waits for the next. A timer fires once, even if its call fails.
-// Ordered stages have a pass of their own, in timer_ordered.go.
+// Ordered stages have a pass of their own, in timer_ordered.go. For a while after going live, passes are bounded: see golive.go.
 type scheduler struct {
 	*txn
 	timers     *timers
@@ -33,7 +33,7 @@ func (s *scheduler) nextMessage() (skip bool) {
 
 // fireDueTimers runs one pass, and reports whether anything may have been due.
 func (s *scheduler) fireDueTimers() (worked bool) {
-	if s.timers.mayHaveDue() {
+	if s.timers.mayHaveDue() && !s.timers.leftOverdue {
 		for _, t := range s.timers.collectDue() {
 			s.fireTimer(t)
 		}

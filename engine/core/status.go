@@ -26,8 +26,14 @@ func (c *Core) Knows() uint64 { return c.txn.cfg.Knows }
 // Members returns the cluster's nodes, or nil if they never changed. It must not be modified.
 func (c *Core) Members() *Members { return c.membership.readMembers() }
 
+// Topics returns the topics that were put, which only the first group has.
+func (c *Core) Topics() Topics { return c.topicList.readTopics() }
+
 // NextTimer returns the log time by which an entry is needed for due work, or an earlier one; 0 for never.
 func (c *Core) NextTimer() state.Time {
+	if c.timers.leftOverdue {
+		return c.txn.logTime
+	}
 	return earlierOf(earlierOf(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.nextTick())
 }
 
@@ -41,10 +47,13 @@ type PartitionState struct {
 	Gap                                      string
 }
 
-// Partitions lists the input partitions whose positions this group keeps.
+// Partitions lists the open input partitions whose positions this group keeps.
 func (c *Core) Partitions() []PartitionState {
 	all := make([]PartitionState, 0, len(c.inputs.positions))
 	for _, p := range c.inputs.positions {
+		if p.Closed {
+			continue
+		}
 		s := PartitionState{Partition: p.Partition, Next: p.Next, Events: p.Events, High: p.High, Idle: p.Idle, Gap: p.Gap}
 		if k := c.outcomes.counters[p.key]; k != nil {
 			s.Applied, s.Duplicates, s.DeadLetters = k.Applied, k.Duplicates, k.DeadLetters
@@ -56,7 +65,7 @@ func (c *Core) Partitions() []PartitionState {
 
 // NextOffset returns a partition's first offset that is not applied, if the partition is open.
 func (c *Core) NextOffset(partition Partition) (next int64, open bool) {
-	if p := c.inputs.byPartition[partition]; p != nil {
+	if p := c.inputs.byPartition[partition]; p != nil && !p.Closed {
 		return p.Next, true
 	}
 	return 0, false

@@ -34,6 +34,9 @@ type timers struct {
 	metas       operators.TextSlab
 	indexReader indexReader
 	reminded    []reminder // reused by appendReminded
+
+	goingLive   *floorRow // nil unless passes are bounded; see golive.go
+	leftOverdue bool      // by a pass of this entry
 }
 
 var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id

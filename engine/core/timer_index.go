@@ -191,7 +191,11 @@ func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*du
 // at the old bound, to skip the tombstones of fired timers.
 func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string, bound, now state.Time) []*dueTimer {
 	index := t.indexCell(shard, clock)
+	if t.indexReader.limit = 0; t.goingLive != nil {
+		t.indexReader.limit = max(2, stepIndexRows/t.cfg.Shards)
+	}
 	keys, next := t.indexReader.listDue(index, bound, now)
+	t.leftOverdue = t.leftOverdue || next != 0 && next <= now
 	t.lowerBound(shard, clock, next)
 	for _, rowKey := range keys {
 		ref, at := parseDueKey(shard, rowKey)
@@ -211,6 +215,7 @@ func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string,
 // indexReader lists the rows of an index cell. It is reused, so that no closure is allocated.
 type indexReader struct {
 	until, next state.Time
+	limit       int // of keys; 0 for none
 	keys        []string
 	take        func(rowKey string) bool
 }
@@ -220,7 +225,7 @@ type indexReader struct {
 func (r *indexReader) listDue(index state.Cell, from, until state.Time) (keys []string, next state.Time) {
 	if r.take == nil {
 		r.take = func(rowKey string) bool {
-			if at := parseDueTime(rowKey); at > r.until {
+			if at := parseDueTime(rowKey); at > r.until || r.limit > 0 && len(r.keys) == r.limit {
 				r.next = at
 				return false
 			}

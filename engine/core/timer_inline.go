@@ -193,7 +193,12 @@ func (t *timers) remindOfImport(id state.CellID) {
 // appendReminded appends what is due in the cells of the reminders that have come. It opens
 // them in the order of their stored keys, and leaves them stale.
 func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
-	list := t.agenda.takeDue(t.reminded[:0])
+	list, more := t.reminded[:0], false
+	if t.goingLive == nil {
+		list = t.agenda.takeDue(list)
+	} else if list, more = t.agenda.takeStep(list); more {
+		t.leftOverdue = true
+	}
 	slices.SortFunc(list, func(a, b reminder) int {
 		if a.id.Shard != b.id.Shard {
 			return cmp.Compare(a.id.Shard, b.id.Shard)

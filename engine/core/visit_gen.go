@@ -332,6 +332,9 @@ func (x *Control) Visit(v state.Visitor) {
 		e.End(e.Fields(15).String(x.ID).String(x.Kind).Optional(e, x.Partition != nil, x.Partition).Int(x.From).Int(x.To).String(x.Reason).String(x.DeadLetter).
 			Optional(e, x.Event != nil, x.Event).Uint(x.Index).Uint(x.Message).Uint(x.Shard).Uint(x.Group).Uint(x.Move).Optional(e, x.Members != nil, x.Members).
 			Uint(x.Level))
+		if e.Level() >= feature.GoingLive && (x.Topics != nil) {
+			e.End(e.Fields(1).Optional(e, x.Topics != nil, x.Topics))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.ID).String(&x.Kind)
 		state.VisitOptional(v, "partition", &x.Partition)
@@ -340,9 +343,15 @@ func (x *Control) Visit(v state.Visitor) {
 		d.Fields(5).Uint(&x.Index).Uint(&x.Message).Uint(&x.Shard).Uint(&x.Group).Uint(&x.Move)
 		state.VisitOptional(v, "members", &x.Members)
 		d.Fields(1).Uint(&x.Level)
+		if d.Level() >= feature.GoingLive && d.VisitsRare(false) {
+			state.VisitOptional(v, "topics", &x.Topics)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(107+len(x.ID)+len(x.Kind)+len(x.Reason)+len(x.DeadLetter)).AddStruct(x.Partition != nil, x.Partition).AddStruct(x.Event != nil, x.Event).
 			AddStruct(x.Members != nil, x.Members)
+		if b.Level() >= feature.GoingLive && (x.Topics != nil) {
+			b.Add(5).AddStruct(x.Topics != nil, x.Topics)
+		}
 	} else {
 		v.String("id", &x.ID)
 		v.String("kind", &x.Kind)
@@ -359,6 +368,9 @@ func (x *Control) Visit(v state.Visitor) {
 		v.Uint("move", &x.Move)
 		state.VisitOptional(v, "members", &x.Members)
 		v.Uint("level", &x.Level)
+		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Topics != nil) {
+			state.VisitOptional(v, "topics", &x.Topics)
+		}
 	}
 }
 
@@ -475,11 +487,20 @@ func (x *inlineRow) Visit(v state.Visitor) {
 func (x *positionRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).Int(int64(x.High)).Bool(x.Idle).String(x.Gap))
+		if e.Level() >= feature.GoingLive && (x.Closed) {
+			e.End(e.Fields(1).Bool(x.Closed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "partition", &x.Partition)
 		d.Fields(5).Int(&x.Next).Int(&x.Events).Int((*int64)(&x.High)).Bool(&x.Idle).String(&x.Gap)
+		if d.Level() >= feature.GoingLive && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Closed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38+len(x.Gap)).AddStruct(true, &x.Partition)
+		if b.Level() >= feature.GoingLive && (x.Closed) {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStruct(v, "partition", &x.Partition)
 		v.Int("next", &x.Next)
@@ -487,6 +508,9 @@ func (x *positionRow) Visit(v state.Visitor) {
 		v.Time("high", &x.High)
 		v.Bool("idle", &x.Idle)
 		v.String("gap", &x.Gap)
+		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Closed) {
+			v.Bool("closed", &x.Closed)
+		}
 	}
 }
 
@@ -815,6 +839,37 @@ func (x *dueRow) Visit(v state.Visitor) {
 	} else {
 		state.VisitOptional(v, "cause", &x.Cause)
 		v.String("topic_id", &x.TopicID)
+	}
+}
+
+func (x *Topics) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Version).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Version)
+		state.VisitStructs(v, "list", &x.List)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
+	} else {
+		v.Uint("version", &x.Version)
+		state.VisitStructs(v, "list", &x.List)
+	}
+}
+
+func (x *Topic) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Name).String(x.Input).String(x.Start).String(x.From).String(x.Mapping).Uint(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Name).String(&x.Input).String(&x.Start).String(&x.From).String(&x.Mapping).Uint(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(34 + len(x.Name) + len(x.Input) + len(x.Start) + len(x.From) + len(x.Mapping))
+	} else {
+		v.String("name", &x.Name)
+		v.String("input", &x.Input)
+		v.String("start", &x.Start)
+		v.String("from", &x.From)
+		v.String("mapping", &x.Mapping)
+		v.Uint("version", &x.Version)
 	}
 }
 

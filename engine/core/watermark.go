@@ -197,14 +197,18 @@ func (c *topicClock) setFloor(to state.Time) { c.floor, c.dirty = to, true }
 
 // flushAndAnnounce ends an entry: it stores changed floors and tells the other groups.
 func (w *watermarks) flushAndAnnounce() {
+	w.storeFloors()
+	if w.maxDepth > 0 && w.cfg.Clock != ClockReplay {
+		w.announceChanges()
+	}
+}
+
+func (w *watermarks) storeFloors() {
 	for _, topic := range w.topics {
 		if topic.dirty {
 			topic.dirty = false
 			w.groupCell.Set(tabWatermark, topic.name, &floorRow{topic.floor}, 0)
 		}
-	}
-	if w.maxDepth > 0 && w.cfg.Clock != ClockReplay {
-		w.announceChanges()
 	}
 }
 
@@ -255,7 +259,7 @@ func (w *watermarks) releaseHolds(holds []watermark) {
 func (w *watermarks) releaseShard(shard state.Shard) {
 	for _, p := range w.inputs.positions {
 		if p.shard == shard {
-			w.raiseFloor(p.Partition.Topic)
+			w.raiseFloor(p.input)
 		}
 	}
 }

@@ -1,0 +1,77 @@
+package core_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+)
+
+// All timers are due at one instant. A replica that restarts after every entry must take the same steps.
+func TestOverdueTimersFireInSteps(t *testing.T) {
+	const keys = 5000
+	fireAll := func(level uint64, restarts bool) (steps [][]string) {
+		r := newRig(t, 1)
+		r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: level}})
+		var events []told
+		for i := range keys {
+			key := fmt.Sprintf("a-key-of-some-length-%d", i)
+			events = append(events, told{Key: key, Do: "wake", Deep: int64(state.Hour)}, told{Key: key, Do: "settle", Deep: int64(state.Hour)})
+		}
+		r.tell(events...)
+		r.index[0]++
+		r.cores[0].GoLive(r.index[0])
+		if c, _ := r.restart(); !c.IsGoingLive() || len(c.Partitions()) > 0 {
+			t.Fatalf("IsGoingLive = %t, open partitions %v", c.IsGoingLive(), c.Partitions())
+		}
+		r.now += 400 * state.Day
+		tick := core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}} // a pass precedes each message
+		for more := true; more; {
+			r.apply(0, tick, tick, tick)
+			next := r.cores[0].NextTimer()
+			steps, r.tally.observed, more = append(steps, r.tally.observed), nil, next != 0 && next <= r.now
+			if restarts {
+				r.restart()
+			}
+		}
+		if r.cores[0].IsGoingLive() {
+			t.Error("the clock is still trusted after the leap")
+		}
+		return steps
+	}
+	for _, level := range []uint64{core.FirstLevel, core.Level} {
+		steps := fireAll(level, false)
+		for i, step := range steps {
+			if len(step) > 2500 {
+				t.Errorf("level %d: entry %d fired %d timers", level, i, len(step))
+			}
+		}
+		all := slices.Concat(steps...)
+		if distinct := slices.Compact(slices.Sorted(slices.Values(all))); len(all) != 2*keys || len(distinct) != 2*keys {
+			t.Errorf("level %d: %d timers fired %d times; want %d once each", level, len(distinct), len(all), 2*keys)
+		}
+		if strings.Join(all, " ") != strings.Join(slices.Concat(fireAll(level, true)...), " ") {
+			t.Errorf("level %d: restarts change the order", level)
+		}
+	}
+}
+
+func TestReopenedPartitionNeverGoesBack(t *testing.T) {
+	r := newRig(t, 1)
+	r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}})
+	r.tell(told{Key: "a", N: 1}, told{Key: "a", N: 1})
+	for _, tt := range []struct{ from, want int64 }{{0, 2}, {9, 9}} {
+		r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlClose, Partition: &part}})
+		r.restart()
+		if r.tell(told{Key: "a", N: 1}); r.total("a").N != 2 {
+			t.Error("a range of a closed partition was applied")
+		}
+		r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &part, From: tt.from}})
+		if next, open := r.cores[0].NextOffset(part); !open || next != tt.want {
+			t.Errorf("reopened at %d: NextOffset = %d, %t; want %d", tt.from, next, open, tt.want)
+		}
+	}
+}
