@@ -27,7 +27,7 @@ type TopicKeeper interface {
 }
 
 // ErrTopicInvalid means that a [Topic] is refused as it is.
-var ErrTopicInvalid = errors.New("topic is invalid")
+var ErrTopicInvalid = errors.New("not taken")
 
 // Preparer is a [Decoder] that must fetch something, such as a schema, before it can decode a record.
 // It is safe for concurrent use.
@@ -37,6 +37,9 @@ type Preparer interface {
 	// Prepare fetches what the record needs, or learns that it does not exist. After an error the record has to wait.
 	Prepare(ctx context.Context, r *RawRecord) error
 }
+
+// ErrUnprepared is the error of a [Fetch] whose next record waits for its [Preparer].
+var ErrUnprepared = errors.New("a record can't be decoded yet")
 
 // OffsetFinder is a [Fetcher] that can search by time. Any goroutine may do so.
 type OffsetFinder interface {

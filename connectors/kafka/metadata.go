@@ -45,8 +45,7 @@ func describeTopics(ctx context.Context, adm *kadm.Client, topics []string) ([]c
 		return nil, denial
 	}
 	starts, err := adm.ListStartOffsets(ctx, present...)
-	var some *kadm.ShardErrors // an unreachable broker hides only its own partitions
-	if err != nil && !(errors.As(err, &some) && !some.AllFailed) {
+	if !isAnswered(err) {
 		return nil, fmt.Errorf("list start offsets: %w", err)
 	}
 	infos := make([]connectors.TopicInfo, 0, len(present))
@@ -110,4 +109,10 @@ func parseTopicID(text string) (id [16]byte, ok bool) {
 		return id, false
 	}
 	return [16]byte(b), true
+}
+
+// isAnswered reports whether any broker has answered. An unreachable one hides only its own partitions.
+func isAnswered(err error) bool {
+	some, isPartial := errors.AsType[*kadm.ShardErrors](err)
+	return err == nil || isPartial && !some.AllFailed
 }

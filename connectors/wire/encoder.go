@@ -146,7 +146,7 @@ func (e *Encoder) topicName(alias string) string {
 	if name, ok := e.topics[alias]; ok {
 		return name
 	}
-	return alias
+	return alias[strings.IndexByte(alias, ':')+1:] // an added topic is INPUT:NAME
 }
 
 // writeDeadLetter writes where a message came from and why it could not be applied.

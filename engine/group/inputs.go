@@ -1,6 +1,7 @@
 package group
 
 import (
+	"slices"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -27,12 +28,19 @@ type Input struct {
 	Partition core.Partition
 	ID        connectors.PartitionID
 	Start     int64 // offset at which to open it the first time; may be connectors.UnknownStart
+	Removed   bool  // it is to be closed instead
 }
 
 // setList replaces the inputs. Pending openings are proposed again: they may have been refused
 // while their shard was moving.
 func (s *inputs) setList(list []Input) {
-	s.list, s.started = list, false
+	for _, in := range list {
+		if in.Removed {
+			s.machines.Intake.RemoveSource(in.Partition)
+			s.machines.Proposer.QueueControl(&core.Control{Kind: core.ControlClose, Partition: new(in.Partition)})
+		}
+	}
+	s.list, s.started = slices.DeleteFunc(list, func(in Input) bool { return in.Removed }), false
 	clear(s.opening)
 	s.startSources()
 }
@@ -78,6 +86,7 @@ func (s *inputs) openPartitions(c *core.Core, next map[core.Partition]int64) boo
 			}
 		default:
 			allOpen = false
+			s.machines.Intake.RemoveSource(in.Partition) // it has one if it was added again before it was closed
 			if !s.opening[in.Partition] {
 				s.opening[in.Partition] = true
 				s.machines.Proposer.QueueControl(&core.Control{Kind: core.ControlOpen, Partition: new(in.Partition), From: in.Start})

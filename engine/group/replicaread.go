@@ -128,6 +128,12 @@ func (r *replica) Nodes() (list *core.Members, err error) {
 	return list, err
 }
 
+// Topics returns the applied list of topics.
+func (r *replica) Topics() (list core.Topics, err error) {
+	_, err = r.readState(func(c *core.Core, _ Store) { list = c.Topics() })
+	return list, err
+}
+
 // Shards lists the group's shards with their digests, all at one index.
 func (r *replica) Shards(ctx context.Context) (list []connectors.ShardStatus, err error) {
 	var store Store

@@ -44,6 +44,7 @@ type SeedConfig struct {
 	// last entry that counts. Nil: the state is at Index, of Term.
 	Replay      func(c *core.Core, applied uint64) (index, term uint64, err error)
 	Index, Term uint64
+	GoLive      bool // the state is of the replay clock, and Core of the wall clock
 }
 
 // SeedInfo describes a seed.
@@ -107,6 +108,10 @@ func (s *SeedConfig) writeState(ctx context.Context, store Store, out *SeedInfo)
 		return true
 	})
 	out.Placements = c.Placements()
+	if s.GoLive {
+		c.GoLive(out.Index)
+		out.Index++
+	}
 	c.BeginIncarnation(out.Index, s.Lanes)
 	dir := filepath.Join(s.Dir, seedDir)
 	if err := faultdisk.MkdirAll(dir, 0o700); err != nil {

@@ -2,7 +2,9 @@ package leader
 
 import (
 	"cmp"
+	"errors"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
@@ -81,7 +83,7 @@ func (s *Source) frontier() (at state.Time, unread bool) {
 // probably will, and their backlogs belong together.
 func (in *Intake) renewPatience() {
 	for _, s := range in.sources {
-		if s.wait.ended {
+		if s.wait.ended && !errors.Is(s.failing, connectors.ErrUnprepared) {
 			s.wait = patience{}
 		}
 	}

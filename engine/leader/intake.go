@@ -73,8 +73,8 @@ func (in *Intake) MarkStarted() {
 	in.started = true
 }
 
-// removeSource stops reading a partition.
-func (in *Intake) removeSource(p core.Partition) {
+// RemoveSource stops reading a partition.
+func (in *Intake) RemoveSource(p core.Partition) {
 	if at, found := in.findSource(p); found {
 		in.removed = append(in.removed, Action{Kind: Remove, Partition: in.sources[at].id})
 		in.sources = slices.Delete(in.sources, at, at+1)

@@ -38,7 +38,7 @@ const maxCommandLeap = 7 * state.Day
 func newLogClock(s Start) logClock {
 	c := logClock{last: s.LogTime, tolerance: maxPause}
 	switch {
-	case s.Now == 0, planted.Is("leader: log time follows any clock"):
+	case s.Now == 0, s.GoingLive, planted.Is("leader: log time follows any clock"):
 	case s.Resume != 0:
 		c.tolerance = maxStep
 		c.setDoubt(s.Now - s.Resume)

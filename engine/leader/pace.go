@@ -27,6 +27,7 @@ type pace struct {
 	lanes   *Lanes
 	enabled bool // under the wall clock, with inputs
 	several bool // groups
+	leaps   bool // log time goes to the first record or the present without stopping at timers
 
 	now, present state.Time // the leader's clock, and as far as log time may follow it
 	frontier     frontier
@@ -97,7 +98,9 @@ func (p *Proposer) describePace() PaceAnswer {
 	switch {
 	case p.nextTimer == 0 || p.nextTimer > c.present || !p.holdsLogTime():
 	case p.nextTimer > max(c.intake.limit, c.intake.logTime):
-		a.Timer = p.nextTimer
+		if !c.leaps {
+			a.Timer = p.nextTimer
+		}
 	case c.waitsForTimers():
 		a.Oldest = min(a.Oldest, c.date())
 	}
@@ -175,6 +178,7 @@ func (p *Proposer) holdLogTime(e *core.Entry, reads bool) {
 // noteProposal follows an entry that is proposed, and that may read records or fire timers.
 func (c *pace) noteProposal(e *core.Entry, reads, fires bool) {
 	c.intake.logTime = max(c.intake.logTime, e.Time)
+	c.leaps = c.leaps && !reads && e.Present != 0
 	if reads {
 		c.readAt, c.timerDueSince = c.now, 0
 	}

@@ -97,3 +97,13 @@ func TestEndlessTimersStopNoBacklog(t *testing.T) {
 	}
 	t.Error("the record waits for ever")
 }
+
+// Periodic timers would otherwise repeat through all the time since the replay.
+func TestGoingLiveLeapsToTheFirstRecord(t *testing.T) {
+	const later = 400 * 86400
+	r := newReading(func(_ *Config, s *Start) { s.GoingLive, s.NextTimer, s.Now = true, sec(30), sec(later) }, "sales")
+	r.answer("sales", later, 0, later-3600)
+	if e := r.Proposer.NextEntry(sec(later)); e.Time != sec(later-3600) {
+		t.Errorf("the first entry's time = %v; want the record's", e.Time)
+	}
+}

@@ -68,7 +68,7 @@ func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *P
 		clock: &in.logClock, level: s.Level, founding: cfg.Level, plan: cfg.Plan,
 		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, outgoing: sent,
 	}
-	p.pace = pace{intake: in, lanes: sent, enabled: cfg.Reads && !p.replay, several: cfg.Groups > 1, now: s.Now}
+	p.pace = pace{intake: in, lanes: sent, enabled: cfg.Reads && !p.replay, several: cfg.Groups > 1, now: s.Now, leaps: s.GoingLive}
 	if cfg.Level > s.Level {
 		p.QueueControl(&core.Control{Kind: core.ControlRaise, Level: cfg.Level})
 	}
@@ -145,7 +145,7 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 		p.stampEntry(e, now)
 		p.holdLogTime(e, events > 0)
 	}
-	tick := p.nextTimer != 0 && p.nextTimer <= e.Time && len(p.inFlight) == 0
+	tick := (p.nextTimer != 0 && p.nextTimer <= e.Time || p.pace.leaps && e.Present == 0) && len(p.inFlight) == 0
 	if len(e.Items) == 0 && !p.barrier && !tick && !p.acksDue(now) && !p.keepAliveDue(e, now) {
 		return nil
 	}

@@ -38,7 +38,7 @@ func (t *Leadership) applyShardChanges(changes []core.ShardChange) {
 func (in *Intake) removeShard(s state.Shard) {
 	for i := len(in.sources) - 1; i >= 0 && !planted.Is("leader: sources of a frozen shard go on"); i-- {
 		if p := in.sources[i].partition; core.PartitionShard(p, in.shards) == s {
-			in.removeSource(p)
+			in.RemoveSource(p)
 		}
 	}
 }

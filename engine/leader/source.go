@@ -204,6 +204,9 @@ func (s *Source) handleFetchError(b *Batch) {
 	switch {
 	case errors.Is(b.Err, connectors.ErrTopicChanged):
 		gap.Reason, gap.To, s.recreated = GapRecreated, s.read, true
+	case errors.Is(b.Err, connectors.ErrUnprepared): // the other partitions do not wait for it
+		s.failing, s.wait.ended = b.Err, true
+		return
 	case !errors.Is(b.Err, connectors.ErrOutOfRange):
 		s.failing = b.Err // the fetcher goes on trying
 		return

@@ -75,6 +75,8 @@ func (al *alarms) inputAlarms(sources []group.SourceStatus) (list []connectors.A
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(al.cfg.OnGap == GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
 			a.Code, a.Action = "input_stopped", "records are gone from Kafka: see docs/on-call.md, Gaps"
+		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
+			a.Code, a.Action = "input_stalled", "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
 		case state == "waiting":
 			a.Code, a.Action = "input_stalled", "look at the brokers, their ACLs and the way to them; reading goes on when Kafka is back, do not restart nodes"
 		default:

@@ -178,3 +178,18 @@ func (n *Node) Shards(ctx context.Context) ([]connectors.ShardStatus, error) {
 func (n *Node) ReadActivity() []connectors.Activity {
 	return n.activity.listSteps()
 }
+
+// ListTopics implements [connectors.TopicKeeper].
+func (n *Node) ListTopics(ctx context.Context) ([]connectors.Topic, error) {
+	return n.topicEditor.listTopics(ctx)
+}
+
+// PutTopic implements [connectors.TopicKeeper].
+func (n *Node) PutTopic(ctx context.Context, t connectors.Topic) (connectors.Topic, error) {
+	return n.topicEditor.putTopic(ctx, t)
+}
+
+// RemoveTopic implements [connectors.TopicKeeper].
+func (n *Node) RemoveTopic(ctx context.Context, name string) error {
+	return n.topicEditor.removeTopic(ctx, name)
+}

@@ -83,6 +83,7 @@ type Config struct {
 
 	Plan   *topology.Plan
 	Topics map[string]string // alias → Kafka's name, for every topic of the plan
+	Starts map[string]string // alias → where an input begins; see [connectors.ParseStart]
 	Codec  state.Codec
 
 	// OpenStore opens (or makes) a group's state in a directory.
@@ -94,6 +95,8 @@ type Config struct {
 	NewSink func(o SinkOptions) (connectors.Sink, error)
 	Decoder connectors.Decoder
 	Encoder connectors.Encoder
+	// NewDecoder makes the decoder of a topic that has a mapping. It does no I/O.
+	NewDecoder func(t connectors.Topic) (connectors.Decoder, error)
 
 	Log     *slog.Logger      // default: slog.Default()
 	Metrics *metrics.Registry // default: a new one
@@ -303,6 +306,9 @@ func (c Config) validateParts() []error {
 		if !slices.ContainsFunc(c.Plan.Topics, func(t topology.Topic) bool { return t.Alias == alias }) {
 			faults = append(faults, fmt.Errorf("topic %s is not in the topology", alias))
 		}
+	}
+	if err := CheckStarts(c.Plan, c.Starts); err != nil {
+		faults = append(faults, err)
 	}
 	return faults
 }

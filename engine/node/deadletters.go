@@ -20,6 +20,7 @@ type deadLetters struct {
 	placements  *placements
 	replicas    *replicas
 	router      *router
+	topics      *topics
 	sideFetcher *sideFetcher
 }
 
@@ -134,17 +135,27 @@ func (dl *deadLetters) serveRedrive(ctx context.Context, q *idRequest) (*replyAn
 }
 
 func (dl *deadLetters) rereadEvent(ctx context.Context, d *operators.DeadLetter) (*operators.Event, error) {
-	at := connectors.PartitionID{Topic: dl.cfg.Topics[d.Cause.Topic], TopicID: d.TopicID, Partition: int32(d.Cause.Partition)}
+	at := connectors.PartitionID{Topic: dl.cfg.kafkaName(d.Cause.Topic), TopicID: d.TopicID, Partition: int32(d.Cause.Partition)}
+	if err := dl.topics.adoptNewestList(ctx); err != nil {
+		return nil, err
+	}
+	topic := dl.topics.table.Load().findTopic(at.Topic)
+	if topic == nil { // it was removed
+		return nil, connectors.ErrTopicChanged
+	}
 	var record connectors.RawRecord
 	err := dl.sideFetcher.withFetcher(func(f connectors.Fetcher) (err error) {
 		record, err = f.ReadOne(ctx, at, d.Cause.Offset)
 		return err
 	})
+	if record.Partition = at.Partition; err == nil {
+		err = topic.prepareRecord(ctx, &record)
+	}
 	if err != nil {
 		return nil, err
 	}
 	var events []operators.Event
-	dl.cfg.Decoder.Decode(d.Cause.Topic, &record, func(e operators.Event) {
+	topic.decoder.Decode(d.Cause.Topic, &record, func(e operators.Event) {
 		e.Offset = record.Offset
 		events = append(events, e)
 	})

@@ -112,6 +112,9 @@ func settingsOf(cfg *Config) settings {
 		if name := cfg.Topics[t.Alias]; !t.Optional || name != cfg.Plan.Name+"."+t.Alias {
 			s.Topics = append(s.Topics, t.Alias+"="+name)
 		}
+		if start := cfg.Starts[t.Alias]; start != "" {
+			s.Topics = append(s.Topics, "start."+t.Alias+"="+start)
+		}
 	}
 	slices.Sort(s.Topics)
 	return s

@@ -26,20 +26,30 @@ type inputs struct {
 	peers       *peers
 	router      *router
 	kafka       *kafkaHealth
+	topics      *topics
 	poller      *poller
 	sideFetcher *sideFetcher
 
-	mu          sync.Mutex                      // guards what follows; taken before the locks of slots, groups and kafkaHealth
-	described   bool                            // the topics have been looked up
-	topics      map[string]connectors.TopicInfo // by alias
-	missing     []string                        // Kafka names of topics that don't exist
-	denied      []string                        // Kafka names of topics without any right
-	recreated   map[string]bool                 // aliases of topics that were deleted and created again
-	groupsFault string                          // why the other groups' open topics are not known
+	mu          sync.Mutex // guards what follows; taken before the locks of slots, groups and kafkaHealth
+	described   bool       // the topics have been looked up
+	infos       map[topicStart]connectors.TopicInfo
+	missing     []string        // Kafka names of topics that don't exist
+	denied      []string        // Kafka names of topics without any right
+	recreated   map[string]bool // aliases of topics that were deleted and created again
+	groupsFault string          // why the other groups' open topics are not known
 	// By group, the id of the leadership that
 	assigned  []uint64 // has its list of partitions (plus its count of shard changes),
 	firstRead []uint64 // has read the first topics,
 	opened    []uint64 // may read the rest.
+}
+
+// topicStart names what was looked up: a topic that is added again may start elsewhere.
+type topicStart struct{ alias, from string }
+
+// findInfo returns what Kafka has said of a topic. The caller holds mu.
+func (in *inputs) findInfo(t *inputTopic) (info connectors.TopicInfo, exists bool) {
+	info, exists = in.infos[topicStart{t.alias, t.From}]
+	return info, exists
 }
 
 const (
@@ -70,10 +80,15 @@ func (in *inputs) run(ctx context.Context) error {
 // watchTopics keeps the groups' lists of partitions current until ctx ends.
 func (in *inputs) watchTopics(ctx context.Context, f connectors.Fetcher) {
 	var last time.Time
+	var table *topicTable
 	for ctx.Err() == nil {
 		change := in.changes.nextChange()
+		_ = in.topics.adoptLocalList() // only a leader must know the list, and it asks again
+		if current := in.topics.table.Load(); current != table {
+			table, last = current, time.Time{}
+		}
 		if time.Since(last) >= describeEvery {
-			err := in.describeTopics(ctx, f)
+			err := in.describeTopics(ctx, f, table)
 			if ctx.Err() != nil {
 				return
 			}
@@ -91,31 +106,32 @@ func (in *inputs) watchTopics(ctx context.Context, f connectors.Fetcher) {
 	}
 }
 
-func (in *inputs) describeTopics(ctx context.Context, f connectors.Fetcher) error {
+func (in *inputs) describeTopics(ctx context.Context, f connectors.Fetcher, table *topicTable) error {
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()
 	var names []string
-	for _, alias := range in.cfg.inputAliases() {
-		names = append(names, in.cfg.Topics[alias])
+	for _, t := range table.list {
+		names = append(names, t.Name)
 	}
 	infos, err := f.Describe(ctx, names)
 	denied, err := connectors.SplitDenied(err)
 	if err != nil {
 		return err
 	}
-	topics, aliases := map[string]connectors.TopicInfo{}, in.cfg.inputAliasesByName()
-	for _, info := range infos {
-		topics[aliases[info.Name]] = info
-	}
-	var missing []string
-	for _, alias := range in.cfg.inputAliases() {
-		if _, ok := topics[alias]; !ok && !slices.Contains(denied, in.cfg.Topics[alias]) {
-			missing = append(missing, in.cfg.Topics[alias])
+	topics, missing := map[topicStart]connectors.TopicInfo{}, []string(nil)
+	for _, t := range table.list {
+		if i := slices.IndexFunc(infos, func(info connectors.TopicInfo) bool { return info.Name == t.Name }); i >= 0 {
+			if err := in.applyStart(ctx, f, t, &infos[i]); err != nil {
+				return fmt.Errorf("start of topic %s: %w", t.Name, err)
+			}
+			topics[topicStart{t.alias, t.From}] = infos[i]
+		} else if !slices.Contains(denied, t.Name) {
+			missing = append(missing, t.Name)
 		}
 	}
 	in.mu.Lock()
 	changed := !slices.Equal(in.missing, missing)
-	in.topics, in.missing, in.denied, in.described = topics, missing, denied, true
+	in.infos, in.missing, in.denied, in.described = topics, missing, denied, true
 	clear(in.recreated)
 	in.assigned = make([]uint64, in.cfg.Groups) // lists may have grown
 	in.mu.Unlock()
@@ -191,14 +207,23 @@ func (in *inputs) assignToGroup(ctx context.Context, id int, g *group.Group, lea
 	if !changed {
 		return true
 	}
-	list, complete := in.choosePartitions(ctx, id, g)
-	if complete || len(in.cfg.Plan.Ordered) == 0 { // windows would close without the missing partitions
-		g.SetInputs(list)
-	}
+	complete := in.setPartitions(ctx, id, g)
 	if !complete {
 		in.mu.Lock()
 		in.assigned[id] = 0
 		in.mu.Unlock()
+	}
+	return complete
+}
+
+func (in *inputs) setPartitions(ctx context.Context, id int, g *group.Group) (complete bool) {
+	if err := in.topics.adoptNewestList(ctx); err != nil {
+		in.setGroupsFault(err)
+		return false
+	}
+	list, complete := in.choosePartitions(ctx, id, g)
+	if complete || len(in.cfg.Plan.Ordered) == 0 { // windows would close without the missing partitions
+		g.SetInputs(list)
 	}
 	return complete
 }
@@ -247,9 +272,9 @@ func (in *inputs) hasReadFirstTopics(id int, g *group.Group) bool {
 // missing topic it may hold records, and a decision made without them can't be taken back. Once a
 // first topic is open, its sources decide how long to wait. The caller holds mu.
 func (in *inputs) findBlockingDenial() string {
-	for _, t := range in.cfg.Plan.Topics {
-		if name := in.cfg.Topics[t.Alias]; slices.Contains(in.denied, name) && (in.cfg.Clock == ClockReplay || t.First && !in.isOpen(t.Alias)) {
-			return name
+	for _, t := range in.topics.table.Load().list {
+		if slices.Contains(in.denied, t.Name) && (in.cfg.Clock == ClockReplay || in.cfg.isReadFirst(t.alias) && !in.isOpen(t.alias)) {
+			return t.Name
 		}
 	}
 	return ""

@@ -18,7 +18,7 @@ func (in *inputs) describeInputs(groups []group.Status) (list []connectors.Input
 			state = "read by " + s.Leader
 		}
 		for _, p := range s.Partitions {
-			status := connectors.InputStatus{Topic: p.Partition.Topic, Name: in.cfg.Topics[p.Partition.Topic],
+			status := connectors.InputStatus{Topic: p.Partition.Topic, Name: in.cfg.kafkaName(p.Partition.Topic),
 				Partition: int32(p.Partition.Partition), Next: p.Next, End: -1, Events: p.Events, State: state, TopicID: p.Partition.TopicID}
 			if p.Gap != "" {
 				status.State += ", after a gap " + p.Gap
@@ -56,14 +56,17 @@ func (in *inputs) describeUnread(open map[core.Partition]int) (list []connectors
 	const wholeTopic = -1
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for _, alias := range in.cfg.inputAliases() {
-		name, info := in.cfg.Topics[alias], in.topics[alias]
+	for _, t := range in.topics.table.Load().list {
+		name, alias := t.Name, t.alias
+		info, _ := in.findInfo(t)
 		add := func(partition int, state string) {
 			list = append(list, connectors.InputStatus{Topic: alias, Name: name, Partition: int32(partition), End: -1, State: state})
 		}
 		for p, start := range info.Starts {
 			if _, read := open[core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(p)}]; start == connectors.UnknownStart && !read {
 				add(p, "waiting: the partition has no leader in Kafka")
+			} else if start == startAhead && !read {
+				add(p, "waiting: its start has not come yet")
 			}
 		}
 		switch {

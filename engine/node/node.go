@@ -36,6 +36,7 @@ type Node struct {
 
 	// Reading Kafka.
 	kafka       *kafkaHealth
+	topics      *topics
 	poller      *poller
 	sideFetcher *sideFetcher
 	inputs      *inputs
@@ -63,6 +64,7 @@ type Node struct {
 	deadLetters *deadLetters
 	snapshots   *snapshots
 	repairer    *repairer
+	topicEditor *topicEditor
 	erasures    *erasures
 	alarms      *alarms
 	reporter    *reporter
@@ -121,12 +123,14 @@ func newNode(config Config, dir *directory) *Node {
 	n.index = index.New(index.Config{Plan: cfg.Plan, Shards: cfg.Shards, MaxBytes: cfg.IndexMemory, OpenView: n.views.openView, Applied: n.views.sumApplied, Log: cfg.Log})
 
 	n.kafka = &kafkaHealth{cfg: cfg, changes: n.changes}
+	n.topics = newTopics(cfg, n.changes, n.replicas, n.router)
 	n.poller = &poller{cfg: cfg, placements: n.placements, replicas: n.replicas, kafka: n.kafka,
-		aliases: cfg.inputAliasesByName(), readers: map[connectors.PartitionID]uint64{},
+		topics: n.topics, readers: map[connectors.PartitionID]uint64{},
+		paused: map[connectors.PartitionID]bool{}, preparing: map[connectors.PartitionID]*preparation{},
 		failing: map[connectors.PartitionID]bool{}, routes: map[connectors.PartitionID]route{}}
 	n.sideFetcher = &sideFetcher{cfg: cfg, replicas: n.replicas, kafka: n.kafka}
 	n.inputs = &inputs{cfg: cfg, changes: n.changes, replicas: n.replicas, peers: n.peers, router: n.router,
-		kafka: n.kafka, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},
+		kafka: n.kafka, topics: n.topics, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},
 		assigned: make([]uint64, cfg.Groups), firstRead: make([]uint64, cfg.Groups), opened: make([]uint64, cfg.Groups)}
 
 	n.readiness = &readiness{changes: n.changes, gate: n.gate, replicas: n.replicas, peers: n.peers,
@@ -158,10 +162,12 @@ func newNode(config Config, dir *directory) *Node {
 
 	n.requests = &requests{cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router}
 	n.deadLetters = &deadLetters{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router,
-		sideFetcher: n.sideFetcher}
+		topics: n.topics, sideFetcher: n.sideFetcher}
 	n.snapshots = &snapshots{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
 		router: n.router}
 	n.repairer = &repairer{cfg: cfg, replicas: n.replicas, router: n.router}
+	n.topicEditor = &topicEditor{cfg: cfg, replicas: n.replicas, router: n.router, requests: n.requests, topics: n.topics,
+		sideFetcher: n.sideFetcher, inputs: n.inputs}
 	n.erasures = &erasures{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, transport: n.transport}
 	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
 	n.activity = &activity{cfg: cfg, replicas: n.replicas, readiness: n.readiness}

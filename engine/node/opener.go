@@ -54,10 +54,6 @@ func (o *opener) openGroup(s *slot) error {
 
 func (o *opener) groupConfig(s *slot) group.Config {
 	cfg, id := o.cfg, s.id
-	first := map[string]bool{}
-	for _, t := range cfg.Plan.Topics {
-		first[t.Alias] = t.First
-	}
 	identity := o.dir.identity()
 	var founders []string // set only if this replica is one of them
 	if r := identity.Replicas[id]; r.Generation == foundingGeneration && (!r.Made || len(identity.Members) == 1) {
@@ -79,7 +75,7 @@ func (o *opener) groupConfig(s *slot) group.Config {
 		NewSink: func() (connectors.Sink, error) {
 			return cfg.NewSink(SinkOptions{Cluster: cfg.Cluster, Origin: identity.origin(), Incarnation: identity.Incarnation, Group: id, Groups: cfg.Groups})
 		},
-		Encoder: cfg.Encoder, Gap: leader.GapPolicy(cfg.OnGap), First: func(alias string) bool { return first[alias] },
+		Encoder: cfg.Encoder, Gap: leader.GapPolicy(cfg.OnGap), First: cfg.isReadFirst,
 		Reads: cfg.hasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
 		SnapshotBytes: cfg.SnapshotBytes,
 		Port:          o.transport.port, Records: o.watchers.publishRecords, Placed: o.placements.mergeNewer, Changed: o.changes.notifyAll,

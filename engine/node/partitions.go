@@ -41,24 +41,31 @@ func (in *inputs) choosePartitions(ctx context.Context, id int, g *group.Group) 
 func (in *inputs) listPartitions(id int, g *group.Group, open topicIDs, all bool) (list []group.Input, complete bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	stop := in.cfg.OnGap == GapStop
+	stop, table, isOpen := in.cfg.OnGap == GapStop, in.topics.table.Load(), map[core.Partition]bool{}
 	for _, p := range g.Partitions() {
-		at := p.Partition
-		if info, ok := in.topics[at.Topic]; (!ok || info.TopicID != at.TopicID) && (stop || !p.Idle) {
+		at, t := p.Partition, table.findAlias(p.Partition.Topic)
+		var info connectors.TopicInfo
+		if isOpen[at] = true; t != nil {
+			info, _ = in.findInfo(t)
+		}
+		if _, added := core.SplitAlias(at.Topic); t == nil && added != "" {
+			list = append(list, group.Input{Partition: at, Removed: true})
+		} else if info.TopicID != at.TopicID && (stop || !p.Idle) {
 			list = append(list, in.newInput(at, 0))
 		}
 	}
 	complete = true
-	for _, alias := range in.cfg.inputAliases() {
-		info, ok := in.topics[alias]
+	for _, t := range table.list {
+		alias := t.alias
+		info, ok := in.findInfo(t)
 		if !ok {
 			continue
 		}
 		var own []group.Input
 		for n := range info.Partitions {
 			p := core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(n)}
-			if in.poller.placements.groupOf(core.PartitionShard(p, in.cfg.Shards)) == id {
-				own = append(own, in.newInput(p, info.Starts[n]))
+			if in.poller.placements.groupOf(core.PartitionShard(p, in.cfg.Shards)) == id && (isOpen[p] || info.Starts[n] != startAhead) {
+				own = append(own, in.newInput(p, max(info.Starts[n], connectors.UnknownStart)))
 			}
 		}
 		switch first := stop && !open[alias][info.TopicID]; {
@@ -150,33 +157,6 @@ func (in *inputs) serveOpenTopics(ctx context.Context, q *groupRequest) (*opened
 		}
 		return nil
 	})
-}
-
-// hasInputs reports whether there is anything to read from Kafka.
-func (c *Config) hasInputs() bool { return c.NewFetcher != nil && len(c.inputAliases()) > 0 }
-
-// inputAliases returns the aliases of the input topics, in the plan's order.
-func (c *Config) inputAliases() (aliases []string) {
-	for _, t := range c.Plan.Topics {
-		if t.Input {
-			aliases = append(aliases, t.Alias)
-		}
-	}
-	return aliases
-}
-
-// inputAliasesByName maps the Kafka names of the input topics to their aliases.
-func (c *Config) inputAliasesByName() map[string]string {
-	aliases := map[string]string{}
-	for _, alias := range c.inputAliases() {
-		aliases[c.Topics[alias]] = alias
-	}
-	return aliases
-}
-
-// kafkaPartition translates the log's name of a partition to Kafka's.
-func (c *Config) kafkaPartition(p core.Partition) connectors.PartitionID {
-	return connectors.PartitionID{Topic: c.Topics[p.Topic], TopicID: p.TopicID, Partition: int32(p.Partition)}
 }
 
 // openedAnswer lists a group's open topics, and the shards that it knows to have moved.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -23,11 +24,12 @@ type poller struct {
 	placements *placements
 	replicas   *replicas
 	kafka      *kafkaHealth
-	aliases    map[string]string // by Kafka's topic name; read-only
+	topics     *topics
 
-	mu      sync.Mutex // guards actions and wake
-	actions []fetchAction
-	wake    context.CancelFunc // interrupts the current poll
+	mu       sync.Mutex // guards what follows
+	actions  []fetchAction
+	prepared []prepareResult
+	wake     context.CancelFunc // interrupts the current poll
 
 	// Used only by run's goroutine.
 	readers map[connectors.PartitionID]uint64 // the leadership that reads each partition
@@ -35,11 +37,17 @@ type poller struct {
 	routes  map[connectors.PartitionID]route  // of the partitions that were assigned
 	fed     []*group.Group                    // by the current poll
 	pollCtx context.Context                   // of all polls until one is interrupted
+	routed  *topicTable                       // that routes follow from
+
+	// The same, for poller_prepare.go.
+	paused    map[connectors.PartitionID]bool // by their readers
+	preparing map[connectors.PartitionID]*preparation
+	preparers sync.WaitGroup
 }
 
 // route says where a partition's records go.
 type route struct {
-	alias string
+	*inputTopic
 	shard state.Shard
 }
 
@@ -66,12 +74,14 @@ func (po *poller) enqueueActions(group int, leadership uint64, actions []leader.
 }
 
 func (po *poller) run(ctx context.Context, f connectors.Fetcher) {
+	defer po.preparers.Wait()
 	recycler, _ := f.(connectors.Recycler)
 	for ctx.Err() == nil {
 		fetches, err := po.pollOnce(ctx, f)
 		for i := range fetches {
-			if po.deliverFetch(&fetches[i]); recycler != nil {
-				recycler.RecycleRecords(fetches[i].Records)
+			records := fetches[i].Records
+			if po.deliverFetch(ctx, f, &fetches[i]); recycler != nil {
+				recycler.RecycleRecords(records)
 			}
 		}
 		for _, g := range po.fed {
@@ -88,14 +98,17 @@ func (po *poller) run(ctx context.Context, f connectors.Fetcher) {
 // pollOnce applies the queued actions, then polls until records or new actions arrive.
 func (po *poller) pollOnce(ctx context.Context, f connectors.Fetcher) ([]connectors.Fetch, error) {
 	po.mu.Lock()
-	actions := po.actions
-	po.actions = nil
+	actions, prepared := po.actions, po.prepared
+	po.actions, po.prepared = nil, nil
 	if po.pollCtx == nil || po.pollCtx.Err() != nil {
 		po.pollCtx, po.wake = context.WithCancel(ctx)
 	}
 	po.mu.Unlock()
 	for i := range actions {
 		po.applyAction(f, &actions[i])
+	}
+	if failed := po.resumePrepared(f, prepared); failed != nil {
+		return failed, nil
 	}
 	fetches, err := f.Poll(po.pollCtx)
 	if err != nil && po.pollCtx.Err() != nil {
@@ -110,32 +123,40 @@ func (po *poller) applyAction(f connectors.Fetcher, action *fetchAction) {
 		if to, known := po.findRoute(p); known && po.placements.groupOf(to.shard) != action.group {
 			return // the group does not know yet that the shard has left
 		}
-		po.readers[p] = action.leadership
+		po.readers[p], po.paused[p] = action.leadership, false
+		po.endPreparation(p)
 		f.Assign(p, action.Offset)
 		return
 	}
 	if po.readers[p] != action.leadership {
 		return
 	}
-	switch action.Kind {
+	switch po.paused[p] = action.Kind == leader.Pause; action.Kind {
 	case leader.Pause:
 		f.Pause(p)
 	case leader.Resume:
 		f.Resume(p)
 	case leader.Remove:
 		delete(po.readers, p)
+		delete(po.paused, p)
+		po.endPreparation(p)
 		f.Remove(p)
 	}
 }
 
-func (po *poller) deliverFetch(f *connectors.Fetch) {
+func (po *poller) deliverFetch(ctx context.Context, fetcher connectors.Fetcher, f *connectors.Fetch) {
 	to, ok := po.findRoute(f.Partition)
 	if !ok {
 		return
 	}
-	po.trackFailures(f)
+	if po.preparing[f.Partition] != nil && f.Err == nil { // it was fetched before the wait began
+		return
+	}
+	if po.trackFailures(f); to.Mapping != "" {
+		po.cutUnprepared(ctx, fetcher, to.decoder, f)
+	}
 	if g := po.replicas.group(po.placements.groupOf(to.shard)); g != nil {
-		if g.HandleFetch(po.cfg.Decoder, to.alias, f); !slices.Contains(po.fed, g) {
+		if g.HandleFetch(to.decoder, to.alias, f); !slices.Contains(po.fed, g) {
 			po.fed = append(po.fed, g)
 		}
 	}
@@ -145,6 +166,7 @@ func (po *poller) deliverFetch(f *connectors.Fetch) {
 // the group.
 func (po *poller) trackFailures(f *connectors.Fetch) {
 	switch {
+	case errors.Is(f.Err, connectors.ErrUnprepared): // Kafka is well; an alarm tells of it
 	case f.Err != nil && !f.Final():
 		po.failing[f.Partition] = true
 		po.kafka.logOutage(f.Err)
@@ -157,10 +179,15 @@ func (po *poller) trackFailures(f *connectors.Fetch) {
 
 // findRoute translates Kafka's name of a partition to the log's.
 func (po *poller) findRoute(id connectors.PartitionID) (to route, known bool) {
+	if table := po.topics.table.Load(); table != po.routed {
+		po.routed = table
+		clear(po.routes)
+	}
 	if to, known = po.routes[id]; known {
 		return to, true
 	}
-	if to.alias, known = po.aliases[id.Topic]; known {
+	to.inputTopic = po.routed.findTopic(id.Topic)
+	if known = to.inputTopic != nil; known {
 		to.shard = core.PartitionShard(core.Partition{Topic: to.alias, TopicID: id.TopicID, Partition: int64(id.Partition)}, po.cfg.Shards)
 		po.routes[id] = to
 	}

@@ -38,6 +38,9 @@ const (
 	callPace         = "pace"
 	callMembers      = "members"
 	callOpened       = "opened"
+	callTopics       = "topics"
+	callSetTopics    = "set_topics"
+	callUseTopics    = "use_topics"
 	callRaise        = "raise"
 	callErasures     = "erasures"
 	callRepair       = "repair_progress"
@@ -77,6 +80,9 @@ func (n *Node) newHandlers() map[string]handler {
 		callAdvance:      newHandler(n.merger.serveAdvance),
 		callPace:         newHandler(n.pacer.servePace),
 		callOpened:       newHandler(n.inputs.serveOpenTopics),
+		callTopics:       newHandler(n.topics.serveList),
+		callSetTopics:    newHandler(n.topicEditor.serveSetList),
+		callUseTopics:    newHandler(withEmptyAnswer(n.topicEditor.serveUseList)),
 		callRaise:        newHandler(withEmptyAnswer(n.upgrader.serveRaise)),
 		callSkip:         newHandler(withEmptyAnswer(n.repairer.serveSkip)),
 		callRepair:       newHandler(n.repairer.serveRepairProgress),

@@ -42,9 +42,13 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	id.Incarnation, id.Snapshot = r.Incarnation, r.Snapshot
 	id.restoreOrigin(r.Origin)
 	for g, p := range r.Parts {
-		if _, err := cfg.makeSeed(ctx, partial, g, func(to string) error { return r.Extract(g, to) }, &group.SeedConfig{
-			Core: cfg.coreConfig(g, r.Incarnation), Lanes: core.LanesContinue, Index: p.Index, Term: p.Term}); err != nil {
+		seed, err := cfg.makeSeed(ctx, partial, g, func(to string) error { return r.Extract(g, to) }, &group.SeedConfig{
+			Core: cfg.coreConfig(g, r.Incarnation), Lanes: core.LanesContinue, Index: p.Index, Term: p.Term, GoLive: r.GoLive})
+		if err != nil {
 			return errors.Join(err, makeEmptyDir(partial))
+		}
+		if r.GoLive && seed.OutboxRecords > 0 {
+			cfg.Log.Warn("the live cluster will deliver records from before the snapshot; to avoid that, save another when the outbox is empty", "group", g, "records", seed.OutboxRecords)
 		}
 	}
 	if err := writeIdentity(filepath.Join(partial, identityFile), id); err != nil {
@@ -63,6 +67,7 @@ type RestoreOptions struct {
 	Origin      string // of the cluster that was saved, if it has one
 	MaxLevel    uint64 // a state of a higher feature level is a [core.UnknownLevel]. 0: this build's
 	Parts       []RestorePart
+	GoLive      bool // the snapshot is of the replay clock, and the configuration of the wall clock
 	// Extract copies the files of a group's state into an empty directory.
 	Extract func(group int, to string) error
 }

@@ -97,11 +97,11 @@ func restoreNode(t testing.TB, cfg Config, dir string) {
 	}
 	cfg = cfg.WithDefaults()
 	incarnation, err := m.CheckTarget(backup.Target{Cluster: cfg.Cluster, Topology: cfg.Plan.Name, FeatureLevel: core.Level, Shards: cfg.Shards,
-		Groups: cfg.Groups, Clock: cfg.Clock, Lateness: cfg.Lateness, Fingerprint: cfg.Fingerprint})
+		Groups: cfg.Groups, Clock: m.Clock, Lateness: cfg.Lateness, Fingerprint: cfg.Fingerprint})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := RestoreOptions{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin,
+	r := RestoreOptions{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin, GoLive: m.Clock != cfg.Clock,
 		Extract: func(g int, to string) error { return backup.ExtractGroup(t.Context(), dir, m.Groups[g], to) }}
 	for _, g := range m.Groups {
 		r.Parts = append(r.Parts, RestorePart{Index: g.Index, Term: g.Term})

@@ -1,0 +1,120 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// This file finds the offsets at which [inputs] opens a topic's partitions.
+
+// startAhead is the start of a partition whose time or offset has not come yet.
+const startAhead = -2
+
+// applyStart replaces a topic's first offsets with those at which it was told to start.
+func (in *inputs) applyStart(ctx context.Context, f connectors.Fetcher, t *inputTopic, info *connectors.TopicInfo) error {
+	start, err := connectors.ParseStart(t.From)
+	if err != nil || start.Time == 0 && start.Offsets == nil {
+		return err
+	}
+	if start.Time > state.TimeOf(in.cfg.wallClock()) || in.countOpen(t.alias, info.TopicID) == len(info.Starts) {
+		info.Starts = slices.Repeat([]int64{startAhead}, len(info.Starts)) // an open partition needs none
+		return nil
+	}
+	found, err := findOffsets(ctx, f, t.Name, start.Time)
+	for n := range info.Partitions {
+		wanted, listed := start.Offsets[n]
+		switch offset, known := found[n]; {
+		case !known:
+			info.Starts[n] = connectors.UnknownStart
+		case start.Time != 0:
+			info.Starts[n] = offset
+		case wanted > offset:
+			info.Starts[n] = startAhead
+		case listed:
+			info.Starts[n] = wanted // if that is gone, there is a gap
+		}
+	}
+	return err
+}
+
+func (in *inputs) countOpen(alias, id string) int {
+	open := map[core.Partition]bool{}
+	for _, g := range in.replicas.all() {
+		for _, p := range g.Partitions() {
+			if p.Partition.Topic == alias && p.Partition.TopicID == id {
+				open[p.Partition] = true
+			}
+		}
+	}
+	return len(open)
+}
+
+// findOffsets returns the partitions' offsets at a time or, for 0, their ends.
+func findOffsets(ctx context.Context, f connectors.Fetcher, name string, from state.Time) (map[int32]int64, error) {
+	finder, ok := f.(connectors.OffsetFinder)
+	if !ok {
+		return nil, errors.New("this node's inputs can start only at their first records")
+	}
+	if from == 0 {
+		from = state.TimeOf(time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC))
+	}
+	return finder.FindOffsets(ctx, name, from)
+}
+
+// fixOffsets returns the offsets that a start without a time stands for now. It refuses those that the topic doesn't have.
+func fixOffsets(ctx context.Context, f connectors.Fetcher, name string, start connectors.Start) (map[int32]int64, error) {
+	infos, err := f.Describe(ctx, []string{name})
+	if err != nil {
+		return nil, err
+	}
+	if len(infos) == 0 {
+		return nil, refuseTopic("it does not exist in Kafka; only with the start earliest or a time can it be created later")
+	}
+	firsts := infos[0].Starts
+	ends, err := findOffsets(ctx, f, name, 0)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(ends) != len(firsts):
+		return nil, fmt.Errorf("%w: a partition has no leader in Kafka", connectors.ErrUnavailable)
+	case start.Latest:
+		return ends, nil
+	case len(start.Offsets) > len(ends):
+		return nil, refuseTopic("start: the topic has only %d partitions", len(ends))
+	}
+	offsets := map[int32]int64{}
+	for n := range int32(len(ends)) {
+		offset, listed := start.Offsets[n]
+		if start.Offsets == nil {
+			offset, listed = start.Offset, true
+		}
+		if offsets[n] = offset; !listed || offset < firsts[n] || offset > ends[n] {
+			return nil, refuseTopic("start: partition %d needs an offset from %d to %d", n, firsts[n], ends[n])
+		}
+	}
+	return offsets, nil
+}
+
+// CheckStarts refuses the starts of a configuration that would depend on when they are looked up.
+func CheckStarts(plan *topology.Plan, starts map[string]string) error {
+	var faults []error
+	for _, t := range plan.Topics {
+		switch start, err := connectors.ParseStart(starts[t.Alias]); {
+		case err != nil:
+			faults = append(faults, fmt.Errorf("start.%s: %w", t.Alias, err))
+		case starts[t.Alias] != "" && !t.Input:
+			faults = append(faults, fmt.Errorf("start.%s: that topic is not read", t.Alias))
+		case start.Latest || start.Offset != 0:
+			faults = append(faults, fmt.Errorf("start.%s: give a time, or offsets by partition such as 0:120,1:98", t.Alias))
+		}
+	}
+	return errors.Join(faults...)
+}

@@ -1,0 +1,214 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/internal/feature"
+)
+
+// topicEditor checks and makes an administrator's changes to the list of [topics]. It has no state, and
+// each change may be repeated.
+type topicEditor struct {
+	cfg         *Config
+	replicas    *replicas
+	router      *router
+	requests    *requests
+	topics      *topics
+	sideFetcher *sideFetcher
+	inputs      *inputs
+}
+
+// maxTopicListBytes keeps the list within one entry.
+const maxTopicListBytes = 256 << 10
+
+var topicNamePattern = regexp.MustCompile(`^[.]*[A-Za-z0-9_-][A-Za-z0-9._-]*$`)
+
+func refuseTopic(format string, args ...any) error {
+	return fmt.Errorf("%w: %w", connectors.ErrTopicInvalid, fmt.Errorf(format, args...))
+}
+
+func (te *topicEditor) listTopics(ctx context.Context) (shown []connectors.Topic, err error) {
+	list, err := te.topics.fetchList(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range list.List {
+		shown = append(shown, showTopic(t))
+	}
+	return shown, nil
+}
+
+func (te *topicEditor) putTopic(ctx context.Context, asked connectors.Topic) (connectors.Topic, error) {
+	t := core.Topic{Name: asked.Name, Input: asked.Input, Start: asked.Start, Mapping: asked.Mapping, Version: 1}
+	if err := te.checkTopic(t); err != nil {
+		return asked, err
+	}
+	err := te.editList(ctx, t.Name, func(old *core.Topic) (*core.Topic, error) {
+		switch {
+		case old == nil:
+			return &t, te.fixStart(ctx, &t)
+		case old.Input != t.Input:
+			return nil, refuseTopic("it feeds the input %s: remove it first", old.Input)
+		case t.Start != "" && t.Start != old.Start:
+			return nil, refuseTopic("it has the start %q: to skip ahead, remove it first; reading never goes back", old.Start)
+		}
+		if t = *old; t.Mapping != asked.Mapping {
+			t.Mapping, t.Version = asked.Mapping, old.Version+1
+		}
+		return &t, nil
+	})
+	return showTopic(t), err
+}
+
+func (te *topicEditor) checkTopic(t core.Topic) error {
+	if !topicNamePattern.MatchString(t.Name) || len(t.Name) > 249 {
+		return refuseTopic("%q is not a name of 1 to 249 letters, digits, dots, dashes or underscores", t.Name)
+	}
+	var inputs []string
+	for _, own := range te.cfg.Plan.Topics {
+		if own.Input {
+			inputs = append(inputs, own.Alias)
+		}
+		switch {
+		case te.cfg.Topics[own.Alias] != t.Name:
+		case own.Alias != t.Input:
+			return refuseTopic("the nodes' configuration has it as topics.%s", own.Alias)
+		case t.Start != "":
+			return refuseTopic("leave start out: a topic of the nodes' configuration starts as their key start.%s says", own.Alias)
+		}
+	}
+	if !slices.Contains(inputs, t.Input) {
+		return refuseTopic("input: %q is not one of %s", t.Input, strings.Join(inputs, ", "))
+	}
+	if _, err := te.cfg.newDecoder(t); err != nil {
+		return refuseTopic("%w", err)
+	}
+	return nil
+}
+
+// fixStart completes a new topic with a start that means the same whenever it is looked up.
+func (te *topicEditor) fixStart(ctx context.Context, t *core.Topic) error {
+	start, err := connectors.ParseStart(t.Start)
+	switch {
+	case te.cfg.Topics[t.Input] == t.Name:
+		return nil
+	case err != nil:
+		return refuseTopic("start: %w", err)
+	case t.Start == "" && !te.cfg.isReadFirst(t.Input):
+		return refuseTopic("start is missing: say latest, a time or offsets, or earliest to have all its old records decided")
+	}
+	t.Start = cmp.Or(t.Start, "earliest")
+	if t.From = t.Start; !start.Latest && start.Offset == 0 && start.Offsets == nil {
+		return nil
+	}
+	return te.sideFetcher.withFetcher(func(f connectors.Fetcher) error {
+		offsets, err := fixOffsets(ctx, f, t.Name, start)
+		t.From = connectors.FormatOffsets(offsets)
+		return err
+	})
+}
+
+// removeTopic returns when no group reads the topic any more.
+func (te *topicEditor) removeTopic(ctx context.Context, name string) error {
+	var alias string
+	err := te.editList(ctx, name, func(old *core.Topic) (*core.Topic, error) {
+		if old == nil {
+			return nil, connectors.ErrNotFound
+		}
+		alias = core.JoinAlias(old.Input, name)
+		return nil, nil
+	})
+	if err != nil {
+		return err
+	}
+	for sleep(ctx, kafkaRetryEvery) {
+		if open, err := te.inputs.fetchOpenTopics(ctx); err == nil && len(open[alias]) == 0 {
+			return nil
+		}
+	}
+	return fmt.Errorf("it is removed, but not all its partitions are closed yet: %w", ctx.Err())
+}
+
+// editList replaces one topic, where nil stands for none, and gives the list to all leaders.
+func (te *topicEditor) editList(ctx context.Context, name string, edit func(old *core.Topic) (*core.Topic, error)) error {
+	if err := te.requests.awaitFoundingLevel(ctx); err != nil {
+		return err
+	}
+	if te.replicas.highestLevel() < feature.GoingLive {
+		return errUpgradeFirst
+	}
+	for {
+		list, err := te.topics.fetchList(ctx)
+		if err != nil {
+			return err
+		}
+		next, err := editTopics(list, name, edit)
+		if err != nil {
+			return err
+		}
+		if slices.Equal(next.List, list.List) {
+			return te.tellLeaders(ctx, list)
+		}
+		if te.cfg.Codec.Size(core.Level, next) > maxTopicListBytes {
+			return refuseTopic("all topics and mappings together may have %d KiB", maxTopicListBytes>>10)
+		}
+		switch reply, err := routeToGroup(ctx, te.router, 0, callSetTopics, atMostOnce, next, te.serveSetList); {
+		case err != nil:
+			return err
+		case reply.Code == "":
+			te.cfg.Log.Info("topic changed by command", "topic", name)
+			return te.tellLeaders(ctx, next)
+		case reply.Code != core.CodeTopicsChanged:
+			return errUpgradeFirst
+		}
+	}
+}
+
+var errUpgradeFirst = errors.New("run 'anabranch cluster upgrade' first")
+
+func editTopics(list *core.Topics, name string, edit func(old *core.Topic) (*core.Topic, error)) (*core.Topics, error) {
+	next := &core.Topics{Version: list.Version + 1, List: slices.Clone(list.List)}
+	var old *core.Topic
+	at, found := slices.BinarySearchFunc(list.List, name, func(t core.Topic, name string) int { return strings.Compare(t.Name, name) })
+	if found {
+		old, next.List = &list.List[at], slices.Delete(next.List, at, at+1)
+	}
+	t, err := edit(old)
+	if t != nil {
+		next.List = slices.Insert(next.List, at, *t)
+	}
+	return next, err
+}
+
+func (te *topicEditor) serveSetList(ctx context.Context, list *core.Topics) (*replyAnswer, error) {
+	a := &replyAnswer{}
+	return a, te.replicas.withLeader(0, func(g *group.Group) error {
+		reply, err := g.SubmitControl(ctx, core.Control{Kind: core.ControlTopics, Topics: list})
+		*a = replyAnswer(reply)
+		return err
+	})
+}
+
+func (te *topicEditor) tellLeaders(ctx context.Context, list *core.Topics) error {
+	te.topics.adoptList(list)
+	for id := range te.cfg.Groups {
+		q := &groupRequest{Group: uint64(id)}
+		if _, err := routeToGroup(ctx, te.router, id, callUseTopics, idempotent, q, withEmptyAnswer(te.serveUseList)); err != nil {
+			return fmt.Errorf("%w: the change is stored, but group %d has not confirmed it: %v", connectors.ErrUnknown, id, err)
+		}
+	}
+	return nil
+}
+
+func (te *topicEditor) serveUseList(ctx context.Context, q *groupRequest) error {
+	return te.replicas.withLeader(int(q.Group), func(*group.Group) error { return te.topics.adoptNewestList(ctx) })
+}
