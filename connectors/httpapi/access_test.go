@@ -80,7 +80,7 @@ func TestEveryRouteEnforcesItsDocumentedRule(t *testing.T) {
 	for path, operations := range document.Paths {
 		for method, op := range operations {
 			// All rights are the default of a lookup, which will do only for a user's.
-			if op.Rule == nil || len(op.Rule.Also) == len(httpapi.ListRoles())-1 && !regexp.MustCompile(`^/v1/(depots|queries|cluster/snapshots)`).MatchString(path) {
+			if op.Rule == nil || len(op.Rule.Also) == len(httpapi.ListRoles())-1 && !regexp.MustCompile(`^/v1/(depots|queries|cluster/snapshots|topics/)`).MatchString(path) {
 				t.Errorf("%s %s has no rule: add one to routeRules", method, path)
 				continue
 			}

@@ -161,6 +161,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	a.registerCluster()
 	a.registerMembers()
 	a.registerRepairs()
+	a.registerTopics()
 	a.registerSnapshots()
 	a.registerLive()
 	a.documentTypeRules()

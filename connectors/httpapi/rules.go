@@ -3,7 +3,7 @@ package httpapi
 var (
 	// operatorsOnly is the rule of what concerns the whole cluster.
 	operatorsOnly = allow(scopeNone, RoleOperate)
-	// allRightsOnly is the rule of what may hold anything: snapshots, and a user's own queries and event types.
+	// allRightsOnly is the rule of what may hold anything: snapshots, topics, and a user's own queries and event types.
 	allRightsOnly = rule{Roles: []Role{RoleOperate}, Also: []Role{RoleStock, RoleOrders, RoleCustomers, RoleAct}, Scope: scopeNone}
 )
 
@@ -69,6 +69,9 @@ var routeRules = map[string]rule{
 	"GET /v1/cluster":                      operatorsOnly,
 	"GET /v1/groups/{g}":                   operatorsOnly,
 	"GET /v1/shards":                       operatorsOnly,
+	"GET /v1/topics":                       operatorsOnly,
+	"PUT /v1/topics/{topic}":               allRightsOnly,
+	"POST /v1/topics/{topic}/remove":       allRightsOnly,
 	"POST /v1/cluster/accept-clock":        operatorsOnly,
 	"POST /v1/cluster/drain":               operatorsOnly,
 	"POST /v1/cluster/init":                operatorsOnly,

@@ -37,6 +37,7 @@ type Config struct {
 	// in by Open.
 	Kafka    kafka.Config
 	Topics   map[string]string // alias → Kafka's name, default PLAN.ALIAS
+	Starts   map[string]string // see node.Config
 	Delivery string
 	OnGap    string
 
@@ -143,7 +144,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		Peer: cfg.Peer, Listener: cfg.Listener, Advertise: cfg.Advertise, Join: cfg.Join, PeerTLS: cfg.PeerTLS, HTTP: cfg.HTTP,
 		Shards: cfg.Shards, Groups: cfg.Groups, Lateness: cfg.Lateness, MaxRequests: cfg.MaxRequests,
 		Durability: cfg.Durability, Clock: cfg.Clock, Delivery: cfg.Delivery, OnGap: cfg.OnGap, HotMemory: cfg.HotMemory, SnapshotBytes: cfg.SnapshotBytes,
-		IndexMemory: cfg.IndexMemory, Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Codec: codec.New(), Fields: wire.ShownFields,
+		IndexMemory: cfg.IndexMemory, Fingerprint: pseudonyms.Fingerprint(), PhoneRegion: cfg.PhoneRegion, Plan: cfg.Plan, Topics: cfg.Topics, Starts: cfg.Starts, Codec: codec.New(), Fields: wire.ShownFields,
 		OpenStore: func(o node.StoreOptions) (group.Store, error) {
 			s, err := pebblestate.Open(cfg.storeOptions(o))
 			if err != nil {

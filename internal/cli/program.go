@@ -109,7 +109,7 @@ Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`,
 	}
 	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return ui.Usagef("%w", err) })
 	root.AddCommand(newDev(p), newKafka(p), newServe(p), newCluster(p), newSnapshot(p), newVerify(p),
-		newEvent(p), newTail(), newDeadLetters(), newTopology(p), newKey(), newToken(p), newVersion(p))
+		newEvent(p), newTail(), newDeadLetters(), newTopic(p), newTopology(p), newKey(), newToken(p), newVersion(p))
 	p.insertNameInHelp(root)
 	root.AddCommand(p.Commands...)
 	return root

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -9,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/engine/node"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/ui"
@@ -29,6 +31,9 @@ func loadServer(p *Program, file string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := node.CheckStarts(plan, cfg.Starts); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
 	return &server{program: p, plan: plan, cfg: cfg}, nil
 }
 
@@ -40,7 +45,7 @@ func (s *server) nodeConfig() assembly.Config {
 	}
 	cfg := assembly.Config{
 		ID: c.Node.ID, Cluster: c.Cluster.Name, Dir: s.dir.NodeDir(0), Key: s.dir.Key, PhoneRegion: c.Privacy.PhoneRegion,
-		Kafka: s.kafkaConfig(), Topics: c.Topics, Delivery: c.Kafka.Delivery, OnGap: c.Kafka.OnGap,
+		Kafka: s.kafkaConfig(), Topics: c.Topics, Starts: c.Starts, Delivery: c.Kafka.Delivery, OnGap: c.Kafka.OnGap,
 		Peer: c.Node.Peer, Advertise: c.Node.Advertise, Join: c.Cluster.Join, HTTP: advertisedAddr(http, c.Node.AdvertisedPeer()),
 		Shards: c.Cluster.Shards, Groups: c.Cluster.Groups, Lateness: c.Kafka.Lateness,
 		Durability: c.Cluster.Durability, Clock: c.Cluster.Clock,

@@ -35,6 +35,10 @@ The manifest's MAC is checked with the pseudonym key. Backups of feature level 1
 none and are restored with a warning. A forged backup can pass for one of those, so
 use --require-authenticated once yours are of level 2.
 
+With --clock wall, a snapshot of the replay clock goes live. The configuration must
+then have the wall clock too, and may name other topics and where they start. The
+cluster's feature level is raised if necessary. See docs/going-live.md.
+
 If a restore is interrupted, run it again; until then the node refuses to start.`,
 		Example: "  anabranch snapshot restore /backup/monday --config anabranch.yaml",
 		Args:    cobra.ExactArgs(1),
@@ -43,6 +47,7 @@ If a restore is interrupted, run it again; until then the node refuses to start.
 	var o restoreOptions
 	cmd.Flags().StringVar(&file, "config", "", "configuration file of the node, YAML (required)")
 	cmd.Flags().Uint64Var(&o.incarnation, "incarnation", 0, "number of the new incarnation, if not the next")
+	cmd.Flags().StringVar(&o.clock, "clock", "", "wall: take a snapshot of the replay clock to the wall clock")
 	cmd.Flags().BoolVar(&o.requireMAC, "require-authenticated", false, "refuse a backup without a MAC, even of feature level 1")
 	cmd.Flags().BoolVar(&o.allowNoMAC, "allow-unauthenticated", false, "accept a backup without a MAC at any feature level, as older programs save it")
 	out := ui.AddOutputFlag(cmd)
@@ -93,13 +98,17 @@ type restoreResult struct {
 
 type restoreOptions struct {
 	incarnation            uint64
+	clock                  string
 	requireMAC, allowNoMAC bool
 }
 
 func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, key wire.Key, o restoreOptions) (made *restoreResult, err error) {
 	cfg := s.cfg
+	if err := o.checkClock(m.Clock, cfg.Cluster.Clock); err != nil {
+		return nil, err
+	}
 	incarnation, err := m.CheckTarget(backup.Target{Cluster: cfg.Cluster.Name, Topology: s.plan.Name, FeatureLevel: core.Level, Shards: cfg.Cluster.Shards,
-		Groups: cfg.Cluster.Groups, Clock: cfg.Cluster.Clock, Lateness: cfg.Kafka.Lateness, Fingerprint: key.Fingerprint(), Incarnation: o.incarnation})
+		Groups: cfg.Cluster.Groups, Clock: m.Clock, Lateness: cfg.Kafka.Lateness, Fingerprint: key.Fingerprint(), Incarnation: o.incarnation})
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +117,7 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, 
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
 	err = s.editOffline(true, cmd.ErrOrStderr(), func(parts node.Config) error {
-		r := node.RestoreOptions{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin, MaxLevel: maxLevel,
+		r := node.RestoreOptions{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin, MaxLevel: maxLevel, GoLive: m.Clock != cfg.Cluster.Clock,
 			Extract: func(g int, to string) error { return backup.ExtractGroup(cmd.Context(), dir, m.Groups[g], to) }}
 		for _, g := range m.Groups {
 			r.Parts = append(r.Parts, node.RestorePart{Index: g.Index, Term: g.Term})
@@ -119,6 +128,19 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, 
 		err = fmt.Errorf("%s: its state is of a higher feature level than its manifest says: %w", dir, errMACRemoved)
 	}
 	return &restoreResult{Node: cfg.Node.ID, Data: cfg.Node.Data, Cluster: m.Cluster, Incarnation: incarnation, Snapshot: m}, err
+}
+
+// checkClock allows another clock than the snapshot's only for going live, and only if that is asked for.
+func (o restoreOptions) checkClock(saved, configured string) error {
+	switch {
+	case o.clock != "" && o.clock != configured:
+		return ui.Usagef("--clock is %s, but the configuration's cluster.clock is %s", o.clock, configured)
+	case saved == configured || o.clock == node.ClockWall:
+		return nil
+	case saved == node.ClockReplay:
+		return errors.New("the snapshot does not fit: cluster.clock is replay in the snapshot, not wall; to go live, add --clock wall")
+	}
+	return errors.New("the snapshot does not fit: cluster.clock is wall in the snapshot, not replay")
 }
 
 var errMACRemoved = fmt.Errorf("%w; backups of feature level %d or higher have one, unless it was removed or an older program saved them: "+

@@ -13,6 +13,7 @@ type Config struct {
 	Cluster Cluster
 	Kafka   Kafka
 	Topics  map[string]string // alias → Kafka's name, of all topics
+	Starts  map[string]string // alias → where an input begins, or ""
 	HTTP    HTTP
 	Privacy Privacy
 	Peer    Peer

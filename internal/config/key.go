@@ -65,6 +65,10 @@ func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 	for _, alias := range slices.Sorted(maps.Keys(topics)) {
 		keys = append(keys, key{"topics." + alias, entryVar(c.Topics, alias, topics[alias], checkTopicName), false})
 	}
+	c.Starts = map[string]string{}
+	for _, alias := range slices.Sorted(maps.Keys(topics)) { // the node checks their values
+		keys = append(keys, key{"start." + alias, entryVar(c.Starts, alias, "", func(string) error { return nil }), false})
+	}
 	return append(keys,
 		key{"http.tls.cert_file", textVar(&p.httpTLS.Cert, "", nil), true},
 		key{"http.tls.key_file", textVar(&p.httpTLS.Key, "", nil), true},

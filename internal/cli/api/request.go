@@ -38,6 +38,11 @@ func Post(body any, segments ...string) Request {
 	return Request{method: http.MethodPost, segments: segments, body: body}
 }
 
+// Put is [Post] with the method PUT.
+func Put(body any, segments ...string) Request {
+	return Request{method: http.MethodPut, segments: segments, body: body}
+}
+
 func (r Request) encodePath() (string, error) {
 	path, query := "v1", url.Values{}
 	maps.Copy(query, r.query)
