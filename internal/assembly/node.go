@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node"
@@ -40,6 +41,8 @@ type Config struct {
 	Starts   map[string]string // see node.Config
 	Delivery string
 	OnGap    string
+	// Registry says how to reach the schema registry. Without one, only records without a schema id can be read.
+	Registry *registry.Config
 
 	Peer      string       // host:port, default a free port on loopback
 	Listener  net.Listener // used instead of listening on Peer

@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
+	"anabranch.dev/connectors/registry"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/ui"
@@ -53,6 +54,7 @@ type devFlags struct {
 	nodes, groups, kafkaPort             int
 	exactPort                            bool // --kafka-port was given
 	compression                          kafka.Compression
+	registry                             registry.Config
 }
 
 func newDev(p *Program) *cobra.Command {
@@ -83,6 +85,7 @@ stopped.`,
 	cmd.Flags().StringVar(&f.kafka, "kafka", "", "HOST:PORT of a Kafka to use instead of the embedded broker")
 	cmd.Flags().IntVar(&f.kafkaPort, "kafka-port", embedded.DefaultPort, "port of the embedded broker, 0 for any; unless given, the next free port if it is taken")
 	cmd.Flags().Var(&f.compression, "kafka-compression", "of all that is written to Kafka: none, gzip, snappy, lz4 or zstd")
+	cmd.Flags().StringSliceVar(&f.registry.URLs, "schema-registry", nil, "`URL` of a schema registry, for topics in Avro, Protobuf or JSON Schema")
 	cmd.Flags().StringVar(&f.durability, "durability", node.DurabilityDisk, "disk: every append is on disk before it counts; memory: within 10 ms")
 	cmd.Flags().StringVar(&f.delivery, "delivery", node.ExactlyOnce, "exactly_once: in transactions; at_least_once: without, consumers drop repeated ids")
 	cmd.Flags().StringVar(&f.onGap, "on-gap", node.GapStop, "if input records were deleted before they were read: stop that input, or skip and record the gap")
@@ -113,6 +116,9 @@ stopped.`,
 		}
 		if f.kafkaPort < 0 || f.kafkaPort > 65535 {
 			return ui.Usagef("--kafka-port %d is not a port", f.kafkaPort)
+		}
+		if len(f.registry.URLs) > 0 && f.registry.Validate() != nil {
+			return ui.Usagef("--schema-registry: want http://HOST:PORT or https://HOST:PORT, without user or password")
 		}
 		if f.hotBytes, err = f.chooseHotMemory(assembly.SpareMemory()); err != nil {
 			return err
@@ -170,6 +176,9 @@ func (d *devSystem) open(ctx context.Context) (err error) {
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.HTTP = d.dir.NodeDir(i), d.dir.Key, d.brokers, d.listeners[i].Addr().String()
 		cfg.Durability, cfg.Clock, cfg.Delivery, cfg.OnGap = d.flags.durability, d.flags.clock, d.flags.delivery, d.flags.onGap
 		cfg.Groups, cfg.HotMemory, cfg.Kafka.Compression, cfg.Log = d.flags.groups, d.flags.hotBytes, d.flags.compression, d.log
+		if len(d.flags.registry.URLs) > 0 {
+			cfg.Registry = &d.flags.registry
+		}
 		if !isLoopback(cfg.HTTP) {
 			cfg.Warnings = []string{noTokenWarning(cfg.HTTP) + "; leave out --http, or use 'anabranch serve' with tokens"}
 			logExposure(d.log, cfg.Warnings)

@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/connectors/registry"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/internal/assembly"
@@ -55,6 +56,7 @@ func (s *server) nodeConfig() assembly.Config {
 	if t := c.Peer.TLS; t != nil {
 		cfg.PeerTLS = &peer.TLS{CAFile: t.CA, CertFile: t.Cert, KeyFile: t.Key}
 	}
+	cfg.Registry = s.registryConfig()
 	s.program.completeNodeConfig(&cfg, s.plan)
 	return cfg
 }
@@ -77,6 +79,16 @@ func (s *server) kafkaConfig() kafka.Config {
 			AWS:   &kafka.AWS{CredentialsFile: a.CredentialsFile}}
 	}
 	return cfg
+}
+
+// registryConfig returns nil if no schema registry is configured.
+func (s *server) registryConfig() *registry.Config {
+	r := s.cfg.SchemaRegistry
+	if len(r.URLs) == 0 {
+		return nil
+	}
+	return &registry.Config{URLs: r.URLs, User: r.User, PasswordFile: r.PasswordFile, TokenFile: r.TokenFile,
+		CAFile: r.TLS.CA, CertFile: r.TLS.Cert, KeyFile: r.TLS.Key}
 }
 
 func newServeLog(w io.Writer, cfg config.Log) *slog.Logger {

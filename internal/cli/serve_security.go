@@ -88,6 +88,10 @@ func checkSecrets(c *config.Config) error {
 		files = append(files, secret{"kafka.sasl.password_file", a.PasswordFile}, secret{"kafka.sasl.token_file", a.TokenFile},
 			secret{"kafka.sasl.credentials_file", a.CredentialsFile})
 	}
+	if r := c.SchemaRegistry; len(r.URLs) > 0 {
+		files = append(files, secret{"schema_registry.password_file", r.PasswordFile}, secret{"schema_registry.token_file", r.TokenFile},
+			secret{"schema_registry.tls.key_file", r.TLS.Key})
+	}
 	for _, s := range files {
 		// A missing file is reported by the code that reads it.
 		if err := secretfile.Check(s.file); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -41,6 +41,7 @@ func (c *Config) nearestOrigin(path string) Origin {
 func (c *Config) checkCombinations(f *Faults) {
 	c.checkJoin(f)
 	c.checkTLS(f)
+	c.checkSchemaRegistry(f)
 	c.checkTopics(f)
 	if c.Cluster.Groups > c.Cluster.Shards {
 		f.addFault(c.nearestOrigin("cluster.groups"), "cluster.groups: %d groups can't share %d shards", c.Cluster.Groups, c.Cluster.Shards)
@@ -73,6 +74,23 @@ func (c *Config) checkJoin(f *Faults) {
 func (c *Config) checkTLS(f *Faults) {
 	if t := c.Kafka.TLS; t != nil && (t.Cert == "") != (t.Key == "") {
 		f.addFault(c.nearestOrigin("kafka.tls"), "kafka.tls: cert_file and key_file go together")
+	}
+}
+
+func (c *Config) checkSchemaRegistry(f *Faults) {
+	r, at := c.SchemaRegistry, c.nearestOrigin("schema_registry")
+	if (r.User == "") != (r.PasswordFile == "") {
+		f.addFault(at, "schema_registry: user and password_file go together")
+	}
+	if r.User != "" && r.TokenFile != "" {
+		f.addFault(at, "schema_registry: set user or token_file, not both")
+	}
+	if (r.TLS.Cert == "") != (r.TLS.Key == "") {
+		f.addFault(at, "schema_registry.tls: cert_file and key_file go together")
+	}
+	isPlain := func(url string) bool { return strings.HasPrefix(strings.ToLower(url), "http:") }
+	if c.hasSection("schema_registry.tls") && slices.ContainsFunc(r.URLs, isPlain) {
+		f.addFault(at, "schema_registry.tls is not used by a URL that begins with http://")
 	}
 }
 

@@ -20,6 +20,8 @@ type Config struct {
 	Limits  Limits
 	Log     Log
 
+	SchemaRegistry SchemaRegistry
+
 	keys     []key
 	origins  map[string]Origin // by path, of the keys that were set
 	sections map[string]Origin // by path, of the sections that were given
@@ -66,6 +68,13 @@ type SASL struct {
 	TokenFile, TokenURL, Scope string   // of OAUTHBEARER
 	Extensions                 []string // of OAUTHBEARER, NAME=VALUE each
 	CredentialsFile            string   // of AWS_MSK_IAM
+}
+
+// SchemaRegistry configures the connection to a schema registry.
+type SchemaRegistry struct {
+	URLs                          []string // empty: there is none
+	User, PasswordFile, TokenFile string
+	TLS                           Files
 }
 
 // Files are the PEM files of a TLS connection.

@@ -61,6 +61,14 @@ func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
 		{"kafka.sasl.scope", textVar(&p.sasl.Scope, "", nil), false},
 		{"kafka.sasl.extensions", listVar(&p.sasl.Extensions, checkExtension), false},
 		{"kafka.sasl.credentials_file", textVar(&p.sasl.CredentialsFile, "", nil), false},
+
+		{"schema_registry.urls", listVar(&c.SchemaRegistry.URLs, checkURL), true},
+		{"schema_registry.user", textVar(&c.SchemaRegistry.User, "", nil), false},
+		{"schema_registry.password_file", textVar(&c.SchemaRegistry.PasswordFile, "", nil), false},
+		{"schema_registry.token_file", textVar(&c.SchemaRegistry.TokenFile, "", nil), false},
+		{"schema_registry.tls.ca_file", textVar(&c.SchemaRegistry.TLS.CA, "", nil), false},
+		{"schema_registry.tls.cert_file", textVar(&c.SchemaRegistry.TLS.Cert, "", nil), false},
+		{"schema_registry.tls.key_file", textVar(&c.SchemaRegistry.TLS.Key, "", nil), false},
 	}
 	for _, alias := range slices.Sorted(maps.Keys(topics)) {
 		keys = append(keys, key{"topics." + alias, entryVar(c.Topics, alias, topics[alias], checkTopicName), false})

@@ -1,0 +1,193 @@
+// Package debezium reads the change records that Debezium writes: envelopes and flattened
+// rows, with or without Kafka Connect's schema. It turns Connect's encodings of decimals,
+// dates and times into plain JSON, and knows nothing of events.
+//
+// It does no I/O, and its errors never quote a value. Start at [ReadChange].
+package debezium
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/state"
+)
+
+// Change is what happened to one row of a table.
+type Change struct {
+	// Op is c (created), r (read by a snapshot), u (updated), d (deleted), t (the table was
+	// truncated) or tombstone. It is empty for heartbeats and other records about no row.
+	// A flattened row that does not say counts as updated.
+	Op string
+	// These are plain JSON, or nil. The Row of a deletion is the old row, or else the key.
+	// They may share memory with the record.
+	Row, Before, Key, Source []byte
+	// Time is when the database made the change, or 0 if the record does not say.
+	Time state.Time
+	// Position differs between changes, and is the same if Debezium sends one again. It is
+	// empty for snapshots, and for records without a key or a place in the database's log.
+	Position string
+}
+
+// ReadChange reads a record whose value is JSON, or nil for a tombstone.
+// A key that is not JSON is read as a string.
+func ReadChange(key, value []byte, headers []connectors.Header) (c Change, err error) {
+	if c.Key, err = readJSONOrText(key); err != nil {
+		return Change{}, fmt.Errorf("key: %w", err)
+	}
+	if value != nil && !json.Valid(value) {
+		return Change{}, errors.New("the value is not JSON")
+	}
+	if value, err = removeSchema(bytes.TrimSpace(value)); err != nil {
+		return Change{}, err
+	}
+	if value == nil {
+		return Change{Op: "tombstone", Row: c.Key, Key: c.Key}, nil
+	}
+	value = unquoteObject(value)
+	switch record := splitObject(value); {
+	case !isObject(value):
+		err = errors.New("the value is neither an envelope nor a row")
+	case isEnvelope(record):
+		err = c.readEnvelope(record)
+	case !isMetadata(record):
+		err = c.readFlattened(value, record, headers)
+	}
+	if err != nil {
+		return Change{}, err
+	}
+	return c, nil
+}
+
+func isEnvelope(o object) bool {
+	return o.has("op") && (o.has("after") || o.has("before") || isObject(o.get("source")))
+}
+
+// isMetadata recognises heartbeats, the boundaries of transactions and changes of a table's definition.
+func isMetadata(o object) bool {
+	return len(o) == 1 && o.has("ts_ms") ||
+		o.has("status") && o.has("event_count") && o.has("data_collections") ||
+		isObject(o.get("source")) && (o.has("ddl") || o.has("tableChanges"))
+}
+
+func (c *Change) readEnvelope(o object) error {
+	c.Op, c.Source = readText(o.get("op")), o.get("source")
+	c.Row, c.Before = unquoteObject(o.get("after")), unquoteObject(o.get("before"))
+	if c.Op == "d" {
+		c.Row = c.Before
+	}
+	return c.completeChange(splitObject(c.Source), readTime(o))
+}
+
+// readFlattened reads what the transformation ExtractNewRecordState leaves: the row, and parts
+// of the envelope in fields or headers whose names begin with two underscores.
+func (c *Change) readFlattened(value []byte, fields object, headers []connectors.Header) error {
+	for _, h := range headers {
+		if strings.HasPrefix(h.Key, "__") && !strings.HasPrefix(h.Key, "__debezium") {
+			v, err := readJSONOrText(h.Value)
+			if err != nil {
+				return fmt.Errorf("header: %w", err)
+			}
+			fields = append(fields, member{escapeName(h.Key), v})
+		}
+	}
+	var envelope, source object
+	for _, f := range fields {
+		name, added := bytes.CutPrefix(f.name, []byte("__"))
+		switch {
+		case !added || f.value == nil:
+		case slices.Contains([]string{"op", "deleted", "ts_ms", "ts_us", "ts_ns"}, string(name)):
+			envelope = append(envelope, member{name, f.value})
+		default:
+			if name = bytes.TrimPrefix(name, []byte("source_")); len(source) < maxSourceFields && !source.has(string(name)) {
+				source = append(source, member{name, f.value})
+			}
+		}
+	}
+	c.Op, c.Row = cmp.Or(readText(envelope.get("op")), "u"), value
+	if readText(envelope.get("deleted")) == "true" {
+		c.Op = "d"
+	}
+	if source != nil {
+		c.Source = source.joinMembers()
+	}
+	return c.completeChange(source, readTime(envelope))
+}
+
+// maxSourceFields is more than any connector has. It bounds the search for repeated names.
+const maxSourceFields = 64
+
+// completeChange does what envelopes and flattened rows have in common. sent is when Debezium saw the change.
+func (c *Change) completeChange(source object, sent state.Time) error {
+	c.Time = cmp.Or(readTime(source), sent)
+	switch c.Op {
+	case "m": // an application's message in PostgreSQL's log
+		c.Op = ""
+		return nil
+	case "t":
+		return nil
+	case "d":
+		if c.Row == nil {
+			c.Row = c.Key
+		}
+	case "c", "r", "u":
+		if !isObject(c.Row) {
+			return errors.New("the envelope has no row in after")
+		}
+	default:
+		return errors.New("op is none of c, r, u, d, t and m")
+	}
+	if c.Row == nil {
+		return errors.New("the deletion has neither the old row nor a key")
+	}
+	c.Row = restoreUnavailable(c.Row, c.Before)
+	c.Position = c.hashPosition(source)
+	return nil
+}
+
+func readTime(o object) state.Time {
+	if us, err := strconv.ParseInt(readText(o.get("ts_us")), 10, 64); err == nil && us > 0 {
+		return state.Time(us)
+	}
+	if ms, err := strconv.ParseInt(readText(o.get("ts_ms")), 10, 64); err == nil && ms > 0 && ms < math.MaxInt64/1000 {
+		return state.Time(ms * 1000)
+	}
+	return 0
+}
+
+// logPlaces are the fields of source that name a place in the log of PostgreSQL, MySQL and SQL Server.
+var logPlaces = [][]string{{"lsn"}, {"file", "pos", "row"}, {"change_lsn", "event_serial_no"}}
+
+// hashPosition includes the row, because one place in a log can hold several changes: the
+// rows of a COPY, or the deletion and creation that a changed key becomes.
+func (c *Change) hashPosition(source object) string {
+	if c.Op == "r" || c.Key == nil {
+		return ""
+	}
+	for _, names := range logPlaces {
+		if slices.ContainsFunc(names, func(name string) bool { return source.get(name) == nil }) {
+			continue
+		}
+		parts := [][]byte{[]byte(c.Op), source.get("schema"), source.get("table"), c.Key}
+		for _, name := range names {
+			parts = append(parts, source.get(name))
+		}
+		for name, value := range listMembers(c.Row) {
+			if !bytes.HasPrefix(name, []byte("__")) { // __ts_ms differs each time that a change is sent
+				parts = append(parts, value)
+			}
+		}
+		sum := sha256.Sum256(bytes.Join(parts, []byte{0}))
+		return hex.EncodeToString(sum[:12])
+	}
+	return ""
+}

@@ -1,0 +1,123 @@
+package registry
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/sr"
+)
+
+// Config says how to reach a registry. Only URLs is required. The files are read for each
+// request, so they may be replaced while a node runs.
+type Config struct {
+	URLs               []string // of the same registry, tried in order
+	User, PasswordFile string   // a basic login
+	TokenFile          string   // a bearer token instead
+	CAFile             string   // default: the system's authorities
+	CertFile, KeyFile  string   // the client's certificate
+}
+
+// Validate reports every fault, without reading the files.
+func (c Config) Validate() error {
+	var faults []error
+	refuseIf := func(isFault bool, text string) {
+		if isFault {
+			faults = append(faults, errors.New("schema_registry"+text))
+		}
+	}
+	refuseIf(len(c.URLs) == 0, ".urls is missing")
+	for _, s := range c.URLs {
+		u, err := url.Parse(s)
+		refuseIf(err != nil || u.Host == "" || u.User != nil || u.Scheme != "http" && u.Scheme != "https",
+			".urls: want http://HOST:PORT or https://HOST:PORT, without user or password")
+	}
+	refuseIf((c.User == "") != (c.PasswordFile == ""), ": user and password_file go together")
+	refuseIf(c.User != "" && c.TokenFile != "", ": set user or token_file, not both")
+	refuseIf((c.CertFile == "") != (c.KeyFile == ""), ".tls: cert_file and key_file go together")
+	return errors.Join(faults...)
+}
+
+const requestTimeout = 5 * time.Second
+
+func (c Config) newServers() (servers []server, err error) {
+	if err := c.Validate(); err != nil {
+		return nil, err
+	}
+	_, err = c.loadTLS()
+	if err := errors.Join(err, c.addLogin(&http.Request{Header: http.Header{}})); err != nil {
+		return nil, err
+	}
+	web := &http.Client{Transport: transport{c}, Timeout: requestTimeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	for _, u := range c.URLs {
+		client, err := sr.NewClient(sr.URLs(u), sr.HTTPClient(web), sr.PreReq(c.addLogin), sr.UserAgent("anabranch"))
+		if err != nil {
+			return nil, fmt.Errorf("schema_registry: %w", err)
+		}
+		servers = append(servers, server{u, client})
+	}
+	return servers, nil
+}
+
+func (c Config) addLogin(r *http.Request) error {
+	if c.PasswordFile != "" {
+		password, err := os.ReadFile(c.PasswordFile)
+		if err != nil {
+			return fmt.Errorf("schema_registry.password_file: %w", err)
+		}
+		r.SetBasicAuth(c.User, strings.TrimRight(string(password), "\r\n"))
+	}
+	if c.TokenFile != "" {
+		token, err := os.ReadFile(c.TokenFile)
+		if err != nil {
+			return fmt.Errorf("schema_registry.token_file: %w", err)
+		}
+		r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(string(token)))
+	}
+	return nil
+}
+
+func (c Config) loadTLS() (*tls.Config, error) {
+	conf := &tls.Config{MinVersion: tls.VersionTLS12}
+	if c.CAFile != "" {
+		pem, err := os.ReadFile(c.CAFile)
+		if err != nil {
+			return nil, fmt.Errorf("schema_registry.tls.ca_file: %w", err)
+		}
+		conf.RootCAs = x509.NewCertPool()
+		if !conf.RootCAs.AppendCertsFromPEM(pem) {
+			return nil, fmt.Errorf("schema_registry.tls.ca_file %s: no certificate in it", c.CAFile)
+		}
+	}
+	if c.CertFile != "" {
+		cert, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile)
+		if err != nil {
+			return nil, fmt.Errorf("schema_registry.tls.cert_file: %w", err)
+		}
+		conf.Certificates = []tls.Certificate{cert}
+	}
+	return conf, nil
+}
+
+// transport limits the size of answers. Requests are rare, so it keeps no connection that would have to be closed.
+type transport struct{ cfg Config }
+
+func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	conf, err := t.cfg.loadTLS()
+	if err != nil {
+		return nil, err
+	}
+	once := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, TLSHandshakeTimeout: requestTimeout, DisableKeepAlives: true}
+	answer, err := once.RoundTrip(r)
+	if err == nil {
+		answer.Body = http.MaxBytesReader(nil, answer.Body, 4*maxSchemaBytes) // JSON's escapes take room
+	}
+	return answer, err
+}

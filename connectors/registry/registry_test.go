@@ -1,0 +1,153 @@
+package registry_test
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/sr"
+
+	"anabranch.dev/connectors/registry"
+)
+
+const (
+	unknownAnswer = `{"error_code":40403,"message":"Schema not found"}`
+	intAnswer     = `{"schema":"\"int\""}`
+)
+
+func frame(id uint32, body string) []byte {
+	return append(binary.BigEndian.AppendUint32([]byte{0}, id), body...)
+}
+
+func serve(t testing.TB, h http.HandlerFunc) string {
+	s := httptest.NewServer(h)
+	t.Cleanup(s.Close)
+	return s.URL
+}
+
+func answer(status int, body string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) { http.Error(w, body, status) }
+}
+
+func newRegistry(t testing.TB, urls ...string) *registry.Registry {
+	r, err := registry.New(registry.Config{URLs: urls})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func mustFetch(t testing.TB, r *registry.Registry, id uint32) {
+	t.Helper()
+	if err := r.FetchSchema(t.Context(), frame(id, "")); err != nil || !r.HasSchema(frame(id, "")) {
+		t.Fatalf("FetchSchema(%d) = %v; want nil, and HasSchema afterwards", id, err)
+	}
+}
+
+// fetchSchema returns a client that has fetched a schema as id 1.
+func fetchSchema(t testing.TB, root sr.Schema) *registry.Registry {
+	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
+		s, ok := root, r.URL.Path == "/schemas/ids/1"
+		if !ok {
+			s, ok = subjects[strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, "/subjects/"), "/versions/1")]
+		}
+		if !ok {
+			http.Error(w, `{"error_code":40401}`, http.StatusNotFound)
+		} else if err := json.NewEncoder(w).Encode(s); err != nil {
+			t.Error(err)
+		}
+	}))
+	mustFetch(t, r, 1)
+	return r
+}
+
+func TestRecordsWaitUnlessARegistryAnswers(t *testing.T) {
+	good := serve(t, answer(200, intAnswer))
+	for name, h := range map[string]http.HandlerFunc{
+		"login":      answer(401, unknownAnswer),
+		"failure":    answer(500, `{"error_code":50001}`),
+		"proxy":      answer(404, `<html>`),
+		"wrong path": answer(404, `{"error_code":404}`),
+		"web page":   answer(200, `<html>`),
+		"other API":  answer(200, `{}`),
+		"hang-up":    func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		"redirect":   http.RedirectHandler(good, http.StatusFound).ServeHTTP,
+	} {
+		bad := serve(t, h)
+		r := newRegistry(t, bad)
+		if err := r.FetchSchema(t.Context(), frame(1, "")); err == nil || r.HasSchema(frame(1, "")) {
+			t.Errorf("%s: FetchSchema = %v; want an error, and no schema", name, err)
+		}
+		mustFetch(t, r, 1<<31) // no registry has such an id
+		mustFetch(t, newRegistry(t, bad, good), 1)
+	}
+}
+
+func TestUnknownIDIsAskedForAgain(t *testing.T) {
+	var requests atomic.Int32
+	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if requests.Add(1) == 2 {
+			fmt.Fprint(w, intAnswer)
+		} else {
+			http.Error(w, unknownAnswer, http.StatusNotFound)
+		}
+	}))
+	for i, want := range []error{registry.ErrSchemaUnknown, nil, nil} {
+		mustFetch(t, r, 1)
+		if _, err := r.AppendJSON(nil, frame(1, "\x02")); !errors.Is(err, want) || requests.Load() > 2 {
+			t.Errorf("AppendJSON after fetch %d = %v, with %d requests; want %v", i+1, err, requests.Load(), want)
+		}
+	}
+}
+
+func TestCacheKeepsTheSchemasInUse(t *testing.T) {
+	r := newRegistry(t, serve(t, answer(200, `{"schemaType":"JSON","schema":"{}`+strings.Repeat(" ", 1<<20)+`"}`)))
+	for id := range uint32(17) {
+		mustFetch(t, r, id)
+		if !r.HasSchema(frame(0, "")) {
+			t.Fatalf("schema %d has displaced one that is in use", id)
+		}
+	}
+	if r.HasSchema(frame(1, "")) {
+		t.Error("17 MiB of schemas are cached")
+	}
+}
+
+func TestLoginsAreReadAgain(t *testing.T) {
+	s := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if user, password, _ := r.BasicAuth(); user+":"+password != "shop:new" && r.Header.Get("Authorization") != "Bearer new" {
+			w.WriteHeader(http.StatusUnauthorized)
+		}
+		fmt.Fprint(w, intAnswer)
+	}))
+	defer s.Close()
+	ca, secret := filepath.Join(t.TempDir(), "ca"), filepath.Join(t.TempDir(), "secret")
+	write := func(file string, text []byte) {
+		if err := os.WriteFile(file, text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}))
+	for _, cfg := range []registry.Config{{User: "shop", PasswordFile: secret}, {TokenFile: secret}} {
+		cfg.URLs, cfg.CAFile = []string{s.URL}, ca
+		write(secret, []byte("old\n"))
+		r, err := registry.New(cfg)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.FetchSchema(t.Context(), frame(1, "")); !strings.Contains(fmt.Sprint(err), "refuses the login") {
+			t.Errorf("FetchSchema with the old secret = %v; want it refused", err)
+		}
+		write(secret, []byte("new\n"))
+		mustFetch(t, r, 1)
+	}
+}
