@@ -100,6 +100,7 @@ var layers = []struct {
 	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/leader", "connectors"}},
 	{"internal/testing/rfidsim", []string{"state", "operators/...", "topology/..."}},
 	{"internal/testing/apachekafka", []string{"internal/authority", "internal/testing/heldport", "internal/testing/subprocess"}},
+	{"internal/testing/debezium", []string{"internal/testing/apachekafka", "internal/testing/heldport", "internal/testing/subprocess"}},
 	{"internal/testing/releaselog", []string{"state/...", "topology", "engine/core", "connectors/wire"}},
 	{"internal/testing/process", []string{"internal/settled", "internal/testing/heldport", "internal/testing/subprocess"}},
 	{"internal/testing/storedtest", []string{"internal/stored"}},

@@ -15,9 +15,9 @@ import (
 )
 
 // Config says how to reach a registry. Only URLs is required. The files are read for each
-// request, so they may be replaced while a node runs.
+// schema, so they may be replaced while a node runs.
 type Config struct {
-	URLs               []string // of the same registry, tried in order
+	URLs               []string // of the same registry; all are asked at once
 	User, PasswordFile string   // a basic login
 	TokenFile          string   // a bearer token instead
 	CAFile             string   // default: the system's authorities
@@ -46,24 +46,22 @@ func (c Config) Validate() error {
 
 const requestTimeout = 5 * time.Second
 
-func (c Config) newServers() (servers []server, err error) {
-	if err := c.Validate(); err != nil {
-		return nil, err
+// openClient returns a client for one download. Downloads are rare, so no connection outlives one.
+func (c Config) openClient(address string) (_ *sr.Client, closeClient func(), err error) {
+	conf, err := c.loadTLS()
+	if err != nil {
+		return nil, nil, err
 	}
-	_, err = c.loadTLS()
-	if err := errors.Join(err, c.addLogin(&http.Request{Header: http.Header{}})); err != nil {
-		return nil, err
-	}
-	web := &http.Client{Transport: transport{c}, Timeout: requestTimeout,
+	t := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, TLSHandshakeTimeout: requestTimeout}
+	web := &http.Client{Transport: limitedTransport{t}, Timeout: requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	for _, u := range c.URLs {
-		client, err := sr.NewClient(sr.URLs(u), sr.HTTPClient(web), sr.PreReq(c.addLogin), sr.UserAgent("anabranch"))
-		if err != nil {
-			return nil, fmt.Errorf("schema_registry: %w", err)
-		}
-		servers = append(servers, server{u, client})
-	}
-	return servers, nil
+	client, err := sr.NewClient(sr.URLs(address), sr.HTTPClient(web), sr.PreReq(c.addLogin), sr.UserAgent("anabranch"))
+	return client, t.CloseIdleConnections, err
+}
+
+func (c Config) checkFiles() error {
+	_, err := c.loadTLS()
+	return errors.Join(err, c.addLogin(&http.Request{Header: http.Header{}}))
 }
 
 func (c Config) addLogin(r *http.Request) error {
@@ -106,16 +104,11 @@ func (c Config) loadTLS() (*tls.Config, error) {
 	return conf, nil
 }
 
-// transport limits the size of answers. Requests are rare, so it keeps no connection that would have to be closed.
-type transport struct{ cfg Config }
+// limitedTransport limits the size of answers.
+type limitedTransport struct{ inner http.RoundTripper }
 
-func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
-	conf, err := t.cfg.loadTLS()
-	if err != nil {
-		return nil, err
-	}
-	once := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, TLSHandshakeTimeout: requestTimeout, DisableKeepAlives: true}
-	answer, err := once.RoundTrip(r)
+func (t limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := t.inner.RoundTrip(r)
 	if err == nil {
 		answer.Body = http.MaxBytesReader(nil, answer.Body, 4*maxSchemaBytes) // JSON's escapes take room
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/sr"
 )
@@ -16,12 +17,6 @@ const (
 	maxSchemaBytes = 2 << 20
 	maxReferences  = 256
 )
-
-// server is one URL of the registry.
-type server struct {
-	url    string
-	client *sr.Client
-}
 
 // file is the text of a schema, and the name by which others refer to it.
 type file struct {
@@ -36,22 +31,46 @@ func countBytes(files []file) (n int) {
 	return n
 }
 
-// fetchFiles returns a schema, preceded by all that it refers to. A server that lacks the
-// schema may only lag behind, so the others are asked too.
+// fetchFiles returns a schema, preceded by all that it refers to. It asks all URLs at once,
+// because one may hang until ctx ends, and one that lacks the schema may only lag behind.
 func (r *Registry) fetchFiles(ctx context.Context, id int32) ([]file, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	files, errs := make([][]file, len(r.cfg.URLs)), make([]error, len(r.cfg.URLs))
+	var done sync.WaitGroup
+	for i, url := range r.cfg.URLs {
+		done.Go(func() {
+			if files[i], errs[i] = r.fetchFilesFrom(ctx, url, id); errs[i] == nil {
+				cancel()
+			}
+		})
+	}
+	done.Wait()
 	var fault, away error
-	for _, s := range r.servers {
-		d := download{client: s.client, seen: map[string]bool{}}
-		switch err := d.fetchByID(ctx, id); {
+	for i, err := range errs {
+		switch {
 		case err == nil:
-			return d.files, nil
+			return files[i], nil
 		case isSchemaFault(err):
 			fault = err
+		case away == nil:
+			away = fmt.Errorf("schema registry %s: %w", r.cfg.URLs[i], err)
 		default:
-			away = errors.Join(away, fmt.Errorf("schema registry %s: %w", s.url, err))
+			away = fmt.Errorf("%w; %s: %w", away, r.cfg.URLs[i], err)
 		}
 	}
 	return nil, cmp.Or(fault, away)
+}
+
+func (r *Registry) fetchFilesFrom(ctx context.Context, url string, id int32) ([]file, error) {
+	client, closeClient, err := r.cfg.openClient(url)
+	if err != nil {
+		return nil, err
+	}
+	defer closeClient()
+	d := download{client: client, seen: map[string]bool{}}
+	err = d.fetchByID(ctx, id)
+	return d.files, err
 }
 
 // download collects the files of one schema from one server.

@@ -4,7 +4,7 @@
 // Each record is read with the schema that wrote it. Fetching and decoding are separate, so
 // that decoding never waits: an error of [Registry.FetchSchema] means that the record has to
 // wait, and one of [Registry.AppendJSON] that it is a dead letter. Errors never quote a record,
-// and a schema can't name a file or a URL to be read. No goroutine is started that has to be stopped.
+// and a schema can't name a file or a URL to be read. Its goroutines end with the call that starts them.
 //
 // Start at [New].
 package registry
@@ -29,7 +29,7 @@ var (
 
 // Registry is a client of a schema registry, with a cache. It is safe for concurrent use.
 type Registry struct {
-	servers []server
+	cfg Config
 
 	mu sync.Mutex // guards the caches
 	// Ids without a usable schema are kept apart, so that garbage can't displace real schemas.
@@ -47,11 +47,10 @@ const (
 
 // New checks the configuration and its files. It does not contact the registry.
 func New(cfg Config) (*Registry, error) {
-	servers, err := cfg.newServers()
-	if err != nil {
+	if err := errors.Join(cfg.Validate(), cfg.checkFiles()); err != nil {
 		return nil, err
 	}
-	return &Registry{servers: servers}, nil
+	return &Registry{cfg: cfg}, nil
 }
 
 // IsFramed reports whether a key or value begins like Confluent's wire format.

@@ -92,6 +92,15 @@ func TestRecordsWaitUnlessARegistryAnswers(t *testing.T) {
 	}
 }
 
+func TestOneGoodURLIsEnough(t *testing.T) {
+	hanging := serve(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+	r := newRegistry(t, hanging, serve(t, answer(404, unknownAnswer)), serve(t, answer(200, intAnswer)))
+	mustFetch(t, r, 1)
+	if got, err := r.AppendJSON(nil, frame(1, "\x02")); string(got) != "1" {
+		t.Errorf("AppendJSON = %s, %v; want 1", got, err)
+	}
+}
+
 func TestUnknownIDIsAskedForAgain(t *testing.T) {
 	var requests atomic.Int32
 	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {

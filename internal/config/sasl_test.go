@@ -25,3 +25,22 @@ func TestLogins(t *testing.T) {
 		}
 	}
 }
+
+func TestSchemaRegistryLogins(t *testing.T) {
+	const urls = "urls: ['https://r.example'], "
+	for keys, want := range map[string]string{
+		urls + "user: u, password_file: f, tls: {ca_file: f}": "",
+		urls + "token_file: f":                                "",
+		urls + "user: u":                                      "go together",
+		urls + "tls: {cert_file: f}":                          "go together",
+		urls + "user: u, password_file: f, token_file: f":     "not both",
+		"token_file: f":                                       "urls is missing",
+		"urls: ['https://u:secret@r.example']":                "without user or password",
+		"urls: ['http://r.example'], tls: {}":                 "not used",
+	} {
+		_, err := parse("node: {id: n1, data: d}\ncluster: {name: c}\nkafka: {brokers: [k:1]}\nschema_registry: {"+keys+"}\n", nil)
+		if (err == nil) != (want == "") || err != nil && (!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret")) {
+			t.Errorf("%s: %v; want %q", keys, err, want)
+		}
+	}
+}

@@ -20,23 +20,37 @@ import (
 // first call downloads about 55 MB through Maven; concurrent processes share the
 // download.
 func FetchJars(ctx context.Context) (string, error) {
-	dir := os.Getenv(libraryEnv)
+	return Library{Name: "Apache Kafka " + Version, Folder: "kafka-" + Version, Variable: libraryEnv, POM: pom, Sums: jarSums}.FetchJars(ctx)
+}
+
+// Library is a set of jars from Maven Central.
+type Library struct {
+	Name     string
+	Folder   string // in the user's cache
+	Variable string // of the environment, which names another folder
+	POM      string
+	Sums     string // what `sha256sum *.jar` prints for the jars that POM brings
+}
+
+// FetchJars returns the directory with the library's verified jars, and downloads them if it has to.
+func (l Library) FetchJars(ctx context.Context) (string, error) {
+	dir := os.Getenv(l.Variable)
 	if dir == "" {
 		cache, err := os.UserCacheDir()
 		if err != nil {
-			return "", fmt.Errorf("folder for Kafka's jars (set %s): %w", libraryEnv, err)
+			return "", fmt.Errorf("folder for the jars of %s (set %s): %w", l.Name, l.Variable, err)
 		}
-		dir = filepath.Join(cache, "anabranch", "kafka-"+Version)
+		dir = filepath.Join(cache, "anabranch", l.Folder)
 	}
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
 	}
-	if verifyJars(dir, jarSums) == nil {
+	if verifyJars(dir, l.Sums) == nil {
 		return dir, nil
 	}
-	if err := fetchOnce(ctx, dir); err != nil {
-		return "", fmt.Errorf("fetch Apache Kafka %s into %s: %w", Version, dir, err)
+	if err := l.fetchOnce(ctx, dir); err != nil {
+		return "", fmt.Errorf("fetch %s into %s: %w", l.Name, dir, err)
 	}
 	return dir, nil
 }
@@ -67,7 +81,7 @@ const pom = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 var ErrMissing = errors.New("not installed")
 
 // fetchOnce takes a file lock, so that only one process downloads.
-func fetchOnce(ctx context.Context, dir string) (err error) {
+func (l Library) fetchOnce(ctx context.Context, dir string) (err error) {
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
 		return err
 	}
@@ -79,27 +93,27 @@ func fetchOnce(ctx context.Context, dir string) (err error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
 		return fmt.Errorf("lock %s: %w", lock.Name(), err)
 	}
-	if verifyJars(dir, jarSums) == nil {
+	if verifyJars(dir, l.Sums) == nil {
 		return nil
 	}
-	return downloadJars(ctx, dir)
+	return l.downloadJars(ctx, dir)
 }
 
 // downloadJars fills a sibling directory and renames it, so that a partial download is never used.
-func downloadJars(ctx context.Context, dir string) error {
+func (l Library) downloadJars(ctx context.Context, dir string) error {
 	mvn, err := exec.LookPath("mvn")
 	if err != nil {
 		return fmt.Errorf("mvn: %w", ErrMissing)
 	}
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
-		return fmt.Errorf("it has files, but not Kafka's: %w; empty it or set %s", verifyJars(dir, jarSums), libraryEnv)
+		return fmt.Errorf("it has files, but not the right ones: %w; empty it or set %s", verifyJars(dir, l.Sums), l.Variable)
 	}
 	fresh, err := os.MkdirTemp(filepath.Dir(dir), filepath.Base(dir)+".fetch-")
 	if err != nil {
 		return err
 	}
 	defer func() { _ = os.RemoveAll(fresh) }()
-	if err := os.WriteFile(filepath.Join(fresh, "pom.xml"), []byte(pom), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(fresh, "pom.xml"), []byte(l.POM), 0o644); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
@@ -110,7 +124,7 @@ func downloadJars(ctx context.Context, dir string) error {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("mvn: %w\n%s", err, out)
 	}
-	if err := verifyJars(jars, jarSums); err != nil {
+	if err := verifyJars(jars, l.Sums); err != nil {
 		return fmt.Errorf("what mvn has brought: %w", err)
 	}
 	if err := os.RemoveAll(dir); err != nil { // it may exist, empty

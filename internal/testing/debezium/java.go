@@ -1,0 +1,157 @@
+// Package debezium runs other people's producers for tests: Debezium's embedded engine on a
+// real PostgreSQL, and the Java libraries of Apache Avro and Google's Protobuf. They share one
+// JVM, which hands their records to the test. Every process ends with its test.
+//
+// A test that lacks Java, Maven or PostgreSQL is skipped, and fails if CI=true.
+// Start at [StartJava] and [StartPostgres].
+package debezium
+
+import (
+	"bytes"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/subprocess"
+)
+
+var (
+	//go:embed pom.xml
+	pom string
+	//go:embed jars.sha256
+	jarSums string
+	//go:embed Producers.java
+	source []byte
+)
+
+// timeout is long enough for a busy machine.
+const timeout = 3 * time.Minute
+
+// Record is what Debezium would write to Kafka.
+type Record struct {
+	Topic      string
+	Key, Value string            // JSON; empty for null
+	Headers    map[string]string `json:",omitempty"`
+}
+
+// Java is a running JVM. It is not safe for concurrent use.
+type Java struct {
+	requests *json.Encoder
+	answers  *json.Decoder
+	output   *os.File // that answers reads
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func requireTool(t testing.TB, name string, err error) {
+	t.Helper()
+	switch {
+	case err == nil:
+	case os.Getenv("CI") == "true":
+		t.Fatalf("%s must run here, but: %v", name, err)
+	default:
+		t.Skipf("skipped: %s can't be run: %v", name, err)
+	}
+}
+
+// startProcess stops the process with the test, and then logs its errors if the test has failed.
+func startProcess(t testing.TB, cmd *exec.Cmd, stop os.Signal) *subprocess.Process {
+	var log bytes.Buffer
+	cmd.Stderr = &log
+	p, err := subprocess.Start(cmd)
+	must(t, err)
+	t.Cleanup(func() {
+		if p.Stop(stop, timeout); t.Failed() {
+			t.Logf("%s:\n%s", cmd.Path, &log)
+		}
+	})
+	return p
+}
+
+// StartJava starts the JVM. The first call on a machine downloads about 41 MB through Maven.
+func StartJava(t testing.TB) *Java {
+	t.Helper()
+	java, err := exec.LookPath("java")
+	requireTool(t, "Java", err)
+	lib, err := apachekafka.Library{Name: "Debezium", Folder: "debezium-3.3.1", Variable: "ANABRANCH_DEBEZIUM_LIB", POM: pom, Sums: jarSums}.FetchJars(t.Context())
+	requireTool(t, "Debezium", err)
+	file := filepath.Join(t.TempDir(), "Producers.java")
+	must(t, os.WriteFile(file, source, 0o600))
+	cmd := exec.Command(java, slices.Concat(apachekafka.QuickJVM,
+		[]string{"-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", filepath.Join(lib, "*"), file})...)
+	input, inputErr := cmd.StdinPipe()
+	output, written, err := os.Pipe()
+	must(t, errors.Join(inputErr, err))
+	t.Cleanup(func() { must(t, output.Close()) })
+	cmd.Stdout = written
+	startProcess(t, cmd, os.Kill)
+	must(t, written.Close()) // the process has its own handle
+	return &Java{json.NewEncoder(input), json.NewDecoder(output), output}
+}
+
+// StartConnector starts Debezium's PostgreSQL connector. name is also the prefix of its topics.
+func (j *Java) StartConnector(t testing.TB, db *Postgres, name string, settings map[string]string) {
+	t.Helper()
+	all := map[string]string{
+		"name": name, "topic.prefix": name, "slot.name": name,
+		"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
+		"database.hostname": host, "database.port": db.port, "database.dbname": "postgres",
+		"database.user": "postgres", "database.password": db.password, "database.sslmode": "disable",
+		"offset.storage": "org.apache.kafka.connect.storage.MemoryOffsetBackingStore", "poll.interval.ms": "50",
+	}
+	maps.Copy(all, settings)
+	must(t, j.requests.Encode(map[string]any{"connector": all}))
+}
+
+// AwaitRecords returns the next n records of the connectors.
+func (j *Java) AwaitRecords(t testing.TB, n int) []Record {
+	t.Helper()
+	records := make([]Record, n)
+	for i := range records {
+		j.readAnswer(t, &records[i])
+	}
+	return records
+}
+
+// EncodeAvro encodes a value, given in Avro's JSON, with the last schema. That may refer to the others.
+func (j *Java) EncodeAvro(t testing.TB, value string, schemas ...string) []byte {
+	t.Helper()
+	return j.encodeValue(t, map[string]any{"avro": schemas, "value": value})
+}
+
+// EncodeProtobuf encodes a message of the last file of a FileDescriptorSet. Both are given in Protobuf's text format.
+func (j *Java) EncodeProtobuf(t testing.TB, files, message, value string) []byte {
+	t.Helper()
+	return j.encodeValue(t, map[string]any{"files": files, "message": message, "value": value})
+}
+
+func (j *Java) encodeValue(t testing.TB, request any) []byte {
+	t.Helper()
+	must(t, j.requests.Encode(request))
+	var answer struct{ Encoded []byte }
+	if j.readAnswer(t, &answer); answer.Encoded == nil {
+		t.Fatal("a connector's record came before the encoded value")
+	}
+	return answer.Encoded
+}
+
+func (j *Java) readAnswer(t testing.TB, into any) {
+	t.Helper()
+	must(t, j.output.SetReadDeadline(time.Now().Add(timeout)))
+	if err := j.answers.Decode(into); err != nil {
+		t.Fatalf("read a record from Java: %v", err)
+	}
+}
