@@ -87,6 +87,7 @@ var layers = []struct {
 	{"connectors/report", []string{"state", "operators/...", "connectors", "topology"}},
 	{"connectors/wire", []string{"state", "operators/...", "connectors", "connectors/epcis", "topology", "internal/eventtag", "internal/secretfile"}},
 	{"connectors/contract", []string{"operators/...", "connectors/wire", "engine/core", "state", "topology", "internal/eventtag"}},
+	{"connectors/mapping", []string{"state", "operators", "operators/event", "operators/reference", "connectors", "connectors/debezium", "connectors/registry", "connectors/wire", "internal/eventtag"}},
 	{"connectors/httpapi", []string{"state", "operators/...", "connectors", "connectors/contract", "connectors/epcis", "connectors/report", "connectors/wire", "engine/core", "topology"}},
 	{"internal/assembly", []string{"..."}},
 	{"internal/cli/api", []string{"internal/cli/ui"}},

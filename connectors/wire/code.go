@@ -205,4 +205,7 @@ var codeDescriptions = map[string]string{
 	CodeIdentifiersMissing:   "fewer identifiers than the type needs, not counting those that identify nobody",
 	CodeDryRun:               "a dry run was asked for, and there is none: nothing was applied",
 	CodeDeletion:             "marked as deleted, but only reference data can be deleted",
+	CodeMappingUnmatched:     "no rule of the topic's mapping takes the record",
+	CodeMappingFailed:        "a value cannot be converted as the topic's mapping says",
+	CodeSchemaUnknown:        "the schema registry does not know the record's schema",
 }

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/topology"
 )
 
 // Decoder turns records into events. It implements [connectors.Decoder].
@@ -23,6 +24,8 @@ type Decoder struct {
 	replays      bool // see UseReplayClock
 
 	countUnknown func(eventType, field string) // see CountUnknownFields
+
+	plan *topology.Plan // see AddInputs; may be nil
 }
 
 // markType is the type of a replay mark: a record that says that nothing

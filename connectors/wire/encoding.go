@@ -42,7 +42,7 @@ func (tx *txn) unwrapValue(maxBytes int) (value []byte, code string) {
 	} else if len(value) > registryPrefixBytes && value[0] == 0 {
 		value = value[registryPrefixBytes:]
 		if c, _ := skipSpace(value, 0); c != '{' && c != '[' {
-			return nil, tx.withHint(CodeEncoding, "a schema registry's magic byte, then no JSON: Avro and Protobuf are not read")
+			return nil, tx.withHint(CodeEncoding, "a schema registry's magic byte, then no JSON: Avro and Protobuf need schema_registry in the node's configuration, and a topic with a mapping")
 		}
 	}
 	value = bytes.TrimPrefix(value, []byte(byteOrderMark))

@@ -110,6 +110,7 @@ func deriveKind(name string, newEvent func() state.Visitable, marker reflect.Str
 // AddInputs makes the decoder take those inputs of a plan that are marked with operators.Input, in
 // whatever package. It returns what is wrong with their tags. Call it before the first Decode.
 func (d *Decoder) AddInputs(p *topology.Plan) error {
+	d.plan = p
 	for _, in := range p.Inputs {
 		k, err := findMarkedKind(in.Type, in.Port.New)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/group"
@@ -125,16 +126,12 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 		return nil, parts, err
 	}
 	decoder := wire.NewDecoder(pseudonyms)
-	decoder.LimitRecordBytes(cfg.MaxRecord)
+	if err := cfg.configureDecoder(decoder); err != nil {
+		return nil, parts, err
+	}
 	decoder.CountUnknownFields(cfg.Metrics.CountUnknownField)
 	decoder.KeepKeysIf(func() bool { return n.Node != nil && n.IsFromFirstRelease() })
-	if cfg.Clock == node.ClockReplay {
-		decoder.UseReplayClock()
-	}
-	err = decoder.AddInputs(cfg.Plan)
-	for _, t := range cfg.Types {
-		err = cmp.Or(err, decoder.AddType(t))
-	}
+	schemas, err := cfg.newRegistry()
 	if err != nil {
 		return nil, parts, err
 	}
@@ -159,7 +156,8 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 			return meterStore(cfg.Metrics, o.Group, s), nil
 		},
 		NewFetcher: cfg.NewFetcher, NewSink: cfg.NewSink,
-		Decoder: n.Decoder, Encoder: n.Encoder, Log: cfg.Log, Metrics: cfg.Metrics,
+		NewDecoder: func(t connectors.Topic) (connectors.Decoder, error) { return mapping.New(t, decoder, schemas) },
+		Decoder:    n.Decoder, Encoder: n.Encoder, Log: cfg.Log, Metrics: cfg.Metrics,
 	}, nil
 }
 

@@ -1,0 +1,159 @@
+package mapping
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/registry"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators"
+)
+
+// Decoder decodes the records of one topic by its mapping. It is safe for concurrent use.
+type Decoder struct {
+	events        *wire.Decoder
+	schemas       *registry.Registry // may be nil
+	topic, source wire.Value
+	types         map[string]*target
+	scratch       sync.Pool // of *txn
+
+	format           string
+	rules            []*rule
+	paths            []*path
+	isEmpty          bool // the mapping says nothing, so the records may have any form that events have
+	readsKey         bool
+	tombstonesDelete bool
+}
+
+var (
+	_ connectors.Decoder  = (*Decoder)(nil)
+	_ connectors.Preparer = (*Decoder)(nil)
+)
+
+const (
+	formatDebezium = "debezium"
+	formatOutbox   = "outbox"
+)
+
+// formats takes the names of encodings too, although each record tells its own.
+var formats = map[string]string{formatDebezium: formatDebezium, formatOutbox: formatOutbox, "json": "", "avro": "", "protobuf": ""}
+
+// New compiles a topic's mapping, and reports all its faults. events must know the plan's types already.
+// schemas is nil if there is no registry.
+func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (*Decoder, error) {
+	var spec object
+	text := json.NewDecoder(strings.NewReader(cmp.Or(t.Mapping, "{}")))
+	text.UseNumber()
+	if err := text.Decode(&spec); err != nil {
+		return nil, fmt.Errorf("mapping: write keys with their values: %w", err)
+	}
+	shapes, apiOnly := events.ListTopicShapes()
+	c := compiler{types: map[string]*target{}, apiOnly: apiOnly}
+	for _, shape := range shapes {
+		c.types[shape.Type] = describeType(shape)
+	}
+	if spec["format"] != nil {
+		c.format = readChoice(&c, "mapping.format", spec["format"], formats)
+		delete(spec, "format")
+	}
+	d := &Decoder{events: events, schemas: schemas, topic: makeText(t.Name), source: makeText("kafka/" + t.Name), types: c.types,
+		format: c.format, isEmpty: len(spec) == 0 && c.format == "", tombstonesDelete: c.format == "", rules: c.compileRules(spec)}
+	if spec["tombstones"] != nil {
+		d.tombstonesDelete = readChoice(&c, "mapping.tombstones", spec["tombstones"], map[string]bool{"delete": true, "ignore": false})
+	}
+	if err := errors.Join(c.faults...); err != nil {
+		return nil, err
+	}
+	d.paths, d.readsKey = c.paths, c.format == formatDebezium || hasRoot(c.paths, "$key")
+	d.scratch.New = func() any { return newTxn(d) }
+	return d, nil
+}
+
+func hasRoot(paths []*path, name string) bool {
+	return slices.ContainsFunc(paths, func(p *path) bool { return p.rootName == name })
+}
+
+// Decode implements [connectors.Decoder]. A record gives at least one event, which may be a reject, unless it is a mark.
+func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operators.Event)) operators.Mark {
+	if r.Control || d.events.IsTooLarge(r) || d.isEmpty && !d.isFramed(r.Value) && !d.isFramed(d.selectKey(r)) {
+		return d.events.Decode(alias, r, emit)
+	}
+	tx := d.scratch.Get().(*txn)
+	defer d.scratch.Put(tx)
+	defer tx.endRecord()
+	tx.alias, tx.raw = alias, *r
+	tx.unpackRecord()
+	if r.Unpacked = tx.raw.Unpacked; tx.fault == nil && tx.needsNoMapping() {
+		return d.events.Decode(alias, &tx.raw, emit)
+	}
+	if tx.fault == nil {
+		tx.readChange()
+	}
+	if tx.fault == nil {
+		tx.applyRules()
+	}
+	if tx.fault != nil {
+		// It has no id, so that a redrive does not take it for the first of several events.
+		tx.events = append(tx.events[:0], operators.Event{Offset: r.Offset, Type: unmappedType, Source: string(d.source.Bytes()), Reject: tx.fault})
+	} else {
+		r.Unpacked = max(r.Unpacked, tx.written)
+	}
+	// One of several events keeps the hash of its own text, by which a redrive tells it from the others.
+	if why := tx.events[0].Reject; len(tx.events) == 1 && why != nil && why.Code != operators.CodeIgnored {
+		why.Hash = d.events.HashRecord(r.Value)
+	}
+	for i := range tx.events {
+		emit(tx.events[i])
+	}
+	return operators.Mark{}
+}
+
+// unmappedType stands for the type of a record that has not become an event.
+const unmappedType = "record"
+
+func (d *Decoder) isFramed(b []byte) bool { return d.schemas != nil && registry.IsFramed(b) }
+
+// selectKey returns the key only if it is needed, since a binary key may look as if it had a schema.
+func (d *Decoder) selectKey(r *connectors.RawRecord) []byte {
+	if d.readsKey || r.Value == nil && d.tombstonesDelete {
+		return r.Key
+	}
+	return nil
+}
+
+// IsPrepared implements [connectors.Preparer].
+func (d *Decoder) IsPrepared(r *connectors.RawRecord) bool {
+	key := d.selectKey(r)
+	return r.Control || (!d.isFramed(r.Value) || d.schemas.HasSchema(r.Value)) && (!d.isFramed(key) || d.schemas.HasSchema(key))
+}
+
+// Prepare implements [connectors.Preparer].
+func (d *Decoder) Prepare(ctx context.Context, r *connectors.RawRecord) error {
+	for _, b := range [...][]byte{r.Value, d.selectKey(r)} {
+		if !r.Control && d.isFramed(b) {
+			if err := d.schemas.FetchSchema(ctx, b); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// ListEmptyPaths returns the paths that were followed but have not led to a value in any record so far.
+// They may be misspelled.
+func (d *Decoder) ListEmptyPaths() (texts []string) {
+	for _, p := range d.paths {
+		if p.missed.Load() && !slices.Contains(texts, p.text) &&
+			!slices.ContainsFunc(d.paths, func(q *path) bool { return q.text == p.text && q.found.Load() }) {
+			texts = append(texts, p.text)
+		}
+	}
+	return texts
+}

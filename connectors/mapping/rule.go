@@ -1,0 +1,200 @@
+package mapping
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"anabranch.dev/connectors/wire"
+)
+
+// object is a map in a mapping's text.
+type object = map[string]any
+
+// compiler checks a mapping and builds its rules. After a fault it goes on to find the others, and its result is not used.
+type compiler struct {
+	format  string
+	types   map[string]*target
+	apiOnly []string
+	faults  []error
+	paths   []*path // all, in the order in which they were compiled
+
+	depth     int                // of the loops around the place at hand
+	fieldName string             // of the place at hand, such as lines.sku
+	origins   map[string][]*path // of the rule at hand
+}
+
+// rule says what becomes of the records that meet its condition.
+type rule struct {
+	at                 string // its place in the mapping
+	when               condition
+	tested             []*path // by when
+	ignores, continues bool
+	each               *loop // if it makes an event of each item
+
+	target                     *target // nil if the record names the type
+	typeName, id, source, time getter  // nil for the default
+	idReadsItem                bool
+	fields                     []field
+	copied                     getter             // the object that has the other fields under our names, or nil
+	origins                    map[string][]*path // by the name of a field
+}
+
+var (
+	envelopeKeys = []string{"type", "id", "source", "time"}
+	ruleKeys     = append([]string{"when", "ignore", "continue", "each", "where", "fields", "copy"}, envelopeKeys...)
+	topicKeys    = []string{"format", "tombstones", "rules"}
+)
+
+func (c *compiler) compileRules(spec object) (rules []*rule) {
+	if _, given := spec["rules"]; !given {
+		c.checkKeys("mapping", spec, slices.Concat(topicKeys, ruleKeys)...)
+		return []*rule{c.compileRule("mapping", spec, nil)}
+	}
+	c.checkKeys("mapping", spec, slices.Concat(topicKeys, envelopeKeys)...)
+	list, _ := spec["rules"].([]any)
+	if len(list) == 0 {
+		c.addFault("mapping.rules", "write a list of at least one rule")
+	}
+	for i, item := range list {
+		at := fmt.Sprintf("mapping.rules[%d]", i)
+		one := c.readObject(at, item)
+		c.checkKeys(at, one, ruleKeys...)
+		if i > 0 && rules[i-1].when == nil && !rules[i-1].continues {
+			c.addFault(at, `no record gets here, because the rule before has neither "when" nor "continue: true"`)
+		}
+		rules = append(rules, c.compileRule(at, one, spec))
+	}
+	return rules
+}
+
+func (c *compiler) compileRule(at string, spec, shared object) *rule {
+	first := len(c.paths)
+	c.depth, c.origins = 0, map[string][]*path{}
+	r := &rule{at: at, when: c.compileCondition(at+".when", spec["when"]), origins: c.origins,
+		ignores: c.readFlag(at+".ignore", spec["ignore"]), continues: c.readFlag(at+".continue", spec["continue"])}
+	if r.tested = c.paths[first:]; r.ignores {
+		if spec["type"] != nil || spec["fields"] != nil || spec["each"] != nil || r.continues {
+			c.addFault(at, `a rule that ignores records takes only "when"`)
+		}
+		return r
+	}
+	root := roots["$"]
+	if spec["each"] != nil {
+		r.each, root = c.compileLoop(at, spec), roots["$item"]
+	} else if spec["where"] != nil {
+		c.addFault(at, `"where" picks the items of "each"; records are picked with "when"`)
+	}
+	fields, envelope := c.readObject(at+".fields", spec["fields"]), object{}
+	for _, key := range envelopeKeys {
+		for _, place := range []object{shared, spec, fields} {
+			if place[key] != nil {
+				envelope[key] = place[key]
+			}
+		}
+		delete(fields, key)
+	}
+	c.compileEnvelope(r, envelope)
+	if r.copied = c.compileOptional(at+".copy", spec["copy"], newTarget("", wire.Object)); r.copied == nil && len(fields) == 0 {
+		r.copied = root
+	}
+	if r.target != nil {
+		r.fields = c.compileFields(at+".fields", fields, r.target, r.copied != nil)
+	} else if len(fields) > 0 && !isConstant(envelope["type"]) {
+		c.addFault(at, `"fields" needs a constant "type"; for several types, write "rules" with a "when" each`)
+	}
+	return r
+}
+
+func (c *compiler) compileEnvelope(r *rule, spec object) {
+	compile := func(key string, t *target) getter {
+		first := len(c.paths)
+		get := c.compileOptional(r.at+"."+key, spec[key], t)
+		r.origins[key] = c.paths[first:]
+		return get
+	}
+	r.typeName, r.id, r.source, r.time = compile("type", textTarget), compile("id", textTarget), compile("source", textTarget), compile("time", timeTarget)
+	r.idReadsItem = slices.ContainsFunc(r.origins["id"], (*path).readsItem)
+	if r.id != nil && isConstant(spec["id"]) {
+		c.addFault(r.at+".id", "with a constant id, all events but the first would be duplicates; a field of the record is written $.name")
+	}
+	if isConstant(spec["type"]) {
+		r.target = c.findType(r.at+".type", spec["type"])
+	} else if conversion, ok := spec["type"].(object); ok {
+		table, _ := conversion["table"].(object)
+		for _, key := range slices.Sorted(maps.Keys(table)) {
+			if isConstant(table[key]) {
+				c.findType(r.at+".type.table."+key, table[key])
+			}
+		}
+	}
+}
+
+func isConstant(spec any) bool { return spec != nil && !strings.Contains(fmt.Sprint(spec), "$") }
+
+func (c *compiler) findType(at string, spec any) *target {
+	name := fmt.Sprint(spec)
+	if slices.Contains(c.apiOnly, name) {
+		c.addFault(at, "only the API may send %s, not a topic", name)
+	} else if c.types[name] == nil {
+		names := slices.Sorted(maps.Keys(c.types))
+		related := slices.DeleteFunc(slices.Clone(names), func(n string) bool { return !strings.HasPrefix(n, name[:min(len(name), 4)]) })
+		if len(related) > 0 {
+			names = related
+		}
+		c.addFault(at, "unknown event type %q; the types include %s", name, strings.Join(names, ", "))
+	}
+	return c.types[name]
+}
+
+func (c *compiler) compileOptional(at string, spec any, t *target) getter {
+	if spec == nil {
+		return nil
+	}
+	return c.compileValue(at, spec, t)
+}
+
+func (c *compiler) addFault(at, format string, args ...any) {
+	c.faults = append(c.faults, fmt.Errorf("%s: %s", at, fmt.Sprintf(format, args...)))
+}
+
+func (c *compiler) checkKeys(at string, spec object, known ...string) {
+	for _, key := range slices.Sorted(maps.Keys(spec)) {
+		if !slices.Contains(known, key) {
+			c.addFault(at, "unknown key %q; the keys here are %s", key, strings.Join(known, ", "))
+		}
+	}
+}
+
+func (c *compiler) readObject(at string, spec any) object {
+	o, ok := spec.(object)
+	if !ok && spec != nil {
+		c.addFault(at, "write keys with their values")
+	}
+	return o
+}
+
+func (c *compiler) readFlag(at string, spec any) bool {
+	b, ok := spec.(bool)
+	if !ok && spec != nil {
+		c.addFault(at, "write true or false")
+	}
+	return b
+}
+
+func (c *compiler) readWord(at string, spec any) string {
+	word, ok := spec.(string)
+	if !ok {
+		c.addFault(at, "write a text")
+	}
+	return word
+}
+
+func readChoice[V any](c *compiler, at string, spec any, choices map[string]V) V {
+	choice, ok := choices[fmt.Sprint(spec)]
+	if !ok {
+		c.addFault(at, "%q is none of %s", fmt.Sprint(spec), listKeys(choices))
+	}
+	return choice
+}
