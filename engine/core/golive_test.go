@@ -7,7 +7,11 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/codec"
+	"anabranch.dev/state/memstate"
+	"anabranch.dev/topology"
 )
 
 // All timers are due at one instant. A replica that restarts after every entry must take the same steps.
@@ -35,6 +39,8 @@ func TestOverdueTimersFireInSteps(t *testing.T) {
 			steps, r.tally.observed, more = append(steps, r.tally.observed), nil, next != 0 && next <= r.now
 			if restarts {
 				r.restart()
+			} else if faults := listFaults(t, r.stores[0], 0, 1); len(faults) > 0 {
+				t.Fatalf("level %d, after step %d: %s", level, len(steps), faults[0])
 			}
 		}
 		if r.cores[0].IsGoingLive() {
@@ -73,5 +79,46 @@ func TestReopenedPartitionNeverGoesBack(t *testing.T) {
 		if next, open := r.cores[0].NextOffset(part); !open || next != tt.want {
 			t.Errorf("reopened at %d: NextOffset = %d, %t; want %d", tt.from, next, open, tt.want)
 		}
+	}
+}
+
+// orderedAlarms sets N timers for a key, a second apart.
+type orderedAlarms struct {
+	Told  operators.In[told]
+	fired []state.Time
+}
+
+func (o *orderedAlarms) Declare(d *operators.Declaration) {
+	operators.OrdersTimers(d, 0)
+	alarm := operators.OnTimer(d, "alarm", operators.EventClock, func(c operators.Context, _ string) error {
+		o.fired = append(o.fired, c.EventTime())
+		return nil
+	})
+	o.Told = operators.On(d, "told", func(c operators.Context, e *told) error {
+		for i := range state.Time(e.N) {
+			alarm.Set(c, fmt.Sprint(int(i)), c.EventTime()+state.Hour+i*state.Second+state.Time(e.Deep))
+		}
+		return nil
+	})
+}
+
+func TestOrderedStageGoesLiveInOrder(t *testing.T) {
+	b := topology.New("test")
+	o := topology.Add(b, "alarms", &orderedAlarms{})
+	topology.Source(b, "in", o.Told, func(e *told) string { return e.Key })
+	p, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, store := newRig(t, 1), memstate.New(core.Tables(p), codec.New())
+	r.cores[0] = newCore(t, p, 0, 1, store)
+	r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &part}})
+	r.tell(told{Key: "a", N: 200}, told{Key: "b", N: 1, Deep: int64(state.Hour)})
+	r.index[0]++
+	r.cores[0].GoLive(r.index[0])
+	r.cores[0] = newCore(t, p, 0, 1, store)
+	r.now += state.Day
+	if r.apply(0, core.Item{Inputs: &core.Inputs{}}); len(o.fired) != 201 || !slices.IsSorted(o.fired) {
+		t.Errorf("%d of 201 timers fired; in order: %t", len(o.fired), slices.IsSorted(o.fired))
 	}
 }

@@ -173,7 +173,10 @@ func compareTimers(a, b *dueTimer) int {
 
 // appendDue appends what is due by one clock.
 func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*dueTimer {
-	c.first = 0
+	c.first, t.indexReader.limit = 0, 0
+	if t.goingLive != nil && (c.stage == nil || !c.stage.Decl.Ordered) {
+		t.indexReader.limit = max(2, stepIndexRows/t.cfg.Shards)
+	}
 	for shard, bound := range c.bounds {
 		if bound == 0 || !t.placement.servesShard(state.Shard(shard)) {
 			continue
@@ -191,9 +194,6 @@ func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*du
 // at the old bound, to skip the tombstones of fired timers.
 func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string, bound, now state.Time) []*dueTimer {
 	index := t.indexCell(shard, clock)
-	if t.indexReader.limit = 0; t.goingLive != nil {
-		t.indexReader.limit = max(2, stepIndexRows/t.cfg.Shards)
-	}
 	keys, next := t.indexReader.listDue(index, bound, now)
 	t.leftOverdue = t.leftOverdue || next != 0 && next <= now
 	t.lowerBound(shard, clock, next)
