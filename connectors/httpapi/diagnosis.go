@@ -267,6 +267,10 @@ func (s *ClusterBody) diagnoseInputs() (list []Finding) {
 			t.Severity, t.Action = severityStopped, "records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/on-call.md, Gaps"
 		case strings.HasSuffix(state, "the topic doesn't exist"):
 			t.Action = "make the topic; it is looked for every 3 seconds"
+		case strings.HasSuffix(state, "its start has not come yet"):
+			t.Severity, t.Action = severityNotice, "nothing, if that start is meant; reading then begins by itself"
+		case strings.Contains(state, connectors.ErrUnprepared.Error()):
+			t.Action = "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
 		}
 		list = append(list, t)
 	}

@@ -25,9 +25,10 @@ type Topics struct {
 // Topic says how a Kafka topic is read.
 type Topic struct {
 	Name    string `v:"name"`
-	Input   string `v:"input"` // an alias of the plan
-	Start   string `v:"start"` // as it was asked for
-	From    string `v:"from"`  // the same, with the offsets that it stood for then
+	Input   string `v:"input"`    // an alias of the plan
+	Start   string `v:"start"`    // as it was asked for
+	From    string `v:"from"`     // the same, with the offsets that it stood for then
+	TopicID string `v:"topic_id"` // of the Kafka topic that has those offsets
 	Mapping string `v:"mapping"`
 	Version uint64 `v:"version"`
 }

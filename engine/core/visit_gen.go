@@ -858,16 +858,17 @@ func (x *Topics) Visit(v state.Visitor) {
 
 func (x *Topic) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).String(x.Name).String(x.Input).String(x.Start).String(x.From).String(x.Mapping).Uint(x.Version))
+		e.End(e.Fields(7).String(x.Name).String(x.Input).String(x.Start).String(x.From).String(x.TopicID).String(x.Mapping).Uint(x.Version))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Name).String(&x.Input).String(&x.Start).String(&x.From).String(&x.Mapping).Uint(&x.Version)
+		d.Fields(7).String(&x.Name).String(&x.Input).String(&x.Start).String(&x.From).String(&x.TopicID).String(&x.Mapping).Uint(&x.Version)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(34 + len(x.Name) + len(x.Input) + len(x.Start) + len(x.From) + len(x.Mapping))
+		b.Add(39 + len(x.Name) + len(x.Input) + len(x.Start) + len(x.From) + len(x.TopicID) + len(x.Mapping))
 	} else {
 		v.String("name", &x.Name)
 		v.String("input", &x.Input)
 		v.String("start", &x.Start)
 		v.String("from", &x.From)
+		v.String("topic_id", &x.TopicID)
 		v.String("mapping", &x.Mapping)
 		v.Uint("version", &x.Version)
 	}

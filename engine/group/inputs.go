@@ -81,7 +81,7 @@ func (s *inputs) openPartitions(c *core.Core, next map[core.Partition]int64) boo
 			next[in.Partition] = offset
 			delete(s.opening, in.Partition)
 		case in.Start == connectors.UnknownStart: // left out, if possible, until a list has its start
-			if s.cfg.Core.Clock == core.ClockReplay || s.cfg.First(in.Partition.Topic) {
+			if _, added := core.SplitAlias(in.Partition.Topic); s.cfg.Core.Clock == core.ClockReplay || added == "" && s.cfg.First(in.Partition.Topic) {
 				allOpen = false
 			}
 		default:

@@ -33,10 +33,11 @@ type inputs struct {
 	mu          sync.Mutex // guards what follows; taken before the locks of slots, groups and kafkaHealth
 	described   bool       // the topics have been looked up
 	infos       map[topicStart]connectors.TopicInfo
-	missing     []string        // Kafka names of topics that don't exist
-	denied      []string        // Kafka names of topics without any right
-	recreated   map[string]bool // aliases of topics that were deleted and created again
-	groupsFault string          // why the other groups' open topics are not known
+	missing     []string         // Kafka names of topics that don't exist
+	denied      []string         // Kafka names of topics without any right
+	recreated   map[string]bool  // aliases of topics that were deleted and created again
+	startFaults map[string]error // by alias, why a topic's start was not found
+	groupsFault string           // why the other groups' open topics are not known
 	// By group, the id of the leadership that
 	assigned  []uint64 // has its list of partitions (plus its count of shard changes),
 	firstRead []uint64 // has read the first topics,
@@ -44,11 +45,11 @@ type inputs struct {
 }
 
 // topicStart names what was looked up: a topic that is added again may start elsewhere.
-type topicStart struct{ alias, from string }
+type topicStart struct{ alias, from, topicID string }
 
 // findInfo returns what Kafka has said of a topic. The caller holds mu.
 func (in *inputs) findInfo(t *inputTopic) (info connectors.TopicInfo, exists bool) {
-	info, exists = in.infos[topicStart{t.alias, t.From}]
+	info, exists = in.infos[topicStart{t.alias, t.From, t.TopicID}]
 	return info, exists
 }
 
@@ -118,20 +119,21 @@ func (in *inputs) describeTopics(ctx context.Context, f connectors.Fetcher, tabl
 	if err != nil {
 		return err
 	}
-	topics, missing := map[topicStart]connectors.TopicInfo{}, []string(nil)
+	topics, missing, startFaults := map[topicStart]connectors.TopicInfo{}, []string(nil), map[string]error{}
 	for _, t := range table.list {
 		if i := slices.IndexFunc(infos, func(info connectors.TopicInfo) bool { return info.Name == t.Name }); i >= 0 {
-			if err := in.applyStart(ctx, f, t, &infos[i]); err != nil {
+			err := in.applyStart(ctx, f, t, &infos[i])
+			if startFaults[t.alias] = err; err != nil && t.alias == t.Input { // an added topic waits alone
 				return fmt.Errorf("start of topic %s: %w", t.Name, err)
 			}
-			topics[topicStart{t.alias, t.From}] = infos[i]
+			topics[topicStart{t.alias, t.From, t.TopicID}] = infos[i]
 		} else if !slices.Contains(denied, t.Name) {
 			missing = append(missing, t.Name)
 		}
 	}
 	in.mu.Lock()
 	changed := !slices.Equal(in.missing, missing)
-	in.infos, in.missing, in.denied, in.described = topics, missing, denied, true
+	in.infos, in.missing, in.denied, in.startFaults, in.described = topics, missing, denied, startFaults, true
 	clear(in.recreated)
 	in.assigned = make([]uint64, in.cfg.Groups) // lists may have grown
 	in.mu.Unlock()
@@ -270,10 +272,11 @@ func (in *inputs) hasReadFirstTopics(id int, g *group.Group) bool {
 
 // findBlockingDenial returns a denied topic that the others must wait for, or "". Unlike a
 // missing topic it may hold records, and a decision made without them can't be taken back. Once a
-// first topic is open, its sources decide how long to wait. The caller holds mu.
+// first topic is open, its sources decide how long to wait. An added topic is not waited for: the others were
+// read without it, and must not stop at the next change of leader. The caller holds mu.
 func (in *inputs) findBlockingDenial() string {
 	for _, t := range in.topics.table.Load().list {
-		if slices.Contains(in.denied, t.Name) && (in.cfg.Clock == ClockReplay || in.cfg.isReadFirst(t.alias) && !in.isOpen(t.alias)) {
+		if slices.Contains(in.denied, t.Name) && (in.cfg.Clock == ClockReplay || t.alias == t.Input && in.cfg.isReadFirst(t.alias) && !in.isOpen(t.alias)) {
 			return t.Name
 		}
 	}

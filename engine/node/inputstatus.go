@@ -63,9 +63,13 @@ func (in *inputs) describeUnread(open map[core.Partition]int) (list []connectors
 			list = append(list, connectors.InputStatus{Topic: alias, Name: name, Partition: int32(partition), End: -1, State: state})
 		}
 		for p, start := range info.Starts {
-			if _, read := open[core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(p)}]; start == connectors.UnknownStart && !read {
+			switch _, read := open[core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(p)}]; {
+			case read:
+			case in.startFaults[alias] != nil:
+				add(p, "waiting: its start was not found: "+in.startFaults[alias].Error())
+			case start == connectors.UnknownStart:
 				add(p, "waiting: the partition has no leader in Kafka")
-			} else if start == startAhead && !read {
+			case start == startAhead:
 				add(p, "waiting: its start has not come yet")
 			}
 		}

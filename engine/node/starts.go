@@ -18,11 +18,16 @@ import (
 // startAhead is the start of a partition whose time or offset has not come yet.
 const startAhead = -2
 
-// applyStart replaces a topic's first offsets with those at which it was told to start.
+// applyStart replaces a topic's first offsets with those at which it was told to start. After an error
+// they are unknown.
 func (in *inputs) applyStart(ctx context.Context, f connectors.Fetcher, t *inputTopic, info *connectors.TopicInfo) error {
 	start, err := connectors.ParseStart(t.From)
-	if err != nil || start.Time == 0 && start.Offsets == nil {
+	if err != nil {
+		info.Starts = slices.Repeat([]int64{connectors.UnknownStart}, len(info.Starts))
 		return err
+	}
+	if recreated := t.TopicID != "" && t.TopicID != info.TopicID; recreated || start.Time == 0 && start.Offsets == nil {
+		return nil
 	}
 	if start.Time > state.TimeOf(in.cfg.wallClock()) || in.countOpen(t.alias, info.TopicID) == len(info.Starts) {
 		info.Starts = slices.Repeat([]int64{startAhead}, len(info.Starts)) // an open partition needs none
@@ -70,16 +75,9 @@ func findOffsets(ctx context.Context, f connectors.Fetcher, name string, from st
 }
 
 // fixOffsets returns the offsets that a start without a time stands for now. It refuses those that the topic doesn't have.
-func fixOffsets(ctx context.Context, f connectors.Fetcher, name string, start connectors.Start) (map[int32]int64, error) {
-	infos, err := f.Describe(ctx, []string{name})
-	if err != nil {
-		return nil, err
-	}
-	if len(infos) == 0 {
-		return nil, refuseTopic("it does not exist in Kafka; only with the start earliest or a time can it be created later")
-	}
-	firsts := infos[0].Starts
-	ends, err := findOffsets(ctx, f, name, 0)
+func fixOffsets(ctx context.Context, f connectors.Fetcher, info connectors.TopicInfo, start connectors.Start) (map[int32]int64, error) {
+	firsts := info.Starts
+	ends, err := findOffsets(ctx, f, info.Name, 0)
 	switch {
 	case err != nil:
 		return nil, err

@@ -54,7 +54,10 @@ func (te *topicEditor) putTopic(ctx context.Context, asked connectors.Topic) (co
 	}
 	err := te.editList(ctx, t.Name, func(old *core.Topic) (*core.Topic, error) {
 		switch {
-		case old == nil:
+		case old == nil, old.Start == "" && te.cfg.Topics[old.Input] != t.Name: // or it has left the configuration
+			if err := te.awaitClosed(ctx, core.JoinAlias(t.Input, t.Name)); err != nil { // an open partition would ignore the start
+				return nil, err
+			}
 			return &t, te.fixStart(ctx, &t)
 		case old.Input != t.Input:
 			return nil, refuseTopic("it feeds the input %s: remove it first", old.Input)
@@ -111,8 +114,15 @@ func (te *topicEditor) fixStart(ctx context.Context, t *core.Topic) error {
 		return nil
 	}
 	return te.sideFetcher.withFetcher(func(f connectors.Fetcher) error {
-		offsets, err := fixOffsets(ctx, f, t.Name, start)
-		t.From = connectors.FormatOffsets(offsets)
+		infos, err := f.Describe(ctx, []string{t.Name})
+		if err != nil {
+			return err
+		}
+		if len(infos) == 0 {
+			return refuseTopic("it does not exist in Kafka; only with the start earliest or a time can it be created later")
+		}
+		offsets, err := fixOffsets(ctx, f, infos[0], start)
+		t.From, t.TopicID = connectors.FormatOffsets(offsets), infos[0].TopicID
 		return err
 	})
 }
@@ -130,12 +140,21 @@ func (te *topicEditor) removeTopic(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	for sleep(ctx, kafkaRetryEvery) {
+	if err := te.awaitClosed(ctx, alias); err != nil {
+		return fmt.Errorf("it is removed, but %w", err)
+	}
+	return nil
+}
+
+func (te *topicEditor) awaitClosed(ctx context.Context, alias string) error {
+	for {
 		if open, err := te.inputs.fetchOpenTopics(ctx); err == nil && len(open[alias]) == 0 {
 			return nil
 		}
+		if !sleep(ctx, kafkaRetryEvery) {
+			return fmt.Errorf("not all groups have confirmed that its partitions are closed: %w", ctx.Err())
+		}
 	}
-	return fmt.Errorf("it is removed, but not all its partitions are closed yet: %w", ctx.Err())
 }
 
 // editList replaces one topic, where nil stands for none, and gives the list to all leaders.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -202,4 +203,55 @@ func TestReplayGoesLiveOnOtherTopics(t *testing.T) {
 	r.produceTo("shop", "a", time.Now())
 	r.awaitSum("a", 6)
 	r.awaitSum("old", 0)
+}
+
+func TestRecreatedTopicBeginsAtItsFirstRecord(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 1, func(_ int, cfg *Config) { cfg.OnGap = GapSkip })
+	r.startAll()
+	r.ready()
+	r.produceTo("shop", "old", time.Now())
+	r.putTopic(0, "shop", "latest", "")
+	if _, err := admin(t, r.broker.Addr()).DeleteTopics(patient(t), "shop"); err != nil {
+		t.Fatal(err)
+	}
+	r.produceTo("shop", "a", time.Now())
+	r.awaitSum("a", 3)
+}
+
+// hindered is a fetcher that finds no offsets, and has no right on the topic "denied".
+type hindered struct{ connectors.Fetcher }
+
+func (h hindered) Describe(ctx context.Context, topics []string) ([]connectors.TopicInfo, error) {
+	infos, err := h.Fetcher.Describe(ctx, topics)
+	if err == nil && slices.Contains(topics, "denied") {
+		err = &connectors.DeniedError{Topics: []string{"denied"}}
+	}
+	return infos, err
+}
+
+func TestUnreadableAddedTopicsStopNoOthers(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 1, func(_ int, cfg *Config) {
+		open, plan := cfg.NewFetcher, *cfg.Plan
+		cfg.Plan, plan.Topics = &plan, slices.Clone(plan.Topics)
+		for i := range plan.Topics {
+			plan.Topics[i].First = plan.Topics[i].Input
+		}
+		cfg.NewFetcher = func() (connectors.Fetcher, error) {
+			f, err := open()
+			return hindered{f}, err
+		}
+	})
+	r.startAll()
+	r.ready()
+	r.produceTo("shop", "x", time.Now())
+	r.putTopic(0, "shop", "2020-01-01T00:00:00Z", "")
+	r.putTopic(0, "denied", "earliest", "")
+	r.stop(0)
+	r.start(0)
+	r.ready()
+	r.produceTo("t.numbers", "a", time.Now())
+	r.awaitSum("a", 3)
+	eventually(t, "the reason", func() bool { _, ok := r.nodes[0].inputState("waiting: its start was not found"); return ok })
 }
