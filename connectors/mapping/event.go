@@ -171,6 +171,8 @@ func (tx *txn) addOriginHint(r *rule, why *operators.Reject) {
 		hints = append(hints, "a mapping can name a time's zone, unit or layout")
 	case tx.isDeletion() && why.Code == wire.CodeMissingField:
 		hints = append(hints, "a deletion may hold only the row's key", replicaIdentityHint)
+	case tx.decoder.format == "" && why.Code == wire.CodeMissingField && tx.root.UnwrapSchema().Member("op").Kind == wire.Text:
+		hints = append(hints, "if the record is Debezium's, set format: debezium")
 	case tx.decoder.format == formatDebezium && why.Code == wire.CodeMoneyInvalid:
 		hints = append(hints, "a decimal without a schema needs base64_scale")
 	}

@@ -192,7 +192,7 @@ func (tx *txn) readOutbox() {
 
 // parseLoosely reads a key or header, which is JSON or else plain text.
 func (tx *txn) parseLoosely(text []byte) wire.Value {
-	if tx.work += len(text); len(text) > 0 && (text[0] == '{' || text[0] == '"') {
+	if tx.work += len(text); len(text) > 0 && (text[0] == '{' || text[0] == '[' || text[0] == '"') {
 		if v, code := tx.parser.ParseJSON(text); code == "" {
 			return v.UnwrapSchema()
 		}

@@ -3,8 +3,6 @@ package assembly
 import (
 	"cmp"
 
-	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
@@ -29,17 +27,4 @@ func (c Config) newRegistry() (*registry.Registry, error) {
 		return nil, nil
 	}
 	return registry.New(*c.Registry)
-}
-
-// NewTrialDecoder decodes a topic as a node would, but with a dummy key for pseudonyms. It needs cfg.Plan.
-func NewTrialDecoder(cfg Config, t connectors.Topic) (connectors.Decoder, error) {
-	events := wire.NewKeylessDecoder()
-	if err := cfg.configureDecoder(events); err != nil || t.Mapping == "" {
-		return events, err
-	}
-	schemas, err := cfg.newRegistry()
-	if err != nil {
-		return nil, err
-	}
-	return mapping.New(t, events, schemas)
 }

@@ -14,7 +14,7 @@ import (
 
 func newTopic(p *Program) *cobra.Command {
 	return ui.NewGroup("topic", "Read further Kafka topics, and map their records to events", "  anabranch topic apply -f topics.yaml",
-		newTopicApply(), newTopicList(), newTopicGet(), newTopicRemove())
+		newTopicTry(p), newTopicApply(), newTopicList(), newTopicGet(), newTopicRemove())
 }
 
 func newTopicApply() *cobra.Command {
