@@ -271,6 +271,8 @@ func TestServeRefuses(t *testing.T) {
 		{"peer key for all to read", "", "peer: {tls: {ca_file: " + dir + "/http.pem, cert_file: " + dir + "/http.pem, key_file: " + dir + "/open.key}}", "peer.tls.key_file: " + dir + "/open.key has mode 0644"},
 		{"Kafka key for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], tls: {cert_file: " + dir + "/http.pem, key_file: " + dir + "/open.key}}", "kafka.tls.key_file: " + dir + "/open.key has mode 0644"},
 		{"password for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "], sasl: {mechanism: PLAIN, user: u, password_file: " + dir + "/open}}", "kafka.sasl.password_file: " + dir + "/open has mode 0644"},
+		{"registry's token for all to read", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "]}\nschema_registry: {urls: ['http://" + clitest.ClosedAddr(t) + "'], token_file: " + dir + "/open}", "schema_registry.token_file: " + dir},
+		{"no token for the registry", "", "kafka: {brokers: [" + clitest.ClosedAddr(t) + "]}\nschema_registry: {urls: ['http://" + clitest.ClosedAddr(t) + "'], token_file: none}", "schema_registry.token_file: open none"},
 		{"short token", "", "http: {auth: {tokens_file: " + dir + "/short}}", "short:2: a token has 16 or more characters"},
 		{"no key", "", "privacy: {pseudonym_key_file: none.key}", "none.key: no such file"},
 		{"directory of another node", "data: " + other, "", "node is other, not n1"},

@@ -19,6 +19,7 @@ var changes = map[string]string{
 	`{"schema":null,"payload":null}`:                                                `tombstone "k"`,
 	`{"op":"cut","source":"web"}`:                                                   `u {"op":"cut","source":"web"}`,
 	`{"__deleted":true}`:                                                            `d {"__deleted":true}`,
+	`{"a":"why __debezium_unavailable_value?"}`:                                     `u {"a":"why __debezium_unavailable_value?"}`,
 	`{"schema":{"type":"string"},"payload":"{\"order\": 1}"}`:                       `u {"order": 1}`,
 	` { "op" : "c", "after" : { "a\"" : [ ], "b" : "}\\" } } `:                      `c { "a\"" : [ ], "b" : "}\\" }`,
 	`{"op":"u","before":{"a":"long"},"after":{"a":"__debezium_unavailable_value"}}`: `u {"a":"long"}`,

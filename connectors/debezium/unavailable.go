@@ -14,8 +14,8 @@ const Unavailable = "__debezium_unavailable_value"
 
 // placeholders are the forms of [Unavailable] in columns of text, of bytes and of arrays of numbers.
 var placeholders = [][]byte{
-	[]byte(Unavailable),
-	base64.StdEncoding.AppendEncode(nil, []byte(Unavailable)),
+	quoteText(Unavailable),
+	quoteText(base64.StdEncoding.EncodeToString([]byte(Unavailable))),
 	[]byte(strings.ReplaceAll(fmt.Sprint([]byte(Unavailable)), " ", ",")),
 }
 
@@ -38,7 +38,7 @@ func restoreUnavailable(row, before []byte) []byte {
 		if !hasPlaceholder(m.value) {
 			continue
 		}
-		columns[i].value = []byte(`"` + Unavailable + `"`)
+		columns[i].value = quoteText(Unavailable)
 		// An old row that holds only the key has null or an empty value here, and a large value is neither.
 		if v := old[string(m.name)]; len(v) > len("null") && !hasPlaceholder(v) {
 			columns[i].value = v

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -17,13 +18,13 @@ import (
 )
 
 // avroDecoder has the library call convertValue for each value that it has read, the inner ones
-// first. Only there is a union's branch known, and only there can a record be stopped that grows too large.
+// first. Only there is a union's branch known, and with it the logical type.
 type avroDecoder struct {
 	schema *avro.Schema
+	shape  *avroShape
 
-	mu     sync.Mutex // guards the rest, which is about the record at hand
-	json   []byte     // of each value so far
-	values int
+	mu   sync.Mutex // guards json
+	json []byte     // of each value so far, of the record at hand
 }
 
 // span is the place of a value in avroDecoder.json.
@@ -57,7 +58,7 @@ func (d *avroDecoder) parseFiles(files []file) error {
 			return err
 		}
 	}
-	if d.schema.Root().Type == "bytes" {
+	if d.shape = buildShape(d.schema.Root(), "", map[string]*avroShape{}); d.shape.kind == "bytes" {
 		return errors.New("a schema of bytes does not say what they hold")
 	}
 	return nil
@@ -92,17 +93,21 @@ func simplifySchema(tree any) {
 }
 
 func (d *avroDecoder) appendJSON(dst, body []byte) ([]byte, error) {
+	skipper := avroSkipper{rest: body}
+	if skipper.skipValue(d.shape, 0); skipper.err != nil || len(skipper.rest) > 0 {
+		return nil, cmp.Or(skipper.err, errNotAvro)
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.json, d.values = make([]byte, 0, 1024), 0
+	d.json = make([]byte, 0, 1024)
 	defer func() { d.json = nil }()
 	var value any
-	rest, err := d.schema.Decode(body, &value, avro.AliasInput())
+	_, err := d.schema.Decode(body, &value, avro.AliasInput())
 	if errors.Is(err, errTooLarge) {
 		return nil, errTooLarge
 	}
-	if err != nil || len(rest) > 0 { // the library's error may quote the record
-		return nil, errors.New("the record is not Avro of this schema")
+	if err != nil { // the library's error may quote the record
+		return nil, errNotAvro
 	}
 	return d.appendConverted(dst, value), nil
 }
@@ -119,7 +124,7 @@ func (d *avroDecoder) convertValue(value any, node *avro.SchemaNode) (_ any, err
 	if d.json, err = d.appendValue(d.json, value, node); err != nil {
 		return nil, err
 	}
-	if d.values++; d.values > maxValues || len(d.json) > maxAvroBytes || len(d.json)-from > maxJSONBytes {
+	if len(d.json) > maxAvroBytes || len(d.json)-from > maxJSONBytes {
 		return nil, errTooLarge
 	}
 	return span{from, len(d.json)}, nil

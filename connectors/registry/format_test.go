@@ -67,6 +67,9 @@ var formats = []struct {
 	{avroSchema(`{"type":"record","name":"my-db.R","fields":[{"name":"a","default":null,"type":{"type":"record","name":"V","connect.name":"io.debezium.data.VariableScaleDecimal",
 		"fields":[{"name":"scale","type":"int"},{"name":"value","type":"bytes"}]}},{"name":"b","type":["null","V"]}]}`), "\x04\x02\x05\x02\x00\x02\xff", `{"a":0.05,"b":-1}`},
 	{avroSchema(`{"type":"array","items":["shop.Line","shop.Price"]}`, refer("shop.Line"), refer("shop.Price")), "\x04\x00\x07\xcf\x02\xff\xff\x00", `[{"price":19.99},-0.01]`},
+	{avroSchema(`{"type":"array","items":"boolean"}`), "\x03\x04\x01\x00\x02\x01\x00", `[true,false,true]`},
+	{avroSchema(`{"type":"record","name":"R","namespace":"a","fields":[{"name":"a","type":"F"},{"name":"b","type":{"type":"fixed","name":"F","size":1}},
+		{"name":"c","type":{"type":"fixed","name":"F","namespace":"b","size":3}},{"name":"d","type":{"type":"b.F"}}]}`), "aaabcabc", `{"a":"YQ==","b":"YQ==","c":"YWJj","d":"YWJj"}`},
 	{tree, "\x02\x00\x00", `{"t":[{"t":[]}]}`},
 
 	{protoSchema(`message M { enum E { A = 0; } int32 n = 1; string s = 2; E e = 3; optional int32 o = 4; M m = 5; repeated E r = 6; }`), "\x00\x30\x07\x78\x01", `{"n":0,"s":"","e":"A","r":[7]}`},
@@ -125,6 +128,9 @@ func TestSchemasThatCannotBeCompiled(t *testing.T) {
 }
 
 func TestRecordsCannotExhaustMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("skipped: allocates much; run without -short")
+	}
 	doubling := `{"type":"record","name":"R0","fields":[]}`
 	for i := range 40 {
 		doubling = fmt.Sprintf(`{"type":"record","name":"R%d","fields":[{"name":"a","type":%s},{"name":"b","type":"R%d"}]}`, i+1, doubling, i)
@@ -136,6 +142,8 @@ func TestRecordsCannotExhaustMemory(t *testing.T) {
 		"values of no bytes": {avroSchema(`{"type":"array","items":{"type":"array","items":"null"}}`), long(10_000) + strings.Repeat(long(4000)+"\x00", 10_000) + "\x00"},
 		"doubling records":   {avroSchema(doubling), ""},
 		"claimed lengths":    {tree, strings.Repeat(long(100_000), 100_000)},
+		"claimed maps":       {avroSchema(`{"type":"record","name":"T","fields":[{"name":"t","type":{"type":"map","values":"T"}}]}`), strings.Repeat(long(50_000)+"\x00", 100_000)},
+		"claimed unions":     {avroSchema(`{"type":"record","name":"T","fields":[{"name":"t","type":{"type":"array","items":["null","T"]}}]}`), strings.Repeat(long(100_000)+"\x02", 200_000)},
 		"deep nesting":       {tree, strings.Repeat("\x02", 1<<20)},
 		"empty messages":     {protoSchema(`message M { repeated M children = 1; }`), "\x00" + strings.Repeat("\x0a\x00", 1<<19)},
 		"long names":         {protoSchema(`message M { repeated M ` + strings.Repeat("n", 10_000) + ` = 1; }`), "\x00" + strings.Repeat("\x0a\x00", 50_000)},

@@ -45,7 +45,7 @@ func appendProtobuf(dst, body []byte, f protoreflect.FileDescriptor) ([]byte, er
 // protoWriter differs from protojson in that 64-bit numbers, decimals and dates become plain values.
 type protoWriter struct {
 	json  []byte
-	limit int
+	limit int   // of len(json)
 	err   error // the first
 }
 
@@ -55,6 +55,7 @@ func (w *protoWriter) writeMessage(m protoreflect.Message) {
 	}
 	w.json = append(w.json, '{')
 	fields := m.Descriptor().Fields()
+	w.limit -= fields.Len() // absent fields take time too
 	for i := range fields.Len() {
 		// Without presence, a zero is not sent, but it is a value: a count of 0 must arrive.
 		if f := fields.Get(i); !f.HasPresence() || m.Has(f) || f.HasDefault() && f.ContainingOneof() == nil {

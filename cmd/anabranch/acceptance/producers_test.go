@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
@@ -145,7 +144,7 @@ func (n *mappedNode) awaitAnswer(path string, parts ...string) string {
 			n.t.Logf("the last answer: %s\n%s", answer, n.Output())
 		}
 	}()
-	process.WaitUntil(n.t, 15*time.Second, fmt.Sprint(path, " with ", parts), func() bool {
+	process.WaitUntil(n.t, process.Timeout, fmt.Sprint(path, " with ", parts), func() bool {
 		found = n.Get(path, &answer) == nil
 		for _, part := range parts {
 			part, unwanted := strings.CutPrefix(part, "!")
