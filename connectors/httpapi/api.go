@@ -153,6 +153,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	a.registerTags()
 	a.registerCustomers()
 	a.registerCommands()
+	a.registerImports()
 	a.registerEPCIS()
 	a.registerReports()
 	a.registerDeadLetters()

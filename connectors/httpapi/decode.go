@@ -50,6 +50,9 @@ func (a *api) decodeEvents(body []byte, sent bodyHeaders, defaults envelopeDefau
 			dryRun = e.Reject
 		}
 	})
+	if slices.ContainsFunc(members, func(m []operators.Event) bool { return m[0].Source == operators.ImportSource }) {
+		return nil, newProblem(http.StatusUnprocessableEntity, codeWrongType, "the source "+operators.ImportSource+" is reserved for /v1/imports")
+	}
 	if dryRun != nil { // one member speaks for its batch
 		return nil, problemOfReject(dryRun)
 	}

@@ -124,6 +124,9 @@ func (a *api) answerDuplicateOrder(ctx context.Context, placed *event.OrderPlace
 		if err := a.checkOwner(ctx, "order "+key, before); err != nil {
 			return nil, err
 		}
+		if before.Imported != "" && len(before.Decisions) == 0 {
+			return nil, newProblem(http.StatusConflict, codeOrderExists, "order "+key+" was imported, so it has no decision; see GET /v1/orders/"+key)
+		}
 		if !hasSameContent(placed, before) {
 			return nil, newProblem(http.StatusConflict, codeOrderExists,
 				"order "+key+" was placed before with another content; see GET /v1/orders/"+key)

@@ -86,4 +86,7 @@ var routeRules = map[string]rule{
 	"GET /v1/cluster/snapshots/{id}":       allRightsOnly,
 	"GET /v1/cluster/snapshots/{id}/file":  allRightsOnly,
 	"POST /v1/cluster/snapshots/{id}/drop": allRightsOnly,
+
+	"POST /v1/imports":       allRightsOnly,
+	"POST /v1/imports/check": allRightsOnly,
 }

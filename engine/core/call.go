@@ -77,7 +77,11 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 		*c.effects, c.timers.indexEdits = (*c.effects)[:effects], c.timers.indexEdits[:edits]
 		return err
 	}
-	if c.minLifetime != 0 {
+	switch {
+	case c.minLifetime == 0:
+	case m.Cause.Source == operators.ImportSource && operators.IsImport(c):
+		c.meta.scatterExpiry(c.logTime+c.minLifetime, c.minLifetime)
+	default:
 		c.meta.scheduleExpiry(c.logTime+c.minLifetime, c.minLifetime)
 	}
 	return nil

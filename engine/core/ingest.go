@@ -77,6 +77,10 @@ func (in *ingester) applyEvent(p *position, e *operators.Event) (events int64) {
 // applyCommand applies an event from the API. A command never takes a lane: unless its shard
 // is served here, it is refused.
 func (in *ingester) applyCommand(k *Command) {
+	if e := &k.Event; e.Source == operators.ImportSource && e.Type == operators.TypeImportClock && in.cfg.Clock == ClockReplay && in.level >= feature.Imports {
+		in.advanceLogTime(e.Time)
+		in.scheduler.catchUp()
+	}
 	skip := in.scheduler.nextMessage()
 	e, code := in.dispatcher.resolveEvent(&k.Event, false)
 	m := &Message{Kind: KindPrimary, Time: e.Time, Cause: operators.Cause{Source: e.Source, ID: e.ID, Time: e.Time, Trace: e.Trace}}
@@ -94,6 +98,9 @@ func (in *ingester) applyCommand(k *Command) {
 		in.dispatcher.failAtSource(shard, m, &e, operators.CodeSkipped)
 	case code != "":
 		in.dispatcher.failAtSource(shard, m, &e, code)
+	case e.Source == operators.ImportSource && in.level >= feature.Imports:
+		e.addressMessage(m)
+		in.dispatcher.deliverImported(shard, m, &e)
 	default:
 		e.addressMessage(m)
 		in.dispatcher.deliverPrimary(e.input, shard, m, e.value)

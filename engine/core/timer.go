@@ -144,7 +144,9 @@ func (t *timers) scheduleExpiry(id state.CellID, cell state.Cell, lifetime state
 
 // expireRows deletes a cell's expired rows and schedules its next expiry.
 func (t *timers) expireRows(m *keyMeta) {
-	m.editRow().Expiry = 0
+	row := m.editRow()
+	scattered := isScattered(row.Expiry, t.level)
+	row.Expiry = 0
 	for _, table := range t.expiring[m.id.Stage] {
 		if next := m.cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
 			m.scheduleExpiry(next, table.Lifetime)
@@ -152,5 +154,8 @@ func (t *timers) expireRows(m *keyMeta) {
 		m.expireInline(table, t.logTime)
 	}
 	m.expireNumbers(t.logTime)
+	if scattered {
+		m.scatterAgain()
+	}
 	t.saveMeta(m)
 }

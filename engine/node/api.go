@@ -193,3 +193,6 @@ func (n *Node) PutTopic(ctx context.Context, t connectors.Topic) (connectors.Top
 func (n *Node) RemoveTopic(ctx context.Context, name string) error {
 	return n.topicEditor.removeTopic(ctx, name)
 }
+
+// CountShards returns the number of shards that keys are hashed to.
+func (n *Node) CountShards() int { return n.requests.cfg.Shards }

@@ -125,18 +125,22 @@ func ParseMillionths(s string) (n int64, ok bool) {
 // timeLayouts are those in which day and month cannot be confused, the commonest first.
 var timeLayouts = func() (layouts []string) {
 	for _, date := range []string{"2006-01-02", "20060102", "2006/1/2", "2.1.2006", "2 Jan 2006"} {
-		for _, clock := range []string{" 15:04:05", "T15:04:05", "", " 15:04", "T15:04", " 15:04:05Z07:00", "T15:04:05Z07:00"} {
+		for _, clock := range []string{" 15:04:05", "T15:04:05", "", " 15:04", "T15:04", " 15:04:05Z07:00", "T15:04:05Z07:00", " 15:04:05Z07", " 15:04:05 Z0700", "T15:04:05Z0700"} {
 			layouts = append(layouts, date+clock)
 		}
 	}
 	return layouts
 }()
 
-// Time returns a date or a time. One without an offset is in UTC.
+// Time returns a date or a time. One without an offset is in [Table.Zone].
 func (t *Table) Time(column int) time.Time {
-	s := strings.TrimSuffix(t.Text(column), " UTC")
+	s, isUTC := strings.CutSuffix(t.Text(column), " UTC")
+	zone := t.Zone
+	if isUTC || zone == nil {
+		zone = time.UTC
+	}
 	for _, layout := range timeLayouts {
-		if at, err := time.Parse(layout, s); err == nil {
+		if at, err := time.ParseInLocation(layout, s, zone); err == nil {
 			return at.UTC()
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Table reads the rows of a CSV file. It detects the separator, and skips titles, empty
@@ -17,6 +18,8 @@ import (
 type Table struct {
 	// Columns are the names that the methods for cells index.
 	Columns []string
+	// Zone is that of times without an offset; nil is UTC.
+	Zone *time.Location
 
 	file      *os.File
 	text      *Reader
@@ -233,6 +236,13 @@ func (t *Table) Notes() []string { return t.text.Notes }
 
 // Err returns the first error.
 func (t *Table) Err() error { return t.err }
+
+// TakeCellError returns and forgets what is wrong with the cells of the current row, so that the reading can go on.
+func (t *Table) TakeCellError() error {
+	err := errors.Unwrap(t.err)
+	t.err = nil
+	return err
+}
 
 // Close closes the file.
 func (t *Table) Close() error { return t.file.Close() }

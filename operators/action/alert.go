@@ -211,6 +211,9 @@ const reviewsKept = 365 * state.Day
 
 // publishWarning publishes an identity alert; one about two customers only once.
 func (o *Operator) publishWarning(c operators.Context, e *event.IdentityAlert) error {
+	if operators.IsImport(c) {
+		return nil
+	}
 	if e.Other != "" && c.Level() >= feature.CustomerReviews {
 		// A hash, because erasing the other customer does not reach this key.
 		sum := sha256.Sum256([]byte(e.Customer + e.Other))

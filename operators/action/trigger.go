@@ -21,6 +21,10 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 		return nil
 	}
 	if e.Rule == "" {
+		if e.Trigger.IsImported(c) {
+			o.recordImported(c, &tx.head, own)
+			return nil
+		}
 		o.recordTrigger(c, &tx.head, own)
 	}
 	if tx.head.PendingHandovers > 0 {
@@ -113,6 +117,21 @@ func (o *Operator) recordTrigger(c operators.Context, head *Head, e *event.Actio
 	}
 	if o.reminders.Count(c) > 0 {
 		o.storeProfile(c, e)
+	}
+}
+
+// recentSale is the age up to which an imported purchase counts for the bestsellers.
+const recentSale = 28 * state.Day
+
+// recordImported takes note of the past without acting on it. Only a refusal ends offers that are open today.
+func (o *Operator) recordImported(c operators.Context, head *Head, e *event.ActionTriggered) {
+	switch f := &e.Trigger; {
+	case f.Kind == "consent.changed":
+		o.recordTrigger(c, head, e)
+	case slices.Contains(purchaseKinds, f.Kind) && f.Time > c.LogTime()-recentSale:
+		for item := range f.Goods {
+			o.reportSale(c, &item)
+		}
 	}
 }
 

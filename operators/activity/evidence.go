@@ -33,6 +33,10 @@ func (o *Visits) recordEvidence(c operators.Context, e *event.ActivityRecorded) 
 	if place == "" || tx.isErased() || tx.isStaff() {
 		return nil
 	}
+	if f := &e.Fact; f.IsImported(c) { // the visit is long over, so nothing more is awaited
+		tx.emitFact(&Track{Place: place}, &event.Fact{Kind: event.FactVisitEnded, Time: f.Time, Until: f.Time, Reason: f.Kind, Source: f.Source, ID: f.ID})
+		return nil
+	}
 	spans, at := AddSpan(o.evidence.findSpans(c, place), Span{From: c.EventTime(), Until: c.EventTime(), Count: 1,
 		Kind: e.Fact.Kind, Heard: c.LogTime()}, evidenceGap)
 	if s := &spans[at]; !s.Announced && !tx.isCoveredByBeacons(place, s) {

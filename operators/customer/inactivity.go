@@ -84,6 +84,8 @@ type InactivityCheck struct {
 	Tier      string     `v:"tier"`  // when the inactivity began
 	Due       state.Time `v:"look"`  // log time of the next check; 0 if nothing can change any more
 	Postponed bool       `v:"late"`  // the check fell due during an outage
+
+	Imported state.Time `v:"imported" since:"feature.Imports" rare:"true"` // log time, if an import has led to the timer
 }
 
 // checkDelay lets most late events arrive before a check. Later ones count when they come.
@@ -104,7 +106,9 @@ func (tx *txn) valueCustomer(id string, list []resident, profile *PartialProfile
 	}
 	now := newest
 	if tx.c.LogTime()-newest >= InactivityStep-state.Hour { // the watermark is at most minutes later
-		now = tx.c.Watermark()
+		if now = tx.c.Watermark(); operators.IsImport(tx.c) { // a new cluster may have no watermark yet
+			now = tx.c.LogTime()
+		}
 	}
 	if s.AdvanceTo(now); now-s.At >= InactivityStep && tx.c.Level() >= feature.ValueDecay {
 		// Tier and stages are the same at the latest step, but the index has decayed further.
@@ -126,6 +130,9 @@ func (tx *txn) valueCustomer(id string, list []resident, profile *PartialProfile
 // that the customer was active.
 func (tx *txn) scheduleCheck(id string, check *InactivityCheck, at state.Time) {
 	check.Due, check.Postponed = max(at, tx.c.LogTime())+checkDelay, false
+	if check.Imported = 0; operators.IsImport(tx.c) { // which brings all customers at once
+		check.Imported, check.Due = tx.c.LogTime(), check.Due-state.Time(state.ShardOf(id, 3000))*state.Second
+	}
 	tx.o.inactivityTimer.Set(tx.c, id, check.Due)
 }
 
@@ -154,12 +161,15 @@ func (o *Operator) checkInactivity(c operators.Context, id string) error {
 		o.inactivityChecks.Delete(c, id)
 		return nil
 	}
+	if operators.IsImport(c) {
+		tx.endImportedCause(id, newest)
+	}
 	next := newest + InactivityStep
 	if c.Watermark() >= next {
 		next = tx.publishCustomer(id, false, nil).NextChange()
 	}
 	check, _ := o.inactivityChecks.Get(c, id)
-	if check.Due, check.Postponed = 0, false; next != 0 {
+	if check.Due, check.Postponed, check.Imported = 0, false, 0; next != 0 {
 		tx.scheduleCheck(id, &check, next)
 	} else {
 		o.inactivityTimer.Clear(c, id)

@@ -146,7 +146,9 @@ func (tx *txn) convertWaiting(key string, m *Member) {
 		} else if !slices.Contains(missing, d.Currency) { // a rate for the earliest day holds for the later ones
 			missing = append(missing, d.Currency)
 			e := &event.ExchangeRateMissing{Base: tx.rules.Currency, Currency: d.Currency, Day: reference.FormatDay(d.Day)}
-			tx.o.RateMissing.Emit(tx.c, reference.MissingRateKey(e), e)
+			if !operators.IsImport(tx.c) {
+				tx.o.RateMissing.Emit(tx.c, reference.MissingRateKey(e), e)
+			}
 		}
 	}
 	if len(missing) > 0 {

@@ -126,10 +126,13 @@ func (tx *txn) dispatchMessage(e *event.MemberUpdated) {
 }
 
 func (tx *txn) recordFact(key string, m Member, f *event.Fact) {
-	stay, items := m.Whereabouts, m.TimelineRows
+	stay, items, imported := m.Whereabouts, m.TimelineRows, f.IsImported(tx.c)
+	if imported {
+		tx.rewindTier(m.Customer, f)
+	}
 	tx.addFact(key, &m, f)
 	tx.noteAgent(&m.Whereabouts, f)
-	if tx.credit.Policy.Enabled {
+	if tx.credit.Policy.Enabled && !imported {
 		tx.recordTouches(key, &m, f)
 	}
 	if m.Whereabouts.applyFact(f); tx.large != nil {
@@ -138,7 +141,7 @@ func (tx *txn) recordFact(key string, m Member, f *event.Fact) {
 	if m.Whereabouts != stay || m.TimelineRows != items || m.precededBy(f.Time) {
 		tx.markSeen(key, m, f.Time)
 	}
-	if tx.routing {
+	if tx.routing && !imported {
 		tx.reportLedSale(key, f)
 	}
 	tx.reactToFact(key, f)

@@ -2799,6 +2799,104 @@ func (x *IdentityAlert) Visit(v state.Visitor) {
 	}
 }
 
+func (x *OrderImported) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).String(x.Order).Optional(e, x.Placed != nil, x.Placed).Structs(e, len(x.Open), func(i int) state.Visitable { return &x.Open[i] }).
+			Optional(e, x.Cancelled != nil, x.Cancelled).Optional(e, x.Shipped != nil, x.Shipped).Optional(e, x.Returned != nil, x.Returned))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Order)
+		state.VisitOptional(v, "placed", &x.Placed)
+		state.VisitStructs(v, "open", &x.Open)
+		state.VisitOptional(v, "cancelled", &x.Cancelled)
+		state.VisitOptional(v, "shipped", &x.Shipped)
+		state.VisitOptional(v, "returned", &x.Returned)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(30+len(x.Order)).AddStruct(x.Placed != nil, x.Placed).AddStructs(len(x.Open), func(i int) state.Visitable { return &x.Open[i] }).
+			AddStruct(x.Cancelled != nil, x.Cancelled).AddStruct(x.Shipped != nil, x.Shipped).AddStruct(x.Returned != nil, x.Returned)
+	} else {
+		v.String("order", &x.Order)
+		state.VisitOptional(v, "placed", &x.Placed)
+		state.VisitStructs(v, "open", &x.Open)
+		state.VisitOptional(v, "cancelled", &x.Cancelled)
+		state.VisitOptional(v, "shipped", &x.Shipped)
+		state.VisitOptional(v, "returned", &x.Returned)
+	}
+}
+
+func (x *OpenLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Reserved), func(i int) state.Visitable { return &x.Reserved[i] }).
+			Structs(e, len(x.Shipped), func(i int) state.Visitable { return &x.Shipped[i] }).Int(x.Cancelled))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "reserved", &x.Reserved)
+		state.VisitStructs(v, "shipped", &x.Shipped)
+		d.Fields(1).Int(&x.Cancelled)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19).AddStructs(len(x.Reserved), func(i int) state.Visitable { return &x.Reserved[i] }).
+			AddStructs(len(x.Shipped), func(i int) state.Visitable { return &x.Shipped[i] })
+	} else {
+		state.VisitStructs(v, "reserved", &x.Reserved)
+		state.VisitStructs(v, "shipped", &x.Shipped)
+		v.Int("cancelled", &x.Cancelled)
+	}
+}
+
+func (x *SaleImported) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Optional(e, x.Sold != nil, x.Sold).Optional(e, x.Returned != nil, x.Returned))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10).AddStruct(x.Sold != nil, x.Sold).AddStruct(x.Returned != nil, x.Returned)
+	} else {
+		state.VisitOptional(v, "sold", &x.Sold)
+		state.VisitOptional(v, "returned", &x.Returned)
+	}
+}
+
+func (x *ClockMoved) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Key))
+	} else {
+		v.String("key", &x.Key)
+	}
+}
+
+func (x *HoldImported) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Order).Structs(e, len(x.Wanted), func(i int) state.Visitable { return &x.Wanted[i] }).
+			Structs(e, len(x.Held), func(i int) state.Visitable { return &x.Held[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Order)
+		state.VisitStructs(v, "wanted", &x.Wanted)
+		state.VisitStructs(v, "held", &x.Held)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Order)).AddStructs(len(x.Wanted), func(i int) state.Visitable { return &x.Wanted[i] }).
+			AddStructs(len(x.Held), func(i int) state.Visitable { return &x.Held[i] })
+	} else {
+		v.String("order", &x.Order)
+		state.VisitStructs(v, "wanted", &x.Wanted)
+		state.VisitStructs(v, "held", &x.Held)
+	}
+}
+
+func (x *DemandImported) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).Int(int64(x.Time)).Int(x.Units).Int(x.Demands))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).Int((*int64)(&x.Time)).Int(&x.Units).Int(&x.Demands)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Time("time", &x.Time)
+		v.Int("units", &x.Units)
+		v.Int("demands", &x.Demands)
+	}
+}
+
 func (x *Neighbours) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.SKU).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).Int(int64(x.Popularity)).Int(int64(x.Repeat)).

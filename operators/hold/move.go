@@ -25,17 +25,22 @@ func (b *Book) MoveHold(c operators.Context, r Resource, e *event.HoldMoved) (cl
 		part := event.HoldPart{Line: p.Line, Location: p.Part.Location, Pool: p.Part.Pool}
 		claim.Parts, missing = addUnits(claim.Parts, part, units), addUnits(missing, part, p.Part.Quantity-units)
 	}
+	b.AddDecided(c, r, claim)
+	return claim, missing
+}
+
+// AddDecided stores a claim as a reservation, without asking for a limit. One without parts is left out.
+func (b *Book) AddDecided(c operators.Context, r Resource, claim *Claim) {
 	if len(claim.Parts) == 0 {
-		return claim, missing
+		return
 	}
-	key, sums := claimKey(e.Order, e.Attempt), findMarks(r, sumParts(nil, claim.Parts))
+	key, sums := claimKey(claim.Order, claim.Attempt), findMarks(r, sumParts(nil, claim.Parts))
 	for _, s := range sums {
 		s.marks.Reserved += s.units
 		s.marks.Undecided += s.units
 	}
 	b.markDecided(c, claim, key, sums)
 	b.claims.write(c, key, claim)
-	return claim, missing
 }
 
 // addUnits adds units to the part of the same line and place.

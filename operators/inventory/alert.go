@@ -140,6 +140,9 @@ func (tx *txn) isAlerted(kind string, at hold.Place) bool {
 
 // openCondition records a condition and sends its alert.
 func (tx *txn) openCondition(at hold.Place, a *event.StockAlert) {
+	if operators.IsImport(tx.c) {
+		return
+	}
 	tx.o.conditions.Set(tx.c, conditionKey(a.Kind, at), Condition{Since: tx.c.LogTime()})
 	tx.emitAlert(at, a)
 }

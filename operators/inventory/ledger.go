@@ -132,8 +132,8 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if last.Counted != 0 && (at < last.Counted || at == last.Counted && e.Document < last.CountDocument) {
 		return tx.commit()
 	}
-	if at < last.Moved && at < c.LogTime()-MovementsKept+clockSlack {
-		return operators.Rejectf(operators.CodeLate, "count of %s at %s: movements since then are no longer known", sh.at.Location, at)
+	if err := tx.checkCountTime(sh, at); err != nil {
+		return err
 	}
 	opening := neverStocked(last)
 	tx.applyCount(sh, e.Quantity, at, e.Document)
@@ -145,6 +145,13 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 		tx.alertDiscrepancy(sh, expected, e.Quantity, e.Document)
 	}
 	return tx.commit()
+}
+
+func (tx *txn) checkCountTime(sh *shelf, at state.Time) error {
+	if at < sh.row.Moved && at < tx.c.LogTime()-MovementsKept+clockSlack {
+		return operators.Rejectf(operators.CodeLate, "count of %s at %s: movements since then are no longer known", sh.at.Location, at)
+	}
+	return nil
 }
 
 func (tx *txn) applyCount(sh *shelf, counted int64, at state.Time, document string) {

@@ -80,6 +80,11 @@ type Operator struct {
 
 	BidPrices operators.Query[operators.NoQuestion, BidPricesAnswer] `name:"bids" call:"answerBidPrices" route:"/v1/bids/{sku}" help:"The bid price of an SKU's next unit at each place"`
 
+	// For imports.
+	Imported   operators.In[event.StockCounted]  `name:"stock.imported" call:"importCount" key:"e.SKU" since:"feature.Imports"`
+	ImportHold operators.In[event.HoldImported]  `name:"hold.imported" call:"importHold" answer:"ImportHeld" refuse:"refuseImportedHold" since:"feature.Imports"`
+	ImportHeld operators.Out[event.HoldImported] `name:"hold.imported" since:"feature.Imports"` // key order
+
 	// With the periodic review.
 	PositionsAsked operators.In[event.PositionsRequested] `name:"positions.requested" call:"reportPositions" answer:"Positions" refuse:"refusePositions"`
 	AlertRaised    operators.In[event.StockAlert]         `name:"review.alerted" call:"relayAlert"`

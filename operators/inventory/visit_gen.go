@@ -30,6 +30,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.PlaceObserved = operators.Emits[event.PlaceObserved](d, "place.observed")
 	o.PlaceObserved.Since = feature.PlaceScores
 	o.Booked = operators.Emits[event.GoodsBooked](d, "goods.booked")
+	o.ImportHeld = operators.Emits[event.HoldImported](d, "hold.imported")
+	o.ImportHeld.Since = feature.Imports
 	o.Positions = operators.Emits[event.PositionsReported](d, "positions.reported")
 	o.RequestReview = operators.Emits[event.ReviewRequested](d, "review.requested")
 	o.RequestReview.Since = feature.Proposals
@@ -88,6 +90,11 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.solverTimer = operators.OnTimer(d, "bid_prices", operators.LogClock, o.solveBidPrices)
 	o.BidPrices = operators.Answers(d, "bids", o.answerBidPrices)
 	o.BidPrices.Lookup = &operators.Lookup{Route: "/v1/bids/{sku}", Help: "The bid price of an SKU's next unit at each place"}
+	o.Imported = operators.On(d, "stock.imported", o.importCount)
+	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.StockCounted); return e.SKU }}
+	o.Imported.Since = feature.Imports
+	o.ImportHold = operators.OnRequest(d, "hold.imported", o.importHold, o.ImportHeld, refuseImportedHold)
+	o.ImportHold.Since = feature.Imports
 	o.PositionsAsked = operators.OnRequest(d, "positions.requested", o.reportPositions, o.Positions, refusePositions)
 	o.AlertRaised = operators.On(d, "review.alerted", o.relayAlert)
 	o.legacySupplies = operators.Keeps[Supply](d, "supplies", operators.MaxRows(MaxShelves))

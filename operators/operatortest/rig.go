@@ -157,7 +157,7 @@ func (r *Rig) Tell(eventType string, e state.Visitable, env Envelope) (*Effects,
 		e = ev.Payload.Value
 	}
 	item, at := core.Item{Command: &core.Command{Event: ev, Answer: true}}, r.groupOfKey(input.Key(e))
-	if input.Topic != "" {
+	if input.Topic != "" && ev.Source != operators.ImportSource {
 		ev.Offset = r.next[input.Topic]
 		r.next[input.Topic]++
 		item = core.Item{Range: &core.Range{Partition: partitionOf(input.Topic), From: ev.Offset, To: ev.Offset + 1,

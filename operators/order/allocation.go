@@ -98,6 +98,15 @@ type Allocation struct {
 	Sampled   operators.Out[event.OrderSampled]       `name:"order.sampled" since:"feature.BidPrices"`
 	DemandMap operators.Broadcast[bidprice.DemandMap] `name:"demand_map"`
 
+	// For imports.
+	Imported    operators.In[event.OrderImported]                  `name:"order.imported" call:"importEvent" key:"e.Order" since:"feature.Imports"`
+	ImportHeld  operators.In[event.HoldImported]                   `name:"hold.imported" call:"takeImportedHold" since:"feature.Imports"`
+	ImportHold  operators.Out[event.HoldImported]                  `name:"hold.imported" since:"feature.Imports"`
+	PastDemand  operators.Out[event.DemandImported]                `name:"demand.imported" since:"feature.Imports"`
+	imported    operators.Table[Document]                          `name:"imported" rows:"maxImportMarks"`
+	shortages   operators.Table[Shortage]                          `name:"import_shortages" lifetime:"Lifetime"`
+	importQuery operators.Query[operators.NoQuestion, ImportState] `name:"import" call:"answerImport"`
+
 	// What all orders share.
 	Locations operators.Broadcast[event.Location]        `name:"locations"`
 	Products  operators.Broadcast[event.Product]         `name:"products"`

@@ -79,7 +79,7 @@ func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
 
 // stateRefund sends what a return has paid back. It does so after credit is switched off too.
 func (o *Sales) stateRefund(c operators.Context, sold state.Time, goods []GoodsLine) {
-	if o.Policies.Get(c, policy.NameCredit) == nil {
+	if o.Policies.Get(c, policy.NameCredit) == nil || operators.IsImport(c) {
 		return
 	}
 	e := new(event.SaleRefunded)

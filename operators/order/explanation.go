@@ -36,7 +36,7 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		a.Decisions = order.renderDecisions()
 	}
 	a.Pickup, a.Service, a.Reservation = order.describePickup(), order.extras().Service, order.extras().Reservation
-	a.History, a.Parked = order.listHistory(), order.countParked()
+	a.History, a.Parked, a.Imported = order.listHistory(), order.countParked(), order.extras().Imported
 	return a, nil
 }
 
@@ -218,8 +218,9 @@ type State struct {
 	Pickup      *PickupState         `v:"pickup" since:"feature.OrderOptions" rare:"true"`
 	Service     string               `v:"service" since:"feature.OrderOptions" rare:"true"`
 	Reservation string               `v:"reservation" since:"feature.OrderOptions" rare:"true"`
-	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"` // oldest first
-	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`  // events that wait for the running attempt
+	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
+	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
+	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
 }
 
 // DecisionQuestion asks for a decision; the key is its order.

@@ -307,11 +307,8 @@ func (o *Order) applyReturn(p *Parked) error {
 	var changed []event.Line
 	for i := range lines {
 		l := &lines[i]
-		if left := l.Shipped - l.Returned; given[i].Quantity > left {
-			return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, given[i].Quantity, left)
-		}
-		if days := returnDays(o.c, o.Products, o.Policies, l.SKU); p.Time > l.ShippedAt+state.Time(days)*state.Day {
-			return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
+		if err := o.checkReturn(l, given[i].Quantity, p.Time); err != nil {
+			return err
 		}
 		l.Returned += given[i].Quantity
 		o.noteRefund(l, &given[i], p.Currency)
@@ -326,4 +323,14 @@ func (o *Order) applyReturn(p *Parked) error {
 	o.observeRefund(changed)
 	o.countReturn(o.c, p, o.head.Currency, listPositiveGoods(changed))
 	return o.notifyCustomer(p, "return.received", changed)
+}
+
+func (o *Order) checkReturn(l *Line, units int64, at state.Time) error {
+	if left := l.Shipped - l.Returned; units > left {
+		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
+	}
+	if days := returnDays(o.c, o.Products, o.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
+		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
+	}
+	return nil
 }

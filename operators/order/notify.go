@@ -180,7 +180,7 @@ func (l *Line) appendNotice(changed []event.Line, units int64, price state.Decim
 
 // emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
 func (o *Order) emitFacts(p *Parked) {
-	if !o.head.Known {
+	if !o.head.Known || o.hasOutlivedBuyer(p.Time) {
 		return
 	}
 	kind, out, to := strings.TrimPrefix(p.Kind, kindNotice), o.OrderChanged, event.OrderKey(o.c.Key())

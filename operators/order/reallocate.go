@@ -1,6 +1,8 @@
 package order
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -192,4 +194,21 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 	order.scheduleAttempt()
 	order.save()
 	return nil
+}
+
+// replaceExpiry changes when reservations expire, in copies of them. In a small order's row, 0 stands
+// for the head's expiry.
+func (o *Order) replaceExpiry(lines []Line, old, with state.Time) {
+	for i := range lines {
+		l := &lines[i]
+		if !slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return p.Expires == old }) {
+			continue
+		}
+		l.Parts = append(o.reserved.Make(len(l.Parts))[:0], l.Parts...)
+		for j := range l.Parts {
+			if l.Parts[j].Expires == old {
+				l.Parts[j].Expires = with
+			}
+		}
+	}
 }

@@ -11,7 +11,8 @@ import (
 // It answers each request with the content digest of the first; the command's own answer is kept
 // with its event. The key is freed after [RequestLifetime], or if its command had no effect.
 type Requests struct {
-	Made operators.In[event.RequestMade] `name:"request.made" call:"registerRequest" key:"e.Key"`
+	Made  operators.In[event.RequestMade] `name:"request.made" call:"registerRequest" key:"e.Key"`
+	Clock operators.In[event.ClockMoved]  `name:"import.clock" call:"acceptClock" key:"e.Key" since:"feature.Imports"`
 
 	contents operators.Table[RequestContent] `name:"contents" rows:"1" lifetime:"RequestLifetime"`
 }
@@ -41,3 +42,6 @@ func (o *Requests) registerRequest(c operators.Context, e *event.RequestMade) er
 	}
 	return nil
 }
+
+// acceptClock has nothing to do: the core has moved the clock before the call.
+func (o *Requests) acceptClock(operators.Context, *event.ClockMoved) error { return nil }

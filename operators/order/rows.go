@@ -2,7 +2,6 @@ package order
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 
 	"anabranch.dev/internal/feature"
@@ -57,6 +56,8 @@ type Extras struct {
 	Held      bool       `v:"held"`      // some demands have held units
 	Preferred string     `v:"preferred"` // the place that serves, if it has everything
 	Now       state.Time `v:"now"`       // from when dates count; 0: Started
+
+	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
 }
 
 var noExtras Extras
@@ -97,6 +98,7 @@ const (
 	Asking    = "asking"    // waits for SKUs to say what could be promised
 	Measuring = "measuring" // waits for capacities of the places in question
 	Holding   = "holding"   // waits for claims to be granted
+	Importing = "importing" // waits for SKUs to hold what an imported order has reserved
 	Decided   = "decided"   // nothing is open
 )
 
@@ -380,20 +382,3 @@ func (h *Head) MostBytes() int {
 
 // MostBytes implements [operators.Sized].
 func (e *Explanation) MostBytes() int { return 32 + len(e.Facts) }
-
-// replaceExpiry changes when reservations expire, in copies of them. In a small order's row, 0 stands
-// for the head's expiry.
-func (o *Order) replaceExpiry(lines []Line, old, with state.Time) {
-	for i := range lines {
-		l := &lines[i]
-		if !slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return p.Expires == old }) {
-			continue
-		}
-		l.Parts = append(o.reserved.Make(len(l.Parts))[:0], l.Parts...)
-		for j := range l.Parts {
-			if l.Parts[j].Expires == old {
-				l.Parts[j].Expires = with
-			}
-		}
-	}
-}

@@ -34,6 +34,12 @@ type Sales struct {
 	Reversed      operators.Out[event.SaleRefunded]     `name:"sale.refunded" since:"feature.Credits"`
 	Statistics    operators.Out[event.StatisticAdded]   `name:"statistic.added" since:"feature.Statistics"`
 
+	// For imports.
+	Imported   operators.In[event.SaleImported]    `name:"sale.imported" call:"importSale" key:"findImportedKey(e)" since:"feature.Imports"`
+	PastDemand operators.Out[event.DemandImported] `name:"demand.imported" since:"feature.Imports"`
+	Locations  operators.Broadcast[event.Location] `name:"locations"`
+	imported   operators.Table[Document]           `name:"imported" rows:"maxImportMarks"`
+
 	Products operators.Broadcast[event.Product] `name:"products"`
 	Policies operators.Broadcast[event.Policy]  `name:"policies"`
 

@@ -65,6 +65,10 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Statistics.Since = feature.Statistics
 	o.Sampled = operators.Emits[event.OrderSampled](d, "order.sampled")
 	o.Sampled.Since = feature.BidPrices
+	o.ImportHold = operators.Emits[event.HoldImported](d, "hold.imported")
+	o.ImportHold.Since = feature.Imports
+	o.PastDemand = operators.Emits[event.DemandImported](d, "demand.imported")
+	o.PastDemand.Since = feature.Imports
 	o.Placed = operators.On(d, operators.InputType[event.OrderPlaced](), o.placeOrder)
 	o.Placed.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.OrderPlaced); return e.Order }, Idempotent: true, AfterBacklog: true}
 	o.Cancelled = operators.On(d, operators.InputType[event.OrderCancelled](), o.cancelOrder)
@@ -119,6 +123,14 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.LowScores = operators.Reads[event.LowScore](d, "low_scores")
 	o.shippers = operators.Keeps[Shipper](d, "shippers", operators.Lifetime(Lifetime))
 	o.DemandMap = operators.Reads[bidprice.DemandMap](d, "demand_map")
+	o.Imported = operators.On(d, "order.imported", o.importEvent)
+	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.OrderImported); return e.Order }}
+	o.Imported.Since = feature.Imports
+	o.ImportHeld = operators.On(d, "hold.imported", o.takeImportedHold)
+	o.ImportHeld.Since = feature.Imports
+	o.imported = operators.Keeps[Document](d, "imported", operators.MaxRows(maxImportMarks))
+	o.shortages = operators.Keeps[Shortage](d, "import_shortages", operators.Lifetime(Lifetime))
+	o.importQuery = operators.Answers(d, "import", o.answerImport)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
@@ -164,6 +176,9 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 func (o *Requests) Declare(d *operators.Declaration) {
 	o.Made = operators.On(d, "request.made", o.registerRequest)
 	o.Made.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.RequestMade); return e.Key }}
+	o.Clock = operators.On(d, "import.clock", o.acceptClock)
+	o.Clock.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.ClockMoved); return e.Key }}
+	o.Clock.Since = feature.Imports
 	o.contents = operators.Keeps[RequestContent](d, "contents", operators.MaxRows(1), operators.Lifetime(RequestLifetime))
 }
 
@@ -186,10 +201,17 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.Reversed.Since = feature.Credits
 	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
 	o.Statistics.Since = feature.Statistics
+	o.PastDemand = operators.Emits[event.DemandImported](d, "demand.imported")
+	o.PastDemand.Since = feature.Imports
 	o.Sold = operators.On(d, operators.InputType[event.SaleCompleted](), o.bookSale)
 	o.Sold.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.SaleCompleted); return ReceiptKey(e) }, Idempotent: true}
 	o.Returned = operators.OnRequest(d, "return.received", o.matchReturn, o.Matched, refuseReturn)
 	o.Returned.Since = feature.TillReceipts
+	o.Imported = operators.On(d, "sale.imported", o.importSale)
+	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.SaleImported); return findImportedKey(e) }}
+	o.Imported.Since = feature.Imports
+	o.Locations = operators.Reads[event.Location](d, "locations")
+	o.imported = operators.Keeps[Document](d, "imported", operators.MaxRows(maxImportMarks))
 	o.Products = operators.Reads[event.Product](d, "products")
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.Main(), operators.Lifetime(ReceiptLifetime))
@@ -511,9 +533,9 @@ func (x *State) Visit(v state.Visitor) {
 			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0) {
-			e.End(e.Fields(5).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
-				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked))
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
+				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
@@ -527,14 +549,14 @@ func (x *State) Visit(v state.Visitor) {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			d.Fields(2).String(&x.Service).String(&x.Reservation)
 			state.VisitStructs(v, "history", &x.History)
-			d.Fields(1).Int(&x.Parked)
+			d.Fields(2).Int(&x.Parked).String(&x.Imported)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0) {
-			b.Add(29+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup).
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
 				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
 		}
 	} else {
@@ -551,12 +573,13 @@ func (x *State) Visit(v state.Visitor) {
 		v.Int("reserved", &x.Reserved)
 		state.VisitStructs(v, "lines", &x.Lines)
 		state.VisitStructs(v, "decisions", &x.Decisions)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0) {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
 			state.VisitStructs(v, "history", &x.History)
 			v.Int("parked", &x.Parked)
+			v.String("imported", &x.Imported)
 		}
 	}
 }
@@ -604,6 +627,37 @@ func (x *GoodsLine) Visit(v state.Visitor) {
 		v.Decimal("amount", &x.Amount)
 		v.Bool("without_stock", &x.WithoutStock)
 		v.String("bundle", &x.Bundle)
+	}
+}
+
+func (x *Shortage) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Int(x.Line).String(x.SKU).String(x.Location).String(x.Pool).Int(x.Wanted).Int(x.Held))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Line).String(&x.SKU).String(&x.Location).String(&x.Pool).Int(&x.Wanted).Int(&x.Held)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(42 + len(x.SKU) + len(x.Location) + len(x.Pool))
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.String("location", &x.Location)
+		v.String("pool", &x.Pool)
+		v.Int("wanted", &x.Wanted)
+		v.Int("held", &x.Held)
+	}
+}
+
+func (x *ImportState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Bool(x.Waiting).Structs(e, len(x.Shortages), func(i int) state.Visitable { return &x.Shortages[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Waiting)
+		state.VisitStructs(v, "shortages", &x.Shortages)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStructs(len(x.Shortages), func(i int) state.Visitable { return &x.Shortages[i] })
+	} else {
+		v.Bool("waiting", &x.Waiting)
+		state.VisitStructs(v, "shortages", &x.Shortages)
 	}
 }
 
@@ -1128,12 +1182,21 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
+		if e.Level() >= feature.Imports && (x.Imported != "") {
+			e.End(e.Fields(1).String(x.Imported))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
 		d.Fields(12).String(&x.Store).String(&x.Service).String(&x.Reservation).String(&x.Owner).Bool(&x.Bundles).Bool(&x.WithoutStock).Int(&x.Changes).
 			Bool(&x.Credited).Int((*int64)(&x.Unrefunded)).Bool(&x.Held).String(&x.Preferred).Int((*int64)(&x.Now))
+		if d.Level() >= feature.Imports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Imported)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
+		if b.Level() >= feature.Imports && (x.Imported != "") {
+			b.Add(5 + len(x.Imported))
+		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
 		v.String("store", &x.Store)
@@ -1148,6 +1211,9 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "") {
+			v.String("imported", &x.Imported)
+		}
 	}
 }
 

@@ -25,6 +25,9 @@ type Operator struct {
 	Assortment   operators.Out[event.AssortmentSuggested] `name:"assortment.reviewed"`                           // to the store's [Catchment]
 	Report       operators.Out[Pace]                      `name:"pace.reported" since:"feature.DemandPosterior"` // to [Categories]
 
+	PastDemand operators.In[event.DemandImported] `name:"demand.imported" call:"recordPastDemand" since:"feature.Imports"`
+	pastSales  operators.Table[PastSales]         `name:"past_sales" rows:"maxPlaces"` // by location
+
 	Worklists worklist.Reporter `opts:"part"`
 
 	Locations     operators.Broadcast[event.Location]     `name:"locations"`
@@ -56,6 +59,9 @@ type Head struct {
 
 	Reported state.Time `v:"reported" since:"feature.DemandPosterior" rare:"true"` // when its category was last told its pace
 	Listed   bool       `v:"listed" since:"feature.Worklists" rare:"true"`         // some of its proposals may be on a worklist
+
+	QuietUntil state.Time `v:"quiet_until" since:"feature.Imports" rare:"true"` // see imported.go
+	HasPast    bool       `v:"has_past" since:"feature.Imports" rare:"true"`    // it has [PastSales]
 }
 
 // Place is what reviews know of a location and pool. It is not written while only time passes.
@@ -85,7 +91,17 @@ func (o *Operator) advanceReview(c operators.Context, e *event.ReviewRequested) 
 		return nil
 	}
 	head, known := o.heads.Get(c, "")
-	if !known {
+	if head.QuietUntil != 0 && !operators.IsImport(c) {
+		head.QuietUntil = 0
+		o.heads.Set(c, "", head)
+	}
+	switch {
+	case head.QuietUntil != 0 && head.Due != 0:
+		return nil
+	case !known && operators.IsImport(c):
+		o.beginQuietly(c)
+		return nil
+	case !known:
 		if err := o.startReview(c, ""); err != nil {
 			return err
 		}
@@ -132,6 +148,10 @@ func (o *Operator) reviewPositions(c operators.Context, e *event.PositionsReport
 		return nil
 	}
 	tx := o.beginTxn(c, e.Places)
+	if tx.head.QuietUntil != 0 && tx.staysQuiet() {
+		tx.commitChanges()
+		return nil
+	}
 	tx.countOrdered(e.Ordered)
 	tx.reviewShortages()
 	tx.reviewSlowSellers()

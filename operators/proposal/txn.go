@@ -67,6 +67,9 @@ func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *t
 		tx.loadPlace(p, &stock[i], i)
 		tx.forecastPlace(p, tx.findCampaign(campaigns, stock[i].Location))
 	}
+	if tx.head.HasPast && len(stock) > 0 {
+		tx.addPastSales()
+	}
 	if tx.usesPosterior {
 		tx.estimatePlaces()
 	}

@@ -74,6 +74,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Requested = operators.On(d, "review.requested", o.advanceReview)
 	o.Positions = operators.On(d, "positions.reported", o.reviewPositions)
 	o.Demanded = operators.On(d, "demand.assigned", o.recordDemand)
+	o.PastDemand = operators.On(d, "demand.imported", o.recordPastDemand)
+	o.PastDemand.Since = feature.Imports
+	o.pastSales = operators.Keeps[PastSales](d, "past_sales", operators.MaxRows(maxPlaces))
 	o.Worklists.Declare(d)
 	o.Locations = operators.Reads[event.Location](d, "locations")
 	o.Districts = operators.Reads[event.District](d, "districts")
@@ -199,6 +202,20 @@ func (x *CouponDistricts) Visit(v state.Visitor) {
 	}
 }
 
+func (x *PastSales) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Units).Int(x.Demands).Int(int64(x.Span)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Int(&x.Units).Int(&x.Demands).Int((*int64)(&x.Span))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Int("units", &x.Units)
+		v.Int("demands", &x.Demands)
+		v.Time("span", &x.Span)
+	}
+}
+
 func (x *ProposalItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).String(x.SKU).String(x.Kind).String(x.Location).String(x.Pool).String(x.From).Int(x.Quantity).Int(x.Decimals).String(x.Query).
@@ -232,11 +249,14 @@ func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Int(int64(x.Reviewed)).Int(int64(x.Due)).Int(int64(x.Pause)).Bool(x.Diverged).
 			Structs(e, len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] }))
-		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed) {
+		if e.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast) {
 			e.End(e.Fields(1).Int(int64(x.Reported)))
 		}
-		if e.Level() >= feature.Worklists && (x.Listed) {
+		if e.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast) {
 			e.End(e.Fields(1).Bool(x.Listed))
+		}
+		if e.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast) {
+			e.End(e.Fields(2).Int(int64(x.QuietUntil)).Bool(x.HasPast))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Reviewed)).Int((*int64)(&x.Due)).Int((*int64)(&x.Pause)).Bool(&x.Diverged)
@@ -247,13 +267,19 @@ func (x *Head) Visit(v state.Visitor) {
 		if d.Level() >= feature.Worklists && d.VisitsRare(false) {
 			d.Fields(1).Bool(&x.Listed)
 		}
+		if d.Level() >= feature.Imports && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.QuietUntil)).Bool(&x.HasPast)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(33).AddStructs(len(x.Repriced), func(i int) state.Visitable { return &x.Repriced[i] })
-		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed) {
+		if b.Level() >= feature.DemandPosterior && (x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.Worklists && (x.Listed) {
+		if b.Level() >= feature.Worklists && (x.Listed || x.QuietUntil != 0 || x.HasPast) {
 			b.Add(1)
+		}
+		if b.Level() >= feature.Imports && (x.QuietUntil != 0 || x.HasPast) {
+			b.Add(10)
 		}
 	} else {
 		v.Time("reviewed", &x.Reviewed)
@@ -261,11 +287,15 @@ func (x *Head) Visit(v state.Visitor) {
 		v.Time("pause", &x.Pause)
 		v.Bool("diverged", &x.Diverged)
 		state.VisitStructs(v, "repriced", &x.Repriced)
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Reported != 0 || x.Listed || x.QuietUntil != 0 || x.HasPast) {
 			v.Time("reported", &x.Reported)
 		}
-		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed) {
+		if v.Level() >= feature.Worklists && state.VisitsRare(v, x.Listed || x.QuietUntil != 0 || x.HasPast) {
 			v.Bool("listed", &x.Listed)
+		}
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.QuietUntil != 0 || x.HasPast) {
+			v.Time("quiet_until", &x.QuietUntil)
+			v.Bool("has_past", &x.HasPast)
 		}
 	}
 }

@@ -28,6 +28,7 @@ func (g *graph) connectStages() {
 	g.connectScores()
 	g.connectCoupons()
 	g.connectCredit()
+	g.connectImports()
 }
 
 // connectOrders leads sales, returns and decisions to stock, and to what is learned from them.
@@ -311,4 +312,12 @@ func (g *graph) connectEPCIS() {
 	topology.Connect(g.b, g.booking.Booked, g.gate.Booked, aside)
 	topology.Connect(g.b, g.booking.Refused, g.booking.Retried, aside)
 	topology.Connect(g.b, g.epcis.Refused, g.epcis.Late, aside)
+}
+
+// connectImports leads imported orders and sales to the stock that they hold, and to the forecast.
+func (g *graph) connectImports() {
+	topology.Connect(g.b, g.allocation.ImportHold, g.inventory.ImportHold, aside)
+	topology.Connect(g.b, g.inventory.ImportHeld, g.allocation.ImportHeld, aside)
+	topology.Connect(g.b, g.allocation.PastDemand, g.proposal.PastDemand, aside)
+	topology.Connect(g.b, g.receipt.PastDemand, g.proposal.PastDemand, aside)
 }

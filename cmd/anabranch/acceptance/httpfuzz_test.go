@@ -38,6 +38,9 @@ const (
 
 const contractReservation = `{"reservation":"C-%d","owner":"web","expires":"%tomorrow","channel":"own_online","lines":[{"line":1,"sku":"glasses-7","quantity":1}]}`
 
+const contractImport = `{"rows":[{"event":{"type":"order.placed","time":"2020-01-02T03:04:05Z","order":"I-%d","channel":"own_online","currency":"CNY",
+"lines":[{"line":1,"sku":"imported","quantity":2,"unit_price":"1"}]},"open":[{"reserved":[{"location":"riverside","quantity":1}]}]},{"event":{"type":"no.such.type"}}]}`
+
 // eventBodies are events that can be taken, for the operation that they suit.
 var eventBodies = map[string][]string{
 	"submit-event": {
@@ -59,6 +62,8 @@ var eventBodies = map[string][]string{
 		`{"channel":"own_online","currency":"CNY","destination":{"lat":52.5,"lon":13.4,"region":"de"},"promised_by":"%tomorrow","backorder":true,"lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}`,
 		`{"channel":"own_online","currency":"CNY","pickup":{"location":"riverside"},"reservation":"C-0","lines":[{"line":1,"sku":"glasses-7","quantity":1,"unit_price":"899.00"}]}`,
 	},
+	"import-rows":       {contractImport},
+	"check-import":      {contractImport},
 	"place-reservation": {contractReservation},
 	"redeem-coupon": {
 		`{"id":"r-%d","code":"%code","location":"riverside","customer":[{"type":"loyalty","value":"1"}]}`,

@@ -44,7 +44,7 @@ func describeTerms(o *order.State) (text string) {
 	if p := o.Pickup; p != nil {
 		text = joinNonEmpty("pickup"+prefixText(" at ", p.Location)+": "+p.State, " until ", formatDate(p.CollectBy))
 	}
-	for _, term := range []string{prefixText("service ", o.Service), prefixText("promised by ", formatDate(o.PromisedBy)), prefixText("from reservation ", o.Reservation)} {
+	for _, term := range []string{prefixText("service ", o.Service), prefixText("promised by ", formatDate(o.PromisedBy)), prefixText("from reservation ", o.Reservation), prefixText("imported as ", o.Imported)} {
 		text = joinNonEmpty(text, ", ", term)
 	}
 	return text

@@ -1,5 +1,5 @@
 // Package retailcmd is the command line of the retail topology. It adds get, order,
-// action, erase and policy to the commands of package cli, the sample shop to dev, and
+// action, erase, policy and import to the commands of package cli, the sample shop to dev, and
 // the stock and order invariants to verify.
 //
 // Its commands reach a cluster only through the HTTP API and decide nothing themselves.
@@ -30,7 +30,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		CheckInvariants: checkInvariants,
 		NewDemo:         newDemo,
 		LookupViews:     lookupViews,
-		Commands:        []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy()},
+		Commands:        []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy(), newImport()},
 	}
 }
 

@@ -1,0 +1,67 @@
+package core
+
+import (
+	"errors"
+
+	"github.com/zeebo/xxh3"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// deliverImported is [dispatcher.deliverPrimary] for a command of [operators.ImportSource]. Its id is not remembered,
+// since a million of them would expire together. One that fails is refused and not counted: its sender has
+// the row, and would add another dead letter with each repeat.
+func (d *dispatcher) deliverImported(shard state.Shard, m *Message, e *resolvedEvent) {
+	var err error
+	noted := false
+	if m.Time > d.Present()+MaxClockAhead {
+		err = operators.Rejectf(operators.CodeClockAhead, "time %s is more than 5 minutes after %s", m.Time, d.Present())
+	} else {
+		d.callCount++
+		err = d.invoker.invokeHandler(d.cfg.Plan.Stage(e.input.Port.Stage), shard, m, func(c *call) error {
+			err := e.input.Port.Handle(c, e.value)
+			if noted = errors.Is(err, operators.ErrDuplicateNoted); noted {
+				return nil
+			}
+			return err
+		})
+	}
+	switch {
+	case noted, errors.Is(err, operators.ErrDuplicate):
+		d.reportDuplicate(m, "")
+	case err != nil:
+		reply := Reply{Outcome: OutcomeRefused, Code: operators.CodeOf(err)}
+		if r, ok := errors.AsType[*operators.Rejection](err); ok {
+			reply.Detail = r.Detail
+		}
+		d.replyIfCommand(m, reply)
+	default:
+		d.broadcasts.publishIfErasure(shard, m.Key, e.value)
+		d.outcomes.countApplied(m)
+		d.replyIfCommand(m, Reply{Outcome: OutcomeApplied})
+	}
+	d.runQueue(m)
+}
+
+// Expiries are rounded up to times that all cells share, so the rows of a whole import would go in one pass. Those
+// of an import are therefore put off by up to an hour more, each cell's differently. Such a time is odd, by which
+// the cell's next expiry is scattered too.
+
+// scatterExpiry is [keyMeta.scheduleExpiry] for a row of an import.
+func (m *keyMeta) scatterExpiry(expires, lifetime state.Time) {
+	if m.scheduleExpiry(expires, lifetime); m.loadRow().Expiry > expires {
+		m.scatterAgain()
+	}
+}
+
+func (m *keyMeta) scatterAgain() {
+	if due := m.loadRow().Expiry; due != 0 && due&1 == 0 {
+		m.editRow().Expiry += state.Time(xxh3.HashString(m.id.Key)%uint64(state.Hour)) | 1
+	}
+}
+
+func isScattered(expiry state.Time, level uint8) bool {
+	return expiry&1 != 0 && level >= feature.Imports
+}

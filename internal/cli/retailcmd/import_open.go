@@ -1,0 +1,131 @@
+package retailcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/cli/importfile"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+)
+
+// stockForecast is the stock as a dry run expects it: the cluster's, with the counts of the files.
+type stockForecast struct {
+	run     *importRun
+	decoder *wire.Decoder
+	counts  map[string][]*importfile.Row // by SKU, oldest first
+	places  map[string][]inventory.StockPlace
+}
+
+// reviewOpenOrders notes the units that hold nothing. For a dry run it also works out what would exceed the stock.
+func (r *importRun) reviewOpenOrders(ctx context.Context) error {
+	f := stockForecast{r, wire.NewKeylessDecoder(), map[string][]*importfile.Row{}, map[string][]inventory.StockPlace{}}
+	var unserved []importfile.Position
+	for _, row := range r.accepted {
+		if row.Type == importfile.TypeCount {
+			f.counts[row.Key] = append(f.counts[row.Key], row)
+			continue
+		}
+		e, _, err := decodeImported[*event.OrderPlaced](f.decoder, row)
+		if err == nil && r.result.DryRun {
+			err = f.reserveOrder(ctx, e, row.Open)
+		}
+		if err != nil {
+			return err
+		}
+		for i, l := range row.Open {
+			left := e.Lines[i].Quantity - l.Cancelled
+			for _, p := range slices.Concat(l.Reserved, l.Shipped) {
+				left -= p.Quantity
+			}
+			if left > 0 && e.Lines[i].UnitPrice >= 0 {
+				unserved = append(unserved, row.Position)
+			}
+		}
+	}
+	if len(unserved) > 0 {
+		r.addNote("in %d of the open lines, first at %s, units are neither reserved, shipped nor cancelled; nothing is allocated for them", len(unserved), unserved[0])
+	}
+	return nil
+}
+
+// decodeImported reads a row that a node has accepted.
+func decodeImported[E state.Visitable](d *wire.Decoder, row *importfile.Row) (payload E, at state.Time, err error) {
+	err = fmt.Errorf("%s: the node reads this row, but this program does not; use the node's version", row.Position)
+	record := connectors.RawRecord{Value: row.Event, Headers: []connectors.Header{{Key: "ce_source", Value: []byte("file")}, {Key: "ce_id", Value: []byte("row")}}}
+	d.Decode("", &record, func(e operators.Event) {
+		if value, ok := e.Payload.Value.(E); ok {
+			payload, at, err = value, e.Time, nil
+		}
+	})
+	return payload, at, err
+}
+
+func isNotFound(err error) bool {
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && p.Status == http.StatusNotFound
+}
+
+func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, open []httpapi.ImportLine) error {
+	known, err := callPatiently[struct{ Imported string }](ctx, f.run, api.Get(nil, "orders", e.Order))
+	if !isNotFound(err) && known.Imported != order.ImportedPast { // it would reserve nothing more
+		return err
+	}
+	for i, l := range e.Lines {
+		for _, p := range open[i].Reserved {
+			if err := f.loadPlaces(ctx, l.SKU); err != nil {
+				return err
+			}
+			at := f.findPlace(l.SKU, p.Location, p.Pool)
+			held := max(0, min(p.Quantity, at.OnHand-at.Withheld-at.Reserved))
+			if at.Reserved += held; held < p.Quantity {
+				f.run.result.Shortages = append(f.run.result.Shortages, importShortage{e.Order,
+					httpapi.ImportShortage{Line: l.Line, SKU: l.SKU, Location: p.Location, Pool: at.Pool, Wanted: p.Quantity, Held: held}})
+			}
+		}
+	}
+	return nil
+}
+
+func (f *stockForecast) loadPlaces(ctx context.Context, sku string) error {
+	if _, loaded := f.places[sku]; loaded {
+		return nil
+	}
+	stock, err := callPatiently[answer[inventory.StockAnswer]](ctx, f.run, api.Get(nil, "stock", sku))
+	if err != nil && !isNotFound(err) {
+		return err
+	}
+	f.places[sku] = stock.value.Places
+	for _, row := range f.counts[sku] {
+		count, counted, err := decodeImported[*event.StockCounted](f.decoder, row)
+		if err != nil {
+			return err
+		}
+		if at := f.findPlace(sku, count.Location, count.Pool); counted > at.Counted {
+			at.OnHand, at.Counted = count.Quantity, counted
+		}
+	}
+	return nil
+}
+
+// findPlace takes a pool without a name for any of its location.
+func (f *stockForecast) findPlace(sku, location, pool string) *inventory.StockPlace {
+	places := f.places[sku]
+	i := slices.IndexFunc(places, func(p inventory.StockPlace) bool {
+		return p.Location == location && (p.Pool == pool || p.Pool == "" || pool == "")
+	})
+	if i < 0 {
+		i, f.places[sku] = len(places), append(places, inventory.StockPlace{Location: location, Pool: pool})
+	}
+	return &f.places[sku][i]
+}
