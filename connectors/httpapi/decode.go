@@ -51,7 +51,7 @@ func (a *api) decodeEvents(body []byte, sent bodyHeaders, defaults envelopeDefau
 		}
 	})
 	if slices.ContainsFunc(members, func(m []operators.Event) bool { return m[0].Source == operators.ImportSource }) {
-		return nil, newProblem(http.StatusUnprocessableEntity, codeWrongType, "the source "+operators.ImportSource+" is reserved for /v1/imports")
+		return nil, problemOfImportSource()
 	}
 	if dryRun != nil { // one member speaks for its batch
 		return nil, problemOfReject(dryRun)

@@ -118,6 +118,8 @@ func (a *api) decodeCapture(ctx context.Context, body []byte, sent bodyHeaders) 
 			return nil, nil, problemOfEPCIS(e.Reject)
 		case e.Reject != nil:
 			faults[i] = problemOfEPCIS(e.Reject)
+		case e.Source == operators.ImportSource:
+			return nil, nil, problemOfImportSource()
 		case status.Clock != "replay" && e.Time > now+core.MaxClockAhead:
 			faults[i] = newProblem(http.StatusBadRequest, operators.CodeClockAhead, "eventTime is more than 5 minutes ahead")
 		}

@@ -224,3 +224,7 @@ func (a *api) awaitHolds(ctx context.Context, key string, row *pastRow) error {
 		}
 	}
 }
+
+func problemOfImportSource() *Problem {
+	return newProblem(http.StatusUnprocessableEntity, codeWrongType, "the source "+operators.ImportSource+" is reserved for /v1/imports")
+}
