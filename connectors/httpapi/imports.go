@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -10,8 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
-	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -23,13 +20,17 @@ import (
 	"anabranch.dev/state"
 )
 
-// MaxImportRows bounds a batch. Its rows wait together, and must leave room for the requests of a live cluster.
-const MaxImportRows = 1_000
+// MaxImportRows bounds a batch.
+const MaxImportRows = 5_000
+
+// importWorkers is how many rows of a batch are under way. Each takes a connection if another node leads, and they
+// must leave room for the requests of a live cluster.
+const importWorkers = 200
 
 // ImportBatch is the body of an import's request.
 type ImportBatch struct {
 	LogTime time.Time   `json:"log_time,omitzero" required:"false" doc:"to which a replay clock moves first; not after the present"`
-	Rows    []ImportRow `json:"rows,omitempty" maxItems:"1000" doc:"those of one order, shelf or person take effect in this order"`
+	Rows    []ImportRow `json:"rows,omitempty" maxItems:"5000" doc:"those of one order, shelf or person take effect in this order"`
 }
 
 // ImportRow is one event of the past.
@@ -131,59 +132,68 @@ func (a *api) importRows(ctx context.Context, in *eventBody, submits bool) (*res
 	return answer, nil
 }
 
-// moveReplayClock sends the time to every shard, and so to every group, wherever the shards have moved.
+// moveReplayClock sends the time to every group, since the consequences of a row may reach any.
 func (a *api) moveReplayClock(ctx context.Context, to state.Time) error {
-	shards := 1
-	if cluster, ok := a.cfg.Cluster.(interface{ CountShards() int }); ok {
-		shards = cluster.CountShards()
+	cluster, ok := a.cfg.Cluster.(interface{ ListGroupKeys() []string })
+	if !ok {
+		return newProblem(http.StatusConflict, codeRefused, "this cluster's clock can't be moved")
 	}
-	var rows []*pastRow
-	for n, reached := 0, make([]bool, shards); len(rows) < shards; n++ {
-		key := strconv.Itoa(n)
-		if shard := state.ShardOf(key, shards); !reached[shard] {
-			reached[shard], rows = true, append(rows, &pastRow{events: []operators.Event{{Type: operators.TypeImportClock,
-				Source: operators.ImportSource, ID: rand.Text(), Time: to, Payload: state.Nested{Value: &event.ClockMoved{Key: key}}}}})
+	for _, key := range cluster.ListGroupKeys() {
+		reply, err := a.cfg.Cluster.Submit(ctx, operators.Event{Type: operators.TypeImportClock, Source: operators.ImportSource,
+			ID: rand.Text(), Time: to, Payload: state.Nested{Value: &event.ClockMoved{Key: key}}}, false)
+		if err != nil {
+			return err
 		}
-	}
-	for some := range slices.Chunk(rows, MaxImportRows) {
-		a.submitRows(ctx, some)
-	}
-	if i := slices.IndexFunc(rows, func(r *pastRow) bool { return r.Outcome != ImportApplied }); i >= 0 {
-		return fmt.Errorf("%w: %s", connectors.ErrUnavailable, cmp.Or(rows[i].Detail, rows[i].Code))
+		if !isAccepted(reply) {
+			return problemOfReply(reply)
+		}
 	}
 	return nil
 }
 
-// submitRows submits all rows at once, so that they share entries, except that each waits for the one before it
+// submitRows submits many rows at once, so that they share entries, but each only after the one before it
 // with the same subject. Rows that can't begin in half of the request's time are left to be sent again.
 func (a *api) submitRows(ctx context.Context, rows []*pastRow) {
-	var all sync.WaitGroup
-	latest, lastStart := make(map[string]*pastRow, len(rows)), time.Now().Add(a.cfg.Timeout/2)
+	latest, queue := make(map[string]*pastRow, len(rows)), make(chan *pastRow, len(rows))
 	for _, row := range rows {
 		if row.Outcome == ImportRefused {
 			continue
 		}
-		var before []*pastRow
 		for _, subject := range row.subjects {
 			if other := latest[subject]; other != nil && other != row {
-				before = append(before, other)
+				row.before = append(row.before, other)
 			}
 			latest[subject] = row
 		}
 		row.Outcome, row.done = ImportAgain, make(chan struct{})
-		all.Go(func() {
-			defer close(row.done)
-			for _, other := range before {
-				if <-other.done; other.Outcome == ImportAgain || time.Now().After(lastStart) {
-					return
+		queue <- row
+	}
+	close(queue)
+	var workers sync.WaitGroup
+	lastStart := time.Now().Add(a.cfg.Timeout / 2)
+	for range min(len(queue), importWorkers) {
+		workers.Go(func() {
+			for row := range queue {
+				if row.awaitTurn() && time.Now().Before(lastStart) {
+					if err := a.submitRow(ctx, row); err != nil {
+						row.Outcome, row.Detail = ImportAgain, err.Error()
+					}
 				}
-			}
-			if err := a.submitRow(ctx, row); err != nil {
-				row.Outcome, row.Detail = ImportAgain, err.Error()
+				close(row.done)
 			}
 		})
 	}
-	all.Wait()
+	workers.Wait()
+}
+
+// awaitTurn reports whether all rows that must precede this one have taken effect or were refused.
+func (r *pastRow) awaitTurn() bool {
+	for _, other := range r.before {
+		if <-other.done; other.Outcome == ImportAgain {
+			return false
+		}
+	}
+	return true
 }
 
 func (a *api) submitRow(ctx context.Context, row *pastRow) error {

@@ -23,7 +23,8 @@ type pastRow struct {
 	ImportOutcome
 	events   []operators.Event // the row's, and its variants
 	subjects []string          // see [api.submitRows]
-	done     chan struct{}     // closed when the outcome is final
+	before   []*pastRow
+	done     chan struct{} // closed when the outcome is final
 	index    uint64
 }
 

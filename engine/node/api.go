@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"strconv"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
@@ -194,5 +195,16 @@ func (n *Node) RemoveTopic(ctx context.Context, name string) error {
 	return n.topicEditor.removeTopic(ctx, name)
 }
 
-// CountShards returns the number of shards that keys are hashed to.
-func (n *Node) CountShards() int { return n.requests.cfg.Shards }
+// ListGroupKeys returns one key of each group that has shards.
+func (n *Node) ListGroupKeys() (keys []string) {
+	rq, shards, groups := n.requests, map[state.Shard]bool{}, map[int]bool{}
+	for i := 0; len(shards) < rq.cfg.Shards && len(groups) < rq.cfg.Groups; i++ {
+		key := strconv.Itoa(i)
+		shard := state.ShardOf(key, rq.cfg.Shards)
+		if g := rq.placements.groupOf(shard); !groups[g] {
+			groups[g], keys = true, append(keys, key)
+		}
+		shards[shard] = true
+	}
+	return keys
+}

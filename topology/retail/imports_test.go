@@ -68,6 +68,9 @@ func (s *importingShop) sendLive(eventType string, e state.Visitable) {
 
 func (s *importingShop) wantPublished(after state.Time, want ...string) {
 	s.Helper()
+	for ; after > state.Day; after -= state.Day { // watermarks follow each step
+		s.noteEffects(s.rig.Step(state.Day))
+	}
 	if s.noteEffects(s.rig.Step(after)); !slices.Equal(s.published, want) {
 		s.Errorf("published %v; want %v", s.published, want)
 	}
@@ -195,8 +198,11 @@ func TestImportedCustomerIsWonBackOnceActive(t *testing.T) {
 		s.importAda()
 		s.wantPublished(state.Hour)
 		s.sendLive("product.viewed", &event.Click{Channel: "own_online", SKU: "pot", Customer: ada})
-		s.repeatAfter(20 * state.Day)
-		if s.noteEffects(s.rig.Step(300 * state.Day)); len(s.published) == 0 {
+		s.repeatAfter(state.Day)
+		for range 200 {
+			s.noteEffects(s.rig.Step(state.Day))
+		}
+		if len(s.published) == 0 {
 			t.Error("the customer's silence has led to no action")
 		}
 	})

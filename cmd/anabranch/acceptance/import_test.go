@@ -230,8 +230,8 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 		}
 		f.configs[i] = writeRows(t, "live.yaml", bytes.Replace(text, []byte("clock: replay"), []byte("clock: wall"), 1))
 		mustRun(t, 0, "snapshot", "restore", saved, "--config", f.configs[i], "--clock", "wall")
-		f.start(i)
 	}
+	f.form()
 	live := f.nodes[0]
 	ready(t, live)
 	awaitSettled(t, live, 0)
@@ -271,7 +271,7 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 }
 
 func valueOfCustomer(answer jsonObject) map[string]any {
-	value := maps.Clone(answer["portrait"].(map[string]any)["value"].(map[string]any))
+	value := maps.Clone(answer["value"].(map[string]any))
 	delete(value, "customer") // the clusters have different keys
 	return value
 }

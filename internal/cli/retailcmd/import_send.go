@@ -33,7 +33,7 @@ type importRun struct {
 }
 
 const (
-	importBatchBytes = 256 << 10
+	importBatchBytes = 640 << 10
 	importPause      = 20 * time.Millisecond
 	// typeOpenOrder is how the summary names an order.placed that is open.
 	typeOpenOrder = "order.placed, open"
