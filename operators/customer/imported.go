@@ -21,6 +21,17 @@ func (tx *txn) rewindTier(label string, f *event.Fact) {
 	tx.storeCheck(id, &check)
 }
 
+// noteImport precedes the setting of the timer by an import.
+func (check *InactivityCheck) noteImport(now state.Time) {
+	switch {
+	case check.Imported != 0:
+	case check.Due != 0: // live events have set it before
+		check.Imported = 1
+	default:
+		check.Imported = now
+	}
+}
+
 // endImportedCause lets a check lead to actions again, once the customer has been active after the import that set its timer.
 func (tx *txn) endImportedCause(id string, newest state.Time) {
 	engine, ok := tx.c.(operators.Deferring)

@@ -85,7 +85,7 @@ type InactivityCheck struct {
 	Due       state.Time `v:"look"`  // log time of the next check; 0 if nothing can change any more
 	Postponed bool       `v:"late"`  // the check fell due during an outage
 
-	Imported state.Time `v:"imported" since:"feature.Imports" rare:"true"` // log time, if an import has led to the timer
+	Imported state.Time `v:"imported" since:"feature.Imports" rare:"true"` // if an import has led to the timer: from when on a fact is live
 }
 
 // checkDelay lets most late events arrive before a check. Later ones count when they come.
@@ -129,10 +129,14 @@ func (tx *txn) valueCustomer(id string, list []resident, profile *PartialProfile
 // scheduleCheck sets the customer's timer. Most facts leave it alone: the check itself notices
 // that the customer was active.
 func (tx *txn) scheduleCheck(id string, check *InactivityCheck, at state.Time) {
-	check.Due, check.Postponed = max(at, tx.c.LogTime())+checkDelay, false
-	if check.Imported = 0; operators.IsImport(tx.c) { // which brings all customers at once
-		check.Imported, check.Due = tx.c.LogTime(), check.Due-state.Time(state.ShardOf(id, 3000))*state.Second
+	due := max(at, tx.c.LogTime()) + checkDelay
+	if operators.IsImport(tx.c) {
+		due -= state.Time(state.ShardOf(id, 3000)) * state.Second // it brings all customers at once
+		check.noteImport(tx.c.LogTime())
+	} else {
+		check.Imported = 0
 	}
+	check.Due, check.Postponed = due, false
 	tx.o.inactivityTimer.Set(tx.c, id, check.Due)
 }
 
@@ -169,7 +173,7 @@ func (o *Operator) checkInactivity(c operators.Context, id string) error {
 		next = tx.publishCustomer(id, false, nil).NextChange()
 	}
 	check, _ := o.inactivityChecks.Get(c, id)
-	if check.Due, check.Postponed, check.Imported = 0, false, 0; next != 0 {
+	if check.Due, check.Postponed = 0, false; next != 0 {
 		tx.scheduleCheck(id, &check, next)
 	} else {
 		o.inactivityTimer.Clear(c, id)

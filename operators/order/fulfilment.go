@@ -329,6 +329,9 @@ func (o *Order) checkReturn(l *Line, units int64, at state.Time) error {
 	if left := l.Shipped - l.Returned; units > left {
 		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
 	}
+	if l.ShippedAt == o.head.Placed && o.extras().Imported == ImportedOpen { // nobody has said when it left
+		return nil
+	}
 	if days := returnDays(o.c, o.Products, o.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
 		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
 	}

@@ -128,7 +128,7 @@ func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported
 		return operators.ErrDuplicate
 	}
 	if h.Expiry == 0 {
-		h.Expiry = c.LogTime() + importedHoldTime + state.Time(hashID(c.Key()))*state.Second%(28*state.Day)
+		h.Expiry = (c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(hashID(c.Key()))*state.Second%(28*state.Day)
 	}
 	for i, p := range e.Wanted {
 		l, _ := order.readLine(p.Line)

@@ -146,9 +146,9 @@ func TestImportedOrdersGoOn(t *testing.T) {
 		s.wantPublished(20 * state.Day)
 		s.wantStock(5, 5)
 
+		s.sendLive("return.received", &event.ReturnReceived{Order: "A", Document: "R", Location: "quay", Lines: listPots(1)})
 		s.sendLive("order.shipped", &event.OrderShipped{Order: "A"})
 		s.sendLive("order.cancelled", &event.OrderCancelled{Order: "B"})
-		s.sendLive("return.received", &event.ReturnReceived{Order: "A", Document: "R", Location: "quay", Lines: listPots(1)})
 		for _, pause := range []state.Time{0, 500 * state.Day} {
 			s.repeatAfter(pause)
 			if s.wantStock(3, 0); s.readAda().Profile.Bought[0].Bought != 3 {
@@ -198,7 +198,7 @@ func TestImportedCustomerIsWonBackOnceActive(t *testing.T) {
 		s.importAda()
 		s.wantPublished(state.Hour)
 		s.sendLive("product.viewed", &event.Click{Channel: "own_online", SKU: "pot", Customer: ada})
-		s.repeatAfter(state.Day)
+		s.repeatAfter(8 * state.Day)
 		for range 200 {
 			s.noteEffects(s.rig.Step(state.Day))
 		}

@@ -149,7 +149,7 @@ func runImport(t *testing.T, args ...string) (taken, known int) {
 		t.Fatalf("import = %d, %v: %.3000s", code, err, p.Output())
 	}
 	for _, r := range s.Refused {
-		if !slices.Contains([]string{"quantity_not_positive", "price_not_positive", "unknown_type"}, r.Code) {
+		if !slices.Contains([]string{"quantity_invalid", "price_not_positive", "unknown_type"}, r.Code) {
 			t.Fatalf("a row is refused: %+v", r)
 		}
 	}

@@ -36,6 +36,11 @@ type document struct {
 }
 
 func (r *Reader) readTable(path, kind string) error {
+	for name := range r.Defaults {
+		if name != "type" && !slices.ContainsFunc(r.Shapes, func(s wire.Shape) bool { _, found := findColumn(&s, name); return found }) {
+			return fmt.Errorf("--set %s: no event has such a field", name)
+		}
+	}
 	table, err := textfile.OpenTable(path)
 	if err != nil {
 		return err
