@@ -51,6 +51,7 @@ func (c *Core) IsGoingLive() bool { return c.timers.goingLive != nil && c.timers
 
 // trackGoingLive ends an entry while passes are bounded.
 func (t *timers) trackGoingLive() {
+	t.out.Overdue = t.leftOverdue
 	switch leapt := t.goingLive.Time; {
 	case t.present != 0: // log time waits for the inputs
 	case leapt == 0:

@@ -23,6 +23,7 @@ type Output struct {
 	Halt     *Halt // set while the group is halted
 	Rewound  bool  // log time was set back
 	Members  bool  // the list of the cluster's nodes has changed
+	Overdue  bool  // timers are left for the next entry, after going live
 }
 
 // Seek tells a source where to continue after its range did not fit. Next is -1 if the

@@ -57,7 +57,7 @@ func (p *Proposer) resizeEntries(events int, took state.Time) {
 }
 
 func (p *Proposer) gatherRanges(e *core.Entry, budget int, alone bool) (bytes int) {
-	if p.IsThrottled() {
+	if p.IsThrottled() || p.pace.overdue || p.pace.mustLeap() {
 		return 0
 	}
 	if p.pace.several && !p.replay {

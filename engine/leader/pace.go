@@ -28,6 +28,7 @@ type pace struct {
 	enabled bool // under the wall clock, with inputs
 	several bool // groups
 	leaps   bool // log time goes to the first record or the present without stopping at timers
+	overdue bool // see [core.Output]
 
 	now, present state.Time // the leader's clock, and as far as log time may follow it
 	frontier     frontier
@@ -177,8 +178,9 @@ func (p *Proposer) holdLogTime(e *core.Entry, reads bool) {
 
 // noteProposal follows an entry that is proposed, and that may read records or fire timers.
 func (c *pace) noteProposal(e *core.Entry, reads, fires bool) {
+	c.overdue = c.overdue || c.mustLeap() // until the core says otherwise
 	c.intake.logTime = max(c.intake.logTime, e.Time)
-	c.leaps = c.leaps && !reads && e.Present != 0
+	c.leaps = c.leaps && (!reads || c.intake.readThrough <= c.intake.resumed) && e.Present != 0
 	if reads {
 		c.readAt, c.timerDueSince = c.now, 0
 	}
@@ -186,6 +188,9 @@ func (c *pace) noteProposal(e *core.Entry, reads, fires bool) {
 		c.inFlight = append(c.inFlight, datedEntry{e, c.noteWork()})
 	}
 }
+
+// mustLeap reports whether log time has to leap in an entry of its own, so that no record overtakes a timer that is then overdue.
+func (c *pace) mustLeap() bool { return c.leaps && (!c.isHeld() || c.intake.logTime < c.date()) }
 
 // waitsForTimers reports whether due timers keep a step from ending. Live, a chain of timers that
 // lasts longer than a second would be overtaken too.

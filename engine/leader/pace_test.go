@@ -103,7 +103,11 @@ func TestGoingLiveLeapsToTheFirstRecord(t *testing.T) {
 	const later = 400 * 86400
 	r := newReading(func(_ *Config, s *Start) { s.GoingLive, s.NextTimer, s.Now = true, sec(30), sec(later) }, "sales")
 	r.answer("sales", later, 0, later-3600)
-	if e := r.Proposer.NextEntry(sec(later)); e.Time != sec(later-3600) {
-		t.Errorf("the first entry's time = %v; want the record's", e.Time)
+	for i, events := range []int{0, 0, 1} { // the overdue timers take two entries
+		e := r.Proposer.NextEntry(sec(later))
+		if e.Time != sec(later-3600) || countRangeEvents(e) != events {
+			t.Fatalf("entry %d = %v at %v; want %d events at the record's time", i, show(e), e.Time, events)
+		}
+		r.HandleApplied(Applied{Own: true, Output: &core.Output{Time: e.Time, Overdue: i == 0}})
 	}
 }

@@ -145,7 +145,7 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 		p.stampEntry(e, now)
 		p.holdLogTime(e, events > 0)
 	}
-	tick := (p.nextTimer != 0 && p.nextTimer <= e.Time || p.pace.leaps && e.Present == 0) && len(p.inFlight) == 0
+	tick := (p.nextTimer != 0 && p.nextTimer <= e.Time || p.pace.overdue || p.pace.mustLeap()) && len(p.inFlight) == 0
 	if len(e.Items) == 0 && !p.barrier && !tick && !p.acksDue(now) && !p.keepAliveDue(e, now) {
 		return nil
 	}
@@ -220,6 +220,7 @@ func (p *Proposer) handleApplied(a Applied) (proof bool) {
 	}
 	p.intake.logTime = max(p.intake.logTime, a.Output.Time)
 	p.pace.noteTimer(a.NextTimer, a.Output.Time)
+	p.pace.overdue = a.Output.Overdue
 	p.clock.last = max(p.clock.last, a.Output.Time)
 	p.level = max(p.level, a.Output.Level)
 	p.outgoing.level = p.level
