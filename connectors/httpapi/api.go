@@ -205,7 +205,7 @@ func unknownPathHandler(mux *http.ServeMux) http.HandlerFunc {
 		if strings.HasPrefix(path, customersPath) {
 			path = customersPath + "…"
 		}
-		for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodPut} {
+		for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete} {
 			other := r.Clone(r.Context())
 			other.Method = method
 			if _, pattern := mux.Handler(other); pattern != "/" {

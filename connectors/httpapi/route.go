@@ -25,6 +25,8 @@ func addRoute[I, O any](a *api, op huma.Operation, in, out *huma.Schema, fn func
 		registered = item.Post
 	case http.MethodPut:
 		registered = item.Put
+	case http.MethodDelete:
+		registered = item.Delete
 	}
 	a.schemas.documentOperation(registered, in, out)
 	a.schemas.allowUnknownNames(registered)

@@ -71,7 +71,7 @@ var routeRules = map[string]rule{
 	"GET /v1/shards":                       operatorsOnly,
 	"GET /v1/topics":                       operatorsOnly,
 	"PUT /v1/topics/{topic}":               allRightsOnly,
-	"POST /v1/topics/{topic}/remove":       allRightsOnly,
+	"DELETE /v1/topics/{topic}":            allRightsOnly,
 	"POST /v1/cluster/accept-clock":        operatorsOnly,
 	"POST /v1/cluster/drain":               operatorsOnly,
 	"POST /v1/cluster/init":                operatorsOnly,

@@ -116,7 +116,7 @@ func problemStatuses(path, method string) []int {
 	if isRateLimited(path) || method == http.MethodPost {
 		list = append(list, http.StatusTooManyRequests)
 	}
-	if method == http.MethodPost || method == http.MethodPut {
+	if method != http.MethodGet {
 		list = append(list, http.StatusRequestTimeout, http.StatusConflict, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType)
 	}
 	return append(list, http.StatusBadRequest, http.StatusNotFound)

@@ -14,7 +14,7 @@ import (
 func (a *api) registerTopics() {
 	addTypedRoute(a, http.MethodGet, "/v1/topics", "list-topics", "The topics that were added or given a mapping", a.listTopics)
 	addTypedRoute(a, http.MethodPut, "/v1/topics/{topic}", "put-topic", "Read a further topic, or replace a topic's mapping", a.putTopic)
-	addTypedRoute(a, http.MethodPost, "/v1/topics/{topic}/remove", "remove-topic", "Stop reading a topic that was added", a.removeTopic)
+	addTypedRoute(a, http.MethodDelete, "/v1/topics/{topic}", "remove-topic", "Stop reading a topic that was added", a.removeTopic)
 }
 
 // TopicSettings say how a topic is read.

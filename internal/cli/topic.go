@@ -107,7 +107,7 @@ only loses its mapping. Nothing is deleted in Kafka.`,
 	}
 	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return api.CallAndPrint(cmd.Context(), c, out, api.Post(nil, "topics", args[0], "remove"), func(done *struct{ Removed string }, w *ui.Page) {
+		return api.CallAndPrint(cmd.Context(), c, out, api.Delete("topics", args[0]), func(done *struct{ Removed string }, w *ui.Page) {
 			w.Printf("topic %s is removed\n", done.Removed)
 		})
 	}

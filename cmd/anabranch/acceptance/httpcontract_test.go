@@ -175,6 +175,7 @@ func (c *apis) stockAt(lead int) known {
 	if err := json.Unmarshal(letters.body, &list); err != nil || len(list.DeadLetters) == 0 {
 		c.t.Fatalf("dead letters = %s; want one (%v)", letters.body, err)
 	}
+	c.until(lead, &request{method: "PUT", url: "/v1/topics/outlet.sales", body: eventBodies["put-topic"][0], headers: jsonBody()})
 	taken := c.until(lead, &request{method: "POST", url: "/v1/cluster/snapshots", headers: jsonBody()})
 	var snapshot struct{ ID string }
 	if err := json.Unmarshal(taken.body, &snapshot); err != nil || snapshot.ID == "" {
@@ -189,7 +190,7 @@ func (c *apis) stockAt(lead int) known {
 	return known{"/v1/cluster/snapshots/{id}": snapshot.ID, "/v1/cluster/snapshots/{id}/file": snapshot.ID, "/v1/cluster/snapshots/{id}/drop": "another",
 		"/v1/stock/{sku}": "glasses-7", "/v1/orders/{order}": "A-1", "/v1/reservations/{reservation}": "C-0", "/v1/decisions/{id}": decided.Decision.ID, "/v1/policies/{name}": "allocation",
 		"/v1/customers/{type}/{value}": knownPhone, "/v1/alerts/{id}": c.meet(lead),
-		"/v1/worklists/{location}": "riverside", "/v1/bids/{sku}": "glasses-7",
+		"/v1/worklists/{location}": "riverside", "/v1/bids/{sku}": "glasses-7", "/v1/topics/{topic}": "outlet.sales",
 		"/v1/customers/{type}/{value}/recommendations": knownPhone,
 		"/v1/epcis/capture/{id}":                       job.CaptureID, "/v1/epcis/events/{id}": "urn:f:0",
 		"/v1/shelves/{location}": "riverside", "/v1/scores/{location}": "riverside", "/v1/counts/{session}": "C-1", "/v1/tags/{epc}": "E28011606000020000000001",
@@ -331,7 +332,7 @@ func TestLeaderAndFollowerAgree(t *testing.T) {
 			t.Errorf("order %s: one node decided %s, the other answers %s", number, placed.body, again.body)
 		}
 		for _, path := range slices.Sorted(maps.Keys(named)) {
-			if strings.HasSuffix(path, "/redrive") || strings.HasSuffix(path, "/drop") || strings.HasSuffix(path, "/file") || strings.HasPrefix(path, "/v1/groups") {
+			if strings.HasSuffix(path, "/redrive") || strings.HasSuffix(path, "/drop") || strings.HasSuffix(path, "/file") || strings.HasPrefix(path, "/v1/groups") || strings.HasPrefix(path, "/v1/topics") {
 				continue // commands, what needs more to be named, and a node's own view
 			}
 			if path == "/v1/epcis/events/{id}" {

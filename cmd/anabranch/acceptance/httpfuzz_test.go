@@ -43,6 +43,7 @@ const contractImport = `{"rows":[{"event":{"type":"order.placed","time":"2020-01
 
 // eventBodies are events that can be taken, for the operation that they suit.
 var eventBodies = map[string][]string{
+	"put-topic": {`{"input":"sales","start":"earliest","mapping":{}}`},
 	"submit-event": {
 		`{"id":"f-%d","type":"stock.received","sku":"glasses-7","location":"riverside","quantity":1,"document":"f-%d"}`,
 		`{"id":"f-%d","source":"fuzz","type":"stock.adjusted","time":"%now","sku":"s-%d","location":"riverside","quantity":-1}`,

@@ -43,6 +43,11 @@ func Put(body any, segments ...string) Request {
 	return Request{method: http.MethodPut, segments: segments, body: body}
 }
 
+// Delete returns a DELETE request.
+func Delete(segments ...string) Request {
+	return Request{method: http.MethodDelete, segments: segments}
+}
+
 func (r Request) encodePath() (string, error) {
 	path, query := "v1", url.Values{}
 	maps.Copy(query, r.query)
