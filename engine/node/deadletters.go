@@ -20,6 +20,7 @@ type deadLetters struct {
 	placements  *placements
 	replicas    *replicas
 	router      *router
+	requests    *requests
 	topics      *topics
 	sideFetcher *sideFetcher
 }
@@ -107,15 +108,28 @@ func (dl *deadLetters) serveRedrive(ctx context.Context, q *idRequest) (*replyAn
 	}
 	d := &found.Letters[0]
 	c := core.Control{Kind: core.ControlRedrive, DeadLetter: d.ID}
+	var failed connectors.Reply // of an event that was applied ahead of c
 	if d.External {
-		c.Event, err = dl.rereadEvent(ctx, d)
+		events, err := dl.rereadRecord(ctx, d)
+		switch {
+		case err != nil:
+		case d.Type != unmappedType && len(events) == 1 && isUnmapped(&events[0]):
+			// The new dead letter would stand for the whole record, of which other events may have been applied.
+			return &replyAnswer{Outcome: core.OutcomeRefused, Code: events[0].Reject.Code}, nil
+		case d.Type == unmappedType && d.Cause.ID == "" && len(events) > 1:
+			c.Event = &events[len(events)-1]
+			c.Event.Index = d.Cause.Index
+			failed, err = dl.submitAllButLast(ctx, events)
+		default:
+			c.Event, err = pickEvent(d, events)
+		}
 		if errors.Is(err, connectors.ErrOutOfRange) || errors.Is(err, connectors.ErrTopicChanged) {
 			return &replyAnswer{Outcome: core.OutcomeRefused, Code: codeRecordGone}, nil
 		}
 		if errors.Is(err, errSeveralEvents) {
 			return &replyAnswer{Outcome: core.OutcomeRefused, Code: codeSeveralEvents}, nil
 		}
-		if err != nil { // nothing was done
+		if err != nil { // the redrive can be repeated
 			return nil, fmt.Errorf("redrive %s: %w: %w", d.ID, connectors.ErrUnavailable, err)
 		}
 	}
@@ -126,7 +140,9 @@ func (dl *deadLetters) serveRedrive(ctx context.Context, q *idRequest) (*replyAn
 	var a replyAnswer
 	return &a, dl.router.withShardLeader(shard, func(g *group.Group) error {
 		r, err := g.SubmitControl(ctx, c)
-		a = replyAnswer(r)
+		if a = replyAnswer(r); failed.DeadLetter != "" && r.Outcome != core.OutcomeRefused {
+			a = replyAnswer(failed)
+		}
 		if err == nil {
 			err = misroutedError(r)
 		}
@@ -134,7 +150,40 @@ func (dl *deadLetters) serveRedrive(ctx context.Context, q *idRequest) (*replyAn
 	})
 }
 
-func (dl *deadLetters) rereadEvent(ctx context.Context, d *operators.DeadLetter) (*operators.Event, error) {
+// unmappedType is the type that a mapping gives to a record of which it has made no event.
+const unmappedType = "record"
+
+func isUnmapped(e *operators.Event) bool {
+	return e.Type == unmappedType && e.Reject != nil && e.Reject.Code != operators.CodeIgnored
+}
+
+// maxRedrivenEvents is how many events fit into one request, since each waits for the log.
+const maxRedrivenEvents = 100
+
+// submitAllButLast applies a record's events as commands, which are duplicates if the redrive is repeated. It
+// returns the last reply that names a dead letter. It applies none if one is unreadable, or only for the API.
+func (dl *deadLetters) submitAllButLast(ctx context.Context, events []operators.Event) (failed connectors.Reply, _ error) {
+	if len(events) > maxRedrivenEvents || slices.ContainsFunc(events, func(e operators.Event) bool {
+		in := dl.cfg.Plan.Input(e.Type)
+		return e.Reject != nil || in == nil || in.Topic == ""
+	}) {
+		return failed, errSeveralEvents
+	}
+	for _, e := range events[:len(events)-1] {
+		e.Offset, e.Index = 0, 0
+		switch r, err := dl.requests.submitEvent(ctx, e, false); {
+		case err != nil:
+			return failed, err
+		case r.Outcome == core.OutcomeRefused:
+			return failed, fmt.Errorf("one of its events was refused with %s", r.Code)
+		case r.Outcome == core.OutcomeDeadLetter:
+			failed = r
+		}
+	}
+	return failed, nil
+}
+
+func (dl *deadLetters) rereadRecord(ctx context.Context, d *operators.DeadLetter) ([]operators.Event, error) {
 	at := connectors.PartitionID{Topic: dl.cfg.kafkaName(d.Cause.Topic), TopicID: d.TopicID, Partition: int32(d.Cause.Partition)}
 	if err := dl.topics.adoptNewestList(ctx); err != nil {
 		return nil, err
@@ -159,7 +208,7 @@ func (dl *deadLetters) rereadEvent(ctx context.Context, d *operators.DeadLetter)
 		e.Offset = record.Offset
 		events = append(events, e)
 	})
-	return pickEvent(d, events)
+	return events, nil
 }
 
 // errSeveralEvents means that a redrive, which applies one event, would lose others.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -48,6 +49,49 @@ func TestDeadLetters(t *testing.T) {
 		t.Errorf("DeadLetter after its redrive = %v; want %v", err, connectors.ErrNotFound)
 	}
 	r.mustEnd()
+}
+
+// repeater is a mapping that makes an event of each of these types, under its own id.
+type repeater []string
+
+func (types repeater) Decode(topic string, r *connectors.RawRecord, emit func(operators.Event)) operators.Mark {
+	return countertest.Codec{}.Decode(topic, r, func(e operators.Event) {
+		for _, e.Type = range types {
+			if e.ID += "+"; e.Type == unmappedType {
+				e = operators.Event{Offset: r.Offset, Type: unmappedType, Reject: &operators.Reject{Code: "unmatched", Hash: r.Value}}
+			}
+			emit(e)
+		}
+	})
+}
+
+func TestRedriveAppliesAllEventsOfAnUnmappedRecord(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 1, func(_ int, cfg *Config) {
+		cfg.NewDecoder = func(t connectors.Topic) (connectors.Decoder, error) { return repeater(strings.Fields(t.Mapping)), nil }
+	})
+	r.startAll()
+	r.ready()
+	r.produceTo("shop", "a", time.Now())
+	r.putTopic(0, "shop", "earliest", unmappedType)
+	var letters []operators.DeadLetter
+	eventually(t, "the dead letters", func() bool {
+		var err error
+		letters, err = r.nodes[0].DeadLetters(patient(t), connectors.DeadLetterFilter{})
+		return err == nil && len(letters) == partitions
+	})
+	good := countertest.Event("", "", 0).Type + " "
+	for _, tt := range []struct {
+		mapping, code string
+		sum           int64
+	}{{good + "unknown", codeSeveralEvents, 0}, {good + good + good, "", 3}, {good + good + good + good, core.CodeDeadLetterUnknown, 3}} {
+		r.putTopic(0, "shop", "earliest", tt.mapping)
+		reply, err := r.nodes[0].Redrive(patient(t), letters[0].ID)
+		if err != nil || reply.Code != tt.code {
+			t.Fatalf("Redrive as %q = %+v, %v; want the code %q", tt.mapping, reply, err, tt.code)
+		}
+		r.awaitSum("a", tt.sum)
+	}
 }
 
 func TestPickEvent(t *testing.T) {

@@ -162,7 +162,7 @@ func newNode(config Config, dir *directory) *Node {
 
 	n.requests = &requests{cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router}
 	n.deadLetters = &deadLetters{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router,
-		topics: n.topics, sideFetcher: n.sideFetcher}
+		requests: n.requests, topics: n.topics, sideFetcher: n.sideFetcher}
 	n.snapshots = &snapshots{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
 		router: n.router}
 	n.repairer = &repairer{cfg: cfg, replicas: n.replicas, router: n.router}
