@@ -3,6 +3,8 @@ package registry
 import (
 	"container/list"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/sr"
 )
 
 // entry is what the registry has said about an id. It does not change once it is cached.
@@ -12,6 +14,8 @@ type entry struct {
 	bytes   int // of the schema's text, with its references
 	err     error
 	expires time.Time // zero: never
+
+	references map[sr.SchemaReference]sr.Schema // that an unfinished download has got
 }
 
 // Limits of a cache.

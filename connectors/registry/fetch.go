@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -68,8 +69,19 @@ func (r *Registry) fetchFilesFrom(ctx context.Context, url string, id int32) ([]
 		return nil, err
 	}
 	defer closeClient()
-	d := download{client: client, seen: map[string]bool{}}
-	err = d.fetchByID(ctx, id)
+	d := download{client: client, seen: map[string]bool{}, references: map[sr.SchemaReference]sr.Schema{}}
+	r.mu.Lock()
+	if e := r.unfinished.findEntry(id); e != nil {
+		maps.Copy(d.references, e.references)
+	}
+	r.mu.Unlock()
+	if err = d.fetchByID(ctx, id); err != nil && !isSchemaFault(err) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if e := r.unfinished.findEntry(id); e == nil || len(e.references) < len(d.references) {
+			r.unfinished.addEntry(&entry{id: id, bytes: d.bytes, references: d.references})
+		}
+	}
 	return d.files, err
 }
 
@@ -79,6 +91,8 @@ type download struct {
 	files  []file
 	seen   map[string]bool // names of references
 	bytes  int
+
+	references map[sr.SchemaReference]sr.Schema // also those of earlier attempts
 }
 
 func (d *download) fetchByID(ctx context.Context, id int32) error {
@@ -116,11 +130,14 @@ func (d *download) addSchema(ctx context.Context, name string, s sr.Schema) erro
 		if strings.Trim(ref.Subject, ".") == "" || ref.Version == 0 || ref.Version < -1 {
 			return missing
 		}
-		found, err := d.client.SchemaByVersion(sr.WithParams(ctx, sr.ShowDeleted), ref.Subject, ref.Version)
-		if err != nil {
-			return explainAnswer(err, missing)
+		if d.references[ref].Schema == "" {
+			found, err := d.client.SchemaByVersion(sr.WithParams(ctx, sr.ShowDeleted), ref.Subject, ref.Version)
+			if err != nil {
+				return explainAnswer(err, missing)
+			}
+			d.references[ref] = found.Schema
 		}
-		if err := d.addSchema(ctx, ref.Name, found.Schema); err != nil {
+		if err := d.addSchema(ctx, ref.Name, d.references[ref]); err != nil {
 			return err
 		}
 	}

@@ -34,6 +34,7 @@ type Registry struct {
 	mu sync.Mutex // guards the caches
 	// Ids without a usable schema are kept apart, so that garbage can't displace real schemas.
 	schemas, faults cache
+	unfinished      cache // so that each attempt at a slow registry gets further
 }
 
 // decodeFunc appends the JSON of what follows a record's header.
@@ -99,6 +100,9 @@ func (r *Registry) FetchSchema(ctx context.Context, framed []byte) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if at := r.unfinished.byID[e.id]; at != nil {
+		r.unfinished.removeEntry(at)
+	}
 	if err != nil {
 		e.err, e.expires = fmt.Errorf("schema %d: %w", e.id, err), time.Now().Add(faultLifetime)
 		r.faults.addEntry(e)

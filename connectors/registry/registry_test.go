@@ -118,6 +118,24 @@ func TestUnknownIDIsAskedForAgain(t *testing.T) {
 	}
 }
 
+func TestEachAttemptGetsFurther(t *testing.T) {
+	var requests atomic.Int32
+	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case requests.Add(1)%3 == 0: // an attempt gets the schema and one reference
+			w.WriteHeader(http.StatusGatewayTimeout)
+		case r.URL.Path == "/schemas/ids/1":
+			fmt.Fprint(w, `{"schema":"\"int\"","references":[{"name":"a","subject":"a","version":1},{"name":"b","subject":"b","version":1}]}`)
+		default:
+			fmt.Fprint(w, intAnswer)
+		}
+	}))
+	if r.FetchSchema(t.Context(), frame(1, "")) == nil {
+		t.Fatal("the first attempt succeeded")
+	}
+	mustFetch(t, r, 1)
+}
+
 func TestCacheKeepsTheSchemasInUse(t *testing.T) {
 	r := newRegistry(t, serve(t, answer(200, `{"schemaType":"JSON","schema":"{}`+strings.Repeat(" ", 1<<20)+`"}`)))
 	for id := range uint32(17) {
