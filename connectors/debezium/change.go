@@ -36,6 +36,8 @@ type Change struct {
 	// Position differs between changes, and is the same if Debezium sends one again. It is
 	// empty for snapshots, and for records without a key or a place in the database's log.
 	Position string
+	// NeedsTombstone is set for a flattened row without __deleted. Only a tombstone will tell of its deletion.
+	NeedsTombstone bool
 }
 
 // ReadChange reads a record whose value is JSON, or nil for a tombstone.
@@ -114,6 +116,7 @@ func (c *Change) readFlattened(value []byte, fields object, headers []connectors
 		}
 	}
 	c.Op, c.Row = cmp.Or(readText(envelope.get("op")), "u"), value
+	c.NeedsTombstone = c.Op != "d" && !envelope.has("deleted")
 	if readText(envelope.get("deleted")) == "true" {
 		c.Op = "d"
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/registry"
@@ -30,6 +31,11 @@ type Decoder struct {
 	isEmpty          bool // the mapping says nothing, so the records may have any form that events have
 	readsKey         bool
 	tombstonesDelete bool
+	findsDeletions   bool // it has no format, and does not read Debezium's marks itself
+
+	// If the mapping is silent about tombstones, the last row tells whether ignoring one would lose a deletion.
+	checksTombstones bool
+	needsTombstone   atomic.Bool
 }
 
 var (
@@ -72,6 +78,8 @@ func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (
 		return nil, err
 	}
 	d.paths, d.readsKey = c.paths, c.format == formatDebezium || hasRoot(c.paths, "$key")
+	d.checksTombstones = c.format == formatDebezium && spec["tombstones"] == nil && slices.ContainsFunc(d.rules, (*rule).canDelete)
+	d.findsDeletions = c.format == "" && !d.isEmpty && !strings.Contains(t.Mapping, "__deleted") && !strings.Contains(t.Mapping, "__op")
 	d.scratch.New = func() any { return newTxn(d) }
 	return d, nil
 }
@@ -115,7 +123,8 @@ func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operat
 	return operators.Mark{}
 }
 
-// unmappedType stands for the type of a record that has not become an event.
+// unmappedType stands for the type of a record that has not become an event. A node knows by
+// this name that a redrive has to apply all of the record's events.
 const unmappedType = "record"
 
 func (d *Decoder) isFramed(b []byte) bool { return d.schemas != nil && registry.IsFramed(b) }

@@ -108,6 +108,10 @@ func TestValues(t *testing.T) {
 		{"sku", `$.v`, `"a\"\u00e9"`, `"a\"é"`},
 		{"sku", `$.v`, `{"a":1}`, "wrong_type"},
 		{"sku", `$.w`, `1`, "missing_field…the mapping reads $.w"},
+		{"sku", `$.v.$oid`, `{"$oid":"5a"}`, `"5a"`},
+		{"quantity", `$.v`, `{"$numberLong":"12"}`, `12,`},
+		{"quantity", `[{when: {$.v: {below: 0}}, from: 0}, $.v]`, `-2`, `0,`},
+		{"time", `{from: $.v, unit: milliseconds}`, `{"$date":{"$numberLong":"1795158001000"}}`, `"2026-11-20T07:00:01Z"`},
 		{"sku", `"$.v[-1]['a b']"`, `[1,{"a b":"x"}]`, `"x"`},
 		{"sku", `"$.v[k=b].n"`, `[{"k":"a","n":1},{"k":"b","n":2}]`, `"2"`},
 		{"sku", `$.v.a.0`, `"{\"a\":[7]}"`, `"7"`},
@@ -180,6 +184,15 @@ var stories = [][3]string{
 	{`{type: tags.read, fields: {reader: r, reads: {each: $, fields: {epc: $item}}}}`, `["3074257BF7194E4000001A85"]`, `{"id"…tags.read`},
 	{`{type: sale.completed, fields: {receipt: r, channel: own_store, location: l, currency: EUR, lines: [{line: 1, sku: s, quantity: 1, unit_price: 1, epcs: $}]}}`, `["TAG-17"]`, `"epcs":["TAG-17"]`},
 
+	{`{type: product}`, `{"id":7,"sku":"a"}`, `"id":"2-5-`},
+	{`{type: stock.counted}`, `{"sku":"a","location":"l","quantity":4,"time":"2026-01-01T00:00:00Z","__op":"d"}`, `11-20T07…"quantity":0`},
+	{"{" + products + "}", `{"no":"a","__deleted":"true"}`, `"deleted":true`},
+	{"{when: {$.__deleted: true}, " + cancels + "}", `{"no":"a","__deleted":"true"}`, `"order":"a"`},
+	{"{format: debezium, time: $.at, " + products + "}", `{"no":"a","at":"2026-11-19T00:00:00Z","__deleted":true}`, `11-19T…"deleted":true`},
+	{"{format: debezium, time: {when: {$op: r}, from: $.at}, " + products + "}", change("c", `{"no":"a","at":"2026-11-19T00:00:00Z"}`), `04:46:40Z`},
+	{"{format: debezium, rules: [{when: {$.c: hats}, " + products + "}, {ignore: true}]}", change("d", `{"no":"a"}`), `mapping_unmatched…REPLICA IDENTITY`},
+	{"{format: debezium, rules: [{when: {$.c: hats}, " + products + "}, {ignore: true}]}", change("d", `{"no":"a","c":"fees"}`), `ignored`},
+	{"{format: debezium, tombstones: delete, " + products + "}", `{"no":"a","__source_ts_ms":1795150000000}`, `07:00:00Z`},
 	{"{format: debezium, " + products + "}", change("r", `{"no":"a"}`), `"time":"2026-11-20T04:46:40Z","sku":"a"`},
 	{"{format: debezium, time: $.at, " + products + "}", change("d", `{"no":"a","b":0,"at":0}`), `04:46:40Z","sku":"a"…"deleted":true`},
 	{"{format: debezium, " + products + "}", `{"no":"a","__deleted":"true"}`, `"deleted":true`},
@@ -202,6 +215,31 @@ var stories = [][3]string{
 func TestStories(t *testing.T) {
 	for _, s := range stories {
 		expect(t, compile(s[0]), makeRecord(s[1]), s[2])
+	}
+}
+
+func TestTombstoneIsNotIgnoredIfNothingElseDeletes(t *testing.T) {
+	for _, c := range [][3]string{ // a setting, the row before the tombstone, and the result
+		{"", `{"no":"cap"}`, "deletion_unsupported…tombstones: delete"},
+		{"", `{"no":"cap","__deleted":"true"}`, "ignored"},
+		{"", change("d", `{"no":"cap"}`), "ignored"},
+		{"tombstones: ignore, ", `{"no":"cap"}`, "ignored"},
+	} {
+		d := compile("{format: debezium, " + c[0] + products + "}")
+		decode(d, makeRecord(c[1]))
+		expect(t, d, makeRecord(""), c[2])
+	}
+}
+
+func TestAddedTopicIsReadLikeItsInput(t *testing.T) {
+	for input, value := range map[string]string{"rfid": `{"uptime":5}`, "clicks": `{"tagId":"GTM-1"}`} {
+		var events []operators.Event
+		for _, alias := range []string{input, input + ":shop", input + "2"} {
+			compile("{}").Decode(alias, makeRecord(value), func(e operators.Event) { events = append(events, e) })
+		}
+		if len(events) != 3 || describe(events[:1]) != describe(events[1:2]) || describe(events[:1]) == describe(events[2:]) {
+			t.Errorf("%s: want only the first two alike:\n%s", input, describe(events))
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"cmp"
+	"encoding/hex"
 	"fmt"
 	"regexp"
 	"slices"
@@ -42,6 +43,8 @@ func (tx *txn) applyRules() {
 	case tx.isOverLimit():
 		tx.setFault(wire.CodeTooLarge, "the mapping makes more than 10,000 events or 4 MiB of the record, or has to search it too often")
 	case len(tx.events) > 0:
+	case tx.isDeletion() && (last == nil || last.ignores && last.when == nil) && slices.ContainsFunc(tx.decoder.rules, tx.lacksTestedColumns):
+		tx.setFault(wire.CodeMappingUnmatched, "the deletion lacks the columns that a rule tests; "+replicaIdentityHint+tx.describeTested())
 	case last != nil && last.ignores:
 		tx.setFault(operators.CodeIgnored, last.at+" ignores it")
 	case tx.isDeletion() && (last != nil || !slices.ContainsFunc(tx.decoder.rules, (*rule).canDelete)):
@@ -61,6 +64,12 @@ func (r *rule) canDelete() bool {
 	}
 	keys, _ := r.target.describeDeletion()
 	return keys != nil
+}
+
+// lacksTestedColumns reports whether a rule might have deleted the row, had the database sent more than its key.
+func (tx *txn) lacksTestedColumns(r *rule) bool {
+	return r.canDelete() && hasRoot(r.tested, "$") &&
+		!slices.ContainsFunc(r.tested, func(p *path) bool { return p.rootName == "$" && p.findValue(tx).Kind != wire.Absent })
 }
 
 // A tested value is shown only if both its path and its text look like a kind of record, not like a person's data.
@@ -107,7 +116,7 @@ func (tx *txn) addEvent(r *rule, match int) {
 	}
 	var keys []string
 	var deleted string
-	if tx.change.Op != "" {
+	if tx.change.Op != "" || r.copied != nil {
 		keys, deleted = t.describeDeletion()
 	}
 	if tx.isDeletion() && keys == nil && t != textTarget && !hasRoot(r.tested, "$op") {
@@ -116,7 +125,8 @@ func (tx *txn) addEvent(r *rule, match int) {
 	tx.out = append(tx.out, '{')
 	tx.writeMember(`"type":`, name)
 	tx.writeMember(`"id":`, tx.makeID(r, copied, match, keys != nil))
-	tx.writeSourceAndTime(r, copied)
+	tx.writeMember(`"source":`, tx.findSource(r, copied))
+	tx.writeMember(`"time":`, tx.findTime(r, copied, deleted == deletedFact))
 	envelopeEnd, fields, deletes := len(tx.out), r.fields, tx.isDeletion() && keys != nil
 	if deletes { // databases leave zeros or nothing in the other columns
 		tx.out = append(tx.out, deleted...)
@@ -200,9 +210,7 @@ func (tx *txn) findEnvelopeField(copied wire.Value, name, header string) wire.Va
 	return copied.Member(name)
 }
 
-// writeSourceAndTime gives a deletion the time of the change, since the row has that of its last update, or none.
-func (tx *txn) writeSourceAndTime(r *rule, copied wire.Value) {
-	var source, time wire.Value
+func (tx *txn) findSource(r *rule, copied wire.Value) (source wire.Value) {
 	if r.source != nil {
 		source = r.source(tx)
 	} else {
@@ -211,13 +219,27 @@ func (tx *txn) writeSourceAndTime(r *rule, copied wire.Value) {
 	if source.Kind == wire.Absent && (r.source == nil || tx.isDeletion()) {
 		source = tx.decoder.source
 	}
-	if r.time != nil && !tx.isDeletion() {
+	return source
+}
+
+// findTime prefers the time of the change for a deletion, whose row has that of its last update, or zeros.
+// For reference data Kafka's time comes last, because it may be later than that of a row that was inserted again.
+func (tx *txn) findTime(r *rule, copied wire.Value, isFact bool) (time wire.Value) {
+	fault := tx.fault
+	if r.time != nil {
 		time = r.time(tx)
-	} else if time = tx.findEnvelopeField(copied, "time", "ce_time"); time.Kind == wire.Absent || tx.isDeletion() {
-		time = tx.makeTime(cmp.Or(tx.change.Time, tx.raw.Time))
+	} else {
+		time = tx.findEnvelopeField(copied, "time", "ce_time")
 	}
-	tx.writeMember(`"source":`, source)
-	tx.writeMember(`"time":`, time)
+	useDefault := time.Kind == wire.Absent && (r.time == nil || tx.decoder.format == formatDebezium)
+	if tx.isDeletion() {
+		own, ok := wire.ParseTime(string(time.Bytes()))
+		tx.fault, useDefault = fault, !ok || own <= tx.change.Time || !isFact
+	}
+	if useDefault {
+		return tx.makeTime(cmp.Or(tx.change.Time, tx.raw.Time))
+	}
+	return time
 }
 
 // makeID returns an id that differs for each event of a record and for each change of a row.
@@ -231,6 +253,9 @@ func (tx *txn) makeID(r *rule, copied wire.Value, match int, isState bool) (id w
 	case tx.id.Kind != wire.Absent && tx.decoder.format == formatOutbox, tx.decoder.format == formatDebezium:
 		id = tx.makeRecordID()
 	default:
+		if isState && copied.Member("source").Kind == wire.Absent && copied.Member("type").Kind == wire.Absent {
+			copied = wire.Value{} // it is a row, which keeps its id when it changes
+		}
 		if id = tx.findEnvelopeField(copied, "id", "ce_id"); id.Kind == wire.Absent {
 			id = tx.makeRecordID()
 		}
@@ -254,8 +279,8 @@ func (tx *txn) makeRecordID() wire.Value {
 		return tx.id
 	}
 	from := len(tx.texts)
-	if tx.change.Position != "" {
-		tx.texts = append(tx.texts, tx.change.Position...)
+	if tx.change.Position != "" { // a hash of the row, with which anybody could test guesses at personal data unless it is keyed
+		tx.texts = hex.AppendEncode(tx.texts, tx.decoder.events.HashRecord([]byte(tx.change.Position))[:12])
 	} else {
 		tx.texts = append(strconv.AppendInt(tx.texts, int64(tx.raw.Partition), 10), '-')
 		tx.texts = append(strconv.AppendInt(tx.texts, tx.raw.Offset, 10), '-')

@@ -50,7 +50,7 @@ type step struct {
 
 var (
 	rootPattern = regexp.MustCompile(`^\$\w*`)
-	stepPattern = regexp.MustCompile(`^(?:\.([\pL\pN\pM_@#-]+)|\[(-?\d+)\]|\['([^']+)'\]|\["([^"]+)"\]|\[([\pL\pN_-]+)=['"]?([^]='"]+)['"]?\])`)
+	stepPattern = regexp.MustCompile(`^(?:\.(\$?[\pL\pN\pM_@#-]+)|\[(-?\d+)\]|\['([^']+)'\]|\["([^"]+)"\]|\[([\pL\pN_-]+)=['"]?([^]='"]+)['"]?\])`)
 )
 
 func (c *compiler) compilePath(at, text string) *path {
@@ -100,6 +100,9 @@ func (p *path) findValue(tx *txn) wire.Value {
 			v = v.Member(p.steps[i].name)
 		}
 	}
+	if v.Kind == wire.Object {
+		v = unwrapExtendedJSON(v)
+	}
 	tx.checkAvailable(p.text, v)
 	seen := &p.found
 	if v.Kind == wire.Absent {
@@ -107,6 +110,18 @@ func (p *path) findValue(tx *txn) wire.Value {
 	}
 	if !seen.Load() {
 		seen.Store(true)
+	}
+	return v
+}
+
+// unwrapExtendedJSON returns the value inside MongoDB's {"$numberLong": "7"} and the like, and any other as it is.
+func unwrapExtendedJSON(v wire.Value) wire.Value {
+	if v.Len() == 1 {
+		for _, name := range [...]string{"$oid", "$date", "$numberInt", "$numberLong", "$numberDouble", "$numberDecimal"} {
+			if inner := v.Member(name); inner.Kind != wire.Absent {
+				return unwrapExtendedJSON(inner)
+			}
+		}
 	}
 	return v
 }

@@ -149,11 +149,28 @@ func (tx *txn) readChange() {
 		tx.change.Op, tx.root = opTombstone, tx.key
 	case format == formatOutbox:
 		tx.readOutbox()
+	case tx.decoder.findsDeletions && tx.isMarkedDeleted():
+		tx.change.Op = "d"
 	}
-	if tx.change.Op == opTombstone && !tx.decoder.tombstonesDelete {
+	switch d := tx.decoder; {
+	case tx.change.Op == "":
+	case tx.change.Op != opTombstone:
+		d.needsTombstone.Store(tx.change.NeedsTombstone)
+		if d.tombstonesDelete && tx.change.NeedsTombstone {
+			tx.change.Time = 0 // so that rows and tombstones both have Kafka's time
+		}
+	case d.checksTombstones && d.needsTombstone.Load():
+		tx.setFault(wire.CodeDeletion, `the rows are flattened without __deleted, so only this tombstone tells of the deletion; set "tombstones: delete"`)
+	case !d.tombstonesDelete:
 		// Debezium's follows a deletion. It has only Kafka's time, and so would also delete a row that was inserted again at once.
 		tx.setFault(operators.CodeIgnored, `a tombstone; if no deletion comes before it, set "tombstones: delete"`)
 	}
+}
+
+// isMarkedDeleted recognises a flattened deletion. It has the old row's values, which must not be taken for new ones.
+func (tx *txn) isMarkedDeleted() bool {
+	row := tx.root.UnwrapSchema()
+	return string(row.Member("__deleted").Bytes()) == "true" || row.Member("__op").IsText("d") || string(tx.findHeader("__op").Bytes()) == "d"
 }
 
 func (tx *txn) readDebezium() {
@@ -222,7 +239,7 @@ func (tx *txn) parseEmbedded(v wire.Value) wire.Value {
 
 // checkAvailable refuses what Debezium writes for a large column that an update has left as it was.
 func (tx *txn) checkAvailable(at string, v wire.Value) {
-	if tx.change.Op != "" && v.IsText("__debezium_unavailable_value") {
+	if tx.change.Op != "" && v.IsText(debezium.Unavailable) {
 		tx.failValue(at, "Debezium has left the value out; "+replicaIdentityHint)
 	}
 }

@@ -52,6 +52,8 @@ func (t *target) findMember(name string) *target {
 	return nil
 }
 
+const deletedFact = `"deleted":true,`
+
 // describeDeletion returns the fields that name a row of this type, and the member that says that the row is gone.
 // It returns nothing for a type that tells what happened, since deleting a row does not undo that.
 func (t *target) describeDeletion() (keys []string, member string) {
@@ -60,7 +62,7 @@ func (t *target) describeDeletion() (keys []string, member string) {
 	}
 	for _, m := range t.members {
 		if m.rules.Has(eventtag.ID) {
-			keys, member = append(keys, m.name), `"deleted":true,`
+			keys, member = append(keys, m.name), deletedFact
 		}
 	}
 	return keys, member

@@ -246,12 +246,18 @@ func (tx *txn) isReport() (report, enveloped bool) {
 		return true, true
 	case isEventType(name), tx.kindOf(name) != nil, d.holdsEvents(0):
 		return false, false
-	case tx.topic == "clicks": // where a "tagId" is a tag manager's
+	case tx.feedsInput("clicks"): // where a "tagId" is a tag manager's
 		return false, false
 	case root.kind == kindArray && root.size == 0: // Impinj's keep-alive
-		return tx.topic == rfidTopic || len(tx.headers.reader) > 0, false
+		return tx.feedsInput(rfidTopic) || len(tx.headers.reader) > 0, false
 	}
-	return d.holdsReads(0) || (tx.topic == rfidTopic || len(tx.headers.reader) > 0) && d.lacksTags(0), false
+	return d.holdsReads(0) || (tx.feedsInput(rfidTopic) || len(tx.headers.reader) > 0) && d.lacksTags(0), false
+}
+
+// feedsInput reports whether the record's topic belongs to an input. An added topic is called INPUT:NAME.
+func (tx *txn) feedsInput(alias string) bool {
+	rest, ok := strings.CutPrefix(tx.topic, alias)
+	return ok && (rest == "" || rest[0] == ':')
 }
 
 // walkReport adds the reads in a value to the fold. fields are those that it inherits.
