@@ -5,6 +5,8 @@ var (
 	operatorsOnly = allow(scopeNone, RoleOperate)
 	// allRightsOnly is the rule of what may hold anything: snapshots, topics, and a user's own queries and event types.
 	allRightsOnly = rule{Roles: []Role{RoleOperate}, Also: []Role{RoleStock, RoleOrders, RoleCustomers, RoleAct}, Scope: scopeNone}
+	// importersOnly joins the rules of all event types that can be imported.
+	importersOnly = rule{Roles: []Role{RoleOperate}, Also: []Role{RoleOrders, RoleAct}, Scope: scopeNone}
 )
 
 // routeRules says who may use each route. A route that has no rule, here or from [api.setRule], is
@@ -87,6 +89,6 @@ var routeRules = map[string]rule{
 	"GET /v1/cluster/snapshots/{id}/file":  allRightsOnly,
 	"POST /v1/cluster/snapshots/{id}/drop": allRightsOnly,
 
-	"POST /v1/imports":       allRightsOnly,
-	"POST /v1/imports/check": allRightsOnly,
+	"POST /v1/imports":       importersOnly,
+	"POST /v1/imports/check": importersOnly,
 }

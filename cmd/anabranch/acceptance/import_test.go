@@ -104,7 +104,7 @@ type invoiceEvent struct {
 	}
 }
 
-// sliceInvoices keeps the small orders of a tenth of the customers, with London's stock, unless all is asked for.
+// sliceInvoices keeps the small orders that a tenth of the customers have placed since July, with London's stock, unless all is asked for.
 func sliceInvoices(t *testing.T, events []replay.Event) []replay.Event {
 	if full() {
 		return events
@@ -112,7 +112,7 @@ func sliceInvoices(t *testing.T, events []replay.Event) []replay.Event {
 	kept := map[string]bool{}
 	for _, e := range events {
 		var v invoiceEvent
-		if len(e.Value) > 1200 || !bytes.Contains(e.Value, []byte(`1"}],"destination"`)) {
+		if len(e.Value) > 1200 || e.Time.Format(time.DateOnly) < "2011-07" || !bytes.Contains(e.Value, []byte(`1"}],"destination"`)) {
 			continue
 		} else if err := json.Unmarshal(e.Value, &v); err != nil {
 			t.Fatal(err)
@@ -206,7 +206,11 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 	t.Parallel()
 	skipShort(t, "imports and replays invoices")
 	c, broker := readCutInvoices(t), startOwnKafka(t).address()
-	f := startFleet(t, broker, newKey(t), ", groups: 3, clock: replay", nil)
+	settings := ", groups: 2, shards: 16, clock: replay"
+	if full() {
+		settings = ", groups: 3, clock: replay"
+	}
+	f := startFleet(t, broker, newKey(t), settings, nil)
 	command := func() []string {
 		ready(t, f.nodes[0])
 		return []string{"import", c.history, "--open-orders", c.open, "--addr", f.nodes[0].HTTP}
