@@ -41,7 +41,7 @@ func (c *Core) GoLive(index uint64) {
 		topic.setFloor(t.logTime)
 	}
 	c.watermarks.storeFloors()
-	t.groupCell.Set(tabGoingLive, "", &floorRow{}, 0)
+	c.timers.boundPasses(0)
 	c.commitEntry()
 	t.endEntry()
 }
@@ -49,14 +49,18 @@ func (c *Core) GoLive(index uint64) {
 // IsGoingLive reports whether log time has yet to reach the present after [Core.GoLive].
 func (c *Core) IsGoingLive() bool { return c.timers.goingLive != nil && c.timers.goingLive.Time == 0 }
 
+func (t *timers) boundPasses(leapt state.Time) {
+	t.goingLive = &floorRow{leapt}
+	t.groupCell.Set(tabGoingLive, "", t.goingLive, 0)
+}
+
 // trackGoingLive ends an entry while passes are bounded.
 func (t *timers) trackGoingLive() {
 	t.out.Overdue = t.leftOverdue
 	switch leapt := t.goingLive.Time; {
 	case t.present != 0: // log time waits for the inputs
 	case leapt == 0:
-		t.goingLive = &floorRow{t.logTime}
-		t.groupCell.Set(tabGoingLive, "", t.goingLive, 0)
+		t.boundPasses(t.logTime)
 	case !t.leftOverdue && t.logTime > leapt+settlingTime:
 		t.goingLive = nil
 		t.groupCell.Delete(tabGoingLive, "")
