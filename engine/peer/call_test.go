@@ -228,7 +228,7 @@ func TestBudget(t *testing.T) {
 // are kept of them.
 func TestCallsSideBySide(t *testing.T) {
 	noLeak(t)
-	const calls = 50
+	const calls = maxIdle + 46
 	var at book
 	a := listen(t, &at, "a", nil)
 	var all sync.WaitGroup // all handlers run at the same time, or none ends

@@ -29,7 +29,7 @@ type pool struct {
 const (
 	maxCalls = 1024 // calls at a time; more wait
 	maxDials = 16   // concurrent dials; more wait, to stay below maxPendingPerHost
-	maxIdle  = 4    // kept for the next call
+	maxIdle  = 256  // kept for the next call: those of one commit end together, and would all be dialled again
 )
 
 // target is what a pool's connections lead to.
