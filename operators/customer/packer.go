@@ -67,23 +67,25 @@ func (u *unpacker) readNumbers(into []int64) {
 			into[i] = int64(first)
 			continue
 		}
-		// The eight bytes that end with the number's need no mask.
-		size, word := int(first&7)+1, uint64(0)
-		if at += size; at >= 8 {
-			word = binary.LittleEndian.Uint64([]byte(packed[at-8 : at]))
+		end := at + int(first&7) + 1
+		if at+8 <= len(packed) {
+			into[i] = int64(binary.LittleEndian.Uint64([]byte(packed[at:at+8])) & lowBytes[first&7])
 		} else {
-			word = readFirstWord(packed[:at])
+			into[i] = readLastNumber(packed[at:end])
 		}
-		into[i] = int64(word >> ((64 - 8*size) & 63))
+		at = end
 	}
 	u.at = at
 }
 
-func readFirstWord(packed string) (word uint64) {
-	for i := range len(packed) {
-		word = word>>8 | uint64(packed[i])<<56
+// lowBytes masks one to eight bytes. A shift would need a register that the loop uses.
+var lowBytes = [8]uint64{1<<8 - 1, 1<<16 - 1, 1<<24 - 1, 1<<32 - 1, 1<<40 - 1, 1<<48 - 1, 1<<56 - 1, 1<<64 - 1}
+
+func readLastNumber(packed string) (n int64) {
+	for i := len(packed) - 1; i >= 0; i-- {
+		n = n<<8 | int64(packed[i])
 	}
-	return word
+	return n
 }
 
 func (u *unpacker) readLength() int {

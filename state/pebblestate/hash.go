@@ -25,10 +25,12 @@ func mixHash(hash, n uint64) uint64 {
 // hashString takes a third of the instructions of maphash or XXH3 for short keys, which most are.
 func hashString(hash uint64, s string) uint64 {
 	var last uint64
-	if len(s) < 8 {
+	if len(s) < 4 {
 		for i := range len(s) {
 			last = last<<8 | uint64(s[i])
 		}
+	} else if len(s) < 8 {
+		last = uint64(binary.LittleEndian.Uint32([]byte(s[:4])))<<32 | uint64(binary.LittleEndian.Uint32([]byte(s[len(s)-4:])))
 	} else {
 		last = binary.LittleEndian.Uint64([]byte(s[len(s)-8:]))
 		for at := 0; at+8 < len(s); at += 8 {
