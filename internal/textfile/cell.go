@@ -132,6 +132,22 @@ var timeLayouts = func() (layouts []string) {
 	return layouts
 }()
 
+// ListTimeLayouts returns the forms of times whose dates are in the order "dmy" or "mdy", or nil for another.
+func ListTimeLayouts(order string) (layouts []string) {
+	start, known := map[string]string{"dmy": "2/1/", "mdy": "1/2/"}[order]
+	if !known {
+		return nil
+	}
+	for _, mark := range []string{"/", ".", "-"} {
+		for _, year := range []string{"2006", "06"} {
+			for _, clock := range []string{" 15:04", " 15:04:05", "", " 3:04 PM", " 3:04:05 PM"} {
+				layouts = append(layouts, strings.ReplaceAll(start, "/", mark)+year+clock)
+			}
+		}
+	}
+	return layouts
+}
+
 // Time returns a date or a time. One without an offset is in [Table.Zone].
 func (t *Table) Time(column int) time.Time {
 	s, isUTC := strings.CutSuffix(t.Text(column), " UTC")
@@ -139,15 +155,17 @@ func (t *Table) Time(column int) time.Time {
 	if isUTC || zone == nil {
 		zone = time.UTC
 	}
-	for _, layout := range timeLayouts {
-		if at, err := time.ParseInLocation(layout, s, zone); err == nil {
-			return at.UTC()
+	for _, layouts := range [][]string{t.TimeLayouts, timeLayouts} {
+		for _, layout := range layouts {
+			if at, err := time.ParseInLocation(layout, s, zone); err == nil {
+				return at.UTC()
+			}
 		}
 	}
 	cause := "is not a date"
-	if i := strings.IndexAny(s, "/-"); i == 1 || i == 2 {
+	if i := strings.IndexAny(s, "/-"); t.TimeLayouts == nil && (i == 1 || i == 2) {
 		cause = "is in a form that puts either the day or the month first"
 	}
-	t.Reject(column, cause+"; write it as YYYY-MM-DD hh:mm:ss")
+	t.Reject(column, cause+"; write it as YYYY-MM-DD hh:mm:ss"+t.DateOrderHint)
 	return time.Time{}
 }

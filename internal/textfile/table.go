@@ -20,6 +20,10 @@ type Table struct {
 	Columns []string
 	// Zone is that of times without an offset; nil is UTC.
 	Zone *time.Location
+	// TimeLayouts are further forms of times, from [ListTimeLayouts].
+	TimeLayouts []string
+	// DateOrderHint tells the user how to set TimeLayouts, if they can.
+	DateOrderHint string
 
 	file      *os.File
 	text      *Reader

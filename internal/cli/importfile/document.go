@@ -90,7 +90,7 @@ func (r *Reader) addDocument(at Position, kind string, doc []byte) {
 	} else if row.Type == TypeCount {
 		err = errCountTime
 	}
-	isOpen := row.Type == typeOrder && (kind == OpenOrders || bytes.Contains(e.Lines, []byte(`"reserved"`)))
+	isOpen := row.Type == typeOrder && (kind == OpenOrders || kind != History && bytes.Contains(e.Lines, []byte(`"reserved"`)))
 	if row.Event = doc; len(e.Lines) > 0 && (isOpen || !bytes.Contains(e.Lines, []byte(`"line"`))) {
 		err = row.rewriteLines(isOpen)
 	}

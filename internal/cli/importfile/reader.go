@@ -89,11 +89,12 @@ type Refusal struct {
 
 // Reader collects the rows of files.
 type Reader struct {
-	Shapes   []wire.Shape
-	AsOf     time.Time         // of counts and reference data without a time
-	Zone     *time.Location    // of times in CSV that have no offset
-	Columns  map[string]string // the field of a CSV column, by its header
-	Defaults map[string]string // for fields that a CSV file lacks or leaves empty
+	Shapes    []wire.Shape
+	AsOf      time.Time         // of counts and reference data without a time
+	Zone      *time.Location    // of times in CSV that have no offset
+	DateOrder string            // see [textfile.ListTimeLayouts]
+	Columns   map[string]string // the field of a CSV column, by its header
+	Defaults  map[string]string // for fields that a CSV file lacks or leaves empty
 
 	Rows    []*Row
 	Refused []Refusal
@@ -194,4 +195,27 @@ func (r *Reader) SortRows() {
 		}
 		return cmp.Or(cmp.Compare(a.Phase, b.Phase), cmp.Compare(a.time, b.time), cmp.Compare(a.rank, b.rank))
 	})
+	r.noteRepeatedCounts()
+}
+
+// noteRepeatedCounts finds equal counts, such as of two bins, which a node can't tell from a repeat.
+func (r *Reader) noteRepeatedCounts() {
+	var repeated []Position
+	sku, seen := "", map[string]bool{}
+	for _, row := range r.Rows {
+		if row.Type != TypeCount {
+			continue
+		}
+		if row.Key != sku {
+			sku = row.Key
+			clear(seen)
+		}
+		if seen[string(row.Event)] {
+			repeated = append(repeated, row.Position)
+		}
+		seen[string(row.Event)] = true
+	}
+	if len(repeated) > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("%d of the counts, such as %s, repeat another row and are not added to it; add up the bins or lots of a location", len(repeated), repeated[0]))
+	}
 }

@@ -24,6 +24,7 @@ type tableReader struct {
 	columns    map[string][]column // by event type
 	documents  []*document         // that have lines
 	byNumber   map[string]*document
+	previous   *document // of the row before
 }
 
 // document is an event that one or several rows make up.
@@ -47,6 +48,7 @@ func (r *Reader) readTable(path, kind string) error {
 	}
 	defer table.Close()
 	table.Zone = cmp.Or(r.Zone, time.UTC)
+	table.TimeLayouts, table.DateOrderHint = textfile.ListTimeLayouts(r.DateOrder), ", or see --date-order"
 	t := &tableReader{Reader: r, table: table, path: path, kind: kind, headers: slices.Clone(table.Columns),
 		used: make([]bool, len(table.Columns)), columns: map[string][]column{}, byNumber: map[string]*document{}}
 	for i, header := range table.Columns {
@@ -93,7 +95,7 @@ func (t *tableReader) readRows() error {
 			return fmt.Errorf("%s: %w", t.path, err)
 		}
 		if columns == nil {
-			t.refuseRow(d.at, "", errors.New("type is no event type, such as order.placed"))
+			t.refuseRow(d.at, "", errors.New("type is no event type, such as order.placed; if the column means something else, --column can rename it"))
 			continue
 		}
 		t.readRow(d, columns)
@@ -165,8 +167,14 @@ func (t *tableReader) readRow(d *document, columns []column) {
 		d.lines = [][]byte{append(line, '}')}
 	}
 	number := t.nameDocument(d)
-	if first := t.byNumber[number]; first != nil {
-		first.addRow(d, columns)
+	first := t.byNumber[number]
+	if t.previous != nil && hasLine && d.fault == nil && t.findCell(d, "order")+t.findCell(d, "receipt")+t.findCell(d, "document") == "" {
+		// As with merged cells. An event that is imported without this line could not be corrected.
+		first, d.fault = t.previous, errors.New("the row has no number, and may belong to the event above it")
+		d.cells = first.cells
+	}
+	if t.previous = cmp.Or(first, d); first != nil {
+		first.addRow(d, t.columns[first.eventType])
 		return
 	}
 	t.byNumber[number], t.documents = d, append(t.documents, d)

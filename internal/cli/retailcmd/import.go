@@ -53,6 +53,7 @@ docs/import.md for the columns.`,
 	asOf := flags.String("as-of", "", "time of counts, locations and products that have none")
 	logTime := flags.String("log-time", "", "time to which a replay clock moves, if not the present")
 	zone := flags.String("timezone", "UTC", "of times in CSV files and flags that have no offset")
+	flags.StringVar(&reader.DateOrder, "date-order", "", "dmy or mdy: whether 01/02/2024 in a CSV file begins with the day or the month")
 	flags.BoolVar(&run.result.DryRun, "dry-run", false, "check the rows and list what would exceed the stock, but change nothing")
 	flags.DurationVar(&run.patience, "stall-timeout", time.Minute, "give up after this long without progress")
 	run.client = api.AddClientFlags(cmd)
@@ -60,6 +61,9 @@ docs/import.md for the columns.`,
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if len(args)+len(slices.Concat(files[:]...)) == 0 {
 			return ui.Usagef("name a file, such as --stock stock.csv")
+		}
+		if !slices.Contains([]string{"", "dmy", "mdy"}, reader.DateOrder) {
+			return ui.Usagef("--date-order %q is neither dmy nor mdy", reader.DateOrder)
 		}
 		if reader.Zone, err = time.LoadLocation(*zone); err != nil {
 			return ui.Usagef("--timezone %q is no name such as Europe/Berlin", *zone)
