@@ -14,3 +14,10 @@ func IsImport(c Context) bool {
 	cause := c.Cause()
 	return cause.Source == ImportSource && cause.Topic == "" && c.Level() >= feature.Imports
 }
+
+// EndImport makes what follows from a timer's call count as live, although an import has set the timer.
+func EndImport(c Context) {
+	if IsImport(c) {
+		c.(Deferring).RestoreCause(Cause{})
+	}
+}

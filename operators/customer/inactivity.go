@@ -85,7 +85,7 @@ type InactivityCheck struct {
 	Due       state.Time `v:"look"`  // log time of the next check; 0 if nothing can change any more
 	Postponed bool       `v:"late"`  // the check fell due during an outage
 
-	Imported state.Time `v:"imported" since:"feature.Imports" rare:"true"` // if an import has led to the timer: from when on a fact is live
+	Imported bool `v:"imported" since:"feature.Imports" rare:"true"` // no live event has followed the import, so checks lead to no action
 }
 
 // checkDelay lets most late events arrive before a check. Later ones count when they come.
@@ -117,6 +117,7 @@ func (tx *txn) valueCustomer(id string, list []resident, profile *PartialProfile
 	if check.Since, check.Tier = 0, ""; s.At > newest {
 		check.Since, check.Tier = s.At, tier
 	}
+	check.Imported = check.Imported && operators.IsImport(tx.c)
 	if at := newest + InactivityStep; check.Due == 0 || check.Due > max(at, tx.c.LogTime())+checkDelay {
 		tx.scheduleCheck(id, &check, at)
 	}
@@ -132,9 +133,7 @@ func (tx *txn) scheduleCheck(id string, check *InactivityCheck, at state.Time) {
 	due := max(at, tx.c.LogTime()) + checkDelay
 	if operators.IsImport(tx.c) {
 		due -= state.Time(state.ShardOf(id, 3000)) * state.Second // it brings all customers at once
-		check.noteImport(tx.c.LogTime())
-	} else {
-		check.Imported = 0
+		check.Imported = check.Imported || check.Due == 0
 	}
 	check.Due, check.Postponed = due, false
 	tx.o.inactivityTimer.Set(tx.c, id, check.Due)
@@ -165,8 +164,8 @@ func (o *Operator) checkInactivity(c operators.Context, id string) error {
 		o.inactivityChecks.Delete(c, id)
 		return nil
 	}
-	if operators.IsImport(c) {
-		tx.endImportedCause(id, newest)
+	if check := o.inactivityChecks.Stored(c, id); check != nil && !check.Imported {
+		operators.EndImport(c)
 	}
 	next := newest + InactivityStep
 	if c.Watermark() >= next {

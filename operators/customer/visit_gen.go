@@ -519,26 +519,26 @@ func (x *HandedHistory) Visit(v state.Visitor) {
 func (x *InactivityCheck) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(int64(x.Since)).String(x.Tier).Int(int64(x.Due)).Bool(x.Postponed))
-		if e.Level() >= feature.Imports && (x.Imported != 0) {
-			e.End(e.Fields(1).Int(int64(x.Imported)))
+		if e.Level() >= feature.Imports && (x.Imported) {
+			e.End(e.Fields(1).Bool(x.Imported))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).Int((*int64)(&x.Since)).String(&x.Tier).Int((*int64)(&x.Due)).Bool(&x.Postponed)
 		if d.Level() >= feature.Imports && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.Imported))
+			d.Fields(1).Bool(&x.Imported)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Tier))
-		if b.Level() >= feature.Imports && (x.Imported != 0) {
-			b.Add(9)
+		if b.Level() >= feature.Imports && (x.Imported) {
+			b.Add(1)
 		}
 	} else {
 		v.Time("since", &x.Since)
 		v.String("tier", &x.Tier)
 		v.Time("look", &x.Due)
 		v.Bool("late", &x.Postponed)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != 0) {
-			v.Time("imported", &x.Imported)
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported) {
+			v.Bool("imported", &x.Imported)
 		}
 	}
 }

@@ -57,5 +57,8 @@ func (f *Fact) IsImported(c operators.Context) bool {
 
 // followsImport is apart so that its caller is inlined, and other facts pay for no call.
 func (f *Fact) followsImport(c operators.Context) bool {
-	return operators.IsImport(c) || f.Source == operators.ImportSource && c.Level() >= feature.Imports
+	if c.Cause().Source == operators.ImportSource { // which a topic's record may claim too
+		return operators.IsImport(c)
+	}
+	return f.Source == operators.ImportSource && c.Level() >= feature.Imports
 }

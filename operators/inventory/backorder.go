@@ -86,6 +86,7 @@ const (
 
 // serveBacklog handles the supply timer.
 func (o *Operator) serveBacklog(c operators.Context, id string) error {
+	operators.EndImport(c)
 	q, _ := o.backlog.Get(c, "")
 	if id != "" {
 		q.Served = 0

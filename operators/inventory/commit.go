@@ -249,6 +249,11 @@ func (tx *txn) announceSupply() {
 	}
 	q.Served, q.Pause, q.Retry = 0, 0, tx.c.LogTime()+RetryBackorders
 	tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry) // for orders that return after others were woken
+	if operators.IsImport(tx.c) {                   // the orders are live, so they are woken in a call of their own
+		tx.o.backlog.Set(tx.c, "", q)
+		tx.o.supplyTimer.Set(tx.c, "", tx.c.LogTime())
+		return
+	}
 	tx.wakeBackorders(q)
 }
 

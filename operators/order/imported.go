@@ -75,6 +75,9 @@ func hashGoods(lines []event.Line) (sum uint64) {
 
 func (o *Order) importPlacement(imported *event.OrderImported, known bool) error {
 	c, e := o.c, imported.Placed
+	if mark := o.imported.Stored(c, ImportedPast); mark != nil && e.Reopen && mark.Time != c.EventTime() {
+		return operators.Rejectf(CodeImportConflict, "order %s can't be reopened by an import; import only its last version", c.Key())
+	}
 	if err := o.markImported(ImportedPast, hashGoods(e.Lines)); err != nil {
 		return err
 	}
@@ -149,7 +152,11 @@ func (o *Order) importDocument(p *Parked, known bool) error {
 }
 
 func nameImportMark(p *Parked) string {
-	return operators.RowNumber(event.HashContent([]int64{int64(hashGoods(p.Lines))}, p.Kind, p.Location, cmp.Or(p.Document, p.Time.String())))
+	var goods uint64
+	for _, l := range p.Lines { // without prices, which one export may have and another lack
+		goods += event.HashContent([]int64{l.Quantity}, l.SKU)
+	}
+	return operators.RowNumber(event.HashContent([]int64{int64(goods)}, p.Kind, p.Location, cmp.Or(p.Document, p.Time.String())))
 }
 
 func (o *Order) applyPastDocument(p *Parked) error {
@@ -241,6 +248,9 @@ func (o *Order) shipPastUnits(l *Line, units int64, p *Parked) (int64, error) {
 	before := o.readPastShipped(l)
 	if o.extras().Imported == ImportedOpen && (units > l.Shipped || !o.hasShipped()) {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
+	}
+	if units > l.Shipped {
+		return 0, operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, but only %d ordered and not cancelled", l.Line, units, l.Shipped)
 	}
 	if units = min(cmp.Or(units, l.Shipped), l.Shipped-before); units <= 0 {
 		return 0, nil

@@ -161,6 +161,9 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 		}
 		return true
 	})
+	if !slices.ContainsFunc(events, func(p Parked) bool { return strings.HasPrefix(p.Kind, kindNotice) }) { // an import parks nothing else
+		operators.EndImport(c)
+	}
 	for i, row := range rows {
 		events[i].Told = true
 		o.parked.Set(c, row+firstChunk, events[i])

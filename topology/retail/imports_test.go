@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -46,6 +47,9 @@ func (s *importingShop) noteEffects(effects *operatortest.Effects, err error) *o
 	for _, r := range effects.Records {
 		if slices.Contains([]string{retail.TopicAllocations, retail.TopicAlerts, retail.TopicDeadLetters}, r.Topic) {
 			s.published = append(s.published, r.Type)
+			if r.Cause.Source == operators.ImportSource && r.Topic == retail.TopicAllocations {
+				s.Errorf("%s counts as part of an import, so what follows from it is silenced", r.Type)
+			}
 		}
 	}
 	return effects
@@ -224,4 +228,61 @@ func TestHistoryFeedsForecast(t *testing.T) {
 			t.Errorf("published %v; want to replenish for about 10 a day", s.published)
 		}
 	})
+}
+
+func TestLaterImportIsNoActivity(t *testing.T) {
+	runImportingShop(t, func(s *importingShop) {
+		s.importAda()
+		s.wantPublished(3 * state.Day)
+		s.importRow("applied", -2*state.Day, "sale.imported", &event.SaleImported{Sold: sellPots("2", 9, ada)})
+		s.wantPublished(300 * state.Day)
+	})
+}
+
+func TestPastDocumentsAreChecked(t *testing.T) {
+	runImportingShop(t, func(s *importingShop) {
+		const old = 900 * state.Day
+		reopened := orderPots("A", 2)
+		reopened.Placed.Reopen = true
+		giveBack := func(lines []event.Line) *event.OrderImported {
+			return &event.OrderImported{Order: "A", Returned: &event.ReturnReceived{Order: "A", Document: "R", Location: "quay", Lines: lines}}
+		}
+		s.importRow("applied", old, "order.imported", orderPots("A", 2))
+		s.importRow("import_conflict", old-state.Hour, "order.imported", reopened)
+		s.importRow(order.CodeShipExceeds, old, "order.imported", &event.OrderImported{Order: "A", Shipped: &event.OrderShipped{Order: "A", Lines: listPots(9)}})
+		s.importRow("applied", old, "order.imported", giveBack(listPots(1)))
+		s.importRow("duplicate", old, "order.imported", giveBack([]event.Line{{Line: 1, SKU: "pot", Quantity: 1}}))
+	})
+}
+
+func TestOrdersThatWaitedForImportAreLive(t *testing.T) {
+	runImportingShop(t, func(s *importingShop) {
+		s.importRow("applied", state.Day, "location", &event.Location{Location: "quay", Kind: "warehouse"})
+		s.importRow("applied", state.Day, "stock.imported", countPots(1))
+		s.sendLive("order.cancelled", &event.OrderCancelled{Order: "A"})
+		s.importRow("applied", state.Day, "order.imported", orderPots("A", 1, event.OpenLine{Reserved: []event.Part{{Location: "quay", Quantity: 1}}}))
+		s.wantPublished(state.Second, "allocation.released")
+
+		waiting := orderPots("B", 5).Placed
+		waiting.Backorder, waiting.Customer = true, nil
+		s.sendLive("stock.ordered", &event.StockOrdered{SKU: "pot", Location: "quay", Quantity: 9, SupplierOrder: "P", Arrives: importDay + state.Day})
+		s.sendLive("order.placed", waiting)
+		s.importRow("applied", 0, "stock.imported", countPots(5))
+		s.wantPublished(state.Second, "allocation.decided", "allocation.decided")
+		s.wantStock(5, 5)
+	})
+}
+
+// topicCall is a call for a topic's record that claims an import's source.
+type topicCall struct{ operators.Context }
+
+func (topicCall) Level() uint8 { return feature.Imports }
+func (topicCall) Cause() operators.Cause {
+	return operators.Cause{Topic: "sales", Source: operators.ImportSource}
+}
+
+func TestTopicCannotClaimImport(t *testing.T) {
+	if f := (event.Fact{Source: operators.ImportSource}); f.IsImported(topicCall{}) {
+		t.Error("a topic's fact counts as imported")
+	}
 }
