@@ -30,7 +30,7 @@ the events that each would become, or why it would be ignored or become a dead l
 It needs no running node and commits no offsets. Pseudonyms are made with a dummy key.
 The exit code is not 0 if there would be a dead letter. See docs/mappings.md.`,
 		Example: `  anabranch topic try -f topics.yaml --config anabranch.yaml
-  anabranch topic try -f topics.yaml --records samples.jsonl`,
+  anabranch topic try -f topics.yaml --records records.jsonl`,
 		Args: cobra.NoArgs,
 	}
 	var f topicTryFlags
