@@ -62,8 +62,8 @@ type Cluster interface {
 	Erasures(ctx context.Context, now bool) ([]Erasure, error)
 	// Shards lists every shard with its digest, all of one group at one index.
 	Shards(ctx context.Context) ([]ShardStatus, error)
-	// Watch delivers outgoing records as they are replicated on this node
-	// until ctx ends. A slow watcher loses records and is told how many.
+	// Watch delivers the outgoing records of all groups until ctx ends, each once and in its group's
+	// order. A watcher that loses records, as a slow one does, is told how many.
 	Watch(ctx context.Context) <-chan Watched
 }
 
@@ -124,7 +124,7 @@ func ParseDeadLetterCursor(cursor string) (id string, at state.Time, ok bool) {
 // Watched is one record of a Watch.
 type Watched struct {
 	Record *operators.Record
-	Lost   int // records dropped before this one
+	Lost   int // records of any group that are missing before this one
 }
 
 // Membership is a node's state in the list of members.

@@ -9,7 +9,8 @@ import (
 
 // Lister is implemented by a [Cluster] that keeps an index of the plan's lists; see operators.List.
 type Lister interface {
-	// ReadPage answers from this node. A linearizable page waits until the index is up to date.
+	// ReadPage asks one replica of each group, this node's if it has one. A linearizable page waits until their
+	// indexes are up to date.
 	ReadPage(ctx context.Context, q PageQuestion) (Page, error)
 }
 

@@ -144,7 +144,7 @@ type ActivityReader interface {
 // ActivityStep is the usual length of an [Activity].
 const ActivityStep = 5 * time.Second
 
-// Activity is what a node's replicas have applied in one step. Rates are per second.
+// Activity is what the cluster has applied in one step. Rates are per second.
 type Activity struct {
 	End                 time.Time
 	Events, DeadLetters float64

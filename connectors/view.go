@@ -9,14 +9,14 @@ import (
 
 // Viewer is implemented by a [Cluster] whose state can be read in bulk.
 type Viewer interface {
-	// OpenView fixes the state of this node's replicas. A linearizable view has everything that was
+	// OpenView fixes the state of one replica of each group, this node's if it has one. A linearizable view has everything that was
 	// acknowledged before the call. A stale one may be some seconds old.
 	OpenView(ctx context.Context, c Consistency) (View, error)
 }
 
 // View is the state of all groups, each as of one entry. It is read from disk, so no decision waits
 // for it. It is for one goroutine, and a callback may call the view again. A reader is valid until its
-// callback returns. Once a replica's files are replaced, reads fail with [ErrUnavailable].
+// callback returns. Once a replica's files are replaced or its node is gone, reads fail with [ErrUnavailable].
 // An erasure's sweep waits until the view is closed.
 type View interface {
 	// Positions lists the entry of each group.

@@ -206,7 +206,7 @@ func (n *inspector) checkRecord(row string, r *operators.Record) {
 			number, r.Position, n.position, n.group.Position)
 	}
 	n.position = r.Position
-	if v := newPayload(n.cfg.Plan, r); v != nil && r.Payload.Value == nil && n.cfg.Codec.Decode(r.Payload.Raw, v) != nil {
+	if v := NewPayload(n.cfg.Plan, r); v != nil && r.Payload.Value == nil && n.cfg.Codec.Decode(r.Payload.Raw, v) != nil {
 		n.faultf("outbox %d: payload of %s is not readable", number, r.Type)
 	}
 	n.checkNumber(&n.outbox, number)

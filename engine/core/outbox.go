@@ -271,12 +271,12 @@ func (o *outbox) visitUnacked(fn func(*operators.Record) bool) {
 // stored again: bytes read after a restart would keep their old level, unlike on other replicas.
 func (o *outbox) copyDecoded(stored *operators.Record) *operators.Record {
 	r := new(*stored)
-	o.decodePayload(&r.Payload, func() state.Visitable { return newPayload(o.cfg.Plan, r) })
+	o.decodePayload(&r.Payload, func() state.Visitable { return NewPayload(o.cfg.Plan, r) })
 	return r
 }
 
-// newPayload returns an empty payload for r, or nil if the plan no longer has its port.
-func newPayload(plan *topology.Plan, r *operators.Record) state.Visitable {
+// NewPayload returns an empty payload for r, or nil if the plan no longer has its port.
+func NewPayload(plan *topology.Plan, r *operators.Record) state.Visitable {
 	if r.Topic == DeadLetterTopic {
 		return &operators.DeadLetter{}
 	}

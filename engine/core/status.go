@@ -86,6 +86,9 @@ func (c *Core) OutboxDepth() (records int, bytes int64) {
 	return c.outbox.unackedRecords, c.outbox.unackedBytes
 }
 
+// LastPosition returns the position of the last record that the group has emitted.
+func (c *Core) LastPosition() uint64 { return c.outbox.position }
+
 // ProgressOffset returns where a new leader starts reading the progress partition.
 func (c *Core) ProgressOffset() int64 { return c.outbox.progress }
 

@@ -134,6 +134,12 @@ func (r *replica) Topics() (list core.Topics, err error) {
 	return list, err
 }
 
+// LastPosition returns the position of the last outgoing record that this replica has applied.
+func (r *replica) LastPosition() (position uint64, err error) {
+	_, err = r.readState(func(c *core.Core, _ Store) { position = c.LastPosition() })
+	return position, err
+}
+
 // Shards lists the group's shards with their digests, all at one index.
 func (r *replica) Shards(ctx context.Context) (list []connectors.ShardStatus, err error) {
 	var store Store

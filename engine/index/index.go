@@ -5,13 +5,18 @@
 // The stores' writers name the keys that they have changed, and one goroutine, [Index.Run], reads those again. The
 // goroutines that apply entries do nothing for it. When its memory is full, the largest list loses its oldest items.
 //
-// Start at [Index.Run] and [Index.ReadPage].
+// A node indexes only the groups that it holds. A page is merged from the parts that nodes read of their groups.
+//
+// Start at [Index.Run], [Index.ReadPart] and [Index.MergeParts].
 package index
+
+//go:generate go run anabranch.dev/internal/visitgen .
 
 import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -24,12 +29,15 @@ import (
 
 // Config of an index. All fields are required.
 type Config struct {
-	Plan     *topology.Plan
-	Shards   int
-	MaxBytes int64
-	OpenView func(context.Context, connectors.Consistency) (*view.View, error)
-	Applied  func() uint64 // grows whenever the node applies an entry
-	Log      *slog.Logger
+	Plan       *topology.Plan
+	Codec      state.Codec
+	Shards     int
+	MaxBytes   int64
+	OpenView   func(ctx context.Context, c connectors.Consistency, groups []int) (*view.View, error)
+	Groups     func() []int           // that the node has replicas of now
+	NextChange func() <-chan struct{} // is closed when those may have changed
+	Applied    func() uint64          // grows whenever the node applies an entry
+	Log        *slog.Logger
 }
 
 // Index is safe for any goroutine.
@@ -38,12 +46,13 @@ type Index struct {
 	lists  map[string]*list
 	stages []*stage
 
-	items sync.RWMutex // guards the lists and their segments. Only Run writes them
-	bytes atomic.Int64
+	items   sync.RWMutex // guards the lists, their segments and indexed. Only Run writes them
+	indexed []bool       // by shard: the segments have its items
+	bytes   atomic.Int64
 
-	mu    sync.Mutex // guards what follows
-	next  *update    // gathers changes until Run takes it
-	built bool       // every key has been read since the stores were opened
+	mu      sync.Mutex   // guards what follows
+	next    *update      // gathers changes until Run takes it
+	unbuilt map[int]bool // groups of which not every key has been read since their store was opened
 
 	wake    chan struct{}
 	hurried atomic.Bool  // somebody waits for an update
@@ -55,6 +64,7 @@ type Index struct {
 // list is the items of one name, of all stages.
 type list struct {
 	byID    bool
+	newItem func() state.Visitable
 	sources []*source
 	since   state.Time // older items were dropped
 	bytes   int64
@@ -77,7 +87,8 @@ type stage struct {
 
 // New returns an empty index.
 func New(cfg Config) *Index {
-	x := &Index{cfg: cfg, lists: map[string]*list{}, next: newUpdate(), wake: make(chan struct{}, 1)}
+	x := &Index{cfg: cfg, lists: map[string]*list{}, indexed: make([]bool, cfg.Shards), unbuilt: map[int]bool{},
+		next: newUpdate(), wake: make(chan struct{}, 1)}
 	for _, s := range cfg.Plan.Stages {
 		lister, ok := s.Operator.(operators.Lister)
 		if !ok {
@@ -86,7 +97,7 @@ func New(cfg Config) *Index {
 		listed := &stage{Stage: s, mostKeys: make([]int, cfg.Shards)}
 		for _, declared := range lister.Lists() {
 			if x.lists[declared.Name] == nil {
-				x.lists[declared.Name] = &list{byID: declared.ByID}
+				x.lists[declared.Name] = &list{byID: declared.ByID, newItem: declared.NewItem}
 			}
 			src := &source{x.lists[declared.Name], s.Name, declared.Read, make([]segment, cfg.Shards)}
 			src.list.sources, listed.sources = append(src.list.sources, src), append(listed.sources, src)
@@ -101,32 +112,34 @@ type Store interface {
 	ReportChanges(stages []state.StageID, report func([]state.ChangedKeys))
 }
 
-// FollowStore is called with each store before it runs. Its rows are unknown, so all keys are read again.
-func (x *Index) FollowStore(s Store) {
-	if x.cfg.MaxBytes <= 0 || len(x.stages) == 0 {
+// FollowStore is called with each store before it runs. Its rows are unknown, so all keys of its group are read again.
+func (x *Index) FollowStore(group int, s Store) {
+	if x.isOff() {
 		return
 	}
 	var ids []state.StageID
 	for _, s := range x.stages {
 		ids = append(ids, s.ID)
 	}
-	s.ReportChanges(ids, x.noteChanges)
+	s.ReportChanges(ids, func(changes []state.ChangedKeys) { x.noteChanges(group, changes) })
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.next.rebuild, x.built = true, false
+	x.next.rebuild[group], x.unbuilt[group] = true, true
 	x.wakeUpdater()
 }
+
+func (x *Index) isOff() bool { return x.cfg.MaxBytes <= 0 || len(x.stages) == 0 }
 
 // changedShare is the share of the memory that is kept for changed keys. Beyond it, their shards are read whole.
 const changedShare = 8
 
-func (x *Index) noteChanges(changes []state.ChangedKeys) {
+func (x *Index) noteChanges(group int, changes []state.ChangedKeys) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	u := x.next
 	for _, c := range changes {
 		switch at := (stageShard{c.Stage, c.Shard}); {
-		case u.rebuild || u.whole[at]:
+		case u.rebuild[group] || u.whole[at]:
 		case u.bytes+int64(len(c.Keys)) > x.cfg.MaxBytes/changedShare:
 			u.whole[at], u.bytes = true, u.bytes-int64(len(u.keys[at]))
 			delete(u.keys, at)
@@ -144,10 +157,10 @@ func (x *Index) wakeUpdater() {
 	}
 }
 
-// awaitChanges waits until the index has what a consistency demands.
-func (x *Index) awaitChanges(ctx context.Context, c connectors.Consistency) error {
+// awaitChanges waits until the index has what a consistency demands of some groups.
+func (x *Index) awaitChanges(ctx context.Context, c connectors.Consistency, groups []int) error {
 	if c != connectors.Stale {
-		v, err := x.cfg.OpenView(ctx, c) // the stores write what they have, and report it
+		v, err := x.cfg.OpenView(ctx, c, groups) // the stores write what they have, and report it
 		if err != nil {
 			return err
 		}
@@ -156,7 +169,7 @@ func (x *Index) awaitChanges(ctx context.Context, c connectors.Consistency) erro
 		}
 	}
 	x.mu.Lock()
-	u, waits := x.next, c != connectors.Stale || !x.built
+	u, waits := x.next, c != connectors.Stale || slices.ContainsFunc(groups, func(id int) bool { return x.unbuilt[id] })
 	if waits {
 		u.awaited = true
 		x.hurried.Store(true)

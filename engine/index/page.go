@@ -14,52 +14,69 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReadPage implements [connectors.Lister].
-func (x *Index) ReadPage(ctx context.Context, q connectors.PageQuestion) (page connectors.Page, err error) {
+// CheckQuestion returns the error of a question that this node answers for no group.
+func (x *Index) CheckQuestion(q *connectors.PageQuestion) error {
+	switch {
+	case x.lists[q.List] == nil:
+		return fmt.Errorf("%w: list %s", connectors.ErrNotFound, q.List)
+	case x.cfg.MaxBytes <= 0:
+		return connectors.ErrNoIndex
+	case q.Limit < 1:
+		return fmt.Errorf("the limit is %d; want 1 or more", q.Limit)
+	}
+	_, err := parseCursor(q.List, q.After)
+	return err
+}
+
+// ReadPart reads the page that a list would have if there were only some of this node's groups.
+func (x *Index) ReadPart(ctx context.Context, q *connectors.PageQuestion, groups []int) (*Part, error) {
+	if err := x.CheckQuestion(q); err != nil {
+		return nil, err
+	}
+	for c := q.Consistency; ; c = connectors.Linearizable {
+		if err := x.awaitChanges(ctx, c, groups); err != nil {
+			return nil, err
+		}
+		if part, err := x.searchGroups(ctx, q, groups); !errors.Is(err, errNotIndexed) {
+			return part, err
+		}
+	}
+}
+
+func (x *Index) searchGroups(ctx context.Context, q *connectors.PageQuestion, groups []int) (part *Part, err error) {
 	l := x.lists[q.List]
 	after, err := parseCursor(q.List, q.After)
-	switch {
-	case l == nil:
-		return page, fmt.Errorf("%w: list %s", connectors.ErrNotFound, q.List)
-	case x.cfg.MaxBytes <= 0:
-		return page, connectors.ErrNoIndex
-	case q.Limit < 1:
-		return page, fmt.Errorf("the limit is %d; want 1 or more", q.Limit)
-	case err != nil:
-		return page, err
-	}
-	if err := x.awaitChanges(ctx, q.Consistency); err != nil {
-		return page, err
-	}
-	v, err := x.cfg.OpenView(ctx, connectors.Stale)
 	if err != nil {
-		return page, err
+		return nil, err
+	}
+	v, err := x.cfg.OpenView(ctx, connectors.Stale, groups)
+	if err != nil {
+		return nil, err
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
-	page.Positions = v.Positions()
+	part = newPart(v, x.cfg.Shards)
 	// The rows may be newer than the index, and then refute some candidates.
 	for wanted := q.Limit + 1; ctx.Err() == nil; wanted = min(2*wanted, q.Limit+maxRefuted) {
 		var found []candidate
-		if found, page.Since, err = x.findCandidates(l, newSearch(l, &q, after, wanted)); err != nil {
-			return page, err
+		if found, part.Since, err = x.findCandidates(l, part.Shards, newSearch(l, q, after, wanted)); err != nil {
+			return nil, err
 		}
 		if err := readItems(v, q.Filters, found); err != nil {
-			return page, err
+			return nil, err
 		}
 		for i, c := range found {
-			if c.item != nil && len(page.Items) == q.Limit {
-				page.Next = formatCursor(q.List, after)
-				return page, nil
+			if part.More = c.item != nil && len(part.Items) == q.Limit; part.More {
+				return part, nil
 			}
 			if after = &found[i].position; c.item != nil {
-				page.Items = append(page.Items, c.item)
+				part.Items = append(part.Items, Item{c.time, c.id, uint64(c.keyHash), state.Nested{Value: c.item}})
 			}
 		}
 		if len(found) < wanted {
-			return page, nil
+			return part, nil
 		}
 	}
-	return page, ctx.Err()
+	return nil, ctx.Err()
 }
 
 // maxRefuted bounds the candidates that one search finds beyond those of a page.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -69,12 +70,21 @@ func newSearch(l *list, q *connectors.PageQuestion, after *position, wanted int)
 	return s
 }
 
-// findCandidates returns them in order, and the time before which the list has lost items.
-func (x *Index) findCandidates(l *list, s *search) (_ []candidate, since state.Time, _ error) {
+// errNotIndexed means that a shard has come to this node since the last update.
+var errNotIndexed = errors.New("a shard is not indexed yet")
+
+// findCandidates returns those of a [Part]'s shards in order, and the time before which the list has lost items.
+func (x *Index) findCandidates(l *list, shards []byte, s *search) (_ []candidate, since state.Time, _ error) {
 	x.items.RLock()
 	defer x.items.RUnlock()
 	for _, src := range l.sources {
-		for shard := range src.segments {
+		for shard, has := range shards {
+			if has == 0 {
+				continue
+			}
+			if !x.indexed[shard] {
+				return nil, 0, errNotIndexed
+			}
 			if err := src.segments[shard].err; err != nil {
 				return nil, 0, fmt.Errorf("stage %s, shard %d: %w", src.stage, shard, err)
 			}

@@ -3,6 +3,7 @@ package index
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 
 // update is the keys that must be read again.
 type update struct {
-	rebuild bool
+	rebuild map[int]bool // groups
 	whole   map[stageShard]bool
 	keys    map[stageShard][]byte // as in [state.ChangedKeys]
 	bytes   int64                 // of keys
@@ -29,7 +30,7 @@ type stageShard struct {
 }
 
 func newUpdate() *update {
-	return &update{whole: map[stageShard]bool{}, keys: map[stageShard][]byte{}, done: make(chan struct{})}
+	return &update{rebuild: map[int]bool{}, whole: map[stageShard]bool{}, keys: map[stageShard][]byte{}, done: make(chan struct{})}
 }
 
 const (
@@ -48,18 +49,14 @@ type updater struct {
 	*Index
 	throttle *view.Throttle
 	moves    []uint64  // by shard, when it was last read
+	groups   []int     // that were last read
 	fresh    []builder // by source of the stage that is being read
 }
 
 // Run keeps the index current until ctx ends.
 func (x *Index) Run(ctx context.Context) {
 	w := &updater{Index: x, throttle: view.NewThrottle(x.cfg.Applied), moves: make([]uint64, x.cfg.Shards)}
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-x.wake:
-		}
+	for !x.isOff() && w.awaitWork(ctx) {
 		x.mu.Lock()
 		u := x.next
 		x.next = newUpdate()
@@ -69,10 +66,23 @@ func (x *Index) Run(ctx context.Context) {
 			return
 		}
 		x.mu.Lock()
-		x.built = !x.next.rebuild
+		x.unbuilt = maps.Clone(x.next.rebuild)
 		x.mu.Unlock()
 		close(u.done)
 	}
+}
+
+// awaitWork waits until rows have changed, or a group has come or left. It returns false if ctx has ended.
+func (w *updater) awaitWork(ctx context.Context) bool {
+	for change := w.cfg.NextChange(); ctx.Err() == nil && slices.Equal(w.groups, w.cfg.Groups()); change = w.cfg.NextChange() {
+		select {
+		case <-ctx.Done():
+		case <-change:
+		case <-w.wake:
+			return true
+		}
+	}
+	return ctx.Err() == nil
 }
 
 // applyUpdate tries again after an error, such as that of a replica that is being replaced. It returns false if ctx has ended.
@@ -96,16 +106,24 @@ func (w *updater) applyUpdate(ctx context.Context, u *update) bool {
 
 // updateShards reads the next shards, for as long as one view may stay open.
 func (w *updater) updateShards(ctx context.Context, u *update) (err error) {
-	v, err := w.cfg.OpenView(ctx, connectors.Stale)
+	groups := w.cfg.Groups()
+	v, err := w.cfg.OpenView(ctx, connectors.Stale, groups)
 	if err != nil {
 		return err
+	}
+	if w.shards.Load() == 0 {
+		w.groups = groups
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	for opened := time.Now(); w.shards.Load() < int64(w.cfg.Shards) && time.Since(opened) < viewLifetime; w.shards.Add(1) {
 		shard := state.Shard(w.shards.Load())
+		if !v.HasShard(shard) {
+			w.dropShard(shard)
+			continue
+		}
 		for _, s := range w.stages {
 			at := stageShard{s.ID, shard}
-			whole := u.rebuild || u.whole[at] || v.CountMoves(shard) != w.moves[shard]
+			whole := !w.indexed[shard] || u.rebuild[v.GroupOf(shard)] || u.whole[at] || v.CountMoves(shard) != w.moves[shard]
 			if keys := s.listOutdated(shard, u.keys[at], v.LogTimeOf(shard)); whole || len(keys) > 0 {
 				if err := w.updateSegments(ctx, v, s, shard, keys, whole || s.sources[0].segments[shard].err != nil); err != nil {
 					return err
@@ -113,10 +131,34 @@ func (w *updater) updateShards(ctx context.Context, u *update) (err error) {
 			}
 		}
 		w.moves[shard] = v.CountMoves(shard)
+		w.setIndexed(shard, true)
 		w.failure.Store(nil)
 		w.dropOldest()
 	}
 	return nil
+}
+
+func (w *updater) setIndexed(shard state.Shard, indexed bool) {
+	if w.indexed[shard] != indexed {
+		w.items.Lock()
+		defer w.items.Unlock()
+		w.indexed[shard] = indexed
+	}
+}
+
+// dropShard forgets a shard that is not on this node.
+func (w *updater) dropShard(shard state.Shard) {
+	w.setIndexed(shard, false)
+	for _, s := range w.stages {
+		for _, src := range s.sources {
+			if src.segments[shard].countBytes() > 0 {
+				w.editSegment(src, shard, func(g *segment) {
+					clear(g.records) // erasures no longer reach them
+					*g = segment{}
+				})
+			}
+		}
+	}
 }
 
 // listOutdated returns the keys that have changed or have asked to be read again by now, sorted.

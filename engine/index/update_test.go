@@ -16,13 +16,14 @@ func TestIndexThatCannotReadSaysWhy(t *testing.T) {
 	defer cancel()
 	damage := errors.New("a row is damaged")
 	x := New(Config{Plan: new(topology.Plan), Shards: 1, Applied: func() uint64 { return 0 }, Log: slog.New(slog.DiscardHandler),
-		OpenView: func(context.Context, connectors.Consistency) (*view.View, error) {
+		Groups: func() []int { return []int{0} },
+		OpenView: func(context.Context, connectors.Consistency, []int) (*view.View, error) {
 			cancel()
 			return nil, damage
 		}})
-	x.wakeUpdater()
-	x.Run(ctx)
-	if err := x.awaitChanges(ctx, connectors.Stale); !errors.Is(err, damage) || !errors.Is(err, connectors.ErrUnavailable) {
+	x.unbuilt[0] = true
+	(&updater{Index: x}).applyUpdate(ctx, newUpdate())
+	if err := x.awaitChanges(ctx, connectors.Stale, []int{0}); !errors.Is(err, damage) || !errors.Is(err, connectors.ErrUnavailable) {
 		t.Errorf("a page fails with %v; want it unavailable because %v", err, damage)
 	}
 }

@@ -10,10 +10,11 @@ import (
 	"anabranch.dev/internal/metrics"
 )
 
-// activity keeps the rates and latencies of the last hour. It only samples what is counted anyway.
+// activity keeps the rates of the cluster and the latencies of this node, of the last hour. It only samples what is counted anyway.
 type activity struct {
 	cfg       *Config
-	replicas  *replicas
+	suppliers *suppliers
+	summaries *summaries
 	readiness *readiness
 
 	mu    sync.Mutex // guards steps
@@ -33,42 +34,48 @@ func (a *activity) run(ctx context.Context) {
 		return // only because ctx has ended
 	}
 	for {
-		before, ok := a.takeSample(ctx)
+		nodes := make([]string, a.cfg.Groups) // each node counts from its own start, so both samples ask the same
+		for id := range nodes {
+			nodes[id] = append(a.suppliers.listNodes(id), "")[0]
+		}
+		before, ok := a.takeSample(ctx, nodes)
 		if !sleep(ctx, connectors.ActivityStep) {
 			return
 		}
-		if after, stillOK := a.takeSample(ctx); ok && stillOK {
+		if after, stillOK := a.takeSample(ctx, nodes); ok && stillOK {
 			a.recordStep(before, after)
 		}
 	}
 }
 
-func (a *activity) takeSample(ctx context.Context) (s activitySample, ok bool) {
-	for _, slot := range a.replicas.slots {
-		g := slot.group()
-		if g == nil || !g.IsVoter() { // it is being replaced
+// takeSample asks a node for each group.
+func (a *activity) takeSample(ctx context.Context, nodes []string) (s activitySample, ok bool) {
+	var err error
+	if s.Totals, err = a.cfg.Metrics.ReadTotals(func(id int) bool { return nodes[id] == a.cfg.ID }); err != nil {
+		a.cfg.Log.Warn("activity is not sampled", "err", err)
+		return s, false
+	}
+	for id, node := range nodes {
+		one, err := a.summaries.fetchSummary(ctx, node, &summaryRequest{Group: uint64(id), Counts: node != a.cfg.ID})
+		if err != nil { // the replica is being replaced or has left, or its node is gone
 			return s, false
 		}
-		status, err := g.Status(ctx)
-		if err != nil || status.Outcomes == nil { // the node or the replica is stopping
-			return s, false
-		}
-		for _, o := range status.Outcomes {
+		for _, o := range one.Outcomes {
 			s.events += o.Applied + o.Duplicates + o.DeadLetters + o.Ignored
 		}
-	}
-	var err error
-	if s.Totals, err = a.cfg.Metrics.ReadTotals(); err != nil {
-		a.cfg.Log.Warn("activity is not sampled", "err", err)
+		for _, c := range one.Records {
+			s.Records[c.Type] += float64(c.Count)
+		}
+		s.DeadLetters += float64(one.DeadLetters)
 	}
 	s.at = time.Now()
-	return s, err == nil
+	return s, true
 }
 
 func (a *activity) recordStep(before, after activitySample) {
 	seconds := after.at.Sub(before.at).Seconds()
 	step := connectors.Activity{End: after.at, Records: map[string]float64{},
-		Events: float64(max(0, after.events-before.events)) / seconds, DeadLetters: (after.DeadLetters - before.DeadLetters) / seconds,
+		Events: float64(max(0, after.events-before.events)) / seconds, DeadLetters: max(0, after.DeadLetters-before.DeadLetters) / seconds,
 		ApplyP50: after.EstimateLatency(before.Totals, 0.5), ApplyP99: after.EstimateLatency(before.Totals, 0.99)}
 	for name, count := range after.Records {
 		if count > before.Records[name] {

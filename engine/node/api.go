@@ -48,7 +48,7 @@ func (n *Node) OpenView(ctx context.Context, c connectors.Consistency) (connecto
 
 // ReadPage implements [connectors.Lister].
 func (n *Node) ReadPage(ctx context.Context, q connectors.PageQuestion) (connectors.Page, error) {
-	return n.index.ReadPage(ctx, q)
+	return n.lists.readPage(ctx, q)
 }
 
 // Submit implements [connectors.Cluster].
@@ -157,7 +157,7 @@ func (n *Node) Move(ctx context.Context, shard, to int) error {
 
 // Watch implements [connectors.Cluster].
 func (n *Node) Watch(ctx context.Context) <-chan connectors.Watched {
-	return n.watchers.addWatcher(ctx)
+	return n.relay.watchCluster(ctx)
 }
 
 // Status implements [connectors.Cluster].

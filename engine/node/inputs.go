@@ -27,6 +27,7 @@ type inputs struct {
 	router      *router
 	kafka       *kafkaHealth
 	topics      *topics
+	summaries   *summaries
 	poller      *poller
 	sideFetcher *sideFetcher
 
@@ -285,12 +286,7 @@ func (in *inputs) findBlockingDenial() string {
 
 // isOpen reports whether a group has a partition of a topic open.
 func (in *inputs) isOpen(alias string) bool {
-	for _, g := range in.replicas.all() {
-		if slices.ContainsFunc(g.Partitions(), func(p core.PartitionState) bool { return p.Partition.Topic == alias }) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(in.summaries.listPartitions(), func(p core.Partition) bool { return p.Topic == alias })
 }
 
 func (in *inputs) deniedTopics() []string {

@@ -9,8 +9,9 @@ import (
 )
 
 // describeInputs lists the input partitions for the node's status: those that the groups have
-// open, then those that are not read, with the reason. It changes nothing.
-func (in *inputs) describeInputs(groups []group.Status) (list []connectors.InputStatus) {
+// open, then those that are not read, with the reason. It takes the statuses of this node's replicas, and changes nothing.
+func (in *inputs) describeInputs(local []group.Status) (list []connectors.InputStatus) {
+	groups := in.summaries.completeStatuses(local)
 	index := map[core.Partition]int{} // into list
 	for _, s := range groups {
 		state := "waiting"

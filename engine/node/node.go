@@ -3,6 +3,7 @@ package node
 import (
 	"crypto/rand"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -21,6 +22,7 @@ type Node struct {
 	changes    *notifier
 	gate       *gate
 	placements *placements
+	tails      *tails
 	watchers   *watchers
 	replicas   *replicas
 	peers      *peers
@@ -31,12 +33,17 @@ type Node struct {
 	lanes     *lanes
 
 	// Reading in bulk.
-	views *views
-	index *index.Index
+	suppliers *suppliers
+	relay     *relay
+	views     *views
+	lentRows  *lentRows
+	index     *index.Index
+	lists     *lists
 
 	// Reading Kafka.
 	kafka       *kafkaHealth
 	topics      *topics
+	summaries   *summaries
 	poller      *poller
 	sideFetcher *sideFetcher
 	inputs      *inputs
@@ -109,7 +116,8 @@ func newNode(config Config, dir *directory) *Node {
 	n.changes = &notifier{next: make(chan struct{})}
 	n.gate = &gate{opened: make(chan struct{})}
 	n.placements = newPlacements(cfg.Shards, cfg.Groups)
-	n.watchers = &watchers{}
+	n.tails = &tails{groups: make([]tail, cfg.Groups)}
+	n.watchers = &watchers{tails: n.tails, next: make([]uint64, cfg.Groups)}
 	n.replicas = newReplicas(cfg, dir)
 	n.peers = &peers{cfg: cfg, dir: dir, changes: n.changes, views: map[string]*peerView{}}
 
@@ -119,18 +127,26 @@ func newNode(config Config, dir *directory) *Node {
 	n.lanes = &lanes{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas,
 		transport: n.transport, router: n.router}
 
-	n.views = &views{cfg: cfg, changes: n.changes, replicas: n.replicas, router: n.router}
-	n.index = index.New(index.Config{Plan: cfg.Plan, Shards: cfg.Shards, MaxBytes: cfg.IndexMemory, OpenView: n.views.openView, Applied: n.views.sumApplied, Log: cfg.Log})
+	n.suppliers = &suppliers{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers, router: n.router}
+	n.relay = &relay{cfg: cfg, changes: n.changes, tails: n.tails, watchers: n.watchers, replicas: n.replicas, peers: n.peers,
+		transport: n.transport, suppliers: n.suppliers}
+	n.views = &views{cfg: cfg, changes: n.changes, replicas: n.replicas, router: n.router, suppliers: n.suppliers}
+	n.lentRows = &lentRows{cfg: cfg, suppliers: n.suppliers, views: n.views, loans: map[string]*loan{}}
+	n.index = index.New(index.Config{Plan: cfg.Plan, Codec: cfg.Codec, Shards: cfg.Shards, MaxBytes: cfg.IndexMemory, OpenView: n.views.openGroups,
+		Groups: n.views.listRunning, NextChange: n.changes.nextChange, Applied: n.views.sumApplied, Log: cfg.Log})
+	n.lists = &lists{cfg: cfg, changes: n.changes, suppliers: n.suppliers, index: n.index}
 
 	n.kafka = &kafkaHealth{cfg: cfg, changes: n.changes}
 	n.topics = newTopics(cfg, n.changes, n.replicas, n.router)
+	n.summaries = &summaries{cfg: cfg, suppliers: n.suppliers, topics: n.topics,
+		latest: make([]atomic.Pointer[summary], cfg.Groups)}
 	n.poller = &poller{cfg: cfg, placements: n.placements, replicas: n.replicas, kafka: n.kafka,
 		topics: n.topics, readers: map[connectors.PartitionID]uint64{},
 		paused: map[connectors.PartitionID]bool{}, preparing: map[connectors.PartitionID]*preparation{},
 		failing: map[connectors.PartitionID]bool{}, routes: map[connectors.PartitionID]route{}}
 	n.sideFetcher = &sideFetcher{cfg: cfg, replicas: n.replicas, kafka: n.kafka}
 	n.inputs = &inputs{cfg: cfg, changes: n.changes, replicas: n.replicas, peers: n.peers, router: n.router,
-		kafka: n.kafka, topics: n.topics, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},
+		kafka: n.kafka, topics: n.topics, summaries: n.summaries, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},
 		assigned: make([]uint64, cfg.Groups), firstRead: make([]uint64, cfg.Groups), opened: make([]uint64, cfg.Groups)}
 
 	n.readiness = &readiness{changes: n.changes, gate: n.gate, replicas: n.replicas, peers: n.peers,
@@ -160,7 +176,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.merger = &merger{cfg: cfg, replicas: n.replicas, router: n.router}
 	n.pacer = &pacer{cfg: cfg, changes: n.changes, replicas: n.replicas, transport: n.transport, router: n.router}
 
-	n.requests = &requests{cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router}
+	n.requests = &requests{cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router, suppliers: n.suppliers}
 	n.deadLetters = &deadLetters{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router,
 		requests: n.requests, topics: n.topics, sideFetcher: n.sideFetcher}
 	n.snapshots = &snapshots{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
@@ -170,7 +186,7 @@ func newNode(config Config, dir *directory) *Node {
 		sideFetcher: n.sideFetcher, inputs: n.inputs}
 	n.erasures = &erasures{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, transport: n.transport}
 	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
-	n.activity = &activity{cfg: cfg, replicas: n.replicas, readiness: n.readiness}
+	n.activity = &activity{cfg: cfg, suppliers: n.suppliers, summaries: n.summaries, readiness: n.readiness}
 	n.reporter = &reporter{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, router: n.router, inputs: n.inputs, readiness: n.readiness, prober: n.prober,
 		alarms: n.alarms, index: n.index, started: time.Now()}

@@ -68,7 +68,7 @@ func (o *opener) groupConfig(s *slot) group.Config {
 		OpenStore: func(dir string, copy bool) (group.Store, error) {
 			store, err := cfg.storeOpener(id)(dir, copy)
 			if err == nil && !copy {
-				o.index.FollowStore(store)
+				o.index.FollowStore(id, store)
 			}
 			return store, err
 		},
@@ -78,7 +78,7 @@ func (o *opener) groupConfig(s *slot) group.Config {
 		Encoder: cfg.Encoder, Gap: leader.GapPolicy(cfg.OnGap), First: cfg.isReadFirst,
 		Reads: cfg.hasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
 		SnapshotBytes: cfg.SnapshotBytes,
-		Port:          o.transport.port, Records: o.watchers.publishRecords, Placed: o.placements.mergeNewer, Changed: o.changes.notifyAll,
+		Port:          o.transport.port, Records: o.watchers.newPublisher(id), Placed: o.placements.mergeNewer, Changed: o.changes.notifyAll,
 		Excused: o.absences.isExcused,
 		Remains: s.checkErasedRemains, Wall: cfg.wallClock, MayServe: func(ctx context.Context) error { return o.balancer.checkClockBeforeLeading(ctx, id) },
 		Fetch:    func(leadership uint64, actions []leader.Action) { o.poller.enqueueActions(id, leadership, actions) },

@@ -51,6 +51,16 @@ const (
 	callCopied       = "copied"
 	callReadCopy     = "read_copy"
 	callDropCopy     = "drop_copy"
+
+	// Only a cluster in which some node lacks some group makes these.
+	callAskStale    = "ask_stale"
+	callPage        = "page"
+	callOpenRows    = "open_rows"
+	callReadRows    = "read_rows"
+	callCloseRows   = "close_rows"
+	callKeepRecords = "keep_records"
+	callRecords     = "records"
+	callSummary     = "summary"
 )
 
 // newHandlers assigns each call but hello and goodbye to the part that serves it.
@@ -67,6 +77,14 @@ func (n *Node) newHandlers() map[string]handler {
 		callErasures:     newHandler(n.erasures.serveProgress),
 		callAsk:          newHandler(n.requests.serveAsk),
 		callReadIndex:    newHandler(n.views.serveReadIndex),
+		callAskStale:     newHandler(n.requests.serveAskStale),
+		callPage:         newHandler(n.lists.servePage),
+		callOpenRows:     newHandler(n.lentRows.serveOpen),
+		callReadRows:     newHandler(n.lentRows.serveRead),
+		callCloseRows:    newHandler(withEmptyAnswer(n.lentRows.serveClose)),
+		callKeepRecords:  newHandler(n.relay.serveKeep),
+		callRecords:      newHandler(n.relay.serveRecords),
+		callSummary:      newHandler(n.summaries.serveSummary),
 		callSubmit:       newHandler(n.requests.serveSubmit),
 		callFindDecision: newHandler(n.requests.serveFindDecision),
 		callDeadLetters:  newHandler(n.deadLetters.serveList),

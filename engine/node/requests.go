@@ -22,9 +22,10 @@ type requests struct {
 	placements *placements
 	replicas   *replicas
 	router     *router
+	suppliers  *suppliers
 }
 
-// askQuery answers a stale read from the local replica if that votes, and any other on the
+// askQuery answers a stale read from a voting replica, this node's if it has one, and any other on the
 // leader.
 func (rq *requests) askQuery(ctx context.Context, stage, query, key string, question state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 	port := rq.cfg.Plan.Query(stage, query)
@@ -42,7 +43,7 @@ func (rq *requests) askQuery(ctx context.Context, stage, query, key string, ques
 		}
 	}
 	q := &askRequest{Stage: stage, Query: query, Key: key, Consistency: string(c), Question: state.Nested{Value: question}}
-	a, err := routeToShard(ctx, rq.router, shard, callAsk, idempotent, q, rq.serveAsk)
+	a, err := rq.routeQuery(ctx, shard, q)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -56,7 +57,34 @@ func (rq *requests) askQuery(ctx context.Context, stage, query, key string, ques
 	return answer, a.Index, nil
 }
 
+func (rq *requests) routeQuery(ctx context.Context, shard state.Shard, q *askRequest) (a *askAnswer, err error) {
+	if id := rq.placements.groupOf(shard); q.Consistency == string(connectors.Stale) && !rq.suppliers.isLocal(id) {
+		err = rq.suppliers.tryEach(ctx, id, func(node string) (err error) {
+			a, err = callSupplier(ctx, rq.suppliers, node, callAskStale, q, rq.serveAskStale)
+			return err
+		})
+		if !errors.Is(err, core.ErrElsewhere) {
+			return a, err
+		}
+	}
+	return routeToShard(ctx, rq.router, shard, callAsk, idempotent, q, rq.serveAsk)
+}
+
 func (rq *requests) serveAsk(ctx context.Context, q *askRequest) (*askAnswer, error) {
+	return rq.queryReplica(ctx, q, rq.replicas.withLeader)
+}
+
+func (rq *requests) serveAskStale(ctx context.Context, q *askRequest) (*askAnswer, error) {
+	return rq.queryReplica(ctx, q, func(id int, fn func(*group.Group) error) error {
+		g, err := rq.suppliers.requireLocal(uint64(id))
+		if err != nil {
+			return err
+		}
+		return fn(g)
+	})
+}
+
+func (rq *requests) queryReplica(ctx context.Context, q *askRequest, withReplica func(id int, fn func(*group.Group) error) error) (*askAnswer, error) {
 	question := q.Question.Value
 	if question == nil {
 		port := rq.cfg.Plan.Query(q.Stage, q.Query)
@@ -69,7 +97,7 @@ func (rq *requests) serveAsk(ctx context.Context, q *askRequest) (*askAnswer, er
 		}
 	}
 	a := &askAnswer{}
-	return a, rq.replicas.withLeader(rq.placements.groupOf(state.ShardOf(q.Key, rq.cfg.Shards)), func(g *group.Group) (err error) {
+	return a, withReplica(rq.placements.groupOf(state.ShardOf(q.Key, rq.cfg.Shards)), func(g *group.Group) (err error) {
 		a.Answer.Value, a.Index, err = g.QueryKey(ctx, q.Stage, q.Query, q.Key, question, connectors.Consistency(q.Consistency))
 		return err
 	})

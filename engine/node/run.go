@@ -44,6 +44,8 @@ func (n *Node) Run(ctx context.Context) error {
 		groups.Go(func() { n.pacer.run(groupCtx) })
 		groups.Go(func() { n.mover.run(groupCtx) })
 		groups.Go(func() { n.index.Run(groupCtx) })
+		groups.Go(func() { n.relay.run(groupCtx) })
+		groups.Go(func() { n.summaries.run(groupCtx) })
 		groups.Go(func() { n.alarms.logChanges(groupCtx) })
 		groups.Go(func() { n.activity.run(groupCtx) })
 		for _, s := range n.replicas.slots {

@@ -52,11 +52,9 @@ func (in *inputs) applyStart(ctx context.Context, f connectors.Fetcher, t *input
 
 func (in *inputs) countOpen(alias, id string) int {
 	open := map[core.Partition]bool{}
-	for _, g := range in.replicas.all() {
-		for _, p := range g.Partitions() {
-			if p.Partition.Topic == alias && p.Partition.TopicID == id {
-				open[p.Partition] = true
-			}
+	for _, p := range in.summaries.listPartitions() {
+		if p.Topic == alias && p.TopicID == id {
+			open[p] = true
 		}
 	}
 	return len(open)

@@ -302,6 +302,100 @@ func (x *lanesRequest) Visit(v state.Visitor) {
 	}
 }
 
+func (x *borrowRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).String(x.Consistency).Bool(x.Fresh))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Group).String(&x.Consistency).Bool(&x.Fresh)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15 + len(x.Consistency))
+	} else {
+		v.Uint("group", &x.Group)
+		v.String("consistency", &x.Consistency)
+		v.Bool("fresh", &x.Fresh)
+	}
+}
+
+func (x *loanAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.ID).Uint(x.Index))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.ID).Uint(&x.Index)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.ID))
+	} else {
+		v.String("id", &x.ID)
+		v.Uint("index", &x.Index)
+	}
+}
+
+func (x *rangeRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.ID).Bytes(x.From).Uint(x.Bytes))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.ID).Bytes(&x.From).Uint(&x.Bytes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.ID) + len(x.From))
+	} else {
+		v.String("id", &x.ID)
+		v.Bytes("from", &x.From)
+		v.Uint("bytes", &x.Bytes)
+	}
+}
+
+func (x *rangeAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Bytes(x.Rows).Bool(x.More))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Bytes(&x.Rows).Bool(&x.More)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6 + len(x.Rows))
+	} else {
+		v.Bytes("rows", &x.Rows)
+		v.Bool("more", &x.More)
+	}
+}
+
+func (x *pageRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).String(x.List).
+			Structs(e, len(x.Filters), func(i int) state.Visitable { return &x.Filters[i] }).String(x.Prefix).Int(int64(x.From)).Int(int64(x.Until)).String(x.After).
+			Int(x.Limit).String(x.Consistency))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "groups", &x.Groups)
+		d.Fields(1).String(&x.List)
+		state.VisitStructs(v, "filters", &x.Filters)
+		d.Fields(6).String(&x.Prefix).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.After).Int(&x.Limit).String(&x.Consistency)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(57+len(x.List)+len(x.Prefix)+len(x.After)+len(x.Consistency)).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).
+			AddStructs(len(x.Filters), func(i int) state.Visitable { return &x.Filters[i] })
+	} else {
+		state.VisitStructs(v, "groups", &x.Groups)
+		v.String("list", &x.List)
+		state.VisitStructs(v, "filters", &x.Filters)
+		v.String("prefix", &x.Prefix)
+		v.Time("from", &x.From)
+		v.Time("until", &x.Until)
+		v.String("after", &x.After)
+		v.Int("limit", &x.Limit)
+		v.String("consistency", &x.Consistency)
+	}
+}
+
+func (x *pageFilter) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Name).Strings(e, x.Values))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Name)
+		state.VisitStrings(v, "values", &x.Values)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.Name)).AddStrings(x.Values)
+	} else {
+		v.String("name", &x.Name)
+		state.VisitStrings(v, "values", &x.Values)
+	}
+}
+
 func (x *membersRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Action).String(x.Node).String(x.Peer).Bool(x.Force))
@@ -538,6 +632,29 @@ func (x *replyAnswer) Visit(v state.Visitor) {
 		if v.Level() >= feature.DeadLetterTriage {
 			v.String("detail", &x.Detail)
 		}
+	}
+}
+
+func (x *keepAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] })
+	} else {
+		state.VisitStructs(v, "groups", &x.Groups)
+	}
+}
+
+func (x *recordsRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Group).Uint(x.From))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Uint(&x.Group).Uint(&x.From)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Uint("from", &x.From)
 	}
 }
 
@@ -851,6 +968,89 @@ func (x *copyBytes) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Data))
 	} else {
 		v.Bytes("data", &x.Data)
+	}
+}
+
+func (x *summaryRequest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Group).Bool(x.Counts).Uint(x.TopicsVersion))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Group).Bool(&x.Counts).Uint(&x.TopicsVersion)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19)
+	} else {
+		v.Uint("group", &x.Group)
+		v.Bool("counts", &x.Counts)
+		v.Uint("topics_version", &x.TopicsVersion)
+	}
+}
+
+func (x *summary) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Structs(e, len(x.Partitions), func(i int) state.Visitable { return &x.Partitions[i] }).
+			Structs(e, len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }).Optional(e, x.Topics != nil, x.Topics).
+			Structs(e, len(x.Records), func(i int) state.Visitable { return &x.Records[i] }).Int(x.DeadLetters))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "partitions", &x.Partitions)
+		state.VisitStructs(v, "outcomes", &x.Outcomes)
+		state.VisitOptional(v, "topics", &x.Topics)
+		state.VisitStructs(v, "records", &x.Records)
+		d.Fields(1).Int(&x.DeadLetters)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29).AddStructs(len(x.Partitions), func(i int) state.Visitable { return &x.Partitions[i] }).
+			AddStructs(len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }).AddStruct(x.Topics != nil, x.Topics).
+			AddStructs(len(x.Records), func(i int) state.Visitable { return &x.Records[i] })
+	} else {
+		state.VisitStructs(v, "partitions", &x.Partitions)
+		state.VisitStructs(v, "outcomes", &x.Outcomes)
+		state.VisitOptional(v, "topics", &x.Topics)
+		state.VisitStructs(v, "records", &x.Records)
+		v.Int("dead_letters", &x.DeadLetters)
+	}
+}
+
+func (x *partitionSummary) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).String(x.Gap))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "partition", &x.Partition)
+		d.Fields(3).Int(&x.Next).Int(&x.Events).String(&x.Gap)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.Gap)).AddStruct(true, &x.Partition)
+	} else {
+		state.VisitStruct(v, "partition", &x.Partition)
+		v.Int("next", &x.Next)
+		v.Int("events", &x.Events)
+		v.String("gap", &x.Gap)
+	}
+}
+
+func (x *originSummary) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Origin).Int(x.Applied).Int(x.Duplicates).Int(x.DeadLetters).Int(x.Ignored))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Origin).Int(&x.Applied).Int(&x.Duplicates).Int(&x.DeadLetters).Int(&x.Ignored)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Origin))
+	} else {
+		v.String("origin", &x.Origin)
+		v.Int("applied", &x.Applied)
+		v.Int("duplicates", &x.Duplicates)
+		v.Int("dead_letters", &x.DeadLetters)
+		v.Int("ignored", &x.Ignored)
+	}
+}
+
+func (x *recordCount) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Type).Int(x.Count))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Type).Int(&x.Count)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Type))
+	} else {
+		v.String("type", &x.Type)
+		v.Int("count", &x.Count)
 	}
 }
 

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"sync"
@@ -9,11 +10,19 @@ import (
 	"anabranch.dev/operators"
 )
 
-// watchers passes outgoing records to subscribers as they are applied. It never blocks a
-// group: a subscriber that falls behind loses records and is told how many.
+// watchers passes outgoing records to subscribers. It never blocks a group: a subscriber that falls behind loses
+// records and is told how many.
+//
+// The records come straight from this node's replicas or, while some node lacks some group, from the [relay].
+// A group numbers its records without gaps, so each is passed on once and a gap is counted, whoever supplies them.
 type watchers struct {
-	mu  sync.Mutex // guards what follows
-	all map[*watcher]struct{}
+	tails *tails
+
+	mu      sync.Mutex // guards what follows
+	all     map[*watcher]struct{}
+	next    []uint64 // by group, the position of the record that is due; 0 if that is not known
+	relayed bool
+	begun   bool // the relay has found where the groups are
 }
 
 type watcher struct {
@@ -25,11 +34,12 @@ type watcher struct {
 const watchBuffer = 4096
 
 // addWatcher subscribes until ctx ends, then closes the channel.
-func (s *watchers) addWatcher(ctx context.Context) <-chan connectors.Watched {
+func (s *watchers) addWatcher(ctx context.Context, relayed bool) <-chan connectors.Watched {
 	w := &watcher{ch: make(chan connectors.Watched, watchBuffer)}
 	s.mu.Lock()
-	if s.all == nil {
-		s.all = map[*watcher]struct{}{}
+	if len(s.all) == 0 && !s.begun {
+		s.all, s.relayed = map[*watcher]struct{}{}, relayed
+		clear(s.next)
 	}
 	s.all[w] = struct{}{}
 	s.mu.Unlock()
@@ -42,26 +52,99 @@ func (s *watchers) addWatcher(ctx context.Context) <-chan connectors.Watched {
 	return w.ch
 }
 
-// publishRecords runs on the groups' apply goroutines. It lets the watchers run before the entry's
+func (s *watchers) needsRelay(spread bool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.all) > 0 && (spread || s.relayed)
+}
+
+func (s *watchers) hasBegun() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.begun
+}
+
+// beginRelay takes the next positions of the groups, for those of which no record was passed on yet.
+func (s *watchers) beginRelay(next []uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id := range next {
+		s.next[id] = cmp.Or(s.next[id], next[id])
+	}
+	s.relayed, s.begun = true, true
+}
+
+// endRelayIfIdle reports whether the last watcher has left. The next one then begins anew.
+func (s *watchers) endRelayIfIdle() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.begun = len(s.all) > 0
+	return !s.begun
+}
+
+func (s *watchers) nextOf(id int) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.next[id]
+}
+
+// newPublisher returns the function that runs on a group's apply goroutine. It lets the watchers run before the entry's
 // rows are stored: waking another thread for them would take longer.
-func (s *watchers) publishRecords(records []*operators.Record) {
-	if s.sendRecords(records) {
-		runtime.Gosched()
+func (s *watchers) newPublisher(id int) func([]*operators.Record) {
+	return func(records []*operators.Record) {
+		awaited := s.tails.appendRecords(id, records)
+		s.mu.Lock()
+		direct := len(s.all) > 0 && !s.relayed
+		if direct {
+			s.sendLocked(id, records)
+		}
+		if s.mu.Unlock(); direct || awaited {
+			runtime.Gosched()
+		}
 	}
 }
 
-func (s *watchers) sendRecords(records []*operators.Record) (watched bool) {
+// relayRecords passes on records, after those before a position were found to be gone.
+func (s *watchers) relayRecords(id int, from uint64, records []*operators.Record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for w := range s.all {
-		for _, r := range records {
-			select {
-			case w.ch <- connectors.Watched{Record: r, Lost: w.lost}:
-				w.lost = 0
-			default:
-				w.lost++
-			}
+	if !s.begun {
+		return
+	}
+	if s.next[id] == 0 { // no replica answered at the start, so any may have been missed. One is counted
+		s.next[id] = max(from-1, 1)
+	}
+	s.skipLocked(id, from)
+	s.sendLocked(id, records)
+}
+
+func (s *watchers) sendLocked(id int, records []*operators.Record) {
+	for _, r := range records {
+		if r.Position >= s.next[id] {
+			s.skipLocked(id, r.Position)
+			s.offerLocked(r)
+			s.next[id] = r.Position + 1
 		}
 	}
-	return len(s.all) > 0
+}
+
+// skipLocked counts the records before a position as lost.
+func (s *watchers) skipLocked(id int, to uint64) {
+	if next := s.next[id]; next != 0 && to > next {
+		for w := range s.all {
+			w.lost += int(to - next)
+		}
+		s.next[id] = to
+	}
+}
+
+func (s *watchers) offerLocked(r *operators.Record) {
+	for w := range s.all {
+		select {
+		case w.ch <- connectors.Watched{Record: r, Lost: w.lost}:
+			w.lost = 0
+		default:
+			w.lost++
+		}
+	}
 }

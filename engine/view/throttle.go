@@ -41,3 +41,9 @@ func (t *Throttle) RestIfDue(rest, longest time.Duration) {
 	}
 	t.began = time.Now()
 }
+
+// scanRest leaves a scan about a sixth of a processor.
+const scanRest = 800 * time.Microsecond
+
+// RestInScan is [Throttle.RestIfDue] for a report.
+func (t *Throttle) RestInScan() { t.RestIfDue(scanRest, scanRest) }

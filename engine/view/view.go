@@ -1,4 +1,4 @@
-// Package view reads the state of all groups of a node in bulk, for lists and reports. It reads
+// Package view reads the state of some or all groups in bulk, for lists and reports. It reads
 // snapshots on disk, takes no lock that deciding needs, and starts no goroutine.
 //
 // Each shard is read from exactly one group, also while it moves. The groups' positions are not a consistent
@@ -11,7 +11,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -30,17 +29,21 @@ type Group struct {
 type View struct {
 	plan       *topology.Plan
 	groups     []Group
-	browsers   []*core.Browser  // by group
-	placements []core.Placement // by shard
+	browsers   []*core.Browser  // by group; nil if the view lacks it
+	placements []core.Placement // by shard; its group is [elsewhere] if the view lacks it
 	applied    func() uint64
 }
 
 // ErrShardMissing means that a shard has left one group's rows, and is not yet in the other's.
 var ErrShardMissing = fmt.Errorf("%w: a shard is moving", connectors.ErrUnavailable)
 
-// Open takes over the rows of all groups, and closes them if it fails. applied grows whenever the node applies an entry.
-func Open(groups []Group, applied func() uint64) (*View, error) {
-	v := &View{plan: groups[0].Config.Plan, groups: groups, applied: applied}
+const elsewhere = -1
+
+// Open takes over the rows of some groups, and closes them if it fails. cluster is the configuration of any group.
+// A view of all groups has all shards. applied grows whenever the node applies an entry.
+func Open(cluster core.Config, groups []Group, applied func() uint64) (*View, error) {
+	v := &View{plan: cluster.Plan, groups: groups, applied: applied,
+		browsers: make([]*core.Browser, cluster.Groups), placements: make([]core.Placement, cluster.Shards)}
 	if err := v.readPlacements(); err != nil {
 		return nil, errors.Join(err, v.Close())
 	}
@@ -50,17 +53,17 @@ func Open(groups []Group, applied func() uint64) (*View, error) {
 func (v *View) readPlacements() (err error) {
 	defer recoverRead(&err)
 	for _, g := range v.groups {
-		v.browsers = append(v.browsers, core.NewBrowser(g.Config, g.Rows))
+		v.browsers[g.Config.Group] = core.NewBrowser(g.Config, g.Rows)
 	}
-	v.placements = make([]core.Placement, v.groups[0].Config.Shards)
 	for shard := range v.placements {
-		found := false
-		for group, b := range v.browsers {
-			if p := b.PlacementOf(state.Shard(shard)); p.Group == group && (!found || p.Version > v.placements[shard].Version) {
-				v.placements[shard], found = p, true
+		newest := core.Placement{Group: elsewhere}
+		for _, g := range v.groups {
+			p := v.browsers[g.Config.Group].PlacementOf(state.Shard(shard))
+			if p.Group == g.Config.Group && (newest.Group == elsewhere || p.Version > newest.Version) {
+				newest = p
 			}
 		}
-		if !found {
+		if v.placements[shard] = newest; newest.Group == elsewhere && len(v.groups) == len(v.browsers) {
 			return ErrShardMissing
 		}
 	}
@@ -80,11 +83,17 @@ func recoverRead(err *error) {
 
 // Positions implements [connectors.View].
 func (v *View) Positions() (list []connectors.Position) {
-	for i, b := range v.browsers {
-		list = append(list, connectors.Position{Group: i, Index: v.groups[i].Rows.Index(), LogTime: b.LogTime()})
+	for _, g := range v.groups {
+		list = append(list, connectors.Position{Group: g.Config.Group, Index: g.Rows.Index(), LogTime: v.browsers[g.Config.Group].LogTime()})
 	}
 	return list
 }
+
+// HasShard reports whether one of the view's groups has a shard. No other may be read.
+func (v *View) HasShard(shard state.Shard) bool { return v.placements[shard].Group != elsewhere }
+
+// GroupOf returns the group that has a shard.
+func (v *View) GroupOf(shard state.Shard) int { return v.placements[shard].Group }
 
 // CountMoves returns how often a shard has moved.
 func (v *View) CountMoves(shard state.Shard) uint64 { return v.placements[shard].Version }
@@ -118,15 +127,12 @@ func (v *View) ScanShard(stage string, shard state.Shard, fn func(r operators.Re
 	return err
 }
 
-// scanRest leaves a scan about a sixth of a processor.
-const scanRest = 800 * time.Microsecond
-
 // ScanStage implements [connectors.View].
 func (v *View) ScanStage(ctx context.Context, stage string, progress func(done, shards int), fn func(r operators.Reader) error) error {
 	throttle := NewThrottle(v.applied)
 	for shard := range v.placements {
 		err := v.ScanShard(stage, state.Shard(shard), func(r operators.Reader) error {
-			if throttle.RestIfDue(scanRest, scanRest); ctx.Err() != nil {
+			if throttle.RestInScan(); ctx.Err() != nil {
 				return ctx.Err()
 			}
 			return fn(r)
@@ -134,7 +140,7 @@ func (v *View) ScanStage(ctx context.Context, stage string, progress func(done, 
 		if err != nil {
 			return err
 		}
-		if throttle.RestIfDue(scanRest, scanRest); progress != nil {
+		if throttle.RestInScan(); progress != nil {
 			progress(shard+1, len(v.placements))
 		}
 	}

@@ -4,10 +4,11 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"time"
 )
 
-// Totals is what all groups have counted since the node's start.
+// Totals is what some groups have counted since the node's start.
 type Totals struct {
 	Records     map[string]float64 // by type
 	DeadLetters float64
@@ -15,19 +16,23 @@ type Totals struct {
 	latencies map[float64]int64 // by a bucket's upper bound in seconds
 }
 
-// ReadTotals costs far less than a scrape, because it asks no watcher.
-func (r *Registry) ReadTotals() (Totals, error) {
+// ReadTotals sums the chosen groups. It costs far less than a scrape, because it asks no watcher.
+func (r *Registry) ReadTotals(isChosen func(group int) bool) (Totals, error) {
 	t := Totals{Records: map[string]float64{}, latencies: map[float64]int64{}}
 	families, err := r.totals.Gather()
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
+			labels := map[string]string{}
 			for _, label := range m.GetLabel() {
-				switch label.GetName() {
-				case "type":
-					t.Records[label.GetValue()] += m.GetCounter().GetValue()
-				case "code":
-					t.DeadLetters += m.GetCounter().GetValue()
-				}
+				labels[label.GetName()] = label.GetValue()
+			}
+			if group, err := strconv.Atoi(labels["group"]); err != nil || !isChosen(group) {
+				continue
+			}
+			if eventType, ok := labels["type"]; ok {
+				t.Records[eventType] += m.GetCounter().GetValue()
+			} else if _, ok := labels["code"]; ok {
+				t.DeadLetters += m.GetCounter().GetValue()
 			}
 			// A native histogram gives each bucket's number and count as the difference from the one before.
 			h := m.GetHistogram()

@@ -8,7 +8,7 @@ import (
 func TestTotalsGiveTheLatencyOfOneStep(t *testing.T) {
 	r := New()
 	read := func() Totals {
-		totals, err := r.ReadTotals()
+		totals, err := r.ReadTotals(func(int) bool { return true })
 		if err != nil {
 			t.Fatal(err)
 		}

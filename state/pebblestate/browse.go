@@ -13,12 +13,20 @@ import (
 	"anabranch.dev/state/codec"
 )
 
-// browser implements [state.Browser] on a view. It copies rows out in chunks, so that it holds
-// the view's lock during no callback.
+// browser implements [state.Browser]. It copies rows out in chunks, so that it holds
+// a view's lock during no callback.
 type browser struct {
-	*view
+	rowSource
 	codec state.Codec
 	spare *chunk // of the last scan
+}
+
+// rowSource is a view of this store, or of another node's.
+type rowSource interface {
+	Index() uint64
+	Close() error
+	// copyRows returns up to limit rows with a prefix, from a key on, and whether more may follow. It raises a [state.Fault].
+	copyRows(into *chunk, prefix, from []byte, limit int) (rows []copiedRow, more bool)
 }
 
 // The bounds of a chunk. Most cells fit into one, and then cost one seek however many tables are read.
@@ -36,7 +44,7 @@ func (s *Store) Browse(ctx context.Context, fresh bool) (state.Browser, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &browser{view: v.(*view), codec: codec.Unshared(s.opts.Codec)}, nil
+		return &browser{rowSource: v.(*view), codec: codec.Unshared(s.opts.Codec)}, nil
 	}
 	v := &view{s: s}
 	if err := s.openSnapshot(v); err != nil {
@@ -48,7 +56,7 @@ func (s *Store) Browse(ctx context.Context, fresh bool) (state.Browser, error) {
 	}); err != nil {
 		return nil, cmp.Or(err, v.Close())
 	}
-	return &browser{view: v, codec: codec.Unshared(s.opts.Codec)}, nil
+	return &browser{rowSource: v, codec: codec.Unshared(s.opts.Codec)}, nil
 }
 
 // copiedRow is a row with its key in Pebble.
@@ -63,40 +71,44 @@ type chunk struct {
 	bytes []byte
 }
 
-// copyRows returns up to limit rows with a prefix, from a key on, and whether more follow.
-func (b *browser) copyRows(into *chunk, prefix, from []byte, limit int) (rows []copiedRow, more bool) {
+func (v *view) copyRows(into *chunk, prefix, from []byte, limit int) (rows []copiedRow, more bool) {
 	rows, into.bytes = into.rows[:0], into.bytes[:0]
-	err := b.withSnapshot("browse", func(r pebble.Reader) (err error) {
-		if b.it == nil {
-			if b.it, err = r.NewIter(nil); err != nil {
-				return err
-			}
-		}
-		seek := b.it.SeekGE
-		if cellLen(prefix) > 0 {
-			seek = b.it.SeekPrefixGE   // which asks the Bloom filters
-			b.s.compactor.seeks.Add(1) // or its first sstable would count as an extra one
-		}
-		b.it.SetBounds(prefix, codec.PrefixEnd(prefix)) // or it would step over all deleted rows that follow
-		for ok := seek(from); ok; ok = b.it.Next() {
-			if more = len(rows) == limit || len(into.bytes) > chunkBytes; more {
-				break
-			}
-			stored, err := b.it.ValueAndErr()
-			if err != nil {
-				return err
-			}
-			start, n := len(into.bytes), len(b.it.Key())
-			into.bytes = append(append(slices.Grow(into.bytes, n+len(stored)), b.it.Key()...), stored...)
+	err := v.seekRows(prefix, from, func(key, stored []byte) bool {
+		if more = len(rows) == limit || len(into.bytes) > chunkBytes; !more {
+			start, n := len(into.bytes), len(key)
+			into.bytes = append(append(slices.Grow(into.bytes, n+len(stored)), key...), stored...)
 			rows = append(rows, copiedRow{key: into.bytes[start:][:n:n], stored: into.bytes[start+n:]})
 		}
-		return b.it.Error()
+		return !more
 	})
 	if err != nil {
 		panic(&state.Fault{Err: err})
 	}
 	into.rows = rows
 	return rows, more
+}
+
+// seekRows visits the rows with a prefix, from a key on, until fn returns false.
+func (v *view) seekRows(prefix, from []byte, fn func(key, stored []byte) bool) error {
+	return v.withSnapshot("browse", func(r pebble.Reader) (err error) {
+		if v.it == nil {
+			if v.it, err = r.NewIter(nil); err != nil {
+				return err
+			}
+		}
+		seek := v.it.SeekGE
+		if cellLen(prefix) > 0 {
+			seek = v.it.SeekPrefixGE   // which asks the Bloom filters
+			v.s.compactor.seeks.Add(1) // or its first sstable would count as an extra one
+		}
+		v.it.SetBounds(prefix, codec.PrefixEnd(prefix)) // or it would step over all deleted rows that follow
+		for ok := seek(from); ok; ok = v.it.Next() {
+			if stored, err := v.it.ValueAndErr(); err != nil || !fn(v.it.Key(), stored) {
+				return err
+			}
+		}
+		return v.it.Error()
+	})
 }
 
 // Cell implements [state.Browser].

@@ -27,6 +27,16 @@ func describeCell(c state.Cell) (text string) {
 	return text
 }
 
+// nearbyStore is a [Remote] whose ranges have a size of its own.
+type nearbyStore struct {
+	state.Browser
+	rangeBytes int
+}
+
+func (n nearbyStore) FetchRange(from []byte, _ int) ([]byte, bool, error) {
+	return n.Browser.(RangeReader).ReadRange(from, n.rangeBytes, func() {})
+}
+
 // The sizes of the cells lie on both sides of each chunk's.
 func TestBrowserEqualsStore(t *testing.T) {
 	s, random := start(t, Options{FS: vfs.NewMem()}), rand.New(rand.NewPCG(1, 2))
@@ -41,10 +51,13 @@ func TestBrowserEqualsStore(t *testing.T) {
 		}
 	}
 	s.Commit(3)
-	for _, fresh := range []bool{true, false} {
-		b, err := s.Browse(t.Context(), fresh)
+	for _, rangeBytes := range []int{-1, 0, 1, 700, scanRangeBytes} { // the first is fresh, and the last three are remote
+		b, err := s.Browse(t.Context(), rangeBytes < 0)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if rangeBytes > 0 {
+			b = BrowseRemote(nearbyStore{b, rangeBytes}, s.opts.Codec, new(RangeCache))
 		}
 		var keys []string
 		b.Cells(7, 1, "", func(key string, c state.Cell) bool {
@@ -55,7 +68,7 @@ func TestBrowserEqualsStore(t *testing.T) {
 			return true
 		})
 		if err := b.Close(); err != nil || b.Index() != 3 || !slices.Equal(keys, slices.Sorted(maps.Keys(want))) {
-			t.Errorf("Browse(%t) has %v at %d, and closes with %v; want all keys at 3", fresh, keys, b.Index(), err)
+			t.Errorf("browser %d has %v at %d, and closes with %v; want all keys at 3", rangeBytes, keys, b.Index(), err)
 		}
 	}
 }

@@ -1,0 +1,214 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// relay brings the records of all groups to this node's [watchers], while there are any and some node lacks some group.
+// It has no state.
+//
+// All members keep their [tails] meanwhile, but a group's records are fetched from one of them. A call waits there
+// until a record is applied, and names the position to go on from, so that any replica can answer the next one.
+type relay struct {
+	cfg       *Config
+	changes   *notifier
+	tails     *tails
+	watchers  *watchers
+	replicas  *replicas
+	peers     *peers
+	transport *transport
+	suppliers *suppliers
+}
+
+const (
+	recordsWait  = 500 * time.Millisecond // for a record, before a call is answered without one
+	relayTimeout = time.Second            // for a call, beyond that
+)
+
+// watchCluster returns once no later record can be missed unnoticed.
+func (rl *relay) watchCluster(ctx context.Context) <-chan connectors.Watched {
+	spread := rl.suppliers.isSpread()
+	watched := rl.watchers.addWatcher(ctx, spread)
+	if spread {
+		rl.changes.notifyAll()
+		bounded, cancel := context.WithTimeout(ctx, leaderTimeout) // the node may not be running
+		defer cancel()
+		for !rl.watchers.hasBegun() && rl.changes.waitBriefly(bounded) {
+		}
+	}
+	return watched
+}
+
+func (rl *relay) run(ctx context.Context) {
+	for ctx.Err() == nil {
+		change := rl.changes.nextChange()
+		if rl.watchers.needsRelay(rl.suppliers.isSpread()) {
+			rl.relayWhileWatched(ctx)
+		} else {
+			sleepOrWake(ctx, keepEvery, change)
+		}
+	}
+}
+
+func (rl *relay) relayWhileWatched(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	var loops sync.WaitGroup
+	defer loops.Wait()
+	defer cancel()
+	rl.watchers.beginRelay(rl.keepEverywhere(ctx))
+	rl.changes.notifyAll()
+	for id := range rl.cfg.Groups {
+		loops.Go(func() { rl.followGroup(ctx, id) })
+	}
+	for sleep(ctx, keepEvery) && !rl.watchers.endRelayIfIdle() {
+		rl.keepEverywhere(ctx)
+	}
+}
+
+// keepEverywhere has all members keep their tails. It returns the next position of each group, or 0 if no replica has answered.
+func (rl *relay) keepEverywhere(ctx context.Context) (next []uint64) {
+	ctx, cancel := context.WithTimeout(ctx, relayTimeout)
+	defer cancel()
+	members := append(rl.peers.listFreshFirst(), member{ID: rl.cfg.ID})
+	answers := make([]*keepAnswer, len(members))
+	var calls sync.WaitGroup
+	for i, m := range members {
+		calls.Go(func() { answers[i], _ = callSupplier(ctx, rl.suppliers, m.ID, callKeepRecords, &empty{}, rl.serveKeep) }) // what a silent node lacks counts as lost
+	}
+	calls.Wait()
+	next = make([]uint64, rl.cfg.Groups)
+	for _, a := range answers {
+		for _, at := range cmp.Or(a, &keepAnswer{}).Groups {
+			next[at.Group] = max(next[at.Group], at.From)
+		}
+	}
+	return next
+}
+
+func (rl *relay) serveKeep(context.Context, *empty) (*keepAnswer, error) {
+	rl.tails.keepRecords()
+	a := &keepAnswer{}
+	for id, g := range rl.replicas.all() {
+		if last, err := g.LastPosition(); err == nil && g.IsVoter() {
+			a.Groups = append(a.Groups, recordsRequest{uint64(id), last + 1})
+		}
+	}
+	return a, nil
+}
+
+// followGroup takes a group's records from the first node that has the next one. If none has, it skips the fewest.
+func (rl *relay) followGroup(ctx context.Context, id int) {
+	var failed string // asked last, because it may hang
+	for ctx.Err() == nil {
+		q := &recordsRequest{Group: uint64(id), From: rl.watchers.nextOf(id)}
+		nodes := rl.suppliers.listNodes(id)
+		if at := slices.Index(nodes, failed); at >= 0 {
+			nodes = append(slices.Delete(nodes, at, at+1), failed)
+		}
+		var best *recordsAnswer
+		for _, node := range nodes {
+			a, err := rl.fetchRecords(ctx, node, q)
+			if err != nil {
+				failed = node
+			} else if best == nil || a.From < best.From {
+				best = a
+			}
+			if best != nil && best.From == q.From {
+				break
+			}
+		}
+		if best == nil {
+			rl.changes.waitBriefly(ctx)
+			continue
+		}
+		if len(best.Records) == 0 { // it may be cut off from its group, so the first choice gets another try
+			failed = ""
+		}
+		rl.watchers.relayRecords(id, best.From, best.Records)
+	}
+}
+
+func (rl *relay) fetchRecords(ctx context.Context, node string, q *recordsRequest) (*recordsAnswer, error) {
+	if node == rl.cfg.ID {
+		return rl.serveRecords(ctx, q)
+	}
+	ctx, cancel := context.WithTimeout(ctx, recordsWait+relayTimeout)
+	defer cancel()
+	a, err := callNode[recordsAnswer](ctx, rl.transport, node, callRecords, q)
+	if err != nil {
+		return nil, err
+	}
+	for i, r := range a.Records {
+		if err := rl.decodePayload(r); err != nil {
+			rl.cfg.Log.Warn("live feed loses a record", "group", q.Group, "node", node, "err", err)
+			if a.Records = a.Records[:i]; i == 0 {
+				a.From++
+			}
+			break
+		}
+	}
+	return a, nil
+}
+
+func (rl *relay) decodePayload(r *operators.Record) error {
+	value := core.NewPayload(rl.cfg.Plan, r)
+	if value == nil {
+		return fmt.Errorf("this build has no output of the type %s", r.Type)
+	}
+	err := rl.cfg.Codec.Decode(r.Payload.Raw, value)
+	r.Payload = state.Nested{Value: value}
+	return err
+}
+
+func (rl *relay) serveRecords(ctx context.Context, q *recordsRequest) (*recordsAnswer, error) {
+	g, err := rl.suppliers.requireLocal(q.Group)
+	if err != nil {
+		return nil, err
+	}
+	id, from := int(q.Group), q.From
+	batch, grown := rl.tails.readRecords(id, from)
+	if from != 0 && batch == nil && sleepOrWake(ctx, recordsWait, grown) {
+		batch, _ = rl.tails.readRecords(id, from)
+	}
+	if batch == nil { // is the group idle, or were its records applied while none was kept?
+		rl.tails.keepRecords()
+		last, err := g.LastPosition()
+		if err != nil {
+			return nil, err
+		}
+		if batch, _ = rl.tails.readRecords(id, from); batch == nil {
+			return &recordsAnswer{From: max(from, last+1)}, nil
+		}
+	}
+	return &recordsAnswer{From: batch[0].Position, Records: batch}, nil
+}
+
+type keepAnswer struct {
+	Groups []recordsRequest `v:"groups"` // for the next record of each voting replica
+}
+
+type recordsRequest struct {
+	Group uint64 `v:"group"`
+	From  uint64 `v:"from"` // a position, or 0 for the first that is kept
+}
+
+type recordsAnswer struct {
+	From    uint64 // the position of the first record, also if that is yet to come
+	Records []*operators.Record
+}
+
+// Visit is written by hand, because the records are shared with the group.
+func (a *recordsAnswer) Visit(v state.Visitor) {
+	v.Uint("from", &a.From)
+	state.VisitPointers(v, "records", &a.Records)
+}
