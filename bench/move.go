@@ -60,18 +60,23 @@ func (c *MoveConfig) Validate() error {
 // moveRun is the state of one [Move] run.
 type moveRun struct {
 	*kafkaRun
-	cfg     MoveConfig
-	servers *servers
-	meter   *moveMeter
-	shards  int
-	groupOf map[state.Shard]int
-	busy    []state.Shard // shards that hold a sales partition or a SKU
-	times   MoveTimes
+	cfg      MoveConfig
+	servers  *servers
+	meter    *moveMeter
+	sharding state.Sharding
+	groupOf  map[state.Shard]int
+	busy     []state.Shard // shards that hold a sales partition or a SKU, unless those are reserved
+	times    MoveTimes
 }
 
-// findBusyShards reads the placement and picks the shards that carry most load.
+// findBusyShards reads the placement and picks the shards that carry most load. Where those are reserved
+// they can't move, and the run shows what the moves of others cost an order.
 func (r *moveRun) findBusyShards(ctx context.Context) error {
-	if err := r.readPlacement(ctx); err != nil {
+	var cluster struct {
+		Reserved int `json:"reserved_shards"`
+	}
+	err := errors.Join(r.readPlacement(ctx), r.servers.all[0].awaitGet(ctx, "v1/cluster", &cluster))
+	if r.sharding.Reserved = cluster.Reserved; err != nil || cluster.Reserved > 0 {
 		return err
 	}
 	fetcher, topics, err := r.topics.describeTopic(ctx, retail.TopicSales)
@@ -81,10 +86,10 @@ func (r *moveRun) findBusyShards(ctx context.Context) error {
 	fetcher.Close()
 	for p := range topics.Partitions {
 		partition := core.Partition{Topic: retail.TopicSales, TopicID: topics.TopicID, Partition: int64(p)}
-		r.busy = append(r.busy, core.PartitionShard(partition, r.shards))
+		r.busy = append(r.busy, r.sharding.ShardOf(partition.String(), true))
 	}
 	for i := range min(int(topics.Partitions), r.cfg.Workload.SKUs) {
-		r.busy = append(r.busy, state.ShardOf(skuName(i), r.shards))
+		r.busy = append(r.busy, r.sharding.ShardOf(skuName(i), true))
 	}
 	return nil
 }
@@ -97,14 +102,14 @@ func (r *moveRun) readPlacement(ctx context.Context) error {
 	if err := r.servers.all[0].awaitGet(ctx, "v1/shards", &answer); err != nil { // a busy node may refuse
 		return err
 	}
-	r.shards, r.groupOf = len(answer.Shards)-r.cfg.Groups, map[state.Shard]int{} // each group has one of its own
+	r.sharding.Shards, r.groupOf = len(answer.Shards)-r.cfg.Groups, map[state.Shard]int{} // each group has one of its own
 	for _, s := range answer.Shards {
-		if s.Shard < r.shards {
+		if s.Shard < r.sharding.Shards {
 			r.groupOf[state.Shard(s.Shard)] = s.Group
 		}
 	}
-	if len(r.groupOf) != r.shards || r.shards <= 0 {
-		return fmt.Errorf("%d of %d shards are in the answer", len(r.groupOf), r.shards)
+	if len(r.groupOf) != r.sharding.Shards || r.sharding.Shards <= 0 {
+		return fmt.Errorf("%d of %d shards are in the answer", len(r.groupOf), r.sharding.Shards)
 	}
 	return nil
 }
@@ -143,7 +148,7 @@ func (r *moveRun) measureMoves(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.meter.fillReport(&r.times, r.stream.dueAt, before, during, r.shards)
+	r.meter.fillReport(&r.times, r.stream.dueAt, before, during, r.sharding)
 	report := r.report
 	report.Move, report.LeaderChanges = &r.times, int64(now-terms)
 	report.Events = int64(r.stream.producedCount())
@@ -185,8 +190,9 @@ func (r *moveRun) runPhases(ctx context.Context) (before, during span, err error
 // moveShard moves a shard, every third time a busy one, to a random other group. It
 // returns 0 for an aborted move.
 func (r *moveRun) moveShard(ctx context.Context, i int) (took time.Duration, err error) {
-	s := state.Shard(rand.N(r.shards))
-	if i%3 == 0 {
+	first, count := r.sharding.Range(false)
+	s := first + state.Shard(rand.N(count))
+	if i%3 == 0 && len(r.busy) > 0 {
 		s = r.busy[i/3%len(r.busy)]
 	}
 	to := (r.groupOf[s] + 1 + rand.N(r.cfg.Groups-1)) % r.cfg.Groups

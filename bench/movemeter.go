@@ -82,7 +82,7 @@ func (m *moveMeter) recordMove(s state.Shard, from, to time.Time) {
 }
 
 // fillReport summarises the latency of orders due before the moves, during them, and overall.
-func (m *moveMeter) fillReport(r *MoveTimes, due func(n int) time.Time, before, during span, shards int) {
+func (m *moveMeter) fillReport(r *MoveTimes, due func(n int) time.Time, before, during span, sharding state.Sharding) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	calm, moving := newHistogram(), newHistogram()
@@ -100,7 +100,7 @@ func (m *moveMeter) fillReport(r *MoveTimes, due func(n int) time.Time, before, 
 			recordDuration(moving, pause)
 		}
 		all = max(all, pause)
-		for _, s := range m.spans[state.ShardOf(orderID(n), shards)] {
+		for _, s := range m.spans[sharding.ShardOf(orderID(n), true)] {
 			if from.Before(s.to) && at.After(s.from) {
 				own = max(own, pause)
 				r.Longest.MovingOrders++

@@ -25,7 +25,7 @@ func TestMoveMeter(t *testing.T) {
 	m.recordMove(own, at(330), at(335))
 	m.recordMove(own, at(341), at(350)) // too late for order 3
 	var r MoveTimes
-	m.fillReport(&r, due, span{at(0), at(150)}, span{at(150), at(450)}, shards)
+	m.fillReport(&r, due, span{at(0), at(150)}, span{at(150), at(450)}, state.Sharding{Shards: shards})
 	if b, d := r.Visible.Before.Max, r.Visible.During.Max; b < 19_900 || b > 20_100 || d < 499_000 || d > 501_000 {
 		t.Errorf("visible = %+v; want at most 20 ms before and 500 ms during", r.Visible)
 	}

@@ -23,6 +23,8 @@ type Status struct {
 	Inputs        []InputStatus
 	Alarms        []Alarm
 	Deciding      bool // ready, or not ready only because of an alarm
+
+	Shards, ReservedShards int // as in state.Sharding
 }
 
 // NodeStatus is a member's report about itself.

@@ -163,6 +163,7 @@ type KeyLister interface {
 	// ListKeys returns the first keys of a stage that have rows or timers in the shard of the call's own key,
 	// in order and from a key on. It may read the disk, so keep limit small.
 	ListKeys(stage, from string, limit int) []string
-	// CountShards is the number of shards; see [state.ShardOf].
+	// CountShards is the number of shards that the call's own stage has keys in. [state.ShardOf] with that
+	// number says which of them has a key.
 	CountShards() int
 }

@@ -11,12 +11,9 @@ type Sharding struct {
 }
 
 // ReserveShards returns the sharding of a new cluster whose plan has stages that decide together:
-// an eighth of the shards is theirs, or fewer if a group would be left without a shard.
+// an eighth of the shards is theirs, or fewer if a group would be left without another shard.
 func ReserveShards(shards, groups int) Sharding {
-	if shards < 2 {
-		return Sharding{Shards: shards}
-	}
-	return Sharding{Shards: shards, Reserved: max(1, min(shards/8, shards-groups+1))}
+	return Sharding{Shards: shards, Reserved: min(max(shards/8, 1), shards-groups)}
 }
 
 // ShardOf returns the shard of a key of a stage or topic, which is among those that decide together or not.
@@ -36,21 +33,22 @@ func (s Sharding) Range(together bool) (first Shard, count int) {
 // IsReserved reports whether a shard must stay in the first group.
 func (s Sharding) IsReserved(shard Shard) bool { return int(shard) < s.Reserved }
 
-// MaxGroups is the largest number of groups of which each gets a shard.
-func (s Sharding) MaxGroups() int { return s.Shards - max(s.Reserved-1, 0) }
+// MaxGroups is the largest number of groups of which each gets a shard that is not reserved.
+func (s Sharding) MaxGroups() int { return s.Shards - s.Reserved }
 
 // FirstGroup returns the group of a shard that has never moved. Groups get equal runs of shards. If the
-// reserved ones are more than a run, the first group has just those, and the others share the rest.
+// reserved ones fill a run, the first group has those and one more, and the others share the rest. So any
+// stage that is not together has keys in every group, by which an import moves their replay clocks.
 // A group's own shard, which is numbered after all others, is in that group.
 func (s Sharding) FirstGroup(shard Shard, groups int) int {
 	switch n := int(shard); {
 	case n >= s.Shards:
 		return n - s.Shards
-	case n < s.Reserved:
+	case n <= s.Reserved:
 		return 0
-	case s.Reserved*groups <= s.Shards:
+	case s.Reserved*groups < s.Shards:
 		return n * groups / s.Shards
 	default:
-		return 1 + (n-s.Reserved)*(groups-1)/(s.Shards-s.Reserved)
+		return 1 + (n-s.Reserved-1)*(groups-1)/(s.Shards-s.Reserved-1)
 	}
 }

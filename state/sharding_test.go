@@ -44,19 +44,21 @@ func TestFirstGroupKeepsRangeInOneGroupAndLeavesNoneEmpty(t *testing.T) {
 	for shards := 1; shards <= 70; shards++ {
 		for founded := 1; founded <= shards; founded++ {
 			s := state.ReserveShards(shards, founded)
-			if s.MaxGroups() < founded || s.Reserved >= shards || s.Reserved == 0 && shards > 1 {
+			if s.MaxGroups() < founded || s.Reserved >= shards || s.Reserved == 0 && shards > founded {
 				t.Fatalf("ReserveShards(%d, %d) = %+v", shards, founded, s)
 			}
 			for groups := 1; groups <= s.MaxGroups(); groups++ {
 				counts := make([]int, groups)
 				for shard := range state.Shard(shards) {
 					g := s.FirstGroup(shard, groups)
-					if counts[g]++; s.IsReserved(shard) && g != 0 {
+					if !s.IsReserved(shard) {
+						counts[g]++
+					} else if g != 0 {
 						t.Fatalf("%+v: FirstGroup(%d, %d) = %d; want 0", s, shard, groups, g)
 					}
 				}
 				if slices.Min(counts) == 0 || groups > 1 && slices.Max(counts[1:]) > slices.Min(counts[1:])+1 {
-					t.Fatalf("%+v: %d groups have %v shards", s, groups, counts)
+					t.Fatalf("%+v: %d groups have %v other shards", s, groups, counts)
 				}
 				if got := s.FirstGroup(state.Shard(shards+groups-1), groups); got != groups-1 {
 					t.Fatalf("%+v: the last of %d groups' own shard is in group %d", s, groups, got)

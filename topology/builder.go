@@ -15,6 +15,8 @@ type Builder struct {
 	kept     []string // the stages taken over by [Cut], whose ports may stay open
 	released []string
 
+	togetherStages, togetherTopics []string
+
 	inputLevels []inputLevel
 }
 

@@ -26,7 +26,7 @@ func Cut(p *Plan, stages ...string) *Builder {
 		if !slices.Contains(stages, s.Name) {
 			continue
 		}
-		kept := &Stage{Name: s.Name, ID: s.ID, Operator: s.Operator, Decl: s.Decl} // Build derives its clock anew
+		kept := &Stage{Name: s.Name, ID: s.ID, Operator: s.Operator, Decl: s.Decl, Together: s.Together} // Build derives its clock anew
 		b.plan.Stages, b.plan.stages[s.Name] = append(b.plan.Stages, kept), kept
 		for _, out := range s.Decl.Outs {
 			for _, in := range p.links[out] {
@@ -40,6 +40,7 @@ func Cut(p *Plan, stages ...string) *Builder {
 	for _, topic := range p.Topics {
 		if slices.ContainsFunc(p.Inputs, func(i *Input) bool { return i.Topic == topic.Alias && slices.Contains(stages, i.Port.Stage) }) {
 			InputTopic(b, topic.Alias, topic.First)
+			b.topics[topic.Alias].Together = topic.Together
 		} else if topic.Optional {
 			OptionalOutput(b, topic.Alias)
 		}

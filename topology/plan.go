@@ -42,6 +42,8 @@ type Stage struct {
 	Depth  int
 	// Delay is the largest sum of graces on a path to an ordered stage, with its own.
 	Delay state.Time
+	// Together is set for the stages that were named to [Together].
+	Together bool
 }
 
 // HasClock reports whether the stage uses its event clock.
@@ -69,6 +71,8 @@ type Input struct {
 	AfterBacklog bool
 	// Since is the feature level that the type needs, or 0: its port's, or that of [InputsSince].
 	Since uint64
+	// Together is that of the port's stage.
+	Together bool
 }
 
 // SinkLink takes what a port emits to an output topic.
@@ -103,6 +107,8 @@ type Topic struct {
 	First bool
 	// Optional outputs need not exist until an event asks for them; see [operators.TopicUser].
 	Optional bool
+	// Together inputs are read by the group of the stages that decide together; see [TogetherTopics].
+	Together bool
 }
 
 // Input finds the input for an event type, or nil.

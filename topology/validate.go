@@ -33,6 +33,7 @@ func (b *Builder) Build() (*Plan, error) {
 	b.checkPorts()
 	b.checkTables()
 	b.checkNames()
+	b.markTogether()
 	b.deriveEventClocks()
 	b.orderStages()
 	b.ensureTopic(DeadLetterTopic, false)

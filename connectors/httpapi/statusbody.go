@@ -19,6 +19,8 @@ type ClusterBody struct {
 	LevelInForce int         `json:"level_in_force" doc:"feature level that is in force in all groups, as far as this node sees"`
 	Incarnation  uint64      `json:"incarnation"`
 	Fingerprint  string      `json:"fingerprint" doc:"of the pseudonym key"`
+	Shards       int         `json:"shards,omitempty" doc:"without the one that each group has of its own"`
+	Reserved     int         `json:"reserved_shards,omitempty" doc:"so many of the first shards hold the stages that decide together, and stay in group 0"`
 	Started      time.Time   `json:"started"`
 	Ready        bool        `json:"ready"`
 	NotReady     string      `json:"not_ready,omitempty" doc:"why it is not ready"`
@@ -123,7 +125,7 @@ type ShardBody struct {
 func clusterOf(s connectors.Status, nodes []connectors.NodeStatus, nodesErr error) ClusterBody {
 	b := ClusterBody{Node: s.Node, Cluster: s.Cluster, Version: s.Version, Durability: s.Durability, Clock: s.Clock,
 		FeatureLevel: s.FeatureLevel, LevelInForce: s.LevelInForce, Incarnation: s.Incarnation, Fingerprint: s.Fingerprint, Started: s.Started,
-		Ready: s.Ready, NotReady: s.NotReady, Alarms: bodiesOf(s.Alarms, alarmOf), Groups: bodiesOf(s.Groups, groupOf), Nodes: bodiesOf(nodes, nodeOf),
+		Shards: s.Shards, Reserved: s.ReservedShards, Ready: s.Ready, NotReady: s.NotReady, Alarms: bodiesOf(s.Alarms, alarmOf), Groups: bodiesOf(s.Groups, groupOf), Nodes: bodiesOf(nodes, nodeOf),
 		Inputs: bodiesOf(s.Inputs, func(in connectors.InputStatus) InputBody { return InputBody(in) })}
 	if nodesErr != nil {
 		b.NodesUnknown = nodesErr.Error()

@@ -23,7 +23,8 @@ func (c *call) Ask(out *operators.OutPort, key string, request state.Visitable) 
 // A failing callee is rolled back and gets the request as a message, so dead letters and
 // refusals arise in one place only.
 func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitable) (answer state.Visitable, handled bool) {
-	r, shard := c.router.routeOf(out), c.cfg.shardOf(key)
+	r := c.router.routeOf(out)
+	shard := c.cfg.shardOf(key, r.together)
 	if c.level < feature.DirectCalls || !c.router.isIdle() || !c.mayCallDirectly(r, shard, key) {
 		return nil, false
 	}
@@ -36,7 +37,8 @@ func (c *call) TryAsk(out *operators.OutPort, key string, request state.Visitabl
 
 // TryRead is what [operators.TryRead] asks for.
 func (c *call) TryRead(out *operators.OutPort, key string, request state.Visitable) state.Visitable {
-	r, shard := c.router.routeOf(out), c.cfg.shardOf(key)
+	r := c.router.routeOf(out)
+	shard := c.cfg.shardOf(key, r.together)
 	if !c.inBlocks || !c.mayCallDirectly(r, shard, key) || c.mayOvertakeQueued(r.targets[0].stage, key) {
 		return nil
 	}

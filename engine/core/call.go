@@ -279,10 +279,17 @@ func (c *call) SetErasing(unfinished bool) {
 	}
 }
 
-func (c *call) CountShards() int { return c.cfg.Shards }
+func (c *call) CountShards() int {
+	_, count := c.cfg.Sharding().Range(c.stage.Together)
+	return count
+}
 
 func (c *call) ListKeys(stage, from string, limit int) []string {
-	return c.store.(state.KeyLister).Keys(c.id.Shard, c.cfg.Plan.Stage(stage).ID, from, limit)
+	listed := c.cfg.Plan.Stage(stage)
+	if listed.Together != c.stage.Together {
+		panic("keys of a stage in other shards: name both stages to topology.Together, or neither")
+	}
+	return c.store.(state.KeyLister).Keys(c.id.Shard, listed.ID, from, limit)
 }
 
 func (c *call) checkOwnTable(t *state.Table) {

@@ -51,8 +51,10 @@ type Config struct {
 	Plan   *topology.Plan
 	Codec  state.Codec
 	Shards int // in the cluster, without the group shards
-	Group  int
-	Groups int
+	// Reserved is how many of them belong to the stages that decide together; see [state.Sharding].
+	Reserved int
+	Group    int
+	Groups   int
 	// GroupOf returns the group of a shard that has never moved.
 	GroupOf     func(state.Shard) int
 	Incarnation uint64
@@ -64,7 +66,19 @@ type Config struct {
 	Fields func(e state.Visitable) []operators.Field
 }
 
-func (c *Config) shardOf(key string) state.Shard { return state.ShardOf(key, c.Shards) }
+// Sharding returns how keys are divided among the shards.
+func (c *Config) Sharding() state.Sharding {
+	return state.Sharding{Shards: c.Shards, Reserved: c.Reserved}
+}
+
+// ShardOf returns the shard of a stage's key.
+func (c *Config) ShardOf(stage, key string) state.Shard {
+	return c.shardOf(key, c.Plan.IsTogether(stage))
+}
+
+func (c *Config) shardOf(key string, together bool) state.Shard {
+	return c.Sharding().ShardOf(key, together)
+}
 
 // totalShards counts the group shards too.
 func (c *Config) totalShards() int { return c.Shards + c.Groups }
@@ -83,6 +97,9 @@ const (
 func New(cfg Config, store state.Store) (*Core, error) {
 	if cfg.Plan == nil || cfg.Codec == nil || cfg.Shards <= 0 || cfg.Groups <= 0 || cfg.GroupOf == nil {
 		return nil, errors.New("core: plan, codec, shards, groups and placement are required")
+	}
+	if cfg.Reserved < 0 || cfg.Reserved >= cfg.Shards {
+		return nil, fmt.Errorf("core: %d of %d shards are reserved", cfg.Reserved, cfg.Shards)
 	}
 	if cfg.Clock != ClockWall && cfg.Clock != ClockReplay {
 		return nil, fmt.Errorf("core: unknown clock %q", cfg.Clock)

@@ -68,7 +68,7 @@ func (e *resolvedEvent) addressMessage(m *Message) {
 // routePrimary delivers an event at its primary key, or puts it on the lane there.
 func (d *dispatcher) routePrimary(from state.Shard, m *Message, e *resolvedEvent) {
 	e.addressMessage(m)
-	if to := d.cfg.shardOf(e.key); !d.router.forwardIfRemote(from, to, m) {
+	if to := d.cfg.shardOf(e.key, e.input.Together); !d.router.forwardIfRemote(from, to, m) {
 		d.deliverPrimary(e.input, to, m, e.value)
 	}
 }

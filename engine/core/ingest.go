@@ -89,7 +89,7 @@ func (in *ingester) applyCommand(k *Command) {
 	}
 	shard := in.groupShard
 	if code == "" {
-		shard = in.cfg.shardOf(e.key)
+		shard = in.cfg.shardOf(e.key, e.input.Together)
 	}
 	switch refusal := in.placement.checkServed(shard); {
 	case refusal != "":

@@ -3,9 +3,11 @@ package core
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // inputs is the part that keeps the group's position in each Kafka partition it reads.
@@ -64,7 +66,25 @@ func (in *inputs) positionsOf(topic string) *topicPositions {
 }
 
 // PartitionShard returns the shard that keeps a partition's position. Its group reads the partition.
-func PartitionShard(p Partition, shards int) state.Shard { return state.ShardOf(p.String(), shards) }
+// A topic that was added to an input goes with that input.
+func PartitionShard(p Partition, plan *topology.Plan, s state.Sharding) state.Shard {
+	input, _ := SplitAlias(p.Topic)
+	return s.ShardOf(p.String(), s.Reserved > 0 && plan.IsTopicTogether(input))
+}
+
+// ShardOfPartition is [PartitionShard] in this cluster.
+func (c *Config) ShardOfPartition(p Partition) state.Shard {
+	return PartitionShard(p, c.Plan, c.Sharding())
+}
+
+// InputOfCell returns the input whose position a cell keeps, or "" for any other cell.
+func InputOfCell(id state.CellID) (input string) {
+	if id.Stage == stagePosition {
+		alias, _, _ := strings.Cut(id.Key, "/")
+		input, _ = SplitAlias(alias)
+	}
+	return input
+}
 
 func newInputs(t *txn, p *placement) *inputs {
 	return &inputs{txn: t, placement: p, byPartition: map[Partition]*position{}, byTopic: map[string]*topicPositions{}}
@@ -124,7 +144,7 @@ func (in *inputs) openPartition(k *Control) (code string) {
 	if k.Partition == nil {
 		return "partition_missing"
 	}
-	shard := PartitionShard(*k.Partition, in.cfg.Shards)
+	shard := in.cfg.ShardOfPartition(*k.Partition)
 	if code := in.placement.checkServed(shard); code != "" {
 		return code
 	}

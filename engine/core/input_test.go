@@ -4,7 +4,7 @@ import "testing"
 
 func TestGapIsAcceptedOnce(t *testing.T) {
 	c, p := newBareCore(t), Partition{Topic: "in"}
-	for !c.ServesShard(PartitionShard(p, 4)) {
+	for !c.ServesShard(c.txn.cfg.ShardOfPartition(p)) {
 		p.Partition++
 	}
 	gap := &Control{Partition: &p, From: 5, To: 9}

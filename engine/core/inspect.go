@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // Inspect checks offline that a group's rows keep the invariants of the core's parts:
@@ -16,7 +17,7 @@ import (
 // an outcome. It only reads. shards are those that have rows. Violations go to fault; a
 // returned error is the reader's.
 func Inspect(cfg Config, r state.Reader, shards []state.Shard, fault func(place, what string)) (err error) {
-	n := &inspector{cfg: cfg, reader: r, report: fault, isOperator: map[state.StageID]bool{}, outcomes: map[string]counterRow{}, ignored: map[string]int64{}, drained: true}
+	n := &inspector{cfg: cfg, reader: r, report: fault, stages: map[state.StageID]*topology.Stage{}, outcomes: map[string]counterRow{}, ignored: map[string]int64{}, drained: true}
 	defer func() {
 		if p := recover(); p != nil {
 			f, ok := p.(*state.Fault)
@@ -27,7 +28,7 @@ func Inspect(cfg Config, r state.Reader, shards []state.Shard, fault func(place,
 		}
 	}()
 	for _, s := range cfg.Plan.Stages {
-		n.isOperator[s.ID] = true
+		n.stages[s.ID] = s
 	}
 	group, err := r.Get(groupCellID(cfg.Shards, cfg.Group), tabGroup, "")
 	if err != nil {
@@ -55,10 +56,10 @@ func Inspect(cfg Config, r state.Reader, shards []state.Shard, fault func(place,
 
 // inspector holds what [Inspect] has seen so far.
 type inspector struct {
-	cfg        Config
-	reader     state.Reader
-	report     func(place, what string)
-	isOperator map[state.StageID]bool
+	cfg    Config
+	reader state.Reader
+	report func(place, what string)
+	stages map[state.StageID]*topology.Stage
 
 	group     groupRow
 	owners    map[state.Shard]int  // of shards that have moved
@@ -147,8 +148,8 @@ func (n *inspector) readPlacement() error {
 }
 
 func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value state.Visitable) bool {
-	if n.isOperator[id.Stage] && id.Key != broadcastKey && n.cfg.shardOf(id.Key) != id.Shard {
-		n.faultf("%s at %q belongs to shard %d", t, id.Key, n.cfg.shardOf(id.Key))
+	if s := n.stages[id.Stage]; s != nil && id.Key != broadcastKey && n.cfg.shardOf(id.Key, s.Together) != id.Shard {
+		n.faultf("%s at %q belongs to shard %d", t, id.Key, n.cfg.shardOf(id.Key, s.Together))
 	}
 	if n.enterCell(id); t.Lifetime > 0 {
 		n.expiry.table = t
@@ -239,7 +240,7 @@ func (n *inspector) checkDeadLetter(row string, d *operators.DeadLetter) {
 }
 
 func (n *inspector) checkPosition(name string, p *positionRow) {
-	if p.Partition.String() != name || n.cfg.shardOf(name) != n.shard || p.Next < 0 || p.Events < 0 || p.High > n.group.LogTime {
+	if p.Partition.String() != name || n.cfg.ShardOfPartition(p.Partition) != n.shard || p.Next < 0 || p.Events < 0 || p.High > n.group.LogTime {
 		n.faultf("position %q is of %s: next %d, %d events, highest time %s", name, &p.Partition, p.Next, p.Events, p.High)
 	}
 	n.positions = append(n.positions, p)

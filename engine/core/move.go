@@ -35,6 +35,9 @@ const MaxFrozen = 8
 // CodeMovesFull refuses a move beyond [MaxFrozen]. Retry when another has finished.
 const CodeMovesFull = "moves_full"
 
+// CodeShardReserved refuses to move a shard of the stages that decide together.
+const CodeShardReserved = "shard_reserved"
+
 // Move is the progress of a shard's move in this group.
 type Move struct {
 	Shard    state.Shard
@@ -84,6 +87,8 @@ func (v *mover) freezeShard(k *Control) (code string) {
 		return "clock_replay" // the merge of the inputs needs every partition
 	case k.Shard >= uint64(v.cfg.Shards):
 		return "shard_unknown"
+	case v.cfg.Sharding().IsReserved(s):
+		return CodeShardReserved
 	case !v.placement.ownsShard(s):
 		return CodeOtherGroup
 	case k.Group >= uint64(v.cfg.Groups) || int(k.Group) == v.cfg.Group:

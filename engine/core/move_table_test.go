@@ -242,7 +242,7 @@ func TestFrozenShardsAreBounded(t *testing.T) {
 func TestFrozenShardCounts(t *testing.T) {
 	m := newMover(t, 2, 1)
 	m.tellAll(50, 0)
-	p := core.PartitionShard(part, shards)
+	p := state.ShardOf(part.String(), shards)
 	from := m.serving(p)
 	var key string
 	for _, k := range []string{"k0", "k1", "k2", "k3", "k4", "k5", "k6", "k7"} {

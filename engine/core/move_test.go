@@ -60,7 +60,7 @@ func TestShardArrivesWhileTimePasses(t *testing.T) {
 			before[g] = pending(c)
 		}
 		m.now += state.Second
-		m.run(m.serving(core.PartitionShard(part, shards)), core.Item{Range: m.rangeOf(told{Key: "k1", N: 1})})
+		m.run(m.serving(state.ShardOf(part.String(), shards)), core.Item{Range: m.rangeOf(told{Key: "k1", N: 1})})
 		for g, c := range m.cores {
 			m.run(g)
 			m.bring(g, before[g])
@@ -170,7 +170,7 @@ func (m *mover) pump() {
 
 // feed tells what waits, if somebody reads the partition.
 func (m *mover) feed() bool {
-	g := m.serving(core.PartitionShard(part, shards))
+	g := m.serving(state.ShardOf(part.String(), shards))
 	if len(m.waiting) == 0 || g < 0 {
 		return false
 	}

@@ -72,7 +72,7 @@ func (p *prefetcher) nameCell(id state.CellID) {
 
 func (p *prefetcher) nameEvent(e *operators.Event, fromTopic bool) {
 	if r, code := p.dispatcher.resolveEvent(e, fromTopic); code == "" {
-		p.nameCell(state.CellID{Shard: p.cfg.shardOf(r.key), Stage: p.cfg.Plan.Stage(r.input.Port.Stage).ID, Key: r.key})
+		p.nameCell(state.CellID{Shard: p.cfg.shardOf(r.key, r.input.Together), Stage: p.cfg.Plan.Stage(r.input.Port.Stage).ID, Key: r.key})
 	}
 }
 
@@ -80,7 +80,7 @@ func (p *prefetcher) nameMessages(l *Lane) {
 	for i := range l.Messages {
 		m := &l.Messages[i]
 		if in := p.cfg.Plan.In(uint32(m.Port)); in != nil && (m.Kind == KindEvent || m.Kind == KindPrimary) {
-			p.nameCell(state.CellID{Shard: p.cfg.shardOf(m.Key), Stage: p.cfg.Plan.Stage(in.Stage).ID, Key: m.Key})
+			p.nameCell(state.CellID{Shard: state.Shard(l.To), Stage: p.cfg.Plan.Stage(in.Stage).ID, Key: m.Key})
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 // answer means that the key has nothing. A frozen shard gives [ErrElsewhere], because it may
 // already have changed in its new group.
 func (c *Core) Query(stage, query, key string, q state.Visitable) (answer state.Visitable, err error) {
-	if shard := c.txn.cfg.shardOf(key); !c.placement.servesShard(shard) {
+	if shard := c.txn.cfg.ShardOf(stage, key); !c.placement.servesShard(shard) {
 		return nil, fmt.Errorf("core: query %s/%s: shard %d: %w", stage, query, shard, ErrElsewhere)
 	}
 	return c.QueryStale(stage, query, key, q)
@@ -22,7 +22,7 @@ func (c *Core) Query(stage, query, key string, q state.Visitable) (answer state.
 // QueryStale is like [Core.Query], but also answers from a frozen shard.
 func (c *Core) QueryStale(stage, query, key string, q state.Visitable) (answer state.Visitable, err error) {
 	cfg := &c.txn.cfg
-	port, shard := cfg.Plan.Query(stage, query), cfg.shardOf(key)
+	port, shard := cfg.Plan.Query(stage, query), cfg.ShardOf(stage, key)
 	switch {
 	case port == nil:
 		return nil, fmt.Errorf("core: stage %s answers no query %q", stage, query)
@@ -67,7 +67,7 @@ func (r queryReader) QueryScratch() *any {
 
 // ReadKey calls fn with the rows of a stage's key as its operator sees them. It is for tests.
 func (c *Core) ReadKey(stage *topology.Stage, key string, fn func(r operators.Reader)) {
-	id := state.CellID{Shard: c.txn.cfg.shardOf(key), Stage: stage.ID, Key: key}
+	id := state.CellID{Shard: c.txn.cfg.shardOf(key, stage.Together), Stage: stage.ID, Key: key}
 	c.txn.store.Look(id, func(cell state.Cell) { fn(newCellReader(c.txn, c.broadcasts, id, cell)) })
 }
 

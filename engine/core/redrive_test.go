@@ -77,7 +77,7 @@ func TestFoldsCountByEvent(t *testing.T) {
 		r.offset = 0
 		mended := r.rangeOf(told{Key: "fold", N: 5}, told{Key: "fold", N: 20}).Events
 		numbers := map[state.Shard]int{}
-		for i, shard := range []state.Shard{state.ShardOf("fold", shards), core.PartitionShard(part, shards)} {
+		for i, shard := range []state.Shard{state.ShardOf("fold", shards), state.ShardOf(part.String(), shards)} {
 			numbers[shard]++
 			g, id := int(shard)%groups, fmt.Sprintf("dl-%04x-%012x", uint16(shard), numbers[shard])
 			r.settle(g, r.apply(g, core.Item{Control: &core.Control{Kind: core.ControlRedrive, DeadLetter: id, Event: &mended[i]}}))

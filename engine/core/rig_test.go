@@ -274,7 +274,7 @@ func (r *rig) restart() (*core.Core, *tally) {
 }
 
 // home is the group that reads the test partition.
-func (r *rig) home() int { return int(core.PartitionShard(part, shards)) % len(r.cores) }
+func (r *rig) home() int { return int(state.ShardOf(part.String(), shards)) % len(r.cores) }
 
 func (r *rig) groupOf(key string) int { return int(state.ShardOf(key, shards)) % len(r.cores) }
 

@@ -38,6 +38,7 @@ type route struct {
 	addsDepth bool               // false for requests and answers
 	sized     bool               // the events are [operators.Sized]
 	summable  bool               // see sum.go
+	together  bool               // as the first target's stage, which is the only one of a request or a sum
 }
 
 func (r *route) leadsTo(stage *topology.Stage) bool {
@@ -101,6 +102,7 @@ func (r *router) ensureRoute(out *operators.OutPort) *route {
 		via.addsDepth = via.addsDepth && in.Refuse == nil
 	}
 	via.closed = r.level < out.Since || via.sink == nil && len(via.targets) == 0 && len(plan.Targets(out)) > 0
+	via.together = len(via.targets) > 0 && via.targets[0].stage.Together
 	_, via.sized = out.New().(operators.Sized)
 	_, sums := out.New().(operators.Summable)
 	via.summable = sums && len(via.targets) == 1 && via.addsDepth && !reachesClock(plan, via.targets[0].stage, r.level, map[*topology.Stage]bool{})
@@ -133,7 +135,7 @@ func (r *router) sendEvent(from state.Shard, cause *Message, via *route, key str
 		return
 	}
 	for i := range via.targets {
-		if to := r.cfg.shardOf(key); r.isLocal(from, to) {
+		if to := r.cfg.shardOf(key, via.targets[i].stage.Together); r.isLocal(from, to) {
 			r.queue = append(r.queue, queuedMessage{&via.targets[i], to, key, depth, event})
 		} else {
 			r.sendOnLane(from, cause, queuedMessage{&via.targets[i], to, key, depth, event})

@@ -65,8 +65,9 @@ func (d *dispatcher) deliverSums() {
 	for r := d.router; len(r.sums) > 0; {
 		m := &d.sum
 		*m = r.sums[0].message
+		shard := d.cfg.shardOf(m.Key, r.sums[0].via.together)
 		r.sums = slices.Delete(r.sums, 0, 1)
-		switch shard := d.cfg.shardOf(m.Key); {
+		switch {
 		case r.forwardIfRemote(d.groupShard, shard, m):
 		case d.beginMessage():
 			d.skipMessage(shard, m)

@@ -109,6 +109,7 @@ func (f *fsm) publishOutput(a leader.Applied, entry *core.Entry) {
 	out := a.Output
 	f.replies.publishOutput(out, entry)
 	f.countRecords(out.Records)
+	f.countLaneMessages(out.Lanes)
 	for _, eventType := range out.Ignored {
 		f.cfg.Metrics.CountIgnored(eventType)
 	}
@@ -131,6 +132,17 @@ func (f *fsm) countRecords(records []*operators.Record) {
 			outcome = e.Outcome()
 		}
 		f.cfg.Metrics.CountRecord(r.Type, outcome)
+	}
+}
+
+// countLaneMessages leaves out what the groups tell each other, such as watermarks and broadcast rows.
+func (f *fsm) countLaneMessages(lanes []core.LaneOut) {
+	for i := range lanes {
+		if m := lanes[i].Message; m.Kind == core.KindEvent || m.Kind == core.KindPrimary {
+			if in := f.cfg.Core.Plan.In(uint32(m.Port)); in != nil {
+				f.cfg.Metrics.CountLaneMessage(in.Stage)
+			}
+		}
 	}
 }
 

@@ -73,7 +73,7 @@ func (s *inputs) startSources() {
 func (s *inputs) openPartitions(c *core.Core, next map[core.Partition]int64) bool {
 	allOpen := true
 	for _, in := range s.list {
-		if !c.ServesShard(core.PartitionShard(in.Partition, s.cfg.Core.Shards)) {
+		if !c.ServesShard(s.cfg.Core.ShardOfPartition(in.Partition)) {
 			continue // its shard is moving, and its next owner will read it
 		}
 		switch offset, open := c.NextOffset(in.Partition); {

@@ -60,7 +60,7 @@ func newLeaderConfig(cfg *Config, c *core.Core, sink connectors.Sink) leader.Con
 		keepAlive = eraseKeepAlive
 	}
 	return leader.Config{
-		Clock: cfg.Core.Clock, Plan: cfg.Core.Plan, Codec: cfg.Core.Codec, Incarnation: cfg.Core.Incarnation, Shards: cfg.Core.Shards,
+		Clock: cfg.Core.Clock, Plan: cfg.Core.Plan, Codec: cfg.Core.Codec, Incarnation: cfg.Core.Incarnation, Shards: cfg.Core.Shards, Reserved: cfg.Core.Reserved,
 		First: cfg.First, Level: cfg.Level, Gap: cfg.Gap, Limits: cfg.Limits, Limited: several && replay, KeepAliveEvery: keepAlive,
 		Reads: cfg.Reads, Groups: cfg.Core.Groups, Slots: sink.Slots(), ChecksProgress: checksProgress, SendInterval: state.Time(batchInterval.Microseconds()),
 	}

@@ -73,7 +73,7 @@ func (q *requests) shardOf(e *operators.Event) state.Shard {
 	if input == nil || e.Payload.Value == nil {
 		return noShard
 	}
-	return state.ShardOf(input.Key(e.Payload.Value), q.cfg.Core.Shards)
+	return q.cfg.Core.Sharding().ShardOf(input.Key(e.Payload.Value), input.Together)
 }
 
 // SubmitControl proposes a control and waits for its outcome.

@@ -87,7 +87,7 @@ func (s *SeedConfig) writeState(ctx context.Context, store Store, out *SeedInfo)
 	if err != nil {
 		return err
 	}
-	if err := refuseUnknownRows(store, s.Core.Plan, nil); err != nil {
+	if err := refuseUnknownRows(store, &s.Core, nil); err != nil {
 		return err
 	}
 	index, term := s.Index, s.Term

@@ -25,8 +25,8 @@ type Store interface {
 	Browse(ctx context.Context, fresh bool) (state.Browser, error)
 	// ReportChanges has report called with the changed keys of some stages, once Browse shows them. It must precede Run.
 	ReportChanges(stages []state.StageID, report func([]state.ChangedKeys))
-	// ScanKeys reports the stage and table of every row on disk. It also works before Run.
-	ScanKeys(fn func(state.StageID, state.TableID)) error
+	// ScanKeys reports the cell and table of every row on disk. It also works before Run.
+	ScanKeys(fn func(state.CellID, state.TableID)) error
 	// BeginCheckpoint starts copying the state as of the last committed index to dir, which
 	// must not exist. No entry may be applied during the call. wait must be called; it returns
 	// once the copy is on disk and does not block later entries.

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,7 +18,7 @@ import (
 )
 
 // ErrTopologyChanged means that the state has rows of a stage or table that the plan
-// lacks. The files are not damaged.
+// lacks, or would look for in other shards. The files are not damaged.
 var ErrTopologyChanged = errors.New("a stage or a table was renamed or removed")
 
 // topologyFile lists the stages and tables that the state was last opened with. It spares
@@ -33,7 +34,7 @@ var topologyFormat = stored.Format{VersionMember: "version", Version: 1, First: 
 
 // checkTopology refuses a state that has rows of stages or tables unknown to the plan.
 func checkTopology(cfg *Config, store Store, level uint64) error {
-	path, names := filepath.Join(cfg.Dir, topologyFile), storedNames(cfg.Core.Plan)
+	path, names := filepath.Join(cfg.Dir, topologyFile), append(storedNames(cfg.Core.Plan), listPlaces(&cfg.Core)...)
 	var before topologyNames
 	text, err := faultdisk.ReadFile(path)
 	if err == nil {
@@ -48,7 +49,10 @@ func checkTopology(cfg *Config, store Store, level uint64) error {
 	if err := refuseHiddenRows(cfg.Core.Plan, before.Names); err != nil && level >= feature.Blocks {
 		return err
 	}
-	if err := refuseUnknownRows(store, cfg.Core.Plan, before.Names); err != nil {
+	if err := refuseChangedPlaces(&cfg.Core, before.Names); err != nil {
+		return err
+	}
+	if err := refuseUnknownRows(store, &cfg.Core, before.Names); err != nil {
 		return err
 	}
 	o, err := topologyFormat.Write(topologyNames{names}, nil)
@@ -92,12 +96,14 @@ func namesByID(names []string) map[uint32]string {
 	return byID
 }
 
-// refuseUnknownRows scans all keys. formerNames make the error readable.
-func refuseUnknownRows(store Store, plan *topology.Plan, formerNames []string) error {
+// refuseUnknownRows scans all keys for rows that the plan would not find. formerNames make the error readable.
+func refuseUnknownRows(store Store, cfg *core.Config, formerNames []string) error {
+	plan, misplaced := cfg.Plan, newMisplacedRows(cfg)
 	type owner struct{ stage, table uint32 } // without a table if the stage is unknown
 	known, retired, rows := namesByID(storedNames(plan)), namesByID(plan.Retired), map[owner]int{}
-	err := store.ScanKeys(func(stage state.StageID, table state.TableID) {
-		switch o := (owner{uint32(stage), uint32(table)}); {
+	err := store.ScanKeys(func(cell state.CellID, table state.TableID) {
+		misplaced.checkCell(cell)
+		switch o := (owner{uint32(cell.Stage), uint32(table)}); {
 		case known[o.stage] == "":
 			rows[owner{stage: o.stage}]++
 		case known[o.table] == "" && retired[o.stage] == "":
@@ -105,7 +111,7 @@ func refuseUnknownRows(store Store, plan *topology.Plan, formerNames []string) e
 		}
 	})
 	if err != nil || len(rows) == 0 {
-		return err
+		return cmp.Or(err, refusePlaces(plan, misplaced.found))
 	}
 	former := namesByID(formerNames)
 	name := func(id uint32) string {

@@ -65,7 +65,7 @@ func (s *shop) compareOrders(orders []placed) {
 
 // Many orders have the same time, and they do not come in its order.
 func TestPagesEqualOrdersThroughMovesAndRestart(t *testing.T) {
-	s, random := openShop(t, 3, func(cfg *assembly.Config) { cfg.Groups = 2 }), rand.New(rand.NewPCG(1, 2))
+	s, random := openShop(t, 3, func(cfg *assembly.Config) { cfg.Groups, cfg.Shards = 2, 2 }), rand.New(rand.NewPCG(1, 2)) // too few to reserve one
 	s.sendEvent("stock.counted", "'sku':'mug','location':'DC','quantity':1000")
 	var orders []placed
 	for round := range 3 {
@@ -83,7 +83,7 @@ func TestPagesEqualOrdersThroughMovesAndRestart(t *testing.T) {
 			s.placeOrder(o, "")
 			orders = append(orders, o)
 		}
-		for shard := 0; round > 0 && shard < shards; shard++ {
+		for shard := 0; round > 0 && shard < 2; shard++ {
 			s.await("a move", func() bool { return s.cluster.Nodes[0].Move(t.Context(), shard, (shard+round)%2) == nil })
 		}
 		s.compareOrders(orders)

@@ -31,6 +31,7 @@ type Config struct {
 	// Incarnation is the cluster's, for lane messages.
 	Incarnation uint64
 	Shards      int // of the cluster
+	Reserved    int // of those; see [state.Sharding]
 	// KeepAliveEvery is the longest time without an entry: other groups wait for this group's
 	// watermark. 0: unlimited.
 	KeepAliveEvery state.Time

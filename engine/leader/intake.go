@@ -8,20 +8,22 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // Intake holds a group's sources. Under the wall clock it merges their records by when they came
 // (backlog.go), under the replay clock strictly by event time (merge.go).
 type Intake struct {
-	limits  Limits
-	shards  int // of the cluster
-	clock   core.Clock
-	policy  GapPolicy
-	first   func(topic string) bool
-	open    bool // first topics have been read to their end
-	sources []*Source
-	removed []Action
-	merge   merge
+	limits   Limits
+	plan     *topology.Plan
+	sharding state.Sharding
+	clock    core.Clock
+	policy   GapPolicy
+	first    func(topic string) bool
+	open     bool // first topics have been read to their end
+	sources  []*Source
+	removed  []Action
+	merge    merge
 
 	logClock logClock
 

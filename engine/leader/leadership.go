@@ -33,7 +33,7 @@ func New(cfg Config, s Start) *Leadership {
 	if cfg.First == nil {
 		cfg.First = func(string) bool { return false }
 	}
-	in := &Intake{limits: limits, shards: cfg.Shards, clock: cfg.Clock, policy: cfg.Gap, first: cfg.First,
+	in := &Intake{limits: limits, plan: cfg.Plan, sharding: state.Sharding{Shards: cfg.Shards, Reserved: cfg.Reserved}, clock: cfg.Clock, policy: cfg.Gap, first: cfg.First,
 		merge: merge{floor: s.LogTime, limited: cfg.Limited}, logClock: newLogClock(s),
 		limit: never, resumed: s.LogTime, logTime: s.LogTime, factsBefore: cmp.Or(s.LogTime, never)}
 	lanes := newLanes(cfg, limits, s)

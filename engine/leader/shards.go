@@ -37,7 +37,7 @@ func (t *Leadership) applyShardChanges(changes []core.ShardChange) {
 // removeShard stops reading the partitions of a shard.
 func (in *Intake) removeShard(s state.Shard) {
 	for i := len(in.sources) - 1; i >= 0 && !planted.Is("leader: sources of a frozen shard go on"); i-- {
-		if p := in.sources[i].partition; core.PartitionShard(p, in.shards) == s {
+		if p := in.sources[i].partition; core.PartitionShard(p, in.plan, in.sharding) == s {
 			in.RemoveSource(p)
 		}
 	}

@@ -86,7 +86,7 @@ func TestLanesGoOutAgain(t *testing.T) {
 func TestShardsComeAndGo(t *testing.T) {
 	const shards = 16
 	words, id := part("words", 3)
-	own := core.PartitionShard(words, shards)
+	own := state.ShardOf(words.String(), shards)
 	ten := newTestLeadership(func(cfg *Config, s *Start) {
 		cfg.Shards = shards
 		s.Outboxes = []Outbox{{Shard: uint64(own), Acked: 9, End: 9}}

@@ -195,12 +195,13 @@ func (n *Node) RemoveTopic(ctx context.Context, name string) error {
 	return n.topicEditor.removeTopic(ctx, name)
 }
 
-// ListGroupKeys returns one key of each group that has shards.
+// ListGroupKeys returns one key of each group that has shards, for a stage that is not among those that decide together.
 func (n *Node) ListGroupKeys() (keys []string) {
 	rq, shards, groups := n.requests, map[state.Shard]bool{}, map[int]bool{}
-	for i := 0; len(shards) < rq.cfg.Shards && len(groups) < rq.cfg.Groups; i++ {
+	sharding := rq.placements.sharding()
+	for i := 0; len(shards) < sharding.Shards-sharding.Reserved && len(groups) < rq.cfg.Groups; i++ {
 		key := strconv.Itoa(i)
-		shard := state.ShardOf(key, rq.cfg.Shards)
+		shard := sharding.ShardOf(key, false)
 		if g := rq.placements.groupOf(shard); !groups[g] {
 			groups[g], keys = true, append(keys, key)
 		}

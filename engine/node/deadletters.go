@@ -80,7 +80,7 @@ func (dl *deadLetters) shardOfLetter(id string) (state.Shard, error) {
 // readServedShards lists the shards that a group serves according to r, the group's own shard
 // last.
 func (dl *deadLetters) readServedShards(r state.Reader, id int) ([]state.Shard, error) {
-	return core.ReadServed(r, dl.cfg.Shards, id, func(s state.Shard) int { return initialGroup(s, dl.cfg.Shards, dl.cfg.Groups) })
+	return core.ReadServed(r, dl.cfg.Shards, id, func(s state.Shard) int { return dl.placements.sharding().FirstGroup(s, dl.cfg.Groups) })
 }
 
 // codeRecordGone refuses a redrive whose record the topic no longer has.

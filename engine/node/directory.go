@@ -62,7 +62,13 @@ func (d *directory) lockAndLoad(cfg *Config) error {
 		}
 		return fmt.Errorf("data directory %s: lock: %w", d.path, err)
 	}
-	return d.loadIdentity(cfg.newIdentity())
+	if err := d.loadIdentity(cfg.newIdentity()); err != nil {
+		return err
+	}
+	if err := cfg.checkSharding(d.id.ClusterID); err != nil {
+		return fmt.Errorf("data directory %s: %w", d.path, err)
+	}
+	return nil
 }
 
 // loadIdentity reads the identity and checks it against want. In an empty directory it writes

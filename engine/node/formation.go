@@ -23,12 +23,13 @@ import (
 // A promise may be replaced only by one for a smaller cluster id. Each attempt needs every
 // node's promise, so at most one of several concurrent attempts succeeds.
 type formation struct {
-	cfg       *Config
-	dir       *directory
-	changes   *notifier
-	gate      *gate
-	transport *transport
-	prober    *prober
+	cfg        *Config
+	dir        *directory
+	changes    *notifier
+	gate       *gate
+	placements *placements
+	transport  *transport
+	prober     *prober
 
 	initMu   sync.Mutex // held throughout initCluster
 	gateOnce sync.Once
@@ -62,7 +63,7 @@ func (fm *formation) formAlone() error {
 				fm.dir.path, strings.Join(memberIDs(id.Members), ", "))
 		}
 		id.Level = id.foundingLevel(fm.cfg.maxLevel)
-		id.ClusterID, id.Members = newClusterID(id.ClusterID, id.Level), []member{{ID: fm.cfg.ID, Peer: cmp.Or(fm.cfg.Advertise, fm.transport.listenAddr()), HTTP: fm.cfg.HTTP}}
+		id.ClusterID, id.Members = fm.cfg.foundClusterID(id, id.Level), []member{{ID: fm.cfg.ID, Peer: cmp.Or(fm.cfg.Advertise, fm.transport.listenAddr()), HTTP: fm.cfg.HTTP}}
 		id.markFormed(fm.cfg.Groups)
 		return nil
 	})
@@ -99,6 +100,9 @@ func (fm *formation) checkFit(q *formRequest) error {
 	ours := settingsOf(fm.cfg)
 	if d := q.Settings.listDifferences(&ours); len(d) > 0 {
 		return fmt.Errorf("node %s does not fit the cluster: %s", fm.cfg.ID, strings.Join(d, ", "))
+	}
+	if err := fm.cfg.checkSharding(q.ClusterID); err != nil {
+		return fmt.Errorf("node %s does not fit the cluster: %w", fm.cfg.ID, err)
 	}
 	return nil
 }
@@ -180,6 +184,7 @@ func (fm *formation) openGate() {
 	fm.gateOnce.Do(func() {
 		id := fm.dir.identity()
 		fm.cfg.Log.Info("cluster is formed", "cluster", id.Cluster, "members", memberIDs(id.Members))
+		fm.placements.dealShards(id.sharding(), fm.cfg.Groups)
 		fm.gate.open()
 		fm.changes.notifyAll()
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/internal/feature"
 )
 
 // initCluster runs `cluster init`: this node coordinates both phases of [formation] among the
@@ -146,9 +147,11 @@ func (fm *formation) proposeCluster(id *identity, all []discovery) *formRequest 
 	}
 	q.Level = id.foundingLevel(knows)
 	if q.ClusterID == "" {
-		q.ClusterID = newClusterID(id.ClusterID, q.Level)
+		q.ClusterID = fm.cfg.foundClusterID(id, q.Level)
 	}
-	q.InForce = q.Level
+	if q.InForce = q.Level; shardingOf(q.ClusterID, fm.cfg.Shards).Reserved > 0 {
+		q.InForce = max(q.InForce, feature.ReservedShards) // an interrupted init may meet an older build now
+	}
 	return q
 }
 

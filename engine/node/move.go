@@ -21,6 +21,9 @@ func (m *mover) moveShard(ctx context.Context, shard, to int) error {
 		return err
 	}
 	s := state.Shard(shard)
+	if sharding := m.placements.sharding(); sharding.IsReserved(s) && to != 0 {
+		return fmt.Errorf("shard %d can't move: %s: shards 0 to %d hold the stages that decide together, and stay in group 0", shard, core.CodeShardReserved, sharding.Reserved-1)
+	}
 	before, err := m.currentPlacement(ctx, s)
 	if err != nil || before.Group == to {
 		return err

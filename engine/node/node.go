@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/index"
+	"anabranch.dev/state"
 )
 
 // Node is one process of a cluster. It wires its parts together, owns their goroutines
@@ -115,7 +116,7 @@ func newNode(config Config, dir *directory) *Node {
 
 	n.changes = &notifier{next: make(chan struct{})}
 	n.gate = &gate{opened: make(chan struct{})}
-	n.placements = newPlacements(cfg.Shards, cfg.Groups)
+	n.placements = newPlacements(state.Sharding{Shards: cfg.Shards}, cfg.Groups) // until the cluster is formed
 	n.tails = &tails{groups: make([]tail, cfg.Groups)}
 	n.watchers = &watchers{tails: n.tails, next: make([]uint64, cfg.Groups)}
 	n.replicas = newReplicas(cfg, dir)
@@ -154,7 +155,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.absences = &absences{log: cfg.Log, now: time.Now, members: map[string]*presence{}}
 	n.prober = &prober{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, inputs: n.inputs, readiness: n.readiness, absences: n.absences, instance: rand.Text()}
-	n.formation = &formation{cfg: cfg, dir: dir, changes: n.changes, gate: n.gate, transport: n.transport,
+	n.formation = &formation{cfg: cfg, dir: dir, changes: n.changes, gate: n.gate, placements: n.placements, transport: n.transport,
 		prober: n.prober}
 	n.balancer = &balancer{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
 		router: n.router, readiness: n.readiness}

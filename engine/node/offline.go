@@ -25,6 +25,7 @@ type Offline struct {
 	Node     string
 	Cluster  string
 	Shards   int
+	Reserved int // of the shards; see [state.Sharding]
 	Groups   int
 	Clock    core.Clock
 	Replicas []OfflineReplica // in the order of groups
@@ -84,7 +85,9 @@ func (o *Offline) Close() error {
 }
 
 // GroupOf returns a shard's initial group. For later moves see [core.ReadPlacements].
-func (o *Offline) GroupOf(s state.Shard) int { return initialGroup(s, o.Shards, o.Groups) }
+func (o *Offline) GroupOf(s state.Shard) int {
+	return state.Sharding{Shards: o.Shards, Reserved: o.Reserved}.FirstGroup(s, o.Groups)
+}
 
 // RecordedDamage returns the damage that an earlier run found in the replica, or nil.
 func (r *OfflineReplica) RecordedDamage() error { return group.ReadDamageNote(r.Dir) }
@@ -129,7 +132,7 @@ func (o *Offline) readIdentity() (*identity, error) {
 func (o *Offline) setIdentity(id *identity) {
 	o.Known = true
 	o.Node, o.Cluster, o.Shards, o.Groups, o.Clock = id.Node, id.Cluster, id.Shards, id.Groups, core.Clock(id.Clock)
-	o.Fingerprint, o.Incarnation = id.Fingerprint, id.Incarnation
+	o.Fingerprint, o.Incarnation, o.Reserved = id.Fingerprint, id.Incarnation, id.sharding().Reserved
 	replicas := id.Replicas
 	if id.Stage != stageFormed && id.Snapshot != "" { // it will be a founder
 		replicas = slices.Repeat([]replicaRecord{{Generation: foundingGeneration}}, id.Groups)
@@ -148,7 +151,7 @@ func (id *identity) listContradictions() (list []string) {
 		}
 	}
 	check(id.Cluster != "" && id.Node != "", "it names no cluster or no node")
-	check(id.Shards > 0 && id.Groups > 0 && id.Groups <= id.Shards, "%d shards in %d groups", id.Shards, id.Groups)
+	check(id.Shards > 0 && id.Groups > 0 && id.Groups <= id.sharding().MaxGroups(), "%d shards in %d groups", id.Shards, id.Groups)
 	check(id.Clock == string(core.ClockWall) || id.Clock == string(core.ClockReplay), "clock %q", id.Clock)
 	_, err := time.ParseDuration(id.Lateness)
 	check(err == nil, "lateness %q", id.Lateness)

@@ -63,7 +63,7 @@ func (o *opener) groupConfig(s *slot) group.Config {
 	}
 	return group.Config{
 		Dir: o.dir.groupDir(id), Replica: s.replicaID(), Voters: founders, Level: identity.Level,
-		Core:       cfg.coreConfig(id, identity.Incarnation),
+		Core:       cfg.coreConfig(id, identity.Incarnation, identity.sharding()),
 		Durability: raftlog.Durability(cfg.Durability),
 		OpenStore: func(dir string, copy bool) (group.Store, error) {
 			store, err := cfg.storeOpener(id)(dir, copy)
@@ -94,9 +94,9 @@ func (o *opener) reportStall(err error) {
 	}
 }
 
-func (c *Config) coreConfig(g int, incarnation uint64) core.Config {
-	return core.Config{Plan: c.Plan, Codec: c.Codec, Shards: c.Shards, Group: g, Groups: c.Groups,
-		GroupOf:     func(s state.Shard) int { return initialGroup(s, c.Shards, c.Groups) },
+func (c *Config) coreConfig(g int, incarnation uint64, sharding state.Sharding) core.Config {
+	return core.Config{Plan: c.Plan, Codec: c.Codec, Shards: sharding.Shards, Reserved: sharding.Reserved, Group: g, Groups: c.Groups,
+		GroupOf:     func(s state.Shard) int { return sharding.FirstGroup(s, c.Groups) },
 		Incarnation: incarnation, Lateness: state.Time(c.Lateness.Microseconds()), Clock: core.Clock(c.Clock), Fields: c.Fields, Knows: c.maxLevel}
 }
 

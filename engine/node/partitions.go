@@ -64,7 +64,7 @@ func (in *inputs) listPartitions(id int, g *group.Group, open topicIDs, all bool
 		var own []group.Input
 		for n := range info.Partitions {
 			p := core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(n)}
-			if in.poller.placements.groupOf(core.PartitionShard(p, in.cfg.Shards)) == id && (isOpen[p] || info.Starts[n] != startAhead) {
+			if in.poller.placements.groupOf(core.PartitionShard(p, in.cfg.Plan, in.poller.placements.sharding())) == id && (isOpen[p] || info.Starts[n] != startAhead) {
 				own = append(own, in.newInput(p, max(info.Starts[n], connectors.UnknownStart)))
 			}
 		}

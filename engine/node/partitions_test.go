@@ -19,7 +19,7 @@ func TestTopicMadeAnewWhereNothingIsOpen(t *testing.T) {
 		return len(n.replicas.group(0).Partitions())+len(n.replicas.group(1).Partitions()) == partitions
 	})
 	for _, p := range n.replicas.group(0).Partitions() {
-		if err := n.Move(patient(t), int(core.PartitionShard(p.Partition, n.cfg.Shards)), 1); err != nil {
+		if err := n.Move(patient(t), int(core.PartitionShard(p.Partition, n.cfg.Plan, n.placements.sharding())), 1); err != nil {
 			t.Fatal(err)
 		}
 	}

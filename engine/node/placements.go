@@ -13,20 +13,29 @@ import (
 // highest version wins. The map may lag: a group refuses requests for a shard it doesn't serve.
 // Readers take no lock.
 type placements struct {
+	dealt  atomic.Pointer[state.Sharding]
 	shards atomic.Pointer[[]core.Placement]
 	mu     sync.Mutex // held while shards is replaced
 }
 
 // newPlacements returns the placements of a new cluster.
-func newPlacements(shards, groups int) *placements {
-	all := make([]core.Placement, shards)
-	for s := range all {
-		all[s] = core.Placement{Shard: state.Shard(s), Group: initialGroup(state.Shard(s), shards, groups)}
-	}
+func newPlacements(sharding state.Sharding, groups int) *placements {
 	p := &placements{}
-	p.shards.Store(&all)
+	p.dealShards(sharding, groups)
 	return p
 }
+
+// dealShards puts each shard in its first group. A node learns the sharding when it joins, before it opens a replica.
+func (p *placements) dealShards(sharding state.Sharding, groups int) {
+	all := make([]core.Placement, sharding.Shards)
+	for s := range all {
+		all[s] = core.Placement{Shard: state.Shard(s), Group: sharding.FirstGroup(state.Shard(s), groups)}
+	}
+	p.dealt.Store(&sharding)
+	p.shards.Store(&all)
+}
+
+func (p *placements) sharding() state.Sharding { return *p.dealt.Load() }
 
 // mergeNewer merges the placements that a replica reports.
 func (p *placements) mergeNewer(list []core.Placement) {
@@ -50,13 +59,4 @@ func (p *placements) groupOf(s state.Shard) int {
 		return int(s) - len(all)
 	}
 	return all[s].Group
-}
-
-// initialGroup returns a shard's group in a new cluster, where groups have equal ranges of
-// shards.
-func initialGroup(s state.Shard, shards, groups int) int {
-	if int(s) >= shards { // a group's own shard
-		return int(s) - shards
-	}
-	return int(s) * groups / shards
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestHighestPlacementWins(t *testing.T) {
-	p := newPlacements(4, 2)
+	p := newPlacements(state.Sharding{Shards: 4}, 2)
 	p.mergeNewer([]core.Placement{{Shard: 0, Group: 1, Version: 3}})
 	p.mergeNewer([]core.Placement{{Shard: 0, Group: 0, Version: 2}, {Shard: 9, Version: 1}})
 	for s, want := range []int{1, 0, 1, 1, 0, 1} { // the last two are the groups' own

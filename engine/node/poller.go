@@ -188,7 +188,7 @@ func (po *poller) findRoute(id connectors.PartitionID) (to route, known bool) {
 	}
 	to.inputTopic = po.routed.findTopic(id.Topic)
 	if known = to.inputTopic != nil; known {
-		to.shard = core.PartitionShard(core.Partition{Topic: to.alias, TopicID: id.TopicID, Partition: int64(id.Partition)}, po.cfg.Shards)
+		to.shard = core.PartitionShard(core.Partition{Topic: to.alias, TopicID: id.TopicID, Partition: int64(id.Partition)}, po.cfg.Plan, po.placements.sharding())
 		po.routes[id] = to
 	}
 	return to, known

@@ -51,7 +51,7 @@ func Recover(ctx context.Context, cfg Config, r RecoverOptions) (out *Recovered,
 		return nil, fmt.Errorf("data directory %w", err)
 	}
 	for _, replica := range o.Replicas {
-		g, err := cfg.recoverGroup(ctx, partial, &replica, id.Incarnation)
+		g, err := cfg.recoverGroup(ctx, partial, &replica, id)
 		if err != nil {
 			return nil, errors.Join(err, os.RemoveAll(partial))
 		}
@@ -179,9 +179,9 @@ func listDisputedShards(groups []RecoveredGroup) (list []string) {
 var errStateTooOld = errors.New("state is older than the snapshot beside it")
 
 // recoverGroup builds a group's seed by replaying the log onto the first usable base: the
-// replica's state, its newest snapshot, or nothing. incarnation is the one that the log was
-// written in, so that entries are applied as they were then.
-func (c *Config) recoverGroup(ctx context.Context, partial string, r *OfflineReplica, incarnation uint64) (*RecoveredGroup, error) {
+// replica's state, its newest snapshot, or nothing. id is the identity that the log was
+// written under, so that entries are applied as they were then.
+func (c *Config) recoverGroup(ctx context.Context, partial string, r *OfflineReplica, id *identity) (*RecoveredGroup, error) {
 	out := &RecoveredGroup{Group: r.Group, Replica: r.ID}
 	note := func(place string, err error) { out.Faults = append(out.Faults, fmt.Sprintf("%s: %v", place, err)) }
 	tries := []raftlog.InspectedSnapshot{{State: filepath.Join(r.Dir, "state")}}
@@ -208,7 +208,7 @@ func (c *Config) recoverGroup(ctx context.Context, partial string, r *OfflineRep
 			}
 			return raftlog.CopyState(from.State, to)
 		}
-		seeded, err := c.makeSeed(ctx, partial, r.Group, copyState, &group.SeedConfig{Core: c.coreConfig(r.Group, incarnation), Lanes: lanes, Replay: l.replayEntries})
+		seeded, err := c.makeSeed(ctx, partial, r.Group, copyState, &group.SeedConfig{Core: c.coreConfig(r.Group, id.Incarnation, id.sharding()), Lanes: lanes, Replay: l.replayEntries})
 		if errors.Is(err, group.ErrTopologyChanged) { // an older state might pass, and lose the rows
 			return nil, err
 		}

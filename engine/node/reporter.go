@@ -52,6 +52,7 @@ func (rp *reporter) describeNode(ctx context.Context) (connectors.Status, error)
 	s := connectors.Status{
 		Node: cfg.ID, Cluster: cfg.Cluster, Version: cfg.Version, Durability: cfg.Durability, Clock: cfg.Clock,
 		FeatureLevel: int(rp.cfg.maxLevel), LevelInForce: int(rp.replicas.lowestLevel()), Incarnation: id.Incarnation, Fingerprint: cfg.Fingerprint, Started: rp.started,
+		Shards: id.Shards, ReservedShards: id.sharding().Reserved,
 	}
 	s.NotReady = rp.readiness.whyNotReady()
 	s.Deciding = s.NotReady == ""

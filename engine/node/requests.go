@@ -32,7 +32,7 @@ func (rq *requests) askQuery(ctx context.Context, stage, query, key string, ques
 	if port == nil {
 		return nil, 0, fmt.Errorf("stage %s answers no query %q", stage, query)
 	}
-	shard := state.ShardOf(key, rq.cfg.Shards)
+	shard := rq.shardOfKey(stage, key)
 	if planted.Is("node: follower answers as the leader") {
 		c = connectors.Stale
 	}
@@ -97,7 +97,7 @@ func (rq *requests) queryReplica(ctx context.Context, q *askRequest, withReplica
 		}
 	}
 	a := &askAnswer{}
-	return a, withReplica(rq.placements.groupOf(state.ShardOf(q.Key, rq.cfg.Shards)), func(g *group.Group) (err error) {
+	return a, withReplica(rq.placements.groupOf(rq.shardOfKey(q.Stage, q.Key)), func(g *group.Group) (err error) {
 		a.Answer.Value, a.Index, err = g.QueryKey(ctx, q.Stage, q.Query, q.Key, question, connectors.Consistency(q.Consistency))
 		return err
 	})
@@ -180,7 +180,11 @@ func (rq *requests) shardOfEvent(e *operators.Event) (state.Shard, error) {
 		}
 		e.Payload.Value = v
 	}
-	return state.ShardOf(input.Key(e.Payload.Value), rq.cfg.Shards), nil
+	return rq.placements.sharding().ShardOf(input.Key(e.Payload.Value), input.Together), nil
+}
+
+func (rq *requests) shardOfKey(stage, key string) state.Shard {
+	return rq.placements.sharding().ShardOf(key, rq.cfg.Plan.IsTogether(stage))
 }
 
 func (rq *requests) findDecision(ctx context.Context, id string) (stage, key string, err error) {

@@ -41,9 +41,12 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	id := cfg.newIdentity()
 	id.Incarnation, id.Snapshot = r.Incarnation, r.Snapshot
 	id.restoreOrigin(r.Origin)
+	if err := cfg.checkSharding(id.ClusterID); err != nil {
+		return fmt.Errorf("the snapshot does not fit: %w", err)
+	}
 	for g, p := range r.Parts {
 		seed, err := cfg.makeSeed(ctx, partial, g, func(to string) error { return r.Extract(g, to) }, &group.SeedConfig{
-			Core: cfg.coreConfig(g, r.Incarnation), Lanes: core.LanesContinue, Index: p.Index, Term: p.Term, GoLive: r.GoLive})
+			Core: cfg.coreConfig(g, r.Incarnation, id.sharding()), Lanes: core.LanesContinue, Index: p.Index, Term: p.Term, GoLive: r.GoLive})
 		if err != nil {
 			return errors.Join(err, makeEmptyDir(partial))
 		}

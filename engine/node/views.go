@@ -63,9 +63,9 @@ func (vs *views) openWith(ctx context.Context, c connectors.Consistency, ids []i
 			if err != nil {
 				return nil, errors.Join(err, view.CloseGroups(groups))
 			}
-			groups = append(groups, view.Group{Config: vs.cfg.coreConfig(id, 0), Rows: rows})
+			groups = append(groups, view.Group{Config: vs.cfg.coreConfig(id, 0, vs.router.placements.sharding()), Rows: rows})
 		}
-		v, err := view.Open(vs.cfg.coreConfig(0, 0), groups, vs.sumApplied)
+		v, err := view.Open(vs.cfg.coreConfig(0, 0, vs.router.placements.sharding()), groups, vs.sumApplied)
 		if !errors.Is(err, view.ErrShardMissing) || !vs.changes.waitBriefly(bounded) {
 			return v, err
 		}

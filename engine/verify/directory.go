@@ -96,6 +96,6 @@ func describeDifference(a, b []state.ShardDigest) string {
 }
 
 func (c *replicaCheck) coreConfig() core.Config {
-	return core.Config{Plan: c.cfg.Plan, Codec: c.cfg.Codec, Shards: c.offline.Shards, Group: c.replica.Group, Groups: c.offline.Groups,
+	return core.Config{Plan: c.cfg.Plan, Codec: c.cfg.Codec, Shards: c.offline.Shards, Reserved: c.offline.Reserved, Group: c.replica.Group, Groups: c.offline.Groups,
 		GroupOf: c.offline.GroupOf, Incarnation: c.offline.Incarnation, Clock: c.offline.Clock}
 }

@@ -28,6 +28,7 @@ type Group struct {
 // View implements [connectors.View].
 type View struct {
 	plan       *topology.Plan
+	sharding   state.Sharding
 	groups     []Group
 	browsers   []*core.Browser  // by group; nil if the view lacks it
 	placements []core.Placement // by shard; its group is [elsewhere] if the view lacks it
@@ -42,7 +43,7 @@ const elsewhere = -1
 // Open takes over the rows of some groups, and closes them if it fails. cluster is the configuration of any group.
 // A view of all groups has all shards. applied grows whenever the node applies an entry.
 func Open(cluster core.Config, groups []Group, applied func() uint64) (*View, error) {
-	v := &View{plan: cluster.Plan, groups: groups, applied: applied,
+	v := &View{plan: cluster.Plan, sharding: cluster.Sharding(), groups: groups, applied: applied,
 		browsers: make([]*core.Browser, cluster.Groups), placements: make([]core.Placement, cluster.Shards)}
 	if err := v.readPlacements(); err != nil {
 		return nil, errors.Join(err, v.Close())
@@ -106,7 +107,7 @@ func (v *View) LogTimeOf(shard state.Shard) state.Time {
 // ReadKey implements [connectors.View].
 func (v *View) ReadKey(stage, key string, fn func(r operators.Reader) error) (err error) {
 	defer recoverRead(&err)
-	s, shard := v.plan.Stage(stage), state.ShardOf(key, len(v.placements))
+	s, shard := v.plan.Stage(stage), v.sharding.ShardOf(key, v.plan.IsTogether(stage))
 	if s == nil {
 		return fmt.Errorf("%w: stage %s", connectors.ErrNotFound, stage)
 	}

@@ -61,8 +61,12 @@ func isFailing(n httpapi.NodeBody) bool {
 }
 
 func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
-	w.Printf("%s, asked %s  durability %s  clock %s  pseudonym key %s  feature level %d in force\n\n%s\n",
-		s.Cluster, s.Node, s.Durability, s.Clock, s.Fingerprint, s.LevelInForce, diagnosis)
+	w.Printf("%s, asked %s  durability %s  clock %s  pseudonym key %s  feature level %d in force\n",
+		s.Cluster, s.Node, s.Durability, s.Clock, s.Fingerprint, s.LevelInForce)
+	if s.Reserved > 0 {
+		w.Printf("shards 0 to %d of %d are reserved for the stages that decide together, in group 0\n", s.Reserved-1, s.Shards)
+	}
+	w.Printf("\n%s\n", diagnosis)
 	w.PrintTable(nodeTable(s))
 	w.PrintFilledTables(replicaTable(s), inputTable(s)) // empty before the cluster is formed
 }

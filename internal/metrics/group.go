@@ -18,11 +18,12 @@ type Group struct {
 	deadLetters, ignored *prometheus.CounterVec
 	elections            prometheus.Counter
 	faults               *prometheus.CounterVec
-	deliveries           *prometheus.CounterVec
+	deliveries, lanes    *prometheus.CounterVec
 	label                string
 
-	mu       sync.Mutex                    // guards counters
+	mu       sync.Mutex                    // guards counters and byStage
 	counters map[recordKind]recordCounters // a vector would check and hash the labels each time
+	byStage  map[string]prometheus.Counter // of lanes
 }
 
 type recordKind struct{ eventType, outcome string }
@@ -32,7 +33,7 @@ type recordCounters struct{ records, outcomes prometheus.Counter }
 type groupVectors struct {
 	decision, commit, apply, fsync, entryBytes, entryItems *prometheus.HistogramVec
 	records, outcomes, deadLetters, ignored                *prometheus.CounterVec
-	elections, faults, deliveries                          *prometheus.CounterVec
+	elections, faults, deliveries, lanes                   *prometheus.CounterVec
 }
 
 func (v *groupVectors) registerAll(reg *prometheus.Registry) {
@@ -54,6 +55,7 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 	v.outcomes = counter("anabranch_outbox_outcomes_total", "Outgoing records that have an outcome, by type and outcome.", "type", "outcome")
 	v.deadLetters = counter("anabranch_core_dead_letters_total", "Dead letters by reason.", "code")
 	v.ignored = counter("anabranch_core_ignored_events_total", "Events of analytics tools that are of no use here, by type.", "type")
+	v.lanes = counter("anabranch_lane_messages_total", "Messages that had to wait for a later commit, mostly of another group, by the stage that they go to.", "stage")
 	v.elections = counter("anabranch_group_elections_total", "Times this node became leader.")
 	v.faults = counter("anabranch_group_faults_total", "Faults that stopped a replica or its delivery.", "part")
 	v.deliveries = counter("anabranch_delivery_operations_total", "Operations on the sink by outcome.", "operation", "outcome")
@@ -67,7 +69,8 @@ func (r *Registry) Group(group int) *Group {
 		apply: v.apply.WithLabelValues(label), fsync: v.fsync.WithLabelValues(label),
 		entryBytes: v.entryBytes.WithLabelValues(label), entryItems: v.entryItems.WithLabelValues(label),
 		records: v.records, outcomes: v.outcomes, deadLetters: v.deadLetters, elections: v.elections.WithLabelValues(label),
-		ignored: v.ignored, faults: v.faults, deliveries: v.deliveries, label: label, counters: map[recordKind]recordCounters{},
+		ignored: v.ignored, faults: v.faults, deliveries: v.deliveries, lanes: v.lanes, label: label, counters: map[recordKind]recordCounters{},
+		byStage: map[string]prometheus.Counter{},
 	}
 }
 
@@ -105,6 +108,18 @@ func (g *Group) CountRecord(eventType, outcome string) {
 	if c.outcomes != nil {
 		c.outcomes.Inc()
 	}
+}
+
+// CountLaneMessage counts a message to a stage that was put on a lane.
+func (g *Group) CountLaneMessage(stage string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	c := g.byStage[stage]
+	if c == nil {
+		c = g.lanes.WithLabelValues(g.label, stage)
+		g.byStage[stage] = c
+	}
+	c.Inc()
 }
 
 // CountDeadLetter counts a dead letter.

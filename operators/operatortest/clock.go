@@ -98,7 +98,7 @@ func (r *Rig) markInputsIdle(all *Effects) error {
 			continue
 		}
 		p := partitionOf(t.Alias)
-		if err := r.collectEffects(all, r.groupOfKey(p.String()), core.Item{Inputs: &core.Inputs{
+		if err := r.collectEffects(all, r.groupOfPartition(p), core.Item{Inputs: &core.Inputs{
 			Status: []core.InputStatus{{Partition: p, Idle: true}}}}); err != nil {
 			return err
 		}

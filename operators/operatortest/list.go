@@ -26,7 +26,7 @@ func (s *Story) showItems(given fields) (string, error) {
 		return "", fmt.Errorf("want only a key, and a stage that has the list %q", name)
 	}
 	var p itemPrinter
-	s.groupOfKey(key).core.ReadKey(stage, key, func(r operators.Reader) { lists[i].Read(r, &p) })
+	s.groupOfKey(stage.Name, key).core.ReadKey(stage, key, func(r operators.Reader) { lists[i].Read(r, &p) })
 	return p.String(), nil
 }
 

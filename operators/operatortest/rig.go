@@ -22,6 +22,7 @@ type Rig struct {
 	Emitted func(r *operators.Record)
 
 	plan         *topology.Plan
+	sharding     state.Sharding
 	groups       []*group
 	codec        state.Codec
 	now          state.Time
@@ -64,11 +65,21 @@ func NewRigOf(groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
 
 // NewRigAt is NewRigOf at a feature level.
 func NewRigAt(level uint64, groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
-	r := &Rig{plan: plan, codec: codec.New(), now: start, next: map[string]int64{}}
+	return newRig(level, groups, state.Sharding{Shards: shards}, plan, start)
+}
+
+// NewReservedRig is NewRigOf with shards reserved as in a new cluster; see [topology.Together]. The other rigs
+// spread all stages over the groups, as older clusters do.
+func NewReservedRig(groups int, plan *topology.Plan, start state.Time) (*Rig, error) {
+	return newRig(core.Level, groups, state.ReserveShards(shards, groups), plan, start)
+}
+
+func newRig(level uint64, groups int, sharding state.Sharding, plan *topology.Plan, start state.Time) (*Rig, error) {
+	r := &Rig{plan: plan, sharding: sharding, codec: codec.New(), now: start, next: map[string]int64{}}
 	for n := range groups {
 		store := memstate.New(core.Tables(plan), r.codec)
-		k, err := core.New(core.Config{Plan: plan, Codec: r.codec, Shards: shards, Group: n, Groups: groups, Incarnation: 1,
-			Clock: core.ClockWall, Lateness: lateness, GroupOf: func(s state.Shard) int { return int(s) % groups }}, store)
+		k, err := core.New(core.Config{Plan: plan, Codec: r.codec, Shards: shards, Reserved: sharding.Reserved, Group: n, Groups: groups, Incarnation: 1,
+			Clock: core.ClockWall, Lateness: lateness, GroupOf: func(s state.Shard) int { return r.dealShard(s, groups) }}, store)
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +91,7 @@ func NewRigAt(level uint64, groups int, plan *topology.Plan, start state.Time) (
 	for _, t := range plan.Topics {
 		if t.Input {
 			p := partitionOf(t.Alias)
-			if _, err := r.runEntry(r.groupOfKey(p.String()), core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}}); err != nil {
+			if _, err := r.runEntry(r.groupOfPartition(p), core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}}); err != nil {
 				return nil, err
 			}
 		}
@@ -101,14 +112,26 @@ func (r *Rig) Raise(level uint64) error {
 	return nil
 }
 
-// groupOfKey is the group that a key belongs to.
-func (r *Rig) groupOfKey(key string) *group { return r.groupOf(state.ShardOf(key, shards)) }
+func (r *Rig) groupOfKey(stage, key string) *group {
+	return r.groupOf(r.sharding.ShardOf(key, r.plan.IsTogether(stage)))
+}
+
+func (r *Rig) groupOfPartition(p core.Partition) *group {
+	return r.groupOf(core.PartitionShard(p, r.plan, r.sharding))
+}
+
+func (r *Rig) dealShard(s state.Shard, groups int) int {
+	if r.sharding.Reserved > 0 {
+		return r.sharding.FirstGroup(s, groups)
+	}
+	return int(s) % groups
+}
 
 func (r *Rig) groupOf(s state.Shard) *group {
 	if s >= shards { // a group's own
 		return r.groups[s-shards]
 	}
-	return r.groups[int(s)%len(r.groups)]
+	return r.groups[r.dealShard(s, len(r.groups))]
 }
 
 func partitionOf(topic string) core.Partition { return core.Partition{Topic: topic, TopicID: topicID} }
@@ -156,13 +179,13 @@ func (r *Rig) Tell(eventType string, e state.Visitable, env Envelope) (*Effects,
 		}
 		e = ev.Payload.Value
 	}
-	item, at := core.Item{Command: &core.Command{Event: ev, Answer: true}}, r.groupOfKey(input.Key(e))
+	item, at := core.Item{Command: &core.Command{Event: ev, Answer: true}}, r.groupOfKey(input.Port.Stage, input.Key(e))
 	if input.Topic != "" && ev.Source != operators.ImportSource {
 		ev.Offset = r.next[input.Topic]
 		r.next[input.Topic]++
 		item = core.Item{Range: &core.Range{Partition: partitionOf(input.Topic), From: ev.Offset, To: ev.Offset + 1,
 			Events: []operators.Event{ev}}}
-		at = r.groupOfKey(item.Range.Partition.String())
+		at = r.groupOfPartition(item.Range.Partition)
 	}
 	before := r.countDuplicates()
 	effects, err := r.runEntry(at, item)
@@ -189,7 +212,7 @@ func (r *Rig) Redrive(d *operators.DeadLetter, sent *operators.Event) (core.Repl
 
 // Query asks a stage about a key.
 func (r *Rig) Query(stage, query, key string, q state.Visitable) (state.Visitable, error) {
-	return r.groupOfKey(key).core.Query(stage, query, key, q)
+	return r.groupOfKey(stage, key).core.Query(stage, query, key, q)
 }
 
 // Rows visits the rows of one key of a stage, table by table, in key order.
@@ -198,7 +221,7 @@ func (r *Rig) Rows(stage, key string, fn func(t *state.Table, row string, value 
 	if s == nil {
 		return fmt.Errorf("plan %s: no stage %q", r.plan.Name, stage)
 	}
-	r.groupOfKey(key).core.ReadKey(s, key, func(rows operators.Reader) {
+	r.groupOfKey(stage, key).core.ReadKey(s, key, func(rows operators.Reader) {
 		for _, t := range s.Decl.Tables {
 			rows.ScanRows(t, "", "", func(row string, v state.Visitable) bool {
 				fn(t, row, v)

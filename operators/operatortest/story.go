@@ -28,6 +28,8 @@ type Suite struct {
 	Print map[string][]string
 	// Groups is how many groups the keys are spread over, by default one.
 	Groups int
+	// Reserved keeps the stages that decide together in one group; see [NewReservedRig].
+	Reserved bool
 	// Sorted prints what came of one directive in alphabetical order: what
 	// happens at several keys has no order between groups.
 	Sorted bool
@@ -79,7 +81,11 @@ type Story struct {
 
 // NewStory starts a suite's plan on empty state.
 func NewStory(suite *Suite) (*Story, error) {
-	rig, err := NewRigOf(max(suite.Groups, 1), suite.Plan, cmp.Or(suite.Start, defaultStart))
+	newRig := NewRigOf
+	if suite.Reserved {
+		newRig = NewReservedRig
+	}
+	rig, err := newRig(max(suite.Groups, 1), suite.Plan, cmp.Or(suite.Start, defaultStart))
 	if err != nil {
 		return nil, err
 	}

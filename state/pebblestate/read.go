@@ -96,13 +96,13 @@ func iterateCells(r pebble.Reader, shard state.Shard, stage state.StageID, from 
 	return cmp.Or(it.Error(), it.Close())
 }
 
-// ScanKeys calls fn with the stage and table of every written row. It decodes no values and
+// ScanKeys calls fn with the cell and table of every written row. It decodes no values and
 // does not need [Store.Run].
-func (s *Store) ScanKeys(fn func(state.StageID, state.TableID)) error {
+func (s *Store) ScanKeys(fn func(state.CellID, state.TableID)) error {
 	return classifyDamage(iteratePrefix(s.db, []byte{rowSpace}, func(key, _ []byte) (bool, error) {
 		cell, table, _, err := codec.DecodeKey(key[1:])
 		if err == nil {
-			fn(cell.Stage, table)
+			fn(cell, table)
 		}
 		return true, err
 	}))

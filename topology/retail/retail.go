@@ -243,5 +243,10 @@ func Plan() (*topology.Plan, error) {
 	g.membership = topology.Attach(b, StageMembership, &customer.Memberships{})
 	g.walker = topology.Attach(b, StageWalker, &customer.Walker{HomeStage: StageCustomer})
 	g.connectStages()
+	// An order asks stock and capacity, and a return its receipt. Reviews ask the stock of their own SKU.
+	topology.Together(b, StageAllocation, StageInventory, StageCapacity, StageBudget, StageReceipt, StageProposal)
+	// These have few keys and hear of orders all the time, which would cost more across groups than it does here.
+	topology.Together(b, StageTotals, StageAcceptance, StageDestinations)
+	topology.TogetherTopics(b, TopicSales, TopicStock)
 	return b.Build()
 }

@@ -46,7 +46,7 @@ func runCluster(t *testing.T, plan *topology.Plan, inputs []input, between func(
 	c.now = start + state.Hour
 	for i, in := range inputs {
 		e := operators.Event{Source: "test", ID: fmt.Sprint(i), Type: in.side, Time: in.at, Offset: int64(i), Payload: state.Nested{Value: &in.item}}
-		c.applyItems(c.findOwner(core.PartitionShard(p, c.cfg.Shards)),
+		c.applyItems(c.findOwner(c.cfg.ShardOfPartition(p)),
 			core.Item{Range: &core.Range{Partition: p, From: e.Offset, To: e.Offset + 1, Events: []operators.Event{e}}})
 		between(c, i)
 	}

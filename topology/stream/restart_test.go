@@ -37,7 +37,7 @@ func startCluster(t *testing.T, plan *topology.Plan, clock core.Clock, groups in
 		c.applyItems(g, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: core.Level}})
 	}
 	p := core.Partition{Topic: "in", TopicID: strings.Repeat("0", 32)}
-	reader := c.findGroup(core.PartitionShard(p, c.cfg.Shards))
+	reader := c.findGroup(c.cfg.ShardOfPartition(p))
 	c.applyItems(reader, core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &p}})
 	return c, p
 }
@@ -119,7 +119,7 @@ func checkRestarts(t *testing.T, clock core.Clock, groups int) {
 	plan, err := b.Build()
 	require(t, err)
 	c, p := startCluster(t, plan, clock, groups)
-	reader := c.findOwner(core.PartitionShard(p, c.cfg.Shards))
+	reader := c.findOwner(c.cfg.ShardOfPartition(p))
 	passTime := func(to state.Time, idle bool) {
 		c.advanceClock(to)
 		for g := 0; g < groups && clock == core.ClockWall; g++ {

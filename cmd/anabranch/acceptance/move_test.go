@@ -31,12 +31,12 @@ import (
 func TestMovesUnderLoad(t *testing.T) {
 	t.Parallel()
 	skipShort(t, "moves shards between groups of three processes")
-	const moves, groups, shards = 8, 2, 256
+	const moves, groups, shards = 8, 2, 2 // too few shards to reserve any, so orders move as in a cluster of an earlier release
 	perSecond := 100
 	if full() {
 		perSecond = 300
 	}
-	r := newTrialOf(t, perSecond, fmt.Sprintf(", groups: %d", groups), nil)
+	r := newTrialOf(t, perSecond, fmt.Sprintf(", groups: %d, shards: %d", groups, shards), nil)
 	r.spread(groups)
 	seed := uint64(time.Now().UnixNano())
 	dice := rand.New(rand.NewPCG(seed, 0))
@@ -117,7 +117,7 @@ func (r *trial) salesShard(shards int) int {
 	if err != nil || len(infos) != 1 {
 		r.t.Fatalf("describe %s = %d topics, %v", topic, len(infos), err)
 	}
-	return int(core.PartitionShard(core.Partition{Topic: retail.TopicSales, TopicID: infos[0].TopicID}, shards))
+	return int(state.ShardOf((&core.Partition{Topic: retail.TopicSales, TopicID: infos[0].TopicID}).String(), shards))
 }
 
 // placed asks every node where shards are, until each names every shard once and

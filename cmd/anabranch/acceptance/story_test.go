@@ -208,10 +208,14 @@ func (s *telling) end() {
 	s.t.Logf("%d decisions and releases, %d alerts in %.1f s", len(s.log.list), len(s.alerts), time.Since(s.began).Seconds())
 }
 
-// groupOf is the group that owns a key.
-func (s *telling) groupOf(key string) (group int) {
+// groupOf is the group that owns a stage's key.
+func (s *telling) groupOf(stage, key string) (group int) {
 	s.t.Helper()
-	shard := int(state.ShardOf(key, storyShards))
+	plan, err := retail.Plan()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	shard := int(state.ReserveShards(storyShards, s.groups).ShardOf(key, plan.IsTogether(stage)))
 	process.WaitUntil(s.t, process.Timeout, "a node that knows the group of "+key, func() bool {
 		for _, n := range s.nodes {
 			var answer struct{ Shards []struct{ Shard, Group int } }
@@ -261,9 +265,9 @@ func (s *telling) apart() {
 
 // strike kills the leader of a key's group as soon as something is visible on
 // the topics, and starts it again.
-func (s *telling) strike(key, when string, visible func() bool) {
+func (s *telling) strike(stage, key, when string, visible func() bool) {
 	s.t.Helper()
-	group, victim := s.groupOf(key), 0
+	group, victim := s.groupOf(stage, key), 0
 	s.until(when, visible)
 	process.WaitUntil(s.t, process.Timeout, "a leader to kill", func() bool {
 		leads := s.leads(group)
@@ -339,7 +343,6 @@ func (s *telling) describe() {
 	}
 	s.counted("H", "WEB web 100")
 	s.flush()
-	// The two SKUs belong to different groups, if there are two.
 	for sku, n := range map[string]int{"SHOE-42": 4, "H": rushStores + 1} {
 		s.stock(sku, "counted at places that are described", func(places map[string]stockLevel, _ []unmet) bool {
 			for _, p := range places {

@@ -41,7 +41,7 @@ func (s *telling) rushForService() {
 	s.apart()
 	began := time.Now()
 	k.sendContacts(0, rushContacts/10, began)
-	s.strike(event.DeskKey, "service, first contacts", func() bool { return len(k.routed) > 0 })
+	s.strike(retail.StageDesk, event.DeskKey, "service, first contacts", func() bool { return len(k.routed) > 0 })
 	k.sendContacts(rushContacts/10, rushContacts, began)
 	s.until("138,900 contacts are routed", func() bool { return len(k.routed) == rushContacts })
 	s.t.Logf("138,900 contacts routed in %.1f s, %d to their own agent", time.Since(began).Seconds(), k.returned)

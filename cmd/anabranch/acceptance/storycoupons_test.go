@@ -71,7 +71,7 @@ func (s *couponTelling) claimCoupons() {
 	for person := range 1000 {
 		if person == 200 { // so the leader dies with budget left, however fast it is
 			s.flush()
-			s.strike("K", "coupons, first claims", func() bool { return len(s.records["coupon.granted"]) > 0 })
+			s.strike(retail.StageBudget, "K", "coupons, first claims", func() bool { return len(s.records["coupon.granted"]) > 0 })
 		}
 		if person%20 == 0 {
 			s.claim(person, 0, -time.Minute)
@@ -109,7 +109,7 @@ func (s *couponTelling) redeemCodes() {
 			s.flush()
 		}
 		if i == len(granted)/2 {
-			s.strike(g.Coupon, "coupons, first redemptions", func() bool { return true })
+			s.strike(retail.StageCoupon, g.Coupon, "coupons, first redemptions", func() bool { return true })
 		}
 		atTill["till-"+g.Coupon] = s.askAtTill(i, &g)
 	}

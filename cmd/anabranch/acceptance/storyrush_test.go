@@ -49,7 +49,7 @@ func (s *telling) rush() {
 	s.apart()
 	struck := make(chan struct{})
 	offered := s.offer("H-", 1000, struck)
-	s.strike("H", "rush, first orders", func() bool { return len(s.chosen("H-")) >= 50 })
+	s.strike(retail.StageInventory, "H", "rush, first orders", func() bool { return len(s.chosen("H-")) >= 50 })
 	close(struck)
 	s.stock("H", "no more promised than there is", func(places map[string]stockLevel, _ []unmet) bool { return len(places) == rushStores+1 })
 	s.until("1,000 orders are decided", func() bool { return len(s.chosen("H-")) >= 1000 })
@@ -73,7 +73,7 @@ func (s *telling) rush() {
 	s.until("some of 60 orders are decided", func() bool { return len(s.chosen("I-")) >= 5 })
 	struck = make(chan struct{})
 	offered = s.offer("I-b", 30, struck)
-	s.strike(shoe, "rush, orders after the release", func() bool { return true })
+	s.strike(retail.StageInventory, shoe, "rush, orders after the release", func() bool { return true })
 	close(struck)
 	<-offered
 	s.until("60 orders are decided", func() bool { return len(s.chosen("I-")) >= 60 })

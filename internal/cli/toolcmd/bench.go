@@ -121,9 +121,10 @@ func newBenchMove() *cobra.Command {
 		Use:   "move",
 		Short: "Measure the cost of moving shards between groups",
 		Long: `'anabranch serve' processes with several groups decide a steady stream of orders from
-Kafka; one in ten is cancelled once decided. Shards are moved one at a time; every
-third holds an input partition or an item. Latency runs from an order's scheduled time
-until a read_committed consumer sees its decision, before and during the moves.
+Kafka; one in ten is cancelled once decided. Shards are moved one at a time. The
+reserved ones stay; with a build that reserves none, every third holds an input partition
+or an item. Latency runs from an order's scheduled time until a read_committed consumer
+sees its decision, before and during the moves.
 
 At the end the whole decision topic is read. The exit code is 1 if a move is
 cancelled, or a decision is lost, duplicated or out of order for its key.`,

@@ -88,8 +88,12 @@ const (
 )
 
 // Plan builds the topology.
-func Plan() (*topology.Plan, error) {
+func Plan() (*topology.Plan, error) { return PlanWith(func(*topology.Builder) {}) }
+
+// PlanWith builds the topology with more declarations.
+func PlanWith(declare func(*topology.Builder)) (*topology.Plan, error) {
 	b := topology.New("tally")
+	declare(b)
 	topology.InputTopic(b, Input, false)
 	op := topology.Add(b, Stage, &operator{})
 	topology.Source(b, Input, op.in, func(e *Added) string { return e.Name })

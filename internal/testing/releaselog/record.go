@@ -42,7 +42,7 @@ func recordStep(owner any, cfg *core.Config, s *step) (err error) {
 		r.steps, r.logs = gob.NewEncoder(f), map[any]int{}
 	}
 	if _, known := r.logs[owner]; !known {
-		s.Setup = &setup{Group: cfg.Group, Groups: cfg.Groups, Clock: cfg.Clock, Lateness: cfg.Lateness}
+		s.Setup = &setup{Group: cfg.Group, Groups: cfg.Groups, Reserved: cfg.Reserved, Clock: cfg.Clock, Lateness: cfg.Lateness}
 		for shard := range cfg.Shards {
 			s.Setup.GroupOf = append(s.Setup.GroupOf, cfg.GroupOf(state.Shard(shard)))
 		}

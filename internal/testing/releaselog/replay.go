@@ -42,6 +42,7 @@ type step struct {
 type setup struct {
 	Group, Groups int
 	GroupOf       []int // by shard
+	Reserved      int
 	Clock         core.Clock
 	Lateness      state.Time
 }
@@ -53,7 +54,7 @@ type replica struct {
 
 func newReplica(plan *topology.Plan, s *setup) (*replica, error) {
 	store := memstate.New(core.Tables(plan), codec.New())
-	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: len(s.GroupOf), Group: s.Group, Groups: s.Groups, Incarnation: 1,
+	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: len(s.GroupOf), Reserved: s.Reserved, Group: s.Group, Groups: s.Groups, Incarnation: 1,
 		GroupOf: func(shard state.Shard) int { return s.GroupOf[shard] }, Clock: s.Clock, Lateness: s.Lateness, Fields: wire.ShownFields}, store)
 	return &replica{c, store}, err
 }

@@ -46,7 +46,8 @@ func (c *clients) submitRequest(q *request) {
 	if q.tries++; q.tries > 1 {
 		w.countPath("command retried")
 	}
-	if l := w.presumedLeader(w.groupOf(state.ShardOf(q.in.Key, w.cfg.Shards))); l != nil {
+	input := w.plan.Input(q.in.Command.Type)
+	if l := w.presumedLeader(w.groupOf(w.sharding.ShardOf(q.in.Key, input != nil && input.Together))); l != nil {
 		e := c.copyEvent(q.in.Command)
 		if w.registerType(q.in.Command); q.tries%2 == 1 { // odd tries go straight to the leader, even ones are forwarded
 			w.decodePayload(&e)

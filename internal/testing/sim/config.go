@@ -54,6 +54,15 @@ func (c Config) withDefaults() Config {
 	return c.withOutage()
 }
 
+// ShardingOf reserves shards for every other content, if the plan has stages that decide together. The other
+// seeds are clusters of earlier releases, whose orders cross groups and move.
+func (c Config) ShardingOf(plan *topology.Plan) state.Sharding {
+	if c = c.withDefaults(); c.Content%2 == 0 && plan.HasTogether() {
+		return state.ReserveShards(c.Shards, c.Groups)
+	}
+	return state.Sharding{Shards: c.Shards}
+}
+
 func (c Config) validate() error {
 	var faults []string
 	if c.Groups < 1 || c.Groups > 16 || c.Replicas < 1 || c.Shards < c.Groups {
@@ -123,6 +132,11 @@ type Final struct {
 	Counts map[string]int64
 	// Lost events were gone from their topic before they could be read.
 	Lost []operators.Event
+}
+
+// ShardOf returns the shard of a stage's key.
+func (f *Final) ShardOf(stage, key string) state.Shard {
+	return f.Config.ShardingOf(f.Plan).ShardOf(key, f.Plan.IsTogether(stage))
 }
 
 // FinalGroup is one group at rest.

@@ -68,7 +68,7 @@ func (l *leadership) startMachines() {
 	start := leader.ReadStart(c)
 	start.Now = l.now()
 	l.machines = leader.New(leader.Config{
-		Clock: l.w.cfg.Clock, Codec: l.w.codec, First: l.w.kafka.isReadFirst, Gap: l.w.kafka.gap, Slots: slots, ChecksProgress: true, Incarnation: l.incarnation, Shards: l.w.cfg.Shards,
+		Clock: l.w.cfg.Clock, Codec: l.w.codec, First: l.w.kafka.isReadFirst, Gap: l.w.kafka.gap, Slots: slots, ChecksProgress: true, Incarnation: l.incarnation, Shards: l.w.cfg.Shards, Reserved: l.w.sharding.Reserved,
 		Plan: l.w.plan, Reads: true, Groups: l.w.cfg.Groups,
 		Limits: leader.Limits{BufferBytes: 4 << 10, EntryBytes: 600, BatchRecords: 20, OutboxRecords: 20 / l.w.cfg.Groups, LaneMessages: 20 / l.w.cfg.Groups},
 	}, start)

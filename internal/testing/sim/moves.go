@@ -50,7 +50,9 @@ func (g *group) recordPlacement(changes []core.ShardChange) {
 		w.tracef("g%d shard %d %s", g.id, ch.Shard, ch.Change)
 		switch ch.Change {
 		case core.ShardFrozen:
-			w.countPath("move begun")
+			if w.countPath("move begun"); w.sharding.IsReserved(ch.Shard) {
+				w.failf("g%d: reserved shard %d begins to move", g.id, ch.Shard)
+			}
 		case core.ShardThawed:
 			w.countPath("move called off")
 		case core.ShardPlaced:

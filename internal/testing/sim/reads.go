@@ -28,7 +28,7 @@ func (w *world) checkReads(command *operators.Event) {
 	if q.stage, q.query, q.key, ok = shower.QueryFor(command); !ok {
 		return
 	}
-	shard := state.ShardOf(q.key, w.cfg.Shards)
+	shard := w.sharding.ShardOf(q.key, w.plan.IsTogether(q.stage))
 	for _, g := range w.groups {
 		if g.id != w.groupOf(shard) && g.id != w.previousGroup[shard] {
 			continue

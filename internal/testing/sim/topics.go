@@ -123,7 +123,7 @@ func (l *leadership) listInputs() (list []*partition) {
 			continue
 		}
 		for _, p := range t.partitions {
-			if l.w.groupOf(core.PartitionShard(p.partition, l.w.cfg.Shards)) == l.r.g.id {
+			if l.w.groupOf(core.PartitionShard(p.partition, l.w.plan, l.w.sharding)) == l.r.g.id {
 				list = append(list, p)
 			}
 		}
@@ -133,7 +133,7 @@ func (l *leadership) listInputs() (list []*partition) {
 
 // servesPartition is false while the partition's shard is moving or elsewhere.
 func (l *leadership) servesPartition(p *partition) bool {
-	return l.r.core.ServesShard(core.PartitionShard(p.partition, l.w.cfg.Shards))
+	return l.r.core.ServesShard(core.PartitionShard(p.partition, l.w.plan, l.w.sharding))
 }
 
 // addInputs starts the sources once all partitions are open.

@@ -19,6 +19,7 @@ import (
 // world is one run: the queue of steps in virtual time and everything they act on. All
 // randomness comes from its three sources.
 type world struct {
+	sharding       state.Sharding
 	cfg            Config
 	plan           *topology.Plan
 	tables         []*state.Table
@@ -127,12 +128,12 @@ func newWorld(cfg Config, workload Workload) *world {
 		content: rand.New(rand.NewPCG(cfg.Content, 2)),
 		readers: rand.New(rand.NewPCG(cfg.Seed, 3)),
 		report:  &Report{Seed: cfg.Seed, Groups: cfg.Groups, Clock: cfg.Clock, Counts: map[string]int64{}}}
-	w.tables = core.Tables(w.plan)
+	w.tables, w.sharding = core.Tables(w.plan), cfg.ShardingOf(w.plan)
 	w.moving = cfg.Groups > 1 && cfg.Clock == core.ClockWall && w.rng.IntN(4) > 0 && !w.isDisabled(Moves) && !cfg.Lossy
 	w.halting = cfg.Clock == core.ClockWall && w.rng.IntN(3) == 0 && !w.isDisabled(Halts) && !cfg.Lossy
 	w.builds = w.pickBuilds()
 	for s := range cfg.Shards {
-		w.placements = append(w.placements, core.Placement{Shard: state.Shard(s), Group: s % cfg.Groups})
+		w.placements = append(w.placements, core.Placement{Shard: state.Shard(s), Group: w.initialGroup(state.Shard(s))})
 		w.previousGroup = append(w.previousGroup, -1)
 	}
 	w.kafka = newKafka(w)
@@ -229,7 +230,12 @@ func (w *world) groupOf(s state.Shard) int {
 	return w.placements[s].Group
 }
 
-func (w *world) initialGroup(s state.Shard) int { return int(s) % w.cfg.Groups }
+func (w *world) initialGroup(s state.Shard) int {
+	if w.sharding.Reserved > 0 {
+		return w.sharding.FirstGroup(s, w.cfg.Groups)
+	}
+	return int(s) % w.cfg.Groups
+}
 
 // superviseRun runs ten times a second. It ends the run once the healed cluster is at
 // rest, or fails it at the deadline (V13).

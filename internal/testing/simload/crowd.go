@@ -30,7 +30,8 @@ type crowd struct {
 
 	lastProbes state.Time
 	probes     map[string]probe // by event id
-	proven     map[probe]bool   // has every probe that was sent
+	sharding   state.Sharding
+	proven     map[probe]bool // has every probe that was sent
 }
 
 // probe is an event whose answer shows that the group of a shard knows a policy or some reference data.
@@ -60,6 +61,7 @@ func (c *crowd) runWorkload(cfg sim.Config, actions int, w checkedWorkload) (*si
 	}
 	*c = crowd{Load: *l, probes: map[string]probe{}, proven: map[probe]bool{}}
 	cfg.Shards, cfg.Calm, cfg.Without = crowdShards, true, append(cfg.Without, sim.Upgrades) // no release has these features
+	c.sharding = cfg.ShardingOf(c.plan)
 	return sim.Run(cfg, w, countRecordTypes, w.Check)
 }
 
@@ -98,10 +100,10 @@ func (c *crowd) awaitPolicy(now state.Time, emit func(sim.Input), p *event.Polic
 
 // sendProbes calls send with an identifier of each shard that has not answered yet. It must send one event.
 func (c *crowd) sendProbes(subject string, send func(who event.Identifier)) {
-	for shard := range state.Shard(crowdShards) {
+	for shard := state.Shard(c.sharding.Reserved); shard < crowdShards; shard++ {
 		if p := (probe{shard, subject}); !c.proven[p] {
 			who := event.Identifier{Type: "card", Value: "probe"}
-			for state.ShardOf(event.IdentifierKey(who), crowdShards) != shard {
+			for c.sharding.ShardOf(event.IdentifierKey(who), false) != shard {
 				who.Value += "+"
 			}
 			send(who)
@@ -206,7 +208,7 @@ func checkStageRows(f *sim.Final, stages []string, check func(key string, t *sta
 
 // queryKey asks a stage of the cluster at rest about a key. It is an error if there is no answer.
 func queryKey[A state.Visitable](f *sim.Final, stage, query, key string, question state.Visitable) (A, error) {
-	found, err := f.Groups[f.GroupOf(state.ShardOf(key, f.Config.Shards))].Core.Query(stage, query, key, question)
+	found, err := f.Groups[f.GroupOf(f.ShardOf(stage, key))].Core.Query(stage, query, key, question)
 	answer, ok := found.(A)
 	if err == nil && !ok {
 		err = fmt.Errorf("query %s of %s has no answer to %+v", query, key, question)

@@ -67,7 +67,7 @@ func findEarlyLinks(f *sim.Final) (map[[2]string]bool, error) {
 // queryCustomer resolves an identifier as the API does.
 func queryCustomer(f *sim.Final, key string) (k resolution, err error) {
 	ask := func(stage, query, at string, q state.Visitable) (state.Visitable, error) {
-		return f.Groups[f.GroupOf(state.ShardOf(at, f.Config.Shards))].Core.Query(stage, query, at, q)
+		return f.Groups[f.GroupOf(f.ShardOf(stage, at))].Core.Query(stage, query, at, q)
 	}
 	place, err := ask(retail.StageIdentifier, "place", key, &identity.Question{})
 	if place == nil || err != nil || place.(*identity.Status).Home == "" {

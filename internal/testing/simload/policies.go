@@ -113,7 +113,7 @@ func checkCostTerms(d *event.AllocationDecided, p *event.Policy) (errs []error) 
 // readPolicyVersions returns all versions of the policy and counts the shadow comparisons.
 func (l *Load) readPolicyVersions(f *sim.Final) (map[int64]*event.Policy, error) {
 	versions := map[int64]*event.Policy{0: policy.Default(policy.NameAllocation)}
-	shard := state.ShardOf(policy.NameAllocation, f.Config.Shards)
+	shard := f.ShardOf(retail.StagePolicy, policy.NameAllocation)
 	stage := l.plan.Stage(retail.StagePolicy)
 	var refused error
 	err := f.Groups[f.GroupOf(shard)].View.Rows(shard, func(id state.CellID, _ *state.Table, _ string, v state.Visitable) bool {

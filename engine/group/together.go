@@ -1,0 +1,108 @@
+package group
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// This file refuses a plan that has moved a stage or an input into or out of the reserved shards, where it would
+// find none of its rows. The list in [topologyFile] tells that to every group, also to one without such rows.
+// The rows themselves tell it where there is no list, as in a restore.
+
+// place says whether a stage or an input is among those that decide together.
+type place struct {
+	what     string // such as `stage "inventory"`
+	together bool
+}
+
+func stagePlace(s *topology.Stage) place { return place{fmt.Sprintf("stage %q", s.Name), s.Together} }
+
+func inputPlace(plan *topology.Plan, alias string) place {
+	return place{fmt.Sprintf("input %q", alias), plan.IsTopicTogether(alias)}
+}
+
+func (p place) String() string {
+	if p.together {
+		return p.what + " is together"
+	}
+	return p.what + " is apart"
+}
+
+// placesOf returns nothing without reserved shards, since all keys are hashed alike then.
+func placesOf(cfg *core.Config) (places []place) {
+	if cfg.Reserved == 0 {
+		return nil
+	}
+	for _, s := range cfg.Plan.Stages {
+		places = append(places, stagePlace(s))
+	}
+	for _, t := range cfg.Plan.Topics {
+		if t.Input {
+			places = append(places, inputPlace(cfg.Plan, t.Alias))
+		}
+	}
+	return places
+}
+
+func listPlaces(cfg *core.Config) (names []string) {
+	for _, p := range placesOf(cfg) {
+		names = append(names, p.String())
+	}
+	return names
+}
+
+func refuseChangedPlaces(cfg *core.Config, formerNames []string) error {
+	changed := map[place]bool{}
+	for _, p := range placesOf(cfg) {
+		if slices.Contains(formerNames, place{p.what, !p.together}.String()) {
+			changed[p] = true
+		}
+	}
+	return refusePlaces(cfg.Plan, changed)
+}
+
+// misplacedRows finds the stages and inputs that have rows on the wrong side of the reserved shards.
+type misplacedRows struct {
+	cfg    *core.Config
+	stages map[state.StageID]place
+	found  map[place]bool
+}
+
+func newMisplacedRows(cfg *core.Config) *misplacedRows {
+	m := &misplacedRows{cfg, map[state.StageID]place{}, map[place]bool{}}
+	for _, s := range cfg.Plan.Stages {
+		m.stages[s.ID] = stagePlace(s)
+	}
+	return m
+}
+
+func (m *misplacedRows) checkCell(id state.CellID) {
+	if m.cfg.Reserved == 0 || int(id.Shard) >= m.cfg.Shards { // a group's own shard has the broadcast tables of any stage
+		return
+	}
+	p, ok := m.stages[id.Stage]
+	if alias := core.InputOfCell(id); alias != "" && slices.ContainsFunc(m.cfg.Plan.Topics, func(t topology.Topic) bool { return t.Alias == alias }) {
+		p, ok = inputPlace(m.cfg.Plan, alias), true
+	}
+	if ok && p.together != m.cfg.Sharding().IsReserved(id.Shard) {
+		m.found[p] = true
+	}
+}
+
+func refusePlaces(plan *topology.Plan, changed map[place]bool) error {
+	if len(changed) == 0 {
+		return nil
+	}
+	var list []string
+	for p := range changed {
+		list = append(list, p.String())
+	}
+	slices.Sort(list)
+	return fmt.Errorf("%w: in topology %s %s, but not in the stored state: name the former stages and topics to topology.Together and topology.TogetherTopics",
+		ErrTopologyChanged, plan.Name, strings.Join(list, ", "))
+}
