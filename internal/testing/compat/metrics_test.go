@@ -100,6 +100,7 @@ func triggerMetrics(ctx context.Context, t *testing.T, cluster *assembly.Cluster
 		group.CountDeadLetter("x")
 		group.CountFault("x")
 		group.CountIgnored("x")
+		group.CountLaneMessage("x")
 		node.Metrics.CountUnknownField("x", "x")
 		node.Metrics.CountUnknownParameter("x", "x")
 		group.CountDelivery("x", "x")
