@@ -5,7 +5,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
