@@ -25,6 +25,8 @@ type Config struct {
 	// Content seeds the workload; 0 means Seed. Fixing it gives different faults around the
 	// same input.
 	Content uint64
+	// Unreserved reserves no shards whatever the content, for what shows only if orders cross groups.
+	Unreserved bool
 	// Calm leaves the input topics unchanged, so no input is lost.
 	Calm bool
 	// Lossy repeatedly destroys all nodes but one and recovers from it. It implies Calm and
@@ -57,7 +59,7 @@ func (c Config) withDefaults() Config {
 // ShardingOf reserves shards for every other content, if the plan has stages that decide together. The other
 // seeds are clusters of earlier releases, whose orders cross groups and move.
 func (c Config) ShardingOf(plan *topology.Plan) state.Sharding {
-	if c = c.withDefaults(); c.Content%2 == 0 && plan.HasTogether() {
+	if c = c.withDefaults(); c.Content%2 == 0 && !c.Unreserved && plan.HasTogether() {
 		return state.ReserveShards(c.Shards, c.Groups)
 	}
 	return state.Sharding{Shards: c.Shards}

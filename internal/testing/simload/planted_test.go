@@ -63,7 +63,7 @@ func TestPlantedBugsOfOrders(t *testing.T) {
 			defer planted.Plant("")
 			for seed := uint64(1); seed <= seeds; seed++ {
 				var failure *sim.Failure
-				if _, err := simload.RunOrders(sim.Config{Seed: seed, Groups: 4}, 100); errors.As(err, &failure) {
+				if _, err := simload.RunOrders(sim.Config{Seed: seed, Groups: 4, Unreserved: true}, 100); errors.As(err, &failure) {
 					at := slices.IndexFunc(failure.Errs, func(e error) bool { return strings.Contains(e.Error(), symptoms[bug]) })
 					if at < 0 || symptoms[bug] == "" {
 						t.Fatalf("seed %d does not fail with %q: %v", seed, symptoms[bug], failure.Errs)
