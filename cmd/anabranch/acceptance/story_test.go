@@ -3,8 +3,13 @@ package acceptance
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -28,7 +33,28 @@ func TestStoriesThroughKafka(t *testing.T) {
 			s.describe()
 			s.endlessAisle()
 			s.end()
+			s.wantOneCommit()
 		})
+	}
+}
+
+// wantOneCommit wants that no order's record or answer has waited on a lane, although its buyer's facts have.
+func (s *telling) wantOneCommit() {
+	s.t.Helper()
+	var all strings.Builder
+	for _, n := range s.nodes {
+		answer, err := http.Get("http://" + n.HTTP + "/metrics")
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		_, err = io.Copy(&all, answer.Body)
+		if err = errors.Join(err, answer.Body.Close()); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	lanes := strings.Join(regexp.MustCompile(`anabranch_lane_messages_total\{.*`).FindAllString(all.String(), -1), "\n")
+	if strings.Contains(lanes, `stage="`+retail.StageAllocation+`"`) || s.groups > 1 && lanes == "" {
+		s.t.Errorf("messages on lanes:\n%s\nwant some between groups, but none to orders", lanes)
 	}
 }
 
