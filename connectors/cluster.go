@@ -147,6 +147,20 @@ type Repairer interface {
 	AcceptClock(ctx context.Context) ([]ClockChange, error)
 }
 
+// Pauser is implemented by a [Cluster] that can stop deciding, so that a snapshot holds its last decision.
+type Pauser interface {
+	// SetPaused pauses all groups, or ends their pause. Repeating it changes nothing.
+	SetPaused(ctx context.Context, paused bool) ([]PauseProgress, error)
+}
+
+// PauseProgress is what a group has left to do, as of an entry that its leader has applied.
+type PauseProgress struct {
+	Group         int
+	Applied       uint64
+	OutboxRecords int
+	LaneMessages  int
+}
+
 // ClockChange says how a group's log time has moved.
 type ClockChange struct {
 	Group    int

@@ -7,10 +7,11 @@ import (
 	"anabranch.dev/connectors"
 )
 
-// registerRepairs adds the routes that resolve a halt, lost progress or a wrong clock.
+// registerRepairs adds the routes that resolve a halt, lost progress or a wrong clock, and the pause.
 func (a *api) registerRepairs() {
 	addTypedRoute(a, http.MethodPost, "/v1/cluster/repair-progress", "repair-progress", "Begin the progress in Kafka anew where it is lost", a.repairProgress)
 	addTypedRoute(a, http.MethodPost, "/v1/cluster/accept-clock", "accept-clock", "Have log time follow the leaders' wall clocks, forward or back", a.acceptClock)
+	addTypedRoute(a, http.MethodPost, "/v1/cluster/pause", "pause", "Stop deciding and deliver what was decided, or go on", a.pauseCluster)
 	addTypedRoute(a, http.MethodPost, "/v1/cluster/skip", "skip", "Step over the message that halts a group", a.skipMessage)
 }
 

@@ -78,6 +78,7 @@ var routeRules = map[string]rule{
 	"POST /v1/cluster/drain":               operatorsOnly,
 	"POST /v1/cluster/init":                operatorsOnly,
 	"POST /v1/cluster/move":                operatorsOnly,
+	"POST /v1/cluster/pause":               operatorsOnly,
 	"POST /v1/cluster/remove":              operatorsOnly,
 	"POST /v1/cluster/repair-progress":     operatorsOnly,
 	"POST /v1/cluster/skip":                operatorsOnly,

@@ -30,7 +30,7 @@ func (c *Core) ApplyAndAnnounce(index uint64, e *Entry, announce func([]*operato
 	case !c.applyEntry(index, e, announce):
 		c.held = append(c.held, heldEntry{index, e})
 	}
-	out.Halt, out.Time, out.Level = c.halt, c.txn.logTime, c.level.inForce
+	out.Halt, out.Time, out.Level, out.Paused = c.halt, c.txn.logTime, c.level.inForce, c.scheduler.paused
 	return out
 }
 
@@ -72,7 +72,7 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		}
 		// Timers fire before every message, and here only if there was none. An extra pass
 		// would make the state depend on how the log is cut into entries.
-		if t.messageCount == 0 && (t.cfg.Clock == ClockWall || e.Time != 0) {
+		if t.messageCount == 0 && !c.scheduler.paused && (t.cfg.Clock == ClockWall || e.Time != 0) {
 			c.scheduler.fireDueTimers()
 		}
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement of watermarks
@@ -116,11 +116,11 @@ func (c *Core) applyItem(it *Item) {
 	case it.Control != nil:
 		c.applyControl(it.Control)
 	case it.Import != nil:
-		if skip := c.scheduler.nextMessage(); !skip {
+		if skip := c.scheduler.nextCommand(); !skip {
 			c.txn.addReply(newControlReply(it.Import.ID, c.importer.applyImport(it.Import)))
 		}
 	case it.Sweep != nil:
-		if skip := c.scheduler.nextMessage(); !skip {
+		if skip := c.scheduler.nextCommand(); !skip {
 			c.txn.addReply(newControlReply(it.Sweep.ID, c.mover.applySweep(it.Sweep)))
 		}
 	}

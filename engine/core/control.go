@@ -8,11 +8,17 @@ import (
 // applyControl hands an administrative command to the part that it concerns, and replies.
 // A part returns the code of its refusal, or "" on success.
 func (c *Core) applyControl(k *Control) {
-	if skip := c.scheduler.nextMessage(); skip {
+	if skip := c.scheduler.nextCommand(); skip {
 		return
 	}
 	r := newControlReply(k.ID, "")
+	if c.scheduler.paused && (k.Kind == ControlMove || k.Kind == ControlRedrive || k.Kind == ControlRewind) {
+		c.txn.addReply(newControlReply(k.ID, CodePaused))
+		return
+	}
 	switch k.Kind {
+	case ControlPause, ControlResume:
+		r.Code = c.pauseGroup(k.Kind == ControlPause)
 	case ControlOpen:
 		r.Code = c.inputs.openPartition(k)
 	case ControlClose:

@@ -149,7 +149,7 @@ func (c *Core) loadParts() {
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}
 	c.dispatcher = dispatcher
-	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, dispatcher: dispatcher}
+	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, dispatcher: dispatcher, paused: t.groupCell.Get(tabPaused, "") != nil}
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
 		dispatcher: dispatcher, scheduler: c.scheduler}
 	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}

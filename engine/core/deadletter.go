@@ -59,9 +59,19 @@ func (d *deadLetters) readHead(shard state.Shard) deadLetterHead {
 func (d *deadLetters) loadShard(shard state.Shard)   { d.count += d.readHead(shard).Count }
 func (d *deadLetters) unloadShard(shard state.Shard) { d.count -= d.readHead(shard).Count }
 
-// addLetter sets a dead letter's id and time, stores it and reports it. The id includes the
-// incarnation, because a restored cluster may reuse numbers.
+// addLetter sets a dead letter's id and time, stores it and reports it.
 func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter) {
+	l.ID, l.LogTime = "", d.logTime
+	d.storeLetter(shard, l)
+	report := *l
+	report.Payload = state.Nested{}
+	d.outbox.appendRecord(shard, &operators.Record{Topic: DeadLetterTopic, Type: DeadLetterType, Key: l.ID, ID: l.ID, Number: 1,
+		Cause: l.Cause, Bytes: uint64(d.cfg.Codec.Size(d.level, &report)), Payload: state.Nested{Value: &report}})
+}
+
+// storeLetter stores a dead letter, and gives it an id if it has none. The id includes the
+// incarnation, because a restored cluster may reuse numbers.
+func (d *deadLetters) storeLetter(shard state.Shard, l *operators.DeadLetter) {
 	cell, head := d.cellOf(shard), d.readHead(shard)
 	if head.Count >= maxDeadLetters {
 		if d.level >= feature.DeadLetterTriage {
@@ -71,15 +81,12 @@ func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter) {
 		}
 		head = d.readHead(shard)
 	}
-	l.ID = fmt.Sprintf("dl-%04x-%03x%09x", uint16(shard), (max(d.cfg.Incarnation, 1)-1)&0xfff, head.Next)
-	l.LogTime = d.logTime
+	if l.ID == "" {
+		l.ID = fmt.Sprintf("dl-%04x-%03x%09x", uint16(shard), (max(d.cfg.Incarnation, 1)-1)&0xfff, head.Next)
+	}
 	cell.Set(tabDeadLetter, l.ID, l, 0)
 	cell.Set(tabDeadLetterHead, "", &deadLetterHead{head.Next + 1, head.Count + 1}, 0)
 	d.count++
-	report := *l
-	report.Payload = state.Nested{}
-	d.outbox.appendRecord(shard, &operators.Record{Topic: DeadLetterTopic, Type: DeadLetterType, Key: l.ID, ID: l.ID, Number: 1,
-		Cause: l.Cause, Bytes: uint64(d.cfg.Codec.Size(d.level, &report)), Payload: state.Nested{Value: &report}})
 }
 
 func (d *deadLetters) findLetter(shard state.Shard, id string) *operators.DeadLetter {

@@ -46,6 +46,8 @@
 //	inbox         inbox.go       takes in messages from lanes
 //	prefetcher    prefetch.go    names the cells that the store should read ahead
 //
+// [Regrouping] deals a saved cluster's shards to another number of groups. It writes the tables of all parts.
+//
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
 // its effects leave through outbox.go or lane.go.
 package core

@@ -142,6 +142,8 @@ const (
 	ControlRewind  = "rewind"  // set log time back to To
 	ControlTopics  = "topics"  // replace the list of topics
 	ControlClose   = "close"   // stop reading a partition
+	ControlPause   = "pause"   // finish what was begun, and decide nothing more; see pause.go
+	ControlResume  = "resume"  // end a pause
 )
 
 // Control is a command to the core from an administrator or the node.

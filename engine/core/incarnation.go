@@ -3,7 +3,7 @@ package core
 import "anabranch.dev/internal/testing/planted"
 
 // BeginIncarnation turns the state into the first state of a new incarnation of the cluster,
-// as if by an entry at index. It resets the offset in the progress topic and, with
+// as if by an entry at index. It ends a pause, and resets the offset in the progress topic and, with
 // [LanesRestart], everything that refers to another group's log, whose end may be lost.
 //
 // Call it once, after applying every entry that is to be kept; entries held by a halt are
@@ -22,6 +22,7 @@ func (c *Core) BeginIncarnation(index uint64, mode LaneMode) {
 		}
 	}
 	c.outbox.resetProgress()
+	c.scheduler.setPaused(false)
 	c.commitEntry()
 	c.txn.endEntry()
 }

@@ -21,6 +21,7 @@ type Output struct {
 	Trimmed  []Ack // outboxes that an acknowledgement trimmed
 	Moved    []ShardChange
 	Halt     *Halt // set while the group is halted
+	Paused   bool  // set while the group is paused
 	Rewound  bool  // log time was set back
 	Members  bool  // the list of the cluster's nodes has changed
 	Overdue  bool  // timers are left for the next entry, after going live

@@ -7,7 +7,7 @@ import (
 )
 
 // scheduler is the part that runs due work between messages: timers, row expiry and the flush
-// of conflated records. It has no rows.
+// of conflated records. Its only row says that the group is paused.
 //
 // Invariants: one pass runs before every message, in (due, shard, stage, port, key, id) order.
 // A timer set during a pass waits for the next. A timer fires once, even if its call fails.
@@ -18,6 +18,7 @@ type scheduler struct {
 	conflater  *conflater
 	dispatcher *dispatcher
 
+	paused  bool        // see pause.go
 	message Message     // reused by deliverTimer
 	pass    orderedPass // reused by drainStage
 }

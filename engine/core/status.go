@@ -31,6 +31,9 @@ func (c *Core) Topics() Topics { return c.topicList.readTopics() }
 
 // NextTimer returns the log time by which an entry is needed for due work, or an earlier one; 0 for never.
 func (c *Core) NextTimer() state.Time {
+	if c.scheduler.paused {
+		return 0
+	}
 	if c.timers.leftOverdue {
 		return c.txn.logTime
 	}

@@ -18,7 +18,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabPosition, tabCounter, tabIgnored, tabGroup, tabWatermark, tabWatermarkPending, tabWatermarkAnnounced, tabWatermarkReceived,
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
-		tabMembers, tabTopics, tabGoingLive, tabLevel, tabErased, tabErasing,
+		tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken, tabQueued, tabBurst)
 }
 

@@ -35,7 +35,7 @@ var seedFormat = stored.Format{VersionMember: "version", Version: 1, First: 1}
 type SeedConfig struct {
 	Core      core.Config // of the new incarnation
 	OpenStore func(dir string, copy bool) (Store, error)
-	// From holds the files of a state, which are changed and moved away.
+	// From holds the files of a state, or none. They are changed and moved away.
 	From string
 	// Dir is the group's directory in the new incarnation.
 	Dir   string

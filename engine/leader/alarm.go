@@ -2,6 +2,7 @@ package leader
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -15,10 +16,10 @@ const (
 	aheadLimit  = state.Hour        // log time further ahead of the wall clock is critical
 )
 
-// Alarms lists problems of delivery and of the clock that need a person. It changes
+// Alarms lists problems of delivery and of the clock that need a person, and a pause. It changes
 // nothing.
 func (t *Leadership) Alarms(now state.Time) []connectors.Alarm {
-	return append(t.Delivery.listAlarms(now), t.Proposer.clockAlarms(now)...)
+	return slices.Concat(t.Delivery.listAlarms(now), t.Proposer.clockAlarms(now), t.Proposer.pauseAlarms())
 }
 
 func (d *Delivery) listAlarms(now state.Time) (list []connectors.Alarm) {

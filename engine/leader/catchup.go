@@ -24,8 +24,12 @@ type waitingCommand struct {
 
 // QueueCommand queues an API command. If it will certainly not be proposed, refuse is called, now or
 // by a later [Proposer.NextEntry]: with [connectors.ErrOverloaded] if the queue is full, with
-// [connectors.ErrCatchingUp] if it has waited for a backlog in vain.
+// [connectors.ErrCatchingUp] if it has waited for a backlog in vain, with [connectors.ErrUnavailable] in a pause.
 func (p *Proposer) QueueCommand(c *core.Command, now state.Time, refuse func(error)) {
+	if p.paused {
+		refuse(errPaused)
+		return
+	}
 	if p.pace.enabled && (now > p.intake.limit || len(p.waiting) > 0) && p.plan != nil {
 		if in := p.plan.Input(c.Event.Type); in != nil && in.AfterBacklog {
 			p.waiting = append(p.waiting, waitingCommand{c, now, refuse})

@@ -82,6 +82,9 @@ func (p *Proposer) gatherInputStatus(e *core.Entry, now state.Time) {
 	if due {
 		p.heartbeat = now + p.limits.HeartbeatEvery
 	}
+	if p.paused {
+		return
+	}
 	all := p.reportsAllInputs() && p.hasAllInputs && due
 	changes := !p.reportsAllInputs() && !p.replay
 	follows := p.holdsLogTime() && p.pace.isHeld() && p.intake.limit >= p.intake.logTime // a backlog

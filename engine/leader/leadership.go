@@ -66,6 +66,7 @@ type Start struct {
 	Lanes         []core.LaneOut
 	OutboxRecords int
 	OutboxBytes   int64
+	Paused        bool
 	GoingLive     bool // log time is still that of the replay clock, and is meant to leap
 
 	// The driver adds Now, the node's clock. If the previous leadership ended because that
@@ -80,7 +81,7 @@ type Outbox struct {
 
 // ReadStart reads a leadership's start from the core. No entry may be applied meanwhile.
 func ReadStart(c *core.Core) Start {
-	s := Start{LogTime: c.LogTime(), Level: c.Level(), NextTimer: c.NextTimer(), Progress: c.ProgressOffset(), GoingLive: c.IsGoingLive()}
+	s := Start{LogTime: c.LogTime(), Level: c.Level(), NextTimer: c.NextTimer(), Progress: c.ProgressOffset(), GoingLive: c.IsGoingLive(), Paused: c.IsPaused()}
 	s.OutboxRecords, s.OutboxBytes = c.OutboxDepth()
 	s.Pending, s.Lanes = slices.Collect(c.VisitPendingRecords), slices.Collect(c.VisitPendingMessages)
 	for _, p := range c.Placements() {

@@ -104,11 +104,11 @@ func (p *Proposer) stampEntry(e *core.Entry, now state.Time) {
 	e.Time = c.nextStamp(now)
 }
 
-// isRewinding reports whether an entry in flight sets log time back. The next entry must
+// isSettingClock reports whether an entry in flight sets log time back or stops it. The next entry must
 // wait, or it would be stamped with the old time.
-func (p *Proposer) isRewinding() bool {
+func (p *Proposer) isSettingClock() bool {
 	return len(p.inFlight) > 0 && slices.ContainsFunc(p.inFlight[len(p.inFlight)-1].Items, func(it core.Item) bool {
-		return it.Control != nil && it.Control.Kind == core.ControlRewind
+		return it.Control != nil && (it.Control.Kind == core.ControlRewind || it.Control.Kind == core.ControlPause)
 	})
 }
 

@@ -38,6 +38,7 @@ type Proposer struct {
 	pace         pace
 	drain        drainRate
 	deposed      bool
+	paused       bool // see pause.go
 	barrier      bool // an entry is wanted, even an empty one
 
 	entryBytes   int // see [Proposer.resizeEntries]
@@ -66,7 +67,7 @@ func newProposer(cfg Config, limits Limits, in *Intake, sent *Lanes, s Start) *P
 		unapplied: map[*core.Entry][]core.Ack{}, entryBytes: limits.EntryBytes,
 		away: away, codec: cfg.Codec, replay: cfg.Clock == core.ClockReplay, limits: limits, intake: in, keepAlive: cfg.KeepAliveEvery,
 		clock: &in.logClock, level: s.Level, founding: cfg.Level, plan: cfg.Plan,
-		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, outgoing: sent,
+		nextTimer: s.NextTimer, records: s.OutboxRecords, bytes: s.OutboxBytes, outgoing: sent, paused: s.Paused && !planted.Is("leader: a new leader forgets the pause"),
 	}
 	p.pace = pace{intake: in, lanes: sent, enabled: cfg.Reads && !p.replay, several: cfg.Groups > 1, now: s.Now, leaps: s.GoingLive}
 	if cfg.Level > s.Level {
@@ -128,7 +129,7 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	p.updatePace(now)
 	p.sampleBacklog(now)
 	p.releaseCommands(now)
-	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.entryBytes || p.isRewinding() {
+	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.entryBytes || p.isSettingClock() {
 		return nil
 	}
 	if len(p.acks) > 0 && p.ackBy == 0 {
@@ -143,9 +144,11 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	events := countRangeEvents(e)
 	if !p.replay {
 		p.stampEntry(e, now)
-		p.holdLogTime(e, events > 0)
+		if p.holdLogTime(e, events > 0); p.paused {
+			p.stopLogTime(e)
+		}
 	}
-	tick := (p.nextTimer != 0 && p.nextTimer <= e.Time || p.pace.overdue || p.pace.mustLeap()) && len(p.inFlight) == 0
+	tick := (p.nextTimer != 0 && p.nextTimer <= e.Time || p.pace.overdue || p.pace.mustLeap()) && len(p.inFlight) == 0 && !p.paused
 	if len(e.Items) == 0 && !p.barrier && !tick && !p.acksDue(now) && !p.keepAliveDue(e, now) {
 		return nil
 	}
@@ -220,7 +223,7 @@ func (p *Proposer) handleApplied(a Applied) (proof bool) {
 	}
 	p.intake.logTime = max(p.intake.logTime, a.Output.Time)
 	p.pace.noteTimer(a.NextTimer, a.Output.Time)
-	p.pace.overdue = a.Output.Overdue
+	p.pace.overdue, p.paused = a.Output.Overdue, a.Output.Paused
 	p.clock.last = max(p.clock.last, a.Output.Time)
 	p.level = max(p.level, a.Output.Level)
 	p.outgoing.level = p.level

@@ -22,7 +22,7 @@ func (p *Proposer) IsThrottled() bool {
 }
 
 func (p *Proposer) holdsCommands() bool {
-	return p.isOutboxFull() || p.outgoing.waiting > lanesStopAll*p.limits.LaneMessages || int64(p.outgoing.bytes) > p.limits.OutboxBytes
+	return p.paused || p.isOutboxFull() || p.outgoing.waiting > lanesStopAll*p.limits.LaneMessages || int64(p.outgoing.bytes) > p.limits.OutboxBytes
 }
 
 func (p *Proposer) isOutboxFull() bool {

@@ -45,6 +45,8 @@ const (
 	callErasures     = "erasures"
 	callRepair       = "repair_progress"
 	callAcceptClock  = "accept_clock"
+	callPause        = "pause"
+	callResume       = "resume"
 	callHoldLanes    = "hold_lanes"
 	callBeginCopy    = "begin_copy"
 	callReleaseLanes = "release_lanes"
@@ -105,6 +107,8 @@ func (n *Node) newHandlers() map[string]handler {
 		callSkip:         newHandler(withEmptyAnswer(n.repairer.serveSkip)),
 		callRepair:       newHandler(n.repairer.serveRepairProgress),
 		callAcceptClock:  newHandler(n.repairer.serveAcceptClock),
+		callPause:        newHandler(n.repairer.servePause(true)),
+		callResume:       newHandler(n.repairer.servePause(false)),
 		callHoldLanes:    newHandler(n.snapshots.serveHoldLanes),
 		callBeginCopy:    newHandler(n.snapshots.serveBeginCopy),
 		callReleaseLanes: newHandler(n.snapshots.serveReleaseLanes),

@@ -12,11 +12,13 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/state"
 )
 
 // Restore creates a node's data directory from a snapshot, offline: a new identity and, for
 // each group, an initial state (a seed) that differs from the snapshot only in the group's own
-// row. The nodes restored from one snapshot then form a cluster as new nodes do.
+// row, or that has its shards from several groups of the snapshot; see [core.Regrouping]. The nodes
+// restored from one snapshot then form a cluster as new nodes do.
 //
 // The directory is built under a temporary name and renamed. After a failure the temporary
 // directory stays as a marker.
@@ -25,7 +27,7 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	if len(r.Parts) != cfg.Groups {
+	if len(r.Parts) != cfg.Groups && !r.Regroup || len(r.Parts) == 0 {
 		return fmt.Errorf("%d groups in the snapshot, %d in the configuration", len(r.Parts), cfg.Groups)
 	}
 	if entries, err := os.ReadDir(cfg.Dir); err == nil && len(entries) > 0 {
@@ -44,15 +46,12 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	if err := cfg.checkSharding(id.ClusterID); err != nil {
 		return fmt.Errorf("the snapshot does not fit: %w", err)
 	}
-	for g, p := range r.Parts {
-		seed, err := cfg.makeSeed(ctx, partial, g, func(to string) error { return r.Extract(g, to) }, &group.SeedConfig{
-			Core: cfg.coreConfig(g, r.Incarnation, id.sharding()), Lanes: core.LanesContinue, Index: p.Index, Term: p.Term, GoLive: r.GoLive})
-		if err != nil {
-			return errors.Join(err, makeEmptyDir(partial))
-		}
-		if r.GoLive && seed.OutboxRecords > 0 {
-			cfg.Log.Warn("the live cluster will deliver records from before the snapshot; to avoid that, save another when the outbox is empty", "group", g, "records", seed.OutboxRecords)
-		}
+	groups := make([]int, cfg.Groups)
+	for g := range groups {
+		groups[g] = g
+	}
+	if err := (&restorer{r, cfg, id.sharding(), partial}).makeSeeds(ctx, groups); err != nil {
+		return errors.Join(err, makeEmptyDir(partial))
 	}
 	if err := writeIdentity(filepath.Join(partial, identityFile), id); err != nil {
 		return err
@@ -63,6 +62,41 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	return errors.Join(os.Rename(partial, cfg.Dir), raftlog.SyncDir(filepath.Dir(filepath.Clean(cfg.Dir))))
 }
 
+// restorer makes the seeds of a restore.
+type restorer struct {
+	RestoreOptions
+	cfg      Config
+	sharding state.Sharding
+	partial  string // the data directory that is being built
+}
+
+// makeSeeds makes the seeds of some groups, and reads no other group of the snapshot unless it regroups.
+func (r *restorer) makeSeeds(ctx context.Context, groups []int) error {
+	if len(r.Parts) != r.cfg.Groups {
+		return r.regroup(ctx, groups)
+	}
+	for _, g := range groups {
+		seed := &group.SeedConfig{Index: r.Parts[g].Index, Term: r.Parts[g].Term}
+		if err := r.makeSeed(ctx, g, func(to string) error { return r.Extract(g, to) }, seed); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *restorer) makeSeed(ctx context.Context, g int, copyState func(to string) error, s *group.SeedConfig) error {
+	s.Core, s.Lanes, s.GoLive = r.cfg.coreConfig(g, r.Incarnation, r.sharding), core.LanesContinue, r.GoLive
+	seed, err := r.cfg.makeSeed(ctx, r.partial, g, copyState, s)
+	switch {
+	case err != nil || seed.OutboxRecords == 0:
+	case r.GoLive:
+		r.cfg.Log.Warn("the live cluster will deliver records from before the snapshot; to avoid that, save another when the outbox is empty", "group", g, "records", seed.OutboxRecords)
+	case len(r.Parts) != r.cfg.Groups:
+		r.cfg.Log.Warn("the snapshot has undelivered records; those that the old cluster delivered later will come again, with the same ids", "group", g, "records", seed.OutboxRecords)
+	}
+	return err
+}
+
 // RestoreOptions describes the snapshot that [Restore] reads.
 type RestoreOptions struct {
 	Incarnation uint64
@@ -71,6 +105,7 @@ type RestoreOptions struct {
 	MaxLevel    uint64 // a state of a higher feature level is a [core.UnknownLevel]. 0: this build's
 	Parts       []RestorePart
 	GoLive      bool // the snapshot is of the replay clock, and the configuration of the wall clock
+	Regroup     bool // the snapshot may have another number of groups than the configuration
 	// Extract copies the files of a group's state into an empty directory.
 	Extract func(group int, to string) error
 }

@@ -583,6 +583,20 @@ func (x *movedShard) Visit(v state.Visitor) {
 	}
 }
 
+func (x *pauseAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Applied).Uint(x.Records).Uint(x.Messages))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Applied).Uint(&x.Records).Uint(&x.Messages)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("applied", &x.Applied)
+		v.Uint("records", &x.Records)
+		v.Uint("messages", &x.Messages)
+	}
+}
+
 func (x *groupRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Uint(x.Group))

@@ -20,7 +20,7 @@ func newCluster(p *Program) *cobra.Command {
   anabranch cluster status --addr 10.0.0.1:8470,10.0.0.2:8470,10.0.0.3:8470`,
 		newClusterInit(), newClusterStatus(p), newClusterTransfer(), newClusterMove(), newClusterSkip(),
 		newClusterAdd(), newClusterDrain(), newClusterRemove(), newClusterUpgrade(), newClusterRecover(p), newClusterCertificates(),
-		newClusterRepairProgress(), newClusterAcceptClock())
+		newClusterRepairProgress(), newClusterAcceptClock(), newClusterPause())
 }
 
 func newClusterInit() *cobra.Command {

@@ -39,14 +39,21 @@ With --clock wall, a snapshot of the replay clock goes live. The configuration m
 then have the wall clock too, and may name other topics and where they start. The
 cluster's feature level is raised if necessary. See docs/going-live.md.
 
+With --groups, the snapshot's shards are dealt to another number of groups, which must
+be the configuration's cluster.groups. Save the snapshot after 'cluster pause',
+so that nothing is decided twice. One that was saved while a shard or a message was
+between two groups is refused. See docs/regrouping.md.
+
 If a restore is interrupted, run it again; until then the node refuses to start.`,
-		Example: "  anabranch snapshot restore /backup/monday --config anabranch.yaml",
+		Example: `  anabranch snapshot restore /backup/monday --config anabranch.yaml
+  anabranch snapshot restore /backup/last --config anabranch.yaml --groups 4`,
 		Args:    cobra.ExactArgs(1),
 	}
 	var file string
 	var o restoreOptions
 	cmd.Flags().StringVar(&file, "config", "", "configuration file of the node, YAML (required)")
 	cmd.Flags().Uint64Var(&o.incarnation, "incarnation", 0, "number of the new incarnation, if not the next")
+	cmd.Flags().IntVar(&o.groups, "groups", 0, "deal the shards to this many groups, as cluster.groups says")
 	cmd.Flags().StringVar(&o.clock, "clock", "", "wall: take a snapshot of the replay clock to the wall clock")
 	cmd.Flags().BoolVar(&o.requireMAC, "require-authenticated", false, "refuse a backup without a MAC, even of feature level 1")
 	cmd.Flags().BoolVar(&o.allowNoMAC, "allow-unauthenticated", false, "accept a backup without a MAC at any feature level, as older programs save it")
@@ -54,6 +61,9 @@ If a restore is interrupted, run it again; until then the node refuses to start.
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if o.requireMAC && o.allowNoMAC {
 			return ui.Usagef("--require-authenticated and --allow-unauthenticated exclude each other")
+		}
+		if cmd.Flags().Changed("groups") && o.groups < 1 {
+			return ui.Usagef("--groups is %d, not 1 or more", o.groups)
 		}
 		s, err := loadServer(p, file)
 		if err != nil {
@@ -81,6 +91,9 @@ If a restore is interrupted, run it again; until then the node refuses to start.
 			if len(cfg.Cluster.Join) > 1 {
 				next = "do the same on the other nodes, start them, and run 'anabranch cluster init' once"
 			}
+			if made.Groups != len(m.Groups) {
+				w.Printf("\n%d shards of %s dealt to %d\n", m.Shards, ui.Plural(len(m.Groups), "group"), made.Groups)
+			}
 			w.Printf("\n%s: node %s of cluster %s, incarnation %d; %s\n", cfg.Node.Data, cfg.Node.ID, m.Cluster, made.Incarnation, p.insertName(next))
 		})
 	}
@@ -93,11 +106,13 @@ type restoreResult struct {
 	Data        string           `json:"data"`
 	Cluster     string           `json:"cluster"`
 	Incarnation uint64           `json:"incarnation"`
+	Groups      int              `json:"groups"`
 	Snapshot    *backup.Manifest `json:"snapshot"`
 }
 
 type restoreOptions struct {
 	incarnation            uint64
+	groups                 int
 	clock                  string
 	requireMAC, allowNoMAC bool
 }
@@ -107,8 +122,11 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, 
 	if err := o.checkClock(m.Clock, cfg.Cluster.Clock); err != nil {
 		return nil, err
 	}
+	if err := o.checkGroups(len(m.Groups), cfg.Cluster.Groups); err != nil {
+		return nil, err
+	}
 	incarnation, err := m.CheckTarget(backup.Target{Cluster: cfg.Cluster.Name, Topology: s.plan.Name, FeatureLevel: core.Level, Shards: cfg.Cluster.Shards,
-		Groups: cfg.Cluster.Groups, Clock: m.Clock, Lateness: cfg.Kafka.Lateness, Fingerprint: key.Fingerprint(), Incarnation: o.incarnation})
+		Groups: len(m.Groups), Clock: m.Clock, Lateness: cfg.Kafka.Lateness, Fingerprint: key.Fingerprint(), Incarnation: o.incarnation})
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +135,7 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, 
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
 	err = s.editOffline(true, cmd.ErrOrStderr(), func(parts node.Config) error {
-		r := node.RestoreOptions{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin, MaxLevel: maxLevel, GoLive: m.Clock != cfg.Cluster.Clock,
+		r := node.RestoreOptions{Incarnation: incarnation, Snapshot: m.Sum, Origin: m.Origin, MaxLevel: maxLevel, GoLive: m.Clock != cfg.Cluster.Clock, Regroup: o.groups != 0,
 			Extract: func(g int, to string) error { return backup.ExtractGroup(cmd.Context(), dir, m.Groups[g], to) }}
 		for _, g := range m.Groups {
 			r.Parts = append(r.Parts, node.RestorePart{Index: g.Index, Term: g.Term})
@@ -127,7 +145,21 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, 
 	if maxLevel != 0 && errors.Is(err, core.ErrLevelUnknown) {
 		err = fmt.Errorf("%s: its state is of a higher feature level than its manifest says: %w", dir, errMACRemoved)
 	}
-	return &restoreResult{Node: cfg.Node.ID, Data: cfg.Node.Data, Cluster: m.Cluster, Incarnation: incarnation, Snapshot: m}, err
+	if errors.Is(err, core.ErrNotDrained) {
+		err = fmt.Errorf("%w; run 'cluster pause' and save another snapshot, if need be of a cluster that is restored from this one without --groups", err)
+	}
+	return &restoreResult{Node: cfg.Node.ID, Data: cfg.Node.Data, Cluster: m.Cluster, Incarnation: incarnation, Groups: cfg.Cluster.Groups, Snapshot: m}, err
+}
+
+// checkGroups allows another number of groups than the snapshot's only if that is asked for.
+func (o restoreOptions) checkGroups(saved, configured int) error {
+	switch {
+	case o.groups != 0 && o.groups != configured:
+		return ui.Usagef("--groups is %d, but the configuration's cluster.groups is %d", o.groups, configured)
+	case o.groups == 0 && saved != configured:
+		return fmt.Errorf("the snapshot does not fit: cluster.groups is %d in the snapshot, not %d; to regroup, add --groups %[2]d", saved, configured)
+	}
+	return nil
 }
 
 // checkClock allows another clock than the snapshot's only for going live, and only if that is asked for.

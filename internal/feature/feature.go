@@ -112,6 +112,7 @@ const (
 	OrderChanges      = 6 // an order may be picked, readdressed, reopened, and edited by any source that says so
 	OrderKeepsBuyer   = 6 // an order keeps its buyer itself, instead of a case
 	PackedRankers     = 6 // a stored profile may hold its ranker packed
+	Pauses            = 6 // a cluster may be paused, so that a snapshot holds its last decision
 	PeerInputs        = 6 // a node's status tells its peers of the inputs that it reads
 	PendingSales      = 6 // bestsellers collect a few sales before they count them
 	OrderOptions      = 6 // an order may name a store, a delivery service and a reservation, and say that it edits or reopens

@@ -57,6 +57,14 @@ var RecoveryBugs = []string{
 	"core: lanes of groups of different moments go on",
 }
 
+// RegroupBugs show only after a restore into another number of groups.
+var RegroupBugs = []string{
+	"core: a new group gets no broadcast tables",
+	"core: a regrouping forgets undelivered records",
+	"core: a regrouped cell gets no reminder",
+	"leader: a new leader forgets the pause",
+}
+
 // BacklogBugs show only when a cluster that was down is compared with one that ran.
 var BacklogBugs = []string{
 	"leader: a partition is not waited for",
@@ -139,7 +147,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

@@ -1,0 +1,41 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"anabranch.dev/connectors"
+)
+
+type pauseInput struct {
+	Body struct {
+		Undo bool `json:"undo,omitempty" doc:"end the pause"`
+	}
+}
+
+type pauseAnswerBody struct {
+	Groups []pauseProgressBody `json:"groups" doc:"the cluster is at rest once two answers in a row are equal and count nothing"`
+}
+
+type pauseProgressBody struct {
+	Group         int    `json:"group"`
+	Applied       uint64 `json:"applied" doc:"index of the leader's last entry"`
+	OutboxRecords int    `json:"outbox_records" doc:"not known to be in Kafka"`
+	LaneMessages  int    `json:"lane_messages" doc:"not known to be applied by other groups"`
+}
+
+func (a *api) pauseCluster(ctx context.Context, in *pauseInput) (*response[pauseAnswerBody], error) {
+	p, ok := a.cfg.Cluster.(connectors.Pauser)
+	if !ok {
+		return nil, newProblem(http.StatusConflict, codeRefused, "a pause is not offered by this cluster")
+	}
+	groups, err := p.SetPaused(ctx, !in.Body.Undo)
+	if err != nil {
+		return nil, problemOfAdmin("pause", err)
+	}
+	var body pauseAnswerBody
+	for _, g := range groups {
+		body.Groups = append(body.Groups, pauseProgressBody(g))
+	}
+	return respondWithIndex(ctx, a, "pause is done; status", body)
+}

@@ -1,0 +1,196 @@
+package core
+
+import (
+	"strconv"
+
+	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// dealer is the half of [Regrouping] that streams an old group's rows into a new one.
+type dealer struct {
+	core          *Core
+	entryBytes    int
+	hasBroadcasts bool
+}
+
+const (
+	// dealEntryBytes is about how much is written between two commits.
+	dealEntryBytes = 256 << 10
+	// dealRowBytes is what a row counts besides its keys and value.
+	dealRowBytes = 64
+)
+
+// countBytes ends the entry if it is full. Cells must be opened anew afterwards.
+func (d *dealer) countBytes(n int) {
+	if d.entryBytes += n + dealRowBytes; d.entryBytes < dealEntryBytes {
+		return
+	}
+	t := d.core.txn
+	d.core.commitEntry()
+	t.out, d.entryBytes = &Output{}, 0
+	t.beginEntry(t.index + 1)
+}
+
+// takeShards takes some shards of an old group, with their part of the group's blocks.
+func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) error {
+	c, taken := d.core, make([]bool, old.txn.cfg.totalShards())
+	if !d.hasBroadcasts && !planted.Is("core: a new group gets no broadcast tables") {
+		if err := d.copyBroadcasts(rows, old.txn.groupShard); err != nil {
+			return err
+		}
+	}
+	for _, s := range shards {
+		if err := d.copyShard(rows, s); err != nil {
+			return err
+		}
+		taken[s] = true
+		c.outbox.continueShard(s, old.outbox.shards[s].Acked)
+		c.conflater.loadLegacyShard(s)
+	}
+	old.VisitPendingRecords(func(r *operators.Record) bool {
+		if taken[r.Shard] && !planted.Is("core: a regrouping forgets undelivered records") {
+			d.appendRecord(state.Shard(r.Shard), r)
+		}
+		return true
+	})
+	c.conflater.scheduleBacklog()
+	for _, q := range old.conflater.queue {
+		if taken[q.shard] {
+			c.conflater.keepLatest(state.CellID{Shard: state.Shard(q.shard), Stage: state.StageID(q.stage), Key: q.key}, new(*q.record))
+		}
+	}
+	for _, q := range c.timers.queues {
+		if err := d.takeTimers(rows, old.txn.groupShard, q, taken); err != nil {
+			return err
+		}
+	}
+	return d.takeDecisions(rows, old.txn.groupShard, taken)
+}
+
+func (d *dealer) putRow(r state.StoredRow) {
+	d.core.txn.store.Put(r)
+	if r.Table == tabCell.ID && !planted.Is("core: a regrouped cell gets no reminder") {
+		d.core.timers.remindOfImport(r.Cell)
+	}
+	d.countBytes(len(r.Cell.Key) + len(r.Row) + len(r.Value))
+}
+
+func (d *dealer) copyBroadcasts(rows state.Reader, from state.Shard) error {
+	d.hasBroadcasts = true
+	return rows.Stored(from, func(r state.StoredRow) bool {
+		if r.Cell.Key == broadcastKey {
+			r.Cell.Shard = d.core.txn.groupShard
+			d.putRow(r)
+		}
+		return true
+	})
+}
+
+// copyShard leaves out the lanes, which are empty and begin anew, and the outbox, whose records get other positions.
+func (d *dealer) copyShard(rows state.Reader, s state.Shard) error {
+	return rows.Stored(s, func(r state.StoredRow) bool {
+		switch r.Cell.Stage {
+		case stageLane, stageInbox, stagePublished, stageOutbox:
+		default:
+			d.putRow(r)
+		}
+		return true
+	})
+}
+
+// continueShard makes a shard's empty outbox go on after a number.
+func (o *outbox) continueShard(s state.Shard, acked uint64) {
+	if o.shards[s].queueHead = (queueHead{Next: acked + 1, Acked: acked}); o.inBlocks {
+		o.markHeadChanged(s)
+	} else {
+		o.storeShardHead(s)
+	}
+}
+
+// appendRecord adds a copy of an undelivered record to the outbox. All that its consumers see stays the same.
+func (d *dealer) appendRecord(s state.Shard, r *operators.Record) {
+	t := d.core.txn
+	now := t.logTime
+	t.logTime = r.Time // the outbox stamps the record with it
+	d.core.outbox.appendRecord(s, new(*r))
+	t.logTime = now
+	d.countBytes(int(estimateSize(r)))
+}
+
+// takeTimers adds to q the timers of some shards that have not fired, in their order of arrival.
+func (d *dealer) takeTimers(rows state.Reader, from state.Shard, q *timerQueue, taken []bool) error {
+	var bucket uint64
+	var open packedBlock // it is stored before the sealed blocks of its bucket, and is newer
+	take := func(items []byte) {
+		visitQueued(bucket, items, func(t queuedTimer) {
+			if taken[t.shard] && t.due >= open.First {
+				q.addItem(t.due, []byte(t.item))
+				d.countBytes(len(t.item))
+			}
+		})
+	}
+	err := rows.Scan(state.CellID{Shard: from, Stage: stageQueued, Key: q.stage.Name}, tabQueued, "", "", func(row string, v state.Visitable) bool {
+		if next, isOpen := parseNumberKey(row); isOpen {
+			take(open.Items)
+			bucket, open = next, *v.(*packedBlock)
+		} else {
+			take(v.(*packedBlock).Items)
+		}
+		return true
+	})
+	take(open.Items)
+	return err
+}
+
+// takeDecisions gives some shards their ids from an old group's lists, which are bounded.
+func (d *dealer) takeDecisions(rows state.Reader, from state.Shard, taken []bool) error {
+	var keys []string
+	if err := rows.Cells(from, stageDecision, "", func(key string) bool { keys = append(keys, key); return true }); err != nil {
+		return err
+	}
+	for _, key := range keys {
+		hour, err := strconv.ParseInt(key, 16, 64)
+		if err != nil {
+			return err
+		}
+		shares := make([][]byte, len(taken))
+		err = rows.Scan(hourCellID(from, hour), tabDecisionBlock, "", "", func(_ string, v state.Visitable) bool {
+			visitDecisions(v.(*packedBlock).Items, func(it indexedDecision) { shares[it.shard] = append(shares[it.shard], it.item...) })
+			return true
+		})
+		if err != nil {
+			return err
+		}
+		for s, share := range shares {
+			if taken[s] && share != nil {
+				d.core.decisions.appendToHour(state.Shard(s), hour, share)
+				d.countBytes(len(share))
+			}
+		}
+	}
+	return nil
+}
+
+// inheritGroup takes what belongs to an old group and to none of its shards. An id of a dead letter
+// names the group's shard, so it is kept only by the group of the same number.
+func (d *dealer) inheritGroup(g *oldGroup, sameNumber bool) {
+	c, own := d.core, d.core.txn.groupShard
+	for _, old := range g.counters {
+		k := c.outcomes.ensureCounter(old.origin)
+		k.counterRow = counterRow{k.Applied + old.Applied, k.Duplicates + old.Duplicates, k.DeadLetters + old.DeadLetters}
+		k.Ignored += old.Ignored
+		c.outcomes.dirty = append(c.outcomes.dirty, k)
+	}
+	c.outcomes.flushCounters()
+	for _, l := range g.letters {
+		if l = new(*l); !sameNumber {
+			l.ID = ""
+		}
+		c.deadLetters.storeLetter(own, l)
+	}
+	for _, r := range g.ownRecords {
+		d.appendRecord(own, r)
+	}
+}

@@ -1,0 +1,64 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/state"
+)
+
+// regroup makes seeds from a snapshot of another number of groups. It first reads every old group:
+// a new one needs the clocks of all, and none may have been saved with a message under way.
+func (r *restorer) regroup(ctx context.Context, groups []int) error {
+	old := &savedGroups{ctx: ctx, restorer: *r, dir: filepath.Join(r.partial, "old"), copied: -1}
+	if old.cfg.Groups = len(r.Parts); r.GoLive {
+		old.cfg.Clock = ClockReplay
+	}
+	var regrouping core.Regrouping
+	var term uint64
+	for g, p := range r.Parts {
+		if err := old.ReadGroup(g, func(c *core.Core, _ state.Reader) error { return regrouping.AddGroup(c) }); err != nil {
+			return fmt.Errorf("group %d of the snapshot: %w", g, err)
+		}
+		term = max(term, p.Term)
+	}
+	fill := func(c *core.Core, _ uint64) (uint64, uint64, error) {
+		index, err := regrouping.FillGroup(c, old)
+		return index, term, err
+	}
+	for _, g := range groups {
+		if err := r.makeSeed(ctx, g, func(string) error { return nil }, &group.SeedConfig{Replay: fill}); err != nil {
+			return err
+		}
+	}
+	if err := os.RemoveAll(old.dir); err != nil {
+		return fmt.Errorf("data directory %w", err)
+	}
+	return nil
+}
+
+// savedGroups implements [core.OldGroups]. It keeps a copy of one group of the snapshot at a time, so a
+// node needs room for its own groups and the largest old one.
+type savedGroups struct {
+	restorer // with the snapshot's groups and clock
+	ctx      context.Context
+	dir      string
+	copied   int // the group in dir, or -1
+}
+
+func (s *savedGroups) ReadGroup(g int, read func(*core.Core, state.Reader) error) error {
+	if s.copied != g {
+		if err := makeEmptyDir(s.dir); err != nil {
+			return fmt.Errorf("data directory %w", err)
+		}
+		if err := s.Extract(g, s.dir); err != nil {
+			return fmt.Errorf("copy state: %w", err)
+		}
+		s.copied = g
+	}
+	return group.ReadSaved(s.ctx, s.cfg.coreConfig(g, s.Incarnation, s.sharding), s.cfg.storeOpener(g), s.dir, read)
+}
