@@ -22,11 +22,13 @@ type stored struct {
 	name   string // of its files
 	clock  string
 	groups int
+	// regrouped is another number of groups, which its backup is dealt to.
+	regrouped int
 }
 
 var storedDirectories = []*stored{
-	{1, "wall", "wall", 1}, {1, "replay", "replay", 2},
-	{2, "wall", "wall", 1}, {2, "replay", "replay", 2}, {2, "killed", "replay", 2},
+	{1, "wall", "wall", 1, 4}, {1, "replay", "replay", 2, 3},
+	{2, "wall", "wall", 1, 4}, {2, "replay", "replay", 2, 1}, {2, "killed", "replay", 2, 0},
 }
 
 // storedQueries are what was asked of format 1, in the order of the answers.
@@ -44,7 +46,8 @@ func TestStoredFormats(t *testing.T) {
 		t.Run(fmt.Sprintf("format-%d/%s", s.format, s.name), func(t *testing.T) {
 			t.Run("directory", s.opens)
 			if s.name != "killed" {
-				t.Run("backup", s.restores)
+				t.Run("backup", func(t *testing.T) { s.restores(t, s.groups) })
+				t.Run("regrouped", func(t *testing.T) { s.restores(t, s.regrouped) })
 			}
 			if s.name == "replay" { // the log of wall begins behind a snapshot
 				t.Run("log", s.appliesAnew)
@@ -90,7 +93,7 @@ func (s *stored) opens(t *testing.T) {
 }
 
 // restores makes a node of the backup, beside the topics that the old one had.
-func (s *stored) restores(t *testing.T) {
+func (s *stored) restores(t *testing.T, groups int) {
 	topics := filepath.Join(s.unpack(t, ""), "kafka")
 	broker := process.Start(t, "kafka", "--data", topics, "--port", "0").AwaitOutput(`Kafka on ([0-9.:]+)`)
 	key, err := os.ReadFile(s.pathOf(".key"))
@@ -100,17 +103,23 @@ func (s *stored) restores(t *testing.T) {
 	dir := t.TempDir()
 	config, people := filepath.Join(dir, "n1.yaml"), filepath.Join(dir, "people.key")
 	text := fmt.Sprintf("node: {id: n1, data: %q, peer: \"127.0.0.1:%d\", http: \"127.0.0.1:0\"}\ncluster: {name: dev, groups: %d, clock: %s}\n"+
-		"kafka: {brokers: [%q]}\nprivacy: {pseudonym_key_file: %q}\n", filepath.Join(dir, "n1"), process.FreePort(t), s.groups, s.clock, broker, people)
+		"kafka: {brokers: [%q]}\nprivacy: {pseudonym_key_file: %q}\n", filepath.Join(dir, "n1"), process.FreePort(t), groups, s.clock, broker, people)
 	for path, content := range map[string]string{people: string(key), config: text} {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	saved := s.unpack(t, "-backup")
-	if s.format == 1 {
+	switch {
+	case groups != s.groups:
+		wantOutput(t, 1, fmt.Sprint("add --groups ", groups), "snapshot", "restore", saved, "--config", config)
+		wantOutput(t, 2, "the configuration's cluster.groups", "snapshot", "restore", saved, "--config", config, "--groups", "7")
+		mustRun(t, 0, "snapshot", "restore", saved, "--config", config, "--groups", strconv.Itoa(groups))
+		mustRun(t, 0, "verify", filepath.Join(dir, "n1"))
+	case s.format == 1:
 		wantOutput(t, 1, "NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config, "--require-authenticated")
 		wantOutput(t, 0, "WARNING: the backup is NOT AUTHENTICATED", "snapshot", "restore", saved, "--config", config)
-	} else {
+	default:
 		mustRun(t, 0, "snapshot", "restore", saved, "--config", config, "--require-authenticated")
 	}
 	wantPrivate(t, filepath.Join(dir, "n1"))

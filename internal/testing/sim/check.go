@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
+	"anabranch.dev/state/memstate"
 )
 
 // checkInvariants checks a cluster at rest: first the engine's invariants, then the workload's.
@@ -41,7 +42,7 @@ func (w *world) checkInvariants(checkers []Checker) {
 			w.checkModels(g, rows)
 			w.checkValues(g)
 		}
-		w.inspectRows(g)
+		w.inspectStore(g.id, r.store)
 	}
 	w.report.Tables = fmt.Sprintf("%016x", sum.Sum64())
 	w.checkAccounts(f)
@@ -56,23 +57,25 @@ func (w *world) checkInvariants(checkers []Checker) {
 	}
 }
 
-// inspectRows checks the core's own rows, as `anabranch verify` does.
-func (w *world) inspectRows(g *group) {
-	r := g.leader.r
+// inspectStore checks the core's own rows, as `anabranch verify` does.
+func (w *world) inspectStore(group int, store *memstate.Store) {
 	var shards []state.Shard
-	r.store.Digests(func(_ uint64, all []state.ShardDigest) {
+	store.Digests(func(_ uint64, all []state.ShardDigest) {
 		for _, d := range all {
 			shards = append(shards, d.Shard)
 		}
 	})
-	cfg := w.coreConfig(g.id, w.incarnation, feature.Newest)
-	if err := core.Inspect(cfg, r.store.View(), shards, func(place, what string) { w.failf("g%d: %s: %s", g.id, place, what) }); err != nil {
-		w.failf("g%d: inspect: %w", g.id, err)
+	cfg := w.coreConfig(group, w.incarnation, feature.Newest)
+	if err := core.Inspect(cfg, store.View(), shards, func(place, what string) { w.failf("g%d: %s: %s", group, place, what) }); err != nil {
+		w.failf("g%d: inspect: %w", group, err)
 	}
 }
 
 // pendingWork describes something the cluster still has to do, or returns "" if it is at rest.
 func (w *world) pendingWork() string {
+	if w.pausing {
+		return "the cluster does not come to rest in its pause"
+	}
 	if n := len(w.clients.waiting); n > 0 {
 		return fmt.Sprintf("command %s/%s has no answer", w.clients.waiting[0].in.Command.Source, w.clients.waiting[0].in.Command.ID)
 	}
@@ -200,8 +203,10 @@ func (w *world) checkNumbers() {
 		}
 		top := last[k]
 		last[k] = max(top, rec.Number)
-		k.life = o.incarnation
-		if before, goesOn := last[k]; goesOn && rec.Number != before+1 || !goesOn && (rec.Number > top+1 || rec.Number != 1 && o.incarnation == 1) {
+		if k.life = o.incarnation; w.cfg.Regroups { // numbers go on as in one life
+			k.life = 1
+		}
+		if before, goesOn := last[k]; goesOn && rec.Number != before+1 || !goesOn && (rec.Number > top+1 || rec.Number != 1 && k.life == 1) {
 			w.failf("V5: %s %s: number %d follows %d, in life %d of the cluster", rec.Topic, rec.Key, rec.Number, max(before, top), o.incarnation)
 			return
 		}
@@ -243,7 +248,7 @@ func (w *world) checkAccounts(f *Final) {
 		for i := range p.records {
 			there[name] += int64(len(w.decodeRecord(p, i)))
 		}
-		if read[name] != counted[name] && (w.incarnation == 1 || w.cfg.Groups == 1) {
+		if read[name] != counted[name] && (w.incarnation == 1 || w.cfg.Groups == 1 || w.cfg.Regroups) {
 			w.failf("V11: %s: %d events read, %d accounted for", name, read[name], counted[name])
 		}
 		if read[name]+w.lost[name] != there[name] {

@@ -32,6 +32,8 @@ type Config struct {
 	// Lossy repeatedly destroys all nodes but one and recovers from it. It implies Calm and
 	// moves no shards.
 	Lossy bool
+	// Regroups repeatedly restores the cluster into another number of groups, from Groups on.
+	Regroups bool
 	// Outage, if set, takes the whole cluster down once.
 	Outage *Outage
 	// Without lists the [FaultKinds] to disable.
@@ -75,7 +77,7 @@ func (c Config) validate() error {
 			faults = append(faults, fmt.Sprintf("without %q, which is none of %s", kind, strings.Join(FaultKinds(), ", ")))
 		}
 	}
-	if c.Clock == core.ClockReplay && c.Groups > 1 {
+	if c.Clock == core.ClockReplay && (c.Groups > 1 || c.Regroups) {
 		faults = append(faults, "the replay clock runs with one group")
 	}
 	if len(faults) > 0 {

@@ -26,11 +26,12 @@ const (
 	ProgressLosses = "progress"   // the progress topic deleted or shortened
 	Outages        = "outages"    // of the whole cluster, compared with one that runs
 	Recoveries     = "recoveries" // of a cluster that has lost most of its nodes
+	Regroups       = "regroups"   // restores into another number of groups
 )
 
 // FaultKinds lists all kinds of faults.
 func FaultKinds() []string {
-	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries}
+	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups}
 }
 
 func (w *world) isDisabled(kind string) bool { return slices.Contains(w.cfg.Without, kind) }

@@ -22,6 +22,7 @@ type group struct {
 	haltIndex uint64               // index of the entry that halts the group, 0 if none has
 	through   map[[2]uint64]uint64 // how far lanes from other groups are applied
 	moved     bool                 // a shard has left or come, or was about to
+	retired   bool                 // the cluster was regrouped
 	tail      []*proposal          // proposals in flight, in order
 }
 
@@ -61,6 +62,9 @@ func (w *world) coreConfig(group int, life, knows uint64) core.Config {
 // electLeader makes a random live replica the leader of a new term. The old leader does
 // not know yet.
 func (g *group) electLeader() {
+	if g.retired {
+		return
+	}
 	var living []*replica
 	for _, r := range g.replicas {
 		if r.up {

@@ -34,6 +34,9 @@ func (w *world) scheduleMoves() {
 }
 
 func (w *world) moveShard() {
+	if w.cfg.Groups == 1 { // after a regrouping
+		return
+	}
 	s := state.Shard(w.rng.IntN(w.cfg.Shards))
 	from := w.groupOf(s)
 	to := (from + 1 + w.rng.IntN(w.cfg.Groups-1)) % w.cfg.Groups

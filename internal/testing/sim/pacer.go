@@ -13,14 +13,14 @@ const paceTimeout = 10 * state.Millisecond
 // startPacer runs the production [leader.Pacer] beside the leader of the first group, and begins
 // anew with each of its leaderships.
 func (w *world) startPacer() {
-	if w.cfg.Groups > 1 && w.cfg.Clock == core.ClockWall {
+	if (w.cfg.Groups > 1 || w.cfg.Regroups) && w.cfg.Clock == core.ClockWall {
 		w.askGroups(nil, nil)
 	}
 }
 
 // askGroups runs one round and schedules the next.
 func (w *world) askGroups(by *leadership, rounds *leader.Pacer) {
-	if l := w.groups[0].leader; !l.isActive() || l.r.core.Level() < feature.BacklogPacing {
+	if l := w.groups[0].leader; len(w.groups) == 1 || !l.isActive() || l.r.core.Level() < feature.BacklogPacing {
 		w.runAfter(20*state.Millisecond, func() { w.askGroups(nil, nil) })
 		return
 	} else if l != by {

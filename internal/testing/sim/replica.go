@@ -95,7 +95,7 @@ func (r *replica) crash() {
 
 // restart brings a crashed replica up from any snapshot it has, or from none.
 func (r *replica) restart() {
-	if r.up || r.g.w.isDown() {
+	if r.up || r.g.retired || r.g.w.isDown() {
 		return
 	}
 	w := r.g.w

@@ -46,6 +46,7 @@ type world struct {
 	maxSkew        state.Time       // how far ahead clocks can have taken log time
 	incarnation    uint64
 	moving         bool     // shards move
+	pausing        bool     // the cluster is being paused and regrouped
 	halting        bool     // groups may halt; such runs have no gaps
 	builds         []uint64 // the feature levels that replicas may know, oldest first
 	upgrading      bool     // replicas now start only with the newest build
@@ -129,7 +130,7 @@ func newWorld(cfg Config, workload Workload) *world {
 		readers: rand.New(rand.NewPCG(cfg.Seed, 3)),
 		report:  &Report{Seed: cfg.Seed, Groups: cfg.Groups, Clock: cfg.Clock, Counts: map[string]int64{}}}
 	w.tables, w.sharding = core.Tables(w.plan), cfg.ShardingOf(w.plan)
-	w.moving = cfg.Groups > 1 && cfg.Clock == core.ClockWall && w.rng.IntN(4) > 0 && !w.isDisabled(Moves) && !cfg.Lossy
+	w.moving = (cfg.Groups > 1 || cfg.Regroups) && cfg.Clock == core.ClockWall && w.rng.IntN(4) > 0 && !w.isDisabled(Moves) && !cfg.Lossy
 	w.halting = cfg.Clock == core.ClockWall && w.rng.IntN(3) == 0 && !w.isDisabled(Halts) && !cfg.Lossy
 	w.builds = w.pickBuilds()
 	for s := range cfg.Shards {
@@ -159,6 +160,7 @@ func (w *world) scheduleFirstSteps() {
 	w.scheduleMoves()
 	w.scheduleUpgrade()
 	w.scheduleRecoveries()
+	w.scheduleRegroups()
 }
 
 // runAfter schedules fn in virtual time.

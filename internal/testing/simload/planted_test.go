@@ -17,7 +17,7 @@ import (
 // identity and reads. Only with two groups can a policy change while an order waits.
 func TestPlantedBugs(t *testing.T) {
 	const seeds = 200
-	for _, bug := range slices.Concat(planted.RetailBugs, planted.PeopleBugs, planted.RecoveryBugs, planted.BacklogBugs, []string{"group: deposed leader reads without asking"}) {
+	for _, bug := range slices.Concat(planted.RetailBugs, planted.PeopleBugs, planted.RecoveryBugs, planted.RegroupBugs, planted.BacklogBugs, []string{"group: deposed leader reads without asking"}) {
 		t.Run(bug, func(t *testing.T) {
 			planted.Plant(bug)
 			defer planted.Plant("")
@@ -28,6 +28,9 @@ func TestPlantedBugs(t *testing.T) {
 			run := func(seed uint64) (*sim.Report, error) {
 				if slices.Contains(planted.PeopleBugs, bug) {
 					return runPeople(seed, groups)
+				}
+				if slices.Contains(planted.RegroupBugs, bug) {
+					return simload.RunRegrouped(sim.Config{Seed: 8*seed - 3, Groups: groups}, simload.DefaultActions) // a seed whose command replays it
 				}
 				if slices.Contains(planted.BacklogBugs, bug) {
 					return simload.CompareOutage(sim.Config{Seed: 8*seed - 7, Groups: groups}) // a seed whose command replays it

@@ -16,7 +16,7 @@ const DefaultActions = 80
 // lossyPart divides the number of actions for the run with recoveries.
 const lossyPart = 3
 
-// Run simulates one seed: the shop, then under the wall clock the [Race], for every eighth seed [CompareOutage], for every
+// Run simulates one seed: the shop, then under the wall clock the [Race], for every eighth seed [CompareOutage], for another eighth [RunRegrouped], for every
 // sixteenth [RunOrders], and for even seeds a smaller shop with recoveries. A trace shows them in that order.
 func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 	if cfg.ReplayCommand == "" {
@@ -58,6 +58,13 @@ func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 		}
 		report.Add(lived)
 	}
+	if cfg.Seed%8 == 5 && !slices.Contains(cfg.Without, sim.Regroups) {
+		regrouped, err := RunRegrouped(cfg, actions)
+		if err != nil {
+			return regrouped, fmt.Errorf("shop that is regrouped: %w", err)
+		}
+		report.Add(regrouped)
+	}
 	if cfg.Seed%2 == 1 || slices.Contains(cfg.Without, sim.Recoveries) {
 		return report, nil
 	}
@@ -72,6 +79,16 @@ func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 	}
 	report.Add(third)
 	return report, nil
+}
+
+// RunRegrouped simulates the shop in a cluster that is restored into other numbers of groups. All its checks still hold.
+func RunRegrouped(cfg sim.Config, actions int) (*sim.Report, error) {
+	shop, err := New(actions)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Regroups = true
+	return sim.Run(cfg, shop, shop.Check)
 }
 
 // replayCommand reruns a seed from a clone of the sources.
