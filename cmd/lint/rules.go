@@ -92,7 +92,7 @@ var layers = []struct {
 	{"internal/assembly", []string{"..."}},
 	{"internal/cli/api", []string{"internal/cli/ui"}},
 	{"internal/cli/clitest", []string{"internal/testing/heldport"}},
-	{"internal/cli", []string{"state", "state/codec", "topology", "engine/core", "engine/node", "engine/peer", "engine/backup", "engine/verify", "connectors/...", "internal/assembly", "internal/authority", "internal/config", "internal/secretfile", "internal/textfile"}},
+	{"internal/cli", []string{"state", "state/codec", "topology", "engine/core", "engine/node", "engine/peer", "engine/backup", "engine/verify", "connectors/...", "internal/assembly", "internal/authority", "internal/config", "internal/secretfile", "internal/settled", "internal/textfile"}},
 	{"internal/cli/sample", []string{"state", "operators", "operators/event", "internal/stored"}},
 	{"internal/cli/retailcmd", []string{"state", "operators/...", "topology/...", "engine/node", "connectors/...", "internal/cli", "internal/cli/api", "internal/cli/ui", "internal/cli/sample", "internal/cli/importfile", "internal/textfile"}},
 	{"internal/cli/importfile", []string{"state", "operators/event", "connectors/httpapi", "connectors/wire", "internal/textfile"}},

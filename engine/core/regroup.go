@@ -132,7 +132,8 @@ func (r *Regrouping) FillGroup(c *Core, from OldGroups) (index uint64, err error
 	t.beginEntry(index + 1)
 	r.mergeClocks(c)
 	r.mergeWatermarks(c.watermarks)
-	d := &dealer{core: c}
+	d := &dealer{txn: t, outbox: c.outbox, timers: c.timers, conflater: c.conflater, decisions: c.decisions, outcomes: c.outcomes,
+		deadLetters: c.deadLetters, commitEntry: c.commitEntry}
 	for id, g := range r.groups {
 		if id%t.cfg.Groups == t.cfg.Group {
 			d.inheritGroup(g, id == t.cfg.Group)

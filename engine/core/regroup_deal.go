@@ -10,7 +10,15 @@ import (
 
 // dealer is the half of [Regrouping] that streams an old group's rows into a new one.
 type dealer struct {
-	core          *Core
+	*txn
+	outbox      *outbox
+	timers      *timers
+	conflater   *conflater
+	decisions   *decisions
+	outcomes    *outcomes
+	deadLetters *deadLetters
+	commitEntry func()
+
 	entryBytes    int
 	hasBroadcasts bool
 }
@@ -27,15 +35,14 @@ func (d *dealer) countBytes(n int) {
 	if d.entryBytes += n + dealRowBytes; d.entryBytes < dealEntryBytes {
 		return
 	}
-	t := d.core.txn
-	d.core.commitEntry()
-	t.out, d.entryBytes = &Output{}, 0
-	t.beginEntry(t.index + 1)
+	d.commitEntry()
+	d.out, d.entryBytes = &Output{}, 0
+	d.beginEntry(d.index + 1)
 }
 
 // takeShards takes some shards of an old group, with their part of the group's blocks.
 func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) error {
-	c, taken := d.core, make([]bool, old.txn.cfg.totalShards())
+	taken := make([]bool, old.txn.cfg.totalShards())
 	if !d.hasBroadcasts && !planted.Is("core: a new group gets no broadcast tables") {
 		if err := d.copyBroadcasts(rows, old.txn.groupShard); err != nil {
 			return err
@@ -46,8 +53,8 @@ func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) 
 			return err
 		}
 		taken[s] = true
-		c.outbox.continueShard(s, old.outbox.shards[s].Acked)
-		c.conflater.loadLegacyShard(s)
+		d.outbox.continueShard(s, old.outbox.shards[s].Acked)
+		d.conflater.loadLegacyShard(s)
 	}
 	old.VisitPendingRecords(func(r *operators.Record) bool {
 		if taken[r.Shard] && !planted.Is("core: a regrouping forgets undelivered records") {
@@ -55,13 +62,13 @@ func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) 
 		}
 		return true
 	})
-	c.conflater.scheduleBacklog()
+	d.conflater.scheduleBacklog()
 	for _, q := range old.conflater.queue {
 		if taken[q.shard] {
-			c.conflater.keepLatest(state.CellID{Shard: state.Shard(q.shard), Stage: state.StageID(q.stage), Key: q.key}, new(*q.record))
+			d.conflater.keepLatest(state.CellID{Shard: state.Shard(q.shard), Stage: state.StageID(q.stage), Key: q.key}, new(*q.record))
 		}
 	}
-	for _, q := range c.timers.queues {
+	for _, q := range d.timers.queues {
 		if err := d.takeTimers(rows, old.txn.groupShard, q, taken); err != nil {
 			return err
 		}
@@ -70,9 +77,9 @@ func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) 
 }
 
 func (d *dealer) putRow(r state.StoredRow) {
-	d.core.txn.store.Put(r)
+	d.store.Put(r)
 	if r.Table == tabCell.ID && !planted.Is("core: a regrouped cell gets no reminder") {
-		d.core.timers.remindOfImport(r.Cell)
+		d.timers.remindOfImport(r.Cell)
 	}
 	d.countBytes(len(r.Cell.Key) + len(r.Row) + len(r.Value))
 }
@@ -81,7 +88,7 @@ func (d *dealer) copyBroadcasts(rows state.Reader, from state.Shard) error {
 	d.hasBroadcasts = true
 	return rows.Stored(from, func(r state.StoredRow) bool {
 		if r.Cell.Key == broadcastKey {
-			r.Cell.Shard = d.core.txn.groupShard
+			r.Cell.Shard = d.groupShard
 			d.putRow(r)
 		}
 		return true
@@ -111,11 +118,10 @@ func (o *outbox) continueShard(s state.Shard, acked uint64) {
 
 // appendRecord adds a copy of an undelivered record to the outbox. All that its consumers see stays the same.
 func (d *dealer) appendRecord(s state.Shard, r *operators.Record) {
-	t := d.core.txn
-	now := t.logTime
-	t.logTime = r.Time // the outbox stamps the record with it
-	d.core.outbox.appendRecord(s, new(*r))
-	t.logTime = now
+	now := d.logTime
+	d.logTime = r.Time // the outbox stamps the record with it
+	d.outbox.appendRecord(s, new(*r))
+	d.logTime = now
 	d.countBytes(int(estimateSize(r)))
 }
 
@@ -165,7 +171,7 @@ func (d *dealer) takeDecisions(rows state.Reader, from state.Shard, taken []bool
 		}
 		for s, share := range shares {
 			if taken[s] && share != nil {
-				d.core.decisions.appendToHour(state.Shard(s), hour, share)
+				d.decisions.appendToHour(state.Shard(s), hour, share)
 				d.countBytes(len(share))
 			}
 		}
@@ -176,19 +182,19 @@ func (d *dealer) takeDecisions(rows state.Reader, from state.Shard, taken []bool
 // inheritGroup takes what belongs to an old group and to none of its shards. An id of a dead letter
 // names the group's shard, so it is kept only by the group of the same number.
 func (d *dealer) inheritGroup(g *oldGroup, sameNumber bool) {
-	c, own := d.core, d.core.txn.groupShard
+	own := d.groupShard
 	for _, old := range g.counters {
-		k := c.outcomes.ensureCounter(old.origin)
+		k := d.outcomes.ensureCounter(old.origin)
 		k.counterRow = counterRow{k.Applied + old.Applied, k.Duplicates + old.Duplicates, k.DeadLetters + old.DeadLetters}
 		k.Ignored += old.Ignored
-		c.outcomes.dirty = append(c.outcomes.dirty, k)
+		d.outcomes.dirty = append(d.outcomes.dirty, k)
 	}
-	c.outcomes.flushCounters()
+	d.outcomes.flushCounters()
 	for _, l := range g.letters {
 		if l = new(*l); !sameNumber {
 			l.ID = ""
 		}
-		c.deadLetters.storeLetter(own, l)
+		d.deadLetters.storeLetter(own, l)
 	}
 	for _, r := range g.ownRecords {
 		d.appendRecord(own, r)
