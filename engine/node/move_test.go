@@ -20,7 +20,7 @@ func (r *rig) leads(group int) (leader int) {
 	r.t.Helper()
 	eventually(r.t, fmt.Sprint("a leader of group ", group), func() bool {
 		for i, n := range r.nodes {
-			if n != nil && n.replicas.group(group).Leading() {
+			if n != nil && n.replicas.group(group) != nil && n.replicas.group(group).Leading() {
 				leader = i
 				return true
 			}

@@ -39,12 +39,18 @@ const (
 func (rl *relay) watchCluster(ctx context.Context) <-chan connectors.Watched {
 	spread := rl.suppliers.isSpread()
 	watched := rl.watchers.addWatcher(ctx, spread)
-	if spread {
-		rl.changes.notifyAll()
-		bounded, cancel := context.WithTimeout(ctx, leaderTimeout) // the node may not be running
-		defer cancel()
-		for !rl.watchers.hasBegun() && rl.changes.waitBriefly(bounded) {
+	if !spread {
+		for id, g := range rl.replicas.all() {
+			if last, err := g.LastPosition(); err == nil { // else the first record tells
+				rl.watchers.startAt(id, last+1)
+			}
 		}
+		return watched
+	}
+	rl.changes.notifyAll()
+	bounded, cancel := context.WithTimeout(ctx, leaderTimeout) // the node may not be running
+	defer cancel()
+	for !rl.watchers.hasBegun() && rl.changes.waitBriefly(bounded) {
 	}
 	return watched
 }
@@ -175,13 +181,13 @@ func (rl *relay) serveRecords(ctx context.Context, q *recordsRequest) (*recordsA
 	if err != nil {
 		return nil, err
 	}
+	rl.tails.keepRecords() // it may have started since the last call of keepEverywhere
 	id, from := int(q.Group), q.From
 	batch, grown := rl.tails.readRecords(id, from)
 	if from != 0 && batch == nil && sleepOrWake(ctx, recordsWait, grown) {
 		batch, _ = rl.tails.readRecords(id, from)
 	}
 	if batch == nil { // is the group idle, or were its records applied while none was kept?
-		rl.tails.keepRecords()
 		last, err := g.LastPosition()
 		if err != nil {
 			return nil, err

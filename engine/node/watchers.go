@@ -64,11 +64,18 @@ func (s *watchers) hasBegun() bool {
 	return s.begun
 }
 
-// beginRelay takes the next positions of the groups, for those of which no record was passed on yet.
+// startAt sets the next position of a group, unless a record of it was passed on already.
+func (s *watchers) startAt(id int, next uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.next[id] = cmp.Or(s.next[id], next)
+}
+
+// beginRelay takes the next positions of the groups. A watch that began without the relay goes on from its own.
 func (s *watchers) beginRelay(next []uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id := range next {
+	for id := 0; s.relayed && id < len(next); id++ {
 		s.next[id] = cmp.Or(s.next[id], next[id])
 	}
 	s.relayed, s.begun = true, true
