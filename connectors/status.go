@@ -25,7 +25,33 @@ type Status struct {
 	Deciding      bool // ready, or not ready only because of an alarm
 
 	Shards, ReservedShards int // as in state.Sharding
+
+	Zone   string
+	Layout *Layout // nil: every node holds every group
 }
+
+// Layout says on which nodes the groups live, and how far their replicas are in following the nodes.
+type Layout struct {
+	Factor    int        // replicas of each group; 0: one on every node
+	Waiting   string     // why the configured factor is not the one in force
+	Holders   [][]string // by group; empty while every node holds every group
+	Move      *ReplicaMove
+	MovesLeft int // with the one under way
+}
+
+// ReplicaMove is a replica on its way to a node, from one, or both.
+type ReplicaMove struct {
+	Group    int
+	From, To string
+	Stage    string
+	Waiting  string // what holds the move up
+}
+
+// Stages of a [ReplicaMove].
+const (
+	MoveCopying  = "copying"
+	MoveRetiring = "retiring"
+)
 
 // NodeStatus is a member's report about itself.
 type NodeStatus struct {
@@ -43,6 +69,7 @@ type NodeStatus struct {
 	FeatureLevel int
 	Alarms       []Alarm
 	Inputs       []InputStatus // those that it reads, without Topic, Next and counts
+	Zone         string
 }
 
 // GroupStatus is one group, as one of its replicas sees it.
@@ -66,6 +93,8 @@ type GroupStatus struct {
 	ShardsFrozen         int      // shards on their way to another group
 	Level                uint64   // feature level in force
 	CatchUp              *CatchUp // set by the leader while the cluster has a backlog
+	// CopiedBytes of a snapshot of CopyBytes have been sent by this leader to a replica that moves.
+	CopiedBytes, CopyBytes int64
 	// Digests of this replica's whole state, oldest first. All replicas take them at the same
 	// indexes. They are set only in a node's own status.
 	Digests []DigestStatus

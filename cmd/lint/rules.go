@@ -69,14 +69,15 @@ var layers = []struct {
 	{"topology", []string{"state", "operators"}},
 	{"topology/stream", []string{"state", "operators", "topology"}},
 	{"topology/retail/...", []string{"state", "operators/...", "topology/...", "engine/core"}},
-	{"engine/core", []string{"state", "operators", "topology"}},
+	{"engine/layout", []string{"state"}},
+	{"engine/core", []string{"state", "operators", "topology", "engine/layout"}},
 	{"engine/leader", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/raftlog", []string{"state", "internal/metrics", "internal/stored"}},
 	{"engine/group", []string{"state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/peer", "connectors", "internal/metrics", "internal/stored"}},
 	{"engine/peer", nil},
 	{"engine/view", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/index", []string{"state", "operators", "topology", "engine/view", "connectors"}},
-	{"engine/node", []string{"state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/group", "engine/peer", "engine/view", "engine/index", "connectors", "internal/metrics", "internal/stored"}},
+	{"engine/node", []string{"engine/layout", "state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/group", "engine/peer", "engine/view", "engine/index", "connectors", "internal/metrics", "internal/stored"}},
 	{"engine/verify", []string{"state", "state/pebblestate", "topology", "engine/core", "engine/raftlog", "engine/node"}},
 	{"engine/backup", []string{"state", "connectors", "engine/raftlog", "internal/stored"}},
 	{"connectors", []string{"state", "operators"}},
@@ -120,7 +121,7 @@ var layers = []struct {
 
 // deterministic packages never see a clock, goroutine, random source, socket,
 // file, logger or unordered map range.
-var deterministic = []string{"state", "operators/...", "topology", "topology/stream", "engine/core"}
+var deterministic = []string{"state", "operators/...", "topology", "topology/stream", "engine/core", "engine/layout"}
 
 // exempt from the determinism rules: a test harness.
 var exempt = []string{"operators/operatortest"}

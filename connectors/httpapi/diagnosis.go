@@ -47,7 +47,7 @@ func (s *ClusterBody) FindProblems(now time.Time) []Finding {
 	for i := range s.Nodes {
 		list = append(list, s.diagnoseNode(&s.Nodes[i], list)...)
 	}
-	list = slices.Concat(list, s.diagnoseCatchUp(now), s.diagnoseInputs(), s.diagnoseUpgrade())
+	list = slices.Concat(list, s.diagnoseCatchUp(now), s.diagnoseInputs(), s.diagnoseUpgrade(), s.diagnoseLayout())
 	slices.SortStableFunc(list, func(a, b Finding) int {
 		return slices.Index(worstFirst, a.Severity) - slices.Index(worstFirst, b.Severity)
 	})
@@ -162,7 +162,7 @@ func (s *ClusterBody) diagnoseNode(n *NodeBody, listed []Finding) (list []Findin
 		}
 	}
 	for _, g := range n.Groups {
-		if g.Damaged == "" {
+		if g.Damaged == "" || g.Role == "joining" && s.Layout.isMoving(n.Node, g.Group) {
 			continue
 		}
 		explained = true
@@ -233,14 +233,7 @@ func (s *ClusterBody) diagnoseDamage(node string, g *GroupBody) Finding {
 
 // describeMargin says how many more nodes may be lost.
 func (s *ClusterBody) describeMargin() string {
-	sound := 0
-	for i := range s.Nodes {
-		n := &s.Nodes[i]
-		if n.Unreachable == "" && len(n.Groups) > 0 && !slices.ContainsFunc(n.Groups, func(g GroupBody) bool { return g.Damaged != "" }) {
-			sound++
-		}
-	}
-	switch spare := sound - (len(s.Nodes)/2 + 1); {
+	switch spare := s.countSpareNodes(); {
 	case spare < 0:
 		return "fewer nodes are sound than a majority: stop none"
 	case spare == 0:

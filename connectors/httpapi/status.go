@@ -2,8 +2,11 @@ package httpapi
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strconv"
+
+	"anabranch.dev/connectors"
 )
 
 // registerStatus adds the read-only routes for status and health.
@@ -67,7 +70,30 @@ func (a *api) getGroup(ctx context.Context, in *groupInput) (*response[GroupBody
 			return &response[GroupBody]{Index: g.Applied, Body: groupOf(g)}, nil
 		}
 	}
+	if s.Layout != nil && in.Group < len(s.Layout.Holders) {
+		return a.getRemoteGroup(ctx, in.Group)
+	}
 	return nil, newProblem(http.StatusNotFound, codeNotFound, "there is no group "+strconv.Itoa(in.Group))
+}
+
+// getRemoteGroup describes a group that lives on other nodes, by the replica that has got furthest.
+func (a *api) getRemoteGroup(ctx context.Context, id int) (*response[GroupBody], error) {
+	nodes, err := a.cfg.Cluster.Nodes(ctx)
+	if err != nil {
+		return nil, problemOf("status", err)
+	}
+	var best *response[GroupBody]
+	for _, n := range nodes {
+		for _, g := range n.Groups {
+			if g.Group == id && (best == nil || g.Role == "leader" || best.Body.Role != "leader" && g.Applied > best.Index) {
+				best = &response[GroupBody]{Index: g.Applied, Body: groupOf(g)}
+			}
+		}
+	}
+	if best == nil {
+		return nil, problemOf("status", fmt.Errorf("%w: no node that holds group %d answers", connectors.ErrUnavailable, id))
+	}
+	return best, nil
 }
 
 func (a *api) listShards(ctx context.Context, _ *struct{}) (*response[shardsAnswerBody], error) {

@@ -25,6 +25,7 @@ type ClusterBody struct {
 	Ready        bool        `json:"ready"`
 	NotReady     string      `json:"not_ready,omitempty" doc:"why it is not ready"`
 	Groups       []GroupBody `json:"groups" doc:"as this node sees them"`
+	Layout       *LayoutBody `json:"layout,omitempty" doc:"missing while every node holds every group"`
 	Brokers      []string    `json:"brokers,omitempty" doc:"of the Kafka that this node reads"`
 	Inputs       []InputBody `json:"inputs"`
 	Nodes        []NodeBody  `json:"nodes" doc:"every member, as itself says"`
@@ -46,6 +47,7 @@ type NodeBody struct {
 	Node         string      `json:"node"`
 	Peer         string      `json:"peer"`
 	HTTP         string      `json:"http" doc:"where its API can be reached"`
+	Zone         string      `json:"zone,omitempty"`
 	State        string      `json:"state,omitempty" enum:"member,joining,draining,leaving" doc:"where it stands in the cluster; a draining one leads nothing"`
 	Unreachable  string      `json:"unreachable,omitempty" doc:"why it does not answer; then the rest is empty"`
 	Version      string      `json:"version,omitempty"`
@@ -127,6 +129,7 @@ func clusterOf(s connectors.Status, nodes []connectors.NodeStatus, nodesErr erro
 		FeatureLevel: s.FeatureLevel, LevelInForce: s.LevelInForce, Incarnation: s.Incarnation, Fingerprint: s.Fingerprint, Started: s.Started,
 		Shards: s.Shards, Reserved: s.ReservedShards, Ready: s.Ready, NotReady: s.NotReady, Alarms: bodiesOf(s.Alarms, alarmOf), Groups: bodiesOf(s.Groups, groupOf), Nodes: bodiesOf(nodes, nodeOf),
 		Inputs: bodiesOf(s.Inputs, func(in connectors.InputStatus) InputBody { return InputBody(in) })}
+	b.Layout = layoutOf(s.Layout, nodes)
 	if nodesErr != nil {
 		b.NodesUnknown = nodesErr.Error()
 	}
@@ -162,7 +165,7 @@ func bodiesOf[T, B any](list []T, bodyOf func(T) B) []B {
 func alarmOf(a connectors.Alarm) AlarmBody { return AlarmBody(a) }
 
 func nodeOf(n connectors.NodeStatus) NodeBody {
-	return NodeBody{Node: n.Node, Peer: n.Peer, HTTP: n.HTTP, State: n.State, Unreachable: n.Unreachable, Version: n.Version,
+	return NodeBody{Node: n.Node, Zone: n.Zone, Peer: n.Peer, HTTP: n.HTTP, State: n.State, Unreachable: n.Unreachable, Version: n.Version,
 		FeatureLevel: n.FeatureLevel, Ready: n.Ready, NotReady: n.NotReady, ClockAheadUS: n.ClockAhead.Microseconds(), Differs: n.Differs,
 		Groups: bodiesOf(n.Groups, groupOf), Alarms: bodiesOf(n.Alarms, alarmOf)}
 }

@@ -1,6 +1,10 @@
 package core
 
-import "slices"
+import (
+	"slices"
+
+	"anabranch.dev/engine/layout"
+)
 
 // membership is the part that keeps the list of the cluster's nodes.
 //
@@ -20,6 +24,8 @@ type Members struct {
 	Version   uint64   `v:"version"` // counts changes from 1
 	List      []Member `v:"list"`    // sorted by id
 	Gone      []string `v:"gone"`    // ids of removed nodes, oldest first
+	// Layout says which nodes hold each group; nil: all do.
+	Layout *layout.Layout `v:"layout" since:"feature.ReplicaLayout" rare:"true"`
 }
 
 // Member is a node, with its addresses as of the list's last change.
@@ -34,6 +40,7 @@ type Member struct {
 func (m *Members) Clone() *Members {
 	next := *m
 	next.List, next.Gone = slices.Clone(m.List), slices.Clone(m.Gone)
+	next.Layout = m.Layout.Clone()
 	return &next
 }
 

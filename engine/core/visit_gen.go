@@ -638,17 +638,29 @@ func (x *levelRow) Visit(v state.Visitor) {
 func (x *Members) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.ClusterID).Uint(x.Version).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }).Strings(e, x.Gone))
+		if e.Level() >= feature.ReplicaLayout && (x.Layout != nil) {
+			e.End(e.Fields(1).Optional(e, x.Layout != nil, x.Layout))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.ClusterID).Uint(&x.Version)
 		state.VisitStructs(v, "list", &x.List)
 		state.VisitStrings(v, "gone", &x.Gone)
+		if d.Level() >= feature.ReplicaLayout && d.VisitsRare(false) {
+			state.VisitOptional(v, "layout", &x.Layout)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24+len(x.ClusterID)).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] }).AddStrings(x.Gone)
+		if b.Level() >= feature.ReplicaLayout && (x.Layout != nil) {
+			b.Add(5).AddStruct(x.Layout != nil, x.Layout)
+		}
 	} else {
 		v.String("cluster_id", &x.ClusterID)
 		v.Uint("version", &x.Version)
 		state.VisitStructs(v, "list", &x.List)
 		state.VisitStrings(v, "gone", &x.Gone)
+		if v.Level() >= feature.ReplicaLayout && state.VisitsRare(v, x.Layout != nil) {
+			state.VisitOptional(v, "layout", &x.Layout)
+		}
 	}
 }
 

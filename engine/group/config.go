@@ -55,6 +55,8 @@ type Config struct {
 	// TrailingEntries are kept in the log after a snapshot, so that followers that were
 	// briefly away need no snapshot. Default 50,000, capped at twice SnapshotBytes.
 	TrailingEntries uint64
+	// CopyRate returns the bytes a second at which a replica is sent a snapshot, or 0 for no limit. May be nil.
+	CopyRate func(replica string) int64
 	// Drain is how long an orderly stop waits for what is in flight. Default 5 s.
 	Drain time.Duration
 	// Stall is how long a leader's disk may hang before others take over. A sync in memory

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -27,6 +28,7 @@ type transport struct {
 	rpcs          chan raft.RPC // of both kinds of streams
 	installFailed chan struct{} // signalled when a follower could not install a snapshot
 	confirmations confirmations
+	copying       atomic.Pointer[snapshotCopy] // the latest that was slowed down
 	serving       sync.WaitGroup
 
 	mu        sync.Mutex    // guards what follows
@@ -173,7 +175,7 @@ func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *ra
 
 // InstallSnapshot implements raft.Transport.
 func (t *transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	err := t.NetworkTransport.InstallSnapshot(id, to, req, resp, data)
+	err := t.NetworkTransport.InstallSnapshot(id, to, req, resp, t.limitCopy(string(id), req.Size, data))
 	if err != nil {
 		notify(t.installFailed)
 	}

@@ -30,7 +30,7 @@ const (
 
 func (al *alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err error) {
 	var sources []group.SourceStatus
-	for _, s := range al.replicas.slots {
+	for s := range al.replicas.held() {
 		own := quarantineAlarms(s.loadState())
 		if g := s.group(); g != nil {
 			led, read, err := g.Alarms(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"anabranch.dev/connectors"
@@ -38,6 +39,8 @@ func (b *balancer) transferLeadership(ctx context.Context, group int, node strin
 		return fmt.Errorf("%w: node %s is not a member", connectors.ErrNotFound, node)
 	case !b.dir.mayLead(node):
 		return fmt.Errorf("node %s is %s: it may not lead", node, id.findMember(node).State)
+	case !id.Layout.Wants(node, group):
+		return fmt.Errorf("node %s can't lead group %d, which lives on %s", node, group, strings.Join(id.Layout.Groups[group].Holders, ", "))
 	}
 	q := &transferRequest{Group: uint64(group), Node: node}
 	_, err := routeToGroup(ctx, b.router, group, callTransfer, atMostOnce, q, withEmptyAnswer(b.serveTransfer))
@@ -62,7 +65,8 @@ func (b *balancer) serveTransfer(ctx context.Context, q *transferRequest) error 
 // answers.
 func (b *balancer) stepDown(ctx context.Context, id int, g *group.Group) error {
 	members := b.dir.identity().Members
-	if !slices.ContainsFunc(members, func(m member) bool { return !b.dir.mayLead(m.ID) }) {
+	l := b.dir.layout()
+	if !slices.ContainsFunc(members, func(m member) bool { return l.Holds(m.ID, id) && (!b.dir.mayLead(m.ID) || !l.Wants(m.ID, id)) }) {
 		return g.TransferLeadership(ctx, "")
 	}
 	for _, m := range members {

@@ -56,6 +56,13 @@ type Config struct {
 
 	Shards int // slots of the key space, fixed when the cluster is made. Default 256
 	Groups int // Raft groups. Default 1
+	// ReplicationFactor is on how many nodes each group lives. Default 0: on all. A running
+	// cluster changes over once all its members have the same value.
+	ReplicationFactor int
+	// Zone names what may fail together with this node. A group's replicas go to different zones.
+	Zone string
+	// CopyRate bounds the bytes a second at which a moving replica is copied. Default 32 MiB
+	CopyRate int64
 
 	Durability string // disk (default) or memory
 	Clock      string // wall (default) or replay, fixed when the cluster is made
@@ -152,6 +159,7 @@ func (c Config) WithDefaults() Config {
 	setDefault(&c.Peer, "127.0.0.1:8471")
 	setDefault(&c.Shards, 256)
 	setDefault(&c.Groups, 1)
+	setDefault(&c.CopyRate, 32<<20)
 	setDefault(&c.Durability, DurabilityDisk)
 	setDefault(&c.Clock, ClockWall)
 	setDefault(&c.Delivery, ExactlyOnce)
@@ -202,6 +210,15 @@ func (c Config) Validate() error {
 	}
 	if c.Shards < 1 || c.Shards+c.Groups > 1<<16 {
 		fault("shards is %d; want 1 to %d", c.Shards, 1<<16-c.Groups)
+	}
+	if c.ReplicationFactor < 0 {
+		fault("replication factor is %d; want 1 or more, or 0 for all nodes", c.ReplicationFactor)
+	}
+	if c.Zone != "" && !validName(c.Zone) {
+		fault("zone is %q; want 1 to 64 letters, digits, dots, dashes or underscores", c.Zone)
+	}
+	if c.CopyRate < 1 {
+		fault("copy rate is %d bytes a second; want 1 or more", c.CopyRate)
 	}
 	faults = append(faults, c.validateJoin()...)
 	oneOf("durability", c.Durability, DurabilityDisk, DurabilityMemory)

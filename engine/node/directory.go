@@ -11,6 +11,7 @@ import (
 	"sync"
 	"syscall"
 
+	"anabranch.dev/engine/layout"
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/testing/faultdisk"
 )
@@ -191,6 +192,23 @@ func (d *directory) close() error { return d.lock.Close() }
 
 // isAlone reports whether this node is the whole cluster.
 func (d *directory) isAlone() bool { return len(d.identity().Members) == 1 }
+
+// layout returns which nodes hold each group, or nil if all do. It must not be modified.
+func (d *directory) layout() *layout.Layout {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.id.Layout
+}
+
+// wantsReplica reports whether a node belongs in a group. A leaving one does until a layout has replaced it.
+func (d *directory) wantsReplica(node string, group int) bool {
+	id := d.identity()
+	m := id.findMember(node)
+	if m == nil || id.Layout == nil {
+		return m != nil && m.State != memberLeaving
+	}
+	return id.Layout.Wants(node, group)
+}
 
 // isLeaving reports whether this node is being removed, or has been.
 func (d *directory) isLeaving() bool {

@@ -38,6 +38,9 @@ func (er *erasures) listProgress(ctx context.Context, now bool) ([]connectors.Er
 			}
 			if err != nil {
 				for g := range er.cfg.Groups {
+					if !er.dir.layout().Holds(m.ID, g) {
+						continue
+					}
 					byMember[i] = append(byMember[i], connectors.Erasure{Node: m.ID, Group: g, State: connectors.ErasureUnknown, Unreachable: err.Error()})
 				}
 				return
@@ -54,7 +57,7 @@ func (er *erasures) listProgress(ctx context.Context, now bool) ([]connectors.Er
 
 func (er *erasures) serveProgress(_ context.Context, q *erasuresRequest) (*erasuresAnswer, error) {
 	a := &erasuresAnswer{}
-	for _, s := range er.replicas.slots {
+	for s := range er.replicas.held() {
 		r := replicaErasure{Group: int64(s.id), Replica: s.replicaID(), State: connectors.ErasureUnknown}
 		g := s.group()
 		if g == nil {

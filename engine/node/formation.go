@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/layout"
+	"anabranch.dev/internal/feature"
 )
 
 // formation makes this node a member of a cluster, exactly once: it forms a new cluster
@@ -28,6 +30,7 @@ type formation struct {
 	changes    *notifier
 	gate       *gate
 	placements *placements
+	replicas   *replicas
 	transport  *transport
 	prober     *prober
 
@@ -64,6 +67,11 @@ func (fm *formation) formAlone() error {
 		}
 		id.Level = id.foundingLevel(fm.cfg.maxLevel)
 		id.ClusterID, id.Members = fm.cfg.foundClusterID(id, id.Level), []member{{ID: fm.cfg.ID, Peer: cmp.Or(fm.cfg.Advertise, fm.transport.listenAddr()), HTTP: fm.cfg.HTTP}}
+		q := &formRequest{Level: id.Level}
+		if err := fm.addLayout(q, []*hello{{Node: fm.cfg.ID, Knows: fm.cfg.maxLevel, Holding: &holding{Factor: int64(fm.cfg.ReplicationFactor), Unseeded: id.Unseeded}}}); err != nil {
+			return err
+		}
+		id.Level, id.Layout = q.Level, q.Layout
 		id.markFormed(fm.cfg.Groups)
 		return nil
 	})
@@ -84,7 +92,7 @@ func (fm *formation) servePromise(_ context.Context, q *formRequest) error {
 		case id.Stage == stageFormed, id.Stage == stageRemoved, id.Stage == stageForming && id.ClusterID < q.ClusterID:
 			return fmt.Errorf("%w at node %s", errForming, fm.cfg.ID)
 		}
-		id.Stage, id.ClusterID, id.Members, id.Level = stageForming, q.ClusterID, q.Members, q.Level
+		id.Stage, id.ClusterID, id.Members, id.Level, id.Layout = stageForming, q.ClusterID, q.Members, q.Level, q.Layout
 		return nil
 	})
 }
@@ -128,13 +136,17 @@ func (fm *formation) serveFormed(_ context.Context, q *formRequest) error {
 }
 
 // joinClusterOf joins the cluster that another node reports.
-func (fm *formation) joinClusterOf(h *hello) error {
+func (fm *formation) joinClusterOf(ctx context.Context, f discovery) error {
+	h, err := fm.prober.askInFull(ctx, f)
+	if err != nil {
+		return err
+	}
 	last := uint64(0)
 	for _, r := range h.Replicas {
 		last = max(last, r.lastGeneration(fm.cfg.ID))
 	}
 	return fm.joinCluster(&formRequest{ClusterID: h.ClusterID, Members: h.Members, Settings: h.Settings, Changes: h.Changes, Gone: h.Gone,
-		Incarnation: h.Incarnation, Snapshot: h.Snapshot, Level: h.Level, InForce: h.levelInForce()}, last)
+		Incarnation: h.Incarnation, Snapshot: h.Snapshot, Level: h.Level, InForce: h.levelInForce(), Layout: h.layout()}, last)
 }
 
 // joinCluster joins a formed cluster that lists this node. A node that had promised to join is
@@ -160,12 +172,15 @@ func (fm *formation) joinCluster(q *formRequest, last uint64) error {
 				return fmt.Errorf("node %s was restored after its cluster had been formed without it: name an empty directory, and it takes the others' data", fm.cfg.ID)
 			}
 			id.Incarnation = max(q.Incarnation, 1)
-			for range fm.cfg.Groups {
-				id.Replicas = append(id.Replicas, replicaRecord{Generation: max(unusedGeneration(time.Now()), last+1)})
+			for g := range fm.cfg.Groups {
+				id.Replicas = append(id.Replicas, replicaRecord{Generation: max(unusedGeneration(time.Now()), last+1), Vacant: !q.Layout.Holds(id.Node, g)})
 			}
 		}
 		id.ClusterID, id.Members, id.Version, id.Gone, id.Level = q.ClusterID, q.Members, q.Changes, q.Gone, q.Level
-		id.markFormed(fm.cfg.Groups)
+		id.markFormed(fm.cfg.Groups) // by the layout that was promised, if any
+		if id.isNewerLayout(q.Layout) {
+			id.Layout = q.Layout
+		}
 		return nil
 	})
 	if err == nil {
@@ -185,6 +200,9 @@ func (fm *formation) openGate() {
 		id := fm.dir.identity()
 		fm.cfg.Log.Info("cluster is formed", "cluster", id.Cluster, "members", memberIDs(id.Members))
 		fm.placements.dealShards(id.sharding(), fm.cfg.Groups)
+		if id.Layout != nil {
+			fm.replicas.learnLevel(id.Level)
+		}
 		fm.gate.open()
 		fm.changes.notifyAll()
 	})
@@ -221,7 +239,7 @@ func (fm *formation) lookForCluster(ctx context.Context) string {
 		if f.hello.Stage != string(stageFormed) {
 			continue
 		}
-		if err := fm.joinClusterOf(f.hello); err != nil {
+		if err := fm.joinClusterOf(ctx, f); err != nil {
 			return fmt.Sprintf("a cluster is there, but can't be joined: %v", err)
 		}
 	}
@@ -240,4 +258,14 @@ type formRequest struct {
 	Snapshot    string   `v:"snapshot"`
 	Level       uint64   `v:"level"`    // as in hello
 	InForce     uint64   `v:"in_force"` // the highest feature level in force, that a member must know
+
+	Layout *layout.Layout `v:"layout" since:"feature.ReplicaLayout"`
+}
+
+// encodingLevel returns the lowest feature level that carries the whole request.
+func (q *formRequest) encodingLevel() uint64 {
+	if q.Layout != nil {
+		return feature.ReplicaLayout
+	}
+	return core.FirstLevel
 }

@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/layout"
 	"anabranch.dev/engine/peer"
 )
 
 // hello is a node's description of itself, sent both as a probe and as its answer. It is
-// always encoded at the first feature level, so it can't gain fields.
+// encoded at the first feature level unless the other node is known to understand more, so
+// a later field may be missing from any one hello.
 type hello struct {
 	Node      string        `v:"node"`
 	Instance  string        `v:"instance"` // of the process, made when it starts
@@ -31,6 +33,32 @@ type hello struct {
 	Snapshot    string `v:"snapshot"`
 	Knows       uint64 `v:"knows"` // the highest feature level that its build knows
 	Level       uint64 `v:"level"` // feature level that the cluster was formed at, 0 if that is not known
+
+	Holding *holding `v:"holding" since:"feature.ReplicaLayout"`
+}
+
+// holding is what nodes tell each other so that none needs every group.
+type holding struct {
+	Zone     string         `v:"zone"`
+	Factor   int64          `v:"factor"` // of its configuration
+	Layout   *layout.Layout `v:"layout"`
+	Unseeded uint64         `v:"unseeded"` // as in node.json
+	Moved    []shardPlace   `v:"moved"`
+}
+
+// shardPlace is the [core.Placement] of a shard that has left its first group.
+type shardPlace struct {
+	Shard   uint64 `v:"shard"`
+	Group   uint64 `v:"group"`
+	Version uint64 `v:"version"`
+}
+
+// layout returns the layout that the node knows, or nil.
+func (h *hello) layout() *layout.Layout {
+	if h.Holding == nil {
+		return nil
+	}
+	return h.Holding.Layout
 }
 
 func (h *hello) replicaOf(group int) *replicaView {

@@ -8,6 +8,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/layout"
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/stored"
 )
@@ -40,6 +41,10 @@ type identity struct {
 	// Level is the feature level that the cluster was formed at, if it was not the
 	// first.
 	Level uint64 `json:"level,omitempty"`
+	// Layout says which nodes hold each group, as last known; nil: all do. It is never modified.
+	Layout *layout.Layout `json:"layout,omitempty"`
+	// Unseeded has a bit for each group whose state a restore has not given this node.
+	Unseeded uint64 `json:"unseeded,omitempty"`
 
 	unknownFields stored.Object // added by a later build; preserved
 }
@@ -74,10 +79,15 @@ func memberIDs(members []member) (ids []string) {
 // lost.
 type replicaRecord struct {
 	// Generation is part of the replica's id. A replica that replaces a lost one gets a higher
-	// generation, because it does not know the old one's votes and log.
+	// generation, because it does not know the old one's votes and log. It stays when the
+	// replica moves away.
 	Generation uint64 `json:"generation"`
 	// Made is set once its files exist. From then on, missing files are lost files.
 	Made bool `json:"made"`
+	// Vacant is set while the group lives on other nodes. Any files of it are left over.
+	Vacant bool `json:"vacant,omitempty"`
+	// Founders bootstrap the group with this replica, if they are not all who formed the cluster.
+	Founders []string `json:"founders,omitempty"`
 }
 
 // foundingGeneration is the generation of the replicas that bootstrap a group.
@@ -127,15 +137,25 @@ func (id *identity) founderIDs() []string {
 	return memberIDs(id.Members)
 }
 
-// markFormed completes a join. Groups without a replica record get a founding one.
+// markFormed completes a join. Groups without a replica record get a founding one, if the layout puts them here.
 func (id *identity) markFormed(groups int) {
 	if id.Stage == stageFormed {
 		return
 	}
 	id.Stage = stageFormed
-	for len(id.Replicas) < groups {
-		id.Replicas = append(id.Replicas, replicaRecord{Generation: foundingGeneration})
+	for g := len(id.Replicas); g < groups; g++ {
+		r := replicaRecord{Generation: foundingGeneration, Vacant: !id.Layout.Holds(id.Node, g)}
+		if id.Layout != nil && !r.Vacant {
+			r.Founders = id.Layout.Groups[g].Holders
+		}
+		id.Replicas = append(id.Replicas, r)
 	}
+	id.Unseeded = 0
+}
+
+// isNewerLayout reports whether l would replace the layout that this node knows.
+func (id *identity) isNewerLayout(l *layout.Layout) bool {
+	return l != nil && len(l.Groups) == id.Groups && (id.Layout == nil || l.Version > id.Layout.Version)
 }
 
 // foundingLevel returns the feature level to form a cluster at, with 0 for the first. Restored
@@ -152,7 +172,7 @@ func (id *identity) foundingLevel(knows uint64) uint64 {
 
 // memberList returns the members in the form that the first group stores.
 func (id *identity) memberList() *core.Members {
-	m := &core.Members{ClusterID: id.ClusterID, Version: id.Version, Gone: slices.Clone(id.Gone)}
+	m := &core.Members{ClusterID: id.ClusterID, Version: id.Version, Gone: slices.Clone(id.Gone), Layout: id.Layout.Clone()}
 	for _, one := range id.Members {
 		m.List = append(m.List, core.Member{ID: one.ID, Peer: one.Peer, HTTP: one.HTTP, State: one.State})
 	}

@@ -45,7 +45,7 @@ func (fm *formation) tryInit(ctx context.Context) error {
 	all := fm.prober.discoverNodes(ctx)
 	for _, f := range all {
 		if f.hello != nil && f.hello.Stage == string(stageFormed) {
-			return fm.joinClusterOf(f.hello)
+			return fm.joinClusterOf(ctx, f)
 		}
 	}
 	id := fm.dir.identity() // once: another init may form this node at any moment
@@ -56,6 +56,9 @@ func (fm *formation) tryInit(ctx context.Context) error {
 		return err
 	}
 	q := fm.proposeCluster(&id, all)
+	if err := fm.proposeLayout(ctx, q, all); err != nil {
+		return fmt.Errorf("cluster can't be formed: %w", err)
+	}
 	if err := fm.callFounders(ctx, callForm, q, fm.servePromise); err != nil {
 		return fmt.Errorf("cluster init: %w: %w", connectors.ErrUnavailable, err)
 	}
@@ -168,7 +171,7 @@ func (fm *formation) callFounders(ctx context.Context, method string, q *formReq
 				errs[i] = serve(ctx, q)
 				return
 			}
-			if _, err := callAddress[empty](ctx, fm.transport, m.Peer, method, q); err != nil {
+			if _, err := callAddressAt[empty](ctx, fm.transport, m.Peer, q.encodingLevel(), method, q); err != nil {
 				errs[i] = fmt.Errorf("node %s at %s: %w", m.ID, m.Peer, err)
 			}
 		})

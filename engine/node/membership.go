@@ -55,18 +55,15 @@ func (ms *membership) refreshList(ctx context.Context) error {
 	return ms.peers.adoptMembers(&a.Members)
 }
 
-// mayHoldReplicas reports whether a node is a member and not leaving. For an unknown node it
-// refreshes the list first.
-func (ms *membership) mayHoldReplicas(ctx context.Context, node string) (bool, error) {
-	id := ms.dir.identity()
-	if id.findMember(node) == nil {
+// confirmWanted reports whether a node belongs in a group, before its replica is added or removed.
+// For an unknown node, and under a layout, an outdated list could undo a move, so it is refreshed first.
+func (ms *membership) confirmWanted(ctx context.Context, node string, group int) (bool, error) {
+	if id := ms.dir.identity(); id.findMember(node) == nil || id.Layout != nil {
 		if err := ms.refreshList(ctx); err != nil {
-			return false, fmt.Errorf("whether node %s is a member: %w", node, err)
+			return false, fmt.Errorf("whether node %s belongs in group %d: %w", node, group, err)
 		}
-		id = ms.dir.identity()
 	}
-	m := id.findMember(node)
-	return m != nil && m.State != memberLeaving, nil
+	return ms.dir.wantsReplica(node, group), nil
 }
 
 // serveChange changes the list on the first group's leader and returns the result.
@@ -125,26 +122,29 @@ func (ms *membership) proposeList(ctx context.Context, next *core.Members) (take
 	return taken, err
 }
 
-// isHealthyVoter reports whether a member answers and votes in every group.
+// isHealthyVoter reports whether a member answers and votes in every group that it has fully received.
 func (ms *membership) isHealthyVoter(node string) bool {
-	if node == ms.cfg.ID {
-		for id := range ms.replicas.slots {
-			if g := ms.replicas.group(id); g == nil || g.Err() != nil || !g.IsVoter() {
-				return false
-			}
-		}
-		return true
-	}
-	v := ms.peers.viewOf(node)
-	if !v.isFresh() || v.hello.Stage != string(stageFormed) {
+	if v := ms.peers.viewOf(node); node != ms.cfg.ID && (!v.isFresh() || v.hello.Stage != string(stageFormed)) {
 		return false
 	}
-	for id := range ms.replicas.slots {
-		if r := v.hello.replicaOf(id); r == nil || !r.Healthy || !r.Votes {
+	l := ms.dir.layout()
+	for id := range ms.cfg.Groups {
+		if l.Wants(node, id) && !l.IsArriving(node, id) && !ms.votesIn(node, id) {
 			return false
 		}
 	}
 	return true
+}
+
+// votesIn reports whether a member answers and has a healthy voting replica of a group.
+func (ms *membership) votesIn(node string, id int) bool {
+	if node == ms.cfg.ID {
+		g := ms.replicas.group(id)
+		return g != nil && g.Err() == nil && g.IsVoter()
+	}
+	v := ms.peers.viewOf(node)
+	r := v.replicaOf(id)
+	return v.isFresh() && r != nil && r.Healthy && r.Votes
 }
 
 func memberIndex(m *core.Members, node string) int {

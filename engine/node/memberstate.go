@@ -168,6 +168,9 @@ func (ms *membership) removeMember(list *core.Members, m *core.Member, force boo
 	case m.State == memberFull && !force:
 		return fmt.Errorf("node %s does not answer: if it never comes back, remove it with --force", m.ID)
 	}
+	if list.Layout != nil {
+		return ms.removeHolder(list, m)
+	}
 	remain, healthy := 0, 0
 	var others []string
 	for _, o := range list.List {
@@ -185,6 +188,24 @@ func (ms *membership) removeMember(list *core.Members, m *core.Member, force boo
 	if need := remain/2 + 1; healthy < need {
 		return fmt.Errorf("node %s can't be removed: of the %d that would remain %d answer and vote in every group, %d have to%s",
 			m.ID, remain, healthy, need, joinWithPrefix("; not so ", others))
+	}
+	m.State = memberLeaving
+	return nil
+}
+
+// removeHolder marks a member of a cluster with a layout as leaving, if its groups can move their
+// replicas elsewhere. Several may leave at once, since the replicas move one at a time.
+func (ms *membership) removeHolder(list *core.Members, m *core.Member) error {
+	if !slices.ContainsFunc(list.List, func(o core.Member) bool { return o.ID != m.ID && o.State != memberLeaving && ms.isHealthyVoter(o.ID) }) {
+		return fmt.Errorf("node %s can't be removed: no other member could take its replicas", m.ID)
+	}
+	for id := range list.Layout.Groups {
+		voters := list.Layout.ListVoters(id)
+		silent := slices.DeleteFunc(slices.Clone(voters), func(node string) bool { return ms.votesIn(node, id) })
+		if slices.Contains(voters, m.ID) && 2*len(silent) >= len(voters) {
+			return fmt.Errorf("node %s can't be removed: group %d needs most of %s to move a replica, and has no vote from %s",
+				m.ID, id, strings.Join(voters, ", "), strings.Join(silent, ", "))
+		}
 	}
 	m.State = memberLeaving
 	return nil

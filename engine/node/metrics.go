@@ -27,7 +27,7 @@ func (rp *reporter) emitMetrics(emit metrics.Emit) {
 	}
 	rp.emitPeerMetrics(emit)
 	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
-	for _, slot := range rp.replicas.slots {
+	for slot := range rp.replicas.held() {
 		rp.emitSlotMetrics(slot, emit)
 		if g := slot.group(); g != nil {
 			if s, err := g.Status(ctx); err == nil { // else missing in this scrape
@@ -71,6 +71,10 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 func (rp *reporter) emitPeerMetrics(emit metrics.Emit) {
 	id := rp.dir.identity()
 	emit("anabranch_node_members", "Nodes of the cluster.", metrics.Gauge, float64(len(id.Members)))
+	if l := id.Layout; l != nil {
+		emit("anabranch_node_replica_moves", "Replicas that are still to move to other nodes, the one under way included.", metrics.Gauge,
+			float64(l.CountMoves(rp.steward.listNodes(id.memberList()))))
+	}
 	reached := 0.0
 	for _, m := range id.Members {
 		reached += boolToFloat(m.ID == rp.cfg.ID || rp.peers.viewOf(m.ID).isFresh())

@@ -56,6 +56,7 @@ type Node struct {
 	formation  *formation
 	balancer   *balancer
 	membership *membership
+	steward    *steward
 	reconciler *reconciler
 	upgrader   *upgrader
 
@@ -120,10 +121,11 @@ func newNode(config Config, dir *directory) *Node {
 	n.tails = &tails{groups: make([]tail, cfg.Groups)}
 	n.watchers = &watchers{tails: n.tails, next: make([]uint64, cfg.Groups)}
 	n.replicas = newReplicas(cfg, dir)
-	n.peers = &peers{cfg: cfg, dir: dir, changes: n.changes, views: map[string]*peerView{}}
+	n.peers = &peers{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas,
+		views: map[string]*peerView{}, announced: map[string]*peerView{}}
 
 	n.transport = &transport{cfg: cfg, dir: dir, replicas: n.replicas}
-	n.router = &router{cfg: cfg, changes: n.changes, gate: n.gate, placements: n.placements, replicas: n.replicas,
+	n.router = &router{cfg: cfg, dir: dir, changes: n.changes, gate: n.gate, placements: n.placements, replicas: n.replicas,
 		peers: n.peers, transport: n.transport}
 	n.lanes = &lanes{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas,
 		transport: n.transport, router: n.router}
@@ -150,18 +152,19 @@ func newNode(config Config, dir *directory) *Node {
 		kafka: n.kafka, topics: n.topics, summaries: n.summaries, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},
 		assigned: make([]uint64, cfg.Groups), firstRead: make([]uint64, cfg.Groups), opened: make([]uint64, cfg.Groups)}
 
-	n.readiness = &readiness{changes: n.changes, gate: n.gate, replicas: n.replicas, peers: n.peers,
+	n.readiness = &readiness{dir: dir, changes: n.changes, gate: n.gate, replicas: n.replicas, peers: n.peers,
 		router: n.router, inputs: n.inputs}
 	n.absences = &absences{log: cfg.Log, now: time.Now, members: map[string]*presence{}}
-	n.prober = &prober{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
+	n.prober = &prober{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, inputs: n.inputs, readiness: n.readiness, absences: n.absences, instance: rand.Text()}
-	n.formation = &formation{cfg: cfg, dir: dir, changes: n.changes, gate: n.gate, placements: n.placements, transport: n.transport,
+	n.formation = &formation{cfg: cfg, dir: dir, replicas: n.replicas, changes: n.changes, gate: n.gate, placements: n.placements, transport: n.transport,
 		prober: n.prober}
 	n.balancer = &balancer{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
 		router: n.router, readiness: n.readiness}
 	n.membership = &membership{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
 		router: n.router, prober: n.prober}
-	n.reconciler = &reconciler{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
+	n.steward = &steward{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, router: n.router, membership: n.membership}
+	n.reconciler = &reconciler{cfg: cfg, steward: n.steward, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, balancer: n.balancer, membership: n.membership}
 	n.upgrader = &upgrader{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers, router: n.router,
 		prober: n.prober, membership: n.membership}
@@ -188,7 +191,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.erasures = &erasures{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, transport: n.transport}
 	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
 	n.activity = &activity{cfg: cfg, suppliers: n.suppliers, summaries: n.summaries, readiness: n.readiness}
-	n.reporter = &reporter{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
+	n.reporter = &reporter{cfg: cfg, steward: n.steward, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, router: n.router, inputs: n.inputs, readiness: n.readiness, prober: n.prober,
 		alarms: n.alarms, index: n.index, started: time.Now()}
 
@@ -206,10 +209,10 @@ func (n *Node) openPortAndReplicas() error {
 	return n.openReplicas()
 }
 
-// openReplicas opens the replica of each group. The node must be a member.
+// openReplicas opens the replicas that live here. The node must be a member.
 func (n *Node) openReplicas() error {
 	n.replicasOpen = true
-	for _, s := range n.replicas.slots {
+	for s := range n.replicas.held() {
 		if err := n.supervisor.openReplica(s); err != nil {
 			return err
 		}

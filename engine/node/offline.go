@@ -29,6 +29,8 @@ type Offline struct {
 	Groups   int
 	Clock    core.Clock
 	Replicas []OfflineReplica // in the order of groups
+	// Elsewhere are the groups that live on other nodes.
+	Elsewhere []int
 	// Fingerprint is that of the pseudonym key.
 	Fingerprint string
 	Incarnation uint64
@@ -135,9 +137,15 @@ func (o *Offline) setIdentity(id *identity) {
 	o.Fingerprint, o.Incarnation, o.Reserved = id.Fingerprint, id.Incarnation, id.sharding().Reserved
 	replicas := id.Replicas
 	if id.Stage != stageFormed && id.Snapshot != "" { // it will be a founder
-		replicas = slices.Repeat([]replicaRecord{{Generation: foundingGeneration}}, id.Groups)
+		for g := range id.Groups {
+			replicas = append(replicas, replicaRecord{Generation: foundingGeneration, Vacant: id.Unseeded&(1<<g) != 0})
+		}
 	}
 	for g, r := range replicas {
+		if r.Vacant {
+			o.Elsewhere = append(o.Elsewhere, g)
+			continue
+		}
 		o.Replicas = append(o.Replicas, OfflineReplica{Group: g, ID: replicaID(id.Node, r.Generation), Made: r.Made,
 			Dir: (&directory{path: o.Path}).groupDir(g)})
 	}
@@ -186,8 +194,8 @@ func (o *Offline) inspectEntry(name string, fault func(place string, err error))
 		fault(name, errors.New("it does not belong here"))
 	default:
 		g, _ := strconv.Atoi(strings.TrimPrefix(name, groupPrefix)) // isGroupDir has parsed it
-		if slices.ContainsFunc(o.Replicas, func(r OfflineReplica) bool { return r.Group == g }) {
-			return
+		if slices.ContainsFunc(o.Replicas, func(r OfflineReplica) bool { return r.Group == g }) || slices.Contains(o.Elsewhere, g) {
+			return // the node deletes what is left of a replica that has moved away
 		}
 		if o.Known {
 			fault(name, fmt.Errorf("the node has no replica of group %d", g))

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/index"
 	"anabranch.dev/engine/leader"
+	"anabranch.dev/engine/peer"
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/state"
 )
@@ -57,7 +58,11 @@ func (o *opener) groupConfig(s *slot) group.Config {
 	identity := o.dir.identity()
 	var founders []string // set only if this replica is one of them
 	if r := identity.Replicas[id]; r.Generation == foundingGeneration && (!r.Made || len(identity.Members) == 1) {
-		for _, node := range identity.founderIDs() {
+		nodes := r.Founders
+		if nodes == nil {
+			nodes = identity.founderIDs()
+		}
+		for _, node := range nodes {
 			founders = append(founders, replicaID(node, foundingGeneration))
 		}
 	}
@@ -77,14 +82,23 @@ func (o *opener) groupConfig(s *slot) group.Config {
 		},
 		Encoder: cfg.Encoder, Gap: leader.GapPolicy(cfg.OnGap), First: cfg.isReadFirst,
 		Reads: cfg.hasInputs(), Limits: leader.Limits{OutboxBytes: cfg.MaxOutboxBytes}, MaxRequests: cfg.MaxRequests,
-		SnapshotBytes: cfg.SnapshotBytes,
-		Port:          o.transport.port, Records: o.watchers.newPublisher(id), Placed: o.placements.mergeNewer, Changed: o.changes.notifyAll,
+		SnapshotBytes: cfg.SnapshotBytes, CopyRate: func(replica string) int64 { return o.limitCopy(id, replica) },
+		Port: o.transport.port, Records: o.watchers.newPublisher(id), Placed: o.placements.mergeNewer, Changed: o.changes.notifyAll,
 		Excused: o.absences.isExcused,
 		Remains: s.checkErasedRemains, Wall: cfg.wallClock, MayServe: func(ctx context.Context) error { return o.balancer.checkClockBeforeLeading(ctx, id) },
 		Fetch:    func(leadership uint64, actions []leader.Action) { o.poller.enqueueActions(id, leadership, actions) },
 		SendLane: o.lanes.sendMessages, SendLaneAck: o.lanes.sendAck,
 		Stalled: o.reportStall, Log: cfg.Log, Metrics: cfg.Metrics.Group(id), Disk: cfg.Disk,
 	}
+}
+
+// limitCopy returns the bytes a second at which a replica gets a snapshot, or 0 for no limit. Only a
+// move is slowed down: any other replica that needs a snapshot is missing from its group meanwhile.
+func (o *opener) limitCopy(id int, replica string) int64 {
+	if o.dir.layout().IsArriving(peer.NodeOf(replica), id) {
+		return o.cfg.CopyRate
+	}
+	return 0
 }
 
 func (o *opener) reportStall(err error) {

@@ -16,12 +16,17 @@ import (
 // A stored view is immutable, and is trusted only while it is fresh. The member list is only
 // ever replaced by a higher version.
 type peers struct {
-	cfg     *Config
-	dir     *directory
-	changes *notifier
+	cfg        *Config
+	dir        *directory
+	changes    *notifier
+	placements *placements
+	replicas   *replicas
 
-	mu    sync.Mutex           // guards views; nothing is called while it is held
+	mu    sync.Mutex           // guards what follows; nothing is called while it is held
 	views map[string]*peerView // by node
+	// announced has, by node, a hello that the node has sent since it was last probed. It names
+	// a new leader at once to a node that has no replica to learn it from.
+	announced map[string]*peerView
 }
 
 const (
@@ -88,7 +93,17 @@ func (p *peers) recordAnswer(node string, next *peerView) (before peerView) {
 		}
 	}
 	p.views[node] = next
+	if a := p.announced[node]; a != nil && a.receivedAt.Before(next.sentAt) {
+		delete(p.announced, node)
+	}
 	return before
+}
+
+// recordAnnouncement stores a hello that another node has sent.
+func (p *peers) recordAnnouncement(h *hello) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.announced[h.Node] = &peerView{hello: h, receivedAt: time.Now()}
 }
 
 // recordFailure records a failed probe and reports whether it is the first in a row.
@@ -102,6 +117,7 @@ func (p *peers) recordFailure(node string, err error) bool {
 	changed := next.fault == ""
 	next.fault = err.Error()
 	p.views[node] = next
+	delete(p.announced, node)
 	return changed
 }
 
@@ -111,6 +127,9 @@ func (p *peers) reportedLeader(group int) string {
 	defer p.mu.Unlock()
 	leader, index := "", uint64(0)
 	for node, v := range p.views {
+		if a := p.announced[node]; a.isFresh() {
+			v = a
+		}
 		if !v.isFresh() {
 			continue
 		}
@@ -167,7 +186,7 @@ func (p *peers) canTakeOver(node string, id int) bool {
 		return false
 	}
 	r := v.hello.replicaOf(id)
-	return r != nil && r.Healthy && r.Votes && p.dir.mayLead(node)
+	return r != nil && r.Healthy && r.Votes && p.dir.mayLead(node) && p.dir.wantsReplica(node, id)
 }
 
 // hasReadFirstTopics reports whether the remote leader of a group has read the first topics;
@@ -181,11 +200,11 @@ func (p *peers) hasReadFirstTopics(id int) bool {
 	return r != nil && r.Serves && r.FirstRead
 }
 
-// adoptMembers stores a member list if it is newer than this node's. An error means that the
-// data directory can't be written.
+// adoptMembers stores a member list, and its layout, if they are newer than this node's. An error
+// means that the data directory can't be written.
 func (p *peers) adoptMembers(m *core.Members) error {
 	newer := func(id *identity) bool {
-		return id.Stage == stageFormed && m.ClusterID == id.ClusterID && m.Version > id.Version
+		return id.Stage == stageFormed && m.ClusterID == id.ClusterID && (m.Version > id.Version || id.isNewerLayout(m.Layout))
 	}
 	if id := p.dir.identity(); !newer(&id) {
 		return nil
@@ -194,7 +213,12 @@ func (p *peers) adoptMembers(m *core.Members) error {
 		if !newer(id) {
 			return errUnchanged
 		}
-		id.setMembers(m)
+		if m.Version > id.Version {
+			id.setMembers(m)
+		}
+		if id.isNewerLayout(m.Layout) {
+			id.Layout = m.Layout.Clone()
+		}
 		return nil
 	})
 	if errors.Is(err, errUnchanged) {
@@ -205,6 +229,9 @@ func (p *peers) adoptMembers(m *core.Members) error {
 	}
 	id := p.dir.identity()
 	p.retainViews(id.Members)
+	if id.Layout != nil {
+		p.replicas.learnLevel(id.Level)
+	}
 	p.cfg.Log.Info("members changed", "version", m.Version, "members", id.describeMembers())
 	p.changes.notifyAll()
 	return nil
@@ -216,11 +243,16 @@ func (p *peers) retainViews(members []member) {
 	maps.DeleteFunc(p.views, func(node string, _ *peerView) bool { return !slices.Contains(memberIDs(members), node) })
 }
 
+// adoptMembersOf takes over whatever is newer in the hello of another member.
 func (p *peers) adoptMembersOf(h *hello) error {
 	if h.Stage != string(stageFormed) {
 		return nil
 	}
-	theirs := identity{ClusterID: h.ClusterID, Version: h.Changes, Members: h.Members, Gone: h.Gone}
+	theirs := identity{ClusterID: h.ClusterID, Version: h.Changes, Members: h.Members, Gone: h.Gone, Layout: h.layout()}
+	if theirs.Layout != nil {
+		p.replicas.learnLevel(h.levelInForce())
+		p.placements.mergeMoved(h.Holding.Moved, p.cfg.Groups)
+	}
 	return p.adoptMembers(theirs.memberList())
 }
 

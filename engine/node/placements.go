@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// placements maps shards to groups, as far as this node's replicas know. For each shard the
-// highest version wins. The map may lag: a group refuses requests for a shard it doesn't serve.
+// placements maps shards to groups, as far as this node's replicas and peers know. For each shard
+// the highest version wins. The map may lag: a group refuses requests for a shard it doesn't serve.
 // Readers take no lock.
 type placements struct {
 	dealt  atomic.Pointer[state.Sharding]
@@ -59,4 +59,25 @@ func (p *placements) groupOf(s state.Shard) int {
 		return int(s) - len(all)
 	}
 	return all[s].Group
+}
+
+// listMoved returns the shards that have ever moved, for the other nodes.
+func (p *placements) listMoved() (moved []shardPlace) {
+	for _, at := range *p.shards.Load() {
+		if at.Version > 0 {
+			moved = append(moved, shardPlace{uint64(at.Shard), uint64(at.Group), at.Version})
+		}
+	}
+	return moved
+}
+
+// mergeMoved merges the placements that another node reports.
+func (p *placements) mergeMoved(moved []shardPlace, groups int) {
+	var list []core.Placement
+	for _, m := range moved {
+		if m.Group < uint64(groups) {
+			list = append(list, core.Placement{Shard: state.Shard(m.Shard), Group: int(m.Group), Version: m.Version})
+		}
+	}
+	p.mergeNewer(list)
 }

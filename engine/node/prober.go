@@ -17,15 +17,16 @@ import (
 // counts only if it comes from the expected node, and not from another cluster. The prober also
 // finds out who is at the join addresses, and which of them is this node's.
 type prober struct {
-	cfg       *Config
-	dir       *directory
-	changes   *notifier
-	replicas  *replicas
-	peers     *peers
-	absences  *absences
-	transport *transport
-	inputs    *inputs
-	readiness *readiness
+	cfg        *Config
+	dir        *directory
+	changes    *notifier
+	placements *placements
+	replicas   *replicas
+	peers      *peers
+	absences   *absences
+	transport  *transport
+	inputs     *inputs
+	readiness  *readiness
 
 	instance   string                 // random; tells this process from another with the same node id
 	ownAddress atomic.Pointer[string] // the join address that leads to this process
@@ -139,6 +140,10 @@ func (pr *prober) serveHello(from string, q *hello) *hello {
 		if err := errors.Join(pr.peers.updateAddresses(q), pr.peers.adoptMembersOf(q)); err != nil {
 			pr.cfg.Log.Warn("address of a node, or list of members, not kept", "node", from, "err", err)
 		}
+		if q.layout() != nil {
+			pr.peers.recordAnnouncement(q)
+			pr.changes.notifyAll()
+		}
 	}
 	return pr.buildHello()
 }
@@ -152,8 +157,12 @@ func (pr *prober) buildHello() *hello {
 	}
 	h.Incarnation, h.Snapshot = id.lineage().incarnation, id.lineage().snapshot
 	h.Knows, h.Level = pr.cfg.maxLevel, id.Level
+	h.Holding = &holding{Zone: pr.cfg.Zone, Factor: int64(pr.cfg.ReplicationFactor), Layout: id.Layout, Unseeded: id.Unseeded}
+	if id.Layout != nil {
+		h.Holding.Moved = pr.placements.listMoved()
+	}
 	if id.Stage == stageFormed {
-		for _, s := range pr.replicas.slots {
+		for s := range pr.replicas.held() {
 			h.Replicas = append(h.Replicas, pr.describeReplica(s))
 		}
 	}

@@ -18,6 +18,7 @@ const (
 	callFormed       = "formed"
 	callAdmit        = "admit"
 	callRemove       = "remove"
+	callReplicaSet   = "replica_set"
 	callDigests      = "digests"
 	callStatus       = "status"
 	callShards       = "shards"
@@ -73,6 +74,7 @@ func (n *Node) newHandlers() map[string]handler {
 		callMembers:      newHandler(n.membership.serveChange),
 		callAdmit:        newHandler(n.supervisor.serveAdmit),
 		callRemove:       newHandler(withEmptyAnswer(n.supervisor.serveRemove)),
+		callReplicaSet:   newHandler(n.steward.serveReplicaSet),
 		callDigests:      newHandler(n.digests.serveDigests),
 		callStatus:       newHandler(n.reporter.serveStatus),
 		callShards:       newHandler(n.reporter.serveShards),

@@ -8,6 +8,7 @@ import (
 
 // readiness works out whether this node can decide and, if not, why. It only reads other parts.
 type readiness struct {
+	dir      *directory
 	changes  *notifier
 	gate     *gate
 	replicas *replicas
@@ -34,11 +35,24 @@ func (rd *readiness) whyNotReady() string {
 		return rd.gate.whyClosed()
 	}
 	for _, s := range rd.replicas.slots {
-		if why := rd.whyReplicaNotReady(s); why != "" {
+		if why := rd.whyGroupNotReady(s); why != "" {
 			return why
 		}
 	}
 	return rd.inputs.whyNotReady()
+}
+
+// whyGroupNotReady asks only for a leader if the group lives elsewhere, or its replica is moving
+// here or away: the node passes its requests on meanwhile.
+func (rd *readiness) whyGroupNotReady(s *slot) string {
+	l, node := rd.dir.layout(), rd.router.cfg.ID
+	switch {
+	case l.Wants(node, s.id) && !l.IsArriving(node, s.id):
+		return rd.whyReplicaNotReady(s)
+	case rd.router.leaderOf(s.id) == "":
+		return fmt.Sprintf("group %d has no leader", s.id)
+	}
+	return ""
 }
 
 func (rd *readiness) whyReplicaNotReady(s *slot) string {

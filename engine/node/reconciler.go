@@ -24,6 +24,7 @@ type reconciler struct {
 	transport  *transport
 	balancer   *balancer
 	membership *membership
+	steward    *steward
 
 	lastWarning string
 }
@@ -74,12 +75,12 @@ func (rc *reconciler) reconcileOnce(ctx context.Context) {
 		if !g.Leading() {
 			continue
 		}
-		if !mayLead && rc.hasSuccessor(id) {
-			rc.cfg.Log.Info("handing over, as the node is drained", "group", id)
+		if (!mayLead || !rc.dir.wantsReplica(rc.cfg.ID, id)) && rc.hasSuccessor(id) {
+			rc.cfg.Log.Info("handing over, as the node is drained or its replica moves away", "group", id)
 			rc.warnOnce("leadership not handed over", rc.balancer.stepDown(ctx, id, g))
 			continue
 		}
-		rc.pruneReplicas(ctx, g)
+		rc.pruneReplicas(ctx, id, g)
 	}
 	if g := rc.replicas.group(0); g == nil || !g.Leading() {
 		return
@@ -94,6 +95,7 @@ func (rc *reconciler) reconcileOnce(ctx context.Context) {
 			rc.warnOnce("member not taken out", rc.completeChange(ctx, actionGone, m.ID))
 		}
 	}
+	rc.warnOnce("replicas not moved", rc.steward.takeStep(ctx))
 }
 
 // warnOnce logs err unless it is nil or repeats the last one.
@@ -111,26 +113,26 @@ func (rc *reconciler) completeChange(ctx context.Context, action, node string) e
 }
 
 // hasSuccessor reports whether another member can take over a group. If none can, a drained
-// node goes on leading it.
+// node goes on leading it, unless its replica must go.
 func (rc *reconciler) hasSuccessor(id int) bool {
 	for _, m := range rc.dir.identity().Members {
 		if m.ID != rc.cfg.ID && rc.peers.canTakeOver(m.ID, id) {
 			return true
 		}
 	}
-	return false
+	return !rc.dir.layout().Wants(rc.cfg.ID, id)
 }
 
-// pruneReplicas removes from g the replicas of leaving nodes, and any that a leader with an
+// pruneReplicas removes from g the replicas that are unwanted, also any that a leader with an
 // outdated list has admitted.
-func (rc *reconciler) pruneReplicas(ctx context.Context, g *group.Group) {
+func (rc *reconciler) pruneReplicas(ctx context.Context, id int, g *group.Group) {
 	members, _ := g.Members()
 	for _, r := range members {
 		node := peer.NodeOf(r.Replica)
-		if node == rc.cfg.ID {
+		if node == rc.cfg.ID || rc.dir.wantsReplica(node, id) {
 			continue
 		}
-		belongs, err := rc.membership.mayHoldReplicas(ctx, node)
+		belongs, err := rc.membership.confirmWanted(ctx, node, id)
 		if err == nil && !belongs {
 			err = g.RemoveReplica(ctx, r.Replica)
 		}
@@ -145,8 +147,8 @@ func (rc *reconciler) inviteMember(ctx context.Context, m member) {
 	}
 	id := rc.dir.identity()
 	q := &formRequest{ClusterID: id.ClusterID, Members: id.Members, Settings: settingsOf(rc.cfg), Changes: id.Version, Gone: id.Gone,
-		Incarnation: id.lineage().incarnation, Snapshot: id.lineage().snapshot, Level: id.Level, InForce: rc.replicas.highestLevel()}
-	if _, err := callAddress[empty](ctx, rc.transport, m.Peer, callFormed, q); err != nil {
+		Incarnation: id.lineage().incarnation, Snapshot: id.lineage().snapshot, Level: id.Level, InForce: rc.replicas.highestLevel(), Layout: id.Layout}
+	if _, err := callAddressAt[empty](ctx, rc.transport, m.Peer, q.encodingLevel(), callFormed, q); err != nil {
 		rc.warnOnce("node that is to join does not take it", fmt.Errorf("%w: node %s: %w", connectors.ErrUnavailable, m.ID, err))
 	}
 }
@@ -154,6 +156,9 @@ func (rc *reconciler) inviteMember(ctx context.Context, m member) {
 // hasLeftAllGroups reports whether every group's leader says that the node has no replica in
 // it.
 func (rc *reconciler) hasLeftAllGroups(node string) bool {
+	if l := rc.dir.layout(); l != nil {
+		return l.CountReplicas(node) == 0 // it was a holder until each leader had said so
+	}
 	for id := range rc.replicas.slots {
 		var replicas []string
 		if g := rc.replicas.group(id); g != nil && g.Leading() {

@@ -51,6 +51,9 @@ func Recover(ctx context.Context, cfg Config, r RecoverOptions) (out *Recovered,
 		return nil, fmt.Errorf("data directory %w", err)
 	}
 	for _, replica := range o.Replicas {
+		if next.Replicas[replica.Group].Vacant {
+			continue // it was still being copied here, or had been replaced
+		}
 		g, err := cfg.recoverGroup(ctx, partial, &replica, id)
 		if err != nil {
 			return nil, errors.Join(err, os.RemoveAll(partial))
@@ -126,8 +129,26 @@ func (id *identity) checkSurvivors(nodes []string) error {
 		return fmt.Errorf("node %s, whose directory this is, is not among the survivors", id.Node)
 	case len(slices.Compact(slices.Sorted(slices.Values(nodes)))) != len(nodes):
 		return errors.New("a survivor is named twice")
+	case id.Layout != nil:
+		return id.checkSurvivingHolders(nodes)
 	case len(nodes) > len(id.Members)/2 && len(id.Members) > 1:
 		return fmt.Errorf("%s are a majority of %s: start them, and nothing is lost", strings.Join(nodes, ", "), list)
+	}
+	return nil
+}
+
+// checkSurvivingHolders makes sure that some group has lost its majority, and none all its replicas.
+func (id *identity) checkSurvivingHolders(nodes []string) error {
+	left, needed := id.Layout.KeepOnly(nodes), len(id.Members) == 1
+	for g := range left.Groups {
+		voters := id.Layout.ListVoters(g)
+		if len(left.Groups[g].Holders) == 0 {
+			return fmt.Errorf("group %d lives on %s, and none of them has survived: restore a backup", g, strings.Join(voters, ", "))
+		}
+		needed = needed || len(left.Groups[g].Holders) <= len(voters)/2
+	}
+	if !needed {
+		return fmt.Errorf("%s have a majority of every group: start them, and nothing is lost", strings.Join(nodes, ", "))
 	}
 	return nil
 }
@@ -138,13 +159,17 @@ func (id *identity) nextIncarnation(r RecoverOptions) identity {
 	next.Snapshot = ""
 	next.Members = slices.DeleteFunc(next.Members, func(m member) bool { return !slices.Contains(r.Survivors, m.ID) })
 	next.Version, next.Gone, next.Founders = 0, nil, nil // the list of members begins anew
-	next.ClusterID = recoveredClusterID(id.ClusterID, next.Incarnation, memberIDs(next.Members))
+	agreed := memberIDs(next.Members)
+	if id.Layout != nil {
+		next.Layout = id.Layout.KeepOnly(r.Survivors)
+		agreed = append(agreed, fmt.Sprint(next.Layout.Groups)) // survivors that know different layouts refuse each other
+	}
+	next.ClusterID = recoveredClusterID(id.ClusterID, next.Incarnation, agreed)
 	for i := range next.Members {
 		next.Members[i].State = "" // cancel joins, drains and removals
 	}
-	for g := range next.Replicas {
-		next.Replicas[g] = replicaRecord{Generation: foundingGeneration}
-	}
+	next.Stage, next.Replicas = stageForming, nil
+	next.markFormed(id.Groups)
 	return next
 }
 
@@ -157,13 +182,19 @@ func listDisputedShards(groups []RecoveredGroup) (list []string) {
 	for at := range groups[0].placements {
 		shard := groups[0].placements[at].Shard
 		var owners []core.Placement
+		elsewhere := false // a group that this node does not have may own it
 		for i := range groups {
 			if p := groups[i].placements[at]; p.Group == groups[i].Group {
 				owners = append(owners, p)
+			} else if !slices.ContainsFunc(groups, func(g RecoveredGroup) bool { return g.Group == p.Group }) {
+				elsewhere = true
 			}
 		}
 		switch len(owners) {
 		case 0:
+			if elsewhere {
+				continue
+			}
 			list = append(list, fmt.Sprintf("shard %d: no group has it, since the one that it moved to has lost that it arrived. "+
 				"What it held is lost, and its keys get no answer: try another survivor, or restore a backup", shard))
 		case 1:
@@ -226,76 +257,4 @@ func (c *Config) recoverGroup(ctx context.Context, partial string, r *OfflineRep
 		return out, nil
 	}
 	return nil, fmt.Errorf("group %d: nothing of it can be used; restore a backup: %w", r.Group, errors.Join(faults...))
-}
-
-// logTail replays the part of a log that follows a state.
-type logTail struct {
-	cfg      *Config
-	replica  *OfflineReplica
-	snapshot raftlog.InspectedSnapshot // the newest
-	from     uint64                    // the snapshot's index if the state is a snapshot's, else 0
-
-	applied, last, term, left uint64
-	ended                     bool // the rest can't be used
-	faults                    []string
-}
-
-// replayEntries applies entries up to the first that is unreadable or halts the group.
-func (l *logTail) replayEntries(c *core.Core, applied uint64) (index, term uint64, err error) {
-	if l.from == 0 && applied < l.snapshot.Index {
-		return 0, 0, errStateTooOld
-	}
-	held := max(applied, l.from) // the last entry that the state includes
-	l.applied, l.last = applied, held
-	found := raftlog.Inspection{
-		Dir: filepath.Join(l.replica.Dir, "log"), Group: uint64(l.replica.Group), Snapshot: l.snapshot.Index,
-		Record: l.noteRecord,
-		Entry:  func(index uint64, data []byte) error { return l.applyEntry(c, index, data) },
-		Fault: func(place string, err error) {
-			l.faults = append(l.faults, fmt.Sprintf("%s: %v", place, err))
-			// Damage to entries that the state includes is harmless. A gap after them is
-			// noticed at the next record.
-			l.ended = l.ended || l.last > held && strings.HasPrefix(place, "log record")
-		},
-	}.Run()
-	if found.First > held+1 || found.First == 0 && applied == 0 {
-		return 0, 0, fmt.Errorf("the log begins at %d, the state is at %d", found.First, applied)
-	}
-	if l.term == 0 {
-		l.term = l.snapshot.Term
-	}
-	l.left = max(found.Last, l.last) - l.last
-	return l.last, l.term, nil
-}
-
-// noteRecord is called for each readable record.
-func (l *logTail) noteRecord(index, term uint64) {
-	switch {
-	case l.ended:
-	case index <= l.last:
-		l.term = term // in case the record at l.last is unreadable
-	case index == l.last+1:
-		l.last, l.term = index, term
-	case index > l.last:
-		l.ended = true // something before it is missing
-	}
-}
-
-// applyEntry applies the entry of the record noted last.
-func (l *logTail) applyEntry(c *core.Core, index uint64, data []byte) error {
-	if l.ended || index <= l.applied {
-		return nil
-	}
-	var e core.Entry
-	if err := l.cfg.Codec.Decode(data, &e); err != nil {
-		l.ended = true
-		l.last = index - 1
-		return err
-	}
-	if c.Apply(index, &e); c.Halted() != nil {
-		l.ended = true
-		l.last = index - 1
-		l.faults = append(l.faults, fmt.Sprintf("entry %d halts the group: %s", index, c.Halted().Code))
-	}
-	return nil
 }

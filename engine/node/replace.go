@@ -8,14 +8,14 @@ import (
 )
 
 // replaceReplica replaces a damaged replica as soon as the other members can do without it. It
-// returns nil once the slot has a new one, or when ctx ends.
+// returns nil once the slot has a new one, the group has moved away, or ctx ends.
 //
 // The old replica leaves the group before its files are touched. That takes a majority, so of
 // two damaged replicas that ask at once at most one loses its files. The files are quarantined
 // before the new generation is recorded; after a crash in between they count as lost, which
 // leads here again.
 func (sv *supervisor) replaceReplica(ctx context.Context, s *slot) error {
-	for ctx.Err() == nil {
+	for ctx.Err() == nil && sv.isHolder(s) {
 		why, err := sv.tryReplace(ctx, s)
 		if err != nil || why == "" {
 			return err
@@ -71,18 +71,18 @@ func (sv *supervisor) tryReplace(ctx context.Context, s *slot) (why string, err 
 // entries.
 func (sv *supervisor) checkReplaceable(s *slot) (leader, why string) {
 	id := sv.dir.identity()
-	if sv.dir.isLeaving() {
-		return "", "this node is being removed from the cluster"
+	if !sv.dir.wantsReplica(sv.cfg.ID, s.id) {
+		return "", sv.explainUnwanted()
 	}
 	members, healthy := 1, 0
 	var others []string
 	for _, m := range id.Members {
-		if m.ID == sv.cfg.ID {
+		if m.ID == sv.cfg.ID || !id.Layout.Holds(m.ID, s.id) {
 			continue
 		}
 		v := sv.peers.viewOf(m.ID)
 		r := v.replicaOf(s.id)
-		if v.isFresh() && (m.State == memberJoining || m.State == memberLeaving) && (r == nil || !r.Votes) {
+		if v.isFresh() && (m.State == memberJoining || m.State == memberLeaving || id.Layout.IsArriving(m.ID, s.id)) && (r == nil || !r.Votes) {
 			continue // it does not count towards the majority
 		}
 		members++
@@ -104,6 +104,7 @@ func (sv *supervisor) checkReplaceable(s *slot) (leader, why string) {
 	switch leader = sv.peers.reportedLeader(s.id); {
 	case s.loadState().disputed:
 		return "", "nobody can tell which replica is right: the files stay as they are, and " + recoverAdvice
+	case id.Layout.IsArriving(sv.cfg.ID, s.id) && leader != "": // the group has all its earlier replicas
 	case members < 3:
 		return "", fmt.Sprintf("%s, but of two members one alone can't let a new replica in: the files stay as they are, and "+recoverAdvice, strings.Join(others, ", "))
 	case healthy < need:

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"iter"
 	"strings"
+	"sync/atomic"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
 
@@ -17,6 +19,9 @@ import (
 type replicas struct {
 	cfg   *Config
 	slots []*slot // by group
+	// knownLevel is a feature level known to be in force in a cluster with a layout, where this
+	// node may have no replica to tell it; else 0.
+	knownLevel atomic.Uint64
 }
 
 func newReplicas(cfg *Config, dir *directory) *replicas {
@@ -24,11 +29,25 @@ func newReplicas(cfg *Config, dir *directory) *replicas {
 	for id := range cfg.Groups {
 		rs.slots = append(rs.slots, &slot{id: id, dir: dir})
 	}
+	if id := dir.identity(); id.Stage == stageFormed && id.Layout != nil {
+		rs.learnLevel(id.Level)
+	}
 	return rs
 }
 
 // group returns this node's replica of a group, or nil if there is none now.
 func (rs *replicas) group(id int) *group.Group { return rs.slots[id].group() }
+
+// held yields the slots of the groups that live on this node, whether their replicas run or not.
+func (rs *replicas) held() iter.Seq[*slot] {
+	return func(yield func(*slot) bool) {
+		for _, s := range rs.slots {
+			if !s.loadRecord().Vacant && !yield(s) {
+				return
+			}
+		}
+	}
+}
 
 // all yields the open replicas with the numbers of their groups.
 func (rs *replicas) all() iter.Seq2[int, *group.Group] {
@@ -89,9 +108,17 @@ func (rs *replicas) withLeader(id int, fn func(g *group.Group) error) error {
 	return err
 }
 
-// highestLevel returns the highest feature level that a replica here has applied.
+// learnLevel records that the cluster has a layout, and that a feature level is in force.
+func (rs *replicas) learnLevel(level uint64) {
+	level = min(max(level, feature.ReplicaLayout), rs.cfg.maxLevel)
+	for known := rs.knownLevel.Load(); known < level && !rs.knownLevel.CompareAndSwap(known, level); {
+		known = rs.knownLevel.Load()
+	}
+}
+
+// highestLevel returns the highest feature level that this node knows to be in force.
 func (rs *replicas) highestLevel() uint64 {
-	level := uint64(core.FirstLevel)
+	level := max(core.FirstLevel, rs.knownLevel.Load())
 	for _, g := range rs.all() {
 		level = max(level, g.Level())
 	}
@@ -106,7 +133,7 @@ func (rs *replicas) lowestLevel() uint64 {
 			level = l
 		}
 	}
-	return max(level, core.FirstLevel)
+	return max(level, core.FirstLevel, rs.knownLevel.Load())
 }
 
 // memberReplicas returns the replica ids in a group's Raft configuration, and its index.

@@ -29,6 +29,7 @@ type reporter struct {
 	inputs    *inputs
 	readiness *readiness
 	prober    *prober
+	steward   *steward
 	alarms    *alarms
 	index     *index.Index
 
@@ -68,7 +69,7 @@ func (rp *reporter) describeNode(ctx context.Context) (connectors.Status, error)
 		return s, nil
 	}
 	var groups []group.Status
-	for _, slot := range rp.replicas.slots {
+	for slot := range rp.replicas.held() {
 		one, err := rp.describeSlot(ctx, slot)
 		if err != nil {
 			return s, err
@@ -76,6 +77,7 @@ func (rp *reporter) describeNode(ctx context.Context) (connectors.Status, error)
 		s.Groups = append(s.Groups, one.GroupStatus)
 		groups = append(groups, one)
 	}
+	s.Zone, s.Layout = cfg.Zone, rp.steward.describeLayout()
 	s.Inputs = rp.inputs.describeInputs(groups)
 	return s, nil
 }
@@ -95,6 +97,7 @@ func (rp *reporter) describeSlot(ctx context.Context, s *slot) (group.Status, er
 	}
 	one, err := g.Status(ctx)
 	one.Replica = s.replicaID()
+	one.CopiedBytes, one.CopyBytes = g.CopyProgress()
 	for _, d := range g.Digests() {
 		one.Digests = append(one.Digests, connectors.DigestStatus{Index: d.Index, Digest: d.Sum.String()})
 	}
@@ -162,7 +165,7 @@ func (rp *reporter) serveStatus(ctx context.Context, _ *empty) (*statusAnswer, e
 	if err != nil {
 		return nil, err
 	}
-	a := &statusAnswer{Peer: rp.prober.advertisedAddr(), HTTP: rp.cfg.HTTP, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Knows: rp.cfg.maxLevel}
+	a := &statusAnswer{Peer: rp.prober.advertisedAddr(), HTTP: rp.cfg.HTTP, Version: s.Version, Ready: s.Ready, NotReady: s.NotReady, Knows: rp.cfg.maxLevel, Zone: rp.cfg.Zone}
 	for _, in := range s.Inputs {
 		if in.State != "waiting" && !strings.HasPrefix(in.State, "read by ") {
 			a.Inputs = append(a.Inputs, readInput{in.Name, in.TopicID, int64(in.Partition), in.End, in.State})
@@ -178,14 +181,14 @@ func (rp *reporter) serveStatus(ctx context.Context, _ *empty) (*statusAnswer, e
 			Term: g.Term, Commit: g.Commit, Applied: g.Applied, Written: g.Written, LogTime: g.LogTime,
 			OutboxRecords: int64(g.OutboxRecords), LaneMessages: int64(g.LaneMessages), OutboxOldest: g.OutboxOldest, Delivery: g.Delivery, Halted: g.Halted,
 			SnapshotIndex: g.SnapshotIndex, Voters: int64(g.Voters), DeadLettered: int64(g.DeadLettered), ShardsFrozen: int64(g.ShardsFrozen), Level: g.Level,
-			CatchUp: newCatchUp(g.CatchUp),
+			CatchUp: newCatchUp(g.CatchUp), CopiedBytes: g.CopiedBytes, CopyBytes: g.CopyBytes,
 		})
 	}
 	return a, nil
 }
 
 func (a *statusAnswer) toNodeStatus(m member) connectors.NodeStatus {
-	s := connectors.NodeStatus{Node: m.ID, Peer: cmp.Or(a.Peer, m.Peer), HTTP: a.HTTP, State: displayState(m.State), Version: a.Version, Ready: a.Ready, NotReady: a.NotReady, FeatureLevel: int(a.Knows)}
+	s := connectors.NodeStatus{Node: m.ID, Peer: cmp.Or(a.Peer, m.Peer), HTTP: a.HTTP, State: displayState(m.State), Version: a.Version, Ready: a.Ready, NotReady: a.NotReady, FeatureLevel: int(a.Knows), Zone: a.Zone}
 	for _, in := range a.Inputs {
 		s.Inputs = append(s.Inputs, connectors.InputStatus{Name: in.Name, TopicID: in.TopicID, Partition: int32(in.Partition), End: in.End, State: in.State})
 	}
@@ -199,7 +202,7 @@ func (a *statusAnswer) toNodeStatus(m member) connectors.NodeStatus {
 			Term: g.Term, Commit: g.Commit, Applied: g.Applied, Written: g.Written, LogTime: g.LogTime,
 			OutboxRecords: int(g.OutboxRecords), LaneMessages: int(g.LaneMessages), OutboxOldest: g.OutboxOldest, Delivery: g.Delivery, Halted: g.Halted,
 			SnapshotIndex: g.SnapshotIndex, Voters: int(g.Voters), DeadLettered: int(g.DeadLettered), ShardsFrozen: int(g.ShardsFrozen), Level: g.Level,
-			CatchUp: g.CatchUp.toStatus(),
+			CatchUp: g.CatchUp.toStatus(), CopiedBytes: g.CopiedBytes, CopyBytes: g.CopyBytes,
 		})
 	}
 	return s
@@ -260,6 +263,7 @@ type statusAnswer struct {
 	Knows    uint64        `v:"knows"`
 	Alarms   []alarm       `v:"alarms" since:"feature.NodeAlarms"`
 	Inputs   []readInput   `v:"inputs" since:"feature.PeerInputs"`
+	Zone     string        `v:"zone" since:"feature.ReplicaLayout"`
 }
 
 type readInput struct {
@@ -299,6 +303,8 @@ type groupStatus struct {
 	ShardsFrozen  int64      `v:"shards_frozen"`
 	Level         uint64     `v:"level"`
 	CatchUp       *catchUp   `v:"catch_up" since:"feature.BacklogPacing"`
+	CopiedBytes   int64      `v:"copied_bytes" since:"feature.ReplicaLayout"`
+	CopyBytes     int64      `v:"copy_bytes" since:"feature.ReplicaLayout"`
 }
 
 type shardsAnswer struct {

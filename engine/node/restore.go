@@ -16,7 +16,7 @@ import (
 )
 
 // Restore creates a node's data directory from a snapshot, offline: a new identity and, for
-// each group, an initial state (a seed) that differs from the snapshot only in the group's own
+// each group that it is to hold, an initial state (a seed) that differs from the snapshot only in the group's own
 // row, or that has its shards from several groups of the snapshot; see [core.Regrouping]. The nodes
 // restored from one snapshot then form a cluster as new nodes do.
 //
@@ -46,11 +46,8 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	if err := cfg.checkSharding(id.ClusterID); err != nil {
 		return fmt.Errorf("the snapshot does not fit: %w", err)
 	}
-	groups := make([]int, cfg.Groups)
-	for g := range groups {
-		groups[g] = g
-	}
-	if err := (&restorer{r, cfg, id.sharding(), partial}).makeSeeds(ctx, groups); err != nil {
+	id.Unseeded = cfg.markUnseeded()
+	if err := (&restorer{r, cfg, id.sharding(), partial}).makeSeeds(ctx, cfg.foundingGroups()); err != nil {
 		return errors.Join(err, makeEmptyDir(partial))
 	}
 	if err := writeIdentity(filepath.Join(partial, identityFile), id); err != nil {

@@ -24,6 +24,7 @@ import (
 // are refused with [connectors.ErrOverloaded].
 type router struct {
 	cfg        *Config
+	dir        *directory
 	changes    *notifier
 	gate       *gate
 	placements *placements
@@ -169,7 +170,7 @@ func (rt *router) explainNoLeader(id int) error {
 	err := fmt.Errorf("%w: group %d has no leader", connectors.ErrUnavailable, id)
 	var silent []string
 	for _, m := range rt.peers.listFreshFirst() {
-		if !rt.peers.viewOf(m.ID).isFresh() {
+		if !rt.peers.viewOf(m.ID).isFresh() && rt.dir.layout().Holds(m.ID, id) {
 			silent = append(silent, m.ID)
 		}
 	}
@@ -189,6 +190,9 @@ func (rt *router) leaderOf(id int) string {
 	node := peer.NodeOf(g.Leader())
 	if node == rt.cfg.ID && !g.Leading() && !g.Halted() {
 		return "" // elected, but not serving yet
+	}
+	if node == "" && !rt.dir.layout().Wants(rt.cfg.ID, id) {
+		return rt.peers.reportedLeader(id) // a replica need not hear of its own removal
 	}
 	return node
 }

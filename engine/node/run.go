@@ -40,6 +40,7 @@ func (n *Node) Run(ctx context.Context) error {
 			n.changes.notifyAll()
 		}
 		groups.Go(func() { n.lanes.run(groupCtx) })
+		groups.Go(func() { n.prober.announceChanges(groupCtx) })
 		groups.Go(func() { n.merger.run(groupCtx) })
 		groups.Go(func() { n.pacer.run(groupCtx) })
 		groups.Go(func() { n.mover.run(groupCtx) })

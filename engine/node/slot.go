@@ -63,6 +63,12 @@ func (s *slot) setGroup(g *group.Group) {
 	s.state.group, s.state.damage, s.state.activity = g, "", ""
 }
 
+func (s *slot) clearState() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.state = slotState{quarantines: s.state.quarantines}
+}
+
 func (s *slot) markDamaged(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -84,7 +90,13 @@ func (s *slot) setActivity(activity string) (changed bool) {
 }
 
 // loadRecord returns the replica's entry in node.json.
-func (s *slot) loadRecord() replicaRecord { return s.dir.identity().Replicas[s.id] }
+// A node that is no member yet has only vacant slots.
+func (s *slot) loadRecord() replicaRecord {
+	if records := s.dir.identity().Replicas; s.id < len(records) {
+		return records[s.id]
+	}
+	return replicaRecord{Vacant: true}
+}
 
 func (s *slot) saveRecord(record replicaRecord) error {
 	return s.dir.updateIdentity(func(id *identity) error {
@@ -94,6 +106,18 @@ func (s *slot) saveRecord(record replicaRecord) error {
 }
 
 func (s *slot) replicaID() string { return replicaID(s.dir.identity().Node, s.loadRecord().Generation) }
+
+// deleteFiles deletes what a vacant slot has on disk, also in quarantine, where no erasure would reach it any more.
+func (s *slot) deleteFiles() error {
+	dirs, err := s.listQuarantined()
+	for _, dir := range append(dirs, s.dir.groupDir(s.id)) {
+		err = errors.Join(err, faultdisk.RemoveAll(dir))
+	}
+	if err = errors.Join(err, raftlog.SyncDir(s.dir.path)); err != nil {
+		return fmt.Errorf("group %d: delete the replica that has moved away: %w", s.id, err)
+	}
+	return nil
+}
 
 // quarantineFiles moves the replica's files, if any, into quarantine with a note of the
 // reason, and deletes the oldest directories there.

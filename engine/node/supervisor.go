@@ -12,8 +12,9 @@ import (
 	"anabranch.dev/engine/peer"
 )
 
-// supervisor keeps a voting replica in every slot: it runs the replica, has a new one admitted
-// to its group, and replaces a damaged one (replace.go). Its state is in the slots.
+// supervisor keeps a voting replica of every group that lives here: it runs the replica, has a new one
+// admitted to its group, replaces a damaged one (replace.go) and follows the layout (vacancy.go).
+// Its state is in the slots.
 //
 // A replica that has lost its files never returns under its old id, because it can't stand by
 // its votes. Its successor has a higher generation.
@@ -55,6 +56,12 @@ func (sv *supervisor) retireDamaged(s *slot, err error) {
 func (sv *supervisor) runSlot(ctx context.Context, s *slot) error {
 	for ctx.Err() == nil {
 		g := s.group()
+		if g == nil && (s.loadRecord().Vacant || !sv.isHolder(s)) {
+			if err := sv.awaitTenancy(ctx, s); err != nil {
+				return err
+			}
+			continue
+		}
 		if g == nil {
 			if err := sv.replaceReplica(ctx, s); err != nil {
 				return err
@@ -63,6 +70,9 @@ func (sv *supervisor) runSlot(ctx context.Context, s *slot) error {
 		}
 		err := sv.runReplica(ctx, s, g)
 		switch {
+		case errors.Is(err, errMovedAway):
+			s.clearState()
+			continue
 		case err == nil:
 			return nil
 		case sv.dir.isAlone() || !errors.Is(err, group.ErrDamaged):
@@ -98,12 +108,15 @@ func (sv *supervisor) maintainAdmission(ctx context.Context, s *slot, g *group.G
 	voted := record.Generation == foundingGeneration
 	every, added := bootstrapPollEvery, false
 	for sleep(ctx, every) {
+		if !sv.isHolder(s) {
+			return errMovedAway
+		}
 		members, index := g.Members()
 		if len(members) == 0 && record.Generation == foundingGeneration && !record.Made {
 			continue // the group is still bootstrapping
 		}
 		if len(members) > 0 && !record.Made {
-			record.Made = true
+			record.Made, record.Founders = true, nil
 			if err := s.saveRecord(record); err != nil {
 				return err
 			}
@@ -115,8 +128,8 @@ func (sv *supervisor) maintainAdmission(ctx context.Context, s *slot, g *group.G
 			sv.cfg.Log.Info("replica votes", "group", s.id, "replica", s.replicaID())
 			sv.changes.notifyAll()
 		case votes:
-			if by := sv.droppedBy(s, index); by != "" && sv.dir.isLeaving() {
-				sv.reportActivity(s, "removed from the group, as the node is from the cluster")
+			if by := sv.droppedBy(s, index); by != "" && !sv.dir.wantsReplica(sv.cfg.ID, s.id) {
+				sv.reportActivity(s, "removed from the group: "+sv.explainUnwanted())
 			} else if by != "" {
 				g.MarkDamaged(fmt.Errorf("replica %s is not in the group any more, says node %s", s.replicaID(), by))
 			}
@@ -146,8 +159,8 @@ func (sv *supervisor) droppedBy(s *slot, index uint64) string {
 // requestAdmission asks the leader for the next step of admitting the replica, and reports
 // whether the step was taken.
 func (sv *supervisor) requestAdmission(ctx context.Context, s *slot, g *group.Group) (taken bool) {
-	if sv.dir.isLeaving() {
-		sv.reportActivity(s, "the node is being removed from the cluster")
+	if !sv.dir.wantsReplica(sv.cfg.ID, s.id) {
+		sv.reportActivity(s, sv.explainUnwanted())
 		return false
 	}
 	if first := sv.earlierGroupToJoin(s.id); first >= 0 {
@@ -178,7 +191,7 @@ func (sv *supervisor) requestAdmission(ctx context.Context, s *slot, g *group.Gr
 // or -1. Groups admit a new node one at a time.
 func (sv *supervisor) earlierGroupToJoin(id int) int {
 	identity := sv.dir.identity()
-	if m := identity.findMember(sv.cfg.ID); m == nil || m.State != memberJoining {
+	if m := identity.findMember(sv.cfg.ID); m == nil || m.State != memberJoining || identity.Layout != nil {
 		return -1
 	}
 	for first := range id {
@@ -212,10 +225,10 @@ func (sv *supervisor) serveAdmit(ctx context.Context, q *replicaRequest) (*admit
 	if err != nil {
 		return nil, err
 	}
-	if belongs, err := sv.membership.mayHoldReplicas(ctx, peer.NodeOf(q.Replica)); err != nil {
+	if belongs, err := sv.membership.confirmWanted(ctx, peer.NodeOf(q.Replica), int(q.Group)); err != nil {
 		return nil, err
 	} else if !belongs {
-		return nil, fmt.Errorf("node %s is not a member, or is being removed", peer.NodeOf(q.Replica))
+		return nil, fmt.Errorf("node %s is not a member, or is being removed from the cluster or the group", peer.NodeOf(q.Replica))
 	}
 	how, err := g.AdmitReplica(ctx, q.Replica, q.Applied)
 	return &admitAnswer{Admission: string(how)}, err

@@ -28,7 +28,7 @@ type suppliers struct {
 
 // isSpread reports whether some node may lack some group.
 func (sp *suppliers) isSpread() bool {
-	return sp.replicas.highestLevel() >= core.Level
+	return sp.dir.layout() != nil || sp.replicas.highestLevel() >= core.Level
 }
 
 // isLocal reports whether a group is read on this node.

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/peer"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
 
@@ -57,12 +58,12 @@ type visitable[T any] interface {
 	state.Visitable
 }
 
-// callNode calls another member. A hello is encoded at the first feature level, because every
-// build must understand it; all other calls at the level in force.
+// callNode calls another member. Calls are encoded at the level in force, except that a hello
+// stays at the first one while a released build may have to understand it.
 func callNode[A any, P visitable[A]](ctx context.Context, t *transport, node, method string, request state.Visitable) (*A, error) {
-	level := uint8(core.FirstLevel)
-	if method != callHello {
-		level = uint8(t.replicas.highestLevel())
+	level := uint8(t.replicas.highestLevel())
+	if method == callHello && level < feature.ReplicaLayout {
+		level = core.FirstLevel
 	}
 	b, err := t.cfg.Codec.Append(nil, level, request)
 	if err != nil {
@@ -78,7 +79,12 @@ func callNode[A any, P visitable[A]](ctx context.Context, t *transport, node, me
 // callAddress calls whichever node listens at an address. Its build is unknown, so the request
 // is encoded at the first feature level.
 func callAddress[A any, P visitable[A]](ctx context.Context, t *transport, address, method string, request state.Visitable) (*A, error) {
-	b, err := t.cfg.Codec.Append(nil, core.FirstLevel, request)
+	return callAddressAt[A, P](ctx, t, address, core.FirstLevel, method, request)
+}
+
+// callAddressAt is callAddress for a node that is known to understand a feature level.
+func callAddressAt[A any, P visitable[A]](ctx context.Context, t *transport, address string, level uint64, method string, request state.Visitable) (*A, error) {
+	b, err := t.cfg.Codec.Append(nil, uint8(level), request)
 	if err != nil {
 		return nil, fmt.Errorf("%s: encode: %w", method, err)
 	}

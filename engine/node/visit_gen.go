@@ -158,6 +158,9 @@ func (x *formRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.ClusterID).Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).Struct(e, &x.Settings).Uint(x.Changes).
 			Strings(e, x.Gone).Uint(x.Incarnation).String(x.Snapshot).Uint(x.Level).Uint(x.InForce))
+		if e.Level() >= feature.ReplicaLayout {
+			e.End(e.Fields(1).Optional(e, x.Layout != nil, x.Layout))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.ClusterID)
 		state.VisitStructs(v, "members", &x.Members)
@@ -165,9 +168,15 @@ func (x *formRequest) Visit(v state.Visitor) {
 		d.Fields(1).Uint(&x.Changes)
 		state.VisitStrings(v, "gone", &x.Gone)
 		d.Fields(4).Uint(&x.Incarnation).String(&x.Snapshot).Uint(&x.Level).Uint(&x.InForce)
+		if d.Level() >= feature.ReplicaLayout {
+			state.VisitOptional(v, "layout", &x.Layout)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.ClusterID)+len(x.Snapshot)).AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).AddStruct(true, &x.Settings).
 			AddStrings(x.Gone)
+		if b.Level() >= feature.ReplicaLayout {
+			b.Add(5).AddStruct(x.Layout != nil, x.Layout)
+		}
 	} else {
 		v.String("cluster_id", &x.ClusterID)
 		state.VisitStructs(v, "members", &x.Members)
@@ -178,6 +187,9 @@ func (x *formRequest) Visit(v state.Visitor) {
 		v.String("snapshot", &x.Snapshot)
 		v.Uint("level", &x.Level)
 		v.Uint("in_force", &x.InForce)
+		if v.Level() >= feature.ReplicaLayout {
+			state.VisitOptional(v, "layout", &x.Layout)
+		}
 	}
 }
 
@@ -187,6 +199,9 @@ func (x *hello) Visit(v state.Visitor) {
 			String(x.ClusterID).Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).
 			Structs(e, len(x.Replicas), func(i int) state.Visitable { return &x.Replicas[i] }).Uint(x.Changes).Strings(e, x.Gone).Uint(x.Incarnation).String(x.Snapshot).
 			Uint(x.Knows).Uint(x.Level))
+		if e.Level() >= feature.ReplicaLayout {
+			e.End(e.Fields(1).Optional(e, x.Holding != nil, x.Holding))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Node).String(&x.Instance).String(&x.Peer).String(&x.HTTP).String(&x.Version).Int(&x.Wall)
 		state.VisitStruct(v, "settings", &x.Settings)
@@ -196,10 +211,16 @@ func (x *hello) Visit(v state.Visitor) {
 		d.Fields(1).Uint(&x.Changes)
 		state.VisitStrings(v, "gone", &x.Gone)
 		d.Fields(4).Uint(&x.Incarnation).String(&x.Snapshot).Uint(&x.Knows).Uint(&x.Level)
+		if d.Level() >= feature.ReplicaLayout {
+			state.VisitOptional(v, "holding", &x.Holding)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(105+len(x.Node)+len(x.Instance)+len(x.Peer)+len(x.HTTP)+len(x.Version)+len(x.Stage)+len(x.ClusterID)+len(x.Snapshot)).AddStruct(true, &x.Settings).
 			AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).
 			AddStructs(len(x.Replicas), func(i int) state.Visitable { return &x.Replicas[i] }).AddStrings(x.Gone)
+		if b.Level() >= feature.ReplicaLayout {
+			b.Add(5).AddStruct(x.Holding != nil, x.Holding)
+		}
 	} else {
 		v.String("node", &x.Node)
 		v.String("instance", &x.Instance)
@@ -218,6 +239,43 @@ func (x *hello) Visit(v state.Visitor) {
 		v.String("snapshot", &x.Snapshot)
 		v.Uint("knows", &x.Knows)
 		v.Uint("level", &x.Level)
+		if v.Level() >= feature.ReplicaLayout {
+			state.VisitOptional(v, "holding", &x.Holding)
+		}
+	}
+}
+
+func (x *holding) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Zone).Int(x.Factor).Optional(e, x.Layout != nil, x.Layout).Uint(x.Unseeded).
+			Structs(e, len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Zone).Int(&x.Factor)
+		state.VisitOptional(v, "layout", &x.Layout)
+		d.Fields(1).Uint(&x.Unseeded)
+		state.VisitStructs(v, "moved", &x.Moved)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(33+len(x.Zone)).AddStruct(x.Layout != nil, x.Layout).AddStructs(len(x.Moved), func(i int) state.Visitable { return &x.Moved[i] })
+	} else {
+		v.String("zone", &x.Zone)
+		v.Int("factor", &x.Factor)
+		state.VisitOptional(v, "layout", &x.Layout)
+		v.Uint("unseeded", &x.Unseeded)
+		state.VisitStructs(v, "moved", &x.Moved)
+	}
+}
+
+func (x *shardPlace) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Uint(x.Shard).Uint(x.Group).Uint(x.Version))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Shard).Uint(&x.Group).Uint(&x.Version)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(27)
+	} else {
+		v.Uint("shard", &x.Shard)
+		v.Uint("group", &x.Group)
+		v.Uint("version", &x.Version)
 	}
 }
 
@@ -734,6 +792,9 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if e.Level() >= feature.PeerInputs {
 			e.End(e.Fields(1).Structs(e, len(x.Inputs), func(i int) state.Visitable { return &x.Inputs[i] }))
 		}
+		if e.Level() >= feature.ReplicaLayout {
+			e.End(e.Fields(1).String(x.Zone))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Peer).String(&x.HTTP).String(&x.Version).Bool(&x.Ready).String(&x.NotReady)
 		state.VisitStructs(v, "groups", &x.Groups)
@@ -744,6 +805,9 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		if d.Level() >= feature.PeerInputs {
 			state.VisitStructs(v, "inputs", &x.Inputs)
 		}
+		if d.Level() >= feature.ReplicaLayout {
+			d.Fields(1).String(&x.Zone)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Peer)+len(x.HTTP)+len(x.Version)+len(x.NotReady)).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] })
 		if b.Level() >= feature.NodeAlarms {
@@ -751,6 +815,9 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		}
 		if b.Level() >= feature.PeerInputs {
 			b.Add(5).AddStructs(len(x.Inputs), func(i int) state.Visitable { return &x.Inputs[i] })
+		}
+		if b.Level() >= feature.ReplicaLayout {
+			b.Add(5 + len(x.Zone))
 		}
 	} else {
 		v.String("peer", &x.Peer)
@@ -765,6 +832,9 @@ func (x *statusAnswer) Visit(v state.Visitor) {
 		}
 		if v.Level() >= feature.PeerInputs {
 			state.VisitStructs(v, "inputs", &x.Inputs)
+		}
+		if v.Level() >= feature.ReplicaLayout {
+			v.String("zone", &x.Zone)
 		}
 	}
 }
@@ -808,6 +878,9 @@ func (x *groupStatus) Visit(v state.Visitor) {
 		if e.Level() >= feature.BacklogPacing {
 			e.End(e.Fields(1).Optional(e, x.CatchUp != nil, x.CatchUp))
 		}
+		if e.Level() >= feature.ReplicaLayout {
+			e.End(e.Fields(2).Int(x.CopiedBytes).Int(x.CopyBytes))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(20).Int(&x.Group).String(&x.Replica).String(&x.Leader).String(&x.Role).String(&x.Damaged).Uint(&x.Term).Uint(&x.Commit).Uint(&x.Applied).
 			Uint(&x.Written).Int((*int64)(&x.LogTime)).Int(&x.OutboxRecords).Int(&x.LaneMessages).Int((*int64)(&x.OutboxOldest)).String(&x.Delivery).String(&x.Halted).
@@ -815,10 +888,16 @@ func (x *groupStatus) Visit(v state.Visitor) {
 		if d.Level() >= feature.BacklogPacing {
 			state.VisitOptional(v, "catch_up", &x.CatchUp)
 		}
+		if d.Level() >= feature.ReplicaLayout {
+			d.Fields(2).Int(&x.CopiedBytes).Int(&x.CopyBytes)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(156 + len(x.Replica) + len(x.Leader) + len(x.Role) + len(x.Damaged) + len(x.Delivery) + len(x.Halted))
 		if b.Level() >= feature.BacklogPacing {
 			b.Add(5).AddStruct(x.CatchUp != nil, x.CatchUp)
+		}
+		if b.Level() >= feature.ReplicaLayout {
+			b.Add(18)
 		}
 	} else {
 		v.Int("group", &x.Group)
@@ -843,6 +922,10 @@ func (x *groupStatus) Visit(v state.Visitor) {
 		v.Uint("level", &x.Level)
 		if v.Level() >= feature.BacklogPacing {
 			state.VisitOptional(v, "catch_up", &x.CatchUp)
+		}
+		if v.Level() >= feature.ReplicaLayout {
+			v.Int("copied_bytes", &x.CopiedBytes)
+			v.Int("copy_bytes", &x.CopyBytes)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -36,7 +37,10 @@ and a cluster.join that lists members and itself. PEER is where the others reach
 its node.advertise, or else its node.peer.
 
 It copies the state from the leaders and becomes a voter in each group once it has
-caught up. Run the command again to keep waiting, or 'cluster remove' to cancel.`,
+caught up. Run the command again to keep waiting, or 'cluster remove' to cancel.
+
+With a cluster.replication_factor it is a member at once, and then gets its share of
+the replicas, one at a time. 'cluster status' shows how far they are.`,
 		Example: "  anabranch cluster add n4 10.0.0.4:8471",
 		Args:    cobra.ExactArgs(2),
 	}
@@ -56,7 +60,11 @@ caught up. Run the command again to keep waiting, or 'cluster remove' to cancel.
 		if err != nil {
 			return err
 		}
-		return printNodes(out, m, s, fmt.Sprintf("node %s is a member; the cluster has %s", args[0], ui.Plural(len(s.Nodes), "node")))
+		summary := fmt.Sprintf("node %s is a member; the cluster has %s", args[0], ui.Plural(len(s.Nodes), "node"))
+		if moves := s.describeMoves(); moves != "" {
+			summary += "; " + moves
+		}
+		return printNodes(out, m, s, summary)
 	}
 	return cmd
 }
@@ -108,7 +116,9 @@ func newClusterRemove() *cobra.Command {
 		Short: "Remove a node from the cluster",
 		Long: `The node must be drained or still joining; use --force for one that is gone for good.
 Its replicas leave all groups, then the node leaves the list of members. Its process
-exits and refuses to start again with the same data.
+exits and refuses to start again with the same data. With a cluster.replication_factor
+each replica is first copied to another node. Drain all nodes that are to go before you
+remove one, so that nothing is copied to them.
 
 It is refused if the remaining nodes would not be a quorum. --addr must name a node
 that stays.`,
@@ -127,7 +137,7 @@ that stays.`,
 		}
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "remove", map[string]any{"node": args[0], "force": *force}, func(s *clusterStatus) string {
 			if s.findNode(args[0]) != nil {
-				return "its replicas are being taken out"
+				return cmp.Or(s.describeMoves(), "its replicas are being taken out")
 			}
 			return ""
 		})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
@@ -66,13 +67,42 @@ func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
 	if s.Reserved > 0 {
 		w.Printf("shards 0 to %d of %d are reserved for the stages that decide together, in group 0\n", s.Reserved-1, s.Shards)
 	}
+	if l := s.Layout; l != nil && l.Factor > 0 {
+		w.Printf("each group lives on %s\n", ui.Plural(l.Factor, "node"))
+	}
+	if moves := s.describeMoves(); moves != "" {
+		w.Printf("%s\n", moves)
+	}
 	w.Printf("\n%s\n", diagnosis)
 	w.PrintTable(nodeTable(s))
 	w.PrintFilledTables(replicaTable(s), inputTable(s)) // empty before the cluster is formed
 }
 
+// describeMoves says how far the replicas are in following the nodes, or returns "" if none has to move.
+func (s *clusterStatus) describeMoves() string {
+	l := s.Layout
+	if l == nil || l.MovesLeft == 0 {
+		return ""
+	}
+	text := ui.Plural(l.MovesLeft, "replica") + " to move"
+	m := l.Move
+	switch {
+	case m == nil:
+		return text
+	case m.Stage == connectors.MoveRetiring:
+		return fmt.Sprintf("%s; group %d is leaving %s", text, m.Group, m.From)
+	case m.TotalBytes > m.CopiedBytes:
+		return fmt.Sprintf("%s; group %d is being copied to %s: %d of %d MiB", text, m.Group, m.To, m.CopiedBytes>>20, m.TotalBytes>>20)
+	}
+	return fmt.Sprintf("%s; group %d is catching up on %s", text, m.Group, m.To)
+}
+
 func nodeTable(s clusterStatus) *ui.Table {
-	t := ui.NewTable("NODE", "READY", ">CLOCK", "VERSION", ">LEVEL", "API", "PEERS")
+	columns := []string{"NODE", "READY", ">CLOCK", "VERSION", ">LEVEL", "API", "PEERS"}
+	if slices.ContainsFunc(s.Nodes, func(n httpapi.NodeBody) bool { return n.Zone != "" }) {
+		columns = append(columns, "ZONE")
+	}
+	t := ui.NewTable(columns...)
 	for _, n := range s.Nodes {
 		ready, clock := "yes", (time.Duration(n.ClockAheadUS) * time.Microsecond).String()
 		switch {
@@ -88,7 +118,7 @@ func nodeTable(s clusterStatus) *ui.Table {
 		if n.FeatureLevel > 0 {
 			level = n.FeatureLevel
 		}
-		t.AddRow(n.Node, ready, clock, n.Version, level, n.HTTP, n.Peer)
+		t.AddRow([]any{n.Node, ready, clock, n.Version, level, n.HTTP, n.Peer, n.Zone}[:len(columns)]...)
 	}
 	return t
 }

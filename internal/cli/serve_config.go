@@ -49,6 +49,7 @@ func (s *server) nodeConfig() assembly.Config {
 		Kafka: s.kafkaConfig(), Topics: c.Topics, Starts: c.Starts, Delivery: c.Kafka.Delivery, OnGap: c.Kafka.OnGap,
 		Peer: c.Node.Peer, Advertise: c.Node.Advertise, Join: c.Cluster.Join, HTTP: advertisedAddr(http, c.Node.AdvertisedPeer()),
 		Shards: c.Cluster.Shards, Groups: c.Cluster.Groups, Lateness: c.Kafka.Lateness,
+		ReplicationFactor: c.Cluster.Factor(), Zone: c.Node.Zone, CopyRate: c.Limits.CopyRate,
 		Durability: c.Cluster.Durability, Clock: c.Cluster.Clock,
 		HotMemory: c.Limits.HotMemory, IndexMemory: cmp.Or(c.Limits.IndexMemory, -1), SnapshotBytes: c.Limits.Log, MaxRecord: int(c.Limits.Record), Log: s.log,
 		Warnings: s.warnings,

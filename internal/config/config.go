@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"strconv"
 	"time"
 )
 
@@ -35,6 +36,7 @@ type Node struct {
 	Peer      string // host:port, listened on
 	Advertise string // host:port, told to the other nodes; "": Peer
 	HTTP      string // host:port, listened on
+	Zone      string
 }
 
 // AdvertisedPeer is where the other nodes reach this one.
@@ -42,11 +44,18 @@ func (n Node) AdvertisedPeer() string { return cmp.Or(n.Advertise, n.Peer) }
 
 // Cluster must be the same on all nodes, except for Durability.
 type Cluster struct {
-	Name           string
-	Shards, Groups int
-	Durability     string
-	Clock          string
-	Join           []string // peer addresses of all nodes; empty: a cluster of one
+	Name              string
+	Shards, Groups    int
+	ReplicationFactor string // a number, or "all"
+	Durability        string
+	Clock             string
+	Join              []string // peer addresses of all nodes; empty: a cluster of one
+}
+
+// Factor returns on how many nodes each group lives, or 0 for all.
+func (c Cluster) Factor() int {
+	n, _ := strconv.Atoi(c.ReplicationFactor) // checked: else it is "all"
+	return n
 }
 
 // Kafka configures the connection to the brokers.
@@ -106,6 +115,7 @@ type Limits struct {
 	HotMemory   int64 // bytes of rows
 	IndexMemory int64 // bytes of the index of lists; 0: there is none
 	Log         int64 // bytes of log after which a group takes a snapshot
+	CopyRate    int64 // bytes a second at which a moving replica is copied
 	RequestRate int   // API requests per second
 
 	Connections, ConnectionsPerHost int // open to the API

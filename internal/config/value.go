@@ -246,6 +246,20 @@ func CheckName(s string) error {
 	return nil
 }
 
+func checkZone(s string) error {
+	if s == "" {
+		return nil // a chart may pass on a label that the machine lacks
+	}
+	return CheckName(s)
+}
+
+func checkFactor(s string) error {
+	if n, err := strconv.Atoi(s); s != "all" && (err != nil || n < 1) {
+		return fmt.Errorf("%q is not all, or a whole number from 1 on", s)
+	}
+	return nil
+}
+
 func checkTopicName(s string) error {
 	if !topicPattern.MatchString(s) || s == "." || s == ".." {
 		return fmt.Errorf("%q is not a name of 1 to 249 letters, digits, dots, dashes or underscores", s)

@@ -119,6 +119,7 @@ const (
 	Pickups           = 6 // an order may be collected at a store
 	PlaceScores       = 6 // a place is scored for its service and its execution
 	Recommendations   = 6 // neighbours of products are taken, and a customer is recommended items that are in stock
+	ReplicaLayout     = 6 // a group may live on only some of the nodes
 	Reservations      = 6 // stock may be reserved without a sale, for an order to take over
 	ReservedShards    = 6 // a cluster that is founded from now on keeps the stages that decide together in shards of their own
 	Segments          = 6 // a policy may define segments of customers, and have them followed on a topic

@@ -1,0 +1,65 @@
+package layout
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/testing/planted"
+)
+
+// Configuration is a group's committed Raft configuration, by node, as its leader has just confirmed it.
+type Configuration struct {
+	Voters    []string `v:"voters"`
+	Nonvoters []string `v:"nonvoters"`
+}
+
+// BeginMove returns the next version of a layout that has no move, or nil if no replica should or can move.
+func (l *Layout) BeginMove(nodes []Node) *Layout {
+	m := planner{l, nodes}.chooseMove()
+	if m == nil {
+		return nil
+	}
+	next := l.Clone()
+	next.Version++
+	next.Move = m
+	if m.Retiring = m.To == ""; !m.Retiring {
+		next.addHolder(int(m.Group), m.To)
+	}
+	return next
+}
+
+// ContinueMove returns the next version of a layout that has a move, or nil if the move's stage is not over.
+// A move to a node that is down waits until the node is back or is removed.
+func (l *Layout) ContinueMove(nodes []Node, c Configuration) *Layout {
+	next := l.Clone()
+	next.Version++
+	m, p := next.Move, planner{l, nodes}
+	switch {
+	case m.Retiring:
+		if (slices.Contains(c.Voters, m.From) || slices.Contains(c.Nonvoters, m.From)) && !planted.Is("layout: files deleted before the replica has left") {
+			return nil
+		}
+		g := &next.Groups[m.Group]
+		g.Holders, next.Move = without(g.Holders, m.From), nil
+	case p.findNode(m.To).Leaving:
+		m.From, m.To, m.Retiring = m.To, "", true // called off
+	case !slices.Contains(c.Voters, m.To) && !planted.Is("layout: old replica retired before the new one votes"), p.findNode(m.To).Down:
+		return nil
+	case m.From == "":
+		next.Move = nil
+	default:
+		m.Retiring = true
+	}
+	return next
+}
+
+// CountMoves returns how many moves are left, the one under way included, if the nodes stay as they are.
+func (l *Layout) CountMoves(nodes []Node) (count int) {
+	for next := l.Clone(); next != nil; next = next.BeginMove(nodes) {
+		if m := next.Move; m != nil {
+			g := &next.Groups[m.Group]
+			g.Holders, next.Move = without(g.Holders, m.From), nil
+			count++
+		}
+	}
+	return count
+}

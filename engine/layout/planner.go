@@ -1,0 +1,169 @@
+package layout
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/testing/planted"
+)
+
+// planner chooses the next move. Every move brings a group nearer to its number of replicas, or
+// spreads it over more zones, or evens out the nodes without undoing either. So the moves end.
+type planner struct {
+	*Layout
+	nodes []Node // sorted by id
+}
+
+// chooseMove returns the most urgent move that can be made, or nil.
+func (p planner) chooseMove() *Move {
+	for _, choose := range []func(group int) *Move{p.replaceLeaving, p.addMissing, p.retireSurplus, p.spreadOverZones, p.evenOut} {
+		for g := range p.Groups {
+			if m := choose(g); m != nil && p.hasMajority(g) {
+				m.Group = int64(g)
+				return m
+			}
+		}
+	}
+	return nil
+}
+
+func (p planner) replaceLeaving(group int) *Move {
+	holders := p.Groups[group].Holders
+	staying := slices.DeleteFunc(slices.Clone(holders), func(id string) bool { return p.findNode(id).Leaving })
+	i := slices.IndexFunc(holders, func(id string) bool { return p.findNode(id).Leaving })
+	if i < 0 {
+		return nil
+	}
+	if len(staying) >= p.wantedReplicas() || planted.Is("layout: leaving replica not replaced first") {
+		return &Move{From: holders[i]}
+	}
+	if to := p.chooseTarget(group, staying, anyNode); to != "" {
+		return &Move{From: holders[i], To: to}
+	}
+	return nil
+}
+
+func (p planner) addMissing(group int) *Move {
+	holders := p.Groups[group].Holders
+	if len(holders) >= p.wantedReplicas() {
+		return nil
+	}
+	if to := p.chooseTarget(group, holders, anyNode); to != "" {
+		return &Move{To: to}
+	}
+	return nil
+}
+
+func (p planner) retireSurplus(group int) *Move {
+	holders := p.Groups[group].Holders
+	if len(holders) <= p.wantedReplicas() || !p.isSettled(group) {
+		return nil
+	}
+	return &Move{From: slices.MinFunc(holders, func(a, b string) int {
+		return cmp.Or(
+			cmp.Compare(p.crowding(without(holders, a)), p.crowding(without(holders, b))),
+			cmp.Compare(p.CountReplicas(b), p.CountReplicas(a)))
+	})}
+}
+
+func (p planner) spreadOverZones(group int) *Move {
+	return p.chooseSwap(group, func(_, _ string, crowdingChange int) bool { return crowdingChange < 0 })
+}
+
+func (p planner) evenOut(group int) *Move {
+	return p.chooseSwap(group, func(from, to string, crowdingChange int) bool {
+		return crowdingChange <= 0 && p.CountReplicas(from) >= p.CountReplicas(to)+2
+	})
+}
+
+// chooseSwap returns a move that is worth making, from the fullest holder that has one.
+func (p planner) chooseSwap(group int, isWorth func(from, to string, crowdingChange int) bool) *Move {
+	if !p.isSettled(group) {
+		return nil
+	}
+	holders := slices.Clone(p.Groups[group].Holders)
+	slices.SortStableFunc(holders, func(a, b string) int { return cmp.Compare(p.CountReplicas(b), p.CountReplicas(a)) })
+	for _, from := range holders {
+		others := without(holders, from)
+		to := p.chooseTarget(group, others, func(n Node) bool {
+			return !n.Draining && isWorth(from, n.ID, p.crowding(append(slices.Clip(others), n.ID))-p.crowding(holders))
+		})
+		if to != "" {
+			return &Move{From: from, To: to}
+		}
+	}
+	return nil
+}
+
+// chooseTarget returns the best node to hold a group beside the others, or "".
+func (p planner) chooseTarget(group int, others []string, accepts func(Node) bool) string {
+	var best string
+	var bestRank []int
+	for _, n := range p.nodes {
+		if n.Down || n.Leaving || p.Holds(n.ID, group) || !accepts(n) {
+			continue
+		}
+		rank := []int{0, p.crowding(append(slices.Clip(others), n.ID)), p.CountReplicas(n.ID)}
+		if n.Draining {
+			rank[0] = 1
+		}
+		if best == "" || slices.Compare(rank, bestRank) < 0 {
+			best, bestRank = n.ID, rank
+		}
+	}
+	return best
+}
+
+func anyNode(Node) bool { return true }
+
+// crowding counts the pairs of holders that share a zone.
+func (p planner) crowding(holders []string) (pairs int) {
+	for i, a := range holders {
+		for _, b := range holders[:i] {
+			if zone := p.findNode(a).Zone; zone != "" && zone == p.findNode(b).Zone && !planted.Is("layout: zones ignored") {
+				pairs++
+			}
+		}
+	}
+	return pairs
+}
+
+// wantedReplicas is the factor, or the number of nodes that stay if that is less.
+func (p planner) wantedReplicas() (count int) {
+	for _, n := range p.nodes {
+		if !n.Leaving {
+			count++
+		}
+	}
+	if p.Factor > 0 {
+		count = min(count, int(p.Factor))
+	}
+	return max(count, 1)
+}
+
+// hasMajority reports whether a group can change its configuration. A move of one that can't would hold up all others.
+func (p planner) hasMajority(group int) bool {
+	holders, up := p.Groups[group].Holders, 0
+	for _, id := range holders {
+		if !p.findNode(id).Down {
+			up++
+		}
+	}
+	return up > len(holders)/2
+}
+
+// isSettled reports whether all holders of a group answer and stay. Only then is it moved without need.
+func (p planner) isSettled(group int) bool {
+	return !slices.ContainsFunc(p.Groups[group].Holders, func(id string) bool {
+		n := p.findNode(id)
+		return n.Down || n.Leaving
+	})
+}
+
+// findNode returns a member. A node that is none counts as down and leaving.
+func (p planner) findNode(id string) Node {
+	if i, ok := slices.BinarySearchFunc(p.nodes, id, func(n Node, id string) int { return cmp.Compare(n.ID, id) }); ok {
+		return p.nodes[i]
+	}
+	return Node{ID: id, Down: true, Leaving: true}
+}

@@ -1,0 +1,88 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/layout"
+	"anabranch.dev/internal/feature"
+)
+
+// proposeLayout asks the founders for their zones and factors, and adds their layout to the proposed cluster.
+func (fm *formation) proposeLayout(ctx context.Context, q *formRequest, all []discovery) error {
+	var founders []*hello
+	for _, f := range all {
+		h, err := fm.prober.askInFull(ctx, f)
+		if err != nil {
+			return fmt.Errorf("%w: %s does not answer: %v", connectors.ErrUnavailable, f.address, err)
+		}
+		founders = append(founders, h)
+	}
+	slices.SortFunc(founders, func(a, b *hello) int { return cmp.Compare(a.Node, b.Node) })
+	return fm.addLayout(q, founders)
+}
+
+// addLayout deals the groups to the founders, unless every node is to hold all. A layout needs
+// its feature level, so a cluster that is restored from an older one is raised as it starts.
+func (fm *formation) addLayout(q *formRequest, founders []*hello) error {
+	factor := fm.cfg.ReplicationFactor
+	var nodes []layout.Node
+	unseeded := map[string]uint64{}
+	for _, h := range founders {
+		theirs := cmp.Or(h.Holding, &holding{})
+		switch {
+		case factor > 0 && h.Knows < feature.ReplicaLayout:
+			return fmt.Errorf("node %s runs a build that knows no replication factor", h.Node)
+		case int(theirs.Factor) != factor:
+			return fmt.Errorf("node %s: replication factor is %s, not %s", h.Node, formatFactor(int(theirs.Factor)), formatFactor(factor))
+		case factor == 0 && theirs.Unseeded != 0:
+			return fmt.Errorf("node %s was restored with only some groups: set the replication factor that it was restored with", h.Node)
+		}
+		nodes, unseeded[h.Node] = append(nodes, layout.Node{ID: h.Node, Zone: theirs.Zone}), theirs.Unseeded
+	}
+	if factor == 0 {
+		return nil
+	}
+	q.Layout = layout.Found(factor, fm.cfg.Groups, nodes, func(node string, g int) bool { return unseeded[node]&(1<<g) == 0 })
+	for id, g := range q.Layout.Groups {
+		if len(g.Holders) == 0 {
+			return fmt.Errorf("no node was restored with group %d: restore all nodes with the same addresses to join", id)
+		}
+	}
+	q.Level, q.InForce = max(q.Level, feature.ReplicaLayout), max(q.InForce, feature.ReplicaLayout)
+	return nil
+}
+
+// foundingGroups returns the groups that a restore gives this node. Nodes are restored without hearing of each
+// other, so the groups are dealt in turn to the addresses to join. A node that can't tell its own gets all.
+func (c *Config) foundingGroups() (groups []int) {
+	own := slices.Index(c.Join, c.ownPeer())
+	for g := range c.Groups {
+		if n := len(c.Join); own < 0 || c.ReplicationFactor == 0 || ((own-g*c.ReplicationFactor)%n+n)%n < c.ReplicationFactor {
+			groups = append(groups, g)
+		}
+	}
+	return groups
+}
+
+// markUnseeded returns a bit for each group that is not among [Config.foundingGroups].
+func (c *Config) markUnseeded() (bits uint64) {
+	seeded := c.foundingGroups()
+	for g := range c.Groups {
+		if !slices.Contains(seeded, g) {
+			bits |= 1 << g
+		}
+	}
+	return bits
+}
+
+func formatFactor(factor int) string {
+	if factor == 0 {
+		return "all"
+	}
+	return strconv.Itoa(factor)
+}
