@@ -22,13 +22,14 @@ type stored struct {
 	name   string // of its files
 	clock  string
 	groups int
-	// regrouped is another number of groups, which its backup is dealt to.
+	// regrouped is another number of groups, which its backup is dealt to. A sequel that several groups have
+	// replayed needs several again: one group stamps the records of timers with the next event's time.
 	regrouped int
 }
 
 var storedDirectories = []*stored{
-	{1, "wall", "wall", 1, 4}, {1, "replay", "replay", 2, 3},
-	{2, "wall", "wall", 1, 4}, {2, "replay", "replay", 2, 1}, {2, "killed", "replay", 2, 0},
+	{1, "wall", "wall", 1, 4}, {1, "replay", "replay", 2, 1},
+	{2, "wall", "wall", 1, 4}, {2, "replay", "replay", 2, 3}, {2, "killed", "replay", 2, 0},
 }
 
 // storedQueries are what was asked of format 1, in the order of the answers.
