@@ -65,7 +65,16 @@ func (s *shop) compareOrders(orders []placed) {
 
 // Many orders have the same time, and they do not come in its order.
 func TestPagesEqualOrdersThroughMovesAndRestart(t *testing.T) {
-	s, random := openShop(t, 3, func(cfg *assembly.Config) { cfg.Groups, cfg.Shards = 2, 2 }), rand.New(rand.NewPCG(1, 2)) // too few to reserve one
+	for _, factor := range []int{0, 1} {
+		t.Run(fmt.Sprint("factor ", factor), func(t *testing.T) {
+			t.Parallel()
+			comparePagesThroughMoves(t, factor)
+		})
+	}
+}
+
+func comparePagesThroughMoves(t *testing.T, factor int) {
+	s, random := openShop(t, 3, func(cfg *assembly.Config) { cfg.Groups, cfg.Shards, cfg.ReplicationFactor = 2, 2, factor }), rand.New(rand.NewPCG(1, 2)) // too few to reserve one
 	s.sendEvent("stock.counted", "'sku':'mug','location':'DC','quantity':1000")
 	var orders []placed
 	for round := range 3 {

@@ -21,7 +21,8 @@ import (
 
 // shop is a retail cluster in this process, used through its API.
 type shop struct {
-	*testing.T
+	testing.TB
+	key wire.Key
 	configure func(int, *assembly.Config)
 	cluster   *assembly.Cluster
 	apis      []http.Handler
@@ -34,17 +35,17 @@ type shop struct {
 
 const shards = 4
 
-func openShop(t *testing.T, nodes int, configure func(*assembly.Config)) *shop {
-	s, dir := &shop{T: t, token: "all", apis: make([]http.Handler, nodes)}, t.TempDir()
+func openShop(t testing.TB, nodes int, configure func(*assembly.Config)) *shop {
+	s, dir := &shop{TB: t, token: "all", apis: make([]http.Handler, nodes)}, t.TempDir()
 	plan, err := assembly.RetailPlan()
 	s.check(err)
 	broker, err := embedded.Start(embedded.Config{Topics: assembly.BrokerTopics(plan)})
 	s.check(err)
 	t.Cleanup(func() { s.stop(); s.check(broker.Close()) })
-	key, err := wire.CreateKey(filepath.Join(dir, "key"))
+	s.key, err = wire.CreateKey(filepath.Join(dir, "key"))
 	s.check(err)
 	s.configure = func(i int, cfg *assembly.Config) {
-		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), key, []string{broker.Addr()}, shards
+		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), s.key, []string{broker.Addr()}, shards
 		cfg.Log = slog.New(slog.DiscardHandler)
 		configure(cfg)
 	}
@@ -80,8 +81,11 @@ func (s *shop) startNodes() {
 
 // call repeats a request that has met an election.
 func (s *shop) call(method, path, body string) (w *httptest.ResponseRecorder) {
+	if !strings.HasPrefix(path, "/") {
+		path = "/v1/" + path
+	}
 	s.await(path, func() bool {
-		r := httptest.NewRequest(method, "/v1/"+path, strings.NewReader(body))
+		r := httptest.NewRequest(method, path, strings.NewReader(body))
 		r.Header.Set("Authorization", "Bearer "+s.token)
 		w = httptest.NewRecorder()
 		s.apis[s.node].ServeHTTP(w, r)

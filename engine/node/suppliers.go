@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/peer"
 	"anabranch.dev/state"
@@ -26,9 +25,15 @@ type suppliers struct {
 	router   *router
 }
 
-// isSpread reports whether some node may lack some group.
+// isSpread reports whether some node lacks some group, or is about to.
 func (sp *suppliers) isSpread() bool {
-	return sp.dir.layout() != nil || sp.replicas.highestLevel() >= core.Level
+	l := sp.dir.layout()
+	if l == nil {
+		return false
+	}
+	members := sp.dir.identity().Members
+	return l.Move != nil || l.Factor > 0 && int(l.Factor) < len(members) ||
+		slices.ContainsFunc(members, func(m member) bool { return l.CountReplicas(m.ID) < len(l.Groups) })
 }
 
 // isLocal reports whether a group is read on this node.
