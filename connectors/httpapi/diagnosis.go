@@ -162,7 +162,7 @@ func (s *ClusterBody) diagnoseNode(n *NodeBody, listed []Finding) (list []Findin
 		}
 	}
 	for _, g := range n.Groups {
-		if g.Damaged == "" || g.Role == "joining" && s.Layout.isMoving(n.Node, g.Group) {
+		if g.Damaged == "" || g.Role == "joining" && s.Layout.IsMoving(n.Node, g.Group) {
 			continue
 		}
 		explained = true

@@ -49,7 +49,16 @@ func layoutOf(l *connectors.Layout, nodes []connectors.NodeStatus) *LayoutBody {
 	return b
 }
 
-func (l *LayoutBody) isMoving(node string, group int) bool {
+// CountGroups returns how many groups the cluster has, of which the node that answers may hold only some.
+func (s *ClusterBody) CountGroups() int {
+	if s.Layout == nil {
+		return len(s.Groups)
+	}
+	return max(len(s.Groups), len(s.Layout.Holders))
+}
+
+// IsMoving reports whether a node's replica of a group is arriving or leaving.
+func (l *LayoutBody) IsMoving(node string, group int) bool {
 	return l != nil && l.Move != nil && l.Move.Group == group && (l.Move.To == node || l.Move.From == node)
 }
 

@@ -104,7 +104,7 @@ func inspectCluster(ctx context.Context, c *api.Client) (*clusterReport, error) 
 	}
 	nodes := r.checkNodes(ctx, c, &asked)
 	r.checkGroups(&asked)
-	if err := r.checkDigests(ctx, nodes); err != nil {
+	if err := r.checkDigests(ctx, asked.CountGroups(), nodes); err != nil {
 		return nil, err
 	}
 	slices.SortStableFunc(r.Findings, func(a, b verify.Finding) int {
@@ -118,6 +118,11 @@ type reachableNode struct {
 	name   string
 	client *api.Client
 	groups []httpapi.GroupBody // its own replicas
+}
+
+// votesIn reports whether the node has a replica of a group that has caught up once.
+func (n reachableNode) votesIn(group int) bool {
+	return slices.ContainsFunc(n.groups, func(g httpapi.GroupBody) bool { return g.Group == group && g.Role != "joining" && g.Role != "damaged" })
 }
 
 // checkNodes queries each member at its own address and compares its settings with those
@@ -168,7 +173,7 @@ func (r *clusterReport) checkSettings(first, s *clusterStatus) {
 	check("durability", s.Durability, first.Durability)
 	check("clock", s.Clock, first.Clock)
 	check("pseudonym key", s.Fingerprint, first.Fingerprint)
-	check("groups", len(s.Groups), len(first.Groups))
+	check("groups", s.CountGroups(), first.CountGroups())
 }
 
 // checkGroups checks each replica's health, and that each group has one leader.
@@ -179,7 +184,7 @@ func (r *clusterReport) checkGroups(s *clusterStatus) {
 			if g.Role == "leader" {
 				leaders[g.Group] = append(leaders[g.Group], n.Node)
 			}
-			if g.Damaged != "" {
+			if g.Damaged != "" && (g.Role != "joining" || !s.Layout.IsMoving(n.Node, g.Group)) {
 				r.addFinding(n.Node, g.Group, partReplica, g.Replica, "is damaged: %s", g.Damaged)
 			}
 			if g.Halted != "" && g.Role == "leader" {
@@ -193,12 +198,12 @@ func (r *clusterReport) checkGroups(s *clusterStatus) {
 			}
 		}
 	}
-	for _, g := range s.Groups {
-		switch list := leaders[g.Group]; {
+	for g := range s.CountGroups() {
+		switch list := leaders[g]; {
 		case len(list) == 0:
-			r.addFinding("", g.Group, partLeader, "", "the group has no leader")
+			r.addFinding("", g, partLeader, "", "the group has no leader")
 		case len(list) > 1: // one of them may just have been deposed
-			r.addFinding("", g.Group, partLeader, "", "%s say that they lead", strings.Join(list, " and "))
+			r.addFinding("", g, partLeader, "", "%s say that they lead", strings.Join(list, " and "))
 		}
 	}
 }

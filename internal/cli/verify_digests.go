@@ -12,24 +12,25 @@ import (
 )
 
 // checkDigests compares the replicas of each group at a common index. It uses a recent
-// checkpoint if all nodes have one, and otherwise polls their current shard digests until
+// checkpoint if all its holders have one, and otherwise polls their current shard digests until
 // the indexes agree.
-func (r *clusterReport) checkDigests(ctx context.Context, nodes []reachableNode) error {
+func (r *clusterReport) checkDigests(ctx context.Context, groups int, nodes []reachableNode) error {
 	if len(nodes) < 2 {
 		return nil
 	}
 	var open []int // groups that are still to be compared
-	for _, g := range nodes[0].groups {
-		if !r.compareCheckpoints(g.Group, nodes) {
-			open = append(open, g.Group)
+	for g := range groups {
+		holders := slices.DeleteFunc(slices.Clone(nodes), func(n reachableNode) bool { return !n.votesIn(g) })
+		if len(holders) > 1 && !r.compareCheckpoints(g, holders) {
+			open = append(open, g)
 		}
 	}
 	for range digestTries {
 		if len(open) == 0 {
 			break
 		}
-		groups := groupDigests(fetchDigests(ctx, nodes))
-		open = slices.DeleteFunc(open, func(g int) bool { return r.compareShards(g, groups[g]) })
+		seen := groupDigests(fetchDigests(ctx, nodes))
+		open = slices.DeleteFunc(open, func(g int) bool { return r.compareShards(g, seen[g]) })
 		if err := api.Sleep(ctx, digestInterval); err != nil {
 			return err
 		}
@@ -93,7 +94,8 @@ func fetchDigests(ctx context.Context, nodes []reachableNode) map[string][]httpa
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			answers[n.name] = a.Shards
+			// For the other groups it has asked their leaders.
+			answers[n.name] = slices.DeleteFunc(a.Shards, func(s httpapi.ShardBody) bool { return !n.votesIn(s.Group) })
 		})
 	}
 	wg.Wait()

@@ -31,7 +31,7 @@ type lived struct {
 type httpNodes struct {
 	*fleet
 	http  *http.Client
-	lives [3]atomic.Pointer[lived] // nil: it is down
+	lives [6]atomic.Pointer[lived] // nil: it is down
 }
 
 func (h *httpNodes) up(i int) {
