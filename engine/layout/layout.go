@@ -107,15 +107,19 @@ func (l *Layout) Clone() *Layout {
 // restore, those that were given its state. A group that none can found has no holders.
 func Found(factor, groups int, nodes []Node, mayHold func(node string, group int) bool) *Layout {
 	l := &Layout{Version: 1, Factor: int64(factor), Groups: make([]Group, groups)}
-	p := planner{l, nodes}
+	p := planner{l, nodes, mayHold}
 	for g := range groups {
 		for len(l.Groups[g].Holders) < p.wantedReplicas() {
-			to := p.chooseTarget(g, l.Groups[g].Holders, func(n Node) bool { return mayHold(n.ID, g) })
+			to := p.chooseTarget(g, l.Groups[g].Holders, anyNode)
 			if to == "" {
 				break
 			}
 			l.addHolder(g, to)
 		}
+	}
+	for m := p.chooseMove(); m != nil; m = p.chooseMove() { // or the new cluster would begin by moving replicas
+		l.addHolder(int(m.Group), m.To)
+		l.Groups[m.Group].Holders = without(l.Groups[m.Group].Holders, m.From)
 	}
 	return l
 }
@@ -124,10 +128,14 @@ func Found(factor, groups int, nodes []Node, mayHold func(node string, group int
 func (l *Layout) WithFactor(factor, groups int, nodes []Node) *Layout {
 	next := l.Clone()
 	if l == nil {
-		next = Found(0, groups, nodes, func(string, int) bool { return true })
-	} else {
-		next.Version++
+		next = &Layout{Groups: make([]Group, groups)}
+		for g := range groups {
+			for _, n := range nodes { // also one that is down or leaving has its replicas
+				next.addHolder(g, n.ID)
+			}
+		}
 	}
+	next.Version++
 	next.Factor = int64(factor)
 	return next
 }

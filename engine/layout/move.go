@@ -14,7 +14,7 @@ type Configuration struct {
 
 // BeginMove returns the next version of a layout that has no move, or nil if no replica should or can move.
 func (l *Layout) BeginMove(nodes []Node) *Layout {
-	m := planner{l, nodes}.chooseMove()
+	m := planner{Layout: l, nodes: nodes}.chooseMove()
 	if m == nil {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (l *Layout) BeginMove(nodes []Node) *Layout {
 func (l *Layout) ContinueMove(nodes []Node, c Configuration) *Layout {
 	next := l.Clone()
 	next.Version++
-	m, p := next.Move, planner{l, nodes}
+	m, p := next.Move, planner{Layout: l, nodes: nodes}
 	switch {
 	case m.Retiring:
 		if (slices.Contains(c.Voters, m.From) || slices.Contains(c.Nonvoters, m.From)) && !planted.Is("layout: files deleted before the replica has left") {
@@ -44,7 +44,7 @@ func (l *Layout) ContinueMove(nodes []Node, c Configuration) *Layout {
 		m.From, m.To, m.Retiring = m.To, "", true // called off
 	case !slices.Contains(c.Voters, m.To) && !planted.Is("layout: old replica retired before the new one votes"), p.findNode(m.To).Down:
 		return nil
-	case m.From == "":
+	case m.From == "", !p.keepsMajority(int(m.Group), m.From): // then From stays until a later move can take it
 		next.Move = nil
 	default:
 		m.Retiring = true

@@ -11,14 +11,15 @@ import (
 // spreads it over more zones, or evens out the nodes without undoing either. So the moves end.
 type planner struct {
 	*Layout
-	nodes []Node // sorted by id
+	nodes   []Node                            // sorted by id
+	mayHold func(node string, group int) bool // nil: any node may
 }
 
 // chooseMove returns the most urgent move that can be made, or nil.
 func (p planner) chooseMove() *Move {
 	for _, choose := range []func(group int) *Move{p.replaceLeaving, p.addMissing, p.retireSurplus, p.spreadOverZones, p.evenOut} {
 		for g := range p.Groups {
-			if m := choose(g); m != nil && p.hasMajority(g) {
+			if m := choose(g); m != nil && p.hasMajority(p.Groups[g].Holders) && (m.To != "" || p.keepsMajority(g, m.From)) {
 				m.Group = int64(g)
 				return m
 			}
@@ -30,7 +31,10 @@ func (p planner) chooseMove() *Move {
 func (p planner) replaceLeaving(group int) *Move {
 	holders := p.Groups[group].Holders
 	staying := slices.DeleteFunc(slices.Clone(holders), func(id string) bool { return p.findNode(id).Leaving })
-	i := slices.IndexFunc(holders, func(id string) bool { return p.findNode(id).Leaving })
+	i := slices.IndexFunc(holders, func(id string) bool { return p.findNode(id).Leaving && p.findNode(id).Down })
+	if i < 0 { // one that answers leaves last, since the majority may need it
+		i = slices.IndexFunc(holders, func(id string) bool { return p.findNode(id).Leaving })
+	}
 	if i < 0 {
 		return nil
 	}
@@ -100,10 +104,10 @@ func (p planner) chooseTarget(group int, others []string, accepts func(Node) boo
 	var best string
 	var bestRank []int
 	for _, n := range p.nodes {
-		if n.Down || n.Leaving || p.Holds(n.ID, group) || !accepts(n) {
+		if n.Down || n.Leaving || p.Holds(n.ID, group) || p.mayHold != nil && !p.mayHold(n.ID, group) || !accepts(n) {
 			continue
 		}
-		rank := []int{0, p.crowding(append(slices.Clip(others), n.ID)), p.CountReplicas(n.ID)}
+		rank := []int{0, p.crowding(append(slices.Clip(others), n.ID)), p.CountReplicas(n.ID), -p.countRoom(n)}
 		if n.Draining {
 			rank[0] = 1
 		}
@@ -112,6 +116,17 @@ func (p planner) chooseTarget(group int, others []string, accepts func(Node) boo
 		}
 	}
 	return best
+}
+
+// countRoom counts the other nodes of a node's zone that hold no more than it. A zone that is left for
+// last can't be filled, because each group wants only one replica in it.
+func (p planner) countRoom(n Node) (count int) {
+	for _, other := range p.nodes {
+		if n.Zone != "" && other.Zone == n.Zone && other.ID != n.ID && !other.Leaving && p.CountReplicas(other.ID) <= p.CountReplicas(n.ID) {
+			count++
+		}
+	}
+	return count
 }
 
 func anyNode(Node) bool { return true }
@@ -142,14 +157,19 @@ func (p planner) wantedReplicas() (count int) {
 }
 
 // hasMajority reports whether a group can change its configuration. A move of one that can't would hold up all others.
-func (p planner) hasMajority(group int) bool {
-	holders, up := p.Groups[group].Holders, 0
+func (p planner) hasMajority(holders []string) bool {
+	up := 0
 	for _, id := range holders {
 		if !p.findNode(id).Down {
 			up++
 		}
 	}
 	return up > len(holders)/2
+}
+
+// keepsMajority reports whether a group goes on deciding without one of its holders.
+func (p planner) keepsMajority(group int, from string) bool {
+	return p.hasMajority(without(p.Groups[group].Holders, from))
 }
 
 // isSettled reports whether all holders of a group answer and stay. Only then is it moved without need.
