@@ -100,7 +100,7 @@ var layers = []struct {
 	{"internal/cli/toolcmd", []string{"..."}},
 	{"internal/fit/...", []string{"state", "operators/...", "internal/textfile"}},
 	{"internal/testing/simload", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim", "connectors", "connectors/wire"}},
-	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/leader", "connectors"}},
+	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/layout", "engine/leader", "connectors"}},
 	{"internal/testing/rfidsim", []string{"state", "operators/...", "topology/..."}},
 	{"internal/testing/apachekafka", []string{"internal/authority", "internal/testing/heldport", "internal/testing/subprocess"}},
 	{"internal/testing/debezium", []string{"internal/testing/apachekafka", "internal/testing/heldport", "internal/testing/subprocess"}},

@@ -65,6 +65,14 @@ var RegroupBugs = []string{
 	"leader: a new leader forgets the pause",
 }
 
+// LayoutBugs show only when nodes join, leave or lose their zone.
+var LayoutBugs = []string{
+	"layout: old replica retired before the new one votes",
+	"layout: zones ignored",
+	"layout: leaving replica not replaced first",
+	"layout: files deleted before the replica has left",
+}
+
 // BacklogBugs show only when a cluster that was down is compared with one that ran.
 var BacklogBugs = []string{
 	"leader: a partition is not waited for",
@@ -147,7 +155,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, LayoutBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

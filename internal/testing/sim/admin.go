@@ -71,7 +71,7 @@ func (w *world) resolveAlarms() {
 				l.machines.RequestRepair()
 				l.driveMachines()
 			}
-		case l.r.core.Halted() != nil:
+		case l.r.core.Halted() != nil && g.hasQuorum():
 			g.skipHalt(l)
 		}
 	}

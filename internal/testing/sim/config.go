@@ -34,6 +34,9 @@ type Config struct {
 	Lossy bool
 	// Regroups repeatedly restores the cluster into another number of groups, from Groups on.
 	Regroups bool
+	// Resizes doubles the nodes, takes a zone away and removes half of the nodes, with a crash in each phase.
+	// Replicas is the factor and the number of zones. With Regroups, one regrouping to four groups comes first.
+	Resizes bool
 	// Outage, if set, takes the whole cluster down once.
 	Outage *Outage
 	// Without lists the [FaultKinds] to disable.
@@ -79,6 +82,9 @@ func (c Config) validate() error {
 	}
 	if c.Clock == core.ClockReplay && (c.Groups > 1 || c.Regroups) {
 		faults = append(faults, "the replay clock runs with one group")
+	}
+	if c.Resizes && (c.Replicas < 3 || c.Lossy || c.Outage != nil) {
+		faults = append(faults, "resizing needs three replicas or more, and neither recoveries nor an outage")
 	}
 	if len(faults) > 0 {
 		return fmt.Errorf("sim: %s", strings.Join(faults, "; "))

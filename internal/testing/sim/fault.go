@@ -27,11 +27,12 @@ const (
 	Outages        = "outages"    // of the whole cluster, compared with one that runs
 	Recoveries     = "recoveries" // of a cluster that has lost most of its nodes
 	Regroups       = "regroups"   // restores into another number of groups
+	Resizes        = "resizes"    // nodes join, a zone is lost, nodes leave
 )
 
 // FaultKinds lists all kinds of faults.
 func FaultKinds() []string {
-	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups}
+	return []string{Crashes, Elections, Tails, Installs, Halts, Stalls, Clocks, Brokers, Topics, Networks, Moves, Upgrades, Twins, ProgressLosses, Outages, Recoveries, Regroups, Resizes}
 }
 
 func (w *world) isDisabled(kind string) bool { return slices.Contains(w.cfg.Without, kind) }
@@ -41,7 +42,7 @@ func (w *world) scheduleFaults() {
 	if w.healed != 0 {
 		return
 	}
-	w.runAfter(w.randomTime(20*state.Millisecond, 600*state.Millisecond), func() {
+	w.runAfter(w.stretch(w.randomTime(20*state.Millisecond, 600*state.Millisecond), faultStretch), func() {
 		if w.hasFaults() {
 			w.injectFault()
 		}
@@ -111,8 +112,11 @@ func faultKind(n int) string {
 // crashNode takes a node down, with its replicas of all groups.
 func (w *world) crashNode(node int) {
 	w.countPath("node crashed")
+	if w.cluster != nil {
+		w.cluster.nodes[node].downUntil = w.now + w.randomTime(50*state.Millisecond, state.Second)
+	}
 	for _, g := range w.groups {
-		if r := g.replicas[node]; r.up {
+		if r := g.replicaOn(node); r != nil && r.up {
 			r.crash()
 		}
 	}
@@ -152,10 +156,10 @@ func (l *leadership) leapClock() {
 	})
 }
 
-// healFaults ends all faults once the workload's delayed inputs have arrived. All work
-// must then finish.
+// healFaults ends all faults once the workload's delayed inputs have arrived and the cluster
+// is resized. All work must then finish.
 func (w *world) healFaults() {
-	if w.kafka.delayed > 0 {
+	if w.kafka.delayed > 0 || w.isResizing() {
 		w.runAfter(100*state.Millisecond, w.healFaults)
 		return
 	}

@@ -16,8 +16,10 @@ type group struct {
 	term      uint64
 	leader    *leadership // of the newest term; it may be dead
 	log       []record
-	results   []applyResult // by entry, from the first replica to apply it
-	replicas  []*replica
+	results   []applyResult        // by entry, from the first replica to apply it
+	replicas  []*replica           // those that have files
+	voters    []int                // nodes; only in a [cluster]
+	learners  []int                // nodes whose replicas are in the group without a vote
 	base      snapshot             // the state this incarnation started from
 	haltIndex uint64               // index of the entry that halts the group, 0 if none has
 	through   map[[2]uint64]uint64 // how far lanes from other groups are applied
@@ -65,11 +67,10 @@ func (g *group) electLeader() {
 	if g.retired {
 		return
 	}
-	var living []*replica
-	for _, r := range g.replicas {
-		if r.up {
-			living = append(living, r)
-		}
+	living := g.listCandidates()
+	if len(living) == 0 && g.w.cluster != nil { // its rounds try again
+		g.stepDown()
+		return
 	}
 	if len(living) == 0 {
 		g.w.runAfter(100*state.Millisecond, g.electLeader)
@@ -97,9 +98,7 @@ func (g *group) electLeader() {
 // appendRecord appends to the log and wakes the replicas.
 func (g *group) appendRecord(rec record) {
 	g.log = append(g.log, rec)
-	for _, r := range g.replicas {
-		r.scheduleApply()
-	}
+	g.replicateLog()
 }
 
 // checkResult records the first result of an index and compares later ones with it (V6).

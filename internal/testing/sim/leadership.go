@@ -187,6 +187,8 @@ func (l *leadership) proposeEntry(e *core.Entry) {
 			l.w.countPath("proposal of a deposed leader refused")
 		case l.r.restarts != life:
 			l.w.countPath("proposal lost in a crash")
+		case !l.r.g.hasQuorum():
+			l.r.g.stepDown()
 		case l.alive && l.w.faultOneIn(60):
 			l.w.countPath("proposal failed")
 			l.machines.Proposer.RequeueEntry(e)

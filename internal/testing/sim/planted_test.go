@@ -32,6 +32,32 @@ func TestPlantedBugs(t *testing.T) {
 	}
 }
 
+// TestPlantedBugsOfLayouts checks that each bug of the planner breaks the promise that it should.
+func TestPlantedBugsOfLayouts(t *testing.T) {
+	symptoms := map[string]string{
+		"layout: old replica retired before the new one votes": "2 voters with files",
+		"layout: zones ignored":                                "decide nothing without one zone",
+		"layout: leaving replica not replaced first":           "2 voters with files",
+		"layout: files deleted before the replica has left":    "would not survive",
+	}
+	for _, bug := range planted.LayoutBugs {
+		t.Run(bug, func(t *testing.T) {
+			planted.Plant(bug)
+			defer planted.Plant("")
+			for seed := uint64(1); seed <= 30; seed++ {
+				if _, err := runResized(seed); err != nil {
+					first, _, _ := strings.Cut(err.Error(), "\n")
+					if t.Logf("seed %d: %s", seed, first); symptoms[bug] == "" || !strings.Contains(first, symptoms[bug]) {
+						t.Errorf("does not fail with %q", symptoms[bug])
+					}
+					return
+				}
+			}
+			t.Errorf("not found by 30 seeds")
+		})
+	}
+}
+
 // find runs a seed where the bug can show.
 func find(bug string, seed uint64) error {
 	if strings.Contains(bug, "merge") {

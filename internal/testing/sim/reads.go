@@ -84,7 +84,7 @@ func (l *leadership) readLinearizable(q question) {
 		through = len(g.log)
 	}
 	w.runAfter(50+state.Time(w.readers.Int64N(int64(2*state.Millisecond))), func() {
-		if g.leader != l && !planted.Is("group: deposed leader reads without asking") {
+		if (g.leader != l || !g.hasQuorum()) && !planted.Is("group: deposed leader reads without asking") {
 			w.countPath("read refused by a deposed leader")
 			return
 		}

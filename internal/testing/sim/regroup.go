@@ -153,6 +153,9 @@ func (w *world) restoreGroups(saved savedGroups) error {
 		}
 	}
 	w.cfg.Groups = 1 + (len(saved)+w.rng.IntN(maxRegrouped-1))%maxRegrouped
+	if w.cfg.Resizes {
+		w.cfg.Groups = maxRegrouped
+	}
 	w.tracef("%d groups become %d", len(saved), w.cfg.Groups)
 	w.incarnation++
 	for _, g := range w.groups {
@@ -177,7 +180,11 @@ func (w *world) restoreGroups(saved savedGroups) error {
 	default:
 		w.countPath("regrouped to more")
 	}
-	w.scheduleRegroups()
+	if w.cfg.Resizes {
+		w.foundCluster()
+	} else {
+		w.scheduleRegroups()
+	}
 	return nil
 }
 

@@ -12,9 +12,11 @@ import (
 // applies the log at its own pace, crashes and restarts from snapshots.
 type replica struct {
 	g         *group
-	id        int
+	id        int // of its node
 	up        bool
 	lost      bool // the cluster was recovered without it
+	deleted   bool // its node holds the group no longer
+	stored    int  // how much of the log it has, in a [cluster]
 	restarts  int  // steps scheduled before a restart are dropped
 	core      *core.Core
 	store     *memstate.Store
@@ -42,7 +44,7 @@ func (r *replica) startFrom(from snapshot) {
 	if from.store == nil {
 		from = r.g.base
 	}
-	r.applied = from.index
+	r.applied, r.stored = from.index, max(r.stored, from.index)
 	if again := w.rng.IntN(6); again > 0 && again <= from.index-r.g.base.index {
 		w.countPath("log replayed over a newer store")
 		r.applied -= again
@@ -95,10 +97,14 @@ func (r *replica) crash() {
 
 // restart brings a crashed replica up from any snapshot it has, or from none.
 func (r *replica) restart() {
-	if r.up || r.g.retired || r.g.w.isDown() {
+	if r.up || r.deleted || r.g.retired || r.g.w.isDown() {
 		return
 	}
 	w := r.g.w
+	if w.cluster.isNodeDown(r.id) {
+		w.runAfter(100*state.Millisecond, r.restart)
+		return
+	}
 	from := snapshot{}
 	n, other := w.rng.IntN(len(r.snapshots)+2), r.newestPeerSnapshot()
 	switch {
@@ -160,7 +166,7 @@ func (r *replica) quarantine() {
 }
 
 func (r *replica) scheduleApply() {
-	if !r.up || r.lost || r.busy || r.applied >= len(r.g.log) {
+	if !r.up || r.lost || r.busy || r.applied >= r.logEnd() {
 		return
 	}
 	w := r.g.w
@@ -175,7 +181,7 @@ func (r *replica) scheduleApply() {
 			return
 		}
 		r.busy = false
-		for n := 1 + w.rng.IntN(8); n > 0 && r.up && r.applied < len(r.g.log); n-- {
+		for n := 1 + w.rng.IntN(8); n > 0 && r.up && r.applied < r.logEnd(); n-- {
 			r.applyNext()
 		}
 		r.scheduleApply()

@@ -25,7 +25,7 @@ func listUpgradePaths() (paths []string) {
 // pickBuilds returns the feature levels that a run's builds know, oldest first. The cluster is formed
 // by the first: the newest build or, in a run with an upgrade, a release.
 func (w *world) pickBuilds() []uint64 {
-	if w.cfg.Clock != core.ClockWall || w.rng.IntN(2) != 0 || w.isDisabled(Upgrades) {
+	if w.cfg.Clock != core.ClockWall || w.rng.IntN(2) != 0 || w.isDisabled(Upgrades) || w.cfg.Resizes { // a layout needs the newest level
 		return []uint64{feature.Newest}
 	}
 	return append(slices.Clone(feature.Released[w.rng.IntN(len(feature.Released)):]), feature.Newest)

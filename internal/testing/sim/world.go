@@ -35,6 +35,7 @@ type world struct {
 	hash           *xxhash.Digest
 	kafka          *kafka
 	groups         []*group
+	cluster        *cluster // nil: every node holds every group
 	clients        clients
 	report         *Report
 	errs           []error
@@ -161,6 +162,7 @@ func (w *world) scheduleFirstSteps() {
 	w.scheduleUpgrade()
 	w.scheduleRecoveries()
 	w.scheduleRegroups()
+	w.scheduleResizes()
 }
 
 // runAfter schedules fn in virtual time.
@@ -202,7 +204,10 @@ func (w *world) produceInputs() {
 		w.runAfter(w.randomTime(state.Second, 3*state.Second), w.healFaults)
 		return
 	}
-	w.runAfter(w.randomTime(state.Millisecond, 40*state.Millisecond), w.produceInputs)
+	if w.isResizing() {
+		w.countPath("input while " + w.phase())
+	}
+	w.runAfter(w.stretch(w.randomTime(state.Millisecond, 40*state.Millisecond), inputStretch), w.produceInputs)
 }
 
 // routeInput hands an input to a client or to Kafka, after its delay.

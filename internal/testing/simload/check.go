@@ -162,6 +162,7 @@ func RequiredPaths(clock core.Clock, groups int) []string {
 	}
 	if groups > 1 { // one group answers at once
 		names = append(names, decidedLate)
+		names = append(names, "node killed while growing", "node killed while a zone is lost", "node killed while shrinking")
 	}
 	names = append(names, shelvesCompared, "cluster down", "outcome compared", "offer with consent: "+ruleAtOnce, "offer with consent: "+ruleReminder)
 	names = append(names, "majority lost", "entry lost for good", "leader among the lost goes on", "sink of a lost node refused",

@@ -17,7 +17,7 @@ const DefaultActions = 80
 const lossyPart = 3
 
 // Run simulates one seed: the shop, then under the wall clock the [Race], for every eighth seed [CompareOutage], for another eighth [RunRegrouped], for every
-// sixteenth [RunOrders], and for even seeds a smaller shop with recoveries. A trace shows them in that order.
+// sixteenth [RunOrders], for another sixteenth with several groups [RunResized], and for even seeds a smaller shop with recoveries. A trace shows them in that order.
 func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 	if cfg.ReplayCommand == "" {
 		cfg.ReplayCommand = replayCommand(cfg, actions)
@@ -65,6 +65,13 @@ func Run(cfg sim.Config, actions int) (*sim.Report, error) {
 		}
 		report.Add(regrouped)
 	}
+	if cfg.Seed%16 == 7 && cfg.Groups > 1 && !slices.Contains(cfg.Without, sim.Resizes) {
+		resized, err := RunResized(cfg, actions)
+		if err != nil {
+			return resized, fmt.Errorf("shop that grows, loses a zone and shrinks: %w", err)
+		}
+		report.Add(resized)
+	}
 	if cfg.Seed%2 == 1 || slices.Contains(cfg.Without, sim.Recoveries) {
 		return report, nil
 	}
@@ -88,6 +95,16 @@ func RunRegrouped(cfg sim.Config, actions int) (*sim.Report, error) {
 		return nil, err
 	}
 	cfg.Regroups = true
+	return sim.Run(cfg, shop, shop.Check)
+}
+
+// RunResized simulates the shop in a cluster that grows, loses a zone and shrinks. All its checks still hold.
+func RunResized(cfg sim.Config, actions int) (*sim.Report, error) {
+	shop, err := New(actions)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Resizes = true
 	return sim.Run(cfg, shop, shop.Check)
 }
 
