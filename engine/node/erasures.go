@@ -38,8 +38,8 @@ func (er *erasures) listProgress(ctx context.Context, now bool) ([]connectors.Er
 			}
 			if err != nil {
 				for g := range er.cfg.Groups {
-					if !er.dir.layout().Holds(m.ID, g) {
-						continue
+					if l := er.dir.layout(); !l.Holds(m.ID, g) && l.CountReplicas(m.ID) > 0 {
+						continue // but one that holds nothing may not have deleted its last replica yet
 					}
 					byMember[i] = append(byMember[i], connectors.Erasure{Node: m.ID, Group: g, State: connectors.ErasureUnknown, Unreachable: err.Error()})
 				}

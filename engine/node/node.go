@@ -180,7 +180,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.merger = &merger{cfg: cfg, replicas: n.replicas, router: n.router}
 	n.pacer = &pacer{cfg: cfg, changes: n.changes, replicas: n.replicas, transport: n.transport, router: n.router}
 
-	n.requests = &requests{cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router, suppliers: n.suppliers}
+	n.requests = &requests{staleMarks: make([]atomic.Uint64, cfg.Groups), cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router, suppliers: n.suppliers}
 	n.deadLetters = &deadLetters{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router,
 		requests: n.requests, topics: n.topics, sideFetcher: n.sideFetcher}
 	n.snapshots = &snapshots{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -14,8 +15,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// requests serves the queries and events that applications send through the API. It has no
-// state. Each request is a pair of methods: one routes it, the other serves it on the leader.
+// requests serves the queries and events that applications send through the API.
+// Each request is a pair of methods: one routes it, the other serves it on the leader.
 type requests struct {
 	cfg        *Config
 	dir        *directory
@@ -23,11 +24,34 @@ type requests struct {
 	replicas   *replicas
 	router     *router
 	suppliers  *suppliers
+
+	staleMarks []atomic.Uint64 // by group: the highest index that a stale read has named under a layout
 }
 
-// askQuery answers a stale read from a voting replica, this node's if it has one, and any other on the
-// leader.
+// askQuery answers a query. Under a layout, stale reads may come from one replica after another. If one is
+// behind an earlier answer, the leader is asked, so that a node's answers do not go back.
 func (rq *requests) askQuery(ctx context.Context, stage, query, key string, question state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
+	if c != connectors.Stale || rq.dir.layout() == nil {
+		return rq.askReplica(ctx, stage, query, key, question, c)
+	}
+	mark := &rq.staleMarks[rq.placements.groupOf(rq.shardOfKey(stage, key))]
+	seen := mark.Load()
+	answer, index, err := rq.askReplica(ctx, stage, query, key, question, c)
+	if err == nil && index < seen {
+		answer, index, err = rq.askReplica(ctx, stage, query, key, question, connectors.Linearizable)
+		if err == nil && index < seen { // the mark was another group's index, read while a shard moved
+			mark.CompareAndSwap(seen, index)
+		}
+	}
+	for err == nil && seen < index && !mark.CompareAndSwap(seen, index) {
+		seen = mark.Load()
+	}
+	return answer, index, err
+}
+
+// askReplica answers a stale read from a voting replica, this node's if it has one, and any other on the
+// leader.
+func (rq *requests) askReplica(ctx context.Context, stage, query, key string, question state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 	port := rq.cfg.Plan.Query(stage, query)
 	if port == nil {
 		return nil, 0, fmt.Errorf("stage %s answers no query %q", stage, query)

@@ -179,3 +179,29 @@ func TestFoundersMustAgreeOnTheFactor(t *testing.T) {
 		t.Errorf("Init = %v; want the node named that differs", err)
 	}
 }
+
+func TestSurvivorsRecoverTheirShares(t *testing.T) {
+	r := newRig(t, 4, spread(2))
+	r.foundOn(4)
+	total, l := r.submitEverywhere("before"), r.awaitLayout(4, 2)
+	for i := range r.nodes {
+		r.stop(i)
+	}
+	together := l.Groups[0].Holders // the other two nodes share the other groups
+	_, err := Recover(patient(t), r.cfgs[0], RecoverOptions{Survivors: together})
+	if err == nil || !strings.Contains(err.Error(), "none of them has survived: restore a backup") {
+		t.Errorf("Recover on %v = %v; want it refused", together, err)
+	}
+	other := slices.IndexFunc(r.cfgs, func(c Config) bool { return !slices.Contains(together, c.ID) })
+	for _, i := range []int{0, other} {
+		out, err := Recover(patient(t), r.cfgs[i], RecoverOptions{Survivors: []string{"n1", r.cfgs[other].ID}, Apply: true})
+		if err != nil || len(out.Groups) != 2 || len(out.Shards) > 0 {
+			t.Fatalf("node %d: Recover = %+v, %v; want its two groups, and no shard in dispute", i+1, out, err)
+		}
+		r.start(i)
+	}
+	if l := r.awaitLayout(2, 2); l.CountReplicas("n1") != 4 {
+		t.Errorf("layout is %v; want two replicas of each group again", l.Groups)
+	}
+	r.expectEverywhere(total)
+}

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -68,9 +70,9 @@ func TestGrowth(t *testing.T) {
 			t.Errorf("order %s has no decision", id)
 		}
 	}
-	var stock struct{ Reserved int }
-	if err := f.nodes[0].Get("/v1/stock/A", &stock); err != nil || stock.Reserved != len(orders.placed) {
-		t.Errorf("%d units are reserved, %v; want one for each of the %d orders", stock.Reserved, err, len(orders.placed))
+	var stock struct{ Places []struct{ Reserved int } }
+	if err := f.nodes[0].Get("/v1/stock/A", &stock); err != nil || len(stock.Places) != 1 || stock.Places[0].Reserved != len(orders.placed) {
+		t.Errorf("stock = %+v, %v; want a unit reserved for each of the %d orders", stock, err, len(orders.placed))
 	}
 	t.Logf("%d orders from Kafka decided once each, %d shards with rows the same on all replicas", len(orders.placed), f.sameDigests())
 }
@@ -94,11 +96,21 @@ func (g *growth) growToSix() {
 	if i := slices.IndexFunc(s.Problems, func(p httpapi.Finding) bool { return p.Code == "zone_crowded" }); i >= 0 {
 		g.t.Errorf("%s; want a replica in each zone", s.Problems[i].Message)
 	}
-	g.t.Log("\n" + g.command("cluster", "status"))
 	if out := g.command("verify"); !strings.Contains(out, "nothing is off") {
 		g.t.Errorf("verify: %s", out)
 	}
-	g.command("snapshot", "save", g.dir+"/of-six")
+	g.checkBackup()
+}
+
+// checkBackup saves the six nodes, and restores the share of one.
+func (g *growth) checkBackup() {
+	saved, config := filepath.Join(g.dir, "of-six"), g.joiner("n7", "127.0.0.1:"+strconv.Itoa(process.FreePort(g.t)))
+	g.command("snapshot", "save", saved)
+	mustRun(g.t, 0, "snapshot", "restore", saved, "--config", config)
+	wantOutput(g.t, 0, "nothing is off", "verify", g.data(6))
+	if held, err := filepath.Glob(filepath.Join(g.data(6), "node", "group-*")); err != nil || len(held) != 3 {
+		g.t.Errorf("restored %v, %v; want 3 groups, a quarter of the 12 replicas", held, err)
+	}
 }
 
 func (g *growth) shrinkToThree() {
@@ -124,7 +136,7 @@ func (g *growth) runPhase(name string, nodes []int, lasting int, change func()) 
 	shop := &linearizability.Shop{Name: name + "-", Nodes: len(nodes), Seed: uint64(began.UnixNano()), Timeout: 2 * time.Second, Pause: 200 * time.Millisecond,
 		History: &linearizability.History{}, API: func(ctx context.Context, i int, r *linearizability.Request) (*linearizability.Answer, error) {
 			if g.lives[nodes[i]].Load() == nil {
-				return nil, errors.New("the node has not been started yet")
+				return nil, syscall.ECONNREFUSED // it has not been started yet
 			}
 			return g.do(ctx, nodes[i], r)
 		}}

@@ -3,9 +3,11 @@ package linearizability
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"syscall"
 )
 
 // client is one client of a [Shop]. It turns operations into HTTP requests and responses
@@ -35,8 +37,11 @@ func (c *client) sendRequest(ctx context.Context, node int, o Operation, r *Requ
 	defer cancel()
 	a, err := c.API(ctx, node, r)
 	c.History.recordReturn(begun, func(o *Operation) {
+		if errors.Is(err, syscall.ECONNREFUSED) {
+			o.Outcome = NotDone // it has reached no process
+		}
 		if err != nil {
-			return // the outcome stays Maybe
+			return // else the outcome stays Maybe
 		}
 		o.Index, o.Life = a.Index, a.Life
 		switch {
