@@ -156,7 +156,7 @@ func (c *Config) readEnvironment(lookup func(string) (string, bool), f *Faults) 
 		}
 		at := Origin{Variable: name}
 		c.origins[k.path] = at
-		if text == "" {
+		if text == "" && k.path != "node.zone" { // Kubernetes passes a missing label as an empty variable
 			f.addFault(at, "%s has no value", k.path)
 		} else if err := k.value.parseText(text); err != nil {
 			f.addFault(at, "%s: %v", k.path, err)
