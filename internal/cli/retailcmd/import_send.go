@@ -213,7 +213,7 @@ func (r *importRun) awaitGroups(ctx context.Context) error {
 			}
 		}
 		switch {
-		case len(idle) >= len(status.Groups):
+		case len(idle) >= status.CountGroups():
 			clear(idle)
 			round++
 		case time.Since(began) > r.patience:

@@ -116,7 +116,7 @@ func (l *scriptLoader) awaitApplied(ctx context.Context) error {
 		s, cause := l.fetchStatus(ctx)
 		unread, where := s.countUnread(ends)
 		// Messages between groups get a moment; a busy cluster always has some.
-		if unread == 0 && (len(s.Groups) == 1 || s.countUnsent() == 0 || pause == pollInterval) {
+		if unread == 0 && (s.countGroups() == 1 || s.countUnsent() == 0 || pause == pollInterval) {
 			return nil
 		}
 		if unread < least {

@@ -95,7 +95,7 @@ func (r *replayRun) awaitSettled(ctx context.Context, ends offsets) (clusterStat
 			}
 			shared := unread == 0 && s.hasPassed(ends)
 			busy := unread == 0 && (shared || unsent == 0 && s.Clock != node.ClockReplay) && time.Since(progressed) > busyGrace
-			if watch.AddSample(unread == 0, len(s.Groups), s.leaderReports()) || busy {
+			if watch.AddSample(unread == 0, s.countGroups(), s.leaderReports()) || busy {
 				if shared {
 					ui.Printf(r.errs, "others write to these topics too: the counts include their events\n")
 				}
@@ -171,17 +171,30 @@ func (s *clusterStatus) countUnsent() (n int) {
 
 // replayTime returns the log time under the replay clock, and otherwise zero.
 func (s *clusterStatus) replayTime() time.Time {
-	if s.Clock != node.ClockReplay || len(s.Groups) == 0 {
-		return time.Time{}
+	var latest time.Time
+	for _, g := range s.listReplicas() {
+		if s.Clock == node.ClockReplay && g.Group == 0 && g.LogTime.After(latest) {
+			latest = g.LogTime
+		}
 	}
-	return s.Groups[0].LogTime
+	return latest
+}
+
+func (s *clusterStatus) countGroups() int { return (*httpapi.ClusterBody)(s).CountGroups() }
+
+// listReplicas returns the replicas of all nodes, because the asked one may hold only some groups.
+func (s *clusterStatus) listReplicas() (list []httpapi.GroupBody) {
+	for _, n := range (*httpapi.ClusterBody)(s).ListNodes() {
+		list = append(list, n.Groups...)
+	}
+	return list
 }
 
 // checkRunning reports a halted group, which waiting does not mend.
 func (s *clusterStatus) checkRunning() error {
-	for i, g := range s.Groups {
+	for _, g := range s.listReplicas() {
 		if g.Halted != "" {
-			return fmt.Errorf("group %d is halted: %s", i, g.Halted)
+			return fmt.Errorf("group %d is halted: %s", g.Group, g.Halted)
 		}
 	}
 	return nil
