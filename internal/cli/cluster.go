@@ -19,7 +19,7 @@ func newCluster(p *Program) *cobra.Command {
 		`  anabranch cluster init --addr 10.0.0.1:8470
   anabranch cluster status --addr 10.0.0.1:8470,10.0.0.2:8470,10.0.0.3:8470`,
 		newClusterInit(), newClusterStatus(p), newClusterTransfer(), newClusterMove(), newClusterSkip(),
-		newClusterAdd(), newClusterDrain(), newClusterRemove(), newClusterUpgrade(), newClusterRecover(p), newClusterCertificates(),
+		newClusterAdd(), newClusterDrain(), newClusterRemove(), newClusterScale(), newClusterUpgrade(), newClusterRecover(p), newClusterCertificates(),
 		newClusterRepairProgress(), newClusterAcceptClock(), newClusterPause())
 }
 

@@ -22,9 +22,12 @@ import (
 // object has the fields of Kubernetes' objects that decide whether a cluster forms.
 type object struct {
 	Kind     string
-	Metadata struct{ Name string }
-	Data     map[string]string
-	Spec     struct {
+	Metadata struct {
+		Name        string
+		Annotations map[string]string
+	}
+	Data map[string]string
+	Spec struct {
 		Replicas                                    int
 		ServiceName, PodManagementPolicy, ClusterIP string
 		PublishNotReadyAddresses                    bool
@@ -88,11 +91,23 @@ func buildImage(t *testing.T) image {
 
 // renderChart lints the chart and returns its objects by KIND/NAME.
 func renderChart(t *testing.T, values string) map[string]object {
-	chart, file := findFiles(t, "*.tgz")[0], t.TempDir()+"/rendered.yaml"
-	runCommand(t, "helm", "lint", "--strict", chart, "--set", values)
-	rendered := runCommand(t, "helm", "template", "shop", chart, "--namespace=east", "--set", values)
-	writeFile(t, file, rendered, 0o644)
+	file := t.TempDir() + "/rendered.yaml"
+	runCommand(t, "helm", "lint", "--strict", findFiles(t, "*.tgz")[0], "--set", values)
+	writeFile(t, file, runTemplate(t, values), 0o644)
 	runCommand(t, "kubernetes-validate", "--strict", file)
+	return decodeObjects(t, readFile(t, file))
+}
+
+// templateChart is renderChart without the slow linters.
+func templateChart(t *testing.T, values string, flags ...string) map[string]object {
+	return decodeObjects(t, runTemplate(t, values, flags...))
+}
+
+func runTemplate(t *testing.T, values string, flags ...string) string {
+	return command{"helm", "template", "shop", findFiles(t, "*.tgz")[0], "--namespace=east", "--set", values}.runProcess(t, flags...)
+}
+
+func decodeObjects(t *testing.T, rendered string) map[string]object {
 	objects := map[string]object{}
 	for document := range strings.SplitSeq(rendered, "\n---\n") {
 		var fields any
@@ -111,6 +126,7 @@ type kubelet struct {
 	image   image
 	objects map[string]object
 	hosts   string
+	zone    string // of the next pod
 }
 
 // createPod returns the entry point of a pod's container, with its volumes, variables and user.
@@ -138,8 +154,11 @@ func (k *kubelet) createPod(t *testing.T, name string, spec podSpec, env ...stri
 	var earlier []string
 	for _, e := range spec.Containers[0].Env {
 		value := strings.NewReplacer(earlier...).Replace(e.Value)
-		if e.ValueFrom.FieldRef.FieldPath == "metadata.name" {
+		switch e.ValueFrom.FieldRef.FieldPath {
+		case "metadata.name":
 			value = name
+		case "metadata.labels['topology.kubernetes.io/zone']":
+			value = k.zone
 		}
 		earlier, env = append(earlier, "$("+e.Name+")", value), append(env, e.Name+"="+value)
 	}
@@ -177,6 +196,8 @@ func TestChartFormsCluster(t *testing.T) {
 	built := buildImage(t)
 	t.Run("plain", func(t *testing.T) { formCluster(t, built, false) })
 	t.Run("TLS", func(t *testing.T) { formCluster(t, built, true) })
+	t.Run("scaled", func(t *testing.T) { scaleCluster(t, built, "all") })
+	t.Run("scaled with a factor", func(t *testing.T) { scaleCluster(t, built, "3") })
 }
 
 func formCluster(t *testing.T, built image, secured bool) {

@@ -3,8 +3,11 @@ image:
   tag: "" # default: the chart's appVersion
   pullSecrets: [] # [{name: …}]
 
-# Changing this later also takes 'cluster add' or 'cluster remove'.
+# The number of nodes. 'helm upgrade' grows or shrinks the cluster to it; 0 only stops the pods.
 replicas: 3
+# Whether Jobs add and remove members, and nodes are told their zone. An image without 'cluster scale' can do neither.
+# Default: true, unless image.tag differs from the chart's appVersion.
+scale: null
 # Runs 'cluster init' in a Job. Switch it off once the cluster is formed.
 init: true
 
@@ -19,6 +22,8 @@ tls: false
 config:
   cluster:
     name: retail
+    # groups: 6 # default 1; fixed when the cluster is formed
+    # replication_factor: 3 # nodes that hold each group; default all
   kafka:
     brokers: [] # required
   limits:

@@ -7,6 +7,13 @@
 {{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* Not empty if the image is known to have 'cluster scale' and node.zone. */}}
+{{- define "anabranch.scales" -}}
+{{- if kindIs "invalid" .Values.scale }}
+{{- if or (not .Values.image.tag) (eq (toString .Values.image.tag) (replace "+" "_" .Chart.AppVersion)) }}true{{ end }}
+{{- else if .Values.scale }}true{{ end }}
+{{- end }}
+
 {{- define "anabranch.config" -}}
 {{- $_ := required "set config.kafka.brokers" (join "," .Values.config.kafka.brokers) }}
 {{- $join := list }}
@@ -21,7 +28,7 @@
   "http" (dict "auth" (dict "tokens_file" "/etc/anabranch/secrets/tokens"))) | toYaml }}
 {{- end }}
 
-{{/* For the Job, and for commands run with 'kubectl exec'. It takes the root and the pods to ask. */}}
+{{/* For the Jobs, and for commands run with 'kubectl exec'. It takes the root and the pods to ask. */}}
 {{- define "anabranch.clientEnv" -}}
 {{- $root := .root }}
 {{- $nodes := list }}

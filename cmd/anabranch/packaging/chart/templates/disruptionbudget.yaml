@@ -4,6 +4,6 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{ include "anabranch.labels" . }}
 spec:
-  maxUnavailable: 1
+  maxUnavailable: 1 # however many pods there are, any two may hold the majority of a group
   selector:
     matchLabels: {{ include "anabranch.labels" . }}

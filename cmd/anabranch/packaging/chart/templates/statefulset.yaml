@@ -24,6 +24,15 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{ include "anabranch.labels" . }}
+      # A second spread constraint would switch the first off on machines without a zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: {{ include "anabranch.labels" . }}
       containers:
         - name: anabranch
           {{- include "anabranch.container" . | nindent 10 }}
@@ -31,6 +40,10 @@ spec:
           env:
             - {name: ANABRANCH_NODE_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: ANABRANCH_NODE_ADVERTISE, value: "$(ANABRANCH_NODE_ID).{{ include "anabranch.domain" . }}:{{ .Values.ports.peer }}"}
+            {{- if include "anabranch.scales" . }}
+            # Kubernetes 1.35 and later copy the label from the machine to the pod. Without it, the zone is empty.
+            - {name: ANABRANCH_NODE_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
+            {{- end }}
             {{- if .Values.tls }}
             - {name: ANABRANCH_PEER_TLS_CA_FILE, value: /etc/anabranch/secrets/ca.pem}
             {{- range list "HTTP" "PEER" }}
