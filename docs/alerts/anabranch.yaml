@@ -10,7 +10,10 @@ groups:
         labels: {severity: page}
         annotations: {summary: "No node of any cluster is scraped"}
       - alert: AnabranchNoLeader
-        expr: sum by (job, group) (anabranch_group_leader) == 0
+        # Only a group's own nodes report on it, so it vanishes if they are all down.
+        expr: |
+          (sum by (job, group) (anabranch_group_leader)
+            or sum by (job, group) (last_over_time(anabranch_group_leader[1h])) * 0 and on (job) anabranch_node_ready) == 0
         for: 1m
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has no leader and decides nothing"}
@@ -18,18 +21,19 @@ groups:
         expr: max by (job, group) (anabranch_group_halted) == 1
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} is halted"}
+      # Counters are compared node by node, so that a replica that moves away hides no increase.
       - alert: AnabranchOversold
         expr: |
-          sum by (job, group) (anabranch_outbox_outcomes_total{outcome="oversold"})
-            - (sum by (job, group) (anabranch_outbox_outcomes_total{outcome="oversold"} offset 15m)
-              or sum by (job, group) (anabranch_outbox_outcomes_total{outcome="oversold"}) * 0) > 0
+          sum by (job, group) (anabranch_outbox_outcomes_total{outcome="oversold"}
+            - (anabranch_outbox_outcomes_total{outcome="oversold"} offset 15m
+              or anabranch_outbox_outcomes_total{outcome="oversold"} * 0) > 0)
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has more reserved than on hand"}
       - alert: AnabranchDeliveryStopped
         expr: |
-          sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"})
-            - (sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"} offset 15m)
-              or sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"}) * 0) > 0
+          sum by (job, group) (anabranch_delivery_operations_total{outcome="permanent"}
+            - (anabranch_delivery_operations_total{outcome="permanent"} offset 15m
+              or anabranch_delivery_operations_total{outcome="permanent"} * 0) > 0)
         labels: {severity: page}
         annotations: {summary: "{{ $labels.job }}: group {{ $labels.group }} has stopped delivering, and does not try again"}
       - alert: AnabranchCriticalAlarm
@@ -99,9 +103,9 @@ groups:
         annotations: {summary: "{{ $labels.job }}: a shard of group {{ $labels.group }} is stuck moving to another group"}
       - alert: AnabranchDeadLetters
         expr: |
-          sum by (job, group, code) (anabranch_core_dead_letters_total)
-            - (sum by (job, group, code) (anabranch_core_dead_letters_total offset 15m)
-              or sum by (job, group, code) (anabranch_core_dead_letters_total) * 0) > 0
+          sum by (job, group, code) (anabranch_core_dead_letters_total
+            - (anabranch_core_dead_letters_total offset 15m
+              or anabranch_core_dead_letters_total * 0) > 0)
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.job }}: new dead letters with code {{ $labels.code }}"}
       - alert: AnabranchRequestsFail
