@@ -1,6 +1,6 @@
 import { expect, type Page } from "@playwright/test";
-import { checkView, enterText, test } from "./fixtures";
-import { tokens } from "./rig";
+import { checkView, enterText, findCard, test } from "./fixtures";
+import { callApi, tokens } from "./rig";
 
 const expectHealth = (page: Page) => expect(page.getByText("Cluster healthy")).toBeVisible({ timeout: 90_000 });
 
@@ -37,4 +37,21 @@ test("a refused topic and a backlog show on the first page", async ({ page, rig 
   await expectHealth(page);
   await broker.command("orders 150000");
   await expectWithinFiveSeconds(page, "A backlog is being worked off");
+});
+
+test("Cluster shows zones, where the groups live, and a move", async ({ page, rig }) => {
+  const { url, killNode } = await rig.startCluster(4, { groups: 3, replication_factor: 3 });
+  await page.goto(url);
+  await enterText(page, "Token", tokens.admin);
+  await page.getByText("Cluster healthy").click();
+  const placement = findCard(page, "Placement");
+  await expect(findCard(page, "Nodes")).toContainText("zone-3");
+  await expect(placement.getByText(/^n\d/)).toHaveCount(9);
+  await expect(placement.getByText(", leader")).toHaveCount(3);
+  await killNode("n4");
+  await expect(placement).toContainText("n4, no answer");
+  await expect(() => callApi(`${url}/v1/cluster/remove`, { node: "n4", force: true })).toPass();
+  await page.getByText(/replicas? to move/).waitFor();
+  await expect(placement).not.toContainText("n4");
+  await checkView(page);
 });

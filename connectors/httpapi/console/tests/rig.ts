@@ -113,7 +113,7 @@ export class Rig {
   }
 
   /** Starts a process for each node. They ask for tokens. */
-  async startCluster(size: number) {
+  async startCluster(size: number, settings: object = {}) {
     const { kafka } = await this.startBroker();
     const key = join(this.#folder, "people.key");
     execFileSync(join(programs, "anabranch"), ["key", "create", key]);
@@ -126,8 +126,8 @@ export class Rig {
     const nodes = addresses.map((http, index) => {
       const id = `n${index + 1}`;
       const config = {
-        node: { id, data: join(this.#folder, id), http, peer: peers[index] },
-        cluster: { name: "retail", join: size > 1 ? peers : undefined },
+        node: { id, data: join(this.#folder, id), http, peer: peers[index], zone: `zone-${index + 1}` },
+        cluster: { name: "retail", join: size > 1 ? peers : undefined, ...settings },
         kafka: { brokers: [kafka] },
         privacy: { pseudonym_key_file: key },
         http: { auth: { tokens_file: tokensFile } },

@@ -21,3 +21,10 @@ export const severities = {
   unsafe: { tone: "warn", text: "At risk" },
   notice: { tone: "info", text: "Worth a look" },
 } satisfies Record<string, { tone: Tone; text: string }>;
+
+/** Lists the replicas of all nodes. A status's own `groups` are only those that the answering node holds. */
+export function listReplicas(cluster: Schemas["ClusterBody"]) {
+  return (cluster.nodes?.length ? cluster.nodes : [cluster])
+    .flatMap(({ node, groups }) => (groups ?? []).map((group) => ({ ...group, node })))
+    .sort((a, b) => a.group - b.group);
+}

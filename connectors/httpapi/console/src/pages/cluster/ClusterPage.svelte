@@ -12,6 +12,7 @@
   import Findings from "./Findings.svelte";
   import Groups from "./Groups.svelte";
   import Inputs from "./Inputs.svelte";
+  import Layout from "./Layout.svelte";
   import Nodes from "./Nodes.svelte";
 
   const status = useCluster();
@@ -32,6 +33,9 @@
             </Fact><Fact label="Kafka">{cluster.brokers?.join(", ") ?? "–"}</Fact>
           </Facts>
         </Card>
-        <Nodes {cluster} /><Groups {cluster} /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
+        <Nodes {cluster} />{#if cluster.layout}<Layout
+            layout={cluster.layout}
+            nodes={cluster.nodes ?? []}
+          />{/if}<Groups {cluster} /><Activity /><Inputs inputs={cluster.inputs ?? []} />{/if}{/snippet}
   </Loaded>
 </Page>

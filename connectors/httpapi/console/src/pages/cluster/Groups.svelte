@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Schemas } from "$lib/api";
+  import { listReplicas } from "$lib/cluster";
   import { capitalise } from "$lib/format";
   import Badge from "$ui/Badge.svelte";
   import Card from "$ui/Card.svelte";
@@ -7,16 +8,12 @@
   import Table from "$ui/Table.svelte";
 
   let { cluster }: { cluster: Schemas["ClusterBody"] } = $props();
-  const replicas = $derived(
-    (cluster.nodes?.length ? cluster.nodes : [cluster])
-      .flatMap(({ node, groups }) => (groups ?? []).map((group) => ({ ...group, node })))
-      .sort((a, b) => a.group - b.group),
-  );
+  const replicas = $derived(listReplicas(cluster));
   const findCommit = (group: number) =>
     Math.max(...replicas.filter((replica) => replica.group === group).map((replica) => replica.commit));
 </script>
 
-<Card title="Groups" about="Each node keeps a replica of every group.">
+<Card title="Groups" about="The replicas on the nodes that answer.">
   <Table rows={replicas} empty="Groups start when the cluster is formed.">
     {#snippet row(replica)}
       <Cell label="Replica" wide value="Group {replica.group} on {replica.node}" /><Cell label="Role">

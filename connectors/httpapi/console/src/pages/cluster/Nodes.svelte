@@ -7,6 +7,7 @@
   import Table from "$ui/Table.svelte";
 
   let { cluster }: { cluster: Schemas["ClusterBody"] } = $props();
+  const hasZones = $derived(cluster.nodes?.some((node) => node.zone));
 </script>
 
 <Card title="Nodes">
@@ -23,10 +24,11 @@
           <small>{node.not_ready}</small>{/if}
         {#if node.state && node.state !== "member"}<Badge code={node.state} />{/if}
       </Cell>
-      <Cell label="Version" value={node.version} /><Cell
-        label="Groups led"
-        value={node.groups?.filter((group) => group.role === "leader").length ?? 0}
-      /><Cell
+      {#if hasZones}<Cell label="Zone" value={node.zone} />{/if}<Cell label="Version" value={node.version} /><Cell
+        label="Groups held"
+        value={node.groups?.length ?? ""}
+        numeric
+      /><Cell label="Groups led" value={node.groups?.filter((group) => group.role === "leader").length ?? 0} /><Cell
         label="Clock ahead"
         numeric
         value={node.unreachable ? "" : formatDuration(node.clock_ahead_us)}

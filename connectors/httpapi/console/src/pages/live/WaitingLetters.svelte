@@ -1,11 +1,14 @@
 <script lang="ts">
   import { linkTo } from "$lib/address";
-  import { useCluster } from "$lib/cluster";
+  import { listReplicas, useCluster } from "$lib/cluster";
   import { formatCount, sumBy } from "$lib/format";
   import Notice from "$ui/Notice.svelte";
 
   const cluster = useCluster();
-  const count = $derived(sumBy(cluster.value?.groups ?? [], (group) => group.dead_lettered));
+  // A map keeps the last entry of a key, so each group counts once, by the replica that has got furthest.
+  const replicas = $derived((cluster.value ? listReplicas(cluster.value) : []).sort((a, b) => a.applied - b.applied));
+  const groups = $derived(new Map(replicas.map((replica) => [replica.group, replica])));
+  const count = $derived(sumBy([...groups.values()], (group) => group.dead_lettered));
 </script>
 
 {#if count}<Notice tone="warn" title="{formatCount(count, 'event')} could not be applied">
