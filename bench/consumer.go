@@ -12,14 +12,14 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// consumer reads the decision topic from its start with read_committed isolation.
+// consumer reads an output topic from its start with read_committed isolation.
 type consumer struct {
 	fetcher *kafka.Fetcher
 	cancel  context.CancelFunc
 	done    chan error
 }
 
-// seenDecision is a consumed record of the decision topic.
+// seenDecision is a consumed record of an output topic.
 type seenDecision struct {
 	key   string
 	value []byte
@@ -29,17 +29,21 @@ type seenDecision struct {
 // startConsumer calls fn, on another goroutine, with the order and arrival time of every
 // decision until stop is called or ctx ends.
 func (t *topics) startConsumer(ctx context.Context, fn func(order int, at time.Time)) (*consumer, error) {
-	fetcher, _, err := t.fetchDecisions(ctx)
+	return t.consumeTopic(ctx, retail.TopicAllocations, func(d *seenDecision) {
+		if n, ok := orderNumber(d.key); ok {
+			fn(n, d.at)
+		}
+	})
+}
+
+// consumeTopic is startConsumer for the records of any output topic.
+func (t *topics) consumeTopic(ctx context.Context, alias string, handle func(*seenDecision)) (*consumer, error) {
+	fetcher, _, err := t.fetchTopic(ctx, alias)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	c := &consumer{fetcher: fetcher, cancel: cancel, done: make(chan error, 1)}
-	handle := func(d *seenDecision) {
-		if n, ok := orderNumber(d.key); ok {
-			fn(n, d.at)
-		}
-	}
 	go func() {
 		for ctx.Err() == nil {
 			fetches, err := fetcher.Poll(ctx)
@@ -77,9 +81,9 @@ func eachDecision(f *connectors.Fetch, now time.Time, fn func(d *seenDecision)) 
 	return nil
 }
 
-// fetchDecisions returns a fetcher for all partitions of the decision topic, and their number.
-func (t *topics) fetchDecisions(ctx context.Context) (*kafka.Fetcher, int32, error) {
-	fetcher, info, err := t.describeTopic(ctx, retail.TopicAllocations)
+// fetchTopic returns a fetcher for all partitions of a topic, and their number.
+func (t *topics) fetchTopic(ctx context.Context, alias string) (*kafka.Fetcher, int32, error) {
+	fetcher, info, err := t.describeTopic(ctx, alias)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -110,7 +114,7 @@ func (t *topics) describeTopic(ctx context.Context, alias string) (fetcher *kafk
 // records, numbered from 1, in order and without gaps.
 func (t *topics) checkDecisions(ctx context.Context, orders int, least func(order int) uint64, tamper func(order int) int) (Checks, error) {
 	s := newScanner(orders, least, tamper)
-	fetcher, partitions, err := t.fetchDecisions(ctx)
+	fetcher, partitions, err := t.fetchTopic(ctx, retail.TopicAllocations)
 	if err != nil {
 		return s.checks, err
 	}

@@ -49,6 +49,7 @@ func TestFailoverAndRestartOfProcesses(t *testing.T) {
 			t.Errorf("rfid = %+v, checks %+v; want all reads counted and all tags on their shelves", *s, r.Checks)
 		}
 	})
+	t.Run("sizing", func(t *testing.T) { testSizingOfProcesses(t, binary) })
 	t.Run("restart", func(t *testing.T) {
 		cfg := RestartConfig{KafkaConfig: KafkaConfig{Config: smallConfig(1)}, StateGiB: 0.001, Binary: binary}
 		r, err := Restart(t.Context(), cfg, &bytes.Buffer{})

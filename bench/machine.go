@@ -64,6 +64,18 @@ func kernelRelease() string {
 	return strings.TrimSpace(string(text))
 }
 
+// loadAverage is the machine's run queue over the last minute, or 0 if it is unknown.
+func loadAverage() (load float64) {
+	text, err := os.ReadFile("/proc/loadavg")
+	if err != nil {
+		return 0
+	}
+	if _, err := fmt.Sscan(string(text), &load); err != nil {
+		return 0
+	}
+	return load
+}
+
 // cpuSeconds is the processor time this process has used, all threads.
 func cpuSeconds() float64 { return rusageSeconds(syscall.RUSAGE_SELF) }
 

@@ -57,6 +57,7 @@ type Report struct {
 	Contacts  *ContactTimes  `json:"contacts,omitempty"`
 	RFID      *RFIDTimes     `json:"rfid,omitempty"`
 	Reports   *ReportTimes   `json:"reports,omitempty"`
+	Sizing    *SizingResult  `json:"sizing,omitempty"`
 
 	CPUSeconds float64 `json:"cpu_seconds"`
 	// GeneratorCPUSeconds is an upper bound on the load generator's share of CPUSeconds.
@@ -109,6 +110,10 @@ type Checks struct {
 
 // Failed says whether a check found something.
 func (c Checks) Failed() bool { return c != Checks{} }
+
+func (c *Checks) add(o Checks) {
+	*c = Checks{Oversold: c.Oversold + o.Oversold, Lost: c.Lost + o.Lost, Doubled: c.Doubled + o.Doubled, Misplaced: c.Misplaced + o.Misplaced}
+}
 
 func newHistogram() *hdrhistogram.Histogram {
 	return hdrhistogram.New(1, (10 * time.Minute).Nanoseconds(), 3)

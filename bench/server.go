@@ -77,23 +77,28 @@ func (n *server) sumMetric(ctx context.Context, name string) (sum float64, err e
 	if err := n.get(ctx, "metrics", &text); err != nil {
 		return 0, err
 	}
-	found := false
+	sum, found, err := sumSamples(text, name, "")
+	if err == nil && !found {
+		return 0, fmt.Errorf("node %s has no metric %s", n.id, name)
+	}
+	return sum, err
+}
+
+// sumSamples sums those samples of a metric in a scrape whose labels contain a text.
+func sumSamples(text, name, label string) (sum float64, found bool, err error) {
 	for line := range strings.Lines(text) {
 		rest, ok := strings.CutPrefix(line, name)
-		if !ok || rest == "" || rest[0] != '{' && rest[0] != ' ' {
+		if !ok || rest == "" || rest[0] != '{' && rest[0] != ' ' || !strings.Contains(rest, label) {
 			continue
 		}
 		fields := strings.Fields(rest)
 		v, err := strconv.ParseFloat(fields[len(fields)-1], 64)
 		if err != nil {
-			return 0, fmt.Errorf("metric %s: %w", name, err)
+			return 0, false, fmt.Errorf("metric %s: %w", name, err)
 		}
 		found, sum = true, sum+v
 	}
-	if !found {
-		return 0, fmt.Errorf("node %s has no metric %s", n.id, name)
-	}
-	return sum, nil
+	return sum, found, nil
 }
 
 // moveClient has a timeout above the node's, which is above that of a move.

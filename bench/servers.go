@@ -19,9 +19,9 @@ type servers struct {
 	all         []*server
 }
 
-// serverConfig is a node's configuration file.
+// serverConfig is a node's configuration file. A group has at most three replicas.
 var serverConfig = template.Must(template.New("anabranch.yaml").Parse(`node: {id: {{.ID}}, data: {{.Data}}, peer: "{{.Peer}}", http: "{{.HTTP}}"}
-cluster: {name: {{.Cluster}}, durability: {{.Durability}}, groups: {{.Groups}}, join: [{{range $i, $j := .Join}}{{if $i}}, {{end}}"{{$j}}"{{end}}]}
+cluster: {name: {{.Cluster}}, durability: {{.Durability}}, groups: {{.Groups}}, {{if gt (len .Join) 3}}replication_factor: 3, {{end}}join: [{{range $i, $j := .Join}}{{if $i}}, {{end}}"{{$j}}"{{end}}]}
 kafka: {brokers: ["{{.Broker}}"], delivery: {{.Delivery}}, group: {{.Cluster}}}
 topics: { {{- range $alias, $name := .Topics}}{{$alias}}: {{$name}}, {{end -}} }
 privacy: {pseudonym_key_file: {{.Key}}}

@@ -1,6 +1,7 @@
 package pebblestate
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -60,4 +61,15 @@ func (silentLogger) Errorf(string, ...any) {}
 
 func (silentLogger) Fatalf(format string, args ...any) {
 	panic(&state.Fault{Err: fmt.Errorf(format, args...)})
+}
+
+// VisitStoredRows calls visit with the stored key and value of every row of a store that no
+// process has open. It decodes nothing. The arguments are valid during the call only.
+func VisitStoredRows(dir string, visit func(key, stored []byte) error) error {
+	db, err := openReadOnly(readOnlyFS{defaultFS()}, dir, 8<<20)
+	if err != nil {
+		return fmt.Errorf("read state %s: %w", dir, err)
+	}
+	err = iteratePrefix(db, []byte{rowSpace}, func(key, stored []byte) (bool, error) { return true, visit(key[1:], stored) })
+	return errors.Join(err, db.Close())
 }

@@ -15,7 +15,7 @@ func newBench() *cobra.Command {
 	return ui.NewGroup("bench", "Run open-loop benchmarks that also check correctness",
 		"  anabranch bench decide --durability disk --rate 5000 --duration 30s -o json",
 		newBenchDecide(), newBenchHotSKU(), newBenchKafka(), newBenchFailover(), newBenchRestart(), newBenchMove(), newBenchMix(), newBenchClaims(), newBenchContacts(),
-		newBenchCustomers(), newBenchRFID(), newBenchSummary())
+		newBenchCustomers(), newBenchRFID(), newBenchSizing(), newBenchSummary())
 }
 
 func newBenchDecide() *cobra.Command {

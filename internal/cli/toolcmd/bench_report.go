@@ -55,6 +55,9 @@ func renderReport(w *ui.Page, r *bench.Report) {
 			x.Measure, x.Customers, len(x.Seconds), slices.Max(append(x.Seconds, 0)), x.LastPercent))
 		t.AddRow("p99", formatMicros(x.During.P99)+" during reports, "+formatMicros(x.Between.P99)+" between them")
 	}
+	if r.Sizing != nil {
+		addSizingRows(t, r.Sizing)
+	}
 	if r.RFID != nil {
 		addRFIDRows(t, r.RFID)
 	}

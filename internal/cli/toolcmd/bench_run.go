@@ -47,6 +47,9 @@ func runBenchmark[C any, P benchConfig[C]](cmd *cobra.Command, f *benchFlags, cf
 	if m := report.Move; m != nil && m.CalledOff > 0 {
 		return fmt.Errorf("%d of the moves were called off", m.CalledOff)
 	}
+	if report.Sizing != nil {
+		return report.Sizing.CheckGoals()
+	}
 	return nil
 }
 
@@ -63,10 +66,12 @@ type benchFlags struct {
 	out                    *ui.Output
 }
 
-// addBenchFlags binds the shared flags to cfg. nodes is the default of --nodes.
+// addBenchFlags binds the shared flags to cfg. nodes is the default of --nodes; 0 omits that flag.
 func addBenchFlags(cmd *cobra.Command, cfg *bench.Config, nodes int) *benchFlags {
 	f := &benchFlags{Config: cfg}
-	cmd.Flags().IntVar(&f.Nodes, "nodes", nodes, "nodes of the cluster: 1 or 3")
+	if nodes > 0 {
+		cmd.Flags().IntVar(&f.Nodes, "nodes", nodes, "nodes of the cluster: 1 or 3")
+	}
 	cmd.Flags().StringVar(&f.Durability, "durability", node.DurabilityDisk, "disk: every append is on disk before it counts; memory: within 10 ms")
 	cmd.Flags().StringVar(&f.Dir, "data", "", "empty directory for the nodes' data, on the disk to measure; by default a temporary one")
 	cmd.Flags().StringVar(&f.SharedWith, "shared-with", "", "what else runs on the machine, for the report")
