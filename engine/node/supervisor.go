@@ -128,7 +128,7 @@ func (sv *supervisor) maintainAdmission(ctx context.Context, s *slot, g *group.G
 			sv.cfg.Log.Info("replica votes", "group", s.id, "replica", s.replicaID())
 			sv.changes.notifyAll()
 		case votes:
-			if by := sv.droppedBy(s, index); by != "" && !sv.dir.wantsReplica(sv.cfg.ID, s.id) {
+			if by := sv.droppedBy(s, members, index); by != "" && !sv.dir.wantsReplica(sv.cfg.ID, s.id) {
 				sv.reportActivity(s, "removed from the group: "+sv.explainUnwanted())
 			} else if by != "" {
 				g.MarkDamaged(fmt.Errorf("replica %s is not in the group any more, says node %s", s.replicaID(), by))
@@ -142,11 +142,13 @@ func (sv *supervisor) maintainAdmission(ctx context.Context, s *slot, g *group.G
 	return nil
 }
 
-// droppedBy returns the node that leads the group with a configuration newer than index that
-// lacks this replica, or "". This happens when an old disk is put back.
-func (sv *supervisor) droppedBy(s *slot, index uint64) string {
+// droppedBy returns the node that leads the group with a configuration that lacks this replica and is
+// newer than the members at index, or "". This happens when an old disk is put back.
+//
+// A new replica may vote before it has applied its own admission. Until then a report that lacks it is just old.
+func (sv *supervisor) droppedBy(s *slot, members []group.Member, index uint64) string {
 	leader := sv.peers.reportedLeader(s.id)
-	if leader == "" {
+	if leader == "" || !slices.ContainsFunc(members, func(m group.Member) bool { return m.Replica == s.replicaID() }) {
 		return ""
 	}
 	r := sv.peers.viewOf(leader).replicaOf(s.id) // nil if that node was just removed

@@ -169,19 +169,19 @@ func (g *growth) crash(i int) {
 	g.kill(i)
 	g.start(i)
 	g.up(i)
-	process.WaitUntil(g.t, long, "the killed node is ready", func() bool { return g.nodes[i].Get("/readyz", new(any)) == nil })
+	process.WaitUntil(g.t, 2*time.Minute, "the killed node is ready", func() bool { return g.nodes[i].Get("/readyz", new(any)) == nil })
 }
 
 // crashDuringMove kills the node that a replica is on its way to, and then the one that directs the moves.
 func (g *growth) crashDuringMove() {
 	var s httpapi.ClusterBody
-	process.WaitUntil(g.t, long, "a replica on its way", func() bool {
+	process.WaitUntil(g.t, 2*time.Minute, "a replica on its way", func() bool {
 		s = httpapi.ClusterBody{}
 		return g.nodes[0].Get("/v1/cluster", &s) == nil && s.Layout.Move != nil && s.Layout.Move.To != ""
 	})
 	g.crash(int(s.Layout.Move.To[1] - '1'))
 	var first httpapi.GroupBody
-	process.WaitUntil(g.t, long, "a leader of group 0", func() bool {
+	process.WaitUntil(g.t, 2*time.Minute, "a leader of group 0", func() bool {
 		return g.nodes[0].Get("/v1/groups/0", &first) == nil && first.Role != "joining" && first.Leader != ""
 	})
 	g.crash(int(first.Leader[1] - '1'))
@@ -189,7 +189,7 @@ func (g *growth) crashDuringMove() {
 
 // awaitLayout waits until the cluster has so many members, all are ready, and no replica has to move.
 func (g *growth) awaitLayout(members int) (s httpapi.ClusterBody) {
-	process.WaitUntil(g.t, long, "the replicas have followed", func() bool {
+	process.WaitUntil(g.t, 2*time.Minute, "the replicas have followed", func() bool {
 		s = httpapi.ClusterBody{}
 		replicas := 0
 		if g.nodes[0].Get("/v1/cluster", &s) != nil || len(s.Nodes) != members || s.Layout.MovesLeft > 0 {
