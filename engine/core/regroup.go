@@ -147,7 +147,7 @@ func (r *Regrouping) FillGroup(c *Core, from OldGroups) (index uint64, err error
 		}
 	}
 	if topics := r.groups[0].topics; t.cfg.Group == 0 && topics.Version > 0 {
-		t.groupCell.Set(tabTopics, "", &topics, 0)
+		c.topicList.inheritTopics(&topics)
 	}
 	r.mergeErasures(c.erasures)
 	c.commitEntry()

@@ -54,3 +54,6 @@ func (l *topicList) replaceTopics(next *Topics) (code string) {
 	l.groupCell.Set(tabTopics, "", new(*next), 0)
 	return ""
 }
+
+// inheritTopics gives a new group the list of the group that it replaces.
+func (l *topicList) inheritTopics(list *Topics) { l.groupCell.Set(tabTopics, "", list, 0) }

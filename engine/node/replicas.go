@@ -29,9 +29,6 @@ func newReplicas(cfg *Config, dir *directory) *replicas {
 	for id := range cfg.Groups {
 		rs.slots = append(rs.slots, &slot{id: id, dir: dir})
 	}
-	if id := dir.identity(); id.Stage == stageFormed && id.Layout != nil {
-		rs.learnLevel(id.Level)
-	}
 	return rs
 }
 
