@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -28,8 +29,11 @@ type requests struct {
 	staleMarks []atomic.Uint64 // by group: the highest index that a stale read has named under a layout
 }
 
+// staleLeaderTimeout is how long a stale read that would go back waits for a leader: longer than an election.
+const staleLeaderTimeout = 2 * time.Second
+
 // askQuery answers a query. Under a layout, stale reads may come from one replica after another. If one is
-// behind an earlier answer, the leader is asked, so that a node's answers do not go back.
+// behind an earlier answer, the leader is asked, so that a node's answers go back only if there is none.
 func (rq *requests) askQuery(ctx context.Context, stage, query, key string, question state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 	if c != connectors.Stale || rq.dir.layout() == nil {
 		return rq.askReplica(ctx, stage, query, key, question, c)
@@ -38,8 +42,14 @@ func (rq *requests) askQuery(ctx context.Context, stage, query, key string, ques
 	seen := mark.Load()
 	answer, index, err := rq.askReplica(ctx, stage, query, key, question, c)
 	if err == nil && index < seen {
-		answer, index, err = rq.askReplica(ctx, stage, query, key, question, connectors.Linearizable)
-		if err == nil && index < seen { // the mark was another group's index, read while a shard moved
+		bounded, cancel := context.WithTimeout(ctx, staleLeaderTimeout)
+		defer cancel()
+		if newer, at, err := rq.askReplica(bounded, stage, query, key, question, connectors.Linearizable); err == nil {
+			answer, index = newer, at
+		} else if ctx.Err() != nil {
+			return nil, 0, err
+		}
+		if index < seen { // the group has no leader, or the mark was set while a shard moved
 			mark.CompareAndSwap(seen, index)
 		}
 	}
