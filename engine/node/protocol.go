@@ -141,7 +141,7 @@ func (n *Node) dispatchCall(ctx context.Context, from, method string, request []
 	case method == callHello:
 		handle = newHandler(func(_ context.Context, q *hello) (*hello, error) { return n.prober.serveHello(from, q), nil })
 	case !n.dir.admitsPeer(from):
-		return nil, fmt.Errorf("node %s was removed from the cluster", from)
+		return nil, fmt.Errorf("%w: node %s was removed from the cluster", connectors.ErrUnavailable, from)
 	case method == callGoodbye:
 		handle = newHandler(func(_ context.Context, q *idRequest) (*empty, error) {
 			n.absences.recordGoodbye(from, q.ID)
