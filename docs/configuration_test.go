@@ -11,7 +11,7 @@ import (
 
 // Every configuration in the documents is one that a node starts with.
 func TestConfigurationExamples(t *testing.T) {
-	for _, b := range indentedBlocks(t, "operating.md", "yaml configuration") {
+	for _, b := range append(indentedBlocks(t, "operating.md", "yaml configuration"), indentedBlocks(t, "growing.md", "yaml configuration")...) {
 		_, err := config.Parse("operating.md", []byte(b), config.Options{Topics: retail.DefaultTopics(),
 			Environment: func(string) (string, bool) { return "", false }})
 		if err != nil {

@@ -122,6 +122,7 @@ var pageReaders = map[string]string{
 	"docs/segments.md yaml policy":         "TestPolicyExample",
 	"docs/bid-prices.md yaml policy":       "TestPolicyExample",
 	"docs/operating.md yaml configuration": "TestConfigurationExamples",
+	"docs/growing.md yaml configuration":   "TestConfigurationExamples",
 	"docs/first-changes.md diff ":          "TestFirstChanges",
 }
 

@@ -22,7 +22,7 @@ import (
 // shop is a retail cluster in this process, used through its API.
 type shop struct {
 	testing.TB
-	key wire.Key
+	key       wire.Key
 	configure func(int, *assembly.Config)
 	cluster   *assembly.Cluster
 	apis      []http.Handler

@@ -47,7 +47,7 @@ between two groups is refused. See docs/regrouping.md.
 If a restore is interrupted, run it again; until then the node refuses to start.`,
 		Example: `  anabranch snapshot restore /backup/monday --config anabranch.yaml
   anabranch snapshot restore /backup/last --config anabranch.yaml --groups 4`,
-		Args:    cobra.ExactArgs(1),
+		Args: cobra.ExactArgs(1),
 	}
 	var file string
 	var o restoreOptions
