@@ -299,6 +299,9 @@ func (k *contract) ask(op *operation, r *request, nodes ...int) {
 		}
 		k.byOperation[op.OperationID][a.status]++
 		k.asked++
+		if op.path == "/v1/cluster/pause" && a.status == http.StatusOK { // or all later events would wait, and get 503
+			k.until(node, &request{method: "POST", url: op.path, body: `{"undo":true}`, headers: jsonBody()})
+		}
 	}
 }
 
