@@ -30,7 +30,7 @@ const (
 
 func (al *alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err error) {
 	var sources []group.SourceStatus
-	for s := range al.replicas.held() {
+	for s := range al.replicas.listHeldSlots() {
 		own := quarantineAlarms(s.loadState())
 		if g := s.group(); g != nil {
 			led, read, err := g.Alarms(ctx)

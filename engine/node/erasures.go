@@ -57,7 +57,7 @@ func (er *erasures) listProgress(ctx context.Context, now bool) ([]connectors.Er
 
 func (er *erasures) serveProgress(_ context.Context, q *erasuresRequest) (*erasuresAnswer, error) {
 	a := &erasuresAnswer{}
-	for s := range er.replicas.held() {
+	for s := range er.replicas.listHeldSlots() {
 		r := replicaErasure{Group: int64(s.id), Replica: s.replicaID(), State: connectors.ErasureUnknown}
 		g := s.group()
 		if g == nil {

@@ -27,7 +27,7 @@ func (rp *reporter) emitMetrics(emit metrics.Emit) {
 	}
 	rp.emitPeerMetrics(emit)
 	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
-	for slot := range rp.replicas.held() {
+	for slot := range rp.replicas.listHeldSlots() {
 		rp.emitSlotMetrics(slot, emit)
 		if g := slot.group(); g != nil {
 			if s, err := g.Status(ctx); err == nil { // else missing in this scrape

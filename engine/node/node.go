@@ -212,7 +212,7 @@ func (n *Node) openPortAndReplicas() error {
 // openReplicas opens the replicas that live here. The node must be a member.
 func (n *Node) openReplicas() error {
 	n.replicasOpen = true
-	for s := range n.replicas.held() {
+	for s := range n.replicas.listHeldSlots() {
 		if err := n.supervisor.openReplica(s); err != nil {
 			return err
 		}

@@ -162,7 +162,7 @@ func (pr *prober) buildHello() *hello {
 		h.Holding.Moved = pr.placements.listMoved()
 	}
 	if id.Stage == stageFormed {
-		for s := range pr.replicas.held() {
+		for s := range pr.replicas.listHeldSlots() {
 			h.Replicas = append(h.Replicas, pr.describeReplica(s))
 		}
 	}

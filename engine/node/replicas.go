@@ -35,8 +35,8 @@ func newReplicas(cfg *Config, dir *directory) *replicas {
 // group returns this node's replica of a group, or nil if there is none now.
 func (rs *replicas) group(id int) *group.Group { return rs.slots[id].group() }
 
-// held yields the slots of the groups that live on this node, whether their replicas run or not.
-func (rs *replicas) held() iter.Seq[*slot] {
+// listHeldSlots yields the slots of the groups that live on this node, whether their replicas run or not.
+func (rs *replicas) listHeldSlots() iter.Seq[*slot] {
 	return func(yield func(*slot) bool) {
 		for _, s := range rs.slots {
 			if !s.loadRecord().Vacant && !yield(s) {

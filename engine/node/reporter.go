@@ -69,7 +69,7 @@ func (rp *reporter) describeNode(ctx context.Context) (connectors.Status, error)
 		return s, nil
 	}
 	var groups []group.Status
-	for slot := range rp.replicas.held() {
+	for slot := range rp.replicas.listHeldSlots() {
 		one, err := rp.describeSlot(ctx, slot)
 		if err != nil {
 			return s, err
