@@ -29,9 +29,6 @@ func TestStories(t *testing.T) {
 	}{"1 groups": {1, false}, "2 groups": {2, false}, "4 groups": {4, false}, "2 groups, reserved": {2, true}} {
 		t.Run(name, func(t *testing.T) {
 			datadriven.Walk(t, "testdata/stories", func(t *testing.T, path string) {
-				if c.reserved && filepath.Base(path) == "service_persons" {
-					t.Skip("a chat races with the merge that it causes, and names either id depending on the groups of its keys")
-				}
 				story, err := newStory(c.groups, c.reserved)
 				if err != nil {
 					t.Fatal(err)
@@ -48,7 +45,7 @@ func TestStories(t *testing.T) {
 					if err != nil {
 						d.Fatalf(t, "%s: %v", d.Cmd, err)
 					}
-					if c.reserved && shardInID.ReplaceAllString(text, "") == shardInID.ReplaceAllString(d.Expected, "") {
+					if c.reserved && ignorePlacement(text) == ignorePlacement(d.Expected) {
 						return d.Expected
 					}
 					return text
@@ -58,7 +55,19 @@ func TestStories(t *testing.T) {
 	}
 }
 
-var shardInID = regexp.MustCompile(`=d-[0-9a-f]{4}`)
+var (
+	shardInID  = regexp.MustCompile(`=d-[0-9a-f]{4}`)
+	mergedPair = regexp.MustCompile(`customer\.merged (customer=\S+) loser=(\S+)`)
+)
+
+// ignorePlacement removes what may depend on where keys live: the shard in a decision's id, and which
+// of a customer's two ids is named by the event that merges them.
+func ignorePlacement(text string) string {
+	for _, m := range mergedPair.FindAllStringSubmatch(text, -1) {
+		text = strings.ReplaceAll(text, "customer="+m[2], m[1])
+	}
+	return shardInID.ReplaceAllString(text, "")
+}
 
 func newStory(groups int, reserved bool) (*operatortest.Story, error) {
 	suite, err := storytest.NewSuite(groups)
