@@ -111,10 +111,11 @@ func (e *eraser) sweepWhenDue(ctx context.Context) {
 	}
 }
 
+// maySweep lets a new replica catch up first, unless the sweep was requested: a sweep deletes the log that it needs.
 func (e *eraser) maySweep() bool {
 	var last state.Swept
 	_, err := e.replica.readState(func(_ *core.Core, store Store) { last = store.Swept() })
-	return err == nil && !e.replica.Halted() && (e.requested.Load() || time.Since(last.At.Wall()) >= sweepEvery)
+	return err == nil && !e.replica.Halted() && (e.requested.Load() || time.Since(last.At.Wall()) >= sweepEvery && !e.storage.isFillingReplica())
 }
 
 // sweepFiles rewrites this replica's files without the deleted rows.

@@ -54,6 +54,7 @@ func assembleGroup(cfg *Config) *Group {
 	g.configuration = &configuration{}
 	g.consensus = &consensus{cfg: cfg, failure: f, storage: g.storage, applied: g.replica.applied}
 	g.membership = &membership{cfg: cfg, configuration: g.configuration, consensus: g.consensus, applied: g.replica.applied}
+	g.storage.isFillingReplica = g.membership.isFillingReplica
 	g.leadLoop = &leadLoop{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, replies: replies}
 	g.requests = &requests{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, lead: g.leadLoop, replies: replies}
 	g.reader = &reader{failure: f, replica: g.replica, consensus: g.consensus, lead: g.leadLoop, checks: leaderChecks{consensus: g.consensus}}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,8 +44,9 @@ const (
 )
 
 const (
-	admitLag      = 2000            // entries that a replica may be behind when it is promoted
-	changeTimeout = 2 * time.Second // how long a change waits for the one before
+	admitLag       = 2000            // entries that a replica may be behind when it is promoted
+	changeTimeout  = 2 * time.Second // how long a change waits for the one before
+	fillingSilence = time.Minute     // after which a new replica counts as dead; a restart takes less
 )
 
 // AdmitReplica takes the next step in admitting a replica that has applied the log up to an index.
@@ -116,6 +118,15 @@ func (m *membership) RemoveReplica(ctx context.Context, replica string) error {
 	}
 	return m.applyChange(ctx, "remove "+replica, func() raft.IndexFuture {
 		return m.consensus.raft.RemoveServer(raft.ServerID(replica), base.index, changeTimeout)
+	})
+}
+
+// isFillingReplica reports whether this replica leads, and another that does not vote yet answers it. That one is
+// getting a snapshot or the log after it, and would have to begin again if that log were deleted.
+func (m *membership) isFillingReplica() bool {
+	base, err := m.baseConfiguration()
+	return err == nil && slices.ContainsFunc(base.servers, func(s raft.Server) bool {
+		return s.Suffrage == raft.Nonvoter && m.consensus.streams.answeredWithin(string(s.ID), fillingSilence)
 	})
 }
 

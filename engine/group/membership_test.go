@@ -55,6 +55,40 @@ func TestWipedFollowerRejoins(t *testing.T) {
 	c.expectSame("b", 101)
 }
 
+// After a long copy, a new replica has more log to replay than lies between two snapshots.
+func TestLogIsKeptUntilANewReplicaVotes(t *testing.T) {
+	c := newTrio(t, func(_ int, cfg *Config) { cfg.SnapshotBytes = 16 }) // far less than a snapshot, which bounds what is kept
+	joiner, leader := c.follower(), c.leader()
+	if err := c.close(joiner.node); err != nil {
+		t.Fatal(err)
+	}
+	compact := func(name string) (first uint64) {
+		c.addMany(name, 30)
+		err := leader.TakeSnapshot()
+		if err == nil {
+			first, err = leader.storage.log.FirstIndex()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return first
+	}
+	compact("a")
+	joiner.generation++
+	joiner.voters, joiner.dir = nil, filepath.Join(t.TempDir(), "joiner")
+	c.open(joiner.node)
+	eventually(t, "admission", func() bool {
+		_, err := leader.AdmitReplica(t.Context(), joiner.replica(), 0)
+		return err == nil
+	})
+	eventually(t, "the joiner has a snapshot", func() bool { return joiner.storage.snapshotIndex() > 0 })
+	sent := joiner.storage.snapshotIndex()
+	compact("b")
+	if first := compact("c"); first > sent+1 {
+		t.Errorf("log begins at %d while the replica catches up; want all after the snapshot at %d", first, sent)
+	}
+}
+
 func TestNonvoterNeverVotes(t *testing.T) {
 	const timeout = 60 * time.Millisecond
 	c := newTrio(t, func(_ int, cfg *Config) { cfg.Timeout = timeout })

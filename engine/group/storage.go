@@ -20,6 +20,8 @@ type storage struct {
 	snapshots *raftlog.Snapshots
 	log       *raftlog.Log
 	logStore  *logStore // log, as Raft sees it
+
+	isFillingReplica func() bool // see [membership.isFillingReplica]
 }
 
 // Directories that hold the state, and temporary copies of it.
@@ -102,7 +104,7 @@ func (d *storage) prepareLog(applied uint64) error {
 	if applied+1 < first {
 		return fmt.Errorf("%w: the state is at %d, the log begins at %d", raftlog.ErrBehind, applied, first)
 	}
-	d.logStore, err = newLogStore(d.log, d.failure.stopReplica, func() uint64 { return d.snapshots.RetainLogFrom(d.cfg.SnapshotBytes) })
+	d.logStore, err = newLogStore(d.log, d.failure.stopReplica, func() uint64 { return d.snapshots.RetainLogFrom(d.cfg.SnapshotBytes, d.isFillingReplica()) })
 	return err
 }
 

@@ -231,18 +231,18 @@ func (s *Snapshots) releaseReader(id string) error {
 
 // RetainLogFrom returns the first index that compaction must keep, or 0. A replica that is
 // receiving an older snapshot needs the log after it, or it would need one snapshot after
-// another.
+// another. It still does once the snapshot is sent, for as long as the caller says that it is catching up.
 //
 // Each call stands for about log bytes of new entries. Once these exceed the snapshot's
 // size, the receiver is too slow ever to catch up, and is given up.
-func (s *Snapshots) RetainLogFrom(log int64) (index uint64) {
+func (s *Snapshots) RetainLogFrom(log int64, catchingUp bool) (index uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for id, to := range s.sent {
 		if index == 0 || to.index < index {
 			index = to.index
 		}
-		if to.size -= log; to.size <= 0 || s.inUse[id] == 0 {
+		if to.size -= log; to.size <= 0 || s.inUse[id] == 0 && !catchingUp {
 			delete(s.sent, id)
 		} else {
 			s.sent[id] = to

@@ -116,10 +116,11 @@ func TestLogFrom(t *testing.T) {
 	if err := k.Close(); err != nil {
 		t.Fatal(err)
 	}
+	catchingUp := false
 	expect := func(when string, want ...uint64) {
 		t.Helper()
 		for i := range want {
-			if got := s.RetainLogFrom(4000); got != want[i] {
+			if got := s.RetainLogFrom(4000, catchingUp); got != want[i] {
 				t.Errorf("LogFrom %s, call %d = %d; want %d", when, i+1, got, want[i])
 			}
 		}
@@ -133,13 +134,19 @@ func TestLogFrom(t *testing.T) {
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, r, err = s.Open("2-10"); err != nil {
-		t.Fatal(err)
+	send := func() {
+		if _, r, err = s.Open("2-10"); err != nil {
+			t.Fatal(err)
+		}
+		if err := r.Close(); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if err := r.Close(); err != nil {
-		t.Fatal(err)
-	}
+	send()
 	expect("after it was sent", 10, 0)
+	send()
+	catchingUp = true
+	expect("while its receiver catches up", 10, 10, 10, 0)
 }
 
 func TestDamagedSnapshotIsRefused(t *testing.T) {
