@@ -79,6 +79,9 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 		if c.dispatcher.deliverSums(); c.timers.goingLive != nil {
 			c.timers.trackGoingLive()
 		}
+		if c.scheduler.paused { // log time would never make them due
+			c.conflater.flushAll()
+		}
 	}
 	c.outbox.closeBlock()
 	c.announceRecords(announce) // only a message can halt the group, and the last one is over
@@ -116,11 +119,11 @@ func (c *Core) applyItem(it *Item) {
 	case it.Control != nil:
 		c.applyControl(it.Control)
 	case it.Import != nil:
-		if skip := c.scheduler.nextCommand(); !skip {
+		if skip := c.scheduler.nextControl(); !skip {
 			c.txn.addReply(newControlReply(it.Import.ID, c.importer.applyImport(it.Import)))
 		}
 	case it.Sweep != nil:
-		if skip := c.scheduler.nextCommand(); !skip {
+		if skip := c.scheduler.nextControl(); !skip {
 			c.txn.addReply(newControlReply(it.Sweep.ID, c.mover.applySweep(it.Sweep)))
 		}
 	}

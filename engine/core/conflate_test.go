@@ -25,6 +25,16 @@ func TestConflationKeepsTheLatest(t *testing.T) {
 	}
 }
 
+func TestPauseHoldsNoConflatedRecordBack(t *testing.T) {
+	r := newRig(t, 1)
+	r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRaise, Level: feature.Pauses}})
+	r.tell(told{Key: "a", N: 1, Do: "latest"})
+	out := r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlPause}}, core.Item{Range: r.rangeOf(told{Key: "b", N: 2, Do: "latest"})})
+	if !out.Paused || len(out.Records) != 2 {
+		t.Errorf("paused %v, records = %+v; want those from before the pause and from its own entry", out.Paused, out.Records)
+	}
+}
+
 // TestConflatedRecordsSurviveARestart makes sure that what is read back from
 // disk can be delivered.
 func TestConflatedRecordsSurviveARestart(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 // applyControl hands an administrative command to the part that it concerns, and replies.
 // A part returns the code of its refusal, or "" on success.
 func (c *Core) applyControl(k *Control) {
-	if skip := c.scheduler.nextCommand(); skip {
+	if skip := c.scheduler.nextControl(); skip {
 		return
 	}
 	r := newControlReply(k.ID, "")

@@ -84,7 +84,7 @@ func (v *mover) freezeShard(k *Control) (code string) {
 	s := state.Shard(k.Shard)
 	switch {
 	case v.cfg.Clock == ClockReplay:
-		return "clock_replay" // the merge of the inputs needs every partition
+		return CodeClockReplay // the merge of the inputs needs every partition
 	case k.Shard >= uint64(v.cfg.Shards):
 		return "shard_unknown"
 	case v.cfg.Sharding().IsReserved(s):

@@ -5,13 +5,16 @@ import "anabranch.dev/internal/feature"
 // A paused group finishes what it has begun, and then decides nothing more. So a snapshot of it holds every
 // decision that it will ever make, however long it runs on. Its leaders propose no input and keep log time still;
 // see package leader. The core refuses the controls that decide something, and fires timers only before a lane's
-// messages, of which there are finitely many. A new incarnation is not paused.
+// messages, of which there are finitely many. Conflated records leave with their entry. A new incarnation is not paused.
 
 // tabPaused has a row while the group is paused. It holds the log time of the pause.
 var tabPaused = newTable[floorRow](groupStageName, "paused")
 
-// CodePaused refuses a control in a paused group.
-const CodePaused = "paused"
+// Codes with which controls are refused.
+const (
+	CodePaused      = "paused"       // one that decides something, in a paused group
+	CodeClockReplay = "clock_replay" // a pause or a move, under the replay clock
+)
 
 // IsPaused reports whether the group is paused.
 func (c *Core) IsPaused() bool { return c.scheduler.paused }
@@ -21,11 +24,9 @@ func (c *Core) pauseGroup(paused bool) (code string) {
 	case c.txn.level < feature.Pauses:
 		return "control_unknown"
 	case c.txn.cfg.Clock == ClockReplay: // its log time stands still without input anyway
-		return "clock_replay"
+		return CodeClockReplay
 	case paused && c.placement.hasMovingShard(): // it may have to wait for log time
 		return CodeShardMoving
-	case paused:
-		c.conflater.flushAll()
 	}
 	c.scheduler.setPaused(paused)
 	return ""
@@ -39,8 +40,8 @@ func (s *scheduler) setPaused(paused bool) {
 	}
 }
 
-// nextCommand is [scheduler.nextMessage] for a control or a step of a move, which may come at any time.
-func (s *scheduler) nextCommand() (skip bool) {
+// nextControl is [scheduler.nextMessage] for a control or a step of a move, which may come at any time.
+func (s *scheduler) nextControl() (skip bool) {
 	if s.paused {
 		return s.beginMessage()
 	}

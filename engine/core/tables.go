@@ -44,7 +44,7 @@ const (
 
 var stageGroup = stageID(groupStageName)
 
-// GroupShard returns a group's reserved shard, which never moves. It holds what exists once
+// GroupShard returns a group's own shard, which never moves. It holds what exists once
 // per group: log time, feature level, placement, watermarks, broadcast tables and members.
 func GroupShard(shards, group int) state.Shard { return state.Shard(shards + group) }
 

@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"anabranch.dev/connectors"
@@ -37,6 +38,8 @@ func (q *requests) submitPause(ctx context.Context, paused bool) error {
 		return err
 	case r.Code == core.CodeShardMoving:
 		return fmt.Errorf("%w: a shard is moving", connectors.ErrUnavailable)
+	case r.Code == core.CodeClockReplay:
+		return errors.New("the replay clock needs no pause: stop the producers, and wait until 'cluster status' shows no lag and empty outboxes")
 	default:
 		return fmt.Errorf("%s refused: %s", kind, r.Code)
 	}

@@ -15,7 +15,7 @@ import (
 // MaxCommandWait is how long a command waits for a backlog before it is refused.
 const MaxCommandWait = 2 * state.Second
 
-// waitingCommand is a command that must not overtake a backlog.
+// waitingCommand is a command that has not been proposed yet.
 type waitingCommand struct {
 	command *core.Command
 	came    state.Time
@@ -40,7 +40,7 @@ func (p *Proposer) QueueCommand(c *core.Command, now state.Time, refuse func(err
 }
 
 func (p *Proposer) admitCommand(c *core.Command, refuse func(error)) {
-	if !p.commands.pushBack(c, p.itemBytes(c), p.limits.QueueBytes) {
+	if !p.commands.pushBack(waitingCommand{command: c, refuse: refuse}, p.itemBytes(c), p.limits.QueueBytes) {
 		refuse(connectors.ErrOverloaded)
 	}
 }

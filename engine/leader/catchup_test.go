@@ -72,3 +72,20 @@ func TestCatchUpIsDescribed(t *testing.T) {
 		t.Errorf("catch-up at the end = %+v; want none", got)
 	}
 }
+
+func TestPauseRefusesCommandsThatCameWhileItWasCommitted(t *testing.T) {
+	r, send := newOrdering(t)
+	r.Proposer.QueueControl(&core.Control{Kind: core.ControlPause})
+	if r.Proposer.NextEntry(sec(100)) == nil {
+		t.Fatal("the pause is not proposed")
+	}
+	var queued error
+	r.Proposer.QueueCommand(command("other"), sec(100), func(why error) { queued = why })
+	waiting := send(100)
+	r.HandleApplied(Applied{Own: true, Output: &core.Output{Paused: true}})
+	r.Proposer.NextEntry(sec(100))
+	expectError(t, "refusal of the queued one", queued, connectors.ErrUnavailable)
+	expectError(t, "refusal of the one behind the backlog", *waiting, connectors.ErrUnavailable)
+	r.HandleApplied(Applied{Output: &core.Output{}})
+	expect(t, "after the pause", r.drain(200), "")
+}

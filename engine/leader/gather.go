@@ -131,7 +131,7 @@ func (p *Proposer) gatherCommands(e *core.Entry, now state.Time, left int) (byte
 	if len(p.commands.items) == 0 || p.holdsCommands() || p.pausesCommands(now) {
 		return 0
 	}
-	return p.commands.popUpTo(left, left == p.entryBytes, func(c *core.Command) { e.Items = append(e.Items, core.Item{Command: c}) })
+	return p.commands.popUpTo(left, left == p.entryBytes, func(w waitingCommand) { e.Items = append(e.Items, core.Item{Command: w.command}) })
 }
 
 // gatherLanes adds other groups' messages to an entry, and returns their size.

@@ -15,6 +15,16 @@ var errPaused = fmt.Errorf("%w: the cluster is paused", connectors.ErrUnavailabl
 // IsPaused reports whether the group is paused, as of the last applied entry.
 func (t *Leadership) IsPaused() bool { return t.Proposer.paused }
 
+// refuseQueuedCommands answers those that came while the pause was being committed. They would otherwise be decided
+// whenever it ends.
+func (p *Proposer) refuseQueuedCommands() {
+	p.commands.popUpTo(p.commands.bytes, true, func(w waitingCommand) { w.refuse(errPaused) })
+	for _, w := range p.waiting {
+		w.refuse(errPaused)
+	}
+	p.waiting = nil
+}
+
 // stopLogTime lets log time follow only the groups that were paused later, whose messages may still come.
 func (p *Proposer) stopLogTime(e *core.Entry) {
 	e.Time = min(e.Time, max(p.intake.logTime, p.pace.laneTime))

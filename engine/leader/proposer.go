@@ -31,7 +31,7 @@ type Proposer struct {
 	lanes        queue[*core.Lane]
 	away         map[state.Shard]bool // not served here: on the move, or another group's
 	hold         hold                 // of laneAcks and lanes
-	commands     queue[*core.Command]
+	commands     queue[waitingCommand]
 	waiting      []waitingCommand // for a backlog, in order of arrival
 	commandsAt   state.Time       // see [Proposer.pausesCommands]
 	commandPause state.Time
@@ -128,6 +128,9 @@ func (p *Proposer) InFlight() int { return len(p.inFlight) }
 func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	p.updatePace(now)
 	p.sampleBacklog(now)
+	if p.paused {
+		p.refuseQueuedCommands()
+	}
 	p.releaseCommands(now)
 	if n := len(p.inFlight); p.deposed || n >= p.limits.InFlight || n > 0 && p.pendingBytes(now) < p.entryBytes || p.isSettingClock() {
 		return nil
@@ -144,7 +147,8 @@ func (p *Proposer) NextEntry(now state.Time) *core.Entry {
 	events := countRangeEvents(e)
 	if !p.replay {
 		p.stampEntry(e, now)
-		if p.holdLogTime(e, events > 0); p.paused {
+		p.holdLogTime(e, events > 0)
+		if p.paused {
 			p.stopLogTime(e)
 		}
 	}
@@ -295,7 +299,7 @@ func (p *Proposer) RequeueEntry(e *core.Entry) {
 				p.lanes.pushFront(it.Lane, p.itemBytes(it.Lane))
 			}
 		case it.Command != nil:
-			p.commands.pushFront(it.Command, p.itemBytes(it.Command))
+			p.commands.pushFront(waitingCommand{command: it.Command, refuse: func(error) {}}, p.itemBytes(it.Command))
 		case it.Control != nil:
 			p.controls = append(p.controls, it.Control)
 		case it.Import != nil, it.Sweep != nil:

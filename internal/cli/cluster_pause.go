@@ -74,7 +74,7 @@ func pauseCluster(ctx context.Context, c *api.Client, undo bool, deadline time.T
 			}
 			err = fmt.Errorf("%s for Kafka and %s between groups are left", ui.Plural(records, "record"), ui.Plural(messages, "message"))
 		} else if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusServiceUnavailable && p.Status != http.StatusGatewayTimeout {
-			return nil, err
+			return nil, fmt.Errorf("%w; 'cluster status' shows whether some groups are paused", err)
 		}
 		if time.Now().After(deadline) || api.Sleep(ctx, 100*time.Millisecond) != nil {
 			return nil, fmt.Errorf("not done, and some groups may be paused: %w; see 'cluster status', then run this again or with --undo", err)

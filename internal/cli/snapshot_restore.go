@@ -146,7 +146,11 @@ func restoreNode(cmd *cobra.Command, dir string, m *backup.Manifest, s *server, 
 		err = fmt.Errorf("%s: its state is of a higher feature level than its manifest says: %w", dir, errMACRemoved)
 	}
 	if errors.Is(err, core.ErrNotDrained) {
-		err = fmt.Errorf("%w; run 'cluster pause' and save another snapshot, if need be of a cluster that is restored from this one without --groups", err)
+		drain := "run 'cluster pause'"
+		if m.Clock == node.ClockReplay {
+			drain = "stop the producers, wait until nothing lags,"
+		}
+		err = fmt.Errorf("%w; %s and save another snapshot, if need be of a cluster that is restored from this one without --groups", err, drain)
 	}
 	return &restoreResult{Node: cfg.Node.ID, Data: cfg.Node.Data, Cluster: m.Cluster, Incarnation: incarnation, Groups: cfg.Cluster.Groups, Snapshot: m}, err
 }
