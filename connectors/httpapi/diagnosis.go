@@ -207,7 +207,11 @@ func diagnoseMembership(n *NodeBody) []Finding {
 		return []Finding{{"node_joining", severityNotice, fmt.Sprintf("node %s is joining: it is let into one group after the other", n.Node),
 			fmt.Sprintf("wait; if it is not wanted or never answers: anabranch cluster remove %s", n.Node)}}
 	case "draining":
-		return []Finding{{"node_drained", severityNotice, fmt.Sprintf("node %s is drained: it follows, and leads nothing", n.Node),
+		role := "it follows, and leads nothing"
+		if slices.ContainsFunc(n.Groups, func(g GroupBody) bool { return g.Role == "leader" }) {
+			role = "it leads only until another node can take over"
+		}
+		return []Finding{{"node_drained", severityNotice, fmt.Sprintf("node %s is drained: %s", n.Node, role),
 			fmt.Sprintf("anabranch cluster remove %s, or bring it back: anabranch cluster drain %s --undo", n.Node, n.Node)}}
 	case "leaving":
 		return []Finding{{"node_leaving", severityNotice, fmt.Sprintf("node %s is being removed", n.Node),

@@ -12,6 +12,7 @@ import (
 type LayoutBody struct {
 	Factor    int              `json:"replication_factor" doc:"in force; 0 puts every group on every node"`
 	Waiting   string           `json:"waiting,omitempty" doc:"why the configured factor is not in force"`
+	Blocked   string           `json:"blocked,omitempty" doc:"why a node that is being removed keeps a replica"`
 	Holders   [][]string       `json:"holders,omitempty" doc:"by group, the nodes that have or are getting a replica"`
 	MovesLeft int              `json:"moves_left" doc:"replicas that are still to move, with the one under way"`
 	Move      *ReplicaMoveBody `json:"move,omitempty"`
@@ -33,7 +34,7 @@ func layoutOf(l *connectors.Layout, nodes []connectors.NodeStatus) *LayoutBody {
 	if l == nil {
 		return nil
 	}
-	b := &LayoutBody{Factor: l.Factor, Waiting: l.Waiting, Holders: l.Holders, MovesLeft: l.MovesLeft}
+	b := &LayoutBody{Factor: l.Factor, Waiting: l.Waiting, Blocked: l.Blocked, Holders: l.Holders, MovesLeft: l.MovesLeft}
 	m := l.Move
 	if m == nil {
 		return b
@@ -62,7 +63,15 @@ func (l *LayoutBody) IsMoving(node string, group int) bool {
 	return l != nil && l.Move != nil && l.Move.Group == group && (l.Move.To == node || l.Move.From == node)
 }
 
-// diagnoseLayout reports a factor or a move that waits, a group that no node reports on, and one
+// IsDrainedGroup reports whether a group lives only on nodes that are drained or leaving, so that one of those has to lead it.
+func (s *ClusterBody) IsDrainedGroup(group int) bool {
+	l := s.Layout
+	return l != nil && group < len(l.Holders) && !slices.ContainsFunc(s.Nodes, func(n NodeBody) bool {
+		return n.State == "member" && slices.Contains(l.Holders[group], n.Node) && !l.IsMoving(n.Node, group)
+	})
+}
+
+// diagnoseLayout reports a factor, a move or a removal that waits, a group that no node reports on, and one
 // that would not outlive a zone.
 func (s *ClusterBody) diagnoseLayout() (list []Finding) {
 	l := s.Layout
@@ -70,7 +79,10 @@ func (s *ClusterBody) diagnoseLayout() (list []Finding) {
 		return nil
 	}
 	if l.Waiting != "" {
-		list = append(list, Finding{"factor_waits", severityNotice, l.Waiting, "give every node the same cluster.replication_factor"})
+		list = append(list, Finding{"factor_waits", severityNotice, l.Waiting, "it takes effect once all nodes answer, have the same cluster.replication_factor, and no upgrade or move is under way"})
+	}
+	if l.Blocked != "" {
+		list = append(list, Finding{"removal_waits", severityNotice, l.Blocked, "start the nodes that do not answer, or remove them with --force"})
 	}
 	if m := l.Move; m != nil && m.Waiting != "" {
 		list = append(list, Finding{"move_waits", severityNotice, fmt.Sprintf("no replica moves, since group %d is on its way to node %s", m.Group, m.To), m.Waiting})
@@ -114,7 +126,8 @@ func (s *ClusterBody) countSpareNodes() int {
 	var all, sound []string
 	for _, n := range s.Nodes {
 		all = append(all, n.Node)
-		if n.Unreachable == "" && len(n.Groups) > 0 && !slices.ContainsFunc(n.Groups, func(g GroupBody) bool { return g.Damaged != "" }) {
+		isDamaged := func(g GroupBody) bool { return g.Damaged != "" && !s.Layout.IsMoving(n.Node, g.Group) }
+		if n.Unreachable == "" && len(n.Groups) > 0 && !slices.ContainsFunc(n.Groups, isDamaged) {
 			sound = append(sound, n.Node)
 		}
 	}
@@ -122,7 +135,10 @@ func (s *ClusterBody) countSpareNodes() int {
 		return len(sound) - (len(all)/2 + 1)
 	}
 	spare := len(all)
-	for _, holders := range s.Layout.Holders {
+	for g, holders := range s.Layout.Holders {
+		if m := s.Layout.Move; m != nil && m.Group == g && m.Stage == connectors.MoveCopying { // the new replica has no vote
+			holders = slices.DeleteFunc(slices.Clone(holders), func(node string) bool { return node == m.To })
+		}
 		left := slices.DeleteFunc(slices.Clone(holders), func(node string) bool { return !slices.Contains(sound, node) })
 		spare = min(spare, len(left)-(len(holders)/2+1))
 	}

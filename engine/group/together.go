@@ -1,6 +1,7 @@
 package group
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -71,10 +72,12 @@ type misplacedRows struct {
 	cfg    *core.Config
 	stages map[state.StageID]place
 	found  map[place]bool
+	// misHashed counts the cells of a cluster without reserved shards that are not in their key's shard.
+	misHashed int
 }
 
 func newMisplacedRows(cfg *core.Config) *misplacedRows {
-	m := &misplacedRows{cfg, map[state.StageID]place{}, map[place]bool{}}
+	m := &misplacedRows{cfg: cfg, stages: map[state.StageID]place{}, found: map[place]bool{}}
 	for _, s := range cfg.Plan.Stages {
 		m.stages[s.ID] = stagePlace(s)
 	}
@@ -82,16 +85,33 @@ func newMisplacedRows(cfg *core.Config) *misplacedRows {
 }
 
 func (m *misplacedRows) checkCell(id state.CellID) {
-	if m.cfg.Reserved == 0 || int(id.Shard) >= m.cfg.Shards { // a group's own shard has the broadcast tables of any stage
+	if int(id.Shard) >= m.cfg.Shards { // a group's own shard has the broadcast tables of any stage
 		return
 	}
 	p, ok := m.stages[id.Stage]
+	if m.cfg.Reserved == 0 {
+		if ok && id.Shard != state.ShardOf(id.Key, m.cfg.Shards) {
+			m.misHashed++
+		}
+		return
+	}
 	if alias := core.InputOfCell(id); alias != "" && slices.ContainsFunc(m.cfg.Plan.Topics, func(t topology.Topic) bool { return t.Alias == alias }) {
 		p, ok = inputPlace(m.cfg.Plan, alias), true
 	}
 	if ok && p.together != m.cfg.Sharding().IsReserved(id.Shard) {
 		m.found[p] = true
 	}
+}
+
+// errReservedUnknown is met by a backup whose manifest lacks the cluster's origin.
+var errReservedUnknown = errors.New("the rows are of a cluster with reserved shards, and the backup does not say how many: " +
+	"save it with the 'anabranch' command of this build, not with an earlier one")
+
+func (m *misplacedRows) refuseRows() error {
+	if m.misHashed > 0 {
+		return errReservedUnknown
+	}
+	return refusePlaces(m.cfg.Plan, m.found)
 }
 
 func refusePlaces(plan *topology.Plan, changed map[place]bool) error {

@@ -111,7 +111,7 @@ func refuseUnknownRows(store Store, cfg *core.Config, formerNames []string) erro
 		}
 	})
 	if err != nil || len(rows) == 0 {
-		return cmp.Or(err, refusePlaces(plan, misplaced.found))
+		return cmp.Or(err, misplaced.refuseRows())
 	}
 	former := namesByID(formerNames)
 	name := func(id uint32) string {

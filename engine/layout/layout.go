@@ -43,6 +43,7 @@ type Node struct {
 	Down     bool   // it does not answer
 	Draining bool   // it gets a replica only if no other node can take it
 	Leaving  bool   // its replicas must go
+	Unsound  []int  // the groups whose replica on it is damaged or being rebuilt, and so does not vote
 }
 
 // Holds reports whether a node may have files of a group.
@@ -64,16 +65,22 @@ func (l *Layout) IsArriving(node string, group int) bool {
 	return l != nil && l.Move != nil && !l.Move.Retiring && l.Move.To == node && int(l.Move.Group) == group
 }
 
-// ListVoters returns the holders of a group whose replicas are neither arriving nor retiring.
-func (l *Layout) ListVoters(group int) []string {
+// ListStableHolders returns the holders of a group whose replicas are neither arriving nor retiring.
+// While a replica moves, Raft may count one voter more.
+func (l *Layout) ListStableHolders(group int) []string {
 	return slices.DeleteFunc(slices.Clone(l.Groups[group].Holders), func(node string) bool { return !l.Wants(node, group) || l.IsArriving(node, group) })
 }
 
-// KeepOnly returns the first layout of a cluster that is recovered on some of its nodes.
+// KeepOnly returns the first layout of a cluster that is recovered on some of its nodes. A retiring
+// replica is kept only if it is the last of its group. An arriving one never is, because it may be incomplete.
 func (l *Layout) KeepOnly(nodes []string) *Layout {
 	next := &Layout{Version: 1, Factor: l.Factor}
 	for g := range l.Groups {
-		next.Groups = append(next.Groups, Group{slices.DeleteFunc(l.ListVoters(g), func(node string) bool { return !slices.Contains(nodes, node) })})
+		left := slices.DeleteFunc(l.ListStableHolders(g), func(node string) bool { return !slices.Contains(nodes, node) })
+		if m := l.Move; len(left) == 0 && m != nil && int(m.Group) == g && slices.Contains(nodes, m.From) {
+			left = []string{m.From}
+		}
+		next.Groups = append(next.Groups, Group{left})
 	}
 	return next
 }
@@ -103,9 +110,9 @@ func (l *Layout) Clone() *Layout {
 	return next
 }
 
-// Found returns the layout of a new cluster. mayHold says which nodes can found a group: after a
+// New returns the layout of a new cluster. mayHold says which nodes can found a group: after a
 // restore, those that were given its state. A group that none can found has no holders.
-func Found(factor, groups int, nodes []Node, mayHold func(node string, group int) bool) *Layout {
+func New(factor, groups int, nodes []Node, mayHold func(node string, group int) bool) *Layout {
 	l := &Layout{Version: 1, Factor: int64(factor), Groups: make([]Group, groups)}
 	p := planner{l, nodes, mayHold}
 	for g := range groups {

@@ -37,7 +37,7 @@ func formatHolders(l *layout.Layout) string {
 
 func anywhere(string, int) bool { return true }
 
-func TestFound(t *testing.T) {
+func TestNew(t *testing.T) {
 	for _, c := range []struct {
 		name           string
 		factor, groups int
@@ -52,14 +52,14 @@ func TestFound(t *testing.T) {
 		{"a draining node is left out", 2, 2, "a1:draining b1 c1", "b1 c1 | b1 c1"},
 		{"a draining node is needed", 3, 1, "a1:draining b1 c1", "a1 b1 c1"},
 	} {
-		if got := formatHolders(layout.Found(c.factor, c.groups, parseNodes(c.nodes), anywhere)); got != c.want {
+		if got := formatHolders(layout.New(c.factor, c.groups, parseNodes(c.nodes), anywhere)); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)
 		}
 	}
 }
 
 func TestFoundOnlyWhereTheStateIs(t *testing.T) {
-	l := layout.Found(3, 2, parseNodes("a1 a2 b1 c1"), func(node string, group int) bool { return group == 0 && node != "c1" })
+	l := layout.New(3, 2, parseNodes("a1 a2 b1 c1"), func(node string, group int) bool { return group == 0 && node != "c1" })
 	if got, want := formatHolders(l), "a1 a2 b1 | "; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -87,5 +87,11 @@ func TestKeepOnly(t *testing.T) {
 	}
 	if !slices.Contains(l.Groups[0].Holders, "c1") {
 		t.Error("the old layout was changed")
+	}
+	l.Move.Retiring = true
+	for survivors, want := range map[string]string{"a1 b1": "b1 | b1", "a1": "a1 | "} {
+		if got := formatHolders(l.KeepOnly(strings.Fields(survivors))); got != want {
+			t.Errorf("while a1 retires, %s keep %s; want %s", survivors, got, want)
+		}
 	}
 }

@@ -42,7 +42,9 @@ func (l *Layout) ContinueMove(nodes []Node, c Configuration) *Layout {
 		g.Holders, next.Move = without(g.Holders, m.From), nil
 	case p.findNode(m.To).Leaving:
 		m.From, m.To, m.Retiring = m.To, "", true // called off
-	case !slices.Contains(c.Voters, m.To) && !planted.Is("layout: old replica retired before the new one votes"), p.findNode(m.To).Down:
+	case p.findNode(m.To).Down:
+		return nil
+	case !slices.Contains(c.Voters, m.To) && !planted.Is("layout: old replica retired before the new one votes"):
 		return nil
 	case m.From == "", !p.keepsMajority(int(m.Group), m.From): // then From stays until a later move can take it
 		next.Move = nil
@@ -53,13 +55,30 @@ func (l *Layout) ContinueMove(nodes []Node, c Configuration) *Layout {
 }
 
 // CountMoves returns how many moves are left, the one under way included, if the nodes stay as they are.
-func (l *Layout) CountMoves(nodes []Node) (count int) {
-	for next := l.Clone(); next != nil; next = next.BeginMove(nodes) {
-		if m := next.Move; m != nil {
-			g := &next.Groups[m.Group]
-			g.Holders, next.Move = without(g.Holders, m.From), nil
+func (l *Layout) CountMoves(nodes []Node) int {
+	_, count := l.finishMoves(nodes)
+	return count
+}
+
+// ListKeptGroups returns the groups that a node still holds after all moves, if the nodes stay as they are.
+func (l *Layout) ListKeptGroups(node string, nodes []Node) (groups []int) {
+	end, _ := l.finishMoves(nodes)
+	for g := range end.Groups {
+		if end.Holds(node, g) {
+			groups = append(groups, g)
+		}
+	}
+	return groups
+}
+
+func (l *Layout) finishMoves(nodes []Node) (end *Layout, count int) {
+	for next := l.Clone(); next != nil; next = end.BeginMove(nodes) {
+		end = next
+		if m := end.Move; m != nil {
+			g := &end.Groups[m.Group]
+			g.Holders, end.Move = without(g.Holders, m.From), nil
 			count++
 		}
 	}
-	return count
+	return end, count
 }

@@ -22,7 +22,7 @@ func TestStagesOfAMove(t *testing.T) {
 		t.Fatal("the old replica retires before the new one votes")
 	}
 	l = l.ContinueMove(nodes, votes("a1 a2 b1 c1"))
-	if l.Wants("a1", 0) || !l.Holds("a1", 0) || !slices.Equal(l.ListVoters(0), []string{"a2", "b1", "c1"}) {
+	if l.Wants("a1", 0) || !l.Holds("a1", 0) || !slices.Equal(l.ListStableHolders(0), []string{"a2", "b1", "c1"}) {
 		t.Fatalf("retiring: %+v", l.Move)
 	}
 	for _, c := range []layout.Configuration{votes("a1 a2 b1 c1"), {Voters: []string{"a2", "b1", "c1"}, Nonvoters: []string{"a1"}}} {
@@ -61,6 +61,21 @@ func TestRetiringKeepsAMajority(t *testing.T) {
 	}
 	if end, _ := settle(t, l, parseNodes("a1:leaving a2 b1")); formatHolders(end) != "a2 b1" {
 		t.Errorf("ends at %s", formatHolders(end))
+	}
+}
+
+// TestReplicaStaysWhileAnotherIsRebuilt: without it, the group would have a single copy.
+func TestReplicaStaysWhileAnotherIsRebuilt(t *testing.T) {
+	for factor, text := range map[int]string{3: "a1 b1:leaving c1", 2: "a1 b1 c1"} {
+		l, nodes := parseLayout(factor, "a1 b1 c1"), parseNodes(text)
+		nodes[2].Unsound = []int{0}
+		if next := l.BeginMove(nodes); next != nil || !slices.Equal(l.ListKeptGroups("b1", nodes), []int{0}) {
+			t.Errorf("%s: goes on with %+v", text, next)
+		}
+		nodes[2].Unsound = nil
+		if end, _ := settle(t, l, nodes); len(end.Groups[0].Holders) != 2 {
+			t.Errorf("%s: ends at %s once all vote", text, formatHolders(end))
+		}
 	}
 }
 

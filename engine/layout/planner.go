@@ -19,7 +19,7 @@ type planner struct {
 func (p planner) chooseMove() *Move {
 	for _, choose := range []func(group int) *Move{p.replaceLeaving, p.addMissing, p.retireSurplus, p.spreadOverZones, p.evenOut} {
 		for g := range p.Groups {
-			if m := choose(g); m != nil && p.hasMajority(p.Groups[g].Holders) && (m.To != "" || p.keepsMajority(g, m.From)) {
+			if m := choose(g); m != nil && p.hasMajority(g, p.Groups[g].Holders) && (m.To != "" || p.keepsMajority(g, m.From)) {
 				m.Group = int64(g)
 				return m
 			}
@@ -107,7 +107,7 @@ func (p planner) chooseTarget(group int, others []string, accepts func(Node) boo
 		if n.Down || n.Leaving || p.Holds(n.ID, group) || p.mayHold != nil && !p.mayHold(n.ID, group) || !accepts(n) {
 			continue
 		}
-		rank := []int{0, p.crowding(append(slices.Clip(others), n.ID)), p.CountReplicas(n.ID), -p.countRoom(n)}
+		rank := []int{0, p.crowding(append(slices.Clip(others), n.ID)), p.CountReplicas(n.ID), -p.countEmptierZonePeers(n)}
 		if n.Draining {
 			rank[0] = 1
 		}
@@ -118,9 +118,9 @@ func (p planner) chooseTarget(group int, others []string, accepts func(Node) boo
 	return best
 }
 
-// countRoom counts the other nodes of a node's zone that hold no more than it. A zone that is left for
+// countEmptierZonePeers counts the other nodes of a node's zone that hold no more than it. A zone that is left for
 // last can't be filled, because each group wants only one replica in it.
-func (p planner) countRoom(n Node) (count int) {
+func (p planner) countEmptierZonePeers(n Node) (count int) {
 	for _, other := range p.nodes {
 		if n.Zone != "" && other.Zone == n.Zone && other.ID != n.ID && !other.Leaving && p.CountReplicas(other.ID) <= p.CountReplicas(n.ID) {
 			count++
@@ -157,10 +157,10 @@ func (p planner) wantedReplicas() (count int) {
 }
 
 // hasMajority reports whether a group can change its configuration. A move of one that can't would hold up all others.
-func (p planner) hasMajority(holders []string) bool {
+func (p planner) hasMajority(group int, holders []string) bool {
 	up := 0
 	for _, id := range holders {
-		if !p.findNode(id).Down {
+		if p.findNode(id).votesIn(group) {
 			up++
 		}
 	}
@@ -169,16 +169,18 @@ func (p planner) hasMajority(holders []string) bool {
 
 // keepsMajority reports whether a group goes on deciding without one of its holders.
 func (p planner) keepsMajority(group int, from string) bool {
-	return p.hasMajority(without(p.Groups[group].Holders, from))
+	return p.hasMajority(group, without(p.Groups[group].Holders, from))
 }
 
-// isSettled reports whether all holders of a group answer and stay. Only then is it moved without need.
+// isSettled reports whether all holders of a group vote and stay. Only then is it moved without need.
 func (p planner) isSettled(group int) bool {
 	return !slices.ContainsFunc(p.Groups[group].Holders, func(id string) bool {
 		n := p.findNode(id)
-		return n.Down || n.Leaving
+		return !n.votesIn(group) || n.Leaving
 	})
 }
+
+func (n Node) votesIn(group int) bool { return !n.Down && !slices.Contains(n.Unsound, group) }
 
 // findNode returns a member. A node that is none counts as down and leaving.
 func (p planner) findNode(id string) Node {

@@ -49,7 +49,7 @@ func TestFoundingIsEven(t *testing.T) {
 		for i := range zones * size {
 			nodes = append(nodes, layout.Node{ID: fmt.Sprintf("n%02d", i), Zone: fmt.Sprint(i / size)})
 		}
-		l := layout.Found(factor, groups, nodes, anywhere)
+		l := layout.New(factor, groups, nodes, anywhere)
 		checkSpread(t, l, nodes)
 		var counts []int
 		for _, n := range nodes {
@@ -71,7 +71,7 @@ func TestRandomClustersSettle(t *testing.T) {
 			nodes = append(nodes, layout.Node{ID: fmt.Sprint("n", i), Zone: fmt.Sprint(r.IntN(4))})
 		}
 		groups := 1 + r.IntN(8)
-		l := layout.Found(r.IntN(6), groups, nodes[:1+r.IntN(len(nodes))], anywhere).WithFactor(r.IntN(6), groups, nodes)
+		l := layout.New(r.IntN(6), groups, nodes[:1+r.IntN(len(nodes))], anywhere).WithFactor(r.IntN(6), groups, nodes)
 		for i := range nodes {
 			nodes[i].Down, nodes[i].Draining, nodes[i].Leaving = r.IntN(5) == 0, r.IntN(5) == 0, i > 0 && r.IntN(4) == 0
 		}

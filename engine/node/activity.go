@@ -36,7 +36,7 @@ func (a *activity) run(ctx context.Context) {
 	for {
 		nodes := make([]string, a.cfg.Groups) // each node counts from its own start, so both samples ask the same
 		for id := range nodes {
-			nodes[id] = append(a.suppliers.listNodes(id), "")[0]
+			nodes[id] = a.suppliers.chooseNode(id)
 		}
 		before, ok := a.takeSample(ctx, nodes)
 		if !sleep(ctx, connectors.ActivityStep) {

@@ -8,22 +8,22 @@ import (
 	"anabranch.dev/internal/feature"
 )
 
-// news is what the other members must hear at once, since they may have no replica to learn it from.
-type news struct {
+// announcement is what the other members must hear at once, since they may have no replica to learn it from.
+type announcement struct {
 	led    uint64 // a bit for each group that is led here
 	layout uint64 // its version
 	moves  uint64 // of shards, ever
 }
 
-// announceChanges says hello to all members whenever there is news, until ctx ends. A member that
+// announceChanges says hello to all members whenever the announcement changes, until ctx ends. A member that
 // misses it learns it from its next probe.
 func (pr *prober) announceChanges(ctx context.Context) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
-	for told := (news{}); ; {
+	for last := (announcement{}); ; {
 		change := pr.changes.nextChange()
-		if now := pr.collectNews(); now != told {
-			told = now
+		if now := pr.buildAnnouncement(); now != last {
+			last = now
 			h := pr.buildHello()
 			for _, m := range pr.peers.listFreshFirst() {
 				calls.Go(func() { pr.announceTo(ctx, m.ID, h) })
@@ -37,7 +37,7 @@ func (pr *prober) announceChanges(ctx context.Context) {
 	}
 }
 
-func (pr *prober) collectNews() (n news) {
+func (pr *prober) buildAnnouncement() (n announcement) {
 	l := pr.dir.layout()
 	if l == nil {
 		return n
@@ -58,13 +58,13 @@ func (pr *prober) announceTo(ctx context.Context, node string, h *hello) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	if _, err := callNode[hello](ctx, pr.transport, node, callHello, h); err != nil {
-		pr.cfg.Log.Debug("news not delivered", "node", node, "err", err)
+		pr.cfg.Log.Debug("announcement not delivered", "node", node, "err", err)
 	}
 }
 
-// askInFull repeats the hello to a discovered node, with the fields that the first feature level lacks.
+// fetchFullHello repeats the hello to a discovered node, with the fields that the first feature level lacks.
 // If either build knows none of them, it returns the first answer.
-func (pr *prober) askInFull(ctx context.Context, f discovery) (*hello, error) {
+func (pr *prober) fetchFullHello(ctx context.Context, f discovery) (*hello, error) {
 	switch {
 	case f.hello.Instance == pr.instance:
 		return pr.buildHello(), nil

@@ -137,7 +137,7 @@ func (fm *formation) serveFormed(_ context.Context, q *formRequest) error {
 
 // joinClusterOf joins the cluster that another node reports.
 func (fm *formation) joinClusterOf(ctx context.Context, f discovery) error {
-	h, err := fm.prober.askInFull(ctx, f)
+	h, err := fm.prober.fetchFullHello(ctx, f)
 	if err != nil {
 		return err
 	}

@@ -16,9 +16,12 @@ import (
 func (fm *formation) proposeLayout(ctx context.Context, q *formRequest, all []discovery) error {
 	var founders []*hello
 	for _, f := range all {
-		h, err := fm.prober.askInFull(ctx, f)
+		h, err := fm.prober.fetchFullHello(ctx, f)
 		if err != nil {
 			return fmt.Errorf("%w: %s does not answer: %v", connectors.ErrUnavailable, f.address, err)
+		}
+		if h.Stage == string(stageFormed) { // it no longer tells which groups it was restored with
+			return errForming
 		}
 		founders = append(founders, h)
 	}
@@ -47,7 +50,7 @@ func (fm *formation) addLayout(q *formRequest, founders []*hello) error {
 	if factor == 0 {
 		return nil
 	}
-	q.Layout = layout.Found(factor, fm.cfg.Groups, nodes, func(node string, g int) bool { return unseeded[node]&(1<<g) == 0 })
+	q.Layout = layout.New(factor, fm.cfg.Groups, nodes, func(node string, g int) bool { return unseeded[node]&(1<<g) == 0 })
 	for id, g := range q.Layout.Groups {
 		if len(g.Holders) == 0 {
 			return fmt.Errorf("no node was restored with group %d: restore all nodes with the same addresses to join", id)
@@ -62,15 +65,19 @@ func (fm *formation) addLayout(q *formRequest, founders []*hello) error {
 func (c *Config) foundingGroups() (groups []int) {
 	own := slices.Index(c.Join, c.ownPeer())
 	for g := range c.Groups {
-		if n := len(c.Join); own < 0 || c.ReplicationFactor == 0 || ((own-g*c.ReplicationFactor)%n+n)%n < c.ReplicationFactor {
+		dealt := own < 0 || c.ReplicationFactor == 0
+		for replica := 0; replica < c.ReplicationFactor && !dealt; replica++ {
+			dealt = (g*c.ReplicationFactor+replica)%len(c.Join) == own
+		}
+		if dealt {
 			groups = append(groups, g)
 		}
 	}
 	return groups
 }
 
-// markUnseeded returns a bit for each group that is not among [Config.foundingGroups].
-func (c *Config) markUnseeded() (bits uint64) {
+// maskUnseededGroups returns a bit for each group that is not among [Config.foundingGroups].
+func (c *Config) maskUnseededGroups() (bits uint64) {
 	seeded := c.foundingGroups()
 	for g := range c.Groups {
 		if !slices.Contains(seeded, g) {

@@ -48,7 +48,7 @@ func (ls *lists) readPage(ctx context.Context, q connectors.PageQuestion) (conne
 func (ls *lists) collectParts(ctx context.Context, q pageRequest) ([]*index.Part, error) {
 	groups := map[string][]groupRequest{} // by node; "" if none is known
 	for id := range ls.cfg.Groups {
-		node := append(ls.suppliers.listNodes(id), "")[0]
+		node := ls.suppliers.chooseNode(id)
 		groups[node] = append(groups[node], groupRequest{uint64(id)})
 	}
 	nodes := slices.Sorted(maps.Keys(groups))

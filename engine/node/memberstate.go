@@ -169,7 +169,7 @@ func (ms *membership) removeMember(list *core.Members, m *core.Member, force boo
 		return fmt.Errorf("node %s does not answer: if it never comes back, remove it with --force", m.ID)
 	}
 	if list.Layout != nil {
-		return ms.removeHolder(list, m)
+		return ms.removeHolder(list, m, answers)
 	}
 	remain, healthy := 0, 0
 	var others []string
@@ -195,17 +195,24 @@ func (ms *membership) removeMember(list *core.Members, m *core.Member, force boo
 
 // removeHolder marks a member of a cluster with a layout as leaving, if its groups can move their
 // replicas elsewhere. Several may leave at once, since the replicas move one at a time.
-func (ms *membership) removeHolder(list *core.Members, m *core.Member) error {
+//
+// A dead node may leave even if no other can take its replicas yet, because that other may be dead too.
+func (ms *membership) removeHolder(list *core.Members, m *core.Member, answers bool) error {
 	if !slices.ContainsFunc(list.List, func(o core.Member) bool { return o.ID != m.ID && o.State != memberLeaving && ms.isHealthyVoter(o.ID) }) {
 		return fmt.Errorf("node %s can't be removed: no other member could take its replicas", m.ID)
 	}
 	for id := range list.Layout.Groups {
-		voters := list.Layout.ListVoters(id)
+		voters := list.Layout.ListStableHolders(id)
 		silent := slices.DeleteFunc(slices.Clone(voters), func(node string) bool { return ms.votesIn(node, id) })
 		if slices.Contains(voters, m.ID) && 2*len(silent) >= len(voters) {
 			return fmt.Errorf("node %s can't be removed: group %d needs most of %s to move a replica, and has no vote from %s",
 				m.ID, id, strings.Join(voters, ", "), strings.Join(silent, ", "))
 		}
+	}
+	nodes := ms.listNodes(list)
+	nodes[memberIndex(list, m.ID)].Leaving = true
+	if why := whyNodeStays(list.Layout, m.ID, nodes); why != "" && answers {
+		return fmt.Errorf("node %s can't be removed: %s", m.ID, why)
 	}
 	m.State = memberLeaving
 	return nil

@@ -72,7 +72,7 @@ func (rp *reporter) emitPeerMetrics(emit metrics.Emit) {
 	id := rp.dir.identity()
 	emit("anabranch_node_members", "Nodes of the cluster.", metrics.Gauge, float64(len(id.Members)))
 	emit("anabranch_node_replica_moves", "Replicas that are still to move to other nodes, the one under way included.", metrics.Gauge,
-		float64(id.Layout.CountMoves(rp.steward.listNodes(id.memberList()))))
+		float64(id.Layout.CountMoves(rp.layoutController.membership.listRepairedNodes(id.memberList()))))
 	reached := 0.0
 	for _, m := range id.Members {
 		reached += boolToFloat(m.ID == rp.cfg.ID || rp.peers.viewOf(m.ID).isFresh())

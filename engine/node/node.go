@@ -50,15 +50,15 @@ type Node struct {
 	inputs      *inputs
 
 	// Keeping the cluster together.
-	readiness  *readiness
-	absences   *absences
-	prober     *prober
-	formation  *formation
-	balancer   *balancer
-	membership *membership
-	steward    *steward
-	reconciler *reconciler
-	upgrader   *upgrader
+	readiness        *readiness
+	absences         *absences
+	prober           *prober
+	formation        *formation
+	balancer         *balancer
+	membership       *membership
+	layoutController *layoutController
+	reconciler       *reconciler
+	upgrader         *upgrader
 
 	// Running replicas and shards.
 	opener     *opener
@@ -163,8 +163,8 @@ func newNode(config Config, dir *directory) *Node {
 		router: n.router, readiness: n.readiness}
 	n.membership = &membership{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
 		router: n.router, prober: n.prober}
-	n.steward = &steward{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, router: n.router, membership: n.membership}
-	n.reconciler = &reconciler{cfg: cfg, steward: n.steward, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
+	n.layoutController = &layoutController{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, router: n.router, membership: n.membership}
+	n.reconciler = &reconciler{cfg: cfg, layoutController: n.layoutController, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, balancer: n.balancer, membership: n.membership}
 	n.upgrader = &upgrader{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers, router: n.router,
 		prober: n.prober, membership: n.membership}
@@ -191,7 +191,7 @@ func newNode(config Config, dir *directory) *Node {
 	n.erasures = &erasures{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, transport: n.transport}
 	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
 	n.activity = &activity{cfg: cfg, suppliers: n.suppliers, summaries: n.summaries, readiness: n.readiness}
-	n.reporter = &reporter{cfg: cfg, steward: n.steward, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
+	n.reporter = &reporter{cfg: cfg, layoutController: n.layoutController, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
 		transport: n.transport, router: n.router, inputs: n.inputs, readiness: n.readiness, prober: n.prober,
 		alarms: n.alarms, index: n.index, started: time.Now()}
 

@@ -206,7 +206,8 @@ func (p *peers) adoptMembers(m *core.Members) error {
 	newer := func(id *identity) bool {
 		return id.Stage == stageFormed && m.ClusterID == id.ClusterID && (m.Version > id.Version || id.isNewerLayout(m.Layout))
 	}
-	if id := p.dir.identity(); !newer(&id) {
+	before := p.dir.identity()
+	if !newer(&before) {
 		return nil
 	}
 	err := p.dir.updateIdentity(func(id *identity) error {
@@ -232,7 +233,9 @@ func (p *peers) adoptMembers(m *core.Members) error {
 	if id.Layout != nil {
 		p.replicas.learnLevel(id.Level)
 	}
-	p.cfg.Log.Info("members changed", "version", m.Version, "members", id.describeMembers())
+	if !slices.Equal(before.Members, id.Members) { // the layout controller logs a change of the layout
+		p.cfg.Log.Info("members changed", "version", m.Version, "members", id.describeMembers())
+	}
 	p.changes.notifyAll()
 	return nil
 }
@@ -240,7 +243,9 @@ func (p *peers) adoptMembers(m *core.Members) error {
 func (p *peers) retainViews(members []member) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	maps.DeleteFunc(p.views, func(node string, _ *peerView) bool { return !slices.Contains(memberIDs(members), node) })
+	isGone := func(node string, _ *peerView) bool { return !slices.Contains(memberIDs(members), node) }
+	maps.DeleteFunc(p.views, isGone)
+	maps.DeleteFunc(p.announced, isGone)
 }
 
 // adoptMembersOf takes over whatever is newer in the hello of another member.

@@ -74,7 +74,7 @@ func (n *Node) newHandlers() map[string]handler {
 		callMembers:      newHandler(n.membership.serveChange),
 		callAdmit:        newHandler(n.supervisor.serveAdmit),
 		callRemove:       newHandler(withEmptyAnswer(n.supervisor.serveRemove)),
-		callReplicaSet:   newHandler(n.steward.serveReplicaSet),
+		callReplicaSet:   newHandler(n.layoutController.serveReplicaSet),
 		callDigests:      newHandler(n.digests.serveDigests),
 		callStatus:       newHandler(n.reporter.serveStatus),
 		callShards:       newHandler(n.reporter.serveShards),

@@ -16,15 +16,15 @@ import (
 // Each step follows from the current list and is taken by whoever leads at the time, so no
 // change depends on the node that was asked for it. One goroutine uses a reconciler.
 type reconciler struct {
-	cfg        *Config
-	dir        *directory
-	changes    *notifier
-	replicas   *replicas
-	peers      *peers
-	transport  *transport
-	balancer   *balancer
-	membership *membership
-	steward    *steward
+	cfg              *Config
+	dir              *directory
+	changes          *notifier
+	replicas         *replicas
+	peers            *peers
+	transport        *transport
+	balancer         *balancer
+	membership       *membership
+	layoutController *layoutController
 
 	lastWarning string
 }
@@ -95,7 +95,7 @@ func (rc *reconciler) reconcileOnce(ctx context.Context) {
 			rc.warnOnce("member not taken out", rc.completeChange(ctx, actionGone, m.ID))
 		}
 	}
-	rc.warnOnce("replicas not moved", rc.steward.takeStep(ctx))
+	rc.warnOnce("replicas not moved", rc.layoutController.takeStep(ctx))
 }
 
 // warnOnce logs err unless it is nil or repeats the last one.

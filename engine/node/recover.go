@@ -47,7 +47,7 @@ func Recover(ctx context.Context, cfg Config, r RecoverOptions) (out *Recovered,
 		}
 	}
 	partial := cfg.Dir + PartialSuffix
-	if err := os.RemoveAll(partial); err != nil {
+	if err := makeEmptyDir(partial); err != nil {
 		return nil, fmt.Errorf("data directory %w", err)
 	}
 	for _, replica := range o.Replicas {
@@ -137,20 +137,26 @@ func (id *identity) checkSurvivors(nodes []string) error {
 	return nil
 }
 
-// checkSurvivingHolders makes sure that some group has lost its majority, and none all its replicas.
+// checkSurvivingHolders makes sure that some group may have lost its majority, and none all its replicas.
+// The layout does not tell whether both ends of a move were voting.
 func (id *identity) checkSurvivingHolders(nodes []string) error {
 	left, needed := id.Layout.KeepOnly(nodes), len(id.Members) == 1
 	for g := range left.Groups {
-		voters := id.Layout.ListVoters(g)
+		voters := id.Layout.ListStableHolders(g)
 		if len(left.Groups[g].Holders) == 0 {
 			return fmt.Errorf("group %d lives on %s, and none of them has survived: restore a backup", g, strings.Join(voters, ", "))
 		}
-		needed = needed || len(left.Groups[g].Holders) <= len(voters)/2
+		needed = needed || !isMajority(nodes, voters) || !isMajority(nodes, id.Layout.Groups[g].Holders)
 	}
 	if !needed {
 		return fmt.Errorf("%s have a majority of every group: start them, and nothing is lost", strings.Join(nodes, ", "))
 	}
 	return nil
+}
+
+func isMajority(nodes, voters []string) bool {
+	missing := slices.DeleteFunc(slices.Clone(voters), func(node string) bool { return slices.Contains(nodes, node) })
+	return 2*len(missing) < len(voters)
 }
 
 func (id *identity) nextIncarnation(r RecoverOptions) identity {

@@ -15,16 +15,25 @@ import (
 // a new one needs the clocks of all, and none may have been saved with a message under way.
 func (r *restorer) regroup(ctx context.Context, groups []int) error {
 	old := &savedGroups{ctx: ctx, restorer: *r, dir: filepath.Join(r.partial, "old"), copied: -1}
-	if old.cfg.Groups = len(r.Parts); r.GoLive {
+	old.cfg.Groups = len(r.Parts)
+	if r.GoLive {
 		old.cfg.Clock = ClockReplay
 	}
 	var regrouping core.Regrouping
 	var term uint64
+	paused := true
+	addGroup := func(c *core.Core, _ state.Reader) error {
+		paused = paused && c.IsPaused()
+		return regrouping.AddGroup(c)
+	}
 	for g, p := range r.Parts {
-		if err := old.ReadGroup(g, func(c *core.Core, _ state.Reader) error { return regrouping.AddGroup(c) }); err != nil {
+		if err := old.ReadGroup(g, addGroup); err != nil {
 			return fmt.Errorf("group %d of the snapshot: %w", g, err)
 		}
 		term = max(term, p.Term)
+	}
+	if !paused && old.cfg.Clock == ClockWall {
+		r.cfg.Log.Warn("the cluster was not paused when it was saved; what it has decided since will be decided again")
 	}
 	fill := func(c *core.Core, _ uint64) (uint64, uint64, error) {
 		index, err := regrouping.FillGroup(c, old)

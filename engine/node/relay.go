@@ -183,8 +183,12 @@ func (rl *relay) serveRecords(ctx context.Context, q *recordsRequest) (*recordsA
 	}
 	rl.tails.keepRecords() // it may have started since the last call of keepEverywhere
 	id, from := int(q.Group), q.From
+	if from == 0 { // the tail may be older than the watch
+		last, err := g.LastPosition()
+		return &recordsAnswer{From: last + 1}, err
+	}
 	batch, grown := rl.tails.readRecords(id, from)
-	if from != 0 && batch == nil && sleepOrWake(ctx, recordsWait, grown) {
+	if batch == nil && sleepOrWake(ctx, recordsWait, grown) {
 		batch, _ = rl.tails.readRecords(id, from)
 	}
 	if batch == nil { // is the group idle, or were its records applied while none was kept?
@@ -205,7 +209,7 @@ type keepAnswer struct {
 
 type recordsRequest struct {
 	Group uint64 `v:"group"`
-	From  uint64 `v:"from"` // a position, or 0 for the first that is kept
+	From  uint64 `v:"from"` // a position, or 0 to learn the next one
 }
 
 type recordsAnswer struct {

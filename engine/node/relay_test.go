@@ -130,6 +130,17 @@ func TestFeedGetsWhatAHangingSupplierHasMissed(t *testing.T) {
 	eventually(t, "the end of the relay", func() bool { return !r.nodes[at].watchers.hasBegun() })
 }
 
+func TestRelayThatDoesNotKnowWhereToBeginGetsNoHistory(t *testing.T) {
+	t.Parallel()
+	r := startSparseRig(t, 2, 1, 1, nil)
+	holder := r.leads(0)
+	r.nodes[holder].tails.keepRecords()
+	r.submitRound(holder, 0, 5)
+	if a, err := r.nodes[holder].relay.serveRecords(patient(t), &recordsRequest{}); err != nil || len(a.Records) > 0 || a.From <= 5 {
+		t.Errorf("serveRecords = %+v, %v; want only the position after the five records", a, err)
+	}
+}
+
 func TestFeedCountsRecordsThatNoNodeHasKept(t *testing.T) {
 	t.Parallel()
 	r := startSparseRig(t, 2, 1, 1, nil)

@@ -130,7 +130,11 @@ func (rs *replicas) lowestLevel() uint64 {
 			level = l
 		}
 	}
-	return max(level, core.FirstLevel, rs.knownLevel.Load())
+	known := rs.knownLevel.Load()
+	if level != 0 { // an arriving replica may be behind, but a layout implies its level
+		known = min(known, feature.ReplicaLayout)
+	}
+	return max(level, core.FirstLevel, known)
 }
 
 // memberReplicas returns the replica ids in a group's Raft configuration, and its index.

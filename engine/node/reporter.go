@@ -19,19 +19,19 @@ import (
 // reporter describes this node and the cluster for the API and for metrics (metrics.go). It
 // changes nothing. A member that does not answer is listed as unreachable, not as an error.
 type reporter struct {
-	cfg       *Config
-	dir       *directory
-	gate      *gate
-	replicas  *replicas
-	peers     *peers
-	transport *transport
-	router    *router
-	inputs    *inputs
-	readiness *readiness
-	prober    *prober
-	steward   *steward
-	alarms    *alarms
-	index     *index.Index
+	cfg              *Config
+	dir              *directory
+	gate             *gate
+	replicas         *replicas
+	peers            *peers
+	transport        *transport
+	router           *router
+	inputs           *inputs
+	readiness        *readiness
+	prober           *prober
+	layoutController *layoutController
+	alarms           *alarms
+	index            *index.Index
 
 	started time.Time
 }
@@ -77,7 +77,7 @@ func (rp *reporter) describeNode(ctx context.Context) (connectors.Status, error)
 		s.Groups = append(s.Groups, one.GroupStatus)
 		groups = append(groups, one)
 	}
-	s.Zone, s.Layout = cfg.Zone, rp.steward.describeLayout()
+	s.Zone, s.Layout = cfg.Zone, rp.layoutController.describeLayout()
 	s.Inputs = rp.inputs.describeInputs(groups)
 	return s, nil
 }

@@ -46,7 +46,7 @@ func Restore(ctx context.Context, cfg Config, r RestoreOptions) error {
 	if err := cfg.checkSharding(id.ClusterID); err != nil {
 		return fmt.Errorf("the snapshot does not fit: %w", err)
 	}
-	id.Unseeded = cfg.markUnseeded()
+	id.Unseeded = cfg.maskUnseededGroups()
 	if err := (&restorer{r, cfg, id.sharding(), partial}).makeSeeds(ctx, cfg.foundingGroups()); err != nil {
 		return errors.Join(err, makeEmptyDir(partial))
 	}

@@ -11,8 +11,8 @@ import (
 
 // Whether a cluster reserves shards is decided once, when it is founded, and becomes part of its origin:
 // RANDOMr32 has 32. The origin is in node.json, in every hello and invitation, which can't gain a field, and in
-// the manifest of a backup, whichever build saves it. Restores and recoveries keep it, and nodes of different
-// origins refuse each other. So no rows are ever read under another hashing than they were written under.
+// the manifest of a backup. Restores and recoveries keep it, and nodes of different origins refuse each other.
+// The first release's command saves a manifest without it; the rows' shards then make the restore fail.
 const reservedMark = "r" // the random part has only capitals and digits
 
 // shardingOf returns the sharding of a cluster by its id or origin.

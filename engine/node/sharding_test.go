@@ -176,6 +176,23 @@ func TestWhatIsTogetherDoesNotChangeUnderRows(t *testing.T) {
 	r.wantReserved(2, 1)
 }
 
+// The first release's command leaves the origin out of a manifest.
+func TestBackupThatHidesItsReservedShardsIsRefused(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 1, func(_ int, cfg *Config) { cfg.Plan = planTogether(t, countertest.Stage, countertest.Input) })
+	r.start(0)
+	r.ready()
+	produce(t, r.broker.Addr(), round(0)...)
+	r.wantReserved(2, 1)
+	cfg := r.cfgs[0]
+	cfg.Dir = filepath.Join(t.TempDir(), "restored")
+	options := readRestoreOptions(t, cfg, r.save(0))
+	options.Origin = ""
+	if err := Restore(patient(t), cfg, options); err == nil || !strings.Contains(err.Error(), "the backup does not say how many") {
+		t.Errorf("Restore = %v; want it refused", err)
+	}
+}
+
 func TestFounderWithoutStagesTogetherIsRefused(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, 2, nil)

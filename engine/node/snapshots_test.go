@@ -91,6 +91,13 @@ func (r *rig) restore(dir string) {
 
 func restoreNode(t testing.TB, cfg Config, dir string) {
 	t.Helper()
+	if err := Restore(patient(t), cfg, readRestoreOptions(t, cfg, dir)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func readRestoreOptions(t testing.TB, cfg Config, dir string) RestoreOptions {
+	t.Helper()
 	m, err := backup.Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -106,9 +113,7 @@ func restoreNode(t testing.TB, cfg Config, dir string) {
 	for _, g := range m.Groups {
 		r.Parts = append(r.Parts, RestorePart{Index: g.Index, Term: g.Term})
 	}
-	if err := Restore(patient(t), cfg, r); err != nil {
-		t.Fatal(err)
-	}
+	return r
 }
 
 // A snapshot saved under load is one cut of all groups: restored as a new cluster

@@ -57,7 +57,7 @@ func (sv *supervisor) runSlot(ctx context.Context, s *slot) error {
 	for ctx.Err() == nil {
 		g := s.group()
 		if g == nil && (s.loadRecord().Vacant || !sv.isHolder(s)) {
-			if err := sv.awaitTenancy(ctx, s); err != nil {
+			if err := sv.awaitAssignment(ctx, s); err != nil {
 				return err
 			}
 			continue

@@ -132,3 +132,6 @@ func callWhileFresh[A any, P visitable[A]](ctx context.Context, sp *suppliers, n
 	}
 	return a, err
 }
+
+// chooseNode returns the first of [suppliers.listNodes], or "" if none is known.
+func (sp *suppliers) chooseNode(id int) string { return append(sp.listNodes(id), "")[0] }

@@ -39,7 +39,8 @@ func weighRecord(r *operators.Record) int { return 512 + len(r.Key) + int(r.Byte
 func (ts *tails) keepRecords() {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
-	if ts.kept.Store(true); ts.expiry == nil {
+	ts.kept.Store(true)
+	if ts.expiry == nil {
 		ts.expiry = time.AfterFunc(tailLifetime, ts.dropRecords)
 	}
 	ts.expiry.Reset(tailLifetime)

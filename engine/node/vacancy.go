@@ -11,12 +11,12 @@ var errMovedAway = errors.New("replica has moved away")
 
 func (sv *supervisor) isHolder(s *slot) bool { return sv.dir.layout().Holds(sv.cfg.ID, s.id) }
 
-// awaitTenancy empties the slot of a group that lives elsewhere, and waits until the layout puts the
+// awaitAssignment empties the slot of a group that lives elsewhere, and waits until the layout puts the
 // group here. Then it opens a new replica. It returns nil if ctx ends first.
 //
 // The slot is recorded as vacant before its files are deleted, so a crash in between leads here again.
 // The new replica has a generation that the group has never seen.
-func (sv *supervisor) awaitTenancy(ctx context.Context, s *slot) error {
+func (sv *supervisor) awaitAssignment(ctx context.Context, s *slot) error {
 	if record := s.loadRecord(); !record.Vacant {
 		sv.cfg.Log.Info("replica has moved away, and is deleted", "group", s.id, "replica", s.replicaID())
 		if err := s.saveRecord(replicaRecord{Generation: record.Generation, Vacant: true}); err != nil {

@@ -105,7 +105,8 @@ func (s *watchers) newPublisher(id int) func([]*operators.Record) {
 		if direct {
 			s.sendLocked(id, records)
 		}
-		if s.mu.Unlock(); direct || awaited {
+		s.mu.Unlock()
+		if direct || awaited {
 			runtime.Gosched()
 		}
 	}

@@ -84,14 +84,20 @@ until --undo.`,
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it leads nothing")
 	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		id := args[0]
+		id, summary := args[0], ""
 		m, s, err := changeMembers(cmd.Context(), c, *wait, "drain", map[string]any{"node": id, "undo": *undo}, func(s *clusterStatus) string {
 			if *undo {
+				summary = fmt.Sprintf("node %s is a member as before: it may lead again", id)
 				return ""
 			}
+			summary = fmt.Sprintf("node %s is drained: it leads nothing", id)
 			for _, n := range s.Nodes {
 				for _, g := range n.Groups {
-					if g.Leader == id {
+					switch {
+					case g.Leader != id:
+					case s.IsDrainedGroup(g.Group):
+						summary = fmt.Sprintf("node %s is drained: it leads only groups that live on drained nodes alone", id)
+					default:
 						return fmt.Sprintf("it leads group %d", g.Group)
 					}
 				}
@@ -100,10 +106,6 @@ until --undo.`,
 		})
 		if err != nil {
 			return err
-		}
-		summary := fmt.Sprintf("node %s is drained: it leads nothing", id)
-		if *undo {
-			summary = fmt.Sprintf("node %s is a member as before: it may lead again", id)
 		}
 		return printNodes(out, m, s, summary)
 	}
@@ -121,13 +123,13 @@ each replica is first copied to another node. Drain all nodes that are to go bef
 remove one, so that nothing is copied to them.
 
 It is refused if the remaining nodes would not be a quorum. --addr must name a node
-that stays.`,
+that stays. Run the command again to keep waiting.`,
 		Example: `  anabranch cluster remove n1
   anabranch cluster remove n3 --force`,
 		Args: cobra.ExactArgs(1),
 	}
 	force := cmd.Flags().Bool("force", false, "remove a node that does not answer, even if it was not drained")
-	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it is removed")
+	wait := cmd.Flags().Duration("wait", 10*time.Minute, "how long to wait until it is removed")
 	c, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if s, _, err := fetchStatus(cmd.Context(), c); err != nil {

@@ -14,6 +14,7 @@ import (
 // when it takes too long.
 func TestClusterMembers(t *testing.T) {
 	const two = `{"node":"n2","nodes":[{"node":"n2","ready":true,"state":"member"},{"node":"n3","ready":true,"state":"member"}]}`
+	const alone = `{"node":"n2","layout":{"holders":[["n3"]]},"nodes":[{"node":"n2","state":"member"},{"node":"n3","state":"draining","groups":[{"group":0,"leader":"n3"}]}]}`
 	tests := []struct {
 		args        []string
 		asked       string
@@ -29,6 +30,8 @@ func TestClusterMembers(t *testing.T) {
 		{[]string{"drain", "n3"}, `/v1/cluster/drain {"node":"n3","undo":false}`, "draining",
 			`{"node":"n2","nodes":[{"node":"n3","groups":[{"group":1,"leader":"n3"}]}]}`, strings.Replace(two, `"state":"member"}]`, `"state":"draining"}]`, 1),
 			ui.ExitOK, "node n3 is drained: it leads nothing\n\nNODE  READY          CLOCK  VERSION  LEVEL  API  PEERS\nn2    yes               0s\nn3    yes, draining     0s\n"},
+		{[]string{"drain", "n3"}, `/v1/cluster/drain {"node":"n3","undo":false}`, "draining", alone, alone,
+			ui.ExitOK, "node n3 is drained: it leads only groups that live on drained nodes alone"},
 		{[]string{"drain", "n3", "--undo"}, `/v1/cluster/drain {"node":"n3","undo":true}`, "member", two, two, ui.ExitOK, "node n3 is a member as before"},
 		{[]string{"remove", "n1", "--force"}, `/v1/cluster/remove {"force":true,"node":"n1"}`, "leaving",
 			`{"node":"n2","nodes":[{"node":"n1"},{"node":"n2"},{"node":"n3"}]}`, two, ui.ExitOK, "node n1 is removed; the cluster has 2 nodes. Two stop when either is lost: add a third soon\n"},

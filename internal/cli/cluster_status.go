@@ -68,7 +68,7 @@ func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
 		w.Printf("shards 0 to %d of %d are reserved for the stages that decide together, in group 0\n", s.Reserved-1, s.Shards)
 	}
 	if l := s.Layout; l != nil && l.Factor > 0 {
-		w.Printf("each group lives on %s\n", ui.Plural(l.Factor, "node"))
+		w.Printf("replication factor %d\n", l.Factor)
 	}
 	if moves := s.describeMoves(); moves != "" {
 		w.Printf("%s\n", moves)
@@ -81,14 +81,19 @@ func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
 // describeMoves says how far the replicas are in following the nodes, or returns "" if none has to move.
 func (s *clusterStatus) describeMoves() string {
 	l := s.Layout
-	if l == nil || l.MovesLeft == 0 {
+	switch {
+	case l == nil:
 		return ""
+	case l.MovesLeft == 0:
+		return l.Blocked
 	}
 	text := ui.Plural(l.MovesLeft, "replica") + " to move"
 	m := l.Move
 	switch {
 	case m == nil:
 		return text
+	case m.Waiting != "":
+		return text + "; " + m.Waiting
 	case m.Stage == connectors.MoveRetiring:
 		return fmt.Sprintf("%s; group %d is leaving %s", text, m.Group, m.From)
 	case m.TotalBytes > m.CopiedBytes:

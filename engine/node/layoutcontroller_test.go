@@ -44,7 +44,7 @@ func (r *rig) awaitLayout(members, factor int) (l *layout.Layout) {
 	r.t.Helper()
 	eventually(r.t, "the replicas have followed", func() bool {
 		id := r.nodes[0].dir.identity()
-		if l = id.Layout; l == nil || len(id.Members) != members || int(l.Factor) != factor || r.nodes[0].steward.describeLayout().MovesLeft > 0 {
+		if l = id.Layout; l == nil || len(id.Members) != members || int(l.Factor) != factor || r.nodes[0].layoutController.describeLayout().MovesLeft > 0 {
 			return false
 		}
 		for i, n := range r.nodes {
@@ -60,7 +60,7 @@ func (r *rig) awaitLayout(members, factor int) (l *layout.Layout) {
 				}
 			}
 		}
-		return r.nodes[0].steward.describeLayout().MovesLeft == 0 && r.nodes[0].dir.layout() == l
+		return r.nodes[0].layoutController.describeLayout().MovesLeft == 0 && r.nodes[0].dir.layout() == l
 	})
 	r.ready()
 	return l
@@ -160,7 +160,7 @@ func TestFactorTakesEffectOnceAllNodesHaveIt(t *testing.T) {
 		r.cfgs[i].ReplicationFactor = 2
 		r.start(i)
 		r.ready()
-		if l := r.nodes[i].steward.describeLayout(); i < 2 && (l.Factor != 0 || !strings.Contains(l.Waiting, "not in force yet: node n")) {
+		if l := r.nodes[i].layoutController.describeLayout(); i < 2 && (l.Factor != 0 || !strings.Contains(l.Waiting, "not in force yet: node n")) {
 			t.Fatalf("layout is %+v; want it to wait for the other nodes", l)
 		}
 	}
@@ -204,4 +204,63 @@ func TestSurvivorsRecoverTheirShares(t *testing.T) {
 		t.Errorf("layout is %v; want two replicas of each group again", l.Groups)
 	}
 	r.expectEverywhere(total)
+}
+
+func TestSurvivorWithoutAReplicaRecovers(t *testing.T) {
+	r := newRig(t, 4, func(_ int, cfg *Config) { cfg.ReplicationFactor = 3 })
+	r.foundOn(4)
+	total, l := r.submitEverywhere("before"), r.awaitLayout(4, 3)
+	if l.CountReplicas("n4") != 0 {
+		t.Fatalf("layout is %v; want nothing on n4", l.Groups)
+	}
+	for i := range r.nodes {
+		r.stop(i)
+	}
+	for _, i := range []int{0, 3} {
+		if _, err := Recover(patient(t), r.cfgs[i], RecoverOptions{Survivors: []string{"n1", "n4"}, Apply: true}); err != nil {
+			t.Fatalf("node %d: Recover = %v", i+1, err)
+		}
+		r.start(i)
+	}
+	r.awaitLayout(2, 3)
+	r.expectEverywhere(total)
+}
+
+// Between a promotion and the removal that follows it, the zone of a move has two of four votes.
+func TestZoneLostDuringAMoveCanBeRecovered(t *testing.T) {
+	id := &identity{Members: make([]member, 4), Layout: &layout.Layout{Groups: []layout.Group{{Holders: []string{"a1", "b1", "c1"}}}}}
+	if err := id.checkSurvivingHolders([]string{"b1", "c1"}); err == nil {
+		t.Error("a majority is recovered")
+	}
+	id.Layout.Groups[0].Holders, id.Layout.Move = []string{"a1", "a2", "b1", "c1"}, &layout.Move{From: "a1", To: "a2"}
+	if err := id.checkSurvivingHolders([]string{"b1", "c1"}); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
+	r := newRig(t, 4, func(_ int, cfg *Config) { cfg.ReplicationFactor = 3 })
+	r.foundOn(4)
+	r.awaitLayout(4, 3)
+	r.stop(3) // the only node that could take a replica
+	eventually(t, "n4 counts as silent", func() bool { return !r.nodes[r.leads(0)].peers.viewOf("n4").isFresh() })
+	again(t, "drain n3", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n3", false) })
+	const why = "group 0 needs its replica while it has to do without n4"
+	eventually(t, "a refusal", func() bool {
+		_, err := r.nodes[0].RemoveNode(patient(t), "n3", false)
+		if err == nil {
+			t.Fatal("RemoveNode = nil; want it refused")
+		}
+		return strings.Contains(err.Error(), "node n3 can't be removed: "+why)
+	})
+	r.stop(2)
+	eventually(t, "the removal of the dead n3", func() bool {
+		_, err := r.nodes[0].RemoveNode(patient(t), "n3", true)
+		return err == nil
+	})
+	eventually(t, "an explanation", func() bool {
+		return r.nodes[0].layoutController.describeLayout().Blocked == "node n3 can't leave: "+why
+	})
+	r.start(3)
+	r.awaitLayout(3, 3)
 }
