@@ -35,7 +35,7 @@ func (w *world) foundCluster() {
 	for zone := range w.cfg.Replicas {
 		c.addNode(zone)
 	}
-	c.layout = layout.Found(w.cfg.Replicas, len(w.groups), c.listNodes(), func(string, int) bool { return true })
+	c.layout = layout.New(w.cfg.Replicas, len(w.groups), c.listNodes(), func(string, int) bool { return true })
 	for _, g := range w.groups {
 		for _, r := range g.replicas {
 			g.voters, r.stored = append(g.voters, r.id), len(g.log)
@@ -64,7 +64,7 @@ func (c *cluster) listNodes() (nodes []layout.Node) {
 	return nodes
 }
 
-// runRound lets nodes, leaders and the steward take a step. Each skips rounds, so they act in any order.
+// runRound lets nodes, leaders and the layout controller take a step. Each skips rounds, so they act in any order.
 func (c *cluster) runRound() {
 	w := c.w
 	for _, n := range c.nodes {
@@ -122,7 +122,7 @@ func (r *replica) deleteFiles() {
 	g.replicas = slices.DeleteFunc(g.replicas, func(other *replica) bool { return other == r })
 }
 
-// advanceLayout takes the steward's step, and lets the nodes go that hold nothing any more.
+// advanceLayout takes the layout controller's step, and lets the nodes go that hold nothing any more.
 func (c *cluster) advanceLayout() {
 	var next *layout.Layout
 	if m := c.layout.Move; m == nil {
