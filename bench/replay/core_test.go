@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -94,7 +95,11 @@ func newMachineAt(t testing.TB, level uint64, plan *topology.Plan, clock core.Cl
 	if meter != nil {
 		meter.Store, rows = store, meter
 	}
-	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Groups: 1, Incarnation: 1, Clock: clock,
+	reserved := 0
+	if level >= feature.ReservedShards && plan.HasTogether() { // as in a new cluster
+		reserved = state.ReserveShards(256, 1).Reserved
+	}
+	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Reserved: reserved, Groups: 1, Incarnation: 1, Clock: clock,
 		GroupOf: func(state.Shard) int { return 0 }, Fields: wire.ShownFields}, rows)
 	if err != nil {
 		t.Fatal(err)

@@ -69,7 +69,7 @@ func (d *decisions) flushIndex() {
 	if len(d.pending) == 0 {
 		return
 	}
-	size, full := d.appendToHour(d.groupShard, d.pendingHour, d.pending), dealBytesPerShard*uint64(d.cfg.Shards)
+	size, full := d.appendToHour(d.groupShard, d.pendingHour, d.pending), d.fullListBytes()
 	if size == uint64(len(d.pending)) { // every move would read what the hour before has left here
 		before := rowOr(d.store.Cell(hourCellID(d.groupShard, d.pendingHour-1)), tabDecisionBlock, "", packedBlock{})
 		if before.Sealed >= full/8 {
@@ -79,6 +79,15 @@ func (d *decisions) flushIndex() {
 	if d.pending = d.pending[:0]; size >= full {
 		d.dealOut(d.pendingHour)
 	}
+}
+
+// fullListBytes is the size at which a list in the group shard is dealt out. What waits there is stored
+// twice. Reserved shards get most decisions and are few, so with them half as much makes sealed blocks.
+func (d *decisions) fullListBytes() uint64 {
+	if d.cfg.Reserved > 0 {
+		return dealBytesPerShard * uint64(d.cfg.Shards) / 2
+	}
+	return dealBytesPerShard * uint64(d.cfg.Shards)
 }
 
 // appendToHour returns the size of the list. All its blocks expire together, and are deleted
