@@ -87,7 +87,7 @@ func (r *sizingRun) measurePhase(ctx context.Context, p sizingPhase) (toOrders f
 	}
 	count := float64(p.count)
 	cost := PhaseCost{What: p.what, Count: p.count, PerSecond: round3(count / time.Since(began).Seconds()), Load: loadAverage()}
-	after, err := r.sampleNodes(ctx)
+	after, err := r.awaitRest(ctx, min(max(time.Since(began)/5, minRestWindow), maxRestWindow))
 	if err != nil {
 		return 0, err
 	}
@@ -102,6 +102,28 @@ func (r *sizingRun) measurePhase(ctx context.Context, p sizingPhase) (toOrders f
 	r.size.Phases, r.report.Events = append(r.size.Phases, cost), r.report.Events+int64(p.count)
 	_, err = fmt.Fprintf(r.progress, "cluster of %d: %s: %.0f/s at load %.1f, µs by node %.0f\n", len(cost.CPU), p.what, cost.PerSecond, cost.Load, cost.CPU)
 	return after.toOrders - before.toOrders, err
+}
+
+const (
+	minRestWindow = 200 * time.Millisecond // in which the samples themselves cost little
+	maxRestWindow = 10 * time.Second       // longer than the time between two writes of a store
+)
+
+// awaitRest returns the last sample after which the nodes together used less than half a processor for a window.
+// So the compactions and the indexing that a phase leaves behind count for it, and don't delay the next.
+func (r *sizingRun) awaitRest(ctx context.Context, window time.Duration) (clusterSample, error) {
+	last, err := r.sampleNodes(ctx)
+	for err == nil {
+		if err := sleepFor(ctx, window); err != nil {
+			return last, err
+		}
+		var next clusterSample
+		if next, err = r.sampleNodes(ctx); err == nil && next.sumCPU()-last.sumCPU() < next.at.Sub(last.at)/2 {
+			return last, nil
+		}
+		last = next
+	}
+	return last, err
 }
 
 // measureGrowth stops a single node to read its files, and starts it again. Larger clusters run on.
@@ -121,8 +143,16 @@ func (r *sizingRun) measureGrowth(ctx context.Context, events int) (*UnitBytes, 
 
 // clusterSample holds the counters of all nodes at one time.
 type clusterSample struct {
+	at              time.Time
 	cpu             []time.Duration
 	lanes, toOrders float64 // messages that waited for a later commit
+}
+
+func (s *clusterSample) sumCPU() (sum time.Duration) {
+	for _, cpu := range s.cpu {
+		sum += cpu
+	}
+	return sum
 }
 
 func (r *sizingRun) sampleNodes(ctx context.Context) (s clusterSample, err error) {
@@ -138,7 +168,7 @@ func (r *sizingRun) sampleNodes(ctx context.Context) (s clusterSample, err error
 		if err := errors.Join(allErr, ordersErr, cpuErr); err != nil {
 			return s, err
 		}
-		s = clusterSample{append(s.cpu, cpu), s.lanes + all, s.toOrders + toOrders}
+		s = clusterSample{time.Now(), append(s.cpu, cpu), s.lanes + all, s.toOrders + toOrders}
 	}
 	return s, nil
 }
