@@ -84,6 +84,8 @@ func (m *membership) AdmitReplica(ctx context.Context, replica string, applied u
 		})
 	case suffrage == raft.Voter:
 		return AdmitVoter, nil
+	case applied < base.index: // Raft refuses its vote to a candidate that it does not know as a voter
+		return AdmitCatchingUp, nil
 	case applied+admitLag < m.consensus.CommitIndex():
 		return AdmitCatchingUp, nil
 	}

@@ -111,6 +111,9 @@ func TestNonvoterNeverVotes(t *testing.T) {
 	if step != AdmitAdded {
 		t.Errorf("first Admit = %q; want %q", step, AdmitAdded)
 	}
+	if step, err := c.leader().AdmitReplica(ctx, joiner.replica(), 1); err != nil || step != AdmitCatchingUp {
+		t.Errorf("Admit of a replica that knows only the first members = %q, %v; want %q, however short the log", step, err, AdmitCatchingUp)
+	}
 	eventually(t, "the joiner has caught up", func() bool { return joiner.AppliedIndex() == c.leader().CommitIndex() })
 	if s, err := joiner.Status(ctx); err != nil || s.Role != "joining" || s.Replica != joiner.replica() || s.Voters != 2 || joiner.IsVoter() {
 		t.Errorf("Status = %+v, %v; want %s joining two voters", s.GroupStatus, err, joiner.replica())
