@@ -3,7 +3,9 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +20,9 @@ func changeMembers(ctx context.Context, c *api.Client, wait time.Duration, route
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	member, doc, err := api.Call[struct{ Node, State string }](ctx, c, api.Post(body, "cluster", route))
+	for isOutcomeUnknown(err) && api.Sleep(ctx, 100*time.Millisecond) == nil { // as when a move changes the leader; repeating is safe
+		member, doc, err = api.Call[struct{ Node, State string }](ctx, c, api.Post(body, "cluster", route))
+	}
 	if err != nil {
 		return nil, clusterStatus{}, err
 	}
@@ -26,6 +31,11 @@ func changeMembers(ctx context.Context, c *api.Client, wait time.Duration, route
 		return nil, s, fmt.Errorf("it is decided that node %s is %s, but not carried out in time: %w", member.Node, member.State, err)
 	}
 	return doc, s, nil
+}
+
+func isOutcomeUnknown(err error) bool {
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && p.Status == http.StatusGatewayTimeout
 }
 
 func newClusterAdd() *cobra.Command {

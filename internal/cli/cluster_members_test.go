@@ -39,7 +39,7 @@ func TestClusterMembers(t *testing.T) {
 		{[]string{"remove"}, "", "", two, two, ui.ExitUsage, "ID is missing"},
 	}
 	for _, tt := range tests {
-		posted, looks := "", 0
+		posted, posts, looks := "", 0, 0
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			answer := `{"node":"` + tt.args[min(1, len(tt.args)-1)] + `","state":"` + tt.decided + `","members":3,"version":4}`
 			if r.Method == http.MethodGet {
@@ -48,6 +48,10 @@ func TestClusterMembers(t *testing.T) {
 				} else {
 					answer = tt.now
 				}
+			} else if posts++; posts == 1 { // the leader has changed
+				w.Header().Set("Content-Type", "application/problem+json")
+				w.WriteHeader(http.StatusGatewayTimeout)
+				answer = `{"type":"about:blank","title":"Gateway Timeout","status":504,"code":"outcome_unknown","detail":"outcome unknown"}`
 			} else {
 				body, err := io.ReadAll(r.Body)
 				if err != nil {

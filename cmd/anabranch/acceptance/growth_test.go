@@ -116,9 +116,10 @@ func (g *growth) checkBackup() {
 func (g *growth) shrinkToThree() {
 	g.command("cluster", "drain", "n5")
 	for _, lost := range []string{"n3", "n6"} {
-		if code, out := g.nodes[0].RunCommand("cluster", "remove", lost, "--force", "--wait", "500ms"); code != 0 && !strings.Contains(out, "it is decided") {
-			g.t.Fatalf("remove %s = %d: %s", lost, code, out)
-		}
+		process.WaitUntil(g.t, process.Timeout, "the removal of "+lost+" is decided", func() bool {
+			code, out := g.nodes[0].RunCommand("cluster", "remove", lost, "--force", "--wait", "500ms") // too short for its replicas
+			return code == 0 || strings.Contains(out, "it is decided")
+		})
 	}
 	g.crashDuringMove()
 	g.awaitLayout(4)
