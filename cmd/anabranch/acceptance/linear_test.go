@@ -49,6 +49,7 @@ func (h *httpNodes) do(ctx context.Context, i int, r *linearizability.Request) (
 	if err != nil {
 		return nil, err
 	}
+	q.GetBody = nil // or Go resends an order that a killed node may have applied, and reports only the refused connection
 	q.Header.Set("Content-Type", "application/json")
 	if r.Key != "" {
 		q.Header.Set("Idempotency-Key", r.Key)
