@@ -159,6 +159,9 @@ func (sc *scaling) removeNext(ctx context.Context, s *clusterStatus) (string, er
 			return "removing " + n.Node, sc.requestChange(ctx, "remove", map[string]any{"node": n.Node})
 		}
 	}
+	if l := s.Layout; l != nil && l.MovesLeft == 0 && l.Blocked != "" {
+		return "", errors.New(l.Blocked)
+	}
 	return cmp.Or(s.describeMoves(), "removing "+s.Nodes[next].Node), nil
 }
 
