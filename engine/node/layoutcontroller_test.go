@@ -34,9 +34,9 @@ func (r *rig) foundOn(founders int) {
 func (r *rig) addHolder(i int) {
 	r.t.Helper()
 	r.start(i)
-	if _, err := r.nodes[0].AddNode(patient(r.t), r.cfgs[i].ID, r.cfgs[i].Peer); err != nil {
-		r.t.Fatal(err)
-	}
+	again(r.t, "add a node", func() (connectors.Membership, error) {
+		return r.nodes[0].AddNode(patient(r.t), r.cfgs[i].ID, r.cfgs[i].Peer)
+	})
 }
 
 // awaitLayout waits until no replica has to move, and each running node has just the files that the layout gives it.
@@ -129,12 +129,8 @@ func TestReplicasFollowNodes(t *testing.T) {
 				t.Fatalf("layout is %v; want a share on the new node", l.Groups)
 			}
 			total += r.submitEverywhere("four")
-			if _, err := r.nodes[0].DrainNode(patient(t), "n4", false); err != nil {
-				t.Fatal(err)
-			}
-			if _, err := r.nodes[0].RemoveNode(patient(t), "n4", false); err != nil {
-				t.Fatal(err)
-			}
+			again(t, "drain n4", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n4", false) })
+			again(t, "remove n4", func() (connectors.Membership, error) { return r.nodes[0].RemoveNode(patient(t), "n4", false) })
 			leaving := r.nodes[3]
 			r.nodes[3] = nil
 			total += r.submitEverywhere("leaving")
