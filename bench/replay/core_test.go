@@ -10,7 +10,6 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -59,10 +58,14 @@ func newMachine(t testing.TB, clock core.Clock) *machine {
 // newMachineOf starts at the build's feature level, as a new cluster does. meter may be nil.
 func newMachineOf(t testing.TB, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
 	t.Helper()
-	return newMachineAt(t, core.Level, plan, clock, meter)
+	reserved := 0
+	if plan.HasTogether() { // as in a new cluster
+		reserved = state.ReserveShards(256, 1).Reserved
+	}
+	return newMachineAt(t, core.Level, reserved, plan, clock, meter)
 }
 
-func newMachineAt(t testing.TB, level uint64, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
+func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan, clock core.Clock, meter *meteredStore) *machine {
 	t.Helper()
 	key, err := wire.CreateKey(t.TempDir() + "/key")
 	if err != nil {
@@ -94,10 +97,6 @@ func newMachineAt(t testing.TB, level uint64, plan *topology.Plan, clock core.Cl
 	var rows state.Store = store
 	if meter != nil {
 		meter.Store, rows = store, meter
-	}
-	reserved := 0
-	if level >= feature.ReservedShards && plan.HasTogether() { // as in a new cluster
-		reserved = state.ReserveShards(256, 1).Reserved
 	}
 	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Reserved: reserved, Groups: 1, Incarnation: 1, Clock: clock,
 		GroupOf: func(state.Shard) int { return 0 }, Fields: wire.ShownFields}, rows)

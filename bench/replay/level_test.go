@@ -31,7 +31,8 @@ func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
 	}
 	type recordName struct{ topic, key, id string }
 	plan := retailPlan(t)
-	old, now := newMachineAt(t, 5, plan, core.ClockReplay, nil), newMachineAt(t, 6, plan, core.ClockReplay, nil)
+	// Ids name shards, and an upgraded cluster has no reserved ones.
+	old, now := newMachineAt(t, 5, 0, plan, core.ClockReplay, nil), newMachineAt(t, 6, 0, plan, core.ClockReplay, nil)
 	now.decoder = old.decoder // for the same pseudonyms
 	publish := func(m *machine) map[recordName]uint64 {
 		contents := map[recordName]uint64{}
