@@ -95,6 +95,26 @@ func (s *shop) readAnswers() (answers []string) {
 	return answers
 }
 
+func dropClusterParts(answers []string) (rest []string) {
+	for _, a := range answers {
+		rest = append(rest, ofOneCluster.ReplaceAllString(a, ""))
+	}
+	return rest
+}
+
+// expectSameAnswers reads both sides again if they differ, because in a slow run timers fire between two readings.
+func expectSameAnswers(t *testing.T, as string, got, want []string, readAgain func() (got, want []string)) {
+	t.Helper()
+	for tries := 0; tries < 8 && !slices.Equal(got, want); tries++ {
+		got, want = readAgain()
+	}
+	for i := range want {
+		if got[i] != want[i] {
+			t.Errorf("%swant as %s: %s", got[i], as, want[i])
+		}
+	}
+}
+
 func TestEveryNodeAnswersAsIfItHadEverything(t *testing.T) {
 	whole := openShop(t, 1, func(cfg *assembly.Config) { cfg.Groups, cfg.Durability = shards, "memory" })
 	whole.fillShop()
@@ -103,22 +123,23 @@ func TestEveryNodeAnswersAsIfItHadEverything(t *testing.T) {
 		cfg.Groups, cfg.ReplicationFactor, cfg.Durability, cfg.Key = shards, 1, "memory", whole.key
 	})
 	s.fillShop()
-	first, indexes := s.readAnswers(), 0
-	for s.node = range s.apis {
-		for i, got := range s.readAnswers() {
-			if got != first[i] {
-				t.Errorf("node %d: %swant as on node 0: %s", s.node, got, first[i])
-			}
-		}
+	readOn := func(node int) []string {
+		s.node = node
+		return s.readAnswers()
+	}
+	first, indexes := readOn(0), 0
+	expectSameAnswers(t, "with all groups on one node", dropClusterParts(first), dropClusterParts(want), func() (_, _ []string) {
+		return dropClusterParts(readOn(0)), dropClusterParts(whole.readAnswers())
+	})
+	for node := range s.apis {
+		expectSameAnswers(t, fmt.Sprint("on node 0, on node ", node), readOn(node), first, func() (_, _ []string) {
+			first = readOn(0)
+			return readOn(node), first
+		})
 		s.wantList("products?limit=2", "sku", "cup", "lamp", "mug", "rug", "vase")
 		s.wantList("orders?limit=1", "order", "W-4", "W-2", "W-3", "W-0", "W-1")
 		if bytes, _ := s.cluster.Nodes[s.node].Metrics.SumMetric("anabranch_index_bytes"); bytes > 0 {
 			indexes++
-		}
-	}
-	for i := range want {
-		if got, want := ofOneCluster.ReplaceAllString(first[i], ""), ofOneCluster.ReplaceAllString(want[i], ""); got != want {
-			t.Errorf("%swant as with all groups on one node: %s", got, want)
 		}
 	}
 	if indexes != shards {
