@@ -28,7 +28,6 @@ type watermarks struct {
 
 	ordered []*stageClock // as in the plan; see timer_ordered.go
 
-	received  map[remoteWatermarkID]state.Time
 	pending   map[int]*announcementRow // by group
 	announced map[int][]watermark      // by group, so that only changes are sent
 }
@@ -44,9 +43,10 @@ type stageClock struct {
 type topicClock struct {
 	name      string
 	positions *topicPositions
-	floor     state.Time   // the local watermark is at least this
-	dirty     bool         // floor has changed in this entry
-	remoteMin []state.Time // by depth: minimum of what was received, up to that depth
+	floor     state.Time     // the local watermark is at least this
+	dirty     bool           // floor has changed in this entry
+	received  [][]state.Time // by group and depth
+	remoteMin []state.Time   // by depth: minimum of what was received, up to that depth
 }
 
 var tabWatermark = newTable[floorRow](groupStageName, "watermark") // row key: topic

@@ -30,30 +30,34 @@ type watermarkList struct {
 	Marks []watermark `v:"marks"`
 }
 
-type remoteWatermarkID struct {
-	group int
-	topic string
-	depth int
-}
-
 // truncateToSecond gives the precision of announcements. A group rounds its own share too,
 // so that groups with the same announcements have the same watermark.
 func truncateToSecond(t state.Time) state.Time { return t - t%state.Second }
 
 func (w *watermarks) loadExchange() {
-	w.received = map[remoteWatermarkID]state.Time{}
 	w.pending, w.announced = map[int]*announcementRow{}, map[int][]watermark{}
 	for g := range w.cfg.Groups {
 		key := strconv.Itoa(g)
+		for _, topic := range w.topics {
+			topic.received = append(topic.received, make([]state.Time, w.maxDepth))
+		}
 		for _, m := range rowOr(w.groupCell, tabWatermarkReceived, key, watermarkList{}).Marks {
-			w.received[remoteWatermarkID{g, m.Topic, int(m.Depth)}] = m.Time
+			if received := w.findReceived(g, m); received != nil {
+				*received = m.Time
+			}
 		}
 		w.pending[g], _ = w.groupCell.Get(tabWatermarkPending, key).(*announcementRow)
 		w.announced[g] = rowOr(w.groupCell, tabWatermarkAnnounced, key, watermarkList{}).Marks
 	}
-	for _, topic := range w.topics {
-		w.updateRemoteMin(topic)
+	w.updateRemoteMins()
+}
+
+// findReceived returns where a group's mark is kept, or nil if no stage of this plan reads it.
+func (w *watermarks) findReceived(group int, m watermark) *state.Time {
+	if topic := w.findTopic(m.Topic); topic != nil && uint64(m.Depth) < uint64(w.maxDepth) {
+		return &topic.received[group][m.Depth]
 	}
+	return nil
 }
 
 // listOutgoing returns the watermarks that other groups need: those below maxDepth.
@@ -168,32 +172,29 @@ func (w *watermarks) hasUnacked(index uint64) bool {
 
 func (w *watermarks) applyAnnouncement(m *Message) {
 	list, ok := w.decodePayload(&m.Payload, tabWatermarkReceived.New).(*watermarkList)
-	if !ok {
+	if !ok || m.Depth >= uint64(w.cfg.Groups) {
 		haltGroup("watermarks_undecodable")
 	}
 	group, lowered := int(m.Depth), m.Deleted
 	for _, mark := range list.Marks {
-		id := remoteWatermarkID{group, mark.Topic, int(mark.Depth)}
-		if old := w.received[id]; lowered && mark.Time < old || !lowered && mark.Time > old {
-			w.received[id] = mark.Time
-			if topic := w.findTopic(mark.Topic); topic != nil {
-				w.updateRemoteMin(topic)
-			}
+		if old := w.findReceived(group, mark); old != nil && (lowered && mark.Time < *old || !lowered && mark.Time > *old) {
+			*old = mark.Time
 		}
 	}
-	all := w.listMarks(0, func(topic *topicClock, depth int) state.Time {
-		return w.received[remoteWatermarkID{group, topic.name, depth}]
-	})
+	w.updateRemoteMins()
+	all := w.listMarks(0, func(topic *topicClock, depth int) state.Time { return topic.received[group][depth] })
 	w.groupCell.Set(tabWatermarkReceived, strconv.Itoa(group), &watermarkList{all}, 0)
 }
 
-func (w *watermarks) updateRemoteMin(topic *topicClock) {
-	byDepth, mark := make([]state.Time, w.maxDepth), state.Time(math.MaxInt64)
-	for depth := range byDepth {
-		for g := range w.otherGroups {
-			mark = min(mark, w.received[remoteWatermarkID{g, topic.name, depth}])
+func (w *watermarks) updateRemoteMins() {
+	for _, topic := range w.topics {
+		topic.remoteMin = topic.remoteMin[:0]
+		mark := state.Time(math.MaxInt64)
+		for depth := range w.maxDepth {
+			for g := range w.otherGroups {
+				mark = min(mark, topic.received[g][depth])
+			}
+			topic.remoteMin = append(topic.remoteMin, mark)
 		}
-		byDepth[depth] = mark
 	}
-	topic.remoteMin = byDepth
 }
