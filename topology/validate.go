@@ -229,7 +229,7 @@ func (b *Builder) orderStages() {
 	}
 }
 
-// listSuccessors returns each stage's successors, without answers and [Aside] connections.
+// listSuccessors returns each stage's successors once, without answers and [Aside] connections.
 func (b *Builder) listSuccessors() map[string][]string {
 	answers := map[*operators.OutPort]bool{}
 	for _, s := range b.plan.Stages {
@@ -246,7 +246,7 @@ func (b *Builder) listSuccessors() map[string][]string {
 				continue
 			}
 			for _, in := range b.plan.links[out] {
-				if !b.plan.asides[link{out, in}] {
+				if !b.plan.asides[link{out, in}] && !slices.Contains(next[s.Name], in.Stage) {
 					next[s.Name] = append(next[s.Name], in.Stage)
 				}
 			}
