@@ -36,8 +36,15 @@ type Store struct {
 
 // content is everything that is kept, copied on write.
 type content struct {
-	cells   *btree.Map[string, *rows]             // by the prefix of their stored keys
-	digests *btree.Map[state.Shard, state.Digest] // of the shards that have rows
+	cells   *btree.Map[string, *rows] // by the prefix of their stored keys
+	digests []state.Digest            // by shard, up to the last that has had rows
+}
+
+func (c content) digestOf(shard state.Shard) state.Digest {
+	if int(shard) >= len(c.digests) {
+		return state.Digest{}
+	}
+	return c.digests[shard]
 }
 
 // undoEntry is a row's version before a write in the current entry.
@@ -55,7 +62,7 @@ var _ state.Store = (*Store)(nil)
 func New(tables []*state.Table, c state.Codec) *Store {
 	s := &Store{
 		tables: make(map[state.TableID]*state.Table, len(tables)), codec: c, level: 1, index: map[string]*rows{}, owner: new(owner),
-		content: content{new(btree.Map[string, *rows]), new(btree.Map[state.Shard, state.Digest])},
+		content: content{cells: new(btree.Map[string, *rows])},
 	}
 	for _, t := range tables {
 		s.tables[t.ID] = t
@@ -174,14 +181,17 @@ func (s *Store) Keys(shard state.Shard, stage state.StageID, from string, limit 
 }
 
 // Digest is the digest of a shard, as of the last write.
-func (s *Store) Digest(shard state.Shard) state.Digest {
-	d, _ := s.digests.Get(shard)
-	return d
-}
+func (s *Store) Digest(shard state.Shard) state.Digest { return s.digestOf(shard) }
 
 // Digests implements [state.Store]; it reports before it returns.
 func (s *Store) Digests(report func(index uint64, digests []state.ShardDigest)) {
-	report(s.applied, state.SortDigests(s.digests.Scan))
+	report(s.applied, state.SortDigests(func(yield func(state.Shard, state.Digest) bool) {
+		for shard, d := range s.digests {
+			if !yield(state.Shard(shard), d) {
+				return
+			}
+		}
+	}))
 }
 
 // Clone returns a copy of the committed state: what a replica would restore
@@ -234,7 +244,7 @@ func (s *Store) shareContent(who string) content {
 		panic(fmt.Sprintf("memstate: %s inside an entry", who))
 	}
 	s.owner = new(owner)
-	return content{s.cells.Copy(), s.digests.Copy()}
+	return content{s.cells.Copy(), slices.Clone(s.digests)}
 }
 
 // Verify checks that no row was changed after it had been stored: each is
@@ -289,13 +299,16 @@ func (s *Store) writeRow(c *cell, table state.TableID, key string, next *row) {
 
 func (s *Store) applyRow(r *rows, shard state.Shard, table state.TableID, key string, next *row) (old *row) {
 	old = r.replaceRow(table, key, next)
-	digest, _ := s.digests.Get(shard)
+	for len(s.digests) <= int(shard) {
+		s.digests = append(s.digests, state.Digest{})
+	}
+	digest := s.digests[shard]
 	if old != nil {
 		digest = digest.Sub(old.hash)
 	}
 	if next != nil {
 		digest = digest.Add(next.hash)
 	}
-	s.digests.Set(shard, digest)
+	s.digests[shard] = digest
 	return old
 }

@@ -44,8 +44,7 @@ func (v *view) Cells(shard state.Shard, stage state.StageID, from string, fn fun
 
 // Digest implements [state.Reader].
 func (v *view) Digest(shard state.Shard) (state.Digest, error) {
-	d, _ := v.digests.Get(shard)
-	return d, nil
+	return v.digestOf(shard), nil
 }
 
 // Rows implements [state.Reader].
@@ -72,7 +71,7 @@ func (v *view) Stored(shard state.Shard, fn func(r state.StoredRow) bool) error 
 		return bad == nil && more
 	})
 	err = cmp.Or(err, bad)
-	if kept, _ := v.digests.Get(shard); err == nil && more && sum != kept {
+	if kept := v.digestOf(shard); err == nil && more && sum != kept {
 		err = fmt.Errorf("shard %d: %w: digest is %s, its rows make %s", shard, state.ErrDamaged, kept, sum)
 	}
 	return err
