@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/pprof"
+	"reflect"
 	"strings"
 	"time"
 
@@ -143,7 +144,7 @@ func newAPI(cfg Config) (*api, *http.ServeMux, error) {
 	hc.Formats = map[string]huma.Format{"application/json": format, "json": format}
 	a := &api{cfg: cfg, huma: humago.New(mux, hc), feeds: &feedHub{cfg: &cfg},
 		tokens: newTokenSet(cfg.Tokens, cfg.NamedTokens), rules: maps.Clone(routeRules), recordRules: listRecordRules(cfg.Plan)}
-	a.schemas = &schemas{registry: a.huma.OpenAPI().Components.Schemas, plan: cfg.Plan}
+	a.schemas = &schemas{registry: a.huma.OpenAPI().Components.Schemas, plan: cfg.Plan, answers: map[string]reflect.Type{}}
 	a.huma.UseMiddleware(a.prepareRequest)
 
 	a.registerQueries()

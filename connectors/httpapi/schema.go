@@ -20,22 +20,30 @@ import (
 type schemas struct {
 	registry huma.Registry
 	plan     *topology.Plan
+	answers  map[string]reflect.Type // by the name of their schema
 }
 
 // registerSchema registers a schema under a name and returns a reference to it.
 func (s *schemas) registerSchema(name string, schema *huma.Schema) *huma.Schema {
 	s.registry.Map()[name] = schema
-	return &huma.Schema{Ref: "#/components/schemas/" + name}
+	return referTo(name)
 }
+
+func referTo(name string) *huma.Schema { return &huma.Schema{Ref: "#/components/schemas/" + name} }
 
 func anyObject() *huma.Schema { return &huma.Schema{Type: huma.TypeObject, AdditionalProperties: true} }
 
 // describeAnswer returns the schema of a query's answer, by reference unless another schema has the name.
 func (s *schemas) describeAnswer(q *operators.QueryPort, name string) *huma.Schema {
-	schema := contract.OutputSchema(q.NewAnswer())
+	answer := q.NewAnswer()
+	if s.answers[name] == reflect.TypeOf(answer) { // comparing large schemas would take half of the API's start
+		return referTo(name)
+	}
+	schema := contract.OutputSchema(answer)
 	if other := s.registry.Map()[name]; other != nil && !reflect.DeepEqual(other, schema) {
 		return schema
 	}
+	s.answers[name] = reflect.TypeOf(answer)
 	return s.registerSchema(name, schema)
 }
 
