@@ -73,8 +73,10 @@ export async function checkView(page: Page) {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width, height: 900 });
     await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+    // Loading axe takes longer than its checks, so a page that has it gets an empty script.
+    const axeSource = (await page.evaluate(() => "axe" in window)) ? ";" : undefined;
     // The legacy mode opens no second page, which only frames would need.
-    const { violations } = await new AxeBuilder({ page })
+    const { violations } = await new AxeBuilder({ page, axeSource })
       .setLegacyMode()
       .options({ resultTypes: ["violations"], preload: false })
       .analyze();
