@@ -35,6 +35,9 @@ func TestPlantedBugs(t *testing.T) {
 				if slices.Contains(planted.BacklogBugs, bug) {
 					return simload.CompareOutage(sim.Config{Seed: 8*seed - 7, Groups: groups}) // a seed whose command replays it
 				}
+				if bug == "allocation: policy changes in an attempt" {
+					seed = 2*seed - 1 // even seeds reserve shards, where no order waits
+				}
 				return simload.Run(sim.Config{Seed: seed, Groups: groups}, simload.DefaultActions)
 			}
 			for seed := uint64(1); seed <= seeds; seed++ {
