@@ -87,6 +87,13 @@ func TestLogIsKeptUntilANewReplicaVotes(t *testing.T) {
 	if first := compact("c"); first > sent+1 {
 		t.Errorf("log begins at %d while the replica catches up; want all after the snapshot at %d", first, sent)
 	}
+	if leader.maySweep() {
+		t.Error("the leader may sweep while the replica catches up; that would delete the log")
+	}
+	eventually(t, "a sweep is allowed once the replica votes", func() bool {
+		_, err := leader.AdmitReplica(t.Context(), joiner.replica(), joiner.AppliedIndex())
+		return err == nil && leader.maySweep()
+	})
 }
 
 func TestNonvoterNeverVotes(t *testing.T) {

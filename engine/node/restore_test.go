@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -27,4 +28,25 @@ func TestOnlyNodesOfOneSnapshotAreFormed(t *testing.T) {
 	r.start(2)
 	r.nodes[0].mustForm()
 	r.ready()
+}
+
+// A node that another init has just formed no longer says which groups it was restored with.
+func TestInitYieldsToOneThatHasFormedRestoredNodes(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, 3, spread(2))
+	r.foundOn(3)
+	total, dir := r.submitEverywhere("saved"), r.save(0)
+	for i := range r.nodes {
+		r.stop(i)
+	}
+	r.restore(dir)
+	r.startAll()
+	late := r.nodes[1].formation
+	id, found := late.dir.identity(), late.prober.discoverNodes(patient(t))
+	r.nodes[0].mustForm()
+	if err := late.proposeLayout(patient(t), late.proposeCluster(&id, found), found); !errors.Is(err, errForming) {
+		t.Errorf("proposeLayout = %v; want %v", err, errForming)
+	}
+	r.awaitLayout(3, 2)
+	r.expectEverywhere(total)
 }

@@ -201,7 +201,7 @@ func wantNothingPublished(t *testing.T, broker string) {
 }
 
 // All but the last seven days are imported into three nodes on the replay clock, by a command that is killed and
-// repeated. The cluster goes live and those days follow. Customers are then worth what one replay makes them.
+// repeated. The cluster goes live, in more groups, and those days follow. Customers are then worth what one replay makes them.
 func TestImportedInvoicesGoLive(t *testing.T) {
 	t.Parallel()
 	skipShort(t, "imports and replays invoices")
@@ -233,7 +233,8 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 			t.Fatal(err)
 		}
 		f.configs[i] = writeRows(t, "live.yaml", bytes.Replace(text, []byte("clock: replay"), []byte("clock: wall"), 1))
-		mustRun(t, 0, "snapshot", "restore", saved, "--config", f.configs[i], "--clock", "wall")
+		setGroups(t, f.configs[i], 4)
+		mustRun(t, 0, "snapshot", "restore", saved, "--config", f.configs[i], "--clock", "wall", "--groups", "4")
 	}
 	f.form()
 	live := f.nodes[0]
