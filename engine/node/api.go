@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"context"
 	"strconv"
 
@@ -23,6 +24,12 @@ var (
 // PeerAddr returns the address that the peer port listens on.
 func (n *Node) PeerAddr() string {
 	return n.transport.listenAddr()
+}
+
+// HotMemory returns the part of [Config.HotMemory] that the groups on this node may fill, and at least that of one.
+func (n *Node) HotMemory() int64 {
+	held := len(slices.Collect(n.replicas.listHeldSlots()))
+	return n.cfg.HotMemory / int64(n.cfg.Groups) * int64(max(held, 1))
 }
 
 // Ready waits until the cluster is formed, every group has a leader, this node's replicas vote

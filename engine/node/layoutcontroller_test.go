@@ -128,6 +128,11 @@ func TestReplicasFollowNodes(t *testing.T) {
 			if l := r.awaitLayout(4, factor); l.CountReplicas("n4") == 0 {
 				t.Fatalf("layout is %v; want a share on the new node", l.Groups)
 			}
+			for _, n := range r.nodes {
+				if got, want := n.HotMemory(), n.cfg.HotMemory/4*int64(r.nodes[0].dir.layout().CountReplicas(n.cfg.ID)); got != want {
+					t.Errorf("node %s: HotMemory() = %d; want its groups' %d", n.cfg.ID, got, want)
+				}
+			}
 			total += r.submitEverywhere("four")
 			again(t, "drain n4", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n4", false) })
 			again(t, "remove n4", func() (connectors.Membership, error) { return r.nodes[0].RemoveNode(patient(t), "n4", false) })

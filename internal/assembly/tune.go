@@ -13,7 +13,7 @@ import (
 // Tune sets the Go runtime's memory limit in bytes, its GC percentage and GOMAXPROCS.
 // GOMEMLIMIT, GOGC and GOMAXPROCS in the environment take precedence. The limit rises if
 // keeping it would starve the process.
-func Tune(memory int64) { tuneRuntime(memoryBudget{bytes: memory}) }
+func Tune(memory int64) { tuneRuntime(memoryBudget{bytes: func() int64 { return memory }}) }
 
 const (
 	// GCPercent trades memory, within the limit, for fewer collections. The live heap
@@ -29,8 +29,8 @@ const (
 )
 
 // TuneResident is [Tune] with a limit on all resident memory, including what the Go
-// runtime does not count: the executable, and Pebble's caches and memtables.
-func TuneResident(memory int64) { tuneRuntime(memoryBudget{bytes: memory, resident: true}) }
+// runtime does not count: the executable, and Pebble's caches and memtables. It asks for the limit again after each collection.
+func TuneResident(memory func() int64) { tuneRuntime(memoryBudget{bytes: memory, resident: true}) }
 
 func tuneRuntime(budget memoryBudget) {
 	processLimiter.setBudget(budget)
@@ -69,7 +69,7 @@ func addSpareProcs(cpus int) {
 
 // memoryBudget is the memory that the process should stay below.
 type memoryBudget struct {
-	bytes    int64
+	bytes    func() int64
 	resident bool // memory outside the Go runtime counts too
 }
 
@@ -89,7 +89,7 @@ type memoryLimiter struct {
 }
 
 // processLimiter is the only one, as the runtime has one limit.
-var processLimiter = memoryLimiter{nodes: 1}
+var processLimiter = memoryLimiter{nodes: 1, budget: memoryBudget{bytes: func() int64 { return math.MaxInt64 }}}
 
 func (l *memoryLimiter) setBudget(budget memoryBudget) {
 	l.mu.Lock()
@@ -133,7 +133,7 @@ func (l *memoryLimiter) nextLimit(u memoryUsage) int64 {
 		}
 		l.floor, l.last = max(l.floor, u.live+want), u
 	}
-	limit := l.budget.bytes
+	limit := l.budget.bytes()
 	if l.budget.resident {
 		l.outside = max(l.outside, u.outside-max(0, l.faultedIn-u.inUse)) // the heap will grow into what is faulted in
 		limit -= l.outside + limit/16                                     // for what grows until the next collection

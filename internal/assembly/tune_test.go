@@ -81,7 +81,7 @@ func TestResidentBudgetCountsMemoryOutsideGo(t *testing.T) {
 		return
 	}
 	const budget = 256 << 20
-	TuneResident(budget)
+	TuneResident(func() int64 { return budget })
 	cache, err := syscall.Mmap(-1, 0, 96<<20, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_ANON|syscall.MAP_PRIVATE)
 	if err != nil {
 		t.Fatal(err)

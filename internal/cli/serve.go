@@ -91,12 +91,17 @@ leadership is handed over. A second signal exits at once.`,
 
 func (s *server) run(ctx context.Context) (err error) {
 	cfg := s.cfg
-	assembly.UseHugePages(chooseHugePageBytes(cfg.Limits.HotMemory, os.Getenv("GOMEMLIMIT")))
-	assembly.TuneResident(2*cfg.Limits.HotMemory + memoryOverhead)
+	least := cfg.Limits.HotMemory
+	if cfg.Cluster.Factor() > 0 { // the node may hold only one group
+		least /= int64(cfg.Cluster.Groups)
+	}
+	assembly.UseHugePages(chooseHugePageBytes(least, os.Getenv("GOMEMLIMIT")))
+	limitMemory(func() int64 { return least })
 	defer func() { err = joinErrorLines(summariseDiskFull(cfg.Node.Data, errors.Join(err, s.close()))) }()
 	if err := s.open(ctx); err != nil {
 		return err
 	}
+	limitMemory(s.node.HotMemory)
 	s.log.Info("serving", "cluster", cfg.Cluster.Name, "node", cfg.Node.ID, "nodes", max(len(cfg.Cluster.Join), 1),
 		"durability", cfg.Cluster.Durability, "clock", cfg.Cluster.Clock, "http", s.listener.Addr().String(), "peer", s.node.PeerAddr(),
 		"data", cfg.Node.Data, "version", s.program.Version, "feature_level", core.Level)
@@ -106,6 +111,11 @@ func (s *server) run(ctx context.Context) (err error) {
 
 // memoryOverhead is what a node needs in addition to its rows and their garbage.
 const memoryOverhead = 512 << 20
+
+// limitMemory has the process's limit follow the memory for rows, which changes as replicas come and go.
+func limitMemory(hotMemory func() int64) {
+	assembly.TuneResident(func() int64 { return 2*hotMemory() + memoryOverhead })
+}
 
 // chooseHugePageBytes returns a part of the heap that the memory limit always leaves to it. The
 // kernel fills up huge pages of which the runtime has given back a part, and so would undo a limit
