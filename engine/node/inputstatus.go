@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/connectors"
@@ -50,6 +51,9 @@ func (in *inputs) describeInputs(local []group.Status) (list []connectors.InputS
 			list[i].State = "waiting: " + fault
 		}
 	}
+	slices.SortStableFunc(list, func(a, b connectors.InputStatus) int { // they came by group
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
 	return append(list, in.describeUnread(index)...)
 }
 
