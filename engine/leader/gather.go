@@ -1,7 +1,9 @@
 package leader
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/state"
@@ -142,12 +144,17 @@ func (p *Proposer) gatherLanes(e *core.Entry, now state.Time, left int, alone bo
 	return p.lanes.popUpTo(left, alone, func(l *core.Lane) { e.Items = append(e.Items, core.Item{Lane: l}) })
 }
 
+// gatherLaneAcks adds only the highest acknowledgement of each lane.
 func (p *Proposer) gatherLaneAcks(e *core.Entry, now state.Time) {
-	if p.isHolding(now) {
+	if p.isHolding(now) || len(p.laneAcks) == 0 {
 		return
 	}
-	for _, a := range p.laneAcks {
-		e.Items = append(e.Items, core.Item{LaneAck: &a})
+	slices.SortFunc(p.laneAcks, func(a, b core.LaneAck) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To), cmp.Compare(b.Through, a.Through))
+	})
+	acks := slices.CompactFunc(p.laneAcks, func(a, b core.LaneAck) bool { return a.From == b.From && a.To == b.To })
+	for i := range acks {
+		e.Items = append(e.Items, core.Item{LaneAck: &acks[i]})
 	}
 	p.laneAcks = nil
 }

@@ -19,7 +19,9 @@ type Lanes struct {
 	incarnation        uint64
 	level              uint64            // feature level of this group
 	reached            func() state.Time // log time of this group
-	lanes              []*lane           // those that hold messages, ordered by (from, to)
+	lanes              map[laneID]*lane  // those that hold messages
+	unsent             []*lane           // those that have something to send; some twice, or no longer
+	retryAt            state.Time        // no lane is overdue before
 	waiting            int               // messages on all of them
 	bytes              int               // and their size
 	ackedAt, ackedSent state.Time        // when the last acknowledgement came, and the latest sending that had one
@@ -36,8 +38,10 @@ type datedMessages struct {
 // datePrecision is how much later than its count's date a message's may be.
 const datePrecision = 20 * state.Millisecond
 
+type laneID struct{ from, to state.Shard }
+
 type lane struct {
-	from, to state.Shard
+	laneID
 	messages []laneMessage // unacknowledged, numbered from first
 	first    uint64
 	next     uint64     // first number that was not sent yet
@@ -52,23 +56,17 @@ type laneMessage struct {
 }
 
 func newLanes(cfg Config, limits Limits, s Start) *Lanes {
-	return &Lanes{limits: limits, codec: cfg.Codec, incarnation: cfg.Incarnation, level: s.Level}
-}
-
-func (l *Lanes) findLane(from, to state.Shard) (at int, found bool) {
-	return slices.BinarySearchFunc(l.lanes, lane{from: from, to: to}, func(a *lane, b lane) int {
-		return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to))
-	})
+	return &Lanes{limits: limits, codec: cfg.Codec, incarnation: cfg.Incarnation, level: s.Level, lanes: map[laneID]*lane{}}
 }
 
 func (l *Lanes) queueMessages(out []core.LaneOut, date state.Time) {
 	for i := range out {
 		o := &out[i]
-		at, found := l.findLane(o.From, o.To)
-		if !found {
-			l.lanes = slices.Insert(l.lanes, at, &lane{from: o.From, to: o.To, first: o.Number, next: o.Number})
+		n := l.lanes[laneID{o.From, o.To}]
+		if n == nil {
+			n = &lane{laneID: laneID{o.From, o.To}, first: o.Number, next: o.Number}
+			l.lanes[n.laneID] = n
 		}
-		n := l.lanes[at]
 		if o.Number != n.first+uint64(len(n.messages)) {
 			continue // queued before
 		}
@@ -76,7 +74,7 @@ func (l *Lanes) queueMessages(out []core.LaneOut, date state.Time) {
 		if o.Message.Kind != core.KindWatermark {
 			m.dated = l.countDated(date)
 		}
-		n.messages = append(n.messages, m)
+		n.messages, l.unsent = append(n.messages, m), append(l.unsent, n)
 		l.waiting, l.bytes = l.waiting+1, l.bytes+m.bytes
 	}
 }
@@ -115,23 +113,40 @@ const maxRetried = 10_000
 // NextBatches returns the batches to send now: new messages, and those whose acknowledgement is
 // overdue. Each goes to the leader of the group that owns its To.
 func (l *Lanes) NextBatches(now state.Time) []*core.Lane {
+	if l.retryAt != 0 && now >= l.retryAt {
+		l.rewindOverdue(now)
+	}
+	slices.SortFunc(l.unsent, func(a, b *lane) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
 	var send []*core.Lane
-	for _, n := range l.lanes {
-		if n.next > n.first && now >= n.retryAt {
-			if l.isQueued(n, now) {
-				n.retryAt = l.ackedAt + l.limits.LaneRetryAfter
-			} else {
-				n.next = n.first
-			}
-		}
+	for _, n := range l.unsent {
 		for batch := l.cutBatch(n, now); batch != nil; batch = l.cutBatch(n, now) {
 			send = append(send, batch)
 			if n.retryAt <= now {
 				n.retryAt = now + l.limits.LaneRetryAfter*state.Time(1+l.waiting/maxRetried)
 			}
+			l.retryAt = earlierDeadline(l.retryAt, n.retryAt)
 		}
 	}
+	clear(l.unsent)
+	l.unsent = l.unsent[:0]
 	return send
+}
+
+// rewindOverdue has the lanes sent again whose acknowledgement is overdue, and finds when the next will be.
+func (l *Lanes) rewindOverdue(now state.Time) {
+	l.retryAt = 0
+	for _, n := range l.lanes { // unsent is sorted before use: the order of the map does not matter
+		switch {
+		case n.next == n.first:
+		case now < n.retryAt:
+			l.retryAt = earlierDeadline(l.retryAt, n.retryAt)
+		case l.isQueued(n, now):
+			n.retryAt = l.ackedAt + l.limits.LaneRetryAfter
+			l.retryAt = earlierDeadline(l.retryAt, n.retryAt)
+		default:
+			n.next, l.unsent = n.first, append(l.unsent, n)
+		}
+	}
 }
 
 // isQueued reports whether an overdue lane merely waits its turn at a busy receiver:
@@ -164,12 +179,8 @@ func (l *Lanes) cutBatch(n *lane, now state.Time) *core.Lane {
 // dropAcked drops the messages that the other group has applied, and reports whether there
 // were any.
 func (l *Lanes) dropAcked(a core.LaneAck, now state.Time) bool {
-	at, found := l.findLane(state.Shard(a.From), state.Shard(a.To))
-	if !found {
-		return false
-	}
-	n := l.lanes[at]
-	if a.Through < n.first {
+	n := l.lanes[laneID{state.Shard(a.From), state.Shard(a.To)}]
+	if n == nil || a.Through < n.first {
 		return false
 	}
 	k := min(a.Through-n.first+1, uint64(len(n.messages)))
@@ -182,7 +193,7 @@ func (l *Lanes) dropAcked(a core.LaneAck, now state.Time) bool {
 	n.first += k
 	n.next = max(n.next, n.first)
 	if len(n.messages) == 0 {
-		l.lanes = slices.Delete(l.lanes, at, at+1)
+		delete(l.lanes, n.laneID)
 	}
 	return true
 }
@@ -199,37 +210,31 @@ func (l *Lanes) releaseMessages(gone []laneMessage) {
 	clear(gone)
 }
 
-// laneMark is the end of a lane at some time.
-type laneMark struct {
-	from, to state.Shard
-	next     uint64 // number after its last message
-}
+// laneEnds is the number after the last message of each lane, at some time.
+type laneEnds map[laneID]uint64
 
-func (l *Lanes) markEnds() []laneMark {
-	marks := make([]laneMark, len(l.lanes))
-	for i, n := range l.lanes {
-		marks[i] = laneMark{n.from, n.to, n.first + uint64(len(n.messages))}
+func (l *Lanes) markEnds() laneEnds {
+	ends := make(laneEnds, len(l.lanes))
+	for id, n := range l.lanes { // it fills a map: the order does not matter
+		ends[id] = n.first + uint64(len(n.messages))
 	}
-	return marks
+	return ends
 }
 
-// ackedThrough reports whether all messages up to a mark are acknowledged.
-func (l *Lanes) ackedThrough(marks []laneMark) bool {
-	for _, m := range marks {
-		if at, found := l.findLane(m.from, m.to); found && l.lanes[at].first < m.next {
+// ackedThrough reports whether all messages before the ends are acknowledged.
+func (l *Lanes) ackedThrough(ends laneEnds) bool {
+	for id, end := range ends { // any will do: the order of the map does not matter
+		if n := l.lanes[id]; n != nil && n.first < end {
 			return false
 		}
 	}
 	return true
 }
 
-// wakeAt returns the time of the next retry, or 0.
+// wakeAt returns a time that is not after the next retry, or 0 if there is none.
 func (l *Lanes) wakeAt() state.Time {
-	at := state.Time(0)
-	for _, n := range l.lanes {
-		if n.next > n.first && (at == 0 || n.retryAt < at) {
-			at = n.retryAt
-		}
+	if len(l.lanes) == 0 {
+		return 0
 	}
-	return at
+	return l.retryAt
 }

@@ -18,7 +18,7 @@ type Leadership struct {
 	Delivery       *Delivery
 	Lanes          *Lanes
 	deposed        bool
-	firstReadMarks []laneMark // the lanes when the first topics had been read
+	firstReadMarks laneEnds // the lanes when the first topics had been read
 	hasRead        bool
 }
 
@@ -172,7 +172,7 @@ func (t *Leadership) FinishSend(offset int64, err error, now state.Time) {
 // HandleLaneAck takes another group's acknowledgement of lane messages.
 func (t *Leadership) HandleLaneAck(a core.LaneAck, now state.Time) {
 	if t.Lanes.dropAcked(a, now) {
-		t.Proposer.queueLaneAck(a)
+		t.Proposer.laneAcks = append(t.Proposer.laneAcks, a)
 	}
 }
 

@@ -98,17 +98,6 @@ func (p *Proposer) QueueLane(l *core.Lane) bool {
 	return p.lanes.pushBack(l, p.itemBytes(l), p.limits.QueueBytes)
 }
 
-// queueLaneAck keeps only the highest acknowledgement of each lane.
-func (p *Proposer) queueLaneAck(a core.LaneAck) {
-	for i := range p.laneAcks {
-		if q := &p.laneAcks[i]; q.From == a.From && q.To == a.To {
-			q.Through = max(q.Through, a.Through)
-			return
-		}
-	}
-	p.laneAcks = append(p.laneAcks, a)
-}
-
 // QueueControl queues a control.
 func (p *Proposer) QueueControl(c *core.Control) { p.controls = append(p.controls, c) }
 
@@ -293,7 +282,7 @@ func (p *Proposer) RequeueEntry(e *core.Entry) {
 				s.rewindTo(s.next)
 			}
 		case it.LaneAck != nil:
-			p.queueLaneAck(*it.LaneAck)
+			p.laneAcks = append(p.laneAcks, *it.LaneAck)
 		case it.Lane != nil:
 			if !p.away[state.Shard(it.Lane.To)] {
 				p.lanes.pushFront(it.Lane, p.itemBytes(it.Lane))

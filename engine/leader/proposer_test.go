@@ -99,8 +99,8 @@ func TestProposerPressure(t *testing.T) {
 	queueCommand(p, command("c"))
 	p.QueueControl(&core.Control{Kind: core.ControlSkip})
 	p.QueueLane(&core.Lane{From: 1, To: 2, First: 1, Messages: []core.Message{{}}})
-	p.queueLaneAck(core.LaneAck{From: 3, To: 4, Through: 5})
-	p.queueLaneAck(core.LaneAck{From: 3, To: 4, Through: 4})
+	p.laneAcks = append(p.laneAcks, core.LaneAck{From: 3, To: 4, Through: 5})
+	p.laneAcks = append(p.laneAcks, core.LaneAck{From: 3, To: 4, Through: 4})
 	p.acks = []core.Ack{{Shard: 1, Through: 9, Progress: 2}}
 	expect(t, "entry under pressure", p.NextEntry(sec(0)),
 		"ack 1 through 9 progress 2; lane ack 3>4 through 5; skip [0,0) ; lane 1>2 first 1 of 1")
@@ -120,7 +120,7 @@ func TestProposerFailed(t *testing.T) {
 	ten := newTestLeadership(nil)
 	p := ten.Proposer
 	p.acks = []core.Ack{{Shard: 1, Through: 2}, {Shard: 1, Through: 3}}
-	p.queueLaneAck(core.LaneAck{From: 1, To: 2, Through: 3})
+	p.laneAcks = append(p.laneAcks, core.LaneAck{From: 1, To: 2, Through: 3})
 	p.QueueControl(&core.Control{Kind: core.ControlOpen})
 	p.QueueLane(&core.Lane{From: 5, To: 6, First: 7, Messages: []core.Message{{}}})
 	queueCommand(p, command("c"))

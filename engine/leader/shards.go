@@ -1,8 +1,6 @@
 package leader
 
 import (
-	"slices"
-
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/state"
@@ -53,21 +51,21 @@ func (p *Proposer) blockShard(s state.Shard) {
 // dropFrom forgets the lanes of a shard that has left, with all acknowledged. It may
 // come back with higher numbers.
 func (l *Lanes) dropFrom(from state.Shard) {
-	l.lanes = slices.DeleteFunc(l.lanes, func(n *lane) bool {
-		if n.from != from {
-			return false
+	for id, n := range l.lanes { // it only subtracts: the order of the map does not matter
+		if id.from == from {
+			l.releaseMessages(n.messages)
+			n.messages = nil
+			delete(l.lanes, id)
 		}
-		l.releaseMessages(n.messages)
-		return true
-	})
+	}
 }
 
 // resendTo resends a shard's messages at once, because it has a new owner or was thawed.
 // Groups that do not learn of a thaw rely on their next retry.
 func (l *Lanes) resendTo(to state.Shard) {
-	for _, n := range l.lanes {
+	for _, n := range l.lanes { // unsent is sorted before use: the order of the map does not matter
 		if n.to == to {
-			n.next = n.first
+			n.next, l.unsent = n.first, append(l.unsent, n)
 		}
 	}
 }
