@@ -20,8 +20,8 @@ type Lanes struct {
 	level              uint64            // feature level of this group
 	reached            func() state.Time // log time of this group
 	lanes              map[laneID]*lane  // those that hold messages
-	unsent             []*lane           // those that have something to send; some twice, or no longer
-	retryAt            state.Time        // no lane is overdue before
+	unsent             []*lane           // a lane is added with each message, and when it is to be repeated
+	retryAt            state.Time        // no lane is overdue before; 0 if none awaits an acknowledgement
 	waiting            int               // messages on all of them
 	bytes              int               // and their size
 	ackedAt, ackedSent state.Time        // when the last acknowledgement came, and the latest sending that had one

@@ -42,7 +42,11 @@ func TestInitYieldsToOneThatHasFormedRestoredNodes(t *testing.T) {
 	r.restore(dir)
 	r.startAll()
 	late := r.nodes[1].formation
-	id, found := late.dir.identity(), late.prober.discoverNodes(patient(t))
+	id, found := late.dir.identity(), []discovery(nil)
+	eventually(t, "all nodes answer", func() bool {
+		found = late.prober.discoverNodes(patient(t))
+		return late.checkCandidates(&id, found) == nil
+	})
 	r.nodes[0].mustForm()
 	if err := late.proposeLayout(patient(t), late.proposeCluster(&id, found), found); !errors.Is(err, errForming) {
 		t.Errorf("proposeLayout = %v; want %v", err, errForming)
