@@ -1,8 +1,8 @@
 package node
 
 import (
-	"slices"
 	"context"
+	"slices"
 	"strconv"
 
 	"anabranch.dev/connectors"
@@ -26,7 +26,7 @@ func (n *Node) PeerAddr() string {
 	return n.transport.listenAddr()
 }
 
-// HotMemory returns the part of [Config.HotMemory] that the groups on this node may fill, and at least that of one.
+// HotMemory returns the part of [Config.HotMemory] that the groups on this node may fill. A node without groups counts one.
 func (n *Node) HotMemory() int64 {
 	held := len(slices.Collect(n.replicas.listHeldSlots()))
 	return n.cfg.HotMemory / int64(n.cfg.Groups) * int64(max(held, 1))

@@ -29,7 +29,7 @@ const (
 )
 
 // TuneResident is [Tune] with a limit on all resident memory, including what the Go
-// runtime does not count: the executable, and Pebble's caches and memtables. It asks for the limit again after each collection.
+// runtime does not count: the executable, and Pebble's caches and memtables. It calls memory after each collection, under the limiter's lock.
 func TuneResident(memory func() int64) { tuneRuntime(memoryBudget{bytes: memory, resident: true}) }
 
 func tuneRuntime(budget memoryBudget) {
@@ -135,6 +135,7 @@ func (l *memoryLimiter) nextLimit(u memoryUsage) int64 {
 	}
 	limit := l.budget.bytes()
 	if l.budget.resident {
+		l.outside = min(l.outside, limit/2)                               // a higher peak is from the time of a larger budget
 		l.outside = max(l.outside, u.outside-max(0, l.faultedIn-u.inUse)) // the heap will grow into what is faulted in
 		limit -= l.outside + limit/16                                     // for what grows until the next collection
 	}

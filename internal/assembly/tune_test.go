@@ -147,3 +147,14 @@ func TestOnlyAReplayWithMuchMemoryWritesLargerRuns(t *testing.T) {
 		}
 	}
 }
+
+// A node that has given groups away no longer has their rows outside the heap.
+func TestLimitForgetsThePeakOfALargerBudget(t *testing.T) {
+	budget := int64(64 << 30)
+	l := &memoryLimiter{nodes: 1, budget: memoryBudget{bytes: func() int64 { return budget }, resident: true}}
+	l.nextLimit(memoryUsage{outside: 24 << 30})
+	budget = 16 << 30
+	if got := l.nextLimit(memoryUsage{outside: 6 << 30}); got < 7<<30 || got > 10<<30 {
+		t.Errorf("nextLimit() = %d MiB; want most of the 10 GiB that the rows leave", got>>20)
+	}
+}

@@ -91,12 +91,12 @@ leadership is handed over. A second signal exits at once.`,
 
 func (s *server) run(ctx context.Context) (err error) {
 	cfg := s.cfg
-	least := cfg.Limits.HotMemory
-	if cfg.Cluster.Factor() > 0 { // the node may hold only one group
-		least /= int64(cfg.Cluster.Groups)
+	hugePageBytes := chooseHugePageBytes(cfg.Limits.HotMemory, os.Getenv("GOMEMLIMIT"))
+	if cfg.Cluster.Factor() > 0 { // they must still fit if the node is left with one group
+		hugePageBytes = min(hugePageBytes, cfg.Limits.HotMemory/int64(cfg.Cluster.Groups))
 	}
-	assembly.UseHugePages(chooseHugePageBytes(least, os.Getenv("GOMEMLIMIT")))
-	limitMemory(func() int64 { return least })
+	assembly.UseHugePages(hugePageBytes)
+	limitMemory(func() int64 { return cfg.Limits.HotMemory })
 	defer func() { err = joinErrorLines(summariseDiskFull(cfg.Node.Data, errors.Join(err, s.close()))) }()
 	if err := s.open(ctx); err != nil {
 		return err

@@ -33,7 +33,7 @@ config:
 env: []
 envFrom: []
 
-# A node takes 2 × hot_memory + 512 MiB.
+# A node takes up to 2 × hot_memory + 512 MiB.
 resources:
   requests: {cpu: "2", memory: 3Gi}
   limits: {memory: 3Gi}
