@@ -2,11 +2,14 @@ package node
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync/atomic"
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
 )
 
 // headless is a fetcher whose second partition has no leader until it is given one.
@@ -48,4 +51,18 @@ func TestPartitionWithoutLeader(t *testing.T) {
 	elected.Store(true)
 	expectOnce(t, b.Addr(), "a", 30)
 	r.mustEnd()
+}
+
+func TestInputsAreListedByTopicAndPartition(t *testing.T) {
+	var read group.Status
+	for _, p := range []core.Partition{{Topic: "stock"}, {Topic: "sales", Partition: 2}, {Topic: "sales", Partition: 1}} {
+		read.Partitions = append(read.Partitions, core.PartitionState{Partition: p})
+	}
+	var got []string
+	for _, in := range idleNode(t).inputs.describeInputs([]group.Status{read})[:3] {
+		got = append(got, fmt.Sprint(in.Topic, "/", in.Partition))
+	}
+	if want := []string{"sales/1", "sales/2", "stock/0"}; !slices.Equal(got, want) {
+		t.Errorf("describeInputs() = %v; want %v", got, want)
+	}
 }

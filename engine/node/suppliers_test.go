@@ -68,13 +68,10 @@ func TestNodeWithoutGroupsAnswersReads(t *testing.T) {
 	}
 	produce(t, r.broker.Addr(), lines...)
 	for i, n := range r.nodes {
-		eventually(t, fmt.Sprintf("all inputs, in order, in the status of node %d", i+1), func() bool {
+		eventually(t, fmt.Sprintf("all inputs in the status of node %d", i+1), func() bool {
 			s, err := n.Status(patient(t))
 			var next, applied int64
-			for at, in := range s.Inputs {
-				if int(in.Partition) != at {
-					return false
-				}
+			for _, in := range s.Inputs {
 				next, applied = next+in.Next, applied+in.Applied
 			}
 			return err == nil && len(s.Inputs) == partitions && next == names && applied == names && n.inputs.isOpen(countertest.Input)
