@@ -10,7 +10,8 @@ import (
 )
 
 // Trimmer is a payload with later fields that its sender did not choose, and that earlier feature
-// levels do without. TrimToLevel returns a copy without them.
+// levels do without. TrimToLevel returns a copy without those that the level lacks. It is called at every
+// level below the newest, also at those that have the fields.
 type Trimmer interface {
 	TrimToLevel(level uint64) state.Visitable
 }

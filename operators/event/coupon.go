@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
 
@@ -34,17 +35,21 @@ func (e *CouponRedeemed) Coupon() string {
 	return ""
 }
 
-// TrimToLevel lets claims pass during an upgrade. No coupon can be granted yet, so the brand means nothing.
-func (e *CouponClaimed) TrimToLevel(uint64) state.Visitable {
+// TrimToLevel lets claims pass during an upgrade. While no coupon can be granted, the brand means nothing.
+func (e *CouponClaimed) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
-	trimmed.Brand = ""
+	if level < feature.Coupons {
+		trimmed.Brand = ""
+	}
 	return &trimmed
 }
 
 // TrimToLevel lets redemptions pass during an upgrade, for the same reason.
-func (e *CouponRedeemed) TrimToLevel(uint64) state.Visitable {
+func (e *CouponRedeemed) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
-	trimmed.Offline = false
+	if level < feature.Coupons {
+		trimmed.Offline = false
+	}
 	return &trimmed
 }
 

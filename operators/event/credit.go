@@ -3,6 +3,7 @@ package event
 import (
 	"math/bits"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
 
@@ -132,10 +133,12 @@ type ReferrerNamed struct {
 	Customer string `v:"customer"`
 }
 
-// TrimToLevel lets employees be described during an upgrade. Nothing is credited to a department yet.
-func (e *Staff) TrimToLevel(uint64) state.Visitable {
+// TrimToLevel lets employees be described during an upgrade, while nothing is credited to a department.
+func (e *Staff) TrimToLevel(level uint64) state.Visitable {
 	trimmed := *e
-	trimmed.Department = ""
+	if level < feature.Credits {
+		trimmed.Department = ""
+	}
 	return &trimmed
 }
 
