@@ -244,7 +244,10 @@ func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
 	r.foundOn(4)
 	r.awaitLayout(4, 3)
 	r.stop(3) // the only node that could take a replica
-	eventually(t, "n4 counts as silent", func() bool { return !r.nodes[r.leads(0)].peers.viewOf("n4").isFresh() })
+	// The drain may change the leader. One that still counted on n4 would begin a move to it.
+	for _, n := range r.nodes[:3] {
+		eventually(t, "n4 counts as silent", func() bool { return !n.peers.viewOf("n4").isFresh() })
+	}
 	again(t, "drain n3", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n3", false) })
 	const why = "group 0 needs its replica while it has to do without n4"
 	eventually(t, "a refusal", func() bool {
