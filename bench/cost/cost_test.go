@@ -9,7 +9,7 @@ import (
 )
 
 func TestCompareFigures(t *testing.T) {
-	recorded := figures{Load: "plain", Instructions: 80_000, Allocations: 20, StoredRows: 2, StoredBytes: 600}
+	recorded := figures{Load: "plain", Instructions: 80_000, Allocations: 20, AllocatedBytes: 3000, StoredRows: 2, StoredBytes: 600}
 	for _, c := range []struct {
 		change func(*figures)
 		failed string // the unit of the line that must fail
@@ -19,6 +19,7 @@ func TestCompareFigures(t *testing.T) {
 		{func(f *figures) { f.Instructions, f.Allocations = 40_000, 10 }, ""},
 		{func(f *figures) { f.Instructions = 82_000 }, "instructions"},
 		{func(f *figures) { f.Instructions, f.Allocations = 40_000, 21 }, "allocations"},
+		{func(f *figures) { f.AllocatedBytes = 3100 }, "allocated bytes"},
 		{func(f *figures) { f.StoredRows = 2.1 }, "stored rows"},
 		{func(f *figures) { f.StoredBytes = 609 }, "stored bytes"},
 	} {
@@ -42,9 +43,8 @@ func TestProfileLeavesOutCalls(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got := profile{}
-		if err := got.addFile(path, 0.5); !maps.Equal(got, want) || (err != nil) != (len(want) == 0) {
-			t.Errorf("addFile(%q) = %v, %v; want %v", text, got, err, want)
+		if got, err := readProfile(path, 0.5); !maps.Equal(got, want) || (err != nil) != (len(want) == 0) {
+			t.Errorf("readProfile(%q) = %v, %v; want %v", text, got, err, want)
 		}
 	}
 }

@@ -15,19 +15,21 @@ type recording struct {
 
 // figures are the cost of one event of a load.
 type figures struct {
-	Load         string  `json:"load"`
-	Events       int     `json:"events"`
-	Warmup       int     `json:"warmup,omitempty"` // events before them, if the load has no warm-up of its own
-	Instructions float64 `json:"instructions"`
-	Allocations  float64 `json:"allocations"`
-	StoredRows   float64 `json:"stored_rows"`
-	StoredBytes  float64 `json:"stored_bytes"`
+	Load           string  `json:"load"`
+	Events         int     `json:"events"`
+	Warmup         int     `json:"warmup,omitempty"` // events before them, if the load has no warm-up of its own
+	Instructions   float64 `json:"instructions"`
+	Allocations    float64 `json:"allocations"`
+	AllocatedBytes float64 `json:"allocated_bytes"`
+	StoredRows     float64 `json:"stored_rows"`
+	StoredBytes    float64 `json:"stored_bytes"`
 }
 
 // By what share a figure may exceed the recorded one: a few times the spread between runs.
 const (
 	instructionsNoise = 0.02
 	allocationsNoise  = 0.01
+	allocatedNoise    = 0.02 // maps grow by large steps, at moments that their random seeds decide
 	storedNoise       = 0.01
 )
 
@@ -55,10 +57,11 @@ func compareFigures(w io.Writer, got, want figures) (risen bool) {
 	}{
 		{"instructions", got.Instructions, want.Instructions, instructionsNoise},
 		{"allocations", got.Allocations, want.Allocations, allocationsNoise},
+		{"allocated bytes", got.AllocatedBytes, want.AllocatedBytes, allocatedNoise},
 		{"stored rows", got.StoredRows, want.StoredRows, storedNoise},
 		{"stored bytes", got.StoredBytes, want.StoredBytes, storedNoise},
 	} {
-		line := fmt.Sprintf("%-16s %10.2f %-12s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
+		line := fmt.Sprintf("%-16s %10.2f %-15s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
 		switch {
 		case f.got > f.want*(1+f.noise):
 			line, risen = fmt.Sprintf("--- FAIL: %s, above the noise of %g%%", line, 100*f.noise), true

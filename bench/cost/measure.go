@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"os"
@@ -65,16 +64,17 @@ func measureLoad(ctx context.Context, dir string, l figures) (figures, profile, 
 	if err != nil {
 		return figures{}, nil, fmt.Errorf("valgrind: %w\n%s", err, out)
 	}
-	var allocations, rows, stored, collection float64
+	var allocations, allocated, rows, stored float64
 	_, report, _ := bytes.Cut(out, []byte("cost: "))
-	if _, err := fmt.Sscanf(string(report), "%g allocations, %g rows, %g bytes, %g of a collection", &allocations, &rows, &stored, &collection); err != nil {
+	if _, err := fmt.Sscanf(string(report), "%g allocations of %g bytes, %g rows of %g bytes", &allocations, &allocated, &rows, &stored); err != nil {
 		return figures{}, nil, fmt.Errorf("TestCost reported no figures: %w\n%s", err, out)
 	}
-	n, functions := float64(l.Events), profile{}
-	if err := errors.Join(functions.addFile(counts+".1", 1/n), functions.addFile(counts+".2", collection/n)); err != nil {
+	n := float64(l.Events)
+	functions, err := readProfile(counts+".1", 1/n)
+	if err != nil {
 		return figures{}, nil, err
 	}
 	perEvent := func(total float64) float64 { return math.Round(1000*total/n) / 1000 }
 	return figures{Load: load, Events: l.Events, Warmup: l.Warmup, Instructions: math.Round(functions.sum()),
-		Allocations: perEvent(allocations), StoredRows: perEvent(rows), StoredBytes: perEvent(stored)}, functions, nil
+		Allocations: perEvent(allocations), AllocatedBytes: perEvent(allocated), StoredRows: perEvent(rows), StoredBytes: perEvent(stored)}, functions, nil
 }

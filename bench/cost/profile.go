@@ -14,13 +14,14 @@ import (
 // profile is the instructions of each function itself, without those that it calls.
 type profile map[string]float64
 
-// addFile adds the counts of a callgrind file, times weight. An empty count is an error, so that
+// readProfile returns the counts of a callgrind file, times weight. An empty count is an error, so that
 // a counter which does not work can't pass for a gain.
-func (p profile) addFile(path string, weight float64) error {
+func readProfile(path string, weight float64) (profile, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	p := profile{}
 	function, previous, total := "", "", 0.0
 	for line := range strings.SplitSeq(string(text), "\n") {
 		if name, ok := strings.CutPrefix(line, "fn="); ok {
@@ -34,9 +35,9 @@ func (p profile) addFile(path string, weight float64) error {
 		previous = line
 	}
 	if total == 0 {
-		return fmt.Errorf("%s: no instruction was counted", path)
+		return nil, fmt.Errorf("%s: no instruction was counted", path)
 	}
-	return nil
+	return p, nil
 }
 
 func trimTypeArguments(function string) string {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
-	"runtime/metrics"
 	"testing"
 
 	"anabranch.dev/bench/cost/callgrind"
@@ -21,8 +20,10 @@ var (
 
 // TestCost is what bench/cost runs under valgrind: a load of [BenchmarkCore], set up once.
 // The count begins with nothing left to write or to collect. It takes in the making of the
-// entries, and ends when the store's writer has stopped. A second count is of one more collection:
-// the events owe the share of it by which they have filled the heap.
+// entries, and ends when the store's writer has stopped.
+//
+// The collector is off meanwhile. When it would start depends on timing, so one collection would fall
+// in or out of the count by chance. The allocated bytes stand for its work instead.
 func TestCost(t *testing.T) {
 	if *costEvents == 0 {
 		t.Skip("for go run ./bench/cost")
@@ -34,24 +35,19 @@ func TestCost(t *testing.T) {
 			m := newMachine(t, core.ClockWall).beginLoad(load, *costEvents)
 			m.flushStore()
 			stored := m.store.Stats()
-			resetPacer()
-			live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-			metrics.Read(live)
-			debug.SetGCPercent(assembly.ChooseGCPercent(int64(live[0].Value.Uint64())))
+			stopCollector()
 
 			callgrind.Start()
 			entries := m.encodeNext(*costEvents)
-			before := countAllocations()
+			var before, after runtime.MemStats
+			runtime.ReadMemStats(&before)
 			for _, raw := range entries {
 				m.applyBytes(raw)
 			}
 			m.awaitWriter()
 			awaited := m.store.Stats()
 			m.stop()
-			allocations := countAllocations() - before
-			callgrind.Dump()
-			growth := measureHeapGrowth()
-			runtime.GC()
+			runtime.ReadMemStats(&after)
 			callgrind.Dump()
 			callgrind.Stop()
 
@@ -60,32 +56,23 @@ func TestCost(t *testing.T) {
 			if closed.BatchBytes != awaited.BatchBytes {
 				t.Errorf("%d bytes were stored only at the end: BenchmarkCore misses them", closed.BatchBytes-awaited.BatchBytes)
 			}
-			fmt.Printf("cost: %d allocations, %d rows, %d bytes, %g of a collection\n",
-				allocations, closed.Rows-stored.Rows, closed.BatchBytes-stored.BatchBytes, growth)
+			if collections := after.NumGC - before.NumGC; collections > 0 {
+				t.Errorf("%d collections fell into the count; want none", collections)
+			}
+			fmt.Printf("cost: %d allocations of %d bytes, %d rows of %d bytes\n",
+				after.Mallocs-before.Mallocs, after.TotalAlloc-before.TotalAlloc, closed.Rows-stored.Rows, closed.BatchBytes-stored.BatchBytes)
 		})
 	}
 }
 
-// resetPacer collects until the runtime has forgotten the set-up. It starts a collection when the heap is between 70 % and 95 %
-// of the way to its goal, depending on the timing of the last five. So a load that ends in between would get one only on some runs.
-func resetPacer() {
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	for range 4 {
-		runtime.GC()
-	}
-	// The last must find as much garbage as the first. Otherwise the runtime gives that memory back during the count.
-	runtime.ReadMemStats(&after)
-	const pageBytes = 8 << 10
-	for n := after.HeapInuse; n < before.HeapInuse; n += pageBytes {
-		garbage = make([]byte, pageBytes)
-	}
-	runtime.KeepAlive(garbage)
+// stopCollector switches the collector off, and leaves it nothing to do in the background.
+func stopCollector() {
+	debug.SetGCPercent(-1)
+	// A sync.Pool keeps its objects through one collection. After two, all are empty, whenever the last one of the set-up was.
 	runtime.GC()
+	// The second also returns the free memory, which the runtime would otherwise do bit by bit during the count.
+	debug.FreeOSMemory()
 }
-
-// garbage makes what is assigned to it come from the heap.
-var garbage []byte
 
 // flushStore returns when all that was applied is in Pebble's files.
 func (m *machine) flushStore() {
@@ -96,12 +83,4 @@ func (m *machine) flushStore() {
 	if err != nil {
 		m.t.Fatal(err)
 	}
-}
-
-// measureHeapGrowth returns how far the heap is on its way from one collection to the next, from 0 to 1.
-func measureHeapGrowth() float64 {
-	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/goal:bytes"}}
-	metrics.Read(s)
-	live, now, goal := float64(s[0].Value.Uint64()), float64(s[1].Value.Uint64()), float64(s[2].Value.Uint64())
-	return min(max((now-live)/(goal-live), 0), 1)
 }
