@@ -6,14 +6,14 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 // buildBinary builds the program for the nodes and the broker.
 func buildBinary(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("skipped: runs a cluster of processes; run without -short")
-	}
+	tier.Require(t, tier.CI) // runs a cluster of processes
 	binary := filepath.Join(t.TempDir(), "anabranch")
 	if out, err := exec.Command("go", "build", "-pgo=off", "-ldflags=-s -w", "-o", binary, "anabranch.dev/cmd/anabranch").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
@@ -22,6 +22,7 @@ func buildBinary(t *testing.T) string {
 }
 
 func TestFailoverAndRestartOfProcesses(t *testing.T) {
+	tier.Require(t, tier.Full)
 	binary := buildBinary(t)
 	t.Run("kill", func(t *testing.T) {
 		cfg := FailoverConfig{KafkaConfig: KafkaConfig{Config: smallConfig(3)}, Times: 1, Binary: binary}

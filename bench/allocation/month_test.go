@@ -3,11 +3,11 @@ package main
 import (
 	"maps"
 	"math"
-	"os"
 	"slices"
 	"testing"
 
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // priceNearest is the cost of the nearest place with stock, computed without the operators.
@@ -32,7 +32,7 @@ func (in *instance) priceNearest() (total float64) {
 	return total
 }
 
-// Without ANABRANCH_FULL the operators serve every tenth SKU of the first instance.
+// Below the full tier the operators serve every tenth SKU of the first instance.
 func TestBidPricesCloseTheGap(t *testing.T) {
 	instances, err := readInstances(dataset.Path(t, "allocation"))
 	if err != nil {
@@ -42,7 +42,7 @@ func TestBidPricesCloseTheGap(t *testing.T) {
 	if nearest, hindsight := in.priceNearest(), in.solveHindsight(); math.Round(nearest) != 599_227 || math.Round(hindsight) != 540_622 {
 		t.Fatalf("nearest place %.0f, hindsight %.0f; the data set's own solver has 599227 and 540622", nearest, hindsight)
 	}
-	if os.Getenv("ANABRANCH_FULL") == "" {
+	if !tier.IsFull() {
 		skus := slices.Sorted(maps.Keys(in.stock))
 		isLeftOut := func(l line) bool { return slices.Index(skus, l.sku)%10 != 0 }
 		instances, in.history, in.month = instances[:1], slices.DeleteFunc(in.history, isLeftOut), slices.DeleteFunc(in.month, isLeftOut)

@@ -6,14 +6,13 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 )
 
 // The parameters are those that the command fits before October.
 func TestProposalsBeatReorderPoint(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: simulates a month twice; run without -short")
-	}
+	tier.Require(t, tier.Full) // simulates a month twice
 	demand, err := replay.ReadUCIDemand(dataset.Path(t, "uci-online-retail"))
 	if err != nil {
 		t.Fatal(err)

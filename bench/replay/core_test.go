@@ -2,7 +2,6 @@ package replay
 
 import (
 	"context"
-	"os"
 	"sync"
 	"testing"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
@@ -230,14 +230,12 @@ func parse(t testing.TB, text string) int64 {
 
 // TestUCIThroughTheCore replays a month through decoder, core and store, without
 // log or Kafka: where a wrong total comes from the rules, it shows here first.
-// It also bounds the alerts and proposals. ANABRANCH_FULL=1 takes the whole year.
+// It also bounds the alerts and proposals. The full tier takes the whole year.
 func TestUCIThroughTheCore(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: replays a month of invoices; run without -short")
-	}
+	tier.Require(t, tier.CI) // replays a month of invoices
 	// The month's stock is made to run out within it, so it has far more than its share of the alerts.
 	options, maxAlerts := Options{To: time.Date(2011, 1, 1, 0, 0, 0, 0, time.UTC)}, 4_000
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		options, maxAlerts = Options{}, 18_000
 	}
 	s, err := UCI(dataset.Path(t, "uci-online-retail"), options)

@@ -1,31 +1,24 @@
 package replay
 
 import (
-	"os"
 	"testing"
-	"time"
 
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
 // Level 6 stores other rows, and publishes the same of real invoices: each record's id and content.
-// Of conflated records only the last of a key counts. ANABRANCH_FULL=1 takes the whole year.
+// Of conflated records only the last of a key counts.
 // Proposals are told to use the plain average, which is all that level 5 has.
 func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: replays invoices twice; run without -short")
-	}
-	options := Options{To: time.Date(2010, 12, 18, 0, 0, 0, 0, time.UTC)}
-	if os.Getenv("ANABRANCH_FULL") == "1" {
-		options = Options{}
-	}
-	s, err := UCI(dataset.Path(t, "uci-online-retail"), options)
+	tier.Require(t, tier.Full) // replays invoices twice
+	s, err := UCI(dataset.Path(t, "uci-online-retail"), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -66,7 +66,7 @@ func lowPriority(command func(int) []string) func(int) []string {
 
 func longTests(tags, dir, tests string) func(int) []string {
 	return func(int) []string {
-		return []string{"env", "CI=true", "ANABRANCH_FULL=1", "go", "test", "-tags", tags, "-count=1", "-v", "-timeout", "4h", "-run", tests, dir}
+		return []string{"env", "CI=true", "ANABRANCH_TIER=full", "go", "test", "-tags", tags, "-count=1", "-v", "-timeout", "4h", "-run", tests, dir}
 	}
 }
 

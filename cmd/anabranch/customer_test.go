@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 const (
@@ -120,6 +121,7 @@ func offers(t *testing.T, d *process.Dev, action string) <-chan string {
 
 // Files are swept though nothing else happens in the cluster.
 func TestDevEraseIdle(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, nodes := range []string{"1", "3"} {
 		d := process.StartDev(t, "--no-sample", "--nodes", nodes)
 		process.WaitUntil(t, process.Timeout, "ready", func() bool { return d.Status().Ready })

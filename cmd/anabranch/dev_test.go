@@ -14,6 +14,7 @@ import (
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 const firstDecision = `first decision read back from the topic (\S+) s after`
@@ -238,6 +239,7 @@ func TestDevDeadLetters(t *testing.T) {
 // Three nodes in one process: any of them takes orders, leadership can be moved
 // while the shop trades, and all is there after kill -9.
 func TestDevThree(t *testing.T) {
+	tier.Require(t, tier.CI)
 	dir := filepath.Join(t.TempDir(), "data")
 	file := clitest.WriteFile(t, t.TempDir(), "order.json", orderW1)
 	d := process.StartDev(t, "--nodes", "3", "--data", dir)

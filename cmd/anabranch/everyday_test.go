@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 func expectCommand(t *testing.T, n *process.Node, code int, pattern string, args ...string) {
@@ -123,6 +124,7 @@ kafka: {brokers: [%s], compression: zstd}`, dir, process.FreePort(t), addr, brok
 // Orderly restarts log no errors and tail outlives them. A killed node is an error, and a
 // missing leader is named.
 func TestRollingRestart(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	dir := t.TempDir()
 	nodes, configs := serveThree(t, dir, startKafka(t))

@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // The commands of going-live.md work as they are printed. Those that need a terminal of their own are started here.
 func TestGoingLivePage(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	ports := process.FreePorts(t, 3)
 	address := func(i int) string { return fmt.Sprint("127.0.0.1:", ports[i]) }

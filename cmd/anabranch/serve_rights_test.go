@@ -96,9 +96,6 @@ kafka: {brokers: [%s], %s}`, dir, process.FreePort(t), broker, keys))
 
 // The rights of docs/kafka.md suffice on Apache Kafka. Three of them are granted late.
 func TestServeWithLeastRights(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: starts Apache Kafka; run without -short")
-	}
 	t.Parallel()
 	broker := apachekafka.Run(t, apachekafka.Config{Secure: true, Properties: map[string]string{"broker.session.timeout.ms": "60000",
 		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:ANONYMOUS"}})

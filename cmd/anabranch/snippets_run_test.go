@@ -9,11 +9,13 @@ import (
 
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
 )
 
 // The blocks marked run work as they are printed, page after page on one dev node.
 func TestSnippetsRun(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	d := process.StartDev(t, "--kafka-port", "0")
 	// The sample shop has made what the pages ask for.
@@ -80,6 +82,7 @@ func readOutputTopics(t *testing.T, d *process.Dev) {
 // The events of docs/topics are applied when they are sent as topics.md says. What their
 // timers do later is checked by TestExamplesLeaveNoDeadLetters.
 func TestExampleEvents(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	d := process.StartDev(t, "--kafka-port", "0", "--no-sample")
 	sh := newShell(t, d)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/subprocess"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // A shell is a reader's second terminal: an empty folder, with the program on the path and dev running.
@@ -25,6 +27,7 @@ type shell struct {
 
 func newShell(t *testing.T, d *process.Dev) *shell {
 	t.Helper()
+	tier.RequireTool(t, "bash", func() error { return exec.Command("bash", "-c", "true").Run() })
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)
@@ -83,13 +86,12 @@ func (sh *shell) requireTools(t *testing.T, script string) {
 		if !strings.Contains(script, mention) {
 			continue
 		}
-		switch out, err := sh.runBash(t.Context(), probe); {
-		case err == nil:
-		case os.Getenv("CI") == "true":
-			t.Fatalf("%q must work here, but: %v\n%s", probe, err, out)
-		default:
-			t.Skipf("skipped: %q fails; see docs/testing.md", probe)
-		}
+		tier.RequireTool(t, "a client (see docs/testing.md)", func() error {
+			if out, err := sh.runBash(t.Context(), probe); err != nil {
+				return fmt.Errorf("%s: %w\n%s", probe, err, out)
+			}
+			return nil
+		})
 	}
 	if strings.Contains(script, "$KAFKA_HOME") {
 		apachekafka.Require(t)

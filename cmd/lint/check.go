@@ -208,7 +208,7 @@ func (c *checker) checkFiles() error {
 				c.faultf("%s leaves a %s", file, word)
 			}
 		}
-		return nil
+		return c.checkTier(file, src)
 	})
 }
 

@@ -1,6 +1,6 @@
 // Command lint checks the house rules that a compiler does not: who may import
-// whom, where third-party libraries live, and what deterministic code must not
-// do. It runs as a test too, so that `go test ./...` enforces it.
+// whom, where third-party libraries live, what deterministic code must not do,
+// and that every test is in a tier. It runs as a test too, so that `go test ./...` enforces it.
 //
 //	go run ./cmd/lint
 package main

@@ -1,6 +1,8 @@
 package main
 
-import "strings"
+import (
+	"strings"
+)
 
 // module is the import path that rules leave out.
 const module = "anabranch.dev/"
@@ -102,10 +104,11 @@ var layers = []struct {
 	{"internal/testing/simload", []string{"state", "operators/...", "topology/...", "engine/core", "internal/testing/sim", "connectors", "connectors/wire"}},
 	{"internal/testing/sim", []string{"state", "state/codec", "state/memstate", "operators", "topology", "engine/core", "engine/layout", "engine/leader", "connectors"}},
 	{"internal/testing/rfidsim", []string{"state", "operators/...", "topology/..."}},
-	{"internal/testing/apachekafka", []string{"internal/authority", "internal/testing/heldport", "internal/testing/subprocess"}},
-	{"internal/testing/debezium", []string{"internal/testing/apachekafka", "internal/testing/heldport", "internal/testing/subprocess"}},
+	{"internal/testing/apachekafka", []string{"internal/authority", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},
+	{"internal/testing/debezium", []string{"internal/testing/apachekafka", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},
 	{"internal/testing/releaselog", []string{"state/...", "topology", "engine/core", "connectors/wire"}},
-	{"internal/testing/process", []string{"internal/settled", "internal/testing/heldport", "internal/testing/subprocess"}},
+	{"internal/testing/process", []string{"internal/settled", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},
+	{"internal/testing/dataset", []string{"internal/testing/tier"}},
 	{"internal/testing/storedtest", []string{"internal/stored"}},
 	{"internal/testing/testbroker", []string{"connectors/kafka/embedded", "internal/assembly", "topology/retail"}},
 	{"internal/testing/storytest", []string{"state", "operators/...", "topology/..."}},

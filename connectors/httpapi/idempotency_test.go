@@ -28,7 +28,7 @@ func TestMendedOrder(t *testing.T) {
 	}
 }
 
-// A retry after an upgrade must match the hash that release 505d02b has stored.
+// A retry after an upgrade must match the hash that release 0.1.0 has stored.
 func TestKeyOfFirstRelease(t *testing.T) {
 	const (
 		body   = `{"order":"W-1","channel":"social","currency":"CNY","lines":[{"line":1,"sku":"a","quantity":2,"unit_price":9}]}`

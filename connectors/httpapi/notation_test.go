@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -112,6 +113,7 @@ func (d *doors) check(what, path string, wants ...string) {
 }
 
 func TestOneCodeThroughEveryDoor(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for seed := range uint64(24) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			d := openDoors(t)

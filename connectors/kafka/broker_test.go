@@ -69,9 +69,6 @@ func TestMain(m *testing.M) {
 // their topics and clusters.
 func newApache(tb testing.TB) *testBroker {
 	tb.Helper()
-	if testing.Short() {
-		tb.Skip("skipped: starts Apache Kafka; run without -short")
-	}
 	apachekafka.Require(tb)
 	shared.once.Do(func() {
 		shared.cluster, shared.err = apachekafka.Start(context.Background(), apachekafka.Config{

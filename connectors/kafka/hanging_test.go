@@ -17,9 +17,6 @@ import (
 
 // The progress partition loses the marker of a transaction of another cluster, which is gone.
 func TestHangingTransactionOfAnotherClusterIsRepaired(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: starts Apache Kafka; run without -short")
-	}
 	t.Parallel()
 	b := onApache(t, apachekafka.Run(t, apachekafka.Config{Properties: map[string]string{"broker.session.timeout.ms": "1500"}}))
 	out := b.topic("out", 1)[0]

@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // A kill is one of a broker in the middle of sending and fetching.
@@ -126,9 +126,7 @@ func TestBrokerKilled(t *testing.T) {
 // Of three brokers the one is killed that leads what matters most, each in turn. The
 // others go on without it.
 func TestThreeBrokersLoseOne(t *testing.T) {
-	if os.Getenv("ANABRANCH_FULL") != "1" {
-		t.Skip("skipped: ANABRANCH_FULL=1 runs it")
-	}
+	tier.Require(t, tier.Full)
 	c := apachekafka.Run(t, apachekafka.Config{Brokers: 3, Properties: map[string]string{"broker.session.timeout.ms": "1500"}})
 	b := onApache(t, c)
 	cfg := b.config()

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"anabranch.dev/connectors/registry"
+	"anabranch.dev/internal/testing/tier"
 )
 
 func avroSchema(text string, refs ...sr.SchemaReference) sr.Schema {
@@ -128,9 +129,7 @@ func TestSchemasThatCannotBeCompiled(t *testing.T) {
 }
 
 func TestRecordsCannotExhaustMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: allocates much; run without -short")
-	}
+	tier.Require(t, tier.CI) // allocates much
 	doubling := `{"type":"record","name":"R0","fields":[]}`
 	for i := range 40 {
 		doubling = fmt.Sprintf(`{"type":"record","name":"R%d","fields":[{"name":"a","type":%s},{"name":"b","type":"R%d"}]}`, i+1, doubling, i)

@@ -28,7 +28,7 @@ func TestAmbiguousContactsStayAsTyped(t *testing.T) {
 	}
 }
 
-// Each step is an event: "old" decodes it as release 505d02b did, "odd" and "std" choose the spelling,
+// Each step is an event: "old" decodes it as release 0.1.0 did, "odd" and "std" choose the spelling,
 // and it links a cookie, splits from it, or erases.
 func TestFormerPseudonyms(t *testing.T) {
 	plan, err := retail.Plan()

@@ -166,7 +166,7 @@ func canonicalPhone(value string) (string, bool) {
 }
 
 // respellContact rewrites a phone number or an e-mail address that normaliseIdentifier alone would not
-// recognise. It is a separate step because release 505d02b lacked it: leaving it out gives the
+// recognise. It is a separate step because release 0.1.0 lacked it: leaving it out gives the
 // pseudonym that was stored then.
 func respellContact(typ, value, region string) string {
 	switch typ {

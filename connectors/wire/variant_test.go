@@ -21,7 +21,7 @@ const (
 	erasure    = `"type":"subject.erased"`
 )
 
-// asFirstRelease makes a decoder give the pseudonyms of release 505d02b.
+// asFirstRelease makes a decoder give the pseudonyms of release 0.1.0.
 func asFirstRelease(d *Decoder) *Decoder {
 	d.inputs = map[string]bool{}
 	return d

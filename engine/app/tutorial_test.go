@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/engine/app"
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Under the name depots, the test binary is the tutorial's program. That saves building it.
@@ -59,6 +60,7 @@ func TestTutorialFiles(t *testing.T) {
 }
 
 func TestTutorialCommands(t *testing.T) {
+	tier.Require(t, tier.CI) // needs bash and curl
 	dev, addr := startDev(t, depots)
 	ports := map[string]string{"localhost:8470": addr}
 	script := regexp.MustCompile(`localhost:8470|\b1\d{4}\b`).ReplaceAllStringFunc(strings.Join(readBlocks(t), ""), func(printed string) string {

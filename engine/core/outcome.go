@@ -30,7 +30,7 @@ type counterRow struct {
 	DeadLetters int64 `v:"dead_letters"`
 }
 
-// ignoredRow has a cell of its own. Release 505d02b decodes the whole group cell before it
+// ignoredRow has a cell of its own. Release 0.1.0 decodes the whole group cell before it
 // checks the feature level, and would take a new field there for damage.
 type ignoredRow struct {
 	Ignored int64 `v:"ignored"`

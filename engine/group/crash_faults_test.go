@@ -21,6 +21,7 @@ import (
 	"anabranch.dev/engine/raftlog"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // copied is a broker as it stands now, for another life.
@@ -240,7 +241,7 @@ func share(of int) func() bool {
 
 // part is a number for CI and one for the long version.
 func part(ci, long int) int {
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		return long
 	}
 	return ci

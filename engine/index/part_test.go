@@ -12,6 +12,7 @@ import (
 
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/tier"
 )
 
 func (s *shop) fillShop() {
@@ -116,6 +117,7 @@ func expectSameAnswers(t *testing.T, as string, got, want []string, readAgain fu
 }
 
 func TestEveryNodeAnswersAsIfItHadEverything(t *testing.T) {
+	tier.Require(t, tier.CI)
 	whole := openShop(t, 1, func(cfg *assembly.Config) { cfg.Groups, cfg.Durability = shards, "memory" })
 	whole.fillShop()
 	want := whole.readAnswers()

@@ -32,9 +32,6 @@ func TestDeliveryHealsOnEmbedded(t *testing.T) {
 }
 
 func TestDeliveryHealsOnApache(t *testing.T) {
-	if testing.Short() {
-		t.Skip("skipped: starts Apache Kafka; run without -short")
-	}
 	broker := apachekafka.Run(t, apachekafka.Config{Properties: map[string]string{"broker.session.timeout.ms": "60000",
 		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found": "true"}}).Addrs()[0]
 	adm := admin(t, broker)

@@ -11,11 +11,13 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 func TestHugePagesAreAdvisedAndNotTouched(t *testing.T) {
 	if _, err := os.Stat("/sys/kernel/mm/transparent_hugepage"); err != nil {
-		t.Skip("skipped: the kernel has no transparent huge pages")
+		tier.SkipHere(t, "the kernel has no transparent huge pages")
 	}
 	const bytes = 1 << 30
 	before := residentBytes()
@@ -45,7 +47,7 @@ func TestFaultingInKeepsTheContent(t *testing.T) {
 	}
 	defer unix.Munmap(piece)
 	if errors.Is(unix.Madvise(piece[:1], unix.MADV_POPULATE_WRITE), unix.EINVAL) {
-		t.Skip("skipped: the kernel is older than 5.14")
+		tier.SkipHere(t, "the kernel is older than 5.14")
 	}
 	piece[0] = 7
 	if err := faultInPiece(uintptr(unsafe.Pointer(&piece[0]))); err != nil {

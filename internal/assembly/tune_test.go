@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/node"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // inOwnProcess runs a test again in a process whose runtime it may tune, and is true there.
@@ -75,7 +76,7 @@ func TestMemoryLimitYieldsAndReturns(t *testing.T) {
 
 func TestResidentBudgetCountsMemoryOutsideGo(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("skipped: only Linux tells the resident set")
+		tier.SkipHere(t, "only Linux tells the resident set")
 	}
 	if !inOwnProcess(t) {
 		return

@@ -15,7 +15,7 @@ import (
 )
 
 // otherVariables are read by tests, their builds and shell completion.
-var otherVariables = regexp.MustCompile(`^ANABRANCH_(DATA|FULL|FAULTS|PLANTED_BUG|PROGRAM|RECORDING|KAFKA_LIB|DEBEZIUM_LIB|SOAK\w*|TEST_\w+|ACTIVE_HELP|COMPLETION_\w+)$`)
+var otherVariables = regexp.MustCompile(`^ANABRANCH_(DATA|TIER|FAULTS|PLANTED_BUG|PROGRAM|RECORDING|KAFKA_LIB|DEBEZIUM_LIB|SOAK\w*|TEST_\w+|ACTIVE_HELP|COMPLETION_\w+)$`)
 
 // checkEnvironment describes each variable with our prefix that no command reads. They are no
 // errors, because scripts have variables of their own. Values may be secret and are not shown.

@@ -2,24 +2,24 @@ package action_test
 
 import (
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"testing"
 	"time"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-// Random triggers (a million with ANABRANCH_FULL=1) span three years of month ends and clock
+// Random triggers (a million in the full tier) span three years of month ends and clock
 // changes in several zones. Judged by the standard library's calendar and a list of each
 // person's offers under all ids, nothing is offered that consent, an open case, quiet hours, a
 // cap or a cool-down forbids, and every suppression has the reason that it names.
 func TestNothingForbiddenIsOffered(t *testing.T) {
 	triggers := 50_000
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		triggers = 1_000_000
 	}
 	start := time.Date(2026, 1, 30, 12, 0, 0, 0, time.UTC)

@@ -18,9 +18,6 @@ import (
 func TestContactsFollowThePerson(t *testing.T) {
 	p := plan(t)
 	seeds := uint64(1_000)
-	if testing.Short() {
-		seeds = 100
-	}
 	offers, stopped := 0, 0
 	for seed := range seeds {
 		n := &crowd{Network: operatortest.NewNetwork(p, seed), t: t, seed: seed, past: map[string][]string{}}

@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -74,7 +74,7 @@ func erasedStandNowhere(t *testing.T, plan *topology.Plan, stride int) {
 // first.
 func TestErasedWithAllHeHas(t *testing.T) {
 	cookies := 250
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		cookies = 1_300
 	}
 	rig, err := operatortest.NewRig(planOf(t), start)

@@ -3,11 +3,11 @@ package customer_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -21,7 +21,7 @@ import (
 // said the same. That includes homes that were written at level 1.
 func TestLargeHomeAgreesWithSmall(t *testing.T) {
 	seeds := uint64(4)
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		seeds = 100
 	}
 	small, large := planWithLimits(t, customer.MaxMembers, 0), planWithLimits(t, 2, 200)

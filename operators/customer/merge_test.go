@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -16,7 +17,10 @@ import (
 
 // A split restores profile, identifiers and timeline as if there had been no merge. Tier slack
 // is off, because it depends on history.
-func TestSplitIsAsNeverMerged(t *testing.T) { bothKinds(t, splitIsAsNeverMerged) }
+func TestSplitIsAsNeverMerged(t *testing.T) {
+	tier.Require(t, tier.CI)
+	bothKinds(t, splitIsAsNeverMerged)
+}
 
 func splitIsAsNeverMerged(t *testing.T, plan *topology.Plan, stride int) {
 	keys := 0

@@ -3,9 +3,9 @@ package customer_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"testing"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -20,10 +20,7 @@ import (
 func TestAnyOrderGivesTheSameCustomers(t *testing.T) { bothKinds(t, anyOrderGivesTheSameCustomers) }
 
 func anyOrderGivesTheSameCustomers(t *testing.T, plan *topology.Plan, stride int) {
-	sets, orders, most := 20, 3, 1_000
-	if os.Getenv("ANABRANCH_FULL") == "1" {
-		sets, orders, most = 200, 20, 10_000
-	}
+	sets, orders, most := tier.Pick(t, 5, 20, 200), tier.Pick(t, 3, 3, 20), tier.Pick(t, 200, 1_000, 10_000)
 	for n := stride - 1; n < sets; n += stride {
 		links := max(10, most>>min(n, n%4+4))
 		t.Run(fmt.Sprintf("set %d of %d links", n, links), func(t *testing.T) {

@@ -2,12 +2,12 @@ package customer_test
 
 import (
 	"fmt"
-	"os"
 	"testing"
 
 	"github.com/cockroachdb/datadriven"
 
 	"anabranch.dev/internal/testing/storytest"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -87,7 +87,7 @@ func planWithLimits(t testing.TB, members, step int) *topology.Plan {
 // identifiers on and pause after every few tasks. The test takes one in so many of its seeds.
 func bothKinds(t *testing.T, test func(t *testing.T, plan *topology.Plan, stride int)) {
 	stride := 5
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		stride = 1
 	}
 	t.Run("small homes", func(t *testing.T) { test(t, planOf(t), 1) })

@@ -2,11 +2,11 @@ package customer_test
 
 import (
 	"fmt"
-	"os"
 	"syscall"
 	"testing"
 	"time"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -15,7 +15,7 @@ import (
 // The cost of an event does not depend on the length of the history.
 func TestCostDoesNotGrowWithHistory(t *testing.T) {
 	long := 5_000
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		long = 100_000
 	}
 	rig, err := operatortest.NewRig(planOf(t), start)

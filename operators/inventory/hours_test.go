@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/reference"
@@ -92,6 +93,7 @@ func randomShop(t *testing.T, random *rand.Rand, zones fs.FS, name string, day t
 }
 
 func TestNearestOpenPlaceEqualsBruteForce(t *testing.T) {
+	tier.Require(t, tier.CI)
 	zones, err := zip.OpenReader("../reference/zoneinfo.zip") // the host's may be of another year
 	if err != nil {
 		t.Fatal(err)

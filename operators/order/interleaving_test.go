@@ -164,9 +164,6 @@ func TestLongQueue(t *testing.T) {
 func TestInterleavings(t *testing.T) {
 	plan := retailPlan(t)
 	seeds := uint64(300)
-	if testing.Short() {
-		seeds = 50
-	}
 	calls, dead := 0, 0
 	for seed := range seeds {
 		n := newNetwork(plan, seed)

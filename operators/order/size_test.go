@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
@@ -57,10 +58,10 @@ func bigOrder(number string, lines int) *event.OrderPlaced {
 // The largest real order has 1,114 lines; the largest allowed one 8,000.
 func TestLargeOrders(t *testing.T) {
 	for _, lines := range []int{1_114, 8_000} {
-		if lines > 2_000 && testing.Short() {
-			continue
-		}
 		t.Run(fmt.Sprint(lines), func(t *testing.T) {
+			if lines > 2_000 {
+				tier.Require(t, tier.CI)
+			}
 			rig := bigShop(t, lines, 2)
 			effects := tell(t, rig, "order.placed", bigOrder("O1", lines))
 			var decided []*event.AllocationDecided

@@ -44,9 +44,6 @@ func TestDay(t *testing.T) {
 func TestClock(t *testing.T) {
 	var zones reference.TimeZones
 	step := state.Hour * 7
-	if testing.Short() {
-		step = state.Day + state.Hour
-	}
 	for _, zone := range []string{"", "Asia/Shanghai", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Pacific/Apia", "Asia/Kathmandu"} {
 		where, err := time.LoadLocation(zone)
 		if err != nil {

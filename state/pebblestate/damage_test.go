@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
@@ -134,6 +135,7 @@ const flips = 200 // per kind of file
 // TestFlippedBits flips bits in each kind of file of a store. Either that is
 // found, and called damage, or it changes nothing.
 func TestFlippedBits(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, crashed := range []bool{false, true} {
 		all, states := damagedStore(t, crashed)
 		whole, index, err := examine(t, all)

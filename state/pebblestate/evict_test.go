@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 )
 
@@ -100,7 +101,7 @@ func liveHeap() int64 {
 // Neither the writer's buffers nor the maps of cells stay as large as a burst has made them.
 func TestMemoryOfBurstIsReleased(t *testing.T) {
 	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		t.Skip("with the race detector Pebble may keep its memtables on the heap that is measured")
+		tier.SkipHere(t, "with the race detector Pebble may keep its memtables on the heap that is measured")
 	}
 	const entries, rows, allowed = 60, 1000, 1 << 20
 	s := start(t, Options{Dir: t.TempDir(), FlushEvery: 50 * time.Millisecond})

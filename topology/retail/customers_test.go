@@ -2,13 +2,13 @@ package retail_test
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/cespare/xxhash/v2"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
@@ -184,7 +184,7 @@ var personEvents = []struct {
 }
 
 func manyDevices() int {
-	if os.Getenv("ANABRANCH_FULL") == "1" {
+	if tier.IsFull() {
 		return 4_960
 	}
 	return 1_200

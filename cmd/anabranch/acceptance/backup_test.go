@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
 )
 
@@ -69,7 +70,7 @@ func (a answered) tail(t *testing.T, broker string) *tail {
 // no order is without one.
 func TestBackup(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "saves, restores and recovers three processes")
+	tier.Require(t, tier.CI) // saves, restores and recovers three processes
 	broker := startOwnKafka(t).address()
 	key := filepath.Join(t.TempDir(), "people.key")
 	mustRun(t, 0, "key", "create", key)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // The leader's wall clock is set an hour forward, later another leader's an hour
@@ -13,7 +14,7 @@ import (
 // and made leader. Log time never goes back nor ahead, so that nothing ends early.
 func TestClockSteps(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	r := newFaultyTrial(t, "")
 	for _, step := range []int{3600, -3600} {
 		lead := r.leader()

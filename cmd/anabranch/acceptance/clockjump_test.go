@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/settled"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
 )
 
@@ -27,7 +28,7 @@ type singleNode struct {
 // decided, then and afterwards. An operator may have it follow, and may take that back.
 func TestClockJumpOfSingleNode(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "builds the program with faults")
+	tier.Require(t, tier.CI) // builds the program with faults
 	c := newSingleNode(t)
 	c.restart(`{}`)
 	c.decideOrder("before")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // harm is a way in which a stopped replica's files are damaged.
@@ -48,7 +49,7 @@ func harms() []harm {
 // are set aside, and a new replica takes its place, while orders are decided.
 func TestDamagedReplica(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t) // TestFlippedBitsOfNodes has replicas replaced too
+	tier.Require(t, tier.Full) // TestFlippedBitsOfNodes has replicas replaced too
 	r := newTrial(t, 300, func(int) string { return snapshots })
 	for n, h := range harms() {
 		_, others := r.followers()

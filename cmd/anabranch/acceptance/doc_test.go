@@ -7,9 +7,8 @@
 // siege_test.go has one thing after the other happen to it, its brokers and its
 // network, soak_test.go to its topics, clocks and inputs.
 // Tests that mostly wait run side by side; those that keep all processors
-// busy don't. Long tests are left out with -short. The data sets are in
-// $ANABRANCH_DATA; ANABRANCH_FULL=1 runs the crash test on all of the data set, and
-// the siege at its full length.
+// busy don't. Few are in the basic tier; see package tier. The full tier runs the
+// crash test on all of its data set, and the siege at its full length.
 package acceptance
 
 import (
@@ -30,21 +29,6 @@ func TestMain(m *testing.M) { os.Exit(process.Main(m)) }
 
 // long is how long a test waits for much work on a machine that has other work.
 const long = 20 * time.Minute
-
-func skipShort(t *testing.T, what string) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("skipped: " + what + "; run without -short")
-	}
-}
-
-// skipUnlessFull leaves a test to the long versions.
-func skipUnlessFull(t *testing.T) {
-	t.Helper()
-	if !full() {
-		t.Skip("skipped: ANABRANCH_FULL=1 runs it")
-	}
-}
 
 // producer writes to a broker's topics.
 func producer(t *testing.T, broker string) *kafka.Producer {

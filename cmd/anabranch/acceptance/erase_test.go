@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -89,7 +90,7 @@ func (p *person) names(t *testing.T, key wire.Key) (raw []string, pseudonyms map
 // anywhere as it was given.
 func TestErasureReachesEveryByte(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "three processes")
+	tier.Require(t, tier.CI) // three processes
 	keyFile := filepath.Join(t.TempDir(), "key")
 	key, err := wire.CreateKey(keyFile)
 	if err != nil {

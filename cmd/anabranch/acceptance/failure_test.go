@@ -14,6 +14,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // failed checks that a process has ended with exit code 1 and one line on
@@ -80,7 +81,7 @@ func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	disk := t.TempDir()
 	if err := syscall.Mount("anabranch-test", disk, "tmpfs", 0, "size=384m"); err != nil {
-		t.Skipf("skipped: mounting a small disk needs root: %v", err)
+		tier.SkipHere(t, "mounting a small disk needs root: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := syscall.Unmount(disk, 0); err != nil {
@@ -142,7 +143,7 @@ func fill(t *testing.T, path string, leave int64) {
 // on, and no decision is lost or doubled.
 func TestBrokerKilled(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "restarts a broker under load")
+	tier.Require(t, tier.CI) // restarts a broker under load
 	data, port := t.TempDir(), strconv.Itoa(process.FreePort(t))
 	start := func() (*process.Process, string) {
 		broker := process.Start(t, "kafka", "--data", data, "--port", port)
@@ -185,7 +186,7 @@ func TestBrokerKilled(t *testing.T) {
 // names it, and works again with the file put back.
 func TestDamagedDirectory(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "damages a data directory in many ways")
+	tier.Require(t, tier.CI) // damages a data directory in many ways
 	data := filepath.Join(t.TempDir(), "data")
 	d := process.StartDev(t, "--no-sample", "--quiet", "--data", data)
 	s := newShop(t, d.Kafka)

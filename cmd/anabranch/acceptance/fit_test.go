@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/policy"
 )
 
@@ -74,7 +75,7 @@ func TestFitValue(t *testing.T) {
 // TestFitValueOfGroceries: households that buy each week are told apart as well, and
 // categories have prices.
 func TestFitValueOfGroceries(t *testing.T) {
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	if got := fitValue(t, filepath.Join(t.TempDir(), "value.yaml"), "completejourney", "2017-08-31").Later; got.TopTenth < 0.26 || got.Spearman < 0.75 {
 		t.Errorf("the value foresaw %+v; want at least 0.26 and 0.75", got)
 	}

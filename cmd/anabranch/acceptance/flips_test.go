@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // nodeFiles are the kinds of files of a replica.
@@ -21,11 +22,8 @@ var nodeFiles = []string{
 // harm. In the end all replicas are the same and every order is decided once.
 func TestFlippedBitsOfNodes(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "turns bits over in the files of processes")
-	count := 2
-	if full() {
-		count = 5
-	}
+	tier.Require(t, tier.Full) // turns bits over in the files of processes
+	const count = 5
 	r := newTrial(t, 100, func(int) string { return snapshots })
 	dice, found := rand.New(rand.NewPCG(1, 1)), 0
 	for _, pattern := range nodeFiles {

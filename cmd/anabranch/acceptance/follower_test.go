@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // A follower that was off for longer than the log reaches back catches up by a
 // snapshot while orders are decided.
 func TestLaggingFollower(t *testing.T) {
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	const events = 40_000 // more than the log keeps behind a snapshot
 	r := newTrial(t, 500, func(int) string { return snapshots })
 	lead, others := r.followers()
@@ -51,7 +52,7 @@ const pause = 3 * time.Second
 // in turn, lose nothing and double nothing.
 func TestPausedAndRestarted(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	r := newTrial(t, 300, func(int) string { return "" })
 	t.Run("follower paused", func(t *testing.T) {
 		lead, others := r.followers()

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // TestThreeNodesManyGroups replays invoices into three processes with several
@@ -20,9 +21,9 @@ import (
 // returned. What was allocated where may differ, as orders of one minute ask for
 // the same units; nothing is promised twice.
 func TestThreeNodesManyGroups(t *testing.T) {
-	skipShort(t, "replays invoices into three processes")
+	tier.Require(t, tier.CI) // replays invoices into three processes
 	to, counts := time.Date(2010, 12, 3, 0, 0, 0, 0, time.UTC), []int{2}
-	if full() {
+	if tier.IsFull() {
 		to, counts = time.Time{}, []int{2, 4}
 	}
 	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: to})

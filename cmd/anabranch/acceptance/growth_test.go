@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/internal/testing/linearizability"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // growth is a cluster that changes its size while Kafka brings orders and clients compete for scarce stock.
@@ -32,7 +33,7 @@ var lastingFirst = []int{0, 1, 3, 4, 2, 5}
 // three, with a kill -9 in each phase. Every order is decided once, and every phase's history is linearizable.
 func TestGrowth(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "grows and shrinks a cluster of processes")
+	tier.Require(t, tier.Full) // grows and shrinks a cluster of processes
 	broker := startOwnKafka(t).address()
 	f, s := newFleet(t, broker, newKey(t), ", replication_factor: 3", func(int) string { return "limits: {log: 1MiB, copy_rate: 1MiB}" }), newShop(t, broker)
 	g := &growth{httpNodes: &httpNodes{fleet: f, http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 16}}}}

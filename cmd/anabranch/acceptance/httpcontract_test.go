@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // apis are the APIs of a cluster's nodes.
@@ -242,6 +243,7 @@ func (c *apis) until(node int, r *request) *answer {
 // OpenAPI document says, and never that something inside went wrong. What the
 // live feed says meanwhile is what the schemas of the events say.
 func TestHTTPContract(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	c := startNear(t)
 	lead, follower := c.roles()

@@ -22,6 +22,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 )
 
@@ -41,13 +42,10 @@ const (
 )
 
 // Readers of the live feed, idle and slow, don't keep orders waiting, and cost
-// little memory. ANABRANCH_FULL=1 has 10,000 idle and 100 slow ones.
+// little memory.
 func TestReadersOfTheLiveFeed(t *testing.T) {
-	skipShort(t, "measures decisions with and without readers of the live feed")
-	size := crowd{idle: 500, slow: 20, perSecond: 200, round: time.Second}
-	if full() {
-		size = crowd{idle: 10_000, slow: 100, perSecond: 500, round: 20 * time.Second}
-	}
+	tier.Require(t, tier.Full) // measures decisions with and without readers of the live feed
+	size := crowd{idle: 10_000, slow: 100, perSecond: 500, round: 20 * time.Second}
 	c := startNear(t)
 	c.stock()
 	lead, _ := c.roles()
@@ -73,7 +71,7 @@ func TestReadersOfTheLiveFeed(t *testing.T) {
 	if crowded > 2*alone+feedSlack {
 		t.Errorf("decision p99 = %v with readers of the live feed; want less than 2 x %v", crowded, alone)
 	}
-	if full() && lost == 0 {
+	if lost == 0 {
 		t.Error("slow readers have lost nothing: they were not slow")
 	}
 	if perReader > mostPerReader {

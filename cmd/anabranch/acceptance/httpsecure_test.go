@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 const goodToken = "a-token-of-the-shop"
@@ -26,7 +27,7 @@ const goodToken = "a-token-of-the-shop"
 // what the OpenAPI document says, also while a leader is dead.
 func TestHTTPContractSecured(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "asks three processes for everything")
+	tier.Require(t, tier.Full) // asks three processes for everything
 	f, c := startSecured(t)
 	f.spread(2)
 	named := c.stockAt(0)

@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/internal/settled"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
 )
 
@@ -106,7 +107,7 @@ type invoiceEvent struct {
 
 // sliceInvoices keeps the small orders that a tenth of the customers have placed since July, with London's stock, unless all is asked for.
 func sliceInvoices(t *testing.T, events []replay.Event) []replay.Event {
-	if full() {
+	if tier.IsFull() {
 		return events
 	}
 	kept := map[string]bool{}
@@ -204,10 +205,10 @@ func wantNothingPublished(t *testing.T, broker string) {
 // repeated. The cluster goes live, in more groups, and those days follow. Customers are then worth what one replay makes them.
 func TestImportedInvoicesGoLive(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "imports and replays invoices")
+	tier.Require(t, tier.CI) // imports and replays invoices
 	c, broker := readCutInvoices(t), startOwnKafka(t).address()
 	settings := ", groups: 2, shards: 16, clock: replay"
-	if full() {
+	if tier.IsFull() {
 		settings = ", groups: 3, clock: replay"
 	}
 	f := startFleet(t, broker, newKey(t), settings, nil)
@@ -255,7 +256,7 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 	taken, _ = runImport(t, command()...)
 	after := readAll()
 	if time.Now().UTC().Day() != now.UTC().Day() {
-		t.Skip("skipped: midnight has changed the values")
+		tier.SkipHere(t, "midnight has changed the values")
 	}
 	for i := range before {
 		for key, was := range before[i] {
@@ -313,9 +314,9 @@ func isLapsingAt(answer jsonObject, now time.Time) bool {
 // Stock is imported into one live node, which limits requests. A repeat does not undo a sale.
 func TestImportedStock(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "starts a process")
+	tier.Require(t, tier.CI) // starts a process
 	skus, text := 500, []byte("SKU;Location;Quantity\r\n")
-	if full() {
+	if tier.IsFull() {
 		skus = 100_000
 	}
 	for row := range 10 * skus {

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // kills is how often the process is killed.
@@ -21,8 +22,8 @@ const kills = 5
 // The same topics are run twice, once in peace and once with kill -9 of node
 // and broker at random moments: the state and the decisions are the same.
 func TestKill(t *testing.T) {
-	skipShort(t, "replays invoices twice")
-	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: daysOrAll()})
+	tier.Require(t, tier.Full) // replays invoices twice
+	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,14 +11,18 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
-// forEachRelease runs a test on a cluster of each release.
+// forEachRelease runs a test on a cluster of each release. Below the full tier that is only the newest.
 func forEachRelease(t *testing.T, run func(t *testing.T, r *rolling)) {
 	t.Parallel()
-	skipShort(t, "builds the releases, and restarts three processes")
+	tier.Require(t, tier.CI) // builds the releases, and restarts three processes
 	for _, release := range process.Releases {
-		t.Run(release.Commit[:7], func(t *testing.T) {
+		t.Run(release.Version, func(t *testing.T) {
+			if release != process.Releases[len(process.Releases)-1] {
+				tier.Require(t, tier.Full)
+			}
 			t.Parallel()
 			run(t, startRolling(t, release))
 		})
@@ -137,7 +141,7 @@ const thisBuild process.Build = ""
 
 func startRolling(t *testing.T, release process.Release) *rolling {
 	t.Helper()
-	b := process.BuildRelease(t, release.Commit)
+	b := process.BuildRelease(t, release)
 	broker := startOwnKafka(t).address()
 	r := &rolling{trial: &trial{t: t, fleet: newFleet(t, broker, newKey(t), ", groups: 2", nil), shop: newShop(t, broker)}}
 	r.release, r.releaseLevel, r.patience = b, release.Level, process.Timeout

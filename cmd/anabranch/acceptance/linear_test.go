@@ -16,6 +16,7 @@ import (
 
 	"anabranch.dev/internal/testing/linearizability"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // histories that processes write: each has its leader killed and a node stopped.
@@ -72,7 +73,7 @@ func (h *httpNodes) do(ctx context.Context, i int, r *linearizability.Request) (
 // another node is stopped for seconds, is what one machine would answer.
 func TestHistories(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "kills and stops processes")
+	tier.Require(t, tier.CI) // kills and stops processes
 	dir := t.TempDir()
 	key := filepath.Join(dir, "people.key")
 	if p := process.Start(t, "key", "create", key); p.AwaitExit() != 0 {
@@ -86,7 +87,7 @@ func TestHistories(t *testing.T) {
 		h.caughtUp(i)
 	}
 	n := histories
-	if full() {
+	if tier.IsFull() {
 		n = 10 * histories
 	}
 	for i := range n {

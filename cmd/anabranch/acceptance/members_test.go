@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // TestMembers has a cluster decide orders all the time while its nodes change: a
@@ -16,7 +17,7 @@ import (
 // as a new node. Every order is decided once, and what keeps still is measured.
 func TestMembers(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "adds and removes processes under load")
+	tier.Require(t, tier.CI) // adds and removes processes under load
 	const perSecond = 100
 	r := newTrialOf(t, perSecond, ", groups: 2", nil)
 	if code, out := r.nodes[1].RunCommand("cluster", "transfer", "0", "--to", "n1"); code != 0 && !strings.Contains(out, "n1 leads") {

@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -26,14 +27,14 @@ import (
 // or the only SKU are among them. The leader of the group that a shard leaves is
 // killed in the middle of a move, which then ends one way or the other. Every
 // order is decided once, each key's records come in order, and what the nodes
-// leave is whole. ANABRANCH_FULL=1 places three times as many orders, which two
+// leave is whole. The full tier places three times as many orders, which two
 // processors keep up with when they have nothing else to do.
 func TestMovesUnderLoad(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "moves shards between groups of three processes")
+	tier.Require(t, tier.CI)              // moves shards between groups of three processes
 	const moves, groups, shards = 8, 2, 2 // too few shards to reserve any, so orders move as in a cluster of an earlier release
 	perSecond := 100
-	if full() {
+	if tier.IsFull() {
 		perSecond = 300
 	}
 	r := newTrialOf(t, perSecond, fmt.Sprintf(", groups: %d, shards: %d", groups, shards), nil)

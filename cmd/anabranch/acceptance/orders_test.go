@@ -20,6 +20,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/settled"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
 )
 
@@ -33,7 +34,7 @@ import (
 // The clock begins on Tuesday, 10 March 2026, at 08:00 UTC, and each event takes a minute. Values that are zero are not printed.
 func TestOrdersThroughKafka(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "starts a process for each story")
+	tier.Require(t, tier.CI) // starts a process for each story
 	for _, groups := range []string{"1", "2"} {
 		t.Run(groups+" groups", func(t *testing.T) {
 			datadriven.Walk(t, "testdata/orders", func(t *testing.T, path string) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // hello is the header that begins a connection to a peer port.
@@ -46,7 +47,7 @@ type intruder struct {
 
 func TestPeerPort(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "attacks the peer ports of a cluster")
+	tier.Require(t, tier.CI) // attacks the peer ports of a cluster
 	t.Run("plain", func(t *testing.T) {
 		r := newTrial(t, 100, func(int) string { return "" })
 		r.intruded(t, nil, []intruder{

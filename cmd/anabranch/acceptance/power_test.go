@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // order tells a node's disk and clock what is to go wrong.
@@ -41,7 +42,7 @@ func (r *trial) losePower(nodes ...int) map[int]string {
 // nothing that was acknowledged is missing or done twice.
 func TestPowerLoss(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t) // builds a program of its own
+	tier.Require(t, tier.Full) // builds a program of its own
 	r := newFaultyTrial(t, "")
 	lead, others := r.followers()
 	for _, nodes := range [][]int{others[:1], {lead}, others} {
@@ -64,7 +65,7 @@ func TestPowerLoss(t *testing.T) {
 // three are not: nothing is made up in place of what may be gone.
 func TestPowerLossInMemory(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	r := newFaultyTrial(t, ", durability: memory")
 	lead, others := r.followers()
 	for _, i := range []int{others[0], lead} {

@@ -14,11 +14,12 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/testing/debezium"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Producers that know nothing of Anabranch feed a node through the mappings that the documents show.
 func TestExistingProducers(t *testing.T) {
-	skipShort(t, "starts Java and PostgreSQL")
+	tier.Require(t, tier.CI) // starts Java and PostgreSQL
 	t.Parallel()
 	java := debezium.StartJava(t)
 	t.Run("schema registry", func(t *testing.T) { checkSchemaRegistry(t, java) })

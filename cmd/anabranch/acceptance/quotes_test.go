@@ -14,12 +14,13 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // On a quiet cluster a quote writes no log entry, and says what the same order then gets.
 func TestQuoteEqualsOrder(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "starts three clusters")
+	tier.Require(t, tier.Full) // starts three clusters
 	for seed, c := range []struct{ nodes, groups, baskets int }{{1, 1, 150}, {1, 2, 80}, {3, 2, 50}} {
 		t.Run(fmt.Sprintf("%d nodes, %d groups", c.nodes, c.groups), func(t *testing.T) {
 			t.Parallel()

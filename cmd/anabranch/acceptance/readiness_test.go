@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // While a node can neither read nor deliver, the words of the status, its exit code and
 // /readyz all say so. All three recover when Kafka is back.
 func TestStatusAndReadinessAgree(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "waits for an outage to become an alarm")
+	tier.Require(t, tier.CI) // waits for an outage to become an alarm
 	broker := startOwnKafka(t)
 	makeTopics(t, broker.address())
 	n := process.StartServe(t, configureSingleNode(t, broker.address(), ""))

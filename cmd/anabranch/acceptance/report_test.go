@@ -15,10 +15,12 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Each report equals a batch count over the input: in total, by each dimension, by all at once, and with each filter.
 func TestReportsEqualBatchCount(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, groups := range []int{1, 2} {
 		t.Run(fmt.Sprint("groups=", groups), func(t *testing.T) {
 			t.Parallel()

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // savedNode is the backup of a node of two groups that has decided an order.
@@ -21,7 +22,7 @@ type savedNode struct{ broker, key, backup string }
 
 func TestRestore(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "saves and restores a process")
+	tier.Require(t, tier.CI) // saves and restores a process
 	s := &savedNode{broker: startOwnKafka(t).address(), key: newKey(t), backup: filepath.Join(t.TempDir(), "monday")}
 	makeTopics(t, s.broker)
 	data := filepath.Join(t.TempDir(), "data")
@@ -75,7 +76,7 @@ func otherFileSystem(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("/dev/shm", "anabranch-test-")
 	if err != nil {
-		t.Skipf("skipped: no second file system: %v", err)
+		tier.SkipHere(t, "no second file system: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := os.RemoveAll(dir); err != nil {
@@ -83,7 +84,7 @@ func otherFileSystem(t *testing.T) string {
 		}
 	})
 	if err := os.Rename(t.TempDir(), filepath.Join(dir, "probe")); !errors.Is(err, syscall.EXDEV) {
-		t.Skipf("skipped: %s is no second file system: %v", dir, err)
+		tier.SkipHere(t, "%s is no second file system: %v", dir, err)
 	}
 	return dir
 }

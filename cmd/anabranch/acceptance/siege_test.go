@@ -12,10 +12,11 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/tier"
 )
 
-// siegeSeed is the variable that has a siege go as an earlier one went.
-const siegeSeed = "ANABRANCH_SEED"
+// siegeSeed is the variable that has a siege go as an earlier one went. ANABRANCH_SEED would set the flag of anabranch sim.
+const siegeSeed = "ANABRANCH_TEST_SEED"
 
 // siege is a cluster of three processes on three brokers of Apache Kafka, whose
 // customers never stop, and to which one thing after the other happens.
@@ -35,13 +36,13 @@ type siege struct {
 // replicas agree.
 func TestSiege(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "kills processes and brokers for minutes")
-	plan, again := siegePlan{leaderKills: 3, followerKills: 2, cuts: 3, brokerKills: 1}, ""
-	if full() {
-		plan, again = siegePlan{leaderKills: 12, followerKills: 8, cuts: 10, brokerKills: 3, pauses: 6, fullDisks: 1, recreations: 1, restarts: 1}, "ANABRANCH_FULL=1 "
+	tier.Require(t, tier.CI) // kills processes and brokers for minutes
+	plan := siegePlan{leaderKills: 3, followerKills: 2, cuts: 3, brokerKills: 1}
+	if tier.IsFull() {
+		plan = siegePlan{leaderKills: 12, followerKills: 8, cuts: 10, brokerKills: 3, pauses: 6, fullDisks: 1, recreations: 1, restarts: 1}
 	}
 	seed := chooseSeed(t)
-	t.Logf("seed %d; the same again: %s%s=%d go test ./cmd/anabranch/acceptance -run 'TestSiege$' -count=1 -v -timeout 1h", seed, again, siegeSeed, seed)
+	t.Logf("seed %d; the same again: ANABRANCH_TIER=%s %s=%d go test ./cmd/anabranch/acceptance -run 'TestSiege$' -count=1 -v -timeout 1h", seed, tier.Current(), siegeSeed, seed)
 	strikes := plan.strikes(rand.New(rand.NewPCG(seed, 0)))
 	s := newSiege(t, seed, plan)
 	for _, k := range strikes {

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Variables of the mixed soak.
@@ -73,10 +74,10 @@ type soak struct {
 // no replica is quarantined, and the status does not say that all is well while orders wait.
 func TestMixedSoak(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "kills processes and deletes topics for a minute")
+	tier.Require(t, tier.Full) // kills processes and deletes topics for minutes
 	plan, seed := planSoak(t), chooseSeed(t)
-	t.Logf("the same again: %s=%v %s=%s %s=%d go test ./cmd/anabranch/acceptance -run 'TestMixedSoak$' -count=1 -v -timeout 0",
-		soakDurationVar, plan.duration, soakFaultsVar, os.Getenv(soakFaultsVar), siegeSeed, seed)
+	t.Logf("the same again: ANABRANCH_TIER=%s %s=%v %s=%s %s=%d go test ./cmd/anabranch/acceptance -run 'TestMixedSoak$' -count=1 -v -timeout 0",
+		tier.Current(), soakDurationVar, plan.duration, soakFaultsVar, os.Getenv(soakFaultsVar), siegeSeed, seed)
 	s := newSoak(t, plan, seed)
 	took := map[string][]time.Duration{}
 	defer s.logCounts(took) // of a soak that fails too
@@ -98,10 +99,7 @@ func TestMixedSoak(t *testing.T) {
 
 func planSoak(t *testing.T) soakPlan {
 	t.Helper()
-	plan := soakPlan{rate: 10, between: 5, identifiers: 200, faults: soakFaults}
-	if full() {
-		plan.duration = 10 * time.Minute
-	}
+	plan := soakPlan{duration: 10 * time.Minute, rate: 10, between: 5, identifiers: 200, faults: soakFaults}
 	if text := os.Getenv(soakDurationVar); text != "" {
 		var err error
 		if plan.duration, err = time.ParseDuration(text); err != nil {

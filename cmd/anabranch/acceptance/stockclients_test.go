@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
 )
 
@@ -22,7 +23,7 @@ const (
 // read the decisions, with and without transactions.
 func TestStockClients(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "starts Apache Kafka")
+	tier.Require(t, tier.CI) // starts Apache Kafka
 	broker := apachekafka.Run(t, apachekafka.Config{}).Addrs()[0]
 	d := process.StartDev(t, "--kafka", broker, "--no-sample", "--quiet")
 	s := newShop(t, broker)

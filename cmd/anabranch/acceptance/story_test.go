@@ -26,7 +26,6 @@ import (
 // topics and by the API is the story, once.
 func TestStoriesThroughKafka(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "tells stories to three processes")
 	for _, groups := range []int{1, 2} {
 		t.Run(fmt.Sprintf("groups %d", groups), func(t *testing.T) {
 			s := newTelling(t, groups)

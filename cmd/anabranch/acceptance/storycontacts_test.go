@@ -23,6 +23,7 @@ const (
 // contactTelling is a cluster that the rush on customer service is told to. Person n makes contact n.
 type contactTelling struct {
 	*telling
+	paced     bool              // whether contacts keep to contactRate
 	ownAgents map[string]string // by contact, for the persons who have had one
 	outcomes  map[string]int
 	routed    map[string]bool // contacts
@@ -33,8 +34,8 @@ type contactTelling struct {
 
 // rushForService: 138,900 contacts come in a minute, and none is resolved. The desk's leader is killed while
 // agents have room.
-func (s *telling) rushForService() {
-	k := &contactTelling{telling: s, ownAgents: map[string]string{}, outcomes: map[string]int{}, routed: map[string]bool{}, loads: map[string]int{}, positions: map[int]bool{}}
+func (s *telling) rushForService(paced bool) {
+	k := &contactTelling{telling: s, paced: paced, ownAgents: map[string]string{}, outcomes: map[string]int{}, routed: map[string]bool{}, loads: map[string]int{}, positions: map[int]bool{}}
 	k.openDesk()
 	before := s.topics
 	s.topics = newTail(s.t, s.broker, k.takeContact, retail.DefaultTopics()[retail.TopicService])
@@ -68,13 +69,12 @@ func (s *contactTelling) openDesk() {
 	s.quiet()
 }
 
-// sendContacts writes contacts [from, to), three in ten of the robot's kind. A full run keeps to contactRate. Any
-// other does not wait out the minute, and writes them at once.
+// sendContacts writes contacts [from, to), three in ten of the robot's kind.
 func (s *contactTelling) sendContacts(from, to int, began time.Time) {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for n := from; n < to; n++ {
-		for full() && float64(n) > time.Since(began).Seconds()*contactRate {
+		for s.paced && float64(n) > time.Since(began).Seconds()*contactRate {
 			<-tick.C
 		}
 		kind := "advice"

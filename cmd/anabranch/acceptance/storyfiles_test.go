@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/testing/storytest"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -28,10 +29,10 @@ import (
 // in the middle. The same comes out, once.
 func TestPersonsThroughKafka(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "tells stories of persons to three processes")
+	tier.Require(t, tier.CI) // tells stories of persons to three processes
 	for i, name := range []string{"wang_xiaoming_at_once", "wang_xiaoming_late", "ten_visits", "complaint"} {
 		for groups := 1; groups <= 2; groups++ {
-			if !full() && groups != i%2+1 {
+			if !tier.IsFull() && groups != i%2+1 {
 				continue
 			}
 			t.Run(fmt.Sprintf("%s in %d groups", name, groups), func(t *testing.T) {
@@ -47,7 +48,7 @@ func TestPersonsThroughKafka(t *testing.T) {
 // escalates, and during the exchange.
 func TestComplaintThroughKafka(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "tells a story to three processes")
+	tier.Require(t, tier.CI) // tells a story to three processes
 	for groups := 1; groups <= 2; groups++ {
 		t.Run(fmt.Sprintf("groups %d", groups), func(t *testing.T) {
 			r := newRetelling(t, groups)

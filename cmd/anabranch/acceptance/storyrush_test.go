@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology/retail"
 )
@@ -16,16 +17,17 @@ import (
 // The rush for goods, coupons and service, from Kafka to Kafka, through three processes. A leader is killed in each part.
 func TestRushThroughKafka(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "tells a story to three processes")
-	for _, groups := range []int{1, 2} {
-		t.Run(fmt.Sprintf("groups %d", groups), func(t *testing.T) {
-			s := newTelling(t, groups)
+	tier.Require(t, tier.Full) // tells a story to three processes
+	for _, c := range []struct {
+		groups int
+		paced  bool // whether service contacts keep to their rate, or come all at once
+	}{{1, false}, {1, true}, {2, true}} {
+		t.Run(fmt.Sprintf("groups %d, paced %t", c.groups, c.paced), func(t *testing.T) {
+			s := newTelling(t, c.groups)
 			s.describe()
 			s.rush()
 			s.rushForCoupons()
-			if full() || groups == 1 {
-				s.rushForService()
-			}
+			s.rushForService(c.paced)
 			s.end()
 		})
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -21,7 +22,7 @@ import (
 // mistake. A leader is killed in the middle.
 func TestPersonsReplayed(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	for groups := 1; groups <= 2; groups++ {
 		t.Run(fmt.Sprintf("%d groups", groups), func(t *testing.T) {
 			r := newRetelling(t, groups)

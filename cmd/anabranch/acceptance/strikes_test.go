@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // strike is one thing that happens to a siege. Everything that chance decides about
@@ -200,7 +201,7 @@ func smallDisk(t *testing.T, dir string) {
 		err = syscall.Mount("anabranch-test", dir, "tmpfs", 0, "size=1g")
 	}
 	if errors.Is(err, syscall.EPERM) {
-		t.Skipf("skipped: mounting a small disk needs root: %v", err)
+		tier.SkipHere(t, "mounting a small disk needs root: %v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

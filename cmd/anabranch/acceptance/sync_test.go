@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Syncs of a node's log are slow, hang, and fail, on a follower and on the leader.
@@ -12,7 +13,7 @@ import (
 // take over; a replica whose sync has failed is replaced.
 func TestSyncsGoWrong(t *testing.T) {
 	t.Parallel()
-	skipUnlessFull(t)
+	tier.Require(t, tier.Full)
 	r := newFaultyTrial(t, "")
 	lead, others := r.followers()
 	for _, i := range []int{others[0], lead} {

@@ -2,7 +2,6 @@ package acceptance
 
 import (
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -10,6 +9,7 @@ import (
 
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/check"
 )
@@ -25,23 +25,19 @@ type war struct {
 // Three processes on the embedded broker give what one gives, though their leader is
 // killed.
 func TestThreeNodes(t *testing.T) {
-	skipShort(t, "replays invoices into three processes")
+	tier.Require(t, tier.CI) // replays invoices into three processes
 	runThree(t, startOwnKafka(t), war{to: daysOrAll(), nodeKills: 2})
 }
 
 // The same on Apache Kafka, with many leaders and the only broker killed.
 func TestThreeNodesKilled(t *testing.T) {
-	if !full() {
-		t.Skip("skipped: TestThreeNodes shows as much in less time; ANABRANCH_FULL=1 runs it")
-	}
+	tier.Require(t, tier.Full)
 	runThree(t, startApache(t), war{perSecond: 250, nodeKills: 20, brokerKills: 3})
 }
 
-func full() bool { return os.Getenv("ANABRANCH_FULL") == "1" }
-
 // daysOrAll ends the data set after ten days, if not all of it is asked for.
 func daysOrAll() time.Time {
-	if full() {
+	if tier.IsFull() {
 		return time.Time{}
 	}
 	return time.Date(2010, 12, 11, 0, 0, 0, 0, time.UTC)
@@ -82,7 +78,7 @@ func runThree(t *testing.T, broker kafkaServer, w war) {
 
 	all := totals(t, f.nodes[0])
 	letters := readLetters(t, broker.address())
-	if full() {
+	if tier.IsFull() {
 		sameRows(t, log, all, letters, uciFacts)
 		report(t, check.Sum("GBP", state.Decimal(uciFacts.Amount), check.Amount{What: "ordered", Amount: all["ordered"].money(t)},
 			check.Amount{What: "cancelled", Amount: -all["cancelled"].money(t)}, check.Amount{What: "returned", Amount: -all["returned"].money(t)},

@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
@@ -31,7 +32,7 @@ const uciPart = 30_000
 // invoiceRows are the rows of the data set, or the first of them, and what they hold.
 func invoiceRows(t *testing.T) (dir string, facts replay.Totals) {
 	t.Helper()
-	if dir = dataset.Path(t, "uci-online-retail"); !full() {
+	if dir = dataset.Path(t, "uci-online-retail"); !tier.IsFull() {
 		dir = firstRows(t, dir, uciPart)
 	}
 	script, err := replay.UCI(dir, replay.Options{})
@@ -40,7 +41,7 @@ func invoiceRows(t *testing.T) (dir string, facts replay.Totals) {
 	}
 	all := script.Totals
 	facts = replay.Totals{Rows: all.Rows, Invoices: all.Invoices, Orders: all.Orders, Amount: all.Amount}
-	if full() && facts != uciFacts {
+	if tier.IsFull() && facts != uciFacts {
 		t.Fatalf("the data set holds %+v; want %+v", facts, uciFacts)
 	}
 	return dir, facts
@@ -79,7 +80,7 @@ func firstRows(t *testing.T, from string, rows int) (dir string) {
 // The data set of invoices goes in, and every row, pound and order comes out, once; a
 // second time nothing changes.
 func TestUCI(t *testing.T) {
-	skipShort(t, "replays invoices twice")
+	tier.Require(t, tier.CI) // replays invoices twice
 	path, facts := invoiceRows(t)
 	data := filepath.Join(t.TempDir(), "data")
 	d := process.StartDev(t, "--clock", "replay", "--no-sample", "--quiet", "--data", data)

@@ -18,6 +18,7 @@ import (
 
 	"anabranch.dev/internal/testing/heldport"
 	"anabranch.dev/internal/testing/subprocess"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Cluster is one or three brokers that run until Close. It is safe for concurrent use,
@@ -251,21 +252,16 @@ func (c *Cluster) assignPorts() error {
 	return nil
 }
 
-// Require skips a test where Apache Kafka can't be run, and says why in one
-// line. With CI=true in the environment that is a failure.
+// Require is [tier.RequireTool] for Apache Kafka.
 func Require(t testing.TB) {
 	t.Helper()
-	_, err := findJava()
-	if err == nil {
-		_, err = FetchJars(context.Background())
-	}
-	switch {
-	case err == nil:
-	case os.Getenv("CI") == "true":
-		t.Fatalf("Apache Kafka %s must run here, but: %v", Version, err)
-	default:
-		t.Skipf("skipped: Apache Kafka %s can't be run: %v", Version, err)
-	}
+	tier.RequireTool(t, "Apache Kafka "+Version, func() error {
+		_, err := findJava()
+		if err == nil {
+			_, err = FetchJars(context.Background())
+		}
+		return err
+	})
 }
 
 // Run starts a cluster that stops with the test, and logs the brokers' output if the test fails.

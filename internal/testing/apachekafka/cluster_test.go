@@ -39,14 +39,6 @@ func child() {
 	select {}
 }
 
-func requireLong(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("skipped: starts Apache Kafka; run without -short")
-	}
-	Require(t)
-}
-
 func client(t *testing.T, c *Cluster, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(c.Addrs()...))...)
@@ -59,7 +51,7 @@ func client(t *testing.T, c *Cluster, opts ...kgo.Opt) *kgo.Client {
 
 // A second Start continues with the data in Config.Dir.
 func TestFolderIsKept(t *testing.T) {
-	requireLong(t)
+	Require(t)
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -83,7 +75,7 @@ func TestFolderIsKept(t *testing.T) {
 
 // A broker does not outlive a process that is killed.
 func TestBrokerDiesWithItsParent(t *testing.T) {
-	requireLong(t)
+	Require(t)
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childEnv+"=1")
 	cmd.Stderr = os.Stderr

@@ -9,17 +9,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
-const (
-	folderEnv = "ANABRANCH_DATA"
-	// skippedEnv names a file that gets a line for each skipped test: the folder of its package,
-	// a tab, and a pattern for go test -run.
-	skippedEnv = "DATASET_SKIPPED"
-)
+const folderEnv = "ANABRANCH_DATA"
 
 // These are read before a test can change the working directory, or a TestMain clears the environment.
 var (
@@ -28,7 +23,7 @@ var (
 )
 
 // Path returns the absolute path of a data set, or of a file in one, and skips the test if it
-// is missing. With CI=true that is a failure, unless skipped tests are noted to be run later.
+// is missing. With CI=true that is a failure, unless the test is run again later; see [tier.Postpone].
 func Path(t testing.TB, name string) string {
 	t.Helper()
 	folder, err := findFolder()
@@ -39,16 +34,13 @@ func Path(t testing.TB, name string) string {
 	if _, err = os.Stat(path); err == nil {
 		return path
 	}
-	list := os.Getenv(skippedEnv)
-	if !errors.Is(err, os.ErrNotExist) || list == "" && os.Getenv("CI") == "true" {
+	if !errors.Is(err, os.ErrNotExist) {
+		t.Fatalf("data set %s: %v", name, err)
+	}
+	if postponed := tier.Postpone(t); !postponed && os.Getenv("CI") == "true" {
 		t.Fatalf("data set %s must be in $%s: %v", name, folderEnv, err)
 	}
-	if list != "" {
-		if err := noteSkipped(list, t.Name()); err != nil {
-			t.Fatal(err)
-		}
-	}
-	t.Skipf("skipped: data set %s is not in %s (set %s)", name, folder, folderEnv)
+	tier.SkipHere(t, "data set %s is not in %s (set %s)", name, folder, folderEnv)
 	return ""
 }
 
@@ -63,14 +55,4 @@ func findFolder() (string, error) {
 		}
 	}
 	return "", cmp.Or(errPackageDir, fmt.Errorf("%s is in no module: set %s", packageDir, folderEnv))
-}
-
-// noteSkipped appends in one write, because packages are tested side by side.
-func noteSkipped(list, test string) error {
-	f, err := os.OpenFile(list, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(f, "%s\t^%s$\n", packageDir, strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^"))
-	return errors.Join(err, f.Close())
 }

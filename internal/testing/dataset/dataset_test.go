@@ -20,7 +20,7 @@ func TestSkippedTestsRunAgain(t *testing.T) {
 	run := func(pattern, ci, list, want string) string {
 		t.Helper()
 		cmd := exec.Command(os.Args[0], "-test.v", "-test.run", pattern)
-		cmd.Env = append(os.Environ(), "DATASET_CHILD=1", "CI="+ci, folderEnv+"="+folder, skippedEnv+"="+list)
+		cmd.Env = append(os.Environ(), "DATASET_CHILD=1", "CI="+ci, folderEnv+"="+folder, "TESTS_POSTPONED="+list)
 		out, err := cmd.CombinedOutput()
 		if !strings.Contains(string(out), want) || (err != nil) != (want == "--- FAIL") {
 			t.Fatalf("%s with CI=%s and list %q = %v:\n%s\nwant %s", pattern, ci, list, err, out, want)

@@ -21,6 +21,7 @@ import (
 
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/subprocess"
+	"anabranch.dev/internal/testing/tier"
 )
 
 var (
@@ -56,17 +57,6 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func requireTool(t testing.TB, name string, err error) {
-	t.Helper()
-	switch {
-	case err == nil:
-	case os.Getenv("CI") == "true":
-		t.Fatalf("%s must run here, but: %v", name, err)
-	default:
-		t.Skipf("skipped: %s can't be run: %v", name, err)
-	}
-}
-
 // startProcess stops the process with the test, and then logs its errors if the test has failed.
 func startProcess(t testing.TB, cmd *exec.Cmd, stop os.Signal) *subprocess.Process {
 	var log bytes.Buffer
@@ -84,10 +74,15 @@ func startProcess(t testing.TB, cmd *exec.Cmd, stop os.Signal) *subprocess.Proce
 // StartJava starts the JVM. The first call on a machine downloads about 41 MB through Maven.
 func StartJava(t testing.TB) *Java {
 	t.Helper()
-	java, err := exec.LookPath("java")
-	requireTool(t, "Java", err)
-	lib, err := apachekafka.Library{Name: "Debezium", Folder: "debezium-3.3.1", Variable: "ANABRANCH_DEBEZIUM_LIB", POM: pom, Sums: jarSums}.FetchJars(t.Context())
-	requireTool(t, "Debezium", err)
+	var java, lib string
+	tier.RequireTool(t, "Java", func() (err error) {
+		java, err = exec.LookPath("java")
+		return err
+	})
+	tier.RequireTool(t, "Debezium", func() (err error) {
+		lib, err = apachekafka.Library{Name: "Debezium", Folder: "debezium-3.3.1", Variable: "ANABRANCH_DEBEZIUM_LIB", POM: pom, Sums: jarSums}.FetchJars(t.Context())
+		return err
+	})
 	file := filepath.Join(t.TempDir(), "Producers.java")
 	must(t, os.WriteFile(file, source, 0o600))
 	cmd := exec.Command(java, slices.Concat(apachekafka.QuickJVM,

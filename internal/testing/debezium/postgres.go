@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/heldport"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // host is the only interface that is listened on.
@@ -33,7 +34,7 @@ func StartPostgres(t testing.TB) *Postgres {
 	if debian, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb"); len(debian) > 0 { // the pattern is valid
 		initdb, err = debian[len(debian)-1], nil
 	}
-	requireTool(t, "PostgreSQL", err)
+	tier.RequireTool(t, "PostgreSQL", func() error { return err })
 	db := &Postgres{bin: filepath.Dir(initdb), port: strconv.Itoa(heldport.Take(t).Number), password: rand.Text()}
 	db.createDir(t)
 	must(t, os.WriteFile(filepath.Join(db.dir, "password"), []byte(db.password), 0o644))

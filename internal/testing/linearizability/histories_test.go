@@ -5,19 +5,20 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 var onlySeed = flag.Uint64("seed", 0, "run this history alone")
 
 const (
-	usual   = 50 // histories
-	clients = 4
-	lasts   = 8 * time.Second // of virtual time
-	healed  = 30 * time.Second
+	coverageHistories = 50 // are enough for every fault and outcome to happen
+	clients           = 4
+	lasts             = 8 * time.Second // of virtual time
+	healed            = 30 * time.Second
 )
 
 // runHistory runs clients and faults in virtual time and returns the violations.
@@ -62,13 +63,7 @@ func countOutcomes(h *History, counts map[string]int) {
 // TestHistories checks many histories. Raft draws its own timeouts, so a seed fixes
 // requests and faults but not races.
 func TestHistories(t *testing.T) {
-	n := uint64(usual)
-	if testing.Short() {
-		n = usual / 10
-	}
-	if os.Getenv("ANABRANCH_FULL") == "1" {
-		n = 5 * usual
-	}
+	n := tier.Pick[uint64](t, 5, 5, 250)
 	first := uint64(1)
 	if *onlySeed > 0 {
 		first, n = *onlySeed, 1
@@ -90,7 +85,7 @@ func TestHistories(t *testing.T) {
 		must = append(must, f.name)
 	}
 	for _, what := range must {
-		if n >= usual && counts[what] == 0 {
+		if n >= coverageHistories && counts[what] == 0 {
 			t.Errorf("%s: never", what)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 // binary is the program under test, built once by Main.
@@ -89,7 +91,7 @@ func (b Build) StartServe(t testing.TB, config string, args ...string) *Node {
 // listServeEnv gives a node about its default memory limit. Setting that keeps it from touching 512 MiB
 // in advance, which costs each of a test's nodes a second. The long tests run nodes as in production.
 func listServeEnv() []string {
-	if os.Getenv("ANABRANCH_FULL") != "" {
+	if tier.IsFull() {
 		return nil
 	}
 	return []string{"GOMEMLIMIT=4GiB"}
@@ -114,61 +116,62 @@ func InjectFaults(t testing.TB, folder, orders string) {
 	}
 }
 
-// Release is a commit that users run, with the feature level that it knows.
+// Release is a version that users run, with its commit and the feature level that it knows.
 type Release struct {
-	Commit string
-	Level  int
+	Version string
+	Commit  string
+	Level   int
 }
 
 // Releases are those from which upgrades are tested.
 var Releases = []Release{
-	{"505d02b1f50250c130ec62398027205f9dc371c8", 1},
-	{"3ce32969c6e783273514d08707b187037f82ba68", 5},
+	{"0.1.0", "505d02b1f50250c130ec62398027205f9dc371c8", 1},
+	{"0.2.0", "3ce32969c6e783273514d08707b187037f82ba68", 5},
+	{"0.3.0", "6cc980853ff169712a167bd7e47f8b2698a91740", 6},
 }
 
 // releaseMu keeps parallel tests from building the same twice.
 var releaseMu sync.Mutex
 
 // BuildRelease is the program of a release, built from the clone's history and kept
-// in the user's cache. Without that history the test is skipped, and fails if CI=true.
-func BuildRelease(t testing.TB, commit string) Build {
+// in the user's cache. That history is a tool in the sense of [tier.RequireTool].
+func BuildRelease(t testing.TB, release Release) Build {
 	t.Helper()
-	if out, err := exec.Command("git", "cat-file", "-e", commit+"^{commit}").CombinedOutput(); err != nil {
-		why := fmt.Sprintf("the release %.7s is not in this copy of the sources (%v: %s): use a full clone, or run 'git fetch --unshallow'",
-			commit, err, strings.TrimSpace(string(out)))
-		if os.Getenv("CI") == "true" {
-			t.Fatal(why)
+	tier.RequireTool(t, "the history of release "+release.Version, func() error {
+		out, err := exec.Command("git", "cat-file", "-e", release.Commit+"^{commit}").CombinedOutput()
+		if err != nil {
+			return fmt.Errorf("%w: %s: use a full clone, or run 'git fetch --unshallow'", err, strings.TrimSpace(string(out)))
 		}
-		t.Skip("skipped: " + why)
-	}
+		return nil
+	})
 	cache, err := os.UserCacheDir()
 	if err != nil { // a user without a home builds it once per run
 		cache = filepath.Dir(binary)
 	}
-	path := filepath.Join(cache, "anabranch", strings.Join([]string{"release", commit, runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-"))
+	path := filepath.Join(cache, "anabranch", strings.Join([]string{"release", release.Commit, runtime.Version(), runtime.GOOS, runtime.GOARCH}, "-"))
 	releaseMu.Lock()
 	defer releaseMu.Unlock()
 	if _, err := os.Stat(path); err != nil {
-		compileRelease(t, commit, path)
+		compileRelease(t, release, path)
 	}
 	return Build(path)
 }
 
-func compileRelease(t testing.TB, commit, path string) {
+func compileRelease(t testing.TB, release Release, path string) {
 	t.Helper()
 	run := func(dir, program string, args ...string) string {
 		cmd := exec.Command(program, args...)
 		cmd.Dir = dir
 		out, err := cmd.CombinedOutput()
 		if err != nil {
-			t.Fatalf("build release %.7s: %v: %v\n%s", commit, cmd.Args, err, out)
+			t.Fatalf("build release %s: %v: %v\n%s", release.Version, cmd.Args, err, out)
 		}
 		return strings.TrimSpace(string(out))
 	}
 	sources := t.TempDir()
 	archive, partial := filepath.Join(sources, "sources.tar"), fmt.Sprintf("%s.%d", path, os.Getpid())
 	tree := run("", "git", "rev-parse", "--show-toplevel")
-	run(tree, "git", "archive", "--output", archive, commit)
+	run(tree, "git", "archive", "--output", archive, release.Commit)
 	run(sources, "tar", "-xf", archive)
 	// The release never calls this library. With the tree's, Pebble is compiled already.
 	run(sources, "go", "mod", "edit", "-replace=github.com/DataDog/zstd="+tree+"/state/pebblestate/zstd")

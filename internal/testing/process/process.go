@@ -26,8 +26,9 @@ type Process struct {
 	child *subprocess.Process
 	more  chan struct{} // signals a new line
 
-	mu    sync.Mutex // guards lines, errs
+	mu    sync.Mutex // guards lines, outs, errs
 	lines []string   // of both outputs
+	outs  []string   // of stdout alone
 	errs  []string   // of stderr alone
 }
 
@@ -56,7 +57,7 @@ func startProgram(t testing.TB, program string, env []string, args ...string) *P
 	if err != nil {
 		t.Fatal(err)
 	}
-	p.child, err = subprocess.Start(cmd, func() { p.readLines(out, nil) }, func() { p.readLines(errs, &p.errs) })
+	p.child, err = subprocess.Start(cmd, func() { p.readLines(out, &p.outs) }, func() { p.readLines(errs, &p.errs) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,9 +71,7 @@ func (p *Process) readLines(from io.Reader, also *[]string) {
 	for s.Scan() {
 		p.mu.Lock()
 		p.lines = append(p.lines, s.Text())
-		if also != nil {
-			*also = append(*also, s.Text())
-		}
+		*also = append(*also, s.Text())
 		p.mu.Unlock()
 		select {
 		case p.more <- struct{}{}:
@@ -106,6 +105,13 @@ func (p *Process) Output() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return strings.Join(p.lines, "\n")
+}
+
+// Stdout returns stdout so far.
+func (p *Process) Stdout() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return strings.Join(p.outs, "\n")
 }
 
 // Stderr returns stderr so far.

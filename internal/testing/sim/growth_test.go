@@ -14,7 +14,7 @@ func runRegrouped(seed uint64) (*sim.Report, error) {
 
 // TestRegroups runs the bank in a cluster that is restored into other numbers of groups, under all other faults.
 func TestRegroups(t *testing.T) {
-	expectPaths(t, runSeeds(t, 1, *seeds/4, runRegrouped), sim.RegroupPaths)
+	expectPaths(t, runSeeds(t, 1, countSeeds(t)/4, runRegrouped), sim.RegroupPaths)
 }
 
 func runResized(seed uint64) (*sim.Report, error) {
@@ -23,7 +23,7 @@ func runResized(seed uint64) (*sim.Report, error) {
 
 // TestResizes runs the bank in a cluster that grows, loses a zone and shrinks, under all other faults.
 func TestResizes(t *testing.T) {
-	expectPaths(t, runSeeds(t, 1, *seeds/8, runResized), sim.ResizePaths)
+	expectPaths(t, runSeeds(t, 1, countSeeds(t)/8, runResized), sim.ResizePaths)
 }
 
 func runBank(test string, cfg sim.Config, transfers int) (*sim.Report, error) {
@@ -37,7 +37,7 @@ func runBank(test string, cfg sim.Config, transfers int) (*sim.Report, error) {
 func expectPaths(t *testing.T, total *sim.Report, paths []string) {
 	t.Helper()
 	for _, path := range paths {
-		if t.Logf("%6d %s", total.Counts[path], path); total.Counts[path] == 0 && *seeds >= 200 && *oneRun == 0 {
+		if t.Logf("%6d %s", total.Counts[path], path); total.Counts[path] == 0 && countSeeds(t) >= coverageSeeds && *oneRun == 0 {
 			t.Errorf("never happened: %s", path)
 		}
 	}

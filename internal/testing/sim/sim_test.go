@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -9,12 +10,21 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/internal/testing/tier"
 )
 
 var (
-	seeds  = flag.Uint64("seeds", 200, "number of seeds per number of groups")
+	seeds  = flag.Uint64("seeds", 0, "number of seeds per number of groups; 0: as the tier has it")
 	oneRun = flag.Uint64("seed", 0, "run only this seed and print its trace")
 )
+
+// coverageSeeds are enough for every fault and rare path to happen.
+const coverageSeeds = 200
+
+func countSeeds(t *testing.T) uint64 {
+	t.Helper()
+	return cmp.Or(*seeds, tier.Pick[uint64](t, 24, 24, coverageSeeds))
+}
 
 func config(seed uint64, groups int) sim.Config {
 	return sim.Config{Seed: seed, Groups: groups,
@@ -34,12 +44,12 @@ func runSeeds(t *testing.T, first, n uint64, run func(seed uint64) (*sim.Report,
 	return total
 }
 
-// TestSeeds runs the bank over seeds; every fault and rare path must have
-// happened at least once.
+// TestSeeds runs the bank over seeds. If they are enough, every fault and rare path
+// must have happened at least once.
 func TestSeeds(t *testing.T) {
 	for _, groups := range []int{1, 2} {
 		t.Run(fmt.Sprintf("%d groups", groups), func(t *testing.T) {
-			total := runSeeds(t, 1, *seeds, func(seed uint64) (*sim.Report, error) {
+			total := runSeeds(t, 1, countSeeds(t), func(seed uint64) (*sim.Report, error) {
 				cfg := config(seed, groups)
 				if *oneRun != 0 {
 					cfg.Trace = os.Stdout
@@ -47,7 +57,7 @@ func TestSeeds(t *testing.T) {
 				return sim.Run(cfg, newBank(150), checkBank)
 			})
 			t.Log(total.String())
-			if missing := total.MissingFaults(groups); len(missing) > 0 && *seeds >= 200 && *oneRun == 0 {
+			if missing := total.MissingFaults(groups); len(missing) > 0 && countSeeds(t) >= coverageSeeds && *oneRun == 0 {
 				t.Errorf("never happened: %q", missing)
 			}
 		})
@@ -80,7 +90,7 @@ func TestSameTrace(t *testing.T) {
 // TestReplayClock: under the replay clock the state is a function of what the
 // topics contain, whatever goes wrong while they are read (V12).
 func TestReplayClock(t *testing.T) {
-	for seed := uint64(1); seed <= *seeds/4+1; seed++ {
+	for seed := uint64(1); seed <= countSeeds(t)/4+1; seed++ {
 		if err := replayTwice(seed); err != nil {
 			t.Fatal(err)
 		}

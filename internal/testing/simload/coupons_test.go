@@ -5,10 +5,12 @@ import (
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Budgets and limits hold, and counters add up, whatever happens to people, shards and leaders.
 func TestCoupons(t *testing.T) {
+	tier.Require(t, tier.CI)
 	runCrowd(t, runCoupons, "coupon.granted", "coupon.flagged", "coupon.accepted", "coupon.declined", "refused: budget", "refused: limit",
 		"refused: erased", "wallets erased")
 }

@@ -24,7 +24,7 @@ func runCrowd(t *testing.T, run func(seed uint64) (*sim.Report, error), paths ..
 
 // crowdConfig lets the seeds of a test take turns with 1, 2 and 4 groups.
 func crowdConfig(test string, seed uint64) sim.Config {
-	cfg := sim.Config{Seed: seed, Groups: []int{1, 2, 4}[seed%3], ReplayCommand: fmt.Sprintf("go test ./internal/testing/simload -run %s -seed %d", test, seed)}
+	cfg := sim.Config{Seed: seed, Groups: []int{1, 2, 4}[seed%3], ReplayCommand: fmt.Sprintf("ANABRANCH_TIER=ci go test ./internal/testing/simload -run %s -seed %d", test, seed)}
 	if *only != 0 {
 		cfg.Trace = os.Stdout
 	}

@@ -6,9 +6,11 @@ import (
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
+	"anabranch.dev/internal/testing/tier"
 )
 
 func TestBacklogIsDecidedAsIfLive(t *testing.T) {
+	tier.Require(t, tier.Full)
 	for _, groups := range []int{1, 2, 4} {
 		t.Run(fmt.Sprint(groups, " groups"), func(t *testing.T) {
 			t.Parallel()

@@ -6,10 +6,12 @@ import (
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Identity resolution does not depend on the order of links, on faults or on placement (V4).
 func TestPeople(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, groups := range []int{1, 2, 4} {
 		total := runSeeds(t, *seeds/2+1, func(seed uint64) (*sim.Report, error) {
 			return runPeople(seed, groups)
@@ -38,6 +40,6 @@ func runPeople(seed uint64, groups int) (*sim.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	again := fmt.Sprintf("go test ./internal/testing/simload -run TestPeople -seed %d", seed)
+	again := fmt.Sprintf("ANABRANCH_TIER=ci go test ./internal/testing/simload -run TestPeople -seed %d", seed)
 	return sim.Run(sim.Config{Seed: seed, Groups: groups, Calm: true, ReplayCommand: again}, people, people.Check)
 }

@@ -5,10 +5,12 @@ import (
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // A consumer of the topic ends with the segments of the profiles, whatever happens to people, shards and leaders.
 func TestSegments(t *testing.T) {
+	tier.Require(t, tier.CI)
 	runCrowd(t, runSegments, "segment.entered: activity", "segment.entered: identity", "segment.left: identity",
 		"segment.entered: policy", "segment.left: consent", "segment.left: merged", "segment.left: erased")
 }

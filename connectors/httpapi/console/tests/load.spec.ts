@@ -24,7 +24,7 @@ async function takeSample(page: Page, devtools: CDPSession) {
 }
 
 test("Live stays usable and level at 2,000 decisions a second", async ({ page, rig }) => {
-  test.skip(process.env.ANABRANCH_FULL !== "1", "takes five minutes: set ANABRANCH_FULL=1");
+  test.skip(process.env.ANABRANCH_TIER !== "full", "takes five minutes: set ANABRANCH_TIER=full");
   test.setTimeout((2 * seconds + 120) * 1000);
   const { broker, kafka } = await rig.startBroker();
   const url = await rig.startDev(["--kafka", kafka]);
