@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/docs/example"
 	"anabranch.dev/engine/app"
-	released "anabranch.dev/internal/testing/compat/testdata/example-3ce3296"
+	released "anabranch.dev/internal/testing/compat/testdata/example-0.2.0"
 )
 
 func config(t *testing.T) app.Config {

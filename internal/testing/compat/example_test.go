@@ -5,14 +5,18 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // The examples in testdata are docs/example of each release, byte for byte. They stand for code
 // that users have written: never edit or regenerate them.
 func TestCompatExample(t *testing.T) {
-	for _, example := range []string{"example", "example-3ce3296"} {
-		t.Run(example, func(t *testing.T) {
-			dir := createExampleModule(t, "testdata/"+example)
+	tier.Require(t, tier.CI) // compiles the engine for other modules
+	for _, release := range process.Releases {
+		t.Run(release.Version, func(t *testing.T) {
+			dir := createExampleModule(t, "testdata/example-"+release.Version)
 			runGo(t, dir, "test", "-vet=off", ".")
 
 			must(t, os.Remove(filepath.Join(dir, "visit_gen.go")))

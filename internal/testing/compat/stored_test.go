@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
 )
@@ -17,11 +18,8 @@ func TestCompatStored(t *testing.T) {
 	must(t, err)
 	var lines list
 	addLayout := func(name string, value state.Visitable) {
-		for level := uint8(core.FirstLevel); level <= core.Level; level++ {
-			if 2 <= level && level <= 4 { // never released
-				continue
-			}
-			v := &layoutVisitor{level: level, lines: &lines, stack: []layout{{path: fmt.Sprintf("level %d %s ", level, name)}}}
+		for _, level := range feature.Released { // a recording would freeze any other
+			v := &layoutVisitor{level: uint8(level), lines: &lines, stack: []layout{{path: fmt.Sprintf("level %d %s ", level, name)}}}
 			value.Visit(v)
 			v.EndStruct()
 		}
