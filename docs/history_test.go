@@ -1,6 +1,7 @@
 package docs_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path"
@@ -8,9 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
-// historyPages may name commits and numbered levels: they are about older builds, or for contributors.
+// historyPages may name numbered levels: they are about older builds, or for contributors.
 var historyPages = []string{"docs/upgrading.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/first-changes.md", "docs/testing.md"}
 
 var (
@@ -44,9 +48,11 @@ func blankOutput(page string) string {
 
 // findHistory returns the commits and numbered levels that a page names outside program output.
 func findHistory(page string) []string {
-	text := blankOutput(page)
-	found := numberedLevel.FindAllString(text, -1)
-	for _, m := range hashLike.FindAllStringSubmatch(text, -1) {
+	return append(numberedLevel.FindAllString(blankOutput(page), -1), findCommits(page)...)
+}
+
+func findCommits(page string) (found []string) {
+	for _, m := range hashLike.FindAllStringSubmatch(blankOutput(page), -1) {
 		if strings.ContainsAny(m[1], "abcdef") && strings.ContainsAny(m[1], "0123456789") { // else a number or a word
 			found = append(found, m[1])
 		}
@@ -57,9 +63,7 @@ func findHistory(page string) []string {
 // listTrackedPages returns the Markdown files that git tracks, relative to the repository's root.
 func listTrackedPages(t *testing.T) []string {
 	t.Helper()
-	if _, err := os.Stat("../.git"); err != nil && os.Getenv("CI") != "true" {
-		t.Skip("skipped: this is not a git clone")
-	}
+	tier.RequireTool(t, "a git clone", func() error { return exec.Command("git", "rev-parse", "--git-dir").Run() })
 	out, err := exec.Command("git", "-C", "..", "ls-files", "*.md").Output()
 	pages := strings.Fields(string(out))
 	if err != nil || !slices.Contains(pages, "README.md") {
@@ -82,6 +86,36 @@ func TestPagesNameNoCommitOrLevel(t *testing.T) {
 			t.Errorf("%s names %q; what concerns older builds belongs in docs/upgrading.md", page, found)
 		}
 	}
+}
+
+// People remember versions. Only the table of formats says which commit each release is.
+func TestReleasesAreNamedByVersion(t *testing.T) {
+	for _, page := range historyPages {
+		raw, err := os.ReadFile(path.Join("..", page))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := string(raw)
+		if page == "docs/upgrading.md" {
+			text = cutFormatRows(t, text)
+		}
+		if found := findCommits(text); len(found) > 0 {
+			t.Errorf("%s names the commits %q; name a release by its version", page, found)
+		}
+	}
+}
+
+// cutFormatRows takes each release's row of the table of formats out of a page, and fails if one is wrong.
+func cutFormatRows(t *testing.T, page string) string {
+	t.Helper()
+	for _, r := range process.Releases {
+		row := regexp.MustCompile(fmt.Sprintf(`\| \d+ \| %s \| %.7s[0-9a-f]* \| %d \|`, regexp.QuoteMeta(r.Version), r.Commit, r.Level))
+		if !row.MatchString(page) {
+			t.Errorf("the table of formats lacks a row %s", row)
+		}
+		page = row.ReplaceAllString(page, "")
+	}
+	return page
 }
 
 func TestFindHistory(t *testing.T) {

@@ -10,11 +10,11 @@ package feature
 
 const (
 	First  = 1 // in force in a group that was never raised
-	Newest = 6 // the highest that this build knows
+	Newest = 7 // the highest that this build knows
 )
 
 // Released lists the highest level that each release knows, oldest first.
-var Released = []uint64{1, 5}
+var Released = []uint64{1, 5, 6}
 
 // Level 2.
 const (
@@ -72,7 +72,7 @@ const (
 	TagPresence       = 5 // batches of reads and tag facts are taken, and fixed readers place tags
 )
 
-// Level 6 is not released yet. New gates join this group.
+// Level 6.
 const (
 	BacklogPacing     = 6 // log time follows a backlog, and groups keep pace with each other
 	BidPrices         = 6 // an allocation policy may price a unit by the later orders that could use it
@@ -141,4 +141,9 @@ const (
 	UnitsSinceCount   = 6 // a shelf's items show what came and went since their count
 	Worklists         = 6 // proposals are ranked into a list per place and day, and can be answered
 	ZoneNames         = 6 // Windows' names of time zones are taken, and an unknown zone is refused
+)
+
+// Level 7 is not released yet. New gates join this group.
+const (
+// The first gate goes here.
 )

@@ -16,10 +16,11 @@ import (
 
 func TestReleasedLogs(t *testing.T) {
 	releaselog.Replay(t, "customer", planOf(t))
+	releaselog.Replay(t, "segments", planOf(t))
 }
 
 // At level 1 homes of any size store and say what the first release does, byte for byte. The
-// sum is what this test gives at 505d02b.
+// sum is what this test gives at 0.1.0.
 func TestLevelOneIsAsReleased(t *testing.T) {
 	const released = "2c0bf902ebc489a9710c39ae"
 	plan, sum := planOf(t), sha256.New()

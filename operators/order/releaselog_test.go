@@ -7,7 +7,7 @@ import (
 )
 
 func TestReleasedLogs(t *testing.T) {
-	for _, name := range []string{"orders", "sales", "numbers"} {
+	for _, name := range []string{"orders", "sales", "numbers", "receipts"} {
 		releaselog.Replay(t, name, buildPlan(t))
 	}
 }

@@ -38,7 +38,7 @@ var releasedNames = []string{
 	"orders", "orders/days",
 	"stages", "stages/flows",
 
-	// Since 3ce3296.
+	// Since 0.2.0.
 	"reference/broadcast:gates", "reference/broadcast:sites", "inventory/listing", "inventory/observations",
 	"inventory/unseen", "inventory/supplies", "allocation/versions", "allocation/removals", "receipt/contents", "tag/place",
 	"tag/sightings", "tag/mark", "tag/fact", "tag/deleted_fact", "trail/assisted_at", "customer/goods", "customer/large",
@@ -64,4 +64,34 @@ var releasedNames = []string{
 	"epcis_booking", "epcis_booking/shares", "epcis_booking/total",
 	"epcis_archive", "epcis_archive/entries", "epcis_archive/pieces", "epcis_archive/announced",
 	"epcis_index", "epcis_index/rows", "epcis_index/job",
+
+	// Since 0.3.0.
+	"reference/rate_alerts", "reference/broadcast:delivery_services", "reference/broadcast:neighbours",
+	"reference/broadcast:popular_items", "reference/broadcast:exchange_rates", "inventory/bid_prices", "inventory/order_size",
+	"inventory/till_paces", "inventory/tombstones", "inventory/few_claims", "inventory/index_progress",
+	"inventory/few_shelves", "inventory/first_counts", "inventory/supplier_orders", "capacity/tombstones",
+	"capacity/few_claims", "capacity/index_progress", "allocation/shippers", "allocation/imported",
+	"allocation/import_shortages", "allocation/buyer_key", "allocation/packed_decisions", "allocation/deliveries",
+	"allocation/progress", "allocation/history", "receipt/imported", "receipt/returns", "acceptance/standing",
+	"acceptance/subjects", "acceptance/broadcast:low_scores", "visit/few_evidence", "tag/first_tries", "trail/asker",
+	"trail/contacts", "identifier/orders", "customer/histories", "customer/packed_goods", "customer/fact_blocks",
+	"customer/conversions", "customer/traits", "customer/journeys", "customer/latest_traits", "action/offered",
+	"shelf/few_present", "count/coverage", "proposal/past_sales", "proposal/reported", "proposal/few_places",
+	"catchment/reported", "campaign/coupon_districts", "campaign/broadcast:coupon_campaigns",
+	"campaign/broadcast:district_campaigns", "epcis_event/meaning", "epcis_object/holders", "epcis_object/missed",
+	"epcis_booking/awaited", "epcis_index/owner", "epcis_index/early",
+	"worklist", "worklist/heads", "worklist/proposals", "worklist/ranks", "worklist/answers", "worklist/charges",
+	"category", "category/sums", "category/broadcast:category_paces",
+	"wallet", "wallet/heads", "wallet/holdings", "wallet/queue", "wallet/transfers", "wallet/early_handovers",
+	"budget", "budget/tombstones", "budget/few_claims", "budget/claims", "budget/closed_claims", "budget/claim_queue",
+	"budget/decided_claims", "budget/index_progress", "budget/totals", "budget/brands", "budget/places",
+	"coupon", "coupon/states", "coupon/answers",
+	"contact", "contact/contacts",
+	"desk", "desk/totals", "desk/agents", "desk/groups", "desk/tickets", "desk/free", "desk/queues", "desk/held", "desk/robot",
+	"ledger", "ledger/sales",
+	"account", "account/days",
+	"statistics", "statistics/sums", "statistics/searches",
+	"destinations", "destinations/current", "destinations/broadcast:demand_map",
+	"membership", "membership/current", "membership/emptied",
+	"walker", "walker/progress",
 }

@@ -65,7 +65,7 @@ func runRaised(t *testing.T, before int) (records []string, rows string) {
 
 func TestLevelIsRaisedWhileEventsWait(t *testing.T) {
 	want, rows := runRaised(t, -1)
-	if released := "a282239b0821c671"; rows != released { // by 3ce3296
+	if released := "a282239b0821c671"; rows != released { // by 0.2.0
 		t.Errorf("rows of level 5 have the hash %s; want %s", rows, released)
 	}
 	for before := 0; before < 100; before += 11 {

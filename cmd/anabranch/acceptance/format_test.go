@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // stored is a data directory that a release has written, with what it has answered
@@ -30,6 +31,7 @@ type stored struct {
 var storedDirectories = []*stored{
 	{1, "wall", "wall", 1, 4}, {1, "replay", "replay", 2, 1},
 	{2, "wall", "wall", 1, 4}, {2, "replay", "replay", 2, 3}, {2, "killed", "replay", 2, 0},
+	{3, "wall", "wall", 1, 4}, {3, "replay", "replay", 3, 2}, {3, "killed", "replay", 2, 0}, {3, "spread", "wall", 3, 0},
 }
 
 // storedQueries are what was asked of format 1, in the order of the answers.
@@ -42,9 +44,13 @@ var storedQueries = []string{"stock F1-glasses", "stock F1-mug", "stock F1-lamp"
 // damaged otherwise.
 func TestStoredFormats(t *testing.T) {
 	t.Parallel()
-	skipShort(t, "starts nodes on what releases have stored")
+	tier.Require(t, tier.CI) // starts nodes on what releases have stored
 	for _, s := range storedDirectories {
 		t.Run(fmt.Sprintf("format-%d/%s", s.format, s.name), func(t *testing.T) {
+			if s.name == "spread" {
+				t.Run("directories", s.opensSpread)
+				return
+			}
 			t.Run("directory", s.opens)
 			if s.name != "killed" {
 				t.Run("backup", func(t *testing.T) { s.restores(t, s.groups) })
@@ -137,6 +143,9 @@ func (s *stored) checkAndStop(t *testing.T, n *process.Node, broker, madeOf stri
 	} else {
 		s.checkAnswers(t, n)
 		s.checkSequel(t, n, broker, madeOf)
+	}
+	if s.format >= 3 && s.clock == "replay" {
+		s.checkRepeats(t, n)
 	}
 	if code := n.Terminate(); code != 0 {
 		t.Fatalf("exit code %d:\n%s", code, n.Output())

@@ -3,6 +3,7 @@ package acceptance
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -24,17 +25,48 @@ import (
 // fadingFields change within the day by which a node on the wall clock sets log time ahead.
 var fadingFields = []string{"acceptance", "value", "next", "presence", "timeline", "stages", "visits", "shadow"}
 
+// fadingSinceFormat3 are further such fields, which the earlier releases did not have.
+var fadingSinceFormat3 = []string{"hours", "purchase_chance"}
+
+// sequelTimeFields tell when the sequel was applied, which on the wall clock differs from run to run.
+var sequelTimeFields = []string{"id", "time", "expires", "changed", "recordTime", "log_time", "cost", "plans", "shipped_at", "deliveries"}
+
 // checkAnswers asks what was asked of the release.
 func (s *stored) checkAnswers(t *testing.T, n *process.Node) {
 	t.Helper()
-	var want map[string]any
-	readJSON(t, s.pathOf(".json"), &want)
-	if s.clock == "wall" {
-		deleteFields(want, fadingFields)
-	}
-	for _, fault := range compareAnswers(t, n, want) {
+	for _, fault := range compareAnswers(t, n, s.readAnswers(t)) {
 		t.Error(fault)
 	}
+}
+
+// readAnswers returns the release's answers by path, without what the wall clock has changed since.
+func (s *stored) readAnswers(t *testing.T) (answers map[string]any) {
+	t.Helper()
+	readJSON(t, s.pathOf(".json"), &answers)
+	if s.clock == "wall" {
+		deleteFields(answers, fadingFields)
+		if s.format >= 3 {
+			deleteFields(answers, fadingSinceFormat3)
+		}
+	}
+	return answers
+}
+
+// readSequel returns the records that follow from the sequel, and the answers after it.
+func (s *stored) readSequel(t *testing.T, madeOf string) (records, answers map[string]any) {
+	t.Helper()
+	var sequels map[string]struct{ Records, Answers map[string]any }
+	readJSON(t, s.pathOf(".sequel.json"), &sequels)
+	answers = map[string]any{}
+	if s.format >= 3 { // its files have only the answers that change
+		answers = s.readAnswers(t)
+		if s.clock == "wall" {
+			deleteFields(answers, sequelTimeFields)
+		}
+	}
+	maps.Copy(answers, sequels["directory"].Answers)
+	maps.Copy(answers, sequels[madeOf].Answers)
+	return sequels[madeOf].Records, answers
 }
 
 // deleteFields deletes fields at any depth.
@@ -60,34 +92,57 @@ func compareAnswers(t *testing.T, n *process.Node, want map[string]any) (faults 
 		t.Fatal("no answers are stored")
 	}
 	for _, path := range slices.Sorted(maps.Keys(want)) {
-		resp, err := http.Get("http://" + n.HTTP + "/v1/" + path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var got map[string]any
-		if err := errors.Join(json.NewDecoder(resp.Body).Decode(&got), resp.Body.Close()); err != nil {
-			t.Fatalf("GET %s: %v", path, err)
-		}
-		if resp.StatusCode != http.StatusOK {
-			got = map[string]any{"status": float64(resp.StatusCode), "code": got["code"]}
-		}
-		faults = append(faults, lacks(want[path], got, path)...)
+		faults = append(faults, lacks(want[path], fetchAnswer(t, n, path), path)...)
 	}
 	return faults
+}
+
+// fetchAnswer asks for a path below /v1, and waits for a report that is still being computed.
+func fetchAnswer(t *testing.T, n *process.Node, path string) (answer map[string]any) {
+	t.Helper()
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.HTTP+"/v1/"+path, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	process.WaitUntil(t, process.Timeout, "the answer to "+path, func() bool {
+		var status int
+		if status, answer = sendForJSON(t, request); status == http.StatusAccepted {
+			query := request.URL.Query()
+			query.Set("run", fmt.Sprint(answer["run"]))
+			request.URL.RawQuery = query.Encode()
+			return false
+		}
+		if status != http.StatusOK {
+			answer = map[string]any{"status": float64(status), "code": answer["code"]}
+		}
+		return true
+	})
+	return answer
+}
+
+func sendForJSON(t *testing.T, request *http.Request) (status int, answer map[string]any) {
+	t.Helper()
+	resp, err := http.DefaultClient.Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(json.NewDecoder(resp.Body).Decode(&answer), resp.Body.Close()); err != nil {
+		t.Fatalf("%s %s: %v", request.Method, request.URL, err)
+	}
+	return resp.StatusCode, answer
 }
 
 // checkSequel lets the story go on, and wants the records and answers that the release gave.
 func (s *stored) checkSequel(t *testing.T, n *process.Node, broker, madeOf string) {
 	t.Helper()
-	var sequels map[string]struct{ Records, Answers map[string]any }
-	readJSON(t, s.pathOf(".sequel.json"), &sequels)
-	records, answers := sequels[madeOf].Records, sequels["directory"].Answers
-	maps.Copy(answers, sequels[madeOf].Answers)
-
+	records, answers := s.readSequel(t, madeOf)
 	feed := followFeed(t, n)
 	defer feed.stop()
+	if s.format >= 3 { // first, because the replay clock waits for its mark
+		produceAtStoryTime(t, broker, "wms.counts", s.pathOf(".wms.jsonl"))
+	}
 	if s.clock == "wall" {
-		produceAtStoryTime(t, broker, s.pathOf(".sequel.jsonl"))
+		produceAtStoryTime(t, broker, "retail.rfid", s.pathOf(".sequel.jsonl"))
 	} else {
 		mustRun(t, 0, "replay", "events", s.pathOf(".sequel.jsonl"), "--addr", n.HTTP, "--kafka", broker)
 	}
@@ -112,6 +167,9 @@ func (s *stored) compareRecords(want, got map[string]any) (faults []string) {
 	types := []string{"message.dead_lettered", "allocation.failed", "allocation.released"}
 	if s.clock == "replay" { // on the wall clock, the day that passes brings proposals
 		types = append(types, "transfer.suggested", "price.suggested")
+		if s.format >= 3 {
+			types = append(types, "worklist.suggested")
+		}
 	}
 	for name := range want {
 		types = append(types, strings.Fields(name)[0])
@@ -126,16 +184,13 @@ func (s *stored) compareRecords(want, got map[string]any) (faults []string) {
 
 // produceAtStoryTime writes a file's events to one partition, so in order. They get the time
 // of the first as their timestamp, which confirms no later clock.
-func produceAtStoryTime(t *testing.T, broker, path string) {
+func produceAtStoryTime(t *testing.T, broker, topic, path string) {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var first struct{ Time time.Time }
-	if err := json.NewDecoder(bytes.NewReader(text)).Decode(&first); err != nil {
-		t.Fatalf("%s: %v", path, err)
-	}
+	at := readFirstTime(t, path)
 	client, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	if err != nil {
 		t.Fatal(err)
@@ -143,10 +198,55 @@ func produceAtStoryTime(t *testing.T, broker, path string) {
 	defer client.Close()
 	var records []*kgo.Record
 	for line := range bytes.Lines(text) {
-		records = append(records, &kgo.Record{Topic: "retail.rfid", Value: bytes.TrimSpace(line), Timestamp: first.Time})
+		records = append(records, &kgo.Record{Topic: topic, Value: bytes.TrimSpace(line), Timestamp: at})
 	}
 	if err := client.ProduceSync(t.Context(), records...).FirstErr(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// readFirstTime returns the time of a file's first event, which may be one of the added topic.
+func readFirstTime(t *testing.T, path string) time.Time {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var first struct {
+		Time      time.Time
+		CountedAt time.Time `json:"counted_at"`
+	}
+	if err := json.NewDecoder(bytes.NewReader(text)).Decode(&first); err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+	return cmp.Or(first.Time, first.CountedAt)
+}
+
+// checkRepeats sends the story's import and its order with an idempotency key again. Both must be recognised.
+func (s *stored) checkRepeats(t *testing.T, n *process.Node) {
+	t.Helper()
+	const keyedOrder = `{"order":"F3-K","channel":"own_online","currency":"EUR","lines":[{"line":1,"sku":"F3-mug","quantity":1,"unit_price":"5.00"}]}`
+	var want struct{ Import, Order any }
+	readJSON(t, s.pathOf(".repeats.json"), &want)
+
+	logTime := readFirstTime(t, s.pathOf(".sequel.jsonl")).Format(time.RFC3339Nano)
+	p := process.Start(t, "import", s.pathOf(".import.jsonl"), "--log-time", logTime, "--addr", n.HTTP, "-o", "json")
+	code := p.AwaitExit()
+	var imported any
+	if err := json.Unmarshal([]byte(p.Stdout()), &imported); code != 0 || err != nil {
+		t.Fatalf("import = %d, %v: %s", code, err, p.Output())
+	}
+
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+n.HTTP+"/v1/orders", strings.NewReader(keyedOrder))
+	if err != nil {
+		t.Fatal(err)
+	}
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("Idempotency-Key", "F3-key")
+	_, ordered := sendForJSON(t, request)
+
+	for _, fault := range append(lacks(want.Import, imported, "import"), lacks(want.Order, ordered, "order")...) {
+		t.Error(fault)
 	}
 }
 
