@@ -26,12 +26,20 @@ type stored struct {
 	// regrouped is another number of groups, which its backup is dealt to. A sequel that several groups have
 	// replayed needs several again: one group stamps the records of timers with the next event's time.
 	regrouped int
+	// changedFields of answers are not compared, because the test itself has changed what they tell.
+	changedFields []string
 }
 
 var storedDirectories = []*stored{
-	{1, "wall", "wall", 1, 4}, {1, "replay", "replay", 2, 1},
-	{2, "wall", "wall", 1, 4}, {2, "replay", "replay", 2, 3}, {2, "killed", "replay", 2, 0},
-	{3, "wall", "wall", 1, 4}, {3, "replay", "replay", 3, 2}, {3, "killed", "replay", 2, 0}, {3, "spread", "wall", 3, 0},
+	{format: 1, name: "wall", clock: "wall", groups: 1, regrouped: 4},
+	{format: 1, name: "replay", clock: "replay", groups: 2, regrouped: 1},
+	{format: 2, name: "wall", clock: "wall", groups: 1, regrouped: 4},
+	{format: 2, name: "replay", clock: "replay", groups: 2, regrouped: 3},
+	{format: 2, name: "killed", clock: "replay", groups: 2},
+	{format: 3, name: "wall", clock: "wall", groups: 1, regrouped: 4},
+	{format: 3, name: "replay", clock: "replay", groups: 3, regrouped: 2},
+	{format: 3, name: "killed", clock: "replay", groups: 2},
+	{format: 3, name: "spread", clock: "wall", groups: 3},
 }
 
 // storedQueries are what was asked of format 1, in the order of the answers.
@@ -54,7 +62,7 @@ func TestStoredFormats(t *testing.T) {
 			t.Run("directory", s.opens)
 			if s.name != "killed" {
 				t.Run("backup", func(t *testing.T) { s.restores(t, s.groups) })
-				t.Run("regrouped", func(t *testing.T) { s.restores(t, s.regrouped) })
+				t.Run("regrouped", s.restoresRegrouped)
 			}
 			if s.name == "replay" { // the log of wall begins behind a snapshot
 				t.Run("log", s.appliesAnew)
@@ -97,6 +105,14 @@ func (s *stored) opens(t *testing.T) {
 	s.checkAndStop(t, d.Node, d.Kafka, "directory")
 	mustRun(t, 0, "verify", data)
 	wantPrivate(t, data)
+}
+
+func (s *stored) restoresRegrouped(t *testing.T) {
+	regrouped := *s
+	if s.groups == 1 {
+		regrouped.changedFields = []string{"limits"} // with several groups, a report also says what may be under way between them
+	}
+	regrouped.restores(t, s.regrouped)
 }
 
 // restores makes a node of the backup, beside the topics that the old one had.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"anabranch.dev/internal/settled"
 	"anabranch.dev/internal/testing/process"
 )
 
@@ -43,6 +44,7 @@ func (s *stored) checkAnswers(t *testing.T, n *process.Node) {
 func (s *stored) readAnswers(t *testing.T) (answers map[string]any) {
 	t.Helper()
 	readJSON(t, s.pathOf(".json"), &answers)
+	deleteFields(answers, s.changedFields)
 	if s.clock == "wall" {
 		deleteFields(answers, fadingFields)
 		if s.format >= 3 {
@@ -66,6 +68,7 @@ func (s *stored) readSequel(t *testing.T, madeOf string) (records, answers map[s
 	}
 	maps.Copy(answers, sequels["directory"].Answers)
 	maps.Copy(answers, sequels[madeOf].Answers)
+	deleteFields(answers, s.changedFields)
 	return sequels[madeOf].Records, answers
 }
 
@@ -139,7 +142,7 @@ func (s *stored) checkSequel(t *testing.T, n *process.Node, broker, madeOf strin
 	feed := followFeed(t, n)
 	defer feed.stop()
 	if s.format >= 3 { // first, because the replay clock waits for its mark
-		produceAtStoryTime(t, broker, "wms.counts", s.pathOf(".wms.jsonl"))
+		produceAtStoryTime(t, broker, addedTopic, s.pathOf(".wms.jsonl"))
 	}
 	if s.clock == "wall" {
 		produceAtStoryTime(t, broker, "retail.rfid", s.pathOf(".sequel.jsonl"))
@@ -157,8 +160,27 @@ func (s *stored) checkSequel(t *testing.T, n *process.Node, broker, madeOf strin
 		return len(faults) == 0
 	}
 	process.WaitUntil(t, process.Timeout, "the records and answers of the sequel", compare)
-	settle(t, &process.Dev{Node: n}, 0)
+	settleSequel(t, n)
 	compare() // and nothing more has followed
+}
+
+// addedTopic is the topic that the story of format 3 reads through a mapping.
+const addedTopic = "wms.counts"
+
+// settleSequel waits until all is applied and delivered, apart from the last record of the added topic.
+// That is a mark a day ahead, which the replay clock never reaches.
+func settleSequel(t *testing.T, n *process.Node) {
+	t.Helper()
+	var watch settled.Watch
+	process.WaitUntil(t, process.Timeout, "the sequel applied and delivered", func() bool {
+		status := n.Status()
+		for i, input := range status.Inputs {
+			if strings.HasSuffix(input.Topic, addedTopic) {
+				status.Inputs[i].End--
+			}
+		}
+		return status.IsSettled(&watch, 0)
+	})
 }
 
 // compareRecords lists what is missing, and records that the release did not write although

@@ -227,14 +227,16 @@ func (s *Status) IsSettled(w *settled.Watch, least int64) bool {
 		read = read && i.Next >= i.End
 	}
 	var leaders []settled.Group
+	groups := len(s.Groups)
 	for _, n := range s.Nodes {
 		for _, g := range n.Groups {
+			groups = max(groups, g.Group+1) // the asked node may not hold all
 			if g.Role == "leader" {
 				leaders = append(leaders, settled.Group{Group: g.Group, Commit: g.Commit, Applied: g.Applied, OutboxRecords: g.OutboxRecords, LaneMessages: g.LaneMessages})
 			}
 		}
 	}
-	return w.AddSample(read && next >= least, len(s.Groups), leaders)
+	return w.AddSample(read && next >= least, groups, leaders)
 }
 
 // FreePort reserves a port for the test, so that a process can start and restart on it.

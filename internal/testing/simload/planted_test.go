@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // TestPlantedBugs checks that a few seeds find each planted bug of operators, recovery, backlogs,
@@ -85,6 +86,7 @@ func TestPlantedBugsOfOrders(t *testing.T) {
 
 // TestShrink shrinks a seed with a planted bug to a smaller replay command.
 func TestShrink(t *testing.T) {
+	tier.Require(t, tier.Full)
 	const bug = "core: lane number not checked"
 	planted.Plant(bug)
 	defer planted.Plant("")
