@@ -10,8 +10,8 @@ import (
 )
 
 // Trimmer is a payload with later fields that its sender did not choose, and that earlier feature
-// levels do without. TrimToLevel returns a copy without those that the level lacks. It is called at every
-// level below the newest, also at those that have the fields.
+// levels do without. TrimToLevel returns a copy without those that the level lacks. It is called only
+// if the level lacks a field that is set, but that may be any of them.
 type Trimmer interface {
 	TrimToLevel(level uint64) state.Visitable
 }
@@ -23,10 +23,11 @@ func RejectAboveLevel(e *operators.Event, level uint64, plan *topology.Plan, che
 	if level >= core.Level || e.Payload.Value == nil {
 		return
 	}
-	if t, ok := e.Payload.Value.(Trimmer); ok {
-		e.Payload = state.Nested{Value: t.TrimToLevel(level)}
-	}
 	field := check.FindLostField(e.Payload.Value, uint8(level))
+	if t, ok := e.Payload.Value.(Trimmer); ok && field != "" {
+		e.Payload = state.Nested{Value: t.TrimToLevel(level)}
+		field = check.FindLostField(e.Payload.Value, uint8(level))
+	}
 	if plan != nil {
 		if input := plan.Input(e.Type); input != nil && input.Since > level {
 			field = "type"

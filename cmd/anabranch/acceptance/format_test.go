@@ -26,8 +26,7 @@ type stored struct {
 	// regrouped is another number of groups, which its backup is dealt to. A sequel that several groups have
 	// replayed needs several again: one group stamps the records of timers with the next event's time.
 	regrouped int
-	// changedFields of answers are not compared, because the test itself has changed what they tell.
-	changedFields []string
+	isSplit   bool // the test has dealt its one group to several
 }
 
 var storedDirectories = []*stored{
@@ -109,9 +108,7 @@ func (s *stored) opens(t *testing.T) {
 
 func (s *stored) restoresRegrouped(t *testing.T) {
 	regrouped := *s
-	if s.groups == 1 {
-		regrouped.changedFields = []string{"limits"} // with several groups, a report also says what may be under way between them
-	}
+	regrouped.isSplit = s.groups == 1
 	regrouped.restores(t, s.regrouped)
 }
 

@@ -44,7 +44,7 @@ func (s *stored) checkAnswers(t *testing.T, n *process.Node) {
 func (s *stored) readAnswers(t *testing.T) (answers map[string]any) {
 	t.Helper()
 	readJSON(t, s.pathOf(".json"), &answers)
-	deleteFields(answers, s.changedFields)
+	s.deleteReportLimits(answers)
 	if s.clock == "wall" {
 		deleteFields(answers, fadingFields)
 		if s.format >= 3 {
@@ -68,8 +68,17 @@ func (s *stored) readSequel(t *testing.T, madeOf string) (records, answers map[s
 	}
 	maps.Copy(answers, sequels["directory"].Answers)
 	maps.Copy(answers, sequels[madeOf].Answers)
-	deleteFields(answers, s.changedFields)
+	s.deleteReportLimits(answers)
 	return sequels[madeOf].Records, answers
+}
+
+// deleteReportLimits allows for one more limit in the reports of a cluster that had one group: what is under way between groups.
+func (s *stored) deleteReportLimits(answers map[string]any) {
+	for path, answer := range answers {
+		if s.isSplit && strings.HasPrefix(path, "reports/") {
+			deleteFields(answer, []string{"limits"})
+		}
+	}
 }
 
 // deleteFields deletes fields at any depth.
