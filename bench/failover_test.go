@@ -13,7 +13,6 @@ import (
 // buildBinary builds the program for the nodes and the broker.
 func buildBinary(t *testing.T) string {
 	t.Helper()
-	tier.Require(t, tier.CI) // runs a cluster of processes
 	binary := filepath.Join(t.TempDir(), "anabranch")
 	if out, err := exec.Command("go", "build", "-pgo=off", "-ldflags=-s -w", "-o", binary, "anabranch.dev/cmd/anabranch").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)

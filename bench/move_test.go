@@ -3,9 +3,12 @@ package bench
 import (
 	"bytes"
 	"testing"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 func TestMoveOfProcesses(t *testing.T) {
+	tier.Require(t, tier.Full)
 	cfg := MoveConfig{KafkaConfig: KafkaConfig{Config: smallConfig(3)}, Moves: 3, Binary: buildBinary(t)}
 	cfg.Rate, cfg.tamper = 200, func(order int) int { return loseAndDouble(order - 1) } // not one that is cancelled
 	var progress bytes.Buffer

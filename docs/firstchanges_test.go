@@ -30,7 +30,7 @@ type exercise struct {
 
 // The diffs apply, and the page's tests and commands then work.
 func TestFirstChanges(t *testing.T) {
-	tier.Require(t, tier.CI) // compiles the changed program
+	tier.Require(t, tier.Full) // compiles the changed program
 	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
 	generated := []string{"operators/event", "operators/activity"}
 	for _, folder := range append(generated, "docs/topics") {

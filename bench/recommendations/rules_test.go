@@ -7,10 +7,12 @@ import (
 
 	"anabranch.dev/internal/fit/neighbours"
 	"anabranch.dev/internal/testing/dataset"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // To take only seconds, the shop sees the past of a third of the customers, and the test judges those.
 func TestRecommendationsBeatSimpleRules(t *testing.T) {
+	tier.Require(t, tier.Full)
 	data, err := readSales(dataset.Path(t, "uci-online-retail/online_retail.csv.gz"), "2011-09")
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,7 @@ import (
 // moves.
 func TestShardsMove(t *testing.T) {
 	for _, groups := range []int{2, 3} {
-		for seed := range tier.Pick[uint64](t, 4, 20, 20) {
+		for seed := range tier.Pick[uint64](t, 4, 4, 20) {
 			t.Run(fmt.Sprint(groups, " groups, seed ", seed), func(t *testing.T) {
 				still := newMover(t, groups, seed)
 				still.tellAll(300, 0)

@@ -18,7 +18,7 @@ import (
 // A split restores profile, identifiers and timeline as if there had been no merge. Tier slack
 // is off, because it depends on history.
 func TestSplitIsAsNeverMerged(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.Full)
 	bothKinds(t, splitIsAsNeverMerged)
 }
 

@@ -20,7 +20,10 @@ import (
 func TestAnyOrderGivesTheSameCustomers(t *testing.T) { bothKinds(t, anyOrderGivesTheSameCustomers) }
 
 func anyOrderGivesTheSameCustomers(t *testing.T, plan *topology.Plan, stride int) {
-	sets, orders, most := tier.Pick(t, 5, 20, 200), tier.Pick(t, 3, 3, 20), tier.Pick(t, 200, 1_000, 10_000)
+	sets, orders, most := 5, 3, 200
+	if tier.IsFull() {
+		sets, orders, most = 200, 20, 10_000
+	}
 	for n := stride - 1; n < sets; n += stride {
 		links := max(10, most>>min(n, n%4+4))
 		t.Run(fmt.Sprintf("set %d of %d links", n, links), func(t *testing.T) {

@@ -93,7 +93,7 @@ func randomShop(t *testing.T, random *rand.Rand, zones fs.FS, name string, day t
 }
 
 func TestNearestOpenPlaceEqualsBruteForce(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.Full)
 	zones, err := zip.OpenReader("../reference/zoneinfo.zip") // the host's may be of another year
 	if err != nil {
 		t.Fatal(err)

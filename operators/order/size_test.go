@@ -60,7 +60,7 @@ func TestLargeOrders(t *testing.T) {
 	for _, lines := range []int{1_114, 8_000} {
 		t.Run(fmt.Sprint(lines), func(t *testing.T) {
 			if lines > 2_000 {
-				tier.Require(t, tier.CI)
+				tier.Require(t, tier.Full)
 			}
 			rig := bigShop(t, lines, 2)
 			effects := tell(t, rig, "order.placed", bigOrder("O1", lines))

@@ -135,7 +135,7 @@ const flips = 200 // per kind of file
 // TestFlippedBits flips bits in each kind of file of a store. Either that is
 // found, and called damage, or it changes nothing.
 func TestFlippedBits(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.Full)
 	for _, crashed := range []bool{false, true} {
 		all, states := damagedStore(t, crashed)
 		whole, index, err := examine(t, all)

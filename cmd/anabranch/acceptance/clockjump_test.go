@@ -28,7 +28,7 @@ type singleNode struct {
 // decided, then and afterwards. An operator may have it follow, and may take that back.
 func TestClockJumpOfSingleNode(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI) // builds the program with faults
+	tier.Require(t, tier.Full) // builds the program with faults
 	c := newSingleNode(t)
 	c.restart(`{}`)
 	c.decideOrder("before")

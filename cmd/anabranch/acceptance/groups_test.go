@@ -21,11 +21,13 @@ import (
 // returned. What was allocated where may differ, as orders of one minute ask for
 // the same units; nothing is promised twice.
 func TestThreeNodesManyGroups(t *testing.T) {
-	tier.Require(t, tier.CI) // replays invoices into three processes
-	to, counts := time.Date(2010, 12, 3, 0, 0, 0, 0, time.UTC), []int{2}
-	if tier.IsFull() {
-		to, counts = time.Time{}, []int{2, 4}
-	}
+	tier.Require(t, tier.Full)
+	t.Run("two days", func(t *testing.T) { replayInGroups(t, time.Date(2010, 12, 3, 0, 0, 0, 0, time.UTC), 2) })
+	t.Run("year", func(t *testing.T) { replayInGroups(t, time.Time{}, 2, 4) })
+}
+
+// replayInGroups replays the invoices up to a day, or all, in one group and then in each of the other numbers.
+func replayInGroups(t *testing.T, to time.Time, counts ...int) {
 	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: to})
 	if err != nil {
 		t.Fatal(err)

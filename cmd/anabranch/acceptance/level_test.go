@@ -104,7 +104,10 @@ func upgradeNodeByNode(t *testing.T, r *rolling) {
 
 // Three nodes of a release end at different indexes under load, one of them killed, with
 // orders under way between their two groups. All start as this build, and the level is raised.
-func TestUpgradeOfStoppedCluster(t *testing.T) { forEachRelease(t, upgradeStoppedCluster) }
+func TestUpgradeOfStoppedCluster(t *testing.T) {
+	tier.Require(t, tier.Full)
+	forEachRelease(t, upgradeStoppedCluster)
+}
 
 func upgradeStoppedCluster(t *testing.T, r *rolling) {
 	r.decide(20)

@@ -34,7 +34,7 @@ import (
 // The clock begins on Tuesday, 10 March 2026, at 08:00 UTC, and each event takes a minute. Values that are zero are not printed.
 func TestOrdersThroughKafka(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI) // starts a process for each story
+	tier.Require(t, tier.Full) // starts a process for each story
 	for _, groups := range []string{"1", "2"} {
 		t.Run(groups+" groups", func(t *testing.T) {
 			datadriven.Walk(t, "testdata/orders", func(t *testing.T, path string) {

@@ -47,7 +47,7 @@ type intruder struct {
 
 func TestPeerPort(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI) // attacks the peer ports of a cluster
+	tier.Require(t, tier.Full) // attacks the peer ports of a cluster
 	t.Run("plain", func(t *testing.T) {
 		r := newTrial(t, 100, func(int) string { return "" })
 		r.intruded(t, nil, []intruder{

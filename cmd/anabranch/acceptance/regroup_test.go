@@ -65,7 +65,7 @@ func setGroups(t *testing.T, path string, groups int) {
 // erasure and its timers come along, and no record is lost or doubled.
 func TestRegroup(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI) // regroups three processes twice
+	tier.Require(t, tier.Full) // regroups three processes twice
 	broker, keyFile := startOwnKafka(t).address(), filepath.Join(t.TempDir(), "key")
 	key, err := wire.CreateKey(keyFile)
 	if err != nil {

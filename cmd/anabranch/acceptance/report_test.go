@@ -20,7 +20,7 @@ import (
 
 // Each report equals a batch count over the input: in total, by each dimension, by all at once, and with each filter.
 func TestReportsEqualBatchCount(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.Full)
 	for _, groups := range []int{1, 2} {
 		t.Run(fmt.Sprint("groups=", groups), func(t *testing.T) {
 			t.Parallel()

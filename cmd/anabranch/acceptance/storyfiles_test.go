@@ -48,7 +48,7 @@ func TestPersonsThroughKafka(t *testing.T) {
 // escalates, and during the exchange.
 func TestComplaintThroughKafka(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI) // tells a story to three processes
+	tier.Require(t, tier.Full) // tells a story to three processes
 	for groups := 1; groups <= 2; groups++ {
 		t.Run(fmt.Sprintf("groups %d", groups), func(t *testing.T) {
 			r := newRetelling(t, groups)
