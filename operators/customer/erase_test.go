@@ -22,7 +22,8 @@ import (
 // identifier. Late events do not restore them.
 func TestErasedStandNowhere(t *testing.T) { bothKinds(t, erasedStandNowhere) }
 
-func erasedStandNowhere(t *testing.T, plan *topology.Plan, stride int) {
+func erasedStandNowhere(t *testing.T, newPlan planMaker, stride int) {
+	plan := newPlan(t)
 	erased := 0
 	for seed := range uint64(20 / stride) {
 		r := rand.New(rand.NewPCG(seed, 2))

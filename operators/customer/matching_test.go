@@ -14,7 +14,6 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // matchRig sends descriptions and collects the output.
@@ -132,8 +131,8 @@ func (d *matchRig) login(keys ...string) {
 
 // From level 4, logins on one device join no accounts. Those that were joined stay so.
 func TestLoginsOnOneDevice(t *testing.T) {
-	bothKinds(t, func(t *testing.T, plan *topology.Plan, _ int) {
-		rig, err := operatortest.NewRigAt(3, 2, plan, start)
+	bothKinds(t, func(t *testing.T, newPlan planMaker, _ int) {
+		rig, err := operatortest.NewRigAt(3, 2, newPlan(t), start)
 		if err != nil {
 			t.Fatal(err)
 		}

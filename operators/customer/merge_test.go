@@ -22,7 +22,8 @@ func TestSplitIsAsNeverMerged(t *testing.T) {
 	bothKinds(t, splitIsAsNeverMerged)
 }
 
-func splitIsAsNeverMerged(t *testing.T, plan *topology.Plan, stride int) {
+func splitIsAsNeverMerged(t *testing.T, newPlan planMaker, stride int) {
+	plan := newPlan(t)
 	keys := 0
 	for seed := range uint64(60 / stride) {
 		r := rand.New(rand.NewPCG(seed, 3))

@@ -18,7 +18,8 @@ import (
 // Purchases, discounts and refunds in yen give the values that they give in euros, whenever the rate
 // comes, and through merges and splits.
 func TestConvertedValuesEqualThoseAtHome(t *testing.T) {
-	bothKinds(t, func(t *testing.T, plan *topology.Plan, _ int) {
+	bothKinds(t, func(t *testing.T, newPlan planMaker, _ int) {
+		plan := newPlan(t)
 		for seed := range uint64(6) {
 			want := shopInCurrency(t, plan, seed, "EUR", 1, 0)
 			for _, rateAt := range []int{0, 30, 59} {

@@ -12,14 +12,13 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
 // For any order of arrival, number of groups and message delay, customers, ids and profiles
 // equal those of one pass over all links and facts.
 func TestAnyOrderGivesTheSameCustomers(t *testing.T) { bothKinds(t, anyOrderGivesTheSameCustomers) }
 
-func anyOrderGivesTheSameCustomers(t *testing.T, plan *topology.Plan, stride int) {
+func anyOrderGivesTheSameCustomers(t *testing.T, newPlan planMaker, stride int) {
 	sets, orders, most := 5, 3, 200
 	if tier.IsFull() {
 		sets, orders, most = 200, 20, 10_000
@@ -27,6 +26,8 @@ func anyOrderGivesTheSameCustomers(t *testing.T, plan *topology.Plan, stride int
 	for n := stride - 1; n < sets; n += stride {
 		links := max(10, most>>min(n, n%4+4))
 		t.Run(fmt.Sprintf("set %d of %d links", n, links), func(t *testing.T) {
+			t.Parallel()
+			plan := newPlan(t)
 			r := rand.New(rand.NewPCG(uint64(n), 1))
 			set := randomSet(r, links, "account")
 			for order := range orders {

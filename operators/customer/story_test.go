@@ -83,15 +83,20 @@ func planWithLimits(t testing.TB, members, step int) *topology.Plan {
 	return plan
 }
 
+// planMaker makes a new plan. Operators keep buffers, so tests that run at the same time can't share one.
+type planMaker func(testing.TB) *topology.Plan
+
 // bothKinds runs a test with homes as they are, and with homes that are large from three
 // identifiers on and pause after every few tasks. The test takes one in so many of its seeds.
-func bothKinds(t *testing.T, test func(t *testing.T, plan *topology.Plan, stride int)) {
+func bothKinds(t *testing.T, test func(t *testing.T, newPlan planMaker, stride int)) {
 	stride := 5
 	if tier.IsFull() {
 		stride = 1
 	}
-	t.Run("small homes", func(t *testing.T) { test(t, planOf(t), 1) })
-	t.Run("large homes", func(t *testing.T) { test(t, planWithLimits(t, 2, 60), stride) })
+	t.Run("small homes", func(t *testing.T) { test(t, planOf, 1) })
+	t.Run("large homes", func(t *testing.T) {
+		test(t, func(t testing.TB) *topology.Plan { return planWithLimits(t, 2, 60) }, stride)
+	})
 }
 
 // Stories come out the same in one group and in more.
