@@ -13,6 +13,15 @@ import (
 	"anabranch.dev/internal/testing/sim"
 )
 
+// likelySeeds last found the bugs that take a long search.
+var likelySeeds = map[string]uint64{
+	"core: gap applied twice":                             91,
+	"core: failed call keeps its rows":                    7,
+	"leader: failed entry forgotten":                      11,
+	"leader: a repair of progress sends everything again": 7,
+	"layout: zones ignored":                               7,
+}
+
 // TestPlantedBugs checks the checkers: each bug that can be planted is found by
 // a few seeds.
 func TestPlantedBugs(t *testing.T) {
@@ -20,7 +29,7 @@ func TestPlantedBugs(t *testing.T) {
 		t.Run(bug, func(t *testing.T) {
 			planted.Plant(bug)
 			defer planted.Plant("")
-			for seed := uint64(1); seed <= 100; seed++ {
+			for _, seed := range planted.ListSeeds(100, likelySeeds[bug]) {
 				if err := find(bug, seed); err != nil {
 					first, _, _ := strings.Cut(err.Error(), "\n")
 					t.Logf("seed %d: %s", seed, first)
@@ -44,7 +53,7 @@ func TestPlantedBugsOfLayouts(t *testing.T) {
 		t.Run(bug, func(t *testing.T) {
 			planted.Plant(bug)
 			defer planted.Plant("")
-			for seed := uint64(1); seed <= 30; seed++ {
+			for _, seed := range planted.ListSeeds(30, likelySeeds[bug]) {
 				if _, err := runResized(seed); err != nil {
 					first, _, _ := strings.Cut(err.Error(), "\n")
 					if t.Logf("seed %d: %s", seed, first); symptoms[bug] == "" || !strings.Contains(first, symptoms[bug]) {

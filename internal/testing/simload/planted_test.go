@@ -14,6 +14,17 @@ import (
 	"anabranch.dev/internal/testing/tier"
 )
 
+// likelySeeds last found the bugs that take a long search.
+var likelySeeds = map[string]uint64{
+	"allocation: policy changes in an attempt":        150,
+	"core: a new group gets no broadcast tables":      70,
+	"core: a regrouping forgets undelivered records":  70,
+	"leader: a new leader forgets the pause":          47,
+	"leader: a partition is not waited for":           13,
+	"group: deposed leader reads without asking":      13,
+	"hold: a takeover gets units that were reclaimed": 7,
+}
+
 // TestPlantedBugs checks that a few seeds find each planted bug of operators, recovery, backlogs,
 // identity and reads. Only with two groups can a policy change while an order waits.
 func TestPlantedBugs(t *testing.T) {
@@ -41,13 +52,13 @@ func TestPlantedBugs(t *testing.T) {
 				}
 				return simload.Run(sim.Config{Seed: seed, Groups: groups}, simload.DefaultActions)
 			}
-			for seed := uint64(1); seed <= seeds; seed++ {
+			for _, seed := range planted.ListSeeds(seeds, likelySeeds[bug]) {
 				if _, err := run(seed); err != nil {
 					var failure *sim.Failure
 					if !errors.As(err, &failure) {
 						t.Fatal(err)
 					}
-					t.Logf("%v\n%s", failure.Errs[0], failure.ReplayCommand)
+					t.Logf("seed %d of this search: %v\n%s", seed, failure.Errs[0], failure.ReplayCommand)
 					return
 				}
 			}
@@ -68,7 +79,7 @@ func TestPlantedBugsOfOrders(t *testing.T) {
 		t.Run(bug, func(t *testing.T) {
 			planted.Plant(bug)
 			defer planted.Plant("")
-			for seed := uint64(1); seed <= seeds; seed++ {
+			for _, seed := range planted.ListSeeds(seeds, likelySeeds[bug]) {
 				var failure *sim.Failure
 				if _, err := simload.RunOrders(sim.Config{Seed: seed, Groups: 4, Unreserved: true}, 100); errors.As(err, &failure) {
 					at := slices.IndexFunc(failure.Errs, func(e error) bool { return strings.Contains(e.Error(), symptoms[bug]) })
