@@ -143,10 +143,11 @@ test_tagged() {
   go_test "$fault_tags" -run "^($tests)\$" "${packages[@]}"
 }
 
-# test_races runs the race detector. What is left out starts no goroutine, or is about what disks do.
+# test_races [TESTS] runs the race detector, but not on the tests that match TESTS.
+# What it always leaves out starts no goroutine, or is about what disks do.
 test_races() {
   local packages
   mapfile -t packages < <(go list ./connectors/... | grep -vE '/(contract|debezium|epcis|wire)$')
-  go_test -race -skip 'TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms' \
+  go_test -race -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" \
     ./engine/{app,group,index,node,peer,raftlog} ./state/pebblestate "${packages[@]}"
 }
