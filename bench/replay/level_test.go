@@ -2,6 +2,7 @@ package replay
 
 import (
 	"testing"
+	"time"
 
 	"github.com/zeebo/xxh3"
 
@@ -18,7 +19,12 @@ import (
 // Proposals are told to use the plain average, which is all that level 5 has.
 func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
 	tier.Require(t, tier.Full) // replays invoices twice
-	s, err := UCI(dataset.Path(t, "uci-online-retail"), Options{})
+	t.Run("17 days", func(t *testing.T) { compareLevels5And6(t, Options{To: time.Date(2010, 12, 18, 0, 0, 0, 0, time.UTC)}) })
+	t.Run("year", func(t *testing.T) { compareLevels5And6(t, Options{}) })
+}
+
+func compareLevels5And6(t *testing.T, options Options) {
+	s, err := UCI(dataset.Path(t, "uci-online-retail"), options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,21 +16,32 @@ import (
 
 // For any order of arrival, number of groups and message delay, customers, ids and profiles
 // equal those of one pass over all links and facts.
-func TestAnyOrderGivesTheSameCustomers(t *testing.T) { bothKinds(t, anyOrderGivesTheSameCustomers) }
+func TestAnyOrderGivesTheSameCustomers(t *testing.T) {
+	bothKinds(t, linkLoad{sets: 5, orders: 3, mostLinks: 200}.compareOrders)
+	t.Run("twenty sets", func(t *testing.T) {
+		tier.Require(t, tier.Full)
+		bothKinds(t, linkLoad{sets: 20, orders: 3, mostLinks: 1_000}.compareOrders)
+	})
+}
 
-func anyOrderGivesTheSameCustomers(t *testing.T, newPlan planMaker, stride int) {
-	sets, orders, most := 5, 3, 200
-	if tier.IsFull() {
-		sets, orders, most = 200, 20, 10_000
-	}
-	for n := stride - 1; n < sets; n += stride {
-		links := max(10, most>>min(n, n%4+4))
+// The same with many sets, which takes over an hour of processor time.
+func TestAnyOrderOfManySets(t *testing.T) {
+	tier.Require(t, tier.Full)
+	bothKinds(t, linkLoad{sets: 200, orders: 20, mostLinks: 10_000}.compareOrders)
+}
+
+// linkLoad is a number of random sets of links, each of which arrives in several orders. The first set is the largest.
+type linkLoad struct{ sets, orders, mostLinks int }
+
+func (l linkLoad) compareOrders(t *testing.T, newPlan planMaker, stride int) {
+	for n := stride - 1; n < l.sets; n += stride {
+		links := max(10, l.mostLinks>>min(n, n%4+4))
 		t.Run(fmt.Sprintf("set %d of %d links", n, links), func(t *testing.T) {
 			t.Parallel()
 			plan := newPlan(t)
 			r := rand.New(rand.NewPCG(uint64(n), 1))
 			set := randomSet(r, links, "account")
-			for order := range orders {
+			for order := range l.orders {
 				level := []uint64{2, 1, 4}[order%3]
 				want := answers(set, level >= 4)
 				r.Shuffle(len(set), func(i, j int) { set[i], set[j] = set[j], set[i] })

@@ -23,7 +23,12 @@ var nodeFiles = []string{
 func TestFlippedBitsOfNodes(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.Full) // turns bits over in the files of processes
-	const count = 5
+	t.Run("two", func(t *testing.T) { flipBitsOfNodes(t, 2) })
+	t.Run("five", func(t *testing.T) { flipBitsOfNodes(t, 5) })
+}
+
+// flipBitsOfNodes flips so many bits in each kind of file, one at a time.
+func flipBitsOfNodes(t *testing.T, count int) {
 	r := newTrial(t, 100, func(int) string { return snapshots })
 	dice, found := rand.New(rand.NewPCG(1, 1)), 0
 	for _, pattern := range nodeFiles {

@@ -45,14 +45,25 @@ const (
 // little memory.
 func TestReadersOfTheLiveFeed(t *testing.T) {
 	tier.Require(t, tier.Full) // measures decisions with and without readers of the live feed
-	size := crowd{idle: 10_000, slow: 100, perSecond: 500, round: 20 * time.Second}
+	t.Run("500", func(t *testing.T) {
+		decideBesideReaders(t, crowd{idle: 500, slow: 20, perSecond: 200, round: time.Second})
+	})
+	t.Run("10,000", func(t *testing.T) {
+		if decideBesideReaders(t, crowd{idle: 10_000, slow: 100, perSecond: 500, round: 20 * time.Second}) == 0 {
+			t.Error("slow readers have lost nothing: they were not slow")
+		}
+	})
+}
+
+// decideBesideReaders compares decisions with and without a crowd. It returns how many records the slow readers have lost.
+func decideBesideReaders(t *testing.T, size crowd) (lost int) {
 	c := startNear(t)
 	c.stock()
 	lead, _ := c.roles()
 	made := 0
 	c.decide(lead, size, &made) // warms up
 	var alone, crowded time.Duration
-	var perReader, lost int
+	var perReader int
 	// The best of some rounds: a machine with other work has bad moments.
 	for round := 0; round < mostRounds && (round < leastRounds || crowded > 2*alone+feedSlack); round++ {
 		one := c.decide(lead, size, &made)
@@ -71,12 +82,10 @@ func TestReadersOfTheLiveFeed(t *testing.T) {
 	if crowded > 2*alone+feedSlack {
 		t.Errorf("decision p99 = %v with readers of the live feed; want less than 2 x %v", crowded, alone)
 	}
-	if lost == 0 {
-		t.Error("slow readers have lost nothing: they were not slow")
-	}
 	if perReader > mostPerReader {
 		t.Errorf("a reader costs %d KiB, want %d at most", perReader>>10, mostPerReader>>10)
 	}
+	return lost
 }
 
 func memoryInUse() int {

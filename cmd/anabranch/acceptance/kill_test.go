@@ -23,7 +23,13 @@ const kills = 5
 // and broker at random moments: the state and the decisions are the same.
 func TestKill(t *testing.T) {
 	tier.Require(t, tier.Full) // replays invoices twice
-	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{})
+	t.Run("ten days", func(t *testing.T) { replayWithKills(t, endOfTenDays) })
+	t.Run("year", func(t *testing.T) { replayWithKills(t, time.Time{}) })
+}
+
+// replayWithKills replays the invoices up to a day, or all.
+func replayWithKills(t *testing.T, to time.Time) {
+	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: to})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,13 +21,15 @@ func TestRushThroughKafka(t *testing.T) {
 	for _, c := range []struct {
 		groups int
 		paced  bool // whether service contacts keep to their rate, or come all at once
-	}{{1, false}, {1, true}, {2, true}} {
+	}{{1, false}, {1, true}, {2, false}, {2, true}} {
 		t.Run(fmt.Sprintf("groups %d, paced %t", c.groups, c.paced), func(t *testing.T) {
 			s := newTelling(t, c.groups)
 			s.describe()
 			s.rush()
 			s.rushForCoupons()
-			s.rushForService(c.paced)
+			if c.paced || c.groups == 1 {
+				s.rushForService(c.paced)
+			}
 			s.end()
 		})
 	}

@@ -35,12 +35,15 @@ func TestThreeNodesKilled(t *testing.T) {
 	runThree(t, startApache(t), war{perSecond: 250, nodeKills: 20, brokerKills: 3})
 }
 
+// endOfTenDays is when the first ten days of the invoices are over.
+var endOfTenDays = time.Date(2010, 12, 11, 0, 0, 0, 0, time.UTC)
+
 // daysOrAll ends the data set after ten days, if not all of it is asked for.
 func daysOrAll() time.Time {
 	if tier.IsFull() {
 		return time.Time{}
 	}
-	return time.Date(2010, 12, 11, 0, 0, 0, 0, time.UTC)
+	return endOfTenDays
 }
 
 func runThree(t *testing.T, broker kafkaServer, w war) {
