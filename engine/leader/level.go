@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"reflect"
 	"slices"
 
 	"anabranch.dev/engine/core"
@@ -25,8 +26,11 @@ func RejectAboveLevel(e *operators.Event, level uint64, plan *topology.Plan, che
 	}
 	field := check.FindLostField(e.Payload.Value, uint8(level))
 	if t, ok := e.Payload.Value.(Trimmer); ok && field != "" {
-		e.Payload = state.Nested{Value: t.TrimToLevel(level)}
-		field = check.FindLostField(e.Payload.Value, uint8(level))
+		// A type that only embeds a Trimmer has its method too, and would lose all else to it.
+		if trimmed := t.TrimToLevel(level); reflect.TypeOf(trimmed) == reflect.TypeOf(t) {
+			e.Payload = state.Nested{Value: trimmed}
+			field = check.FindLostField(trimmed, uint8(level))
+		}
 	}
 	if plan != nil {
 		if input := plan.Input(e.Type); input != nil && input.Since > level {

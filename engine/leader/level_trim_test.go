@@ -26,3 +26,14 @@ func TestDepartureIsAReadBeforeItsLevel(t *testing.T) {
 		t.Errorf("at level 5: %+v, reject %v; want a copy with two reads", got, e.Reject)
 	}
 }
+
+// stampedEvent is a user's input that embeds one of ours, and with it the method that trims.
+type stampedEvent struct{ event.EPCISEvent }
+
+func TestEventThatEmbedsATrimmerIsRejected(t *testing.T) {
+	e := operators.Event{Payload: state.Nested{Value: &stampedEvent{event.EPCISEvent{Place: "urn:x"}}}}
+	leader.RejectAboveLevel(&e, 5, nil, new(state.LevelCheck))
+	if e.Reject == nil || e.Reject.Code != operators.CodeLevelNeeded {
+		t.Errorf("at level 5: a %T, reject %v; want it rejected, not replaced by the event inside", e.Payload.Value, e.Reject)
+	}
+}
