@@ -66,27 +66,6 @@ func (lp *leadLoop) FirstTopicsRead(ctx context.Context) (bool, error) {
 	return leads && read, err
 }
 
-// MergeState is the state of the merge of a group's inputs in one leadership.
-type MergeState struct {
-	leader.MergeState
-	Tenure uint64 // id of the leadership
-	Index  uint64 // last applied entry
-}
-
-// AdvanceMerge lets the replay clock's merge pass everything up to a log time. It returns the
-// merge's state, and whether this replica leads.
-func (lp *leadLoop) AdvanceMerge(ctx context.Context, limit state.Time) (MergeState, bool, error) {
-	var s MergeState
-	leads, err := lp.awaitCall(ctx, func(l *leadership) {
-		s = MergeState{l.machines.AdvanceMerge(limit), l.inbox.id, lp.replica.applied.Load()}
-		s.Quiet = s.Quiet && l.inputs.started
-	})
-	if !leads {
-		return MergeState{}, false, err
-	}
-	return s, true, nil
-}
-
 // AnswerPace takes a limit from the cluster's [leader.Pacer]. It returns how far the group is, or nil
 // unless this replica leads.
 func (lp *leadLoop) AnswerPace(ctx context.Context, q leader.PaceRequest) (*leader.PaceAnswer, error) {

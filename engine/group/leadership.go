@@ -48,6 +48,8 @@ type leadership struct {
 	encoded  []byte     // buffer for encoding entries
 	timerAt  state.Time // when the loop's timer fires; 0 if it does not
 	lost     error      // see work.lost
+
+	awaitsQuiet chan<- MergeState // see merge.go; it has room for the answer
 }
 
 func newLeaderConfig(cfg *Config, c *core.Core, sink connectors.Sink) leader.Config {
@@ -231,6 +233,7 @@ func (l *leadership) startWork(now state.Time) error {
 		l.cfg.Changed()
 	}
 	l.sink.startOp(l.machines.Delivery, now)
+	l.tellIfQuiet()
 	return nil
 }
 

@@ -23,7 +23,7 @@ type merger struct {
 }
 
 const (
-	mergePause = time.Millisecond      // between rounds while groups are busy
+	mergePause = time.Millisecond      // after a busy group's answer, which nodes of earlier releases give at once
 	mergeIdle  = 20 * time.Millisecond // while a leader or a partition's next record is missing
 )
 
@@ -44,18 +44,19 @@ func (mg *merger) run(ctx context.Context) {
 // findNextLimit lets all groups advance to limit. It returns a new limit once two rounds in a
 // row find them quiet and unchanged.
 func (mg *merger) findNextLimit(ctx context.Context, limit state.Time) (next state.Time, pause time.Duration) {
-	first := mg.advanceGroups(ctx, limit)
-	if first == nil || slices.ContainsFunc(first, func(a advanceAnswer) bool { return !a.Known }) {
-		return limit, mergeIdle
+	var before []advanceAnswer
+	for {
+		answers := mg.advanceGroups(ctx, limit)
+		switch {
+		case answers == nil || slices.ContainsFunc(answers, func(a advanceAnswer) bool { return !a.Known }):
+			return limit, mergeIdle
+		case slices.ContainsFunc(answers, func(a advanceAnswer) bool { return !a.Quiet }):
+			return limit, mergePause
+		case slices.Equal(before, answers):
+			return slices.MinFunc(answers, func(a, b advanceAnswer) int { return cmp.Compare(a.Head, b.Head) }).Head, 0
+		}
+		before = answers
 	}
-	if slices.ContainsFunc(first, func(a advanceAnswer) bool { return !a.Quiet }) {
-		return limit, mergePause
-	}
-	if again := mg.advanceGroups(ctx, limit); !slices.Equal(first, again) {
-		return limit, mergePause
-	}
-	next = slices.MinFunc(first, func(a, b advanceAnswer) int { return cmp.Compare(a.Head, b.Head) }).Head
-	return next, 0
 }
 
 // advanceGroups calls all groups in parallel. It returns nil unless all answer.
