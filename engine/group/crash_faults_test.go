@@ -239,7 +239,7 @@ func share(of int) func() bool {
 	}
 }
 
-// part is a number for CI and one for the long version.
+// part is a number for the lower tiers and one for the full tier.
 func part(ci, long int) int {
 	if tier.IsFull() {
 		return long

@@ -19,16 +19,16 @@ func TestRushThroughKafka(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.Full) // tells a story to three processes
 	for _, c := range []struct {
-		groups int
-		paced  bool // whether service contacts keep to their rate, or come all at once
-	}{{1, false}, {1, true}, {2, false}, {2, true}} {
-		t.Run(fmt.Sprintf("groups %d, paced %t", c.groups, c.paced), func(t *testing.T) {
+		groups   int
+		contacts string // how service contacts come
+	}{{1, "at once"}, {1, "paced"}, {2, "none"}, {2, "paced"}} {
+		t.Run(fmt.Sprintf("groups %d, contacts %s", c.groups, c.contacts), func(t *testing.T) {
 			s := newTelling(t, c.groups)
 			s.describe()
 			s.rush()
 			s.rushForCoupons()
-			if c.paced || c.groups == 1 {
-				s.rushForService(c.paced)
+			if c.contacts != "none" {
+				s.rushForService(c.contacts == "paced")
 			}
 			s.end()
 		})
