@@ -23,14 +23,18 @@ const quietPatience = 20 * time.Millisecond
 // AdvanceMerge lets the replay clock's merge pass everything up to a log time. It returns the
 // merge's state, and whether this replica leads.
 //
-// A busy group answers as soon as it is quiet, or else after [quietPatience]. All groups
-// take a step for each time of an event or timer, so a caller that polled would slow every one of these.
+// A busy group answers as soon as it is quiet. After [quietPatience] it returns the busy state that it had at
+// first. The limit rises once for each time of an event or timer, so polling would delay each rise.
 func (lp *leadLoop) AdvanceMerge(ctx context.Context, limit state.Time) (MergeState, bool, error) {
+	return lp.advanceAndWait(ctx, limit, quietPatience)
+}
+
+func (lp *leadLoop) advanceAndWait(ctx context.Context, limit state.Time, patience time.Duration) (MergeState, bool, error) {
 	var s MergeState
 	quiet := make(chan MergeState, 1)
 	leads, err := lp.awaitCall(ctx, func(l *leadership) {
 		if s = l.advanceMerge(limit); !s.Quiet {
-			l.awaitsQuiet = quiet // an earlier caller runs out of patience
+			l.awaitsQuiet = quiet // replaces an earlier caller, whose wait then times out
 		}
 	})
 	if !leads {
@@ -39,7 +43,7 @@ func (lp *leadLoop) AdvanceMerge(ctx context.Context, limit state.Time) (MergeSt
 	if !s.Quiet {
 		select {
 		case s = <-quiet:
-		case <-time.After(quietPatience):
+		case <-time.After(patience):
 		case <-ctx.Done():
 			return MergeState{}, false, ctx.Err()
 		}
@@ -58,7 +62,7 @@ func (l *leadership) tellIfQuiet() {
 	if l.awaitsQuiet == nil {
 		return
 	}
-	if s := l.advanceMerge(0); s.Quiet { // a limit never falls
+	if s := l.advanceMerge(0); s.Quiet { // 0 leaves the limit as it is
 		l.awaitsQuiet <- s
 		l.awaitsQuiet = nil
 	}

@@ -2,7 +2,6 @@ package group
 
 import (
 	"testing"
-	"time"
 
 	"anabranch.dev/engine/core"
 )
@@ -17,15 +16,24 @@ func TestBusyGroupTellsWhenItIsQuiet(t *testing.T) {
 		t.Fatalf("AdvanceMerge = %+v, %t, %v; want that the leader gives up waiting, and says that it is busy", s, leads, err)
 	}
 
-	quiet := make(chan MergeState, 1) // of a caller with more patience
-	r.leadLoop.postCall(func(l *leadership) { l.awaitsQuiet = quiet })
-	r.SetInputs(nil)
-	select {
-	case told := <-quiet:
-		if asked, _, err := r.AdvanceMerge(t.Context(), 1); !told.Quiet || asked != told || err != nil {
-			t.Errorf("told %+v, and asked %+v, %v; want the same quiet state", told, asked, err)
+	// That caller's place is cleared, to see when a more patient one takes it.
+	r.leadLoop.postCall(func(l *leadership) { l.awaitsQuiet = nil })
+	answer := make(chan MergeState)
+	go func() {
+		s, _, err := r.leadLoop.advanceAndWait(t.Context(), 1, longest)
+		if err != nil {
+			t.Error(err)
 		}
-	case <-time.After(longest):
-		t.Error("the caller who waits was not told")
+		answer <- s
+	}()
+	eventually(t, "a caller who waits", func() bool {
+		var waits bool
+		_, err := r.leadLoop.awaitCall(t.Context(), func(l *leadership) { waits = l.awaitsQuiet != nil })
+		return err == nil && waits
+	})
+	r.SetInputs(nil)
+	told := <-answer
+	if asked, _, err := r.AdvanceMerge(t.Context(), 1); !told.Quiet || asked != told || err != nil {
+		t.Errorf("told %+v, and asked %+v, %v; want the same quiet state", told, asked, err)
 	}
 }

@@ -11,8 +11,8 @@ import (
 )
 
 // Trimmer is a payload with later fields that its sender did not choose, and that earlier feature
-// levels do without. TrimToLevel returns a copy without those that the level lacks. It is called only
-// if the level lacks a field that is set, but that may be any of them.
+// levels do without. TrimToLevel returns a copy of the receiver's own type, without those that the level lacks;
+// to embed a Trimmer is not enough. It is called only if the level lacks a field that is set, but that may be any of them.
 type Trimmer interface {
 	TrimToLevel(level uint64) state.Visitable
 }

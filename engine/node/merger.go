@@ -37,16 +37,16 @@ func (mg *merger) run(ctx context.Context) {
 			limit, pause = 0, mergeIdle
 			continue
 		}
-		limit, pause = mg.findNextLimit(ctx, limit)
+		limit, pause = findNextLimit(limit, func() []advanceAnswer { return mg.advanceGroups(ctx, limit) })
 	}
 }
 
-// findNextLimit lets all groups advance to limit. It returns a new limit once two rounds in a
-// row find them quiet and unchanged.
-func (mg *merger) findNextLimit(ctx context.Context, limit state.Time) (next state.Time, pause time.Duration) {
+// findNextLimit asks all groups in rounds, each of which lets them advance to limit. It returns a new
+// limit once two rounds in a row find them quiet and unchanged.
+func findNextLimit(limit state.Time, askGroups func() []advanceAnswer) (next state.Time, pause time.Duration) {
 	var before []advanceAnswer
 	for {
-		answers := mg.advanceGroups(ctx, limit)
+		answers := askGroups()
 		switch {
 		case answers == nil || slices.ContainsFunc(answers, func(a advanceAnswer) bool { return !a.Known }):
 			return limit, mergeIdle
