@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"path/filepath"
 	"testing"
@@ -28,14 +29,17 @@ func TestFlippedBitsOfNodes(t *testing.T) {
 }
 
 // flipBitsOfNodes flips so many bits in each kind of file, one at a time.
+//
+// It is always the same node. A bad block may lie unread until the first scrub, half a minute after the start. A flip on another
+// node could so leave two of three replicas damaged, and then the cluster rightly stops.
 func flipBitsOfNodes(t *testing.T, count int) {
 	r := newTrial(t, 100, func(int) string { return snapshots })
 	dice, found := rand.New(rand.NewPCG(1, 1)), 0
+	_, followers := r.followers()
+	victim := followers[0]
 	for _, pattern := range nodeFiles {
 		for range count {
-			victim := r.followerWith(pattern)
-			old := r.replica(victim)
-			r.kill(victim)
+			old := r.killWithFile(victim, pattern)
 			path := newest(t, r.group(victim), pattern)
 			var at int
 			changeFile(t, path, func(b []byte) []byte {
@@ -58,24 +62,27 @@ func flipBitsOfNodes(t *testing.T, count int) {
 	}
 }
 
-// followerWith waits for a follower that has a kind of file. One that was replaced
-// has a snapshot only after some more orders.
-func (r *trial) followerWith(pattern string) (found int) {
+// killWithFile kills a node at a moment when it has a kind of file, and returns the name of its replica.
+func (r *trial) killWithFile(node int, pattern string) (replica string) {
 	r.t.Helper()
-	asked := false
-	process.WaitUntil(r.t, time.Minute, "a follower with "+pattern, func() bool {
-		_, others := r.followers()
-		for _, i := range others {
-			if len(finished(r.t, r.group(i), pattern)) > 0 {
-				found = i
-				return true
-			}
+	for {
+		r.awaitFile(node, pattern)
+		replica = r.replica(node)
+		r.kill(node)
+		if len(finished(r.t, r.group(node), pattern)) > 0 {
+			return replica
 		}
-		if !asked {
-			r.orders.more.Add(5000)
-			asked = true
-		}
-		return false
-	})
-	return found
+		r.start(node) // it has just found an earlier flip, and put its files aside
+		r.caughtUp(node)
+	}
+}
+
+// awaitFile waits until a node has a kind of file. A replica that was replaced has a snapshot only after some more orders.
+func (r *trial) awaitFile(node int, pattern string) {
+	r.t.Helper()
+	hasFile := func() bool { return len(finished(r.t, r.group(node), pattern)) > 0 }
+	if !hasFile() {
+		r.orders.more.Add(5000)
+		process.WaitUntil(r.t, time.Minute, fmt.Sprintf("%s on n%d", pattern, node+1), hasFile)
+	}
 }
