@@ -22,7 +22,7 @@ func TestRushThroughKafka(t *testing.T) {
 		groups   int
 		contacts string // how service contacts come
 	}{{1, "at once"}, {1, "paced"}, {2, "none"}, {2, "paced"}} {
-		t.Run(fmt.Sprintf("groups %d, contacts %s", c.groups, c.contacts), func(t *testing.T) {
+		t.Run(fmt.Sprintf("groups %d contacts %s", c.groups, c.contacts), func(t *testing.T) {
 			s := newTelling(t, c.groups)
 			s.describe()
 			s.rush()
