@@ -32,7 +32,8 @@ type consensus struct {
 	transport *transport
 	streams   *streams
 	started   atomic.Bool
-	tasks     tasks // goroutines that outlive their caller; stopRaft waits for them
+	starting  chan struct{} // closed once Raft has started, or has failed to
+	tasks     tasks         // goroutines that outlive their caller; stopRaft waits for them
 
 	transferFailed atomic.Int64 // when a transfer of the leadership last did, in Unix nanoseconds
 }
@@ -45,6 +46,7 @@ const soloTimeout = 100 * time.Millisecond
 
 // startRaft starts Raft, after bootstrapping the group if it is new.
 func (c *consensus) startRaft(machine raft.FSM, members *configuration, level func() uint64) (err error) {
+	defer close(c.starting)
 	layer, err := c.cfg.Port.Layer(uint64(c.cfg.Core.Group), c.cfg.Replica)
 	if err != nil {
 		return err
@@ -191,7 +193,20 @@ func (c *consensus) responsiveVoters() []raft.Server {
 	return c.streams.responsiveServers(c.listVoters(), c.cfg.Timeout)
 }
 
-// IsVoter reports whether this replica is a voter according to its own log.
+// AwaitStart waits until Raft has read the log and started, or has failed to.
+func (c *consensus) AwaitStart(ctx context.Context) error {
+	if c.started.Load() {
+		return nil
+	}
+	select {
+	case <-c.starting:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// IsVoter reports whether this replica is a voter according to its own log. Before Raft has started, it is none.
 func (c *consensus) IsVoter() bool {
 	return slices.ContainsFunc(c.listVoters(), func(s raft.Server) bool { return string(s.ID) == c.cfg.Replica })
 }

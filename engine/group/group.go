@@ -52,7 +52,7 @@ func assembleGroup(cfg *Config) *Group {
 	g.storage = &storage{cfg: cfg, failure: f}
 	g.replica = newReplica(cfg, f, g.storage)
 	g.configuration = &configuration{}
-	g.consensus = &consensus{cfg: cfg, failure: f, storage: g.storage, applied: g.replica.applied}
+	g.consensus = &consensus{starting: make(chan struct{}), cfg: cfg, failure: f, storage: g.storage, applied: g.replica.applied}
 	g.membership = &membership{cfg: cfg, configuration: g.configuration, consensus: g.consensus, applied: g.replica.applied}
 	g.storage.isFillingReplica = g.membership.isFillingReplica
 	g.leadLoop = &leadLoop{cfg: cfg, failure: f, replica: g.replica, consensus: g.consensus, replies: replies}

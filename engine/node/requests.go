@@ -70,10 +70,16 @@ func (rq *requests) askReplica(ctx context.Context, stage, query, key string, qu
 	if planted.Is("node: follower answers as the leader") {
 		c = connectors.Stale
 	}
-	if g := rq.replicas.group(rq.placements.groupOf(shard)); c == connectors.Stale && g != nil && g.IsVoter() {
-		answer, index, err := g.QueryKey(ctx, stage, query, key, question, c)
-		if !errors.Is(err, core.ErrElsewhere) {
-			return answer, index, err
+	if g := rq.replicas.group(rq.placements.groupOf(shard)); c == connectors.Stale && g != nil {
+		// If the leader stood in for a replica that is starting, the replica's first answers would be older than those before.
+		if err := g.AwaitStart(ctx); err != nil {
+			return nil, 0, err
+		}
+		if g.IsVoter() {
+			answer, index, err := g.QueryKey(ctx, stage, query, key, question, c)
+			if !errors.Is(err, core.ErrElsewhere) {
+				return answer, index, err
+			}
 		}
 	}
 	q := &askRequest{Stage: stage, Query: query, Key: key, Consistency: string(c), Question: state.Nested{Value: question}}

@@ -137,3 +137,20 @@ func TestFirstEventWaitsForFoundingLevel(t *testing.T) {
 	}
 	r.nodes[0].mustForm()
 }
+
+// If the leader answered them, the next ones would go back to the state that the replica starts with.
+func TestStartingReplicaAnswersStaleReads(t *testing.T) {
+	t.Parallel()
+	r := startRig(t, nil)
+	follower := r.follower()
+	r.submit(r.leader(), "1", "a")
+	for range 3 {
+		eventually(t, "the sum on the follower", func() bool { return r.sum(follower, "a", connectors.Stale) == 1 })
+		r.stop(follower)
+		r.start(follower)
+		r.sum(follower, "a", connectors.Stale)
+		if strings.Contains(r.metrics(follower), `anabranch_node_forwarded_calls_total{call="ask"`) {
+			t.Fatal("a starting follower has asked the leader for a stale read; want its own replica's answer")
+		}
+	}
+}
