@@ -249,8 +249,12 @@ func TestImportedInvoicesGoLive(t *testing.T) {
 	// Values change with the day, so the replay's clock is brought to this instant.
 	now := time.Now()
 	readAll := func() []map[string]jsonObject {
+		stock := readAnswers(t, live, "/v1/stock/", c.skus)
+		for _, answer := range stock {
+			deleteFields(answer["places"], []string{"hours"}) // they tell the minute of the lookup
+		}
 		return []map[string]jsonObject{readAnswers(t, live, "/v1/customers/loyalty/", c.customers), readAnswers(t, live, "/v1/orders/", c.orders),
-			readAnswers(t, live, "/v1/stock/", c.skus), readAnswers(t, live, "/v1/totals/", []string{"GBP"})}
+			stock, readAnswers(t, live, "/v1/totals/", []string{"GBP"})}
 	}
 	before := readAll()
 	taken, _ = runImport(t, command()...)
