@@ -19,9 +19,9 @@ import (
 // Of conflated records only the last of a key counts.
 // Proposals are told to use the plain average, which is all that level 5 has.
 //
-// Both levels are released, so one difference stays. If returns make up for a place's sales between two reviews, only level 6
-// stores the place's row, because its meter of demands has moved. The pace then fades in other steps, and some proposals differ.
-// With that meter left out of the comparison in proposal's storePlaces, none does.
+// There is one exception, which must stay because both levels are released. If returns cancel out a place's sales between two
+// reviews, only level 6 stores the place's row, because its meter of demands has moved. The pace then fades in other steps. In
+// the year, 140 proposals so differ or are missing, and level 6 has one record fewer. If proposal's storePlaces ignores that meter, all are equal.
 func TestUCIDecidesAlikeAtLevels5And6(t *testing.T) {
 	tier.Require(t, tier.Full) // replays invoices twice
 	t.Run("17 days", func(t *testing.T) {
@@ -87,7 +87,7 @@ func compareLevels5And6(t *testing.T, options Options, known levelDifference) {
 	t.Logf("%d records, %d of them decisions", len(got), now.decided)
 }
 
-// isProposal reports whether a record rests on the pace of sales.
+// isProposal reports whether a record is a proposal. Those to replenish and of slow sellers are stock alerts.
 func isProposal(r *operators.Record) bool {
 	alert, isStockAlert := r.Payload.Value.(*event.StockAlert)
 	return strings.HasSuffix(r.Type, ".suggested") || isStockAlert && alert.Outlook != nil
