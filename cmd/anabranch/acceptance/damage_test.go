@@ -157,8 +157,12 @@ func (r *trial) leaderHarmed(t *testing.T) {
 	r.longLog(t, lead)
 	old := r.replica(lead)
 	r.kill(away)
-	r.decide(2400) // more than leaders keep in memory for followers
-	overwrite(t, newest(t, r.group(lead), "log/*.wal"))
+	segment := newest(t, r.group(lead), "log/*.wal")
+	missedFrom, missedIndex := len(readUsed(t, segment)), r.awaitApplied(t, lead, 0)
+	r.decide(2400)
+	// On a busy machine many orders share an entry, and the follower could get all that it has missed from memory.
+	r.awaitApplied(t, lead, missedIndex+uncachedEntries)
+	writeAt(t, segment, damaged(readUsed(t, segment)[missedFrom:]), int64(missedFrom))
 	began := time.Now()
 	r.start(away)
 	r.replaced(t, lead, old, began)
@@ -167,6 +171,22 @@ func (r *trial) leaderHarmed(t *testing.T) {
 	if now := r.leader(); now == lead {
 		t.Logf("n%d leads again", lead+1)
 	}
+}
+
+// uncachedEntries are more than a leader keeps in memory for its followers.
+const uncachedEntries = 320
+
+// awaitApplied waits until a node has applied an index, and returns the last that it has.
+func (r *trial) awaitApplied(t *testing.T, i int, index uint64) (applied uint64) {
+	t.Helper()
+	process.WaitUntil(t, long, fmt.Sprintf("entry %d on n%d", index, i+1), func() bool {
+		v, ok := r.look(i)
+		if ok {
+			applied = v.Groups[0].Applied
+		}
+		return ok && applied >= index
+	})
+	return applied
 }
 
 // snapshotHarmed damages the leader's snapshot, and has a follower that was away
@@ -298,15 +318,14 @@ func flipMiddle(b []byte) []byte {
 	return b
 }
 
-// overwrite turns the newest half MiB of a log over, in place.
-func overwrite(t *testing.T, path string) {
+// readUsed returns what of a log segment was written.
+func readUsed(t *testing.T, path string) []byte {
 	t.Helper()
 	b, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	end := len(used(b))
-	writeAt(t, path, damaged(b[end-1<<19:end]), int64(end-1<<19))
+	return used(b)
 }
 
 // overwriteAt turns one bit over in the middle of a file, in place.
