@@ -143,11 +143,11 @@ test_tagged() {
   go_test "$fault_tags" -run "^($tests)\$" "${packages[@]}"
 }
 
-# test_races [TESTS] runs the race detector, but not on the tests that match TESTS.
+# test_races [TESTS [FLAG…]] runs the race detector, but not on the tests that match TESTS. The flags are go test's.
 # What it always leaves out starts no goroutine, or is about what disks do.
 test_races() {
   local packages
   mapfile -t packages < <(go list ./connectors/... | grep -vE '/(contract|debezium|epcis|wire)$')
-  go_test -race -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" \
+  go_test -race -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" "${@:2}" \
     ./engine/{app,group,index,node,peer,raftlog} ./state/pebblestate "${packages[@]}"
 }
