@@ -21,7 +21,7 @@ func TestCompatExample(t *testing.T) {
 
 			must(t, os.Remove(filepath.Join(dir, "visit_gen.go")))
 			runGo(t, dir, "generate", ".")
-			runGo(t, dir, "build", "./...")
+			runGo(t, dir, "list", "-export", "./...") // compiles as go build does, but links no program
 		})
 	}
 }

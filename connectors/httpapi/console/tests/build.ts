@@ -6,7 +6,7 @@ export const programs = fileURLToPath(new URL("../../../../bin/", import.meta.ur
 /** The programs embed dist, so the tests see what a user is served. */
 export default function buildPrograms() {
   const packages = ["cmd/anabranch", "docs/example/cmd/depots", "internal/testing/testbroker"];
-  execFileSync("go", ["build", "-o", programs, ...packages.map((name) => `anabranch.dev/${name}`)], {
-    stdio: "inherit",
-  });
+  const imports = packages.map((name) => `anabranch.dev/${name}`);
+  // No debugger runs here, and programs without symbols are linked sooner.
+  execFileSync("go", ["build", "-ldflags=-s -w", "-o", programs, ...imports], { stdio: "inherit" });
 }
