@@ -68,12 +68,13 @@ announce() {
   "$@"
 }
 
-# go_test FLAG ARGUMENT… is go test. A repeat of a failed test needs FLAG, which may be empty, but no ARGUMENT.
+# go_test FLAGS ARGUMENT… is go test. A repeat of a failed test needs FLAGS, which may be empty, but no ARGUMENT.
 go_test() {
-  local flag=$1
+  local flags
+  read -ra flags <<<"$1"
   shift
-  print_command 'ANABRANCH_TIER ANABRANCH_TEST_SEED ANABRANCH_SOAK' go test -count=1 -timeout=90m ${flag:+"$flag"}
-  go test ${flag:+"$flag"} "$@"
+  print_command 'ANABRANCH_TIER ANABRANCH_TEST_SEED ANABRANCH_SOAK' go test -count=1 -timeout=90m "${flags[@]}"
+  go test "${flags[@]}" "$@"
 }
 
 # summarise prints the times and failures of all steps, and fails if one has.
@@ -143,11 +144,11 @@ test_tagged() {
   go_test "$fault_tags" -run "^($tests)\$" "${packages[@]}"
 }
 
-# test_races [TESTS [FLAG…]] runs the race detector, but not on the tests that match TESTS. The flags are go test's.
+# test_races [TESTS [FLAGS]] runs the race detector, but not on the tests that match TESTS. The flags are go test's.
 # What it always leaves out starts no goroutine, or is about what disks do.
 test_races() {
   local packages
   mapfile -t packages < <(go list ./connectors/... | grep -vE '/(contract|debezium|epcis|wire)$')
-  go_test -race -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" "${@:2}" \
+  go_test "-race ${2:-}" -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" \
     ./engine/{app,group,index,node,peer,raftlog} ./state/pebblestate "${packages[@]}"
 }
