@@ -33,11 +33,39 @@ func Main(m *testing.M) int {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	binary = filepath.Join(dir, "anabranch")
-	if out, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w", "-o", binary, "anabranch.dev/cmd/anabranch").CombinedOutput(); err != nil {
-		fmt.Fprintf(os.Stderr, "build: %v\n%s", err, out)
+	if err := buildProgram(binary, ""); err != nil {
+		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
 	return m.Run()
+}
+
+// buildProgram builds this tree's program with tags.
+//
+// Go caches compiled packages but links anew, for seconds, unless the output is there and up to date. So the
+// last program is kept in the user's cache and put at path first. Go checks it, and replaces it if anything has changed.
+func buildProgram(path, tags string) error {
+	var kept string
+	if cache, err := os.UserCacheDir(); err == nil {
+		kept = filepath.Join(cache, "anabranch", "last-"+filepath.Base(path))
+		shareFile(kept, path)
+	}
+	out, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", path, "anabranch.dev/cmd/anabranch").CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("build the program with tags %q: %w\n%s", tags, err, out)
+	}
+	if kept != "" {
+		shareFile(path, kept)
+	}
+	return nil
+}
+
+// shareFile gives a file a second name, in place of any other file of that name. It fails for a missing file or across
+// file systems, and may lose against another test process. That only costs a run of the linker, so errors are ignored.
+func shareFile(file, name string) {
+	_ = os.MkdirAll(filepath.Dir(name), 0o755)
+	_ = os.Remove(name)
+	_ = os.Link(file, name)
 }
 
 // Program is the path of the program under test.
@@ -65,8 +93,8 @@ func NewBuild(t testing.TB, tags string) Build {
 		return b
 	}
 	path := binary + "-" + strings.ReplaceAll(tags, " ", "-")
-	if out, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", path, "anabranch.dev/cmd/anabranch").CombinedOutput(); err != nil {
-		t.Fatalf("build with tags %s: %v\n%s", tags, err, out)
+	if err := buildProgram(path, tags); err != nil {
+		t.Fatal(err)
 	}
 	if builds.made == nil {
 		builds.made = map[string]Build{}
