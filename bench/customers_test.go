@@ -3,10 +3,13 @@ package bench
 import (
 	"bytes"
 	"testing"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 // All customers are found complete although fewer than half fit in memory.
 func TestCustomersBeyondMemory(t *testing.T) {
+	tier.Require(t, tier.Full) // a benchmark of thousands of customers
 	cfg := CustomersConfig{Config: smallConfig(1), Customers: 3000, Clicks: 2000}
 	cfg.HotMemory = 1 << 20
 	r, err := Customers(t.Context(), cfg, &bytes.Buffer{})

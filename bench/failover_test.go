@@ -63,6 +63,7 @@ func TestFailoverAndRestartOfProcesses(t *testing.T) {
 }
 
 func TestTransfersLoseNothing(t *testing.T) {
+	tier.Require(t, tier.Full) // a benchmark on three nodes
 	cfg := FailoverConfig{KafkaConfig: KafkaConfig{Config: smallConfig(3)}, Times: 2, Planned: true}
 	cfg.Rate = 200
 	r, err := Failover(t.Context(), cfg, &bytes.Buffer{})

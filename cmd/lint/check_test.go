@@ -8,9 +8,12 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 func TestHouseRules(t *testing.T) {
+	tier.Require(t, tier.CI) // as the other linters; .ci/quick runs the command
 	faults, err := Check("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -13,10 +13,12 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/apachekafka"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // The progress partition loses the marker of a transaction of another cluster, which is gone.
 func TestHangingTransactionOfAnotherClusterIsRepaired(t *testing.T) {
+	tier.Require(t, tier.Full) // restarts a broker of its own
 	t.Parallel()
 	b := onApache(t, apachekafka.Run(t, apachekafka.Config{Properties: map[string]string{"broker.session.timeout.ms": "1500"}}))
 	out := b.topic("out", 1)[0]

@@ -116,6 +116,7 @@ func (w *witness) check(b *testBroker, c *courier) {
 
 // One broker is killed and started again: nothing is written meanwhile.
 func TestBrokerKilled(t *testing.T) {
+	tier.Require(t, tier.Full) // in the tier ci, the siege kills a broker
 	b := newApache(t)
 	cfg := b.config()
 	cfg.TransactionTimeout = 5 * time.Second

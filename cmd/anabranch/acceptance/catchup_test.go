@@ -14,11 +14,13 @@ import (
 
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/internal/testing/process"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // Goods and an order for them wait in Kafka when the cluster first starts. It stays behind for as
 // long as the test keeps reference data from it.
 func TestCatchUp(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	broker, err := embedded.Start(embedded.Config{})
 	if err != nil {

@@ -78,6 +78,7 @@ func ordersDecided(t *testing.T, topic *tail, log *decisions, end <-chan struct{
 // A full disk ends the process with one line. With room again, every order that
 // the broker took is decided, once.
 func TestFullDisk(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	disk := t.TempDir()
 	if err := syscall.Mount("anabranch-test", disk, "tmpfs", 0, "size=384m"); err != nil {

@@ -107,6 +107,9 @@ func (s *stored) opens(t *testing.T) {
 }
 
 func (s *stored) restoresRegrouped(t *testing.T) {
+	if s.format < storedDirectories[len(storedDirectories)-1].format {
+		tier.Require(t, tier.Full) // the tier ci restores older backups only into the groups that they had
+	}
 	regrouped := *s
 	regrouped.isSplit = s.groups == 1
 	regrouped.restores(t, s.regrouped)

@@ -25,8 +25,9 @@ type war struct {
 // Three processes on the embedded broker give what one gives, though their leader is
 // killed.
 func TestThreeNodes(t *testing.T) {
-	tier.Require(t, tier.CI) // replays invoices into three processes
-	runThree(t, startOwnKafka(t), war{to: daysOrAll(), nodeKills: 2})
+	tier.Require(t, tier.Full) // in the tier ci, the siege kills leaders and compares the replicas
+	t.Run("ten days", func(t *testing.T) { runThree(t, startOwnKafka(t), war{to: endOfTenDays, nodeKills: 2}) })
+	t.Run("year", func(t *testing.T) { runThree(t, startOwnKafka(t), war{nodeKills: 2}) })
 }
 
 // The same on Apache Kafka, with many leaders and the only broker killed.
@@ -37,14 +38,6 @@ func TestThreeNodesKilled(t *testing.T) {
 
 // endOfTenDays is when the first ten days of the invoices are over.
 var endOfTenDays = time.Date(2010, 12, 11, 0, 0, 0, 0, time.UTC)
-
-// daysOrAll ends the data set after ten days, if not all of it is asked for.
-func daysOrAll() time.Time {
-	if tier.IsFull() {
-		return time.Time{}
-	}
-	return endOfTenDays
-}
 
 func runThree(t *testing.T, broker kafkaServer, w war) {
 	script, err := replay.UCI(dataset.Path(t, "uci-online-retail"), replay.Options{To: w.to})
@@ -81,7 +74,7 @@ func runThree(t *testing.T, broker kafkaServer, w war) {
 
 	all := totals(t, f.nodes[0])
 	letters := readLetters(t, broker.address())
-	if tier.IsFull() {
+	if w.to.IsZero() { // the facts are those of the whole data set
 		sameRows(t, log, all, letters, uciFacts)
 		report(t, check.Sum("GBP", state.Decimal(uciFacts.Amount), check.Amount{What: "ordered", Amount: all["ordered"].money(t)},
 			check.Amount{What: "cancelled", Amount: -all["cancelled"].money(t)}, check.Amount{What: "returned", Amount: -all["returned"].money(t)},

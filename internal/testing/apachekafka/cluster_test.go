@@ -17,6 +17,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"anabranch.dev/internal/testing/tier"
 )
 
 // childEnv makes the test binary start a broker and wait to be killed.
@@ -51,6 +53,7 @@ func client(t *testing.T, c *Cluster, opts ...kgo.Opt) *kgo.Client {
 
 // A second Start continues with the data in Config.Dir.
 func TestFolderIsKept(t *testing.T) {
+	tier.Require(t, tier.Full) // starts two brokers
 	Require(t)
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -75,6 +78,7 @@ func TestFolderIsKept(t *testing.T) {
 
 // A broker does not outlive a process that is killed.
 func TestBrokerDiesWithItsParent(t *testing.T) {
+	tier.Require(t, tier.Full) // starts a broker of its own
 	Require(t)
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childEnv+"=1")

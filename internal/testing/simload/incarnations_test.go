@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/sim"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -194,6 +195,7 @@ func (l *incarnations) dropAcksAndRestart() {
 // source and id, saga requests by attempt and round. Orders, stock and capacity must
 // agree at the end.
 func TestWhatIsSentAgainIsNotDoneAgain(t *testing.T) {
+	tier.Require(t, tier.CI)
 	again := 0
 	for seed := range uint64(25) {
 		l := newLives(t, seed, 2, 100)

@@ -5,11 +5,13 @@ import (
 
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // TestRace: of two orders for the last two units one gets both, whatever the
 // order of arrival and wherever the keys live.
 func TestRace(t *testing.T) {
+	tier.Require(t, tier.CI)
 	for _, groups := range []int{1, 2} {
 		total := runSeeds(t, *seeds*5, func(seed uint64) (*sim.Report, error) {
 			race, err := simload.NewRace()
