@@ -78,10 +78,23 @@ func (s *scenario) receiveAt(node int) {
 	c.receiveStock(s.ctx, node, c.nextDelivery(Counted))
 }
 
-// lateAnswers reads at a leader with delayed incoming traffic, while it hands over and
-// its successor receives goods.
+// lateAnswers hands the lead over several times. A leader that trusts late answers is caught in only about
+// one hand-over of three, and no seed fixes which: Raft's timeouts and Go's scheduler are random too.
 func lateAnswers(s *scenario) {
-	old := s.findLeader()
+	for range 5 {
+		lead := s.findLeader()
+		if lead < 0 {
+			return
+		}
+		handOverWithLateAnswers(s, lead)
+		s.net.heal()
+		sleep(s.ctx, time.Second) // what was delayed arrives
+	}
+}
+
+// handOverWithLateAnswers reads at a leader with delayed incoming traffic, while it hands over and
+// its successor receives goods.
+func handOverWithLateAnswers(s *scenario, old int) {
 	for _, p := range s.paths(old, false, true) {
 		s.net.setSlow(p, 300*time.Millisecond)
 	}
@@ -168,10 +181,11 @@ func answerLost(s *scenario) {
 	}
 }
 
+// scenes has the longest last, since the search for a planted bug ends with the first that finds it.
 var scenes = []struct {
 	name string
 	play func(s *scenario)
-}{{"late answers", lateAnswers}, {"new leader", newLeader}, {"twice", repeatCommand}, {"answer lost", answerLost}}
+}{{"new leader", newLeader}, {"twice", repeatCommand}, {"answer lost", answerLost}, {"late answers", lateAnswers}}
 
 // Late responses do not confirm leadership; a new leader first learns what was
 // committed; a repeated command takes effect once; a lost answer is never reported as
