@@ -81,20 +81,28 @@ func (s *scenario) receiveAt(node int) {
 // lateAnswers hands the lead over several times. A leader that trusts late answers is caught in only about
 // one hand-over of three, and no seed fixes which: Raft's timeouts and Go's scheduler are random too.
 func lateAnswers(s *scenario) {
+	handOvers := 0
 	for range 5 {
-		lead := s.findLeader()
-		if lead < 0 {
-			return
+		// Raft may give a hand-over up. That must not use the time of the next ones.
+		round := *s
+		ctx, cancel := context.WithTimeout(s.ctx, 4*time.Second)
+		round.ctx = ctx
+		if lead := s.findLeader(); lead >= 0 && handOverWithLateAnswers(&round, lead) {
+			handOvers++
 		}
-		handOverWithLateAnswers(s, lead)
+		cancel()
 		s.net.heal()
 		sleep(s.ctx, time.Second) // what was delayed arrives
+	}
+	s.t.Logf("%d hand-overs succeeded", handOvers)
+	if handOvers == 0 {
+		s.t.Error("the scene has tested nothing")
 	}
 }
 
 // handOverWithLateAnswers reads at a leader with delayed incoming traffic, while it hands over and
-// its successor receives goods.
-func handOverWithLateAnswers(s *scenario, old int) {
+// its successor receives goods. It reports whether the successor came to lead.
+func handOverWithLateAnswers(s *scenario, old int) (handedOver bool) {
 	for _, p := range s.paths(old, false, true) {
 		s.net.setSlow(p, 300*time.Millisecond)
 	}
@@ -102,13 +110,14 @@ func handOverWithLateAnswers(s *scenario, old int) {
 	next := (old + 1) % nodes
 	enough := s.readAt(old, 3*time.Millisecond)
 	var both sync.WaitGroup
-	both.Go(func() { s.handOverTo(next) })
+	both.Go(func() { handedOver = s.handOverTo(next) })
 	for s.roleOf(next) != "leader" && sleep(s.ctx, time.Millisecond) {
 	}
 	s.receiveAt(next)
 	sleep(s.ctx, 400*time.Millisecond)
 	enough()
 	both.Wait()
+	return handedOver
 }
 
 // newLeader reads at a new leader just after the old one received goods. With slow disks
