@@ -28,14 +28,15 @@ import (
 // killed in the middle of a move, which then ends one way or the other. Every
 // order is decided once, each key's records come in order, and what the nodes
 // leave is whole. The full tier places three times as many orders, which two
-// processors keep up with when they have nothing else to do.
+// processors keep up with when they have nothing else to do, so there it runs alone.
 func TestMovesUnderLoad(t *testing.T) {
-	t.Parallel()
 	tier.Require(t, tier.CI)              // moves shards between groups of three processes
 	const moves, groups, shards = 8, 2, 2 // too few shards to reserve any, so orders move as in a cluster of an earlier release
 	perSecond := 100
 	if tier.IsFull() {
 		perSecond = 300
+	} else {
+		t.Parallel()
 	}
 	r := newTrialOf(t, perSecond, fmt.Sprintf(", groups: %d, shards: %d", groups, shards), nil)
 	r.spread(groups)
