@@ -45,27 +45,43 @@ func Main(m *testing.M) int {
 // Go caches compiled packages but links anew, for seconds, unless the output is there and up to date. So the
 // last program is kept in the user's cache and put at path first. Go checks it, and replaces it if anything has changed.
 func buildProgram(path, tags string) error {
-	var kept string
-	if cache, err := os.UserCacheDir(); err == nil {
-		kept = filepath.Join(cache, "anabranch", "last-"+filepath.Base(path))
-		shareFile(kept, path)
+	kept, errKeep := makeKeptPath(path)
+	if errKeep == nil {
+		errKeep = shareFile(kept, path)
 	}
 	out, err := exec.Command("go", "build", "-pgo=off", "-buildvcs=false", "-ldflags=-s -w", "-tags", tags, "-o", path, "anabranch.dev/cmd/anabranch").CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("build the program with tags %q: %w\n%s", tags, err, out)
 	}
-	if kept != "" {
-		shareFile(path, kept)
+	if errKeep == nil {
+		errKeep = shareFile(path, kept)
+	}
+	if errKeep != nil { // this only costs time, so it fails no test
+		fmt.Fprintln(os.Stderr, "the program is linked anew for each package:", errKeep)
 	}
 	return nil
 }
 
-// shareFile gives a file a second name, in place of any other file of that name. It fails for a missing file or across
-// file systems, and may lose against another test process. That only costs a run of the linker, so errors are ignored.
-func shareFile(file, name string) {
-	_ = os.MkdirAll(filepath.Dir(name), 0o755)
-	_ = os.Remove(name)
-	_ = os.Link(file, name)
+// makeKeptPath returns where the last build of a program is kept, and creates that folder.
+func makeKeptPath(program string) (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
+	}
+	dir := filepath.Join(cache, "anabranch")
+	return filepath.Join(dir, "last-"+filepath.Base(program)), os.MkdirAll(dir, 0o755)
+}
+
+// shareFile gives a file a second name, in place of any other file of that name.
+func shareFile(file, name string) error {
+	if err := os.Remove(name); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	err := os.Link(file, name)
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrExist) {
+		return nil // nothing is kept yet, or another test process was faster
+	}
+	return err
 }
 
 // Program is the path of the program under test.
