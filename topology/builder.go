@@ -2,6 +2,7 @@ package topology
 
 import (
 	"fmt"
+	"reflect"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -12,8 +13,11 @@ type Builder struct {
 	plan     *Plan
 	faults   []string
 	topics   map[string]*Topic
-	kept     []string // the stages taken over by [Cut], whose ports may stay open
+	features map[reflect.Type]Feature
+	open     []string // the stages whose ports may stay unconnected; see [Cut] and [LeaveOpen]
 	released []string
+
+	stageOrder []string
 
 	togetherStages, togetherTopics []string
 
@@ -36,7 +40,7 @@ func New(name string) *Builder {
 			sinks: map[*operators.OutPort]*SinkLink{}, queries: map[string]*operators.QueryPort{},
 			stages: map[string]*Stage{}, asides: map[link]bool{},
 		},
-		topics: map[string]*Topic{},
+		topics: map[string]*Topic{}, features: map[reflect.Type]Feature{},
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 // The cut shares the operators with the plan.
 func Cut(p *Plan, stages ...string) *Builder {
 	b := New(p.Name)
-	b.kept = stages
+	b.open = slices.Clone(stages)
 	for _, name := range stages {
 		if p.stages[name] == nil {
 			b.faultf("stage %q: cannot be kept, as the plan has none of that name", name)

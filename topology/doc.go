@@ -5,5 +5,5 @@
 // and reports every fault at once. The engine runs any valid plan and knows
 // nothing of what it is about; topology/retail is the plan that we ship.
 //
-// Start at [New], [Attach], [Connect] and [Builder.Build].
+// Start at [New], [Attach], [Connect] and [Builder.Build]. A large plan is put together from features; see [Include].
 package topology

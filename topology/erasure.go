@@ -12,7 +12,7 @@ import (
 // If the plan has itself connected both ports, to whatever, it has chosen their connections.
 //
 // The order of an output's targets decides the order of messages, so it must never change: first
-// the stages that have always emitted the erasure too, then the others in the order in which they were added.
+// the stages that have always emitted the erasure too, then the others in the plan's order.
 func (b *Builder) connectErasures() {
 	outs, ins := map[string][]*operators.OutPort{}, map[string][]*operators.InPort{}
 	for _, s := range b.plan.Stages {
@@ -55,6 +55,7 @@ func (b *Builder) addErasurePorts(s *Stage, outs map[string][]*operators.OutPort
 		switch {
 		case t.Erase == "" || t.Erase == operators.EraseByHandler || t.Erase == operators.EraseRemains:
 		case slices.ContainsFunc(s.Decl.Ins, func(in *operators.InPort) bool { return in.Erases == t.Erase }):
+		case len(outs[t.Erase]) == 0 && slices.Contains(b.open, s.Name): // the stage that erases was left out
 		case len(outs[t.Erase]) == 0:
 			b.faultf("table %s: no output erases %q; check the spelling, or add the stage that does", t, t.Erase)
 		case slices.Contains(b.released, s.Name) && !slices.Contains(b.released, s.Name+"<"+outs[t.Erase][0].Name):

@@ -10,7 +10,7 @@ import (
 // Plan is a checked topology. It must not be changed.
 type Plan struct {
 	Name    string
-	Stages  []*Stage // in the order they were added
+	Stages  []*Stage // in the order they were added, or that of [FixStageOrder]
 	Inputs  []*Input
 	Sinks   []*SinkLink
 	Topics  []Topic  // every input and output topic alias, sorted
@@ -138,7 +138,7 @@ func (p *Plan) Tables() []*state.Table {
 	for _, s := range p.Stages {
 		for _, r := range s.Decl.ReadPorts {
 			if r.Table != nil && !slices.ContainsFunc(all, func(t *state.Table) bool { return t.ID == r.Table.ID }) {
-				all = append(all, r.Table) // a [Cut] has left out its publisher
+				all = append(all, r.Table) // its publisher was left out; see [Cut] and [LeaveOpen]
 			}
 		}
 	}

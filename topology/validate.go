@@ -27,6 +27,7 @@ func (e *Invalid) Error() string {
 
 // Build checks the topology and returns its plan, or an [Invalid].
 func (b *Builder) Build() (*Plan, error) {
+	b.sortStages()
 	b.connectErasures()
 	b.indexPlan()
 	b.bindBroadcasts()
@@ -98,6 +99,9 @@ func (b *Builder) bindBroadcasts() {
 		for _, r := range s.Decl.ReadPorts {
 			switch tables := published[r.Name]; {
 			case r.Table != nil:
+			case len(tables) == 0 && slices.Contains(b.open, s.Name):
+				r.Table = newUnpublishedTable(r.Name, r.New)
+				published[r.Name] = []*state.Table{r.Table} // for its other readers
 			case len(tables) == 0:
 				b.faultf("broadcast %s/%s: nothing publishes it; bind it with topology.Broadcast", s.Name, r.Name)
 			case len(tables) > 1:
@@ -123,7 +127,7 @@ func (b *Builder) checkPorts() {
 		}
 	}
 	for _, s := range b.plan.Stages {
-		if slices.Contains(b.kept, s.Name) {
+		if slices.Contains(b.open, s.Name) {
 			continue
 		}
 		idle := map[*operators.OutPort]bool{}

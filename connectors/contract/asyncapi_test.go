@@ -6,17 +6,16 @@ import (
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/engine/core"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/internal/testing/storytest"
+	"anabranch.dev/topology/retail/outline"
+	"anabranch.dev/topology/retail/stores"
 )
 
 // The topics that the AsyncAPI document names are the plan's, and each type is on
 // the topic that carries it.
 func TestAsyncAPITopics(t *testing.T) {
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := contract.AsyncAPI(plan, retail.DefaultTopics(), "1")
+	plan := storytest.BuildPlan(t, &stores.Feature{})
+	text, err := contract.AsyncAPI(plan, outline.DefaultTopics(), "1")
 	if err != nil {
 		t.Fatal(err)
 	}

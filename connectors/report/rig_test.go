@@ -10,11 +10,12 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/credits"
 )
 
 // shop runs the retail topology in two groups, whose messages to each other a test can hold back.
@@ -32,8 +33,7 @@ func check(t *testing.T, err error) {
 }
 
 func openShop(t *testing.T) *shop {
-	plan, err := retail.Plan()
-	check(t, err)
+	plan := storytest.BuildPlan(t, &credits.Feature{})
 	rig, err := operatortest.NewRigOf(2, plan, 20_000*state.Day)
 	check(t, err)
 	return &shop{rig, t, plan}

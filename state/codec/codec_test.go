@@ -237,3 +237,19 @@ func benchmarkDecode(b *testing.B, v state.Visitable, fresh func() state.Visitab
 		}
 	}
 }
+
+// fieldByField hides the visitor's type from a value.
+type fieldByField struct{ value state.Visitable }
+
+func (f fieldByField) Visit(v state.Visitor) { f.value.Visit(hiddenVisitor{v}) }
+
+type hiddenVisitor struct{ state.Visitor }
+
+func (h hiddenVisitor) VisitsRare(set bool) bool { return state.VisitsRare(h.Visitor, set) }
+
+func (h hiddenVisitor) Nested(name string, value state.Visitable, raw *[]byte) {
+	if value != nil {
+		value = fieldByField{value}
+	}
+	h.Visitor.Nested(name, value, raw)
+}

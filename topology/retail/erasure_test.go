@@ -230,15 +230,12 @@ func readDirectives(t *testing.T, path string) (directives []datadriven.TestData
 
 // listUnerasedTables tells a story, erases everybody in it, and finds the tables that still hold somebody.
 func listUnerasedTables(t *testing.T, plan *topology.Plan, directives []datadriven.TestData) []string {
-	suite, err := storytest.NewSuite(1)
 	must := func(_ any, err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	must(nil, err)
-	suite.Plan = plan
-	story, err := operatortest.NewStory(suite)
+	story, err := operatortest.NewStory(storytest.NewSuite(plan, 1))
 	must(nil, err)
 	story.Through = func(e *operators.Event) error {
 		prefixPseudonyms(reflect.ValueOf(e.Payload.Value))

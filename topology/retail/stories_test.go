@@ -70,10 +70,11 @@ func ignorePlacement(text string) string {
 }
 
 func newStory(groups int, reserved bool) (*operatortest.Story, error) {
-	suite, err := storytest.NewSuite(groups)
+	plan, err := retail.Plan()
 	if err != nil {
 		return nil, err
 	}
+	suite := storytest.NewSuite(plan, groups)
 	suite.Reserved = reserved
 	return operatortest.NewStory(suite)
 }

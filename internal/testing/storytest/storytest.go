@@ -1,41 +1,54 @@
-// Package storytest defines the vocabulary of the stories in
-// topology/retail/testdata/stories. Package retail runs them on cores in memory, and
-// cmd/anabranch/acceptance on processes through Kafka. [CutPlan] gives the tests of an operator
-// their part of the shipped topology.
+// Package storytest gives the tests of an operator their part of the shipped topology, and defines the
+// vocabulary of the stories in topology/retail/testdata/stories. Package retail runs those on cores in memory,
+// and cmd/anabranch/acceptance on processes through Kafka.
+//
+// It imports no feature, so a test links only those that it names. Start at [BuildPlan].
 package storytest
 
 import (
 	"testing"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/outline"
 )
 
-// CutPlan returns some stages of the shipped topology; see [topology.Cut]. wire, unless it is nil,
-// feeds and shows the ports that the cut leaves open.
-func CutPlan(t testing.TB, stages []string, wire func(b *topology.Builder)) *topology.Plan {
+// BuildPlan returns some features of the shipped topology, with those that they build on; see [outline.BuildPart].
+func BuildPlan(t testing.TB, features ...topology.Feature) *topology.Plan {
 	t.Helper()
-	plan, err := retail.Plan()
+	plan, err := outline.BuildPart(features...)
 	if err != nil {
-		t.Fatal(err)
-	}
-	b := topology.Cut(plan, stages...)
-	if wire != nil {
-		wire(b)
-	}
-	if plan, err = b.Build(); err != nil {
 		t.Fatal(err)
 	}
 	return plan
 }
 
-// NewSuite returns the shipped topology, spread over groups, with the verbs of its stories.
-func NewSuite(groups int) (*operatortest.Suite, error) {
-	plan, err := retail.Plan()
-	if err != nil {
-		return nil, err
+// CutPlan returns some stages of a feature and of those that it builds on; see [topology.Cut]. wire, unless
+// it is nil, feeds and shows the ports that the cut leaves open.
+func CutPlan(t testing.TB, feature topology.Feature, stages []string, wire func(b *topology.Builder)) *topology.Plan {
+	t.Helper()
+	b := topology.Cut(BuildPlan(t, feature), stages...)
+	if wire != nil {
+		wire(b)
 	}
+	plan, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return plan
+}
+
+// MuteStage makes a stage ignore every event and message that it gets.
+func MuteStage(plan *topology.Plan, stage string) {
+	for _, in := range plan.Stage(stage).Decl.Ins {
+		in.Handle = func(operators.Context, state.Visitable) error { return nil }
+	}
+}
+
+// NewSuite returns the verbs of the shipped topology's stories, for all or part of it, spread over groups.
+func NewSuite(plan *topology.Plan, groups int) *operatortest.Suite {
 	shoe := map[string]string{"sku": "SHOE-42", "pool": "store"}
 	return &operatortest.Suite{Plan: plan, Groups: groups, Sorted: true, Idles: true,
 		Verbs: map[string]operatortest.Verb{
@@ -90,5 +103,5 @@ func NewSuite(groups int) (*operatortest.Suite, error) {
 			"segment.entered":     {"customer", "segment", "reason"},
 			"segment.left":        {"customer", "segment", "reason"},
 			"customer.value":      {"index", "terms.channels", "tier", "stage", "strategy"},
-		}}, nil
+		}}
 }

@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
-	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // seekCounter counts the reads of single keys, each of which looks into all files of a store.
@@ -32,7 +32,7 @@ func (r *seekCounter) Scan(id state.CellID, t *state.Table, prefix, from string,
 func TestStateChecksEverySKUWithoutSeeking(t *testing.T) {
 	const skus = 500
 	plan := newShop(t).plan
-	stage := plan.Stage(retail.StageInventory)
+	stage := plan.Stage(ordering.StageInventory)
 	accounts := stage.Decl.Tables[slices.IndexFunc(stage.Decl.Tables, func(t *state.Table) bool { return t.Name == "accounts" })]
 	store := memstate.New(plan.Tables(), codec.New())
 	for i := range skus {

@@ -4,7 +4,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/outline"
 )
 
 // Output checks published records in the order of their partition: each decision once, without
@@ -50,7 +50,7 @@ type outputPart struct {
 // Add checks the next record. It skips dead letters and conflated records, which have no
 // number.
 func (o *Output) Add(r *operators.Record) {
-	if r.Number == 0 || r.Topic == retail.TopicDeadLetters {
+	if r.Number == 0 || r.Topic == outline.TopicDeadLetters {
 		return
 	}
 	if o.ids[r.ID] {

@@ -7,12 +7,12 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
+	"anabranch.dev/topology/retail/outline"
 )
 
 func newDecisionRecord(number uint64, attempt int64, lines ...event.DecidedLine) *operators.Record {
-	r := &operators.Record{Topic: retail.TopicAllocations, Type: "allocation.failed", Key: "O1", Number: number, ID: fmt.Sprint("d-", number)}
+	r := &operators.Record{Topic: outline.TopicAllocations, Type: "allocation.failed", Key: "O1", Number: number, ID: fmt.Sprint("d-", number)}
 	for _, l := range lines {
 		if l.Outcome != event.Failed {
 			r.Type = "allocation.decided"
@@ -23,7 +23,7 @@ func newDecisionRecord(number uint64, attempt int64, lines ...event.DecidedLine)
 }
 
 func newReleaseRecord(number uint64, attempt, quantity int64) *operators.Record {
-	return &operators.Record{Topic: retail.TopicAllocations, Type: "allocation.released", Key: "O1", Number: number,
+	return &operators.Record{Topic: outline.TopicAllocations, Type: "allocation.released", Key: "O1", Number: number,
 		ID: fmt.Sprint("d-", number), Payload: state.Nested{Value: &event.AllocationReleased{Order: "O1", Attempt: attempt,
 			Lines: []event.ReleasedLine{{Line: 1, SKU: "A", Parts: []event.Part{{Location: "p", Quantity: quantity}}}}}}}
 }
@@ -44,7 +44,7 @@ func TestOutput(t *testing.T) {
 	silent := line(2, 1)
 	silent.Reason = ""
 	record := func(number uint64, kind string, e state.Visitable) *operators.Record {
-		return &operators.Record{Topic: retail.TopicAllocations, Type: kind, Key: "O1", Number: number, ID: fmt.Sprint("d-", number), Payload: state.Nested{Value: e}}
+		return &operators.Record{Topic: outline.TopicAllocations, Type: kind, Key: "O1", Number: number, ID: fmt.Sprint("d-", number), Payload: state.Nested{Value: e}}
 	}
 	voided := record(2, "order.changed", &event.OrderChanged{Order: "O1", Change: event.ChangeVoided, Lines: []event.ChangedLine{{Line: 1, SKU: "A", Quantity: 2, Excess: 1}}})
 	reserved := record(1, "reservation.decided", &event.ReservationDecided{Attempt: 1, Lines: []event.DecidedLine{line(2, 1)}})
@@ -58,7 +58,7 @@ func TestOutput(t *testing.T) {
 	}{
 		{"good", []*operators.Record{newDecisionRecord(1, 1, line(2, 2)), newReleaseRecord(2, 1, 2), newDecisionRecord(3, 2, line(2, 1)), newReleaseRecord(4, 2, 1)}, ""},
 		{"failed", []*operators.Record{newDecisionRecord(1, 1, line(2, 0))}, ""},
-		{"conflated records have no number", []*operators.Record{{Topic: retail.TopicStockLevels, Key: "A"}, {Topic: retail.TopicStockLevels, Key: "A"}}, ""},
+		{"conflated records have no number", []*operators.Record{{Topic: outline.TopicStockLevels, Key: "A"}, {Topic: outline.TopicStockLevels, Key: "A"}}, ""},
 		{"gap", []*operators.Record{newDecisionRecord(1, 1, line(2, 2)), newReleaseRecord(3, 1, 2)}, check.CodeNumber},
 		{"first number missing", []*operators.Record{newDecisionRecord(2, 1, line(2, 2))}, check.CodeNumber},
 		{"twice", []*operators.Record{newDecisionRecord(1, 1, line(2, 2)), newDecisionRecord(1, 1, line(2, 2))}, check.CodeDoubled},
@@ -75,7 +75,7 @@ func TestOutput(t *testing.T) {
 		{"cost", []*operators.Record{wrongCost}, check.CodeShape},
 		{"failed but served", []*operators.Record{failedButServed}, check.CodeShape},
 		{"short without a reason", []*operators.Record{newDecisionRecord(1, 1, silent)}, check.CodeShape},
-		{"unreadable", []*operators.Record{{Topic: retail.TopicAllocations, Type: "allocation.decided", Key: "O1", Number: 1, ID: "d"}}, check.CodeUnreadable},
+		{"unreadable", []*operators.Record{{Topic: outline.TopicAllocations, Type: "allocation.decided", Key: "O1", Number: 1, ID: "d"}}, check.CodeUnreadable},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // State checks stock, capacity and orders over the views of a whole cluster. quiet means that
@@ -18,7 +18,7 @@ import (
 func State(plan *topology.Plan, views []View, quiet bool) (Violations, error) {
 	var vs Violations
 	held := map[reservation]int64{}
-	stock, days, orders := plan.Stage(retail.StageInventory), plan.Stage(retail.StageCapacity), plan.Stage(retail.StageAllocation)
+	stock, days, orders := plan.Stage(ordering.StageInventory), plan.Stage(ordering.StageCapacity), plan.Stage(ordering.StageAllocation)
 	stages := []*topology.Stage{stock, days, orders}
 	if slices.Contains(stages, nil) {
 		return nil, errors.New("the plan is not the retail plan: a stage is missing")

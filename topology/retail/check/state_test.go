@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
@@ -13,8 +14,8 @@ import (
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/memstate"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 func wantCodes(t *testing.T, vs check.Violations, want string) {
@@ -48,10 +49,7 @@ type shop struct {
 
 func newShop(t *testing.T) *shop {
 	t.Helper()
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	plan := storytest.BuildPlan(t, &ordering.Feature{})
 	part := event.HoldPart{Line: 1, Location: "p", Pool: "store", Quantity: 2}
 	return &shop{
 		plan:    plan,
@@ -79,14 +77,14 @@ func (s *shop) check(t *testing.T, quiet bool) check.Violations {
 		}
 		t.Fatalf("no table %s of %s", table, stage)
 	}
-	set(retail.StageInventory, "A", "shelves", "p", &s.shelf)
-	set(retail.StageInventory, "A", "accounts", "", &s.account)
-	set(retail.StageInventory, "A", "claims", "O1", &s.claim)
-	set(retail.StageCapacity, "p/2026-06-01", "days", "", &s.day)
-	set(retail.StageCapacity, "p/2026-06-01", "claims", "O1", &s.dayHold)
-	set(retail.StageAllocation, "O1", "heads", "head", &s.head)
-	set(retail.StageAllocation, "O1", "lines", "1", &s.line)
-	set(retail.StageAllocation, "O1", "parcels", "1", &s.parcel)
+	set(ordering.StageInventory, "A", "shelves", "p", &s.shelf)
+	set(ordering.StageInventory, "A", "accounts", "", &s.account)
+	set(ordering.StageInventory, "A", "claims", "O1", &s.claim)
+	set(ordering.StageCapacity, "p/2026-06-01", "days", "", &s.day)
+	set(ordering.StageCapacity, "p/2026-06-01", "claims", "O1", &s.dayHold)
+	set(ordering.StageAllocation, "O1", "heads", "head", &s.head)
+	set(ordering.StageAllocation, "O1", "lines", "1", &s.line)
+	set(ordering.StageAllocation, "O1", "parcels", "1", &s.parcel)
 	store.Commit(1)
 	vs, err := check.State(s.plan, []check.View{{Reader: store.View(), Shards: []state.Shard{0}}}, quiet)
 	if err != nil {

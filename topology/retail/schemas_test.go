@@ -1,4 +1,4 @@
-package contract_test
+package retail_test
 
 import (
 	"bytes"
@@ -16,24 +16,24 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// filler is a visitor that gives every field some value or none.
-type filler struct{ dice *rand.Rand }
+// recordFiller is a visitor that gives every field some value or none.
+type recordFiller struct{ dice *rand.Rand }
 
-func (f *filler) Level() uint8 { return 255 }
+func (f *recordFiller) Level() uint8 { return 255 }
 
 // often is mostly true.
-func (f *filler) often() bool { return f.dice.IntN(4) > 0 }
+func (f *recordFiller) often() bool { return f.dice.IntN(4) > 0 }
 
-func (f *filler) Int(_ string, p *int64) {
+func (f *recordFiller) Int(_ string, p *int64) {
 	if f.often() {
 		*p = f.dice.Int64() >> f.dice.IntN(63)
 	}
 }
 
-func (f *filler) Uint(_ string, p *uint64) { *p = f.dice.Uint64() >> (1 + f.dice.IntN(63)) }
-func (f *filler) Bool(_ string, p *bool)   { *p = f.often() }
+func (f *recordFiller) Uint(_ string, p *uint64) { *p = f.dice.Uint64() >> (1 + f.dice.IntN(63)) }
+func (f *recordFiller) Bool(_ string, p *bool)   { *p = f.often() }
 
-func (f *filler) String(name string, p *string) {
+func (f *recordFiller) String(name string, p *string) {
 	if name == "name" { // of a dead letter's field: one of ours
 		*p = "sku"
 	} else if f.often() {
@@ -41,27 +41,27 @@ func (f *filler) String(name string, p *string) {
 	}
 }
 
-func (f *filler) Bytes(_ string, p *[]byte) { *p = []byte("\x00\xff\x10")[:f.dice.IntN(4)] }
+func (f *recordFiller) Bytes(_ string, p *[]byte) { *p = []byte("\x00\xff\x10")[:f.dice.IntN(4)] }
 
-func (f *filler) Time(_ string, p *state.Time) {
+func (f *recordFiller) Time(_ string, p *state.Time) {
 	if f.often() {
 		*p = state.Time(1 + f.dice.Int64N(1<<52))
 	}
 }
 
-func (f *filler) Decimal(name string, p *state.Decimal) {
+func (f *recordFiller) Decimal(name string, p *state.Decimal) {
 	if *p = state.Decimal(f.dice.Int64N(1<<50) - 1<<49); name == "lat" || name == "lon" || strings.HasSuffix(name, "_dbm") {
 		*p %= 90 * state.One
 	}
 }
 
-func (f *filler) Nested(string, state.Visitable, *[]byte) {}
-func (f *filler) BeginStruct(string)                      {}
-func (f *filler) EndStruct()                              {}
-func (f *filler) BeginOptional(string, bool) bool         { return f.often() }
-func (f *filler) EndOptional()                            {}
-func (f *filler) BeginList(string, int) int               { return f.dice.IntN(3) }
-func (f *filler) EndList()                                {}
+func (f *recordFiller) Nested(string, state.Visitable, *[]byte) {}
+func (f *recordFiller) BeginStruct(string)                      {}
+func (f *recordFiller) EndStruct()                              {}
+func (f *recordFiller) BeginOptional(string, bool) bool         { return f.often() }
+func (f *recordFiller) EndOptional()                            {}
+func (f *recordFiller) BeginList(string, int) int               { return f.dice.IntN(3) }
+func (f *recordFiller) EndList()                                {}
 
 // Whatever a record holds, what is written of it fits the schema of its type,
 // which names every field that is written.
@@ -76,9 +76,9 @@ func TestRecordsFitTheirSchemas(t *testing.T) {
 	}
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
-	fill := &filler{rand.New(rand.NewPCG(seed, 0))}
+	fill := &recordFiller{rand.New(rand.NewPCG(seed, 0))}
 	for _, e := range contract.Outputs(plan) {
-		schema := compile(t, &e)
+		schema := compileSchema(t, &e)
 		payload := payloadOf(plan, e.Type)
 		for range 200 {
 			r := operators.Record{Type: e.Type, ID: "d-1", Key: "k", Number: 1, Time: 1}
@@ -117,7 +117,7 @@ func payloadOf(p *topology.Plan, eventType string) func() state.Visitable {
 	return func() state.Visitable { return &operators.DeadLetter{} }
 }
 
-func compile(t *testing.T, e *contract.Event) *jsonschema.Schema {
+func compileSchema(t *testing.T, e *contract.Event) *jsonschema.Schema {
 	t.Helper()
 	text, err := e.Document()
 	if err != nil {

@@ -1,4 +1,4 @@
-package codec_test
+package retail_test
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ func TestGeneratedAgreesWithVisitor(t *testing.T) {
 		newValue := func() state.Visitable { return reflect.New(typ).Interface().(state.Visitable) }
 		for round := range 4 * core.Level {
 			level, v := uint8(1+round%core.Level), newValue()
-			v.Visit(&filler{random: random, level: level})
+			v.Visit(&rowFiller{random: random, level: level})
 			got, err := c.Append(nil, level, v)
 			want, wantErr := plain.Append(nil, level, fieldByField{v})
 			if !bytes.Equal(got, want) || err != nil || wantErr != nil {
@@ -130,16 +130,16 @@ func (h hiddenVisitor) Nested(name string, value state.Visitable, raw *[]byte) {
 	h.Visitor.Nested(name, value, raw)
 }
 
-// filler is a visitor that sets all fields at random, with numbers and lengths of every form.
-type filler struct {
+// rowFiller is a visitor that sets all fields at random, with numbers and lengths of every form.
+type rowFiller struct {
 	random *rand.Rand
 	level  uint8
 	depth  int
 }
 
-func (f *filler) VisitsRare(bool) bool { return f.random.IntN(2) == 0 }
+func (f *rowFiller) VisitsRare(bool) bool { return f.random.IntN(2) == 0 }
 
-func (f *filler) drawBytes() []byte {
+func (f *rowFiller) drawBytes() []byte {
 	b := make([]byte, []int{0, 0, 1, 5, 9, 20, 31, 32, 255, 256}[f.random.IntN(10)])
 	for i := range b {
 		b[i] = byte(f.random.Uint32())
@@ -147,21 +147,21 @@ func (f *filler) drawBytes() []byte {
 	return b
 }
 
-func (f *filler) Level() uint8                                  { return f.level }
-func (f *filler) Int(_ string, p *int64)                        { *p = int64(f.random.Uint64()) >> f.random.IntN(70) }
-func (f *filler) Uint(_ string, p *uint64)                      { *p = f.random.Uint64() >> f.random.IntN(70) }
-func (f *filler) Bool(_ string, p *bool)                        { *p = f.random.IntN(2) == 0 }
-func (f *filler) String(_ string, p *string)                    { *p = string(f.drawBytes()) }
-func (f *filler) Bytes(_ string, p *[]byte)                     { *p = f.drawBytes() }
-func (f *filler) Time(_ string, p *state.Time)                  { f.Int("", (*int64)(p)) }
-func (f *filler) Decimal(_ string, p *state.Decimal)            { f.Int("", (*int64)(p)) }
-func (f *filler) Nested(_ string, _ state.Visitable, p *[]byte) { *p = f.drawBytes() }
-func (f *filler) BeginStruct(string)                            { f.depth++ }
-func (f *filler) EndStruct()                                    { f.depth-- }
-func (f *filler) EndOptional()                                  { f.depth-- }
-func (f *filler) EndList()                                      {}
+func (f *rowFiller) Level() uint8                                  { return f.level }
+func (f *rowFiller) Int(_ string, p *int64)                        { *p = int64(f.random.Uint64()) >> f.random.IntN(70) }
+func (f *rowFiller) Uint(_ string, p *uint64)                      { *p = f.random.Uint64() >> f.random.IntN(70) }
+func (f *rowFiller) Bool(_ string, p *bool)                        { *p = f.random.IntN(2) == 0 }
+func (f *rowFiller) String(_ string, p *string)                    { *p = string(f.drawBytes()) }
+func (f *rowFiller) Bytes(_ string, p *[]byte)                     { *p = f.drawBytes() }
+func (f *rowFiller) Time(_ string, p *state.Time)                  { f.Int("", (*int64)(p)) }
+func (f *rowFiller) Decimal(_ string, p *state.Decimal)            { f.Int("", (*int64)(p)) }
+func (f *rowFiller) Nested(_ string, _ state.Visitable, p *[]byte) { *p = f.drawBytes() }
+func (f *rowFiller) BeginStruct(string)                            { f.depth++ }
+func (f *rowFiller) EndStruct()                                    { f.depth-- }
+func (f *rowFiller) EndOptional()                                  { f.depth-- }
+func (f *rowFiller) EndList()                                      {}
 
-func (f *filler) BeginOptional(string, bool) bool {
+func (f *rowFiller) BeginOptional(string, bool) bool {
 	if f.depth > 5 || f.random.IntN(2) == 0 {
 		return false
 	}
@@ -169,7 +169,7 @@ func (f *filler) BeginOptional(string, bool) bool {
 	return true
 }
 
-func (f *filler) BeginList(string, int) int {
+func (f *rowFiller) BeginList(string, int) int {
 	if f.depth == 0 && f.random.IntN(10) == 0 {
 		return 16
 	}

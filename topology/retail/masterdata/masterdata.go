@@ -1,0 +1,28 @@
+// Package masterdata is the feature of the retail topology that all others read: reference data and policies.
+//
+// It only attaches and connects stages, and holds no business logic. Start at [Feature.Attach].
+package masterdata
+
+import (
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/topology"
+)
+
+// Stored names of the stages.
+const (
+	StageReference = "reference"
+	StagePolicy    = "policy"
+)
+
+// Feature is the stages that publish reference data and policies. Other features connect to the exported stages.
+type Feature struct {
+	Reference *reference.Operator
+	Policy    *policy.Operator
+}
+
+// Attach implements [topology.Feature].
+func (f *Feature) Attach(b *topology.Builder) {
+	f.Reference = topology.Attach(b, StageReference, &reference.Operator{})
+	f.Policy = topology.Attach(b, StagePolicy, &policy.Operator{})
+}
