@@ -29,8 +29,8 @@ func (e *Invalid) Error() string {
 func (b *Builder) Build() (*Plan, error) {
 	b.sortStages()
 	b.connectErasures()
-	b.indexPlan()
 	b.bindBroadcasts()
+	b.indexPlan()
 	b.checkPorts()
 	b.checkTables()
 	b.checkNames()

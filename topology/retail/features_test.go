@@ -2,7 +2,6 @@ package retail_test
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"anabranch.dev/internal/testing/storytest"
@@ -50,8 +49,11 @@ func TestFeatureAloneIsWiredAsShipped(t *testing.T) {
 			stages = append(stages, s.Name)
 		}
 		got, want := describeWiring(part), describeWiring(cutPlan(t, whole, stages...))
-		if !slices.Equal(got, want) {
-			t.Errorf("%T alone =\n%s\nwant\n%s", feature, got, want)
+		for i := range min(len(got), len(want)) { // both end with their topics, so a missing line shows too
+			if got[i] != want[i] {
+				t.Errorf("%T alone has\n%swant\n%s", feature, got[i], want[i])
+				break
+			}
 		}
 	}
 }

@@ -46,7 +46,6 @@ func (f *Feature) connectLedger(b *topology.Builder, orders *ordering.Feature, p
 	topology.Connect(b, orders.Receipt.Stated, f.ledger.Stated, aside)
 	topology.Connect(b, orders.Receipt.Reversed, f.ledger.Refunded, aside)
 	topology.Connect(b, f.ledger.Request, people.Identifier.Requested, aside)
-	topology.Connect(b, people.Customer.Credit.Refer, people.Identifier.Requested, aside)
 	topology.Connect(b, people.Customer.Credit.Attribute, f.ledger.Answered, aside)
 	topology.Connect(b, people.Customer.Credit.Award, f.account.Awarded, aside)
 	topology.Connect(b, people.Customer.Credit.Open, f.account.Opened, aside)

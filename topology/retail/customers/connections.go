@@ -47,7 +47,9 @@ func (f *Feature) connectIdentities(b *topology.Builder, master *masterdata.Feat
 	topology.Connect(b, f.walker.PassOn, f.walker.Begun, aside)
 	topology.Connect(b, f.walker.Review, f.Customer.Walked, aside)
 	topology.Connect(b, f.Customer.RateMissing, master.Reference.RateMissing, aside)
+
 	topology.Connect(b, f.Interactions.Request, f.Identifier.Requested, aside)
+	topology.Connect(b, f.Customer.Credit.Refer, f.Identifier.Requested, aside)
 }
 
 // connectCounts leads to the stages that count for reports.
