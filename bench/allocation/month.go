@@ -15,7 +15,8 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/outline"
 )
 
 // The unit square is laid over the equator, where its sides are equally long to within 0.1 %.
@@ -40,7 +41,7 @@ type shop struct {
 
 // serveMonth returns what the month costs. Without bid prices, each order goes to the nearest place with stock.
 func (in *instance) serveMonth(prices *event.BidPricePolicy, grouping string) (float64, error) {
-	plan, err := retail.Plan()
+	plan, err := outline.BuildPart(&ordering.Feature{})
 	if err != nil {
 		return 0, err
 	}

@@ -14,7 +14,8 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/outline"
+	"anabranch.dev/topology/retail/proposals"
 )
 
 // Assumptions of the simulation. Costs are in pounds, shares are of the selling price.
@@ -72,7 +73,7 @@ type month struct {
 // simulateMonth runs a rule through the month that begins at start. Goods are ordered, sent and
 // received at midnight. Demand that its place cannot meet is lost, and no rule learns of it.
 func simulateMonth(demand []replay.Demand, prices map[string]float64, start time.Time, r rule) (outcome, error) {
-	plan, err := retail.Plan()
+	plan, err := outline.BuildPart(&proposals.Feature{})
 	if err != nil {
 		return outcome{}, err
 	}
@@ -231,7 +232,7 @@ func (m *month) advanceClock(to time.Time) {
 func (m *month) collectRecord(r *operators.Record) {
 	if d := operatortest.DeadLetterOf(r); d != nil {
 		m.err = cmp.Or(m.err, fmt.Errorf("%s at %s: dead letter %s", d.Type, d.Stage, d.Code))
-	} else if r.Topic == retail.TopicAlerts {
+	} else if r.Topic == outline.TopicAlerts {
 		m.suggested = append(m.suggested, r.Payload.Value)
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/outline"
 )
 
 const store = "store"
@@ -30,7 +31,7 @@ func openShop(data *sales, fitted []event.Neighbours, products string) (*shop, e
 	if err != nil {
 		return nil, err
 	}
-	plan, err := retail.Plan()
+	plan, err := outline.BuildPart(&customers.Feature{})
 	if err != nil {
 		return nil, err
 	}

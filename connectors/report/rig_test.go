@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail/credits"
+	creditfeature "anabranch.dev/topology/retail/credits"
 )
 
 // shop runs the retail topology in two groups, whose messages to each other a test can hold back.
@@ -33,7 +33,7 @@ func check(t *testing.T, err error) {
 }
 
 func openShop(t *testing.T) *shop {
-	plan := storytest.BuildPlan(t, &credits.Feature{})
+	plan := storytest.BuildPlan(t, &creditfeature.Feature{})
 	rig, err := operatortest.NewRigOf(2, plan, 20_000*state.Day)
 	check(t, err)
 	return &shop{rig, t, plan}

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // plan is actions with real stock. A test says itself what is known of customers: triggers and
@@ -26,7 +27,7 @@ func plan(t testing.TB) *topology.Plan {
 // planOf is actions and stock, with further stages and the wiring that tell them of customers.
 func planOf(t testing.TB, stages []string, wireCustomers func(b *topology.Builder)) *topology.Plan {
 	stages = append(stages, "reference", "policy", "inventory", "action", "alert", "propensity", "bestseller")
-	return storytest.CutPlan(t, stages, func(b *topology.Builder) {
+	return storytest.CutPlan(t, &customers.Feature{}, stages, func(b *topology.Builder) {
 		wireCustomers(b)
 		topology.FeedPort(b, "stock", "inventory<goods.moved", func(e *event.GoodsMoved) string { return e.SKU })
 		topology.FeedPort(b, "interactions", "inventory<stock.asked", func(e *event.StockAsked) string { return e.SKU })

@@ -10,11 +10,12 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // Of a shipment that overtakes its buyer, a hundred lines wait, joined or not.
 func TestShipmentWaitsByLine(t *testing.T) {
-	plan := storytest.CutPlan(t, []string{"case"}, func(b *topology.Builder) {
+	plan := storytest.CutPlan(t, &customers.Feature{}, []string{"case"}, func(b *topology.Builder) {
 		key := func(*event.ActivityRecorded) string { return event.OrderKey("O1") }
 		topology.FeedPort(b, "cases", "case<case.opened", key)
 		topology.FeedPort(b, "cases", "case<order.happened", key)

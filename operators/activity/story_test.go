@@ -10,11 +10,12 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // plan is visits with reference data. Evidence comes from a topic and facts go to one.
 func plan(t testing.TB) *topology.Plan {
-	return storytest.CutPlan(t, []string{"visit", "reference"}, func(b *topology.Builder) {
+	return storytest.CutPlan(t, &customers.Feature{}, []string{"visit", "reference"}, func(b *topology.Builder) {
 		topology.FeedPort(b, "interactions", "visit<visit.evidence", func(e *event.ActivityRecorded) string { return activity.EvidenceKey(e.Identifiers) })
 		topology.FeedPort(b, "interactions", "visit<identifier.erased", func(*event.IdentifierErased) string { return "device:d2" })
 		topology.ShowPorts(b, "told", "visit>person.told")

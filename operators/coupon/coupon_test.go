@@ -15,14 +15,12 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/coupons"
 )
 
 func newSuite(t *testing.T, groups int) *operatortest.Suite {
 	t.Helper()
-	suite, err := storytest.NewSuite(groups)
-	if err != nil {
-		t.Fatal(err)
-	}
+	suite := storytest.NewSuite(storytest.BuildPlan(t, &coupons.Feature{}), groups)
 	suite.Verbs["claim"] = operatortest.Verb{Type: "coupon.claimed", Defaults: map[string]string{"campaign": "K"}}
 	suite.Verbs["redeem"] = operatortest.Verb{Type: "coupon.redeemed"}
 	suite.Verbs["coupons"] = operatortest.Verb{Type: "policy.published", Defaults: map[string]string{"name": "coupons", "coupons.enabled": "true",

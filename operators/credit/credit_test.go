@@ -7,15 +7,13 @@ import (
 
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/topology/retail/credits"
 )
 
 // newStory returns the shipped topology, of which only credit and points are printed.
 func newStory(t *testing.T, groups int) *operatortest.Story {
 	t.Helper()
-	suite, err := storytest.NewSuite(groups)
-	if err != nil {
-		t.Fatal(err)
-	}
+	suite := storytest.NewSuite(storytest.BuildPlan(t, &credits.Feature{}), groups)
 	for _, stage := range suite.Plan.Stages {
 		for _, out := range stage.Decl.Outs {
 			if out.Name != "credit.booked" && out.Name != "points.booked" {

@@ -10,7 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/credits"
 )
 
 var buyer = []event.Identifier{{Type: "loyalty", Value: "w"}}
@@ -55,7 +55,7 @@ func (s shop) sell(location, receipt, staff string) string {
 
 func (s shop) wantShares(sale, role string, want int) []event.CreditShare {
 	s.t.Helper()
-	a, err := s.Query(retail.StageLedger, "credit", sale, &credit.SaleQuestion{Role: role})
+	a, err := s.Query(credits.StageLedger, "credit", sale, &credit.SaleQuestion{Role: role})
 	if err != nil {
 		s.t.Fatal(err)
 	}

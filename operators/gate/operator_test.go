@@ -6,16 +6,17 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/action"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/stores"
+	"anabranch.dev/topology/retail/tracing"
 )
 
 const (
@@ -28,8 +29,6 @@ const till, exit, dock = 1, 2, 3
 
 // gtins are by SKU. X is another retailer's.
 var gtins = map[string]string{"A": "80614141123458", "B": "00614141000012", "X": "00614141000029"}
-
-var buildPlan = sync.OnceValues(retail.Plan)
 
 // input is an event at a time since the start.
 type input struct {
@@ -99,10 +98,7 @@ var glns = map[string]string{"S1": "4012345000115", "S2": "4012345000122"}
 
 func openShop(t *testing.T, level uint64, groups int) *shop {
 	t.Helper()
-	plan, err := buildPlan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	plan := storytest.BuildPlan(t, &tracing.Feature{}) // gates also compare what they read with EPCIS movements
 	rig, err := operatortest.NewRigAt(level, groups, plan, start)
 	if err != nil {
 		t.Fatal(err)
@@ -281,7 +277,7 @@ func TestAlertShowsWhoAnswered(t *testing.T) {
 func TestLocationWithoutGatesKeepsNothing(t *testing.T) {
 	s := openShop(t, 5, 1)
 	s.sendInputs(sellUnits(0, "S3", 1), transferUnits(0, "S3", 1))
-	if err := s.Rows(retail.StageGate, "S3", func(table *state.Table, row string, _ state.Visitable) {
+	if err := s.Rows(stores.StageGate, "S3", func(table *state.Table, row string, _ state.Visitable) {
 		t.Errorf("row %q in %s", row, table)
 	}); err != nil {
 		t.Fatal(err)

@@ -11,13 +11,14 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 const key = "sanlitun/2026-06-01"
 
 // plan is capacity with reference data. The story takes the part of the orders.
 func plan(t testing.TB) *topology.Plan {
-	return storytest.CutPlan(t, []string{"capacity", "reference"}, func(b *topology.Builder) {
+	return storytest.CutPlan(t, &ordering.Feature{}, []string{"capacity", "reference"}, func(b *topology.Builder) {
 		topology.FeedPort(b, "orders", "capacity<availability.asked", func(e *event.AvailabilityRequested) string { return e.Resource })
 		topology.FeedPort(b, "orders", "capacity<hold.asked", func(e *event.HoldRequested) string { return e.Resource })
 		topology.FeedPort(b, "orders", "capacity<hold.decided", func(e *event.HoldDecided) string { return e.Resource })

@@ -9,12 +9,13 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // plan is inventory with its reference data; what orders say to it comes from
 // topics, so that a test can say anything, and what it answers goes to them.
 func plan(t testing.TB) *topology.Plan {
-	return storytest.CutPlan(t, []string{"inventory", "reference", "policy", "acceptance"}, func(b *topology.Builder) {
+	return storytest.CutPlan(t, &ordering.Feature{}, []string{"inventory", "reference", "policy", "acceptance"}, func(b *topology.Builder) {
 		// The recorded logs have policies on a topic.
 		topology.FeedPort(b, "reference", "policy<policy.published", func(e *event.PolicyPublished) string { return e.Name })
 		topology.FeedPort(b, "orders", "acceptance<place.served", func(e *event.PlaceServed) string { return e.Location })

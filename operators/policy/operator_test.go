@@ -5,11 +5,12 @@ import (
 	"slices"
 	"testing"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 func newPolicyEvent() *event.PolicyPublished {
@@ -18,16 +19,13 @@ func newPolicyEvent() *event.PolicyPublished {
 }
 
 func TestVersionsAndHistory(t *testing.T) {
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	plan := storytest.BuildPlan(t, &masterdata.Feature{})
 	rig, err := operatortest.NewRig(plan, state.Day*20_000)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ask := func() *policy.Answer {
-		a, err := rig.Query(retail.StagePolicy, "policy", policy.NameAllocation, &policy.Question{History: true})
+		a, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameAllocation, &policy.Question{History: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,10 +68,7 @@ func TestVersionsAndHistory(t *testing.T) {
 }
 
 func TestWindowsZoneIsTakenFromLevel6(t *testing.T) {
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	plan := storytest.BuildPlan(t, &masterdata.Feature{})
 	for level, want := range map[uint64]string{5: policy.Default(policy.NameActions).Actions.Timezone, 6: "Europe/Berlin"} {
 		rig, err := operatortest.NewRigAt(level, 1, plan, state.Day*20_000)
 		if err != nil {
@@ -84,7 +79,7 @@ func TestWindowsZoneIsTakenFromLevel6(t *testing.T) {
 		if _, err := rig.Tell("policy.published", e, operatortest.Envelope{}); err != nil {
 			t.Fatal(err)
 		}
-		a, err := rig.Query(retail.StagePolicy, "policy", policy.NameActions, &policy.Question{})
+		a, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameActions, &policy.Question{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3,19 +3,17 @@ package policy_test
 import (
 	"testing"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 // The policy in force stays, however many shadows are published after it, and
 // goes with its successor.
 func TestShadowsLeaveThePolicyInForce(t *testing.T) {
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	plan := storytest.BuildPlan(t, &masterdata.Feature{})
 	rig, err := operatortest.NewRig(plan, state.Day*20_000)
 	if err != nil {
 		t.Fatal(err)
@@ -26,7 +24,7 @@ func TestShadowsLeaveThePolicyInForce(t *testing.T) {
 		if _, err := rig.Tell("policy.published", e, operatortest.Envelope{}); err != nil {
 			t.Fatal(err)
 		}
-		a, err := rig.Query(retail.StagePolicy, "policy", policy.NameAllocation, &policy.Question{History: true})
+		a, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameAllocation, &policy.Question{History: true})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,11 +4,12 @@ import (
 	"slices"
 	"testing"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 func TestStockNeedsLevel5(t *testing.T) {
@@ -16,10 +17,7 @@ func TestStockNeedsLevel5(t *testing.T) {
 	if lost := new(state.LevelCheck).FindLostField(published, 4); lost != "stock" {
 		t.Errorf("the field refused at level 4 = %q; want stock", lost)
 	}
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
+	plan := storytest.BuildPlan(t, &masterdata.Feature{})
 	for level, want := range map[uint64]int64{4: 0, 5: 1} {
 		rig, err := operatortest.NewRigAt(level, 1, plan, state.Day*20_000)
 		if err != nil {
@@ -28,7 +26,7 @@ func TestStockNeedsLevel5(t *testing.T) {
 		if _, err := rig.Tell("policy.published", published, operatortest.Envelope{}); err != nil {
 			t.Fatal(err)
 		}
-		answer, err := rig.Query(retail.StagePolicy, "policy", policy.NameStock, &policy.Question{})
+		answer, err := rig.Query(masterdata.StagePolicy, "policy", policy.NameStock, &policy.Question{})
 		if err != nil {
 			t.Fatal(err)
 		}

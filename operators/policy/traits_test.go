@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/masterdata"
 )
 
 func TestTraitsPolicyTakesOnlyCodes(t *testing.T) {
@@ -35,7 +36,7 @@ func TestTraitsPolicyTakesOnlyCodes(t *testing.T) {
 
 // A build of the last release refuses these variables, so they must be refused until it can no longer run.
 func TestListsOfCustomerNeedTheirLevel(t *testing.T) {
-	plan := storytest.CutPlan(t, []string{"policy"}, nil)
+	plan := storytest.CutPlan(t, &masterdata.Feature{}, []string{"policy"}, nil)
 	for _, when := range []string{`"age_band:18-24" in customer.traits`, `!("free_shipping" in customer.entitlements) && customer.traits != ["a:b"]`} {
 		e := publishedActions()
 		e.Actions.Rules[0].When = when

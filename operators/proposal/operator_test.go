@@ -7,22 +7,20 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/outline"
+	"anabranch.dev/topology/retail/proposals"
 )
 
 func buildPlan(t *testing.T) *topology.Plan {
 	t.Helper()
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return plan
+	return storytest.BuildPlan(t, &proposals.Feature{})
 }
 
 var verbs = map[string]operatortest.Verb{
@@ -74,7 +72,7 @@ type shop struct {
 func watchShop(t *testing.T, rig *operatortest.Rig) *shop {
 	s := &shop{t: t, rig: rig, sku: "H"}
 	rig.Emitted = func(r *operators.Record) {
-		if r.Topic == retail.TopicAlerts && r.Type != "worklist.suggested" || r.Topic == retail.TopicDeadLetters {
+		if r.Topic == outline.TopicAlerts && r.Type != "worklist.suggested" || r.Topic == outline.TopicDeadLetters {
 			s.alerts = append(s.alerts, r.Type+" "+operatortest.Print(r.Payload.Value))
 		}
 	}
@@ -162,7 +160,7 @@ func (s *shop) expectAlerts(text string, want int) {
 
 func TestReviewsBackOff(t *testing.T) {
 	plan, reviews := buildPlan(t), 0
-	timer := plan.Stage(retail.StageProposal).Decl.Timers[0]
+	timer := plan.Stage(proposals.StageProposal).Decl.Timers[0]
 	fire := timer.Fire
 	timer.Fire = func(c operators.Context, id string) error { reviews++; return fire(c, id) }
 	s := openShop(t, plan, 5)
@@ -185,7 +183,7 @@ func TestSalesBeforeUpgradeDoNotCount(t *testing.T) {
 	s.receiveUnits("A", 100)
 	s.sellUnits("A", 90)
 	s.passTime(state.Day)
-	if err := s.rig.Rows(retail.StageProposal, "H", func(table *state.Table, _ string, _ state.Visitable) {
+	if err := s.rig.Rows(proposals.StageProposal, "H", func(table *state.Table, _ string, _ state.Visitable) {
 		t.Errorf("level 4 has a row in %s", table)
 	}); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // Sales that wait to be counted give the counts of those that are counted at once, as below level 6.
@@ -30,7 +31,7 @@ func recordCounts(t *testing.T, level uint64) (counts []string) {
 			t.Fatal(err)
 		}
 	}
-	plan := storytest.CutPlan(t, []string{"bestseller"}, func(b *topology.Builder) {
+	plan := storytest.CutPlan(t, &customers.Feature{}, []string{"bestseller"}, func(b *topology.Builder) {
 		topology.FeedPort(b, "sales", "bestseller<item.sold", func(*event.ItemSold) string { return "mugs" })
 	})
 	rig, err := operatortest.NewRigAt(level, 1, plan, 20_000*state.Day)

@@ -8,17 +8,15 @@ import (
 
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/topology/retail/stores"
 )
 
-// Scores are made of what many stages see, so their stories run on the whole plan.
+// Scores are made of what many stages see, so their stories run on stores, customers and orders.
 func TestScoreStories(t *testing.T) {
 	for _, groups := range []int{1, 2} {
 		t.Run(fmt.Sprintf("%d groups", groups), func(t *testing.T) {
 			datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
-				suite, err := storytest.NewSuite(groups)
-				if err != nil {
-					t.Fatal(err)
-				}
+				suite := storytest.NewSuite(storytest.BuildPlan(t, &stores.Feature{}), groups)
 				suite.Idles = false
 				for _, typ := range []string{"stock.alert", "price.suggested", "customer.value", "order.changed", "transfer.suggested", "assortment.suggested"} {
 					suite.Print[typ] = []string{}

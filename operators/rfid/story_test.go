@@ -14,13 +14,14 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/stores"
 )
 
 // plan is the stages that locate people and goods, with reference data. Topics stand in for
 // sales, identities, gates, shelves and count sessions.
 func plan(t testing.TB) *topology.Plan {
 	stages := []string{"reference", "visit", "tag", "fitting", "trail", "case", "reader", "bucket", "tagfact"}
-	return storytest.CutPlan(t, stages, func(b *topology.Builder) {
+	return storytest.CutPlan(t, &stores.Feature{}, stages, func(b *topology.Builder) {
 		topology.FeedPort(b, "sales", "trail<sale.told", func(e *event.SaleCompleted) string {
 			return activity.PersonKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken), e.Receipt)
 		})

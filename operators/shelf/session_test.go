@@ -6,22 +6,22 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/stores"
 )
 
 var skus = flag.Int("skus", 600, "SKUs of the large count, five tags each; a multiple of 10")
 
 func newStoreAtLevel4(t *testing.T) *store {
 	s := newStore(t, 2)
-	plan, err := retail.Plan()
+	rig, err := operatortest.NewRigAt(4, 2, storytest.BuildPlan(t, &stores.Feature{}), s.Now())
 	checkError(t, err)
-	s.Rig, err = operatortest.NewRigAt(4, 2, plan, s.Now())
-	checkError(t, err)
+	s.Rig = rig
 	return s
 }
 
@@ -49,7 +49,7 @@ func TestLargeCountAfterUpgrade(t *testing.T) {
 	}
 	var walk []event.Difference
 	for q, more := (&shelf.Question{Differences: true, Limit: 50}), true; more; {
-		a := askStage[shelf.CountAnswer](s, retail.StageCount, "count", "C", q)
+		a := askStage[shelf.CountAnswer](s, stores.StageCount, "count", "C", q)
 		if a.Count.Status != shelf.StatusDone || a.Count.Tags != int64(50*tenth) || a.Page.TotalItems != int64(*skus) || len(a.Page.Differences) > 50 {
 			t.Fatalf("count = %+v with %d items, page of %d", a.Count, a.Page.TotalItems, len(a.Page.Differences))
 		}
@@ -67,7 +67,7 @@ func TestLargeCountAfterUpgrade(t *testing.T) {
 			t.Fatalf("difference %d = %s; want %s", i, got, want)
 		}
 	}
-	if _, err := s.Query(retail.StageShelf, "shelf", "M", &shelf.Question{After: "?"}); operators.CodeOf(err) != shelf.CodeCursorInvalid {
+	if _, err := s.Query(stores.StageShelf, "shelf", "M", &shelf.Question{After: "?"}); operators.CodeOf(err) != shelf.CodeCursorInvalid {
 		t.Errorf("page after ? = %v; want %s", err, shelf.CodeCursorInvalid)
 	}
 }
@@ -82,7 +82,7 @@ func TestOldStockWithoutProductIsListedOnceItMoves(t *testing.T) {
 	s.sendEvent("stock.received", &event.StockReceived{SKU: "A", Location: "L0", Quantity: 1})
 	s.stepClock(state.Second)
 	for i := range locations {
-		items := askStage[shelf.ShelfAnswer](s, retail.StageShelf, "shelf", fmt.Sprint("L", i), &shelf.Question{}).Page.Items
+		items := askStage[shelf.ShelfAnswer](s, stores.StageShelf, "shelf", fmt.Sprint("L", i), &shelf.Question{}).Page.Items
 		if len(items) != 1 || items[0].SKU != "A" {
 			t.Fatalf("items of L%d = %+v; want A", i, items)
 		}

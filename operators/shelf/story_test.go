@@ -16,7 +16,8 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
+	"anabranch.dev/topology/retail/stores"
 )
 
 // store is location M in the shipped plan. Stories name tags as A1-5: serials 1 to 5 of the item
@@ -28,8 +29,7 @@ type store struct {
 }
 
 func newStore(t *testing.T, groups int) *store {
-	suite, err := storytest.NewSuite(groups)
-	checkError(t, err)
+	suite := storytest.NewSuite(storytest.BuildPlan(t, &stores.Feature{}), groups)
 	here := map[string]string{"location": "M"}
 	maps.Copy(suite.Verbs, map[string]operatortest.Verb{
 		"count":   {Type: "stock.counted", Defaults: here},
@@ -132,14 +132,14 @@ func (s *store) runDirective(t *testing.T, d *datadriven.TestData) (out string) 
 		checkError(t, err)
 		return s.runReaders(state.Time(span.Microseconds()))
 	case "stock":
-		for _, p := range askStage[inventory.StockAnswer](s, retail.StageInventory, "stock", get("sku"), &inventory.StockQuestion{}).Places {
+		for _, p := range askStage[inventory.StockAnswer](s, ordering.StageInventory, "stock", get("sku"), &inventory.StockQuestion{}).Places {
 			out += fmt.Sprintf("%s on_hand=%d missing=%d atp=%d confidence=%s\n", p.Pool, p.OnHand, p.Missing, p.ATP, p.Confidence)
 		}
 		return out
 	case "walk":
-		return formatDifferences(&askStage[shelf.ShelfAnswer](s, retail.StageShelf, "shelf", "M", &shelf.Question{Differences: true, Zone: get("zone")}).Page)
+		return formatDifferences(&askStage[shelf.ShelfAnswer](s, stores.StageShelf, "shelf", "M", &shelf.Question{Differences: true, Zone: get("zone")}).Page)
 	case "result":
-		a := askStage[shelf.CountAnswer](s, retail.StageCount, "count", get("session"), &shelf.Question{Differences: true})
+		a := askStage[shelf.CountAnswer](s, stores.StageCount, "count", get("session"), &shelf.Question{Differences: true})
 		return operatortest.Print(&a.Count, "status", "tags", "unidentified", "outside", "late", "booked", "skipped") + "\n" + formatDifferences(&a.Page)
 	}
 	out, err := s.Tell(d)

@@ -15,22 +15,20 @@ import (
 	"anabranch.dev/operators/worklist"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/masterdata"
+	"anabranch.dev/topology/retail/proposals"
 )
 
 // cutPlan lets a test make up the proposals.
 func cutPlan(t *testing.T) *topology.Plan {
-	return storytest.CutPlan(t, []string{retail.StageWorklist, retail.StageReference, retail.StagePolicy}, func(b *topology.Builder) {
+	stages := []string{proposals.StageWorklist, masterdata.StageReference, masterdata.StagePolicy}
+	return storytest.CutPlan(t, &proposals.Feature{}, stages, func(b *topology.Builder) {
 		topology.FeedPort(b, "stock", "worklist<proposal.changed", func(e *worklist.Change) string { return e.Proposal.Location })
 	})
 }
 
 func buildPlan(t *testing.T) *topology.Plan {
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return plan
+	return storytest.BuildPlan(t, &proposals.Feature{})
 }
 
 func newSuite(plan *topology.Plan, groups int) *operatortest.Suite {

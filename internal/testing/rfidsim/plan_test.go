@@ -5,13 +5,14 @@ import (
 	"strconv"
 	"testing"
 
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/rfid/epc"
 	"anabranch.dev/operators/shelf"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/stores"
 )
 
 const (
@@ -46,10 +47,9 @@ func addPlanRun(t *testing.T, score *Score, config Config) {
 
 func startPlan(t *testing.T) *planRun {
 	p := &planRun{t: t, codes: map[int]string{}}
-	plan, err := retail.Plan()
+	rig, err := operatortest.NewRig(storytest.BuildPlan(t, &stores.Feature{}), (firstEpoch+1)*event.Epoch)
 	p.checkError(err)
-	p.rig, err = operatortest.NewRig(plan, (firstEpoch+1)*event.Epoch)
-	p.checkError(err)
+	p.rig = rig
 	p.rig.Emitted = func(r *operators.Record) {
 		if letter := operatortest.DeadLetterOf(r); letter != nil {
 			t.Fatalf("dead letter: %+v", letter)
@@ -84,7 +84,7 @@ func (p *planRun) sendBatch(zone int, batch Batch) {
 }
 
 func (p *planRun) queryCounts() *Counts {
-	answer, err := p.rig.Query(retail.StageShelf, "shelf", location, &shelf.Question{})
+	answer, err := p.rig.Query(stores.StageShelf, "shelf", location, &shelf.Question{})
 	p.checkError(err)
 	var counts Counts
 	for _, item := range answer.(*shelf.ShelfAnswer).Page.Items {
