@@ -70,6 +70,7 @@ var layers = []struct {
 	{"operators/...", []string{"state", "operators", "operators/event"}}, // until it has a rule of its own
 	{"topology", []string{"state", "operators"}},
 	{"topology/stream", []string{"state", "operators", "topology"}},
+	{"topology/retail/outline", []string{"topology"}},
 	{"topology/retail/...", []string{"state", "operators/...", "topology/...", "engine/core"}},
 	{"engine/layout", []string{"state"}},
 	{"engine/core", []string{"state", "operators", "topology", "engine/layout"}},
@@ -111,7 +112,7 @@ var layers = []struct {
 	{"internal/testing/dataset", []string{"internal/testing/tier"}},
 	{"internal/testing/storedtest", []string{"internal/stored"}},
 	{"internal/testing/testbroker", []string{"connectors/kafka/embedded", "internal/assembly", "topology/retail"}},
-	{"internal/testing/storytest", []string{"state", "operators/...", "topology/..."}},
+	{"internal/testing/storytest", []string{"state", "operators", "operators/operatortest", "topology", "topology/retail/outline"}},
 	{"internal/testing/countertest", []string{"state", "operators", "topology", "connectors"}},
 	{"internal/visitgen", []string{"state", "internal/eventtag"}},
 	{"internal/...", nil},

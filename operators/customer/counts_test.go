@@ -11,13 +11,14 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
 )
 
 const now = 20_000 * state.Day
 
 func rig(t *testing.T) *operatortest.Rig {
 	t.Helper()
-	plan := storytest.CutPlan(t, []string{"stages", "orders"}, func(b *topology.Builder) {
+	plan := storytest.CutPlan(t, &customers.Feature{}, []string{"stages", "orders"}, func(b *topology.Builder) {
 		topology.FeedPort(b, "customers", "stages<stage.moved", func(e *event.StageMoved) string { return customer.BrandKey(e.Brand) })
 		topology.FeedPort(b, "customers", "orders<orders.counted", func(e *event.OrdersCounted) string { return e.Location })
 	})

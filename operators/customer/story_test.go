@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // actions stands for what is keyed by customer id, and repeats what it hears.
@@ -55,7 +56,7 @@ func (homeCurrency) Declare(d *operators.Declaration) {
 // planOf is identifiers, homes and the directory. Facts come from a topic.
 func planOf(t testing.TB) *topology.Plan {
 	stages := []string{"reference", "policy", "identifier", "block", "customer", "directory", "membership", "walker", "stages", "orders"}
-	return storytest.CutPlan(t, stages, func(b *topology.Builder) {
+	return storytest.CutPlan(t, &customers.Feature{}, stages, func(b *topology.Builder) {
 		topology.FeedPort(b, "facts", "identifier<person.told", func(e *event.ActivityRecorded) string { return event.IdentifierKey(e.Identifiers[0]) })
 		topology.FeedPort(b, "facts", "orders<orders.counted", func(e *event.OrdersCounted) string { return e.Location })
 		topology.ShowPorts(b, "buyers", "identifier>buyer.forgotten")

@@ -6,26 +6,19 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"anabranch.dev/operators"
+	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/stores"
 )
 
-// buildPlan returns the shipped plan without stock proposals, which have their own stories.
+// buildPlan returns the shipped orders and stock, with the customers and tags that some stories also tell of.
 func buildPlan(t testing.TB) *topology.Plan {
 	t.Helper()
-	plan, err := retail.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, in := range plan.Stage(retail.StageProposal).Decl.Ins {
-		in.Handle = func(operators.Context, state.Visitable) error { return nil }
-	}
-	return plan
+	return storytest.BuildPlan(t, &stores.Feature{})
 }
 
 // suite tells stories about orders.

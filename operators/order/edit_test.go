@@ -14,7 +14,8 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Stories of repeated numbers. After an event they show its order and the stock, if changed.
@@ -33,7 +34,7 @@ func TestRepeatedNumbers(t *testing.T) {
 				shown := map[string]string{}
 				datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 					if d.Cmd == "history" {
-						return describe(t, story.Rig, retail.StageCustomer, "customer", "email:w", &customer.Question{Identifier: "email:w"},
+						return describe(t, story.Rig, customers.StageCustomer, "customer", "email:w", &customer.Question{Identifier: "email:w"},
 							"portrait.purchases", "timeline.kind", "timeline.sku", "timeline.quantity", "timeline.amount")
 					}
 					text, err := story.Tell(d)
@@ -65,12 +66,12 @@ func describe(t *testing.T, rig *operatortest.Rig, stage, query, key string, q s
 }
 
 func describeOrder(t *testing.T, rig *operatortest.Rig, key string) string {
-	return describe(t, rig, retail.StageAllocation, "order", key, &order.Question{}, "destination", "reserved", "lines.line", "lines.sku",
+	return describe(t, rig, ordering.StageAllocation, "order", key, &order.Question{}, "destination", "reserved", "lines.line", "lines.sku",
 		"lines.quantity", "lines.backordered", "lines.failed", "lines.cancelled", "lines.shipped", "lines.returned")
 }
 
 func describeStock(t *testing.T, rig *operatortest.Rig, sku string) string {
-	return describe(t, rig, retail.StageInventory, "stock", sku, &inventory.StockQuestion{}, "places.on_hand", "places.reserved", "places.in_transit")
+	return describe(t, rig, ordering.StageInventory, "stock", sku, &inventory.StockQuestion{}, "places.on_hand", "places.reserved", "places.in_transit")
 }
 
 func orderOf(sku string, quantity int64, price state.Decimal) *event.OrderPlaced {

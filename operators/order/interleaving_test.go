@@ -8,8 +8,8 @@ import (
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
 	"anabranch.dev/topology/retail/check"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // verify fails if anything in state or output is not as it must be.
@@ -37,7 +37,7 @@ func (n *network) verify(t *testing.T, seed uint64) {
 
 func (n *network) line(t *testing.T, number string, line int64) order.Line {
 	t.Helper()
-	s := n.Plan.Stage(retail.StageAllocation)
+	s := n.Plan.Stage(ordering.StageAllocation)
 	for _, table := range s.Decl.Tables {
 		if table.Name != "heads" {
 			continue

@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // shopSize is the size of a shop and of a random day in it.
@@ -185,9 +185,9 @@ func (s *randomShop) tellEvent(eventType string, e state.Visitable) {
 }
 
 func (s *randomShop) query(number string) {
-	decision, err := s.rig.Query(retail.StageAllocation, "decision", number, &order.DecisionQuestion{})
+	decision, err := s.rig.Query(ordering.StageAllocation, "decision", number, &order.DecisionQuestion{})
 	s.check(err)
-	whole, err := s.rig.Query(retail.StageAllocation, "order", number, &order.Question{Explained: true})
+	whole, err := s.rig.Query(ordering.StageAllocation, "order", number, &order.Question{Explained: true})
 	s.check(err)
 	if known, ok := whole.(*order.State); ok && known != nil {
 		for i := range known.Lines {

@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // A shipment that was refused before an upgrade may have been mended by hand, so only a redrive books it.
@@ -89,7 +89,7 @@ func changeOrder(s *randomShop, n int64) {
 		s.check(err)
 	}
 	s.rig.Slow(false)
-	answer, err := s.rig.Query(retail.StageAllocation, "order", "O1", &order.Question{})
+	answer, err := s.rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 	s.check(err)
 	if got := answer.(*order.State).Lines[1]; got.Shipped != n+1 {
 		s.t.Fatalf("line 2 = %+v; want %d shipped", got, n+1)
@@ -98,7 +98,7 @@ func changeOrder(s *randomShop, n int64) {
 
 func checkOutlet(s *randomShop, want int64) {
 	s.t.Helper()
-	answer, err := s.rig.Query(retail.StageInventory, "stock", "A", &inventory.StockQuestion{})
+	answer, err := s.rig.Query(ordering.StageInventory, "stock", "A", &inventory.StockQuestion{})
 	s.check(err)
 	for _, p := range answer.(*inventory.StockAnswer).Places {
 		if p.Location == "outlet" && p.OnHand == want {

@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // Supply comes for all lines of an order at once: it has them all, however many they are.
@@ -28,7 +28,7 @@ func TestSupplyForManyLines(t *testing.T) {
 		}
 		tell(t, rig, "order.placed", o)
 		tell(t, rig, "stock.received", &event.StockReceived{SKU: "A", Location: "shop", Pool: "store", Quantity: 1_000, Document: "R", Transfer: "T"})
-		answer, err := rig.Query(retail.StageInventory, "stock", "A", &inventory.StockQuestion{})
+		answer, err := rig.Query(ordering.StageInventory, "stock", "A", &inventory.StockQuestion{})
 		if err != nil {
 			t.Fatal(err)
 		}

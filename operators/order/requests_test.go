@@ -8,10 +8,11 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 func TestKeyStandsForItsFirstContent(t *testing.T) {
-	rig, err := operatortest.NewRig(storytest.CutPlan(t, []string{"request"}, nil), 20_000*state.Day)
+	rig, err := operatortest.NewRig(storytest.CutPlan(t, &ordering.Feature{}, []string{"request"}, nil), 20_000*state.Day)
 	if err != nil {
 		t.Fatal(err)
 	}

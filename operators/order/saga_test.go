@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // publish puts a policy into force that lets nobody draw on a shop and takes so
@@ -48,7 +48,7 @@ func runUntilHoldsRequested(t *testing.T, seed uint64) *network {
 	for !n.Waits("hold.answered") {
 		n.Step()
 	}
-	n.Blocked = retail.StageAllocation + "/O1"
+	n.Blocked = ordering.StageAllocation + "/O1"
 	n.Settle()
 	return n
 }
@@ -178,7 +178,7 @@ func explainRandomOrders(t *testing.T, level, seed uint64) (decisions []string) 
 		o := newOrder(fmt.Sprint("O", n), lines...)
 		o.Destination = &event.Destination{Lat: state.Decimal(random.IntN(50e6))}
 		tell(t, rig, "order.placed", o)
-		answer, err := rig.Query(retail.StageAllocation, "decision", o.Order, &order.DecisionQuestion{})
+		answer, err := rig.Query(ordering.StageAllocation, "decision", o.Order, &order.DecisionQuestion{})
 		if err != nil || answer == nil {
 			t.Fatalf("decision of %s = %v, %v; want one", o.Order, answer, err)
 		}

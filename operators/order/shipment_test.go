@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/customers"
 )
 
 // Level 6 joins the facts of a shipment's lines. Timelines, values and actions must not show it,
@@ -77,7 +77,7 @@ func runShipments(t *testing.T, rule event.ActionRule, raiseAt int) []string {
 		_, err := rig.Step([]state.Time{0, state.Hour, 6 * state.Day}[n%3])
 		s.check(err)
 		for _, r := range offers[max(0, len(offers)-3):] {
-			alert, err := rig.Query(retail.StageAction, "alert", r.Key, &action.AlertQuestion{ID: r.ID})
+			alert, err := rig.Query(customers.StageAction, "alert", r.Key, &action.AlertQuestion{ID: r.ID})
 			s.check(err)
 			s.note(alert)
 		}
@@ -87,7 +87,7 @@ func runShipments(t *testing.T, rule event.ActionRule, raiseAt int) []string {
 	}
 	s.tellEvent("subject.erased", &event.SubjectErased{Identifiers: buyers})
 	s.check(rig.Stored(func(row state.StoredRow) {
-		if row.Cell.Stage == state.StageID(state.IDOf(retail.StageCustomer)) && strings.Contains(string(row.Value), event.FactShipped) {
+		if row.Cell.Stage == state.StageID(state.IDOf(customers.StageCustomer)) && strings.Contains(string(row.Value), event.FactShipped) {
 			t.Errorf("row %q of %v has a shipment after the erasure", row.Row, row.Cell)
 		}
 	}))
@@ -138,9 +138,9 @@ func (s *randomShop) placeAndShip(number string, buyer event.Identifier, size in
 
 func (s *randomShop) noteCustomer(buyer event.Identifier) {
 	key := event.IdentifierKey(buyer)
-	status, err := s.rig.Query(retail.StageIdentifier, "place", key, &identity.Question{})
+	status, err := s.rig.Query(customers.StageIdentifier, "place", key, &identity.Question{})
 	s.check(err)
-	view, err := s.rig.Query(retail.StageCustomer, "customer", status.(*identity.Status).Home, &customer.Question{Identifier: key})
+	view, err := s.rig.Query(customers.StageCustomer, "customer", status.(*identity.Status).Home, &customer.Question{Identifier: key})
 	s.check(err)
 	s.note(view.(*customer.View).Profile)
 	for _, f := range view.(*customer.View).Timeline {

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/state"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/topology/retail/ordering"
 )
 
 // bigShop is a rig with so many SKUs at so many places.
@@ -84,7 +84,7 @@ func TestLargeOrders(t *testing.T) {
 			tell(t, rig, "order.cancelled", &event.OrderCancelled{Order: "O1", Document: "K1", Lines: []event.Line{{Line: 7, SKU: "S0006", Quantity: 1}}})
 			tell(t, rig, "order.rejected", &event.OrderRejected{Order: "O1", Document: "R1", Location: "p0"})
 			tell(t, rig, "order.shipped", &event.OrderShipped{Order: "O1", Document: "S1"})
-			answer, err := rig.Query(retail.StageAllocation, "order", "O1", &order.Question{})
+			answer, err := rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -112,7 +112,7 @@ func TestLargeOrderOfSomebody(t *testing.T) {
 	tell(t, rig, "order.placed", o)
 	tell(t, rig, "order.shipped", &event.OrderShipped{Order: "O1", Document: "S1"})
 	tell(t, rig, "return.received", &event.ReturnReceived{Order: "O1", Document: "R1", Location: "p0", Lines: o.Lines})
-	answer, err := rig.Query(retail.StageAllocation, "order", "O1", &order.Question{})
+	answer, err := rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +121,7 @@ func TestLargeOrderOfSomebody(t *testing.T) {
 			t.Fatalf("line %+v; want it shipped and returned", l)
 		}
 	}
-	err = rig.Rows(retail.StageAllocation, "O1", func(table *state.Table, row string, _ state.Visitable) {
+	err = rig.Rows(ordering.StageAllocation, "O1", func(table *state.Table, row string, _ state.Visitable) {
 		if table.Name == "parked" {
 			t.Errorf("row %s: somebody is still to be told", row)
 		}
@@ -143,7 +143,7 @@ func TestLargeOrderLosesUnits(t *testing.T) {
 		tell(t, rig, "stock.counted", &event.StockCounted{SKU: o.Lines[i].SKU, Location: "p1", Pool: "store", Quantity: 1})
 	}
 	tell(t, rig, "order.rejected", &event.OrderRejected{Order: "O1", Document: "R1", Location: "p0"})
-	answer, err := rig.Query(retail.StageAllocation, "order", "O1", &order.Question{})
+	answer, err := rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func wantExplanation(t *testing.T, rig *operatortest.Rig, lines int) {
 	t.Helper()
 	const most = 20 << 10
 	rows := 0
-	err := rig.Rows(retail.StageAllocation, "O1", func(table *state.Table, row string, value state.Visitable) {
+	err := rig.Rows(ordering.StageAllocation, "O1", func(table *state.Table, row string, value state.Visitable) {
 		if table.Name != "explanations" && table.Name != "decisions" {
 			return
 		}
@@ -170,12 +170,12 @@ func wantExplanation(t *testing.T, rig *operatortest.Rig, lines int) {
 	if err != nil || rows < 3 {
 		t.Errorf("%d rows of explanations, error %v", rows, err)
 	}
-	answer, err := rig.Query(retail.StageAllocation, "order", "O1", &order.Question{Explained: true})
+	answer, err := rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{Explained: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	first := answer.(*order.State).Decisions[0].ID
-	answer, err = rig.Query(retail.StageAllocation, "decision", "O1", &order.DecisionQuestion{ID: first})
+	answer, err = rig.Query(ordering.StageAllocation, "decision", "O1", &order.DecisionQuestion{ID: first})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -202,7 +202,7 @@ func TestSmallOrderOfManyPlaces(t *testing.T) {
 	}
 	tell(t, rig, "order.rejected", &event.OrderRejected{Order: "O1", Document: "R1", Location: "p0"}) // later attempts ask by message
 	rows := 0
-	err := rig.Rows(retail.StageAllocation, "O1", func(table *state.Table, row string, value state.Visitable) {
+	err := rig.Rows(ordering.StageAllocation, "O1", func(table *state.Table, row string, value state.Visitable) {
 		switch head, isHead := value.(*order.Head); {
 		case isHead && head.Small != nil:
 			t.Error("the order still is a small one; want more places in this test")
@@ -216,7 +216,7 @@ func TestSmallOrderOfManyPlaces(t *testing.T) {
 		t.Errorf("%d rows of lines, error %v; want %d", rows, err, lines)
 	}
 	tell(t, rig, "order.shipped", &event.OrderShipped{Order: "O1", Document: "S1"})
-	answer, err := rig.Query(retail.StageAllocation, "order", "O1", &order.Question{})
+	answer, err := rig.Query(ordering.StageAllocation, "order", "O1", &order.Question{})
 	if err != nil {
 		t.Fatal(err)
 	}

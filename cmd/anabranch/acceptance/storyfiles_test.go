@@ -113,9 +113,11 @@ func newRetelling(t *testing.T, groups int) *retelling {
 	if r.encoder, err = wire.NewEncoder(wire.EncoderConfig{Cluster: "dev", Topics: retail.DefaultTopics()}); err != nil {
 		t.Fatal(err)
 	}
-	if r.plan, err = storytest.NewSuite(groups); err != nil {
+	plan, err := retail.Plan()
+	if err != nil {
 		t.Fatal(err)
 	}
+	r.plan = storytest.NewSuite(plan, groups)
 	if err := r.decoder.AddInputs(r.plan.Plan); err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,12 @@ hook operators/operatortest/rig.go 'out := g.core.Apply(' \
 hook internal/testing/sim/check.go 'if !w.cfg.SkipReapplying' \
   'for i, rec := range g.log { if rec.bytes != nil { releaselog.Record(g, w.coreConfig(g.id, 1, 0), uint64(i+1), rec.bytes) } }'
 
+# The recordings of one name are replayed on one plan, whichever release made them. So stories that
+# run on some features are recorded on the whole plan, and those of orders with stock proposals muted.
+sed -i -e '/^import (/a "anabranch.dev/topology/retail"' -e 's/outline.BuildPart(features...)/retail.Plan()/' \
+  -e '/retail\/outline"/d' internal/testing/storytest/storytest.go
+sed -i 's/return \(storytest.BuildPlan(.*\)/plan := \1; storytest.MuteStage(plan, "proposal"); return plan/' operators/order/allocation_test.go
+
 export ANABRANCH_RECORDING=$work/recording
 keep() { gzip -9n <recording >"$out/$1.gz" && rm recording; }
 record() { # name, package, tests, flags of the tests…
