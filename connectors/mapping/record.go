@@ -9,8 +9,8 @@ import (
 	"anabranch.dev/connectors/debezium"
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/timezone"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/reference"
 )
 
 // txn is the working state of one Decode, pooled between calls.
@@ -18,7 +18,7 @@ type txn struct {
 	record
 	decoder *Decoder
 	parser  wire.Parser
-	zones   reference.TimeZones
+	zones   timezone.Zones
 	out     []byte // the event at hand, in JSON
 	texts   []byte // of computed values
 	events  []operators.Event

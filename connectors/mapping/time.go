@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/wire"
-	"anabranch.dev/operators/reference"
+	"anabranch.dev/internal/timezone"
 	"anabranch.dev/state"
 )
 
@@ -29,7 +29,7 @@ func (c *compiler) compileTime(at string, spec object, t *target) converter {
 		layouts = append(layouts, "2006-01-02T15:04:05Z") // a schema has turned the number into this, knowing no zone
 	}
 	if spec["zone"] != nil {
-		if zone = reference.TranslateZone(c.readWord(at+".zone", spec["zone"])); !new(reference.TimeZones).HasZone(zone) {
+		if zone = timezone.Translate(c.readWord(at+".zone", spec["zone"])); !new(timezone.Zones).HasZone(zone) {
 			c.addFault(at+".zone", "%q is not a time zone such as Europe/Berlin or UTC", zone)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 
+	"anabranch.dev/internal/timezone"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -66,7 +67,7 @@ func (c Conversion) IsKnown() bool { return c.Source != 0 }
 // one base give the cross rate. Of several ways it takes the one whose older rate is the most recent, and
 // among those a single pair before a cross rate.
 func FindConversion(r operators.Reader, rates operators.Broadcast[event.ExchangeRate], from, to string, at state.Time) (found Conversion) {
-	day, freshest := floorDiv(int64(at), int64(state.Day)), ""
+	day, freshest := timezone.FloorDiv(int64(at), int64(state.Day)), ""
 	tryBase := func(base string) {
 		source, target := findRate(r, rates, base, from, day), findRate(r, rates, base, to, day)
 		if since := min(source.Day, target.Day); since > freshest {

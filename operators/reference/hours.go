@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"anabranch.dev/internal/timezone"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -18,17 +19,17 @@ var weekdays = [...]string{"thu", "fri", "sat", "sun", "mon", "tue", "wed"}
 const maxClosed = 400
 
 // FormatDay writes a local day as 2026-11-20.
-func FormatDay(day int64) string { return (state.Time(day) * state.Day).Wall().Format(dateLayout) }
+func FormatDay(day int64) string { return (state.Time(day) * state.Day).Wall().Format(time.DateOnly) }
 
 // ParseDay is the inverse of [FormatDay].
 func ParseDay(date string) (day int64, ok bool) {
-	t, err := time.Parse(dateLayout, date)
-	return floorDiv(t.Unix(), 60*minutesPerDay), err == nil
+	t, err := time.Parse(time.DateOnly, date)
+	return timezone.FloorDiv(t.Unix(), 60*minutesPerDay), err == nil
 }
 
 // IsClosedOn reports whether a list of closed days has a local day, by its weekday or its date.
 func IsClosedOn(closed []string, day int64) bool {
-	return len(closed) > 0 && (slices.Contains(closed, weekdays[day-floorDiv(day, 7)*7]) || slices.Contains(closed, FormatDay(day)))
+	return len(closed) > 0 && (slices.Contains(closed, weekdays[day-timezone.FloorDiv(day, 7)*7]) || slices.Contains(closed, FormatDay(day)))
 }
 
 // checkClosed refuses a list of closed days that can't be read, or after which no day is open.
@@ -45,50 +46,6 @@ func checkClosed(kind operators.Public, name string, closed []string) error {
 		return rejectInvalid("%s %s: closed on every day of the week", kind, name)
 	}
 	return nil
-}
-
-// A reading is what a zone's clocks show, written as the time at which those of UTC show the same.
-func readingOf(day, minute int64) state.Time {
-	return state.Time(day*minutesPerDay+minute) * state.Minute
-}
-
-// clockChange is the moment at which a zone's offset from UTC changes.
-type clockChange struct{ at, before, after state.Time }
-
-// findClockChange returns the change that bears on the readings between from and until, which are at most
-// a day apart. No zone has two in such a time. If it has none, both offsets are equal.
-func (z *TimeZones) findClockChange(zone string, from, until state.Time) clockChange {
-	clocks := z.lookupZone(zone)
-	offsetAt := func(t state.Time) state.Time {
-		_, seconds := t.Wall().In(clocks).Zone()
-		return state.Time(seconds) * state.Second
-	}
-	early := from - state.Day
-	c := clockChange{at: until + state.Day, before: offsetAt(early), after: offsetAt(until + state.Day)}
-	for c.before != c.after && c.at-early > 1 {
-		if middle := early + (c.at-early)/2; offsetAt(middle) == c.before {
-			early = middle
-		} else {
-			c.at = middle
-		}
-	}
-	return c
-}
-
-// TimeAt returns when a zone's clocks first show a minute of a local day, or jump over it. The minute may be
-// beyond that day's end.
-func (z *TimeZones) TimeAt(zone string, day, minute int64) state.Time {
-	reading := readingOf(day, minute)
-	c := z.findClockChange(zone, reading, reading)
-	if reading-c.before < c.at {
-		return reading - c.before
-	}
-	return max(c.at, reading-c.after)
-}
-
-// FormatLocalTime writes what a zone's clocks show, to the minute, as 2026-11-20T09:30+08:00.
-func (z *TimeZones) FormatLocalTime(zone string, t state.Time) string {
-	return t.Wall().In(z.lookupZone(zone)).Format("2006-01-02T15:04-07:00")
 }
 
 // readHours returns a location's hours in minutes from the start of the day on which they begin. Missing or
@@ -139,26 +96,13 @@ func (z *TimeZones) NextHours(l *event.Location, t state.Time) (opens, closes st
 		if IsClosedOn(l.Closed, day) {
 			continue
 		}
-		for _, p := range z.listPeriods(l.Timezone, readingOf(day, from), readingOf(day, until)) {
-			if p.from < p.until && p.until > t && p.from < opens {
-				opens, closes = p.from, p.until
+		for _, p := range z.ListPeriods(l.Timezone, timezone.ReadingOf(day, from), timezone.ReadingOf(day, until)) {
+			if p.From < p.Until && p.Until > t && p.From < opens {
+				opens, closes = p.From, p.Until
 			}
 		}
 	}
 	return opens, closes
-}
-
-// period is empty unless from is before until.
-type period struct{ from, until state.Time }
-
-// listPeriods returns when a zone's clocks are between two readings.
-func (z *TimeZones) listPeriods(zone string, from, until state.Time) [2]period {
-	c := z.findClockChange(zone, from, until)
-	before, after := period{from - c.before, min(until-c.before, c.at)}, period{max(from-c.after, c.at), until - c.after}
-	if before.until == after.from {
-		return [2]period{{min(before.from, c.at), max(after.until, c.at)}}
-	}
-	return [2]period{before, after}
 }
 
 // NextChange returns when a location that is open at t closes, or one that is closed opens. It returns 0 if that never happens.
@@ -190,7 +134,7 @@ func findClosedDay(closed []string, after int64) (first int64, found bool) {
 	for _, name := range closed {
 		day, _ := ParseDay(name)
 		if i := int64(slices.Index(weekdays[:], name)); i >= 0 {
-			day = i + 7*(floorDiv(after-i, 7)+1)
+			day = i + 7*(timezone.FloorDiv(after-i, 7)+1)
 		}
 		if day > after && (!found || day < first) {
 			first, found = day, true

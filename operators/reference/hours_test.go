@@ -58,3 +58,28 @@ func TestNextHours(t *testing.T) {
 		}
 	}
 }
+
+func TestOpen(t *testing.T) {
+	var zones reference.TimeZones
+	for _, test := range []struct {
+		opens, closes, at string
+		want              bool
+	}{
+		{"10:00", "22:00", "2026-06-01T02:00:00Z", true}, // 10:00 in Shanghai
+		{"10:00", "22:00", "2026-06-01T01:59:59Z", false},
+		{"10:00", "22:00", "2026-06-01T14:00:00Z", false},
+		{"18:00", "02:00", "2026-06-01T17:59:00Z", true}, // over midnight
+		{"18:00", "02:00", "2026-06-01T18:00:00Z", false},
+		{"", "", "2026-06-01T18:00:00Z", true},
+		{"00:00", "00:00", "2026-06-01T18:00:00Z", true},
+		{"25:00", "02:00", "2026-06-01T18:00:00Z", true},
+	} {
+		at, err := time.Parse(time.RFC3339, test.at)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := zones.IsOpen(&event.Location{Timezone: "Asia/Shanghai", Opens: test.opens, Closes: test.closes}, state.TimeOf(at)); got != test.want {
+			t.Errorf("Open(%s to %s, %s) = %v; want %v", test.opens, test.closes, test.at, got, test.want)
+		}
+	}
+}

@@ -1,4 +1,4 @@
-package reference_test
+package timezone_test
 
 import (
 	"os"
@@ -6,14 +6,13 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/reference"
+	"anabranch.dev/internal/timezone"
 	"anabranch.dev/state"
 )
 
 func TestDay(t *testing.T) {
 	t.Setenv("ZONEINFO", t.TempDir()) // what the host has must not matter
-	var zones reference.TimeZones
+	var zones timezone.Zones
 	for _, test := range []struct{ zone, at, want string }{
 		{"", "2026-06-01T23:59:59Z", "2026-06-01"},
 		{"Asia/Shanghai", "2026-06-01T15:59:59Z", "2026-06-01"},
@@ -42,7 +41,7 @@ func TestDay(t *testing.T) {
 // The clock agrees with the calendar of the library at every hour of some years,
 // and a second around it, in zones that change their time in every way.
 func TestClock(t *testing.T) {
-	var zones reference.TimeZones
+	var zones timezone.Zones
 	step := state.Hour * 7
 	for _, zone := range []string{"", "Asia/Shanghai", "Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Pacific/Apia", "Asia/Kathmandu"} {
 		where, err := time.LoadLocation(zone)
@@ -62,41 +61,16 @@ func TestClock(t *testing.T) {
 	}
 }
 
-func TestOpen(t *testing.T) {
-	var zones reference.TimeZones
-	for _, test := range []struct {
-		opens, closes, at string
-		want              bool
-	}{
-		{"10:00", "22:00", "2026-06-01T02:00:00Z", true}, // 10:00 in Shanghai
-		{"10:00", "22:00", "2026-06-01T01:59:59Z", false},
-		{"10:00", "22:00", "2026-06-01T14:00:00Z", false},
-		{"18:00", "02:00", "2026-06-01T17:59:00Z", true}, // over midnight
-		{"18:00", "02:00", "2026-06-01T18:00:00Z", false},
-		{"", "", "2026-06-01T18:00:00Z", true},
-		{"00:00", "00:00", "2026-06-01T18:00:00Z", true},
-		{"25:00", "02:00", "2026-06-01T18:00:00Z", true},
-	} {
-		at, err := time.Parse(time.RFC3339, test.at)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := zones.IsOpen(&event.Location{Timezone: "Asia/Shanghai", Opens: test.opens, Closes: test.closes}, state.TimeOf(at)); got != test.want {
-			t.Errorf("Open(%s to %s, %s) = %v; want %v", test.opens, test.closes, test.at, got, test.want)
-		}
-	}
-}
-
 func TestWindowsZones(t *testing.T) {
 	table, err := os.ReadFile("windowszones.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var zones reference.TimeZones
+	var zones timezone.Zones
 	for line := range strings.Lines(string(table)) {
 		name, _, _ := strings.Cut(line, "=")
-		if zone := reference.TranslateZone(name); zones.HasZone(name) || !zones.HasZone(zone) {
-			t.Errorf("TranslateZone(%q) = %q; want an IANA zone for a name that is none", name, zone)
+		if zone := timezone.Translate(name); zones.HasZone(name) || !zones.HasZone(zone) {
+			t.Errorf("Translate(%q) = %q; want an IANA zone for a name that is none", name, zone)
 		}
 	}
 }
