@@ -21,6 +21,7 @@ import (
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 )
 
@@ -79,7 +80,7 @@ func decodeLoads(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	events := wire.NewKeylessDecoder()
+	events := wire.NewKeylessDecoder(retailwire.Formats()...) // as a node has them
 	var runs []func()
 	var want []byte
 	for _, l := range listLoads() {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/operators"
 )
 
@@ -31,16 +32,21 @@ func (tx *txn) decodeBatch(members [][]byte, emit func(operators.Event)) {
 		tx.endRecord()
 		record.Value = member
 		tx.beginRecord(topic, record)
-		if tx.headers = shared; len(shared.id) > 0 { // under one id, all but the first would be duplicates
+		tx.headers = shared
+		if len(shared.id) > 0 { // under one id, all but the first would be duplicates
 			tx.headers.id = fmt.Appendf(nil, "%s/%d", shared.id, i)
 		}
 		if isMessagePack(shared.contentType) {
-			tx.doc.parseMessagePack(member)
+			tx.doc.ParseMessagePack(member)
 		} else {
-			tx.doc.parseJSON(member)
+			tx.doc.ParseJSON(member)
 		}
-		if tx.foldMember(emit) {
+		if kind := tx.classifyReport(); kind != noReport {
+			tx.foldMember(kind, emit)
 			continue
+		}
+		if tx.doc.Code == "" { // an event comes after the reads before it, but a damaged line does not part them
+			tx.folding.flushReports(emit)
 		}
 		event, mark := tx.decodeDocument()
 		if mark.Time != 0 {
@@ -50,46 +56,46 @@ func (tx *txn) decodeBatch(members [][]byte, emit func(operators.Event)) {
 		}
 		tx.emitWithVariants(&event, emitCounted)
 	}
-	tx.flushFold(emit)
+	tx.folding.flushReports(emit)
 }
 
 // splitBatch returns the members of the document just parsed, or nil if it is no batch.
 func (tx *txn) splitBatch() (members [][]byte, code string) {
 	d, packed := &tx.doc, isMessagePack(tx.headers.contentType)
-	if d.code != "" {
+	if d.Code != "" {
 		if packed {
 			return nil, ""
 		}
-		return splitLines(d.src)
+		return splitLines(d.Source)
 	}
 	list := tx.batchList()
-	if list == none {
+	if list == document.None {
 		return nil, ""
 	}
-	size := int(d.nodes[list].size)
+	size := int(d.Nodes[list].Size)
 	if size == 0 || size > MaxBatchEvents {
 		return nil, CodeBatchSize
 	}
-	start, total, objects := d.nodes[list].from, 0, 0
+	start, total, objects := d.Nodes[list].From, 0, 0
 	var defaults []batchDefault
 	if list != 0 {
-		defaults = d.findBatchDefaults()
+		defaults = findBatchDefaults(d, tx.decoder.formats.batchDefaults)
 	}
-	for i := list + 1; len(members) < size; i = d.nodes[i].next {
-		n := &d.nodes[i]
+	for i := list + 1; len(members) < size; i = d.Nodes[i].Next {
+		n := &d.Nodes[i]
 		var member []byte
 		switch {
 		case packed: // a node lacks its header, which follows the value before
-			member, start = d.src[start:n.to], n.to
-		case list != 0 && n.kind == kindObject && n.size > 0:
-			member = d.withBatchDefaults(i, defaults)
+			member, start = d.Source[start:n.To], n.To
+		case list != 0 && n.Kind == document.KindObject && n.Size > 0:
+			member = withBatchDefaults(d, i, defaults)
 		default:
-			member = d.sourceOf(i)
+			member = d.SourceOf(i)
 		}
 		if total += len(member); total > maxBatchBytes {
 			return nil, tx.withHint(CodeTooLarge, "the batch's context counts once for each member")
 		}
-		if n.kind == kindObject {
+		if n.Kind == document.KindObject {
 			objects++
 		}
 		members = append(members, member)
@@ -112,68 +118,54 @@ const maxVariantBytes = 8 * MaxRecordBytes
 // "batch" of its own.
 func (tx *txn) batchList() uint32 {
 	d := &tx.doc
-	switch d.nodes[0].kind {
-	case kindArray:
+	switch d.Nodes[0].Kind {
+	case document.KindArray:
 		return 0
-	case kindObject:
-		if list, twice := d.findMember(0, "batch"); list != none && !twice && d.nodes[list].kind == kindArray &&
-			len(tx.headers.typ) == 0 && !d.hasMember(0, "type") {
+	case document.KindObject:
+		if list, twice := d.FindMember(0, "batch"); list != document.None && !twice && d.Nodes[list].Kind == document.KindArray &&
+			len(tx.headers.typ) == 0 && !d.HasMember(0, "type") {
 			return list
 		}
-		return d.snowplowBatch()
+		return tx.decoder.formats.findBatchList(d)
 	}
-	return none
+	return document.None
 }
 
-// batchDefault is a field of a Segment batch that its members inherit.
+// batchDefault is a field of a batch that its members inherit: see [Format.BatchDefaults].
 type batchDefault struct {
 	name string
 	node uint32
 }
 
 // findBatchDefaults is called once for a batch, since a lookup may scan all its fields.
-func (d *document) findBatchDefaults() (defaults []batchDefault) {
-	for _, name := range [...]string{"context", "sentAt", "receivedAt"} {
-		if i, _ := d.findMember(0, name); i != none {
+func findBatchDefaults(d *document.Document, names []string) (defaults []batchDefault) {
+	for _, name := range names {
+		if i, _ := d.FindMember(0, name); i != document.None {
 			defaults = append(defaults, batchDefault{name, i})
 		}
 	}
 	return defaults
 }
 
-// withBatchDefaults returns a member of a Segment batch with what it inherits from the envelope.
-// Their contexts are merged; of a repeated field, translations read the first.
-func (d *document) withBatchDefaults(member uint32, defaults []batchDefault) []byte {
+// withBatchDefaults returns a member of a batch with what it inherits from the envelope. An object that
+// both have is merged; of a repeated field, translations read the first.
+func withBatchDefaults(d *document.Document, member uint32, defaults []batchDefault) []byte {
 	text := []byte{'{'}
 	for _, field := range defaults {
 		name, shared := field.name, field.node
-		value := d.sourceOf(shared)
-		if own, _ := d.findMember(member, name); own != none {
-			a, b := &d.nodes[own], &d.nodes[shared]
-			if a.kind != kindObject || b.kind != kindObject || b.size == 0 {
+		value := d.SourceOf(shared)
+		if own, _ := d.FindMember(member, name); own != document.None {
+			a, b := &d.Nodes[own], &d.Nodes[shared]
+			if a.Kind != document.KindObject || b.Kind != document.KindObject || b.Size == 0 {
 				continue
 			}
-			if a.size > 0 {
-				value = fmt.Appendf(nil, "%s,%s", d.src[a.from:a.to-1], value[1:])
+			if a.Size > 0 {
+				value = fmt.Appendf(nil, "%s,%s", d.Source[a.From:a.To-1], value[1:])
 			}
 		}
 		text = fmt.Appendf(text, "%q:%s,", name, value)
 	}
-	return append(text, d.sourceOf(member)[1:]...)
-}
-
-// sourceOf returns a JSON value as it was written.
-func (d *document) sourceOf(i uint32) []byte {
-	n := &d.nodes[i]
-	if n.kind == kindString {
-		return d.src[n.from-1 : n.to+1]
-	}
-	return d.src[n.from:n.to]
-}
-
-func (d *document) hasMember(object uint32, name string) bool {
-	i, _ := d.findMember(object, name)
-	return i != none
+	return append(text, d.SourceOf(member)[1:]...)
 }
 
 // splitLines returns the lines of NDJSON, or nil for other text. The first or the last line must

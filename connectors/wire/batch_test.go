@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/operators/event"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 )
 
 func TestBatchMembersStandAlone(t *testing.T) {
 	d := newDecoder(t)
 	other := strings.Replace(counted, "k-1", "k-2", 1)
-	packed, _ := pack(t, `[`+counted+`,"x",{},`+other+`]`)
+	packed, _ := wiretest.Pack(t, `[`+counted+`,"x",{},`+other+`]`)
 	for _, tt := range []struct {
 		value, want string
 		headers     []connectors.Header
@@ -31,7 +31,7 @@ func TestBatchMembersStandAlone(t *testing.T) {
 		{`[` + structured + `,` + structured + `]`, "k-1 k-1", []connectors.Header{header("content-type", "application/cloudevents-batch+json")}},
 		{`[{},{}]`, "b/0 b/1", []connectors.Header{header("ce_specversion", "1.0"), header("ce_id", "b"), header("ce_source", "s"), header("ce_type", "cart.viewed")}},
 	} {
-		events, _ := collect(d, connectors.RawRecord{Value: []byte(tt.value), Headers: tt.headers, Time: 1})
+		events, _ := wiretest.Collect(d, connectors.RawRecord{Value: []byte(tt.value), Headers: tt.headers, Time: 1})
 		var got []string
 		for _, e := range events {
 			if e.Reject != nil {
@@ -45,17 +45,6 @@ func TestBatchMembersStandAlone(t *testing.T) {
 	}
 }
 
-func TestBatchDefaults(t *testing.T) {
-	events, _ := collect(newDecoder(t), connectors.RawRecord{Value: []byte(`{"sentAt":"2026-11-21T09:00:00Z","context":{"device":{"id":"d"}},"batch":[
-		{"type":"track","event":"Cart Viewed","messageId":"1"},
-		{"type":"track","event":"Cart Viewed","messageId":"2","context":{"traits":{"email":"a@example.org"}}}]}`)})
-	for i := range 2 {
-		if c, ok := events[i].Payload.Value.(*event.Click); !ok || len(c.Customer) != i+1 || events[i].Time != 1795251600_000000 {
-			t.Errorf("member %d = %+v %+v; want the batch's time and device", i, events[i], c)
-		}
-	}
-}
-
 func TestVariantsOfABatchAreBounded(t *testing.T) {
 	var ids []string
 	for i := range MaxIdentifiers {
@@ -63,7 +52,7 @@ func TestVariantsOfABatchAreBounded(t *testing.T) {
 	}
 	member := fmt.Sprintf(`{"id":"1","source":%q,"type":"cart.viewed","time":1795251600,"customer":[%s]}`+"\n",
 		strings.Repeat("s", MaxStringBytes), strings.Join(ids, ","))
-	events, _ := collect(newDecoder(t), connectors.RawRecord{Value: []byte(strings.Repeat(member, 120))})
+	events, _ := wiretest.Collect(newDecoder(t), connectors.RawRecord{Value: []byte(strings.Repeat(member, 120))})
 	if last := events[len(events)-1].Reject; events[0].Reject != nil || last == nil || last.Code != CodeTooLarge {
 		t.Errorf("%d events, from %+v to %+v; want the first taken and the last too large", len(events), events[0].Reject, last)
 	}

@@ -10,13 +10,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 )
 
 // orderOf makes an order with n lines.
 func orderOf(n int) string {
 	var b strings.Builder
-	b.WriteString(placed[:strings.Index(placed, `"lines"`)] + `"lines":[`)
+	b.WriteString(wiretest.Placed[:strings.Index(wiretest.Placed, `"lines"`)] + `"lines":[`)
 	for i := range n {
 		if i > 0 {
 			b.WriteByte(',')
@@ -29,16 +30,16 @@ func orderOf(n int) string {
 func BenchmarkDecode(b *testing.B) {
 	d := newDecoder(b)
 	for _, c := range []struct{ name, value string }{
-		{"order", strings.Replace(placed, `,{"type":"phone","value":"+86 138 0013 8000","authenticated":true}`, "", 1)},
-		{"order with phone", placed},
+		{"order", strings.Replace(wiretest.Placed, `,{"type":"phone","value":"+86 138 0013 8000","authenticated":true}`, "", 1)},
+		{"order with phone", wiretest.Placed},
 		{"order of 1114 lines", orderOf(1114)},
 		{"stock", counted},
-		{"refused order", strings.Replace(placed, `"2.55"`, `"1,"`, 1)},
-		{"malformed order", placed[:len(placed)-1]},
+		{"refused order", strings.Replace(wiretest.Placed, `"2.55"`, `"1,"`, 1)},
+		{"malformed order", wiretest.Placed[:len(wiretest.Placed)-1]},
 	} {
 		b.Run(c.name, func(b *testing.B) { decodes(b, d, &connectors.RawRecord{Value: []byte(c.value)}) })
-		if packed, ok := pack(b, c.value); ok {
-			r := asMessagePack(packed)
+		if packed, ok := wiretest.Pack(b, c.value); ok {
+			r := wiretest.AsMessagePack(packed)
 			b.Run(c.name+", MessagePack", func(b *testing.B) { decodes(b, d, &r) })
 		}
 	}
@@ -103,7 +104,7 @@ func TestBadRecordsAreCheap(t *testing.T) {
 		return float64(readThreadTime(t)-start) / float64(size)
 	}
 	for name, bad := range hostileRecords(t) {
-		if e := decode(t, d, bad); e.Reject == nil && !strings.HasPrefix(name, "hostile arguments") {
+		if e := wiretest.Decode(t, d, bad); e.Reject == nil && !strings.HasPrefix(name, "hostile arguments") {
 			t.Errorf("%s: not refused", name)
 		}
 		alone, mixed := math.Inf(1), math.Inf(1)
@@ -136,7 +137,7 @@ func hostileRecords(t testing.TB) map[string]connectors.RawRecord {
 		all[name] = connectors.RawRecord{Value: []byte(value)}
 	}
 	for name, value := range hostilePacked(t) {
-		all[name+", MessagePack"] = asMessagePack(value)
+		all[name+", MessagePack"] = wiretest.AsMessagePack(value)
 	}
 	return all
 }

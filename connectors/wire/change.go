@@ -9,6 +9,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -17,6 +19,12 @@ import (
 // This file reads rows of a database that Debezium has captured: flattened, with fields such as
 // __deleted, or in its envelope, and either inside Kafka Connect's schema and payload. It also
 // reads tombstones, the records without a value that delete a row.
+//
+// Package debezium reads the same envelopes for topics with a mapping, and the two cannot stand in for
+// each other. There the topic is known to hold changes, so every record is taken for one, any table may
+// come, and Connect's encodings of decimals and dates are converted. Here a change is a guess about a
+// record that is parsed already: its row must be one of our events as it stands, and whatever only
+// resembles a change must keep the code that it is refused with.
 
 // rowChange is what a record's headers and wrappers say about the row in it.
 type rowChange struct {
@@ -40,15 +48,15 @@ func saysDeleted(name, value string) bool {
 	if name == "__op" {
 		return strings.EqualFold(strings.Trim(value, `"`), "d") || strings.EqualFold(value, "delete")
 	}
-	return value != "" && !meansNo(value)
+	return value != "" && !document.MeansNo(value)
 }
 
-func (d *document) marksDeletion(name []byte, n *node) bool {
+func marksDeletion(d *document.Document, name []byte, n *document.Node) bool {
 	switch string(name) {
 	case "__deleted", "deleted":
-		return n.kind != kindArray && d.isSet(n) // a list names other things
+		return n.Kind != document.KindArray && d.IsSet(n) // a list names other things
 	case "__op":
-		return saysDeleted("__op", string(d.valueText(n)))
+		return saysDeleted("__op", string(d.ValueText(n)))
 	}
 	return false
 }
@@ -56,37 +64,38 @@ func (d *document) marksDeletion(name []byte, n *node) bool {
 // unwrapChange makes the row inside wrappers the document, and reports whether there was one. Of a
 // wrapper without a row, it fails the event.
 func (tx *txn) unwrapChange() bool {
-	h, row := &tx.headers, looseValue{doc: &tx.doc}
-	if d := &tx.doc; !d.hasMember(0, "op") && !d.hasMember(0, "payload") || d.hasMember(0, "type") || h.change.unwrapped || isMessagePack(h.contentType) {
+	h, row := &tx.headers, tx.doc.LooseAt(0)
+	if d := &tx.doc; !d.HasMember(0, "op") && !d.HasMember(0, "payload") || d.HasMember(0, "type") || h.change.unwrapped || isMessagePack(h.contentType) {
 		return false
 	}
-	if payload := row.findMember("payload"); payload.hasKind(kindObject) && tx.doc.nodes[0].size == 2 && tx.doc.hasSchema() {
+	if payload := row.FindMember("payload"); payload.HasKind(document.KindObject) && tx.doc.Nodes[0].Size == 2 && hasSchema(&tx.doc) {
 		row = payload
 	}
-	if op, origin := row.findText("op"), row.findMember("source"); len(op) == 1 && (origin.hasKind(kindObject) || row.findMember("before", "after").isPresent()) {
-		if tx.asksDryRun(row.node) {
+	if op, origin := row.FindText("op"), row.FindMember("source"); len(op) == 1 && (origin.HasKind(document.KindObject) || row.FindMember("before", "after").IsPresent()) {
+		if field := findDryRun(&tx.doc, row.Node()); field != "" {
+			tx.in.failDryRun(field)
 			return false
 		}
 		h.change.enveloped, h.change.deleted = true, op == "d"
-		h.change.time, _ = ParseTime(cmp.Or(origin.findText("ts_ms"), row.findText("ts_ms")))
+		h.change.time, _ = ParseTime(cmp.Or(origin.FindText("ts_ms"), row.FindText("ts_ms")))
 		if !h.overrides(h.time) && h.change.time > 0 {
-			h.time = appendWall(nil, h.change.time)
+			h.time = notation.AppendWall(nil, h.change.time)
 		}
 		if len(h.source) == 0 {
-			h.source = []byte(cmp.Or(origin.findText("name"), "debezium"))
+			h.source = []byte(cmp.Or(origin.FindText("name"), "debezium"))
 		}
 		side := map[string]string{"c": "after", "r": "after", "u": "after", "d": "before"}[op]
-		if side == "" || !row.findMember(side).hasKind(kindObject) {
+		if side == "" || !row.FindMember(side).HasKind(document.KindObject) {
 			tx.in.beginVisit(nil, 0) // it is not the type that is missing
 			tx.in.failWithHint(CodeMissingField, cmp.Or(side, "after"), "a change must hold its row as an object; a truncation is not taken")
 			return false
 		}
-		row = row.findMember(side)
+		row = row.FindMember(side)
 	}
-	if row.node == 0 {
+	if row.Node() == 0 {
 		return false
 	}
-	h.change.unwrapped = tx.doc.parseJSON(tx.doc.sourceOf(row.node))
+	h.change.unwrapped = tx.doc.ParseJSON(tx.doc.SourceOf(row.Node()))
 	tx.in.reset()
 	if k := tx.kindOf(tx.uncheckedField("type", h.typ)); k != nil && k.id != nil && h.change.enveloped && len(h.id) == 0 {
 		h.id = []byte("change") // decodeReference completes it
@@ -95,21 +104,26 @@ func (tx *txn) unwrapChange() bool {
 }
 
 // hasSchema reports whether the root has Kafka Connect's schema, which may be null.
-func (d *document) hasSchema() bool {
-	return d.hasName(&d.nodes[1], "schema") || d.hasName(&d.nodes[d.nodes[1].next], "schema")
+func hasSchema(d *document.Document) bool {
+	return d.HasName(&d.Nodes[1], "schema") || d.HasName(&d.Nodes[d.Nodes[1].Next], "schema")
 }
 
 // decodeReference is decodePayload for reference data, which a change may delete.
 func (tx *txn) decodeReference(k *kind) operators.Event {
-	change, row := tx.headers.change, looseValue{&tx.doc, tx.root}
+	change, row := tx.headers.change, tx.doc.LooseAt(tx.root)
 	for _, name := range [...]string{"__deleted", "__op"} {
-		if i, _ := tx.doc.findMember(tx.root, name); i != none && tx.doc.marksDeletion([]byte(name), &tx.doc.nodes[i]) {
+		if i, _ := tx.doc.FindMember(tx.root, name); i != document.None && marksDeletion(&tx.doc, []byte(name), &tx.doc.Nodes[i]) {
 			change.deleted = true
 		}
 	}
-	if change.deleted && tx.in.code == "" && !tx.asksDryRun(tx.root) {
+	if change.deleted && tx.in.code == "" {
+		// Nobody will look at the other fields of a deleted row.
+		if field := findDryRun(&tx.doc, tx.root); field != "" {
+			tx.in.failDryRun(field)
+			return tx.decodePayload(k)
+		}
 		// The row has the time of its last update, which may be older than a version that came another way.
-		flattened, _ := ParseTime(row.findText("__source_ts_ms", "__ts_ms"))
+		flattened, _ := ParseTime(row.FindText("__source_ts_ms", "__ts_ms"))
 		tx.event.Time = max(tx.event.Time, change.time, flattened)
 		tx.reduceToDeletion(k, row)
 	}
@@ -122,22 +136,22 @@ func (tx *txn) decodeReference(k *kind) operators.Event {
 
 // reduceToDeletion replaces the document with the deletion of a row. Databases leave zeros or nothing
 // in the columns that are no key.
-func (tx *txn) reduceToDeletion(k *kind, row looseValue) {
-	var t translation
-	t.beginObject("")
-	t.writeString("id", tx.shownField("id", tx.headers.id)) // for a reject
-	t.writeString("source", tx.shownField("source", tx.headers.source))
-	t.writeString("type", k.name)
+func (tx *txn) reduceToDeletion(k *kind, row document.Loose) {
+	var t document.Builder
+	t.BeginObject("")
+	t.AddString("id", tx.shownField("id", tx.headers.id)) // for a reject
+	t.AddString("source", tx.shownField("source", tx.headers.source))
+	t.AddString("type", k.name)
 	for _, field := range k.id {
-		if v := row.findMember(field.Name); v.hasKind(kindNumber) {
-			t.writeNumber(field.Name, v.asText())
+		if v := row.FindMember(field.Name); v.HasKind(document.KindNumber) {
+			t.AddNumber(field.Name, v.AsText())
 		} else {
-			t.copyText(field.Name, v)
+			t.CopyText(field.Name, v)
 		}
 	}
-	t.writeNumber("deleted", "true")
-	t.endContainer('}')
-	tx.doc.parseJSON(t.body)
+	t.AddNumber("deleted", "true")
+	t.EndContainer('}')
+	tx.doc.ParseJSON(t.Text)
 	tx.root = 0
 }
 
@@ -163,14 +177,14 @@ func (tx *txn) decodeDeletion() operators.Event {
 			part, rest = rest[:cut], bytes.TrimPrefix(rest[cut:], []byte{'/'})
 		}
 		body = append(append(append(body, `,"`...), field.Name...), `":`...)
-		if _, ok, _ := parseInteger(part); ok && field.Kind == eventtag.Integer {
+		if _, ok, _ := notation.ParseInteger(part); ok && field.Kind == eventtag.Integer {
 			body = append(body, part...)
 		} else {
-			body = appendQuoted(body, string(part))
+			body = document.AppendQuoted(body, string(part))
 		}
 	}
-	if !tx.doc.parseJSON(append(body, '}')) {
-		return tx.rejectRecord(tx.doc.code)
+	if !tx.doc.ParseJSON(append(body, '}')) {
+		return tx.rejectRecord(tx.doc.Code)
 	}
 	return tx.decodeTombstone(k, tx.raw.Key)
 }
@@ -178,17 +192,17 @@ func (tx *txn) decodeDeletion() operators.Event {
 // decodeKeyedDeletion decodes a tombstone whose key is a row's primary key in JSON. The type must
 // be in it or in a header: an SKU alone may be the key of any table.
 func (tx *txn) decodeKeyedDeletion() operators.Event {
-	if tx.doc.parseJSON(tx.raw.Key) {
+	if tx.doc.ParseJSON(tx.raw.Key) {
 		tx.root = 0
 		tx.unwrapChange()
 		if k := tx.kindOf(tx.uncheckedField("type", tx.headers.typ)); k != nil && k.id != nil {
-			tx.reduceToDeletion(k, looseValue{doc: &tx.doc})
+			tx.reduceToDeletion(k, tx.doc.LooseAt(0))
 			return tx.decodeTombstone(k, fmt.Appendf(nil, "%s/%.8x", k.name, tx.in.privacy.hashRecord(tx.raw.Key)))
 		}
 	}
-	tx.root = none
-	tx.doc.reset(nil)
-	tx.in.beginVisit(nil, none)
+	tx.root = document.None
+	tx.doc.Reset(nil)
+	tx.in.beginVisit(nil, document.None)
 	return tx.rejectRecord(tx.withHint(CodeNoValue, "a key in JSON needs the type of reference data, in it or in the header ce_type"))
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -25,7 +26,7 @@ func summariseChange(e operators.Event) string {
 	if p, ok := e.Payload.Value.(*event.Product); ok {
 		return fmt.Sprintf("%s %s deleted=%t %s", e.Source, p.SKU, p.Deleted, e.Time.Wall().Format("15:04"))
 	} else if e.Reject != nil {
-		return strings.TrimSpace(e.Reject.Code + " " + fieldOf(e.Reject.Fields, FieldAtFault))
+		return strings.TrimSpace(e.Reject.Code + " " + wiretest.FieldOf(e.Reject.Fields, FieldAtFault))
 	}
 	return e.Type
 }
@@ -40,14 +41,14 @@ func TestCapturedChanges(t *testing.T) {
 		key, value, want string
 		headers          []connectors.Header
 	}{
-		{value: withMembers(`"__deleted":"true"`, shirtRow), want: deleted},
-		{value: withMembers(`"__deleted":true,"gtin":"0"`, shirtRow), want: deleted},
-		{value: withMembers(`"__op":"d","__source_ts_ms":1773129960000`, shirtRow), want: deletedLater},
-		{value: withMembers(`"__deleted":"false","__op":"u"`, shirtRow), want: kept},
+		{value: wiretest.WithMembers(`"__deleted":"true"`, shirtRow), want: deleted},
+		{value: wiretest.WithMembers(`"__deleted":true,"gtin":"0"`, shirtRow), want: deleted},
+		{value: wiretest.WithMembers(`"__op":"d","__source_ts_ms":1773129960000`, shirtRow), want: deletedLater},
+		{value: wiretest.WithMembers(`"__deleted":"false","__op":"u"`, shirtRow), want: kept},
 		{value: shirtRow, headers: []connectors.Header{{Key: "__op", Value: []byte("d")}}, want: deleted},
-		{value: withSchema(withMembers(`"__deleted":"true"`, shirtRow)), want: deleted},
+		{value: withSchema(wiretest.WithMembers(`"__deleted":"true"`, shirtRow)), want: deleted},
 		{value: `{"payload":` + shirtRow + `,"schema":null}`, want: kept},
-		{value: withMembers(`"specversion":"1.0","data":{"sku":"shirt","__deleted":"true"}`, shirtRow), want: deleted},
+		{value: wiretest.WithMembers(`"specversion":"1.0","data":{"sku":"shirt","__deleted":"true"}`, shirtRow), want: deleted},
 		{value: changeOf("d", shirtRow, "null"), want: deletedLater},
 		{value: withSchema(changeOf("d", shirtRow, "null")), want: deletedLater},
 		{value: changeOf("u", "null", shirtRow), want: kept},
@@ -59,12 +60,12 @@ func TestCapturedChanges(t *testing.T) {
 		{value: changeOf("t", "null", "null"), headers: typed("product.listed"), want: "missing_field after"},
 		{value: changeOf("c", "null", counted), want: "stock.counted"},
 		{value: changeOf("d", counted, "null"), want: CodeDeletion},
-		{value: withMembers(`"__deleted":"true"`, placed), want: CodeDeletion + " __deleted"},
-		{value: withMembers(`"__op":"d"`, counted), want: CodeDeletion + " __op"},
-		{value: withMembers(`"deleted":true`, counted), want: CodeDeletion + " deleted"},
-		{value: withMembers(`"__deleted":false,"deleted":0`, counted), want: "stock.counted"},
-		{value: withMembers(`"deleted":[]`, counted), want: "stock.counted"},
-		{value: strings.Replace(placed, `"sku"`, `"__deleted":true,"sku"`, 1), want: CodeDeletion + " lines[].__deleted"},
+		{value: wiretest.WithMembers(`"__deleted":"true"`, wiretest.Placed), want: CodeDeletion + " __deleted"},
+		{value: wiretest.WithMembers(`"__op":"d"`, counted), want: CodeDeletion + " __op"},
+		{value: wiretest.WithMembers(`"deleted":true`, counted), want: CodeDeletion + " deleted"},
+		{value: wiretest.WithMembers(`"__deleted":false,"deleted":0`, counted), want: "stock.counted"},
+		{value: wiretest.WithMembers(`"deleted":[]`, counted), want: "stock.counted"},
+		{value: strings.Replace(wiretest.Placed, `"sku"`, `"__deleted":true,"sku"`, 1), want: CodeDeletion + " lines[].__deleted"},
 		{key: `{"sku":"shirt"}`, headers: typed("product"), want: "kafka/sales shirt deleted=true 08:07"},
 		{key: withSchema(`{"type":"product","sku":"shirt"}`), want: "kafka/sales shirt deleted=true 08:07"},
 		{key: `{"sku":"shirt"}`, want: CodeNoValue},
@@ -75,7 +76,7 @@ func TestCapturedChanges(t *testing.T) {
 		if c.value != "" {
 			r.Value = []byte(c.value)
 		}
-		if got := summariseChange(decode(t, d, r)); got != c.want {
+		if got := summariseChange(wiretest.Decode(t, d, r)); got != c.want {
 			t.Errorf("Decode(%s%s, %s) = %s; want %s", c.key, c.value, c.headers, got, c.want)
 		}
 	}
@@ -84,8 +85,8 @@ func TestCapturedChanges(t *testing.T) {
 // A row has one id through all its changes. A movement must keep it, or a snapshot would book it again.
 func TestChangesOfARowAreNoDuplicates(t *testing.T) {
 	d, seen := newDecoder(t), map[string]bool{}
-	idOf := func(value string) string { return decode(t, d, connectors.RawRecord{Value: []byte(value)}).ID }
-	for _, value := range []string{shirtRow, withMembers(`"__deleted":"true"`, shirtRow), changeOf("c", "null", shirtRow),
+	idOf := func(value string) string { return wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(value)}).ID }
+	for _, value := range []string{shirtRow, wiretest.WithMembers(`"__deleted":"true"`, shirtRow), changeOf("c", "null", shirtRow),
 		changeOf("u", shirtRow, shirtRow), changeOf("d", shirtRow, "null")} {
 		id := idOf(value)
 		if seen[id] || id != idOf(value) {

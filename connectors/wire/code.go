@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -15,7 +17,7 @@ import (
 // it, such as "lines[2].quantity".
 const (
 	// CodeTooLarge: the value is longer than [MaxRecordBytes].
-	CodeTooLarge = "too_large"
+	CodeTooLarge = document.CodeTooLarge
 	// CodeNoValue: the record has no value and is not a deletion of reference
 	// data: its key is not type/id of a type that can be deleted.
 	CodeNoValue = "no_value"
@@ -29,23 +31,23 @@ const (
 	// MessagePack and CSV.
 	CodeContentType = "content_type_unsupported"
 	// CodeInvalidUTF8: the value is not UTF-8, or escapes half a character.
-	CodeInvalidUTF8 = "invalid_utf8"
+	CodeInvalidUTF8 = document.CodeInvalidUTF8
 	// CodeMalformedJSON: the value is not exactly one JSON value. NaN and
 	// Infinity are not JSON.
-	CodeMalformedJSON = "malformed_json"
+	CodeMalformedJSON = document.CodeMalformedJSON
 	// CodeMalformedMessagePack: the value is not exactly one MessagePack value,
 	// or one that JSON can't say: a member whose name is no string, NaN or
 	// Infinity.
-	CodeMalformedMessagePack = "malformed_msgpack"
+	CodeMalformedMessagePack = document.CodeMalformedMessagePack
 	// CodeMalformedRow: the value is text/csv, or looks so, and is not exactly one
 	// row of REES46's nine columns with a time in UTC.
 	CodeMalformedRow = "malformed_row"
 	// CodeEPCISInvalid: an EPCIS document or event breaks the standard, as the hint says.
 	CodeEPCISInvalid = "epcis_invalid"
 	// CodeTooDeep: values are nested deeper than [MaxDepth].
-	CodeTooDeep = "too_deep"
+	CodeTooDeep = document.CodeTooDeep
 	// CodeTooManyValues: more than [MaxValues] values in one record.
-	CodeTooManyValues = "too_many_values"
+	CodeTooManyValues = document.CodeTooManyValues
 	// CodeNotAnObject: the value is well-formed, but not an object.
 	CodeNotAnObject = "not_an_object"
 	// CodeIDMissing: no id, neither in the value nor in the headers.
@@ -120,10 +122,10 @@ const (
 
 // Limits of one record.
 const (
-	MaxRecordBytes = 1 << 20
+	MaxRecordBytes = document.MaxRecordBytes
 	MaxBatchEvents = 10_000
-	MaxDepth       = 32
-	MaxValues      = 1 << 18
+	MaxDepth       = document.MaxDepth
+	MaxValues      = document.MaxValues
 	MaxStringBytes = 1 << 10
 	MaxLines       = 8_000
 	MaxItems       = 1_000
@@ -133,6 +135,12 @@ const (
 	MaxInteger     = 1_000_000_000  // for integers that are not quantities
 	MaxSignal      = 200            // dBm
 )
+
+// MaxTagBytes is twice the digits of the longest EPC. A stage would refuse a whole batch for a huge one.
+const MaxTagBytes = 256
+
+// TypeEmptyEPCIS is what an EPCIS document without events is counted as.
+const TypeEmptyEPCIS = "epcis.empty"
 
 // DescribeCode describes a code for the sender of a record, as docs/topics/dead-letters.md does.
 func DescribeCode(code string) string { return codeDescriptions[code] }
@@ -200,7 +208,7 @@ var codeDescriptions = map[string]string{
 	CodeLineInvalid:          "a line number below 1",
 	CodeLineDuplicate:        "two lines with one number",
 	CodeIdentifierInvalid:    "an identifier's type is not a short word",
-	CodeIdentifierMangled:    "scientific notation such as 1E+05: a spreadsheet has dropped digits",
+	CodeIdentifierMangled:    notation.ScientificHint,
 	CodeTagInvalid:           "not hexadecimal, base64, an EPC URI, a label such as TAG-17, or a GTIN and serial number as a GS1 Digital Link or element string",
 	CodeIdentifiersMissing:   "fewer identifiers than the type needs, not counting those that identify nobody",
 	CodeDryRun:               "a dry run was asked for, and there is none: nothing was applied",

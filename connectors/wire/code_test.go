@@ -11,16 +11,16 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/operators"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 )
 
 // edit replaces one part of the order.
 func edit(t testing.TB, old, new string) string {
 	t.Helper()
-	if strings.Count(placed, old) != 1 {
-		t.Fatalf("%q stands %d times in the order; want once", old, strings.Count(placed, old))
+	if strings.Count(wiretest.Placed, old) != 1 {
+		t.Fatalf("%q stands %d times in the order; want once", old, strings.Count(wiretest.Placed, old))
 	}
-	return strings.Replace(placed, old, new, 1)
+	return strings.Replace(wiretest.Placed, old, new, 1)
 }
 
 // stock is a stock event with a quantity.
@@ -51,26 +51,26 @@ func refusals(t testing.TB) []refused {
 	const line = `{"line":1,"sku":"85123A","quantity":6,"unit_price":"2.55"}`
 	return []refused{
 		{code: CodeTooLarge, value: strings.Repeat(" ", MaxRecordBytes) + "{}"},
-		{code: CodeContentType, value: placed, headers: []connectors.Header{header("content-type", "application/octet-stream")}},
-		{code: CodeContentType, value: placed, headers: []connectors.Header{header("content-type", "application/avro")}},
-		{code: CodeMalformedRow, value: rees46View + ",", headers: []connectors.Header{header("content-type", "text/csv")}},
+		{code: CodeContentType, value: wiretest.Placed, headers: []connectors.Header{header("content-type", "application/octet-stream")}},
+		{code: CodeContentType, value: wiretest.Placed, headers: []connectors.Header{header("content-type", "application/avro")}},
+		{code: CodeMalformedRow, value: wiretest.REES46View + ",", headers: []connectors.Header{header("content-type", "text/csv")}},
 		{code: CodeInvalidUTF8, value: edit(t, "85123A", "\xff")},
 		{code: CodeInvalidUTF8, value: edit(t, "85123A", `\ud800`)},
 		{code: CodeInvalidUTF8, value: edit(t, "85123A", `\ud800\u0041`)},
 		{code: CodeInvalidUTF8, value: edit(t, "85123A", "\xed\xa0\x80")},
 		{code: CodeEmptyValue, value: ""},
 		{code: CodeBatchSize, value: "[]"},
-		{code: CodeDryRun, field: "dry_run", value: withMembers(`"dry_run":true`, placed)},
-		{code: CodeDeletion, field: "__deleted", value: withMembers(`"__deleted":"true"`, placed)},
+		{code: CodeDryRun, field: "dry_run", value: wiretest.WithMembers(`"dry_run":true`, wiretest.Placed)},
+		{code: CodeDeletion, field: "__deleted", value: wiretest.WithMembers(`"__deleted":"true"`, wiretest.Placed)},
 		{code: CodeTagInvalid, field: "epc", value: tagRead("shirt 7")},
 		order(CodeIdentifierMangled, "lines[0].sku", "85123A", "1E+05"),
 		order(CodeIdentifierMangled, "id", "o-536365", "5,36E+11"),
 		order(CodeIdentifierMangled, "customer[0].value", "17850", "4.42079E+11"),
 		order(CodeIdentifierMangled, "payment_token", "tok_9", "4.1e+15"),
 		order(CodeMissingField, "lines[0].sku", "85123A", " "),
-		{code: CodeMalformedJSON, value: placed + "{}"},
-		{code: CodeMalformedJSON, value: placed[:len(placed)-1]},
-		{code: CodeEncoding, value: "\x1f\x8b" + placed},
+		{code: CodeMalformedJSON, value: wiretest.Placed + "{}"},
+		{code: CodeMalformedJSON, value: wiretest.Placed[:len(wiretest.Placed)-1]},
+		{code: CodeEncoding, value: "\x1f\x8b" + wiretest.Placed},
 		{code: CodeMalformedJSON, value: edit(t, `"quantity":6`, `"quantity":NaN`)},
 		{code: CodeMalformedJSON, value: edit(t, `"quantity":6`, `"quantity":-Infinity`)},
 		{code: CodeMalformedJSON, value: edit(t, `"quantity":6`, `"quantity":06`)},
@@ -79,7 +79,7 @@ func refusals(t testing.TB) []refused {
 		{code: CodeTooDeep, value: strings.Repeat("[", MaxDepth+1) + strings.Repeat("]", MaxDepth+1)},
 		{code: CodeTooDeep, value: edit(t, `"staff":""`, `"extra":`+strings.Repeat(`{"a":`, MaxDepth)+"1"+strings.Repeat("}", MaxDepth))},
 		{code: CodeTooManyValues, value: "[1" + strings.Repeat(",1", MaxValues) + "]"},
-		{code: CodeNotAnObject, value: `[[` + placed + `]]`},
+		{code: CodeNotAnObject, value: `[[` + wiretest.Placed + `]]`},
 		{code: CodeNotAnObject, value: `"order.placed"`},
 		order(CodeIDMissing, "id", `"id":"o-536365",`, ""),
 		order(CodeIDMissing, "id", `"o-536365"`, `""`),
@@ -151,7 +151,7 @@ func refusals(t testing.TB) []refused {
 		order(CodeTooManyItems, "", `"staff":""`, strings.Repeat(`"x":1,`, MaxItems)+`"y":1`),
 		order(CodeLineInvalid, "lines[0].line", `"line":1`, `"line":0`),
 		order(CodeLineDuplicate, "lines[2].line", line, strings.Join([]string{line, strings.Replace(line, ":1,", ":7,", 1), line}, ",")),
-		order(CodeGTINInvalid, "gtin", placed, `{"id":"1","source":"s","type":"product","time":"2026-11-21T09:00:00Z","sku":"a","gtin":"06901234567893"}`),
+		order(CodeGTINInvalid, "gtin", wiretest.Placed, `{"id":"1","source":"s","type":"product","time":"2026-11-21T09:00:00Z","sku":"a","gtin":"06901234567893"}`),
 		order(CodeIdentifierInvalid, "customer[0].type", `"loyalty"`, `"no word"`),
 		order(CodeMissingField, "customer[0].type", `"type":"loyalty",`, ""),
 		order(CodeWrongType, "customer[0].value", `"17850"`, "17850"),
@@ -162,7 +162,7 @@ func TestRefusals(t *testing.T) {
 	d := newDecoder(t)
 	for _, c := range refusals(t) {
 		name := fmt.Sprintf("%s %s %.60q", c.code, c.field, c.value)
-		e := decode(t, d, connectors.RawRecord{Offset: 3, Value: []byte(c.value), Headers: c.headers})
+		e := wiretest.Decode(t, d, connectors.RawRecord{Offset: 3, Value: []byte(c.value), Headers: c.headers})
 		if e.Reject == nil || e.Reject.Code != c.code {
 			t.Errorf("%s: Decode gave %+v; want code %s", name, e.Reject, c.code)
 			continue
@@ -173,23 +173,14 @@ func TestRefusals(t *testing.T) {
 		if e.Offset != 3 || e.Payload.Value != nil {
 			t.Errorf("%s: event = %+v; want offset 3 and no payload", name, e)
 		}
-		if got := fieldOf(e.Reject.Fields, FieldAtFault); got != c.field {
+		if got := wiretest.FieldOf(e.Reject.Fields, FieldAtFault); got != c.field {
 			t.Errorf("%s: field at fault = %q; want %q", name, got, c.field)
 		}
-		again := decode(t, newDecoder(t), connectors.RawRecord{Offset: 3, Value: []byte(c.value), Headers: c.headers})
+		again := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Offset: 3, Value: []byte(c.value), Headers: c.headers})
 		if !reflect.DeepEqual(again, e) {
 			t.Errorf("%s: a fresh decoder gave %+v; want %+v", name, again, e)
 		}
 	}
-}
-
-func fieldOf(fields []operators.Field, name string) string {
-	for _, f := range fields {
-		if f.Name == name {
-			return f.Value
-		}
-	}
-	return ""
 }
 
 // Every code has a record that is refused with it.
@@ -209,22 +200,24 @@ func TestEveryCodeIsTested(t *testing.T) {
 	}
 }
 
-// constants reads the codes from code.go.
+// constants reads the codes from code.go, and those that it takes from package document.
 func constants(t *testing.T) map[string]string {
 	t.Helper()
-	file, err := parser.ParseFile(token.NewFileSet(), "code.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
 	codes := map[string]string{"CodeUnknownType": CodeUnknownType}
-	ast.Inspect(file, func(n ast.Node) bool {
-		spec, ok := n.(*ast.ValueSpec)
-		if ok && strings.HasPrefix(spec.Names[0].Name, "Code") {
-			if lit, ok := spec.Values[0].(*ast.BasicLit); ok {
-				codes[spec.Names[0].Name] = strings.Trim(lit.Value, `"`)
-			}
+	for _, path := range []string{"code.go", "document/document.go"} {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
+		if err != nil {
+			t.Fatal(err)
 		}
-		return true
-	})
+		ast.Inspect(file, func(n ast.Node) bool {
+			spec, ok := n.(*ast.ValueSpec)
+			if ok && strings.HasPrefix(spec.Names[0].Name, "Code") {
+				if lit, ok := spec.Values[0].(*ast.BasicLit); ok {
+					codes[spec.Names[0].Name] = strings.Trim(lit.Value, `"`)
+				}
+			}
+			return true
+		})
+	}
 	return codes
 }

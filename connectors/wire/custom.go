@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -95,7 +97,7 @@ func (d *Decoder) AddType(t Type) error {
 	}
 	d.inputs[t.Name] = true
 	d.typeHint = fmt.Sprintf("this topology takes %.400s", strings.Join(slices.Sorted(maps.Keys(d.inputs)), ", "))
-	if _, ok := t.New().(*event.TagsRead); ok && t.Name == tagsReadType {
+	if _, ok := t.New().(*event.TagsRead); ok && t.Name == TypeTagsRead {
 		d.takesReports = true
 		return nil
 	}
@@ -117,8 +119,8 @@ type verbatimReader struct{ *reader }
 
 // UnmarshalVerbatim reads a JSON object without an envelope, as [Type.Verbatim] does.
 func UnmarshalVerbatim(text []byte, v state.Visitable) error {
-	var doc document
-	if !doc.parseJSON(text) || doc.nodes[0].kind != kindObject {
+	var doc document.Document
+	if !doc.ParseJSON(text) || doc.Nodes[0].Kind != document.KindObject {
 		return errors.New("not a JSON object")
 	}
 	r := &reader{doc: &doc}
@@ -148,7 +150,7 @@ func readWhole[N int64 | uint64](r *reader, name string, p *N, parse func(string
 	if text == nil {
 		return
 	}
-	if n, ok, _ := parseInteger(text); ok && (n < 0) == (N(n) < 0) {
+	if n, ok, _ := notation.ParseInteger(text); ok && (n < 0) == (N(n) < 0) {
 		*p = N(n)
 	} else if n, err := parse(string(text), 10, 64); err == nil {
 		*p = n
@@ -159,12 +161,12 @@ func readWhole[N int64 | uint64](r *reader, name string, p *N, parse func(string
 
 func (r verbatimReader) Decimal(name string, p *state.Decimal) {
 	i := r.findField(name)
-	if i == none {
+	if i == document.None {
 		return
 	}
 	ok := false
-	if n := &r.doc.nodes[i]; n.kind == kindNumber || n.kind == kindString {
-		*p, ok = parseDecimal(r.doc.valueText(n), true)
+	if n := &r.doc.Nodes[i]; n.Kind == document.KindNumber || n.Kind == document.KindString {
+		*p, ok = notation.ParseDecimal(r.doc.ValueText(n), true)
 	}
 	if !ok {
 		r.failWithHint(CodeWrongType, name, "write a number such as -12.5, with at most 12 digits before the point")
@@ -174,13 +176,13 @@ func (r verbatimReader) Decimal(name string, p *state.Decimal) {
 func (r verbatimReader) BeginList(name string, _ int) int {
 	f, size := frame{node: r.findField(name), name: name}, 0
 	switch {
-	case f.node == none:
-	case r.doc.nodes[f.node].kind != kindArray:
+	case f.node == document.None:
+	case r.doc.Nodes[f.node].Kind != document.KindArray:
 		r.failField(CodeWrongType, name)
-	case r.doc.nodes[f.node].size > MaxItems:
+	case r.doc.Nodes[f.node].Size > MaxItems:
 		r.failField(CodeTooManyItems, name)
 	default:
-		f.child, size = f.node+1, int(r.doc.nodes[f.node].size)
+		f.child, size = f.node+1, int(r.doc.Nodes[f.node].Size)
 	}
 	r.pushFrame(f)
 	return size

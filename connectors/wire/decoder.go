@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/event"
 	"anabranch.dev/topology"
 )
 
@@ -13,8 +13,9 @@ import (
 type Decoder struct {
 	privacy  *Pseudonymiser
 	maxBytes int              // of a record
-	scratch  sync.Pool        // of *decoding
+	scratch  sync.Pool        // of *txn
 	custom   map[string]*kind // the types beyond those of operators/event
+	formats  formatSet
 
 	keepsKeys func() bool     // see KeepKeysIf
 	inputs    map[string]bool // the types of a custom topology; nil for the shipped one
@@ -35,9 +36,13 @@ const markType = "replay.mark"
 var _ connectors.Decoder = (*Decoder)(nil)
 
 // NewDecoder makes a Decoder whose events carry p's pseudonyms. It knows the input events of
-// operators/event; [Decoder.AddInputs] adds those of a plan.
-func NewDecoder(p *Pseudonymiser) *Decoder {
+// operators/event; [Decoder.AddInputs] adds those of a plan. Of other products' records it reads only
+// those that formats describe.
+func NewDecoder(p *Pseudonymiser, formats ...Format) *Decoder {
 	d := &Decoder{privacy: p, maxBytes: MaxRecordBytes, custom: map[string]*kind{}, keepsKeys: func() bool { return false }}
+	for _, f := range formats {
+		d.formats.addFormat(f)
+	}
 	d.scratch.New = func() any { return &txn{decoder: d} }
 	return d
 }
@@ -59,7 +64,7 @@ type txn struct {
 	topic   string
 	raw     *connectors.RawRecord
 	headers headers
-	doc     document
+	doc     document.Document
 	decoder *Decoder
 	members [][]byte // of a record that turned out to be a batch
 	root    uint32   // the object with the payload, none until it is known
@@ -70,17 +75,15 @@ type txn struct {
 	lastKind *kind    // see kindOf
 	unknown  []string // fields of the event at hand
 
-	siblings     []operators.Event // of an analytics call about several products, all but the first
-	siblingCount int               // in the whole record
-
-	fold tagFold
+	siblings       []operators.Event // see Record.AddSiblings
+	reservedEvents int               // see Record.ReserveEvents
+	folding        folding
 }
 
-// maxKeptNodes and maxKeptBytes bound what is kept from record to record, so
-// that one huge record doesn't cost memory for ever. They are applied every
+// maxKeptBytes bounds what is kept from record to record, so
+// that one huge record doesn't cost memory for ever. It is applied every
 // trimEvery records, so that a run of huge ones doesn't allocate for each.
 const (
-	maxKeptNodes = 1 << 14
 	maxKeptBytes = 1 << 16
 	trimEvery    = 1 << 14
 )
@@ -93,20 +96,20 @@ func (d *Decoder) Decode(topic string, r *connectors.RawRecord, emit func(e oper
 	}
 	tx := d.scratch.Get().(*txn)
 	tx.beginRecord(topic, r)
-	tx.siblingCount = 0
-	tx.fold.originCount, tx.fold.rejectCount = 0, 0
+	tx.reservedEvents = 0
 	event, mark := tx.decodeRecord(d.maxBytes)
 	if r.Pushed && event.Reject != nil && (event.Reject.Code == CodeTooLarge || event.Reject.Code == CodeTooManyValues) {
 		tx.decodeLargeReport(ReportFactor * d.maxBytes)
 	}
 	switch {
-	case tx.fold.open:
-		tx.flushFold(emit)
+	case tx.folding.hasReports:
+		tx.folding.flushReports(emit)
 	case tx.members != nil:
 		tx.decodeBatch(tx.members, emit)
 	case mark.Time == 0:
 		tx.emitWithVariants(&event, emit)
 	}
+	tx.folding.endRecord()
 	tx.endRecord()
 	d.scratch.Put(tx)
 	return mark
@@ -134,24 +137,23 @@ func (d *Decoder) Unmarshal(typeName string, body []byte) operators.Event {
 func (tx *txn) beginRecord(topic string, r *connectors.RawRecord) {
 	tx.topic, tx.raw = topic, r
 	tx.headers.read(r.Headers)
-	tx.root = none
+	tx.root = document.None
 	tx.in.doc, tx.in.decoder, tx.in.privacy = &tx.doc, tx.decoder, tx.decoder.privacy
-	tx.in.beginVisit(nil, none)
+	tx.in.beginVisit(nil, document.None)
 }
 
 // endRecord drops all references to the record.
 func (tx *txn) endRecord() {
 	tx.in.reset()
-	clear(tx.doc.numbers)
-	tx.doc.reset(nil)
+	tx.doc.Release()
 	tx.records++
-	if tx.records%trimEvery == 0 && (cap(tx.doc.nodes) > maxKeptNodes || cap(tx.in.buffer) > maxKeptBytes || cap(tx.doc.numbers) > maxKeptBytes) {
-		tx.doc, tx.in = document{}, reader{}
+	if tx.records%trimEvery == 0 && (tx.doc.IsOversized() || cap(tx.in.buffer) > maxKeptBytes) {
+		tx.doc, tx.in = document.Document{}, reader{}
 	}
 	tx.topic, tx.raw, tx.members, tx.headers, tx.event = "", nil, nil, headers{}, operators.Event{}
 }
 
-// decodeRecord returns a record's event or mark, or sets members or the fold.
+// decodeRecord returns a record's event or mark, or else sets members or folds a report.
 func (tx *txn) decodeRecord(maxBytes int) (operators.Event, operators.Mark) {
 	switch {
 	case tx.raw.TooLarge, len(tx.raw.Value) > maxBytes:
@@ -166,153 +168,42 @@ func (tx *txn) decodeRecord(maxBytes int) (operators.Event, operators.Mark) {
 	case code != "":
 		return tx.rejectRecord(code), operators.Mark{}
 	case isMessagePack(tx.headers.contentType):
-		tx.doc.parseMessagePack(value)
-	case isSpeedwayForm(value):
-		tx.doc.parseJSON(translateSpeedwayForm(value, MaxRecordBytes))
-	case tx.isEPCISXML(value):
-		return tx.decodeEPCIS(value), operators.Mark{}
-	case isSnowplowRow(value):
-		tx.doc.parseJSON(translateSnowplowRow(value))
-	case isCSV(tx.headers.contentType), tx.headers.contentType == "" && looksLikeRow(value):
-		row := translateREES46(value)
-		if row == nil {
-			return tx.rejectRecord(CodeMalformedRow), operators.Mark{}
-		}
-		tx.headers.translated = tx.doc.parseJSON(row)
-	case isJSON(tx.headers.contentType):
-		tx.doc.parseJSON(value)
+		tx.doc.ParseMessagePack(value)
+	case (value[0] == '{' || value[0] == '[') && isJSON(tx.headers.contentType):
+		tx.doc.ParseJSON(value)
 	default:
-		return tx.rejectRecord(CodeContentType), operators.Mark{}
-	}
-	if report, enveloped := tx.isReport(); report {
-		if tx.asksDryRun(0) {
-			return tx.rejectRecord(CodeDryRun), operators.Mark{}
+		if f := tx.decoder.findXMLFormat(value); f != nil {
+			return tx.decodeForeignDocument(f, value), operators.Mark{}
 		}
-		tx.foldReport(enveloped)
-		return operators.Event{}, operators.Mark{}
-	}
-	switch tx.members, code = tx.splitBatch(); {
-	case code != "":
-		return tx.rejectRecord(code), operators.Mark{}
-	case tx.members != nil && tx.asksDryRun(0):
-		tx.members = nil
-		return tx.rejectRecord(CodeDryRun), operators.Mark{}
-	case tx.members != nil:
-		return operators.Event{}, operators.Mark{}
-	}
-	return tx.decodeDocument()
-}
-
-// decodeDocument decodes what was just parsed as one event.
-func (tx *txn) decodeDocument() (operators.Event, operators.Mark) {
-	switch {
-	case tx.doc.code != "":
-		return tx.rejectRecord(tx.withHint(tx.doc.code, tx.doc.syntaxHint())), operators.Mark{}
-	case tx.doc.nodes[0].kind != kindObject:
-		return tx.rejectRecord(CodeNotAnObject), operators.Mark{}
-	}
-	return tx.decodeObject()
-}
-
-// decodeObject decodes a document that is an object: envelope, then payload.
-func (tx *txn) decodeObject() (operators.Event, operators.Mark) {
-	in := &tx.in
-	tx.root = 0
-	in.beginVisit(nil, 0)
-	if call := tx.readAnalytics(); call != nil {
-		if tx.asksDryRun(0) {
-			return tx.rejectCall(call, CodeDryRun, in.field), operators.Mark{}
-		}
-		return tx.decodeAnalytics(call), operators.Mark{}
-	}
-	structured := tx.isStructuredEvent()
-	if structured && tx.headers.trace == "" {
-		tx.headers.setTrace(tx.uncheckedField(headerTrace, nil))
-	}
-	name := tx.envelopeField("type", tx.headers.typ)
-	if string(name) == markType {
-		return tx.decodeMark()
-	}
-	k := tx.kindOf(name)
-	if (k == nil || len(tx.headers.typ) > 0 && k.unwraps) && !structured && tx.unwrapChange() {
-		return tx.decodeObject()
-	}
-	if k == nil {
-		if text := tx.findEPCIS(structured); text != nil && !tx.asksDryRun(0) {
-			return tx.decodeEPCIS(text), operators.Mark{}
-		}
-		in.failWithHint(CodeUnknownType, "type", tx.decoder.typeHint)
-		return tx.rejectRecord(in.code), operators.Mark{}
-	}
-	tx.event = operators.Event{Offset: tx.raw.Offset, Type: k.name, Trace: tx.headers.trace}
-	if id := tx.envelopeField("id", tx.headers.id); id == nil {
-		in.failField(CodeIDMissing, "id")
-	} else if isScientific(id) {
-		in.failField(CodeIdentifierMangled, "id")
-	} else {
-		in.setString(&tx.event.ID, id)
-	}
-	in.setString(&tx.event.Source, tx.envelopeField("source", tx.headers.source))
-	tx.event.Time = tx.envelopeTime()
-	if structured {
-		tx.collectUnknown(0, nil, cloudEventNames)
-		tx.root = tx.findData()
-	}
-	if k.id != nil {
-		return tx.decodeReference(k), operators.Mark{}
-	}
-	if tx.headers.change.deleted {
-		in.beginVisit(nil, tx.root) // no other fault of a deleted row is worth mending
-		in.failField(CodeDeletion, "")
-	}
-	return tx.decodePayload(k), operators.Mark{}
-}
-
-func (tx *txn) decodeMark() (operators.Event, operators.Mark) {
-	t := tx.envelopeTime()
-	if tx.in.code != "" {
-		return tx.rejectRecord(tx.in.code), operators.Mark{}
-	}
-	return operators.Event{}, operators.Mark{Time: t}
-}
-
-// decodePayload visits the payload into a new value of the kind and completes
-// the event.
-func (tx *txn) decodePayload(k *kind) operators.Event {
-	in := &tx.in
-	if in.code == "" && tx.doc.nodes[tx.root].size > MaxItems {
-		in.failField(CodeTooManyItems, "")
-	}
-	if in.code == "" {
-		in.beginVisit(k, tx.root)
-		value, newest := k.make(), in.privacy
-		in.privacy = newest.versionAt(tx.event.Time)
-		if p, ok := value.(*event.PolicyPublished); ok {
-			p.PresetSections(func(section string) bool { return in.findField(section) != none })
-		}
-		if k.verbatim {
-			value.Visit(verbatimReader{in})
-		} else {
-			value.Visit(in)
-		}
-		in.privacy = newest
-		tx.event.Payload.Value = value
-		if in.code == "" && !tx.doc.isAllRead(tx.root) && !tx.headers.translated {
-			tx.collectUnknown(tx.root, nil, envelopeNames)
+		code = tx.parseText(value)
+		if code != "" {
+			return tx.rejectRecord(code), operators.Mark{}
 		}
 	}
-	if len(tx.unknown) > 0 {
-		tx.tellUnknown()
+	report := tx.classifyReport()
+	var members [][]byte
+	if report == noReport {
+		members, code = tx.splitBatch()
+		if code != "" {
+			return tx.rejectRecord(code), operators.Mark{}
+		}
+		if members == nil {
+			return tx.decodeDocument()
+		}
 	}
-	if in.code != "" {
-		return tx.rejectRecord(in.code)
+	// It is a report or a batch. Nobody else will look at the fields around its parts.
+	if field := findDryRun(&tx.doc, 0); field != "" {
+		return tx.rejectDryRun(field), operators.Mark{}
 	}
-	in.flushStrings()
-	return tx.event
+	if report != noReport {
+		tx.foldReport(report)
+	}
+	tx.members = members
+	return operators.Event{}, operators.Mark{}
 }
 
 // NewKeylessDecoder returns a decoder with a dummy key, for tools that check events without a
 // cluster. Its pseudonyms protect nothing and must not be stored.
-func NewKeylessDecoder() *Decoder {
-	return NewDecoder(newPseudonymiser(Privacy{Key: Key{secret: make([]byte, MinKeyBytes)}}))
+func NewKeylessDecoder(formats ...Format) *Decoder {
+	return NewDecoder(newPseudonymiser(Privacy{Key: Key{secret: make([]byte, MinKeyBytes)}}), formats...)
 }

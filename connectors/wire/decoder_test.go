@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -24,37 +25,13 @@ func newDecoder(t testing.TB) *Decoder {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return NewDecoder(p)
+	return NewDecoder(p, RetailFormats...)
 }
-
-// failer is what a test or a property has to fail with.
-type failer interface {
-	Helper()
-	Fatal(args ...any)
-	Fatalf(format string, args ...any)
-}
-
-// decode decodes one record that must give exactly one event.
-func decode(t failer, d *Decoder, r connectors.RawRecord) operators.Event {
-	t.Helper()
-	var events []operators.Event
-	mark := d.Decode("sales", &r, func(e operators.Event) { events = append(events, e) })
-	if len(events) != 1 || mark.Time != 0 {
-		t.Fatalf("Decode(%q) gave %d events and mark %v; want 1 and none", r.Value, len(events), mark)
-	}
-	return events[0]
-}
-
-const placed = `{"id":"o-536365","source":"web-uk","type":"order.placed","time":"2026-11-21T09:00:00.123Z",
- "order":"536365","channel":"own_online","location":"web-uk","staff":"","currency":"GBP",
- "customer":[{"type":"loyalty","value":"17850"},{"type":"phone","value":"+86 138 0013 8000","authenticated":true}],
- "payment_token":"tok_9","destination":{"lat":51.5,"lon":-0.12,"region":"UK-LDN"},"promised_by":"2026-11-23T18:00:00Z",
- "lines":[{"line":1,"sku":"85123A","quantity":6,"unit_price":"2.55"}]}`
 
 func TestDecodeOrder(t *testing.T) {
 	d := newDecoder(t)
 	trace := "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
-	got := decode(t, d, connectors.RawRecord{Offset: 7, Value: []byte(placed),
+	got := wiretest.Decode(t, d, connectors.RawRecord{Offset: 7, Value: []byte(wiretest.Placed),
 		Headers: []connectors.Header{{Key: "traceparent", Value: []byte(trace)}}})
 	pseudonym := func(typ, value string) string {
 		p, ok := d.privacy.Pseudonym(typ, value)
@@ -113,11 +90,11 @@ func TestDecodeDeletion(t *testing.T) {
 		"reader/a": CodeMissingField, "reader/a/first": CodeWrongType,
 		"price/a/web": CodeChannelUnknown, "product/\xff": CodeNoValue,
 	} {
-		if e := decode(t, d, connectors.RawRecord{Key: []byte(key), Time: at}); e.Reject == nil || e.Reject.Code != code {
+		if e := wiretest.Decode(t, d, connectors.RawRecord{Key: []byte(key), Time: at}); e.Reject == nil || e.Reject.Code != code {
 			t.Errorf("Decode(deletion of %q) = %+v; want code %s", key, e.Reject, code)
 		}
 	}
-	if e := decode(t, d, connectors.RawRecord{Key: []byte("location/a")}); e.Reject == nil || e.Reject.Code != CodeMissingField {
+	if e := wiretest.Decode(t, d, connectors.RawRecord{Key: []byte("location/a")}); e.Reject == nil || e.Reject.Code != CodeMissingField {
 		t.Errorf("Decode(deletion without time) = %+v; want code %s", e.Reject, CodeMissingField)
 	}
 }
@@ -134,7 +111,7 @@ func TestDecodeMark(t *testing.T) {
 		t.Errorf("Decode(control) = %v; want no mark", mark)
 	}
 	for _, value := range []string{`{"type":"replay.mark"}`, `{"type":"replay.mark","time":"soon"}`} {
-		if e := decode(t, d, connectors.RawRecord{Value: []byte(value)}); e.Reject == nil {
+		if e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(value)}); e.Reject == nil {
 			t.Errorf("Decode(%s) = %+v; want a reject", value, e)
 		}
 	}
@@ -184,7 +161,7 @@ func TestDecoderLimit(t *testing.T) {
 	for limit, want := range map[int]bool{len(r.Value): false, len(r.Value) - 1: true} {
 		d := newDecoder(t)
 		d.LimitRecordBytes(limit)
-		e := decode(t, d, r)
+		e := wiretest.Decode(t, d, r)
 		if got := e.Reject != nil && e.Reject.Code == CodeTooLarge; got != want {
 			t.Errorf("a record of %d bytes under a limit of %d: refused as too large = %v; want %v", len(r.Value), limit, got, want)
 		}
@@ -193,7 +170,7 @@ func TestDecoderLimit(t *testing.T) {
 
 // What was not even unpacked has no value, and is no deletion.
 func TestNotUnpackedIsTooLarge(t *testing.T) {
-	e := decode(t, newDecoder(t), connectors.RawRecord{Offset: 3, Key: []byte("product/a"), TooLarge: true})
+	e := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Offset: 3, Key: []byte("product/a"), TooLarge: true})
 	if e.Reject == nil || e.Reject.Code != CodeTooLarge || e.Offset != 3 {
 		t.Errorf("event %+v, %+v; want %s at 3", e, e.Reject, CodeTooLarge)
 	}

@@ -14,12 +14,14 @@
 // class in its tag (docs/declaring-events.md). Rejects show only the fields that
 // shown.go selects, and of these only values that look like codes.
 //
-// JSON (document.go) and MessagePack (messagepack.go) are checked and cut into
-// the same nodes; from there on there is one path. Types are decoded and encoded
+// Package document checks JSON and MessagePack and cuts them into the same
+// nodes; from there on there is one path. Types are decoded and encoded
 // through their Visit methods: their rules are derived from their tags once, in
 // kind.go and field.go. Users' types without tags go by the names in legacy.go.
 //
-// RFID readers' reports are too many for that: tagreport.go walks them, and tagfold.go folds them.
+// The records of other products, such as RFID readers and analytics tools, are read only
+// by a decoder that was given their [Format]. Package retailwire lists those of retail.
+// Nothing registers itself, and a record without its format becomes a dead letter.
 //
 // How values are written:
 //
@@ -30,10 +32,10 @@
 //   - hashes: lower-case hexadecimal
 //
 // How they are read: a record is unwrapped (encoding.go) and split (batch.go); numbers, times, names
-// and contacts each get one spelling (number.go, time.go, spelling.go, identifier.go); null
+// and contacts each get one spelling (package notation, identifier.go); null
 // and "" stand for a field that is not there; unknown fields are ignored and told
 // (unknown.go); a known field given twice is refused.
 //
 // No goroutines; a Decoder, an Encoder and a Pseudonymiser are safe for
-// concurrent use. Start at [Decoder.Decode], then reader.go.
+// concurrent use. Start at [Decoder.Decode], then object.go and reader.go.
 package wire

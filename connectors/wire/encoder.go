@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators"
 )
 
@@ -88,7 +89,7 @@ func (e *Encoder) EncodeInto(buf *connectors.OutBuffer, r *operators.Record) (co
 	h[1].Value = added(append(b, r.ID...))
 	h[2].Value = added(append(b, e.source...))
 	h[3].Value = added(append(b, r.Type...))
-	h[4].Value = added(appendWall(b, r.Time))
+	h[4].Value = added(notation.AppendWall(b, r.Time))
 	if h[6].Value = added(append(b, r.Cause.Trace...)); r.Cause.Trace == "" {
 		h = h[:6]
 	}

@@ -7,6 +7,8 @@ import (
 	"io"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"anabranch.dev/connectors/wire/document"
 )
 
 // unwrapValue undoes what senders put around a record's text: gzip, a schema registry's prefix,
@@ -31,7 +33,7 @@ func (tx *txn) unwrapValue(maxBytes int) (value []byte, code string) {
 		return value, ""
 	}
 	for _, e := range foreignEncodings {
-		if hasPrefix(value, e.magic) && !tx.isEPCISXML(value) {
+		if hasPrefix(value, e.magic) && tx.decoder.findXMLFormat(value) == nil {
 			return nil, tx.withHint(CodeEncoding, "it begins like "+e.name)
 		}
 	}
@@ -41,12 +43,12 @@ func (tx *txn) unwrapValue(maxBytes int) (value []byte, code string) {
 		}
 	} else if len(value) > registryPrefixBytes && value[0] == 0 {
 		value = value[registryPrefixBytes:]
-		if c, _ := skipSpace(value, 0); c != '{' && c != '[' {
+		if c, _ := document.SkipSpace(value, 0); c != '{' && c != '[' {
 			return nil, tx.withHint(CodeEncoding, "a schema registry's magic byte, then no JSON: Avro and Protobuf need schema_registry in the node's configuration, and a topic with a mapping")
 		}
 	}
 	value = bytes.TrimPrefix(value, []byte(byteOrderMark))
-	if _, end := skipSpace(value, 0); end == len(value) {
+	if _, end := document.SkipSpace(value, 0); end == len(value) {
 		return nil, tx.withHint(CodeEmptyValue, "a deletion is a null value, not an empty one")
 	}
 	return value, ""

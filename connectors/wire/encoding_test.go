@@ -8,6 +8,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 )
 
 func asGzip(t *testing.T, text string) string {
@@ -46,8 +47,8 @@ func TestRejectsNameTheirCause(t *testing.T) {
 		edit(t, "00.123Z", "00"):                               "no time zone",
 		`{"id":"1","source":"s","type":"product","time":1795251600,"sku":"a","gtin":"36000291452"}`: "leading zeros",
 	} {
-		e := decode(t, d, connectors.RawRecord{Value: []byte(value)})
-		if e.Reject == nil || !strings.Contains(fieldOf(e.Reject.Fields, FieldHint), want) {
+		e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(value)})
+		if e.Reject == nil || !strings.Contains(wiretest.FieldOf(e.Reject.Fields, FieldHint), want) {
 			t.Errorf("Decode(%.60q) = %+v; want a hint with %q", value, e.Reject, want)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/state"
 )
 
@@ -39,7 +40,7 @@ func (tx *txn) envelopeTime() state.Time {
 	switch {
 	case len(h.time) > 0:
 		return tx.in.checkTime("time", h.time)
-	case tx.raw.Time > 0 && (h.binary || len(h.typ) > 0 || isStructured(h.contentType) || tx.root == 0 && tx.doc.hasMember(0, "specversion")):
+	case tx.raw.Time > 0 && (h.binary || len(h.typ) > 0 || isStructured(h.contentType) || tx.root == 0 && tx.doc.HasMember(0, "specversion")):
 		return tx.raw.Time
 	}
 	tx.in.failField(CodeMissingField, "time")
@@ -50,14 +51,14 @@ func (tx *txn) envelopeTime() state.Time {
 // or not a header says so.
 func (tx *txn) isStructuredEvent() bool {
 	d := &tx.doc
-	return isStructured(tx.headers.contentType) || d.hasMember(0, "specversion") && (d.hasMember(0, "data") || d.hasMember(0, "data_base64"))
+	return isStructured(tx.headers.contentType) || d.HasMember(0, "specversion") && (d.HasMember(0, "data") || d.HasMember(0, "data_base64"))
 }
 
 // findData returns the payload of a structured CloudEvent whose envelope has been read. Libraries
 // that are handed encoded JSON send it as a string or in base64; that becomes the document.
 func (tx *txn) findData() uint32 {
 	in, field := &tx.in, "data"
-	if i := in.findField(field); i != none && tx.doc.nodes[i].kind == kindObject {
+	if i := in.findField(field); i != document.None && tx.doc.Nodes[i].Kind == document.KindObject {
 		return i
 	}
 	text, ok := in.readUnchecked(field)
@@ -71,8 +72,8 @@ func (tx *txn) findData() uint32 {
 		text, err = base64.StdEncoding.AppendDecode(nil, text)
 		ok = err == nil
 	}
-	var data document
-	if !ok || !data.parseJSON(text) || data.nodes[0].kind != kindObject {
+	var data document.Document
+	if !ok || !data.ParseJSON(text) || data.Nodes[0].Kind != document.KindObject {
 		in.failWithHint(CodeWrongType, field, "it must hold a JSON object")
 		return 0
 	}
@@ -97,11 +98,11 @@ const (
 
 // headers is what wire reads of a record's headers.
 type headers struct {
+	all                   []connectors.Header // for formats
 	id, source, typ, time []byte
-	reader, session, zone []byte // of tag reads
 	contentType           string
 	trace                 string
-	binary                bool // a CloudEvent in binary mode
+	binary                bool // the headers' envelope comes before the document's, as in a CloudEvent's binary mode
 	dryRun                bool
 	translated            bool // the document is made from another format
 	change                rowChange
@@ -109,6 +110,7 @@ type headers struct {
 
 // read reads a record's headers. The record's trace takes precedence over the event's.
 func (h *headers) read(list []connectors.Header) {
+	h.all = list
 	var eventTrace []byte
 	for i := range list {
 		switch v, name := list[i].Value, respellHeader(list[i].Key); name {
@@ -128,12 +130,6 @@ func (h *headers) read(list []connectors.Header) {
 			if media := parseMediaType(v); list[i].Key == headerContentType || h.contentType == "" && (isMessagePack(media) || isStructured(media)) {
 				h.contentType = media
 			}
-		case "reader", "reader-id", "reader_id", "x-reader-id":
-			h.reader = v
-		case "session":
-			h.session = v
-		case "zone":
-			h.zone = v
 		case headerTrace:
 			h.setTrace(v)
 		case headerEventTrace:
@@ -141,7 +137,7 @@ func (h *headers) read(list []connectors.Header) {
 		case "__op", "__deleted":
 			h.change.deleted = h.change.deleted || saysDeleted(name, string(v))
 		default:
-			h.dryRun = h.dryRun || isDryRunName(name) && !meansNo(string(v))
+			h.dryRun = h.dryRun || isDryRunName(name) && !document.MeansNo(string(v))
 		}
 	}
 	if h.trace == "" {

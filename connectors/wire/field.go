@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/connectors/wire/document"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -222,5 +223,5 @@ func (r *reader) isRequired(name string) bool {
 	if r.frame.rules == nil {
 		return r.frame.lines && slices.Contains(requiredInLine, name)
 	}
-	return name != "" && r.frame.rules.requiredSlots>>slotOf(name)&1 != 0 && r.frame.node != none && r.findRules(name).Has(eventtag.Required)
+	return name != "" && r.frame.rules.requiredSlots>>slotOf(name)&1 != 0 && r.frame.node != document.None && r.findRules(name).Has(eventtag.Required)
 }

@@ -10,6 +10,9 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -18,13 +21,13 @@ import (
 // time; what we take, a general decoder takes too; and it says what the same in
 // JSON says.
 func FuzzDecodeMessagePack(f *testing.F) {
-	for _, text := range append(examples(f), placed, counted, `{"type":"replay.mark","time":"2026-11-21T09:00:00Z"}`) {
-		if packed, ok := pack(f, text); ok {
+	for _, text := range append(examples(f), wiretest.Placed, counted, `{"type":"replay.mark","time":"2026-11-21T09:00:00Z"}`) {
+		if packed, ok := wiretest.Pack(f, text); ok {
 			f.Add(packed)
 		}
 	}
 	for _, c := range refusals(f) {
-		if packed, ok := pack(f, c.value); ok && len(packed) < 1_000 {
+		if packed, ok := wiretest.Pack(f, c.value); ok && len(packed) < 1_000 {
 			f.Add(packed)
 		}
 	}
@@ -36,24 +39,24 @@ func FuzzDecodeMessagePack(f *testing.F) {
 		if value == nil {
 			return
 		}
-		r := asMessagePack(value)
-		got, mark := collect(d, r)
-		if again, _ := collect(d, r); !reflect.DeepEqual(got, again) {
+		r := wiretest.AsMessagePack(value)
+		got, mark := wiretest.Collect(d, r)
+		if again, _ := wiretest.Collect(d, r); !reflect.DeepEqual(got, again) {
 			t.Fatalf("Decode twice = %+v, %+v; want the same", got, again)
 		}
 		wellFormed(t, got, mark)
-		var doc document
-		if !doc.parseMessagePack(value) {
+		var doc document.Document
+		if !doc.ParseMessagePack(value) {
 			return
 		}
 		if in := bytes.NewReader(value); msgpack.NewDecoder(in).Skip() != nil || in.Len() > 0 {
 			t.Fatalf("%x is taken; a general decoder does not", value)
 		}
-		text, ok := doc.appendJSON(nil, 0)
+		text, ok := appendJSON(&doc, nil, 0)
 		if !ok || len(text) > MaxRecordBytes {
 			return
 		}
-		want, wantMark := collect(d, connectors.RawRecord{Value: text})
+		want, wantMark := wiretest.Collect(d, connectors.RawRecord{Value: text})
 		if mark != wantMark || len(got) != len(want) {
 			t.Fatalf("%s: mark %v and %d events; want, as in JSON, %v and %d", text, mark, len(got), wantMark, len(want))
 		}
@@ -89,36 +92,36 @@ func sameButHash(t *testing.T, text []byte, got, want operators.Event) {
 }
 
 // appendJSON writes a document as JSON. It is false if JSON can't say it.
-func (d *document) appendJSON(b []byte, i uint32) ([]byte, bool) {
-	n, ok := &d.nodes[i], true
-	switch n.kind {
-	case kindString:
-		return appendQuoted(b, string(d.valueText(n))), true
-	case kindNumber:
-		return append(b, d.valueText(n)...), true
-	case kindTrue, kindFalse, kindNull:
-		return append(b, map[nodeKind]string{kindTrue: "true", kindFalse: "false", kindNull: "null"}[n.kind]...), true
-	case kindOpaque:
+func appendJSON(d *document.Document, b []byte, i uint32) ([]byte, bool) {
+	n, ok := &d.Nodes[i], true
+	switch n.Kind {
+	case document.KindString:
+		return document.AppendQuoted(b, string(d.ValueText(n))), true
+	case document.KindNumber:
+		return append(b, d.ValueText(n)...), true
+	case document.KindTrue, document.KindFalse, document.KindNull:
+		return append(b, map[document.Kind]string{document.KindTrue: "true", document.KindFalse: "false", document.KindNull: "null"}[n.Kind]...), true
+	case document.KindOpaque:
 		return b, false
 	}
 	open, end := byte('{'), byte('}')
-	if n.kind == kindArray {
+	if n.Kind == document.KindArray {
 		open, end = '[', ']'
 	}
 	b = append(b, open)
 	child := i + 1
-	for k := range n.size {
-		c := &d.nodes[child]
+	for k := range n.Size {
+		c := &d.Nodes[child]
 		if k > 0 {
 			b = append(b, ',')
 		}
-		if n.kind == kindObject {
-			b = append(appendQuoted(b, string(d.src[c.nameFrom:c.nameTo])), ':')
+		if n.Kind == document.KindObject {
+			b = append(document.AppendQuoted(b, string(d.RawName(c))), ':')
 		}
 		var fine bool
-		b, fine = d.appendJSON(b, child)
+		b, fine = appendJSON(d, b, child)
 		ok = ok && fine
-		child = c.next
+		child = c.Next
 	}
 	return append(b, end), ok
 }
@@ -143,8 +146,8 @@ func FuzzCloudEvents(f *testing.F) {
 		}
 		r := connectors.RawRecord{Value: value, Headers: []connectors.Header{header("ce_id", id), header("ce_source", source),
 			header("ce_type", typ), header("ce_time", at), header("content-type", content), header("ce_traceparent", trace)}}
-		got, mark := collect(d, r)
-		if again, _ := collect(d, r); !reflect.DeepEqual(got, again) {
+		got, mark := wiretest.Collect(d, r)
+		if again, _ := wiretest.Collect(d, r); !reflect.DeepEqual(got, again) {
 			t.Fatalf("Decode twice = %+v, %+v; want the same", got, again)
 		}
 		wellFormed(t, got, mark)
@@ -168,14 +171,14 @@ func otherwise(t *testing.T, d *Decoder, e operators.Event) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	envelope := map[string]any{"id": e.ID, "source": e.Source, "type": e.Type, "time": string(appendWall(nil, e.Time)),
+	envelope := map[string]any{"id": e.ID, "source": e.Source, "type": e.Type, "time": string(notation.AppendWall(nil, e.Time)),
 		"traceparent": e.Trace, "data": json.RawMessage(payload)}
 	value, err := json.Marshal(envelope)
 	if err != nil {
 		t.Fatal(err)
 	}
 	plain := d.Unmarshal("", equated(&e))
-	inside, _ := collect(d, connectors.RawRecord{Value: value, Headers: []connectors.Header{header("content-type", "application/cloudevents+json")}})
+	inside, _ := wiretest.Collect(d, connectors.RawRecord{Value: value, Headers: []connectors.Header{header("content-type", "application/cloudevents+json")}})
 	plain.Trace = e.Trace
 	if len(inside) != 1 || !reflect.DeepEqual(inside[0], plain) {
 		t.Fatalf("structured: %+v; want, as in plain mode, %+v", inside, plain)

@@ -9,6 +9,8 @@ import (
 	"pgregory.net/rapid"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -110,19 +112,19 @@ func (f *filler) BeginList(name string, _ int) int {
 func (f *filler) EndList() { f.list = "" }
 
 // inAllForms are an event's records in all forms in which it may come in.
-func inAllForms(t failer, e *operators.Event) map[string]connectors.RawRecord {
+func inAllForms(t wiretest.Failer, e *operators.Event) map[string]connectors.RawRecord {
 	t.Helper()
 	plain := MarshalEvent(e)
 	payload, err := MarshalJSON(e.Payload.Value)
 	if err != nil {
 		t.Fatal(err)
 	}
-	packed, fine := pack(t, string(plain))
-	packedPayload, fineToo := pack(t, string(payload))
+	packed, fine := wiretest.Pack(t, string(plain))
+	packedPayload, fineToo := wiretest.Pack(t, string(payload))
 	if !fine || !fineToo {
 		t.Fatalf("%s can't be packed", plain)
 	}
-	at := string(appendWall(nil, e.Time))
+	at := string(notation.AppendWall(nil, e.Time))
 	structured, err := json.Marshal(map[string]any{"specversion": "1.0", "id": e.ID, "source": e.Source, "type": e.Type, "time": at,
 		"datacontenttype": "application/json", "traceparent": e.Trace, "data": json.RawMessage(payload)})
 	if err != nil {
@@ -173,7 +175,7 @@ func TestEveryFormSaysTheSame(t *testing.T) {
 
 // saysTheSame fails if the records don't all decode to the same, and returns
 // whether they are accepted.
-func saysTheSame(t failer, d *Decoder, all map[string]connectors.RawRecord) bool {
+func saysTheSame(t wiretest.Failer, d *Decoder, all map[string]connectors.RawRecord) bool {
 	t.Helper()
 	decodeAll := func(r connectors.RawRecord) (first operators.Event, variants []operators.Event) {
 		d.Decode("", &r, func(e operators.Event) { variants = append(variants, e) })
@@ -194,7 +196,7 @@ func saysTheSame(t failer, d *Decoder, all map[string]connectors.RawRecord) bool
 			}
 			continue
 		}
-		at, wantAt := fieldOf(got.Reject.Fields, FieldAtFault), fieldOf(want.Reject.Fields, FieldAtFault)
+		at, wantAt := wiretest.FieldOf(got.Reject.Fields, FieldAtFault), wiretest.FieldOf(want.Reject.Fields, FieldAtFault)
 		if got.Reject.Code != want.Reject.Code || at != wantAt {
 			t.Fatalf("%s: refused with %s at %q; want %s at %q, as in JSON", name, got.Reject.Code, at, want.Reject.Code, wantAt)
 		}

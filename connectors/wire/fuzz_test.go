@@ -3,7 +3,6 @@ package wire
 import (
 	"bytes"
 	"encoding/json"
-	"math/big"
 	"reflect"
 	"strings"
 	"testing"
@@ -13,6 +12,9 @@ import (
 	"github.com/nyaruka/phonenumbers"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -23,14 +25,14 @@ import (
 // is fine reads back the same; what a general parser takes for JSON we do not
 // call malformed, and the reverse; nothing that stood as an identifier leaves.
 func FuzzDecodeJSON(f *testing.F) {
-	f.Add([]byte(placed), []byte("location/a"))
+	f.Add([]byte(wiretest.Placed), []byte("location/a"))
 	f.Add([]byte(counted), []byte(nil))
 	f.Add([]byte(withSchema(changeOf("d", shirtRow, "null"))), []byte(withSchema(`{"type":"price","sku":"a","channel":"social"}`)))
-	f.Add([]byte(withMembers(`"__op":"d","x":{"dry_run":0}`, shirtRow)), []byte(changeOf("u", "null", shirtRow)))
+	f.Add([]byte(wiretest.WithMembers(`"__op":"d","x":{"dry_run":0}`, shirtRow)), []byte(changeOf("u", "null", shirtRow)))
 	f.Add([]byte(`{"type":"replay.mark","time":"2026-11-21T09:00:00Z"}`), []byte{})
 	f.Add([]byte(`[[[{"a":"\ud83d\ude00\n"}]]] `), []byte("price/a/b/social"))
-	for _, c := range readersReports {
-		f.Add([]byte(strings.ReplaceAll(c.body, "TAG", someTag)), []byte("r"))
+	for _, c := range wiretest.ReadersReports {
+		f.Add([]byte(strings.ReplaceAll(c.Body, "TAG", wiretest.SomeTag)), []byte("r"))
 	}
 	for _, c := range refusals(f) {
 		if len(c.value) < 1_000 {
@@ -40,8 +42,8 @@ func FuzzDecodeJSON(f *testing.F) {
 	d := newDecoder(f)
 	f.Fuzz(func(t *testing.T, value, key []byte) {
 		r := connectors.RawRecord{Offset: 5, Key: key, Value: value, Time: state.Second}
-		first, mark := collect(d, r)
-		if again, _ := collect(d, r); !reflect.DeepEqual(first, again) {
+		first, mark := wiretest.Collect(d, r)
+		if again, _ := wiretest.Collect(d, r); !reflect.DeepEqual(first, again) {
 			t.Fatalf("Decode twice = %+v, %+v; want the same", first, again)
 		}
 		if (mark.Time == 0) != (len(first) > 0) {
@@ -68,11 +70,6 @@ func FuzzDecodeJSON(f *testing.F) {
 			readsBack(t, d, e)
 		}
 	})
-}
-
-func collect(d *Decoder, r connectors.RawRecord) (events []operators.Event, mark operators.Mark) {
-	mark = d.Decode("sales", &r, func(e operators.Event) { events = append(events, e) })
-	return events, mark
 }
 
 // readsBack writes an event and reads it again. Its identifiers, which would
@@ -131,7 +128,7 @@ func FuzzIdentifier(f *testing.F) {
 		if !utf8.ValidString(typ) || !utf8.ValidString(value) {
 			return
 		}
-		quote := func(s string) string { return string(appendQuoted(nil, s)) }
+		quote := func(s string) string { return string(document.AppendQuoted(nil, s)) }
 		for _, price := range []string{"1.00", "1,"} {
 			body := `{"id":"1","source":"s","time":"2026-11-21T09:00:00Z","order":"1","channel":"social","currency":"CNY","customer":[{"type":` +
 				quote(typ) + `,"value":` + quote(value) + `}],"payment_token":` + quote(value) + `,"lines":[{"line":1,"sku":"a","quantity":1,"unit_price":"` + price + `"}]}`
@@ -152,46 +149,23 @@ func known(value string) bool {
 	return bytes.Contains(MarshalEvent(&e), []byte(value)) || strings.Contains("customer payment_token money_invalid lines[0].unit_price identifier_invalid string_too_long string_invalid", value)
 }
 
-// FuzzDecimal: what parses is exact by big arithmetic, and prints back the same.
-func FuzzDecimal(f *testing.F) {
-	for _, s := range []string{"2.55", "-0.000001", "1000000000000", "1.0000001", "1e3", ".", "-"} {
-		f.Add(s)
-	}
-	f.Fuzz(func(t *testing.T, s string) {
-		d, ok := parseDecimal([]byte(s), false)
-		if !ok {
-			return
-		}
-		exact, fine := new(big.Rat).SetString(s)
-		if !fine || exact.Cmp(big.NewRat(int64(d), int64(state.One))) != 0 {
-			t.Fatalf("parseDecimal(%q) = %d millionths; want %v", s, d, exact)
-		}
-		if back, ok := parseDecimal(appendNumber(nil, d), false); !ok || back != d {
-			t.Fatalf("parseDecimal(%s) = %d, %v; want %d", appendNumber(nil, d), back, ok, d)
-		}
-		if back, ok := parseDecimal([]byte(d.String()), true); !ok || back != d {
-			t.Fatalf("parseDecimal(%s) = %d, %v; want %d", d, back, ok, d)
-		}
-	})
-}
-
 // FuzzTime: what parses is what package time says, and prints back the same.
 func FuzzTime(f *testing.F) {
 	for _, s := range []string{"2026-11-21T09:00:00.123Z", "2026-11-21T17:00:00+08:00", "9999-12-31T23:59:59.999999999-23:59", "1970-01-01T00:00:00Z"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		got, ok := parseTime([]byte(s))
+		got, ok := notation.ParseTime([]byte(s))
 		if !ok {
 			return
 		}
 		want, err := time.Parse(time.RFC3339Nano, s)
 		if err == nil && got != state.TimeOf(want) || got <= 0 {
-			t.Fatalf("parseTime(%q) = %v; want %v, %v", s, got, want, err)
+			t.Fatalf("notation.ParseTime(%q) = %v; want %v, %v", s, got, want, err)
 		}
 		printed := appendTime(nil, got)
-		if back, ok := parseTime(printed[1 : len(printed)-1]); !ok || back != got {
-			t.Fatalf("parseTime(%s) = %v, %v; want %v", printed, back, ok, got)
+		if back, ok := notation.ParseTime(printed[1 : len(printed)-1]); !ok || back != got {
+			t.Fatalf("notation.ParseTime(%s) = %v, %v; want %v", printed, back, ok, got)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 )
 
@@ -16,17 +17,17 @@ func header(key, value string) connectors.Header {
 
 func TestDecodeEnvelopeFromHeaders(t *testing.T) {
 	d := newDecoder(t)
-	want := decode(t, d, connectors.RawRecord{Value: []byte(counted)})
-	binary := decode(t, d, connectors.RawRecord{
+	want := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(counted)})
+	binary := wiretest.Decode(t, d, connectors.RawRecord{
 		Value: []byte(`{"sku":"glasses-7","location":"sanlitun","pool":"store","quantity":3,"document":"CNT-9"}`),
 		Headers: []connectors.Header{header("ce_specversion", "1.0"), header("ce_id", "k-1"), header("ce_source", "wms"),
 			header("ce_type", "stock.counted"), header("ce_time", "2026-11-21T09:00:00Z"), header("content-type", "application/json; charset=utf-8")},
 	})
-	structured := decode(t, d, connectors.RawRecord{
+	structured := wiretest.Decode(t, d, connectors.RawRecord{
 		Value:   []byte(`{"specversion":"1.0","id":"k-1","source":"wms","type":"stock.counted","time":"2026-11-21T09:00:00Z","data":{"sku":"glasses-7","location":"sanlitun","pool":"store","quantity":3,"document":"CNT-9"}}`),
 		Headers: []connectors.Header{header("content-type", "application/cloudevents+json")},
 	})
-	inside := decode(t, d, connectors.RawRecord{Value: []byte(counted), Headers: []connectors.Header{header("ce_id", "other"), header("traceparent", "nonsense")}})
+	inside := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(counted), Headers: []connectors.Header{header("ce_id", "other"), header("traceparent", "nonsense")}})
 	for name, got := range map[string]operators.Event{"binary": binary, "structured": structured, "value before header": inside} {
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%s mode = %+v; want %+v", name, got, want)
@@ -45,7 +46,7 @@ const structured = `{"specversion":"1.0","id":"k-1","source":"wms","type":"stock
 func TestStructuredFromHeaders(t *testing.T) {
 	d := newDecoder(t)
 	mode := header("content-type", "Application/CloudEvents+JSON; charset=utf-8")
-	want := decode(t, d, connectors.RawRecord{Value: []byte(structured), Headers: []connectors.Header{mode}})
+	want := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(structured), Headers: []connectors.Header{mode}})
 	if want.Reject != nil {
 		t.Fatalf("Decode(structured) is refused: %+v", want.Reject)
 	}
@@ -58,14 +59,14 @@ func TestStructuredFromHeaders(t *testing.T) {
 	} {
 		for _, without := range []string{"", c.text[:strings.IndexByte(c.text, ':')+1] + "null" + c.text[len(strings.TrimRight(c.text, ",")):]} {
 			r := connectors.RawRecord{Value: []byte(strings.Replace(structured, c.text, without, 1)), Headers: []connectors.Header{mode}}
-			if e := decode(t, d, r); e.Reject == nil || e.Reject.Code != c.code || fieldOf(e.Reject.Fields, FieldAtFault) != field {
+			if e := wiretest.Decode(t, d, r); e.Reject == nil || e.Reject.Code != c.code || wiretest.FieldOf(e.Reject.Fields, FieldAtFault) != field {
 				t.Errorf("without %s: %+v; want code %s at %s", field, e.Reject, c.code, field)
 			}
 			if c.header == "" {
 				continue
 			}
 			r.Headers = append(r.Headers, header(c.header, c.value))
-			if e := decode(t, d, r); !reflect.DeepEqual(e, want) {
+			if e := wiretest.Decode(t, d, r); !reflect.DeepEqual(e, want) {
 				t.Errorf("%s from a header: %+v %+v; want %+v", field, e, e.Reject, want)
 			}
 		}
@@ -93,11 +94,11 @@ func TestEnvelopeHeaderRefusals(t *testing.T) {
 				r.Headers = append(r.Headers, header(key, value))
 			}
 		}
-		if e := decode(t, d, r); e.Reject == nil && strings.HasPrefix(c.header, "ce_") {
+		if e := wiretest.Decode(t, d, r); e.Reject == nil && strings.HasPrefix(c.header, "ce_") {
 			t.Errorf("%s: accepted without the header", name)
 		}
 		r.Headers = append(r.Headers, header(c.header, c.value))
-		if e := decode(t, d, r); e.Reject == nil || e.Reject.Code != c.code {
+		if e := wiretest.Decode(t, d, r); e.Reject == nil || e.Reject.Code != c.code {
 			t.Errorf("%s: %+v; want code %s", name, e.Reject, c.code)
 		}
 	}
@@ -125,7 +126,7 @@ func TestTrace(t *testing.T) {
 		"refused":                        {strings.Replace(inside, `"quantity":3`, `"quantity":-3`, 1), []connectors.Header{mode}, one},
 		"not JSON":                       {"{", []connectors.Header{header("ce_traceparent", one)}, one},
 	} {
-		e := decode(t, d, connectors.RawRecord{Value: []byte(c.value), Headers: c.headers})
+		e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(c.value), Headers: c.headers})
 		if e.Trace != c.want {
 			t.Errorf("%s: trace %q; want %q", name, e.Trace, c.want)
 		}

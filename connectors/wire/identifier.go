@@ -12,6 +12,9 @@ import (
 	"github.com/nyaruka/phonenumbers"
 	"golang.org/x/net/idna"
 	"golang.org/x/text/unicode/norm"
+
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 )
 
 // normaliseIdentifier gives the one spelling of an identifier that all its spellings
@@ -179,10 +182,10 @@ func respellContact(typ, value, region string) string {
 }
 
 func dropInvisible(value string) string {
-	if isPlain(value) {
+	if document.IsPlain(value) {
 		return strings.TrimSpace(value)
 	}
-	return strings.TrimSpace(strings.Join(strings.FieldsFunc(value, isInvisible), ""))
+	return strings.TrimSpace(strings.Join(strings.FieldsFunc(value, notation.IsInvisible), ""))
 }
 
 // dropDisplayName returns the address of one mailbox. Package net/mail would refuse the unquoted

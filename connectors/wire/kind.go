@@ -137,6 +137,14 @@ func (tx *txn) kindOf(name []byte) *kind {
 // Types lists the event types that a Decoder knows without a plan, sorted.
 func Types() []string { return slices.Sorted(maps.Keys(kindsByName)) }
 
+// FindShippedFields returns the fields of an event type that [Types] lists, or nil. They must not be changed.
+func FindShippedFields(eventType string) []*Field {
+	if k := kindsByName[eventType]; k != nil {
+		return k.root.Members
+	}
+	return nil
+}
+
 // Shape exports the decoding rules of an event type, for the generators of schemas and docs.
 type Shape struct {
 	Type string

@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
 func TestLinesCarryEPCs(t *testing.T) {
-	e := decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(`{"id": "1", "source": "pos", "type": "return.received",
+	e := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(`{"id": "1", "source": "pos", "type": "return.received",
 		"time": "2026-11-20T12:04:09Z", "document": "B", "location": "S", "lines": [
 		{"line": 1, "sku": "a", "quantity": 2, "epcs": ["TAG-1", "? ?"]}, {"line": 2, "sku": "b", "quantity": 1},
 		{"line": 3, "sku": "c", "quantity": 1, "epcs": ["MDQAAAAAAAAAAAAB"]}]}`)})
@@ -51,7 +52,7 @@ func TestSignsOfLines(t *testing.T) {
 		{"return.received", returned, CodeQuantityInvalid},
 		{"basket.filled", discount, CodePriceNotPositive},
 	} {
-		e := decode(t, d, connectors.RawRecord{Value: []byte(`{"id":"1","source":"pos","type":"` + c.typ + `","time":"2026-11-20T12:04:09Z",
+		e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(`{"id":"1","source":"pos","type":"` + c.typ + `","time":"2026-11-20T12:04:09Z",
 			"order":"O","receipt":"R","document":"D","channel":"own_store","location":"S","currency":"EUR","lines":[{"line":1,` + c.line + `}]}`)})
 		if e.Reject == nil && c.code != "" || e.Reject != nil && e.Reject.Code != c.code {
 			t.Errorf("%s with %s: Decode gave %+v; want code %q", c.typ, c.line, e.Reject, c.code)

@@ -24,7 +24,7 @@ const (
 // API takes. A type without tags has no Root, and a reader's batch has only its name.
 func (d *Decoder) ListTopicShapes() (shapes []Shape, apiOnly []string) {
 	kinds := maps.Clone(kindsByName)
-	kinds[tagsReadType] = &kind{}
+	kinds[TypeTagsRead] = &kind{}
 	maps.Copy(kinds, d.custom)
 	for _, name := range slices.Sorted(maps.Keys(kinds)) {
 		if d.plan == nil || d.plan.Input(name) != nil && d.plan.Input(name).Topic != "" {
@@ -52,8 +52,8 @@ func (d *Decoder) IsTooLarge(r *connectors.RawRecord) bool {
 // ParseRecord parses a record's value, which is JSON or MessagePack in any encoding that events may have.
 func (d *Decoder) ParseRecord(p *Parser, r *connectors.RawRecord) (Value, *operators.Reject) {
 	doc := p.takeDocument()
-	if doc.parseJSON(r.Value) {
-		return doc.valueAt(0), nil
+	if doc.ParseJSON(r.Value) {
+		return valueAt(doc, 0), nil
 	}
 	tx := d.scratch.Get().(*txn)
 	defer d.scratch.Put(tx)
@@ -64,13 +64,13 @@ func (d *Decoder) ParseRecord(p *Parser, r *connectors.RawRecord) (Value, *opera
 	case code != "":
 		return Value{}, tx.rejectRecord(code).Reject
 	case isMessagePack(tx.headers.contentType):
-		doc.parseMessagePack(value)
+		doc.ParseMessagePack(value)
 	default:
-		doc.parseJSON(value)
+		doc.ParseJSON(value)
 	}
-	if doc.code != "" {
-		tx.doc.code, tx.doc.at = doc.code, doc.at
-		return Value{}, tx.rejectRecord(tx.withHint(doc.code, doc.syntaxHint())).Reject
+	if doc.Code != "" {
+		tx.doc.Code, tx.doc.At = doc.Code, doc.At
+		return Value{}, tx.rejectRecord(tx.withHint(doc.Code, syntaxHint(doc))).Reject
 	}
-	return doc.valueAt(0), nil
+	return valueAt(doc, 0), nil
 }

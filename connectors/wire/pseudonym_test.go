@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state/codec"
@@ -105,7 +106,7 @@ func TestNothingRawLeaves(t *testing.T) {
 			if k.name == "traits.changed" { // a policy has a section of that name
 				value = `{"traits":[{"trait":"secret remark","value":"wang.secret@example.com"},{"trait":"phone","value":"138 0013 8000"}],` + value[1:]
 			}
-			e := decode(t, d, connectors.RawRecord{Value: []byte(value)})
+			e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(value)})
 			if e.Reject != nil && quantity == "1" {
 				t.Errorf("%s is refused: %+v", k.name, e.Reject)
 			}

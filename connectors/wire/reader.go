@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -15,7 +17,7 @@ import (
 // Strings are collected in one buffer and sliced from a single copy of it, so that an event never
 // points into the record, which holds raw identifiers.
 type reader struct {
-	doc     *document
+	doc     *document.Document
 	decoder *Decoder
 	privacy *Pseudonymiser
 	kind    *kind
@@ -120,21 +122,21 @@ func (r *reader) fieldPath(field string) string {
 
 // findField returns the node of a field, or none if it is not there.
 func (r *reader) findField(name string) uint32 {
-	i := none
+	i := document.None
 	switch {
 	case r.code != "":
-		return none
+		return document.None
 	case name == "":
 		return r.nextItem()
-	case r.frame.node != none:
+	case r.frame.node != document.None:
 		var twice bool
-		if i, twice = r.doc.findMember(r.frame.node, name); twice {
+		if i, twice = r.doc.FindMember(r.frame.node, name); twice {
 			r.failField(CodeDuplicateField, name)
-			return none
+			return document.None
 		}
 	}
-	if i != none {
-		r.doc.nodes[i].read = true
+	if i != document.None {
+		r.doc.Nodes[i].Read = true
 	} else if r.isRequired(name) && !(r.findRules(name).Has(eventtag.Till) && r.isDiscount()) {
 		r.failField(CodeMissingField, name)
 	}
@@ -143,19 +145,19 @@ func (r *reader) findField(name string) uint32 {
 
 // isDiscount reports whether the line at hand has a negative price.
 func (r *reader) isDiscount() bool {
-	i, _ := r.doc.findMember(r.frame.node, "unit_price")
-	if i == none {
+	i, _ := r.doc.FindMember(r.frame.node, "unit_price")
+	if i == document.None {
 		return false
 	}
-	price, _ := parseDecimal(r.doc.valueText(&r.doc.nodes[i]), true)
+	price, _ := notation.ParseDecimal(r.doc.ValueText(&r.doc.Nodes[i]), true)
 	return price < 0
 }
 
 // nextItem steps to the next item of an array.
 func (r *reader) nextItem() uint32 {
 	i := r.frame.child
-	n := &r.doc.nodes[i]
-	r.frame.child, n.read = n.next, true
+	n := &r.doc.Nodes[i]
+	r.frame.child, n.Read = n.Next, true
 	r.frame.item++
 	return i
 }

@@ -4,12 +4,13 @@ import (
 	"bytes"
 	"math"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -22,26 +23,26 @@ func (tx *txn) rejectRecord(code string) operators.Event {
 	if tx.in.field != "" {
 		why.Fields = append(why.Fields, operators.Field{Name: FieldAtFault, Value: tx.in.field})
 	}
-	if tx.doc.code != "" {
-		why.Fields = append(why.Fields, operators.Field{Name: FaultAt, Value: strconv.Itoa(tx.doc.at)})
+	if tx.doc.Code != "" {
+		why.Fields = append(why.Fields, operators.Field{Name: FaultAt, Value: strconv.Itoa(tx.doc.At)})
 	}
 	if tx.in.hint != "" {
 		why.Fields = append(why.Fields, operators.Field{Name: FieldHint, Value: tx.in.hint})
 	}
 	event.Type = tx.event.Type
-	if name := tx.uncheckedField("type", tx.headers.typ); event.Type == "" && (looksLikeCode(name, 64) || looksLikeName(name)) {
+	if name := tx.uncheckedField("type", tx.headers.typ); event.Type == "" && (looksLikeCode(name, 64) || LooksLikeName(name)) {
 		event.Type = string(name)
 	}
 	event.Source = tx.shownField("source", tx.headers.source)
 	event.ID = tx.shownField("id", tx.headers.id)
-	event.Time, _ = parseTime(tx.uncheckedField("time", tx.headers.time))
+	event.Time, _ = notation.ParseTime(tx.uncheckedField("time", tx.headers.time))
 	for _, f := range [...]operators.Field{{Name: "type", Value: event.Type}, {Name: "source", Value: event.Source}, {Name: "id", Value: event.ID}} {
 		if f.Value != "" {
 			why.Fields = append(why.Fields, f)
 		}
 	}
-	if tx.root != none && tx.doc.nodes[tx.root].size <= MaxItems {
-		why.Fields = tx.doc.appendShown(why.Fields, tx.root, tx.findShownRules(event.Type))
+	if tx.root != document.None && tx.doc.Nodes[tx.root].Size <= MaxItems {
+		why.Fields = appendShown(&tx.doc, why.Fields, tx.root, tx.findShownRules(event.Type))
 	}
 	return event
 }
@@ -54,9 +55,9 @@ func (tx *txn) findShownRules(eventType string) *shownRules {
 	return usualShownRules
 }
 
-// looksLikeName reports whether a text can be a programmer's name for an event: words in any
+// LooksLikeName reports whether a text can be a programmer's name for an event: words in any
 // script, without an address or a long number.
-func looksLikeName(text []byte) bool {
+func LooksLikeName(text []byte) bool {
 	return len(text) > 0 && len(text) <= 64 && looksLikeQuery(text) && !bytes.ContainsFunc(text, func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(" -_.:/", r)
 	})
@@ -64,7 +65,7 @@ func looksLikeName(text []byte) bool {
 
 // describeSubject names the vendor's event, the beacon or the tag that a reject's fields are about.
 func describeSubject(said map[string]string) string {
-	for _, name := range []string{fieldSentName, "beacon", "epc"} {
+	for _, name := range []string{FieldSentName, "beacon", "epc"} {
 		if value := said[name]; value != "" && value != Hidden && name != said[FieldAtFault] {
 			return " (" + name + " " + strconv.Quote(value) + ")"
 		}
@@ -73,15 +74,15 @@ func describeSubject(said map[string]string) string {
 }
 
 // appendBeacon appends the beacon of a ping or of reference data, spelled as in the latter.
-func appendBeacon(fields []operators.Field, beacon looseValue) []operators.Field {
-	name := beacon.asText()
+func appendBeacon(fields []operators.Field, beacon document.Loose) []operators.Field {
+	name := beacon.AsText()
 	for _, part := range []string{"uuid", "major", "minor", "namespace", "instance"} {
-		name = path.Join(name, beacon.findText(part))
+		name = path.Join(name, beacon.FindText(part))
 	}
 	if name == "" {
 		return fields
 	}
-	return append(fields, operators.Field{Name: "beacon", Value: showCode([]byte(name))})
+	return append(fields, operators.Field{Name: "beacon", Value: ShownCode([]byte(name))})
 }
 
 // shownField returns an envelope field if it looks like a code.
@@ -94,11 +95,11 @@ func (tx *txn) shownField(name string, header []byte) string {
 
 // uncheckedField returns an envelope field without validation.
 func (tx *txn) uncheckedField(name string, header []byte) []byte {
-	if tx.root == none || tx.headers.overrides(header) {
+	if tx.root == document.None || tx.headers.overrides(header) {
 		return header
 	}
-	if i, _ := tx.doc.findMember(0, name); i != none && tx.doc.nodes[i].kind == kindString {
-		return tx.doc.valueText(&tx.doc.nodes[i])
+	if i, _ := tx.doc.FindMember(0, name); i != document.None && tx.doc.Nodes[i].Kind == document.KindString {
+		return tx.doc.ValueText(&tx.doc.Nodes[i])
 	}
 	return header
 }
@@ -197,36 +198,36 @@ func (s *fieldCollector) endContainer() {
 
 // appendShown appends what a dead letter may show of the object at a node, by
 // the same rules as Fields.
-func (d *document) appendShown(fields []operators.Field, object uint32, rules *shownRules) []operators.Field {
-	fields = d.appendMembers(fields, object, "", rules.fields)
+func appendShown(d *document.Document, fields []operators.Field, object uint32, rules *shownRules) []operators.Field {
+	fields = appendMembers(d, fields, object, "", rules.fields)
 	if rules.beacon {
-		fields = appendBeacon(fields, looseValue{d, object}.findMember("beacon"))
+		fields = appendBeacon(fields, d.LooseAt(object).FindMember("beacon"))
 	}
-	i, _ := d.findMember(object, "lines")
-	if i == none || d.nodes[i].kind != kindArray || !rules.lines {
+	i, _ := d.FindMember(object, "lines")
+	if i == document.None || d.Nodes[i].Kind != document.KindArray || !rules.lines {
 		return fields
 	}
-	size := int(d.nodes[i].size)
+	size := int(d.Nodes[i].Size)
 	fields = append(fields, operators.Field{Name: "lines", Value: strconv.Itoa(size)})
 	i++
 	for k := range min(size, maxShownLines) {
-		if d.nodes[i].kind == kindObject {
-			fields = d.appendMembers(fields, i, "lines["+strconv.Itoa(k)+"].", shownLineFields)
+		if d.Nodes[i].Kind == document.KindObject {
+			fields = appendMembers(d, fields, i, "lines["+strconv.Itoa(k)+"].", shownLineFields)
 		}
-		i = d.nodes[i].next
+		i = d.Nodes[i].Next
 	}
 	return fields
 }
 
-func (d *document) appendMembers(fields []operators.Field, object uint32, prefix string, shown []shownField) []operators.Field {
+func appendMembers(d *document.Document, fields []operators.Field, object uint32, prefix string, shown []shownField) []operators.Field {
 	for _, f := range shown {
-		i, _ := d.findMember(object, f.name)
-		if i == none {
+		i, _ := d.FindMember(object, f.name)
+		if i == document.None {
 			continue
 		}
 		value := Hidden
-		if n := &d.nodes[i]; n.kind == kindString || n.kind == kindNumber && f.numeric {
-			value = f.showText(d.valueText(n))
+		if n := &d.Nodes[i]; n.Kind == document.KindString || n.Kind == document.KindNumber && f.numeric {
+			value = f.showText(d.ValueText(n))
 		}
 		fields = append(fields, operators.Field{Name: prefix + f.name, Value: value})
 	}
@@ -251,34 +252,6 @@ func (tx *txn) withHint(code, hint string) string {
 	return code
 }
 
-const commaHint = "a comma in a number: write a decimal point and no thousands separators"
-
-// numberHint explains text that was not taken as a number.
-func numberHint(text []byte) string {
-	if digitsAroundComma.Match(text[:min(len(text), maxNumberBytes)]) {
-		return commaHint
-	}
-	return ""
-}
-
-var digitsAroundComma = regexp.MustCompile(`\d,\d`)
-
-func timeHint(text []byte) string {
-	if len(text) > maxTimeBytes {
-		return ""
-	}
-	if _, ok := parseTime(append(slices.Clip(text), 'Z')); ok {
-		return "no time zone: add Z or an offset"
-	}
-	if isRoundedEpoch(text) {
-		return DescribeCode(CodeIdentifierMangled)
-	}
-	if _, ok := parsePlainDecimal(text, true); ok || isDigits(text) {
-		return "a number must be seconds or milliseconds since 1970, between 2001 and 2096"
-	}
-	return ""
-}
-
 func gtinHint(text []byte) string {
 	if len(text) < 12 && isGTIN(append(bytes.Repeat([]byte{'0'}, 12-len(text)), text...)) {
 		return "leading zeros seem to be lost"
@@ -287,12 +260,12 @@ func gtinHint(text []byte) string {
 }
 
 // syntaxHint explains why a document could not be parsed.
-func (d *document) syntaxHint() string {
+func syntaxHint(d *document.Document) string {
 	switch {
-	case d.code == CodeInvalidUTF8 && d.src[d.at] != '\\':
+	case d.Code == CodeInvalidUTF8 && d.Source[d.At] != '\\':
 		return "convert Windows-1252, Latin-1 and other encodings to UTF-8"
-	case d.code == CodeMalformedJSON && d.at >= 2 && d.at < len(d.src):
-		return numberHint(d.src[d.at-2 : d.at+1])
+	case d.Code == CodeMalformedJSON && d.At >= 2 && d.At < len(d.Source):
+		return notation.NumberHint(d.Source[d.At-2 : d.At+1])
 	}
 	return ""
 }

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 )
 
 // A dead letter shows enough to add up what was refused, and nothing else.
 func TestRejectFields(t *testing.T) {
 	d := newDecoder(t)
-	got := decode(t, d, connectors.RawRecord{Value: []byte(edit(t, "GBP", "QQQ"))}).Reject.Fields
+	got := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(edit(t, "GBP", "QQQ"))}).Reject.Fields
 	want := []operators.Field{
 		{Name: "field", Value: "currency"}, {Name: "type", Value: "order.placed"}, {Name: "source", Value: "web-uk"},
 		{Name: "id", Value: "o-536365"}, {Name: "order", Value: "536365"}, {Name: "location", Value: "web-uk"},
@@ -32,8 +33,8 @@ func TestRejectFields(t *testing.T) {
 		{`"quantity":6`, `"quantity":80995`, "lines[0].quantity", "80995"},
 	} {
 		value := strings.Replace(edit(t, "GBP", "QQQ"), c.old, c.new, 1)
-		e := decode(t, d, connectors.RawRecord{Value: []byte(value)})
-		if e.Reject == nil || fieldOf(e.Reject.Fields, c.field) != c.shown {
+		e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(value)})
+		if e.Reject == nil || wiretest.FieldOf(e.Reject.Fields, c.field) != c.shown {
 			t.Errorf("%s is shown in %+v; want %q", c.new, e.Reject, c.shown)
 		}
 		if strings.Contains(e.ID, "@") {
@@ -45,7 +46,7 @@ func TestRejectFields(t *testing.T) {
 // A well decoded event that fails later shows the same as one that is refused.
 func TestFields(t *testing.T) {
 	d := newDecoder(t)
-	e := decode(t, d, connectors.RawRecord{Value: []byte(placed)})
+	e := wiretest.Decode(t, d, connectors.RawRecord{Value: []byte(wiretest.Placed)})
 	want := []operators.Field{
 		{Name: "order", Value: "536365"}, {Name: "channel", Value: "own_online"}, {Name: "location", Value: "web-uk"},
 		{Name: "currency", Value: "GBP"}, {Name: "lines", Value: "1"}, {Name: "lines[0].line", Value: "1"},

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"unicode"
 
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -17,6 +18,9 @@ const FieldAtFault = "field"
 
 // FaultAt names the reject field that holds the byte offset of a syntax error.
 const FaultAt = "at"
+
+// FieldSentName names the reject field that holds the sender's name of a translated event.
+const FieldSentName = "event"
 
 // Hidden replaces, in a dead letter, a value that looks like neither a code nor a number.
 const Hidden = "(hidden)"
@@ -90,14 +94,15 @@ func findShownRules(v state.Visitable) *shownRules {
 // which is less than a phone number.
 func (f shownField) showText(text []byte) string {
 	if !f.numeric {
-		return showCode(text)
+		return ShownCode(text)
 	} else if !looksNumeric(text) {
 		return Hidden
 	}
 	return string(text)
 }
 
-func showCode(text []byte) string {
+// ShownCode returns a text if it looks like a code, and otherwise [Hidden].
+func ShownCode(text []byte) string {
 	if !looksLikeCode(text, 64) {
 		return Hidden
 	}
@@ -128,7 +133,7 @@ func withoutQuery(url []byte) []byte {
 }
 
 func looksNumeric(text []byte) bool {
-	_, ok := parsePlainDecimal(text, false)
+	_, ok := notation.ParsePlainDecimal(text, false)
 	if !ok || len(text) > 17 {
 		return false
 	}

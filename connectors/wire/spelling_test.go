@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -30,7 +32,7 @@ func (s speller) pick(forms ...string) string {
 
 func (s speller) pad(text string) string {
 	blanks := []string{"", "", " ", "\t", "\r\n", "\u00a0", "\u200b", "\ufeff", "\u3000"}
-	return string(appendQuoted(nil, s.pick(blanks...)+text+s.pick(blanks...)))
+	return string(document.AppendQuoted(nil, s.pick(blanks...)+text+s.pick(blanks...)))
 }
 
 func (s speller) spellKey() string { return s.pad(fmt.Sprintf("00%d é", s.what.IntN(1000))) }
@@ -102,7 +104,7 @@ func (s speller) spellRecord(t *testing.T) (r connectors.RawRecord) {
 	for i := range events {
 		typ, fields := s.spellPayload()
 		at, data := s.spellTime(), []byte("{"+fields+"}")
-		cloud := `"specversion":"1.0",` + s.pick(`"data":`+string(data), `"data":`+string(appendQuoted(nil, string(data))), `"data_base64":"`+base64.StdEncoding.EncodeToString(data)+`"`)
+		cloud := `"specversion":"1.0",` + s.pick(`"data":`+string(data), `"data":`+string(document.AppendQuoted(nil, string(data))), `"data_base64":"`+base64.StdEncoding.EncodeToString(data)+`"`)
 		events[i] = fmt.Sprintf(`{"id":"%d","source":"s","type":%q,"time":%s,%s}`, i, typ, at, s.pick(fields, cloud))
 		if ce := s.pick("", "", "ce_", "Ce-"); ce != "" && len(events) == 1 {
 			r.Headers = []connectors.Header{header(ce+"specversion", "1.0"), header(ce+"id", "0"), header(ce+"source", "s"), header(ce+"type", typ), header(ce+"time", strings.Trim(at, `"`))}
@@ -165,39 +167,15 @@ func TestStoredKeysStayReachable(t *testing.T) {
 	for key, want := range map[string]string{
 		"product/shirt ": `"shirt "`, "product/1E+05": `"1E+05"`, "beacon/f7826da64fa24e988024bc5b71e0893e/1/7": "f7826da64fa2",
 	} {
-		e := decode(t, d, connectors.RawRecord{Key: []byte(key), Time: 1})
+		e := wiretest.Decode(t, d, connectors.RawRecord{Key: []byte(key), Time: 1})
 		if got, err := MarshalJSON(e.Payload.Value); err != nil || !strings.Contains(string(got), want) {
 			t.Errorf("deletion of %q = %s, %+v; want %s", key, got, e.Reject, want)
 		}
 	}
 }
 
-func TestIsHex(t *testing.T) {
-	for at := range 19 {
-		for c := range 256 {
-			text := []byte("0123456789abcdefAF9")
-			text[at] = byte(c)
-			if got, want := isHex(text), strings.IndexByte("0123456789abcdefABCDEF", byte(c)) >= 0; got != want {
-				t.Fatalf("isHex(%q) = %v; want %v", text, got, want)
-			}
-		}
-	}
-}
-
-func TestTagsInBase64(t *testing.T) {
-	for text, want := range map[string]string{
-		"3034257BF4OO194000000001": "", "E28O1160": "", "shirt": "", "TAG-17": "TAG-17", "T17": "T17",
-		"PALLET-000000123": "PALLET-000000123", "4gAAFyIRAUQYkAAB": "E20000172211014418900001",
-		"MDQAAAAAAAAAAAAB": "303400000000000000000001", "MzAzNDI1N2JmNDAwMTk0MDAwMDAwMDAx": "3034257bf400194000000001",
-	} {
-		if got, _ := respellTag([]byte(text)); string(got) != want {
-			t.Errorf("respellTag(%q) = %q; want %q", text, got, want)
-		}
-	}
-}
-
 func TestNamesHaveComposedAccents(t *testing.T) {
-	e := decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(
+	e := wiretest.Decode(t, newDecoder(t), connectors.RawRecord{Value: []byte(
 		`{"id":"1","source":"s","type":"location","time":"2026-11-21T09:00:00Z","location":"Ko\u0308ln "}`)})
 	if got, err := MarshalJSON(e.Payload.Value); err != nil || !strings.Contains(string(got), "\"K\u00f6ln\"") {
 		t.Errorf("location = %+q, %+v; want one character for the umlaut", got, e.Reject)

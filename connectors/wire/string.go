@@ -2,12 +2,13 @@ package wire
 
 import (
 	"bytes"
-	"encoding/binary"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/currency"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -48,7 +49,7 @@ func (r *reader) String(name string, p *string) {
 			r.setString(p, b)
 		}
 	case eventtag.Query: // a bad query or URL is no reason to reject a click
-		if b, ok := r.readUnchecked(name); ok && looksLikeQuery(b) && !hasControl(b) {
+		if b, ok := r.readUnchecked(name); ok && looksLikeQuery(b) && !notation.HasControl(b) {
 			r.setString(p, b)
 		}
 	case eventtag.URL:
@@ -73,18 +74,18 @@ func (r *reader) readString(name string) ([]byte, bool) {
 // readUnchecked returns a string field without those checks.
 func (r *reader) readUnchecked(name string) ([]byte, bool) {
 	i := r.findField(name)
-	if i == none {
+	if i == document.None {
 		return nil, false
 	}
-	n := &r.doc.nodes[i]
-	if n.kind != kindString {
-		if n.kind == kindNumber {
+	n := &r.doc.Nodes[i]
+	if n.Kind != document.KindString {
+		if n.Kind == document.KindNumber {
 			r.failWithHint(CodeWrongType, name, "write it in quotes: a number loses leading zeros")
 		}
 		r.failField(CodeWrongType, name)
 		return nil, false
 	}
-	return r.doc.valueText(n), true
+	return r.doc.ValueText(n), true
 }
 
 // checkString checks length and control characters.
@@ -92,25 +93,10 @@ func (r *reader) checkString(name string, b []byte) bool {
 	switch {
 	case len(b) > MaxStringBytes:
 		r.failField(CodeStringTooLong, name)
-	case hasControl(b):
+	case notation.HasControl(b):
 		r.failField(CodeStringInvalid, name)
 	default:
 		return true
-	}
-	return false
-}
-
-// hasControl looks for the control characters of ASCII and Latin-1.
-func hasControl(b []byte) bool {
-	for ; len(b) >= 8; b = b[8:] { // while all lie between 0x20 and 0x7e
-		if w := binary.LittleEndian.Uint64(b); ((w-0x20*lowBits)|(w+lowBits))&highBits != 0 {
-			break
-		}
-	}
-	for i, c := range b {
-		if c < 0x20 || c == 0x7f || c == 0xc2 && i+1 < len(b) && b[i+1] < 0xa0 {
-			return true
-		}
 	}
 	return false
 }
@@ -181,7 +167,7 @@ func (r *reader) readToken(name, typ string, p *string) {
 	if !ok {
 		return
 	}
-	if isScientific(b) {
+	if notation.IsScientific(b) {
 		r.failField(CodeIdentifierMangled, name)
 	}
 	from := len(r.buffer)
@@ -210,7 +196,7 @@ func (r *reader) readIdentifiers(size int, takesMangled bool) int {
 			r.failField(CodeMissingField, "type")
 		}
 		value, given := r.readString("value")
-		if isScientific(value) && !takesMangled {
+		if notation.IsScientific(value) && !takesMangled {
 			r.failField(CodeIdentifierMangled, "value")
 		}
 		if r.code == "" {
@@ -236,8 +222,8 @@ func (r *reader) addIdentifier(i uint32, typ, value []byte, given bool) {
 	}
 	if !given || !ok {
 		r.buffer = r.buffer[:who.typeFrom]
-		if flag, _ := r.doc.findMember(i, "authenticated"); flag != none {
-			r.doc.nodes[flag].read = true // it is known, though the visitor will not ask
+		if flag, _ := r.doc.FindMember(i, "authenticated"); flag != document.None {
+			r.doc.Nodes[flag].Read = true // it is known, though the visitor will not ask
 		}
 		return
 	}

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/operators"
 )
 
 // The reader marks the nodes that it looks up. What is left of one of our own events is unknown:
@@ -47,43 +50,31 @@ var (
 		"traceparent", "tracestate", "partitionkey"})
 )
 
-// isAllRead reports whether the reader has seen every value inside an object. It is all that an event
-// without unknown fields pays.
-func (d *document) isAllRead(object uint32) bool {
-	nodes := d.nodes[object+1 : d.nodes[object].next]
-	for i := range nodes {
-		if n := &nodes[i]; !n.read && !d.isEmpty(n) {
-			return false
-		}
-	}
-	return true
-}
-
 // collectUnknown notes what the reader has not seen in a container, or fails the event. path is the
 // container's, and known are members to pass over. Items of a list share a path: lines[].colour.
 func (tx *txn) collectUnknown(container uint32, path []byte, known []string) {
-	d, isList := &tx.doc, tx.doc.nodes[container].kind == kindArray
+	d, isList := &tx.doc, tx.doc.Nodes[container].Kind == document.KindArray
 	if isList {
 		path = append(path, "[]"...)
 	} else if len(path) > 0 {
 		path = append(path, '.')
 	}
-	for i := container + 1; i < d.nodes[container].next; i = d.nodes[i].next {
-		n := &d.nodes[i]
-		if n.read && n.size == 0 || d.isEmpty(n) {
+	for i := container + 1; i < d.Nodes[container].Next; i = d.Nodes[i].Next {
+		n := &d.Nodes[i]
+		if n.Read && n.Size == 0 || d.IsEmpty(n) {
 			continue
 		}
-		var short [maxEscapedName]byte
-		name := d.appendName(short[:0], n)
+		var short [document.MaxEscapedName]byte
+		name := d.AppendName(short[:0], n)
 		switch {
-		case n.read || isList:
+		case n.Read || isList:
 			tx.collectUnknown(i, append(path, name...), nil)
 		case slices.Contains(known, string(name)):
-		case d.marksDeletion(name, n):
+		case marksDeletion(d, name, n):
 			tx.in.failField(CodeDeletion, string(path)+string(name))
 		case isChangeField(name):
 		default:
-			tx.refuseDryRun(i, n.next)
+			tx.refuseDryRun(i, n.Next)
 			if len(tx.unknown) <= MaxUnknownNames && !tx.isNoted(path, name) {
 				tx.unknown = AddUnknownName(tx.unknown, string(path)+ShownName(string(name)))
 			}
@@ -96,15 +87,6 @@ func (tx *txn) isNoted(path, name []byte) bool {
 	return slices.ContainsFunc(tx.unknown, func(s string) bool {
 		return len(s) == len(path)+len(name) && s[:len(path)] == string(path) && s[len(path):] == string(name)
 	})
-}
-
-// appendName returns a member's name, in b if it has escapes. One too long for a field stays as it is.
-func (d *document) appendName(b []byte, n *node) []byte {
-	name := d.src[n.nameFrom:n.nameTo]
-	if n.nameEscaped && len(name) <= maxEscapedName {
-		return appendUnescaped(b, name)
-	}
-	return name
 }
 
 // tellUnknown passes on the unknown fields of the event just decoded, unless it is refused.
@@ -129,7 +111,7 @@ func (tx *txn) tellField(eventType, field string) {
 
 // IsDryRun reports whether a field, header or parameter asks that nothing be changed. Every value but a
 // clear no does, such as Kubernetes' dryRun=All, and so does none.
-func IsDryRun(name, value string) bool { return isDryRunName(name) && !meansNo(value) }
+func IsDryRun(name, value string) bool { return isDryRunName(name) && !document.MeansNo(value) }
 
 // isDryRunName takes dry_run and Google's validate_only in any case, with any separators, and behind
 // the prefixes of flags and headers.
@@ -154,42 +136,36 @@ func isDryRunName[T string | []byte](name T) bool {
 
 var dryRunPrefixes = []string{"", "is", "x", "ce", "anabranch", "xanabranch"}
 
-func meansNo(value string) bool {
-	switch strings.ToLower(strings.Trim(value, "\" \t")) {
-	case "false", "f", "0", "no", "n", "off", "none", "null":
-		return true
-	}
-	return false
-}
-
-// isSet reports whether a value is there and no clear no.
-func (d *document) isSet(n *node) bool {
-	return n.kind == kindTrue || n.kind != kindFalse && !d.isEmpty(n) && !meansNo(string(d.valueText(n)))
-}
-
 // refuseDryRun fails the event if a node in a range asks for a dry run.
 func (tx *txn) refuseDryRun(from, to uint32) {
-	var short [maxEscapedName]byte
+	var short [document.MaxEscapedName]byte
 	for i := from; i < to; i++ {
-		n := &tx.doc.nodes[i]
-		if name := tx.doc.appendName(short[:0], n); isDryRunName(name) && tx.doc.isSet(n) && tx.in.code == "" {
+		n := &tx.doc.Nodes[i]
+		if name := tx.doc.AppendName(short[:0], n); isDryRunName(name) && tx.doc.IsSet(n) && tx.in.code == "" {
 			tx.in.failField(CodeDryRun, string(name))
 		}
 	}
 }
 
-// asksDryRun checks an object whose other members are not looked at: a third party's document, or a
-// batch's envelope. If so, the reader has failed with that.
-func (tx *txn) asksDryRun(object uint32) bool {
-	d := &tx.doc
-	if d.code != "" || d.nodes[object].kind != kindObject {
-		return false
+// findDryRun returns the member of an object that asks for a dry run, or "". It is for objects whose other
+// members are not looked at: a third party's document, or the envelope of a batch or a change.
+func findDryRun(d *document.Document, object uint32) string {
+	if d.Code != "" || d.Nodes[object].Kind != document.KindObject {
+		return ""
 	}
-	for i := object + 1; i < d.nodes[object].next; i = d.nodes[i].next {
-		if n := &d.nodes[i]; isDryRunName(d.src[n.nameFrom:n.nameTo]) && d.isSet(n) {
-			tx.in.code, tx.in.field, tx.in.hint = CodeDryRun, string(d.src[n.nameFrom:n.nameTo]), ""
-			return true
+	for i := object + 1; i < d.Nodes[object].Next; i = d.Nodes[i].Next {
+		if n := &d.Nodes[i]; isDryRunName(d.RawName(n)) && d.IsSet(n) {
+			return string(d.RawName(n))
 		}
 	}
-	return false
+	return ""
+}
+
+// failDryRun records that a field asks for a dry run. The sender must learn of that, so it replaces any other fault.
+func (r *reader) failDryRun(field string) { r.code, r.field, r.hint = CodeDryRun, field, "" }
+
+// rejectDryRun makes the event that stands for a record in which a field asks for a dry run.
+func (tx *txn) rejectDryRun(field string) operators.Event {
+	tx.in.failDryRun(field)
+	return tx.rejectRecord(CodeDryRun)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/wire/internal/wiretest"
 	"anabranch.dev/operators"
 )
 
@@ -19,7 +20,7 @@ func listUnknown(t *testing.T, r connectors.RawRecord) string {
 	r.OnUnknown = func(field string) { fields, told = append(fields, field), append(told, field) }
 	d.Decode("sales", &r, func(e operators.Event) {
 		if e.Reject != nil {
-			fields = append(fields, "!"+e.Reject.Code, fieldOf(e.Reject.Fields, FieldAtFault))
+			fields = append(fields, "!"+e.Reject.Code, wiretest.FieldOf(e.Reject.Fields, FieldAtFault))
 		}
 		all, fields = append(all, strings.TrimSpace(strings.Join(fields, " "))), nil
 	})
@@ -29,9 +30,6 @@ func listUnknown(t *testing.T, r connectors.RawRecord) string {
 	return strings.Join(all, "; ")
 }
 
-// withMembers puts members in front of an object's.
-func withMembers(members, object string) string { return "{" + members + "," + object[1:] }
-
 const cloudCount = `{"specversion":"1.0","id":"1","source":"s","type":"stock.counted","time":"2026-11-21T09:00:00Z","subject":"x",`
 
 func TestUnknownFieldsAreTold(t *testing.T) {
@@ -40,24 +38,24 @@ func TestUnknownFieldsAreTold(t *testing.T) {
 		many, first = append(many, fmt.Sprintf(`"f%d":1`, i)), append(first, fmt.Sprintf("f%d", i))
 	}
 	for value, want := range map[string]string{
-		placed: "",
-		withMembers(`"colour":"red","batch":7,"p\u00f6ol":{"a":1},"gone":null,"@type":[]`, counted):                                            "colour batch pöol @type",
-		withMembers(`"someone@example.org":1,"+4915112345678":1`, counted):                                                                     Hidden,
-		withMembers(strings.Join(many, ","), counted):                                                                                          strings.Join(first[:MaxUnknownNames], " ") + " " + MoreNames,
+		wiretest.Placed: "",
+		wiretest.WithMembers(`"colour":"red","batch":7,"p\u00f6ol":{"a":1},"gone":null,"@type":[]`, counted):                                   "colour batch pöol @type",
+		wiretest.WithMembers(`"someone@example.org":1,"+4915112345678":1`, counted):                                                            Hidden,
+		wiretest.WithMembers(strings.Join(many, ","), counted):                                                                                 strings.Join(first[:MaxUnknownNames], " ") + " " + MoreNames,
 		strings.NewReplacer(`"sku"`, `"gift":true,"sku"`, `"lat"`, `"zip":"1","lat"`, `"value"`, `"hashed":false,"value"`).Replace(orderOf(3)): "customer[].hashed destination.zip lines[].gift",
-		strings.Replace(placed, "+86 138 0013 8000", "-", 1):                                                                                   "", // an identifier of nobody
+		strings.Replace(wiretest.Placed, "+86 138 0013 8000", "-", 1):                                                                          "", // an identifier of nobody
 		cloudCount + `"pool":"a","data":{"sku":"a","location":"b","quantity":1,"uom":"kg"}}`:                                                   "pool uom",
 		cloudCount + `"data":"{\"sku\":\"a\",\"location\":\"b\",\"quantity\":1,\"uom\":\"kg\"}"}`:                                              "uom",
 		cloudCount + `"pool":"a","data":{"uom":"kg"}}` + "\n" + counted:                                                                        "!missing_field sku; ",
-		counted + "\n" + withMembers(`"a":1`, counted) + "\n" + counted:                                                                        "; a; ",
-		segmentCall(`"type":"track","event":"Promotion Viewed","x":1,"properties":{"id":"P","y":2}`):                                           "",
-		segmentCall(`"type":"track","event":"stock.asked","properties":{"sku":"A"},"anonymousId":"a"`):                                         "!missing_field location",
+		counted + "\n" + wiretest.WithMembers(`"a":1`, counted) + "\n" + counted:                                                               "; a; ",
+		wiretest.SegmentCall(`"type":"track","event":"Promotion Viewed","x":1,"properties":{"id":"P","y":2}`):                                  "",
+		wiretest.SegmentCall(`"type":"track","event":"stock.asked","properties":{"sku":"A"},"anonymousId":"a"`):                                "!missing_field location",
 		"2019-11-01 00:00:00 UTC,purchase,1003461,2053013555631882655,phone,xiaomi,489.07,520088904,4d3b30da":                                  "",
 		`{"reader":"r","tag_reads":[{"epc":"3034257BF7194E4000001A85","antennaPort":1,"phase":3}],"time":"2026-11-21T09:00:00Z"}`:              "",
 	} {
 		records := []connectors.RawRecord{{Value: []byte(value)}}
-		if packed, ok := pack(t, value); ok && !strings.Contains(value, "}\n{") {
-			records = append(records, asMessagePack(packed))
+		if packed, ok := wiretest.Pack(t, value); ok && !strings.Contains(value, "}\n{") {
+			records = append(records, wiretest.AsMessagePack(packed))
 		}
 		for _, r := range records {
 			// A packed object may have its members in another order.
@@ -77,18 +75,5 @@ func TestUnknownFieldOfLinesIsNamedOnce(t *testing.T) {
 	plain, gifts := count(orderOf(100)), count(strings.ReplaceAll(orderOf(100), `"sku"`, `"gift":true,"sku"`))
 	if gifts > plain+50 {
 		t.Errorf("%v allocations with an unknown field in each of 100 lines, %v without; want none for each line", gifts, plain)
-	}
-}
-
-func TestAntennaWithoutNumberIsTold(t *testing.T) {
-	for members, want := range map[string]string{
-		`"antennaName":"back"`: "antennaName", `"antennas":"2,3"`: "antennas", `"location":"other_2"`: "location",
-		`"antennaName":"back","antenna":2`: "", `"rssi":-50`: "",
-	} {
-		var told []string
-		r := connectors.RawRecord{Key: []byte("r"), Value: []byte(withMembers(members, `{"epc":"AB"}`)), OnUnknown: func(name string) { told = append(told, name) }}
-		if events, _ := collect(newDecoder(t), r); len(events) != 1 || events[0].Reject != nil || strings.Join(told, " ") != want {
-			t.Errorf("%s gives %s and tells %q; want a read and %q", members, describeReads(events), told, want)
-		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/identity/matching"
 )
 
 // A variant is another pseudonym that an identifier may be stored under: of another key version,
@@ -44,7 +44,7 @@ func (tx *txn) linkRespellings(e *operators.Event) (links []operators.Event) {
 		link, isLink := e.Payload.Value.(*event.IdentityLinked)
 		next := variantEvent(e, ids[0])
 		next.Type = linkType
-		next.Payload.Value = &event.IdentityLinked{Identifiers: ids, Rule: identity.RuleRespelled, Authenticated: isLink && link.Authenticated}
+		next.Payload.Value = &event.IdentityLinked{Identifiers: ids, Rule: matching.RuleRespelled, Authenticated: isLink && link.Authenticated}
 		links = append(links, next)
 	}
 	return links
@@ -124,8 +124,8 @@ func (tx *txn) listVariants(ids []event.Identifier, guessSpellings bool) (found 
 		seen[id.Value] = true
 	}
 	for i, id := range ids {
-		at, _ := tx.doc.findMember(tx.in.people[i].node, "value")
-		typed, region := strings.TrimSpace(string(tx.doc.valueText(&tx.doc.nodes[at]))), tx.in.privacy.region
+		at, _ := tx.doc.FindMember(tx.in.people[i].node, "value")
+		typed, region := strings.TrimSpace(string(tx.doc.ValueText(&tx.doc.Nodes[at]))), tx.in.privacy.region
 		var spellings []string
 		for _, region := range []string{region, ""} {
 			spellings = append(spellings, normaliseIdentifier(id.Type, respellContact(id.Type, typed, region), region), normaliseIdentifier(id.Type, typed, region))

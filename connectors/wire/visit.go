@@ -6,6 +6,8 @@ import (
 	"math"
 	"strings"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/operators/identity/matching"
 	"anabranch.dev/state"
@@ -36,15 +38,15 @@ func (r *reader) Uint(name string, p *uint64) {
 // readNumber returns the text of a JSON number, or nil.
 func (r *reader) readNumber(name string) []byte {
 	i := r.findField(name)
-	if i == none {
+	if i == document.None {
 		return nil
 	}
-	n := &r.doc.nodes[i]
-	switch n.kind {
-	case kindNumber:
-		return r.doc.valueText(n)
-	case kindString:
-		r.failWithHint(CodeWrongType, name, cmp.Or(numberHint(r.doc.valueText(n)), "write a whole number without quotes"))
+	n := &r.doc.Nodes[i]
+	switch n.Kind {
+	case document.KindNumber:
+		return r.doc.ValueText(n)
+	case document.KindString:
+		r.failWithHint(CodeWrongType, name, cmp.Or(notation.NumberHint(r.doc.ValueText(n)), "write a whole number without quotes"))
 	default:
 		r.failField(CodeWrongType, name)
 	}
@@ -53,7 +55,7 @@ func (r *reader) readNumber(name string) []byte {
 
 // checkInteger reads and checks a whole number.
 func (r *reader) checkInteger(name string, text []byte) int64 {
-	n, ok, over := parseInteger(text)
+	n, ok, over := notation.ParseInteger(text)
 	f := r.findRules(name)
 	if f.Has(eventtag.Quantity) {
 		switch {
@@ -81,13 +83,13 @@ func (r *reader) checkInteger(name string, text []byte) int64 {
 
 func (r *reader) Bool(name string, p *bool) {
 	i := r.findField(name)
-	if i == none {
+	if i == document.None {
 		return
 	}
-	switch r.doc.nodes[i].kind {
-	case kindTrue:
+	switch r.doc.Nodes[i].Kind {
+	case document.KindTrue:
 		*p = true
-	case kindFalse:
+	case document.KindFalse:
 		*p = false
 	default:
 		r.failField(CodeWrongType, name)
@@ -112,7 +114,7 @@ const maxDuration = 36_525 * state.Day
 func (r *reader) Time(name string, p *state.Time) {
 	if strings.HasSuffix(name, "_us") {
 		if text := r.readNumber(name); text != nil {
-			n, ok, _ := parseInteger(text)
+			n, ok, _ := notation.ParseInteger(text)
 			if !ok || n < 0 || state.Time(n) > maxDuration {
 				r.failField(CodeIntegerInvalid, name)
 			}
@@ -127,20 +129,20 @@ func (r *reader) Time(name string, p *state.Time) {
 
 func (r *reader) Decimal(name string, p *state.Decimal) {
 	i := r.findField(name)
-	if i == none {
+	if i == document.None {
 		return
 	}
-	n := &r.doc.nodes[i]
-	if n.kind != kindNumber && n.kind != kindString {
+	n := &r.doc.Nodes[i]
+	if n.Kind != document.KindNumber && n.Kind != document.KindString {
 		r.failField(CodeWrongType, name)
 		return
 	}
 	limit, code := measuredLimit(name)
-	text := r.doc.valueText(n)
-	d, ok := parseDecimal(text, true)
+	text := r.doc.ValueText(n)
+	d, ok := notation.ParseDecimal(text, true)
 	switch f := r.findRules(name); {
 	case !ok:
-		r.failWithHint(cmp.Or(code, CodeMoneyInvalid), name, numberHint(text))
+		r.failWithHint(cmp.Or(code, CodeMoneyInvalid), name, notation.NumberHint(text))
 	case d >= 0 && f.Has(eventtag.Negative), limit > 0 && (d > limit || d < -limit):
 		r.failField(cmp.Or(code, CodeMoneyInvalid), name)
 	case f.Has(eventtag.UnitPrice):
@@ -182,7 +184,7 @@ func (r *reader) Nested(string, state.Visitable, *[]byte) {}
 
 func (r *reader) BeginStruct(name string) {
 	if name == "" && r.frame.people {
-		f := frame{node: none, rules: r.frame.rules}
+		f := frame{node: document.None, rules: r.frame.rules}
 		if r.code == "" {
 			f.person = &r.people[r.frame.item]
 			f.node = f.person.node
@@ -205,16 +207,16 @@ func (r *reader) EndStruct() {
 // findObject finds a field that must be an object if it is there.
 func (r *reader) findObject(name string) uint32 {
 	i := r.findField(name)
-	if i != none && r.doc.nodes[i].kind != kindObject {
+	if i != document.None && r.doc.Nodes[i].Kind != document.KindObject {
 		r.failField(CodeWrongType, name)
-		return none
+		return document.None
 	}
 	return i
 }
 
 func (r *reader) BeginOptional(name string, _ bool) bool {
 	i := r.findObject(name)
-	if i == none {
+	if i == document.None {
 		return false
 	}
 	r.pushFrame(frame{node: i, name: name, rules: r.findInnerRules(name)})
@@ -226,18 +228,18 @@ func (r *reader) EndOptional() { r.popFrame() }
 func (r *reader) BeginList(name string, _ int) int {
 	i := r.findField(name)
 	rules := r.findRules(name)
-	f := frame{node: none, name: name, lines: rules.Kind == eventtag.Lines}
+	f := frame{node: document.None, name: name, lines: rules.Kind == eventtag.Lines}
 	if r.frame.rules != nil {
 		f.rules = rules
 	}
 	size := 0
 	switch {
-	case i == none:
-	case r.doc.nodes[i].kind != kindArray:
+	case i == document.None:
+	case r.doc.Nodes[i].Kind != document.KindArray:
 		r.failField(CodeWrongType, name)
 	default:
 		f.node, f.child = i, i+1
-		size = int(r.doc.nodes[i].size)
+		size = int(r.doc.Nodes[i].Size)
 	}
 	r.checkListSize(name, size, rules)
 	r.pushFrame(f)
@@ -263,11 +265,11 @@ func (r *reader) BeginList(name string, _ int) int {
 func (r *reader) linesToVisit(size int) int {
 	i := r.frame.child
 	for k := range size {
-		n := &r.doc.nodes[i]
-		if n.kind == kindObject && n.size < uint32(len(requiredInLine)) {
+		n := &r.doc.Nodes[i]
+		if n.Kind == document.KindObject && n.Size < uint32(len(requiredInLine)) {
 			return k + 1
 		}
-		i = n.next
+		i = n.Next
 	}
 	return size
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"anabranch.dev/connectors/wire/document"
+	"anabranch.dev/connectors/wire/internal/notation"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -77,14 +79,14 @@ func (w *writer) Bool(name string, p *bool) {
 
 func (w *writer) String(name string, p *string) {
 	s := *p
-	if isPlain(s) {
+	if document.IsPlain(s) {
 		w.b = append(append(append(w.beginMember(name), '"'), s...), '"')
 		return
 	}
 	if !utf8.ValidString(s) { // an unwritable record would block the outbox for ever
 		s = strings.ToValidUTF8(s, "\uFFFD")
 	}
-	w.b = appendQuoted(w.beginMember(name), s)
+	w.b = document.AppendQuoted(w.beginMember(name), s)
 }
 
 func (w *writer) Bytes(name string, p *[]byte) {
@@ -101,7 +103,7 @@ func (w *writer) Time(name string, p *state.Time) {
 
 func (w *writer) Decimal(name string, p *state.Decimal) {
 	if limit, _ := measuredLimit(name); limit > 0 {
-		w.b = appendNumber(w.beginMember(name), *p)
+		w.b = notation.AppendNumber(w.beginMember(name), *p)
 		return
 	}
 	if *p == 0 { // as most terms of a cost are

@@ -1,0 +1,5 @@
+package analytics
+
+const MaxSubjects = maxSubjects
+
+var REES46Columns = rees46Columns

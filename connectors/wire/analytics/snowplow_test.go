@@ -1,0 +1,43 @@
+package analytics_test
+
+import (
+	"testing"
+
+	"anabranch.dev/connectors/wire/internal/wiretest"
+)
+
+func TestSnowplow(t *testing.T) {
+	const core, enhanced = "com.snowplowanalytics.snowplow", "com.google.analytics.enhanced-ecommerce/"
+	const shop = core + ".ecommerce/"
+	const action = shop + "snowplow_ecommerce_action"
+	d := newDecoder(t)
+	for want, entities := range map[string][]string{
+		"cart.added m-1 A 2 9.50 EUR cookie; cart.added m-1#2 B cookie": {action, `{"type":"add_to_cart"}`,
+			shop + "product", `{"id":"A","price":9.5,"quantity":2,"currency":"EUR"}`, shop + "product", `{"id":"B"}`},
+		"product.viewed m-1 A cookie account": {action, `{"type":"product_view"}`, shop + "product", `{"id":"A"}`, shop + "user", `{"id":"u"}`},
+		"product.listed m-1 cookie":           {action, `{"type":"list_view"}`, shop + "product", `{"id":"A"}`, shop + "user", `{"id":"u","is_guest":true}`},
+		"promotion.clicked m-1 P cookie":      {action, `{"type":"promo_click"}`, shop + "promotion", `{"id":"P"}`},
+		"checkout.started m-1 cookie":         {action, `{"type":"checkout_step"}`, shop + "checkout_step", `{"step":1}`},
+		"ignored checkout_step":               {action, `{"type":"checkout_step"}`, shop + "checkout_step", `{"step":2}`},
+		"ignored transaction":                 {action, `{"type":"transaction"}`},
+		"missing_field sku list_click":        {action, `{"type":"list_click"}`},
+		"promotion.viewed m-1 P cookie; promotion.viewed m-1#2 Q cookie": {enhanced + "action", `{"action":"view"}`,
+			enhanced + "promoFieldObject", `{"id":"P"}`, enhanced + "promoFieldObject", `{"name":"Q"}`, enhanced + "impressionFieldObject", `{"id":"A"}`},
+		"product.listed m-1 cookie account":   {enhanced + "action", `{"action":"view"}`, enhanced + "impressionFieldObject", `{"id":"A"}`, shop + "user", `{"id":"u"}`},
+		"ignored unstruct":                    {core + "/link_click", `{}`},
+		"cart.removed m-1 A 1 3.00 cookie":    {core + "/remove_from_cart", `{"sku":"A","unitPrice":3,"quantity":1}`},
+		"product.searched m-1 red hat cookie": {core + "/site_search", `{"terms":["red","hat"]}`},
+		"product.viewed m-1 A cookie":         {enhanced + "action", `{"action":"detail"}`, enhanced + "productFieldObject", `{"id":"A"}`},
+	} {
+		for form, value := range wiretest.SnowplowForms(entities...) {
+			if got := summariseCall(t, d, value); got != want {
+				t.Errorf("%s = %s; want %s", form, got, want)
+			}
+		}
+	}
+	for members, want := range map[string]string{`"e":"pv"`: "ignored page_view", `"e":"ue","ue_px":"eyJk"`: "malformed_json ue_px unstruct"} {
+		if got := summariseCall(t, d, `{"dtm":1795251600500,`+members+`}`); got != want {
+			t.Errorf("%s = %s; want %s", members, got, want)
+		}
+	}
+}
