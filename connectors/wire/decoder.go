@@ -109,7 +109,7 @@ func (d *Decoder) Decode(topic string, r *connectors.RawRecord, emit func(e oper
 	case mark.Time == 0:
 		tx.emitWithVariants(&event, emit)
 	}
-	tx.folding.endRecord()
+	tx.folding.endRecord() // not in tx.endRecord, which also runs between the members of a batch
 	tx.endRecord()
 	d.scratch.Put(tx)
 	return mark
