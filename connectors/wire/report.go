@@ -40,7 +40,7 @@ const (
 	envelopedReport            // with our envelope, and so with an id of its own
 )
 
-// folding tracks what a Folder has been told, so that a record without reports costs no call of it.
+// folding tracks what a Folder has been told, so that a record with one of our events costs no call of it.
 type folding struct {
 	folder     Folder // nil until a record needs it
 	begun      bool   // the folder has been told of the current record
