@@ -2,21 +2,19 @@ package httpapi
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"errors"
-	"maps"
 	"net/http"
 	"net/http/pprof"
-	"reflect"
 	"strings"
 	"time"
 
-	"github.com/danielgtaylor/huma/v2"
-	"github.com/danielgtaylor/huma/v2/adapters/humago"
-
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/clusterapi"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/topology"
 )
 
@@ -30,6 +28,9 @@ type Config struct {
 	Decoder connectors.Decoder
 	// Encoder turns records of the live feed into JSON.
 	Encoder connectors.Encoder
+	// Features add their routes to those that any plan has. Without the features that know its operators,
+	// a plan's events, records, lookups and lists need a token with all rights.
+	Features []Feature
 	// Metrics serves /metrics; without it there is no such path.
 	Metrics http.Handler
 	// Version of the program, for the OpenAPI document.
@@ -77,27 +78,17 @@ func (c *Config) Validate() error {
 	require(c.Timeout >= 0, "Timeout is negative")
 	require(c.RequestRate >= 0, "RequestRate is negative")
 	require(c.LiveFeeds.Total >= 0 && c.LiveFeeds.PerHost >= 0, "LiveFeeds is negative")
+	faults = append(faults, checkFeatures(c.Features))
 	return errors.Join(append(faults, c.checkTokens()...)...)
 }
 
-// api holds what handlers share. It is not changed after New.
-type api struct {
-	cfg     Config
-	huma    huma.API
-	schemas *schemas
-	feeds   *feedHub
-	tokens  tokenSet
-	rules   map[string]rule // by method and path
-
-	recordRules map[string]rule // of the live feed, by type
-}
-
-// New builds the handler of the whole API.
+// New builds the handler of the whole API. It fails if a route has no access rule.
 func New(cfg Config) (http.Handler, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	a, mux, err := newAPI(cfg)
+	mux, tokens := http.NewServeMux(), access.NewTokenSet(cfg.Tokens, cfg.NamedTokens)
+	router, err := buildRouter(mux, tokens, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -107,95 +98,63 @@ func New(cfg Config) (http.Handler, error) {
 	registerConsole(mux)
 	registerProfiles(mux)
 	mux.HandleFunc("/", unknownPathHandler(mux))
-	return followEPCISBinding(a.cfg.MaxBodyBytes, guardAccess(&cfg, a.tokens, limitLiveFeeds(cfg.LiveFeeds, mux))), nil
+	return router.Wrap(guardAccess(&cfg, tokens, limitLiveFeeds(cfg.LiveFeeds, mux))), nil
 }
 
-// OpenAPI is the OpenAPI document of the operations for a plan.
-func OpenAPI(plan *topology.Plan, version string) ([]byte, error) {
-	a, _, err := newAPI(Config{Plan: plan, Version: version})
+// OpenAPI is the OpenAPI document of the operations for a plan, on a server with these features.
+func OpenAPI(plan *topology.Plan, version string, features ...Feature) ([]byte, error) {
+	if err := checkFeatures(features); err != nil {
+		return nil, err
+	}
+	router, err := buildRouter(http.NewServeMux(), nil, Config{Plan: plan, Version: version, Features: features})
 	if err != nil {
 		return nil, err
 	}
-	return contract.MarshalDocument(a.huma.OpenAPI())
+	return contract.MarshalDocument(router.Document())
 }
 
-// newAPI registers all operations. It fails only on a faulty list or lookup.
-func newAPI(cfg Config) (*api, *http.ServeMux, error) {
+// buildRouter adds all operations to mux. It fails on a route without a rule, and on a faulty list or lookup.
+func buildRouter(mux *http.ServeMux, tokens access.TokenSet, cfg Config) (*route.Router, error) {
 	cfg.MaxBodyBytes = cmp.Or(cfg.MaxBodyBytes, 1<<20)
 	cfg.Timeout = cmp.Or(cfg.Timeout, 10*time.Second)
-	mux := http.NewServeMux()
-	hc := huma.DefaultConfig("Anabranch", cfg.Version)
-	hc.Info.Description = "Live stock, orders, customers and decisions of an Anabranch cluster. " +
-		"A key that can't stand in a path ('.', '..', '/') is given as '-' there and as key in the query: /v1/stock/-?key=.."
-	if !HasConsole(cfg.Plan) {
-		hc.Info.Title = cfg.Plan.Name
-		hc.Info.Description = "Events, queries and administration of an Anabranch cluster. " +
-			"A key that can't stand in a path ('.', '..', '/') is given as '-' there and as key in the query."
-	}
-	hc.Info.Description += " Fields and parameters that were ignored are named in the headers Anabranch-Unknown-Fields and " +
-		"Anabranch-Unknown-Parameters and, except for EPCIS, in the answer's unknown_fields and unknown_parameters."
-	hc.Components.SecuritySchemes = map[string]*huma.SecurityScheme{"token": {Type: "http", Scheme: "bearer", Description: "where the node has tokens; x-access of each operation says which rights it needs"}}
-	hc.Security = []map[string][]string{{}, {"token": {}}}
-	hc.DocsPath = ""     // huma's own page loads third-party scripts
-	hc.CreateHooks = nil // no $schema fields in bodies
-	hc.SchemasPath = ""
-	hc.Transformers = []huma.Transformer{convertHumaError}
-	format := huma.Format{Marshal: writeJSON, Unmarshal: json.Unmarshal}
-	hc.Formats = map[string]huma.Format{"application/json": format, "json": format}
-	a := &api{cfg: cfg, huma: humago.New(mux, hc), feeds: &feedHub{cfg: &cfg},
-		tokens: newTokenSet(cfg.Tokens, cfg.NamedTokens), rules: maps.Clone(routeRules), recordRules: listRecordRules(cfg.Plan)}
-	a.schemas = &schemas{registry: a.huma.OpenAPI().Components.Schemas, plan: cfg.Plan, answers: map[string]reflect.Type{}}
-	a.huma.UseMiddleware(a.prepareRequest)
+	plan, cluster, domain := cfg.Plan, cfg.Cluster, findDomain(cfg.Features)
+	title, description, liveExample := introducePlan(plan, domain)
+	r := route.NewRouter(mux, route.Config{Plan: plan, Title: title, Description: description, Version: cfg.Version, Codes: domain.Codes,
+		Tokens: tokens, Audited: cfg.Audit != nil, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout, CountUnknownParameter: cfg.CountUnknownParameter})
 
-	a.registerQueries()
-	for _, q := range ListQueries(cfg.Plan) {
-		a.registerPlanQuery(q)
+	stages := backend.NewStages(plan, cluster)
+	policy := domain.NewPolicy(plan, stages)
+	answers := backend.NewAnswers(stages, policy, cfg.Audit)
+	intake := backend.NewIntake(plan, cfg.Decoder, policy, cfg.MaxBodyBytes)
+
+	clusterapi.AddRoutes(r, cluster, cfg.Audit, cfg.Brokers)
+	addTokenRoute(r, cluster, cfg.Audit != nil)
+	(&eventAPI{cluster: cluster, intake: intake}).addRoute(r, plan, policy)
+	(&deadLetterAPI{cluster: cluster, audit: cfg.Audit}).addRoutes(r)
+	feeds := &feedHub{cluster: cluster, encoder: cfg.Encoder, listOwners: policy.ListRecordOwners}
+	(&liveAPI{feeds: feeds, recordRules: listRecordRules(plan, policy), audit: cfg.Audit}).addRoute(r, plan, liveExample)
+	for _, q := range ListQueries(plan, cfg.Features...) {
+		addQueryRoute(r, answers, q)
 	}
-	a.registerTags()
-	a.registerCustomers()
-	a.registerCommands()
-	a.registerImports()
-	a.registerEPCIS()
-	a.registerReports()
-	a.registerDeadLetters()
-	a.registerStatus()
-	a.registerToken()
-	a.registerCluster()
-	a.registerMembers()
-	a.registerRepairs()
-	a.registerTopics()
-	a.registerSnapshots()
-	a.registerLive()
-	a.documentTypeRules()
-	return a, mux, errors.Join(a.registerLists(), a.registerLookups())
+	for _, f := range cfg.Features {
+		if f.AddRoutes != nil {
+			f.AddRoutes(r, backend.Parts{Plan: plan, Cluster: cluster, Decoder: cfg.Decoder, Stages: stages, Answers: answers, Intake: intake,
+				Audit: cfg.Audit, MaxBodyBytes: cfg.MaxBodyBytes, Timeout: cfg.Timeout})
+		}
+	}
+	// Lists and lookups come last: they take their rules from the features, and must not collide with any other route.
+	listErr := (&listAPI{cluster: cluster, policy: policy, audit: cfg.Audit}).addRoutes(r, plan, domain)
+	lookupErr := (&lookupAPI{stages: stages, answers: answers}).addRoutes(r, plan, domain)
+	return r, errors.Join(listErr, lookupErr, r.Err())
 }
 
-// prepareRequest checks every request, and bounds all but the live feed.
-func (a *api) prepareRequest(ctx huma.Context, next func(huma.Context)) {
-	request, w := humago.Unwrap(ctx)
-	op := ctx.Operation()
-	admitted, err := a.admitCaller(op, request)
-	if err != nil {
-		writeProblem(w, problemOf(op.OperationID, err))
-		return
+// introducePlan returns the texts with which the OpenAPI document presents a plan.
+func introducePlan(plan *topology.Plan, domain *Domain) (title, description, liveExample string) {
+	if domain.Matches(plan) {
+		return domain.Title, domain.Description, domain.LiveExample
 	}
-	if a.cfg.Audit != nil {
-		admitted = context.WithValue(admitted, routeKey{}, op.Method+" "+op.Path)
-	}
-	r := &requestContext{}
-	if p := a.checkRequest(ctx, &r.unknown); p != nil {
-		writeProblem(w, p)
-		return
-	}
-	if op.Path == livePath {
-		r.unknown.setHeaders(ctx)
-		next(huma.WithContext(ctx, admitted))
-		return
-	}
-	bounded, cancel := context.WithTimeout(admitted, a.cfg.Timeout)
-	defer cancel()
-	r.humaContext = huma.WithContext(ctx, bounded)
-	next(r)
+	return plan.Name, "Events, queries and administration of an Anabranch cluster. " +
+		"A key that can't stand in a path ('.', '..', '/') is given as '-' there and as key in the query.", ""
 }
 
 // unknownPathHandler answers unrouted requests: 405 if the path has another method, else 404.
@@ -215,12 +174,16 @@ func unknownPathHandler(mux *http.ServeMux) http.HandlerFunc {
 		}
 		if len(allowed) > 0 {
 			w.Header()["Allow"] = allowed
-			writeProblem(w, newProblem(http.StatusMethodNotAllowed, codeMethod, r.Method+" is not served at "+path))
+			problem.Write(w, problem.New(http.StatusMethodNotAllowed, problem.CodeMethod, r.Method+" is not served at "+path))
 			return
 		}
-		writeProblem(w, newProblem(http.StatusNotFound, codeUnknownPath, "nothing is served at "+path+"; see /openapi.json"))
+		problem.Write(w, problem.New(http.StatusNotFound, problem.CodeUnknownPath, "nothing is served at "+path+"; see /openapi.json"))
 	}
 }
+
+// customersPath is followed by a raw identifier, so no response may quote such a path. That holds
+// without the feature that serves it too, because a client may ask the wrong program.
+const customersPath = "/v1/customers/"
 
 const metricsPath = "/metrics"
 

@@ -8,6 +8,9 @@ import (
 	"net/http"
 	"sync"
 
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 )
@@ -25,21 +28,15 @@ func isSingleRead(events []operators.Event) bool {
 	return events[0].Type == "tag.read" || events[0].Type == "tags.read" && events[0].Reject != nil
 }
 
-// isReport reports whether a member of a batch comes from a reader.
-func isReport(events []operators.Event) bool {
-	e := &events[0]
-	return e.Type == "tag.read" || e.Type == "tags.read" || e.Type == "reader.status"
-}
-
 // submitBatch applies a body's events in order. One that can't be read becomes a dead letter, as on a
 // topic, because senders of batches seldom look beyond the status.
-func (a *api) submitBatch(ctx context.Context, members [][]operators.Event) (*response[outcomeBody], error) {
+func (a *eventAPI) submitBatch(ctx context.Context, members [][]operators.Event) (*route.Response[outcomeBody], error) {
 	runs := cutRuns(members)
 	if len(runs) > maxBatchEvents {
-		return nil, newProblem(http.StatusRequestEntityTooLarge, codeTooLarge,
+		return nil, problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge,
 			fmt.Sprintf("a batch of %d events, want at most %d; none was applied", len(members), maxBatchEvents))
 	}
-	all := &response[outcomeBody]{}
+	all := &route.Response[outcomeBody]{}
 	for _, run := range runs {
 		taken := len(all.Body.Events)
 		answers, err := a.submitRun(ctx, run)
@@ -47,7 +44,7 @@ func (a *api) submitBatch(ctx context.Context, members [][]operators.Event) (*re
 		case err != nil && taken == 0 && len(run) == 1:
 			return nil, err
 		case err != nil:
-			return nil, newProblem(http.StatusGatewayTimeout, codeUnknown,
+			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown,
 				fmt.Sprintf("the first %d of %d events are taken; send the rest, or all, again: %v", taken, len(members), err))
 		}
 		for _, one := range answers {
@@ -69,11 +66,11 @@ func cutRuns(members [][]operators.Event) (runs [][][]operators.Event) {
 	return runs
 }
 
-func (a *api) submitRun(ctx context.Context, run [][]operators.Event) ([]*response[outcomeBody], error) {
-	answers, errs := make([]*response[outcomeBody], len(run)), make([]error, len(run))
+func (a *eventAPI) submitRun(ctx context.Context, run [][]operators.Event) ([]*route.Response[outcomeBody], error) {
+	answers, errs := make([]*route.Response[outcomeBody], len(run)), make([]error, len(run))
 	submit := func(i int) {
 		if e := &run[i][0]; e.Reject != nil {
-			e.Source, e.ID = cmp.Or(e.Source, APISource), cmp.Or(e.ID, rand.Text()) // replies are found by them
+			e.Source, e.ID = cmp.Or(e.Source, backend.APISource), cmp.Or(e.ID, rand.Text()) // replies are found by them
 		}
 		answers[i], errs[i] = a.submitWithVariants(ctx, run[i])
 	}
@@ -86,7 +83,7 @@ func (a *api) submitRun(ctx context.Context, run [][]operators.Event) ([]*respon
 	return answers, cmp.Or(errs...)
 }
 
-func addOutcome(all, one *response[outcomeBody]) {
+func addOutcome(all, one *route.Response[outcomeBody]) {
 	outcomes := append(all.Body.Events, one.Body)
 	if len(outcomes) == 1 || outcomeRank[one.Body.Outcome] > outcomeRank[all.Body.Outcome] {
 		all.Body = one.Body

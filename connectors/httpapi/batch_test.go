@@ -15,7 +15,7 @@ import (
 
 func TestBatch(t *testing.T) {
 	seen := map[string]bool{}
-	h := newHandler(t, &fake{submit: func(e operators.Event, _ bool) (connectors.Reply, error) {
+	h := newHandler(t, &fake{OnSubmit: func(e operators.Event, _ bool) (connectors.Reply, error) {
 		switch {
 		case e.Reject != nil:
 			return connectors.Reply{Outcome: core.OutcomeDeadLetter, Code: e.Reject.Code}, nil
@@ -51,7 +51,7 @@ func TestBatch(t *testing.T) {
 
 func TestReadersReports(t *testing.T) {
 	var got []string
-	h := newHandler(t, &fake{submit: func(e operators.Event, _ bool) (connectors.Reply, error) {
+	h := newHandler(t, &fake{OnSubmit: func(e operators.Event, _ bool) (connectors.Reply, error) {
 		if set, ok := e.Payload.Value.(*event.TagsRead); ok {
 			got = append(got, fmt.Sprint(set.Reader, "/", set.Session, "/", set.Folded))
 		} else {
@@ -75,7 +75,7 @@ func TestReadersReports(t *testing.T) {
 
 func TestWebhookOfTenThousandEvents(t *testing.T) {
 	var taken atomic.Int64
-	h := newHandler(t, &fake{submit: func(e operators.Event, _ bool) (connectors.Reply, error) {
+	h := newHandler(t, &fake{OnSubmit: func(e operators.Event, _ bool) (connectors.Reply, error) {
 		if set, ok := e.Payload.Value.(*event.TagsRead); ok {
 			taken.Add(set.Folded)
 		} else {

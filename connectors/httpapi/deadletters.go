@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 
@@ -12,29 +11,42 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
-// registerDeadLetters adds the routes that list, show and redrive dead letters.
-func (a *api) registerDeadLetters() {
-	ref := a.schemas.registerSchema("DeadLetter", contract.DeadLetter())
-	addQueryRoute(a, "/v1/dead-letters", "list-dead-letters", "What could not be applied, oldest first",
-		&huma.Schema{Type: huma.TypeObject, Properties: map[string]*huma.Schema{
-			"dead_letters": {Type: huma.TypeArray, Items: ref},
-			"next":         {Type: huma.TypeString, Description: "where to go on after, if there may be more"}}, Required: []string{"dead_letters"}}, a.listDeadLetters)
-	addQueryRoute(a, "/v1/dead-letters/{id}", "get-dead-letter", "One dead letter", ref, a.getDeadLetter)
-	addTypedRoute(a, http.MethodGet, "/v1/dead-letter-counts", "count-dead-letters", "How many dead letters are kept of each code", a.countDeadLetters)
+// deadLetterAPI lists, shows and redrives dead letters.
+type deadLetterAPI struct {
+	cluster connectors.Cluster
+	audit   access.AuditFunc
+}
 
-	addTypedRoute(a, http.MethodPost, "/v1/dead-letters/{id}/redrive", "redrive-dead-letter", "Try a dead letter again, after its cause is mended",
-		func(ctx context.Context, in *deadLetterInput) (*response[outcomeBody], error) {
-			reply, err := a.cfg.Cluster.Redrive(ctx, in.ID)
-			if err != nil {
-				return nil, problemOfCommand("redrive "+in.ID, err)
-			}
-			return outcomeOf(reply), nil
-		})
+func (a *deadLetterAPI) addRoutes(r *route.Router) {
+	letter := r.Schemas.RegisterSchema("DeadLetter", contract.DeadLetter())
+	page := &huma.Schema{Type: huma.TypeObject, Required: []string{"dead_letters"}, Properties: map[string]*huma.Schema{
+		"dead_letters": {Type: huma.TypeArray, Items: letter},
+		"next":         {Type: huma.TypeString, Description: "where to go on after, if there may be more"}}}
+	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters", Rule: access.OperatorsOnly,
+		ID: "list-dead-letters", Summary: "What could not be applied, oldest first", Response: page}, a.listDeadLetters)
+	route.Add(r, route.Route{Pattern: "GET /v1/dead-letters/{id}", Rule: access.OperatorsOnly,
+		ID: "get-dead-letter", Summary: "One dead letter", Response: letter}, a.getDeadLetter)
+	route.Add(r, route.Route{Pattern: "GET /v1/dead-letter-counts", Rule: access.OperatorsOnly,
+		ID: "count-dead-letters", Summary: "How many dead letters are kept of each code"}, a.countDeadLetters)
+	route.Add(r, route.Route{Pattern: "POST /v1/dead-letters/{id}/redrive", Rule: access.OperatorsOnly,
+		ID: "redrive-dead-letter", Summary: "Try a dead letter again, after its cause is mended"}, a.redriveDeadLetter)
+}
+
+func (a *deadLetterAPI) redriveDeadLetter(ctx context.Context, in *deadLetterInput) (*route.Response[outcomeBody], error) {
+	reply, err := a.cluster.Redrive(ctx, in.ID)
+	if err != nil {
+		return nil, problem.OfCommand("redrive "+in.ID, err)
+	}
+	return outcomeOf(reply), nil
 }
 
 type deadLettersInput struct {
@@ -48,15 +60,15 @@ type deadLetterInput struct {
 	ID string `path:"id"`
 }
 
-func (a *api) listDeadLetters(ctx context.Context, in *deadLettersInput) (*rawResponse, error) {
-	index, err := a.appliedIndex(ctx)
+func (a *deadLetterAPI) listDeadLetters(ctx context.Context, in *deadLettersInput) (*route.RawResponse, error) {
+	index, err := backend.ReadAppliedIndex(ctx, a.cluster)
 	if err != nil {
-		return nil, problemOf("dead letters", err)
+		return nil, problem.Of("dead letters", err)
 	}
-	list, err := a.cfg.Cluster.DeadLetters(ctx, connectors.DeadLetterFilter{
+	list, err := a.cluster.DeadLetters(ctx, connectors.DeadLetterFilter{
 		Code: in.Code, Type: in.Type, After: in.After, Limit: in.Limit})
 	if err != nil {
-		return nil, problemOf("dead letters", err)
+		return nil, problem.Of("dead letters", err)
 	}
 	body := struct {
 		DeadLetters []json.RawMessage `json:"dead_letters"`
@@ -66,18 +78,18 @@ func (a *api) listDeadLetters(ctx context.Context, in *deadLettersInput) (*rawRe
 		body.Next = connectors.DeadLetterCursor(&list[len(list)-1])
 	}
 	for i := range list {
-		if body.DeadLetters[i], err = encodeDeadLetter(callerOf(ctx), list[i]); err != nil {
-			return nil, problemOf("dead letter "+list[i].ID, err)
+		if body.DeadLetters[i], err = encodeDeadLetter(access.CallerOf(ctx), list[i]); err != nil {
+			return nil, problem.Of("dead letter "+list[i].ID, err)
 		}
 	}
 	b, err := json.Marshal(body)
 	if err != nil {
-		return nil, problemOf("dead letters", err)
+		return nil, problem.Of("dead letters", err)
 	}
-	if err := a.auditTexts(ctx, b); err != nil {
+	if err := a.audit.RecordTexts(ctx, b); err != nil {
 		return nil, err
 	}
-	return rawJSON(index, b), nil
+	return route.RawJSON(index, b), nil
 }
 
 type deadLetterCountsBody struct {
@@ -93,48 +105,48 @@ type deadLetterCount struct {
 // maxCountedLetters bounds the dead letters that a count holds in memory.
 const maxCountedLetters = 10_000
 
-func (a *api) countDeadLetters(ctx context.Context, _ *struct{}) (*response[deadLetterCountsBody], error) {
-	list, err := a.cfg.Cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Limit: maxCountedLetters + 1})
+func (a *deadLetterAPI) countDeadLetters(ctx context.Context, _ *struct{}) (*route.Response[deadLetterCountsBody], error) {
+	list, err := a.cluster.DeadLetters(ctx, connectors.DeadLetterFilter{Limit: maxCountedLetters + 1})
 	if err != nil {
-		return nil, problemOf("dead letters", err)
+		return nil, problem.Of("dead letters", err)
 	}
 	byCode := map[string]int{}
 	for i := range min(len(list), maxCountedLetters) {
 		byCode[list[i].Code]++
 	}
-	counts := bodiesOf(slices.Sorted(maps.Keys(byCode)), func(code string) deadLetterCount { return deadLetterCount{code, byCode[code]} })
+	counts := route.MapBodies(slices.Sorted(maps.Keys(byCode)), func(code string) deadLetterCount { return deadLetterCount{code, byCode[code]} })
 	slices.SortStableFunc(counts, func(a, b deadLetterCount) int { return b.Count - a.Count })
-	return respondWithIndex(ctx, a, "dead letters", deadLetterCountsBody{Counts: counts, Complete: len(list) <= maxCountedLetters})
+	return backend.RespondWithIndex(ctx, a.cluster, "dead letters", deadLetterCountsBody{Counts: counts, Complete: len(list) <= maxCountedLetters})
 }
 
-func (a *api) getDeadLetter(ctx context.Context, in *deadLetterInput) (*rawResponse, error) {
-	index, err := a.appliedIndex(ctx)
+func (a *deadLetterAPI) getDeadLetter(ctx context.Context, in *deadLetterInput) (*route.RawResponse, error) {
+	index, err := backend.ReadAppliedIndex(ctx, a.cluster)
 	if err != nil {
-		return nil, problemOf("dead letter "+in.ID, err)
+		return nil, problem.Of("dead letter "+in.ID, err)
 	}
-	letter, err := a.cfg.Cluster.DeadLetter(ctx, in.ID)
+	letter, err := a.cluster.DeadLetter(ctx, in.ID)
 	if err != nil {
-		return nil, problemOf("dead letter "+in.ID, err)
+		return nil, problem.Of("dead letter "+in.ID, err)
 	}
-	b, err := encodeDeadLetter(callerOf(ctx), letter)
+	b, err := encodeDeadLetter(access.CallerOf(ctx), letter)
 	if err == nil {
-		err = a.auditTexts(ctx, b)
+		err = a.audit.RecordTexts(ctx, b)
 	}
 	if err != nil {
-		return nil, problemOf("dead letter "+in.ID, err)
+		return nil, problem.Of("dead letter "+in.ID, err)
 	}
-	return rawJSON(index, b), nil
+	return route.RawJSON(index, b), nil
 }
 
 // encodeDeadLetter hides customer ids and the payload, which may hold a whole profile, from a caller
 // that may not read customers.
-func encodeDeadLetter(c *caller, letter operators.DeadLetter) ([]byte, error) {
-	if c.hasRole(RoleCustomers) {
+func encodeDeadLetter(c *access.Caller, letter operators.DeadLetter) ([]byte, error) {
+	if c.HasRole(access.RoleCustomers) {
 		return wire.MarshalJSON(publicDeadLetter{&letter})
 	}
 	letter.Payload = state.Nested{}
 	b, err := wire.MarshalJSON(publicDeadLetter{&letter})
-	return customerID.ReplaceAllLiteral(b, []byte(wire.Hidden)), err
+	return access.HideCustomers(b), err
 }
 
 // publicDeadLetter is a dead letter without its internal fields.

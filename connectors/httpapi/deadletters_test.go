@@ -11,7 +11,7 @@ import (
 
 func TestDeadLetters(t *testing.T) {
 	f := running()
-	f.letters = []operators.DeadLetter{
+	f.Letters = []operators.DeadLetter{
 		{ID: "x-1", Code: "channel_unknown", Type: "order.placed", External: true, Hash: []byte{0xab}, Fields: []operators.Field{{Name: "order", Value: "W-1"}}},
 		{ID: "x-3", Code: "late", Type: "person.told", Key: "phone:" + strings.Repeat("ab", 16), Payload: state.Nested{Value: &event.ActivityRecorded{
 			Identifiers: []event.Identifier{{Type: "phone", Value: strings.Repeat("cd", 16)}}}}},

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/state"
 )
 
 // feed shares one watch of the cluster among the readers of /v1/live. Each record is encoded
@@ -19,6 +21,7 @@ import (
 // The readers own its goroutine: the first starts it, and the last stops it and waits.
 type feed struct {
 	encoder    connectors.Encoder
+	listOwners func(payload state.Visitable) []string
 	readers    int          // guarded by feedHub.mu
 	limited    atomic.Int64 // readers that are limited to locations
 	stop       context.CancelFunc
@@ -58,13 +61,16 @@ const (
 
 // feedHub starts a feed for the first reader and stops it after the last.
 type feedHub struct {
-	cfg     *Config
+	cluster    connectors.Cluster
+	encoder    connectors.Encoder
+	listOwners func(payload state.Visitable) []string // the locations of a record
+
 	mu      sync.Mutex // guards current and its reader count; taken before feed.mu
 	current *feed
 }
 
 // joinFeed adds a reader of future records of these event types, or of all if there are none.
-func (s *feedHub) joinFeed(c *caller, types []string) (*feed, *feedReader) {
+func (s *feedHub) joinFeed(c *access.Caller, types []string) (*feed, *feedReader) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.current == nil || s.current.hasEnded() {
@@ -92,10 +98,10 @@ func (s *feedHub) leaveFeed(f *feed, r *feedReader) {
 
 func (s *feedHub) startFeed() *feed {
 	ctx, stop := context.WithCancel(context.Background())
-	f := &feed{encoder: s.cfg.Encoder, stop: stop, watchEnded: make(chan struct{}), done: make(chan struct{}),
+	f := &feed{encoder: s.encoder, listOwners: s.listOwners, stop: stop, watchEnded: make(chan struct{}), done: make(chan struct{}),
 		frames: make([]frame, feedRecords), added: map[string]uint64{}, dropped: map[string]uint64{},
 		subscribers: map[string]map[*feedReader]struct{}{}, news: map[string]struct{}{}}
-	watch := s.cfg.Cluster.Watch(ctx)
+	watch := s.cluster.Watch(ctx)
 	go func() {
 		defer close(f.done)
 		f.run(ctx, watch)
@@ -112,8 +118,8 @@ func (f *feed) hasEnded() bool {
 	}
 }
 
-func (f *feed) addReader(c *caller, types []string) *feedReader {
-	if c.isLimited() {
+func (f *feed) addReader(c *access.Caller, types []string) *feedReader {
+	if c.IsLimited() {
 		f.limited.Add(1)
 	}
 	if len(types) == 0 {
@@ -133,7 +139,7 @@ func (f *feed) addReader(c *caller, types []string) *feedReader {
 }
 
 func (f *feed) removeReader(r *feedReader) {
-	if r.caller.isLimited() {
+	if r.caller.IsLimited() {
 		f.limited.Add(-1)
 	}
 	f.mu.Lock()
@@ -221,7 +227,7 @@ func (f *feed) publishRecord(watched connectors.Watched) {
 	b.WriteString("\n\n")
 	fr := frame{key: watched.Record.Type, weight: 1, text: b.Bytes()}
 	if f.limited.Load() > 0 {
-		fr.owners = listRecordOwners(watched.Record.Payload.Value)
+		fr.owners = f.listOwners(watched.Record.Payload.Value)
 	}
 	f.appendFrame(fr)
 }

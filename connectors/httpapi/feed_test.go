@@ -26,7 +26,7 @@ func (w *watched) Watch(ctx context.Context) <-chan connectors.Watched {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.calls = append(w.calls, ctx)
-	return w.watch
+	return w.Watched
 }
 
 func (w *watched) open() (calls int, last context.Context) {
@@ -77,7 +77,7 @@ func tallyFeed(r *bufio.Reader, last string) (records, lost int, err error) {
 // A reader that does not read loses records, is told exactly how many, and holds
 // up neither the node nor other readers.
 func TestSlowReaders(t *testing.T) {
-	f := &watched{fake: fake{watch: make(chan connectors.Watched)}} // nothing waits in it
+	f := &watched{fake: fake{Watched: make(chan connectors.Watched)}} // nothing waits in it
 	address, _ := serve(t, newHandler(t, &f.fake, func(c *httpapi.Config) { c.Cluster = f }))
 	client := &http.Client{Transport: &http.Transport{MaxConnsPerHost: 0}}
 	const records = 12_000 // of 400 bytes: more than ring and buffers hold
@@ -99,12 +99,12 @@ func TestSlowReaders(t *testing.T) {
 			one.Record.Type = "stock.level" // for nobody
 		}
 		select {
-		case f.watch <- one:
+		case f.Watched <- one:
 		case <-time.After(2 * time.Minute):
 			t.Fatalf("record %d is not taken: slow readers hold the node up", i)
 		}
 	}
-	f.watch <- connectors.Watched{Record: record("d-last")}
+	f.Watched <- connectors.Watched{Record: record("d-last")}
 	reading.Wait()
 	// All at once: the longer a connection has stood still, the later TCP tries again
 	// what its receiver had no room for.
@@ -123,7 +123,7 @@ func TestSlowReaders(t *testing.T) {
 
 // The watch ends with its last reader, and begins again with the next.
 func TestFeedEndsWithItsReaders(t *testing.T) {
-	f := &watched{fake: fake{watch: make(chan connectors.Watched, 1)}}
+	f := &watched{fake: fake{Watched: make(chan connectors.Watched, 1)}}
 	h := newHandler(t, &f.fake, func(c *httpapi.Config) { c.Cluster = f })
 	for i := range 3 {
 		ctx, cancel := context.WithCancel(t.Context())

@@ -3,6 +3,8 @@ package httpapi
 import (
 	"slices"
 	"strconv"
+
+	"anabranch.dev/connectors/httpapi/access"
 )
 
 // frame is one server-sent event in a [feed]'s ring buffer. weight is the number of records it
@@ -16,7 +18,7 @@ type frame struct {
 
 // feedReader is one client's position in a feed. feed.mu guards next and seen.
 type feedReader struct {
-	caller *caller
+	caller *access.Caller
 	keys   []string
 	wake   chan struct{}
 	next   uint64            // number of the frame to read next
@@ -91,7 +93,7 @@ func (f *feed) readFrames(r *feedReader) (texts [][]byte, more bool) {
 		if !r.subscribesTo(fr.key) {
 			continue
 		}
-		if fr.key != keyLost && !r.caller.hasLocation(fr.owners...) {
+		if fr.key != keyLost && !r.caller.HasLocation(fr.owners...) {
 			r.markSeen(fr)
 			continue
 		}

@@ -8,36 +8,40 @@ import (
 	"strings"
 
 	"golang.org/x/time/rate"
+
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 )
 
 // guardAccess wraps the API in origin checks, token authentication and the rate limit. Health checks,
 // the OpenAPI document and the console's files stay open, as do metrics unless they have their
 // own tokens.
-func guardAccess(cfg *Config, tokens tokenSet, next http.Handler) http.Handler {
-	metricsTokens := newTokenSet(slices.Concat(cfg.MetricsTokens, cfg.Tokens), cfg.NamedTokens)
+func guardAccess(cfg *Config, tokens access.TokenSet, next http.Handler) http.Handler {
+	metricsTokens := access.NewTokenSet(slices.Concat(cfg.MetricsTokens, cfg.Tokens), cfg.NamedTokens)
 	limiter := rate.NewLimiter(rate.Inf, 0)
 	if cfg.RequestRate > 0 {
 		// The burst is a tenth of a second's worth.
 		limiter = rate.NewLimiter(rate.Limit(cfg.RequestRate), max(cfg.RequestRate/10, 1))
 	}
 	return requireSameOrigin(cfg, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		path, c := r.URL.Path, anonymous
+		path, c := r.URL.Path, access.Anonymous
 		if isProtected(path) {
-			c = tokens.findCaller(r)
+			c = tokens.FindCaller(r)
 		} else if path == metricsPath && len(cfg.MetricsTokens) > 0 {
-			c = metricsTokens.findCaller(r)
+			c = metricsTokens.FindCaller(r)
 		}
 		switch {
 		case c == nil:
-			writeProblem(w, problemOfMissingToken())
+			problem.Write(w, access.RefuseMissingToken())
 		case path == metricsPath || strings.HasPrefix(path, profilesPath): // no operations, so they have no rules of their own
-			if err := c.checkRule(path, operatorsOnly); err != nil {
-				writeProblem(w, problemOf(path, err))
+			if err := c.CheckRule(path, access.OperatorsOnly); err != nil {
+				problem.Write(w, problem.Of(path, err))
 				return
 			}
 			next.ServeHTTP(w, r)
-		case isProtected(path) && isRateLimited(path) && !limiter.Allow():
-			writeProblem(w, newProblem(http.StatusTooManyRequests, codeOverloaded, "this node takes no more requests in this second"))
+		case isProtected(path) && route.IsRateLimited(path) && !limiter.Allow():
+			problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, "this node takes no more requests in this second"))
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -55,11 +59,11 @@ func requireSameOrigin(cfg *Config, next http.Handler) http.Handler {
 	foreign := http.NewCrossOriginProtection()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := foreign.Check(r); err != nil {
-			writeProblem(w, newProblem(http.StatusForbidden, codeOriginForeign, "a web page of another origin has sent this: "+err.Error()))
+			problem.Write(w, problem.New(http.StatusForbidden, problem.CodeOriginForeign, "a web page of another origin has sent this: "+err.Error()))
 			return
 		}
 		if len(cfg.Tokens)+len(cfg.NamedTokens) == 0 && needsHostCheck(r) && !isOwnHost(r.Host, cfg.Hosts) {
-			writeProblem(w, newProblem(http.StatusForbidden, codeOriginForeign,
+			problem.Write(w, problem.New(http.StatusForbidden, problem.CodeOriginForeign,
 				"a node without tokens is asked as localhost, by its IP address or by a name in its configuration, not as "+
 					strconv.Quote(r.Host)+"; if that name is yours, add it to http.hosts"))
 			return
@@ -88,15 +92,4 @@ func isOwnHost(header string, names []string) bool {
 		}
 		return host == canonical(name)
 	})
-}
-
-// isRateLimited reports whether the rate limit applies to a path. Administration is exempt, so that
-// an overloaded node can still be managed.
-func isRateLimited(path string) bool {
-	for _, free := range []string{"/v1/cluster", "/v1/groups/", "/v1/shards", "/v1/activity", livePath, profilesPath} {
-		if path == free || strings.HasPrefix(path, strings.TrimSuffix(free, "/")+"/") {
-			return false
-		}
-	}
-	return true
 }

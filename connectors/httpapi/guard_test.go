@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
-	"syscall"
 	"testing"
 
 	"anabranch.dev/connectors/httpapi"
@@ -54,11 +53,6 @@ func TestMetricsToken(t *testing.T) {
 		}
 	}
 }
-
-// closedWriter is the connection of a client that has hung up.
-type closedWriter struct{ http.ResponseWriter }
-
-func (closedWriter) Write([]byte) (int, error) { return 0, syscall.EPIPE }
 
 func TestTokens(t *testing.T) {
 	h := newHandler(t, running(), func(c *httpapi.Config) { c.Tokens = []string{"old-secret", "new-secret"} })

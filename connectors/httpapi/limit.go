@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	"golang.org/x/time/rate"
+
+	"anabranch.dev/connectors/httpapi/problem"
 )
 
 // Limit bounds the number of open connections or live feeds. A zero field means its default.
@@ -103,7 +105,7 @@ func limitLiveFeeds(limit Limit, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == livePath {
 			if err := feeds.acquire(r.RemoteAddr); err != nil {
-				writeProblem(w, newProblem(http.StatusTooManyRequests, codeOverloaded, "live feeds: "+err.Error()))
+				problem.Write(w, problem.New(http.StatusTooManyRequests, problem.CodeOverloaded, "live feeds: "+err.Error()))
 				return
 			}
 			defer feeds.release(r.RemoteAddr)

@@ -3,26 +3,24 @@ package httpapi
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/action"
-	"anabranch.dev/operators/customer"
-	"anabranch.dev/state"
 )
 
 // pageInput has the parameters that all lists share.
 type pageInput struct {
-	ReadInput
+	route.ReadInput
 	Prefix string `query:"prefix" doc:"only items whose id begins with this, in upper or lower case"`
 	From   string `query:"from" doc:"only items of this time or later: RFC 3339, or a date for its start in UTC" example:"2026-11-20"`
 	Until  string `query:"until" doc:"only items before this time"`
@@ -42,42 +40,21 @@ func (in *pageInput) Resolve(ctx huma.Context) []error {
 const maxFilterValues = 100
 
 // readPageQuestion also narrows the question to what the caller may see. customers are those that it names.
-func (a *api) readPageQuestion(ctx context.Context, l *operators.List, s scope, in *pageInput) (q connectors.PageQuestion, customers []string, err error) {
+func (a *listAPI) readPageQuestion(ctx context.Context, l *operators.List, s access.Scope, in *pageInput) (q connectors.PageQuestion, customers []string, err error) {
 	q = connectors.PageQuestion{List: l.Name, Filters: map[string][]string{}, Prefix: in.Prefix, After: in.After, Limit: in.Limit, Consistency: in.Consistency}
-	if err := cmp.Or(readBound("from", in.From, &q.From), readBound("until", in.Until, &q.Until), readFilters(l, in.query, q.Filters)); err != nil {
-		return q, nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, err.Error())
+	if err := cmp.Or(route.ReadTimeBound("from", in.From, &q.From), route.ReadTimeBound("until", in.Until, &q.Until), readFilters(l, in.query, q.Filters)); err != nil {
+		return q, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
 	if q.Until != 0 && q.Until <= q.From {
-		return q, nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, "until must be after from; it is the first time that is left out")
+		return q, nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "until must be after from; it is the first time that is left out")
 	}
-	if err := callerOf(ctx).narrowFilters(l, s, q.Filters); err != nil {
-		return q, nil, err
-	}
-	if !isShipped(l.NewItem()) {
-		return q, nil, nil
-	}
-	for _, id := range q.Filters[operators.FilterCustomer] {
-		names, err := a.listCustomerNames(ctx, id, in.Consistency)
-		if err != nil {
+	if s == access.ScopeOwn {
+		if err := narrowToLocations(access.CallerOf(ctx), l, q.Filters); err != nil {
 			return q, nil, err
 		}
-		customers, q.Filters[operators.FilterCustomer] = append(customers, names[0]), append(q.Filters[operators.FilterCustomer], names...)
 	}
-	return q, customers, nil
-}
-
-func readBound(name, text string, bound *state.Time) error {
-	if text == "" {
-		return nil
-	}
-	for _, layout := range []string{time.RFC3339, time.DateOnly} {
-		// The + of an offset that was not escaped arrives as a space.
-		if at, err := time.Parse(layout, strings.Replace(text, " ", "+", 1)); err == nil {
-			*bound = cmp.Or(state.TimeOf(at), -1) // 0 would be no bound
-			return nil
-		}
-	}
-	return fmt.Errorf("%s must be a date, or a time with its zone such as 2026-11-20T18:30:00Z; got %q", name, text)
+	customers, err = a.policy.NarrowList(ctx, l, &q)
+	return q, customers, err
 }
 
 // readFilters takes an empty value as absent, as the other routes do.
@@ -103,48 +80,18 @@ func readFilters(l *operators.List, query string, filters map[string][]string) e
 	return nil
 }
 
-// narrowFilters refuses a filter that asks for what the caller may not see, and adds those that hide it.
-func (c *caller) narrowFilters(l *operators.List, s scope, filters map[string][]string) error {
-	if s == scopeOwn && c.isLimited() {
-		for _, location := range filters[operators.FilterLocation] {
-			if err := c.requireLocation("this list of "+l.Name, location); err != nil {
-				return err
-			}
-		}
-		if filters[operators.FilterLocation] == nil {
-			filters[operators.FilterLocation] = c.locations
+// narrowToLocations refuses a filter that asks for a location which the caller lacks. Without such a filter it adds the caller's.
+func narrowToLocations(c *access.Caller, l *operators.List, filters map[string][]string) error {
+	if !c.IsLimited() {
+		return nil
+	}
+	for _, location := range filters[operators.FilterLocation] {
+		if err := c.RequireLocation("this list of "+l.Name, location); err != nil {
+			return err
 		}
 	}
-	if _, ofAlerts := l.NewItem().(*action.AlertItem); ofAlerts && !c.hasRole(RoleCustomers) {
-		if slices.Contains(filters["about"], action.AboutCustomer) {
-			return c.requireRole("a list of alerts about customers", RoleCustomers)
-		}
-		if filters["about"] == nil {
-			filters["about"] = []string{action.AboutStock, action.AboutStore}
-		}
-	}
-	if filters[operators.FilterCustomer] != nil {
-		return c.requireRole("a list of one customer's "+l.Name, RoleCustomers)
+	if filters[operators.FilterLocation] == nil {
+		filters[operators.FilterLocation] = c.Locations
 	}
 	return nil
-}
-
-// listCustomerNames returns a customer's id, the ids that were merged into it, and the keys of their identifiers.
-func (a *api) listCustomerNames(ctx context.Context, id string, consistency connectors.Consistency) ([]string, error) {
-	key, err := a.keyOfCustomer(ctx, id, consistency)
-	if err != nil {
-		return nil, err
-	}
-	p, err := a.findByKey(ctx, key, profileOnly, consistency)
-	if err != nil {
-		return nil, err
-	}
-	members, _, err := queryStage[customer.Members](ctx, a, "customer", "members", p.home, &customer.Question{Identifier: key}, consistency)
-	if errors.Is(err, connectors.ErrNotFound) {
-		err = fmt.Errorf("%w: the customer is just being moved; ask again", connectors.ErrUnavailable)
-	}
-	if err != nil {
-		return nil, problemOf("customer", err)
-	}
-	return slices.Concat([]string{p.Profile.Customer}, p.Aliases, members.Keys), nil
 }

@@ -13,31 +13,13 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology"
 )
-
-// listRules says who may read the shipped lists. A user's own need all rights.
-var listRules = map[string]rule{
-	"locations": allow(scopeAny, allRoles...),
-	"products":  allow(scopeAny, allRoles...),
-	"stock":     allow(scopeOwn, RoleStock),
-	"readers":   allow(scopeOwn, RoleStock),
-	"counts":    allow(scopeOwn, RoleStock),
-	"receipts":  allow(scopeOwn, RoleStock),
-	"transfers": allow(scopeOwn, RoleStock),
-	"orders":    allow(scopeOwn, RoleOrders),
-	"decisions": allow(scopeOwn, RoleOrders),
-	"sales":     allow(scopeOwn, RoleOrders),
-	"credits":   allow(scopeNone, RoleOrders),
-	"alerts":    allow(scopeOwn, RoleAct),
-	"proposals": allow(scopeOwn, RoleAct),
-	"staff":     allow(scopeOwn, RoleAct),
-	"contacts":  allow(scopeNone, RoleAct),
-	"campaigns": allow(scopeNone, RoleAct),
-	"customers": allow(scopeNone, RoleCustomers),
-}
 
 // List is what a route and a command are derived from.
 type List = operators.List
@@ -87,32 +69,44 @@ func checkList(l *operators.List) (fault string) {
 	return ""
 }
 
-// registerLists adds a route for each list. It must follow the built-in routes.
-func (a *api) registerLists() error {
-	lists, err := FindLists(a.cfg.Plan)
+// listAPI answers the pages of the lists that a plan's operators declare.
+type listAPI struct {
+	cluster connectors.Cluster
+	policy  access.Policy
+	audit   access.AuditFunc
+}
+
+// addRoutes adds a route for each list. It must follow the built-in routes and those of features.
+func (a *listAPI) addRoutes(r *route.Router, plan *topology.Plan, domain *Domain) error {
+	lists, err := FindLists(plan)
 	for _, l := range lists {
-		op := huma.Operation{Method: http.MethodGet, Path: "/v1/" + l.Name, OperationID: "list-" + l.Name, Summary: l.Help}
-		if other := a.huma.OpenAPI().Paths[op.Path]; other != nil && other.Get != nil {
-			return &topology.Invalid{Name: a.cfg.Plan.Name, Faults: []string{"list " + l.Name + " collides with the built-in route " + op.Path}}
+		path := "/v1/" + l.Name
+		if other := r.Document().Paths[path]; other != nil && other.Get != nil {
+			return &topology.Invalid{Name: plan.Name, Faults: []string{"list " + l.Name + " collides with the built-in route " + path}}
 		}
-		for _, f := range l.Filters {
-			value := &huma.Schema{Type: huma.TypeString}
-			for _, v := range f.Values {
-				value.Enum = append(value.Enum, v)
-			}
-			op.Parameters = append(op.Parameters, &huma.Param{Name: f.Name, In: "query", Description: f.Help + "; repeat it for any of several",
-				Explode: new(true), Schema: &huma.Schema{Type: huma.TypeArray, Items: value}})
+		rule, stated := r.FindListRule(l.Name)
+		if !stated || !domain.Declares(l.NewItem()) { // a user's list may have the name of a feature's
+			rule = access.AllRightsOnly
 		}
-		access, known := listRules[l.Name]
-		if !known || !isShipped(l.NewItem()) {
-			access = allRightsOnly
-		}
-		a.setRule("GET "+op.Path, access)
-		addRoute(a, op, nil, describePage(&l), func(ctx context.Context, in *pageInput) (*rawResponse, error) {
-			return a.answerPage(ctx, &l, access.Scope, in)
-		})
+		route.Add(r, route.Route{Pattern: "GET " + path, Rule: rule,
+			ID: "list-" + l.Name, Summary: l.Help, Parameters: describeFilters(&l), Response: describePage(&l)},
+			func(ctx context.Context, in *pageInput) (*route.RawResponse, error) {
+				return a.answerPage(ctx, &l, rule.Scope, in)
+			})
 	}
 	return err
+}
+
+func describeFilters(l *operators.List) (parameters []*huma.Param) {
+	for _, f := range l.Filters {
+		value := &huma.Schema{Type: huma.TypeString}
+		for _, v := range f.Values {
+			value.Enum = append(value.Enum, v)
+		}
+		parameters = append(parameters, &huma.Param{Name: f.Name, In: "query", Description: f.Help + "; repeat it for any of several",
+			Explode: new(true), Schema: &huma.Schema{Type: huma.TypeArray, Items: value}})
+	}
+	return parameters
 }
 
 func describePage(l *operators.List) *huma.Schema {
@@ -134,33 +128,31 @@ type Page struct {
 	Since string            `json:"since,omitempty"`
 }
 
-const codeIndexOff = "index_off"
-
-func (a *api) answerPage(ctx context.Context, l *operators.List, s scope, in *pageInput) (*rawResponse, error) {
+func (a *listAPI) answerPage(ctx context.Context, l *operators.List, s access.Scope, in *pageInput) (*route.RawResponse, error) {
 	q, customers, err := a.readPageQuestion(ctx, l, s, in)
 	if err != nil {
 		return nil, err
 	}
 	page, err := connectors.Page{}, connectors.ErrNoIndex
-	if lister, ok := a.cfg.Cluster.(connectors.Lister); ok {
+	if lister, ok := a.cluster.(connectors.Lister); ok {
 		page, err = lister.ReadPage(ctx, q)
 	}
 	switch {
 	case errors.Is(err, connectors.ErrBadCursor):
-		return nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, err.Error())
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	case errors.Is(err, connectors.ErrNoIndex):
-		return nil, newProblem(http.StatusNotFound, codeIndexOff, err.Error())
+		return nil, problem.New(http.StatusNotFound, problem.CodeIndexOff, err.Error())
 	case err != nil:
-		return nil, problemOf("list "+l.Name, err)
+		return nil, problem.Of("list "+l.Name, err)
 	}
 	body, err := encodePage(&page)
 	if err != nil {
-		return nil, problemOf("list "+l.Name, err)
+		return nil, problem.Of("list "+l.Name, err)
 	}
-	if err := a.auditTexts(ctx, []byte(strings.Join(customers, " ")), body); err != nil {
+	if err := a.audit.RecordTexts(ctx, []byte(strings.Join(customers, " ")), body); err != nil {
 		return nil, err
 	}
-	return rawJSON(page.Positions[0].Index, body), nil
+	return route.RawJSON(page.Positions[0].Index, body), nil
 }
 
 func encodePage(page *connectors.Page) (_ []byte, err error) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,26 +13,52 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/topology"
 )
 
-// registerLive adds the route that streams outgoing records from the shared [feed].
-func (a *api) registerLive() {
-	op := addRoute(a, huma.Operation{Method: http.MethodGet, Path: livePath, OperationID: "live",
-		Summary: "Decisions as they are replicated, as server-sent events",
+// liveAPI streams outgoing records from the shared [feed].
+type liveAPI struct {
+	feeds       *feedHub
+	recordRules map[string]access.Rule // by type
+	audit       access.AuditFunc
+}
+
+// addRoute admits every token. Each record has a rule of its own, which the document shows too.
+// example is a value of the parameter types, or empty.
+func (a *liveAPI) addRoute(r *route.Router, plan *topology.Plan, example string) {
+	op := route.Add(r, route.Route{Pattern: "GET " + livePath, Rule: access.Allow(access.ScopeOwn, ListRoles()...), Streams: true,
+		ID: "live", Summary: "Decisions as they are replicated, as server-sent events",
 		Description: "The event name is the record's type, the id its decision id, the data what goes to Kafka. " +
-			"A reader that is too slow gets an event \"lost\" with {\"records\":N} in place of what it missed.",
-		Responses: map[string]*huma.Response{"200": {Description: "OK", Content: map[string]*huma.MediaType{
-			"text/event-stream": {Schema: &huma.Schema{Type: huma.TypeString}}}}}}, nil, nil,
+			"A reader that is too slow gets an event \"lost\" with {\"records\":N} in place of what it missed."},
 		func(ctx context.Context, in *liveInput) (*huma.StreamResponse, error) {
-			types, err := a.chooseTypes(callerOf(ctx), parseTypes(in.Types))
+			types, err := a.chooseTypes(access.CallerOf(ctx), parseTypes(in.Types))
 			if err != nil {
 				return nil, err
 			}
 			return &huma.StreamResponse{Body: func(ctx huma.Context) { a.streamFeed(ctx, types) }}, nil
 		})
-	if !HasConsole(a.cfg.Plan) { // the example names retail types
-		op.Parameters[0].Example, op.Parameters[0].Schema.Examples = nil, nil
+	if example != "" {
+		op.Parameters[0].Schema.Examples = []any{example}
 	}
+	documentTypeRules(op, plan, a.recordRules)
+}
+
+// listRecordRules returns the rule of each record type of a plan.
+func listRecordRules(plan *topology.Plan, policy access.Policy) map[string]access.Rule {
+	rules := map[string]access.Rule{core.DeadLetterType: {Roles: []Role{RoleOperate}, Also: []Role{RoleCustomers}, Scope: access.ScopeNone}}
+	for _, s := range plan.Sinks {
+		rule := policy.FindRecordRule(s)
+		if other, shared := rules[s.Port.Name]; shared && !reflect.DeepEqual(other, rule) { // readers choose by name alone
+			rule = access.AllRightsOnly
+		}
+		rules[s.Port.Name] = rule
+	}
+	return rules
 }
 
 const (
@@ -45,12 +72,12 @@ const (
 )
 
 type liveInput struct {
-	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all that the token may read, but none about persons while those are audited" example:"allocation.decided,allocation.failed"`
+	Types string `query:"types" maxLength:"1024" doc:"only these event types, separated by commas; empty: all that the token may read, but none about persons while those are audited"`
 }
 
 // streamFeed copies the feed to the client until one of them ends. The feed, not this
 // goroutine, drops what a slow client has no room for.
-func (a *api) streamFeed(hctx huma.Context, types []string) {
+func (a *liveAPI) streamFeed(hctx huma.Context, types []string) {
 	ctx := hctx.Context()
 	hctx.SetHeader("Content-Type", "text/event-stream")
 	hctx.SetHeader("Cache-Control", "no-store")
@@ -61,13 +88,13 @@ func (a *api) streamFeed(hctx huma.Context, types []string) {
 	limitSocketBuffer(ctx)
 	_, w := humago.Unwrap(hctx)
 	out := liveWriter{w: w, control: http.NewResponseController(w)}
-	if a.cfg.Audit != nil && slices.ContainsFunc(types, func(t string) bool { return a.recordRules[t].revealsCustomers() }) {
-		out.audit = func(texts [][]byte) error { return a.auditTexts(ctx, texts...) }
+	if a.audit != nil && slices.ContainsFunc(types, func(t string) bool { return a.recordRules[t].RevealsCustomers() }) {
+		out.audit = func(texts [][]byte) error { return a.audit.RecordTexts(ctx, texts...) }
 	}
 	// The server's read timeout would end the feed. Writers without deadlines (in tests) return an
 	// error, which is ignored here and below.
 	_ = out.control.SetReadDeadline(time.Time{})
-	feed, reader := a.feeds.joinFeed(callerOf(ctx), types)
+	feed, reader := a.feeds.joinFeed(access.CallerOf(ctx), types)
 	defer a.feeds.leaveFeed(feed, reader)
 	if !out.writeFrames([]byte("retry: 1000\n: live\n\n")) {
 		return
@@ -145,23 +172,23 @@ func limitSocketBuffer(ctx context.Context) {
 
 // chooseTypes returns the record types that a caller gets; none means all. It refuses to be asked for
 // types that are forbidden or never emitted: their reader would wait forever.
-func (a *api) chooseTypes(c *caller, asked []string) ([]string, error) {
+func (a *liveAPI) chooseTypes(c *access.Caller, asked []string) ([]string, error) {
 	known := slices.Sorted(maps.Keys(a.recordRules))
 	for _, t := range asked {
 		if !slices.Contains(known, t) {
-			return nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, "types: "+strconv.Quote(t)+" is none of "+strings.Join(known, ", "))
+			return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "types: "+strconv.Quote(t)+" is none of "+strings.Join(known, ", "))
 		}
-		if err := c.checkRule(t, a.recordRules[t]); err != nil {
+		if err := c.CheckRule(t, a.recordRules[t]); err != nil {
 			return nil, err
 		}
 	}
-	if len(asked) > 0 || c.hasAllRights() && a.cfg.Audit == nil {
+	if len(asked) > 0 || c.HasAllRights() && a.audit == nil {
 		return asked, nil
 	}
 	// An open dashboard must not fill the audit with every customer.
 	allowed := slices.DeleteFunc(known, func(t string) bool {
 		r := a.recordRules[t]
-		return c.checkRule(t, r) != nil || a.cfg.Audit != nil && r.revealsCustomers()
+		return c.CheckRule(t, r) != nil || a.audit != nil && r.RevealsCustomers()
 	})
 	if len(allowed) == 0 {
 		return []string{keyNone}, nil

@@ -13,8 +13,12 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/shelf"
+	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
@@ -33,16 +37,21 @@ var (
 	plainRoute  = regexp.MustCompile(`^/v1(?:/\w[\w.-]*)+()$`) // of a stage with one key
 )
 
-// ListLookups returns the lookups of a plan. The faults of the others are a [*topology.Invalid].
-// Whether one collides with a built-in route is left to [New] and [OpenAPI].
-func ListLookups(plan *topology.Plan) ([]Lookup, error) { return listLookups(plan, nil) }
+// epcisPath is reserved on every server, so that a plan stays valid when its program links the feature that serves it.
+const epcisPath = "/v1/epcis/"
 
-func listLookups(plan *topology.Plan, builtIn map[string]*huma.PathItem) (list []Lookup, err error) {
+// ListLookups returns the lookups of a plan, on a server with these features. The faults of the others are a [*topology.Invalid].
+// Whether one collides with a built-in route is left to [New] and [OpenAPI].
+func ListLookups(plan *topology.Plan, features ...Feature) ([]Lookup, error) {
+	return listLookups(plan, findDomain(features), nil)
+}
+
+func listLookups(plan *topology.Plan, domain *Domain, builtIn map[string]*huma.PathItem) (list []Lookup, err error) {
 	var faults []string
 	for _, s := range plan.Stages {
 		for _, q := range s.Decl.Queries {
-			// A plan may hold a shipped operator twice. Only the first gets its route.
-			if q.Lookup == nil || isShipped(q.NewAnswer()) && findCollision(q, list, nil) != nil {
+			// A plan may hold an operator of the domain twice. Only the first gets its route.
+			if q.Lookup == nil || findCollision(q, list, nil) != nil && domain.Declares(q.NewAnswer()) {
 				continue
 			}
 			l, err := describeLookup(q)
@@ -60,18 +69,18 @@ func listLookups(plan *topology.Plan, builtIn map[string]*huma.PathItem) (list [
 }
 
 func describeLookup(q *operators.QueryPort) (Lookup, error) {
-	route := q.Lookup.Route
-	match := lookupRoute.FindStringSubmatch(route)
+	path := q.Lookup.Route
+	match := lookupRoute.FindStringSubmatch(path)
 	if match == nil && q.Lookup.Key != "" {
-		match = plainRoute.FindStringSubmatch(route)
+		match = plainRoute.FindStringSubmatch(path)
 	}
 	switch {
 	case !lookupName.MatchString(q.Name):
 		return Lookup{}, errors.New("the name is also a command's: write it in lower case, such as late-parcels")
 	case match == nil:
-		return Lookup{}, fmt.Errorf("route %q is malformed: want /v1/, one or more words and one parameter for the key, such as /v1/depots/{depot}", route)
-	case !isRateLimited(route) || strings.HasPrefix(route, epcisPath+"/"):
-		return Lookup{}, fmt.Errorf("route %s is among the built-in routes of administration or EPCIS: begin it with another word", route)
+		return Lookup{}, fmt.Errorf("route %q is malformed: want /v1/, one or more words and one parameter for the key, such as /v1/depots/{depot}", path)
+	case !route.IsRateLimited(path) || strings.HasPrefix(path, epcisPath):
+		return Lookup{}, fmt.Errorf("route %s is among the built-in routes of administration or EPCIS: begin it with another word", path)
 	case q.Lookup.Help == "":
 		return Lookup{}, errors.New("help is missing: say what the answer shows")
 	}
@@ -115,37 +124,37 @@ func routesOverlap(a, b string) bool {
 	})
 }
 
-// registerLookups adds the routes of the plan's lookups. It must follow the built-in routes.
-func (a *api) registerLookups() error {
-	lookups, err := listLookups(a.cfg.Plan, a.huma.OpenAPI().Paths)
+// lookupAPI answers the lookups that a plan's operators declare.
+type lookupAPI struct {
+	stages  *backend.Stages
+	answers *backend.Answers
+}
+
+// addRoutes adds a route for each lookup. It must follow the built-in routes and those of features.
+func (a *lookupAPI) addRoutes(r *route.Router, plan *topology.Plan, domain *Domain) error {
+	lookups, err := listLookups(plan, domain, r.Document().Paths)
 	for _, l := range lookups {
+		stated, found := r.FindLookup(l.Lookup.Route)
+		if !found || !domain.Declares(l.NewAnswer()) { // a user's lookup may have the route of a feature's
+			stated = route.Lookup{Rule: access.AllRightsOnly}
+		}
 		var key []*huma.Param
 		if l.Key != "" {
 			key = append(key, &huma.Param{Name: l.Key, In: "path", Required: true, Schema: &huma.Schema{Type: huma.TypeString}})
 		}
-		op := huma.Operation{Method: http.MethodGet, Path: l.Lookup.Route, OperationID: "get-" + l.Name, Summary: l.Lookup.Help,
-			Parameters: append(key, l.Parameters...)}
-		if _, stated := a.rules["GET "+op.Path]; !stated || !isShipped(l.NewAnswer()) {
-			a.setRule("GET "+op.Path, allRightsOnly)
-		}
-		addRoute(a, op, nil, a.schemas.describeAnswer(l.QueryPort, l.nameSchema()), func(ctx context.Context, in *lookupInput) (*rawResponse, error) {
-			return a.answerLookup(ctx, l, in)
-		})
+		schema := cmp.Or(stated.Schema, strings.ToUpper(l.Name[:1])+l.Name[1:])
+		route.Add(r, route.Route{Pattern: "GET " + l.Lookup.Route, Rule: stated.Rule,
+			ID: "get-" + l.Name, Summary: l.Lookup.Help, Parameters: append(key, l.Parameters...), Response: r.Schemas.DescribeAnswer(l.QueryPort, schema)},
+			func(ctx context.Context, in *lookupInput) (*route.RawResponse, error) {
+				return a.answerLookup(ctx, l, stated.Complete, in)
+			})
 	}
 	return err
 }
 
-// nameSchema names the answer's schema after the lookup, unless a release has given it another name.
-func (l Lookup) nameSchema() string {
-	if _, isCount := l.NewAnswer().(*shelf.CountAnswer); isCount {
-		return "CountSession"
-	}
-	return strings.ToUpper(l.Name[:1]) + l.Name[1:]
-}
-
 // lookupInput keeps the request, because huma reads only the parameters that a Go type names.
 type lookupInput struct {
-	ReadInput
+	route.ReadInput
 	request huma.Context
 }
 
@@ -155,26 +164,26 @@ func (in *lookupInput) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
-func (a *api) answerLookup(ctx context.Context, l Lookup, in *lookupInput) (*rawResponse, error) {
+func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, complete func(question state.Visitable), in *lookupInput) (*route.RawResponse, error) {
 	question := l.NewQuestion()
 	name, fields := in.request.Param(l.Key), map[string]any{}
 	if l.Lookup.Key != "" && l.Key != "" {
 		fields[l.Key] = name
 	}
 	if err := readParameters(in.request, l.Parameters, fields, question); err != nil {
-		return nil, newProblem(http.StatusUnprocessableEntity, codeBadParameter, err.Error())
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
-	if page, ok := question.(*shelf.Question); ok && page.Zone != "" {
-		page.Differences = true // only differences are listed by zone
+	if complete != nil {
+		complete(question)
 	}
-	if err := checkKey(l.Name, l.Lookup.Prefix+name); err != nil && l.Key != "" {
+	if err := backend.CheckKey(l.Name, l.Lookup.Prefix+name); err != nil && l.Key != "" {
 		return nil, err
 	}
 	if l.Key == "location" { // before asking, since 404 would tell something of that location
-		if err := callerOf(ctx).requireLocation(l.Name, name); err != nil {
+		if err := access.CallerOf(ctx).RequireLocation(l.Name, name); err != nil {
 			return nil, err
 		}
 	}
-	answer, index, err := a.askStage(ctx, l.Stage, l.Name, cmp.Or(l.Lookup.Key, l.Lookup.Prefix+name), question, in.Consistency)
-	return a.revealAnswer(ctx, strings.TrimSpace(l.Name+" "+name), answer, index, err)
+	answer, index, err := a.stages.Ask(ctx, l.Stage, l.Name, cmp.Or(l.Lookup.Key, l.Lookup.Prefix+name), question, in.Consistency)
+	return a.answers.Reveal(ctx, strings.TrimSpace(l.Name+" "+name), answer, index, err)
 }

@@ -8,52 +8,12 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
-	"anabranch.dev/operators"
+	"anabranch.dev/connectors/httpapi/internal/apitest"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
-// depotQuestion has a field of every type that can be a parameter.
-type depotQuestion struct {
-	Carrier string        `v:"carrier" enum:"post,courier" doc:"only this carrier's"`
-	Late    bool          `v:"late" default:"true"`
-	Limit   int64         `v:"limit" default:"10" minimum:"1" maximum:"50"`
-	Floor   int64         `v:"floor" enum:"1,2"`
-	Serial  uint64        `v:"serial"`
-	Weight  state.Decimal `v:"min_weight" minimum:"0"`
-	Since   state.Time    `v:"since"`
-	Waited  state.Time    `v:"waited_us"`
-	Routes  []string      `v:"routes" hidden:"true"`
-}
-
-func (q *depotQuestion) Visit(v state.Visitor) {
-	v.String("carrier", &q.Carrier)
-	v.Bool("late", &q.Late)
-	v.Int("limit", &q.Limit)
-	v.Int("floor", &q.Floor)
-	v.Uint("serial", &q.Serial)
-	v.Decimal("min_weight", &q.Weight)
-	v.Time("since", &q.Since)
-	v.Time("waited_us", &q.Waited)
-	state.VisitStrings(v, "routes", &q.Routes)
-}
-
-// declareLookup adds a lookup to a stage of the plan. It can be asked only if it replaces one of the stage's queries.
-func declareLookup(plan *topology.Plan, stage, name, route string, question func() state.Visitable) {
-	q := &operators.QueryPort{Stage: stage, Name: name, NewQuestion: question, NewAnswer: newDepotQuestion,
-		Lookup: &operators.Lookup{Route: route, Help: "The parcels that wait in a depot"}}
-	if declared := plan.Query(stage, name); declared != nil {
-		*declared = *q
-		return
-	}
-	declaration := plan.Stage(stage).Decl
-	declaration.Queries = append(declaration.Queries, q)
-}
-
-func newDepotQuestion() state.Visitable { return new(depotQuestion) }
-
 func TestLookup(t *testing.T) {
-	h := newHandler(t, &fake{ask: func(stage, query, key string, q state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
+	h := newHandler(t, &fake{OnAsk: func(stage, query, key string, q state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
 		if key == "nowhere" {
 			return nil, 0, connectors.ErrNotFound
 		}
@@ -61,16 +21,16 @@ func TestLookup(t *testing.T) {
 		return q, 7, nil
 	}}, func(cfg *httpapi.Config) {
 		cfg.Tokens = []string{"secret"}
-		declareLookup(cfg.Plan, "inventory", "ledger", "/v1/depots/{depot}/parcels", newDepotQuestion)
+		declareLookup(cfg.Plan, "depot", "ledger", "/v1/depots/{depot}/parcels", newDepotQuestion)
 	})
 	for _, c := range []struct {
 		path   string
 		status int
 		want   string
 	}{
-		{"a%2Fb/parcels", 200, `{"carrier":"","late":true,"limit":10,"floor":0,"serial":0,"min_weight":"0.00","since":null,"waited_us":0,"routes":["inventory","ledger","a/b","linearizable"]}`},
+		{"a%2Fb/parcels", 200, `{"carrier":"","late":true,"limit":10,"floor":0,"serial":0,"min_weight":"0.00","since":null,"waited_us":0,"routes":["depot","ledger","a/b","linearizable"]}`},
 		{"-/parcels?key=..&consistency=stale&carrier=post&late=0&limit=50&floor=2&serial=18446744073709551615&min_weight=999999999999.000001&since=2026-06-01T12:00:00%2B02:00&waited_us=5", 200,
-			`{"carrier":"post","late":false,"limit":50,"floor":2,"serial":18446744073709551615,"min_weight":"999999999999.000001","since":"2026-06-01T10:00:00Z","waited_us":5,"routes":["inventory","ledger","..","stale"]}`},
+			`{"carrier":"post","late":false,"limit":50,"floor":2,"serial":18446744073709551615,"min_weight":"999999999999.000001","since":"2026-06-01T10:00:00Z","waited_us":5,"routes":["depot","ledger","..","stale"]}`},
 		{"a/parcels?limt=3&routes=x&limit=", 200, `{"unknown_parameters":["limt","routes"],"carrier":"","late":true,"limit":10,`},
 		{"nowhere/parcels", 404, "ledger nowhere: not found"},
 		{"a%00/parcels", 400, "key_invalid"},
@@ -141,10 +101,10 @@ func TestFaultyLookups(t *testing.T) {
 	}{
 		{"depot", "/v1/hubs/{hub}", nil, "has a lookup of the same name"},
 		{"hub", "/v1/depots/{hub}", nil, "collides with /v1/depots/{depot} of lookup depot"},
-		{"hub", "/v1/stock/{hub}", nil, "collides with the built-in route /v1/stock/{sku}"},
-		{"hub", "/v1/customers/hubs/{hub}", nil, "collides with the built-in route /v1/customers/{type}/{value}"},
+		{"hub", "/v1/dead-letters/{hub}", nil, "collides with the built-in route /v1/dead-letters/{id}"},
+		{"hub", "/v1/epcis/hubs/{hub}", nil, "among the built-in routes"},
 		{"hub", "/v1/cluster/hubs/{hub}", nil, "among the built-in routes"}, // which no rate limit covers
-		{"tag", "/v1/hubs/{hub}", nil, "the built-in route /v1/tags/{epc} has the same name"},
+		{"dead-letter", "/v1/hubs/{hub}", nil, "the built-in route /v1/dead-letters/{id} has the same name"},
 		{"Late parcels", "/v1/hubs/{hub}", nil, "write it in lower case"},
 		{"hub", "/hubs/{hub}", nil, "malformed"}, // which no token covers
 		{"hub", "/v1/hubs", nil, "malformed"},
@@ -158,9 +118,9 @@ func TestFaultyLookups(t *testing.T) {
 		{"hub", "/v1/hubs/{hub}", &defaultOutOfBounds{}, `default "0": expected number >= 1`},
 		{"hub", "/v1/hubs/{hub}", &flagQuestion{}, "field output of the question: a parameter's name"},
 	} {
-		plan := newPlan(t)
-		declareLookup(plan, "inventory", "depot", "/v1/depots/{depot}", newDepotQuestion)
-		declareLookup(plan, "totals", c.name, c.route, func() state.Visitable { return cmp.Or(c.question, newDepotQuestion()) })
+		plan := apitest.NewPlan(t)
+		declareLookup(plan, "depot", "depot", "/v1/depots/{depot}", newDepotQuestion)
+		declareLookup(plan, "hub", c.name, c.route, func() state.Visitable { return cmp.Or(c.question, newDepotQuestion()) })
 		if _, err := httpapi.OpenAPI(plan, "1"); err == nil || !strings.Contains(err.Error(), "lookup "+c.name+": ") || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("lookup %s at %s: %v; want %q", c.name, c.route, err, c.want)
 		}

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,7 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"anabranch.dev/connectors/contract"
-	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/state"
 )
 
@@ -103,7 +102,7 @@ func readParameters(request huma.Context, parameters []*huma.Param, fields map[s
 			fields[p.Name] = p.Schema.Default
 		}
 	}
-	return setFields(question, fields)
+	return backend.SetFields(question, fields)
 }
 
 // parseParameter returns the JSON value of a parameter, if it has the type and the bounds of its schema.
@@ -133,10 +132,4 @@ func parseParameter(schema *huma.Schema, text string) (value any, err error) {
 		return nil, errors.New(result.Errors[0].(*huma.ErrorDetail).Message)
 	}
 	return value, nil
-}
-
-// setFields sets the named fields of a question, whatever its type, from their JSON values.
-func setFields(question state.Visitable, fields map[string]any) error {
-	text, err := json.Marshal(fields)
-	return cmp.Or(err, wire.UnmarshalVerbatim(text, question))
 }

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"anabranch.dev/connectors/report"
+	"anabranch.dev/connectors/httpapi/route"
 )
 
 // Serve answers requests on the listener until ctx ends, then ends the live
@@ -27,9 +27,8 @@ func ServeLimited(ctx context.Context, l net.Listener, h http.Handler, connectio
 	limited := &limitedListener{Listener: l, quota: newQuota(connections, defaultConnections), log: log,
 		logRate: rate.Sometimes{Interval: 30 * time.Second}}
 	requests := context.WithValue(context.WithoutCancel(ctx), shutdownKey{}, ctx.Done())
-	reports := report.NewRuns()
-	defer reports.Close()
-	requests = context.WithValue(requests, reportRunsKey{}, reports)
+	requests, lifetime := route.WithLifetime(requests)
+	defer lifetime.Close()
 	s := &http.Server{
 		Handler:           h,
 		ReadHeaderTimeout: 5 * time.Second,

@@ -14,6 +14,7 @@ import (
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/topology/retail"
 )
 
@@ -76,7 +77,7 @@ func documents() (map[string][]byte, error) {
 		return nil, err
 	}
 	files := map[string][]byte{}
-	if files["openapi.json"], err = httpapi.OpenAPI(plan, contractVersion); err != nil {
+	if files["openapi.json"], err = httpapi.OpenAPI(plan, contractVersion, retailapi.Features()...); err != nil {
 		return nil, fmt.Errorf("openapi.json: %w", err)
 	}
 	if files["asyncapi.json"], err = contract.AsyncAPI(plan, retail.DefaultTopics(), contractVersion); err != nil {

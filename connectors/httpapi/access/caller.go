@@ -1,0 +1,114 @@
+package access
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"anabranch.dev/connectors/httpapi/problem"
+)
+
+// Role is a set of rights that a token may have. No role includes another.
+type Role string
+
+// The roles.
+const (
+	RoleStock     Role = "stock"     // reads stock
+	RoleOrders    Role = "orders"    // places, fulfils and reads orders and sales
+	RoleCustomers Role = "customers" // reads customers
+	RoleAct       Role = "act"       // handles alerts, and reports what happens to goods and customers
+	RoleOperate   Role = "operate"   // runs the cluster, and sets policies and reference data
+)
+
+var allRoles = []Role{RoleStock, RoleOrders, RoleCustomers, RoleAct, RoleOperate}
+
+// Caller is who has sent a request. It holds nothing secret. All requests of a token share it, so it must not be changed.
+type Caller struct {
+	Name      string
+	Roles     []Role
+	Locations []string // nil: all
+}
+
+// Anonymous is the caller on a node without tokens.
+var Anonymous = &Caller{Name: "anonymous", Roles: allRoles}
+
+type callerKey struct{}
+
+// WithCaller returns the context of a request that c has sent.
+func WithCaller(ctx context.Context, c *Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
+
+// CallerOf returns the caller of a request. A context that is no request's has no rights.
+func CallerOf(ctx context.Context) *Caller {
+	if c, ok := ctx.Value(callerKey{}).(*Caller); ok {
+		return c
+	}
+	return &Caller{Locations: []string{}}
+}
+
+// HasRole reports whether the caller has a role.
+func (c *Caller) HasRole(r Role) bool { return slices.Contains(c.Roles, r) }
+
+// IsLimited reports whether the caller is limited to locations.
+func (c *Caller) IsLimited() bool { return c.Locations != nil }
+
+// HasAllRights reports whether the caller has every role and every location.
+func (c *Caller) HasAllRights() bool { return len(c.Roles) == len(allRoles) && !c.IsLimited() }
+
+// HasLocation reports whether the caller may see what belongs to any of these locations. What
+// belongs to none is hidden from a limited caller.
+func (c *Caller) HasLocation(locations ...string) bool {
+	return !c.IsLimited() || slices.ContainsFunc(locations, func(l string) bool { return slices.Contains(c.Locations, l) })
+}
+
+// RequireRole refuses a caller that has none of the roles. what names the request.
+func (c *Caller) RequireRole(what string, roles ...Role) error {
+	if slices.ContainsFunc(roles, c.HasRole) {
+		return nil
+	}
+	return problem.New(http.StatusForbidden, problem.CodeRoleMissing,
+		what+" needs the role "+joinRoles(roles, " or ")+"; token "+c.Name+" has "+joinRoles(c.Roles, ", "))
+}
+
+// RequireLocation refuses a caller that lacks a location which its request names.
+func (c *Caller) RequireLocation(what, location string) error {
+	switch {
+	case c.HasLocation(location):
+		return nil
+	case location == "":
+		return c.RefuseLocation(what + " names no location")
+	}
+	return c.RefuseLocation(what + " needs the location " + strconv.Quote(location))
+}
+
+// RequireOwner refuses a caller that has none of the locations of something stored. It does not reveal them.
+func (c *Caller) RequireOwner(what string, locations ...string) error {
+	if c.HasLocation(locations...) {
+		return nil
+	}
+	return c.RefuseLocation(what + " belongs to none of the token's locations")
+}
+
+// RequireAllLocations refuses a limited caller.
+func (c *Caller) RequireAllLocations(what string) error {
+	if !c.IsLimited() {
+		return nil
+	}
+	return c.RefuseLocation(what + " needs a token for all locations")
+}
+
+// RefuseLocation returns the refusal of a limited caller, with the reason and the locations that it has.
+func (c *Caller) RefuseLocation(why string) error {
+	return problem.New(http.StatusForbidden, problem.CodeLocationForbidden, why+"; token "+c.Name+" is limited to "+strings.Join(c.Locations, ", "))
+}
+
+func joinRoles(roles []Role, separator string) string {
+	names := make([]string, len(roles))
+	for i, r := range roles {
+		names[i] = string(r)
+	}
+	return strings.Join(names, separator)
+}

@@ -1,0 +1,68 @@
+package access
+
+import (
+	"context"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// Policy decides what a route's rule can't, because it takes knowledge of the plan's types: who may send
+// an event, and to which locations a record or an answer belongs. Its methods are called concurrently.
+//
+// A type that a policy does not know may hold anything, so it must treat that type as [Closed] does.
+type Policy interface {
+	// FindEventRule says who may send an event type.
+	FindEventRule(input *topology.Input) Rule
+	// IsDerived reports whether a variant is one that the decoder adds by itself, and so needs no rights of its own.
+	IsDerived(variant *operators.Event) bool
+	// NewEventCheck returns the check of one body's events for a caller that is limited to locations.
+	NewEventCheck(c *Caller) EventCheck
+
+	// FindRecordRule says who may follow a sink's records on the live feed.
+	FindRecordRule(sink *topology.SinkLink) Rule
+	// ListRecordOwners returns the locations that a record is about. A limited caller must have one of them.
+	ListRecordOwners(payload state.Visitable) []string
+
+	// CheckOwner refuses an answer that the request's caller may not see. what names it in the refusal.
+	CheckOwner(ctx context.Context, what string, answer state.Visitable) error
+	// NarrowList changes a question's filters so that they select only what the request's caller may see,
+	// or refuses it. It returns the customers that the question names, for the audit.
+	NarrowList(ctx context.Context, list *operators.List, q *connectors.PageQuestion) (customers []string, err error)
+}
+
+// EventCheck refuses an event that concerns none of its caller's locations. It gets a body's events in
+// order, each after its type's rule has admitted the caller.
+type EventCheck func(ctx context.Context, e *operators.Event) error
+
+// Closed is the policy that knows no type: every event, record and answer needs all rights.
+type Closed struct{}
+
+// FindEventRule implements [Policy].
+func (Closed) FindEventRule(*topology.Input) Rule { return AllRightsOnly }
+
+// IsDerived implements [Policy].
+func (Closed) IsDerived(*operators.Event) bool { return false }
+
+// NewEventCheck implements [Policy].
+func (Closed) NewEventCheck(c *Caller) EventCheck {
+	return func(_ context.Context, e *operators.Event) error { return c.RequireAllLocations(e.Type) }
+}
+
+// FindRecordRule implements [Policy].
+func (Closed) FindRecordRule(*topology.SinkLink) Rule { return AllRightsOnly }
+
+// ListRecordOwners implements [Policy].
+func (Closed) ListRecordOwners(state.Visitable) []string { return nil }
+
+// CheckOwner implements [Policy].
+func (Closed) CheckOwner(ctx context.Context, what string, _ state.Visitable) error {
+	return CallerOf(ctx).CheckRule(what, AllRightsOnly)
+}
+
+// NarrowList implements [Policy].
+func (Closed) NarrowList(ctx context.Context, list *operators.List, q *connectors.PageQuestion) ([]string, error) {
+	return q.Filters[operators.FilterCustomer], CallerOf(ctx).CheckRule("list "+list.Name, AllRightsOnly)
+}

@@ -1,0 +1,25 @@
+package backend
+
+import (
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/topology"
+)
+
+// Parts is what a server offers to a feature. A handler keeps the fields that it uses, never the whole.
+//
+// While only the OpenAPI document is built, Cluster and Decoder are nil and no handler is called.
+type Parts struct {
+	Plan    *topology.Plan
+	Cluster connectors.Cluster
+	Decoder connectors.Decoder
+	Stages  *Stages
+	Answers *Answers
+	Intake  *Intake
+	Audit   access.AuditFunc
+
+	MaxBodyBytes int64
+	Timeout      time.Duration // of a request
+}

@@ -1,0 +1,126 @@
+package clusterapi
+
+import (
+	"context"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+)
+
+// placementAPI forms and upgrades a cluster, and moves shards and leaders.
+type placementAPI struct {
+	cluster connectors.Cluster
+	status  *statusAPI
+}
+
+func (a *placementAPI) addRoutes(r *route.Router) {
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/move", Rule: access.OperatorsOnly,
+		ID: "move-shard", Summary: "Move a shard to another group"}, a.moveShard)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/init", Rule: access.OperatorsOnly,
+		ID: "init-cluster", Summary: "Form a new cluster of the nodes that this one was told to join"}, a.initCluster)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/transfer", Rule: access.OperatorsOnly,
+		ID: "transfer", Summary: "Hand the leadership of a group to another node"}, a.transferLeadership)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/upgrade", Rule: access.OperatorsOnly,
+		ID: "upgrade-cluster", Summary: "Put the feature level in force that all nodes know now; there is no way back"}, a.upgradeCluster)
+}
+
+type initAnswerBody struct {
+	Formed bool `json:"formed"`
+}
+
+type transferInput struct {
+	Body struct {
+		Group int    `json:"group" minimum:"0"`
+		To    string `json:"to,omitempty" doc:"node id; without it any other that is caught up"`
+	}
+}
+
+type transferAnswerBody struct {
+	Group  int    `json:"group"`
+	From   string `json:"from" doc:"node that led before"`
+	Leader string `json:"leader" doc:"node that leads now"`
+	TookUS int64  `json:"took_us" doc:"until the old leader had handed over, in microseconds"`
+}
+
+type moveInput struct {
+	Body struct {
+		Shard int `json:"shard" minimum:"0"`
+		Group int `json:"group" minimum:"0" doc:"group that the shard shall belong to"`
+	}
+}
+
+type moveAnswerBody struct {
+	Shard  int   `json:"shard"`
+	Group  int   `json:"group" doc:"group that it belongs to now"`
+	TookUS int64 `json:"took_us" doc:"until it was there, in microseconds"`
+}
+
+func (a *placementAPI) initCluster(ctx context.Context, _ *struct{}) (*route.Response[initAnswerBody], error) {
+	if err := a.cluster.Init(ctx); err != nil {
+		return nil, problemOfAdmin("form cluster", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "the cluster is formed; status", initAnswerBody{Formed: true})
+}
+
+func (a *placementAPI) transferLeadership(ctx context.Context, in *transferInput) (*route.Response[transferAnswerBody], error) {
+	out := &route.Response[transferAnswerBody]{}
+	out.Body.Group = in.Body.Group
+	var err error
+	if out.Body.From, _, err = a.leaderOf(ctx, in.Body.Group); err != nil {
+		return nil, err
+	}
+	start := time.Now()
+	if err := a.cluster.Transfer(ctx, in.Body.Group, in.Body.To); err != nil {
+		return nil, problemOfAdmin("transfer", err)
+	}
+	out.Body.TookUS = time.Since(start).Microseconds()
+	for {
+		// The old leader steps down before this node learns of the new one.
+		if out.Body.Leader, out.Index, err = a.leaderOf(ctx, in.Body.Group); err != nil {
+			return nil, err
+		}
+		if out.Body.Leader != "" && (out.Body.Leader != out.Body.From || in.Body.To == out.Body.From) {
+			return out, nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, problem.OfCommand("transfer is done; new leader", ctx.Err())
+		case <-time.After(5 * time.Millisecond):
+		}
+	}
+}
+
+func (a *placementAPI) moveShard(ctx context.Context, in *moveInput) (*route.Response[moveAnswerBody], error) {
+	start := time.Now()
+	if err := a.cluster.Move(ctx, in.Body.Shard, in.Body.Group); err != nil {
+		return nil, problemOfAdmin("move", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "the shard has moved; status",
+		moveAnswerBody{Shard: in.Body.Shard, Group: in.Body.Group, TookUS: time.Since(start).Microseconds()})
+}
+
+// leaderOf returns a group's leader and this node's applied index.
+func (a *placementAPI) leaderOf(ctx context.Context, group int) (leader string, applied uint64, err error) {
+	g, err := a.status.getGroup(ctx, &groupInput{Group: group})
+	if err != nil {
+		return "", 0, err
+	}
+	return g.Body.Leader, g.Body.Applied, nil
+}
+
+type upgradeAnswerBody struct {
+	Before int `json:"before" doc:"lowest feature level that was in force in a group"`
+	Level  int `json:"level" doc:"feature level that is in force now"`
+}
+
+func (a *placementAPI) upgradeCluster(ctx context.Context, _ *struct{}) (*route.Response[upgradeAnswerBody], error) {
+	u, err := a.cluster.Upgrade(ctx)
+	if err != nil {
+		return nil, problemOfAdmin("upgrade", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "upgrade is done; status", upgradeAnswerBody(u))
+}

@@ -1,0 +1,91 @@
+package clusterapi
+
+import (
+	"context"
+	"net/http"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+)
+
+// repairAPI resolves a halt, lost progress or a wrong clock, and pauses the cluster.
+type repairAPI struct {
+	cluster connectors.Cluster
+}
+
+func (a *repairAPI) addRoutes(r *route.Router) {
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/repair-progress", Rule: access.OperatorsOnly,
+		ID: "repair-progress", Summary: "Begin the progress in Kafka anew where it is lost"}, a.repairProgress)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/accept-clock", Rule: access.OperatorsOnly,
+		ID: "accept-clock", Summary: "Have log time follow the leaders' wall clocks, forward or back"}, a.acceptClock)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/pause", Rule: access.OperatorsOnly,
+		ID: "pause", Summary: "Stop deciding and deliver what was decided, or go on"}, a.pauseCluster)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/skip", Rule: access.OperatorsOnly,
+		ID: "skip", Summary: "Step over the message that halts a group"}, a.skipMessage)
+}
+
+type repairAnswerBody struct {
+	Repaired []int `json:"repaired" doc:"groups whose progress was lost and is begun anew"`
+}
+
+type clockAnswerBody struct {
+	Groups []clockChangeBody `json:"groups"`
+}
+
+type clockChangeBody struct {
+	Group int    `json:"group"`
+	From  string `json:"from" format:"date-time" doc:"log time before"`
+	To    string `json:"to" format:"date-time" doc:"the leader's wall clock"`
+}
+
+func (a *repairAPI) repairProgress(ctx context.Context, _ *struct{}) (*route.Response[repairAnswerBody], error) {
+	return runRepair(ctx, a, "repair of progress", func(r connectors.Repairer) (repairAnswerBody, error) {
+		repaired, err := r.RepairProgress(ctx)
+		return repairAnswerBody{Repaired: append([]int{}, repaired...)}, err
+	})
+}
+
+func (a *repairAPI) acceptClock(ctx context.Context, _ *struct{}) (*route.Response[clockAnswerBody], error) {
+	return runRepair(ctx, a, "accepting the clock", func(r connectors.Repairer) (body clockAnswerBody, err error) {
+		changes, err := r.AcceptClock(ctx)
+		for _, c := range changes {
+			body.Groups = append(body.Groups, clockChangeBody{c.Group, timeText(c.From), timeText(c.To)})
+		}
+		return body, err
+	})
+}
+
+// runRepair calls repair, if the cluster is a [connectors.Repairer].
+func runRepair[B any](ctx context.Context, a *repairAPI, what string, repair func(connectors.Repairer) (B, error)) (*route.Response[B], error) {
+	r, ok := a.cluster.(connectors.Repairer)
+	if !ok {
+		return nil, problem.New(http.StatusConflict, problem.CodeRefused, what+" is not offered by this cluster")
+	}
+	body, err := repair(r)
+	if err != nil {
+		return nil, problemOfAdmin(what, err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, what+" is done; status", body)
+}
+
+type skipInput struct {
+	Body struct {
+		Group   int    `json:"group" minimum:"0"`
+		Index   uint64 `json:"index" minimum:"1" doc:"entry that halts the group"`
+		Message uint64 `json:"message" doc:"message in the entry, from 0"`
+	}
+}
+
+type skipAnswerBody struct {
+	Skipped bool `json:"skipped"`
+}
+
+func (a *repairAPI) skipMessage(ctx context.Context, in *skipInput) (*route.Response[skipAnswerBody], error) {
+	if err := a.cluster.Skip(ctx, in.Body.Group, in.Body.Index, in.Body.Message); err != nil {
+		return nil, problem.OfCommand("skip", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "skip is done; status", skipAnswerBody{Skipped: true})
+}

@@ -1,0 +1,120 @@
+package clusterapi
+
+import (
+	"context"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+)
+
+// snapshotAPI lets a backup take, download and drop a snapshot.
+type snapshotAPI struct {
+	cluster connectors.Cluster
+	audit   access.AuditFunc
+}
+
+func (a *snapshotAPI) addRoutes(r *route.Router) {
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/snapshots", Rule: access.AllRightsOnly,
+		ID: "take-snapshot", Summary: "Take one consistent cut of all groups, beside their work; its files are fetched afterwards"}, a.takeSnapshot)
+	route.Add(r, route.Route{Pattern: "GET /v1/cluster/snapshots/{id}", Rule: access.AllRightsOnly,
+		ID: "get-snapshot", Summary: "Wait until a snapshot's files are written, and list them"}, a.getSnapshot)
+	route.Add(r, route.Route{Pattern: "GET /v1/cluster/snapshots/{id}/file", Rule: access.AllRightsOnly, Verbatim: true,
+		ID: "read-snapshot", Summary: "Bytes of a snapshot's file, from an offset on; none at its end"}, a.readSnapshot)
+	route.Add(r, route.Route{Pattern: "POST /v1/cluster/snapshots/{id}/drop", Rule: access.AllRightsOnly,
+		ID: "drop-snapshot", Summary: "Delete a snapshot's files on the nodes; what nobody reads for five minutes is deleted anyway"}, a.dropSnapshot)
+}
+
+// SnapshotBody is the JSON form of [connectors.Snapshot].
+type SnapshotBody struct {
+	ID           string             `json:"id"`
+	Cluster      string             `json:"cluster"`
+	Incarnation  uint64             `json:"incarnation"`
+	Topology     string             `json:"topology"`
+	FeatureLevel int                `json:"feature_level"`
+	Version      string             `json:"version"`
+	Shards       int                `json:"shards"`
+	Clock        string             `json:"clock" enum:"wall,replay"`
+	LatenessUS   int64              `json:"lateness_us" doc:"of watermarks, in microseconds"`
+	Fingerprint  string             `json:"fingerprint" doc:"of the pseudonym key"`
+	Origin       string             `json:"origin,omitempty" doc:"tells the cluster from others of its name"`
+	ManifestKey  []byte             `json:"manifest_key,omitempty" doc:"secret that authenticates a backup of this snapshot; told once, when it is taken"`
+	Groups       []snapshotPartBody `json:"groups"`
+}
+
+type snapshotPartBody struct {
+	Group   int                `json:"group"`
+	Node    string             `json:"node" doc:"that has the files"`
+	Index   uint64             `json:"index" doc:"last entry that is in it"`
+	Term    uint64             `json:"term"`
+	LogTime time.Time          `json:"log_time,omitzero"`
+	Files   []snapshotFileBody `json:"files" doc:"none while they are being written"`
+}
+
+type snapshotFileBody struct {
+	Name string `json:"name"`
+	Size int64  `json:"size" doc:"in bytes"`
+}
+
+type snapshotInput struct {
+	ID string `path:"id" maxLength:"64"`
+}
+
+type snapshotFileInput struct {
+	ID     string `path:"id" maxLength:"64"`
+	Group  int    `query:"group" minimum:"0"`
+	Name   string `query:"name" required:"true" maxLength:"255"`
+	Offset int64  `query:"offset" minimum:"0" doc:"byte to read from"`
+}
+
+type droppedAnswerBody struct {
+	Dropped bool `json:"dropped"`
+}
+
+func (a *snapshotAPI) takeSnapshot(ctx context.Context, _ *struct{}) (*route.Response[SnapshotBody], error) {
+	s, err := a.cluster.TakeSnapshot(ctx)
+	return a.answerSnapshot(ctx, &s, err)
+}
+
+func (a *snapshotAPI) getSnapshot(ctx context.Context, in *snapshotInput) (*route.Response[SnapshotBody], error) {
+	s, err := a.cluster.DescribeSnapshot(ctx, in.ID)
+	return a.answerSnapshot(ctx, &s, err)
+}
+
+func (a *snapshotAPI) answerSnapshot(ctx context.Context, s *connectors.Snapshot, err error) (*route.Response[SnapshotBody], error) {
+	if err != nil {
+		return nil, problem.Of("snapshot", err)
+	}
+	parts := route.MapBodies(s.Parts, func(p connectors.SnapshotPart) snapshotPartBody {
+		return snapshotPartBody{Group: p.Group, Node: p.Node, Index: p.Index, Term: p.Term, LogTime: route.WallTime(p.LogTime),
+			Files: route.MapBodies(p.Files, func(f connectors.SnapshotFile) snapshotFileBody { return snapshotFileBody(f) })}
+	})
+	return backend.RespondWithIndex(ctx, a.cluster, "status", SnapshotBody{ID: s.ID, Cluster: s.Cluster, Incarnation: s.Incarnation, Topology: s.Topology,
+		FeatureLevel: s.FeatureLevel, Version: s.Version, Shards: s.Shards, Clock: s.Clock, LatenessUS: s.Lateness.Microseconds(),
+		Fingerprint: s.Fingerprint, Origin: s.Origin, ManifestKey: s.ManifestKey, Groups: parts})
+}
+
+func (a *snapshotAPI) readSnapshot(ctx context.Context, in *snapshotFileInput) (*route.RawResponse, error) {
+	b, err := a.cluster.ReadSnapshot(ctx, in.ID, in.Group, in.Name, in.Offset)
+	if err != nil {
+		return nil, problem.Of("snapshot", err)
+	}
+	index, err := backend.ReadAppliedIndex(ctx, a.cluster)
+	if err != nil {
+		return nil, problem.Of("status", err)
+	}
+	if err := a.audit.RecordCustomers(ctx, access.AllCustomers); err != nil {
+		return nil, err
+	}
+	return &route.RawResponse{Index: index, ContentType: "application/octet-stream", Body: b}, nil
+}
+
+func (a *snapshotAPI) dropSnapshot(ctx context.Context, in *snapshotInput) (*route.Response[droppedAnswerBody], error) {
+	if err := a.cluster.DropSnapshot(ctx, in.ID); err != nil {
+		return nil, problem.OfCommand("drop snapshot", err)
+	}
+	return backend.RespondWithIndex(ctx, a.cluster, "the snapshot is dropped; status", droppedAnswerBody{Dropped: true})
+}

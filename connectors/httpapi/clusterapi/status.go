@@ -1,0 +1,139 @@
+package clusterapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+)
+
+// statusAPI shows the cluster, and changes nothing.
+type statusAPI struct {
+	cluster connectors.Cluster
+	brokers []string
+}
+
+func (a *statusAPI) addRoutes(r *route.Router) {
+	route.Add(r, route.Route{Pattern: "GET /v1/cluster", Rule: access.OperatorsOnly,
+		ID: "get-cluster", Summary: "The cluster as this node sees it, and what every node says of itself"}, a.getCluster)
+	route.Add(r, route.Route{Pattern: "GET /v1/activity", Rule: access.AnyToken,
+		ID: "get-activity", Summary: "Rates and latency over the last hour"}, a.getActivity)
+	route.Add(r, route.Route{Pattern: "GET /v1/groups/{g}", Rule: access.OperatorsOnly,
+		ID: "get-group", Summary: "One group"}, a.getGroup)
+	route.Add(r, route.Route{Pattern: "GET /v1/shards", Rule: access.OperatorsOnly,
+		ID: "list-shards", Summary: "Every shard with its digest"}, a.listShards)
+	route.Add(r, route.Route{Pattern: "GET /healthz", Rule: access.Public,
+		ID: "healthz", Summary: "Alive"},
+		func(context.Context, *struct{}) (*healthAnswer, error) {
+			return &healthAnswer{Status: http.StatusOK, Body: healthBody{Status: "alive"}}, nil
+		})
+	responses := route.Add(r, route.Route{Pattern: "GET /readyz", Rule: access.Public,
+		ID: "readyz", Summary: "Caught up, able to decide, and without a critical alarm"}, a.getReadiness).Responses
+	notReady := *responses[strconv.Itoa(http.StatusOK)]
+	notReady.Description = "Not able to decide now, with the reason."
+	responses[strconv.Itoa(http.StatusServiceUnavailable)] = &notReady
+}
+
+type groupInput struct {
+	Group int `path:"g" minimum:"0"`
+}
+
+type shardsAnswerBody struct {
+	Shards []ShardBody `json:"shards"`
+}
+
+type readyInput struct {
+	Alarms string `query:"alarms" doc:"ignore: ask only whether the node can decide, as a load balancer would"`
+}
+
+type healthAnswer struct {
+	Status int
+	Index  uint64 `header:"Anabranch-Index" doc:"log index that the answer is good for"`
+	Body   healthBody
+}
+
+type healthBody struct {
+	Status string `json:"status" example:"ready"`
+	Reason string `json:"reason,omitempty"`
+}
+
+func (a *statusAPI) getCluster(ctx context.Context, _ *struct{}) (*route.Response[ClusterBody], error) {
+	s, err := a.cluster.Status(ctx)
+	if err != nil {
+		return nil, problem.Of("status", err)
+	}
+	nodes, err := a.cluster.Nodes(ctx)
+	body := clusterOf(s, nodes, err)
+	body.Brokers = a.brokers
+	return &route.Response[ClusterBody]{Index: backend.AppliedOf(s), Body: body}, nil
+}
+
+func (a *statusAPI) getGroup(ctx context.Context, in *groupInput) (*route.Response[GroupBody], error) {
+	s, err := a.cluster.Status(ctx)
+	if err != nil {
+		return nil, problem.Of("status", err)
+	}
+	for _, g := range s.Groups {
+		if g.Group == in.Group {
+			return &route.Response[GroupBody]{Index: g.Applied, Body: groupOf(g)}, nil
+		}
+	}
+	if s.Layout != nil && in.Group < len(s.Layout.Holders) {
+		return a.getRemoteGroup(ctx, in.Group)
+	}
+	return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "there is no group "+strconv.Itoa(in.Group))
+}
+
+// getRemoteGroup describes a group that lives on other nodes, by the replica that has got furthest.
+func (a *statusAPI) getRemoteGroup(ctx context.Context, id int) (*route.Response[GroupBody], error) {
+	nodes, err := a.cluster.Nodes(ctx)
+	if err != nil {
+		return nil, problem.Of("status", err)
+	}
+	var best *route.Response[GroupBody]
+	for _, n := range nodes {
+		for _, g := range n.Groups {
+			if g.Group == id && (best == nil || g.Role == "leader" || best.Body.Role != "leader" && g.Applied > best.Index) {
+				best = &route.Response[GroupBody]{Index: g.Applied, Body: groupOf(g)}
+			}
+		}
+	}
+	if best == nil {
+		return nil, problem.Of("status", fmt.Errorf("%w: no node that holds group %d answers", connectors.ErrUnavailable, id))
+	}
+	return best, nil
+}
+
+func (a *statusAPI) listShards(ctx context.Context, _ *struct{}) (*route.Response[shardsAnswerBody], error) {
+	list, err := a.cluster.Shards(ctx)
+	if err != nil {
+		return nil, problem.Of("shards", err)
+	}
+	out := &route.Response[shardsAnswerBody]{}
+	out.Body.Shards = make([]ShardBody, len(list))
+	for i, s := range list {
+		out.Body.Shards[i] = ShardBody(s)
+		if out.Index == 0 || s.Index < out.Index {
+			out.Index = s.Index
+		}
+	}
+	return out, nil
+}
+
+func (a *statusAPI) getReadiness(ctx context.Context, in *readyInput) (*healthAnswer, error) {
+	s, err := a.cluster.Status(ctx)
+	if err != nil {
+		return nil, problem.Of("status", err)
+	}
+	if !s.Ready && !(s.Deciding && in.Alarms == "ignore") {
+		return &healthAnswer{Status: http.StatusServiceUnavailable, Index: backend.AppliedOf(s),
+			Body: healthBody{Status: "not ready", Reason: s.NotReady}}, nil
+	}
+	return &healthAnswer{Status: http.StatusOK, Index: backend.AppliedOf(s), Body: healthBody{Status: "ready"}}, nil
+}

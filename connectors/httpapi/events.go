@@ -1,0 +1,118 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
+	"anabranch.dev/topology"
+)
+
+// eventAPI takes events of any type in. It answers once they are replicated.
+type eventAPI struct {
+	cluster connectors.Cluster
+	intake  *backend.Intake
+}
+
+// addRoute admits whoever may send some event. Each event has a rule of its own, which the document shows too.
+func (a *eventAPI) addRoute(r *route.Router, plan *topology.Plan, policy access.Policy) {
+	op := route.Add(r, route.Route{Pattern: "POST /v1/events", Rule: access.Allow(access.ScopeOwn, RoleOrders, RoleAct, RoleOperate),
+		ID: "submit-event", Summary: "Bring any event or a batch of them in, idempotent by (source, id)",
+		Request: r.Schemas.DescribeAnyEvent(), TakesParameter: backend.IsReaderParameter,
+		BodyFactor: wire.ReportFactor, // the intake refuses all but tag reads of such a size
+	}, a.submitEvent)
+	rules := map[string]access.Rule{}
+	for _, in := range plan.Inputs {
+		rules[in.Type] = policy.FindEventRule(plan.Input(in.Type))
+	}
+	documentTypeRules(op, plan, rules)
+}
+
+// documentTypeRules adds the rules of event or record types to the operation that carries them.
+func documentTypeRules(op *huma.Operation, plan *topology.Plan, rules map[string]access.Rule) {
+	fitted := map[string]access.Rule{}
+	for name, rule := range rules {
+		fitted[name] = access.FitRule(plan, rule)
+	}
+	op.Extensions[route.RuleExtension+"-by-type"] = fitted
+}
+
+func (a *eventAPI) submitEvent(ctx context.Context, in *backend.EventBody) (*route.Response[outcomeBody], error) {
+	members, err := a.intake.DecodeEvents(in.RawBody, in.Headers, backend.EnvelopeDefaults{})
+	if err != nil {
+		return nil, err
+	}
+	if err := a.intake.CheckRights(ctx, members...); err != nil {
+		return nil, err
+	}
+	if len(members) == 1 {
+		return a.submitWithVariants(ctx, members[0])
+	}
+	all, err := a.submitBatch(ctx, members)
+	if err != nil {
+		return nil, err
+	}
+	for i := range all.Body.Events {
+		all.Body.Events[i].UnknownFields = in.Headers.ListUnknownFields(i)
+	}
+	return all, nil
+}
+
+// submitWithVariants submits an event and the variants that follow it.
+func (a *eventAPI) submitWithVariants(ctx context.Context, events []operators.Event) (*route.Response[outcomeBody], error) {
+	what := "event " + events[0].ID
+	reply, err := a.cluster.Submit(ctx, events[0], false)
+	if err != nil {
+		return nil, problem.OfCommand(what, err)
+	}
+	if r := events[0].Reject; r != nil {
+		_, reply.Detail = wire.ExplainReject(r)
+	}
+	if reply.Code == operators.CodeKeyInvalid {
+		reply.Detail = cmp.Or(reply.Detail, reply.Code) + "; a key is empty or too long: check the field that this event type is keyed by"
+	}
+	if reply.Outcome == core.OutcomeIgnored {
+		reply.Code = events[0].Type
+	}
+	// Also after a duplicate: the earlier request may have stopped between the events.
+	for _, e := range events[1:] {
+		next, err := a.cluster.Submit(ctx, e, false)
+		if err != nil {
+			return nil, problem.New(http.StatusGatewayTimeout, problem.CodeUnknown, what+" has not reached all pseudonyms of the person; send it again: "+err.Error())
+		}
+		if backend.IsAccepted(reply) && !backend.IsAccepted(next) {
+			reply = next
+		}
+	}
+	return outcomeOf(reply), nil
+}
+
+// outcomeBody is the JSON form of a Reply.
+type outcomeBody struct {
+	Outcome    string `json:"outcome" enum:"applied,duplicate,dead_letter,answer,refused,ignored"`
+	Code       string `json:"code,omitempty" doc:"why it was dead-lettered or refused; if ignored, what it is counted as"`
+	DeadLetter string `json:"dead_letter,omitempty" doc:"id of the dead letter"`
+	Decision   string `json:"decision,omitempty" doc:"id of the decision"`
+	Detail     string `json:"detail,omitempty" doc:"the code explained, for people"`
+
+	// Handlers set these only for members of a batch: the router adds those of the whole.
+	UnknownFields     []string `json:"unknown_fields,omitempty" doc:"that were ignored, such as lines[].colour"`
+	UnknownParameters []string `json:"unknown_parameters,omitempty" doc:"of the query, which were ignored"`
+
+	Events []outcomeBody `json:"events,omitempty" doc:"of a batch of several: the outcome of each, in order"`
+}
+
+func outcomeOf(r connectors.Reply) *route.Response[outcomeBody] {
+	return &route.Response[outcomeBody]{Index: r.Index, Body: outcomeBody{
+		Outcome: r.Outcome, Code: r.Code, DeadLetter: r.DeadLetter, Decision: r.Decision, Detail: r.Detail}}
+}

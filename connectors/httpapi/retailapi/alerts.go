@@ -1,0 +1,68 @@
+package retailapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/state"
+)
+
+// alertAPI explains an alert by its id.
+type alertAPI struct {
+	stages  *backend.Stages
+	answers *backend.Answers
+}
+
+func addAlertRoutes(r *route.Router, parts backend.Parts) {
+	rule := access.Allow(access.ScopeOwn, access.RoleAct) // an alert about a customer needs that role too
+	r.AllowLookup(route.Lookup{Path: "/v1/scores/{location}", Rule: rule})
+	r.AllowLookup(route.Lookup{Path: "/v1/worklists/{location}", Rule: rule})
+	r.AllowList("alerts", rule)
+	if !hasActions(parts.Plan) {
+		return
+	}
+	a := &alertAPI{stages: parts.Stages, answers: parts.Answers}
+	route.Add(r, route.Route{Pattern: "GET /v1/alerts/{id}", Rule: rule,
+		ID: "get-alert", Summary: "An alert with its full explanation",
+		Response: r.Schemas.DescribeAnswer(parts.Plan.Query("action", "alert"), "Alert")}, a.getAlert)
+}
+
+type alertInput struct {
+	route.ReadInput
+	ID string `path:"id" doc:"decision id of the alert, of any who was told"`
+}
+
+func (a *alertAPI) getAlert(ctx context.Context, in *alertInput) (*route.RawResponse, error) {
+	answer, index, err := findAlert(ctx, a.stages, in.ID, in.Consistency)
+	if alert, ok := answer.(*action.Alert); err == nil && ok && alert.Stock == nil && alert.Execution == nil {
+		err = access.CallerOf(ctx).RequireRole("an alert about a customer", access.RoleCustomers)
+	}
+	return a.answers.Reveal(ctx, "alert "+in.ID, answer, index, err)
+}
+
+// findAlert finds the customer that an alert was about, and queries the alert there. A stock alert is
+// kept under its own id.
+func findAlert(ctx context.Context, stages *backend.Stages, id string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
+	stage, key, err := stages.FindDecision(ctx, id)
+	if errors.Is(err, connectors.ErrNotFound) && stages.HasQuery("alert", "stock") && backend.CheckKey("alert", id) == nil {
+		return stages.Ask(ctx, "alert", "stock", id, &action.AlertQuestion{}, consistency)
+	}
+	if err != nil {
+		return nil, 0, err
+	}
+	if !stages.HasQuery(stage, "alert") {
+		return nil, 0, problem.New(http.StatusNotFound, problem.CodeNotFound, id+" is no alert: see /v1/decisions/"+id)
+	}
+	answer, index, err := stages.AskByID(ctx, stage, "alert", key, id, consistency)
+	if errors.Is(err, connectors.ErrNotFound) {
+		err = connectors.ErrNotFound // without the key, which is a customer's id
+	}
+	return answer, index, err
+}

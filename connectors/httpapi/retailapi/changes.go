@@ -1,0 +1,145 @@
+package retailapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// changeAPI edits orders, and places and changes reservations.
+type changeAPI struct {
+	cluster connectors.Cluster
+	intake  *backend.Intake
+	stages  *backend.Stages
+	answers *backend.Answers
+}
+
+func addChangeRoutes(r *route.Router, parts backend.Parts) {
+	a := &changeAPI{cluster: parts.Cluster, intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	rule := access.Allow(access.ScopeOwn, access.RoleOrders)
+	r.AllowLookup(route.Lookup{Path: "/v1/reservations/{reservation}", Rule: rule})
+	if q := findShipped(parts.Plan, "allocation", "order"); q != nil {
+		route.Add(r, route.Route{Pattern: "PUT /v1/orders/{order}", Rule: rule,
+			ID: "edit-order", Summary: "Edit an order and get it as it is then",
+			Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.DescribeAnswer(q, "Order")}, a.editOrder)
+	}
+	if q := findShipped(parts.Plan, "allocation", "reservation"); q != nil {
+		route.Add(r, route.Route{Pattern: "POST /v1/reservations", Rule: rule,
+			ID: "place-reservation", Summary: "Place or change a reservation and get what it holds",
+			Request: r.Schemas.DescribeEvent("reservation.placed"), Response: r.Schemas.DescribeAnswer(q, "Reservation")}, a.placeReservation)
+	}
+}
+
+type editInput struct {
+	backend.EventBody
+	Order string `path:"order" doc:"the order's number; the body need not repeat it"`
+}
+
+// editOrder makes the body the order's newest version, and responds with the order once that has taken effect.
+func (a *changeAPI) editOrder(ctx context.Context, in *editInput) (*route.RawResponse, error) {
+	e, placed, err := decodeCommand[event.OrderPlaced](a.intake, addMember(in.RawBody, "order", in.Order), in.Headers, "order.placed")
+	if err != nil {
+		return nil, err
+	}
+	if placed.Order != in.Order {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, "the body is of order "+placed.Order+", the path of order "+in.Order)
+	}
+	placed.Edit = true
+	readOrder := func() (*route.RawResponse, error) {
+		return awaitAnswer(ctx, a, "order", in.Order, &order.Question{Explained: true}, func(s *order.State) bool { return s.State == order.Decided && s.Parked == 0 })
+	}
+	if _, err := readOrder(); err != nil { // a parked edit could be refused after its answer
+		return nil, err
+	}
+	if err := a.intake.CheckRights(ctx, []operators.Event{e}); err != nil {
+		return nil, err
+	}
+	return submitAndRead(ctx, a.cluster, "edit of order "+in.Order, e, readOrder)
+}
+
+// placeReservation responds with the reservation once it is decided. Its number makes asking again safe.
+func (a *changeAPI) placeReservation(ctx context.Context, in *backend.EventBody) (*route.RawResponse, error) {
+	e, placed, err := decodeCommand[event.ReservationPlaced](a.intake, in.RawBody, in.Headers, "reservation.placed")
+	if err != nil {
+		return nil, err
+	}
+	if err := a.intake.CheckRights(ctx, []operators.Event{e}); err != nil {
+		return nil, err
+	}
+	return submitAndRead(ctx, a.cluster, "reservation "+placed.Reservation, e, func() (*route.RawResponse, error) {
+		return awaitAnswer(ctx, a, "reservation", order.ReservationPrefix+placed.Reservation, &order.ReservationQuestion{},
+			func(s *order.ReservationState) bool { return s.State != order.Deciding })
+	})
+}
+
+// awaitAnswer asks the allocation stage until its answer is final.
+func awaitAnswer[A any, P interface {
+	*A
+	state.Visitable
+}](ctx context.Context, a *changeAPI, query, key string, question state.Visitable, isFinal func(P) bool) (*route.RawResponse, error) {
+	if err := backend.CheckKey(query, key); err != nil {
+		return nil, err
+	}
+	what := query + " " + strings.TrimPrefix(key, query+"/")
+	for {
+		answer, index, err := backend.Query[A](ctx, a.stages, "allocation", query, key, question, connectors.Linearizable)
+		if err != nil || isFinal(answer) {
+			return a.answers.Reveal(ctx, what, P(answer), index, err)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, problem.Of(what+" is still being decided", connectors.ErrUnavailable)
+		case <-time.After(2 * time.Millisecond):
+		}
+	}
+}
+
+// describeOrderBody returns the schema of an order whose number may be left out.
+func describeOrderBody(schemas *route.Schemas, plan *topology.Plan) *huma.Schema {
+	in := plan.Input("order.placed")
+	if in == nil || contract.RequestSchema(in) == nil {
+		return route.AnyObject()
+	}
+	body := contract.RequestSchema(in)
+	body.Required = slices.DeleteFunc(body.Required, func(name string) bool { return name == "order" })
+	return schemas.RegisterSchema("OrderBody", body)
+}
+
+// addMember gives an event's payload a member that it lacks. What is no JSON object is left to the decoder.
+func addMember(body []byte, name, value string) []byte {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(body, &members) != nil || members == nil || members[name] != nil {
+		return body
+	}
+	payload := body
+	if data := members["data"]; data != nil && members["specversion"] != nil { // a CloudEvent
+		if members = nil; json.Unmarshal(data, &members) != nil || members == nil || members[name] != nil {
+			return body
+		}
+		payload = data
+	}
+	member, _ := json.Marshal(map[string]string{name: value}) // strings always encode
+	if member = member[1 : len(member)-1]; len(members) > 0 {
+		member = append(member, ',')
+	}
+	at := bytes.LastIndex(body, payload) + bytes.IndexByte(payload, '{') + 1
+	return slices.Concat(body[:at], member, body[at:])
+}

@@ -1,0 +1,99 @@
+package retailapi
+
+import (
+	"context"
+
+	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/clusterapi"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// customerAPI shows a person's profile.
+type customerAPI struct {
+	people *personFinder
+	ranker *actionRanker
+	audit  access.AuditFunc
+}
+
+// addCustomerRoutes adds the routes for customers and their erasure.
+func addCustomerRoutes(r *route.Router, parts backend.Parts) {
+	rule := access.Allow(access.ScopeNone, access.RoleCustomers)
+	r.AllowList("customers", rule)
+	if findShipped(parts.Plan, "customer", "customer") == nil {
+		return
+	}
+	a := &customerAPI{people: newPersonFinder(parts.Stages, parts.Intake), ranker: &actionRanker{stages: parts.Stages},
+		audit: parts.Audit}
+	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}", Rule: rule,
+		ID: "get-customer", Summary: "A person, by any of his identifiers: who he is, what he is worth, what he did, and what is best done now",
+		Response: r.Schemas.RegisterSchema("Customer", contract.OutputSchema(&Customer{}))}, a.getCustomer)
+	clusterapi.AddErasureRoutes(r, parts.Cluster)
+}
+
+//go:generate go run anabranch.dev/internal/visitgen .
+
+// Customer is the response of /v1/customers: a person's profile, across all their identifiers.
+type Customer struct {
+	Customer    string              `v:"customer"`    // customer id
+	Aliases     []string            `v:"aliases"`     // ids merged into this one
+	Identifiers []string            `v:"identifiers"` // type and the first six digits of the pseudonym
+	Value       event.CustomerValue `v:"value"`
+	Stages      []event.BrandStage  `v:"stages"`
+	Visits      int64               `v:"visits"`
+	Purchases   int64               `v:"purchases"` // days with a purchase
+	Presence    *event.Presence     `v:"presence"`  // current location, if known
+	Interests   []event.Interest    `v:"interests"` // strongest first
+	Bought      []event.Interest    `v:"bought"`    // newest first
+	Brands      []string            `v:"brands"`    // favourites
+	Tastes      []event.Taste       `v:"tastes"`
+	Cases       []string            `v:"cases"` // open ones
+	Consents    []event.Consent     `v:"consents"`
+	Traits      []event.Trait       `v:"traits"`
+	Segments    []string            `v:"segments"` // live or not, in the order of the policy
+	Media       []string            `v:"media"`    // by which they can be reached
+	FirstTouch  *event.Touch        `v:"first_touch"`
+	LastTouch   *event.Touch        `v:"last_touch"`
+	Timeline    []event.Fact        `v:"timeline"` // newest first
+	Next        Actions             `v:"next"`     // next best actions
+
+	Links      []customer.ShownLink `v:"links"` // at most 100: the refused ones, then the newest
+	LinksTotal int64                `v:"links_total"`
+
+	PurchaseChance state.Decimal `v:"purchase_chance"` // 0 to 1: of at least one purchase in the next 30 days; 0 before the first purchase
+}
+
+type customerInput struct {
+	route.ReadInput
+	Type  string `path:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
+	Value string `path:"value" doc:"as the person types it; the node keeps its pseudonym only"`
+}
+
+func (a *customerAPI) getCustomer(ctx context.Context, in *customerInput) (*route.RawResponse, error) {
+	p, err := a.people.findPerson(ctx, in.Type, in.Value, withLinks, in.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	revealed := []string{p.Profile.Customer}
+	for _, l := range p.Links {
+		revealed = append(revealed, l.Other)
+	}
+	if err := a.audit.RecordCustomers(ctx, revealed...); err != nil {
+		return nil, err
+	}
+	next, err := a.ranker.rankActions(ctx, &p.Profile, defaultTrigger(&p.Profile), in.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	k := &p.Profile
+	return route.EncodeAnswer("answer", &Customer{
+		Customer: k.Customer, Aliases: p.Aliases, Identifiers: p.Identifiers, Value: k.Value, Stages: k.Stages, Visits: k.Visits,
+		Purchases: k.Purchases, Presence: k.Presence, Interests: k.Interests, Bought: k.Bought, Brands: k.Brands, Tastes: k.Tastes,
+		Cases: k.Cases, Consents: k.Consents, Traits: k.Traits, Media: k.Media, FirstTouch: k.FirstTouch, LastTouch: k.LastTouch,
+		Segments: p.Segments, Timeline: p.Timeline, Next: *next, Links: p.Links, LinksTotal: p.LinksTotal, PurchaseChance: p.PurchaseChance,
+	}, p.index, nil)
+}

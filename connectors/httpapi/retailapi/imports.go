@@ -1,0 +1,191 @@
+package retailapi
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"sync"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// importAPI takes in events of the past.
+type importAPI struct {
+	plan    *topology.Plan
+	cluster connectors.Cluster
+	decoder connectors.Decoder
+	stages  *backend.Stages
+	timeout time.Duration
+}
+
+func addImportRoutes(r *route.Router, parts backend.Parts) {
+	if findShipped(parts.Plan, "allocation", "import") == nil {
+		return
+	}
+	a := &importAPI{plan: parts.Plan, cluster: parts.Cluster, decoder: parts.Decoder, stages: parts.Stages, timeout: parts.Timeout}
+	// The rule joins those of all event types that can be imported.
+	rule := access.Rule{Roles: []access.Role{access.RoleOperate}, Also: []access.Role{access.RoleOrders, access.RoleAct}, Scope: access.ScopeNone}
+	batch := r.Schemas.DescribeType(reflect.TypeFor[ImportBatch]())
+	route.Add(r, route.Route{Pattern: "POST /v1/imports", Rule: rule,
+		ID: "import-rows", Summary: "Take in history, stock and open orders of any age; a repeat changes nothing", Request: batch},
+		func(ctx context.Context, in *backend.EventBody) (*route.Response[ImportAnswer], error) {
+			return a.importRows(ctx, in, true)
+		})
+	route.Add(r, route.Route{Pattern: "POST /v1/imports/check", Rule: rule,
+		ID: "check-import", Summary: "Check the fields of rows to be imported, and change nothing", Request: batch},
+		func(ctx context.Context, in *backend.EventBody) (*route.Response[ImportAnswer], error) {
+			return a.importRows(ctx, in, false)
+		})
+}
+
+// importWorkers is how many rows of a batch are under way. Each takes a connection if another node leads, and they
+// must leave room for the requests of a live cluster.
+const importWorkers = 200
+
+func (a *importAPI) importRows(ctx context.Context, in *backend.EventBody, submits bool) (*route.Response[ImportAnswer], error) {
+	var batch ImportBatch
+	body := json.NewDecoder(bytes.NewReader(in.RawBody))
+	body.DisallowUnknownFields() // such as dry_run
+	// The error is not shown, since it may quote a person's data.
+	if err := body.Decode(&batch); err != nil || body.More() || len(batch.Rows) > MaxImportRows {
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeWrongType, fmt.Sprintf("want an ImportBatch of /openapi.json, with at most %d rows", MaxImportRows))
+	}
+	if submits && !batch.LogTime.IsZero() {
+		if err := a.moveReplayClock(ctx, min(state.TimeOf(batch.LogTime), state.TimeOf(time.Now()))); err != nil {
+			return nil, problem.OfCommand("move the clock", err)
+		}
+	}
+	rows := make([]*pastRow, len(batch.Rows))
+	for i := range rows {
+		rows[i] = a.decodeRow(&batch.Rows[i])
+	}
+	if submits {
+		a.submitRows(ctx, rows)
+	}
+	answer := &route.Response[ImportAnswer]{Body: ImportAnswer{Rows: make([]ImportOutcome, len(rows))}}
+	for i, row := range rows {
+		answer.Body.Rows[i], answer.Index = row.ImportOutcome, max(answer.Index, row.index)
+	}
+	if answer.Index == 0 {
+		return backend.RespondWithIndex(ctx, a.cluster, "status", answer.Body)
+	}
+	return answer, nil
+}
+
+// moveReplayClock sends the time to every group, since the consequences of a row may reach any.
+func (a *importAPI) moveReplayClock(ctx context.Context, to state.Time) error {
+	cluster, ok := a.cluster.(interface{ ListGroupKeys() []string })
+	if !ok {
+		return problem.New(http.StatusConflict, problem.CodeRefused, "this cluster's clock can't be moved")
+	}
+	for _, key := range cluster.ListGroupKeys() {
+		reply, err := a.cluster.Submit(ctx, operators.Event{Type: operators.TypeImportClock, Source: operators.ImportSource,
+			ID: rand.Text(), Time: to, Payload: state.Nested{Value: &event.ClockMoved{Key: key}}}, false)
+		if err != nil {
+			return err
+		}
+		if !backend.IsAccepted(reply) {
+			return problem.OfReply(reply)
+		}
+	}
+	return nil
+}
+
+// submitRows submits many rows at once, so that they share entries, but each only after the one before it
+// with the same subject. Rows that can't begin in half of the request's time are left to be sent again.
+func (a *importAPI) submitRows(ctx context.Context, rows []*pastRow) {
+	latest, queue := make(map[string]*pastRow, len(rows)), make(chan *pastRow, len(rows))
+	for _, row := range rows {
+		if row.Outcome == ImportRefused {
+			continue
+		}
+		for _, subject := range row.subjects {
+			if other := latest[subject]; other != nil && other != row {
+				row.before = append(row.before, other)
+			}
+			latest[subject] = row
+		}
+		row.Outcome, row.done = ImportAgain, make(chan struct{})
+		queue <- row
+	}
+	close(queue)
+	var workers sync.WaitGroup
+	lastStart := time.Now().Add(a.timeout / 2)
+	for range min(len(queue), importWorkers) {
+		workers.Go(func() {
+			for row := range queue {
+				if row.awaitTurn() && time.Now().Before(lastStart) {
+					if err := a.submitRow(ctx, row); err != nil {
+						row.Outcome, row.Detail = ImportAgain, err.Error()
+					}
+				}
+				close(row.done)
+			}
+		})
+	}
+	workers.Wait()
+}
+
+// awaitTurn reports whether all rows that must precede this one have taken effect or were refused.
+func (r *pastRow) awaitTurn() bool {
+	for _, other := range r.before {
+		if <-other.done; other.Outcome == ImportAgain {
+			return false
+		}
+	}
+	return true
+}
+
+func (a *importAPI) submitRow(ctx context.Context, row *pastRow) error {
+	for i, e := range row.events {
+		reply, err := a.cluster.Submit(ctx, e, false)
+		if err != nil {
+			return err
+		}
+		if row.index = reply.Index; !backend.IsAccepted(reply) {
+			row.refuse(reply.Code, reply.Detail)
+			return nil
+		}
+		if i == 0 {
+			row.Outcome = reply.Outcome
+		}
+	}
+	if e, ok := row.events[0].Payload.Value.(*event.OrderImported); ok && len(e.Open) > 0 {
+		return a.awaitHolds(ctx, e.Order, row)
+	}
+	return nil
+}
+
+// awaitHolds waits until the SKUs of an open order have answered, and notes what they lack.
+func (a *importAPI) awaitHolds(ctx context.Context, key string, row *pastRow) error {
+	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
+		s, _, err := backend.Query[order.ImportState](ctx, a.stages, "allocation", "import", key, &operators.NoQuestion{}, connectors.Linearizable)
+		if err != nil {
+			return err
+		}
+		if !s.Waiting {
+			row.Shortages = route.MapBodies(s.Shortages, func(s order.Shortage) ImportShortage { return ImportShortage(s) })
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return errors.Join(errors.New("the order's SKUs have not answered yet"), ctx.Err())
+		case <-time.After(pause):
+		}
+	}
+}

@@ -1,0 +1,166 @@
+package retailapi
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+)
+
+// pastRow is a row of an import on its way to the log.
+type pastRow struct {
+	ImportOutcome
+	events   []operators.Event // the row's, and its variants
+	subjects []string          // see [importAPI.submitRows]
+	before   []*pastRow
+	done     chan struct{} // closed when the outcome is final
+	index    uint64
+}
+
+// Codes of refused rows.
+const (
+	codeNotImportable = "not_importable"
+	codeOpenInvalid   = "open_line_invalid"
+)
+
+// maxOpenParts bounds the places of one line, so that it fits into its row.
+const maxOpenParts = 32
+
+func (r *pastRow) refuse(code, detail string) *pastRow {
+	r.Outcome, r.Code, r.Detail = ImportRefused, code, detail
+	return r
+}
+
+// importHeaders give no time, or a repeat would have another.
+var importHeaders = []connectors.Header{{Key: "ce_source", Value: []byte(backend.APISource)}, {Key: "ce_id", Value: []byte("row")}}
+
+func (a *importAPI) decodeRow(in *ImportRow) *pastRow {
+	row := &pastRow{ImportOutcome: ImportOutcome{Outcome: ImportValid}}
+	record := connectors.RawRecord{Value: in.Event, Headers: importHeaders, OnUnknown: func(field string) { row.Unknown = append(row.Unknown, field) }}
+	if len(in.Event) > 0 {
+		a.decoder.Decode("", &record, func(e operators.Event) { row.events = append(row.events, e) })
+	}
+	if len(row.events) == 0 {
+		return row.refuse(codeNotImportable, "the row holds no event")
+	}
+	for i := range row.events {
+		e := &row.events[i]
+		switch {
+		case e.Reject != nil:
+			_, why := wire.ExplainReject(e.Reject)
+			return row.refuse(e.Reject.Code, why)
+		case i > 0 && !connectors.IsVariant(e):
+			return row.refuse(problem.CodeManyEvents, "the row holds several events")
+		case e.Time > state.TimeOf(time.Now())+core.MaxClockAhead:
+			return row.refuse(operators.CodeClockAhead, fmt.Sprintf("time %s is in the future", e.Time))
+		case !a.convertToImport(e, row):
+			return row.refuse(codeNotImportable, e.Type+" can't be imported; send it as a live event")
+		}
+		// Replies are found by the id, and timelines show it. It is made of pseudonyms, so it tells nothing.
+		content, err := wire.MarshalJSON(e.Payload.Value)
+		if err != nil {
+			return row.refuse(problem.CodeInternal, err.Error())
+		}
+		sum := sha256.Sum256(strconv.AppendInt(append(content, e.Type...), int64(e.Time), 10))
+		e.Source, e.ID = operators.ImportSource, hex.EncodeToString(sum[:10])
+	}
+	if in.Buyer != 0 {
+		row.subjects = append(row.subjects, "buyer/"+strconv.Itoa(in.Buyer))
+	}
+	if len(in.Open) > 0 {
+		if err := row.addOpenLines(in.Open); err != nil {
+			return row.refuse(codeOpenInvalid, err.Error())
+		}
+	}
+	return row
+}
+
+// convertToImport gives an event the type that only notes the past, and adds its subjects to the row. It reports
+// whether there is one. Reference data and what is said about persons keep theirs, because the latest time wins.
+func (a *importAPI) convertToImport(e *operators.Event, row *pastRow) bool {
+	var people []event.Identifier
+	asOrder := func(past *event.OrderImported) { e.Type, e.Payload.Value = "order.imported", past }
+	asSale := func(past *event.SaleImported) { e.Type, e.Payload.Value = "sale.imported", past }
+	place := ""
+	switch v := e.Payload.Value.(type) {
+	case *event.StockCounted:
+		e.Type, place = "stock.imported", v.Location
+	case *event.OrderPlaced:
+		people = identity.BuyerIdentifiers(v.Customer, v.PaymentToken)
+		asOrder(&event.OrderImported{Order: v.Order, Placed: v})
+	case *event.OrderCancelled:
+		asOrder(&event.OrderImported{Order: v.Order, Cancelled: v})
+	case *event.OrderShipped:
+		asOrder(&event.OrderImported{Order: v.Order, Shipped: v})
+	case *event.OrderCollected:
+		asOrder(&event.OrderImported{Order: v.Order, Shipped: &event.OrderShipped{Order: v.Order, Document: v.Document, Location: v.Location, Lines: v.Lines, Substitutes: v.Substitutes}})
+	case *event.SaleCompleted:
+		people = identity.BuyerIdentifiers(v.Customer, v.PaymentToken)
+		asSale(&event.SaleImported{Sold: v})
+	case *event.ReturnReceived:
+		if v.NamesReceipt() && v.Order == "" {
+			asSale(&event.SaleImported{Returned: v})
+		} else {
+			asOrder(&event.OrderImported{Order: order.ReturnKey(v), Returned: v})
+		}
+	case *event.IdentityLinked, *event.IdentitySplit, *event.ConsentChanged, *event.TraitsChanged:
+	case *event.Location, *event.Product, *event.Price, *event.Staff, *event.ExchangeRate, *event.DeliveryService:
+	default:
+		return false
+	}
+	input := a.plan.Input(e.Type)
+	if input == nil {
+		return false
+	}
+	row.subjects = append(row.subjects, operators.RowKey(input.Port.Stage, input.Key(e.Payload.Value), place))
+	for _, id := range people {
+		row.subjects = append(row.subjects, id.Value)
+	}
+	return true
+}
+
+// addOpenLines makes the row's order an open one. Orders that reserve at the same place get its stock in their order.
+func (r *pastRow) addOpenLines(lines []ImportLine) error {
+	e, _ := r.events[0].Payload.Value.(*event.OrderImported)
+	if e == nil || e.Placed == nil || len(lines) != len(e.Placed.Lines) {
+		return fmt.Errorf("the event is no order.placed of %d lines", len(lines))
+	}
+	for i, l := range lines {
+		ordered, units := &e.Placed.Lines[i], l.Cancelled
+		valid := 0 <= units && units <= ordered.Quantity && len(l.Reserved)+len(l.Shipped) <= maxOpenParts
+		convert := func(p ImportPart) event.Part {
+			valid = valid && 0 < p.Quantity && p.Quantity <= event.MaxQuantity && (p.Location+p.Pool == "" || event.CheckName("location", p.Location+p.Pool) == nil)
+			units += p.Quantity
+			return event.Part{Location: strings.TrimSpace(p.Location), Pool: strings.TrimSpace(p.Pool), Quantity: p.Quantity}
+		}
+		open := event.OpenLine{Reserved: route.MapBodies(l.Reserved, convert), Shipped: route.MapBodies(l.Shipped, convert), Cancelled: l.Cancelled}
+		if units > ordered.Quantity {
+			return fmt.Errorf("line %d: %d are reserved, shipped or cancelled, but %d ordered", ordered.Line, units, ordered.Quantity)
+		}
+		if !valid {
+			return fmt.Errorf("line %d: want at most %d places, each with a valid name and a quantity above 0", ordered.Line, maxOpenParts)
+		}
+		for _, p := range open.Reserved {
+			if p.Location == "" {
+				return fmt.Errorf("line %d: the location at which it is reserved is missing", ordered.Line)
+			}
+			r.subjects = append(r.subjects, operators.RowKey("inventory", ordered.SKU, p.Location))
+		}
+		e.Open = append(e.Open, open)
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package retailapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/operators/customer"
+	"anabranch.dev/operators/event"
+)
+
+// person is the customer behind an identifier. A lookup pseudonymises the raw identifier, asks
+// its key for the customer's home, and follows moves from there. Errors show only the
+// identifier's type and six digits of its pseudonym.
+type person struct {
+	*customer.View
+	home  string
+	index uint64 // log index of the home's group
+}
+
+// detail says how much of a person a lookup reads.
+type detail int
+
+const (
+	profileOnly detail = iota
+	withLinks
+)
+
+// typeCustomer is the identifier type for a lookup by customer id.
+const typeCustomer = "customer"
+
+// personFinder finds a customer by what a request names them with.
+type personFinder struct {
+	homes  *homeFinder
+	intake *backend.Intake // whose decoder pseudonymises
+}
+
+func newPersonFinder(stages *backend.Stages, intake *backend.Intake) *personFinder {
+	return &personFinder{homes: &homeFinder{stages: stages}, intake: intake}
+}
+
+// findPerson tries each pseudonym that an erasure would reach, the current one first.
+func (f *personFinder) findPerson(ctx context.Context, typ, value string, d detail, consistency connectors.Consistency) (*person, error) {
+	if strings.EqualFold(typ, typeCustomer) {
+		key, err := f.homes.keyOfCustomer(ctx, value, consistency)
+		if err != nil {
+			return nil, err
+		}
+		return f.homes.findByKey(ctx, key, d, consistency)
+	}
+	keys, err := f.identifierKeys(typ, value)
+	if err != nil {
+		return nil, err
+	}
+	var reason *problem.Problem
+	for _, key := range keys {
+		found, err := f.homes.findByKey(ctx, key, d, consistency)
+		var p *problem.Problem
+		if !errors.As(err, &p) || p.Status != http.StatusNotFound {
+			return found, err
+		}
+		if reason == nil || reason.Code == problem.CodeNotFound && p.Code != problem.CodeNotFound {
+			reason = p
+		}
+	}
+	return nil, reason
+}
+
+// identifierKeys returns a raw identifier's keys by decoding it as an erasure. The decoder's error
+// is not passed on, because it would quote the identifier.
+func (f *personFinder) identifierKeys(typ, value string) (keys []string, err error) {
+	type identifier struct {
+		Type  string `json:"type"`
+		Value string `json:"value"`
+	}
+	body, err := json.Marshal(map[string]any{"identifiers": []identifier{{typ, value}}})
+	if err != nil {
+		return nil, problem.Of("identifier", err)
+	}
+	members, err := f.intake.DecodeEvents(body, backend.BodyHeaders{}, backend.EnvelopeDefaults{ID: "query", Type: "subject.erased"})
+	for _, e := range slices.Concat(members...) {
+		if named, ok := e.Payload.Value.(*event.SubjectErased); ok {
+			for _, id := range named.Identifiers {
+				keys = append(keys, event.IdentifierKey(id))
+			}
+		}
+	}
+	if err != nil || len(keys) == 0 {
+		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter,
+			"the identifier names nobody: its type is a word such as phone, its value what the person is known by there")
+	}
+	return keys, nil
+}

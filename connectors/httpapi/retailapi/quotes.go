@@ -1,0 +1,99 @@
+package retailapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+)
+
+// quoteAPI says what decision an order would get.
+type quoteAPI struct {
+	intake  *backend.Intake
+	stages  *backend.Stages
+	answers *backend.Answers
+}
+
+func addQuoteRoutes(r *route.Router, parts backend.Parts) {
+	if findShipped(parts.Plan, "allocation", "quote") == nil {
+		return
+	}
+	a := &quoteAPI{intake: parts.Intake, stages: parts.Stages, answers: parts.Answers}
+	route.Add(r, route.Route{Pattern: "POST /v1/quotes", Rule: access.Allow(access.ScopeAny, access.RoleOrders), ReadsOnly: true,
+		ID: "quote-order", Summary: "Get the decision that an order would get now, without holding anything",
+		Request: describeOrderBody(r.Schemas, parts.Plan), Response: r.Schemas.RegisterSchema("Quote", contract.OutputSchema(new(order.Quote)))}, a.quoteOrder)
+}
+
+type quoteInput struct {
+	route.ReadInput
+	backend.EventBody
+}
+
+// quoteOrder responds with the decision that the body would get as an order. It only reads.
+func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawResponse, error) {
+	_, placed, err := decodeCommand[event.OrderPlaced](a.intake, addMember(in.RawBody, "order", "quote"), in.Headers, "order.placed")
+	if err != nil {
+		return nil, err
+	}
+	q := &order.QuoteQuestion{Order: *placed, Now: state.TimeOf(time.Now())}
+	if placed.Reservation != "" {
+		held, _, err := backend.Query[order.ReservationState](ctx, a.stages, "allocation", "reservation", order.ReservationPrefix+placed.Reservation, &order.ReservationQuestion{}, in.Consistency)
+		if err == nil {
+			q.Reserved, err = held.Lines, a.answers.CheckOwner(ctx, "reservation "+placed.Reservation, held)
+		}
+		if err != nil && !errors.Is(err, connectors.ErrNotFound) {
+			return nil, problem.Of("quote", err)
+		}
+	}
+	for { // each turn answers all that is missing; an order asks its SKUs once, and a capacity for at most three days
+		answer, index, err := backend.Query[order.QuoteAnswer](ctx, a.stages, "allocation", "quote", placed.Lines[0].SKU, q, in.Consistency)
+		switch {
+		case err != nil:
+			return nil, problem.Of("quote", err)
+		case answer.Code != "":
+			return nil, problem.New(http.StatusUnprocessableEntity, answer.Code, answer.Detail)
+		case answer.Quote != nil:
+			return route.EncodeAnswer("quote", answer.Quote, index, nil)
+		case len(answer.Stock)+len(answer.Capacities) == 0:
+			return nil, problem.Of("quote", errors.New("the order has come to no decision"))
+		}
+		if q.Stock, err = a.askAvailability(ctx, "inventory", q.Stock, answer.Stock, in.Consistency); err == nil {
+			q.Capacities, err = a.askAvailability(ctx, "capacity", q.Capacities, answer.Capacities, in.Consistency)
+		}
+		if err != nil {
+			return nil, problem.Of("quote", err)
+		}
+	}
+}
+
+// askAvailability appends the answers of a stage's keys. It asks several at once, so that they share the check of leadership.
+func (a *quoteAPI) askAvailability(ctx context.Context, stage string, known []event.AvailabilityAnswered, questions []event.AvailabilityRequested,
+	consistency connectors.Consistency) ([]event.AvailabilityAnswered, error) {
+	const atOnce = 32
+	answers := make([]event.AvailabilityAnswered, len(questions))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(atOnce)
+	for i := range questions {
+		group.Go(func() error {
+			answer, _, err := backend.Query[event.AvailabilityAnswered](ctx, a.stages, stage, "availability", questions[i].Resource, &questions[i], consistency)
+			if err == nil {
+				answers[i] = *answer
+			}
+			return err
+		})
+	}
+	err := group.Wait()
+	return append(known, answers...), err
+}

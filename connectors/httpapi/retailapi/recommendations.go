@@ -1,0 +1,100 @@
+package retailapi
+
+import (
+	"context"
+	"net/http"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/operators/action"
+	"anabranch.dev/operators/event"
+)
+
+// recommendationAPI picks the best items for a customer.
+type recommendationAPI struct {
+	people *personFinder
+	stages *backend.Stages
+	audit  access.AuditFunc
+}
+
+func addRecommendationRoutes(r *route.Router, parts backend.Parts) {
+	if !hasActions(parts.Plan) {
+		return
+	}
+	a := &recommendationAPI{people: newPersonFinder(parts.Stages, parts.Intake), stages: parts.Stages, audit: parts.Audit}
+	route.Add(r, route.Route{Pattern: "GET /v1/customers/{type}/{value}/recommendations", Rule: access.Allow(access.ScopeNone, access.RoleCustomers),
+		ID: "get-recommendations", Summary: "The best items for a customer that are in stock at a place, each with its reason; reading them is no offer",
+		Response: r.Schemas.RegisterSchema("Recommendations", contract.OutputSchema(&Recommendations{}))}, a.getRecommendations)
+}
+
+// Recommendations are the best items for a customer at a place.
+type Recommendations struct {
+	Customer string                  `v:"customer"`
+	Location string                  `v:"location"`  // empty: any place
+	OptedOut bool                    `v:"opted_out"` // of profiling or automated decisions, so the items are the shop's bestsellers
+	Items    []action.Recommendation `v:"items"`     // best first
+	Asked    int64                   `v:"asked"`     // candidates that were asked for their stock, at most 50
+	Policy   event.PolicyRef         `v:"policy"`
+}
+
+type recommendationsInput struct {
+	route.ReadInput
+	Type       string `path:"type" doc:"of the identifier, such as phone or loyalty; customer: value is a customer's id"`
+	Value      string `path:"value" doc:"as the person types it; the node keeps its pseudonym only"`
+	Location   string `query:"location" doc:"where the items must be in stock; default: the store that the customer is in, or else any place"`
+	Limit      int    `query:"limit" default:"10" minimum:"1" maximum:"50" doc:"the most items"`
+	OnlyNew    bool   `query:"only_new" doc:"leave out what the customer has bought, looked at or been offered"`
+	IgnoreRest bool   `query:"ignore_rest" doc:"also list what was recently bought or offered"`
+}
+
+func (a *recommendationAPI) getRecommendations(ctx context.Context, in *recommendationsInput) (*route.RawResponse, error) {
+	if in.Location != "" {
+		if err := backend.CheckKey("location", in.Location); err != nil {
+			return nil, err
+		}
+	}
+	p, err := a.people.findPerson(ctx, in.Type, in.Value, profileOnly, in.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.audit.RecordCustomers(ctx, p.Profile.Customer); err != nil {
+		return nil, err
+	}
+	q := &action.ShortlistQuestion{Profile: p.Profile, Location: in.Location, OnlyNew: in.OnlyNew, IgnoreRest: in.IgnoreRest}
+	if q.Location == "" && p.Profile.Presence != nil {
+		q.Location = p.Profile.Presence.Location
+	}
+	list, err := a.findShortlist(ctx, q, in.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	answer := &Recommendations{Customer: p.Profile.Customer, Location: q.Location, OptedOut: list.OptedOut, Policy: list.Policy}
+	answer.Items, answer.Asked, err = list.PickInStock(in.Limit, func(want *event.StockRequested) (*event.StockFound, error) {
+		found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, in.Consistency)
+		return found, err
+	})
+	if err == nil && in.Location != "" && !list.LocationKnown && len(answer.Items) == 0 { // a place can have stock without being described
+		return nil, problem.New(http.StatusNotFound, problem.CodeNotFound, "location "+in.Location+" is not in the reference data, and has none of the items")
+	}
+	return route.EncodeAnswer("recommendations", answer, p.index, err)
+}
+
+// findShortlist follows aliases, because a merge may have come after the profile was read.
+func (a *recommendationAPI) findShortlist(ctx context.Context, q *action.ShortlistQuestion, consistency connectors.Consistency) (*action.Shortlist, error) {
+	customer := q.Profile.Customer
+	for range maxAliases {
+		list, _, err := backend.Query[action.Shortlist](ctx, a.stages, "action", "shortlist", customer, q, consistency)
+		if err != nil {
+			return nil, problem.Of("recommendations for "+customer, err)
+		}
+		if list.SurvivorID == "" {
+			return list, nil
+		}
+		customer = list.SurvivorID
+	}
+	return nil, problem.New(http.StatusServiceUnavailable, problem.CodeUnavailable, "the customer is being merged; ask again")
+}

@@ -1,0 +1,190 @@
+package retailapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/report"
+	"anabranch.dev/topology"
+)
+
+// reportAPI computes reports from a view of the state.
+type reportAPI struct {
+	plan    *topology.Plan
+	cluster connectors.Cluster
+}
+
+// addReportRoutes adds the routes of reports. The role that a report needs depends on its measure.
+func addReportRoutes(r *route.Router, parts backend.Parts) {
+	if !hasStockAndOrders(parts.Plan) {
+		return
+	}
+	a := &reportAPI{plan: parts.Plan, cluster: parts.Cluster}
+	route.Add(r, route.Route{Pattern: "GET /v1/reports", Rule: access.AnyToken,
+		ID: "list-reports", Summary: "The measures that can be reported, with their dimensions and columns"}, a.listReports)
+	var filters []*huma.Param
+	for _, d := range report.Dimensions {
+		filters = append(filters, &huma.Param{Name: d.Name, In: "query", Description: "Only this value. " + d.Help, Schema: &huma.Schema{Type: huma.TypeString}})
+	}
+	op := route.Add(r, route.Route{Pattern: "GET /v1/reports/{measure}",
+		Rule: access.Allow(access.ScopeOwn, access.RoleStock, access.RoleOrders, access.RoleCustomers, access.RoleAct),
+		ID:   "get-report", Summary: "A measure by some dimensions, as JSON or CSV", Description: "Each measure needs the one role that /v1/reports names for it.",
+		Parameters: filters, Response: r.Schemas.DescribeType(reflect.TypeFor[ReportBody]())}, a.getReport)
+	op.Responses["200"].Content["text/csv"] = &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeString}}
+	op.Responses["202"] = &huma.Response{Description: "The report is still being computed. Ask the same node the same question, with this run, within a minute.",
+		Content: map[string]*huma.MediaType{"application/json": {Schema: r.Schemas.DescribeType(reflect.TypeFor[ReportProgress]())}}}
+	r.Schemas.AllowUnknownNames(op)
+}
+
+// reportWait is how long a request waits for a report to end, before its progress is the answer.
+const reportWait = time.Second
+
+// ReportsBody describes what can be reported.
+type ReportsBody struct {
+	Measures   []report.Measure `json:"measures"`
+	Dimensions []report.Column  `json:"dimensions"`
+}
+
+// ReportProgress names the run of a report, and says how far it is.
+type ReportProgress struct {
+	Run     string `json:"run"`
+	Percent int64  `json:"percent" doc:"of the state that has been read; 0 while it waits for other reports"`
+}
+
+// ReportBody is a finished report.
+type ReportBody struct {
+	ReportProgress
+	report.Answer
+}
+
+func (a *reportAPI) listReports(ctx context.Context, _ *struct{}) (*route.Response[ReportsBody], error) {
+	return backend.RespondWithIndex(ctx, a.cluster, "reports", ReportsBody{report.ListMeasures(a.plan), report.Dimensions[:]})
+}
+
+type reportInput struct {
+	route.ReadInput
+	Measure string `path:"measure" example:"anonymous-orders"`
+	By      string `query:"by" doc:"dimensions, separated by commas, or total for none; default: the measure's default_by"`
+	From    string `query:"from" doc:"the first day, such as 2026-11-01"`
+	To      string `query:"to" doc:"the last day"`
+	Format  string `query:"format" enum:"json,csv" default:"json"`
+	Run     string `query:"run" doc:"of an earlier answer to the same question: continues that report, or gives it again in any format"`
+
+	filters map[string]string
+}
+
+// Resolve implements huma.Resolver. It refuses a repeated filter, of which only the first would count.
+func (in *reportInput) Resolve(ctx huma.Context) (faults []error) {
+	address := ctx.URL()
+	given := address.Query()
+	if len(given["by"]) > 1 {
+		in.By = strings.Join(given["by"], ",")
+	}
+	in.filters = map[string]string{}
+	for _, d := range report.Dimensions {
+		if len(given[d.Name]) > 1 {
+			faults = append(faults, &huma.ErrorDetail{Message: "a filter takes one value", Location: "query." + d.Name, Value: given[d.Name]})
+		} else if value := given.Get(d.Name); value != "" {
+			in.filters[d.Name] = value
+		}
+	}
+	return faults
+}
+
+type reportResponse struct {
+	Status      int
+	Index       uint64 `header:"Anabranch-Index" doc:"log index of the first group that the report is true at"`
+	ContentType string `header:"Content-Type"`
+	Body        []byte
+}
+
+func (a *reportAPI) getReport(ctx context.Context, in *reportInput) (*reportResponse, error) {
+	if err := a.admitReport(access.CallerOf(ctx), in); err != nil {
+		return nil, err
+	}
+	q := report.Question{Measure: in.Measure, Filters: in.filters, From: in.From, To: in.To, Places: access.CallerOf(ctx).Locations, Consistency: in.Consistency}
+	if in.By != "" {
+		q.By = strings.Split(in.By, ",")
+	}
+	progress, answer, err := a.awaitReport(ctx, in.Run, q)
+	out := &reportResponse{Status: http.StatusOK, ContentType: "application/json"}
+	switch {
+	case errors.Is(err, report.ErrQuestion):
+		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
+	case err != nil:
+	case answer == nil:
+		out.Status = http.StatusAccepted
+		out.Body, err = json.Marshal(progress)
+	case in.Format == "csv":
+		out.Index, out.ContentType = answer.Positions[0].Index, "text/csv; charset=utf-8"
+		out.Body, err = answer.MarshalCSV()
+	default:
+		out.Index = answer.Positions[0].Index
+		out.Body, err = json.Marshal(ReportBody{progress, *answer})
+	}
+	if err != nil {
+		return nil, problem.Of("report "+in.Measure, err)
+	}
+	return out, nil
+}
+
+func (a *reportAPI) admitReport(c *access.Caller, in *reportInput) error {
+	var names []string
+	measures, what := report.ListMeasures(a.plan), "report "+in.Measure
+	for _, m := range measures {
+		names = append(names, m.Name)
+	}
+	at := slices.Index(names, in.Measure)
+	if at < 0 {
+		return problem.New(http.StatusNotFound, problem.CodeNotFound, what+": there is no such measure; there are "+strings.Join(names, ", "))
+	}
+	switch err := c.RequireRole(what, access.Role(measures[at].Role)); {
+	case err != nil:
+		return err
+	case !measures[at].HasPlaces():
+		return c.RequireAllLocations(what)
+	case in.filters["place"] != "":
+		return c.RequireLocation(what, in.filters["place"])
+	}
+	return nil
+}
+
+// awaitReport starts a report, or continues the run with an id. The answer is nil if it has not ended in time.
+func (a *reportAPI) awaitReport(ctx context.Context, id string, q report.Question) (_ ReportProgress, answer *report.Answer, err error) {
+	viewer, ok := a.cluster.(connectors.Viewer)
+	if !ok {
+		return ReportProgress{}, nil, connectors.ErrUnavailable
+	}
+	from := report.Source{Plan: a.plan, Viewer: viewer}
+	runs, served := route.Share(ctx, report.NewRuns)
+	if !served { // without [httpapi.Serve], nobody would own a run that outlives its request
+		answer, err = report.Compute(ctx, from, q, nil)
+		return ReportProgress{Percent: 100}, answer, err
+	}
+	var run *report.Run
+	if id == "" {
+		run, err = runs.Start(from, q)
+	} else {
+		run, err = runs.Find(id, q)
+	}
+	if err != nil {
+		return ReportProgress{}, nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, reportWait)
+	defer cancel()
+	answer, err = run.Await(ctx)
+	return ReportProgress{run.ID, run.Percent()}, answer, err
+}

@@ -1,0 +1,50 @@
+package retailapi
+
+import (
+	"context"
+	"errors"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators/rfid"
+)
+
+// tagAPI shows where an RFID tag is.
+type tagAPI struct {
+	stages  *backend.Stages
+	answers *backend.Answers
+}
+
+// addTagRoutes adds the route of tags. It is no lookup, because a tag's key has many notations.
+func addTagRoutes(r *route.Router, parts backend.Parts) {
+	r.AllowList("readers", access.Allow(access.ScopeOwn, access.RoleStock))
+	q := findShipped(parts.Plan, "tag", "status")
+	if q == nil {
+		return
+	}
+	a := &tagAPI{stages: parts.Stages, answers: parts.Answers}
+	route.Add(r, route.Route{Pattern: "GET /v1/tags/{epc}", Rule: access.Allow(access.ScopeOwn, access.RoleStock),
+		ID: "get-tag", Summary: "What a tag is attached to, and where it is or was last seen",
+		Response: r.Schemas.DescribeAnswer(q, "TagStatus")}, a.getTag)
+}
+
+type tagInput struct {
+	route.ReadInput
+	EPC string `path:"epc" doc:"in any notation that a read may have" example:"3034257BF7194E4000001A85"`
+}
+
+func (a *tagAPI) getTag(ctx context.Context, in *tagInput) (*route.RawResponse, error) {
+	key := wire.TagKey(in.EPC)
+	if err := backend.CheckKey("tag", key); err != nil {
+		return nil, err
+	}
+	status, index, err := backend.Query[rfid.TagStatus](ctx, a.stages, "tag", "status", key, &rfid.TagQuestion{}, in.Consistency)
+	// Earlier releases took some notations for a shop's own codes, and stored those tags under the text.
+	if former := rfid.IdentifyTag(in.EPC).EPC; former != key && errors.Is(err, connectors.ErrNotFound) && backend.CheckKey("tag", former) == nil {
+		status, index, err = backend.Query[rfid.TagStatus](ctx, a.stages, "tag", "status", former, &rfid.TagQuestion{}, in.Consistency)
+	}
+	return a.answers.Reveal(ctx, "tag "+key, status, index, err)
+}

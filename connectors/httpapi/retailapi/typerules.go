@@ -1,0 +1,67 @@
+package retailapi
+
+import (
+	"reflect"
+
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/topology"
+)
+
+// inputRules says who may send the shipped event types of each topic.
+var inputRules = map[string]access.Rule{
+	"sales":        access.Allow(access.ScopeOwn, access.RoleOrders),
+	"stock":        access.Allow(access.ScopeOwn, access.RoleAct),
+	"rfid":         access.Allow(access.ScopeOwn, access.RoleAct),
+	"interactions": access.Allow(access.ScopeOwn, access.RoleAct),
+	"clicks":       access.Allow(access.ScopeOwn, access.RoleAct),
+	"beacons":      access.Allow(access.ScopeNone, access.RoleAct),
+	"identities":   access.Allow(access.ScopeNone, access.RoleAct),
+	"reference":    access.OperatorsOnly,
+}
+
+// eventRules holds the event types whose rule is not that of their topic.
+var eventRules = map[string]access.Rule{
+	"coupon.redeemed":  access.Allow(access.ScopeOwn, access.RoleOrders),
+	"subject.erased":   access.OperatorsOnly,
+	"policy.published": access.OperatorsOnly,
+	"stock.valued":     access.OperatorsOnly,
+	event.TypeEPCIS:    access.Allow(access.ScopeNone, access.RoleAct),
+}
+
+// FindEventRule implements [access.Policy].
+func (*accessPolicy) FindEventRule(input *topology.Input) access.Rule {
+	if isShipped(input.Port.New()) {
+		if r, ok := eventRules[input.Type]; ok {
+			return r
+		}
+		if r, ok := inputRules[input.Topic]; ok {
+			return r
+		}
+	}
+	return access.AllRightsOnly
+}
+
+// outputRules says who may follow the shipped record types of each topic on the live feed.
+var outputRules = map[string]access.Rule{
+	"stock-levels": access.Allow(access.ScopeOwn, access.RoleStock),
+	"allocations":  access.Allow(access.ScopeOwn, access.RoleOrders),
+	"credits":      access.Allow(access.ScopeNone, access.RoleOrders),
+	"alerts":       access.Allow(access.ScopeOwn, access.RoleAct),
+	"service":      access.Allow(access.ScopeNone, access.RoleAct),
+	"customers":    access.Allow(access.ScopeNone, access.RoleCustomers),
+	"segments":     access.Allow(access.ScopeNone, access.RoleCustomers),
+}
+
+// FindRecordRule implements [access.Policy]. A type that can name a customer also needs that role.
+func (*accessPolicy) FindRecordRule(sink *topology.SinkLink) access.Rule {
+	payload := sink.Port.New()
+	r, known := outputRules[sink.Topic]
+	if !known || !isShipped(payload) {
+		return access.AllRightsOnly
+	}
+	if _, named := reflect.TypeOf(payload).Elem().FieldByName("Customer"); named && !r.RevealsCustomers() {
+		r.Also = []access.Role{access.RoleCustomers}
+	}
+	return r
+}

@@ -1,0 +1,93 @@
+package route
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"anabranch.dev/connectors/wire"
+)
+
+// UnknownNames are what a request has said in vain. Every answer names them.
+type UnknownNames struct {
+	Fields     []string `json:"unknown_fields,omitempty"`
+	Parameters []string `json:"unknown_parameters,omitempty"`
+
+	byMember map[int][]string // fields, by an event's place in the body
+}
+
+// FindUnknownNames returns those of a request, for a handler's huma.Resolver. A stream has none.
+func FindUnknownNames(ctx huma.Context) *UnknownNames { return &ctx.(*requestContext).unknown }
+
+// NoteField adds a field that was ignored in a member of the body. Members count from 0.
+func (u *UnknownNames) NoteField(member int, field string) {
+	if u.byMember == nil {
+		u.byMember = map[int][]string{}
+	}
+	u.byMember[member] = append(u.byMember[member], field)
+	u.Fields = wire.AddUnknownName(u.Fields, field)
+}
+
+// ListFields returns the fields that were ignored in one member of the body.
+func (u *UnknownNames) ListFields(member int) []string { return u.byMember[member] }
+
+// setHeaders names them as lists of quoted strings.
+func (u *UnknownNames) setHeaders(ctx huma.Context) {
+	set := func(header string, names []string) {
+		var quoted []string
+		for _, name := range names {
+			quoted = append(quoted, strconv.QuoteToASCII(name))
+		}
+		if quoted != nil {
+			ctx.SetHeader(header, strings.Join(quoted, ", "))
+		}
+	}
+	set("Anabranch-Unknown-Fields", u.Fields)
+	set("Anabranch-Unknown-Parameters", u.Parameters)
+}
+
+// AllowUnknownNames adds the members of [UnknownNames] to an operation's answers that allow no others.
+func (s *Schemas) AllowUnknownNames(op *huma.Operation) {
+	for _, response := range op.Responses {
+		for _, content := range response.Content {
+			schema := content.Schema
+			if schema != nil && schema.Ref != "" {
+				schema = s.registry.SchemaFromRef(schema.Ref)
+			}
+			if schema == nil || schema.AdditionalProperties != false || schema.Properties["unknown_fields"] != nil {
+				continue
+			}
+			names := &huma.Schema{Type: huma.TypeArray, Items: &huma.Schema{Type: huma.TypeString}, Description: "of the request, which were ignored"}
+			schema.Properties["unknown_fields"], schema.Properties["unknown_parameters"] = names, names
+		}
+	}
+}
+
+// namingWriter puts unknown names first in a JSON object, which must come in one write.
+type namingWriter struct {
+	body    io.Writer
+	unknown *UnknownNames
+}
+
+// Write implements io.Writer.
+func (w namingWriter) Write(object []byte) (int, error) {
+	members, isObject := bytes.CutPrefix(object, []byte("{"))
+	if !isObject {
+		return w.body.Write(object)
+	}
+	named, err := json.Marshal(w.unknown)
+	if err != nil {
+		return 0, err
+	}
+	if named = named[:len(named)-1]; !bytes.HasPrefix(members, []byte("}")) {
+		named = append(named, ',')
+	}
+	if _, err := w.body.Write(append(named, members...)); err != nil {
+		return 0, err
+	}
+	return len(object), nil
+}
