@@ -44,9 +44,14 @@ func (p *Program) checkEnvironment(root *cobra.Command) (warnings []string) {
 	return warnings
 }
 
-func (p *Program) warnOfEnvironment(cmd *cobra.Command) {
-	for _, w := range p.checkEnvironment(cmd.Root()) {
-		ui.Printf(cmd.ErrOrStderr(), "%s: warning: %s\n", p.Name, w)
+// warnOfEnvironment has the commands below root print the warnings of checkEnvironment before they run.
+func (p *Program) warnOfEnvironment(root *cobra.Command) {
+	setFlags := root.PersistentPreRunE
+	root.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+		if cmd.Name() != "serve" { // it has a log for that
+			ui.PrintWarnings(cmd, p.checkEnvironment(root))
+		}
+		return setFlags(cmd, args)
 	}
 }
 

@@ -7,14 +7,19 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
-	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/cli/clustercmd"
+	"anabranch.dev/internal/cli/eventcmd"
+	"anabranch.dev/internal/cli/nodeconfig"
+	"anabranch.dev/internal/cli/runcmd"
+	"anabranch.dev/internal/cli/secretcmd"
+	"anabranch.dev/internal/cli/snapshotcmd"
+	"anabranch.dev/internal/cli/topiccmd"
 	"anabranch.dev/internal/cli/ui"
-	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
@@ -29,9 +34,11 @@ type Program struct {
 	// ConfigureNode may change a node's configuration before the node is opened.
 	ConfigureNode func(cfg *assembly.Config)
 	// CheckInvariants reports the topology's broken invariants to verify.
-	CheckInvariants func(plan *topology.Plan, r state.Reader, shards []state.Shard, report func(key, text string)) error
-	// NewDemo creates what dev runs beside the nodes. By default dev prints all output records.
-	NewDemo func(env DemoEnv) (*Demo, error)
+	CheckInvariants clustercmd.InvariantCheck
+	// Sample produces input for dev. Without one, dev prints all output records.
+	Sample *runcmd.Sample
+	// TokenHelp names the roles that the topology's routes ask for.
+	TokenHelp secretcmd.TokenHelp
 	// Commands are added to the common ones.
 	Commands []*cobra.Command
 	// LookupViews are by the lookup's name. Any other answer is printed as a record and tables.
@@ -62,19 +69,7 @@ func (p *Program) Execute(ctx context.Context, args []string, stdout, stderr io.
 		p.addLookups(root)
 		p.addLists(root)
 	}
-	ui.EnforceUsage(root)
-	root.SetArgs(append([]string{}, args...)) // cobra replaces nil with os.Args
-	root.SetOut(stdout)
-	root.SetErr(stderr)
-	cmd, err := root.ExecuteContextC(ctx)
-	if err != nil {
-		ui.Printf(stderr, "%s: %s\n", p.Name, p.insertName(err.Error()))
-	}
-	code := ui.ExitCode(err)
-	if code == ui.ExitUsage {
-		ui.Printf(stderr, "see '%s --help'\n", cmd.CommandPath())
-	}
-	return code
+	return ui.Execute(ctx, root, args, stdout, stderr)
 }
 
 // NewRoot builds the whole tree of commands.
@@ -88,50 +83,33 @@ func (p *Program) NewRoot() *cobra.Command {
 
 // newFixedCommands builds the tree without the commands that are derived from the plan.
 func (p *Program) newFixedCommands() *cobra.Command {
-	root := &cobra.Command{
-		Use:   p.Name,
-		Short: p.Short,
-		Long: cmp.Or(p.Long, p.Short) + `
+	root := ui.NewRoot(p.Name)
+	root.Short, root.Example = p.Short, p.Example
+	root.Long = cmp.Or(p.Long, p.Short) + `
 
 Every flag can also be set in the environment: --addr as ANABRANCH_ADDR, --token-file
 as ANABRANCH_TOKEN_FILE (but --data as ANABRANCH_DATA_DIR). The command line wins.
 
-Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`,
-		Example:       p.Example,
-		SilenceUsage:  true,
-		SilenceErrors: true,
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			if cmd.Name() != "serve" { // it has a log for that
-				p.warnOfEnvironment(cmd)
-			}
-			return ui.SetFlagsFromEnv(cmd.Flags())
-		},
-	}
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return ui.Usagef("%w", err) })
-	root.AddCommand(newDev(p), newKafka(p), newServe(p), newCluster(p), newSnapshot(p), newVerify(p),
-		newEvent(p), newTail(), newDeadLetters(), newTopic(p), newTopology(p), newKey(), newToken(p), newVersion(p))
-	p.insertNameInHelp(root)
+Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`
+	p.warnOfEnvironment(root)
+	nodes := nodeconfig.Blueprint{Version: p.Version, Plan: p.Plan, Configure: p.ConfigureNode}
+	root.AddCommand(
+		runcmd.NewDev(nodes, p.Sample, cmp.Or(p.invocation, p.Name)),
+		runcmd.NewKafka(p.Plan),
+		runcmd.NewServe(nodes, p.checkEnvironment),
+		clustercmd.NewCluster(nodes),
+		snapshotcmd.NewSnapshot(nodes),
+		clustercmd.NewVerify(p.Plan, p.CheckInvariants),
+		eventcmd.NewEvent(p.Plan),
+		eventcmd.NewTail(),
+		eventcmd.NewDeadLetters(),
+		topiccmd.NewTopic(nodes),
+		newTopology(p),
+		secretcmd.NewKey(),
+		secretcmd.NewToken(p.TokenHelp),
+		newVersion(p),
+	)
+	ui.InsertNameInHelp(root)
 	root.AddCommand(p.Commands...)
 	return root
-}
-
-// insertName makes the commands that a text suggests call this program. Help, errors
-// and alarms are all written for anabranch.
-func (p *Program) insertName(text string) string {
-	return strings.NewReplacer(" anabranch ", " "+p.Name+" ", "'anabranch ", "'"+p.Name+" ").Replace(text)
-}
-
-func (p *Program) insertNameInHelp(cmd *cobra.Command) {
-	cmd.Long, cmd.Example = p.insertName(cmd.Long), p.insertName(cmd.Example)
-	for _, child := range cmd.Commands() {
-		p.insertNameInHelp(child)
-	}
-}
-
-// completeNodeConfig adds the program's part to a node's configuration.
-func (p *Program) completeNodeConfig(cfg *assembly.Config, plan *topology.Plan) {
-	cfg.Plan, cfg.Version = plan, p.Version
-	if p.ConfigureNode != nil {
-		p.ConfigureNode(cfg)
-	}
 }

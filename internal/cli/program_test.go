@@ -5,7 +5,8 @@ import (
 	"testing"
 
 	"anabranch.dev/internal/cli/clitest"
-	"anabranch.dev/topology/retail"
+	"anabranch.dev/internal/testing/countertest"
+	"anabranch.dev/topology"
 )
 
 func TestMain(m *testing.M) {
@@ -14,7 +15,14 @@ func TestMain(m *testing.M) {
 }
 
 func run(t *testing.T, args ...string) (code int, stdout, stderr string) {
-	return clitest.Run(t, &Program{Name: "anabranch", Version: "dev", Plan: retail.Plan}, args...)
+	return clitest.Run(t, &Program{Name: "anabranch", Version: "dev", Plan: buildPlan}, args...)
+}
+
+// buildPlan is the counter with a topic of reference data.
+func buildPlan() (*topology.Plan, error) {
+	return countertest.PlanWith(func(b *topology.Builder) {
+		topology.InputTopic(b, "reference", true)
+	})
 }
 
 func TestTextsNameTheProgram(t *testing.T) {

@@ -20,10 +20,9 @@ func NewQuery(p *Program) *cobra.Command {
 		Long: `Runs a query that an operator declares with operators.Answers, through any node.
 QUESTION is a JSON object with the question's fields. Without arguments, the queries
 are named. Over HTTP this is GET /v1/queries/STAGE/QUERY/KEY?question=QUESTION.`,
-		Example: "  anabranch query STAGE QUERY KEY\n  anabranch query STAGE QUERY KEY '{\"limit\":10}' -o json",
+		Example: "  " + p.Name + " query STAGE QUERY KEY\n  " + p.Name + " query STAGE QUERY KEY '{\"limit\":10}' -o json",
 		Args:    cobra.MaximumNArgs(4),
 	}
-	p.insertNameInHelp(cmd)
 	client, out := api.AddClientFlags(cmd), ui.AddOutputFlag(cmd)
 	consistency := api.AddConsistencyFlag(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

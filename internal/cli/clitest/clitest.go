@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,6 +14,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
+
+	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/internal/testing/heldport"
 )
 
@@ -26,6 +30,16 @@ func Run(t *testing.T, p Program, args ...string) (code int, stdout, stderr stri
 	var out, errs strings.Builder
 	code = p.Execute(t.Context(), args, &out, &errs)
 	return code, out.String(), errs.String()
+}
+
+// Commands are a [Program] named anabranch that has only these commands. They keep their flags, so they run once.
+type Commands []*cobra.Command
+
+// Execute implements [Program].
+func (c Commands) Execute(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	root := ui.NewRoot("anabranch")
+	root.AddCommand(c...)
+	return ui.Execute(ctx, root, args, stdout, stderr)
 }
 
 // ClearEnv unsets the developer's ANABRANCH_ variables, which would set flags. It is for TestMain.
@@ -67,4 +81,29 @@ func WriteFile(t *testing.T, dir, name, text string) string {
 		t.Fatal(err)
 	}
 	return path
+}
+
+// ReadSecretFiles returns the texts of the files in dir by their names. One that others can read fails the test.
+func ReadSecretFiles(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	all := map[string]string{}
+	list, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range list {
+		info, err := f.Info()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if info.Mode() != fs.FileMode(0o600) {
+			t.Errorf("%s has mode %v; want 0600", f.Name(), info.Mode())
+		}
+		text, err := os.ReadFile(filepath.Join(dir, f.Name()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		all[f.Name()] = string(text)
+	}
+	return all
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"anabranch.dev/internal/cli"
+	"anabranch.dev/internal/cli/runcmd"
+	"anabranch.dev/internal/cli/secretcmd"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
@@ -28,9 +30,13 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
   anabranch get stock glasses-7 # what is where, in another terminal`,
 		Plan:            retail.Plan,
 		CheckInvariants: checkInvariants,
-		NewDemo:         newDemo,
-		LookupViews:     lookupViews,
-		Commands:        []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy(), newImport()},
+		Sample:          &runcmd.Sample{Name: "sample shop", NewDemo: newDemo},
+		TokenHelp: secretcmd.TokenHelp{
+			Roles:   "stock, orders, customers, act, operate",
+			Example: "--name till-7 --roles stock,orders --locations riverside",
+		},
+		LookupViews: lookupViews,
+		Commands:    []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy(), newImport()},
 	}
 }
 

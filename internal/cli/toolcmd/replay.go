@@ -15,10 +15,10 @@ import (
 	"anabranch.dev/bench/replay"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/engine/node"
-	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail"
 )
 
 // newReplay writes a data set to the input topics through bench/replay, then waits until
@@ -162,7 +162,7 @@ type replayRun struct {
 
 func (r *replayRun) run(ctx context.Context, dataset string, paths []string, opts replay.Options) error {
 	var err error
-	if r.plan, err = assembly.RetailPlan(); err != nil {
+	if r.plan, err = retail.Plan(); err != nil {
 		return err
 	}
 	if dataset != "events" && dataset != "openepcis" && datasets[dataset] == nil {

@@ -1,5 +1,5 @@
-// Package ui holds the conventions that all commands share: exit codes, flags from
-// the environment, output formats, tables and progress bars.
+// Package ui holds the conventions that all commands share: the root command, exit codes, flags from
+// the environment, input files, output formats, tables and progress bars.
 //
 // It knows nothing of clusters and starts no goroutine. Start at [Output].
 package ui
@@ -7,6 +7,7 @@ package ui
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // Exit codes.
@@ -45,4 +46,12 @@ func ExitCode(err error) int {
 		return e.code
 	}
 	return ExitFailed
+}
+
+// JoinErrorLines makes one line of an error that has several, as those of errors.Join do.
+func JoinErrorLines(err error) error {
+	if err == nil || !strings.Contains(err.Error(), "\n") {
+		return err
+	}
+	return errors.New(strings.ReplaceAll(err.Error(), "\n", "; "))
 }

@@ -1,0 +1,26 @@
+package eventcmd
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/cli/ui"
+)
+
+// The node breaks off in the middle of every second record.
+func TestTailFormats(t *testing.T) {
+	const record = `{"id":"d-1","why":"a\nb","none":[],"lines":[{"id":1.50,"sku":"mug","note":""}]}`
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/event-stream")
+		ui.Printf(w, ": live\n\nevent: lost\ndata: {\"records\":3}\n\nid: d-1\nevent: made\ndata: %s\n\nid: d-2\nevent: made\ndata: {", record)
+	}))
+	t.Cleanup(node.Close)
+	for format, want := range map[string]string{"json": record, "yaml": "---\nid: d-1", "table": `d-1  why="a\nb" lines=[{id=1.50 sku=mug}]`} {
+		code, out, errs := run(t, "tail", "--limit", "2", "-o", format, "--addr", node.URL)
+		if code != ui.ExitOK || strings.Count(out, want+"\n") != 2 || !strings.Contains(errs, "3 records missed") || !strings.Contains(errs, "is gone") {
+			t.Errorf("%s = %d: %s%s", format, code, out, errs)
+		}
+	}
+}

@@ -1,0 +1,28 @@
+package runcmd
+
+import (
+	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/kafka"
+	"anabranch.dev/internal/assembly"
+)
+
+// openAudit returns what records a node's reads of customers, or nil without a topic.
+func (c *closers) openAudit(cfg kafka.Config, topic, node string) (httpapi.AuditFunc, error) {
+	if topic == "" {
+		return nil, nil
+	}
+	auditor, err := kafka.NewAuditor(cfg, topic, node)
+	if err != nil {
+		return nil, err
+	}
+	c.deferClose(func() error { auditor.Close(); return nil })
+	return auditor.RecordReads, nil
+}
+
+// listAuditTopics returns the audit's topic, if it has one.
+func listAuditTopics(name string) []kafka.Topic {
+	if name == "" {
+		return nil
+	}
+	return []kafka.Topic{{Name: name, Partitions: assembly.Partitions}}
+}

@@ -1,0 +1,150 @@
+// Package tokenfile reads and writes files of API tokens. A line holds a token and its settings:
+//
+//	# a comment
+//	TOKEN name=till-7 roles=stock,orders locations=riverside
+//
+// A file that other users can read is refused, and no error quotes a word of it. The package does not
+// know what a role allows: that is for package httpapi.
+//
+// Start at [Read].
+package tokenfile
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/internal/secretfile"
+)
+
+// Append adds a token's line to a file, below a comment that names the holder if there is one. It creates
+// the file if needed.
+func Append(path, line, holder string) error {
+	text, err := os.ReadFile(path)
+	if err == nil {
+		err = secretfile.Check(path)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	lines := line + "\n"
+	if holder != "" {
+		lines = "# " + holder + "\n" + lines
+	}
+	if len(text) > 0 && text[len(text)-1] != '\n' {
+		lines = "\n" + lines
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(lines)
+	return errors.Join(err, f.Sync(), f.Close())
+}
+
+// minTokenLength keeps tokens hard to guess.
+const minTokenLength = 16
+
+// Read returns the tokens of the API, or none if path is "".
+func Read(path string) ([]httpapi.Token, error) { return readTokens("http.auth.tokens_file", path) }
+
+// readTokens reads one token per line; # starts a comment. setting names the file in
+// errors.
+func readTokens(setting, path string) (tokens []httpapi.Token, err error) {
+	if path == "" {
+		return nil, nil
+	}
+	text, err := os.ReadFile(path)
+	if err == nil {
+		err = secretfile.Check(path)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", setting, err)
+	}
+	number := 0
+	for line := range strings.Lines(string(text)) {
+		number++
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		token, err := ParseLine(line)
+		earlier := slices.IndexFunc(tokens, func(t httpapi.Token) bool { return t.Secret == token.Secret })
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("%s: %s:%d: %w", setting, path, number, err)
+		case earlier < 0:
+			tokens = append(tokens, token)
+		case !reflect.DeepEqual(tokens[earlier], token):
+			return nil, fmt.Errorf("%s: %s:%d: an earlier line has this token with other settings", setting, path, number)
+		}
+	}
+	if len(tokens) == 0 {
+		return nil, fmt.Errorf("%s: %s holds no token", setting, path)
+	}
+	return tokens, nil
+}
+
+// tokenSetting matches a line that begins with a setting. Taken for a token, it would be easy to guess and have all rights.
+var tokenSetting = regexp.MustCompile(`^(name|roles?|locations?)=`)
+
+// ParseLine reads a line such as "TOKEN name=till-7 roles=stock,orders locations=riverside". Its errors quote
+// nothing, since any word may be a secret.
+func ParseLine(line string) (httpapi.Token, error) {
+	words := strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' })
+	t := httpapi.Token{Secret: words[0], Roles: httpapi.ListRoles()}
+	if tokenSetting.MatchString(t.Secret) {
+		return t, errors.New("settings follow their token on the same line")
+	}
+	if len(t.Secret) < minTokenLength {
+		return t, fmt.Errorf("a token has %d or more characters and no space", minTokenLength)
+	}
+	seen := map[string]bool{}
+	for i, word := range words[1:] {
+		setting, value, _ := strings.Cut(word, "=")
+		switch {
+		case setting != "name" && setting != "roles" && setting != "locations":
+			return t, fmt.Errorf("word %d is none of name=NAME, roles=A,B and locations=A,B", i+2)
+		case seen[setting]:
+			return t, fmt.Errorf("%s is given twice", setting)
+		case value == "":
+			return t, fmt.Errorf("%s is empty", setting)
+		case setting == "name":
+			t.Name = value
+		case setting == "roles":
+			t.Roles = nil
+			for role := range strings.SplitSeq(value, ",") {
+				t.Roles = append(t.Roles, httpapi.Role(role))
+			}
+		default:
+			for escaped := range strings.SplitSeq(value, ",") {
+				location, err := url.PathUnescape(escaped)
+				if err != nil {
+					return t, errors.New("in a location, write a percent sign as %25, a space as %20 and a comma as %2C")
+				}
+				t.Locations = append(t.Locations, location)
+			}
+		}
+		seen[setting] = true
+	}
+	return t, t.Validate()
+}
+
+// ReadForMetrics returns the tokens of /metrics. It refuses roles and locations, which would limit nothing there.
+func ReadForMetrics(path string) (secrets []string, err error) {
+	const setting = "http.metrics.tokens_file"
+	tokens, err := readTokens(setting, path)
+	for _, t := range tokens {
+		if t.Locations != nil || !slices.Equal(t.Roles, httpapi.ListRoles()) {
+			return nil, fmt.Errorf("%s: %s: tokens for metrics take no roles or locations", setting, path)
+		}
+		secrets = append(secrets, t.Secret)
+	}
+	return secrets, err
+}

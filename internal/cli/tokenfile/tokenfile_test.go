@@ -1,0 +1,35 @@
+package tokenfile
+
+import (
+	"strings"
+	"testing"
+
+	"anabranch.dev/internal/cli/clitest"
+)
+
+func TestFaultyTokenLines(t *testing.T) {
+	const secret = "a-token-of-the-shop"
+	for rest, want := range map[string]string{
+		" roles=stock,ordres":     ":1: role 2 in the list is none of stock, orders,",
+		" roles=":                 "roles is empty",
+		" locations=":             "locations is empty",
+		" locations=a,":           "a location is empty",
+		" locations=5%":           "%25",
+		" location=a":             "word 2 is none of",
+		" roles=stock orders":     "word 3 is none of",
+		" roles=stock roles=act":  "given twice",
+		" name=a,roles=stock":     "a name has at most",
+		" name=" + secret:         "the name contains the token",
+		" " + secret:              "word 2 is none of",
+		"\n locations=riverside":  ":2: settings follow their token",
+		" roles=stock\n" + secret: ":2: an earlier line has this token",
+	} {
+		_, err := readTokens("tokens", clitest.WriteFile(t, t.TempDir(), "tokens", secret+rest))
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), secret) {
+			t.Errorf("readTokens(TOKEN%s) = %v; want %q, without the token", rest, err, want)
+		}
+	}
+	if got, err := readTokens("tokens", clitest.WriteFile(t, t.TempDir(), "tokens", secret+"\r\n"+secret)); err != nil || len(got) != 1 {
+		t.Errorf("readTokens of a repeated line = %v, %v; want one token", got, err)
+	}
+}
