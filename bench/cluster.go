@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/operators/inventory"
+	"anabranch.dev/topology/retail"
 )
 
 // withLocalCluster runs a cluster in this process and calls fn once it is ready. configure
@@ -21,7 +22,7 @@ func (c *Config) withLocalCluster(ctx context.Context, dir string, configure fun
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	cluster, err := assembly.OpenCluster(c.Nodes, func(_ int, cfg *assembly.Config) {
+	cluster, err := assembly.OpenCluster(c.Nodes, retail.Plan, func(_ int, cfg *assembly.Config) {
 		cfg.Cluster, cfg.Key, cfg.Durability, cfg.HotMemory = "bench", key, c.Durability, c.HotMemory
 		cfg.Dir, cfg.Log = filepath.Join(dir, cfg.ID), log.With("node", cfg.ID)
 		configure(cfg)

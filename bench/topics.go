@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail"
 )
 
 // topics are the Kafka topics of one run. They have unique names and are deleted afterwards.
@@ -45,7 +46,7 @@ func (t *topics) createTopics(ctx context.Context, dir string, partitions int32)
 		}
 		t.broker = t.embedded.Addr()
 	}
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	if err != nil {
 		return err
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"anabranch.dev/connectors/kafka"
-	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/topology"
+	"anabranch.dev/topology/retail"
 )
 
 // kafkaOwner is a client with all rights, beside the node under test.
@@ -30,7 +30,7 @@ type kafkaOwner struct {
 }
 
 func newKafkaOwner(t *testing.T, broker string) *kafkaOwner {
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}

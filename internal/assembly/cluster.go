@@ -12,6 +12,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/peer"
+	"anabranch.dev/topology"
 )
 
 // Cluster is several nodes in one process, with Raft over loopback ports, for dev,
@@ -20,17 +21,24 @@ type Cluster struct {
 	Nodes []*Node // n1, n2, …
 }
 
-// OpenCluster opens n nodes. configure completes each node's configuration, and must set
-// Dir and Key.
-func OpenCluster(n int, configure func(i int, cfg *Config)) (*Cluster, error) {
+// OpenCluster opens n nodes, each with a plan of its own from buildPlan. configure completes
+// each node's configuration, and must set Dir and Key.
+func OpenCluster(n int, buildPlan func() (*topology.Plan, error), configure func(i int, cfg *Config)) (*Cluster, error) {
 	c := &Cluster{}
-	if err := c.openNodes(n, configure); err != nil {
+	if err := c.openNodes(n, buildPlan, configure); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
 }
 
-func (c *Cluster) openNodes(n int, configure func(i int, cfg *Config)) error {
+func (c *Cluster) openNodes(n int, buildPlan func() (*topology.Plan, error), configure func(i int, cfg *Config)) error {
+	plans := make([]*topology.Plan, n)
+	for i := range plans {
+		var err error
+		if plans[i], err = buildPlan(); err != nil {
+			return err
+		}
+	}
 	var listeners []net.Listener
 	var join []string
 	if n > 1 { // a single node needs no address in advance
@@ -40,7 +48,7 @@ func (c *Cluster) openNodes(n int, configure func(i int, cfg *Config)) error {
 		}
 	}
 	for i := range n {
-		cfg := Config{ID: fmt.Sprintf("n%d", i+1), Join: join}
+		cfg := Config{ID: fmt.Sprintf("n%d", i+1), Plan: plans[i], Join: join}
 		if n > 1 {
 			cfg.Listener, cfg.Peer = listeners[i], join[i]
 		}

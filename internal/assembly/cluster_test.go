@@ -5,18 +5,20 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/countertest"
 )
 
 // Three nodes form a cluster by themselves, one leads, and they stop in order;
 // opened again they are the same cluster.
 func TestClusterOfThree(t *testing.T) {
-	plan, err := assembly.RetailPlan()
+	plan, err := countertest.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +34,7 @@ func TestClusterOfThree(t *testing.T) {
 	}
 	var applied uint64
 	for range 2 {
-		c, err := assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+		c, err := assembly.OpenCluster(3, countertest.Plan, func(i int, cfg *assembly.Config) {
 			cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), key, []string{broker.Addr()}, 16
 			cfg.Log = slog.New(slog.DiscardHandler)
 		})
@@ -81,7 +83,7 @@ func TestClusterThatCannotOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	open := func(durability string) (*assembly.Cluster, error) {
-		return assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+		return assembly.OpenCluster(3, countertest.Plan, func(i int, cfg *assembly.Config) {
 			cfg.Dir, cfg.Key, cfg.Kafka.Brokers = filepath.Join(dir, fmt.Sprint(i)), key, []string{"127.0.0.1:1"}
 			if i == 1 {
 				cfg.Durability = durability
@@ -97,5 +99,11 @@ func TestClusterThatCannotOpen(t *testing.T) {
 	}
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestNodeNeedsAPlan(t *testing.T) {
+	if _, err := assembly.Open(assembly.Config{Dir: t.TempDir()}); err == nil || !strings.Contains(err.Error(), "no topology") {
+		t.Errorf("Open without a plan = %v; want it refused", err)
 	}
 }

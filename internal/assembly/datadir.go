@@ -89,7 +89,7 @@ func readMarker(path string) (m marker, err error) {
 	return m, err
 }
 
-// BrokerDir and SampleFile are the paths for the embedded broker and the sample shop.
+// BrokerDir and SampleFile are the paths for the embedded broker and the sample of dev.
 func (d *DataDir) BrokerDir() string  { return filepath.Join(d.Path, "kafka") }
 func (d *DataDir) SampleFile() string { return filepath.Join(d.Path, "sample.json") }
 

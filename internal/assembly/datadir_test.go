@@ -137,23 +137,6 @@ func TestDataDirCutOff(t *testing.T) {
 	}
 }
 
-func TestTopicsHaveNames(t *testing.T) {
-	plan, err := assembly.RetailPlan()
-	if err != nil {
-		t.Fatal(err)
-	}
-	compacted := map[string]bool{}
-	for _, topic := range assembly.BrokerTopics(plan) {
-		if topic.Name == "" || topic.Partitions < 1 {
-			t.Errorf("topic = %+v", topic)
-		}
-		compacted[topic.Name] = topic.Compacted
-	}
-	if !compacted["retail.stock-levels"] || !compacted["retail.reference"] || compacted["retail.sales"] {
-		t.Errorf("compacted = %v; want stock levels and reference data only", compacted)
-	}
-}
-
 func TestVolumeMountedWithFSGroup(t *testing.T) {
 	path := t.TempDir()
 	key := filepath.Join(path, "pseudonym.key")

@@ -3,6 +3,7 @@ package assembly
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -22,7 +23,7 @@ import (
 	"anabranch.dev/topology"
 )
 
-// Config configures a node. Dir, Kafka.Brokers and Key are required. Other zero values get
+// Config configures a node. Plan, Dir, Kafka.Brokers and Key are required. Other zero values get
 // the default stated here, or that of node.Config.
 type Config struct {
 	ID, Cluster string   // default n1, dev
@@ -31,9 +32,9 @@ type Config struct {
 	PhoneRegion string   // of numbers without a country code; "": they are kept as typed
 	Version     string
 	Warnings    []string // about unprotected ports, for the status
-	// Plan defaults to the retail topology. Types are decoded in addition to its events.
-	Plan  *topology.Plan
-	Types []wire.Type
+
+	Plan  *topology.Plan // of this node alone: nodes share no operators
+	Types []wire.Type    // are decoded in addition to the plan's events
 
 	// Kafka says how to reach the brokers. Cluster, Origin, Incarnation and Delivery are filled
 	// in by Open.
@@ -114,11 +115,7 @@ func NodeConfig(cfg Config) (node.Config, error) {
 
 func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	if cfg.Plan == nil {
-		plan, err := RetailPlan()
-		if err != nil {
-			return nil, parts, err
-		}
-		cfg.Plan = plan
+		return nil, parts, errors.New("node: no topology")
 	}
 	usesKafka := cfg.NewSink == nil
 	cfg = cfg.withDefaults()

@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // The node has no engine: an event that got past the check would crash the test.
@@ -29,7 +30,8 @@ func TestPolicyIsRefusedWhileItsTopicCannotBeWritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, _, err := assembleParts(Config{Key: key, Kafka: kafka.Config{Brokers: broker.ListenAddrs(),
+	plan := &topology.Plan{Name: "retail", Topics: []topology.Topic{{Alias: "credits"}, {Alias: "service"}, {Alias: "segments"}, {Alias: "alerts"}}}
+	n, _, err := assembleParts(Config{Plan: plan, Key: key, Kafka: kafka.Config{Brokers: broker.ListenAddrs(),
 		SASL: &kafka.SASL{Mechanism: kafka.MechanismPlain, User: "shop", Password: "secret"}}})
 	if err != nil {
 		t.Fatal(err)

@@ -20,4 +20,3 @@ __attribute__((constructor)) static void relaxTimers(void) {
 	}
 }
 */
-import "C"

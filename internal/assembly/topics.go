@@ -6,14 +6,10 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/topology"
-	"anabranch.dev/topology/retail"
 )
 
 // Partitions is the number of partitions of a new topic.
 const Partitions = 4
-
-// RetailPlan builds the retail topology.
-func RetailPlan() (*topology.Plan, error) { return retail.Plan() }
 
 // ResolveTopicNames maps a plan's aliases to Kafka's names: PLAN.ALIAS unless overridden.
 func ResolveTopicNames(p *topology.Plan, overrides map[string]string) map[string]string {

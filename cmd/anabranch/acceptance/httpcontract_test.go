@@ -21,6 +21,7 @@ import (
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/topology/retail"
 )
 
 // apis are the APIs of a cluster's nodes.
@@ -40,7 +41,7 @@ type nearCluster struct {
 // startNear runs a cluster until the test ends.
 func startNear(t *testing.T) *nearCluster {
 	t.Helper()
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +58,7 @@ func startNear(t *testing.T) *nearCluster {
 	c := &nearCluster{apis: &apis{t: t, http: &http.Client{Timeout: process.Timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}}}
 	var listeners []net.Listener
 	quiet := slog.New(slog.DiscardHandler)
-	c.Cluster, err = assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+	c.Cluster, err = assembly.OpenCluster(3, retail.Plan, func(i int, cfg *assembly.Config) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)

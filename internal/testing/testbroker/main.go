@@ -1,5 +1,6 @@
-// Command testbroker is a Kafka broker on loopback for tests that are not written in Go. It prints its address,
-// reads one command per line until its input ends, and answers each with "ok":
+// Command testbroker is a Kafka broker on loopback for tests that are not written in Go. Its arguments name
+// its topics, each as NAME or NAME:compacted. It prints its address, reads one command per line until its
+// input ends, and answers each with "ok":
 //
 //	refuse TOPIC   deny writes to a topic
 //	allow TOPIC    accept them again
@@ -26,11 +27,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"anabranch.dev/connectors/kafka/embedded"
-	"anabranch.dev/internal/assembly"
-	"anabranch.dev/topology/retail"
 )
 
-const skus = 100
+const (
+	partitions = 4 // of each topic
+	skus       = 100
+)
 
 type broker struct {
 	*embedded.Broker
@@ -43,18 +45,22 @@ type broker struct {
 }
 
 func main() {
-	if err := run(); err != nil {
+	if err := run(parseTopics(os.Args[1:])); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run() error {
-	plan, err := retail.Plan()
-	if err != nil {
-		return err
+func parseTopics(args []string) (topics []embedded.Topic) {
+	for _, arg := range args {
+		name, compacted := strings.CutSuffix(arg, ":compacted")
+		topics = append(topics, embedded.Topic{Name: name, Partitions: partitions, Compacted: compacted})
 	}
+	return topics
+}
+
+func run(topics []embedded.Topic) (err error) {
 	b := &broker{refusals: map[string]*kfake.FaultHandle{}}
-	if b.Broker, err = embedded.Start(embedded.Config{Topics: assembly.BrokerTopics(plan)}); err != nil {
+	if b.Broker, err = embedded.Start(embedded.Config{Topics: topics}); err != nil {
 		return err
 	}
 	if b.client, err = kgo.NewClient(kgo.SeedBrokers(b.Addr())); err == nil {
