@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/engine/app"
-	"anabranch.dev/engine/app/apptest"
+	"anabranch.dev/engine/program"
+	"anabranch.dev/engine/program/programtest"
 	"anabranch.dev/operators/operatortest"
 
 	"anabranch.dev/docs/example"
@@ -24,14 +24,10 @@ func TestStory(t *testing.T) {
 
 // The same through Kafka, on a real node: both have been there for three hours.
 func TestNode(t *testing.T) {
-	plan, err := example.Plan()
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := apptest.Start(t, app.Config{Plan: plan})
+	s := programtest.Start(t, program.Config{Plan: example.Plan})
 	const scan = `{"id":"%s","source":"gate","type":"parcel.arrived","time":"%s","parcel":"%[1]s","depot":"north"}`
 	for _, parcel := range []string{"P1", "P2"} {
-		s.Send("scans", fmt.Sprintf(scan, parcel, apptest.Ago(3*time.Hour)))
+		s.Send("scans", fmt.Sprintf(scan, parcel, programtest.Ago(3*time.Hour)))
 		if got := s.Next("alerts"); !strings.Contains(got, `"key":"north"`) || !strings.Contains(got, `"parcel":"`+parcel+`"`) {
 			t.Errorf("alert = %s; want %s stuck in north", got, parcel)
 		}

@@ -11,11 +11,12 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/docs/nexmark"
-	"anabranch.dev/engine/app"
-	"anabranch.dev/engine/app/apptest"
+	"anabranch.dev/engine/program"
+	"anabranch.dev/engine/program/programtest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 var start = time.Date(2026, 6, 1, 10, 0, 0, 0, time.UTC)
@@ -69,9 +70,7 @@ func TestQueries(t *testing.T) {
 // Nothing follows the events, so only the leader's heartbeats can close their auctions.
 func TestSilentNodeEmitsResults(t *testing.T) {
 	t.Parallel()
-	plan, err := nexmark.Plan("q6")
-	require(t, err)
-	s := apptest.Start(t, app.Config{Plan: plan, Verbatim: true})
+	s := programtest.Start(t, program.Config{Plan: func() (*topology.Plan, error) { return nexmark.Plan("q6") }})
 	events := slices.Collect(nexmark.Generate(1, time.Now(), 10_000, 500))
 	var records []string
 	for _, e := range events {

@@ -9,9 +9,9 @@ import (
 
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
-	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/userplan"
 	"anabranch.dev/topology"
 )
 
@@ -52,7 +52,7 @@ type Node struct {
 // Open assembles a node. The caller must call either Run or Close.
 func Open(cfg Config) (*Node, error) {
 	if cfg.Plan == nil {
-		return nil, errNoPlan
+		return nil, userplan.ErrNoPlan
 	}
 	if cfg.Verbatim && len(cfg.Codes) > 0 {
 		return nil, errors.New("app: Verbatim keeps all fields and Codes only some: set one of them")
@@ -61,7 +61,7 @@ func Open(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	taken := inputTypes(cfg.Plan, cfg.Codes, cfg.Verbatim)
+	taken := userplan.ListInputTypes(cfg.Plan, cfg.Codes, cfg.Verbatim)
 	n, err := assembly.Open(assembly.Config{
 		Plan: cfg.Plan, Types: taken, Topics: cfg.Topics, Kafka: cfg.Kafka, Dir: dir.NodeDir(0), Key: dir.Key,
 		ID: cfg.ID, Cluster: cmp.Or(cfg.Cluster, cfg.Plan.Name), Peer: cfg.Peer, Join: cfg.Join,
@@ -71,7 +71,7 @@ func Open(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, dir.Close())
 	}
 	log := cmp.Or(cfg.Log, slog.Default())
-	warnOfDroppedFields(log, taken)
+	userplan.WarnOfDroppedFields(log, taken)
 	if err := cfg.Plan.CheckGenerated(); err != nil {
 		log.Warn("generated code is out of date", "error", err)
 	}
@@ -83,29 +83,6 @@ func (n *Node) Run(ctx context.Context) error { return errors.Join(n.Node.Run(ct
 
 // Close releases a node that was never run.
 func (n *Node) Close() error { return errors.Join(n.Node.Close(), n.dir.Close()) }
-
-// inputTypes returns the event types that a plan consumes.
-func inputTypes(p *topology.Plan, codes []string, verbatim bool) []wire.Type {
-	list := make([]wire.Type, len(p.Inputs))
-	for i, in := range p.Inputs {
-		list[i] = wire.Type{Name: in.Type, New: in.Port.New, Codes: codes, Verbatim: verbatim}
-	}
-	return list
-}
-
-// warnOfDroppedFields logs the string fields that will always be empty, so that a field
-// missing from Codes is not mistaken for a bug in an operator.
-func warnOfDroppedFields(log *slog.Logger, types []wire.Type) {
-	var fields []string
-	for i := range types {
-		for _, name := range types[i].DroppedFields() {
-			fields = append(fields, types[i].Name+"."+name)
-		}
-	}
-	if len(fields) > 0 {
-		log.Warn("string fields of incoming events are dropped: Codes does not name them; add them, or keep all fields: leave Codes out and, in app.Config, set Verbatim", "fields", fields)
-	}
-}
 
 // BrokerTopics are a plan's topics for an embedded broker, under their default
 // names.

@@ -6,6 +6,9 @@
 // starts nothing. To form a cluster of such nodes, give each the same Config except for
 // ID, Dir and Peer, and call Init on one.
 //
+// This package links all routes and input formats of retail, which a plan needs if it holds shipped
+// operators or takes their formats. A plan that does neither makes a smaller program with engine/program.
+//
 // Input is JSON in Anabranch's envelope. A [Program] keeps all fields unless it has Codes.
 // [Open] does so with Verbatim; otherwise it drops strings that could be personal data.
 //

@@ -48,7 +48,7 @@ func newThermometers(route string) app.Program {
 
 func TestLookupHasGetCommand(t *testing.T) {
 	p := newThermometers("/v1/freezers/{device}")
-	_, addr := startDev(t, p)
+	_, addr := clitest.StartDev(t, p)
 	event := `{"id":"1","type":"measured","device":"a/1","degrees":-18,"earlier":[{"device":"\u001b[2J","degrees":-7}]}`
 	expectOutput(t, p, 0, "applied", "event", "send", "--addr", addr, "-f", clitest.WriteFile(t, t.TempDir(), "e.json", event))
 	for _, c := range []struct {

@@ -84,7 +84,7 @@ func TestPlanFaultsSayWhatToDo(t *testing.T) {
 
 func TestOwnEventsAndQueries(t *testing.T) {
 	p := newFreezers(false, deviceOf)
-	dev, addr := startDev(t, p)
+	dev, addr := clitest.StartDev(t, p)
 	sendEvent := func(code int, want, event string) {
 		t.Helper()
 		expectOutput(t, p, code, want, "event", "send", "--addr", addr, "-f", clitest.WriteFile(t, t.TempDir(), "e.json", event))
@@ -119,7 +119,7 @@ func TestOwnEventsAndQueries(t *testing.T) {
 			t.Errorf("openapi.json lacks %s", want)
 		}
 	}
-	if found := retailWords.FindAllString(string(body)+dev.readOutput(), -1); found != nil {
+	if found := retailWords.FindAllString(string(body)+dev.ReadOutput(), -1); found != nil {
 		t.Errorf("openapi.json and the banner have %q", found)
 	}
 }

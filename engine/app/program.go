@@ -1,13 +1,11 @@
 package app
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"io"
 
-	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli"
+	"anabranch.dev/internal/userplan"
 	"anabranch.dev/topology"
 )
 
@@ -40,30 +38,5 @@ func (p Program) Execute(ctx context.Context, args []string, stdout, stderr io.W
 }
 
 func (p Program) newCLI() *cli.Program {
-	program := &cli.Program{
-		Name:    p.Name,
-		Version: cmp.Or(p.Version, cli.ModuleVersion()),
-		Short:   "Run and administer clusters of " + p.Name,
-		Example: "  anabranch dev",
-		Plan:    p.buildPlan,
-		ConfigureNode: func(cfg *assembly.Config) {
-			cfg.Types = inputTypes(cfg.Plan, p.Codes, p.Codes == nil)
-			warnOfDroppedFields(cfg.Log, cfg.Types)
-		},
-	}
-	program.Commands = append(program.Commands, cli.NewQuery(program))
-	return program
+	return userplan.Program{Name: p.Name, Version: p.Version, Plan: p.Plan, Codes: p.Codes}.NewCLI()
 }
-
-func (p Program) buildPlan() (*topology.Plan, error) {
-	if p.Plan == nil {
-		return nil, errNoPlan
-	}
-	plan, err := p.Plan()
-	if err != nil {
-		return nil, err
-	}
-	return plan, plan.CheckGenerated()
-}
-
-var errNoPlan = errors.New("app: no topology")

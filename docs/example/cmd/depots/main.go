@@ -2,9 +2,9 @@
 package main
 
 import (
-	"anabranch.dev/engine/app"
+	"anabranch.dev/engine/program"
 
 	"anabranch.dev/docs/example"
 )
 
-func main() { app.Main(app.Program{Name: "depots", Plan: example.Plan}) }
+func main() { program.Main(program.Config{Name: "depots", Plan: example.Plan}) }

@@ -15,13 +15,13 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/docs/nexmark"
-	"anabranch.dev/engine/app"
+	"anabranch.dev/engine/program"
 	"anabranch.dev/topology"
 )
 
 func main() {
 	if len(os.Args) < 2 || os.Args[1] != "generate" {
-		app.Main(app.Program{Name: "nexmark", Plan: buildPlan})
+		program.Main(program.Config{Name: "nexmark", Plan: buildPlan})
 	} else if err := produceEvents(os.Args[2:]); err != nil {
 		fmt.Fprintln(os.Stderr, "nexmark generate:", err)
 		os.Exit(1)

@@ -1,4 +1,4 @@
-package app_test
+package program_test
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"anabranch.dev/engine/app"
+	"anabranch.dev/engine/program"
 	"anabranch.dev/internal/cli/clitest"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
@@ -22,7 +22,7 @@ import (
 // Under the name depots, the test binary is the tutorial's program. That saves building it.
 func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) == depots.Name {
-		app.Main(depots)
+		program.Main(depots)
 	}
 	clitest.ClearEnv()
 	m.Run()
@@ -61,7 +61,7 @@ func TestTutorialFiles(t *testing.T) {
 
 func TestTutorialCommands(t *testing.T) {
 	tier.Require(t, tier.CI) // needs bash and curl
-	dev, addr := startDev(t, depots)
+	dev, addr := clitest.StartDev(t, depots)
 	ports := map[string]string{"localhost:8470": addr}
 	script := regexp.MustCompile(`localhost:8470|\b1\d{4}\b`).ReplaceAllStringFunc(strings.Join(readBlocks(t), ""), func(printed string) string {
 		if ports[printed] == "" {
@@ -85,5 +85,5 @@ func TestTutorialCommands(t *testing.T) {
 	if err != nil || !strings.Contains(string(out), "P1, P2\n") || !strings.Contains(string(out), "- P2\n") || !strings.Contains(string(out), `{"waiting":["P1","P2"]}`) {
 		t.Fatalf("%v:\n%s\nwant both parcels in three answers", err, out)
 	}
-	dev.awaitOutput(`parcel.stuck.*"parcel":"P1"`)
+	dev.AwaitOutput(`parcel.stuck.*"parcel":"P1"`)
 }
