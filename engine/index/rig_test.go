@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/topology/retail"
 )
 
 // shop is a retail cluster in this process, used through its API.
@@ -37,7 +38,7 @@ const shards = 4
 
 func openShop(t testing.TB, nodes int, configure func(*assembly.Config)) *shop {
 	s, dir := &shop{TB: t, token: "all", apis: make([]http.Handler, nodes)}, t.TempDir()
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	s.check(err)
 	broker, err := embedded.Start(embedded.Config{Topics: assembly.BrokerTopics(plan)})
 	s.check(err)
@@ -61,7 +62,7 @@ func (s *shop) check(err error) {
 }
 
 func (s *shop) startNodes() {
-	c, err := assembly.OpenCluster(len(s.apis), s.configure)
+	c, err := assembly.OpenCluster(len(s.apis), retail.Plan, s.configure)
 	s.check(err)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	done := make(chan error, 1)

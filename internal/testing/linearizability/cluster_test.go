@@ -27,6 +27,7 @@ import (
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
+	"anabranch.dev/topology/retail"
 )
 
 const nodes = 3
@@ -106,7 +107,11 @@ func (c *cluster) awaitReady(ctx context.Context) error {
 func (c *cluster) nodeConfig(i int) node.Config {
 	c.t.Helper()
 	m := c.members[i]
-	cfg := assembly.Config{ID: fmt.Sprintf("n%d", i+1), Dir: m.disk.dir, Key: c.key, Peer: m.address, Listener: c.net.listen(m.address),
+	plan, err := retail.Plan()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	cfg := assembly.Config{ID: fmt.Sprintf("n%d", i+1), Plan: plan, Dir: m.disk.dir, Key: c.key, Peer: m.address, Listener: c.net.listen(m.address),
 		Shards: 8, HotMemory: 1 << 20, NewSink: c.topics.sink, Log: newLogger(c.t, i+1)}
 	for _, m := range c.members {
 		cfg.Join = append(cfg.Join, m.address)
