@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/topology/retail"
@@ -25,6 +26,7 @@ func (c *Config) withLocalCluster(ctx context.Context, dir string, configure fun
 	cluster, err := assembly.OpenCluster(c.Nodes, retail.Plan, func(_ int, cfg *assembly.Config) {
 		cfg.Cluster, cfg.Key, cfg.Durability, cfg.HotMemory = "bench", key, c.Durability, c.HotMemory
 		cfg.Dir, cfg.Log = filepath.Join(dir, cfg.ID), log.With("node", cfg.ID)
+		cfg.Formats = retailwire.Formats()
 		configure(cfg)
 	})
 	if err != nil {

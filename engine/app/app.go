@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/userplan"
@@ -63,7 +64,8 @@ func Open(cfg Config) (*Node, error) {
 	}
 	taken := userplan.ListInputTypes(cfg.Plan, cfg.Codes, cfg.Verbatim)
 	n, err := assembly.Open(assembly.Config{
-		Plan: cfg.Plan, Types: taken, Topics: cfg.Topics, Kafka: cfg.Kafka, Dir: dir.NodeDir(0), Key: dir.Key,
+		Plan: cfg.Plan, Types: taken, Formats: retailwire.Formats(),
+		Topics: cfg.Topics, Kafka: cfg.Kafka, Dir: dir.NodeDir(0), Key: dir.Key,
 		ID: cfg.ID, Cluster: cmp.Or(cfg.Cluster, cfg.Plan.Name), Peer: cfg.Peer, Join: cfg.Join,
 		Shards: cfg.Shards, Groups: cfg.Groups, Durability: cfg.Durability, Log: cfg.Log,
 	})

@@ -11,7 +11,10 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/docs/example"
 	"anabranch.dev/engine/app"
+	"anabranch.dev/engine/program"
+	"anabranch.dev/internal/cli/clitest"
 	released "anabranch.dev/internal/testing/compat/testdata/example-0.2.0"
+	"anabranch.dev/topology/retail"
 )
 
 func config(t *testing.T) app.Config {
@@ -102,5 +105,26 @@ func TestRefused(t *testing.T) {
 		if err := n.Close(); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+// The retail plan takes tag reads and EPCIS, which only the formats of retail can read.
+func TestRetailFormatsAreLinked(t *testing.T) {
+	cfg := config(t)
+	var err error
+	if cfg.Plan, err = retail.Plan(); err != nil {
+		t.Fatal(err)
+	}
+	n, err := app.Open(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := n.Close(); err != nil {
+		t.Error(err)
+	}
+	without := program.Config{Name: "shop", Plan: retail.Plan}
+	code, _, errs := clitest.Run(t, without, "dev", "--http", "127.0.0.1:0", "--kafka-port", "0")
+	if code != 1 || !strings.Contains(errs, "no format reads it") {
+		t.Errorf("dev of package program = %d: %s; want the plan refused", code, errs)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/userplan"
 	"anabranch.dev/topology"
@@ -38,5 +39,8 @@ func (p Program) Execute(ctx context.Context, args []string, stdout, stderr io.W
 }
 
 func (p Program) newCLI() *cli.Program {
-	return userplan.Program{Name: p.Name, Version: p.Version, Plan: p.Plan, Codes: p.Codes}.NewCLI()
+	return userplan.Program{
+		Name: p.Name, Version: p.Version, Plan: p.Plan, Codes: p.Codes,
+		Formats: retailwire.Formats(),
+	}.NewCLI()
 }

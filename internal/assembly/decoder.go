@@ -18,7 +18,7 @@ func (c Config) configureDecoder(decoder *wire.Decoder) error {
 	for _, t := range c.Types {
 		err = cmp.Or(err, decoder.AddType(t))
 	}
-	return err
+	return cmp.Or(err, decoder.CheckFormats())
 }
 
 // newRegistry returns nil if no schema registry is configured.

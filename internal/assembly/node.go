@@ -35,6 +35,8 @@ type Config struct {
 
 	Plan  *topology.Plan // of this node alone: nodes share no operators
 	Types []wire.Type    // are decoded in addition to the plan's events
+	// Formats are the records of other products that the node reads. A plan whose input needs one is refused without it.
+	Formats []wire.Format
 
 	// Kafka says how to reach the brokers. Cluster, Origin, Incarnation and Delivery are filled
 	// in by Open.
@@ -127,7 +129,7 @@ func assembleParts(cfg Config) (n *Node, parts node.Config, err error) {
 	if err != nil {
 		return nil, parts, err
 	}
-	decoder := wire.NewDecoder(pseudonyms)
+	decoder := wire.NewDecoder(pseudonyms, cfg.Formats...)
 	if err := cfg.configureDecoder(decoder); err != nil {
 		return nil, parts, err
 	}

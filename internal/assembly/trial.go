@@ -39,7 +39,7 @@ type TrialResult struct {
 
 // NewTrial compiles a topic's mapping. It needs cfg.Plan, and opens no node.
 func NewTrial(cfg Config, topic connectors.Topic) (*Trial, error) {
-	events := wire.NewKeylessDecoder()
+	events := wire.NewKeylessDecoder(cfg.Formats...)
 	if err := cfg.configureDecoder(events); err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"errors"
 
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/topology"
@@ -25,6 +26,8 @@ type Program struct {
 	Version string
 	Plan    func() (*topology.Plan, error)
 	Codes   []string
+
+	Formats []wire.Format // as in [cli.Program]
 }
 
 // NewCLI returns the program's command line.
@@ -35,6 +38,7 @@ func (p Program) NewCLI() *cli.Program {
 		Short:         "Run and administer clusters of " + p.Name,
 		Example:       "  anabranch dev",
 		Plan:          p.BuildPlan,
+		Formats:       p.Formats,
 		ConfigureNode: p.ConfigureNode,
 	}
 	commandLine.Commands = append(commandLine.Commands, cli.NewQuery(commandLine))

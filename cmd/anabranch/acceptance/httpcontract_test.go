@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
@@ -59,6 +60,7 @@ func startNear(t *testing.T) *nearCluster {
 	var listeners []net.Listener
 	quiet := slog.New(slog.DiscardHandler)
 	c.Cluster, err = assembly.OpenCluster(3, retail.Plan, func(i int, cfg *assembly.Config) {
+		cfg.Formats = retailwire.Formats()
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)

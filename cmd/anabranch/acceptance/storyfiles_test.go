@@ -16,6 +16,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
@@ -109,7 +110,7 @@ func newRetelling(t *testing.T, groups int) *retelling {
 	if r.pseudonyms, err = wire.NewPseudonymiser(wire.Privacy{Key: key}); err != nil {
 		t.Fatal(err)
 	}
-	r.decoder = wire.NewDecoder(r.pseudonyms)
+	r.decoder = wire.NewDecoder(r.pseudonyms, retailwire.Formats()...)
 	if r.encoder, err = wire.NewEncoder(wire.EncoderConfig{Cluster: "dev", Topics: retail.DefaultTopics()}); err != nil {
 		t.Fatal(err)
 	}

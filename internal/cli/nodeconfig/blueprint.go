@@ -11,6 +11,7 @@ import (
 	"net/http"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/topology"
 )
@@ -20,13 +21,15 @@ type Blueprint struct {
 	Version string
 	// Plan builds the topology. It is called for each node, because nodes share no operators.
 	Plan func() (*topology.Plan, error)
+	// Formats are the records of other products that a node reads.
+	Formats []wire.Format
 	// Configure, unless nil, has the last word on a node's configuration.
 	Configure func(cfg *assembly.Config)
 }
 
 // Complete adds the program's part to the configuration of a node that runs plan.
 func (b Blueprint) Complete(cfg *assembly.Config, plan *topology.Plan) {
-	cfg.Plan, cfg.Version = plan, b.Version
+	cfg.Plan, cfg.Version, cfg.Formats = plan, b.Version, b.Formats
 	if b.Configure != nil {
 		b.Configure(cfg)
 	}

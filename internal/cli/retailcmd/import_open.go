@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/importfile"
 	"anabranch.dev/operators"
@@ -29,7 +30,7 @@ type stockForecast struct {
 
 // reviewOpenOrders notes the units that hold nothing. For a dry run it also works out what would exceed the stock.
 func (r *importRun) reviewOpenOrders(ctx context.Context) error {
-	f := stockForecast{r, wire.NewKeylessDecoder(), map[string][]*importfile.Row{}, map[string][]inventory.StockPlace{}}
+	f := stockForecast{r, wire.NewKeylessDecoder(retailwire.Formats()...), map[string][]*importfile.Row{}, map[string][]inventory.StockPlace{}}
 	var unserved []importfile.Position
 	for _, row := range r.accepted {
 		if row.Type == importfile.TypeCount {

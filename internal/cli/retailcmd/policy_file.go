@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -103,7 +104,7 @@ func findUnknownBelow(path string, given, known any) (faults []string) {
 
 // decodePolicy decodes a policy as a node would, or says what is wrong with it.
 func decodePolicy(body []byte) (p *event.PolicyPublished, fault string, err error) {
-	decoder := wire.NewKeylessDecoder()
+	decoder := wire.NewKeylessDecoder(retailwire.Formats()...)
 	e := decoder.Unmarshal(policyType, body)
 	if e.Reject != nil {
 		_, fault := wire.ExplainReject(e.Reject)

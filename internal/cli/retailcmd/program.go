@@ -9,6 +9,7 @@ package retailcmd
 import (
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/runcmd"
 	"anabranch.dev/internal/cli/secretcmd"
@@ -29,6 +30,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		Example: `  anabranch dev                 # a whole system in one process, with a sample shop
   anabranch get stock glasses-7 # what is where, in another terminal`,
 		Plan:            retail.Plan,
+		Formats:         retailwire.Formats(),
 		CheckInvariants: checkInvariants,
 		Sample:          &runcmd.Sample{Name: "sample shop", NewDemo: newDemo},
 		TokenHelp: secretcmd.TokenHelp{

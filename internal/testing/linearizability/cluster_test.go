@@ -22,6 +22,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
@@ -113,6 +114,7 @@ func (c *cluster) nodeConfig(i int) node.Config {
 	}
 	cfg := assembly.Config{ID: fmt.Sprintf("n%d", i+1), Plan: plan, Dir: m.disk.dir, Key: c.key, Peer: m.address, Listener: c.net.listen(m.address),
 		Shards: 8, HotMemory: 1 << 20, NewSink: c.topics.sink, Log: newLogger(c.t, i+1)}
+	cfg.Formats = retailwire.Formats()
 	for _, m := range c.members {
 		cfg.Join = append(cfg.Join, m.address)
 	}
