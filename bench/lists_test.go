@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/topology/retail"
 )
 
@@ -34,7 +35,7 @@ func BenchmarkListPage(b *testing.B) {
 			return err
 		}
 		n := r.cluster.Nodes[0]
-		api, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder, Timeout: 5 * time.Minute})
+		api, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Features: retailapi.Features(), Decoder: n.Decoder, Encoder: n.Encoder, Timeout: 5 * time.Minute})
 		if err == nil {
 			timePages(b, api, r.shop.began.Add(-orders/2*time.Millisecond))
 			fmt.Printf("the index takes %.0f MiB\n", sumMetric(r.cluster, "anabranch_index_bytes")/(1<<20))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/userplan"
@@ -41,6 +42,6 @@ func (p Program) Execute(ctx context.Context, args []string, stdout, stderr io.W
 func (p Program) newCLI() *cli.Program {
 	return userplan.Program{
 		Name: p.Name, Version: p.Version, Plan: p.Plan, Codes: p.Codes,
-		Formats: retailwire.Formats(),
+		Formats: retailwire.Formats(), Features: retailapi.Features(),
 	}.NewCLI()
 }

@@ -47,7 +47,7 @@ func (p *Program) addLookups(root *cobra.Command) {
 }
 
 func (p *Program) newLookupCommands(plan *topology.Plan) (commands []*cobra.Command, err error) {
-	lookups, err := httpapi.ListLookups(plan)
+	lookups, err := httpapi.ListLookups(plan, p.Features...)
 	for _, l := range lookups {
 		commands = append(commands, p.newLookupCommand(l, p.LookupViews[l.Name]))
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli/clustercmd"
@@ -34,6 +35,8 @@ type Program struct {
 	Plan func() (*topology.Plan, error)
 	// Formats are the records of other products that the nodes read, beyond Anabranch's own envelope.
 	Formats []wire.Format
+	// Features are the routes and access rules of the API, beyond those that any plan gets.
+	Features []httpapi.Feature
 	// ConfigureNode may change a node's configuration before the node is opened.
 	ConfigureNode func(cfg *assembly.Config)
 	// CheckInvariants reports the topology's broken invariants to verify.
@@ -95,7 +98,7 @@ as ANABRANCH_TOKEN_FILE (but --data as ANABRANCH_DATA_DIR). The command line win
 
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 a check found something.`
 	p.warnOfEnvironment(root)
-	nodes := nodeconfig.Blueprint{Version: p.Version, Plan: p.Plan, Formats: p.Formats, Configure: p.ConfigureNode}
+	nodes := nodeconfig.Blueprint{Version: p.Version, Plan: p.Plan, Formats: p.Formats, Features: p.Features, Configure: p.ConfigureNode}
 	root.AddCommand(
 		runcmd.NewDev(nodes, p.Sample, cmp.Or(p.invocation, p.Name)),
 		runcmd.NewKafka(p.Plan),

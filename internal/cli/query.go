@@ -47,7 +47,7 @@ func (p *Program) checkQueryArgs(args []string) error {
 	if err != nil {
 		return err
 	}
-	queries := httpapi.ListQueries(plan)
+	queries := httpapi.ListQueries(plan, p.Features...)
 	if len(queries) == 0 {
 		return ui.Usagef("topology %s has no query: declare one with operators.Answers", plan.Name)
 	}

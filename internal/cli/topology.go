@@ -159,7 +159,7 @@ func newTopologyCheck(p *Program) *cobra.Command {
 		var invalid *topology.Invalid
 		plan, err := p.Plan()
 		if err == nil {
-			_, err = httpapi.OpenAPI(plan, p.Version) // the routes of lookups
+			_, err = httpapi.OpenAPI(plan, p.Version, p.Features...) // the routes of lookups
 		}
 		if err == nil {
 			_, err = wire.Shapes(plan) // the tags of events

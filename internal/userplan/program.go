@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"errors"
 
+	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/cli"
@@ -27,7 +28,8 @@ type Program struct {
 	Plan    func() (*topology.Plan, error)
 	Codes   []string
 
-	Formats []wire.Format // as in [cli.Program]
+	Formats  []wire.Format     // as in [cli.Program]
+	Features []httpapi.Feature // as in [cli.Program]
 }
 
 // NewCLI returns the program's command line.
@@ -39,6 +41,7 @@ func (p Program) NewCLI() *cli.Program {
 		Example:       "  anabranch dev",
 		Plan:          p.BuildPlan,
 		Formats:       p.Formats,
+		Features:      p.Features,
 		ConfigureNode: p.ConfigureNode,
 	}
 	commandLine.Commands = append(commandLine.Commands, cli.NewQuery(commandLine))

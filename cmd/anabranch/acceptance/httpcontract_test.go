@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
@@ -75,7 +76,7 @@ func startNear(t *testing.T) *nearCluster {
 	background(t, "cluster", c.Run)
 	oneHost := httpapi.Limit{PerHost: 12_000} // a crowd of readers comes from this machine
 	for i, n := range c.Nodes {
-		h, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder, Metrics: n.Metrics.Handler(), Version: "test", LiveFeeds: oneHost})
+		h, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Features: retailapi.Features(), Decoder: n.Decoder, Encoder: n.Encoder, Metrics: n.Metrics.Handler(), Version: "test", LiveFeeds: oneHost})
 		if err != nil {
 			t.Fatal(err)
 		}

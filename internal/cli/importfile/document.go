@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
 )
 
@@ -154,8 +154,8 @@ func (row *Row) rewriteLines(isOpen bool) (err error) {
 	return err
 }
 
-func takeOpenLine(l map[string]json.RawMessage) (open httpapi.ImportLine, err error) {
-	readParts := func(name, where string) (parts []httpapi.ImportPart) {
+func takeOpenLine(l map[string]json.RawMessage) (open importbody.ImportLine, err error) {
+	readParts := func(name, where string) (parts []importbody.ImportPart) {
 		var given []struct{ Location, Pool, Quantity Text }
 		list, orNull := l[name], func(name string) string { return cmp.Or(string(l[name]), "null") }
 		if !bytes.HasPrefix(list, []byte("[")) {
@@ -165,7 +165,7 @@ func takeOpenLine(l map[string]json.RawMessage) (open httpapi.ImportLine, err er
 		for _, p := range given {
 			units, fault := strconv.ParseInt(strings.TrimSuffix(string(p.Quantity), ".0"), 10, 64)
 			if valid = valid && fault == nil; units != 0 {
-				parts = append(parts, httpapi.ImportPart{Location: string(p.Location), Pool: string(p.Pool), Quantity: units})
+				parts = append(parts, importbody.ImportPart{Location: string(p.Location), Pool: string(p.Pool), Quantity: units})
 			}
 		}
 		if !valid {

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"time"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/textfile"
 	"anabranch.dev/state"
@@ -61,7 +61,7 @@ var steps = map[string]struct{ phase, rank int }{
 
 // Row is one event, and where it was read.
 type Row struct {
-	httpapi.ImportRow
+	importbody.ImportRow
 	Position
 	Type  string
 	Key   string // its order, or else its SKU

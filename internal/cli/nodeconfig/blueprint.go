@@ -23,6 +23,8 @@ type Blueprint struct {
 	Plan func() (*topology.Plan, error)
 	// Formats are the records of other products that a node reads.
 	Formats []wire.Format
+	// Features are the routes that a node's API has beyond those of any plan.
+	Features []httpapi.Feature
 	// Configure, unless nil, has the last word on a node's configuration.
 	Configure func(cfg *assembly.Config)
 }
@@ -38,7 +40,7 @@ func (b Blueprint) Complete(cfg *assembly.Config, plan *topology.Plan) {
 // NewHandler returns the HTTP API of a node. It fills in what cfg needs of the node and of the
 // program, and leaves tokens, hosts and limits to the caller.
 func (b Blueprint) NewHandler(n *assembly.Node, cfg httpapi.Config) (http.Handler, error) {
-	cfg.Version = b.Version
+	cfg.Version, cfg.Features = b.Version, b.Features
 	cfg.Cluster, cfg.Plan, cfg.Decoder, cfg.Encoder = n, n.Plan, n.Decoder, n.Encoder
 	cfg.Metrics, cfg.CountUnknownParameter = n.Metrics.Handler(), n.Metrics.CountUnknownParameter
 	handler, err := httpapi.New(cfg)

@@ -3,7 +3,7 @@ package retailcmd
 import (
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 )
@@ -53,7 +53,7 @@ Without flags it ranks for the customer's current location or open case.`,
 	return cmd
 }
 
-func renderActions(a *httpapi.Actions, w *ui.Page) {
+func renderActions(a *retailapi.Actions, w *ui.Page) {
 	t := ui.NewTable("NEXT", "FOR", ">PRIORITY", "TELL", "ABOUT", "WHY NOT")
 	best := ""
 	for i := range a.Ranked {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
@@ -51,7 +51,7 @@ const (
 	shownItems = 5
 )
 
-func renderCustomer(a *httpapi.Customer, w *ui.Page) {
+func renderCustomer(a *retailapi.Customer, w *ui.Page) {
 	t := ui.NewTable("CUSTOMER", a.Customer)
 	for _, line := range [][2]string{
 		{"known by", strings.Join(a.Identifiers, ", ")},
@@ -79,7 +79,7 @@ func renderCustomer(a *httpapi.Customer, w *ui.Page) {
 	renderActions(&a.Next, w)
 }
 
-func formatChance(a *httpapi.Customer) string {
+func formatChance(a *retailapi.Customer) string {
 	if a.Purchases == 0 {
 		return ""
 	}

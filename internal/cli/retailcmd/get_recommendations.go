@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
@@ -31,7 +31,7 @@ func newGetRecommendations() *cobra.Command {
 	})
 }
 
-func renderRecommendations(a *httpapi.Recommendations, w *ui.Page) {
+func renderRecommendations(a *retailapi.Recommendations, w *ui.Page) {
 	w.Printf("for %s at %s: %d in stock, of %s\n", a.Customer, cmp.Or(a.Location, "any place"), len(a.Items), ui.Plural(a.Asked, "candidate"))
 	if a.OptedOut {
 		w.Println("the customer has opted out, so their history is not used")

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/importfile"
@@ -133,7 +133,7 @@ type importCount struct {
 
 type importShortage struct {
 	Order string `json:"order"`
-	httpapi.ImportShortage
+	importbody.ImportShortage
 }
 
 func (r *importResult) findCount(eventType string) *importCount {

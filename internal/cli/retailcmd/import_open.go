@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli/api"
@@ -77,7 +77,7 @@ func isNotFound(err error) bool {
 	return ok && p.Status == http.StatusNotFound
 }
 
-func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, open []httpapi.ImportLine) error {
+func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, open []importbody.ImportLine) error {
 	known, err := callPatiently[struct{ Imported string }](ctx, f.run, api.Get(nil, "orders", e.Order))
 	if !isNotFound(err) && known.Imported != order.ImportedPast { // it would reserve nothing more
 		return err
@@ -91,7 +91,7 @@ func (f *stockForecast) reserveOrder(ctx context.Context, e *event.OrderPlaced, 
 			held := max(0, min(p.Quantity, at.OnHand-at.Withheld-at.Reserved))
 			if at.Reserved += held; held < p.Quantity {
 				f.run.result.Shortages = append(f.run.result.Shortages, importShortage{e.Order,
-					httpapi.ImportShortage{Line: l.Line, SKU: l.SKU, Location: p.Location, Pool: at.Pool, Wanted: p.Quantity, Held: held}})
+					importbody.ImportShortage{Line: l.Line, SKU: l.SKU, Location: p.Location, Pool: at.Pool, Wanted: p.Quantity, Held: held}})
 			}
 		}
 	}

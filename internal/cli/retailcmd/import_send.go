@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/importfile"
@@ -89,7 +90,7 @@ func (r *importRun) checkCluster(ctx context.Context) error {
 
 // cutBatch returns how many rows go into the next request.
 func (r *importRun) cutBatch(rows []*importfile.Row) (n int) {
-	for size := 0; n < min(len(rows), httpapi.MaxImportRows) && rows[n].Phase == rows[0].Phase; n++ {
+	for size := 0; n < min(len(rows), importbody.MaxImportRows) && rows[n].Phase == rows[0].Phase; n++ {
 		if size += len(rows[n].Event); n > 0 && size > r.batchBytes {
 			break
 		}
@@ -107,13 +108,13 @@ func (r *importRun) sendRows(ctx context.Context, rows []*importfile.Row) error 
 				r.batchBytes /= 2
 				continue
 			}
-			outcomes = []httpapi.ImportOutcome{{Outcome: httpapi.ImportRefused, Code: p.Code, Detail: p.Detail}}
+			outcomes = []importbody.ImportOutcome{{Outcome: importbody.ImportRefused, Code: p.Code, Detail: p.Detail}}
 		} else if err != nil {
 			return err
 		}
 		var again []*importfile.Row
 		for i := range outcomes {
-			if outcomes[i].Outcome == httpapi.ImportAgain {
+			if outcomes[i].Outcome == importbody.ImportAgain {
 				again = append(again, rows[i])
 			} else {
 				r.recordOutcome(rows[i], &outcomes[i])
@@ -131,8 +132,8 @@ func (r *importRun) sendRows(ctx context.Context, rows []*importfile.Row) error 
 }
 
 // sendBatch keeps a replay clock moving, so that timers and stock levels don't pile up at one instant.
-func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]httpapi.ImportOutcome, error) {
-	batch, path := httpapi.ImportBatch{Rows: make([]httpapi.ImportRow, len(rows))}, []string{"imports"}
+func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]importbody.ImportOutcome, error) {
+	batch, path := importbody.ImportBatch{Rows: make([]importbody.ImportRow, len(rows))}, []string{"imports"}
 	for i, row := range rows {
 		batch.Rows[i] = row.ImportRow
 	}
@@ -142,7 +143,7 @@ func (r *importRun) sendBatch(ctx context.Context, rows []*importfile.Row) ([]ht
 	if r.movesClock && (len(rows) == 0 || time.Since(r.clockMoved) > time.Second/2) {
 		batch.LogTime = cmp.Or(r.logTime, time.Now())
 	}
-	answer, err := callPatiently[httpapi.ImportAnswer](ctx, r, api.Post(batch, path...))
+	answer, err := callPatiently[importbody.ImportAnswer](ctx, r, api.Post(batch, path...))
 	if err == nil && len(answer.Rows) != len(rows) {
 		err = fmt.Errorf("%s: answered for %d of %d rows", r.client.LastAddr, len(answer.Rows), len(rows))
 	}
@@ -165,16 +166,16 @@ func callPatiently[T any](ctx context.Context, r *importRun, request api.Request
 	}
 }
 
-func (r *importRun) recordOutcome(row *importfile.Row, o *httpapi.ImportOutcome) {
+func (r *importRun) recordOutcome(row *importfile.Row, o *importbody.ImportOutcome) {
 	name := row.Type
 	if len(row.Open) > 0 {
 		name = typeOpenOrder
 	}
 	switch count := r.result.findCount(name); o.Outcome {
-	case httpapi.ImportRefused:
+	case importbody.ImportRefused:
 		r.result.Refused = append(r.result.Refused, importfile.Refusal{Position: row.Position, Type: name, Code: o.Code, Detail: o.Detail})
 		return
-	case httpapi.ImportDuplicate:
+	case importbody.ImportDuplicate:
 		count.Known++
 	default:
 		count.Taken++

@@ -9,6 +9,7 @@ package retailcmd
 import (
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/runcmd"
@@ -31,6 +32,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
   anabranch get stock glasses-7 # what is where, in another terminal`,
 		Plan:            retail.Plan,
 		Formats:         retailwire.Formats(),
+		Features:        retailapi.Features(),
 		CheckInvariants: checkInvariants,
 		Sample:          &runcmd.Sample{Name: "sample shop", NewDemo: newDemo},
 		TokenHelp: secretcmd.TokenHelp{

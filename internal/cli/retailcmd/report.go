@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/report"
 	"anabranch.dev/internal/cli/api"
 	"anabranch.dev/internal/cli/ui"
@@ -106,7 +106,7 @@ func awaitReport(cmd *cobra.Command, client *api.Client, measure string, query u
 		if err != nil {
 			return nil, nil, err
 		}
-		var body httpapi.ReportBody
+		var body retailapi.ReportBody
 		decoder := json.NewDecoder(bytes.NewReader(doc))
 		decoder.UseNumber()
 		if err := decoder.Decode(&body); err != nil {
@@ -137,7 +137,7 @@ func printCSV(cmd *cobra.Command, a *report.Answer) error {
 	return err
 }
 
-func renderMeasures(list *httpapi.ReportsBody, w *ui.Page) {
+func renderMeasures(list *retailapi.ReportsBody, w *ui.Page) {
 	t := ui.NewTable("MEASURE", "SHOWS")
 	for _, m := range list.Measures {
 		t.AddRow(m.Name, m.Help+"\n  by "+strings.Join(m.Dimensions, ", "))

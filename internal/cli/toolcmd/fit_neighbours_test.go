@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -36,7 +37,7 @@ func TestFitNeighbours(t *testing.T) {
 	}
 	pairs := ""
 	for line := range strings.Lines(want) {
-		wire.NewKeylessDecoder().Decode("reference", &connectors.RawRecord{Value: []byte(line)}, func(e operators.Event) {
+		wire.NewKeylessDecoder(retailwire.Formats()...).Decode("reference", &connectors.RawRecord{Value: []byte(line)}, func(e operators.Event) {
 			if e.Reject != nil {
 				t.Fatalf("%s is refused: %+v", line, e.Reject)
 			}

@@ -21,6 +21,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/group"
@@ -158,7 +159,8 @@ func (c *cluster) startNode(i int) {
 	m.lives++
 	l := &life{Node: n, number: m.lives, done: make(chan error, 1)}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
-	if l.handler, err = httpapi.New(httpapi.Config{Cluster: n, Plan: cfg.Plan, Decoder: cfg.Decoder, Encoder: cfg.Encoder, Version: "test"}); err != nil {
+	api := httpapi.Config{Cluster: n, Plan: cfg.Plan, Features: retailapi.Features(), Decoder: cfg.Decoder, Encoder: cfg.Encoder, Version: "test"}
+	if l.handler, err = httpapi.New(api); err != nil {
 		c.t.Fatal(err)
 	}
 	var ctx context.Context
