@@ -16,11 +16,14 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/topology/retail"
 )
 
 // apis are the APIs of a cluster's nodes.
@@ -40,7 +43,7 @@ type nearCluster struct {
 // startNear runs a cluster until the test ends.
 func startNear(t *testing.T) *nearCluster {
 	t.Helper()
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +60,8 @@ func startNear(t *testing.T) *nearCluster {
 	c := &nearCluster{apis: &apis{t: t, http: &http.Client{Timeout: process.Timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}}}
 	var listeners []net.Listener
 	quiet := slog.New(slog.DiscardHandler)
-	c.Cluster, err = assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+	c.Cluster, err = assembly.OpenCluster(3, retail.Plan, func(i int, cfg *assembly.Config) {
+		cfg.Formats = retailwire.Formats()
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
@@ -72,7 +76,7 @@ func startNear(t *testing.T) *nearCluster {
 	background(t, "cluster", c.Run)
 	oneHost := httpapi.Limit{PerHost: 12_000} // a crowd of readers comes from this machine
 	for i, n := range c.Nodes {
-		h, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Decoder: n.Decoder, Encoder: n.Encoder, Metrics: n.Metrics.Handler(), Version: "test", LiveFeeds: oneHost})
+		h, err := httpapi.New(httpapi.Config{Cluster: n, Plan: n.Plan, Features: retailapi.Features(), Decoder: n.Decoder, Encoder: n.Encoder, Metrics: n.Metrics.Handler(), Version: "test", LiveFeeds: oneHost})
 		if err != nil {
 			t.Fatal(err)
 		}

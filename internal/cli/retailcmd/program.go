@@ -9,7 +9,11 @@ package retailcmd
 import (
 	"github.com/spf13/cobra"
 
+	"anabranch.dev/connectors/httpapi/retailapi"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
+	"anabranch.dev/internal/cli/runcmd"
+	"anabranch.dev/internal/cli/secretcmd"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
@@ -27,10 +31,16 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		Example: `  anabranch dev                 # a whole system in one process, with a sample shop
   anabranch get stock glasses-7 # what is where, in another terminal`,
 		Plan:            retail.Plan,
+		Formats:         retailwire.Formats(),
+		Features:        retailapi.Features(),
 		CheckInvariants: checkInvariants,
-		NewDemo:         newDemo,
-		LookupViews:     lookupViews,
-		Commands:        []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy(), newImport()},
+		Sample:          &runcmd.Sample{Name: "sample shop", NewDemo: newDemo},
+		TokenHelp: secretcmd.TokenHelp{
+			Roles:   "stock, orders, customers, act, operate",
+			Example: "--name till-7 --roles stock,orders --locations riverside",
+		},
+		LookupViews: lookupViews,
+		Commands:    []*cobra.Command{newGet(), newReport(), newOrder(), newAction(), newErase(), newPolicy(), newImport()},
 	}
 }
 

@@ -21,12 +21,15 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
+	"anabranch.dev/topology/retail"
 )
 
 const nodes = 3
@@ -106,8 +109,13 @@ func (c *cluster) awaitReady(ctx context.Context) error {
 func (c *cluster) nodeConfig(i int) node.Config {
 	c.t.Helper()
 	m := c.members[i]
-	cfg := assembly.Config{ID: fmt.Sprintf("n%d", i+1), Dir: m.disk.dir, Key: c.key, Peer: m.address, Listener: c.net.listen(m.address),
+	plan, err := retail.Plan()
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	cfg := assembly.Config{ID: fmt.Sprintf("n%d", i+1), Plan: plan, Dir: m.disk.dir, Key: c.key, Peer: m.address, Listener: c.net.listen(m.address),
 		Shards: 8, HotMemory: 1 << 20, NewSink: c.topics.sink, Log: newLogger(c.t, i+1)}
+	cfg.Formats = retailwire.Formats()
 	for _, m := range c.members {
 		cfg.Join = append(cfg.Join, m.address)
 	}
@@ -151,7 +159,8 @@ func (c *cluster) startNode(i int) {
 	m.lives++
 	l := &life{Node: n, number: m.lives, done: make(chan error, 1)}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
-	if l.handler, err = httpapi.New(httpapi.Config{Cluster: n, Plan: cfg.Plan, Decoder: cfg.Decoder, Encoder: cfg.Encoder, Version: "test"}); err != nil {
+	api := httpapi.Config{Cluster: n, Plan: cfg.Plan, Features: retailapi.Features(), Decoder: cfg.Decoder, Encoder: cfg.Encoder, Version: "test"}
+	if l.handler, err = httpapi.New(api); err != nil {
 		c.t.Fatal(err)
 	}
 	var ctx context.Context
