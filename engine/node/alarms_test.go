@@ -57,7 +57,7 @@ func (c contested) Send(ctx context.Context, slot int, records []connectors.OutR
 
 func TestFencedIsNotReady(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
 	newSink := cfg.NewSink
 	cfg.NewSink = func(o SinkOptions) (connectors.Sink, error) {
 		own, err := newSink(o)
@@ -77,9 +77,9 @@ func TestQuarantinedAgainIsNotReady(t *testing.T) {
 	n := r.nodes[i]
 	for range 2 {
 		n.awaitAlarm("", true)
-		g := n.replicas.group(0)
+		g := n.replicas.Group(0)
 		g.MarkDamaged(errors.New("digests differ"))
-		eventually(t, "another replica", func() bool { return n.replicas.group(0) != g })
+		eventually(t, "another replica", func() bool { return n.replicas.Group(0) != g })
 	}
 	n.awaitAlarm("quarantined_repeatedly", false)
 	eventually(t, "the alarm at another node", func() bool {

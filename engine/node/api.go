@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"slices"
-	"strconv"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
@@ -23,30 +22,37 @@ var (
 
 // PeerAddr returns the address that the peer port listens on.
 func (n *Node) PeerAddr() string {
-	return n.transport.listenAddr()
+	return n.transport.ListenAddr()
 }
 
 // HotMemory returns the part of [Config.HotMemory] that the groups on this node may fill. A node without groups counts one.
 func (n *Node) HotMemory() int64 {
-	held := len(slices.Collect(n.replicas.listHeldSlots()))
+	held := len(slices.Collect(n.replicas.ListHeldSlots()))
 	return n.cfg.HotMemory / int64(n.cfg.Groups) * int64(max(held, 1))
+}
+
+// IsFromFirstRelease reports whether the cluster was formed at the first feature level. Upgrades,
+// restores and recoveries do not change that.
+func (n *Node) IsFromFirstRelease() bool {
+	id := n.dir.Identity()
+	return id.Origin() == ""
 }
 
 // Ready waits until the cluster is formed, every group has a leader, this node's replicas vote
 // and have caught up, and the groups led here have read their reference data. If ctx ends
 // first, the error says what is missing.
 func (n *Node) Ready(ctx context.Context) error {
-	return n.readiness.awaitReady(ctx)
+	return n.readiness.AwaitReady(ctx)
 }
 
 // Ask implements [connectors.Cluster].
 func (n *Node) Ask(ctx context.Context, stage, query, key string, question state.Visitable, c connectors.Consistency) (state.Visitable, uint64, error) {
-	return n.requests.askQuery(ctx, stage, query, key, question, c)
+	return n.requests.AskQuery(ctx, stage, query, key, question, c)
 }
 
 // OpenView implements [connectors.Viewer].
 func (n *Node) OpenView(ctx context.Context, c connectors.Consistency) (connectors.View, error) {
-	v, err := n.views.openView(ctx, c)
+	v, err := n.views.OpenView(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -55,164 +61,155 @@ func (n *Node) OpenView(ctx context.Context, c connectors.Consistency) (connecto
 
 // ReadPage implements [connectors.Lister].
 func (n *Node) ReadPage(ctx context.Context, q connectors.PageQuestion) (connectors.Page, error) {
-	return n.lists.readPage(ctx, q)
+	return n.lists.ReadPage(ctx, q)
 }
 
 // Submit implements [connectors.Cluster].
 func (n *Node) Submit(ctx context.Context, e operators.Event, answer bool) (connectors.Reply, error) {
-	return n.requests.submitEvent(ctx, e, answer)
+	return n.requests.SubmitEvent(ctx, e, answer)
 }
 
 // FindDecision implements [connectors.Cluster].
 func (n *Node) FindDecision(ctx context.Context, id string) (stage, key string, err error) {
-	return n.requests.findDecision(ctx, id)
+	return n.requests.FindDecision(ctx, id)
 }
 
 // Skip implements [connectors.Cluster].
 func (n *Node) Skip(ctx context.Context, group int, index, message uint64) error {
-	return n.repairer.skipMessage(ctx, group, index, message)
+	return n.repairer.SkipMessage(ctx, group, index, message)
 }
 
 // RepairProgress implements [connectors.Repairer].
 func (n *Node) RepairProgress(ctx context.Context) (repaired []int, err error) {
-	return n.repairer.repairProgress(ctx)
+	return n.repairer.RepairProgress(ctx)
 }
 
 // AcceptClock implements [connectors.Repairer].
 func (n *Node) AcceptClock(ctx context.Context) (changes []connectors.ClockChange, err error) {
-	return n.repairer.acceptClock(ctx)
+	return n.repairer.AcceptClock(ctx)
+}
+
+// SetPaused implements [connectors.Pauser].
+func (n *Node) SetPaused(ctx context.Context, paused bool) (list []connectors.PauseProgress, err error) {
+	return n.repairer.SetPaused(ctx, paused)
 }
 
 // Init implements [connectors.Cluster].
 func (n *Node) Init(ctx context.Context) error {
-	return n.formation.initCluster(ctx)
+	return n.formation.InitCluster(ctx)
 }
 
 // AddNode implements [connectors.Cluster].
 func (n *Node) AddNode(ctx context.Context, node, peer string) (connectors.Membership, error) {
-	return n.membership.requestChange(ctx, &membersRequest{Action: actionAdd, Node: node, Peer: peer})
+	return n.membership.AddNode(ctx, node, peer)
 }
 
 // DrainNode implements [connectors.Cluster].
 func (n *Node) DrainNode(ctx context.Context, node string, undo bool) (connectors.Membership, error) {
-	q := &membersRequest{Action: actionDrain, Node: node}
-	if undo {
-		q.Action = actionUndo
-	}
-	return n.membership.requestChange(ctx, q)
+	return n.membership.DrainNode(ctx, node, undo)
 }
 
 // RemoveNode implements [connectors.Cluster].
 func (n *Node) RemoveNode(ctx context.Context, node string, force bool) (connectors.Membership, error) {
-	return n.membership.requestChange(ctx, &membersRequest{Action: actionRemove, Node: node, Force: force})
+	return n.membership.RemoveNode(ctx, node, force)
 }
 
 // Transfer implements [connectors.Cluster].
 func (n *Node) Transfer(ctx context.Context, group int, node string) error {
-	return n.balancer.transferLeadership(ctx, group, node)
+	return n.balancer.TransferLeadership(ctx, group, node)
 }
 
 // Upgrade implements [connectors.Cluster].
 func (n *Node) Upgrade(ctx context.Context) (connectors.Upgraded, error) {
-	return n.upgrader.raiseLevel(ctx)
+	return n.upgrader.RaiseLevel(ctx)
 }
 
 // TakeSnapshot implements [connectors.Snapshots].
 func (n *Node) TakeSnapshot(ctx context.Context) (connectors.Snapshot, error) {
-	return n.snapshots.takeSnapshot(ctx)
+	return n.snapshots.TakeSnapshot(ctx)
 }
 
 // DescribeSnapshot implements [connectors.Snapshots].
 func (n *Node) DescribeSnapshot(ctx context.Context, id string) (connectors.Snapshot, error) {
-	return n.snapshots.describeSnapshot(ctx, id)
+	return n.snapshots.DescribeSnapshot(ctx, id)
 }
 
 // ReadSnapshot implements [connectors.Snapshots].
 func (n *Node) ReadSnapshot(ctx context.Context, id string, group int, file string, offset int64) ([]byte, error) {
-	return n.snapshots.readFile(ctx, id, group, file, offset)
+	return n.snapshots.ReadFile(ctx, id, group, file, offset)
 }
 
 // DropSnapshot implements [connectors.Snapshots].
 func (n *Node) DropSnapshot(ctx context.Context, id string) error {
-	return n.snapshots.dropSnapshot(ctx, id)
+	return n.snapshots.DropSnapshot(ctx, id)
 }
 
 // DeadLetter implements [connectors.Cluster].
 func (n *Node) DeadLetter(ctx context.Context, id string) (operators.DeadLetter, error) {
-	return n.deadLetters.findLetter(ctx, id)
+	return n.deadLetters.FindLetter(ctx, id)
 }
 
 // Redrive implements [connectors.Cluster].
 func (n *Node) Redrive(ctx context.Context, id string) (connectors.Reply, error) {
-	return n.deadLetters.redriveLetter(ctx, id)
+	return n.deadLetters.RedriveLetter(ctx, id)
 }
 
 // DeadLetters implements [connectors.Cluster].
 func (n *Node) DeadLetters(ctx context.Context, f connectors.DeadLetterFilter) ([]operators.DeadLetter, error) {
-	return n.deadLetters.listLetters(ctx, f)
+	return n.deadLetters.ListLetters(ctx, f)
 }
 
 // Erasures implements [connectors.Cluster].
 func (n *Node) Erasures(ctx context.Context, now bool) ([]connectors.Erasure, error) {
-	return n.erasures.listProgress(ctx, now)
+	return n.erasures.ListProgress(ctx, now)
 }
 
 // Move implements [connectors.Cluster].
 func (n *Node) Move(ctx context.Context, shard, to int) error {
-	return n.mover.moveShard(ctx, shard, to)
+	return n.mover.MoveShard(ctx, shard, to)
 }
 
 // Watch implements [connectors.Cluster].
 func (n *Node) Watch(ctx context.Context) <-chan connectors.Watched {
-	return n.relay.watchCluster(ctx)
+	return n.relay.WatchCluster(ctx)
 }
 
 // Status implements [connectors.Cluster].
 func (n *Node) Status(ctx context.Context) (connectors.Status, error) {
-	return n.reporter.describeNode(ctx)
+	return n.reporter.DescribeNode(ctx)
 }
 
 // Nodes implements [connectors.Cluster].
 func (n *Node) Nodes(ctx context.Context) ([]connectors.NodeStatus, error) {
-	return n.reporter.describeMembers(ctx)
+	return n.reporter.DescribeMembers(ctx)
 }
 
 // Shards implements [connectors.Cluster].
 func (n *Node) Shards(ctx context.Context) ([]connectors.ShardStatus, error) {
-	return n.reporter.describeShards(ctx)
+	return n.reporter.DescribeShards(ctx)
 }
 
 // ReadActivity implements [connectors.ActivityReader].
 func (n *Node) ReadActivity() []connectors.Activity {
-	return n.activity.listSteps()
+	return n.activity.ListSteps()
 }
 
 // ListTopics implements [connectors.TopicKeeper].
 func (n *Node) ListTopics(ctx context.Context) ([]connectors.Topic, error) {
-	return n.topicEditor.listTopics(ctx)
+	return n.topicEditor.ListTopics(ctx)
 }
 
 // PutTopic implements [connectors.TopicKeeper].
 func (n *Node) PutTopic(ctx context.Context, t connectors.Topic) (connectors.Topic, error) {
-	return n.topicEditor.putTopic(ctx, t)
+	return n.topicEditor.PutTopic(ctx, t)
 }
 
 // RemoveTopic implements [connectors.TopicKeeper].
 func (n *Node) RemoveTopic(ctx context.Context, name string) error {
-	return n.topicEditor.removeTopic(ctx, name)
+	return n.topicEditor.RemoveTopic(ctx, name)
 }
 
 // ListGroupKeys returns one key of each group that has shards, for a stage that is not among those that decide together.
 func (n *Node) ListGroupKeys() (keys []string) {
-	rq, shards, groups := n.requests, map[state.Shard]bool{}, map[int]bool{}
-	sharding := rq.placements.sharding()
-	for i := 0; len(shards) < sharding.Shards-sharding.Reserved && len(groups) < rq.cfg.Groups; i++ {
-		key := strconv.Itoa(i)
-		shard := sharding.ShardOf(key, false)
-		if g := rq.placements.groupOf(shard); !groups[g] {
-			groups[g], keys = true, append(keys, key)
-		}
-		shards[shard] = true
-	}
-	return keys
+	return n.requests.ListGroupKeys()
 }

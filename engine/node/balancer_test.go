@@ -15,7 +15,7 @@ func (r *rig) spread(groups int) {
 	eventually(r.t, "leaders on different nodes", func() bool {
 		led, least, most := map[string]int{}, groups, 0
 		for id := range groups {
-			led[r.nodes[0].router.leaderOf(id)]++
+			led[r.nodes[0].router.LeaderOf(id)]++
 		}
 		for i := range r.nodes {
 			n := led[r.cfgs[i].ID]
@@ -33,7 +33,7 @@ func TestGroupsOnSeveralNodes(t *testing.T) {
 	const names, each = 10, 40
 	for _, groups := range []int{2, 4} {
 		t.Run(fmt.Sprint(groups, " groups"), func(t *testing.T) {
-			r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = groups, 100*time.Millisecond })
+			r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = groups, 100*time.Millisecond })
 			r.spread(groups)
 			part := func(from, to int) (list [][]byte) {
 				for i := from; i < to; i++ {

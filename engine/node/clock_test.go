@@ -2,7 +2,6 @@ package node
 
 import (
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,7 +13,7 @@ func TestClockOffGivesUpLeadership(t *testing.T) {
 	t.Parallel()
 	off := make([]atomic.Int64, 3)
 	r := startRig(t, func(i int, cfg *Config) {
-		cfg.wallClock = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
+		cfg.WallClock = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
 	})
 	bad := r.leader()
 	off[bad].Store(int64(2 * time.Second))
@@ -28,7 +27,7 @@ func TestClockOffGivesUpLeadership(t *testing.T) {
 		return err == nil && (list[bad].ClockAhead-2*time.Second).Abs() < 500*time.Millisecond
 	})
 	eventually(t, "it sees itself 2 s ahead", func() bool {
-		off, ok := r.nodes[bad].peers.clockOffset()
+		off, ok := r.nodes[bad].peers.ClockOffset()
 		return ok && (off-2*time.Second).Abs() < 500*time.Millisecond
 	})
 	r.submit(bad, "1", "a")
@@ -40,13 +39,13 @@ func TestClockOffMovesNoLogTime(t *testing.T) {
 	t.Parallel()
 	off := make([]atomic.Int64, 3)
 	r := startRig(t, func(i int, cfg *Config) {
-		cfg.wallClock = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
+		cfg.WallClock = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
 	})
 	lead := r.leader()
 	bad := (lead + 1) % 3
 	off[bad].Store(int64(time.Hour))
 	eventually(t, "its clock known to be off", func() bool {
-		off, ok := r.nodes[bad].peers.clockOffset()
+		off, ok := r.nodes[bad].peers.ClockOffset()
 		return ok && off > time.Minute
 	})
 	for n := range 5 {
@@ -66,7 +65,7 @@ func TestClockSetWhileLeading(t *testing.T) {
 	t.Parallel()
 	off := make([]atomic.Int64, 3)
 	r := startRig(t, func(i int, cfg *Config) {
-		cfg.wallClock = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
+		cfg.WallClock = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
 	})
 	bad := r.leader()
 	end := r.submitting((bad + 1) % 3)
@@ -75,21 +74,5 @@ func TestClockSetWhileLeading(t *testing.T) {
 	end()
 	if ahead := time.Until(r.replica(r.leader()).LogTime.Wall()); ahead > time.Minute {
 		t.Errorf("log time is %v ahead; want none", ahead)
-	}
-}
-
-func TestMedian(t *testing.T) {
-	for _, tt := range []struct {
-		list []time.Duration
-		want time.Duration
-	}{
-		{[]time.Duration{0, 5, 1}, 1},
-		{[]time.Duration{-7, 0, 100}, 0},
-		{[]time.Duration{0, 4, 10, 2}, 3},
-	} {
-		in := slices.Clone(tt.list)
-		if got := median(in); got != tt.want {
-			t.Errorf("median(%v) = %d; want %d", tt.list, got, tt.want)
-		}
 	}
 }

@@ -31,7 +31,7 @@ func newRig(t testing.TB, nodes int, each func(i int, cfg *Config)) *rig {
 		join = append(join, heldport.Take(t).Addr())
 	}
 	for i := range nodes {
-		cfg := config(t, t.TempDir(), r.broker.Addr())
+		cfg := newConfig(t, t.TempDir(), r.broker.Addr())
 		cfg.ID, cfg.Peer, cfg.Join, cfg.HTTP = fmt.Sprintf("n%d", i+1), join[i], slices.Clone(join), fmt.Sprintf("http-%d", i+1)
 		if each != nil {
 			each(i, &cfg)
@@ -102,7 +102,7 @@ func (r *rig) leader() (leader int) {
 	r.t.Helper()
 	eventually(r.t, "a leader", func() bool {
 		leader = slices.IndexFunc(r.nodes, func(n *running) bool {
-			return n != nil && n.gate.isOpen() && n.replicas.group(0) != nil && n.replicas.group(0).Leading()
+			return n != nil && n.gate.IsOpen() && n.replicas.Group(0) != nil && n.replicas.Group(0).Leading()
 		})
 		return leader >= 0
 	})

@@ -11,6 +11,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/admin"
+	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -41,10 +43,10 @@ func letterIDs(letters []operators.DeadLetter) (ids []string) {
 // TestListBrokenOff has a node stop while its dead letters are read: that is to be asked
 // again, of whoever leads then.
 func TestListBrokenOff(t *testing.T) {
-	n := start(t, config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr()))
+	n := start(t, newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr()))
 	n.mustForm()
 	n.ready()
-	err := n.replicas.withLeader(0, func(g *group.Group) error {
+	err := n.replicas.WithLeader(0, func(g *group.Group) error {
 		v, err := g.OpenView(patient(t), connectors.Linearizable)
 		if err != nil {
 			return err
@@ -53,7 +55,7 @@ func TestListBrokenOff(t *testing.T) {
 		_, err = core.FindDeadLetter(v, "dl-0001-000000000001")
 		return errors.Join(err, v.Close())
 	})
-	if !isMisrouted(err) {
+	if !errors.Is(err, replica.ErrNotLeader) {
 		t.Errorf("a list that the stop has broken off gives %v; want it asked again", err)
 	}
 }
@@ -61,7 +63,7 @@ func TestListBrokenOff(t *testing.T) {
 // TestDeadLettersOfMovingShards lists dead letters, at every node, while shards
 // that hold some are frozen and move to and fro: each is listed once, always.
 func TestDeadLettersOfMovingShards(t *testing.T) {
-	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond })
 	r.spread(2)
 	var want []string
 	for i := range 12 {
@@ -135,45 +137,30 @@ func TestDeadLettersOfMovingShards(t *testing.T) {
 // on.
 func TestDeadLettersElsewhere(t *testing.T) {
 	t.Parallel()
-	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond })
 	r.spread(2)
 	name, shard := r.nameIn()
 	id := r.bury(name)
 	if err := r.nodes[0].Move(patient(t), int(shard), 1); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(group int) (found *oldestLetters, left []*lettersRequest) {
+	ask := func(group int) (found []*operators.DeadLetter, left []admin.TestingRequest) {
 		t.Helper()
-		asked := newShardSet(r.cfgs[0].Shards + 2)
-		asked.add(shard)
-		asked.add(core.GroupShard(r.cfgs[0].Shards, group))
-		found = &oldestLetters{limit: 10}
-		q := &lettersRequest{Group: uint64(group), Limit: 7, Shards: asked, After: &operators.DeadLetter{ID: "dl"}}
-		left, err := r.nodes[0].deadLetters.collectFromGroup(patient(t), q, found)
+		q := admin.TestingRequest{Shards: []state.Shard{shard, core.GroupShard(r.cfgs[0].Shards, group)}, After: "dl", Limit: 7}
+		found, left, err := r.nodes[0].deadLetters.TestingCollectFromGroup(patient(t), group, q)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return found, left
 	}
 	found, left := ask(0)
-	if len(found.letters) != 0 || len(left) != 1 {
-		t.Fatalf("the old group has %d dead letters, and leaves %d requests; want none and 1", len(found.letters), len(left))
+	if len(found) != 0 || len(left) != 1 {
+		t.Fatalf("the old group has %d dead letters, and leaves %d requests; want none and 1", len(found), len(left))
 	}
-	if got := slices.Collect(shardSet(left[0].Shards).all()); !slices.Equal(got, []state.Shard{shard}) || left[0].Limit != 7 || left[0].After.ID != "dl" {
-		t.Errorf("left are shards %v after %s, %d at most; want shard %d after dl, 7 at most", got, left[0].After.ID, left[0].Limit, shard)
+	if got := left[0].Shards; !slices.Equal(got, []state.Shard{shard}) || left[0].Limit != 7 || left[0].After != "dl" {
+		t.Errorf("left are shards %v after %s, %d at most; want shard %d after dl, 7 at most", got, left[0].After, left[0].Limit, shard)
 	}
-	if found, left = ask(1); len(left) != 0 || len(found.letters) != 1 || found.letters[0].ID != id {
-		t.Errorf("the new group has %d dead letters, and leaves %d requests; want 1 and none", len(found.letters), len(left))
-	}
-}
-
-func TestOldestLetters(t *testing.T) {
-	found := oldestLetters{limit: 2}
-	for _, at := range []state.Time{5, 2, 9, 7, 8, 6, 1} {
-		found.add(&operators.DeadLetter{LogTime: at})
-	}
-	found.sortAndTrim()
-	if l := found.letters; len(l) != 2 || l[0].LogTime != 1 || l[1].LogTime != 2 {
-		t.Errorf("letters = %v; want those of times 1 and 2", l)
+	if found, left = ask(1); len(left) != 0 || len(found) != 1 || found[0].ID != id {
+		t.Errorf("the new group has %d dead letters, and leaves %d requests; want 1 and none", len(found), len(left))
 	}
 }

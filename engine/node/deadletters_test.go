@@ -16,7 +16,7 @@ func TestDeadLetters(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
 	produce(t, b.Addr(), []byte("garbage"), countertest.Line("n1", "a", -1), countertest.Line("g1", "a", 1), []byte("more garbage"))
-	r := start(t, config(t, t.TempDir(), b.Addr()))
+	r := start(t, newConfig(t, t.TempDir(), b.Addr()))
 	r.ready()
 	ctx := patient(t)
 	if reply, err := r.Submit(ctx, countertest.Event("api1", "b", -5), false); err != nil || reply.Outcome != core.OutcomeDeadLetter {
@@ -51,14 +51,17 @@ func TestDeadLetters(t *testing.T) {
 	r.mustEnd()
 }
 
+// recordType is the type that a mapping gives to a record of which it has made no event.
+const recordType = "record"
+
 // repeater is a mapping that makes an event of each of these types, under its own id.
 type repeater []string
 
 func (types repeater) Decode(topic string, r *connectors.RawRecord, emit func(operators.Event)) operators.Mark {
 	return countertest.Codec{}.Decode(topic, r, func(e operators.Event) {
 		for _, e.Type = range types {
-			if e.ID += "+"; e.Type == unmappedType {
-				e = operators.Event{Offset: r.Offset, Type: unmappedType, Reject: &operators.Reject{Code: "unmatched", Hash: r.Value}}
+			if e.ID += "+"; e.Type == recordType {
+				e = operators.Event{Offset: r.Offset, Type: recordType, Reject: &operators.Reject{Code: "unmatched", Hash: r.Value}}
 			}
 			emit(e)
 		}
@@ -73,7 +76,7 @@ func TestRedriveAppliesAllEventsOfAnUnmappedRecord(t *testing.T) {
 	r.startAll()
 	r.ready()
 	r.produceTo("shop", "a", time.Now())
-	r.putTopic(0, "shop", "earliest", unmappedType)
+	r.putTopic(0, "shop", "earliest", recordType)
 	var letters []operators.DeadLetter
 	eventually(t, "the dead letters", func() bool {
 		var err error
@@ -84,35 +87,12 @@ func TestRedriveAppliesAllEventsOfAnUnmappedRecord(t *testing.T) {
 	for _, tt := range []struct {
 		mapping, code string
 		sum           int64
-	}{{good + "unknown", codeSeveralEvents, 0}, {good + good + good, "", 3}, {good + good + good + good, core.CodeDeadLetterUnknown, 3}} {
+	}{{good + "unknown", "several_events", 0}, {good + good + good, "", 3}, {good + good + good + good, core.CodeDeadLetterUnknown, 3}} {
 		r.putTopic(0, "shop", "earliest", tt.mapping)
 		reply, err := r.nodes[0].Redrive(patient(t), letters[0].ID)
 		if err != nil || reply.Code != tt.code {
 			t.Fatalf("Redrive as %q = %+v, %v; want the code %q", tt.mapping, reply, err, tt.code)
 		}
 		r.awaitSum("a", tt.sum)
-	}
-}
-
-func TestPickEvent(t *testing.T) {
-	events := []operators.Event{{ID: "a"}, {ID: connectors.VariantPrefix + strings.Repeat("0", 32)}, {ID: "b"}, {Reject: &operators.Reject{Hash: []byte("bad")}}}
-	for _, tt := range []struct {
-		name, id, hash string
-		index          int64
-		want           *operators.Event
-		err            error
-	}{
-		{"batch that was refused whole", "", "all", 0, nil, errSeveralEvents},
-		{"variants were never applied", "a", "old", 0, nil, errSeveralEvents},
-		{"variants were applied", "a", "", 0, &events[0], nil},
-		{"moved by a new variant", "b", "", 1, &events[2], nil},
-		{"readable now", "b", "old", 2, &events[2], nil},
-		{"still unreadable", "", "bad", 3, &events[3], nil},
-		{"gone", "c", "", 9, nil, connectors.ErrNotFound},
-	} {
-		got, err := pickEvent(&operators.DeadLetter{Hash: []byte(tt.hash), Cause: operators.Cause{ID: tt.id, Index: tt.index}}, events)
-		if got != tt.want || !errors.Is(err, tt.err) || got != nil && got.Index != tt.index {
-			t.Errorf("%s: pickEvent = %+v, %v; want %+v, %v", tt.name, got, err, tt.want, tt.err)
-		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestDataDirectoryIsGuarded(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), b.Addr())
+	cfg := newConfig(t, t.TempDir(), b.Addr())
 	r := start(t, cfg)
 	r.ready()
 	if _, err := Open(cfg); !errors.Is(err, ErrInUse) || strings.Contains(err.Error(), "\n") {

@@ -12,13 +12,13 @@ func TestSecondPhaseMissed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, 3, nil)
 	r.startAll()
-	q := r.nodes[0].formation.proposeCluster(new(r.nodes[0].dir.identity()), r.nodes[0].prober.discoverNodes(patient(t)))
+	q := r.nodes[0].formation.TestingProposeCluster(patient(t))
 	for _, n := range r.nodes {
-		if err := n.formation.servePromise(t.Context(), q); err != nil {
+		if err := n.formation.TestingPromise(t.Context(), q); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := r.nodes[0].formation.commitCluster(q); err != nil {
+	if err := r.nodes[0].formation.TestingCommit(q); err != nil {
 		t.Fatal(err)
 	}
 	r.clusterID()
@@ -27,41 +27,6 @@ func TestSecondPhaseMissed(t *testing.T) {
 		if got := r.replica(i).Replica; got != fmt.Sprintf("n%d.1", i+1) {
 			t.Errorf("node %d has replica %s; want a founding one", i+1, got)
 		}
-	}
-}
-
-// A decision needs the promise to stand.
-func TestPromises(t *testing.T) {
-	t.Parallel()
-	r := newRig(t, 3, nil)
-	r.startAll()
-	n := r.nodes[0]
-	of := func(id string) *formRequest {
-		q := n.formation.proposeCluster(new(n.dir.identity()), n.prober.discoverNodes(patient(t)))
-		q.ClusterID = id
-		return q
-	}
-	b, a, c := of("B"), of("A"), of("C")
-	if err := n.formation.servePromise(t.Context(), b); err != nil {
-		t.Fatal(err)
-	}
-	if err := n.formation.servePromise(t.Context(), c); err == nil {
-		t.Error("a promise was changed for a larger id")
-	}
-	if err := n.formation.servePromise(t.Context(), a); err != nil {
-		t.Errorf("promise of a smaller id = %v; want nil", err)
-	}
-	if err := n.formation.commitCluster(b); err == nil {
-		t.Error("a cluster was decided whose promise was changed")
-	}
-	if err := n.formation.commitCluster(a); err != nil {
-		t.Fatal(err)
-	}
-	if err := n.formation.servePromise(t.Context(), b); err == nil {
-		t.Error("a member promised to be one of another cluster")
-	}
-	if err := n.formation.servePromise(t.Context(), a); err != nil {
-		t.Errorf("promise of the cluster it is in = %v; want nil", err)
 	}
 }
 
@@ -85,8 +50,8 @@ func TestRefusedByTheCluster(t *testing.T) {
 		tt.change(&r.cfgs[2])
 		r.start(2)
 		n := r.nodes[2]
-		eventually(t, "a reason", func() bool { return n.gate.reason.Load() != nil && strings.Contains(*n.gate.reason.Load(), tt.want) })
-		if err := n.Init(patient(t)); err == nil || n.gate.isOpen() {
+		eventually(t, "a reason", func() bool { return strings.Contains(n.gate.WhyClosed(), tt.want) })
+		if err := n.Init(patient(t)); err == nil || n.gate.IsOpen() {
 			t.Errorf("Init with %+v = %v; want it refused", tt.want, err)
 		}
 		if list, err := r.nodes[0].Nodes(patient(t)); err != nil || list[2].Unreachable == "" {

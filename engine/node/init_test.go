@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"anabranch.dev/engine/node/internal/datadir"
+	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/internal/testing/countertest"
 )
 
@@ -16,8 +18,8 @@ func (r *rig) clusterID() string {
 	ids := map[string]bool{}
 	id := ""
 	for _, n := range r.nodes {
-		eventually(r.t, "node "+n.cfg.ID+" is a member", n.gate.isOpen)
-		id = n.dir.identity().ClusterID
+		eventually(r.t, "node "+n.cfg.ID+" is a member", n.gate.IsOpen)
+		id = n.dir.Identity().ClusterID
 		ids[id] = true
 	}
 	if len(ids) != 1 {
@@ -34,11 +36,11 @@ func TestInit(t *testing.T) {
 		s, err := r.nodes[0].Status(patient(t))
 		return err == nil && !s.Ready && strings.Contains(s.NotReady, "anabranch cluster init")
 	})
-	if _, err := r.nodes[1].Submit(patient(t), countertest.Event("1", "a", 1), false); err == nil || !strings.Contains(err.Error(), waitingForInit) {
-		t.Errorf("Submit before init = %v; want %q", err, waitingForInit)
+	if _, err := r.nodes[1].Submit(patient(t), countertest.Event("1", "a", 1), false); err == nil || !strings.Contains(err.Error(), roster.WaitingForInit) {
+		t.Errorf("Submit before init = %v; want %q", err, roster.WaitingForInit)
 	}
 	list, err := r.nodes[2].Nodes(patient(t))
-	if err != nil || len(list) != 3 || list[0].Node != "n1" || list[0].NotReady != waitingForInit {
+	if err != nil || len(list) != 3 || list[0].Node != "n1" || list[0].NotReady != roster.WaitingForInit {
 		t.Errorf("Nodes before init = %+v, %v; want three that wait", list, err)
 	}
 	r.nodes[1].mustForm()
@@ -78,11 +80,11 @@ func TestInitGoesOn(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, 3, nil)
 	r.startAll()
-	q := r.nodes[0].formation.proposeCluster(new(r.nodes[0].dir.identity()), r.nodes[0].prober.discoverNodes(patient(t)))
+	q := r.nodes[0].formation.TestingProposeCluster(patient(t))
 	for i, id := range []string{"B", "A", "B"} {
 		p := *q
 		p.ClusterID = id
-		if err := r.nodes[i].formation.servePromise(t.Context(), &p); err != nil {
+		if err := r.nodes[i].formation.TestingPromise(t.Context(), &p); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -119,7 +121,7 @@ func TestInitNamesAllFaults(t *testing.T) {
 		}
 	}
 	for _, n := range r.nodes {
-		if id := n.dir.identity(); id.Stage != stageNew {
+		if id := n.dir.Identity(); id.Stage != datadir.StageNew {
 			t.Errorf("node %s is %s after an init that was refused; want it new", n.cfg.ID, id.Stage)
 		}
 	}

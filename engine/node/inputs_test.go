@@ -12,7 +12,7 @@ import (
 	"anabranch.dev/internal/testing/heldport"
 )
 
-func admin(t testing.TB, broker string) *kadm.Client {
+func newAdmin(t testing.TB, broker string) *kadm.Client {
 	t.Helper()
 	c, err := kgo.NewClient(kgo.SeedBrokers(broker))
 	if err != nil {
@@ -40,7 +40,7 @@ func (r *running) inputState(prefix string) (connectors.InputStatus, bool) {
 func TestGap(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), b.Addr())
+	cfg := newConfig(t, t.TempDir(), b.Addr())
 	produce(t, b.Addr(), lines(0, 30)...)
 	r := start(t, cfg)
 	r.ready()
@@ -50,7 +50,7 @@ func TestGap(t *testing.T) {
 	produce(t, b.Addr(), lines(30, 60)...)
 	var upTo kadm.Offsets
 	upTo.AddOffset("t.numbers", 0, 15, -1) // five of partition 0 are lost
-	if _, err := admin(t, b.Addr()).DeleteRecords(patient(t), upTo); err != nil {
+	if _, err := newAdmin(t, b.Addr()).DeleteRecords(patient(t), upTo); err != nil {
 		t.Fatal(err)
 	}
 	r = start(t, cfg)
@@ -78,12 +78,12 @@ func TestGap(t *testing.T) {
 func TestTopicMadeAnew(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), b.Addr())
+	cfg := newConfig(t, t.TempDir(), b.Addr())
 	produce(t, b.Addr(), lines(0, 30)...)
 	r := start(t, cfg)
 	r.ready()
 	expectOnce(t, b.Addr(), "a", 30)
-	adm := admin(t, b.Addr())
+	adm := newAdmin(t, b.Addr())
 	if _, err := adm.DeleteTopics(patient(t), "t.numbers"); err != nil {
 		t.Fatal(err)
 	}
@@ -108,9 +108,9 @@ func TestTopicMadeAnew(t *testing.T) {
 func TestNewPartitions(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	r := start(t, config(t, t.TempDir(), b.Addr()))
+	r := start(t, newConfig(t, t.TempDir(), b.Addr()))
 	r.ready()
-	adm := admin(t, b.Addr())
+	adm := newAdmin(t, b.Addr())
 	if _, err := adm.CreatePartitions(patient(t), 1, "t.numbers"); err != nil {
 		t.Fatal(err)
 	}
@@ -129,10 +129,10 @@ func TestNewPartitions(t *testing.T) {
 func TestBrokerAway(t *testing.T) {
 	t.Parallel()
 	away := heldport.Take(t)
-	r := start(t, config(t, t.TempDir(), away.Addr()))
+	r := start(t, newConfig(t, t.TempDir(), away.Addr()))
 	eventually(t, "a reason for not being ready", func() bool {
 		s, err := r.Status(patient(t))
-		return err == nil && strings.HasPrefix(s.NotReady, "inputs: ") && r.replicas.group(0).Leading()
+		return err == nil && strings.HasPrefix(s.NotReady, "inputs: ") && r.replicas.Group(0).Leading()
 	})
 	// Events of the API are decided meanwhile; their records wait.
 	if reply, err := r.Submit(patient(t), countertest.Event("1", "a", 1), true); err != nil || reply.Decision == "" {
@@ -147,9 +147,9 @@ func TestBrokerAway(t *testing.T) {
 func TestReplayClockWaitsForAllTopics(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, "t.totals", "t.dead-letters")
-	cfg := config(t, t.TempDir(), b.Addr())
+	cfg := newConfig(t, t.TempDir(), b.Addr())
 	cfg.Clock = ClockReplay
 	r := start(t, cfg)
-	eventually(t, "the reason", func() bool { return strings.Contains(r.readiness.whyNotReady(), "t.numbers") })
+	eventually(t, "the reason", func() bool { return strings.Contains(r.readiness.WhyNotReady(), "t.numbers") })
 	r.mustEnd()
 }

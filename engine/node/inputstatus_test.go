@@ -2,14 +2,11 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync/atomic"
 	"testing"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/engine/core"
-	"anabranch.dev/engine/group"
 )
 
 // headless is a fetcher whose second partition has no leader until it is given one.
@@ -34,7 +31,7 @@ func (h headless) Describe(ctx context.Context, topics []string) ([]connectors.T
 func TestPartitionWithoutLeader(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), b.Addr())
+	cfg := newConfig(t, t.TempDir(), b.Addr())
 	var elected atomic.Bool
 	open := cfg.NewFetcher
 	cfg.NewFetcher = func() (connectors.Fetcher, error) {
@@ -51,18 +48,4 @@ func TestPartitionWithoutLeader(t *testing.T) {
 	elected.Store(true)
 	expectOnce(t, b.Addr(), "a", 30)
 	r.mustEnd()
-}
-
-func TestInputsAreListedByTopicAndPartition(t *testing.T) {
-	var read group.Status
-	for _, p := range []core.Partition{{Topic: "stock"}, {Topic: "sales", Partition: 2}, {Topic: "sales", Partition: 1}} {
-		read.Partitions = append(read.Partitions, core.PartitionState{Partition: p})
-	}
-	var got []string
-	for _, in := range idleNode(t).inputs.describeInputs([]group.Status{read})[:3] {
-		got = append(got, fmt.Sprint(in.Topic, "/", in.Partition))
-	}
-	if want := []string{"sales/1", "sales/2", "stock/0"}; !slices.Equal(got, want) {
-		t.Errorf("describeInputs() = %v; want %v", got, want)
-	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/layout"
+	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/state"
 )
 
@@ -43,24 +44,24 @@ func (r *rig) addHolder(i int) {
 func (r *rig) awaitLayout(members, factor int) (l *layout.Layout) {
 	r.t.Helper()
 	eventually(r.t, "the replicas have followed", func() bool {
-		id := r.nodes[0].dir.identity()
-		if l = id.Layout; l == nil || len(id.Members) != members || int(l.Factor) != factor || r.nodes[0].layoutController.describeLayout().MovesLeft > 0 {
+		id := r.nodes[0].dir.Identity()
+		if l = id.Layout; l == nil || len(id.Members) != members || int(l.Factor) != factor || r.nodes[0].layoutController.DescribeLayout().MovesLeft > 0 {
 			return false
 		}
 		for i, n := range r.nodes {
 			if n == nil {
 				continue
 			}
-			if v := r.nodes[0].peers.viewOf(n.cfg.ID); i > 0 && (!v.isFresh() || v.hello.Stage != string(stageFormed)) {
+			if v := r.nodes[0].peers.ViewOf(n.cfg.ID); i > 0 && (!v.IsFresh() || v.Hello.Stage != string(datadir.StageFormed)) {
 				return false
 			}
 			for g := range l.Groups {
-				if _, err := os.Stat(n.dir.groupDir(g)); (err == nil) != l.Holds(n.cfg.ID, g) {
+				if _, err := os.Stat(n.dir.GroupDir(g)); (err == nil) != l.Holds(n.cfg.ID, g) {
 					return false
 				}
 			}
 		}
-		return r.nodes[0].layoutController.describeLayout().MovesLeft == 0 && r.nodes[0].dir.layout() == l
+		return r.nodes[0].layoutController.DescribeLayout().MovesLeft == 0 && r.nodes[0].dir.Layout() == l
 	})
 	r.ready()
 	return l
@@ -103,7 +104,7 @@ func TestFoundersShareTheGroups(t *testing.T) {
 	}
 	total := r.submitEverywhere("first")
 	for shard := range 8 { // nodes that hold neither group must hear of it
-		if err := r.nodes[shard%6].Move(patient(t), shard, (r.nodes[0].placements.groupOf(state.Shard(shard))+1)%4); err != nil {
+		if err := r.nodes[shard%6].Move(patient(t), shard, (r.nodes[0].placements.GroupOf(state.Shard(shard))+1)%4); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -129,7 +130,7 @@ func TestReplicasFollowNodes(t *testing.T) {
 				t.Fatalf("layout is %v; want a share on the new node", l.Groups)
 			}
 			for _, n := range r.nodes {
-				if got, want := n.HotMemory(), n.cfg.HotMemory/4*int64(r.nodes[0].dir.layout().CountReplicas(n.cfg.ID)); got != want {
+				if got, want := n.HotMemory(), n.cfg.HotMemory/4*int64(r.nodes[0].dir.Layout().CountReplicas(n.cfg.ID)); got != want {
 					t.Errorf("node %s: HotMemory() = %d; want its groups' %d", n.cfg.ID, got, want)
 				}
 			}
@@ -161,7 +162,7 @@ func TestFactorTakesEffectOnceAllNodesHaveIt(t *testing.T) {
 		r.cfgs[i].ReplicationFactor = 2
 		r.start(i)
 		r.ready()
-		if l := r.nodes[i].layoutController.describeLayout(); i < 2 && (l.Factor != 0 || !strings.Contains(l.Waiting, "not in force yet: node n")) {
+		if l := r.nodes[i].layoutController.DescribeLayout(); i < 2 && (l.Factor != 0 || !strings.Contains(l.Waiting, "not in force yet: node n")) {
 			t.Fatalf("layout is %+v; want it to wait for the other nodes", l)
 		}
 	}
@@ -227,18 +228,6 @@ func TestSurvivorWithoutAReplicaRecovers(t *testing.T) {
 	r.expectEverywhere(total)
 }
 
-// Between a promotion and the removal that follows it, the zone of a move has two of four votes.
-func TestZoneLostDuringAMoveCanBeRecovered(t *testing.T) {
-	id := &identity{Members: make([]member, 4), Layout: &layout.Layout{Groups: []layout.Group{{Holders: []string{"a1", "b1", "c1"}}}}}
-	if err := id.checkSurvivingHolders([]string{"b1", "c1"}); err == nil {
-		t.Error("a majority is recovered")
-	}
-	id.Layout.Groups[0].Holders, id.Layout.Move = []string{"a1", "a2", "b1", "c1"}, &layout.Move{From: "a1", To: "a2"}
-	if err := id.checkSurvivingHolders([]string{"b1", "c1"}); err != nil {
-		t.Error(err)
-	}
-}
-
 func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
 	r := newRig(t, 4, func(_ int, cfg *Config) { cfg.ReplicationFactor = 3 })
 	r.foundOn(4)
@@ -246,7 +235,7 @@ func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
 	r.stop(3) // the only node that could take a replica
 	// The drain may change the leader. One that still counted on n4 would begin a move to it.
 	for _, n := range r.nodes[:3] {
-		eventually(t, "n4 counts as silent", func() bool { return !n.peers.viewOf("n4").isFresh() })
+		eventually(t, "n4 counts as silent", func() bool { return !n.peers.ViewOf("n4").IsFresh() })
 	}
 	again(t, "drain n3", func() (connectors.Membership, error) { return r.nodes[0].DrainNode(patient(t), "n3", false) })
 	const why = "group 0 needs its replica while it has to do without n4"
@@ -263,7 +252,7 @@ func TestRemovalThatCannotEndIsRefusedOrExplained(t *testing.T) {
 		return err == nil
 	})
 	eventually(t, "an explanation", func() bool {
-		return r.nodes[0].layoutController.describeLayout().Blocked == "node n3 can't leave: "+why
+		return r.nodes[0].layoutController.DescribeLayout().Blocked == "node n3 can't leave: "+why
 	})
 	r.start(3)
 	r.awaitLayout(3, 3)

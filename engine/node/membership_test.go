@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/internal/testing/countertest"
 )
 
@@ -39,9 +40,9 @@ func startSome(t testing.TB, nodes int, each func(i int, cfg *Config)) *rig {
 
 // state is that of a member as a node knows it, "removed" if it is none.
 func (r *rig) state(i int, node string) string {
-	id := r.nodes[i].dir.identity()
-	if m := id.findMember(node); m != nil {
-		return displayState(m.State)
+	id := r.nodes[i].dir.Identity()
+	if m := id.FindMember(node); m != nil {
+		return datadir.DisplayState(m.State)
 	}
 	return "removed"
 }
@@ -51,7 +52,7 @@ func (r *rig) becomes(node, state string) {
 	r.t.Helper()
 	eventually(r.t, fmt.Sprintf("%s is %s everywhere", node, state), func() bool {
 		for i := range r.nodes {
-			if r.nodes[i] != nil && r.nodes[i].gate.isOpen() && r.state(i, node) != state {
+			if r.nodes[i] != nil && r.nodes[i].gate.IsOpen() && r.state(i, node) != state {
 				return false
 			}
 		}
@@ -142,7 +143,7 @@ func (r *rig) submitting(i int) (end func() int) {
 
 func TestAddDrainRemove(t *testing.T) {
 	t.Parallel()
-	r := startSome(t, 5, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 200*time.Millisecond })
+	r := startSome(t, 5, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 200*time.Millisecond })
 	end := r.submitting(1)
 	n2 := r.nodes[1]
 	r.start(3)
@@ -163,14 +164,14 @@ func TestAddDrainRemove(t *testing.T) {
 	r.ready()
 	for _, n := range r.nodes { // a removal goes by the last probe of whoever leads then
 		eventually(t, "the new members are known to vote", func() bool {
-			return n.membership.isHealthyVoter("n4") && n.membership.isHealthyVoter("n5")
+			return n.membership.TestingIsHealthyVoter("n4") && n.membership.TestingIsHealthyVoter("n5")
 		})
 	}
 
 	refused(t, "n1 is not drained", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n1", true) })
 	again(t, "drain", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n1", false) })
 	eventually(t, "n1 leads nothing", func() bool {
-		return n2.router.leaderOf(0) != "n1" && n2.router.leaderOf(1) != "n1" && n2.router.leaderOf(0) != ""
+		return n2.router.LeaderOf(0) != "n1" && n2.router.LeaderOf(1) != "n1" && n2.router.LeaderOf(0) != ""
 	})
 	if err := n2.Transfer(patient(t), 0, "n1"); err == nil || !strings.Contains(err.Error(), "n1 is draining") {
 		t.Errorf("Transfer to a drained node = %v; want it refused", err)
@@ -192,7 +193,7 @@ func TestAddDrainRemove(t *testing.T) {
 	r.same()
 	for i, n := range r.nodes {
 		for id := range 2 {
-			if members, _ := n.replicas.group(id).Members(); len(members) != 4 {
+			if members, _ := n.replicas.Group(id).Members(); len(members) != 4 {
 				t.Errorf("node %d, group %d: %v; want four replicas", i+2, id, members)
 			}
 		}
@@ -213,7 +214,7 @@ func TestGrowFromOne(t *testing.T) {
 	r.start(1)
 	n2 := r.nodes[1]
 	eventually(t, "n2 is told how it gets in", func() bool {
-		return strings.Contains(n2.readiness.whyNotReady(), "node n2 is not a member of cluster test")
+		return strings.Contains(n2.readiness.WhyNotReady(), "node n2 is not a member of cluster test")
 	})
 	again(t, "add", func() (connectors.Membership, error) { return r.nodes[0].AddNode(patient(t), "n2", r.cfgs[1].Peer) })
 	r.becomes("n2", "member")
@@ -224,7 +225,7 @@ func TestGrowFromOne(t *testing.T) {
 	again(t, "drain", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n1", false) })
 	again(t, "remove", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n1", false) })
 	r.removed(0)
-	eventually(t, "n2 is alone", n2.dir.isAlone)
+	eventually(t, "n2 is alone", n2.dir.IsAlone)
 	r.submit(1, "e2", "a")
 	r.expect("a", 3)
 }

@@ -12,7 +12,7 @@ func TestRemoveNeedsQuorum(t *testing.T) {
 	r := startSome(t, 3, nil)
 	n2 := r.nodes[1]
 	r.stop(2)
-	eventually(t, "n3 is missed", func() bool { return !n2.peers.viewOf("n3").isFresh() && !r.nodes[0].peers.viewOf("n3").isFresh() })
+	eventually(t, "n3 is missed", func() bool { return !n2.peers.ViewOf("n3").IsFresh() && !r.nodes[0].peers.ViewOf("n3").IsFresh() })
 	again(t, "drain", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n1", false) })
 	refused(t, "of the 2 that would remain 1 answer and vote in every group, 2 have to; not so n3",
 		func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n1", false) })
@@ -25,7 +25,7 @@ func TestRemoveNeedsQuorum(t *testing.T) {
 	r.removed(2)
 	again(t, "remove", func() (connectors.Membership, error) { return n2.RemoveNode(patient(t), "n1", false) })
 	r.removed(0)
-	eventually(t, "n2 is alone", n2.dir.isAlone)
+	eventually(t, "n2 is alone", n2.dir.IsAlone)
 	refused(t, "no other member could lead", func() (connectors.Membership, error) { return n2.DrainNode(patient(t), "n2", false) })
 	for i := range 20 {
 		r.submit(1, fmt.Sprint("e", i), "a")

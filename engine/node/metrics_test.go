@@ -10,7 +10,7 @@ func TestMetrics(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
 	produce(t, b.Addr(), lines(0, 10)...)
-	r := start(t, config(t, t.TempDir(), b.Addr()))
+	r := start(t, newConfig(t, t.TempDir(), b.Addr()))
 	r.ready()
 	expectOnce(t, b.Addr(), "a", 10)
 	w := httptest.NewRecorder()

@@ -20,7 +20,7 @@ func (r *rig) leads(group int) (leader int) {
 	r.t.Helper()
 	eventually(r.t, fmt.Sprint("a leader of group ", group), func() bool {
 		for i, n := range r.nodes {
-			if n != nil && n.replicas.group(group) != nil && n.replicas.group(group).Leading() {
+			if n != nil && n.replicas.Group(group) != nil && n.replicas.Group(group).Leading() {
 				leader = i
 				return true
 			}
@@ -36,7 +36,7 @@ func (r *rig) leads(group int) (leader int) {
 // of this do not run beside others.
 func (r *rig) freeze(shard state.Shard) (goOn func()) {
 	r.t.Helper()
-	to := r.nodes[r.leads(1)].replicas.group(1)
+	to := r.nodes[r.leads(1)].replicas.Group(1)
 	if err := to.HoldLanes(patient(r.t), "test", time.Minute); err != nil {
 		r.t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func (r *rig) freeze(shard state.Shard) (goOn func()) {
 	go func() { moved <- r.nodes[0].Move(patient(r.t), int(shard), 1) }()
 	eventually(r.t, "a frozen shard", func() bool {
 		for _, n := range r.nodes {
-			if !n.replicas.group(0).Frozen(shard) {
+			if !n.replicas.Group(0).Frozen(shard) {
 				return false
 			}
 		}
@@ -65,7 +65,7 @@ func (r *rig) freeze(shard state.Shard) (goOn func()) {
 func (r *rig) nameIn() (name string, shard state.Shard) {
 	for i := 0; ; i++ {
 		name = fmt.Sprint("name", i)
-		if shard = state.ShardOf(name, r.cfgs[0].Shards); r.nodes[0].placements.groupOf(shard) == 0 {
+		if shard = state.ShardOf(name, r.cfgs[0].Shards); r.nodes[0].placements.GroupOf(shard) == 0 {
 			return name, shard
 		}
 	}
@@ -86,7 +86,7 @@ func (r *rig) countProposals() (commands float64) {
 func TestCommandsWaitForAFrozenShard(t *testing.T) {
 	const requests = 3
 	r := startRig(t, func(_ int, cfg *Config) {
-		cfg.Groups, cfg.balanceEvery, cfg.MaxRequests = 2, 100*time.Millisecond, requests
+		cfg.Groups, cfg.BalanceEvery, cfg.MaxRequests = 2, 100*time.Millisecond, requests
 	})
 	r.spread(2)
 	name, shard := r.nameIn()
@@ -126,7 +126,7 @@ func TestCommandsWaitForAFrozenShard(t *testing.T) {
 	}
 	eventually(t, "as many requests as may wait", func() bool {
 		for _, n := range r.nodes {
-			if n.router.waiting.Load() < requests {
+			if n.router.TestingCountWaiting() < requests {
 				return false
 			}
 		}
@@ -146,7 +146,7 @@ func TestCommandsWaitForAFrozenShard(t *testing.T) {
 // the move: what one group has for it there waits for the other group to have it.
 func TestMessagesWaitForAFrozenShard(t *testing.T) {
 	const rounds = 10
-	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond })
 	r.spread(2)
 	name, shard := r.nameIn()
 	told := 0
@@ -173,20 +173,20 @@ func TestMoveAskedOfNodeThatIsBehind(t *testing.T) {
 	t.Parallel()
 	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups = 2 })
 	const shard = 3
-	from := r.nodes[0].placements.groupOf(shard)
+	from := r.nodes[0].placements.GroupOf(shard)
 	r.stop(2)
 	if err := r.nodes[0].Move(patient(t), shard, 1-from); err != nil {
 		t.Fatal(err)
 	}
 	r.start(2)
 	eventually(t, "a move", func() bool { return r.nodes[2].Move(patient(t), shard, from) == nil })
-	eventually(t, "the shard where it was moved to", func() bool { return r.nodes[0].placements.groupOf(shard) == from })
+	eventually(t, "the shard where it was moved to", func() bool { return r.nodes[0].placements.GroupOf(shard) == from })
 }
 
 // TestMoveIsRefused asks for moves that can't be.
 func TestMoveIsRefused(t *testing.T) {
 	t.Parallel()
-	n := start(t, config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr()))
+	n := start(t, newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr()))
 	if err := n.Ready(patient(t)); err != nil {
 		t.Fatal(err)
 	}
@@ -199,7 +199,7 @@ func TestMoveIsRefused(t *testing.T) {
 			t.Errorf("Move(%d, %d) = %v; want %q", m.shard, m.group, err, m.want)
 		}
 	}
-	if got := n.replicas.group(0).Moves(); len(got) != 0 {
+	if got := n.replicas.Group(0).Moves(); len(got) != 0 {
 		t.Errorf("Moves() = %v; want none", got)
 	}
 	n.mustEnd()

@@ -23,7 +23,7 @@ func TestShardsMoveUnderLoad(t *testing.T) {
 	t.Parallel()
 	const names, moves = 10, 20
 	r := startRig(t, func(_ int, cfg *Config) {
-		cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond
+		cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond
 	})
 	r.spread(2)
 	var told, commanded int
@@ -43,7 +43,7 @@ func TestShardsMoveUnderLoad(t *testing.T) {
 		if i%3 == 0 { // one that is busy
 			shard = int(state.ShardOf(fmt.Sprint("name", i%names), r.cfgs[0].Shards))
 		}
-		at := r.running().placements.groupOf(state.Shard(shard))
+		at := r.running().placements.GroupOf(state.Shard(shard))
 		err := r.running().Move(patient(t), shard, 1-at)
 		for try := 0; err != nil && gone >= 0 && try < 3; try++ { // a leader has gone
 			err = r.running().Move(patient(t), shard, 1-at)
@@ -118,7 +118,7 @@ func (r *rig) awaitMoves() {
 		moves := 0
 		for _, n := range r.nodes {
 			for id := range r.cfgs[0].Groups {
-				moves += len(n.replicas.group(id).Moves())
+				moves += len(n.replicas.Group(id).Moves())
 			}
 		}
 		return moves == 0
@@ -129,15 +129,15 @@ func (r *rig) awaitMoves() {
 // comes back to has yet to delete what it had of it, and this node leads both.
 func TestShardMovesStraightBack(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
 	cfg.Groups = 2
 	n := start(t, cfg)
 	if err := n.Ready(patient(t)); err != nil {
 		t.Fatal(err)
 	}
 	for i := range 10 {
-		at := n.placements.groupOf(0)
-		ctx, cancel := context.WithTimeout(t.Context(), moveStallTimeout)
+		at := n.placements.GroupOf(0)
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second) // after which a stalled move is called off
 		if err := n.Move(ctx, 0, 1-at); err != nil {
 			t.Fatalf("move %d, from group %d: %v", i, at, err)
 		}
@@ -150,13 +150,13 @@ func TestShardMovesStraightBack(t *testing.T) {
 // the rest wait for their turn.
 func TestAllShardsMoveAtOnce(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
 	cfg.Groups, cfg.Shards = 2, 6*core.MaxFrozen
 	n := start(t, cfg)
 	n.ready()
 	var moves sync.WaitGroup
 	for s := range cfg.Shards {
-		to := 1 - n.placements.groupOf(state.Shard(s))
+		to := 1 - n.placements.GroupOf(state.Shard(s))
 		moves.Go(func() {
 			if err := n.Move(patient(t), s, to); err != nil {
 				t.Errorf("move of shard %d: %v", s, err)

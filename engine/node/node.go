@@ -1,13 +1,23 @@
 package node
 
 import (
-	"crypto/rand"
 	"errors"
-	"sync/atomic"
-	"time"
 
-	"anabranch.dev/connectors"
 	"anabranch.dev/engine/index"
+	"anabranch.dev/engine/node/internal/admin"
+	"anabranch.dev/engine/node/internal/bulkread"
+	"anabranch.dev/engine/node/internal/cluster"
+	"anabranch.dev/engine/node/internal/datadir"
+	"anabranch.dev/engine/node/internal/feed"
+	"anabranch.dev/engine/node/internal/gateway"
+	"anabranch.dev/engine/node/internal/ingest"
+	"anabranch.dev/engine/node/internal/intergroup"
+	"anabranch.dev/engine/node/internal/monitor"
+	"anabranch.dev/engine/node/internal/replica"
+	"anabranch.dev/engine/node/internal/roster"
+	"anabranch.dev/engine/node/internal/rpc"
+	"anabranch.dev/engine/node/internal/supervision"
+	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/state"
 )
 
@@ -19,75 +29,89 @@ type Node struct {
 	// A part uses only parts that are listed before it.
 
 	// What the node knows.
-	dir        *directory
-	changes    *notifier
-	gate       *gate
-	placements *placements
-	tails      *tails
-	watchers   *watchers
-	replicas   *replicas
-	peers      *peers
+	dir        *datadir.Directory
+	changes    *wait.Notifier
+	placements *replica.Placements
+	replicas   *replica.Set
+	gate       *roster.Gate
+	peers      *roster.Peers
 
 	// Reaching other nodes.
-	transport *transport
-	router    *router
-	lanes     *lanes
+	transport *rpc.Transport
+	router    *rpc.Router
+	suppliers *rpc.Suppliers
+
+	// The live feed.
+	watchers *feed.Watchers
+	relay    *feed.Relay
 
 	// Reading in bulk.
-	suppliers *suppliers
-	relay     *relay
-	views     *views
-	lentRows  *lentRows
-	index     *index.Index
-	lists     *lists
+	views    *bulkread.Views
+	lentRows *bulkread.LentRows
+	index    *index.Index
+	lists    *bulkread.Lists
 
 	// Reading Kafka.
-	kafka       *kafkaHealth
-	topics      *topics
-	summaries   *summaries
-	poller      *poller
-	sideFetcher *sideFetcher
-	inputs      *inputs
+	kafka       *ingest.KafkaHealth
+	topics      *ingest.Topics
+	summaries   *ingest.Summaries
+	poller      *ingest.Poller
+	sideFetcher *ingest.SideFetcher
+	inputs      *ingest.Inputs
+	topicEditor *ingest.TopicEditor
 
 	// Keeping the cluster together.
-	readiness        *readiness
-	absences         *absences
-	prober           *prober
-	formation        *formation
-	balancer         *balancer
-	membership       *membership
-	layoutController *layoutController
-	reconciler       *reconciler
-	upgrader         *upgrader
+	readiness        *cluster.Readiness
+	absences         *cluster.Absences
+	prober           *cluster.Prober
+	formation        *cluster.Formation
+	balancer         *cluster.Balancer
+	membership       *cluster.Membership
+	layoutController *cluster.LayoutController
+	reconciler       *cluster.Reconciler
+	upgrader         *cluster.Upgrader
 
-	// Running replicas and shards.
-	opener     *opener
-	supervisor *supervisor
-	digests    *digestChecker
-	mover      *mover
-	merger     *merger
-	pacer      *pacer
+	// What passes between groups.
+	lanes  *intergroup.Lanes
+	mover  *intergroup.Mover
+	merger *intergroup.Merger
+	pacer  *intergroup.Pacer
 
-	// Serving the API.
-	requests    *requests
-	deadLetters *deadLetters
-	snapshots   *snapshots
-	repairer    *repairer
-	topicEditor *topicEditor
-	erasures    *erasures
-	alarms      *alarms
-	reporter    *reporter
-	activity    *activity
+	// Running replicas.
+	opener     *supervision.Opener
+	supervisor *supervision.Supervisor
+	digests    *supervision.DigestChecker
 
-	handlers     map[string]handler // by call name
-	opened       chan struct{}      // closed once calls can be answered
-	stalled      chan error         // receives the first report of a hanging disk
-	replicasOpen bool               // used by Open, then by Run
+	// Serving applications and administrators.
+	requests    *gateway.Requests
+	deadLetters *admin.DeadLetters
+	snapshots   *admin.Snapshots
+	repairer    *admin.Repairer
+	erasures    *admin.Erasures
+
+	// Saying how the node is.
+	alarms   *monitor.Alarms
+	activity *monitor.Activity
+	reporter *monitor.Reporter
+
+	handlers     rpc.Handlers  // by call name
+	opened       chan struct{} // closed once calls can be answered
+	stalled      chan error    // receives the first report of a hanging disk
+	replicasOpen bool          // used by Open, then by Run
 }
 
-// ErrStalled is wrapped by the error of [Node.Run] when a disk hangs. Some goroutines may then
-// never return, so the process must exit.
-var ErrStalled = errors.New("disk hangs")
+// The errors of [Open] and [Node.Run] that a program may act on.
+var (
+	// ErrInUse means that another process has the data directory open.
+	ErrInUse = datadir.ErrInUse
+	// ErrForeign means that the data directory holds other files, or another node's.
+	ErrForeign = datadir.ErrForeign
+	// ErrRemoved means that the node is no longer a member of the cluster.
+	ErrRemoved = datadir.ErrRemoved
+	// ErrStalled is wrapped by the error of [Node.Run] when a disk hangs. Some goroutines may then
+	// never return, so the process must exit.
+	ErrStalled = errors.New("disk hangs")
+)
 
 // Open validates the configuration, locks the data directory and opens the replicas in it.
 // Nothing runs before [Node.Run], but calls from other nodes are answered. A node that is
@@ -97,7 +121,7 @@ func Open(cfg Config) (*Node, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	dir, err := openDirectory(&cfg)
+	dir, err := datadir.Open(&cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -106,104 +130,85 @@ func Open(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, n.Close())
 	}
 	close(n.opened)
-	cfg.Metrics.Watch("node", n.reporter.emitMetrics)
+	cfg.Metrics.Watch("node", n.reporter.EmitMetrics)
 	return n, nil
 }
 
 // newNode wires the parts together. It does no I/O.
-func newNode(config Config, dir *directory) *Node {
-	n := &Node{cfg: config, dir: dir, opened: make(chan struct{}), stalled: make(chan error, 1)}
+func newNode(settings Config, dir *datadir.Directory) *Node {
+	n := &Node{cfg: settings, dir: dir, opened: make(chan struct{}), stalled: make(chan error, 1)}
 	cfg := &n.cfg
 
-	n.changes = &notifier{next: make(chan struct{})}
-	n.gate = &gate{opened: make(chan struct{})}
-	n.placements = newPlacements(state.Sharding{Shards: cfg.Shards}, cfg.Groups) // until the cluster is formed
-	n.tails = &tails{groups: make([]tail, cfg.Groups)}
-	n.watchers = &watchers{tails: n.tails, next: make([]uint64, cfg.Groups)}
-	n.replicas = newReplicas(cfg, dir)
-	n.peers = &peers{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas,
-		views: map[string]*peerView{}, announced: map[string]*peerView{}}
+	n.changes = wait.NewNotifier()
+	n.placements = replica.NewPlacements(state.Sharding{Shards: cfg.Shards}, cfg.Groups) // until the cluster is formed
+	n.replicas = replica.NewSet(cfg, dir)
+	n.gate = roster.NewGate()
+	n.peers = roster.NewPeers(cfg, dir, n.changes, n.placements, n.replicas)
 
-	n.transport = &transport{cfg: cfg, dir: dir, replicas: n.replicas}
-	n.router = &router{cfg: cfg, dir: dir, changes: n.changes, gate: n.gate, placements: n.placements, replicas: n.replicas,
-		peers: n.peers, transport: n.transport}
-	n.lanes = &lanes{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas,
-		transport: n.transport, router: n.router}
+	n.transport = rpc.NewTransport(cfg, dir, n.replicas)
+	n.router = rpc.NewRouter(cfg, dir, n.changes, n.gate, n.placements, n.replicas, n.peers, n.transport)
+	n.suppliers = rpc.NewSuppliers(cfg, dir, n.changes, n.replicas, n.peers, n.transport, n.router)
 
-	n.suppliers = &suppliers{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers, router: n.router}
-	n.relay = &relay{cfg: cfg, changes: n.changes, tails: n.tails, watchers: n.watchers, replicas: n.replicas, peers: n.peers,
-		transport: n.transport, suppliers: n.suppliers}
-	n.views = &views{cfg: cfg, changes: n.changes, replicas: n.replicas, router: n.router, suppliers: n.suppliers}
-	n.lentRows = &lentRows{cfg: cfg, suppliers: n.suppliers, views: n.views, loans: map[string]*loan{}}
-	n.index = index.New(index.Config{Plan: cfg.Plan, Codec: cfg.Codec, Shards: cfg.Shards, MaxBytes: cfg.IndexMemory, OpenView: n.views.openGroups,
-		Groups: n.views.listRunning, NextChange: n.changes.nextChange, Applied: n.views.sumApplied, Log: cfg.Log})
-	n.lists = &lists{cfg: cfg, changes: n.changes, suppliers: n.suppliers, index: n.index}
+	n.watchers = feed.NewWatchers(cfg.Groups)
+	n.relay = feed.NewRelay(cfg, n.changes, n.watchers, n.replicas, n.peers, n.transport, n.suppliers)
 
-	n.kafka = &kafkaHealth{cfg: cfg, changes: n.changes}
-	n.topics = newTopics(cfg, n.changes, n.replicas, n.router)
-	n.summaries = &summaries{cfg: cfg, suppliers: n.suppliers, topics: n.topics,
-		latest: make([]atomic.Pointer[summary], cfg.Groups)}
-	n.poller = &poller{cfg: cfg, placements: n.placements, replicas: n.replicas, kafka: n.kafka,
-		topics: n.topics, readers: map[connectors.PartitionID]uint64{},
-		paused: map[connectors.PartitionID]bool{}, preparing: map[connectors.PartitionID]*preparation{},
-		failing: map[connectors.PartitionID]bool{}, routes: map[connectors.PartitionID]route{}}
-	n.sideFetcher = &sideFetcher{cfg: cfg, replicas: n.replicas, kafka: n.kafka}
-	n.inputs = &inputs{cfg: cfg, changes: n.changes, replicas: n.replicas, peers: n.peers, router: n.router,
-		kafka: n.kafka, topics: n.topics, summaries: n.summaries, poller: n.poller, sideFetcher: n.sideFetcher, recreated: map[string]bool{},
-		assigned: make([]uint64, cfg.Groups), firstRead: make([]uint64, cfg.Groups), opened: make([]uint64, cfg.Groups)}
+	n.views = bulkread.NewViews(cfg, n.changes, n.placements, n.replicas, n.transport, n.router, n.suppliers)
+	n.lentRows = bulkread.NewLentRows(cfg, n.suppliers, n.views)
+	n.index = n.views.NewIndex()
+	n.lists = bulkread.NewLists(cfg, n.changes, n.suppliers, n.index)
 
-	n.readiness = &readiness{dir: dir, changes: n.changes, gate: n.gate, replicas: n.replicas, peers: n.peers,
-		router: n.router, inputs: n.inputs}
-	n.absences = &absences{log: cfg.Log, now: time.Now, members: map[string]*presence{}}
-	n.prober = &prober{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, replicas: n.replicas, peers: n.peers,
-		transport: n.transport, inputs: n.inputs, readiness: n.readiness, absences: n.absences, instance: rand.Text()}
-	n.formation = &formation{cfg: cfg, dir: dir, replicas: n.replicas, changes: n.changes, gate: n.gate, placements: n.placements, transport: n.transport,
-		prober: n.prober}
-	n.balancer = &balancer{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
-		router: n.router, readiness: n.readiness}
-	n.membership = &membership{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
-		router: n.router, prober: n.prober}
-	n.layoutController = &layoutController{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, router: n.router, membership: n.membership}
-	n.reconciler = &reconciler{cfg: cfg, layoutController: n.layoutController, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
-		transport: n.transport, balancer: n.balancer, membership: n.membership}
-	n.upgrader = &upgrader{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers, router: n.router,
-		prober: n.prober, membership: n.membership}
+	n.kafka = ingest.NewKafkaHealth(cfg, n.changes)
+	n.topics = ingest.NewTopics(cfg, n.changes, n.replicas, n.router)
+	n.summaries = ingest.NewSummaries(cfg, n.replicas, n.router, n.suppliers, n.topics)
+	n.poller = ingest.NewPoller(cfg, n.placements, n.replicas, n.kafka, n.topics)
+	n.sideFetcher = ingest.NewSideFetcher(cfg, n.replicas, n.kafka, n.topics)
+	n.inputs = ingest.NewInputs(cfg, n.changes, n.placements, n.replicas, n.peers, n.router, n.kafka, n.topics,
+		n.summaries, n.poller, n.sideFetcher)
+	n.topicEditor = ingest.NewTopicEditor(cfg, n.replicas, n.router, n.topics, n.sideFetcher, n.inputs)
 
-	n.opener = &opener{cfg: cfg, dir: dir, changes: n.changes, placements: n.placements, watchers: n.watchers,
-		transport: n.transport, lanes: n.lanes, poller: n.poller, balancer: n.balancer, absences: n.absences, index: n.index, stalled: n.stalled}
-	n.supervisor = &supervisor{cfg: cfg, dir: dir, changes: n.changes, replicas: n.replicas, peers: n.peers,
-		transport: n.transport, prober: n.prober, membership: n.membership, opener: n.opener}
-	n.digests = &digestChecker{replicas: n.replicas, transport: n.transport,
-		differSince: make([]time.Time, cfg.Groups)}
-	n.mover = &mover{cfg: cfg, changes: n.changes, placements: n.placements, replicas: n.replicas, router: n.router,
-		busy: map[moveKey]bool{}}
-	n.merger = &merger{cfg: cfg, replicas: n.replicas, router: n.router}
-	n.pacer = &pacer{cfg: cfg, changes: n.changes, replicas: n.replicas, transport: n.transport, router: n.router}
+	n.readiness = cluster.NewReadiness(cfg, dir, n.changes, n.gate, n.replicas, n.peers, n.router, n.inputs)
+	n.absences = cluster.NewAbsences(cfg.Log)
+	n.prober = cluster.NewProber(cfg, dir, n.changes, n.placements, n.replicas, n.peers, n.absences, n.transport, n.inputs,
+		n.readiness)
+	n.formation = cluster.NewFormation(cfg, dir, n.changes, n.gate, n.placements, n.replicas, n.transport, n.prober)
+	n.balancer = cluster.NewBalancer(cfg, dir, n.changes, n.replicas, n.peers, n.router, n.readiness)
+	n.membership = cluster.NewMembership(cfg, dir, n.replicas, n.peers, n.transport, n.router, n.prober)
+	n.layoutController = cluster.NewLayoutController(cfg, dir, n.replicas, n.peers, n.router, n.membership)
+	n.reconciler = cluster.NewReconciler(cfg, dir, n.changes, n.replicas, n.peers, n.transport, n.balancer, n.membership,
+		n.layoutController)
+	n.upgrader = cluster.NewUpgrader(cfg, dir, n.gate, n.replicas, n.peers, n.router, n.prober, n.membership)
 
-	n.requests = &requests{staleMarks: make([]atomic.Uint64, cfg.Groups), cfg: cfg, dir: dir, placements: n.placements, replicas: n.replicas, router: n.router, suppliers: n.suppliers}
-	n.deadLetters = &deadLetters{cfg: cfg, placements: n.placements, replicas: n.replicas, router: n.router,
-		requests: n.requests, topics: n.topics, sideFetcher: n.sideFetcher}
-	n.snapshots = &snapshots{cfg: cfg, dir: dir, replicas: n.replicas, peers: n.peers, transport: n.transport,
-		router: n.router}
-	n.repairer = &repairer{cfg: cfg, replicas: n.replicas, router: n.router}
-	n.topicEditor = &topicEditor{cfg: cfg, replicas: n.replicas, router: n.router, requests: n.requests, topics: n.topics,
-		sideFetcher: n.sideFetcher, inputs: n.inputs}
-	n.erasures = &erasures{cfg: cfg, dir: dir, gate: n.gate, replicas: n.replicas, transport: n.transport}
-	n.alarms = &alarms{cfg: cfg, replicas: n.replicas, kafka: n.kafka, inputs: n.inputs}
-	n.activity = &activity{cfg: cfg, suppliers: n.suppliers, summaries: n.summaries, readiness: n.readiness}
-	n.reporter = &reporter{cfg: cfg, layoutController: n.layoutController, dir: dir, gate: n.gate, replicas: n.replicas, peers: n.peers,
-		transport: n.transport, router: n.router, inputs: n.inputs, readiness: n.readiness, prober: n.prober,
-		alarms: n.alarms, index: n.index, started: time.Now()}
+	n.lanes = intergroup.NewLanes(cfg, dir, n.changes, n.placements, n.replicas, n.transport, n.router)
+	n.mover = intergroup.NewMover(cfg, n.changes, n.placements, n.replicas, n.router)
+	n.merger = intergroup.NewMerger(cfg, n.replicas, n.router)
+	n.pacer = intergroup.NewPacer(cfg, n.changes, n.replicas, n.transport, n.router)
+
+	n.opener = supervision.NewOpener(cfg, dir, n.changes, n.placements, n.watchers, n.transport, n.lanes, n.poller, n.balancer,
+		n.absences, n.index, n.stalled)
+	n.supervisor = supervision.NewSupervisor(cfg, dir, n.changes, n.replicas, n.peers, n.transport, n.prober, n.membership,
+		n.opener)
+	n.digests = supervision.NewDigestChecker(n.replicas, n.transport)
+
+	n.requests = gateway.NewRequests(cfg, dir, n.placements, n.replicas, n.router, n.suppliers)
+	n.deadLetters = admin.NewDeadLetters(cfg, n.placements, n.replicas, n.router, n.requests, n.sideFetcher)
+	n.snapshots = admin.NewSnapshots(cfg, dir, n.replicas, n.peers, n.transport, n.router)
+	n.repairer = admin.NewRepairer(cfg, n.replicas, n.router)
+	n.erasures = admin.NewErasures(cfg, dir, n.gate, n.replicas, n.transport)
+
+	n.alarms = monitor.NewAlarms(cfg, n.replicas, n.kafka, n.inputs)
+	n.activity = monitor.NewActivity(cfg, n.suppliers, n.summaries, n.readiness)
+	n.reporter = monitor.NewReporter(cfg, dir, n.gate, n.replicas, n.peers, n.transport, n.router, n.inputs, n.readiness,
+		n.prober, n.layoutController, n.alarms, n.index)
 
 	n.handlers = n.newHandlers()
 	return n
 }
 
 func (n *Node) openPortAndReplicas() error {
-	if err := n.transport.openPort(n.handleCall); err != nil {
+	if err := n.transport.OpenPort(n.handleCall); err != nil {
 		return err
 	}
-	if err := n.formation.resumeOrFormAlone(); err != nil || !n.gate.isOpen() {
+	if err := n.formation.ResumeOrFormAlone(); err != nil || !n.gate.IsOpen() {
 		return err
 	}
 	return n.openReplicas()
@@ -212,8 +217,8 @@ func (n *Node) openPortAndReplicas() error {
 // openReplicas opens the replicas that live here. The node must be a member.
 func (n *Node) openReplicas() error {
 	n.replicasOpen = true
-	for s := range n.replicas.listHeldSlots() {
-		if err := n.supervisor.openReplica(s); err != nil {
+	for s := range n.replicas.ListHeldSlots() {
+		if err := n.supervisor.OpenReplica(s); err != nil {
 			return err
 		}
 	}
@@ -223,8 +228,8 @@ func (n *Node) openReplicas() error {
 // Close releases a node that was never run.
 func (n *Node) Close() error {
 	var errs []error
-	for _, g := range n.replicas.all() {
+	for _, g := range n.replicas.All() {
 		errs = append(errs, g.Close())
 	}
-	return errors.Join(append(errs, n.transport.close(), n.dir.close())...)
+	return errors.Join(append(errs, n.transport.Close(), n.dir.Close())...)
 }

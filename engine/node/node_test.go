@@ -34,7 +34,7 @@ func TestFromTopicToTopicOverRestarts(t *testing.T) {
 		t.Run(fmt.Sprint(groups, " groups"), func(t *testing.T) {
 			b := startBroker(t, 0, allTopics...)
 			produce(t, b.Addr(), lines(0, 100)...)
-			cfg := config(t, t.TempDir(), b.Addr())
+			cfg := newConfig(t, t.TempDir(), b.Addr())
 			cfg.Groups = groups
 			r := start(t, cfg)
 			r.ready()

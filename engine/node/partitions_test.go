@@ -1,9 +1,12 @@
 package node
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 )
 
@@ -12,26 +15,26 @@ import (
 // as while one is replaced: what it can't see here must not be opened all the same.
 func TestTopicMadeAnewWhereNothingIsOpen(t *testing.T) {
 	t.Parallel()
-	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond })
 	r.spread(2)
 	n := r.nodes[r.leader()]
 	eventually(t, "all partitions open", func() bool {
-		return len(n.replicas.group(0).Partitions())+len(n.replicas.group(1).Partitions()) == partitions
+		return len(n.replicas.Group(0).Partitions())+len(n.replicas.Group(1).Partitions()) == partitions
 	})
-	for _, p := range n.replicas.group(0).Partitions() {
-		if err := n.Move(patient(t), int(core.PartitionShard(p.Partition, n.cfg.Plan, n.placements.sharding())), 1); err != nil {
+	for _, p := range n.replicas.Group(0).Partitions() {
+		if err := n.Move(patient(t), int(core.PartitionShard(p.Partition, n.cfg.Plan, n.placements.Sharding())), 1); err != nil {
 			t.Fatal(err)
 		}
 	}
 	r.spread(2)
 	n = r.nodes[r.leader()]
 	// Who leads now may yet have to apply the last move.
-	eventually(t, "group 0 to have none open", func() bool { return len(n.replicas.group(0).Partitions()) == 0 })
-	there := n.replicas.group(1)
-	n.replicas.slots[1].setGroup(nil)
-	defer n.replicas.slots[1].setGroup(there)
+	eventually(t, "group 0 to have none open", func() bool { return len(n.replicas.Group(0).Partitions()) == 0 })
+	there := n.replicas.Group(1)
+	n.replicas.Slots()[1].SetGroup(nil)
+	defer n.replicas.Slots()[1].SetGroup(there)
 
-	adm := admin(t, r.broker.Addr())
+	adm := newAdmin(t, r.broker.Addr())
 	if _, err := adm.DeleteTopics(patient(t), "t.numbers"); err != nil {
 		t.Fatal(err)
 	}
@@ -41,11 +44,11 @@ func TestTopicMadeAnewWhereNothingIsOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the stop", func() bool {
-		if open := n.replicas.group(0).Partitions(); len(open) > 0 {
+		if open := n.replicas.Group(0).Partitions(); len(open) > 0 {
 			t.Fatalf("group 0 opens %v of topic %v, which was made anew", open[0].Partition, made.ID)
 		}
-		n.inputs.mu.Lock()
-		defer n.inputs.mu.Unlock()
-		return n.inputs.recreated["numbers"]
+		return slices.ContainsFunc(n.inputs.DescribeInputs(nil), func(in connectors.InputStatus) bool {
+			return in.Topic == "numbers" && strings.HasPrefix(in.State, "stopped: the topic was made anew")
+		})
 	})
 }

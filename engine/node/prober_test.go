@@ -58,8 +58,8 @@ func TestAdvertise(t *testing.T) {
 	r.ready()
 	for i := range 2 {
 		eventually(t, fmt.Sprintf("n%d knows the new address of n3", i+1), func() bool {
-			id := r.nodes[i].dir.identity()
-			return id.findMember("n3").Peer == r.cfgs[2].Advertise
+			id := r.nodes[i].dir.Identity()
+			return id.FindMember("n3").Peer == r.cfgs[2].Advertise
 		})
 	}
 	produce(t, r.broker.Addr(), lines(30, 60)...)
@@ -88,8 +88,8 @@ func TestAddressesChange(t *testing.T) {
 	r.start(0)
 	r.ready()
 	eventually(t, "the new address of n1 is known", func() bool {
-		id := r.nodes[1].dir.identity()
-		return id.findMember("n1").Peer == r.cfgs[0].Peer && id.findMember("n1").HTTP == "moved-1"
+		id := r.nodes[1].dir.Identity()
+		return id.FindMember("n1").Peer == r.cfgs[0].Peer && id.FindMember("n1").HTTP == "moved-1"
 	})
 	produce(t, r.broker.Addr(), lines(60, 90)...)
 	r.expect("a", 90)

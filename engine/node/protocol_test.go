@@ -3,6 +3,8 @@ package node
 import (
 	"strings"
 	"testing"
+
+	"anabranch.dev/engine/node/internal/roster"
 )
 
 // The names are those that released builds send.
@@ -18,12 +20,13 @@ func TestCallsAreDispatched(t *testing.T) {
 	expect("n9", "form", "was removed")
 	expect("n2", "form", "form: decode")
 	expect("n2", "formed", "formed: decode")
-	expect("n2", "submit", waitingForInit)
-	n.gate.open()
+	expect("n2", "submit", roster.WaitingForInit)
+	n.gate.Open()
 	expect("n2", "other", "no call is named")
 	for method := range strings.FieldsSeq(`admit remove digests status shards ask submit find_decision dead_letters dead_letter
 		redrive skip transfer move moving import lanes advance members opened raise erasures repair_progress accept_clock
-		hold_lanes begin_copy release_lanes copied read_copy drop_copy`) {
+		hold_lanes begin_copy release_lanes copied read_copy drop_copy goodbye replica_set read_index pace topics set_topics
+		use_topics pause resume ask_stale page open_rows read_rows close_rows keep_records records summary`) {
 		expect("n2", method, method+": decode")
 	}
 }

@@ -19,7 +19,7 @@ func TestOffDuringChange(t *testing.T) {
 	r.stop(1) // without n3 there is no majority now
 	r.start(2)
 	r.becomes("n4", "member")
-	eventually(t, "n3 answers n4", func() bool { return r.nodes[3].peers.viewOf("n3").isFresh() })
+	eventually(t, "n3 answers n4", func() bool { return r.nodes[3].peers.ViewOf("n3").IsFresh() })
 	r.submit(2, "e1", "a")
 	r.start(1)
 	r.ready()

@@ -58,7 +58,7 @@ func TestSurvivorsGoOnWithTheMost(t *testing.T) {
 func TestRecoverEndsWhereTheLogIsDamaged(t *testing.T) {
 	t.Parallel()
 	broker := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), broker.Addr())
+	cfg := newConfig(t, t.TempDir(), broker.Addr())
 	n := start(t, cfg)
 	n.ready()
 	r := &rig{t: t, broker: broker, cfgs: []Config{cfg}, nodes: []*running{n}}
@@ -122,7 +122,7 @@ func damageRecord(t *testing.T, dir, text string) {
 func TestRecoverPassesDamageBehindTheState(t *testing.T) {
 	t.Parallel()
 	broker := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), broker.Addr())
+	cfg := newConfig(t, t.TempDir(), broker.Addr())
 	r := &rig{t: t, broker: broker, cfgs: []Config{cfg}, nodes: []*running{nil}}
 	const events = 10
 	run := func(name string) {
@@ -137,7 +137,7 @@ func TestRecoverPassesDamageBehindTheState(t *testing.T) {
 	state := filepath.Join("group-0", "state")
 	early := copyDir(t, filepath.Join(cfg.Dir, state))
 	run("late")
-	last := r.nodes[0].replicas.group(0).AppliedIndex()
+	last := r.nodes[0].replicas.Group(0).AppliedIndex()
 	cfg.Dir = r.nodes[0].kill()
 	r.nodes[0].mustEnd()
 	// As if nothing of the later events had been written to the state yet.
@@ -166,10 +166,10 @@ func TestRecoverPassesDamageBehindTheState(t *testing.T) {
 // What others have found wrong with a replica can't be seen in its files.
 func TestRecoverNamesWhatOthersFound(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
 	n := start(t, cfg)
 	n.ready()
-	n.replicas.group(0).MarkDamaged(errors.New("digest differs"))
+	n.replicas.Group(0).MarkDamaged(errors.New("digest differs"))
 	if err := <-n.done; err == nil {
 		t.Fatal("Run = nil; want the damage")
 	}
@@ -187,7 +187,7 @@ func TestRecoverNamesWhatOthersFound(t *testing.T) {
 func TestRecoverAppliesWhatGroupsSaid(t *testing.T) {
 	t.Parallel()
 	broker := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), broker.Addr())
+	cfg := newConfig(t, t.TempDir(), broker.Addr())
 	cfg.Groups = 2
 	n := start(t, cfg)
 	n.ready()
@@ -208,7 +208,7 @@ func TestRecoverAppliesWhatGroupsSaid(t *testing.T) {
 		})
 	}
 	all("all numbers added up", connectors.Linearizable)
-	before := n.replicas.group(0).AppliedIndex()
+	before := n.replicas.Group(0).AppliedIndex()
 	cfg.Dir = n.kill()
 	n.mustEnd()
 	for g := range cfg.Groups { // all is applied from the logs
@@ -233,12 +233,12 @@ func TestRecoverAppliesWhatGroupsSaid(t *testing.T) {
 // that is said before anything is changed.
 func TestRecoverNamesDisputedShards(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
 	cfg.Groups = 2
 	n := start(t, cfg)
 	n.ready()
 	const shard = 3
-	from := n.placements.groupOf(shard)
+	from := n.placements.GroupOf(shard)
 	n.mustEnd()
 	earlier := t.TempDir()
 	groupDir := func(dir string, g int) string { return filepath.Join(dir, fmt.Sprint("group-", g)) }
@@ -288,7 +288,7 @@ func TestRecoverNamesDisputedShards(t *testing.T) {
 // incarnation, and the others are not let in with what they have.
 func TestOneOfThreeRecovers(t *testing.T) {
 	t.Parallel()
-	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond })
 	r.spread(2)
 	l := r.load(0)
 	eventually(t, "some decisions", func() bool { return r.sum(0, "name3", connectors.Stale) > 10 })
@@ -335,7 +335,7 @@ func TestOneOfThreeRecovers(t *testing.T) {
 	}
 	r.start(0)
 	eventually(t, "a word about the incarnation", func() bool {
-		v := r.nodes[0].peers.viewOf("n2")
-		return v != nil && strings.Contains(v.fault, "incarnation")
+		v := r.nodes[0].peers.ViewOf("n2")
+		return v != nil && strings.Contains(v.Fault, "incarnation")
 	})
 }

@@ -34,7 +34,7 @@ func TestDeliveryHealsOnEmbedded(t *testing.T) {
 func TestDeliveryHealsOnApache(t *testing.T) {
 	broker := apachekafka.Run(t, apachekafka.Config{Properties: map[string]string{"broker.session.timeout.ms": "60000",
 		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found": "true"}}).Addrs()[0]
-	adm := admin(t, broker)
+	adm := newAdmin(t, broker)
 	if created, err := adm.CreateTopics(patient(t), partitions, 1, nil, allTopics...); err != nil || created.Error() != nil {
 		t.Fatal(err, created.Error())
 	}
@@ -65,7 +65,7 @@ func TestDeliveryHealsOnApache(t *testing.T) {
 // testDeliveryHeals takes one leadership through one refusal after another.
 func testDeliveryHeals(t *testing.T, broker string, denyIDs, denyTopic denial) {
 	grant := denyIDs()
-	r := start(t, config(t, t.TempDir(), broker))
+	r := start(t, newConfig(t, t.TempDir(), broker))
 	defer r.mustEnd()
 	r.outcome("first", "b", 0)
 	r.awaitRefusal("no right to Write transactional ids with the prefix test-", "grant the right")
@@ -117,7 +117,7 @@ func (r *running) awaitRefusal(cause, remedy string) {
 func limitBatches(t *testing.T, broker, bytes string) {
 	t.Helper()
 	const setting = "max.message.bytes"
-	adm := admin(t, broker)
+	adm := newAdmin(t, broker)
 	altered, err := adm.AlterTopicConfigs(patient(t), []kadm.AlterConfig{{Name: setting, Value: &bytes}}, "t.totals")
 	if err != nil || altered[0].Err != nil {
 		t.Fatalf("set %s: %v, %v", setting, altered, err)

@@ -64,7 +64,7 @@ func TestEveryFeedIsCompleteWhileReplicasMove(t *testing.T) {
 	r := startSome(t, 4, func(_ int, cfg *Config) { cfg.Groups, cfg.ReplicationFactor = 2, 3 })
 	var feeds []<-chan connectors.Watched
 	for _, n := range r.nodes[:3] {
-		if feeds = append(feeds, n.Watch(t.Context())); n.watchers.hasBegun() {
+		if feeds = append(feeds, n.Watch(t.Context())); n.relay.TestingIsRelaying() {
 			t.Error("records are relayed although every node has every group")
 		}
 	}
@@ -72,14 +72,14 @@ func TestEveryFeedIsCompleteWhileReplicasMove(t *testing.T) {
 	again(t, "add n4", func() (connectors.Membership, error) { return r.nodes[0].AddNode(patient(t), "n4", r.cfgs[3].Peer) })
 	round, moved := 0, 0
 	eventually(t, "a replica that has left", func() bool {
-		if len(feeds) == 3 && r.nodes[3].gate.isOpen() {
+		if len(feeds) == 3 && r.nodes[3].gate.IsOpen() {
 			feeds = append(feeds, r.nodes[3].Watch(t.Context()))
 		}
 		r.submitRound(0, round, names)
 		for _, watched := range feeds {
 			wantWatched(t, watched, names, round, 1)
 		}
-		if round++; slices.ContainsFunc(r.nodes[:3], func(n *running) bool { return len(n.views.listRunning()) < 2 }) {
+		if round++; slices.ContainsFunc(r.nodes[:3], func(n *running) bool { return n.views.TestingCountRunning() < 2 }) {
 			moved++
 		}
 		return moved == 3
@@ -115,7 +115,7 @@ func TestFeedGetsWhatAHangingSupplierHasMissed(t *testing.T) {
 		}
 	})
 	at, leader := r.findLacking(0), r.leads(0)
-	if r.nodes[leader].tails.kept.Load() {
+	if r.nodes[leader].relay.TestingKeepsRecords() {
 		t.Error("records are kept although nobody watches")
 	}
 	ctx, stop := context.WithCancel(t.Context())
@@ -127,16 +127,16 @@ func TestFeedGetsWhatAHangingSupplierHasMissed(t *testing.T) {
 	}
 	wantWatched(t, watched, 4, 0, 3)
 	stop()
-	eventually(t, "the end of the relay", func() bool { return !r.nodes[at].watchers.hasBegun() })
+	eventually(t, "the end of the relay", func() bool { return !r.nodes[at].relay.TestingIsRelaying() })
 }
 
 func TestRelayThatDoesNotKnowWhereToBeginGetsNoHistory(t *testing.T) {
 	t.Parallel()
 	r := startSparseRig(t, 2, 1, 1, nil)
 	holder := r.leads(0)
-	r.nodes[holder].tails.keepRecords()
+	r.nodes[holder].relay.TestingKeepRecords()
 	r.submitRound(holder, 0, 5)
-	if a, err := r.nodes[holder].relay.serveRecords(patient(t), &recordsRequest{}); err != nil || len(a.Records) > 0 || a.From <= 5 {
+	if a, err := r.nodes[holder].relay.TestingServeRecords(patient(t), 0, 0); err != nil || len(a.Records) > 0 || a.From <= 5 {
 		t.Errorf("serveRecords = %+v, %v; want only the position after the five records", a, err)
 	}
 }
@@ -147,9 +147,7 @@ func TestFeedCountsRecordsThatNoNodeHasKept(t *testing.T) {
 	n, holder := r.nodes[r.findLacking(0)], r.leads(0)
 	r.submitRound(holder, 0, 5)
 	watched := n.Watch(t.Context())
-	n.watchers.mu.Lock()
-	n.watchers.next[0] -= 3 // as if the watch had begun before the holder's restart
-	n.watchers.mu.Unlock()
+	n.watchers.TestingRewind(0, 3) // as if the watch had begun before the holder's restart
 	r.submit(holder, "last", "last")
 	if w := <-watched; w.Lost != 3 || w.Record.Key != "last" {
 		t.Errorf("watched %s after %d lost; want the last after 3", w.Record.Key, w.Lost)

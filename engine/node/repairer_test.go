@@ -15,8 +15,8 @@ const fortyDays = 40 * 24 * time.Hour
 func TestClockLeapAndWayBack(t *testing.T) {
 	t.Parallel()
 	var off atomic.Int64
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
-	cfg.Groups, cfg.wallClock = 2, func() time.Time { return time.Now().Add(time.Duration(off.Load())) }
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg.Groups, cfg.WallClock = 2, func() time.Time { return time.Now().Add(time.Duration(off.Load())) }
 	r := start(t, cfg)
 	defer func() { r.mustEnd() }()
 	expect := func(when string, ahead time.Duration, want string) {
@@ -64,7 +64,7 @@ func TestClockLeapAndWayBack(t *testing.T) {
 func TestLostProgressIsRepaired(t *testing.T) {
 	t.Parallel()
 	broker := startBroker(t, 0, allTopics...).Addr()
-	cfg := config(t, t.TempDir(), broker)
+	cfg := newConfig(t, t.TempDir(), broker)
 	r := start(t, cfg)
 	defer func() { r.mustEnd() }()
 	r.outcome("1", "a", 0)

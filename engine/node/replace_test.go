@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/datadir"
 )
 
 // alter changes the one file that matches, as rot does.
@@ -36,7 +37,7 @@ func flip(at int) func(b []byte) []byte {
 // quarantine lists what was put aside on a node, oldest first.
 func (r *rig) quarantine(i int) []string {
 	r.t.Helper()
-	list, err := filepath.Glob(filepath.Join(r.cfgs[i].Dir, quarantineDir, "group-0-*"))
+	list, err := filepath.Glob(filepath.Join(r.cfgs[i].Dir, datadir.QuarantineDir, "group-0-*"))
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -56,7 +57,7 @@ func (r *rig) replaced(i, generation int) {
 	}()
 	eventually(r.t, "replica "+want, func() bool {
 		s = r.replica(i)
-		return s.Replica == want && s.Damaged == "" && s.Role != roleJoining && s.Voters == 3
+		return s.Replica == want && s.Damaged == "" && s.Role != "joining" && s.Voters == 3
 	})
 	r.ready()
 }
@@ -70,6 +71,7 @@ func TestDamagedReplicaIsReplaced(t *testing.T) {
 	r.expect("a", 60)
 	bad := r.follower()
 	dir := r.cfgs[bad].Dir + "/group-0"
+	const keptInQuarantine = 2
 	total := 60
 	for generation, tt := range []struct {
 		name   string
@@ -85,7 +87,7 @@ func TestDamagedReplicaIsReplaced(t *testing.T) {
 		}},
 	} {
 		if tt.name == "snapshot" {
-			if err := r.nodes[bad].replicas.group(0).TakeSnapshot(); err != nil {
+			if err := r.nodes[bad].replicas.Group(0).TakeSnapshot(); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -101,10 +103,10 @@ func TestDamagedReplicaIsReplaced(t *testing.T) {
 			continue // there is nothing to put aside
 		}
 		after := r.quarantine(bad)
-		if len(after) != min(len(before)+1, maxQuarantined) {
-			t.Fatalf("%s: quarantine holds %v; want one more than %v, %d at most", tt.name, after, before, maxQuarantined)
+		if len(after) != min(len(before)+1, keptInQuarantine) {
+			t.Fatalf("%s: quarantine holds %v; want one more than %v, %d at most", tt.name, after, before, keptInQuarantine)
 		}
-		reason, err := os.ReadFile(filepath.Join(after[len(after)-1], reasonFile))
+		reason, err := os.ReadFile(filepath.Join(after[len(after)-1], "reason.txt"))
 		if err != nil || !strings.Contains(string(reason), group.ErrDamaged.Error()) || !strings.Contains(string(reason), fmt.Sprintf("%s.%d", r.cfgs[bad].ID, generation+1)) {
 			t.Errorf("%s: reason in quarantine = %q, %v; want the replica and what is wrong", tt.name, reason, err)
 		}
@@ -130,12 +132,13 @@ func TestDamagedMajorityIsRefused(t *testing.T) {
 		alter(t, flip(400), r.cfgs[i].Dir, "group-0", "log", "*.wal")
 	}
 	r.startAll()
+	const advice = "'anabranch cluster recover' makes a cluster of the nodes that are left, with what was lost acknowledged"
 	for i, other := range []string{"n2 is damaged too", "n1 is damaged too"} {
 		eventually(t, "a refusal", func() bool {
 			s := r.replica(i)
-			return s.Role == roleDamaged && strings.Contains(s.Damaged, other) && strings.Contains(s.Damaged, "n3") && strings.Contains(s.Damaged, recoverAdvice)
+			return s.Role == "damaged" && strings.Contains(s.Damaged, other) && strings.Contains(s.Damaged, "n3") && strings.Contains(s.Damaged, advice)
 		})
-		if why := r.nodes[i].readiness.whyNotReady(); !strings.Contains(why, "damaged on this node") {
+		if why := r.nodes[i].readiness.WhyNotReady(); !strings.Contains(why, "damaged on this node") {
 			t.Errorf("node %d is not ready because %q; want the damage", i+1, why)
 		}
 		if put := r.quarantine(i); len(put) > 0 {

@@ -98,7 +98,7 @@ func TestForwarding(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the node that it was handed to leads alone", func() bool { // the old one may not have noticed yet
-		return r.nodes[target].replicas.group(0).Leading() && r.leader() == target
+		return r.nodes[target].replicas.Group(0).Leading() && r.leader() == target
 	})
 	if err := n.Transfer(ctx, 0, "n9"); !errors.Is(err, connectors.ErrNotFound) {
 		t.Errorf("Transfer to a stranger = %v; want %v", err, connectors.ErrNotFound)
@@ -123,7 +123,7 @@ func TestFirstEventWaitsForFoundingLevel(t *testing.T) {
 			e := countertest.Event(n.cfg.ID, "a", 1)
 			e.Payload.Value.(*countertest.Added).More = 5 // a field of level 2
 			select {
-			case <-n.router.gate.opened:
+			case <-n.gate.Opened():
 			case <-ctx.Done():
 			}
 			reply, err := n.Submit(ctx, e, false)

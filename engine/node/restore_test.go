@@ -1,10 +1,13 @@
 package node
 
 import (
+	"context"
 	"errors"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"anabranch.dev/engine/node/internal/rpc"
 )
 
 // Nodes of different lives don't become one cluster.
@@ -41,15 +44,15 @@ func TestInitYieldsToOneThatHasFormedRestoredNodes(t *testing.T) {
 	}
 	r.restore(dir)
 	r.startAll()
-	late := r.nodes[1].formation
-	id, found := late.dir.identity(), []discovery(nil)
+	var proposeLayout func(context.Context) error // of the init that comes late
 	eventually(t, "all nodes answer", func() bool {
-		found = late.prober.discoverNodes(patient(t))
-		return late.checkCandidates(&id, found) == nil
+		var err error
+		proposeLayout, err = r.nodes[1].formation.TestingCheckCandidates(patient(t))
+		return err == nil
 	})
 	r.nodes[0].mustForm()
-	if err := late.proposeLayout(patient(t), late.proposeCluster(&id, found), found); !errors.Is(err, errForming) {
-		t.Errorf("proposeLayout = %v; want %v", err, errForming)
+	if err := proposeLayout(patient(t)); !errors.Is(err, rpc.ErrForming) {
+		t.Errorf("proposeLayout = %v; want %v", err, rpc.ErrForming)
 	}
 	r.awaitLayout(3, 2)
 	r.expectEverywhere(total)

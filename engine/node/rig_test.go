@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/nodetest"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
@@ -43,7 +44,7 @@ func startBroker(t testing.TB, port int, topics ...string) *embedded.Broker {
 
 var allTopics = []string{"t.numbers", "t.totals", "t.dead-letters"}
 
-func config(t testing.TB, dir, broker string) Config {
+func newConfig(t testing.TB, dir, broker string) Config {
 	t.Helper()
 	plan, err := countertest.Plan()
 	if err != nil {
@@ -128,7 +129,7 @@ func (r *running) mustEnd() {
 func (r *running) kill() (dir string) {
 	r.t.Helper()
 	commits := func() (sum uint64) {
-		for _, g := range r.replicas.all() {
+		for _, g := range r.replicas.All() {
 			sum += g.CommitIndex()
 		}
 		return sum
@@ -284,9 +285,6 @@ func copyDir(t testing.TB, from string) string {
 // idleNode returns the parts of node n1 of three, with no port, replica or goroutine.
 func idleNode(t *testing.T) *Node {
 	t.Helper()
-	cfg := config(t, t.TempDir(), "").WithDefaults()
-	id := cfg.newIdentity()
-	id.ClusterID, id.Members = "C", []member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
-	id.markFormed(cfg.Groups)
-	return newNode(cfg, &directory{path: cfg.Dir, id: id})
+	cfg := newConfig(t, t.TempDir(), "").WithDefaults()
+	return newNode(cfg, nodetest.OpenMember(t, &cfg))
 }

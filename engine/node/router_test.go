@@ -8,6 +8,7 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/internal/testing/countertest"
@@ -46,7 +47,7 @@ type breaking struct {
 
 func (c *breaking) Write(b []byte) (int, error) {
 	n, err := c.Conn.Write(b)
-	if bytes.Contains(b, []byte(callFindDecision)) && c.cut.CompareAndSwap(true, false) {
+	if bytes.Contains(b, []byte("find_decision")) && c.cut.CompareAndSwap(true, false) {
 		err = errors.Join(err, c.Close())
 	}
 	return n, err
@@ -77,13 +78,13 @@ func TestRequestsWaitForALeader(t *testing.T) {
 	expectOnce(t, r.broker.Addr(), "a", 50)
 	// With two of three away there is nobody to wait for.
 	r.stop(r.follower())
-	ctx, cancel := context.WithTimeout(context.Background(), recheckEvery*10)
+	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
 	defer cancel()
 	last := r.nodes[follower]
 	if last == nil {
 		last = r.nodes[3-leader-follower]
 	}
-	eventually(t, "no leader", func() bool { return last.router.leaderOf(0) == "" })
+	eventually(t, "no leader", func() bool { return last.router.LeaderOf(0) == "" })
 	if _, err := last.Submit(ctx, countertest.Event("late", "a", 1), false); !errors.Is(err, connectors.ErrUnavailable) && !errors.Is(err, connectors.ErrUnknown) {
 		t.Errorf("Submit without a quorum = %v; want %v", err, connectors.ErrUnavailable)
 	}

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"anabranch.dev/engine/node/internal/roster"
+	"anabranch.dev/engine/node/internal/wait"
 )
 
 // Run serves until ctx ends, then stops in order: it transfers its leaderships, stops the
@@ -16,7 +19,7 @@ func (n *Node) Run(ctx context.Context) error {
 		readers, groups sync.WaitGroup
 		mu              sync.Mutex // guards faults
 		faults          []error
-		stopped         = make(chan struct{}, len(n.replicas.slots)+4) // room for every call of reportExit
+		stopped         = make(chan struct{}, len(n.replicas.Slots())+4) // room for every call of reportExit
 	)
 	reportExit := func(err error) {
 		mu.Lock()
@@ -29,7 +32,7 @@ func (n *Node) Run(ctx context.Context) error {
 	groupCtx, stopGroups := context.WithCancel(context.WithoutCancel(ctx))
 	defer stopGroups()
 	groups.Go(func() {
-		if !n.formation.awaitFormed(groupCtx) {
+		if !n.formation.AwaitFormed(groupCtx) {
 			return
 		}
 		if !n.replicasOpen {
@@ -37,22 +40,22 @@ func (n *Node) Run(ctx context.Context) error {
 				reportExit(err)
 				return
 			}
-			n.changes.notifyAll()
+			n.changes.NotifyAll()
 		}
-		groups.Go(func() { n.lanes.run(groupCtx) })
-		groups.Go(func() { n.prober.announceChanges(groupCtx) })
-		groups.Go(func() { n.merger.run(groupCtx) })
-		groups.Go(func() { n.pacer.run(groupCtx) })
-		groups.Go(func() { n.mover.run(groupCtx) })
+		groups.Go(func() { n.lanes.Run(groupCtx) })
+		groups.Go(func() { n.prober.AnnounceChanges(groupCtx) })
+		groups.Go(func() { n.merger.Run(groupCtx) })
+		groups.Go(func() { n.pacer.Run(groupCtx) })
+		groups.Go(func() { n.mover.Run(groupCtx) })
 		groups.Go(func() { n.index.Run(groupCtx) })
-		groups.Go(func() { n.relay.run(groupCtx) })
-		groups.Go(func() { n.summaries.run(groupCtx) })
-		groups.Go(func() { n.alarms.logChanges(groupCtx) })
-		groups.Go(func() { n.activity.run(groupCtx) })
-		for _, s := range n.replicas.slots {
-			groups.Go(func() { reportExit(n.supervisor.runSlot(groupCtx, s)) })
+		groups.Go(func() { n.relay.Run(groupCtx) })
+		groups.Go(func() { n.summaries.Run(groupCtx) })
+		groups.Go(func() { n.alarms.LogChanges(groupCtx) })
+		groups.Go(func() { n.activity.Run(groupCtx) })
+		for _, s := range n.replicas.Slots() {
+			groups.Go(func() { reportExit(n.supervisor.RunSlot(groupCtx, s)) })
 		}
-		for _, loop := range []func(context.Context) error{n.prober.run, n.runPeerChecks, n.reconciler.run} {
+		for _, loop := range []func(context.Context) error{n.prober.Run, n.runPeerChecks, n.reconciler.Run} {
 			groups.Go(func() {
 				if err := loop(groupCtx); err != nil {
 					reportExit(err)
@@ -63,7 +66,7 @@ func (n *Node) Run(ctx context.Context) error {
 	inputCtx, stopInputs := context.WithCancel(ctx)
 	defer stopInputs()
 	readers.Go(func() {
-		if err := n.inputs.run(inputCtx); err != nil {
+		if err := n.inputs.Run(inputCtx); err != nil {
 			reportExit(err)
 		}
 	})
@@ -71,15 +74,15 @@ func (n *Node) Run(ctx context.Context) error {
 	go func() {
 		select {
 		case <-ctx.Done():
-			n.balancer.stepDownAll()
-			n.prober.sayGoodbye()
+			n.balancer.StepDownAll()
+			n.prober.SayGoodbye()
 		case <-stopped:
 		}
 		stopInputs()
 		readers.Wait()
 		stopGroups()
 		groups.Wait()
-		end <- errors.Join(append(faults, n.transport.close(), n.dir.close())...)
+		end <- errors.Join(append(faults, n.transport.Close(), n.dir.Close())...)
 	}()
 	select {
 	case err := <-end:
@@ -96,25 +99,25 @@ func (n *Node) runPeerChecks(ctx context.Context) error {
 	var compared time.Time
 	balanced := time.Now()
 	for {
-		if n.dir.isAlone() {
-			if !sleep(ctx, probeEvery) {
+		if n.dir.IsAlone() {
+			if !wait.Sleep(ctx, roster.ProbeEvery) {
 				return nil
 			}
 			continue
 		}
-		if err := n.prober.refreshAddresses(ctx); err != nil {
+		if err := n.prober.RefreshAddresses(ctx); err != nil {
 			return err
 		}
-		n.balancer.stepDownIfClockOff(ctx)
-		if time.Since(compared) >= n.cfg.digestEvery {
-			n.digests.compareAll(ctx)
+		n.balancer.StepDownIfClockOff(ctx)
+		if time.Since(compared) >= n.cfg.DigestEvery {
+			n.digests.CompareAll(ctx)
 			compared = time.Now()
 		}
-		if time.Since(balanced) >= n.cfg.balanceEvery {
-			n.balancer.spreadLeaderships(ctx)
+		if time.Since(balanced) >= n.cfg.BalanceEvery {
+			n.balancer.SpreadLeaderships(ctx)
 			balanced = time.Now()
 		}
-		if !sleep(ctx, probeEvery) {
+		if !wait.Sleep(ctx, roster.ProbeEvery) {
 			return nil
 		}
 	}

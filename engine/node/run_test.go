@@ -35,7 +35,7 @@ func TestHangingDiskHandsOver(t *testing.T) {
 	t.Cleanup(func() {
 		// What hung ends behind Run's back; the files are needed until then.
 		close(release)
-		eventually(t, "the end of what hung", func() bool { return n.dir.lock.Close() != nil })
+		eventually(t, "the end of what hung", func() bool { return n.dir.Close() != nil })
 	})
 	hang[leader].Store(true)
 	start := time.Now()
@@ -55,7 +55,7 @@ func TestHangingDiskHandsOver(t *testing.T) {
 func TestFullDiskStopsTheNode(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	cfg := config(t, t.TempDir(), b.Addr())
+	cfg := newConfig(t, t.TempDir(), b.Addr())
 	var full atomic.Bool
 	cfg.Disk = func(o *raftlog.Options) {
 		o.Fault = func(op raftlog.Op, name string) error {
@@ -85,19 +85,19 @@ func TestFullDiskStopsTheNode(t *testing.T) {
 // their files all the same.
 func TestStoppedBeforeItRuns(t *testing.T) {
 	t.Parallel()
-	cfg := config(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
+	cfg := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr())
 	n, err := Open(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	stop()
-	for _, s := range n.replicas.slots {
-		if err := n.supervisor.runSlot(ctx, s); err != nil {
+	for _, s := range n.replicas.Slots() {
+		if err := n.supervisor.RunSlot(ctx, s); err != nil {
 			t.Errorf("run = %v; want nil", err)
 		}
 	}
-	if err := errors.Join(n.transport.close(), n.dir.close()); err != nil {
+	if err := errors.Join(n.transport.Close(), n.dir.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if n, err = Open(cfg); err != nil { // it would wait for the files for ever

@@ -72,8 +72,8 @@ func TestReservedShardsOutliveNodes(t *testing.T) {
 	if err := r.nodes[1].Move(patient(t), 1, 1); err == nil || !strings.Contains(err.Error(), "shards 0 to 1 hold the stages that decide together") {
 		t.Errorf("Move of a reserved shard = %v; want it refused", err)
 	}
-	if a, err := routeToShard(patient(t), r.nodes[0].router, 1, callMove, idempotent, &moveRequest{Shard: 1, Group: 1}, r.nodes[0].mover.serveMove); err != nil || a.Code != core.CodeShardReserved {
-		t.Errorf("the group's answer to such a move = %+v, %v; want %s", a, err, core.CodeShardReserved)
+	if code, err := r.nodes[0].mover.TestingRequestMove(patient(t), 1, 1); err != nil || code != core.CodeShardReserved {
+		t.Errorf("the group's answer to such a move = %q, %v; want %s", code, err, core.CodeShardReserved)
 	}
 	if err := r.nodes[1].Move(patient(t), 2, 1); err != nil {
 		t.Errorf("Move of the first other shard = %v", err)
@@ -114,7 +114,7 @@ func TestEarlierClustersKeepTheirHashing(t *testing.T) {
 	t.Parallel()
 	together := planTogether(t, countertest.Stage, countertest.Input)
 	for name, earlier := range map[string]func(*Config){
-		"earlier level": func(cfg *Config) { cfg.Plan, cfg.maxLevel = together, feature.ReservedShards-1 },
+		"earlier level": func(cfg *Config) { cfg.Plan, cfg.MaxLevel = together, feature.ReservedShards-1 },
 		"earlier plan":  func(*Config) {},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -128,7 +128,7 @@ func TestEarlierClustersKeepTheirHashing(t *testing.T) {
 				t.Error("no event was counted on a lane; want some")
 			}
 			r.stop(0)
-			r.cfgs[0].Plan, r.cfgs[0].maxLevel = together, 0
+			r.cfgs[0].Plan, r.cfgs[0].MaxLevel = together, 0
 			r.start(0)
 			r.ready()
 			r.wantReserved(0, 1)

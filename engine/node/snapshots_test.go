@@ -120,7 +120,7 @@ func readRestoreOptions(t testing.TB, cfg Config, dir string) RestoreOptions {
 // it goes on from there, and every input comes to its decision.
 func TestSnapshotUnderLoadIsRestored(t *testing.T) {
 	t.Parallel()
-	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.balanceEvery = 2, 100*time.Millisecond })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.Groups, cfg.BalanceEvery = 2, 100*time.Millisecond })
 	r.spread(2)
 	l := r.load(0)
 	for n := range loadNames {
@@ -179,7 +179,7 @@ func TestSnapshotUnderLoadIsRestored(t *testing.T) {
 	}
 	r.start(gone)
 	r.ready()
-	if got := r.nodes[gone].dir.incarnation(); got != 2 {
+	if got := r.nodes[gone].dir.Incarnation(); got != 2 {
 		t.Errorf("incarnation of a node that came back = %d; want 2", got)
 	}
 	r.same()

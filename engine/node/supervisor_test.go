@@ -4,9 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
-	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/datadir"
 )
 
 // A node whose directory is gone finds the cluster, and rejoins under a name
@@ -66,22 +65,9 @@ func TestOldDiskPutBack(t *testing.T) {
 	})
 	eventually(t, "a replica newer than "+wiped, func() bool {
 		s := r.replica(node)
-		return generationOf(s.Replica) == generationOf(wiped)+1 && s.Voters == 3
+		return datadir.GenerationOf(s.Replica) == datadir.GenerationOf(wiped)+1 && s.Voters == 3
 	})
 	r.ready()
 	r.expect("a", 60)
 	r.same()
-}
-
-// The leader's last report may be newer than a new replica's snapshot, and still older than its admission.
-func TestNewReplicaIsNotTakenForDropped(t *testing.T) {
-	s := &slot{dir: &directory{id: identity{Node: "n2", Replicas: []replicaRecord{{Generation: 7}}}}}
-	report := &hello{Replicas: []replicaView{{Serves: true, Members: []string{"n1.1"}, Index: 20}}}
-	sv := &supervisor{peers: &peers{views: map[string]*peerView{"n1": {hello: report, receivedAt: time.Now()}}}}
-	if by := sv.droppedBy(s, []group.Member{{Replica: "n1.1"}}, 10); by != "" {
-		t.Errorf("before its admission is applied, the replica is dropped by %s; want nobody", by)
-	}
-	if by := sv.droppedBy(s, []group.Member{{Replica: "n1.1"}, {Replica: "n2.7"}}, 10); by != "n1" {
-		t.Errorf("after its admission, the replica is dropped by %q; want n1", by)
-	}
 }

@@ -28,14 +28,14 @@ func startSparseRig(t *testing.T, nodes, groups, factor int, each func(i int, cf
 
 // findLacking returns a node without a replica of a group.
 func (r *rig) findLacking(group int) int {
-	return slices.IndexFunc(r.nodes, func(n *running) bool { return n != nil && n.replicas.group(group) == nil })
+	return slices.IndexFunc(r.nodes, func(n *running) bool { return n != nil && n.replicas.Group(group) == nil })
 }
 
 // cutOff ends a node as a kill does for the others: it hands nothing over, and says no goodbye.
 func (r *rig) cutOff(i int) {
 	r.t.Helper()
 	n := r.nodes[i]
-	if err := n.transport.close(); err != nil {
+	if err := n.transport.Close(); err != nil {
 		r.t.Fatal(err)
 	}
 	r.nodes[i] = nil
@@ -60,7 +60,7 @@ func TestNodeWithoutGroupsAnswersReads(t *testing.T) {
 	t.Parallel()
 	const names = 30
 	r := startSparseRig(t, 3, 2, 1, nil)
-	at := slices.IndexFunc(r.nodes, func(n *running) bool { return len(n.views.listRunning()) == 0 })
+	at := slices.IndexFunc(r.nodes, func(n *running) bool { return n.views.TestingCountRunning() == 0 })
 	n, holder := r.nodes[at], r.nodes[r.leads(1)]
 	var lines [][]byte
 	for i := range names {
@@ -74,15 +74,15 @@ func TestNodeWithoutGroupsAnswersReads(t *testing.T) {
 			for _, in := range s.Inputs {
 				next, applied = next+in.Next, applied+in.Applied
 			}
-			return err == nil && len(s.Inputs) == partitions && next == names && applied == names && n.inputs.isOpen(countertest.Input)
+			return err == nil && len(s.Inputs) == partitions && next == names && applied == names && n.inputs.TestingIsOpen(countertest.Input)
 		})
 	}
-	suppliers := []string{n.suppliers.listNodes(0)[0], n.suppliers.listNodes(1)[0]}
-	if s, ok := n.activity.takeSample(patient(t), suppliers); !ok || s.events != names || s.Records["total"] != names {
-		t.Errorf("activity = %d events and records %v, %t; want %d of each", s.events, s.Records, ok, names)
+	suppliers := []string{n.suppliers.ListNodes(0)[0], n.suppliers.ListNodes(1)[0]}
+	if events, records, ok := n.activity.TestingTakeSample(patient(t), suppliers); !ok || events != names || records["total"] != names {
+		t.Errorf("activity = %d events and records %v, %t; want %d of each", events, records, ok, names)
 	}
 	r.putTopic(r.leads(0), "later", "earliest", "")
-	eventually(t, "the added topic", func() bool { return n.topics.table.Load().findTopic("later") != nil })
+	eventually(t, "the added topic", func() bool { return n.topics.TestingIsRead("later") })
 
 	v, err := n.OpenView(patient(t), connectors.Linearizable)
 	if err != nil {
@@ -92,11 +92,7 @@ func TestNodeWithoutGroupsAnswersReads(t *testing.T) {
 	if sum, err := r.scanSums(v); sum != names || err != nil || len(v.Positions()) != 2 {
 		t.Errorf("a view has %d at %v, %v; want %d at two positions", sum, v.Positions(), err, names)
 	}
-	holder.lentRows.mu.Lock()
-	for _, l := range holder.lentRows.loans {
-		l.expiry.Reset(0)
-	}
-	holder.lentRows.mu.Unlock()
+	holder.lentRows.TestingExpireLoans()
 	eventually(t, "the end of a loan", func() bool {
 		_, err := r.scanSums(v)
 		return errors.Is(err, connectors.ErrUnavailable)
@@ -104,11 +100,9 @@ func TestNodeWithoutGroupsAnswersReads(t *testing.T) {
 	if err := v.Close(); err != nil {
 		t.Error(err)
 	}
-	lender := r.nodes[r.leads(0)].lentRows
-	if lender.mu.Lock(); len(lender.loans) > 0 {
+	if r.nodes[r.leads(0)].lentRows.TestingCountLoans() > 0 {
 		t.Error("a closed view is still lent")
 	}
-	lender.mu.Unlock()
 
 	r.cutOff(r.leads(1))
 	if _, err := n.OpenView(patient(t), connectors.Stale); !errors.Is(err, connectors.ErrUnavailable) || !strings.Contains(err.Error(), "group 1") {
@@ -122,7 +116,7 @@ func TestStaleReadsOfAnotherNodeNeedNoLeader(t *testing.T) {
 	at := r.findLacking(0)
 	r.submit(at, "1", "a")
 	r.expect("a", 1)
-	eventually(t, "two suppliers", func() bool { return len(r.nodes[at].suppliers.listNodes(0)) == 2 })
+	eventually(t, "two suppliers", func() bool { return len(r.nodes[at].suppliers.ListNodes(0)) == 2 })
 	r.cutOff(r.leads(0))
 	if sum := r.sum(at, "a", connectors.Stale); sum != 1 {
 		t.Errorf("stale total = %d; want 1", sum)

@@ -60,7 +60,7 @@ var lastRecordID atomic.Int64
 // produceTo writes one record to each partition of a topic, which it creates if necessary.
 func (r *rig) produceTo(topic, name string, at time.Time) {
 	r.t.Helper()
-	if _, err := admin(r.t, r.broker.Addr()).CreateTopics(patient(r.t), partitions, 1, nil, topic); err != nil {
+	if _, err := newAdmin(r.t, r.broker.Addr()).CreateTopics(patient(r.t), partitions, 1, nil, topic); err != nil {
 		r.t.Fatal(err)
 	}
 	p, err := kgo.NewClient(kgo.SeedBrokers(r.broker.Addr()), kgo.RecordPartitioner(kgo.ManualPartitioner()))
@@ -91,7 +91,7 @@ func (r *rig) awaitSum(name string, want int64) {
 func TestAllNodesReadAnAddedTopicAlike(t *testing.T) {
 	t.Parallel()
 	r := startRig(t, func(_ int, cfg *Config) {
-		cfg.Groups, cfg.balanceEvery = 3, 100*time.Millisecond
+		cfg.Groups, cfg.BalanceEvery = 3, 100*time.Millisecond
 		useRenamer(cfg, new(atomic.Bool))
 	})
 	r.spread(3)
@@ -212,7 +212,7 @@ func TestRecreatedTopicBeginsAtItsFirstRecord(t *testing.T) {
 	r.ready()
 	r.produceTo("shop", "old", time.Now())
 	r.putTopic(0, "shop", "latest", "")
-	if _, err := admin(t, r.broker.Addr()).DeleteTopics(patient(t), "shop"); err != nil {
+	if _, err := newAdmin(t, r.broker.Addr()).DeleteTopics(patient(t), "shop"); err != nil {
 		t.Fatal(err)
 	}
 	r.produceTo("shop", "a", time.Now())

@@ -14,14 +14,14 @@ import (
 )
 
 func knowing(levels ...uint64) func(i int, cfg *Config) {
-	return func(i int, cfg *Config) { cfg.maxLevel = levels[i] }
+	return func(i int, cfg *Config) { cfg.MaxLevel = levels[i] }
 }
 
 // replace stops a node and starts it with another build.
 func (r *rig) replace(i int, knows uint64) {
 	r.t.Helper()
 	r.stop(i)
-	r.cfgs[i].maxLevel = knows
+	r.cfgs[i].MaxLevel = knows
 	r.start(i)
 	r.ready()
 }
@@ -93,7 +93,7 @@ func (r *rig) refusedUpgrade(at int, wants ...string) {
 // one can't, and does no harm.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
-	r := startRig(t, func(_ int, cfg *Config) { cfg.maxLevel, cfg.Groups = 1, 2 })
+	r := startRig(t, func(_ int, cfg *Config) { cfg.MaxLevel, cfg.Groups = 1, 2 })
 	r.work("before")
 	if u, err := r.nodes[0].Upgrade(patient(t)); err != nil || u != (connectors.Upgraded{Before: 1, Level: 1}) {
 		t.Fatalf("upgrade of a cluster of one level = %+v, %v; want nothing to change", u, err)
@@ -121,7 +121,7 @@ func TestRollingUpgrade(t *testing.T) {
 		_, err := r.nodes[0].Upgrade(patient(t))
 		return err != nil && strings.Contains(err.Error(), "node n3 does not answer")
 	})
-	r.cfgs[2].maxLevel = 2
+	r.cfgs[2].MaxLevel = 2
 	r.start(2)
 	r.ready()
 	if u, err := r.nodes[r.follower()].Upgrade(patient(t)); err != nil || u != (connectors.Upgraded{Before: 1, Level: 2}) {
@@ -132,13 +132,13 @@ func TestRollingUpgrade(t *testing.T) {
 	r.surplus(0, "surplus", 6)
 
 	r.stop(2)
-	r.cfgs[2].maxLevel = 1
+	r.cfgs[2].MaxLevel = 1
 	if n, err := Open(r.cfgs[2]); !errors.Is(err, core.ErrLevelUnknown) {
 		t.Fatalf("Open of an older build = %v, %v; want it to refuse", n, err)
 	} else if want := "this build knows feature level 1, the group is at 2: upgrade this node"; !strings.Contains(err.Error(), want) {
 		t.Errorf("Open of an older build = %v; want %s", err, want)
 	}
-	r.cfgs[2].maxLevel = 2
+	r.cfgs[2].MaxLevel = 2
 	r.start(2)
 	r.ready()
 	r.work("again")
@@ -155,7 +155,7 @@ func TestOlderBuildMeetsRaise(t *testing.T) {
 	r.stop(2)
 	r.cfgs[2].Dir = dir
 	cfg := r.cfgs[2]
-	cfg.maxLevel = 1
+	cfg.MaxLevel = 1
 	n, err := Open(cfg)
 	if err == nil {
 		ctx, cancel := context.WithCancel(patient(t))

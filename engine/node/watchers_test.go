@@ -11,12 +11,13 @@ import (
 func TestWatch(t *testing.T) {
 	t.Parallel()
 	b := startBroker(t, 0, allTopics...)
-	r := start(t, config(t, t.TempDir(), b.Addr()))
+	r := start(t, newConfig(t, t.TempDir(), b.Addr()))
 	r.ready()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	watched, lazy := r.Watch(ctx), r.Watch(ctx)
-	const n = watchBuffer + 10
+	buffer := cap(lazy)
+	n := buffer + 10
 	for i := range n {
 		if _, err := r.Submit(patient(t), countertest.Event(fmt.Sprint(i), "a", 1), false); err != nil {
 			t.Fatal(err)
@@ -25,14 +26,14 @@ func TestWatch(t *testing.T) {
 			t.Fatalf("watched number %d with %d lost; want %d, none lost", w.Record.Number, w.Lost, i+1)
 		}
 	}
-	for range watchBuffer {
+	for range buffer {
 		<-lazy
 	}
 	if _, err := r.Submit(patient(t), countertest.Event("last", "a", 1), false); err != nil {
 		t.Fatal(err)
 	}
-	if w := <-lazy; w.Lost != n-watchBuffer {
-		t.Errorf("a slow watcher was told of %d lost; want %d", w.Lost, n-watchBuffer)
+	if w := <-lazy; w.Lost != n-buffer {
+		t.Errorf("a slow watcher was told of %d lost; want %d", w.Lost, n-buffer)
 	}
 	cancel()
 	eventually(t, "end of the watch", func() bool {

@@ -1,0 +1,60 @@
+package ingest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/leader"
+	"anabranch.dev/engine/node/internal/config"
+)
+
+// outageLimit is how long Kafka may be unreachable without an alarm.
+const outageLimit = 15 * time.Second
+
+// ListAlarms says what keeps this node from reading. It takes the sources of the groups that are led here.
+func (in *Inputs) ListAlarms(sources []group.SourceStatus) []connectors.Alarm {
+	list := in.listSourceAlarms(sources)
+	if denied := in.deniedTopics(); len(denied) > 0 {
+		list = append(list, connectors.Alarm{Code: "input_denied", Message: describeDenial(strings.Join(denied, ", ")),
+			Action: "grant it, and reading goes on by itself: see docs/kafka.md, Rights"})
+	}
+	return list
+}
+
+// listSourceAlarms reports the first source that is stopped and the first that is stalled.
+func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connectors.Alarm) {
+	fault, since := in.kafka.currentFault()
+	for _, s := range sources {
+		if fault != "" && time.Since(since) > outageLimit && !strings.HasPrefix(s.State, "stopped") {
+			s.State = "waiting: " + fault
+		}
+		a := connectors.Alarm{Critical: true}
+		switch state, why, _ := strings.Cut(s.State, ": "); {
+		case state == "stopped" && !(in.cfg.OnGap == config.GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
+			a.Code, a.Action = "input_stopped", "records are gone from Kafka: see docs/on-call.md, Gaps"
+		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
+			a.Code, a.Action = "input_stalled", "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
+		case state == "waiting":
+			a.Code, a.Action = "input_stalled", "look at the brokers, their ACLs and the way to them; reading goes on when Kafka is back, do not restart nodes"
+		default:
+			continue
+		}
+		if !slices.ContainsFunc(list, func(b connectors.Alarm) bool { return b.Code == a.Code }) {
+			a.Message = fmt.Sprintf("%s partition %d is not read, %s", s.ID.Topic, s.ID.Partition, s.State)
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+func (in *Inputs) deniedTopics() []string {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.denied
+}
+
+func describeDenial(topic string) string { return "no right to Read topic " + topic }

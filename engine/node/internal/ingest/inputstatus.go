@@ -1,0 +1,91 @@
+package ingest
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
+)
+
+// DescribeInputs lists the input partitions for the node's status: those that the groups have
+// open, then those that are not read, with the reason. It takes the statuses of this node's replicas, and changes nothing.
+func (in *Inputs) DescribeInputs(local []group.Status) (list []connectors.InputStatus) {
+	groups := in.summaries.completeStatuses(local)
+	index := map[core.Partition]int{} // into list
+	for _, s := range groups {
+		state := "waiting"
+		if s.Leader != "" && s.Leader != in.cfg.ID {
+			state = "read by " + s.Leader
+		}
+		for _, p := range s.Partitions {
+			status := connectors.InputStatus{Topic: p.Partition.Topic, Name: kafkaName(in.cfg, p.Partition.Topic),
+				Partition: int32(p.Partition.Partition), Next: p.Next, End: -1, Events: p.Events, State: state, TopicID: p.Partition.TopicID}
+			if p.Gap != "" {
+				status.State += ", after a gap " + p.Gap
+			}
+			index[p.Partition] = len(list)
+			list = append(list, status)
+		}
+		for _, src := range s.Sources {
+			if i, ok := index[src.Partition]; ok {
+				list[i].End, list[i].State = src.End, src.State
+			}
+		}
+	}
+	for p, i := range index {
+		name := p.String()
+		for _, s := range groups { // an event is counted by the group of its key
+			if o, ok := s.Outcomes[name]; ok {
+				list[i].Applied += o.Applied
+				list[i].Duplicates += o.Duplicates
+				list[i].Bad += o.DeadLetters
+				list[i].Ignored += o.Ignored
+			}
+		}
+	}
+	fault, _ := in.kafka.currentFault()
+	for i, status := range list {
+		if fault != "" && (status.State == "reading" || status.State == "idle") {
+			list[i].State = "waiting: " + fault
+		}
+	}
+	slices.SortStableFunc(list, func(a, b connectors.InputStatus) int { // they came by group
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	return append(list, in.describeUnread(index)...)
+}
+
+func (in *Inputs) describeUnread(open map[core.Partition]int) (list []connectors.InputStatus) {
+	const wholeTopic = -1
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, t := range in.topics.table.Load().list {
+		name, alias := t.Name, t.alias
+		info, _ := in.findInfo(t)
+		add := func(partition int, state string) {
+			list = append(list, connectors.InputStatus{Topic: alias, Name: name, Partition: int32(partition), End: -1, State: state})
+		}
+		for p, start := range info.Starts {
+			switch _, read := open[core.Partition{Topic: alias, TopicID: info.TopicID, Partition: int64(p)}]; {
+			case read:
+			case in.startFaults[alias] != nil:
+				add(p, "waiting: its start was not found: "+in.startFaults[alias].Error())
+			case start == connectors.UnknownStart:
+				add(p, "waiting: the partition has no leader in Kafka")
+			case start == startAhead:
+				add(p, "waiting: its start has not come yet")
+			}
+		}
+		switch {
+		case in.recreated[alias]:
+			add(wholeTopic, "stopped: the topic was made anew; on_gap: skip reads on in the new one")
+		case slices.Contains(in.denied, name):
+			add(wholeTopic, "waiting: "+describeDenial(name))
+		case slices.Contains(in.missing, name):
+			add(wholeTopic, "waiting: the topic doesn't exist")
+		}
+	}
+	return list
+}

@@ -1,0 +1,100 @@
+package monitor
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/config"
+	"anabranch.dev/engine/node/internal/ingest"
+	"anabranch.dev/engine/node/internal/replica"
+	"anabranch.dev/engine/node/internal/wait"
+)
+
+// Alarms works out what is wrong with this node. Status, metrics and the log all use its list,
+// so they can't disagree. It has no state and only reads other parts.
+type Alarms struct {
+	cfg      *config.Config
+	replicas *replica.Set
+	kafka    *ingest.KafkaHealth
+	inputs   *ingest.Inputs
+}
+
+// NewAlarms returns the alarms of a node.
+func NewAlarms(cfg *config.Config, replicas *replica.Set, kafka *ingest.KafkaHealth, inputs *ingest.Inputs) *Alarms {
+	return &Alarms{cfg: cfg, replicas: replicas, kafka: kafka, inputs: inputs}
+}
+
+const (
+	quarantineWindow = 10 * time.Minute // two quarantines within it raise an alarm
+	codeInsecure     = "insecure"
+)
+
+func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err error) {
+	var sources []group.SourceStatus
+	for s := range al.replicas.ListHeldSlots() {
+		own := quarantineAlarms(s.LoadState())
+		if g := s.Group(); g != nil {
+			led, read, err := g.Alarms(ctx)
+			if err != nil {
+				return nil, err
+			}
+			own, sources = append(own, led...), append(sources, read...)
+		}
+		for _, a := range own {
+			a.Message = fmt.Sprintf("group %d: %s", s.GroupID(), a.Message)
+			list = append(list, a)
+		}
+	}
+	list = append(list, al.inputs.ListAlarms(sources)...)
+	for _, w := range al.cfg.Warnings {
+		list = append(list, connectors.Alarm{Code: codeInsecure, Message: w, Action: "see docs/security.md"})
+	}
+	return list, nil
+}
+
+func quarantineAlarms(s replica.SlotState) []connectors.Alarm {
+	if time.Since(s.LastQuarantines[0]) > quarantineWindow {
+		return nil
+	}
+	return []connectors.Alarm{{Code: "quarantined_repeatedly", Critical: true,
+		Message: fmt.Sprintf("its replica is quarantined again and again, %d times since the start", s.Quarantines),
+		Action:  "read reason.txt in the node's quarantine folder; look at its disk and memory, and report digests that differ"}}
+}
+
+// LogChanges logs when each kind of alarm begins and ends, until ctx ends.
+func (al *Alarms) LogChanges(ctx context.Context) {
+	var before []string
+	for wait.Sleep(ctx, time.Second) {
+		list, err := al.listAlarms(ctx)
+		if err != nil {
+			return // only because ctx has ended
+		}
+		var raised []string
+		for _, a := range list {
+			// Insecure settings are logged at start-up, and outages by ingest.KafkaHealth.
+			if a.Code == codeInsecure || strings.HasSuffix(a.Code, "_stalled") && al.kafka.WarnedRecently() || slices.Contains(raised, a.Code) {
+				continue
+			}
+			raised = append(raised, a.Code)
+			if !slices.Contains(before, a.Code) {
+				level := slog.LevelWarn
+				if a.Critical {
+					level = slog.LevelError
+				}
+				al.cfg.Log.Log(ctx, level, "alarm", "code", a.Code, "what", a.Message, "do", a.Action)
+			}
+		}
+		for _, code := range before {
+			if !slices.ContainsFunc(list, func(a connectors.Alarm) bool { return a.Code == code }) {
+				al.cfg.Log.Info("alarm is over", "code", code)
+			}
+		}
+		before = raised
+	}
+}

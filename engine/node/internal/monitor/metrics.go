@@ -1,0 +1,124 @@
+package monitor
+
+import (
+	"context"
+	"strconv"
+	"time"
+
+	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/replica"
+	"anabranch.dev/internal/metrics"
+	"anabranch.dev/state"
+)
+
+// EmitMetrics emits the metrics that are read from the node's state at each scrape. Those that
+// are counted as things happen are in package metrics.
+func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
+	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
+	defer cancel()
+	emit("anabranch_node_ready", "1 when this node can decide.", metrics.Gauge, boolToFloat(rp.readiness.WhyNotReady() == ""))
+	if alarms, err := rp.alarms.listAlarms(ctx); err == nil { // else missing in this scrape
+		counts := map[bool]float64{}
+		for _, a := range alarms {
+			counts[a.Critical]++
+		}
+		const help = "Alarms that 'cluster status' shows of this node."
+		emit("anabranch_node_alarms", help, metrics.Gauge, counts[true], "level", "critical")
+		emit("anabranch_node_alarms", help, metrics.Gauge, counts[false], "level", "warning")
+	}
+	rp.emitPeerMetrics(emit)
+	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
+	for slot := range rp.replicas.ListHeldSlots() {
+		rp.emitSlotMetrics(slot, emit)
+		if g := slot.Group(); g != nil {
+			if s, err := g.Status(ctx); err == nil { // else missing in this scrape
+				emitGroupMetrics(emit, &s)
+			}
+		}
+	}
+}
+
+// scrapeTimeout bounds how long a scrape waits for a busy group.
+const scrapeTimeout = 2 * time.Second
+
+func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
+	label := []string{"group", strconv.Itoa(s.Group)}
+	gauge := func(name, help string, v float64) { emit(name, help, metrics.Gauge, v, label...) }
+	gauge("anabranch_group_leader", "1 when this node leads the group.", boolToFloat(s.Role == "leader"))
+	gauge("anabranch_group_halted", "1 when a broken invariant has halted the group.", boolToFloat(s.Halted != ""))
+	gauge("anabranch_group_apply_lag_entries", "Committed entries not yet applied.", indexLag(s.Commit, s.Applied))
+	gauge("anabranch_state_write_lag_entries", "Applied entries whose rows are not yet handed to the disk.", indexLag(s.Applied, s.Written))
+	gauge("anabranch_log_since_snapshot_bytes", "Log since the last snapshot.", float64(s.LogBytes))
+	gauge("anabranch_outbox_depth_records", "Records not yet known to be in Kafka.", float64(s.OutboxRecords))
+	gauge("anabranch_outbox_depth_bytes", "The same in bytes.", float64(s.OutboxBytes))
+	gauge("anabranch_lane_depth_messages", "Messages to other shards not yet known to be applied there.", float64(s.LaneMessages))
+	age := float64(s.OutboxAge) / float64(state.Second)
+	gauge("anabranch_outbox_age_seconds", "Time since the oldest record not yet in Kafka was decided; under the replay clock, since the time of its event.", age)
+	gauge("anabranch_core_dead_letters_kept", "Dead letters kept.", float64(s.DeadLettered))
+	gauge("anabranch_core_shards_frozen", "Shards on their way to another group: nothing is decided for their keys.", float64(s.ShardsFrozen))
+	behind := 0.0
+	if s.CatchUp != nil {
+		behind = max(0, time.Since(s.CatchUp.Reached.Wall()).Seconds())
+	}
+	gauge("anabranch_source_behind_seconds", "While the cluster catches up, how long ago the records came that the leader has reached; else 0.", behind)
+	for _, src := range s.Sources {
+		if src.End >= 0 {
+			emit("anabranch_source_lag_records", "Offsets between what is applied and the end of the partition.", metrics.Gauge,
+				float64(max(0, src.End-src.Next)), "group", label[1], "topic", src.Partition.Topic, "partition", strconv.FormatInt(src.Partition.Partition, 10))
+		}
+	}
+}
+
+func (rp *Reporter) emitPeerMetrics(emit metrics.Emit) {
+	id := rp.dir.Identity()
+	emit("anabranch_node_members", "Nodes of the cluster.", metrics.Gauge, float64(len(id.Members)))
+	emit("anabranch_node_replica_moves", "Replicas that are still to move to other nodes, the one under way included.", metrics.Gauge,
+		float64(rp.layoutController.CountMoves()))
+	reached := 0.0
+	for _, m := range id.Members {
+		reached += boolToFloat(m.ID == rp.cfg.ID || rp.peers.ViewOf(m.ID).IsFresh())
+	}
+	emit("anabranch_node_members_reached", "Nodes of the cluster that answer this one, itself included.", metrics.Gauge, reached)
+	if off, ok := rp.peers.ClockOffset(); ok {
+		emit("anabranch_node_clock_offset_seconds", "How far this node's clock is ahead of the median of all.", metrics.Gauge, off.Seconds())
+	}
+	stats := rp.transport.Port().Stats()
+	emit("anabranch_peer_streams", "Open Raft streams from and to other nodes.", metrics.Gauge, float64(stats.Streams))
+	for reason, count := range stats.Refused {
+		emit("anabranch_peer_refused_total", "Connections to the peer port that were refused.", metrics.Counter, float64(count), "reason", string(reason))
+	}
+	rp.router.ForEachForwarded(func(method, outcome string, calls int) {
+		emit("anabranch_node_forwarded_calls_total", "Requests that another node was asked to answer.", metrics.Counter, float64(calls), "call", method, "outcome", outcome)
+	})
+}
+
+func (rp *Reporter) emitSlotMetrics(s *replica.Slot, emit metrics.Emit) {
+	now := s.LoadState()
+	g := now.Group
+	label := []string{"group", strconv.Itoa(s.GroupID())}
+	emit("anabranch_group_quarantines_total", "Directories of damaged replicas that were put aside since the start.", metrics.Counter, float64(now.Quarantines), label...)
+	emit("anabranch_group_damaged", "1 while the replica on this node is damaged.", metrics.Gauge, boolToFloat(now.Damage != "" && g == nil), label...)
+	if g == nil {
+		return
+	}
+	emit("anabranch_group_votes", "1 when the replica on this node votes.", metrics.Gauge, boolToFloat(g.IsVoter()), label...)
+	if !g.Leading() {
+		return
+	}
+	for _, m := range rp.dir.Identity().Members {
+		v := rp.peers.ViewOf(m.ID)
+		if behind, ok := v.LagOf(s.GroupID()); ok {
+			emit("anabranch_group_follower_lag_entries", "Entries that a follower had not applied, when it last said how far it is.", metrics.Gauge,
+				float64(behind), append(label, "node", m.ID)...)
+		}
+	}
+}
+
+func boolToFloat(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+func indexLag(ahead, behind uint64) float64 { return float64(max(ahead, behind) - behind) }

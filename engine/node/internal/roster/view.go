@@ -1,0 +1,51 @@
+package roster
+
+import "time"
+
+const (
+	// ProbeEvery is how often a ready node probes the other members. Nothing that is learnt from them changes faster.
+	ProbeEvery = time.Second
+	// ViewTTL is how long an answer stays fresh.
+	ViewTTL = 4 * time.Second
+)
+
+// View is the result of probing a member. A nil view means that it was not probed yet.
+type View struct {
+	Hello      *Hello // its last answer; nil if it never answered
+	receivedAt time.Time
+	ClockAhead time.Duration     // of its clock over ours, at the time of the probe
+	SentWall   time.Time         // that time by our wall clock
+	SentAt     time.Time         // and by the monotonic clock
+	prevCommit map[uint64]uint64 // by group: its commit index in the answer before
+	Lag        map[uint64]uint64 // by group: entries committed here and not applied there
+	Fault      string            // why the last probe failed, or ""
+	Differs    string            // the settings in which it differs from this node
+}
+
+// IsFresh reports whether the member has answered its last probe, and not long ago.
+func (v *View) IsFresh() bool {
+	return v != nil && v.Hello != nil && v.Fault == "" && time.Since(v.receivedAt) < ViewTTL
+}
+
+// ReplicaOf returns what the member last reported of its replica of a group, or nil.
+func (v *View) ReplicaOf(group int) *ReplicaReport {
+	if v == nil || v.Hello == nil {
+		return nil
+	}
+	return v.Hello.ReplicaOf(group)
+}
+
+// LagOf returns how many committed entries of a group the member had not applied. ok is false if that is not known.
+func (v *View) LagOf(group int) (entries uint64, ok bool) {
+	if !v.IsFresh() {
+		return 0, false
+	}
+	entries, ok = v.Lag[uint64(group)]
+	return entries, ok
+}
+
+// aheadOf returns how far the member's clock is ahead of ours, which now reads wall. It allows
+// for our clock having been set since the probe.
+func (v *View) aheadOf(wall time.Time) time.Duration {
+	return v.ClockAhead + time.Since(v.SentAt) - wall.Round(0).Sub(v.SentWall)
+}

@@ -1,0 +1,73 @@
+package rpc
+
+import (
+	"context"
+	"errors"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/group"
+	"anabranch.dev/engine/node/internal/replica"
+	"anabranch.dev/engine/peer"
+)
+
+// ErrForming means that a node has promised to join another cluster.
+var ErrForming = errors.New("another cluster is being formed")
+
+// errorCodes lists the errors that keep their identity between nodes. The first match counts.
+var errorCodes = []struct {
+	code string
+	err  error
+}{
+	{"not_leader", replica.ErrNotLeader},
+	{"elsewhere", core.ErrElsewhere},
+	{"unknown", connectors.ErrUnknown},
+	{"not_found", connectors.ErrNotFound},
+	{"overloaded", connectors.ErrOverloaded},
+	{"unavailable", connectors.ErrUnavailable},
+	{"no_quorum", group.ErrNoQuorum},
+	{"superseded", group.ErrSuperseded},
+	{"hold_lost", group.ErrHoldLost},
+	{"not_leader", group.ErrNotLeader},
+	{"forming", ErrForming},
+	{"deadline", context.DeadlineExceeded},
+	{"canceled", context.Canceled},
+}
+
+// EncodeError gives an error its code for the trip to another node.
+func EncodeError(err error) error {
+	for _, c := range errorCodes {
+		if errors.Is(err, c.err) {
+			return &peer.Refusal{Code: c.code, Text: err.Error()}
+		}
+	}
+	return err
+}
+
+// remoteError is another node's error: its text, and the sentinel it wrapped.
+type remoteError struct {
+	text string
+	kind error
+}
+
+func (e *remoteError) Error() string { return e.text }
+
+func (e *remoteError) Unwrap() error { return e.kind }
+
+// decodeError reverses EncodeError.
+func decodeError(err error) error {
+	var r *peer.Refusal
+	if !errors.As(err, &r) {
+		return err
+	}
+	for _, c := range errorCodes {
+		if r.Code == c.code {
+			text := err.Error()
+			if r.Code == "not_found" { // the text must not depend on which node was asked
+				text = r.Text
+			}
+			return &remoteError{text, c.err}
+		}
+	}
+	return err
+}
