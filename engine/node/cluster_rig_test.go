@@ -169,7 +169,7 @@ func (r *rig) same() {
 	})
 }
 
-// replicaOf is the status of a node's replica.
+// replica is the status of a node's replica.
 func (r *rig) replica(i int) connectors.GroupStatus {
 	r.t.Helper()
 	s, err := r.nodes[i].Status(patient(r.t))

@@ -63,15 +63,18 @@
 //
 // # Locks
 //
-// A part takes only its own locks. Two are held while any other part may be called, and they come first:
+// A part takes only its own locks. Two are held while other parts are called:
 //
 //  1. cluster.Formation.initMu comes before all others.
 //  2. ingest.Inputs.mu comes before those of slots, groups and ingest.KafkaHealth.
 //
-// No callback of a group takes either. The other locks guard the fields of one part, and say which.
+// No callback of a group takes either. The lock of wait.Notifier comes last, so a part may notify
+// while it holds its own. Every other lock says which fields it guards.
 //
 // # Tests
 //
-// The tests here run whole nodes. Where one must stop a part between two steps, it calls a method
-// whose name begins with Testing, in that package's testhooks.go. A part's own tests are beside it.
+// The tests here run whole nodes, and their files are named after the part that they put to work.
+// Where one must see or stop a part between two steps, it calls a method whose name begins with
+// Testing, in that package's testhooks.go. The tests of a part alone are beside it, and get their
+// configuration and data directory from internal/nodetest.
 package node

@@ -53,7 +53,7 @@ func (n *Node) dispatchCall(ctx context.Context, from, method string, request []
 	case !n.dir.AdmitsPeer(from):
 		return nil, fmt.Errorf("%w: node %s was removed from the cluster", connectors.ErrUnavailable, from)
 	case method == rpc.CallGoodbye:
-		handle = rpc.NewHandler(func(_ context.Context, q *rpc.IdRequest) (*rpc.Empty, error) {
+		handle = rpc.NewHandler(func(_ context.Context, q *rpc.IDRequest) (*rpc.Empty, error) {
 			n.absences.RecordGoodbye(from, q.ID)
 			return &rpc.Empty{}, nil
 		})

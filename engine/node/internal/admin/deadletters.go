@@ -30,8 +30,9 @@ type DeadLetters struct {
 }
 
 // NewDeadLetters returns the server of dead letters.
-func NewDeadLetters(cfg *config.Config, placements *replica.Placements, replicas *replica.Set, router *rpc.Router, requests *gateway.Requests,
-	sideFetcher *ingest.SideFetcher,
+func NewDeadLetters(
+	cfg *config.Config, placements *replica.Placements, replicas *replica.Set, router *rpc.Router,
+	requests *gateway.Requests, sideFetcher *ingest.SideFetcher,
 ) *DeadLetters {
 	return &DeadLetters{cfg: cfg, placements: placements, replicas: replicas, router: router, requests: requests,
 		sideFetcher: sideFetcher}
@@ -43,7 +44,7 @@ func (dl *DeadLetters) FindLetter(ctx context.Context, id string) (operators.Dea
 	if err != nil {
 		return operators.DeadLetter{}, err
 	}
-	q := &rpc.IdRequest{ID: id}
+	q := &rpc.IDRequest{ID: id}
 	a, err := rpc.RouteToShard(ctx, dl.router, shard, callDeadLetter, rpc.Idempotent, q, dl.serveFind)
 	if err != nil {
 		return operators.DeadLetter{}, err
@@ -51,7 +52,7 @@ func (dl *DeadLetters) FindLetter(ctx context.Context, id string) (operators.Dea
 	return a.Letters[0], nil
 }
 
-func (dl *DeadLetters) serveFind(ctx context.Context, q *rpc.IdRequest) (*lettersAnswer, error) {
+func (dl *DeadLetters) serveFind(ctx context.Context, q *rpc.IDRequest) (*lettersAnswer, error) {
 	shard, err := dl.shardOfLetter(q.ID)
 	if err != nil {
 		return nil, err
@@ -106,12 +107,12 @@ func (dl *DeadLetters) RedriveLetter(ctx context.Context, id string) (connectors
 	if err != nil {
 		return connectors.Reply{}, err
 	}
-	q := &rpc.IdRequest{ID: id}
+	q := &rpc.IDRequest{ID: id}
 	a, err := rpc.RouteToShard(ctx, dl.router, shard, callRedrive, rpc.AtMostOnce, q, dl.serveRedrive)
 	return a.ToReply(), err
 }
 
-func (dl *DeadLetters) serveRedrive(ctx context.Context, q *rpc.IdRequest) (*rpc.ReplyAnswer, error) {
+func (dl *DeadLetters) serveRedrive(ctx context.Context, q *rpc.IDRequest) (*rpc.ReplyAnswer, error) {
 	found, err := dl.serveFind(ctx, q)
 	if errors.Is(err, connectors.ErrNotFound) {
 		return &rpc.ReplyAnswer{Outcome: core.OutcomeRefused, Code: core.CodeDeadLetterUnknown}, nil

@@ -37,7 +37,8 @@ type Snapshots struct {
 }
 
 // NewSnapshots returns the server of snapshots.
-func NewSnapshots(cfg *config.Config, dir *datadir.Directory, replicas *replica.Set, peers *roster.Peers, transport *rpc.Transport,
+func NewSnapshots(
+	cfg *config.Config, dir *datadir.Directory, replicas *replica.Set, peers *roster.Peers, transport *rpc.Transport,
 	router *rpc.Router,
 ) *Snapshots {
 	return &Snapshots{cfg: cfg, dir: dir, replicas: replicas, peers: peers, transport: transport, router: router}

@@ -63,7 +63,7 @@ func (lr *LentRows) serveOpen(ctx context.Context, q *borrowRequest) (*loanAnswe
 	lr.mu.Lock()
 	defer lr.mu.Unlock()
 	lr.loans[id] = &loan{rows, ranges, view.NewThrottle(lr.views.sumApplied), time.AfterFunc(loanLifetime, func() {
-		if err := lr.serveClose(context.Background(), &rpc.IdRequest{ID: id}); err != nil {
+		if err := lr.serveClose(context.Background(), &rpc.IDRequest{ID: id}); err != nil {
 			lr.cfg.Log.Warn("abandoned view was not closed", "group", q.Group, "err", err)
 		}
 	})}
@@ -88,7 +88,7 @@ func (lr *LentRows) serveRead(_ context.Context, q *rangeRequest) (*rangeAnswer,
 	return a, err
 }
 
-func (lr *LentRows) serveClose(_ context.Context, q *rpc.IdRequest) error {
+func (lr *LentRows) serveClose(_ context.Context, q *rpc.IDRequest) error {
 	lr.mu.Lock()
 	l := lr.loans[q.ID]
 	delete(lr.loans, q.ID)
@@ -149,7 +149,7 @@ func (b *borrowedRows) Close() error {
 	b.renewer.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), rpc.StatusTimeout)
 	defer cancel()
-	_, _ = rpc.CallNode[rpc.Empty](ctx, b.transport, b.node, callCloseRows, &rpc.IdRequest{ID: b.loan.ID})
+	_, _ = rpc.CallNode[rpc.Empty](ctx, b.transport, b.node, callCloseRows, &rpc.IDRequest{ID: b.loan.ID})
 	return nil
 }
 

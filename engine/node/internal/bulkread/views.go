@@ -30,8 +30,9 @@ type Views struct {
 }
 
 // NewViews returns the views of a node.
-func NewViews(cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set, transport *rpc.Transport,
-	router *rpc.Router, suppliers *rpc.Suppliers,
+func NewViews(
+	cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
+	transport *rpc.Transport, router *rpc.Router, suppliers *rpc.Suppliers,
 ) *Views {
 	return &Views{cfg: cfg, changes: changes, placements: placements, replicas: replicas, transport: transport,
 		router: router, suppliers: suppliers}

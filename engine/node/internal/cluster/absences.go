@@ -105,7 +105,7 @@ func (pr *Prober) SayGoodbye() {
 	var calls sync.WaitGroup
 	for _, m := range pr.peers.ListFreshFirst() {
 		calls.Go(func() {
-			if _, err := rpc.CallNode[rpc.Empty](ctx, pr.transport, m.ID, rpc.CallGoodbye, &rpc.IdRequest{ID: pr.instance}); err != nil {
+			if _, err := rpc.CallNode[rpc.Empty](ctx, pr.transport, m.ID, rpc.CallGoodbye, &rpc.IDRequest{ID: pr.instance}); err != nil {
 				pr.cfg.Log.Debug("goodbye not delivered", "node", m.ID, "err", err) // it is down, or an older build
 			}
 		})

@@ -31,7 +31,8 @@ type Balancer struct {
 }
 
 // NewBalancer returns the balancer of a node.
-func NewBalancer(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
+func NewBalancer(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
 	router *rpc.Router, readiness *Readiness,
 ) *Balancer {
 	return &Balancer{cfg: cfg, dir: dir, changes: changes, replicas: replicas, peers: peers, router: router,

@@ -44,8 +44,9 @@ type Formation struct {
 }
 
 // NewFormation returns the formation that opens the gate.
-func NewFormation(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, gate *roster.Gate, placements *replica.Placements,
-	replicas *replica.Set, transport *rpc.Transport, prober *Prober,
+func NewFormation(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, gate *roster.Gate,
+	placements *replica.Placements, replicas *replica.Set, transport *rpc.Transport, prober *Prober,
 ) *Formation {
 	return &Formation{cfg: cfg, dir: dir, changes: changes, gate: gate, placements: placements, replicas: replicas,
 		transport: transport, prober: prober}
@@ -76,9 +77,11 @@ func (fm *Formation) formAlone() error {
 				fm.dir.Path(), strings.Join(datadir.MemberIDs(id.Members), ", "))
 		}
 		id.Level = id.FoundingLevel(fm.cfg.MaxLevel)
-		id.ClusterID, id.Members = datadir.FoundClusterID(fm.cfg, id, id.Level), []datadir.Member{{ID: fm.cfg.ID, Peer: cmp.Or(fm.cfg.Advertise, fm.transport.ListenAddr()), HTTP: fm.cfg.HTTP}}
+		id.ClusterID = datadir.FoundClusterID(fm.cfg, id, id.Level)
+		id.Members = []datadir.Member{{ID: fm.cfg.ID, Peer: cmp.Or(fm.cfg.Advertise, fm.transport.ListenAddr()), HTTP: fm.cfg.HTTP}}
 		q := &formRequest{Level: id.Level}
-		if err := fm.addLayout(q, []*roster.Hello{{Node: fm.cfg.ID, Knows: fm.cfg.MaxLevel, Holding: &roster.Holding{Factor: int64(fm.cfg.ReplicationFactor), Unseeded: id.Unseeded}}}); err != nil {
+		holding := &roster.Holding{Factor: int64(fm.cfg.ReplicationFactor), Unseeded: id.Unseeded}
+		if err := fm.addLayout(q, []*roster.Hello{{Node: fm.cfg.ID, Knows: fm.cfg.MaxLevel, Holding: holding}}); err != nil {
 			return err
 		}
 		id.Level, id.Layout = q.Level, q.Layout

@@ -33,7 +33,8 @@ type LayoutController struct {
 }
 
 // NewLayoutController returns a controller whose steps the [Reconciler] takes.
-func NewLayoutController(cfg *config.Config, dir *datadir.Directory, replicas *replica.Set, peers *roster.Peers, router *rpc.Router,
+func NewLayoutController(
+	cfg *config.Config, dir *datadir.Directory, replicas *replica.Set, peers *roster.Peers, router *rpc.Router,
 	membership *Membership,
 ) *LayoutController {
 	return &LayoutController{cfg: cfg, dir: dir, replicas: replicas, peers: peers, router: router,

@@ -32,7 +32,8 @@ type Membership struct {
 }
 
 // NewMembership returns the membership of a node.
-func NewMembership(cfg *config.Config, dir *datadir.Directory, replicas *replica.Set, peers *roster.Peers, transport *rpc.Transport,
+func NewMembership(
+	cfg *config.Config, dir *datadir.Directory, replicas *replica.Set, peers *roster.Peers, transport *rpc.Transport,
 	router *rpc.Router, prober *Prober,
 ) *Membership {
 	return &Membership{cfg: cfg, dir: dir, replicas: replicas, peers: peers, transport: transport, router: router,

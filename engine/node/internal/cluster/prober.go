@@ -42,8 +42,10 @@ type Prober struct {
 }
 
 // NewProber returns a prober with a new name for this process. Nothing runs before [Prober.Run].
-func NewProber(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
-	peers *roster.Peers, absences *Absences, transport *rpc.Transport, inputs *ingest.Inputs, readiness *Readiness,
+func NewProber(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements,
+	replicas *replica.Set, peers *roster.Peers, absences *Absences, transport *rpc.Transport, inputs *ingest.Inputs,
+	readiness *Readiness,
 ) *Prober {
 	return &Prober{cfg: cfg, dir: dir, changes: changes, placements: placements, replicas: replicas, peers: peers,
 		absences: absences, transport: transport, inputs: inputs, readiness: readiness, instance: rand.Text()}

@@ -27,8 +27,9 @@ type Readiness struct {
 }
 
 // NewReadiness returns the readiness of a node.
-func NewReadiness(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, gate *roster.Gate, replicas *replica.Set, peers *roster.Peers,
-	router *rpc.Router, inputs *ingest.Inputs,
+func NewReadiness(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, gate *roster.Gate, replicas *replica.Set,
+	peers *roster.Peers, router *rpc.Router, inputs *ingest.Inputs,
 ) *Readiness {
 	return &Readiness{cfg: cfg, dir: dir, changes: changes, gate: gate, replicas: replicas, peers: peers,
 		router: router, inputs: inputs}

@@ -36,7 +36,8 @@ type Reconciler struct {
 }
 
 // NewReconciler returns the reconciler of a node. Nothing runs before [Reconciler.Run].
-func NewReconciler(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
+func NewReconciler(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
 	transport *rpc.Transport, balancer *Balancer, membership *Membership, layoutController *LayoutController,
 ) *Reconciler {
 	return &Reconciler{cfg: cfg, dir: dir, changes: changes, replicas: replicas, peers: peers, transport: transport,

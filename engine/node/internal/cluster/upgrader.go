@@ -33,8 +33,9 @@ type Upgrader struct {
 }
 
 // NewUpgrader returns the upgrader of a node.
-func NewUpgrader(cfg *config.Config, dir *datadir.Directory, gate *roster.Gate, replicas *replica.Set, peers *roster.Peers, router *rpc.Router,
-	prober *Prober, membership *Membership,
+func NewUpgrader(
+	cfg *config.Config, dir *datadir.Directory, gate *roster.Gate, replicas *replica.Set, peers *roster.Peers,
+	router *rpc.Router, prober *Prober, membership *Membership,
 ) *Upgrader {
 	return &Upgrader{cfg: cfg, dir: dir, gate: gate, replicas: replicas, peers: peers, router: router,
 		prober: prober, membership: membership}

@@ -107,7 +107,7 @@ type Config struct {
 	Disk func(o *raftlog.Options)
 	Dial func(ctx context.Context, address string) (net.Conn, error)
 
-	// Only tests set what follows.
+	// A program leaves what follows at its default. Tests change it.
 	MaxLevel     uint64           // the highest feature level that this build knows. Default core.Level
 	WallClock    func() time.Time // default: the machine's clock
 	DigestEvery  time.Duration    // how often digests are compared. Default 5 s

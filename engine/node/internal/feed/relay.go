@@ -37,7 +37,8 @@ type Relay struct {
 }
 
 // NewRelay returns the relay that supplies the watchers. Nothing runs before [Relay.Run].
-func NewRelay(cfg *config.Config, changes *wait.Notifier, watchers *Watchers, replicas *replica.Set, peers *roster.Peers,
+func NewRelay(
+	cfg *config.Config, changes *wait.Notifier, watchers *Watchers, replicas *replica.Set, peers *roster.Peers,
 	transport *rpc.Transport, suppliers *rpc.Suppliers,
 ) *Relay {
 	return &Relay{cfg: cfg, changes: changes, watchers: watchers, replicas: replicas, peers: peers,

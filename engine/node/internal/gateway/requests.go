@@ -33,8 +33,9 @@ type Requests struct {
 }
 
 // NewRequests returns the server of queries and events.
-func NewRequests(cfg *config.Config, dir *datadir.Directory, placements *replica.Placements, replicas *replica.Set, router *rpc.Router,
-	suppliers *rpc.Suppliers,
+func NewRequests(
+	cfg *config.Config, dir *datadir.Directory, placements *replica.Placements, replicas *replica.Set,
+	router *rpc.Router, suppliers *rpc.Suppliers,
 ) *Requests {
 	return &Requests{cfg: cfg, dir: dir, placements: placements, replicas: replicas, router: router,
 		suppliers: suppliers, staleMarks: make([]atomic.Uint64, cfg.Groups)}
@@ -179,7 +180,7 @@ func (rq *Requests) FindDecision(ctx context.Context, id string) (stage, key str
 	if !ok || int(shard) >= rq.cfg.Shards {
 		return "", "", connectors.ErrNotFound
 	}
-	q := &rpc.IdRequest{ID: id}
+	q := &rpc.IDRequest{ID: id}
 	a, err := rpc.RouteToShard(ctx, rq.router, shard, callFindDecision, rpc.Idempotent, q, rq.serveFindDecision)
 	if err != nil {
 		return "", "", err
@@ -187,7 +188,7 @@ func (rq *Requests) FindDecision(ctx context.Context, id string) (stage, key str
 	return a.Stage, a.Key, nil
 }
 
-func (rq *Requests) serveFindDecision(ctx context.Context, q *rpc.IdRequest) (*decisionAnswer, error) {
+func (rq *Requests) serveFindDecision(ctx context.Context, q *rpc.IDRequest) (*decisionAnswer, error) {
 	shard, _, ok := core.ParseDecisionID(q.ID)
 	if !ok || int(shard) >= rq.cfg.Shards {
 		return nil, connectors.ErrNotFound

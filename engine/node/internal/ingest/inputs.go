@@ -52,8 +52,9 @@ type Inputs struct {
 }
 
 // NewInputs returns inputs that have looked nothing up. Nothing runs before [Inputs.Run].
-func NewInputs(cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set, peers *roster.Peers,
-	router *rpc.Router, kafka *KafkaHealth, topics *Topics, summaries *Summaries, poller *Poller,
+func NewInputs(
+	cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
+	peers *roster.Peers, router *rpc.Router, kafka *KafkaHealth, topics *Topics, summaries *Summaries, poller *Poller,
 	sideFetcher *SideFetcher,
 ) *Inputs {
 	return &Inputs{cfg: cfg, changes: changes, placements: placements, replicas: replicas, peers: peers,

@@ -49,8 +49,7 @@ type Poller struct {
 }
 
 // NewPoller returns a poller without partitions. [Inputs.Run] runs it.
-func NewPoller(cfg *config.Config, placements *replica.Placements, replicas *replica.Set, kafka *KafkaHealth, topics *Topics,
-) *Poller {
+func NewPoller(cfg *config.Config, placements *replica.Placements, replicas *replica.Set, kafka *KafkaHealth, topics *Topics) *Poller {
 	return &Poller{cfg: cfg, placements: placements, replicas: replicas, kafka: kafka, topics: topics,
 		readers: map[connectors.PartitionID]uint64{}, failing: map[connectors.PartitionID]bool{},
 		routes: map[connectors.PartitionID]route{}, paused: map[connectors.PartitionID]bool{},

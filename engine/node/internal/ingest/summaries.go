@@ -31,8 +31,7 @@ type Summaries struct {
 }
 
 // NewSummaries returns empty summaries. Nothing runs before [Summaries.Run].
-func NewSummaries(cfg *config.Config, replicas *replica.Set, router *rpc.Router, suppliers *rpc.Suppliers, topics *Topics,
-) *Summaries {
+func NewSummaries(cfg *config.Config, replicas *replica.Set, router *rpc.Router, suppliers *rpc.Suppliers, topics *Topics) *Summaries {
 	return &Summaries{cfg: cfg, replicas: replicas, router: router, suppliers: suppliers, topics: topics,
 		latest: make([]atomic.Pointer[summary], cfg.Groups)}
 }

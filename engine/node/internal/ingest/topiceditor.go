@@ -31,7 +31,8 @@ type TopicEditor struct {
 }
 
 // NewTopicEditor returns the editor of the list of topics.
-func NewTopicEditor(cfg *config.Config, replicas *replica.Set, router *rpc.Router, topics *Topics, sideFetcher *SideFetcher,
+func NewTopicEditor(
+	cfg *config.Config, replicas *replica.Set, router *rpc.Router, topics *Topics, sideFetcher *SideFetcher,
 	inputs *Inputs,
 ) *TopicEditor {
 	return &TopicEditor{cfg: cfg, replicas: replicas, router: router, topics: topics, sideFetcher: sideFetcher,

@@ -34,8 +34,9 @@ type Lanes struct {
 }
 
 // NewLanes returns lanes that drop what is meant for other nodes until [Lanes.Run] is called.
-func NewLanes(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
-	transport *rpc.Transport, router *rpc.Router,
+func NewLanes(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements,
+	replicas *replica.Set, transport *rpc.Transport, router *rpc.Router,
 ) *Lanes {
 	return &Lanes{cfg: cfg, dir: dir, changes: changes, placements: placements, replicas: replicas,
 		transport: transport, router: router}

@@ -36,7 +36,9 @@ type Mover struct {
 }
 
 // NewMover returns a mover that drives no move before [Mover.Run].
-func NewMover(cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set, router *rpc.Router,
+func NewMover(
+	cfg *config.Config, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
+	router *rpc.Router,
 ) *Mover {
 	return &Mover{cfg: cfg, changes: changes, placements: placements, replicas: replicas, router: router,
 		busy: map[moveKey]bool{}}

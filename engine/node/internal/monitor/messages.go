@@ -24,7 +24,8 @@ type statusAnswer struct {
 }
 
 func (a *statusAnswer) toNodeStatus(m datadir.Member) connectors.NodeStatus {
-	s := connectors.NodeStatus{Node: m.ID, Peer: cmp.Or(a.Peer, m.Peer), HTTP: a.HTTP, State: datadir.DisplayState(m.State), Version: a.Version, Ready: a.Ready, NotReady: a.NotReady, FeatureLevel: int(a.Knows), Zone: a.Zone}
+	s := connectors.NodeStatus{Node: m.ID, Peer: cmp.Or(a.Peer, m.Peer), HTTP: a.HTTP, State: datadir.DisplayState(m.State),
+		Version: a.Version, Ready: a.Ready, NotReady: a.NotReady, FeatureLevel: int(a.Knows), Zone: a.Zone}
 	for _, in := range a.Inputs {
 		s.Inputs = append(s.Inputs, connectors.InputStatus{Name: in.Name, TopicID: in.TopicID, Partition: int32(in.Partition), End: in.End, State: in.State})
 	}

@@ -43,9 +43,10 @@ type Reporter struct {
 }
 
 // NewReporter returns a reporter that takes the present for the node's start.
-func NewReporter(cfg *config.Config, dir *datadir.Directory, gate *roster.Gate, replicas *replica.Set, peers *roster.Peers, transport *rpc.Transport,
-	router *rpc.Router, inputs *ingest.Inputs, readiness *cluster.Readiness, prober *cluster.Prober, layoutController *cluster.LayoutController,
-	alarms *Alarms, index *index.Index,
+func NewReporter(
+	cfg *config.Config, dir *datadir.Directory, gate *roster.Gate, replicas *replica.Set, peers *roster.Peers,
+	transport *rpc.Transport, router *rpc.Router, inputs *ingest.Inputs, readiness *cluster.Readiness,
+	prober *cluster.Prober, layoutController *cluster.LayoutController, alarms *Alarms, index *index.Index,
 ) *Reporter {
 	return &Reporter{cfg: cfg, dir: dir, gate: gate, replicas: replicas, peers: peers, transport: transport,
 		router: router, inputs: inputs, readiness: readiness, prober: prober, layoutController: layoutController,

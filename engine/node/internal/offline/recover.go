@@ -227,7 +227,8 @@ func recoverGroup(ctx context.Context, c *config.Config, partial string, r *Repl
 			}
 			return raftlog.CopyState(from.State, to)
 		}
-		seeded, err := buildSeed(ctx, c, partial, r.Group, copyState, &group.SeedConfig{Core: c.CoreConfig(r.Group, id.Incarnation, id.Sharding()), Lanes: lanes, Replay: l.replayEntries})
+		seed := &group.SeedConfig{Core: c.CoreConfig(r.Group, id.Incarnation, id.Sharding()), Lanes: lanes, Replay: l.replayEntries}
+		seeded, err := buildSeed(ctx, c, partial, r.Group, copyState, seed)
 		if errors.Is(err, group.ErrTopologyChanged) { // an older state might pass, and lose the rows
 			return nil, err
 		}

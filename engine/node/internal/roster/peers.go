@@ -34,7 +34,9 @@ type Peers struct {
 }
 
 // NewPeers returns peers that have not been probed.
-func NewPeers(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements, replicas *replica.Set,
+func NewPeers(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements,
+	replicas *replica.Set,
 ) *Peers {
 	return &Peers{cfg: cfg, dir: dir, changes: changes, placements: placements, replicas: replicas,
 		views: map[string]*View{}, announced: map[string]*View{}}

@@ -3,7 +3,7 @@ package roster
 import "time"
 
 const (
-	// ProbeEvery is how often a ready node probes the other members. Nothing that is learnt from them changes faster.
+	// ProbeEvery is how often a ready node probes the other members. Loops that act on their reports use it too.
 	ProbeEvery = time.Second
 	// ViewTTL is how long an answer stays fresh.
 	ViewTTL = 4 * time.Second
@@ -11,15 +11,17 @@ const (
 
 // View is the result of probing a member. A nil view means that it was not probed yet.
 type View struct {
-	Hello      *Hello // its last answer; nil if it never answered
-	receivedAt time.Time
+	Hello      *Hello            // its last answer; nil if it never answered
 	ClockAhead time.Duration     // of its clock over ours, at the time of the probe
 	SentWall   time.Time         // that time by our wall clock
 	SentAt     time.Time         // and by the monotonic clock
-	prevCommit map[uint64]uint64 // by group: its commit index in the answer before
 	Lag        map[uint64]uint64 // by group: entries committed here and not applied there
 	Fault      string            // why the last probe failed, or ""
 	Differs    string            // the settings in which it differs from this node
+
+	// [Peers] sets these when it records the view.
+	receivedAt time.Time
+	prevCommit map[uint64]uint64 // by group: its commit index in the answer before
 }
 
 // IsFresh reports whether the member has answered its last probe, and not long ago.

@@ -31,8 +31,8 @@ type GroupRequest struct {
 	Group uint64 `v:"group"`
 }
 
-// IdRequest names a decision, a dead letter or a process.
-type IdRequest struct {
+// IDRequest names a decision, a dead letter, a loan or a process.
+type IDRequest struct {
 	ID string `v:"id"`
 }
 

@@ -41,8 +41,9 @@ type Router struct {
 }
 
 // NewRouter returns a router without waiting requests.
-func NewRouter(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, gate *roster.Gate, placements *replica.Placements,
-	replicas *replica.Set, peers *roster.Peers, transport *Transport,
+func NewRouter(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, gate *roster.Gate,
+	placements *replica.Placements, replicas *replica.Set, peers *roster.Peers, transport *Transport,
 ) *Router {
 	return &Router{cfg: cfg, dir: dir, changes: changes, gate: gate, placements: placements, replicas: replicas,
 		peers: peers, transport: transport}

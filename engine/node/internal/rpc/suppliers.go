@@ -32,7 +32,8 @@ type Suppliers struct {
 }
 
 // NewSuppliers returns the suppliers of a node.
-func NewSuppliers(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
+func NewSuppliers(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
 	transport *Transport, router *Router,
 ) *Suppliers {
 	return &Suppliers{cfg: cfg, dir: dir, changes: changes, replicas: replicas, peers: peers, transport: transport,

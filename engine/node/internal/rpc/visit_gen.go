@@ -20,7 +20,7 @@ func (x *GroupRequest) Visit(v state.Visitor) {
 	}
 }
 
-func (x *IdRequest) Visit(v state.Visitor) {
+func (x *IDRequest) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.ID))
 	} else if d, ok := v.(*statecodec.Decoder); ok {

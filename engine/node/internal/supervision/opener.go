@@ -43,9 +43,10 @@ type Opener struct {
 }
 
 // NewOpener returns an opener whose replicas report a hanging disk to stalled, if that has room.
-func NewOpener(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements, watchers *feed.Watchers,
-	transport *rpc.Transport, lanes *intergroup.Lanes, poller *ingest.Poller, balancer *cluster.Balancer, absences *cluster.Absences, index *index.Index,
-	stalled chan<- error,
+func NewOpener(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, placements *replica.Placements,
+	watchers *feed.Watchers, transport *rpc.Transport, lanes *intergroup.Lanes, poller *ingest.Poller,
+	balancer *cluster.Balancer, absences *cluster.Absences, index *index.Index, stalled chan<- error,
 ) *Opener {
 	return &Opener{cfg: cfg, dir: dir, changes: changes, placements: placements, watchers: watchers,
 		transport: transport, lanes: lanes, poller: poller, balancer: balancer, absences: absences, index: index,

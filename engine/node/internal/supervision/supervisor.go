@@ -38,7 +38,8 @@ type Supervisor struct {
 }
 
 // NewSupervisor returns the supervisor of all slots. Nothing runs before [Supervisor.RunSlot].
-func NewSupervisor(cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
+func NewSupervisor(
+	cfg *config.Config, dir *datadir.Directory, changes *wait.Notifier, replicas *replica.Set, peers *roster.Peers,
 	transport *rpc.Transport, prober *cluster.Prober, membership *cluster.Membership, opener *Opener,
 ) *Supervisor {
 	return &Supervisor{cfg: cfg, dir: dir, changes: changes, replicas: replicas, peers: peers, transport: transport,
