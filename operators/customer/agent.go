@@ -29,28 +29,35 @@ func (s *Whereabouts) addAgents(more event.OwnAgents) {
 }
 
 // noteAgent takes a member's agent from a fact that names one.
-func (tx *txn) noteAgent(s *Whereabouts, f *event.Fact) {
+func (s *Whereabouts) noteAgent(c operators.Context, f *event.Fact) {
 	switch since := (event.AgentSince{Staff: f.Staff, Time: f.Time}); {
 	case f.Kind == event.FactAgentDedicated:
 		s.addAgents(event.OwnAgents{Exclusive: since})
-	case f.Kind == "service.resolved" && f.Staff != "" && tx.c.Level() >= feature.ServiceRouting:
+	case f.Kind == "service.resolved" && f.Staff != "" && c.Level() >= feature.ServiceRouting:
 		s.addAgents(event.OwnAgents{Last: since})
 	}
 }
 
+// agentTracker tells customer service what it needs to route a contact, and remembers who took it.
+type agentTracker struct {
+	*call
+	policies  *homePolicies
+	stays     *stayIndex
+	roster    *roster
+	profiles  *profileReader
+	journeys  *journeyStore
+	publisher *publisher
+
+	saleLed operators.Out[event.SaleLed]
+}
+
 // findOwnAgents returns the agents of a member's customer.
-func (tx *txn) findOwnAgents(m *Member) (agents event.OwnAgents) {
+func (ag *agentTracker) findOwnAgents(m *Member) (agents event.OwnAgents) {
 	var list []resident
-	if tx.large == nil {
-		list = tx.relevantMembers(m.Customer)
+	if ag.large == nil {
+		list = ag.roster.relevantMembers(m.Customer)
 	} else {
-		var keys []string
-		for _, kind := range stayKinds[presenceKinds:] {
-			for _, row := range tx.o.stays.FirstKeys(tx.c, operators.RowKey(m.Customer, kind.name), 1) {
-				keys = append(keys, tx.o.stays.Stored(tx.c, row).Key)
-			}
-		}
-		list = tx.readResidents(keys...)
+		list = ag.roster.readResidents(ag.stays.listAgentKeys(m.Customer)...)
 	}
 	for i := range list {
 		agents = agents.Merge(list[i].Whereabouts.ownAgents())
@@ -58,47 +65,47 @@ func (tx *txn) findOwnAgents(m *Member) (agents event.OwnAgents) {
 	return agents
 }
 
-func (tx *txn) listOpenCases(m *Member) []string {
-	id := tx.customerID(m.Customer)
-	return openCases(tx.foldCustomer(id, tx.relevantMembers(id)).Cases)
+func (ag *agentTracker) listOpenCases(m *Member) []string {
+	id := ag.roster.customerID(m.Customer)
+	return ag.profiles.foldCustomer(id, ag.roster.relevantMembers(id)).OpenCases()
 }
 
 // answerInquiry returns a contact's inquiry with what routing needs to know of the customer.
-func (tx *txn) answerInquiry(m *Member, r *event.CustomerRequest) *event.CustomerRequest {
+func (ag *agentTracker) answerInquiry(m *Member, r *event.CustomerRequest) *event.CustomerRequest {
 	answered, inquiry := *r, *r.Inquiry
-	inquiry.Agents = tx.findOwnAgents(m)
-	inquiry.OtherCase = slices.ContainsFunc(tx.listOpenCases(m), func(name string) bool { return name != inquiry.Contact })
+	inquiry.Agents = ag.findOwnAgents(m)
+	inquiry.OtherCase = slices.ContainsFunc(ag.listOpenCases(m), func(name string) bool { return name != inquiry.Contact })
 	answered.Inquiry = &inquiry
 	return &answered
 }
 
 // recordRouting remembers the agent who has a member's contact, if any. The contact then triggers the
 // actions that address an agent, unless its case has been resolved meanwhile.
-func (tx *txn) recordRouting(key string, m Member, f *event.Fact) {
-	if tx.credit.Policy.Enabled {
-		tx.recordTouches(key, &m, f)
+func (ag *agentTracker) recordRouting(key string, m Member, f *event.Fact) {
+	if ag.policies.credit.Enabled {
+		ag.journeys.recordTouches(key, &m, f)
 	}
 	if before := m.Whereabouts; f.Staff != "" {
 		m.Whereabouts.addAgents(event.OwnAgents{Last: event.AgentSince{Staff: f.Staff, Time: f.Until}})
-		tx.o.members.Set(tx.c, key, m)
-		if tx.large != nil {
-			tx.indexStay(m.Customer, key, before, m.Whereabouts)
+		ag.roster.members.Set(ag.c, key, m)
+		if ag.large != nil {
+			ag.stays.indexStay(m.Customer, key, before, m.Whereabouts)
 		}
 	}
-	if f.Case == "" || slices.Contains(tx.listOpenCases(&m), f.Case) {
-		tx.publishCustomer(tx.customerID(m.Customer), false, f, f.ID)
+	if f.Case == "" || slices.Contains(ag.listOpenCases(&m), f.Case) {
+		ag.publisher.publishCustomer(ag.roster.customerID(m.Customer), false, f, f.ID)
 	}
 }
 
 // reportLedSale counts a purchase for the agent who served the customer shortly before it.
-func (tx *txn) reportLedSale(key string, f *event.Fact) {
-	m := tx.o.members.Stored(tx.c, key)
+func (ag *agentTracker) reportLedSale(key string, f *event.Fact) {
+	m := ag.roster.members.Stored(ag.c, key)
 	if m == nil || f.Kind != "sale.completed" && f.Kind != "order.placed" {
 		return
 	}
-	last, window := tx.findOwnAgents(m).Last, policy.Service(tx.c, tx.o.Policies).Service.SaleWindow
+	last, window := ag.findOwnAgents(m).Last, policy.Service(ag.c, ag.policies.table).Service.SaleWindow
 	if last.Staff != "" && last.Time-leadSlack <= f.Time && f.Time < last.Time+window {
-		tx.o.SaleLed.Emit(tx.c, event.DeskKey, &event.SaleLed{Staff: last.Staff, Document: f.Location + "/" + cmp.Or(f.Receipt, f.Order)})
+		ag.saleLed.Emit(ag.c, event.DeskKey, &event.SaleLed{Staff: last.Staff, Document: f.Location + "/" + cmp.Or(f.Receipt, f.Order)})
 	}
 }
 

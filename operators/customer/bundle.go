@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -14,20 +15,20 @@ const bundleStale = 30 * state.Minute
 
 // requestBundle asks the wallet of a customer who has entered a district for coupons of their favourite
 // brands. A bundle is marketing, so it is bound by open cases and consent as an action is.
-func (tx *txn) requestBundle(profile event.CustomerProfile, lists *ranker, entered *event.Fact) {
-	rules, consents := policy.Coupons(tx.c, tx.o.Policies).Coupons, event.Consents(profile.Consents)
-	if !rules.Enabled || rules.BundleSize == 0 || entered.Time+bundleStale < operators.Present(tx.engineContext()) ||
-		len(profile.Cases) > 0 || len(consents) == 0 || consents.OptedOut() {
+func (pb *publisher) requestBundle(p event.CustomerProfile, lists *profile.Ranker, entered *event.Fact) {
+	rules, consents := policy.Coupons(pb.c, pb.policies.table).Coupons, event.Consents(p.Consents)
+	if !rules.Enabled || rules.BundleSize == 0 || entered.Time+bundleStale < operators.Present(pb.engineContext()) ||
+		len(p.Cases) > 0 || len(consents) == 0 || consents.OptedOut() {
 		return
 	}
-	lists.Rank(&profile, nil)
+	lists.Rank(&p, nil)
 	bundle := &event.BundleClaim{District: entered.District}
-	for _, brand := range profile.Brands {
-		if i := slices.IndexFunc(profile.Media, func(medium string) bool { return consents.AllowsMarketing(medium, brand) }); i >= 0 {
-			bundle.Brands = append(bundle.Brands, event.LikedBrand{Brand: brand, Medium: profile.Media[i]})
+	for _, brand := range p.Brands {
+		if i := slices.IndexFunc(p.Media, func(medium string) bool { return consents.AllowsMarketing(medium, brand) }); i >= 0 {
+			bundle.Brands = append(bundle.Brands, event.LikedBrand{Brand: brand, Medium: p.Media[i]})
 		}
 	}
 	if len(bundle.Brands) > 0 {
-		tx.o.Requests.Claim.Emit(tx.c, profile.Customer, &event.CustomerRequest{Customer: profile.Customer, Time: entered.Time, Bundle: bundle})
+		pb.requests.Claim.Emit(pb.c, p.Customer, &event.CustomerRequest{Customer: p.Customer, Time: entered.Time, Bundle: bundle})
 	}
 }

@@ -8,56 +8,61 @@ import (
 	"anabranch.dev/operators/event"
 )
 
-const kindConsentChanged = "consent.changed"
+// consentStore keeps consents and refusals with their identifier, one row per purpose, medium and brand.
+// For a large home it also keeps those in force for each customer.
+type consentStore struct {
+	*call
 
-// recordConsent stores a consent or refusal with its identifier, one row per purpose, medium
-// and brand. When the rows are full a consent may be dropped, but a refusal is widened.
-func (tx *txn) recordConsent(key string, m Member, consent *event.Consent) {
+	consents       operators.Table[event.Consent]
+	latestConsents operators.Table[event.Consent]
+}
+
+// storeConsent stores a consent or refusal, and counts its row in m, which it does not store. It returns
+// false if the identifier's rows are full and none can be spared.
+func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Consent) bool {
 	row := consentRow(key, consent)
-	before, known := tx.o.consents.Get(tx.c, row)
+	before, known := cs.consents.Get(cs.c, row)
 	if !known {
-		if m.Consents >= maxConsents && !tx.evictConsent(key, &m, consent) {
-			if !consent.Granted && consent.Brand+consent.Medium != "" { // refuse the whole purpose instead
-				tx.recordConsent(key, m, &event.Consent{Purpose: consent.Purpose, Time: consent.Time})
+		if m.Consents >= maxConsents {
+			spare := cs.findSpareConsent(key, consent)
+			if spare == "" {
+				return false
 			}
-			return
+			cs.evictConsent(spare, m)
 		}
 		m.Consents++
 	}
 	if !known || overridesConsent(consent, &before) {
-		tx.o.consents.Set(tx.c, row, *consent)
+		cs.consents.Set(cs.c, row, *consent)
 	}
-	if tx.large != nil {
-		tx.indexConsent(m.Customer, consent)
-	}
-	tx.markSeen(key, m, consent.Time)
-	cause := tx.c.Cause()
-	tx.reactToFact(key, &event.Fact{Kind: kindConsentChanged, Time: consent.Time, Source: cause.Source, ID: cause.ID, Brand: consent.Brand,
-		Medium: consent.Medium, Reason: consent.Purpose})
-}
-
-// evictConsent makes room for a refusal. It drops a specific consent, which at worst is asked
-// for again, or a specific refusal that the new one covers.
-func (tx *txn) evictConsent(key string, m *Member, consent *event.Consent) bool {
-	spare := ""
-	if !consent.Granted {
-		all := consent.Brand+consent.Medium == ""
-		tx.o.consents.Scan(tx.c, operators.RowKey(key), func(row string, x *event.Consent) bool {
-			if x.Brand+x.Medium != "" && (x.Granted || all && x.Purpose == consent.Purpose) {
-				spare = row
-			}
-			return spare == ""
-		})
-	}
-	if spare == "" {
-		return false
-	}
-	tx.o.consents.Delete(tx.c, spare)
-	m.Consents--
-	if tx.large != nil {
-		tx.large.Dirty = true // the index still has it
+	if cs.large != nil {
+		cs.indexConsent(m.Customer, consent)
 	}
 	return true
+}
+
+// findSpareConsent returns the row that may make room for a refusal, or "". That is a specific consent,
+// which at worst is asked for again, or a specific refusal that the new one covers.
+func (cs *consentStore) findSpareConsent(key string, consent *event.Consent) (spare string) {
+	if consent.Granted {
+		return ""
+	}
+	all := consent.Brand+consent.Medium == ""
+	cs.consents.Scan(cs.c, operators.RowKey(key), func(row string, x *event.Consent) bool {
+		if x.Brand+x.Medium != "" && (x.Granted || all && x.Purpose == consent.Purpose) {
+			spare = row
+		}
+		return spare == ""
+	})
+	return spare
+}
+
+func (cs *consentStore) evictConsent(row string, m *Member) {
+	cs.consents.Delete(cs.c, row)
+	m.Consents--
+	if cs.large != nil {
+		cs.large.Dirty = true // the index still has it
+	}
 }
 
 // overridesConsent reports whether a consent replaces another: the later wins, and at the same
@@ -71,12 +76,12 @@ func consentRow(key string, s *event.Consent) string {
 }
 
 // mergeConsents returns the consents in force across some members.
-func (v *view) mergeConsents(list []resident) (all []event.Consent) {
+func (cs *consentStore) mergeConsents(list []resident) (all []event.Consent) {
 	for i := range list {
 		if list[i].Consents == 0 {
 			continue
 		}
-		v.o.consents.Each(v.r, operators.RowKey(list[i].key), func(_ string, consent *event.Consent) {
+		cs.consents.Each(cs.r, operators.RowKey(list[i].key), func(_ string, consent *event.Consent) {
 			n, known := slices.BinarySearchFunc(all, consent, func(a event.Consent, b *event.Consent) int {
 				return cmp.Or(cmp.Compare(a.Purpose, b.Purpose), cmp.Compare(a.Medium, b.Medium), cmp.Compare(a.Brand, b.Brand))
 			})
@@ -90,16 +95,50 @@ func (v *view) mergeConsents(list []resident) (all []event.Consent) {
 	return all
 }
 
-func (tx *txn) indexConsent(label string, consent *event.Consent) {
+// grantsConsent reports whether a customer allows anything at all.
+func (cs *consentStore) grantsConsent(label string, list []resident) bool {
+	isGranted := func(c event.Consent) bool { return c.Granted }
+	if cs.large != nil {
+		return slices.ContainsFunc(cs.indexedConsents(label), isGranted)
+	}
+	return slices.ContainsFunc(cs.mergeConsents(list), isGranted)
+}
+
+func (cs *consentStore) indexConsent(label string, consent *event.Consent) {
 	row := consentRow(label, consent)
-	if before, known := tx.o.latestConsents.Get(tx.c, row); !known || overridesConsent(consent, &before) {
-		tx.o.latestConsents.Set(tx.c, row, *consent)
+	if before, known := cs.latestConsents.Get(cs.c, row); !known || overridesConsent(consent, &before) {
+		cs.latestConsents.Set(cs.c, row, *consent)
 	}
 }
 
-func (v *view) indexedConsents(label string) (all []event.Consent) {
-	v.o.latestConsents.Each(v.r, operators.RowKey(label), func(_ string, consent *event.Consent) {
+// indexConsentsOf adds all consents of an identifier to those of its customer.
+func (cs *consentStore) indexConsentsOf(key, label string) {
+	cs.consents.Scan(cs.c, operators.RowKey(key), func(_ string, consent *event.Consent) bool {
+		cs.indexConsent(label, consent)
+		return true
+	})
+}
+
+func (cs *consentStore) indexedConsents(label string) (all []event.Consent) {
+	cs.latestConsents.Each(cs.r, operators.RowKey(label), func(_ string, consent *event.Consent) {
 		all = append(all, *consent)
 	})
 	return all
+}
+
+func (cs *consentStore) countIndexedConsents() int { return cs.latestConsents.Count(cs.c) }
+
+func (cs *consentStore) takeConsents(key string) []event.Consent {
+	return cs.consents.TakePrefix(cs.c, operators.RowKey(key))
+}
+
+// storeHandedConsents stores what takeConsents has returned.
+func (cs *consentStore) storeHandedConsents(key string, consents []event.Consent) {
+	for i := range consents {
+		cs.consents.Set(cs.c, consentRow(key, &consents[i]), consents[i])
+	}
+}
+
+func (cs *consentStore) deleteConsents(key string) {
+	cs.consents.DeletePrefix(cs.c, operators.RowKey(key))
 }

@@ -1,13 +1,11 @@
 package customer
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
 )
 
@@ -89,23 +87,6 @@ func (o *StageCounts) queryStages(r operators.Reader, _ *StagesQuestion) (*Stage
 		return nil, nil
 	}
 	return a, nil
-}
-
-// updateStages sets and counts a founder's brand stages. It reports whether any changed.
-func (tx *txn) updateStages(m *resident, now []event.BrandStage) bool {
-	if slices.Equal(m.Stages, now) {
-		return false
-	}
-	tx.emitStageMoves(m.Stages, now)
-	m.Stages = now
-	return true
-}
-
-func (tx *txn) emitStageMoves(before, now []event.BrandStage) {
-	moves := StageMoves(before, now)
-	for i := range moves {
-		tx.o.StageMoved.Emit(tx.c, BrandKey(moves[i].Brand), &moves[i])
-	}
 }
 
 // StageMoves returns the differences between two lists of stages, both sorted by brand.
@@ -215,82 +196,4 @@ func shareOf(part, all int64) state.Decimal {
 		return 0
 	}
 	return state.Decimal(part) * state.One / state.Decimal(all)
-}
-
-// AnonymousOrders counts a payment token's orders that had no other identifier.
-type AnonymousOrders struct {
-	Day      int64  `v:"day"`
-	Channel  string `v:"channel"`
-	Location string `v:"location"`
-	Orders   int64  `v:"orders"`
-}
-
-func (u *AnonymousOrders) compareKey(o *AnonymousOrders) int {
-	return cmp.Or(cmp.Compare(u.Day, o.Day), cmp.Compare(u.Channel, o.Channel), cmp.Compare(u.Location, o.Location))
-}
-
-func (u *AnonymousOrders) mergeFrom(o *AnonymousOrders) { u.Orders += o.Orders }
-
-func (u *AnonymousOrders) ageAndSize() (state.Time, int) {
-	return state.Time(u.Day) * state.Day, len(u.Channel) + len(u.Location)
-}
-
-// IdentifiedOrders returns the corrections for [OrderCounts] when a payment token joins an
-// identified customer or, with lost, leaves one.
-func (p *PartialProfile) IdentifiedOrders(lost bool) (emitted []event.OrdersCounted) {
-	for _, u := range p.Anonymous {
-		found := u.Orders
-		if lost {
-			found = -found
-		}
-		emitted = append(emitted, event.OrdersCounted{Location: u.Location, Channel: u.Channel, Time: state.Time(u.Day) * state.Day, Found: found})
-	}
-	return emitted
-}
-
-// paymentToken is the identifier type that does not say who a person is.
-const paymentToken = "payment_token"
-
-// identifiesPerson reports whether any key is more than a payment token.
-func identifiesPerson(keys []string) bool {
-	return slices.ContainsFunc(keys, func(key string) bool { return identity.TypeOf(key) != paymentToken })
-}
-
-// setIdentified records whether a payment token's holder is known, and corrects the counts of
-// its anonymous orders.
-func (tx *txn) setIdentified(r *resident, known bool) {
-	if identity.TypeOf(r.key) != paymentToken || r.Identified == known {
-		return
-	}
-	r.Identified = known
-	if part := tx.readPartial(r.key); part != nil {
-		tx.emitIdentifiedOrders(part, !known)
-	}
-}
-
-// emitIdentifiedOrders sends the correction to each order's location, if it has one.
-func (tx *txn) emitIdentifiedOrders(part *PartialProfile, lost bool) {
-	for _, n := range part.IdentifiedOrders(lost) {
-		if n.Location != "" {
-			tx.o.Counted.Emit(tx.c, n.Location, &n)
-		}
-	}
-}
-
-// recordAnonymousOrder stores an order that came with a payment token only, under the day on which its location
-// has counted it, so that a correction goes there.
-func (tx *txn) recordAnonymousOrder(key string, m Member, f *event.Fact) {
-	if f.Location == "" {
-		return
-	}
-	if day := tx.days.findDay(tx.c, tx.o.Policies, tx.o.Locations, f.Location, f.Time); day != f.Time {
-		f = new(*f)
-		f.Ordered = day
-	}
-	tx.addFact(key, &m, f)
-	if m.Identified {
-		var one PartialProfile
-		one.AddFact(f, tx.rules)
-		tx.emitIdentifiedOrders(&one, false)
-	}
 }

@@ -6,22 +6,70 @@
 // first.
 //
 // Facts, consents and traits are stored with the identifier that brought them, and a customer's
-// profile is a fold over their identifiers (see [PartialProfile]). A split therefore leaves
-// exactly the state that there would be without the merge. Amounts are converted to the home
-// currency before they are added (money.go).
+// profile is a fold over their identifiers. A split therefore leaves exactly the state that there
+// would be without the merge. Package profile has the arithmetic: what a fact adds, and the value,
+// tier, stages, forecast and interests that follow. This package has the rows, timers and messages.
 //
 // The key of a home is the smallest key of its members. When two homes are linked, the one
-// with the greater key moves to the other; when a home falls apart, each part moves to its own
-// (move.go). Messages follow a moved identifier in order (forward.go).
+// with the greater key moves to the other; when a home falls apart, each part moves to its own.
+// Messages follow a moved identifier in order.
 //
-// A large home keeps an index, so that an event costs the same at any size (index.go), and
-// does work that concerns all members in bounded steps (large.go).
+// A large home keeps an index, so that an event costs the same at any size, and does work that
+// concerns all members in bounded steps. Read large.go before adding a row access anywhere in a home.
 //
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
 // do, keyed by customer id. [StageCounts] and [OrderCounts] count across customers.
-// [Memberships] publishes the live segments that homes find (segment.go).
+// [Memberships] publishes the live segments that homes find, and [Walker] has all homes look again.
 //
-// Start at [Operator] and txn.go.
+// # The parts of a home
+//
+// Start at [Operator] and txn.go, which passes each message to a part. assemble.go shows what each
+// part uses. These take the messages:
+//
+//	factRecorder        record.go       facts
+//	preferenceRecorder  preference.go   consents and traits
+//	linker              link.go         links, guests and invitations
+//	requestRouter       request.go      requests that need the customer
+//	agentTracker        agent.go        what customer service asks and tells
+//	eraser              erase.go        erasures, and shared or staff identifiers
+//
+// These decide who lives here, and who is one customer:
+//
+//	roster              roster.go       members, links, and each member's customer
+//	partitioner         partition.go    divides a small home into customers
+//	regrouping          regroup.go      compares the result with the old customers; merge.go has the cases
+//	announcer           announce.go     carries out merges and splits
+//	inviter             invite.go       finds the home of a linked identifier
+//	mover               move.go         hands members over to another home
+//	forwarder           forward.go      sends messages after them
+//
+// These keep the rows of each member, all of which memberData (memberdata.go) moves and deletes:
+//
+//	historyStore        history.go      partial, goods and latest facts
+//	blockStore          timeline.go     the older facts of the timeline
+//	legacyRows          legacy.go       both, as earlier feature levels stored them
+//	currencyConverter   money.go        the rates at which amounts were counted
+//	consentStore        consent.go      consents and refusals
+//	traitStore          trait.go        traits
+//	journeyStore        journey.go      touches that may earn a share of a purchase
+//
+// These value and publish a customer:
+//
+//	publisher           publish.go      runs the others, and triggers actions and bundles
+//	profileReader       profile.go      builds the profile, also for queries (query.go) and reports (census.go)
+//	valuer              inactivity.go   the value as of now, and the timer for its decay
+//	reporter            report.go       tells the directory and the counts
+//	segmentFollower     segment.go      live segments
+//
+// These work only in a large home:
+//
+//	scheduler           large.go        steps and pauses
+//	inbox               inbox.go        messages that wait
+//	backlog             task.go         tasks that wait, and members that have arrived (arrival.go)
+//	taskRunner          runner.go       runs a task
+//	passPlanner         repartition.go  divides the home into customers, as tasks
+//	indexer             index.go        builds the index, with runningTotals, stayIndex and linkIndex
+//	indexUpdater        incremental.go  changes the index without a pass
 package customer
 
 //go:generate go run anabranch.dev/internal/visitgen .

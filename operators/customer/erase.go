@@ -8,51 +8,90 @@ import (
 	"anabranch.dev/state"
 )
 
+// eraser removes identifiers from a home: those of a person who is erased, and those that turn out to be
+// shared or an employee's.
+type eraser struct {
+	*call
+	policies    *homePolicies
+	roster      *roster
+	backlog     *backlog
+	journeys    *journeyStore
+	data        *memberData
+	reporter    *reporter
+	segments    *segmentFollower
+	valuer      *valuer
+	linkIndex   *linkIndex
+	partitioner *partitioner
+
+	placed operators.Out[event.MemberPlaced]
+	erase  operators.Out[event.IdentifierErased]
+	erased operators.Out[event.CustomerErased]
+}
+
 // excludeMember removes an identifier that is shared, an employee's or erased, with its links
 // and data. An erasure extends to the customer's other identifiers.
-func (tx *txn) excludeMember(key string, m Member, e *event.MemberUpdated) {
-	tx.emitStageMoves(m.Stages, nil)
+func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
+	er.reporter.emitStageMoves(m.Stages, nil)
 	if e.Leave == identity.Erased && m.Published {
-		tx.o.Erased.Emit(tx.c, m.OwnID, &event.CustomerErased{Customer: m.OwnID})
+		er.erased.Emit(er.c, m.OwnID, &event.CustomerErased{Customer: m.OwnID})
 	}
-	if tx.large != nil && m.Erased && !tx.large.Erasing { // no longer in the index
-		for _, owner := range tx.o.awaited.TakePrefix(tx.c, operators.RowKey(key)) {
-			tx.withdrawLink(owner.Key, key, nil)
-		}
-		tx.removeMember(key, identity.Erased)
+	if er.large != nil && m.Erased && !er.large.Erasing { // no longer in the index
+		er.linkIndex.withdrawLinksTo(key)
+		er.removeMember(key, identity.Erased)
 		return
 	}
 	gone := map[string]bool{key: true}
 	if e.Leave == identity.Erased {
-		tx.eraseOthers(key, &m, e.Erased, gone)
+		er.eraseOthers(key, &m, e.Erased, gone)
 	}
-	for _, row := range tx.o.links.KeysWhere(tx.c, func(l *Link) bool { return gone[l.A] || gone[l.B] }) {
-		tx.submitTask(Task{Kind: taskUnlink, Key: row})
+	for _, row := range er.roster.links.KeysWhere(er.c, func(l *Link) bool { return gone[l.A] || gone[l.B] }) {
+		er.submitTask(Task{Kind: taskUnlink, Key: row})
 	}
-	if tx.large != nil {
-		tx.submitTask(Task{Kind: taskRemove, Key: key, Other: e.Leave})
+	if er.large != nil {
+		er.submitTask(Task{Kind: taskRemove, Key: key, Other: e.Leave})
 		return
 	}
-	tx.removeMember(key, e.Leave)
-	tx.partitionHome(nil)
-	if tx.segments.anyLive { // those who stay have lost its facts and consents
-		tx.reviewHome()
+	er.removeMember(key, e.Leave)
+	er.partitioner.partitionHome(nil)
+	if er.policies.segments.anyLive { // those who stay have lost its facts and consents
+		er.segments.reviewHome()
+	}
+}
+
+// submitTask runs one of the eraser's tasks, or plans it if the home is large.
+func (er *eraser) submitTask(t Task) {
+	if er.large != nil {
+		er.backlog.planTask(t)
+		return
+	}
+	er.runTask(&t)
+}
+
+func (er *eraser) runTask(t *Task) {
+	switch t.Kind {
+	case taskUnlink:
+		er.roster.links.Delete(er.c, t.Key)
+	case taskErase:
+		er.eraseMember(t.Key, state.Time(t.Number))
+	case taskRemove: // only in a large home, whose next pass regroups those who stay
+		er.removeMember(t.Key, t.Other)
+		er.large.Stale, er.large.Excluded = true, er.roster.excluded
 	}
 }
 
 // removeMember deletes a member whose links are gone, and notifies its identifier.
-func (tx *txn) removeMember(key, reason string) {
-	m, _ := tx.o.members.Get(tx.c, key)
-	tx.deleteMemberData(&resident{key: key, Member: m})
-	tx.o.members.Delete(tx.c, key)
-	tx.o.Placed.Emit(tx.c, key, &event.MemberPlaced{Move: m.Moves})
+func (er *eraser) removeMember(key, reason string) {
+	m, _ := er.roster.members.Get(er.c, key)
+	er.deleteMemberData(&resident{key: key, Member: m})
+	er.roster.members.Delete(er.c, key)
+	er.placed.Emit(er.c, key, &event.MemberPlaced{Move: m.Moves})
 	if reason == identity.Erased {
-		tx.endFollowing(&m, event.SegmentErased)
+		er.segments.endFollowing(&m, event.SegmentErased)
 	} else {
-		tx.endFollowing(&m, event.SegmentExcluded)
-		tx.excluded = &m
-		if tx.o.journeys.Count(tx.c) > 0 { // its touches were somebody else's
-			tx.updateJourneys(m.Customer, (*credit.Customer).Regroup)
+		er.segments.endFollowing(&m, event.SegmentExcluded)
+		er.roster.excluded = &m
+		if er.journeys.hasJourneys() { // its touches were somebody else's
+			er.journeys.updateJourneys(m.Customer, (*credit.Customer).Regroup)
 		}
 	}
 }
@@ -64,47 +103,43 @@ const eraseBatch = 100
 // eraseOthers erases the members that belonged to the same customer at a time, and those left
 // from earlier batches, and adds them to erased. Members beyond the batch are marked now, so
 // that none joins another customer while it waits; they still have a Customer.
-func (tx *txn) eraseOthers(key string, gone *Member, at state.Time, erased map[string]bool) {
+func (er *eraser) eraseOthers(key string, gone *Member, at state.Time, erased map[string]bool) {
 	var linked, others []string
 	if !gone.Erased {
-		linked = tx.connectedMembers(key, at)
+		linked = er.roster.connectedMembers(key, at)
 	}
-	tx.o.members.Each(tx.c, "", func(row string, m *Member) {
+	er.roster.members.Each(er.c, "", func(row string, m *Member) {
 		if row != key && m.Customer != "" && (m.Erased || m.Customer == gone.Customer && containsSorted(linked, row)) {
 			others = append(others, row)
 		}
 	})
 	for i, other := range others {
-		if i < eraseBatch || tx.large != nil {
+		if i < eraseBatch || er.large != nil {
 			erased[other] = true
-			tx.submitTask(Task{Kind: taskErase, Key: other, Number: int64(at)})
+			er.submitTask(Task{Kind: taskErase, Key: other, Number: int64(at)})
 			continue
 		}
-		m, _ := tx.o.members.Get(tx.c, other)
+		m, _ := er.roster.members.Get(er.c, other)
 		m.Erased = true
-		tx.o.members.Set(tx.c, other, m)
+		er.roster.members.Set(er.c, other, m)
 	}
 }
 
 // eraseMember deletes a member's data and asks its identifier to leave.
-func (tx *txn) eraseMember(key string, at state.Time) {
-	r := resident{key: key, Member: *tx.o.members.Stored(tx.c, key)}
-	tx.o.Erase.Emit(tx.c, key, &event.IdentifierErased{Time: at})
-	tx.deleteMemberData(&r)
-	tx.emitStageMoves(r.Stages, nil)
-	tx.endFollowing(&r.Member, event.SegmentErased)
+func (er *eraser) eraseMember(key string, at state.Time) {
+	r := resident{key: key, Member: *er.roster.members.Stored(er.c, key)}
+	er.erase.Emit(er.c, key, &event.IdentifierErased{Time: at})
+	er.deleteMemberData(&r)
+	er.reporter.emitStageMoves(r.Stages, nil)
+	er.segments.endFollowing(&r.Member, event.SegmentErased)
 	r.Erased, r.Customer, r.Stages = true, "", nil
 	r.TimelineRows, r.Consents, r.Whereabouts = 0, 0, Whereabouts{}
-	tx.o.members.Set(tx.c, key, r.Member)
+	er.roster.members.Set(er.c, key, r.Member)
 }
 
-func (tx *txn) deleteMemberData(r *resident) {
-	tx.setIdentified(r, false)
-	tx.takeHistory(r.key)
-	tx.deleteLegacyPartial(r.key)
-	tx.o.timeline.DeletePrefix(tx.c, operators.RowKey(r.key))
-	tx.o.consents.DeletePrefix(tx.c, operators.RowKey(r.key))
-	tx.takeTraits(r.key)
-	tx.takeJourney(r.key)
-	tx.cancelCheck(r.OwnID)
+// deleteMemberData leaves only the member's own row. Its anonymous orders count as anonymous again.
+func (er *eraser) deleteMemberData(r *resident) {
+	er.reporter.setIdentified(r, false)
+	er.data.deleteRows(r.key)
+	er.valuer.cancelCheck(r.OwnID)
 }

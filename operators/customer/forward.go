@@ -22,25 +22,36 @@ const maxHops = 6
 // relayBatch is how many queued messages one call forwards.
 const relayBatch = 1_000
 
+// forwarder sends messages after the identifiers that have left a home, in the order in which they came.
+type forwarder struct {
+	*call
+
+	forward     operators.Out[event.MemberUpdated]
+	seek        operators.Out[event.MemberUpdated]
+	relayTimer  operators.Timer
+	forwardings operators.Table[Forwarding]
+	relayQueue  operators.Table[event.MemberUpdated]
+}
+
 // forwardInOrder sends a message after its identifier, behind any that are queued. Without a
 // forwarding it goes to the identifier's own key.
-func (tx *txn) forwardInOrder(e *event.MemberUpdated) {
-	row, _, known := tx.findForwarding(e.Identifier, e.Move)
+func (fw *forwarder) forwardInOrder(e *event.MemberUpdated) {
+	row, _, known := fw.findForwarding(e.Identifier, e.Move)
 	if !known {
-		tx.o.Seek.Emit(tx.c, e.Identifier, e)
+		fw.seek.Emit(fw.c, e.Identifier, e)
 		return
 	}
-	waiting := tx.o.relayQueue.Keys(tx.c, row)
+	waiting := fw.relayQueue.Keys(fw.c, row)
 	if len(waiting) == 0 && e.Hops < maxHops {
-		tx.forwardNow(e)
+		fw.forwardNow(e)
 		return
 	}
 	last := identity.FormatSequence(0)
 	if len(waiting) > 0 {
 		last = nextSequence(waiting[len(waiting)-1][len(row):])
 	}
-	tx.o.relayQueue.Set(tx.c, row+last, *e)
-	tx.o.relayTimer.Set(tx.c, "", tx.c.LogTime())
+	fw.relayQueue.Set(fw.c, row+last, *e)
+	fw.relayTimer.Set(fw.c, "", fw.c.LogTime())
 }
 
 // nextSequence increments the number in a row key.
@@ -50,59 +61,68 @@ func nextSequence(number string) string {
 }
 
 func (o *Operator) relayQueued(c operators.Context, _ string) error {
-	tx, rows := o.beginTxn(c), o.relayQueue.FirstKeys(c, "", relayBatch+1)
-	if len(rows) > relayBatch {
-		rows = rows[:relayBatch]
-		o.relayTimer.Set(c, "", c.LogTime())
-	}
-	for _, row := range rows {
-		e, _ := o.relayQueue.Get(c, row)
-		o.relayQueue.Delete(c, row)
-		e.Hops = 0
-		tx.forwardNow(&e)
-	}
+	o.beginTxn(c).forwarder.forwardQueued()
 	return nil
 }
 
-func (tx *txn) forwardNow(e *event.MemberUpdated) {
-	row, to, known := tx.findForwarding(e.Identifier, e.Move)
+// forwardQueued sends a batch of the queued messages, each as the start of a new chain of causes.
+func (fw *forwarder) forwardQueued() {
+	rows := fw.relayQueue.FirstKeys(fw.c, "", relayBatch+1)
+	if len(rows) > relayBatch {
+		rows = rows[:relayBatch]
+		fw.relayTimer.Set(fw.c, "", fw.c.LogTime())
+	}
+	for _, row := range rows {
+		e, _ := fw.relayQueue.Get(fw.c, row)
+		fw.relayQueue.Delete(fw.c, row)
+		e.Hops = 0
+		fw.forwardNow(&e)
+	}
+}
+
+func (fw *forwarder) forwardNow(e *event.MemberUpdated) {
+	row, to, known := fw.findForwarding(e.Identifier, e.Move)
 	if !known { // cleared meanwhile
-		tx.o.Seek.Emit(tx.c, e.Identifier, e)
+		fw.seek.Emit(fw.c, e.Identifier, e)
 		return
 	}
 	if e.Follow || e.Leave != "" { // the last message on this route
-		tx.o.forwardings.Delete(tx.c, row)
+		fw.forwardings.Delete(fw.c, row)
 	}
 	on := *e
 	on.Hops++
 	if e.Move != event.Wherever {
 		on.Move = to.Move
 	}
-	tx.o.Forward.Emit(tx.c, to.Home, &on)
+	fw.forward.Emit(fw.c, to.Home, &on)
 }
 
 func forwardingRow(key string, move int64) string {
 	return operators.RowKey(key, identity.FormatSequence(move))
 }
 
+func (fw *forwarder) storeForwarding(key string, to Forwarding) {
+	fw.forwardings.Set(fw.c, forwardingRow(key, to.Move), to)
+}
+
 // findForwarding returns the move after a given one, or the last for [event.Wherever].
-func (v *view) findForwarding(key string, move int64) (row string, to Forwarding, known bool) {
+func (fw *forwarder) findForwarding(key string, move int64) (row string, to Forwarding, known bool) {
 	if move != event.Wherever {
 		row = forwardingRow(key, move+1)
-		to, known = v.o.forwardings.Get(v.r, row)
+		to, known = fw.forwardings.Get(fw.r, row)
 		return row, to, known
 	}
-	v.o.forwardings.Each(v.r, operators.RowKey(key), func(last string, m *Forwarding) {
+	fw.forwardings.Each(fw.r, operators.RowKey(key), func(last string, m *Forwarding) {
 		row, to, known = last, *m, true
 	})
 	return row, to, known
 }
 
 // deleteForwardings deletes an identifier's forwardings up to a move.
-func (tx *txn) deleteForwardings(key string, move int64) {
-	for _, row := range tx.o.forwardings.Keys(tx.c, operators.RowKey(key)) {
+func (fw *forwarder) deleteForwardings(key string, move int64) {
+	for _, row := range fw.forwardings.Keys(fw.c, operators.RowKey(key)) {
 		if row <= forwardingRow(key, move) {
-			tx.o.forwardings.Delete(tx.c, row)
+			fw.forwardings.Delete(fw.c, row)
 		}
 	}
 }

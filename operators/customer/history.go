@@ -1,215 +1,178 @@
 package customer
 
 import (
-	"github.com/zeebo/xxh3"
+	"cmp"
+	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
-// History is the one row that a fact changes: the partial that values the customer, and a journal of
-// the latest facts. Goods and timeline are folded from the journal when they are read, or when it is full.
-type History struct {
-	Partial     string `v:"partial"` // packed
-	Journal     string `v:"journal"` // packed facts
-	NextBlock   int64  `v:"next_block"`
-	SealedLines int64  `v:"sealed_lines"` // in its blocks
-}
+// historyStore keeps the facts of each identifier: its partial, its goods and its timeline. Package profile
+// explains the form of a [profile.History]. An identifier with the rows of an earlier level is read from those, and
+// gets a history with its next fact.
+type historyStore struct {
+	*call
+	policies *homePolicies
+	legacy   *legacyRows
+	blocks   *blockStore
 
-// MostBytes implements operators.Sized.
-func (h *History) MostBytes() int { return len(h.Partial) + len(h.Journal) + 32 }
+	histories   operators.Table[profile.History]
+	packedGoods operators.Table[profile.PackedGoods]
 
-// PackedGoods is an identifier's [Goods] without those of its journal.
-type PackedGoods struct {
-	Goods    string `v:"goods"`
-	SKUBytes int64  `v:"sku_bytes"` // see [Goods.countSKUBytes]
-}
-
-const (
-	// fullJournalBytes weighs copying the journal with every fact against rewriting the goods.
-	fullJournalBytes = 1024
-)
-
-// workspace is the memory in which histories are unpacked. The zero value is ready.
-type workspace struct {
-	recent      [recentPartials]*recentPartial // by a hash of the identifier, whose facts come in runs
-	other, fold PartialProfile
-	ranking     rankingBuffers
-	packed      packer
-}
-
-const recentPartials = 512
-
-// recentPartial is the partial that a fact was last added to.
-type recentPartial struct {
-	PartialProfile
-	packed string // the same; empty while it is being changed
-}
-
-func (w *workspace) findRecent(key string) **recentPartial {
-	return &w.recent[xxh3.HashString(key)%recentPartials]
-}
-
-// isActivity reports whether a fact belongs in the timeline. Others have no goods either.
-func isActivity(f *event.Fact) bool {
-	return f.Kind != event.FactDescribed && f.Kind != event.FactUnnamed
+	workspace profile.Workspace
 }
 
 // findHistory returns nil for an identifier without facts, or with the rows of an earlier level.
-func (v *view) findHistory(key string) *History {
-	if v.o.histories.Count(v.r) == 0 { // unlike a read, this is not work in a large home
+func (hs *historyStore) findHistory(key string) *profile.History {
+	if hs.histories.Count(hs.r) == 0 { // unlike a read, this is not work in a large home
 		return nil
 	}
-	return v.o.histories.Stored(v.r, key)
+	return hs.histories.Stored(hs.r, key)
 }
 
-func (tx *txn) addFact(key string, m *Member, f *event.Fact) {
-	counted := tx.convertFact(key, f)
-	if stored := tx.findHistory(key); stored != nil {
-		tx.addToHistory(key, m, *stored, f, counted)
-	} else if tx.c.Level() < feature.CustomerHistory {
-		tx.addLegacyFact(key, m, f)
-	} else if tx.o.partials.Stored(tx.c, key) != nil {
-		tx.addToHistory(key, m, tx.convertLegacyRows(key), f, counted)
-	} else {
-		tx.addToHistory(key, m, History{}, f, counted)
+// storeFact adds a fact to its identifier. counted is the same fact with its amounts converted. It may change m,
+// which it does not store.
+func (hs *historyStore) storeFact(key string, m *Member, f, counted *event.Fact) {
+	var h profile.History
+	if stored := hs.findHistory(key); stored != nil {
+		h = *stored
+	} else if hs.c.Level() < feature.CustomerHistory {
+		hs.legacy.addLegacyFact(key, m, f)
+		return
+	} else if hs.legacy.findLegacyPartial(key) != nil {
+		h = hs.convertLegacyRows(key)
 	}
-	if tx.large != nil {
-		var one PartialProfile
-		one.AddFact(counted, tx.rules)
-		tx.addToTotal(m.Customer, &one)
-	}
+	hs.addToHistory(key, m, h, f, counted)
 }
 
-// addToHistory journals f, and adds counted to the partial: the same fact with its amounts converted.
-func (tx *txn) addToHistory(key string, m *Member, h History, f, counted *event.Fact) {
-	w := tx.workspace
-	recent := w.findRecent(key)
-	if *recent == nil {
-		*recent = new(recentPartial)
-	}
-	p := *recent
-	if h.Partial == "" {
-		p.clear()
-	} else if h.Partial != p.packed {
-		p.unpack(h.Partial)
-	}
-	p.packed = ""
-	tx.rules.delta.setToFact(counted)
-	p.addWithoutGoods(&tx.rules.delta)
-	partial := p.pack(w.packed[:0])
-	if w.packed = append(partial, h.Journal...); isActivity(f) {
-		w.packed = w.packed.addFact(f, tx.rules.priceQuintiles(counted))
+func (hs *historyStore) addToHistory(key string, m *Member, h profile.History, f, counted *event.Fact) {
+	hs.workspace.AddFact(key, &h, f, counted, hs.policies.value)
+	if profile.IsActivity(f) {
 		m.TimelineRows = max(m.TimelineRows, 1)
 	}
-	if len(w.packed)-len(partial) < fullJournalBytes {
-		both := string(w.packed)
-		h.Partial, h.Journal = both[:len(partial)], both[len(partial):]
-	} else {
-		h.Partial, h.Journal = string(partial), string(w.packed[len(partial):])
-		tx.sealJournal(key, &h)
+	if h.HasFullJournal() {
+		hs.sealJournal(key, &h)
 	}
-	p.packed = h.Partial
-	tx.o.histories.Put(tx.c, key, &h)
+	hs.histories.Put(hs.c, key, &h)
 }
 
 // sealJournal folds the journal into the goods, and makes it a block of the timeline.
-func (tx *txn) sealJournal(key string, h *History) {
-	stored, _ := tx.o.packedGoods.Get(tx.c, key)
-	b, block := &tx.workspace.ranking, newFactBlock()
-	b.goods.unpack(stored.Goods)
-	if b.goods.addJournal(h.Journal, &b.fact, block); countEntries(b.goods) > 0 {
-		tx.storeGoods(key, &b.goods)
+func (hs *historyStore) sealJournal(key string, h *profile.History) {
+	stored, _ := hs.packedGoods.Get(hs.c, key)
+	goods, block := hs.workspace.SealJournal(h, stored)
+	if goods != nil {
+		hs.packedGoods.Put(hs.c, key, goods)
 	}
-	block.Facts, h.Journal = h.Journal, ""
-	tx.appendBlock(key, h, block)
-	tx.trimTimeline(key, h)
+	hs.blocks.appendBlock(key, h, block)
+	hs.blocks.trimTimeline(key, h)
 }
 
-// addJournal adds packed facts in place. It counts them in block, unless that is nil.
-func (g *Goods) addJournal(journal string, buffer *event.Fact, block *FactBlock) {
-	roomy := g.countSKUBytes()+g.countCategoryBytes()+len(journal) <= maxCategories.bytes // the lower limit of names
-	for u := (unpacker{packed: journal}); u.hasMore(); {
-		lines, quintiles, _ := u.readFactGoods(buffer)
-		if g.addFact(buffer, quintiles); !roomy || len(g.SKUs) > maxSKUs.entries || len(g.Categories) > maxCategories.entries {
-			g.trimToLimits()
-		}
-		if block != nil {
-			block.countFact(buffer.Time, lines)
-		}
-	}
+// convertLegacyRows replaces an identifier's partial, goods and timeline by a history, which the caller must store.
+func (hs *historyStore) convertLegacyRows(key string) profile.History {
+	part := hs.legacy.wholeLegacyPartial(key)
+	hs.legacy.deleteLegacyPartial(key)
+	hs.packedGoods.Put(hs.c, key, hs.workspace.PackGoods(new(part.InlineGoods())))
+	h := profile.NewHistory(part)
+	hs.blocks.storeLines(key, &h, newestLines(hs.legacy.takeLegacyTimeline(key)))
+	return h
 }
 
-func (tx *txn) storeGoods(key string, g *Goods) {
-	w := tx.workspace
-	w.packed = g.pack(w.packed[:0])
-	tx.o.packedGoods.Put(tx.c, key, &PackedGoods{string(w.packed), int64(g.countSKUBytes())})
+// amendPartial adds to the partial of an identifier that has a history, without a fact.
+func (hs *historyStore) amendPartial(key string, more *profile.PartialProfile) {
+	h := *hs.findHistory(key)
+	h.AddPartial(more)
+	hs.histories.Put(hs.c, key, &h)
 }
 
 // readPartial returns an identifier's partial without its goods, or nil. It must not be changed, and is
 // valid until the next call.
-func (v *view) readPartial(key string) *PartialProfile {
-	h, w := v.findHistory(key), v.workspace
-	if h == nil {
-		return v.o.partials.Stored(v.r, key)
+func (hs *historyStore) readPartial(key string) *profile.PartialProfile {
+	if h := hs.findHistory(key); h != nil {
+		return hs.workspace.ReadPartial(key, h)
 	}
-	if p := *w.findRecent(key); p != nil && p.packed == h.Partial {
-		return &p.PartialProfile
-	}
-	w.other.unpack(h.Partial)
-	return &w.other
+	return hs.legacy.findLegacyPartial(key)
 }
 
 // wholePartial returns an identifier's partial including its goods.
-func (v *view) wholePartial(key string) *PartialProfile {
-	h := v.findHistory(key)
+func (hs *historyStore) wholePartial(key string) *profile.PartialProfile {
+	h := hs.findHistory(key)
 	if h == nil {
-		return v.wholeLegacyPartial(key)
+		return hs.legacy.wholeLegacyPartial(key)
 	}
-	stored, _ := v.o.packedGoods.Get(v.r, key)
-	part, goods := new(PartialProfile), Goods{}
-	part.unpack(h.Partial)
-	goods.unpack(stored.Goods)
-	goods.addJournal(h.Journal, new(event.Fact), nil)
-	part.setGoods(goods)
-	return part
+	stored, _ := hs.packedGoods.Get(hs.r, key)
+	return h.UnpackWithGoods(stored)
 }
 
-// HandedHistory is a [History] with the rows that belong to it.
+// addToRanker gives a ranker the rows that have an identifier's goods and brands.
+func (hs *historyStore) addToRanker(r *profile.Ranker, key string) {
+	if h := hs.findHistory(key); h != nil {
+		r.AddHistory(h, hs.packedGoods.Stored(hs.c, key))
+	} else if part := hs.legacy.findLegacyPartial(key); part != nil {
+		r.AddLegacyPartial(part, hs.legacy.readLegacyBase(key, part))
+	}
+}
+
+// readTimeline returns an identifier's timeline, oldest first.
+func (hs *historyStore) readTimeline(key string) []event.Fact {
+	h := hs.findHistory(key)
+	if h == nil {
+		return newestLines(hs.legacy.readLegacyTimeline(key))
+	}
+	return newestLines(profile.AppendFacts(hs.blocks.readBlocks(key), h.Journal))
+}
+
+// maxTimelines is how many identifiers' timelines a query reads. The MaxTimeline most recently
+// active ones would be enough; twice as many leave room for hidden facts.
+const maxTimelines = 2 * MaxTimeline
+
+// latestActive lists the identifiers whose facts make up a customer's timeline, sorted.
+func (hs *historyStore) latestActive(list []resident) (keys []string) {
+	for i := range list {
+		if list[i].TimelineRows > 0 {
+			keys = append(keys, list[i].key)
+		}
+	}
+	if len(keys) <= maxTimelines {
+		return keys
+	}
+	newest := make(map[string]state.Time, len(keys))
+	for _, key := range keys {
+		if p := hs.readPartial(key); p != nil {
+			newest[key] = p.Newest
+		}
+	}
+	slices.SortFunc(keys, func(a, b string) int { return cmp.Or(cmp.Compare(newest[b], newest[a]), cmp.Compare(a, b)) })
+	slices.Sort(keys[:maxTimelines])
+	return keys[:maxTimelines]
+}
+
+// HandedHistory is a [profile.History] with the rows that belong to it.
 type HandedHistory struct {
-	History History     `v:"history"`
-	Goods   PackedGoods `v:"goods"`
-	Blocks  []FactBlock `v:"blocks"`
+	History profile.History     `v:"history"`
+	Goods   profile.PackedGoods `v:"goods"`
+	Blocks  []profile.FactBlock `v:"blocks"`
 
-	Conversions *Conversions `v:"conversions" since:"feature.HomeCurrency" rare:"true"`
+	Conversions *profile.Conversions `v:"conversions" since:"feature.HomeCurrency" rare:"true"`
 }
 
-// takeHistory deletes and returns an identifier's history, or nil.
-func (tx *txn) takeHistory(key string) *HandedHistory {
-	h := tx.findHistory(key)
-	if h == nil {
-		return nil
+// takeHistory deletes an identifier's history, which the caller has put into handed, and adds its goods and blocks.
+func (hs *historyStore) takeHistory(key string, handed *HandedHistory) {
+	handed.Goods, _ = hs.packedGoods.Get(hs.c, key)
+	if handed.History.SealedLines > 0 {
+		handed.Blocks = hs.blocks.takeBlocks(key)
 	}
-	handed := &HandedHistory{History: *h, Conversions: tx.takeConversions(key)}
-	handed.Goods, _ = tx.o.packedGoods.Get(tx.c, key)
-	if h.SealedLines > 0 {
-		handed.Blocks = tx.o.blocks.TakePrefix(tx.c, operators.RowKey(key))
-	}
-	tx.o.packedGoods.Delete(tx.c, key)
-	tx.o.histories.Delete(tx.c, key)
-	return handed
+	hs.packedGoods.Delete(hs.c, key)
+	hs.histories.Delete(hs.c, key)
 }
 
-func (o *Operator) storeHistory(c operators.Context, key string, handed *HandedHistory) {
-	o.histories.Set(c, key, handed.History)
+// storeHistory stores a handed history and its goods.
+func (hs *historyStore) storeHistory(key string, handed *HandedHistory) {
+	hs.histories.Set(hs.c, key, handed.History)
 	if handed.Goods.Goods != "" {
-		o.packedGoods.Set(c, key, handed.Goods)
-	}
-	if handed.Conversions != nil {
-		o.storeConversions(c, key, handed.Conversions)
-	}
-	for i, b := range handed.Blocks {
-		o.blocks.Set(c, blockRow(key, int64(i)), b)
+		hs.packedGoods.Set(hs.c, key, handed.Goods)
 	}
 }

@@ -1,84 +1,28 @@
 package customer
 
 import (
-	"slices"
-
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// Inactivity follows the decay of a customer's value after their newest fact. It holds the
-// valuation at the last step that changed tier, strategy or a stage. Steps count from the
-// newest fact, so the result depends neither on when it is computed nor on the order of
-// arrival.
-type Inactivity struct {
-	At           state.Time
-	PreviousTier string
-	Value        event.CustomerValue
-	Stages       []event.BrandStage
+// A customer's value decays without any event, so their tier and stages change while they are silent.
+// The simple way to notice is to revalue every customer every week, and to reset their timer with every fact.
+//
+// An [profile.Inactivity] makes the value a function of the facts and the time alone. So it does not matter how
+// often a customer is checked, as long as this holds:
+//
+//   - A customer whose value can still change has a timer, which fires before that change or soon after it.
+//     Otherwise a lost tier would never be published.
+//   - While they are inactive, the tier that they began with is stored. Otherwise a later valuation
+//     would start from the decayed one, and would depend on when the checks ran.
+//
+// That allows two savings. A fact leaves the timer alone if it is early enough, and the check finds out
+// that the customer was active. And a check sets the timer to the next change, not to the next week.
 
-	customer string
-	profile  *PartialProfile
-	rules    *ValueRules
-	steps    state.Time
-}
-
-// InactivityStep is the interval at which an inactive customer is revalued.
-const InactivityStep = 7 * state.Day
-
-func (s *Inactivity) startAtNewestFact(customer string, fold *PartialProfile, tier string, r *ValueRules) {
-	p := fold.dedupeVisits().dropRefunded()
-	*s = Inactivity{At: p.Newest, PreviousTier: tier, customer: customer, profile: p, rules: r}
-	s.computeValue()
-}
-
-func (s *Inactivity) computeValue() {
-	s.Value, s.Stages = s.rules.valueOf(s.customer, s.PreviousTier, s.profile, s.At)
-}
-
-// AdvanceTo moves to the last change up to t.
-func (s *Inactivity) AdvanceTo(t state.Time) {
-	for next := s.findChange(t); next != nil; next = s.findChange(t) {
-		*s = *next
-	}
-}
-
-// NextChange returns the time of the next change, or 0 if there is none.
-func (s *Inactivity) NextChange() state.Time {
-	if next := s.findChange(s.profile.Newest + s.rules.decaySteps()*InactivityStep); next != nil {
-		return next.At
-	}
-	return 0
-}
-
-// findChange returns the next change up to a time, or nil.
-func (s *Inactivity) findChange(until state.Time) *Inactivity {
-	last := min(s.rules.decaySteps(), (until-s.profile.Newest)/InactivityStep)
-	if s.steps >= last { // the usual case: an active customer
-		return nil
-	}
-	next := *s
-	for next.steps < last {
-		next.steps++
-		next.At, next.PreviousTier = s.profile.Newest+next.steps*InactivityStep, s.Value.Tier
-		next.computeValue()
-		if ValueChanged(&s.Value, &next.Value) || !slices.Equal(s.Stages, next.Stages) {
-			return &next
-		}
-	}
-	return nil
-}
-
-// decaySteps returns after how many steps all engagement has decayed and left every window.
-func (r *ValueRules) decaySteps() state.Time {
-	days := max(WeeksKept*daysPerWeek, r.ChannelDays, 2*r.TrendDays+daysPerWeek,
-		r.StageDays.Aware, r.StageDays.Interested, r.StageDays.Purchased, r.StageDays.Loyal)
-	return state.Time(days/daysPerWeek + 1)
-}
-
-// InactivityCheck is the stored progress of a customer's [Inactivity], and their one timer.
+// InactivityCheck is the stored progress of a customer's [profile.Inactivity], and their one timer.
 type InactivityCheck struct {
 	Since     state.Time `v:"since"` // time of the valuation, if after the newest fact
 	Tier      string     `v:"tier"`  // when the inactivity began
@@ -91,130 +35,155 @@ type InactivityCheck struct {
 // checkDelay lets most late events arrive before a check. Later ones count when they come.
 const checkDelay = state.Hour
 
-// valueCustomer values a customer as of the watermark, and schedules the next check.
-func (tx *txn) valueCustomer(id string, list []resident, profile *PartialProfile) *Inactivity {
-	newest := profile.Newest
-	check, _ := tx.o.inactivityChecks.Get(tx.c, id)
+// valuer values customers, and keeps the check that revalues each while they are inactive.
+type valuer struct {
+	*call
+	policies *homePolicies
+	roster   *roster
+	profiles *profileReader
+
+	inactivityTimer  operators.Timer
+	inactivityChecks operators.Table[InactivityCheck]
+
+	valuation profile.Inactivity // the last one
+}
+
+// valueCustomer values a customer as of the watermark, and schedules the next check. The result is valid
+// until the next valuation.
+func (vl *valuer) valueCustomer(id string, list []resident, fold *profile.PartialProfile) *profile.Inactivity {
+	newest := fold.Newest
+	check, _ := vl.inactivityChecks.Get(vl.c, id)
 	before, tier := check, check.Tier
 	if i := founderIndex(list, id); i >= 0 && newest >= check.Since { // active, or active again
-		tier, tx.rules.stages = list[i].Tier, list[i].Stages
+		tier = list[i].Tier
+		vl.policies.value.ShareStages(list[i].Stages)
 	}
-	s := &tx.valuation
-	s.startAtNewestFact(id, profile, tier, tx.rules)
+	s := &vl.valuation
+	s.StartAtNewestFact(id, fold, tier, vl.policies.value)
 	if newest == 0 || s.Value.Stage == "" && tier == "" { // no engagement yet
 		return s
 	}
 	now := newest
-	if tx.c.LogTime()-newest >= InactivityStep-state.Hour { // the watermark is at most minutes later
-		if now = tx.c.Watermark(); operators.IsImport(tx.c) { // a new cluster may have no watermark yet
-			now = tx.c.LogTime()
+	if vl.c.LogTime()-newest >= profile.InactivityStep-state.Hour { // the watermark is at most minutes later
+		now = vl.c.Watermark()
+		if operators.IsImport(vl.c) { // a new cluster may have no watermark yet
+			now = vl.c.LogTime()
 		}
 	}
-	if s.AdvanceTo(now); now-s.At >= InactivityStep && tx.c.Level() >= feature.ValueDecay {
-		// Tier and stages are the same at the latest step, but the index has decayed further.
-		s.Value.Index, s.Value.Terms = tx.rules.valueIndex(s.profile, now-(now-s.At)%InactivityStep)
+	s.AdvanceTo(now)
+	if now-s.At >= profile.InactivityStep && vl.c.Level() >= feature.ValueDecay {
+		s.DecayIndex(now)
 	}
-	if check.Since, check.Tier = 0, ""; s.At > newest {
+	check.Since, check.Tier = 0, ""
+	if s.At > newest {
 		check.Since, check.Tier = s.At, tier
 	}
-	check.Imported = check.Imported && operators.IsImport(tx.c)
-	if at := newest + InactivityStep; check.Due == 0 || check.Due > max(at, tx.c.LogTime())+checkDelay {
-		tx.scheduleCheck(id, &check, at)
+	check.Imported = check.Imported && operators.IsImport(vl.c)
+	if at := newest + profile.InactivityStep; check.Due == 0 || check.Due > max(at, vl.c.LogTime())+checkDelay {
+		vl.scheduleCheck(id, &check, at)
 	}
 	if check != before {
-		tx.storeCheck(id, &check)
+		vl.storeCheck(id, &check)
 	}
 	return s
 }
 
+// rewindTier precedes an imported fact. A customer is valued as of today after each, but their tier depends on the one
+// before. So the next valuation is made to start from the tier that they had at the time of the fact.
+func (vl *valuer) rewindTier(label string, f *event.Fact) {
+	id := vl.roster.customerID(label)
+	check, _ := vl.inactivityChecks.Get(vl.c, id)
+	if check.Since <= f.Time {
+		return
+	}
+	s := &vl.valuation
+	s.StartAtNewestFact(id, vl.profiles.foldCustomer(id, vl.roster.relevantMembers(id)), check.Tier, vl.policies.value)
+	s.AdvanceTo(f.Time - checkDelay)
+	check.Tier = s.Value.Tier
+	vl.storeCheck(id, &check)
+}
+
 // scheduleCheck sets the customer's timer. Most facts leave it alone: the check itself notices
 // that the customer was active.
-func (tx *txn) scheduleCheck(id string, check *InactivityCheck, at state.Time) {
-	due := max(at, tx.c.LogTime()) + checkDelay
-	if operators.IsImport(tx.c) {
+func (vl *valuer) scheduleCheck(id string, check *InactivityCheck, at state.Time) {
+	due := max(at, vl.c.LogTime()) + checkDelay
+	if operators.IsImport(vl.c) {
 		due -= state.Time(state.ShardOf(id, 3000)) * state.Second // it brings all customers at once
 		check.Imported = check.Imported || check.Due == 0
 	}
 	check.Due, check.Postponed = due, false
-	tx.o.inactivityTimer.Set(tx.c, id, check.Due)
+	vl.inactivityTimer.Set(vl.c, id, check.Due)
 }
 
-func (tx *txn) storeCheck(id string, check *InactivityCheck) {
+func (vl *valuer) storeCheck(id string, check *InactivityCheck) {
 	if *check == (InactivityCheck{}) {
-		tx.o.inactivityChecks.Delete(tx.c, id)
+		vl.inactivityChecks.Delete(vl.c, id)
 		return
 	}
-	tx.o.inactivityChecks.Set(tx.c, id, *check)
+	vl.inactivityChecks.Set(vl.c, id, *check)
 }
 
-// checkInactivity revalues an inactive customer, and sets the timer for their next change.
+// checkInactivity is the timer of a customer's check.
 func (o *Operator) checkInactivity(c operators.Context, id string) error {
 	tx := o.beginTxn(c)
-	if tx.postponeCheck(id) {
-		return nil
-	}
-	if tx.isBusy() {
+	postponed := tx.valuer.postponeCheck(id)
+	switch {
+	case postponed:
+	case tx.backlog.isBusy():
 		o.inactivityTimer.Set(c, id, c.LogTime()+state.Second)
-		tx.finishCall()
-		return nil
+		tx.scheduler.finishCall()
+	default:
+		tx.publisher.revalueInactive(id)
 	}
-	list := tx.relevantMembers(id)
-	newest := tx.foldCustomer(id, list).Newest
-	if newest == 0 || founderIndex(list, id) < 0 { // moved, removed or merged
-		o.inactivityChecks.Delete(c, id)
-		return nil
-	}
-	if check := o.inactivityChecks.Stored(c, id); check != nil && !check.Imported {
-		operators.EndImport(c)
-	}
-	next := newest + InactivityStep
-	if c.Watermark() >= next {
-		next = tx.publishCustomer(id, false, nil).NextChange()
-	}
-	check, _ := o.inactivityChecks.Get(c, id)
-	if check.Due, check.Postponed = 0, false; next != 0 {
-		tx.scheduleCheck(id, &check, next)
-	} else {
-		o.inactivityTimer.Clear(c, id)
-	}
-	tx.storeCheck(id, &check)
 	return nil
 }
 
 // postponeCheck spreads the checks that fell due during an outage over checkDelay, so that
-// orders do not wait behind them. Each is postponed once.
-func (tx *txn) postponeCheck(id string) bool {
-	check, _ := tx.o.inactivityChecks.Get(tx.c, id)
-	if check.Due == 0 || check.Postponed || tx.c.LogTime() <= check.Due+checkDelay {
+// orders do not wait behind them. Each is postponed once. It reports whether it has postponed this one.
+func (vl *valuer) postponeCheck(id string) bool {
+	check, _ := vl.inactivityChecks.Get(vl.c, id)
+	if check.Due == 0 || check.Postponed || vl.c.LogTime() <= check.Due+checkDelay {
 		return false
 	}
-	check.Due, check.Postponed = tx.c.LogTime()+check.Due%checkDelay, true
-	tx.o.inactivityTimer.Set(tx.c, id, check.Due)
-	tx.storeCheck(id, &check)
+	check.Due, check.Postponed = vl.c.LogTime()+check.Due%checkDelay, true
+	vl.inactivityTimer.Set(vl.c, id, check.Due)
+	vl.storeCheck(id, &check)
 	return true
 }
 
-func (tx *txn) cancelCheck(name string) {
-	if _, known := tx.o.inactivityChecks.Get(tx.c, name); known {
-		tx.o.inactivityChecks.Delete(tx.c, name)
-		tx.o.inactivityTimer.Clear(tx.c, name)
+// endImport makes what follows from a check count as live, if a live event has followed the customer's import.
+func (vl *valuer) endImport(id string) {
+	if check := vl.inactivityChecks.Stored(vl.c, id); check != nil && !check.Imported {
+		operators.EndImport(vl.engineContext())
 	}
 }
 
-// resumeChecks restarts the checks after a handover, which does not carry them.
-func (tx *txn) resumeChecks() {
-	tx.o.members.Each(tx.c, "", func(_ string, m *Member) {
-		if m.OwnID == m.Customer && !m.Erased {
-			tx.resumeCheck(m)
-		}
-	})
+// renewCheck follows a check. next is the time of the customer's next change, or 0 if there is none.
+func (vl *valuer) renewCheck(id string, next state.Time) {
+	check, _ := vl.inactivityChecks.Get(vl.c, id)
+	check.Due, check.Postponed = 0, false
+	if next != 0 {
+		vl.scheduleCheck(id, &check, next)
+	} else {
+		vl.inactivityTimer.Clear(vl.c, id)
+	}
+	vl.storeCheck(id, &check)
 }
 
-func (tx *txn) resumeCheck(founder *Member) {
-	if tx.segments.anyLive || founder.Following != nil {
-		tx.reviewSoon(founder)
+// dropCheck deletes a check whose timer has fired.
+func (vl *valuer) dropCheck(id string) { vl.inactivityChecks.Delete(vl.c, id) }
+
+// cancelCheck deletes a check and its timer, if there is one.
+func (vl *valuer) cancelCheck(name string) {
+	if _, known := vl.inactivityChecks.Get(vl.c, name); known {
+		vl.inactivityChecks.Delete(vl.c, name)
+		vl.inactivityTimer.Clear(vl.c, name)
 	}
-	if _, known := tx.o.inactivityChecks.Get(tx.c, founder.OwnID); !known && founder.Tier != "" {
-		tx.o.inactivityTimer.Set(tx.c, founder.OwnID, tx.c.LogTime())
+}
+
+// resumeCheck has a customer checked at once if they have a value but no check.
+func (vl *valuer) resumeCheck(founder *Member) {
+	if _, known := vl.inactivityChecks.Get(vl.c, founder.OwnID); !known && founder.Tier != "" {
+		vl.inactivityTimer.Set(vl.c, founder.OwnID, vl.c.LogTime())
 	}
 }

@@ -6,6 +6,31 @@ import (
 	"anabranch.dev/state"
 )
 
+// A small home does all that follows from a message in one call: it reads every member and link,
+// partitions them, announces the changes and hands over those who leave. That is the simple way, and
+// it defines the result. But a call holds up every other key of its group, and with thousands of members
+// it would do so for too long.
+//
+// So a large home plans the same work as tasks (task.go), and runs them in steps with pauses between.
+// These invariants make it look like one long call to other keys:
+//
+//   - While the home is busy, no message is dispatched. It waits in the inbox (inbox.go). Otherwise it
+//     would meet members of whom only some have their new customer, or change what the tasks were planned on.
+//   - Messages leave the inbox in the order in which they came, except that other homes' answers go
+//     first. Otherwise a fact could overtake the link or the erasure before it.
+//   - A call that plans a task or changes [Large] ends with finishCall, which stores both and sets the
+//     timer. Otherwise the work would be lost, or never resumed.
+//   - A step ends by counted work, never by a clock. Otherwise replicas would stop at different tasks.
+//
+// The count has a price: it is behaviour. One more row that a large home reads, even one that is not
+// there, can move the end of a step, and so changes what is stored and when messages go out. Such a change
+// needs a feature level. Counting a table's rows is not work, so code for a table that most homes lack
+// counts before it reads.
+//
+// A pass over the home is too dear to run for every change. [Large] therefore has two ways to ask
+// for one. Stale makes the home busy until it has run. Dirty lets messages go on with the customers as
+// they are, until a pause has passed that grows with the home, so that many changes share one pass.
+
 // Large is the scheduling state of a large home. What a small home does in one call, a large
 // one plans as tasks and runs in steps, pausing for the other keys of its group. Messages wait
 // in the inbox meanwhile, so to other keys it looks like one long call.
@@ -47,94 +72,72 @@ const (
 	releasedPerNew = 2            // per queued message, so that the inbox drains under any load
 )
 
-// meter counts the work of a call. The count decides where a step ends, so one more read or
-// write in a large home changes stored state and needs a feature level.
-type meter struct {
-	operators.Context
-	work int
-}
+// scheduler decides when a home is large, how much of its backlog a call works off, and when the next one does.
+type scheduler struct {
+	*call
+	policies *homePolicies
+	roster   *roster
+	backlog  *backlog
+	inviter  *inviter
+	indexer  *indexer
+	passes   *passPlanner
+	runner   *taskRunner
+	updater  *indexUpdater
+	inbox    *inbox
 
-// Row implements operators.Context.
-func (m *meter) Row(t *state.Table, row string) state.Visitable {
-	m.work++
-	return m.Context.Row(t, row)
-}
-
-// ScanRows implements operators.Context.
-func (m *meter) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	m.Context.ScanRows(t, prefix, from, func(row string, v state.Visitable) bool {
-		m.work++
-		return fn(row, v)
-	})
-}
-
-// SetRow implements operators.Context.
-func (m *meter) SetRow(t *state.Table, row string, v state.Visitable) {
-	m.work += writeWork
-	m.Context.SetRow(t, row, v)
-}
-
-// DeleteRow implements operators.Context.
-func (m *meter) DeleteRow(t *state.Table, row string) {
-	m.work += writeWork
-	m.Context.DeleteRow(t, row)
-}
-
-// Emit implements operators.Context.
-func (m *meter) Emit(out *operators.OutPort, key string, e state.Visitable) string {
-	m.work += emitWork
-	return m.Context.Emit(out, key, e)
+	workTimer operators.Timer
+	stored    operators.Table[Large]
+	limits    *limits
 }
 
 // openLarge loads the state and starts the meter if the home is or has become large.
-func (tx *txn) openLarge() {
-	if stored := tx.o.large.Stored(tx.c, ""); stored != nil {
+func (sc *scheduler) openLarge() {
+	if stored := sc.stored.Stored(sc.c, ""); stored != nil {
 		large := *stored
-		tx.large = &large
+		sc.large = &large
 		for _, t := range [...]*state.Time{&large.Resume, &large.Earliest, &large.Wake, &large.Invitation.Until} {
-			if *t > tx.c.LogTime()+longestPause { // log time was set back
+			if *t > sc.c.LogTime()+longestPause { // log time was set back
 				*t = 0
 			}
 		}
-	} else if tx.c.Level() >= feature.LargeHomes && tx.exceedsSize(tx.o.limits.members, tx.o.limits.links) {
-		tx.large = &Large{Stale: true}
+	} else if sc.c.Level() >= feature.LargeHomes && sc.roster.exceedsSize(sc.limits.members, sc.limits.links) {
+		sc.large = &Large{Stale: true}
 	} else {
 		return
 	}
-	tx.meter = &meter{Context: tx.c}
-	tx.c, tx.r = tx.meter, tx.meter
-	tx.loadGuards()
+	sc.meter = &meter{Context: sc.c}
+	sc.c, sc.r = sc.meter, sc.meter
+	sc.policies.loadGuards(sc.c)
 }
 
-func (tx *txn) exceedsSize(members, links int) bool {
-	return tx.o.members.Count(tx.c) > members || tx.o.links.Count(tx.c) > links
-}
-
-// inTransition reports whether unfinished work leaves the rows inconsistent.
-func (v *view) inTransition() bool {
-	return v.large != nil && (v.large.Stale || v.o.tasks.Count(v.r) > 0 || v.o.arrivals.Count(v.r) > 0)
-}
-
-func (tx *txn) isBusy() bool { return len(tx.plan) > 0 || tx.inTransition() }
-
-// runStep works until nothing is left or the call's budget is spent.
-func (tx *txn) runStep() {
-	l, now := tx.large, tx.c.LogTime()
+// runStep works until nothing is left, the call's budget is spent, or the rest of a handover must be awaited.
+func (sc *scheduler) runStep() {
+	l, now := sc.large, sc.c.LogTime()
 	for now >= l.Resume {
 		l.Stale = l.Stale || l.Dirty && now >= l.Earliest
 		switch {
-		case !tx.isBusy():
+		case !sc.backlog.isBusy():
 			return
-		case tx.meter.work >= tx.o.limits.step:
-			l.Resume = now + max(shortestPause, state.Time(tx.meter.work)*pausePerWork)
-		case tx.runNextTask():
-		case tx.handoverDeadline() != 0:
-			return
-		case l.Stale:
-			tx.planPass("", nil)
+		case sc.meter.work >= sc.limits.step:
+			l.Resume = now + max(shortestPause, state.Time(sc.meter.work)*pausePerWork)
+		case sc.backlog.hasTasks():
+			sc.runner.runNextTask()
 		default:
-			tx.admitNext()
+			deadline := sc.backlog.awaitHandover()
+			if deadline != 0 {
+				return
+			}
+			sc.planMore()
 		}
+	}
+}
+
+// planMore plans the next work of a busy home that has no task and no open handover.
+func (sc *scheduler) planMore() {
+	if sc.large.Stale {
+		sc.passes.planPass("", nil)
+	} else {
+		sc.updater.admitNext()
 	}
 }
 
@@ -144,68 +147,59 @@ func (o *Operator) continueWork(c operators.Context, id string) error {
 	switch {
 	case tx.large == nil:
 	case id != "":
-		tx.releaseNext()
+		tx.inbox.releaseNext()
 	default:
-		tx.runStep()
-		tx.scheduleReleases(releaseBatch)
+		tx.scheduler.runStep()
+		tx.inbox.scheduleReleases(releaseBatch)
 	}
-	tx.finishCall()
+	tx.scheduler.finishCall()
 	return nil
 }
 
 // finishCall stores a large home's remaining work and sets the timer for it.
-func (tx *txn) finishCall() {
-	l, now := tx.large, tx.c.LogTime()
+func (sc *scheduler) finishCall() {
+	l, now := sc.large, sc.c.LogTime()
 	if l == nil {
 		return
 	}
-	tx.runStep()
-	if len(tx.plan) > 0 {
+	sc.runStep()
+	if len(sc.backlog.plan) > 0 {
 		l.Wake = 0 // reset the timer, so that the tasks keep this call's cause
 	}
-	tx.storePlan()
-	tx.closeErasure()
-	if !tx.awaitsInvited() {
+	sc.backlog.storePlan()
+	sc.inbox.closeErasure()
+	if !sc.inviter.awaitsInvited() {
 		l.Invitation = Invitation{}
 	}
 	due := state.Time(0)
 	switch soon := now + shortestPause; {
 	case now < l.Resume:
 		due = l.Resume
-	case tx.isBusy():
-		due = max(soon, tx.handoverDeadline())
-	case tx.nextInTurn() != "":
+	case sc.backlog.isBusy():
+		due = max(soon, sc.backlog.awaitHandover())
+	case sc.inbox.nextInTurn() != "":
 		due = soon
 	case l.Dirty:
 		due = l.Earliest
-	case tx.awaitsInvited():
+	case sc.inviter.awaitsInvited():
 		due = l.Invitation.Until
-	case !tx.exceedsSize(tx.o.limits.members/2, tx.o.limits.links/2):
-		if tx.becomeSmall() {
-			return
-		}
+	case !sc.roster.exceedsSize(sc.limits.members/2, sc.limits.links/2) && sc.indexer.canDropIndex():
+		sc.becomeSmall()
+		return
 	}
 	if due != 0 && (l.Wake <= now || due < l.Wake) {
 		l.Wake = due
-		tx.o.workTimer.Set(tx.c, "", due)
+		sc.workTimer.Set(sc.c, "", due)
 	}
-	if stored := tx.o.large.Stored(tx.c, ""); stored == nil || *stored != *l {
-		tx.o.large.Put(tx.c, "", l)
+	if stored := sc.stored.Stored(sc.c, ""); stored == nil || *stored != *l {
+		sc.stored.Put(sc.c, "", l)
 	}
 }
 
-// becomeSmall drops the index, unless that is more than a step's work.
-func (tx *txn) becomeSmall() bool {
-	if tx.o.evicted.Count(tx.c)+tx.o.latestConsents.Count(tx.c) > deleteBatchRows {
-		return false
-	}
-	list := tx.allResidents()
-	for i := range list {
-		tx.relabelMember(list[i].key, list[i].formerID)
-	}
-	for !tx.clearIndex("") {
-	}
-	tx.o.large.Delete(tx.c, "")
-	tx.o.workTimer.Clear(tx.c, "")
-	return true
+// becomeSmall deletes all that only a large home has. A home does so at half the size at which it became
+// large, so that one near the limit does not build its index again and again.
+func (sc *scheduler) becomeSmall() {
+	sc.indexer.dropIndex()
+	sc.stored.Delete(sc.c, "")
+	sc.workTimer.Clear(sc.c, "")
 }

@@ -3,102 +3,75 @@ package customer
 import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )
 
-// Below feature.CustomerHistory an identifier's partial is a row as it is. Its goods are a separate row, the base,
-// and a fact only appends to a short journal in the partial. A partial from below feature.GoodsJournal or from a
-// handover holds the lists itself until its next fact.
+// legacyRows keeps the facts of identifiers that have had none since feature.CustomerHistory. Such an identifier
+// has no history, but a row for its partial, one for the base of its goods, and one for each fact of its timeline.
+type legacyRows struct {
+	*call
+	policies *homePolicies
 
-const maxJournaled = 8 // entries; even with the longest names they fit where the lists did
-
-func countEntries(journal ...Goods) (n int) {
-	for i := range journal {
-		n += max(len(journal[i].SKUs), len(journal[i].Categories))
-	}
-	return n
+	partials operators.Table[profile.PartialProfile]
+	goods    operators.Table[profile.Goods]
+	timeline operators.Table[event.Fact]
 }
 
-// applyJournal returns g with the entries added in order. It modifies neither.
-func (g Goods) applyJournal(journal ...Goods) Goods {
-	if n := countEntries(journal...); n > 0 {
-		g = Goods{cloneToGrow(g.SKUs, n), cloneToGrow(g.Categories, len(journal[0].Categories))}
-		for _, more := range journal {
-			g = Goods{mergeInto(g.SKUs, more.SKUs), mergeInto(g.Categories, more.Categories)}
-			g.trimToLimits()
-		}
-	}
-	return g
+// findLegacyPartial returns an identifier's partial as it is stored, or nil.
+func (lr *legacyRows) findLegacyPartial(key string) *profile.PartialProfile {
+	return lr.partials.Stored(lr.r, key)
 }
 
-// journaledGoods are the goods of one identifier as they are stored.
-type journaledGoods struct {
-	base    Goods
-	journal []Goods
-}
-
-func (j journaledGoods) replayJournal() Goods { return j.base.applyJournal(j.journal...) }
-
-func (v *view) readLegacyGoods(key string, part *PartialProfile) journaledGoods {
-	base := part.inlineGoods()
-	if countEntries(base) == 0 {
-		base, _ = v.o.goods.Get(v.r, key)
+// readLegacyBase returns the goods to which a partial's journal adds.
+func (lr *legacyRows) readLegacyBase(key string, part *profile.PartialProfile) profile.Goods {
+	if part.HasInlineGoods() {
+		return part.InlineGoods()
 	}
-	return journaledGoods{base, part.Journal}
+	base, _ := lr.goods.Get(lr.r, key)
+	return base
 }
 
 // addLegacyFact is addToHistory below feature.CustomerHistory.
-func (tx *txn) addLegacyFact(key string, m *Member, f *event.Fact) {
-	part, _ := tx.o.partials.Get(tx.c, key)
-	if isActivity(f) {
-		tx.addLegacyTimelineRow(key, m, &part, f)
+func (lr *legacyRows) addLegacyFact(key string, m *Member, f *event.Fact) {
+	part, _ := lr.partials.Get(lr.c, key)
+	if profile.IsActivity(f) {
+		lr.addLegacyTimelineRow(key, m, &part, f)
 	}
-	if more := part.addToCopy(f, tx.rules); countEntries(more) > 0 {
-		part.Journal = append(cloneToGrow(part.Journal, 1), more)
-	}
+	part.JournalFact(f, lr.policies.value)
 	switch {
-	case tx.c.Level() < feature.GoodsJournal:
-		part.setGoods(part.inlineGoods().applyJournal(part.Journal...))
-	case countEntries(part.Journal...) > maxJournaled || countEntries(part.inlineGoods()) > 0:
-		tx.o.goods.Set(tx.c, key, tx.readLegacyGoods(key, &part).replayJournal())
-		part.setGoods(Goods{})
+	case lr.c.Level() < feature.GoodsJournal:
+		part.SetGoods(part.ReplayJournal(part.InlineGoods()))
+	case part.HasFullJournal() || part.HasInlineGoods():
+		lr.goods.Set(lr.c, key, part.ReplayJournal(lr.readLegacyBase(key, &part)))
+		part.SetGoods(profile.Goods{})
 	}
-	tx.o.partials.Put(tx.c, key, &part)
+	lr.partials.Put(lr.c, key, &part)
 }
 
-func (v *view) wholeLegacyPartial(key string) *PartialProfile {
-	part, _ := v.o.partials.Get(v.r, key)
-	part.setGoods(v.readLegacyGoods(key, &part).replayJournal())
+func (lr *legacyRows) wholeLegacyPartial(key string) *profile.PartialProfile {
+	part, _ := lr.partials.Get(lr.r, key)
+	part.SetGoods(part.ReplayJournal(lr.readLegacyBase(key, &part)))
 	return &part
 }
 
-// convertLegacyRows replaces an identifier's partial, goods and timeline by a history, which the caller must store.
-func (tx *txn) convertLegacyRows(key string) (h History) {
-	part := tx.wholeLegacyPartial(key)
-	tx.deleteLegacyPartial(key)
-	tx.storeGoods(key, new(part.inlineGoods()))
-	tx.storeLines(key, &h, newestLines(tx.o.timeline.TakePrefix(tx.c, operators.RowKey(key))))
-	h.Partial = string(part.pack(nil))
-	return h
-}
-
-func (tx *txn) deleteLegacyPartial(key string) {
-	tx.o.partials.Delete(tx.c, key)
-	tx.o.goods.Delete(tx.c, key)
+func (lr *legacyRows) deleteLegacyPartial(key string) {
+	lr.partials.Delete(lr.c, key)
+	lr.goods.Delete(lr.c, key)
 }
 
 // takeLegacyRows deletes and hands over an identifier's partial, goods and timeline.
-func (tx *txn) takeLegacyRows(p *HandedMember) {
-	p.Partial = *tx.wholeLegacyPartial(p.Identifier)
+func (lr *legacyRows) takeLegacyRows(p *HandedMember) {
+	p.Partial = *lr.wholeLegacyPartial(p.Identifier)
 	p.Member.TimelineRows, p.Partial.TimelineRows = p.Member.TimelineRows+p.Partial.TimelineRows, 0
-	p.Timeline = tx.o.timeline.TakePrefix(tx.c, operators.RowKey(p.Identifier))
-	tx.deleteLegacyPartial(p.Identifier)
+	p.Timeline = lr.takeLegacyTimeline(p.Identifier)
+	lr.deleteLegacyPartial(p.Identifier)
 }
 
-func (o *Operator) storeLegacyRows(c operators.Context, p *HandedMember) {
-	o.partials.Set(c, p.Identifier, p.Partial)
+func (lr *legacyRows) storeLegacyRows(p *HandedMember) {
+	lr.partials.Set(lr.c, p.Identifier, p.Partial)
 	for i := range p.Timeline {
-		o.timeline.Set(c, factRow(p.Identifier, &p.Timeline[i]), p.Timeline[i])
+		lr.timeline.Set(lr.c, factRow(p.Identifier, &p.Timeline[i]), p.Timeline[i])
 	}
 }
 
@@ -112,19 +85,19 @@ func factRow(key string, f *event.Fact) string {
 
 // addLegacyTimelineRow stores a fact and drops the oldest. Facts are counted in part, which unlike the
 // member is rewritten by every fact anyway. part must not include f yet.
-func (tx *txn) addLegacyTimelineRow(key string, m *Member, part *PartialProfile, f *event.Fact) {
+func (lr *legacyRows) addLegacyTimelineRow(key string, m *Member, part *profile.PartialProfile, f *event.Fact) {
 	row, added := factRow(key, f), int64(0)
 	if f.Time <= part.Newest {
-		if before := tx.o.timeline.Stored(tx.c, row); before != nil && !f.IsJoined() {
+		if before := lr.timeline.Stored(lr.c, row); before != nil && !f.IsJoined() {
 			return
 		} else if before != nil {
 			f, added = f.WithLines(newestLines([]event.Fact{*before, *f})), -int64(before.CountLines())
 		}
 	}
-	tx.o.timeline.Put(tx.c, row, f)
+	lr.timeline.Put(lr.c, row, f)
 	added += int64(f.CountLines())
-	added -= tx.dropOldestFacts(key, m.TimelineRows+part.TimelineRows+added-MaxTimeline)
-	if m.TimelineRows == 0 || tx.c.Level() < feature.GoodsJournal {
+	added -= lr.dropOldestFacts(key, m.TimelineRows+part.TimelineRows+added-MaxTimeline)
+	if m.TimelineRows == 0 || lr.c.Level() < feature.GoodsJournal {
 		m.TimelineRows += added
 	} else {
 		part.TimelineRows += added
@@ -132,12 +105,12 @@ func (tx *txn) addLegacyTimelineRow(key string, m *Member, part *PartialProfile,
 }
 
 // dropOldestFacts deletes rows of up to excess facts, and returns how many facts those were.
-func (tx *txn) dropOldestFacts(key string, excess int64) int64 {
+func (lr *legacyRows) dropOldestFacts(key string, excess int64) int64 {
 	if excess <= 0 {
 		return 0
 	}
 	rows, left := []string(nil), excess
-	tx.o.timeline.Scan(tx.c, operators.RowKey(key), func(row string, f *event.Fact) bool {
+	lr.timeline.Scan(lr.c, operators.RowKey(key), func(row string, f *event.Fact) bool {
 		n := int64(f.CountLines())
 		if n > left {
 			return false
@@ -146,14 +119,22 @@ func (tx *txn) dropOldestFacts(key string, excess int64) int64 {
 		return left > 0
 	})
 	for _, row := range rows {
-		tx.o.timeline.Delete(tx.c, row)
+		lr.timeline.Delete(lr.c, row)
 	}
 	return excess - left
 }
 
-func (v *view) readLegacyTimeline(key string) (rows []event.Fact) {
-	v.o.timeline.Each(v.r, operators.RowKey(key), func(_ string, f *event.Fact) {
+func (lr *legacyRows) readLegacyTimeline(key string) (rows []event.Fact) {
+	lr.timeline.Each(lr.r, operators.RowKey(key), func(_ string, f *event.Fact) {
 		rows = append(rows, *f)
 	})
 	return rows
+}
+
+func (lr *legacyRows) takeLegacyTimeline(key string) []event.Fact {
+	return lr.timeline.TakePrefix(lr.c, operators.RowKey(key))
+}
+
+func (lr *legacyRows) deleteLegacyTimeline(key string) {
+	lr.timeline.DeletePrefix(lr.c, operators.RowKey(key))
 }

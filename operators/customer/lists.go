@@ -31,8 +31,8 @@ func (o *Operator) Lists() []operators.List {
 
 // addCustomerItems builds no profile, because it runs whenever a home has changed.
 func (o *Operator) addCustomerItems(r operators.Reader, to operators.Listing) {
-	in := &view{o: o, r: r, large: o.large.Stored(r, "")}
-	residents := in.appendResidents(nil)
+	home := roster{call: &call{r: r, large: o.large.Stored(r, "")}, members: o.members, summaries: o.summaries}
+	residents := home.allResidents()
 	for _, founder := range residents {
 		if founder.OwnID != founder.formerID || founder.Tier == "" {
 			continue
@@ -40,7 +40,8 @@ func (o *Operator) addCustomerItems(r operators.Reader, to operators.Listing) {
 		item := &Item{Customer: founder.OwnID, Tier: founder.Tier, Stage: founder.Stage, Strategy: founder.Strategy}
 		for i := range residents {
 			if m := &residents[i]; m.formerID == item.Customer {
-				if item.Identifiers++; m.FirstSeen != 0 { // even a founder may be known only by a link
+				item.Identifiers++
+				if m.FirstSeen != 0 { // even a founder may be known only by a link
 					item.FirstSeen = min(cmp.Or(item.FirstSeen, m.FirstSeen), m.FirstSeen)
 				}
 			}
@@ -68,14 +69,14 @@ type ShownLink struct {
 const maxShownLinks, maxReadLinks = 100, 10_000
 
 // listLinks returns a customer's refused links and then the others, each newest first. In a large home id is the label.
-func (v *view) listLinks(id string) (shown []ShownLink, total int64) {
+func (ro *roster) listLinks(id string) (shown []ShownLink, total int64) {
 	customerOf := map[string]string{}
-	for _, m := range v.allResidents() {
+	for _, m := range ro.allResidents() {
 		customerOf[m.key] = m.Customer
 	}
 	var accepted, refused []ShownLink
 	read := 0
-	v.o.links.Scan(v.r, "", func(_ string, l *Link) bool {
+	ro.links.Scan(ro.r, "", func(_ string, l *Link) bool {
 		own, other := customerOf[l.A], customerOf[l.B]
 		if own != id {
 			own, other = other, own
@@ -86,7 +87,7 @@ func (v *view) listLinks(id string) (shown []ShownLink, total int64) {
 			if link.Accepted {
 				accepted = append(accepted, link)
 			} else {
-				link.Other = v.customerID(other)
+				link.Other = ro.customerID(other)
 				refused = append(refused, link)
 			}
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 )
@@ -23,17 +22,19 @@ func (s *regrouping) detectChange(c *identity.Customer) {
 	if len(others) == 0 && s.sizes[c.ID] == stayed && !s.hasStaleAlias(c) {
 		return
 	}
-	if s.budget--; s.budget < 0 {
+	s.budget--
+	if s.budget < 0 {
 		return
 	}
 	size := len(c.Members)
 	if s.summary != nil {
-		if size = int(s.summary.Traits.Size); s.formerID == c.ID {
+		size = int(s.summary.Traits.Size)
+		if s.formerID == c.ID {
 			stayed += size - len(c.Members)
 		}
 	}
 	if most := int(s.guards.AlertAbove); size > most && stayed <= most {
-		s.submitTask(Task{Kind: taskAlertLarge, Customer: c.ID, Number: int64(size)})
+		s.announcer.submitTask(Task{Kind: taskAlertLarge, Customer: c.ID, Number: int64(size)})
 	}
 	s.changed = append(s.changed, c)
 	s.announceSplits(c, others)
@@ -77,7 +78,8 @@ func (s *regrouping) announceMerges(c *identity.Customer) (joined *event.LinkEvi
 	for _, key := range c.Members {
 		r := s.byKey[key]
 		if r != founder && r.Published && r.AliasOf == "" {
-			if link := s.announceMerge(c, founder, r); link != nil {
+			link := s.announceMerge(c, founder, r)
+			if link != nil {
 				joined = link
 			}
 		}
@@ -89,24 +91,10 @@ func (s *regrouping) announceMerges(c *identity.Customer) (joined *event.LinkEvi
 	for _, key := range c.Members {
 		r := s.byKey[key]
 		r.Customer = label
-		s.submitTask(Task{Kind: taskAssign, Key: key, Customer: label,
+		s.announcer.submitTask(Task{Kind: taskAssign, Key: key, Customer: label,
 			Assignment: &Assignment{Published: r.Published, AliasOf: r.AliasOf, Version: r.Version, Founder: r == founder, Identified: known}})
 	}
 	return joined
-}
-
-func (tx *txn) assignMember(key, label string, a *Assignment) {
-	r := resident{key: key, Member: *tx.o.members.Stored(tx.c, key)}
-	if !a.Founder && len(r.Stages) > 0 {
-		tx.emitStageMoves(r.Stages, nil)
-		r.Stages = nil
-	}
-	if !a.Founder && r.Following != nil && !planted.Is("segment: an alias stays in its segments") {
-		tx.endFollowing(&r.Member, event.SegmentMerged)
-	}
-	tx.setIdentified(&r, a.Identified)
-	r.Customer, r.Published, r.AliasOf, r.Version = label, a.Published, a.AliasOf, a.Version
-	tx.o.members.Set(tx.c, key, r.Member)
 }
 
 // ownsID reports whether c has the identifier that id was derived from.
@@ -142,22 +130,7 @@ func (s *regrouping) announceSuccession(t Task, customer, former *resident) {
 		customer.Version, t.Key = former.Version, customer.key
 	}
 	t.Other, t.Number = former.OwnID, former.Version
-	s.submitTask(t)
-}
-
-// emitSuccession sends a merge or a split to the directory, and to the action stage at both
-// ids.
-func (tx *txn) emitSuccession(t *Task) {
-	e := &event.CustomerSucceeded{Customer: t.Customer, Former: t.Other, Split: t.Kind == taskSplit, Version: t.Number}
-	if e.Split {
-		tx.o.Split.Emit(tx.c, e.Customer, &event.CustomerSplit{Customer: e.Customer, Other: e.Former, Link: t.Evidence})
-	} else {
-		tx.o.Merged.Emit(tx.c, e.Customer, &event.CustomerMerged{Customer: e.Customer, Loser: e.Former, Link: t.Evidence})
-	}
-	tx.storeVersion(t.Key, e.Version)
-	tx.o.Succeeded.Emit(tx.c, e.Customer, e)
-	tx.o.Succeeded.Emit(tx.c, e.Former, e)
-	tx.notifySwitchedStages(e)
+	s.announcer.submitTask(t)
 }
 
 // bestBridge returns the best link between a former customer's members and the rest of c.
@@ -182,12 +155,5 @@ func (s *regrouping) findBridges() {
 				s.bridges[at] = &l.Evidence
 			}
 		}
-	}
-}
-
-func (tx *txn) storeVersion(key string, version int64) {
-	if m, here := tx.o.members.Get(tx.c, key); here {
-		m.Version = version
-		tx.o.members.Set(tx.c, key, m)
 	}
 }

@@ -5,49 +5,27 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
-// A partial holds only sums, so an amount is converted to the home currency once, when its fact is added.
-// Merges and splits then fold converted amounts, whatever has become of the rates. The timeline keeps
-// the amounts as they were paid.
+// currencyConverter converts the amounts of facts to the home currency; see [profile.Conversions]. A fact whose
+// rate is missing counts at once, but without its amounts. They follow when a timer finds the rate.
+type currencyConverter struct {
+	*call
+	policies  *homePolicies
+	histories *historyStore
+	totals    *runningTotals
 
-// Conversions says how an identifier's purchases were converted, so that a refund takes back what its purchase
-// added even if the rates or the policy have changed since. A refund comes to the identifier of its purchase.
-type Conversions struct {
-	Home string `v:"home"` // the policy's currency when the row was last written
-	// LastEarlierDay is the last purchase day from before Home was named. Up to it, what has no
-	// entry in Days was counted at face value.
-	LastEarlierDay int64           `v:"last_earlier_day"`
-	Days           []DayConversion `v:"days"` // by day and currency
+	rateMissing   operators.Out[event.ExchangeRateMissing]
+	ratesTimer    operators.Timer
+	exchangeRates operators.Broadcast[event.ExchangeRate]
+	conversions   operators.Table[profile.Conversions]
 }
-
-// DayConversion is the rate of one day's purchases in one currency, or their amounts while there is no rate.
-type DayConversion struct {
-	Day      int64                `v:"day"`
-	Currency string               `v:"currency"`
-	Rate     reference.Conversion `v:"rate"`
-	Spent    state.Decimal        `v:"spent"`
-	Returned state.Decimal        `v:"returned"`
-	Refunded state.Decimal        `v:"refunded"` // the part of Returned whose facts named their purchase
-}
-
-func (d *DayConversion) compareKey(o *DayConversion) int {
-	return cmp.Or(cmp.Compare(d.Day, o.Day), cmp.Compare(d.Currency, o.Currency))
-}
-
-func (d *DayConversion) mergeFrom(o *DayConversion) {
-	d.Spent, d.Returned, d.Refunded = saturatingAdd(d.Spent, o.Spent), saturatingAdd(d.Returned, o.Returned), saturatingAdd(d.Refunded, o.Refunded)
-}
-
-func hasRate(d DayConversion) bool   { return d.Rate.IsKnown() }
-func lacksRate(d DayConversion) bool { return !d.Rate.IsKnown() }
 
 const (
-	// maxConversions is how many entries are kept. Those that lack a rate are never dropped.
-	maxConversions = 128
 	// firstRateCheck lets a rate that came with the purchase reach every group before it is called missing.
 	firstRateCheck    = state.Minute
 	rateCheckInterval = state.Hour
@@ -57,59 +35,56 @@ const (
 const kindRatesDue = "exchange_rate.due"
 
 // findConversions returns nil for an identifier that has none.
-func (v *view) findConversions(key string) *Conversions {
-	if v.o.conversions.Count(v.r) == 0 { // unlike a read, this is not work in a large home
+func (cv *currencyConverter) findConversions(key string) *profile.Conversions {
+	if cv.conversions.Count(cv.r) == 0 { // unlike a read, this is not work in a large home
 		return nil
 	}
-	return v.o.conversions.Stored(v.r, key)
+	return cv.conversions.Stored(cv.r, key)
 }
 
 // convertFact returns a fact that is about to be added, with its amounts in the home currency. If the
-// rate is missing they are zero, and wait in the identifier's [Conversions].
-func (tx *txn) convertFact(key string, f *event.Fact) *event.Fact {
-	home := tx.rules.Currency
-	if d, _, _ := engagementOf(f.Kind); d != bought && !isRefund(f) {
+// rate is missing they are zero, and wait in the identifier's [profile.Conversions].
+func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact {
+	home := cv.policies.value.Currency
+	if !profile.IsPurchaseOrRefund(f) {
 		return f
 	}
-	stored := tx.findConversions(key)
+	stored := cv.findConversions(key)
 	if stored == nil && home == "" {
 		return f
 	}
-	all := *cmp.Or(stored, &Conversions{})
+	all := *cmp.Or(stored, &profile.Conversions{})
 	if all.Home != home {
-		if p := tx.readPartial(key); p != nil {
-			_, _, all.LastEarlierDay = countDays(p.Days)
+		if p := cv.histories.readPartial(key); p != nil {
+			_, all.LastEarlierDay = p.CountPurchaseDays()
 		}
 		all.Home = home
-		tx.o.conversions.Set(tx.c, key, all)
+		cv.conversions.Set(cv.c, key, all)
 	}
-	one := DayConversion{Day: dayOf(cmp.Or(f.Ordered, f.Time)), Currency: f.Currency}
-	switch i, known := findEntry(all.Days, &one); {
-	case known && hasRate(all.Days[i]):
-		return scaleFact(f, all.Days[i].Rate)
-	case known:
+	one := profile.NewDayConversion(f)
+	switch known := all.FindDay(&one); {
+	case known != nil && known.Rate.IsKnown():
+		return scaleFact(f, known.Rate)
+	case known != nil: // it waits with the others of its day
 	case home == "" || f.Currency == home, f.Ordered != 0 && one.Day <= all.LastEarlierDay:
 		return f
 	default:
-		if one.Rate = tx.findRate(&one); lacksRate(one) {
-			tx.o.ratesTimer.Set(tx.c, key, tx.c.LogTime()+firstRateCheck)
+		one.Rate = cv.findRate(&one)
+		if !one.Rate.IsKnown() {
+			cv.ratesTimer.Set(cv.c, key, cv.c.LogTime()+firstRateCheck)
 		}
 	}
-	if unconverted := &tx.rules.delta; lacksRate(one) {
-		unconverted.setToFact(f)
-		one.Spent, one.Returned, one.Refunded = unconverted.Spent, unconverted.Returned, unconverted.FirstRefund
+	if !one.Rate.IsKnown() {
+		one.HoldAmounts(f, cv.policies.value)
 	}
-	all.Days = addEntry(cloneToGrow(all.Days, 1), one)
-	if oldest := slices.IndexFunc(all.Days, hasRate); len(all.Days) > maxConversions && oldest >= 0 {
-		all.Days, all.LastEarlierDay = slices.Delete(all.Days, oldest, oldest+1), 0 // having no entry no longer means face value
-	}
-	tx.o.conversions.Set(tx.c, key, all)
+	all.AddDay(one)
+	cv.conversions.Set(cv.c, key, all)
 	return scaleFact(f, one.Rate)
 }
 
 // findRate returns the rate of an entry's day. Without a home currency all amounts count at face value.
-func (tx *txn) findRate(d *DayConversion) reference.Conversion {
-	return reference.FindConversion(tx.c, tx.o.ExchangeRates, d.Currency, cmp.Or(tx.rules.Currency, d.Currency), state.Time(d.Day)*state.Day)
+func (cv *currencyConverter) findRate(d *profile.DayConversion) reference.Conversion {
+	return reference.FindConversion(cv.c, cv.exchangeRates, d.Currency, cmp.Or(cv.policies.value.Currency, d.Currency), state.Time(d.Day)*state.Day)
 }
 
 // scaleFact returns a copy of a fact with its amounts converted.
@@ -129,80 +104,57 @@ func (o *Operator) checkRates(c operators.Context, key string) error {
 }
 
 // convertWaiting adds the amounts whose rates have come, and reports the rates that are still missing.
-func (tx *txn) convertWaiting(key string, m *Member) {
-	all, _ := tx.o.conversions.Get(tx.c, key)
+// It returns whether it has added any.
+func (cv *currencyConverter) convertWaiting(key string, m *Member) (converted bool) {
+	all, _ := cv.conversions.Get(cv.c, key)
 	all.Days = slices.Clone(all.Days)
-	var late PartialProfile
+	var late profile.PartialProfile
 	var missing []string
-	converted := false
 	for i := range all.Days {
 		d := &all.Days[i]
-		if hasRate(*d) {
+		if d.Rate.IsKnown() {
 			continue
 		}
-		if d.Rate = tx.findRate(d); hasRate(*d) {
-			late.mergePartial(d.takeAmounts(tx.readPartial(key)))
+		d.Rate = cv.findRate(d)
+		if d.Rate.IsKnown() {
+			d.ReleaseAmounts(cv.histories.readPartial(key), &late)
 			converted = true
 		} else if !slices.Contains(missing, d.Currency) { // a rate for the earliest day holds for the later ones
 			missing = append(missing, d.Currency)
-			e := &event.ExchangeRateMissing{Base: tx.rules.Currency, Currency: d.Currency, Day: reference.FormatDay(d.Day)}
-			if !operators.IsImport(tx.c) {
-				tx.o.RateMissing.Emit(tx.c, reference.MissingRateKey(e), e)
+			e := &event.ExchangeRateMissing{Base: cv.policies.value.Currency, Currency: d.Currency, Day: reference.FormatDay(d.Day)}
+			if !operators.IsImport(cv.c) {
+				cv.rateMissing.Emit(cv.c, reference.MissingRateKey(e), e)
 			}
 		}
 	}
 	if len(missing) > 0 {
-		tx.o.ratesTimer.Set(tx.c, key, tx.c.LogTime()+rateCheckInterval)
+		cv.ratesTimer.Set(cv.c, key, cv.c.LogTime()+rateCheckInterval)
 	}
 	if !converted {
-		return
+		return false
 	}
-	tx.o.conversions.Set(tx.c, key, all)
-	h, p := *tx.findHistory(key), PartialProfile{}
-	p.unpack(h.Partial)
-	p.addWithoutGoods(&late)
-	h.Partial = string(p.pack(nil))
-	tx.o.histories.Put(tx.c, key, &h)
-	if tx.large != nil {
-		tx.addToTotal(m.Customer, &late)
+	cv.conversions.Set(cv.c, key, all)
+	cv.histories.amendPartial(key, &late)
+	if cv.large != nil {
+		cv.totals.addToTotal(m.Customer, &late)
 	}
-	tx.publishCustomer(tx.customerID(m.Customer), false, nil)
-}
-
-// takeAmounts empties an entry that has got its rate. It returns what p lacks, to which the entry's facts
-// were added without their amounts.
-func (d *DayConversion) takeAmounts(p *PartialProfile) *PartialProfile {
-	spent, refunded := d.Rate.Apply(d.Spent), d.Rate.Apply(d.Refunded)
-	late := &PartialProfile{Spent: spent, Returned: d.Rate.Apply(d.Returned)}
-	if spent != 0 && slices.ContainsFunc(p.Days, func(x Days) bool { return x.countBetween(d.Day, d.Day+1) > 0 }) { // else a discount was taken back
-		late.Days, late.FirstSpent = []Days{daysWith(d.Day)}, spent
-	}
-	if refunded != 0 {
-		late.FirstRefundDay, late.FirstRefund = state.Time(d.Day)*state.Day, refunded
-	}
-	if spent != 0 || late.Returned != 0 {
-		late.Weeks = []Week{{Week: d.Day / daysPerWeek, Spent: spent, Refunded: refunded, Exchanged: late.Returned - refunded}}
-	}
-	// Only a day's sum of its purchases' amounts is ever read, so any of its brands can carry them.
-	if i := slices.IndexFunc(p.Purchases, func(x Purchase) bool { return x.Day == d.Day }); i >= 0 {
-		late.Purchases = []Purchase{{Day: d.Day, Brand: p.Purchases[i].Brand, Spent: spent, Refunded: refunded}}
-	}
-	d.Spent, d.Returned, d.Refunded = 0, 0, 0
-	return late
+	return true
 }
 
 // takeConversions deletes and returns an identifier's conversions, or nil.
-func (tx *txn) takeConversions(key string) *Conversions {
-	all := tx.findConversions(key)
+func (cv *currencyConverter) takeConversions(key string) *profile.Conversions {
+	all := cv.findConversions(key)
 	if all != nil {
-		tx.o.conversions.Delete(tx.c, key)
-		tx.o.ratesTimer.Clear(tx.c, key)
+		cv.conversions.Delete(cv.c, key)
+		cv.ratesTimer.Clear(cv.c, key)
 	}
 	return all
 }
 
-func (o *Operator) storeConversions(c operators.Context, key string, all *Conversions) {
-	if o.conversions.Set(c, key, *all); slices.ContainsFunc(all.Days, lacksRate) {
-		o.ratesTimer.Set(c, key, c.LogTime()+firstRateCheck)
+// storeConversions stores what takeConversions has returned, and resumes the search for missing rates.
+func (cv *currencyConverter) storeConversions(key string, all *profile.Conversions) {
+	cv.conversions.Set(cv.c, key, *all)
+	if all.LacksRates() {
+		cv.ratesTimer.Set(cv.c, key, cv.c.LogTime()+firstRateCheck)
 	}
 }

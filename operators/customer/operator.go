@@ -5,9 +5,9 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/state"
 )
 
 // Operator is the stage of homes. Its key is the smallest identifier key in the home.
@@ -57,10 +57,10 @@ type Operator struct {
 
 	members          operators.Table[Member]              `name:"members" rows:"2*MaxMembers" opts:"inline" erase:"by_handler"`     // row: identifier's key
 	links            operators.Table[Link]                `name:"links" rows:"maxLinks" erase:"by_handler"`                         // row: both keys, the link's owner first
-	histories        operators.Table[History]             `name:"histories" rows:"2*MaxMembers" erase:"by_handler"`                 // row: key
-	packedGoods      operators.Table[PackedGoods]         `name:"packed_goods" rows:"2*MaxMembers" erase:"by_handler"`              // row: key
-	blocks           operators.Table[FactBlock]           `name:"fact_blocks" rows:"2*MaxMembers*maxFactBlocks" erase:"by_handler"` // row: key, number
-	conversions      operators.Table[Conversions]         `name:"conversions" rows:"2*MaxMembers" erase:"by_handler"`               // row: key
+	histories        operators.Table[profile.History]     `name:"histories" rows:"2*MaxMembers" erase:"by_handler"`                 // row: key
+	packedGoods      operators.Table[profile.PackedGoods] `name:"packed_goods" rows:"2*MaxMembers" erase:"by_handler"`              // row: key
+	blocks           operators.Table[profile.FactBlock]   `name:"fact_blocks" rows:"2*MaxMembers*maxFactBlocks" erase:"by_handler"` // row: key, number
+	conversions      operators.Table[profile.Conversions] `name:"conversions" rows:"2*MaxMembers" erase:"by_handler"`               // row: key
 	consents         operators.Table[event.Consent]       `name:"consents" rows:"2*MaxMembers*maxConsents" erase:"by_handler"`      // row: key, purpose, medium, brand
 	traits           operators.Table[TraitSet]            `name:"traits" rows:"2*MaxMembers" erase:"by_handler"`                    // row: key
 	forwardings      operators.Table[Forwarding]          `name:"moved" rows:"100*MaxMembers" opts:"inline" erase:"by_handler"`     // row: key of an identifier that has left, number of the move
@@ -70,23 +70,23 @@ type Operator struct {
 	journeys operators.Table[credit.Journey] `name:"journeys" lifetime:"credit.JourneyLifetime" erase:"by_handler"` // row: key
 
 	// An identifier without a history may have these.
-	partials operators.Table[PartialProfile] `name:"partials" rows:"2*MaxMembers" erase:"by_handler"`             // row: key
-	goods    operators.Table[Goods]          `name:"goods" rows:"2*MaxMembers" erase:"by_handler"`                // row: key
-	timeline operators.Table[event.Fact]     `name:"timeline" rows:"2*MaxMembers*MaxTimeline" erase:"by_handler"` // row: key, time, event
+	partials operators.Table[profile.PartialProfile] `name:"partials" rows:"2*MaxMembers" erase:"by_handler"`             // row: key
+	goods    operators.Table[profile.Goods]          `name:"goods" rows:"2*MaxMembers" erase:"by_handler"`                // row: key
+	timeline operators.Table[event.Fact]             `name:"timeline" rows:"2*MaxMembers*MaxTimeline" erase:"by_handler"` // row: key, time, event
 
 	// Only large homes have these.
-	large          operators.Table[Large]              `name:"large" rows:"1" erase:"by_handler"`
-	tasks          operators.Table[Tasks]              `name:"tasks" rows:"maxLinks" erase:"by_handler"`       // row: number
-	inbox          operators.Table[Queued]             `name:"inbox" rows:"100*MaxMembers" erase:"by_handler"` // row: see [inboxRow]
-	arrivals       operators.Table[Arrival]            `name:"arrivals" rows:"2*MaxMembers" erase:"by_handler"`
-	summaries      operators.Table[Summary]            `name:"summaries" rows:"4*MaxMembers" erase:"by_handler"`                   // row: label or id
-	totals         operators.Table[PartialProfile]     `name:"totals" rows:"4*MaxMembers" erase:"by_handler"`                      // row: label
-	evicted        operators.Table[Evicted]            `name:"evicted" rows:"maxEvicted" erase:"by_handler"`                       // row: label, name
-	latestConsents operators.Table[event.Consent]      `name:"latest_consents" rows:"2*MaxMembers*maxConsents" erase:"by_handler"` // row: label, purpose, medium, brand
-	latestTraits   operators.Table[TraitSet]           `name:"latest_traits" rows:"4*MaxMembers" erase:"by_handler"`               // row: label
-	stays          operators.Table[MemberRef]          `name:"stays" rows:"2*MaxMembers*len(stayKinds)" erase:"by_handler"`        // row: label, kind, time, key
-	awaited        operators.Table[MemberRef]          `name:"awaited" rows:"maxLinks" erase:"by_handler"`                         // owners of links with an absent end; row: absent key, owner's key
-	withdrawn      operators.Table[event.LinkEvidence] `name:"withdrawn" rows:"2*MaxMembers" erase:"by_handler"`                   // since the last pass; row: key of either end
+	large          operators.Table[Large]                  `name:"large" rows:"1" erase:"by_handler"`
+	tasks          operators.Table[Tasks]                  `name:"tasks" rows:"maxLinks" erase:"by_handler"`       // row: number
+	inbox          operators.Table[Queued]                 `name:"inbox" rows:"100*MaxMembers" erase:"by_handler"` // row: see [inboxRow]
+	arrivals       operators.Table[Arrival]                `name:"arrivals" rows:"2*MaxMembers" erase:"by_handler"`
+	summaries      operators.Table[Summary]                `name:"summaries" rows:"4*MaxMembers" erase:"by_handler"`                   // row: label or id
+	totals         operators.Table[profile.PartialProfile] `name:"totals" rows:"4*MaxMembers" erase:"by_handler"`                      // row: label
+	evicted        operators.Table[profile.Evicted]        `name:"evicted" rows:"maxEvicted" erase:"by_handler"`                       // row: label, name
+	latestConsents operators.Table[event.Consent]          `name:"latest_consents" rows:"2*MaxMembers*maxConsents" erase:"by_handler"` // row: label, purpose, medium, brand
+	latestTraits   operators.Table[TraitSet]               `name:"latest_traits" rows:"4*MaxMembers" erase:"by_handler"`               // row: label
+	stays          operators.Table[MemberRef]              `name:"stays" rows:"2*MaxMembers*len(stayKinds)" erase:"by_handler"`        // row: label, kind, time, key
+	awaited        operators.Table[MemberRef]              `name:"awaited" rows:"maxLinks" erase:"by_handler"`                         // owners of links with an absent end; row: absent key, owner's key
+	withdrawn      operators.Table[event.LinkEvidence]     `name:"withdrawn" rows:"2*MaxMembers" erase:"by_handler"`                   // since the last pass; row: key of either end
 
 	limits limits
 
@@ -102,54 +102,6 @@ const (
 	MaxTimeline = 100 // facts of one identifier
 	maxConsents = 64  // of one identifier
 )
-
-// Member is an identifier in its home. Its facts and consents have their own tables.
-type Member struct {
-	OwnID        string             `v:"name"`     // the customer's id if this member is the founder
-	FirstSeen    state.Time         `v:"first"`    // event time of its earliest fact or consent
-	Customer     string             `v:"customer"` // id; in a large home the label, see [Summary]
-	Published    bool               `v:"told"`     // whether OwnID is known outside
-	AliasOf      string             `v:"into"`     // the id that OwnID was published as merged into
-	Version      int64              `v:"version"`  // of the last publication about OwnID
-	Tier         string             `v:"tier"`     // Tier, Stage and Strategy: as last published for OwnID
-	Stage        string             `v:"stage"`
-	Strategy     string             `v:"strategy"`
-	Stages       []event.BrandStage `v:"stages"` // as counted by [StageCounts] for OwnID
-	Identified   bool               `v:"found"`  // its anonymous orders are counted as identified
-	TimelineRows int64              `v:"items"`  // above 0 if it has facts
-	Consents     int64              `v:"consents"`
-	Whereabouts  Whereabouts        `v:"stay"`
-	Moves        int64              `v:"moves"`
-	Erased       bool               `v:"erased"` // its data is deleted and it is about to leave
-
-	Following *Following `v:"following" since:"feature.Segments" rare:"true"` // of OwnID
-}
-
-// MostBytes implements operators.Sized.
-func (m *Member) MostBytes() int {
-	w := &m.Whereabouts
-	n := 200 + len(m.OwnID) + len(m.Customer) + len(m.AliasOf) + len(m.Tier) + len(m.Stage) + len(m.Strategy) + len(w.Location) + len(w.Zone) + len(w.District) + len(w.Staff)
-	if a := w.Agents; a != nil {
-		n += 40 + len(a.Last.Staff) + len(a.Exclusive.Staff)
-	}
-	if m.Following != nil {
-		n += 40 + 48*len(m.Following.Segments)
-	}
-	for i := range m.Stages {
-		n += 8 + len(m.Stages[i].Brand) + len(m.Stages[i].Stage)
-	}
-	return n
-}
-
-// Link is the evidence that two identifiers belong to one person.
-type Link struct {
-	A        string             `v:"a"`
-	B        string             `v:"b"`
-	Evidence event.LinkEvidence `v:"evidence"`
-	Proposed bool               `v:"proposed"`                            // it was refused, and an alert has asked for a review
-	Since    state.Time         `v:"since"`                               // when the two were first linked
-	Strict   bool               `v:"strict" since:"feature.StrictLogins"` // it was not authenticated before feature.StrictLogins
-}
 
 func (o *Operator) declareMore(d *operators.Declaration) {
 	o.limits = cmp.Or(o.limits, defaultLimits)

@@ -122,18 +122,50 @@ func openSince(began, ended state.Time) state.Time {
 	return 0
 }
 
+// stayIndex tells a large home which few members of a customer decide their presence and their agents.
+type stayIndex struct {
+	*call
+
+	stays operators.Table[MemberRef]
+}
+
 // indexStay indexes a member by its open stays, newest first.
-func (tx *txn) indexStay(label, key string, before, now Whereabouts) {
+func (si *stayIndex) indexStay(label, key string, before, now Whereabouts) {
 	for _, kind := range stayKinds {
 		row := func(t state.Time) string {
 			return operators.RowKey(label, kind.name, operators.RowNumber(uint64(math.MaxInt64-t)), key)
 		}
 		was, is := kind.since(&before), kind.since(&now)
 		if was != is && was != 0 {
-			tx.o.stays.Delete(tx.c, row(was))
+			si.stays.Delete(si.c, row(was))
 		}
 		if was != is && is != 0 {
-			tx.o.stays.Set(tx.c, row(is), MemberRef{key})
+			si.stays.Set(si.c, row(is), MemberRef{key})
 		}
 	}
+}
+
+// listPresenceKeys returns a customer's founder, and the members that [presenceAt] needs.
+func (si *stayIndex) listPresenceKeys(label, founder string) []string {
+	keys := []string{founder}
+	for _, kind := range stayKinds[:presenceKinds] {
+		left := kind.newest
+		if si.stays.Count(si.r) > 0 {
+			si.stays.Scan(si.r, operators.RowKey(label, kind.name), func(_ string, m *MemberRef) bool {
+				keys, left = append(keys, m.Key), left-1
+				return left > 0
+			})
+		}
+	}
+	return keys
+}
+
+// listAgentKeys returns the members of a customer that have the newest agent of each kind.
+func (si *stayIndex) listAgentKeys(label string) (keys []string) {
+	for _, kind := range stayKinds[presenceKinds:] {
+		for _, row := range si.stays.FirstKeys(si.c, operators.RowKey(label, kind.name), 1) {
+			keys = append(keys, si.stays.Stored(si.c, row).Key)
+		}
+	}
+	return keys
 }

@@ -1,46 +1,102 @@
 package customer
 
 import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// BuildProfile builds a customer's profile at an event time. It is a pure function of the
-// partials and the rules; the caller adds presence, consents and media. The tier assumes no
-// previous one; see [AssignTier].
-func BuildProfile(customer string, parts []*PartialProfile, now state.Time, r *ValueRules) event.CustomerProfile {
-	p := foldPartials(parts).dedupeVisits().dropRefunded()
-	now = max(now, p.Newest)
-	value, list := r.valueOf(customer, "", p, now)
-	lists := &ranker{now: now}
-	for _, part := range parts {
-		lists.sources = append(lists.sources, rankedSource{unpacked: &unpackedSource{journaledGoods{base: part.inlineGoods()}, part.Brands}})
-	}
-	profile := lists.beginProfile(p, &value, list)
-	lists.Rank(&profile, nil)
-	return profile
+// profileReader builds a customer's profile: in a small home from the rows of their members, and in a large
+// one from the index. It writes nothing.
+type profileReader struct {
+	*call
+	policies  *homePolicies
+	roster    *roster
+	histories *historyStore
+	totals    *runningTotals
+	consents  *consentStore
+	traits    *traitStore
+
+	locations        operators.Broadcast[event.Location]
+	products         operators.Broadcast[event.Product]
+	inactivityChecks operators.Table[InactivityCheck]
+
+	fold profile.Fold // see foldCustomer
 }
 
-// beginProfile returns a profile without the lists that Rank adds. It does not point into p.
-func (r *ranker) beginProfile(p *PartialProfile, value *event.CustomerValue, list []event.BrandStage) event.CustomerProfile {
-	profile := event.CustomerProfile{Customer: value.Customer, Value: *value, Cases: openCases(p.Cases), Visits: p.Visits, Last: p.Newest, Stages: list}
-	profile.Purchases, _, _ = countDays(p.Days)
-	if p.Destination.Time != 0 {
-		r.destination = event.Destination{Lat: p.Destination.Lat, Lon: p.Destination.Lon}
-		profile.Destination = &r.destination
+// foldCustomer returns the fold of a customer's partials. It must not be changed, and is valid until the next call.
+func (pr *profileReader) foldCustomer(id string, list []resident) *profile.PartialProfile {
+	if pr.large != nil {
+		return pr.totals.readTotal(pr.roster.findSummary(id).Label)
 	}
-	if p.First.Kind != "" {
-		r.first, r.last = p.First, p.Last
-		profile.FirstTouch, profile.LastTouch = &r.first, &r.last
-	}
-	return profile
-}
-
-func openCases(cases []Case) (list []string) {
-	for i := range cases {
-		if cases[i].isOpen() {
-			list = append(list, cases[i].Case)
+	pr.fold.Reset()
+	for i := range list {
+		if part := pr.histories.readPartial(list[i].key); part != nil && len(list) == 1 {
+			return part
+		} else if part != nil {
+			pr.fold.AddPartial(part)
 		}
 	}
-	return list
+	return pr.fold.Finish()
+}
+
+// newRanker collects the rows from which the ranked lists of a valued customer can be built.
+func (pr *profileReader) newRanker(list []resident, now *profile.Inactivity) *profile.Ranker {
+	r := profile.NewRanker(now.At)
+	if pr.large != nil {
+		r.AddPartial(now.Partial())
+		return r
+	}
+	for i := range list {
+		pr.histories.addToRanker(r, list[i].key)
+	}
+	return r
+}
+
+// completeProfile adds what partials do not hold: presence, consents, traits, media and time zone.
+func (pr *profileReader) completeProfile(p *event.CustomerProfile, list []resident, at state.Time) {
+	p.Presence = presenceAt(list, at)
+	if pr.large == nil {
+		p.Consents, p.Media = pr.consents.mergeConsents(list), contactMedia(list)
+	} else {
+		s := pr.roster.findSummary(p.Customer)
+		p.Consents, p.Media = pr.consents.indexedConsents(s.Label), s.Media
+	}
+	if pr.policies.traits.Enabled && pr.traits.hasTraits() {
+		p.Traits = pr.traits.currentTraits(p.Customer, list)
+	}
+	if p.Presence != nil {
+		if l := pr.locations.Get(pr.r, p.Presence.Location); l != nil {
+			p.Timezone = l.Timezone
+		}
+	}
+}
+
+// readProfile builds a profile as of now, so that its value has decayed even if no tier or
+// stage has changed since the newest fact.
+func (pr *profileReader) readProfile(id string, list []resident) event.CustomerProfile {
+	parts, now := pr.readParts(id, list)
+	p := profile.BuildProfile(id, parts, now, pr.policies.value)
+	pr.completeProfile(&p, list, pr.r.LogTime())
+	return p
+}
+
+// readChance returns the chance of a purchase. The model says nothing before the first one.
+func (pr *profileReader) readChance(id string, list []resident) state.Decimal {
+	parts, now := pr.readParts(id, list)
+	return profile.PurchaseChance(parts, now, pr.policies.value)
+}
+
+// readParts returns a customer's partials, and the time as of which they are read.
+func (pr *profileReader) readParts(id string, list []resident) (parts []*profile.PartialProfile, now state.Time) {
+	if pr.large != nil {
+		parts = append(parts, pr.totals.readTotal(pr.roster.findSummary(id).Label))
+	} else {
+		for i := range list {
+			parts = append(parts, pr.histories.wholePartial(list[i].key))
+		}
+	}
+	check, _ := pr.inactivityChecks.Get(pr.r, id)
+	return parts, max(check.Since, pr.r.LogTime())
 }

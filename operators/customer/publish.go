@@ -3,42 +3,59 @@ package customer
 import (
 	"slices"
 
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
-	"anabranch.dev/state"
 )
+
+// publisher does all that follows when a customer may have changed. It has them valued, reported and
+// judged for segments, and asks the action stage what to do for them.
+type publisher struct {
+	*call
+	policies *homePolicies
+	roster   *roster
+	profiles *profileReader
+	journeys *journeyStore
+	reporter *reporter
+	segments *segmentFollower
+	valuer   *valuer
+
+	requestAction operators.Out[event.ActionTriggered]
+	requests      *identity.Requests
+}
 
 // publishCustomer revalues a customer after a fact, a regrouping or inactivity. It sends
 // changes to the directory and the counts, and the profile to the action stage if the trigger
 // or the new value may call for an action.
-func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fact, causes ...string) *Inactivity {
-	list := tx.relevantMembers(id)
-	now := tx.valueCustomer(id, list, tx.foldCustomer(id, list))
-	newest := now.profile.Newest
-	changed, reason := tx.publishValuation(list, membersChanged, now, newest != 0)
-	if tx.segments.policy.Version > 0 {
-		tx.followSegments(id, list, segmentReason(membersChanged, trigger))
+func (pb *publisher) publishCustomer(id string, membersChanged bool, trigger *event.Fact, causes ...string) *profile.Inactivity {
+	list := pb.roster.relevantMembers(id)
+	now := pb.valuer.valueCustomer(id, list, pb.profiles.foldCustomer(id, list))
+	newest := now.NewestFact()
+	changed, reason := pb.reporter.publishValuation(list, membersChanged, now, newest != 0)
+	if pb.policies.segments.policy.Version > 0 {
+		pb.segments.followSegments(id, list, segmentReason(membersChanged, trigger))
 	}
 	triggers := trigger != nil && !passiveKinds[trigger.Kind]
 	if !changed && !triggers {
 		if !membersChanged || newest == 0 { // the usual case: no profile is needed
 			return now
 		}
-		trigger, triggers = &event.Fact{Kind: kindRegrouped, Time: tx.c.EventTime()}, true
+		trigger, triggers = &event.Fact{Kind: kindRegrouped, Time: pb.c.EventTime()}, true
 	}
-	at := tx.c.EventTime()
+	at := pb.c.EventTime()
 	if trigger != nil {
 		at = trigger.Time
 	}
-	lists := tx.newRanker(list, now)
-	profile := lists.beginProfile(now.profile, &now.Value, now.Stages)
-	tx.completeProfile(&profile, list, at)
-	kept := append(lists.cause[:0], causes...) // so that the usual case allocates no list
+	lists := pb.profiles.newRanker(list, now)
+	portrait := lists.BeginProfile(now)
+	pb.profiles.completeProfile(&portrait, list, at)
+	kept := lists.CopyCauses(causes)
 	request := func(f *event.Fact) {
-		tx.o.RequestAction.Emit(tx.c, id, &event.ActionTriggered{Trigger: *f, Causes: kept, Portrait: profile, Ranker: lists})
+		pb.requestAction.Emit(pb.c, id, &event.ActionTriggered{Trigger: *f, Causes: kept, Portrait: portrait, Ranker: lists})
 	}
 	if triggers && trigger.Kind == event.FactDistrictEntered {
-		tx.requestBundle(profile, lists, trigger)
+		pb.requestBundle(portrait, lists, trigger)
 	}
 	var rest *event.Fact
 	if triggers && changed && trigger.CountLines() > 1 { // the new value follows from the first line
@@ -61,46 +78,6 @@ func (tx *txn) publishCustomer(id string, membersChanged bool, trigger *event.Fa
 // reminders that were inherited from another id.
 const kindRegrouped = "customer.regrouped"
 
-// publishValuation publishes new stages and a new value, and stores them in the founder. See
-// emitValue for the results.
-func (tx *txn) publishValuation(list []resident, membersChanged bool, now *Inactivity, known bool) (changed bool, reason string) {
-	i := founderIndex(list, now.Value.Customer)
-	if i < 0 { // the founder is still moving in
-		return false, ""
-	}
-	m := &list[i]
-	counted, emitted := tx.updateStages(m, now.Stages), false
-	if known {
-		emitted, changed, reason = tx.emitValue(m, membersChanged, &now.Value)
-	}
-	if counted || emitted {
-		tx.o.members.Set(tx.c, m.key, m.Member)
-	}
-	return changed, reason
-}
-
-// emitValue sends a value to the directory if it is new. changed reports a new tier, stage or
-// strategy; reason names a change of tier.
-func (tx *txn) emitValue(m *resident, membersChanged bool, v *event.CustomerValue) (emitted, changed bool, reason string) {
-	before := event.CustomerValue{Tier: m.Tier, Stage: m.Stage, Strategy: m.Strategy}
-	active := v.Stage != "" || before.Stage != "" || before.Tier != "" // has ever engaged
-	if changed = active && ValueChanged(&before, v); changed {
-		reason = tx.rules.TierChange(before.Tier, v.Tier)
-	}
-	if !membersChanged && !changed && m.Published {
-		return false, false, ""
-	}
-	m.Published, m.Version = true, m.Version+1
-	news := &event.CustomerValued{Identifier: m.key, Version: m.Version}
-	if active {
-		m.Tier, m.Stage, m.Strategy = v.Tier, v.Stage, v.Strategy
-		value := *v // the message outlives the txn that v points into
-		news.Value = &value
-	}
-	tx.o.Valued.Emit(tx.c, v.Customer, news)
-	return true, changed, reason
-}
-
 // passiveKinds are facts that never trigger an action. Browsing does when its session ends.
 var passiveKinds = map[string]bool{
 	"product.searched": true, "product.listed": true, "product.clicked": true, "product.viewed": true, "cart.viewed": true,
@@ -111,63 +88,46 @@ var passiveKinds = map[string]bool{
 
 // publishRegrouped publishes a customer whose members changed. Being recognised while in a
 // store can trigger an action that their arrival did not.
-func (tx *txn) publishRegrouped(id string, joined *event.LinkEvidence) {
-	tx.regroupJourneys(id)
-	in := presenceAt(tx.relevantMembers(id), tx.c.EventTime())
+func (pb *publisher) publishRegrouped(id string, joined *event.LinkEvidence) {
+	pb.journeys.regroupJourneys(id)
+	in := presenceAt(pb.roster.relevantMembers(id), pb.c.EventTime())
 	if joined == nil || in == nil || in.Location == "" {
-		tx.publishCustomer(id, true, nil)
+		pb.publishCustomer(id, true, nil)
 		return
 	}
-	tx.publishCustomer(id, true, &event.Fact{Kind: "identity.linked", Time: max(joined.Time, in.Since), Source: joined.Source, ID: joined.ID,
+	pb.publishCustomer(id, true, &event.Fact{Kind: "identity.linked", Time: max(joined.Time, in.Since), Source: joined.Source, ID: joined.ID,
 		Location: in.Location, Zone: in.Zone, District: in.District, Staff: in.Staff}, joined.ID)
 }
 
-// completeProfile adds what partials do not hold: presence, consents, traits, media and time zone.
-func (v *view) completeProfile(p *event.CustomerProfile, list []resident, at state.Time) {
-	p.Presence = presenceAt(list, at)
-	if v.large == nil {
-		p.Consents, p.Media = v.mergeConsents(list), contactMedia(list)
-	} else {
-		s := v.findSummary(p.Customer)
-		p.Consents, p.Media = v.indexedConsents(s.Label), s.Media
+// revalueInactive publishes a customer whose check is due, unless they have been active since it was set.
+func (pb *publisher) revalueInactive(id string) {
+	list := pb.roster.relevantMembers(id)
+	newest := pb.profiles.foldCustomer(id, list).Newest
+	if newest == 0 || founderIndex(list, id) < 0 { // moved, removed or merged
+		pb.valuer.dropCheck(id)
+		return
 	}
-	if v.traitPolicy.Enabled && v.o.traits.Count(v.r) > 0 {
-		p.Traits = v.currentTraits(p.Customer, list)
+	pb.valuer.endImport(id)
+	next := newest + profile.InactivityStep
+	if pb.c.Watermark() >= next {
+		next = pb.publishCustomer(id, false, nil).NextChange()
 	}
-	if p.Presence != nil {
-		if l := v.o.Locations.Get(v.r, p.Presence.Location); l != nil {
-			p.Timezone = l.Timezone
-		}
-	}
+	pb.valuer.renewCheck(id, next)
 }
 
-// foldCustomer returns the fold of a customer's partials. It must not be changed, and is valid until the next call.
-func (tx *txn) foldCustomer(id string, list []resident) *PartialProfile {
-	if tx.large != nil {
-		return tx.readTotal(tx.findSummary(id).Label)
-	}
-	fold := &tx.workspace.fold
-	fold.clear()
-	for i := range list {
-		if part := tx.readPartial(list[i].key); part != nil && len(list) == 1 {
-			return part
-		} else if part != nil {
-			fold.mergePartial(part)
+// resumeAllTimers restarts the customers' timers after a handover, which does not carry them.
+func (pb *publisher) resumeAllTimers() {
+	pb.roster.members.Each(pb.c, "", func(_ string, m *Member) {
+		if m.OwnID == m.Customer && !m.Erased {
+			pb.resumeTimers(m)
 		}
-	}
-	fold.trimToLimits()
-	return fold
+	})
 }
 
-// contactMedia lists the media by which a customer can be reached.
-func contactMedia(list []resident) (all []string) {
-	for i := range list {
-		if m := mediumOf[identity.TypeOf(list[i].key)]; m != "" && !slices.Contains(all, m) {
-			all = append(all, m)
-		}
+// resumeTimers sets those of a customer's timers that they may lack.
+func (pb *publisher) resumeTimers(founder *Member) {
+	if pb.policies.segments.anyLive || founder.Following != nil {
+		pb.segments.reviewSoon(founder)
 	}
-	slices.Sort(all)
-	return all
+	pb.valuer.resumeCheck(founder)
 }
-
-var mediumOf = map[string]string{"device": "push", "email": "email", "phone": "phone", "wechat_openid": "wechat", "weibo": "weibo"}

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -46,7 +47,8 @@ func TestFadedWorthForeseesPurchases(t *testing.T) {
 		t.Fatal(err)
 	}
 	const customers = 2357
-	r, now := rules(), state.TimeOf(time.Date(1997, 10, 1, 0, 0, 0, 0, time.UTC))-1
+	r := customer.NewValueRules(policy.Default(policy.NameValue))
+	now := state.TimeOf(time.Date(1997, 10, 1, 0, 0, 0, 0, time.UTC)) - 1
 	parts, later := make([]customer.PartialProfile, customers), make([]float64, customers)
 	for line := range strings.Lines(strings.TrimSpace(string(text))) {
 		cells := strings.Fields(line)
@@ -65,7 +67,8 @@ func TestFadedWorthForeseesPurchases(t *testing.T) {
 	var atChange, atNow []float64
 	for i := range parts {
 		one := []*customer.PartialProfile{&parts[i]}
-		s := customer.NewInactivity("c", one, "", r)
+		var s customer.Inactivity
+		s.StartAtNewestFact("c", &parts[i], "", r)
 		s.AdvanceTo(now)
 		atChange, atNow = append(atChange, float64(s.Value.Index)), append(atNow, float64(customer.BuildProfile("c", one, now, r).Value.Index))
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -17,27 +18,17 @@ type Following struct {
 	Due      state.Time `v:"due"`      // log time of the next regular review
 }
 
-// segmentRules is the segments policy in force. It is compiled when it is first needed.
-type segmentRules struct {
-	policy    *event.Policy
-	anyLive   bool
-	segmenter *policy.Segmenter
-}
+// segmentFollower judges which live segments a customer is in, and tells [Memberships] of changes.
+type segmentFollower struct {
+	*call
+	policies *homePolicies
+	roster   *roster
+	consents *consentStore
+	profiles *profileReader
+	reporter *reporter
 
-func (s *segmentRules) setPolicy(p *event.Policy) {
-	if s.policy == nil || s.policy.Version != p.Version || s.policy.Published != p.Published {
-		*s = segmentRules{policy: p, anyLive: p.Segments.HasLive()}
-	}
-}
-
-func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time) []string {
-	if s.segmenter == nil {
-		var err error
-		if s.segmenter, err = policy.NewSegmenter(s.policy.Segments); err != nil {
-			panic(err) // it was checked when it was published
-		}
-	}
-	return s.segmenter.ListSegments(p, now)
+	segmented    operators.Out[Segmented]
+	segmentTimer operators.Timer
 }
 
 // querySegments lists a profile's segments. The queries of a replica share the compiled policy.
@@ -63,12 +54,12 @@ func segmentReason(membersChanged bool, trigger *event.Fact) string {
 }
 
 // followSegments judges a customer, and sends their live segments if those have changed. list has their relevant members.
-func (tx *txn) followSegments(id string, list []resident, reason string) {
+func (sf *segmentFollower) followSegments(id string, list []resident, reason string) {
 	i := founderIndex(list, id)
 	if i < 0 { // the founder is still moving in
 		return
 	}
-	m, p := &list[i], tx.segments.policy
+	m, p := &list[i], sf.policies.segments.policy
 	var before Following
 	if m.Following != nil {
 		before = *m.Following
@@ -76,44 +67,37 @@ func (tx *txn) followSegments(id string, list []resident, reason string) {
 	if before.Policy != p.Version && (reason == event.SegmentByActivity || reason == event.SegmentByTime) {
 		reason = event.SegmentByPolicy
 	}
-	if !tx.segments.anyLive || !tx.grantsConsent(m.Customer, list) {
-		if tx.endFollowing(&m.Member, reason) {
-			tx.o.members.Set(tx.c, m.key, m.Member)
+	if !sf.policies.segments.anyLive || !sf.consents.grantsConsent(m.Customer, list) {
+		if m.Following != nil {
+			sf.endFollowing(&m.Member, reason)
+			sf.roster.members.Set(sf.c, m.key, m.Member)
 		}
 		return
 	}
-	now := &Following{Segments: tx.listLiveSegments(m, list), Policy: p.Version, Due: before.Due}
+	now := &Following{Segments: sf.listLiveSegments(m, list), Policy: p.Version, Due: before.Due}
 	changed, schedules := !slices.Equal(before.Segments, now.Segments), before.Due == 0 || before.Policy != now.Policy
 	if changed {
 		if len(before.Segments) == 0 && m.Tier == "" { // without a value, the directory may not know the id yet
-			tx.emitValue(m, true, &event.CustomerValue{Customer: id})
+			sf.reporter.emitValue(m, true, &event.CustomerValue{Customer: id})
 		}
-		tx.sendSegments(&m.Member, now.Segments, reason)
+		sf.sendSegments(&m.Member, now.Segments, reason)
 	}
 	if schedules {
-		now.Due = tx.c.LogTime() + p.Segments.ReviewEvery
-		tx.o.segmentTimer.Set(tx.c, id, now.Due)
+		now.Due = sf.c.LogTime() + p.Segments.ReviewEvery
+		sf.segmentTimer.Set(sf.c, id, now.Due)
 	}
 	if changed || schedules {
 		m.Following = now
-		tx.o.members.Set(tx.c, m.key, m.Member)
+		sf.roster.members.Set(sf.c, m.key, m.Member)
 	}
-}
-
-func (tx *txn) grantsConsent(label string, list []resident) bool {
-	isGranted := func(c event.Consent) bool { return c.Granted }
-	if tx.large != nil {
-		return slices.ContainsFunc(tx.indexedConsents(label), isGranted)
-	}
-	return slices.ContainsFunc(tx.mergeConsents(list), isGranted)
 }
 
 // listLiveSegments judges the profile that a query would give now, so that the topic and the API agree.
-func (tx *txn) listLiveSegments(founder *resident, list []resident) (live []string) {
-	p := tx.readProfile(founder.OwnID, list)
-	AssignTier(&p.Value, founder.Tier, tx.rules)
-	all := tx.segments.listSegments(&p, tx.c.LogTime())
-	for _, d := range tx.segments.policy.Segments.Declared {
+func (sf *segmentFollower) listLiveSegments(founder *resident, list []resident) (live []string) {
+	p := sf.profiles.readProfile(founder.OwnID, list)
+	profile.AssignTier(&p.Value, founder.Tier, sf.policies.value)
+	all := sf.policies.segments.listSegments(&p, sf.c.LogTime())
+	for _, d := range sf.policies.segments.policy.Segments.Declared {
 		if d.Live && slices.Contains(all, d.Segment) {
 			live = append(live, d.Segment)
 		}
@@ -121,38 +105,39 @@ func (tx *txn) listLiveSegments(founder *resident, list []resident) (live []stri
 	return live
 }
 
-func (tx *txn) sendSegments(m *Member, segments []string, reason string) {
-	tx.o.Segmented.Emit(tx.c, m.OwnID, &Segmented{Segments: segments, Reason: reason, Policy: tx.segments.policy.Version, Moves: m.Moves})
+func (sf *segmentFollower) sendSegments(m *Member, segments []string, reason string) {
+	sf.segmented.Emit(sf.c, m.OwnID, &Segmented{Segments: segments, Reason: reason, Policy: sf.policies.segments.policy.Version, Moves: m.Moves})
 }
 
-// endFollowing takes a member's own id out of all segments. It reports whether it has changed m, which it does not store.
-func (tx *txn) endFollowing(m *Member, reason string) bool {
+// endFollowing takes a member's own id out of all segments. It changes m, but does not store it.
+func (sf *segmentFollower) endFollowing(m *Member, reason string) {
 	if m.Following == nil {
-		return false
+		return
 	}
 	if len(m.Following.Segments) > 0 {
-		tx.sendSegments(m, nil, reason)
+		sf.sendSegments(m, nil, reason)
 	}
-	tx.o.segmentTimer.Clear(tx.c, m.OwnID)
+	sf.segmentTimer.Clear(sf.c, m.OwnID)
 	m.Following = nil
-	return true
 }
+
+func (sf *segmentFollower) cancelReview(id string) { sf.segmentTimer.Clear(sf.c, id) }
 
 // reviewSoon has a customer judged in a call of its own. In a small home it leaves time for linked
 // identifiers that are on their way, since one of them may bring a refusal.
-func (tx *txn) reviewSoon(founder *Member) {
-	due := tx.c.LogTime()
-	if tx.large == nil && tx.hasAbsentLink() {
+func (sf *segmentFollower) reviewSoon(founder *Member) {
+	due := sf.c.LogTime()
+	if sf.large == nil && sf.roster.hasAbsentLink() {
 		due += state.Minute
 	}
-	tx.o.segmentTimer.Set(tx.c, founder.OwnID, due)
+	sf.segmentTimer.Set(sf.c, founder.OwnID, due)
 }
 
 // reviewHome is reviewSoon for all customers who are followed, or may have to be.
-func (tx *txn) reviewHome() {
-	tx.o.members.Each(tx.c, "", func(_ string, m *Member) {
-		if m.Following != nil || tx.segments.anyLive && m.OwnID == tx.customerID(m.Customer) {
-			tx.reviewSoon(m)
+func (sf *segmentFollower) reviewHome() {
+	sf.roster.members.Each(sf.c, "", func(_ string, m *Member) {
+		if m.Following != nil || sf.policies.segments.anyLive && m.OwnID == sf.roster.customerID(m.Customer) {
+			sf.reviewSoon(m)
 		}
 	})
 }
@@ -160,24 +145,24 @@ func (tx *txn) reviewHome() {
 // reviewSegments judges a customer without an event of theirs.
 func (o *Operator) reviewSegments(c operators.Context, id string) error {
 	tx := o.beginTxn(c)
-	if tx.isBusy() {
+	if tx.backlog.isBusy() {
 		o.segmentTimer.Set(c, id, c.LogTime()+state.Second)
 	} else {
-		tx.reviewCustomer(id)
+		tx.segments.reviewCustomer(id)
 	}
-	tx.finishCall()
+	tx.scheduler.finishCall()
 	return nil
 }
 
-func (tx *txn) reviewCustomer(id string) {
-	list, reason := tx.relevantMembers(id), event.SegmentByTime
+func (sf *segmentFollower) reviewCustomer(id string) {
+	list, reason := sf.roster.relevantMembers(id), event.SegmentByTime
 	if i := founderIndex(list, id); i >= 0 && list[i].Following != nil {
 		f := *list[i].Following
-		if f.Policy == tx.segments.policy.Version && tx.c.LogTime() < f.Due { // early, because identifiers have come or gone
+		if f.Policy == sf.policies.segments.policy.Version && sf.c.LogTime() < f.Due { // early, because identifiers have come or gone
 			reason = event.SegmentByIdentity
 		}
 		f.Due = 0 // the timer has fired
 		list[i].Following = &f
 	}
-	tx.followSegments(id, list, reason)
+	sf.followSegments(id, list, reason)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Task is a change of bounded cost to one identifier, link or customer. A small home runs it
-// at once; a large one can store it for a later step. [txn.runTask] shows which fields each
+// at once; a large one can store it for a later step. [taskRunner.runTask] shows which fields each
 // kind uses.
 type Task struct {
 	Kind       int64               `v:"kind"`
@@ -62,89 +62,6 @@ const (
 	taskReact
 )
 
-// submitTask runs a task, or plans it if the home is large.
-func (tx *txn) submitTask(t Task) {
-	if tx.large == nil {
-		tx.runTask(&t)
-		return
-	}
-	tx.plan = append(tx.plan, t)
-}
-
-// runTask returns false if the task must run again.
-func (tx *txn) runTask(t *Task) bool {
-	switch t.Kind {
-	case taskAlertLarge:
-		tx.o.Alert.Emit(tx.c, t.Customer, &event.IdentityAlert{Kind: "large", Customer: t.Customer, Size: t.Number})
-	case taskMerge, taskSplit:
-		tx.emitSuccession(t)
-	case taskAssign:
-		tx.assignMember(t.Key, t.Customer, t.Assignment)
-	case taskPublish:
-		tx.publishRegrouped(t.Customer, t.Evidence)
-	case taskPropose:
-		tx.proposeOnce(t.Key, t.Customer, t.Other)
-	case taskClearIndex:
-		return tx.clearIndex(t.Key)
-	case taskRelabel:
-		tx.relabelMember(t.Key, t.Customer)
-	case taskStoreSummary:
-		tx.storeSummary(t.Summary)
-	case taskIndex:
-		tx.indexMember(t.Key)
-	case taskInvite:
-		tx.awaitLinked(t.Key, t.Other)
-	case taskHandLinks:
-		tx.handLinks([]string{t.Key}, t.Other)
-	case taskHandMember:
-		tx.handMembers([]string{t.Key}, t.Other, t.Last)
-	case taskReply:
-		tx.answerInvitation(t.Key, t.Meeting, t.Meeting.Home)
-	case taskUnlink:
-		tx.o.links.Delete(tx.c, t.Key)
-	case taskErase:
-		tx.eraseMember(t.Key, state.Time(t.Number))
-	case taskRemove:
-		tx.removeMember(t.Key, t.Other)
-		tx.large.Stale, tx.large.Excluded = true, tx.excluded
-	case taskReact:
-		tx.reactToFact(t.Key, t.Fact)
-	case taskEndPass:
-		tx.large.Earliest = tx.c.LogTime() + state.Time(tx.o.members.Count(tx.c)+tx.o.links.Count(tx.c))*pausePerRow
-	}
-	return true
-}
-
-// runNextTask returns false if there is none. Stored batches form a stack, the next on top.
-func (tx *txn) runNextTask() bool {
-	if n := tx.o.tasks.Count(tx.c); len(tx.plan) == 0 && n > 0 {
-		row := operators.RowNumber(uint64(n - 1))
-		tx.plan = slices.Clip(tx.o.tasks.Stored(tx.c, row).List)
-		tx.o.tasks.Delete(tx.c, row)
-	}
-	if len(tx.plan) == 0 {
-		return false
-	}
-	if tx.runTask(&tx.plan[0]) {
-		tx.plan = tx.plan[1:]
-	}
-	return true
-}
-
-// storePlan keeps the tasks that this call has not run.
-func (tx *txn) storePlan() {
-	for len(tx.plan) > 0 {
-		from := len(tx.plan) - 1
-		for size := tx.plan[from].mostBytes(); from > 0; from-- {
-			if size += tx.plan[from-1].mostBytes(); size > state.MaxRowBytes/2 {
-				break
-			}
-		}
-		tx.o.tasks.Set(tx.c, operators.RowNumber(uint64(tx.o.tasks.Count(tx.c))), Tasks{tx.plan[from:]})
-		tx.plan = tx.plan[:from]
-	}
-}
-
 // mostBytes estimates a task's stored size; rows leave room for twice that.
 func (t *Task) mostBytes() int {
 	if t.Fact != nil {
@@ -162,4 +79,64 @@ func (t *Task) mostBytes() int {
 		n += len(evidence.Source) + len(evidence.ID) + len(evidence.Rule)
 	}
 	return n
+}
+
+// backlog is the work that a large home has yet to do: its tasks, and the members that have arrived
+// but are not indexed (arrival.go). It only keeps that work; a [taskRunner] does it.
+type backlog struct {
+	*call
+
+	tasks    operators.Table[Tasks]
+	arrivals operators.Table[Arrival]
+
+	plan []Task // of this call; they run before the stored ones
+}
+
+// planTask adds a task behind those of this call.
+func (bl *backlog) planTask(t Task) { bl.plan = append(bl.plan, t) }
+
+// planIndex plans to store a customer's summary, and to add some members to their index rows.
+func (bl *backlog) planIndex(s *Summary, keys []string) {
+	bl.planTask(Task{Kind: taskStoreSummary, Summary: s})
+	for _, key := range keys {
+		bl.planTask(Task{Kind: taskIndex, Key: key})
+	}
+}
+
+func (bl *backlog) hasTasks() bool { return len(bl.plan) > 0 || bl.tasks.Count(bl.c) > 0 }
+
+// inTransition reports whether unfinished work leaves the rows inconsistent.
+func (bl *backlog) inTransition() bool {
+	return bl.large != nil && (bl.large.Stale || bl.tasks.Count(bl.r) > 0 || bl.arrivals.Count(bl.r) > 0)
+}
+
+// isBusy reports whether messages must wait.
+func (bl *backlog) isBusy() bool { return len(bl.plan) > 0 || bl.inTransition() }
+
+// loadNextTask returns the next task, of which there must be one. It stays the next until endTask.
+// Stored batches form a stack, with the next on top.
+func (bl *backlog) loadNextTask() *Task {
+	if len(bl.plan) == 0 {
+		row := operators.RowNumber(uint64(bl.tasks.Count(bl.c) - 1))
+		bl.plan = slices.Clip(bl.tasks.Stored(bl.c, row).List) // so that planning never appends to the row's list
+		bl.tasks.Delete(bl.c, row)
+	}
+	return &bl.plan[0]
+}
+
+func (bl *backlog) endTask() { bl.plan = bl.plan[1:] }
+
+// storePlan keeps the tasks that this call has not run.
+func (bl *backlog) storePlan() {
+	for len(bl.plan) > 0 {
+		from := len(bl.plan) - 1
+		for size := bl.plan[from].mostBytes(); from > 0; from-- {
+			size += bl.plan[from-1].mostBytes()
+			if size > state.MaxRowBytes/2 {
+				break
+			}
+		}
+		bl.tasks.Set(bl.c, operators.RowNumber(uint64(bl.tasks.Count(bl.c))), Tasks{bl.plan[from:]})
+		bl.plan = bl.plan[:from]
+	}
 }

@@ -2,40 +2,32 @@ package customer
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
 // An identifier's timeline is its newest [MaxTimeline] facts, with each line of a shipment as one. They are
-// stored as they came, in blocks and then in the journal of its [History], and are sorted when they are read.
+// stored as they came, in blocks and then in the journal of its [profile.History], and are sorted when they are read.
 
-// FactBlock is facts that have left the journal.
-type FactBlock struct {
-	Facts  string     `v:"facts"` // packed
-	Lines  int64      `v:"lines"`
-	Oldest state.Time `v:"oldest"`
-	Newest state.Time `v:"newest"`
+// blockStore keeps the facts that have left an identifier's journal, for as long as its timeline needs them.
+type blockStore struct {
+	*call
+
+	blocks operators.Table[profile.FactBlock]
 }
 
 const (
 	trimmedLines   = 3 * MaxTimeline / 2 // in blocks, above which old blocks are deleted
 	maxSealedLines = 3 * MaxTimeline     // above which the blocks are rewritten, if that has not helped
-	rewrittenBytes = 4 << 10             // of a block that is not a sealed journal
 	maxFactBlocks  = 2 * maxSealedLines
 )
 
-func newFactBlock() *FactBlock { return &FactBlock{Oldest: math.MaxInt64, Newest: math.MinInt64} }
-
-func (b *FactBlock) countFact(t state.Time, lines int64) {
-	b.Lines, b.Oldest, b.Newest = b.Lines+lines, min(b.Oldest, t), max(b.Newest, t)
-}
-
-func (tx *txn) appendBlock(key string, h *History, b *FactBlock) {
-	tx.o.blocks.Put(tx.c, blockRow(key, h.NextBlock), b)
+func (bs *blockStore) appendBlock(key string, h *profile.History, b *profile.FactBlock) {
+	bs.blocks.Put(bs.c, blockRow(key, h.NextBlock), b)
 	h.NextBlock, h.SealedLines = h.NextBlock+1, h.SealedLines+b.Lines
 }
 
@@ -44,26 +36,20 @@ func blockRow(key string, number int64) string {
 }
 
 // storeLines appends facts in new blocks.
-func (tx *txn) storeLines(key string, h *History, lines []event.Fact) {
-	for len(lines) > 0 {
-		block, packed := newFactBlock(), packer(nil)
-		for ; len(lines) > 0 && len(packed) < rewrittenBytes; lines = lines[1:] {
-			packed = packed.addFact(&lines[0], "")
-			block.countFact(lines[0].Time, 1)
-		}
-		block.Facts = string(packed)
-		tx.appendBlock(key, h, block)
+func (bs *blockStore) storeLines(key string, h *profile.History, lines []event.Fact) {
+	for _, block := range profile.PackBlocks(lines) {
+		bs.appendBlock(key, h, block)
 	}
 }
 
 // trimTimeline deletes the blocks that are older than a full timeline. Facts that came out of order
 // can keep all of them; then only the newest facts are kept.
-func (tx *txn) trimTimeline(key string, h *History) {
+func (bs *blockStore) trimTimeline(key string, h *profile.History) {
 	if h.SealedLines <= trimmedLines {
 		return
 	}
-	rows, blocks := []string(nil), []*FactBlock(nil)
-	tx.o.blocks.Each(tx.c, operators.RowKey(key), func(row string, b *FactBlock) {
+	rows, blocks := []string(nil), []*profile.FactBlock(nil)
+	bs.blocks.Each(bs.c, operators.RowKey(key), func(row string, b *profile.FactBlock) {
 		rows, blocks = append(rows, row), append(blocks, b)
 	})
 	for i, b := range blocks {
@@ -74,38 +60,37 @@ func (tx *txn) trimTimeline(key string, h *History) {
 			}
 		}
 		if newer >= MaxTimeline {
-			tx.o.blocks.Delete(tx.c, rows[i])
+			bs.blocks.Delete(bs.c, rows[i])
 			h.SealedLines -= b.Lines
 		}
 	}
 	if h.SealedLines > maxSealedLines {
 		var facts []event.Fact
-		for _, b := range tx.o.blocks.TakePrefix(tx.c, operators.RowKey(key)) {
-			facts = appendFacts(facts, b.Facts)
+		for _, b := range bs.blocks.TakePrefix(bs.c, operators.RowKey(key)) {
+			facts = profile.AppendFacts(facts, b.Facts)
 		}
 		h.SealedLines = 0
-		tx.storeLines(key, h, newestLines(facts))
+		bs.storeLines(key, h, newestLines(facts))
 	}
 }
 
-func appendFacts(facts []event.Fact, packed string) []event.Fact {
-	for u := (unpacker{packed: packed}); u.hasMore(); {
-		facts = append(facts, u.readFact())
-	}
+// readBlocks returns the facts in an identifier's blocks, in the order in which they were stored.
+func (bs *blockStore) readBlocks(key string) (facts []event.Fact) {
+	bs.blocks.Each(bs.r, operators.RowKey(key), func(_ string, b *profile.FactBlock) {
+		facts = profile.AppendFacts(facts, b.Facts)
+	})
 	return facts
 }
 
-// readTimeline returns an identifier's timeline, oldest first.
-func (v *view) readTimeline(key string) []event.Fact {
-	h := v.findHistory(key)
-	if h == nil {
-		return newestLines(v.readLegacyTimeline(key))
+func (bs *blockStore) takeBlocks(key string) []profile.FactBlock {
+	return bs.blocks.TakePrefix(bs.c, operators.RowKey(key))
+}
+
+// storeBlocks stores what takeBlocks has returned, numbered from 0.
+func (bs *blockStore) storeBlocks(key string, blocks []profile.FactBlock) {
+	for i, b := range blocks {
+		bs.blocks.Set(bs.c, blockRow(key, int64(i)), b)
 	}
-	var facts []event.Fact
-	v.o.blocks.Each(v.r, operators.RowKey(key), func(_ string, b *FactBlock) {
-		facts = appendFacts(facts, b.Facts)
-	})
-	return newestLines(appendFacts(facts, h.Journal))
 }
 
 // newestLines splits joined facts and returns the newest [MaxTimeline] facts, in the order of
@@ -121,4 +106,49 @@ func newestLines(facts []event.Fact) (lines []event.Fact) {
 	slices.SortStableFunc(lines, compare)
 	lines = slices.CompactFunc(lines, func(a, b event.Fact) bool { return compare(a, b) == 0 })
 	return lines[max(0, len(lines)-MaxTimeline):]
+}
+
+// endKinds maps the fact that begins a stay to those that describe the whole stay.
+var endKinds = map[string][]string{
+	event.FactVisitStarted:    {event.FactVisitEnded, event.FactVisitWithdrawn},
+	event.FactZoneEntered:     {event.FactZoneLeft},
+	event.FactDistrictEntered: {event.FactDistrictLeft, event.FactDistrictWithdrawn},
+}
+
+// visitSlack is how far other evidence of a visit may lie outside what beacons show.
+const visitSlack = 5 * state.Minute
+
+// buildTimeline returns the newest facts, newest first, with each stay only once.
+func buildTimeline(facts []event.Fact) []event.Fact {
+	slices.SortStableFunc(facts, func(a, b event.Fact) int {
+		return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(a.Source, b.Source), cmp.Compare(a.ID, b.ID))
+	})
+	var stays []event.Fact
+	for i := range facts {
+		if facts[i].Until != 0 {
+			stays = append(stays, facts[i])
+		}
+	}
+	shown := facts[:0]
+	for i := 0; i < len(facts) && len(shown) < MaxTimeline; i++ {
+		if !slices.ContainsFunc(stays, func(stay event.Fact) bool { return isCoveredBy(&facts[i], &stay) }) {
+			shown = append(shown, facts[i])
+		}
+	}
+	return shown
+}
+
+// isCoveredBy reports whether a fact adds nothing to a completed stay.
+func isCoveredBy(f, stay *event.Fact) bool {
+	if f.Location != stay.Location || f.Zone != stay.Zone || f.District != stay.District {
+		return false
+	}
+	if whole := endKinds[f.Kind]; whole != nil && f.Reason == "" {
+		return slices.Contains(whole, stay.Kind) && f.Time >= stay.Time && f.Time <= stay.Until
+	}
+	// Other evidence of a visit (it has a Reason) is covered by the beacons' account of it.
+	visit := f.Kind == event.FactVisitStarted || f.Kind == event.FactVisitEnded
+	return visit && f.Reason != "" && stay.Kind == event.FactVisitEnded &&
+		(stay.Reason == "" || f.Kind == event.FactVisitStarted) &&
+		f.Time >= stay.Time-visitSlack && max(f.Time, f.Until) <= stay.Until+visitSlack
 }

@@ -15,28 +15,39 @@ type TraitSet struct {
 	List []event.Trait `v:"list"`
 }
 
-// recordTraits stores traits with their identifier.
-func (tx *txn) recordTraits(key string, m Member, traits []event.Trait) {
-	tx.addTraits(tx.o.traits, key, traits)
-	if tx.large != nil {
-		tx.addTraits(tx.o.latestTraits, m.Customer, traits)
+// traitStore keeps traits with their identifier. For a large home it also keeps the latest of each customer.
+type traitStore struct {
+	*call
+	policies *homePolicies
+	roster   *roster
+
+	traits       operators.Table[TraitSet]
+	latestTraits operators.Table[TraitSet]
+}
+
+// storeTraits adds traits to an identifier, whose customer has a label.
+func (ts *traitStore) storeTraits(key, label string, traits []event.Trait) {
+	ts.addTraits(ts.traits, key, traits)
+	if ts.large != nil {
+		ts.indexTraits(label, traits)
 	}
-	at, cause := traits[0].Time, tx.c.Cause()
-	tx.markSeen(key, m, at)
-	tx.reactToFact(key, &event.Fact{Kind: event.FactTraitsChanged, Time: at, Source: cause.Source, ID: cause.ID})
+}
+
+func (ts *traitStore) indexTraits(label string, traits []event.Trait) {
+	ts.addTraits(ts.latestTraits, label, traits)
 }
 
 // maxStoredTraits leaves room for traits that the policy no longer declares, or does not yet in this group.
 const maxStoredTraits = 4 * policy.MaxTraits
 
-func (tx *txn) addTraits(table operators.Table[TraitSet], name string, traits []event.Trait) {
-	set, _ := table.Get(tx.c, operators.RowKey(name))
+func (ts *traitStore) addTraits(table operators.Table[TraitSet], name string, traits []event.Trait) {
+	set, _ := table.Get(ts.c, operators.RowKey(name))
 	list := mergeTraits(set.List, traits)
 	if len(list) > maxStoredTraits {
-		p := policy.Traits(tx.c, tx.o.Policies).Traits
+		p := policy.Traits(ts.c, ts.policies.table).Traits
 		list = slices.DeleteFunc(list, func(t event.Trait) bool { return p.FindTrait(t.Trait) == nil })
 	}
-	table.Set(tx.c, operators.RowKey(name), TraitSet{list})
+	table.Set(ts.c, operators.RowKey(name), TraitSet{list})
 }
 
 // mergeTraits keeps the latest of each trait. At the same time a withdrawal wins, and then the first value by name.
@@ -48,36 +59,46 @@ func mergeTraits(a, b []event.Trait) []event.Trait {
 	return slices.CompactFunc(all, func(x, y event.Trait) bool { return x.Trait == y.Trait })
 }
 
+// hasTraits reports whether any member of the home has traits.
+func (ts *traitStore) hasTraits() bool { return ts.traits.Count(ts.r) > 0 }
+
 // storedTraits returns those of an identifier. It reads no row in a home without traits, since a large home counts its reads.
-func (v *view) storedTraits(key string) []event.Trait {
-	if v.o.traits.Count(v.r) == 0 {
+func (ts *traitStore) storedTraits(key string) []event.Trait {
+	if !ts.hasTraits() {
 		return nil
 	}
-	set, _ := v.o.traits.Get(v.r, operators.RowKey(key))
+	set, _ := ts.traits.Get(ts.r, operators.RowKey(key))
 	return set.List
 }
 
 // takeTraits deletes and returns those of an identifier.
-func (tx *txn) takeTraits(key string) []event.Trait {
-	traits := tx.storedTraits(key)
+func (ts *traitStore) takeTraits(key string) []event.Trait {
+	traits := ts.storedTraits(key)
 	if len(traits) > 0 {
-		tx.o.traits.Delete(tx.c, operators.RowKey(key))
+		ts.traits.Delete(ts.c, operators.RowKey(key))
 	}
 	return traits
 }
 
+// storeHandedTraits stores what takeTraits has returned.
+func (ts *traitStore) storeHandedTraits(key string, traits []event.Trait) {
+	if len(traits) > 0 {
+		ts.traits.Set(ts.c, operators.RowKey(key), TraitSet{traits})
+	}
+}
+
 // currentTraits returns the traits of a customer whose values the policy declares now.
-func (v *view) currentTraits(id string, list []resident) (all []event.Trait) {
-	if v.large != nil {
-		set, _ := v.o.latestTraits.Get(v.r, operators.RowKey(v.findSummary(id).Label))
+func (ts *traitStore) currentTraits(id string, list []resident) (all []event.Trait) {
+	if ts.large != nil {
+		set, _ := ts.latestTraits.Get(ts.r, operators.RowKey(ts.roster.findSummary(id).Label))
 		all = slices.Clone(set.List)
 	} else {
 		for i := range list {
-			all = mergeTraits(all, v.storedTraits(list[i].key))
+			all = mergeTraits(all, ts.storedTraits(list[i].key))
 		}
 	}
 	return slices.DeleteFunc(all, func(t event.Trait) bool {
-		declared := v.traitPolicy.FindTrait(t.Trait)
+		declared := ts.policies.traits.FindTrait(t.Trait)
 		return declared == nil || !slices.Contains(declared.Values, t.Value)
 	})
 }

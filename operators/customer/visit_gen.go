@@ -6,10 +6,17 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
+
+// Declare implements [operators.Operator].
+func (o *Successions) Declare(d *operators.Declaration) {
+	o.Wallet = operators.Emits[event.CustomerSucceeded](d, "wallet.succeeded")
+	o.Wallet.Since = feature.Coupons
+}
 
 // Declare implements [operators.Operator].
 func (o *StageCounts) Declare(d *operators.Declaration) {
@@ -101,26 +108,26 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Staff = operators.Reads[event.Staff](d, "staff")
 	o.members = operators.Keeps[Member](d, "members", operators.Inline(), operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.links = operators.Keeps[Link](d, "links", operators.MaxRows(maxLinks), operators.Erase("by_handler"))
-	o.histories = operators.Keeps[History](d, "histories", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
-	o.packedGoods = operators.Keeps[PackedGoods](d, "packed_goods", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
-	o.blocks = operators.Keeps[FactBlock](d, "fact_blocks", operators.MaxRows(2*MaxMembers*maxFactBlocks), operators.Erase("by_handler"))
-	o.conversions = operators.Keeps[Conversions](d, "conversions", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
+	o.histories = operators.Keeps[profile.History](d, "histories", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
+	o.packedGoods = operators.Keeps[profile.PackedGoods](d, "packed_goods", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
+	o.blocks = operators.Keeps[profile.FactBlock](d, "fact_blocks", operators.MaxRows(2*MaxMembers*maxFactBlocks), operators.Erase("by_handler"))
+	o.conversions = operators.Keeps[profile.Conversions](d, "conversions", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.consents = operators.Keeps[event.Consent](d, "consents", operators.MaxRows(2*MaxMembers*maxConsents), operators.Erase("by_handler"))
 	o.traits = operators.Keeps[TraitSet](d, "traits", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.forwardings = operators.Keeps[Forwarding](d, "moved", operators.Inline(), operators.MaxRows(100*MaxMembers), operators.Erase("by_handler"))
 	o.inactivityChecks = operators.Keeps[InactivityCheck](d, "faded", operators.Inline(), operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.relayQueue = operators.Keeps[event.MemberUpdated](d, "passing", operators.MaxRows(100*MaxMembers), operators.Erase("by_handler"))
 	o.journeys = operators.Keeps[credit.Journey](d, "journeys", operators.Lifetime(credit.JourneyLifetime), operators.Erase("by_handler"))
-	o.partials = operators.Keeps[PartialProfile](d, "partials", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
-	o.goods = operators.Keeps[Goods](d, "goods", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
+	o.partials = operators.Keeps[profile.PartialProfile](d, "partials", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
+	o.goods = operators.Keeps[profile.Goods](d, "goods", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.timeline = operators.Keeps[event.Fact](d, "timeline", operators.MaxRows(2*MaxMembers*MaxTimeline), operators.Erase("by_handler"))
 	o.large = operators.Keeps[Large](d, "large", operators.MaxRows(1), operators.Erase("by_handler"))
 	o.tasks = operators.Keeps[Tasks](d, "tasks", operators.MaxRows(maxLinks), operators.Erase("by_handler"))
 	o.inbox = operators.Keeps[Queued](d, "inbox", operators.MaxRows(100*MaxMembers), operators.Erase("by_handler"))
 	o.arrivals = operators.Keeps[Arrival](d, "arrivals", operators.MaxRows(2*MaxMembers), operators.Erase("by_handler"))
 	o.summaries = operators.Keeps[Summary](d, "summaries", operators.MaxRows(4*MaxMembers), operators.Erase("by_handler"))
-	o.totals = operators.Keeps[PartialProfile](d, "totals", operators.MaxRows(4*MaxMembers), operators.Erase("by_handler"))
-	o.evicted = operators.Keeps[Evicted](d, "evicted", operators.MaxRows(maxEvicted), operators.Erase("by_handler"))
+	o.totals = operators.Keeps[profile.PartialProfile](d, "totals", operators.MaxRows(4*MaxMembers), operators.Erase("by_handler"))
+	o.evicted = operators.Keeps[profile.Evicted](d, "evicted", operators.MaxRows(maxEvicted), operators.Erase("by_handler"))
 	o.latestConsents = operators.Keeps[event.Consent](d, "latest_consents", operators.MaxRows(2*MaxMembers*maxConsents), operators.Erase("by_handler"))
 	o.latestTraits = operators.Keeps[TraitSet](d, "latest_traits", operators.MaxRows(4*MaxMembers), operators.Erase("by_handler"))
 	o.stays = operators.Keeps[MemberRef](d, "stays", operators.MaxRows(2*MaxMembers*len(stayKinds)), operators.Erase("by_handler"))
@@ -133,12 +140,6 @@ func (o *Operator) Declare(d *operators.Declaration) {
 }
 
 // Declare implements [operators.Operator].
-func (o *Successions) Declare(d *operators.Declaration) {
-	o.Wallet = operators.Emits[event.CustomerSucceeded](d, "wallet.succeeded")
-	o.Wallet.Since = feature.Coupons
-}
-
-// Declare implements [operators.Operator].
 func (o *Walker) Declare(d *operators.Declaration) {
 	o.PassOn = operators.Emits[event.SegmentWalk](d, "segments.walk")
 	o.Review = operators.Emits[event.SegmentWalk](d, "segments.due")
@@ -147,6 +148,21 @@ func (o *Walker) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.progress = operators.Keeps[WalkProgress](d, "progress", operators.MaxRows(1), operators.Erase("by_handler"))
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.visitHomes)
+}
+
+func (x *Arrival) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Strings(e, x.Keys).Int(int64(x.Until)).Int(x.Waits))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "keys", &x.Keys)
+		d.Fields(2).Int((*int64)(&x.Until)).Int(&x.Waits)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStrings(x.Keys)
+	} else {
+		state.VisitStrings(v, "keys", &x.Keys)
+		v.Time("until", &x.Until)
+		v.Int("waits", &x.Waits)
+	}
 }
 
 func (x *Flow) Visit(v state.Visitor) {
@@ -235,34 +251,6 @@ func (x *OrdersAnswer) Visit(v state.Visitor) {
 	}
 }
 
-func (x *AnonymousOrders) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Day).String(x.Channel).String(x.Location).Int(x.Orders))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).Int(&x.Day).String(&x.Channel).String(&x.Location).Int(&x.Orders)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28 + len(x.Channel) + len(x.Location))
-	} else {
-		v.Int("day", &x.Day)
-		v.String("channel", &x.Channel)
-		v.String("location", &x.Location)
-		v.Int("orders", &x.Orders)
-	}
-}
-
-func (x *Points) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(x.Period).Int(x.Sum))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int(&x.Period).Int(&x.Sum)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-	} else {
-		v.Int("period", &x.Period)
-		v.Int("sum", &x.Sum)
-	}
-}
-
 func (x *DirectoryEntry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Identifier).Int(x.Version))
@@ -288,80 +276,6 @@ func (x *DirectoryQuestion) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Week) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(9).Int(x.Week).Int(x.Seen).Int(x.Looked).Int(x.Wanted).Int(x.Visited).Int(x.Tried).Int(x.Recommended).Int(int64(x.Spent)).Int(int64(x.Refunded)))
-		if e.Level() >= feature.TillReceipts && (x.Exchanged != 0) {
-			e.End(e.Fields(1).Int(int64(x.Exchanged)))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(9).Int(&x.Week).Int(&x.Seen).Int(&x.Looked).Int(&x.Wanted).Int(&x.Visited).Int(&x.Tried).Int(&x.Recommended).Int((*int64)(&x.Spent)).
-			Int((*int64)(&x.Refunded))
-		if d.Level() >= feature.TillReceipts && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.Exchanged))
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(81)
-		if b.Level() >= feature.TillReceipts && (x.Exchanged != 0) {
-			b.Add(9)
-		}
-	} else {
-		v.Int("week", &x.Week)
-		v.Int("seen", &x.Seen)
-		v.Int("looked", &x.Looked)
-		v.Int("wanted", &x.Wanted)
-		v.Int("visited", &x.Visited)
-		v.Int("tried", &x.Tried)
-		v.Int("recommended", &x.Recommended)
-		v.Decimal("spent", &x.Spent)
-		v.Decimal("undone", &x.Refunded)
-		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, x.Exchanged != 0) {
-			v.Decimal("exchanged", &x.Exchanged)
-		}
-	}
-}
-
-func (x *ChannelUse) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Channel).Int(int64(x.Last)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Channel).Int((*int64)(&x.Last))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14 + len(x.Channel))
-	} else {
-		v.String("channel", &x.Channel)
-		v.Time("last", &x.Last)
-	}
-}
-
-func (x *Case) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Case).Int(int64(x.Asked)).Int(int64(x.Resolved)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).String(&x.Case).Int((*int64)(&x.Asked)).Int((*int64)(&x.Resolved))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23 + len(x.Case))
-	} else {
-		v.String("case", &x.Case)
-		v.Time("asked", &x.Asked)
-		v.Time("resolved", &x.Resolved)
-	}
-}
-
-func (x *Destination) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Int(int64(x.Time)).Int(int64(x.Lat)).Int(int64(x.Lon)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Int((*int64)(&x.Time)).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(27)
-	} else {
-		v.Time("time", &x.Time)
-		v.Decimal("lat", &x.Lat)
-		v.Decimal("lon", &x.Lon)
-	}
-}
-
 func (x *Forwarding) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Home).Int(x.Move))
@@ -372,126 +286,6 @@ func (x *Forwarding) Visit(v state.Visitor) {
 	} else {
 		v.String("home", &x.Home)
 		v.Int("move", &x.Move)
-	}
-}
-
-func (x *Goods) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
-			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10).AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
-			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] })
-	} else {
-		state.VisitStructs(v, "skus", &x.SKUs)
-		state.VisitStructs(v, "categories", &x.Categories)
-	}
-}
-
-func (x *SKU) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(11).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Viewed).Int(x.Tried).Int(int64(x.Favoured)).Int(int64(x.Unfavoured)).
-			Structs(e, len(x.Carted), func(i int) state.Visitable { return &x.Carted[i] }).Int(x.Bought).Int(int64(x.LastBought)).Int(int64(x.Last)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Viewed).Int(&x.Tried).Int((*int64)(&x.Favoured)).Int((*int64)(&x.Unfavoured))
-		state.VisitStructs(v, "carted", &x.Carted)
-		d.Fields(3).Int(&x.Bought).Int((*int64)(&x.LastBought)).Int((*int64)(&x.Last))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(83+len(x.SKU)+len(x.Brand)+len(x.Category)).AddStructs(len(x.Carted), func(i int) state.Visitable { return &x.Carted[i] })
-	} else {
-		v.String("sku", &x.SKU)
-		v.String("brand", &x.Brand)
-		v.String("category", &x.Category)
-		v.Int("viewed", &x.Viewed)
-		v.Int("tried", &x.Tried)
-		v.Time("favoured", &x.Favoured)
-		v.Time("unfavoured", &x.Unfavoured)
-		state.VisitStructs(v, "carted", &x.Carted)
-		v.Int("bought", &x.Bought)
-		v.Time("last_bought", &x.LastBought)
-		v.Time("last", &x.Last)
-	}
-}
-
-func (x *CartChange) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(int64(x.Time)).Int(x.Units))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Time)).Int(&x.Units)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-	} else {
-		v.Time("time", &x.Time)
-		v.Int("units", &x.Units)
-	}
-}
-
-func (x *Brand) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Brand).Struct(e, &x.Affinity).Int(int64(x.Seen)).Int(int64(x.Looked)).Int(int64(x.Bought)).Int(int64(x.BoughtBefore)).
-			Int(int64(x.Recommended)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Brand)
-		state.VisitStruct(v, "liking", &x.Affinity)
-		d.Fields(5).Int((*int64)(&x.Seen)).Int((*int64)(&x.Looked)).Int((*int64)(&x.Bought)).Int((*int64)(&x.BoughtBefore)).Int((*int64)(&x.Recommended))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(55+len(x.Brand)).AddStruct(true, &x.Affinity)
-	} else {
-		v.String("brand", &x.Brand)
-		state.VisitStruct(v, "liking", &x.Affinity)
-		v.Time("seen", &x.Seen)
-		v.Time("looked", &x.Looked)
-		v.Time("bought", &x.Bought)
-		v.Time("before", &x.BoughtBefore)
-		v.Time("recommended", &x.Recommended)
-	}
-}
-
-func (x *Category) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).String(x.Category).Struct(e, &x.Affinity).Struct(e, &x.Priced).Struct(e, &x.Prices).Int(int64(x.Last)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Category)
-		state.VisitStruct(v, "liking", &x.Affinity)
-		state.VisitStruct(v, "priced", &x.Priced)
-		state.VisitStruct(v, "prices", &x.Prices)
-		d.Fields(1).Int((*int64)(&x.Last))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(29+len(x.Category)).AddStruct(true, &x.Affinity).AddStruct(true, &x.Priced).AddStruct(true, &x.Prices)
-	} else {
-		v.String("category", &x.Category)
-		state.VisitStruct(v, "liking", &x.Affinity)
-		state.VisitStruct(v, "priced", &x.Priced)
-		state.VisitStruct(v, "prices", &x.Prices)
-		v.Time("last", &x.Last)
-	}
-}
-
-func (x *History) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Partial).String(x.Journal).Int(x.NextBlock).Int(x.SealedLines))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Partial).String(&x.Journal).Int(&x.NextBlock).Int(&x.SealedLines)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28 + len(x.Partial) + len(x.Journal))
-	} else {
-		v.String("partial", &x.Partial)
-		v.String("journal", &x.Journal)
-		v.Int("next_block", &x.NextBlock)
-		v.Int("sealed_lines", &x.SealedLines)
-	}
-}
-
-func (x *PackedGoods) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Goods).Int(x.SKUBytes))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Goods).Int(&x.SKUBytes)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14 + len(x.Goods))
-	} else {
-		v.String("goods", &x.Goods)
-		v.Int("sku_bytes", &x.SKUBytes)
 	}
 }
 
@@ -554,35 +348,6 @@ func (x *Queued) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Invitation) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Host).String(x.Guest).Int(int64(x.Until)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).String(&x.Host).String(&x.Guest).Int((*int64)(&x.Until))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19 + len(x.Host) + len(x.Guest))
-	} else {
-		v.String("host", &x.Host)
-		v.String("guest", &x.Guest)
-		v.Time("until", &x.Until)
-	}
-}
-
-func (x *Arrival) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Strings(e, x.Keys).Int(int64(x.Until)).Int(x.Waits))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "keys", &x.Keys)
-		d.Fields(2).Int((*int64)(&x.Until)).Int(&x.Waits)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23).AddStrings(x.Keys)
-	} else {
-		state.VisitStrings(v, "keys", &x.Keys)
-		v.Time("until", &x.Until)
-		v.Int("waits", &x.Waits)
-	}
-}
-
 func (x *Summary) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Label).Struct(e, &x.Traits).Optional(e, x.Weakest != nil, x.Weakest).Strings(e, x.Media).Bool(x.Identified))
@@ -615,17 +380,17 @@ func (x *MemberRef) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Evicted) Visit(v state.Visitor) {
+func (x *Invitation) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Optional(e, x.SKU != nil, x.SKU).Optional(e, x.Brand != nil, x.Brand).Optional(e, x.Category != nil, x.Category).
-			Optional(e, x.Case != nil, x.Case))
+		e.End(e.Fields(3).String(x.Host).String(x.Guest).Int(int64(x.Until)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Host).String(&x.Guest).Int((*int64)(&x.Until))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(20).AddStruct(x.SKU != nil, x.SKU).AddStruct(x.Brand != nil, x.Brand).AddStruct(x.Category != nil, x.Category).AddStruct(x.Case != nil, x.Case)
+		b.Add(19 + len(x.Host) + len(x.Guest))
 	} else {
-		state.VisitOptional(v, "sku", &x.SKU)
-		state.VisitOptional(v, "brand", &x.Brand)
-		state.VisitOptional(v, "category", &x.Category)
-		state.VisitOptional(v, "case", &x.Case)
+		v.String("host", &x.Host)
+		v.String("guest", &x.Guest)
+		v.Time("until", &x.Until)
 	}
 }
 
@@ -691,170 +456,6 @@ func (x *ShownLink) Visit(v state.Visitor) {
 		v.Bool("authenticated", &x.Authenticated)
 		v.Bool("accepted", &x.Accepted)
 		v.String("other", &x.Other)
-	}
-}
-
-func (x *Members) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Strings(e, x.Keys))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5).AddStrings(x.Keys)
-	} else {
-		state.VisitStrings(v, "keys", &x.Keys)
-	}
-}
-
-func (x *Segmented) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Strings(e, x.Segments).String(x.Reason).Int(x.Policy).Int(x.Moves))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "segments", &x.Segments)
-		d.Fields(3).String(&x.Reason).Int(&x.Policy).Int(&x.Moves)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28 + len(x.Reason)).AddStrings(x.Segments)
-	} else {
-		state.VisitStrings(v, "segments", &x.Segments)
-		v.String("reason", &x.Reason)
-		v.Int("policy", &x.Policy)
-		v.Int("moves", &x.Moves)
-	}
-}
-
-func (x *Membership) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Strings(e, x.Segments).Int(x.Moves))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "segments", &x.Segments)
-		d.Fields(1).Int(&x.Moves)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14).AddStrings(x.Segments)
-	} else {
-		state.VisitStrings(v, "segments", &x.Segments)
-		v.Int("moves", &x.Moves)
-	}
-}
-
-func (x *Conversions) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Home).Int(x.LastEarlierDay).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Home).Int(&x.LastEarlierDay)
-		state.VisitStructs(v, "days", &x.Days)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19+len(x.Home)).AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] })
-	} else {
-		v.String("home", &x.Home)
-		v.Int("last_earlier_day", &x.LastEarlierDay)
-		state.VisitStructs(v, "days", &x.Days)
-	}
-}
-
-func (x *DayConversion) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).Int(x.Day).String(x.Currency).Struct(e, &x.Rate).Int(int64(x.Spent)).Int(int64(x.Returned)).Int(int64(x.Refunded)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int(&x.Day).String(&x.Currency)
-		state.VisitStruct(v, "rate", &x.Rate)
-		d.Fields(3).Int((*int64)(&x.Spent)).Int((*int64)(&x.Returned)).Int((*int64)(&x.Refunded))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(46+len(x.Currency)).AddStruct(true, &x.Rate)
-	} else {
-		v.Int("day", &x.Day)
-		v.String("currency", &x.Currency)
-		state.VisitStruct(v, "rate", &x.Rate)
-		v.Decimal("spent", &x.Spent)
-		v.Decimal("returned", &x.Returned)
-		v.Decimal("refunded", &x.Refunded)
-	}
-}
-
-func (x *Handover) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
-			Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).Bool(x.Last))
-		if e.Level() >= feature.LargeHomes {
-			e.End(e.Fields(1).String(x.From))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStructs(v, "links", &x.Links)
-		state.VisitStructs(v, "members", &x.Members)
-		d.Fields(1).Bool(&x.Last)
-		if d.Level() >= feature.LargeHomes {
-			d.Fields(1).String(&x.From)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(11).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
-			AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] })
-		if b.Level() >= feature.LargeHomes {
-			b.Add(5 + len(x.From))
-		}
-	} else {
-		state.VisitStructs(v, "links", &x.Links)
-		state.VisitStructs(v, "members", &x.Members)
-		v.Bool("last", &x.Last)
-		if v.Level() >= feature.LargeHomes {
-			v.String("from", &x.From)
-		}
-	}
-}
-
-func (x *HandedMember) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).String(x.Identifier).Struct(e, &x.Member).Struct(e, &x.Partial).
-			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
-			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }))
-		if e.Level() >= feature.CustomerHistory {
-			e.End(e.Fields(1).Optional(e, x.History != nil, x.History))
-		}
-		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil) {
-			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
-		}
-		if e.Level() >= feature.Credits && (x.Journey != nil) {
-			e.End(e.Fields(1).Optional(e, x.Journey != nil, x.Journey))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Identifier)
-		state.VisitStruct(v, "member", &x.Member)
-		state.VisitStruct(v, "partial", &x.Partial)
-		state.VisitStructs(v, "timeline", &x.Timeline)
-		state.VisitStructs(v, "consents", &x.Consents)
-		if d.Level() >= feature.CustomerHistory {
-			state.VisitOptional(v, "history", &x.History)
-		}
-		if d.Level() >= feature.Traits && d.VisitsRare(false) {
-			state.VisitStructs(v, "traits", &x.Traits)
-		}
-		if d.Level() >= feature.Credits && d.VisitsRare(false) {
-			state.VisitOptional(v, "journey", &x.Journey)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(25+len(x.Identifier)).AddStruct(true, &x.Member).AddStruct(true, &x.Partial).
-			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
-			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] })
-		if b.Level() >= feature.CustomerHistory {
-			b.Add(5).AddStruct(x.History != nil, x.History)
-		}
-		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil) {
-			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
-		}
-		if b.Level() >= feature.Credits && (x.Journey != nil) {
-			b.Add(5).AddStruct(x.Journey != nil, x.Journey)
-		}
-	} else {
-		v.String("identifier", &x.Identifier)
-		state.VisitStruct(v, "member", &x.Member)
-		state.VisitStruct(v, "partial", &x.Partial)
-		state.VisitStructs(v, "timeline", &x.Timeline)
-		state.VisitStructs(v, "consents", &x.Consents)
-		if v.Level() >= feature.CustomerHistory {
-			state.VisitOptional(v, "history", &x.History)
-		}
-		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Journey != nil) {
-			state.VisitStructs(v, "traits", &x.Traits)
-		}
-		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Journey != nil) {
-			state.VisitOptional(v, "journey", &x.Journey)
-		}
 	}
 }
 
@@ -935,76 +536,122 @@ func (x *Link) Visit(v state.Visitor) {
 	}
 }
 
-func (x *PartialProfile) Visit(v state.Visitor) {
+func (x *HandedMember) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(20).Struct(e, &x.First).Struct(e, &x.Last).Int(int64(x.Newest)).Int(x.Visits).
-			Structs(e, len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).
-			Structs(e, len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }).Int(int64(x.FirstSpent)).Int(int64(x.Spent)).Int(int64(x.Returned)).
-			Structs(e, len(x.Weeks), func(i int) state.Visitable { return &x.Weeks[i] }).Structs(e, len(x.Channels), func(i int) state.Visitable { return &x.Channels[i] }).
-			Structs(e, len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }).
-			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }).
-			Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).Structs(e, len(x.Cases), func(i int) state.Visitable { return &x.Cases[i] }).
-			Structs(e, len(x.Anonymous), func(i int) state.Visitable { return &x.Anonymous[i] }).Struct(e, &x.Destination).Int(int64(x.FirstRefundDay)).
-			Int(int64(x.FirstRefund)))
-		if e.Level() >= feature.GoodsJournal {
-			e.End(e.Fields(2).Structs(e, len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] }).Int(x.TimelineRows))
+		e.End(e.Fields(5).String(x.Identifier).Struct(e, &x.Member).Struct(e, &x.Partial).
+			Structs(e, len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
+			Structs(e, len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] }))
+		if e.Level() >= feature.CustomerHistory {
+			e.End(e.Fields(1).Optional(e, x.History != nil, x.History))
+		}
+		if e.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil) {
+			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
+		}
+		if e.Level() >= feature.Credits && (x.Journey != nil) {
+			e.End(e.Fields(1).Optional(e, x.Journey != nil, x.Journey))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStruct(v, "first", &x.First)
-		state.VisitStruct(v, "last", &x.Last)
-		d.Fields(2).Int((*int64)(&x.Newest)).Int(&x.Visits)
-		state.VisitStructs(v, "stays", &x.Stays)
-		state.VisitStructs(v, "days", &x.Days)
-		state.VisitStructs(v, "purchases", &x.Purchases)
-		d.Fields(3).Int((*int64)(&x.FirstSpent)).Int((*int64)(&x.Spent)).Int((*int64)(&x.Returned))
-		state.VisitStructs(v, "weeks", &x.Weeks)
-		state.VisitStructs(v, "channels", &x.Channels)
-		state.VisitStructs(v, "brands", &x.Brands)
-		state.VisitStructs(v, "categories", &x.Categories)
-		state.VisitStructs(v, "skus", &x.SKUs)
-		state.VisitStructs(v, "cases", &x.Cases)
-		state.VisitStructs(v, "unnamed", &x.Anonymous)
-		state.VisitStruct(v, "sent", &x.Destination)
-		d.Fields(2).Int((*int64)(&x.FirstRefundDay)).Int((*int64)(&x.FirstRefund))
-		if d.Level() >= feature.GoodsJournal {
-			state.VisitStructs(v, "journal", &x.Journal)
-			d.Fields(1).Int(&x.TimelineRows)
+		d.Fields(1).String(&x.Identifier)
+		state.VisitStruct(v, "member", &x.Member)
+		state.VisitStruct(v, "partial", &x.Partial)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStructs(v, "consents", &x.Consents)
+		if d.Level() >= feature.CustomerHistory {
+			state.VisitOptional(v, "history", &x.History)
+		}
+		if d.Level() >= feature.Traits && d.VisitsRare(false) {
+			state.VisitStructs(v, "traits", &x.Traits)
+		}
+		if d.Level() >= feature.Credits && d.VisitsRare(false) {
+			state.VisitOptional(v, "journey", &x.Journey)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(128).AddStruct(true, &x.First).AddStruct(true, &x.Last).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
-			AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).AddStructs(len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }).
-			AddStructs(len(x.Weeks), func(i int) state.Visitable { return &x.Weeks[i] }).AddStructs(len(x.Channels), func(i int) state.Visitable { return &x.Channels[i] }).
-			AddStructs(len(x.Brands), func(i int) state.Visitable { return &x.Brands[i] }).
-			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }).
-			AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).AddStructs(len(x.Cases), func(i int) state.Visitable { return &x.Cases[i] }).
-			AddStructs(len(x.Anonymous), func(i int) state.Visitable { return &x.Anonymous[i] }).AddStruct(true, &x.Destination)
-		if b.Level() >= feature.GoodsJournal {
-			b.Add(14).AddStructs(len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] })
+		b.Add(25+len(x.Identifier)).AddStruct(true, &x.Member).AddStruct(true, &x.Partial).
+			AddStructs(len(x.Timeline), func(i int) state.Visitable { return &x.Timeline[i] }).
+			AddStructs(len(x.Consents), func(i int) state.Visitable { return &x.Consents[i] })
+		if b.Level() >= feature.CustomerHistory {
+			b.Add(5).AddStruct(x.History != nil, x.History)
+		}
+		if b.Level() >= feature.Traits && (len(x.Traits) > 0 || x.Journey != nil) {
+			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
+		}
+		if b.Level() >= feature.Credits && (x.Journey != nil) {
+			b.Add(5).AddStruct(x.Journey != nil, x.Journey)
 		}
 	} else {
-		state.VisitStruct(v, "first", &x.First)
-		state.VisitStruct(v, "last", &x.Last)
-		v.Time("newest", &x.Newest)
-		v.Int("visits", &x.Visits)
-		state.VisitStructs(v, "stays", &x.Stays)
-		state.VisitStructs(v, "days", &x.Days)
-		state.VisitStructs(v, "purchases", &x.Purchases)
-		v.Decimal("first_spent", &x.FirstSpent)
-		v.Decimal("spent", &x.Spent)
-		v.Decimal("returned", &x.Returned)
-		state.VisitStructs(v, "weeks", &x.Weeks)
-		state.VisitStructs(v, "channels", &x.Channels)
-		state.VisitStructs(v, "brands", &x.Brands)
-		state.VisitStructs(v, "categories", &x.Categories)
-		state.VisitStructs(v, "skus", &x.SKUs)
-		state.VisitStructs(v, "cases", &x.Cases)
-		state.VisitStructs(v, "unnamed", &x.Anonymous)
-		state.VisitStruct(v, "sent", &x.Destination)
-		v.Time("undone_day", &x.FirstRefundDay)
-		v.Decimal("undone", &x.FirstRefund)
-		if v.Level() >= feature.GoodsJournal {
-			state.VisitStructs(v, "journal", &x.Journal)
-			v.Int("items", &x.TimelineRows)
+		v.String("identifier", &x.Identifier)
+		state.VisitStruct(v, "member", &x.Member)
+		state.VisitStruct(v, "partial", &x.Partial)
+		state.VisitStructs(v, "timeline", &x.Timeline)
+		state.VisitStructs(v, "consents", &x.Consents)
+		if v.Level() >= feature.CustomerHistory {
+			state.VisitOptional(v, "history", &x.History)
+		}
+		if v.Level() >= feature.Traits && state.VisitsRare(v, len(x.Traits) > 0 || x.Journey != nil) {
+			state.VisitStructs(v, "traits", &x.Traits)
+		}
+		if v.Level() >= feature.Credits && state.VisitsRare(v, x.Journey != nil) {
+			state.VisitOptional(v, "journey", &x.Journey)
+		}
+	}
+}
+
+func (x *Segmented) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Strings(e, x.Segments).String(x.Reason).Int(x.Policy).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "segments", &x.Segments)
+		d.Fields(3).String(&x.Reason).Int(&x.Policy).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Reason)).AddStrings(x.Segments)
+	} else {
+		state.VisitStrings(v, "segments", &x.Segments)
+		v.String("reason", &x.Reason)
+		v.Int("policy", &x.Policy)
+		v.Int("moves", &x.Moves)
+	}
+}
+
+func (x *Membership) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Strings(e, x.Segments).Int(x.Moves))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "segments", &x.Segments)
+		d.Fields(1).Int(&x.Moves)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStrings(x.Segments)
+	} else {
+		state.VisitStrings(v, "segments", &x.Segments)
+		v.Int("moves", &x.Moves)
+	}
+}
+
+func (x *Handover) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
+			Structs(e, len(x.Members), func(i int) state.Visitable { return &x.Members[i] }).Bool(x.Last))
+		if e.Level() >= feature.LargeHomes {
+			e.End(e.Fields(1).String(x.From))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "links", &x.Links)
+		state.VisitStructs(v, "members", &x.Members)
+		d.Fields(1).Bool(&x.Last)
+		if d.Level() >= feature.LargeHomes {
+			d.Fields(1).String(&x.From)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11).AddStructs(len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
+			AddStructs(len(x.Members), func(i int) state.Visitable { return &x.Members[i] })
+		if b.Level() >= feature.LargeHomes {
+			b.Add(5 + len(x.From))
+		}
+	} else {
+		state.VisitStructs(v, "links", &x.Links)
+		state.VisitStructs(v, "members", &x.Members)
+		v.Bool("last", &x.Last)
+		if v.Level() >= feature.LargeHomes {
+			v.String("from", &x.From)
 		}
 	}
 }
@@ -1042,36 +689,6 @@ func (x *Whereabouts) Visit(v state.Visitor) {
 		if v.Level() >= feature.ServiceRouting && state.VisitsRare(v, x.Agents != nil) {
 			state.VisitOptional(v, "agents", &x.Agents)
 		}
-	}
-}
-
-func (x *Purchase) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).Int(x.Day).String(x.Brand).Int(int64(x.Last)).Int(x.Units).Int(int64(x.Spent)).Int(int64(x.Refunded)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).Int(&x.Day).String(&x.Brand).Int((*int64)(&x.Last)).Int(&x.Units).Int((*int64)(&x.Spent)).Int((*int64)(&x.Refunded))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(50 + len(x.Brand))
-	} else {
-		v.Int("day", &x.Day)
-		v.String("brand", &x.Brand)
-		v.Time("last", &x.Last)
-		v.Int("units", &x.Units)
-		v.Decimal("spent", &x.Spent)
-		v.Decimal("undone", &x.Refunded)
-	}
-}
-
-func (x *Days) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(x.From).Uint(x.Set))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int(&x.From).Uint(&x.Set)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-	} else {
-		v.Int("from", &x.From)
-		v.Uint("set", &x.Set)
 	}
 }
 
@@ -1159,6 +776,16 @@ func (x *View) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Members) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Strings(e, x.Keys))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStrings(x.Keys)
+	} else {
+		state.VisitStrings(v, "keys", &x.Keys)
+	}
+}
+
 func (x *Following) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Strings(e, x.Segments).Int(x.Policy).Int(int64(x.Due)))
@@ -1230,21 +857,6 @@ func (x *Tasks) Visit(v state.Visitor) {
 	}
 }
 
-func (x *FactBlock) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Facts).Int(x.Lines).Int(int64(x.Oldest)).Int(int64(x.Newest)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Facts).Int(&x.Lines).Int((*int64)(&x.Oldest)).Int((*int64)(&x.Newest))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(32 + len(x.Facts))
-	} else {
-		v.String("facts", &x.Facts)
-		v.Int("lines", &x.Lines)
-		v.Time("oldest", &x.Oldest)
-		v.Time("newest", &x.Newest)
-	}
-}
-
 func (x *TraitSet) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
@@ -1252,22 +864,6 @@ func (x *TraitSet) Visit(v state.Visitor) {
 		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
 	} else {
 		state.VisitStructs(v, "list", &x.List)
-	}
-}
-
-func (x *StoreVisit) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Int(int64(x.From)).Int(int64(x.Until)).String(x.Location).Int(x.Times).Bool(x.Inferred))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Location).Int(&x.Times).Bool(&x.Inferred)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(33 + len(x.Location))
-	} else {
-		v.Time("from", &x.From)
-		v.Time("until", &x.Until)
-		v.String("location", &x.Location)
-		v.Int("times", &x.Times)
-		v.Bool("unheard", &x.Inferred)
 	}
 }
 

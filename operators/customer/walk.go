@@ -80,8 +80,8 @@ func findKeyInNextShard(key string, shards int) string {
 func (o *Operator) reviewForWalk(c operators.Context, _ *event.SegmentWalk) error {
 	if o.consents.Count(c) > 0 {
 		tx := o.beginTxn(c)
-		tx.reviewHome()
-		tx.finishCall()
+		tx.segments.reviewHome()
+		tx.scheduler.finishCall()
 	}
 	return nil
 }

@@ -1,0 +1,88 @@
+package customer
+
+import (
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// These names of package profile are offered here too, for programs that import only this package.
+
+type (
+	// AnonymousOrders is [profile.AnonymousOrders].
+	AnonymousOrders = profile.AnonymousOrders
+	// Brand is [profile.Brand].
+	Brand = profile.Brand
+	// CartChange is [profile.CartChange].
+	CartChange = profile.CartChange
+	// Case is [profile.Case].
+	Case = profile.Case
+	// Category is [profile.Category].
+	Category = profile.Category
+	// ChannelUse is [profile.ChannelUse].
+	ChannelUse = profile.ChannelUse
+	// Conversions is [profile.Conversions].
+	Conversions = profile.Conversions
+	// DayConversion is [profile.DayConversion].
+	DayConversion = profile.DayConversion
+	// Days is [profile.Days].
+	Days = profile.Days
+	// Destination is [profile.Destination].
+	Destination = profile.Destination
+	// Evicted is [profile.Evicted].
+	Evicted = profile.Evicted
+	// FactBlock is [profile.FactBlock].
+	FactBlock = profile.FactBlock
+	// Goods is [profile.Goods].
+	Goods = profile.Goods
+	// History is [profile.History].
+	History = profile.History
+	// Inactivity is [profile.Inactivity].
+	Inactivity = profile.Inactivity
+	// PackedGoods is [profile.PackedGoods].
+	PackedGoods = profile.PackedGoods
+	// PartialProfile is [profile.PartialProfile].
+	PartialProfile = profile.PartialProfile
+	// Points is [profile.Points].
+	Points = profile.Points
+	// Purchase is [profile.Purchase].
+	Purchase = profile.Purchase
+	// SKU is [profile.SKU].
+	SKU = profile.SKU
+	// StoreVisit is [profile.StoreVisit].
+	StoreVisit = profile.StoreVisit
+	// ValueRules is [profile.ValueRules].
+	ValueRules = profile.ValueRules
+	// Week is [profile.Week].
+	Week = profile.Week
+)
+
+const (
+	// ChanceDays is [profile.ChanceDays].
+	ChanceDays = profile.ChanceDays
+	// InactivityStep is [profile.InactivityStep].
+	InactivityStep = profile.InactivityStep
+	// MaxDays is [profile.MaxDays].
+	MaxDays = profile.MaxDays
+	// WeeksKept is [profile.WeeksKept].
+	WeeksKept = profile.WeeksKept
+)
+
+// AssignTier is [profile.AssignTier].
+func AssignTier(v *event.CustomerValue, before string, r *ValueRules) {
+	profile.AssignTier(v, before, r)
+}
+
+// BuildProfile is [profile.BuildProfile].
+func BuildProfile(customer string, parts []*PartialProfile, now state.Time, r *ValueRules) event.CustomerProfile {
+	return profile.BuildProfile(customer, parts, now, r)
+}
+
+// NewValueRules is [profile.NewValueRules].
+func NewValueRules(p *event.Policy) *ValueRules { return profile.NewValueRules(p) }
+
+// UnpackRanker is [profile.UnpackRanker].
+func UnpackRanker(packed string) event.Ranker { return profile.UnpackRanker(packed) }
+
+// ValueChanged is [profile.ValueChanged].
+func ValueChanged(before, now *event.CustomerValue) bool { return profile.ValueChanged(before, now) }

@@ -1,0 +1,143 @@
+package customer
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/policy"
+)
+
+// announcer carries out what a [regrouping] has found: it assigns members to their new customers, and tells
+// other stages of merges, splits and customers who need a review.
+type announcer struct {
+	*call
+	policies *homePolicies
+	roster   *roster
+	backlog  *backlog
+	reporter *reporter
+	segments *segmentFollower
+
+	seek        operators.Out[event.MemberUpdated]
+	merged      operators.Out[event.CustomerMerged]
+	split       operators.Out[event.CustomerSplit]
+	succeeded   operators.Out[event.CustomerSucceeded]
+	alert       operators.Out[event.IdentityAlert]
+	successions *Successions
+
+	published publishedPolicies
+}
+
+// submitTask runs one of the announcer's tasks, or plans it if the home is large.
+func (an *announcer) submitTask(t Task) {
+	if an.large != nil {
+		an.backlog.planTask(t)
+		return
+	}
+	an.runTask(&t)
+}
+
+func (an *announcer) runTask(t *Task) {
+	switch t.Kind {
+	case taskAlertLarge:
+		an.alert.Emit(an.c, t.Customer, &event.IdentityAlert{Kind: "large", Customer: t.Customer, Size: t.Number})
+	case taskMerge, taskSplit:
+		an.emitSuccession(t)
+	case taskAssign:
+		an.assignMember(t.Key, t.Customer, t.Assignment)
+	case taskPropose:
+		an.proposeOnce(t.Key, t.Customer, t.Other)
+	}
+}
+
+// assignMember gives a member its new customer. One that is no founder any more leaves the counts and the segments.
+func (an *announcer) assignMember(key, label string, a *Assignment) {
+	r := resident{key: key, Member: *an.roster.members.Stored(an.c, key)}
+	if !a.Founder && len(r.Stages) > 0 {
+		an.reporter.emitStageMoves(r.Stages, nil)
+		r.Stages = nil
+	}
+	if !a.Founder && r.Following != nil && !planted.Is("segment: an alias stays in its segments") {
+		an.segments.endFollowing(&r.Member, event.SegmentMerged)
+	}
+	an.reporter.setIdentified(&r, a.Identified)
+	r.Customer, r.Published, r.AliasOf, r.Version = label, a.Published, a.AliasOf, a.Version
+	an.roster.members.Set(an.c, key, r.Member)
+}
+
+// emitSuccession sends a merge or a split to the directory, and to the action stage at both
+// ids.
+func (an *announcer) emitSuccession(t *Task) {
+	e := &event.CustomerSucceeded{Customer: t.Customer, Former: t.Other, Split: t.Kind == taskSplit, Version: t.Number}
+	if e.Split {
+		an.split.Emit(an.c, e.Customer, &event.CustomerSplit{Customer: e.Customer, Other: e.Former, Link: t.Evidence})
+	} else {
+		an.merged.Emit(an.c, e.Customer, &event.CustomerMerged{Customer: e.Customer, Loser: e.Former, Link: t.Evidence})
+	}
+	an.roster.storeVersion(t.Key, e.Version)
+	an.succeeded.Emit(an.c, e.Customer, e)
+	an.succeeded.Emit(an.c, e.Former, e)
+	an.notifySwitchedStages(e)
+}
+
+// Successions has a port for each stage that is keyed by customer id and is switched on by a policy.
+type Successions struct {
+	Wallet operators.Out[event.CustomerSucceeded] `name:"wallet.succeeded" since:"feature.Coupons"`
+}
+
+// publishedPolicies says which of those policies have ever been published. A stage whose policy was
+// switched off again still has rows, which must go on following their customers.
+type publishedPolicies struct {
+	version operators.BroadcastVersion
+	coupons bool
+}
+
+// notifySwitchedStages sends a merge or a split to both ids at each of those stages.
+func (an *announcer) notifySwitchedStages(e *event.CustomerSucceeded) {
+	p := &an.published
+	if p.version.Update(an.engineContext()) {
+		p.coupons = an.policies.table.Get(an.c, policy.NameCoupons) != nil
+	}
+	if p.coupons {
+		an.emitToBoth(an.successions.Wallet, e)
+	}
+}
+
+func (an *announcer) emitToBoth(out operators.Out[event.CustomerSucceeded], e *event.CustomerSucceeded) {
+	out.Emit(an.c, e.Customer, e)
+	out.Emit(an.c, e.Former, e)
+}
+
+// Alike is the kind of alert that asks for a review of two customers who are probably one
+// person: the match is uncertain, or both have accounts.
+const Alike = "alike"
+
+// reportLikeness proposes a merge with a similar person, unless they are one customer already.
+func (an *announcer) reportLikeness(id string, l *event.Likeness) {
+	other := l.Name
+	if m, here := an.roster.members.Get(an.c, l.Other); here {
+		other = an.roster.customerID(m.Customer)
+	} else if l.Other != "" && an.c.Level() >= feature.CustomerReviews { // only its home knows its customer
+		an.seek.Emit(an.c, l.Other, &event.MemberUpdated{Identifier: l.Other, Likeness: &event.Likeness{Name: id}})
+		return
+	}
+	an.proposeMerge(id, other)
+}
+
+func (an *announcer) proposeMerge(id, other string) {
+	if other < id && an.c.Level() >= feature.CustomerReviews { // repeats must meet at one key
+		id, other = other, id
+	}
+	if other != id {
+		an.alert.Emit(an.c, id, &event.IdentityAlert{Kind: Alike, Customer: id, Other: other})
+	}
+}
+
+// proposeOnce proposes the merge that a refused link stands for, unless that was done before.
+func (an *announcer) proposeOnce(link, id, other string) {
+	if stored, _ := an.roster.links.Get(an.c, link); !stored.Proposed {
+		stored.Proposed = true
+		an.roster.links.Set(an.c, link, stored)
+		an.proposeMerge(id, other)
+	}
+}

@@ -1,0 +1,132 @@
+package customer
+
+// assemble gives each part of a view the tables, ports and parts that it uses.
+func (v *view) assemble(o *Operator) {
+	c := &v.call
+	v.policies = homePolicies{table: o.Policies}
+	v.stays = stayIndex{call: c, stays: o.stays}
+	v.roster = roster{call: c, stays: &v.stays, members: o.members, links: o.links, summaries: o.summaries}
+	v.legacy = legacyRows{call: c, policies: &v.policies, partials: o.partials, goods: o.goods, timeline: o.timeline}
+	v.blocks = blockStore{call: c, blocks: o.blocks}
+	v.histories = historyStore{
+		call: c, policies: &v.policies, legacy: &v.legacy, blocks: &v.blocks, histories: o.histories, packedGoods: o.packedGoods,
+	}
+	v.totals = runningTotals{call: c, totals: o.totals, evicted: o.evicted}
+	v.consents = consentStore{call: c, consents: o.consents, latestConsents: o.latestConsents}
+	v.traits = traitStore{call: c, policies: &v.policies, roster: &v.roster, traits: o.traits, latestTraits: o.latestTraits}
+	v.profiles = profileReader{
+		call: c, policies: &v.policies, roster: &v.roster, histories: &v.histories, totals: &v.totals, consents: &v.consents,
+		traits: &v.traits, locations: o.Locations, products: o.Products, inactivityChecks: o.inactivityChecks,
+	}
+	v.backlog = backlog{call: c, tasks: o.tasks, arrivals: o.arrivals}
+	v.forwarder = forwarder{
+		call: c, forward: o.Forward, seek: o.Seek, relayTimer: o.relayTimer, forwardings: o.forwardings, relayQueue: o.relayQueue,
+	}
+}
+
+// assemble does the same for a txn.
+func (tx *txn) assemble(o *Operator) {
+	tx.view.assemble(o)
+	tx.operator = o
+	c := &tx.call
+	tx.converter = currencyConverter{
+		call: c, policies: &tx.policies, histories: &tx.histories, totals: &tx.totals, rateMissing: o.RateMissing,
+		ratesTimer: o.ratesTimer, exchangeRates: o.ExchangeRates, conversions: o.conversions,
+	}
+	tx.journeys = journeyStore{
+		call: c, policies: &tx.policies, roster: &tx.roster, credit: &o.Credit,
+		locations: o.Locations, staff: o.Staff, journeys: o.journeys,
+	}
+	tx.data = memberData{
+		call: c, roster: &tx.roster, legacy: &tx.legacy, blocks: &tx.blocks, histories: &tx.histories,
+		consents: &tx.consents, traits: &tx.traits, converter: &tx.converter, journeys: &tx.journeys,
+	}
+
+	tx.reporter = reporter{
+		call: c, policies: &tx.policies, roster: &tx.roster, histories: &tx.histories,
+		valued: o.Valued, stageMoved: o.StageMoved, counted: o.Counted,
+	}
+	tx.segments = segmentFollower{
+		call: c, policies: &tx.policies, roster: &tx.roster, consents: &tx.consents, profiles: &tx.profiles,
+		reporter: &tx.reporter, segmented: o.Segmented, segmentTimer: o.segmentTimer,
+	}
+	tx.valuer = valuer{
+		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles,
+		inactivityTimer: o.inactivityTimer, inactivityChecks: o.inactivityChecks,
+	}
+	tx.publisher = publisher{
+		call: c, policies: &tx.policies, roster: &tx.roster, profiles: &tx.profiles, journeys: &tx.journeys,
+		reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer, requestAction: o.RequestAction, requests: &o.Requests,
+	}
+
+	tx.linkIndex = linkIndex{call: c, roster: &tx.roster, awaited: o.awaited, withdrawn: o.withdrawn}
+	tx.inviter = inviter{
+		call: c, roster: &tx.roster, forwarder: &tx.forwarder, linkIndex: &tx.linkIndex,
+		forward: o.Forward, seek: o.Seek, inviteTimer: o.inviteTimer,
+	}
+	tx.mover = mover{
+		call: c, roster: &tx.roster, forwarder: &tx.forwarder, data: &tx.data,
+		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handed: o.HandOver,
+	}
+	tx.announcer = announcer{
+		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments,
+		seek: o.Seek, merged: o.Merged, split: o.Split, succeeded: o.Succeeded, alert: o.Alert, successions: &o.Successions,
+	}
+	tx.regrouper = regrouper{call: c, policies: &tx.policies, roster: &tx.roster, announcer: &tx.announcer, limits: &o.limits}
+	tx.partitioner = partitioner{
+		call: c, policies: &tx.policies, roster: &tx.roster, publisher: &tx.publisher,
+		inviter: &tx.inviter, mover: &tx.mover, regrouper: &tx.regrouper,
+	}
+	tx.eraser = eraser{
+		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, journeys: &tx.journeys,
+		data: &tx.data, reporter: &tx.reporter, segments: &tx.segments, valuer: &tx.valuer,
+		linkIndex: &tx.linkIndex, partitioner: &tx.partitioner, placed: o.Placed, erase: o.Erase, erased: o.Erased,
+	}
+
+	tx.indexer = indexer{
+		call: c, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories,
+		totals: &tx.totals, consents: &tx.consents, traits: &tx.traits, publisher: &tx.publisher,
+		tables: []indexTable{o.summaries, o.totals, o.evicted, o.latestConsents, o.latestTraits, o.stays, o.awaited, o.withdrawn},
+	}
+	tx.passes = passPlanner{
+		call: c, policies: &tx.policies, roster: &tx.roster,
+		backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper,
+	}
+	tx.reactor = reactor{call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
+	tx.runner = taskRunner{
+		call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter,
+		mover: &tx.mover, announcer: &tx.announcer, eraser: &tx.eraser, indexer: &tx.indexer, reactor: &tx.reactor,
+	}
+	tx.updater = indexUpdater{
+		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog,
+		linkIndex: &tx.linkIndex, regrouper: &tx.regrouper, runner: &tx.runner,
+	}
+	tx.inbox = inbox{
+		call: c, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
+		forward: o.Forward, workTimer: o.workTimer, queue: o.inbox,
+	}
+	tx.scheduler = scheduler{
+		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
+		indexer: &tx.indexer, passes: &tx.passes, runner: &tx.runner, updater: &tx.updater,
+		inbox: &tx.inbox, workTimer: o.workTimer, stored: o.large, limits: &o.limits,
+	}
+
+	tx.agents = agentTracker{
+		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster,
+		profiles: &tx.profiles, journeys: &tx.journeys, publisher: &tx.publisher, saleLed: o.SaleLed,
+	}
+	tx.requests = requestRouter{call: c, roster: &tx.roster, journeys: &tx.journeys, agents: &tx.agents, requests: &o.Requests}
+	tx.linker = linker{
+		call: c, roster: &tx.roster, linkIndex: &tx.linkIndex, inviter: &tx.inviter, mover: &tx.mover, partitioner: &tx.partitioner,
+		passes: &tx.passes, updater: &tx.updater, forward: o.Forward, placed: o.Placed, alert: o.Alert,
+	}
+	tx.sightings = sightingRecorder{call: c, roster: &tx.roster, partitioner: &tx.partitioner, updater: &tx.updater}
+	tx.facts = factRecorder{
+		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
+		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer,
+		publisher: &tx.publisher, reactor: &tx.reactor, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
+	}
+	tx.preferences = preferenceRecorder{
+		call: c, consents: &tx.consents, traits: &tx.traits, reactor: &tx.reactor, sightings: &tx.sightings,
+	}
+}

@@ -1,0 +1,110 @@
+package customer
+
+import (
+	"math"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+)
+
+// linker stores and withdraws links, and brings their two ends into one home.
+type linker struct {
+	*call
+	roster      *roster
+	linkIndex   *linkIndex
+	inviter     *inviter
+	mover       *mover
+	partitioner *partitioner
+	passes      *passPlanner
+	updater     *indexUpdater
+
+	forward operators.Out[event.MemberUpdated]
+	placed  operators.Out[event.MemberPlaced]
+	alert   operators.Out[event.IdentityAlert]
+}
+
+// updateLink stores or withdraws a link, and invites the other end if it lives elsewhere.
+func (lk *linker) updateLink(key string, l *event.MemberLink) {
+	if l.Evidence == nil && lk.large != nil {
+		if i := &lk.large.Invitation; i.Host == key && i.Guest == l.Other {
+			*i = Invitation{}
+		}
+		lk.linkIndex.withdrawLink(key, l.Other, l.Because)
+		lk.linkIndex.withdrawLink(l.Other, key, l.Because)
+		return
+	}
+	if l.Evidence == nil {
+		lk.roster.links.Delete(lk.c, operators.RowKey(key, l.Other))
+		lk.roster.links.Delete(lk.c, operators.RowKey(l.Other, key))
+		lk.partitioner.partitionHome(l.Because)
+		return
+	}
+	before := lk.roster.links.Stored(lk.c, operators.RowKey(key, l.Other))
+	strict := lk.c.Level() >= feature.StrictLogins && (before == nil || before.Strict || !before.Evidence.Authenticated)
+	lk.roster.links.Set(lk.c, operators.RowKey(key, l.Other), Link{A: key, B: l.Other, Evidence: *l.Evidence, Since: l.Since,
+		Strict: strict, Proposed: before != nil && before.Proposed})
+	_, here := lk.roster.members.Get(lk.c, l.Other)
+	if lk.large != nil {
+		lk.updater.indexLink(&identity.Link{A: key, B: l.Other, Evidence: *l.Evidence, Strict: strict}, before)
+	} else if here {
+		lk.partitioner.partitionHome(nil)
+	}
+	if !here {
+		lk.inviter.noteInvitation(key, l.Other)
+		lk.inviter.inviteGuest(key, l.Other)
+	}
+}
+
+// answerGuest admits a guest to a small home, or declines. Its link follows, and until then a pass would
+// hand it over to its own key. The result is what is left of the message to dispatch, or nil.
+func (lk *linker) answerGuest(e *event.MemberUpdated) *event.MemberUpdated {
+	g, host := e.Guest, lk.roster.members.Stored(lk.c, e.Identifier)
+	answer := &event.MemberPlaced{Home: lk.c.Key(), Move: g.Move, Asked: true}
+	switch guest := lk.roster.members.Stored(lk.c, g.Identifier); {
+	case guest != nil: // repeated after a recovery
+		answer.Move = guest.Moves
+	case lk.large != nil || lk.c.Key() > g.Identifier || host == nil && e.Name == "" || host != nil && host.Erased:
+		answer = &event.MemberPlaced{Asked: true}
+	default:
+		lk.roster.members.Set(lk.c, g.Identifier, Member{OwnID: g.Name, Customer: g.Name, Moves: g.Move})
+	}
+	lk.placed.Emit(lk.c, g.Identifier, answer)
+	if e.Name == "" {
+		return nil
+	}
+	return &event.MemberUpdated{Identifier: e.Identifier, Name: e.Name, Move: e.Move} // the host is new too
+}
+
+// handleInvitation brings key, which is here, and m.Other into the home with the smaller key.
+func (lk *linker) handleInvitation(key string, m *event.HomeMerge) {
+	self := lk.c.Key()
+	other, linked := lk.roster.members.Stored(lk.c, m.Other), lk.roster.links.Stored(lk.c, operators.RowKey(key, m.Other)) != nil
+	here := other != nil
+	switch {
+	case !here && !linked && identity.OwnsLink(key, m.Other): // the link was withdrawn meanwhile
+	case here && lk.large != nil: // the link was indexed on arrival
+	case here && lk.c.Level() >= feature.FewerInvitations && key != m.Other && other.Customer == lk.roster.members.Stored(lk.c, key).Customer: // they have met
+	case here:
+		lk.partitioner.partitionHome(nil)
+	case m.Size+int64(lk.roster.members.Count(lk.c)) > MaxMembers && m.Home != self:
+		lk.refuseInvitation(key, m)
+	case m.Home < self && lk.large != nil:
+		lk.passes.planPass(key, m)
+	case m.Home < self:
+		lk.mover.handOver(lk.roster.connectedMembers(key, math.MaxInt64), m.Home)
+		lk.inviter.answerInvitation(key, m, m.Home)
+	default:
+		lk.inviter.noteInvitation(key, m.Other)
+		lk.inviter.answerInvitation(key, m, self)
+	}
+}
+
+// refuseInvitation drops the link between two homes that together exceed [MaxMembers].
+func (lk *linker) refuseInvitation(key string, m *event.HomeMerge) {
+	shown := identity.ShortKey(key)
+	lk.alert.Emit(lk.c, shown, &event.IdentityAlert{Kind: "large", Identifier: shown, Size: m.Size + int64(lk.roster.members.Count(lk.c))})
+	lk.forward.Emit(lk.c, m.Home, &event.MemberUpdated{Identifier: m.Other, Move: event.Wherever, Link: &event.MemberLink{Other: key}})
+	lk.updateLink(key, &event.MemberLink{Other: m.Other})
+}

@@ -1,0 +1,110 @@
+package customer
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// Member is an identifier in its home. Its facts and consents have their own tables.
+type Member struct {
+	OwnID        string             `v:"name"`     // the customer's id if this member is the founder
+	FirstSeen    state.Time         `v:"first"`    // event time of its earliest fact or consent
+	Customer     string             `v:"customer"` // id; in a large home the label, see [Summary]
+	Published    bool               `v:"told"`     // whether OwnID is known outside
+	AliasOf      string             `v:"into"`     // the id that OwnID was published as merged into
+	Version      int64              `v:"version"`  // of the last publication about OwnID
+	Tier         string             `v:"tier"`     // Tier, Stage and Strategy: as last published for OwnID
+	Stage        string             `v:"stage"`
+	Strategy     string             `v:"strategy"`
+	Stages       []event.BrandStage `v:"stages"` // as counted by [StageCounts] for OwnID
+	Identified   bool               `v:"found"`  // its anonymous orders are counted as identified
+	TimelineRows int64              `v:"items"`  // above 0 if it has facts
+	Consents     int64              `v:"consents"`
+	Whereabouts  Whereabouts        `v:"stay"`
+	Moves        int64              `v:"moves"`
+	Erased       bool               `v:"erased"` // its data is deleted and it is about to leave
+
+	Following *Following `v:"following" since:"feature.Segments" rare:"true"` // of OwnID
+}
+
+// MostBytes implements operators.Sized.
+func (m *Member) MostBytes() int {
+	w := &m.Whereabouts
+	n := 200 + len(m.OwnID) + len(m.Customer) + len(m.AliasOf) + len(m.Tier) + len(m.Stage) + len(m.Strategy) + len(w.Location) + len(w.Zone) + len(w.District) + len(w.Staff)
+	if a := w.Agents; a != nil {
+		n += 40 + len(a.Last.Staff) + len(a.Exclusive.Staff)
+	}
+	if m.Following != nil {
+		n += 40 + 48*len(m.Following.Segments)
+	}
+	for i := range m.Stages {
+		n += 8 + len(m.Stages[i].Brand) + len(m.Stages[i].Stage)
+	}
+	return n
+}
+
+// precededBy reports whether t is before the member was first seen.
+func (m *Member) precededBy(t state.Time) bool { return m.FirstSeen == 0 || t < m.FirstSeen }
+
+// Link is the evidence that two identifiers belong to one person.
+type Link struct {
+	A        string             `v:"a"`
+	B        string             `v:"b"`
+	Evidence event.LinkEvidence `v:"evidence"`
+	Proposed bool               `v:"proposed"`                            // it was refused, and an alert has asked for a review
+	Since    state.Time         `v:"since"`                               // when the two were first linked
+	Strict   bool               `v:"strict" since:"feature.StrictLogins"` // it was not authenticated before feature.StrictLogins
+}
+
+// resident is a member with its key.
+type resident struct {
+	key      string
+	formerID string // its customer's id when it was read
+	Member
+}
+
+func (r *resident) asMember() identity.Member {
+	return identity.Member{Key: r.key, Name: r.OwnID, First: r.FirstSeen}
+}
+
+func asMembers(list []resident) []identity.Member {
+	all := make([]identity.Member, 0, len(list))
+	for i := range list {
+		all = append(all, list[i].asMember())
+	}
+	return all
+}
+
+// founderIndex returns the index of the member that id was derived from, or -1.
+func founderIndex(list []resident, id string) int {
+	return slices.IndexFunc(list, func(r resident) bool { return r.OwnID == id })
+}
+
+func containsSorted(sorted []string, key string) bool {
+	_, found := slices.BinarySearch(sorted, key)
+	return found
+}
+
+// paymentToken is the identifier type that does not say who a person is.
+const paymentToken = "payment_token"
+
+// identifiesPerson reports whether any key is more than a payment token.
+func identifiesPerson(keys []string) bool {
+	return slices.ContainsFunc(keys, func(key string) bool { return identity.TypeOf(key) != paymentToken })
+}
+
+// contactMedia lists the media by which a customer can be reached.
+func contactMedia(list []resident) (all []string) {
+	for i := range list {
+		if m := mediumOf[identity.TypeOf(list[i].key)]; m != "" && !slices.Contains(all, m) {
+			all = append(all, m)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+var mediumOf = map[string]string{"device": "push", "email": "email", "phone": "phone", "wechat_openid": "wechat", "weibo": "weibo"}

@@ -1,0 +1,73 @@
+package customer
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+// homePolicies is the policies in force, in the form in which homes use them.
+type homePolicies struct {
+	table operators.Broadcast[event.Policy]
+
+	// These last from call to call, until a broadcast table changes.
+	version  operators.BroadcastVersion
+	value    *profile.ValueRules
+	traits   *event.TraitsPolicy
+	credit   *event.CreditPolicy
+	routing  bool // the service policy is on
+	segments segmentRules
+
+	// These are loaded by the calls that need them.
+	guards          *identity.Guards
+	identityVersion int64 // of the guards
+}
+
+// reload reads the policies that every call needs.
+func (p *homePolicies) reload(c operators.Context) {
+	p.traits = policy.Traits(c, p.table).Traits
+	if value := policy.Value(c, p.table); !p.value.BuiltFrom(value) {
+		p.value = profile.NewValueRules(value)
+	}
+	p.routing = policy.Service(c, p.table).Service.Enabled
+	p.credit = policy.Credit(c, p.table).Credit
+	p.segments.setPolicy(policy.Segments(c, p.table))
+}
+
+// loadForProfiles reads the policies that a view needs to build profiles.
+func (p *homePolicies) loadForProfiles(r operators.Reader) {
+	p.value = profile.NewValueRules(policy.Value(r, p.table))
+	p.traits = policy.Traits(r, p.table).Traits
+}
+
+// loadGuards reads the identity policy.
+func (p *homePolicies) loadGuards(c operators.Context) {
+	current := policy.Identity(c, p.table)
+	p.guards, p.identityVersion = identity.NewGuards(current.Identity), current.Version
+}
+
+// segmentRules is the segments policy in force. It is compiled when it is first needed.
+type segmentRules struct {
+	policy    *event.Policy
+	anyLive   bool
+	segmenter *policy.Segmenter
+}
+
+func (s *segmentRules) setPolicy(p *event.Policy) {
+	if s.policy == nil || s.policy.Version != p.Version || s.policy.Published != p.Published {
+		*s = segmentRules{policy: p, anyLive: p.Segments.HasLive()}
+	}
+}
+
+func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time) []string {
+	if s.segmenter == nil {
+		var err error
+		if s.segmenter, err = policy.NewSegmenter(s.policy.Segments); err != nil {
+			panic(err) // it was checked when it was published
+		}
+	}
+	return s.segmenter.ListSegments(p, now)
+}

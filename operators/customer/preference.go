@@ -1,0 +1,38 @@
+package customer
+
+import "anabranch.dev/operators/event"
+
+// preferenceRecorder adds what a person has said of themselves, consents and traits, to the member that brought it.
+type preferenceRecorder struct {
+	*call
+	consents  *consentStore
+	traits    *traitStore
+	reactor   *reactor
+	sightings *sightingRecorder
+}
+
+const kindConsentChanged = "consent.changed"
+
+// recordConsent stores a consent or refusal with its identifier. When the rows are full a consent may
+// be dropped, but a refusal is widened.
+func (pr *preferenceRecorder) recordConsent(key string, m Member, consent *event.Consent) {
+	stored := pr.consents.storeConsent(key, &m, consent)
+	if !stored {
+		if !consent.Granted && consent.Brand+consent.Medium != "" { // refuse the whole purpose instead
+			pr.recordConsent(key, m, &event.Consent{Purpose: consent.Purpose, Time: consent.Time})
+		}
+		return
+	}
+	pr.sightings.markSeen(key, m, consent.Time)
+	cause := pr.c.Cause()
+	pr.reactor.reactToFact(key, &event.Fact{Kind: kindConsentChanged, Time: consent.Time, Source: cause.Source, ID: cause.ID, Brand: consent.Brand,
+		Medium: consent.Medium, Reason: consent.Purpose})
+}
+
+// recordTraits stores traits with their identifier.
+func (pr *preferenceRecorder) recordTraits(key string, m Member, traits []event.Trait) {
+	pr.traits.storeTraits(key, m.Customer, traits)
+	at, cause := traits[0].Time, pr.c.Cause()
+	pr.sightings.markSeen(key, m, at)
+	pr.reactor.reactToFact(key, &event.Fact{Kind: event.FactTraitsChanged, Time: at, Source: cause.Source, ID: cause.ID})
+}

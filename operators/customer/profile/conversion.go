@@ -1,0 +1,111 @@
+package profile
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// A partial holds only sums, so an amount is converted to the home currency once, when its fact is added.
+// Merges and splits then fold converted amounts, whatever has become of the rates. The timeline keeps
+// the amounts as they were paid.
+
+// Conversions says how an identifier's purchases were converted, so that a refund takes back what its purchase
+// added even if the rates or the policy have changed since. A refund comes to the identifier of its purchase.
+type Conversions struct {
+	Home string `v:"home"` // the policy's currency when the row was last written
+	// LastEarlierDay is the last purchase day from before Home was named. Up to it, what has no
+	// entry in Days was counted at face value.
+	LastEarlierDay int64           `v:"last_earlier_day"`
+	Days           []DayConversion `v:"days"` // by day and currency
+}
+
+// DayConversion is the rate of one day's purchases in one currency, or their amounts while there is no rate.
+type DayConversion struct {
+	Day      int64                `v:"day"`
+	Currency string               `v:"currency"`
+	Rate     reference.Conversion `v:"rate"`
+	Spent    state.Decimal        `v:"spent"`
+	Returned state.Decimal        `v:"returned"`
+	Refunded state.Decimal        `v:"refunded"` // the part of Returned whose facts named their purchase
+}
+
+func (d *DayConversion) compareKey(o *DayConversion) int {
+	return cmp.Or(cmp.Compare(d.Day, o.Day), cmp.Compare(d.Currency, o.Currency))
+}
+
+func (d *DayConversion) mergeFrom(o *DayConversion) {
+	d.Spent, d.Returned, d.Refunded = saturatingAdd(d.Spent, o.Spent), saturatingAdd(d.Returned, o.Returned), saturatingAdd(d.Refunded, o.Refunded)
+}
+
+// maxConversions is how many entries are kept. Those that lack a rate are never dropped.
+const maxConversions = 128
+
+// IsPurchaseOrRefund reports whether a fact's amounts count, and so must be converted.
+func IsPurchaseOrRefund(f *event.Fact) bool {
+	d, _, _ := engagementOf(f.Kind)
+	return d == bought || isRefund(f)
+}
+
+// NewDayConversion returns the entry that a fact belongs to, without a rate. A refund belongs to the day of its order.
+func NewDayConversion(f *event.Fact) DayConversion {
+	return DayConversion{Day: dayOf(cmp.Or(f.Ordered, f.Time)), Currency: f.Currency}
+}
+
+// FindDay returns the entry with the day and currency of another, or nil.
+func (c *Conversions) FindDay(like *DayConversion) *DayConversion {
+	if i, known := findEntry(c.Days, like); known {
+		return &c.Days[i]
+	}
+	return nil
+}
+
+// AddDay merges an entry into a copy of the list, and drops the oldest with a rate if there are too many.
+func (c *Conversions) AddDay(one DayConversion) {
+	c.Days = addEntry(cloneToGrow(c.Days, 1), one)
+	oldest := slices.IndexFunc(c.Days, func(d DayConversion) bool { return d.Rate.IsKnown() })
+	if len(c.Days) > maxConversions && oldest >= 0 {
+		c.Days = slices.Delete(c.Days, oldest, oldest+1)
+		c.LastEarlierDay = 0 // having no entry no longer means face value
+	}
+}
+
+// LacksRates reports whether any amounts wait for their rate.
+func (c *Conversions) LacksRates() bool {
+	return slices.ContainsFunc(c.Days, func(d DayConversion) bool { return !d.Rate.IsKnown() })
+}
+
+// HoldAmounts makes the entry keep a fact's amounts until their rate comes.
+func (d *DayConversion) HoldAmounts(f *event.Fact, r *ValueRules) {
+	unconverted := &r.delta
+	unconverted.setToFact(f)
+	d.Spent, d.Returned, d.Refunded = unconverted.Spent, unconverted.Returned, unconverted.FirstRefund
+}
+
+// ReleaseAmounts empties an entry that has got its rate. It adds to late what p lacks, to which the entry's
+// facts were added without their amounts.
+func (d *DayConversion) ReleaseAmounts(p, late *PartialProfile) { late.mergePartial(d.takeAmounts(p)) }
+
+// takeAmounts empties the entry, and returns its converted amounts as a partial that fits the days and brands of p.
+func (d *DayConversion) takeAmounts(p *PartialProfile) *PartialProfile {
+	spent, refunded := d.Rate.Apply(d.Spent), d.Rate.Apply(d.Refunded)
+	late := &PartialProfile{Spent: spent, Returned: d.Rate.Apply(d.Returned)}
+	if spent != 0 && slices.ContainsFunc(p.Days, func(x Days) bool { return x.countBetween(d.Day, d.Day+1) > 0 }) { // else a discount was taken back
+		late.Days, late.FirstSpent = []Days{daysWith(d.Day)}, spent
+	}
+	if refunded != 0 {
+		late.FirstRefundDay, late.FirstRefund = state.Time(d.Day)*state.Day, refunded
+	}
+	if spent != 0 || late.Returned != 0 {
+		late.Weeks = []Week{{Week: d.Day / daysPerWeek, Spent: spent, Refunded: refunded, Exchanged: late.Returned - refunded}}
+	}
+	// Only a day's sum of its purchases' amounts is ever read, so any of its brands can carry them.
+	if i := slices.IndexFunc(p.Purchases, func(x Purchase) bool { return x.Day == d.Day }); i >= 0 {
+		late.Purchases = []Purchase{{Day: d.Day, Brand: p.Purchases[i].Brand, Spent: spent, Refunded: refunded}}
+	}
+	d.Spent, d.Returned, d.Refunded = 0, 0, 0
+	return late
+}

@@ -1,0 +1,61 @@
+package profile
+
+import "slices"
+
+// A running total is the fold of a customer's partials, kept up to date fact by fact, for a customer
+// who has too many identifiers to fold them each time. It must equal that fold. A fold evicts only
+// at its end, so it never forgets an entry's past, whereas a total evicts as it goes. The total
+// therefore puts what it evicts aside, and takes it back when the entry comes up again.
+
+// Evicted is an entry for which a running total has no room. One field is set.
+type Evicted struct {
+	SKU      *SKU      `v:"sku"`
+	Brand    *Brand    `v:"brand"`
+	Category *Category `v:"category"`
+	Case     *Case     `v:"case"`
+}
+
+// Overflow keeps the entries that one running total has evicted, by name.
+type Overflow interface {
+	// PutEntry stores an entry.
+	PutEntry(name string, e Evicted)
+	// TakeEntry removes and returns an entry, which is empty if there is none.
+	TakeEntry(name string) Evicted
+}
+
+// Accumulate adds a partial to a running total. An evicted entry resumes when it comes
+// up again, as in a fold of all partials. Lists by time need no overflow: what they evict
+// stays too old.
+func (p *PartialProfile) Accumulate(o *PartialProfile, overflow Overflow) {
+	rest := *o
+	rest.Brands, rest.Cases, rest.Anonymous = nil, nil, nil
+	p.copyListsOf(&rest)
+	p.mergePartial(&rest)
+	p.trimToLimits()
+	p.SKUs = accumulateList(p.SKUs, o.SKUs, maxSKUs, overflow,
+		func(x *SKU) string { return "s" + x.SKU }, func(e *Evicted) **SKU { return &e.SKU })
+	p.Brands = accumulateList(p.Brands, o.Brands, maxBrands, overflow,
+		func(x *Brand) string { return "b" + x.Brand }, func(e *Evicted) **Brand { return &e.Brand })
+	p.Categories = accumulateList(p.Categories, o.Categories, maxCategories, overflow,
+		func(x *Category) string { return "c" + x.Category }, func(e *Evicted) **Category { return &e.Category })
+	p.Cases = accumulateList(p.Cases, o.Cases, maxCases, overflow,
+		func(x *Case) string { return "k" + x.Case }, func(e *Evicted) **Case { return &e.Case })
+}
+
+func accumulateList[T any, P evictable[T]](total, more []T, l limit, overflow Overflow, name func(*T) string, field func(*Evicted) **T) []T {
+	if len(more) == 0 {
+		return total
+	}
+	more = slices.Clone(more)
+	for i := range more {
+		e := overflow.TakeEntry(name(&more[i]))
+		if *field(&e) != nil {
+			P(&more[i]).mergeFrom(*field(&e))
+		}
+	}
+	return evictOldest[T, P](mergeLists[T, P](total, more), l, func(x T) {
+		var e Evicted
+		*field(&e) = &x
+		overflow.PutEntry(name(&x), e)
+	})
+}

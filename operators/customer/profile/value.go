@@ -1,0 +1,277 @@
+package profile
+
+import (
+	"math/bits"
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// ValueRules computes a customer's value, stages and tier from a profile, by one value policy.
+// It touches no rows. It caches, so it is for one goroutine at a time.
+type ValueRules struct {
+	policy event.PolicyRef
+	event.ValuePolicy
+	decayByAge []uint64       // factor by days, times 2³²; filled on demand
+	priced     map[string]int // index into Prices, by category
+	delta      PartialProfile // of the fact that is being added
+
+	// The last lists of a valuation are shared with the next, unless they differ.
+	channels, channelBuf []string
+	stages, stageBuf     []event.BrandStage
+}
+
+// NewValueRules prepares a policy whose Value is set.
+func NewValueRules(p *event.Policy) *ValueRules {
+	r := &ValueRules{policy: event.PolicyRef{Name: p.Name, Version: p.Version}, ValuePolicy: *p.Value, priced: map[string]int{},
+		// A week decays to nothing before the first day on which it can be dropped.
+		decayByAge: make([]uint64, (WeeksKept-1)*daysPerWeek+1)}
+	for i := range r.Prices {
+		r.priced[r.Prices[i].Category] = i
+	}
+	return r
+}
+
+// BuiltFrom reports whether r, which may be nil, was made of p.
+func (r *ValueRules) BuiltFrom(p *event.Policy) bool {
+	return r != nil && r.policy == event.PolicyRef{Name: p.Name, Version: p.Version}
+}
+
+// ShareStages offers a list that never changes. The next valuation returns it in place of a new one, if they are equal.
+func (r *ValueRules) ShareStages(stages []event.BrandStage) { r.stages = stages }
+
+// valueOf values a customer with a previous tier.
+func (r *ValueRules) valueOf(customer, tier string, p *PartialProfile, now state.Time) (event.CustomerValue, []event.BrandStage) {
+	index, terms := r.valueIndex(p, now)
+	list, highest := r.stagesOf(p, now)
+	v := event.CustomerValue{Customer: customer, Index: index, Terms: terms, Stage: highest, Trend: r.trendOf(p, now), Policy: r.policy, Currency: r.Currency}
+	AssignTier(&v, tier, r)
+	return v, list
+}
+
+// valueIndex returns channel factor × (decayed engagement + expected spending), with its
+// terms.
+func (r *ValueRules) valueIndex(p *PartialProfile, now state.Time) (index state.Decimal, t event.ValueTerms) {
+	r.channelBuf = r.channelBuf[:0]
+	for _, use := range p.Channels {
+		if use.Last > now-state.Time(r.ChannelDays)*state.Day {
+			r.channelBuf = append(r.channelBuf, use.Channel)
+		}
+	}
+	t.Channels = shareList(&r.channels, r.channelBuf)
+	t.ChannelFactor = r.ChannelFactors[min(max(1, len(t.Channels)), len(r.ChannelFactors))-1].Factor
+	t.Behaviour = r.decayedEngagement(p, dayOf(now))
+	if h, bought := p.purchaseHistory(now); bought {
+		t.Alive = probabilityAlive(&r.Purchases, h)
+		t.Purchases = mulDecimal(t.Alive, forecastPurchases(&r.Purchases, h))
+		t.Spend = forecastSpend(&r.Spend, h)
+		t.Expected = mulDecimal(t.Purchases, t.Spend)
+	}
+	return mulDecimal(t.ChannelFactor, saturatingAdd(t.Behaviour, t.Expected)), t
+}
+
+// shareList returns a copy of a list that never changes: last if that is equal.
+func shareList[T comparable](last *[]T, list []T) []T {
+	if len(list) == 0 {
+		return nil
+	}
+	if !slices.Equal(*last, list) {
+		*last = append(make([]T, 0, len(list)), list...)
+	}
+	return *last
+}
+
+// decayedEngagement takes a refund whose purchase is unknown off the newest spending up to its week.
+func (r *ValueRules) decayedEngagement(p *PartialProfile, today int64) (all state.Decimal) {
+	var exchanged state.Decimal
+	for i := len(p.Weeks) - 1; i >= 0; i-- {
+		w := &p.Weeks[i]
+		if exchanged|w.Exchanged != 0 {
+			net := *w
+			exchanged = saturatingAdd(exchanged, w.Exchanged)
+			taken := min(exchanged, max(0, w.Spent-w.Refunded))
+			net.Refunded, exchanged, w = w.Refunded+taken, exchanged-taken, &net
+		}
+		all = saturatingAdd(all, r.applyDecay(r.weekWorth(w), today-(w.Week+1)*daysPerWeek+1))
+	}
+	for _, d := range p.Days {
+		for set := d.Set; set != 0; set &= set - 1 {
+			all = saturatingAdd(all, r.applyDecay(r.Worth.Bought, today-d.From*64-int64(bits.TrailingZeros64(set))))
+		}
+	}
+	return all
+}
+
+// maxWeeklyEngagements caps each kind, far above what a person can do.
+const maxWeeklyEngagements = 100_000
+
+// weekWorth returns a week's worth before decay, without its purchase days.
+func (r *ValueRules) weekWorth(w *Week) state.Decimal {
+	all := mulDecimal(r.Worth.Spent, max(0, w.Spent-w.Refunded))
+	for _, d := range [...]struct {
+		n     int64
+		worth state.Decimal
+	}{
+		{w.Seen, r.Worth.Seen}, {w.Looked, r.Worth.Looked}, {w.Wanted, r.Worth.Wanted},
+		{w.Visited, r.Worth.Visited}, {w.Tried, r.Worth.Tried}, {w.Recommended, r.Worth.Recommended},
+	} {
+		all = saturatingAdd(all, state.Decimal(min(d.n, maxWeeklyEngagements))*d.worth)
+	}
+	return all
+}
+
+func (r *ValueRules) applyDecay(worth state.Decimal, days int64) state.Decimal {
+	if days = max(0, days); days >= int64(len(r.decayByAge)) {
+		return 0
+	}
+	part := &r.decayByAge[days]
+	if *part == 0 {
+		*part = decayFactor(uint64(days), uint64(r.HalfLifeDays)) >> 31
+	}
+	return state.Decimal(mulShift(uint64(worth), *part, 32))
+}
+
+// priceQuintiles returns a byte with the priceQuintile of each of a purchase's goods. It may be empty if all are 0.
+func (r *ValueRules) priceQuintiles(f *event.Fact) string {
+	if d, _, _ := engagementOf(f.Kind); len(r.priced) == 0 || d != bought {
+		return ""
+	}
+	var list []byte
+	for item := range f.Goods {
+		quintile := int64(0)
+		if item.Quantity > 0 && item.Amount > 0 {
+			quintile = r.priceQuintile(item.Category, item.Amount/state.Decimal(item.Quantity))
+		}
+		list = append(list, byte(quintile))
+	}
+	return string(list)
+}
+
+// priceQuintile places a price in its category, from 1 (cheapest) to 5; 0 if the policy has no
+// prices for it.
+func (r *ValueRules) priceQuintile(category string, price state.Decimal) int64 {
+	i, known := r.priced[category]
+	if !known {
+		return 0
+	}
+	p := &r.Prices[i]
+	n := int64(1)
+	for _, from := range [...]state.Decimal{p.Second, p.Third, p.Fourth, p.Fifth} {
+		if price >= from {
+			n++
+		}
+	}
+	return n
+}
+
+// stageNames lists the lifecycle stages from none to the highest.
+var stageNames = [...]string{"", event.StageAware, event.StageInterested, event.StagePurchased, event.StageLoyal}
+
+// stageOf is the index of the highest stage for which there is evidence that has not lapsed.
+func (r *ValueRules) stageOf(b *Brand, now state.Time) int {
+	isFresh := func(newest state.Time, days int64) bool {
+		return newest != 0 && newest > now-state.Time(days)*state.Day
+	}
+	switch days := &r.StageDays; {
+	case isFresh(max(b.BoughtBefore, b.Recommended), days.Loyal):
+		return 4
+	case isFresh(b.Bought, days.Purchased):
+		return 3
+	case isFresh(max(b.Looked, b.Bought), days.Interested):
+		return 2
+	case isFresh(max(b.Seen, b.Looked, b.Bought), days.Aware):
+		return 1
+	}
+	return 0
+}
+
+// stagesOf returns the stage with each brand, sorted by brand, and the highest.
+func (r *ValueRules) stagesOf(p *PartialProfile, now state.Time) (list []event.BrandStage, highest string) {
+	top, list := 0, r.stageBuf[:0]
+	for i := range p.Brands {
+		if stage := r.stageOf(&p.Brands[i], now); stage > 0 {
+			list = append(list, event.BrandStage{Brand: p.Brands[i].Brand, Stage: stageNames[stage]})
+			top = max(top, stage)
+		}
+	}
+	r.stageBuf = list
+	return shareList(&r.stages, list), stageNames[top]
+}
+
+// trendOf compares recent engagement in all channels with that of the period before.
+func (r *ValueRules) trendOf(p *PartialProfile, now state.Time) string {
+	weeks := max(1, r.TrendDays/daysPerWeek)
+	this := dayOf(now) / daysPerWeek
+	var lately, before state.Decimal
+	for i := range p.Weeks {
+		switch w := &p.Weeks[i]; {
+		case w.Week > this-weeks:
+			lately = saturatingAdd(lately, r.weekWorth(w))
+		case w.Week > this-2*weeks:
+			before = saturatingAdd(before, r.weekWorth(w))
+		}
+	}
+	for i := range p.Days {
+		since := (this - weeks + 1) * daysPerWeek
+		lately = saturatingAdd(lately, state.Decimal(p.Days[i].countBetween(since, dayOf(now)+1))*r.Worth.Bought)
+		before = saturatingAdd(before, state.Decimal(p.Days[i].countBetween(since-weeks*daysPerWeek, since))*r.Worth.Bought)
+	}
+	switch {
+	case p.First.Kind == "" || dayOf(now-p.First.Time) < r.TrendDays: // a first visit counts when it is over
+		return event.TrendNew
+	case lately == 0:
+		return event.TrendSilent
+	case lately/2 >= before:
+		return event.TrendGrowing
+	case lately <= before/2:
+		return event.TrendFading
+	}
+	return event.TrendSteady
+}
+
+// AssignTier sets a value's tier, entitlements and strategy. A customer keeps their previous
+// tier until the index is clearly below it, so that it does not flap.
+func AssignTier(v *event.CustomerValue, before string, r *ValueRules) {
+	tier, had := 0, slices.IndexFunc(r.Tiers, func(t event.ValueTier) bool { return t.Tier == before })
+	for i := range r.Tiers {
+		from := r.Tiers[i].From
+		if i <= had {
+			from -= mulDecimal(from, r.TierSlack)
+		}
+		if v.Index >= from {
+			tier = i
+		}
+	}
+	v.Tier, v.Entitlements = r.Tiers[tier].Tier, r.Tiers[tier].Entitlements
+	v.Strategy = r.chooseStrategy(v)
+}
+
+// ValueChanged reports whether tier, stage or strategy differ.
+func ValueChanged(before, now *event.CustomerValue) bool {
+	return before.Tier != now.Tier || before.Stage != now.Stage || before.Strategy != now.Strategy
+}
+
+// TierChange names a change of tier as gained or lost. A first tier is neither.
+func (r *ValueRules) TierChange(before, now string) (reason string) {
+	place := func(tier string) int {
+		return slices.IndexFunc(r.Tiers, func(t event.ValueTier) bool { return t.Tier == tier })
+	}
+	switch from, to := place(before), place(now); {
+	case from < 0 || from == to:
+		return ""
+	case from < to:
+		return event.ReasonTierGained
+	}
+	return event.ReasonTierLost
+}
+
+func (r *ValueRules) chooseStrategy(v *event.CustomerValue) string {
+	fits := func(list []string, one string) bool { return len(list) == 0 || slices.Contains(list, one) }
+	for i := range r.Strategies {
+		if s := &r.Strategies[i]; fits(s.Tiers, v.Tier) && fits(s.Stages, v.Stage) && fits(s.Trends, v.Trend) {
+			return s.Strategy
+		}
+	}
+	return ""
+}

@@ -1,0 +1,137 @@
+package customer
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// factRecorder adds what a person has done to the member that brought it.
+type factRecorder struct {
+	*call
+	policies  *homePolicies
+	stays     *stayIndex
+	roster    *roster
+	histories *historyStore
+	totals    *runningTotals
+	converter *currencyConverter
+	journeys  *journeyStore
+	reporter  *reporter
+	valuer    *valuer
+	publisher *publisher
+	reactor   *reactor
+	agents    *agentTracker
+	sightings *sightingRecorder
+
+	locations operators.Broadcast[event.Location]
+
+	days countingDays
+}
+
+// recordFact adds a fact to its member, and publishes what follows from it. Most facts leave the
+// member's own row as it is, which is then not stored.
+func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
+	stay, items, imported := m.Whereabouts, m.TimelineRows, f.IsImported(fr.c)
+	if imported {
+		fr.valuer.rewindTier(m.Customer, f)
+	}
+	fr.addFact(key, &m, f)
+	m.Whereabouts.noteAgent(fr.c, f)
+	if fr.policies.credit.Enabled && !imported {
+		fr.journeys.recordTouches(key, &m, f)
+	}
+	m.Whereabouts.applyFact(f)
+	if fr.large != nil {
+		fr.stays.indexStay(m.Customer, key, stay, m.Whereabouts)
+	}
+	if m.Whereabouts != stay || m.TimelineRows != items || m.precededBy(f.Time) {
+		fr.sightings.markSeen(key, m, f.Time)
+	}
+	if fr.policies.routing && !imported {
+		fr.agents.reportLedSale(key, f)
+	}
+	fr.reactor.reactToFact(key, f)
+}
+
+// addFact adds a fact to its member's history, and in a large home to its customer's total. It may change m,
+// which it does not store.
+func (fr *factRecorder) addFact(key string, m *Member, f *event.Fact) {
+	counted := fr.converter.convertFact(key, f)
+	fr.histories.storeFact(key, m, f, counted)
+	if fr.large != nil {
+		var one profile.PartialProfile
+		one.AddFact(counted, fr.policies.value)
+		fr.totals.addToTotal(m.Customer, &one)
+	}
+}
+
+// recordAnonymousOrder stores an order that came with a payment token only, under the day on which its location
+// has counted it, so that a correction goes there.
+func (fr *factRecorder) recordAnonymousOrder(key string, m Member, f *event.Fact) {
+	if f.Location == "" {
+		return
+	}
+	if day := fr.days.findDay(fr.c, fr.policies.table, fr.locations, f.Location, f.Time); day != f.Time {
+		f = new(*f)
+		f.Ordered = day
+	}
+	fr.addFact(key, &m, f)
+	if m.Identified {
+		var one profile.PartialProfile
+		one.AddFact(f, fr.policies.value)
+		fr.reporter.emitIdentifiedOrders(&one, false)
+	}
+}
+
+// recordRates counts a member's amounts whose exchange rates have come.
+func (fr *factRecorder) recordRates(key string, m *Member) {
+	converted := fr.converter.convertWaiting(key, m)
+	if converted {
+		fr.publisher.publishCustomer(fr.roster.customerID(m.Customer), false, nil)
+	}
+}
+
+// sightingRecorder keeps when each member was first seen, on which the founder and so the id of a customer depends.
+type sightingRecorder struct {
+	*call
+	roster      *roster
+	partitioner *partitioner
+	updater     *indexUpdater
+}
+
+// markSeen stores a member that was seen at t. An earlier first sighting can change the
+// customer's founder.
+func (sr *sightingRecorder) markSeen(key string, m Member, t state.Time) {
+	before := m
+	older := m.precededBy(t)
+	if older {
+		m.FirstSeen = t
+	}
+	sr.roster.members.Set(sr.c, key, m)
+	if older && sr.large != nil {
+		sr.updater.indexSighting(&resident{key: key, Member: before}, t)
+	} else if older && sr.roster.members.Count(sr.c) > 1 {
+		sr.partitioner.partitionHome(nil)
+	}
+}
+
+// reactor has a customer published after a fact of theirs. In a large home that may be a later step.
+type reactor struct {
+	*call
+	roster    *roster
+	backlog   *backlog
+	publisher *publisher
+	passes    *passPlanner
+}
+
+// reactToFact publishes what follows from a fact. A pass that is due runs first, because it
+// can change who the customer is.
+func (re *reactor) reactToFact(key string, f *event.Fact) {
+	if l := re.large; l != nil && l.Dirty && re.c.LogTime() >= l.Earliest {
+		re.passes.planPass("", nil)
+		re.backlog.planTask(Task{Kind: taskReact, Key: key, Fact: f})
+	} else if m := re.roster.members.Stored(re.c, key); m != nil {
+		re.publisher.publishCustomer(re.roster.customerID(m.Customer), false, f, f.FirstID())
+	}
+}

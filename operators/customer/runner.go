@@ -1,0 +1,58 @@
+package customer
+
+import "anabranch.dev/state"
+
+// taskRunner takes the tasks of a large home from its backlog, and gives each to the part that does it.
+type taskRunner struct {
+	*call
+	roster    *roster
+	backlog   *backlog
+	publisher *publisher
+	inviter   *inviter
+	mover     *mover
+	announcer *announcer
+	eraser    *eraser
+	indexer   *indexer
+	reactor   *reactor
+}
+
+// runNextTask runs the next task, of which there must be one.
+func (tr *taskRunner) runNextTask() {
+	done := tr.runTask(tr.backlog.loadNextTask())
+	if done {
+		tr.backlog.endTask()
+	}
+}
+
+// runTask returns false if the task must run again.
+func (tr *taskRunner) runTask(t *Task) (done bool) {
+	switch t.Kind {
+	case taskAlertLarge, taskMerge, taskSplit, taskAssign, taskPropose:
+		tr.announcer.runTask(t)
+	case taskUnlink, taskErase, taskRemove:
+		tr.eraser.runTask(t)
+	case taskPublish:
+		tr.publisher.publishRegrouped(t.Customer, t.Evidence)
+	case taskClearIndex:
+		return tr.indexer.clearIndex(t.Key)
+	case taskRelabel:
+		tr.roster.relabelMember(t.Key, t.Customer)
+	case taskStoreSummary:
+		tr.roster.storeSummary(t.Summary)
+	case taskIndex:
+		tr.indexer.indexMember(t.Key)
+	case taskInvite:
+		tr.inviter.awaitLinked(t.Key, t.Other)
+	case taskHandLinks:
+		tr.mover.handLinks([]string{t.Key}, t.Other)
+	case taskHandMember:
+		tr.mover.handMembers([]string{t.Key}, t.Other, t.Last)
+	case taskReply:
+		tr.inviter.answerInvitation(t.Key, t.Meeting, t.Meeting.Home)
+	case taskReact:
+		tr.reactor.reactToFact(t.Key, t.Fact)
+	case taskEndPass:
+		tr.large.Earliest = tr.c.LogTime() + state.Time(tr.roster.members.Count(tr.c)+tr.roster.links.Count(tr.c))*pausePerRow
+	}
+	return true
+}
