@@ -1,12 +1,14 @@
 package customer
 
 import (
+	"anabranch.dev/operators/customer/customerstats"
+	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// These names of package profile are offered here too, for programs that import only this package.
+// These names of the child packages are offered here too, for programs that import only this package.
 
 type (
 	// AnonymousOrders is [profile.AnonymousOrders].
@@ -57,7 +59,43 @@ type (
 	Week = profile.Week
 )
 
+type (
+	// Flow is [customerstats.Flow].
+	Flow = customerstats.Flow
+	// OrderCounts is [customerstats.OrderCounts].
+	OrderCounts = customerstats.OrderCounts
+	// OrderDay is [customerstats.OrderDay].
+	OrderDay = customerstats.OrderDay
+	// OrdersAnswer is [customerstats.OrdersAnswer].
+	OrdersAnswer = customerstats.OrdersAnswer
+	// OrdersQuestion is [customerstats.OrdersQuestion].
+	OrdersQuestion = customerstats.OrdersQuestion
+	// StageCount is [customerstats.StageCount].
+	StageCount = customerstats.StageCount
+	// StageCounts is [customerstats.StageCounts].
+	StageCounts = customerstats.StageCounts
+	// StagesAnswer is [customerstats.StagesAnswer].
+	StagesAnswer = customerstats.StagesAnswer
+	// StagesQuestion is [customerstats.StagesQuestion].
+	StagesQuestion = customerstats.StagesQuestion
+)
+
+type (
+	// Membership is [livesegment.Membership].
+	Membership = livesegment.Membership
+	// Memberships is [livesegment.Memberships].
+	Memberships = livesegment.Memberships
+	// Segmented is [livesegment.Segmented].
+	Segmented = livesegment.Segmented
+	// Walker is [livesegment.Walker].
+	Walker = livesegment.Walker
+	// WalkProgress is [livesegment.WalkProgress].
+	WalkProgress = livesegment.WalkProgress
+)
+
 const (
+	// CodeStage is [customerstats.CodeStage].
+	CodeStage = customerstats.CodeStage
 	// ChanceDays is [profile.ChanceDays].
 	ChanceDays = profile.ChanceDays
 	// InactivityStep is [profile.InactivityStep].
@@ -72,6 +110,9 @@ const (
 func AssignTier(v *event.CustomerValue, before string, r *ValueRules) {
 	profile.AssignTier(v, before, r)
 }
+
+// BrandKey is [customerstats.BrandKey].
+func BrandKey(brand string) string { return customerstats.BrandKey(brand) }
 
 // BuildProfile is [profile.BuildProfile].
 func BuildProfile(customer string, parts []*PartialProfile, now state.Time, r *ValueRules) event.CustomerProfile {

@@ -108,7 +108,7 @@ func (tx *txn) assemble(o *Operator) {
 	tx.scheduler = scheduler{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, inviter: &tx.inviter,
 		indexer: &tx.indexer, passes: &tx.passes, runner: &tx.runner, updater: &tx.updater,
-		inbox: &tx.inbox, workTimer: o.workTimer, stored: o.large, limits: &o.limits,
+		inbox: &tx.inbox, workTimer: o.workTimer, largeRow: o.large, limits: &o.limits,
 	}
 
 	tx.agents = agentTracker{

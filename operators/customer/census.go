@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 )
@@ -110,4 +111,4 @@ func (c *Census) ListIdentifiers(r operators.Reader) []string {
 
 // CensusLimits are the bounds of what records are made from.
 var CensusLimits = struct{ SKUs, Brands, Purchases, Visits, AnonymousDays, OrderDays int }{
-	profile.Limits.SKUs, profile.Limits.Brands, profile.Limits.Purchases, profile.Limits.Visits, profile.Limits.AnonymousDays, orderRetentionDays}
+	profile.Limits.SKUs, profile.Limits.Brands, profile.Limits.Purchases, profile.Limits.Visits, profile.Limits.AnonymousDays, customerstats.RetentionDays}

@@ -18,8 +18,8 @@
 // concerns all members in bounded steps. Read large.go before adding a row access anywhere in a home.
 //
 // A home never writes to a topic and never decides on an offer: [Directory] and package action
-// do, keyed by customer id. [StageCounts] and [OrderCounts] count across customers.
-// [Memberships] publishes the live segments that homes find, and [Walker] has all homes look again.
+// do, keyed by customer id. Package customerstats counts across customers, and package livesegment
+// publishes the live segments that homes find.
 //
 // # The parts of a home
 //
@@ -58,7 +58,7 @@
 //	publisher           publish.go      runs the others, and triggers actions and bundles
 //	profileReader       profile.go      builds the profile, also for queries (query.go) and reports (census.go)
 //	valuer              inactivity.go   the value as of now, and the timer for its decay
-//	reporter            report.go       tells the directory and the counts
+//	reporter            report.go       tells the directory, and the counts (counts.go)
 //	segmentFollower     segment.go      live segments
 //
 // These work only in a large home:

@@ -11,7 +11,7 @@ import (
 // A customer's value decays without any event, so their tier and stages change while they are silent.
 // The simple way to notice is to revalue every customer every week, and to reset their timer with every fact.
 //
-// An [profile.Inactivity] makes the value a function of the facts and the time alone. So it does not matter how
+// A [profile.Inactivity] makes the value a function of the facts and the time alone. So it does not matter how
 // often a customer is checked, as long as this holds:
 //
 //   - A customer whose value can still change has a timer, which fires before that change or soon after it.

@@ -31,9 +31,7 @@ import (
 // for one. Stale makes the home busy until it has run. Dirty lets messages go on with the customers as
 // they are, until a pause has passed that grows with the home, so that many changes share one pass.
 
-// Large is the scheduling state of a large home. What a small home does in one call, a large
-// one plans as tasks and runs in steps, pausing for the other keys of its group. Messages wait
-// in the inbox meanwhile, so to other keys it looks like one long call.
+// Large is the scheduling state of a large home.
 type Large struct {
 	Stale     bool       `v:"stale"`     // a pass must run before the next message
 	Dirty     bool       `v:"dirty"`     // a pass must run soon
@@ -86,13 +84,13 @@ type scheduler struct {
 	inbox    *inbox
 
 	workTimer operators.Timer
-	stored    operators.Table[Large]
+	largeRow  operators.Table[Large]
 	limits    *limits
 }
 
 // openLarge loads the state and starts the meter if the home is or has become large.
 func (sc *scheduler) openLarge() {
-	if stored := sc.stored.Stored(sc.c, ""); stored != nil {
+	if stored := sc.largeRow.Stored(sc.c, ""); stored != nil {
 		large := *stored
 		sc.large = &large
 		for _, t := range [...]*state.Time{&large.Resume, &large.Earliest, &large.Wake, &large.Invitation.Until} {
@@ -191,8 +189,8 @@ func (sc *scheduler) finishCall() {
 		l.Wake = due
 		sc.workTimer.Set(sc.c, "", due)
 	}
-	if stored := sc.stored.Stored(sc.c, ""); stored == nil || *stored != *l {
-		sc.stored.Put(sc.c, "", l)
+	if stored := sc.largeRow.Stored(sc.c, ""); stored == nil || *stored != *l {
+		sc.largeRow.Put(sc.c, "", l)
 	}
 }
 
@@ -200,6 +198,6 @@ func (sc *scheduler) finishCall() {
 // large, so that one near the limit does not build its index again and again.
 func (sc *scheduler) becomeSmall() {
 	sc.indexer.dropIndex()
-	sc.stored.Delete(sc.c, "")
+	sc.largeRow.Delete(sc.c, "")
 	sc.workTimer.Clear(sc.c, "")
 }

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -34,8 +35,8 @@ type Operator struct {
 
 	RateMissing operators.Out[event.ExchangeRateMissing] `name:"exchange_rate.missing" since:"feature.HomeCurrency"` // to the pair of currencies
 
-	SaleLed   operators.Out[event.SaleLed] `name:"sale.led" since:"feature.ServiceRouting"`     // to the service desk
-	Segmented operators.Out[Segmented]     `name:"customer.segmented" since:"feature.Segments"` // to the memberships
+	SaleLed   operators.Out[event.SaleLed]         `name:"sale.led" since:"feature.ServiceRouting"`     // to the service desk
+	Segmented operators.Out[livesegment.Segmented] `name:"customer.segmented" since:"feature.Segments"` // to the memberships
 
 	Requests    identity.Requests `opts:"part"`
 	Successions Successions       `opts:"part"`

@@ -65,7 +65,8 @@ func (s *segmentRules) setPolicy(p *event.Policy) {
 func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time) []string {
 	if s.segmenter == nil {
 		var err error
-		if s.segmenter, err = policy.NewSegmenter(s.policy.Segments); err != nil {
+		s.segmenter, err = policy.NewSegmenter(s.policy.Segments)
+		if err != nil {
 			panic(err) // it was checked when it was published
 		}
 	}

@@ -2,6 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/customerstats"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -26,7 +27,7 @@ type factRecorder struct {
 
 	locations operators.Broadcast[event.Location]
 
-	days countingDays
+	days customerstats.Calendar
 }
 
 // recordFact adds a fact to its member, and publishes what follows from it. Most facts leave the
@@ -72,7 +73,7 @@ func (fr *factRecorder) recordAnonymousOrder(key string, m Member, f *event.Fact
 	if f.Location == "" {
 		return
 	}
-	if day := fr.days.findDay(fr.c, fr.policies.table, fr.locations, f.Location, f.Time); day != f.Time {
+	if day := fr.days.FindDay(fr.c, fr.policies.table, fr.locations, f.Location, f.Time); day != f.Time {
 		f = new(*f)
 		f.Ordered = day
 	}

@@ -1,16 +1,12 @@
 package customer
 
 import (
-	"slices"
-
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
 )
 
-// reporter tells the [Directory] a customer's value, and [StageCounts] and [OrderCounts] what they count.
-// Members remember what was reported, so that only differences are sent.
+// reporter tells the [Directory] a customer's value, and package customerstats what it counts (counts.go).
 type reporter struct {
 	*call
 	policies  *homePolicies
@@ -61,42 +57,4 @@ func (rp *reporter) emitValue(m *resident, evenIfSame bool, v *event.CustomerVal
 	}
 	rp.valued.Emit(rp.c, v.Customer, news)
 	return true, changed, reason
-}
-
-// updateStages sets and counts a founder's brand stages. It reports whether any changed.
-func (rp *reporter) updateStages(m *resident, now []event.BrandStage) bool {
-	if slices.Equal(m.Stages, now) {
-		return false
-	}
-	rp.emitStageMoves(m.Stages, now)
-	m.Stages = now
-	return true
-}
-
-func (rp *reporter) emitStageMoves(before, now []event.BrandStage) {
-	moves := StageMoves(before, now)
-	for i := range moves {
-		rp.stageMoved.Emit(rp.c, BrandKey(moves[i].Brand), &moves[i])
-	}
-}
-
-// setIdentified records whether a payment token's holder is known, and corrects the counts of
-// its anonymous orders.
-func (rp *reporter) setIdentified(r *resident, known bool) {
-	if identity.TypeOf(r.key) != paymentToken || r.Identified == known {
-		return
-	}
-	r.Identified = known
-	if part := rp.histories.readPartial(r.key); part != nil {
-		rp.emitIdentifiedOrders(part, !known)
-	}
-}
-
-// emitIdentifiedOrders sends the correction to each order's location, if it has one.
-func (rp *reporter) emitIdentifiedOrders(part *profile.PartialProfile, lost bool) {
-	for _, n := range part.IdentifiedOrders(lost) {
-		if n.Location != "" {
-			rp.counted.Emit(rp.c, n.Location, &n)
-		}
-	}
 }

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-// Following is what a home has last sent to [Memberships] about a customer. It is stored in their founder, and
+// Following is what a home has last sent to [livesegment.Memberships] about a customer. It is stored in their founder, and
 // so moves with the id. A customer has one, and a timer, while they grant any consent and any segment is live.
 type Following struct {
 	Segments []string   `v:"segments"` // the live ones
@@ -18,7 +19,7 @@ type Following struct {
 	Due      state.Time `v:"due"`      // log time of the next regular review
 }
 
-// segmentFollower judges which live segments a customer is in, and tells [Memberships] of changes.
+// segmentFollower judges which live segments a customer is in, and tells [livesegment.Memberships] of changes.
 type segmentFollower struct {
 	*call
 	policies *homePolicies
@@ -27,7 +28,7 @@ type segmentFollower struct {
 	profiles *profileReader
 	reporter *reporter
 
-	segmented    operators.Out[Segmented]
+	segmented    operators.Out[livesegment.Segmented]
 	segmentTimer operators.Timer
 }
 
@@ -106,7 +107,7 @@ func (sf *segmentFollower) listLiveSegments(founder *resident, list []resident) 
 }
 
 func (sf *segmentFollower) sendSegments(m *Member, segments []string, reason string) {
-	sf.segmented.Emit(sf.c, m.OwnID, &Segmented{Segments: segments, Reason: reason, Policy: sf.policies.segments.policy.Version, Moves: m.Moves})
+	sf.segmented.Emit(sf.c, m.OwnID, &livesegment.Segmented{Segments: segments, Reason: reason, Policy: sf.policies.segments.policy.Version, Moves: m.Moves})
 }
 
 // endFollowing takes a member's own id out of all segments. It changes m, but does not store it.
@@ -165,4 +166,14 @@ func (sf *segmentFollower) reviewCustomer(id string) {
 		list[i].Following = &f
 	}
 	sf.followSegments(id, list, reason)
+}
+
+// reviewForWalk answers a [livesegment.Walker]. Without a consent nobody is followed, so most homes have nothing to do.
+func (o *Operator) reviewForWalk(c operators.Context, _ *event.SegmentWalk) error {
+	if o.consents.Count(c) > 0 {
+		tx := o.beginTxn(c)
+		tx.segments.reviewHome()
+		tx.scheduler.finishCall()
+	}
+	return nil
 }

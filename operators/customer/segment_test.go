@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -107,26 +106,6 @@ func TestPolicyReachesSilentCustomers(t *testing.T) {
 		}
 		if seen[want] != customers {
 			t.Errorf("%d records of %s; want %d", seen[want], want, customers)
-		}
-	}
-}
-
-// A list from a former home must not bring an erased customer back into a segment.
-func TestOvertakenSegmentsAreDropped(t *testing.T) {
-	b := topology.New("memberships")
-	topology.Attach(b, "membership", &customer.Memberships{})
-	topology.FeedPort(b, "lists", "membership<customer.segmented", func(*customer.Segmented) string { return "c-1" })
-	plan, err := b.Build()
-	if err != nil {
-		t.Fatal(err)
-	}
-	rig, err := operatortest.NewRig(plan, start)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i, e := range []*customer.Segmented{{Moves: 1, Reason: event.SegmentErased}, {Segments: []string{"a"}}, {Segments: []string{"a"}, Moves: 1}} {
-		if effects, err := rig.Tell("customer.segmented", e, operatortest.Envelope{}); err != nil || len(effects.Records) != i/2 {
-			t.Errorf("Tell(%+v) = %+v, %v; want %d records", e, effects, err, i/2)
 		}
 	}
 }

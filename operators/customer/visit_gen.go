@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
+	"anabranch.dev/operators/customer/livesegment"
 	"anabranch.dev/operators/customer/profile"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -16,22 +17,6 @@ import (
 func (o *Successions) Declare(d *operators.Declaration) {
 	o.Wallet = operators.Emits[event.CustomerSucceeded](d, "wallet.succeeded")
 	o.Wallet.Since = feature.Coupons
-}
-
-// Declare implements [operators.Operator].
-func (o *StageCounts) Declare(d *operators.Declaration) {
-	o.Moved = operators.On(d, "stage.moved", o.countMove)
-	o.flows = operators.Keeps[Flow](d, "flows", operators.MaxRows((len(event.Stages)+1)*len(event.Stages)))
-	o.stagesQuery = operators.Answers(d, "stages", o.queryStages)
-}
-
-// Declare implements [operators.Operator].
-func (o *OrderCounts) Declare(d *operators.Declaration) {
-	o.Counted = operators.On(d, "orders.counted", o.addCounts)
-	o.Policies = operators.Reads[event.Policy](d, "policies")
-	o.Locations = operators.Reads[event.Location](d, "locations")
-	o.days = operators.Keeps[OrderDay](d, "days", operators.Lifetime(orderRetentionDays*state.Day))
-	o.ordersQuery = operators.Answers(d, "orders", o.queryOrders)
 }
 
 // Declare implements [operators.Operator].
@@ -49,18 +34,6 @@ func (o *Directory) Declare(d *operators.Declaration) {
 	o.Erased.Erases = "customer"
 	o.entries = operators.Keeps[DirectoryEntry](d, "entries", operators.Inline(), operators.MaxRows(1), operators.Erase("remains"))
 	o.entryQuery = operators.Answers(d, "entry", o.queryEntry)
-}
-
-// Declare implements [operators.Operator].
-func (o *Memberships) Declare(d *operators.Declaration) {
-	o.Entered = operators.Emits[event.SegmentChanged](d, "segment.entered")
-	o.Entered.Sink = &operators.Sink{Topic: "segments"}
-	o.Left = operators.Emits[event.SegmentChanged](d, "segment.left")
-	o.Left.Sink = &operators.Sink{Topic: "segments"}
-	o.Segmented = operators.On(d, "customer.segmented", o.publishChanges)
-	o.Segmented.Since = feature.Segments
-	o.current = operators.Keeps[Membership](d, "current", operators.Inline(), operators.MaxRows(1), operators.Erase("by_handler"))
-	o.emptied = operators.Keeps[Membership](d, "emptied", operators.Lifetime(30*state.Day), operators.Erase("remains"))
 }
 
 // Declare implements [operators.Operator].
@@ -85,7 +58,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RateMissing.Since = feature.HomeCurrency
 	o.SaleLed = operators.Emits[event.SaleLed](d, "sale.led")
 	o.SaleLed.Since = feature.ServiceRouting
-	o.Segmented = operators.Emits[Segmented](d, "customer.segmented")
+	o.Segmented = operators.Emits[livesegment.Segmented](d, "customer.segmented")
 	o.Segmented.Since = feature.Segments
 	o.Message = operators.On(d, "member.told", o.handleMessage)
 	o.Handover = operators.On(d, "member.handed", o.receiveHandover)
@@ -139,17 +112,6 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.declareMore(d)
 }
 
-// Declare implements [operators.Operator].
-func (o *Walker) Declare(d *operators.Declaration) {
-	o.PassOn = operators.Emits[event.SegmentWalk](d, "segments.walk")
-	o.Review = operators.Emits[event.SegmentWalk](d, "segments.due")
-	o.Begun = operators.On(d, "segments.walk", o.beginShard)
-	o.Begun.Since = feature.Segments
-	o.Policies = operators.Reads[event.Policy](d, "policies")
-	o.progress = operators.Keeps[WalkProgress](d, "progress", operators.MaxRows(1), operators.Erase("by_handler"))
-	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.visitHomes)
-}
-
 func (x *Arrival) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Strings(e, x.Keys).Int(int64(x.Until)).Int(x.Waits))
@@ -162,92 +124,6 @@ func (x *Arrival) Visit(v state.Visitor) {
 		state.VisitStrings(v, "keys", &x.Keys)
 		v.Time("until", &x.Until)
 		v.Int("waits", &x.Waits)
-	}
-}
-
-func (x *Flow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.From).String(x.To).Int(x.Customers))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).String(&x.From).String(&x.To).Int(&x.Customers)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19 + len(x.From) + len(x.To))
-	} else {
-		v.String("from", &x.From)
-		v.String("to", &x.To)
-		v.Int("customers", &x.Customers)
-	}
-}
-
-func (x *StagesAnswer) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Structs(e, len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).
-			Structs(e, len(x.Flows), func(i int) state.Visitable { return &x.Flows[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10).AddStructs(len(x.Stages), func(i int) state.Visitable { return &x.Stages[i] }).
-			AddStructs(len(x.Flows), func(i int) state.Visitable { return &x.Flows[i] })
-	} else {
-		state.VisitStructs(v, "stages", &x.Stages)
-		state.VisitStructs(v, "flows", &x.Flows)
-	}
-}
-
-func (x *StageCount) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Stage).Int(x.Customers))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Stage).Int(&x.Customers)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14 + len(x.Stage))
-	} else {
-		v.String("stage", &x.Stage)
-		v.Int("customers", &x.Customers)
-	}
-}
-
-func (x *OrderDay) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).String(x.Day).String(x.Channel).Int(x.Orders).Int(x.Anonymous).Int(x.Identified).Int(x.Visits))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Day).String(&x.Channel).Int(&x.Orders).Int(&x.Anonymous).Int(&x.Identified).Int(&x.Visits)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(46 + len(x.Day) + len(x.Channel))
-	} else {
-		v.String("day", &x.Day)
-		v.String("channel", &x.Channel)
-		v.Int("orders", &x.Orders)
-		v.Int("unnamed", &x.Anonymous)
-		v.Int("found", &x.Identified)
-		v.Int("visits", &x.Visits)
-	}
-}
-
-func (x *OrdersQuestion) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Day).String(x.Channel))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Day).String(&x.Channel)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10 + len(x.Day) + len(x.Channel))
-	} else {
-		v.String("day", &x.Day)
-		v.String("channel", &x.Channel)
-	}
-}
-
-func (x *OrdersAnswer) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Structs(e, len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).Int(int64(x.AtOrder)).Int(int64(x.Now)).Int(int64(x.Conversion)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStructs(v, "days", &x.Days)
-		d.Fields(3).Int((*int64)(&x.AtOrder)).Int((*int64)(&x.Now)).Int((*int64)(&x.Conversion))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(32).AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] })
-	} else {
-		state.VisitStructs(v, "days", &x.Days)
-		v.Decimal("at_order", &x.AtOrder)
-		v.Decimal("now", &x.Now)
-		v.Decimal("bought", &x.Conversion)
 	}
 }
 
@@ -596,36 +472,6 @@ func (x *HandedMember) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Segmented) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Strings(e, x.Segments).String(x.Reason).Int(x.Policy).Int(x.Moves))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "segments", &x.Segments)
-		d.Fields(3).String(&x.Reason).Int(&x.Policy).Int(&x.Moves)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28 + len(x.Reason)).AddStrings(x.Segments)
-	} else {
-		state.VisitStrings(v, "segments", &x.Segments)
-		v.String("reason", &x.Reason)
-		v.Int("policy", &x.Policy)
-		v.Int("moves", &x.Moves)
-	}
-}
-
-func (x *Membership) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Strings(e, x.Segments).Int(x.Moves))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "segments", &x.Segments)
-		d.Fields(1).Int(&x.Moves)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14).AddStrings(x.Segments)
-	} else {
-		state.VisitStrings(v, "segments", &x.Segments)
-		v.Int("moves", &x.Moves)
-	}
-}
-
 func (x *Handover) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Structs(e, len(x.Links), func(i int) state.Visitable { return &x.Links[i] }).
@@ -864,19 +710,5 @@ func (x *TraitSet) Visit(v state.Visitor) {
 		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
 	} else {
 		state.VisitStructs(v, "list", &x.List)
-	}
-}
-
-func (x *WalkProgress) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Struct(e, &x.Walk).String(x.Next))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStruct(v, "walk", &x.Walk)
-		d.Fields(1).String(&x.Next)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10+len(x.Next)).AddStruct(true, &x.Walk)
-	} else {
-		state.VisitStruct(v, "walk", &x.Walk)
-		v.String("next", &x.Next)
 	}
 }

@@ -76,7 +76,8 @@ func copyToMerge[T any](a, b []T) []T {
 // addEntry is [mergeInto] for one entry, staged behind the list to keep it off the heap.
 func addEntry[T any, P entry[T]](list []T, one T) []T {
 	n := len(list)
-	if list = append(list, one); n == 0 {
+	list = append(list, one)
+	if n == 0 {
 		return list
 	}
 	return mergeInto[T, P](list[:n], list[n:])

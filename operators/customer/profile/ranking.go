@@ -24,7 +24,8 @@ func insertRanked(list []rankedEntry, e rankedEntry) []rankedEntry {
 	for at > 0 && (list[at-1].rank < e.rank || list[at-1].rank == e.rank && list[at-1].last < e.last) {
 		at--
 	}
-	if list = list[:min(len(list)+1, cap(list))]; at < len(list) {
+	list = list[:min(len(list)+1, cap(list))]
+	if at < len(list) {
 		copy(list[at+1:], list[at:])
 		list[at] = e
 	}

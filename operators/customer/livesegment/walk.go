@@ -1,4 +1,4 @@
-package customer
+package livesegment
 
 import (
 	"strconv"
@@ -23,7 +23,7 @@ type Walker struct {
 	progress  operators.Table[WalkProgress] `name:"progress" rows:"1" erase:"by_handler"` // names a home only until the next step
 	stepTimer operators.Timer               `name:"step" call:"visitHomes"`
 
-	HomeStage string // the name of [Operator] in the plan
+	HomeStage string // the name of the stage of homes in the plan
 }
 
 // WalkProgress is how far a walk has come in one shard.
@@ -75,13 +75,4 @@ func findKeyInNextShard(key string, shards int) string {
 			return key
 		}
 	}
-}
-
-func (o *Operator) reviewForWalk(c operators.Context, _ *event.SegmentWalk) error {
-	if o.consents.Count(c) > 0 {
-		tx := o.beginTxn(c)
-		tx.segments.reviewHome()
-		tx.scheduler.finishCall()
-	}
-	return nil
 }

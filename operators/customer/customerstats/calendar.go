@@ -1,4 +1,4 @@
-package customer
+package customerstats
 
 import (
 	"anabranch.dev/operators"
@@ -8,17 +8,18 @@ import (
 	"anabranch.dev/state"
 )
 
-// countingDays finds the day on which a location counts an order or a visit. Keep it in [operators.Scratch].
-type countingDays struct {
+// Calendar finds the day on which a location counts an order or a visit. Keep it in [operators.Scratch].
+type Calendar struct {
 	policies operators.BroadcastVersion // of local
 	local    bool
 	zones    reference.TimeZones
 }
 
-// findDay returns a time whose day in UTC is that day: t itself, unless the allocation policy asks for local days.
-func (d *countingDays) findDay(c operators.Context, policies operators.Broadcast[event.Policy], locations operators.Broadcast[event.Location],
+// FindDay returns a time whose day in UTC is that day: t itself, unless the allocation policy asks for local days.
+func (d *Calendar) FindDay(c operators.Context, policies operators.Broadcast[event.Policy], locations operators.Broadcast[event.Location],
 	location string, t state.Time) state.Time {
-	if d.policies.Update(c) {
+	changed := d.policies.Update(c)
+	if changed {
 		d.local = policy.Allocation(c, policies).Allocation.LocalDays
 	}
 	if !d.local {

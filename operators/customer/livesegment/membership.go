@@ -1,4 +1,4 @@
-package customer
+package livesegment
 
 import (
 	"slices"
