@@ -76,7 +76,8 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 			c.scheduler.fireDueTimers()
 		}
 		c.scheduler.fireOrderedTimers() // their results must precede the announcement of watermarks
-		if c.dispatcher.deliverSums(); c.timers.goingLive != nil {
+		c.dispatcher.deliverSums()
+		if c.timers.goingLive != nil {
 			c.timers.trackGoingLive()
 		}
 		if c.scheduler.paused { // log time would never make them due

@@ -1,94 +1,37 @@
 package core
 
-import "anabranch.dev/state"
+// This file is the account of the core's blocks.
+//
+// The core has five queues: records for Kafka, conflated records, the index of decisions, reminders, and the timers of
+// ordered stages. The simple way to store one is a row for each item, in the item's shard. Such a row is deleted with
+// its item, and moves with its shard. Below feature.Blocks the core stores the first three so, and lacks the
+// other two. legacy.go writes those rows, and drains them afterwards.
+//
+// But a row costs as much as a few operator calls, and each item would write one twice. So from feature.Blocks on an
+// entry gathers its items in memory, and stores them in blocks: rows of many items, of all shards, in the group shard.
+//
+//	queue              file                 a block holds                    its form
+//	outbox             outbox.go            the records of one entry         encoded by the codec
+//	conflated records  conflate.go          those that one entry has added   encoded by the codec
+//	decision index     decision_index.go    ids of one hour                  packed, in a blocklist.List
+//	reminders          internal/agenda      those of 17 s of log time        packed, in a blocklist.List
+//	queued timers      internal/timerqueue  those of 0.26 s of event time    packed, in a blocklist.List
+//
+// Invariants:
+//
+//   - Where a block ends depends only on the log. Blocks are rows and count in the digests, so otherwise
+//     replicas with the same items would differ.
+//   - Nothing stays gathered after [Core.commitEntry]. Otherwise a restart or a snapshot would lose it.
+//   - Nothing is gathered during an operator's call, because a failed call rolls back only rows. Its effects wait for
+//     its success; see [invoker]. After a halt rolls back a whole entry, [Core.loadParts] drops what that had gathered.
+//   - A shard's items are sorted out of the blocks when it moves; see [shardCaches.prepareMove]. Only a shard's own
+//     rows travel, so otherwise they would stay behind.
+//   - A group that has begun to use blocks never stops; see [outbox.beginBlocks]. Otherwise an item in a row of
+//     its own could be newer than its shard's items in blocks, and draining those rows first would break the order.
+//
+// The price is that an item is seldom deleted alone. An outbox block stays until its last record is acknowledged, and
+// a bucket of reminders or timers until all have come. So each of these keeps a mark of how far it is done, and a
+// reader skips the items before that.
 
-// From feature.Blocks on the core keeps its queues in blocks, rows of many items, and a cell's main
-// row with its [keyMeta]. The files named legacy*.go write the rows of the levels before, and drain
-// them afterwards.
-
-const (
-	// sealBytes is the size at which an open block is sealed. It is small because the store may
-	// have to encode an open block after each entry.
-	sealBytes = 768
-	// maxPendingBytes is how many packed items are gathered before they are appended.
-	maxPendingBytes = 16 << 10
-	// maxBlockBytes ends a block of records, by their estimated size.
-	maxBlockBytes = 256 << 10
-)
-
-// packedBlock is a row of a [blockList].
-type packedBlock struct {
-	Items []byte `v:"items"`
-	// The rest describes the whole list, and is set in its open block.
-	Sealed uint64     `v:"sealed"` // bytes in sealed blocks
-	First  state.Time `v:"first"`  // the earliest time that an item is due at
-}
-
-// blockList is a list of packed items that changes only at its end. Its open block is
-// the row with its name. The sealed ones follow, under the name and their offset.
-type blockList struct {
-	cell  state.Cell
-	table *state.Table
-	name  string
-}
-
-// appendItems returns the size of the list. It extends the open block in place: the row that
-// it replaces ends before the new items, so nobody sees that one change.
-func (l blockList) appendItems(items []byte, first, expires state.Time) (size uint64) {
-	open := rowOr(l.cell, l.table, l.name, packedBlock{})
-	open.Items, open.First = append(open.Items, items...), earlierOf(open.First, first)
-	if size = open.Sealed + uint64(len(open.Items)); len(open.Items) >= sealBytes {
-		l.cell.Set(l.table, l.name+numberKey(open.Sealed), &packedBlock{Items: open.Items}, expires)
-		open.Items, open.Sealed = nil, size
-	}
-	l.cell.Set(l.table, l.name, &open, expires)
-	return size
-}
-
-// visitBlocks calls fn with the items of each block, the open one last. fn may delete the row.
-func (l blockList) visitBlocks(fn func(row string, items []byte)) {
-	open, ok := l.cell.Get(l.table, l.name).(*packedBlock)
-	if !ok {
-		return
-	}
-	for offset := uint64(0); offset < open.Sealed; {
-		row := l.name + numberKey(offset)
-		sealed, ok := l.cell.Get(l.table, row).(*packedBlock)
-		if !ok || len(sealed.Items) == 0 {
-			state.Faultf("%w: block %x of %s is missing", state.ErrDamaged, row, l.table)
-		}
-		fn(row, sealed.Items)
-		offset += uint64(len(sealed.Items))
-	}
-	fn(l.name, open.Items)
-}
-
-// takeBlocks is visitBlocks, and deletes the list.
-func (l blockList) takeBlocks(fn func(items []byte)) {
-	l.visitBlocks(func(row string, items []byte) {
-		fn(items)
-		l.cell.Delete(l.table, row)
-	})
-}
-
-// takeLastBlocks is takeBlocks for the blocks that begin within so many bytes of the open one. It reports whether others are left.
-func (l blockList) takeLastBlocks(bytes uint64, fn func(items []byte)) (more bool) {
-	open := rowOr(l.cell, l.table, l.name, packedBlock{})
-	if open.Sealed <= bytes {
-		l.takeBlocks(fn)
-		return false
-	}
-	var rows []string
-	l.cell.Scan(l.table, l.name, l.name+numberKey(open.Sealed-bytes), func(row string, block state.Visitable) bool {
-		items := block.(*packedBlock).Items
-		fn(items)
-		rows, open.Sealed = append(rows, row), open.Sealed-uint64(len(items))
-		return true
-	})
-	for _, row := range rows {
-		l.cell.Delete(l.table, row)
-	}
-	fn(open.Items)
-	l.cell.Set(l.table, l.name, &packedBlock{Sealed: open.Sealed, First: open.First}, 0)
-	return true
-}
+// maxBlockBytes ends a block of records, by their estimated size.
+const maxBlockBytes = 256 << 10

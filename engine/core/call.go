@@ -3,6 +3,7 @@ package core
 import (
 	"strings"
 
+	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -174,7 +175,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	size := c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
 	var expires state.Time
 	if t.Lifetime > 0 {
-		expires, c.minLifetime = c.logTime+t.Lifetime, earlierOf(c.minLifetime, t.Lifetime)
+		expires, c.minLifetime = c.logTime+t.Lifetime, duetime.Earlier(c.minLifetime, t.Lifetime)
 	}
 	if t.Inline && c.inBlocks {
 		// Size is only a bound, which another build may estimate otherwise.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -12,7 +14,7 @@ import (
 // conflater is the part that keeps the latest record per key of conflated sinks, and moves
 // these to the outbox every [topology.ConflateEvery]. Records wait in a queue, in which a later
 // one supersedes those with its key and round. A large round leaves in slices, so that no decision
-// waits for all of it. What an entry has added is a block in the group shard.
+// waits for all of it. What an entry has added is a block in the group shard; see block.go.
 //
 // Invariants: a record is numbered only when it is flushed, so replaced records leave no
 // gaps. A flush is scheduled whenever records wait. None of a frozen shard is in the queue.
@@ -100,7 +102,7 @@ const (
 func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Time) *conflater {
 	c := &conflater{txn: t, outbox: o, timers: timers, decisions: d, due: due, latest: map[conflateKey]int{}}
 	c.cellOf(t.groupShard).Scan(tabConflateBlock, "", "", func(row string, v state.Visitable) bool {
-		number, _ := parseNumberKey(row)
+		number, _ := packing.ParseNumberKey(row)
 		from := len(c.queue)
 		c.queue = append(c.queue, v.(*conflateBlock).Rows...)
 		c.blocks = append(c.blocks, queuedBlock{number, from, len(c.queue)})
@@ -129,7 +131,8 @@ func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 		round = c.queue[last-1].round
 	}
 	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r})
-	if c.latest[c.queue[last].conflateKey()] = last; last-c.flushed >= maxQueuedRecords {
+	c.latest[c.queue[last].conflateKey()] = last
+	if last-c.flushed >= maxQueuedRecords {
 		c.due = min(c.due, c.logTime)
 	}
 }
@@ -143,7 +146,7 @@ func (c *conflater) scheduleBacklog() {
 	}
 }
 
-func (c *conflater) isDueBy(t state.Time) bool { return c.due != 0 && c.due <= t }
+func (c *conflater) isDueBy(t state.Time) bool { return duetime.ComesBy(c.due, t) }
 
 // isLeaving reports whether a round's first slice has left: only a slice moves due beyond its round.
 func (c *conflater) isLeaving(round state.Time) bool { return round < c.due }
@@ -265,9 +268,10 @@ func (c *conflater) flushEntry() {
 	}
 	cell := c.cellOf(c.groupShard)
 	for len(c.blocks) > 0 && c.blocks[0].to <= c.flushed {
-		cell.Delete(tabConflateBlock, numberKey(c.blocks[0].number))
+		cell.Delete(tabConflateBlock, packing.NumberKey(c.blocks[0].number))
 		c.blocks = c.blocks[1:]
 	}
+	// A block that has left in part is stored again without that part. New records get new blocks behind the last.
 	next := queuedBlock{from: c.flushed}
 	if n := len(c.blocks); n > 0 {
 		if first := &c.blocks[0]; first.from < c.flushed {
@@ -291,7 +295,7 @@ func (c *conflater) flushEntry() {
 }
 
 func (c *conflater) storeBlock(cell state.Cell, b queuedBlock) {
-	cell.Set(tabConflateBlock, numberKey(b.number), &conflateBlock{slices.Clone(c.queue[b.from:b.to])}, 0)
+	cell.Set(tabConflateBlock, packing.NumberKey(b.number), &conflateBlock{slices.Clone(c.queue[b.from:b.to])}, 0)
 }
 
 // dropFlushed moves the waiting records to the beginning of the queue.

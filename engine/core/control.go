@@ -78,7 +78,7 @@ func (c *Core) rewindLogTime(to state.Time) (code string) {
 		return CodeShardMoving
 	}
 	c.txn.logTime, c.txn.out.Rewound = min(c.txn.logTime, to), true
-	c.agenda.rewindTo(to)
+	c.agenda.RewindTo(to)
 	c.conflater.rewindTo(to)
 	c.inputs.rewindTo(to)
 	c.erasures.rewindTo(to)

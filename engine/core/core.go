@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -26,7 +27,7 @@ type Core struct {
 	lanes       *lanes
 	outbox      *outbox
 	watermarks  *watermarks
-	agenda      *agenda
+	agenda      *agenda.Agenda
 	timers      *timers
 	decisions   *decisions
 	conflater   *conflater
@@ -133,7 +134,7 @@ func (c *Core) loadParts() {
 	c.lanes = loadLanes(t, c.placement)
 	c.outbox = newOutbox(t, c.placement, group.Position, group.Progress)
 	c.watermarks = loadWatermarks(t, c.placement, c.inputs, c.lanes)
-	c.agenda = loadAgenda(t)
+	c.agenda = agenda.Load(t.store, t.groupShard)
 	c.timers = newTimers(t, c.placement, c.watermarks, c.agenda)
 	c.timers.goingLive, _ = t.groupCell.Get(tabGoingLive, "").(*floorRow)
 	dedup := &dedup{txn: t, timers: c.timers}
@@ -184,7 +185,7 @@ func (c *Core) commitEntry() {
 	t := c.txn
 	c.decisions.flushIndex()
 	c.timers.updateIndex()
-	c.agenda.flushEntry()
+	c.agenda.FlushEntry()
 	c.timers.flushQueues()
 	c.conflater.flushEntry()
 	c.outbox.flushEntry()

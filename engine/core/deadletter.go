@@ -70,7 +70,9 @@ func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter) {
 }
 
 // storeLetter stores a dead letter, and gives it an id if it has none. The id includes the
-// incarnation, because a restored cluster may reuse numbers.
+// incarnation, because a restored cluster may reuse numbers. It is the row key, and sorts by age in its shard:
+//
+//	"dl-" | shard (4 hex digits) | "-" | incarnation less 1 (3) | number (9)
 func (d *deadLetters) storeLetter(shard state.Shard, l *operators.DeadLetter) {
 	cell, head := d.cellOf(shard), d.readHead(shard)
 	if head.Count >= maxDeadLetters {

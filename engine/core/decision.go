@@ -44,8 +44,13 @@ func (d *decisions) numberRecord(meta *keyMeta, stage, topic, key string) (numbe
 	return number, d.formatID(meta.id.Shard, stage, topic, key, number)
 }
 
-// formatID returns "d-" and, in hex, the shard, the hour of log time and 80 bits of a hash
-// of incarnation, stage, topic, key and number.
+// formatID returns an id of 32 characters. It names its shard and hour, so that a lookup needs no global index:
+//
+//	"d-" | shard (4 hex digits) | hour of log time (6) | hash (20)
+//
+// The hash is the first 80 bits of XXH3-128 of
+//
+//	incarnation (8 bytes, big endian) | stage | 0 | topic | 0 | key | 0 | number (8, big endian)
 func (d *decisions) formatID(shard state.Shard, stage, topic, key string, number uint64) string {
 	incarnation := d.cfg.Incarnation
 	if planted.Is("core: ids of the life before given again") {
@@ -62,7 +67,7 @@ func (d *decisions) formatID(shard state.Shard, stage, topic, key string, number
 	putHex(id[8:], uint32(head))
 	putHex(id[16:], uint32(sum.Hi>>16))
 	putHex(id[24:], uint32(sum.Hi<<16|sum.Lo>>48))
-	id[0], id[1] = 'd', '-'
+	id[0], id[1] = 'd', '-' // over the two zeros that head begins with
 	return d.ids.New(id[:])
 }
 

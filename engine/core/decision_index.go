@@ -6,18 +6,23 @@ import (
 	"encoding/hex"
 	"strconv"
 
+	"anabranch.dev/engine/core/internal/blocklist"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
-// This file is the half of [decisions] that finds the cell that made a decision. An hour's
-// decisions are a [blockList] in the group shard. When that is full they are dealt out to the
+// This file is the half of [decisions] that finds the cell that made a decision. A row for each decision would
+// be simple to look up, but every decision would pay for what few are asked for. So an hour's decisions are
+// appended to a [blocklist.List] in the group shard. When that is full they are dealt out to the
 // lists of their shards, so a lookup reads two lists: a bounded one, and a shard's share of one
-// hour. An item is packed: shard, the id's hash, stage, key.
+// hour. An item is packed, so that a lookup can search a block for the hash without decoding it:
+//
+//	shard (uvarint) | the hash in the decision's id (10 bytes) | stage (id) | key (string)
 
 var (
-	tabDecisionBlock = newTable[packedBlock]("!decision", "block", allowLargeRows, operators.Lifetime(topology.IndexLifetime))
+	tabDecisionBlock = newTable[blocklist.Block]("!decision", "block", allowLargeRows, operators.Lifetime(topology.IndexLifetime))
 	stageDecision    = stageID(tabDecisionBlock.Stage) // cell key: the hour, in hex
 )
 
@@ -38,10 +43,10 @@ type indexedDecision struct {
 }
 
 func visitDecisions(items []byte, fn func(d indexedDecision)) {
-	for u := (unpacker{packed: string(items)}); u.hasMore(); {
-		from := u.at
-		d := indexedDecision{shard: state.Shard(u.readUint()), hash: u.readFixed(idHashBytes), stage: state.StageID(u.readID()), key: u.readString()}
-		d.item = u.packed[from:u.at]
+	for u := packing.NewReader(string(items)); u.HasMore(); {
+		from := u.Offset()
+		d := indexedDecision{shard: state.Shard(u.ReadUint()), hash: u.ReadFixed(idHashBytes), stage: state.StageID(u.ReadID()), key: u.ReadString()}
+		d.item = u.Since(from)
 		fn(d)
 	}
 }
@@ -56,12 +61,12 @@ func (d *decisions) indexDecision(id string, from state.CellID) {
 		d.indexLegacyDecision(id, from, hour)
 		return
 	}
-	if hour != d.pendingHour || len(d.pending) >= maxPendingBytes {
+	if hour != d.pendingHour || len(d.pending) >= blocklist.MaxBatchBytes {
 		d.flushIndex()
 	}
 	packed, _ := operators.PackDecisionID(id) // formatID has made it
 	b := append(binary.AppendUvarint(d.pending, uint64(from.Shard)), packed[len(packed)-idHashBytes:]...)
-	d.pending, d.pendingHour = packString(binary.BigEndian.AppendUint32(b, uint32(from.Stage)), from.Key), hour
+	d.pending, d.pendingHour = packing.AppendString(binary.BigEndian.AppendUint32(b, uint32(from.Stage)), from.Key), hour
 }
 
 // flushIndex stores the decisions indexed so far.
@@ -70,13 +75,16 @@ func (d *decisions) flushIndex() {
 		return
 	}
 	size, full := d.appendToHour(d.groupShard, d.pendingHour, d.pending), d.fullListBytes()
-	if size == uint64(len(d.pending)) { // every move would read what the hour before has left here
-		before := rowOr(d.store.Cell(hourCellID(d.groupShard, d.pendingHour-1)), tabDecisionBlock, "", packedBlock{})
+	// A list that was empty begins an hour. The list of the hour before will then never be full. It is dealt
+	// out now unless it is small, because every move would read it.
+	if size == uint64(len(d.pending)) {
+		before := rowOr(d.store.Cell(hourCellID(d.groupShard, d.pendingHour-1)), tabDecisionBlock, "", blocklist.Block{})
 		if before.Sealed >= full/8 {
 			d.dealOut(d.pendingHour - 1)
 		}
 	}
-	if d.pending = d.pending[:0]; size >= full {
+	d.pending = d.pending[:0]
+	if size >= full {
 		d.dealOut(d.pendingHour)
 	}
 }
@@ -96,13 +104,13 @@ func (d *decisions) appendToHour(shard state.Shard, hour int64, items []byte) (s
 	meta, expires := d.timers.openMeta(hourCellID(shard, hour)), state.Time(hour+1)*state.Hour+topology.IndexLifetime
 	meta.scheduleExpiry(expires, 0)
 	d.timers.saveMeta(meta)
-	return blockList{meta.cell, tabDecisionBlock, ""}.appendItems(items, 0, expires)
+	return blocklist.New(meta.cell, tabDecisionBlock, "").Append(items, 0, expires)
 }
 
 // dealOut empties an hour's list in the group shard. Shards that are not served have their copies.
 func (d *decisions) dealOut(hour int64) {
 	shares := make([][]byte, d.cfg.Shards)
-	blockList{d.store.Cell(hourCellID(d.groupShard, hour)), tabDecisionBlock, ""}.takeBlocks(func(items []byte) {
+	blocklist.New(d.store.Cell(hourCellID(d.groupShard, hour)), tabDecisionBlock, "").Take(func(items []byte) {
 		visitDecisions(items, func(it indexedDecision) {
 			if shares[it.shard] == nil {
 				shares[it.shard] = make([]byte, 0, dealBytesPerShard*3/2)
@@ -126,7 +134,7 @@ func (d *decisions) copyToShard(shard state.Shard) {
 			continue
 		}
 		var share []byte
-		blockList{d.openCell(d.groupShard, stageDecision, key), tabDecisionBlock, ""}.visitBlocks(func(_ string, items []byte) {
+		blocklist.New(d.openCell(d.groupShard, stageDecision, key), tabDecisionBlock, "").Visit(func(_ string, items []byte) {
 			visitDecisions(items, func(it indexedDecision) {
 				if it.shard == shard {
 					share = append(share, it.item...)
@@ -155,7 +163,7 @@ func (d *decisions) findDecision(id string, shard state.Shard, hour string) (sta
 				stage, key, ok = row.Stage, row.Key, true
 			}
 			cell.Scan(tabDecisionBlock, "", "", func(_ string, v state.Visitable) bool {
-				if items := v.(*packedBlock).Items; bytes.Contains(items, hash) {
+				if items := v.(*blocklist.Block).Items; bytes.Contains(items, hash) {
 					visitDecisions(items, match)
 				}
 				return !ok

@@ -16,13 +16,15 @@ import (
 
 var (
 	tabNumberList = newTable[numberList](cellStageName, "numbers", operators.Lifetime(numberLifetime))
-	tabNumber     = newTable[numberRow](cellStageName, "number", operators.Lifetime(numberLifetime)) // row key: topic, record key
+	tabNumber     = newTable[numberRow](cellStageName, "number", operators.Lifetime(numberLifetime)) // row key: topic | 0 | record key
 )
 
 const maxListedNumbers = 16
 
-// numberList has, of each key, the hash of topic and key, and a word with its last number above the
-// day of log time when that was given.
+// numberList has 16 bytes for each key, big endian, the one that was used last at the end. Items of one size
+// are searched and copied without being decoded.
+//
+//	hash of topic and key (64 bits) | last number (44) | day of log time when that was given (20)
 type numberList struct {
 	Numbers []byte `v:"numbers"`
 }
@@ -53,11 +55,11 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	be, hash, today := binary.BigEndian, xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), uint64(min(max(d.logTime/state.Day, 0), 1<<dayBits-1))
 	stored, last := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers, uint64(0)
 	row := newNumberList(len(stored))
-	others, from := row.Numbers, 0
+	others, from := row.Numbers, 0 // the stored items are copied in runs, without this key's and the expired ones
 	for at := 0; at+listedNumberBytes <= len(stored); at += listedNumberBytes {
 		item := (*[listedNumberBytes]byte)(stored[at:])
 		switch word := be.Uint64(item[8:]); {
-		case word&(1<<dayBits-1)+uint64(numberLifetime/state.Day) < today:
+		case word&(1<<dayBits-1)+uint64(numberLifetime/state.Day) < today: // expired
 		case be.Uint64(item[:]) == hash:
 			last = word >> dayBits
 		default:

@@ -35,7 +35,10 @@ type seenRow struct {
 // the event changes anyway. Further ones, and answers, have a row each.
 var tabSeenList = newTable[seenList](cellStageName, "seen_list", operators.MaxRows(1), operators.Inline(), operators.Lifetime(seenLifetime))
 
-// seenList has, of each event, a 64-bit hash and the hour of log time after which it is forgotten. The oldest is first.
+// seenList has 12 bytes for each event, big endian, the oldest first. Items of one size are searched
+// without being decoded, and the expired ones are cut off the front.
+//
+//	hash of source and id (8 bytes) | hour of log time from which it is forgotten (4)
 type seenList struct {
 	Events string `v:"events"`
 }
@@ -68,7 +71,8 @@ func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *s
 		}
 	}
 	slot.hash = xxh3.HashStringSeed(cause.ID, xxh3.HashString(cause.Source))
-	if slot.burst, _ = slot.cell.Get(tabBurst, "").(*burstRow); slot.burst != nil && slot.burst.holdsEvent(slot.hash) {
+	slot.burst, _ = slot.cell.Get(tabBurst, "").(*burstRow)
+	if slot.burst != nil && slot.burst.holdsEvent(slot.hash) {
 		return slot, seenWithoutAnswer
 	}
 	// A burst begins only where no list is. Only a stage that gains state and loses it again within
@@ -104,7 +108,8 @@ func (d *dedup) listEvent(slot *seenSlot, meta *keyMeta) {
 
 // rememberEvent stores an event that does not go in the list.
 func (d *dedup) rememberEvent(slot *seenSlot) {
-	if d.inBlocks && slot.stateless && slot.fromTopic && d.addToBurst(slot) {
+	if d.inBlocks && slot.stateless && slot.fromTopic && slot.fitsInBurst(d.logTime) {
+		d.addToBurst(slot)
 		return
 	}
 	key := seenKey(slot.source, slot.event)

@@ -13,7 +13,8 @@ import (
 
 var tabBurst = newTable[burstRow](cellStageName, "burst", operators.Lifetime(seenLifetime))
 
-// burstRow holds 64-bit hashes of the (source, id) of events from topics.
+// burstRow holds hashes of the (source, id) of events from topics: 8 bytes each, little endian, in the order of
+// arrival. They are bytes, so that one is appended in place and searched for by its first byte.
 type burstRow struct {
 	Hashes []byte     `v:"hashes"`
 	Until  state.Time `v:"until"` // log time up to which it takes more
@@ -51,7 +52,7 @@ func (r *burstRow) holdsEvent(hash uint64) bool {
 	}
 }
 
-// addHash extends the hashes in place, as [blockList] does.
+// addHash extends the hashes in place, as [blocklist.List.Append] does.
 func (r *burstRow) addHash(hash uint64) {
 	r.Hashes = binary.LittleEndian.AppendUint64(r.Hashes, hash)
 	if r.filter != nil {
@@ -64,21 +65,22 @@ func (r *burstRow) addHash(hash uint64) {
 	}
 }
 
-// addToBurst returns false if the burst has ended.
-func (d *dedup) addToBurst(slot *seenSlot) bool {
-	row := d.bursts.New()
-	switch {
-	case slot.list != "": // from when the stage had state; see findEvent
+// fitsInBurst reports whether a burst can begin in the slot's cell, or has not ended yet.
+func (s *seenSlot) fitsInBurst(now state.Time) bool {
+	if s.list != "" { // from when the stage had state; see findEvent
 		return false
-	case slot.burst == nil:
+	}
+	return s.burst == nil || now <= s.burst.Until && len(s.burst.Hashes) < maxBurstBytes
+}
+
+func (d *dedup) addToBurst(slot *seenSlot) {
+	row := d.bursts.New()
+	if slot.burst == nil {
 		*row = burstRow{Hashes: make([]byte, 0, 64), Until: d.logTime + burstSpan}
 		d.timers.scheduleExpiry(slot.id, slot.cell, burstSpan+seenLifetime)
-	case slot.burst.Until < d.logTime || len(slot.burst.Hashes) >= maxBurstBytes:
-		return false
-	default:
+	} else {
 		*row = *slot.burst
 	}
 	row.addHash(slot.hash)
 	slot.cell.Set(tabBurst, "", row, row.Until+seenLifetime)
-	return true
 }

@@ -26,8 +26,8 @@
 //	lanes         lane.go        messages to other shards, until acknowledged
 //	outbox        outbox.go      records for Kafka, until acknowledged
 //	watermarks    watermark.go   event clocks
-//	agenda        agenda.go      when to look into which cell
-//	timerQueue    timer_queue.go an ordered stage's timers that are never cleared
+//	agenda        internal/      when to look into which cell
+//	timerqueue    internal/      an ordered stage's timers that are never cleared
 //	timers        timer.go       timers, their index, row expiry
 //	dedup         dedup.go       (source, id) of applied events
 //	decisions     decision.go    record numbers, decision ids and their index
@@ -49,7 +49,8 @@
 // [Regrouping] deals a saved cluster's shards to another number of groups. It writes the tables of all parts.
 //
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
-// its effects leave through outbox.go or lane.go.
+// its effects leave through outbox.go or lane.go. timer.go and block.go begin with accounts of the two subtle
+// matters. The layouts of packed bytes are written in the words of package internal/packing.
 package core
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -20,7 +20,7 @@ var (
 	// tabErased holds the last erasure. An erasure is broadcast as an empty row of this table,
 	// with the erased name as its key.
 	tabErased = newTable[erasedRow](groupStageName, "erased")
-	// tabErasing is the set of a shard's cells with an unfinished erasure. Row key: stage, key.
+	// tabErasing is the set of a shard's cells with an unfinished erasure. Row key: stage | 0 | key.
 	tabErasing   = newTable[numberRow]("!erasing", "keys")
 	stageErasing = stageID(tabErasing.Stage)
 )

@@ -1,9 +1,6 @@
 package core
 
 import (
-	"cmp"
-	"slices"
-
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 )
@@ -12,11 +9,8 @@ import (
 // is overdue. One pass over them all could hold the group for minutes. So until they are done a pass takes only
 // a step of them, and is its entry's last if it leaves some.
 
-// The size of a step.
-const (
-	stepIndexRows     = 1024     // of one clock, divided among the shards
-	stepReminderBytes = 32 << 10 // about a thousand, and more than any block holds
-)
+// stepIndexRows is how many index rows of one clock a step takes, divided among the shards. The agenda bounds its own step.
+const stepIndexRows = 1024
 
 // settlingTime is how long passes stay bounded after the leap. Event clocks follow it later.
 const settlingTime = 10 * state.Minute
@@ -65,28 +59,4 @@ func (t *timers) trackGoingLive() {
 		t.goingLive = nil
 		t.groupCell.Delete(tabGoingLive, "")
 	}
-}
-
-// takeStep is [agenda.takeDue] for a bounded pass. The other reminders wait in the overdue bucket, which
-// is taken from its end.
-func (a *agenda) takeStep(due []reminder) (_ []reminder, more bool) {
-	if first := a.nextDue(); first == 0 || first > a.logTime { // whether such a pass is made differs between replicas
-		return due, false
-	}
-	come := a.takeTimely(nil)
-	slices.SortFunc(come, func(x, y reminder) int {
-		return cmp.Or(cmp.Compare(y.due, x.due), cmp.Compare(x.id.Key, y.id.Key), cmp.Compare(x.id.Stage, y.id.Stage),
-			cmp.Compare(x.id.Shard, y.id.Shard), cmp.Compare(x.next, y.next))
-	})
-	for _, r := range come {
-		a.addReminder(r)
-	}
-	a.storePending()
-	more = a.listOf(overdueBucket).takeLastBlocks(stepReminderBytes, func(items []byte) {
-		visitReminders(overdueBucket, items, func(r reminder) { due = append(due, r) })
-	})
-	if !more {
-		a.overdue = 0
-	}
-	return due, more
 }

@@ -63,7 +63,10 @@ type ImportEnd struct {
 	Marks   []watermark         `v:"marks"`
 }
 
-// AddRow adds a row to the count and the checksum.
+// AddRow adds a row to the count and the checksum. That is the sum of the rows' XXH3-128 hashes, so it does not depend on
+// how they are cut into pieces. What is hashed has the lengths, so that different rows give different bytes:
+//
+//	stage | table | expiry | length of key | length of row key (8 bytes each, big endian) | key | row key | value
 func (e *ImportEnd) AddRow(r *ImportRow) {
 	b := make([]byte, 0, 64+len(r.Key)+len(r.Row)+len(r.Value))
 	for _, n := range []uint64{r.Stage, r.Table, uint64(r.Expires), uint64(len(r.Key)), uint64(len(r.Row))} {

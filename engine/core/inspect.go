@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/blocklist"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -157,8 +159,8 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 	switch v := value.(type) {
 	case *cellRow:
 		n.checkCellRow(id, v)
-	case *packedBlock:
-		if t.ID == tabReminders.ID || t.ID == tabQueued.ID { // those of decisions have gaps while they expire
+	case *blocklist.Block:
+		if t.ID != tabDecisionBlock.ID { // those have gaps while they expire
 			n.checkSealed(row, v)
 		}
 	case *operators.Record:
@@ -198,7 +200,7 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 
 // checkRecord allows a time after log time, which may have been rewound.
 func (n *inspector) checkRecord(row string, r *operators.Record) {
-	number, ok := parseNumberKey(row)
+	number, ok := packing.ParseNumberKey(row)
 	if !ok || r.Outbox != number || r.Shard != uint64(n.shard) {
 		n.faultf("outbox %x holds record %d of shard %d", row, r.Outbox, r.Shard)
 	}
@@ -224,7 +226,7 @@ func (n *inspector) enterLane(to string) {
 func (n *inspector) checkLaneMessage(to, row string, v *laneRow) {
 	n.enterLane(to)
 	n.drained = false
-	number, ok := parseNumberKey(row)
+	number, ok := packing.ParseNumberKey(row)
 	if !ok || v.Index > n.reader.Index() {
 		n.faultf("lane to %s: %x is of entry %d, the state is at %d", to, row, v.Index, n.reader.Index())
 	}
@@ -342,11 +344,4 @@ func (n *inspector) checkHead(q *queueCheck) {
 	case q.first == 0 && q.Next > q.Acked+1, q.first != 0 && (q.first != q.Acked+1 || q.last+1 != q.Next):
 		n.faultf("%s: numbers %d to %d should be there, %d to %d are", q.name, q.Acked+1, q.Next-1, q.first, q.last)
 	}
-}
-
-func parseNumberKey(row string) (uint64, bool) {
-	if len(row) != 8 {
-		return 0, false
-	}
-	return binary.BigEndian.Uint64([]byte(row)), true
 }

@@ -1,11 +1,13 @@
 package core
 
 import (
-	"encoding/binary"
 	"fmt"
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/blocklist"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -39,23 +41,9 @@ func (n *inspector) readBlocks() error {
 	if err := n.readOutboxBlocks(); err != nil {
 		return err
 	}
-	id := state.CellID{Shard: n.shard, Stage: stageAgenda}
-	row, err := n.reader.Get(id, tabTaken, "")
-	if err != nil {
-		return err
-	}
-	var taken state.Time
-	if row != nil {
-		taken = row.(*floorRow).Time
-	}
-	return n.reader.Scan(id, tabReminders, "", "", func(row string, v state.Visitable) bool {
-		bucket := binary.BigEndian.Uint64([]byte(row))
-		visitReminders(bucket, v.(*packedBlock).Items, func(r reminder) {
-			if b := n.blocksOf(r.id.Shard); bucket < firstTimeBucket || r.due > taken {
-				b.reminders = append(b.reminders, hashedReminder{hashCell(r.id), r.due})
-			}
-		})
-		return true
+	return agenda.VisitStored(n.reader, n.shard, func(r agenda.Reminder) {
+		b := n.blocksOf(r.Cell.Shard)
+		b.reminders = append(b.reminders, hashedReminder{hashCell(r.Cell), r.Due})
 	})
 }
 
@@ -99,7 +87,7 @@ func (n *inspector) beginShardInBlocks() {
 func (n *inspector) endShardInBlocks() {
 	b := n.blocksOf(n.shard)
 	for _, r := range b.records {
-		n.checkRecord(numberKey(r.Outbox), r)
+		n.checkRecord(packing.NumberKey(r.Outbox), r)
 	}
 	if b.head.Next != 0 {
 		n.outbox.queueHead = b.head
@@ -152,14 +140,14 @@ func (n *inspector) enterCell(id state.CellID) {
 }
 
 // checkSealed checks that a list's sealed blocks, which follow its open one, have no gaps.
-func (n *inspector) checkSealed(row string, b *packedBlock) {
+func (n *inspector) checkSealed(row string, b *blocklist.Block) {
 	const nameBytes = 8
 	if len(row) == nameBytes {
 		n.endBlockList()
 		n.list.sealed = b.Sealed
 		return
 	}
-	if offset, _ := parseNumberKey(row[nameBytes:]); offset != n.list.found {
+	if offset, _ := packing.ParseNumberKey(row[nameBytes:]); offset != n.list.found {
 		n.faultf("block %x follows %d bytes of its list", row, n.list.found)
 	}
 	n.list.found += uint64(len(b.Items))

@@ -63,7 +63,7 @@ func (v *invoker) applyEffect(e *effect, m *Message) {
 	case e.table != nil:
 		v.broadcasts.publishRow(e.from.Shard, e.table, e.key, e.payload)
 	case e.timer != nil:
-		v.call.timers.findQueue(e.from.Stage).addTimer(e, m)
+		v.call.timers.enqueueTimer(e, m)
 	default:
 		v.dedup.answerCommand(&v.call.meta, e.key, e.decisionID)
 	}

@@ -3,6 +3,8 @@ package core
 import (
 	"slices"
 
+	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -15,18 +17,21 @@ type keyMeta struct {
 	id   state.CellID
 	cell state.Cell
 
+	// The stored row is read in two steps, each only when a call needs it.
 	stored *cellRow // nil if there is none
-	opened bool     // stored and inline are read
+	opened bool     // the first step is done: stored and inline are set
+	loaded bool     // the second is: row, storedDue, indexed and legacy are unpacked
 
 	inline, ownInline []inlineRow // inline is the stored row's until it changes; ownInline is reused
 	inlineChanged     bool
 
-	row                     keyMetaRow // its slices are reused
-	storedDue               state.Time // nextDue of the stored row
-	indexed                 indexTimes
-	loaded, legacy, changed bool // of row
+	row       keyMetaRow // its slices are reused
+	storedDue state.Time // nextDue of the stored row
+	indexed   indexTimes // the cell's rows in the index
+	legacy    bool       // row was read from tabKeyMeta
+	changed   bool       // row or indexed has to be packed and stored
 
-	lastTopic packedTopicID
+	topicIDs packing.TopicIDs
 }
 
 type keyMetaRow struct {
@@ -61,7 +66,7 @@ func (r *keyMetaRow) nextDue() state.Time {
 	}
 	first := r.Expiry
 	for i := range r.Timers {
-		first = earlierOf(first, r.Timers[i].Due)
+		first = duetime.Earlier(first, r.Timers[i].Due)
 	}
 	return first
 }
@@ -86,7 +91,8 @@ func (m *keyMeta) openStored() {
 
 func (m *keyMeta) readStored() {
 	m.stored, _ = m.cell.Get(tabCell, "").(*cellRow)
-	if m.opened, m.inline = true, nil; m.stored != nil {
+	m.opened, m.inline = true, nil
+	if m.stored != nil {
 		m.inline = m.stored.Inline
 	}
 }
@@ -99,7 +105,8 @@ func (m *keyMeta) loadRow() *keyMetaRow {
 }
 
 func (m *keyMeta) unpackStored() {
-	if m.openStored(); m.stored != nil {
+	m.openStored()
+	if m.stored != nil {
 		m.unpackRow(m.stored)
 		return
 	}
@@ -119,11 +126,12 @@ func (m *keyMeta) editRow() *keyMetaRow {
 }
 
 // scheduleExpiry has a row deleted after it expires, late by at most [state.ExpiryGrain] or
-// a 32nd of its lifetime.
+// a 32nd of its lifetime. Rounding up lets one visit delete many rows, and most writes find it scheduled.
 func (m *keyMeta) scheduleExpiry(expires, lifetime state.Time) {
 	grain := max(state.ExpiryGrain, lifetime/32)
 	due := (expires/grain + 1) * grain
-	if m.openStored(); !m.loaded && m.stored != nil && m.stored.expiresBy(due) { // the usual case needs no unpacking
+	m.openStored()
+	if !m.loaded && m.stored != nil && m.stored.expiresBy(due) { // the usual case needs no unpacking
 		return
 	}
 	if row := m.loadRow(); row.Expiry == 0 || due < row.Expiry {
@@ -163,25 +171,25 @@ func (m *keyMeta) findTimer(port uint32, id string) int {
 	return -1
 }
 
-// putTimer replaces or adds an inline timer. It returns false if there is no room.
-func (m *keyMeta) putTimer(port uint32, id string, due state.Time, cause *Message) bool {
-	i := m.findTimer(port, id)
-	if i < 0 {
-		if i = len(m.row.Timers); i == maxInlineTimers {
-			return false
-		}
-		m.row.Timers = slices.Grow(m.row.Timers, 1)[:i+1]
+// placeTimer returns the position that an inline timer has or would get, or -1 if there is no room.
+func (m *keyMeta) placeTimer(port uint32, id string) int {
+	if i := m.findTimer(port, id); i >= 0 || len(m.row.Timers) == maxInlineTimers {
+		return i
 	}
-	t := &m.editRow().Timers[i]
-	t.Port, t.ID, t.Due, t.Cause, t.TopicID = uint64(port), id, due, cause.Cause, cause.TopicID
-	return true
+	return len(m.row.Timers)
 }
 
-// removeTimer removes an inline timer and reports whether it was set.
-func (m *keyMeta) removeTimer(port uint32, id string) bool {
-	i := m.findTimer(port, id)
-	if i >= 0 {
-		m.row.Timers, m.changed = append(m.row.Timers[:i], m.row.Timers[i+1:]...), true
+// putTimer replaces or adds the inline timer at the position that placeTimer has returned.
+func (m *keyMeta) putTimer(i int, port uint32, id string, due state.Time, cause *Message) {
+	if i == len(m.row.Timers) {
+		m.row.Timers = slices.Grow(m.row.Timers, 1)[:i+1]
 	}
-	return i >= 0
+	t := &m.row.Timers[i]
+	t.Port, t.ID, t.Due, t.Cause, t.TopicID = uint64(port), id, due, cause.Cause, cause.TopicID
+	m.changed = true
+}
+
+// removeTimer removes the inline timer at the position that findTimer has returned.
+func (m *keyMeta) removeTimer(i int) {
+	m.row.Timers, m.changed = append(m.row.Timers[:i], m.row.Timers[i+1:]...), true
 }

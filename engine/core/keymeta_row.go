@@ -2,22 +2,29 @@ package core
 
 import (
 	"encoding/binary"
-	"encoding/hex"
 	"slices"
 
-	"anabranch.dev/operators"
+	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
 )
 
-// This file is the stored form of a [keyMeta].
+// This file is the stored form of a [keyMeta]. Most calls need little of it or nothing, so it is packed into one
+// string. That is copied as it is while only inline rows change, and its first fields can be read alone.
+//
+//	listing   due (8 bytes, little endian) | count of index rows, 0 to 2 (1) | the time of each (time)
+//	state     expiry (time) | count of timer rows (uvarint)
+//	timers    count (1) | of each: port (id) | timer's id (string) | due (time) | topic (topic) | cause (cause)
+//	numbers   count (uvarint) | of each: hash of the topic's name (id) | last number (uvarint) | expires (time)
+//
+// Times are distances from the listing's due time, which is the earliest of the expiry and the timers. Only a number's
+// expiry is the distance from that of the number before it, if there is one.
 
 var tabCell = newTable[cellRow](cellStageName, "cell", allowLargeRows)
 
 // cellRow is a cell's [keyMeta] and inline rows.
 type cellRow struct {
-	// Meta is packed: the [cellListing], to whose due time most other times are relative; the expiry; the
-	// count of timer rows; the timers; the record numbers.
-	Meta   string      `v:"meta"`
+	Meta   string      `v:"meta"`  // packed as above
 	Level  uint64      `v:"level"` // of the inline rows
 	Inline []inlineRow `v:"inline"`
 }
@@ -29,33 +36,37 @@ type cellListing struct {
 }
 
 func (l cellListing) pack(b []byte) []byte {
-	switch b = binary.LittleEndian.AppendUint64(b, uint64(l.due)); {
+	b = binary.LittleEndian.AppendUint64(b, uint64(l.due))
+	switch {
 	case l.indexed.first == 0:
 		return append(b, 0)
 	case l.indexed.second == 0:
-		return packTime(append(b, 1), l.indexed.first, l.due)
+		return packing.AppendTime(append(b, 1), l.indexed.first, l.due)
 	}
-	return packTime(packTime(append(b, 2), l.indexed.first, l.due), l.indexed.second, l.due)
+	return packing.AppendTime(packing.AppendTime(append(b, 2), l.indexed.first, l.due), l.indexed.second, l.due)
 }
 
-func (u *unpacker) readListing() (l cellListing) {
-	head := u.readFixed(9)
-	if l.due = state.Time(binary.LittleEndian.Uint64([]byte(head[:8]))); head[8] != 0 {
-		l.indexed.first = u.readTime(l.due)
+func unpackListing(u *packing.Reader) (l cellListing) {
+	head := u.ReadFixed(9)
+	l.due = state.Time(binary.LittleEndian.Uint64([]byte(head[:8])))
+	if head[8] != 0 {
+		l.indexed.first = u.ReadTime(l.due)
 	}
 	if head[8] == 2 {
-		l.indexed.second = u.readTime(l.due)
+		l.indexed.second = u.ReadTime(l.due)
 	}
 	return l
 }
 
 func (r *cellRow) expiresBy(t state.Time) bool {
-	u := unpacker{packed: r.Meta}
-	expiry := u.readTime(u.readListing().due)
-	return expiry != 0 && expiry <= t
+	u := packing.NewReader(r.Meta)
+	return duetime.ComesBy(u.ReadTime(unpackListing(&u).due), t)
 }
 
-func (r *cellRow) readListing() cellListing { return (&unpacker{packed: r.Meta}).readListing() }
+func (r *cellRow) readListing() cellListing {
+	u := packing.NewReader(r.Meta)
+	return unpackListing(&u)
+}
 
 func (r *cellRow) isDueBy(t state.Time) bool {
 	due := r.readListing().due
@@ -65,18 +76,18 @@ func (r *cellRow) isDueBy(t state.Time) bool {
 // packMeta overwrites buf with the Meta of the stored form.
 func (m *keyMeta) packMeta(buf []byte) []byte {
 	r, due := &m.row, m.row.nextDue()
-	b := binary.AppendUvarint(packTime(cellListing{due, m.indexed}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
+	b := binary.AppendUvarint(packing.AppendTime(cellListing{due, m.indexed}.pack(buf[:0]), r.Expiry, due), r.TimerRows)
 	b = append(b, byte(len(r.Timers)))
 	for i := range r.Timers {
 		t := &r.Timers[i]
-		b = packTime(packString(binary.BigEndian.AppendUint32(b, uint32(t.Port)), t.ID), t.Due, due)
-		b = packCause(append(b, m.lastTopic.pack(t.TopicID)...), &t.Cause, due)
+		b = packing.AppendTime(packing.AppendString(binary.BigEndian.AppendUint32(b, uint32(t.Port)), t.ID), t.Due, due)
+		b = packing.AppendCause(append(b, m.topicIDs.Pack(t.TopicID)...), &t.Cause, due)
 	}
 	b = binary.AppendUvarint(b, uint64(len(r.Numbers)))
 	last := due // expiries mostly equal the one before
 	for i := range r.Numbers {
 		n := &r.Numbers[i]
-		b = packTime(binary.AppendUvarint(binary.BigEndian.AppendUint32(b, n.topicID), n.Last), n.Expires, last)
+		b = packing.AppendTime(binary.AppendUvarint(binary.BigEndian.AppendUint32(b, n.topicID), n.Last), n.Expires, last)
 		last = n.Expires
 	}
 	return b
@@ -84,56 +95,19 @@ func (m *keyMeta) packMeta(buf []byte) []byte {
 
 func (m *keyMeta) unpackRow(stored *cellRow) {
 	m.resetRow()
-	r, u := &m.row, unpacker{packed: stored.Meta}
-	listing := u.readListing()
+	r, u := &m.row, packing.NewReader(stored.Meta)
+	listing := unpackListing(&u)
 	due := listing.due
-	m.storedDue, m.indexed, r.Expiry, r.TimerRows = due, listing.indexed, u.readTime(due), u.readUint()
-	for i := range int(u.readUint()) {
+	m.storedDue, m.indexed, r.Expiry, r.TimerRows = due, listing.indexed, u.ReadTime(due), u.ReadUint()
+	for i := range int(u.ReadUint()) {
 		r.Timers = slices.Grow(r.Timers, 1)[:i+1]
 		t := &r.Timers[i]
-		t.Port, t.ID, t.Due, t.TopicID = uint64(u.readID()), u.readString(), u.readTime(due), m.lastTopic.unpack(&u)
-		u.readCause(&t.Cause, due)
+		t.Port, t.ID, t.Due, t.TopicID = uint64(u.ReadID()), u.ReadString(), u.ReadTime(due), m.topicIDs.Unpack(&u)
+		u.ReadCause(&t.Cause, due)
 	}
 	last := due
-	for range u.readUint() {
-		n := recordNumber{topicID: u.readID(), Last: u.readUint(), Expires: u.readTime(last)}
+	for range u.ReadUint() {
+		n := recordNumber{topicID: u.ReadID(), Last: u.ReadUint(), Expires: u.ReadTime(last)}
 		r.Numbers, last = append(r.Numbers, n), n.Expires
 	}
-}
-
-func packCause(b []byte, c *operators.Cause, base state.Time) []byte {
-	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(packString(b, c.Topic), c.Partition), c.Offset), c.Index)
-	return packString(packTime(packString(packString(b, c.Source), c.ID), c.Time, base), c.Trace)
-}
-
-func (u *unpacker) readCause(c *operators.Cause, base state.Time) {
-	c.Topic, c.Partition, c.Offset, c.Index = u.readString(), u.readInt(), u.readInt(), u.readInt()
-	c.Source, c.ID, c.Time, c.Trace = u.readString(), u.readString(), u.readTime(base), u.readString()
-}
-
-// packedTopicID converts topic ids, and remembers the last because they come in runs. An id is
-// packed as twice its length, plus one if it stands for hex digits, and its bytes.
-type packedTopicID struct{ text, packed string }
-
-func (p *packedTopicID) pack(text string) string {
-	if p.packed == "" || text != p.text {
-		raw, isHex := []byte(text), uint64(0)
-		if b, err := hex.DecodeString(text); err == nil && hex.EncodeToString(b) == text {
-			raw, isHex = b, 1
-		}
-		p.text, p.packed = text, string(append(binary.AppendUvarint(nil, uint64(len(raw))<<1|isHex), raw...))
-	}
-	return p.packed
-}
-
-func (p *packedTopicID) unpack(u *unpacker) (text string) {
-	from := u.at
-	header := u.readUint()
-	if text = u.readFixed(header >> 1); header&1 == 0 {
-		return text
-	}
-	if packed := u.packed[from:u.at]; packed != p.packed {
-		p.text, p.packed = hex.EncodeToString([]byte(text)), packed
-	}
-	return p.text
 }

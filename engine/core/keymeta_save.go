@@ -44,15 +44,21 @@ func (t *timers) prepareRow(m *keyMeta) {
 	}
 	switch due := row.nextDue(); {
 	case due == 0:
-		m.indexed = t.moveIndexRows(m.id, m.indexed, indexTimes{})
-	case due > t.logTime && (m.storedDue == 0 || due < m.storedDue) && !t.isImpersonal(m.id.Stage):
-		if ahead := m.indexed.dropUntil(t.logTime); !ahead.comesBy(due) { // [timers.listCell] would have to store the row again
-			m.indexed = t.moveIndexRows(m.id, m.indexed, ahead.addFirst(due))
+		// The index rows hold the cell's key, and must not outlast its rows.
+		t.moveIndexRows(m.id, m.indexed, indexTimes{})
+		m.indexed = indexTimes{}
+	case due > t.logTime && m.isEarlierThanStored(due) && !t.isImpersonal(m.id.Stage):
+		// [timers.listCell] would add this index row, and would have to store the cell's row a second time to note it.
+		if ahead := m.indexed.dropUntil(t.logTime); !ahead.comesBy(due) {
+			ahead = ahead.addFirst(due)
+			t.moveIndexRows(m.id, m.indexed, ahead)
+			m.indexed = ahead
 		}
 	}
 	t.packed = m.packMeta(t.packed)
 }
 
+// newCellRow returns m's stored form. Its cases differ only in how they allocate, because most calls get here.
 func (t *timers) newCellRow(m *keyMeta) (row *cellRow) {
 	slabs := len(m.inline) > 0 && m.inline[0].Expires != 0 && t.isImpersonal(m.id.Stage) // such rows are many, and soon encoded
 	switch {
@@ -61,7 +67,7 @@ func (t *timers) newCellRow(m *keyMeta) (row *cellRow) {
 		row.Inline = t.inlineRows.Make(len(m.inline))[:0]
 	case len(m.inline) == 0 || len(m.inline) > 2:
 		row = new(cellRow)
-	default:
+	default: // one allocation for the row and its inline rows
 		both := &struct {
 			cellRow
 			room [2]inlineRow

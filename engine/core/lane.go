@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
 )
 
@@ -70,7 +71,7 @@ func (l *lanes) laneToGroup(group int) laneID {
 func (l *lanes) sendMessage(id laneID, m *Message) {
 	cell, head := l.openLane(id)
 	row := &laneRow{Index: l.index, Message: *m}
-	cell.Set(tabLane, numberKey(head.Next), row, 0)
+	cell.Set(tabLane, packing.NumberKey(head.Next), row, 0)
 	l.out.Lanes = append(l.out.Lanes, LaneOut{From: id.from, To: id.to, Number: head.Next, Message: &row.Message})
 	head.Next++
 	cell.Set(tabLaneHead, "", &head, 0)
@@ -93,7 +94,7 @@ func (l *lanes) applyAck(a *LaneAck, onAck func(group int, index uint64)) {
 		return
 	}
 	for n := head.Acked + 1; n <= a.Through; n++ {
-		key := numberKey(n)
+		key := packing.NumberKey(n)
 		if row, ok := cell.Get(tabLane, key).(*laneRow); ok {
 			onAck(l.placement.groupOf(id.to), row.Index)
 			cell.Delete(tabLane, key)
@@ -167,8 +168,8 @@ func (l *lanes) restartNumbering() {
 		for _, to := range listCellKeys(l.store, from, stageLane) {
 			cell, next := l.openCell(from, stageLane, to), uint64(1)
 			for n, row := range unackedRows[laneRow](cell, tabLane, readQueueHead(cell, tabLaneHead)) {
-				cell.Delete(tabLane, numberKey(n))
-				cell.Set(tabLane, numberKey(next), row, 0) // next <= n: no unread row is overwritten
+				cell.Delete(tabLane, packing.NumberKey(n))
+				cell.Set(tabLane, packing.NumberKey(next), row, 0) // next <= n: no unread row is overwritten
 				next++
 			}
 			if next == 1 {

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -16,7 +17,8 @@ var tabKeyMeta = newTable[keyMetaRow](cellStageName, "register")
 
 func (m *keyMeta) readLegacyRow() {
 	stored, ok := m.cell.Get(tabKeyMeta, "").(*keyMetaRow)
-	if m.legacy = ok; !ok {
+	m.legacy = ok
+	if !ok {
 		return
 	}
 	m.row = keyMetaRow{stored.Expiry, append(m.row.Timers, stored.Timers...), stored.TimerRows, append(m.row.Numbers, stored.Numbers...)}
@@ -66,7 +68,7 @@ func (d *decisions) indexLegacyDecision(id string, from state.CellID, hour int64
 var tabOutbox = newTable[operators.Record]("!outbox", "outbox", allowLargeRows) // row key: number
 
 func (o *outbox) appendLegacyRecord(shard state.Shard, r *operators.Record) {
-	o.cellOf(shard).Set(tabOutbox, numberKey(r.Outbox), r, 0)
+	o.cellOf(shard).Set(tabOutbox, packing.NumberKey(r.Outbox), r, 0)
 	o.storeShardHead(shard)
 	o.countRecord(&o.shards[shard], r, nil)
 	o.out.Records = append(o.out.Records, r)
@@ -79,7 +81,7 @@ func (o *outbox) deleteLegacyRecords(shard state.Shard, count int) {
 	if s := &o.shards[shard]; s.hasLegacyRecords() {
 		cell := o.cellOf(shard)
 		for n := range uint64(count) {
-			cell.Delete(tabOutbox, numberKey(s.Acked+1+n))
+			cell.Delete(tabOutbox, packing.NumberKey(s.Acked+1+n))
 		}
 	}
 }

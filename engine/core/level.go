@@ -62,7 +62,8 @@ func (f *featureLevel) acceptEntry(e *Entry) bool {
 		f.haltUnlessSkipped("level_not_in_force")
 		return false
 	}
-	if f.setWriteLevel(e.Level); f.inBlocks && e.Level < feature.Blocks { // a late entry must not lower the inline rows that it only copies
+	f.setWriteLevel(e.Level)
+	if f.inBlocks && e.Level < feature.Blocks { // a late entry must not lower the inline rows that it only copies
 		f.setWriteLevel(feature.Blocks)
 	}
 	return true

@@ -164,7 +164,7 @@ func (v *mover) applySweep(w *Sweep) (code string) {
 	}
 	if w.Last {
 		v.placement.deleteMove(s)
-		v.caches.timers.agenda.resumeParked() // to drop the shard's
+		v.caches.timers.agenda.ResumeParked(v.logTime) // to drop the shard's
 	}
 	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -11,7 +12,7 @@ import (
 )
 
 // outbox is the part that keeps records for Kafka until their delivery is acknowledged. The
-// records of an entry form a block in the group shard, which is deleted with the last of them.
+// records of an entry form a block in the group shard, which is deleted with the last of them; see block.go.
 // outbox_head.go keeps each shard's numbers.
 //
 // Invariants: a shard's records are numbered from 1 without gaps, and all unacknowledged ones
@@ -27,17 +28,17 @@ type outbox struct {
 	unackedBytes   int64
 
 	open      []*operators.Record // not yet in a block; reused
-	openBytes int64
-	openUse   *blockUse
+	openBytes int64               // their estimated size
+	openUse   *blockUse           // of the block that they will be
 
-	heads        []byte // of the [outboxHeads]
-	changedHeads []state.Shard
+	heads        []byte        // of the [outboxHeads]
+	changedHeads []state.Shard // whose heads this entry has yet to append to those
 }
 
 type shardOutbox struct {
 	queueHead
-	unacked []unackedRecord
-	changed bool // it is in outbox.changedHeads
+	unacked []unackedRecord // oldest first
+	changed bool            // it is in outbox.changedHeads
 }
 
 type unackedRecord struct {
@@ -144,12 +145,13 @@ func (o *outbox) appendRecord(shard state.Shard, r *operators.Record) {
 		return
 	}
 	if len(o.open) == 0 {
-		o.openUse = &blockUse{row: numberKey(r.Position), time: r.Time}
+		o.openUse = &blockUse{row: packing.NumberKey(r.Position), time: r.Time}
 	}
 	o.open = append(o.open, r)
 	o.countRecord(s, r, o.openUse)
 	o.markHeadChanged(shard)
-	if o.openBytes += estimateSize(r); o.openBytes >= maxBlockBytes {
+	o.openBytes += estimateSize(r)
+	if o.openBytes >= maxBlockBytes {
 		o.closeBlock()
 	}
 }
@@ -181,7 +183,7 @@ func (o *outbox) applyAck(a *Ack) {
 	if a.Through <= s.Acked {
 		return
 	}
-	o.closeBlock()
+	o.closeBlock() // releaseOldest may delete the open block, and must find it stored
 	count := int(a.Through - s.Acked)
 	o.deleteLegacyRecords(shard, count)
 	if planted.Is("core: acknowledgement trims one too many") && count < len(s.unacked) {
@@ -217,10 +219,12 @@ func (o *outbox) countRecord(s *shardOutbox, r *operators.Record, block *blockUs
 func (o *outbox) releaseOldest(s *shardOutbox, records int) {
 	records = min(records, len(s.unacked))
 	for _, r := range s.unacked[:records] {
-		if o.unackedBytes -= r.size; r.block == nil {
+		o.unackedBytes -= r.size
+		if r.block == nil {
 			continue
 		}
-		if r.block.unacked--; r.block.unacked == 0 {
+		r.block.unacked--
+		if r.block.unacked == 0 {
 			o.cellOf(o.groupShard).Delete(tabOutboxBlock, r.block.row)
 		}
 	}

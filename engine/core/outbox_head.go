@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
 )
 
@@ -16,26 +17,30 @@ var (
 	tabOutboxHead  = newTable[queueHead]("!outbox", "head")
 )
 
-// outboxHeads is a journal, so that an entry only appends the heads that it has changed. The
-// row exists from the group's first entry at feature.Blocks.
+// outboxHeads is a journal, so that an entry only appends the heads that it has changed. A row for each shard would
+// cost a write for each that has emitted. The row exists from the group's first entry at feature.Blocks.
 type outboxHeads struct {
-	Changes []byte `v:"changes"` // packed: shard, next, next less acked; next is 0 once a shard has left
+	// Changes is packed, and a shard's last item counts. Next is 0 once the shard has left.
+	//
+	//	shard (uvarint) | next (uvarint) | next less acked (uvarint)
+	Changes []byte `v:"changes"`
 }
 
 // journalBytesPerShard bounds the journal. It is at least twice what one head can take.
 const journalBytesPerShard = 48
 
 func (h *outboxHeads) visitChanges(fn func(shard state.Shard, head queueHead)) {
-	for u := (unpacker{packed: string(h.Changes)}); u.hasMore(); {
-		shard, next := state.Shard(u.readUint()), u.readUint()
-		fn(shard, queueHead{Next: next, Acked: next - u.readUint()})
+	for u := packing.NewReader(string(h.Changes)); u.HasMore(); {
+		shard, next := state.Shard(u.ReadUint()), u.ReadUint()
+		fn(shard, queueHead{Next: next, Acked: next - u.ReadUint()})
 	}
 }
 
 func (o *outbox) loadHeads() {
 	row, ok := o.cellOf(o.groupShard).Get(tabOutboxHeads, "").(*outboxHeads)
-	if o.inBlocks = ok; ok {
-		o.heads = slices.Clip(row.Changes)
+	o.inBlocks = ok
+	if ok {
+		o.heads = slices.Clip(row.Changes) // the first append copies, because the array is the store's
 		row.visitChanges(func(shard state.Shard, head queueHead) { o.shards[shard].queueHead = head })
 	}
 }
@@ -57,11 +62,13 @@ func (o *outbox) storeShardHead(shard state.Shard) {
 }
 
 // flushEntry stores the entry's records and heads. It extends the journal in place, as
-// [blockList.appendItems] does.
+// [blocklist.List.Append] does.
 func (o *outbox) flushEntry() {
-	if o.closeBlock(); len(o.changedHeads) == 0 {
+	o.closeBlock()
+	if len(o.changedHeads) == 0 {
 		return
 	}
+	// A full journal begins anew, with the heads of all shards.
 	if limit := journalBytesPerShard * len(o.shards); len(o.heads) > limit {
 		o.heads = make([]byte, 0, limit+limit/4)
 		for shard := range o.placement.ownedShards {

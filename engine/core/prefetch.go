@@ -1,9 +1,10 @@
 package core
 
 import (
-	"encoding/binary"
 	"strings"
 
+	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/timerqueue"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -15,7 +16,7 @@ type prefetcher struct {
 	*txn
 	placement  *placement
 	watermarks *watermarks
-	agenda     *agenda
+	agenda     *agenda.Agenda
 	timers     *timers
 	dispatcher *dispatcher
 
@@ -49,7 +50,7 @@ func (p *prefetcher) prefetchEntry(store state.Prefetcher, e *Entry) {
 		p.cells = p.cells[:0]
 	}
 	if until := end + 2*prefetchLead; until < p.until || until >= p.until+prefetchLead {
-		p.nameReminded(until)
+		p.agenda.VisitUpcoming(p.until, until, p.nameCell)
 		p.nameIndexed(until)
 		p.until = until
 	}
@@ -85,40 +86,6 @@ func (p *prefetcher) nameMessages(l *Lane) {
 	}
 }
 
-// nameReminded names the cells of the agenda's reminders after p.until and up to until.
-func (p *prefetcher) nameReminded(until state.Time) {
-	a := p.agenda
-	name := func(r reminder) {
-		if r.due > p.until && r.due <= until {
-			p.nameCell(r.id)
-		}
-	}
-	a.current.visitUntil(0, until, name)
-	if a.later == 0 || a.later > until {
-		return
-	}
-	var buckets []uint64
-	a.cell().Scan(tabReminders, "", numberKey(bucketOf(max(a.later, p.until))), func(row string, v state.Visitable) bool {
-		open := v.(*packedBlock).First // 0 in a sealed block
-		if open != 0 && open <= until {
-			buckets = append(buckets, binary.BigEndian.Uint64([]byte(row)))
-		}
-		return open <= until
-	})
-	for _, bucket := range buckets {
-		a.listOf(bucket).visitBlocks(func(_ string, items []byte) { visitReminders(bucket, items, name) })
-	}
-}
-
-// visitUntil visits the reminders up to a time at and below a position of the heap.
-func (h reminderHeap) visitUntil(i int, until state.Time, fn func(r reminder)) {
-	if i < len(h) && h[i].due <= until {
-		fn(h[i])
-		h.visitUntil(2*i+1, until, fn)
-		h.visitUntil(2*i+2, until, fn)
-	}
-}
-
 // nameIndexed names the cells that the shards' indexes list. It expects an event clock to advance as
 // far as log time does.
 func (p *prefetcher) nameIndexed(logUntil state.Time) {
@@ -145,13 +112,7 @@ func (p *prefetcher) nameIndexed(logUntil state.Time) {
 }
 
 func (p *prefetcher) nameQueued(q *timerQueue, from, until state.Time) {
-	for _, bucket := range q.listBuckets(p.groupShard, from, until) {
-		q.listOf(p.groupShard, bucket).visitBlocks(func(_ string, items []byte) {
-			visitQueued(bucket, items, func(t queuedTimer) {
-				if t.due >= from && t.due <= until {
-					p.nameCell(state.CellID{Shard: t.shard, Stage: q.stage.ID, Key: strings.Clone(t.key)})
-				}
-			})
-		})
-	}
+	q.VisitUpcoming(from, until, func(t timerqueue.Ref) {
+		p.nameCell(state.CellID{Shard: t.Shard, Stage: q.stage.ID, Key: strings.Clone(t.Key)})
+	})
 }

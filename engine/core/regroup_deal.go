@@ -3,6 +3,7 @@ package core
 import (
 	"strconv"
 
+	"anabranch.dev/engine/core/internal/blocklist"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -69,7 +70,7 @@ func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) 
 		}
 	}
 	for _, q := range d.timers.queues {
-		if err := d.takeTimers(rows, old.txn.groupShard, q, taken); err != nil {
+		if err := q.CopyFromGroup(rows, old.txn.groupShard, taken, d.countBytes); err != nil {
 			return err
 		}
 	}
@@ -125,31 +126,6 @@ func (d *dealer) appendRecord(s state.Shard, r *operators.Record) {
 	d.countBytes(int(estimateSize(r)))
 }
 
-// takeTimers adds to q the timers of some shards that have not fired, in their order of arrival.
-func (d *dealer) takeTimers(rows state.Reader, from state.Shard, q *timerQueue, taken []bool) error {
-	var bucket uint64
-	var open packedBlock // it is stored before the sealed blocks of its bucket, and is newer
-	take := func(items []byte) {
-		visitQueued(bucket, items, func(t queuedTimer) {
-			if taken[t.shard] && t.due >= open.First {
-				q.addItem(t.due, []byte(t.item))
-				d.countBytes(len(t.item))
-			}
-		})
-	}
-	err := rows.Scan(state.CellID{Shard: from, Stage: stageQueued, Key: q.stage.Name}, tabQueued, "", "", func(row string, v state.Visitable) bool {
-		if next, isOpen := parseNumberKey(row); isOpen {
-			take(open.Items)
-			bucket, open = next, *v.(*packedBlock)
-		} else {
-			take(v.(*packedBlock).Items)
-		}
-		return true
-	})
-	take(open.Items)
-	return err
-}
-
 // takeDecisions gives some shards their ids from an old group's lists, which are bounded.
 func (d *dealer) takeDecisions(rows state.Reader, from state.Shard, taken []bool) error {
 	var keys []string
@@ -163,7 +139,7 @@ func (d *dealer) takeDecisions(rows state.Reader, from state.Shard, taken []bool
 		}
 		shares := make([][]byte, len(taken))
 		err = rows.Scan(hourCellID(from, hour), tabDecisionBlock, "", "", func(_ string, v state.Visitable) bool {
-			visitDecisions(v.(*packedBlock).Items, func(it indexedDecision) { shares[it.shard] = append(shares[it.shard], it.item...) })
+			visitDecisions(v.(*blocklist.Block).Items, func(it indexedDecision) { shares[it.shard] = append(shares[it.shard], it.item...) })
 			return true
 		})
 		if err != nil {

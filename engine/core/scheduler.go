@@ -34,7 +34,8 @@ func (s *scheduler) nextMessage() (skip bool) {
 
 // fireDueTimers runs one pass, and reports whether anything may have been due.
 func (s *scheduler) fireDueTimers() (worked bool) {
-	if s.timers.mayHaveDue() && !s.timers.leftOverdue {
+	s.timers.updateIndex()
+	if s.timers.mayHaveDue() && !s.timers.leftOverdue { // a bounded pass that leaves work is its entry's last
 		for _, t := range s.timers.collectDue() {
 			s.fireTimer(t)
 		}
@@ -51,7 +52,8 @@ func (s *scheduler) fireDueTimers() (worked bool) {
 // catchUp runs passes until nothing is due.
 func (s *scheduler) catchUp() {
 	for range maxCatchUpPasses {
-		if !s.fireDueTimers() {
+		worked := s.fireDueTimers()
+		if !worked {
 			return
 		}
 	}
@@ -63,13 +65,14 @@ func (s *scheduler) fireTimer(t *dueTimer) {
 	}
 	meta := s.timers.openMetaIn(t.CellID, t.cell)
 	if !t.isStillSet(meta) {
-		return
+		return // it was cleared or moved during this pass
 	}
 	skip := s.beginMessage()
 	if t.port == portMeta {
 		s.timers.expireRows(meta)
 		return
 	}
+	// The timer is deleted before its call, so that rolling the call back does not restore it.
 	if !planted.Is("core: timer fires twice") || s.messageCount%8 != 0 {
 		s.timers.consumeTimer(meta, t)
 	}

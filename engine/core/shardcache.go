@@ -41,7 +41,7 @@ func (c *shardCaches) prepareMove(s state.Shard) {
 func (c *shardCaches) resumeShard(s state.Shard) {
 	c.loadDueWork(s)
 	c.conflater.scheduleBacklog()
-	c.timers.agenda.resumeParked()
+	c.timers.agenda.ResumeParked(c.timers.logTime)
 	c.timers.importQueued(s)
 }
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -37,7 +38,7 @@ func (c *Core) NextTimer() state.Time {
 	if c.timers.leftOverdue {
 		return c.txn.logTime
 	}
-	return earlierOf(earlierOf(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.nextTick())
+	return duetime.Earlier(duetime.Earlier(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.nextTick())
 }
 
 // PartitionState is a partition's position, with the outcomes of its events in this group.

@@ -4,8 +4,12 @@ import (
 	"encoding/binary"
 	"fmt"
 	"iter"
+	"slices"
 	"strconv"
 
+	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/packing"
+	"anabranch.dev/engine/core/internal/timerqueue"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -14,12 +18,13 @@ import (
 // Tables lists every table in a store for this plan: the plan's, and those that the core's
 // parts declare in their files.
 func Tables(plan *topology.Plan) []*state.Table {
-	return append(plan.Tables(),
+	return slices.Concat(plan.Tables(), []*state.Table{
 		tabPosition, tabCounter, tabIgnored, tabGroup, tabWatermark, tabWatermarkPending, tabWatermarkAnnounced, tabWatermarkReceived,
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
 		tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
-		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell, tabReminders, tabTaken, tabQueued, tabBurst)
+		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell,
+	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst})
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.
@@ -107,21 +112,14 @@ func (h queueHead) countUnacked() uint64 { return h.Next - 1 - h.Acked }
 func unackedRows[R any](cell state.Cell, t *state.Table, h queueHead) iter.Seq2[uint64, *R] {
 	return func(yield func(uint64, *R) bool) {
 		for n := h.Acked + 1; n < h.Next; n++ {
-			if row, ok := any(cell.Get(t, numberKey(n))).(*R); ok && !yield(n, row) {
+			if row, ok := any(cell.Get(t, packing.NumberKey(n))).(*R); ok && !yield(n, row) {
 				return
 			}
 		}
 	}
 }
 
-// numberKey encodes n as a row key that sorts by value.
-func numberKey(n uint64) string {
-	var b [8]byte
-	binary.BigEndian.PutUint64(b[:], n)
-	return string(b[:])
-}
-
-// portKey prefixes a row key with a port's id.
+// portKey returns the row key: port's id (4 bytes, big endian) | key.
 func portKey(port uint32, key string) string {
 	var b [4]byte
 	binary.BigEndian.PutUint32(b[:], port)

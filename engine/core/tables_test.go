@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +19,11 @@ func TestEachTableHasOneWriter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	children, err := filepath.Glob("internal/*/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	paths = append(paths, slices.DeleteFunc(children, func(path string) bool { return strings.HasSuffix(path, "_test.go") })...)
 	writers := map[string]string{}
 	noteWriter := func(table, writer string) {
 		if !strings.HasPrefix(table, "tab") {
@@ -40,11 +46,10 @@ func TestEachTableHasOneWriter(t *testing.T) {
 				if writer = n.Name.Name; n.Recv != nil {
 					writer = types.ExprString(n.Recv.List[0].Type)
 				}
-			case *ast.CompositeLit:
-				if n.Type != nil && types.ExprString(n.Type) == "blockList" && len(n.Elts) > 1 {
-					noteWriter(types.ExprString(n.Elts[1]), writer)
-				}
 			case *ast.CallExpr:
+				if types.ExprString(n.Fun) == "blocklist.New" {
+					noteWriter(types.ExprString(n.Args[1]), writer)
+				}
 				if f, ok := n.Fun.(*ast.SelectorExpr); !ok || f.Sel.Name != "Set" && f.Sel.Name != "Delete" && f.Sel.Name != "setInline" {
 					continue
 				}

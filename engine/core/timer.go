@@ -1,45 +1,73 @@
 package core
 
 import (
+	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
-// timers is the part that stores timers and deletes expired rows. timer_index.go finds what
-// is due, and [scheduler] fires it.
+// timers is the part that stores timers and deletes expired rows. [scheduler] fires what it finds due.
 //
-// A log-clock timer is stored inline in its cell's [keyMeta], and the cell is listed once; see
-// timer_inline.go. Event-clock timers, and those that don't fit inline, have one row in their cell and
-// one in their shard's index. Those that an ordered stage will never clear are in its [timerQueue] instead.
+// The simple way takes two rows for a timer. One is in the timer's cell, by port and id, so that it can be replaced
+// or cleared. The other is in its shard's index, by due time, so that it can be found. Before each message the index
+// is scanned up to the present, and what it names is fired and deleted. Expiry is one more timer of a cell.
 //
-// Invariants: a timer is stored in exactly one of these ways. After [timers.updateIndex] a
-// reminder or the index row of each cell comes by its next due time.
+// Invariants:
+//
+//   - A timer is stored in exactly one of the three ways below. Otherwise it could fire twice, or after it was cleared.
+//   - After [timers.updateIndex], something leads to each cell by its next due time. Otherwise a timer would
+//     fire late or never. Opening a cell too early or too often is harmless, because its own rows say what is due.
+//   - Due timers fire in the order of [compareTimers], however they were found. What is kept in memory
+//     differs after a restart, so otherwise replicas would differ.
+//   - What leads to the cell of a person can be deleted, unless it is due at once. It holds the key, which
+//     would otherwise outlast an erasure.
+//
+// Speed complicates this. A call that sets or clears a timer is common, and those two rows cost more than the
+// rest of it. So only some timers are stored in the simple way:
+//
+//	which timers                        where they are kept    what leads to them
+//	log clock, up to 8 in a cell        inline, in [keyMeta]   one listing for the whole cell; timer_inline.go
+//	event clock, and further ones       a row in the cell      a row in the index for each; timer_index.go
+//	those of [operators.Queuing]        a [timerQueue]         the queue itself; timer_queue.go
+//
+// An inline timer costs no row of its own, since the cell's keyMeta shares one with the operator's data. Setting
+// it later than the cell is due already, or clearing it, leaves the listing as it is, unless nothing is due any more.
+//
+// Nor is the index scanned before each message. A [timerClock] knows in memory a time before which nothing is due.
+// Stages that order their timers have a pass of their own (timer_ordered.go), and after a leap of log time a
+// pass takes only some of what is due (golive.go).
 type timers struct {
 	*txn
 	placement  *placement
 	watermarks *watermarks
-	agenda     *agenda
+	agenda     *agenda.Agenda
 
-	impersonal  []state.StageID // see isImpersonal
-	expiring    map[state.StageID][]*state.Table
-	clocks      []timerClock // the log clock, then one per stage with event-clock timers
-	stale       []staleCell
-	indexEdits  []indexEdit   // not stored yet; a failed call takes its own back
-	queues      []*timerQueue // by position in the plan's ordered stages
-	pass        *orderedPass  // while an ordered stage's timers fire
-	meta        keyMeta       // reused for work outside operator calls
-	packed      []byte        // reused by saveMeta
+	// These follow from the plan.
+	impersonal []state.StageID // see listImpersonal
+	expiring   map[state.StageID][]*state.Table
+
+	clocks []timerClock  // the log clock, then one per stage with event-clock timers
+	queues []*timerQueue // by position in the plan's ordered stages
+	pass   *orderedPass  // nil unless an ordered stage's timers are firing
+
+	// These wait for updateIndex, and are empty between entries.
+	stale      []staleCell // a failed call leaves its own, which is harmless
+	indexEdits []indexEdit // a failed call takes its own back
+
+	goingLive   *floorRow // nil unless passes are bounded; see golive.go
+	leftOverdue bool      // a bounded pass of this entry has left work that is due
+
+	// The rest only saves allocations.
+	meta        keyMeta // for work outside operator calls
+	packed      []byte  // the Meta of the row that saveMeta is storing
 	cellRows    operators.Slab[cellRow]
 	inlineRows  operators.Slab[inlineRow]
 	metas       operators.TextSlab
 	indexReader indexReader
-	reminded    []reminder // reused by appendReminded
-
-	goingLive   *floorRow // nil unless passes are bounded; see golive.go
-	leftOverdue bool      // by a pass of this entry
+	reminded    []agenda.Reminder
 }
 
-var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: port, id
+var tabTimer = newTable[timerRow](cellStageName, "timer") // row key: [portKey] of port and id
 
 type timerRow struct {
 	Due state.Time `v:"due"`
@@ -60,7 +88,7 @@ const (
 	maxExpiredRows = 1000
 )
 
-func newTimers(t *txn, p *placement, w *watermarks, a *agenda) *timers {
+func newTimers(t *txn, p *placement, w *watermarks, a *agenda.Agenda) *timers {
 	return &timers{txn: t, placement: p, watermarks: w, agenda: a, impersonal: listImpersonal(t.cfg.Plan),
 		expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg), queues: loadTimerQueues(t)}
 }
@@ -76,9 +104,13 @@ func (t *timers) openMetaIn(id state.CellID, cell state.Cell) *keyMeta {
 // setTimer sets or replaces a timer of m's cell. The timer inherits the message's cause.
 func (t *timers) setTimer(m *keyMeta, port *operators.TimerPort, id string, due state.Time, msg *Message) {
 	due = max(due, 1) // 0 means none
+	// The timer may have a row although there is room inline now, and its index row is under the old time.
 	t.clearTimerRow(m, port, id)
-	if port.Clock == operators.LogClock && m.putTimer(port.ID, id, due, msg) {
-		return
+	if port.Clock == operators.LogClock {
+		if i := m.placeTimer(port.ID, id); i >= 0 {
+			m.putTimer(i, port.ID, id, due, msg) // saveMeta has the cell listed
+			return
+		}
 	}
 	ref, clock := timerRef{m.id, port.ID, id}, t.clockKeyOf(m.id.Stage, port)
 	m.editRow().TimerRows++
@@ -91,9 +123,13 @@ func (t *timers) setTimer(m *keyMeta, port *operators.TimerPort, id string, due 
 }
 
 func (t *timers) clearTimer(m *keyMeta, port *operators.TimerPort, id string) {
-	if port.Clock != operators.LogClock || !m.removeTimer(port.ID, id) {
-		t.clearTimerRow(m, port, id)
+	if port.Clock == operators.LogClock {
+		if i := m.findTimer(port.ID, id); i >= 0 {
+			m.removeTimer(i)
+			return
+		}
 	}
+	t.clearTimerRow(m, port, id)
 }
 
 func (t *timers) clearTimerRow(m *keyMeta, port *operators.TimerPort, id string) {
@@ -103,7 +139,7 @@ func (t *timers) clearTimerRow(m *keyMeta, port *operators.TimerPort, id string)
 }
 
 func findTimerRow(m *keyMeta, port uint32, id string) (row *timerRow) {
-	if m.loadRow().TimerRows > 0 {
+	if m.loadRow().TimerRows > 0 { // the count spares most cells a lookup
 		row, _ = m.cell.Get(tabTimer, portKey(port, id)).(*timerRow)
 	}
 	return row
@@ -129,7 +165,9 @@ func (d *dueTimer) isStillSet(m *keyMeta) bool {
 
 // consumeTimer deletes a timer that is about to fire.
 func (t *timers) consumeTimer(m *keyMeta, d *dueTimer) {
-	if !m.removeTimer(d.port, d.id) {
+	if i := m.findTimer(d.port, d.id); i >= 0 {
+		m.removeTimer(i)
+	} else {
 		t.deleteTimerRow(m, d.timerRef, d.clock, d.due)
 	}
 	t.saveMeta(m)
@@ -146,7 +184,7 @@ func (t *timers) scheduleExpiry(id state.CellID, cell state.Cell, lifetime state
 func (t *timers) expireRows(m *keyMeta) {
 	row := m.editRow()
 	scattered := isScattered(row.Expiry, t.level)
-	row.Expiry = 0
+	row.Expiry = 0 // each kind of row below schedules the earliest that it has left
 	for _, table := range t.expiring[m.id.Stage] {
 		if next := m.cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
 			m.scheduleExpiry(next, table.Lifetime)

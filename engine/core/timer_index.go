@@ -6,14 +6,16 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
-// This file finds what is due for [timers]. For all but the [agenda], each shard has
-// one index cell per clock, sorted by due time.
+// This file finds what is due for [timers]. Each shard has an index: one cell per clock, whose rows sort by due
+// time. A row stands for a timer that has a row in its cell or, with [portMeta], lists a whole cell.
 
 var (
 	tabDue     = newTable[dueRow]("!timer", "due") // cell key: the clock's; row key: [timerRef.dueKey]
@@ -31,7 +33,8 @@ const logClockKey = ""
 
 // timerClock keeps lower bounds of one clock's due times, so that asking whether anything is
 // due reads no row. A bound may be too low, after a rollback or a cleared timer, but is never
-// too high. 0 means that there is no timer.
+// too high. 0 means that there is no timer. So replicas may differ in their bounds, and a pass that
+// finds nothing must change no row.
 type timerClock struct {
 	stage  *topology.Stage // nil for the log clock
 	key    string
@@ -46,11 +49,15 @@ type dueTimer struct {
 	cause   operators.Cause
 	topicID string
 	due     state.Time
-	clock   string
+	clock   string // key of the index that has its row, if it has one
 	event   []byte // encoded; only a queued timer may have one
 	steps   int    // timers that led to this one without time advancing
 }
 
+// dueKey returns the key of a timer's row in the index. Numbers are big endian, so that rows sort by due time. It has
+// all that names the timer, so that listing what is due decodes no row. No cell's key has a zero byte.
+//
+//	due (8 bytes) | stage (4) | port (4) | cell's key | 0 | timer's id
 func (r timerRef) dueKey(due state.Time) string {
 	b := binary.BigEndian.AppendUint64(make([]byte, 0, 128), uint64(due))
 	b = binary.BigEndian.AppendUint32(b, uint32(r.Stage))
@@ -67,14 +74,6 @@ func parseDueKey(shard state.Shard, rowKey string) (timerRef, state.Time) {
 
 func parseDueTime(rowKey string) state.Time {
 	return state.Time(binary.BigEndian.Uint64([]byte(rowKey[:8])))
-}
-
-// earlierOf is min, with 0 meaning never.
-func earlierOf(a, b state.Time) state.Time {
-	if a == 0 || b != 0 && b < a {
-		return b
-	}
-	return a
 }
 
 func newTimerClocks(cfg *Config) []timerClock {
@@ -98,6 +97,7 @@ func (t *timers) indexCell(shard state.Shard, clock string) state.Cell {
 	return t.openCell(shard, stageTimer, clock)
 }
 
+// loadShard takes a shard's bounds from the first row of each index.
 func (t *timers) loadShard(shard state.Shard) {
 	for _, c := range t.clocks {
 		t.indexCell(shard, c.key).Scan(tabDue, "", "", func(rowKey string, _ state.Visitable) bool {
@@ -107,22 +107,22 @@ func (t *timers) loadShard(shard state.Shard) {
 	}
 }
 
+// lowerBound lowers a clock's bounds to a due time, if they are later.
 func (t *timers) lowerBound(shard state.Shard, clock string, due state.Time) {
 	for i := range t.clocks {
 		if c := &t.clocks[i]; c.key == clock {
-			c.bounds[shard], c.first = earlierOf(c.bounds[shard], due), earlierOf(c.first, due)
+			c.bounds[shard], c.first = duetime.Earlier(c.bounds[shard], due), duetime.Earlier(c.first, due)
 		}
 	}
 }
 
 func (t *timers) nextLogClockDue() state.Time {
-	return earlierOf(t.clocks[0].first, t.agenda.nextDue())
+	return duetime.Earlier(t.clocks[0].first, t.agenda.NextDue())
 }
 
-// mayHaveDue updates the index and reports whether a reminder has come, or a clock has reached its bound.
+// mayHaveDue reports whether a reminder has come, or a clock has reached its bound. The index must be up to date.
 func (t *timers) mayHaveDue() bool {
-	t.updateIndex()
-	if first := t.agenda.nextDue(); first != 0 && first <= t.logTime {
+	if duetime.ComesBy(t.agenda.NextDue(), t.logTime) {
 		return true
 	}
 	for i := range t.clocks {
@@ -135,8 +135,9 @@ func (t *timers) mayHaveDue() bool {
 
 func (t *timers) hasReachedBound(c *timerClock) bool {
 	if c.stage == nil {
-		return c.first != 0 && c.first <= t.logTime
+		return duetime.ComesBy(c.first, t.logTime)
 	}
+	// An ordered stage's timers are left to its own pass.
 	return c.first != 0 && !c.stage.Decl.Ordered && t.watermarks.hasReached(c.stage, c.first)
 }
 
@@ -161,6 +162,7 @@ func (t *timers) collectDue() (due []*dueTimer) {
 	return slices.CompactFunc(due, func(a, b *dueTimer) bool { return a.timerRef == b.timerRef && a.due == b.due })
 }
 
+// compareTimers is the order of firing.
 func compareTimers(a, b *dueTimer) int {
 	if a.due != b.due {
 		return cmp.Compare(a.due, b.due)
@@ -173,7 +175,8 @@ func compareTimers(a, b *dueTimer) int {
 
 // appendDue appends what is due by one clock.
 func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*dueTimer {
-	c.first, t.indexReader.limit = 0, 0
+	c.first, t.indexReader.limit = 0, 0 // first is gathered anew from the shards' bounds
+	// Going live bounds a pass, but not an ordered stage's: its clock says that all before it has fired.
 	if t.goingLive != nil && (c.stage == nil || !c.stage.Decl.Ordered) {
 		t.indexReader.limit = max(2, stepIndexRows/t.cfg.Shards)
 	}
@@ -185,7 +188,7 @@ func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*du
 			c.bounds[shard] = 0
 			due = t.appendIndexed(due, state.Shard(shard), c.key, bound, now)
 		}
-		c.first = earlierOf(c.first, c.bounds[shard])
+		c.first = duetime.Earlier(c.first, c.bounds[shard])
 	}
 	return due
 }
@@ -195,7 +198,9 @@ func (t *timers) appendDue(due []*dueTimer, c *timerClock, now state.Time) []*du
 func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string, bound, now state.Time) []*dueTimer {
 	index := t.indexCell(shard, clock)
 	keys, next := t.indexReader.listDue(index, bound, now)
-	t.leftOverdue = t.leftOverdue || next != 0 && next <= now
+	if duetime.ComesBy(next, now) { // the limit has ended the scan
+		t.leftOverdue = true
+	}
 	t.lowerBound(shard, clock, next)
 	for _, rowKey := range keys {
 		ref, at := parseDueKey(shard, rowKey)
@@ -204,7 +209,8 @@ func (t *timers) appendIndexed(due []*dueTimer, shard state.Shard, clock string,
 			continue
 		}
 		row, found := index.Get(tabDue, rowKey).(*dueRow), &dueTimer{timerRef: ref, due: at, clock: clock}
-		if found.topicID = row.TopicID; row.Cause != nil {
+		found.topicID = row.TopicID
+		if row.Cause != nil {
 			found.cause = *row.Cause
 		}
 		due = append(due, found)
@@ -233,14 +239,15 @@ func (r *indexReader) listDue(index state.Cell, from, until state.Time) (keys []
 			return true
 		}
 	}
-	if clear(r.keys); cap(r.keys) > maxReusedRows {
+	clear(r.keys)
+	if cap(r.keys) > maxReusedRows {
 		r.keys = nil
 	}
 	r.until, r.next, r.keys = until, 0, r.keys[:0]
 	if c, ok := index.(keyScanner); ok {
-		c.ScanKeys(tabDue, numberKey(uint64(from)), r.take)
+		c.ScanKeys(tabDue, packing.NumberKey(uint64(from)), r.take)
 	} else {
-		index.Scan(tabDue, "", numberKey(uint64(from)), func(rowKey string, _ state.Visitable) bool { return r.take(rowKey) })
+		index.Scan(tabDue, "", packing.NumberKey(uint64(from)), func(rowKey string, _ state.Visitable) bool { return r.take(rowKey) })
 	}
 	return r.keys, r.next
 }

@@ -5,16 +5,25 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
-// This file lists cells for [timers], so that each is looked into by the earliest of its inline
-// timers and expiry. Reminders are added only between messages, because they can't be rolled back.
+// This file lists cells for [timers]: it sees to it that each is opened by its due time, the earliest of its inline
+// timers and its expiry. A listing is one of two things:
 //
-// A reminder in the [agenda] is cheaper than a row in the shard's index, but can't be withdrawn, and
-// would keep the key of a person who was erased. So only impersonal cells get reminders for any
-// time. The others get one only for what is due already, and else an index row.
+//	                  costs                     can be withdrawn   is for
+//	a reminder        an item in a block        no                 impersonal cells, and any cell that is due already
+//	an index row      a row, set and deleted    yes                the other cells
+//
+// A reminder that cannot be withdrawn would keep the key of a person who was erased. Hence the two.
+//
+// A cell needs a new listing when its due time becomes earlier, and when a listing has come and is used up. It is then
+// only marked as stale, and [timers.updateIndex] lists it between two messages. That is because a reminder can't be
+// rolled back with a failed call. A due time that becomes later needs nothing: the old listing comes early, nothing
+// is due, and the cell is stale again.
 
 // metaDueRow is the value of all index rows with [portMeta].
 var metaDueRow = &dueRow{}
@@ -38,10 +47,19 @@ func isStateless(stage *topology.Stage) bool {
 
 func (t *timers) isImpersonal(stage state.StageID) bool { return slices.Contains(t.impersonal, stage) }
 
-// noteNextDue marks a cell stale if saving m has made it due earlier.
+// isEarlierThanStored reports whether a due time comes before that of the stored row.
+func (m *keyMeta) isEarlierThanStored(due state.Time) bool {
+	return due != 0 && (m.storedDue == 0 || due < m.storedDue)
+}
+
+// noteNextDue marks a cell stale if saving m calls for another listing.
 func (t *timers) noteNextDue(m *keyMeta) {
 	due := m.row.nextDue()
-	if t.inBlocks && due != 0 && (m.storedDue == 0 || due < m.storedDue) || !t.inBlocks && due != m.storedDue {
+	isStale := m.isEarlierThanStored(due)
+	if !t.inBlocks {
+		isStale = due != m.storedDue // its one index row is at exactly its due time
+	}
+	if isStale {
 		t.markStale(m, m.storedDue)
 	}
 	m.storedDue = due
@@ -49,17 +67,23 @@ func (t *timers) noteNextDue(m *keyMeta) {
 
 // staleCell is a cell whose next due time may not be listed.
 type staleCell struct {
-	id       state.CellID
-	cell     state.Cell
-	listedAt state.Time // it will be looked into by then; 0 for never
-	since    state.Time // log time may move before the cell is listed
+	id   state.CellID
+	cell state.Cell
+	// listedAt is a time by which an earlier listing opens the cell, 0 if none is known. Below feature.Blocks
+	// that listing is an index row at just this time.
+	listedAt state.Time
+	// since is the log time at which the cell became stale. Log time may move before the cell is listed, and an index row
+	// that comes only then is not used up yet.
+	since state.Time
 }
 
 // markStale adds m's cell to the list. Repeats are harmless, so only the last few are checked.
 func (t *timers) markStale(m *keyMeta, listedAt state.Time) {
 	for i := max(0, len(t.stale)-8); i < len(t.stale); i++ {
 		if s := &t.stale[i]; s.id == m.id {
-			if listedAt == 0 && t.inBlocks { // its index row may be gone
+			// The first mark's time stands, because the cell has not been listed since. But if it has had
+			// nothing due meanwhile, or was opened through the index, the row behind that time may be gone.
+			if listedAt == 0 && t.inBlocks {
 				s.listedAt = 0
 			}
 			return
@@ -68,7 +92,7 @@ func (t *timers) markStale(m *keyMeta, listedAt state.Time) {
 	t.stale = append(t.stale, staleCell{m.id, m.cell, listedAt, t.logTime})
 }
 
-// updateIndex must run before the index is read or stored.
+// updateIndex lists the stale cells and stores the edits of the index. It must run before a pass and before a commit.
 func (t *timers) updateIndex() {
 	if len(t.stale) > 0 {
 		t.listStaleCells()
@@ -90,28 +114,41 @@ func (t *timers) listStaleCells() {
 	t.stale = t.stale[:0]
 }
 
-// listCell adds a reminder or an index row, unless the cell will be looked into in time.
+// listCell adds a reminder or an index row, unless the cell will be opened in time. l is what its row says.
 func (t *timers) listCell(s *staleCell, l cellListing) {
+	// The index rows that have come are deleted below. listedAt may have stood for one of them.
 	ahead := l.indexed.dropUntil(s.since)
 	if ahead != l.indexed {
 		s.listedAt = 0
 	}
 	switch {
-	case l.due == 0, ahead.comesBy(l.due), s.listedAt != 0 && s.listedAt <= l.due:
+	case l.due == 0:
+		// Nothing is pending.
+	case ahead.comesBy(l.due), duetime.ComesBy(s.listedAt, l.due):
+		// An index row or an earlier reminder opens the cell in time.
 	case t.isImpersonal(s.id.Stage) && l.indexed.first == 0:
-		t.agenda.addReminder(reminder{s.id, l.due, s.listedAt})
-	case t.isImpersonal(s.id.Stage) || l.due <= s.since:
-		t.agenda.addReminder(reminder{id: s.id, due: l.due})
+		// Without index rows, listedAt stands for a reminder. That is sure to come, so the new one can tell of it.
+		t.agenda.Add(agenda.Reminder{Cell: s.id, Due: l.due, Next: s.listedAt}, t.logTime)
+	case t.isImpersonal(s.id.Stage):
+		// It has index rows, as from below feature.Blocks. listedAt may stand for one, which can still be deleted.
+		t.agenda.Add(agenda.Reminder{Cell: s.id, Due: l.due}, t.logTime)
+	case l.due <= s.since:
+		// The key may be a person's, but a reminder that is due already is deleted as soon as a pass takes it.
+		t.agenda.Add(agenda.Reminder{Cell: s.id, Due: l.due}, t.logTime)
 	default:
 		ahead = ahead.addFirst(l.due)
 	}
-	if ahead != l.indexed {
-		m := t.openMetaIn(s.id, s.cell)
-		m.editRow()
-		m.indexed = t.moveIndexRows(m.id, m.indexed, ahead)
-		t.saveCellRow(m)
-		m.changed = false
+	if ahead == l.indexed {
+		return
 	}
+	// The cell's row says which index rows it has, so that they can be deleted. Its due time stays the
+	// same, so this goes around saveMeta.
+	m := t.openMetaIn(s.id, s.cell)
+	m.editRow()
+	t.moveIndexRows(m.id, m.indexed, ahead)
+	m.indexed = ahead
+	t.saveCellRow(m)
+	m.changed = false
 }
 
 // indexTimes are the times of a cell's rows in the index, 0 for none. The second is later. Without it,
@@ -120,6 +157,7 @@ type indexTimes struct{ first, second state.Time }
 
 func (x indexTimes) comesBy(t state.Time) bool { return x.first != 0 && x.first <= t }
 
+// dropUntil leaves out the times up to t.
 func (x indexTimes) dropUntil(t state.Time) indexTimes {
 	for x.comesBy(t) {
 		x = indexTimes{first: x.second}
@@ -127,7 +165,7 @@ func (x indexTimes) dropUntil(t state.Time) indexTimes {
 	return x
 }
 
-// addFirst adds an earlier time, and keeps the latest.
+// addFirst adds an earlier time, and keeps the latest. One in between is dropped: the cell is listed anew at t.
 func (x indexTimes) addFirst(t state.Time) indexTimes { return indexTimes{t, max(x.first, x.second)} }
 
 // indexEdit is a change of a cell's rows in the index. It waits for [timers.updateIndex], which
@@ -137,19 +175,18 @@ type indexEdit struct {
 	from, to indexTimes
 }
 
-// moveIndexRows has a cell listed at other times, which it returns.
-func (t *timers) moveIndexRows(id state.CellID, from, to indexTimes) indexTimes {
+// moveIndexRows has a cell's index rows moved to other times. The caller notes those in the cell's row.
+func (t *timers) moveIndexRows(id state.CellID, from, to indexTimes) {
 	if from != to {
 		t.indexEdits = append(t.indexEdits, indexEdit{id, from, to})
 	}
-	return to
 }
 
 func (t *timers) storeIndexEdits() {
 	for i := range t.indexEdits {
 		e := &t.indexEdits[i]
 		t.storeIndexRows(e.id, e.from, e.to)
-		e.id.Key = ""
+		e.id.Key = "" // the list is reused, and must not keep the key in memory
 	}
 	t.indexEdits = t.indexEdits[:0]
 }
@@ -161,6 +198,7 @@ func (t *timers) storeIndexRows(id state.CellID, from, to indexTimes) {
 			index.Delete(tabDue, ref.dueKey(at))
 		}
 	}
+	// Only the first time can be new; see addFirst.
 	if at := to.first; at != 0 && at != from.first && at != from.second {
 		index.Set(tabDue, ref.dueKey(at), metaDueRow, 0)
 		t.lowerBound(id.Shard, logClockKey, at)
@@ -171,9 +209,10 @@ func (t *timers) storeIndexRows(id state.CellID, from, to indexTimes) {
 func (t *timers) appendIndexedCell(due []*dueTimer, id state.CellID, indexedAt, now state.Time) []*dueTimer {
 	meta := t.openMeta(id)
 	if t.inBlocks {
-		indexedAt = 0
+		t.markStale(meta, 0) // this listing is used up, and listCell deletes its row
+	} else {
+		t.markStale(meta, indexedAt) // moveLegacyIndexRow moves the row from there
 	}
-	t.markStale(meta, indexedAt)
 	return meta.appendDue(due, now)
 }
 
@@ -182,54 +221,64 @@ func (t *timers) appendIndexedCell(due []*dueTimer, id state.CellID, indexedAt, 
 func (t *timers) remindOfImport(id state.CellID) {
 	l := t.store.Cell(id).Get(tabCell, "").(*cellRow).readListing()
 	if l.due == 0 || l.indexed.comesBy(l.due) {
-		return
+		return // nothing is pending, or an index row comes with the shard
 	}
 	if !t.isImpersonal(id.Stage) {
-		l.due = min(l.due, t.logTime)
+		l.due = min(l.due, t.logTime) // it is opened as soon as its shard is served, and listed then
 	}
-	t.agenda.addReminder(reminder{id: id, due: l.due})
+	t.agenda.Add(agenda.Reminder{Cell: id, Due: l.due}, t.logTime)
 }
 
-// appendReminded appends what is due in the cells of the reminders that have come. It opens
-// them in the order of their stored keys, and leaves them stale.
-func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
-	list, more := t.reminded[:0], false
+// takeReminders takes the reminders that have come, one for each cell, in the order of the cells' stored keys.
+func (t *timers) takeReminders() []agenda.Reminder {
+	list := t.reminded[:0]
 	if t.goingLive == nil {
-		list = t.agenda.takeDue(list)
-	} else if list, more = t.agenda.takeStep(list); more {
-		t.leftOverdue = true
+		list = t.agenda.TakeDue(list, t.logTime)
+	} else {
+		var more bool
+		list, more = t.agenda.TakeStep(list, t.logTime)
+		t.leftOverdue = t.leftOverdue || more
 	}
-	slices.SortFunc(list, func(a, b reminder) int {
-		if a.id.Shard != b.id.Shard {
-			return cmp.Compare(a.id.Shard, b.id.Shard)
+	slices.SortFunc(list, func(a, b agenda.Reminder) int {
+		if a.Cell.Shard != b.Cell.Shard {
+			return cmp.Compare(a.Cell.Shard, b.Cell.Shard)
 		}
-		if a.id.Stage != b.id.Stage {
-			return cmp.Compare(a.id.Stage, b.id.Stage)
+		if a.Cell.Stage != b.Cell.Stage {
+			return cmp.Compare(a.Cell.Stage, b.Cell.Stage)
 		}
-		// Of a cell's reminders the one that promises least comes first: 0, then the latest.
-		return cmp.Or(strings.Compare(a.id.Key, b.id.Key), cmp.Compare(uint64(b.next-1), uint64(a.next-1)))
+		// Of a cell's reminders the first is kept, so that must be the one that promises least: a Next of 0, and
+		// then the latest. Subtracting 1 makes 0 the largest unsigned number.
+		return cmp.Or(strings.Compare(a.Cell.Key, b.Cell.Key), cmp.Compare(uint64(b.Next-1), uint64(a.Next-1)))
 	})
-	list = slices.CompactFunc(list, func(a, b reminder) bool { return a.id == b.id })
+	return slices.CompactFunc(list, func(a, b agenda.Reminder) bool { return a.Cell == b.Cell })
+}
+
+// appendReminded appends what is due in the cells of the reminders that have come, and leaves them stale.
+func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
+	list := t.takeReminders()
 	for _, r := range list {
-		if !t.placement.servesShard(r.id.Shard) {
-			if m := t.placement.moves[r.id.Shard]; m != nil && m.Phase != PhaseSweeping {
-				t.agenda.parkReminder(r)
+		if !t.placement.servesShard(r.Cell.Shard) {
+			// A shard that is moving may yet be served here. One that has left has reminders in its new group.
+			if m := t.placement.moves[r.Cell.Shard]; m != nil && m.Phase != PhaseSweeping {
+				t.agenda.Park(r)
 			}
 			continue
 		}
-		meta := t.openMeta(r.id)
+		meta := t.openMeta(r.Cell)
 		row, ok := meta.cell.Get(tabCell, "").(*cellRow)
 		if !ok {
-			continue
+			continue // the reminder has outlasted the cell's row
 		}
-		if r.next <= t.logTime {
-			r.next = 0 // the other reminder has come too
+		if r.Next <= t.logTime {
+			r.Next = 0 // the other reminder has come too
 		}
-		if t.stale = append(t.stale, staleCell{r.id, meta.cell, r.next, t.logTime}); row.isDueBy(t.logTime) {
+		t.stale = append(t.stale, staleCell{r.Cell, meta.cell, r.Next, t.logTime})
+		if row.isDueBy(t.logTime) { // a reminder that comes early needs no unpacking
 			due = meta.appendDue(due, t.logTime)
 		}
 	}
-	if clear(list); cap(list) <= maxReusedReminders {
+	clear(list)
+	if cap(list) <= maxReusedReminders {
 		t.reminded = list
 	}
 	return due
@@ -240,7 +289,7 @@ const maxReusedReminders = 4096
 // appendDue appends the cell's expiry and inline timers that are due.
 func (m *keyMeta) appendDue(due []*dueTimer, now state.Time) []*dueTimer {
 	row := m.loadRow()
-	if row.Expiry != 0 && row.Expiry <= now {
+	if duetime.ComesBy(row.Expiry, now) {
 		due = append(due, &dueTimer{timerRef: timerRef{CellID: m.id, port: portMeta}, cell: m.cell, due: row.Expiry})
 	}
 	for i := range row.Timers {

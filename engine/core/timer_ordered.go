@@ -1,14 +1,23 @@
 package core
 
 import (
+	"cmp"
 	"container/heap"
 	"slices"
+	"strings"
 
+	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/timerqueue"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
 // This file fires the event-clock timers of stages that declare [operators.OrdersTimers].
+//
+// An ordinary pass sorts the due timers of all stages together, and one that is set meanwhile waits for the next. That
+// won't do for a window that feeds another. When the watermark leaps, the second's clock would leap too, and the first's
+// results be late. So each ordered stage has a clock and a pass of its own, upstream first, and a timer that is
+// set and due during that pass fires in it.
 //
 // Invariants: such a stage's clock advances only when the stages upstream have fired all that
 // is due, so their results are not late however far the watermark leaps. Every entry ends with
@@ -35,7 +44,7 @@ func (t *timers) nextOrderedDue() (due state.Time) {
 	for _, q := range t.queues {
 		if first := t.findFirstOrdered(q); first != 0 {
 			lag := t.watermarks.orderedLag(q.stage)
-			due = earlierOf(due, min(first, neverDue-lag)+lag)
+			due = duetime.Earlier(due, min(first, duetime.Max-lag)+lag) // the sum must not overflow
 		}
 	}
 	return due
@@ -44,7 +53,7 @@ func (t *timers) nextOrderedDue() (due state.Time) {
 // findFirstOrdered returns a lower bound of the due times of q's stage, 0 for none.
 func (t *timers) findFirstOrdered(q *timerQueue) state.Time {
 	if c := t.findClock(q.stage); c != nil {
-		return earlierOf(c.first, q.first)
+		return duetime.Earlier(c.first, q.NextDue())
 	}
 	return 0
 }
@@ -57,35 +66,6 @@ func (t *timers) findClock(s *topology.Stage) *timerClock {
 		}
 	}
 	return nil
-}
-
-func loadTimerQueues(t *txn) (queues []*timerQueue) {
-	for _, s := range t.cfg.Plan.Ordered {
-		queues = append(queues, loadTimerQueue(t, s))
-	}
-	return queues
-}
-
-func (t *timers) findQueue(stage state.StageID) *timerQueue {
-	return t.queues[slices.IndexFunc(t.queues, func(q *timerQueue) bool { return q.stage.ID == stage })]
-}
-
-func (t *timers) flushQueues() {
-	for _, q := range t.queues {
-		q.flushEntry()
-	}
-}
-
-func (t *timers) exportQueued(s state.Shard) {
-	for _, q := range t.queues {
-		q.exportShard(s)
-	}
-}
-
-func (t *timers) importQueued(s state.Shard) {
-	for _, q := range t.queues {
-		q.importShard(s)
-	}
 }
 
 func (w *watermarks) advanceOrderedClock(c *stageClock) state.Time {
@@ -103,26 +83,30 @@ func (w *watermarks) resumeOrderedClocks() {
 func (s *scheduler) fireOrderedTimers() {
 	for i, q := range s.timers.queues {
 		now := s.timers.watermarks.advanceOrderedClock(s.timers.watermarks.ordered[i])
-		if first := s.timers.findFirstOrdered(q); first != 0 && first <= now {
+		if duetime.ComesBy(s.timers.findFirstOrdered(q), now) {
 			s.drainStage(q, now)
 		}
 	}
 }
 
-// drainStage fires a stage's timers up to now, from its index and its queue in one order.
+// drainStage fires a stage's timers up to now. Its index and its queue are each in order, and it merges the two.
 func (s *scheduler) drainStage(q *timerQueue, now state.Time) {
 	c, p := s.timers.findClock(q.stage), &s.pass
-	if *p = (orderedPass{clock: c.key, now: now}); c.first != 0 && c.first <= now {
+	*p = orderedPass{clock: c.key, now: now}
+	if duetime.ComesBy(c.first, now) {
 		p.due = s.timers.appendDue(nil, c, now)
 		heap.Init(p)
 	}
-	for s.timers.pass = p; ; {
-		switch t := q.peekDue(now); {
-		case t != nil && (p.Len() == 0 || t.isBefore(p.due[0])):
+	s.timers.pass = p // setTimer adds to it
+	for {
+		switch t := q.PeekDue(now); {
+		case t != nil && (p.Len() == 0 || isQueuedBefore(t, p.due[0])):
+			// A queued timer can't have been cleared, and has no row to delete. So it goes around fireTimer.
 			q.unpackTimer(&p.firing, t)
-			q.dropFirst()
-			p.noteTie(q.peekDue(p.firing.due))
-			s.deliverTimer(&p.firing, s.beginMessage())
+			q.DropFirst()
+			p.noteTie(q.PeekDue(p.firing.due))
+			skip := s.beginMessage()
+			s.deliverTimer(&p.firing, skip)
 		case p.Len() > 0:
 			p.firing = *heap.Pop(p).(*dueTimer)
 			p.noteTie(t)
@@ -134,25 +118,32 @@ func (s *scheduler) drainStage(q *timerQueue, now state.Time) {
 	}
 }
 
+// isQueuedBefore is [compareTimers], but a queued timer without an id follows those of its key and time, which are older.
+func isQueuedBefore(t *timerqueue.Timer, d *dueTimer) bool {
+	order := cmp.Or(cmp.Compare(t.Due, d.due), cmp.Compare(t.Shard, d.Shard), cmp.Compare(t.Port, d.port), strings.Compare(t.Key, d.Key))
+	return order < 0 || order == 0 && t.ID != "" && t.ID < d.id
+}
+
 // orderedPass is a heap of the due timers in one clock's index. Some may have been cleared or rolled back.
 type orderedPass struct {
 	clock  string
 	now    state.Time
 	due    []*dueTimer
 	firing dueTimer
-	tied   bool // see [operators.Queuing]
+	tied   bool // the next queued timer has the key, port and due time of the firing one; see [operators.Queuing]
 }
 
-func (p *orderedPass) noteTie(next *queuedTimer) {
-	p.tied = next != nil && next.due == p.firing.due && next.port == p.firing.port && next.key == p.firing.Key
+func (p *orderedPass) noteTie(next *timerqueue.Timer) {
+	p.tied = next != nil && next.Due == p.firing.due && next.Port == p.firing.port && next.Key == p.firing.Key
 }
 
+// addIfDue adds a timer that was set during the pass.
 func (p *orderedPass) addIfDue(ref timerRef, clock string, due state.Time, cause *Message) {
 	if clock != p.clock || due > p.now {
 		return
 	}
 	t := &dueTimer{timerRef: ref, cause: cause.Cause, topicID: cause.TopicID, due: due, clock: clock}
-	if due <= p.firing.due {
+	if due <= p.firing.due { // time does not advance, so this could go on for ever
 		t.steps = p.firing.steps + 1
 	}
 	heap.Push(p, t)

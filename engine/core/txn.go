@@ -19,7 +19,7 @@ type txn struct {
 
 	index            uint64
 	level            uint8 // feature level that the entry writes in
-	inBlocks         bool  // the group has had an entry at feature.Blocks
+	inBlocks         bool  // the group has had an entry at feature.Blocks; see block.go
 	logTime          state.Time
 	present, reached state.Time // see [Entry]; 0 between entries
 	out              *Output

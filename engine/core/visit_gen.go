@@ -8,20 +8,6 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
-func (x *packedBlock) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Bytes(x.Items).Uint(x.Sealed).Int(int64(x.First)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Bytes(&x.Items).Uint(&x.Sealed).Int((*int64)(&x.First))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23 + len(x.Items))
-	} else {
-		v.Bytes("items", &x.Items)
-		v.Uint("sealed", &x.Sealed)
-		v.Time("first", &x.First)
-	}
-}
-
 func (x *broadcastPosition) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Uint(x.Shard).Uint(x.Number))

@@ -1,4 +1,4 @@
-package core
+package timerqueue
 
 import (
 	"cmp"
@@ -8,9 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
+	"anabranch.dev/state/codec"
+	"anabranch.dev/state/memstate"
 )
 
 // runQueue adds, fires and moves random timers under a clock that sometimes goes back, compares
@@ -22,9 +24,9 @@ func runQueue(t *testing.T, seed uint64, restarts bool) (digests []string) {
 		key   string
 		order int64
 	}
-	c, random := newBareCore(t), rand.New(rand.NewPCG(seed, 0))
-	stage, port := &topology.Stage{Name: "stage"}, &operators.TimerPort{ID: 1}
-	q, now, frozen, added := loadTimerQueue(c.txn, stage), state.Day, false, int64(0)
+	const groupShard = 4
+	store, random := memstate.New(Tables(), codec.New()), rand.New(rand.NewPCG(seed, 0))
+	q, now, frozen, added := Load(store, codec.New(), groupShard, "stage"), state.Day, false, int64(0)
 	var want []timer
 	fireUntil := func(now state.Time) {
 		slices.SortStableFunc(want, func(a, b timer) int {
@@ -34,13 +36,13 @@ func runQueue(t *testing.T, seed uint64, restarts bool) (digests []string) {
 			if w.due > now || frozen && w.shard == 2 {
 				return false
 			}
-			var got dueTimer
-			q.unpackTimer(&got, q.peekDue(now))
-			q.dropFirst()
-			checkEqual(t, "timer", timer{got.due, got.Shard, got.Key, got.cause.Offset}, w)
+			got, cause := q.PeekDue(now), operators.Cause{}
+			q.Unpack(got, &cause)
+			q.DropFirst()
+			checkEqual(t, "timer", timer{got.Due, got.Shard, got.Key, cause.Offset}, w)
 			return true
 		})
-		checkEqual(t, "further timer", q.peekDue(now), nil)
+		checkEqual(t, "further timer", q.PeekDue(now), nil)
 	}
 	for index := uint64(1); index < 300; index++ {
 		for range random.IntN(30) {
@@ -48,8 +50,8 @@ func runQueue(t *testing.T, seed uint64, restarts bool) (digests []string) {
 			case n < 80:
 				w := timer{now + 1 + state.Time(random.IntN(12))*50*state.Millisecond, state.Shard(2 * random.IntN(2)), fmt.Sprint(random.IntN(3)), added}
 				if added++; !frozen || w.shard != 2 {
-					m := &Message{Cause: operators.Cause{Offset: w.order, Trace: strings.Repeat("x", random.IntN(2000))}}
-					q.addTimer(&effect{from: state.CellID{Shard: w.shard, Key: w.key}, timer: port, number: uint64(w.due)}, m)
+					cause := &operators.Cause{Offset: w.order, Trace: strings.Repeat("x", random.IntN(2000))}
+					checkEqual(t, "error of Add", q.Add(Ref{Due: w.due, Shard: w.shard, Port: 1, Key: w.key}, "", cause, 1, nil), nil)
 					want = append(want, w)
 				}
 			case n < 97:
@@ -57,24 +59,24 @@ func runQueue(t *testing.T, seed uint64, restarts bool) (digests []string) {
 				fireUntil(now)
 			case frozen:
 				frozen = false
-				q.importShard(2)
+				q.ImportShard(2)
 			default:
 				frozen = true
-				q.exportShard(2)
+				q.ExportShard(2)
 			}
 		}
-		q.flushEntry()
-		c.txn.store.Commit(index)
-		c.txn.store.Digests(func(_ uint64, d []state.ShardDigest) { digests = append(digests, fmt.Sprint(d)) })
-		if c.txn.beginEntry(index + 1); restarts {
-			q = loadTimerQueue(c.txn, stage)
+		q.FlushEntry()
+		store.Commit(index)
+		store.Digests(func(_ uint64, d []state.ShardDigest) { digests = append(digests, fmt.Sprint(d)) })
+		if restarts {
+			q = Load(store, codec.New(), groupShard, "stage")
 		}
 	}
 	frozen = false
-	q.importShard(2)
-	fireUntil(neverDue)
-	q.flushEntry()
-	checkEqual(t, "rows left", q.cellOf(q.groupShard).Count(tabQueued)+q.cellOf(2).Count(tabQueued), 0)
+	q.ImportShard(2)
+	fireUntil(duetime.Max)
+	q.FlushEntry()
+	checkEqual(t, "rows left", store.Cell(q.cellIn(groupShard)).Count(tabQueued)+store.Cell(q.cellIn(2)).Count(tabQueued), 0)
 	return digests
 }
 
@@ -83,5 +85,12 @@ func TestQueuedTimersFireOnceAndInOrder(t *testing.T) {
 		if kept := runQueue(t, seed, false); len(kept) == 0 || !slices.Equal(kept, runQueue(t, seed, true)) {
 			t.Errorf("seed %d: the rows depend on restarts", seed)
 		}
+	}
+}
+
+func checkEqual[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s = %v; want %v", what, got, want)
 	}
 }
