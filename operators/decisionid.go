@@ -2,7 +2,9 @@ package operators
 
 import "encoding/binary"
 
-// A decision id of the engine is [DecisionIDPrefix] and [DecisionIDBytes] bytes in lower-case hex.
+// A decision id of the engine is [DecisionIDPrefix] and [DecisionIDBytes] bytes in lower-case hex:
+//
+//	shard (2 bytes) | hour of log time (3) | hash (10)
 const (
 	DecisionIDPrefix = "d-"
 	DecisionIDBytes  = 15
@@ -14,6 +16,7 @@ func PackDecisionID(id string) (packed [DecisionIDBytes]byte, ok bool) {
 		return packed, false
 	}
 	digits := id[len(DecisionIDPrefix):]
+	// Thirty digits are not four words, so the last word overlaps the third.
 	ok = packHex(packed[:], digits) && packHex(packed[4:], digits[8:]) && packHex(packed[8:], digits[16:]) && packHex(packed[11:], digits[22:])
 	return packed, ok
 }

@@ -4,7 +4,11 @@ import "strings"
 
 // RowKey joins parts into a row key. Different parts give different keys, and keys sort as their
 // parts do. The key of the first parts is the prefix of exactly the rows that begin with them,
-// because each part ends in a zero byte and one inside a part is escaped.
+// because each part ends in a zero byte and one inside a part is escaped:
+//
+//	part, with 0x00 0xff for each 0x00 | 0x00 | next part ...
+//
+// So no part after the first may begin with 0xff, which no UTF-8 text does.
 func RowKey(parts ...string) string {
 	b := make([]byte, 0, RowKeyBytes)
 	for _, p := range parts {

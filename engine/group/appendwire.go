@@ -15,6 +15,9 @@ import (
 //	request   term 8 | previous index 8 | previous term 8 | commit index 8 | entries 1 | length of leader 1 | leader | entry …
 //	entry     term 8 | type 1 | length of extensions 4 | length of data 4 | extensions | data
 //	response  term 8 | success 1
+//
+// An entry's index follows from the previous index. Every entry passes here once for each follower, so the fields
+// have fixed sizes and its bytes are written as they are, where Raft's own transport would encode by reflection.
 const (
 	requestHeader = 4*8 + 1 + 1
 	entryHeader   = 8 + 1 + 4 + 4

@@ -131,7 +131,10 @@ func emptySlice[T any](s []T) []T {
 	return s[:0]
 }
 
-// addProposal registers an entry, and returns the tag for its raft.Log.Extensions.
+// addProposal registers an entry, and returns the tag for its raft.Log.Extensions. By that the
+// apply goroutine knows this leadership's entries, before it decodes anything.
+//
+//	the inbox's id | sequence number (8 bytes each, big endian)
 func (in *inbox) addProposal(e *core.Entry) (tag []byte) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -140,6 +140,9 @@ func (r *itemReader) Show(item state.Visitable) {
 }
 
 // formatCursor ends with a checksum that covers the list's name, so that a cursor that is cut off or misplaced is refused.
+// A cursor is short enough for a URL, and means the same on every node. It is this in base64url, in big endian:
+//
+//	time 8 | hash of the key 4 | id | checksum 4
 func formatCursor(list string, p *position) string {
 	b := append(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(nil, uint64(p.time)), p.keyHash), p.id...)
 	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, hashTag(list, string(b))))

@@ -21,8 +21,12 @@ type segment struct {
 	err     error  // why the shard could not be read
 }
 
-// entry is the part of an item that rules most of them out. Its record has the second of log time at which its key
-// is read again, or 0. Then come its key, its id unless that is the key, and its tags, each behind its length.
+// entry is the part of an item that rules most of them out. The rest is its record, which is packed
+// so that it needs no pointer. Numbers are little endian:
+//
+//	second 4 | length 2 | key | length 2 | id | length 4 | hashes of the tags, 4 each
+//
+// The second is that of log time at which the key is read again, or 0. Lengths count bytes. The id is empty if it is the key.
 type entry struct {
 	time    state.Time
 	tagBits uint64 // a Bloom filter

@@ -10,12 +10,13 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// A frame is one request or one response on a connection for calls: its length
-// (u32), a checksum (u64, xxh3) of what follows, and that:
+// A frame is one request or one response on a connection for calls. Numbers are big endian:
 //
-//	request:  number (u64), budget in microseconds (u64), method (u8 + bytes), body
-//	response: number (u64), status (u8), code (u8 + bytes), text (u16 + bytes), body
+//	frame      length of the payload 4 | XXH3-64 of the payload 8 | payload: a request or a response
+//	request    number 8 | budget in microseconds 8 | length 1 | method | body
+//	response   number 8 | status 1 | length 1 | code | length 2 | text | body
 //
+// The body is the caller's bytes and comes last, so a large one is sent and handed on without being encoded.
 // The number counts a connection's requests; a response repeats it, so that none
 // is taken for the answer to another one. A budget of 0 is none.
 const (

@@ -9,9 +9,14 @@ import (
 	"strings"
 )
 
-// header opens every connection: headerMagic, the length of the rest (u16), kind (u8), group
-// (u64), incarnation (u64) and three names, each preceded by its length (u8). The answer is
-// headerMagic and the reason for a refusal, encoded as a name; an empty one accepts.
+// header opens every connection, and gets an answer. Numbers are big endian:
+//
+//	header   headerMagic 4 | length of the rest 2 | kind 1 | group 8 | incarnation 8 | cluster | from | target
+//	answer   headerMagic 4 | the reason for a refusal, as a name; an empty one accepts
+//	name     length 1 | bytes
+//
+// It is packed by hand because it comes before anything is known of the other side, which may be another
+// build or no node at all. Its first six bytes tell that, and bound what is read.
 //
 // It is read unbuffered, because the bytes after it belong to the connection's next owner.
 type header struct {

@@ -41,6 +41,10 @@ const (
 	markMagic = 0x6d61726b
 )
 
+// encodeSlot returns a slot, in little endian. Its size is fixed, so that it is overwritten in place. The checksum
+// is XXH3-64 of all that follows it, and tells a slot whose write was torn.
+//
+//	checksum 8 | markMagic 4 | zeros 4 | sequence 8 | index 8 | clean 1 | memory 1 | length of boot 1 | boot | zeros
 func (m mark) encodeSlot() []byte {
 	b := make([]byte, markSlot)
 	binary.LittleEndian.PutUint32(b[8:], markMagic)

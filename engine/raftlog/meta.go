@@ -39,7 +39,10 @@ func (m *metaStore) CommitState(st types.PersistentState) (err error) {
 	return nil
 }
 
-// SetStable implements types.MetaStore.
+// SetStable implements types.MetaStore. bbolt has no checksum for values, and a changed vote must not
+// go unnoticed. So it stores:
+//
+//	value | XXH3-64 of the value, seeded with that of the key (8 bytes, little endian)
 func (m *metaStore) SetStable(key, value []byte) (err error) {
 	defer recoverBoltPanic(&err)
 	defer m.d.pending.endAccess(m.d.pending.beginAccess(OpCommit))

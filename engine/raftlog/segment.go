@@ -57,7 +57,11 @@ func (w rotatingWriter) Append(entries []types.LogEntry) error {
 	return err
 }
 
-// Layout of raft-wal's segment files, version 0.
+// Layout of raft-wal's segment files, version 0, which checkSeal has to read itself. Frames follow the file's
+// header, in little endian. A commit frame ends a batch, and has the CRC-32C of what the batch wrote before it.
+//
+//	entry or index   kind 1 | unused 3 | length 4 | bytes, padded to a multiple of 8
+//	commit           kind 1 | unused 3 | checksum 4
 const (
 	segmentHeader = 32
 	frameHeader   = 8

@@ -99,7 +99,7 @@ func (o *Operator) reviseAlert(c operators.Context, out operators.Out[event.Aler
 	}
 }
 
-// timeKey is a part of a row key that sorts by time.
+// timeKey is a part of a row key that sorts by time. Its sign bit is flipped, so that negative times come first.
 func timeKey(t state.Time) string { return operators.RowNumber(uint64(t) ^ 1<<63) }
 
 func timeBetween(a, b state.Time) state.Time { return max(a-b, b-a) }

@@ -106,10 +106,16 @@ func (s *claimStore) storeFew(c operators.Context, few Claims) {
 }
 
 // Claims is the row that a resource's first claims share. They are packed, so that neither finding
-// nor adding one has to look at the others.
+// nor adding one has to look at the others. Both fields have them in one order, the one written last at the end:
+//
+//	in Tags     a hash of the key (1 byte) | the claim's size in Packed (1)
+//	in Packed   key | Order | State | Attempt | 2 × Round, plus 1 if Final | Number | parts, up to that size
+//	part        Line | Location | Pool | Quantity
+//
+// A number is a uvarint of its 64 bits, and a string follows its length. Order and State are mostly empty; see [ExpandClaim].
 type Claims struct {
-	Tags   string `v:"tags"`   // of each claim, a byte that its key hashes to and a byte with its packed size
-	Packed string `v:"packed"` // of each, its key behind its length, and its fields
+	Tags   string `v:"tags"`
+	Packed string `v:"packed"`
 }
 
 const (
@@ -255,7 +261,11 @@ type Tombstones struct {
 
 // TombstoneList is the row of [Tombstones]. Expired ones stay until it is next pruned.
 type TombstoneList struct {
-	Packed []byte `v:"packed"` // of each, its hash and the minute of log time at which it expires
+	// Packed has the keys in the order of arrival, in little endian. Items of one size are appended in
+	// place, and searched without being decoded.
+	//
+	//	hash of key and lifetime (8 bytes) | minute of log time at which it expires (4)
+	Packed []byte `v:"packed"`
 }
 
 // MostBytes implements [operators.Sized].

@@ -122,8 +122,10 @@ func (tx *txn) recordTransfer(t *Transfer, e *event.StockTransferred) error {
 // FirstCounts remembers in one row what an SKU's count documents said first, since few ever say
 // anything else. One that does, or that doesn't fit, has a [Document], which overrules this row.
 type FirstCounts struct {
-	// Packed has, of each, the hash of its key, its event time, its units and the minute of log time
-	// at which it expires. They are in the order of arrival.
+	// Packed has the documents in the order of arrival, in little endian. Items of one size are searched without being
+	// decoded, and the expired ones are cut off the front.
+	//
+	//	hash of its key (8 bytes) | event time (8) | units (4) | minute of log time at which it expires (4)
 	Packed string `v:"packed"`
 }
 

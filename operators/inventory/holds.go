@@ -117,7 +117,9 @@ func (tx *txn) selectPlaces(all []event.Available, w demand, room int) []event.A
 }
 
 // rankPlaces returns sort keys, lowest best: missing units, then distance. An unknown distance
-// counts as near, as it does for orders.
+// counts as near, as it does for orders. A key is one number, so that comparing two is cheap:
+//
+//	missing units (23 bits) | [reference.Point.Rank] of the distance (40)
 func (tx *txn) rankPlaces(all []event.Available, w demand) []int64 {
 	const mostLacking = 1 << 22
 	keys, to := make([]int64, len(all)), reference.NewPoint(w.lat, w.lon)

@@ -220,7 +220,10 @@ func parseMovementTime(key string) state.Time {
 	return state.Time(n ^ 1<<63)
 }
 
-// A packed movement is its event time, the minute at which it expires, and two varints.
+// A shelf's movements are packed into one string, the one stored last at the end. So a call that reads or changes
+// the shelf for another reason decodes none of them. Numbers of fixed size are little endian:
+//
+//	event time (8 bytes) | minute of log time at which it expires (4) | Delta (varint) | Found (varint)
 const movementHeadBytes = 8 + 4
 
 // cutMovement returns the event time and expiry of the first of some packed movements, and its length.

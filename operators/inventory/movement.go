@@ -277,6 +277,7 @@ func inboundKey(t *Transfer) string {
 	return arrivalKey(t.Arrives) + t.Document
 }
 
+// arrivalKey sorts by time. Its sign bit is flipped, so that negative times come first.
 func arrivalKey(t state.Time) string { return operators.RowNumber(uint64(t) ^ 1<<63) }
 
 // writeOff forgets an idle transfer and books what never arrived as shrink.

@@ -11,7 +11,7 @@ import (
 // come from one carton and lie on one shelf, so they share the cost of storing a row. Tracks are
 // packed so that a read decodes only its own.
 type page struct {
-	Packed []byte `v:"packed"` // per track: its digit, its length in two bytes, its fields
+	Packed []byte `v:"packed"` // the tracks by digit; see [trackCodec]
 }
 
 const (
@@ -56,7 +56,12 @@ func (p *page) replaceTrack(digit byte, packed []byte) {
 	p.Packed = slices.Replace(p.Packed, start, end, packed...)
 }
 
-// trackCodec packs a track: its numbers as varints, a byte for Item, and the SKU. The bytes name
+// trackCodec packs a track:
+//
+//	digit (1 byte) | length of the rest (2, big endian) | signed numbers | unsigned numbers | Item (1) | SKU
+//
+// Each number is a uvarint of its 64 bits. The signed ones are SoldUntil, Placed and those of the filter, the unsigned
+// ones Home and those of the filter. The filter's are in the order in which it visits them. The bytes name
 // no feature level, so a track with other fields needs a new field of [page].
 type trackCodec struct {
 	track   track

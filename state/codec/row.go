@@ -15,8 +15,9 @@ import (
 //
 //	shard (2 bytes) | stage (4) | key, escaped, 0x00 0x01 | table (4) | row key
 //
-// so the rows of each shard, stage, cell and table are contiguous and in key order. In the
-// cell's key, 0x00 is escaped as 0x00 0xff.
+// with numbers in big endian. It is packed by hand because stores compare keys as bytes: the rows of each shard,
+// stage, cell and table are contiguous and in key order. A length before the cell's key would sort keys by
+// their lengths. So an end mark follows it, and 0x00 inside it is escaped as 0x00 0xff.
 const (
 	stageAt = 2
 	cellAt  = 6
@@ -131,8 +132,11 @@ func PrefixEnd(prefix []byte) []byte {
 	return nil
 }
 
-// AppendRow appends a stored row: when it expires, and its value. A [Raw] is
-// appended as it is.
+// AppendRow appends a stored row. A [Raw] is appended as it is.
+//
+//	expiry, 0 for never (a MessagePack integer) | value (a MessagePack array: level, fields ...)
+//
+// The expiry stands outside the value, so that a store can read it without knowing the row's type.
 func AppendRow(c state.Codec, b []byte, level uint8, expires state.Time, value state.Visitable) ([]byte, error) {
 	if r, ok := value.(*Raw); ok {
 		return append(b, r.Stored...), nil

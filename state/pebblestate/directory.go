@@ -49,6 +49,8 @@ func (s *Store) pinCell(id state.CellID) *cell {
 //
 //	id (4 bytes) | count, 0 if not counted (8) | newest (8) | oldest (8) | earliest expiry (8)
 //
+// Numbers are little endian. In the log a closed cell costs the garbage collector nothing.
+//
 // The directory follows all records of the cell's rows and so is evicted last. A cell that is
 // not open and has no directory therefore has nothing in memory, and Pebble is up to date on
 // it.

@@ -10,7 +10,17 @@ import (
 	"anabranch.dev/state/codec"
 )
 
-// The first byte of a key in Pebble tells rows, whose stored key follows, from the store's metadata.
+// The first byte of a key in Pebble tells rows from the store's metadata. These are all its keys:
+//
+//	key                             value
+//	"applied"                       index of the last entry written (uvarint)
+//	'd' | shard (2, big endian)     the shard's digest: high | low (8 bytes each, big endian)
+//	"format"                        the constant format (uvarint)
+//	'r' | a row's stored key        the stored row; state/codec has the layout of both
+//	"swept"                         the last [state.Swept]: from | to | at (uvarints)
+//
+// The metadata does not go through the codec, so that it depends on no feature level. A run is written in
+// this order, because an sstable takes its keys sorted.
 const (
 	rowSpace    = 'r'
 	digestSpace = 'd' // followed by the shard

@@ -6,8 +6,10 @@ import (
 	"sort"
 )
 
-// keySet is an ordered set of row keys with one pointer per page, not per key. A page holds
-// length-prefixed keys and is never empty.
+// keySet is an ordered set of row keys with one pointer per page, not per key, for the garbage collector to
+// follow. A page is never empty, and holds its keys in order:
+//
+//	length (uvarint) | key | length | key ...
 type keySet struct {
 	pages [][]byte
 	bytes int64 // of all pages

@@ -45,6 +45,11 @@ type manifestMarks struct {
 	f        vfs.File // nil until the first is recorded
 }
 
+// encodeSlot returns a slot, in little endian. Its size is fixed, so that it is overwritten in place. The checksum
+// is XXH3-64 of all that follows it, and tells a slot whose write was torn.
+//
+//	slot   checksum 8 | markMagic 4 | sequence 8 | newest mark | previous mark | zeros 8
+//	mark   number 8 | length 8 | hash 8
 func (m *manifestMarks) encodeSlot() []byte {
 	b := make([]byte, 8, markSlot)
 	b = binary.LittleEndian.AppendUint32(b, markMagic)

@@ -21,7 +21,9 @@ type RangeReader interface {
 	ReadRange(from []byte, maxBytes int, rest func()) (rows []byte, more bool, err error)
 }
 
-// ReadRange implements [RangeReader]. Each key and value follows its length.
+// ReadRange implements [RangeReader]. It sends each row as Pebble has it, so this node decodes none:
+//
+//	length (uvarint) | key | length (uvarint) | stored row
 func (b *browser) ReadRange(from []byte, maxBytes int, rest func()) (rows []byte, more bool, err error) {
 	v, ok := b.rowSource.(*view)
 	if !ok || len(from) < stagePrefixBytes || from[0] != rowSpace {

@@ -10,9 +10,23 @@ import (
 	"anabranch.dev/state/codec"
 )
 
-// rowLog is the middle layer of the store: encoded rows in append order, in memory that the
-// garbage collector does not scan. Eviction drops its oldest segment. The apply goroutine owns
-// it; the writer reads only the spans of its cuts.
+// rowLog is the middle layer of the store: encoded rows in append order, in large segments of memory.
+//
+// The simple cache is a map from keys to decoded rows, with a queue of the changed ones for the writer. But the garbage
+// collector would follow millions of pointers in each cycle, and eviction would take rows one by one. So rows are
+// packed into segments, which it does not scan. A changed row is appended anew, and [rowIndex] says which of its records is
+// current. Eviction drops the oldest segment whole; rows in use are copied to the end before that ([table.renewRecord]).
+// The log is the writer's queue too: a cut is spans of it, and nothing is copied for it.
+//
+// Invariants:
+//
+//   - A segment stays until Pebble has all its entries. Otherwise a read would find an older row on disk, and the
+//     writer would read memory that was reused.
+//   - Of a record only the links ever change. Otherwise the writer, which reads the rest without a lock, would race.
+//   - Addresses only grow. So one comparison tells that a record is evicted, and eviction need not find
+//     the links and index entries that point to it.
+//
+// The apply goroutine owns the log; the writer reads only the spans of its cuts.
 type rowLog struct {
 	segments     []segment
 	start        address // of segments[0]: records below it are evicted
@@ -30,8 +44,10 @@ type rowLog struct {
 //
 //	older (8 bytes) | newer (8) | key length (4) | value length (4) | flags (1) | key | value
 //
-// older and newer link the current records of a table. Only they change after a record is
-// appended, and the writer does not read them. The slice may extend beyond the record's end.
+// Numbers are little endian. The key, and a row's value, are the bytes that Pebble gets, so the writer encodes
+// nothing again. older and newer link the current records of a table; a directory's older leads to the one before it
+// in its stage and shard. Only they change after a record is appended, and the writer does not read them.
+// The slice may extend beyond the record's end.
 type record []byte
 
 const headerBytes = 25
@@ -72,8 +88,9 @@ func endRecord(b []byte, keyEnd int, flags byte) record {
 	return b
 }
 
-// address is the number of a segment and an offset in it. Later records have higher
-// addresses, and none has 0.
+// address says where a record is. Later records have higher addresses, and none has 0.
+//
+//	number of the segment, from 1 (43 bits) | offset in it (21)
 type address uint64
 
 const (

@@ -78,6 +78,10 @@ func identifyPureSGTIN(s string) (Identity, bool) {
 	return Identity{Key: text, GTIN: cutGTIN(text)}, true
 }
 
+// identifySGTIN96 reads the commonest code with a few shifts, instead of field by field through its [scheme].
+// The partition says how company prefix and item share their bits.
+//
+//	header 0x30 (8 bits) | filter (3) | partition (3) | company prefix and item (44) | serial number (38)
 func identifySGTIN96(s string) (Identity, bool) {
 	var raw [12]byte
 	if len(s) != 2*len(raw) || s[:2] != "30" {

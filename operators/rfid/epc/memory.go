@@ -75,7 +75,10 @@ func readBarcode(digits string) (Reading, bool) {
 }
 
 // cutMemory returns the code among what a reader reports with it: the protocol control (PC) word before
-// it, the whole memory bank that begins with a CRC and that word, or the chip's id behind it.
+// it, the whole memory bank that begins with a CRC and that word, or the chip's id behind it. In words of 16 bits:
+//
+//	memory    CRC | PC | up to two more control words | code
+//	PC word   count of the words behind it (5 bits) | has user memory (1) | has more control words (1) | 1 bit | attributes (8)
 func cutMemory(digits string) string {
 	if len(digits) <= usualDigits {
 		return digits
