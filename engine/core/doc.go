@@ -49,8 +49,8 @@
 // [Regrouping] deals a saved cluster's shards to another number of groups. It writes the tables of all parts.
 //
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
-// its effects leave through outbox.go or lane.go. timer.go and block.go begin with accounts of the two subtle
-// matters. The layouts of packed bytes are written in the words of package internal/packing.
+// its effects leave through outbox.go or lane.go. timer.go explains how timers are stored and found, and block.go
+// how queues are stored. The layouts of packed bytes are written in the words of package internal/packing.
 package core
 
 //go:generate go run anabranch.dev/internal/visitgen .

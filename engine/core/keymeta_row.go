@@ -68,11 +68,6 @@ func (r *cellRow) readListing() cellListing {
 	return unpackListing(&u)
 }
 
-func (r *cellRow) isDueBy(t state.Time) bool {
-	due := r.readListing().due
-	return due != 0 && due <= t
-}
-
 // packMeta overwrites buf with the Meta of the stored form.
 func (m *keyMeta) packMeta(buf []byte) []byte {
 	r, due := &m.row, m.row.nextDue()

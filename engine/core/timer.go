@@ -17,8 +17,8 @@ import (
 //   - A timer is stored in exactly one of the three ways below. Otherwise it could fire twice, or after it was cleared.
 //   - After [timers.updateIndex], something leads to each cell by its next due time. Otherwise a timer would
 //     fire late or never. Opening a cell too early or too often is harmless, because its own rows say what is due.
-//   - Due timers fire in the order of [compareTimers], however they were found. What is kept in memory
-//     differs after a restart, so otherwise replicas would differ.
+//   - A pass fires timers in the order of [compareTimers], however it has found them. Otherwise replicas would
+//     differ, because what they keep in memory does after a restart.
 //   - What leads to the cell of a person can be deleted, unless it is due at once. It holds the key, which
 //     would otherwise outlast an erasure.
 //
@@ -26,12 +26,12 @@ import (
 // rest of it. So only some timers are stored in the simple way:
 //
 //	which timers                        where they are kept    what leads to them
-//	log clock, up to 8 in a cell        inline, in [keyMeta]   one listing for the whole cell; timer_inline.go
+//	log clock, up to 8 in a cell        inline, in [keyMeta]   one reminder or index row for the cell; timer_inline.go
 //	event clock, and further ones       a row in the cell      a row in the index for each; timer_index.go
 //	those of [operators.Queuing]        a [timerQueue]         the queue itself; timer_queue.go
 //
-// An inline timer costs no row of its own, since the cell's keyMeta shares one with the operator's data. Setting
-// it later than the cell is due already, or clearing it, leaves the listing as it is, unless nothing is due any more.
+// An inline timer costs no row of its own, since the cell's keyMeta shares one with the operator's data. And
+// the cell has to be found only by its earliest due time, so setting or clearing a later timer writes nothing else.
 //
 // Nor is the index scanned before each message. A [timerClock] knows in memory a time before which nothing is due.
 // Stages that order their timers have a pass of their own (timer_ordered.go), and after a leap of log time a
