@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
@@ -184,7 +184,7 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", c.Key())
 	case !known:
 		return order.placeFirst(e)
-	case order.isReservation():
+	case order.head.isReservation():
 		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())
 	default:
 		return order.placeAgain(e) // a retry, an edit, or another order that reuses the number
@@ -192,61 +192,61 @@ func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error
 }
 
 func (o *Order) placeFirst(e *event.OrderPlaced) error {
-	c := o.c
-	resolved, err := o.checkOrder(e)
+	c, t := o.c, terms.Of(e)
+	resolved, err := o.checkOrder(&t)
 	if err != nil {
 		return err
 	}
 
 	// The order is accepted. From here on, too little stock is an outcome and not an error.
-	o.head = Head{
-		State: Decided, Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Destination: e.Destination, PromisedBy: e.PromisedBy, Backorder: e.Backorder, Placed: c.EventTime(),
-		Known: len(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)) > 0, Lines: int64(max(len(e.Lines), len(resolved))), Request: c.Request(), Extras: o.head.Extras,
-	}
+	o.head.beginOrder(&t, c.EventTime(), max(len(t.Lines), len(resolved)))
+	o.head.Request = c.Request()
 	cause := c.Cause()
 	if o.level >= feature.OrderEdits {
 		o.head.Source, o.head.Event = cause.Source, hashID(cause.ID)
 	}
-	if e.Pickup != nil || e.Service != "" {
-		o.setOptions(e.Pickup, e.Service)
+	if o.loadShared().creditOn && !o.head.isReservation() {
+		o.head.editExtras().Credited = true
 	}
-	if o.loadShared().creditOn && !o.isReservation() {
-		o.editExtras().Credited = true
-	}
-	o.beginFirstCall(Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: cause.Source, ID: cause.ID}, e.Reservation == "")
-	o.addLines(e.Lines, resolved)
+	o.beginFirstCall(Buyer{Customer: t.Customer, PaymentToken: t.PaymentToken, Source: cause.Source, ID: cause.ID}, t.Reservation == "")
+	o.addLines(t.Lines, resolved)
 
-	if e.Reservation == "" {
+	if t.Reservation == "" {
 		o.beginAttempt()
-	} else if err := o.requestHandover(e.Reservation); err != nil {
+	} else if err := o.requestHandover(t.Reservation); err != nil {
 		return err
 	}
-	if e.Location != "" && !o.isReservation() {
+	if t.Location != "" && !o.head.isReservation() {
 		count := o.scratch.counts.New()
-		*count = *event.CountOrder(e.Location, e.Channel, o.head.Placed, e.Customer)
-		o.Counted.Emit(c, e.Location, count)
+		*count = *event.CountOrder(t.Location, t.Channel, o.head.Placed, t.Customer)
+		o.Counted.Emit(c, t.Location, count)
 	}
 	o.finishFirstCall()
 	o.save()
 	return nil
 }
 
+// beginOrder fills the empty head of a new order. It counts as decided until an attempt begins.
+func (h *Head) beginOrder(t *terms.Terms, placed state.Time, lines int) {
+	h.State, h.Placed, h.Lines, h.Known = Decided, placed, int64(lines), t.HasBuyer()
+	h.storeTerms(t)
+}
+
 // checkOrder refuses an invalid order. It returns its lines if they need resolving; see [event.ResolveLines].
-func (o *Order) checkOrder(e *event.OrderPlaced) (resolved []event.ResolvedLine, err error) {
-	if err = event.CheckChannel(e.Channel); err == nil && !o.isReservation() {
-		err = event.CheckCurrency(e.Currency)
+func (o *Order) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err error) {
+	if err = event.CheckChannel(t.Channel); err == nil && !o.head.isReservation() {
+		err = event.CheckCurrency(t.Currency)
 	}
 	if err == nil {
-		err = event.CheckLines(e.Lines, event.MinPrice(o.level))
+		err = event.CheckLines(t.Lines, event.MinPrice(o.level))
 	}
 	if err == nil {
-		err = o.checkOptions(e)
+		err = o.checkOptions(t)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return event.ResolveLines(o.c, o.Products, e.Lines)
+	return event.ResolveLines(o.c, o.Products, t.Lines)
 }
 
 // addLines records the lines of a new order, all of which wait for its first attempt.
@@ -258,7 +258,9 @@ func (o *Order) addLines(lines []event.Line, resolved []event.ResolvedLine) {
 	}
 	for i := range lines {
 		l := &lines[i]
-		o.setLine(&Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Waiting: l.Quantity, Decimals: l.Decimals})
+		line := newLine(l)
+		line.Waiting = l.Quantity
+		o.setLine(&line)
 		o.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 	}

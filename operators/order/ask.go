@@ -64,7 +64,7 @@ func (o *Order) beginAttempt() {
 		o.requestAvailability(o.AskStock, row, ask)
 		o.head.Pending++
 	}
-	if o.head.Pending == 0 && o.extras().WithoutStock { // there is nobody to ask
+	if o.head.Pending == 0 && o.head.extras().WithoutStock { // there is nobody to ask
 		o.measureCapacity()
 	} else if o.first == nil {
 		o.setOrderTimer()

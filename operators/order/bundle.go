@@ -16,7 +16,7 @@ const whyBundle = "bundle incomplete"
 // addResolved records the lines of a new order that has bundles or lines without stock.
 func (o *Order) addResolved(lines []event.ResolvedLine, sum *total) {
 	for i := range lines {
-		l := &Line{Line: lines[i].Line.Line, SKU: lines[i].SKU, Quantity: lines[i].Quantity, UnitPrice: lines[i].UnitPrice, Decimals: lines[i].Decimals}
+		l := new(newLine(&lines[i].Line))
 		o.markLine(l, &lines[i])
 		o.addDemand(l, l.Quantity, false)
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
@@ -26,7 +26,7 @@ func (o *Order) addResolved(lines []event.ResolvedLine, sum *total) {
 // markLine notes whether a line is part of a bundle or without stock.
 func (o *Order) markLine(l *Line, as *event.ResolvedLine) {
 	if l.Bundle, l.WithoutStock = as.Bundle, as.WithoutStock; l.Bundle != nil || l.WithoutStock {
-		x := o.editExtras()
+		x := o.head.editExtras()
 		x.Bundles, x.WithoutStock = x.Bundles || l.Bundle != nil, x.WithoutStock || l.WithoutStock
 	}
 }
@@ -167,5 +167,5 @@ func (d *decision) writeWithoutStock() {
 
 // hasDemand reports whether any units wait for an attempt.
 func (o *Order) hasDemand() bool {
-	return o.countDemands() > 0 || o.extras().WithoutStock && slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.Waiting > 0 })
+	return o.countDemands() > 0 || o.head.extras().WithoutStock && slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.Waiting > 0 })
 }

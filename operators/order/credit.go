@@ -16,7 +16,7 @@ import (
 // stateSale sends the whole state of a decided order, so that no kind of change can be forgotten.
 func (o *Order) stateSale() {
 	h := &o.head
-	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -o.extras().Unrefunded}
+	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -o.head.extras().Unrefunded}
 	if buyer := o.buyerKeys.Stored(o.c, ""); buyer != nil {
 		e.Buyer = buyer.Key
 	}
@@ -61,8 +61,8 @@ func hasLostAllGoods(lines []*Line) bool {
 // noteRefund remembers if only part of the price of a line, or of a discount, is taken back with its units.
 func (o *Order) noteRefund(l *Line, returned *event.Line, currency string) {
 	price := min(max(returned.UnitPrice, min(0, l.UnitPrice)), max(0, l.UnitPrice))
-	if o.extras().Credited && price != l.UnitPrice && cmp.Or(currency, o.head.Currency) == o.head.Currency {
-		o.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
+	if o.head.extras().Credited && price != l.UnitPrice && cmp.Or(currency, o.head.Currency) == o.head.Currency {
+		o.head.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
 	}
 }
 

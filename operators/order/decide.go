@@ -58,7 +58,7 @@ func (o *Order) decideAttempt(a *attempt) {
 	}
 	d.settleClaims()
 	expires := operators.Present(o.c) + a.policy.Allocation.ReservationTTL // nobody can ship before the decision is out
-	if o.isReservation() {
+	if o.head.isReservation() {
 		expires = o.head.PromisedBy
 	}
 	if a.extras.Held {
@@ -330,7 +330,7 @@ func (d *decision) publishDecision() {
 	e.Origin = event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff}
 	e.Policy = event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy}
 	switch e.Deliveries = d.deliveries; {
-	case d.o.isReservation():
+	case d.o.head.isReservation():
 		d.row.ID = d.publishReservation()
 	case d.row.Failed:
 		d.row.ID = d.o.DecisionFailed.Emit(d.c, e.Order, e)
@@ -378,7 +378,7 @@ func (d *decision) finishAttempt(expires state.Time) {
 
 // finishExtras binds a pickup to the store that was found, and clears what only the attempt has needed.
 func (d *decision) finishExtras() {
-	x := d.o.editExtras()
+	x := d.o.head.editExtras()
 	if used := d.usedPlaces(); d.seeksStore() && len(used) > 0 {
 		x.Store = d.places[used[0]].location
 	}

@@ -7,21 +7,9 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
-
-// Edit is what a new version of an order says besides its lines.
-type Edit struct {
-	Number      int64              `v:"number"` // see [Version]
-	Destination *event.Destination `v:"destination"`
-	PromisedBy  state.Time         `v:"promised_by"`
-	Backorder   bool               `v:"backorder"`
-
-	Pickup      *event.Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`
-	Service     string        `v:"service" since:"feature.OrderOptions" rare:"true"`
-	Reservation string        `v:"reservation" since:"feature.OrderOptions" rare:"true"`
-	Reopen      bool          `v:"reopen" since:"feature.OrderOptions" rare:"true"`
-}
 
 // Removal is the uncancelled units of an SKU that one edit took off the order.
 type Removal struct {
@@ -48,7 +36,10 @@ func (o *Order) applyEdit(p *Parked) error {
 	if err != nil {
 		return err
 	}
-	moves, err := o.changeDelivery(p.Edit)
+	var t terms.Terms
+	o.head.readTerms(&t)
+	p.Edit.readTerms(&t)
+	moves, err := o.checkMove(&t)
 	if err != nil {
 		return err
 	}
@@ -60,28 +51,30 @@ func (o *Order) applyEdit(p *Parked) error {
 		}
 	}
 	numberLines(edits)
+	waits := false
 	for i := range edits {
 		l := &edits[i].line
 		o.setLine(l)
 		o.addDemand(l, l.Quantity-l.Accounted(), false)
-		if l.Backordered > 0 && o.head.PromisedBy != p.Edit.PromisedBy {
-			o.head.PromisedBy = p.Edit.PromisedBy
-			o.promiseTimer.Set(o.c, timerPromise, cmp.Or(o.head.PromisedBy, o.c.LogTime()+WaitLifetime))
-		}
+		waits = waits || l.Backordered > 0
 	}
-	o.head.Lines, o.head.Destination, o.head.PromisedBy, o.head.Backorder = int64(len(edits)), p.Edit.Destination, p.Edit.PromisedBy, p.Edit.Backorder
+	if waits && t.PromisedBy != o.head.PromisedBy {
+		o.promiseTimer.Set(o.c, timerPromise, cmp.Or(t.PromisedBy, o.c.LogTime()+WaitLifetime))
+	}
+	o.head.Lines = int64(len(edits))
+	o.head.storeTerms(&t)
 	b.releaseParts(reasonCancelled)
 	b.released.emit()
 	o.correctTotal(outcomeOrdered, b.ordered)
 	o.correctTotal(outcomeFailed, b.failed)
-	if o.isReservation() {
+	if o.head.isReservation() {
 		o.setExpiry(o.head.PromisedBy)
 	}
 	if moves {
 		o.reconsiderParts(p)
 	}
-	switch takes := p.Edit.Reservation; {
-	case takes != "" && (takes != o.extras().Reservation || p.Edit.Reopen) && o.countDemands() > 0:
+	switch takes := t.Reservation; {
+	case takes != "" && (takes != o.head.extras().Reservation || p.Edit.Reopen) && o.countDemands() > 0:
 		err = o.requestHandover(takes)
 	case o.hasDemand():
 		o.scheduleAttempt()
@@ -97,7 +90,7 @@ func (o *Order) applyEdit(p *Parked) error {
 func (o *Order) listEdits(p *Parked) ([]lineEdit, error) {
 	lines := o.copyLines()
 	switch cancelled := isCancelled(o.listLines(nil)); {
-	case o.isReservation():
+	case o.head.isReservation():
 		renewLines(lines)
 	case cancelled && p.Edit.Reopen:
 		o.reopenLines(lines, p)
@@ -113,7 +106,7 @@ func (o *Order) listEdits(p *Parked) ([]lineEdit, error) {
 		if resolved != nil {
 			wanted = resolved
 		}
-		if o.extras().Bundles {
+		if o.head.extras().Bundles {
 			wanted = o.keepRecipes(wanted, p.Lines)
 		}
 	}
@@ -142,22 +135,19 @@ func keepLines(lines []event.Line) []event.ResolvedLine {
 	return kept
 }
 
-// changeDelivery takes over a version's store and service, and reports whether what is reserved is to be decided again.
-// That is so if they have changed, or if the destination has and the policy says so.
-func (o *Order) changeDelivery(e *Edit) (moves bool, err error) {
-	x := o.extras()
-	if !isSame(e.Pickup, x.Pickup) || e.Service != x.Service {
+// checkMove reports whether new terms have what is reserved decided again. That is so if the store or
+// service changes, or if the destination does and the policy says so.
+func (o *Order) checkMove(t *terms.Terms) (moves bool, err error) {
+	x := o.head.extras()
+	if !t.HasDelivery(x.Pickup, x.Service) {
 		if o.hasPicked() {
 			return false, operators.Rejectf(CodeOrderPicked, "its pickup or delivery service can't be changed while goods are picked")
 		}
-		o.setOptions(e.Pickup, e.Service)
 		return true, nil
 	}
 	isNamedStore := x.Pickup != nil && x.Pickup.Location != ""
-	return !isSame(e.Destination, o.head.Destination) && !isNamedStore && o.loadShared().policy.Allocation.Readdress, nil
+	return !t.HasDestination(o.head.Destination) && !isNamedStore && o.loadShared().policy.Allocation.Readdress, nil
 }
-
-func isSame[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
 
 // pairLines pairs lines by number and SKU, then by SKU alone: many shops renumber the lines after
 // a removed one.

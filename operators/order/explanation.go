@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
@@ -15,11 +16,10 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		return nil, nil
 	}
 	head := &order.head
-	a := &State{
-		Order: r.Key(), State: head.State, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed,
-		Currency: head.Currency, PromisedBy: head.PromisedBy, Destination: head.Destination, Backorder: head.Backorder, Reserved: head.Reserved,
-		Origin: event.Origin{Channel: head.Channel, Location: head.Location, Staff: head.Staff},
-	}
+	a := &State{Order: r.Key(), State: head.State, Attempt: head.Attempt, Round: head.Round, Placed: head.Placed, Reserved: head.Reserved}
+	var t terms.Terms
+	head.readTerms(&t)
+	a.storeTerms(&t)
 	for _, l := range order.listLines(nil) {
 		if l.Quantity == 0 { // removed by an edit
 			continue
@@ -35,8 +35,10 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 	if q.Explained {
 		a.Decisions = order.renderDecisions()
 	}
-	a.Pickup, a.Service, a.Reservation = order.describePickup(), order.extras().Service, order.extras().Reservation
-	a.History, a.Parked, a.Imported = order.listHistory(), order.countParked(), order.extras().Imported
+	if a.Pickup != nil {
+		order.describePickup(a.Pickup)
+	}
+	a.History, a.Parked, a.Imported = order.listHistory(), order.countParked(), order.head.extras().Imported
 	return a, nil
 }
 
@@ -196,31 +198,6 @@ type LineOffered struct {
 // Question asks for an order; the key is its number.
 type Question struct {
 	Explained bool `v:"explained" default:"true" doc:"with the decisions"`
-}
-
-// State answers a [Question].
-type State struct {
-	Order      string       `v:"order"`
-	State      string       `v:"state"`
-	Attempt    int64        `v:"attempt"`
-	Round      int64        `v:"round"`
-	Placed     state.Time   `v:"placed"`
-	Currency   string       `v:"currency"`
-	Origin     event.Origin `v:"origin"`
-	PromisedBy state.Time   `v:"promised_by"`
-	// Destination is nil if the order named none.
-	Destination *event.Destination `v:"destination"`
-	Backorder   bool               `v:"backorder"`
-	Reserved    int64              `v:"reserved"`
-	Lines       []Line             `v:"lines"`
-	Decisions   []DecisionRow      `v:"decisions"` // the kept ones, oldest first
-
-	Pickup      *PickupState         `v:"pickup" since:"feature.OrderOptions" rare:"true"`
-	Service     string               `v:"service" since:"feature.OrderOptions" rare:"true"`
-	Reservation string               `v:"reservation" since:"feature.OrderOptions" rare:"true"`
-	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
-	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
-	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
 }
 
 // DecisionQuestion asks for a decision; the key is its order.

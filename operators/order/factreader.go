@@ -17,7 +17,7 @@ type factReader struct {
 	b      []byte
 	layout int64
 	broken bool
-	last   terms
+	last   termList
 }
 
 func newFactReader(stored []byte) factReader {
@@ -146,7 +146,7 @@ func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
 		k.readLegacyPlaces(places)
 		return
 	}
-	k.last = terms{}
+	k.last = termList{}
 	for range k.readCount() {
 		if at := k.readIndex(len(places)); at >= 0 {
 			places[at].Chosen = true
@@ -199,7 +199,7 @@ func (k *factReader) readOffers(offers []LineOffered, places []PlaceTerms) {
 		k.readLegacyOffers(offers, places)
 		return
 	}
-	k.last = terms{}
+	k.last = termList{}
 	header := k.readInt()
 	for range min(header>>1, int64(len(offers))) {
 		if at := k.readIndex(len(offers)); at >= 0 {
@@ -256,7 +256,7 @@ func readDecision(stored []byte, h *Head) *Decision {
 	if home := n[3] >> 1; home != 0 {
 		cost.Currency = string([]byte{byte(home >> 16), byte(home >> 8), byte(home)})
 	}
-	k.last = terms{}
+	k.last = termList{}
 	k.readTerms(8)
 	cost.Terms = event.CostTerms{Shipping: state.Decimal(n[0]), Handling: lengthen(n[1]), Split: lengthen(n[2]), Capacity: state.Decimal(n[3]),
 		Acceptance: state.Decimal(n[4]), Rules: state.Decimal(n[5]), Opportunity: state.Decimal(n[6]), Markdown: state.Decimal(n[7])}

@@ -15,7 +15,7 @@ import (
 type factWriter struct {
 	b      []byte
 	layout int64
-	last   terms // of the list's last item
+	last   termList // of the list's last item
 	named  []*site
 	names  []byte // of those, packed
 }
@@ -142,8 +142,8 @@ func (f *factWriter) writePlaceRef(listed int64, location string) {
 	}
 }
 
-// terms are numbers of one item of a list, such as the costs of a place.
-type terms [8]int64
+// termList holds numbers of one item of a list, such as the costs of a place.
+type termList [8]int64
 
 // writeTerms writes a bit mask of the terms that differ from the last ones, then the differences.
 // The bits of flags must be above those of the terms.
@@ -184,7 +184,7 @@ func (f *factWriter) writePlaces(places []placeInfo, candidates []candidate, lis
 	for _, k := range chosen {
 		f.writeInt(places[k].listed - 1)
 	}
-	f.last = terms{}
+	f.last = termList{}
 	for metres := int64(0); len(listed) > 0; {
 		p, fills, n := &places[listed[0]], candidates[listed[0]].fills, countLikePlaces(places, candidates, listed)
 		f.writeInt(int64(n))
@@ -261,7 +261,7 @@ func (f *factWriter) writeOffers(places []placeInfo, offers []offer, taken []tak
 	for _, t := range taken {
 		f.writeInts(int64(t.offer), t.units)
 	}
-	f.last = terms{}
+	f.last = termList{}
 	for before, position := &noAvailable, int64(1); len(offers) > 0; {
 		o, n := &offers[0], countLikeOffers(places, offers)
 		at, listed := o.at, places[o.place].listed
@@ -308,9 +308,9 @@ func (f *factWriter) writeDecision(d *Decision, h *Head) {
 	t := &d.Cost.Terms
 	f.writeID(d.ID)
 	f.writeWord(d.Because)
-	f.last = terms{}
+	f.last = termList{}
 	f.writeTerms(0, d.Attempt, d.Round, int64(d.Time-h.Placed), flagIf(d.Failed, 1)|packCurrency(d.Cost.Currency, h)<<1, d.Policy, d.Decimals)
-	f.last = terms{}
+	f.last = termList{}
 	f.writeTerms(0, int64(t.Shipping), shorten(t.Handling), shorten(t.Split), int64(t.Capacity),
 		int64(t.Acceptance), int64(t.Rules), int64(t.Opportunity), int64(t.Markdown))
 	f.writeUint(uint64(len(d.Plan)))

@@ -188,7 +188,7 @@ func (o *Allocation) isCorrection(c operators.Context, p *Parked) (found bool) {
 
 // applyEvent applies an event to a decided order.
 func (o *Order) applyEvent(p *Parked) error {
-	if o.isReservation() && (hasDocument(p.Kind) || p.Kind == kindVoided || p.Kind == kindPicking || p.Kind == kindPicked) {
+	if o.head.isReservation() && (hasDocument(p.Kind) || p.Kind == kindVoided || p.Kind == kindPicking || p.Kind == kindPicked) {
 		return operators.Rejectf(CodeOrderUnknown, "%s is a reservation: place an order that takes it over", o.c.Key())
 	}
 	var err error
@@ -329,7 +329,7 @@ func (o *Order) checkReturn(l *Line, units int64, at state.Time) error {
 	if left := l.Shipped - l.Returned; units > left {
 		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
 	}
-	if l.ShippedAt == o.head.Placed && o.extras().Imported == ImportedOpen { // nobody has said when it left
+	if l.ShippedAt == o.head.Placed && o.head.extras().Imported == ImportedOpen { // nobody has said when it left
 		return nil
 	}
 	if days := returnDays(o.c, o.Products, o.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {

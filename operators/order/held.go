@@ -24,7 +24,7 @@ func (o *Order) addHeld(sku string, line int64, part ReservedPart) {
 	d, _ := o.readDemand(sku, line)
 	d.Held = append(slices.Clip(d.Held), part)
 	o.setDemand(&d)
-	o.editExtras().Held = true
+	o.head.editExtras().Held = true
 }
 
 // reconsiderParts makes the reservations that nobody picks yet part of the next attempt, and publishes that.

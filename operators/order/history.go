@@ -13,7 +13,7 @@ const changeLines = 24
 // recordChange adds an entry to the order's history.
 func (o *Order) recordChange(e event.OrderChanged) {
 	e.Order, e.Document = o.c.Key(), trimDocument(e.Document)
-	x := o.editExtras()
+	x := o.head.editExtras()
 	for lines := e.Lines; ; {
 		e.Lines, lines = lines[:min(len(lines), changeLines)], lines[min(len(lines), changeLines):]
 		x.Changes++
@@ -28,7 +28,7 @@ func (o *Order) recordChange(e event.OrderChanged) {
 // since a consumer may know no other types than those of decisions and releases.
 func (o *Order) publishChange(e event.OrderChanged) {
 	o.recordChange(e)
-	if e.Order, e.Document = o.c.Key(), trimDocument(e.Document); !o.isReservation() {
+	if e.Order, e.Document = o.c.Key(), trimDocument(e.Document); !o.head.isReservation() {
 		o.Changed.Emit(o.c, e.Order, &e)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -65,53 +65,44 @@ func (o *Order) markImported(row string, content uint64) error {
 	return operators.Rejectf(CodeImportConflict, "order %s was imported with other lines; change it by live events", o.c.Key())
 }
 
-// hashGoods tells lists of lines apart, whatever their sequence and numbers.
-func hashGoods(lines []event.Line) (sum uint64) {
-	for _, l := range lines {
-		sum += event.HashContent([]int64{l.Quantity, int64(l.UnitPrice)}, l.SKU)
-	}
-	return sum
-}
-
 func (o *Order) importPlacement(imported *event.OrderImported, known bool) error {
-	c, e := o.c, imported.Placed
-	if mark := o.imported.Stored(c, ImportedPast); mark != nil && e.Reopen && mark.Time != c.EventTime() {
+	c, t := o.c, terms.Of(imported.Placed)
+	if mark := o.imported.Stored(c, ImportedPast); mark != nil && imported.Placed.Reopen && mark.Time != c.EventTime() {
 		return operators.Rejectf(CodeImportConflict, "order %s can't be reopened by an import; import only its last version", c.Key())
 	}
-	if err := o.markImported(ImportedPast, hashGoods(e.Lines)); err != nil {
+	if err := o.markImported(ImportedPast, terms.HashLines(t.Lines)); err != nil {
 		return err
 	}
 	if known { // it has come as a live event
 		return operators.ErrDuplicateNoted
 	}
-	resolved, err := o.checkOrder(e)
+	resolved, err := o.checkOrder(&t)
 	if err != nil {
 		return err
 	}
-	resolved = listResolved(resolved, e.Lines)
+	resolved = listResolved(resolved, t.Lines)
 	// Without a source, a producer's order.placed is a duplicate unless it says that it edits.
-	o.head = Head{State: Decided, Attempt: 1, Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Destination: e.Destination, PromisedBy: e.PromisedBy, Backorder: e.Backorder, Placed: c.EventTime(), Lines: int64(len(resolved)),
-		Known: len(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)) > 0, Extras: &Extras{Imported: ImportedPast}}
-	o.setOptions(e.Pickup, e.Service)
+	o.head.Attempt, o.head.Extras = 1, &Extras{Imported: ImportedPast}
+	o.head.beginOrder(&t, c.EventTime(), len(resolved))
 	sum, open := o.newTotal(outcomeOrdered), indexOpenLines(imported)
 	for i := range resolved {
 		r := &resolved[i]
-		l := &Line{Line: r.Line.Line, SKU: r.SKU, Quantity: r.Quantity, UnitPrice: r.UnitPrice, Decimals: r.Decimals, Shipped: r.Quantity, ShippedAt: o.head.Placed}
+		l := new(newLine(&r.Line))
+		l.Shipped, l.ShippedAt = l.Quantity, o.head.Placed
 		o.markLine(l, r)
 		o.setLine(l)
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
-		location := e.Location
+		location := t.Location
 		if at, isOpen := open[l.describeSent().Line]; isOpen {
 			location = cmp.Or(findLocation(&imported.Open[at]), location)
 		}
 		o.reportPastDemand(l, location, l.Quantity, 1)
 	}
 	sum.emit()
-	if e.Location != "" {
-		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, o.head.Placed, e.Customer))
+	if t.Location != "" {
+		o.Counted.Emit(c, t.Location, event.CountOrder(t.Location, t.Channel, o.head.Placed, t.Customer))
 	}
-	o.storeBuyer(Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: c.Cause().Source, ID: c.Cause().ID})
+	o.storeBuyer(Buyer{Customer: t.Customer, PaymentToken: t.PaymentToken, Source: c.Cause().Source, ID: c.Cause().ID})
 	(&decision{attempt: &attempt{o: o, c: c, head: &o.head}}).notifyBuyer()
 	return nil
 }
@@ -127,7 +118,7 @@ func (o *Order) importDocument(p *Parked, known bool) error {
 	if p.withoutOrder {
 		row, used = o.findReturn(c, p)
 	}
-	if used || known && !p.withoutOrder && o.extras().Imported == "" { // live events have told it, or will
+	if used || known && !p.withoutOrder && o.head.extras().Imported == "" { // live events have told it, or will
 		return operators.ErrDuplicateNoted
 	}
 	if p.Time > c.LogTime()-DocumentLifetime { // a topic may still bring it
@@ -152,10 +143,7 @@ func (o *Order) importDocument(p *Parked, known bool) error {
 }
 
 func nameImportMark(p *Parked) string {
-	var goods uint64
-	for _, l := range p.Lines { // without prices, which one export may have and another lack
-		goods += event.HashContent([]int64{l.Quantity}, l.SKU)
-	}
+	goods := terms.HashQuantities(p.Lines) // without prices, which one export may have and another lack
 	return operators.RowNumber(event.HashContent([]int64{int64(goods)}, p.Kind, p.Location, cmp.Or(p.Document, p.Time.String())))
 }
 
@@ -203,7 +191,7 @@ func (o *Order) matchPastLines(p *Parked) ([]event.Line, error) {
 		return given, err
 	}
 	room := kindReturned // the units count as shipped already
-	if p.Kind == kindCancelled && o.extras().Imported == ImportedOpen {
+	if p.Kind == kindCancelled && o.head.extras().Imported == ImportedOpen {
 		room = kindCancelled
 	}
 	return o.spreadLines(o.expandBundles(slices.Clone(p.Lines)), room)
@@ -213,7 +201,7 @@ func (o *Order) matchPastLines(p *Parked) ([]event.Line, error) {
 func (o *Order) cancelPastUnits(l *Line, units int64, _ *Parked) (int64, error) {
 	from, left := &l.Shipped, l.Shipped-l.Returned
 	switch {
-	case o.extras().Imported == ImportedOpen:
+	case o.head.extras().Imported == ImportedOpen:
 		if from, left = &l.Expired, l.Expired; units > left && units <= l.Cancelled { // its row has said so too
 			return 0, nil
 		}
@@ -246,7 +234,7 @@ func (o *Order) readPastShipped(l *Line) int64 {
 // shipPastUnits dates units that count as shipped already, and moves their demand to where they left.
 func (o *Order) shipPastUnits(l *Line, units int64, p *Parked) (int64, error) {
 	before := o.readPastShipped(l)
-	if o.extras().Imported == ImportedOpen && (units > l.Shipped || !o.hasShipped()) {
+	if o.head.extras().Imported == ImportedOpen && (units > l.Shipped || !o.hasShipped()) {
 		return 0, operators.Rejectf(CodeShipExceeds, "line %d is open here; send its shipment as a live event", l.Line)
 	}
 	if units > l.Shipped {
@@ -258,7 +246,7 @@ func (o *Order) shipPastUnits(l *Line, units int64, p *Parked) (int64, error) {
 	if l.ShippedAt = max(l.ShippedAt, p.Time); units < l.Shipped || l.ShippedAt == o.head.Placed {
 		o.imported.Set(o.c, lineRow(l.Line), Document{Content: uint64(before + units)})
 	}
-	if p.Location != "" && p.Location != o.head.Location && o.extras().Imported == ImportedPast {
+	if p.Location != "" && p.Location != o.head.Location && o.head.extras().Imported == ImportedPast {
 		o.reportPastDemand(l, o.head.Location, -units, -1)
 		o.reportPastDemand(l, p.Location, units, 1)
 	}
@@ -277,7 +265,7 @@ func (o *Order) returnPastUnits(l *Line, units int64, p *Parked) (int64, error) 
 // hasOutlivedBuyer reports whether a past order would have forgotten its buyer by a time, had it come as a live event.
 func (o *Order) hasOutlivedBuyer(at state.Time) bool {
 	const grain = event.BuyerRetention / 32 // by which the core rounds a row's expiry up
-	return o.extras().Imported == ImportedPast && at/grain > (o.head.Placed+event.BuyerRetention)/grain
+	return o.head.extras().Imported == ImportedPast && at/grain > (o.head.Placed+event.BuyerRetention)/grain
 }
 
 func (o *Order) reportPastDemand(l *Line, location string, units, demands int64) {

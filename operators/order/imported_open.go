@@ -56,10 +56,10 @@ func (o *Order) importOpenLines(e *event.OrderImported) error {
 	if err := o.markImported(ImportedOpen, hashOpenLines(e)); err != nil {
 		return err
 	}
-	if o.extras().Imported != ImportedPast || o.isEdited(o.c) || o.extras().Changes > 0 {
+	if o.head.extras().Imported != ImportedPast || o.isEdited(o.c) || o.head.extras().Changes > 0 {
 		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", o.c.Key())
 	}
-	o.editExtras().Imported = ImportedOpen
+	o.head.editExtras().Imported = ImportedOpen
 	positions, wanted, sum := indexOpenLines(e), map[string][]event.HoldPart{}, o.newTotal(outcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -65,7 +66,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 
 // markSale stores the mark of a sale, unless an import or a live event has brought it before.
 func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) (err error) {
-	at, content := c.EventTime(), hashGoods(e.Lines)
+	at, content := c.EventTime(), terms.HashLines(e.Lines)
 	o.imported.ScanFrom(c, "sale/", "sale/"+operators.RowNumber(uint64(max(0, at-repeatedWithin))), func(_ string, mark *Document) bool {
 		switch {
 		case mark.Time > at+repeatedWithin:

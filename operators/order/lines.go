@@ -28,7 +28,7 @@ func (o *Order) matchLines(p *Parked) (lines []Line, given []event.Line, err err
 		return nil, nil, err
 	}
 	lines, given = make([]Line, 0, len(p.Lines)), slices.Clone(p.Lines)
-	if o.extras().Bundles {
+	if o.head.extras().Bundles {
 		given, err = o.spreadDocument(o.expandBundles(given), p)
 	} else if o.isEdited(o.c) {
 		o.resolveLines(given)
@@ -36,7 +36,7 @@ func (o *Order) matchLines(p *Parked) (lines []Line, given []event.Line, err err
 	if err != nil {
 		return nil, nil, err
 	}
-	spread := o.extras().Bundles || o.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
+	spread := o.head.extras().Bundles || o.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
 		l, known := o.readLine(given[i].Line)

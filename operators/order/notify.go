@@ -127,7 +127,7 @@ func (d *decision) notifyLost() {
 // reportDemand tells the destination's catchment of an online order, served or not.
 func (d *decision) reportDemand() {
 	h := d.head
-	if !d.policy.Allocation.OnlineDemand || h.Attempt > 1 || h.Destination == nil || d.o.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
+	if !d.policy.Allocation.OnlineDemand || h.Attempt > 1 || h.Destination == nil || d.o.head.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
 		return
 	}
 	e := &event.DemandObserved{Lat: blurDegrees(h.Destination.Lat), Lon: blurDegrees(h.Destination.Lon)}

@@ -58,12 +58,12 @@ func (o *Order) noteShippers(changed []event.ChangedLine, sign int64) (locations
 
 // observeShipment remembers which places have sent which lines, and tells each whether it was in time.
 func (o *Order) observeShipment(s *shipment) {
-	if !o.loadShared().scoresOn && !o.extras().Credited {
+	if !o.loadShared().scoresOn && !o.head.extras().Credited {
 		return
 	}
 	for _, location := range o.noteShippers(s.sent.listChanged(), 1) {
 		// When a pickup is collected is up to its customer, and a place that steps in for another was given no time to keep.
-		if o.extras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
+		if o.head.extras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
 			o.observeDeadline(location, s.p.Time)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // sampleOrder tells package bidprice where orders go.
 func (d *decision) sampleOrder() {
 	if to := d.head.Destination; d.measures && d.head.Attempt == 1 && d.extras.Pickup == nil && len(d.skus) > 0 &&
-		d.o.scratch.shared.demandMap.Wants(d.c.Key()) && !d.o.isReservation() {
+		d.o.scratch.shared.demandMap.Wants(d.c.Key()) && !d.o.head.isReservation() {
 		d.o.Sampled.Emit(d.c, event.DestinationsKey, &event.OrderSampled{Lat: blurDegrees(to.Lat), Lon: blurDegrees(to.Lon), SKUs: int64(len(d.skus))})
 	}
 }

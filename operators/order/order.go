@@ -126,7 +126,7 @@ type smallRow struct {
 
 // save stores the order. It ends a call.
 func (o *Order) save() {
-	if o.extras().Credited && o.head.State == Decided {
+	if o.head.extras().Credited && o.head.State == Decided {
 		o.stateSale()
 	}
 	if !o.large && o.level >= feature.CompactOrders && !o.fitsHead() {

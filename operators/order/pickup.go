@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
@@ -24,34 +25,35 @@ const (
 )
 
 // checkOptions refuses a pickup or a delivery service that can't be had.
-func (o *Order) checkOptions(e *event.OrderPlaced) error {
+func (o *Order) checkOptions(t *terms.Terms) error {
 	switch {
-	case e.Reservation != "" && len(e.Reservation) > maxReservationBytes:
-		return event.CheckKey("reservation", e.Reservation, maxReservationBytes)
-	case e.Pickup == nil && e.Service != "" && o.Services.Get(o.c, e.Service) == nil:
-		return operators.Rejectf(CodeServiceUnknown, "no delivery service %s is described", e.Service)
-	case e.Pickup == nil:
+	case t.Reservation != "" && len(t.Reservation) > maxReservationBytes:
+		return event.CheckKey("reservation", t.Reservation, maxReservationBytes)
+	case t.Pickup == nil && t.Service != "" && o.Services.Get(o.c, t.Service) == nil:
+		return operators.Rejectf(CodeServiceUnknown, "no delivery service %s is described", t.Service)
+	case t.Pickup == nil:
 		return nil
-	case e.Service != "":
-		return operators.Rejectf(CodePickupInvalid, "a pickup has no delivery service, but this names %s", e.Service)
-	case e.Pickup.Location == "" && (e.Destination == nil || e.Destination.Lat == 0 && e.Destination.Lon == 0):
+	case t.Service != "":
+		return operators.Rejectf(CodePickupInvalid, "a pickup has no delivery service, but this names %s", t.Service)
+	case t.Pickup.Location == "" && (t.Destination == nil || t.Destination.Lat == 0 && t.Destination.Lon == 0):
 		return operators.Rejectf(CodePickupInvalid, "name pickup.location, or destination.lat and lon to find the nearest store")
-	case e.Pickup.Location == "":
+	case t.Pickup.Location == "":
 		return nil
 	}
-	switch l := o.Locations.Get(o.c, e.Pickup.Location); {
+	switch l := o.Locations.Get(o.c, t.Pickup.Location); {
 	case l == nil:
-		return operators.Rejectf(CodePickupInvalid, "no location %s is described", e.Pickup.Location)
+		return operators.Rejectf(CodePickupInvalid, "no location %s is described", t.Pickup.Location)
 	case l.Kind == "web":
 		return operators.Rejectf(CodePickupInvalid, "location %s is a web shop", l.Location)
 	}
 	return nil
 }
 
-// setOptions notes how the order is to reach its customer.
-func (o *Order) setOptions(pickup *event.Pickup, service string) {
-	x := o.editExtras()
-	if x.Pickup, x.Service, x.Store = pickup, service, ""; pickup != nil {
+// setDelivery notes how the order is to reach its customer.
+func (h *Head) setDelivery(pickup *event.Pickup, service string) {
+	x := h.editExtras()
+	x.Pickup, x.Service, x.Store = pickup, service, ""
+	if pickup != nil {
 		x.Store = pickup.Location
 	}
 }
@@ -61,8 +63,8 @@ func (a *attempt) seeksStore() bool { return a.extras.Pickup != nil && a.extras.
 
 // leaveStore lets an order whose store was chosen for it have another, once it has nothing there any more.
 func (o *Order) leaveStore() {
-	if x := o.extras(); x.Pickup != nil && x.Pickup.Location == "" && o.head.Reserved == 0 && (o.isReservation() || !o.hasShipped()) {
-		o.editExtras().Store = ""
+	if x := o.head.extras(); x.Pickup != nil && x.Pickup.Location == "" && o.head.Reserved == 0 && (o.head.isReservation() || !o.hasShipped()) {
+		o.head.editExtras().Store = ""
 	}
 }
 
@@ -184,10 +186,10 @@ func (o *Order) applyProgress(p *Parked) error {
 		if ready {
 			change.Change = event.ChangeReady
 		}
-		if ready && o.extras().Pickup != nil {
+		if ready && o.head.extras().Pickup != nil {
 			o.observeDeadline(location, p.Time)
 		}
-		if !ready || o.extras().Pickup == nil {
+		if !ready || o.head.extras().Pickup == nil {
 			o.recordChange(change)
 			continue
 		}
@@ -220,7 +222,7 @@ func (o *Allocation) collectOrder(c operators.Context, e *event.OrderCollected) 
 
 // applyCollection books a pickup as a shipment from its store.
 func (o *Order) applyCollection(p *Parked) error {
-	if p.Location = cmp.Or(p.Location, o.extras().Store); o.extras().Pickup == nil {
+	if p.Location = cmp.Or(p.Location, o.head.extras().Store); o.head.extras().Pickup == nil {
 		return operators.Rejectf(CodeNotAPickup, "the order was placed without pickup: report it as order.shipped")
 	}
 	if p.Location == "" {
@@ -241,19 +243,34 @@ type PickupState struct {
 	CollectBy state.Time `v:"collect_by"`
 }
 
-func (o *Order) describePickup() *PickupState {
-	x := o.extras()
-	if x.Pickup == nil {
+// newPickupState shows a pickup as it was placed. It returns nil for none.
+func newPickupState(p *event.Pickup) *PickupState {
+	if p == nil {
 		return nil
 	}
-	s := &PickupState{Location: x.Store, Nearest: x.Pickup.Location == "", State: o.describeFate(event.ChangeCollected)}
+	return &PickupState{Location: p.Location, Nearest: p.Location == ""}
+}
+
+// asPlaced undoes [newPickupState].
+func (s *PickupState) asPlaced() *event.Pickup {
+	switch {
+	case s == nil:
+		return nil
+	case s.Nearest:
+		return &event.Pickup{}
+	}
+	return &event.Pickup{Location: s.Location}
+}
+
+// describePickup adds where the order's pickup stands.
+func (o *Order) describePickup(s *PickupState) {
+	s.Location, s.State = o.head.extras().Store, o.describeFate(event.ChangeCollected)
 	if o.hasPicked() {
 		s.State = event.ChangePicking
-		if p, _ := o.progress.Get(o.r, x.Store); p.Ready {
+		if p, _ := o.progress.Get(o.r, s.Location); p.Ready {
 			s.State, s.CollectBy = event.ChangeReady, o.head.Expiry
 		}
 	}
-	return s
 }
 
 // Deciding is the state of a pickup or reservation while an attempt runs.

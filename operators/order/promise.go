@@ -35,7 +35,7 @@ type schedule struct {
 // loadOptions notes what the order, the policy and the delivery services ask of the attempt beyond the usual.
 func (a *attempt) loadOptions() {
 	shared, pol := a.o.loadShared(), a.policy.Allocation
-	a.extras, a.perKM, a.dated = a.o.extras(), pol.ShippingPerKM, false
+	a.extras, a.perKM, a.dated = a.o.head.extras(), pol.ShippingPerKM, false
 	a.now = cmp.Or(a.extras.Now, a.head.Started)
 	if len(shared.services) > 0 || a.extras.Service != "" {
 		a.listServices(shared)
@@ -43,7 +43,7 @@ func (a *attempt) loadOptions() {
 	if a.extras.Pickup != nil {
 		a.perKM = 0
 	}
-	a.hasOptions = a.dated || pol.LocalDays || a.head.Extras != nil && (a.extras.Pickup != nil || a.extras.Held || a.extras.Preferred != "" || a.o.isReservation())
+	a.hasOptions = a.dated || pol.LocalDays || a.head.Extras != nil && (a.extras.Pickup != nil || a.extras.Held || a.extras.Preferred != "" || a.o.head.isReservation())
 }
 
 // listServices finds the delivery services that the attempt may use. It is dated if there are any. A promise
@@ -67,7 +67,7 @@ func (a *attempt) listServices(shared *sharedData) {
 
 // promisedBy is when the goods must have reached the customer, or 0.
 func (a *attempt) promisedBy() state.Time {
-	if a.o.isReservation() {
+	if a.o.head.isReservation() {
 		return 0
 	}
 	return a.head.PromisedBy
@@ -87,33 +87,26 @@ func (a *attempt) convertCost(amount state.Decimal, currency string) (_ state.De
 }
 
 // assessOptions is the part of [attempt.assessPlace] for pickups, delivery services, local days and other currencies.
-// It returns why the place is excluded, or "".
-func (a *attempt) assessOptions(p *placeInfo, supplied state.Time) (why string) {
-	pol, loc := a.policy.Allocation, cmp.Or(p.row, &unknownPlace)
+// It returns the location's costs in the currency of the others, and why the place is excluded, or "".
+func (a *attempt) assessOptions(p *placeInfo, own ownCosts, supplied state.Time) (_ ownCosts, why string) {
+	loc := cmp.Or(p.row, &unknownPlace)
 	currency := loc.Currency
-	if pol.Currency == "" {
+	if a.policy.Allocation.Currency == "" {
 		currency = ""
 	}
-	shipping, knownShipping := a.convertCost(loc.ShippingCost, currency)
-	handling, knownHandling := a.convertCost(loc.HandlingCost, currency)
+	shipping, knownShipping := a.convertCost(own.shipping, currency)
+	handling, knownHandling := a.convertCost(own.handling, currency)
 	if a.extras.Pickup != nil {
 		why, knownShipping = a.excludeStore(p), true
 	}
 	if !knownShipping || !knownHandling {
-		return cmp.Or(why, whyNoRate)
+		own.lackRate = true
+		return own, cmp.Or(why, whyNoRate)
 	}
 	if why == "" {
 		why = a.schedulePlace(p, loc, supplied)
 	}
-	switch p.handling = pol.HandlingPerUnit + handling; {
-	case a.extras.Pickup != nil:
-		p.shipping = 0
-	case p.schedule != nil && p.schedule.service != nil:
-		p.shipping = p.schedule.price + shipping
-	default:
-		p.shipping = pol.ShippingPerParcel + shipping
-	}
-	return why
+	return ownCosts{shipping: shipping, handling: handling}, why
 }
 
 // schedulePlace finds the first day that keeps the promise and has a parcel left, or has not been asked yet. Goods
@@ -124,7 +117,7 @@ func (a *attempt) schedulePlace(p *placeInfo, loc *event.Location, supplied stat
 		zone = ""
 	}
 	packed := supplied == 0 && p.location == a.extras.Preferred // its parcel was counted, and no other is faster
-	limited := loc.DailyCapacity > 0 && supplied == 0 && !packed && !a.o.isReservation() && a.findOwnParcel(p.location) == ""
+	limited := loc.DailyCapacity > 0 && supplied == 0 && !packed && !a.o.head.isReservation() && a.findOwnParcel(p.location) == ""
 	for try := range maxParcelDays {
 		s := new(schedule)
 		switch s.day, _ = zones.LocalTime(zone, from); {
@@ -257,7 +250,7 @@ func (d *decision) writeDeliveries() {
 			})
 		}
 	}
-	if len(d.deliveries) > 0 && !d.o.isReservation() {
+	if len(d.deliveries) > 0 && !d.o.head.isReservation() {
 		d.o.deliveries.Set(d.c, zeroPad(d.head.Attempt, 6), Deliveries{d.deliveries})
 	}
 }
@@ -265,10 +258,10 @@ func (d *decision) writeDeliveries() {
 // fixPresent makes the running attempt count its dates from the moment at which its decision can be out, which
 // is later than log time while a backlog is read.
 func (o *Order) fixPresent() {
-	if o.extras().Pickup == nil && len(o.loadShared().services) == 0 {
+	if o.head.extras().Pickup == nil && len(o.loadShared().services) == 0 {
 		return
 	}
 	if now := operators.Present(o.c); now != o.head.Started {
-		o.editExtras().Now = now
+		o.head.editExtras().Now = now
 	}
 }

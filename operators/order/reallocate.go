@@ -124,7 +124,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	now := min(c.LogTime(), c.Watermark())
 	if order.head.State != Decided || now < order.head.Expiry {
 		delay := recheckDelay
-		if order.isReservation() { // a cart's minutes are few
+		if order.head.isReservation() { // a cart's minutes are few
 			delay = min(delay, max(state.Second, (c.LogTime()-order.head.Expiry)/4))
 		}
 		o.expiryTimer.Set(c, timerExpiry, c.LogTime()+delay)
@@ -155,7 +155,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 	}
 	u.releaseParts(reasonExpired)
 	released.emit()
-	if x := order.extras(); x.Pickup != nil && len(u.claims) > 0 {
+	if x := order.head.extras(); x.Pickup != nil && len(u.claims) > 0 {
 		order.publishChange(event.OrderChanged{Change: event.ChangePickupExpired, At: order.head.Expiry, Location: x.Store, Lines: u.listChanged()})
 	}
 	order.head.Expiry = next

@@ -197,7 +197,7 @@ func (u *releaseBatch) sendParcels(document string) {
 
 // publishRelease emits one release record per attempt.
 func (u *releaseBatch) publishRelease(reason string) {
-	if u.o.isReservation() {
+	if u.o.head.isReservation() {
 		u.publishReservationRelease(reason, "")
 		return
 	}
@@ -339,5 +339,5 @@ func (o *Order) keepsGrant(e *event.HoldAnswered, stock bool) bool {
 	}
 	isOfGrant := func(p ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
 	return slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
-		o.extras().Held && slices.ContainsFunc(o.listDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
+		o.head.extras().Held && slices.ContainsFunc(o.listDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
 }

@@ -47,7 +47,11 @@ func (o *Order) refuseCancelled() error {
 	if !isCancelled(o.listLines(nil)) || o.hasShipped() {
 		return nil
 	}
-	return operators.Rejectf(CodeOrderCancelled, "order %s is cancelled; to place it again, set reopen to true", o.c.Key())
+	return rejectCancelled(o.c.Key())
+}
+
+func rejectCancelled(order string) error {
+	return operators.Rejectf(CodeOrderCancelled, "order %s is cancelled; to place it again, set reopen to true", order)
 }
 
 // reopenLines takes the cancelled units off the lines, so that the new version adds them again. Places that

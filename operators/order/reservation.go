@@ -36,8 +36,6 @@ const (
 
 const reasonTakenOver = "taken_over"
 
-func (o *Order) isReservation() bool { return o.extras().Owner != "" }
-
 // placeReservation holds stock as for an order. Sent again, it replaces the reservation, also one that has ended.
 func (o *Allocation) placeReservation(c operators.Context, e *event.ReservationPlaced) error {
 	if err := cmp.Or(event.CheckKey("reservation", e.Reservation, maxReservationBytes), event.CheckKey("owner", e.Owner, 2*event.MaxText)); err != nil {
@@ -51,7 +49,7 @@ func (o *Allocation) placeReservation(c operators.Context, e *event.ReservationP
 	order, known := o.openOrder(c)
 	if !known {
 		o.forgetTimer.Set(c, "", e.Expires+reservationKept)
-		order.editExtras().Owner = e.Owner
+		order.head.editExtras().Owner = e.Owner
 		return order.placeFirst(placed)
 	}
 	if err := order.checkOwner(e.Owner); err != nil {
@@ -86,10 +84,10 @@ func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 
 func (o *Order) checkOwner(owner string) error {
 	switch {
-	case !o.isReservation():
+	case !o.head.isReservation():
 		return operators.Rejectf(CodeReservationReused, "an order has the number %s", o.c.Key())
-	case o.extras().Owner != owner:
-		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", o.c.Key(), o.extras().Owner, owner)
+	case o.head.extras().Owner != owner:
+		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", o.c.Key(), o.head.extras().Owner, owner)
 	}
 	return nil
 }
@@ -133,14 +131,14 @@ func (o *Order) requestHandover(reservation string) error {
 	for _, d := range o.listDemands(nil, "") {
 		ask.Lines = append(ask.Lines, event.Line{SKU: d.SKU, Quantity: d.Quantity - sumReserved(d.Held)})
 	}
-	o.head.State, o.editExtras().Reservation = Taking, reservation
+	o.head.State, o.head.editExtras().Reservation = Taking, reservation
 	o.AskHandover.Emit(o.c, ReservationPrefix+reservation, ask)
 	o.setOrderTimer()
 	return nil
 }
 
 func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverRequested) error {
-	if order, known := o.openOrder(c); !known || !order.isReservation() {
+	if order, known := o.openOrder(c); !known || !order.head.isReservation() {
 		o.HandOver.Emit(c, e.Order, &event.HandedOver{Reservation: c.Key(), Because: "is not known"})
 		return nil
 	}
@@ -181,7 +179,7 @@ func sumBySKU(lines []event.Line) map[string]int64 {
 // order has stopped waiting for them, it releases them.
 func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) error {
 	order, _ := o.openOrder(c)
-	if order.head.State != Taking || e.Reservation != ReservationPrefix+order.extras().Reservation {
+	if order.head.State != Taking || e.Reservation != ReservationPrefix+order.head.extras().Reservation {
 		for _, p := range e.Parts {
 			o.ReleaseStock.Emit(c, p.SKU, &event.HoldReleased{Order: e.Reservation, Attempt: p.Attempt, Round: p.Round, Resource: p.SKU,
 				Reason: reasonCancelled, Parts: []event.HoldPart{p.Part}})
@@ -216,7 +214,7 @@ func (o *Order) endHandover(e *event.HandedOver) {
 	for _, k := range taken.claims {
 		o.MoveStock.Emit(o.c, k.sku, moves[k.sku])
 	}
-	change := event.OrderChanged{Change: event.ChangeTakenOver, At: o.c.EventTime(), Document: o.extras().Reservation, Lines: taken.listChanged()}
+	change := event.OrderChanged{Change: event.ChangeTakenOver, At: o.c.EventTime(), Document: o.head.extras().Reservation, Lines: taken.listChanged()}
 	if len(e.Parts) == 0 {
 		change.Because = "the reservation " + e.Because
 	}
@@ -233,7 +231,7 @@ func (d *decision) publishReservation() string {
 func (u *releaseBatch) publishReservationRelease(reason, order string) {
 	for _, t := range u.attempts {
 		u.o.Unreserved.Emit(u.c, u.c.Key(), &event.ReservationReleased{Reservation: strings.TrimPrefix(u.c.Key(), ReservationPrefix),
-			Owner: u.o.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
+			Owner: u.o.head.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
 	}
 }
 
@@ -266,10 +264,10 @@ type ReservedLine struct {
 
 func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {
 	order, known := o.readOrder(r)
-	if !known || !order.isReservation() {
+	if !known || !order.head.isReservation() {
 		return nil, nil
 	}
-	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.extras().Owner,
+	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.head.extras().Owner,
 		State: order.describeFate(reasonTakenOver), Expires: order.head.PromisedBy, Complete: true}
 	if order.countParked() > 0 {
 		a.State = Deciding

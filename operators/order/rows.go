@@ -39,42 +39,23 @@ type Head struct {
 	Extras *Extras `v:"extras" since:"feature.OrderOptions" rare:"true"`
 }
 
-// Extras is the part of a head that most orders do without.
-type Extras struct {
-	Pickup       *event.Pickup `v:"pickup"`        // as it was placed
-	Store        string        `v:"store"`         // of the pickup, once it is known
-	Service      string        `v:"service"`       // the only one that may deliver
-	Reservation  string        `v:"reservation"`   // the last that it was to take over
-	Owner        string        `v:"owner"`         // of a reservation; empty in an order
-	Bundles      bool          `v:"bundles"`       // it has had lines that are parts of one
-	WithoutStock bool          `v:"without_stock"` // it has had such lines
-	Changes      int64         `v:"changes"`       // rows of its history
-	Credited     bool          `v:"credited"`      // it was placed while credit was on
-	Unrefunded   state.Decimal `v:"unrefunded"`    // if it is credited: by how much returns were paid back below the ordered price
-
-	// Of the running attempt.
-	Held      bool       `v:"held"`      // some demands have held units
-	Preferred string     `v:"preferred"` // the place that serves, if it has everything
-	Now       state.Time `v:"now"`       // from when dates count; 0: Started
-
-	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
-}
-
 var noExtras Extras
 
-// extras returns the order's, which must not be changed.
-func (o *Order) extras() *Extras {
-	if o.head.Extras == nil {
+// extras returns the head's, which must not be changed.
+func (h *Head) extras() *Extras {
+	if h.Extras == nil {
 		return &noExtras
 	}
-	return o.head.Extras
+	return h.Extras
 }
 
 // editExtras returns a copy to be changed, since the stored row shares them.
-func (o *Order) editExtras() *Extras {
-	o.head.Extras = new(*o.extras())
-	return o.head.Extras
+func (h *Head) editExtras() *Extras {
+	h.Extras = new(*h.extras())
+	return h.Extras
 }
+
+func (h *Head) isReservation() bool { return h.extras().Owner != "" }
 
 // Expand returns the head that a row stands for. From feature.CompactOrders on a row leaves out the usual state.
 func (h *Head) Expand() Head {
@@ -128,6 +109,11 @@ type Line struct {
 	Excess       int64         `v:"excess" since:"feature.Bundles" rare:"true"`      // of Quantity: shipped, but never ordered
 	Substituted  int64         `v:"substituted" since:"feature.Bundles" rare:"true"` // of Cancelled: something else was shipped
 	Replaces     string        `v:"replaces" since:"feature.Bundles" rare:"true"`    // of a substitute: the ordered SKU
+}
+
+// newLine returns an ordered line, whose units the caller must put somewhere. [ListOrdered] undoes it.
+func newLine(l *event.Line) Line {
+	return Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 }
 
 // FormerPart is an ended reservation, whose goods may still ship.

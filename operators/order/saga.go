@@ -77,7 +77,7 @@ func (o *Order) startRound(a *attempt) {
 	if none {
 		a.clearParts()
 	}
-	if first && !a.extras.Held && !o.isReservation() {
+	if first && !a.extras.Held && !o.head.isReservation() {
 		a.compareShadow()
 	}
 	if none {

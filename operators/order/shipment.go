@@ -51,7 +51,7 @@ func (o *Order) applyShipment(p *Parked) (err error) {
 	if err != nil {
 		return err
 	}
-	if o.extras().WithoutStock {
+	if o.head.extras().WithoutStock {
 		changed = o.shipWithoutStock(&s, changed)
 	}
 	if s.sum.sum.Lines == 0 && o.level >= feature.ShipmentsAsSent {
@@ -72,7 +72,7 @@ func (o *Order) applyShipment(p *Parked) (err error) {
 		o.countShipment(p.Time, s.sent.listChanged(), changed, 1)
 	}
 	s.sum.emit()
-	if s.unreserved != nil || o.extras().Changes > 0 {
+	if s.unreserved != nil || o.head.extras().Changes > 0 {
 		if err := o.recordShipment(&s); err != nil {
 			return err
 		}
@@ -342,7 +342,7 @@ func (o *Order) countParcel(s *shipment, location string) {
 		return
 	}
 	day := int64(s.p.Time / state.Day)
-	if shared := o.loadShared(); shared.policy.Allocation.LocalDays || len(shared.services) > 0 || o.extras().Pickup != nil {
+	if shared := o.loadShared(); shared.policy.Allocation.LocalDays || len(shared.services) > 0 || o.head.extras().Pickup != nil {
 		day, _ = o.scratch.zones.LocalTime(l.Timezone, s.p.Time)
 	}
 	key := hold.CapacityKey(location, state.Time(day)*state.Day)

@@ -1,273 +1,116 @@
 package order
 
 import (
-	"slices"
-
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
-	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/reference"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
 
-// Reasons why a place or pool is excluded. A rule's is rulePrefix and its name.
-const (
-	whyRejected   = "rejected"
-	whyCapacity   = "capacity"
-	whyConfidence = "confidence"
-	whyShort      = "short"
-	whyAcceptance = "acceptance"
-	rulePrefix    = "rule:"
-)
+// This file has every place where an order's terms are stored or shown: its head, a parked edit, and the answer
+// to a lookup. Their layouts are released, so each has fields of its own for the terms. A new term gets a field
+// in [Extras], [Edit] and [State], and a line in the two functions that follow each of them.
 
-// assessPlaces prices or excludes every place that an SKU has named.
-func (a *attempt) assessPlaces() {
-	d := a.head.Destination
-	if a.measures = d != nil && (d.Lat != 0 || d.Lon != 0 || a.o.level < feature.DeliveryServices); a.measures { // it may be only a region
-		a.to = reference.NewPosition(d.Lat, d.Lon)
-	}
-	shared, places := a.o.loadShared(), resizeBuffer(a.places, len(a.sites))
-	clear(places)
-	a.places = places
-	for k, s := range a.sites {
-		places[k].site = s
-		a.assessPlace(&places[k], shared, 0)
-		a.anyLimited, a.anyOut = a.anyLimited || places[k].capacity != "", a.anyOut || places[k].why != ""
+// Extras is the part of a head that most orders do without.
+type Extras struct {
+	Pickup       *event.Pickup `v:"pickup"`        // as it was placed
+	Store        string        `v:"store"`         // of the pickup, once it is known
+	Service      string        `v:"service"`       // the only one that may deliver
+	Reservation  string        `v:"reservation"`   // the last that it was to take over
+	Owner        string        `v:"owner"`         // of a reservation; empty in an order
+	Bundles      bool          `v:"bundles"`       // it has had lines that are parts of one
+	WithoutStock bool          `v:"without_stock"` // it has had such lines
+	Changes      int64         `v:"changes"`       // rows of its history
+	Credited     bool          `v:"credited"`      // it was placed while credit was on
+	Unrefunded   state.Decimal `v:"unrefunded"`    // if it is credited: by how much returns were paid back below the ordered price
+
+	// Of the running attempt.
+	Held      bool       `v:"held"`      // some demands have held units
+	Preferred string     `v:"preferred"` // the place that serves, if it has everything
+	Now       state.Time `v:"now"`       // from when dates count; 0: Started
+
+	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
+}
+
+// storeTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
+// Extras are touched only for a term that changes, so that most orders have none.
+func (h *Head) storeTerms(t *terms.Terms) {
+	h.Channel, h.Currency, h.Location, h.Staff = t.Channel, t.Currency, t.Location, t.Staff
+	h.Destination, h.PromisedBy, h.Backorder = t.Destination, t.PromisedBy, t.Backorder
+	x := h.extras()
+	if !t.HasDelivery(x.Pickup, x.Service) {
+		h.setDelivery(t.Pickup, t.Service)
 	}
 }
 
-// assessPlace computes a place's costs and whether it is excluded. Without reference data it has the
-// policy's costs and no distance. supplied is when the goods arrive there, or 0 if they are on hand.
-func (a *attempt) assessPlace(p *placeInfo, shared *sharedData, supplied state.Time) {
-	pol, owner, hasOptions := a.policy.Allocation, "", a.hasOptions
-	p.free = -1
-	p.shipping, p.handling = pol.ShippingPerParcel, pol.HandlingPerUnit
-	if loc := p.row; loc != nil {
-		owner, hasOptions = loc.Owner, hasOptions || loc.Currency != "" && pol.Currency != ""
-		p.shipping += loc.ShippingCost
-		p.handling += loc.HandlingCost
-		if a.measures && (loc.Lat != 0 || loc.Lon != 0) {
-			p.metres = p.position.MetresTo(&a.to)
-		}
-		p.distance = perKM(a.perKM, p.metres)
-		if loc.DailyCapacity > 0 && !hasOptions {
-			a.pickParcelDay(p, pol.CapacityPrice)
-		}
-	}
-	if hasOptions {
-		p.why = a.assessOptions(p, supplied)
-	}
-	if a.head.Attempt > 1 && a.o.rejections.Stored(a.c, p.location) != nil {
-		p.why = whyRejected
-	} else if owner != "" && p.why == "" {
-		p.why = a.ownerRule(owner)
-	}
-	if p.why == "" && a.rules != nil {
-		p.why = a.evalPlaceRules(p)
-	}
-	if p.why == "" && p.free == 0 && a.head.State != Asking {
-		p.why = whyCapacity
-	}
-	if shared.anyLowAcceptance {
-		a.applyAcceptance(p)
-	}
+// readTerms sets all terms but the lines and the buyer to those of the head. It fills t in place because
+// every attempt does so.
+func (h *Head) readTerms(t *terms.Terms) {
+	x := h.extras()
+	t.Channel, t.Currency, t.Location, t.Staff = h.Channel, h.Currency, h.Location, h.Staff
+	t.Destination, t.PromisedBy, t.Backorder = h.Destination, h.PromisedBy, h.Backorder
+	t.Pickup, t.Service, t.Reservation = x.Pickup, x.Service, x.Reservation
 }
 
-// maxParcelDays is the number of days whose capacity an order may use, within its promise date.
-const maxParcelDays = 3
+// Edit is what a new version of an order says besides its lines.
+type Edit struct {
+	Number      int64              `v:"number"` // see [Version]
+	Destination *event.Destination `v:"destination"`
+	PromisedBy  state.Time         `v:"promised_by"`
+	Backorder   bool               `v:"backorder"`
 
-// pickParcelDay picks the first day that has a parcel left or has not been asked yet.
-func (a *attempt) pickParcelDay(p *placeInfo, price state.Decimal) {
-	for day := range state.Time(maxParcelDays) {
-		at := a.head.Started + day*state.Day
-		if by := a.head.PromisedBy; day > 0 && by != 0 && by/state.Day < at/state.Day {
-			return
-		}
-		if a.tryParcelDay(p, hold.CapacityKey(p.location, at), price) {
-			return
-		}
-	}
+	Pickup      *event.Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`
+	Service     string        `v:"service" since:"feature.OrderOptions" rare:"true"`
+	Reservation string        `v:"reservation" since:"feature.OrderOptions" rare:"true"`
+	Reopen      bool          `v:"reopen" since:"feature.OrderOptions" rare:"true"`
 }
 
-// tryParcelDay gives a place the capacity with a key, and reports whether that has not been asked yet,
-// has a parcel left, or has one claimed by this round.
-func (a *attempt) tryParcelDay(p *placeInfo, key string, price state.Decimal) bool {
-	p.capacity, p.free = key, 0
-	r, asked := a.o.readResource(kindCapacity + key)
-	if !asked || len(r.Places) == 0 {
-		return true
-	}
-	a.priceCapacity(p, &r, price)
-	return p.free > 0 || r.Round == a.head.Round && r.Round > 0 && r.State != resourceRefused
+// storeTerms writes the terms that an edit replaces. Its lines are those of the parked event.
+func (e *Edit) storeTerms(t *terms.Terms) {
+	e.Destination, e.PromisedBy, e.Backorder = t.Destination, t.PromisedBy, t.Backorder
+	e.Pickup, e.Service, e.Reservation = t.Pickup, t.Service, t.Reservation
 }
 
-// priceCapacity sets the free parcels and the capacity price of a day.
-func (a *attempt) priceCapacity(p *placeInfo, r *Resource, price state.Decimal) {
-	at := &r.Places[0]
-	p.free = at.ATP
-	if a.optimistic {
-		p.free = potentialATP(at)
-	}
-	if at.OnHand > 0 {
-		p.capacityPrice = price * state.Decimal(at.OnHand-at.ATP) / state.Decimal(at.OnHand)
-	}
+// readTerms replaces those terms in t.
+func (e *Edit) readTerms(t *terms.Terms) {
+	t.Destination, t.PromisedBy, t.Backorder = e.Destination, e.PromisedBy, e.Backorder
+	t.Pickup, t.Service, t.Reservation = e.Pickup, e.Service, e.Reservation
 }
 
-// perKM prices a distance, rounded down.
-func perKM(price state.Decimal, metres int64) state.Decimal {
-	km, rest := state.Decimal(metres/1000), state.Decimal(metres%1000)
-	return price*km + price*rest/1000
+// State answers a [Question].
+type State struct {
+	Order      string       `v:"order"`
+	State      string       `v:"state"`
+	Attempt    int64        `v:"attempt"`
+	Round      int64        `v:"round"`
+	Placed     state.Time   `v:"placed"`
+	Currency   string       `v:"currency"`
+	Origin     event.Origin `v:"origin"`
+	PromisedBy state.Time   `v:"promised_by"`
+	// Destination is nil if the order named none.
+	Destination *event.Destination `v:"destination"`
+	Backorder   bool               `v:"backorder"`
+	Reserved    int64              `v:"reserved"`
+	Lines       []Line             `v:"lines"`
+	Decisions   []DecisionRow      `v:"decisions"` // the kept ones, oldest first
+
+	Pickup      *PickupState         `v:"pickup" since:"feature.OrderOptions" rare:"true"`
+	Service     string               `v:"service" since:"feature.OrderOptions" rare:"true"`
+	Reservation string               `v:"reservation" since:"feature.OrderOptions" rare:"true"`
+	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
+	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
+	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
 }
 
-// excludeOffers notes which offers may not be taken, and leaves each SKU's in order of place.
-func (a *attempt) excludeOffers() {
-	pol, places := a.policy.Allocation, a.places
-	hasRules := len(pol.Pools) > 0 || a.rules != nil
-	for i := range a.skus {
-		s := &a.skus[i]
-		offers, inOrder := s.offers, true
-		if !hasRules && !a.anyLimited && !a.anyOut && isPlain(offers, pol.ConfidenceFloor) {
-			continue
-		}
-		for j := range offers {
-			f := &offers[j]
-			p := &places[f.place]
-			if hasRules || p.why != "" || f.at.Confidence < pol.ConfidenceFloor {
-				f.why = a.exclusionReason(p, f.at, s)
-			}
-			if f.why != "" {
-				a.anyExcluded = true
-			} else if p.capacity != "" {
-				p.offers += potentialATP(f.at)
-			}
-			inOrder = inOrder && (j == 0 || offers[j-1].place <= f.place)
-		}
-		if !inOrder {
-			slices.SortStableFunc(offers, func(x, y offer) int { return x.place - y.place })
-		}
-	}
+// storeTerms shows all terms but the lines and the buyer.
+func (s *State) storeTerms(t *terms.Terms) {
+	s.Origin, s.Currency = event.Origin{Channel: t.Channel, Location: t.Location, Staff: t.Staff}, t.Currency
+	s.Destination, s.PromisedBy, s.Backorder = t.Destination, t.PromisedBy, t.Backorder
+	s.Pickup, s.Service, s.Reservation = newPickupState(t.Pickup), t.Service, t.Reservation
 }
 
-// isPlain reports whether offers are in order of place, and all confident enough.
-func isPlain(offers []offer, floor state.Decimal) bool {
-	last := 0
-	for i := range offers {
-		if offers[i].at.Confidence < floor || offers[i].place < last {
-			return false
-		}
-		last = offers[i].place
-	}
-	return true
-}
-
-// exclusionReason returns why a pool may not serve this order, or "".
-func (a *attempt) exclusionReason(p *placeInfo, at *event.Available, s *skuDemand) string {
-	switch {
-	case p.why != "":
-		return p.why
-	case at.Confidence < a.policy.Allocation.ConfidenceFloor:
-		return whyConfidence
-	}
-	for i := range a.policy.Allocation.Pools {
-		r := &a.policy.Allocation.Pools[i]
-		if r.Pool == at.Pool && slices.Contains(r.Channels, a.head.Channel) {
-			return rulePrefix + r.Rule
-		}
-	}
-	if a.rules == nil || len(a.rules.Offer) == 0 {
-		return ""
-	}
-	return a.evalOfferRules(p, at.Pool, s)
-}
-
-// ownerRule says why this order may not have an owner's stock, or "".
-func (a *attempt) ownerRule(owner string) string {
-	for i := range a.policy.Allocation.Franchises {
-		r := &a.policy.Allocation.Franchises[i]
-		if r.Owner != owner {
-			continue
-		}
-		if len(r.Channels) > 0 {
-			if slices.Contains(r.Channels, a.head.Channel) {
-				return prefixRule(r.Rule)
-			}
-			continue
-		}
-		if origin := a.o.Locations.Get(a.c, a.head.Location); origin == nil || origin.Owner != owner {
-			return prefixRule(r.Rule)
-		}
-	}
-	return ""
-}
-
-// prefixRule turns a rule's name into a reason. A franchise rule without a name excludes nothing.
-func prefixRule(name string) string {
-	if name == "" {
-		return ""
-	}
-	return rulePrefix + name
-}
-
-// applyAcceptance adds the expected cost of rejections, and excludes a place that rejects too often.
-func (a *attempt) applyAcceptance(p *placeInfo) {
-	at := a.o.Acceptances.Get(a.c, p.location)
-	if at == nil {
-		return
-	}
-	pol := a.policy.Allocation
-	p.risk = pol.RejectionCost * (rates.UsualAcceptance - at.Probability) / state.One
-	if at.Probability < pol.AcceptanceFloor && (p.why == "" || p.why == whyCapacity) {
-		p.why = whyAcceptance
-	}
-}
-
-// usableInbound is how many units of dated supply an SKU's open units may wait for: none unless the order allows it.
-func (a *attempt) usableInbound(s *skuDemand) (units int64) {
-	if a.head.Backorder {
-		a.visitInbound(s, func(_ placeInfo, coming int64) { units += coming })
-	}
-	return units
-}
-
-// visitInbound visits an SKU's dated supply, except what comes too late for the promise, or to a place that is out for this order.
-func (a *attempt) visitInbound(s *skuDemand, fn func(p placeInfo, units int64)) {
-	if a.seeksStore() {
-		return
-	}
-	for i := range s.resource.Inbound {
-		in := &s.resource.Inbound[i]
-		if in.Arrives == 0 || a.head.PromisedBy != 0 && in.Arrives > a.head.PromisedBy {
-			continue
-		}
-		p := placeInfo{site: a.o.findSite(in.Location, nil)}
-		a.assessPlace(&p, a.o.loadShared(), in.Arrives)
-		if p.why == whyCapacity { // of today
-			p.why = ""
-		}
-		at := event.Available{Location: in.Location, Pool: in.Pool, Confidence: state.One}
-		if a.exclusionReason(&p, &at, s) == "" {
-			fn(p, in.Quantity)
-		}
-	}
-}
-
-// mustFail reports whether the order must be filled whole and the assigned parts fall short.
-func (a *attempt) mustFail() bool {
-	if a.policy.Allocation.PartialOrders && !a.seeksStore() {
-		return false
-	}
-	for i := range a.skus {
-		s := &a.skus[i]
-		var open int64
-		for j := range s.lines {
-			if l := &s.lines[j]; !l.Waited {
-				open += l.Quantity - l.assignedUnits()
-			}
-		}
-		if open > 0 && open > a.usableInbound(s) {
-			return true
-		}
-	}
-	return false
+// readTerms sets all terms but the lines and the buyer to those that are shown.
+func (s *State) readTerms(t *terms.Terms) {
+	t.Channel, t.Currency, t.Location, t.Staff = s.Origin.Channel, s.Currency, s.Origin.Location, s.Origin.Staff
+	t.Destination, t.PromisedBy, t.Backorder = s.Destination, s.PromisedBy, s.Backorder
+	t.Pickup, t.Service, t.Reservation = s.Pickup.asPlaced(), s.Service, s.Reservation
 }

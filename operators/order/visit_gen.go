@@ -229,39 +229,6 @@ func (o *Totals) Declare(d *operators.Declaration) {
 	o.totalsQuery.Lookup = &operators.Lookup{Route: "/v1/totals/{currency}", Help: "Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"}
 }
 
-func (x *Edit) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
-			e.End(e.Fields(4).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int(&x.Number)
-		state.VisitOptional(v, "destination", &x.Destination)
-		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
-		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			d.Fields(3).String(&x.Service).String(&x.Reservation).Bool(&x.Reopen)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
-			b.Add(16+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
-		}
-	} else {
-		v.Int("number", &x.Number)
-		state.VisitOptional(v, "destination", &x.Destination)
-		v.Time("promised_by", &x.PromisedBy)
-		v.Bool("backorder", &x.Backorder)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			v.String("service", &x.Service)
-			v.String("reservation", &x.Reservation)
-			v.Bool("reopen", &x.Reopen)
-		}
-	}
-}
-
 func (x *Removal) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(int64(x.Time)).Int(x.Units))
@@ -524,63 +491,6 @@ func (x *Question) Visit(v state.Visitor) {
 		b.Add(1)
 	} else {
 		v.Bool("explained", &x.Explained)
-	}
-}
-
-func (x *State) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).String(x.Order).String(x.State).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
-			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
-			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
-			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
-				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
-		state.VisitStruct(v, "origin", &x.Origin)
-		d.Fields(1).Int((*int64)(&x.PromisedBy))
-		state.VisitOptional(v, "destination", &x.Destination)
-		d.Fields(2).Bool(&x.Backorder).Int(&x.Reserved)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "decisions", &x.Decisions)
-		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			d.Fields(2).String(&x.Service).String(&x.Reservation)
-			state.VisitStructs(v, "history", &x.History)
-			d.Fields(2).Int(&x.Parked).String(&x.Imported)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
-			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
-			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
-				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
-		}
-	} else {
-		v.String("order", &x.Order)
-		v.String("state", &x.State)
-		v.Int("attempt", &x.Attempt)
-		v.Int("round", &x.Round)
-		v.Time("placed", &x.Placed)
-		v.String("currency", &x.Currency)
-		state.VisitStruct(v, "origin", &x.Origin)
-		v.Time("promised_by", &x.PromisedBy)
-		state.VisitOptional(v, "destination", &x.Destination)
-		v.Bool("backorder", &x.Backorder)
-		v.Int("reserved", &x.Reserved)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "decisions", &x.Decisions)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			v.String("service", &x.Service)
-			v.String("reservation", &x.Reservation)
-			state.VisitStructs(v, "history", &x.History)
-			v.Int("parked", &x.Parked)
-			v.String("imported", &x.Imported)
-		}
 	}
 }
 
@@ -1178,45 +1088,6 @@ func (x *Head) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Extras) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
-			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "") {
-			e.End(e.Fields(1).String(x.Imported))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitOptional(v, "pickup", &x.Pickup)
-		d.Fields(12).String(&x.Store).String(&x.Service).String(&x.Reservation).String(&x.Owner).Bool(&x.Bundles).Bool(&x.WithoutStock).Int(&x.Changes).
-			Bool(&x.Credited).Int((*int64)(&x.Unrefunded)).Bool(&x.Held).String(&x.Preferred).Int((*int64)(&x.Now))
-		if d.Level() >= feature.Imports && d.VisitsRare(false) {
-			d.Fields(1).String(&x.Imported)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "") {
-			b.Add(5 + len(x.Imported))
-		}
-	} else {
-		state.VisitOptional(v, "pickup", &x.Pickup)
-		v.String("store", &x.Store)
-		v.String("service", &x.Service)
-		v.String("reservation", &x.Reservation)
-		v.String("owner", &x.Owner)
-		v.Bool("bundles", &x.Bundles)
-		v.Bool("without_stock", &x.WithoutStock)
-		v.Int("changes", &x.Changes)
-		v.Bool("credited", &x.Credited)
-		v.Decimal("unrefunded", &x.Unrefunded)
-		v.Bool("held", &x.Held)
-		v.String("preferred", &x.Preferred)
-		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "") {
-			v.String("imported", &x.Imported)
-		}
-	}
-}
-
 func (x *Small) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
@@ -1474,6 +1345,135 @@ func (x *Document) Visit(v state.Visitor) {
 		v.Time("time", &x.Time)
 		if v.Level() >= feature.DocumentContent {
 			v.Uint("content", &x.Content)
+		}
+	}
+}
+
+func (x *Extras) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
+			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
+		if e.Level() >= feature.Imports && (x.Imported != "") {
+			e.End(e.Fields(1).String(x.Imported))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		d.Fields(12).String(&x.Store).String(&x.Service).String(&x.Reservation).String(&x.Owner).Bool(&x.Bundles).Bool(&x.WithoutStock).Int(&x.Changes).
+			Bool(&x.Credited).Int((*int64)(&x.Unrefunded)).Bool(&x.Held).String(&x.Preferred).Int((*int64)(&x.Now))
+		if d.Level() >= feature.Imports && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Imported)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
+		if b.Level() >= feature.Imports && (x.Imported != "") {
+			b.Add(5 + len(x.Imported))
+		}
+	} else {
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		v.String("store", &x.Store)
+		v.String("service", &x.Service)
+		v.String("reservation", &x.Reservation)
+		v.String("owner", &x.Owner)
+		v.Bool("bundles", &x.Bundles)
+		v.Bool("without_stock", &x.WithoutStock)
+		v.Int("changes", &x.Changes)
+		v.Bool("credited", &x.Credited)
+		v.Decimal("unrefunded", &x.Unrefunded)
+		v.Bool("held", &x.Held)
+		v.String("preferred", &x.Preferred)
+		v.Time("now", &x.Now)
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "") {
+			v.String("imported", &x.Imported)
+		}
+	}
+}
+
+func (x *Edit) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
+			e.End(e.Fields(4).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
+		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
+			state.VisitOptional(v, "pickup", &x.Pickup)
+			d.Fields(3).String(&x.Service).String(&x.Reservation).Bool(&x.Reopen)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
+			b.Add(16+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
+		}
+	} else {
+		v.Int("number", &x.Number)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		v.Bool("backorder", &x.Backorder)
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
+			state.VisitOptional(v, "pickup", &x.Pickup)
+			v.String("service", &x.Service)
+			v.String("reservation", &x.Reservation)
+			v.Bool("reopen", &x.Reopen)
+		}
+	}
+}
+
+func (x *State) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(13).String(x.Order).String(x.State).Int(x.Attempt).Int(x.Round).Int(int64(x.Placed)).String(x.Currency).Struct(e, &x.Origin).
+			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
+				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
+		state.VisitStruct(v, "origin", &x.Origin)
+		d.Fields(1).Int((*int64)(&x.PromisedBy))
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Bool(&x.Backorder).Int(&x.Reserved)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
+			state.VisitOptional(v, "pickup", &x.Pickup)
+			d.Fields(2).String(&x.Service).String(&x.Reservation)
+			state.VisitStructs(v, "history", &x.History)
+			d.Fields(2).Int(&x.Parked).String(&x.Imported)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
+			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
+				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
+		}
+	} else {
+		v.String("order", &x.Order)
+		v.String("state", &x.State)
+		v.Int("attempt", &x.Attempt)
+		v.Int("round", &x.Round)
+		v.Time("placed", &x.Placed)
+		v.String("currency", &x.Currency)
+		state.VisitStruct(v, "origin", &x.Origin)
+		v.Time("promised_by", &x.PromisedBy)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Bool("backorder", &x.Backorder)
+		v.Int("reserved", &x.Reserved)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+			state.VisitOptional(v, "pickup", &x.Pickup)
+			v.String("service", &x.Service)
+			v.String("reservation", &x.Reservation)
+			state.VisitStructs(v, "history", &x.History)
+			v.Int("parked", &x.Parked)
+			v.String("imported", &x.Imported)
 		}
 	}
 }

@@ -94,7 +94,7 @@ func (o *Order) applyVoid(p *Parked) (err error) {
 	o.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: shipped})
 	if o.countDemands() > 0 {
 		if len(slices.Compact(locations)) == 1 {
-			o.editExtras().Preferred = locations[0]
+			o.head.editExtras().Preferred = locations[0]
 		}
 		o.scheduleAttempt()
 	}

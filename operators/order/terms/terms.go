@@ -1,0 +1,123 @@
+package terms
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// Terms are the fields of order.placed that say what is ordered, by whom and how it is to be served. The
+// event's other fields, order, edit and reopen, say what to do with them.
+//
+// The tag of a term says how it counts when the order comes again:
+//
+//	tag       Equal  Hash            an edit
+//	fixed     yes    no              leaves it
+//	buyer     no     no              leaves it
+//	goods     yes    Goods, Content  replaces it
+//	content   yes    Content         replaces it
+//	unhashed  yes    no              replaces it
+//
+// A change of a hashed term alone is an edit, so a new term is nearly always content. Tests hold every
+// function here, and the rows of package order, to these tags.
+type Terms struct {
+	Channel  string `term:"fixed"`
+	Currency string `term:"fixed"`
+	Location string `term:"fixed"`
+	Staff    string `term:"fixed"`
+
+	// An order does not keep these, only their [Terms.BuyerKey], and that for a limited time.
+	Customer     []event.Identifier `term:"buyer"`
+	PaymentToken string             `term:"buyer"`
+
+	Lines       []event.Line       `term:"goods"` // their prices are content, and their numbers unhashed
+	Destination *event.Destination `term:"goods"`
+	PromisedBy  state.Time         `term:"content"`
+	Pickup      *event.Pickup      `term:"content"`
+	Service     string             `term:"content"`
+	Backorder   bool               `term:"unhashed"`
+	Reservation string             `term:"unhashed"`
+}
+
+// Of returns the terms of an event. They share its lists and pointers.
+func Of(e *event.OrderPlaced) Terms {
+	return Terms{
+		Channel: e.Channel, Currency: e.Currency, Location: e.Location, Staff: e.Staff,
+		Customer: e.Customer, PaymentToken: e.PaymentToken,
+		Lines: e.Lines, Destination: e.Destination, PromisedBy: e.PromisedBy,
+		Pickup: e.Pickup, Service: e.Service, Backorder: e.Backorder, Reservation: e.Reservation,
+	}
+}
+
+// Equal reports whether two orders have the same terms, whoever their buyers are. Lines may come in any sequence.
+func (t *Terms) Equal(u *Terms) bool {
+	return t.Channel == u.Channel && t.Currency == u.Currency && t.Location == u.Location && t.Staff == u.Staff &&
+		t.PromisedBy == u.PromisedBy && t.Backorder == u.Backorder && t.Reservation == u.Reservation &&
+		t.HasDestination(u.Destination) && t.HasDelivery(u.Pickup, u.Service) &&
+		slices.Equal(sortLines(t.Lines), sortLines(u.Lines))
+}
+
+// HasDestination reports whether the order goes to this address.
+func (t *Terms) HasDestination(to *event.Destination) bool { return isSame(t.Destination, to) }
+
+// HasDelivery reports whether the order names this pickup and this delivery service.
+func (t *Terms) HasDelivery(pickup *event.Pickup, service string) bool {
+	return isSame(t.Pickup, pickup) && t.Service == service
+}
+
+func isSame[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
+
+func sortLines(lines []event.Line) []event.Line {
+	return slices.SortedFunc(slices.Values(lines), func(x, y event.Line) int { return cmp.Compare(x.Line, y.Line) })
+}
+
+// HasBuyer reports whether the order names a customer or a means of payment.
+func (t *Terms) HasBuyer() bool { return len(t.Customer) > 0 || t.PaymentToken != "" }
+
+// BuyerKey returns the key of the buyer's strongest identifier, or "" if the order names none.
+func (t *Terms) BuyerKey() string {
+	return identity.AnchorKey(identity.BuyerIdentifiers(t.Customer, t.PaymentToken))
+}
+
+// Hashes tell the versions of an order apart.
+type Hashes struct {
+	Goods   uint64 // of what goes where. Two systems that report one order agree on this much
+	Content uint64 // of that, and of all else that makes a new version
+}
+
+// Hash hashes the terms. Each line and each option adds a hash of its own to a sum. The sequence of the
+// lines therefore does not matter, and an option that is not set leaves the hashes as they were before it existed.
+func (t *Terms) Hash() Hashes {
+	to := cmp.Or(t.Destination, &event.Destination{})
+	destination := event.HashContent([]int64{int64(to.Lat), int64(to.Lon)}, to.Region)
+	h := Hashes{
+		Goods:   destination + HashQuantities(t.Lines),
+		Content: event.HashContent([]int64{int64(destination), int64(t.PromisedBy)}) + HashLines(t.Lines),
+	}
+	if t.Pickup != nil {
+		h.Content += event.HashContent(nil, "pickup", t.Pickup.Location)
+	} else if t.Service != "" {
+		h.Content += event.HashContent(nil, "service", t.Service)
+	}
+	return h
+}
+
+// HashLines hashes the SKUs, quantities and prices of lines, whatever their sequence and numbers. An import
+// recognises a repeated order or sale by this part of the content alone.
+func HashLines(lines []event.Line) (sum uint64) {
+	for _, l := range lines {
+		sum += event.HashContent([]int64{l.Quantity, int64(l.UnitPrice)}, l.SKU)
+	}
+	return sum
+}
+
+// HashQuantities is [HashLines] without the prices.
+func HashQuantities(lines []event.Line) (sum uint64) {
+	for _, l := range lines {
+		sum += event.HashContent([]int64{l.Quantity}, l.SKU)
+	}
+	return sum
+}
