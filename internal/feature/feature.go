@@ -145,5 +145,5 @@ const (
 
 // Level 7 is not released yet. New gates join this group.
 const (
-// The first gate goes here.
+	BuyerConflicts = 7 // an order can be asked whether a repeated request names another buyer
 )

@@ -1,13 +1,82 @@
 package order
 
 import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/state"
 )
 
-// HasTerms reports whether the order has the terms of an event, whoever its buyer is.
-func (s *State) HasTerms(e *event.OrderPlaced) bool {
+// POST /v1/orders answers a known number with the order's decision if the request is a retry, and with a
+// conflict if it is another order. This file says which. A retry must never be taken for a conflict, so
+// a term that the order no longer knows for sure is not compared.
+
+// HasTerms reports whether the order has the terms of an event, whoever its buyer is. now is the present time.
+func (s *State) HasTerms(e *event.OrderPlaced, now state.Time) bool {
 	known, sent := terms.Terms{Lines: ListOrdered(s.Lines)}, terms.Of(e)
 	s.readTerms(&known)
+	if s.mayHaveStoppedWaiting(now) {
+		known.Backorder = sent.Backorder
+	}
+	if s.mayBeReopenedBy(e) { // a reopening that names no reservation, or needs none, leaves the former one
+		known.Reservation = sent.Reservation
+	}
 	return known.Equal(&sent)
+}
+
+// mayHaveStoppedWaiting reports whether the order may have cleared Backorder itself. It does so for the
+// last attempt, which follows when its wait for supply has ended.
+func (s *State) mayHaveStoppedWaiting(now state.Time) bool {
+	const clockSlack = state.Day // the wait counts from log time, and Placed may be ahead of that
+	return !s.Backorder && s.Attempt > 1 && now+clockSlack >= cmp.Or(s.PromisedBy, s.Placed+WaitLifetime)
+}
+
+// WasReopened reports whether the order was placed again after a cancellation.
+func (s *State) WasReopened() bool {
+	return slices.ContainsFunc(s.History, func(e event.OrderChanged) bool { return e.Change == event.ChangeReopened })
+}
+
+func (s *State) mayBeReopenedBy(e *event.OrderPlaced) bool { return e.Reopen && s.WasReopened() }
+
+// NewBuyerQuestion returns the question whether an event names the order's buyer. It returns nil if
+// the event may be the retry of a reopening, which keeps the first buyer whomever it names.
+func (s *State) NewBuyerQuestion(e *event.OrderPlaced) *BuyerQuestion {
+	if s.mayBeReopenedBy(e) {
+		return nil
+	}
+	sent := terms.Of(e)
+	return &BuyerQuestion{Key: sent.BuyerKey()}
+}
+
+// BuyerQuestion asks whether an order is somebody else's; the key is its number. The order compares, so that no
+// answer names a person. All nodes know the question from feature.BuyerConflicts on.
+type BuyerQuestion struct {
+	Key string `v:"key"` // see [terms.Terms.BuyerKey]
+}
+
+// BuyerAnswer answers a [BuyerQuestion].
+type BuyerAnswer struct {
+	Differs bool `v:"differs"` // false if the order no longer knows its buyer
+}
+
+func (o *Allocation) answerBuyer(r operators.Reader, q *BuyerQuestion) (*BuyerAnswer, error) {
+	head := o.heads.Stored(r, rowHead)
+	if head == nil {
+		return nil, nil
+	}
+	if !head.Known { // it was placed without a buyer
+		return &BuyerAnswer{Differs: q.Key != ""}, nil
+	}
+	if kept := o.buyerKeys.Stored(r, ""); kept != nil {
+		return &BuyerAnswer{Differs: q.Key != kept.Key}, nil
+	}
+	if b := o.buyers.Stored(r, rowBuyer); b != nil { // its first attempt still runs
+		placed := terms.Terms{Customer: b.Customer, PaymentToken: b.PaymentToken}
+		return &BuyerAnswer{Differs: q.Key != placed.BuyerKey()}, nil
+	}
+	// The buyer was erased or has expired, or the order was decided below feature.OrderKeepsBuyer.
+	return &BuyerAnswer{}, nil
 }

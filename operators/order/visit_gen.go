@@ -168,6 +168,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.decisionQuery = operators.Answers(d, "decision", o.answerDecision)
 	o.reservationQuery = operators.Answers(d, "reservation", o.answerReservation)
 	o.reservationQuery.Lookup = &operators.Lookup{Route: "/v1/reservations/{reservation}", Help: "What a reservation holds, where, and until when", Prefix: ReservationPrefix}
+	o.buyerQuery = operators.Answers(d, "buyer", o.answerBuyer)
 	o.quoteQuery = operators.Answers(d, "quote", o.answerQuote)
 	operators.ReadsWatermark(d)
 }
@@ -952,6 +953,30 @@ func (x *ReturnMatched) Visit(v state.Visitor) {
 		state.VisitStruct(v, "return", &x.Return)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "goods", &x.Goods)
+	}
+}
+
+func (x *BuyerQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Key))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Key)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Key))
+	} else {
+		v.String("key", &x.Key)
+	}
+}
+
+func (x *BuyerAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Differs))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Differs)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("differs", &x.Differs)
 	}
 }
 
