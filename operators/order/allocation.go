@@ -7,7 +7,9 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -103,7 +105,7 @@ type Allocation struct {
 	ImportHeld  operators.In[event.HoldImported]                   `name:"hold.imported" call:"takeImportedHold" since:"feature.Imports"`
 	ImportHold  operators.Out[event.HoldImported]                  `name:"hold.imported" since:"feature.Imports"`
 	PastDemand  operators.Out[event.DemandImported]                `name:"demand.imported" since:"feature.Imports"`
-	imported    operators.Table[Document]                          `name:"imported" rows:"maxImportMarks"`
+	imported    operators.Table[Document]                          `name:"imported" rows:"trade.MaxImportMarks"`
 	shortages   operators.Table[Shortage]                          `name:"import_shortages" lifetime:"Lifetime"`
 	importQuery operators.Query[operators.NoQuestion, ImportState] `name:"import" call:"answerImport"`
 
@@ -121,7 +123,7 @@ type Allocation struct {
 	buyers       operators.Table[Buyer]              `name:"buyers" rows:"1" lifetime:"Lifetime" erase:"remains"` // while the first attempt runs
 	lineRows     operators.Table[Line]               `name:"lines" rows:"event.MaxLines" lifetime:"Lifetime"`
 	demandRows   operators.Table[Demand]             `name:"demands" rows:"event.MaxLines" lifetime:"Lifetime"`
-	resourceRows operators.Table[Resource]           `name:"resources" rows:"event.MaxLines+maxPlaces" lifetime:"Lifetime"`
+	resourceRows operators.Table[Resource]           `name:"resources" rows:"maxResources" lifetime:"Lifetime"`
 	plans        operators.Table[Plan]               `name:"plans" rows:"1" lifetime:"Lifetime"` // the running round's
 	parcels      operators.Table[Parcel]             `name:"parcels" lifetime:"Lifetime"`
 	rejections   operators.Table[Rejection]          `name:"rejections" lifetime:"Lifetime"`
@@ -129,7 +131,7 @@ type Allocation struct {
 	versions     operators.Table[Version]            `name:"versions" rows:"1" lifetime:"Lifetime"`
 	removals     operators.Table[Removal]            `name:"removals" lifetime:"DocumentLifetime"`
 	parked       operators.Table[Parked]             `name:"parked" lifetime:"ParkedLifetime"`
-	decisions    operators.Table[Explanation]        `name:"packed_decisions" lifetime:"ExplanationLifetime" opts:"inline"` // see [factWriter.writeDecision]
+	decisions    operators.Table[Explanation]        `name:"packed_decisions" lifetime:"ExplanationLifetime" opts:"inline"` // see [explanation.Writer.Pack]
 	explanations operators.Table[Explanation]        `name:"explanations" lifetime:"ExplanationLifetime"`                   // of the lines that don't fit there
 	deliveries   operators.Table[Deliveries]         `name:"deliveries" lifetime:"ExplanationLifetime"`                     // by attempt
 	progress     operators.Table[Progress]           `name:"progress" lifetime:"Lifetime"`                                  // by location
@@ -153,11 +155,14 @@ type Allocation struct {
 	_                operators.Watermark
 }
 
+// maxResources bounds the SKUs and capacities of one attempt.
+const maxResources = event.MaxLines + sourcing.MaxPlaces
+
 // How long rows live.
 const (
 	Lifetime            = 400 * state.Day // returns come late
 	ExplanationLifetime = 7 * state.Day
-	DocumentLifetime    = 31 * state.Day
+	DocumentLifetime    = trade.DocumentLifetime
 	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
 )
 
@@ -204,7 +209,7 @@ func (o *Order) placeFirst(e *event.OrderPlaced) error {
 	o.head.Request = c.Request()
 	cause := c.Cause()
 	if o.level >= feature.OrderEdits {
-		o.head.Source, o.head.Event = cause.Source, hashID(cause.ID)
+		o.head.Source, o.head.Event = cause.Source, trade.HashID(cause.ID)
 	}
 	if o.loadShared().creditOn && !o.head.isReservation() {
 		o.head.editExtras().Credited = true
@@ -252,7 +257,7 @@ func (o *Order) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err e
 
 // addLines records the lines of a new order, all of which wait for its first attempt.
 func (o *Order) addLines(lines []event.Line, resolved []event.ResolvedLine) {
-	sum := o.newTotal(outcomeOrdered)
+	sum := o.newTotal(trade.OutcomeOrdered)
 	if resolved != nil {
 		lines = nil
 		o.addResolved(resolved, &sum)

@@ -6,16 +6,18 @@ import (
 	"strings"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/sourcing"
 )
 
 // describeDecision gives the reason for a decision in a few words. The words are stored and published:
 // change them only with a feature level.
 func (d *decision) describeDecision() string {
-	text := becauseScarce
-	if !d.priced || !d.sparesStock() {
+	text := explanation.BecauseScarce
+	if !d.market.Priced || !d.sparesStock() {
 		text = d.describeOutcome(d.allocated, d.backordered, d.open)
 	}
-	for _, rule := range d.excludingRules() {
+	for _, rule := range d.market.ListExcludingRules() {
 		if !strings.Contains(text, rule) {
 			text += "; " + rule
 		}
@@ -30,7 +32,7 @@ func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
 	if !a.timedOut && allocated > 0 && backordered == 0 && open == 0 {
 		return a.describeSources()
 	}
-	now, later, wanted := event.InUnits(allocated, a.decimals), event.InUnits(backordered, a.decimals), event.InUnits(a.wantedUnits(), a.decimals)
+	now, later, wanted := event.InUnits(allocated, a.market.Decimals), event.InUnits(backordered, a.market.Decimals), event.InUnits(a.market.Wanted, a.market.Decimals)
 	switch {
 	case a.timedOut:
 		return fmt.Sprintf("time is up, %d of %d units", now, wanted)
@@ -46,85 +48,46 @@ func (a *attempt) describeOutcome(allocated, backordered, open int64) string {
 	return fmt.Sprintf("%d of %d units now, the rest when supply comes", now, wanted)
 }
 
-const (
-	becauseNearest  = "nearest with stock, no split"
-	becauseCheapest = "cheapest with stock, no split"
-)
-
 // describeSources describes a plan that fills everything.
 func (a *attempt) describeSources() string {
 	used := a.usedPlaces()
 	switch x := a.extras; {
-	case x.Held && slices.ContainsFunc(used, func(k int) bool { return a.places[k].why == whyLate }):
+	case x.Held && slices.ContainsFunc(used, func(k int) bool { return a.market.Places[k].Why == sourcing.WhyLate }):
 		return "kept, although no place can keep the promise"
-	case a.seeksStore():
+	case a.market.SeeksStore():
 		return "pickup at the nearest store that has everything"
 	case x.Pickup != nil:
 		return "pickup at its store"
-	case x.Preferred != "" && len(used) == 1 && a.places[used[0]].location == x.Preferred:
+	case x.Preferred != "" && len(used) == 1 && a.market.Places[used[0]].Location == x.Preferred:
 		return "where its voided shipment is"
 	}
 	if len(used) > 1 {
-		if a.nearestWithAll() < 0 {
+		if a.market.NearestWithAll() < 0 {
 			return fmt.Sprintf("split over %d places, none has all", len(used))
 		}
 		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
 	}
-	if a.measures && (a.isNearest(used[0]) || a.nearestWithAll() == used[0]) {
-		return becauseNearest
+	if a.market.HasDistances() && (a.isNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
+		return explanation.BecauseNearest
 	}
-	return becauseCheapest
+	return explanation.BecauseCheapest
 }
 
 // isNearest reports whether this call has chosen a place that is nearer than all others. It is a
-// shortcut that saves most orders the work of nearestWithAll.
+// shortcut that saves most orders the work of [sourcing.Market.NearestWithAll].
 func (a *attempt) isNearest(place int) bool {
-	for k := range a.places {
-		if k != place && a.places[k].metres <= a.places[place].metres {
+	for k := range a.market.Places {
+		if k != place && a.market.Places[k].Metres <= a.market.Places[place].Metres {
 			return false
 		}
 	}
-	return a.explained && !a.optimistic
+	return a.market.HasExactChoice()
 }
 
-// nearestWithAll is the nearest place that could fill everything alone, or -1.
-func (a *attempt) nearestWithAll() int {
-	a.numbers = resizeBuffer(a.numbers, len(a.places))
-	filled := a.numbers // SKUs, by place
-	clear(filled)
-	for i := range a.skus {
-		s := &a.skus[i]
-		var units int64
-		for j := range s.offers { // those of a place are adjacent
-			f := &s.offers[j]
-			if j > 0 && s.offers[j-1].place != f.place {
-				units = 0
-			}
-			before := units
-			if units += a.usableUnits(f); before < s.quantity && units >= s.quantity {
-				filled[f.place]++
-			}
-		}
+// sparesStock reports whether a place that has everything would cost less than the assigned parts, but for its bid prices.
+func (d *decision) sparesStock() bool {
+	if d.timedOut || d.backordered > 0 || d.open > 0 || d.extras.Pickup != nil || d.extras.Preferred != "" {
+		return false
 	}
-	best := -1
-	for k, n := range filled {
-		if n == int64(len(a.skus)) && (best < 0 || a.places[k].metres < a.places[best].metres) {
-			best = k
-		}
-	}
-	return best
-}
-
-// excludingRules lists the rules that excluded available stock, each once.
-func (a *attempt) excludingRules() []string {
-	var rules []string
-	for i := 0; a.anyExcluded && i < len(a.skus); i++ {
-		for j := range a.skus[i].offers {
-			f := &a.skus[i].offers[j]
-			if f.at.ATP > 0 && strings.HasPrefix(f.why, rulePrefix) && !slices.Contains(rules, f.why) {
-				rules = append(rules, f.why)
-			}
-		}
-	}
-	return rules
+	return d.market.CanFillForLess(d.row.Cost.Total - d.row.Cost.Terms.Opportunity)
 }

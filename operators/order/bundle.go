@@ -51,8 +51,8 @@ func (a *attempt) capBundles(granted bool) {
 	var shares []share
 	for i := range a.skus {
 		s := &a.skus[i]
-		inbound := a.usableInbound(s)
-		units := new(inbound + a.usableTotal(s))
+		inbound := a.market.UsableInbound(s.SKU)
+		units := new(inbound + a.market.UsableTotal(s.SKU))
 		for j := range s.lines {
 			d := &s.lines[j]
 			if granted {
@@ -71,6 +71,13 @@ func (a *attempt) capBundles(granted bool) {
 		}
 		a.capShares(shares[:n])
 		shares = shares[n:]
+	}
+	for i := range a.skus {
+		s := &a.skus[i]
+		s.Forgone = 0
+		for j := range s.lines {
+			s.Forgone += s.lines[j].Forgone
+		}
 	}
 }
 
@@ -125,7 +132,7 @@ func (d *decision) trimBundles() {
 			l.Kept = slices.DeleteFunc(l.Kept, func(p ReservedPart) bool { return p.Quantity == 0 })
 		}
 		if len(lost) > 0 {
-			d.o.releaseClaim(kindStock+s.sku, reasonReplan, lost)
+			d.o.releaseClaim(kindStock+s.Name, reasonReplan, lost)
 		}
 	}
 }

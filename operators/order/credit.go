@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-// This file tells the ledger of credit what orders and receipts are worth.
+// This file tells the ledger of credit what orders are worth.
 
 // stateSale sends the whole state of a decided order, so that no kind of change can be forgotten.
 func (o *Order) stateSale() {
@@ -64,27 +61,4 @@ func (o *Order) noteRefund(l *Line, returned *event.Line, currency string) {
 	if o.head.extras().Credited && price != l.UnitPrice && cmp.Or(currency, o.head.Currency) == o.head.Currency {
 		o.head.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
 	}
-}
-
-// stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one.
-func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
-	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Buyer: identity.AnchorKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken))}
-	for i := range e.Lines {
-		s.Sold += event.LineAmount(&e.Lines[i])
-	}
-	s.Fulfillers = []event.Fulfiller{{Location: e.Location, Amount: s.Sold}}
-	o.Stated.Emit(c, event.ReceiptSale(c.Key(), s.Time), s)
-}
-
-// stateRefund sends what a return has paid back. It does so after credit is switched off too.
-func (o *Sales) stateRefund(c operators.Context, sold state.Time, goods []GoodsLine) {
-	if o.Policies.Get(c, policy.NameCredit) == nil || operators.IsImport(c) {
-		return
-	}
-	e := new(event.SaleRefunded)
-	for i := range goods {
-		e.Amount += goods[i].Amount
-	}
-	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sold), e)
 }

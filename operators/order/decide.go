@@ -3,12 +3,15 @@ package order
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -52,8 +55,8 @@ func (o *Order) decideAttempt(a *attempt) {
 	d := &o.scratch.decision
 	*d = decision{}
 	d.attempt, d.lines = a, o.scratch.recordLines.Make(o.countDemands())[:0]
-	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = o.head.Attempt, o.head.Round, a.policy.Version, o.readPlan(), a.decimals
-	for i, outcome := range [...]string{outcomeAllocated, outcomeBackordered, outcomeFailed} {
+	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = o.head.Attempt, o.head.Round, a.policy.Version, o.readPlan(), a.market.Decimals
+	for i, outcome := range [...]string{trade.OutcomeAllocated, trade.OutcomeBackordered, trade.OutcomeFailed} {
 		d.totals[i].begin(o, outcome)
 	}
 	d.settleClaims()
@@ -71,7 +74,7 @@ func (o *Order) decideAttempt(a *attempt) {
 		d.writeWithoutStock()
 	}
 	d.writeParcels()
-	if a.dated || a.extras.Pickup != nil {
+	if a.market.IsDated() || a.extras.Pickup != nil {
 		d.writeDeliveries()
 	}
 	d.publishDecision()
@@ -90,20 +93,20 @@ func (d *decision) settleClaims() {
 		s := &d.skus[i]
 		if !d.isGranted(s.resource) {
 			if s.resource.State == resourceClaimed && s.resource.Round == d.head.Round {
-				d.o.releaseClaim(kindStock+s.sku, reasonReplan, nil)
+				d.o.releaseClaim(kindStock+s.Name, reasonReplan, nil)
 			}
 			d.dropParts(s, func(event.Part) bool { return true })
 			continue
 		}
-		if !d.anyLimited {
+		if !d.market.AnyLimited {
 			continue
 		}
 		lost := d.dropParts(s, func(p event.Part) bool {
-			k, _ := d.findPlace(p.Location)
+			k, _ := d.market.FindPlace(p.Location)
 			return !d.capacityGranted(k)
 		})
 		if len(lost) > 0 {
-			d.o.releaseClaim(kindStock+s.sku, reasonReplan, lost)
+			d.o.releaseClaim(kindStock+s.Name, reasonReplan, lost)
 		}
 	}
 	if d.extras.Held {
@@ -122,8 +125,8 @@ func (d *decision) settleClaims() {
 	}
 	for i := range d.skus {
 		if s := &d.skus[i]; s.hasParts() && !s.resource.Final {
-			d.o.DecideStock.Emit(d.c, s.sku, &event.HoldDecided{
-				Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: s.sku,
+			d.o.DecideStock.Emit(d.c, s.Name, &event.HoldDecided{
+				Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: s.Name,
 			})
 		}
 	}
@@ -132,7 +135,7 @@ func (d *decision) settleClaims() {
 func (d *decision) releaseUnusedCapacities() {
 	used := d.usedPlaces()
 	for _, r := range d.o.listResources(nil, kindCapacity) {
-		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.places[k].capacity == r.Key }) {
+		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.market.Places[k].Capacity == r.Key }) {
 			d.releaseCapacity(resourceOf(r.Key))
 		}
 	}
@@ -148,15 +151,15 @@ func (d *decision) isGranted(r *Resource) bool {
 // capacityGranted reports whether a place may send a parcel. One that was unlimited when its goods
 // were claimed needs no grant.
 func (d *decision) capacityGranted(k int) bool {
-	p := &d.places[k]
-	if p.capacity == "" || d.parcelGranted(p) {
+	p := &d.market.Places[k]
+	if p.Capacity == "" || d.parcelGranted(p) {
 		return true
 	}
-	if p.schedule != nil {
-		return !d.isCapacityClaimed(p.location)
+	if p.Schedule != nil {
+		return !d.isCapacityClaimed(p.Location)
 	}
-	for day := range state.Time(maxParcelDays) {
-		r, _ := d.o.readResource(kindCapacity + hold.CapacityKey(p.location, d.head.Started+day*state.Day))
+	for day := range state.Time(sourcing.MaxParcelDays) {
+		r, _ := d.o.readResource(kindCapacity + hold.CapacityKey(p.Location, d.head.Started+day*state.Day))
 		if r.Round == d.head.Round {
 			return false
 		}
@@ -164,8 +167,8 @@ func (d *decision) capacityGranted(k int) bool {
 	return true
 }
 
-func (d *decision) parcelGranted(p *placeInfo) bool {
-	r, _ := d.o.readResource(kindCapacity + p.capacity)
+func (d *decision) parcelGranted(p *sourcing.Place) bool {
+	r, _ := d.o.readResource(kindCapacity + p.Capacity)
 	return d.isGranted(&r)
 }
 
@@ -173,7 +176,7 @@ func (d *decision) parcelGranted(p *placeInfo) bool {
 func (d *decision) releaseStock() {
 	for i := range d.skus {
 		if s := &d.skus[i]; s.hasParts() {
-			d.o.releaseClaim(kindStock+s.sku, reasonReplan, nil)
+			d.o.releaseClaim(kindStock+s.Name, reasonReplan, nil)
 		}
 	}
 	d.clearParts()
@@ -211,11 +214,11 @@ func (d *decision) dropParts(s *skuDemand, fn func(p event.Part) bool) []event.H
 // writeSKU writes the lines of an SKU: what is reserved, what waits for supply,
 // what failed.
 func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
-	supply := d.usableInbound(s)
+	supply := d.market.UsableInbound(s.SKU)
 	for i := range s.lines {
 		want := &s.lines[i]
 		line := d.o.editLine(want.Line)
-		out := event.DecidedLine{Line: want.Line, SKU: s.sku, Quantity: want.Quantity, Parts: want.Parts}
+		out := event.DecidedLine{Line: want.Line, SKU: s.Name, Quantity: want.Quantity, Parts: want.Parts}
 		got := want.assignedUnits()
 		open := want.Quantity - got
 		later := d.backorderUnits(want, open, &supply)
@@ -237,11 +240,11 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
 			d.waiting = append(d.waiting, event.BackorderRequested{
-				Order: d.c.Key(), SKU: s.sku, Line: want.Line, Quantity: line.Backordered})
+				Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered})
 		} else if want.Waited && (line.Cancelled > 0 || len(line.Former) > 0) {
 			// A change of the backorder may have crossed the supply notice, in which case the SKU queued it
 			// again.
-			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.sku, Line: want.Line})
+			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line})
 		}
 		if open > 0 && d.head.Attempt > 1 {
 			d.lost = line.appendNotice(d.lost, open, line.UnitPrice)
@@ -250,10 +253,10 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 			d.totals[j].addLine(units, line.UnitPrice, line.Decimals)
 		}
 		d.head.Reserved += got
-		d.allocated += got * d.scaleOf(s)
-		d.backordered += later * d.scaleOf(s)
-		d.open += open * d.scaleOf(s)
-		if d.setOutcome(s, &out, got, later, open); want.Forgone > 0 && out.Bundle != nil && out.Reason == whyShort && d.usableTotal(s) >= want.Quantity {
+		d.allocated += got * d.market.ScaleOf(s.SKU)
+		d.backordered += later * d.market.ScaleOf(s.SKU)
+		d.open += open * d.market.ScaleOf(s.SKU)
+		if d.setOutcome(s, &out, got, later, open); want.Forgone > 0 && out.Bundle != nil && out.Reason == sourcing.WhyShort && d.market.UsableTotal(s.SKU) >= want.Quantity {
 			out.Reason = whyBundle
 		}
 		d.lines = append(d.lines, out)
@@ -292,27 +295,27 @@ func (d *decision) setOutcome(s *skuDemand, out *event.DecidedLine, got, later, 
 // its capacity.
 func (d *decision) writeParcels() {
 	for _, k := range d.usedPlaces() {
-		p := &d.places[k]
-		if p.capacity == "" || !d.parcelGranted(p) {
+		p := &d.market.Places[k]
+		if p.Capacity == "" || !d.parcelGranted(p) {
 			continue
 		}
-		d.o.parcels.Set(d.c, parcelRow(d.head.Attempt, p.location), Parcel{
-			Attempt: d.head.Attempt, Capacity: p.capacity, Round: d.head.Round, Reserved: d.quantityAt(p.location),
+		d.o.parcels.Set(d.c, parcelRow(d.head.Attempt, p.Location), Parcel{
+			Attempt: d.head.Attempt, Capacity: p.Capacity, Round: d.head.Round, Reserved: d.quantityAt(p.Location),
 		})
-		d.o.DecideCapacity.Emit(d.c, p.capacity, &event.HoldDecided{
-			Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: p.capacity,
+		d.o.DecideCapacity.Emit(d.c, p.Capacity, &event.HoldDecided{
+			Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: p.Capacity,
 		})
 	}
 }
 
 // publishDecision emits the decision and stores its explanation.
 func (d *decision) publishDecision() {
-	anyLowScore := d.o.scratch.shared.anyLowScore && d.allocated > 0
+	anyLowScore := d.o.scratch.shared.network.HasLowScores() && d.allocated > 0
 	if anyLowScore { // an earlier call may have made the choice
-		d.passOverLowScores()
+		d.market.PassOverLowScores()
 	}
-	for i := 0; i < len(d.skus) && (d.anyExcluded || d.allocated == 0); i++ { // the reason names the nearest first
-		d.sortOffersByDistance(&d.skus[i])
+	for i := 0; i < len(d.skus) && (d.market.AnyExcluded || d.allocated == 0); i++ { // the reason names the nearest first
+		d.market.SortOffersByDistance(d.skus[i].SKU)
 	}
 	if len(d.lines) > 1 {
 		slices.SortFunc(d.lines, func(a, b event.DecidedLine) int { return cmp.Compare(a.Line, b.Line) })
@@ -321,7 +324,7 @@ func (d *decision) publishDecision() {
 	d.row.Cost = d.assignedCost()
 	d.row.Because = d.describeDecision()
 	if anyLowScore {
-		d.row.Because += d.describeLowScores()
+		d.row.Because += d.market.DescribeLowScores()
 	}
 	d.row.Time = d.c.LogTime()
 	d.row.Failed = d.allocated == 0 && d.backordered == 0 && !d.servesWithoutStock
@@ -379,8 +382,8 @@ func (d *decision) finishAttempt(expires state.Time) {
 // finishExtras binds a pickup to the store that was found, and clears what only the attempt has needed.
 func (d *decision) finishExtras() {
 	x := d.o.head.editExtras()
-	if used := d.usedPlaces(); d.seeksStore() && len(used) > 0 {
-		x.Store = d.places[used[0]].location
+	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
+		x.Store = d.market.Places[used[0]].Location
 	}
 	if x.Held, x.Preferred, x.Now = false, "", 0; *x == noExtras {
 		d.head.Extras = nil
@@ -393,4 +396,12 @@ func (o *Allocation) resumeParked(c operators.Context) {
 	if o.parked.Count(c) > 0 {
 		o.parkedTimer.Set(c, timerParked, c.LogTime())
 	}
+}
+
+// isCapacityClaimed reports whether this round has claimed a parcel of a location, on any day.
+func (a *attempt) isCapacityClaimed(location string) bool {
+	return slices.ContainsFunc(a.o.listResources(nil, kindCapacity), func(r *Resource) bool {
+		key := resourceOf(r.Key)
+		return r.Round == a.head.Round && key[:strings.LastIndexByte(key, '/')] == location
+	})
 }

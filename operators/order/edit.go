@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -44,7 +45,7 @@ func (o *Order) applyEdit(p *Parked) error {
 		return err
 	}
 	keepShipped(edits, o.level >= feature.ShipmentsAsSent)
-	b := editBatch{releaseBatch: o.newReleaseBatch(), edit: p, released: o.newTotal(outcomeReleased)}
+	b := editBatch{releaseBatch: o.newReleaseBatch(), edit: p, released: o.newTotal(trade.OutcomeReleased)}
 	for i := range edits {
 		if err := b.editLine(&edits[i]); err != nil {
 			return err
@@ -65,8 +66,8 @@ func (o *Order) applyEdit(p *Parked) error {
 	o.head.storeTerms(&t)
 	b.releaseParts(reasonCancelled)
 	b.released.emit()
-	o.correctTotal(outcomeOrdered, b.ordered)
-	o.correctTotal(outcomeFailed, b.failed)
+	o.correctTotal(trade.OutcomeOrdered, b.ordered)
+	o.correctTotal(trade.OutcomeFailed, b.failed)
 	if o.head.isReservation() {
 		o.setExpiry(o.head.PromisedBy)
 	}
@@ -333,7 +334,7 @@ func (o *Order) restoreUnits(l *Line, units int64) {
 	before, sum := *l, event.TotalsAdded{}
 	l.Quantity += units
 	addDifference(&sum, &before, l)
-	o.correctTotal(outcomeOrdered, sum)
+	o.correctTotal(trade.OutcomeOrdered, sum)
 }
 
 // resolveLines corrects the line numbers of an event about an edited order, whose sender may

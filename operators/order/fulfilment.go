@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -82,11 +83,11 @@ func (o *Allocation) admitDocument(c operators.Context, p *Parked) error {
 
 // Codes of events about an order that can't be applied.
 const (
-	CodeCancelExceeds = "cancel_exceeds" // more than is left unshipped
-	CodeShipExceeds   = "ship_exceeds"   // goods that are not reserved, from no known location
-	CodeRejectExceeds = "reject_exceeds" // more than is reserved there
-	CodeLineUnknown   = "line_unknown"   // the order has no such line, or another SKU on it
-	CodeOrderUnknown  = "order_unknown"  // the order has not come in [OrphanTimeout]
+	CodeCancelExceeds = "cancel_exceeds"      // more than is left unshipped
+	CodeShipExceeds   = "ship_exceeds"        // goods that are not reserved, from no known location
+	CodeRejectExceeds = "reject_exceeds"      // more than is reserved there
+	CodeLineUnknown   = trade.CodeLineUnknown // the order has no such line, or another SKU on it
+	CodeOrderUnknown  = "order_unknown"       // the order has not come in [OrphanTimeout]
 )
 
 // Kinds of documents and parked events.
@@ -94,7 +95,7 @@ const (
 	kindCancelled = "cancelled"
 	kindShipped   = "shipped"
 	kindRejected  = "rejected"
-	kindReturned  = "returned"
+	kindReturned  = trade.KindReturned
 	kindVoided    = "voided"
 	kindEdited    = "edited"
 	kindShortfall = "shortfall"
@@ -134,30 +135,14 @@ func (o *Allocation) recordDocument(c operators.Context, row string, p *Parked) 
 	o.documents.Set(c, row, d)
 }
 
-// hashDocument hashes which goods an event moves and where, in any order of its lines.
+// hashDocument hashes which goods an event moves and where.
 func hashDocument(p *Parked) uint64 {
-	var lines uint64
-	for _, l := range p.Lines {
-		if p.withoutOrder { // its line numbers refer to nothing
-			l.Line = 0
-		}
-		lines += event.HashContent([]int64{l.Line, l.Quantity}, l.SKU)
+	lines := p.Lines
+	if p.withoutOrder {
+		lines = trade.DropLineNumbers(lines)
 	}
-	for _, s := range p.Substitutes {
-		lines += event.HashContent([]int64{s.Quantity, s.ReplacesQuantity}, s.SKU, s.Replaces)
-	}
-	goods := event.HashContent([]int64{int64(lines)}) | placeBits
-	if p.Location == "" {
-		return goods
-	}
-	return goods&^placeBits | event.HashContent(nil, p.Location, p.Pool)%placeBits
+	return trade.HashDocument(lines, p.Substitutes, p.Location, p.Pool)
 }
-
-// placeBits of a document's hash stand for its place. All are set if it names none.
-const placeBits = 1<<24 - 1
-
-// isSameContent reports whether two hashes are of the same goods, and of the same place unless one names none.
-func isSameContent(a, b uint64) bool { return a == b || a|placeBits == b || a == b|placeBits }
 
 // isSameParcel reports whether a shipment has the number and lines of an earlier one, and only one
 // of the two names a location, as when both the shop and the warehouse report it.
@@ -165,7 +150,7 @@ func (o *Allocation) isSameParcel(c operators.Context, row string, p *Parked, co
 	if p.Kind != kindShipped || len(p.Lines) == 0 || o.isCorrection(c, p) {
 		return false
 	}
-	matches := func(d *Document) bool { return d.Content != content && isSameContent(d.Content, content) }
+	matches := func(d *Document) bool { return d.Content != content && trade.IsSameContent(d.Content, content) }
 	found := matches(o.documents.Stored(c, row))
 	o.documents.Scan(c, row+"#", func(key string, d *Document) bool {
 		found = found || matches(d) && key == row+"#"+operators.RowNumber(d.Content)
@@ -242,7 +227,7 @@ func (o *Order) applyCancel(p *Parked) error {
 	if err != nil {
 		return err
 	}
-	u, sum, released := o.newReleaseBatch(), o.newTotal(outcomeCancelled), o.newTotal(outcomeReleased)
+	u, sum, released := o.newReleaseBatch(), o.newTotal(trade.OutcomeCancelled), o.newTotal(trade.OutcomeReleased)
 	var changed []event.Line
 	for i := range lines {
 		l := &lines[i]
@@ -302,7 +287,7 @@ func (o *Order) applyReturn(p *Parked) error {
 	if err != nil {
 		return err
 	}
-	sum := o.newTotal(outcomeReturned)
+	sum := o.newTotal(trade.OutcomeReturned)
 	epcs := groupEPCs(p.Tags)
 	var changed []event.Line
 	for i := range lines {
@@ -321,7 +306,7 @@ func (o *Order) applyReturn(p *Parked) error {
 	}
 	sum.emit()
 	o.observeRefund(changed)
-	o.countReturn(o.c, p, o.head.Currency, listPositiveGoods(changed))
+	o.countReturn(o.c, p, o.head.Currency, trade.ListPositiveGoods(changed))
 	return o.notifyCustomer(p, "return.received", changed)
 }
 
@@ -332,7 +317,7 @@ func (o *Order) checkReturn(l *Line, units int64, at state.Time) error {
 	if l.ShippedAt == o.head.Placed && o.head.extras().Imported == ImportedOpen { // nobody has said when it left
 		return nil
 	}
-	if days := returnDays(o.c, o.Products, o.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
+	if days := trade.ReturnDays(o.c, o.Products, o.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
 		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
 	}
 	return nil

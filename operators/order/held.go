@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -152,11 +154,11 @@ func (d *decision) fallBackOnHeld() {
 
 func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
 	named := h.decidedBy() > 0
-	if used := d.usedPlaces(); d.failsWhole && !named || d.seeksStore() && len(used) > 0 && d.places[used[0]].location != h.Location {
+	if used := d.usedPlaces(); d.failsWhole && !named || d.market.SeeksStore() && len(used) > 0 && d.market.Places[used[0]].Location != h.Location {
 		return false
 	}
-	return slices.ContainsFunc(s.offers, func(f offer) bool {
-		return f.at.Location == h.Location && f.at.Pool == h.Pool && (f.why == "" || f.why == whyCapacity || named && (f.why == whyLate || f.why == whyIncomplete))
+	return slices.ContainsFunc(s.Offers, func(f sourcing.Offer) bool {
+		return f.At.Location == h.Location && f.At.Pool == h.Pool && (f.Why == "" || f.Why == sourcing.WhyCapacity || named && (f.Why == sourcing.WhyLate || f.Why == sourcing.WhyIncomplete))
 	})
 }
 
@@ -164,7 +166,7 @@ func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
 // named are released, and this decision names those that are kept anew.
 func (d *decision) releaseHeld() {
 	o := d.o
-	named, freed, released := o.newReleaseBatch(), o.newReleaseBatch(), o.newTotal(outcomeReleased)
+	named, freed, released := o.newReleaseBatch(), o.newReleaseBatch(), o.newTotal(trade.OutcomeReleased)
 	for i := range d.skus {
 		for _, want := range d.skus[i].lines {
 			l, _ := o.readLine(want.Line)
@@ -186,11 +188,11 @@ func (d *decision) releaseHeld() {
 		}
 	}
 	for _, k := range d.usedPlaces() {
-		if row := d.findOwnParcel(d.places[k].location); row != "" {
+		if row := d.findOwnParcel(d.market.Places[k].Location); row != "" {
 			parcel, _ := o.parcels.Get(d.c, row)
-			parcel.Reserved = d.quantityAt(d.places[k].location)
+			parcel.Reserved = d.quantityAt(d.market.Places[k].Location)
 			o.parcels.Delete(d.c, row)
-			o.parcels.Set(d.c, parcelRow(d.head.Attempt, d.places[k].location), parcel)
+			o.parcels.Set(d.c, parcelRow(d.head.Attempt, d.market.Places[k].Location), parcel)
 		}
 	}
 	freed.releaseClaims(reasonReaddressed)

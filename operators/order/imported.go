@@ -8,7 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
-	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -20,13 +20,6 @@ const (
 	ImportedPast = "history"
 	ImportedOpen = "open"
 )
-
-// CodeImportConflict refuses a row that contradicts what the cluster has under its number.
-const CodeImportConflict = "import_conflict"
-
-// maxImportMarks bounds the imported documents of one order or receipt number. Each leaves a [Document] that is
-// kept for good, because an import may be repeated after all else has expired.
-const maxImportMarks = 1 << 16
 
 func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) error {
 	order, known := o.openOrder(c)
@@ -80,11 +73,11 @@ func (o *Order) importPlacement(imported *event.OrderImported, known bool) error
 	if err != nil {
 		return err
 	}
-	resolved = listResolved(resolved, t.Lines)
+	resolved = trade.ListResolved(resolved, t.Lines)
 	// Without a source, a producer's order.placed is a duplicate unless it says that it edits.
 	o.head.Attempt, o.head.Extras = 1, &Extras{Imported: ImportedPast}
 	o.head.beginOrder(&t, c.EventTime(), len(resolved))
-	sum, open := o.newTotal(outcomeOrdered), indexOpenLines(imported)
+	sum, open := o.newTotal(trade.OutcomeOrdered), indexOpenLines(imported)
 	for i := range resolved {
 		r := &resolved[i]
 		l := new(newLine(&r.Line))
@@ -111,7 +104,7 @@ func (o *Order) importPlacement(imported *event.OrderImported, known bool) error
 func (o *Order) importDocument(p *Parked, known bool) error {
 	c := o.c
 	p.Time = c.EventTime()
-	if err := o.markImported(nameImportMark(p), 0); err != nil {
+	if err := o.markImported(trade.NameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines), 0); err != nil {
 		return err
 	}
 	row, used := o.findDocument(c, documentRow(p.Kind, p.Document), p)
@@ -126,8 +119,8 @@ func (o *Order) importDocument(p *Parked, known bool) error {
 	}
 	switch {
 	case p.withoutOrder:
-		goods := listPositiveGoods(p.Lines)
-		emitGoodsTotal(c, o.TotalsAdded, p.Currency, outcomeReturned, goods)
+		goods := trade.ListPositiveGoods(p.Lines)
+		trade.EmitGoodsTotal(c, o.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
 		o.countReturn(c, p, p.Currency, goods)
 		return nil
 	case !known:
@@ -142,22 +135,17 @@ func (o *Order) importDocument(p *Parked, known bool) error {
 	return nil
 }
 
-func nameImportMark(p *Parked) string {
-	goods := terms.HashQuantities(p.Lines) // without prices, which one export may have and another lack
-	return operators.RowNumber(event.HashContent([]int64{int64(goods)}, p.Kind, p.Location, cmp.Or(p.Document, p.Time.String())))
-}
-
 func (o *Order) applyPastDocument(p *Parked) error {
 	given, err := o.matchPastLines(p)
 	if err != nil {
 		return err
 	}
-	fact, outcome, apply := "return.received", outcomeReturned, o.returnPastUnits
+	fact, outcome, apply := "return.received", trade.OutcomeReturned, o.returnPastUnits
 	switch p.Kind {
 	case kindCancelled:
-		fact, outcome, apply = "order.cancelled", outcomeCancelled, o.cancelPastUnits
+		fact, outcome, apply = "order.cancelled", trade.OutcomeCancelled, o.cancelPastUnits
 	case kindShipped:
-		fact, outcome, apply = event.FactShipped, outcomeShipped, o.shipPastUnits
+		fact, outcome, apply = event.FactShipped, trade.OutcomeShipped, o.shipPastUnits
 	}
 	sum := o.newTotal(outcome)
 	var changed []event.Line
@@ -177,7 +165,7 @@ func (o *Order) applyPastDocument(p *Parked) error {
 	}
 	sum.emit()
 	if p.Kind == kindReturned {
-		o.countReturn(o.c, p, o.head.Currency, listPositiveGoods(changed))
+		o.countReturn(o.c, p, o.head.Currency, trade.ListPositiveGoods(changed))
 	} else if p.Kind == kindShipped && o.loadShared().countsSales {
 		o.countShipment(p.Time, sent, changed, 1)
 	}
@@ -269,13 +257,7 @@ func (o *Order) hasOutlivedBuyer(at state.Time) bool {
 }
 
 func (o *Order) reportPastDemand(l *Line, location string, units, demands int64) {
-	if !l.WithoutStock && units != 0 && isRecentDemand(o.c, o.Policies, o.head.Placed) {
+	if !l.WithoutStock && units != 0 && trade.IsRecentDemand(o.c, o.Policies, o.head.Placed) {
 		o.PastDemand.Emit(o.c, l.SKU, &event.DemandImported{Location: location, Time: o.head.Placed, Units: units, Demands: demands})
 	}
-}
-
-// isRecentDemand reports whether the forecast has a use for a sale. One from before its window shows that the
-// SKU was on offer throughout.
-func isRecentDemand(c operators.Context, policies operators.Broadcast[event.Policy], at state.Time) bool {
-	return at > c.LogTime()-3*policy.Stock(c, policies).Stock.Proposals.PaceWindow
 }

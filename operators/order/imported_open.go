@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -60,7 +61,7 @@ func (o *Order) importOpenLines(e *event.OrderImported) error {
 		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", o.c.Key())
 	}
 	o.head.editExtras().Imported = ImportedOpen
-	positions, wanted, sum := indexOpenLines(e), map[string][]event.HoldPart{}, o.newTotal(outcomeCancelled)
+	positions, wanted, sum := indexOpenLines(e), map[string][]event.HoldPart{}, o.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line
 	for _, l := range o.copyLines() {
@@ -128,7 +129,7 @@ func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported
 		return operators.ErrDuplicate
 	}
 	if h.Expiry == 0 {
-		h.Expiry = (c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(hashID(c.Key()))*state.Second%(28*state.Day)
+		h.Expiry = (c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(trade.HashID(c.Key()))*state.Second%(28*state.Day)
 	}
 	for i, p := range e.Wanted {
 		l, _ := order.readLine(p.Line)
@@ -153,7 +154,7 @@ func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported
 }
 
 func (o *Order) finishImport() {
-	sum := o.newTotal(outcomeAllocated)
+	sum := o.newTotal(trade.OutcomeAllocated)
 	for _, l := range o.listLines(nil) {
 		sum.addLine(l.Reserved(), l.UnitPrice, l.Decimals)
 	}

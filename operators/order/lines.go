@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -83,7 +84,7 @@ func (o *Order) spreadDocument(given []event.Line, p *Parked) ([]event.Line, err
 	if content == hashDocument(p) {
 		return meant.Lines, nil
 	}
-	if slices.ContainsFunc(o.listReports(p.Kind, p.Document), func(d Document) bool { return isSameContent(d.Content, content) }) {
+	if slices.ContainsFunc(o.listReports(p.Kind, p.Document), func(d Document) bool { return trade.IsSameContent(d.Content, content) }) {
 		return nil, operators.ErrDuplicate
 	}
 	o.documents.Set(o.c, documentRow(p.Kind, trimDocument(p.Document))+"#"+operators.RowNumber(content), Document{Time: p.Time, Content: content})

@@ -2,7 +2,6 @@ package order
 
 import (
 	"slices"
-	"strings"
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -94,13 +93,13 @@ func (o *Allocation) listSenders(r operators.Reader, h *Head) (locations []strin
 		return locations
 	}
 	for _, d := range o.listDecisions(r, h) {
-		locations = append(locations, d.listChosen(h)...)
+		locations = append(locations, listChosen(d, h)...)
 	}
 	return slices.DeleteFunc(locations, func(location string) bool { return o.rejections.Stored(r, location) != nil })
 }
 
-func (d *Decision) listChosen(h *Head) (locations []string) {
-	for _, p := range d.Render(h).Places {
+func listChosen(d *Decision, h *Head) (locations []string) {
+	for _, p := range d.Render(h.subject()).Places {
 		if p.Chosen {
 			locations = append(locations, p.Location)
 		}
@@ -173,52 +172,8 @@ func (o *Allocation) addDecisionItems(r operators.Reader, to operators.Listing) 
 		to.Add(d.ID, d.Time)
 		to.Tag("outcome", outcome)
 		if tagLocations(to, h, serving); to.IsWanted() {
-			to.Show(&DecisionItem{ID: d.ID, Time: d.Time, Order: r.Key(), Attempt: d.Attempt, Outcome: outcome, Chosen: d.listChosen(h),
+			to.Show(&DecisionItem{ID: d.ID, Time: d.Time, Order: r.Key(), Attempt: d.Attempt, Outcome: outcome, Chosen: listChosen(d, h),
 				Cost: d.Cost.Total, Currency: d.Cost.Currency, Because: d.Because})
 		}
 	}
-}
-
-// Lists implements [operators.Lister].
-func (o *Sales) Lists() []operators.List {
-	return []operators.List{{
-		Name: "sales", Help: "Till receipts of the last 31 days", Read: o.addSaleItem,
-		NewItem: func() state.Visitable { return new(SaleItem) },
-		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the till"}, skuFilter},
-	}}
-}
-
-// SaleItem is a till's receipt in a list. Its lines are known until its return period ends.
-type SaleItem struct {
-	Receipt  string        `v:"receipt"`
-	Time     state.Time    `v:"time"`
-	Location string        `v:"location"`
-	Lines    int64         `v:"lines"`
-	Amount   state.Decimal `v:"amount"`
-	Currency string        `v:"currency"`
-}
-
-var unescaper = strings.NewReplacer("~0", "~", "~1", "/")
-
-func (o *Sales) addSaleItem(r operators.Reader, to operators.Listing) {
-	stored := o.receipts.Stored(r, rowReceipt)
-	if stored == nil {
-		return
-	}
-	location, number, _ := strings.Cut(r.Key(), "/")
-	item := &SaleItem{Receipt: number, Time: stored.Time, Location: unescaper.Replace(location)}
-	to.Add(number, stored.Time)
-	to.Tag(operators.FilterLocation, item.Location)
-	addLines := func(_ string, c *ReceiptContent) {
-		for i := range c.Lines {
-			to.Tag(skuFilter.Name, c.Lines[i].SKU)
-			item.Lines, item.Amount, item.Currency = item.Lines+1, item.Amount+event.LineAmount(&c.Lines[i]), c.Currency
-		}
-	}
-	if stored.Content != nil {
-		addLines("", stored.Content)
-	} else {
-		o.contents.Each(r, stored.Time.String()+"/", addLines)
-	}
-	to.Show(item)
 }

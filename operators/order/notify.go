@@ -274,14 +274,10 @@ func (t *total) emit() {
 	t.o.TotalsAdded.Emit(t.o.c, sum.Currency, sum)
 }
 
-// Outcomes in totals.
-const (
-	outcomeOrdered     = "ordered"
-	outcomeAllocated   = "allocated"
-	outcomeBackordered = "backordered"
-	outcomeFailed      = "failed"
-	outcomeShipped     = "shipped"
-	outcomeCancelled   = "cancelled"
-	outcomeReturned    = "returned"
-	outcomeReleased    = "released"
-)
+// sampleOrder tells package bidprice where orders go.
+func (d *decision) sampleOrder() {
+	if to := d.head.Destination; d.market.HasDistances() && d.head.Attempt == 1 && d.extras.Pickup == nil && len(d.skus) > 0 &&
+		d.o.scratch.shared.demandMap.Wants(d.c.Key()) && !d.o.head.isReservation() {
+		d.o.Sampled.Emit(d.c, event.DestinationsKey, &event.OrderSampled{Lat: blurDegrees(to.Lat), Lon: blurDegrees(to.Lon), SKUs: int64(len(d.skus))})
+	}
+}

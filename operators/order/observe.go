@@ -18,8 +18,13 @@ type Shipper struct {
 }
 
 func (s *Shipper) listLines() (lines []event.HoldPart) {
-	for k := (factReader{b: s.Lines}); len(k.b) > 0; {
-		lines = append(lines, event.HoldPart{Line: k.readInt(), Quantity: k.readInt()})
+	for b := s.Lines; len(b) > 0; {
+		line, lineBytes := binary.Varint(b)
+		units, unitBytes := binary.Varint(b[max(0, lineBytes):])
+		if lineBytes <= 0 || unitBytes <= 0 {
+			panic("order: a shipper's lines are damaged")
+		}
+		lines, b = append(lines, event.HoldPart{Line: line, Quantity: units}), b[lineBytes+unitBytes:]
 	}
 	return lines
 }

@@ -8,8 +8,9 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/reference"
 )
 
 // Order is one call's working copy of an order. It hides how the order is stored. A small order is
@@ -44,12 +45,9 @@ type scratch struct {
 	attempts  [3]attempt
 	decision  decision
 	shared    sharedData
-	rules     [2]*policy.Rules // of the policy in force and of its shadow
+	rules     [2]sourcing.RuleCache // of the policy in force and of its shadow
 	compiler  policy.Compiler
-	zones     reference.TimeZones
-	plan      factWriter
-	facts     factWriter // of a decision's lines
-	summary   factWriter // of all else in a decision
+	explainer explanation.Writer
 
 	// What most orders leave behind.
 	smallRows    operators.Slab[smallRow]
@@ -73,6 +71,8 @@ func (o *Allocation) openOrder(c operators.Context) (_ *Order, known bool) {
 	order := &sc.order
 	if order.Allocation == nil {
 		order.bindTables(o)
+		sc.shared.network = sourcing.Network{Locations: o.Locations, Products: o.Products, Services: o.Services, Rates: o.Rates,
+			Acceptances: o.Acceptances, LowScores: o.LowScores}
 	}
 	order.c, order.level, order.scratch, order.sharedChecked = c, c.Level(), sc, false
 	return order, order.load(c)

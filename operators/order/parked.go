@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -66,7 +67,7 @@ func (o *Allocation) parkEvent(c operators.Context, p *Parked, known bool) error
 	if events >= maxParked && !strings.HasPrefix(p.Kind, kindNotice) {
 		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
 	}
-	row := zeroPad(int64(p.Time), 19) + "/" + zeroPad(number+1, 10)
+	row := trade.ZeroPad(int64(p.Time), 19) + "/" + trade.ZeroPad(number+1, 10)
 	lines := p.Lines
 	chunk := int64(0)
 	for ; chunk == 0 || len(lines) > 0; chunk++ {
@@ -74,10 +75,10 @@ func (o *Allocation) parkEvent(c operators.Context, p *Parked, known bool) error
 		part.Since, part.Tags = c.LogTime(), nil
 		part.Lines = lines[:min(parkedLines, len(lines))]
 		lines = lines[len(part.Lines):]
-		o.parked.Set(c, row+"/"+zeroPad(chunk, 3), part)
+		o.parked.Set(c, row+"/"+trade.ZeroPad(chunk, 3), part)
 	}
 	for tags := range slices.Chunk(p.Tags, parkedTags) {
-		o.parked.Set(c, row+"/"+zeroPad(chunk, 3), Parked{Tags: tags})
+		o.parked.Set(c, row+"/"+trade.ZeroPad(chunk, 3), Parked{Tags: tags})
 		chunk++
 	}
 	if !known {
@@ -123,7 +124,7 @@ func (o *Allocation) mergeParked(c operators.Context, p *Parked) bool {
 	if same == "" {
 		return false
 	}
-	o.parked.Set(c, same+"/"+zeroPad(chunks, 3), *p)
+	o.parked.Set(c, same+"/"+trade.ZeroPad(chunks, 3), *p)
 	return true
 }
 
@@ -209,7 +210,7 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 // refuseExpired keeps the redrive of a parked event from counting as applied once its rows may have expired. A
 // younger one without rows has been corrected.
 func refuseExpired(c operators.Context, event string) error {
-	if c.Level() < feature.ShipmentsAsSent || event >= zeroPad(int64(c.LogTime()-ParkedLifetime), 19) {
+	if c.Level() < feature.ShipmentsAsSent || event >= trade.ZeroPad(int64(c.LogTime()-ParkedLifetime), 19) {
 		return nil
 	}
 	return operators.Rejectf(CodeParkedExpired, "the event is more than %d days old and no longer kept", ParkedLifetime/state.Day)

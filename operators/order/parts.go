@@ -4,32 +4,33 @@ import (
 	"slices"
 
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/sourcing"
 )
 
 // assignParts writes the chosen plan into the attempt's lines and returns the units
 // assigned. Within a place pools give in order of their name, lines take in
 // order of their number.
-func (a *attempt) assignParts(result *choice) int64 {
+func (a *attempt) assignParts(result *sourcing.Choice) int64 {
 	a.clearParts()
 	var assigned int64
 	line, want := 0, -1
 	var taken []int64 // of the offers of the current SKU
-	a.solve.distributeDemand(result.best.places, func(w, place int, quantity int64) {
+	a.market.Distribute(&result.Best, func(w, place int, quantity int64) {
 		s := &a.skus[w]
 		if w != want {
 			line, want = 0, w
-			a.numbers = resizeBuffer(a.numbers, len(s.offers))
-			taken = a.numbers
+			a.taken = slices.Grow(a.taken[:0], len(s.Offers))[:len(s.Offers)]
+			taken = a.taken
 			clear(taken)
 		}
-		assigned, a.recent = assigned+quantity, place
-		quantity /= a.scaleOf(s)
-		first := slices.IndexFunc(s.offers, func(f offer) bool { return f.place == place })
-		for j := first; j < len(s.offers) && s.offers[j].place == place; j++ {
-			f := &s.offers[j]
-			for quantity > 0 && taken[j] < a.usableUnits(f) {
+		assigned += quantity
+		quantity /= a.market.ScaleOf(s.SKU)
+		first := slices.IndexFunc(s.Offers, func(f sourcing.Offer) bool { return f.Place == place })
+		for j := first; j < len(s.Offers) && s.Offers[j].Place == place; j++ {
+			f := &s.Offers[j]
+			for quantity > 0 && taken[j] < a.market.UsableUnits(f) {
 				l := &s.lines[line]
-				units := min(quantity, a.usableUnits(f)-taken[j], l.Quantity-l.Forgone-partsSum(l.Parts))
+				units := min(quantity, a.market.UsableUnits(f)-taken[j], l.Quantity-l.Forgone-partsSum(l.Parts))
 				if units == 0 {
 					line++
 					continue
@@ -37,7 +38,7 @@ func (a *attempt) assignParts(result *choice) int64 {
 				if l.Parts == nil {
 					l.Parts = a.o.scratch.parts.Make(1)[:0]
 				}
-				l.Parts = append(l.Parts, event.Part{Location: f.at.Location, Pool: f.at.Pool, Quantity: units})
+				l.Parts = append(l.Parts, event.Part{Location: f.At.Location, Pool: f.At.Pool, Quantity: units})
 				taken[j] += units
 				quantity -= units
 			}
@@ -47,50 +48,6 @@ func (a *attempt) assignParts(result *choice) int64 {
 		a.keepHeld()
 	}
 	return assigned
-}
-
-// distributeDemand divides the demand among places, cheapest handling first, and calls fn for each piece in
-// order of want.
-func (p *problem) distributeDemand(places []int, fn func(want, place int, quantity int64)) {
-	if len(places) == 1 {
-		p.takeFromPlace(places[0], fn)
-		return
-	}
-	if p.priced {
-		p.distributeByPrice(places, fn)
-		return
-	}
-	byUnit := slices.Clone(places)
-	slices.SortFunc(byUnit, p.unitOrder)
-	has := make([]int64, len(p.places))
-	for i := range p.wants {
-		w := &p.wants[i]
-		for _, a := range w.supply {
-			has[a.place] = a.quantity
-		}
-		left := w.quantity
-		for _, place := range byUnit {
-			if take := min(left, has[place]); take > 0 {
-				fn(i, place, take)
-				left -= take
-			}
-		}
-		for _, a := range w.supply {
-			has[a.place] = 0
-		}
-	}
-}
-
-// takeFromPlace is distributeDemand for a single place.
-func (p *problem) takeFromPlace(place int, fn func(want, place int, quantity int64)) {
-	for i := range p.wants {
-		w := &p.wants[i]
-		for _, a := range w.supply {
-			if take := min(w.quantity, a.quantity); a.place == place && take > 0 {
-				fn(i, place, take)
-			}
-		}
-	}
 }
 
 func partsSum(parts []event.Part) int64 {
@@ -131,17 +88,17 @@ func (a *attempt) usedPlaces() []int {
 
 func (a *attempt) tallyParts() {
 	for _, k := range a.used {
-		a.places[k].units = 0
+		a.market.Places[k].Units = 0
 	}
 	a.tallied, a.used = true, a.used[:0]
 	for i := range a.skus {
 		s := &a.skus[i]
 		for j := range s.lines {
 			for _, p := range s.lines[j].Parts {
-				a.tallyPart(p.Location, p.Quantity*a.scaleOf(s))
+				a.tallyPart(p.Location, p.Quantity*a.market.ScaleOf(s.SKU))
 			}
 			for _, p := range s.lines[j].Kept {
-				a.tallyPart(p.Location, p.Quantity*a.scaleOf(s))
+				a.tallyPart(p.Location, p.Quantity*a.market.ScaleOf(s.SKU))
 			}
 		}
 	}
@@ -151,18 +108,18 @@ func (a *attempt) tallyParts() {
 }
 
 func (a *attempt) tallyPart(location string, units int64) {
-	if k, known := a.findPlace(location); known {
-		if a.places[k].units == 0 && units > 0 {
+	if k, known := a.market.FindPlace(location); known {
+		if a.market.Places[k].Units == 0 && units > 0 {
 			a.used = append(a.used, k)
 		}
-		a.places[k].units += units
+		a.market.Places[k].Units += units
 	}
 }
 
 func (a *attempt) locationOf(capacity string) string {
-	for i := range a.places {
-		if a.places[i].capacity == capacity {
-			return a.places[i].location
+	for i := range a.market.Places {
+		if a.market.Places[i].Capacity == capacity {
+			return a.market.Places[i].Location
 		}
 	}
 	return ""
@@ -190,4 +147,24 @@ func (s *skuDemand) quantityAt(location string) (n int64) {
 		}
 	}
 	return n
+}
+
+// mustFail reports whether the order must be filled whole and the assigned parts fall short.
+func (a *attempt) mustFail() bool {
+	if a.policy.Allocation.PartialOrders && !a.market.SeeksStore() {
+		return false
+	}
+	for i := range a.skus {
+		s := &a.skus[i]
+		var open int64
+		for j := range s.lines {
+			if l := &s.lines[j]; !l.Waited {
+				open += l.Quantity - l.assignedUnits()
+			}
+		}
+		if open > 0 && open > a.market.UsableInbound(s.SKU) {
+			return true
+		}
+	}
+	return false
 }

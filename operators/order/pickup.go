@@ -18,12 +18,6 @@ const (
 	CodeOrderPicked     = "order_picked"     // too late to change its store or service
 )
 
-// Reasons why a place does not serve a pickup.
-const (
-	whyOtherStore = "other_store"
-	whyIncomplete = "incomplete" // it has not everything
-)
-
 // checkOptions refuses a pickup or a delivery service that can't be had.
 func (o *Order) checkOptions(t *terms.Terms) error {
 	switch {
@@ -58,9 +52,6 @@ func (h *Head) setDelivery(pickup *event.Pickup, service string) {
 	}
 }
 
-// seeksStore reports whether the attempt has to find the nearest store that has everything.
-func (a *attempt) seeksStore() bool { return a.extras.Pickup != nil && a.extras.Store == "" }
-
 // leaveStore lets an order whose store was chosen for it have another, once it has nothing there any more.
 func (o *Order) leaveStore() {
 	if x := o.head.extras(); x.Pickup != nil && x.Pickup.Location == "" && o.head.Reserved == 0 && (o.head.isReservation() || !o.hasShipped()) {
@@ -70,66 +61,6 @@ func (o *Order) leaveStore() {
 
 func (o *Order) hasShipped() bool {
 	return slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.Shipped > 0 && !l.WithoutStock })
-}
-
-// excludeStore returns why a place is not where the order could be collected, or "".
-func (a *attempt) excludeStore(p *placeInfo) string {
-	switch l := p.row; {
-	case p.location == a.extras.Store:
-		return ""
-	case a.extras.Store != "" || l == nil || l.Kind == "web" || l.Kind == "warehouse" || l.Lat == 0 && l.Lon == 0:
-		return whyOtherStore
-	}
-	return ""
-}
-
-// schedulePickup finds when a store has the order ready. It works on it only while it is open.
-func (a *attempt) schedulePickup(s *schedule, loc *event.Location, from state.Time) (why string) {
-	const longest = 366 * state.Day
-	zones, work := &a.o.scratch.zones, a.policy.Allocation.PickupPreparation
-	for s.arrives = from; s.arrives < from+longest; {
-		opens, closes := zones.NextHours(loc, s.arrives)
-		if s.arrives = max(s.arrives, opens); s.arrives+work < closes {
-			s.arrives += work
-			break
-		}
-		s.arrives, work = closes, work-(closes-s.arrives)
-	}
-	if s.day, _ = zones.LocalTime(loc.Timezone, s.arrives); s.arrives > cmp.Or(a.promisedBy(), from+longest) {
-		return whyLate
-	}
-	return ""
-}
-
-// keepOnePlace excludes all places but the nearest store that has everything, if the attempt seeks one, or
-// else the place that it prefers, if that has everything.
-func (a *attempt) keepOnePlace() {
-	if a.seeksStore() && a.o.scratch.shared.anyLowScore {
-		a.passOverLowStores()
-	}
-	only := a.nearestWithAll()
-	if !a.seeksStore() {
-		k, known := a.findPlace(a.extras.Preferred)
-		if only = k; !known || a.numbers[k] < int64(len(a.skus)) {
-			return
-		}
-	}
-	for k := range a.places {
-		if p := &a.places[k]; k != only && p.why == "" {
-			if p.why, a.anyOut = whyOtherStore, true; !a.seeksStore() {
-				p.why = whyVoidedElsewhere
-			} else if a.numbers[k] < int64(len(a.skus)) {
-				p.why = whyIncomplete
-			}
-		}
-	}
-	for i := range a.skus {
-		for j := range a.skus[i].offers {
-			if f := &a.skus[i].offers[j]; f.why == "" && f.place != only {
-				f.why, a.anyExcluded = a.places[f.place].why, true
-			}
-		}
-	}
 }
 
 // Progress is how far a location has got with the units that the attempts up to one have reserved there.
@@ -300,3 +231,6 @@ func (o *Order) describeFate(gone string) string {
 	}
 	return event.Failed
 }
+
+// CodeServiceUnknown refuses an order that names a delivery service which is not described.
+const CodeServiceUnknown = "service_unknown"

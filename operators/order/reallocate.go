@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -15,7 +16,7 @@ func (o *Order) applyRejection(p *Parked) error {
 		return err
 	}
 	at := func(r *ReservedPart) bool { return r.Location == p.Location }
-	u, released := o.newReleaseBatch(), o.newTotal(outcomeReleased)
+	u, released := o.newReleaseBatch(), o.newTotal(trade.OutcomeReleased)
 	for i := range lines {
 		l := &lines[i]
 		units := given[i].Quantity
@@ -44,7 +45,7 @@ func (o *Order) applyRejection(p *Parked) error {
 // applyShortfall starts another attempt for lost units, which their SKU has already released. It
 // skips units that have left the order since.
 func (o *Order) applyShortfall(p *Parked) {
-	u, released := o.newReleaseBatch(), o.newTotal(outcomeReleased)
+	u, released := o.newReleaseBatch(), o.newTotal(trade.OutcomeReleased)
 	for i := range p.Parts {
 		part := &p.Parts[i]
 		l, known := o.readLine(part.Line)
@@ -136,7 +137,7 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 			lines = append(lines, *l)
 		}
 	}
-	u, released := order.newReleaseBatch(), order.newTotal(outcomeReleased)
+	u, released := order.newReleaseBatch(), order.newTotal(trade.OutcomeReleased)
 	next := state.Time(0)
 	for i := range lines {
 		l := &lines[i]

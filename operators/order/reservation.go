@@ -280,7 +280,7 @@ func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestio
 		a.Lines, a.Complete = append(a.Lines, line), a.Complete && line.Reserved+line.TakenOver == l.Quantity
 	}
 	if q.Explained {
-		a.Decisions = order.renderDecisions()
+		a.Decisions = o.renderDecisions(r, &order.head)
 	}
 	return a, nil
 }

@@ -3,18 +3,18 @@ package order
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/order/till"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/reference"
 )
 
 // Codes of returns that can't be applied.
 const (
-	CodeReturnExceeds = "return_exceeds"    // more than was shipped or sold and has not come back
-	CodeReturnLate    = "return_late"       // after the product's return days
-	CodeNoReturns     = "returns_not_taken" // by this location
+	CodeReturnExceeds = trade.CodeReturnExceeds // more than was shipped or sold and has not come back
+	CodeReturnLate    = trade.CodeReturnLate    // after the product's return days
+	CodeNoReturns     = "returns_not_taken"     // by this location
 
 	CodeReturnAmbiguous = "return_ambiguous" // it names both an order and a receipt
 	CodeDayInvalid      = "day_invalid"
@@ -68,7 +68,7 @@ func (o *Allocation) claimReturn(c operators.Context, e *event.ReturnReceived) e
 	if _, used := o.findReturn(c, newReturn(c, e)); used {
 		return operators.ErrDuplicate
 	}
-	claim, key := ReturnClaimed{ReturnReceived: *e}, joinReceiptKey(e.ReceiptLocation, e.Receipt)
+	claim, key := ReturnClaimed{ReturnReceived: *e}, till.JoinReceiptKey(e.ReceiptLocation, e.Receipt)
 	if l := o.Locations.Get(c, e.ReceiptLocation); l != nil {
 		claim.Zone = l.Timezone
 	}
@@ -111,8 +111,8 @@ func (o *Allocation) returnWithoutOrder(c operators.Context, p *Parked) error {
 		return err
 	}
 	goods := make([]GoodsLine, 0, len(p.Lines))
-	for _, l := range listResolved(resolved, p.Lines) {
-		goods = append(goods, newGoodsLine(l))
+	for _, l := range trade.ListResolved(resolved, p.Lines) {
+		goods = append(goods, trade.NewGoodsLine(l))
 	}
 	return o.bookReturn(c, p, goods)
 }
@@ -138,10 +138,10 @@ func (o *Allocation) bookReturn(c operators.Context, p *Parked, goods []GoodsLin
 		for ; n == 0 || n < len(rest) && rest[0].Bundle != "" && rest[n].Bundle == rest[0].Bundle; n++ {
 			named.Quantity += rest[n].Quantity
 		}
-		emitMovements(c, o.MoveGoods, o.Products, m, rest[:n], epcs.takeEPCs(&named))
+		trade.EmitMovements(c, o.MoveGoods, o.Products, m, rest[:n], epcs.takeEPCs(&named))
 		rest = rest[n:]
 	}
-	emitGoodsTotal(c, o.TotalsAdded, p.Currency, outcomeReturned, goods)
+	trade.EmitGoodsTotal(c, o.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
 	o.countReturn(c, p, p.Currency, goods)
 	return nil
 }
@@ -154,33 +154,14 @@ func (o *Allocation) moveBack(c operators.Context, p *Parked, l *event.Line, num
 	})
 }
 
-// maxReturnDays caps a period meant as "for ever", which would overflow a time.
-const maxReturnDays = 1_000_000
-
-func returnDays(c operators.Context, products operators.Broadcast[event.Product], policies operators.Broadcast[event.Policy], sku string) int64 {
-	if p := products.Get(c, sku); p != nil && p.ReturnDays > 0 {
-		return min(p.ReturnDays, maxReturnDays)
-	}
-	return policy.Allocation(c, policies).Allocation.ReturnDays
-}
-
 // parkedTags is how many tags fit into a parked row, even with the longest codes and SKUs.
 const parkedTags = 32
-
-// lineEPCs returns the EPCs of a line. Below feature.Gates the log drops them, but the leader may still
-// hold them in memory.
-func lineEPCs(c operators.Context, epcs event.LineEPCs, index int) []string {
-	if c.Level() < feature.Gates {
-		return nil
-	}
-	return epcs.At(index)
-}
 
 // listReturnedTags lists a return's tags with their SKUs, because an edit of the order may
 // renumber its lines.
 func listReturnedTags(c operators.Context, e *event.ReturnReceived) (tags []event.Tag) {
 	for i := range e.Lines {
-		for _, code := range lineEPCs(c, e.EPCs, i) {
+		for _, code := range trade.LineEPCs(c, e.EPCs, i) {
 			tags = append(tags, event.Tag{EPC: code, SKU: e.Lines[i].SKU})
 		}
 	}

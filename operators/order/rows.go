@@ -2,10 +2,10 @@ package order
 
 import (
 	"cmp"
-	"strconv"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -224,13 +224,6 @@ type Rejection struct {
 	Reason  string `v:"reason"`
 }
 
-// Document is a business key that has been used: a cancellation, a shipment, a
-// rejection or a return.
-type Document struct {
-	Time    state.Time `v:"time"`
-	Content uint64     `v:"content" since:"feature.DocumentContent"` // see [event.HashContent]
-}
-
 // Row keys. Numbers have a fixed width so that rows are in their order.
 const (
 	rowHead = "head"
@@ -251,10 +244,10 @@ func decisionRow(attempt int64) string {
 	if attempt == 1 {
 		return ""
 	}
-	return zeroPad(attempt, 6)
+	return trade.ZeroPad(attempt, 6)
 }
 
-func lineRow(line int64) string { return zeroPad(line, 10) }
+func lineRow(line int64) string { return trade.ZeroPad(line, 10) }
 
 func demandRow(sku string, line int64) string { return demandPrefix(sku) + lineRow(line) }
 
@@ -262,22 +255,14 @@ func demandRow(sku string, line int64) string { return demandPrefix(sku) + lineR
 // an SKU stand together and in order.
 func demandPrefix(sku string) string { return sku + "\x00" }
 
-func parcelRow(attempt int64, location string) string { return zeroPad(attempt, 6) + "/" + location }
+func parcelRow(attempt int64, location string) string {
+	return trade.ZeroPad(attempt, 6) + "/" + location
+}
 
 func documentRow(kind, document string) string { return kind + "/" + document }
 
 func explanationRow(attempt, chunk int64) string {
-	return zeroPad(attempt, 6) + "/" + zeroPad(chunk, 6)
-}
-
-// zeroPad is n with leading zeros up to width digits.
-func zeroPad(n int64, width int) string {
-	var b [20]byte
-	s := strconv.AppendInt(b[:0], n, 10)
-	if len(s) >= width {
-		return string(s)
-	}
-	return "00000000000000000000"[:width-len(s)] + string(s)
+	return trade.ZeroPad(attempt, 6) + "/" + trade.ZeroPad(chunk, 6)
 }
 
 // Bounds of a small order.

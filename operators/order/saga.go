@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/sourcing"
 )
 
 // Ids of the order's timers, of which there is one each.
@@ -19,20 +20,19 @@ const (
 
 // measureCapacity follows the answers of the SKUs. It asks each place that has stock and a daily
 // limit how many parcels it has left. If there is no such place, the round starts at once.
+//
+// The simple way is to load the attempt here to find those places, and again for the round. But loading
+// assesses every place, and most orders meet no limit. So one load serves both. It counts goods as a round does:
+// only those that are free. It counts parcels hopefully, because a day that other orders have claimed but not
+// decided is still worth asking. If no capacity is to be asked, no limited place can serve the order, so the
+// choice does not depend on how parcels were counted.
 func (o *Order) measureCapacity() {
-	a := o.loadUnderPolicy(o.pinPolicy(), 0, true)
-	var keys []string
-	for i := 0; a.anyLimited && i < len(a.places); i++ {
-		if p := &a.places[i]; p.capacity != "" && p.why == "" && p.offers > 0 {
-			keys = append(keys, p.capacity)
-		}
-	}
-	if len(keys) == 0 {
-		a.optimistic = false // so far the flag has only selected the capacities to ask, so a need not be reloaded
-		o.startRound(a)
+	a := o.loadUnderPolicy(o.pinPolicy(), 0, sourcing.Undecided{Parcels: true})
+	if keys := a.market.ListCapacities(); len(keys) > 0 {
+		o.askCapacities(keys)
 		return
 	}
-	o.askCapacities(keys)
+	o.startRound(a)
 }
 
 func (o *Order) askCapacities(keys []string) {
@@ -52,27 +52,30 @@ func (o *Order) nextRound() {
 		o.measureCapacity()
 		return
 	}
-	o.startRound(o.loadAttempt(0, false))
+	o.startRound(o.loadAttempt(0, countFree))
 }
 
 // startRound chooses a plan and claims it, or decides at once if there is nothing to claim. If
 // undecided holds of other orders would fill more, it queues behind them.
 func (o *Order) startRound(a *attempt) {
 	result := a.choosePlan()
-	if (result.best.filled < a.wantedUnits() || a.needsLast) && o.measureLater(a) {
-		return
+	if result.Best.Filled < a.market.Wanted || a.market.NeedsLowScore { // a place that is full today may do better
+		if keys := o.listLaterCapacities(a); len(keys) > 0 {
+			o.askCapacities(keys)
+			return
+		}
 	}
 	first := o.head.Round == 0
 	o.head.Round++
 	o.head.Refused, o.head.Pending = 0, 0
-	if result.best.filled < a.wantedUnits() {
-		b := o.loadAttempt(1, true)
-		if more := b.choosePlan(); more.best.filled > result.best.filled {
+	if result.Best.Filled < a.market.Wanted {
+		b := o.loadAttempt(1, countUndecided)
+		if more := b.choosePlan(); more.Best.Filled > result.Best.Filled {
 			a, result = b, more
 			o.head.Round = max(2, o.head.Round)
 		}
 	}
-	o.setPlan(a.explainPlan(result))
+	o.setPlan(a.explainPlan(&o.scratch.explainer, result))
 	none := a.assignParts(result) == 0 || a.mustFail()
 	if none {
 		a.clearParts()
@@ -84,7 +87,8 @@ func (o *Order) startRound(a *attempt) {
 		o.decideAttempt(a)
 		return
 	}
-	if a.storeClaims() == 0 { // the plan needs only held units
+	claims := a.storeClaims()
+	if claims == 0 { // the plan needs only held units
 		o.decideAttempt(a)
 		return
 	}
@@ -102,35 +106,18 @@ func (o *Order) startRound(a *attempt) {
 	}
 }
 
-// measureLater requests the next day's capacity of stocked places that are full, and reports
-// whether there are any.
-func (o *Order) measureLater(a *attempt) bool {
-	var keys []string
-	for i := range a.places {
-		p := &a.places[i]
-		if p.why != whyCapacity || !a.hasStock(i) {
+// listLaterCapacities returns the next day's capacity of each stocked place that is full, unless that has been asked.
+func (o *Order) listLaterCapacities(a *attempt) (keys []string) {
+	for i := range a.market.Places {
+		p := &a.market.Places[i]
+		if p.Why != sourcing.WhyCapacity || !a.market.HasStock(i) {
 			continue
 		}
-		if _, asked := o.readResource(kindCapacity + p.capacity); !asked {
-			keys = append(keys, p.capacity)
+		if _, asked := o.readResource(kindCapacity + p.Capacity); !asked {
+			keys = append(keys, p.Capacity)
 		}
 	}
-	if len(keys) > 0 {
-		o.askCapacities(keys)
-	}
-	return len(keys) > 0
-}
-
-// hasStock reports whether a place has anything that is wanted.
-func (a *attempt) hasStock(place int) bool {
-	for i := range a.skus {
-		for j := range a.skus[i].offers {
-			if f := &a.skus[i].offers[j]; f.place == place && potentialATP(f.at) > 0 {
-				return true
-			}
-		}
-	}
-	return false
+	return keys
 }
 
 // storeClaims writes the round's parts into the demands and marks their resources as claimed. An only
@@ -143,7 +130,7 @@ func (a *attempt) storeClaims() (claims int) {
 	}
 	places := a.usedPlaces()
 	for _, k := range places {
-		if a.places[k].capacity != "" {
+		if a.market.Places[k].Capacity != "" {
 			claims++
 		}
 	}
@@ -157,7 +144,7 @@ func (a *attempt) storeClaims() (claims int) {
 		}
 	}
 	for _, k := range places {
-		if key := a.places[k].capacity; key != "" {
+		if key := a.market.Places[k].Capacity; key != "" {
 			r, _ := a.o.readResource(kindCapacity + key)
 			a.markClaimed(&r, false)
 		}
@@ -302,14 +289,14 @@ func (o *Order) endRound() {
 
 // loadClaimed returns the attempt once all claims are answered. If this call sent the claims, it
 // reuses what was loaded then, unless the claims have changed it: they can change a place's
-// capacity, and which of more than [maxPlaces] places are kept.
+// capacity, and which of more than [sourcing.MaxPlaces] places are kept.
 func (o *Order) loadClaimed() *attempt {
 	if o.first != nil && o.head.Round == 1 && !o.large {
-		if a := o.first.claiming; len(a.places) < maxPlaces && !a.anyLimited {
+		if a := o.first.claiming; len(a.market.Places) < sourcing.MaxPlaces && !a.market.AnyLimited {
 			return a
 		}
 	}
-	return o.loadAttempt(0, false)
+	return o.loadAttempt(0, countFree)
 }
 
 // endQueuedRound ends a round after the first. Such a round often ends because another order has
@@ -344,7 +331,7 @@ func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 	if order.head.State == Asking || order.isPolicyDropped() {
 		order.pinPolicy()
 	}
-	a := order.loadAttempt(0, false)
+	a := order.loadAttempt(0, countFree)
 	a.timedOut = true
 	if order.head.State != Holding {
 		order.head.Round = 0

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -39,7 +40,7 @@ type shipment struct {
 
 // applyShipment books the goods that have left, and ends their reservations.
 func (o *Order) applyShipment(p *Parked) (err error) {
-	s := shipment{p: p, sent: *o.newReleaseBatch(), elsewhere: *o.newReleaseBatch(), replaced: *o.newReleaseBatch(), sum: o.newTotal(outcomeShipped)}
+	s := shipment{p: p, sent: *o.newReleaseBatch(), elsewhere: *o.newReleaseBatch(), replaced: *o.newReleaseBatch(), sum: o.newTotal(trade.OutcomeShipped)}
 	s.repeats = trimDocument(p.Document) != p.Document && o.level >= feature.ShipmentsAsSent && len(o.listReports(kindShipped, p.Document)) > 1
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {
@@ -264,7 +265,7 @@ func (o *Order) replaceUnits(s *shipment, sku string, units int64) (taken []even
 	if err != nil {
 		return nil, 0, operators.Rejectf(CodeLineUnknown, "the order has no SKU %q to replace", sku)
 	}
-	cancelled, released := o.newTotal(outcomeCancelled), o.newTotal(outcomeReleased)
+	cancelled, released := o.newTotal(trade.OutcomeCancelled), o.newTotal(trade.OutcomeReleased)
 	for _, g := range given {
 		l, _ := o.readLine(g.Line)
 		if l.WithoutStock || g.Quantity > l.roomFor(kindShipped) {
@@ -342,8 +343,8 @@ func (o *Order) countParcel(s *shipment, location string) {
 		return
 	}
 	day := int64(s.p.Time / state.Day)
-	if shared := o.loadShared(); shared.policy.Allocation.LocalDays || len(shared.services) > 0 || o.head.extras().Pickup != nil {
-		day, _ = o.scratch.zones.LocalTime(l.Timezone, s.p.Time)
+	if shared := o.loadShared(); shared.policy.Allocation.LocalDays || shared.network.HasServices() || o.head.extras().Pickup != nil {
+		day, _ = shared.network.Zones.LocalTime(l.Timezone, s.p.Time)
 	}
 	key := hold.CapacityKey(location, state.Time(day)*state.Day)
 	o.SettleCapacity.Emit(o.c, key, &event.HoldSettled{Order: o.c.Key(), Resource: key, Document: s.p.Document, Parts: []event.HoldPart{{Location: location, Quantity: 1}}})

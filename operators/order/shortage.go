@@ -6,15 +6,16 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/state"
 )
 
 // describeFailure explains a decision without any source.
 func (a *attempt) describeFailure() string {
-	if a.seeksStore() {
+	if a.market.SeeksStore() {
 		return "no store can have everything ready"
 	}
-	if a.extras.Bundles && slices.ContainsFunc(a.skus, func(s skuDemand) bool { return a.usableTotal(&s) >= s.quantity }) && a.policy.Allocation.PartialOrders {
+	if a.extras.Bundles && slices.ContainsFunc(a.skus, func(s skuDemand) bool { return a.market.UsableTotal(s.SKU) >= s.Quantity }) && a.policy.Allocation.PartialOrders {
 		return "no whole bundle is to be had"
 	}
 	if len(a.skus) != 1 {
@@ -28,7 +29,7 @@ func (a *attempt) describeFailure() string {
 	switch {
 	case near == nil:
 		return a.describeShortage(s)
-	case a.usableUnits(near) == 0:
+	case a.market.UsableUnits(near) == 0:
 		return a.describeOffer(near, s)
 	case s.resource.State == resourceRefused:
 		return a.describeShortage(s)
@@ -37,11 +38,11 @@ func (a *attempt) describeFailure() string {
 }
 
 // nearestOffer is the nearest place and pool that knows the SKU, or nil. For a pickup only its store counts.
-func (a *attempt) nearestOffer(s *skuDemand) *offer {
-	var best *offer
-	for i := range s.offers {
-		f := &s.offers[i]
-		if f.why != whyOtherStore && (best == nil || a.places[f.place].metres < a.places[best.place].metres) {
+func (a *attempt) nearestOffer(s *skuDemand) *sourcing.Offer {
+	var best *sourcing.Offer
+	for i := range s.Offers {
+		f := &s.Offers[i]
+		if f.Why != sourcing.WhyOtherStore && (best == nil || a.market.Places[f.Place].Metres < a.market.Places[best.Place].Metres) {
 			best = f
 		}
 	}
@@ -49,12 +50,12 @@ func (a *attempt) nearestOffer(s *skuDemand) *offer {
 }
 
 // describeOffer describes what one place has and why that is not enough.
-func (a *attempt) describeOffer(f *offer, s *skuDemand) string {
-	if f.why != "" {
-		return f.at.Location + ": " + f.why
+func (a *attempt) describeOffer(f *sourcing.Offer, s *skuDemand) string {
+	if f.Why != "" {
+		return f.At.Location + ": " + f.Why
 	}
-	return fmt.Sprintf("%s: %d to promise (%s)", f.at.Location, event.InUnits(f.at.ATP, s.decimals),
-		describeStock(f.at, a.countDoubted(f.at, s), s.decimals))
+	return fmt.Sprintf("%s: %d to promise (%s)", f.At.Location, event.InUnits(f.At.ATP, s.Decimals),
+		describeStock(f.At, a.countDoubted(f.At, s), s.Decimals))
 }
 
 // countDoubted is the part of what a place keeps back that is no safety stock: units whose tags are
@@ -63,8 +64,8 @@ func (a *attempt) countDoubted(at *event.Available, s *skuDemand) int64 {
 	if at.Confidence == state.One || a.c.Level() < feature.DoubtedStock {
 		return 0
 	}
-	safety := a.policy.Allocation.SafetyStock * event.Scale(s.decimals)
-	if p := a.o.Products.Get(a.c, s.sku); p != nil && !p.Deleted && p.SafetyStock != 0 {
+	safety := a.policy.Allocation.SafetyStock * event.Scale(s.Decimals)
+	if p := a.o.Products.Get(a.c, s.Name); p != nil && !p.Deleted && p.SafetyStock != 0 {
 		safety = p.SafetyStock
 	}
 	return max(0, at.SafetyStock-safety)
@@ -93,16 +94,16 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	if s.resource.State == resourceAsked {
 		return whyTimedOut
 	}
-	if len(s.offers) == 0 {
+	if len(s.Offers) == 0 {
 		return "no stock known"
 	}
 	var usable int64
 	objection := ""
-	for i := range s.offers {
-		f := &s.offers[i]
-		usable += a.usableUnits(f)
-		if objection == "" && f.at.ATP > 0 && f.why != whyOtherStore {
-			objection = f.why
+	for i := range s.Offers {
+		f := &s.Offers[i]
+		usable += a.market.UsableUnits(f)
+		if objection == "" && f.At.ATP > 0 && f.Why != sourcing.WhyOtherStore {
+			objection = f.Why
 		}
 	}
 	switch {
@@ -111,7 +112,7 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	case usable > 0 && a.timedOut && a.c.Level() >= feature.TimeoutReason:
 		return whyTimedOut
 	case usable > 0:
-		return whyShort
+		return sourcing.WhyShort
 	case objection != "":
 		return objection
 	}

@@ -5,10 +5,11 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
-// This file sends sales and returns to the daily sums that reports read.
+// This file sends shipments and returns to the daily sums that reports read.
 
 // newStatisticItem counts units of a line, or with a sign of -1 takes them back. A discount has no units.
 func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
@@ -43,31 +44,7 @@ func (o *Order) countShipment(at state.Time, goods []event.ChangedLine, lines []
 	}
 }
 
-// countSale counts what a receipt sells.
-func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted) {
-	s := event.Statistic{Subject: event.StatisticSales, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
-	countGoods(c, o.Statistics, s, c.EventTime(), listPositiveGoods(e.Lines))
-}
-
 func (o *Allocation) countReturn(c operators.Context, p *Parked, currency string, goods []GoodsLine) {
 	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
-	countGoods(c, o.Statistics, s, cmp.Or(p.Time, c.EventTime()), goods)
-}
-
-// listPositiveGoods leaves out the lines that come back on a receipt.
-func listPositiveGoods(lines []event.Line) (goods []GoodsLine) {
-	for _, l := range lines {
-		if l.Quantity > 0 {
-			goods = append(goods, newGoodsLine(event.ResolvedLine{Line: l}))
-		}
-	}
-	return goods
-}
-
-func countGoods(c operators.Context, out operators.Out[event.StatisticAdded], s event.Statistic, at state.Time, goods []GoodsLine) {
-	items := make([]event.StatisticItem, len(goods))
-	for i, l := range goods {
-		items[i] = event.StatisticItem{SKU: l.SKU, Count: event.WholeUnits(l.Quantity, l.Decimals), Amount: l.Amount}
-	}
-	s.EmitItems(c, out, at, items...)
+	trade.CountGoods(c, o.Statistics, s, cmp.Or(p.Time, c.EventTime()), goods)
 }

@@ -2,7 +2,6 @@ package order
 
 import (
 	"cmp"
-	"hash/fnv"
 	"slices"
 	"strconv"
 
@@ -10,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -92,7 +92,7 @@ type repeat struct {
 // describeRepeat compares an event with the order and its versions. It only reads.
 func (o *Order) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	cause, h := o.c.Cause(), &o.head
-	r.terms, r.id = terms.Of(e), hashID(cause.ID)
+	r.terms, r.id = terms.Of(e), trade.HashID(cause.ID)
 	r.SaysEdit, r.SaysReopen, r.Awaited = e.Edit, e.Reopen, o.c.Request() != ""
 	r.SameSource, r.SameEvent = cause.Source == h.Source, r.id == h.Event || o.hasSeen(kindVersionID, r.id)
 	if r.IsResent() {
@@ -215,11 +215,4 @@ func (o *Order) readVersion() Version {
 func newVersion(t *terms.Terms, at state.Time) Version {
 	h := t.Hash()
 	return Version{Time: at, Goods: h.Goods, Content: h.Content}
-}
-
-// hashID is short, since every order stores it and it tells only that order's events apart.
-func hashID(id string) uint64 {
-	h := fnv.New32a()
-	h.Write([]byte(id))
-	return uint64(h.Sum32())
 }

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -128,7 +129,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Imported.Since = feature.Imports
 	o.ImportHeld = operators.On(d, "hold.imported", o.takeImportedHold)
 	o.ImportHeld.Since = feature.Imports
-	o.imported = operators.Keeps[Document](d, "imported", operators.MaxRows(maxImportMarks))
+	o.imported = operators.Keeps[Document](d, "imported", operators.MaxRows(trade.MaxImportMarks))
 	o.shortages = operators.Keeps[Shortage](d, "import_shortages", operators.Lifetime(Lifetime))
 	o.importQuery = operators.Answers(d, "import", o.answerImport)
 	o.Locations = operators.Reads[event.Location](d, "locations")
@@ -142,7 +143,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.buyers = operators.Keeps[Buyer](d, "buyers", operators.MaxRows(1), operators.Lifetime(Lifetime), operators.Erase("remains"))
 	o.lineRows = operators.Keeps[Line](d, "lines", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
 	o.demandRows = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
-	o.resourceRows = operators.Keeps[Resource](d, "resources", operators.MaxRows(event.MaxLines+maxPlaces), operators.Lifetime(Lifetime))
+	o.resourceRows = operators.Keeps[Resource](d, "resources", operators.MaxRows(maxResources), operators.Lifetime(Lifetime))
 	o.plans = operators.Keeps[Plan](d, "plans", operators.MaxRows(1), operators.Lifetime(Lifetime))
 	o.parcels = operators.Keeps[Parcel](d, "parcels", operators.Lifetime(Lifetime))
 	o.rejections = operators.Keeps[Rejection](d, "rejections", operators.Lifetime(Lifetime))
@@ -184,99 +185,11 @@ func (o *Requests) Declare(d *operators.Declaration) {
 }
 
 // Declare implements [operators.Operator].
-func (o *Sales) Declare(d *operators.Declaration) {
-	o.Moved = operators.Emits[event.GoodsMoved](d, "goods.moved")
-	o.Totals = operators.Emits[event.TotalsAdded](d, "totals.added")
-	o.BuyerNotified = operators.Emits[event.SaleCompleted](d, "sale.told")
-	o.Kept = operators.Emits[event.ActivityRecorded](d, "receipt.kept")
-	o.Counted = operators.Emits[event.OrdersCounted](d, "orders.counted")
-	o.Matched = operators.Emits[ReturnMatched](d, "return.matched")
-	o.Matched.Since = feature.TillReceipts
-	o.Refunded = operators.Emits[event.ActivityRecorded](d, "receipt.refunded")
-	o.Refunded.Since = feature.TillReceipts
-	o.PlaceObserved = operators.Emits[event.PlaceObserved](d, "place.observed")
-	o.PlaceObserved.Since = feature.PlaceScores
-	o.Stated = operators.Emits[event.SaleStated](d, "sale.stated")
-	o.Stated.Since = feature.Credits
-	o.Reversed = operators.Emits[event.SaleRefunded](d, "sale.refunded")
-	o.Reversed.Since = feature.Credits
-	o.Statistics = operators.Emits[event.StatisticAdded](d, "statistic.added")
-	o.Statistics.Since = feature.Statistics
-	o.PastDemand = operators.Emits[event.DemandImported](d, "demand.imported")
-	o.PastDemand.Since = feature.Imports
-	o.Sold = operators.On(d, operators.InputType[event.SaleCompleted](), o.bookSale)
-	o.Sold.Source = &operators.Source{Topic: "sales", Key: func(v state.Visitable) string { e := v.(*event.SaleCompleted); return ReceiptKey(e) }, Idempotent: true}
-	o.Returned = operators.OnRequest(d, "return.received", o.matchReturn, o.Matched, refuseReturn)
-	o.Returned.Since = feature.TillReceipts
-	o.Imported = operators.On(d, "sale.imported", o.importSale)
-	o.Imported.Source = &operators.Source{Topic: "", Key: func(v state.Visitable) string { e := v.(*event.SaleImported); return findImportedKey(e) }}
-	o.Imported.Since = feature.Imports
-	o.Locations = operators.Reads[event.Location](d, "locations")
-	o.imported = operators.Keeps[Document](d, "imported", operators.MaxRows(maxImportMarks))
-	o.Products = operators.Reads[event.Product](d, "products")
-	o.Policies = operators.Reads[event.Policy](d, "policies")
-	o.receipts = operators.Keeps[Receipt](d, "receipts", operators.Main(), operators.Lifetime(ReceiptLifetime))
-	o.contents = operators.Keeps[ReceiptContent](d, "contents", operators.MaxRows(maxContentRows))
-	o.returns = operators.Keeps[Document](d, "returns", operators.Lifetime(DocumentLifetime))
-	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.deleteContents)
-	o.receiptTimer = operators.OnTimer(d, "receipt", operators.LogClock, o.expireReceipt)
-}
-
-// Declare implements [operators.Operator].
 func (o *Totals) Declare(d *operators.Declaration) {
 	o.Added = operators.On(d, "totals.added", o.addTotals)
 	o.totals = operators.Keeps[Total](d, "totals", operators.MaxRows(maxOutcomes))
 	o.totalsQuery = operators.Answers(d, "totals", o.answerTotals)
 	o.totalsQuery.Lookup = &operators.Lookup{Route: "/v1/totals/{currency}", Help: "Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"}
-}
-
-func (x *Removal) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(int64(x.Time)).Int(x.Units))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Time)).Int(&x.Units)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-	} else {
-		v.Time("time", &x.Time)
-		v.Int("units", &x.Units)
-	}
-}
-
-func (x *Decision) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(10).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed).String(x.Because).Int(x.Policy).Struct(e, &x.Cost).Bytes(x.Plan).
-			Bytes(x.Lines))
-		if e.Level() >= feature.Decimals {
-			e.End(e.Fields(1).Int(x.Decimals))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because).Int(&x.Policy)
-		state.VisitStruct(v, "cost", &x.Cost)
-		d.Fields(2).Bytes(&x.Plan).Bytes(&x.Lines)
-		if d.Level() >= feature.Decimals {
-			d.Fields(1).Int(&x.Decimals)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(62+len(x.ID)+len(x.Because)+len(x.Plan)+len(x.Lines)).AddStruct(true, &x.Cost)
-		if b.Level() >= feature.Decimals {
-			b.Add(9)
-		}
-	} else {
-		v.String("id", &x.ID)
-		v.Int("attempt", &x.Attempt)
-		v.Int("round", &x.Round)
-		v.Time("time", &x.Time)
-		v.Bool("failed", &x.Failed)
-		v.String("because", &x.Because)
-		v.Int("policy", &x.Policy)
-		state.VisitStruct(v, "cost", &x.Cost)
-		v.Bytes("plan", &x.Plan)
-		v.Bytes("lines", &x.Lines)
-		if v.Level() >= feature.Decimals {
-			v.Int("decimals", &x.Decimals)
-		}
-	}
 }
 
 func (x *Explanation) Visit(v state.Visitor) {
@@ -291,253 +204,26 @@ func (x *Explanation) Visit(v state.Visitor) {
 	}
 }
 
-func (x *DecisionRow) Visit(v state.Visitor) {
+func (x *Deliveries) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(14).String(x.ID).Int(x.Attempt).Int(x.Round).Int(int64(x.Time)).Bool(x.Failed).String(x.Because).Struct(e, &x.Policy).Struct(e, &x.Origin).
-			Struct(e, &x.Cost).Int(x.Compared).Int(x.Pruned).Structs(e, len(x.Plans), func(i int) state.Visitable { return &x.Plans[i] }).
-			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).String(x.Bound))
-		if e.Level() >= feature.Decimals {
-			e.End(e.Fields(1).Int(x.Decimals))
-		}
-		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0) {
-			e.End(e.Fields(1).Structs(e, len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] }))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.ID).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Time)).Bool(&x.Failed).String(&x.Because)
-		state.VisitStruct(v, "policy", &x.Policy)
-		state.VisitStruct(v, "origin", &x.Origin)
-		state.VisitStruct(v, "cost", &x.Cost)
-		d.Fields(2).Int(&x.Compared).Int(&x.Pruned)
-		state.VisitStructs(v, "plans", &x.Plans)
-		state.VisitStructs(v, "places", &x.Places)
-		d.Fields(1).String(&x.Bound)
-		if d.Level() >= feature.Decimals {
-			d.Fields(1).Int(&x.Decimals)
-		}
-		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
-			state.VisitStructs(v, "deliveries", &x.Deliveries)
-		}
+		e.End(e.Fields(1).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(86+len(x.ID)+len(x.Because)+len(x.Bound)).AddStruct(true, &x.Policy).AddStruct(true, &x.Origin).AddStruct(true, &x.Cost).
-			AddStructs(len(x.Plans), func(i int) state.Visitable { return &x.Plans[i] }).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
-		if b.Level() >= feature.Decimals {
-			b.Add(9)
-		}
-		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0) {
-			b.Add(5).AddStructs(len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] })
-		}
+		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
 	} else {
-		v.String("id", &x.ID)
-		v.Int("attempt", &x.Attempt)
-		v.Int("round", &x.Round)
+		state.VisitStructs(v, "list", &x.List)
+	}
+}
+
+func (x *Removal) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Time)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Time)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
 		v.Time("time", &x.Time)
-		v.Bool("failed", &x.Failed)
-		v.String("because", &x.Because)
-		state.VisitStruct(v, "policy", &x.Policy)
-		state.VisitStruct(v, "origin", &x.Origin)
-		state.VisitStruct(v, "cost", &x.Cost)
-		v.Int("compared", &x.Compared)
-		v.Int("pruned", &x.Pruned)
-		state.VisitStructs(v, "plans", &x.Plans)
-		state.VisitStructs(v, "places", &x.Places)
-		v.String("bound", &x.Bound)
-		if v.Level() >= feature.Decimals {
-			v.Int("decimals", &x.Decimals)
-		}
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0) {
-			state.VisitStructs(v, "deliveries", &x.Deliveries)
-		}
-	}
-}
-
-func (x *PlanCost) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).Strings(e, x.Locations).Int(x.Unfilled).Int(int64(x.Total)))
-		if e.Level() >= feature.PlanTerms {
-			e.End(e.Fields(1).Optional(e, x.Terms != nil, x.Terms))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		state.VisitStrings(v, "locations", &x.Locations)
-		d.Fields(2).Int(&x.Unfilled).Int((*int64)(&x.Total))
-		if d.Level() >= feature.PlanTerms {
-			state.VisitOptional(v, "terms", &x.Terms)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23).AddStrings(x.Locations)
-		if b.Level() >= feature.PlanTerms {
-			b.Add(5).AddStruct(x.Terms != nil, x.Terms)
-		}
-	} else {
-		state.VisitStrings(v, "locations", &x.Locations)
-		v.Int("unfilled", &x.Unfilled)
-		v.Decimal("total", &x.Total)
-		if v.Level() >= feature.PlanTerms {
-			state.VisitOptional(v, "terms", &x.Terms)
-		}
-	}
-}
-
-func (x *PlaceTerms) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(17).String(x.Location).Int(x.Metres).Int(int64(x.Shipping)).Int(int64(x.Distance)).Int(int64(x.Capacity)).Int(int64(x.Split)).
-			Int(int64(x.Handling)).Int(int64(x.Opportunity)).Int(int64(x.Markdown)).Int(x.Fills).Int(int64(x.Alone)).Int(x.Free).Bool(x.Chosen).String(x.Why).
-			Int(int64(x.Acceptance)).Int(int64(x.Rules)).Structs(e, len(x.Added), func(i int) state.Visitable { return &x.Added[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(16).String(&x.Location).Int(&x.Metres).Int((*int64)(&x.Shipping)).Int((*int64)(&x.Distance)).Int((*int64)(&x.Capacity)).Int((*int64)(&x.Split)).
-			Int((*int64)(&x.Handling)).Int((*int64)(&x.Opportunity)).Int((*int64)(&x.Markdown)).Int(&x.Fills).Int((*int64)(&x.Alone)).Int(&x.Free).Bool(&x.Chosen).
-			String(&x.Why).Int((*int64)(&x.Acceptance)).Int((*int64)(&x.Rules))
-		state.VisitStructs(v, "added", &x.Added)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(133+len(x.Location)+len(x.Why)).AddStructs(len(x.Added), func(i int) state.Visitable { return &x.Added[i] })
-	} else {
-		v.String("location", &x.Location)
-		v.Int("metres", &x.Metres)
-		v.Decimal("shipping", &x.Shipping)
-		v.Decimal("distance", &x.Distance)
-		v.Decimal("capacity", &x.Capacity)
-		v.Decimal("split", &x.Split)
-		v.Decimal("handling", &x.Handling)
-		v.Decimal("opportunity", &x.Opportunity)
-		v.Decimal("markdown", &x.Markdown)
-		v.Int("fills", &x.Fills)
-		v.Decimal("alone", &x.Alone)
-		v.Int("free", &x.Free)
-		v.Bool("chosen", &x.Chosen)
-		v.String("why", &x.Why)
-		v.Decimal("acceptance", &x.Acceptance)
-		v.Decimal("rules", &x.Rules)
-		state.VisitStructs(v, "added", &x.Added)
-	}
-}
-
-func (x *RuleCost) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Rule).Int(int64(x.Cost)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Rule).Int((*int64)(&x.Cost))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(14 + len(x.Rule))
-	} else {
-		v.String("rule", &x.Rule)
-		v.Decimal("cost", &x.Cost)
-	}
-}
-
-func (x *LineExplanation) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).Int(x.Line).String(x.SKU).Int(x.Quantity).String(x.Outcome).String(x.Reason).
-			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
-			Structs(e, len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] }).Int(x.Omitted))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).String(&x.Outcome).String(&x.Reason)
-		state.VisitStructs(v, "parts", &x.Parts)
-		state.VisitStructs(v, "candidates", &x.Candidates)
-		d.Fields(1).Int(&x.Omitted)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(52+len(x.SKU)+len(x.Outcome)+len(x.Reason)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }).
-			AddStructs(len(x.Candidates), func(i int) state.Visitable { return &x.Candidates[i] })
-	} else {
-		v.Int("line", &x.Line)
-		v.String("sku", &x.SKU)
-		v.Int("quantity", &x.Quantity)
-		v.String("outcome", &x.Outcome)
-		v.String("reason", &x.Reason)
-		state.VisitStructs(v, "parts", &x.Parts)
-		state.VisitStructs(v, "candidates", &x.Candidates)
-		v.Int("omitted", &x.Omitted)
-	}
-}
-
-func (x *LineOffered) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(10).String(x.Location).String(x.Pool).Int(x.OnHand).Int(x.Reserved).Int(x.Withheld).Int(x.Safety).Int(x.ATP).Int(int64(x.Confidence)).
-			Int(x.Taken).String(x.Why))
-		if e.Level() >= feature.BidPrices && (x.BidPrice != 0) {
-			e.End(e.Fields(1).Int(int64(x.BidPrice)))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(10).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Reserved).Int(&x.Withheld).Int(&x.Safety).Int(&x.ATP).Int((*int64)(&x.Confidence)).
-			Int(&x.Taken).String(&x.Why)
-		if d.Level() >= feature.BidPrices && d.VisitsRare(false) {
-			d.Fields(1).Int((*int64)(&x.BidPrice))
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(78 + len(x.Location) + len(x.Pool) + len(x.Why))
-		if b.Level() >= feature.BidPrices && (x.BidPrice != 0) {
-			b.Add(9)
-		}
-	} else {
-		v.String("location", &x.Location)
-		v.String("pool", &x.Pool)
-		v.Int("on_hand", &x.OnHand)
-		v.Int("reserved", &x.Reserved)
-		v.Int("withheld", &x.Withheld)
-		v.Int("safety_stock", &x.Safety)
-		v.Int("atp", &x.ATP)
-		v.Decimal("confidence", &x.Confidence)
-		v.Int("taken", &x.Taken)
-		v.String("why", &x.Why)
-		if v.Level() >= feature.BidPrices && state.VisitsRare(v, x.BidPrice != 0) {
-			v.Decimal("bid_price", &x.BidPrice)
-		}
-	}
-}
-
-func (x *Question) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Bool(x.Explained))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Bool(&x.Explained)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(1)
-	} else {
-		v.Bool("explained", &x.Explained)
-	}
-}
-
-func (x *DecisionQuestion) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).String(x.ID))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.ID)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.ID))
-	} else {
-		v.String("id", &x.ID)
-	}
-}
-
-func (x *DecisionState) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Order).Struct(e, &x.Decision).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Order)
-		state.VisitStruct(v, "decision", &x.Decision)
-		state.VisitStructs(v, "lines", &x.Lines)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(15+len(x.Order)).AddStruct(true, &x.Decision).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-	} else {
-		v.String("order", &x.Order)
-		state.VisitStruct(v, "decision", &x.Decision)
-		state.VisitStructs(v, "lines", &x.Lines)
-	}
-}
-
-func (x *GoodsLine) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(x.Decimals).Int(int64(x.Amount)).Bool(x.WithoutStock).String(x.Bundle))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int(&x.Decimals).Int((*int64)(&x.Amount)).Bool(&x.WithoutStock).String(&x.Bundle)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(47 + len(x.SKU) + len(x.Bundle))
-	} else {
-		v.Int("line", &x.Line)
-		v.String("sku", &x.SKU)
-		v.Int("quantity", &x.Quantity)
-		v.Int("decimals", &x.Decimals)
-		v.Decimal("amount", &x.Amount)
-		v.Bool("without_stock", &x.WithoutStock)
-		v.String("bundle", &x.Bundle)
+		v.Int("units", &x.Units)
 	}
 }
 
@@ -620,20 +306,43 @@ func (x *DecisionItem) Visit(v state.Visitor) {
 	}
 }
 
-func (x *SaleItem) Visit(v state.Visitor) {
+func (x *Question) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(6).String(x.Receipt).Int(int64(x.Time)).String(x.Location).Int(x.Lines).Int(int64(x.Amount)).String(x.Currency))
+		e.End(e.Fields(1).Bool(x.Explained))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.Receipt).Int((*int64)(&x.Time)).String(&x.Location).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
+		d.Fields(1).Bool(&x.Explained)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(42 + len(x.Receipt) + len(x.Location) + len(x.Currency))
+		b.Add(1)
 	} else {
-		v.String("receipt", &x.Receipt)
-		v.Time("time", &x.Time)
-		v.String("location", &x.Location)
-		v.Int("lines", &x.Lines)
-		v.Decimal("amount", &x.Amount)
-		v.String("currency", &x.Currency)
+		v.Bool("explained", &x.Explained)
+	}
+}
+
+func (x *DecisionQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.ID))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.ID)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.ID))
+	} else {
+		v.String("id", &x.ID)
+	}
+}
+
+func (x *DecisionState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Order).Struct(e, &x.Decision).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Order)
+		state.VisitStruct(v, "decision", &x.Decision)
+		state.VisitStructs(v, "lines", &x.Lines)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Order)).AddStruct(true, &x.Decision).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+	} else {
+		v.String("order", &x.Order)
+		state.VisitStruct(v, "decision", &x.Decision)
+		state.VisitStructs(v, "lines", &x.Lines)
 	}
 }
 
@@ -786,16 +495,6 @@ func (x *PickupState) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Deliveries) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Structs(e, len(x.List), func(i int) state.Visitable { return &x.List[i] }))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5).AddStructs(len(x.List), func(i int) state.Visitable { return &x.List[i] })
-	} else {
-		state.VisitStructs(v, "list", &x.List)
-	}
-}
-
 func (x *QuoteQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Order).Int(int64(x.Now)).Structs(e, len(x.Reserved), func(i int) state.Visitable { return &x.Reserved[i] }).
@@ -864,95 +563,6 @@ func (x *Quote) Visit(v state.Visitor) {
 		state.VisitStruct(v, "cost", &x.Cost)
 		v.String("because", &x.Because)
 		state.VisitStruct(v, "policy", &x.Policy)
-	}
-}
-
-func (x *Receipt) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).Int(int64(x.Time)).Uint(x.Sold))
-		if e.Level() >= feature.OneRowReceipts {
-			e.End(e.Fields(2).Int(int64(x.Booked)).Optional(e, x.Content != nil, x.Content))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).Int((*int64)(&x.Time)).Uint(&x.Sold)
-		if d.Level() >= feature.OneRowReceipts {
-			d.Fields(1).Int((*int64)(&x.Booked))
-			state.VisitOptional(v, "content", &x.Content)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(18)
-		if b.Level() >= feature.OneRowReceipts {
-			b.Add(14).AddStruct(x.Content != nil, x.Content)
-		}
-	} else {
-		v.Time("time", &x.Time)
-		v.Uint("sold", &x.Sold)
-		if v.Level() >= feature.OneRowReceipts {
-			v.Time("booked", &x.Booked)
-			state.VisitOptional(v, "content", &x.Content)
-		}
-	}
-}
-
-func (x *ReceiptContent) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Location).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.TillReceipts && (len(x.Notes) > 0) {
-			e.End(e.Fields(1).Structs(e, len(x.Notes), func(i int) state.Visitable { return &x.Notes[i] }))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Location).String(&x.Currency)
-		state.VisitStructs(v, "lines", &x.Lines)
-		if d.Level() >= feature.TillReceipts && d.VisitsRare(false) {
-			state.VisitStructs(v, "notes", &x.Notes)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(15+len(x.Location)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.TillReceipts && (len(x.Notes) > 0) {
-			b.Add(5).AddStructs(len(x.Notes), func(i int) state.Visitable { return &x.Notes[i] })
-		}
-	} else {
-		v.String("location", &x.Location)
-		v.String("currency", &x.Currency)
-		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.TillReceipts && state.VisitsRare(v, len(x.Notes) > 0) {
-			state.VisitStructs(v, "notes", &x.Notes)
-		}
-	}
-}
-
-func (x *LineNote) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Returned).String(x.Bundle).Int(x.BundleLine).Int(x.Each))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).Int(&x.Returned).String(&x.Bundle).Int(&x.BundleLine).Int(&x.Each)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(32 + len(x.Bundle))
-	} else {
-		v.Int("returned", &x.Returned)
-		v.String("bundle", &x.Bundle)
-		v.Int("bundle_line", &x.BundleLine)
-		v.Int("each", &x.Each)
-	}
-}
-
-func (x *ReturnMatched) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).String(x.Code).String(x.Detail).Struct(e, &x.Return).String(x.Currency).
-			Structs(e, len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Code).String(&x.Detail)
-		state.VisitStruct(v, "return", &x.Return)
-		d.Fields(1).String(&x.Currency)
-		state.VisitStructs(v, "goods", &x.Goods)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(25+len(x.Code)+len(x.Detail)+len(x.Currency)).AddStruct(true, &x.Return).AddStructs(len(x.Goods), func(i int) state.Visitable { return &x.Goods[i] })
-	} else {
-		v.String("code", &x.Code)
-		v.String("detail", &x.Detail)
-		state.VisitStruct(v, "return", &x.Return)
-		v.String("currency", &x.Currency)
-		state.VisitStructs(v, "goods", &x.Goods)
 	}
 }
 
@@ -1347,30 +957,6 @@ func (x *Rejection) Visit(v state.Visitor) {
 	} else {
 		v.Int("attempt", &x.Attempt)
 		v.String("reason", &x.Reason)
-	}
-}
-
-func (x *Document) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Int(int64(x.Time)))
-		if e.Level() >= feature.DocumentContent {
-			e.End(e.Fields(1).Uint(x.Content))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int((*int64)(&x.Time))
-		if d.Level() >= feature.DocumentContent {
-			d.Fields(1).Uint(&x.Content)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
-		if b.Level() >= feature.DocumentContent {
-			b.Add(9)
-		}
-	} else {
-		v.Time("time", &x.Time)
-		if v.Level() >= feature.DocumentContent {
-			v.Uint("content", &x.Content)
-		}
 	}
 }
 

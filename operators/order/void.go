@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 )
 
 // Codes of a void that can't be applied.
@@ -14,9 +15,6 @@ const (
 	CodeShipmentUnknown = "shipment_unknown" // the order has had none of this number in [DocumentLifetime]
 	CodeVoidExceeds     = "void_exceeds"     // more than was shipped and has not come back
 )
-
-// whyVoidedElsewhere excludes a place because the goods of a voided shipment are ready at another.
-const whyVoidedElsewhere = "packed_elsewhere"
 
 // voidShipment leads to [Order.applyVoid], once the order is decided. A number may be shipped and voided
 // several times, so a void is a repeat unless a shipment has come since the last.
@@ -47,7 +45,7 @@ func (o *Order) applyVoid(p *Parked) (err error) {
 	var unshipped, ordered, uncancelled event.TotalsAdded // signed
 	var added, removed, fees []event.Line
 	var locations []string
-	released := o.newTotal(outcomeReleased)
+	released := o.newTotal(trade.OutcomeReleased)
 	for _, c := range shipped {
 		l, _ := o.readLine(c.Line)
 		if out := l.Shipped - l.Returned; c.Quantity > out {
@@ -87,9 +85,9 @@ func (o *Order) applyVoid(p *Parked) (err error) {
 		o.countShipment(p.Time, shipped, fees, -1)
 	}
 	unshipped.Documents = -1
-	o.correctTotal(outcomeShipped, unshipped)
-	o.correctTotal(outcomeOrdered, ordered)
-	o.correctTotal(outcomeCancelled, uncancelled)
+	o.correctTotal(trade.OutcomeShipped, unshipped)
+	o.correctTotal(trade.OutcomeOrdered, ordered)
+	o.correctTotal(trade.OutcomeCancelled, uncancelled)
 	released.emit()
 	o.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: shipped})
 	if o.countDemands() > 0 {
@@ -119,9 +117,9 @@ func (o *Order) checkVoid(p *Parked) error {
 	sent, found, unlisted := hashDocument(p), hashDocument(&meant), hashDocument(&Parked{})
 	anyGoods := len(p.Lines) == 0 || o.listsSubstitutedParcel(&meant)
 	for _, d := range o.listDocuments(o.c, kindShipped, p.Document) {
-		goods, place := d.Content|placeBits, d.Content&placeBits
-		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|placeBits || goods == found|placeBits) &&
-			(p.Location == "" || place == placeBits || place == sent&placeBits) {
+		goods, place := d.Content|trade.PlaceBits, d.Content&trade.PlaceBits
+		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|trade.PlaceBits || goods == found|trade.PlaceBits) &&
+			(p.Location == "" || place == trade.PlaceBits || place == sent&trade.PlaceBits) {
 			return nil
 		}
 	}

@@ -1,0 +1,52 @@
+package order
+
+import (
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/till"
+	"anabranch.dev/operators/order/trade"
+)
+
+// These are the types of explanations.
+type (
+	Decision        = explanation.Decision
+	DecisionRow     = explanation.DecisionRow
+	PlanCost        = explanation.PlanCost
+	PlaceTerms      = explanation.PlaceTerms
+	LineExplanation = explanation.LineExplanation
+	LineOffered     = explanation.LineOffered
+)
+
+// RuleCost is what a rule of the policy adds to a parcel.
+type RuleCost = sourcing.RuleCost
+
+// These are the types that orders share with till sales.
+type (
+	Document  = trade.Document
+	GoodsLine = trade.GoodsLine
+)
+
+// CodeImportConflict refuses a row that contradicts what the cluster has under its number.
+const CodeImportConflict = trade.CodeImportConflict
+
+// These are the types of till sales.
+type (
+	Sales          = till.Sales
+	SaleItem       = till.SaleItem
+	Receipt        = till.Receipt
+	ReceiptContent = till.ReceiptContent
+	LineNote       = till.LineNote
+	ReturnClaimed  = till.ReturnClaimed
+	ReturnMatched  = till.ReturnMatched
+)
+
+// These are the constants of till sales.
+const (
+	ReceiptLifetime    = till.ReceiptLifetime
+	CodeReceiptReused  = till.CodeReceiptReused
+	CodeReceiptUnknown = till.CodeReceiptUnknown
+)
+
+// ReceiptKey is [till.ReceiptKey].
+func ReceiptKey(e *event.SaleCompleted) string { return till.ReceiptKey(e) }

@@ -1,0 +1,103 @@
+package order
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/trade"
+)
+
+// Explanation is a row of packed facts.
+type Explanation struct {
+	Facts []byte `v:"facts"`
+}
+
+// explanationBytes is the size at which the facts of lines continue in another row.
+const explanationBytes = 16 << 10
+
+// subject returns what the order's decisions leave to it.
+func (h *Head) subject() *explanation.Subject {
+	return &explanation.Subject{Origin: event.Origin{Channel: h.Channel, Location: h.Location, Staff: h.Staff}, Currency: h.Currency, Placed: h.Placed}
+}
+
+// storeExplanation stores the decision with the facts of d.lines, which must be sorted. Those that
+// don't fit into its row get rows of their own.
+func (d *decision) storeExplanation() {
+	w, chunk := &d.o.scratch.explainer, int64(0)
+	d.usedPlaces() // the writer reads the places' units
+	w.BeginLines(d.o.level)
+	for i := range d.lines {
+		l, s := &d.lines[i], &noOffers
+		if !l.WithoutStock {
+			s = d.findSKU(l.SKU).SKU
+		}
+		w.WriteLine(&d.market, s, l, d.explained)
+		if last := i == len(d.lines)-1; !last && len(w.Lines()) < explanationBytes {
+			continue
+		}
+		if chunk == 0 {
+			d.storeDecision(w.Lines())
+		} else {
+			d.o.explanations.Set(d.c, explanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(w.Lines())})
+		}
+		chunk++
+		w.BeginLines(d.o.level)
+	}
+	if chunk == 0 { // it has no lines
+		d.storeDecision(nil)
+	}
+}
+
+// noOffers stands for the SKU of a line without stock. It is never changed.
+var noOffers sourcing.SKU
+
+// storeDecision stores the decision's row, with the facts of its first lines.
+func (d *decision) storeDecision(lines []byte) {
+	d.row.Lines = lines
+	if d.o.level < feature.CompactOrders {
+		row := d.row
+		row.Plan, row.Lines = bytes.Clone(row.Plan), bytes.Clone(lines)
+		d.o.legacyDecisions.Set(d.c, trade.ZeroPad(row.Attempt, 6), row)
+		return
+	}
+	row := d.o.scratch.decisionRows.New()
+	row.Facts = d.o.scratch.explainer.Pack(&d.row, d.head.subject())
+	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
+}
+
+// listDecisions returns the decisions that are kept, oldest first.
+func (o *Allocation) listDecisions(r operators.Reader, head *Head) (list []*Decision) {
+	o.legacyDecisions.Each(r, "", func(_ string, d *Decision) { list = append(list, d) })
+	o.decisions.Each(r, "", func(_ string, e *Explanation) { list = append(list, explanation.Unpack(e.Facts, head.subject())) })
+	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
+	return list
+}
+
+func (o *Allocation) readDeliveries(r operators.Reader, d *Decision) []event.Delivery {
+	row, _ := o.deliveries.Get(r, trade.ZeroPad(d.Attempt, 6))
+	return row.List
+}
+
+func (o *Allocation) renderDecisions(r operators.Reader, h *Head) (rows []DecisionRow) {
+	for _, d := range o.listDecisions(r, h) {
+		row := d.Render(h.subject())
+		row.Deliveries = o.readDeliveries(r, d)
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func (o *Allocation) explainDecision(r operators.Reader, d *Decision, h *Head) *DecisionState {
+	var further [][]byte
+	o.explanations.Each(r, trade.ZeroPad(d.Attempt, 6)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
+	a := &DecisionState{Order: r.Key()}
+	a.Decision, a.Lines = d.RenderWithLines(h.subject(), further)
+	a.Decision.Deliveries = o.readDeliveries(r, d)
+	return a
+}

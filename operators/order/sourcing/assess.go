@@ -1,0 +1,213 @@
+package sourcing
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// Reasons why a place or pool is excluded. They are stored and published. A rule's is RulePrefix and its name.
+const (
+	whyRejected   = "rejected"
+	whyConfidence = "confidence"
+	whyAcceptance = "acceptance"
+	whyLowScore   = "low_service_score"
+	WhyCapacity   = "capacity"
+	WhyShort      = "short"
+	RulePrefix    = "rule:"
+
+	// It can't keep the promise.
+	WhyLate      = "late"
+	whyNoService = "no_service"
+	whyNoRate    = "no_rate"
+
+	// One place is to serve the whole order, and it is another.
+	WhyOtherStore      = "other_store"
+	WhyIncomplete      = "incomplete"       // it has not everything
+	whyPackedElsewhere = "packed_elsewhere" // the goods of a voided shipment are ready at another
+)
+
+// assessor prices or excludes one place at a time for a request. What it says of a place does not depend
+// on any other, except that all share the bound on the work of rules.
+type assessor struct {
+	*Request
+	r       operators.Reader
+	network *Network
+	rules   ruleEvaluator
+	wanted  int64 // units of the whole order
+
+	to           reference.Position // of the destination
+	hasDistances bool               // it has coordinates
+	pricePerKM   state.Decimal
+	hasOptions   bool // every place needs [assessor.assessOptions]
+	dated        bool // every parcel needs one of services
+	services     []*event.DeliveryService
+}
+
+// prepare works out what is the same for all places.
+func (a *assessor) prepare(wanted int64) {
+	a.wanted, a.dated = wanted, false
+	if a.Rules != nil {
+		a.rules.begin(a.r, a.network.Products, a.Request)
+	}
+	if len(a.network.services) > 0 || a.Service != "" {
+		a.listServices()
+	}
+	a.pricePerKM = a.Policy.ShippingPerKM
+	if a.Pickup != nil {
+		a.pricePerKM = 0
+	}
+	a.hasOptions = a.dated || a.Policy.LocalDays || a.Pickup != nil || a.HoldsUnits || a.Preferred != "" || a.IsReservation
+
+	d := a.Destination // it may be only a region
+	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
+	if a.hasDistances {
+		a.to = reference.NewPosition(d.Lat, d.Lon)
+	}
+}
+
+// The simple way to assess a place is to schedule it, price it, and try each reason for leaving it out. That is
+// what happens to a place with options: a pickup, delivery services, local days, or a currency of its own.
+// Two things hold for every place:
+//
+//   - Its shipping, distance and handling come from [assessor.pricePlace] and from nowhere else. A place that
+//     is out has them too, because the explanation shows them.
+//   - It has one reason for being out. The reasons are stored, so their precedence must not change.
+//
+// Every order assesses every place that has its goods, and most have no options. A schedule costs an allocation and a
+// time zone, so those places skip it, and take their capacity by the days of UTC.
+
+// assessPlace computes a place's costs and whether it is excluded. Without reference data it has the
+// policy's costs and no distance. supplied is when the goods arrive there, or 0 if they are on hand.
+func (a *assessor) assessPlace(p *Place, supplied state.Time) {
+	loc := p.row
+	if a.hasDistances && (loc.Lat != 0 || loc.Lon != 0) {
+		p.Metres = p.position.MetresTo(&a.to)
+	}
+
+	p.Free = unlimited
+	own := ownCosts{shipping: loc.ShippingCost, handling: loc.HandlingCost}
+	if a.hasOptions || loc.Currency != "" && a.Policy.Currency != "" {
+		own, p.Why = a.assessOptions(p, own, supplied)
+	} else if loc.DailyCapacity > 0 {
+		a.pickParcelDay(p, a.Policy.CapacityPrice)
+	}
+	a.pricePlace(p, own)
+
+	if a.MayBeRejected && a.Order.IsRejectedBy(p.Location) {
+		p.Why = whyRejected
+	}
+	if p.Why == "" && loc.Owner != "" {
+		p.Why = a.ownerRule(loc.Owner)
+	}
+	if p.Why == "" && a.Rules != nil {
+		p.Why = a.rules.evalPlaceRules(p)
+	}
+	if p.Why == "" && p.Free == 0 && a.CapacitiesAsked {
+		p.Why = WhyCapacity
+	}
+	if a.network.anyLowAcceptance {
+		a.applyAcceptance(p)
+	}
+}
+
+// exclusionReason returns why a pool may not serve this order, or "".
+func (a *assessor) exclusionReason(p *Place, at *event.Available, s *SKU) string {
+	switch {
+	case p.Why != "":
+		return p.Why
+	case at.Confidence < a.Policy.ConfidenceFloor:
+		return whyConfidence
+	}
+	for i := range a.Policy.Pools {
+		r := &a.Policy.Pools[i]
+		if r.Pool == at.Pool && slices.Contains(r.Channels, a.Channel) {
+			return RulePrefix + r.Rule
+		}
+	}
+	if a.Rules == nil || len(a.Rules.Offer) == 0 {
+		return ""
+	}
+	return a.rules.evalOfferRules(p, at.Pool, s)
+}
+
+// ownerRule says why this order may not have an owner's stock, or "".
+func (a *assessor) ownerRule(owner string) string {
+	for i := range a.Policy.Franchises {
+		r := &a.Policy.Franchises[i]
+		if r.Owner != owner {
+			continue
+		}
+		if len(r.Channels) > 0 {
+			if slices.Contains(r.Channels, a.Channel) {
+				return prefixRule(r.Rule)
+			}
+			continue
+		}
+		if origin := a.network.Locations.Get(a.r, a.Location); origin == nil || origin.Owner != owner {
+			return prefixRule(r.Rule)
+		}
+	}
+	return ""
+}
+
+// prefixRule turns a rule's name into a reason. A franchise rule without a name excludes nothing.
+func prefixRule(name string) string {
+	if name == "" {
+		return ""
+	}
+	return RulePrefix + name
+}
+
+// applyAcceptance adds the expected cost of rejections, and excludes a place that rejects too often.
+func (a *assessor) applyAcceptance(p *Place) {
+	at := a.network.Acceptances.Get(a.r, p.Location)
+	if at == nil {
+		return
+	}
+	pol := a.Policy
+	p.Risk = pol.RejectionCost * (rates.UsualAcceptance - at.Probability) / state.One
+	if at.Probability < pol.AcceptanceFloor && (p.Why == "" || p.Why == WhyCapacity) {
+		p.Why = whyAcceptance
+	}
+}
+
+// MaxParcelDays is the number of days whose capacity an order may use, within its promise date.
+const MaxParcelDays = 3
+
+// pickParcelDay picks the first day that has a parcel left or has not been asked yet.
+func (a *assessor) pickParcelDay(p *Place, price state.Decimal) {
+	for day := range state.Time(MaxParcelDays) {
+		at := a.Started + day*state.Day
+		if by := a.PromisedBy; day > 0 && by != 0 && by/state.Day < at/state.Day {
+			return
+		}
+		if a.tryParcelDay(p, hold.CapacityKey(p.Location, at), price) {
+			return
+		}
+	}
+}
+
+// tryParcelDay gives a place the capacity with a key and its price. It reports whether that has not been
+// asked yet, has a parcel left, or has one claimed for the order.
+func (a *assessor) tryParcelDay(p *Place, key string, price state.Decimal) bool {
+	p.Capacity, p.Free = key, 0
+	at, claimed := a.Order.ReadCapacity(key)
+	if at == nil {
+		return true
+	}
+	p.Free = at.ATP
+	if a.Undecided.Parcels {
+		p.Free = potentialATP(at)
+	}
+	if at.OnHand > 0 {
+		p.CapacityPrice = price * state.Decimal(at.OnHand-at.ATP) / state.Decimal(at.OnHand)
+	}
+	return p.Free > 0 || claimed
+}

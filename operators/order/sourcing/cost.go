@@ -1,0 +1,95 @@
+package sourcing
+
+import (
+	"cmp"
+	"math"
+
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// ownCosts are what a location adds to the policy's costs.
+type ownCosts struct {
+	shipping, handling state.Decimal
+	lackRate           bool // they could not be converted, so the place is out and its costs are only shown
+}
+
+// pricePlace sets what shipping, distance and handling cost at a place, for parcels and pickups alike.
+func (a *assessor) pricePlace(p *Place, own ownCosts) {
+	pol := a.Policy
+	p.Handling = pol.HandlingPerUnit + own.handling
+	p.Distance = PriceDistance(a.pricePerKM, p.Metres)
+	switch {
+	case a.Pickup != nil && !own.lackRate:
+		p.Shipping = 0
+	case p.Schedule != nil && p.Schedule.Service != nil:
+		p.Shipping = p.Schedule.price + own.shipping
+	default:
+		p.Shipping = pol.ShippingPerParcel + own.shipping
+	}
+}
+
+// PriceDistance prices a distance, rounded down.
+func PriceDistance(price state.Decimal, metres int64) state.Decimal {
+	km, rest := state.Decimal(metres/1000), state.Decimal(metres%1000)
+	return price*km + price*rest/1000
+}
+
+// convertCost returns an amount in the currency of the costs. It fails without a rate, and for an
+// amount that could overflow when it is multiplied by the order's units.
+func (a *assessor) convertCost(amount state.Decimal, currency string) (_ state.Decimal, known bool) {
+	if currency == "" || amount == 0 || a.CostCurrency() == "" {
+		return amount, true
+	}
+	amount, known = reference.Convert(a.r, a.network.Rates, amount, currency, a.CostCurrency(), a.Now)
+	return amount, known && amount < math.MaxInt64/4/state.Decimal(max(MaxPlaces, a.wanted))
+}
+
+// assessOptions is the part of [assessor.assessPlace] for pickups, delivery services, local days and other currencies.
+// It returns the location's costs in the currency of the others, and why the place is excluded, or "".
+func (a *assessor) assessOptions(p *Place, own ownCosts, supplied state.Time) (_ ownCosts, why string) {
+	loc := p.row
+	currency := loc.Currency
+	if a.Policy.Currency == "" {
+		currency = ""
+	}
+	shipping, knownShipping := a.convertCost(own.shipping, currency)
+	handling, knownHandling := a.convertCost(own.handling, currency)
+	if a.Pickup != nil {
+		why, knownShipping = a.excludeStore(p), true
+	}
+	if !knownShipping || !knownHandling {
+		own.lackRate = true
+		return own, cmp.Or(why, whyNoRate)
+	}
+	if why == "" {
+		why = a.schedulePlace(p, loc, supplied)
+	}
+	return ownCosts{shipping: shipping, handling: handling}, why
+}
+
+// SumCost returns what it costs to take the [Place.Units] of some places, with an opportunity cost.
+func (m *Market) SumCost(used []int, opportunity state.Decimal) event.Cost {
+	cost := event.Cost{Currency: m.CostCurrency()}
+	t := &cost.Terms
+	for _, k := range used {
+		p := &m.Places[k]
+		t.Shipping += p.Shipping + p.Distance
+		t.Capacity += p.CapacityPrice
+		t.Acceptance += p.Risk
+		t.Rules += p.RuleCost
+		t.Handling += event.Amount(p.Handling, p.Units, m.Decimals)
+	}
+	if len(used) > 1 {
+		t.Split = m.Policy.SplitPerParcel * state.Decimal(len(used)-1)
+	}
+	t.Opportunity = opportunity
+	cost.Total = SumTerms(t)
+	return cost
+}
+
+// SumTerms returns the total of a cost's terms.
+func SumTerms(t *event.CostTerms) state.Decimal {
+	return t.Shipping + t.Handling + t.Split + t.Capacity + t.Acceptance + t.Rules + t.Opportunity - t.Markdown
+}

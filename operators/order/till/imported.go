@@ -1,0 +1,152 @@
+package till
+
+import (
+	"cmp"
+	"errors"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/state"
+)
+
+func findImportedKey(e *event.SaleImported) string {
+	switch {
+	case e.Sold != nil:
+		return ReceiptKey(e.Sold)
+	case e.Returned != nil:
+		return JoinReceiptKey(e.Returned.ReceiptLocation, e.Returned.Receipt)
+	}
+	return ""
+}
+
+// CodeReceiptUnknown refuses a past return whose sale has not been imported.
+const CodeReceiptUnknown = "receipt_unknown"
+
+func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) error {
+	e := imported.Sold
+	if e == nil {
+		return o.importReturn(c, imported.Returned)
+	}
+	_, err := event.CheckReceiptLines(e.Lines, c.Level())
+	if err := cmp.Or(err, o.markSale(c, e)); err != nil {
+		return err
+	}
+	resolved, err := event.ResolveLines(c, o.Products, e.Lines)
+	if err != nil {
+		return err
+	}
+	booked := o.countPastSale(c, e, trade.ListResolved(resolved, e.Lines))
+	if who := identity.BuyerIdentifiers(e.Customer, e.PaymentToken); len(who) > 0 {
+		o.BuyerNotified.Emit(c, identity.AnchorKey(who), booked)
+	}
+	// Its content is kept for returns, past ones too. A till that begins at 1 each day must leave room for live sales.
+	isRecent := c.EventTime() > c.LogTime()-ReceiptLifetime
+	if !isRecent && o.contents.Count(c) > maxContentRows/2 {
+		return nil
+	}
+	if isRecent && o.receipts.Stored(c, rowReceipt) == nil { // a topic may still bring it
+		o.storeReceipt(c, e)
+	}
+	var days int64
+	for i := range booked.Lines {
+		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, booked.Lines[i].SKU))
+	}
+	until := max(c.EventTime()+state.Time(min(days, maxContentDays))*state.Day, c.LogTime()+ReceiptLifetime)
+	until += state.Time(trade.HashID(c.Key())) * state.Second % state.Day
+	o.storeContents(c, e, booked.Lines, noteBundles(resolved), until)
+	if buyer := identity.Anchor(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); buyer != nil {
+		o.Kept.Emit(c, event.IdentifierKey(*buyer), &event.ActivityRecorded{Identifiers: []event.Identifier{*buyer},
+			Fact: event.Fact{Case: receiptCase(c.EventTime(), c.Key()), Time: c.EventTime(), Until: until}})
+	}
+	return nil
+}
+
+// markSale stores the mark of a sale, unless an import or a live event has brought it before.
+func (o *Sales) markSale(c operators.Context, e *event.SaleCompleted) (err error) {
+	at, content := c.EventTime(), terms.HashLines(e.Lines)
+	o.imported.ScanFrom(c, "sale/", "sale/"+operators.RowNumber(uint64(max(0, at-repeatedWithin))), func(_ string, mark *trade.Document) bool {
+		switch {
+		case mark.Time > at+repeatedWithin:
+			return false
+		case mark.Content == content:
+			err = operators.ErrDuplicate
+		case mark.Time == at:
+			err = operators.Rejectf(trade.CodeImportConflict, "receipt %s of that time was imported with other lines", e.Receipt)
+		}
+		return err == nil
+	})
+	if err != nil {
+		return err
+	}
+	o.imported.Set(c, "sale/"+operators.RowNumber(uint64(at)), trade.Document{Time: at, Content: content})
+	if live := o.receipts.Stored(c, rowReceipt); live != nil && (live.Time == at || errors.Is(live.repeatError(at, e.Lines), operators.ErrDuplicate)) {
+		return operators.ErrDuplicateNoted
+	}
+	return nil
+}
+
+// countPastSale tells totals, reports and forecasts of a sale, and returns it with parts in place of bundles.
+func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines []event.ResolvedLine) *event.SaleCompleted {
+	booked := *e
+	booked.Lines, booked.EPCs = nil, nil
+	var sold, returned []trade.GoodsLine
+	for _, l := range lines {
+		if booked.Lines = append(booked.Lines, l.Line); l.Quantity < 0 {
+			returned = append(returned, trade.NewGoodsLine(l))
+		} else {
+			sold = append(sold, trade.NewGoodsLine(l))
+		}
+	}
+	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
+	o.reportPastDemand(c, e.Location, sold, 1)
+	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: e.Currency}, returned)
+	if policy.CountsSales(c, o.Policies) {
+		o.countSale(c, &booked)
+	}
+	if len(sold) > 0 {
+		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
+	}
+	return &booked
+}
+
+func (o *Sales) importReturn(c operators.Context, e *event.ReturnReceived) error {
+	row := trade.NameImportMark(trade.KindReturned, e.Document, e.Location, 0, e.Lines)
+	if o.imported.Stored(c, row) != nil {
+		return operators.ErrDuplicate
+	}
+	o.imported.Set(c, row, trade.Document{Time: c.EventTime()})
+	claim, answer := &ReturnClaimed{ReturnReceived: *e}, new(ReturnMatched)
+	if l := o.Locations.Get(c, e.ReceiptLocation); l != nil {
+		claim.Zone = l.Timezone
+	}
+	switch err := o.takeBack(c, claim, answer); {
+	case errors.Is(err, operators.ErrDuplicate):
+		return operators.ErrDuplicateNoted
+	case err != nil:
+		return err
+	case len(answer.Goods) == 0:
+		return operators.Rejectf(CodeReceiptUnknown, "receipt %q of location %q and day %q has not been imported", e.Receipt, e.ReceiptLocation, e.ReceiptDay)
+	}
+	o.countPastReturn(c, event.Statistic{Location: e.Location, Channel: e.Channel, Currency: answer.Currency, Reason: e.Reason}, answer.Goods)
+	return nil
+}
+
+// countPastReturn tells totals, reports and forecasts of goods that came back, where and as s says.
+func (o *Sales) countPastReturn(c operators.Context, s event.Statistic, goods []trade.GoodsLine) {
+	s.Subject = event.StatisticReturns
+	trade.EmitGoodsTotal(c, o.Totals, s.Currency, trade.OutcomeReturned, goods)
+	trade.CountGoods(c, o.Statistics, s, c.EventTime(), goods)
+	o.reportPastDemand(c, s.Location, goods, -1)
+}
+
+func (o *Sales) reportPastDemand(c operators.Context, location string, goods []trade.GoodsLine, sign int64) {
+	for _, g := range goods {
+		if !g.WithoutStock && trade.IsRecentDemand(c, o.Policies, c.EventTime()) {
+			o.PastDemand.Emit(c, g.SKU, &event.DemandImported{Location: location, Time: c.EventTime(), Units: sign * g.Quantity, Demands: max(0, sign)})
+		}
+	}
+}

@@ -1,0 +1,55 @@
+package till
+
+import (
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+var skuFilter = operators.Filter{Name: "sku", Help: "of one of the lines"}
+
+// Lists implements [operators.Lister].
+func (o *Sales) Lists() []operators.List {
+	return []operators.List{{
+		Name: "sales", Help: "Till receipts of the last 31 days", Read: o.addSaleItem,
+		NewItem: func() state.Visitable { return new(SaleItem) },
+		Filters: []operators.Filter{{Name: operators.FilterLocation, Help: "of the till"}, skuFilter},
+	}}
+}
+
+// SaleItem is a till's receipt in a list. Its lines are known until its return period ends.
+type SaleItem struct {
+	Receipt  string        `v:"receipt"`
+	Time     state.Time    `v:"time"`
+	Location string        `v:"location"`
+	Lines    int64         `v:"lines"`
+	Amount   state.Decimal `v:"amount"`
+	Currency string        `v:"currency"`
+}
+
+var unescaper = strings.NewReplacer("~0", "~", "~1", "/")
+
+func (o *Sales) addSaleItem(r operators.Reader, to operators.Listing) {
+	stored := o.receipts.Stored(r, rowReceipt)
+	if stored == nil {
+		return
+	}
+	location, number, _ := strings.Cut(r.Key(), "/")
+	item := &SaleItem{Receipt: number, Time: stored.Time, Location: unescaper.Replace(location)}
+	to.Add(number, stored.Time)
+	to.Tag(operators.FilterLocation, item.Location)
+	addLines := func(_ string, c *ReceiptContent) {
+		for i := range c.Lines {
+			to.Tag(skuFilter.Name, c.Lines[i].SKU)
+			item.Lines, item.Amount, item.Currency = item.Lines+1, item.Amount+event.LineAmount(&c.Lines[i]), c.Currency
+		}
+	}
+	if stored.Content != nil {
+		addLines("", stored.Content)
+	} else {
+		o.contents.Each(r, stored.Time.String()+"/", addLines)
+	}
+	to.Show(item)
+}

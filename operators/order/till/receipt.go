@@ -1,0 +1,167 @@
+package till
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// ReceiptLifetime is how long a receipt number is known.
+const ReceiptLifetime = 31 * state.Day
+
+// CodeReceiptReused is the code of a sale whose number another one has.
+const CodeReceiptReused = "receipt_reused"
+
+// repeatedWithin is how far the times of a resent sale may differ, since a till may restamp it.
+// Beyond it the number counts as reused, as by a till that restarts at 1 each day.
+const repeatedWithin = 12 * state.Hour
+
+// Receipt tells a resent sale from a reused number.
+type Receipt struct {
+	Time state.Time `v:"time"` // of the sale
+	Sold uint64     `v:"sold"` // hash of what was sold
+	// Booked is the log time of a sale that was stored with its content. Sold is then set only when that goes.
+	Booked  state.Time      `v:"booked" since:"feature.OneRowReceipts"`
+	Content *ReceiptContent `v:"content" since:"feature.OneRowReceipts"`
+}
+
+const rowReceipt = "receipt"
+
+// repeatError returns the error for a known number: a duplicate, or a reuse.
+func (r *Receipt) repeatError(at state.Time, lines []event.Line) error {
+	if r.hashContent() == hashSale(lines) && max(r.Time-at, at-r.Time) <= repeatedWithin {
+		return operators.ErrDuplicate
+	}
+	return operators.Rejectf(CodeReceiptReused, "another sale has this number, of %s", r.Time)
+}
+
+func (r *Receipt) hashContent() uint64 {
+	if r.Content != nil {
+		return hashSale(r.Content.Lines)
+	}
+	return r.Sold
+}
+
+// hashSale tells lists of lines apart.
+func hashSale(lines []event.Line) uint64 {
+	b := make([]byte, 0, 256)
+	for i := range lines {
+		l := &lines[i]
+		b = binary.AppendVarint(append(append(b, l.SKU...), 0), l.Quantity)
+		b = binary.AppendVarint(b, int64(l.UnitPrice))
+	}
+	sum := sha256.Sum256(b)
+	return binary.BigEndian.Uint64(sum[:])
+}
+
+// ReceiptContent is a chunk of a sale's lines, kept for the return period. It names no
+// person: the buyer is kept as a case, where an erasure finds them.
+type ReceiptContent struct {
+	Location string       `v:"location"`
+	Currency string       `v:"currency"`
+	Lines    []event.Line `v:"lines"` // with parts in place of bundles
+
+	Notes []LineNote `v:"notes" since:"feature.TillReceipts" rare:"true"` // none, or one for each line
+}
+
+// LineNote says of which bundle a sold line is a part, and how much of it has come back.
+type LineNote struct {
+	Returned   int64  `v:"returned"`
+	Bundle     string `v:"bundle"` // its SKU
+	BundleLine int64  `v:"bundle_line"`
+	Each       int64  `v:"each"` // units in one bundle
+}
+
+// noteBundles returns nil if no line is a part.
+func noteBundles(lines []event.ResolvedLine) (notes []LineNote) {
+	for i := range lines {
+		if b := lines[i].Bundle; b != nil {
+			if notes == nil {
+				notes = make([]LineNote, len(lines))
+			}
+			notes[i] = LineNote{Bundle: b.SKU, BundleLine: b.Line, Each: b.Each}
+		}
+	}
+	return notes
+}
+
+const (
+	contentLines   = 64  // fit into a row even with the longest SKUs
+	maxContentDays = 365 // as long as a case is kept
+
+	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].
+	maxContentRows = 13 * event.MaxLines / contentLines
+)
+
+// storeSale keeps a receipt, and its content until the longest return period of its lines ends. Bundles
+// are kept as the parts that were sold, beside the hash of the lines that were sent.
+func (o *Sales) storeSale(c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote) {
+	var days int64
+	for i := range e.Lines {
+		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, e.Lines[i].SKU))
+	}
+	for i := range notes {
+		days = max(days, trade.ReturnDays(c, o.Products, o.Policies, lines[i].SKU))
+	}
+	until := max(c.LogTime(), c.EventTime()) + state.Time(min(days, maxContentDays))*state.Day
+	if c.Level() >= feature.OneRowReceipts && notes == nil && len(e.Lines) <= contentLines && until < c.LogTime()+ReceiptLifetime {
+		o.receipts.Put(c, rowReceipt, &Receipt{Time: c.EventTime(), Booked: c.LogTime(),
+			Content: &ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: e.Lines}})
+		o.receiptTimer.Set(c, "", until)
+	} else {
+		o.storeReceipt(c, e)
+		o.storeContents(c, e, lines, notes, until)
+	}
+	if buyer := identity.Anchor(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)); buyer != nil {
+		o.Kept.Emit(c, event.IdentifierKey(*buyer), &event.ActivityRecorded{Identifiers: []event.Identifier{*buyer},
+			Fact: event.Fact{Case: receiptCase(c.EventTime(), c.Key()), Time: c.EventTime(), Until: until}})
+	}
+}
+
+// receiptCase is the key of the case that holds the buyer of a sale.
+func receiptCase(sold state.Time, key string) string { return "receipt/" + sold.String() + "/" + key }
+
+func (o *Sales) storeReceipt(c operators.Context, e *event.SaleCompleted) {
+	o.receipts.Set(c, rowReceipt, Receipt{Time: c.EventTime(), Sold: hashSale(e.Lines)})
+}
+
+func (o *Sales) storeContents(c operators.Context, e *event.SaleCompleted, lines []event.Line, notes []LineNote, until state.Time) {
+	prefix, chunk, size := c.EventTime().String()+"/", int64(0), contentLines
+	if notes != nil {
+		size /= 2 // a line may have two SKUs
+	}
+	for lines := range slices.Chunk(lines, size) {
+		content := ReceiptContent{Location: e.Location, Currency: e.Currency, Lines: lines}
+		if notes != nil {
+			content.Notes, notes = notes[:len(lines)], notes[len(lines):]
+		}
+		o.contents.Set(c, prefix+trade.ZeroPad(chunk, 3), content)
+		chunk++
+	}
+	o.expiryTimer.Set(c, prefix, until)
+}
+
+// expireReceipt takes a receipt's content out. That renews the row's lifetime, so a second call deletes it.
+func (o *Sales) expireReceipt(c operators.Context, _ string) error {
+	r, _ := o.receipts.Get(c, rowReceipt)
+	if r.Content != nil {
+		o.receipts.Set(c, rowReceipt, Receipt{Time: r.Time, Sold: r.hashContent(), Booked: r.Booked})
+		// A sale that was stamped ahead of log time stays within the age limit of events for longer.
+		o.receiptTimer.Set(c, "", r.Booked+ReceiptLifetime+state.ExpiryGrain)
+	} else if r.Booked != 0 { // else it has expired, and the number may be another sale's
+		o.receipts.Delete(c, rowReceipt)
+	}
+	return nil
+}
+
+func (o *Sales) deleteContents(c operators.Context, prefix string) error {
+	o.contents.DeletePrefix(c, prefix)
+	return nil
+}

@@ -1,0 +1,152 @@
+package till
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// This file holds a return against the receipt that it names. The return's own key, in package order,
+// recognises repeats and books the goods. It asks the receipt's key, in [Sales], what comes back.
+
+// ReturnClaimed (return → receipt) is a return that names a receipt.
+type ReturnClaimed struct {
+	Zone string // the time zone of the selling location
+	// Direct says that the return's call waits for the answer, and fails with its refusal. Otherwise a
+	// refusal is the dead letter of this message, which can be redriven.
+	Direct bool
+	event.ReturnReceived
+}
+
+// Visit puts the return's fields at the top, where a dead letter shows them.
+func (e *ReturnClaimed) Visit(v state.Visitor) {
+	v.String("zone", &e.Zone)
+	v.Bool("direct", &e.Direct)
+	e.ReturnReceived.Visit(v)
+}
+
+// ReturnMatched ("return.matched", receipt → return) answers a [ReturnClaimed].
+type ReturnMatched struct {
+	Code     string               `v:"code"`   // of a refusal
+	Detail   string               `v:"detail"` // only for a direct claim
+	Return   event.ReturnReceived `v:"return"`
+	Currency string               `v:"currency"` // the receipt's
+	Goods    []trade.GoodsLine    `v:"goods"`    // none if the receipt is unknown
+}
+
+func refuseReturn(e *ReturnClaimed, code string) (string, *ReturnMatched) {
+	return e.Document, &ReturnMatched{Code: code}
+}
+
+func (o *Sales) matchReturn(c operators.Context, e *ReturnClaimed) error {
+	answer := &ReturnMatched{Return: e.ReturnReceived}
+	var refusal *operators.Rejection
+	if err := o.takeBack(c, e, answer); e.Direct && errors.As(err, &refusal) {
+		answer = &ReturnMatched{Code: refusal.Code, Detail: refusal.Detail}
+	} else if err != nil {
+		return err
+	}
+	o.Matched.Emit(c, e.Document, answer)
+	return nil
+}
+
+// takeBack notes what comes back of a sale, and completes the answer. It writes nothing if it refuses.
+func (o *Sales) takeBack(c operators.Context, e *ReturnClaimed, answer *ReturnMatched) error {
+	sale := o.findSale(c, e)
+	if sale == nil {
+		return nil
+	}
+	if sale.lines == nil { // only the time is left, or the sale is older than feature.SaleContent
+		return o.checkPeriod(c, e.Lines, sale.time)
+	}
+	// A repeat that is sent before the first is answered is not known at the return's own key yet.
+	content := trade.HashDocument(trade.DropLineNumbers(e.Lines), nil, e.Location, e.Pool)
+	row := operators.RowNumber(event.HashContent([]int64{int64(content)}, e.Document))
+	if o.returns.Stored(c, row) != nil {
+		return operators.ErrDuplicate
+	}
+	goods, err := sale.takeLines(&e.ReturnReceived)
+	if err := cmp.Or(err, o.checkPeriod(c, e.Lines, sale.time)); err != nil {
+		return err
+	}
+	o.returns.Set(c, row, trade.Document{Time: c.EventTime()})
+	o.storeReturned(c, sale)
+	o.stateRefund(c, sale.time, goods)
+	if operators.Scratch[salesScratch](c).scores.IsOn(c, o.Policies) && !operators.IsImport(c) {
+		o.PlaceObserved.Emit(c, e.ReceiptLocation, event.ObserveFault(event.ObservedRefund, "receipt", e.Receipt, e.ReceiptDay))
+	}
+	for i := range goods {
+		p := o.Products.Get(c, goods[i].SKU)
+		goods[i].WithoutStock = goods[i].Quantity == 0 || p != nil && p.WithoutStock
+		o.notifyRefund(c, e, sale, row, &goods[i], p)
+	}
+	answer.Currency, answer.Goods = sale.currency, goods
+	return nil
+}
+
+func (o *Sales) checkPeriod(c operators.Context, lines []event.Line, sold state.Time) error {
+	for _, l := range lines {
+		if days := trade.ReturnDays(c, o.Products, o.Policies, l.SKU); l.UnitPrice >= 0 && c.EventTime() > sold+state.Time(days)*state.Day {
+			return operators.Rejectf(trade.CodeReturnLate, "line %d: more than %d days after the sale", l.Line, days)
+		}
+	}
+	return nil
+}
+
+// findSale returns the sale of the day that a return names, in either form in which [Sales.storeSale] keeps it, or nil.
+func (o *Sales) findSale(c operators.Context, e *ReturnClaimed) (sale *storedSale) {
+	zones := &operators.Scratch[salesScratch](c).zones
+	isNamed := func(t state.Time) bool { return zones.LocalDate(e.Zone, t) == e.ReceiptDay }
+	if r := o.receipts.Stored(c, rowReceipt); r != nil && isNamed(r.Time) {
+		if sale = (&storedSale{time: r.Time}); r.Content != nil {
+			sale.addChunk("", r.Content)
+			return sale
+		}
+	}
+	o.contents.Each(c, "", func(row string, chunk *ReceiptContent) {
+		text, _, _ := strings.Cut(row, "/")
+		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && isNamed(state.Time(at.UnixMicro())) {
+			if t := state.Time(at.UnixMicro()); sale == nil || sale.time != t {
+				sale = &storedSale{time: t}
+			}
+			sale.addChunk(row, chunk)
+		}
+	})
+	return sale
+}
+
+// storeReturned writes the chunks of which something has come back.
+func (o *Sales) storeReturned(c operators.Context, sale *storedSale) {
+	notes := sale.notes
+	for i, chunk := range sale.chunks {
+		n := len(chunk.Lines)
+		if !slices.Equal(chunk.Notes, notes[:n]) && slices.ContainsFunc(notes[:n], func(x LineNote) bool { return x.Returned > 0 }) {
+			if chunk.Notes = notes[:n]; sale.rows[i] != "" {
+				o.contents.Set(c, sale.rows[i], chunk)
+			} else {
+				r, _ := o.receipts.Get(c, rowReceipt)
+				r.Content = &chunk
+				o.receipts.Set(c, rowReceipt, r)
+			}
+		}
+		notes = notes[n:]
+	}
+}
+
+// notifyRefund sends the fact of a returned line to the receipt's case, which alone knows the buyer.
+func (o *Sales) notifyRefund(c operators.Context, e *ReturnClaimed, sale *storedSale, id string, l *trade.GoodsLine, p *event.Product) {
+	msg := &event.ActivityRecorded{Fact: event.Fact{
+		Kind: "return.received", Time: c.EventTime(), Source: event.SourceAllocation, ID: operators.RowKey(e.Receipt, id, strconv.FormatInt(l.Line, 10)),
+		Channel: e.Channel, Location: e.Location, Currency: sale.currency, Receipt: e.Receipt, Ordered: sale.time,
+	}}
+	msg.Fact.NarrowTo(event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), l.Amount, p))
+	o.Refunded.Emit(c, receiptCase(sale.time, c.Key()), msg)
+}

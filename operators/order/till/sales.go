@@ -1,0 +1,163 @@
+package till
+
+import (
+	"cmp"
+	"strings"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
+)
+
+// Sales books sales, and holds returns against them (receipt_return.go). Its key is a [ReceiptKey].
+//
+// A sale happened: it is never refused for lack of stock. Its receipt number is a
+// business key of its location, so a till that sends a receipt again within 31 days
+// sells nothing twice. Another sale under the same number is refused, not taken for a
+// repeat: it would vanish unseen.
+type Sales struct {
+	Sold     operators.In[event.SaleCompleted] `call:"bookSale" topic:"sales" key:"ReceiptKey(e)" opts:"idempotent"`
+	Returned operators.In[ReturnClaimed]       `name:"return.received" call:"matchReturn" answer:"Matched" refuse:"refuseReturn" since:"feature.TillReceipts"`
+
+	Moved         operators.Out[event.GoodsMoved]       `name:"goods.moved"`                                   // to each line's SKU
+	Totals        operators.Out[event.TotalsAdded]      `name:"totals.added"`                                  // to the currency
+	BuyerNotified operators.Out[event.SaleCompleted]    `name:"sale.told"`                                     // to the buyer, if known
+	Kept          operators.Out[event.ActivityRecorded] `name:"receipt.kept"`                                  // to the buyer: a case that lasts for the return period
+	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted"`                                // to the location
+	Matched       operators.Out[ReturnMatched]          `name:"return.matched" since:"feature.TillReceipts"`   // to the return's document
+	Refunded      operators.Out[event.ActivityRecorded] `name:"receipt.refunded" since:"feature.TillReceipts"` // to the receipt's case
+	PlaceObserved operators.Out[event.PlaceObserved]    `name:"place.observed" since:"feature.PlaceScores"`    // to the location
+	Stated        operators.Out[event.SaleStated]       `name:"sale.stated" since:"feature.Credits"`           // this and the next: to the ledger
+	Reversed      operators.Out[event.SaleRefunded]     `name:"sale.refunded" since:"feature.Credits"`
+	Statistics    operators.Out[event.StatisticAdded]   `name:"statistic.added" since:"feature.Statistics"`
+
+	// For imports.
+	Imported   operators.In[event.SaleImported]    `name:"sale.imported" call:"importSale" key:"findImportedKey(e)" since:"feature.Imports"`
+	PastDemand operators.Out[event.DemandImported] `name:"demand.imported" since:"feature.Imports"`
+	Locations  operators.Broadcast[event.Location] `name:"locations"`
+	imported   operators.Table[trade.Document]     `name:"imported" rows:"trade.MaxImportMarks"`
+
+	Products operators.Broadcast[event.Product] `name:"products"`
+	Policies operators.Broadcast[event.Policy]  `name:"policies"`
+
+	receipts     operators.Table[Receipt]        `name:"receipts" lifetime:"ReceiptLifetime" opts:"main"`
+	contents     operators.Table[ReceiptContent] `name:"contents" rows:"maxContentRows"`            // by time of sale and chunk
+	returns      operators.Table[trade.Document] `name:"returns" lifetime:"trade.DocumentLifetime"` // by a hash of number and content
+	expiryTimer  operators.Timer                 `name:"expiry" call:"deleteContents"`              // id: the prefix of a sale's contents
+	receiptTimer operators.Timer                 `name:"receipt" call:"expireReceipt"`              // of a receipt that was stored with its content
+}
+
+// salesScratch is the memory that all calls of [Sales] reuse.
+type salesScratch struct {
+	zones  reference.TimeZones
+	scores policy.ScoresSwitch
+
+	policies              operators.BroadcastVersion // of what follows
+	creditOn, countsSales bool
+}
+
+// ReceiptKey is the location and number of a sale's receipt: tills of two places may count alike.
+func ReceiptKey(e *event.SaleCompleted) string { return JoinReceiptKey(e.Location, e.Receipt) }
+
+// JoinReceiptKey returns the key of a receipt.
+func JoinReceiptKey(location, receipt string) string {
+	return escaper.Replace(location) + "/" + receipt
+}
+
+// escaper keeps the slash in a key the first one, so that no two receipts share a key.
+var escaper = strings.NewReplacer("~", "~0", "/", "~1")
+
+func (o *Sales) bookSale(c operators.Context, e *event.SaleCompleted) error {
+	irregular, err := event.CheckReceiptLines(e.Lines, c.Level())
+	if err := cmp.Or(
+		event.CheckName("receipt", e.Receipt),
+		event.CheckChannel(e.Channel),
+		event.CheckCurrency(e.Currency),
+		event.CheckName("location", e.Location),
+		err,
+	); err != nil {
+		return err
+	}
+	if before := o.receipts.Stored(c, rowReceipt); before != nil {
+		return before.repeatError(c.EventTime(), e.Lines)
+	}
+	resolved, err := event.ResolveLines(c, o.Products, e.Lines)
+	if err != nil {
+		return err
+	}
+	booked, sells := e, true
+	if irregular || resolved != nil {
+		booked, sells = o.bookMixedLines(c, e, trade.ListResolved(resolved, e.Lines))
+	} else {
+		o.bookPlainLines(c, e)
+	}
+	if who := identity.BuyerIdentifiers(e.Customer, e.PaymentToken); len(who) > 0 {
+		o.BuyerNotified.Emit(c, identity.AnchorKey(who), booked)
+	}
+	memory := operators.Scratch[salesScratch](c)
+	if memory.policies.Update(c) {
+		memory.creditOn, memory.countsSales = policy.Credit(c, o.Policies).Credit.Enabled, policy.CountsSales(c, o.Policies)
+	}
+	if memory.countsSales {
+		o.countSale(c, booked)
+	}
+	if sells {
+		o.Counted.Emit(c, e.Location, event.CountOrder(e.Location, e.Channel, c.EventTime(), e.Customer))
+		if memory.creditOn {
+			o.stateSale(c, e)
+		}
+		if memory.scores.IsOn(c, o.Policies) {
+			o.PlaceObserved.Emit(c, e.Location, event.ObserveCase(event.ObservedSale, len(e.Customer) == 0))
+		}
+	}
+	if c.Level() >= feature.SaleContent {
+		o.storeSale(c, e, booked.Lines, noteBundles(resolved))
+	} else {
+		o.storeReceipt(c, e)
+	}
+	return nil
+}
+
+// bookPlainLines books a receipt that only sells goods from a shelf, as most do.
+func (o *Sales) bookPlainLines(c operators.Context, e *event.SaleCompleted) {
+	total := event.TotalsAdded{Currency: e.Currency, Outcome: trade.OutcomeSold, Documents: 1, Lines: int64(len(e.Lines))}
+	for i := range e.Lines {
+		l := &e.Lines[i]
+		total.Units += event.WholeUnits(l.Quantity, l.Decimals)
+		total.Amount += event.LineAmount(l)
+		o.Moved.Emit(c, l.SKU, &event.GoodsMoved{
+			SKU: l.SKU, Kind: "sale", Document: e.Receipt, Line: l.Line,
+			Location: e.Location, Pool: e.Pool, Quantity: l.Quantity, EPCs: trade.LineEPCs(c, e.EPCs, i),
+		})
+	}
+	o.Totals.Emit(c, e.Currency, &total)
+}
+
+// bookMixedLines books any other receipt. It returns it with parts in place of bundles, and reports whether it sells anything.
+func (o *Sales) bookMixedLines(c operators.Context, e *event.SaleCompleted, resolved []event.ResolvedLine) (_ *event.SaleCompleted, sells bool) {
+	booked := *e
+	booked.Lines, booked.EPCs = make([]event.Line, 0, len(resolved)), nil
+	var sold, returned []trade.GoodsLine
+	for i, l := range e.Lines {
+		var parts []trade.GoodsLine
+		for len(resolved) > 0 && (parts == nil || resolved[0].Bundle != nil && resolved[0].Bundle.Line == l.Line) {
+			parts, booked.Lines, resolved = append(parts, trade.NewGoodsLine(resolved[0])), append(booked.Lines, resolved[0].Line), resolved[1:]
+		}
+		m := event.GoodsMoved{Kind: "sale", Document: e.Receipt, Location: e.Location, Pool: e.Pool}
+		if l.Quantity < 0 {
+			m.Kind, m.Document = "return", "receipt/"+e.Receipt // a return's own number may be the same
+			returned = append(returned, parts...)
+		} else {
+			sold, sells = append(sold, parts...), sells || l.IsSold()
+		}
+		trade.EmitMovements(c, o.Moved, o.Products, m, parts, e.EPCs.At(i))
+	}
+	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeSold, sold)
+	trade.EmitGoodsTotal(c, o.Totals, e.Currency, trade.OutcomeReturned, returned)
+	trade.CountGoods(c, o.Statistics, event.Statistic{Subject: event.StatisticReturns, Location: e.Location, Channel: e.Channel, Currency: e.Currency}, c.EventTime(), returned)
+	return &booked, sells
+}

@@ -1,0 +1,7 @@
+// Package trade has the bookkeeping that orders and till sales share: a line of goods as stock, totals and
+// reports see it (goods.go), and the documents by which a repeated event is recognised (document.go).
+//
+// It has no stage and no table. It sends only through the ports that it is handed. Its hashes are stored, so they never change.
+package trade
+
+//go:generate go run anabranch.dev/internal/visitgen .

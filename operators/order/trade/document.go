@@ -1,0 +1,93 @@
+package trade
+
+import (
+	"cmp"
+	"hash/fnv"
+	"slices"
+	"strconv"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/state"
+)
+
+// Document is a business key that has been used: a cancellation, a shipment, a
+// rejection or a return.
+type Document struct {
+	Time    state.Time `v:"time"`
+	Content uint64     `v:"content" since:"feature.DocumentContent"` // see [event.HashContent]
+}
+
+// DocumentLifetime is how long a document's number is known.
+const DocumentLifetime = 31 * state.Day
+
+// KindReturned is the kind of a return's document, whether it names an order or a receipt.
+const KindReturned = "returned"
+
+// Codes that orders and receipts both refuse an event with.
+const (
+	CodeLineUnknown    = "line_unknown"    // there is no such line, or another SKU on it
+	CodeReturnExceeds  = "return_exceeds"  // more than was shipped or sold and has not come back
+	CodeReturnLate     = "return_late"     // after the product's return days
+	CodeImportConflict = "import_conflict" // a row contradicts what the cluster has under its number
+)
+
+// PlaceBits of a document's hash stand for its place. All are set if it names none.
+const PlaceBits = 1<<24 - 1
+
+// HashDocument hashes which goods an event moves and where, in any order of its lines. The upper 40 bits
+// stand for the goods, and the lower 24 for the place, so that either can be compared without the other.
+func HashDocument(lines []event.Line, substitutes []event.Substitute, location, pool string) uint64 {
+	var sum uint64
+	for _, l := range lines {
+		sum += event.HashContent([]int64{l.Line, l.Quantity}, l.SKU)
+	}
+	for _, s := range substitutes {
+		sum += event.HashContent([]int64{s.Quantity, s.ReplacesQuantity}, s.SKU, s.Replaces)
+	}
+	goods := event.HashContent([]int64{int64(sum)}) | PlaceBits
+	if location == "" {
+		return goods
+	}
+	return goods&^PlaceBits | event.HashContent(nil, location, pool)%PlaceBits
+}
+
+// DropLineNumbers returns a copy of lines for [HashDocument], of a return whose numbers refer to no order.
+func DropLineNumbers(lines []event.Line) []event.Line {
+	lines = slices.Clone(lines)
+	for i := range lines {
+		lines[i].Line = 0
+	}
+	return lines
+}
+
+// IsSameContent reports whether two hashes are of the same goods, and of the same place unless one names none.
+func IsSameContent(a, b uint64) bool { return a == b || a|PlaceBits == b || a == b|PlaceBits }
+
+// MaxImportMarks bounds the imported documents of one order or receipt number. Each leaves a [Document] that is
+// kept for good, because an import may be repeated after all else has expired.
+const MaxImportMarks = 1 << 16
+
+// NameImportMark returns the row that marks a cancellation, shipment or return as imported.
+func NameImportMark(kind, number, location string, at state.Time, lines []event.Line) string {
+	goods := terms.HashQuantities(lines) // without prices, which one export may have and another lack
+	return operators.RowNumber(event.HashContent([]int64{int64(goods)}, kind, location, cmp.Or(number, at.String())))
+}
+
+// HashID hashes an id or a key. It is short, since every order stores it and it tells only that order's events apart.
+func HashID(id string) uint64 {
+	h := fnv.New32a()
+	h.Write([]byte(id))
+	return uint64(h.Sum32())
+}
+
+// ZeroPad returns n with leading zeros up to width digits.
+func ZeroPad(n int64, width int) string {
+	var b [20]byte
+	s := strconv.AppendInt(b[:0], n, 10)
+	if len(s) >= width {
+		return string(s)
+	}
+	return "00000000000000000000"[:width-len(s)] + string(s)
+}
