@@ -3,12 +3,10 @@ package order
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
-	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -153,6 +151,13 @@ type Allocation struct {
 	buyerQuery       operators.Query[BuyerQuestion, BuyerAnswer]            `name:"buyer" call:"answerBuyer"`
 	quoteQuery       operators.Query[QuoteQuestion, QuoteAnswer]            `name:"quote" call:"answerQuote"`
 	_                operators.Watermark
+
+	// The parts that need no open order. The others are those of [Order].
+	parking      parking
+	documentLog  documentLog
+	decisionLog  decisionLog
+	returnBooker returnBooker
+	lister       lister
 }
 
 // maxResources bounds the SKUs and capacities of one attempt.
@@ -181,94 +186,3 @@ const MaxRounds = 3
 
 // ReturnKey is the order, or for a return without one its document.
 func ReturnKey(e *event.ReturnReceived) string { return cmp.Or(e.Order, e.Document) }
-
-// placeOrder checks an order, records it and starts its first attempt. If its SKUs are in the same
-// group, the order is usually decided before this call returns.
-func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error {
-	switch order, known := o.openOrder(c); {
-	case !known && e.Edit:
-		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", c.Key())
-	case !known:
-		return order.placeFirst(e)
-	case order.head.isReservation():
-		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())
-	default:
-		return order.placeAgain(e) // a retry, an edit, or another order that reuses the number
-	}
-}
-
-func (o *Order) placeFirst(e *event.OrderPlaced) error {
-	c, t := o.c, terms.Of(e)
-	resolved, err := o.checkOrder(&t)
-	if err != nil {
-		return err
-	}
-
-	// The order is accepted. From here on, too little stock is an outcome and not an error.
-	o.head.beginOrder(&t, c.EventTime(), max(len(t.Lines), len(resolved)))
-	o.head.Request = c.Request()
-	cause := c.Cause()
-	if o.level >= feature.OrderEdits {
-		o.head.Source, o.head.Event = cause.Source, trade.HashID(cause.ID)
-	}
-	if o.loadShared().creditOn && !o.head.isReservation() {
-		o.head.editExtras().Credited = true
-	}
-	o.beginFirstCall(Buyer{Customer: t.Customer, PaymentToken: t.PaymentToken, Source: cause.Source, ID: cause.ID}, t.Reservation == "")
-	o.addLines(t.Lines, resolved)
-
-	if t.Reservation == "" {
-		o.beginAttempt()
-	} else if err := o.requestHandover(t.Reservation); err != nil {
-		return err
-	}
-	if t.Location != "" && !o.head.isReservation() {
-		count := o.scratch.counts.New()
-		*count = *event.CountOrder(t.Location, t.Channel, o.head.Placed, t.Customer)
-		o.Counted.Emit(c, t.Location, count)
-	}
-	o.finishFirstCall()
-	o.save()
-	return nil
-}
-
-// beginOrder fills the empty head of a new order. It counts as decided until an attempt begins.
-func (h *Head) beginOrder(t *terms.Terms, placed state.Time, lines int) {
-	h.State, h.Placed, h.Lines, h.Known = Decided, placed, int64(lines), t.HasBuyer()
-	h.storeTerms(t)
-}
-
-// checkOrder refuses an invalid order. It returns its lines if they need resolving; see [event.ResolveLines].
-func (o *Order) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err error) {
-	if err = event.CheckChannel(t.Channel); err == nil && !o.head.isReservation() {
-		err = event.CheckCurrency(t.Currency)
-	}
-	if err == nil {
-		err = event.CheckLines(t.Lines, event.MinPrice(o.level))
-	}
-	if err == nil {
-		err = o.checkOptions(t)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return event.ResolveLines(o.c, o.Products, t.Lines)
-}
-
-// addLines records the lines of a new order, all of which wait for its first attempt.
-func (o *Order) addLines(lines []event.Line, resolved []event.ResolvedLine) {
-	sum := o.newTotal(trade.OutcomeOrdered)
-	if resolved != nil {
-		lines = nil
-		o.addResolved(resolved, &sum)
-	}
-	for i := range lines {
-		l := &lines[i]
-		line := newLine(l)
-		line.Waiting = l.Quantity
-		o.setLine(&line)
-		o.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
-		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
-	}
-	sum.emit()
-}

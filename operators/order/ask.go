@@ -24,103 +24,74 @@ type firstCall struct {
 // larger one could exceed the number of effects that one call may have.
 const maxDirectLines = 512
 
-func (o *Order) beginFirstCall(buyer Buyer, beginsAttempt bool) {
-	if o.head.Lines > maxDirectLines || o.level < feature.CompactOrders && o.head.Lines > maxSmallLines {
-		o.large = true
+func (sg *saga) beginFirstCall(buyer Buyer, beginsAttempt bool) {
+	if sg.head.Lines > maxDirectLines || sg.level < feature.CompactOrders && sg.head.Lines > maxSmallLines {
+		sg.rows.large = true
 	}
-	if o.large || !beginsAttempt {
-		o.storeBuyer(buyer)
+	if sg.rows.large || !beginsAttempt {
+		sg.notifier.storeBuyer(buyer)
 		return
 	}
-	o.first = &o.scratch.first
-	o.first.answers, o.first.buyer = o.first.answers[:0], buyer
+	sg.first = &sg.firstMemory
+	sg.first.answers, sg.first.buyer = sg.first.answers[:0], buyer
 }
 
 // beginAttempt starts an attempt to serve the order's demands. It asks each SKU once, for all its lines.
-func (o *Order) beginAttempt() {
-	o.head.Attempt++
-	o.head.Round, o.head.Refused, o.head.Pending = 0, 0, 0
-	o.head.State, o.head.Started = Asking, o.c.LogTime()
-	to := o.head.Destination
-	if o.head.Extras != nil {
-		o.leaveStore()
-		if store := o.Locations.Get(o.c, o.head.Extras.Store); store != nil { // of very many places, SKUs name the nearest
+func (sg *saga) beginAttempt() {
+	sg.head.Attempt++
+	sg.head.Round, sg.head.Refused, sg.head.Pending = 0, 0, 0
+	sg.head.State, sg.head.Started = Asking, sg.c.LogTime()
+	to := sg.head.Destination
+	if sg.head.Extras != nil {
+		sg.leaveStore()
+		if store := sg.Locations.Get(sg.c, sg.head.Extras.Store); store != nil { // of very many places, SKUs name the nearest
 			to = &event.Destination{Lat: store.Lat, Lon: store.Lon}
 		}
 	}
-	o.fixPresent()
-	sc := o.scratch
-	sc.demands = o.listDemands(sc.demands[:0], "")
-	for i := 0; i < len(sc.demands); {
-		ask := event.AvailabilityRequested{Order: o.c.Key(), Attempt: o.head.Attempt, Resource: sc.demands[i].SKU}
+	sg.fixPresent()
+	sg.demands = sg.rows.listDemands(sg.demands[:0], "")
+	for i := 0; i < len(sg.demands); {
+		ask := event.AvailabilityRequested{Order: sg.c.Key(), Attempt: sg.head.Attempt, Resource: sg.demands[i].SKU}
 		if to != nil {
 			ask.Lat, ask.Lon = to.Lat, to.Lon
 		}
-		for ; i < len(sc.demands) && sc.demands[i].SKU == ask.Resource; i++ {
-			ask.Quantity += sc.demands[i].Quantity
+		for ; i < len(sg.demands) && sg.demands[i].SKU == ask.Resource; i++ {
+			ask.Quantity += sg.demands[i].Quantity
 		}
-		row := sc.texts.New(append(append(make([]byte, 0, 64), kindStock...), ask.Resource...))
-		o.setResource(&Resource{Key: row, State: resourceAsked})
-		o.requestAvailability(o.AskStock, row, ask)
-		o.head.Pending++
+		row := sg.texts.New(append(append(make([]byte, 0, 64), kindStock...), ask.Resource...))
+		sg.rows.setResource(&Resource{Key: row, State: resourceAsked})
+		sg.requester.requestAvailability(row, ask)
+		sg.head.Pending++
 	}
-	if o.head.Pending == 0 && o.head.extras().WithoutStock { // there is nobody to ask
-		o.measureCapacity()
-	} else if o.first == nil {
-		o.setOrderTimer()
+	if sg.head.Pending == 0 && sg.head.extras().WithoutStock { // there is nobody to ask
+		sg.measureCapacity()
+	} else if sg.first == nil {
+		sg.setOrderTimer()
 	}
 }
 
-func (o *Order) setOrderTimer() {
-	o.orderTimer.Set(o.c, timerOrder, o.c.LogTime()+o.loadShared().policy.Allocation.OrderTimeout)
-}
-
-// requestAvailability asks the resource with a row key what it could promise.
-func (o *Order) requestAvailability(out operators.Out[event.AvailabilityRequested], row string, e event.AvailabilityRequested) {
-	if first := o.first; first != nil {
-		at := len(first.answers)
-		for len(first.room) <= at {
-			first.room = append(first.room, new(event.AvailabilityAnswered))
-		}
-		if first.question = e; o.level >= feature.CompactOrders { // below it, an answer may be stored at once, so its memory can't be reused
-			first.question.Room = first.room[at]
-		}
-		if askDirectly[event.AvailabilityAnswered](o, out, row, &first.question) {
-			if len(first.answers) == at { // the answer will come as a message, which keeps that memory
-				first.room[at] = new(event.AvailabilityAnswered)
-			}
-			return
-		}
-	}
-	out.Emit(o.c, e.Resource, new(e))
-}
-
-// askDirectly reports whether a request was handled, and keeps its answer if that came too.
-func askDirectly[A, E any](o *Order, out operators.Out[E], row string, request *E) bool {
-	a, handled := operators.TryAsk[A](o.c, out, resourceOf(row), request)
-	if a != nil {
-		o.first.answers = append(o.first.answers, answer{row, a})
-	}
-	return handled
+func (sg *saga) setOrderTimer() {
+	sg.orderTimer.Set(sg.c, timerOrder, sg.c.LogTime()+sg.shared.load().policy.Allocation.OrderTimeout)
 }
 
 // finishFirstCall advances the saga with the direct answers. If that does not decide the order, it
 // sets the timeout and copies what later calls need out of reused memory.
-func (o *Order) finishFirstCall() {
-	first := o.first
+func (sg *saga) finishFirstCall() {
+	first := sg.first
 	if first == nil {
 		return
 	}
 	for i := 0; i < len(first.answers); i++ {
-		o.applyAnswer(first.answers[i])
+		sg.applyAnswer(first.answers[i])
 	}
-	if o.first = nil; o.head.State == Decided {
+	sg.first = nil
+	if sg.head.State == Decided {
 		return
 	}
-	o.setOrderTimer()
-	o.storeBuyer(first.buyer)
-	for i := range o.resources.items {
-		r := &o.resources.items[i]
+	sg.setOrderTimer()
+	sg.notifier.storeBuyer(first.buyer)
+	for i := range sg.rows.resources.items {
+		r := &sg.rows.resources.items[i]
 		r.Places = slices.Clone(r.Places)
 	}
 }
@@ -142,7 +113,9 @@ func (o *Allocation) takeCapacityHold(c operators.Context, e *event.HoldAnswered
 }
 
 func (o *Allocation) takeAnswer(c operators.Context, a answer) error {
-	if order, _ := o.openOrder(c); order.applyAnswer(a) {
+	order, _ := o.openOrder(c)
+	changed := order.saga.applyAnswer(a)
+	if changed {
 		order.save()
 	}
 	return nil
@@ -155,24 +128,24 @@ type answer struct {
 }
 
 // applyAnswer applies an answer and reports whether the order was waiting for it.
-func (o *Order) applyAnswer(a answer) bool {
+func (sg *saga) applyAnswer(a answer) bool {
 	if e, ok := a.event.(*event.HoldAnswered); ok {
-		return o.applyHoldAnswer(a.row, e)
+		return sg.applyHoldAnswer(a.row, e)
 	}
-	return o.applyAvailability(a.row, a.event.(*event.AvailabilityAnswered))
+	return sg.applyAvailability(a.row, a.event.(*event.AvailabilityAnswered))
 }
 
 // applyAvailability records what a resource could promise. The last SKU's answer leads on to the
 // capacities, and the last capacity's answer to a round.
-func (o *Order) applyAvailability(row string, e *event.AvailabilityAnswered) bool {
+func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) bool {
 	in := Measuring
 	if isStock(row) {
 		in = Asking
 	}
-	if o.head.State != in || o.head.Attempt != e.Attempt {
+	if sg.head.State != in || sg.head.Attempt != e.Attempt {
 		return false
 	}
-	res := o.editResource(row)
+	res := sg.rows.editResource(row)
 	if res == nil || res.State != resourceAsked {
 		return false
 	}
@@ -180,13 +153,42 @@ func (o *Order) applyAvailability(row string, e *event.AvailabilityAnswered) boo
 	if e.Fault != "" {
 		res.State, res.Fault = resourceUnusable, e.Fault
 	}
-	o.setResource(res)
-	switch o.head.Pending--; {
-	case o.head.Pending != 0:
+	sg.rows.setResource(res)
+	sg.head.Pending--
+	switch {
+	case sg.head.Pending != 0:
 	case isStock(row):
-		o.measureCapacity()
+		sg.measureCapacity()
 	default:
-		o.nextRound()
+		sg.nextRound()
 	}
 	return true
+}
+
+// scheduleAttempt starts the next attempt, in a call of its own if that is a large one.
+func (sg *saga) scheduleAttempt() {
+	if sg.rows.countDemands() <= maxInline {
+		sg.beginAttempt()
+		return
+	}
+	sg.head.State = Starting
+	sg.Resume.Emit(sg.c, sg.c.Key(), &Resumed{Row: resumeBegin})
+}
+
+// fixPresent makes the running attempt count its dates from the moment at which its decision can be out, which
+// is later than log time while a backlog is read.
+func (sg *saga) fixPresent() {
+	if sg.head.extras().Pickup == nil && !sg.shared.load().network.HasServices() {
+		return
+	}
+	if now := operators.Present(sg.c); now != sg.head.Started {
+		sg.head.editExtras().Now = now
+	}
+}
+
+// leaveStore lets an order whose store was chosen for it have another, once it has nothing there any more.
+func (sg *saga) leaveStore() {
+	if x := sg.head.extras(); x.Pickup != nil && x.Pickup.Location == "" && sg.head.Reserved == 0 && (sg.head.isReservation() || !sg.rows.hasShipped()) {
+		sg.head.editExtras().Store = ""
+	}
 }

@@ -15,8 +15,14 @@ import (
 // attempt is one call's view of the running attempt: its demands, and the market that could serve them. Changes
 // to it are stored only by storeClaims and by the decision.
 type attempt struct {
-	o      *Order
+	rows       *orderRows
+	shared     *sharedCache
+	Products   operators.Broadcast[event.Product]
+	parcels    operators.Table[Parcel]
+	rejections operators.Table[Rejection]
+
 	c      operators.Context
+	level  uint8
 	head   *Head
 	extras *Extras // as they were when it was loaded
 	policy *event.Policy
@@ -29,9 +35,15 @@ type attempt struct {
 	compared    int64           // how many plans were compared
 	missingSets map[int64]int64 // by the line of a bundle: how many of it are not to be had
 
-	tallied bool    // used is up to date
-	used    []int   // see [attempt.usedPlaces]
-	taken   []int64 // a buffer
+	tallied bool  // used is up to date
+	used    []int // see [attempt.usedPlaces]
+
+	// Memory that calls reuse.
+	demands   []*Demand
+	keys      []string
+	parts     operators.Slab[event.Part]
+	resources []*Resource
+	taken     []int64
 }
 
 // skuDemand is what the attempt wants of one SKU.
@@ -47,33 +59,21 @@ var (
 	countUndecided = sourcing.Undecided{Units: true, Parcels: true}
 )
 
-// loadAttempt loads the attempt into scratch slot number, 0 or 1.
-func (o *Order) loadAttempt(number int, undecided sourcing.Undecided) *attempt {
-	return o.loadUnderPolicy(o.attemptPolicy(), number, undecided)
-}
-
-func (o *Order) loadUnderPolicy(p *event.Policy, number int, undecided sourcing.Undecided) *attempt {
-	sc := o.scratch
-	a := &sc.attempts[number]
-	a.policy, a.market.Rules = p, sc.rules[inForce].Compile(&sc.compiler, p.Allocation)
-	return a.loadRows(o, undecided)
-}
-
 // loadRows gathers the attempt's rows, and has the market assessed under its policy.
-func (a *attempt) loadRows(o *Order, undecided sourcing.Undecided) *attempt {
-	a.o, a.c, a.head = o, o.c, &o.head
+func (a *attempt) loadRows(undecided sourcing.Undecided) *attempt {
+	a.c, a.level, a.head = a.rows.c, a.rows.level, &a.rows.head
 	a.extras = a.head.extras()
 	a.timedOut, a.explained, a.tallied, a.used = false, false, false, a.used[:0]
 	a.fillRequest(undecided)
 	a.fillSKUs()
-	a.market.Load(a.c, &o.loadShared().network)
+	a.market.Load(a.c, &a.shared.load().network)
 	return a
 }
 
 func (a *attempt) fillRequest(undecided sourcing.Undecided) {
 	r, h, x := &a.market.Request, a.head, a.extras
 	h.readTerms(&r.Terms)
-	r.Order, r.Policy, r.Level, r.Undecided = a, a.policy.Allocation, a.o.level, undecided
+	r.Order, r.Policy, r.Level, r.Undecided = a, a.policy.Allocation, a.level, undecided
 	r.KnownBuyer, r.LineCount, r.IsReservation = h.Known, h.Lines, h.isReservation()
 	r.HoldsUnits, r.Store, r.Preferred = x.Held, x.Store, x.Preferred
 	r.Started, r.Now = h.Started, cmp.Or(x.Now, h.Started)
@@ -81,19 +81,18 @@ func (a *attempt) fillRequest(undecided sourcing.Undecided) {
 }
 
 func (a *attempt) fillSKUs() {
-	sc := a.o.scratch
-	sc.resources = a.o.listResources(sc.resources[:0], kindStock)
-	n := len(sc.resources)
+	a.resources = a.rows.listResources(a.resources[:0], kindStock)
+	n := len(a.resources)
 	a.market.Reset(n)
 	a.skus = slices.Grow(a.skus[:0], n)[:n]
-	for i, r := range sc.resources {
+	for i, r := range a.resources {
 		s := &a.skus[i]
 		s.SKU, s.resource, s.lines = &a.market.SKUs[i], r, s.lines[:0]
 		s.Name, s.Available, s.Inbound = resourceOf(r.Key), r.Places, r.Inbound
 	}
 	i := 0
-	sc.demands = a.o.listDemands(sc.demands[:0], "")
-	for _, d := range sc.demands {
+	a.demands = a.rows.listDemands(a.demands[:0], "")
+	for _, d := range a.demands {
 		for a.skus[i].Name != d.SKU {
 			i++
 		}
@@ -111,7 +110,7 @@ func (a *attempt) fillSKUs() {
 
 // ReadCapacity implements [sourcing.Order].
 func (a *attempt) ReadCapacity(key string) (parcels *event.Available, claimed bool) {
-	r, asked := a.o.readResource(kindCapacity + key)
+	r, asked := a.rows.readResource(kindCapacity + key)
 	if !asked || len(r.Places) == 0 {
 		return nil, false
 	}
@@ -120,7 +119,7 @@ func (a *attempt) ReadCapacity(key string) (parcels *event.Available, claimed bo
 
 // IsRejectedBy implements [sourcing.Order].
 func (a *attempt) IsRejectedBy(location string) bool {
-	return a.o.rejections.Stored(a.c, location) != nil
+	return a.rejections.Stored(a.c, location) != nil
 }
 
 // HasOwnParcel implements [sourcing.Order].

@@ -13,20 +13,11 @@ import (
 // whyBundle is the reason of a part that is there, while another part of its bundle is not.
 const whyBundle = "bundle incomplete"
 
-// addResolved records the lines of a new order that has bundles or lines without stock.
-func (o *Order) addResolved(lines []event.ResolvedLine, sum *total) {
-	for i := range lines {
-		l := new(newLine(&lines[i].Line))
-		o.markLine(l, &lines[i])
-		o.addDemand(l, l.Quantity, false)
-		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
-	}
-}
-
 // markLine notes whether a line is part of a bundle or without stock.
-func (o *Order) markLine(l *Line, as *event.ResolvedLine) {
-	if l.Bundle, l.WithoutStock = as.Bundle, as.WithoutStock; l.Bundle != nil || l.WithoutStock {
-		x := o.head.editExtras()
+func (h *Head) markLine(l *Line, as *event.ResolvedLine) {
+	l.Bundle, l.WithoutStock = as.Bundle, as.WithoutStock
+	if l.Bundle != nil || l.WithoutStock {
+		x := h.editExtras()
 		x.Bundles, x.WithoutStock = x.Bundles || l.Bundle != nil, x.WithoutStock || l.WithoutStock
 	}
 }
@@ -58,7 +49,7 @@ func (a *attempt) capBundles(granted bool) {
 			if granted {
 				units = new(d.assignedUnits() + takeUnits(&inbound, max(0, d.Quantity-d.Forgone-d.assignedUnits())))
 			}
-			l, _ := a.o.readLine(d.Line)
+			l, _ := a.rows.readLine(d.Line)
 			shares = append(shares, share{d, l.Bundle, units})
 		}
 	}
@@ -100,7 +91,8 @@ func (a *attempt) capShares(parts []share) {
 		if p.bundle != nil {
 			wanted, a.missingSets[p.bundle.Line] = max(0, wanted-missing*p.bundle.Each), missing
 		}
-		if d.Forgone = d.Quantity - takeUnits(p.units, wanted); d.Waited {
+		d.Forgone = d.Quantity - takeUnits(p.units, wanted)
+		if d.Waited {
 			d.Forgone = 0
 		}
 	}
@@ -132,7 +124,7 @@ func (d *decision) trimBundles() {
 			l.Kept = slices.DeleteFunc(l.Kept, func(p ReservedPart) bool { return p.Quantity == 0 })
 		}
 		if len(lost) > 0 {
-			d.o.releaseClaim(kindStock+s.Name, reasonReplan, lost)
+			d.requester.releaseClaim(kindStock+s.Name, reasonReplan, lost)
 		}
 	}
 }
@@ -140,7 +132,7 @@ func (d *decision) trimBundles() {
 // writeWithoutStock decides the waiting lines that need no stock. They fail only with all the order's goods,
 // or with their bundle: nobody owes a shipping fee for nothing.
 func (d *decision) writeWithoutStock() {
-	lines := d.o.copyLines()
+	lines := d.rows.copyLines()
 	noGoods := len(d.skus) > 0 && !slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.Reserved()+l.Backordered+l.Shipped > 0 })
 	for i := range lines {
 		l := &lines[i]
@@ -161,18 +153,13 @@ func (d *decision) writeWithoutStock() {
 			out.Outcome = event.Failed
 		}
 		d.servesWithoutStock = d.servesWithoutStock || failed < l.Waiting
-		d.totals[0].addLine(l.Waiting-failed, l.UnitPrice, l.Decimals)
-		d.totals[2].addLine(failed, l.UnitPrice, l.Decimals)
+		d.sums[0].addLine(l.Waiting-failed, l.UnitPrice, l.Decimals)
+		d.sums[2].addLine(failed, l.UnitPrice, l.Decimals)
 		if d.head.Attempt > 1 {
 			d.lost = l.appendNotice(d.lost, failed, l.UnitPrice)
 		}
 		l.Unshipped, l.Failed, l.Waiting = l.Unshipped+l.Waiting-failed, l.Failed+failed, 0
-		d.o.setLine(l)
+		d.rows.setLine(l)
 		d.lines = append(d.lines, out)
 	}
-}
-
-// hasDemand reports whether any units wait for an attempt.
-func (o *Order) hasDemand() bool {
-	return o.countDemands() > 0 || o.head.extras().WithoutStock && slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.Waiting > 0 })
 }

@@ -11,10 +11,10 @@ import (
 // This file tells the ledger of credit what orders are worth.
 
 // stateSale sends the whole state of a decided order, so that no kind of change can be forgotten.
-func (o *Order) stateSale() {
-	h := &o.head
-	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -o.head.extras().Unrefunded}
-	if buyer := o.buyerKeys.Stored(o.c, ""); buyer != nil {
+func (rp *reporter) stateSale() {
+	h := &rp.head
+	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -rp.head.extras().Unrefunded}
+	if buyer := rp.buyerKeys.Stored(rp.c, ""); buyer != nil {
 		e.Buyer = buyer.Key
 	}
 	addGoods := func(location string, amount state.Decimal) {
@@ -24,7 +24,7 @@ func (o *Order) stateSale() {
 		}
 		e.Fulfillers[at].Amount += amount
 	}
-	lines := o.listLines(nil)
+	lines := rp.rows.listLines(nil)
 	lostGoods := hasLostAllGoods(lines)
 	for _, l := range lines {
 		units := l.countSold()
@@ -38,13 +38,13 @@ func (o *Order) stateSale() {
 			addGoods(p.Location, event.Amount(l.UnitPrice, p.Quantity, l.Decimals))
 		}
 	}
-	o.shippers.Each(o.c, "", func(location string, s *Shipper) {
+	rp.shippers.Each(rp.c, "", func(location string, s *Shipper) {
 		for _, sent := range s.listLines() { // nobody knows whose units of a line have come back
-			l, _ := o.readLine(sent.Line)
+			l, _ := rp.rows.readLine(sent.Line)
 			addGoods(location, event.ShareOf(event.Amount(max(0, l.UnitPrice), sent.Quantity, l.Decimals), 0, l.Shipped-l.Returned, l.Shipped))
 		}
 	})
-	o.Stated.Emit(o.c, event.OrderSale(o.c.Key()), e)
+	rp.Stated.Emit(rp.c, event.OrderSale(rp.c.Key()), e)
 }
 
 func (l *Line) countSold() int64 { return l.Quantity - l.Failed - l.Cancelled - l.Expired }
@@ -53,12 +53,4 @@ func (l *Line) countSold() int64 { return l.Quantity - l.Failed - l.Cancelled - 
 func hasLostAllGoods(lines []*Line) bool {
 	return slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.Quantity > 0 }) &&
 		!slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.countSold() > 0 })
-}
-
-// noteRefund remembers if only part of the price of a line, or of a discount, is taken back with its units.
-func (o *Order) noteRefund(l *Line, returned *event.Line, currency string) {
-	price := min(max(returned.UnitPrice, min(0, l.UnitPrice)), max(0, l.UnitPrice))
-	if o.head.extras().Credited && price != l.UnitPrice && cmp.Or(currency, o.head.Currency) == o.head.Currency {
-		o.head.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
-	}
 }

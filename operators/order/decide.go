@@ -3,23 +3,55 @@ package order
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-// decision turns an attempt's grants into reservations, writes the order's lines and publishes the
-// result.
+// decision turns an attempt's grants into reservations, writes the order's lines and publishes the result.
 type decision struct {
-	*attempt
+	*attempt // that is being decided
+	outcome
+
+	totals    *totalSender
+	notifier  *notifier
+	reporter  *reporter
+	releaser  *releaser
+	requester *requester
+	parking   *parking
+
+	Reserved        operators.Out[event.ReservationDecided]
+	DecideStock     operators.Out[event.HoldDecided]
+	AskBackorder    operators.Out[event.BackorderRequested]
+	DecideCapacity  operators.Out[event.HoldDecided]
+	Resume          operators.Out[Resumed]
+	Decided         operators.Out[event.AllocationDecided]
+	DecisionFailed  operators.Out[event.AllocationDecided]
+	decisions       operators.Table[Explanation]
+	explanations    operators.Table[Explanation]
+	deliveries      operators.Table[Deliveries]
+	legacyDecisions operators.Table[Decision]
+	orderTimer      operators.Timer
+	stepTimer       operators.Timer
+	expiryTimer     operators.Timer
+	promiseTimer    operators.Timer
+
+	// Memory that calls reuse.
+	decisionRows  operators.Slab[Explanation]
+	explainer     explanation.Writer
+	recordLines   operators.Slab[event.DecidedLine]
+	records       operators.Slab[event.AllocationDecided]
+	reservedParts operators.Slab[ReservedPart]
+}
+
+// outcome is what one decision has come to so far.
+type outcome struct {
 	row          Decision
 	lines        []event.DecidedLine
 	allocated    int64
@@ -29,10 +61,10 @@ type decision struct {
 	waiting      []event.BackorderRequested
 	newBackorder bool         // some units are newly backordered
 	lost         []event.Line // units that were promised earlier and now fail
-	totals       [3]total     // allocated, backordered, failed
+	sums         [3]total     // allocated, backordered, failed
 
 	servesWithoutStock bool
-	deliveries         []event.Delivery
+	dates              []event.Delivery
 }
 
 // Reasons of releases.
@@ -51,18 +83,17 @@ const maxInline = 4_000
 
 // decideAttempt ends the attempt with what this round has been granted. Afterwards each unit that the
 // attempt wanted is reserved, backordered or failed, and each claim is confirmed or released.
-func (o *Order) decideAttempt(a *attempt) {
-	d := &o.scratch.decision
-	*d = decision{}
-	d.attempt, d.lines = a, o.scratch.recordLines.Make(o.countDemands())[:0]
-	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = o.head.Attempt, o.head.Round, a.policy.Version, o.readPlan(), a.market.Decimals
-	for i, outcome := range [...]string{trade.OutcomeAllocated, trade.OutcomeBackordered, trade.OutcomeFailed} {
-		d.totals[i].begin(o, outcome)
+func (d *decision) decideAttempt(a *attempt) {
+	d.attempt, d.outcome = a, outcome{}
+	d.lines = d.recordLines.Make(d.rows.countDemands())[:0]
+	d.row.Attempt, d.row.Round, d.row.Policy, d.row.Plan, d.row.Decimals = d.head.Attempt, d.head.Round, a.policy.Version, d.rows.readPlan(), a.market.Decimals
+	for i, name := range [...]string{trade.OutcomeAllocated, trade.OutcomeBackordered, trade.OutcomeFailed} {
+		d.sums[i].begin(d.totals, name)
 	}
 	d.settleClaims()
-	expires := operators.Present(o.c) + a.policy.Allocation.ReservationTTL // nobody can ship before the decision is out
-	if o.head.isReservation() {
-		expires = o.head.PromisedBy
+	expires := operators.Present(d.c) + a.policy.Allocation.ReservationTTL // nobody can ship before the decision is out
+	if d.head.isReservation() {
+		expires = d.head.PromisedBy
 	}
 	if a.extras.Held {
 		d.releaseHeld()
@@ -78,137 +109,14 @@ func (o *Order) decideAttempt(a *attempt) {
 		d.writeDeliveries()
 	}
 	d.publishDecision()
-	d.notifyBuyer()
-	d.reportDemand()
-	if o.scratch.shared.samplesOrders {
-		d.sampleOrder()
+	d.notifier.notifyBuyer(d.lost)
+	if a.policy.Allocation.OnlineDemand {
+		d.reporter.reportDemand()
+	}
+	if d.shared.load().samplesOrders && a.market.HasDistances() {
+		d.reporter.sampleOrder(len(a.skus))
 	}
 	d.finishAttempt(expires)
-}
-
-// settleClaims keeps the parts that are granted, stock and capacity both, and
-// releases every other claim of the round.
-func (d *decision) settleClaims() {
-	for i := range d.skus {
-		s := &d.skus[i]
-		if !d.isGranted(s.resource) {
-			if s.resource.State == resourceClaimed && s.resource.Round == d.head.Round {
-				d.o.releaseClaim(kindStock+s.Name, reasonReplan, nil)
-			}
-			d.dropParts(s, func(event.Part) bool { return true })
-			continue
-		}
-		if !d.market.AnyLimited {
-			continue
-		}
-		lost := d.dropParts(s, func(p event.Part) bool {
-			k, _ := d.market.FindPlace(p.Location)
-			return !d.capacityGranted(k)
-		})
-		if len(lost) > 0 {
-			d.o.releaseClaim(kindStock+s.Name, reasonReplan, lost)
-		}
-	}
-	if d.extras.Held {
-		d.fallBackOnHeld()
-	}
-	if d.extras.Bundles {
-		d.trimBundles()
-	}
-	if d.failsWhole = d.mustFail(); d.failsWhole {
-		if d.releaseStock(); d.extras.Held {
-			d.fallBackOnHeld()
-		}
-	}
-	if d.o.resources.count() > len(d.skus) {
-		d.releaseUnusedCapacities()
-	}
-	for i := range d.skus {
-		if s := &d.skus[i]; s.hasParts() && !s.resource.Final {
-			d.o.DecideStock.Emit(d.c, s.Name, &event.HoldDecided{
-				Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: s.Name,
-			})
-		}
-	}
-}
-
-func (d *decision) releaseUnusedCapacities() {
-	used := d.usedPlaces()
-	for _, r := range d.o.listResources(nil, kindCapacity) {
-		if !slices.ContainsFunc(used, func(k int) bool { return kindCapacity+d.market.Places[k].Capacity == r.Key }) {
-			d.releaseCapacity(resourceOf(r.Key))
-		}
-	}
-}
-
-func (d *decision) isGranted(r *Resource) bool {
-	if r.State == resourceClaimed && planted.Is("allocation: no answer in time taken for a grant") {
-		return r.Round == d.head.Round
-	}
-	return r.State == resourceGranted && r.Round == d.head.Round
-}
-
-// capacityGranted reports whether a place may send a parcel. One that was unlimited when its goods
-// were claimed needs no grant.
-func (d *decision) capacityGranted(k int) bool {
-	p := &d.market.Places[k]
-	if p.Capacity == "" || d.parcelGranted(p) {
-		return true
-	}
-	if p.Schedule != nil {
-		return !d.isCapacityClaimed(p.Location)
-	}
-	for day := range state.Time(sourcing.MaxParcelDays) {
-		r, _ := d.o.readResource(kindCapacity + hold.CapacityKey(p.Location, d.head.Started+day*state.Day))
-		if r.Round == d.head.Round {
-			return false
-		}
-	}
-	return true
-}
-
-func (d *decision) parcelGranted(p *sourcing.Place) bool {
-	r, _ := d.o.readResource(kindCapacity + p.Capacity)
-	return d.isGranted(&r)
-}
-
-// releaseStock gives everything back: the order is filled whole or not at all.
-func (d *decision) releaseStock() {
-	for i := range d.skus {
-		if s := &d.skus[i]; s.hasParts() {
-			d.o.releaseClaim(kindStock+s.Name, reasonReplan, nil)
-		}
-	}
-	d.clearParts()
-}
-
-// releaseCapacity releases the claim on an unused parcel.
-func (d *decision) releaseCapacity(key string) {
-	r, _ := d.o.readResource(kindCapacity + key)
-	if r.Round == d.head.Round && (r.State == resourceGranted || r.State == resourceClaimed) {
-		d.o.releaseClaim(kindCapacity+key, reasonReplan, nil)
-	}
-}
-
-// dropParts removes the parts that match fn from an SKU's lines and returns them.
-func (d *decision) dropParts(s *skuDemand, fn func(p event.Part) bool) []event.HoldPart {
-	var lost []event.HoldPart
-	for i := range s.lines {
-		l := &s.lines[i]
-		if !slices.ContainsFunc(l.Parts, fn) {
-			continue
-		}
-		var kept []event.Part
-		for _, p := range l.Parts {
-			if fn(p) {
-				lost = append(lost, event.HoldPart{Line: l.Line, Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
-				continue
-			}
-			kept = append(kept, p)
-		}
-		l.Parts, d.tallied = kept, false
-	}
-	return lost
 }
 
 // writeSKU writes the lines of an SKU: what is reserved, what waits for supply,
@@ -217,26 +125,27 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 	supply := d.market.UsableInbound(s.SKU)
 	for i := range s.lines {
 		want := &s.lines[i]
-		line := d.o.editLine(want.Line)
+		line := d.rows.editLine(want.Line)
 		out := event.DecidedLine{Line: want.Line, SKU: s.Name, Quantity: want.Quantity, Parts: want.Parts}
 		got := want.assignedUnits()
 		open := want.Quantity - got
 		later := d.backorderUnits(want, open, &supply)
 		open -= later
-		line.Parts = append(d.o.reserved.Make(len(line.Parts) + len(want.Parts))[:0], line.Parts...)
+		line.Parts = append(d.reservedParts.Make(len(line.Parts) + len(want.Parts))[:0], line.Parts...)
 		for _, p := range want.Parts {
 			line.Parts = append(line.Parts, ReservedPart{
 				Attempt: d.head.Attempt, Round: d.head.Round,
 				Location: p.Location, Pool: p.Pool, Quantity: p.Quantity, Expires: expires,
 			})
 		}
-		if out.Bundle = line.Bundle; len(want.Kept) > 0 {
+		out.Bundle = line.Bundle
+		if len(want.Kept) > 0 {
 			out.Parts = d.writeKept(line, want, expires)
 		}
 		line.Waiting -= want.Quantity
 		line.Backordered += later
 		line.Failed += open
-		d.o.setLine(line)
+		d.rows.setLine(line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
 			d.waiting = append(d.waiting, event.BackorderRequested{
@@ -250,13 +159,14 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 			d.lost = line.appendNotice(d.lost, open, line.UnitPrice)
 		}
 		for j, units := range [...]int64{got, later, open} {
-			d.totals[j].addLine(units, line.UnitPrice, line.Decimals)
+			d.sums[j].addLine(units, line.UnitPrice, line.Decimals)
 		}
 		d.head.Reserved += got
 		d.allocated += got * d.market.ScaleOf(s.SKU)
 		d.backordered += later * d.market.ScaleOf(s.SKU)
 		d.open += open * d.market.ScaleOf(s.SKU)
-		if d.setOutcome(s, &out, got, later, open); want.Forgone > 0 && out.Bundle != nil && out.Reason == sourcing.WhyShort && d.market.UsableTotal(s.SKU) >= want.Quantity {
+		d.setOutcome(s, &out, got, later, open)
+		if want.Forgone > 0 && out.Bundle != nil && out.Reason == sourcing.WhyShort && d.market.UsableTotal(s.SKU) >= want.Quantity {
 			out.Reason = whyBundle
 		}
 		d.lines = append(d.lines, out)
@@ -299,10 +209,10 @@ func (d *decision) writeParcels() {
 		if p.Capacity == "" || !d.parcelGranted(p) {
 			continue
 		}
-		d.o.parcels.Set(d.c, parcelRow(d.head.Attempt, p.Location), Parcel{
+		d.parcels.Set(d.c, parcelRow(d.head.Attempt, p.Location), Parcel{
 			Attempt: d.head.Attempt, Capacity: p.Capacity, Round: d.head.Round, Reserved: d.quantityAt(p.Location),
 		})
-		d.o.DecideCapacity.Emit(d.c, p.Capacity, &event.HoldDecided{
+		d.DecideCapacity.Emit(d.c, p.Capacity, &event.HoldDecided{
 			Order: d.c.Key(), Attempt: d.head.Attempt, Round: d.head.Round, Resource: p.Capacity,
 		})
 	}
@@ -310,7 +220,7 @@ func (d *decision) writeParcels() {
 
 // publishDecision emits the decision and stores its explanation.
 func (d *decision) publishDecision() {
-	anyLowScore := d.o.scratch.shared.network.HasLowScores() && d.allocated > 0
+	anyLowScore := d.shared.load().network.HasLowScores() && d.allocated > 0
 	if anyLowScore { // an earlier call may have made the choice
 		d.market.PassOverLowScores()
 	}
@@ -328,21 +238,22 @@ func (d *decision) publishDecision() {
 	}
 	d.row.Time = d.c.LogTime()
 	d.row.Failed = d.allocated == 0 && d.backordered == 0 && !d.servesWithoutStock
-	e := d.o.scratch.records.New()
+	e := d.records.New()
 	e.Order, e.Attempt, e.Lines, e.Cost, e.Because, e.Candidate = d.c.Key(), d.head.Attempt, d.lines, d.row.Cost, d.row.Because, d.compared
 	e.Origin = event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff}
 	e.Policy = event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy}
-	switch e.Deliveries = d.deliveries; {
-	case d.o.head.isReservation():
+	e.Deliveries = d.dates
+	switch {
+	case d.head.isReservation():
 		d.row.ID = d.publishReservation()
 	case d.row.Failed:
-		d.row.ID = d.o.DecisionFailed.Emit(d.c, e.Order, e)
+		d.row.ID = d.DecisionFailed.Emit(d.c, e.Order, e)
 	default:
-		d.row.ID = d.o.Decided.Emit(d.c, e.Order, e)
+		d.row.ID = d.Decided.Emit(d.c, e.Order, e)
 	}
 	d.storeExplanation()
-	for i := range d.totals {
-		d.totals[i].emit()
+	for i := range d.sums {
+		d.sums[i].emit()
 	}
 	if d.head.Request != "" {
 		d.c.Answer(d.head.Request, d.row.ID)
@@ -352,56 +263,41 @@ func (d *decision) publishDecision() {
 
 // finishAttempt clears the attempt's rows, then requests backorders and resumes parked events.
 func (d *decision) finishAttempt(expires state.Time) {
-	d.o.orderTimer.Clear(d.c, timerOrder)
-	d.o.stepTimer.Clear(d.c, timerStep)
+	d.orderTimer.Clear(d.c, timerOrder)
+	d.stepTimer.Clear(d.c, timerStep)
 	if d.head.Extras != nil {
 		d.finishExtras()
 	}
-	d.o.clearAttempt()
+	d.rows.clearAttempt()
 	d.head.State, d.head.Pending, d.head.Refused = Decided, 0, 0
 	if d.c.Level() >= feature.ShortHeads {
 		d.head.Started = 0 // only a running attempt needs it, and the head is stored for over a year
 	}
 	if d.allocated > 0 && (d.head.Expiry == 0 || expires < d.head.Expiry) {
 		d.head.Expiry = expires
-		d.o.expiryTimer.Set(d.c, timerExpiry, expires)
+		d.expiryTimer.Set(d.c, timerExpiry, expires)
 	}
 	if d.newBackorder { // older backorders keep their deadline
-		d.o.promiseTimer.Set(d.c, timerPromise, cmp.Or(d.head.PromisedBy, d.c.LogTime()+WaitLifetime))
+		d.promiseTimer.Set(d.c, timerPromise, cmp.Or(d.head.PromisedBy, d.c.LogTime()+WaitLifetime))
 	}
 	if len(d.skus)+len(d.waiting) > maxInline {
-		d.o.Resume.Emit(d.c, d.c.Key(), &Resumed{Row: resumeRest})
+		d.Resume.Emit(d.c, d.c.Key(), &Resumed{Row: resumeRest})
 		return
 	}
 	for i := range d.waiting {
-		d.o.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
+		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
 	}
-	d.o.resumeParked(d.c)
+	d.parking.resumeParked(d.c)
 }
 
 // finishExtras binds a pickup to the store that was found, and clears what only the attempt has needed.
 func (d *decision) finishExtras() {
-	x := d.o.head.editExtras()
+	x := d.head.editExtras()
 	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
 		x.Store = d.market.Places[used[0]].Location
 	}
-	if x.Held, x.Preferred, x.Now = false, "", 0; *x == noExtras {
+	x.Held, x.Preferred, x.Now = false, "", 0
+	if *x == noExtras {
 		d.head.Extras = nil
 	}
-}
-
-// resumeParked schedules the parked events. Each may start an attempt that the others wait for, so it
-// uses a timer that is due at once, for the same reason as [Allocation.endQueuedRound].
-func (o *Allocation) resumeParked(c operators.Context) {
-	if o.parked.Count(c) > 0 {
-		o.parkedTimer.Set(c, timerParked, c.LogTime())
-	}
-}
-
-// isCapacityClaimed reports whether this round has claimed a parcel of a location, on any day.
-func (a *attempt) isCapacityClaimed(location string) bool {
-	return slices.ContainsFunc(a.o.listResources(nil, kindCapacity), func(r *Resource) bool {
-		key := resourceOf(r.Key)
-		return r.Round == a.head.Round && key[:strings.LastIndexByte(key, '/')] == location
-	})
 }

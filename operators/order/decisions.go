@@ -29,9 +29,9 @@ func (h *Head) subject() *explanation.Subject {
 // storeExplanation stores the decision with the facts of d.lines, which must be sorted. Those that
 // don't fit into its row get rows of their own.
 func (d *decision) storeExplanation() {
-	w, chunk := &d.o.scratch.explainer, int64(0)
+	w, chunk := &d.explainer, int64(0)
 	d.usedPlaces() // the writer reads the places' units
-	w.BeginLines(d.o.level)
+	w.BeginLines(d.level)
 	for i := range d.lines {
 		l, s := &d.lines[i], &noOffers
 		if !l.WithoutStock {
@@ -44,10 +44,10 @@ func (d *decision) storeExplanation() {
 		if chunk == 0 {
 			d.storeDecision(w.Lines())
 		} else {
-			d.o.explanations.Set(d.c, explanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(w.Lines())})
+			d.explanations.Set(d.c, explanationRow(d.head.Attempt, chunk), Explanation{Facts: bytes.Clone(w.Lines())})
 		}
 		chunk++
-		w.BeginLines(d.o.level)
+		w.BeginLines(d.level)
 	}
 	if chunk == 0 { // it has no lines
 		d.storeDecision(nil)
@@ -60,44 +60,52 @@ var noOffers sourcing.SKU
 // storeDecision stores the decision's row, with the facts of its first lines.
 func (d *decision) storeDecision(lines []byte) {
 	d.row.Lines = lines
-	if d.o.level < feature.CompactOrders {
+	if d.level < feature.CompactOrders {
 		row := d.row
 		row.Plan, row.Lines = bytes.Clone(row.Plan), bytes.Clone(lines)
-		d.o.legacyDecisions.Set(d.c, trade.ZeroPad(row.Attempt, 6), row)
+		d.legacyDecisions.Set(d.c, trade.ZeroPad(row.Attempt, 6), row)
 		return
 	}
-	row := d.o.scratch.decisionRows.New()
-	row.Facts = d.o.scratch.explainer.Pack(&d.row, d.head.subject())
-	d.o.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
+	row := d.decisionRows.New()
+	row.Facts = d.explainer.Pack(&d.row, d.head.subject())
+	d.decisions.Put(d.c, decisionRow(d.head.Attempt), row)
+}
+
+// decisionLog reads the decisions that an order keeps.
+type decisionLog struct {
+	decisions       operators.Table[Explanation]
+	explanations    operators.Table[Explanation]
+	deliveries      operators.Table[Deliveries]
+	legacyDecisions operators.Table[Decision]
 }
 
 // listDecisions returns the decisions that are kept, oldest first.
-func (o *Allocation) listDecisions(r operators.Reader, head *Head) (list []*Decision) {
-	o.legacyDecisions.Each(r, "", func(_ string, d *Decision) { list = append(list, d) })
-	o.decisions.Each(r, "", func(_ string, e *Explanation) { list = append(list, explanation.Unpack(e.Facts, head.subject())) })
+func (dl *decisionLog) listDecisions(r operators.Reader, head *Head) (list []*Decision) {
+	dl.legacyDecisions.Each(r, "", func(_ string, d *Decision) { list = append(list, d) })
+	dl.decisions.Each(r, "", func(_ string, e *Explanation) { list = append(list, explanation.Unpack(e.Facts, head.subject())) })
 	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
 	return list
 }
 
-func (o *Allocation) readDeliveries(r operators.Reader, d *Decision) []event.Delivery {
-	row, _ := o.deliveries.Get(r, trade.ZeroPad(d.Attempt, 6))
+func (dl *decisionLog) readDeliveries(r operators.Reader, d *Decision) []event.Delivery {
+	row, _ := dl.deliveries.Get(r, trade.ZeroPad(d.Attempt, 6))
 	return row.List
 }
 
-func (o *Allocation) renderDecisions(r operators.Reader, h *Head) (rows []DecisionRow) {
-	for _, d := range o.listDecisions(r, h) {
+func (dl *decisionLog) renderDecisions(r operators.Reader, h *Head) (rows []DecisionRow) {
+	for _, d := range dl.listDecisions(r, h) {
 		row := d.Render(h.subject())
-		row.Deliveries = o.readDeliveries(r, d)
+		row.Deliveries = dl.readDeliveries(r, d)
 		rows = append(rows, row)
 	}
 	return rows
 }
 
-func (o *Allocation) explainDecision(r operators.Reader, d *Decision, h *Head) *DecisionState {
+func (dl *decisionLog) explainDecision(r operators.Reader, d *Decision, h *Head) *DecisionState {
 	var further [][]byte
-	o.explanations.Each(r, trade.ZeroPad(d.Attempt, 6)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
+	dl.explanations.Each(r, trade.ZeroPad(d.Attempt, 6)+"/", func(_ string, e *Explanation) { further = append(further, e.Facts) })
 	a := &DecisionState{Order: r.Key()}
 	a.Decision, a.Lines = d.RenderWithLines(h.subject(), further)
-	a.Decision.Deliveries = o.readDeliveries(r, d)
+	a.Decision.Deliveries = dl.readDeliveries(r, d)
 	return a
 }

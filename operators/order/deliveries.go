@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
@@ -26,10 +25,10 @@ func (d *decision) addDelivery(p *sourcing.Place, backordered bool) {
 		next.Service, next.Price, next.Currency = s.Service.Service, s.Service.Price, cmp.Or(s.Service.Currency, d.market.CostCurrency())
 		next.ShipsBy, next.ArrivesBy, next.ReadyAt = s.Leaves, s.Arrives, 0
 	}
-	at := slices.IndexFunc(d.deliveries, func(x event.Delivery) bool { return x.Location == p.Location && x.Backordered == backordered })
+	at := slices.IndexFunc(d.dates, func(x event.Delivery) bool { return x.Location == p.Location && x.Backordered == backordered })
 	if at < 0 {
-		d.deliveries = append(d.deliveries, next)
-	} else if old := &d.deliveries[at]; s.Arrives > max(old.ArrivesBy, old.ReadyAt) {
+		d.dates = append(d.dates, next)
+	} else if old := &d.dates[at]; s.Arrives > max(old.ArrivesBy, old.ReadyAt) {
 		*old = next
 	}
 }
@@ -52,18 +51,7 @@ func (d *decision) writeDeliveries() {
 			})
 		}
 	}
-	if len(d.deliveries) > 0 && !d.o.head.isReservation() {
-		d.o.deliveries.Set(d.c, trade.ZeroPad(d.head.Attempt, 6), Deliveries{d.deliveries})
-	}
-}
-
-// fixPresent makes the running attempt count its dates from the moment at which its decision can be out, which
-// is later than log time while a backlog is read.
-func (o *Order) fixPresent() {
-	if o.head.extras().Pickup == nil && !o.loadShared().network.HasServices() {
-		return
-	}
-	if now := operators.Present(o.c); now != o.head.Started {
-		o.head.editExtras().Now = now
+	if len(d.dates) > 0 && !d.head.isReservation() {
+		d.deliveries.Set(d.c, trade.ZeroPad(d.head.Attempt, 6), Deliveries{d.dates})
 	}
 }

@@ -1,33 +1,39 @@
-// Package order decides where each order is served from ([Allocation]), books till sales
-// ([Sales]), sums both per currency ([Totals]) and keeps the idempotency keys of commands
-// ([Requests]). It keeps no stock: packages inventory and hold do.
+// Package order decides where each order is served from and follows it afterwards ([Allocation]), sums orders and
+// sales per currency ([Totals]) and keeps the idempotency keys of commands ([Requests]). It keeps no stock:
+// packages inventory and hold do.
+//
+// Its children know nothing of how an order is stored:
+//
+//   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
+//   - sourcing prices the places that could serve it, and chooses among them.
+//   - explanation packs the reasons for a decision, and expands them.
+//   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
 // # The life of an order
 //
 // An order runs a saga with its SKUs and with the places whose parcels per day are limited. One run
 // of the saga is an attempt, and each try to hold goods within it is a round.
 //
-//  1. Place. placeOrder (allocation.go) checks the order and records its lines.
+//  1. Place. placeOrder (place.go) checks the order, and records its terms (terms.go) and lines.
 //  2. Ask. beginAttempt (ask.go) asks each SKU what it could promise, and applyAvailability collects the
 //     answers. measureCapacity (saga.go) then asks the limited places how many parcels they have left.
-//  3. Price. loadRows (attempt.go) gathers the offers. assessPlace (terms.go) prices or excludes
-//     each place, with the rules of the policy (policy.go).
-//  4. Choose. choosePlan (choice.go) finds the places that fill most at the lowest cost. Sets of
-//     places are compared (split.go) only if a split could beat the best single place. Bid prices
-//     add to the costs (opportunity.go), and assignParts (parts.go) divides the lines among the places.
-//  5. Hold. startRound (saga.go) claims the goods and parcels of that plan, and applyHoldAnswer
+//  3. Price. loadRows (attempt.go) hands the answers to a [sourcing.Market], which prices or excludes each place
+//     under the attempt's policy (policy.go).
+//  4. Choose. The market finds the places that fill most at the lowest cost, and assignParts (parts.go) divides the
+//     lines among them.
+//  5. Hold. startRound (saga.go) claims the goods and parcels of that plan (request.go), and applyHoldAnswer
 //     collects grants and refusals. After a refusal, endRound releases the grants and chooses again.
-//  6. Decide. decideAttempt (decide.go) turns the grants into reservations; the other units wait
+//  6. Decide. decideAttempt (decide.go) turns the grants into reservations (settle.go); the other units wait
 //     for supply or fail. It emits allocation.decided or allocation.failed, stores its reasons
-//     (explain.go, encoded by facts.go), and updates the buyer's history and the totals (notify.go).
+//     (because.go, decisions.go), and updates the buyer's history (notify.go) and the totals.
 //
-// Every step works on an [Order] (order.go), whose rows are in rows.go. Later events enter through
-// fulfilment.go, which also has cancellations. Shipments are in shipment.go and void.go, returns in returns.go,
-// and new versions in version.go, edit.go and reopen.go. A rejection, a shortfall or new supply starts
+// Every call works on an [Order] (order.go), which lists the parts that do this work. Its rows are in rows.go.
+// Later events enter through fulfilment.go. Cancellations are in cancel.go, shipments in shipment.go and void.go,
+// returns in returns.go, and new versions in version.go and edit.go. A rejection, a shortfall or new supply starts
 // another attempt for the affected units only (reallocate.go).
 //
 // What only some orders use has a file each, and is switched on by the head's [Extras]: bundle.go, pickup.go,
-// promise.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
+// deliveries.go for delivery services, reservation.go, and held.go for an attempt that begins with units in hand.
 // quote.go runs steps 1 to 6 without storing or sending anything.
 // imported.go takes in what another system has sold and served.
 //

@@ -3,7 +3,6 @@ package order
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
@@ -20,55 +19,6 @@ import (
 const maxHeldLines = 2_000
 
 const reasonReaddressed = "readdressed"
-
-// addHeld adds a part to the held units of a line's demand, which must exist.
-func (o *Order) addHeld(sku string, line int64, part ReservedPart) {
-	d, _ := o.readDemand(sku, line)
-	d.Held = append(slices.Clip(d.Held), part)
-	o.setDemand(&d)
-	o.head.editExtras().Held = true
-}
-
-// reconsiderParts makes the reservations that nobody picks yet part of the next attempt, and publishes that.
-func (o *Order) reconsiderParts(p *Parked) {
-	change := event.OrderChanged{Change: event.ChangeReaddressed, At: p.Time}
-	lines := o.copyLines()
-	var moved, stays bool
-	for i := range lines {
-		l := &lines[i]
-		var free, picked []ReservedPart
-		var staying []event.Part
-		for _, part := range l.Parts {
-			if len(lines) > maxHeldLines || o.isPicked(part.Location, part.decidedBy()) {
-				picked, staying = append(picked, part), addPart(staying, part.place())
-			} else {
-				free = append(free, part)
-			}
-		}
-		if len(picked) > 0 {
-			stays, change.Lines = true, append(change.Lines, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: partsSum(staying), Parts: staying})
-		}
-		l.Parts = picked
-		for _, part := range free {
-			moved, o.head.Reserved = true, o.head.Reserved-part.Quantity
-			o.addDemand(l, part.Quantity, false)
-			o.addHeld(l.SKU, l.Line, part)
-		}
-	}
-	switch {
-	case len(lines) > maxHeldLines:
-		change.Because = "not decided again: more than " + strconv.Itoa(maxHeldLines) + " lines"
-	case moved && stays:
-		change.Because = "decided again, except for what is picked"
-	case stays:
-		change.Because = "not decided again: all is picked"
-	case moved:
-		change.Because = "decided again"
-	default:
-		change.Because = "nothing is reserved"
-	}
-	o.publishChange(change)
-}
 
 // withHeld returns an SKU's availability as it would be without the order's held units.
 func (s *skuDemand) withHeld() []event.Available {
@@ -106,14 +56,16 @@ func (a *attempt) keepHeld() {
 				if at < 0 {
 					continue
 				}
-				if h.Quantity = takeUnits(&planned[at].Quantity, min(h.Quantity, open[j])); h.Quantity > 0 {
+				h.Quantity = takeUnits(&planned[at].Quantity, min(h.Quantity, open[j]))
+				if h.Quantity > 0 {
 					lines[j].Kept, open[j] = append(lines[j].Kept, h), open[j]-h.Quantity
 				}
 			}
 		}
 		for j := range lines {
 			for k, p := range planned {
-				if p.Quantity = takeUnits(&planned[k].Quantity, open[j]); p.Quantity > 0 {
+				p.Quantity = takeUnits(&planned[k].Quantity, open[j])
+				if p.Quantity > 0 {
 					lines[j].Parts, open[j] = append(lines[j].Parts, p), open[j]-p.Quantity
 				}
 			}
@@ -144,7 +96,8 @@ func (d *decision) fallBackOnHeld() {
 		for j := range s.lines {
 			l := &s.lines[j]
 			for _, h := range l.listUnkept() {
-				if h.Quantity = min(h.Quantity, l.Quantity-l.assignedUnits()); h.Quantity > 0 && d.mayKeep(s, &h) {
+				h.Quantity = min(h.Quantity, l.Quantity-l.assignedUnits())
+				if h.Quantity > 0 && d.mayKeep(s, &h) {
 					l.Kept, d.tallied = append(slices.Clip(l.Kept), h), false
 				}
 			}
@@ -165,16 +118,15 @@ func (d *decision) mayKeep(s *skuDemand, h *ReservedPart) bool {
 // releaseHeld frees the held units that are not kept. To the outside, all that an earlier decision has
 // named are released, and this decision names those that are kept anew.
 func (d *decision) releaseHeld() {
-	o := d.o
-	named, freed, released := o.newReleaseBatch(), o.newReleaseBatch(), o.newTotal(trade.OutcomeReleased)
+	named, freed, released := d.releaser.newReleaseBatch(), d.releaser.newReleaseBatch(), d.totals.newTotal(trade.OutcomeReleased)
 	for i := range d.skus {
 		for _, want := range d.skus[i].lines {
-			l, _ := o.readLine(want.Line)
+			l, _ := d.rows.readLine(want.Line)
 			for _, h := range want.listUnkept() {
 				freed.recordPart(&l, &h, h.Quantity)
 				if units := min(h.Quantity, l.Quantity-l.formerAt(h.Location)); h.decidedBy() > 0 && units > 0 { // they may have left already
 					l.addFormer([]event.HoldPart{{Location: h.Location, Pool: h.Pool, Quantity: units}}, false)
-					o.setLine(&l)
+					d.rows.setLine(&l)
 				}
 			}
 			var units int64
@@ -189,10 +141,10 @@ func (d *decision) releaseHeld() {
 	}
 	for _, k := range d.usedPlaces() {
 		if row := d.findOwnParcel(d.market.Places[k].Location); row != "" {
-			parcel, _ := o.parcels.Get(d.c, row)
+			parcel, _ := d.parcels.Get(d.c, row)
 			parcel.Reserved = d.quantityAt(d.market.Places[k].Location)
-			o.parcels.Delete(d.c, row)
-			o.parcels.Set(d.c, parcelRow(d.head.Attempt, d.market.Places[k].Location), parcel)
+			d.parcels.Delete(d.c, row)
+			d.parcels.Set(d.c, parcelRow(d.head.Attempt, d.market.Places[k].Location), parcel)
 		}
 	}
 	freed.releaseClaims(reasonReaddressed)
@@ -206,7 +158,7 @@ func (d *decision) releaseHeld() {
 func (a *attempt) findOwnParcel(location string) (found string) {
 	for attempt := int64(1); a.extras.Held && found == "" && attempt < a.head.Attempt; attempt++ {
 		row := parcelRow(attempt, location)
-		p := a.o.parcels.Stored(a.c, row)
+		p := a.parcels.Stored(a.c, row)
 		if p != nil && p.Reserved > 0 && p.Reserved == a.heldAt(location, attempt) {
 			found = row
 		}

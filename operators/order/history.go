@@ -2,22 +2,30 @@ package order
 
 import (
 	"slices"
-	"strings"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
 
 // changeLines is how many lines a row of the history holds. A change of more takes several entries.
 const changeLines = 24
 
+// changeLog writes the order's history, and publishes those of its entries that the outside has asked for.
+type changeLog struct {
+	*call
+
+	Changed operators.Out[event.OrderChanged]
+	history operators.Table[event.OrderChanged]
+}
+
 // recordChange adds an entry to the order's history.
-func (o *Order) recordChange(e event.OrderChanged) {
-	e.Order, e.Document = o.c.Key(), trimDocument(e.Document)
-	x := o.head.editExtras()
+func (cl *changeLog) recordChange(e event.OrderChanged) {
+	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
+	x := cl.head.editExtras()
 	for lines := e.Lines; ; {
 		e.Lines, lines = lines[:min(len(lines), changeLines)], lines[min(len(lines), changeLines):]
 		x.Changes++
-		o.history.Set(o.c, lineRow(x.Changes), e)
+		cl.history.Set(cl.c, lineRow(x.Changes), e)
 		if len(lines) == 0 {
 			return
 		}
@@ -26,43 +34,12 @@ func (o *Order) recordChange(e event.OrderChanged) {
 
 // publishChange also tells the outside. Only what a new field, event type or policy has asked for is published,
 // since a consumer may know no other types than those of decisions and releases.
-func (o *Order) publishChange(e event.OrderChanged) {
-	o.recordChange(e)
-	if e.Order, e.Document = o.c.Key(), trimDocument(e.Document); !o.head.isReservation() {
-		o.Changed.Emit(o.c, e.Order, &e)
+func (cl *changeLog) publishChange(e event.OrderChanged) {
+	cl.recordChange(e)
+	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
+	if !cl.head.isReservation() {
+		cl.Changed.Emit(cl.c, e.Order, &e)
 	}
-}
-
-func (o *Order) listHistory() (entries []event.OrderChanged) {
-	o.history.Each(o.r, "", func(_ string, e *event.OrderChanged) { entries = append(entries, *e) })
-	return entries
-}
-
-// trimDocument returns a document's number as it was sent, without the suffixes of [Allocation.admitDocument].
-func trimDocument(document string) string {
-	const suffixBytes = 17
-	for at := len(document) - suffixBytes; at >= 0 && document[at] == '#' && strings.Trim(document[at+1:], "0123456789abcdef") == ""; at -= suffixBytes {
-		document = document[:at]
-	}
-	return document
-}
-
-// listChanged returns the batch's parts by line.
-func (u *releaseBatch) listChanged() (lines []event.ChangedLine) {
-	positions := map[int64]int{}
-	for _, k := range u.claims {
-		for _, p := range k.parts {
-			at, known := positions[p.Line]
-			if !known {
-				at, positions[p.Line] = len(lines), len(lines)
-				lines = append(lines, event.ChangedLine{Line: p.Line, SKU: k.sku})
-			}
-			lines[at].Quantity += p.Quantity
-			lines[at].Parts = addPart(lines[at].Parts, event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
-		}
-	}
-	slices.SortFunc(lines, func(a, b event.ChangedLine) int { return int(a.Line - b.Line) })
-	return lines
 }
 
 // addPart adds a part's units to the one of the same place, or else appends it.

@@ -53,18 +53,18 @@ func (l *Line) describeSent() event.Bundle {
 }
 
 // importOpenLines turns a past order into an open one.
-func (o *Order) importOpenLines(e *event.OrderImported) error {
-	if err := o.markImported(ImportedOpen, hashOpenLines(e)); err != nil {
+func (im *importer) importOpenLines(e *event.OrderImported) error {
+	if err := im.markImported(ImportedOpen, hashOpenLines(e)); err != nil {
 		return err
 	}
-	if o.head.extras().Imported != ImportedPast || o.isEdited(o.c) || o.head.extras().Changes > 0 {
-		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", o.c.Key())
+	if im.head.extras().Imported != ImportedPast || im.rows.isEdited() || im.head.extras().Changes > 0 {
+		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
 	}
-	o.head.editExtras().Imported = ImportedOpen
-	positions, wanted, sum := indexOpenLines(e), map[string][]event.HoldPart{}, o.newTotal(trade.OutcomeCancelled)
+	im.head.editExtras().Imported = ImportedOpen
+	positions, wanted, sum := indexOpenLines(e), map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line
-	for _, l := range o.copyLines() {
+	for _, l := range im.rows.copyLines() {
 		sent := l.describeSent()
 		at, named := positions[sent.Line]
 		open := &e.Open[at]
@@ -72,7 +72,7 @@ func (o *Order) importOpenLines(e *event.OrderImported) error {
 		l.Shipped, l.Cancelled = partsSum(open.Shipped)*sent.Each, l.Cancelled+more
 		l.Expired = l.Quantity - l.Shipped - l.Cancelled
 		if !named || e.Placed.Lines[at].SKU != sent.SKU || l.Shipped < l.Returned || l.Expired < partsSum(open.Reserved)*sent.Each {
-			return operators.Rejectf(CodeImportConflict, "line %d does not agree with the history of order %s", sent.Line, o.c.Key())
+			return operators.Rejectf(CodeImportConflict, "line %d does not agree with the history of order %s", sent.Line, im.c.Key())
 		}
 		if l.Shipped == 0 {
 			l.ShippedAt = 0
@@ -88,24 +88,25 @@ func (o *Order) importOpenLines(e *event.OrderImported) error {
 		}
 		sum.addLine(more, l.UnitPrice, l.Decimals)
 		cancelled = l.appendNotice(cancelled, more, l.UnitPrice)
-		o.setLine(&l)
+		im.rows.setLine(&l)
 	}
 	sum.emit()
 	if len(shipped) > 0 {
-		o.noteShippers(shipped, 1)
-		o.recordChange(event.OrderChanged{Change: event.ChangeShipped, At: o.head.Placed, Because: "imported", Lines: shipped})
+		im.reporter.noteShippers(shipped, 1)
+		im.changes.recordChange(event.OrderChanged{Change: event.ChangeShipped, At: im.head.Placed, Because: "imported", Lines: shipped})
 	}
 	for _, sku := range slices.Sorted(maps.Keys(wanted)) {
-		o.head.State, o.head.Pending = Importing, o.head.Pending+1
-		o.ImportHold.Emit(o.c, sku, &event.HoldImported{Order: o.c.Key(), Wanted: wanted[sku]})
+		im.head.State, im.head.Pending = Importing, im.head.Pending+1
+		im.ImportHold.Emit(im.c, sku, &event.HoldImported{Order: im.c.Key(), Wanted: wanted[sku]})
 	}
-	return o.notifyCustomer(&Parked{Time: o.head.Placed, Document: "imported"}, "order.cancelled", cancelled)
+	return im.notifier.notifyCustomer(&Parked{Time: im.head.Placed, Document: "imported"}, "order.cancelled", cancelled)
 }
 
 // scaleParts returns the parts that name a location, one for each place, in units of a bundle's part.
 func scaleParts(parts []event.Part, each int64) (scaled []event.Part) {
 	for _, p := range parts {
-		if p.Quantity *= each; p.Location != "" && p.Quantity > 0 {
+		p.Quantity *= each
+		if p.Location != "" && p.Quantity > 0 {
 			scaled = addPart(scaled, p)
 		}
 	}
@@ -124,47 +125,54 @@ type Shortage struct {
 
 func (o *Allocation) takeImportedHold(c operators.Context, e *event.HoldImported) error {
 	order, _ := o.openOrder(c)
-	h := &order.head
-	if h.State != Importing {
+	if order.head.State != Importing {
 		return operators.ErrDuplicate
 	}
+	order.importer.applyImportedHold(e)
+	order.save()
+	return nil
+}
+
+// applyImportedHold reserves what an SKU has held. The last answer ends the import.
+func (im *importer) applyImportedHold(e *event.HoldImported) {
+	h := &im.head
 	if h.Expiry == 0 {
-		h.Expiry = (c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(trade.HashID(c.Key()))*state.Second%(28*state.Day)
+		h.Expiry = (im.c.LogTime()/state.Day+1)*state.Day + importedHoldTime + state.Time(trade.HashID(im.c.Key()))*state.Second%(28*state.Day)
 	}
 	for i, p := range e.Wanted {
-		l, _ := order.readLine(p.Line)
+		l, _ := im.rows.readLine(p.Line)
 		var held event.HoldPart
 		if i < len(e.Held) {
 			held = e.Held[i]
 		}
 		if held.Quantity < p.Quantity {
-			o.shortages.Set(c, lineRow(l.Line)+lineRow(int64(i)), Shortage{l.Line, l.SKU, p.Location, held.Pool, p.Quantity, held.Quantity})
+			im.shortages.Set(im.c, lineRow(l.Line)+lineRow(int64(i)), Shortage{l.Line, l.SKU, p.Location, held.Pool, p.Quantity, held.Quantity})
 		}
 		if held.Quantity > 0 {
 			l.Parts = append(slices.Clip(l.Parts), ReservedPart{Attempt: 1, Round: 1, Location: held.Location, Pool: held.Pool, Quantity: held.Quantity, Expires: h.Expiry})
 			l.Expired, h.Reserved = l.Expired-held.Quantity, h.Reserved+held.Quantity
-			order.setLine(&l)
+			im.rows.setLine(&l)
 		}
 	}
-	if h.Pending--; h.Pending == 0 {
-		order.finishImport()
+	h.Pending--
+	if h.Pending == 0 {
+		im.finishImport()
 	}
-	order.save()
-	return nil
 }
 
-func (o *Order) finishImport() {
-	sum := o.newTotal(trade.OutcomeAllocated)
-	for _, l := range o.listLines(nil) {
+func (im *importer) finishImport() {
+	sum := im.totals.newTotal(trade.OutcomeAllocated)
+	for _, l := range im.rows.listLines(nil) {
 		sum.addLine(l.Reserved(), l.UnitPrice, l.Decimals)
 	}
 	sum.emit()
-	if o.head.State = Decided; o.head.Reserved == 0 {
-		o.head.Expiry = 0
+	im.head.State = Decided
+	if im.head.Reserved == 0 {
+		im.head.Expiry = 0
 	} else {
-		o.expiryTimer.Set(o.c, timerExpiry, o.head.Expiry)
+		im.expiryTimer.Set(im.c, timerExpiry, im.head.Expiry)
 	}
-	o.resumeParked(o.c)
+	im.parking.resumeParked(im.c)
 }
 
 // ImportState says what an open order lacked when it was imported.

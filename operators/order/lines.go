@@ -12,37 +12,48 @@ import (
 	"anabranch.dev/state"
 )
 
+// lineMatcher finds the lines of the order that an event means, however its sender numbers and bundles them.
+type lineMatcher struct {
+	*call
+	rows        *orderRows
+	documentLog *documentLog
+
+	documents operators.Table[Document]
+}
+
 // matchLines returns the order lines that an event names, or all, in row order, with the event's
 // version of each. There, quantity 0 means all that is left, and the price defaults to the
 // order's.
-func (o *Order) matchLines(p *Parked) (lines []Line, given []event.Line, err error) {
+func (lm *lineMatcher) matchLines(p *Parked) (lines []Line, given []event.Line, err error) {
 	if len(p.Lines) == 0 {
-		n := o.lines.count()
+		n := lm.rows.lines.count()
 		lines, given = make([]Line, 0, n), make([]event.Line, 0, n)
-		for _, l := range o.listLines(make([]*Line, 0, n)) {
+		for _, l := range lm.rows.listLines(make([]*Line, 0, n)) {
 			lines = append(lines, *l)
 			given = append(given, event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice})
 		}
 		return lines, given, nil
 	}
-	if err := event.CheckLines(p.Lines, event.MinNamedPrice(o.c.Level())); err != nil {
+	if err := event.CheckLines(p.Lines, event.MinNamedPrice(lm.c.Level())); err != nil {
 		return nil, nil, err
 	}
 	lines, given = make([]Line, 0, len(p.Lines)), slices.Clone(p.Lines)
-	if o.head.extras().Bundles {
-		given, err = o.spreadDocument(o.expandBundles(given), p)
-	} else if o.isEdited(o.c) {
-		o.resolveLines(given)
+	if lm.head.extras().Bundles {
+		given, err = lm.spreadDocument(lm.expandBundles(given), p)
+	} else if lm.rows.isEdited() {
+		lm.resolveLines(given)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
-	spread := o.head.extras().Bundles || o.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
+	spread := lm.head.extras().Bundles || lm.level < feature.ShipmentsAsSent || p.Kind == kindCancelled || p.Kind == kindRejected
 	slices.SortFunc(given, func(a, b event.Line) int { return cmp.Compare(a.Line, b.Line) })
 	for i := 0; i < len(given); i++ {
-		l, known := o.readLine(given[i].Line)
-		if known = known && l.SKU == given[i].SKU; !spread && (!known || given[i].Quantity > l.roomFor(p.Kind)) {
-			if given, err = o.spreadDocument(given, p); err != nil {
+		l, known := lm.rows.readLine(given[i].Line)
+		known = known && l.SKU == given[i].SKU
+		if !spread && (!known || given[i].Quantity > l.roomFor(p.Kind)) {
+			given, err = lm.spreadDocument(given, p)
+			if err != nil {
 				return nil, nil, err
 			}
 			spread, lines, i = true, lines[:0], -1
@@ -73,35 +84,37 @@ func (l *Line) roomFor(kind string) int64 {
 	return l.Quantity - l.Shipped - l.Cancelled
 }
 
-// spreadDocument is [Order.spreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
+// spreadDocument is [lineMatcher.spreadLines] for an event's own lines. Shop and warehouse may both report one parcel,
 // and number its lines differently, so a shipment or return is also remembered by the lines that it was found to mean.
-func (o *Order) spreadDocument(given []event.Line, p *Parked) ([]event.Line, error) {
+func (lm *lineMatcher) spreadDocument(given []event.Line, p *Parked) ([]event.Line, error) {
 	meant, err := *p, error(nil)
-	if meant.Lines, err = o.spreadLines(given, p.Kind); err != nil || p.Kind != kindShipped && p.Kind != kindReturned {
+	meant.Lines, err = lm.spreadLines(given, p.Kind)
+	if err != nil || p.Kind != kindShipped && p.Kind != kindReturned {
 		return meant.Lines, err
 	}
 	content := hashDocument(&meant)
 	if content == hashDocument(p) {
 		return meant.Lines, nil
 	}
-	if slices.ContainsFunc(o.listReports(p.Kind, p.Document), func(d Document) bool { return trade.IsSameContent(d.Content, content) }) {
+	if slices.ContainsFunc(lm.documentLog.listReports(lm.c, p.Kind, p.Document), func(d Document) bool { return trade.IsSameContent(d.Content, content) }) {
 		return nil, operators.ErrDuplicate
 	}
-	o.documents.Set(o.c, documentRow(p.Kind, trimDocument(p.Document))+"#"+operators.RowNumber(content), Document{Time: p.Time, Content: content})
+	lm.documents.Set(lm.c, documentRow(p.Kind, trimDocument(p.Document))+"#"+operators.RowNumber(content), Document{Time: p.Time, Content: content})
 	return meant.Lines, nil
 }
 
 // spreadLines finds an event's lines by their SKU, since parcels and returns number their own. Units go
 // first to the line of the same number, then to the SKU's other lines, as far as these have room. What is
 // left stays with the first choice. The result is by number.
-func (o *Order) spreadLines(given []event.Line, kind string) (spread []event.Line, err error) {
-	lines, bySKU := o.listLines(nil), map[string][]int{}
+func (lm *lineMatcher) spreadLines(given []event.Line, kind string) (spread []event.Line, err error) {
+	lines, bySKU := lm.rows.listLines(nil), map[string][]int{}
 	found := make([]event.Line, len(lines))
 	for i, l := range lines {
 		bySKU[l.SKU] = append(bySKU[l.SKU], i)
 	}
 	move := func(g *event.Line, to int, units int64) {
-		if units = takeUnits(&g.Quantity, units); units > 0 {
+		units = takeUnits(&g.Quantity, units)
+		if units > 0 {
 			found[to] = event.Line{Line: lines[to].Line, SKU: g.SKU, Quantity: found[to].Quantity + units, UnitPrice: g.UnitPrice, Decimals: g.Decimals}
 		}
 	}
@@ -133,8 +146,8 @@ func (o *Order) spreadLines(given []event.Line, kind string) (spread []event.Lin
 }
 
 // expandBundles replaces the bundles that an event names by their parts, as they were when the order was placed.
-func (o *Order) expandBundles(given []event.Line) (expanded []event.Line) {
-	parts := o.listParts()
+func (lm *lineMatcher) expandBundles(given []event.Line) (expanded []event.Line) {
+	parts := lm.listParts()
 	for _, g := range given {
 		recipe := findRecipe(parts, g)
 		if len(recipe) == 0 {
@@ -148,9 +161,9 @@ func (o *Order) expandBundles(given []event.Line) (expanded []event.Line) {
 }
 
 // listParts returns the lines that are parts, by the SKU of their bundle.
-func (o *Order) listParts() map[string][]*Line {
+func (lm *lineMatcher) listParts() map[string][]*Line {
 	parts := map[string][]*Line{}
-	for _, l := range o.listLines(nil) {
+	for _, l := range lm.rows.listLines(nil) {
 		if l.Bundle != nil && l.Quantity > 0 {
 			parts[l.Bundle.SKU] = append(parts[l.Bundle.SKU], l)
 		}
@@ -170,12 +183,12 @@ func findRecipe(parts map[string][]*Line, g event.Line) []*Line {
 
 // keepRecipes replaces the parts of a new version's bundles by those that the order has for them: a change of the
 // product is no change of the order.
-func (o *Order) keepRecipes(wanted []event.ResolvedLine, sent []event.Line) []event.ResolvedLine {
+func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Line) []event.ResolvedLine {
 	var last int64
 	for _, w := range wanted {
 		last = max(last, w.Line.Line)
 	}
-	parts := o.listParts()
+	parts := lm.listParts()
 	for _, g := range sent {
 		recipe := findRecipe(parts, g)
 		if len(recipe) == 0 || recipe[0].Bundle.UnitPrice == 0 && g.UnitPrice != 0 { // free parts say nothing of how to share a price
@@ -224,10 +237,15 @@ func ListOrdered(lines []Line) (ordered []event.Line) {
 	return ordered
 }
 
-// copyLines returns all lines, to be changed and then set.
-func (o *Order) copyLines() (lines []Line) {
-	for _, l := range o.listLines(nil) {
-		lines = append(lines, *l)
+// resolveLines corrects the line numbers of an event about an edited order, whose sender may
+// count differently by now. A number with another SKU, or of a removed line, means the SKU's
+// first line that the event does not name.
+func (lm *lineMatcher) resolveLines(given []event.Line) {
+	for _, e := range pairLines(lm.rows.copyLines(), keepLines(given)) {
+		if e.want.SKU != "" {
+			given[0] = e.want.Line
+			given[0].Line = e.line.Line // 0, which no line has, if there is none
+			given = given[1:]
+		}
 	}
-	return lines
 }

@@ -19,13 +19,13 @@ var (
 // Lists implements [operators.Lister].
 func (o *Allocation) Lists() []operators.List {
 	return []operators.List{{
-		Name: "orders", Help: "Orders, by the time at which they were placed", Read: o.addOrderItem,
+		Name: "orders", Help: "Orders, by the time at which they were placed", Read: o.lister.addOrderItem,
 		NewItem: func() state.Visitable { return new(OrderItem) },
 		Filters: []operators.Filter{{Name: "state", Help: "that some of its units are in", Values: orderStates[:]}, locationFilter, skuFilter,
 			{Name: "channel", Help: "in which it was placed", Values: event.ChannelClasses[:]},
 			{Name: operators.FilterCustomer, Help: "the id of the buyer, whom an order knows for 62 days"}},
 	}, {
-		Name: "decisions", Help: "Allocation decisions of the last 7 days", Read: o.addDecisionItems,
+		Name: "decisions", Help: "Allocation decisions of the last 7 days", Read: o.lister.addDecisionItems,
 		NewItem: func() state.Visitable { return new(DecisionItem) },
 		Filters: []operators.Filter{{Name: "outcome", Help: "of the decision", Values: []string{Decided, event.Failed}}, locationFilter},
 	}}
@@ -56,20 +56,32 @@ func (item *OrderItem) countLine(l *Line) (states uint) {
 	return states
 }
 
+// lister shows orders and decisions in lists.
+type lister struct {
+	decisionLog *decisionLog
+
+	shippers   operators.Table[Shipper]
+	heads      operators.Table[Head]
+	buyerKeys  operators.Table[BuyerKey]
+	lineRows   operators.Table[Line]
+	rejections operators.Table[Rejection]
+}
+
 // readListed returns an order as it is stored, which is much cheaper than its working copy. The head is nil for a reservation.
-func (o *Allocation) readListed(r operators.Reader) (h *Head, lines []Line) {
-	switch h = o.heads.Stored(r, rowHead); {
+func (ls *lister) readListed(r operators.Reader) (h *Head, lines []Line) {
+	h = ls.heads.Stored(r, rowHead)
+	switch {
 	case h == nil || h.Extras != nil && h.Extras.Owner != "":
 		return nil, nil
 	case h.Small != nil:
 		return h, h.Small.Lines
 	}
-	o.lineRows.Each(r, "", func(_ string, l *Line) { lines = append(lines, *l) })
+	ls.lineRows.Each(r, "", func(_ string, l *Line) { lines = append(lines, *l) })
 	return h, lines
 }
 
 // listServing returns the locations that hold or have sent an order's goods, sorted.
-func (o *Allocation) listServing(r operators.Reader, h *Head, lines []Line) (locations []string) {
+func (ls *lister) listServing(r operators.Reader, h *Head, lines []Line) (locations []string) {
 	shipped := false
 	for i := range lines {
 		for _, p := range lines[i].Parts {
@@ -81,21 +93,22 @@ func (o *Allocation) listServing(r operators.Reader, h *Head, lines []Line) (loc
 		locations = append(locations, h.Extras.Store)
 	}
 	if shipped {
-		locations = append(locations, o.listSenders(r, h)...)
+		locations = append(locations, ls.listSenders(r, h)...)
 	}
 	slices.Sort(locations)
 	return slices.Compact(locations)
 }
 
 // listSenders returns who has shipped. Unless that is recorded, it is those who were chosen and have not rejected the order.
-func (o *Allocation) listSenders(r operators.Reader, h *Head) (locations []string) {
-	if locations = o.shippers.Keys(r, ""); len(locations) > 0 {
+func (ls *lister) listSenders(r operators.Reader, h *Head) (locations []string) {
+	locations = ls.shippers.Keys(r, "")
+	if len(locations) > 0 {
 		return locations
 	}
-	for _, d := range o.listDecisions(r, h) {
+	for _, d := range ls.decisionLog.listDecisions(r, h) {
 		locations = append(locations, listChosen(d, h)...)
 	}
-	return slices.DeleteFunc(locations, func(location string) bool { return o.rejections.Stored(r, location) != nil })
+	return slices.DeleteFunc(locations, func(location string) bool { return ls.rejections.Stored(r, location) != nil })
 }
 
 func listChosen(d *Decision, h *Head) (locations []string) {
@@ -114,22 +127,23 @@ func tagLocations(to operators.Listing, h *Head, serving []string) {
 	}
 }
 
-func (o *Allocation) addOrderItem(r operators.Reader, to operators.Listing) {
-	h, lines := o.readListed(r)
+func (ls *lister) addOrderItem(r operators.Reader, to operators.Listing) {
+	h, lines := ls.readListed(r)
 	if h == nil {
 		return
 	}
-	item, states := OrderItem{Order: r.Key(), Placed: h.Placed, Channel: h.Channel, Location: h.Location, ServedBy: o.listServing(r, h, lines), Currency: h.Currency}, uint(0)
+	item, states := OrderItem{Order: r.Key(), Placed: h.Placed, Channel: h.Channel, Location: h.Location, ServedBy: ls.listServing(r, h, lines), Currency: h.Currency}, uint(0)
 	to.Add(item.Order, h.Placed)
 	to.Tag("channel", h.Channel)
 	tagLocations(to, h, item.ServedBy)
-	if buyer := o.buyerKeys.Stored(r, ""); buyer != nil {
+	if buyer := ls.buyerKeys.Stored(r, ""); buyer != nil {
 		to.Tag(operators.FilterCustomer, buyer.Key)
 	}
 	for i := range lines {
 		if l := &lines[i]; l.Quantity > 0 { // else an edit has removed it
 			states |= item.countLine(l)
-			if to.Tag(skuFilter.Name, l.SKU); l.Bundle != nil {
+			to.Tag(skuFilter.Name, l.SKU)
+			if l.Bundle != nil {
 				to.Tag(skuFilter.Name, l.Bundle.SKU)
 			}
 		}
@@ -158,20 +172,21 @@ type DecisionItem struct {
 	Because  string        `v:"because"`
 }
 
-func (o *Allocation) addDecisionItems(r operators.Reader, to operators.Listing) {
-	h, lines := o.readListed(r)
+func (ls *lister) addDecisionItems(r operators.Reader, to operators.Listing) {
+	h, lines := ls.readListed(r)
 	if h == nil {
 		return
 	}
-	serving := o.listServing(r, h, lines)
-	for _, d := range o.listDecisions(r, h) {
+	serving := ls.listServing(r, h, lines)
+	for _, d := range ls.decisionLog.listDecisions(r, h) {
 		outcome := Decided
 		if d.Failed {
 			outcome = event.Failed
 		}
 		to.Add(d.ID, d.Time)
 		to.Tag("outcome", outcome)
-		if tagLocations(to, h, serving); to.IsWanted() {
+		tagLocations(to, h, serving)
+		if to.IsWanted() {
 			to.Show(&DecisionItem{ID: d.ID, Time: d.Time, Order: r.Key(), Attempt: d.Attempt, Outcome: outcome, Chosen: listChosen(d, h),
 				Cost: d.Cost.Total, Currency: d.Cost.Currency, Because: d.Because})
 		}

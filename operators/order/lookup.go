@@ -2,9 +2,12 @@ package order
 
 import (
 	"slices"
+	"strings"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/state"
 )
 
 func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error) {
@@ -30,19 +33,19 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 		a.Lines = append(a.Lines, line)
 	}
 	if q.Explained {
-		a.Decisions = o.renderDecisions(r, &order.head)
+		a.Decisions = o.decisionLog.renderDecisions(r, &order.head)
 	}
 	if a.Pickup != nil {
 		order.describePickup(a.Pickup)
 	}
-	a.History, a.Parked, a.Imported = order.listHistory(), order.countParked(), order.head.extras().Imported
+	a.History, a.Parked, a.Imported = order.listHistory(), o.parking.countParked(r), order.head.extras().Imported
 	return a, nil
 }
 
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
 	order, _ := o.readOrder(r)
-	for _, d := range o.listDecisions(r, &order.head) {
+	for _, d := range o.decisionLog.listDecisions(r, &order.head) {
 		if q.ID == "" || d.ID == q.ID {
 			found = d
 		}
@@ -50,7 +53,7 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if found == nil {
 		return nil, nil
 	}
-	return o.explainDecision(r, found, &order.head), nil
+	return o.decisionLog.explainDecision(r, found, &order.head), nil
 }
 
 // Question asks for an order; the key is its number.
@@ -68,4 +71,120 @@ type DecisionState struct {
 	Order    string            `v:"order"`
 	Decision DecisionRow       `v:"decision"`
 	Lines    []LineExplanation `v:"lines"`
+}
+
+// PickupState is where a pickup stands.
+type PickupState struct {
+	Location  string     `v:"location"` // empty if no store was found
+	Nearest   bool       `v:"nearest"`  // the order has named no store
+	State     string     `v:"state"`    // deciding, reserved, picking, ready, collected, expired, backordered, cancelled or failed
+	CollectBy state.Time `v:"collect_by"`
+}
+
+// newPickupState shows a pickup as it was placed. It returns nil for none.
+func newPickupState(p *event.Pickup) *PickupState {
+	if p == nil {
+		return nil
+	}
+	return &PickupState{Location: p.Location, Nearest: p.Location == ""}
+}
+
+// asPlaced undoes [newPickupState].
+func (s *PickupState) asPlaced() *event.Pickup {
+	switch {
+	case s == nil:
+		return nil
+	case s.Nearest:
+		return &event.Pickup{}
+	}
+	return &event.Pickup{Location: s.Location}
+}
+
+// describePickup adds where the order's pickup stands.
+func (w *orderRows) describePickup(s *PickupState) {
+	s.Location, s.State = w.head.extras().Store, w.describeFate(event.ChangeCollected)
+	if w.hasPicked() {
+		s.State = event.ChangePicking
+		if p, _ := w.progress.Get(w.r, s.Location); p.Ready {
+			s.State, s.CollectBy = event.ChangeReady, w.head.Expiry
+		}
+	}
+}
+
+// Deciding is the state of a pickup or reservation while an attempt runs.
+const Deciding = "deciding"
+
+// describeFate sums up the order's goods in a word. gone is that for units that have left.
+func (w *orderRows) describeFate(gone string) string {
+	var all Line
+	for _, l := range w.listLines(nil) {
+		if !l.WithoutStock {
+			all.Backordered, all.Expired, all.Shipped, all.Cancelled = all.Backordered+l.Backordered, all.Expired+l.Expired, all.Shipped+l.Shipped, all.Cancelled+l.Cancelled
+		}
+	}
+	switch {
+	case w.head.State != Decided:
+		return Deciding
+	case w.head.Reserved > 0:
+		return "reserved"
+	case all.Backordered > 0:
+		return event.Backordered
+	case all.Shipped > 0:
+		return gone
+	case all.Expired > 0:
+		return reasonExpired
+	case all.Cancelled > 0:
+		return reasonCancelled
+	}
+	return event.Failed
+}
+
+// ReservationQuestion asks for a reservation; the key is [ReservationPrefix] and its number.
+type ReservationQuestion struct {
+	Explained bool `v:"explained" doc:"with the decisions"`
+}
+
+// ReservationState answers a [ReservationQuestion].
+type ReservationState struct {
+	Reservation string         `v:"reservation"`
+	Owner       string         `v:"owner"`
+	State       string         `v:"state"` // deciding, reserved, taken_over, expired, cancelled or failed
+	Expires     state.Time     `v:"expires"`
+	Complete    bool           `v:"complete"` // every unit is reserved or taken over
+	Lines       []ReservedLine `v:"lines"`
+	Decisions   []DecisionRow  `v:"decisions"`
+}
+
+// ReservedLine is one line of a reservation.
+type ReservedLine struct {
+	Line      int64        `v:"line"`
+	SKU       string       `v:"sku"`
+	Quantity  int64        `v:"quantity"`
+	Reserved  int64        `v:"reserved"`
+	TakenOver int64        `v:"taken_over"`
+	Failed    int64        `v:"failed"`
+	Parts     []event.Part `v:"parts"`
+}
+
+func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {
+	order, known := o.readOrder(r)
+	if !known || !order.head.isReservation() {
+		return nil, nil
+	}
+	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.head.extras().Owner,
+		State: order.describeFate(reasonTakenOver), Expires: order.head.PromisedBy, Complete: true}
+	if o.parking.countParked(r) > 0 {
+		a.State = Deciding
+	}
+	for _, l := range slices.DeleteFunc(order.listLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {
+		line := ReservedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Reserved: l.Reserved() + l.Unshipped, TakenOver: l.Shipped, Failed: l.Failed}
+		for _, p := range l.Parts {
+			line.Parts = append(line.Parts, p.place())
+		}
+		a.Lines, a.Complete = append(a.Lines, line), a.Complete && line.Reserved+line.TakenOver == l.Quantity
+	}
+	if q.Explained {
+		a.Decisions = o.decisionLog.renderDecisions(r, &order.head)
+	}
+	return a, nil
 }

@@ -34,55 +34,76 @@ func (o *Allocation) forgetBuyer(c operators.Context, _ *event.BuyerForgotten) e
 	return nil
 }
 
-func (o *Order) storeBuyer(b Buyer) {
-	if o.head.Known {
-		o.buyers.Set(o.c, rowBuyer, b)
+// notifier keeps the order's buyer, and tells the customer's history what becomes of the order.
+type notifier struct {
+	*call
+	rows    *orderRows
+	parking *parking
+
+	BuyerNotified operators.Out[event.OrderDecided]
+	Activity      operators.Out[event.ActivityRecorded]
+	OrderChanged  operators.Out[event.ActivityRecorded]
+	Products      operators.Broadcast[event.Product]
+	buyerKeys     operators.Table[BuyerKey]
+	buyers        operators.Table[Buyer]
+
+	// Memory that calls reuse.
+	items     operators.Slab[event.FactItem]
+	purchases operators.Slab[event.ActivityRecorded]
+}
+
+func (nt *notifier) storeBuyer(b Buyer) {
+	if nt.head.Known {
+		nt.buyers.Set(nt.c, rowBuyer, b)
 	}
 }
 
 // takeBuyer returns the buyer and deletes their row.
-func (o *Order) takeBuyer() (b Buyer, known bool) {
-	if o.first != nil {
-		return o.first.buyer, o.head.Known
+func (nt *notifier) takeBuyer() (b Buyer, known bool) {
+	if nt.first != nil {
+		return nt.first.buyer, nt.head.Known
 	}
-	if b, known = o.buyers.Get(o.c, rowBuyer); known {
-		o.buyers.Delete(o.c, rowBuyer)
+	b, known = nt.buyers.Get(nt.c, rowBuyer)
+	if known {
+		nt.buyers.Delete(nt.c, rowBuyer)
 	}
 	return b, known
 }
 
 // notifyBuyer reports what the first decision granted and failed, and of later ones only what
 // failed.
-func (d *decision) notifyBuyer() {
-	if d.head.Attempt > 1 {
-		d.notifyLost()
+func (nt *notifier) notifyBuyer(lost []event.Line) {
+	if nt.head.Attempt > 1 {
+		nt.notifyLost(lost)
 		return
 	}
-	b, known := d.o.takeBuyer()
+	b, known := nt.takeBuyer()
 	if !known {
 		return
 	}
-	h, who := d.head, identity.BuyerIdentifiers(b.Customer, b.PaymentToken)
-	buyer, keeps := identity.AnchorKey(who), d.o.level >= feature.OrderKeepsBuyer
+	h, who := &nt.head, identity.BuyerIdentifiers(b.Customer, b.PaymentToken)
+	buyer, keeps := identity.AnchorKey(who), nt.level >= feature.OrderKeepsBuyer
 	if keeps {
-		d.o.buyerKeys.Put(d.c, "", &BuyerKey{buyer})
-		if msg := d.newPurchase(&b, who); msg != nil {
-			d.o.Activity.Emit(d.c, buyer, msg)
+		nt.buyerKeys.Put(nt.c, "", &BuyerKey{buyer})
+		if msg := nt.newPurchase(&b, who); msg != nil {
+			nt.Activity.Emit(nt.c, buyer, msg)
 			return
 		}
 	}
-	e := &event.OrderDecided{Order: d.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
+	e := &event.OrderDecided{Order: nt.c.Key(), Time: h.Placed, Source: b.Source, ID: b.ID, Channel: h.Channel, Location: h.Location,
 		Staff: h.Staff, Currency: h.Currency, Customer: b.Customer, PaymentToken: b.PaymentToken, Destination: h.Destination, KeepsBuyer: keeps}
-	for _, l := range d.o.listLines(nil) {
+	for _, l := range nt.rows.listLines(nil) {
 		one := event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
-		if one.Quantity = l.Quantity - l.Failed; one.Quantity > 0 {
+		one.Quantity = l.Quantity - l.Failed
+		if one.Quantity > 0 {
 			e.Lines = append(e.Lines, one)
 		}
-		if one.Quantity = l.Failed; one.Quantity > 0 {
+		one.Quantity = l.Failed
+		if one.Quantity > 0 {
 			e.Failed = append(e.Failed, one)
 		}
 	}
-	d.o.BuyerNotified.Emit(d.c, buyer, e)
+	nt.BuyerNotified.Emit(nt.c, buyer, e)
 }
 
 const (
@@ -93,21 +114,21 @@ const (
 // newPurchase returns the entry for the customer's history if the order is small, was not placed in a
 // store, names its customer and has no failed units. For any other it returns nil, and package
 // activity makes the entry.
-func (d *decision) newPurchase(b *Buyer, who []event.Identifier) *event.ActivityRecorded {
-	h := d.head
+func (nt *notifier) newPurchase(b *Buyer, who []event.Identifier) *event.ActivityRecorded {
+	h := &nt.head
 	if len(b.Customer) == 0 || len(who) > maxDirectIdentifiers || h.Lines > maxDirectItems || h.Placed == 0 || b.ID == "" {
 		return nil
 	}
-	msg := d.o.scratch.purchases.New()
+	msg := nt.purchases.New()
 	msg.Identifiers, msg.KeptByOrder = identity.StrongestFirst(who), true
-	f, lines := &msg.Fact, d.o.listLines(nil)
-	f.Kind, f.Time, f.Source, f.ID, f.Order, f.Destination = factPlaced, h.Placed, b.Source, b.ID, d.c.Key(), h.Destination
-	f.Channel, f.Location, f.Staff, f.Currency, f.Items = h.Channel, h.Location, h.Staff, h.Currency, d.o.scratch.items.Make(len(lines))
+	f, lines := &msg.Fact, nt.rows.listLines(nil)
+	f.Kind, f.Time, f.Source, f.ID, f.Order, f.Destination = factPlaced, h.Placed, b.Source, b.ID, nt.c.Key(), h.Destination
+	f.Channel, f.Location, f.Staff, f.Currency, f.Items = h.Channel, h.Location, h.Staff, h.Currency, nt.items.Make(len(lines))
 	for i, l := range lines {
 		if l.Failed > 0 || l.Quantity <= 0 {
 			return nil
 		}
-		f.Items[i] = d.o.itemOf(&event.Line{SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
+		f.Items[i] = nt.itemOf(&event.Line{SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 		f.Quantity, f.Amount = f.Quantity+f.Items[i].Quantity, f.Amount+f.Items[i].Amount
 	}
 	if f.MayBeInStore() || len(lines) == 0 {
@@ -117,46 +138,25 @@ func (d *decision) newPurchase(b *Buyer, who []event.Identifier) *event.Activity
 }
 
 // notifyLost reports units that were promised and now fail as cancelled.
-func (d *decision) notifyLost() {
-	p := &Parked{Time: d.c.EventTime(), Document: "attempt " + strconv.FormatInt(d.head.Attempt, 10), Reason: event.Failed}
-	if err := d.o.notifyCustomer(p, "order.cancelled", d.lost); err != nil {
+func (nt *notifier) notifyLost(lost []event.Line) {
+	p := &Parked{Time: nt.c.EventTime(), Document: "attempt " + strconv.FormatInt(nt.head.Attempt, 10), Reason: event.Failed}
+	if err := nt.notifyCustomer(p, "order.cancelled", lost); err != nil {
 		panic(err) // parking never rejects a notification
 	}
 }
 
-// reportDemand tells the destination's catchment of an online order, served or not.
-func (d *decision) reportDemand() {
-	h := d.head
-	if !d.policy.Allocation.OnlineDemand || h.Attempt > 1 || h.Destination == nil || d.o.head.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
-		return
-	}
-	e := &event.DemandObserved{Lat: blurDegrees(h.Destination.Lat), Lon: blurDegrees(h.Destination.Lon)}
-	for _, l := range d.o.listLines(nil) {
-		if !l.WithoutStock {
-			e.Items = append(e.Items, event.ItemDemand{SKU: l.SKU, Online: l.Quantity})
-		}
-	}
-	d.o.Demand.Emit(d.c, e.Origin(), e)
-}
-
-// blurDegrees rounds a coordinate to about a kilometre, so that no address leaves the order.
-func blurDegrees(degrees state.Decimal) state.Decimal {
-	const grid = state.One / 100
-	return degrees / grid * grid
-}
-
 // notifyCustomer reports changed lines to the customer's history, now or in the next call.
-func (o *Order) notifyCustomer(p *Parked, kind string, changed []event.Line) error {
+func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line) error {
 	rest := *p
 	rest.Kind, rest.Lines = kindNotice+kind, changed
-	if len(changed) <= maxInlineNotices || !o.head.Known {
-		o.emitFacts(&rest)
+	if len(changed) <= maxInlineNotices || !nt.head.Known {
+		nt.emitFacts(&rest)
 		return nil
 	}
-	if err := o.parkEvent(o.c, &rest, true); err != nil {
+	if err := nt.parking.parkEvent(nt.c, &rest, true); err != nil {
 		return err
 	}
-	o.resumeParked(o.c)
+	nt.parking.resumeParked(nt.c)
 	return nil
 }
 
@@ -179,33 +179,33 @@ func (l *Line) appendNotice(changed []event.Line, units int64, price state.Decim
 }
 
 // emitFacts sends the lines' facts to the buyer, or to the order's case if only that can know them.
-func (o *Order) emitFacts(p *Parked) {
-	if !o.head.Known || o.hasOutlivedBuyer(p.Time) {
+func (nt *notifier) emitFacts(p *Parked) {
+	if !nt.head.Known || nt.hasOutlivedBuyer(p.Time) {
 		return
 	}
-	kind, out, to := strings.TrimPrefix(p.Kind, kindNotice), o.OrderChanged, event.OrderKey(o.c.Key())
+	kind, out, to := strings.TrimPrefix(p.Kind, kindNotice), nt.OrderChanged, event.OrderKey(nt.c.Key())
 	var who []event.Identifier
-	if buyer := o.buyerKeys.Stored(o.c, ""); buyer != nil {
-		out, to, who = o.Activity, buyer.Key, []event.Identifier{event.IdentifierOf(buyer.Key)}
+	if buyer := nt.buyerKeys.Stored(nt.c, ""); buyer != nil {
+		out, to, who = nt.Activity, buyer.Key, []event.Identifier{event.IdentifierOf(buyer.Key)}
 	}
 	for lines := p.Lines; len(lines) > 0; {
 		e := &event.ActivityRecorded{Identifiers: who, Fact: event.Fact{
-			Kind: kind, Time: p.Time, Source: event.SourceAllocation, ID: operators.RowKey(o.c.Key(), p.Document),
-			Channel: cmp.Or(p.Channel, o.head.Channel), Location: p.Location, Currency: o.head.Currency, Order: o.c.Key(), Reason: p.Reason,
+			Kind: kind, Time: p.Time, Source: event.SourceAllocation, ID: operators.RowKey(nt.c.Key(), p.Document),
+			Channel: cmp.Or(p.Channel, nt.head.Channel), Location: p.Location, Currency: nt.head.Currency, Order: nt.c.Key(), Reason: p.Reason,
 		}}
 		f := &e.Fact
 		if kind != factPlaced { // it would make a purchase a refund
-			f.Ordered = o.head.Placed
+			f.Ordered = nt.head.Placed
 		}
-		if kind == event.FactShipped && o.level >= feature.JoinedShipments {
-			o.joinLines(f, lines)
+		if kind == event.FactShipped && nt.level >= feature.JoinedShipments {
+			nt.joinLines(f, lines)
 		}
 		if !f.IsJoined() {
 			f.ID += operators.RowKey(strconv.FormatInt(lines[0].Line, 10))
-			f.NarrowTo(o.itemOf(&lines[0]))
+			f.NarrowTo(nt.itemOf(&lines[0]))
 		}
 		if f.IsJoined() || lines[0].Quantity != 0 {
-			out.Emit(o.c, to, e)
+			out.Emit(nt.c, to, e)
 		}
 		lines = lines[f.CountLines():]
 	}
@@ -219,13 +219,14 @@ const (
 )
 
 // joinLines adds lines to a shipment's fact, up to the first that does not fit.
-func (o *Order) joinLines(f *event.Fact, lines []event.Line) {
+func (nt *notifier) joinLines(f *event.Fact, lines []event.Line) {
 	id, total := append(make([]byte, 0, 256), f.ID...), 0
 	f.Items = make([]event.FactItem, 0, min(len(lines), maxJoinedBytes/itemBytes))
 	for i := range lines {
-		item := o.itemOf(&lines[i])
+		item := nt.itemOf(&lines[i])
 		size := itemBytes + len(item.SKU) + len(item.Brand) + len(item.Category)
-		if total += size; size > maxItemBytes || total > maxJoinedBytes {
+		total += size
+		if size > maxItemBytes || total > maxJoinedBytes {
 			break
 		}
 		f.Items, id = append(f.Items, item), append(strconv.AppendInt(id, lines[i].Line, 10), 0)
@@ -233,51 +234,12 @@ func (o *Order) joinLines(f *event.Fact, lines []event.Line) {
 	f.ID = string(id)
 }
 
-func (o *Order) itemOf(l *event.Line) event.FactItem {
-	return event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), o.Products.Get(o.c, l.SKU))
+func (nt *notifier) itemOf(l *event.Line) event.FactItem {
+	return event.NewFactItem(l.SKU, event.WholeUnits(l.Quantity, l.Decimals), event.LineAmount(l), nt.Products.Get(nt.c, l.SKU))
 }
 
-// total collects what is added to the totals of the order's currency.
-type total struct {
-	o   *Order
-	sum event.TotalsAdded
-}
-
-func (o *Order) newTotal(outcome string) (t total) {
-	t.begin(o, outcome)
-	return t
-}
-
-// begin makes an empty total that of an order and an outcome.
-func (t *total) begin(o *Order, outcome string) {
-	t.o, t.sum.Currency, t.sum.Outcome, t.sum.Documents = o, o.head.Currency, outcome, 1
-}
-
-func (t *total) addLine(units int64, price state.Decimal, decimals int64) {
-	if units == 0 {
-		return
-	}
-	t.sum.Lines++
-	if price >= 0 { // a discount is no unit
-		t.sum.Units += event.WholeUnits(units, decimals)
-	}
-	t.sum.Amount += event.Amount(price, units, decimals)
-}
-
-// emit sends the total unless nothing was added.
-func (t *total) emit() {
-	if t.sum.Lines == 0 || t.sum.Currency == "" {
-		return
-	}
-	sum := t.o.scratch.totals.New()
-	*sum = t.sum
-	t.o.TotalsAdded.Emit(t.o.c, sum.Currency, sum)
-}
-
-// sampleOrder tells package bidprice where orders go.
-func (d *decision) sampleOrder() {
-	if to := d.head.Destination; d.market.HasDistances() && d.head.Attempt == 1 && d.extras.Pickup == nil && len(d.skus) > 0 &&
-		d.o.scratch.shared.demandMap.Wants(d.c.Key()) && !d.o.head.isReservation() {
-		d.o.Sampled.Emit(d.c, event.DestinationsKey, &event.OrderSampled{Lat: blurDegrees(to.Lat), Lon: blurDegrees(to.Lon), SKUs: int64(len(d.skus))})
-	}
+// hasOutlivedBuyer reports whether a past order would have forgotten its buyer by a time, had it come as a live event.
+func (nt *notifier) hasOutlivedBuyer(at state.Time) bool {
+	const grain = event.BuyerRetention / 32 // by which the core rounds a row's expiry up
+	return nt.head.extras().Imported == ImportedPast && at/grain > (nt.head.Placed+event.BuyerRetention)/grain
 }

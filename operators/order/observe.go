@@ -12,6 +12,23 @@ import (
 
 // This file tells places what counts for their service score: deadlines, refunds and complaints.
 
+// reporter tells the stages that only watch orders: the scores of places (here), the ledger of credit (credit.go),
+// and reports and forecasts (statistics.go). Nothing that it sends is answered.
+type reporter struct {
+	*call
+	rows   *orderRows
+	shared *sharedCache
+
+	Demand        operators.Out[event.DemandObserved]
+	Stated        operators.Out[event.SaleStated]
+	PlaceObserved operators.Out[event.PlaceObserved]
+	shippers      operators.Table[Shipper]
+	Statistics    operators.Out[event.StatisticAdded]
+	Sampled       operators.Out[event.OrderSampled]
+	buyerKeys     operators.Table[BuyerKey]
+	deliveries    operators.Table[Deliveries]
+}
+
 // Shipper is a place that has shipped some of the order, or handed it over. Lines forget that once they have left.
 type Shipper struct {
 	Lines []byte `v:"lines"` // the number and the units of each as varints, by number
@@ -30,7 +47,7 @@ func (s *Shipper) listLines() (lines []event.HoldPart) {
 }
 
 // noteShippers adds units that have left, or with a sign of -1 takes them back. It returns their locations.
-func (o *Order) noteShippers(changed []event.ChangedLine, sign int64) (locations []string) {
+func (rp *reporter) noteShippers(changed []event.ChangedLine, sign int64) (locations []string) {
 	sent := map[string][]event.HoldPart{}
 	for _, l := range changed {
 		for _, p := range l.Parts {
@@ -41,7 +58,7 @@ func (o *Order) noteShippers(changed []event.ChangedLine, sign int64) (locations
 		}
 	}
 	for _, location := range locations {
-		row, _ := o.shippers.Get(o.c, location)
+		row, _ := rp.shippers.Get(rp.c, location)
 		lines := append(row.listLines(), sent[location]...)
 		slices.SortFunc(lines, func(a, b event.HoldPart) int { return cmp.Compare(a.Line, b.Line) })
 		var packed []byte
@@ -53,62 +70,62 @@ func (o *Order) noteShippers(changed []event.ChangedLine, sign int64) (locations
 			}
 		}
 		if packed == nil {
-			o.shippers.Delete(o.c, location)
+			rp.shippers.Delete(rp.c, location)
 		} else {
-			o.shippers.Set(o.c, location, Shipper{Lines: packed})
+			rp.shippers.Set(rp.c, location, Shipper{Lines: packed})
 		}
 	}
 	return locations
 }
 
 // observeShipment remembers which places have sent which lines, and tells each whether it was in time.
-func (o *Order) observeShipment(s *shipment) {
-	if !o.loadShared().scoresOn && !o.head.extras().Credited {
+func (rp *reporter) observeShipment(s *shipment) {
+	if !rp.shared.load().scoresOn && !rp.head.extras().Credited {
 		return
 	}
-	for _, location := range o.noteShippers(s.sent.listChanged(), 1) {
+	for _, location := range rp.noteShippers(s.sent.listChanged(), 1) {
 		// When a pickup is collected is up to its customer, and a place that steps in for another was given no time to keep.
-		if o.head.extras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
-			o.observeDeadline(location, s.p.Time)
+		if rp.head.extras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
+			rp.observeDeadline(location, s.p.Time)
 		}
 	}
 }
 
 // observeDeadline tells a place whether it had a parcel shipped or a pickup ready in time, if there was a time to keep.
-func (o *Order) observeDeadline(location string, done state.Time) {
-	if !o.loadShared().scoresOn {
+func (rp *reporter) observeDeadline(location string, done state.Time) {
+	if !rp.shared.load().scoresOn {
 		return
 	}
-	due := o.head.PromisedBy
-	o.deliveries.Each(o.c, "", func(_ string, row *Deliveries) { // the last attempt's counts
+	due := rp.head.PromisedBy
+	rp.deliveries.Each(rp.c, "", func(_ string, row *Deliveries) { // the last attempt's counts
 		for _, d := range row.List {
 			switch {
 			case d.Location != location || d.Backordered:
 			case d.ShipsBy != 0:
 				due = d.ShipsBy
-			case o.loadShared().policy.Allocation.PickupPreparation > 0: // otherwise no store could be in time
+			case rp.shared.load().policy.Allocation.PickupPreparation > 0: // otherwise no store could be in time
 				due = d.ReadyAt
 			}
 		}
 	})
 	// A place is not to blame for a time that had passed when it got the order.
-	if due > o.head.Placed && (o.head.Attempt == 1 || due > o.head.Started) {
-		o.PlaceObserved.Emit(o.c, location, event.ObserveCase(event.ObservedDeadline, done > due))
+	if due > rp.head.Placed && (rp.head.Attempt == 1 || due > rp.head.Started) {
+		rp.PlaceObserved.Emit(rp.c, location, event.ObserveCase(event.ObservedDeadline, done > due))
 	}
 }
 
 // observeRefund counts returned lines against the places that sent them, wherever they came back.
-func (o *Order) observeRefund(returned []event.Line) {
-	if !o.loadShared().scoresOn {
+func (rp *reporter) observeRefund(returned []event.Line) {
+	if !rp.shared.load().scoresOn {
 		return
 	}
-	for _, location := range o.shippers.Keys(o.c, "") {
-		sent := o.shippers.Stored(o.c, location).listLines()
+	for _, location := range rp.shippers.Keys(rp.c, "") {
+		sent := rp.shippers.Stored(rp.c, location).listLines()
 		if slices.ContainsFunc(returned, func(l event.Line) bool {
 			_, found := slices.BinarySearchFunc(sent, l.Line, func(p event.HoldPart, line int64) int { return cmp.Compare(p.Line, line) })
 			return found
 		}) {
-			o.PlaceObserved.Emit(o.c, location, event.ObserveFault(event.ObservedRefund, "order", o.c.Key()))
+			rp.PlaceObserved.Emit(rp.c, location, event.ObserveFault(event.ObservedRefund, "order", rp.c.Key()))
 		}
 	}
 }
@@ -118,7 +135,7 @@ func (o *Order) observeRefund(returned []event.Line) {
 func (o *Allocation) observeComplaint(c operators.Context, e *event.OrderComplained) error {
 	locations := o.shippers.Keys(c, "")
 	if order, known := o.openOrder(c); known && len(locations) == 0 {
-		for _, l := range order.listLines(nil) {
+		for _, l := range order.rows.listLines(nil) {
 			for _, p := range l.Parts {
 				locations = append(locations, p.Location)
 			}

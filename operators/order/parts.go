@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/testing/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -36,7 +37,7 @@ func (a *attempt) assignParts(result *sourcing.Choice) int64 {
 					continue
 				}
 				if l.Parts == nil {
-					l.Parts = a.o.scratch.parts.Make(1)[:0]
+					l.Parts = a.parts.Make(1)[:0]
 				}
 				l.Parts = append(l.Parts, event.Part{Location: f.At.Location, Pool: f.At.Pool, Quantity: units})
 				taken[j] += units
@@ -167,4 +168,55 @@ func (a *attempt) mustFail() bool {
 		}
 	}
 	return false
+}
+
+// storeClaims writes the round's parts into the demands and marks their resources as claimed. An only
+// claim is final: no other can be refused, so its grant needs no confirmation. It returns how many there are.
+func (a *attempt) storeClaims() (claims int) {
+	for i := range a.skus {
+		if a.skus[i].hasParts() {
+			claims++
+		}
+	}
+	places := a.usedPlaces()
+	for _, k := range places {
+		if a.market.Places[k].Capacity != "" {
+			claims++
+		}
+	}
+	for i := range a.skus {
+		s := &a.skus[i]
+		for j := range s.lines {
+			a.rows.setDemand(&s.lines[j])
+		}
+		if s.hasParts() {
+			a.markClaimed(a.rows.editResource(s.resource.Key), claims == 1)
+		}
+	}
+	for _, k := range places {
+		if key := a.market.Places[k].Capacity; key != "" {
+			r, _ := a.rows.readResource(kindCapacity + key)
+			a.markClaimed(&r, false)
+		}
+	}
+	return claims
+}
+
+func (a *attempt) markClaimed(r *Resource, final bool) {
+	if r.State != resourceGranted || !planted.Is("allocation: a claim given back counts in the next round") {
+		r.State = resourceClaimed
+	}
+	r.Round, r.Final = a.head.Round, final
+	a.rows.setResource(r)
+}
+
+// claimedRows are the resources this round claims, in row order.
+func (a *attempt) claimedRows() []string {
+	a.resources, a.keys = a.rows.listResources(a.resources[:0], ""), a.keys[:0]
+	for _, r := range a.resources {
+		if r.isClaimed(a.head) {
+			a.keys = append(a.keys, r.Key)
+		}
+	}
+	return a.keys
 }

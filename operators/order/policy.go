@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/policy"
@@ -14,66 +15,79 @@ import (
 // answered, for all rounds. Recently replaced versions stay broadcast for this. If its version is
 // dropped, the attempt chooses again under the current one.
 
+// planner loads attempts under the right version of the policy, and compares the first choice with that of the shadow policy.
+type planner struct {
+	*call
+	shared *sharedCache
+
+	Compared operators.Out[event.ShadowCompared]
+	Policies operators.Broadcast[event.Policy]
+
+	// Memory that calls reuse.
+	attempts [3]attempt
+	compiler policy.Compiler
+	rules    [2]sourcing.RuleCache // of the policy in force and of its shadow
+}
+
 // pinPolicy binds the attempt to the version in force.
-func (o *Order) pinPolicy() *event.Policy {
-	p := o.loadShared().policy
-	o.head.Policy = p.Version
+func (pn *planner) pinPolicy() *event.Policy {
+	p := pn.shared.load().policy
+	pn.head.Policy = p.Version
 	return p
 }
 
 // attemptPolicy returns the attempt's version, or nil if it is no longer kept.
-func (o *Order) attemptPolicy() *event.Policy {
-	if p := o.loadShared().policy; p.Version == o.head.Policy || planted.Is("allocation: policy changes in an attempt") {
+func (pn *planner) attemptPolicy() *event.Policy {
+	if p := pn.shared.load().policy; p.Version == pn.head.Policy || planted.Is("allocation: policy changes in an attempt") {
 		return p
 	}
-	return policy.AllocationVersion(o.c, o.Policies, o.head.Policy)
+	return policy.AllocationVersion(pn.c, pn.Policies, pn.head.Policy)
 }
 
-func (o *Order) isPolicyDropped() bool {
-	return o.attemptPolicy() == nil
+func (pn *planner) isPolicyDropped() bool {
+	return pn.attemptPolicy() == nil
 }
 
-// Scratch slots: of the two compiled policies, and of the shadow's attempt.
+// Slots of the planner's memory. A round compares up to three attempts, under two policies.
 const (
-	inForce = iota
-	shadow
-	shadowAttempt
+	slotInForce = iota // the attempt and the rules of the policy in force
+	slotShadow         // those of the shadow policy
+	slotHopeful        // the attempt that counts other orders' undecided holds as available
 )
 
 // maxChoiceNames bounds the lists of a [event.Choice].
 const maxChoiceNames = 8
 
-// compareShadow reports to the policy stage what the shadow policy would have chosen instead. It uses
+// compareShadow reports to the policy stage what the shadow policy would have chosen instead of an attempt. It uses
 // the same answers: a place whose capacity was not requested counts as full.
-func (a *attempt) compareShadow() {
-	o := a.o
-	p := o.loadShared().shadow
-	if p == nil || a.policy.Version != o.loadShared().policy.Version {
+func (pn *planner) compareShadow(a *attempt) {
+	p := pn.shared.load().shadow
+	if p == nil || a.policy.Version != pn.shared.load().policy.Version {
 		return // an attempt under an earlier policy says nothing about the one in force
 	}
-	sc := o.scratch
-	b := &sc.attempts[shadowAttempt]
-	b.policy, b.market.Rules = p, sc.rules[shadow].Compile(&sc.compiler, p.Allocation)
-	b.chooseAlone(o)
+	b := &pn.attempts[slotShadow]
+	b.policy, b.market.Rules = p, pn.rules[slotShadow].Compile(&pn.compiler, p.Allocation)
+	b.chooseAlone()
 	e := &event.ShadowCompared{
-		Name: policy.NameAllocation, Order: a.c.Key(), Attempt: a.head.Attempt, Time: a.c.LogTime(),
+		Name: policy.NameAllocation, Order: pn.c.Key(), Attempt: pn.head.Attempt, Time: pn.c.LogTime(),
 		Version: a.policy.Version, Shadow: p.Version, Wanted: event.WholeUnits(a.market.Wanted, a.market.Decimals), Same: a.servesLike(b),
 	}
 	e.Chosen, e.Instead = a.summariseChoice(), b.summariseChoice()
-	o.Compared.Emit(a.c, e.Name, e)
+	pn.Compared.Emit(pn.c, e.Name, e)
 }
 
 // chooseAlone plans an order's demand under a's policy, counting undecided holds when
 // startRound would.
-func (a *attempt) chooseAlone(o *Order) {
-	result := a.loadRows(o, countFree).choosePlan()
+func (a *attempt) chooseAlone() {
+	result := a.loadRows(countFree).choosePlan()
 	if filled := result.Best.Filled; filled < a.market.Wanted {
-		result = a.loadRows(o, countUndecided).choosePlan()
+		result = a.loadRows(countUndecided).choosePlan()
 		if result.Best.Filled <= filled {
-			result = a.loadRows(o, countFree).choosePlan()
+			result = a.loadRows(countFree).choosePlan()
 		}
 	}
-	if a.assignParts(result) == 0 || a.mustFail() {
+	assigned := a.assignParts(result)
+	if assigned == 0 || a.mustFail() {
 		a.clearParts()
 	}
 }
@@ -114,4 +128,15 @@ func appendName(list []string, name string) []string {
 		return list
 	}
 	return append(list, name)
+}
+
+// loadAttempt loads the attempt into a slot. It is valid until that slot's next load.
+func (pn *planner) loadAttempt(slot int, undecided sourcing.Undecided) *attempt {
+	return pn.loadUnderPolicy(pn.attemptPolicy(), slot, undecided)
+}
+
+func (pn *planner) loadUnderPolicy(p *event.Policy, slot int, undecided sourcing.Undecided) *attempt {
+	a := &pn.attempts[slot]
+	a.policy, a.market.Rules = p, pn.rules[slotInForce].Compile(&pn.compiler, p.Allocation)
+	return a.loadRows(undecided)
 }

@@ -52,7 +52,7 @@ func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAn
 	a, placed := new(QuoteAnswer), q.Order
 	placed.Edit = false
 	order, _ := o.openOrder(run)
-	resolved, err := order.checkOrder(new(terms.Of(&placed)))
+	resolved, err := order.placer.checkOrder(new(terms.Of(&placed)))
 	if lines := max(len(placed.Lines), len(resolved)); lines > MaxQuoteLines { // before the run, which holds up its group
 		err = operators.Rejectf(event.CodeLines, "%d lines, at most %d in a quote", lines, MaxQuoteLines)
 	}

@@ -9,14 +9,30 @@ import (
 	"anabranch.dev/state"
 )
 
+// reallocator follows what happens to reserved and backordered units: it lets them expire, or starts another attempt for them.
+type reallocator struct {
+	*call
+	rows     *orderRows
+	totals   *totalSender
+	changes  *changeLog
+	releaser *releaser
+	saga     *saga
+	matcher  *lineMatcher
+
+	AskBackorder operators.Out[event.BackorderRequested]
+	PlaceServed  operators.Out[event.PlaceServed]
+	rejections   operators.Table[Rejection]
+	expiryTimer  operators.Timer
+}
+
 // applyRejection excludes a place that can't serve the order and starts another attempt.
-func (o *Order) applyRejection(p *Parked) error {
-	lines, given, err := o.matchLines(p)
+func (ra *reallocator) applyRejection(p *Parked) error {
+	lines, given, err := ra.matcher.matchLines(p)
 	if err != nil {
 		return err
 	}
 	at := func(r *ReservedPart) bool { return r.Location == p.Location }
-	u, released := o.newReleaseBatch(), o.newTotal(trade.OutcomeReleased)
+	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
 	for i := range lines {
 		l := &lines[i]
 		units := given[i].Quantity
@@ -29,26 +45,26 @@ func (o *Order) applyRejection(p *Parked) error {
 			return operators.Rejectf(CodeRejectExceeds, "line %d: %d rejected, %d reserved at %s", l.Line, units, got, p.Location)
 		}
 		released.addLine(got, l.UnitPrice, l.Decimals)
-		o.addDemand(l, got, false)
+		ra.rows.addDemand(l, got, false)
 	}
 	if released.sum.Units == 0 {
 		return operators.Rejectf(CodeRejectExceeds, "nothing is reserved at %s", p.Location)
 	}
-	o.rejections.Set(o.c, p.Location, Rejection{Attempt: o.head.Attempt, Reason: p.Reason})
-	o.PlaceServed.Emit(o.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
+	ra.rejections.Set(ra.c, p.Location, Rejection{Attempt: ra.head.Attempt, Reason: p.Reason})
+	ra.PlaceServed.Emit(ra.c, p.Location, &event.PlaceServed{Location: p.Location, Rejected: true})
 	u.releaseParts(reasonRejected)
 	released.emit()
-	o.scheduleAttempt()
+	ra.saga.scheduleAttempt()
 	return nil
 }
 
 // applyShortfall starts another attempt for lost units, which their SKU has already released. It
 // skips units that have left the order since.
-func (o *Order) applyShortfall(p *Parked) {
-	u, released := o.newReleaseBatch(), o.newTotal(trade.OutcomeReleased)
+func (ra *reallocator) applyShortfall(p *Parked) {
+	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
 	for i := range p.Parts {
 		part := &p.Parts[i]
-		l, known := o.readLine(part.Line)
+		l, known := ra.rows.readLine(part.Line)
 		if !known {
 			continue
 		}
@@ -57,7 +73,7 @@ func (o *Order) applyShortfall(p *Parked) {
 		})
 		l.addFormer(u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
-		o.addDemand(&l, got, false)
+		ra.rows.addDemand(&l, got, false)
 	}
 	if released.sum.Units == 0 {
 		return
@@ -65,50 +81,27 @@ func (o *Order) applyShortfall(p *Parked) {
 	u.shrinkParcels(reasonShortfall)
 	u.publishRelease(reasonShortfall)
 	released.emit()
-	o.scheduleAttempt()
+	ra.saga.scheduleAttempt()
 }
 
 // applySupply tries again for lines that have waited.
-func (o *Order) applySupply(p *Parked) {
+func (ra *reallocator) applySupply(p *Parked) {
 	for i := range p.Lines {
-		l, known := o.readLine(p.Lines[i].Line)
-		if !known || l.SKU != p.Lines[i].SKU && o.isEdited(o.c) {
+		l, known := ra.rows.readLine(p.Lines[i].Line)
+		if !known || l.SKU != p.Lines[i].SKU && ra.rows.isEdited() {
 			continue
 		}
 		if l.Backordered == 0 { // let the SKU wake others
-			o.AskBackorder.Emit(o.c, l.SKU, &event.BackorderRequested{Order: o.c.Key(), SKU: l.SKU, Line: l.Line})
+			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line})
 			continue
 		}
 		units := l.Backordered
 		l.Backordered = 0
-		o.addDemand(&l, units, true)
+		ra.rows.addDemand(&l, units, true)
 	}
-	if o.countDemands() > 0 {
-		o.scheduleAttempt()
+	if ra.rows.countDemands() > 0 {
+		ra.saga.scheduleAttempt()
 	}
-}
-
-// scheduleAttempt starts the next attempt, in a call of its own if that is a large one.
-func (o *Order) scheduleAttempt() {
-	if o.countDemands() <= maxInline {
-		o.beginAttempt()
-		return
-	}
-	o.head.State = Starting
-	o.Resume.Emit(o.c, o.c.Key(), &Resumed{Row: resumeBegin})
-}
-
-// addDemand adds units of a line to the next attempt and stores the line.
-func (o *Order) addDemand(l *Line, units int64, waited bool) {
-	if units == 0 {
-		return
-	}
-	if !l.WithoutStock {
-		d, _ := o.readDemand(l.SKU, l.Line)
-		o.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: d.Quantity + units, Waited: waited, Decimals: l.Decimals, Held: d.Held})
-	}
-	l.Waiting += units
-	o.setLine(l)
 }
 
 // recheckDelay postpones a due timer while the order is being decided or the watermark lags.
@@ -131,13 +124,20 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 		o.expiryTimer.Set(c, timerExpiry, c.LogTime()+delay)
 		return nil
 	}
+	order.reallocator.releaseExpired(now)
+	order.save()
+	return nil
+}
+
+// releaseExpired releases the parts that expire by a time, and sets the timer for the next.
+func (ra *reallocator) releaseExpired(now state.Time) {
 	var lines []Line
-	for _, l := range order.listLines(nil) {
+	for _, l := range ra.rows.listLines(nil) {
 		if len(l.Parts) > 0 {
 			lines = append(lines, *l)
 		}
 	}
-	u, released := order.newReleaseBatch(), order.newTotal(trade.OutcomeReleased)
+	u, released := ra.releaser.newReleaseBatch(), ra.totals.newTotal(trade.OutcomeReleased)
 	next := state.Time(0)
 	for i := range lines {
 		l := &lines[i]
@@ -151,20 +151,18 @@ func (o *Allocation) expireReservations(c operators.Context, _ string) error {
 		if got > 0 {
 			l.Expired += got
 			released.addLine(got, l.UnitPrice, l.Decimals)
-			order.setLine(l)
+			ra.rows.setLine(l)
 		}
 	}
 	u.releaseParts(reasonExpired)
 	released.emit()
-	if x := order.head.extras(); x.Pickup != nil && len(u.claims) > 0 {
-		order.publishChange(event.OrderChanged{Change: event.ChangePickupExpired, At: order.head.Expiry, Location: x.Store, Lines: u.listChanged()})
+	if x := ra.head.extras(); x.Pickup != nil && len(u.claims) > 0 {
+		ra.changes.publishChange(event.OrderChanged{Change: event.ChangePickupExpired, At: ra.head.Expiry, Location: x.Store, Lines: u.listChanged()})
 	}
-	order.head.Expiry = next
+	ra.head.Expiry = next
 	if next != 0 {
-		o.expiryTimer.Set(c, timerExpiry, next)
+		ra.expiryTimer.Set(ra.c, timerExpiry, next)
 	}
-	order.save()
-	return nil
 }
 
 // expireBackorders makes a last attempt for backorders whose date has passed: their supply went to others
@@ -178,38 +176,28 @@ func (o *Allocation) expireBackorders(c operators.Context, _ string) error {
 		o.promiseTimer.Set(c, timerPromise, c.LogTime()+recheckDelay)
 		return nil
 	}
-	var lines []Line
-	for _, l := range order.listLines(nil) {
-		if l.Backordered > 0 {
-			lines = append(lines, *l)
-		}
-	}
-	if len(lines) == 0 {
+	if !slices.ContainsFunc(order.rows.listLines(nil), func(l *Line) bool { return l.Backordered > 0 }) {
 		return nil
 	}
-	order.head.Backorder = false
-	for i := range lines {
-		l := &lines[i]
-		order.addDemand(l, o.cancelBackorder(c, l, l.Backordered), false)
-	}
-	order.scheduleAttempt()
+	order.reallocator.stopWaiting()
 	order.save()
 	return nil
 }
 
-// replaceExpiry changes when reservations expire, in copies of them. In a small order's row, 0 stands
-// for the head's expiry.
-func (o *Order) replaceExpiry(lines []Line, old, with state.Time) {
-	for i := range lines {
-		l := &lines[i]
-		if !slices.ContainsFunc(l.Parts, func(p ReservedPart) bool { return p.Expires == old }) {
-			continue
-		}
-		l.Parts = append(o.reserved.Make(len(l.Parts))[:0], l.Parts...)
-		for j := range l.Parts {
-			if l.Parts[j].Expires == old {
-				l.Parts[j].Expires = with
-			}
+// stopWaiting starts an attempt for all backordered units, in which they may not wait again.
+func (ra *reallocator) stopWaiting() {
+	ra.head.Backorder = false
+	for _, l := range ra.rows.copyLines() {
+		ra.rows.addDemand(&l, ra.releaser.cancelBackorder(&l, l.Backordered), false)
+	}
+	ra.saga.scheduleAttempt()
+}
+
+// askBackorders asks for every line that waits.
+func (ra *reallocator) askBackorders() {
+	for _, l := range ra.rows.listLines(nil) {
+		if l.Backordered > 0 {
+			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered})
 		}
 	}
 }

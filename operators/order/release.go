@@ -5,14 +5,33 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
+
+// releaser ends what a decided order holds or waits for: reserved parts, parcels and backorders.
+type releaser struct {
+	*call
+	rows *orderRows
+
+	Unreserved      operators.Out[event.ReservationReleased]
+	ReleaseStock    operators.Out[event.HoldReleased]
+	SettleStock     operators.Out[event.HoldSettled]
+	AskBackorder    operators.Out[event.BackorderRequested]
+	ReleaseCapacity operators.Out[event.HoldReleased]
+	SettleCapacity  operators.Out[event.HoldSettled]
+	Released        operators.Out[event.AllocationReleased]
+	PlaceServed     operators.Out[event.PlaceServed]
+	parcels         operators.Table[Parcel]
+	expiryTimer     operators.Timer
+
+	// Memory that calls reuse.
+	heldParts operators.Slab[event.HoldPart]
+}
 
 // releaseBatch collects the reserved parts that one event releases or settles, so that each claim and
 // attempt gets one message. It updates the head and parcels; the caller stores the lines.
 type releaseBatch struct {
-	o        *Order
-	c        operators.Context
-	head     *Head
+	*releaser
 	claims   []claimParts
 	byHold   map[claimKey]int // positions in claims, of all but the first few
 	attempts []attemptLines
@@ -34,8 +53,8 @@ type attemptLines struct {
 	lines   []event.ReleasedLine
 }
 
-func (o *Order) newReleaseBatch() *releaseBatch {
-	return &releaseBatch{o: o, c: o.c, head: &o.head}
+func (rl *releaser) newReleaseBatch() *releaseBatch {
+	return &releaseBatch{releaser: rl}
 }
 
 // takeParts removes up to units from the line's parts that match fn, and returns how many. Releases
@@ -97,7 +116,7 @@ func (u *releaseBatch) claimOf(key claimKey) *claimParts {
 		}
 		u.byHold[key] = len(u.claims)
 	}
-	u.claims = append(u.claims, claimParts{key, u.o.scratch.heldParts.Make(1)[:0]})
+	u.claims = append(u.claims, claimParts{key, u.heldParts.Make(1)[:0]})
 	return &u.claims[len(u.claims)-1]
 }
 
@@ -122,7 +141,7 @@ func (u *releaseBatch) releaseClaims(reason string) {
 	for i := range u.claims {
 		k := &u.claims[i]
 		u.head.Releases++
-		u.o.ReleaseStock.Emit(u.c, k.sku, &event.HoldReleased{
+		u.ReleaseStock.Emit(u.c, k.sku, &event.HoldReleased{
 			Order: u.c.Key(), Attempt: k.attempt, Round: k.round, Resource: k.sku, Reason: reason,
 			Number: u.head.Releases, Parts: k.parts,
 		})
@@ -133,7 +152,7 @@ func (u *releaseBatch) releaseClaims(reason string) {
 func (u *releaseBatch) settleParts(p *Parked) {
 	for i := range u.claims {
 		k := &u.claims[i]
-		u.o.SettleStock.Emit(u.c, k.sku, &event.HoldSettled{
+		u.SettleStock.Emit(u.c, k.sku, &event.HoldSettled{
 			Order: u.c.Key(), Attempt: k.attempt, Resource: k.sku, Document: p.Document, Parts: k.parts, Time: p.Time,
 		})
 	}
@@ -142,7 +161,7 @@ func (u *releaseBatch) settleParts(p *Parked) {
 // updateParcels takes the batch's units out of their parcels, and lets change see each parcel before
 // it is stored. Only places of limited capacity have parcels.
 func (u *releaseBatch) updateParcels(change func(p Parcel, location string) Parcel) {
-	if u.o.parcels.Count(u.c) == 0 {
+	if u.parcels.Count(u.c) == 0 {
 		return
 	}
 	for i := range u.attempts {
@@ -159,9 +178,9 @@ func (u *releaseBatch) updateParcels(change func(p Parcel, location string) Parc
 		}
 		for _, at := range places {
 			row := parcelRow(t.attempt, at)
-			if p, limited := u.o.parcels.Get(u.c, row); limited {
+			if p, limited := u.parcels.Get(u.c, row); limited {
 				p.Reserved -= units[at]
-				u.o.parcels.Set(u.c, row, change(p, at))
+				u.parcels.Set(u.c, row, change(p, at))
 			}
 		}
 	}
@@ -172,7 +191,7 @@ func (u *releaseBatch) updateParcels(change func(p Parcel, location string) Parc
 func (u *releaseBatch) shrinkParcels(reason string) {
 	u.updateParcels(func(p Parcel, _ string) Parcel {
 		if p.Reserved == 0 && !p.Shipped {
-			u.o.ReleaseCapacity.Emit(u.c, p.Capacity, &event.HoldReleased{
+			u.ReleaseCapacity.Emit(u.c, p.Capacity, &event.HoldReleased{
 				Order: u.c.Key(), Attempt: p.Attempt, Round: p.Round, Resource: p.Capacity, Reason: reason,
 			})
 		}
@@ -185,7 +204,7 @@ func (u *releaseBatch) shrinkParcels(reason string) {
 func (u *releaseBatch) sendParcels(document string) {
 	u.updateParcels(func(p Parcel, location string) Parcel {
 		if !p.Shipped {
-			u.o.SettleCapacity.Emit(u.c, p.Capacity, &event.HoldSettled{
+			u.SettleCapacity.Emit(u.c, p.Capacity, &event.HoldSettled{
 				Order: u.c.Key(), Attempt: p.Attempt, Resource: p.Capacity, Document: document,
 				Parts: []event.HoldPart{{Location: location, Quantity: 1}},
 			})
@@ -197,13 +216,13 @@ func (u *releaseBatch) sendParcels(document string) {
 
 // publishRelease emits one release record per attempt.
 func (u *releaseBatch) publishRelease(reason string) {
-	if u.o.head.isReservation() {
+	if u.head.isReservation() {
 		u.publishReservationRelease(reason, "")
 		return
 	}
 	for i := range u.attempts {
 		t := &u.attempts[i]
-		u.o.Released.Emit(u.c, u.c.Key(), &event.AllocationReleased{
+		u.Released.Emit(u.c, u.c.Key(), &event.AllocationReleased{
 			Order: u.c.Key(), Attempt: t.attempt, Reason: reason, Lines: t.lines,
 		})
 	}
@@ -216,128 +235,52 @@ func (u *releaseBatch) creditPlaces() {
 		for _, p := range u.claims[i].parts {
 			if !slices.Contains(changed, p.Location) {
 				changed = append(changed, p.Location)
-				u.o.PlaceServed.Emit(u.c, p.Location, &event.PlaceServed{Location: p.Location})
+				u.PlaceServed.Emit(u.c, p.Location, &event.PlaceServed{Location: p.Location})
 			}
 		}
 	}
 }
 
-// A shipment may arrive after the event that took its reservation away, such as a count of the
-// emptied shelf or a late cancellation. It is still valid from any place where the line had units.
-
-// maxFormer is how many former places of a line are kept.
-const maxFormer = 8
-
-// addFormer records where reservations ended.
-func (l *Line) addFormer(parts []event.HoldPart, expired bool) {
-	former := append(make([]FormerPart, 0, len(l.Former)+len(parts)), l.Former...)
-next:
-	for _, p := range parts {
-		for i := range former {
-			if f := &former[i]; f.Location == p.Location && f.Pool == p.Pool && f.Expired == expired {
-				f.Quantity += p.Quantity
-				continue next
-			}
-		}
-		former = append(former, FormerPart{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity, Expired: expired})
+// cancelBackorder takes units out of a line's backorder.
+func (rl *releaser) cancelBackorder(l *Line, units int64) int64 {
+	units = min(units, l.Backordered)
+	if units == 0 {
+		return 0
 	}
-	l.Former = former[max(0, len(former)-maxFormer):]
-}
-
-// formerAt counts the units formerly reserved at a location.
-func (l *Line) formerAt(location string) (units int64) {
-	for _, f := range l.Former {
-		if f.Location == location {
-			units += f.Quantity
-		}
-	}
+	l.Backordered -= units
+	rl.AskBackorder.Emit(rl.c, l.SKU, &event.BackorderRequested{Order: rl.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered})
 	return units
 }
 
-// takeFormer removes up to units former units at a location and calls fn for each pool.
-func (l *Line) takeFormer(location string, units int64, expired bool, fn func(pool string, units int64)) (got int64) {
-	former := l.Former[:0:0]
-	for _, f := range l.Former {
-		if n := min(units-got, f.Quantity); n > 0 && f.Location == location && f.Expired == expired {
-			fn(f.Pool, n)
-			f.Quantity -= n
-			got += n
+// setExpiry makes all that is reserved expire at one time.
+func (rl *releaser) setExpiry(at state.Time) {
+	for _, l := range rl.rows.copyLines() {
+		l.Parts = slices.Clone(l.Parts)
+		for i := range l.Parts {
+			l.Parts[i].Expires = at
 		}
-		if f.Quantity > 0 {
-			former = append(former, f)
-		}
+		rl.rows.setLine(&l)
 	}
-	l.Former = former
-	return got
+	if rl.head.Reserved > 0 {
+		rl.head.Expiry = at
+		rl.expiryTimer.Set(rl.c, timerExpiry, at)
+	}
 }
 
-// shipFormer ships units from a place where they were formerly reserved, and returns how many.
-// Their replacement reservations are collected in elsewhere, for release.
-func (o *Order) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64, location string) int64 {
-	if units == 0 || location == "" {
-		return 0
-	}
-	gone := claimParts{claimKey: claimKey{sku: l.SKU}} // of no attempt
-	note := func(pool string, units int64) {
-		for i := range gone.parts {
-			if p := &gone.parts[i]; p.Pool == pool {
-				p.Quantity += units
-				return
+// listChanged returns the batch's parts by line.
+func (u *releaseBatch) listChanged() (lines []event.ChangedLine) {
+	positions := map[int64]int{}
+	for _, k := range u.claims {
+		for _, p := range k.parts {
+			at, known := positions[p.Line]
+			if !known {
+				at, positions[p.Line] = len(lines), len(lines)
+				lines = append(lines, event.ChangedLine{Line: p.Line, SKU: k.sku})
 			}
+			lines[at].Quantity += p.Quantity
+			lines[at].Parts = addPart(lines[at].Parts, event.Part{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity})
 		}
-		gone.parts = append(gone.parts, event.HoldPart{Line: l.Line, Location: location, Pool: pool, Quantity: units})
 	}
-	expired := min(units, l.Expired)
-	if unknown := expired - l.takeFormer(location, expired, true, note); unknown > 0 {
-		note("", unknown)
-	}
-	l.Expired -= expired
-	if units -= expired; !o.isEdited(o.c) {
-		units = min(units, l.Reserved()+l.Backordered+l.Failed+l.Cancelled)
-	}
-	late := l.takeFormer(location, units, false, note)
-	late += l.takeFormer(location, units-late, true, note)
-	rest := late - elsewhere.takeParts(l, late, true, anyPart)
-	rest -= o.cancelBackorder(o.c, l, rest)
-	for _, bucket := range []*int64{&l.Failed, &l.Cancelled} {
-		rest -= takeUnits(bucket, rest)
-	}
-	if rest > 0 {
-		o.restoreUnits(l, rest)
-	}
-	if len(gone.parts) > 0 {
-		u.claims = append(u.claims, gone)
-	}
-	return expired + late
-}
-
-// answerStaleGrant handles an answer that the order is not waiting for. It confirms or releases a grant
-// again, since after a recovery the resource may have lost the first reply. The order may be
-// unknown.
-func (o *Order) answerStaleGrant(e *event.HoldAnswered, row string) {
-	if !e.Granted {
-		return
-	}
-	stock := isStock(row)
-	decide, release := o.DecideCapacity, o.ReleaseCapacity
-	if stock {
-		decide, release = o.DecideStock, o.ReleaseStock
-	}
-	if o.keepsGrant(e, stock) {
-		decide.Emit(o.c, e.Resource, &event.HoldDecided{Order: o.c.Key(), Attempt: e.Attempt, Round: e.Round, Resource: e.Resource})
-		return
-	}
-	release.Emit(o.c, e.Resource, &event.HoldReleased{Order: o.c.Key(), Attempt: e.Attempt, Round: e.Round, Resource: e.Resource, Reason: reasonReplan})
-}
-
-// keepsGrant reports whether the order has decided to keep something of a grant.
-func (o *Order) keepsGrant(e *event.HoldAnswered, stock bool) bool {
-	if !stock {
-		return o.parcels.HasRow(o.c, func(p *Parcel) bool {
-			return p.Attempt == e.Attempt && p.Round == e.Round && p.Capacity == e.Resource && (p.Reserved > 0 || p.Shipped)
-		})
-	}
-	isOfGrant := func(p ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
-	return slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||
-		o.head.extras().Held && slices.ContainsFunc(o.listDemands(nil, e.Resource), func(d *Demand) bool { return slices.ContainsFunc(d.Held, isOfGrant) })
+	slices.SortFunc(lines, func(a, b event.ChangedLine) int { return int(a.Line - b.Line) })
+	return lines
 }

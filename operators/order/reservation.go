@@ -2,7 +2,6 @@ package order
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"anabranch.dev/operators"
@@ -52,7 +51,7 @@ func (o *Allocation) placeReservation(c operators.Context, e *event.ReservationP
 		order.head.editExtras().Owner = e.Owner
 		return order.placeFirst(placed)
 	}
-	if err := order.checkOwner(e.Owner); err != nil {
+	if err := order.handover.checkOwner(e.Owner); err != nil {
 		return err
 	}
 	return order.placeAgain(placed)
@@ -75,19 +74,36 @@ func (o *Allocation) forgetReservation(c operators.Context, _ string) error {
 		o.forgetTimer.Set(c, "", due)
 		return nil
 	}
-	order.lines.clear()
+	order.rows.lines.clear()
 	o.history.DeletePrefix(c, "")
 	o.versions.Delete(c, rowVersion)
 	o.heads.Delete(c, rowHead)
 	return nil
 }
 
-func (o *Order) checkOwner(owner string) error {
+// handover ends a reservation: its owner gives it up, or it hands its units over to an order. It plays both sides of that.
+type handover struct {
+	*call
+	rows        *orderRows
+	changes     *changeLog
+	releaser    *releaser
+	saga        *saga
+	versionLog  *versionLog
+	canceller   *canceller
+	documentLog *documentLog
+
+	AskHandover operators.Out[event.HandoverRequested]
+	HandOver    operators.Out[event.HandedOver]
+	MoveStock   operators.Out[event.HoldMoved]
+	documents   operators.Table[Document]
+}
+
+func (hv *handover) checkOwner(owner string) error {
 	switch {
-	case !o.head.isReservation():
-		return operators.Rejectf(CodeReservationReused, "an order has the number %s", o.c.Key())
-	case o.head.extras().Owner != owner:
-		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", o.c.Key(), o.head.extras().Owner, owner)
+	case !hv.head.isReservation():
+		return operators.Rejectf(CodeReservationReused, "an order has the number %s", hv.c.Key())
+	case hv.head.extras().Owner != owner:
+		return operators.Rejectf(CodeReservationReused, "%s belongs to %s, not to %s", hv.c.Key(), hv.head.extras().Owner, owner)
 	}
 	return nil
 }
@@ -106,34 +122,35 @@ func (o *Allocation) cancelReservation(c operators.Context, e *event.Reservation
 }
 
 // applyGivingUp cancels what a reservation still holds, unless a later version has overtaken the event.
-func (o *Order) applyGivingUp(p *Parked) error {
-	if err := o.checkOwner(p.Reason); err != nil || p.Time < o.readVersion().Time {
+func (hv *handover) applyGivingUp(p *Parked) error {
+	if err := hv.checkOwner(p.Reason); err != nil || p.Time < hv.versionLog.readVersion().Time {
 		return err
 	}
-	if o.recordEnd(p.Time); o.head.Reserved == 0 {
+	hv.recordEnd(p.Time)
+	if hv.head.Reserved == 0 {
 		return nil
 	}
-	return o.applyCancel(&Parked{Time: p.Time})
+	return hv.canceller.applyCancel(&Parked{Time: p.Time})
 }
 
 // recordEnd notes when a reservation was given up or taken over.
-func (o *Order) recordEnd(at state.Time) {
-	o.documents.Set(o.c, documentRow(kindCancelled, ""), Document{Time: max(at, o.latestDocument(o.c, kindCancelled, ""))})
+func (hv *handover) recordEnd(at state.Time) {
+	hv.documents.Set(hv.c, documentRow(kindCancelled, ""), Document{Time: max(at, hv.documentLog.latestDocument(hv.c, kindCancelled, ""))})
 }
 
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the
 // answer comes, or the order's timeout.
-func (o *Order) requestHandover(reservation string) error {
-	if o.head.Lines > maxHeldLines {
-		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in an order that takes a reservation over", o.head.Lines, maxHeldLines)
+func (hv *handover) requestHandover(reservation string) error {
+	if hv.head.Lines > maxHeldLines {
+		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in an order that takes a reservation over", hv.head.Lines, maxHeldLines)
 	}
-	ask := &event.HandoverRequested{Order: o.c.Key()}
-	for _, d := range o.listDemands(nil, "") {
+	ask := &event.HandoverRequested{Order: hv.c.Key()}
+	for _, d := range hv.rows.listDemands(nil, "") {
 		ask.Lines = append(ask.Lines, event.Line{SKU: d.SKU, Quantity: d.Quantity - sumReserved(d.Held)})
 	}
-	o.head.State, o.head.editExtras().Reservation = Taking, reservation
-	o.AskHandover.Emit(o.c, ReservationPrefix+reservation, ask)
-	o.setOrderTimer()
+	hv.head.State, hv.head.editExtras().Reservation = Taking, reservation
+	hv.AskHandover.Emit(hv.c, ReservationPrefix+reservation, ask)
+	hv.saga.setOrderTimer()
 	return nil
 }
 
@@ -146,15 +163,15 @@ func (o *Allocation) answerHandover(c operators.Context, e *event.HandoverReques
 }
 
 // applyHandover gives an order up to the units that it asks for, and keeps the rest.
-func (o *Order) applyHandover(p *Parked) {
-	answer, u, wanted := &event.HandedOver{Reservation: o.c.Key(), Because: "holds none of its goods"}, o.newReleaseBatch(), sumBySKU(p.Lines)
-	if o.head.Reserved == 0 {
-		answer.Because = "holds nothing: " + o.describeFate(reasonTakenOver)
+func (hv *handover) applyHandover(p *Parked) {
+	answer, u, wanted := &event.HandedOver{Reservation: hv.c.Key(), Because: "holds none of its goods"}, hv.releaser.newReleaseBatch(), sumBySKU(p.Lines)
+	if hv.head.Reserved == 0 {
+		answer.Because = "holds nothing: " + hv.rows.describeFate(reasonTakenOver)
 	}
-	for _, l := range o.copyLines() {
+	for _, l := range hv.rows.copyLines() {
 		if got := u.takeParts(&l, wanted[l.SKU], false, anyPart); got > 0 {
 			wanted[l.SKU], l.Shipped = wanted[l.SKU]-got, l.Shipped+got
-			o.setLine(&l)
+			hv.rows.setLine(&l)
 		}
 	}
 	for _, k := range u.claims {
@@ -162,9 +179,9 @@ func (o *Order) applyHandover(p *Parked) {
 			answer.Parts = append(answer.Parts, event.HandedPart{SKU: k.sku, Attempt: k.attempt, Round: k.round, Part: part})
 		}
 	}
-	o.recordEnd(p.Time)
+	hv.recordEnd(p.Time)
 	u.publishReservationRelease(reasonTakenOver, p.Document)
-	o.HandOver.Emit(o.c, p.Document, answer)
+	hv.HandOver.Emit(hv.c, p.Document, answer)
 }
 
 func sumBySKU(lines []event.Line) map[string]int64 {
@@ -186,101 +203,51 @@ func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) erro
 		}
 		return nil
 	}
-	order.endHandover(e)
+	order.handover.endHandover(e)
 	order.save()
 	return nil
 }
 
 // endHandover moves the handed units into a claim that has the next attempt's number, negated, and begins that attempt.
-func (o *Order) endHandover(e *event.HandedOver) {
-	taken, claim := o.newReleaseBatch(), ReservedPart{Attempt: -o.head.Attempt - 1, Round: 1}
+func (hv *handover) endHandover(e *event.HandedOver) {
+	taken, claim := hv.releaser.newReleaseBatch(), ReservedPart{Attempt: -hv.head.Attempt - 1, Round: 1}
 	moves := map[string]*event.HoldMoved{}
 	for _, p := range e.Parts {
 		left := p.Part.Quantity
-		for _, d := range o.listDemands(nil, p.SKU) {
+		for _, d := range hv.rows.listDemands(nil, p.SKU) {
 			claim.Location, claim.Pool, claim.Quantity = p.Part.Location, p.Part.Pool, takeUnits(&left, d.Quantity-sumReserved(d.Held))
 			if claim.Quantity == 0 {
 				continue
 			}
 			if moves[p.SKU] == nil {
-				moves[p.SKU] = &event.HoldMoved{From: e.Reservation, Order: o.c.Key(), Attempt: claim.Attempt, Round: claim.Round}
+				moves[p.SKU] = &event.HoldMoved{From: e.Reservation, Order: hv.c.Key(), Attempt: claim.Attempt, Round: claim.Round}
 			}
 			p.Line, p.Part.Quantity = d.Line, claim.Quantity
 			moves[p.SKU].Parts = append(moves[p.SKU].Parts, p)
 			taken.recordPart(&Line{Line: p.Line, SKU: p.SKU}, &claim, claim.Quantity)
-			o.addHeld(p.SKU, p.Line, claim)
+			hv.rows.addHeld(p.SKU, p.Line, claim)
 		}
 	}
 	for _, k := range taken.claims {
-		o.MoveStock.Emit(o.c, k.sku, moves[k.sku])
+		hv.MoveStock.Emit(hv.c, k.sku, moves[k.sku])
 	}
-	change := event.OrderChanged{Change: event.ChangeTakenOver, At: o.c.EventTime(), Document: o.head.extras().Reservation, Lines: taken.listChanged()}
+	change := event.OrderChanged{Change: event.ChangeTakenOver, At: hv.c.EventTime(), Document: hv.head.extras().Reservation, Lines: taken.listChanged()}
 	if len(e.Parts) == 0 {
 		change.Because = "the reservation " + e.Because
 	}
-	o.publishChange(change)
-	o.scheduleAttempt()
+	hv.changes.publishChange(change)
+	hv.saga.scheduleAttempt()
 }
 
 // publishReservation emits the decision of a reservation, and returns its id.
 func (d *decision) publishReservation() string {
-	return d.o.Reserved.Emit(d.c, d.c.Key(), &event.ReservationDecided{Reservation: strings.TrimPrefix(d.c.Key(), ReservationPrefix),
+	return d.Reserved.Emit(d.c, d.c.Key(), &event.ReservationDecided{Reservation: strings.TrimPrefix(d.c.Key(), ReservationPrefix),
 		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: d.lines, Because: d.row.Because})
 }
 
 func (u *releaseBatch) publishReservationRelease(reason, order string) {
 	for _, t := range u.attempts {
-		u.o.Unreserved.Emit(u.c, u.c.Key(), &event.ReservationReleased{Reservation: strings.TrimPrefix(u.c.Key(), ReservationPrefix),
-			Owner: u.o.head.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
+		u.Unreserved.Emit(u.c, u.c.Key(), &event.ReservationReleased{Reservation: strings.TrimPrefix(u.c.Key(), ReservationPrefix),
+			Owner: u.head.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
 	}
-}
-
-// ReservationQuestion asks for a reservation; the key is [ReservationPrefix] and its number.
-type ReservationQuestion struct {
-	Explained bool `v:"explained" doc:"with the decisions"`
-}
-
-// ReservationState answers a [ReservationQuestion].
-type ReservationState struct {
-	Reservation string         `v:"reservation"`
-	Owner       string         `v:"owner"`
-	State       string         `v:"state"` // deciding, reserved, taken_over, expired, cancelled or failed
-	Expires     state.Time     `v:"expires"`
-	Complete    bool           `v:"complete"` // every unit is reserved or taken over
-	Lines       []ReservedLine `v:"lines"`
-	Decisions   []DecisionRow  `v:"decisions"`
-}
-
-// ReservedLine is one line of a reservation.
-type ReservedLine struct {
-	Line      int64        `v:"line"`
-	SKU       string       `v:"sku"`
-	Quantity  int64        `v:"quantity"`
-	Reserved  int64        `v:"reserved"`
-	TakenOver int64        `v:"taken_over"`
-	Failed    int64        `v:"failed"`
-	Parts     []event.Part `v:"parts"`
-}
-
-func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestion) (*ReservationState, error) {
-	order, known := o.readOrder(r)
-	if !known || !order.head.isReservation() {
-		return nil, nil
-	}
-	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.head.extras().Owner,
-		State: order.describeFate(reasonTakenOver), Expires: order.head.PromisedBy, Complete: true}
-	if order.countParked() > 0 {
-		a.State = Deciding
-	}
-	for _, l := range slices.DeleteFunc(order.listLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {
-		line := ReservedLine{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, Reserved: l.Reserved() + l.Unshipped, TakenOver: l.Shipped, Failed: l.Failed}
-		for _, p := range l.Parts {
-			line.Parts = append(line.Parts, p.place())
-		}
-		a.Lines, a.Complete = append(a.Lines, line), a.Complete && line.Reserved+line.TakenOver == l.Quantity
-	}
-	if q.Explained {
-		a.Decisions = o.renderDecisions(r, &order.head)
-	}
-	return a, nil
 }

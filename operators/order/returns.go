@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
 )
 
 // Codes of returns that can't be applied.
@@ -35,11 +36,11 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 	}
 	switch {
 	case e.NamesReceipt():
-		return o.claimReturn(c, e)
+		return o.returnBooker.claimReturn(c, e)
 	case e.Order != "":
 		return o.applyOrPark(c, newReturn(c, e))
 	}
-	return o.returnWithoutOrder(c, newReturn(c, e))
+	return o.returnBooker.returnWithoutOrder(c, newReturn(c, e))
 }
 
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
@@ -49,9 +50,21 @@ func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 	}
 }
 
+// returnBooker moves and counts returned goods. It also books the returns that name a receipt, or nothing.
+type returnBooker struct {
+	documentLog *documentLog
+
+	MoveGoods   operators.Out[event.GoodsMoved]
+	ClaimReturn operators.Out[ReturnClaimed]
+	TotalsAdded operators.Out[event.TotalsAdded]
+	Statistics  operators.Out[event.StatisticAdded]
+	Locations   operators.Broadcast[event.Location]
+	Products    operators.Broadcast[event.Product]
+}
+
 // claimReturn asks a return's receipt what comes back. The document is recorded only with the answer, so that
 // a return which is refused can be sent again.
-func (o *Allocation) claimReturn(c operators.Context, e *event.ReturnReceived) error {
+func (rb *returnBooker) claimReturn(c operators.Context, e *event.ReturnReceived) error {
 	if e.Order != "" {
 		return operators.Rejectf(CodeReturnAmbiguous, "it names both an order and a receipt")
 	}
@@ -65,26 +78,30 @@ func (o *Allocation) claimReturn(c operators.Context, e *event.ReturnReceived) e
 	if _, ok := reference.ParseDay(e.ReceiptDay); !ok {
 		return operators.Rejectf(CodeDayInvalid, "receipt_day %q is no date such as 2026-11-20", e.ReceiptDay)
 	}
-	if _, used := o.findReturn(c, newReturn(c, e)); used {
+	if _, used := rb.documentLog.findReturn(c, newReturn(c, e)); used {
 		return operators.ErrDuplicate
 	}
 	claim, key := ReturnClaimed{ReturnReceived: *e}, till.JoinReceiptKey(e.ReceiptLocation, e.Receipt)
-	if l := o.Locations.Get(c, e.ReceiptLocation); l != nil {
+	if l := rb.Locations.Get(c, e.ReceiptLocation); l != nil {
 		claim.Zone = l.Timezone
 	}
 	direct := claim
 	direct.Direct = true
-	switch answer, handled := operators.TryAsk[ReturnMatched](c, o.ClaimReturn, key, &direct); {
+	switch answer, handled := operators.TryAsk[ReturnMatched](c, rb.ClaimReturn, key, &direct); {
 	case !handled:
-		o.ClaimReturn.Emit(c, key, &claim)
+		rb.ClaimReturn.Emit(c, key, &claim)
 	case answer != nil:
-		return o.bookMatchedReturn(c, answer)
+		return rb.bookAnswer(c, answer)
 	}
 	return nil
 }
 
-// bookMatchedReturn books what a receipt has answered.
 func (o *Allocation) bookMatchedReturn(c operators.Context, e *ReturnMatched) error {
+	return o.returnBooker.bookAnswer(c, e)
+}
+
+// bookAnswer books what a receipt has answered.
+func (rb *returnBooker) bookAnswer(c operators.Context, e *ReturnMatched) error {
 	switch {
 	case e.Detail != "":
 		return &operators.Rejection{Code: e.Code, Text: e.Detail, Detail: e.Detail}
@@ -93,20 +110,20 @@ func (o *Allocation) bookMatchedReturn(c operators.Context, e *ReturnMatched) er
 	}
 	p := newReturn(c, &e.Return)
 	if len(e.Goods) == 0 {
-		return o.returnWithoutOrder(c, p)
+		return rb.returnWithoutOrder(c, p)
 	}
 	p.Currency = e.Currency
-	return o.bookReturn(c, p, e.Goods)
+	return rb.bookReturn(c, p, e.Goods)
 }
 
 // returnWithoutOrder books a return whose key is its own document or an unknown order.
-func (o *Allocation) returnWithoutOrder(c operators.Context, p *Parked) error {
+func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked) error {
 	if p.Currency != "" {
 		if err := event.CheckCurrency(p.Currency); err != nil {
 			return err
 		}
 	}
-	resolved, err := event.ResolveLines(c, o.Products, p.Lines)
+	resolved, err := event.ResolveLines(c, rb.Products, p.Lines)
 	if err != nil {
 		return err
 	}
@@ -114,20 +131,16 @@ func (o *Allocation) returnWithoutOrder(c operators.Context, p *Parked) error {
 	for _, l := range trade.ListResolved(resolved, p.Lines) {
 		goods = append(goods, trade.NewGoodsLine(l))
 	}
-	return o.bookReturn(c, p, goods)
-}
-
-func (o *Allocation) findReturn(c operators.Context, p *Parked) (row string, used bool) {
-	return o.findDocument(c, documentRow("return without order", operators.RowKey(p.Document, p.Location)), p)
+	return rb.bookReturn(c, p, goods)
 }
 
 // bookReturn moves the goods of a return that no order knows of, unless it is a repeat.
-func (o *Allocation) bookReturn(c operators.Context, p *Parked, goods []GoodsLine) error {
-	row, used := o.findReturn(c, p)
+func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []GoodsLine) error {
+	row, used := rb.documentLog.findReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
 	}
-	o.recordDocument(c, row, p)
+	rb.documentLog.recordDocument(c, row, p)
 	m := event.GoodsMoved{Kind: "return", Document: p.Document, Location: p.Location, Pool: p.Pool, Time: p.Time}
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
@@ -138,17 +151,17 @@ func (o *Allocation) bookReturn(c operators.Context, p *Parked, goods []GoodsLin
 		for ; n == 0 || n < len(rest) && rest[0].Bundle != "" && rest[n].Bundle == rest[0].Bundle; n++ {
 			named.Quantity += rest[n].Quantity
 		}
-		trade.EmitMovements(c, o.MoveGoods, o.Products, m, rest[:n], epcs.takeEPCs(&named))
+		trade.EmitMovements(c, rb.MoveGoods, rb.Products, m, rest[:n], epcs.takeEPCs(&named))
 		rest = rest[n:]
 	}
-	trade.EmitGoodsTotal(c, o.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
-	o.countReturn(c, p, p.Currency, goods)
+	trade.EmitGoodsTotal(c, rb.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
+	rb.countReturn(c, p, p.Currency, goods)
 	return nil
 }
 
 // moveBack moves a line's goods to the place that received them.
-func (o *Allocation) moveBack(c operators.Context, p *Parked, l *event.Line, number string, epcs returnedEPCs) {
-	o.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
+func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, number string, epcs returnedEPCs) {
+	rb.MoveGoods.Emit(c, l.SKU, &event.GoodsMoved{
 		SKU: l.SKU, Kind: "return", Document: number, Line: l.Line,
 		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.takeEPCs(l),
 	})
@@ -189,4 +202,74 @@ func (r returnedEPCs) takeEPCs(l *event.Line) []string {
 		r[l.SKU] = codes[n:]
 	}
 	return codes[:n]
+}
+
+// orderReturns holds a return against the lines of its order.
+type orderReturns struct {
+	*call
+	rows         *orderRows
+	totals       *totalSender
+	notifier     *notifier
+	reporter     *reporter
+	matcher      *lineMatcher
+	returnBooker *returnBooker
+
+	Products operators.Broadcast[event.Product]
+	Policies operators.Broadcast[event.Policy]
+}
+
+// applyReturn takes goods of an order back: at most what was shipped and has
+// not come back, within the product's return days.
+func (rt *orderReturns) applyReturn(p *Parked) error {
+	lines, given, err := rt.matcher.matchLines(p)
+	if err != nil {
+		return err
+	}
+	sum := rt.totals.newTotal(trade.OutcomeReturned)
+	epcs := groupEPCs(p.Tags)
+	var changed []event.Line
+	for i := range lines {
+		l := &lines[i]
+		if err := rt.checkReturn(l, given[i].Quantity, p.Time); err != nil {
+			return err
+		}
+		l.Returned += given[i].Quantity
+		rt.noteRefund(l, &given[i], p.Currency)
+		sum.addLine(given[i].Quantity, given[i].UnitPrice, l.Decimals)
+		changed = l.appendNotice(changed, given[i].Quantity, given[i].UnitPrice)
+		rt.rows.setLine(l)
+		if !l.WithoutStock {
+			rt.returnBooker.moveBack(rt.c, p, &event.Line{Line: l.Line, SKU: l.SKU, Quantity: given[i].Quantity}, rt.c.Key()+"/"+p.Document, epcs)
+		}
+	}
+	sum.emit()
+	rt.reporter.observeRefund(changed)
+	rt.returnBooker.countReturn(rt.c, p, rt.head.Currency, trade.ListPositiveGoods(changed))
+	return rt.notifier.notifyCustomer(p, "return.received", changed)
+}
+
+func (rt *orderReturns) checkReturn(l *Line, units int64, at state.Time) error {
+	if left := l.Shipped - l.Returned; units > left {
+		return operators.Rejectf(CodeReturnExceeds, "line %d: %d returned, %d are out", l.Line, units, left)
+	}
+	if l.ShippedAt == rt.head.Placed && rt.head.extras().Imported == ImportedOpen { // nobody has said when it left
+		return nil
+	}
+	if days := trade.ReturnDays(rt.c, rt.Products, rt.Policies, l.SKU); at > l.ShippedAt+state.Time(days)*state.Day {
+		return operators.Rejectf(CodeReturnLate, "line %d: more than %d days after shipment", l.Line, days)
+	}
+	return nil
+}
+
+// noteRefund remembers if only part of the price of a line, or of a discount, is taken back with its units.
+func (rt *orderReturns) noteRefund(l *Line, returned *event.Line, currency string) {
+	price := min(max(returned.UnitPrice, min(0, l.UnitPrice)), max(0, l.UnitPrice))
+	if rt.head.extras().Credited && price != l.UnitPrice && cmp.Or(currency, rt.head.Currency) == rt.head.Currency {
+		rt.head.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
+	}
+}
+
+func (rb *returnBooker) countReturn(c operators.Context, p *Parked, currency string, goods []GoodsLine) {
+	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
+	trade.CountGoods(c, rb.Statistics, s, cmp.Or(p.Time, c.EventTime()), goods)
 }

@@ -3,7 +3,6 @@ package order
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -64,7 +63,7 @@ func (h *Head) Expand() Head {
 	return head
 }
 
-// Small is what a small order keeps in its head; see [Order].
+// Small is what a small order keeps in its head; see [orderRows].
 type Small struct {
 	Lines     []Line     `v:"lines"`     // by number
 	Demands   []Demand   `v:"demands"`   // by SKU and line
@@ -264,92 +263,3 @@ func documentRow(kind, document string) string { return kind + "/" + document }
 func explanationRow(attempt, chunk int64) string {
 	return trade.ZeroPad(attempt, 6) + "/" + trade.ZeroPad(chunk, 6)
 }
-
-// Bounds of a small order.
-const (
-	maxSmallLines   = 8  // while it is being decided: every answer rewrites the row
-	maxDecidedLines = 64 // afterwards
-	maxSmallBytes   = 40 << 10
-)
-
-func (o *Order) fitsHead() bool {
-	n := len(o.lines.items)
-	return (n <= maxSmallLines || n <= maxDecidedLines && o.head.State == Decided) && o.smallBytes() <= maxSmallBytes
-}
-
-func (o *Order) smallBytes() int {
-	s := Small{Lines: o.lines.items, Demands: o.demands.items, Resources: o.resources.items, Plan: o.plan}
-	return s.maxBytes()
-}
-
-// spillLegacy must follow every change of a small order. Below feature.CompactOrders an order is large as
-// soon as it outgrows its row, even if it would fit again when the call ends.
-func (o *Order) spillLegacy() {
-	if o.level < feature.CompactOrders && o.smallBytes() > maxSmallBytes {
-		o.spill()
-	}
-}
-
-// maxBytes is an upper bound of the encoded size.
-func (s *Small) maxBytes() int {
-	const fields = 128 // of a line, demand or resource
-	n := fields + len(s.Plan) + fields*(len(s.Lines)+len(s.Demands)+len(s.Resources))
-	for i := range s.Lines {
-		l := &s.Lines[i]
-		if n += len(l.SKU); l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" {
-			n += partBytes(l.Replaces, "")
-		}
-		if l.Bundle != nil {
-			n += partBytes(l.Bundle.SKU, "")
-		}
-		for j := range l.Parts {
-			n += partBytes(l.Parts[j].Location, l.Parts[j].Pool)
-		}
-		for j := range l.Former {
-			n += partBytes(l.Former[j].Location, l.Former[j].Pool)
-		}
-	}
-	for i := range s.Demands {
-		d := &s.Demands[i]
-		n += len(d.SKU)
-		for j := range d.Parts {
-			n += partBytes(d.Parts[j].Location, d.Parts[j].Pool)
-		}
-		for j := range d.Held {
-			n += 3 * partBytes(d.Held[j].Location, d.Held[j].Pool) // it may be kept in two steps
-		}
-	}
-	for i := range s.Resources {
-		r := &s.Resources[i]
-		n += len(r.Key) + len(r.State) + len(r.Fault)
-		for j := range r.Places {
-			n += partBytes(r.Places[j].Location, r.Places[j].Pool)
-		}
-		for j := range r.Inbound {
-			n += partBytes(r.Inbound[j].Location, r.Inbound[j].Pool)
-		}
-	}
-	return n
-}
-
-// partBytes is an upper bound for a list entry that names a place.
-func partBytes(location, pool string) int { return len(location) + len(pool) + 80 }
-
-// MostBytes implements [operators.Sized].
-func (h *Head) MostBytes() int {
-	const fields = 320
-	n := fields + len(h.State) + len(h.Channel) + len(h.Location) + len(h.Staff) + len(h.Currency) + len(h.Request) + len(h.Source)
-	if h.Destination != nil {
-		n += len(h.Destination.Region)
-	}
-	if x := h.Extras; x != nil {
-		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred)
-	}
-	if h.Small != nil {
-		n += h.Small.maxBytes()
-	}
-	return n
-}
-
-// MostBytes implements [operators.Sized].
-func (e *Explanation) MostBytes() int { return 32 + len(e.Facts) }

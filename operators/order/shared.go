@@ -20,25 +20,36 @@ type sharedData struct {
 	network        sourcing.Network
 }
 
-// loadShared is small enough to be inlined, so asking it whether something is switched on costs next to nothing.
-func (o *Order) loadShared() *sharedData {
-	if !o.sharedChecked {
-		o.refreshShared()
-	}
-	return &o.scratch.shared
+// sharedCache keeps what all orders read of the broadcast tables, and looks at most once in a call whether they have changed.
+type sharedCache struct {
+	*call
+
+	DemandMap operators.Broadcast[bidprice.DemandMap]
+	Policies  operators.Broadcast[event.Policy]
+
+	data sharedData
 }
 
-func (o *Order) refreshShared() {
-	if s := &o.scratch.shared; s.version.Update(o.r) {
-		s.policy, s.shadow = policy.Allocation(o.r, o.Policies), policy.AllocationShadow(o.r, o.Policies)
-		s.scoresOn = policy.Scores(o.r, o.Policies).Scores.Enabled
-		s.creditOn = policy.Credit(o.r, o.Policies).Credit.Enabled
-		s.countsSales = policy.CountsSales(o.r, o.Policies)
-		s.samplesOrders = policy.FindBidPricing(o.r, o.Policies) != nil
-		if s.samplesOrders {
-			s.demandMap = o.DemandMap.Get(o.r, event.DestinationsKey)
-		}
-		s.network.Refresh(o.r, s.scoresOn)
+// load is small enough to be inlined, so asking it whether something is switched on costs next to nothing.
+func (sc *sharedCache) load() *sharedData {
+	if !sc.sharedChecked {
+		sc.refreshShared()
 	}
-	o.sharedChecked = true
+	return &sc.data
+}
+
+func (sc *sharedCache) refreshShared() {
+	if changed := sc.data.version.Update(sc.r); changed {
+		s := &sc.data
+		s.policy, s.shadow = policy.Allocation(sc.r, sc.Policies), policy.AllocationShadow(sc.r, sc.Policies)
+		s.scoresOn = policy.Scores(sc.r, sc.Policies).Scores.Enabled
+		s.creditOn = policy.Credit(sc.r, sc.Policies).Credit.Enabled
+		s.countsSales = policy.CountsSales(sc.r, sc.Policies)
+		s.samplesOrders = policy.FindBidPricing(sc.r, sc.Policies) != nil
+		if s.samplesOrders {
+			s.demandMap = sc.DemandMap.Get(sc.r, event.DestinationsKey)
+		}
+		s.network.Refresh(sc.r, s.scoresOn)
+	}
+	sc.sharedChecked = true
 }

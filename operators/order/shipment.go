@@ -16,13 +16,24 @@ import (
 // A shipment says what has happened, so it is booked whatever was reserved. One that departs from the
 // decisions enters the order's history, and so does every later one.
 
-// CodeSubstituteInvalid refuses a substitute that can't be booked.
-const CodeSubstituteInvalid = "substitute_invalid"
+// shipping books the goods that have left, in a parcel or with their customer.
+type shipping struct {
+	*call
+	rows        *orderRows
+	shared      *sharedCache
+	totals      *totalSender
+	changes     *changeLog
+	notifier    *notifier
+	reporter    *reporter
+	releaser    *releaser
+	matcher     *lineMatcher
+	documentLog *documentLog
 
-const (
-	reasonSubstituted = "substituted"
-	maxSubstitutes    = 32 // fit into a parked row, even with the longest SKUs
-)
+	SettleCapacity operators.Out[event.HoldSettled]
+	Locations      operators.Broadcast[event.Location]
+	Products       operators.Broadcast[event.Product]
+	parcels        operators.Table[Parcel]
+}
 
 // shipment collects what one parcel changes.
 type shipment struct {
@@ -39,23 +50,23 @@ type shipment struct {
 }
 
 // applyShipment books the goods that have left, and ends their reservations.
-func (o *Order) applyShipment(p *Parked) (err error) {
-	s := shipment{p: p, sent: *o.newReleaseBatch(), elsewhere: *o.newReleaseBatch(), replaced: *o.newReleaseBatch(), sum: o.newTotal(trade.OutcomeShipped)}
-	s.repeats = trimDocument(p.Document) != p.Document && o.level >= feature.ShipmentsAsSent && len(o.listReports(kindShipped, p.Document)) > 1
+func (sh *shipping) applyShipment(p *Parked) (err error) {
+	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
+	s.repeats = trimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && len(sh.documentLog.listReports(sh.c, kindShipped, p.Document)) > 1
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {
-		changed, err = o.shipLines(&s)
+		changed, err = sh.shipLines(&s)
 	}
 	if err == nil && len(p.Substitutes) > 0 {
-		changed, err = o.shipSubstitutes(&s, changed)
+		changed, err = sh.shipSubstitutes(&s, changed)
 	}
 	if err != nil {
 		return err
 	}
-	if o.head.extras().WithoutStock {
-		changed = o.shipWithoutStock(&s, changed)
+	if sh.head.extras().WithoutStock {
+		changed = sh.shipWithoutStock(&s, changed)
 	}
-	if s.sum.sum.Lines == 0 && o.level >= feature.ShipmentsAsSent {
+	if s.sum.sum.Lines == 0 && sh.level >= feature.ShipmentsAsSent {
 		return operators.Rejectf(CodeShipExceeds, "nothing is reserved there; if goods have left, name their location and lines")
 	}
 	if s.sum.sum.Lines == 0 {
@@ -68,24 +79,24 @@ func (o *Order) applyShipment(p *Parked) (err error) {
 	s.sent.sendParcels(p.Document)
 	s.elsewhere.releaseParts(reasonElsewhere)
 	s.sent.creditPlaces()
-	o.observeShipment(&s)
-	if o.loadShared().countsSales {
-		o.countShipment(p.Time, s.sent.listChanged(), changed, 1)
+	sh.reporter.observeShipment(&s)
+	if sh.shared.load().countsSales {
+		sh.reporter.countShipment(p.Time, s.sent.listChanged(), changed, 1)
 	}
 	s.sum.emit()
-	if s.unreserved != nil || o.head.extras().Changes > 0 {
-		if err := o.recordShipment(&s); err != nil {
+	if s.unreserved != nil || sh.head.extras().Changes > 0 {
+		if err := sh.recordShipment(&s); err != nil {
 			return err
 		}
 	}
-	return o.notifyCustomer(p, event.FactShipped, changed)
+	return sh.notifier.notifyCustomer(p, event.FactShipped, changed)
 }
 
 // shipLines ships the lines that the event names. Without any it means what is reserved at its location. If nothing
 // is, it means what was reserved there before, or else the whole order, provided that nothing of it has left yet.
-func (o *Order) shipLines(s *shipment) (changed []event.Line, err error) {
+func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 	p := s.p
-	lines, given, err := o.matchLines(p)
+	lines, given, err := sh.matcher.matchLines(p)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +109,7 @@ func (o *Order) shipLines(s *shipment) (changed []event.Line, err error) {
 	})
 	meant := (*Line).Reserved
 	if len(p.Lines) == 0 && !reservedThere {
-		meant = o.guessUnits(lines, p.Location)
+		meant = sh.guessUnits(lines, p.Location)
 	}
 	changed = given[:0] // overwrites only lines that are done
 	for i := range lines {
@@ -111,29 +122,30 @@ func (o *Order) shipLines(s *shipment) (changed []event.Line, err error) {
 			got = takeUnits(&l.Unshipped, units)
 		} else if got < units && (len(p.Lines) > 0 || !reservedThere) {
 			ordered := l.Quantity
-			if got += o.shipUnreserved(s, l, units-got); got < units && len(p.Lines) > 0 {
-				return nil, o.rejectShipment(l, units, got)
+			got += sh.shipUnreserved(s, l, units-got)
+			if got < units && len(p.Lines) > 0 {
+				return nil, sh.rejectShipment(l, units, got)
 			}
 			if s.repeats && l.Quantity > ordered {
 				return nil, operators.Rejectf(CodeShipExceeds, "line %d: shipment %q is booked already, and this report of it would exceed the order", l.Line, trimDocument(p.Document))
 			}
 		}
-		changed = s.addShipped(o, l, got, changed)
+		changed = sh.addShipped(s, l, got, changed)
 	}
 	return changed, nil
 }
 
-func (o *Order) rejectShipment(l *Line, units, got int64) error {
-	if o.level < feature.ShipmentsAsSent {
+func (sh *shipping) rejectShipment(l *Line, units, got int64) error {
+	if sh.level < feature.ShipmentsAsSent {
 		return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved there", l.Line, units, got)
 	}
 	return operators.Rejectf(CodeShipExceeds, "line %d: %d shipped, %d reserved; name the location that they left from", l.Line, units, got)
 }
 
 // guessUnits says what a shipment without lines means at a location where nothing is reserved.
-func (o *Order) guessUnits(lines []Line, location string) func(*Line) int64 {
+func (sh *shipping) guessUnits(lines []Line, location string) func(*Line) int64 {
 	former := func(l *Line) int64 {
-		if o.isEdited(o.c) { // an edit may have removed units that had left
+		if sh.rows.isEdited() { // an edit may have removed units that had left
 			return l.formerAt(location)
 		}
 		return min(l.formerAt(location), l.Quantity-l.Shipped)
@@ -143,7 +155,7 @@ func (o *Order) guessUnits(lines []Line, location string) func(*Line) int64 {
 		return slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && units(&l) > 0 })
 	}
 	switch {
-	case o.level < feature.ShipmentsAsSent || location == "" || isAny(former) || o.hasShipped():
+	case sh.level < feature.ShipmentsAsSent || location == "" || isAny(former) || sh.rows.hasShipped():
 		return former
 	case isAny(allocated):
 		return allocated
@@ -152,34 +164,35 @@ func (o *Order) guessUnits(lines []Line, location string) func(*Line) int64 {
 }
 
 // addShipped counts units of a line as shipped, and stores the line.
-func (s *shipment) addShipped(o *Order, l *Line, units int64, changed []event.Line) []event.Line {
+func (sh *shipping) addShipped(s *shipment, l *Line, units int64, changed []event.Line) []event.Line {
 	if units == 0 {
 		return changed
 	}
 	l.Shipped += units
 	l.ShippedAt = max(l.ShippedAt, s.p.Time)
 	s.sum.addLine(units, l.UnitPrice, l.Decimals)
-	o.setLine(l)
+	sh.rows.setLine(l)
 	return l.appendNotice(changed, units, l.UnitPrice)
 }
 
 // shipUnreserved ships units that are not reserved at the shipment's location, and returns how many. They replace
 // the line's units in this order: those reserved elsewhere, backordered, expired, failed and cancelled. The rest is excess.
-func (o *Order) shipUnreserved(s *shipment, l *Line, units int64) int64 {
+func (sh *shipping) shipUnreserved(s *shipment, l *Line, units int64) int64 {
 	from, known := s.findSource(s.sent.taken)
 	before := *l
-	got := o.shipFormer(&s.sent, &s.elsewhere, l, units, s.p.Location)
-	if o.level < feature.ShipmentsAsSent || !known {
+	got := sh.shipFormer(&s.sent, &s.elsewhere, l, units, s.p.Location)
+	if sh.level < feature.ShipmentsAsSent || !known {
 		return got
 	}
-	if from.Quantity = units - got; from.Quantity > 0 {
+	from.Quantity = units - got
+	if from.Quantity > 0 {
 		s.sent.addUnclaimed(l, from)
 		rest := from.Quantity - s.elsewhere.takeParts(l, from.Quantity, true, anyPart)
-		rest -= o.cancelBackorder(o.c, l, rest)
+		rest -= sh.releaser.cancelBackorder(l, rest)
 		for _, bucket := range []*int64{&l.Expired, &l.Failed, &l.Cancelled} {
 			rest -= takeUnits(bucket, rest)
 		}
-		o.restoreUnits(l, rest)
+		sh.totals.restoreUnits(l, rest)
 	}
 	s.noteUnreserved(&before, l, from.Location)
 	return units
@@ -193,7 +206,8 @@ func (s *shipment) findSource(taken []event.HoldPart) (from event.HoldPart, know
 		if s.p.Location == "" && t.Location != taken[0].Location {
 			return from, false
 		}
-		if from.Location = cmp.Or(from.Location, t.Location); from.Location == t.Location {
+		from.Location = cmp.Or(from.Location, t.Location)
+		if from.Location == t.Location {
 			from.Pool = cmp.Or(from.Pool, t.Pool)
 		}
 	}
@@ -225,88 +239,22 @@ func (u *releaseBatch) addUnclaimed(l *Line, part event.HoldPart) {
 	u.claims = append(u.claims, claimParts{claimKey{sku: l.SKU}, []event.HoldPart{part}})
 }
 
-// shipSubstitutes cancels the replaced units, and ships each substitute as a new line.
-func (o *Order) shipSubstitutes(s *shipment, changed []event.Line) ([]event.Line, error) {
-	all := o.listLines(nil)
-	number := all[len(all)-1].Line
-	for _, sub := range s.p.Substitutes {
-		number++
-		sent := []event.Line{{Line: 1, SKU: sub.SKU, Quantity: sub.Quantity, UnitPrice: sub.UnitPrice, Decimals: sub.Decimals}}
-		if err := event.CheckLines(sent, 0); err != nil {
-			return nil, err
-		}
-		if resolved, err := event.ResolveLines(o.c, o.Products, sent); err != nil || resolved != nil || sub.SKU == sub.Replaces {
-			return nil, cmp.Or(err, operators.Rejectf(CodeSubstituteInvalid, "substitute %s is a bundle, without stock, or what was ordered", sub.SKU))
-		}
-		taken, paid, err := o.replaceUnits(s, sub.Replaces, cmp.Or(sub.ReplacesQuantity, sub.Quantity))
-		if err != nil {
-			return nil, err
-		}
-		from, known := s.findSource(taken)
-		if !known {
-			return nil, operators.Rejectf(CodeShipExceeds, "substitute %s: name the location that it left from", sub.SKU)
-		}
-		price := cmp.Or(sub.UnitPrice, paid/state.Decimal(sub.Quantity)*state.Decimal(event.Scale(sub.Decimals)))
-		l := &Line{Line: number, SKU: sub.SKU, UnitPrice: price, Decimals: sub.Decimals, Replaces: sub.Replaces}
-		before := *l
-		from.Quantity, o.head.Lines = sub.Quantity, o.head.Lines+1
-		s.sent.addUnclaimed(l, from)
-		o.restoreUnits(l, sub.Quantity)
-		s.noteUnreserved(&before, l, from.Location)
-		changed = s.addShipped(o, l, sub.Quantity, changed)
-	}
-	return changed, nil
-}
-
-// replaceUnits cancels units of an SKU that a substitute replaces, first those at the shipment's location. It
-// returns their reserved parts and their price.
-func (o *Order) replaceUnits(s *shipment, sku string, units int64) (taken []event.HoldPart, paid state.Decimal, err error) {
-	given, err := o.spreadLines([]event.Line{{SKU: sku, Quantity: units}}, kindShipped)
-	if err != nil {
-		return nil, 0, operators.Rejectf(CodeLineUnknown, "the order has no SKU %q to replace", sku)
-	}
-	cancelled, released := o.newTotal(trade.OutcomeCancelled), o.newTotal(trade.OutcomeReleased)
-	for _, g := range given {
-		l, _ := o.readLine(g.Line)
-		if l.WithoutStock || g.Quantity > l.roomFor(kindShipped) {
-			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.roomFor(kindShipped)-l.Unshipped)
-		}
-		rest := g.Quantity
-		for _, at := range []func(*ReservedPart) bool{func(r *ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {
-			rest -= s.replaced.takeParts(&l, rest, false, at)
-			taken = append(taken, s.replaced.taken...)
-		}
-		released.addLine(g.Quantity-rest, l.UnitPrice, l.Decimals)
-		rest -= o.cancelBackorder(o.c, &l, rest)
-		rest -= takeUnits(&l.Expired, rest)
-		l.Failed, l.Cancelled, l.Substituted = l.Failed-rest, l.Cancelled+g.Quantity, l.Substituted+g.Quantity
-		o.setLine(&l)
-		cancelled.addLine(g.Quantity, l.UnitPrice, l.Decimals)
-		paid += event.Amount(l.UnitPrice, g.Quantity, l.Decimals)
-		s.removed = l.appendNotice(s.removed, g.Quantity-rest, l.UnitPrice) // failed units never counted as bought
-		s.substituted = append(s.substituted, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity})
-	}
-	cancelled.emit()
-	released.emit()
-	return taken, paid, nil
-}
-
 // shipWithoutStock lets fees and discounts go with the first goods, since no warehouse lists them.
-func (o *Order) shipWithoutStock(s *shipment, changed []event.Line) []event.Line {
-	lines := o.copyLines()
+func (sh *shipping) shipWithoutStock(s *shipment, changed []event.Line) []event.Line {
+	lines := sh.rows.copyLines()
 	if len(s.sent.claims) == 0 && (len(s.p.Lines) > 0 || slices.ContainsFunc(lines, func(l Line) bool { return !l.WithoutStock && l.roomFor(kindShipped) > 0 })) {
 		return changed
 	}
 	for i := range lines {
 		if l := &lines[i]; !slices.ContainsFunc(changed, func(c event.Line) bool { return c.Line == l.Line }) {
-			changed = s.addShipped(o, l, takeUnits(&l.Unshipped, l.Unshipped), changed)
+			changed = sh.addShipped(s, l, takeUnits(&l.Unshipped, l.Unshipped), changed)
 		}
 	}
 	return changed
 }
 
 // recordShipment ends a shipment that departs from the decisions, or follows one that did.
-func (o *Order) recordShipment(s *shipment) error {
+func (sh *shipping) recordShipment(s *shipment) error {
 	p := s.p
 	s.replaced.releaseParts(reasonSubstituted)
 	shipped := s.sent.listChanged()
@@ -320,32 +268,33 @@ func (o *Order) recordShipment(s *shipment) error {
 		{Change: event.ChangeReleased, Because: reasonElsewhere, Lines: s.elsewhere.listChanged()},
 		{Change: event.ChangeReleased, Because: reasonSubstituted, Lines: s.replaced.listChanged()},
 	} {
-		if e.At, e.Document = p.Time, p.Document; len(e.Lines) > 0 {
-			o.recordChange(e)
+		e.At, e.Document = p.Time, p.Document
+		if len(e.Lines) > 0 {
+			sh.changes.recordChange(e)
 		}
 	}
 	for _, location := range s.withoutParcel {
-		o.countParcel(s, location)
+		sh.countParcel(s, location)
 	}
 	return cmp.Or(
-		o.notifyCustomer(&Parked{Time: p.Time, Document: p.Document + " replaces"}, "order.cancelled", s.removed),
-		o.notifyCustomer(&Parked{Time: o.head.Placed, Document: p.Document + " adds"}, factPlaced, s.added),
+		sh.notifier.notifyCustomer(&Parked{Time: p.Time, Document: p.Document + " replaces"}, "order.cancelled", s.removed),
+		sh.notifier.notifyCustomer(&Parked{Time: sh.head.Placed, Document: p.Document + " adds"}, factPlaced, s.added),
 	)
 }
 
 // countParcel takes a parcel that was never claimed from its location's capacity.
-func (o *Order) countParcel(s *shipment, location string) {
-	l := o.Locations.Get(o.c, location)
+func (sh *shipping) countParcel(s *shipment, location string) {
+	l := sh.Locations.Get(sh.c, location)
 	claimed := slices.ContainsFunc(s.sent.attempts, func(t attemptLines) bool {
-		return o.parcels.Stored(o.c, parcelRow(t.attempt, location)) != nil
+		return sh.parcels.Stored(sh.c, parcelRow(t.attempt, location)) != nil
 	})
 	if l == nil || l.DailyCapacity == 0 || claimed {
 		return
 	}
 	day := int64(s.p.Time / state.Day)
-	if shared := o.loadShared(); shared.policy.Allocation.LocalDays || shared.network.HasServices() || o.head.extras().Pickup != nil {
+	if shared := sh.shared.load(); shared.policy.Allocation.LocalDays || shared.network.HasServices() || sh.head.extras().Pickup != nil {
 		day, _ = shared.network.Zones.LocalTime(l.Timezone, s.p.Time)
 	}
 	key := hold.CapacityKey(location, state.Time(day)*state.Day)
-	o.SettleCapacity.Emit(o.c, key, &event.HoldSettled{Order: o.c.Key(), Resource: key, Document: s.p.Document, Parts: []event.HoldPart{{Location: location, Quantity: 1}}})
+	sh.SettleCapacity.Emit(sh.c, key, &event.HoldSettled{Order: sh.c.Key(), Resource: key, Document: s.p.Document, Parts: []event.HoldPart{{Location: location, Quantity: 1}}})
 }

@@ -65,7 +65,7 @@ func (a *attempt) countDoubted(at *event.Available, s *skuDemand) int64 {
 		return 0
 	}
 	safety := a.policy.Allocation.SafetyStock * event.Scale(s.Decimals)
-	if p := a.o.Products.Get(a.c, s.Name); p != nil && !p.Deleted && p.SafetyStock != 0 {
+	if p := a.Products.Get(a.c, s.Name); p != nil && !p.Deleted && p.SafetyStock != 0 {
 		safety = p.SafetyStock
 	}
 	return max(0, at.SafetyStock-safety)

@@ -1,15 +1,11 @@
 package order
 
 import (
-	"cmp"
-
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
-// This file sends shipments and returns to the daily sums that reports read.
+// This file sends shipments to the daily sums that reports read, and destinations to those who forecast demand.
 
 // newStatisticItem counts units of a line, or with a sign of -1 takes them back. A discount has no units.
 func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
@@ -22,15 +18,15 @@ func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
 
 // countShipment counts a parcel, or with a sign of -1 its void. Goods count where they have left. Of lines, it takes
 // only fees and discounts, which have no fulfiller.
-func (o *Order) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
+func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
 	locations, items := []string{""}, map[string][]event.StatisticItem{}
 	for _, sent := range lines {
-		if l, _ := o.readLine(sent.Line); l.WithoutStock {
+		if l, _ := rp.rows.readLine(sent.Line); l.WithoutStock {
 			items[""] = append(items[""], newStatisticItem(&l, sent.Quantity, sign))
 		}
 	}
 	for _, sent := range goods {
-		l, _ := o.readLine(sent.Line)
+		l, _ := rp.rows.readLine(sent.Line)
 		for _, p := range sent.Parts {
 			if items[p.Location] == nil {
 				locations = append(locations, p.Location)
@@ -39,12 +35,36 @@ func (o *Order) countShipment(at state.Time, goods []event.ChangedLine, lines []
 		}
 	}
 	for _, location := range locations {
-		s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: o.head.Location, Channel: o.head.Channel, Currency: o.head.Currency}
-		s.EmitItems(o.c, o.Statistics, at, items[location]...)
+		s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: rp.head.Location, Channel: rp.head.Channel, Currency: rp.head.Currency}
+		s.EmitItems(rp.c, rp.Statistics, at, items[location]...)
 	}
 }
 
-func (o *Allocation) countReturn(c operators.Context, p *Parked, currency string, goods []GoodsLine) {
-	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
-	trade.CountGoods(c, o.Statistics, s, cmp.Or(p.Time, c.EventTime()), goods)
+// reportDemand tells the destination's catchment of an online order, served or not.
+func (rp *reporter) reportDemand() {
+	h := &rp.head
+	if h.Attempt > 1 || h.Destination == nil || rp.head.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
+		return
+	}
+	e := &event.DemandObserved{Lat: blurDegrees(h.Destination.Lat), Lon: blurDegrees(h.Destination.Lon)}
+	for _, l := range rp.rows.listLines(nil) {
+		if !l.WithoutStock {
+			e.Items = append(e.Items, event.ItemDemand{SKU: l.SKU, Online: l.Quantity})
+		}
+	}
+	rp.Demand.Emit(rp.c, e.Origin(), e)
+}
+
+// sampleOrder tells package bidprice where orders go. The destination must have coordinates.
+func (rp *reporter) sampleOrder(skus int) {
+	if to := rp.head.Destination; rp.head.Attempt == 1 && rp.head.extras().Pickup == nil && skus > 0 &&
+		rp.shared.load().demandMap.Wants(rp.c.Key()) && !rp.head.isReservation() {
+		rp.Sampled.Emit(rp.c, event.DestinationsKey, &event.OrderSampled{Lat: blurDegrees(to.Lat), Lon: blurDegrees(to.Lon), SKUs: int64(skus)})
+	}
+}
+
+// blurDegrees rounds a coordinate to about a kilometre, so that no address leaves the order.
+func blurDegrees(degrees state.Decimal) state.Decimal {
+	const grid = state.One / 100
+	return degrees / grid * grid
 }

@@ -172,6 +172,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.buyerQuery = operators.Answers(d, "buyer", o.answerBuyer)
 	o.quoteQuery = operators.Answers(d, "quote", o.answerQuote)
 	operators.ReadsWatermark(d)
+	o.declareMore(d)
 }
 
 // Declare implements [operators.Operator].
@@ -346,6 +347,76 @@ func (x *DecisionState) Visit(v state.Visitor) {
 	}
 }
 
+func (x *PickupState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Location).Bool(x.Nearest).String(x.State).Int(int64(x.CollectBy)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Location).Bool(&x.Nearest).String(&x.State).Int((*int64)(&x.CollectBy))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.Location) + len(x.State))
+	} else {
+		v.String("location", &x.Location)
+		v.Bool("nearest", &x.Nearest)
+		v.String("state", &x.State)
+		v.Time("collect_by", &x.CollectBy)
+	}
+}
+
+func (x *ReservationQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.Explained))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.Explained)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("explained", &x.Explained)
+	}
+}
+
+func (x *ReservationState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Reservation).String(x.Owner).String(x.State).Int(int64(x.Expires)).Bool(x.Complete).
+			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Reservation).String(&x.Owner).String(&x.State).Int((*int64)(&x.Expires)).Bool(&x.Complete)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35+len(x.Reservation)+len(x.Owner)+len(x.State)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
+	} else {
+		v.String("reservation", &x.Reservation)
+		v.String("owner", &x.Owner)
+		v.String("state", &x.State)
+		v.Time("expires", &x.Expires)
+		v.Bool("complete", &x.Complete)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "decisions", &x.Decisions)
+	}
+}
+
+func (x *ReservedLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(x.Reserved).Int(x.TakenOver).Int(x.Failed).
+			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int(&x.Reserved).Int(&x.TakenOver).Int(&x.Failed)
+		state.VisitStructs(v, "parts", &x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(55+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+	} else {
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.Int("reserved", &x.Reserved)
+		v.Int("taken_over", &x.TakenOver)
+		v.Int("failed", &x.Failed)
+		state.VisitStructs(v, "parts", &x.Parts)
+	}
+}
+
 func (x *Buyer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).String(x.Source).String(x.ID))
@@ -455,18 +526,6 @@ func (x *Parked) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Resumed) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).String(x.Row))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Row)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.Row))
-	} else {
-		v.String("row", &x.Row)
-	}
-}
-
 func (x *Progress) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(x.Attempt).Bool(x.Ready))
@@ -477,21 +536,6 @@ func (x *Progress) Visit(v state.Visitor) {
 	} else {
 		v.Int("attempt", &x.Attempt)
 		v.Bool("ready", &x.Ready)
-	}
-}
-
-func (x *PickupState) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Location).Bool(x.Nearest).String(x.State).Int(int64(x.CollectBy)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Location).Bool(&x.Nearest).String(&x.State).Int((*int64)(&x.CollectBy))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(20 + len(x.Location) + len(x.State))
-	} else {
-		v.String("location", &x.Location)
-		v.Bool("nearest", &x.Nearest)
-		v.String("state", &x.State)
-		v.Time("collect_by", &x.CollectBy)
 	}
 }
 
@@ -602,58 +646,15 @@ func (x *RequestContent) Visit(v state.Visitor) {
 	}
 }
 
-func (x *ReservationQuestion) Visit(v state.Visitor) {
+func (x *Resumed) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Bool(x.Explained))
+		e.End(e.Fields(1).String(x.Row))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Bool(&x.Explained)
+		d.Fields(1).String(&x.Row)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(1)
+		b.Add(5 + len(x.Row))
 	} else {
-		v.Bool("explained", &x.Explained)
-	}
-}
-
-func (x *ReservationState) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Reservation).String(x.Owner).String(x.State).Int(int64(x.Expires)).Bool(x.Complete).
-			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).String(&x.Reservation).String(&x.Owner).String(&x.State).Int((*int64)(&x.Expires)).Bool(&x.Complete)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "decisions", &x.Decisions)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(35+len(x.Reservation)+len(x.Owner)+len(x.State)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-	} else {
-		v.String("reservation", &x.Reservation)
-		v.String("owner", &x.Owner)
-		v.String("state", &x.State)
-		v.Time("expires", &x.Expires)
-		v.Bool("complete", &x.Complete)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "decisions", &x.Decisions)
-	}
-}
-
-func (x *ReservedLine) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(x.Reserved).Int(x.TakenOver).Int(x.Failed).
-			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int(&x.Reserved).Int(&x.TakenOver).Int(&x.Failed)
-		state.VisitStructs(v, "parts", &x.Parts)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(55+len(x.SKU)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
-	} else {
-		v.Int("line", &x.Line)
-		v.String("sku", &x.SKU)
-		v.Int("quantity", &x.Quantity)
-		v.Int("reserved", &x.Reserved)
-		v.Int("taken_over", &x.TakenOver)
-		v.Int("failed", &x.Failed)
-		state.VisitStructs(v, "parts", &x.Parts)
+		v.String("row", &x.Row)
 	}
 }
 

@@ -16,38 +16,60 @@ const (
 	CodeVoidExceeds     = "void_exceeds"     // more than was shipped and has not come back
 )
 
-// voidShipment leads to [Order.applyVoid], once the order is decided. A number may be shipped and voided
+// voidShipment leads to [voider.applyVoid], once the order is decided. A number may be shipped and voided
 // several times, so a void is a repeat unless a shipment has come since the last.
 func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) error {
 	p := &Parked{Kind: kindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
-	shipped, voided := o.latestDocument(c, kindShipped, e.Document), o.latestDocument(c, kindVoided, e.Document)
+	shipped, voided := o.documentLog.latestDocument(c, kindShipped, e.Document), o.documentLog.latestDocument(c, kindVoided, e.Document)
 	switch {
 	case shipped == 0 || voided == 0 && p.Time < shipped:
 		return operators.Rejectf(CodeShipmentUnknown, "order %s has had no shipment %q by %s", c.Key(), e.Document, p.Time)
-	case (voided >= shipped || p.Time < shipped) && !o.dropCorrected(c, p):
-		return operators.ErrDuplicate
+	case voided >= shipped || p.Time < shipped:
+		corrects := o.parking.dropCorrected(c, p)
+		if !corrects {
+			return operators.ErrDuplicate
+		}
 	}
 	o.documents.Set(c, documentRow(kindVoided, e.Document), Document{Time: p.Time})
 	return o.applyOrPark(c, p)
 }
 
+// voider takes a shipment back.
+type voider struct {
+	*call
+	rows        *orderRows
+	shared      *sharedCache
+	totals      *totalSender
+	changes     *changeLog
+	notifier    *notifier
+	reporter    *reporter
+	saga        *saga
+	matcher     *lineMatcher
+	documentLog *documentLog
+	decisionLog *decisionLog
+
+	MoveGoods operators.Out[event.GoodsMoved]
+	documents operators.Table[Document]
+}
+
 // applyVoid puts a shipment's goods back on their shelves, and allocates the ordered ones again.
-func (o *Order) applyVoid(p *Parked) (err error) {
-	if err := o.checkVoid(p); err != nil {
+func (vd *voider) applyVoid(p *Parked) (err error) {
+	if err := vd.checkVoid(p); err != nil {
 		return err
 	}
-	shipped, substituted := o.findShipment(p.Document)
+	shipped, substituted := vd.findShipment(p.Document)
 	if shipped == nil {
-		if shipped, err = o.inferShipment(p); err != nil {
+		shipped, err = vd.inferShipment(p)
+		if err != nil {
 			return err
 		}
 	}
 	var unshipped, ordered, uncancelled event.TotalsAdded // signed
 	var added, removed, fees []event.Line
 	var locations []string
-	released := o.newTotal(trade.OutcomeReleased)
+	released := vd.totals.newTotal(trade.OutcomeReleased)
 	for _, c := range shipped {
-		l, _ := o.readLine(c.Line)
+		l, _ := vd.rows.readLine(c.Line)
 		if out := l.Shipped - l.Returned; c.Quantity > out {
 			return operators.Rejectf(CodeVoidExceeds, "line %d: %d voided, %d are out", c.Line, c.Quantity, out)
 		}
@@ -57,66 +79,66 @@ func (o *Order) applyVoid(p *Parked) (err error) {
 		addDifference(&ordered, &Line{Quantity: before.Quantity, UnitPrice: l.UnitPrice}, &Line{Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 		removed = l.appendNotice(removed, excess+c.Cancelled, l.UnitPrice)
 		for _, part := range c.Parts {
-			o.MoveGoods.Emit(o.c, l.SKU, &event.GoodsMoved{SKU: l.SKU, Kind: "void", Location: part.Location, Pool: part.Pool, Quantity: part.Quantity, Time: p.Time})
+			vd.MoveGoods.Emit(vd.c, l.SKU, &event.GoodsMoved{SKU: l.SKU, Kind: "void", Location: part.Location, Pool: part.Pool, Quantity: part.Quantity, Time: p.Time})
 			locations = append(locations, part.Location)
 		}
-		o.setLine(&l)
-		o.addDemand(&l, c.Quantity-excess-c.Cancelled, false)
+		vd.rows.setLine(&l)
+		vd.rows.addDemand(&l, c.Quantity-excess-c.Cancelled, false)
 		released.addLine(c.Quantity-excess-c.Cancelled, l.UnitPrice, l.Decimals)
 	}
 	for _, c := range substituted {
-		l, _ := o.readLine(c.Line)
+		l, _ := vd.rows.readLine(c.Line)
 		units := takeUnits(&l.Substituted, c.Quantity)
 		l.Cancelled -= units
 		addDifference(&uncancelled, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
 		added = l.appendNotice(added, units, l.UnitPrice)
-		o.addDemand(&l, units, false)
+		vd.rows.addDemand(&l, units, false)
 	}
-	for _, l := range o.copyLines() { // fees have gone with the first goods
-		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && !o.hasShipped() {
+	for _, l := range vd.rows.copyLines() { // fees have gone with the first goods
+		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && !vd.rows.hasShipped() {
 			addDifference(&unshipped, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
 			fees = l.appendNotice(fees, units, l.UnitPrice)
-			o.setLine(&l)
+			vd.rows.setLine(&l)
 		}
 	}
-	o.noteShippers(shipped, -1)
-	if o.loadShared().countsSales {
-		o.countShipment(p.Time, shipped, fees, -1)
+	vd.reporter.noteShippers(shipped, -1)
+	if vd.shared.load().countsSales {
+		vd.reporter.countShipment(p.Time, shipped, fees, -1)
 	}
 	unshipped.Documents = -1
-	o.correctTotal(trade.OutcomeShipped, unshipped)
-	o.correctTotal(trade.OutcomeOrdered, ordered)
-	o.correctTotal(trade.OutcomeCancelled, uncancelled)
+	vd.totals.correctTotal(trade.OutcomeShipped, unshipped)
+	vd.totals.correctTotal(trade.OutcomeOrdered, ordered)
+	vd.totals.correctTotal(trade.OutcomeCancelled, uncancelled)
 	released.emit()
-	o.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: shipped})
-	if o.countDemands() > 0 {
+	vd.changes.publishChange(event.OrderChanged{Change: event.ChangeVoided, At: p.Time, Document: p.Document, Lines: shipped})
+	if vd.rows.countDemands() > 0 {
 		if len(slices.Compact(locations)) == 1 {
-			o.head.editExtras().Preferred = locations[0]
+			vd.head.editExtras().Preferred = locations[0]
 		}
-		o.scheduleAttempt()
+		vd.saga.scheduleAttempt()
 	}
 	document := p.Document + " voided " + p.Time.String()
 	return cmp.Or(
-		o.notifyCustomer(&Parked{Time: p.Time, Document: document}, "order.cancelled", removed),
-		o.notifyCustomer(&Parked{Time: o.head.Placed, Document: document + " adds"}, factPlaced, added),
+		vd.notifier.notifyCustomer(&Parked{Time: p.Time, Document: document}, "order.cancelled", removed),
+		vd.notifier.notifyCustomer(&Parked{Time: vd.head.Placed, Document: document + " adds"}, factPlaced, added),
 	)
 }
 
 // checkVoid refuses a void whose lines or location are not those of a shipment with its number. A shipment that
 // has left them out is matched by any.
-func (o *Order) checkVoid(p *Parked) error {
+func (vd *voider) checkVoid(p *Parked) error {
 	meant := *p
 	if len(p.Lines) > 0 {
-		_, given, err := o.matchLines(p)
+		_, given, err := vd.matcher.matchLines(p)
 		if err != nil {
 			return err
 		}
 		meant.Lines = given
 	}
 	sent, found, unlisted := hashDocument(p), hashDocument(&meant), hashDocument(&Parked{})
-	anyGoods := len(p.Lines) == 0 || o.listsSubstitutedParcel(&meant)
-	for _, d := range o.listDocuments(o.c, kindShipped, p.Document) {
+	anyGoods := len(p.Lines) == 0 || vd.listsSubstitutedParcel(&meant)
+	for _, d := range vd.documentLog.listDocuments(vd.c, kindShipped, p.Document) {
 		goods, place := d.Content|trade.PlaceBits, d.Content&trade.PlaceBits
 		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|trade.PlaceBits || goods == found|trade.PlaceBits) &&
 			(p.Location == "" || place == trade.PlaceBits || place == sent&trade.PlaceBits) {
@@ -128,17 +150,17 @@ func (o *Order) checkVoid(p *Parked) error {
 
 // listsSubstitutedParcel reports whether a void lists the goods of a shipment that had substitutes, with or without
 // these. The shipment's hash can't tell, since a void does not say what they replaced.
-func (o *Order) listsSubstitutedParcel(p *Parked) bool {
-	shipped, substituted := o.findShipment(p.Document)
+func (vd *voider) listsSubstitutedParcel(p *Parked) bool {
+	shipped, substituted := vd.findShipment(p.Document)
 	listed, all, ordered := map[string]int64{}, map[string]int64{}, map[string]int64{}
 	for _, g := range p.Lines {
-		if l, _ := o.readLine(g.Line); !l.WithoutStock {
+		if l, _ := vd.rows.readLine(g.Line); !l.WithoutStock {
 			listed[g.SKU] += g.Quantity
 		}
 	}
 	for _, c := range shipped {
 		all[c.SKU] += c.Quantity
-		if l, _ := o.readLine(c.Line); l.Replaces == "" {
+		if l, _ := vd.rows.readLine(c.Line); l.Replaces == "" {
 			ordered[c.SKU] += c.Quantity
 		}
 	}
@@ -146,8 +168,8 @@ func (o *Order) listsSubstitutedParcel(p *Parked) bool {
 }
 
 // findShipment returns what the history says of the parcels with a number, since its last void.
-func (o *Order) findShipment(document string) (shipped, substituted []event.ChangedLine) {
-	for _, e := range o.listHistory() {
+func (vd *voider) findShipment(document string) (shipped, substituted []event.ChangedLine) {
+	for _, e := range vd.rows.listHistory() {
 		switch {
 		case e.Document != document:
 		case e.Change == event.ChangeShipped:
@@ -163,21 +185,21 @@ func (o *Order) findShipment(document string) (shipped, substituted []event.Chan
 
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
 // would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
-func (o *Order) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
-	at, others := o.latestDocument(o.c, kindShipped, p.Document), o.c.LogTime() > o.head.Placed+DocumentLifetime
-	o.documents.Each(o.c, documentRow(kindShipped, ""), func(row string, d *Document) {
+func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
+	at, others := vd.documentLog.latestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
+	vd.documents.Each(vd.c, documentRow(kindShipped, ""), func(row string, d *Document) {
 		others = others || d.Time != at || trimDocument(row) != documentRow(kindShipped, p.Document)
 	})
 	if len(p.Lines) == 0 && others {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
 	}
-	lines, given, err := o.matchLines(p)
+	lines, given, err := vd.matcher.matchLines(p)
 	if err != nil {
 		return nil, err
 	}
-	allocated, decisions := map[int64][]event.Part{}, o.listDecisions(o.c, &o.head)
+	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisions(vd.c, &vd.head)
 	for _, d := range slices.Backward(decisions) {
-		for _, l := range o.explainDecision(o.c, d, &o.head).Lines {
+		for _, l := range vd.decisionLog.explainDecision(vd.c, d, &vd.head).Lines {
 			for _, part := range l.Parts {
 				if p.Location == "" || p.Location == part.Location {
 					allocated[l.Line] = addPart(allocated[l.Line], part)
@@ -193,7 +215,7 @@ func (o *Order) inferShipment(p *Parked) (shipped []event.ChangedLine, err error
 		case partsSum(c.Parts) == c.Quantity:
 		case len(c.Parts) == 1 || len(c.Parts) > 1 && p.Location != "":
 			c.Parts = []event.Part{{Location: c.Parts[0].Location, Pool: c.Parts[0].Pool, Quantity: c.Quantity}}
-		case p.Location != "" && int64(len(decisions)) == o.head.Attempt:
+		case p.Location != "" && int64(len(decisions)) == vd.head.Attempt:
 			return nil, operators.Rejectf(CodeShipmentUnknown, "line %d was not shipped from %s", l.Line, p.Location)
 		case p.Location != "": // its decision is no longer kept
 			c.Parts = []event.Part{{Location: p.Location, Quantity: c.Quantity}}

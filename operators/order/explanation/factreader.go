@@ -133,7 +133,8 @@ func (k *factReader) readTerms(count int) (mask int64) {
 
 // readRun returns the length of a run, of at most left items, and the mask of its terms.
 func (k *factReader) readRun(left, terms int) (length int, mask int64) {
-	if length = k.readIndex(left + 1); length < 1 {
+	length = k.readIndex(left + 1)
+	if length < 1 {
 		k.fail()
 		return left, 0
 	}

@@ -125,7 +125,8 @@ func renderLines(lines []LineExplanation, stored []byte, listed []PlaceTerms) []
 			l.Parts = append(l.Parts, k.readPart(listed))
 		}
 		offers := make([]LineOffered, k.readCount())
-		if l.Omitted = k.readInt(); l.Omitted < 0 {
+		l.Omitted = k.readInt()
+		if l.Omitted < 0 {
 			l.Omitted = ^l.Omitted
 			for i := range offers {
 				offers[i].BidPrice = state.Decimal(k.readUint())

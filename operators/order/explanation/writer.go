@@ -186,7 +186,8 @@ type takenUnits struct {
 func countFitting(offers []sourcing.Offer, room int) int {
 	offers = offers[:min(len(offers), maxExplainedOffers)]
 	for i := range offers {
-		if room -= len(offers[i].At.Location) + len(offers[i].At.Pool) + 48; room < 0 {
+		room -= len(offers[i].At.Location) + len(offers[i].At.Pool) + 48
+		if room < 0 {
 			return i
 		}
 	}

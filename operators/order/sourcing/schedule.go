@@ -128,13 +128,15 @@ func scheduleService(zones *reference.TimeZones, service *event.DeliveryService,
 	today, minute := zones.LocalTime(loc.Timezone, from)
 	day := today
 	for day == today && minute >= cutoff || reference.IsClosedOn(service.Closed, day) || reference.IsClosedOn(loc.Closed, day) {
-		if day++; day > today+maxClosedDays {
+		day++
+		if day > today+maxClosedDays {
 			return s, false
 		}
 	}
 	s = Schedule{Service: service, day: day, Leaves: zones.TimeAt(loc.Timezone, day, cutoff)}
 	for left := service.Days; left > 0; {
-		if day++; !reference.IsClosedOn(service.Closed, day) {
+		day++
+		if !reference.IsClosedOn(service.Closed, day) {
 			left--
 		}
 	}
@@ -159,13 +161,15 @@ func (a *assessor) schedulePickup(s *Schedule, loc *event.Location, from state.T
 	zones, work := &a.network.Zones, a.Policy.PickupPreparation
 	for s.Arrives = from; s.Arrives < from+longest; {
 		opens, closes := zones.NextHours(loc, s.Arrives)
-		if s.Arrives = max(s.Arrives, opens); s.Arrives+work < closes {
+		s.Arrives = max(s.Arrives, opens)
+		if s.Arrives+work < closes {
 			s.Arrives += work
 			break
 		}
 		s.Arrives, work = closes, work-(closes-s.Arrives)
 	}
-	if s.day, _ = zones.LocalTime(loc.Timezone, s.Arrives); s.Arrives > cmp.Or(a.promisedBy(), from+longest) {
+	s.day, _ = zones.LocalTime(loc.Timezone, s.Arrives)
+	if s.Arrives > cmp.Or(a.promisedBy(), from+longest) {
 		return WhyLate
 	}
 	return ""

@@ -95,7 +95,8 @@ func (o *Sales) countPastSale(c operators.Context, e *event.SaleCompleted, lines
 	booked.Lines, booked.EPCs = nil, nil
 	var sold, returned []trade.GoodsLine
 	for _, l := range lines {
-		if booked.Lines = append(booked.Lines, l.Line); l.Quantity < 0 {
+		booked.Lines = append(booked.Lines, l.Line)
+		if l.Quantity < 0 {
 			returned = append(returned, trade.NewGoodsLine(l))
 		} else {
 			sold = append(sold, trade.NewGoodsLine(l))

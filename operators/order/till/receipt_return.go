@@ -106,7 +106,8 @@ func (o *Sales) findSale(c operators.Context, e *ReturnClaimed) (sale *storedSal
 	zones := &operators.Scratch[salesScratch](c).zones
 	isNamed := func(t state.Time) bool { return zones.LocalDate(e.Zone, t) == e.ReceiptDay }
 	if r := o.receipts.Stored(c, rowReceipt); r != nil && isNamed(r.Time) {
-		if sale = (&storedSale{time: r.Time}); r.Content != nil {
+		sale = (&storedSale{time: r.Time})
+		if r.Content != nil {
 			sale.addChunk("", r.Content)
 			return sale
 		}
@@ -129,7 +130,8 @@ func (o *Sales) storeReturned(c operators.Context, sale *storedSale) {
 	for i, chunk := range sale.chunks {
 		n := len(chunk.Lines)
 		if !slices.Equal(chunk.Notes, notes[:n]) && slices.ContainsFunc(notes[:n], func(x LineNote) bool { return x.Returned > 0 }) {
-			if chunk.Notes = notes[:n]; sale.rows[i] != "" {
+			chunk.Notes = notes[:n]
+			if sale.rows[i] != "" {
 				o.contents.Set(c, sale.rows[i], chunk)
 			} else {
 				r, _ := o.receipts.Get(c, rowReceipt)

@@ -1,0 +1,97 @@
+package order
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/sourcing"
+)
+
+// This file hands each part the ports and the other parts that it needs.
+
+// declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
+func (o *Allocation) declareMore(*operators.Declaration) {
+	o.parking = parking{heads: o.heads, parked: o.parked, parkedTimer: o.parkedTimer, orphanTimer: o.orphanTimer}
+	o.documentLog = documentLog{parking: &o.parking, documents: o.documents}
+	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
+		legacyDecisions: o.legacyDecisions}
+	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
+		TotalsAdded: o.TotalsAdded, Statistics: o.Statistics, Locations: o.Locations, Products: o.Products}
+	o.lister = lister{decisionLog: &o.decisionLog, shippers: o.shippers, heads: o.heads, buyerKeys: o.buyerKeys,
+		lineRows: o.lineRows, rejections: o.rejections}
+}
+
+func (o *Allocation) bindRows(rows *orderRows, c *call) {
+	*rows = orderRows{call: c, heads: o.heads, plans: o.plans, versions: o.versions, progress: o.progress, history: o.history}
+	rows.bindLists(o.lineRows, o.demandRows, o.resourceRows)
+}
+
+// bindParts binds the parts of an empty order, once for all calls.
+func (o *Order) bindParts(a *Allocation) {
+	c := &o.call
+	a.bindRows(&o.rows, c)
+	o.parking, o.expiryTimer = &a.parking, a.expiryTimer
+	o.shared = sharedCache{call: c, DemandMap: a.DemandMap, Policies: a.Policies}
+	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
+		Acceptances: a.Acceptances, LowScores: a.LowScores}
+
+	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
+	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history}
+	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,
+		OrderChanged: a.OrderChanged, Products: a.Products, buyerKeys: a.buyerKeys, buyers: a.buyers}
+	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,
+		PlaceObserved: a.PlaceObserved, shippers: a.shippers, Statistics: a.Statistics, Sampled: a.Sampled,
+		buyerKeys: a.buyerKeys, deliveries: a.deliveries}
+	o.releaser = releaser{call: c, rows: &o.rows, Unreserved: a.Unreserved, ReleaseStock: a.ReleaseStock,
+		SettleStock: a.SettleStock, AskBackorder: a.AskBackorder, ReleaseCapacity: a.ReleaseCapacity,
+		SettleCapacity: a.SettleCapacity, Released: a.Released, PlaceServed: a.PlaceServed, parcels: a.parcels,
+		expiryTimer: a.expiryTimer}
+
+	o.requester = requester{call: c, rows: &o.rows, AskStock: a.AskStock, HoldStock: a.HoldStock, DecideStock: a.DecideStock,
+		ReleaseStock: a.ReleaseStock, AskCapacity: a.AskCapacity, HoldCapacity: a.HoldCapacity,
+		DecideCapacity: a.DecideCapacity, ReleaseCapacity: a.ReleaseCapacity, parcels: a.parcels}
+	o.planner = planner{call: c, shared: &o.shared, Compared: a.Compared, Policies: a.Policies}
+	for i := range o.planner.attempts {
+		o.planner.attempts[i] = attempt{rows: &o.rows, shared: &o.shared, Products: a.Products, parcels: a.parcels, rejections: a.rejections}
+	}
+	o.decision = decision{totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser,
+		requester: &o.requester, parking: &a.parking, Reserved: a.Reserved, DecideStock: a.DecideStock,
+		AskBackorder: a.AskBackorder, DecideCapacity: a.DecideCapacity, Resume: a.Resume, Decided: a.Decided,
+		DecisionFailed: a.DecisionFailed, decisions: a.decisions, explanations: a.explanations, deliveries: a.deliveries,
+		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.stepTimer, expiryTimer: a.expiryTimer,
+		promiseTimer: a.promiseTimer}
+	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
+		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
+		stepTimer: a.stepTimer}
+
+	o.matcher = lineMatcher{call: c, rows: &o.rows, documentLog: &a.documentLog, documents: a.documents}
+	o.versionLog = versionLog{call: c, rows: &o.rows, parking: &a.parking, documentLog: &a.documentLog,
+		documents: a.documents, versions: a.versions}
+	o.canceller = canceller{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, releaser: &o.releaser,
+		matcher: &o.matcher, removals: a.removals}
+	o.handover = handover{call: c, rows: &o.rows, changes: &o.changes, releaser: &o.releaser, saga: &o.saga,
+		versionLog: &o.versionLog, canceller: &o.canceller, documentLog: &a.documentLog, AskHandover: a.AskHandover,
+		HandOver: a.HandOver, MoveStock: a.MoveStock, documents: a.documents}
+	o.placer = placer{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, saga: &o.saga, handover: &o.handover,
+		Counted: a.Counted, Locations: a.Locations, Products: a.Products, Services: a.Services}
+	o.editor = editor{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
+		notifier: &o.notifier, releaser: &o.releaser, saga: &o.saga, matcher: &o.matcher, handover: &o.handover,
+		Products: a.Products, rejections: a.rejections, versions: a.versions, removals: a.removals,
+		promiseTimer: a.promiseTimer}
+	o.picking = picking{call: c, rows: &o.rows, shared: &o.shared, changes: &o.changes, reporter: &o.reporter,
+		releaser: &o.releaser, progress: a.progress}
+	o.shipping = shipping{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
+		notifier: &o.notifier, reporter: &o.reporter, releaser: &o.releaser, matcher: &o.matcher, documentLog: &a.documentLog,
+		SettleCapacity: a.SettleCapacity, Locations: a.Locations, Products: a.Products, parcels: a.parcels}
+	o.voider = voider{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
+		notifier: &o.notifier, reporter: &o.reporter, saga: &o.saga, matcher: &o.matcher, documentLog: &a.documentLog,
+		decisionLog: &a.decisionLog, MoveGoods: a.MoveGoods, documents: a.documents}
+	o.returns = orderReturns{call: c, rows: &o.rows, totals: &o.totals, notifier: &o.notifier, reporter: &o.reporter,
+		matcher: &o.matcher, returnBooker: &a.returnBooker, Products: a.Products, Policies: a.Policies}
+	o.reallocator = reallocator{call: c, rows: &o.rows, totals: &o.totals, changes: &o.changes, releaser: &o.releaser,
+		saga: &o.saga, matcher: &o.matcher, AskBackorder: a.AskBackorder, PlaceServed: a.PlaceServed,
+		rejections: a.rejections, expiryTimer: a.expiryTimer}
+	o.importer = importer{call: c, rows: &o.rows, shared: &o.shared, totals: &o.totals, changes: &o.changes,
+		notifier: &o.notifier, reporter: &o.reporter, matcher: &o.matcher, placer: &o.placer, returns: &o.returns,
+		parking: &a.parking, documentLog: &a.documentLog, returnBooker: &a.returnBooker, TotalsAdded: a.TotalsAdded,
+		Counted: a.Counted, ImportHold: a.ImportHold, PastDemand: a.PastDemand, imported: a.imported, shortages: a.shortages,
+		Policies: a.Policies, expiryTimer: a.expiryTimer}
+}

@@ -1,0 +1,114 @@
+package order
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// canceller cancels the units of a decided order that have not shipped.
+type canceller struct {
+	*call
+	rows     *orderRows
+	totals   *totalSender
+	notifier *notifier
+	releaser *releaser
+	matcher  *lineMatcher
+
+	removals operators.Table[Removal]
+}
+
+// applyCancel cancels unshipped units: backordered first, then reserved, newest first, then failed
+// and expired.
+func (cn *canceller) applyCancel(p *Parked) error {
+	lines, given, err := cn.matcher.matchLines(p)
+	if err != nil {
+		return err
+	}
+	u, sum, released := cn.releaser.newReleaseBatch(), cn.totals.newTotal(trade.OutcomeCancelled), cn.totals.newTotal(trade.OutcomeReleased)
+	var changed []event.Line
+	for i := range lines {
+		l := &lines[i]
+		left := l.Quantity - l.Shipped - l.Cancelled
+		units := given[i].Quantity
+		if len(p.Lines) == 0 {
+			units = left
+		} else if cn.rows.isEdited() {
+			units -= cn.takeRemoved(l.SKU, units, p.Time)
+		}
+		if units > left {
+			return operators.Rejectf(CodeCancelExceeds, "line %d: %d to cancel, %d left", l.Line, units, left)
+		}
+		if units == 0 {
+			continue
+		}
+
+		l.Cancelled += units
+		sum.addLine(units, given[i].UnitPrice, l.Decimals)
+		bought := units
+		units -= cn.releaser.cancelBackorder(l, units) + takeUnits(&l.Unshipped, units)
+		got := u.takeParts(l, units, true, anyPart)
+		l.addFormer(u.taken, false)
+		released.addLine(got, l.UnitPrice, l.Decimals)
+		units -= got
+		gone := min(units, l.Failed)
+		l.Failed -= gone
+		l.Expired -= units - gone
+		changed = l.appendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
+		cn.rows.setLine(l)
+	}
+	if sum.sum.Lines == 0 && len(p.Lines) == 0 {
+		return operators.Rejectf(CodeCancelExceeds, "nothing is left to cancel")
+	}
+
+	u.releaseParts(reasonCancelled)
+	sum.emit()
+	released.emit()
+	return cn.notifier.notifyCustomer(p, "order.cancelled", changed)
+}
+
+// takeRemoved returns how many units of a cancellation were removed by edits that overtook it.
+// Each removed unit counts for one cancellation.
+func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) (got int64) {
+	var rows []string
+	cn.removals.Scan(cn.c, demandPrefix(sku), func(row string, r *Removal) bool {
+		if r.Time >= cancelled {
+			rows = append(rows, row)
+		}
+		return true
+	})
+	for _, row := range rows {
+		r, _ := cn.removals.Get(cn.c, row)
+		got += takeUnits(&r.Units, units-got)
+		cn.removals.Set(cn.c, row, r)
+	}
+	return got
+}
+
+// CodeOrderCancelled refuses a version of an order whose remainder is cancelled, unless it says reopen.
+const CodeOrderCancelled = "order_cancelled"
+
+// isCancelled reports whether cancellations have taken all that was not shipped. A fee that is left over does not count.
+func isCancelled(lines []*Line) bool {
+	if slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.Quantity > 0 }) {
+		lines = slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return l.WithoutStock })
+	}
+	return slices.ContainsFunc(lines, func(l *Line) bool { return l.Cancelled > l.Substituted }) &&
+		!slices.ContainsFunc(lines, func(l *Line) bool { return l.Quantity > l.Shipped+l.Cancelled })
+}
+
+// refuseCancelled refuses an order that is placed again after its cancellation. If part of it has shipped, the
+// same order is still a duplicate.
+func (cn *canceller) refuseCancelled() error {
+	if !isCancelled(cn.rows.listLines(nil)) || cn.rows.hasShipped() {
+		return nil
+	}
+	return rejectCancelled(cn.c.Key())
+}
+
+func rejectCancelled(order string) error {
+	return operators.Rejectf(CodeOrderCancelled, "order %s is cancelled; to place it again, set reopen to true", order)
+}

@@ -1,0 +1,158 @@
+package order
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// placeOrder checks an order, records it and starts its first attempt. If its SKUs are in the same
+// group, the order is usually decided before this call returns.
+func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error {
+	switch order, known := o.openOrder(c); {
+	case !known && e.Edit:
+		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", c.Key())
+	case !known:
+		return order.placeFirst(e)
+	case order.head.isReservation():
+		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())
+	default:
+		return order.placeAgain(e) // a retry, an edit, or another order that reuses the number
+	}
+}
+
+// placer checks a new order, records it and starts its first attempt.
+type placer struct {
+	*call
+	rows     *orderRows
+	shared   *sharedCache
+	totals   *totalSender
+	saga     *saga
+	handover *handover
+
+	Counted   operators.Out[event.OrdersCounted]
+	Locations operators.Broadcast[event.Location]
+	Products  operators.Broadcast[event.Product]
+	Services  operators.Broadcast[event.DeliveryService]
+
+	// Memory that calls reuse.
+	counts operators.Slab[event.OrdersCounted]
+}
+
+// recordOrder checks a new order, records it and takes its first attempt as far as one call can.
+func (pc *placer) recordOrder(e *event.OrderPlaced) error {
+	c, t := pc.c, terms.Of(e)
+	resolved, err := pc.checkOrder(&t)
+	if err != nil {
+		return err
+	}
+
+	// The order is accepted. From here on, too little stock is an outcome and not an error.
+	pc.head.beginOrder(&t, c.EventTime(), max(len(t.Lines), len(resolved)))
+	pc.head.Request = c.Request()
+	cause := c.Cause()
+	if pc.level >= feature.OrderEdits {
+		pc.head.Source, pc.head.Event = cause.Source, trade.HashID(cause.ID)
+	}
+	if pc.shared.load().creditOn && !pc.head.isReservation() {
+		pc.head.editExtras().Credited = true
+	}
+	pc.saga.beginFirstCall(Buyer{Customer: t.Customer, PaymentToken: t.PaymentToken, Source: cause.Source, ID: cause.ID}, t.Reservation == "")
+	pc.addLines(t.Lines, resolved)
+
+	if t.Reservation == "" {
+		pc.saga.beginAttempt()
+	} else if err := pc.handover.requestHandover(t.Reservation); err != nil {
+		return err
+	}
+	if t.Location != "" && !pc.head.isReservation() {
+		count := pc.counts.New()
+		*count = *event.CountOrder(t.Location, t.Channel, pc.head.Placed, t.Customer)
+		pc.Counted.Emit(c, t.Location, count)
+	}
+	pc.saga.finishFirstCall()
+	return nil
+}
+
+// beginOrder fills the empty head of a new order. It counts as decided until an attempt begins.
+func (h *Head) beginOrder(t *terms.Terms, placed state.Time, lines int) {
+	h.State, h.Placed, h.Lines, h.Known = Decided, placed, int64(lines), t.HasBuyer()
+	h.storeTerms(t)
+}
+
+// checkOrder refuses an invalid order. It returns its lines if they need resolving; see [event.ResolveLines].
+func (pc *placer) checkOrder(t *terms.Terms) (resolved []event.ResolvedLine, err error) {
+	err = event.CheckChannel(t.Channel)
+	if err == nil && !pc.head.isReservation() {
+		err = event.CheckCurrency(t.Currency)
+	}
+	if err == nil {
+		err = event.CheckLines(t.Lines, event.MinPrice(pc.level))
+	}
+	if err == nil {
+		err = pc.checkOptions(t)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return event.ResolveLines(pc.c, pc.Products, t.Lines)
+}
+
+// CodeServiceUnknown refuses an order that names a delivery service which is not described.
+const CodeServiceUnknown = "service_unknown"
+
+// checkOptions refuses a pickup or a delivery service that can't be had.
+func (pc *placer) checkOptions(t *terms.Terms) error {
+	switch {
+	case t.Reservation != "" && len(t.Reservation) > maxReservationBytes:
+		return event.CheckKey("reservation", t.Reservation, maxReservationBytes)
+	case t.Pickup == nil && t.Service != "" && pc.Services.Get(pc.c, t.Service) == nil:
+		return operators.Rejectf(CodeServiceUnknown, "no delivery service %s is described", t.Service)
+	case t.Pickup == nil:
+		return nil
+	case t.Service != "":
+		return operators.Rejectf(CodePickupInvalid, "a pickup has no delivery service, but this names %s", t.Service)
+	case t.Pickup.Location == "" && (t.Destination == nil || t.Destination.Lat == 0 && t.Destination.Lon == 0):
+		return operators.Rejectf(CodePickupInvalid, "name pickup.location, or destination.lat and lon to find the nearest store")
+	case t.Pickup.Location == "":
+		return nil
+	}
+	switch l := pc.Locations.Get(pc.c, t.Pickup.Location); {
+	case l == nil:
+		return operators.Rejectf(CodePickupInvalid, "no location %s is described", t.Pickup.Location)
+	case l.Kind == "web":
+		return operators.Rejectf(CodePickupInvalid, "location %s is a web shop", l.Location)
+	}
+	return nil
+}
+
+// addLines records the lines of a new order, all of which wait for its first attempt.
+func (pc *placer) addLines(lines []event.Line, resolved []event.ResolvedLine) {
+	sum := pc.totals.newTotal(trade.OutcomeOrdered)
+	if resolved != nil {
+		lines = nil
+		pc.addResolved(resolved, &sum)
+	}
+	for i := range lines {
+		l := &lines[i]
+		line := newLine(l)
+		line.Waiting = l.Quantity
+		pc.rows.setLine(&line)
+		pc.rows.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
+		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
+	}
+	sum.emit()
+}
+
+// addResolved records the lines of a new order that has bundles or lines without stock.
+func (pc *placer) addResolved(lines []event.ResolvedLine, sum *total) {
+	for i := range lines {
+		l := new(newLine(&lines[i].Line))
+		pc.head.markLine(l, &lines[i])
+		pc.rows.addDemand(l, l.Quantity, false)
+		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
+	}
+}

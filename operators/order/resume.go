@@ -1,0 +1,117 @@
+package order
+
+import (
+	"slices"
+	"strings"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// Resumed ("event.resumed") is an order's message to itself: apply a parked event, or continue
+// deferred work.
+type Resumed struct {
+	Row string `v:"row"` // a parked event, or one of the two below
+}
+
+// Deferred work.
+const (
+	resumeRest  = ""      // request backorders and resume parked events
+	resumeBegin = "begin" // the next attempt
+)
+
+// dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
+// once.
+func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
+	var rows []string
+	var events []Parked
+	o.parked.Scan(c, "", func(row string, p *Parked) bool {
+		if event, first := strings.CutSuffix(row, firstChunk); first && !p.Told && c.LogTime() < p.Since+OrphanTimeout { // else it was refused
+			rows = append(rows, event)
+			events = append(events, *p)
+		}
+		return true
+	})
+	if !slices.ContainsFunc(events, func(p Parked) bool { return strings.HasPrefix(p.Kind, kindNotice) }) { // an import parks nothing else
+		operators.EndImport(c)
+	}
+	for i, row := range rows {
+		events[i].Told = true
+		o.parked.Set(c, row+firstChunk, events[i])
+		o.Resume.Emit(c, c.Key(), &Resumed{Row: row})
+	}
+	return nil
+}
+
+// resumeWork continues the work that an earlier call deferred.
+func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
+	switch e.Row {
+	case resumeRest:
+		order, _ := o.openOrder(c)
+		order.reallocator.askBackorders()
+		o.parking.resumeParked(c)
+		return nil
+	case resumeBegin:
+		order, known := o.openOrder(c)
+		if known && order.head.State == Starting {
+			order.saga.beginAttempt()
+			order.save()
+		}
+		return nil
+	}
+	return o.applyParked(c, e.Row)
+}
+
+func (o *Allocation) applyParked(c operators.Context, event string) error {
+	p, rows := o.parking.loadParked(c, event)
+	if p == nil {
+		return refuseExpired(c, event)
+	}
+	order, known := o.openOrder(c)
+	if !known || order.head.State != Decided {
+		again, _ := o.parked.Get(c, rows[0])
+		again.Told = false
+		o.parked.Set(c, rows[0], again) // until the running attempt is decided
+		return nil
+	}
+	o.parking.deleteParked(c, event, rows)
+	return order.applyEvent(p)
+}
+
+// CodeParkedExpired refuses to redrive a parked event that is no longer kept.
+const CodeParkedExpired = "parked_expired"
+
+// refuseExpired keeps the redrive of a parked event from counting as applied once its rows may have expired. A
+// younger one without rows has been corrected.
+func refuseExpired(c operators.Context, event string) error {
+	if c.Level() < feature.ShipmentsAsSent || event >= trade.ZeroPad(int64(c.LogTime()-ParkedLifetime), 19) {
+		return nil
+	}
+	return operators.Rejectf(CodeParkedExpired, "the event is more than %d days old and no longer kept", ParkedLifetime/state.Day)
+}
+
+// expireOrphan ends the wait for an unknown order. A return is booked without order once the watermark
+// has passed it; other events are rejected.
+func (o *Allocation) expireOrphan(c operators.Context, event string) error {
+	p, rows := o.parking.loadParked(c, event)
+	if p == nil {
+		return nil
+	}
+	if _, known := o.heads.Get(c, rowHead); known { // the event will be applied soon
+		first, _ := o.parked.Get(c, rows[0])
+		first.Since = c.LogTime()
+		o.parked.Set(c, rows[0], first)
+		return nil
+	}
+	switch {
+	case p.Kind != kindReturned:
+		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), OrphanTimeout/state.Day)
+	case c.Watermark() < p.Time:
+		o.orphanTimer.Set(c, event, c.LogTime()+recheckDelay)
+		return nil
+	}
+	o.parking.deleteParked(c, event, rows)
+	return o.returnBooker.returnWithoutOrder(c, p)
+}

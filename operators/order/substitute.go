@@ -1,0 +1,84 @@
+package order
+
+import (
+	"cmp"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// CodeSubstituteInvalid refuses a substitute that can't be booked.
+const CodeSubstituteInvalid = "substitute_invalid"
+
+const (
+	reasonSubstituted = "substituted"
+	maxSubstitutes    = 32 // fit into a parked row, even with the longest SKUs
+)
+
+// shipSubstitutes cancels the replaced units, and ships each substitute as a new line.
+func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.Line, error) {
+	all := sh.rows.listLines(nil)
+	number := all[len(all)-1].Line
+	for _, sub := range s.p.Substitutes {
+		number++
+		sent := []event.Line{{Line: 1, SKU: sub.SKU, Quantity: sub.Quantity, UnitPrice: sub.UnitPrice, Decimals: sub.Decimals}}
+		if err := event.CheckLines(sent, 0); err != nil {
+			return nil, err
+		}
+		if resolved, err := event.ResolveLines(sh.c, sh.Products, sent); err != nil || resolved != nil || sub.SKU == sub.Replaces {
+			return nil, cmp.Or(err, operators.Rejectf(CodeSubstituteInvalid, "substitute %s is a bundle, without stock, or what was ordered", sub.SKU))
+		}
+		taken, paid, err := sh.replaceUnits(s, sub.Replaces, cmp.Or(sub.ReplacesQuantity, sub.Quantity))
+		if err != nil {
+			return nil, err
+		}
+		from, known := s.findSource(taken)
+		if !known {
+			return nil, operators.Rejectf(CodeShipExceeds, "substitute %s: name the location that it left from", sub.SKU)
+		}
+		price := cmp.Or(sub.UnitPrice, paid/state.Decimal(sub.Quantity)*state.Decimal(event.Scale(sub.Decimals)))
+		l := &Line{Line: number, SKU: sub.SKU, UnitPrice: price, Decimals: sub.Decimals, Replaces: sub.Replaces}
+		before := *l
+		from.Quantity, sh.head.Lines = sub.Quantity, sh.head.Lines+1
+		s.sent.addUnclaimed(l, from)
+		sh.totals.restoreUnits(l, sub.Quantity)
+		s.noteUnreserved(&before, l, from.Location)
+		changed = sh.addShipped(s, l, sub.Quantity, changed)
+	}
+	return changed, nil
+}
+
+// replaceUnits cancels units of an SKU that a substitute replaces, first those at the shipment's location. It
+// returns their reserved parts and their price.
+func (sh *shipping) replaceUnits(s *shipment, sku string, units int64) (taken []event.HoldPart, paid state.Decimal, err error) {
+	given, err := sh.matcher.spreadLines([]event.Line{{SKU: sku, Quantity: units}}, kindShipped)
+	if err != nil {
+		return nil, 0, operators.Rejectf(CodeLineUnknown, "the order has no SKU %q to replace", sku)
+	}
+	cancelled, released := sh.totals.newTotal(trade.OutcomeCancelled), sh.totals.newTotal(trade.OutcomeReleased)
+	for _, g := range given {
+		l, _ := sh.rows.readLine(g.Line)
+		if l.WithoutStock || g.Quantity > l.roomFor(kindShipped) {
+			return nil, 0, operators.Rejectf(CodeSubstituteInvalid, "line %d: %d replaced, %d left to ship", l.Line, g.Quantity, l.roomFor(kindShipped)-l.Unshipped)
+		}
+		rest := g.Quantity
+		for _, at := range []func(*ReservedPart) bool{func(r *ReservedPart) bool { return r.Location == s.p.Location }, anyPart} {
+			rest -= s.replaced.takeParts(&l, rest, false, at)
+			taken = append(taken, s.replaced.taken...)
+		}
+		released.addLine(g.Quantity-rest, l.UnitPrice, l.Decimals)
+		rest -= sh.releaser.cancelBackorder(&l, rest)
+		rest -= takeUnits(&l.Expired, rest)
+		l.Failed, l.Cancelled, l.Substituted = l.Failed-rest, l.Cancelled+g.Quantity, l.Substituted+g.Quantity
+		sh.rows.setLine(&l)
+		cancelled.addLine(g.Quantity, l.UnitPrice, l.Decimals)
+		paid += event.Amount(l.UnitPrice, g.Quantity, l.Decimals)
+		s.removed = l.appendNotice(s.removed, g.Quantity-rest, l.UnitPrice) // failed units never counted as bought
+		s.substituted = append(s.substituted, event.ChangedLine{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity})
+	}
+	cancelled.emit()
+	released.emit()
+	return taken, paid, nil
+}
