@@ -32,7 +32,7 @@ type exercise struct {
 func TestFirstChanges(t *testing.T) {
 	tier.Require(t, tier.Full) // compiles the changed program
 	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
-	generated := []string{"operators/event", "operators/activity"}
+	generated := []string{"operators/event", "operators/activity", "operators/order"}
 	for _, folder := range append(generated, "docs/topics") {
 		if err := os.CopyFS(filepath.Join(x.dir, folder), os.DirFS("../"+folder)); err != nil {
 			t.Fatal(err)
@@ -75,6 +75,22 @@ func TestNewEventTypeIsOneFileAndTwoLines(t *testing.T) {
 	}
 }
 
+// The diffs apply, and a new term of an order takes six files with its test and its gate.
+func TestNewTermIsSixFiles(t *testing.T) {
+	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
+	for _, b := range blocks(t, firstChanges, "diff") {
+		if !strings.Contains(b.text, "GiftWrap") {
+			continue
+		}
+		if err := x.applyDiff(b.text); err != nil {
+			t.Fatalf("%s: %v", b.at, err)
+		}
+	}
+	if len(x.overlay) != 6 {
+		t.Errorf("gift_wrap changes %v; want six files", x.overlay)
+	}
+}
+
 // runGo runs a go command on the overlay. Much is compiled again, so it skips optimisation.
 func (x *exercise) runGo(command string, args ...string) {
 	run(x.t, "..", "go", append([]string{command, "-overlay", filepath.Join(x.dir, "overlay.json"),
@@ -87,11 +103,14 @@ func (x *exercise) runTests() {
 	args := []string{"-c", "-vet=off", "-o", filepath.Join(x.dir, "bin") + "/"}
 	for _, b := range blocks(x.t, firstChanges, "sh") {
 		for _, m := range testCommand.FindAllStringSubmatch(b.text, -1) {
-			commands, args = append(commands, m), append(args, m[1])
+			commands = append(commands, m)
+			if !slices.Contains(args, m[1]) {
+				args = append(args, m[1])
+			}
 		}
 	}
-	if len(commands) != 4 {
-		x.t.Fatalf("%s runs %q; want four tests", firstChanges, commands)
+	if len(commands) != 7 {
+		x.t.Fatalf("%s runs %q; want seven tests", firstChanges, commands)
 	}
 	x.runGo("test", args...)
 	for _, m := range commands {
@@ -111,6 +130,7 @@ func (x *exercise) checkDocuments() {
 		"asyncapi.json":                  "door.counted",
 		"openapi.json":                   "/v1/occupancy/{location}",
 		"topics/interactions.md":         "people who came in",
+		"topics/sales.md":                "wrapped as a gift",
 		"topics/reference.md":            "serves no orders for now",
 	} {
 		if text, err := os.ReadFile(filepath.Join(docs, file)); !strings.Contains(strings.ToLower(string(text)), want) {
