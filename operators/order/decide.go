@@ -67,16 +67,6 @@ type outcome struct {
 	dates              []event.Delivery
 }
 
-// Reasons of releases.
-const (
-	reasonReplan    = "replan"
-	reasonCancelled = "cancelled"
-	reasonRejected  = "rejected"
-	reasonShortfall = "shortfall"
-	reasonExpired   = "expired"
-	reasonElsewhere = "shipped_elsewhere" // where it was reserved before
-)
-
 // maxInline is the number of effects above which a decision leaves backorders and parked events to
 // a separate call.
 const maxInline = 4_000

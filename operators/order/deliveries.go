@@ -45,7 +45,8 @@ func (d *decision) writeDeliveries() {
 	for i := range d.skus {
 		if units := waiting[d.skus[i].Name]; units > 0 {
 			d.market.VisitInbound(d.skus[i].SKU, func(p sourcing.Place, coming int64) {
-				if takeUnits(&units, coming) > 0 {
+				awaited := takeUnits(&units, coming)
+				if awaited > 0 {
 					d.addDelivery(&p, true)
 				}
 			})

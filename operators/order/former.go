@@ -68,7 +68,8 @@ func (sh *shipping) shipFormer(u, elsewhere *releaseBatch, l *Line, units int64,
 		gone.parts = append(gone.parts, event.HoldPart{Line: l.Line, Location: location, Pool: pool, Quantity: units})
 	}
 	expired := min(units, l.Expired)
-	if unknown := expired - l.takeFormer(location, expired, true, note); unknown > 0 {
+	unknown := expired - l.takeFormer(location, expired, true, note)
+	if unknown > 0 {
 		note("", unknown)
 	}
 	l.Expired -= expired

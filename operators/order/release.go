@@ -8,6 +8,16 @@ import (
 	"anabranch.dev/state"
 )
 
+// Reasons of releases.
+const (
+	reasonReplan    = "replan"
+	reasonCancelled = "cancelled"
+	reasonRejected  = "rejected"
+	reasonShortfall = "shortfall"
+	reasonExpired   = "expired"
+	reasonElsewhere = "shipped_elsewhere" // where it was reserved before
+)
+
 // releaser ends what a decided order holds or waits for: reserved parts, parcels and backorders.
 type releaser struct {
 	*call

@@ -169,7 +169,8 @@ func (hv *handover) applyHandover(p *Parked) {
 		answer.Because = "holds nothing: " + hv.rows.describeFate(reasonTakenOver)
 	}
 	for _, l := range hv.rows.copyLines() {
-		if got := u.takeParts(&l, wanted[l.SKU], false, anyPart); got > 0 {
+		got := u.takeParts(&l, wanted[l.SKU], false, anyPart)
+		if got > 0 {
 			wanted[l.SKU], l.Shipped = wanted[l.SKU]-got, l.Shipped+got
 			hv.rows.setLine(&l)
 		}

@@ -39,7 +39,8 @@ func (sc *sharedCache) load() *sharedData {
 }
 
 func (sc *sharedCache) refreshShared() {
-	if changed := sc.data.version.Update(sc.r); changed {
+	changed := sc.data.version.Update(sc.r)
+	if changed {
 		s := &sc.data
 		s.policy, s.shadow = policy.Allocation(sc.r, sc.Policies), policy.AllocationShadow(sc.r, sc.Policies)
 		s.scoresOn = policy.Scores(sc.r, sc.Policies).Scores.Enabled

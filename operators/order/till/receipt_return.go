@@ -49,7 +49,8 @@ func refuseReturn(e *ReturnClaimed, code string) (string, *ReturnMatched) {
 func (o *Sales) matchReturn(c operators.Context, e *ReturnClaimed) error {
 	answer := &ReturnMatched{Return: e.ReturnReceived}
 	var refusal *operators.Rejection
-	if err := o.takeBack(c, e, answer); e.Direct && errors.As(err, &refusal) {
+	err := o.takeBack(c, e, answer)
+	if e.Direct && errors.As(err, &refusal) {
 		answer = &ReturnMatched{Code: refusal.Code, Detail: refusal.Detail}
 	} else if err != nil {
 		return err
