@@ -3,11 +3,11 @@ package order
 import (
 	"cmp"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -103,7 +103,7 @@ type Allocation struct {
 	ImportHeld  operators.In[event.HoldImported]                   `name:"hold.imported" call:"takeImportedHold" since:"feature.Imports"`
 	ImportHold  operators.Out[event.HoldImported]                  `name:"hold.imported" since:"feature.Imports"`
 	PastDemand  operators.Out[event.DemandImported]                `name:"demand.imported" since:"feature.Imports"`
-	imported    operators.Table[Document]                          `name:"imported" rows:"maxImportMarks"`
+	imported    operators.Table[Document]                          `name:"imported" rows:"trade.MaxImportMarks"`
 	shortages   operators.Table[Shortage]                          `name:"import_shortages" lifetime:"Lifetime"`
 	importQuery operators.Query[operators.NoQuestion, ImportState] `name:"import" call:"answerImport"`
 
@@ -121,7 +121,7 @@ type Allocation struct {
 	buyers       operators.Table[Buyer]              `name:"buyers" rows:"1" lifetime:"Lifetime" erase:"remains"` // while the first attempt runs
 	lineRows     operators.Table[Line]               `name:"lines" rows:"event.MaxLines" lifetime:"Lifetime"`
 	demandRows   operators.Table[Demand]             `name:"demands" rows:"event.MaxLines" lifetime:"Lifetime"`
-	resourceRows operators.Table[Resource]           `name:"resources" rows:"event.MaxLines+maxPlaces" lifetime:"Lifetime"`
+	resourceRows operators.Table[Resource]           `name:"resources" rows:"maxResources" lifetime:"Lifetime"`
 	plans        operators.Table[Plan]               `name:"plans" rows:"1" lifetime:"Lifetime"` // the running round's
 	parcels      operators.Table[Parcel]             `name:"parcels" lifetime:"Lifetime"`
 	rejections   operators.Table[Rejection]          `name:"rejections" lifetime:"Lifetime"`
@@ -129,7 +129,7 @@ type Allocation struct {
 	versions     operators.Table[Version]            `name:"versions" rows:"1" lifetime:"Lifetime"`
 	removals     operators.Table[Removal]            `name:"removals" lifetime:"DocumentLifetime"`
 	parked       operators.Table[Parked]             `name:"parked" lifetime:"ParkedLifetime"`
-	decisions    operators.Table[Explanation]        `name:"packed_decisions" lifetime:"ExplanationLifetime" opts:"inline"` // see [factWriter.writeDecision]
+	decisions    operators.Table[Explanation]        `name:"packed_decisions" lifetime:"ExplanationLifetime" opts:"inline"` // see [explanation.Writer.Pack]
 	explanations operators.Table[Explanation]        `name:"explanations" lifetime:"ExplanationLifetime"`                   // of the lines that don't fit there
 	deliveries   operators.Table[Deliveries]         `name:"deliveries" lifetime:"ExplanationLifetime"`                     // by attempt
 	progress     operators.Table[Progress]           `name:"progress" lifetime:"Lifetime"`                                  // by location
@@ -148,15 +148,26 @@ type Allocation struct {
 	orderQuery       operators.Query[Question, State]                       `name:"order" call:"answerOrder" route:"/v1/orders/{order}" help:"An order with its attempts and their explanation"`
 	decisionQuery    operators.Query[DecisionQuestion, DecisionState]       `name:"decision" call:"answerDecision"`
 	reservationQuery operators.Query[ReservationQuestion, ReservationState] `name:"reservation" call:"answerReservation" route:"/v1/reservations/{reservation}" prefix:"ReservationPrefix" help:"What a reservation holds, where, and until when"`
+	buyerQuery       operators.Query[BuyerQuestion, BuyerAnswer]            `name:"buyer" call:"answerBuyer"`
 	quoteQuery       operators.Query[QuoteQuestion, QuoteAnswer]            `name:"quote" call:"answerQuote"`
 	_                operators.Watermark
+
+	// The parts that need no open order. The others are those of [Order].
+	parking      parking
+	documentLog  documentLog
+	decisionLog  decisionLog
+	returnBooker returnBooker
+	lister       lister
 }
+
+// maxResources bounds the SKUs and capacities of one attempt.
+const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.
 const (
 	Lifetime            = 400 * state.Day // returns come late
 	ExplanationLifetime = 7 * state.Day
-	DocumentLifetime    = 31 * state.Day
+	DocumentLifetime    = trade.DocumentLifetime
 	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
 )
 
@@ -175,92 +186,3 @@ const MaxRounds = 3
 
 // ReturnKey is the order, or for a return without one its document.
 func ReturnKey(e *event.ReturnReceived) string { return cmp.Or(e.Order, e.Document) }
-
-// placeOrder checks an order, records it and starts its first attempt. If its SKUs are in the same
-// group, the order is usually decided before this call returns.
-func (o *Allocation) placeOrder(c operators.Context, e *event.OrderPlaced) error {
-	switch order, known := o.openOrder(c); {
-	case !known && e.Edit:
-		return operators.Rejectf(CodeOrderUnknown, "there is no order %s to edit", c.Key())
-	case !known:
-		return order.placeFirst(e)
-	case order.isReservation():
-		return operators.Rejectf(CodeOrderReused, "number %s is the key of a reservation", c.Key())
-	default:
-		return order.placeAgain(e) // a retry, an edit, or another order that reuses the number
-	}
-}
-
-func (o *Order) placeFirst(e *event.OrderPlaced) error {
-	c := o.c
-	resolved, err := o.checkOrder(e)
-	if err != nil {
-		return err
-	}
-
-	// The order is accepted. From here on, too little stock is an outcome and not an error.
-	o.head = Head{
-		State: Decided, Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Destination: e.Destination, PromisedBy: e.PromisedBy, Backorder: e.Backorder, Placed: c.EventTime(),
-		Known: len(identity.BuyerIdentifiers(e.Customer, e.PaymentToken)) > 0, Lines: int64(max(len(e.Lines), len(resolved))), Request: c.Request(), Extras: o.head.Extras,
-	}
-	cause := c.Cause()
-	if o.level >= feature.OrderEdits {
-		o.head.Source, o.head.Event = cause.Source, hashID(cause.ID)
-	}
-	if e.Pickup != nil || e.Service != "" {
-		o.setOptions(e.Pickup, e.Service)
-	}
-	if o.loadShared().creditOn && !o.isReservation() {
-		o.editExtras().Credited = true
-	}
-	o.beginFirstCall(Buyer{Customer: e.Customer, PaymentToken: e.PaymentToken, Source: cause.Source, ID: cause.ID}, e.Reservation == "")
-	o.addLines(e.Lines, resolved)
-
-	if e.Reservation == "" {
-		o.beginAttempt()
-	} else if err := o.requestHandover(e.Reservation); err != nil {
-		return err
-	}
-	if e.Location != "" && !o.isReservation() {
-		count := o.scratch.counts.New()
-		*count = *event.CountOrder(e.Location, e.Channel, o.head.Placed, e.Customer)
-		o.Counted.Emit(c, e.Location, count)
-	}
-	o.finishFirstCall()
-	o.save()
-	return nil
-}
-
-// checkOrder refuses an invalid order. It returns its lines if they need resolving; see [event.ResolveLines].
-func (o *Order) checkOrder(e *event.OrderPlaced) (resolved []event.ResolvedLine, err error) {
-	if err = event.CheckChannel(e.Channel); err == nil && !o.isReservation() {
-		err = event.CheckCurrency(e.Currency)
-	}
-	if err == nil {
-		err = event.CheckLines(e.Lines, event.MinPrice(o.level))
-	}
-	if err == nil {
-		err = o.checkOptions(e)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return event.ResolveLines(o.c, o.Products, e.Lines)
-}
-
-// addLines records the lines of a new order, all of which wait for its first attempt.
-func (o *Order) addLines(lines []event.Line, resolved []event.ResolvedLine) {
-	sum := o.newTotal(outcomeOrdered)
-	if resolved != nil {
-		lines = nil
-		o.addResolved(resolved, &sum)
-	}
-	for i := range lines {
-		l := &lines[i]
-		o.setLine(&Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Waiting: l.Quantity, Decimals: l.Decimals})
-		o.setDemand(&Demand{SKU: l.SKU, Line: l.Line, Quantity: l.Quantity, Decimals: l.Decimals})
-		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
-	}
-	sum.emit()
-}

@@ -4,20 +4,17 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity"
-	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
-// This file tells the ledger of credit what orders and receipts are worth.
+// This file tells the ledger of credit what orders are worth.
 
 // stateSale sends the whole state of a decided order, so that no kind of change can be forgotten.
-func (o *Order) stateSale() {
-	h := &o.head
-	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -o.extras().Unrefunded}
-	if buyer := o.buyerKeys.Stored(o.c, ""); buyer != nil {
+func (rp *reporter) stateSale() {
+	h := &rp.head
+	e := &event.SaleStated{Time: h.Placed, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency, Returned: -rp.head.extras().Unrefunded}
+	if buyer := rp.buyerKeys.Stored(rp.c, ""); buyer != nil {
 		e.Buyer = buyer.Key
 	}
 	addGoods := func(location string, amount state.Decimal) {
@@ -27,7 +24,7 @@ func (o *Order) stateSale() {
 		}
 		e.Fulfillers[at].Amount += amount
 	}
-	lines := o.listLines(nil)
+	lines := rp.rows.listLines(nil)
 	lostGoods := hasLostAllGoods(lines)
 	for _, l := range lines {
 		units := l.countSold()
@@ -41,13 +38,13 @@ func (o *Order) stateSale() {
 			addGoods(p.Location, event.Amount(l.UnitPrice, p.Quantity, l.Decimals))
 		}
 	}
-	o.shippers.Each(o.c, "", func(location string, s *Shipper) {
+	rp.shippers.Each(rp.c, "", func(location string, s *Shipper) {
 		for _, sent := range s.listLines() { // nobody knows whose units of a line have come back
-			l, _ := o.readLine(sent.Line)
+			l, _ := rp.rows.readLine(sent.Line)
 			addGoods(location, event.ShareOf(event.Amount(max(0, l.UnitPrice), sent.Quantity, l.Decimals), 0, l.Shipped-l.Returned, l.Shipped))
 		}
 	})
-	o.Stated.Emit(o.c, event.OrderSale(o.c.Key()), e)
+	rp.Stated.Emit(rp.c, event.OrderSale(rp.c.Key()), e)
 }
 
 func (l *Line) countSold() int64 { return l.Quantity - l.Failed - l.Cancelled - l.Expired }
@@ -56,35 +53,4 @@ func (l *Line) countSold() int64 { return l.Quantity - l.Failed - l.Cancelled - 
 func hasLostAllGoods(lines []*Line) bool {
 	return slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.Quantity > 0 }) &&
 		!slices.ContainsFunc(lines, func(l *Line) bool { return !l.WithoutStock && l.countSold() > 0 })
-}
-
-// noteRefund remembers if only part of the price of a line, or of a discount, is taken back with its units.
-func (o *Order) noteRefund(l *Line, returned *event.Line, currency string) {
-	price := min(max(returned.UnitPrice, min(0, l.UnitPrice)), max(0, l.UnitPrice))
-	if o.extras().Credited && price != l.UnitPrice && cmp.Or(currency, o.head.Currency) == o.head.Currency {
-		o.editExtras().Unrefunded += event.Amount(l.UnitPrice-price, returned.Quantity, l.Decimals)
-	}
-}
-
-// stateSale sends a receipt's total. Goods that come back on it are of no known sale, so they lower this one.
-func (o *Sales) stateSale(c operators.Context, e *event.SaleCompleted) {
-	s := &event.SaleStated{Time: c.EventTime(), Channel: e.Channel, Location: e.Location, Staff: e.Staff, Currency: e.Currency,
-		Buyer: identity.AnchorKey(identity.BuyerIdentifiers(e.Customer, e.PaymentToken))}
-	for i := range e.Lines {
-		s.Sold += event.LineAmount(&e.Lines[i])
-	}
-	s.Fulfillers = []event.Fulfiller{{Location: e.Location, Amount: s.Sold}}
-	o.Stated.Emit(c, event.ReceiptSale(c.Key(), s.Time), s)
-}
-
-// stateRefund sends what a return has paid back. It does so after credit is switched off too.
-func (o *Sales) stateRefund(c operators.Context, sold state.Time, goods []GoodsLine) {
-	if o.Policies.Get(c, policy.NameCredit) == nil || operators.IsImport(c) {
-		return
-	}
-	e := new(event.SaleRefunded)
-	for i := range goods {
-		e.Amount += goods[i].Amount
-	}
-	o.Reversed.Emit(c, event.ReceiptSale(c.Key(), sold), e)
 }

@@ -2,10 +2,9 @@ package order
 
 import (
 	"cmp"
-	"strconv"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -39,42 +38,23 @@ type Head struct {
 	Extras *Extras `v:"extras" since:"feature.OrderOptions" rare:"true"`
 }
 
-// Extras is the part of a head that most orders do without.
-type Extras struct {
-	Pickup       *event.Pickup `v:"pickup"`        // as it was placed
-	Store        string        `v:"store"`         // of the pickup, once it is known
-	Service      string        `v:"service"`       // the only one that may deliver
-	Reservation  string        `v:"reservation"`   // the last that it was to take over
-	Owner        string        `v:"owner"`         // of a reservation; empty in an order
-	Bundles      bool          `v:"bundles"`       // it has had lines that are parts of one
-	WithoutStock bool          `v:"without_stock"` // it has had such lines
-	Changes      int64         `v:"changes"`       // rows of its history
-	Credited     bool          `v:"credited"`      // it was placed while credit was on
-	Unrefunded   state.Decimal `v:"unrefunded"`    // if it is credited: by how much returns were paid back below the ordered price
-
-	// Of the running attempt.
-	Held      bool       `v:"held"`      // some demands have held units
-	Preferred string     `v:"preferred"` // the place that serves, if it has everything
-	Now       state.Time `v:"now"`       // from when dates count; 0: Started
-
-	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
-}
-
 var noExtras Extras
 
-// extras returns the order's, which must not be changed.
-func (o *Order) extras() *Extras {
-	if o.head.Extras == nil {
+// extras returns the head's, which must not be changed.
+func (h *Head) extras() *Extras {
+	if h.Extras == nil {
 		return &noExtras
 	}
-	return o.head.Extras
+	return h.Extras
 }
 
 // editExtras returns a copy to be changed, since the stored row shares them.
-func (o *Order) editExtras() *Extras {
-	o.head.Extras = new(*o.extras())
-	return o.head.Extras
+func (h *Head) editExtras() *Extras {
+	h.Extras = new(*h.extras())
+	return h.Extras
 }
+
+func (h *Head) isReservation() bool { return h.extras().Owner != "" }
 
 // Expand returns the head that a row stands for. From feature.CompactOrders on a row leaves out the usual state.
 func (h *Head) Expand() Head {
@@ -83,7 +63,7 @@ func (h *Head) Expand() Head {
 	return head
 }
 
-// Small is what a small order keeps in its head; see [Order].
+// Small is what a small order keeps in its head; see [orderRows].
 type Small struct {
 	Lines     []Line     `v:"lines"`     // by number
 	Demands   []Demand   `v:"demands"`   // by SKU and line
@@ -128,6 +108,11 @@ type Line struct {
 	Excess       int64         `v:"excess" since:"feature.Bundles" rare:"true"`      // of Quantity: shipped, but never ordered
 	Substituted  int64         `v:"substituted" since:"feature.Bundles" rare:"true"` // of Cancelled: something else was shipped
 	Replaces     string        `v:"replaces" since:"feature.Bundles" rare:"true"`    // of a substitute: the ordered SKU
+}
+
+// newLine returns an ordered line, whose units the caller must put somewhere. [ListOrdered] undoes it.
+func newLine(l *event.Line) Line {
+	return Line{Line: l.Line, SKU: l.SKU, Quantity: l.Quantity, UnitPrice: l.UnitPrice, Decimals: l.Decimals}
 }
 
 // FormerPart is an ended reservation, whose goods may still ship.
@@ -238,13 +223,6 @@ type Rejection struct {
 	Reason  string `v:"reason"`
 }
 
-// Document is a business key that has been used: a cancellation, a shipment, a
-// rejection or a return.
-type Document struct {
-	Time    state.Time `v:"time"`
-	Content uint64     `v:"content" since:"feature.DocumentContent"` // see [event.HashContent]
-}
-
 // Row keys. Numbers have a fixed width so that rows are in their order.
 const (
 	rowHead = "head"
@@ -265,10 +243,10 @@ func decisionRow(attempt int64) string {
 	if attempt == 1 {
 		return ""
 	}
-	return zeroPad(attempt, 6)
+	return trade.ZeroPad(attempt, 6)
 }
 
-func lineRow(line int64) string { return zeroPad(line, 10) }
+func lineRow(line int64) string { return trade.ZeroPad(line, 10) }
 
 func demandRow(sku string, line int64) string { return demandPrefix(sku) + lineRow(line) }
 
@@ -276,109 +254,12 @@ func demandRow(sku string, line int64) string { return demandPrefix(sku) + lineR
 // an SKU stand together and in order.
 func demandPrefix(sku string) string { return sku + "\x00" }
 
-func parcelRow(attempt int64, location string) string { return zeroPad(attempt, 6) + "/" + location }
+func parcelRow(attempt int64, location string) string {
+	return trade.ZeroPad(attempt, 6) + "/" + location
+}
 
 func documentRow(kind, document string) string { return kind + "/" + document }
 
 func explanationRow(attempt, chunk int64) string {
-	return zeroPad(attempt, 6) + "/" + zeroPad(chunk, 6)
+	return trade.ZeroPad(attempt, 6) + "/" + trade.ZeroPad(chunk, 6)
 }
-
-// zeroPad is n with leading zeros up to width digits.
-func zeroPad(n int64, width int) string {
-	var b [20]byte
-	s := strconv.AppendInt(b[:0], n, 10)
-	if len(s) >= width {
-		return string(s)
-	}
-	return "00000000000000000000"[:width-len(s)] + string(s)
-}
-
-// Bounds of a small order.
-const (
-	maxSmallLines   = 8  // while it is being decided: every answer rewrites the row
-	maxDecidedLines = 64 // afterwards
-	maxSmallBytes   = 40 << 10
-)
-
-func (o *Order) fitsHead() bool {
-	n := len(o.lines.items)
-	return (n <= maxSmallLines || n <= maxDecidedLines && o.head.State == Decided) && o.smallBytes() <= maxSmallBytes
-}
-
-func (o *Order) smallBytes() int {
-	s := Small{Lines: o.lines.items, Demands: o.demands.items, Resources: o.resources.items, Plan: o.plan}
-	return s.maxBytes()
-}
-
-// spillLegacy must follow every change of a small order. Below feature.CompactOrders an order is large as
-// soon as it outgrows its row, even if it would fit again when the call ends.
-func (o *Order) spillLegacy() {
-	if o.level < feature.CompactOrders && o.smallBytes() > maxSmallBytes {
-		o.spill()
-	}
-}
-
-// maxBytes is an upper bound of the encoded size.
-func (s *Small) maxBytes() int {
-	const fields = 128 // of a line, demand or resource
-	n := fields + len(s.Plan) + fields*(len(s.Lines)+len(s.Demands)+len(s.Resources))
-	for i := range s.Lines {
-		l := &s.Lines[i]
-		if n += len(l.SKU); l.WithoutStock || l.Excess != 0 || l.Substituted != 0 || l.Replaces != "" {
-			n += partBytes(l.Replaces, "")
-		}
-		if l.Bundle != nil {
-			n += partBytes(l.Bundle.SKU, "")
-		}
-		for j := range l.Parts {
-			n += partBytes(l.Parts[j].Location, l.Parts[j].Pool)
-		}
-		for j := range l.Former {
-			n += partBytes(l.Former[j].Location, l.Former[j].Pool)
-		}
-	}
-	for i := range s.Demands {
-		d := &s.Demands[i]
-		n += len(d.SKU)
-		for j := range d.Parts {
-			n += partBytes(d.Parts[j].Location, d.Parts[j].Pool)
-		}
-		for j := range d.Held {
-			n += 3 * partBytes(d.Held[j].Location, d.Held[j].Pool) // it may be kept in two steps
-		}
-	}
-	for i := range s.Resources {
-		r := &s.Resources[i]
-		n += len(r.Key) + len(r.State) + len(r.Fault)
-		for j := range r.Places {
-			n += partBytes(r.Places[j].Location, r.Places[j].Pool)
-		}
-		for j := range r.Inbound {
-			n += partBytes(r.Inbound[j].Location, r.Inbound[j].Pool)
-		}
-	}
-	return n
-}
-
-// partBytes is an upper bound for a list entry that names a place.
-func partBytes(location, pool string) int { return len(location) + len(pool) + 80 }
-
-// MostBytes implements [operators.Sized].
-func (h *Head) MostBytes() int {
-	const fields = 320
-	n := fields + len(h.State) + len(h.Channel) + len(h.Location) + len(h.Staff) + len(h.Currency) + len(h.Request) + len(h.Source)
-	if h.Destination != nil {
-		n += len(h.Destination.Region)
-	}
-	if x := h.Extras; x != nil {
-		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred)
-	}
-	if h.Small != nil {
-		n += h.Small.maxBytes()
-	}
-	return n
-}
-
-// MostBytes implements [operators.Sized].
-func (e *Explanation) MostBytes() int { return 32 + len(e.Facts) }

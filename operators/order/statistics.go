@@ -1,14 +1,11 @@
 package order
 
 import (
-	"cmp"
-
-	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
-// This file sends sales and returns to the daily sums that reports read.
+// This file sends shipments to the daily sums that reports read, and destinations to those who forecast demand.
 
 // newStatisticItem counts units of a line, or with a sign of -1 takes them back. A discount has no units.
 func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
@@ -21,15 +18,15 @@ func newStatisticItem(l *Line, units, sign int64) event.StatisticItem {
 
 // countShipment counts a parcel, or with a sign of -1 its void. Goods count where they have left. Of lines, it takes
 // only fees and discounts, which have no fulfiller.
-func (o *Order) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
+func (rp *reporter) countShipment(at state.Time, goods []event.ChangedLine, lines []event.Line, sign int64) {
 	locations, items := []string{""}, map[string][]event.StatisticItem{}
 	for _, sent := range lines {
-		if l, _ := o.readLine(sent.Line); l.WithoutStock {
+		if l, _ := rp.rows.readLine(sent.Line); l.WithoutStock {
 			items[""] = append(items[""], newStatisticItem(&l, sent.Quantity, sign))
 		}
 	}
 	for _, sent := range goods {
-		l, _ := o.readLine(sent.Line)
+		l, _ := rp.rows.readLine(sent.Line)
 		for _, p := range sent.Parts {
 			if items[p.Location] == nil {
 				locations = append(locations, p.Location)
@@ -38,36 +35,36 @@ func (o *Order) countShipment(at state.Time, goods []event.ChangedLine, lines []
 		}
 	}
 	for _, location := range locations {
-		s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: o.head.Location, Channel: o.head.Channel, Currency: o.head.Currency}
-		s.EmitItems(o.c, o.Statistics, at, items[location]...)
+		s := event.Statistic{Subject: event.StatisticSales, Location: location, Origin: rp.head.Location, Channel: rp.head.Channel, Currency: rp.head.Currency}
+		s.EmitItems(rp.c, rp.Statistics, at, items[location]...)
 	}
 }
 
-// countSale counts what a receipt sells.
-func (o *Sales) countSale(c operators.Context, e *event.SaleCompleted) {
-	s := event.Statistic{Subject: event.StatisticSales, Location: e.Location, Origin: e.Location, Channel: e.Channel, Currency: e.Currency}
-	countGoods(c, o.Statistics, s, c.EventTime(), listPositiveGoods(e.Lines))
-}
-
-func (o *Allocation) countReturn(c operators.Context, p *Parked, currency string, goods []GoodsLine) {
-	s := event.Statistic{Subject: event.StatisticReturns, Location: p.Location, Channel: p.Channel, Currency: currency, Reason: p.Reason}
-	countGoods(c, o.Statistics, s, cmp.Or(p.Time, c.EventTime()), goods)
-}
-
-// listPositiveGoods leaves out the lines that come back on a receipt.
-func listPositiveGoods(lines []event.Line) (goods []GoodsLine) {
-	for _, l := range lines {
-		if l.Quantity > 0 {
-			goods = append(goods, newGoodsLine(event.ResolvedLine{Line: l}))
+// reportDemand tells the destination's catchment of an online order, served or not.
+func (rp *reporter) reportDemand() {
+	h := &rp.head
+	if h.Attempt > 1 || h.Destination == nil || rp.head.isReservation() || h.Channel == "own_store" || h.Channel == "franchise_store" {
+		return
+	}
+	e := &event.DemandObserved{Lat: blurDegrees(h.Destination.Lat), Lon: blurDegrees(h.Destination.Lon)}
+	for _, l := range rp.rows.listLines(nil) {
+		if !l.WithoutStock {
+			e.Items = append(e.Items, event.ItemDemand{SKU: l.SKU, Online: l.Quantity})
 		}
 	}
-	return goods
+	rp.Demand.Emit(rp.c, e.Origin(), e)
 }
 
-func countGoods(c operators.Context, out operators.Out[event.StatisticAdded], s event.Statistic, at state.Time, goods []GoodsLine) {
-	items := make([]event.StatisticItem, len(goods))
-	for i, l := range goods {
-		items[i] = event.StatisticItem{SKU: l.SKU, Count: event.WholeUnits(l.Quantity, l.Decimals), Amount: l.Amount}
+// sampleOrder tells package bidprice where orders go. The destination must have coordinates.
+func (rp *reporter) sampleOrder(skus int) {
+	if to := rp.head.Destination; rp.head.Attempt == 1 && rp.head.extras().Pickup == nil && skus > 0 &&
+		rp.shared.load().demandMap.Wants(rp.c.Key()) && !rp.head.isReservation() {
+		rp.Sampled.Emit(rp.c, event.DestinationsKey, &event.OrderSampled{Lat: blurDegrees(to.Lat), Lon: blurDegrees(to.Lon), SKUs: int64(skus)})
 	}
-	s.EmitItems(c, out, at, items...)
+}
+
+// blurDegrees rounds a coordinate to about a kilometre, so that no address leaves the order.
+func blurDegrees(degrees state.Decimal) state.Decimal {
+	const grid = state.One / 100
+	return degrees / grid * grid
 }

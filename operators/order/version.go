@@ -2,13 +2,13 @@ package order
 
 import (
 	"cmp"
-	"hash/fnv"
-	"slices"
 	"strconv"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -20,9 +20,9 @@ const (
 
 // Version is the newest version of an order. Only an order that came in several has the row.
 type Version struct {
-	Time    state.Time `v:"time"`    // event time
-	Goods   uint64     `v:"goods"`   // hash of SKUs, quantities and destination
-	Content uint64     `v:"content"` // hash of those, prices and promise
+	Time    state.Time `v:"time"`  // event time
+	Goods   uint64     `v:"goods"` // this and the next: see [terms.Hashes]
+	Content uint64     `v:"content"`
 	Edits   int64      `v:"edits"`   // accepted so far
 	Applied int64      `v:"applied"` // the last edit that took effect: later ones are parked
 }
@@ -36,136 +36,156 @@ const (
 	kindVersionContent = "version content"
 )
 
-// placeAgain handles an order whose number is known: a retry, an edit or another order.
-func (o *Order) placeAgain(e *event.OrderPlaced) error {
-	c := o.c
-	isSeen := func(kind string, hash uint64) bool { return o.documents.Stored(c, versionRow(kind, hash)) != nil }
-	id, sameSource := hashID(c.Cause().ID), c.Cause().Source == o.head.Source || e.Edit
-	if sameSource && (id == o.head.Event || isSeen(kindVersionID, id)) {
-		return operators.ErrDuplicate
-	}
-	var cancelled, cancelling bool
-	if o.level >= feature.OrderChanges {
-		cancelled, cancelling = o.findCancellation(e.Reopen)
-	}
-	cancelling = cancelling && c.Request() == "" // its answer can't wait
-	reopens := e.Reopen && (cancelled || cancelling)
-	if cancelled && !reopens {
-		if err := o.refuseCancelled(); err != nil {
-			return err
-		}
-	}
-	// An order placed below feature.OrderEdits has no source to compare. A request for a decision never
-	// edits: the API answers it with the first decision or a conflict.
-	if !reopens && (o.head.Source == "" && !e.Edit || c.Request() != "") {
-		return operators.ErrDuplicate
-	}
-	newest, now := o.readVersion(), versionOf(e, c.EventTime())
-	repeat, _ := o.documents.Get(c, versionRow(kindVersionContent, newest.Content))
-	newest.Time = max(newest.Time, repeat.Time)
-	if o.isReservation() { // a version from before its end must not revive it
-		newest.Time = max(newest.Time, o.latestDocument(c, kindCancelled, ""))
-	}
-	unchanged := now.Content == newest.Content && (!e.Edit || e.Backorder == o.head.Backorder) &&
-		(e.Reservation == "" || e.Reservation == o.extras().Reservation || o.head.State == Decided && !o.hasFailed())
-	switch {
-	case !sameSource && !reopens || e.Channel != o.head.Channel || e.Currency != o.head.Currency:
-		if !e.Edit && !reopens && (now.Goods == newest.Goods || isSeen(kindVersionGoods, now.Goods)) {
-			return operators.ErrDuplicate
-		}
-		return operators.Rejectf(CodeOrderReused, "number %s is taken by the order of %s from source %s (%s, %s)",
-			c.Key(), o.head.Placed, o.head.Source, o.head.Channel, o.head.Currency)
-	case reopens:
-		o.documents.Set(c, documentRow(kindReopened, ""), Document{Time: now.Time})
-	case unchanged && cancelling:
-		return o.parkEvent(c, &Parked{Kind: kindPlacedAgain, Time: now.Time}, true)
-	case unchanged && now.Time > newest.Time:
-		// The order may have changed and changed back, with the version between still on its way.
-		o.documents.Set(c, versionRow(kindVersionContent, now.Content), Document{Time: now.Time})
-		o.documents.Set(c, versionRow(kindVersionID, id), Document{Time: now.Time})
-		return operators.ErrDuplicateNoted
-	case unchanged, now.Time <= newest.Time && isSeen(kindVersionContent, now.Content):
-		return operators.ErrDuplicate
-	}
-	if _, err := o.checkOrder(e); err != nil {
-		return err
-	}
-	o.documents.Set(c, versionRow(kindVersionID, id), Document{Time: now.Time})
-	if now.Time >= newest.Time {
-		return o.acceptVersion(e, &newest, now, reopens)
-	}
-	if (e.Edit || reopens) && !o.isReservation() {
-		return operators.Rejectf(CodeEditOutdated, "the order has a version of %s, which is later than %s", newest.Time, now.Time)
-	}
-	o.recordReplaced(c, &now)
-	return nil
+// versionLog remembers the versions in which an order has come, and compares a further one with them.
+type versionLog struct {
+	*call
+	rows        *orderRows
+	parking     *parking
+	documentLog *documentLog
+
+	documents operators.Table[Document]
+	versions  operators.Table[Version]
 }
 
-// acceptVersion makes an event the order's newest version, and applies it once the order is decided.
-func (o *Order) acceptVersion(e *event.OrderPlaced, newest *Version, now Version, reopens bool) error {
-	c := o.c
-	o.recordReplaced(c, newest)
-	now.Edits, now.Applied = newest.Edits+1, newest.Applied
-	o.versions.Set(c, rowVersion, now)
-	p := &Parked{Kind: kindEdited, Time: now.Time, Document: "edit " + strconv.FormatInt(now.Edits, 10), Lines: e.Lines,
-		Edit: &Edit{Number: now.Edits, Destination: e.Destination, PromisedBy: e.PromisedBy, Backorder: e.Backorder,
-			Pickup: e.Pickup, Service: e.Service, Reservation: e.Reservation, Reopen: reopens}}
-	if o.head.State != Decided {
-		return o.parkEvent(c, p, true)
-	}
-	o.head.Request = c.Request()
-	if err := o.applyEvent(p); err != nil || o.head.State != Decided || o.head.Request == "" {
-		return err
-	}
-	return operators.ErrDuplicate // it was to be reopened, but all that it asks for has shipped, so no decision follows
+// The simple way to tell a retry from an edit is to compare the event with the stored order. That fails once
+// versions overtake each other, as they do when they come through several partitions or are sent twice: a
+// late copy of version 1 differs from version 2, and would undo it. So an order keeps two invariants:
+//
+//   - The version with the latest event time wins, in whichever sequence the versions arrive.
+//   - Every version that the order has seen is recognised again, by its event's id and by its hashes.
+//
+// Nearly all orders have one version, and must not pay for this. The first version is therefore neither hashed nor
+// given a row when it is placed. It is worked out from the order when a second comes.
+
+// repeat is an order.placed whose number is known, with what the order knows of it.
+type repeat struct {
+	terms.Repeat
+	terms        terms.Terms
+	id           uint64 // hash of the event's id
+	sent, newest Version
 }
 
-func (o *Order) hasFailed() bool {
-	return slices.ContainsFunc(o.listLines(nil), func(l *Line) bool { return l.Failed > 0 })
+// describeRepeat compares an event with the order and its versions. It only reads.
+func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
+	cause, h := vl.c.Cause(), &vl.head
+	r.terms, r.id = terms.Of(e), trade.HashID(cause.ID)
+	r.SaysEdit, r.SaysReopen, r.Awaited = e.Edit, e.Reopen, vl.c.Request() != ""
+	r.SameSource, r.SameEvent = cause.Source == h.Source, r.id == h.Event || vl.hasSeen(kindVersionID, r.id)
+	if r.IsResent() {
+		return r // most repeats are, and nothing else counts for them
+	}
+
+	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.isReservation(), vl.rows.hasShipped()
+	if vl.level >= feature.OrderChanges {
+		r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
+	}
+
+	r.sent, r.newest = newVersion(&r.terms, vl.c.EventTime()), vl.readVersion()
+	r.newest.Time = vl.findLatestTime(&r.newest)
+	r.Age = terms.Age(cmp.Compare(r.sent.Time, r.newest.Time))
+	r.OtherMarket = r.terms.Channel != h.Channel || r.terms.Currency != h.Currency
+	r.KnownGoods = r.sent.Goods == r.newest.Goods || vl.hasSeen(kindVersionGoods, r.sent.Goods)
+	r.KnownContent = vl.hasSeen(kindVersionContent, r.sent.Content)
+	r.Unchanged = r.sent.Content == r.newest.Content && !vl.changesUnhashed(&r)
+	return r
+}
+
+// changesUnhashed reports whether a term that the hashes leave out makes an event a new version.
+func (vl *versionLog) changesUnhashed(r *repeat) bool {
+	if r.SaysEdit && r.terms.Backorder != vl.head.Backorder {
+		return true
+	}
+	// Another reservation is of use only to an order that may still lack units.
+	namesAnother := r.terms.Reservation != "" && r.terms.Reservation != vl.head.extras().Reservation
+	return namesAnother && (vl.head.State != Decided || vl.rows.hasFailed())
+}
+
+func (vl *versionLog) hasSeen(kind string, hash uint64) bool {
+	return vl.documents.Stored(vl.c, versionRow(kind, hash)) != nil
+}
+
+// findLatestTime returns the time before which a version is overtaken by the newest.
+func (vl *versionLog) findLatestTime(newest *Version) state.Time {
+	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
+	latest := max(newest.Time, retried.Time)
+	if vl.head.isReservation() { // a version from before its end must not revive it
+		latest = max(latest, vl.documentLog.latestDocument(vl.c, kindCancelled, ""))
+	}
+	return latest
+}
+
+// noteLaterRetry keeps the time of a retry. The order may have changed and changed back, with the version
+// between still on its way.
+func (vl *versionLog) noteLaterRetry(r *repeat) {
+	vl.documents.Set(vl.c, versionRow(kindVersionContent, r.sent.Content), Document{Time: r.sent.Time})
+	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), Document{Time: r.sent.Time})
+}
+
+// recordEvent remembers the event of a version, so that it counts once.
+func (vl *versionLog) recordEvent(r *repeat) {
+	if r.Reopens() {
+		vl.documents.Set(vl.c, documentRow(kindReopened, ""), Document{Time: r.sent.Time})
+	}
+	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), Document{Time: r.sent.Time})
+}
+
+// recordOvertaken remembers a version that has come too late to take effect.
+func (vl *versionLog) recordOvertaken(r *repeat) {
+	vl.recordEvent(r)
+	vl.recordReplaced(&r.sent)
+}
+
+// recordNewest makes an event the order's newest version, and returns the edit that brings the order to it.
+func (vl *versionLog) recordNewest(r *repeat) *Parked {
+	vl.recordEvent(r)
+	vl.recordReplaced(&r.newest)
+	v := r.sent
+	v.Edits, v.Applied = r.newest.Edits+1, r.newest.Applied
+	vl.versions.Set(vl.c, rowVersion, v)
+	edit := &Edit{Number: v.Edits, Reopen: r.Reopens()}
+	edit.storeTerms(&r.terms)
+	return &Parked{Kind: kindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
 }
 
 func versionRow(kind string, hash uint64) string { return documentRow(kind, operators.RowNumber(hash)) }
 
-func (o *Allocation) recordReplaced(c operators.Context, v *Version) {
-	o.documents.Set(c, versionRow(kindVersionGoods, v.Goods), Document{Time: v.Time})
-	o.documents.Set(c, versionRow(kindVersionContent, v.Content), Document{Time: v.Time})
-}
-
-func (o *Allocation) isEdited(r operators.Reader) bool {
-	return o.versions.Stored(r, rowVersion) != nil
+func (vl *versionLog) recordReplaced(v *Version) {
+	vl.documents.Set(vl.c, versionRow(kindVersionGoods, v.Goods), Document{Time: v.Time})
+	vl.documents.Set(vl.c, versionRow(kindVersionContent, v.Content), Document{Time: v.Time})
 }
 
 // readVersion returns the newest version. The first is derived from the order, so that placing
 // one need not hash it.
-func (o *Order) readVersion() Version {
-	if v, edited := o.versions.Get(o.r, rowVersion); edited {
+func (vl *versionLog) readVersion() Version {
+	if v, edited := vl.versions.Get(vl.r, rowVersion); edited {
 		return v
 	}
-	e := event.OrderPlaced{Destination: o.head.Destination, PromisedBy: o.head.PromisedBy, Lines: ListOrdered(o.copyLines()),
-		Pickup: o.extras().Pickup, Service: o.extras().Service}
-	return versionOf(&e, o.head.Placed)
+	t := terms.Terms{Lines: ListOrdered(vl.rows.copyLines())}
+	vl.head.readTerms(&t)
+	return newVersion(&t, vl.head.Placed)
 }
 
-// versionOf hashes an order, whatever the sequence and numbers of its lines.
-func versionOf(e *event.OrderPlaced, at state.Time) Version {
-	to := cmp.Or(e.Destination, &event.Destination{})
-	v := Version{Time: at, Goods: event.HashContent([]int64{int64(to.Lat), int64(to.Lon)}, to.Region)}
-	v.Content = event.HashContent([]int64{int64(v.Goods), int64(e.PromisedBy)})
-	if e.Pickup != nil {
-		v.Content += event.HashContent(nil, "pickup", e.Pickup.Location)
-	} else if e.Service != "" {
-		v.Content += event.HashContent(nil, "service", e.Service)
-	}
-	for _, l := range e.Lines {
-		v.Goods += event.HashContent([]int64{l.Quantity}, l.SKU)
-		v.Content += event.HashContent([]int64{l.Quantity, int64(l.UnitPrice)}, l.SKU)
-	}
-	return v
+func newVersion(t *terms.Terms, at state.Time) Version {
+	h := t.Hash()
+	return Version{Time: at, Goods: h.Goods, Content: h.Content}
 }
 
-// hashID is short, since every order stores it and it tells only that order's events apart.
-func hashID(id string) uint64 {
-	h := fnv.New32a()
-	h.Write([]byte(id))
-	return uint64(h.Sum32())
+// Kinds of documents and parked events.
+const (
+	kindReopened    = "reopened"
+	kindPlacedAgain = "placed again" // unchanged and without reopen, behind a parked cancellation
+)
+
+// findCancellation reports whether the order is cancelled, or has a cancellation parked, and in both cases only if
+// the call's event is later. An earlier one is a copy of the order that has come late.
+func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
+	var at state.Time
+	vl.documents.Each(vl.c, documentRow(kindCancelled, ""), func(_ string, d *Document) { at = max(at, d.Time) })
+	if now := vl.c.EventTime(); now < at || now == at && !reopen {
+		return false, false
+	}
+	if vl.head.State == Decided {
+		return isCancelled(vl.rows.listLines(nil)), false
+	}
+	return false, vl.parking.hasCancellation(vl.c)
 }
