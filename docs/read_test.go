@@ -16,6 +16,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology/retail"
 )
@@ -97,7 +98,7 @@ func decoder(t *testing.T) *wire.Decoder {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := wire.NewDecoder(p)
+	d := wire.NewDecoder(p, retailwire.Formats()...)
 	if err := d.AddInputs(plan); err != nil {
 		t.Fatal(err)
 	}

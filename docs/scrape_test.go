@@ -17,6 +17,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/topology/retail"
@@ -88,7 +89,7 @@ func scrape(c *assembly.Cluster) map[string]bool {
 // everything to do.
 func startThree(t *testing.T) *assembly.Cluster {
 	t.Helper()
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +101,8 @@ func startThree(t *testing.T) *assembly.Cluster {
 	dir := t.TempDir()
 	key, err := wire.CreateKey(filepath.Join(dir, "key"))
 	must(t, err)
-	c, err := assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+	c, err := assembly.OpenCluster(3, retail.Plan, func(i int, cfg *assembly.Config) {
+		cfg.Formats = retailwire.Formats()
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), key, []string{broker.Addr()}, 16
 		cfg.Log = slog.New(slog.DiscardHandler)
 	})

@@ -8,6 +8,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/internal/testing/tier"
@@ -103,7 +104,7 @@ func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan,
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &machine{t: t, core: c, store: store, stop: stop, decoder: wire.NewDecoder(pseudonyms), codec: codec.New(),
+	m := &machine{t: t, core: c, store: store, stop: stop, decoder: wire.NewDecoder(pseudonyms, retailwire.Formats()...), codec: codec.New(),
 		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
 	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: level}}})
 	return m

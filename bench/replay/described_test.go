@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	fit "anabranch.dev/internal/fit/identity"
 	"anabranch.dev/internal/testing/dataset"
 	"anabranch.dev/operators/customer"
@@ -60,7 +61,7 @@ func TestPersonsDescribed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	decoder := wire.NewDecoder(names)
+	decoder := wire.NewDecoder(names, retailwire.Formats()...)
 	for _, row := range rows[1:] {
 		e := decoder.Unmarshal("identity.described", described(t, fields, row))
 		if e.Reject != nil {

@@ -14,6 +14,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/textfile"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -27,7 +28,7 @@ import (
 // Types and times come from the nodes' own decoder. If a node saw a later time than the
 // last mark, it would wait for ever.
 func Events(path string, topicOf func(eventType string) string, fallback string, opts Options) (*Script, error) {
-	decoder := wire.NewKeylessDecoder()
+	decoder := wire.NewKeylessDecoder(retailwire.Formats()...)
 	if opts.Plan != nil {
 		if err := decoder.AddInputs(opts.Plan); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/leader"
 	"anabranch.dev/state"
@@ -54,7 +55,7 @@ func (r *foldRun) addRecord(value string) {
 // applyRecords lets one leader after the other apply a few entries. Each may begin before the end
 // of what is applied, and loses what it has fetched beyond.
 func (r *foldRun) applyRecords() {
-	decoder := wire.NewKeylessDecoder()
+	decoder := wire.NewKeylessDecoder(retailwire.Formats()...)
 	p, end := partitionOf(retail.TopicRFID), int64(len(r.records))
 	id := connectors.PartitionID{Topic: p.Topic, TopicID: p.TopicID}
 	for r.core.Partitions()[0].Next < end {

@@ -9,6 +9,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 )
 
@@ -37,7 +38,7 @@ func TestREES46(t *testing.T) {
 	}
 	var got []string
 	for _, e := range s.Events {
-		wire.NewDecoder(names).Decode(e.Topic, &connectors.RawRecord{Value: e.Value}, func(in operators.Event) {
+		wire.NewDecoder(names, retailwire.Formats()...).Decode(e.Topic, &connectors.RawRecord{Value: e.Value}, func(in operators.Event) {
 			if in.Reject != nil {
 				t.Errorf("%s: %+v", e.Value, in.Reject)
 			}
@@ -58,7 +59,7 @@ func TestREES46CountsEqualRows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	decoder := wire.NewKeylessDecoder()
+	decoder := wire.NewKeylessDecoder(retailwire.Formats()...)
 	ids := map[string]bool{}
 	for _, e := range s.Events {
 		if in := decoder.Unmarshal("", e.Value); in.Reject == nil {

@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/connectors/mapping"
 	"anabranch.dev/connectors/registry"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
@@ -32,7 +33,7 @@ func must[T any](v T, err error) T {
 }
 
 var retailEvents = sync.OnceValue(func() *wire.Decoder {
-	d := wire.NewKeylessDecoder()
+	d := wire.NewKeylessDecoder(retailwire.Formats()...)
 	return must(d, d.AddInputs(must(retail.Plan())))
 })
 

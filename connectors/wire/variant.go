@@ -9,7 +9,6 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity/matching"
 )
 
 // A variant is another pseudonym that an identifier may be stored under: of another key version,
@@ -44,7 +43,7 @@ func (tx *txn) linkRespellings(e *operators.Event) (links []operators.Event) {
 		link, isLink := e.Payload.Value.(*event.IdentityLinked)
 		next := variantEvent(e, ids[0])
 		next.Type = linkType
-		next.Payload.Value = &event.IdentityLinked{Identifiers: ids, Rule: matching.RuleRespelled, Authenticated: isLink && link.Authenticated}
+		next.Payload.Value = &event.IdentityLinked{Identifiers: ids, Rule: event.RuleRespelled, Authenticated: isLink && link.Authenticated}
 		links = append(links, next)
 	}
 	return links

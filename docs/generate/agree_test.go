@@ -12,6 +12,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 	"anabranch.dev/topology/retail"
 )
@@ -90,7 +91,7 @@ func TestAgreeWithDecoder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	decoder := wire.NewDecoder(p)
+	decoder := wire.NewDecoder(p, retailwire.Formats()...)
 	if err := decoder.AddInputs(plan); err != nil {
 		t.Fatal(err)
 	}

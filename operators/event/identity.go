@@ -17,6 +17,10 @@ type IdentityLinked struct {
 	Reason        string       `v:"reason" privacy:"reason"`
 }
 
+// RuleRespelled names the link between two pseudonyms that one identifier has got from different releases.
+// The decoder makes such links, and package identity applies them.
+const RuleRespelled = "respelled"
+
 // IdentitySplit ("identity.split") withdraws the links between identifiers, all or those of one
 // rule.
 type IdentitySplit struct {

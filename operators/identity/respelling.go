@@ -4,14 +4,13 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/identity/matching"
 )
 
 // RuleRespelled links the pseudonym that an earlier release gave a spelling, the first of two
 // identifiers, to the one it gets now. Below feature.Respellings that is an ordinary link, because
 // nodes of that release may still be decoding. From then on the former pseudonym takes part only
 // if something is stored under it.
-const RuleRespelled = matching.RuleRespelled
+const RuleRespelled = event.RuleRespelled
 
 // ruleIfKnown marks the request to the former pseudonym. No event can name it: rules have no
 // control characters.

@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/state"
 )
 
 // EventBody is the input of a handler whose body holds events.
@@ -37,6 +38,12 @@ type BodyHeaders struct {
 
 // List returns the headers as a decoder takes them.
 func (h *BodyHeaders) List() []connectors.Header { return h.list }
+
+// WithTime returns the headers with a time for an event that names none.
+func (h BodyHeaders) WithTime(t state.Time) BodyHeaders {
+	h.list = append(slices.Clip(h.list), connectors.Header{Key: "Ce-Time", Value: []byte(t.String())})
+	return h
+}
 
 // ListUnknownFields returns the fields that the decoder has ignored in one member of the body.
 func (h *BodyHeaders) ListUnknownFields(member int) []string { return h.unknown.ListFields(member) }

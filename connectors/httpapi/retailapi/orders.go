@@ -1,15 +1,11 @@
 package retailapi
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net/http"
-	"reflect"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -23,7 +19,6 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
 )
 
 // orderAPI places orders, and answers a repeated one as it did the first.
@@ -91,7 +86,7 @@ func (a *orderAPI) placeOrder(ctx context.Context, in *orderBody) (*route.RawRes
 	}
 	switch {
 	case reply.Outcome == core.OutcomeDuplicate:
-		answer, err := a.answerDuplicateOrder(ctx, placed, reply.Decision)
+		answer, err := a.answerDuplicateOrder(ctx, in, placed, reply.Decision)
 		var p *problem.Problem
 		if errors.As(err, &p) && p.Code == codeOrderExists { // a corrected body may reuse the key
 			if err := a.keys.releaseKey(ctx, c); err != nil {
@@ -122,59 +117,3 @@ func (b *orderBody) Resolve(ctx huma.Context) []error {
 }
 
 const maxKeyBytes = 255
-
-// hasSameContent reports whether a placement is of an order that the cluster knows, and not of another with its number.
-func hasSameContent(placed *event.OrderPlaced, known *order.State) bool {
-	sort := func(lines []event.Line) []event.Line {
-		return slices.SortedFunc(slices.Values(lines), func(x, y event.Line) int { return cmp.Compare(x.Line, y.Line) })
-	}
-	var pickup *event.Pickup
-	if p := known.Pickup; p != nil {
-		if pickup = new(event.Pickup); !p.Nearest {
-			pickup.Location = p.Location
-		}
-	}
-	return placed.Currency == known.Currency && placed.PromisedBy == known.PromisedBy && reflect.DeepEqual(placed.Destination, known.Destination) &&
-		known.Origin == event.Origin{Channel: placed.Channel, Location: placed.Location, Staff: placed.Staff} &&
-		reflect.DeepEqual(placed.Pickup, pickup) && placed.Service == known.Service && slices.Equal(sort(placed.Lines), sort(order.ListOrdered(known.Lines)))
-}
-
-// answerDuplicateOrder answers a duplicate order with its decision if the content is the same, and
-// otherwise with a conflict. If decision is empty (the order came under another event id, or is
-// still being decided), it waits for the order's first decision.
-func (a *orderAPI) answerDuplicateOrder(ctx context.Context, placed *event.OrderPlaced, decision string) (*route.RawResponse, error) {
-	key := placed.Order
-	if err := backend.CheckKey("order", key); err != nil {
-		return nil, err
-	}
-	for {
-		before, _, err := backend.Query[order.State](ctx, a.stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
-		if err != nil {
-			return nil, problem.Of("order "+key, err)
-		}
-		if err := a.answers.CheckOwner(ctx, "order "+key, before); err != nil {
-			return nil, err
-		}
-		if before.Imported != "" && len(before.Decisions) == 0 {
-			return nil, problem.New(http.StatusConflict, codeOrderExists, "order "+key+" was imported, so it has no decision; see GET /v1/orders/"+key)
-		}
-		if !hasSameContent(placed, before) {
-			return nil, problem.New(http.StatusConflict, codeOrderExists,
-				"order "+key+" was placed before with another content; see GET /v1/orders/"+key)
-		}
-		if decision == "" && len(before.Decisions) > 0 {
-			decision = before.Decisions[0].ID
-			if slices.ContainsFunc(before.History, func(e event.OrderChanged) bool { return e.Change == event.ChangeReopened }) { // the first is void
-				decision = before.Decisions[len(before.Decisions)-1].ID
-			}
-		}
-		if decision != "" {
-			return a.decisions.queryDecision(ctx, decision, connectors.Linearizable)
-		}
-		select {
-		case <-ctx.Done():
-			return nil, problem.Of("order "+key+" has no decision to show", connectors.ErrUnavailable)
-		case <-time.After(5 * time.Millisecond):
-		}
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid/epc"
@@ -75,7 +76,7 @@ func TestEventsAreGood(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	decoder := wire.NewDecoder(pseudonyms)
+	decoder := wire.NewDecoder(pseudonyms, retailwire.Formats()...)
 	r := newRig(t, filepath.Join(t.TempDir(), "sample.json"))
 	if err := r.openStores(context.Background()); err != nil {
 		t.Fatal(err)

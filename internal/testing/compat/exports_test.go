@@ -16,7 +16,7 @@ import (
 
 // wholePackages are promised with all that they export.
 var wholePackages = []string{"state", "state/codec", "operators", "operators/operatortest", "topology", "topology/stream",
-	"engine/app", "engine/app/apptest", "connectors"}
+	"engine/app", "engine/app/apptest", "engine/program", "engine/program/programtest", "connectors"}
 
 // partsOfPackages are all that is promised of further packages: the docs show these names, or a whole
 // package hands them to users. The types of their fields are promised with them.

@@ -18,6 +18,7 @@ import (
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/kafka/embedded"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/assembly"
 	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
@@ -39,7 +40,7 @@ func TestCompatMetrics(t *testing.T) {
 	for _, match := range documentedMetric.FindAllStringSubmatch(string(manual), -1) {
 		pending = append(pending, match[1])
 	}
-	plan, err := assembly.RetailPlan()
+	plan, err := retail.Plan()
 	must(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -81,7 +82,8 @@ func startCluster(t *testing.T, plan *topology.Plan) *assembly.Cluster {
 	dir := t.TempDir()
 	key, err := wire.CreateKey(filepath.Join(dir, "key"))
 	must(t, err)
-	cluster, err := assembly.OpenCluster(3, func(i int, cfg *assembly.Config) {
+	cluster, err := assembly.OpenCluster(3, retail.Plan, func(i int, cfg *assembly.Config) {
+		cfg.Formats = retailwire.Formats()
 		cfg.Dir, cfg.Key, cfg.Kafka.Brokers, cfg.Shards = filepath.Join(dir, fmt.Sprint(i)), key, []string{broker.Addr()}, 16
 		cfg.Log = slog.New(slog.DiscardHandler)
 	})

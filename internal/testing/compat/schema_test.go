@@ -10,13 +10,14 @@ import (
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi"
+	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/topology/retail"
 )
 
 func TestCompatRoutes(t *testing.T) {
 	plan, err := retail.Plan()
 	must(t, err)
-	text, err := httpapi.OpenAPI(plan, "1")
+	text, err := httpapi.OpenAPI(plan, "1", retailapi.Features()...)
 	must(t, err)
 	var api struct {
 		Paths      map[string]map[string]operation

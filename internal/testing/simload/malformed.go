@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -47,7 +48,7 @@ func newDecoder(plan *topology.Plan) (*wire.Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := wire.NewDecoder(pseudonyms)
+	d := wire.NewDecoder(pseudonyms, retailwire.Formats()...)
 	d.LimitRecordBytes(maxRecordBytes)
 	return d, d.AddInputs(plan)
 }

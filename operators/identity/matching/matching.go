@@ -241,7 +241,3 @@ func Unpack(text string) (v Value) {
 	}
 	return v
 }
-
-// RuleRespelled names the link between two pseudonyms that one identifier has got from different releases.
-// The decoder makes such links, and package identity applies them.
-const RuleRespelled = "respelled"

@@ -92,7 +92,10 @@ export class Rig {
   }
 
   async startBroker() {
-    const broker = this.#start("testbroker", []);
+    const shown = execFileSync(join(programs, "anabranch"), ["topology", "show", "--format=json"], { encoding: "utf8" });
+    const { topics } = JSON.parse(shown) as { topics: { name: string; compacted: boolean }[] };
+    const names = topics.map((topic) => (topic.compacted ? `${topic.name}:compacted` : topic.name));
+    const broker = this.#start("testbroker", names);
     return { broker, kafka: await broker.awaitOutput(/Kafka on (\S+)\n/) };
   }
 

@@ -14,6 +14,7 @@ import (
 
 	"anabranch.dev/connectors/httpapi"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/topology"
 )
 
@@ -56,7 +57,7 @@ func newDecoder(t *testing.T) *wire.Decoder {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return wire.NewDecoder(pseudonyms)
+	return wire.NewDecoder(pseudonyms, retailwire.Formats()...)
 }
 
 // AddTokens adds a token for each role and "all", and each again as "ROLE@here", limited to that location.

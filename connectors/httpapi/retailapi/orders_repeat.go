@@ -1,0 +1,95 @@
+package retailapi
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order"
+	"anabranch.dev/state"
+)
+
+// answerDuplicateOrder answers a duplicate order with its decision if the terms are the same, and
+// otherwise with a conflict. If decision is empty (the order came under another event id, or is
+// still being decided), it waits for the order's first decision.
+func (a *orderAPI) answerDuplicateOrder(ctx context.Context, in *orderBody, placed *event.OrderPlaced, decision string) (*route.RawResponse, error) {
+	key := placed.Order
+	if err := backend.CheckKey("order", key); err != nil {
+		return nil, err
+	}
+	for {
+		before, _, err := backend.Query[order.State](ctx, a.stages, "allocation", "order", key, &order.Question{Explained: true}, connectors.Linearizable)
+		if err != nil {
+			return nil, problem.Of("order "+key, err)
+		}
+		if err := a.answers.CheckOwner(ctx, "order "+key, before); err != nil {
+			return nil, err
+		}
+		if before.Imported != "" && len(before.Decisions) == 0 {
+			return nil, problem.New(http.StatusConflict, codeOrderExists, "order "+key+" was imported, so it has no decision; see GET /v1/orders/"+key)
+		}
+		retry, err := a.isRetry(ctx, in, placed, before)
+		if err != nil {
+			return nil, problem.Of("order "+key, err)
+		}
+		if !retry {
+			return nil, problem.New(http.StatusConflict, codeOrderExists,
+				"order "+key+" was placed before with another content; see GET /v1/orders/"+key)
+		}
+		if decision == "" && len(before.Decisions) > 0 {
+			decision = before.Decisions[0].ID
+			if before.WasReopened() { // the first is void
+				decision = before.Decisions[len(before.Decisions)-1].ID
+			}
+		}
+		if decision != "" {
+			return a.decisions.queryDecision(ctx, decision, connectors.Linearizable)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, problem.Of("order "+key+" has no decision to show", connectors.ErrUnavailable)
+		case <-time.After(5 * time.Millisecond):
+		}
+	}
+}
+
+// isRetry reports whether a request is for an order that the cluster knows, and not for another with its number.
+func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.OrderPlaced, known *order.State) (bool, error) {
+	if !known.HasTerms(placed, state.TimeOf(time.Now())) {
+		return false, nil
+	}
+	status, err := a.cluster.Status(ctx)
+	if err != nil {
+		return false, err
+	}
+	if status.LevelInForce < feature.BuyerConflicts { // some node may not know the question
+		return true, nil
+	}
+	if same, err := a.hasSameBuyer(ctx, placed, known); same || err != nil {
+		return same, err
+	}
+	// An event's time chooses the version of the pseudonym key, and the key may have been rotated since the order.
+	_, placedThen, err := decodeCommand[event.OrderPlaced](a.intake, in.RawBody, in.headers.WithTime(known.Placed), "order.placed")
+	if err != nil {
+		return false, err
+	}
+	return a.hasSameBuyer(ctx, placedThen, known)
+}
+
+func (a *orderAPI) hasSameBuyer(ctx context.Context, placed *event.OrderPlaced, known *order.State) (bool, error) {
+	question := known.NewBuyerQuestion(placed)
+	if question == nil {
+		return true, nil
+	}
+	answer, _, err := backend.Query[order.BuyerAnswer](ctx, a.stages, "allocation", "buyer", placed.Order, question, connectors.Linearizable)
+	if err != nil {
+		return false, err
+	}
+	return !answer.Differs, nil
+}
