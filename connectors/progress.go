@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 )
 
 // Life identifies one incarnation of one cluster in its progress records. Several clusters may

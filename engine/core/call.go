@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core/internal/duetime"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

@@ -7,7 +7,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 

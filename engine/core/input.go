@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

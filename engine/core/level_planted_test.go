@@ -5,7 +5,7 @@ package core_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 )
 
 // TestPlantedBugs checks the checker: what goes wrong only where builds of two

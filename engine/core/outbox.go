@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/packing"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

@@ -3,7 +3,7 @@ package core
 import (
 	"errors"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 

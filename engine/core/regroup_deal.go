@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"anabranch.dev/engine/core/internal/blocklist"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

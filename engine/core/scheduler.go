@@ -1,7 +1,7 @@
 package core
 
 import (
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -8,7 +8,7 @@ import (
 
 	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/engine/core/internal/packing"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"

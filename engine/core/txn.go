@@ -3,7 +3,7 @@ package core
 import (
 	"slices"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 )
 
 // consensus is this replica's instance of hashicorp/raft, with its network. It starts and

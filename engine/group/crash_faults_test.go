@@ -19,8 +19,8 @@ import (
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/testing/countertest"
-	"anabranch.dev/internal/testing/faultdisk"
 	"anabranch.dev/internal/testing/tier"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // diskFault is an error of one access to a disk.

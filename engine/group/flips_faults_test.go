@@ -15,7 +15,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // fileKinds are the kinds of files of a replica.

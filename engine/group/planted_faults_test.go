@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/testing/faultdisk"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/planted"
 )
 
 // TestPlantedBugs checks the checkers: each bug of the disk that can be planted

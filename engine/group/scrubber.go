@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/state"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/stored"
-	"anabranch.dev/internal/testing/faultdisk"
 	"anabranch.dev/state"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // snapshotter decides when Raft takes a snapshot and how much log stays, and supplies the

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/stored"
-	"anabranch.dev/internal/testing/faultdisk"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )

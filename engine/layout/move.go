@@ -3,7 +3,7 @@ package layout
 import (
 	"slices"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 )
 
 // Configuration is a group's committed Raft configuration, by node, as its leader has just confirmed it.

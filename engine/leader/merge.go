@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 

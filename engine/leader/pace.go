@@ -5,7 +5,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft-wal/types"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 )
 
 // disk is the file system that raft-wal writes through. It defers syncs in [Memory]

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // CopyState makes a working copy of a checkpoint in an empty or missing directory. Tables

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // TestMadeDirsStay loses the power just after directories were made.

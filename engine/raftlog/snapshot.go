@@ -14,9 +14,9 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/internal/stored"
-	"anabranch.dev/internal/testing/faultdisk"
-	"anabranch.dev/internal/testing/planted"
 )
 
 // Snapshots is a group's snapshot store. A snapshot is a directory

@@ -11,8 +11,8 @@ import (
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/raftlog"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/stored"
-	"anabranch.dev/internal/testing/faultdisk"
 )
 
 // DataDir holds a process's nodes, embedded broker and pseudonym key. It is locked until

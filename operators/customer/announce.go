@@ -2,7 +2,7 @@ package customer
 
 import (
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"

@@ -3,7 +3,7 @@ package hold
 import (
 	"slices"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )

@@ -5,7 +5,7 @@ package identity_test
 import (
 	"testing"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 )
 
 // TestPlantedBugs checks what TestPartition compares with.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"

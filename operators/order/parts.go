@@ -3,7 +3,7 @@ package order
 import (
 	"slices"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 )

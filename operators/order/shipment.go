@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/internal/feature"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 

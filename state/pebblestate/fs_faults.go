@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 )
 
 // defaultFS returns the fault-injecting file system of test builds.

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"anabranch.dev/engine/core"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/internal/testing/sim"
 	"anabranch.dev/internal/testing/simload"
 	"anabranch.dev/internal/testing/tier"

@@ -15,7 +15,7 @@ import (
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/node/internal/replica"
 	"anabranch.dev/engine/node/internal/rpc"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 

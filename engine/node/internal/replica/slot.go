@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/engine/group"
 	"anabranch.dev/engine/node/internal/datadir"
 	"anabranch.dev/engine/raftlog"
-	"anabranch.dev/internal/testing/faultdisk"
+	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/state"
 )
 

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/engine/node/internal/roster"
 	"anabranch.dev/engine/node/internal/wait"
 	"anabranch.dev/engine/peer"
-	"anabranch.dev/internal/testing/planted"
+	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 )
 
