@@ -1,4 +1,4 @@
-package retailcmd_test
+package retailapi_test
 
 import (
 	"encoding/json"
