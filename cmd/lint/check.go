@@ -38,12 +38,17 @@ func Check(dir string) ([]string, error) {
 		}
 		c.checkImports(p)
 		c.checkComposition(p)
+		c.checkMethods(p)
+		c.checkPackageLines(p)
 		if !matches(relativePath(p), numberedGates) {
 			c.checkGates(p)
 		}
 		if path := relativePath(p); matches(path, deterministic) && !matches(path, exempt) {
 			c.checkDeterminism(p)
 		}
+	}
+	if err := c.checkLinks(); err != nil {
+		return nil, err
 	}
 	if err := c.checkModule(); err != nil {
 		return nil, err
@@ -77,7 +82,7 @@ func (c *checker) checkImports(p *packages.Package) {
 			}
 		}
 		own, ok := strings.CutPrefix(path, module)
-		if !ok || own == "internal/feature" || own == "operators/fixed" || own == "internal/testing/planted" || own == "internal/testing/faultdisk" || strings.HasPrefix(own, pkg+"/") {
+		if !ok || slices.Contains(everywhere, own) || strings.HasPrefix(own, pkg+"/") {
 			continue
 		}
 		if own == "state/codec" && !importsByHand(p, path) {

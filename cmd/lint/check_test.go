@@ -59,7 +59,7 @@ func F(m map[string]int) (n int64) {
 }
 `)
 	methods := "package core\n"
-	for i := range maxMethods + 1 {
+	for i := range maxPartMethods + 1 {
 		methods += fmt.Sprintf("func (timers) m%d() {}\n", i)
 	}
 	write("engine/core/timers.go", methods)
@@ -78,7 +78,7 @@ func F(m map[string]int) (n int64) {
 }
 
 func TestCheckGates(t *testing.T) {
-	const source = `package order
+	const source = `package stock
 
 import "anabranch.dev/internal/feature"
 
@@ -108,7 +108,7 @@ func gates(c context, order struct{ level uint8 }, alert struct{ Level int64 }, 
 	if err := os.CopyFS(dir, fstest.MapFS{
 		"go.mod":                      {Data: []byte("module anabranch.dev\n\ngo 1.26\n")},
 		"internal/feature/feature.go": {Data: []byte("package feature\n\nconst Decimals = 4\n")},
-		"operators/order/order.go":    order,
+		"operators/stock/stock.go":    order,
 		"docs/example/order.go":       order,
 	}); err != nil {
 		t.Fatal(err)
@@ -120,7 +120,7 @@ func gates(c context, order struct{ level uint8 }, alert struct{ Level int64 }, 
 	var got []string
 	for _, f := range faults {
 		place, _, _ := strings.Cut(f, " ")
-		got = append(got, strings.TrimPrefix(place, "operators/order/order.go:"))
+		got = append(got, strings.TrimPrefix(place, "operators/stock/stock.go:"))
 	}
 	if want := []string{"15", "16", "17", "18", "6", "7"}; !slices.Equal(got, want) {
 		t.Errorf("Check found faults in lines %q; want %q:\n%s", got, want, strings.Join(faults, "\n"))

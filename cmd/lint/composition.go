@@ -2,19 +2,24 @@ package main
 
 import (
 	"go/ast"
-	"go/types"
+	"strings"
 
 	"golang.org/x/tools/go/packages"
 )
 
 // composites names, by package, the types that are assembled from parts.
-var composites = map[string]string{"engine/core": "Core", "engine/group": "Group", "engine/node": "Node"}
+var composites = map[string]string{
+	"engine/core": "Core", "engine/group": "Group", "engine/node": "Node", "operators/order": "Order", "operators/customer": "txn",
+}
 
-// maxMethods limits the methods that one type of those packages declares.
-const maxMethods = 50
+// isComposed says whether pkg is a package of [composites], or holds parts of one.
+func isComposed(pkg string) bool {
+	root, _, _ := strings.Cut(pkg, "/internal/")
+	return composites[root] != ""
+}
 
 // checkComposition keeps a composite's parts apart: no struct field refers to the
-// composite, through which it could reach every other part, and no type grows into a new one.
+// composite, through which it could reach every other part.
 func (c *checker) checkComposition(p *packages.Package) {
 	typeName, ok := composites[relativePath(p)]
 	if !ok {
@@ -25,11 +30,6 @@ func (c *checker) checkComposition(p *packages.Package) {
 	if whole == nil {
 		c.faultf("%s has no type %s", relativePath(p), typeName)
 		return
-	}
-	for _, declared := range scope.Names() {
-		if t, ok := scope.Lookup(declared).Type().(*types.Named); ok && t.Obj() == scope.Lookup(declared) && t.NumMethods() > maxMethods {
-			c.faultf("%s: %s has %d methods: split it, the limit is %d", relativePath(p), declared, t.NumMethods(), maxMethods)
-		}
 	}
 	for _, file := range p.Syntax {
 		ast.Inspect(file, func(n ast.Node) bool {
