@@ -47,6 +47,8 @@ func (an *announcer) runTask(t *Task) {
 		an.assignMember(t.Key, t.Customer, t.Assignment)
 	case taskPropose:
 		an.proposeOnce(t.Key, t.Customer, t.Other)
+	default:
+		panic("customer: the announcer was given a task of another part")
 	}
 }
 

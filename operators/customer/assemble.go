@@ -66,7 +66,7 @@ func (tx *txn) assemble(o *Operator) {
 	}
 	tx.mover = mover{
 		call: c, roster: &tx.roster, forwarder: &tx.forwarder, data: &tx.data,
-		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handed: o.HandOver,
+		segments: &tx.segments, valuer: &tx.valuer, placed: o.Placed, handovers: o.HandOver,
 	}
 	tx.announcer = announcer{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog, reporter: &tx.reporter, segments: &tx.segments,
@@ -92,10 +92,10 @@ func (tx *txn) assemble(o *Operator) {
 		call: c, policies: &tx.policies, roster: &tx.roster,
 		backlog: &tx.backlog, linkIndex: &tx.linkIndex, regrouper: &tx.regrouper,
 	}
-	tx.reactor = reactor{call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
+	tx.afterFact = factPublisher{call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, passes: &tx.passes}
 	tx.runner = taskRunner{
 		call: c, roster: &tx.roster, backlog: &tx.backlog, publisher: &tx.publisher, inviter: &tx.inviter,
-		mover: &tx.mover, announcer: &tx.announcer, eraser: &tx.eraser, indexer: &tx.indexer, reactor: &tx.reactor,
+		mover: &tx.mover, announcer: &tx.announcer, eraser: &tx.eraser, indexer: &tx.indexer, afterFact: &tx.afterFact,
 	}
 	tx.updater = indexUpdater{
 		call: c, policies: &tx.policies, roster: &tx.roster, backlog: &tx.backlog,
@@ -124,9 +124,9 @@ func (tx *txn) assemble(o *Operator) {
 	tx.facts = factRecorder{
 		call: c, policies: &tx.policies, stays: &tx.stays, roster: &tx.roster, histories: &tx.histories, totals: &tx.totals,
 		converter: &tx.converter, journeys: &tx.journeys, reporter: &tx.reporter, valuer: &tx.valuer,
-		publisher: &tx.publisher, reactor: &tx.reactor, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
+		publisher: &tx.publisher, afterFact: &tx.afterFact, agents: &tx.agents, sightings: &tx.sightings, locations: o.Locations,
 	}
 	tx.preferences = preferenceRecorder{
-		call: c, consents: &tx.consents, traits: &tx.traits, reactor: &tx.reactor, sightings: &tx.sightings,
+		call: c, consents: &tx.consents, traits: &tx.traits, afterFact: &tx.afterFact, sightings: &tx.sightings,
 	}
 }

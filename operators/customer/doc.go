@@ -26,7 +26,7 @@
 // Start at [Operator] and txn.go, which passes each message to a part. assemble.go shows what each
 // part uses. These take the messages:
 //
-//	factRecorder        record.go       facts
+//	factRecorder        record.go       facts; sightingRecorder notes when a member was seen
 //	preferenceRecorder  preference.go   consents and traits
 //	linker              link.go         links, guests and invitations
 //	requestRouter       request.go      requests that need the customer
@@ -37,7 +37,7 @@
 //
 //	roster              roster.go       members, links, and each member's customer
 //	partitioner         partition.go    divides a small home into customers
-//	regrouping          regroup.go      compares the result with the old customers; merge.go has the cases
+//	regrouper           regroup.go      compares the result with the old customers; merge.go has the cases
 //	announcer           announce.go     carries out merges and splits
 //	inviter             invite.go       finds the home of a linked identifier
 //	mover               move.go         hands members over to another home
@@ -55,6 +55,7 @@
 //
 // These value and publish a customer:
 //
+//	factPublisher       record.go       has a customer published after a fact, at once or in a later step
 //	publisher           publish.go      runs the others, and triggers actions and bundles
 //	profileReader       profile.go      builds the profile, also for queries (query.go) and reports (census.go)
 //	valuer              inactivity.go   the value as of now, and the timer for its decay

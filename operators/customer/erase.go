@@ -76,6 +76,8 @@ func (er *eraser) runTask(t *Task) {
 	case taskRemove: // only in a large home, whose next pass regroups those who stay
 		er.removeMember(t.Key, t.Other)
 		er.large.Stale, er.large.Excluded = true, er.roster.excluded
+	default:
+		panic("customer: the eraser was given a task of another part")
 	}
 }
 

@@ -35,8 +35,8 @@ type mover struct {
 	segments  *segmentFollower
 	valuer    *valuer
 
-	placed operators.Out[event.MemberPlaced]
-	handed operators.Out[Handover]
+	placed    operators.Out[event.MemberPlaced]
+	handovers operators.Out[Handover]
 }
 
 // handOver moves members to another home and notifies their identifiers.
@@ -60,7 +60,7 @@ func (mv *mover) handLinks(keys []string, to string) {
 		links = append(links, mv.roster.links.TakePrefix(mv.c, operators.RowKey(key))...)
 	}
 	for some := range slices.Chunk(links, linksPerMessage) {
-		mv.handed.Emit(mv.c, to, &Handover{Links: some, From: mv.senderKey()})
+		mv.handovers.Emit(mv.c, to, &Handover{Links: some, From: mv.senderKey()})
 	}
 }
 
@@ -87,7 +87,7 @@ func (mv *mover) handMembers(keys []string, to string, last bool) {
 			full = len(handed.Members) == membersPerMessage || m.History != nil && m.History.History.SealedLines > MaxTimeline
 		}
 		handed.Last = last && len(rest) == 0
-		mv.handed.Emit(mv.c, to, handed)
+		mv.handovers.Emit(mv.c, to, handed)
 	}
 	for _, key := range keys {
 		_, m, _ := mv.forwarder.findForwarding(key, event.Wherever)

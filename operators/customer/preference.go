@@ -7,7 +7,7 @@ type preferenceRecorder struct {
 	*call
 	consents  *consentStore
 	traits    *traitStore
-	reactor   *reactor
+	afterFact *factPublisher
 	sightings *sightingRecorder
 }
 
@@ -25,7 +25,7 @@ func (pr *preferenceRecorder) recordConsent(key string, m Member, consent *event
 	}
 	pr.sightings.markSeen(key, m, consent.Time)
 	cause := pr.c.Cause()
-	pr.reactor.reactToFact(key, &event.Fact{Kind: kindConsentChanged, Time: consent.Time, Source: cause.Source, ID: cause.ID, Brand: consent.Brand,
+	pr.afterFact.reactToFact(key, &event.Fact{Kind: kindConsentChanged, Time: consent.Time, Source: cause.Source, ID: cause.ID, Brand: consent.Brand,
 		Medium: consent.Medium, Reason: consent.Purpose})
 }
 
@@ -34,5 +34,5 @@ func (pr *preferenceRecorder) recordTraits(key string, m Member, traits []event.
 	pr.traits.storeTraits(key, m.Customer, traits)
 	at, cause := traits[0].Time, pr.c.Cause()
 	pr.sightings.markSeen(key, m, at)
-	pr.reactor.reactToFact(key, &event.Fact{Kind: event.FactTraitsChanged, Time: at, Source: cause.Source, ID: cause.ID})
+	pr.afterFact.reactToFact(key, &event.Fact{Kind: event.FactTraitsChanged, Time: at, Source: cause.Source, ID: cause.ID})
 }

@@ -21,7 +21,7 @@ type factRecorder struct {
 	reporter  *reporter
 	valuer    *valuer
 	publisher *publisher
-	reactor   *reactor
+	afterFact *factPublisher
 	agents    *agentTracker
 	sightings *sightingRecorder
 
@@ -52,7 +52,7 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 	if fr.policies.routing && !imported {
 		fr.agents.reportLedSale(key, f)
 	}
-	fr.reactor.reactToFact(key, f)
+	fr.afterFact.reactToFact(key, f)
 }
 
 // addFact adds a fact to its member's history, and in a large home to its customer's total. It may change m,
@@ -117,8 +117,8 @@ func (sr *sightingRecorder) markSeen(key string, m Member, t state.Time) {
 	}
 }
 
-// reactor has a customer published after a fact of theirs. In a large home that may be a later step.
-type reactor struct {
+// factPublisher has a customer published after a fact of theirs. In a large home that may be a later step.
+type factPublisher struct {
 	*call
 	roster    *roster
 	backlog   *backlog
@@ -128,11 +128,11 @@ type reactor struct {
 
 // reactToFact publishes what follows from a fact. A pass that is due runs first, because it
 // can change who the customer is.
-func (re *reactor) reactToFact(key string, f *event.Fact) {
-	if l := re.large; l != nil && l.Dirty && re.c.LogTime() >= l.Earliest {
-		re.passes.planPass("", nil)
-		re.backlog.planTask(Task{Kind: taskReact, Key: key, Fact: f})
-	} else if m := re.roster.members.Stored(re.c, key); m != nil {
-		re.publisher.publishCustomer(re.roster.customerID(m.Customer), false, f, f.FirstID())
+func (fp *factPublisher) reactToFact(key string, f *event.Fact) {
+	if l := fp.large; l != nil && l.Dirty && fp.c.LogTime() >= l.Earliest {
+		fp.passes.planPass("", nil)
+		fp.backlog.planTask(Task{Kind: taskReact, Key: key, Fact: f})
+	} else if m := fp.roster.members.Stored(fp.c, key); m != nil {
+		fp.publisher.publishCustomer(fp.roster.customerID(m.Customer), false, f, f.FirstID())
 	}
 }

@@ -13,7 +13,7 @@ type taskRunner struct {
 	announcer *announcer
 	eraser    *eraser
 	indexer   *indexer
-	reactor   *reactor
+	afterFact *factPublisher
 }
 
 // runNextTask runs the next task, of which there must be one.
@@ -50,7 +50,7 @@ func (tr *taskRunner) runTask(t *Task) (done bool) {
 	case taskReply:
 		tr.inviter.answerInvitation(t.Key, t.Meeting, t.Meeting.Home)
 	case taskReact:
-		tr.reactor.reactToFact(t.Key, t.Fact)
+		tr.afterFact.reactToFact(t.Key, t.Fact)
 	case taskEndPass:
 		tr.large.Earliest = tr.c.LogTime() + state.Time(tr.roster.members.Count(tr.c)+tr.roster.links.Count(tr.c))*pausePerRow
 	}

@@ -9,8 +9,9 @@ import (
 // txn is the working state of one call at a home. It may write that home's rows and timers, and emit
 // messages. The stage reuses one txn for all its calls.
 //
-// A txn only passes each message to a part. Every part has one job, and holds the tables, ports and other
-// parts that it uses, never the txn. A part uses only those that are listed before it, here or in [view].
+// A txn finds or creates the member that a message is for, and passes the message to a part. Every part has one
+// job, and holds the tables, ports and other parts that it uses, never the txn.
+// A part uses only those that are listed before it, here or in [view].
 type txn struct {
 	view
 	operator *Operator // for which the parts were assembled
@@ -38,7 +39,7 @@ type txn struct {
 	// The index and the steps of a large home.
 	indexer   indexer
 	passes    passPlanner
-	reactor   reactor
+	afterFact factPublisher
 	runner    taskRunner
 	updater   indexUpdater
 	inbox     inbox

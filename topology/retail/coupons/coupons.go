@@ -35,6 +35,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.wallet = topology.Attach(b, StageWallet, &coupon.Wallet{})
 	f.budget = topology.Attach(b, StageBudget, &coupon.Budget{})
 	f.coupon = topology.Attach(b, StageCoupon, &coupon.Coupon{})
+	// A budget promises what is scarce, so it joins the stages that decide orders.
 	topology.Together(b, StageBudget)
 
 	f.connectCustomers(b, people)
