@@ -167,6 +167,12 @@ const (
 	ErasureUnknown     = "unknown" // the replica is damaged, or does not answer
 )
 
+// LevelReader is implemented by a [Cluster] that knows its feature level without asking its groups.
+type LevelReader interface {
+	// ReadLevel returns [Status.LevelInForce]. It never waits, even if a group has stalled.
+	ReadLevel() int
+}
+
 // ActivityReader is implemented by a [Cluster] that remembers how busy it was.
 type ActivityReader interface {
 	// ReadActivity returns the steps of the last hour, oldest first. They must not be changed.

@@ -18,6 +18,7 @@ var (
 	_ connectors.Viewer   = (*Node)(nil)
 
 	_ connectors.ActivityReader = (*Node)(nil)
+	_ connectors.LevelReader    = (*Node)(nil)
 )
 
 // PeerAddr returns the address that the peer port listens on.
@@ -188,6 +189,9 @@ func (n *Node) Nodes(ctx context.Context) ([]connectors.NodeStatus, error) {
 func (n *Node) Shards(ctx context.Context) ([]connectors.ShardStatus, error) {
 	return n.reporter.DescribeShards(ctx)
 }
+
+// ReadLevel implements [connectors.LevelReader].
+func (n *Node) ReadLevel() int { return int(n.replicas.LowestLevel()) }
 
 // ReadActivity implements [connectors.ActivityReader].
 func (n *Node) ReadActivity() []connectors.Activity {

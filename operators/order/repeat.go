@@ -31,7 +31,8 @@ func (s *State) HasTerms(e *event.OrderPlaced, now state.Time) bool {
 // last attempt, which follows when its wait for supply has ended.
 func (s *State) mayHaveStoppedWaiting(now state.Time) bool {
 	const clockSlack = state.Day // the wait counts from log time, and Placed may be ahead of that
-	return !s.Backorder && s.Attempt > 1 && now+clockSlack >= cmp.Or(s.PromisedBy, s.Placed+WaitLifetime)
+	isLaterAttempt := s.Attempt > 1 || s.State == Starting
+	return !s.Backorder && isLaterAttempt && now+clockSlack >= cmp.Or(s.PromisedBy, s.Placed+WaitLifetime)
 }
 
 // WasReopened reports whether the order was placed again after a cancellation.

@@ -6,9 +6,10 @@ import (
 	"anabranch.dev/state"
 )
 
-// This file has every place where an order's terms are stored or shown: its head, a parked edit, and the answer
+// This file has the three places where an order's terms are stored or answered: its head, a parked edit, and the answer
 // to a lookup. Their layouts are released, so each has fields of its own for the terms. A new term gets a field
 // in [Extras], [Edit] and [State], and a line in the two functions that follow each of them.
+// A term that is a string or a list must also be counted by [Head.MostBytes].
 
 // Extras is the part of a head that most orders do without.
 type Extras struct {

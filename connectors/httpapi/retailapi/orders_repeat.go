@@ -64,12 +64,9 @@ func (a *orderAPI) isRetry(ctx context.Context, in *orderBody, placed *event.Ord
 	if !known.HasTerms(placed, state.TimeOf(time.Now())) {
 		return false, nil
 	}
-	status, err := a.cluster.Status(ctx)
-	if err != nil {
-		return false, err
-	}
-	if status.LevelInForce < feature.BuyerConflicts { // some node may not know the question
-		return true, nil
+	levels, ok := a.cluster.(connectors.LevelReader)
+	if !ok || levels.ReadLevel() < feature.BuyerConflicts {
+		return true, nil // some node may not know the question about the buyer
 	}
 	if same, err := a.hasSameBuyer(ctx, placed, known); same || err != nil {
 		return same, err

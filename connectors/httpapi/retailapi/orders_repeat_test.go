@@ -26,6 +26,7 @@ type liveShop struct {
 	t        *testing.T
 	rig      *operatortest.Rig
 	api      http.Handler
+	level    int
 	requests int
 }
 
@@ -33,11 +34,10 @@ type liveShop struct {
 func newLiveShop(t *testing.T, level int, behind time.Duration) *liveShop {
 	plan := newPlan(t)
 	rig, err := operatortest.NewRigAt(uint64(level), 1, plan, state.TimeOf(time.Now().Add(-behind)))
-	s := &liveShop{t: t, rig: rig}
+	s := &liveShop{t: t, rig: rig, level: level}
 	s.check(err)
 	rig.LetIdle()
 	plan.Input("order.placed").Topic = "" // so that the rig takes it for a command, which waits for its answer
-	s.Reported.LevelInForce = level
 	s.api = newHandler(t, nil, func(c *httpapi.Config) { c.Cluster = s })
 	s.send(`"type":"stock.counted","sku":"A","location":"shop","quantity":2`)
 	return s
@@ -68,6 +68,8 @@ func (s *liveShop) Ask(_ context.Context, stage, query, key string, q state.Visi
 	}
 	return answer, 1, err
 }
+
+func (s *liveShop) ReadLevel() int { return s.level }
 
 func (s *liveShop) FindDecision(context.Context, string) (stage, key string, err error) {
 	return "allocation", "W-1", nil
@@ -151,7 +153,7 @@ func TestRetryOutlastsWhatIsForgotten(t *testing.T) {
 			s.place(byBob, 200)
 			s.place(byAnn+`"backorder":true,`, 409)
 			s.check(s.rig.Raise(feature.BuyerConflicts))
-			s.Reported.LevelInForce = feature.BuyerConflicts
+			s.level = feature.BuyerConflicts
 			s.place(byAnn, 200)
 			s.place(byBob, other)
 		})
