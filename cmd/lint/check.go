@@ -39,7 +39,9 @@ func Check(dir string) ([]string, error) {
 		c.checkImports(p)
 		c.checkComposition(p)
 		c.checkMethods(p)
-		c.checkPackageLines(p)
+		if err := c.checkPackageLines(p); err != nil {
+			return nil, err
+		}
 		if !matches(relativePath(p), numberedGates) {
 			c.checkGates(p)
 		}

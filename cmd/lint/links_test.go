@@ -8,6 +8,15 @@ import (
 	"testing/fstest"
 )
 
+// The checks of links would pass in silence if what they count were renamed.
+func TestCountedPackagesExist(t *testing.T) {
+	for _, pkg := range []string{tutorial, sampleFeature} {
+		if _, err := os.Stat("../../" + pkg); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestCheckTutorial(t *testing.T) {
 	files := map[string]string{
 		tutorial + "/main.go":    "package main\n\nimport _ \"anabranch.dev/internal/assembly\"\n\nfunc main() {}\n",

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"go/ast"
 	"go/types"
+	"os"
+	"strings"
 
 	"golang.org/x/tools/go/packages"
 )
@@ -19,17 +22,28 @@ const (
 var largePackages = map[string]int{"engine/core": 10_000, "state/pebblestate": 10_000, "operators/order": 10_000}
 
 // checkPackageLines limits the lines that are written by hand, without those of tests.
-func (c *checker) checkPackageLines(p *packages.Package) {
+func (c *checker) checkPackageLines(p *packages.Package) error {
 	lines := 0
 	for _, file := range p.Syntax {
 		if !ast.IsGenerated(file) {
 			lines += p.Fset.File(file.Pos()).LineCount()
 		}
 	}
+	for _, path := range p.IgnoredFiles { // those of other systems and build tags
+		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+			continue
+		}
+		source, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		lines += bytes.Count(source, []byte("\n"))
+	}
 	pkg := relativePath(p)
 	if limit := cmp.Or(largePackages[pkg], maxPackageLines); lines > limit {
 		c.faultf("%s has %d lines: split it, the limit is %d", pkg, lines, limit)
 	}
+	return nil
 }
 
 // checkMethods limits the methods that one type declares.

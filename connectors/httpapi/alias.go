@@ -5,10 +5,12 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/clusterapi"
 	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/retailapi/importbody"
 	"anabranch.dev/connectors/httpapi/route"
 )
 
-// These names are declared by the children. They are repeated here so that a client needs only this package.
+// These names are declared by the children. They are repeated here so that a client of the routes of any
+// plan needs only this package. The bodies that hold the types of retail's operators are in retailapi.
 type (
 	// Problem is [problem.Problem].
 	Problem = problem.Problem
@@ -52,6 +54,32 @@ type (
 	TopicBody = clusterapi.TopicBody
 	// TopicsBody is [clusterapi.TopicsBody].
 	TopicsBody = clusterapi.TopicsBody
+	// ImportBatch is [importbody.ImportBatch].
+	ImportBatch = importbody.ImportBatch
+	// ImportRow is [importbody.ImportRow].
+	ImportRow = importbody.ImportRow
+	// ImportLine is [importbody.ImportLine].
+	ImportLine = importbody.ImportLine
+	// ImportPart is [importbody.ImportPart].
+	ImportPart = importbody.ImportPart
+	// ImportAnswer is [importbody.ImportAnswer].
+	ImportAnswer = importbody.ImportAnswer
+	// ImportOutcome is [importbody.ImportOutcome].
+	ImportOutcome = importbody.ImportOutcome
+	// ImportShortage is [importbody.ImportShortage].
+	ImportShortage = importbody.ImportShortage
+)
+
+// MaxImportRows is [importbody.MaxImportRows].
+const MaxImportRows = importbody.MaxImportRows
+
+// The outcomes of an [ImportOutcome].
+const (
+	ImportApplied   = importbody.ImportApplied
+	ImportDuplicate = importbody.ImportDuplicate
+	ImportRefused   = importbody.ImportRefused
+	ImportValid     = importbody.ImportValid
+	ImportAgain     = importbody.ImportAgain
 )
 
 // The roles of [access.Role].
