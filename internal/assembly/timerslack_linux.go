@@ -20,3 +20,4 @@ __attribute__((constructor)) static void relaxTimers(void) {
 	}
 }
 */
+import "C"
