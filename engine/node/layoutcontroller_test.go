@@ -215,6 +215,10 @@ func TestSurvivorWithoutAReplicaRecovers(t *testing.T) {
 	if l.CountReplicas("n4") != 0 {
 		t.Fatalf("layout is %v; want nothing on n4", l.Groups)
 	}
+	// The other two replicas are enough to acknowledge an event, and a recovery keeps only what n1 has.
+	for _, name := range spreadNames {
+		r.awaitSum(name, int64(total))
+	}
 	for i := range r.nodes {
 		r.stop(i)
 	}
