@@ -182,7 +182,12 @@ func appendAvroBytes(dst, b []byte, logical string, node *avro.SchemaNode) ([]by
 			return nil, err
 		}
 		return debezium.AppendUnscaled(dst, b, scale)
-	case logical == "big-decimal": // Avro again: the unscaled bytes, then the scale
+	case logical == "big-decimal":
+		// The bytes hold Avro again. They are read by hand, as simplifySchema hides logical types from the library:
+		//
+		//	size (long) | unscaled number (size bytes, big endian, two's complement) | scale (int)
+		//
+		// Avro's long and int are the zigzag varints that binary.Varint reads.
 		if size, n := binary.Varint(b); n > 0 && size >= 0 && size < int64(len(b)-n) {
 			if scale, m := binary.Varint(b[n+int(size):]); m > 0 {
 				return debezium.AppendUnscaled(dst, b[n:][:size], int(scale))

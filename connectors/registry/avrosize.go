@@ -64,6 +64,17 @@ func qualifyName(name, namespace string) string {
 }
 
 // avroSkipper checks that a record has all the values that it claims, and not too many.
+// It reads Avro's binary encoding by hand, for the reason given at [avroShape]:
+//
+//	int, long, enum   a long, which is the zigzag varint that binary.Varint reads
+//	string, bytes     length (long) | that many bytes
+//	record, error     each field, in the schema's order
+//	union             index of the branch, from 0 (long) | its value
+//	array, map        any number of blocks | 0 (long)
+//	any other kind    as many bytes as its shape's size, which is 0 for null
+//
+// A block is a count (long) and that many items, each after its key (string) in a map. A negative count stands
+// for its absolute value, and the block's size in bytes (long) comes between it and the items.
 type avroSkipper struct {
 	rest   []byte
 	values int

@@ -57,6 +57,9 @@ func New(cfg Config) (*Registry, error) {
 // IsFramed reports whether a key or value begins like Confluent's wire format.
 func IsFramed(b []byte) bool { return len(b) >= headerBytes && b[0] == 0 }
 
+// readID returns the schema's id of a record that [IsFramed]. Confluent's wire format is:
+//
+//	zero (1 byte) | schema's id (4, big endian, signed) | body, in the format of that schema
 func readID(framed []byte) int32 { return int32(binary.BigEndian.Uint32(framed[1:])) }
 
 // findEntry returns nil if the registry has to be asked.

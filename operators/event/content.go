@@ -11,6 +11,14 @@ import (
 
 // HashContent hashes what a document says, to tell a retry from another event under the same
 // number. It is never 0, which rows from before feature.DocumentContent have in its place.
+//
+// The hash is the first 8 bytes, big endian, of the SHA-256 of:
+//
+//	each number (signed varint) | of each text: length in bytes (uvarint) | its bytes
+//
+// Hashes are stored in rows and their keys, so these bytes must never change. Packing them by hand keeps them
+// independent of any codec. The lengths keep "ab", "c" apart from "a", "bc". Nothing marks where the numbers
+// end and the texts begin.
 func HashContent(numbers []int64, texts ...string) uint64 {
 	b := make([]byte, 0, 128)
 	for _, n := range numbers {

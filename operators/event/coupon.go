@@ -21,6 +21,13 @@ const (
 )
 
 // NewCouponID returns the id of a coupon that is granted at a time. The seed must be unique within that second.
+//
+// After the prefix come these bytes, in lower-case hexadecimal:
+//
+//	seconds since 1970 (4 bytes, big endian) | bytes 4 to 11 of the seed's SHA-256 (8)
+//
+// They are packed by hand because connectors/wire/internal/couponcode must fit them and four zero bytes into
+// one AES block, and reads the second from the id alone.
 func NewCouponID(granted state.Time, seed string) string {
 	sum := sha256.Sum256([]byte(seed))
 	binary.BigEndian.PutUint32(sum[:], uint32(granted/state.Second))

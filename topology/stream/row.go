@@ -12,6 +12,11 @@ import (
 const maxRows = 1 << 20
 
 // formatKey returns a row key that sorts as n does. It is text, as dead letters show timers' ids.
+//
+//	n with its sign bit flipped (8 bytes, big endian), as 16 hexadecimal digits
+//
+// Row keys sort by their bytes. The fixed width makes that the order of the numbers, and the flipped bit
+// puts the negative ones first.
 func formatKey[N ~int64](n N) string {
 	var raw [8]byte
 	binary.BigEndian.PutUint64(raw[:], uint64(n)^1<<63)
@@ -66,6 +71,8 @@ func declareArrivals(d *operators.Declaration) arrivals {
 }
 
 // holdEvent returns the call's number, and a row key that sorts by event time and then by that.
+// The key is the [formatKey] of the time followed by that of the number, so that of a time alone sorts
+// before all events of that time.
 func (a arrivals) holdEvent(c operators.Context) (number int64, row string) {
 	r, _ := a.table.Get(c, "")
 	a.table.Set(c, "", arrivalRow{r.last + 1, r.held + 1})

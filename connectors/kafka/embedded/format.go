@@ -15,7 +15,8 @@ import (
 
 // This file reads and writes kfake's formats: raw record batches in .dat, 15 bytes per batch in
 // .idx, framed JSON in .log, and a snapshot per partition. A test opens recovered directories
-// with kfake, so a format change in a new version is noticed.
+// with kfake, so a format change in a new version is noticed. The index entries and the frames are
+// packed by hand because kfake does not export its code for them. Every checksum is a CRC-32C.
 
 const (
 	formatVersion = 1
@@ -72,6 +73,16 @@ const batchHeader = 61
 
 // readBatch reads the first batch of raw and its size. The error is errTorn if
 // nothing but an unfinished write can follow.
+//
+// A batch is in Kafka's format, which is big endian. Its length and checksum are read by hand, to
+// tell an unfinished write from damage before kmsg decodes it:
+//
+//	bytes  0-7   the first offset
+//	bytes  8-11  the length of all from byte 12 on
+//	bytes 12-15  the leader epoch
+//	byte  16     the magic number, 2
+//	bytes 17-20  the checksum of all from byte 21 on
+//	bytes 21-60  the rest of the header, which the records follow
 func readBatch(raw []byte) (b kmsg.RecordBatch, size int, err error) {
 	if len(raw) < batchHeader || len(bytes.Trim(raw, "\x00")) == 0 {
 		return b, 0, errTorn
@@ -130,8 +141,13 @@ func newMarkerBatch(producer int64, epoch int16, commit bool) kmsg.RecordBatch {
 	return b
 }
 
-// appendIndexEntry describes a batch: version, checksum, leader epoch, a
-// timestamp that kfake computes anew, and whether it is of a transaction.
+// appendIndexEntry describes a batch in an .idx file. The numbers are little endian:
+//
+//	byte  0     the version
+//	byte  1     the lowest byte of the checksum of bytes 2 to 14
+//	bytes 2-5   the leader epoch
+//	bytes 6-13  a timestamp that kfake computes anew
+//	byte  14    1 if the batch is of a transaction and is not its marker, otherwise 0
 func appendIndexEntry(index []byte, b *kmsg.RecordBatch) []byte {
 	var e [15]byte
 	e[0] = formatVersion
@@ -144,7 +160,11 @@ func appendIndexEntry(index []byte, b *kmsg.RecordBatch) []byte {
 	return append(index, e[:]...)
 }
 
-// appendEntry frames an entry of a .log file.
+// appendEntry frames an entry of a .log file. The numbers are little endian:
+//
+//	length (4 bytes) | checksum (4) | version (2) | data
+//
+// The length and the checksum both cover the version and the data.
 func appendEntry(dst, data []byte) []byte {
 	body := binary.LittleEndian.AppendUint16(nil, formatVersion)
 	body = append(body, data...)

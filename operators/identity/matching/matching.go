@@ -198,6 +198,8 @@ func ParseBlock(text string, fields []string) (Block, error) {
 
 // Key is the same for all descriptions that agree on the block, and differs from those
 // of other blocks. It is "" for one that lacks a field.
+//
+//	the block's text, as given to ParseBlock | of each part: ":" | its Exact or Sound hash (16 hexadecimal digits)
 func (b Block) Key(fields []Value) string {
 	key := make([]byte, 0, len(b.name)+17*len(b.parts))
 	key = append(key, b.name...)
@@ -216,6 +218,11 @@ func (b Block) Key(fields []Value) string {
 }
 
 // Pack encodes the value as text, which is empty if it is unknown.
+// Otherwise it is these 80 bytes in standard base64 without padding, with each number in little endian:
+//
+//	Exact (8 bytes) | Sound (8) | each word of Filter, in order (8)
+//
+// It is packed by hand because it takes the place of the field's plain text in an event, and so must be one string.
 func (v *Value) Pack() string {
 	if !v.Known() {
 		return ""

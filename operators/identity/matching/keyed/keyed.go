@@ -63,6 +63,18 @@ func (h *Hasher) addBigram(filter *[matching.FilterWords]uint64, field, bigram s
 	}
 }
 
+// hashParts returns the HMAC-SHA256 of the parts, with a zero byte after each so that they can't run together.
+// A value is made from three kinds of message:
+//
+//	field | 0 | "exact"  | 0 | normalised text | 0
+//	field | 0 | "sound"  | 0 | its Soundex     | 0
+//	field | 0 | "bigram" | 0 | two runes       | 0
+//
+// Exact and Sound are the first 8 bytes of their sums, big endian, with 1 in place of 0, which means unknown.
+// The bigrams are those of the normalised text with "_" at both ends. The first 16 bytes of a bigram's sum are
+// eight big-endian numbers, and each, modulo filterBits, is a bit to set. Bit 0 is the lowest of the first word.
+//
+// None of this may change, or new values would no longer agree with those that were made before.
 func (h *Hasher) hashParts(parts ...string) [sha256.Size]byte {
 	h.mac.Reset()
 	for _, p := range parts {
