@@ -5,7 +5,9 @@ import (
 	"anabranch.dev/topology"
 )
 
-// Config is everything a node needs. Its fields and their defaults are described at [config.Config].
+// Config is everything a node needs. Its fields and their defaults are described at [config.Config]:
+//
+//	go doc anabranch.dev/engine/node/internal/config.Config
 type Config = config.Config
 
 // StoreOptions say which state to open.

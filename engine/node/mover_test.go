@@ -11,6 +11,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
+	"anabranch.dev/engine/node/internal/intergroup"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/state"
 )
@@ -137,7 +138,7 @@ func TestShardMovesStraightBack(t *testing.T) {
 	}
 	for i := range 10 {
 		at := n.placements.GroupOf(0)
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second) // after which a stalled move is called off
+		ctx, cancel := context.WithTimeout(t.Context(), intergroup.TestingMoveStallTimeout)
 		if err := n.Move(ctx, 0, 1-at); err != nil {
 			t.Fatalf("move %d, from group %d: %v", i, at, err)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/topology"
+
+	"anabranch.dev/engine/core"
 )
 
 // Validate reports every fault at once.
@@ -29,6 +31,9 @@ func (c Config) Validate() error {
 	}
 	if c.Dir == "" {
 		fault("data directory is not set")
+	}
+	if c.MaxLevel > core.Level {
+		fault("highest feature level is %d; this build knows %d", c.MaxLevel, core.Level)
 	}
 	if c.Groups < 1 || c.Groups > 64 {
 		fault("groups is %d; want 1 to 64", c.Groups)

@@ -7,7 +7,10 @@ import (
 	"anabranch.dev/state"
 )
 
-// The tests of whole nodes, in package node, reach into this package through this method. Nothing else calls it.
+// The tests of whole nodes, in package node, reach into this package through these names. Nothing else uses them.
+
+// TestingMoveStallTimeout is the time without progress after which a move is called off.
+const TestingMoveStallTimeout = moveStallTimeout
 
 // TestingRequestMove asks a shard's group to move it, without the checks of [Mover.MoveShard], and returns the group's code.
 func (m *Mover) TestingRequestMove(ctx context.Context, s state.Shard, to int) (code string, err error) {

@@ -3,7 +3,8 @@
 // all three to programs.
 //
 // Restore and Recover begin a new incarnation of the cluster. They build the new directory beside the old one and
-// rename it, so a failure never leaves half a node. The package talks neither to other nodes nor to Kafka.
+// rename it, so a failure never leaves half a node. Recover first renames the old one to DIR.before-incarnation-…, and
+// a crash between the two renames leaves nothing at DIR. The package talks neither to other nodes nor to Kafka.
 //
 // Start at [Restore] or [Recover].
 package offline
