@@ -24,8 +24,9 @@ package core
 //   - Nothing stays gathered after [Core.commitEntry]. Otherwise a restart or a snapshot would lose it.
 //   - Nothing is gathered during an operator's call, because a failed call rolls back only rows. Its effects wait for
 //     its success; see [invoker]. After a halt rolls back a whole entry, [Core.loadParts] drops what that had gathered.
-//   - A shard's items are sorted out of the blocks when it moves; see [shardCaches.prepareMove]. Only a shard's own
-//     rows travel, so otherwise they would stay behind.
+//   - Only a shard's own rows travel, so a move must leave nothing in the blocks that the shard still needs; see
+//     [shardCaches.prepareMove]. Its outgoing and conflated records are delivered first, and its decision ids and
+//     queued timers get blocks of the shard's own. The new group makes its own reminders.
 //   - A group that has begun to use blocks never stops; see [outbox.beginBlocks]. Otherwise an item in a row of
 //     its own could be newer than its shard's items in blocks, and draining those rows first would break the order.
 //

@@ -20,7 +20,8 @@ import (
 //   - A pass fires timers in the order of [compareTimers], however it has found them. Otherwise replicas would
 //     differ, because what they keep in memory does after a restart.
 //   - What leads to the cell of a person can be deleted, unless it is due at once. It holds the key, which
-//     would otherwise outlast an erasure.
+//     would otherwise outlast an erasure. There are two exceptions: the reminder of a stage without tables and
+//     timers, whose cell keeps the key just as long, and a queued timer, which stays until it fires.
 //
 // Speed complicates this. A call that sets or clears a timer is common, and those two rows cost more than the
 // rest of it. So only some timers are stored in the simple way:

@@ -35,7 +35,7 @@ func itemKey(sku, gtin string) string {
 }
 
 // zoneKey sorts zones as they are walked: aisle-2 before aisle-10, and the unknown zone last.
-// For that, each run of digits follows its length, up to 9: aisle-12 and aisle-210.
+// For that, each run of digits follows its length, up to 9: aisle-2 becomes aisle-12, and aisle-10 becomes aisle-210.
 func zoneKey(zone string) string {
 	if zone == "" {
 		return operators.RowKey("unknown")

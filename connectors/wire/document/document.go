@@ -6,7 +6,7 @@ const (
 	MaxDepth       = 32
 	MaxValues      = 1 << 18
 
-	maxLargeValues = 4 * MaxValues // see Document.Large
+	maxLargeValues = 4 * MaxValues // see Document.Large; it is half of MaxValues times wire.ReportFactor
 )
 
 // Reasons for which parsing fails. Package wire lists them with the other codes of dead letters.
