@@ -19,16 +19,16 @@ func TestCountedPackagesExist(t *testing.T) {
 
 func TestCheckTutorial(t *testing.T) {
 	files := map[string]string{
-		tutorial + "/main.go":    "package main\n\nimport _ \"anabranch.dev/internal/assembly\"\n\nfunc main() {}\n",
+		tutorial + "/main.go":    "package main\n\nimport _ \"anabranch.dev/docs/example\"\n\nfunc main() {}\n",
 		"operators/operators.go": "package operators\n",
 	}
 	link := func(pkgs ...string) {
-		source := "package assembly\n\nimport _ \"anabranch.dev/operators\"\n"
+		source := "package example\n\nimport _ \"anabranch.dev/operators\"\n"
 		for _, pkg := range pkgs {
 			files[pkg+"/p.go"] = "package p\n"
 			source += fmt.Sprintf("import _ %q\n", module+pkg)
 		}
-		files["internal/assembly/node.go"] = source
+		files["docs/example/example.go"] = source
 	}
 	five := []string{"operators/event", "operators/rfid/epc", "topology/retail", "connectors/epcis", "connectors/report"}
 	link(five...)

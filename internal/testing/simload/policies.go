@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail"
@@ -168,7 +169,7 @@ func checkCandidateCosts(number string, d *order.Decision, p *event.Policy) (err
 	for _, r := range p.Allocation.Rules {
 		rules[r.Rule] = r.Cost
 	}
-	row := d.Render(&order.Head{})
+	row := d.Render(&explanation.Subject{})
 	for i := range row.Places {
 		t := &row.Places[i]
 		if want := p.Allocation.SplitPerParcel; t.Split != want {
