@@ -9,9 +9,8 @@ import (
 	"strings"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/topology"
-
 	"anabranch.dev/engine/core"
+	"anabranch.dev/topology"
 )
 
 // Validate reports every fault at once.
