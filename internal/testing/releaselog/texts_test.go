@@ -57,7 +57,7 @@ func listDeclaredNames(st *ast.StructType) (names []string) {
 	return names
 }
 
-// sourceTexts are the string literals and declared names of operators and core, quoted and sorted.
+// sourceTexts are the string literals and declared names of operators, core and the time zones, quoted and sorted.
 func sourceTexts(t *testing.T) (texts []string) {
 	t.Helper()
 	// Of errors, only the texts of rejections are stored.
@@ -78,7 +78,7 @@ func sourceTexts(t *testing.T) (texts []string) {
 		}
 		return true
 	}
-	for _, root := range []string{"../../../operators", "../../../engine/core"} {
+	for _, root := range []string{"../../../operators", "../../../engine/core", "../../../internal/timezone"} {
 		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 			name := filepath.Base(path)
 			if err != nil || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") || strings.HasSuffix(name, "_gen.go") ||
