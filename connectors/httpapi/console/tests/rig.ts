@@ -92,7 +92,9 @@ export class Rig {
   }
 
   async startBroker() {
-    const shown = execFileSync(join(programs, "anabranch"), ["topology", "show", "--format=json"], { encoding: "utf8" });
+    const shown = execFileSync(join(programs, "anabranch"), ["topology", "show", "--format=json"], {
+      encoding: "utf8",
+    });
     const { topics } = JSON.parse(shown) as { topics: { name: string; compacted: boolean }[] };
     const names = topics.map((topic) => (topic.compacted ? `${topic.name}:compacted` : topic.name));
     const broker = this.#start("testbroker", names);
