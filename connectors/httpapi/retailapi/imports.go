@@ -157,7 +157,8 @@ func (a *importAPI) submitRow(ctx context.Context, row *pastRow) error {
 		if err != nil {
 			return err
 		}
-		if row.index = reply.Index; !backend.IsAccepted(reply) {
+		row.index = reply.Index
+		if !backend.IsAccepted(reply) {
 			row.refuse(reply.Code, reply.Detail)
 			return nil
 		}

@@ -96,7 +96,8 @@ stopped.`,
 		}
 		// A script may have built --kafka from a variable of this name.
 		_, inherited := os.LookupEnv(ui.EnvName("kafka-port"))
-		if f.exactPort = cmd.Flags().Changed("kafka-port"); f.exactPort && f.kafka != "" && !inherited {
+		f.exactPort = cmd.Flags().Changed("kafka-port")
+		if f.exactPort && f.kafka != "" && !inherited {
 			return ui.Usagef("--kafka-port is for the embedded broker, which --kafka replaces")
 		}
 		lines := newLineLog(cmd.ErrOrStderr())

@@ -11,8 +11,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// ruled returns an evaluator of rules for an empty order.
-func ruled(t *testing.T, rules ...event.AllocationRule) *ruleEvaluator {
+// newTestEvaluator returns an evaluator of rules for an empty order.
+func newTestEvaluator(t *testing.T, rules ...event.AllocationRule) *ruleEvaluator {
 	t.Helper()
 	r, err := new(policy.Compiler).CompileRules(rules)
 	if err != nil {
@@ -28,7 +28,7 @@ func beginRules(e *ruleEvaluator, order *Request) *ruleEvaluator {
 
 // What rules may cost an attempt is bounded: those that are not reached hold.
 func TestRulesThatAreNotReachedHold(t *testing.T) {
-	a := ruled(t, event.AllocationRule{Rule: "r", When: `place.location == "elsewhere"`, Effect: event.EffectForbid})
+	a := newTestEvaluator(t, event.AllocationRule{Rule: "r", When: `place.location == "elsewhere"`, Effect: event.EffectForbid})
 	p := &Place{Site: &Site{Location: "shop", row: &unknownPlace}}
 	if why := a.evalPlaceRules(p); why != "" || a.work == 0 {
 		t.Fatalf("rulePlace = %q after %d; want none, and some work", why, a.work)
@@ -52,7 +52,7 @@ func TestRuleCostsAreAddedOnce(t *testing.T) {
 	cost := func(name, when string) event.AllocationRule {
 		return event.AllocationRule{Rule: name, When: when, Effect: event.EffectCost, Cost: state.One}
 	}
-	a := ruled(t, cost("big", "line.quantity > 1"), cost("bi", "line.quantity > 1"),
+	a := newTestEvaluator(t, cost("big", "line.quantity > 1"), cost("bi", "line.quantity > 1"),
 		event.AllocationRule{Rule: "out", When: `line.sku == "B"`, Effect: event.EffectForbid})
 	p := &Place{Site: &Site{Location: "shop", row: &unknownPlace}}
 	if why := a.evalOfferRules(p, "store", &SKU{Name: "B", Quantity: 2}); why != "rule:out" || p.RuleCost != 0 {

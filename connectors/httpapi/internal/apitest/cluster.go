@@ -41,14 +41,14 @@ func (f *Cluster) Submit(_ context.Context, e operators.Event, answer bool) (con
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if r, ok := e.Payload.Value.(*event.RequestMade); ok {
-		return f.requested(r), nil
+		return f.answerKeyClaim(r), nil
 	}
 	f.Submitted = append(f.Submitted, e)
 	return f.OnSubmit(e, answer)
 }
 
-// requested is what the cluster says of an idempotency key.
-func (f *Cluster) requested(r *event.RequestMade) connectors.Reply {
+// answerKeyClaim returns what the cluster says of an idempotency key.
+func (f *Cluster) answerKeyClaim(r *event.RequestMade) connectors.Reply {
 	if r.Withdrawn {
 		delete(f.Contents, r.Key)
 		return connectors.Reply{Outcome: "applied"}

@@ -105,8 +105,10 @@ func (rp *Reporter) describeSlot(ctx context.Context, s *replica.Slot) (group.St
 		var one group.Status
 		one.Group, one.Replica, one.Role = s.GroupID(), s.ReplicaID(), roleDamaged
 		one.Leader = rp.peers.ReportedLeader(s.GroupID())
-		if one.Damaged = now.Damage + "; " + now.Activity; now.Damage == "" {
+		if now.Damage == "" {
 			one.Role, one.Damaged = roleJoining, "being opened"
+		} else {
+			one.Damaged = now.Damage + "; " + now.Activity
 		}
 		return one, nil
 	}
