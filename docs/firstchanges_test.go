@@ -33,7 +33,7 @@ func TestFirstChanges(t *testing.T) {
 	tier.Require(t, tier.Full) // compiles the changed program
 	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
 	generated := []string{"operators/event", "operators/activity", "operators/order"}
-	for _, folder := range append(generated, "docs/topics") {
+	for _, folder := range append(generated, "docs/reference/topics") {
 		if err := os.CopyFS(filepath.Join(x.dir, folder), os.DirFS("../"+folder)); err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 )
 
 // historyPages may name numbered levels: they are about older builds, or for contributors.
-var historyPages = []string{"docs/upgrading.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/first-changes.md", "docs/testing.md"}
+var historyPages = []string{"docs/operate/upgrading.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/internals/first-changes.md", "docs/internals/testing.md"}
 
 var (
 	// numberedLevel matches "level 4", "levels 1 to 5", also across a line break, and the tags since:"6" and until:"6".
@@ -83,7 +83,7 @@ func TestPagesNameNoCommitOrLevel(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found := findHistory(string(text)); len(found) > 0 {
-			t.Errorf("%s names %q; what concerns older builds belongs in docs/upgrading.md", page, found)
+			t.Errorf("%s names %q; what concerns older builds belongs in docs/operate/upgrading.md", page, found)
 		}
 	}
 }
@@ -96,7 +96,7 @@ func TestReleasesAreNamedByVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 		text := string(raw)
-		if page == "docs/upgrading.md" {
+		if page == "docs/operate/upgrading.md" {
 			text = cutFormatRows(t, text)
 		}
 		if found := findCommits(text); len(found) > 0 {

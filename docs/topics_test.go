@@ -45,7 +45,7 @@ func TestInputExamples(t *testing.T) {
 		}
 	}
 	for _, eventType := range slices.Sorted(maps.Keys(missing)) {
-		t.Errorf("docs/topics has no example of %s", eventType)
+		t.Errorf("docs/reference/topics has no example of %s", eventType)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestOutputExamples(t *testing.T) {
 		}
 	}
 	for _, eventType := range slices.Sorted(maps.Keys(missing)) {
-		t.Errorf("docs/topics has no example of %s", eventType)
+		t.Errorf("docs/reference/topics has no example of %s", eventType)
 	}
 }
 

@@ -5,7 +5,7 @@ import "anabranch.dev/state"
 // Operator is one kind of processing. Declare is called once per stage, before
 // anything else; it stores the typed ports and tables it gets in the operator's
 // own fields and keeps no other state: everything that changes is rows. Declare
-// is usually generated from tags on those fields; see docs/declaring.md.
+// is usually generated from tags on those fields; see docs/reference/declaring-operators.md.
 type Operator interface {
 	Declare(d *Declaration)
 }

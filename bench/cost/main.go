@@ -4,7 +4,7 @@
 //	go run ./bench/cost [--top N] [--record] [LOAD…]
 //
 // It counts machine instructions under valgrind, allocations and their bytes, and stored rows and bytes.
-// Unlike times, these don't depend on what else the machine does. docs/testing.md has the method.
+// Unlike times, these don't depend on what else the machine does. docs/internals/testing.md has the method.
 // It needs linux/amd64. The exit code is 1 if a figure has risen.
 package main
 

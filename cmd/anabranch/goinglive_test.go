@@ -19,7 +19,7 @@ func TestGoingLivePage(t *testing.T) {
 	sh := newShell(t, &process.Dev{Node: &process.Node{HTTP: address(0)}})
 	sh.local = strings.NewReplacer("localhost:8470", address(0), "localhost:8471", address(1), "localhost:9092", address(2))
 	var node *process.Node
-	for _, s := range readSnippets(t, "docs/going-live.md") {
+	for _, s := range readSnippets(t, "docs/guides/going-live.md") {
 		commands, shown := s.splitCommands()
 		switch words := strings.Fields(commands); words[1] {
 		case "kafka":

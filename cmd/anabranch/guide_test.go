@@ -16,7 +16,7 @@ import (
 // folders of this test. It changes into an empty folder.
 func guideBlocks(t *testing.T) (blocks []string, local *strings.Replacer) {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/operating.md")
+	text, err := os.ReadFile("../../docs/operate/cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}

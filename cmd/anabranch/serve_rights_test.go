@@ -94,7 +94,7 @@ cluster: {name: shop, shards: 16, durability: memory}
 kafka: {brokers: [%s], %s}`, dir, process.FreePort(t), broker, keys))
 }
 
-// The rights of docs/kafka.md suffice on Apache Kafka. Three of them are granted late.
+// The rights of docs/operate/kafka.md suffice on Apache Kafka. Three of them are granted late.
 func TestServeWithLeastRights(t *testing.T) {
 	t.Parallel()
 	broker := apachekafka.Run(t, apachekafka.Config{Secure: true, Properties: map[string]string{"broker.session.timeout.ms": "60000",

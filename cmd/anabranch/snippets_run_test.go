@@ -79,14 +79,14 @@ func readOutputTopics(t *testing.T, d *process.Dev) {
 	t.Run("kafka-python", func(t *testing.T) { sh.runScript(t, "python3 testdata/read_records.py localhost:9092 <records") })
 }
 
-// The events of docs/topics are applied when they are sent as topics.md says. What their
+// The events of docs/reference/topics are applied when they are sent as topics.md says. What their
 // timers do later is checked by TestExamplesLeaveNoDeadLetters.
 func TestExampleEvents(t *testing.T) {
 	tier.Require(t, tier.CI)
 	t.Parallel()
 	d := process.StartDev(t, "--kafka-port", "0", "--no-sample")
 	sh := newShell(t, d)
-	snippets := readSnippets(t, "docs/topics.md")
+	snippets := readSnippets(t, "docs/reference/topics.md")
 	for _, page := range listTopicPages(t) {
 		snippets = append(snippets, readSnippets(t, page)...)
 	}

@@ -86,7 +86,7 @@ func (sh *shell) requireTools(t *testing.T, script string) {
 		if !strings.Contains(script, mention) {
 			continue
 		}
-		tier.RequireTool(t, "a client (see docs/testing.md)", func() error {
+		tier.RequireTool(t, "a client (see docs/internals/testing.md)", func() error {
 			if out, err := sh.runBash(t.Context(), probe); err != nil {
 				return fmt.Errorf("%s: %w\n%s", probe, err, out)
 			}

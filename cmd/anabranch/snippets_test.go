@@ -16,7 +16,7 @@ import (
 const moduleRoot = "../.."
 
 // A snippet is a fenced block of a page. The words after its language are its marker,
-// which says how it is tested: see "Snippets" in docs/testing.md.
+// which says how it is tested: see "Snippets" in docs/internals/testing.md.
 type snippet struct {
 	page             string
 	line             int
@@ -58,11 +58,11 @@ func listPages(t *testing.T) []string {
 	return slices.Concat([]string{"README.md", "CONTRIBUTING.md"}, pages, listTopicPages(t))
 }
 
-// listTopicPages returns the pages in docs/topics in the order of their links in topics.md,
+// listTopicPages returns the pages in docs/reference/topics in the order of their links in topics.md,
 // because some examples build on earlier ones. TestInputExamples checks that none is left out.
 func listTopicPages(t *testing.T) (pages []string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(moduleRoot, "docs/topics.md"))
+	text, err := os.ReadFile(filepath.Join(moduleRoot, "docs/reference/topics.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,17 +113,17 @@ func parseSnippets(page, text string) (found []snippet, err error) {
 
 // pageReaders are the tests that read all blocks of one kind from a page, or from the pages of a folder.
 var pageReaders = map[string]string{
-	"docs/topics json input":               "TestExampleEvents",
-	"docs/topics json structured":          "TestExampleEvents",
-	"docs/topics json binary":              "TestExampleEvents",
-	"docs/topics.md json mark":             "TestCloudEventsExamples",
-	"docs/topics json output":              "TestOutputExamples",
-	"docs/policies.md yaml policy":         "TestPolicyExample",
-	"docs/segments.md yaml policy":         "TestPolicyExample",
-	"docs/bid-prices.md yaml policy":       "TestPolicyExample",
-	"docs/operating.md yaml configuration": "TestConfigurationExamples",
-	"docs/growing.md yaml configuration":   "TestConfigurationExamples",
-	"docs/first-changes.md diff ":          "TestFirstChanges",
+	"docs/reference/topics json input":               "TestExampleEvents",
+	"docs/reference/topics json structured":          "TestExampleEvents",
+	"docs/reference/topics json binary":              "TestExampleEvents",
+	"docs/reference/topics.md json mark":             "TestCloudEventsExamples",
+	"docs/reference/topics json output":              "TestOutputExamples",
+	"docs/guides/policies.md yaml policy":         "TestPolicyExample",
+	"docs/reference/features/segments.md yaml policy":         "TestPolicyExample",
+	"docs/reference/features/bid-prices.md yaml policy":       "TestPolicyExample",
+	"docs/operate/cluster.md yaml configuration": "TestConfigurationExamples",
+	"docs/operate/growing.md yaml configuration":   "TestConfigurationExamples",
+	"docs/internals/first-changes.md diff ":          "TestFirstChanges",
 }
 
 // classifySnippet says how the i-th snippet of a page is tested.
@@ -153,7 +153,7 @@ func classifySnippet(page []snippet, i int, tests []string) (string, error) {
 	case word == "unrun:" && reason != "":
 		return "not run", nil
 	}
-	return "", errors.New(`nothing tests this block: see "Snippets" in docs/testing.md`)
+	return "", errors.New(`nothing tests this block: see "Snippets" in docs/internals/testing.md`)
 }
 
 // listTests returns the names of the module's tests and benchmarks.

@@ -90,7 +90,7 @@ func expect(t *testing.T, d connectors.Decoder, r *connectors.RawRecord, want st
 }
 
 func TestDocumentedMappings(t *testing.T) {
-	blocks := regexp.MustCompile("(?s)test=TestDocumentedMappings\n(.*?)\n```").FindAllStringSubmatch(string(must(os.ReadFile("../../docs/mappings.md"))), -1)
+	blocks := regexp.MustCompile("(?s)test=TestDocumentedMappings\n(.*?)\n```").FindAllStringSubmatch(string(must(os.ReadFile("../../docs/reference/mappings.md"))), -1)
 	if len(blocks) == 0 {
 		t.Fatal("the page has no examples")
 	}

@@ -1,5 +1,5 @@
 // Package mapping turns the records of a topic that somebody else designed into events, as
-// docs/mappings.md describes.
+// docs/reference/mappings.md describes.
 //
 // A mapping is compiled once, against the fields of the event types that it names. For each record it
 // writes events in JSON and has [wire.Decoder] read them, so that validation and pseudonyms exist only

@@ -6,5 +6,5 @@
 //
 // [Compute] works in its caller's goroutine. [Runs] owns those of reports that outlive a request.
 //
-// Start at [Question] and measure.go. docs/reports.md defines each measure.
+// Start at [Question] and measure.go. docs/reference/features/reports.md defines each measure.
 package report

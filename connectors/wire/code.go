@@ -142,7 +142,7 @@ const MaxTagBytes = 256
 // TypeEmptyEPCIS is what an EPCIS document without events is counted as.
 const TypeEmptyEPCIS = "epcis.empty"
 
-// DescribeCode describes a code for the sender of a record, as docs/topics/dead-letters.md does.
+// DescribeCode describes a code for the sender of a record, as docs/reference/topics/dead-letters.md does.
 func DescribeCode(code string) string { return codeDescriptions[code] }
 
 // ExplainReject describes a reject: the field at fault, its value if it may be shown, and the reason.

@@ -1,5 +1,5 @@
 // Package wire turns the bytes of records into events and outgoing records into
-// bytes. The outside form is JSON, in the shape of docs/topics; records may
+// bytes. The outside form is JSON, in the shape of docs/reference/topics; records may
 // also come in as MessagePack with the same names, and either may be the payload
 // of a CloudEvent.
 //
@@ -11,7 +11,7 @@
 //
 // Privacy begins here. Identifiers of persons leave Decode only as keyed
 // pseudonyms ([Pseudonymiser]); every string field of an input event has a privacy
-// class in its tag (docs/declaring-events.md). Rejects show only the fields that
+// class in its tag (docs/reference/declaring-events.md). Rejects show only the fields that
 // shown.go selects, and of these only values that look like codes.
 //
 // Package document checks JSON and MessagePack and cuts them into the same

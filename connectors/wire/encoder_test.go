@@ -22,7 +22,7 @@ func newEncoder(t testing.TB) *Encoder {
 	return e
 }
 
-// decision is the record of docs/topics/allocations.md.
+// decision is the record of docs/reference/topics/allocations.md.
 func decision() *operators.Record {
 	return &operators.Record{Topic: "allocations", Type: "allocation.decided", Key: "536365", ID: "d-0012", Number: 1, Time: 1795251600_123000,
 		Cause: operators.Cause{Topic: "sales", Partition: 2, Offset: 1234, Source: "web-uk", ID: "o-536365",

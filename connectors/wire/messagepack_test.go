@@ -17,7 +17,7 @@ import (
 // examples are the events in the documents.
 func examples(t testing.TB) []string {
 	t.Helper()
-	pages, err := filepath.Glob("../../docs/topics/*.md")
+	pages, err := filepath.Glob("../../docs/reference/topics/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func TestMessagePackExamples(t *testing.T) {
 		}
 	}
 	for name := range missing {
-		t.Errorf("docs/topics has no example of %s", name)
+		t.Errorf("docs/reference/topics has no example of %s", name)
 	}
 }
 

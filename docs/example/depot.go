@@ -1,5 +1,5 @@
 // Package example is a topology of its own: which parcels wait in which depot,
-// and which have waited too long. docs/example.md walks through it.
+// and which have waited too long. docs/extend/tutorial.md walks through it.
 //
 // Start at [Plan].
 package example

@@ -17,7 +17,7 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// examples are the JSON objects of the pages in docs/topics that are marked with a word.
+// examples are the JSON objects of the pages in docs/reference/topics that are marked with a word.
 func examples(t *testing.T, word string) []map[string]any {
 	t.Helper()
 	pages, err := filepath.Glob("../topics/*.md")
@@ -36,14 +36,14 @@ func examples(t *testing.T, word string) []map[string]any {
 		}
 	}
 	if len(found) < 5 {
-		t.Fatalf("docs/topics has only %d examples marked %q", len(found), word)
+		t.Fatalf("docs/reference/topics has only %d examples marked %q", len(found), word)
 	}
 	return found
 }
 
 // Every example of the documentation is what its schema describes.
 func TestExamples(t *testing.T) {
-	files, err := documents()
+	files, err := documents(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ var beyond = []string{wire.CodeUnknownType, wire.CodeGTINInvalid, wire.CodeCurre
 // The decoder and the schemas agree: what is decoded fits its schema, and what is
 // refused does not, unless no schema could know.
 func TestAgreeWithDecoder(t *testing.T) {
-	files, err := documents()
+	files, err := documents(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}

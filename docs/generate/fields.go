@@ -24,7 +24,7 @@ import (
 // listed without those within them, which another page describes.
 var tableBlock = regexp.MustCompile(`(?s)(<!-- fields: (\S+)(?: except ([^>]*))? -->\n).*?<!-- end -->`)
 
-// fillTables returns the pages of docs/topics by their path below dir, with the field tables up to date.
+// fillTables returns the pages of docs/reference/topics by their path below dir, with the field tables up to date.
 // A struct that has a table on no page gets a section on the page of its topic.
 func fillTables(dir string, plan *topology.Plan) (map[string][]byte, error) {
 	shapes, err := wire.Shapes(plan)
@@ -106,7 +106,7 @@ func readComments(root string, shapes []wire.Shape) (comments, error) {
 	return found, nil
 }
 
-// pageName matches a comment's reference to a page, such as docs/policies.md#shadow.
+// pageName matches a comment's reference to a page, such as docs/guides/policies.md#shadow.
 var pageName = regexp.MustCompile(`\bdocs/((?:topics/)?([\w-]+\.md)(?:#[\w-]+)?)`)
 
 func (c comments) addFile(pkg string, file *ast.File) {
@@ -172,7 +172,7 @@ func (c comments) formatTable(root *wire.Field, except []string) string {
 	return b.String() + "<!-- end -->"
 }
 
-// describeType names a field's type in the words of docs/topics/formats.md.
+// describeType names a field's type in the words of docs/reference/topics/formats.md.
 func describeType(f *wire.Field) string {
 	text := "string"
 	if f.Has(eventtag.Channel) {

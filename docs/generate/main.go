@@ -1,6 +1,6 @@
 // Command generate writes the machine-readable contract into docs: the OpenAPI
 // document of the HTTP API, the AsyncAPI document of the topics, and the JSON
-// Schema of every event, in and out. It also fills the field tables of docs/topics.
+// Schema of every event, in and out. It also fills the field tables of docs/reference/topics.
 //
 // Run it with 'go generate ./docs' after a type, an operation or a field's tag or
 // comment has changed; a test fails until that is done.
@@ -25,16 +25,16 @@ const contractVersion = "1"
 const schemaFolder = "schemas"
 
 func main() {
-	if err := cmp.Or(generate("."), updatePages(".")); err != nil {
+	if err := cmp.Or(generate("..", "."), updatePages(".")); err != nil {
 		fmt.Fprintln(os.Stderr, "generate:", err)
 		os.Exit(1)
 	}
 }
 
-// generate writes all documents below dir, and removes schemas of types that are
+// generate writes the documents of the module at root below dir, and removes schemas of types that are
 // no more.
-func generate(dir string) error {
-	files, err := documents()
+func generate(root, dir string) error {
+	files, err := documents(root)
 	if err != nil {
 		return err
 	}
@@ -71,12 +71,15 @@ func writeFiles(dir string, files map[string][]byte) error {
 }
 
 // documents are all generated files by their path below docs.
-func documents() (map[string][]byte, error) {
+func documents(root string) (map[string][]byte, error) {
 	plan, err := retail.Plan()
 	if err != nil {
 		return nil, err
 	}
-	files := map[string][]byte{}
+	files, err := renderReference(source{root: root, plan: plan})
+	if err != nil {
+		return nil, err
+	}
 	if files["openapi.json"], err = httpapi.OpenAPI(plan, contractVersion, retailapi.Features()...); err != nil {
 		return nil, fmt.Errorf("openapi.json: %w", err)
 	}

@@ -12,9 +12,11 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
+const moduleRoot = "../.."
+
 // What is in docs is what the code says.
 func TestCurrent(t *testing.T) {
-	want, err := documents()
+	want, err := documents(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,10 +47,10 @@ func TestGenerate(t *testing.T) {
 	if err := os.WriteFile(old, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := generate(dir); err != nil {
+	if err := generate(moduleRoot, dir); err != nil {
 		t.Fatal(err)
 	}
-	want, err := documents()
+	want, err := documents(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +74,7 @@ func TestGenerate(t *testing.T) {
 // The documents are what their formats' own schemas ask for, and every schema in
 // them compiles.
 func TestFormats(t *testing.T) {
-	files, err := documents()
+	files, err := documents(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}

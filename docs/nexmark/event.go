@@ -1,5 +1,5 @@
 // Package nexmark is NEXMark, the benchmark of an online auction (Tucker, Tufte, Papadimos and
-// Maier), built from the operators of topology/stream. docs/operators.md says how to run it.
+// Maier), built from the operators of topology/stream. docs/extend/windows-and-joins.md says how to run it.
 //
 // Start at [Plan]. [Generate] makes its input, and [ComputeReference] says what must come out.
 package nexmark

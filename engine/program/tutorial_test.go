@@ -48,13 +48,13 @@ func readBlocks(t *testing.T) (blocks []string) {
 func TestTutorialFiles(t *testing.T) {
 	files, blocks := []string{"depot.go", "depot_test.go", "testdata/stuck", "cmd/depots/main.go"}, readBlocks(t)
 	if len(blocks) != len(files) {
-		t.Fatalf("docs/example.md prints %d files; want %v", len(blocks), files)
+		t.Fatalf("docs/extend/tutorial.md prints %d files; want %v", len(blocks), files)
 	}
 	packageComment := regexp.MustCompile(`^(//.*\n)+`)
 	for i, file := range files {
 		want := strings.ReplaceAll(packageComment.ReplaceAllString(readDoc(t, "example/"+file), ""), "anabranch.dev/docs/example", "example")
 		if blocks[i] != want {
-			t.Errorf("docs/example.md must print %s as:\n%s", file, want)
+			t.Errorf("docs/extend/tutorial.md must print %s as:\n%s", file, want)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 // Package eventtag parses the privacy and rules tags on the fields of input events. It is the one
 // place that defines their words: internal/visitgen checks source code with it, and connectors/wire
-// derives the decoder's rules with it. docs/declaring-events.md explains the words.
+// derives the decoder's rules with it. docs/reference/declaring-events.md explains the words.
 package eventtag
 
 import (

@@ -1,5 +1,5 @@
 // Command visitgen writes the Visit methods of rows and events, and the Declare methods of operators.
-// docs/declaring.md describes the tags that it reads.
+// docs/reference/declaring-operators.md describes the tags that it reads.
 //
 // It reads the Go files of one package folder. For every struct that has a field tagged
 // `v:"name"`, it generates a Visit method that lists the tagged fields in their order. The tag

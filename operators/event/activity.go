@@ -10,7 +10,7 @@ import (
 type TagRead struct {
 	_ operators.Input `type:"tag.read"`
 
-	EPC       string        `v:"epc" privacy:"shown" rules:"required,epc"` // hexadecimal, a URI or another spelling; see docs/topics/formats.md#spellings
+	EPC       string        `v:"epc" privacy:"shown" rules:"required,epc"` // hexadecimal, a URI or another spelling; see docs/reference/topics/formats.md#spellings
 	Reader    string        `v:"reader" privacy:"shown" rules:"required,key"`
 	Antenna   int64         `v:"antenna" privacy:"shown" rules:"required"`
 	RSSI      state.Decimal `v:"rssi_dbm"` // the strongest reading
@@ -103,7 +103,7 @@ type CodeScanned struct {
 
 	Code     string       `v:"code" privacy:"kept" rules:"required"` // what the QR code stands for; never a personal code
 	Customer []Identifier `v:"customer"`
-	Referrer []Identifier `v:"referrer"` // who passed it on; see docs/credit.md#referrals
+	Referrer []Identifier `v:"referrer"` // who passed it on; see docs/reference/features/credit.md#referrals
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`
 	Location string       `v:"location" privacy:"shown" rules:"key"`
 	Zone     string       `v:"zone" privacy:"kept"`
@@ -160,7 +160,7 @@ type CouponClaimed struct {
 type CouponRedeemed struct {
 	_ operators.Input `type:"coupon.redeemed"`
 
-	Code     string       `v:"code" privacy:"pseudonym=coupon_code" rules:"required"` // a code that Anabranch has granted is stored as its coupon's id; see docs/coupons.md#codes
+	Code     string       `v:"code" privacy:"pseudonym=coupon_code" rules:"required"` // a code that Anabranch has granted is stored as its coupon's id; see docs/reference/features/coupons.md#codes
 	Campaign string       `v:"campaign" privacy:"shown"`
 	Customer []Identifier `v:"customer"`
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`
@@ -169,7 +169,7 @@ type CouponRedeemed struct {
 	Order    string       `v:"order" privacy:"shown" rules:"key"`   // the order that it is used for
 	Receipt  string       `v:"receipt" privacy:"shown" rules:"key"` // the sale that it is used for, instead of an order
 
-	Offline bool `v:"offline" since:"feature.Coupons" rare:"true"` // true says that the till has given the discount without asking; see docs/coupons.md#policy
+	Offline bool `v:"offline" since:"feature.Coupons" rare:"true"` // true says that the till has given the discount without asking; see docs/reference/features/coupons.md#policy
 }
 
 // AlertAcknowledged ("alert.acknowledged"): somebody takes care of an alert.

@@ -5,7 +5,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// BidPricePolicy says how the opportunity cost of a unit is estimated; see docs/bid-prices.md.
+// BidPricePolicy says how the opportunity cost of a unit is estimated; see docs/reference/features/bid-prices.md.
 type BidPricePolicy struct {
 	Enabled     bool          `v:"enabled" rules:"required"` // true solves bid prices and adds them to the costs
 	Horizon     state.Time    `v:"horizon_us"`               // 1 to 365 days: how long today's stock has to last; 0 means 28 days

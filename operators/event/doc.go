@@ -3,7 +3,7 @@
 //
 // A struct holds an event's payload. The envelope (id, source, type, time) travels beside it, and
 // the type's name is that of its port. Tags give the fields' wire names and, in a struct that is marked
-// with operators.Input, their rules and privacy classes (docs/declaring-events.md). The comments of
+// with operators.Input, their rules and privacy classes (docs/reference/declaring-events.md). The comments of
 // such fields are published in the docs' field tables. Encoding is positional:
 // fields are only appended, with a feature level.
 //

@@ -10,7 +10,7 @@ type Neighbours struct {
 	_ operators.Input `type:"neighbours"`
 
 	SKU        string        `v:"sku" privacy:"shown" rules:"id,key"`
-	Items      []Neighbour   `v:"items"`       // at most 50 other SKUs; see docs/recommendations.md
+	Items      []Neighbour   `v:"items"`       // at most 50 other SKUs; see docs/reference/features/recommendations.md
 	Popularity state.Decimal `v:"popularity"`  // 0 to 1: the share of recent baskets that hold the SKU
 	Repeat     state.Decimal `v:"repeat"`      // 0 to 1: the share of its buyers' later baskets that hold it again; 0 means unknown
 	UsualUnits int64         `v:"usual_units"` // whole units in a typical basket that holds it, at most 1,000,000; default: 1

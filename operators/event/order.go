@@ -28,7 +28,7 @@ type Line struct {
 	Line      int64         `v:"line" privacy:"shown" rules:"required"`              // its number, from 1, unique within the event
 	SKU       string        `v:"sku" privacy:"shown" rules:"required,key"`           // the product
 	Quantity  int64         `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0, except for goods that come back on a receipt
-	UnitPrice state.Decimal `v:"unit_price" privacy:"shown" rules:"unit_price"`      // 0 for free goods, and below 0 for a discount; see docs/topics/sales.md#lines
+	UnitPrice state.Decimal `v:"unit_price" privacy:"shown" rules:"unit_price"`      // 0 for free goods, and below 0 for a discount; see docs/reference/topics/sales.md#lines
 	Decimals  int64         `v:"decimals" since:"feature.Decimals"`                  // as in the product: 0, or 3 for weighed goods, whose quantity is in thousandths
 }
 
@@ -44,13 +44,13 @@ type OrderPlaced struct {
 	Customer     []Identifier `v:"customer"`
 	PaymentToken string       `v:"payment_token" privacy:"pseudonym"` // stands for the means of payment
 	Destination  *Destination `v:"destination"`                       // without it, all distances count as 0
-	PromisedBy   state.Time   `v:"promised_by"`                       // a backorder does not wait for supply that arrives later. It also binds a delivery service and a pickup; see docs/orders.md#promises
+	PromisedBy   state.Time   `v:"promised_by"`                       // a backorder does not wait for supply that arrives later. It also binds a delivery service and a pickup; see docs/reference/features/orders.md#promises
 	Backorder    bool         `v:"backorder"`                         // lines may wait for goods that have a date of arrival
 	Lines        []Line       `v:"lines" rules:"required,priced,discounts"`
 
-	Pickup      *Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`                                  // the customer collects the goods; see docs/orders.md#pickup
+	Pickup      *Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`                                  // the customer collects the goods; see docs/reference/features/orders.md#pickup
 	Service     string  `v:"service" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"`     // the delivery service that the customer has chosen; default: the cheapest that keeps the promise
-	Reservation string  `v:"reservation" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"` // the reservation whose units it takes over; see docs/orders.md#reservations
+	Reservation string  `v:"reservation" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"` // the reservation whose units it takes over; see docs/reference/features/orders.md#reservations
 	Reopen      bool    `v:"reopen" since:"feature.OrderOptions" rare:"true"`                                  // true places a cancelled order again
 	Edit        bool    `v:"edit" since:"feature.OrderOptions" rare:"true"`                                    // true says that it edits a known order, which any source may then do
 }

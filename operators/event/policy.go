@@ -14,11 +14,11 @@ type PolicyPublished struct {
 	Author     string            `v:"author" privacy:"remark"`              // free text for the history, at most 1,000 bytes
 	Comment    string            `v:"comment" privacy:"remark"`             // free text for the history, at most 1,000 bytes
 	Allocation *AllocationPolicy `v:"allocation"`                           // required for the policy of that name
-	Shadow     bool              `v:"shadow"`                               // it decides nothing, and is only compared with the policy in force; see docs/policies.md#shadow
-	Value      *ValuePolicy      `v:"value"`                                // required for the policy of that name; see docs/policies.md#customer-value
-	Actions    *ActionPolicy     `v:"actions"`                              // required for the policy of that name; see docs/policies.md#actions
-	Identity   *IdentityPolicy   `v:"identity"`                             // required for the policy of that name; see docs/policies.md#identity
-	Stock      *StockPolicy      `v:"stock" since:"feature.StockPolicy"`    // required for the policy of that name, in which a field that is left out has its default; see docs/policies.md#stock
+	Shadow     bool              `v:"shadow"`                               // it decides nothing, and is only compared with the policy in force; see docs/guides/policies.md#shadow
+	Value      *ValuePolicy      `v:"value"`                                // required for the policy of that name; see docs/reference/features/customer-value.md
+	Actions    *ActionPolicy     `v:"actions"`                              // required for the policy of that name; see docs/reference/features/actions.md
+	Identity   *IdentityPolicy   `v:"identity"`                             // required for the policy of that name; see docs/reference/features/identity.md
+	Stock      *StockPolicy      `v:"stock" since:"feature.StockPolicy"`    // required for the policy of that name, in which a field that is left out has its default; see docs/reference/features/stock-policy.md
 
 	Credit  *CreditPolicy  `v:"credit" since:"feature.Credits" rare:"true"`         // as `stock`, for the policy of that name
 	Service *ServicePolicy `v:"service" since:"feature.ServiceRouting" rare:"true"` // as `stock`, for the policy of that name
@@ -26,10 +26,10 @@ type PolicyPublished struct {
 	Scores  *ScoresPolicy  `v:"scores" since:"feature.PlaceScores" rare:"true"`     // as `stock`, for the policy of that name
 	Traits  *TraitsPolicy  `v:"traits" since:"feature.Traits" rare:"true"`          // as `stock`, for the policy of that name
 
-	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`  // as `stock`, for the policy of that name; see docs/segments.md
-	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"` // required for the policy of that name; see docs/reports.md#count-sales
+	Segments *SegmentsPolicy `v:"segments" since:"feature.Segments" rare:"true"`  // as `stock`, for the policy of that name; see docs/reference/features/segments.md
+	Reports  *ReportsPolicy  `v:"reports" since:"feature.Statistics" rare:"true"` // required for the policy of that name; see docs/reference/features/reports.md#count-sales
 
-	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"` // as `stock`, for the policy of that name; see docs/policies.md#worklists
+	Worklists *WorklistsPolicy `v:"worklists" since:"feature.Worklists" rare:"true"` // as `stock`, for the policy of that name; see docs/reference/features/worklists.md#worklists
 }
 
 // PresetSections gives its defaults to each section that a document has and that names only what it changes.
@@ -123,7 +123,7 @@ type AllocationPolicy struct {
 	AcceptanceFloor   state.Decimal    `v:"acceptance_floor"`                        // 0 to 1; places whose acceptance is below it are not chosen
 	DepletionAlerts   string           `v:"depletion_alerts" privacy:"kept"`         // which places raise `out_of_stock` without a `stock.asked`: `online` (the default), `all` or `none`
 	Rules             []AllocationRule `v:"rules"`                                   // at most 32
-	OnlineDemand      bool             `v:"online_demand" since:"feature.Proposals"` // counts online orders for the assortment of the store nearest to their destination; see docs/proposals.md#catchments
+	OnlineDemand      bool             `v:"online_demand" since:"feature.Proposals"` // counts online orders for the assortment of the store nearest to their destination; see docs/reference/features/proposals.md#catchments
 
 	Currency          string     `v:"currency" privacy:"shown" rules:"currency" since:"feature.HomeCurrency"` // the home currency, in which all costs are; default: whichever currency the order has
 	LocalDays         bool       `v:"local_days" since:"feature.HomeCurrency"`                                // a location's days are those of its `timezone`, not of UTC: for its `daily_capacity`, and for its counts of orders and visits
@@ -131,14 +131,14 @@ type AllocationPolicy struct {
 	PickupPreparation state.Time `v:"pickup_preparation_us" since:"feature.Pickups"`                          // 0 to 12 h: how long an open store takes to get an order ready for pickup
 	PickupWindow      state.Time `v:"pickup_window_us" since:"feature.Pickups"`                               // up to 365 days: how long a ready order waits to be collected; 0 means 7 days
 
-	BidPrices *BidPricePolicy `v:"bid_prices" since:"feature.BidPrices" rare:"true"` // adds the opportunity cost of scarce units; see docs/bid-prices.md
+	BidPrices *BidPricePolicy `v:"bid_prices" since:"feature.BidPrices" rare:"true"` // adds the opportunity cost of scarce units; see docs/reference/features/bid-prices.md
 }
 
 // AllocationRule forbids a place to an order, or makes a parcel from it more expensive,
 // where its condition holds.
 type AllocationRule struct {
 	Rule   string        `v:"rule" privacy:"kept"`   // its name, which decisions cite
-	When   string        `v:"when" privacy:"remark"` // a condition over order, line and place; see docs/policies.md#conditions
+	When   string        `v:"when" privacy:"remark"` // a condition over order, line and place; see docs/reference/features/order-sourcing.md#conditions
 	Effect string        `v:"effect" privacy:"kept"` // `forbid` or `cost`
 	Cost   state.Decimal `v:"cost"`                  // per parcel, above 0 and up to 1,000,000; only with the effect `cost`
 }
@@ -179,7 +179,7 @@ type ValuePolicy struct {
 	Spend          SpendModel        `v:"spend"`
 	Prices         []CategoryPricing `v:"prices"`
 
-	Currency string `v:"currency" privacy:"shown" rules:"currency" since:"feature.HomeCurrency" rare:"true"` // the home currency, to which purchases are converted and in which this policy's amounts are; see docs/policies.md#home-currency
+	Currency string `v:"currency" privacy:"shown" rules:"currency" since:"feature.HomeCurrency" rare:"true"` // the home currency, to which purchases are converted and in which this policy's amounts are; see docs/reference/features/customer-value.md#home-currency
 }
 
 // ChannelFactor multiplies the value of customers who use this many channel classes.

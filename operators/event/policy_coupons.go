@@ -4,7 +4,7 @@ import "anabranch.dev/state"
 
 // CouponsPolicy says how coupons are granted and redeemed. A document is read over [DefaultCouponsPolicy].
 type CouponsPolicy struct {
-	Enabled    bool       `v:"enabled"`                // true grants coupons; see docs/coupons.md#policy
+	Enabled    bool       `v:"enabled"`                // true grants coupons; see docs/reference/features/coupons.md#policy
 	ValidFor   state.Time `v:"valid_for_us"`           // how long after its grant a coupon can be redeemed
 	BundleSize int64      `v:"bundle_size"`            // the most coupons that a customer gets on entering a district
 	Offline    string     `v:"offline" privacy:"kept"` // `decline` or `accept` an offline redemption of a used or expired coupon

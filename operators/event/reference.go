@@ -22,14 +22,14 @@ type Location struct {
 	Timezone      string        `v:"timezone" privacy:"kept"`                 // the IANA name, for its days and hours; default: UTC. A Windows name is stored as its IANA name, and an unknown name is refused
 	Opens         string        `v:"opens" privacy:"kept"`                    // `HH:MM`, local time. Without hours it is open all day
 	Closes        string        `v:"closes" privacy:"kept"`                   // `HH:MM`, up to `24:00`
-	DailyCapacity int64         `v:"daily_capacity"`                          // parcels and pickups per day, at most 1,000,000; 0 means no limit. See docs/orders.md#capacity
+	DailyCapacity int64         `v:"daily_capacity"`                          // parcels and pickups per day, at most 1,000,000; 0 means no limit. See docs/reference/features/orders.md#capacity
 	TakesReturns  bool          `v:"takes_returns"`
 	HandlingCost  state.Decimal `v:"handling_cost"`                    // per unit, at most 500; added to the policy's
 	ShippingCost  state.Decimal `v:"shipping_cost"`                    // per parcel, at most 1,000,000; added to the policy's
 	Pools         []string      `v:"pools" privacy:"kept" rules:"key"` // at most 64, none twice; the first is the default pool
 	Deleted       bool          `v:"deleted"`                          // true deletes the fact
 
-	GLN          string        `v:"gln" privacy:"kept" since:"feature.EPCIS"` // the GLN, SGLN or other URI by which EPCIS events name it; see docs/epcis.md#place-tags
+	GLN          string        `v:"gln" privacy:"kept" since:"feature.EPCIS"` // the GLN, SGLN or other URI by which EPCIS events name it; see docs/reference/features/epcis.md#place-tags
 	Sublocations []Sublocation `v:"sublocations" since:"feature.EPCIS"`       // up to 63 further GLNs, each with its zone
 
 	Closed   []string `v:"closed" privacy:"kept" since:"feature.DeliveryServices" rare:"true"`                     // up to 400 local days on which it does not open: weekdays, such as `sun`, or dates, such as `2026-12-25`
@@ -59,10 +59,10 @@ type Product struct {
 	WarrantyDays int64         `v:"warranty_days"`                             // from the purchase, at most 36,525, for warranty reminders; 0 means unknown
 	SafetyStock  int64         `v:"safety_stock"`                              // units per location and pool that are never promised, at most 1,000,000; 0 means the policy's
 	Deleted      bool          `v:"deleted"`                                   // true deletes the fact
-	Decimals     int64         `v:"decimals" since:"feature.Decimals"`         // 0, or 3 for weighed goods, whose quantities are in thousandths; it can't be changed. See docs/topics/formats.md#weighed-goods
+	Decimals     int64         `v:"decimals" since:"feature.Decimals"`         // 0, or 3 for weighed goods, whose quantities are in thousandths; it can't be changed. See docs/reference/topics/formats.md#weighed-goods
 
 	WithoutStock bool         `v:"without_stock" since:"feature.Bundles" rare:"true"` // true for a fee, a service or a bag: it is sold and ordered, but never reserved or taken from a shelf
-	Parts        []BundlePart `v:"parts" since:"feature.Bundles" rare:"true"`         // up to 64 products that make it a bundle, which is reserved and sold as its parts; see docs/orders.md#bundles
+	Parts        []BundlePart `v:"parts" since:"feature.Bundles" rare:"true"`         // up to 64 products that make it a bundle, which is reserved and sold as its parts; see docs/reference/features/orders.md#bundles
 }
 
 // BundlePart is a product in a bundle.
@@ -101,7 +101,7 @@ type Staff struct {
 	Own      []Identifier `v:"own"`     // personal devices and cards, which are kept out of customers' profiles
 	Deleted  bool         `v:"deleted"` // true deletes the fact
 
-	Department string `v:"department" privacy:"kept" rules:"key" since:"feature.Credits" rare:"true"` // which their credit counts for; default: their `location`. See docs/credit.md#accounts
+	Department string `v:"department" privacy:"kept" rules:"key" since:"feature.Credits" rare:"true"` // which their credit counts for; default: their `location`. See docs/reference/features/credit.md#accounts
 }
 
 // Reader ("reader") says where an antenna of an RFID reader looks.
@@ -190,5 +190,5 @@ type Campaign struct {
 	PerPerson int64      `v:"per_person"` // coupons per person, at most 100; default: 1
 	Deleted   bool       `v:"deleted"`    // true deletes the fact
 
-	Coupons bool `v:"coupons" since:"feature.Coupons" rare:"true"` // true lets Anabranch grant its coupons; see docs/coupons.md
+	Coupons bool `v:"coupons" since:"feature.Coupons" rare:"true"` // true lets Anabranch grant its coupons; see docs/reference/features/coupons.md
 }

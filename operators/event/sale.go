@@ -22,11 +22,11 @@ type ReturnReceived struct {
 	Lines    []Line   `wire:"lines" rules:"required,discounts"`
 	EPCs     LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"` // up to 1,000 RFID tags of the units
 
-	Receipt         string `wire:"receipt" privacy:"shown" rules:"key"`          // the sale that the goods are from, instead of an `order`; see docs/topics/sales.md#return-against-a-receipt
+	Receipt         string `wire:"receipt" privacy:"shown" rules:"key"`          // the sale that the goods are from, instead of an `order`; see docs/reference/topics/sales.md#return-against-a-receipt
 	ReceiptLocation string `wire:"receipt_location" privacy:"shown" rules:"key"` // the `location` of that sale; required with `receipt`
 	ReceiptDay      string `wire:"receipt_day" privacy:"shown"`                  // its day in that location's time zone, such as `2026-11-20`; required with `receipt`
 
-	Reason string `wire:"reason" privacy:"reason"` // a code for why the goods came back, such as `too_small`; see docs/reports.md#returns
+	Reason string `wire:"reason" privacy:"reason"` // a code for why the goods came back, such as `too_small`; see docs/reference/features/reports.md#returns
 }
 
 // NamesReceipt reports whether the return says anything about a receipt.
@@ -64,7 +64,7 @@ func (e *ReturnReceived) Visit(v state.Visitor) {
 type SaleCompleted struct {
 	_ operators.Input `type:"sale.completed"`
 
-	Receipt      string       `wire:"receipt" privacy:"shown" rules:"required,key"` // unique at the location for 31 days; see docs/topics.md#keys-order-duplicates
+	Receipt      string       `wire:"receipt" privacy:"shown" rules:"required,key"` // unique at the location for 31 days; see docs/reference/topics.md#keys-order-duplicates
 	Channel      string       `wire:"channel" privacy:"shown" rules:"required,channel"`
 	Location     string       `wire:"location" privacy:"shown" rules:"required,key"` // where the goods were
 	Pool         string       `wire:"pool" privacy:"shown" rules:"key"`              // default: the location's first pool, or `store`
@@ -73,7 +73,7 @@ type SaleCompleted struct {
 	Customer     []Identifier `wire:"customer"`
 	PaymentToken string       `wire:"payment_token" privacy:"pseudonym"`            // stands for the means of payment
 	Lines        []Line       `wire:"lines" rules:"required,priced,discounts,till"` // a discount needs no `sku`, but every other line does
-	EPCs         LineEPCs     `wire:"lines.epcs" privacy:"kept" rules:"epc"`        // up to 1,000 RFID tags of the units; see docs/rfid.md#exits
+	EPCs         LineEPCs     `wire:"lines.epcs" privacy:"kept" rules:"epc"`        // up to 1,000 RFID tags of the units; see docs/reference/features/rfid.md#exits
 }
 
 // Visit is not generated, because of [LineEPCs].

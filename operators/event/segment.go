@@ -15,7 +15,7 @@ type SegmentsPolicy struct {
 // Segment is the customers who meet a condition and have given the consent that it needs.
 type Segment struct {
 	Segment string `v:"segment" privacy:"kept"` // its name: 1 to 40 of a-z, 0-9, - and _
-	When    string `v:"when" privacy:"kept"`    // a condition in CEL; see docs/segments.md#conditions
+	When    string `v:"when" privacy:"kept"`    // a condition in CEL; see docs/reference/features/segments.md#conditions
 	Purpose string `v:"purpose" privacy:"kept"` // of the consent: `marketing`, `profiling` or `automated_decision`; required if it is `live`
 	Medium  string `v:"medium" privacy:"kept"`  // that the consent must cover; default: it must name no medium
 	Brand   string `v:"brand" privacy:"kept"`   // that the consent must cover; default: it must name no brand

@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// appraisal collects an SKU's lasting proposals, each with the money at stake; see docs/worklists.md.
+// appraisal collects an SKU's lasting proposals, each with the money at stake; see docs/reference/features/worklists.md.
 type appraisal struct {
 	*txn
 	product   *event.Product // nil until a proposal needs the prices

@@ -1,5 +1,5 @@
 // Package stream adds ready operators to a topology: maps, filters, windows and joins on event
-// time. docs/operators.md lists them.
+// time. docs/extend/windows-and-joins.md lists them.
 //
 // Their results do not depend on the order in which events arrive, unless an event is late; then
 // it becomes a dead letter. The functions passed in follow the rules of package operators: they

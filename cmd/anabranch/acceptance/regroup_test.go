@@ -19,7 +19,7 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// regroup takes the running nodes to another number of groups, as docs/regrouping.md says: drain, back up,
+// regroup takes the running nodes to another number of groups, as docs/operate/regrouping.md says: drain, back up,
 // stop, regroup, start. Producers may go on meanwhile. beforeStop, which may be nil, runs once the snapshot is saved.
 func (f *fleet) regroup(groups int, beforeStop func()) {
 	f.t.Helper()

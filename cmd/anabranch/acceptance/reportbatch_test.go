@@ -13,7 +13,7 @@ import (
 	_ "time/tzdata" // the count must not use the product's calendar
 )
 
-// This file and reportpeople_test.go count every measure from input events, as docs/reports.md defines it. They
+// This file and reportpeople_test.go count every measure from input events, as docs/reference/features/reports.md defines it. They
 // import nothing of the product.
 
 // batchEvent has the fields of all input events that the count reads.

@@ -173,7 +173,7 @@ func (s *ClusterBody) diagnoseNode(n *NodeBody, listed []Finding) (list []Findin
 	case strings.HasPrefix(n.NotReady, "waiting for cluster init"):
 		list = append(list, Finding{"not_formed", severityStopped, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "form the cluster once, when all nodes run: anabranch cluster init"})
 	default:
-		list = append(list, Finding{"node_not_ready", severityNotice, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "wait while it makes progress; docs/on-call.md explains each reason"})
+		list = append(list, Finding{"node_not_ready", severityNotice, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "wait while it makes progress; docs/operate/on-call.md explains each reason"})
 	}
 	median := s.referenceClock()
 	if off := time.Duration(n.ClockAheadUS-median.ClockAheadUS) * time.Microsecond; off.Abs() > maxClockOffset {
@@ -261,7 +261,7 @@ func (s *ClusterBody) diagnoseInputs() (list []Finding) {
 			"look at the brokers, and at the way from the nodes to them; reading goes on where it was when Kafka is back, do not restart nodes"}
 		switch {
 		case strings.HasPrefix(state, "stopped: "):
-			t.Severity, t.Action = severityStopped, "records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/on-call.md, Gaps"
+			t.Severity, t.Action = severityStopped, "records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps"
 		case strings.HasSuffix(state, "the topic doesn't exist"):
 			t.Action = "make the topic; it is looked for every 3 seconds"
 		case strings.HasSuffix(state, "its start has not come yet"):
@@ -329,7 +329,7 @@ func (s *ClusterBody) diagnoseCatchUp(now time.Time) []Finding {
 		return nil
 	}
 	t := Finding{"backlog", severityLate, "the cluster is catching up",
-		"wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/on-call.md, Catching up"}
+		"wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/operate/on-call.md, Catching up"}
 	if !all.Reached.IsZero() {
 		t.Message += fmt.Sprintf(": it has reached %s, %s ago", all.Reached.UTC().Format(time.RFC3339), max(0, now.Sub(all.Reached)).Round(time.Second))
 	}

@@ -54,7 +54,7 @@ func TestVerdict(t *testing.T) {
 			g.CatchingUp = &httpapi.CatchUpBody{Reached: now.Add(-time.Hour), Records: 70000, EstimateSeconds: 95}
 			g.OutboxRecords, g.OutboxOldest = 9, now.Add(-time.Hour)
 		}, `1. the cluster is catching up: it has reached 2026-06-01T02:00:00Z, 1h0m0s ago; 70000 records are left, for about 1m35s
-   -> wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/on-call.md, Catching up
+   -> wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/operate/on-call.md, Catching up
 `},
 		{"election", func(s *clusterStatus) { s.Nodes[0].Groups[0].Role = "follower" }, `1. group 0 has no leader: nothing is decided
    -> wait for some seconds and ask again; if it stays, look at the nodes' logs for elections and at the network between the peer ports
@@ -85,7 +85,7 @@ func TestVerdict(t *testing.T) {
 		}, `1. group 0: 0 decided records wait for Kafka, and it is not tried again: topic denies access
    -> mend that, then have it begin anew: anabranch cluster transfer 0, or restart the leading node
 2. not read: retail.sales, stopped: retention: offsets 100-250 are gone
-   -> records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/on-call.md, Gaps
+   -> records are gone from Kafka: find out which, then accept the loss with kafka.on_gap: skip, or see docs/operate/on-call.md, Gaps
 `},
 		{"delivery refused", func(s *clusterStatus) {
 			s.Nodes[0].Groups[0].Delivery = "refused: no right to Write topic x"

@@ -19,7 +19,7 @@ func newPolicy() *cobra.Command {
 		Short: "Show, check and publish the policies that shape decisions",
 		Long: `There are five: allocation (where orders are filled from), actions (what is done for
 customers), value (what customers are worth), identity (which identifiers belong to
-one person) and stock (tags, shelves, gates and proposals). See docs/policies.md.`,
+one person) and stock (tags, shelves, gates and proposals). See docs/guides/policies.md.`,
 		Example: "  anabranch policy get allocation -o json",
 	}
 	cmd.AddCommand(newPolicyGet(), newPolicyHistory(), newPolicyDiff(), newPolicyCheck(), newPolicyPublish())

@@ -38,7 +38,7 @@ func TestExposureWarnings(t *testing.T) {
 }
 
 func TestGuideClusterIsClosed(t *testing.T) {
-	guide, err := os.ReadFile("../../../docs/operating.md")
+	guide, err := os.ReadFile("../../../docs/operate/cluster.md")
 	if err != nil {
 		t.Fatal(err)
 	}

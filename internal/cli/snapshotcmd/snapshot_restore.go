@@ -38,12 +38,12 @@ use --require-authenticated once yours are of level 2.
 
 With --clock wall, a snapshot of the replay clock goes live. The configuration must
 then have the wall clock too, and may name other topics and where they start. The
-cluster's feature level is raised if necessary. See docs/going-live.md.
+cluster's feature level is raised if necessary. See docs/guides/going-live.md.
 
 With --groups, the snapshot's shards are dealt to another number of groups, which must
 be the configuration's cluster.groups. Save the snapshot after 'cluster pause',
 so that nothing is decided twice. One that was saved while a shard or a message was
-between two groups is refused. See docs/regrouping.md.
+between two groups is refused. See docs/operate/regrouping.md.
 
 If a restore is interrupted, run it again; until then the node refuses to start.`,
 		Example: `  anabranch snapshot restore /backup/monday --config anabranch.yaml

@@ -26,7 +26,7 @@ func newTopicApply() *cobra.Command {
 		Long: `The file has one YAML document per topic, with the keys topic, input, start and mapping.
 They are applied in that order, up to the first that is refused. The cluster stores
 them, so all nodes use the same, and applying a file again changes nothing. Topics that
-the file does not name stay as they are. See docs/existing-topics.md.`,
+the file does not name stay as they are. See docs/guides/existing-topics.md.`,
 		Example: "  anabranch topic apply -f topics.yaml",
 		Args:    cobra.NoArgs,
 	}

@@ -29,7 +29,7 @@ func newTopicTry(b nodeconfig.Blueprint) *cobra.Command {
 		Long: `Checks the mappings in a file, reads records from Kafka or from another file, and prints
 the events that each would become, or why it would be ignored or become a dead letter.
 It needs no running node and commits no offsets. Pseudonyms are made with a dummy key.
-The exit code is not 0 if there would be a dead letter. See docs/mappings.md.`,
+The exit code is not 0 if there would be a dead letter. See docs/reference/mappings.md.`,
 		Example: `  anabranch topic try -f topics.yaml --config anabranch.yaml
   anabranch topic try -f topics.yaml --records records.jsonl`,
 		Args: cobra.NoArgs,

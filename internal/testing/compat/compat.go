@@ -5,7 +5,7 @@
 //   - A line "SUBJECT requires X" is a demand on users, so the reverse holds: it may go,
 //     but must not be new if SUBJECT is a released line.
 //
-// docs/testing.md says what the lists cover.
+// docs/internals/testing.md says what the lists cover.
 package compat
 
 import (

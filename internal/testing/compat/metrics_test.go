@@ -34,7 +34,7 @@ var (
 // Labels are known only at a scrape, so this scrapes a cluster until it has shown every
 // metric in the manual, which TestMetrics in docs keeps complete.
 func TestCompatMetrics(t *testing.T) {
-	manual, err := os.ReadFile(filepath.Join(root, "docs/operating.md"))
+	manual, err := os.ReadFile(filepath.Join(root, "docs/operate/cluster.md"))
 	must(t, err)
 	var pending []string
 	for _, match := range documentedMetric.FindAllStringSubmatch(string(manual), -1) {

@@ -14,7 +14,7 @@ import (
 
 // What the docs offer to users' Go code: the pages about it, and two programs with their tests and generated code.
 var (
-	offeringPages    = []string{"docs/example.md", "docs/declaring.md", "docs/declaring-events.md", "docs/operators.md"}
+	offeringPages    = []string{"docs/extend/tutorial.md", "docs/reference/declaring-operators.md", "docs/reference/declaring-events.md", "docs/extend/windows-and-joins.md"}
 	offeringPrograms = []string{"docs/example", "docs/nexmark"}
 )
 

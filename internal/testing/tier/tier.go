@@ -1,7 +1,7 @@
 // Package tier says in which runs a test takes part, and at what size.
 //
 // There are three tiers, and each includes the one before: [Basic], [CI] and [Full]. A test is in the
-// first unless it calls [Require]. $ANABRANCH_TIER chooses the tier of a run; docs/testing.md says what
+// first unless it calls [Require]. $ANABRANCH_TIER chooses the tier of a run; docs/internals/testing.md says what
 // belongs where.
 //
 // Tests are skipped only through this package, which cmd/lint checks. So no test is left out of all tiers, and

@@ -51,7 +51,7 @@ const (
 )
 
 // Classify names the case of a repeat. The first row that applies counts. This is the table under
-// "Edit an order" in docs/topics/sales.md.
+// "Edit an order" in docs/reference/topics/sales.md.
 func Classify(r Repeat) Case {
 	reopens := r.Reopens()
 	insists := r.SaysEdit || reopens // any source may change an order if it says so

@@ -20,7 +20,7 @@ func (in *Inputs) ListAlarms(sources []group.SourceStatus) []connectors.Alarm {
 	list := in.listSourceAlarms(sources)
 	if denied := in.deniedTopics(); len(denied) > 0 {
 		list = append(list, connectors.Alarm{Code: "input_denied", Message: describeDenial(strings.Join(denied, ", ")),
-			Action: "grant it, and reading goes on by itself: see docs/kafka.md, Rights"})
+			Action: "grant it, and reading goes on by itself: see docs/operate/kafka.md, Rights"})
 	}
 	return list
 }
@@ -35,7 +35,7 @@ func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connect
 		a := connectors.Alarm{Critical: true}
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(in.cfg.OnGap == config.GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
-			a.Code, a.Action = "input_stopped", "records are gone from Kafka: see docs/on-call.md, Gaps"
+			a.Code, a.Action = "input_stopped", "records are gone from Kafka: see docs/operate/on-call.md, Gaps"
 		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
 			a.Code, a.Action = "input_stalled", "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
 		case state == "waiting":

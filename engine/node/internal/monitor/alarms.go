@@ -53,7 +53,7 @@ func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err 
 	}
 	list = append(list, al.inputs.ListAlarms(sources)...)
 	for _, w := range al.cfg.Warnings {
-		list = append(list, connectors.Alarm{Code: codeInsecure, Message: w, Action: "see docs/security.md"})
+		list = append(list, connectors.Alarm{Code: codeInsecure, Message: w, Action: "see docs/operate/security.md"})
 	}
 	return list, nil
 }

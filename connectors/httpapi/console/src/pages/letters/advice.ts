@@ -1,4 +1,4 @@
-import reference from "../../../../../../docs/topics/dead-letters.md?raw";
+import reference from "../../../../../../docs/reference/topics/dead-letters.md?raw";
 import { formatSentence } from "$lib/format";
 
 /** Reads a code's cause and remedy from the tables of the documentation, so that they are written only once. */
