@@ -28,6 +28,10 @@ type flow struct {
 	bytes  int
 	last   time.Time // when the newest chunk arrives: nothing overtakes it
 	broken bool      // its reader is gone
+
+	// Each flow wakes only its own reader and writer. A slow network has hundreds of open
+	// connections, and waking them all for each write would be most of a test's work.
+	changed signal
 }
 
 // chunk is what was written at once, or how the flow ends.
@@ -53,7 +57,7 @@ func (f *flow) push(n *network, c chunk) {
 	f.last = c.arrives
 	f.chunks = append(f.chunks, c)
 	f.bytes += len(c.data)
-	n.notifyLocked()
+	f.changed.notify()
 }
 
 // Read implements net.Conn.
@@ -83,7 +87,7 @@ func (e *end) Read(b []byte) (int, error) {
 				bound = late
 			}
 		}
-		if err := e.n.wait(nil, bound); err != nil {
+		if err := e.n.wait(nil, e.in.changed.subscribe(), bound); err != nil {
 			return 0, err
 		}
 	}
@@ -97,7 +101,7 @@ func (e *end) take(c *chunk, b []byte) int {
 		e.in.chunks = e.in.chunks[1:]
 	}
 	if e.in.bytes+m > maxUnread {
-		e.n.notifyLocked()
+		e.in.changed.notify()
 	}
 	return m
 }
@@ -123,7 +127,7 @@ func (e *end) Write(b []byte) (int, error) {
 		if !e.writeBy.IsZero() {
 			bound = e.writeBy.Sub(now)
 		}
-		if err := e.n.wait(nil, bound); err != nil {
+		if err := e.n.wait(nil, e.out.changed.subscribe(), bound); err != nil {
 			return 0, err
 		}
 	}
@@ -141,7 +145,8 @@ func (e *end) Close() error {
 		e.in.broken = true
 		e.out.push(e.n, chunk{err: io.EOF})
 	}
-	e.n.notifyLocked()
+	e.in.changed.notify()
+	e.out.changed.notify()
 	return nil
 }
 
@@ -169,6 +174,7 @@ func (e *end) setDeadlines(read, write *time.Time) error {
 	if write != nil {
 		e.writeBy = *write
 	}
-	e.n.notifyLocked()
+	e.in.changed.notify()
+	e.out.changed.notify()
 	return nil
 }

@@ -19,7 +19,7 @@ type network struct {
 	hosts   map[string]*host // by address
 	cut     map[path]bool
 	slow    map[path]time.Duration // by how much a delivery may be late
-	changed chan struct{}          // closed and renewed when anything changes
+	changed signal                 // of all but the traffic on a connection
 }
 
 // path is one direction between two nodes, by address.
@@ -34,13 +34,25 @@ type host struct {
 
 func newNetwork(seed uint64) *network {
 	return &network{dice: rand.New(rand.NewPCG(seed, 1)), hosts: map[string]*host{}, cut: map[path]bool{},
-		slow: map[path]time.Duration{}, changed: make(chan struct{})}
+		slow: map[path]time.Duration{}}
 }
 
-// notifyLocked wakes all waiters.
-func (n *network) notifyLocked() {
-	close(n.changed)
-	n.changed = make(chan struct{})
+// signal wakes those who wait for something to change. The network's mu guards it.
+type signal struct{ next chan struct{} }
+
+// subscribe returns a channel that the next notify closes.
+func (s *signal) subscribe() <-chan struct{} {
+	if s.next == nil {
+		s.next = make(chan struct{})
+	}
+	return s.next
+}
+
+func (s *signal) notify() {
+	if s.next != nil {
+		close(s.next)
+		s.next = nil
+	}
 }
 
 // setCut holds up, or lets through, what one node sends another.
@@ -48,7 +60,7 @@ func (n *network) setCut(p path, cut bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.cut[p] = cut
-	n.notifyLocked()
+	n.changed.notify()
 }
 
 // setSlow has deliveries of one direction come up to so much later.
@@ -64,7 +76,7 @@ func (n *network) heal() {
 	defer n.mu.Unlock()
 	clear(n.cut)
 	clear(n.slow)
-	n.notifyLocked()
+	n.changed.notify()
 }
 
 // listen starts a node at an address and resets connections left from before its restart.
@@ -76,7 +88,7 @@ func (n *network) listen(address string) *listener {
 	}
 	l := &listener{n: n, address: address}
 	n.hosts[address] = &host{listener: l}
-	n.notifyLocked()
+	n.changed.notify()
 	return l
 }
 
@@ -92,7 +104,7 @@ func (n *network) killHost(address string, silent bool) {
 	if !silent {
 		h.reset(n)
 	}
-	n.notifyLocked()
+	n.changed.notify()
 }
 
 // reset replaces the data in flight to the host's peers with a reset. The caller holds mu.
@@ -123,10 +135,10 @@ func (n *network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 			here, there := n.pair(from, to)
 			own.ends, h.ends = append(own.ends, here), append(h.ends, there)
 			h.listener.waiting = append(h.listener.waiting, there)
-			n.notifyLocked()
+			n.changed.notify()
 			return here, nil
 		}
-		if err := n.wait(ctx.Done(), 0); err != nil {
+		if err := n.wait(ctx.Done(), nil, 0); err != nil {
 			return nil, errors.Join(err, ctx.Err())
 		}
 	}
@@ -134,10 +146,10 @@ func (n *network) dial(ctx context.Context, from, to string) (net.Conn, error) {
 
 var errWaitEnded = errors.New("nothing came of waiting")
 
-// wait releases mu until something changes or a nonzero bound passes. It fails if done
-// is closed first.
-func (n *network) wait(done <-chan struct{}, bound time.Duration) error {
-	changed := n.changed
+// wait releases mu until the network changes, traffic is closed or a nonzero bound passes. It fails
+// if done is closed first. Both channels may be nil.
+func (n *network) wait(done, traffic <-chan struct{}, bound time.Duration) error {
+	changed := n.changed.subscribe()
 	n.mu.Unlock()
 	defer n.mu.Lock()
 	var due <-chan time.Time
@@ -148,6 +160,7 @@ func (n *network) wait(done <-chan struct{}, bound time.Duration) error {
 	}
 	select {
 	case <-changed:
+	case <-traffic:
 	case <-due:
 	case <-done:
 		return errWaitEnded
@@ -176,7 +189,7 @@ func (l *listener) Accept() (net.Conn, error) {
 			l.waiting = l.waiting[1:]
 			return c, nil
 		}
-		if err := l.n.wait(nil, 0); err != nil {
+		if err := l.n.wait(nil, nil, 0); err != nil {
 			return nil, err
 		}
 	}
@@ -190,7 +203,7 @@ func (l *listener) Close() error {
 		return net.ErrClosed
 	}
 	l.closed = true
-	l.n.notifyLocked()
+	l.n.changed.notify()
 	return nil
 }
 
