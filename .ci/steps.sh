@@ -148,7 +148,7 @@ test_tagged() {
 # What it always leaves out starts no goroutine, or is about what disks do.
 test_races() {
   local packages
-  mapfile -t packages < <(go list ./connectors/... | grep -vE '/(contract|debezium|epcis|wire(/.*)?)$')
-  go_test "-race ${2:-}" -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" \
-    ./engine/{app,group,index,node/...,peer,program,raftlog} ./state/pebblestate "${packages[@]}"
+  mapfile -t packages < <(go list ./engine/{app,group,index,node/...,peer,program,raftlog} ./state/pebblestate ./connectors/... |
+    grep -vE '/(connectors/(contract|debezium|epcis|wire(/.*)?)|node/internal/(config|datadir|replica|roster))$')
+  go_test "-race ${2:-}" -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" "${packages[@]}"
 }

@@ -14,6 +14,7 @@ import (
 
 	"anabranch.dev/internal/testing/apachekafka"
 	"anabranch.dev/internal/testing/countertest"
+	"anabranch.dev/internal/testing/tier"
 )
 
 // A denial takes a right away, and returns what grants it again.
@@ -32,6 +33,7 @@ func TestDeliveryHealsOnEmbedded(t *testing.T) {
 }
 
 func TestDeliveryHealsOnApache(t *testing.T) {
+	tier.Require(t, tier.Full) // starts a broker of its own; the test above has the same denials
 	broker := apachekafka.Run(t, apachekafka.Config{Properties: map[string]string{"broker.session.timeout.ms": "60000",
 		"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found": "true"}}).Addrs()[0]
 	adm := newAdmin(t, broker)
