@@ -20,7 +20,7 @@ import (
 // examples are the JSON objects of the pages in docs/reference/topics that are marked with a word.
 func examples(t *testing.T, word string) []map[string]any {
 	t.Helper()
-	pages, err := filepath.Glob("../topics/*.md")
+	pages, err := filepath.Glob("../reference/topics/*.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,143 +1,22 @@
 package main
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"os"
-	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/eventtag"
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
-// tableBlock matches the place of an input type's field table. The fields named after "except" are
-// listed without those within them, which another page describes.
-var tableBlock = regexp.MustCompile(`(?s)(<!-- fields: (\S+)(?: except ([^>]*))? -->\n).*?<!-- end -->`)
-
-// fillTables returns the pages of docs/reference/topics by their path below dir, with the field tables up to date.
-// A struct that has a table on no page gets a section on the page of its topic.
-func fillTables(dir string, plan *topology.Plan) (map[string][]byte, error) {
-	shapes, err := wire.Shapes(plan)
-	if err != nil {
-		return nil, err
-	}
-	comments, err := readComments(filepath.Join(dir, ".."), shapes)
-	if err != nil {
-		return nil, err
-	}
-	paths, err := filepath.Glob(filepath.Join(dir, "topics", "*.md"))
-	if err != nil {
-		return nil, err
-	}
-	pages, described := map[string][]byte{}, map[reflect.Type]bool{}
-	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		pages[filepath.Join("topics", filepath.Base(path))] = tableBlock.ReplaceAllFunc(text, func(block []byte) []byte {
-			m := tableBlock.FindStringSubmatch(string(block))
-			i := slices.IndexFunc(shapes, func(s wire.Shape) bool { return s.Type == m[2] })
-			if i < 0 {
-				err = fmt.Errorf("%s has a field table for %s, which is no input type: remove its section", path, m[2])
-				return block
-			}
-			described[shapes[i].Root.Type] = true
-			return []byte(m[1] + comments.formatTable(shapes[i].Root, strings.Fields(m[3])))
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	for _, s := range shapes {
-		in := plan.Input(s.Type)
-		if in == nil || described[s.Root.Type] {
-			continue
-		}
-		topic := cmp.Or(in.Topic, "api")
-		name := filepath.Join("topics", topic+".md")
-		if pages[name] == nil {
-			pages[name] = fmt.Appendf(nil, "# %s\n", capitalise(topic))
-		}
-		intro := strings.Replace(comments[commentKey(s.Root.Type, "")], s.Root.Type.Name(), "`"+s.Type+"`", 1)
-		pages[name] = fmt.Appendf(pages[name], "\n## %s\n\n%s\n\n<!-- fields: %[1]s -->\n%[3]s\n",
-			s.Type, intro, comments.formatTable(s.Root, nil))
-	}
-	return pages, nil
-}
-
-// comments holds those of structs and their fields, by commentKey.
-type comments map[string]string
-
-func commentKey(t reflect.Type, field string) string {
-	return t.PkgPath() + "." + t.Name() + "." + field
-}
-
-// readComments parses the packages of the input types and of the structs within them.
-func readComments(root string, shapes []wire.Shape) (comments, error) {
-	packages := map[string]bool{}
-	for _, s := range shapes {
-		walkFields([]*wire.Field{s.Root}, "", func(f *wire.Field, _ string) bool { packages[f.Owner.PkgPath()] = true; return true })
-	}
-	found := comments{}
-	for pkg := range packages {
-		paths, err := filepath.Glob(filepath.Join(root, strings.TrimPrefix(pkg, "anabranch.dev"), "*.go"))
-		if err != nil {
-			return nil, err
-		}
-		for _, path := range paths {
-			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
-			if err != nil {
-				return nil, err
-			}
-			found.addFile(pkg, file)
-		}
-	}
-	return found, nil
-}
-
-// pageName matches a comment's reference to a page, such as docs/guides/policies.md#shadow.
-var pageName = regexp.MustCompile(`\bdocs/((?:topics/)?([\w-]+\.md)(?:#[\w-]+)?)`)
-
-func (c comments) addFile(pkg string, file *ast.File) {
-	add := func(key, text string) {
-		c[key] = pageName.ReplaceAllString(capitalise(strings.Join(strings.Fields(text), " ")), "[$2](../$1)")
-	}
-	for _, decl := range file.Decls {
-		gen, ok := decl.(*ast.GenDecl)
-		if !ok || gen.Tok != token.TYPE {
-			continue
-		}
-		for _, spec := range gen.Specs {
-			ts := spec.(*ast.TypeSpec)
-			add(pkg+"."+ts.Name.Name+".", cmp.Or(ts.Doc, gen.Doc).Text())
-			if st, ok := ts.Type.(*ast.StructType); ok {
-				for _, f := range st.Fields.List {
-					for _, name := range f.Names {
-						add(pkg+"."+ts.Name.Name+"."+name.Name, f.Doc.Text()+f.Comment.Text())
-					}
-				}
-			}
-		}
-	}
-}
-
-func capitalise(text string) string {
-	if text == "" || text[0] > unicode.MaxASCII {
-		return text
-	}
-	return strings.ToUpper(text[:1]) + text[1:]
-}
+const (
+	inputTableHead = "| Field | Type | Required | [Privacy](/docs/reference/declaring-events.md#privacy-classes) | Meaning |\n" +
+		"|---|---|---|---|---|\n"
+	outputTableHead = "| Field | Type | Meaning |\n|---|---|---|\n"
+)
 
 // walkFields visits the members of the last field of a path, and those within them if visit says so.
 func walkFields(path []*wire.Field, prefix string, visit func(f *wire.Field, name string) bool) {
@@ -153,23 +32,94 @@ func walkFields(path []*wire.Field, prefix string, visit func(f *wire.Field, nam
 	}
 }
 
-// formatTable returns a type's table and the line that ends it.
-func (c comments) formatTable(root *wire.Field, except []string) string {
-	var b strings.Builder
-	b.WriteString("| Field | Type | Required | [Privacy](../declaring-events.md#privacy-classes) | Meaning |\n|---|---|---|---|---|\n")
-	walkFields([]*wire.Field{root}, "", func(f *wire.Field, name string) bool {
-		required := ""
-		if f.MinItems > 1 {
-			required = fmt.Sprint("at least ", f.MinItems)
-		} else if f.IsRequired() {
-			required = "yes"
+// formatEventTable returns the table of an event's fields. Its error names every field without a comment.
+func (c comments) formatEventTable(e *eventType) (string, error) {
+	table, formatCells := outputTableHead, formatOutputCells
+	if e.input {
+		table, formatCells = inputTableHead, formatInputCells
+	}
+	var faults []error
+	walkFields([]*wire.Field{e.root}, "", func(f *wire.Field, name string) bool {
+		meaning := strings.TrimSuffix(c[commentKey(f.Owner, f.GoName)], ".")
+		if meaning == "" {
+			faults = append(faults, fmt.Errorf("%s: field %s has no description: add a comment to %s.%s", e.name, name, f.Owner, f.GoName))
 		}
-		meaning := strings.ReplaceAll(strings.TrimSuffix(c[commentKey(f.Owner, f.GoName)], "."), "|", `\|`)
-		row := fmt.Sprintf("| `%s` | %s | %s | %s | %s |\n", name, describeType(f), required, f.Class, meaning)
-		b.WriteString(strings.ReplaceAll(row, "  ", " "))
-		return !slices.Contains(except, name)
+		row := fmt.Sprintf("| `%s` | %s | %s |\n", name, formatCells(f), strings.ReplaceAll(meaning, "|", `\|`))
+		table += strings.ReplaceAll(row, "  ", " ")
+		return !e.publishesPolicy()
 	})
-	return b.String() + "<!-- end -->"
+	return table, errors.Join(faults...)
+}
+
+// formatInputCells returns a field's type, whether it is required, and its privacy class.
+func formatInputCells(f *wire.Field) string {
+	required := ""
+	if f.MinItems > 1 {
+		required = fmt.Sprint("at least ", f.MinItems)
+	} else if f.IsRequired() {
+		required = "yes"
+	}
+	return fmt.Sprintf("%s | %s | %s", describeType(f), required, f.Class)
+}
+
+// formatOutputCells returns a field's type, with the ways in which a record may lack its value.
+func formatOutputCells(f *wire.Field) string {
+	text := describeType(f)
+	if f.Type.Kind() == reflect.Pointer {
+		text += " or null"
+	}
+	if declared, _ := f.Owner.FieldByName(f.GoName); declared.Tag.Get("rare") == "true" {
+		text += ", optional"
+	}
+	return text
+}
+
+// outputMembers holds the fields of the output structs that were begun, so that a type may hold itself.
+type outputMembers map[reflect.Type][]*wire.Field
+
+// deriveMembers returns the fields of an output struct in the form that wire gives to those of an input.
+// Wire itself refuses these structs, because their strings have no privacy classes.
+func (known outputMembers) deriveMembers(t reflect.Type) []*wire.Field {
+	if members, begun := known[t]; begun {
+		return members
+	}
+	var members []*wire.Field
+	for declared := range t.Fields() {
+		if name := eventtag.Name(declared.Tag); name != "" {
+			members = append(members, &wire.Field{Name: name, GoName: declared.Name, Type: declared.Type, Owner: t})
+		}
+	}
+	known[t] = members
+	for _, f := range members {
+		kind, item := classifyOutputType(f.Type)
+		f.Kind = kind
+		if item.Kind() == reflect.Struct {
+			f.Members = known.deriveMembers(item)
+		}
+	}
+	return members
+}
+
+// classifyOutputType returns the kind of a field's type, and the type behind its pointer or list.
+func classifyOutputType(t reflect.Type) (kind eventtag.Kind, item reflect.Type) {
+	switch {
+	case t.Kind() == reflect.Pointer:
+		return classifyOutputType(t.Elem())
+	case t.Kind() == reflect.Slice:
+		kind, item = classifyOutputType(t.Elem())
+		if kind == eventtag.String {
+			return eventtag.Strings, item
+		} else if item.Kind() == reflect.Struct {
+			return eventtag.Structs, item
+		}
+	case t.Kind() == reflect.String:
+		return eventtag.String, t
+	case t == reflect.TypeFor[state.Decimal]():
+		return eventtag.Decimal, t
+	case t != reflect.TypeFor[state.Time]() && (t.Kind() == reflect.Int64 || t.Kind() == reflect.Uint64):
+		return eventtag.Integer, t
+	}
+	return eventtag.Other, t
 }
 
 // describeType names a field's type in the words of docs/reference/topics/formats.md.
@@ -186,7 +136,7 @@ func describeType(f *wire.Field) string {
 	case f.Kind == eventtag.Strings:
 		return "list, each a " + text
 	case f.Kind == eventtag.Identifiers:
-		return "[identifiers](identifiers.md)"
+		return "[identifiers](/docs/reference/topics/identifiers.md)"
 	case f.Kind&eventtag.List != 0:
 		return "list of objects"
 	case f.Has(eventtag.Quantity):

@@ -1,16 +1,20 @@
 // Command generate writes the machine-readable contract into docs: the OpenAPI
 // document of the HTTP API, the AsyncAPI document of the topics, and the JSON
-// Schema of every event, in and out. It also fills the field tables of docs/reference/topics.
+// Schema of every event, in and out. It also writes the pages of docs/reference
+// that the code knows: see renderers.
 //
 // Run it with 'go generate ./docs' after a type, an operation or a field's tag or
-// comment has changed; a test fails until that is done.
+// comment has changed, or a heading to which a generated page links. A test fails
+// until that is done.
 package main
 
 import (
-	"cmp"
+	"bytes"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"anabranch.dev/connectors/contract"
 	"anabranch.dev/connectors/httpapi"
@@ -25,36 +29,54 @@ const contractVersion = "1"
 const schemaFolder = "schemas"
 
 func main() {
-	if err := cmp.Or(generate("..", "."), updatePages(".")); err != nil {
+	if err := generate("..", "."); err != nil {
 		fmt.Fprintln(os.Stderr, "generate:", err)
 		os.Exit(1)
 	}
 }
 
-// generate writes the documents of the module at root below dir, and removes schemas of types that are
-// no more.
+// generate writes the documents of the module at root below dir, and removes the schemas and pages
+// that it once wrote and that describe nothing any more.
 func generate(root, dir string) error {
 	files, err := documents(root)
 	if err != nil {
 		return err
 	}
-	if err := os.RemoveAll(filepath.Join(dir, schemaFolder)); err != nil {
+	old, err := listGenerated(dir)
+	if err != nil {
 		return err
+	}
+	for _, name := range old {
+		if files[name] != nil {
+			continue
+		}
+		if err := os.Remove(filepath.Join(dir, name)); err != nil {
+			return err
+		}
 	}
 	return writeFiles(dir, files)
 }
 
-// updatePages rewrites the field tables below dir.
-func updatePages(dir string) error {
-	plan, err := retail.Plan()
-	if err != nil {
-		return err
-	}
-	pages, err := fillTables(dir, plan)
-	if err != nil {
-		return err
-	}
-	return writeFiles(dir, pages)
+// listGenerated returns the paths below dir of the schemas, and of the pages that begin with generatedNotice.
+func listGenerated(dir string) ([]string, error) {
+	var names []string
+	files := os.DirFS(dir)
+	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil || d.IsDir():
+			return err
+		case strings.HasPrefix(name, schemaFolder+"/"):
+			names = append(names, filepath.FromSlash(name))
+		case strings.HasSuffix(name, ".md"):
+			text, err := fs.ReadFile(files, name)
+			if bytes.HasPrefix(text, []byte(generatedNotice)) {
+				names = append(names, filepath.FromSlash(name))
+			}
+			return err
+		}
+		return nil
+	})
+	return names, err
 }
 
 func writeFiles(dir string, files map[string][]byte) error {

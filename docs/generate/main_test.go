@@ -26,25 +26,27 @@ func TestCurrent(t *testing.T) {
 			t.Errorf("docs/%s is stale (%v): run 'go generate ./docs'", name, err)
 		}
 	}
-	err = filepath.WalkDir(filepath.Join("..", schemaFolder), func(path string, d fs.DirEntry, err error) error {
-		if name, _ := filepath.Rel("..", path); err == nil && !d.IsDir() && want[name] == nil {
+	generated, err := listGenerated("..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range generated {
+		if want[name] == nil {
 			t.Errorf("docs/%s describes nothing any more: run 'go generate ./docs'", name)
 		}
-		return err
-	})
-	if err != nil {
-		t.Error(err)
 	}
 }
 
-// A second run gives the same bytes, and takes away what is not written any more.
+// A second run gives the same bytes, and takes away what is not written any more, but no page written by hand.
 func TestGenerate(t *testing.T) {
 	dir := t.TempDir()
-	old := filepath.Join(dir, schemaFolder, "in", "order.forgotten.json")
-	if err := os.MkdirAll(filepath.Dir(old), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(old, nil, 0o644); err != nil {
+	byHand, handText := filepath.Join("reference", "by-hand.md"), []byte("# By hand\n\n"+generatedNotice)
+	err := writeFiles(dir, map[string][]byte{
+		filepath.Join(schemaFolder, "in", "order.forgotten.json"): nil,
+		filepath.Join("reference", "events", "forgotten.md"):      []byte(generatedNotice),
+		byHand: handText,
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
 	if err := generate(moduleRoot, dir); err != nil {
@@ -54,6 +56,7 @@ func TestGenerate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	want[byHand] = handText
 	var got []string
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
@@ -66,6 +69,7 @@ func TestGenerate(t *testing.T) {
 		}
 		return err
 	})
+	slices.Sort(got) // the walk has a folder before the page of the same name
 	if names := slices.Sorted(maps.Keys(want)); err != nil || !slices.Equal(got, names) {
 		t.Errorf("generated %v, %v; want %v", got, err, names)
 	}

@@ -76,97 +76,97 @@ type Reminder struct {
 
 // ActionOffered ("action.offered") asks somebody to do something for a customer.
 type ActionOffered struct {
-	Customer string      `v:"customer"`
-	Action   string      `v:"action"` // tell_guide, ship_or_hold, welcome …
-	To       Addressee   `v:"to"`
-	Trigger  string      `v:"trigger"` // kind of fact
-	Message  string      `v:"message"`
-	Facts    ActionFacts `v:"facts"`
-	Score    ActionScore `v:"score"`
-	Rule     string      `v:"rule"`
-	Policy   PolicyRef   `v:"policy"`
-	Valid    state.Time  `v:"valid_until"`
-	Causes   []string    `v:"causes"`
-	Level    int64       `v:"level"` // escalations so far
-	Alert    string      `v:"alert"` // of an escalation: the first alert's decision id
+	Customer string      `v:"customer"`    // the customer id
+	Action   string      `v:"action"`      // what is to be done, such as `tell_guide`, `ship_or_hold` or `service_recovery`
+	To       Addressee   `v:"to"`          // the recipient: an employee, or the customer
+	Trigger  string      `v:"trigger"`     // the kind of event that set off the action
+	Message  string      `v:"message"`     // the figures of `facts` as a sentence
+	Facts    ActionFacts `v:"facts"`       // what was true when the action was offered
+	Score    ActionScore `v:"score"`       // how the action was ranked; see docs/reference/features/actions.md
+	Rule     string      `v:"rule"`        // the rule that chose the action
+	Policy   PolicyRef   `v:"policy"`      // the policy version that was used
+	Valid    state.Time  `v:"valid_until"` // when the offer expires
+	Causes   []string    `v:"causes"`      // the ids of the input events that led to the offer
+	Level    int64       `v:"level"`       // how often the unanswered offer has escalated to a superior, each time in a new record; 0 in the first record
+	Alert    string      `v:"alert"`       // the `id` of the first record if this one is an escalation, and otherwise empty
 }
 
 // Addressee is who should act: an employee, a role at a location, or the customer over a medium.
 type Addressee struct {
-	Role     string `v:"role"`
-	Location string `v:"location"`
-	Staff    string `v:"staff"`
-	Medium   string `v:"medium"`
+	Role     string `v:"role"`     // the role of the employee who should act
+	Location string `v:"location"` // that employee's location
+	Staff    string `v:"staff"`    // the employee
+	Medium   string `v:"medium"`   // the medium by which to reach the customer, if they are the recipient
 }
 
 // ActionFacts are the facts that an action rests on, true when it was offered.
 type ActionFacts struct {
-	Viewed    []string     `v:"viewed"` // SKUs
-	Tried     []string     `v:"tried"`
-	SKU       string       `v:"sku"` // that it is about
-	StockHere int64        `v:"stock_here"`
-	Nearest   *StockNear   `v:"nearest"`
-	Elsewhere []StockNear  `v:"elsewhere"` // nearest first, the first of them included
-	Reason    string       `v:"reason"`
-	Others    []ActionItem `v:"others"` // what else can be offered
-	Order     string       `v:"order"`
-	Case      string       `v:"case"`
-	Promise   *Promise     `v:"promise"`
+	Viewed    []string     `v:"viewed"`     // the SKUs that the customer has looked at
+	Tried     []string     `v:"tried"`      // the SKUs that the customer has tried on
+	SKU       string       `v:"sku"`        // the product that the action is about
+	StockHere int64        `v:"stock_here"` // its stock at the customer's location
+	Nearest   *StockNear   `v:"nearest"`    // the nearest other place that has the product
+	Elsewhere []StockNear  `v:"elsewhere"`  // the other places that have it, the nearest first
+	Reason    string       `v:"reason"`     // the trigger's reason
+	Others    []ActionItem `v:"others"`     // other products that can be offered
+	Order     string       `v:"order"`      // the order that the trigger is about
+	Case      string       `v:"case"`       // the service case that the trigger is about
+	Promise   *Promise     `v:"promise"`    // what the customer can rely on if they order now
 }
 
 // ActionItem is an SKU beside the one that an action is about.
 type ActionItem struct {
-	SKU       string     `v:"sku"`
-	New       bool       `v:"new"` // neither bought nor viewed by the customer
-	StockHere int64      `v:"stock_here"`
-	Nearest   *StockNear `v:"nearest"`
+	SKU       string     `v:"sku"`        // the product
+	New       bool       `v:"new"`        // true if the customer has neither bought nor viewed it
+	StockHere int64      `v:"stock_here"` // its stock at the customer's location
+	Nearest   *StockNear `v:"nearest"`    // the nearest other place that has it
 }
 
 // StockNear is a place that has an SKU.
 type StockNear struct {
-	Location string `v:"location"`
-	Pool     string `v:"pool"`
-	ATP      int64  `v:"atp"`
-	Metres   int64  `v:"distance_m"` // 0 where a position is not known
+	Location string `v:"location"`   // the location
+	Pool     string `v:"pool"`       // the pool
+	ATP      int64  `v:"atp"`        // the units that are available to promise there
+	Metres   int64  `v:"distance_m"` // the distance in metres, or 0 if a position is not known
 }
 
 // Promise is what a customer can rely on if they order now.
 type Promise struct {
-	By           state.Time `v:"by"`      // delivery time
-	Returns      string     `v:"returns"` // the nearest place that takes them back
-	ReturnDays   int64      `v:"return_days"`
-	WarrantyDays int64      `v:"warranty_days"`
+	By           state.Time `v:"by"`            // the delivery time
+	Returns      string     `v:"returns"`       // the nearest location that takes returns
+	ReturnDays   int64      `v:"return_days"`   // the return period in days
+	WarrantyDays int64      `v:"warranty_days"` // the warranty in days
 }
 
 // ActionScore ranks an action. Priority is the product of the other terms.
 type ActionScore struct {
-	Priority   state.Decimal `v:"priority"`
-	Propensity state.Decimal `v:"propensity"`
-	Context    state.Decimal `v:"context"`
-	Value      state.Decimal `v:"value"`
-	Lever      state.Decimal `v:"lever"`
+	Priority   state.Decimal `v:"priority"`   // the product of the four other terms
+	Propensity state.Decimal `v:"propensity"` // how likely the customer is to take up the action
+	Context    state.Decimal `v:"context"`    // how well the action fits the moment
+	Value      state.Decimal `v:"value"`      // from 1 to almost 2, rising with the customer's value
+	Lever      state.Decimal `v:"lever"`      // how much the action changes what the customer does
 }
 
 // ActionSuppressed ("action.suppressed") reports an action that applied but was not allowed.
 type ActionSuppressed struct {
-	Customer string    `v:"customer"`
-	Action   string    `v:"action"`
-	Trigger  string    `v:"trigger"`
-	Reason   string    `v:"reason"` // no_consent, opted_out, quiet_hours, frequency_cap, open_case, cool_down
-	Cap      string    `v:"cap"`    // which one, where it is a frequency cap
-	Rule     string    `v:"rule"`
-	Policy   PolicyRef `v:"policy"`
-	Causes   []string  `v:"causes"`
+	Customer string    `v:"customer"` // the customer id
+	Action   string    `v:"action"`   // the action that was not allowed
+	Trigger  string    `v:"trigger"`  // the kind of event that set it off
+	Reason   string    `v:"reason"`   // `no_consent`, `opted_out`, `quiet_hours`, `open_case`, `cool_down` or `frequency_cap`
+	Cap      string    `v:"cap"`      // the cap that was reached, if the reason is `frequency_cap`
+	Rule     string    `v:"rule"`     // the rule that matched
+	Policy   PolicyRef `v:"policy"`   // the policy version that was used
+	Causes   []string  `v:"causes"`   // the ids of the input events that led to the action
 }
 
 // ActionWithdrawn ("action.withdrawn") takes an offer back that has not been
 // answered.
 type ActionWithdrawn struct {
-	Customer string   `v:"customer"`
-	Action   string   `v:"action"`
-	Alert    string   `v:"alert"`  // its decision id
-	Reason   string   `v:"reason"` // bought, resolved, no_consent, opted_out
-	Causes   []string `v:"causes"`
+	Customer string   `v:"customer"` // the customer id
+	Action   string   `v:"action"`   // the action that was offered
+	Alert    string   `v:"alert"`    // the `id` of the offer
+	Reason   string   `v:"reason"`   // the customer has `bought`, their service case is `resolved`, or they no longer want to be contacted (`no_consent`, `opted_out`)
+	Causes   []string `v:"causes"`   // the ids of the input events that led to the withdrawal
 }
 
 // AlertRegistered ("alert.told", sender → alert) registers an alert's owner, since responses carry only

@@ -24,15 +24,15 @@ const (
 type StockValued struct {
 	_ operators.Input `type:"stock.valued"`
 
-	SKU    string     `v:"sku" privacy:"shown" rules:"required,key"`
-	Prices []BidPrice `v:"prices"`                 // at most 512, no location twice; a location that is left out has the price 0
-	Until  state.Time `v:"until" rules:"required"` // when the built-in solver takes over again, at most 365 days ahead; a past time withdraws earlier prices
+	SKU    string     `v:"sku" privacy:"shown" rules:"required,key"` // the product
+	Prices []BidPrice `v:"prices"`                                   // at most 512, no location twice; a location that is left out has the price 0
+	Until  state.Time `v:"until" rules:"required"`                   // when the built-in solver takes over again, at most 365 days ahead; a past time withdraws earlier prices
 }
 
 // BidPrice is the opportunity cost of a unit at one location.
 type BidPrice struct {
-	Location string        `v:"location" privacy:"kept" rules:"required,key"`
-	Price    state.Decimal `v:"price" rules:"required"` // per whole unit, at most 1,000,000, in the currency of the allocation policy's costs
+	Location string        `v:"location" privacy:"kept" rules:"required,key"` // the location that has this bid price
+	Price    state.Decimal `v:"price" rules:"required"`                       // per whole unit, at most 1,000,000, in the currency of the allocation policy's costs
 }
 
 // DestinationsKey is the only key of the stage that learns where orders go, and the row that it publishes.

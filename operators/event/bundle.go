@@ -17,10 +17,10 @@ type ResolvedLine struct {
 
 // Bundle says of which bundle a line is a part.
 type Bundle struct {
-	Line      int64         `v:"line"` // the bundle's, as it was sent
-	SKU       string        `v:"sku"`
-	UnitPrice state.Decimal `v:"unit_price"`
-	Each      int64         `v:"each"` // units of the part in one bundle
+	Line      int64         `v:"line"`       // the number of the line that was ordered
+	SKU       string        `v:"sku"`        // the bundle's SKU
+	UnitPrice state.Decimal `v:"unit_price"` // the price of one bundle
+	Each      int64         `v:"each"`       // the units of this part in one bundle
 }
 
 // CodeBundleInvalid refuses a line whose bundle can't be taken apart.

@@ -19,10 +19,10 @@ type Substitute struct {
 type ShipmentVoided struct {
 	_ operators.Input `type:"shipment.voided"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"`
-	Document string `v:"document" privacy:"shown" rules:"key"` // that of the shipment
-	Location string `v:"location" privacy:"shown" rules:"key"` // where the shipment was booked; needed if a line was allocated to several places, or more than 7 days ago
-	Lines    []Line `v:"lines" rules:"discounts"`              // those of the shipment; needed if the order has had another one
+	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	Document string `v:"document" privacy:"shown" rules:"key"`       // that of the shipment
+	Location string `v:"location" privacy:"shown" rules:"key"`       // where the shipment was booked; needed if a line was allocated to several places, or more than 7 days ago
+	Lines    []Line `v:"lines" rules:"discounts"`                    // those of the shipment; needed if the order has had another one
 }
 
 // OrderProgress ("order.picking", "order.ready") says that a location has begun to pick what is reserved there, or has finished.
@@ -30,31 +30,31 @@ type OrderProgress struct {
 	_ operators.Input `type:"order.picking"`
 	_ operators.Input `type:"order.ready"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"`
-	Location string `v:"location" privacy:"shown" rules:"key"` // default: every location at which the order has a reservation
+	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	Location string `v:"location" privacy:"shown" rules:"key"`       // default: every location at which the order has a reservation
 }
 
 // OrderCollected ("order.collected") says that the customer has collected an order at its store.
 type OrderCollected struct {
 	_ operators.Input `type:"order.collected"`
 
-	Order       string       `v:"order" privacy:"shown" rules:"required,key"`
-	Document    string       `v:"document" privacy:"shown" rules:"key"` // the handover's own number, which tells it from an equal one
-	Location    string       `v:"location" privacy:"shown" rules:"key"` // where it was handed over; default: the order's store
-	Lines       []Line       `v:"lines" rules:"discounts"`              // default: everything that is reserved
-	Substitutes []Substitute `v:"substitutes"`                          // products that were handed over instead of ordered ones
+	Order       string       `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	Document    string       `v:"document" privacy:"shown" rules:"key"`       // the handover's own number, which tells it from an equal one
+	Location    string       `v:"location" privacy:"shown" rules:"key"`       // where it was handed over; default: the order's store
+	Lines       []Line       `v:"lines" rules:"discounts"`                    // default: everything that is reserved
+	Substitutes []Substitute `v:"substitutes"`                                // products that were handed over instead of ordered ones
 }
 
 // OrderChanged ("order.changed") is an entry of an order's history: something that its decisions do not tell.
 type OrderChanged struct {
-	Order    string        `v:"order"`
-	Change   string        `v:"change"`
-	At       state.Time    `v:"at"` // event time
-	Document string        `v:"document"`
-	Location string        `v:"location"`
-	Because  string        `v:"because"`
-	Until    state.Time    `v:"until"` // ready: when the goods are no longer kept for the customer
-	Lines    []ChangedLine `v:"lines"`
+	Order    string        `v:"order"`    // the order number
+	Change   string        `v:"change"`   // what has happened; the rules list the values
+	At       state.Time    `v:"at"`       // when it happened, in event time
+	Document string        `v:"document"` // the shipment or reservation, if the change has one
+	Location string        `v:"location"` // the location, if the change has one
+	Because  string        `v:"because"`  // a short explanation for people to read
+	Until    state.Time    `v:"until"`    // for `ready`, how long the store keeps the goods
+	Lines    []ChangedLine `v:"lines"`    // the lines that the change is about
 }
 
 // Outcome is the kind of change, by which metrics count the record.
@@ -62,11 +62,11 @@ func (e *OrderChanged) Outcome() string { return e.Change }
 
 // ChangedLine is what a change has done to units of one line.
 type ChangedLine struct {
-	Line      int64  `v:"line"`
-	SKU       string `v:"sku"`
-	Quantity  int64  `v:"quantity"`
-	Parts     []Part `v:"parts"`
-	Excess    int64  `v:"excess"`    // of shipped units, those that were not ordered
+	Line      int64  `v:"line"`      // the line's number
+	SKU       string `v:"sku"`       // the product
+	Quantity  int64  `v:"quantity"`  // the units that the change is about
+	Parts     []Part `v:"parts"`     // those units by place
+	Excess    int64  `v:"excess"`    // of shipped units, those that were never ordered
 	Cancelled int64  `v:"cancelled"` // of shipped units, those that had been cancelled
 }
 

@@ -101,73 +101,75 @@ func (e *CouponRedeemed) RequestRedemption(source, id string) *RedemptionRequest
 
 // EventRef names an input event.
 type EventRef struct {
-	Source string `v:"source"`
-	ID     string `v:"id"`
+	Source string `v:"source"` // the event's source
+	ID     string `v:"id"`     // the event's id
 }
 
 // CouponGranted ("coupon.granted") gives a customer a coupon.
 type CouponGranted struct {
-	Coupon     string     `v:"coupon"`
-	Code       string     `v:"code"` // set only in the record that leaves the cluster
-	Customer   string     `v:"customer"`
-	Campaign   string     `v:"campaign"`
-	Brand      string     `v:"brand"`
-	Channel    string     `v:"channel"`
-	Location   string     `v:"location"`
-	District   string     `v:"district"`
-	ValidUntil state.Time `v:"valid_until"`
-	Claim      *EventRef  `v:"claim"` // none for a coupon of a bundle
+	Coupon     string     `v:"coupon"`      // the coupon's id
+	Code       string     `v:"code"`        // the secret code, which is set only in the record that leaves the cluster; see docs/reference/features/coupons.md#codes
+	Customer   string     `v:"customer"`    // the customer id
+	Campaign   string     `v:"campaign"`    // the campaign
+	Brand      string     `v:"brand"`       // the brand that the claim names, or else the campaign's only one
+	Channel    string     `v:"channel"`     // the claim's channel
+	Location   string     `v:"location"`    // the claim's location
+	District   string     `v:"district"`    // the district in which the coupon was granted
+	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
+	Claim      *EventRef  `v:"claim"`       // the `coupon.claimed` that is answered, or null for a coupon of a coupon set
 }
 
 // CouponRefused ("coupon.refused") says why a claim got no coupon.
 type CouponRefused struct {
-	Reason   string   `v:"reason"`
-	Customer string   `v:"customer"`
-	Campaign string   `v:"campaign"`
-	Brand    string   `v:"brand"`
-	Channel  string   `v:"channel"`
-	Location string   `v:"location"`
-	District string   `v:"district"`
-	Claim    EventRef `v:"claim"`
+	Reason   string   `v:"reason"`   // why no coupon was granted; see docs/reference/features/coupons.md#claims
+	Customer string   `v:"customer"` // the customer id, if there is a customer
+	Campaign string   `v:"campaign"` // the campaign
+	Brand    string   `v:"brand"`    // the brand
+	Channel  string   `v:"channel"`  // the claim's channel
+	Location string   `v:"location"` // the claim's location
+	District string   `v:"district"` // the claim's district
+	Claim    EventRef `v:"claim"`    // the `coupon.claimed` that is answered. Match by this field, because the `cause` of a claim that has waited is another event
 }
 
-// CouponsBundled ("coupon.bundled") lists the coupons that a customer got on entering a district.
+// CouponsBundled ("coupon.bundled") lists the coupon set that a customer got on entering a district.
 type CouponsBundled struct {
-	Customer string          `v:"customer"`
-	District string          `v:"district"`
-	Coupons  []BundledCoupon `v:"coupons"` // of the favourite brand first
+	Customer string          `v:"customer"` // the customer id
+	District string          `v:"district"` // the district that the customer has entered
+	Coupons  []BundledCoupon `v:"coupons"`  // the coupon set, with the favourite brand first
 }
 
 // BundledCoupon is one coupon of a bundle.
 type BundledCoupon struct {
-	Coupon   string `v:"coupon"`
-	Campaign string `v:"campaign"`
-	Brand    string `v:"brand"`
-	Medium   string `v:"medium"` // by which it may be sent
+	Coupon   string `v:"coupon"`   // the coupon's id
+	Campaign string `v:"campaign"` // the campaign
+	Brand    string `v:"brand"`    // the brand
+	Medium   string `v:"medium"`   // the medium by which the coupon may be sent
 }
 
 // CouponFlagged ("coupon.flagged") says that a merge has left a customer with more coupons of a
 // campaign than one person may have. The coupon stays valid.
 type CouponFlagged struct {
-	Coupon   string `v:"coupon"`
-	Customer string `v:"customer"`
-	Campaign string `v:"campaign"`
+	Coupon   string `v:"coupon"`   // the coupon's id
+	Customer string `v:"customer"` // the customer id
+	Campaign string `v:"campaign"` // the campaign
 }
 
 // Redemption ("coupon.accepted", "coupon.declined") is the answer to an attempt to use a code.
 type Redemption struct {
-	Accepted bool       `v:"accepted"`
-	Reason   string     `v:"reason"` // why it is declined, or would have been if it were not offline
-	Coupon   string     `v:"coupon"`
-	Campaign string     `v:"campaign"`
-	Brand    string     `v:"brand"`
-	Channel  string     `v:"channel"`
-	Location string     `v:"location"`
-	Order    string     `v:"order"`
-	Receipt  string     `v:"receipt"`
-	Offline  bool       `v:"offline"`
-	Used     state.Time `v:"used"` // event time
-	Request  EventRef   `v:"request"`
+	Accepted bool `v:"accepted"` // true if the code is accepted
+	// Why the code is declined, or would have been if the redemption were not `offline`; see
+	// docs/reference/features/coupons.md#redeem-a-code.
+	Reason   string     `v:"reason"`
+	Coupon   string     `v:"coupon"`   // the coupon's id
+	Campaign string     `v:"campaign"` // the campaign
+	Brand    string     `v:"brand"`    // the brand
+	Channel  string     `v:"channel"`  // the channel in which the code was used
+	Location string     `v:"location"` // the location at which it was used
+	Order    string     `v:"order"`    // the order that it was used for
+	Receipt  string     `v:"receipt"`  // the receipt that it was used for
+	Offline  bool       `v:"offline"`  // the redemption's `offline`
+	Used     state.Time `v:"used"`     // the redemption's event time
+	Request  EventRef   `v:"request"`  // the redemption that is answered
 }
 
 // DistrictCampaign is a row of the broadcast table that lists a district's campaigns, for bundles.

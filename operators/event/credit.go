@@ -86,51 +86,53 @@ type Referral struct {
 
 // CreditBooked ("credit.booked") is one booking in the ledger of a sale. Its amounts are changes.
 type CreditBooked struct {
-	Sale     string        `v:"sale"`
-	Reason   string        `v:"reason"` // sold, changed, cancelled, returned or reattributed
-	Day      string        `v:"day"`    // on which it counts, at the sale's location
-	Currency string        `v:"currency"`
-	Amount   state.Decimal `v:"amount"`  // of total sales
-	Online   state.Decimal `v:"online"`  // of the online target
-	Offline  state.Decimal `v:"offline"` // of the offline target
-	Entries  []CreditEntry `v:"entries"` // they sum to 0
-	Shares   []CreditShare `v:"shares"`  // how the sale is credited afterwards
-	Policy   PolicyRef     `v:"policy"`  // whose split applies
+	Sale string `v:"sale"` // the sale, as in the record's key
+	// `sold` at first, and when a cancelled order is placed again. Then `returned`, `cancelled` if the amount falls
+	// for another cause, `reattributed` if the helpers change, and otherwise `changed`.
+	Reason   string        `v:"reason"`
+	Day      string        `v:"day"`      // the day on which the booking counts, at the sale's location
+	Currency string        `v:"currency"` // the currency of all amounts, which are not rounded to its smallest coin
+	Amount   state.Decimal `v:"amount"`   // the change of total sales
+	Online   state.Decimal `v:"online"`   // the change of the online target; see docs/reference/features/credit.md#accounts
+	Offline  state.Decimal `v:"offline"`  // the change of the offline target
+	Entries  []CreditEntry `v:"entries"`  // the change of each account. They sum to 0, since `sales` is debited with what the others are credited. Add them up to get balances
+	Shares   []CreditShare `v:"shares"`   // how the sale is divided after this booking. The list is empty once nothing is left of the sale
+	Policy   PolicyRef     `v:"policy"`   // the version whose split applies to the sale
 }
 
 // CreditEntry changes the balance of one account in one role.
 type CreditEntry struct {
-	Account    string        `v:"account"`
-	Role       string        `v:"role"`
-	Department string        `v:"department"`
-	Amount     state.Decimal `v:"amount"`
+	Account    string        `v:"account"`    // the account, such as `staff:s-204`
+	Role       string        `v:"role"`       // the role in which it is credited; see docs/reference/features/credit.md#roles
+	Department string        `v:"department"` // the account's department
+	Amount     state.Decimal `v:"amount"`     // the change of its balance
 }
 
 // CreditShare is one account's part of a sale in one role. The shares of a sale sum to 1.
 type CreditShare struct {
-	Account    string        `v:"account"`
-	Role       string        `v:"role"`
-	Department string        `v:"department"`
-	Share      state.Decimal `v:"share"`
-	Amount     state.Decimal `v:"amount"`
-	Because    string        `v:"because"` // the type of the event that has earned it
+	Account    string        `v:"account"`    // the account, such as `staff:s-204`
+	Role       string        `v:"role"`       // the role in which it is credited
+	Department string        `v:"department"` // the account's department
+	Share      state.Decimal `v:"share"`      // its part of the sale; the shares sum to 1
+	Amount     state.Decimal `v:"amount"`     // that part as money
+	Because    string        `v:"because"`    // the type of the event that earned the share
 }
 
 // PointsBooked ("points.booked") gives points to an employee, or takes them back.
 type PointsBooked struct {
-	Staff      string `v:"staff"`
-	Department string `v:"department"`
-	Kind       string `v:"kind"` // contact_captured or sale_saved
-	Points     int64  `v:"points"`
-	Day        string `v:"day"`
-	Sale       string `v:"sale"` // that was saved
-	Because    string `v:"because"`
+	Staff      string `v:"staff"`      // the employee
+	Department string `v:"department"` // the employee's department
+	Kind       string `v:"kind"`       // `contact_captured` or `sale_saved`
+	Points     int64  `v:"points"`     // the points, which are taken back if they are negative
+	Day        string `v:"day"`        // the day on which they count
+	Sale       string `v:"sale"`       // the sale that was saved
+	Because    string `v:"because"`    // the reason in words; the wording may change
 }
 
 // ReferrerNamed ("referrer.named") says which customer a referrer's account is of.
 type ReferrerNamed struct {
-	Account  string `v:"account"`
-	Customer string `v:"customer"`
+	Account  string `v:"account"`  // the referrer's account in the ledger
+	Customer string `v:"customer"` // the id of the customer to whom it belongs
 }
 
 // TrimToLevel lets employees be described during an upgrade, while nothing is credited to a department.

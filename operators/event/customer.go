@@ -141,55 +141,57 @@ func IdentifierOf(key string) Identifier {
 
 // CustomerMerged ("customer.merged") says that two customers are one.
 type CustomerMerged struct {
-	Customer string        `v:"customer"` // who remains
-	Loser    string        `v:"loser"`    // an alias from now on
-	Link     *LinkEvidence `v:"link"`     // what joined them; nil if an earlier event changed the id
+	Customer string        `v:"customer"` // the customer id that stays
+	Loser    string        `v:"loser"`    // the id that becomes an alias of it
+	Link     *LinkEvidence `v:"link"`     // the link between identifiers that joined them, or null if an earlier event changed the id
 }
 
 // CustomerSplit ("customer.split") says that what was taken for one customer is
 // two.
 type CustomerSplit struct {
-	Customer string        `v:"customer"`
-	Other    string        `v:"other"` // who has left
-	Link     *LinkEvidence `v:"link"`  // what was withdrawn
+	Customer string        `v:"customer"` // the customer id
+	Other    string        `v:"other"`    // the id of the separate customer that some of the identifiers now form
+	Link     *LinkEvidence `v:"link"`     // the link between identifiers whose withdrawal caused the split
 }
 
 // LinkEvidence is why two identifiers are taken for one person's, without naming
 // them.
 type LinkEvidence struct {
-	Source        string     `v:"source"`
-	ID            string     `v:"id"` // of the outside event
-	Rule          string     `v:"rule"`
-	Time          state.Time `v:"time"`
-	Authenticated bool       `v:"authenticated"`
+	Source        string     `v:"source"`        // the source of the event that made the link
+	ID            string     `v:"id"`            // that event's id
+	Rule          string     `v:"rule"`          // the kind of evidence
+	Time          state.Time `v:"time"`          // the link's event time
+	Authenticated bool       `v:"authenticated"` // true if the person had proved the link
 }
 
 // CustomerValue ("customer.value") reports a customer's value and treatment. It is emitted when
 // tier, stage or strategy change, through inactivity too, and on a merge or split.
 type CustomerValue struct {
-	Customer     string        `v:"customer"`
-	Index        state.Decimal `v:"index"`
-	Terms        ValueTerms    `v:"terms"`
-	Tier         string        `v:"tier"`
-	Stage        string        `v:"stage"` // aware, interested, purchased, loyal: the highest over all brands
-	Strategy     string        `v:"strategy"`
-	Entitlements []string      `v:"entitlements"`
-	Policy       PolicyRef     `v:"policy"`
-	Trend        string        `v:"trend"` // new, growing, steady, fading, silent
+	Customer string        `v:"customer"` // the customer id
+	Index    state.Decimal `v:"index"`    // the value index, a measure of customer lifetime value; see docs/reference/features/customer-value.md
+	Terms    ValueTerms    `v:"terms"`    // what the index is calculated from: `channel_factor` × (`behaviour` + `expected`)
+	Tier     string        `v:"tier"`     // the customer's tier, such as `silver`
+	// The highest lifecycle phase over all brands: `aware`, `interested`, `purchased` or `loyal`. It is empty if the
+	// customer has been inactive for so long that none applies.
+	Stage        string    `v:"stage"`
+	Strategy     string    `v:"strategy"`     // how to treat the customer, such as `welcome`
+	Entitlements []string  `v:"entitlements"` // what the tier entitles the customer to
+	Policy       PolicyRef `v:"policy"`       // the policy version that was used
+	Trend        string    `v:"trend"`        // `new`, `growing`, `steady`, `fading` or `silent`
 
-	Currency string `v:"currency" since:"feature.HomeCurrency" rare:"true"` // of `index` and its terms; left out unless the value policy names one
+	Currency string `v:"currency" since:"feature.HomeCurrency" rare:"true"` // the currency of `index` and its terms, if the value policy names one; see docs/reference/features/customer-value.md#home-currency
 }
 
 // ValueTerms are what a value is made of: index = channel_factor × (behaviour +
 // expected).
 type ValueTerms struct {
-	Channels      []string      `v:"channels"` // classes used in the window
-	ChannelFactor state.Decimal `v:"channel_factor"`
-	Behaviour     state.Decimal `v:"behaviour"` // decayed
-	Expected      state.Decimal `v:"expected"`  // purchases × spend
-	Purchases     state.Decimal `v:"expected_purchases"`
-	Spend         state.Decimal `v:"expected_spend"`
-	Alive         state.Decimal `v:"alive"` // probability, 0 to 1
+	Channels      []string      `v:"channels"`           // the channels that the customer has used recently
+	ChannelFactor state.Decimal `v:"channel_factor"`     // a factor that rises with their number
+	Behaviour     state.Decimal `v:"behaviour"`          // what the customer's engagements are worth, after their decay
+	Expected      state.Decimal `v:"expected"`           // `expected_purchases` × `expected_spend`
+	Purchases     state.Decimal `v:"expected_purchases"` // the forecast number of days with a purchase
+	Spend         state.Decimal `v:"expected_spend"`     // the forecast amount for one such day
+	Alive         state.Decimal `v:"alive"`              // the probability that the customer is still active, from 0 to 1
 }
 
 // MaxInterests bounds a portrait's Interests and Bought.

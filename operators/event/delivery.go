@@ -9,7 +9,7 @@ import (
 type DeliveryService struct {
 	_ operators.Input `type:"delivery_service"`
 
-	Service    string        `v:"service" privacy:"shown" rules:"id,key"`
+	Service    string        `v:"service" privacy:"shown" rules:"id,key"`    // the service's name
 	Regions    []string      `v:"regions" privacy:"kept"`                    // the values of `destination.region` that it delivers to; default: all
 	Locations  []string      `v:"locations" privacy:"kept" rules:"key"`      // the locations that it collects from; default: all
 	Cutoff     string        `v:"cutoff" privacy:"kept"`                     // `HH:MM` at the sending location: what is decided later leaves on the next day; default: `24:00`
@@ -19,7 +19,7 @@ type DeliveryService struct {
 	Closed     []string      `v:"closed" privacy:"kept"`                     // up to 400 days on which it does not run: weekdays, such as `sun`, or dates, such as `2026-12-25`
 	Price      state.Decimal `v:"price" privacy:"shown"`                     // per parcel, at most 1,000,000; it takes the place of the policy's `shipping_per_parcel`
 	Currency   string        `v:"currency" privacy:"shown" rules:"currency"` // of `price`; default: that of the policy's costs
-	Deleted    bool          `v:"deleted"`                                   // true deletes the fact
+	Deleted    bool          `v:"deleted"`                                   // true deletes the reference record
 }
 
 // Pickup says that the customer collects the goods at a store.
@@ -29,12 +29,12 @@ type Pickup struct {
 
 // Delivery says how and when the goods of one place reach the customer.
 type Delivery struct {
-	Location    string        `v:"location"`
-	Service     string        `v:"service"`  // empty for a pickup
-	Price       state.Decimal `v:"price"`    // the service's
-	Currency    string        `v:"currency"` // of Price
-	ShipsBy     state.Time    `v:"ships_by"` // the cut-off that the parcel must make
-	ArrivesBy   state.Time    `v:"arrives_by"`
-	ReadyAt     state.Time    `v:"ready_at"`    // of a pickup
-	Backordered bool          `v:"backordered"` // of goods that the place is still waiting for
+	Location    string        `v:"location"`    // the location that serves these goods
+	Service     string        `v:"service"`     // the delivery service, or empty for a pickup
+	Price       state.Decimal `v:"price"`       // the service's price
+	Currency    string        `v:"currency"`    // the currency of `price`
+	ShipsBy     state.Time    `v:"ships_by"`    // the cut-off that the parcel must make
+	ArrivesBy   state.Time    `v:"arrives_by"`  // when the parcel arrives at the latest
+	ReadyAt     state.Time    `v:"ready_at"`    // when a pickup is ready
+	Backordered bool          `v:"backordered"` // true if these are the dates of goods that are yet to come
 }

@@ -11,10 +11,10 @@ import (
 type IdentityLinked struct {
 	_ operators.Input `type:"identity.linked"`
 
-	Identifiers   []Identifier `v:"identifiers" rules:"min=2"`
-	Authenticated bool         `v:"authenticated"`       // the person has proved it
-	Rule          string       `v:"rule" privacy:"kept"` // the kind of evidence, such as `qr_scan` or `login`
-	Reason        string       `v:"reason" privacy:"reason"`
+	Identifiers   []Identifier `v:"identifiers" rules:"min=2"` // the person's identifiers
+	Authenticated bool         `v:"authenticated"`             // the person has proved it
+	Rule          string       `v:"rule" privacy:"kept"`       // the kind of evidence, such as `qr_scan` or `login`
+	Reason        string       `v:"reason" privacy:"reason"`   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // RuleRespelled names the link between two pseudonyms that one identifier has got from different releases.
@@ -26,30 +26,30 @@ const RuleRespelled = "respelled"
 type IdentitySplit struct {
 	_ operators.Input `type:"identity.split"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"min=2"`
-	Rule        string       `v:"rule" privacy:"kept"` // withdraws only the links of this rule; default: all
-	Reason      string       `v:"reason" privacy:"reason"`
+	Identifiers []Identifier `v:"identifiers" rules:"min=2"` // the person's identifiers
+	Rule        string       `v:"rule" privacy:"kept"`       // withdraws only the links of this rule; default: all
+	Reason      string       `v:"reason" privacy:"reason"`   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // ConsentChanged ("consent.changed") says what a person allows from now on.
 type ConsentChanged struct {
 	_ operators.Input `type:"consent.changed"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"required"`
+	Identifiers []Identifier `v:"identifiers" rules:"required"`            // the person's identifiers
 	Purpose     string       `v:"purpose" privacy:"kept" rules:"required"` // `marketing`, `profiling` or `automated_decision`
 	Medium      string       `v:"medium" privacy:"kept"`                   // such as `push`, `email` or `phone`; default: all
 	Brand       string       `v:"brand" privacy:"kept"`                    // default: all
 	Granted     bool         `v:"granted" rules:"required"`                // false withdraws the consent
-	Reason      string       `v:"reason" privacy:"reason"`
+	Reason      string       `v:"reason" privacy:"reason"`                 // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // SubjectErased ("subject.erased") requests the erasure of all data about a person.
 type SubjectErased struct {
 	_ operators.Input `type:"subject.erased"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"required,mangled"`
+	Identifiers []Identifier `v:"identifiers" rules:"required,mangled"` // the person's identifiers
 	Document    string       `v:"document" privacy:"shown" rules:"key"` // the request's own number
-	Reason      string       `v:"reason" privacy:"reason"`
+	Reason      string       `v:"reason" privacy:"reason"`              // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // IdentityDescribed ("identity.described") supplies a person's name, address or date of birth.
@@ -58,7 +58,7 @@ type IdentityDescribed struct {
 	_ operators.Input `type:"identity.described"`
 
 	Identifiers []Identifier     `v:"identifiers" rules:"required"` // the strongest one is described, and several are linked with each other
-	Fields      []DescribedField `v:"fields"`
+	Fields      []DescribedField `v:"fields"`                       // the parts of the description, such as the surname and the date of birth
 }
 
 // DescribedField is one field of a description.
@@ -184,11 +184,11 @@ type CustomerValued struct {
 
 // IdentityAlert ("identity.alert") reports identifiers that somebody should look at.
 type IdentityAlert struct {
-	Kind       string `v:"kind"`       // shared, large, alike
-	Identifier string `v:"identifier"` // its type and the first six digits of its pseudonym
-	Customer   string `v:"customer"`
-	Other      string `v:"other"` // customer who is probably the same person
-	Size       int64  `v:"size"`
+	Kind       string `v:"kind"`       // `shared`, `large` or `alike`
+	Identifier string `v:"identifier"` // the identifier's type and the first six digits of its pseudonym
+	Customer   string `v:"customer"`   // the customer id
+	Other      string `v:"other"`      // for `alike`, the customer who is probably the same person
+	Size       int64  `v:"size"`       // for `large`, the number of identifiers or links
 }
 
 // erasedReason is the Leave of an erased identifier.

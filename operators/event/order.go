@@ -18,9 +18,9 @@ type Identifier struct {
 
 // Destination is where an order goes.
 type Destination struct {
-	Lat    state.Decimal `v:"lat"` // degrees north
-	Lon    state.Decimal `v:"lon"` // degrees east
-	Region string        `v:"region" privacy:"kept"`
+	Lat    state.Decimal `v:"lat"`                   // degrees north
+	Lon    state.Decimal `v:"lon"`                   // degrees east
+	Region string        `v:"region" privacy:"kept"` // the destination's region
 }
 
 // Line is one line of an order, sale or return.
@@ -36,17 +36,17 @@ type Line struct {
 type OrderPlaced struct {
 	_ operators.Input `type:"order.placed"`
 
-	Order        string       `v:"order" privacy:"shown" rules:"required,key"` // the order's number
-	Channel      string       `v:"channel" privacy:"shown" rules:"required,channel"`
-	Location     string       `v:"location" privacy:"shown" rules:"key"` // where it was taken; the policy's owner rules look at that location's owner
-	Staff        string       `v:"staff" privacy:"kept" rules:"key"`     // who took it; decisions repeat it
-	Currency     string       `v:"currency" privacy:"shown" rules:"required,currency"`
-	Customer     []Identifier `v:"customer"`
-	PaymentToken string       `v:"payment_token" privacy:"pseudonym"` // stands for the means of payment
-	Destination  *Destination `v:"destination"`                       // without it, all distances count as 0
-	PromisedBy   state.Time   `v:"promised_by"`                       // a backorder does not wait for supply that arrives later. It also binds a delivery service and a pickup; see docs/reference/features/orders.md#promises
-	Backorder    bool         `v:"backorder"`                         // lines may wait for goods that have a date of arrival
-	Lines        []Line       `v:"lines" rules:"required,priced,discounts"`
+	Order        string       `v:"order" privacy:"shown" rules:"required,key"`         // the order's number
+	Channel      string       `v:"channel" privacy:"shown" rules:"required,channel"`   // the sales channel
+	Location     string       `v:"location" privacy:"shown" rules:"key"`               // where it was taken; the policy's owner rules look at that location's owner
+	Staff        string       `v:"staff" privacy:"kept" rules:"key"`                   // who took it; decisions repeat it
+	Currency     string       `v:"currency" privacy:"shown" rules:"required,currency"` // the currency of the lines' prices
+	Customer     []Identifier `v:"customer"`                                           // the buyer
+	PaymentToken string       `v:"payment_token" privacy:"pseudonym"`                  // stands for the means of payment
+	Destination  *Destination `v:"destination"`                                        // without it, all distances count as 0
+	PromisedBy   state.Time   `v:"promised_by"`                                        // a backorder does not wait for supply that arrives later. It also binds a delivery service and a pickup; see docs/reference/features/orders.md#promises
+	Backorder    bool         `v:"backorder"`                                          // lines may wait for goods that have a date of arrival
+	Lines        []Line       `v:"lines" rules:"required,priced,discounts"`            // the goods; see docs/reference/topics/sales.md#lines
 
 	Pickup      *Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`                                  // the customer collects the goods; see docs/reference/features/orders.md#pickup
 	Service     string  `v:"service" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"`     // the delivery service that the customer has chosen; default: the cheapest that keeps the promise
@@ -90,10 +90,10 @@ func (e *BuyerForgotten) Erases(string) (name string, erases bool) { return "", 
 type OrderCancelled struct {
 	_ operators.Input `type:"order.cancelled"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"`
-	Document string `v:"document" privacy:"shown" rules:"key"` // the cancellation's own number, which tells it from an equal one
-	Currency string `v:"currency" privacy:"shown" rules:"currency"`
-	Lines    []Line `v:"lines" rules:"discounts"` // default: all remaining units
+	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	Document string `v:"document" privacy:"shown" rules:"key"`       // the cancellation's own number, which tells it from an equal one
+	Currency string `v:"currency" privacy:"shown" rules:"currency"`  // it has no effect: the order's currency counts
+	Lines    []Line `v:"lines" rules:"discounts"`                    // default: all remaining units
 }
 
 // OrderShipped ("order.shipped") says that goods have left. Without lines all
@@ -101,10 +101,10 @@ type OrderCancelled struct {
 type OrderShipped struct {
 	_ operators.Input `type:"order.shipped"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"`
-	Document string `v:"document" privacy:"shown" rules:"key"` // the shipment's own number, which tells it from an equal one
-	Location string `v:"location" privacy:"shown" rules:"key"` // default: wherever the goods are reserved. If it is given, goods that are not reserved there are booked too
-	Lines    []Line `v:"lines" rules:"discounts"`              // default: everything that is reserved there, unless there are `substitutes`
+	Order    string `v:"order" privacy:"shown" rules:"required,key"` // the order number
+	Document string `v:"document" privacy:"shown" rules:"key"`       // the shipment's own number, which tells it from an equal one
+	Location string `v:"location" privacy:"shown" rules:"key"`       // default: wherever the goods are reserved. If it is given, goods that are not reserved there are booked too
+	Lines    []Line `v:"lines" rules:"discounts"`                    // default: everything that is reserved there, unless there are `substitutes`
 
 	Pool        string       `v:"pool" privacy:"shown" rules:"key" since:"feature.ShipmentsAsSent" rare:"true"` // of goods that were not reserved there; default: the line's pool there, or the location's first
 	Substitutes []Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`                      // products that were shipped instead of ordered ones
@@ -115,40 +115,42 @@ type OrderShipped struct {
 type OrderRejected struct {
 	_ operators.Input `type:"order.rejected"`
 
-	Order    string `v:"order" privacy:"shown" rules:"required,key"`
+	Order    string `v:"order" privacy:"shown" rules:"required,key"`    // the order number
 	Document string `v:"document" privacy:"shown" rules:"key"`          // the rejection's own number, which tells it from an equal one
 	Location string `v:"location" privacy:"shown" rules:"required,key"` // the location that can't serve the order
-	Reason   string `v:"reason" privacy:"reason"`
-	Lines    []Line `v:"lines" rules:"discounts"` // default: everything that is reserved there
+	Reason   string `v:"reason" privacy:"reason"`                       // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
+	Lines    []Line `v:"lines" rules:"discounts"`                       // default: everything that is reserved there
 }
 
-// AllocationDecided goes out as "allocation.decided", or "allocation.failed"
-// when no line could be allocated or backordered.
+// AllocationDecided reports one attempt to allocate units of an order. Its type is
+// "allocation.failed" if nothing could be allocated or backordered, and otherwise "allocation.decided".
 type AllocationDecided struct {
-	Order     string        `v:"order"`
-	Attempt   int64         `v:"attempt"` // from 1; a rejection or shortfall starts the next
-	Lines     []DecidedLine `v:"lines"`
-	Origin    Origin        `v:"origin"`
-	Cost      Cost          `v:"cost"`
-	Because   string        `v:"because"`
-	Candidate int64         `v:"candidates"` // plans that were compared
-	Policy    PolicyRef     `v:"policy"`
+	Order     string        `v:"order"`      // the order number
+	Attempt   int64         `v:"attempt"`    // the attempt's number, from 1
+	Lines     []DecidedLine `v:"lines"`      // the lines that this attempt is about
+	Origin    Origin        `v:"origin"`     // where the order was taken
+	Cost      Cost          `v:"cost"`       // what it costs to serve the order this way
+	Because   string        `v:"because"`    // a short explanation for people to read
+	Candidate int64         `v:"candidates"` // how many plans were compared; a plan is one way to serve the order
+	Policy    PolicyRef     `v:"policy"`     // the policy version that was used
 
-	Deliveries []Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"` // of a pickup, or if delivery services apply
+	// How and when each location's goods reach the customer. Only for a pickup, or if delivery services apply; see
+	// docs/reference/features/orders.md#promises.
+	Deliveries []Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"`
 }
 
 // DecidedLine is the outcome for one line. Quantities of parts sum to what is
 // allocated.
 type DecidedLine struct {
-	Line     int64  `v:"line"`
-	SKU      string `v:"sku"`
-	Quantity int64  `v:"quantity"` // what this attempt decides about
-	Outcome  string `v:"outcome"`  // allocated, backordered, failed
-	Reason   string `v:"reason"`   // why not allocated
-	Parts    []Part `v:"parts"`
+	Line     int64  `v:"line"`     // the line's number
+	SKU      string `v:"sku"`      // the product
+	Quantity int64  `v:"quantity"` // the units that were to be allocated
+	Outcome  string `v:"outcome"`  // `backordered` if any of the units wait for supply. Otherwise `allocated` if some or all were reserved, and `failed` if none were
+	Reason   string `v:"reason"`   // why not all units were allocated; see docs/reference/topics/allocations.md#reasons-for-unallocated-units
+	Parts    []Part `v:"parts"`    // what is reserved where
 
-	WithoutStock bool    `v:"without_stock" since:"feature.Bundles" rare:"true"` // it needs no parts
-	Bundle       *Bundle `v:"bundle" since:"feature.Bundles" rare:"true"`
+	WithoutStock bool    `v:"without_stock" since:"feature.Bundles" rare:"true"` // true if the line needs no stock, and so has no parts
+	Bundle       *Bundle `v:"bundle" since:"feature.Bundles" rare:"true"`        // the bundle that the line is a part of; see docs/reference/features/orders.md#bundles
 }
 
 // Outcomes of a line.
@@ -160,56 +162,56 @@ const (
 
 // Part is a quantity from one place.
 type Part struct {
-	Location string `v:"location"`
-	Pool     string `v:"pool"`
-	Quantity int64  `v:"quantity"`
+	Location string `v:"location"` // the location
+	Pool     string `v:"pool"`     // the pool
+	Quantity int64  `v:"quantity"` // the units at this place
 }
 
 // Origin is where an order was taken.
 type Origin struct {
-	Channel  string `v:"channel"`
-	Location string `v:"location"`
-	Staff    string `v:"staff"`
+	Channel  string `v:"channel"`  // the order's channel
+	Location string `v:"location"` // the location that took the order
+	Staff    string `v:"staff"`    // the employee who took it
 }
 
 // Cost is a plan's cost by term.
 type Cost struct {
-	Currency string        `v:"currency"`
-	Total    state.Decimal `v:"total"`
-	Terms    CostTerms     `v:"terms"`
+	Currency string        `v:"currency"` // the currency of the total and its terms
+	Total    state.Decimal `v:"total"`    // the sum of the terms
+	Terms    CostTerms     `v:"terms"`    // the cost by cause
 }
 
 // CostTerms are the terms of a plan's cost; markdown is subtracted.
 type CostTerms struct {
-	Shipping    state.Decimal `v:"shipping"`
-	Handling    state.Decimal `v:"handling"`
-	Split       state.Decimal `v:"split"`
-	Capacity    state.Decimal `v:"capacity"`
-	Opportunity state.Decimal `v:"opportunity"` // the bid prices of the units; 0 unless the policy uses them
-	Markdown    state.Decimal `v:"markdown"`
-	Acceptance  state.Decimal `v:"acceptance"` // what the places' rejections are expected to cost
-	Rules       state.Decimal `v:"rules"`      // what rules of the policy add
+	Shipping    state.Decimal `v:"shipping"`    // the cost of sending the parcels
+	Handling    state.Decimal `v:"handling"`    // the cost of handling the goods
+	Split       state.Decimal `v:"split"`       // the policy's price for splitting the order
+	Capacity    state.Decimal `v:"capacity"`    // the policy's price for the capacity that the order uses
+	Opportunity state.Decimal `v:"opportunity"` // the bid prices of the units, or 0 unless the policy uses them; see docs/reference/features/bid-prices.md
+	Markdown    state.Decimal `v:"markdown"`    // always 0
+	Acceptance  state.Decimal `v:"acceptance"`  // the expected cost of rejections by the chosen places
+	Rules       state.Decimal `v:"rules"`       // what the policy's rules add
 }
 
 // PolicyRef names the version of a policy that shaped a decision.
 type PolicyRef struct {
-	Name    string `v:"name"`
-	Version int64  `v:"version"`
+	Name    string `v:"name"`    // the policy's name
+	Version int64  `v:"version"` // its version; 0 is the built-in default
 }
 
 // AllocationReleased ("allocation.released") takes an earlier allocation back.
 type AllocationReleased struct {
-	Order   string         `v:"order"`
-	Attempt int64          `v:"attempt"` // the attempt whose allocation is released
-	Reason  string         `v:"reason"`  // cancelled, rejected, shortfall, expired, shipped_elsewhere, substituted, readdressed
-	Lines   []ReleasedLine `v:"lines"`
+	Order   string         `v:"order"`   // the order number
+	Attempt int64          `v:"attempt"` // the attempt that had reserved the units
+	Reason  string         `v:"reason"`  // `cancelled`, `rejected`, `shortfall`, `expired`, `shipped_elsewhere`, `substituted` or `readdressed`
+	Lines   []ReleasedLine `v:"lines"`   // the lines that lose units
 }
 
 // ReleasedLine is what is released of one line.
 type ReleasedLine struct {
-	Line  int64  `v:"line"`
-	SKU   string `v:"sku"`
-	Parts []Part `v:"parts"`
+	Line  int64  `v:"line"`  // the line's number
+	SKU   string `v:"sku"`   // the product
+	Parts []Part `v:"parts"` // what is released where
 }
 
 // ShadowCompared ("shadow.compared") reports what the shadow policy would have chosen for an

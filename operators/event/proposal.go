@@ -15,58 +15,62 @@ const (
 
 // Outlook compares stock and its pace of sales with the time left.
 type Outlook struct {
-	Free      int64         `v:"free"` // available to promise
-	InTransit int64         `v:"in_transit"`
-	PerDay    state.Decimal `v:"per_day"`  // units sold or reserved
-	RunsOut   state.Time    `v:"runs_out"` // not set if nothing sells
-	Until     state.Time    `v:"until"`    // the end of the campaign or lead time
-	Campaign  string        `v:"campaign"`
-	AtRisk    int64         `v:"at_risk"` // units that will be missing by then
-	Surplus   int64         `v:"surplus"` // units that will be left
+	Free      int64         `v:"free"`       // the units that can be promised
+	InTransit int64         `v:"in_transit"` // the units that are on their way
+	PerDay    state.Decimal `v:"per_day"`    // the units expected to sell per day
+	RunsOut   state.Time    `v:"runs_out"`   // when the stock will be gone, or null if it does not sell
+	Until     state.Time    `v:"until"`      // the end of the campaign, or else the end of the supplier's lead time
+	Campaign  string        `v:"campaign"`   // the campaign that is running, if any
+	AtRisk    int64         `v:"at_risk"`    // the units that will be missing at `until`
+	Surplus   int64         `v:"surplus"`    // the units that will be left over at `until`
 
-	OnOrder int64 `v:"on_order" since:"feature.SupplierOrders" rare:"true"` // of one place: units that suppliers will deliver in time
+	// The units that suppliers will deliver to the place in time, which the other fields do not count; see
+	// docs/reference/features/proposals.md#pace-and-refills.
+	OnOrder int64 `v:"on_order" since:"feature.SupplierOrders" rare:"true"`
 
-	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // low, medium or high
-	Demands    int64  `v:"demands" since:"feature.DemandPosterior" rare:"true"`    // the separate orders and sales that the pace rests on
+	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // `low`, `medium` or `high`; see docs/reference/features/proposals.md#evidence-and-confidence
+	Demands    int64  `v:"demands" since:"feature.DemandPosterior" rare:"true"`    // the separate orders and sales that `per_day` rests on
 }
 
 // TransferSuggested ("transfer.suggested") proposes to move goods to a place that runs short.
 type TransferSuggested struct {
-	SKU      string  `v:"sku"`
-	Location string  `v:"location"` // from
-	Pool     string  `v:"pool"`
-	To       string  `v:"to"`
-	ToPool   string  `v:"to_pool"`
-	Quantity int64   `v:"quantity"`
-	Outlook  Outlook `v:"outlook"` // of the destination
-	Donor    Outlook `v:"donor"`
+	SKU      string  `v:"sku"`      // the product
+	Location string  `v:"location"` // the sending location
+	Pool     string  `v:"pool"`     // the sending pool
+	To       string  `v:"to"`       // the receiving location
+	ToPool   string  `v:"to_pool"`  // the receiving pool
+	Quantity int64   `v:"quantity"` // the units to send
+	Outlook  Outlook `v:"outlook"`  // the forecast for the receiving place
+	Donor    Outlook `v:"donor"`    // the forecast for the sending place
 }
 
 // PriceSuggested ("price.suggested") proposes to raise or lower an SKU's price.
 type PriceSuggested struct {
-	SKU       string        `v:"sku"`
-	Kind      string        `v:"kind"`    // up, down
-	Channel   string        `v:"channel"` // whose price is named; empty: the general one
-	Price     state.Decimal `v:"price"`   // 0: none is known
-	Suggested state.Decimal `v:"suggested"`
-	Currency  string        `v:"currency"`
-	Outlook   Outlook       `v:"outlook"` // of all places together
+	SKU     string `v:"sku"`     // the product
+	Kind    string `v:"kind"`    // `up` or `down`
+	Channel string `v:"channel"` // the channel that has `price`, or empty if that is not a channel's price
+	// The present price: the lowest among the channels for `up`, and the highest for `down`. If no channel has a
+	// price, it is the product's price, or else 0.
+	Price     state.Decimal `v:"price"`
+	Suggested state.Decimal `v:"suggested"` // the new price
+	Currency  string        `v:"currency"`  // the currency of both prices
+	Outlook   Outlook       `v:"outlook"`   // the forecast for all places together, or for the places that a campaign covers
 }
 
 // AssortmentSuggested ("assortment.suggested") proposes a change to what a store carries. Demand is
 // that of its catchment in 28 days.
 type AssortmentSuggested struct {
-	Kind     string `v:"kind"` // add, deepen, remove
-	Location string `v:"location"`
-	SKU      string `v:"sku"`
-	Query    string `v:"query"` // in place of an SKU: what was searched for in vain
-	Here     int64  `v:"here"`  // free and in transit
-	Online   int64  `v:"online"`
-	Asked    int64  `v:"asked"`
-	Searched int64  `v:"searched"`
-	Expected int64  `v:"expected"` // the sum of these three
+	Kind     string `v:"kind"`     // `add` the product to the store's range, `deepen` its stock there, or `remove` it
+	Location string `v:"location"` // the store
+	SKU      string `v:"sku"`      // the product
+	Query    string `v:"query"`    // instead of an SKU, the text of searches that found nothing
+	Here     int64  `v:"here"`     // the store's stock, free and in transit
+	Online   int64  `v:"online"`   // the demand of online orders near the store; see docs/reference/features/proposals.md#catchments
+	Asked    int64  `v:"asked"`    // the demand of requests that could not be met
+	Searched int64  `v:"searched"` // the demand of searches that found nothing
+	Expected int64  `v:"expected"` // the sum of `online`, `asked` and `searched`
 
-	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // low, medium or high
+	Confidence string `v:"confidence" since:"feature.DemandPosterior" rare:"true"` // `low`, `medium` or `high`; see docs/reference/features/proposals.md#evidence-and-confidence
 }
 
 // Kinds of price and assortment suggestions.
@@ -80,9 +84,9 @@ const (
 
 // ChannelPrice is a price in force.
 type ChannelPrice struct {
-	Channel  string        `v:"channel"`
-	Price    state.Decimal `v:"price"`
-	Currency string        `v:"currency"`
+	Channel  string        `v:"channel"`  // the sales channel
+	Price    state.Decimal `v:"price"`    // the price in that channel
+	Currency string        `v:"currency"` // the price's currency
 }
 
 // ReviewRequested ("review.requested", key SKU) brings an SKU's next review forward.

@@ -9,7 +9,7 @@ import (
 type Location struct {
 	_ operators.Input `type:"location"`
 
-	Location      string        `v:"location" privacy:"shown" rules:"id,key"`
+	Location      string        `v:"location" privacy:"shown" rules:"id,key"` // the location's name
 	Owner         string        `v:"owner" privacy:"kept"`                    // empty for the retailer itself; the policy's owner rules name it
 	Kind          string        `v:"kind" privacy:"kept"`                     // `store`, `warehouse` or `web`; a `web` place raises an alert when it sells out
 	Format        string        `v:"format" privacy:"kept"`                   // conditions of allocation rules can test it
@@ -23,11 +23,11 @@ type Location struct {
 	Opens         string        `v:"opens" privacy:"kept"`                    // `HH:MM`, local time. Without hours it is open all day
 	Closes        string        `v:"closes" privacy:"kept"`                   // `HH:MM`, up to `24:00`
 	DailyCapacity int64         `v:"daily_capacity"`                          // parcels and pickups per day, at most 1,000,000; 0 means no limit. See docs/reference/features/orders.md#capacity
-	TakesReturns  bool          `v:"takes_returns"`
-	HandlingCost  state.Decimal `v:"handling_cost"`                    // per unit, at most 500; added to the policy's
-	ShippingCost  state.Decimal `v:"shipping_cost"`                    // per parcel, at most 1,000,000; added to the policy's
-	Pools         []string      `v:"pools" privacy:"kept" rules:"key"` // at most 64, none twice; the first is the default pool
-	Deleted       bool          `v:"deleted"`                          // true deletes the fact
+	TakesReturns  bool          `v:"takes_returns"`                           // true if it takes returned goods
+	HandlingCost  state.Decimal `v:"handling_cost"`                           // per unit, at most 500; added to the policy's
+	ShippingCost  state.Decimal `v:"shipping_cost"`                           // per parcel, at most 1,000,000; added to the policy's
+	Pools         []string      `v:"pools" privacy:"kept" rules:"key"`        // at most 64, none twice; the first is the default pool
+	Deleted       bool          `v:"deleted"`                                 // true deletes the reference record
 
 	GLN          string        `v:"gln" privacy:"kept" since:"feature.EPCIS"` // the GLN, SGLN or other URI by which EPCIS events name it; see docs/reference/features/epcis.md#place-tags
 	Sublocations []Sublocation `v:"sublocations" since:"feature.EPCIS"`       // up to 63 further GLNs, each with its zone
@@ -48,7 +48,7 @@ type ProductDescribed struct {
 type Product struct {
 	_ operators.Input `type:"product"`
 
-	SKU          string        `v:"sku" privacy:"shown" rules:"id,key"`
+	SKU          string        `v:"sku" privacy:"shown" rules:"id,key"`        // the product's name in all other events
 	GTIN         string        `v:"gtin" privacy:"kept" rules:"gtin"`          // 8, 12, 13 or 14 digits with a valid check digit; it maps RFID tags to the SKU
 	Brand        string        `v:"brand" privacy:"kept"`                      // used by rules and for customers' preferences
 	Category     string        `v:"category" privacy:"kept"`                   // used by rules and for customers' preferences
@@ -58,7 +58,7 @@ type Product struct {
 	ReturnDays   int64         `v:"return_days"`                               // 0 means the policy's
 	WarrantyDays int64         `v:"warranty_days"`                             // from the purchase, at most 36,525, for warranty reminders; 0 means unknown
 	SafetyStock  int64         `v:"safety_stock"`                              // units per location and pool that are never promised, at most 1,000,000; 0 means the policy's
-	Deleted      bool          `v:"deleted"`                                   // true deletes the fact
+	Deleted      bool          `v:"deleted"`                                   // true deletes the reference record
 	Decimals     int64         `v:"decimals" since:"feature.Decimals"`         // 0, or 3 for weighed goods, whose quantities are in thousandths; it can't be changed. See docs/reference/topics/formats.md#weighed-goods
 
 	WithoutStock bool         `v:"without_stock" since:"feature.Bundles" rare:"true"` // true for a fee, a service or a bag: it is sold and ordered, but never reserved or taken from a shelf
@@ -73,33 +73,33 @@ type BundlePart struct {
 
 // Attribute is one named property of a product.
 type Attribute struct {
-	Name  string `v:"name" privacy:"kept"`
-	Value string `v:"value" privacy:"kept"`
+	Name  string `v:"name" privacy:"kept"`  // the attribute's name, such as `colour`
+	Value string `v:"value" privacy:"kept"` // its value
 }
 
-// Price ("price") is an SKU's price in a channel class for a time.
+// Price ("price") gives an SKU's price in one channel for a time.
 type Price struct {
 	_ operators.Input `type:"price"`
 
-	SKU      string        `v:"sku" privacy:"shown" rules:"id,key"`
-	Channel  string        `v:"channel" privacy:"shown" rules:"id,channel"`
-	Price    state.Decimal `v:"price" privacy:"shown"`                     // at most 10,000,000,000
-	Currency string        `v:"currency" privacy:"shown" rules:"currency"` // required unless `deleted` is true
-	From     state.Time    `v:"from"`
-	Until    state.Time    `v:"until"`   // must be after `from`
-	Deleted  bool          `v:"deleted"` // true deletes the fact
+	SKU      string        `v:"sku" privacy:"shown" rules:"id,key"`         // the product
+	Channel  string        `v:"channel" privacy:"shown" rules:"id,channel"` // the sales channel
+	Price    state.Decimal `v:"price" privacy:"shown"`                      // at most 10,000,000,000
+	Currency string        `v:"currency" privacy:"shown" rules:"currency"`  // required unless `deleted` is true
+	From     state.Time    `v:"from"`                                       // when the price begins to apply
+	Until    state.Time    `v:"until"`                                      // must be after `from`
+	Deleted  bool          `v:"deleted"`                                    // true deletes the reference record
 }
 
 // Staff ("staff") describes an employee.
 type Staff struct {
 	_ operators.Input `type:"staff"`
 
-	Staff    string       `v:"staff" privacy:"kept" rules:"id,key"`
-	Role     string       `v:"role" privacy:"kept"`                // `guide` for those who serve customers; `store`, `area`, `supervisor`, `operations` or `merchandise` for their superiors
-	Manager  string       `v:"manager" privacy:"kept" rules:"key"` // another employee
-	Location string       `v:"location" privacy:"shown" rules:"key"`
-	Own      []Identifier `v:"own"`     // personal devices and cards, which are kept out of customers' profiles
-	Deleted  bool         `v:"deleted"` // true deletes the fact
+	Staff    string       `v:"staff" privacy:"kept" rules:"id,key"`  // the employee's id
+	Role     string       `v:"role" privacy:"kept"`                  // `guide` for store associates; `store`, `area`, `supervisor`, `operations` or `merchandise` for their superiors
+	Manager  string       `v:"manager" privacy:"kept" rules:"key"`   // another employee
+	Location string       `v:"location" privacy:"shown" rules:"key"` // the location at which they work
+	Own      []Identifier `v:"own"`                                  // personal devices and cards, which are kept out of customers' profiles
+	Deleted  bool         `v:"deleted"`                              // true deletes the reference record
 
 	Department string `v:"department" privacy:"kept" rules:"key" since:"feature.Credits" rare:"true"` // which their credit counts for; default: their `location`. See docs/reference/features/credit.md#accounts
 }
@@ -113,7 +113,7 @@ type Reader struct {
 	Location string `v:"location" privacy:"shown" rules:"key"`                               // where it stands; required unless `deleted` is true
 	Zone     string `v:"zone" privacy:"kept"`                                                // the area that it covers
 	Role     string `v:"role" privacy:"kept"`                                                // `shelf` (the default), `fitting`, `till`, `exit` or `dock`
-	Deleted  bool   `v:"deleted"`                                                            // true deletes the fact
+	Deleted  bool   `v:"deleted"`                                                            // true deletes the reference record
 	Pool     string `v:"pool" privacy:"shown" rules:"key" since:"feature.ShelfObservations"` // the pool that the zone's goods belong to; default: the location as a whole
 }
 
@@ -132,11 +132,11 @@ type Beacon struct {
 
 	Beacon   string        `v:"beacon" privacy:"kept" rules:"id,key,beacon"` // what it sends, as `uuid/major/minor` or `namespace/instance`
 	Location string        `v:"location" privacy:"shown" rules:"key"`        // where it stands; a location or a district is required
-	Zone     string        `v:"zone" privacy:"kept"`
-	District string        `v:"district" privacy:"kept" rules:"key"`
-	Deleted  bool          `v:"deleted"`   // true deletes the fact
-	Enter    state.Decimal `v:"enter_dbm"` // the signal strength at which a device enters; default: −70
-	Exit     state.Decimal `v:"exit_dbm"`  // the strength at which it leaves, at least 4 dBm lower; default: −76
+	Zone     string        `v:"zone" privacy:"kept"`                         // the zone in which it stands
+	District string        `v:"district" privacy:"kept" rules:"key"`         // the district in which it stands
+	Deleted  bool          `v:"deleted"`                                     // true deletes the reference record
+	Enter    state.Decimal `v:"enter_dbm"`                                   // the signal strength at which a device enters; default: −70
+	Exit     state.Decimal `v:"exit_dbm"`                                    // the strength at which it leaves, at least 4 dBm lower; default: −76
 }
 
 // Survey ("survey") holds the signal strengths measured in a location's zones. Without one, a
@@ -144,15 +144,15 @@ type Beacon struct {
 type Survey struct {
 	_ operators.Input `type:"survey"`
 
-	Location string       `v:"location" privacy:"shown" rules:"id,key"`
-	Spots    []SurveySpot `v:"spots"`   // the measured points; spots × beacons is at most 8,192
-	Deleted  bool         `v:"deleted"` // true deletes the fact
+	Location string       `v:"location" privacy:"shown" rules:"id,key"` // the location
+	Spots    []SurveySpot `v:"spots"`                                   // the measured points; spots × beacons is at most 8,192
+	Deleted  bool         `v:"deleted"`                                 // true deletes the reference record
 }
 
 // SurveySpot is a spot of a survey; there are several in a zone.
 type SurveySpot struct {
-	Zone  string        `v:"zone" privacy:"kept"`
-	Heard []BeaconHeard `v:"heard"`
+	Zone  string        `v:"zone" privacy:"kept"` // the zone that the spot is in
+	Heard []BeaconHeard `v:"heard"`               // the beacons that are heard there
 }
 
 // BeaconHeard is how strongly a beacon is heard at a spot, on average.
@@ -165,30 +165,30 @@ type BeaconHeard struct {
 type District struct {
 	_ operators.Input `type:"district"`
 
-	District string        `v:"district" privacy:"kept" rules:"id,key"`
-	Name     string        `v:"name" privacy:"kept"`
-	Region   string        `v:"region" privacy:"kept"`
-	City     string        `v:"city" privacy:"kept"`
-	Lat      state.Decimal `v:"lat"`      // of its centre, in degrees north
-	Lon      state.Decimal `v:"lon"`      // of its centre, in degrees east
-	Radius   int64         `v:"radius_m"` // its extent in metres
-	Deleted  bool          `v:"deleted"`  // true deletes the fact
+	District string        `v:"district" privacy:"kept" rules:"id,key"` // the district's id
+	Name     string        `v:"name" privacy:"kept"`                    // its name for people to read
+	Region   string        `v:"region" privacy:"kept"`                  // its region
+	City     string        `v:"city" privacy:"kept"`                    // its city
+	Lat      state.Decimal `v:"lat"`                                    // of its centre, in degrees north
+	Lon      state.Decimal `v:"lon"`                                    // of its centre, in degrees east
+	Radius   int64         `v:"radius_m"`                               // its extent in metres
+	Deleted  bool          `v:"deleted"`                                // true deletes the reference record
 }
 
 // Campaign ("campaign") describes a campaign and what it may give away.
 type Campaign struct {
 	_ operators.Input `type:"campaign"`
 
-	Campaign  string     `v:"campaign" privacy:"shown" rules:"id"`
-	Name      string     `v:"name" privacy:"kept"`
+	Campaign  string     `v:"campaign" privacy:"shown" rules:"id"`  // the campaign's id
+	Name      string     `v:"name" privacy:"kept"`                  // its name for people to read
 	Brands    []string   `v:"brands" privacy:"kept"`                // default: all brands
 	Locations []string   `v:"locations" privacy:"kept" rules:"key"` // without locations and districts, it applies everywhere
-	Districts []string   `v:"districts" privacy:"kept" rules:"key"`
-	From      state.Time `v:"from"`
-	Until     state.Time `v:"until"`      // must be after `from`
-	Budget    int64      `v:"budget"`     // coupons in total, if `coupons` is true
-	PerPerson int64      `v:"per_person"` // coupons per person, at most 100; default: 1
-	Deleted   bool       `v:"deleted"`    // true deletes the fact
+	Districts []string   `v:"districts" privacy:"kept" rules:"key"` // the districts in which it applies
+	From      state.Time `v:"from"`                                 // when it begins
+	Until     state.Time `v:"until"`                                // must be after `from`
+	Budget    int64      `v:"budget"`                               // coupons in total, if `coupons` is true
+	PerPerson int64      `v:"per_person"`                           // coupons per person, at most 100; default: 1
+	Deleted   bool       `v:"deleted"`                              // true deletes the reference record
 
 	Coupons bool `v:"coupons" since:"feature.Coupons" rare:"true"` // true lets Anabranch grant its coupons; see docs/reference/features/coupons.md
 }

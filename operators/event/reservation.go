@@ -12,29 +12,29 @@ type ReservationPlaced struct {
 	Reservation string       `v:"reservation" privacy:"shown" rules:"required,key"` // its number, such as that of a cart, of at most 500 bytes
 	Owner       string       `v:"owner" privacy:"kept" rules:"required"`            // the shop, marketplace or partner that holds it, never a person; only it may change or cancel the reservation
 	Expires     state.Time   `v:"expires" rules:"required"`                         // when what no order has taken over is released; within 365 days
-	Channel     string       `v:"channel" privacy:"shown" rules:"required,channel"`
-	Location    string       `v:"location" privacy:"shown" rules:"key"` // where it was taken, as for an order
-	Destination *Destination `v:"destination"`                          // as for an order
-	Pickup      *Pickup      `v:"pickup"`                               // as for an order
-	Lines       []Line       `v:"lines" rules:"required"`
+	Channel     string       `v:"channel" privacy:"shown" rules:"required,channel"` // the sales channel
+	Location    string       `v:"location" privacy:"shown" rules:"key"`             // where it was taken, as for an order
+	Destination *Destination `v:"destination"`                                      // as for an order
+	Pickup      *Pickup      `v:"pickup"`                                           // as for an order
+	Lines       []Line       `v:"lines" rules:"required"`                           // the goods to hold
 }
 
 // ReservationCancelled ("reservation.cancelled") gives up a reservation before it expires.
 type ReservationCancelled struct {
 	_ operators.Input `type:"reservation.cancelled"`
 
-	Reservation string `v:"reservation" privacy:"shown" rules:"required,key"`
-	Owner       string `v:"owner" privacy:"kept" rules:"required"` // the one that holds it
+	Reservation string `v:"reservation" privacy:"shown" rules:"required,key"` // the reservation's number
+	Owner       string `v:"owner" privacy:"kept" rules:"required"`            // the one that holds it
 }
 
 // ReservationDecided ("reservation.decided") says what an attempt holds for a reservation, which may be nothing.
 type ReservationDecided struct {
-	Reservation string        `v:"reservation"`
-	Owner       string        `v:"owner"`
-	Expires     state.Time    `v:"expires"`
-	Attempt     int64         `v:"attempt"`
-	Lines       []DecidedLine `v:"lines"`
-	Because     string        `v:"because"`
+	Reservation string        `v:"reservation"` // the reservation's number
+	Owner       string        `v:"owner"`       // the reservation's `owner`
+	Expires     state.Time    `v:"expires"`     // when the reservation expires
+	Attempt     int64         `v:"attempt"`     // the attempt's number, from 1
+	Lines       []DecidedLine `v:"lines"`       // the lines that this attempt is about
+	Because     string        `v:"because"`     // a short explanation for people to read
 }
 
 // Outcome is what became of the reservation; see [AllocationDecided.Outcome].
@@ -42,12 +42,12 @@ func (e *ReservationDecided) Outcome() string { return (&AllocationDecided{Lines
 
 // ReservationReleased ("reservation.released") says that a reservation no longer holds some units.
 type ReservationReleased struct {
-	Reservation string         `v:"reservation"`
-	Owner       string         `v:"owner"`
-	Attempt     int64          `v:"attempt"`
-	Reason      string         `v:"reason"` // taken_over, cancelled, expired, shortfall, readdressed
-	Order       string         `v:"order"`  // that has taken them over
-	Lines       []ReleasedLine `v:"lines"`
+	Reservation string         `v:"reservation"` // the reservation's number
+	Owner       string         `v:"owner"`       // the reservation's `owner`
+	Attempt     int64          `v:"attempt"`     // the attempt that had reserved the units
+	Reason      string         `v:"reason"`      // `taken_over`, or one of the reasons of `allocation.released`
+	Order       string         `v:"order"`       // the order that has taken the units over
+	Lines       []ReleasedLine `v:"lines"`       // the lines that lose units
 }
 
 // HandoverRequested ("handover.asked", order → reservation) asks for up to so many units of each SKU.

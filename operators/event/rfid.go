@@ -50,9 +50,9 @@ type EpochRead struct {
 
 // Tag names a tag and what it is attached to, as far as that is known.
 type Tag struct {
-	EPC  string `v:"epc"`  // the same for every encoding, and accepted wherever an EPC is
-	GTIN string `v:"gtin"` // of an item's code
-	SKU  string `v:"sku"`  // from a tag fact, for other codes
+	EPC  string `v:"epc"`  // the tag's code, in a form that is the same for every encoding and is accepted wherever an EPC is
+	GTIN string `v:"gtin"` // the GTIN in the code, if it has one
+	SKU  string `v:"sku"`  // the product, as far as it is known
 }
 
 // TagPassed ("tag.passed", tag → gate) is a sighting by a till, exit or dock antenna.
@@ -102,7 +102,7 @@ type TagDescribed struct {
 
 	EPC     string `v:"epc" privacy:"shown" rules:"id,epc"` // the code, as in `tag.read`, or a label of up to 64 bytes such as `TAG-17`: letters, then a digit, `-` or `_`
 	SKU     string `v:"sku" privacy:"shown" rules:"key"`    // required unless `deleted` is true
-	Deleted bool   `v:"deleted"`                            // true deletes the fact
+	Deleted bool   `v:"deleted"`                            // true deletes the reference record
 }
 
 // TagCounted ("tag.counted", tag → count session) is a sighting by a handheld.

@@ -8,19 +8,18 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReturnReceived ("return.received") says that goods came back, to any place
-// that takes returns. Order is empty for a return without order.
+// ReturnReceived ("return.received") says that goods came back, to any location that takes returns.
 type ReturnReceived struct {
 	_ operators.Input `type:"return.received"`
 
 	Order    string   `wire:"order" privacy:"shown" rules:"key"`             // empty for a return without an order
 	Document string   `wire:"document" privacy:"shown" rules:"required,key"` // the return's own number
-	Channel  string   `wire:"channel" privacy:"shown" rules:"channel"`
+	Channel  string   `wire:"channel" privacy:"shown" rules:"channel"`       // the sales channel
 	Location string   `wire:"location" privacy:"shown" rules:"required,key"` // where it was received; a known location must have `takes_returns`
 	Pool     string   `wire:"pool" privacy:"shown" rules:"key"`              // default: the location's first pool, or `store`
 	Currency string   `wire:"currency" privacy:"shown" rules:"currency"`     // a return without an order or a known receipt counts in the totals only if it has one
-	Lines    []Line   `wire:"lines" rules:"required,discounts"`
-	EPCs     LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"` // up to 1,000 RFID tags of the units
+	Lines    []Line   `wire:"lines" rules:"required,discounts"`              // the goods that came back; see docs/reference/topics/sales.md#lines
+	EPCs     LineEPCs `wire:"lines.epcs" privacy:"kept" rules:"epc"`         // up to 1,000 RFID tags of the units
 
 	Receipt         string `wire:"receipt" privacy:"shown" rules:"key"`          // the sale that the goods are from, instead of an `order`; see docs/reference/topics/sales.md#return-against-a-receipt
 	ReceiptLocation string `wire:"receipt_location" privacy:"shown" rules:"key"` // the `location` of that sale; required with `receipt`
@@ -64,16 +63,16 @@ func (e *ReturnReceived) Visit(v state.Visitor) {
 type SaleCompleted struct {
 	_ operators.Input `type:"sale.completed"`
 
-	Receipt      string       `wire:"receipt" privacy:"shown" rules:"required,key"` // unique at the location for 31 days; see docs/reference/topics.md#keys-order-duplicates
-	Channel      string       `wire:"channel" privacy:"shown" rules:"required,channel"`
-	Location     string       `wire:"location" privacy:"shown" rules:"required,key"` // where the goods were
-	Pool         string       `wire:"pool" privacy:"shown" rules:"key"`              // default: the location's first pool, or `store`
-	Staff        string       `wire:"staff" privacy:"kept" rules:"key"`
-	Currency     string       `wire:"currency" privacy:"shown" rules:"required,currency"`
-	Customer     []Identifier `wire:"customer"`
-	PaymentToken string       `wire:"payment_token" privacy:"pseudonym"`            // stands for the means of payment
-	Lines        []Line       `wire:"lines" rules:"required,priced,discounts,till"` // a discount needs no `sku`, but every other line does
-	EPCs         LineEPCs     `wire:"lines.epcs" privacy:"kept" rules:"epc"`        // up to 1,000 RFID tags of the units; see docs/reference/features/rfid.md#exits
+	Receipt      string       `wire:"receipt" privacy:"shown" rules:"required,key"`       // unique at the location for 31 days; see docs/reference/topics.md#keys-order-duplicates
+	Channel      string       `wire:"channel" privacy:"shown" rules:"required,channel"`   // the sales channel
+	Location     string       `wire:"location" privacy:"shown" rules:"required,key"`      // where the goods were
+	Pool         string       `wire:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
+	Staff        string       `wire:"staff" privacy:"kept" rules:"key"`                   // the employee
+	Currency     string       `wire:"currency" privacy:"shown" rules:"required,currency"` // the currency of the lines' prices
+	Customer     []Identifier `wire:"customer"`                                           // the buyer
+	PaymentToken string       `wire:"payment_token" privacy:"pseudonym"`                  // stands for the means of payment
+	Lines        []Line       `wire:"lines" rules:"required,priced,discounts,till"`       // a discount needs no `sku`, but every other line does
+	EPCs         LineEPCs     `wire:"lines.epcs" privacy:"kept" rules:"epc"`              // up to 1,000 RFID tags of the units; see docs/reference/features/rfid.md#exits
 }
 
 // Visit is not generated, because of [LineEPCs].

@@ -53,20 +53,20 @@ type LowScore struct {
 
 // ExecutionAlert ("execution.alert") says that a store's execution score has fallen below the bar.
 type ExecutionAlert struct {
-	Location string        `v:"location"`
-	Score    state.Decimal `v:"score"`
-	Bar      state.Decimal `v:"bar"`
-	Weakest  string        `v:"weakest"` // the term with the lowest factor
-	Terms    []ScoreTerm   `v:"terms"`
-	Policy   PolicyRef     `v:"policy"`
+	Location string        `v:"location"` // the store
+	Score    state.Decimal `v:"score"`    // its execution score, which is the product of the terms' factors
+	Bar      state.Decimal `v:"bar"`      // the score that the policy asks for
+	Weakest  string        `v:"weakest"`  // the term that lowers the score most
+	Terms    []ScoreTerm   `v:"terms"`    // the terms; see docs/reference/features/scores.md#terms-of-a-score
+	Policy   PolicyRef     `v:"policy"`   // the policy version that was used
 }
 
 // ScoreTerm is one factor of a score.
 type ScoreTerm struct {
-	Term   string        `v:"term"`
-	Cases  state.Decimal `v:"cases"`  // decayed
-	Faults state.Decimal `v:"faults"` // decayed
-	Share  state.Decimal `v:"share"`  // of cases without a fault, drawn towards the target while they are few
-	Target state.Decimal `v:"target"`
-	Factor state.Decimal `v:"factor"` // share ÷ target, at most 1
+	Term   string        `v:"term"`   // the term's name
+	Cases  state.Decimal `v:"cases"`  // the number of cases, in which older ones weigh less
+	Faults state.Decimal `v:"faults"` // the number of those that went wrong
+	Share  state.Decimal `v:"share"`  // the share of cases without a fault, drawn towards the target while they are few
+	Target state.Decimal `v:"target"` // the share that the policy asks for
+	Factor state.Decimal `v:"factor"` // `share` ÷ `target`, and at most 1
 }

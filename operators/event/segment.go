@@ -32,10 +32,10 @@ func (p *SegmentsPolicy) HasLive() bool {
 
 // SegmentChanged ("segment.entered", "segment.left") says that a customer id has entered or left a live segment.
 type SegmentChanged struct {
-	Customer string    `v:"customer"`
-	Segment  string    `v:"segment"`
-	Reason   string    `v:"reason"` // activity, traits, consent, identity, time, policy; for `segment.left` also merged, excluded, erased
-	Policy   PolicyRef `v:"policy"` // by which the customer was last judged
+	Customer string    `v:"customer"` // the customer id
+	Segment  string    `v:"segment"`  // the segment's name
+	Reason   string    `v:"reason"`   // what made Anabranch judge the customer; see docs/reference/topics/segments.md#reasons
+	Policy   PolicyRef `v:"policy"`   // the version by which the customer was judged
 }
 
 // Reasons of a [SegmentChanged].

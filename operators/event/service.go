@@ -11,7 +11,7 @@ import (
 type AgentDedicated struct {
 	_ operators.Input `type:"agent.dedicated"`
 
-	Customer []Identifier `v:"customer" rules:"required"`
+	Customer []Identifier `v:"customer" rules:"required"`        // the customer
 	Staff    string       `v:"staff" privacy:"kept" rules:"key"` // the agent; without one, the customer no longer has an exclusive agent
 }
 
@@ -85,47 +85,53 @@ type SaleLed struct {
 
 // ContactSubject is what all records about a contact begin with.
 type ContactSubject struct {
-	Source string `v:"source"` // with `id`, the latest `service.contacted`
-	ID     string `v:"id"`
-	Medium string `v:"medium"`
-	Kind   string `v:"kind"`
-	Case   string `v:"case"`
-	Order  string `v:"order"`
+	Source string `v:"source"` // the event's source
+	ID     string `v:"id"`     // the event's id
+	Medium string `v:"medium"` // the medium of the contact
+	Kind   string `v:"kind"`   // the kind of request
+	Case   string `v:"case"`   // the service case
+	Order  string `v:"order"`  // the order number
 }
 
 // ContactAssigned ("contact.assigned") gives a contact to an agent or to the robot.
 type ContactAssigned struct {
-	Contact  string         `v:"contact"`  // its case, or else the id of its event
-	Customer string         `v:"customer"` // empty if the contact is anonymous, or its identifier is shared or erased
-	About    ContactSubject `v:"about"`
-	Agent    string         `v:"agent"`     // empty: the robot takes it
-	Skill    string         `v:"skill"`     // of the group that the agent was chosen from
-	Load     int64          `v:"load"`      // the agent's contacts, with this one
-	Capacity int64          `v:"capacity"`  // the most that the agent takes
-	Waited   state.Time     `v:"waited_us"` // in the queue
-	Reason   string         `v:"reason"`    // own_agent, former_agent, exclusive_agent, robot, skill_group or queue
-	Because  string         `v:"because"`
-	Policy   PolicyRef      `v:"policy"`
+	Contact string `v:"contact"` // the contact's name: its case, or else the id of its event
+	// The customer id, or empty if the contact is anonymous or its identifier is shared or erased. If the contact
+	// itself links two identifiers, the id may become an alias at once.
+	Customer string         `v:"customer"`
+	About    ContactSubject `v:"about"`     // the contact's latest `service.contacted`
+	Agent    string         `v:"agent"`     // the agent, or empty if the robot takes the contact
+	Skill    string         `v:"skill"`     // the group that the agent was chosen from
+	Load     int64          `v:"load"`      // the agent's contacts, with this one; never above `capacity`
+	Capacity int64          `v:"capacity"`  // the most contacts that the agent takes
+	Waited   state.Time     `v:"waited_us"` // the time spent in the queue
+	// The step that took the contact: `own_agent`, `former_agent`, `exclusive_agent`, `robot`, `skill_group` or
+	// `queue`; see docs/reference/features/service.md#who-gets-a-contact.
+	Reason  string    `v:"reason"`
+	Because string    `v:"because"` // the reason in words, with the steps that were passed over; the wording may change
+	Policy  PolicyRef `v:"policy"`  // the policy version that was used
 }
 
 // ContactQueued ("contact.queued") says that a contact waits for an agent.
 type ContactQueued struct {
-	Contact  string         `v:"contact"`
+	Contact string `v:"contact"` // the contact's name: its case, or else the id of its event
+	// The customer id, or empty if the contact is anonymous or its identifier is shared or erased. If the contact
+	// itself links two identifiers, the id may become an alias at once.
 	Customer string         `v:"customer"`
-	About    ContactSubject `v:"about"`
-	Skill    string         `v:"skill"`    // of its shortest queue; empty if any agent may take it
-	Position int64          `v:"position"` // in that queue, from 1
-	Because  string         `v:"because"`
-	Policy   PolicyRef      `v:"policy"`
+	About    ContactSubject `v:"about"`    // the contact's latest `service.contacted`
+	Skill    string         `v:"skill"`    // the group in whose queue the contact waits, which is the shortest if several groups may take it; empty if any agent may
+	Position int64          `v:"position"` // the position in that queue, from 1; it is not updated
+	Because  string         `v:"because"`  // the reason in words, with the steps that were passed over; the wording may change
+	Policy   PolicyRef      `v:"policy"`   // the policy version that was used
 }
 
 // ContactEnded ("contact.ended") says that a contact no longer takes an agent's time or a place in a queue.
 type ContactEnded struct {
-	Contact string         `v:"contact"`
-	About   ContactSubject `v:"about"`
-	Agent   string         `v:"agent"`  // who had it, if anybody
-	Reason  string         `v:"reason"` // resolved, expired, late, queue_full or erased
-	Because string         `v:"because"`
+	Contact string         `v:"contact"` // the contact's name: its case, or else the id of its event
+	About   ContactSubject `v:"about"`   // the contact's latest `service.contacted`
+	Agent   string         `v:"agent"`   // the agent who had the contact, if anybody did
+	Reason  string         `v:"reason"`  // `resolved`, `expired`, `late`, `queue_full` or `erased`
+	Because string         `v:"because"` // the reason in words; the wording may change
 }
 
 // Outcome is the step of the routing order that has taken the contact.

@@ -14,17 +14,17 @@ type CountStarted struct {
 	_ operators.Input `type:"count.started"`
 
 	Session  string   `v:"session" privacy:"kept" rules:"required,exact"` // unique among all locations for 31 days
-	Location string   `v:"location" privacy:"shown" rules:"required,key"`
-	Zones    []string `v:"zones" privacy:"kept"`   // default: the whole location
-	Readers  []string `v:"readers" privacy:"kept"` // handhelds whose batches don't name the session; together with `zones` at most 4,096 bytes
+	Location string   `v:"location" privacy:"shown" rules:"required,key"` // the location
+	Zones    []string `v:"zones" privacy:"kept"`                          // default: the whole location
+	Readers  []string `v:"readers" privacy:"kept"`                        // handhelds whose batches don't name the session; together with `zones` at most 4,096 bytes
 }
 
 // CountEnded ("count.ended") ends a count session.
 type CountEnded struct {
 	_ operators.Input `type:"count.ended"`
 
-	Session   string `v:"session" privacy:"kept" rules:"required,exact"`
-	Cancelled bool   `v:"cancelled"` // the session has no effect
+	Session   string `v:"session" privacy:"kept" rules:"required,exact"` // the count session
+	Cancelled bool   `v:"cancelled"`                                     // the session has no effect
 }
 
 // ZoneTags is the number of tags of one item in a zone.

@@ -13,20 +13,20 @@ import (
 type StockCounted struct {
 	_ operators.Input `type:"stock.counted"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`
-	Location string `v:"location" privacy:"shown" rules:"required,key"`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`                // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"`           // the location
 	Pool     string `v:"pool" privacy:"shown" rules:"key"`                        // default: the location's first pool, or `store`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity,zero"` // the units on hand, 0 or more
 	Document string `v:"document" privacy:"shown" rules:"key"`                    // the document's number, by which the event is recognised if it is sent again with another `id`
 }
 
-// StockReceived ("stock.received") adds goods from a supplier or, when Transfer
-// is set, from transit. It may arrive before the transfer itself.
+// StockReceived ("stock.received") adds goods from a supplier or, if `transfer` is set, from
+// transit. It may arrive before the transfer itself.
 type StockReceived struct {
 	_ operators.Input `type:"stock.received"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`
-	Location string `v:"location" privacy:"shown" rules:"required,key"`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"`      // the location
 	Pool     string `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0
 	Document string `v:"document" privacy:"shown" rules:"key"`               // the document's number, by which the event is recognised if it is sent again with another `id`
@@ -40,7 +40,7 @@ type StockReceived struct {
 type StockOrdered struct {
 	_ operators.Input `type:"stock.ordered"`
 
-	SKU           string     `v:"sku" privacy:"shown" rules:"required,key"`
+	SKU           string     `v:"sku" privacy:"shown" rules:"required,key"`                // the product
 	Location      string     `v:"location" privacy:"shown" rules:"required,key"`           // where the goods will be delivered
 	Pool          string     `v:"pool" privacy:"shown" rules:"key"`                        // default: the location's first pool, or `store`
 	SupplierOrder string     `v:"supplier_order" privacy:"shown" rules:"required,key"`     // the order's number, which its receipts name. A transfer with the same number is something else
@@ -53,7 +53,7 @@ type StockOrdered struct {
 type StockTransferred struct {
 	_ operators.Input `type:"stock.transferred"`
 
-	SKU      string     `v:"sku" privacy:"shown" rules:"required,key"`
+	SKU      string     `v:"sku" privacy:"shown" rules:"required,key"`           // the product
 	Location string     `v:"location" privacy:"shown" rules:"required,key"`      // the location that the goods leave
 	Pool     string     `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
 	To       string     `v:"to" privacy:"shown" rules:"required,key"`            // the location that they go to
@@ -63,25 +63,25 @@ type StockTransferred struct {
 	Arrives  state.Time `v:"arrives"`                                            // when the goods are expected; with it, backorders may wait for them
 }
 
-// StockAdjusted ("stock.adjusted") corrects what is on hand by a signed amount.
-// Reason inspected puts returned goods on hand that waited for inspection.
+// StockAdjusted ("stock.adjusted") corrects what is on hand by a signed amount. The reason
+// `inspected` puts returned goods on hand that waited for inspection.
 type StockAdjusted struct {
 	_ operators.Input `type:"stock.adjusted"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`
-	Location string `v:"location" privacy:"shown" rules:"required,key"`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`                  // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"`             // the location
 	Pool     string `v:"pool" privacy:"shown" rules:"key"`                          // default: the location's first pool, or `store`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity,signed"` // positive to add units, negative to remove them
 	Document string `v:"document" privacy:"shown" rules:"key"`                      // the document's number, by which the event is recognised if it is sent again with another `id`
-	Reason   string `v:"reason" privacy:"reason"`
+	Reason   string `v:"reason" privacy:"reason"`                                   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
 // StockWithheld ("stock.withheld") keeps units back from being promised.
 type StockWithheld struct {
 	_ operators.Input `type:"stock.withheld"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`
-	Location string `v:"location" privacy:"shown" rules:"required,key"`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"`      // the location
 	Pool     string `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0
 	Document string `v:"document" privacy:"shown" rules:"key"`               // the document's number, by which the event is recognised if it is sent again with another `id`
@@ -91,25 +91,25 @@ type StockWithheld struct {
 type StockReleased struct {
 	_ operators.Input `type:"stock.released"`
 
-	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`
-	Location string `v:"location" privacy:"shown" rules:"required,key"`
+	SKU      string `v:"sku" privacy:"shown" rules:"required,key"`           // the product
+	Location string `v:"location" privacy:"shown" rules:"required,key"`      // the location
 	Pool     string `v:"pool" privacy:"shown" rules:"key"`                   // default: the location's first pool, or `store`
 	Quantity int64  `v:"quantity" privacy:"shown" rules:"required,quantity"` // above 0, and at most what is withheld
 	Document string `v:"document" privacy:"shown" rules:"key"`               // the document's number, by which the event is recognised if it is sent again with another `id`
 }
 
-// StockAsked ("stock.asked") reports an enquiry for an SKU at a location, by a guide or in a web
-// shop.
+// StockAsked ("stock.asked") reports an enquiry for an SKU at a location, by a store associate or in a
+// web shop.
 type StockAsked struct {
 	_ operators.Input `type:"stock.asked"`
 
-	SKU      string       `v:"sku" privacy:"shown" rules:"required,key"`
+	SKU      string       `v:"sku" privacy:"shown" rules:"required,key"`      // the product
 	Location string       `v:"location" privacy:"shown" rules:"required,key"` // where it was asked for; its `timezone` (default UTC) defines the day
 	Pool     string       `v:"pool" privacy:"shown" rules:"key"`              // default: any of the location's pools
 	Quantity int64        `v:"quantity" privacy:"shown" rules:"quantity"`     // default: 1
-	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`
-	Staff    string       `v:"staff" privacy:"kept" rules:"key"` // who asked; the alert repeats it
-	Customer []Identifier `v:"customer"`
+	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`       // the sales channel
+	Staff    string       `v:"staff" privacy:"kept" rules:"key"`              // who asked; the alert repeats it
+	Customer []Identifier `v:"customer"`                                      // the customer
 }
 
 // StockAwaited ("stock.awaited", customer → SKU) subscribes to a restock notice.
@@ -150,53 +150,64 @@ type StockFound struct {
 	Places    []StockNear `v:"places"`    // some of those, nearest first, unknown distances last
 }
 
-// StockLevel ("stock.level", compacted, key sku/location/pool) is the current
-// stock of one SKU at one place and pool.
+// StockLevel ("stock.level", compacted, key sku/location/pool) gives the current
+// stock of one SKU in one pool of one location.
 type StockLevel struct {
-	SKU         string        `v:"sku"`
-	Location    string        `v:"location"`
-	Pool        string        `v:"pool"`
-	OnHand      int64         `v:"on_hand"`
-	Reserved    int64         `v:"reserved"`
-	Withheld    int64         `v:"withheld"`
-	InTransit   int64         `v:"in_transit"`
-	SafetyStock int64         `v:"safety_stock"`
-	ATP         int64         `v:"atp"`
-	Confidence  state.Decimal `v:"confidence"`
+	SKU         string `v:"sku"`          // the product
+	Location    string `v:"location"`     // the location
+	Pool        string `v:"pool"`         // the pool
+	OnHand      int64  `v:"on_hand"`      // the units that are there
+	Reserved    int64  `v:"reserved"`     // the units that are held for orders
+	Withheld    int64  `v:"withheld"`     // the units that are kept back by `stock.withheld`
+	InTransit   int64  `v:"in_transit"`   // the units that are on their way to this place
+	SafetyStock int64  `v:"safety_stock"` // the units that are never promised to orders
+	// Available to promise: `on_hand` − `reserved` − `withheld` − `safety_stock`, and at least 0. It is 0 while
+	// `confidence` is below the allocation policy's `confidence_floor`. Units whose tags are missing are taken off
+	// too; see docs/reference/features/rfid.md#compare-with-the-book.
+	ATP int64 `v:"atp"`
+	// How far `on_hand` can be trusted, from 0 to 1. It falls by 0.25 with each `discrepancy` alert, and each time the
+	// location rejects an order. A count restores it.
+	Confidence state.Decimal `v:"confidence"`
 }
 
-// StockAlert ("stock.alert") says that somebody should look at one SKU at one
-// place and pool. Which fields mean something depends on the kind.
+// StockAlert ("stock.alert") says that an SKU needs attention at a place. A field that does not
+// apply to the alert's kind is 0, empty or null.
 type StockAlert struct {
-	Kind        string       `v:"kind"`
-	SKU         string       `v:"sku"`
-	Location    string       `v:"location"`
-	Pool        string       `v:"pool"`
-	Expected    int64        `v:"expected"` // discrepancy: what the book said
-	Found       int64        `v:"found"`    // discrepancy: what reality said
+	Kind     string `v:"kind"`     // what needs attention; the rules list the kinds
+	SKU      string `v:"sku"`      // the product. In an `unsold_exit`, it is set only if all tags are of one SKU
+	Location string `v:"location"` // the location, for all kinds but `price_diverges`
+	Pool     string `v:"pool"`     // the pool. In alerts about tags, it is set only if the tags can belong to just one pool
+	// For `discrepancy` and `delivery_mismatch`, the quantity by the book or the document. In alerts about supply, the
+	// units that backorders wait for.
+	Expected int64 `v:"expected"`
+	// For `discrepancy` and `delivery_mismatch`, the actual quantity. In alerts about supply, how many of the
+	// `expected` units dated supply still covers. For `misplaced` and `unsold_exit`, the number of tags.
+	Found int64 `v:"found"`
+	// For `discrepancy` and `delivery_mismatch`, the number of the count, transfer or delivery, if there is one. In
+	// alerts about supply, the supplier order's number.
 	Document    string       `v:"document"`
-	Here        int64        `v:"here"`                                   // units that are free here
-	SafetyStock int64        `v:"safety_stock"`                           // below safety
-	Elsewhere   int64        `v:"elsewhere"`                              // out of stock: units to promise at other places and pools
-	Places      []StockThere `v:"places"`                                 // out of stock: those that have most, at most 16
-	Staff       string       `v:"staff"`                                  // who asked
-	Zone        string       `v:"zone" since:"feature.ShelfObservations"` // where to look, if tags tell
-	Home        string       `v:"home" since:"feature.ShelfObservations"` // misplaced: the zone where it belongs
+	Here        int64        `v:"here"`                                   // for `out_of_stock`, `below_safety`, `replenish` and `slow_seller`, the units that are free at this place
+	SafetyStock int64        `v:"safety_stock"`                           // for `below_safety`, the safety stock
+	Elsewhere   int64        `v:"elsewhere"`                              // for `out_of_stock`, the units that other places can promise
+	Places      []StockThere `v:"places"`                                 // for `out_of_stock`, the 16 places that can promise most
+	Staff       string       `v:"staff"`                                  // for `out_of_stock`, the employee who asked for the item, if one did
+	Zone        string       `v:"zone" since:"feature.ShelfObservations"` // in alerts about tags, where to look, or which exit or door the tags passed
+	Home        string       `v:"home" since:"feature.ShelfObservations"` // for `misplaced`, the zone where the units belong
 
-	Gate *GateReport `v:"gate" since:"feature.Gates"` // unsold exit, delivery mismatch
+	Gate *GateReport `v:"gate" since:"feature.Gates"` // for `unsold_exit` and `delivery_mismatch`, what the exit or dock door saw
 
-	Quantity int64          `v:"quantity" since:"feature.Proposals"` // replenish: units to order
-	Outlook  *Outlook       `v:"outlook" since:"feature.Proposals"`  // replenish, slow seller
-	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`   // price diverges: the lowest first
+	Quantity int64          `v:"quantity" since:"feature.Proposals"` // for `replenish`, the units to order. In alerts about supply, the supplier order's units that were cut or are late
+	Outlook  *Outlook       `v:"outlook" since:"feature.Proposals"`  // for `replenish` and `slow_seller`, the forecast
+	Prices   []ChannelPrice `v:"prices" since:"feature.Proposals"`   // for `price_diverges`, the channels' prices, the lowest first
 }
 
 // StockThere is a place and pool that has what another one lacks.
 type StockThere struct {
-	Location string `v:"location"`
-	Pool     string `v:"pool"`
-	ATP      int64  `v:"atp"`
+	Location string `v:"location"` // the location
+	Pool     string `v:"pool"`     // the pool
+	ATP      int64  `v:"atp"`      // the units that are available to promise there
 
-	Closed bool `v:"closed" since:"feature.DeliveryServices" rare:"true"` // it is closed now; set only if somebody asked for the item
+	Closed bool `v:"closed" since:"feature.DeliveryServices" rare:"true"` // true if a `stock.asked` raised the alert and the location is closed at that moment
 }
 
 // Outcome is [Oversold] if more is reserved than on hand. Lost goods are reclaimed from orders in

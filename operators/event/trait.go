@@ -9,8 +9,8 @@ import (
 type TraitsChanged struct {
 	_ operators.Input `type:"traits.changed"`
 
-	Identifiers []Identifier  `v:"identifiers" rules:"required"`
-	Traits      []TraitChange `v:"traits" rules:"required"` // each at most once
+	Identifiers []Identifier  `v:"identifiers" rules:"required"` // the person's identifiers
+	Traits      []TraitChange `v:"traits" rules:"required"`      // each at most once
 }
 
 // TraitChange has either a value or is a withdrawal.

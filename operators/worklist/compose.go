@@ -12,36 +12,36 @@ import (
 
 // Worklist ("worklist.suggested") is what a location should do on a day, the most money first.
 type Worklist struct {
-	Location      string        `v:"location"`
-	Day           string        `v:"day"`      // local
-	Currency      string        `v:"currency"` // of all amounts but those of lines
-	Stake         state.Decimal `v:"stake"`    // of the items
-	Spend         state.Decimal `v:"spend"`
-	MaxItems      int64         `v:"max_items"`
-	MaxSpend      state.Decimal `v:"max_spend"`      // 0: no limit
-	AcceptedItems int64         `v:"accepted_items"` // on this day; they count towards the limits
-	AcceptedSpend state.Decimal `v:"accepted_spend"`
-	Items         []Item        `v:"items"`
-	LeftOut       []Omission    `v:"left_out"`
+	Location      string        `v:"location"`       // the location, or `head-office` for prices
+	Day           string        `v:"day"`            // the location's local day
+	Currency      string        `v:"currency"`       // the currency of all amounts outside `lines`
+	Stake         state.Decimal `v:"stake"`          // the money at stake in all items; see docs/reference/features/worklists.md#the-money-at-stake
+	Spend         state.Decimal `v:"spend"`          // the cost of the goods of all items
+	MaxItems      int64         `v:"max_items"`      // the most items for one day
+	MaxSpend      state.Decimal `v:"max_spend"`      // the most that one day's goods may cost; 0 is no limit
+	AcceptedItems int64         `v:"accepted_items"` // the items that were accepted on this day, which count towards `max_items`
+	AcceptedSpend state.Decimal `v:"accepted_spend"` // the cost of their goods, which counts towards `max_spend`
+	Items         []Item        `v:"items"`          // the things to do, the highest stake first
+	LeftOut       []Omission    `v:"left_out"`       // the proposals that are not on the list, by reason
 }
 
 // Item is one thing to do: all transfers from one location, or another proposal for one SKU.
 type Item struct {
-	Kind     string        `v:"kind"`
-	From     string        `v:"from"`  // of a transfer
-	SKU      string        `v:"sku"`   // of the other kinds
-	Query    string        `v:"query"` // in place of an SKU
-	Stake    state.Decimal `v:"stake"`
-	Spend    state.Decimal `v:"spend"`
-	Unpriced bool          `v:"unpriced"` // a line lacks a price or an exchange rate, and counts as 0
-	Lines    []Line        `v:"lines"`
+	Kind     string        `v:"kind"`     // `transfer`, `replenish`, `add`, `deepen`, `remove`, `price_up` or `price_down`
+	From     string        `v:"from"`     // for a combined transfer, the sending location
+	SKU      string        `v:"sku"`      // for the other kinds, the product
+	Query    string        `v:"query"`    // instead of an SKU, the text of searches that found nothing
+	Stake    state.Decimal `v:"stake"`    // the money at stake
+	Spend    state.Decimal `v:"spend"`    // the cost of the goods
+	Unpriced bool          `v:"unpriced"` // true if a line lacks a price or an exchange rate, and so counts as 0
+	Lines    []Line        `v:"lines"`    // the proposals
 }
 
 // Omission counts the proposals that are not on a list for one reason.
 type Omission struct {
-	Reason    string        `v:"reason"`
-	Proposals int64         `v:"proposals"`
-	Stake     state.Decimal `v:"stake"` // 0 for those that were answered or not compared
+	Reason    string        `v:"reason"`    // why they are left out; see docs/reference/features/worklists.md#the-budget
+	Proposals int64         `v:"proposals"` // their number
+	Stake     state.Decimal `v:"stake"`     // their stake, or 0 for those that were answered or not compared
 }
 
 // Reasons for an [Omission], besides the outcomes of answers.

@@ -19,18 +19,18 @@ type Proposal struct {
 
 // Line is what a list shows of one proposal. Its amounts are in the currency of the SKU's price.
 type Line struct {
-	SKU        string        `v:"sku"`
-	Query      string        `v:"query"` // in place of an SKU: what was searched for in vain
-	Pool       string        `v:"pool"`
-	FromPool   string        `v:"from_pool"`
-	Campaign   string        `v:"campaign"` // for which a price should change
-	Quantity   int64         `v:"quantity"` // to be moved, bought, repriced or cleared
-	Decimals   int64         `v:"decimals"`
-	Price      state.Decimal `v:"price"`     // 0: none is known
-	Suggested  state.Decimal `v:"suggested"` // the new price
-	Stake      state.Decimal `v:"stake"`
-	Currency   string        `v:"currency"`
-	Confidence string        `v:"confidence"` // low, medium or high; empty if none is stated
+	SKU        string        `v:"sku"`        // the product
+	Query      string        `v:"query"`      // instead of an SKU, the text of searches that found nothing
+	Pool       string        `v:"pool"`       // the pool that the proposal is for
+	FromPool   string        `v:"from_pool"`  // for a transfer, the sending pool
+	Campaign   string        `v:"campaign"`   // the campaign for which a price should change
+	Quantity   int64         `v:"quantity"`   // the units to be moved, bought, repriced or cleared
+	Decimals   int64         `v:"decimals"`   // 3 for weighed goods, whose quantity is in thousandths, and otherwise 0
+	Price      state.Decimal `v:"price"`      // the present price, or 0 if none is known
+	Suggested  state.Decimal `v:"suggested"`  // the new price
+	Stake      state.Decimal `v:"stake"`      // the money at stake
+	Currency   string        `v:"currency"`   // the currency of this line's amounts
+	Confidence string        `v:"confidence"` // `low`, `medium` or `high`, or empty if none is stated
 }
 
 // formatSubject names what an answer is about. It covers all pools and campaigns, and it takes
