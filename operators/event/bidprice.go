@@ -7,10 +7,16 @@ import (
 
 // BidPricePolicy says how the opportunity cost of a unit is estimated; see docs/reference/features/bid-prices.md.
 type BidPricePolicy struct {
-	Enabled     bool          `v:"enabled" rules:"required"` // true solves bid prices and adds them to the costs
-	Horizon     state.Time    `v:"horizon_us"`               // 1 to 365 days: how long today's stock has to last; 0 means 28 days
-	SellThrough state.Decimal `v:"sell_through"`             // 0 to 1: the least share of an SKU's stock that you expect to sell in that time, whatever it has sold so far
-	Margin      state.Decimal `v:"margin"`                   // 0 to 1: the share of a product's `price` that is lost if a store's visitor finds it sold out
+	Enabled bool `v:"enabled" rules:"required"` // true solves bid prices and adds them to the costs; required
+	// How long today's stock has to last, such as the time between deliveries or the rest of a season. From 1 to 365
+	// days; 0 means 28 days.
+	Horizon state.Time `v:"horizon_us"`
+	// The least share of an SKU's stock that you expect to sell within the horizon, whatever it has sold so far, from
+	// 0 to 1. The forecast is never lower than that.
+	SellThrough state.Decimal `v:"sell_through"`
+	// The share of a product's `price` that is lost if a store's visitor finds it sold out, from 0 to 1. With 0,
+	// nothing is kept back for visitors.
+	Margin state.Decimal `v:"margin"`
 }
 
 // Limits of an SKU's bid prices.

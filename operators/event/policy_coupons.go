@@ -2,12 +2,12 @@ package event
 
 import "anabranch.dev/state"
 
-// CouponsPolicy says how coupons are granted and redeemed. A document is read over [DefaultCouponsPolicy].
+// CouponsPolicy says how coupons are granted and redeemed. See docs/reference/features/coupons.md.
 type CouponsPolicy struct {
-	Enabled    bool       `v:"enabled"`                // true grants coupons; see docs/reference/features/coupons.md#policy
-	ValidFor   state.Time `v:"valid_for_us"`           // how long after its grant a coupon can be redeemed
-	BundleSize int64      `v:"bundle_size"`            // the most coupons that a customer gets on entering a district
-	Offline    string     `v:"offline" privacy:"kept"` // `decline` or `accept` an offline redemption of a used or expired coupon
+	Enabled    bool       `v:"enabled"`                // whether coupons are granted; those that were granted before can be redeemed either way
+	ValidFor   state.Time `v:"valid_for_us"`           // how long after its grant a coupon can be redeemed, from 1 minute to 90 days; a change applies to later grants
+	BundleSize int64      `v:"bundle_size"`            // the most coupons in the set that a customer gets on entering a district, up to 8; with 0 there are no sets
+	Offline    string     `v:"offline" privacy:"kept"` // `decline` or `accept` an offline redemption of a used or expired coupon; see docs/reference/features/coupons.md#offline-tills
 }
 
 // What becomes of an offline redemption of a coupon that is used or has expired.

@@ -2,31 +2,32 @@ package event
 
 import "anabranch.dev/state"
 
-// CreditPolicy says how a sale is credited. A document is read over [DefaultCreditPolicy].
+// CreditPolicy says how each sale is attributed to staff, locations, media and referrers. See
+// docs/reference/features/credit.md.
 type CreditPolicy struct {
-	Enabled     bool        `v:"enabled"`
-	Split       CreditSplit `v:"split"`
+	Enabled     bool        `v:"enabled"`      // whether new sales are credited; earlier ones are corrected either way, so keep the topic
+	Split       CreditSplit `v:"split"`        // each role's share of a sale; the shares must sum to 1. See docs/reference/features/credit.md#roles
 	BothTargets bool        `v:"both_targets"` // a sale also counts for the other target, online or offline, if that side had a part in it
 
-	StaffWindow state.Time `v:"staff_window_us"` // how long before a sale the help of a guide or an agent counts
-	MediaWindow state.Time `v:"media_window_us"` // the same for advertisements and referrals
+	StaffWindow state.Time `v:"staff_window_us"` // how long before a sale the help of a store associate or an agent counts; up to 90 days
+	MediaWindow state.Time `v:"media_window_us"` // the same for media and referrals
 
-	MediaBy      string        `v:"media_by" privacy:"kept"`    // what has an account: the `medium` or the `campaign`
-	MediaModel   string        `v:"media_model" privacy:"kept"` // `last`, `linear`, `position` or `weights`
-	MediaWeights []MediaWeight `v:"media_weights"`              // for the model `weights`
+	MediaBy      string        `v:"media_by" privacy:"kept"`    // what names a step of the buyer's path, and so has an account: `medium` or `campaign`
+	MediaModel   string        `v:"media_model" privacy:"kept"` // `last`, `linear`, `position` or `weights`; see docs/reference/features/credit.md#media
+	MediaWeights []MediaWeight `v:"media_weights"`              // from 1 to 200 weights for the model `weights`, and none for the other models
 
-	ContactPoints int64 `v:"contact_points"` // for a contact that is captured without a sale
-	SavedPoints   int64 `v:"saved_points"`   // for an order that is taken in a store and served from elsewhere
+	ContactPoints int64 `v:"contact_points"` // the points for a contact that is captured without a sale; 0 to 1,000,000
+	SavedPoints   int64 `v:"saved_points"`   // the points for an order that is taken in a store and served from elsewhere; 0 to 1,000,000
 }
 
 // CreditSplit gives each role a number: its share of a sale, or an amount.
 type CreditSplit struct {
-	Originator state.Decimal `v:"originator"`
-	Assister   state.Decimal `v:"assister"`
-	Fulfiller  state.Decimal `v:"fulfiller"`
-	Service    state.Decimal `v:"service"`
-	Media      state.Decimal `v:"media"`
-	Referrer   state.Decimal `v:"referrer"`
+	Originator state.Decimal `v:"originator"` // for whoever made the sale
+	Assister   state.Decimal `v:"assister"`   // for the employees who helped the buyer
+	Fulfiller  state.Decimal `v:"fulfiller"`  // for the locations that serve the sale
+	Service    state.Decimal `v:"service"`    // for the service agents who served the buyer
+	Media      state.Decimal `v:"media"`      // for the media that the buyer met
+	Referrer   state.Decimal `v:"referrer"`   // for the customers who referred the buyer
 }
 
 // ByRole returns the numbers in the order of [CreditRoles].
@@ -36,8 +37,8 @@ func (s *CreditSplit) ByRole() [len(CreditRoles)]*state.Decimal {
 
 // MediaWeight is the weight of one medium or campaign, usually its removal effect.
 type MediaWeight struct {
-	Name   string        `v:"name" privacy:"kept"`
-	Weight state.Decimal `v:"weight"` // from 0 to 1
+	Name   string        `v:"name" privacy:"kept"` // the medium or campaign
+	Weight state.Decimal `v:"weight"`              // its weight, from 0 to 1
 }
 
 // Models by which media share their part of a sale.

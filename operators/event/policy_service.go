@@ -2,25 +2,25 @@ package event
 
 import "anabranch.dev/state"
 
-// ServicePolicy says how service contacts are routed. A document is read over [DefaultServicePolicy].
+// ServicePolicy says which agent gets a service contact. See docs/reference/features/service.md.
 type ServicePolicy struct {
-	Enabled    bool         `v:"enabled"`
-	RobotKinds []string     `v:"robot_kinds" privacy:"kept"` // the kinds of contacts that the robot answers
-	Groups     []SkillGroup `v:"groups"`                     // for contacts that name no skill
+	Enabled    bool         `v:"enabled"`                    // whether new contacts are routed; those that are under way are served and ended either way
+	RobotKinds []string     `v:"robot_kinds" privacy:"kept"` // up to 100 kinds of contacts that the robot answers
+	Groups     []SkillGroup `v:"groups"`                     // up to 32 skill groups, for contacts that name no skill
 
-	OwnAgent    state.Time `v:"own_agent_us"`    // for how long the last agent gets a customer's contacts
-	FormerAgent state.Time `v:"former_agent_us"` // the same, unless that agent is suspended
-	Timeout     state.Time `v:"timeout_us"`      // an unresolved contact ends so long after the customer was last heard
-	SaleWindow  state.Time `v:"sale_window_us"`  // a purchase so soon after a contact counts as led by its agent
-	Capacity    int64      `v:"capacity"`        // of an agent whose status names none
-	MaxWaiting  int64      `v:"max_waiting"`     // further contacts are turned away
+	OwnAgent    state.Time `v:"own_agent_us"`    // for how long the last agent gets a customer's contacts, even if suspended; up to 31 days
+	FormerAgent state.Time `v:"former_agent_us"` // the same unless that agent is suspended; from `own_agent_us` to 31 days
+	Timeout     state.Time `v:"timeout_us"`      // an unresolved contact ends so long after the customer was last heard; 1 second to 4 hours
+	SaleWindow  state.Time `v:"sale_window_us"`  // for how long a purchase counts as led by the last agent; up to 31 days
+	Capacity    int64      `v:"capacity"`        // the capacity of an agent whose status names none or 0, from 1 to 200; a change applies to later statuses
+	MaxWaiting  int64      `v:"max_waiting"`     // how many contacts may wait, up to 1,000,000; further ones end at once as `queue_full`
 }
 
 // SkillGroup leads contacts of some kinds to the agents who have a skill.
 type SkillGroup struct {
-	Skill  string   `v:"skill" privacy:"kept"`
-	Kinds  []string `v:"kinds" privacy:"kept"` // empty: all that no other group lists
-	Weight int64    `v:"weight"`               // its share among the groups of one kind; default 1
+	Skill  string   `v:"skill" privacy:"kept"` // the skill that its agents have
+	Kinds  []string `v:"kinds" privacy:"kept"` // up to 100 kinds of contacts that it takes; if empty, all that no other group lists
+	Weight int64    `v:"weight"`               // its share among the groups of one kind, up to 1,000; 0 means 1
 }
 
 // Limits of service routing.

@@ -2,13 +2,18 @@ package event
 
 import "anabranch.dev/state"
 
-// StockPolicy shapes what is made of tags and stock levels. Unlike other policies, a document
-// is read over [DefaultStockPolicy], so it names only what it changes.
+// StockPolicy says what is made of RFID tags, EPCIS events and stock levels. See docs/reference/features/rfid.md,
+// docs/reference/features/epcis.md and docs/reference/features/proposals.md.
 type StockPolicy struct {
-	Presence  PresencePolicy  `v:"presence"`
-	Shelves   ShelvesPolicy   `v:"shelves"`
-	Gates     GatesPolicy     `v:"gates"`
-	EPCIS     EPCISPolicy     `v:"epcis"`
+	Presence PresencePolicy `v:"presence"` // when a tag counts as present
+	// What happens when the tags differ from the book, which is the stock according to the events that were sent. A
+	// new version applies to an SKU when its tags or its stock next change. See
+	// docs/reference/features/rfid.md#compare-with-the-book.
+	Shelves ShelvesPolicy `v:"shelves"`
+	Gates   GatesPolicy   `v:"gates"` // how tags at tills, exits and dock doors are judged
+	EPCIS   EPCISPolicy   `v:"epcis"` // which EPCIS events book stock
+	// What is proposed about stock, prices and assortment. Quantities are whole units, from 1. Durations are from 1
+	// minute to 400 days, unless their row says otherwise. See docs/reference/features/proposals.md.
 	Proposals ProposalsPolicy `v:"proposals"`
 }
 
@@ -31,27 +36,34 @@ func DefaultStockPolicy() *StockPolicy {
 
 // PresencePolicy says how reads become a tag's place.
 type PresencePolicy struct {
-	// SoldHours is how long a sold tag doesn't count. If it is read later, it came back unannounced.
+	// For how many hours after its sale a tag is not counted as stock, from 1 to 8,760. If it is read after that time,
+	// it counts again.
 	SoldHours int64 `v:"sold_hours"`
 }
 
 // ShelvesPolicy says what follows from counts that differ from the book.
 type ShelvesPolicy struct {
-	// How long a difference that fixed readers see must last to be alerted.
-	MissingAfter   state.Time `v:"missing_after_us"`
-	SurplusAfter   state.Time `v:"surplus_after_us"`
-	MisplacedAfter state.Time `v:"misplaced_after_us"`
+	MissingAfter   state.Time `v:"missing_after_us"`   // how long fixed readers must miss units before that is alerted; 1 second to 7 days
+	SurplusAfter   state.Time `v:"surplus_after_us"`   // the same for units that the book does not have
+	MisplacedAfter state.Time `v:"misplaced_after_us"` // the same for misplaced units
 
-	PromiseMissing bool     `v:"promise_missing"`               // units that are missing may still be promised
-	Book           string   `v:"book" privacy:"kept"`           // which differences change the book
-	BookLocations  []string `v:"book_locations" privacy:"kept"` // where they do; empty: everywhere
+	// If true, units whose tags are missing are still promised to orders. The allocation policy's confidence floor and
+	// weight still apply.
+	PromiseMissing bool `v:"promise_missing"`
+	// Which differences correct the book. `never`: none. `full_counts`: those that a count of a whole location or pool
+	// finds. `counts`: those that any count finds. `always`: also lasting differences that fixed readers see.
+	Book          string   `v:"book" privacy:"kept"`
+	BookLocations []string `v:"book_locations" privacy:"kept"` // the locations where `book` applies; if empty, all
 
-	Tagged             string   `v:"tagged" privacy:"kept"`              // which goods count as zero if unseen
-	UntaggedCategories []string `v:"untagged_categories" privacy:"kept"` // never do
-	StorageZones       []string `v:"storage_zones" privacy:"kept"`       // nothing is misplaced there; empty: backroom, stockroom
+	// Which SKUs are assumed to carry tags, and so count as zero if a count does not see them. `seen`: those of which
+	// a tag was ever seen. `category`: also those that have a GTIN, if tags of their category were seen at the
+	// location. `gtin`: all that have a GTIN.
+	Tagged             string   `v:"tagged" privacy:"kept"`
+	UntaggedCategories []string `v:"untagged_categories" privacy:"kept"` // categories whose products are never compared with tags; nor are goods that are sold by weight
+	StorageZones       []string `v:"storage_zones" privacy:"kept"`       // zones in which nothing counts as misplaced; if empty, `backroom` and `stockroom`
 
-	CountGrace   state.Time `v:"count_grace_us"`   // an ended session waits so long for further tags
-	CountTimeout state.Time `v:"count_timeout_us"` // a session not ended by then is abandoned
+	CountGrace   state.Time `v:"count_grace_us"`   // how long a count session that has ended waits for a further tag; 1 second to 1 hour
+	CountTimeout state.Time `v:"count_timeout_us"` // after how long a count session without an end is abandoned; 1 second to 1 day
 }
 
 // Which differences change the book. Each value includes those before it.
@@ -71,40 +83,49 @@ const (
 
 // GatesPolicy says how tags at tills, exits and dock doors are judged.
 type GatesPolicy struct {
-	SaleWindow    state.Time `v:"sale_window_us"`  // for how long a sale without EPCs covers a tag
-	IncidentGap   state.Time `v:"incident_gap_us"` // between unsold tags of one incident
-	DockQuiet     state.Time `v:"dock_quiet_us"`   // without a new tag ends a load
-	DockWait      state.Time `v:"dock_wait_us"`    // of goods for their document, and the reverse
-	DockWindow    state.Time `v:"dock_window_us"`  // how far apart the two can be and still match
-	BookTransfers bool       `v:"book_transfers"`  // dock doors receive what they see of a transfer
+	SaleWindow  state.Time `v:"sale_window_us"`  // for how long after a sale without EPCs a tag of its SKU may leave; 1 second to 1 day
+	IncidentGap state.Time `v:"incident_gap_us"` // the longest pause between unsold tags that share one alert; 1 second to 1 hour
+	DockQuiet   state.Time `v:"dock_quiet_us"`   // after such a pause, a load of tags or the lines of a document count as complete; 1 second to 1 hour
+	DockWait    state.Time `v:"dock_wait_us"`    // how long goods wait for their document, or the reverse, before an alert; 1 second to 2 days
+	DockWindow  state.Time `v:"dock_window_us"`  // how far apart in time goods and their document can be and still match; 1 second to 2 days
+	// If true, the units of an inbound transfer that a dock door sees are booked as received, up to the quantity that
+	// was sent. A `stock.received` that names the transfer then books only the rest.
+	BookTransfers bool `v:"book_transfers"`
 }
 
 // EPCISPolicy says which EPCIS events book stock.
 type EPCISPolicy struct {
-	Sources []string `v:"sources" privacy:"kept"` // sources of records, or senders of documents
+	// The sources of records, or senders of documents, whose events are booked. Events that were captured earlier are
+	// not booked afterwards. See docs/reference/features/epcis.md.
+	Sources []string `v:"sources" privacy:"kept"`
 }
 
 // ProposalsPolicy shapes suggestions about stock, prices and assortment. Quantities are whole units.
 type ProposalsPolicy struct {
-	Enabled    bool          `v:"enabled"`
-	MinPause   state.Time    `v:"min_pause_us"`   // between two reviews of an SKU
-	MaxPause   state.Time    `v:"max_pause_us"`   // while no place is about to run short
-	PaceWindow state.Time    `v:"pace_window_us"` // over which sales are averaged
-	MinSold    int64         `v:"min_sold"`       // fewer sales in the window prove no shortage
-	LeadTime   state.Time    `v:"lead_time_us"`   // of the supplier
-	ShortBelow state.Decimal `v:"short_below"`    // lead times that stock should last
-	Cover      state.Time    `v:"cover_us"`       // how much longer than that a refill should last
-	// DonorKeeps is what a place keeps before it gives any away, as a multiple of its refill level.
-	DonorKeeps  state.Decimal `v:"donor_keeps"`
-	MinTransfer int64         `v:"min_transfer"`
-	SlowAfter   state.Time    `v:"slow_after_us"`   // in stock without a sale
-	SlowCover   state.Time    `v:"slow_cover_us"`   // stock that lasts longer is slow too
-	RemoveAfter state.Time    `v:"remove_after_us"` // in a store without a sale
-	PriceStep   state.Decimal `v:"price_step"`      // share by which a price should change
-	PriceSpread state.Decimal `v:"price_spread"`    // share of the lowest price by which channels may differ
-	MinDemand   int64         `v:"min_demand"`      // in a catchment in 28 days, for a suggestion
+	Enabled     bool          `v:"enabled"`        // whether proposals are made
+	MinPause    state.Time    `v:"min_pause_us"`   // the shortest pause between two regular reviews of an SKU; from 1 second
+	MaxPause    state.Time    `v:"max_pause_us"`   // the longest such pause; at least `min_pause_us`
+	PaceWindow  state.Time    `v:"pace_window_us"` // the time over which sales are averaged
+	MinSold     int64         `v:"min_sold"`       // how many units a place must have sold in that time before it can be reported as short
+	LeadTime    state.Time    `v:"lead_time_us"`   // how long the supplier takes to deliver
+	ShortBelow  state.Decimal `v:"short_below"`    // a place is short if its stock, at the service level, lasts for less than this many lead times; 0.1 to 20
+	Cover       state.Time    `v:"cover_us"`       // a full refill is the stock that lasts for `short_below` lead times plus this time
+	DonorKeeps  state.Decimal `v:"donor_keeps"`    // how many full refills a place keeps for itself before it gives stock to another; 1 to 20
+	MinTransfer int64         `v:"min_transfer"`   // the smallest transfer that is suggested
+	SlowAfter   state.Time    `v:"slow_after_us"`  // stock is slow after this long without a sale
+	SlowCover   state.Time    `v:"slow_cover_us"`  // stock is also slow if it would last longer than this
+	// After this long without a sale, a product is suggested for removal from a store's range, if there is evidence
+	// that it is unwanted there.
+	RemoveAfter state.Time    `v:"remove_after_us"`
+	PriceStep   state.Decimal `v:"price_step"`   // the share by which a suggestion raises or lowers a price; 0.01 to 0.9
+	PriceSpread state.Decimal `v:"price_spread"` // the share of the lowest price by which channels may differ without an alert; 0 to 1
+	MinDemand   int64         `v:"min_demand"`   // the demand of a store's catchment in 28 days from which a product is suggested for its range
 
-	ServiceLevel state.Decimal `v:"service_level" since:"feature.DemandPosterior" rare:"true"` // the chance that stock lasts as long as it should; 0 means 0.9
-	MinEvidence  int64         `v:"min_evidence" since:"feature.DemandPosterior" rare:"true"`  // fewer separate orders and sales prove no shortage; 0 means 8
-	PlainAverage bool          `v:"plain_average" since:"feature.DemandPosterior" rare:"true"` // true takes average sales for certain, however few they are
+	// The chance that stock lasts as long as it should, from 0.5 to 0.999; 0 means 0.9. A higher one orders earlier
+	// and more.
+	ServiceLevel state.Decimal `v:"service_level" since:"feature.DemandPosterior" rare:"true"`
+	// How many separate orders and sales a proposal needs as evidence; 0 means 8. A lower number gives more proposals,
+	// and earlier ones. See docs/reference/features/proposals.md#evidence-and-confidence.
+	MinEvidence  int64 `v:"min_evidence" since:"feature.DemandPosterior" rare:"true"`
+	PlainAverage bool  `v:"plain_average" since:"feature.DemandPosterior" rare:"true"` // true takes average sales for certain, however few they are, and ignores `service_level` and `min_evidence`
 }

@@ -2,16 +2,17 @@ package event
 
 import "slices"
 
-// TraitsPolicy says which traits a customer may have. A document is read over [DefaultTraitsPolicy].
+// TraitsPolicy says which coarse traits, such as an age band, a customer may have. See
+// docs/reference/features/profiles.md#traits.
 type TraitsPolicy struct {
-	Enabled  bool            `v:"enabled"`
-	Declared []DeclaredTrait `v:"declared"`
+	Enabled  bool            `v:"enabled"`  // whether traits are accepted and shown
+	Declared []DeclaredTrait `v:"declared"` // up to 16 traits, and at least one if the policy is enabled
 }
 
 // DeclaredTrait is a trait with all values that it may have.
 type DeclaredTrait struct {
-	Trait  string   `v:"trait" privacy:"kept"`
-	Values []string `v:"values" privacy:"kept"`
+	Trait  string   `v:"trait" privacy:"kept"`  // its name: 1 to 40 of `a-z`, `0-9`, `-` and `_`
+	Values []string `v:"values" privacy:"kept"` // its 1 to 32 values, which are spelt in the same way
 }
 
 // DefaultTraitsPolicy returns the built-in policy, which is switched off. Its lists must be empty,

@@ -6,20 +6,20 @@ import (
 	"anabranch.dev/state"
 )
 
-// SegmentsPolicy defines the segments of customers. A document is read over [DefaultSegmentsPolicy].
+// SegmentsPolicy defines the segments of customers. See docs/reference/features/segments.md.
 type SegmentsPolicy struct {
-	Declared    []Segment  `v:"declared"`        // at most 32
-	ReviewEvery state.Time `v:"review_every_us"` // 1 min to 7 days: how often live segments are checked for customers who do nothing; default: a day
+	Declared    []Segment  `v:"declared"`        // up to 32 segments
+	ReviewEvery state.Time `v:"review_every_us"` // how often live segments are checked for a customer who does nothing; 1 minute to 7 days
 }
 
 // Segment is the customers who meet a condition and have given the consent that it needs.
 type Segment struct {
-	Segment string `v:"segment" privacy:"kept"` // its name: 1 to 40 of a-z, 0-9, - and _
+	Segment string `v:"segment" privacy:"kept"` // its name: 1 to 40 of `a-z`, `0-9`, `-` and `_`
 	When    string `v:"when" privacy:"kept"`    // a condition in CEL; see docs/reference/features/segments.md#conditions
-	Purpose string `v:"purpose" privacy:"kept"` // of the consent: `marketing`, `profiling` or `automated_decision`; required if it is `live`
-	Medium  string `v:"medium" privacy:"kept"`  // that the consent must cover; default: it must name no medium
-	Brand   string `v:"brand" privacy:"kept"`   // that the consent must cover; default: it must name no brand
-	Live    bool   `v:"live"`                   // who enters and leaves it is written to the topic
+	Purpose string `v:"purpose" privacy:"kept"` // the consent that members must have given: `marketing`, `profiling` or `automated_decision`; required if it is `live`
+	Medium  string `v:"medium" privacy:"kept"`  // the medium that the consent must cover; if empty, the consent must name none
+	Brand   string `v:"brand" privacy:"kept"`   // the brand that the consent must cover; if empty, the consent must name none
+	Live    bool   `v:"live"`                   // who enters and leaves it is written to `retail.segments`
 }
 
 // DefaultSegmentsPolicy returns the built-in policy, which has no segments.

@@ -9,7 +9,8 @@ import (
 	"anabranch.dev/state"
 )
 
-// ReportsPolicy switches on the counts for reports that every sale would pay for.
+// ReportsPolicy switches on the counts for reports that add work to every sale. See
+// docs/reference/features/reports.md#count-sales.
 type ReportsPolicy struct {
 	CountSales bool `v:"count_sales"` // shipments and till sales are summed by origin and by fulfiller
 }

@@ -40,17 +40,17 @@ type ProposalAnswered struct {
 	Reason   string   `v:"reason" privacy:"reason"`
 }
 
-// WorklistsPolicy says how much each location is asked to do in a day. A document is read over [DefaultWorklistsPolicy].
+// WorklistsPolicy says how much each location is asked to do in a day. See docs/reference/features/worklists.md.
 type WorklistsPolicy struct {
-	Enabled      bool          `v:"enabled"`                                   // whether the daily records are written
-	MaxItems     int64         `v:"max_items"`                                 // a bundle is one item
-	MaxSpend     state.Decimal `v:"max_spend"`                                 // on goods; 0: no limit
-	Currency     string        `v:"currency" privacy:"shown" rules:"currency"` // of all lists, and of max_spend
-	CostShare    state.Decimal `v:"cost_share"`                                // what goods cost, as a share of their price
-	WriteAt      string        `v:"write_at" privacy:"kept"`                   // HH:MM, local time
-	Gather       state.Time    `v:"gather_us"`                                 // how long a first proposal waits for others
-	DeclinedRest state.Time    `v:"declined_rest_us"`
-	AcceptedRest state.Time    `v:"accepted_rest_us"`
+	Enabled      bool          `v:"enabled"`                                   // whether the daily records are written; lookups and answers work either way
+	MaxItems     int64         `v:"max_items"`                                 // how many items a location can do in a day, from 1 to 200; a combined transfer is one item
+	MaxSpend     state.Decimal `v:"max_spend"`                                 // how much a location may spend on goods in a day, which needs `currency`; 0 means no limit
+	Currency     string        `v:"currency" privacy:"shown" rules:"currency"` // the currency of all lists, and of `max_spend`; if empty, it depends on the location
+	CostShare    state.Decimal `v:"cost_share"`                                // what goods cost, as a share of their selling price; 0.01 to 1
+	WriteAt      string        `v:"write_at" privacy:"kept"`                   // the local time of the daily record, as HH:MM; a change does not bring forward a record that is already scheduled
+	Gather       state.Time    `v:"gather_us"`                                 // how long the first proposal of an idle location waits for others; 1 second to 12 hours
+	DeclinedRest state.Time    `v:"declined_rest_us"`                          // how long a declined proposal stays off the list, from 1 second to 400 days; a change applies to later answers
+	AcceptedRest state.Time    `v:"accepted_rest_us"`                          // the same for an accepted proposal whose condition does not end; keep it above the supplier's lead time
 }
 
 // DefaultWorklistsPolicy returns the built-in policy.
