@@ -92,16 +92,14 @@ func query(t *testing.T, where, text string) (names []string) {
 }
 
 // Every alert parses, has a severity and a summary, and has its
-// runbook in on-call.md; and every such runbook has its alert.
+// runbook in runbooks.md; and every such runbook has its alert.
 func TestAlertsHaveParagraphs(t *testing.T) {
-	text, err := os.ReadFile("on-call.md")
+	text, err := os.ReadFile("operate/runbooks.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	runbooks := map[string]string{} // alert → its runbook
-	_, section, _ := strings.Cut(string(text), "\n## Alerts\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	for _, p := range strings.Split(section, "\n### ")[1:] {
+	for _, p := range strings.Split(string(text), "\n## ")[1:] {
 		name, rest, _ := strings.Cut(p, "\n")
 		runbooks[name], _, _ = strings.Cut(rest, "\n#")
 	}
@@ -121,14 +119,14 @@ func TestAlertsHaveParagraphs(t *testing.T) {
 			}
 			for _, part := range []string{"**Means.**", "**Check.**", "**Do.**"} {
 				if !strings.Contains(runbooks[r.Alert], part) {
-					t.Errorf("on-call.md: the runbook of %s has no %s", r.Alert, part)
+					t.Errorf("runbooks.md: the runbook of %s has no %s", r.Alert, part)
 				}
 			}
 			delete(runbooks, r.Alert)
 		}
 	}
 	if len(runbooks) > 0 {
-		t.Errorf("on-call.md has runbooks for alerts that are not there: %v", slices.Sorted(maps.Keys(runbooks)))
+		t.Errorf("runbooks.md has runbooks for alerts that are not there: %v", slices.Sorted(maps.Keys(runbooks)))
 	}
 }
 

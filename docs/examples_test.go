@@ -34,7 +34,7 @@ func TestExamplesLeaveNoDeadLetters(t *testing.T) {
 		}
 	}
 	var examples []block
-	setup := blocks(t, "topics.md", "sh")[0]
+	setup := blocks(t, topicsPage, "sh")[0]
 	for line := range strings.Lines(setup.text) {
 		if fields, ok := strings.CutPrefix(line, "{"); ok {
 			examples = append(examples, block{at: setup.at, text: `{"source": "api", "time": "2036-02-29T12:00:00Z", ` + fields})

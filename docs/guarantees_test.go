@@ -16,7 +16,7 @@ var (
 
 // Each promise names tests, and those tests are there, in the folders named.
 func TestPromisesNameTheirTests(t *testing.T) {
-	b, err := os.ReadFile("guarantees.md")
+	b, err := os.ReadFile("reference/guarantees.md")
 	if err != nil {
 		t.Fatal(err)
 	}

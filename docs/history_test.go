@@ -15,7 +15,7 @@ import (
 )
 
 // historyPages may name numbered levels: they are about older builds, or for contributors.
-var historyPages = []string{"docs/operate/upgrading.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/internals/first-changes.md", "docs/internals/testing.md"}
+var historyPages = []string{"docs/operate/upgrading.md", "docs/reference/feature-levels.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/internals/first-changes.md", "docs/internals/testing.md", "docs/internals/simulator.md"}
 
 var (
 	// numberedLevel matches "level 4", "levels 1 to 5", also across a line break, and the tags since:"6" and until:"6".

@@ -21,6 +21,9 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
+// topicsPage says what all topics have in common, and links to the page of each.
+const topicsPage = "reference/topics.md"
+
 // block is a fenced block of a document: the words behind the fence, and what
 // is in it.
 type block struct {
@@ -44,13 +47,13 @@ func blocks(t *testing.T, file string, words ...string) []block {
 func topicBlocks(t *testing.T, words ...string) (found []block) {
 	t.Helper()
 	var linked []string
-	for _, page := range regexp.MustCompile(`topics/[\w-]+\.md`).FindAllString(readProse(t, "topics.md"), -1) {
+	for _, page := range regexp.MustCompile(`topics/[\w-]+\.md`).FindAllString(readProse(t, topicsPage), -1) {
 		if !slices.Contains(linked, page) {
 			linked = append(linked, page)
-			found = append(found, readBlocks(t, page, words)...)
+			found = append(found, readBlocks(t, "reference/"+page, words)...)
 		}
 	}
-	if all, err := filepath.Glob("topics/*.md"); err != nil || len(all) != len(linked) {
+	if all, err := filepath.Glob("reference/topics/*.md"); err != nil || len(all) != len(linked) {
 		t.Fatalf("topics.md links to %v; want %v, %v", linked, all, err)
 	}
 	if len(found) == 0 {
@@ -59,6 +62,21 @@ func topicBlocks(t *testing.T, words ...string) (found []block) {
 	return found
 }
 
+// manualBlocks lists such blocks of all pages that are written by hand.
+func manualBlocks(t *testing.T, words ...string) (found []block) {
+	t.Helper()
+	for _, page := range listManual(t) {
+		if !isGenerated(readPage(t, page)) {
+			found = append(found, readBlocks(t, page, words)...)
+		}
+	}
+	if len(found) == 0 {
+		t.Fatalf("no page has a block marked %q", words)
+	}
+	return found
+}
+
+// readBlocks also finds the blocks that are indented in a list, and takes that indentation away.
 func readBlocks(t *testing.T, file string, words []string) (found []block) {
 	t.Helper()
 	b, err := os.ReadFile(file)
@@ -66,7 +84,12 @@ func readBlocks(t *testing.T, file string, words []string) (found []block) {
 		t.Fatal(err)
 	}
 	var open *block
+	var indentation string
 	for i, line := range strings.Split(string(b), "\n") {
+		if open == nil {
+			indentation = line[:len(line)-len(strings.TrimLeft(line, " "))]
+		}
+		line = strings.TrimPrefix(line, indentation)
 		info, fence := strings.CutPrefix(line, "```")
 		switch {
 		case !fence && open != nil:

@@ -57,7 +57,7 @@ func TestCloudEventsExamples(t *testing.T) {
 		decode(t, b, connectors.Header{Key: "ce_id", Value: []byte("1")}, connectors.Header{Key: "ce_source", Value: []byte("test")},
 			connectors.Header{Key: "ce_type", Value: []byte(b.info[2])}, connectors.Header{Key: "ce_time", Value: []byte("2026-11-20T15:00:00Z")})
 	}
-	for _, b := range blocks(t, "topics.md", "json", "mark") {
+	for _, b := range blocks(t, topicsPage, "json", "mark") {
 		decode(t, b)
 	}
 }
@@ -260,7 +260,7 @@ func TestMetrics(t *testing.T) {
 
 // The policies that the pages show can be published.
 func TestPolicyExample(t *testing.T) {
-	for _, b := range slices.Concat(blocks(t, "policies.md", "yaml", "policy"), blocks(t, "segments.md", "yaml", "policy"), blocks(t, "bid-prices.md", "yaml", "policy")) {
+	for _, b := range manualBlocks(t, "yaml", "policy") {
 		var doc map[string]any
 		if err := yaml.Unmarshal([]byte(b.text), &doc); err != nil {
 			t.Fatalf("%s: %v", b.at, err)

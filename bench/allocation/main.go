@@ -4,7 +4,7 @@
 //	go run ./bench/allocation [--orders units|lines|baskets] FOLDER
 //
 // The folder has demand.csv.gz, and positions-N.csv and stock-N.csv for each instance. The last month of
-// the demand is served, and what comes before it is history. bench/results/README.md has the method.
+// the demand is served, and what comes before it is history. docs/reference/results.md has the method.
 package main
 
 import (

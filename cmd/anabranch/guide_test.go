@@ -20,7 +20,7 @@ func guideBlocks(t *testing.T) (blocks []string, local *strings.Replacer) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, steps, _ := strings.Cut(string(text), "## Run a cluster\n")
+	_, steps, _ := strings.Cut(string(text), "# Run a cluster\n")
 	for _, m := range regexp.MustCompile("(?s)```[\\w =]+\n(.*?) *```").FindAllStringSubmatch(steps, 3) {
 		blocks = append(blocks, m[1])
 	}

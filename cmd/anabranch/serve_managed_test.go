@@ -21,7 +21,7 @@ const (
 	minInSync       = "min.insync.replicas"
 )
 
-// A managedService is emulated by three fake brokers, as docs/operate/kafka.md describes it.
+// A managedService is emulated by three fake brokers.
 type managedService struct {
 	name     string
 	versions *kversion.Versions

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -49,13 +48,24 @@ func (s snippet) splitCommands() (commands, output string) {
 	return commands, output
 }
 
+// listPages returns the pages that are written by hand. Those of the topics come last, in their own order.
 func listPages(t *testing.T) []string {
 	t.Helper()
-	pages, err := fs.Glob(os.DirFS(moduleRoot), "docs/*.md")
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("pages = %v, %v", pages, err)
+	pages, topics, files := []string{"README.md", "CONTRIBUTING.md"}, listTopicPages(t), os.DirFS(moduleRoot)
+	err := fs.WalkDir(files, "docs", func(page string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(page) != ".md" || slices.Contains(topics, page) {
+			return err
+		}
+		text, err := fs.ReadFile(files, page)
+		if !strings.HasPrefix(string(text), "<!-- Code generated") {
+			pages = append(pages, page)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	return slices.Concat([]string{"README.md", "CONTRIBUTING.md"}, pages, listTopicPages(t))
+	return append(pages, topics...)
 }
 
 // listTopicPages returns the pages in docs/reference/topics in the order of their links in topics.md,
@@ -67,8 +77,8 @@ func listTopicPages(t *testing.T) (pages []string) {
 		t.Fatal(err)
 	}
 	for _, link := range regexp.MustCompile(`topics/[\w-]+\.md`).FindAllString(string(text), -1) {
-		if !slices.Contains(pages, "docs/"+link) {
-			pages = append(pages, "docs/"+link)
+		if !slices.Contains(pages, "docs/reference/"+link) {
+			pages = append(pages, "docs/reference/"+link)
 		}
 	}
 	return pages
@@ -111,19 +121,16 @@ func parseSnippets(page, text string) (found []snippet, err error) {
 	return found, nil
 }
 
-// pageReaders are the tests that read all blocks of one kind from a page, or from the pages of a folder.
+// pageReaders are the tests that read all blocks of one kind from a page, or from all pages below a folder.
 var pageReaders = map[string]string{
-	"docs/reference/topics json input":               "TestExampleEvents",
-	"docs/reference/topics json structured":          "TestExampleEvents",
-	"docs/reference/topics json binary":              "TestExampleEvents",
-	"docs/reference/topics.md json mark":             "TestCloudEventsExamples",
-	"docs/reference/topics json output":              "TestOutputExamples",
-	"docs/guides/policies.md yaml policy":         "TestPolicyExample",
-	"docs/reference/features/segments.md yaml policy":         "TestPolicyExample",
-	"docs/reference/features/bid-prices.md yaml policy":       "TestPolicyExample",
-	"docs/operate/cluster.md yaml configuration": "TestConfigurationExamples",
-	"docs/operate/growing.md yaml configuration":   "TestConfigurationExamples",
-	"docs/internals/first-changes.md diff ":          "TestFirstChanges",
+	"docs/reference/topics json input":      "TestExampleEvents",
+	"docs/reference/topics json structured": "TestExampleEvents",
+	"docs/reference/topics json binary":     "TestExampleEvents",
+	"docs/reference/topics.md json mark":    "TestCloudEventsExamples",
+	"docs/reference/topics json output":     "TestOutputExamples",
+	"docs yaml policy":                      "TestPolicyExample",
+	"docs yaml configuration":               "TestConfigurationExamples",
+	"docs/internals/first-changes.md diff ": "TestFirstChanges",
 }
 
 // classifySnippet says how the i-th snippet of a page is tested.
@@ -140,8 +147,11 @@ func classifySnippet(page []snippet, i int, tests []string) (string, error) {
 		return nil
 	}
 	usesFile := func(later snippet) bool { return later.isRun() && strings.Contains(later.text, value) }
-	kind := " " + s.language + " " + word
-	switch reader := cmp.Or(pageReaders[s.page+kind], pageReaders[filepath.Dir(s.page)+kind]); {
+	var reader string
+	for at := s.page; reader == "" && at != "."; at = filepath.Dir(at) {
+		reader = pageReaders[at+" "+s.language+" "+word]
+	}
+	switch {
 	case s.isRun(), s.isOutput() && i > 0 && page[i-1].isRun(), key == "file" && slices.ContainsFunc(page[i:], usesFile):
 		return "run", nil
 	case reader != "":

@@ -1,5 +1,5 @@
 # Alert rules for Prometheus, with native histograms switched on. Every alert has
-# a runbook in docs/operate/on-call.md. "page" is urgent, "ticket"
+# a runbook in docs/operate/runbooks.md. "page" is urgent, "ticket"
 # waits for the morning. Each cluster needs its own job label.
 groups:
   - name: anabranch

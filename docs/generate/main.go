@@ -1,7 +1,7 @@
 // Command generate writes the machine-readable contract into docs: the OpenAPI
 // document of the HTTP API, the AsyncAPI document of the topics, and the JSON
 // Schema of every event, in and out. It also writes the pages of docs/reference
-// that the code knows: see renderers.
+// that the code knows: see renderers, and those that forward old paths.
 //
 // Run it with 'go generate ./docs' after a type, an operation or a field's tag or
 // comment has changed, or a heading to which a generated page links. A test fails
@@ -98,7 +98,7 @@ func documents(root string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := renderReference(source{root: root, plan: plan})
+	files, err := renderPages(source{root: root, plan: plan})
 	if err != nil {
 		return nil, err
 	}

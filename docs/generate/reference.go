@@ -21,9 +21,12 @@ type renderer func(source) (map[string]string, error)
 // renderers has one renderer for each part of the reference that the code knows.
 var renderers = []renderer{renderEvents, renderPolicies}
 
-// renderReference returns the generated pages by their path below docs.
-func renderReference(src source) (map[string][]byte, error) {
+// renderPages returns the generated pages by their path below docs: the reference, and those that forward.
+func renderPages(src source) (map[string][]byte, error) {
 	files := map[string][]byte{}
+	for name, text := range renderForwards() {
+		files[name] = []byte(generatedNotice + "\n" + text)
+	}
 	for _, render := range renderers {
 		pages, err := render(src)
 		if err != nil {

@@ -99,7 +99,7 @@ func TestGenerate(t *testing.T) {
 }
 
 func TestPageQuotesQueries(t *testing.T) {
-	page, err := os.ReadFile("../operators.md")
+	page, err := os.ReadFile("../extend/windows-and-joins.md")
 	require(t, err)
 	source, err := os.ReadFile("query.go")
 	require(t, err)

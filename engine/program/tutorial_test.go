@@ -39,7 +39,7 @@ func readDoc(t *testing.T, name string) string {
 
 // readBlocks returns the tutorial's code blocks that name the running test.
 func readBlocks(t *testing.T) (blocks []string) {
-	for _, m := range regexp.MustCompile("(?s) test="+t.Name()+"\n(.*?)```").FindAllStringSubmatch(readDoc(t, "example.md"), -1) {
+	for _, m := range regexp.MustCompile("(?s) test="+t.Name()+"\n(.*?)```").FindAllStringSubmatch(readDoc(t, "extend/tutorial.md"), -1) {
 		blocks = append(blocks, m[1])
 	}
 	return blocks

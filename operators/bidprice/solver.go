@@ -55,7 +55,7 @@ type Solver struct {
 	curves    []Curve
 }
 
-// These were chosen on May to September 2011; see bench/results/README.md.
+// These were chosen on May to September 2011; see docs/reference/results.md.
 const (
 	trustPercent = 85 // of a dual price is charged, since the forecast is uncertain
 	slopePercent = 30 // of a detour is added while a place's stock goes, if all stock is expected to sell

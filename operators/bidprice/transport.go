@@ -36,7 +36,7 @@ const (
 	allStock = int64(1) << 62
 
 	nearbyPlaces = 8
-	// These were chosen on May to September 2011; see bench/results/README.md.
+	// These were chosen on May to September 2011; see docs/reference/results.md.
 	stepsPerDetour = 7
 	iterations     = 9
 )

@@ -27,7 +27,7 @@ import (
 // story fills it. Stories show what types can't: a pseudonym in a key, a row key or a plain string.
 
 const erasureAdvice = `tag it erase:"identifier" or erase:"customer" if the stage's key names the person, ` +
-	`erase:"by_handler" if a handler deletes their rows, or erase:"remains" and list it in docs/operate/security.md`
+	`erase:"by_handler" if a handler deletes their rows, or erase:"remains" and list it in docs/operate/privacy.md`
 
 // personMark begins every pseudonym in these tests.
 const personMark = "pseudonym-"

@@ -79,7 +79,7 @@ func checkDebezium(t *testing.T, java *debezium.Java) {
 
 // readPageBlock returns a page's first block of a language.
 func readPageBlock(t *testing.T, page, language string) string {
-	text, err := os.ReadFile(filepath.Join("../../../docs", page))
+	text, err := os.ReadFile(filepath.Join("../../../docs/guides", page))
 	block := regexp.MustCompile("(?s)```" + language + " test=TestExistingProducers\n(.*?)```").FindSubmatch(text)
 	if block == nil {
 		t.Fatalf("%s has no block of %s: %v", page, language, err)

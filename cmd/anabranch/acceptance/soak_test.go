@@ -114,7 +114,7 @@ func planSoak(t *testing.T) soakPlan {
 		for name := range strings.SplitSeq(text, ",") {
 			i := slices.IndexFunc(soakFaults, func(f soakFault) bool { return f.name == name })
 			if i < 0 {
-				t.Fatalf("%s: no kind of fault is called %q; docs/internals/testing.md lists them", soakFaultsVar, name)
+				t.Fatalf("%s: no kind of fault is called %q; docs/internals/soak.md lists them", soakFaultsVar, name)
 			}
 			plan.faults = append(plan.faults, soakFaults[i])
 		}

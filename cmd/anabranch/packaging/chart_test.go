@@ -165,7 +165,7 @@ func (k *kubelet) createPod(t *testing.T, name string, spec podSpec, env ...stri
 	return command{"env", "-i"}.appendArgs(env...).appendArgs(findProgram(t, "chroot"), "--userspec="+k.image.User, root).appendArgs(k.image.Entrypoint...), root
 }
 
-// createSecret follows docs/start/install.md.
+// createSecret follows docs/operate/kubernetes.md.
 func createSecret(t *testing.T, program command, nodes []string) map[string]string {
 	dir := t.TempDir()
 	program.runProcess(t, "key", "create", dir+"/people.key")

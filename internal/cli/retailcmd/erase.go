@@ -29,7 +29,7 @@ backups are not touched, and follow their own retention.
 
 Later activity is ignored too, until the person authenticates a link between the
 identifier and another, or gives a consent; then they start afresh. This also holds
-for an identifier that was unknown. See docs/operate/security.md.`,
+for an identifier that was unknown. See docs/operate/privacy.md.`,
 		Example: "  anabranch erase phone:+8613800138000 --document DSR-17",
 		Args:    cobra.ExactArgs(1),
 	}

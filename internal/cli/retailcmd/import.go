@@ -37,7 +37,7 @@ places, and what exceeds the stock is listed. Nothing is allocated or offered. I
 import is interrupted, run it again: rows that are known change nothing.
 
 The exit code is 3 if rows were refused or reservations exceed the stock. See
-docs/guides/import.md for the columns.`,
+docs/reference/import-files.md for the columns.`,
 		Example: `  anabranch import --stock stock.csv --as-of 2026-11-20T06:00:00Z --dry-run
   anabranch import --history sales.csv --column InvoiceNo=receipt --set currency=GBP
   anabranch import events.jsonl --open-orders open.csv`,

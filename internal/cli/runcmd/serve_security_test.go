@@ -42,7 +42,7 @@ func TestGuideClusterIsClosed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	block := regexp.MustCompile("(?s)## Run a cluster\n.*?```yaml[a-z ]*\n(.*?) *```").FindSubmatch(guide)
+	block := regexp.MustCompile("(?s)# Run a cluster\n.*?```yaml[a-z ]*\n(.*?) *```").FindSubmatch(guide)
 	if block == nil {
 		t.Fatal("the guide shows no configuration")
 	}

@@ -55,7 +55,7 @@ file.
 People start afresh under the new version. Their data stays under the old one, where
 they can still be found, be erased and withdraw consent. Links, consents, objections,
 erasures and staff devices must be sent again to apply to new events; see
-docs/operate/security.md.`,
+docs/operate/privacy.md.`,
 		Example: "  anabranch key rotate people.key people-2.key --after 2h",
 		Args:    cobra.ExactArgs(2),
 	}

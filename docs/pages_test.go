@@ -1,0 +1,98 @@
+package docs_test
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const (
+	maxPageWords   = 2500 // what one reads in a sitting; pages for look-up may be longer
+	maxReadmeWords = 900
+)
+
+// kinds are the folders of the manual, each for one kind of page.
+var kinds = []string{"start", "concepts", "guides", "operate", "extend", "reference", "internals"}
+
+// listManual returns the pages in the folders of kinds, by their path below docs.
+func listManual(t *testing.T) (pages []string) {
+	t.Helper()
+	for _, kind := range kinds {
+		err := fs.WalkDir(os.DirFS("."), kind, func(name string, _ fs.DirEntry, err error) error {
+			if path.Ext(name) == ".md" {
+				pages = append(pages, name)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return pages
+}
+
+func readPage(t *testing.T, page string) string {
+	t.Helper()
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func isGenerated(text string) bool { return strings.HasPrefix(text, "<!-- Code generated") }
+
+// Words are counted as wc -w does, with tables and code blocks.
+func TestPagesAreShort(t *testing.T) {
+	limits := map[string]int{"../README.md": maxReadmeWords, "README.md": maxPageWords, "../CONTRIBUTING.md": maxPageWords}
+	for _, page := range listManual(t) {
+		if kind, _, _ := strings.Cut(page, "/"); kind != "reference" && kind != "internals" {
+			limits[page] = maxPageWords
+		}
+	}
+	for page, limit := range limits {
+		if words := len(strings.Fields(readPage(t, page))); words > limit {
+			t.Errorf("%s has %d words; want at most %d: split it, or move rules to the reference", page, words, limit)
+		}
+	}
+}
+
+func TestIndexListsEveryPage(t *testing.T) {
+	var linked []string
+	for _, m := range relativeLink.FindAllStringSubmatch(readProse(t, "README.md"), -1) {
+		page, _, _ := strings.Cut(m[1], "#")
+		linked = append(linked, page)
+	}
+	for _, page := range listManual(t) {
+		if !slices.Contains(linked, page) {
+			t.Errorf("docs/README.md does not list %s", page)
+		}
+	}
+}
+
+// Beside the index, only the pages that forward old paths stand directly in docs.
+func TestPagesStandInTheFolderOfAKind(t *testing.T) {
+	manual := listManual(t)
+	for _, page := range listTrackedPages(t) {
+		name, inDocs := strings.CutPrefix(page, "docs/")
+		if inDocs && name != "README.md" && !slices.Contains(manual, name) && !isGenerated(readPage(t, name)) {
+			t.Errorf("%s is in none of the folders %v", page, kinds)
+		}
+	}
+}
+
+func TestConceptsHaveAPictureAndAnExample(t *testing.T) {
+	for _, page := range listManual(t) {
+		if path.Dir(page) != "concepts" || page == "concepts/glossary.md" {
+			continue
+		}
+		pictures := readBlocks(t, page, []string{"text", "diagram"})
+		examples := readBlocks(t, page, []string{"console", "run", "output"})
+		if len(pictures) != 1 || len(examples) == 0 {
+			t.Errorf("%s has %d pictures and %d examples that are run; want one picture, and an example", page, len(pictures), len(examples))
+		}
+	}
+}
