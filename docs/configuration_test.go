@@ -36,20 +36,3 @@ func indentedBlocks(t *testing.T, file, info string) (found []string) {
 	}
 	return found
 }
-
-// Every key is in the table: itself, or what it is a part of.
-func TestConfigurationKeysAreListed(t *testing.T) {
-	text, err := os.ReadFile("operating.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, key := range config.Keys() {
-		section, name, _ := strings.Cut(key, ".")
-		part, last, deep := strings.Cut(name, ".")
-		whole := strings.Contains(string(text), "| `"+key+"` |")
-		within := deep && strings.Contains(string(text), "| `"+section+"."+part+"` |") && strings.Contains(string(text), "`"+last+"`")
-		if !whole && !within {
-			t.Errorf("operating.md does not list %s", key)
-		}
-	}
-}

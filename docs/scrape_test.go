@@ -24,7 +24,7 @@ import (
 )
 
 // never are metrics that a cluster which is well has no cause to show. That they
-// exist under these names is what TestMetrics holds against the source.
+// exist under these names is what TestCompatMetrics holds against a scrape.
 var never = map[string]bool{"anabranch_group_faults_total": true}
 
 // Every metric that the dashboard or an alert asks for is in a scrape of three

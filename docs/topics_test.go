@@ -3,7 +3,6 @@ package docs_test
 
 import (
 	"encoding/json"
-	"go/ast"
 	"maps"
 	"os"
 	"reflect"
@@ -227,34 +226,6 @@ func TestWhy(t *testing.T) {
 	}
 	if rows == 0 {
 		t.Error("dead-letters.md has no codes of records that can't be read")
-	}
-}
-
-// operating.md lists every metric, and no other.
-func TestMetrics(t *testing.T) {
-	b, err := os.ReadFile("operating.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	said := map[string]bool{}
-	for line := range strings.Lines(string(b)) {
-		if cell, _, ok := strings.Cut(strings.TrimPrefix(line, "|"), "|"); ok && strings.HasPrefix(cell, " `anabranch_") {
-			for name := range strings.SplitSeq(cell, ",") {
-				said[strings.Trim(name, " `")] = true
-			}
-		}
-	}
-	made := map[string]bool{}
-	walk(t, func(_ string, file *ast.File) {
-		ast.Inspect(file, func(n ast.Node) bool {
-			if lit, ok := n.(*ast.BasicLit); ok && strings.HasPrefix(lit.Value, "\"anabranch_") {
-				made[strings.Trim(lit.Value, "\"")] = true
-			}
-			return true
-		})
-	}, "../internal", "../engine", "../connectors")
-	if len(made) < 20 || !maps.Equal(said, made) {
-		t.Errorf("operating.md names the metrics\n%v, there are\n%v", slices.Sorted(maps.Keys(said)), slices.Sorted(maps.Keys(made)))
 	}
 }
 

@@ -46,6 +46,7 @@ func (w *meteredStore) emitMetrics(value func(name, help string, kind metrics.Ki
 	value("anabranch_state_fetches_total", "Rows of large tables read from disk.", metrics.Counter, float64(s.Fetches))
 	value("anabranch_state_evictions_total", "Keys evicted from memory.", metrics.Counter, float64(s.Evictions))
 	value("anabranch_state_hot_bytes", "Rows in memory, about.", metrics.Gauge, float64(s.HotBytes))
+	// They are handed to the writer, and not yet written.
 	value("anabranch_state_queue_entries", "Entries waiting to be written behind.", metrics.Gauge, float64(s.QueueEntries))
 	value("anabranch_state_queue_bytes", "Rows waiting or being written behind.", metrics.Gauge, float64(s.QueueBytes))
 	value("anabranch_state_flushes_total", "Flushes to disk.", metrics.Counter, float64(s.Flushes))

@@ -28,82 +28,193 @@ const (
 )
 
 // allKeys binds every setting to its field and stores the defaults. Print uses this order.
+// The comment above a key is its meaning in the manual, which 'go generate ./docs' writes.
 func (c *Config) allKeys(p *optionalSections, topics map[string]string) []key {
-	n, cl, k, l := &c.Node, &c.Cluster, &c.Kafka, &c.Limits
-	keys := []key{
+	return slices.Concat(c.bindClusterKeys(), c.bindKafkaKeys(p), c.bindRegistryKeys(), c.bindTopicKeys(topics),
+		c.bindSecurityKeys(p), c.bindProcessKeys())
+}
+
+func (c *Config) bindClusterKeys() []key {
+	n, cl := &c.Node, &c.Cluster
+	return []key{
+		// The node's unique, permanent name.
 		{"node.id", textVar(&n.ID, "", CheckName), true},
+		// The data directory, for one process at a time. See docs/reference/data-directory.md.
 		{"node.data", textVar(&n.Data, "", nil), true},
+		// The listen address for other nodes; all interfaces if it has no host.
 		{"node.peer", textVar(&n.Peer, "127.0.0.1:8471", checkPeerAddress), false},
+		// The address that other nodes dial, if it is not `node.peer`. See docs/operate/cluster.md#run-a-cluster.
 		{"node.advertise", textVar(&n.Advertise, "", checkAddress), false},
+		// The listen address of the API; all interfaces if it has no host.
 		{"node.http", textVar(&n.HTTP, ":8470", checkListenAddress), false},
+		// What may fail together with this node, such as a rack or a data centre. See docs/operate/growing.md.
 		{"node.zone", textVar(&n.Zone, "", checkZone), false},
-
+		// The cluster's name, which is part of transactional ids and of the progress topic. See
+		// docs/operate/kafka.md#topics.
 		{"cluster.name", textVar(&cl.Name, "", CheckName), true},
+		// Partitions of the key space; cannot be changed. A new cluster reserves an eighth for orders and stock. See
+		// docs/internals/architecture.md#shards.
 		{"cluster.shards", numberVar(&cl.Shards, 256, 1, maxShards), false},
+		// Raft groups, each with its own shards and leader. Leaders spread over the nodes. Use one until the data or the
+		// load outgrow a machine, then regroup. See docs/operate/regrouping.md.
 		{"cluster.groups", numberVar(&cl.Groups, 1, 1, maxGroups), false},
+		// On how many nodes each group lives: a number, or `all`. It must be the same on all nodes. See
+		// docs/operate/growing.md.
 		{"cluster.replication_factor", textVar(&cl.ReplicationFactor, "all", checkFactor), false},
+		// Whether a log entry is synced to disk before it is acknowledged. It must be the same on all nodes. See
+		// docs/operate/cluster.md#durability.
 		{"cluster.durability", textVar(&cl.Durability, "disk", oneOf("disk", "memory")), false},
+		// Whether log time follows the wall clock or the events' times; cannot be changed. See docs/guides/replay.md.
 		{"cluster.clock", textVar(&cl.Clock, "wall", oneOf("wall", "replay")), false},
+		// The advertised addresses of all nodes, including this one. It must be the same on all nodes. Without it, the
+		// node is a cluster of one.
 		{"cluster.join", listVar(&cl.Join, checkAddress), false},
+	}
+}
 
+func (c *Config) bindKafkaKeys(p *optionalSections) []key {
+	k := &c.Kafka
+	return []key{
+		// The bootstrap brokers.
 		{"kafka.brokers", listVar(&k.Brokers, checkAddress), true},
+		// The guarantee with which output records are written. See docs/operate/cluster.md#delivery.
 		{"kafka.delivery", textVar(&k.Delivery, "exactly_once", oneOf("exactly_once", "at_least_once")), false},
+		// How output records are compressed. See docs/operate/kafka.md#compression.
 		{"kafka.compression", textVar(&k.Compression, "none", oneOf("none", "gzip", "snappy", "lz4", "zstd")), false},
+		// The consumer group that positions are committed to, for lag dashboards.
 		{"kafka.group", textVar(&k.Group, "anabranch", checkTopicName), false},
+		// What to do when Kafka has lost records that were still to be read. See docs/operate/on-call.md#gaps.
 		{"kafka.on_gap", textVar(&k.OnGap, "stop", oneOf("stop", "skip")), false},
+		// How far an event's time may lie behind the newest event time before the event counts as late.
 		{"kafka.lateness", durationVar(&k.Lateness, 10*time.Second, time.Millisecond, 24*time.Hour), false},
+		// The authorities that sign the brokers' certificates. Without `kafka.tls` the connection is plain text, and
+		// `tls: {}` is TLS with the system's authorities. The files are read for each connection.
 		{"kafka.tls.ca_file", textVar(&p.kafkaTLS.CA, "", nil), false},
+		// The node's client certificate, if the brokers ask for one.
 		{"kafka.tls.cert_file", textVar(&p.kafkaTLS.Cert, "", nil), false},
+		// The private key of `cert_file`, which needs it.
 		{"kafka.tls.key_file", textVar(&p.kafkaTLS.Key, "", nil), false},
+		// How the node logs in to Kafka. Without `kafka.sasl` it does not. See docs/operate/kafka.md#logins.
 		{"kafka.sasl.mechanism", textVar(&p.sasl.Mechanism, "", oneOf("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM")), true},
+		// The user for `PLAIN` and SCRAM, or the client id for `token_url`.
 		{"kafka.sasl.user", textVar(&p.sasl.User, "", nil), false},
+		// A file with that user's password, or with the client's secret.
 		{"kafka.sasl.password_file", textVar(&p.sasl.PasswordFile, "", nil), false},
+		// For `OAUTHBEARER`: a file with the token.
 		{"kafka.sasl.token_file", textVar(&p.sasl.TokenFile, "", nil), false},
+		// For `OAUTHBEARER`, instead of `token_file`: where the node fetches tokens.
 		{"kafka.sasl.token_url", textVar(&p.sasl.TokenURL, "", checkURL), false},
+		// The scope that is asked of `token_url`.
 		{"kafka.sasl.scope", textVar(&p.sasl.Scope, "", nil), false},
+		// For `OAUTHBEARER`: SASL extensions, each as `NAME=VALUE`.
 		{"kafka.sasl.extensions", listVar(&p.sasl.Extensions, checkExtension), false},
+		// For `AWS_MSK_IAM`: a file with the AWS credentials.
 		{"kafka.sasl.credentials_file", textVar(&p.sasl.CredentialsFile, "", nil), false},
+	}
+}
 
+func (c *Config) bindRegistryKeys() []key {
+	return []key{
+		// The URLs of one schema registry, which are all asked at once. All nodes must use the same registry. See
+		// docs/guides/schema-registry.md.
 		{"schema_registry.urls", listVar(&c.SchemaRegistry.URLs, checkURL), true},
+		// The user or API key of a basic login.
 		{"schema_registry.user", textVar(&c.SchemaRegistry.User, "", nil), false},
+		// A file with that user's password, read for each fetch.
 		{"schema_registry.password_file", textVar(&c.SchemaRegistry.PasswordFile, "", nil), false},
+		// A file with a bearer token instead of a user, read for each fetch.
 		{"schema_registry.token_file", textVar(&c.SchemaRegistry.TokenFile, "", nil), false},
+		// For `https` URLs: the authorities to trust instead of the system's. The files are read for each fetch.
 		{"schema_registry.tls.ca_file", textVar(&c.SchemaRegistry.TLS.CA, "", nil), false},
+		// The node's client certificate, if the registry asks for one.
 		{"schema_registry.tls.cert_file", textVar(&c.SchemaRegistry.TLS.Cert, "", nil), false},
+		// The private key of `cert_file`, which needs it.
 		{"schema_registry.tls.key_file", textVar(&c.SchemaRegistry.TLS.Key, "", nil), false},
 	}
+}
+
+func (c *Config) bindTopicKeys(topics map[string]string) (keys []key) {
 	for _, alias := range slices.Sorted(maps.Keys(topics)) {
+		// Kafka's name of a topic. For the aliases and their default names, see docs/reference/topics.md.
 		keys = append(keys, key{"topics." + alias, entryVar(c.Topics, alias, topics[alias], checkTopicName), false})
 	}
 	c.Starts = map[string]string{}
 	for _, alias := range slices.Sorted(maps.Keys(topics)) { // the node checks their values
+		// Where the reading of that input's topic starts: `earliest`, which is the default, a time, or offsets by
+		// partition. It must be the same on all nodes. See docs/guides/existing-topics.md#where-reading-starts.
 		keys = append(keys, key{"start." + alias, entryVar(c.Starts, alias, "", func(string) error { return nil }), false})
 	}
-	return append(keys,
-		key{"http.tls.cert_file", textVar(&p.httpTLS.Cert, "", nil), true},
-		key{"http.tls.key_file", textVar(&p.httpTLS.Key, "", nil), true},
-		key{"http.auth.tokens_file", textVar(&c.HTTP.TokensFile, "", nil), true},
-		key{"http.metrics.tokens_file", textVar(&c.HTTP.MetricsTokensFile, "", nil), true},
-		key{"http.hosts", listVar(&c.HTTP.Hosts, checkHostName), false},
-		key{"http.audit.topic", textVar(&c.HTTP.AuditTopic, "", checkTopicName), true},
-		key{"privacy.pseudonym_key_file", textVar(&c.Privacy.KeyFile, "", nil), false},
-		key{"privacy.phone_region", textVar(&c.Privacy.PhoneRegion, "", nil), false},
-		key{"peer.tls.ca_file", textVar(&p.peerTLS.CA, "", nil), true},
-		key{"peer.tls.cert_file", textVar(&p.peerTLS.Cert, "", nil), true},
-		key{"peer.tls.key_file", textVar(&p.peerTLS.Key, "", nil), true},
-		key{"limits.record", sizeVar(&l.Record, maxRecord, minRecord, maxRecord), false},
-		key{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, maxHotMemory), false},
-		key{"limits.index_memory", sizeVar(&l.IndexMemory, 256<<20, 0, maxIndexMemory), false},
-		key{"limits.log", sizeVar(&l.Log, 64<<20, minLog, 1<<40), false},
-		key{"limits.copy_rate", sizeVar(&l.CopyRate, 32<<20, 1<<20, 1<<40), false},
-		key{"limits.request_rate", numberVar(&l.RequestRate, 5000, 1, 1_000_000), false},
-		key{"limits.connections", numberVar(&l.Connections, 16384, 1, 1_000_000), false},
-		key{"limits.connections_per_host", numberVar(&l.ConnectionsPerHost, 2048, 1, 1_000_000), false},
-		key{"limits.live_feeds", numberVar(&l.LiveFeeds, 12288, 1, 1_000_000), false},
-		key{"limits.live_feeds_per_host", numberVar(&l.LiveFeedsPerHost, 1024, 1, 1_000_000), false},
-		key{"log.level", textVar(&c.Log.Level, "info", oneOf("debug", "info", "warn", "error")), false},
-		key{"log.format", textVar(&c.Log.Format, "json", oneOf("json", "text")), false},
-	)
+	return keys
+}
+
+func (c *Config) bindSecurityKeys(p *optionalSections) []key {
+	return []key{
+		// The API's certificate, read at the start. Without `http.tls` the API is plain text.
+		{"http.tls.cert_file", textVar(&p.httpTLS.Cert, "", nil), true},
+		// The private key of `cert_file`.
+		{"http.tls.key_file", textVar(&p.httpTLS.Key, "", nil), true},
+		// A file with the API's tokens. Without it there is no authentication. See docs/operate/security.md#tokens.
+		{"http.auth.tokens_file", textVar(&c.HTTP.TokensFile, "", nil), true},
+		// A file with tokens for `/metrics` only; API tokens work there too. Without it `/metrics` is open.
+		{"http.metrics.tokens_file", textVar(&c.HTTP.MetricsTokensFile, "", nil), true},
+		// Extra host names of a node without tokens, such as `shop.example.org` or `"*.example.org"`. See
+		// docs/operate/security.md#host-names.
+		{"http.hosts", listVar(&c.HTTP.Hosts, checkHostName), false},
+		// The topic for the audit of reads of customers. Without it there is no audit. See
+		// docs/operate/security.md#audit.
+		{"http.audit.topic", textVar(&c.HTTP.AuditTopic, "", checkTopicName), true},
+		// A file with the pseudonym key. It is required with more than one node; a single node otherwise keeps its key
+		// in the data directory. The key can be changed: see docs/operate/privacy.md#change-the-pseudonym-key.
+		{"privacy.pseudonym_key_file", textVar(&c.Privacy.KeyFile, "", nil), false},
+		// The country of phone numbers without a country code, such as `CN`. It must be the same on all nodes. See
+		// docs/operate/privacy.md#set-a-phone-region.
+		{"privacy.phone_region", textVar(&c.Privacy.PhoneRegion, "", nil), false},
+		// The authority that signs the nodes' certificates. Without `peer.tls` nodes talk in plain text. The files are
+		// reloaded when they change. See docs/operate/security.md#certificates-between-nodes.
+		{"peer.tls.ca_file", textVar(&p.peerTLS.CA, "", nil), true},
+		// This node's certificate.
+		{"peer.tls.cert_file", textVar(&p.peerTLS.Cert, "", nil), true},
+		// The private key of `cert_file`.
+		{"peer.tls.key_file", textVar(&p.peerTLS.Key, "", nil), true},
+	}
+}
+
+func (c *Config) bindProcessKeys() []key {
+	l := &c.Limits
+	return []key{
+		// A larger Kafka record becomes a dead letter, and a larger request body gets 413. Tag reads have a higher
+		// limit: see docs/reference/features/rfid.md#send-reads.
+		{"limits.record", sizeVar(&l.Record, maxRecord, minRecord, maxRecord), false},
+		// Memory for the rows of all groups, at most half of it for decoded rows. For resident memory, see
+		// docs/reference/resources.md.
+		{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, maxHotMemory), false},
+		// Memory for the index of lists. With `0B` the node serves no lists. See
+		// docs/reference/features/lists.md#the-index.
+		{"limits.index_memory", sizeVar(&l.IndexMemory, 256<<20, 0, maxIndexMemory), false},
+		// How much a group's log grows before the next snapshot. After a snapshot, the group keeps twice this amount of
+		// log, but at most 50,000 entries, so that followers can catch up without the snapshot. While a snapshot is
+		// being sent, the log may grow by the snapshot's size as well.
+		{"limits.log", sizeVar(&l.Log, 64<<20, minLog, 1<<40), false},
+		// Bytes a second at which this node sends a moving replica its snapshot. See
+		// docs/operate/growing.md#add-and-remove-nodes.
+		{"limits.copy_rate", sizeVar(&l.CopyRate, 32<<20, 1<<20, 1<<40), false},
+		// API requests per second; the excess gets 429. Exempt are `/v1/cluster`, `/v1/groups`, `/v1/shards`, `/v1/live`
+		// and paths outside `/v1`.
+		{"limits.request_rate", numberVar(&l.RequestRate, 5000, 1, 1_000_000), false},
+		// API connections; further ones are closed and logged. If this exceeds half the open-file limit, it and the next
+		// three limits are scaled down.
+		{"limits.connections", numberVar(&l.Connections, 16384, 1, 1_000_000), false},
+		// API connections from one IP address. All clients behind a proxy count as one host.
+		{"limits.connections_per_host", numberVar(&l.ConnectionsPerHost, 2048, 1, 1_000_000), false},
+		// Readers of `/v1/live`; more get 429.
+		{"limits.live_feeds", numberVar(&l.LiveFeeds, 12288, 1, 1_000_000), false},
+		// Readers of `/v1/live` from one IP address.
+		{"limits.live_feeds_per_host", numberVar(&l.LiveFeedsPerHost, 1024, 1, 1_000_000), false},
+		// The least severe messages that are logged.
+		{"log.level", textVar(&c.Log.Level, "info", oneOf("debug", "info", "warn", "error")), false},
+		// The format of the log, which goes to standard error.
+		{"log.format", textVar(&c.Log.Format, "json", oneOf("json", "text")), false},
+	}
 }
 
 // findKey returns nil for an unknown path.
@@ -156,8 +267,7 @@ func envName(path string) string {
 	return "ANABRANCH_" + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(path))
 }
 
-// Keys lists the paths of all settings except topics, for the tests of documentation and
-// compatibility.
+// Keys lists the paths of all settings except topics, for the tests of compatibility.
 func Keys() (paths []string) {
 	for _, k := range new(Config).allKeys(&optionalSections{}, nil) {
 		paths = append(paths, k.path)

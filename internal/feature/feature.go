@@ -6,6 +6,8 @@
 //
 // A new gate is one line in the last group, whose level is not released yet. Once that level is
 // released, add it to [Released], raise [Newest] and begin a new group. A gate's level never changes.
+//
+// The manual shows each gate's comment, and a group's comment from its second paragraph on.
 package feature
 
 const (
@@ -17,6 +19,15 @@ const (
 var Released = []uint64{1, 5, 6}
 
 // Level 2.
+//
+// Backups are authenticated, and `cluster accept-clock` can set log time back. A node also lists the alarms of the other
+// nodes. Large customers are merged, split and erased in steps, and an event's cost does not grow with its customer's
+// identifiers. Names of the documented lengths work in every event. New clusters get their own progress in Kafka: see
+// docs/operate/upgrading.md#clusters-formed-by-010.
+//
+// Below this level, the names that form one key, such as SKU, location and pool, must fit in 512 bytes together, and a
+// transfer's `document` in less than 256. A longer key gives the dead letter `key_invalid`, and a row key above 1 KiB
+// gives `row_too_large`.
 const (
 	BackupMAC     = 2 // a backup's manifest is authenticated; older builds take such a manifest for damaged
 	CaseItems     = 2 // the message that opens a purchase's case keeps its items, if they are few
@@ -30,6 +41,8 @@ const (
 )
 
 // Level 3.
+//
+// Orders and replication take less processor time.
 const (
 	AppendStreams = 3 // a leader streams entries to its followers
 	DirectCalls   = 3 // an operator may ask a key of its own group within one call
@@ -38,6 +51,19 @@ const (
 )
 
 // Level 4.
+//
+// Orders can be edited, and a repeated document number is a duplicate only if its content is the same. Lines may cost 0,
+// and goods may be weighed. A sale's lines are stored for returns. Analytics events of no use are counted as `ignored`.
+// Dead letters have a `detail`, and when too many pile up, those of the most frequent kind are dropped first. Two logins
+// on one device stay two customers. One lost beacon ping does not move a device to another zone. Erasure reaches fitting
+// rooms at once.
+//
+// Below this level, an event with `decimals: 3` is refused as `feature_level_needed`, and a `unit_price` of 0 as
+// `price_not_positive`. Analytics events of no use become dead letters with the code `ignored`, and the API refuses
+// them; after the upgrade, a redrive removes those dead letters. A shard that is full of dead letters drops the oldest
+// of all. Beacons must be heard in the same second to be compared. The same two customers may be reported as `alike`
+// more than once a year. An erasure does not reach what a location stores about its recent visitors, so a person's
+// presence in a fitting zone remains for up to 13 hours.
 const (
 	CustomerReviews  = 4 // two similar customers raise one alert, not one for each description
 	DeadLetterTriage = 4 // a dead letter has a detail, and a flood evicts only its own kind
@@ -60,6 +86,14 @@ const (
 )
 
 // Level 5.
+//
+// This level brings RFID counts, live shelves, exits and dock doors (docs/reference/features/rfid.md), EPCIS
+// (docs/reference/features/epcis.md), stock proposals (docs/reference/features/proposals.md) and the `stock` policy.
+//
+// Below this level, RFID reads serve only to detect try-ons. The types `tag`, `tags.read`, `count.started`,
+// `count.ended` and `campaign` need this level. So do `gln` and `sublocations` of a `location`, `pool` of a `reader`,
+// and `online_demand` of the allocation policy. The `epcs` of a line are accepted but not used. Every read of an unknown
+// antenna becomes a dead letter `reader_unknown`: send the `reader`, then redrive them.
 const (
 	CountSessions     = 5 // a handheld counts tags between count.started and count.ended
 	DoubtedStock      = 5 // an explanation tells units that are doubted from safety stock
@@ -73,6 +107,34 @@ const (
 )
 
 // Level 6.
+//
+// A backlog is decided in order across groups, and log time follows it. Most events take less than half the
+// instructions. A cluster can be paused, and can have a replication factor. It takes imports and added topics. A cluster
+// that is founded at this level reserves shards for orders; an upgraded or restored one keeps its hashing.
+//
+// Orders get bundles, promises, pickup, reservations and changes, and shipments are booked as they happened. Receipts
+// may have returns and discounts. Deliveries settle stock that was sold below zero. Supplier orders and exchange rates
+// are taken. There are bid prices, worklists, neighbours for recommendations, and proposals with a confidence.
+//
+// The policies `credit`, `service`, `coupons`, `scores`, `traits`, `segments` and `reports` can be published. Returns,
+// feedback and empty searches are counted for reports. An alert escalates from an agent who has no manager. Stock alerts
+// can be looked up. Readers can report that a tag has left. EPCIS events are told apart by `eventID`. Locations may have
+// Windows' names for time zones, and any URI as their `gln`.
+//
+// Below this level, a backlog is merged in order only within each group. A customer's `links` may be empty, and only a
+// leader shows an input's `end` and `state`. Stock proposals behave as with `plain_average: true`. A location's
+// `timezone` is not checked, and its `gln` must be a GLN or SGLN.
+//
+// Below it, a discount line is refused as `price_not_positive`, a receipt's negative quantity as `quantity_invalid`, and
+// a return that names a receipt as `feature_level_needed`. A shipment of goods that are not reserved at its location is
+// refused as `ship_exceeds`, and a cancelled order that is placed again is a duplicate. The other events and fields of
+// an order's life (docs/reference/features/orders.md), and `PUT /v1/orders/{order}`, are refused as
+// `feature_level_needed`. A deficit is settled only by additions whose event time is before the sale that caused it.
+//
+// Below it, the EPCIS rules for `eventID`, for repacking, for locations without a GLN, and for goods without a GTIN or
+// serial number do not apply. A read which says that a tag is gone does not take the tag out of its zone at once. A
+// count does not report its `packaging` and `sold` tags. A sale that is stamped after a tag has passed an exit withdraws
+// that tag's alert at once, and the real buyer's tag then raises an alert.
 const (
 	BacklogPacing     = 6 // log time follows a backlog, and groups keep pace with each other
 	BidPrices         = 6 // an allocation policy may price a unit by the later orders that could use it
@@ -121,7 +183,7 @@ const (
 	Recommendations   = 6 // neighbours of products are taken, and a customer is recommended items that are in stock
 	ReplicaLayout     = 6 // a group may live on only some of the nodes
 	Reservations      = 6 // stock may be reserved without a sale, for an order to take over
-	ReservedShards    = 6 // a cluster that is founded from now on keeps the stages that decide together in shards of their own
+	ReservedShards    = 6 // a cluster that is founded at this level keeps the stages that decide together in shards of their own
 	Segments          = 6 // a policy may define segments of customers, and have them followed on a topic
 	ServiceRouting    = 6 // a service contact is routed to an agent, a robot or a queue
 	ShelfMovements    = 6 // a shelf's row holds its recent movements
@@ -144,6 +206,8 @@ const (
 )
 
 // Level 7 is not released yet. New gates join this group.
+//
+// `POST /v1/orders` answers 409 to a known number with another buyer.
 const (
 	BuyerConflicts = 7 // an order can be asked whether a repeated request names another buyer
 )

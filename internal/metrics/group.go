@@ -36,6 +36,7 @@ type groupVectors struct {
 	elections, faults, deliveries, lanes                   *prometheus.CounterVec
 }
 
+// registerAll declares the metrics. A comment above one follows its help text in the manual.
 func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 	histogram := func(name, help string) *prometheus.HistogramVec {
 		return registerHistogram(reg, name, help, "group")
@@ -45,6 +46,7 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 		reg.MustRegister(c)
 		return c
 	}
+	// One sample is taken per Kafka fetch and per API event.
 	v.decision = histogram("anabranch_group_decision_latency_seconds", "From an event's arrival in memory to its replicated and applied effect.")
 	v.commit = histogram("anabranch_group_commit_latency_seconds", "From proposing an entry to its commit.")
 	v.apply = histogram("anabranch_group_apply_seconds", "Applying one entry.")
@@ -52,12 +54,23 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 	v.entryBytes = histogram("anabranch_group_entry_bytes", "Size of proposed entries.")
 	v.entryItems = histogram("anabranch_group_entry_events", "Events and commands in proposed entries.")
 	v.records = counter("anabranch_outbox_records_total", "Outgoing records by event type.", "type")
+	// An allocation is `allocated`, `backordered`, `partial` (some lines failed) or `failed`. A stock level with more
+	// reserved than on hand is `oversold`. Other outcomes are the reason for a suppressed action, the `reason` of an
+	// assigned or ended contact, and the `change` of an `order.changed`. **Page on `oversold`.**
 	v.outcomes = counter("anabranch_outbox_outcomes_total", "Outgoing records that have an outcome, by type and outcome.", "type", "outcome")
 	v.deadLetters = counter("anabranch_core_dead_letters_total", "Dead letters by reason.", "code")
+	// See docs/reference/topics/formats.md#analytics-tools.
 	v.ignored = counter("anabranch_core_ignored_events_total", "Events of analytics tools that are of no use here, by type.", "type")
+	// With reserved shards, orders add nothing for `allocation`, `inventory` and `capacity`, because each takes one
+	// commit. See docs/internals/architecture.md#shards.
 	v.lanes = counter("anabranch_lane_messages_total", "Messages that had to wait for a later commit, mostly of another group, by the stage that they go to.", "stage")
 	v.elections = counter("anabranch_group_elections_total", "Times this node became leader.")
+	// The parts are `log`, `state`, `apply`, `query`, `propose`, `restore`, `sink`, `digest` (it differs from the
+	// others'), `scrub` and `stall` (a disk that hangs).
 	v.faults = counter("anabranch_group_faults_total", "Faults that stopped a replica or its delivery.", "part")
+	// The operations are `open`, `send`, `check` and `repair`. The outcomes are `ok`, `fenced`, `maybe` (unknown, and
+	// looked up afterwards), `retry`, `refused`, `too_large` and `permanent`. Writes that are `refused` or `too_large`
+	// are retried: see docs/operate/kafka.md#refused-writes. **Page on `permanent`.**
 	v.deliveries = counter("anabranch_delivery_operations_total", "Operations on the sink by outcome.", "operation", "outcome")
 }
 

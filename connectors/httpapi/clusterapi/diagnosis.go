@@ -13,10 +13,13 @@ import (
 
 // Finding is something that is wrong with a cluster, with the first thing to do about it.
 type Finding struct {
-	Code     string `json:"code" doc:"such as node_unreachable, no_leader or backlog, or the code of an alarm"`
+	// The problem's stable name, such as `node_unreachable`, `no_leader` or `backlog`, or the code of an alarm.
+	Code string `json:"code" doc:"such as node_unreachable, no_leader or backlog, or the code of an alarm"`
+	// How bad it is.
 	Severity string `json:"severity" enum:"stopped,late,unsafe,notice"`
-	Message  string `json:"message"`
-	Action   string `json:"action" doc:"what to do about it"`
+	// What is wrong.
+	Message string `json:"message"`
+	Action  string `json:"action" doc:"what to do about it"`
 }
 
 const (

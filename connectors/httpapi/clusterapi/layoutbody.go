@@ -10,23 +10,34 @@ import (
 
 // LayoutBody says on which nodes the groups live, and how far their replicas are in following the nodes.
 type LayoutBody struct {
-	Factor    int              `json:"replication_factor" doc:"in force; 0 puts every group on every node"`
-	Waiting   string           `json:"waiting,omitempty" doc:"why the configured factor is not in force"`
-	Blocked   string           `json:"blocked,omitempty" doc:"why a node that is being removed keeps a replica"`
-	Holders   [][]string       `json:"holders,omitempty" doc:"by group, the nodes that have or are getting a replica"`
-	MovesLeft int              `json:"moves_left" doc:"replicas that are still to move, with the one under way"`
-	Move      *ReplicaMoveBody `json:"move,omitempty"`
+	// The replication factor in force; 0 puts every group on every node.
+	Factor int `json:"replication_factor" doc:"in force; 0 puts every group on every node"`
+	// Healthy: absent.
+	Waiting string `json:"waiting,omitempty" doc:"why the configured factor is not in force"`
+	// Healthy: absent.
+	Blocked string     `json:"blocked,omitempty" doc:"why a node that is being removed keeps a replica"`
+	Holders [][]string `json:"holders,omitempty" doc:"by group, the nodes that have or are getting a replica"`
+	// Healthy: 0.
+	MovesLeft int `json:"moves_left" doc:"replicas that are still to move, with the one under way"`
+	// The move that is under way.
+	Move *ReplicaMoveBody `json:"move,omitempty"`
 }
 
 // ReplicaMoveBody is the one replica that is moving.
 type ReplicaMoveBody struct {
-	Group       int    `json:"group"`
-	From        string `json:"from,omitempty" doc:"missing if the group gains a replica"`
-	To          string `json:"to,omitempty" doc:"missing if the group loses one"`
-	Stage       string `json:"stage" enum:"copying,retiring"`
-	CopiedBytes int64  `json:"copied_bytes,omitempty"`
-	TotalBytes  int64  `json:"total_bytes,omitempty" doc:"of the group's snapshot; missing if its log is enough"`
-	Waiting     string `json:"waiting,omitempty" doc:"what holds the move up"`
+	// The group whose replica moves.
+	Group int `json:"group"`
+	// The node that gives up a replica. It is absent if the group only gains one.
+	From string `json:"from,omitempty" doc:"missing if the group gains a replica"`
+	// The node that gets a replica. It is absent if the group only loses one.
+	To string `json:"to,omitempty" doc:"missing if the group loses one"`
+	// How far the move is.
+	Stage string `json:"stage" enum:"copying,retiring"`
+	// How much of the group's snapshot is copied.
+	CopiedBytes int64 `json:"copied_bytes,omitempty"`
+	// The size of that snapshot. It is absent if the group's log is enough.
+	TotalBytes int64  `json:"total_bytes,omitempty" doc:"of the group's snapshot; missing if its log is enough"`
+	Waiting    string `json:"waiting,omitempty" doc:"what holds the move up"`
 }
 
 // layoutOf adds to a layout what only the leader of the moving group knows.

@@ -25,20 +25,30 @@ import (
 )
 
 var (
-	documentedMetric = regexp.MustCompile("(?m)(?:^\\||,) `(anabranch_\\w+[a-z])`")
+	// A row's name, type and labels.
+	documentedMetric = regexp.MustCompile("(?m)^\\| `(anabranch_\\w+)` \\| (\\w+) \\|([^|]*)\\|")
+	documentedLabel  = regexp.MustCompile(`\w+`)
 	// A family's name and type, and the labels of its first sample.
 	metricFamily = regexp.MustCompile(`(?m)^# TYPE (anabranch_\w+) (\w+)\n(.*)`)
 	metricLabel  = regexp.MustCompile(`[{,](\w+)="`)
 )
 
 // Labels are known only at a scrape, so this scrapes a cluster until it has shown every
-// metric in the manual, which TestMetrics in docs keeps complete.
+// metric in the manual, which docs/generate keeps complete. The manual's types and labels must be those of the scrape.
 func TestCompatMetrics(t *testing.T) {
-	manual, err := os.ReadFile(filepath.Join(root, "docs/operate/cluster.md"))
+	manual, err := os.ReadFile(filepath.Join(root, "docs/reference/metrics.md"))
 	must(t, err)
 	var pending []string
+	var documented list
 	for _, match := range documentedMetric.FindAllStringSubmatch(string(manual), -1) {
 		pending = append(pending, match[1])
+		documented.addf("%s = %s", match[1], match[2])
+		for _, label := range documentedLabel.FindAllString(match[3], -1) {
+			documented.addf("%s label %s", match[1], label)
+		}
+		if match[2] == "histogram" {
+			documented.addf("%s label le", match[1])
+		}
 	}
 	plan, err := retail.Plan()
 	must(t, err)
@@ -65,7 +75,17 @@ func TestCompatMetrics(t *testing.T) {
 	if len(pending) > 0 {
 		t.Errorf("no node shows %v; a new metric may need a line in triggerMetrics", pending)
 	}
+	checkDocumentedMetrics(t, documented, lines)
 	Check(t, "testdata/metrics.txt", lines)
+}
+
+func checkDocumentedMetrics(t *testing.T, documented, scraped list) {
+	for _, line := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(documented, scraped)))) {
+		inManual, inScrape := slices.Contains(documented, line), slices.Contains(scraped, line)
+		if inManual != inScrape {
+			t.Errorf("%q: in the manual %t, in a scrape %t", line, inManual, inScrape)
+		}
+	}
 }
 
 // startCluster runs three nodes and a broker until the test ends. The broker has a record,

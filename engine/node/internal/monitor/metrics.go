@@ -12,7 +12,7 @@ import (
 )
 
 // EmitMetrics emits the metrics that are read from the node's state at each scrape. Those that
-// are counted as things happen are in package metrics.
+// are counted as things happen are in package metrics. A comment above a metric follows its help text in the manual.
 func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
 	ctx, cancel := context.WithTimeout(context.Background(), scrapeTimeout)
 	defer cancel()
@@ -22,11 +22,15 @@ func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
 		for _, a := range alarms {
 			counts[a.Critical]++
 		}
-		const help = "Alarms that 'cluster status' shows of this node."
-		emit("anabranch_node_alarms", help, metrics.Gauge, counts[true], "level", "critical")
-		emit("anabranch_node_alarms", help, metrics.Gauge, counts[false], "level", "warning")
+		emitLevel := func(level string, count float64) {
+			// The `level` is `critical` or `warning`. See docs/operate/on-call.md#alarms.
+			emit("anabranch_node_alarms", "Alarms that 'cluster status' shows of this node.", metrics.Gauge, count, "level", level)
+		}
+		emitLevel("critical", counts[true])
+		emitLevel("warning", counts[false])
 	}
 	rp.emitPeerMetrics(emit)
+	// It is that of all groups together. See docs/reference/features/lists.md#the-index.
 	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
 	for slot := range rp.replicas.ListHeldSlots() {
 		rp.emitSlotMetrics(slot, emit)
@@ -45,14 +49,18 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 	label := []string{"group", strconv.Itoa(s.Group)}
 	gauge := func(name, help string, v float64) { emit(name, help, metrics.Gauge, v, label...) }
 	gauge("anabranch_group_leader", "1 when this node leads the group.", boolToFloat(s.Role == "leader"))
+	// **Page someone.**
 	gauge("anabranch_group_halted", "1 when a broken invariant has halted the group.", boolToFloat(s.Halted != ""))
 	gauge("anabranch_group_apply_lag_entries", "Committed entries not yet applied.", indexLag(s.Commit, s.Applied))
 	gauge("anabranch_state_write_lag_entries", "Applied entries whose rows are not yet handed to the disk.", indexLag(s.Applied, s.Written))
 	gauge("anabranch_log_since_snapshot_bytes", "Log since the last snapshot.", float64(s.LogBytes))
+	// **Page if it stays above 0 for a minute.**
 	gauge("anabranch_outbox_depth_records", "Records not yet known to be in Kafka.", float64(s.OutboxRecords))
-	gauge("anabranch_outbox_depth_bytes", "The same in bytes.", float64(s.OutboxBytes))
+	gauge("anabranch_outbox_depth_bytes", "Size of the records not yet known to be in Kafka.", float64(s.OutboxBytes))
+	// It grows while the group that is to apply them has no leader, or a shard is frozen.
 	gauge("anabranch_lane_depth_messages", "Messages to other shards not yet known to be applied there.", float64(s.LaneMessages))
 	age := float64(s.OutboxAge) / float64(state.Second)
+	// While the cluster catches up, it is measured from the last delivery.
 	gauge("anabranch_outbox_age_seconds", "Time since the oldest record not yet in Kafka was decided; under the replay clock, since the time of its event.", age)
 	gauge("anabranch_core_dead_letters_kept", "Dead letters kept.", float64(s.DeadLettered))
 	gauge("anabranch_core_shards_frozen", "Shards on their way to another group: nothing is decided for their keys.", float64(s.ShardsFrozen))
@@ -60,9 +68,11 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 	if s.CatchUp != nil {
 		behind = max(0, time.Since(s.CatchUp.Reached.Wall()).Seconds())
 	}
+	// See docs/operate/on-call.md#catching-up.
 	gauge("anabranch_source_behind_seconds", "While the cluster catches up, how long ago the records came that the leader has reached; else 0.", behind)
 	for _, src := range s.Sources {
 		if src.End >= 0 {
+			// The `topic` is its alias.
 			emit("anabranch_source_lag_records", "Offsets between what is applied and the end of the partition.", metrics.Gauge,
 				float64(max(0, src.End-src.Next)), "group", label[1], "topic", src.Partition.Topic, "partition", strconv.FormatInt(src.Partition.Partition, 10))
 		}
@@ -72,14 +82,17 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 func (rp *Reporter) emitPeerMetrics(emit metrics.Emit) {
 	id := rp.dir.Identity()
 	emit("anabranch_node_members", "Nodes of the cluster.", metrics.Gauge, float64(len(id.Members)))
+	// See docs/operate/growing.md#add-and-remove-nodes.
 	emit("anabranch_node_replica_moves", "Replicas that are still to move to other nodes, the one under way included.", metrics.Gauge,
 		float64(rp.layoutController.CountMoves()))
 	reached := 0.0
 	for _, m := range id.Members {
 		reached += boolToFloat(m.ID == rp.cfg.ID || rp.peers.ViewOf(m.ID).IsFresh())
 	}
+	// **Page if some are missing for minutes.**
 	emit("anabranch_node_members_reached", "Nodes of the cluster that answer this one, itself included.", metrics.Gauge, reached)
 	if off, ok := rp.peers.ClockOffset(); ok {
+		// It needs three nodes. Beyond ±1 the node steps down. **Page beyond ±0.5.**
 		emit("anabranch_node_clock_offset_seconds", "How far this node's clock is ahead of the median of all.", metrics.Gauge, off.Seconds())
 	}
 	stats := rp.transport.Port().Stats()
@@ -88,6 +101,8 @@ func (rp *Reporter) emitPeerMetrics(emit metrics.Emit) {
 		emit("anabranch_peer_refused_total", "Connections to the peer port that were refused.", metrics.Counter, float64(count), "reason", string(reason))
 	}
 	rp.router.ForEachForwarded(func(method, outcome string, calls int) {
+		// The outcomes are `ok`, `error` (including not found), `not_leader` and `unreachable` (both retried), and
+		// `broken` (the outcome is unknown).
 		emit("anabranch_node_forwarded_calls_total", "Requests that another node was asked to answer.", metrics.Counter, float64(calls), "call", method, "outcome", outcome)
 	})
 }
@@ -96,11 +111,14 @@ func (rp *Reporter) emitSlotMetrics(s *replica.Slot, emit metrics.Emit) {
 	now := s.LoadState()
 	g := now.Group
 	label := []string{"group", strconv.Itoa(s.GroupID())}
+	// They are in `quarantine`, and the replicas were replaced. **Look at the disk.**
 	emit("anabranch_group_quarantines_total", "Directories of damaged replicas that were put aside since the start.", metrics.Counter, float64(now.Quarantines), label...)
+	// It is 0 again once the replica is replaced. **Page if it stays 1 for minutes.**
 	emit("anabranch_group_damaged", "1 while the replica on this node is damaged.", metrics.Gauge, boolToFloat(now.Damage != "" && g == nil), label...)
 	if g == nil {
 		return
 	}
+	// It is 0 while a new replica joins, and does not yet count for majorities.
 	emit("anabranch_group_votes", "1 when the replica on this node votes.", metrics.Gauge, boolToFloat(g.IsVoter()), label...)
 	if !g.Leading() {
 		return
@@ -108,6 +126,7 @@ func (rp *Reporter) emitSlotMetrics(s *replica.Slot, emit metrics.Emit) {
 	for _, m := range rp.dir.Identity().Members {
 		v := rp.peers.ViewOf(m.ID)
 		if behind, ok := v.LagOf(s.GroupID()); ok {
+			// Only the leader has it, and asks about once a second. It counts committed entries.
 			emit("anabranch_group_follower_lag_entries", "Entries that a follower had not applied, when it last said how far it is.", metrics.Gauge,
 				float64(behind), append(label, "node", m.ID)...)
 		}

@@ -1,0 +1,118 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"time"
+
+	"anabranch.dev/connectors/httpapi/clusterapi"
+)
+
+const clusterStatusIntro = `# Cluster status
+
+This page lists the fields of ~GET /v1/cluster~, and what they are in a healthy cluster. The queried node
+collects them from all nodes, and ~anabranch cluster status~ shows them as tables.
+[Monitoring](../operate/monitoring.md) says how to watch a cluster.
+`
+
+// statusField is read from a field's comment: its meaning, then "Healthy: …", then a list whose items
+// are "`value`: meaning". Each part is optional, and the tag doc stands in for a missing meaning.
+type statusField struct {
+	meaning, healthy string
+	values           []string
+}
+
+// statusPage has a section for each struct in the status.
+type statusPage struct {
+	comments comments
+	sections map[reflect.Type]string // the name of the first field of that type
+	queue    []reflect.Type          // whose sections are still to be written
+}
+
+func renderClusterStatus(src source) (map[string]string, error) {
+	root := reflect.TypeFor[clusterapi.ClusterBody]()
+	paths, err := filepath.Glob(filepath.Join(src.root, "connectors/httpapi/clusterapi/*.go"))
+	if err != nil {
+		return nil, err
+	}
+	found := comments{}
+	for _, path := range paths {
+		file, err := parseCommentedFile(path)
+		if err != nil {
+			return nil, err
+		}
+		found.addFile(root.PkgPath(), file.File)
+	}
+	page, err := formatClusterStatus(root, found)
+	return map[string]string{"cluster-status.md": page}, err
+}
+
+func formatClusterStatus(root reflect.Type, c comments) (string, error) {
+	p := &statusPage{comments: c, sections: map[reflect.Type]string{root: "The cluster"}, queue: []reflect.Type{root}}
+	text := restoreBackticks(clusterStatusIntro)
+	for i := 0; i < len(p.queue); i++ { // the queue grows meanwhile
+		section, err := p.formatSection(p.queue[i])
+		if err != nil {
+			return "", err
+		}
+		text += section
+	}
+	return text, nil
+}
+
+func (p *statusPage) formatSection(t reflect.Type) (string, error) {
+	table, lists := "\n## "+p.sections[t]+"\n\n"+formatTableHead("Field", "Healthy", "Meaning"), ""
+	for i := range t.NumField() {
+		f := t.Field(i)
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		field := parseStatusField(p.comments[commentKey(t, f.Name)])
+		meaning := strings.TrimSuffix(cmp.Or(field.meaning, capitalise(f.Tag.Get("doc"))), ".")
+		if meaning == "" {
+			return "", fmt.Errorf("field %s of %s has neither a comment nor a tag doc", f.Name, t)
+		}
+		if choices := f.Tag.Get("enum"); choices != "" {
+			meaning += ". One of " + formatCodeWords(strings.Split(choices, ",")...)
+		}
+		label := formatCodeWords(name)
+		if section := p.addSection(f.Type, name); section != "" {
+			label = fmt.Sprintf("[%s](#%s)", label, section)
+		} else if len(field.values) > 0 {
+			label = fmt.Sprintf("[%s](#values-of-%s)", label, name)
+			lists += formatStatusValues(name, field.values)
+		}
+		table += formatTableRow(label, field.healthy, meaning)
+	}
+	return table + lists, nil
+}
+
+// addSection returns the section of a struct, or of a list of them, and "" for any other type.
+func (p *statusPage) addSection(t reflect.Type, name string) string {
+	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct || t == reflect.TypeFor[time.Time]() {
+		return ""
+	}
+	if p.sections[t] == "" {
+		p.sections[t], p.queue = name, append(p.queue, t)
+	}
+	return p.sections[t]
+}
+
+func parseStatusField(comment string) statusField {
+	parts := strings.Split(comment, " - `")
+	meaning, healthy, _ := strings.Cut(parts[0], "Healthy: ")
+	return statusField{strings.TrimSpace(meaning), healthy, parts[1:]}
+}
+
+func formatStatusValues(name string, items []string) string {
+	text := "\n### Values of " + name + "\n\n" + formatTableHead("Value", "Meaning")
+	for _, item := range items {
+		value, meaning, _ := strings.Cut(item, "`: ")
+		text += formatTableRow(formatCodeWords(value), meaning)
+	}
+	return text
+}
