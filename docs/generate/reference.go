@@ -19,7 +19,9 @@ type source struct {
 type renderer func(source) (map[string]string, error)
 
 // renderers has one renderer for each part of the reference that the code knows.
-var renderers = []renderer{renderEvents, renderPolicies}
+var renderers = []renderer{
+	renderEvents, renderPolicies, renderConfiguration, renderCommands, renderMetrics, renderClusterStatus, renderFeatureLevels,
+}
 
 // renderPages returns the generated pages by their path below docs: the reference, and those that forward.
 func renderPages(src source) (map[string][]byte, error) {
