@@ -174,62 +174,6 @@ func shape(at string, v any) (paths []string) {
 	return slices.Compact(paths)
 }
 
-// The tables of codes name every code that the code has, and no other.
-func TestCodes(t *testing.T) {
-	b, err := os.ReadFile("topics/dead-letters.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, ok := strings.Cut(string(b), "\n## Codes of dead letters\n")
-	if !ok {
-		t.Fatal("dead-letters.md has no section about codes")
-	}
-	said := map[string]bool{"payload_undecodable": false} // has no constant
-	for line := range strings.Lines(section) {
-		if row, ok := strings.CutPrefix(line, "| `"); ok {
-			code, _, _ := strings.Cut(row, "`")
-			said[code] = false
-		}
-	}
-	for code, where := range codes(t, "../connectors/wire", "../operators") {
-		if _, ok := said[code]; !ok {
-			t.Errorf("dead-letters.md says nothing of %s, of %s", code, where)
-		}
-		said[code] = true
-	}
-	for code, known := range said {
-		if !known && code != "payload_undecodable" {
-			t.Errorf("dead-letters.md has code %s, which nothing gives", code)
-		}
-	}
-}
-
-// The API and dead-letters.md give the same explanation for each decoding error.
-func TestWhy(t *testing.T) {
-	b, err := os.ReadFile("topics/dead-letters.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(b), "\n### The record can't be read\n")
-	section, _, _ = strings.Cut(section, "\n### ")
-	rows := 0
-	for line := range strings.Lines(section) {
-		row, ok := strings.CutPrefix(line, "| `")
-		if !ok {
-			continue
-		}
-		rows++
-		code, cause, _ := strings.Cut(row, "` | ")
-		cause = strings.ReplaceAll(cause, "`", "")
-		if why := wire.DescribeCode(code); why == "" || !strings.HasPrefix(strings.ToLower(cause), strings.ToLower(why)) {
-			t.Errorf("%s: dead-letters.md says %q, the API %q", code, cause, why)
-		}
-	}
-	if rows == 0 {
-		t.Error("dead-letters.md has no codes of records that can't be read")
-	}
-}
-
 // operating.md lists every metric, and no other.
 func TestMetrics(t *testing.T) {
 	b, err := os.ReadFile("operating.md")

@@ -66,6 +66,11 @@ const FieldDetail = "detail"
 // CodeIgnored is the code of a [Reject] for a sound event that is of no use here, such as a
 // page view. It is only counted. Its type labels a metric, so a decoder
 // must take that from a closed list.
+//
+// Dead letter: An analytics event is of no use to Anabranch. Only a cluster that has not been upgraded makes a
+// dead letter of it. See docs/reference/topics/formats.md#analytics-tools and
+// docs/operate/upgrading.md#until-a-level-is-in-force.
+// Remedy: Run `cluster upgrade`.
 const CodeIgnored = "ignored"
 
 // ErrDuplicate is returned by a handler that recognises a business key (an
@@ -79,22 +84,47 @@ var ErrDuplicateNoted = fmt.Errorf("%w, noted", ErrDuplicate)
 
 // Codes the core itself gives.
 const (
-	CodeOperatorError  = "operator_error" // a handler returned an error without a code
-	CodeOperatorPanic  = "operator_panic" // a handler panicked
-	CodeTooManyEmits   = "too_many_emits" // more than 8,192 effects in one call
-	CodeTooDeep        = "too_deep"       // a chain of more than 32 causes
-	CodeRowTooLarge    = "row_too_large"
-	CodeRecordTooLarge = "record_too_large" // an outgoing record above 1 MiB
-	CodeSkipped        = "skipped"          // skipped by an administrator after a halt
-	CodeTooManyRows    = "too_many_rows"    // a table's declared bound would be exceeded
-	CodeUnknownType    = "unknown_type"     // no stage of the topology takes this event type
-	CodeLate           = "late"             // too old to be recognised as a duplicate
-	CodeClockAhead     = "clock_ahead"      // event time too far after log time
-	CodeClockBehind    = "clock_behind"     // event time too far before log time
-	CodeKeyInvalid     = "key_invalid"      // no key, one above [state.KeyLimits], or one with a NUL
+	// Bug: A handler returned an error without a code.
+	CodeOperatorError = "operator_error"
+	// Bug: A handler panicked.
+	CodeOperatorPanic = "operator_panic"
+	// Bug: One call of a handler had more than 8,192 effects, such as messages and timers.
+	CodeTooManyEmits = "too_many_emits"
+	CodeTooDeep      = "too_deep" // a chain of more than 32 causes
+	// Bug: A stored row would have more than 64 KiB, or its key more than 4 KiB.
+	CodeRowTooLarge = "row_too_large"
+	// Bug: An output record would have more than 1 MiB.
+	CodeRecordTooLarge = "record_too_large"
+	// Dead letter: Somebody ran `cluster skip` to get past the event.
+	// Remedy: Redrive after an upgrade to a release that can apply it.
+	CodeSkipped = "skipped"
+	// Bug: A table would have more rows than its declared limit.
+	CodeTooManyRows = "too_many_rows"
+	CodeUnknownType = "unknown_type" // no stage of the topology takes this event type
+	// Dead letter: The event came too late to be used. It is more than 31 days before log time under the replay clock;
+	// or it is a count from before the last 2 days, whose movements are no longer kept; or a ping that could change a
+	// visit that is already final; or it missed its window or join. See
+	// docs/extend/windows-and-joins.md#time-and-late-events.
+	// Remedy: For a count, count again. A late ping cannot be recovered.
+	CodeLate = "late"
+	// Dead letter: `time` is more than 5 minutes after the leader's clock.
+	// Remedy: Fix the sender's clock. Redrive once that time is reached.
+	CodeClockAhead = "clock_ahead"
+	// Dead letter: `time` is more than 30 days before log time. Reference data is never too old.
+	// Remedy: If the event still holds, send it again with a current time. Load historical data under the replay
+	// clock.
+	CodeClockBehind = "clock_behind"
+	// Dead letter: The name by which the event is routed, such as its order number, is empty, is longer than 4 KiB or
+	// contains a NUL.
+	// Remedy: Fix the name at its source.
+	CodeKeyInvalid = "key_invalid"
 )
 
 // CodeLevelNeeded rejects an event that sets a field of a feature level not yet in force.
+//
+// Dead letter: The event's type, or the `field` that the dead letter names, needs a feature level that the cluster
+// has not activated. See docs/operate/upgrading.md#feature-levels.
+// Remedy: Run `cluster upgrade`. Then redrive events from Kafka, and send events from the API again.
 const CodeLevelNeeded = "feature_level_needed"
 
 // CodeOf returns the stable code of a handler's error.

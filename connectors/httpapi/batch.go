@@ -17,6 +17,9 @@ import (
 
 // maxBatchEvents is lower than on a topic: to keep their order, events are replicated one by one,
 // within the request's time.
+//
+// Limit (api): Events in one request to `/v1/events`.
+// Beyond: The request gets 413 `too_large`, and no event is applied.
 const maxBatchEvents = 1_000
 
 // maxConcurrentReads is how many single reads of a larger batch are replicated together. They bear their

@@ -69,6 +69,9 @@ func (c *compressor) Compress(dst *bytes.Buffer, src []byte, flags ...kgo.Compre
 
 // maxDecompressedBytes bounds one decompressed batch. Producers normally put 1 MiB into a batch, but a
 // broker limits only the compressed size, and zeros compress ten thousandfold.
+//
+// Limit (events): A Kafka batch when it is decompressed.
+// Beyond: The batch becomes one dead letter, with `too_large`.
 const maxDecompressedBytes = 128 << 20
 
 // budgetDecompressor decompresses one partition's share of a response until a budget is spent. The

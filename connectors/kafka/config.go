@@ -83,9 +83,11 @@ const (
 // Defaults of a Config.
 const (
 	DefaultTransactionTimeout = 10 * time.Second
-	DefaultFetchBytes         = 8 << 20
-	DefaultFetchWait          = 100 * time.Millisecond
-	DefaultGroup              = "anabranch"
+	// Limit (queues): One response to a fetch from Kafka. A node holds up to three for each broker.
+	// Beyond: The remaining records come with later fetches.
+	DefaultFetchBytes = 8 << 20
+	DefaultFetchWait  = 100 * time.Millisecond
+	DefaultGroup      = "anabranch"
 )
 
 // TLS names the files of a TLS connection. All are optional: without a CA file

@@ -17,13 +17,19 @@ import (
 // it, such as "lines[2].quantity".
 const (
 	// CodeTooLarge: the value is longer than [MaxRecordBytes].
+	//
+	// Advice: A Kafka batch above 128 MiB when decompressed has this code too, and becomes one dead letter.
 	CodeTooLarge = document.CodeTooLarge
 	// CodeNoValue: the record has no value and is not a deletion of reference
 	// data: its key is not type/id of a type that can be deleted.
 	CodeNoValue = "no_value"
 	// CodeEmptyValue: the value is empty or white space, but not null.
+	//
+	// Advice: A deletion is a null value.
 	CodeEmptyValue = "empty_value"
 	// CodeEncoding: the value is packed or encoded in a way that is not read, or damaged.
+	//
+	// Advice: The field `hint` names the encoding.
 	CodeEncoding = "encoding_unsupported"
 	// CodeBatchSize: a batch is empty or has more than [MaxBatchEvents] members.
 	CodeBatchSize = "batch_size_invalid"
@@ -34,10 +40,14 @@ const (
 	CodeInvalidUTF8 = document.CodeInvalidUTF8
 	// CodeMalformedJSON: the value is not exactly one JSON value. NaN and
 	// Infinity are not JSON.
+	//
+	// Advice: The field `at` says at which byte.
 	CodeMalformedJSON = document.CodeMalformedJSON
 	// CodeMalformedMessagePack: the value is not exactly one MessagePack value,
 	// or one that JSON can't say: a member whose name is no string, NaN or
 	// Infinity.
+	//
+	// Advice: The field `at` says at which byte.
 	CodeMalformedMessagePack = document.CodeMalformedMessagePack
 	// CodeMalformedRow: the value is text/csv, or looks so, and is not exactly one
 	// row of REES46's nine columns with a time in UTC.
@@ -45,6 +55,9 @@ const (
 	// CodeEPCISInvalid: an EPCIS document or event breaks the standard, as the hint says.
 	CodeEPCISInvalid = "epcis_invalid"
 	// CodeTooDeep: values are nested deeper than [MaxDepth].
+	//
+	// Advice: The levels are those of nested values. If a stage gives this code, internal messages have caused each
+	// other more than 32 times in a row, which is a bug; report it.
 	CodeTooDeep = document.CodeTooDeep
 	// CodeTooManyValues: more than [MaxValues] values in one record.
 	CodeTooManyValues = document.CodeTooManyValues
@@ -53,6 +66,9 @@ const (
 	// CodeIDMissing: no id, neither in the value nor in the headers.
 	CodeIDMissing = "id_missing"
 	// CodeUnknownType: nobody knows this event type.
+	//
+	// Advice: The type is misspelled, or this build does not process it. Redrive it after an upgrade to a release that
+	// does.
 	CodeUnknownType = operators.CodeUnknownType
 	// CodeMissingField: a required field is absent, null or empty.
 	CodeMissingField = "missing_field"
@@ -73,6 +89,8 @@ const (
 	// or too large.
 	CodeMoneyInvalid = "money_invalid"
 	// CodePriceNotPositive: a line is priced below 0, in an event that takes no discounts.
+	//
+	// Advice: Only an event that takes discounts may have one. See docs/reference/topics/sales.md#lines.
 	CodePriceNotPositive = "price_not_positive"
 	// CodeAmountAbsurd: Σ quantity × unit_price of a document is above
 	// [MaxAmount].
@@ -81,6 +99,8 @@ const (
 	CodeCurrencyInvalid = "currency_invalid"
 	// CodeQuantityInvalid: not a whole number, or zero or negative where that
 	// has no meaning.
+	//
+	// Advice: An example is a negative quantity of goods received.
 	CodeQuantityInvalid = "quantity_invalid"
 	// CodeQuantityAbsurd: a quantity beyond ±[MaxQuantity].
 	CodeQuantityAbsurd = "quantity_absurd"
@@ -92,6 +112,8 @@ const (
 	CodePositionInvalid = "position_invalid"
 	// CodeSignalInvalid: a strength in dBm that is not a decimal number or
 	// beyond ±[MaxSignal], or 0 and more where a device has heard a beacon.
+	//
+	// Advice: In a `beacon.ping`, a strength of 0 or more is invalid too.
 	CodeSignalInvalid = "signal_invalid"
 	// CodeLinesMissing: an order, sale or return without lines.
 	CodeLinesMissing = "lines_missing"
@@ -123,17 +145,33 @@ const (
 // Limits of one record.
 const (
 	MaxRecordBytes = document.MaxRecordBytes
+	// Limit (events): Events in a batch.
+	// Beyond: The batch is refused with `batch_size_invalid`.
 	MaxBatchEvents = 10_000
 	MaxDepth       = document.MaxDepth
 	MaxValues      = document.MaxValues
+	// Limit (events): A string.
+	// Beyond: The event is refused with `string_too_long`.
 	MaxStringBytes = 1 << 10
-	MaxLines       = 8_000
-	MaxItems       = 1_000
+	// Limit (orders): Lines of an order, a sale or a return. The parts of bundles count as lines.
+	// Beyond: The event is refused with `too_many_lines`.
+	MaxLines = 8_000
+	// Limit (events): Fields of an event, and items of a list other than its lines.
+	// Beyond: The event is refused with `too_many_items`.
+	MaxItems = 1_000
+	// Limit (events): Identifiers in one list of an event.
+	// Beyond: The event is refused with `too_many_items`.
 	MaxIdentifiers = 64
-	MaxQuantity    = 1_000_000
-	MaxAmount      = 10_000_000_000 // units of a currency
-	MaxInteger     = 1_000_000_000  // for integers that are not quantities
-	MaxSignal      = 200            // dBm
+	// Limit (events): A quantity, positive or negative.
+	// Beyond: The event is refused with `quantity_absurd`.
+	MaxQuantity = 1_000_000
+	// Limit (orders): The worth of an order, a sale or a return, in units of its currency.
+	// Beyond: The event is refused with `amount_absurd`.
+	MaxAmount = 10_000_000_000
+	// Limit (events): An integer that is no quantity.
+	// Beyond: The event is refused with `integer_invalid`.
+	MaxInteger = 1_000_000_000
+	MaxSignal  = 200 // dBm
 )
 
 // MaxTagBytes is twice the digits of the longest EPC. A stage would refuse a whole batch for a huge one.
@@ -142,7 +180,7 @@ const MaxTagBytes = 256
 // TypeEmptyEPCIS is what an EPCIS document without events is counted as.
 const TypeEmptyEPCIS = "epcis.empty"
 
-// DescribeCode describes a code for the sender of a record, as docs/reference/topics/dead-letters.md does.
+// DescribeCode describes a code for the sender of a record, in the API and in docs/reference/codes.md.
 func DescribeCode(code string) string { return codeDescriptions[code] }
 
 // ExplainReject describes a reject: the field at fault, its value if it may be shown, and the reason.

@@ -13,10 +13,16 @@ import (
 // Reasons for which a record of a topic with a mapping is refused.
 const (
 	// CodeMappingUnmatched: the record meets the condition of no rule.
+	//
+	// Advice: The field `detail` names what the rules test.
 	CodeMappingUnmatched = "mapping_unmatched"
 	// CodeMappingFailed: a value cannot be converted as the mapping says.
+	//
+	// Advice: The field `detail` says where in the mapping.
 	CodeMappingFailed = "mapping_failed"
 	// CodeSchemaUnknown: the schema registry does not know the record's schema.
+	//
+	// Advice: Redrive once it does.
 	CodeSchemaUnknown = "schema_unknown"
 )
 

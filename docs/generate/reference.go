@@ -19,7 +19,7 @@ type source struct {
 type renderer func(source) (map[string]string, error)
 
 // renderers has one renderer for each part of the reference that the code knows.
-var renderers = []renderer{}
+var renderers = []renderer{renderCodes, renderLimits}
 
 // renderReference returns the generated pages by their path below docs.
 func renderReference(src source) (map[string][]byte, error) {

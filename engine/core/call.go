@@ -47,8 +47,12 @@ var (
 )
 
 const (
-	maxEffects    = 8192 // per call
-	maxDepth      = 32   // length of the chain of causes behind a message
+	// Limit (operators): Effects of one call of a handler, such as messages and timers.
+	// Beyond: The message fails with `too_many_emits`.
+	maxEffects = 8192
+	// Limit (operators): Internal messages that cause each other in a row.
+	// Beyond: The message fails with `too_deep`.
+	maxDepth      = 32
 	envelopeBytes = 4096 // reserved in an outbox row for all but the payload
 )
 

@@ -32,6 +32,8 @@ const (
 )
 
 const (
+	// Limit (events): Dead letters that one shard stores.
+	// Beyond: The oldest ones of the commonest code and type are deleted.
 	maxDeadLetters = 4096
 	evictedAtOnce  = 128 // so that a flood reads a shard's letters only now and then
 	maxDetailRunes = 600

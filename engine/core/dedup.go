@@ -23,6 +23,8 @@ type dedup struct {
 	bursts operators.Slab[burstRow]
 }
 
+// Limit (retention): Each event's `source` and `id`.
+// Beyond: A repeat is recognised only by its business number, if it has one.
 const seenLifetime = 48 * state.Hour
 
 var tabSeen = newTable[seenRow](cellStageName, "seen", operators.Lifetime(seenLifetime)) // row key: [seenKey]

@@ -34,6 +34,11 @@ type dispatcher struct {
 // maxCalls bounds the calls that one message causes. One more halts the group.
 const maxCalls = 1_000_000
 
+// codePayloadUndecodable fails a message whose payload does not decode.
+//
+// Bug: This build cannot read a stored message.
+const codePayloadUndecodable = "payload_undecodable"
+
 // runQueue delivers the local messages that follow from cause.
 func (d *dispatcher) runQueue(cause *Message) {
 	if d.router.isIdle() {
@@ -65,7 +70,7 @@ func (d *dispatcher) receiveDerived(shard state.Shard, m *Message) {
 func (d *dispatcher) deliverDerived(to *target, shard state.Shard, m *Message) {
 	value := d.decodePayload(&m.Payload, to.port.New)
 	if value == nil {
-		d.failDerived(to.port, shard, m, nil, &operators.Rejection{Code: "payload_undecodable"})
+		d.failDerived(to.port, shard, m, nil, &operators.Rejection{Code: codePayloadUndecodable})
 		return
 	}
 	switch err := d.invoker.invokeHandler(to.stage, shard, m, func(c *call) error { return to.port.Handle(c, value) }); {

@@ -16,9 +16,15 @@ import (
 
 // Limits of an event's time, relative to log time.
 const (
-	MaxClockAhead  = 5 * state.Minute
+	// Limit (events): How far an event's `time` may be ahead of the leader's clock.
+	// Beyond: The event is refused with `clock_ahead`.
+	MaxClockAhead = 5 * state.Minute
+	// Limit (events): How far an event's `time` may be behind log time, except in reference data.
+	// Beyond: The event is refused with `clock_behind`.
 	maxClockBehind = 30 * state.Day
-	maxEventAge    = 31 * state.Day
+	// Limit (events): How far an event's `time` may be behind log time under the replay clock.
+	// Beyond: The event is refused with `late`.
+	maxEventAge = 31 * state.Day
 )
 
 // sourceStage is where an event fails before it reaches its primary key.
@@ -44,7 +50,7 @@ func (d *dispatcher) resolveEvent(e *operators.Event, fromTopic bool) (r resolve
 		return r, operators.CodeUnknownType
 	}
 	if r.value = d.decodePayload(&e.Payload, r.input.Port.New); r.value == nil {
-		return r, "payload_undecodable"
+		return r, codePayloadUndecodable
 	}
 	if r.key = r.input.Key(r.value); !isValidKey(r.key, d.level) {
 		return r, operators.CodeKeyInvalid

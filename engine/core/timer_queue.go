@@ -91,7 +91,7 @@ func (c *call) EnqueueTimer(t *operators.TimerPort, id string, due state.Time, e
 
 func (c *call) ReadTimerEvent(event state.Visitable) {
 	if c.cfg.Codec.Decode(c.message.Payload.Raw, event) != nil {
-		abortCall("payload_undecodable")
+		abortCall(codePayloadUndecodable)
 	}
 }
 

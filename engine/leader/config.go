@@ -60,14 +60,34 @@ type Limits struct {
 	LaneRetryAfter state.Time // until unacknowledged lane messages are sent again: 500 ms
 }
 
+// Defaults of [Limits] that users can run into.
+const (
+	// Limit (queues): Records that are fetched and not applied, per input partition.
+	// Beyond: Fetching pauses.
+	defaultBufferBytes = 2 << 20
+	// Limit (queues): Unacknowledged messages to other groups, per group.
+	// Beyond: The group stops reading Kafka, though events that it has already read still add messages. At four times
+	// as many all groups stop reading, and at ten times as many API requests wait.
+	defaultLaneMessages = 2_000
+	// Limit (queues): Queued messages from other groups, per group.
+	// Beyond: The group stops reading Kafka.
+	defaultEntryBytes = 256 << 10
+	// Limit (queues): Queued API commands of a group, and likewise its queued messages from other groups.
+	// Beyond: Requests get 429 `overloaded`. Messages are dropped, and their senders send them again.
+	defaultQueueBytes = 8 << 20
+	// Limit (queues): Records in a group's outbox.
+	// Beyond: Events and commands wait.
+	defaultOutboxRecords = 100_000
+)
+
 func (l Limits) withDefaults() Limits {
-	l.EntryBytes = cmp.Or(l.EntryBytes, 256<<10)
+	l.EntryBytes = cmp.Or(l.EntryBytes, defaultEntryBytes)
 	l.InFlight = cmp.Or(l.InFlight, 4)
-	l.BufferBytes = cmp.Or(l.BufferBytes, 2<<20)
-	l.QueueBytes = cmp.Or(l.QueueBytes, 8<<20)
-	l.OutboxRecords = cmp.Or(l.OutboxRecords, 100_000)
+	l.BufferBytes = cmp.Or(l.BufferBytes, defaultBufferBytes)
+	l.QueueBytes = cmp.Or(l.QueueBytes, defaultQueueBytes)
+	l.OutboxRecords = cmp.Or(l.OutboxRecords, defaultOutboxRecords)
 	l.OutboxBytes = cmp.Or(l.OutboxBytes, 64<<20)
-	l.LaneMessages = cmp.Or(l.LaneMessages, 2_000)
+	l.LaneMessages = cmp.Or(l.LaneMessages, defaultLaneMessages)
 	l.BatchRecords = cmp.Or(l.BatchRecords, 2_000)
 	l.BatchBytes = cmp.Or(l.BatchBytes, 4<<20)
 	l.AckWithin = cmp.Or(l.AckWithin, 10*state.Millisecond)

@@ -35,6 +35,6 @@ func (p *Proposer) pauseAlarms() []connectors.Alarm {
 	if !p.paused {
 		return nil
 	}
-	return []connectors.Alarm{{Code: "paused", Message: "nothing is decided: the cluster is paused",
+	return []connectors.Alarm{{Code: codePaused, Message: "nothing is decided: the cluster is paused",
 		Action: "save the last snapshot and stop the nodes, or run: anabranch cluster pause --undo"}}
 }

@@ -14,6 +14,9 @@ import (
 )
 
 // CodeTopicUnwritable refuses an event that would switch on output which Kafka does not take.
+//
+// API error (422): A policy would switch on output to a topic that the node cannot create or may not write to. The
+// field `detail` names the cause.
 const CodeTopicUnwritable = "topic_unwritable"
 
 // prepareTimeout leaves a request the time to say that Kafka does not answer.

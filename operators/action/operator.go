@@ -137,6 +137,9 @@ const (
 	// CausesKept is how long a cause is not offered again.
 	CausesKept = 31 * state.Day
 	// AlertsKept is how long an alert is explained.
+	//
+	// Limit (retention): An alert to a store associate.
+	// Beyond: The alert cannot be explained.
 	AlertsKept = 7 * state.Day
 	// RelatedIDsKept is the lifetime of a [RelatedID].
 	RelatedIDsKept = 31 * state.Day

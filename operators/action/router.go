@@ -53,8 +53,12 @@ const (
 
 // Codes of answers that are refused.
 const (
-	CodeAlertUnknown = "alert_unknown" // no alert has this id
-	CodeOutcome      = "alert_outcome_invalid"
+	// Dead letter: The event answers an alert that was not known, and did not become known within an hour.
+	// Remedy: Fix the sender: `alert` must be the `id` of the record on `retail.alerts`.
+	CodeAlertUnknown = "alert_unknown"
+	// Dead letter: `outcome` is none of `bought`, `declined`, `not_met`, `ignored`.
+	// Remedy: Fix the sender.
+	CodeOutcome = "alert_outcome_invalid"
 )
 
 // Outcomes of an alert.

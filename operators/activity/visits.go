@@ -42,6 +42,9 @@ type Visits struct {
 
 // CodeBeaconUnknown rejects a ping of a beacon without reference data. It can be retried
 // later.
+//
+// Dead letter: A ping names an unknown beacon.
+// Remedy: Send the `beacon` record, then redrive.
 const CodeBeaconUnknown = "beacon_unknown"
 
 // Stays are the latest visits to a place, kept to recognise repeated pings.

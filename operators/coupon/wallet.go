@@ -87,9 +87,11 @@ type Hold struct {
 const (
 	holdingsKept = 400 * state.Day // so that a campaign of a year is granted once
 	headsKept    = 31 * state.Day  // no event is older
-	maxHoldings  = 2_000           // at which claims are refused; merges may double it
-	maxQueued    = 256
-	maxSteps     = 16 // transfers and requests that one call deals with
+	// Limit (customers): Coupons that one customer has been granted and that still count.
+	// Beyond: A claim is refused as `wallet_full`.
+	maxHoldings = 2_000 // at which claims are refused; merges may double it
+	maxQueued   = 256
+	maxSteps    = 16 // transfers and requests that one call deals with
 
 	// patience is how long a wallet waits for a message. Messages are lost only with a group's log.
 	patience = state.Minute

@@ -98,10 +98,12 @@ type Operator struct {
 
 // Limits of a home.
 const (
-	MaxMembers  = 5_500 // as many as one call can hand over
-	maxLinks    = 64 * MaxMembers
-	MaxTimeline = 100 // facts of one identifier
-	maxConsents = 64  // of one identifier
+	MaxMembers = 5_500 // as many as one call can hand over
+	maxLinks   = 64 * MaxMembers
+	// Limit (customers): Facts in the timeline of one identifier.
+	// Beyond: The oldest facts are dropped.
+	MaxTimeline = 100
+	maxConsents = 64 // of one identifier
 )
 
 func (o *Operator) declareMore(d *operators.Declaration) {

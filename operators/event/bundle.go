@@ -24,9 +24,16 @@ type Bundle struct {
 }
 
 // CodeBundleInvalid refuses a line whose bundle can't be taken apart.
+//
+// Dead letter: A line's bundle contains itself or a weighed product, is nested more than four deep, or has too
+// many parts.
+// Remedy: Correct the product and redrive.
 const CodeBundleInvalid = "bundle_invalid"
 
 // maxBundleDepth is how deep bundles may be nested.
+//
+// Limit (orders): Levels of bundles within bundles.
+// Beyond: The event is refused with `bundle_invalid`.
 const maxBundleDepth = 4
 
 // ResolveLines does what [CheckDecimals] does, and replaces each bundle by its parts. The first part keeps the

@@ -26,9 +26,13 @@ type SkillGroup struct {
 // Limits of service routing.
 const (
 	MaxContactTimeout = 4 * state.Hour
-	MaxAgentCapacity  = 200 // one call can fill an agent from the queue
-	MaxSkillGroups    = 32  // in the policy, and of one agent
-	MaxWaitingLimit   = 1_000_000
+	// Limit (customers): The capacity of a service agent.
+	// Beyond: The event is refused with `agent_invalid`.
+	MaxAgentCapacity = 200 // one call can fill an agent from the queue
+	// Limit (customers): Skills of a service agent, and skill groups in the `service` policy.
+	// Beyond: The event is refused with `agent_invalid`, or the policy with `policy_invalid`.
+	MaxSkillGroups  = 32
+	MaxWaitingLimit = 1_000_000
 )
 
 // DefaultServicePolicy returns the built-in policy, which is switched off. Its lists must be empty,

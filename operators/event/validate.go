@@ -12,7 +12,9 @@ const (
 	MaxLines    = 8_000     // lines of one document
 	MaxQuantity = 1_000_000 // units of one line
 	MaxLine     = 1_000_000_000
-	MaxText     = 512 // bytes of a number, SKU or location
+	// Limit (events, bytes): A name, such as an order number, an SKU or a location.
+	// Beyond: The event is refused with `string_invalid`.
+	MaxText = 512
 	// MaxAmount is what the lines of one document may cost together, each counted without its sign.
 	MaxAmount = 10_000_000_000 * state.One
 )
@@ -29,9 +31,12 @@ const (
 	CodeLineTwice     = "line_duplicate"
 	CodeQuantity      = "quantity_invalid"
 	CodeQuantityLarge = "quantity_absurd"
-	CodeDecimals      = "decimals_mismatch"
-	CodePrice         = "price_not_positive"
-	CodeAmount        = "amount_absurd"
+	// Dead letter: A line's `decimals` are not 0 or 3, or differ from those of its product or of the order's line. Or
+	// a `product` tries to change its `decimals`.
+	// Remedy: Fix the sender, or use a new SKU. See docs/reference/topics/formats.md#weighed-goods.
+	CodeDecimals = "decimals_mismatch"
+	CodePrice    = "price_not_positive"
+	CodeAmount   = "amount_absurd"
 )
 
 // CheckChannel refuses what is not one of the closed channel classes.

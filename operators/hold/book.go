@@ -103,9 +103,12 @@ const (
 
 // Codes of rejected events.
 const (
+	// Bug: An internal request to reserve stock is invalid.
 	CodePartInvalid = "part_invalid" // no parts, or a quantity that makes no sense
-	CodeHoldUnknown = "hold_unknown" // decided, but never granted
-	CodeRoundPassed = "round_passed" // an earlier round than the one that stands
+	// Bug: An order tried to confirm a reservation that was never granted.
+	CodeHoldUnknown = "hold_unknown"
+	// Bug: A request to reserve stock belongs to a try that the order has since given up.
+	CodeRoundPassed = "round_passed"
 )
 
 // MaxQuantity is the largest quantity of one part.

@@ -60,6 +60,9 @@ type Operator struct {
 
 // MaxPartners bounds an identifier's links. Beyond it, as with a card that gets a new token
 // for each payment, new partners are ignored.
+//
+// Limit (customers): Identifiers that one identifier is linked to directly.
+// Beyond: Links to further ones are ignored, and an identity alert of the kind `large` says so.
 const MaxPartners = 1_000
 
 // maxWaiting bounds the messages that wait during a move.
@@ -156,6 +159,9 @@ func (o *Operator) queryStatus(r operators.Reader, _ *Question) (*Status, error)
 }
 
 // CodeIdentifiers rejects an event with malformed identifiers, or too few or too many.
+//
+// Dead letter: A person has too few identifiers, too many, or empty ones.
+// Remedy: Fix the sender.
 const CodeIdentifiers = "identifiers_invalid"
 
 // RuleTogether is the rule of identifiers that came with one event.

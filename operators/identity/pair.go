@@ -34,9 +34,15 @@ type Split struct {
 }
 
 // maxRules bounds the rules by which two identifiers are linked.
+//
+// Limit (customers): Rules by which the same two identifiers are linked.
+// Beyond: The event is refused with `too_many_rules`.
 const maxRules = 32
 
 // CodeTooManyRules rejects a link beyond maxRules.
+//
+// Dead letter: Two identifiers are linked in more than 32 ways.
+// Remedy: Use fewer different values of `rule`.
 const CodeTooManyRules = "too_many_rules"
 
 // routeEvidence delivers a link or a split to the link's owner.

@@ -79,6 +79,9 @@ func (tx *txn) readMinEvidence(sh *shelf) int64 {
 var onlineChannels = []string{"own_online", "marketplace", "social"}
 
 // MaxElsewhere bounds the alternative places in an alert.
+//
+// Limit (stock): Other places that an `out_of_stock` alert names.
+// Beyond: Further places are not listed.
 const MaxElsewhere = 16
 
 // alertOutOfStock alerts that a place has run out, if another has stock. asked is the enquiry that showed it, or nil.

@@ -13,12 +13,21 @@ import (
 
 // Codes of rejected events.
 const (
+	// Dead letter: A stock event has no location.
+	// Remedy: Fix the sender.
 	CodeLocationMissing = "location_missing"
 	CodeQuantityInvalid = "quantity_invalid" // zero, negative or above a million
-	CodeDocumentMissing = "document_missing" // a transfer without a number
-	CodeKindUnknown     = "kind_unknown"     // goods moved in a way we don't know
-	CodeTransferReused  = "transfer_reused"  // another transfer has the number
-	CodeNotWithheld     = "not_withheld"     // more released than is withheld
+	// Dead letter: A transfer has no document.
+	// Remedy: Fix the sender.
+	CodeDocumentMissing = "document_missing"
+	// Bug: A stock movement is of an unknown kind.
+	CodeKindUnknown = "kind_unknown"
+	// Dead letter: A transfer with this number goes to another place, or began more than 31 days ago.
+	// Remedy: Send it again under a new number.
+	CodeTransferReused = "transfer_reused"
+	// Dead letter: More is released than is withheld.
+	// Remedy: Send the missing `stock.withheld`, then redrive.
+	CodeNotWithheld = "not_withheld"
 )
 
 func checkPlace(location string) error {

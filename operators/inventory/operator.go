@@ -130,17 +130,32 @@ type Operator struct {
 // Bounds of what is kept.
 const (
 	// MaxShelves is how many locations and pools can hold an SKU.
+	//
+	// Limit (stock): Places that hold one SKU.
+	// Beyond: The event is refused with `too_many_rows`.
 	MaxShelves = 1 << 16
 	// MovementsKept is for how long after their arrival movements are kept;
 	// a count that is older than movements no longer kept is refused.
+	//
+	// Limit (retention): Stock movements, from their arrival.
+	// Beyond: A count from before a movement that has been deleted is refused with `late`.
 	MovementsKept = 2 * state.Day
 	// FindsKept is how long a late receipt can explain a find: the age limit of events.
 	FindsKept = 31 * state.Day
 	// DocumentsKept is how long document numbers are known.
+	//
+	// Limit (retention): The numbers of stock documents, such as deliveries.
+	// Beyond: A repeat is not recognised.
 	DocumentsKept = hold.MaxTombstoneLifetime
 	// TransferKept is how long an open transfer may be idle before it is written off.
+	//
+	// Limit (retention): An open transfer, from its last event.
+	// Beyond: What is still in transit is written off.
 	TransferKept = 90 * state.Day
 	// MaxTransfers is how many transfers of an SKU are known at a time.
+	//
+	// Limit (stock): Transfers of one SKU that are known at a time.
+	// Beyond: The event is refused with `too_many_rows`.
 	MaxTransfers = 1 << 16
 	// MaxBackorders is how many order lines can wait for an SKU.
 	MaxBackorders = 1 << 20
@@ -149,6 +164,9 @@ const (
 	// ConditionKept is how long an open condition suppresses its alert.
 	ConditionKept = 31 * state.Day
 	// UnmetKept is how long unmet demand is known, by day.
+	//
+	// Limit (retention): Unmet demand.
+	// Beyond: `anabranch get stock` leaves it out.
 	UnmetKept = 92 * state.Day
 	// MaxQuantity is the largest quantity of one event.
 	MaxQuantity = hold.MaxQuantity

@@ -16,17 +16,32 @@ import (
 
 // Codes of rejected supplier orders and their receipts.
 const (
-	CodeArrivesInvalid = "arrives_invalid"         // no date, or one too far ahead
-	CodeOrderConflict  = "supplier_order_conflict" // another version has the same time
-	CodeOriginConflict = "origin_conflict"         // a receipt names a transfer and a supplier order
+	// Dead letter: A `stock.ordered` for some units has no `arrives`, or one more than 3 years after its `time`.
+	// Remedy: Send it again with the expected date.
+	CodeArrivesInvalid = "arrives_invalid"
+	// Dead letter: A different version of the supplier order, for the same place, has the same `time`.
+	// Remedy: Send a change with a later `time`, and a second delivery under a number of its own.
+	CodeOrderConflict = "supplier_order_conflict"
+	// Dead letter: A `stock.received` names both a transfer and a supplier order.
+	// Remedy: Send it again with one of them.
+	CodeOriginConflict = "origin_conflict"
 )
 
 const (
 	// MaxSupplierOrders is how many supplier orders of an SKU are known at a time, counted once for each location.
+	//
+	// Limit (stock): Supplier orders of one SKU that are known at a time, counted once for each location.
+	// Beyond: The event is refused with `too_many_rows`.
 	MaxSupplierOrders = 1 << 16
 	// SupplierOrderKept is how long one is known after its last event, and after goods that it awaits were due.
+	//
+	// Limit (retention): A supplier order, from its last event, or from the date of missing goods if that is later.
+	// Beyond: It is forgotten, and nothing is written off.
 	SupplierOrderKept = 90 * state.Day
 	// maxLeadTime keeps a mistyped year from being supply for ever.
+	//
+	// Limit (stock): How long after its `time` a supplier order may arrive.
+	// Beyond: The event is refused with `arrives_invalid`.
 	maxLeadTime = 3 * 365 * state.Day
 )
 

@@ -165,7 +165,11 @@ const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.
 const (
-	Lifetime            = 400 * state.Day // returns come late
+	// Limit (retention): An order, from its last change.
+	// Beyond: The order is unknown.
+	Lifetime = 400 * state.Day // returns come late
+	// Limit (retention): The explanation of a decision about an order.
+	// Beyond: The decision cannot be explained.
 	ExplanationLifetime = 7 * state.Day
 	DocumentLifetime    = trade.DocumentLifetime
 	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
@@ -174,11 +178,16 @@ const (
 // How long an event waits for its order. Returned goods are there even if the order never comes,
 // say because it predates the cluster.
 const (
+	// Limit (orders): How long an event other than a return waits for its order to arrive.
+	// Beyond: The event is refused with `order_unknown`.
 	OrphanTimeout       = 7 * state.Day
 	OrphanReturnTimeout = state.Hour
 )
 
 // WaitLifetime is how long a backorder without a promise date waits.
+//
+// Limit (orders): How long a backorder without a promise date waits.
+// Beyond: Its units are decided once more, and may not wait again.
 const WaitLifetime = 92 * state.Day
 
 // MaxRounds bounds the rounds of an attempt.

@@ -62,11 +62,20 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 
 // Codes of events about an order that can't be applied.
 const (
-	CodeCancelExceeds = "cancel_exceeds"      // more than is left unshipped
-	CodeShipExceeds   = "ship_exceeds"        // goods that are not reserved, from no known location
-	CodeRejectExceeds = "reject_exceeds"      // more than is reserved there
+	// Dead letter: More is cancelled than is left unshipped, or nothing is left.
+	// Remedy: Nothing, if the units have shipped meanwhile. Otherwise look for an earlier event that took them.
+	CodeCancelExceeds = "cancel_exceeds"
+	// Dead letter: A shipment has goods that are not reserved, and names no `location`. Or it has no lines, and it is
+	// not clear what has left.
+	// Remedy: Send it with its location and lines.
+	CodeShipExceeds = "ship_exceeds"
+	// Dead letter: More is rejected than is reserved at that location, or nothing is reserved there.
+	// Remedy: Nothing, if the order has changed meanwhile. Otherwise fix the sender.
+	CodeRejectExceeds = "reject_exceeds"
 	CodeLineUnknown   = trade.CodeLineUnknown // the order has no such line, or another SKU on it
-	CodeOrderUnknown  = "order_unknown"       // the order has not come in [OrphanTimeout]
+	// Dead letter: The event's order did not arrive within 7 days, or an order says `edit` and is not known.
+	// Remedy: Find the order. If it is older than the cluster, book the movement with a stock event.
+	CodeOrderUnknown = "order_unknown"
 )
 
 // Kinds of documents and parked events.

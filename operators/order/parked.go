@@ -91,10 +91,16 @@ func (pk *parking) parkEvent(c operators.Context, p *Parked, known bool) error {
 }
 
 // CodeTooManyParked refuses an event when too many wait for the same order.
+//
+// Dead letter: More than 256 events are waiting for the order.
+// Remedy: Redrive once the order is decided.
 const CodeTooManyParked = "too_many_parked"
 
 const (
 	// maxParked bounds the events that wait for one order.
+	//
+	// Limit (orders): Events that wait for one order.
+	// Beyond: A further event is refused with `too_many_parked`.
 	maxParked = 256
 	// parkedLines is how many lines a parked row holds.
 	parkedLines = 256

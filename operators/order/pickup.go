@@ -10,10 +10,19 @@ import (
 
 // Codes of pickups, and of news about picking, that can't be applied.
 const (
-	CodePickupInvalid   = "pickup_invalid"   // no store can be meant
-	CodeNotAPickup      = "not_a_pickup"     // the order is to be shipped, or has no store
-	CodeNothingReserved = "nothing_reserved" // at the location that picks
-	CodeOrderPicked     = "order_picked"     // too late to change its store or service
+	// Dead letter: The pickup's store is not described or is a web shop, there is neither a store nor a position, or
+	// the order names a `service` too.
+	// Remedy: Describe the location and redrive, or correct the order.
+	CodePickupInvalid = "pickup_invalid"
+	// Dead letter: An order is collected that is no pickup. Or it has no store, and the event names none.
+	// Remedy: Send `order.shipped`, or name the `location`.
+	CodeNotAPickup = "not_a_pickup"
+	// Dead letter: A location picks an order that has nothing reserved there.
+	// Remedy: Look for a later decision. If the goods leave all the same, their shipment is booked.
+	CodeNothingReserved = "nothing_reserved"
+	// Dead letter: An edit changes the pickup or the delivery service while goods are picked.
+	// Remedy: Have the location reject the order, or cancel it and reopen it.
+	CodeOrderPicked = "order_picked"
 )
 
 // setDelivery notes how the order is to reach its customer.

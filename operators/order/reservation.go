@@ -18,13 +18,20 @@ const ReservationPrefix = "reservation/"
 // Bounds of a reservation.
 const (
 	maxReservationBytes = event.MaxText - len(ReservationPrefix)
-	maxReservationTime  = 365 * state.Day
+	// Limit (orders): How long after its `time` a reservation may expire.
+	// Beyond: The event is refused with `expiry_invalid`.
+	maxReservationTime = 365 * state.Day
 )
 
 // Codes of events about a reservation that can't be applied.
 const (
-	CodeReservationReused = "reservation_reused" // its number is another owner's, or an order's
-	CodeExpiryInvalid     = "expiry_invalid"
+	// Dead letter: The reservation belongs to another owner, or an order has its key, which is `reservation/` and its
+	// number.
+	// Remedy: Give each owner's numbers a prefix.
+	CodeReservationReused = "reservation_reused"
+	// Dead letter: A reservation expires before its own `time`, or more than 365 days after it.
+	// Remedy: Fix the sender.
+	CodeExpiryInvalid = "expiry_invalid"
 )
 
 // Kinds of parked events about a reservation.

@@ -81,6 +81,9 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 }
 
 // CodeParkedExpired refuses to redrive a parked event that is no longer kept.
+//
+// Dead letter: A redriven event had waited for its order, is more than 31 days old, and is no longer kept.
+// Remedy: Look at the order. If the event is still missing, send it again with a current time.
 const CodeParkedExpired = "parked_expired"
 
 // refuseExpired keeps the redrive of a parked event from counting as applied once its rows may have expired. A

@@ -15,10 +15,17 @@ import (
 const (
 	CodeReturnExceeds = trade.CodeReturnExceeds // more than was shipped or sold and has not come back
 	CodeReturnLate    = trade.CodeReturnLate    // after the product's return days
-	CodeNoReturns     = "returns_not_taken"     // by this location
+	// Dead letter: The location does not take returns.
+	// Remedy: Set its `takes_returns` and redrive.
+	CodeNoReturns = "returns_not_taken"
 
-	CodeReturnAmbiguous = "return_ambiguous" // it names both an order and a receipt
-	CodeDayInvalid      = "day_invalid"
+	// Dead letter: A return names both an order and a receipt. See
+	// docs/reference/topics/sales.md#return-against-a-receipt.
+	// Remedy: Send it with one of them.
+	CodeReturnAmbiguous = "return_ambiguous"
+	// Dead letter: A return's `receipt_day` is no date such as `2026-11-20`.
+	// Remedy: Correct it and send it again.
+	CodeDayInvalid = "day_invalid"
 )
 
 // receiveReturn takes goods back, at any place that takes returns, whatever channel

@@ -10,11 +10,17 @@ import (
 )
 
 // CodeSubstituteInvalid refuses a substitute that can't be booked.
+//
+// Dead letter: A substitute replaces more than is left to ship, is a bundle, is without stock or is the ordered
+// product. Or an event has more than 32.
+// Remedy: Correct the shipment. Send a bundle as its parts.
 const CodeSubstituteInvalid = "substitute_invalid"
 
 const (
 	reasonSubstituted = "substituted"
-	maxSubstitutes    = 32 // fit into a parked row, even with the longest SKUs
+	// Limit (orders): Substitutes in one event.
+	// Beyond: The event is refused with `substitute_invalid`.
+	maxSubstitutes = 32 // fit into a parked row, even with the longest SKUs
 )
 
 // shipSubstitutes cancels the replaced units, and ships each substitute as a new line.

@@ -14,8 +14,12 @@ import (
 
 // Codes of an order whose number is known.
 const (
-	CodeOrderReused  = "order_reused"  // it is a different order
-	CodeEditOutdated = "edit_outdated" // it says that it edits, but a later version has come
+	// Dead letter: A different order has this number. It came from another source, or has another channel or currency.
+	// Remedy: Give each shop's numbers a prefix, and send the order again.
+	CodeOrderReused = "order_reused"
+	// Dead letter: An order says `edit` or `reopen`, but a version with a later `time` has come.
+	// Remedy: Look at the order, and send the edit with a new `time`.
+	CodeEditOutdated = "edit_outdated"
 )
 
 // Version is the newest version of an order. Only an order that came in several has the row.

@@ -12,8 +12,12 @@ import (
 
 // Codes of a void that can't be applied.
 const (
-	CodeShipmentUnknown = "shipment_unknown" // the order has had none of this number in [DocumentLifetime]
-	CodeVoidExceeds     = "void_exceeds"     // more than was shipped and has not come back
+	// Dead letter: The order has had no shipment with this `document` in the 31 days before the void.
+	// Remedy: Redrive once the shipment is applied.
+	CodeShipmentUnknown = "shipment_unknown"
+	// Dead letter: More is voided than was shipped and has not been returned.
+	// Remedy: Correct the void.
+	CodeVoidExceeds = "void_exceeds"
 )
 
 // voidShipment leads to [voider.applyVoid], once the order is decided. A number may be shipped and voided

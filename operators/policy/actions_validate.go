@@ -12,16 +12,20 @@ import (
 
 // Limits of an action policy.
 const (
+	// Limit (policies): Rules in the `actions` policy.
+	// Beyond: The policy is refused with `policy_invalid`.
 	maxActionRules = 64
-	maxCaps        = 16
-	maxCapDays     = 31 // for which contacts are kept
-	maxCapMost     = 100
-	maxName        = 40
-	maxKinds       = 16
-	maxSay         = 200
-	maxLevels      = 5
-	maxValid       = 7 * state.Day // as long as an alert can be found by its id
-	maxCoolDown    = 400 * state.Day
+	// Limit (policies): Caps in the `actions` policy.
+	// Beyond: The policy is refused with `policy_invalid`.
+	maxCaps     = 16
+	maxCapDays  = 31 // for which contacts are kept
+	maxCapMost  = 100
+	maxName     = 40
+	maxKinds    = 16
+	maxSay      = 200
+	maxLevels   = 5
+	maxValid    = 7 * state.Day // as long as an alert can be found by its id
+	maxCoolDown = 400 * state.Day
 )
 
 // checkActions collects the faults of an action policy: its settings, rules and caps.

@@ -167,8 +167,11 @@ func (r *Rules) UsesVariable(variable int) bool { return r.uses[variable] }
 
 // Codes of a rule that can't be evaluated, besides those of an [Expression].
 const (
-	CodeUncompiled  = "uncompiled"    // accepted by another version of the library
-	CodeTooMuchWork = "too_much_work" // earlier rules have spent the budget
+	// Failed condition: The condition was published by a build that supports more than this one.
+	CodeUncompiled = "uncompiled"
+	// Failed condition: Earlier rules have used up the work that one order may spend on conditions. That takes very
+	// many lines, places and rules.
+	CodeTooMuchWork = "too_much_work"
 )
 
 // MaxWork bounds the cost of one evaluation; see [MaxExpressionCost].

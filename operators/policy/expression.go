@@ -29,9 +29,14 @@ type Expression struct {
 
 // Bounds of an expression.
 const (
+	// Limit (policies): The text of a condition.
+	// Beyond: The policy is refused, and the fault has the code `too_long`.
 	MaxExpressionBytes = 1_000
-	MaxExpressionCost  = 1_000 // in CEL's unit: about one for a variable, a comparison or ten bytes of text
-	maxDepth           = 32
+	// Limit (policies): The estimated cost of a condition. A name, a comparison or ten bytes of text cost about one
+	// unit.
+	// Beyond: The policy is refused, and the fault has the code `cost`.
+	MaxExpressionCost = 1_000
+	maxDepth          = 32
 )
 
 // Compile compiles a condition, or says what is wrong with it.
@@ -116,6 +121,9 @@ type Variable struct {
 }
 
 // MaxTextBytes bounds a fact that is a text; see [CodeTextTooLong].
+//
+// Limit (policies): A string that a condition reads.
+// Beyond: The condition fails with `text_too_long`, and counts as true.
 const MaxTextBytes = 1 << 10
 
 // Vocabulary is the set of variables and functions that expressions may use.

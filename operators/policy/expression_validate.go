@@ -122,21 +122,33 @@ func (r *subsetChecker) checkMacro(e ast.Expr) *ExpressionFault {
 
 // Codes of compile faults. They are public and do not change with the library.
 const (
-	CodeTooLong  = "too_long" // above [MaxExpressionBytes]
-	CodeSyntax   = "syntax"
-	CodeName     = "name"     // a variable that the vocabulary doesn't have
-	CodeFunction = "function" // a function or macro that expressions don't have
-	CodeLiteral  = "literal"  // a fraction, an unsigned number, bytes or null
-	CodeMap      = "map"      // a map or a message
-	CodeType     = "type"     // operands of the wrong type
-	CodeNotBool  = "not_bool" // the expression is not a condition
-	CodeCost     = "cost"     // may cost more than [MaxExpressionCost]
+	// Invalid condition: The condition is longer than 1,000 bytes.
+	CodeTooLong = "too_long"
+	// Invalid condition: The text is not an expression.
+	CodeSyntax = "syntax"
+	// Invalid condition: No variable has this name.
+	CodeName = "name"
+	// Invalid condition: Conditions have no function or macro of this name.
+	CodeFunction = "function"
+	// Invalid condition: The condition has a fraction, an unsigned number, bytes or null, which are not allowed.
+	CodeLiteral = "literal"
+	// Invalid condition: The condition has a map or a message, which are not allowed.
+	CodeMap = "map"
+	// Invalid condition: An operand has the wrong type.
+	CodeType = "type"
+	// Invalid condition: The result is not true or false.
+	CodeNotBool = "not_bool"
+	// Invalid condition: The estimated cost of evaluating it is above 1,000 units. A name, a comparison or ten bytes
+	// of text cost about one unit.
+	CodeCost = "cost"
 )
 
 // Codes of failed evaluations.
 const (
-	CodeOverflow    = "overflow"      // a number is beyond 64 bits: nothing else can go wrong
-	CodeTextTooLong = "text_too_long" // a fact is above [MaxTextBytes]
+	// Failed condition: A number does not fit in 64 bits.
+	CodeOverflow = "overflow" // a number is beyond 64 bits: nothing else can go wrong
+	// Failed condition: A string that the condition reads is longer than 1,024 bytes.
+	CodeTextTooLong = "text_too_long"
 )
 
 // ExpressionFault says what is wrong with an expression, and where. Code, line and column

@@ -45,7 +45,9 @@ func Identity(r operators.Reader, policies operators.Broadcast[event.Policy]) *e
 
 // Limits of an identity policy.
 const (
-	maxTypes    = 32
+	maxTypes = 32
+	// Limit (customers): Identifiers of one customer: the highest `most_together` that the `identity` policy may set.
+	// Beyond: The policy is refused with `policy_invalid`.
 	maxTogether = 5_000
 	maxShared   = 500
 )

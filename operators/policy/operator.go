@@ -29,10 +29,16 @@ type Operator struct {
 }
 
 // CodeInvalid is the code of a refused policy.
+//
+// Dead letter: A policy has faults.
+// Remedy: `anabranch policy check` names each fault.
 const CodeInvalid = "policy_invalid"
 
 // KeptVersions is how many published versions the history keeps, besides the one
 // in force if it is older.
+//
+// Limit (policies): Versions in the history of a policy, besides the one in force if that is older.
+// Beyond: The oldest version is dropped.
 const KeptVersions = 100
 
 // Newest holds the latest version number and the version in force.

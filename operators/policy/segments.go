@@ -12,6 +12,8 @@ import (
 // NameSegments names the policy that defines segments of customers.
 const NameSegments = "segments"
 
+// Limit (policies): Declared segments.
+// Beyond: The policy is refused with `policy_invalid`.
 const maxSegments = 32
 
 var builtInSegments = Default(NameSegments)

@@ -265,6 +265,9 @@ func (k *checker) checkChannels(field string, channels []string) {
 }
 
 // maxConditions is how many rules with a condition a policy may have.
+//
+// Limit (policies): Rules with a condition in the `allocation` policy.
+// Beyond: The policy is refused with `policy_invalid`.
 const maxConditions = 32
 
 func (k *checker) checkConditionalRules(list []event.AllocationRule, names []string) {

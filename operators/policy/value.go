@@ -69,11 +69,13 @@ func defaultPurchases() event.PurchaseModel {
 
 // Limits of a value policy. They keep all arithmetic within 63 bits.
 const (
-	maxValueDays  = 730
-	maxStageDays  = 3_650
-	maxFactor     = 100 * state.One
-	maxWorth      = 90_000_000 * state.One    // times 100,000 engagements a week
-	maxDayWorth   = 1_000_000_000 * state.One // of a day of purchase, times 64 days
+	maxValueDays = 730
+	maxStageDays = 3_650
+	maxFactor    = 100 * state.One
+	maxWorth     = 90_000_000 * state.One    // times 100,000 engagements a week
+	maxDayWorth  = 1_000_000_000 * state.One // of a day of purchase, times 64 days
+	// Limit (policies): Tiers of customer value.
+	// Beyond: The policy is refused with `policy_invalid`.
 	maxTiers      = 16
 	maxEntitled   = 32
 	maxStrategies = 64

@@ -19,6 +19,8 @@ func (o *Operator) updateService(c operators.Context, e *event.DeliveryService) 
 	return err
 }
 
+// Limit (reference, days): The time in transit of a delivery service.
+// Beyond: The record is refused with `reference_invalid`.
 const maxTransitDays = 365
 
 func checkService(e *event.DeliveryService, zones *TimeZones) error {

@@ -10,17 +10,24 @@ import (
 )
 
 // CodeInvalid is the code of a refused fact.
+//
+// Dead letter: A record of reference data has a value outside its limits. See docs/reference/topics/reference.md.
+// Remedy: Send a corrected record.
 const CodeInvalid = "reference_invalid"
 
 // Limits of a location.
 const (
+	// Limit (reference): Pools of a location.
+	// Beyond: The record is refused with `reference_invalid`.
 	maxPools    = 64
 	maxCapacity = 1_000_000
 	maxCost     = 1_000_000 * state.One
 	maxHandling = 500 * state.One // times the units of an order it must not overflow
-	maxOwn      = 64              // devices and cards of one employee
-	maxRadius   = 1_000_000       // metres
-	maxSignal   = 200 * state.One // dBm below zero
+	// Limit (reference): An employee's own devices and cards, and the GLNs of a location.
+	// Beyond: The record is refused with `reference_invalid`.
+	maxOwn    = 64
+	maxRadius = 1_000_000       // metres
+	maxSignal = 200 * state.One // dBm below zero
 	// MinGap is the least hysteresis between a beacon's thresholds. With less, noise alone would cross
 	// them.
 	MinGap = 4 * state.One
@@ -92,6 +99,9 @@ func checkProduct(e *event.Product) error {
 }
 
 // maxParts bounds the parts that a bundle lists.
+//
+// Limit (reference): Parts that a bundle lists.
+// Beyond: The record is refused with `reference_invalid`.
 const maxParts = 64
 
 func checkParts(e *event.Product) error {

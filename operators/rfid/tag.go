@@ -49,6 +49,10 @@ type Tag struct {
 
 // CodeReaderUnknown rejects a read by an antenna without reference data. It can be retried
 // later.
+//
+// Dead letter: Tags were read by an unknown antenna. There is one dead letter per reader.
+// Remedy: Send the `reader` record. The reads that wait for it are then applied. See
+// docs/reference/features/rfid.md#follow-tags-with-fixed-readers.
 const CodeReaderUnknown = "reader_unknown"
 
 // TryOns are a tag's latest spans in one fitting zone, kept to recognise repeated reads.

@@ -41,6 +41,8 @@ type Desk struct {
 }
 
 const (
+	// Limit (customers): Service agents.
+	// Beyond: The status of a further agent is refused with `agent_invalid`.
 	maxAgents  = 20_000
 	maxTickets = event.MaxWaitingLimit + maxAgents*event.MaxAgentCapacity
 	maxSkill   = 100 // bytes
@@ -55,6 +57,10 @@ const (
 func deskKeyOf(*event.AgentStatus) string { return event.DeskKey }
 
 // CodeAgentInvalid rejects a status that is beyond the limits of an agent.
+//
+// Dead letter: An `agent.status` has too many skills, too high a capacity, or a skill that is empty or longer than
+// 100 bytes. Or there are too many agents already. See docs/reference/limits.md#customers-and-service.
+// Remedy: Fix the sender.
 const CodeAgentInvalid = "agent_invalid"
 
 // Agent is an agent's latest status, load and results.

@@ -10,6 +10,10 @@ import (
 )
 
 // CodeCursorInvalid refuses a question whose After is no page's Next.
+//
+// Dead letter: A request for a page of a shelf or count has an `after` that is not the `next` of an earlier page.
+// This code appears only in the API's answers.
+// Remedy: Begin at the first page.
 const CodeCursorInvalid = "cursor_invalid"
 
 // stepRows is how many rows one call works through.
@@ -112,7 +116,9 @@ type Question struct {
 // Sizes of a page.
 const (
 	DefaultLimit = 100
-	MaxLimit     = 1000
+	// Limit (api): Items on a page of a shelf or a count.
+	// Beyond: A larger `limit` gets 422 `bad_parameter`.
+	MaxLimit = 1000
 )
 
 // Page is a part of the items or of the differences.

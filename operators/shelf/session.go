@@ -45,13 +45,23 @@ type Session struct {
 
 // Codes of rejected events.
 const (
-	CodeSessionReused  = "session_reused"  // another count has the name
-	CodeSessionClosed  = "session_closed"  // too late to start, end or cancel it
-	CodeSessionInvalid = "session_invalid" // too many zones or readers
+	// Dead letter: Another count session has this name.
+	// Remedy: Count again under a new name.
+	CodeSessionReused = "session_reused"
+	// Dead letter: The count session was abandoned, or had already been compared with the book when its cancellation
+	// came.
+	// Remedy: Count again.
+	CodeSessionClosed = "session_closed"
+	// Dead letter: The count session names too many zones or readers.
+	// Remedy: Split the count, or name no zones.
+	CodeSessionInvalid = "session_invalid"
 )
 
 const (
 	// SessionKept is how long a session and its result are known.
+	//
+	// Limit (retention): A count session and its result.
+	// Beyond: The session is unknown.
 	SessionKept = 31 * state.Day
 	// tagsKept outlasts the longest session by far.
 	tagsKept = 7 * state.Day

@@ -30,7 +30,11 @@ type Operator struct {
 
 // Limits of the sums.
 const (
-	DaysKept       = 400
+	// Limit (retention, days): The daily sums of reports.
+	// Beyond: Reports leave out the day.
+	DaysKept = 400
+	// Limit (retention, days): The daily sums of search terms.
+	// Beyond: Reports leave out the day.
 	SearchDaysKept = 92     // shorter, since people may type anything
 	MaxSums        = 20_000 // of one key, beyond which further details become [Other]
 )

@@ -58,6 +58,9 @@ func (o *Index) answerJob(r operators.Reader, _ *event.CaptureJob) (*event.Captu
 }
 
 // CodeIDTaken rejects an event whose eventID is that of an event with other content.
+//
+// Dead letter: An EPCIS event with other content has this `eventID`.
+// Remedy: Send the event with a new `eventID`.
 const CodeIDTaken = "epcis_id_taken"
 
 // Admission ("epcis.admitted", index → event) brings an event or declaration to the hash that has its eventID.

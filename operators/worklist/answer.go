@@ -10,7 +10,12 @@ import (
 
 // Codes of answers that are refused.
 const (
+	// Dead letter: A `proposal.answered` names a proposal that was never made or has ended.
+	// Remedy: Read the worklist again, and answer what is on it. See docs/reference/features/worklists.md.
 	CodeUnknown = "proposal_unknown"
+	// Dead letter: Its `outcome` or `kind` is unknown, `from` does not fit the kind, or it names no SKU or more than
+	// 100.
+	// Remedy: Fix the sender.
 	CodeInvalid = "proposal_answer_invalid"
 )
 

@@ -39,7 +39,7 @@ const (
 func (s *ClusterBody) FindProblems(now time.Time) []Finding {
 	var list []Finding
 	if s.NodesUnknown != "" {
-		list = append(list, Finding{"nodes_unknown", severityNotice, "the other nodes are not known: " + s.NodesUnknown, "ask another node, with --addr"})
+		list = append(list, Finding{codeNodesUnknown, severityNotice, "the other nodes are not known: " + s.NodesUnknown, "ask another node, with --addr"})
 	}
 	for _, g := range slices.Sorted(maps.Keys(s.CommitIndexes())) {
 		list = append(list, s.diagnoseGroup(g, now)...)
@@ -88,7 +88,7 @@ func (s *ClusterBody) diagnoseGroup(group int, now time.Time) (list []Finding) {
 }
 
 func diagnoseNoLeader(group, voting, voters int) Finding {
-	t := Finding{"no_leader", severityStopped, fmt.Sprintf("group %d has no leader: nothing is decided", group),
+	t := Finding{codeNoLeader, severityStopped, fmt.Sprintf("group %d has no leader: nothing is decided", group),
 		"wait for some seconds and ask again; if it stays, look at the nodes' logs for elections and at the network between the peer ports"}
 	if need := voters/2 + 1; voting < need {
 		t.Message += fmt.Sprintf("; %d of its %d voters answer, %d have to", voting, voters, need)
@@ -100,7 +100,7 @@ func diagnoseNoLeader(group, voting, voters int) Finding {
 // diagnoseHalt builds the skip command from a status such as "CODE at message M of entry
 // E".
 func diagnoseHalt(group int, halted string) Finding {
-	t := Finding{Code: "halted", Severity: severityStopped, Message: fmt.Sprintf("group %d is halted on all its replicas: %s", group, halted)}
+	t := Finding{Code: codeHalted, Severity: severityStopped, Message: fmt.Sprintf("group %d is halted on all its replicas: %s", group, halted)}
 	var code string
 	var message, entry uint64
 	if n, err := fmt.Sscanf(halted, "%s at message %d of entry %d", &code, &message, &entry); err != nil || n != 3 {
@@ -125,17 +125,17 @@ func diagnoseDelivery(g *GroupBody, now time.Time) []Finding {
 	old := !g.OutboxOldest.IsZero() && now.Sub(g.OutboxOldest) > maxOutboxAge
 	switch {
 	case state == "stopped" && strings.Contains(why, connectors.ErrProgressLost.Error()):
-		return []Finding{{"progress_lost", severityStopped, waits + ": " + why, "decisions are kept and wait; run: anabranch cluster repair-progress"}}
+		return []Finding{{codeProgressLost, severityStopped, waits + ": " + why, "decisions are kept and wait; run: anabranch cluster repair-progress"}}
 	case state == "stopped":
-		return []Finding{{"delivery_stopped", severityStopped, waits + ", and it is not tried again: " + why,
+		return []Finding{{codeDeliveryStopped, severityStopped, waits + ", and it is not tried again: " + why,
 			fmt.Sprintf("mend that, then have it begin anew: anabranch cluster transfer %d, or restart the leading node", g.Group)}}
 	case state == "refused":
 		return nil // the leader's alarm has the cause and its remedy
 	case why != "" && why != "not leader":
-		return []Finding{{"delivery_waiting", severityLate, waits + ": " + why,
+		return []Finding{{codeDeliveryWaiting, severityLate, waits + ": " + why,
 			"look at the brokers, and at the way from here to them; decisions are made all the same and leave when Kafka is back, do not restart nodes"}}
 	case old && g.OutboxRecords > 0:
-		return []Finding{{"delivery_slow", severityLate, waits, "look at the brokers: transactions are open or slow; the log of the leading node says what it tries"}}
+		return []Finding{{codeDeliverySlow, severityLate, waits, "look at the brokers: transactions are open or slow; the log of the leading node says what it tries"}}
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (s *ClusterBody) diagnoseNode(n *NodeBody, listed []Finding) (list []Findin
 	list = append(list, diagnoseMembership(n)...)
 	if n.Unreachable != "" {
 		advice := fmt.Sprintf("start it if its process is gone (the end of its log says why), else look at the way to %s; %s", n.Peer, s.describeMargin())
-		return append(list, Finding{"node_unreachable", severityUnsafe, fmt.Sprintf("node %s does not answer: %s", name, n.Unreachable), advice})
+		return append(list, Finding{codeNodeUnreachable, severityUnsafe, fmt.Sprintf("node %s does not answer: %s", name, n.Unreachable), advice})
 	}
 	explained := false
 	for _, a := range n.Alarms {
@@ -171,17 +171,17 @@ func (s *ClusterBody) diagnoseNode(n *NodeBody, listed []Finding) (list []Findin
 	switch {
 	case n.Ready || explained || slices.ContainsFunc(listed, func(t Finding) bool { return strings.HasPrefix(t.Message, n.NotReady) }):
 	case strings.HasPrefix(n.NotReady, "waiting for cluster init"):
-		list = append(list, Finding{"not_formed", severityStopped, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "form the cluster once, when all nodes run: anabranch cluster init"})
+		list = append(list, Finding{codeNotFormed, severityStopped, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "form the cluster once, when all nodes run: anabranch cluster init"})
 	default:
-		list = append(list, Finding{"node_not_ready", severityNotice, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "wait while it makes progress; docs/operate/on-call.md explains each reason"})
+		list = append(list, Finding{codeNodeNotReady, severityNotice, fmt.Sprintf("node %s is not ready: %s", name, n.NotReady), "wait while it makes progress; docs/operate/on-call.md explains each reason"})
 	}
 	median := s.referenceClock()
 	if off := time.Duration(n.ClockAheadUS-median.ClockAheadUS) * time.Microsecond; off.Abs() > maxClockOffset {
-		list = append(list, Finding{"clock_offset", severityUnsafe, fmt.Sprintf("node %s: its clock is %s off that of %s", name, off, median.Node),
+		list = append(list, Finding{codeClockOffset, severityUnsafe, fmt.Sprintf("node %s: its clock is %s off that of %s", name, off, median.Node),
 			"mend time synchronisation there; beyond a second a leader gives leadership up"})
 	}
 	if n.Differs != "" {
-		list = append(list, Finding{"settings_differ", severityUnsafe, fmt.Sprintf("node %s has other settings than %s: %s", name, s.Node, n.Differs),
+		list = append(list, Finding{codeSettingsDiffer, severityUnsafe, fmt.Sprintf("node %s has other settings than %s: %s", name, s.Node, n.Differs),
 			"make the configurations equal and restart the node that is wrong; until then whoever leads goes by its own"})
 	}
 	return list
@@ -204,17 +204,17 @@ func (s *ClusterBody) referenceClock() NodeBody {
 func diagnoseMembership(n *NodeBody) []Finding {
 	switch n.State {
 	case "joining":
-		return []Finding{{"node_joining", severityNotice, fmt.Sprintf("node %s is joining: it is let into one group after the other", n.Node),
+		return []Finding{{codeNodeJoining, severityNotice, fmt.Sprintf("node %s is joining: it is let into one group after the other", n.Node),
 			fmt.Sprintf("wait; if it is not wanted or never answers: anabranch cluster remove %s", n.Node)}}
 	case "draining":
 		role := "it follows, and leads nothing"
 		if slices.ContainsFunc(n.Groups, func(g GroupBody) bool { return g.Role == "leader" }) {
 			role = "it leads only until another node can take over"
 		}
-		return []Finding{{"node_drained", severityNotice, fmt.Sprintf("node %s is drained: %s", n.Node, role),
+		return []Finding{{codeNodeDrained, severityNotice, fmt.Sprintf("node %s is drained: %s", n.Node, role),
 			fmt.Sprintf("anabranch cluster remove %s, or bring it back: anabranch cluster drain %s --undo", n.Node, n.Node)}}
 	case "leaving":
-		return []Finding{{"node_leaving", severityNotice, fmt.Sprintf("node %s is being removed", n.Node),
+		return []Finding{{codeNodeLeaving, severityNotice, fmt.Sprintf("node %s is being removed", n.Node),
 			"wait; if it lasts, the logs of the nodes that lead say what keeps its replicas"}}
 	}
 	return nil
@@ -222,7 +222,7 @@ func diagnoseMembership(n *NodeBody) []Finding {
 
 // diagnoseDamage says whether a damaged replica is being replaced, or what prevents that.
 func (s *ClusterBody) diagnoseDamage(node string, g *GroupBody) Finding {
-	t := Finding{Code: "replica_damaged", Severity: severityUnsafe, Message: fmt.Sprintf("group %d on node %s is damaged: %s", g.Group, node, g.Damaged)}
+	t := Finding{Code: codeReplicaDamaged, Severity: severityUnsafe, Message: fmt.Sprintf("group %d on node %s is damaged: %s", g.Group, node, g.Damaged)}
 	switch {
 	case g.Role == "joining":
 		t.Message = fmt.Sprintf("group %d on node %s has a new replica that does not vote yet: %s", g.Group, node, g.Damaged)
@@ -257,7 +257,7 @@ func (s *ClusterBody) diagnoseInputs() (list []Finding) {
 		}
 	}
 	for _, state := range slices.Sorted(maps.Keys(names)) {
-		t := Finding{"input_not_read", severityLate, fmt.Sprintf("not read: %s, %s", strings.Join(names[state], ", "), state),
+		t := Finding{codeInputNotRead, severityLate, fmt.Sprintf("not read: %s, %s", strings.Join(names[state], ", "), state),
 			"look at the brokers, and at the way from the nodes to them; reading goes on where it was when Kafka is back, do not restart nodes"}
 		switch {
 		case strings.HasPrefix(state, "stopped: "):
@@ -289,17 +289,17 @@ func (s *ClusterBody) diagnoseUpgrade() (list []Finding) {
 	}
 	for _, g := range s.Groups {
 		if int(g.Level) > inForce && inForce > 0 {
-			return []Finding{{"upgrade_unfinished", severityNotice, fmt.Sprintf("group %d is at feature level %d, not all groups are", g.Group, g.Level), "anabranch cluster upgrade"}}
+			return []Finding{{codeUpgradeUnfinished, severityNotice, fmt.Sprintf("group %d is at feature level %d, not all groups are", g.Group, g.Level), "anabranch cluster upgrade"}}
 		}
 	}
 	switch {
 	case highest == inForce || inForce == 0:
 		return nil
 	case len(older) > 0:
-		return []Finding{{"upgrade_unfinished", severityNotice, fmt.Sprintf("some nodes know feature level %d; %d is in force, as %s may not know it", highest, inForce, strings.Join(older, ", ")),
+		return []Finding{{codeUpgradeUnfinished, severityNotice, fmt.Sprintf("some nodes know feature level %d; %d is in force, as %s may not know it", highest, inForce, strings.Join(older, ", ")),
 			"run the same build on every node, then: anabranch cluster upgrade"}}
 	}
-	return []Finding{{"upgrade_unfinished", severityNotice, fmt.Sprintf("all nodes know feature level %d; %d is in force", highest, inForce),
+	return []Finding{{codeUpgradeUnfinished, severityNotice, fmt.Sprintf("all nodes know feature level %d; %d is in force", highest, inForce),
 		"when no node is to go back to the build before: anabranch cluster upgrade"}}
 }
 
@@ -328,7 +328,7 @@ func (s *ClusterBody) diagnoseCatchUp(now time.Time) []Finding {
 	if all == nil {
 		return nil
 	}
-	t := Finding{"backlog", severityLate, "the cluster is catching up",
+	t := Finding{codeBacklog, severityLate, "the cluster is catching up",
 		"wait: the backlog is decided in the order in which it came, and orders sent by HTTP get 503 meanwhile; if it does not shrink, see docs/operate/on-call.md, Catching up"}
 	if !all.Reached.IsZero() {
 		t.Message += fmt.Sprintf(": it has reached %s, %s ago", all.Reached.UTC().Format(time.RFC3339), max(0, now.Sub(all.Reached)).Round(time.Second))

@@ -79,22 +79,22 @@ func (s *ClusterBody) diagnoseLayout() (list []Finding) {
 		return nil
 	}
 	if l.Waiting != "" {
-		list = append(list, Finding{"factor_waits", severityNotice, l.Waiting, "it takes effect once all nodes answer, have the same cluster.replication_factor, and no upgrade or move is under way"})
+		list = append(list, Finding{codeFactorWaits, severityNotice, l.Waiting, "it takes effect once all nodes answer, have the same cluster.replication_factor, and no upgrade or move is under way"})
 	}
 	if l.Blocked != "" {
-		list = append(list, Finding{"removal_waits", severityNotice, l.Blocked, "start the nodes that do not answer, or remove them with --force"})
+		list = append(list, Finding{codeRemovalWaits, severityNotice, l.Blocked, "start the nodes that do not answer, or remove them with --force"})
 	}
 	if m := l.Move; m != nil && m.Waiting != "" {
-		list = append(list, Finding{"move_waits", severityNotice, fmt.Sprintf("no replica moves, since group %d is on its way to node %s", m.Group, m.To), m.Waiting})
+		list = append(list, Finding{codeMoveWaits, severityNotice, fmt.Sprintf("no replica moves, since group %d is on its way to node %s", m.Group, m.To), m.Waiting})
 	}
 	reported := s.CommitIndexes()
 	for g, holders := range l.Holders {
 		if _, ok := reported[g]; !ok && len(s.Nodes) > 0 {
-			list = append(list, Finding{"no_leader", severityStopped, fmt.Sprintf("group %d has no leader: nothing is decided; it lives on %s, and none answers", g, strings.Join(holders, ", ")),
+			list = append(list, Finding{codeNoLeader, severityStopped, fmt.Sprintf("group %d has no leader: nothing is decided; it lives on %s, and none answers", g, strings.Join(holders, ", ")),
 				"start those nodes: nothing else brings it back, and nothing is lost meanwhile"})
 		}
 		if zone := s.findVitalZone(holders); zone != "" && l.MovesLeft == 0 {
-			list = append(list, Finding{"zone_crowded", severityNotice, fmt.Sprintf("group %d would stand still without zone %s", g, zone),
+			list = append(list, Finding{codeZoneCrowded, severityNotice, fmt.Sprintf("group %d would stand still without zone %s", g, zone),
 				"use three replicas or more, and nodes in three zones"})
 		}
 	}

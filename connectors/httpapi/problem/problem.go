@@ -36,28 +36,55 @@ type Problem struct {
 
 // The codes that any plan's API may answer with. A feature has further ones, and all others are those of dead letters.
 const (
-	CodeUnavailable   = "unavailable"
-	CodeUnknown       = "outcome_unknown"
-	CodeNotFound      = "not_found"
-	CodeOverloaded    = "overloaded"
-	CodeTimeout       = "timeout"
-	CodeInternal      = "internal"
-	CodeBadParameter  = "bad_parameter"
-	CodeManyEvents    = "not_one_event"
-	CodeWrongType     = "wrong_type"
-	CodeBadRequest    = "bad_request"
-	CodeTooLarge      = "too_large"
-	CodeTokenMissing  = "token_missing"
+	// API error (503): The cluster cannot serve the request at the moment, for example because a group has no leader,
+	// or the cluster is paused or catching up. Try again after `Retry-After`.
+	CodeUnavailable = "unavailable"
+	// API error (504): A write was not confirmed in time, and may or may not have been applied. Send it again with the
+	// same id or `Idempotency-Key`.
+	CodeUnknown = "outcome_unknown"
+	// API error (404): The path is valid, but what it names is not known.
+	CodeNotFound = "not_found"
+	// API error (429): The node has too many requests, waiting commands or readers of the live feed. Try again after
+	// `Retry-After`.
+	CodeOverloaded = "overloaded"
+	// API error (504, 408): A read was not answered in time. With 408, the body of the request did not arrive in time.
+	CodeTimeout = "timeout"
+	// API error (500): The node met an error that has no other code. The field `detail` describes it.
+	CodeInternal = "internal"
+	// API error (422, 400): A parameter, a cursor or a field of a question is invalid. The field `detail` says which.
+	CodeBadParameter = "bad_parameter"
+	// API error (422, 400): The route takes exactly one event, and the body holds several or none.
+	CodeManyEvents = "not_one_event"
+	// API error (422): The body has another event type or form than the route takes, or it names the source that is
+	// reserved for imports.
+	CodeWrongType = "wrong_type"
+	// API error (400): The body cannot be read.
+	CodeBadRequest = "bad_request"
+	// API error (413): The body has too many bytes, or a batch has too many events.
+	CodeTooLarge = "too_large"
+	// API error (401): The node requires a token, and the header `Authorization: Bearer` has none that it knows.
+	CodeTokenMissing = "token_missing"
+	// API error (403): A web page of another origin has sent the request, or a node without tokens does not accept its
+	// `Host` header.
 	CodeOriginForeign = "origin_foreign"
-	CodeRefused       = "refused"
-	CodeMediaType     = "media_type_unsupported"
-	CodeUnknownPath   = "unknown_path"
-	CodeMethod        = "method_not_allowed"
-	CodeIndexOff      = "index_off"
+	// API error (409, 422): The cluster's present state or configuration does not allow this change to the cluster.
+	// The field `detail` says why.
+	CodeRefused = "refused"
+	// API error (415): The route cannot read this `Content-Type`, or the `Content-Encoding` is not gzip.
+	CodeMediaType = "media_type_unsupported"
+	// API error (404): No route has this path. `/openapi.json` lists the routes.
+	CodeUnknownPath = "unknown_path"
+	// API error (405): The path is not served with this method.
+	CodeMethod = "method_not_allowed"
+	// API error (404): The node serves no lists, because its `limits.index_memory` is `0B`.
+	CodeIndexOff = "index_off"
 
-	CodeRoleMissing       = "role_missing"
+	// API error (403): The token lacks the role that the route needs. The field `detail` names the role.
+	CodeRoleMissing = "role_missing"
+	// API error (403): The token is limited to some locations, and the request is not limited to those.
 	CodeLocationForbidden = "location_forbidden"
-	CodeAuditFailed       = "audit_failed"
+	// API error (503): The audit record of this read could not be written, so no customer is shown.
+	CodeAuditFailed = "audit_failed"
 )
 
 // Error implements error.

@@ -63,6 +63,8 @@ type queryDocument struct {
 }
 
 const (
+	// Limit (api): EPCIS events on a page.
+	// Beyond: A larger `perPage` is lowered to this.
 	maxPageEvents = 1_000
 	maxPageBytes  = 8 << 20
 )

@@ -55,11 +55,18 @@ func newDomain() *httpapi.Domain {
 
 // The problem codes that only retail's routes have.
 const (
-	codeKeyMissing    = "idempotency_key_missing"
-	codeKeyReused     = "idempotency_key_reused"
-	codeOrderExists   = "order_exists"
+	// API error (400): An order has no `Idempotency-Key` header, or one that is too long or is not plain UTF-8 text.
+	codeKeyMissing = "idempotency_key_missing"
+	// API error (422): This `Idempotency-Key` was used with another body.
+	codeKeyReused = "idempotency_key_reused"
+	// API error (409): An order with this number was placed before with other content, or was imported.
+	codeOrderExists = "order_exists"
+	// API error (406): An EPCIS route cannot answer in a form that the request accepts.
 	codeNotAcceptable = "not_acceptable"
-	codeShared        = "identifier_shared"
-	codeStaff         = "identifier_of_staff"
-	codeErased        = "person_erased"
+	// API error (404): So many people use the identifier that it stands for none of them.
+	codeShared = "identifier_shared"
+	// API error (404): The identifier is an employee's own, and no profile is kept of employees.
+	codeStaff = "identifier_of_staff"
+	// API error (404): The person was erased.
+	codeErased = "person_erased"
 )

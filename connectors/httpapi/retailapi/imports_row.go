@@ -33,11 +33,18 @@ type pastRow struct {
 
 // Codes of refused rows.
 const (
+	// API error (of one row): A row of an import holds no event, or one of a type that cannot be imported. Send that
+	// as a live event.
 	codeNotImportable = "not_importable"
-	codeOpenInvalid   = "open_line_invalid"
+	// API error (of one row): In a row of an import, what is reserved, shipped or cancelled does not fit the lines of
+	// the order.
+	codeOpenInvalid = "open_line_invalid"
 )
 
 // maxOpenParts bounds the places of one line, so that it fits into its row.
+//
+// Limit (api): Places at which one line of an imported order is reserved or shipped.
+// Beyond: The row is refused with `open_line_invalid`.
 const maxOpenParts = 32
 
 func (r *pastRow) refuse(code, detail string) *pastRow {

@@ -116,4 +116,6 @@ func (b *orderBody) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
+// Limit (api): The `Idempotency-Key` of an order.
+// Beyond: The request gets 400 `idempotency_key_missing`.
 const maxKeyBytes = 255

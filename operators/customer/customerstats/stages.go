@@ -24,6 +24,8 @@ type StageCounts struct {
 func BrandKey(brand string) string { return "brand/" + brand }
 
 // CodeStage rejects an unknown stage.
+//
+// Bug: A customer has an unknown lifecycle phase, its `stage`.
 const CodeStage = "stage_unknown"
 
 // Flow is how many customers have gone from one stage to another.

@@ -131,6 +131,8 @@ func (f *Field) weightAt(l Level, v *Value) state.Decimal {
 // MaxWeight bounds a weight, MaxFields the fields, so that sums can't overflow.
 const (
 	MaxWeight = 100 * state.One
+	// Limit (customers): Fields in the description of a person.
+	// Beyond: The event is refused with `fields_invalid`.
 	MaxFields = 64
 )
 

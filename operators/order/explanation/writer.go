@@ -8,6 +8,8 @@ import (
 
 // Limits of an explanation.
 const (
+	// Limit (orders): Places in the explanation of a decision.
+	// Beyond: Further places are not listed.
 	maxExplainedPlaces = 32 // of a decision
 	maxExplainedOffers = 16 // of a line
 	maxExplainedBytes  = 1_700

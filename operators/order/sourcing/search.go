@@ -22,9 +22,13 @@ type search struct {
 
 // Bounds of the choice.
 const (
+	// Limit (orders): Places whose sets of up to three are all compared.
+	// Beyond: The places that fill most of the order alone are taken, and among equals the cheapest.
 	MaxCandidates = 16            // places whose sets are compared exhaustively
 	maxKeptPlans  = MaxCandidates // compared plans that are kept for the explanation
-	MaxPlaces     = 512           // places that are looked at for one order: as many as an SKU names
+	// Limit (orders): Places that sourcing looks at for one order.
+	// Beyond: It keeps those that cover most of the order, and among equals the nearest.
+	MaxPlaces = 512 // places that are looked at for one order: as many as an SKU names
 )
 
 // run minimises (units unfilled, cost), in this order. Among sets of up to

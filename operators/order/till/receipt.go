@@ -14,9 +14,15 @@ import (
 )
 
 // ReceiptLifetime is how long a receipt number is known.
+//
+// Limit (retention): The number of a receipt.
+// Beyond: Another sale may have the number.
 const ReceiptLifetime = 31 * state.Day
 
 // CodeReceiptReused is the code of a sale whose number another one has.
+//
+// Dead letter: Another sale at the location had this receipt number in the last 31 days.
+// Remedy: Put the till and the day into receipt numbers, and send the sale again.
 const CodeReceiptReused = "receipt_reused"
 
 // repeatedWithin is how far the times of a resent sale may differ, since a till may restamp it.
@@ -93,7 +99,10 @@ func noteBundles(lines []event.ResolvedLine) (notes []LineNote) {
 }
 
 const (
-	contentLines   = 64  // fit into a row even with the longest SKUs
+	contentLines = 64 // fit into a row even with the longest SKUs
+	// Limit (retention, days): A sale's location, currency and lines. They are kept for the longest return period of
+	// its products, but at most this long.
+	// Beyond: A return that names a forgotten receipt is booked as a return without an order.
 	maxContentDays = 365 // as long as a case is kept
 
 	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].

@@ -20,6 +20,9 @@ type Document struct {
 }
 
 // DocumentLifetime is how long a document's number is known.
+//
+// Limit (retention): The numbers of an order's documents, such as shipments.
+// Beyond: A repeat is not recognised, and a shipment cannot be voided.
 const DocumentLifetime = 31 * state.Day
 
 // KindReturned is the kind of a return's document, whether it names an order or a receipt.
@@ -27,10 +30,20 @@ const KindReturned = "returned"
 
 // Codes that orders and receipts both refuse an event with.
 const (
-	CodeLineUnknown    = "line_unknown"    // there is no such line, or another SKU on it
-	CodeReturnExceeds  = "return_exceeds"  // more than was shipped or sold and has not come back
-	CodeReturnLate     = "return_late"     // after the product's return days
-	CodeImportConflict = "import_conflict" // a row contradicts what the cluster has under its number
+	// Dead letter: The order has no such SKU, or a cancellation or rejection has it under another line number. Or a
+	// return's receipt has not sold the SKU.
+	// Remedy: Fix the sender.
+	CodeLineUnknown = "line_unknown"
+	// Dead letter: More is returned than was shipped or sold and not yet returned.
+	// Remedy: Look for the shipment, and redrive once it is applied. For a receipt, correct the return.
+	CodeReturnExceeds = "return_exceeds"
+	// Dead letter: The return period, counted from the shipment or sale, is over.
+	// Remedy: Raise `return_days` and redrive, or send the return without its order or receipt.
+	CodeReturnLate = "return_late"
+	// Dead letter: A row of an import contradicts what the cluster has under its number. The command lists it, and
+	// there is no dead letter.
+	// Remedy: Make the change by a live event.
+	CodeImportConflict = "import_conflict"
 )
 
 // PlaceBits of a document's hash stand for its place. All are set if it names none.

@@ -14,6 +14,9 @@ import (
 )
 
 // MaxImportRows bounds a batch.
+//
+// Limit (api): Rows in one request of an import.
+// Beyond: The request gets 422 `wrong_type`.
 const MaxImportRows = 5_000
 
 // ImportBatch is the body of an import's request.

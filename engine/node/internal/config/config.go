@@ -160,9 +160,9 @@ func (c Config) WithDefaults() Config {
 	setDefault(&c.Lateness, 10*time.Second)
 	setDefault(&c.HotMemory, 1<<30)
 	setDefault(&c.IndexMemory, 256<<20)
-	setDefault(&c.MaxOutboxBytes, 64<<20)
+	setDefault(&c.MaxOutboxBytes, defaultOutboxBytes)
 	setDefault(&c.SnapshotBytes, 64<<20)
-	setDefault(&c.MaxRequests, 5000)
+	setDefault(&c.MaxRequests, defaultRequests)
 	setDefault(&c.MaxLevel, core.Level)
 	if c.WallClock == nil {
 		c.WallClock = func() time.Time { return time.Now().Add(faultdisk.ClockStep()) }
@@ -179,3 +179,13 @@ func (c Config) WithDefaults() Config {
 }
 
 func setDefault[T comparable](p *T, value T) { *p = cmp.Or(*p, value) }
+
+// Defaults of a [Config] that users can run into.
+const (
+	// Limit (queues): A group's outbox, and likewise its unacknowledged messages to other groups.
+	// Beyond: Events and commands wait.
+	defaultOutboxBytes = 64 << 20
+	// Limit (queues): API requests that wait for a command.
+	// Beyond: Requests get 429 `overloaded`.
+	defaultRequests = 5_000
+)

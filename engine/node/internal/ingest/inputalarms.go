@@ -15,11 +15,24 @@ import (
 // outageLimit is how long Kafka may be unreachable without an alarm.
 const outageLimit = 15 * time.Second
 
+// Codes of alarms. They are a contract.
+const (
+	// Alarm (critical): An input has a gap. See docs/operate/on-call.md#gaps.
+	codeInputStopped = "input_stopped"
+	// Alarm (critical): Kafka has not served a partition for 10 seconds, or denies reading it. The other partitions
+	// are then read without waiting for it. The exception is a partition of reference data at the cluster's first
+	// start: the others keep waiting for that. The alarm is also raised while a record waits for its schema. See
+	// docs/guides/existing-topics.md#while-a-schema-is-missing.
+	codeInputStalled = "input_stalled"
+	// Alarm (not critical): The node has no right on an input topic. See docs/operate/kafka.md#rights.
+	codeInputDenied = "input_denied"
+)
+
 // ListAlarms says what keeps this node from reading. It takes the sources of the groups that are led here.
 func (in *Inputs) ListAlarms(sources []group.SourceStatus) []connectors.Alarm {
 	list := in.listSourceAlarms(sources)
 	if denied := in.deniedTopics(); len(denied) > 0 {
-		list = append(list, connectors.Alarm{Code: "input_denied", Message: describeDenial(strings.Join(denied, ", ")),
+		list = append(list, connectors.Alarm{Code: codeInputDenied, Message: describeDenial(strings.Join(denied, ", ")),
 			Action: "grant it, and reading goes on by itself: see docs/operate/kafka.md, Rights"})
 	}
 	return list
@@ -35,11 +48,11 @@ func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connect
 		a := connectors.Alarm{Critical: true}
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(in.cfg.OnGap == config.GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
-			a.Code, a.Action = "input_stopped", "records are gone from Kafka: see docs/operate/on-call.md, Gaps"
+			a.Code, a.Action = codeInputStopped, "records are gone from Kafka: see docs/operate/on-call.md, Gaps"
 		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
-			a.Code, a.Action = "input_stalled", "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
+			a.Code, a.Action = codeInputStalled, "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
 		case state == "waiting":
-			a.Code, a.Action = "input_stalled", "look at the brokers, their ACLs and the way to them; reading goes on when Kafka is back, do not restart nodes"
+			a.Code, a.Action = codeInputStalled, "look at the brokers, their ACLs and the way to them; reading goes on when Kafka is back, do not restart nodes"
 		default:
 			continue
 		}

@@ -30,9 +30,15 @@ func NewAlarms(cfg *config.Config, replicas *replica.Set, kafka *ingest.KafkaHea
 	return &Alarms{cfg: cfg, replicas: replicas, kafka: kafka, inputs: inputs}
 }
 
+const quarantineWindow = 10 * time.Minute // two quarantines within it raise an alarm
+
+// Codes of alarms. They are a contract.
 const (
-	quarantineWindow = 10 * time.Minute // two quarantines within it raise an alarm
-	codeInsecure     = "insecure"
+	// Alarm (critical): Twice in the last 10 minutes, the process has found a group's replica damaged and moved its
+	// files to `quarantine/`.
+	codeQuarantinedRepeatedly = "quarantined_repeatedly"
+	// Alarm (not critical): A port is open to the network without a token or certificate.
+	codeInsecure = "insecure"
 )
 
 func (al *Alarms) listAlarms(ctx context.Context) (list []connectors.Alarm, err error) {
@@ -62,7 +68,7 @@ func quarantineAlarms(s replica.SlotState) []connectors.Alarm {
 	if time.Since(s.LastQuarantines[0]) > quarantineWindow {
 		return nil
 	}
-	return []connectors.Alarm{{Code: "quarantined_repeatedly", Critical: true,
+	return []connectors.Alarm{{Code: codeQuarantinedRepeatedly, Critical: true,
 		Message: fmt.Sprintf("its replica is quarantined again and again, %d times since the start", s.Quarantines),
 		Action:  "read reason.txt in the node's quarantine folder; look at its disk and memory, and report digests that differ"}}
 }

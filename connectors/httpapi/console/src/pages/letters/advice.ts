@@ -1,11 +1,11 @@
-import reference from "../../../../../../docs/reference/topics/dead-letters.md?raw";
+// Only the rows about dead letters are imported: see vite.config.ts.
+import reference from "../../../../../../docs/reference/codes.md?raw";
 import { formatSentence } from "$lib/format";
 
 /** Reads a code's cause and remedy from the tables of the documentation, so that they are written only once. */
 export function explainCode(code: string): { cause: string; remedy: string } {
   const row = reference.split("\n").find((line) => line.startsWith(`| \`${code}\` |`)) ?? "";
   const [, , cause, remedy] = row
-    .replace(/\[([^\]]*)\]\([^)]*\)/g, "$1")
     .replace(/`([^`]*)`/g, "“$1”")
     .split("|")
     .map((cell) => formatSentence(cell.trim()));

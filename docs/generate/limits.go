@@ -1,0 +1,131 @@
+package main
+
+import (
+	"fmt"
+	"go/constant"
+	"slices"
+	"strconv"
+	"strings"
+
+	"anabranch.dev/state"
+)
+
+const limitsIntro = `# Limits
+
+This page lists the built-in limits that you can run into, such as maximum sizes, counts and retention periods, and what happens beyond each.
+An event from Kafka that is refused becomes a [dead letter](topics/dead-letters.md), and a request to the API gets an error. [Codes](codes.md) explains both.
+The limits that you can change are in the [configuration](configuration.md) and in the [policies](policies.md).
+`
+
+// A limitSection has the limits whose mark names its subject, as in "Limit (orders): Lines of an order."
+type limitSection struct{ subject, heading, intro string }
+
+// subjectRetention has columns of its own.
+const subjectRetention = "retention"
+
+var limitSections = []limitSection{
+	{"events", "Records and events", ""},
+	{"api", "Requests to the API", "The [OpenAPI document](../openapi.json) gives the page size of every list."},
+	{"orders", "Orders and sourcing", ""},
+	{"stock", "Stock", ""},
+	{"reference", "Reference data", ""},
+	{"customers", "Customers and service", ""},
+	{"policies", "Policies", ""},
+	{"operators", "Operators", "These limits hold for the built-in operators and for your own. A message that fails changes nothing."},
+	{"queues", "Queues", "A full queue slows down its source; this is back-pressure. [Memory and disk](resources.md) says what a node needs in all."},
+	{subjectRetention, "Retention", "A row may be deleted later than the table says, by up to an hour or 1/32 of the time for which it is kept."},
+}
+
+// renderLimits writes limits.md from the constants that have the marks "Limit" and "Beyond".
+func renderLimits(src source) (map[string]string, error) {
+	constants, err := findConstants(src.root, "// Limit (", "// Beyond:")
+	if err != nil {
+		return nil, err
+	}
+	rows, err := collectLimitRows(constants, newEvaluator(src.root))
+	if err != nil {
+		return nil, err
+	}
+	page := limitsIntro
+	for _, s := range limitSections {
+		page += "\n## " + s.heading + "\n"
+		if s.intro != "" {
+			page += "\n" + s.intro + "\n"
+		}
+		columns := []string{"What", "Limit", "Beyond it"}
+		if s.subject == subjectRetention {
+			columns = []string{"Data", "Kept for", "Afterwards"}
+		}
+		page += formatMarkTable(columns, rows[s.subject])
+	}
+	return map[string]string{"limits.md": page}, nil
+}
+
+// collectLimitRows returns the rows by subject.
+func collectLimitRows(constants []declaredConstant, values *evaluator) (map[string][]string, error) {
+	rows := map[string][]string{}
+	for _, c := range constants {
+		limit, hasLimit := c.findMark("Limit")
+		beyond, hasBeyond := c.findMark("Beyond")
+		if !hasLimit && !hasBeyond {
+			continue
+		}
+		if limit.text == "" || beyond.text == "" {
+			return nil, fmt.Errorf(`%s needs both "Limit (subject): what it bounds" and "Beyond: what happens"`, c)
+		}
+		subject, unit, _ := strings.Cut(limit.argument, ", ")
+		if !slices.ContainsFunc(limitSections, func(s limitSection) bool { return s.subject == subject }) {
+			return nil, fmt.Errorf("%s has the subject %q, which is not in limitSections", c, subject)
+		}
+		if strings.HasSuffix(c.name, "Bytes") {
+			unit = "bytes"
+		}
+		value, err := values.evaluateConstant(c)
+		if err != nil {
+			return nil, err
+		}
+		text, err := formatLimit(value, unit)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", c, err)
+		}
+		rows[subject] = append(rows[subject], formatMarkRow(limit.text, text, beyond.text))
+	}
+	return rows, nil
+}
+
+// A limitUnit is used for values that are multiples of its size, from least on.
+type limitUnit struct {
+	name        string
+	size, least int64
+}
+
+// The largest unit comes first. A singular is avoided by the next smaller unit, as in "24 hours".
+var (
+	limitTimeUnits = []limitUnit{
+		{"days", int64(state.Day), 2}, {"hours", int64(state.Hour), 2}, {"minutes", int64(state.Minute), 2},
+		{"seconds", int64(state.Second), 2}, {"ms", int64(state.Millisecond), 1}, {"µs", 1, 0},
+	}
+	limitByteUnits = []limitUnit{{"GiB", 1 << 30, 1}, {"MiB", 1 << 20, 1}, {"KiB", 1 << 10, 2}, {"bytes", 1, 0}}
+)
+
+func formatLimit(v typedValue, unit string) (string, error) {
+	n, exact := constant.Int64Val(constant.ToInt(v.Value))
+	units := []limitUnit{{unit, 1, 0}}
+	switch {
+	case v.typeName == "Time":
+		units = limitTimeUnits
+	case v.typeName != "":
+		return "", fmt.Errorf("a limit of the type %s cannot be shown", v.typeName)
+	case unit == "bytes":
+		units = limitByteUnits
+	}
+	i := slices.IndexFunc(units, func(u limitUnit) bool { return n%u.size == 0 && n/u.size >= u.least })
+	if !exact || i < 0 {
+		return "", fmt.Errorf("%s is no natural number", v.Value)
+	}
+	digits := strconv.FormatInt(n/units[i].size, 10)
+	for at := len(digits) - 3; at > 0; at -= 3 {
+		digits = digits[:at] + "," + digits[at:]
+	}
+	return strings.TrimSpace(digits + " " + units[i].name), nil
+}
