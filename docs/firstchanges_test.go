@@ -18,7 +18,7 @@ import (
 
 var testCommand = regexp.MustCompile(`(?m)^go test (\S+) -run (\S+)$`)
 
-const firstChanges = "first-changes.md"
+const firstChanges = "internals/first-changes.md"
 
 // exercise is the module with the diffs of first-changes.md. An overlay leaves the sources alone,
 // and lets unchanged packages come from the build cache.
@@ -33,11 +33,7 @@ func TestFirstChanges(t *testing.T) {
 	tier.Require(t, tier.Full) // compiles the changed program
 	x := &exercise{t: t, dir: t.TempDir(), overlay: map[string]string{}}
 	generated := []string{"operators/event", "operators/activity", "operators/order"}
-	for _, folder := range append(generated, "docs/reference/topics") {
-		if err := os.CopyFS(filepath.Join(x.dir, folder), os.DirFS("../"+folder)); err != nil {
-			t.Fatal(err)
-		}
-	}
+	x.copySources()
 	for _, b := range blocks(t, firstChanges, "diff") {
 		if err := x.applyDiff(b.text); err != nil {
 			t.Fatalf("%s: %v", b.at, err)
@@ -57,6 +53,13 @@ func TestFirstChanges(t *testing.T) {
 	x.runGo("build", "-o", filepath.Join(x.dir, "bin")+"/", "./cmd/anabranch", "./docs/generate")
 	x.checkDocuments()
 	x.runCommands()
+}
+
+// copySources copies the module's Go files and pages, whose comments and headings the generator of the docs reads.
+func (x *exercise) copySources() {
+	for _, name := range strings.Fields(run(x.t, "..", "git", "ls-files", "*.go", "*.md")) {
+		writeOverlayFile(x.t, filepath.Join(x.dir, name), readPage(x.t, "../"+name))
+	}
 }
 
 // The first exercise is the measure of what a feature takes.
@@ -130,9 +133,9 @@ func (x *exercise) checkDocuments() {
 		"schemas/out/store.crowded.json": `"people"`,
 		"asyncapi.json":                  "door.counted",
 		"openapi.json":                   "/v1/occupancy/{location}",
-		"topics/interactions.md":         "people who came in",
-		"topics/sales.md":                "wrapped as a gift",
-		"topics/reference.md":            "serves no orders for now",
+		"reference/events/interactions.md":         "people who came in",
+		"reference/events/sales.md":                "wrapped as a gift",
+		"reference/events/reference.md":            "serves no orders for now",
 	} {
 		if text, err := os.ReadFile(filepath.Join(docs, file)); !strings.Contains(strings.ToLower(string(text)), want) {
 			x.t.Errorf("generated %s lacks %s: %v", file, want, err)

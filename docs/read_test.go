@@ -2,15 +2,10 @@ package docs_test
 
 import (
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -141,48 +136,4 @@ func decode(t *testing.T, b block, headers ...connectors.Header) (e operators.Ev
 		t.Errorf("%s: %d events, mark %v", b.at, events, mark.Time)
 	}
 	return e, mark
-}
-
-// codes lists the string constants called Code… of all packages in folders.
-func codes(t *testing.T, folders ...string) map[string]string {
-	t.Helper()
-	found := map[string]string{}
-	walk(t, func(path string, file *ast.File) {
-		ast.Inspect(file, func(n ast.Node) bool {
-			spec, ok := n.(*ast.ValueSpec)
-			if !ok || len(spec.Values) != 1 || !strings.HasPrefix(spec.Names[0].Name, "Code") {
-				return true
-			}
-			if lit, ok := spec.Values[0].(*ast.BasicLit); ok && lit.Kind == token.STRING {
-				if code, err := strconv.Unquote(lit.Value); err == nil {
-					found[code] = path
-				}
-			}
-			return true
-		})
-	}, folders...)
-	if len(found) < 40 {
-		t.Fatalf("only %d codes found: %v", len(found), found)
-	}
-	return found
-}
-
-// walk parses every source file below folders, tests apart.
-func walk(t *testing.T, fn func(path string, file *ast.File), folders ...string) {
-	t.Helper()
-	for _, folder := range folders {
-		err := filepath.WalkDir(folder, func(path string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-				return err
-			}
-			file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
-			if err == nil {
-				fn(path, file)
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 }

@@ -20,7 +20,8 @@ type renderer func(source) (map[string]string, error)
 
 // renderers has one renderer for each part of the reference that the code knows.
 var renderers = []renderer{
-	renderEvents, renderPolicies, renderConfiguration, renderCommands, renderMetrics, renderClusterStatus, renderFeatureLevels,
+	renderEvents, renderPolicies, renderConfiguration, renderCommands, renderMetrics,
+	renderClusterStatus, renderFeatureLevels, renderCodes, renderLimits,
 }
 
 // renderPages returns the generated pages by their path below docs: the reference, and those that forward.

@@ -33,7 +33,7 @@ func (f commentedFile) findCommentAbove(n ast.Node) string {
 
 // formatCommentText turns the text of a comment into one line of Markdown.
 func formatCommentText(text string) string {
-	return capitalise(strings.Join(strings.Fields(text), " "))
+	return markLinks(capitalise(strings.Join(strings.Fields(text), " ")))
 }
 
 // readStringLiteral returns "" for an expression that is no string literal.

@@ -160,7 +160,7 @@ type CouponRedeemed struct {
 	Order    string       `v:"order" privacy:"shown" rules:"key"`                     // the order that it is used for
 	Receipt  string       `v:"receipt" privacy:"shown" rules:"key"`                   // the sale that it is used for, instead of an order
 
-	Offline bool `v:"offline" since:"feature.Coupons" rare:"true"` // true says that the till has given the discount without asking; see docs/reference/features/coupons.md#policy
+	Offline bool `v:"offline" since:"feature.Coupons" rare:"true"` // true says that the till has given the discount without asking; see docs/reference/policies.md#coupons
 }
 
 // AlertAcknowledged ("alert.acknowledged"): somebody takes care of an alert.

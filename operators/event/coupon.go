@@ -158,7 +158,7 @@ type CouponFlagged struct {
 type Redemption struct {
 	Accepted bool `v:"accepted"` // true if the code is accepted
 	// Why the code is declined, or would have been if the redemption were not `offline`; see
-	// docs/reference/features/coupons.md#redeem-a-code.
+	// docs/reference/features/coupons.md#redemptions.
 	Reason   string     `v:"reason"`
 	Coupon   string     `v:"coupon"`   // the coupon's id
 	Campaign string     `v:"campaign"` // the campaign

@@ -82,7 +82,7 @@ type NodeBody struct {
 	HTTP string `json:"http" doc:"where its API can be reached"`
 	// Its `node.zone`.
 	Zone string `json:"zone,omitempty"`
-	// Where it stands in the cluster; a draining node leads nothing. See docs/operate/growing.md#change-the-nodes.
+	// Where it stands in the cluster; a draining node leads nothing. See docs/operate/growing.md#add-and-remove-nodes.
 	// Healthy: `member`.
 	State string `json:"state,omitempty" enum:"member,joining,draining,leaving" doc:"where it stands in the cluster; a draining one leads nothing"`
 	// Why the node does not answer. The fields that it would report are then empty. Healthy: absent.

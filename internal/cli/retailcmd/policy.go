@@ -17,9 +17,10 @@ func newPolicy() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "policy",
 		Short: "Show, check and publish the policies that shape decisions",
-		Long: `There are five: allocation (where orders are filled from), actions (what is done for
+		Long: `The main ones are allocation (where orders are filled from), actions (what is done for
 customers), value (what customers are worth), identity (which identifiers belong to
-one person) and stock (tags, shelves, gates and proposals). See docs/guides/policies.md.`,
+one person) and stock (tags, shelves, gates and proposals). See docs/guides/policies.md
+for the steps, and docs/reference/policies.md for all policies and their fields.`,
 		Example: "  anabranch policy get allocation -o json",
 	}
 	cmd.AddCommand(newPolicyGet(), newPolicyHistory(), newPolicyDiff(), newPolicyCheck(), newPolicyPublish())
