@@ -129,13 +129,13 @@ func (x *exercise) checkDocuments() {
 	docs := filepath.Join(x.dir, "docs")
 	run(x.t, docs, filepath.Join(x.dir, "bin", "generate"))
 	for file, want := range map[string]string{
-		"schemas/in/door.counted.json":   `"entered"`,
-		"schemas/out/store.crowded.json": `"people"`,
-		"asyncapi.json":                  "door.counted",
-		"openapi.json":                   "/v1/occupancy/{location}",
-		"reference/events/interactions.md":         "people who came in",
-		"reference/events/sales.md":                "wrapped as a gift",
-		"reference/events/reference.md":            "serves no orders for now",
+		"schemas/in/door.counted.json":     `"entered"`,
+		"schemas/out/store.crowded.json":   `"people"`,
+		"asyncapi.json":                    "door.counted",
+		"openapi.json":                     "/v1/occupancy/{location}",
+		"reference/events/interactions.md": "people who came in",
+		"reference/events/sales.md":        "wrapped as a gift",
+		"reference/events/reference.md":    "serves no orders for now",
 	} {
 		if text, err := os.ReadFile(filepath.Join(docs, file)); !strings.Contains(strings.ToLower(string(text)), want) {
 			x.t.Errorf("generated %s lacks %s: %v", file, want, err)
