@@ -18,7 +18,7 @@ import (
 // maxBatchEvents is lower than on a topic: to keep their order, events are replicated one by one,
 // within the request's time.
 //
-// Limit (api): Events in one request to `/v1/events`.
+// Limit (api): Events in one request to `/v1/events`. Up to 64 single tag reads in a row count as one.
 // Beyond: The request gets 413 `too_large`, and no event is applied.
 const maxBatchEvents = 1_000
 

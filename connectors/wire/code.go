@@ -145,7 +145,7 @@ const (
 // Limits of one record.
 const (
 	MaxRecordBytes = document.MaxRecordBytes
-	// Limit (events): Events in a batch.
+	// Limit (events): Events in a batch, such as one Kafka record or EPCIS document.
 	// Beyond: The batch is refused with `batch_size_invalid`.
 	MaxBatchEvents = 10_000
 	MaxDepth       = document.MaxDepth

@@ -35,7 +35,8 @@ const (
 	// Alarm (critical beyond an hour): Log time is over a minute ahead of the leader's clock. See
 	// docs/operate/failures.md#a-wrong-clock.
 	codeLogTimeAhead = "log_time_ahead"
-	// Alarm (not critical): The leader's clock has jumped ahead, and no event's timestamp confirms the new time.
+	// Alarm (not critical): The leader's clock is over a minute ahead of log time, and no event's timestamp confirms
+	// its time. See docs/operate/failures.md#a-wrong-clock.
 	codeLogTimeBehind = "log_time_behind"
 	// Alarm (not critical): Another cluster of the same name delivered in the last 15 to 30 seconds.
 	codeClusterNameShared = "cluster_name_shared"

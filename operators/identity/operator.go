@@ -62,7 +62,7 @@ type Operator struct {
 // for each payment, new partners are ignored.
 //
 // Limit (customers): Identifiers that one identifier is linked to directly.
-// Beyond: Links to further ones are ignored, and an identity alert of the kind `large` says so.
+// Beyond: Links to further ones are ignored. Reaching the limit raises an identity alert of the kind `large`.
 const MaxPartners = 1_000
 
 // maxWaiting bounds the messages that wait during a move.

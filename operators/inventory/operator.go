@@ -166,7 +166,7 @@ const (
 	// UnmetKept is how long unmet demand is known, by day.
 	//
 	// Limit (retention): Unmet demand.
-	// Beyond: `anabranch get stock` leaves it out.
+	// Beyond: Reports and `anabranch get stock` leave it out.
 	UnmetKept = 92 * state.Day
 	// MaxQuantity is the largest quantity of one event.
 	MaxQuantity = hold.MaxQuantity

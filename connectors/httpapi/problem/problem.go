@@ -37,10 +37,10 @@ type Problem struct {
 // The codes that any plan's API may answer with. A feature has further ones, and all others are those of dead letters.
 const (
 	// API error (503): The cluster cannot serve the request at the moment, for example because a group has no leader,
-	// or the cluster is paused or catching up. Try again after `Retry-After`.
+	// the cluster is paused or catching up, or the customer is being merged. Try again after `Retry-After`.
 	CodeUnavailable = "unavailable"
-	// API error (504): A write was not confirmed in time, and may or may not have been applied. Send it again with the
-	// same id or `Idempotency-Key`.
+	// API error (504): A write was not confirmed, or only a part of a batch was, so it may or may not have been
+	// applied. Send it again with the same id or `Idempotency-Key`.
 	CodeUnknown = "outcome_unknown"
 	// API error (404): The path is valid, but what it names is not known.
 	CodeNotFound = "not_found"
@@ -53,7 +53,7 @@ const (
 	CodeInternal = "internal"
 	// API error (422, 400): A parameter, a cursor or a field of a question is invalid. The field `detail` says which.
 	CodeBadParameter = "bad_parameter"
-	// API error (422, 400): The route takes exactly one event, and the body holds several or none.
+	// API error (422, 400): The route, or a row of an import, takes exactly one event, and got several or none.
 	CodeManyEvents = "not_one_event"
 	// API error (422): The body has another event type or form than the route takes, or it names the source that is
 	// reserved for imports.
@@ -64,8 +64,8 @@ const (
 	CodeTooLarge = "too_large"
 	// API error (401): The node requires a token, and the header `Authorization: Bearer` has none that it knows.
 	CodeTokenMissing = "token_missing"
-	// API error (403): A web page of another origin has sent the request, or a node without tokens does not accept its
-	// `Host` header.
+	// API error (403): A web page of another origin has sent a write. Or a node without tokens does not know the name
+	// in the `Host` header; if it is yours, add it to `http.hosts`.
 	CodeOriginForeign = "origin_foreign"
 	// API error (409, 422): The cluster's present state or configuration does not allow this change to the cluster.
 	// The field `detail` says why.
@@ -79,7 +79,7 @@ const (
 	// API error (404): The node serves no lists, because its `limits.index_memory` is `0B`.
 	CodeIndexOff = "index_off"
 
-	// API error (403): The token lacks the role that the route needs. The field `detail` names the role.
+	// API error (403): The token lacks the role that the request needs. The field `detail` names the role.
 	CodeRoleMissing = "role_missing"
 	// API error (403): The token is limited to some locations, and the request is not limited to those.
 	CodeLocationForbidden = "location_forbidden"

@@ -185,7 +185,7 @@ const (
 	// Limit (queues): A group's outbox, and likewise its unacknowledged messages to other groups.
 	// Beyond: Events and commands wait.
 	defaultOutboxBytes = 64 << 20
-	// Limit (queues): API requests that wait for a command.
+	// Limit (queues): Commands that wait in one group, and likewise requests that one node is passing on.
 	// Beyond: Requests get 429 `overloaded`.
 	defaultRequests = 5_000
 )

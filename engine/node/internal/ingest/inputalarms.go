@@ -19,9 +19,9 @@ const outageLimit = 15 * time.Second
 const (
 	// Alarm (critical): An input has a gap. See docs/operate/on-call.md#gaps.
 	codeInputStopped = "input_stopped"
-	// Alarm (critical): Kafka has not served a partition for 10 seconds, or denies reading it. The other partitions
-	// are then read without waiting for it. The exception is a partition of reference data at the cluster's first
-	// start: the others keep waiting for that. The alarm is also raised while a record waits for its schema. See
+	// Alarm (critical): Kafka has not served a partition for 10 seconds, denies reading it, or has been unreachable for
+	// 15 seconds. The other partitions are then read without waiting for it, unless it has reference data and the
+	// cluster is starting for the first time. The alarm is also raised while a record waits for its schema. See
 	// docs/guides/schema-registry.md#while-a-schema-is-missing.
 	codeInputStalled = "input_stalled"
 	// Alarm (not critical): The node has no right on an input topic. See docs/operate/kafka.md#rights.
