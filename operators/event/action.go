@@ -86,7 +86,7 @@ type ActionOffered struct {
 	Rule     string      `v:"rule"`        // the rule that chose the action
 	Policy   PolicyRef   `v:"policy"`      // the policy version that was used
 	Valid    state.Time  `v:"valid_until"` // when the offer expires
-	Causes   []string    `v:"causes"`      // the ids of the input events that led to the offer
+	Causes   []string    `v:"causes"`      // the ids of up to 16 input events that led to the offer
 	Level    int64       `v:"level"`       // how often the unanswered offer has escalated to a superior, each time in a new record; 0 in the first record
 	Alert    string      `v:"alert"`       // the `id` of the first record if this one is an escalation, and otherwise empty
 }
@@ -101,25 +101,25 @@ type Addressee struct {
 
 // ActionFacts are the facts that an action rests on, true when it was offered.
 type ActionFacts struct {
-	Viewed    []string     `v:"viewed"`     // the SKUs that the customer has looked at
-	Tried     []string     `v:"tried"`      // the SKUs that the customer has tried on
+	Viewed    []string     `v:"viewed"`     // up to 8 SKUs that the customer has looked at
+	Tried     []string     `v:"tried"`      // up to 8 SKUs that the customer has tried on
 	SKU       string       `v:"sku"`        // the product that the action is about
-	StockHere int64        `v:"stock_here"` // its stock at the customer's location
-	Nearest   *StockNear   `v:"nearest"`    // the nearest other place that has the product
-	Elsewhere []StockNear  `v:"elsewhere"`  // the other places that have it, the nearest first
+	StockHere int64        `v:"stock_here"` // the units of it that the customer's location can promise
+	Nearest   *StockNear   `v:"nearest"`    // the first of `elsewhere`, or null
+	Elsewhere []StockNear  `v:"elsewhere"`  // up to 8 places at other locations that can promise it, the nearest first. With `open_stores_first` in the actions policy, open stores come before the rest
 	Reason    string       `v:"reason"`     // the trigger's reason
 	Others    []ActionItem `v:"others"`     // other products that can be offered
 	Order     string       `v:"order"`      // the order that the trigger is about
 	Case      string       `v:"case"`       // the service case that the trigger is about
-	Promise   *Promise     `v:"promise"`    // what the customer can rely on if they order now
+	Promise   *Promise     `v:"promise"`    // what the customer can rely on if they order now; null unless the customer is the recipient and the product is in stock
 }
 
 // ActionItem is an SKU beside the one that an action is about.
 type ActionItem struct {
 	SKU       string     `v:"sku"`        // the product
 	New       bool       `v:"new"`        // true if the customer has neither bought nor viewed it
-	StockHere int64      `v:"stock_here"` // its stock at the customer's location
-	Nearest   *StockNear `v:"nearest"`    // the nearest other place that has it
+	StockHere int64      `v:"stock_here"` // the units of it that the customer's location can promise
+	Nearest   *StockNear `v:"nearest"`    // the best place at another location, chosen like `facts.nearest`
 }
 
 // StockNear is a place that has an SKU.
@@ -132,8 +132,8 @@ type StockNear struct {
 
 // Promise is what a customer can rely on if they order now.
 type Promise struct {
-	By           state.Time `v:"by"`            // the delivery time
-	Returns      string     `v:"returns"`       // the nearest location that takes returns
+	By           state.Time `v:"by"`            // when the goods would be delivered
+	Returns      string     `v:"returns"`       // the first location in `elsewhere` that takes returns, if any does
 	ReturnDays   int64      `v:"return_days"`   // the return period in days
 	WarrantyDays int64      `v:"warranty_days"` // the warranty in days
 }
@@ -152,11 +152,11 @@ type ActionSuppressed struct {
 	Customer string    `v:"customer"` // the customer id
 	Action   string    `v:"action"`   // the action that was not allowed
 	Trigger  string    `v:"trigger"`  // the kind of event that set it off
-	Reason   string    `v:"reason"`   // `no_consent`, `opted_out`, `quiet_hours`, `open_case`, `cool_down` or `frequency_cap`
+	Reason   string    `v:"reason"`   // why it was not allowed; see docs/reference/topics/alerts.md#actionsuppressed-actionwithdrawn
 	Cap      string    `v:"cap"`      // the cap that was reached, if the reason is `frequency_cap`
 	Rule     string    `v:"rule"`     // the rule that matched
 	Policy   PolicyRef `v:"policy"`   // the policy version that was used
-	Causes   []string  `v:"causes"`   // the ids of the input events that led to the action
+	Causes   []string  `v:"causes"`   // the ids of up to 16 input events that led to the action
 }
 
 // ActionWithdrawn ("action.withdrawn") takes an offer back that has not been

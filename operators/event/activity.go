@@ -14,7 +14,7 @@ type TagRead struct {
 	Reader    string        `v:"reader" privacy:"shown" rules:"required,key"` // the reader, as in the `reader` event
 	Antenna   int64         `v:"antenna" privacy:"shown" rules:"required"`    // the number of its antenna
 	RSSI      state.Decimal `v:"rssi_dbm"`                                    // the strongest reading
-	FirstSeen state.Time    `v:"first_seen"`                                  // the start of the interval
+	FirstSeen state.Time    `v:"first_seen"`                                  // the start of the interval. A try-on uses `time` instead if the interval is longer than an hour, or starts after `time` or over a day before it
 	LastSeen  state.Time    `v:"last_seen"`                                   // the end of the interval
 	Count     int64         `v:"count"`                                       // the readings between `first_seen` and `last_seen`
 }
@@ -167,7 +167,7 @@ type CouponRedeemed struct {
 type AlertAcknowledged struct {
 	_ operators.Input `type:"alert.acknowledged"`
 
-	Alert  string `v:"alert" privacy:"shown" rules:"required"` // the alert's decision id
+	Alert  string `v:"alert" privacy:"shown" rules:"required"` // the `id` of a `stock.alert` or an `action.offered`. If no such alert becomes known within an hour, the event becomes a dead letter
 	Staff  string `v:"staff" privacy:"kept" rules:"key"`       // the employee
 	Reason string `v:"reason" privacy:"reason"`                // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
@@ -176,7 +176,7 @@ type AlertAcknowledged struct {
 type AlertOutcome struct {
 	_ operators.Input `type:"alert.outcome"`
 
-	Alert   string `v:"alert" privacy:"shown" rules:"required"`  // the alert's decision id
+	Alert   string `v:"alert" privacy:"shown" rules:"required"`  // the `id` of a `stock.alert` or an `action.offered`. If no such alert becomes known within an hour, the event becomes a dead letter
 	Staff   string `v:"staff" privacy:"kept" rules:"key"`        // the employee
 	Outcome string `v:"outcome" privacy:"kept" rules:"required"` // `bought`, `declined`, `not_met` or `ignored`
 	Order   string `v:"order" privacy:"shown" rules:"key"`       // the order number
@@ -192,7 +192,7 @@ type ServiceContacted struct {
 	Customer []Identifier `v:"customer"`                                // the customer
 	Medium   string       `v:"medium" privacy:"kept" rules:"required"`  // `text`, `phone` or `video`
 	Kind     string       `v:"kind" privacy:"kept"`                     // what it is about
-	Case     string       `v:"case" privacy:"shown" rules:"key"`        // the service case
+	Case     string       `v:"case" privacy:"shown" rules:"key"`        // the service case. While it is open, the customer is offered no marketing actions
 	Order    string       `v:"order" privacy:"shown" rules:"key"`       // the order number
 	SKU      string       `v:"sku" privacy:"shown" rules:"key"`         // the product
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"` // the sales channel
@@ -205,7 +205,7 @@ type ServiceContacted struct {
 type ServiceResolved struct {
 	_ operators.Input `type:"service.resolved"`
 
-	Case     string       `v:"case" privacy:"shown" rules:"required,key"` // the service case
+	Case     string       `v:"case" privacy:"shown" rules:"required,key"` // the service case. To end a routed contact that has no case, give the `id` of the contact's event
 	Customer []Identifier `v:"customer"`                                  // the customer
 	Staff    string       `v:"staff" privacy:"kept" rules:"key"`          // the employee
 	Order    string       `v:"order" privacy:"shown" rules:"key"`         // the order number

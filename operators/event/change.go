@@ -45,10 +45,10 @@ type OrderCollected struct {
 	Substitutes []Substitute `v:"substitutes"`                                // products that were handed over instead of ordered ones
 }
 
-// OrderChanged ("order.changed") is an entry of an order's history: something that its decisions do not tell.
+// OrderChanged ("order.changed") says what has happened to an order besides its decisions.
 type OrderChanged struct {
 	Order    string        `v:"order"`    // the order number
-	Change   string        `v:"change"`   // what has happened; the rules list the values
+	Change   string        `v:"change"`   // what has happened; see docs/reference/topics/allocations.md#orderchanged
 	At       state.Time    `v:"at"`       // when it happened, in event time
 	Document string        `v:"document"` // the shipment or reservation, if the change has one
 	Location string        `v:"location"` // the location, if the change has one

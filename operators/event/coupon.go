@@ -108,13 +108,13 @@ type EventRef struct {
 // CouponGranted ("coupon.granted") gives a customer a coupon.
 type CouponGranted struct {
 	Coupon     string     `v:"coupon"`      // the coupon's id
-	Code       string     `v:"code"`        // the secret code, which is set only in the record that leaves the cluster; see docs/reference/features/coupons.md#codes
+	Code       string     `v:"code"`        // the secret code, which only this record carries; see docs/reference/features/coupons.md#codes
 	Customer   string     `v:"customer"`    // the customer id
 	Campaign   string     `v:"campaign"`    // the campaign
 	Brand      string     `v:"brand"`       // the brand that the claim names, or else the campaign's only one
 	Channel    string     `v:"channel"`     // the claim's channel
 	Location   string     `v:"location"`    // the claim's location
-	District   string     `v:"district"`    // the district in which the coupon was granted
+	District   string     `v:"district"`    // the claim's district, or the one that the customer entered to get a coupon set
 	ValidUntil state.Time `v:"valid_until"` // when the coupon expires
 	Claim      *EventRef  `v:"claim"`       // the `coupon.claimed` that is answered, or null for a coupon of a coupon set
 }
@@ -124,7 +124,7 @@ type CouponRefused struct {
 	Reason   string   `v:"reason"`   // why no coupon was granted; see docs/reference/features/coupons.md#claims
 	Customer string   `v:"customer"` // the customer id, if there is a customer
 	Campaign string   `v:"campaign"` // the campaign
-	Brand    string   `v:"brand"`    // the brand
+	Brand    string   `v:"brand"`    // the brand that the claim names, or else the campaign's only one
 	Channel  string   `v:"channel"`  // the claim's channel
 	Location string   `v:"location"` // the claim's location
 	District string   `v:"district"` // the claim's district
@@ -161,7 +161,7 @@ type Redemption struct {
 	// docs/reference/features/coupons.md#redemptions.
 	Reason   string     `v:"reason"`
 	Coupon   string     `v:"coupon"`   // the coupon's id
-	Campaign string     `v:"campaign"` // the campaign
+	Campaign string     `v:"campaign"` // the campaign, or empty if the code is unknown
 	Brand    string     `v:"brand"`    // the brand
 	Channel  string     `v:"channel"`  // the channel in which the code was used
 	Location string     `v:"location"` // the location at which it was used

@@ -86,7 +86,7 @@ type Referral struct {
 
 // CreditBooked ("credit.booked") is one booking in the ledger of a sale. Its amounts are changes.
 type CreditBooked struct {
-	Sale string `v:"sale"` // the sale, as in the record's key
+	Sale string `v:"sale"` // `order:ORDER`, or `receipt:LOCATION/RECEIPT/DAY` with the day by UTC. In the location's name, `~` is written as `~0` and `/` as `~1`
 	// `sold` at first, and when a cancelled order is placed again. Then `returned`, `cancelled` if the amount falls
 	// for another cause, `reattributed` if the helpers change, and otherwise `changed`.
 	Reason   string        `v:"reason"`
@@ -129,7 +129,7 @@ type PointsBooked struct {
 	Because    string `v:"because"`    // the reason in words; the wording may change
 }
 
-// ReferrerNamed ("referrer.named") says which customer a referrer's account is of.
+// ReferrerNamed ("referrer.named") says which customer a referrer's account belongs to.
 type ReferrerNamed struct {
 	Account  string `v:"account"`  // the referrer's account in the ledger
 	Customer string `v:"customer"` // the id of the customer to whom it belongs

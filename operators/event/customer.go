@@ -151,7 +151,7 @@ type CustomerMerged struct {
 type CustomerSplit struct {
 	Customer string        `v:"customer"` // the customer id
 	Other    string        `v:"other"`    // the id of the separate customer that some of the identifiers now form
-	Link     *LinkEvidence `v:"link"`     // the link between identifiers whose withdrawal caused the split
+	Link     *LinkEvidence `v:"link"`     // the link between identifiers whose withdrawal caused the split; it may be null
 }
 
 // LinkEvidence is why two identifiers are taken for one person's, without naming
@@ -164,8 +164,8 @@ type LinkEvidence struct {
 	Authenticated bool       `v:"authenticated"` // true if the person had proved the link
 }
 
-// CustomerValue ("customer.value") reports a customer's value and treatment. It is emitted when
-// tier, stage or strategy change, through inactivity too, and on a merge or split.
+// CustomerValue ("customer.value") reports a customer's value and treatment. It is written when
+// `tier`, `stage` or `strategy` changes, which inactivity can cause too, and after a merge or a split.
 type CustomerValue struct {
 	Customer string        `v:"customer"` // the customer id
 	Index    state.Decimal `v:"index"`    // the value index, a measure of customer lifetime value; see docs/reference/features/customer-value.md

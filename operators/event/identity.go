@@ -12,8 +12,8 @@ type IdentityLinked struct {
 	_ operators.Input `type:"identity.linked"`
 
 	Identifiers   []Identifier `v:"identifiers" rules:"min=2"` // the person's identifiers
-	Authenticated bool         `v:"authenticated"`             // the person has proved it
-	Rule          string       `v:"rule" privacy:"kept"`       // the kind of evidence, such as `qr_scan` or `login`
+	Authenticated bool         `v:"authenticated"`             // true if the person has proved that the identifiers are theirs, for example by logging in
+	Rule          string       `v:"rule" privacy:"kept"`       // the kind of evidence, such as `qr_scan` or `login`. The identity policy gives each rule a weight
 	Reason        string       `v:"reason" privacy:"reason"`   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
 
@@ -26,7 +26,7 @@ const RuleRespelled = "respelled"
 type IdentitySplit struct {
 	_ operators.Input `type:"identity.split"`
 
-	Identifiers []Identifier `v:"identifiers" rules:"min=2"` // the person's identifiers
+	Identifiers []Identifier `v:"identifiers" rules:"min=2"` // the identifiers that are no longer to be linked
 	Rule        string       `v:"rule" privacy:"kept"`       // withdraws only the links of this rule; default: all
 	Reason      string       `v:"reason" privacy:"reason"`   // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
@@ -37,8 +37,8 @@ type ConsentChanged struct {
 
 	Identifiers []Identifier `v:"identifiers" rules:"required"`            // the person's identifiers
 	Purpose     string       `v:"purpose" privacy:"kept" rules:"required"` // `marketing`, `profiling` or `automated_decision`
-	Medium      string       `v:"medium" privacy:"kept"`                   // such as `push`, `email` or `phone`; default: all
-	Brand       string       `v:"brand" privacy:"kept"`                    // default: all
+	Medium      string       `v:"medium" privacy:"kept"`                   // the only medium that the change applies to, such as `push`, `email` or `phone`; default: all
+	Brand       string       `v:"brand" privacy:"kept"`                    // the only brand that the change applies to; default: all
 	Granted     bool         `v:"granted" rules:"required"`                // false withdraws the consent
 	Reason      string       `v:"reason" privacy:"reason"`                 // a code, not free text; see docs/reference/topics/formats.md#codes-in-reason
 }
@@ -63,7 +63,7 @@ type IdentityDescribed struct {
 
 // DescribedField is one field of a description.
 type DescribedField struct {
-	Field string `v:"field" privacy:"reason"`     // its name, as in the matching model
+	Field string `v:"field" privacy:"reason"`     // its name, as in the matching model. It is stored as it is, so never put personal data here. An entry whose name is not a code is dropped; see docs/reference/topics/formats.md#codes-in-reason
 	Text  string `v:"text" privacy:"description"` // its value
 }
 

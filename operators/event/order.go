@@ -20,7 +20,7 @@ type Identifier struct {
 type Destination struct {
 	Lat    state.Decimal `v:"lat"`                   // degrees north
 	Lon    state.Decimal `v:"lon"`                   // degrees east
-	Region string        `v:"region" privacy:"kept"` // the destination's region
+	Region string        `v:"region" privacy:"kept"` // delivery services and the conditions of allocation rules can test it
 }
 
 // Line is one line of an order, sale or return.
@@ -85,8 +85,7 @@ type BuyerForgotten struct {
 // Erases implements operators.Erasing.
 func (e *BuyerForgotten) Erases(string) (name string, erases bool) { return "", e.Erased }
 
-// OrderCancelled ("order.cancelled") takes back what is not shipped. Without
-// lines the whole order is meant.
+// OrderCancelled ("order.cancelled") cancels units that have not shipped.
 type OrderCancelled struct {
 	_ operators.Input `type:"order.cancelled"`
 
@@ -96,8 +95,7 @@ type OrderCancelled struct {
 	Lines    []Line `v:"lines" rules:"discounts"`                    // default: all remaining units
 }
 
-// OrderShipped ("order.shipped") says that goods have left. Without lines all
-// that is allocated and not shipped is meant.
+// OrderShipped ("order.shipped") says that goods of an order have left.
 type OrderShipped struct {
 	_ operators.Input `type:"order.shipped"`
 
@@ -111,7 +109,7 @@ type OrderShipped struct {
 }
 
 // OrderRejected ("order.rejected") says that a location can't serve what was
-// allocated to it. Without lines all that was allocated to it is meant.
+// allocated to it.
 type OrderRejected struct {
 	_ operators.Input `type:"order.rejected"`
 
@@ -183,9 +181,9 @@ type Cost struct {
 
 // CostTerms are the terms of a plan's cost; markdown is subtracted.
 type CostTerms struct {
-	Shipping    state.Decimal `v:"shipping"`    // the cost of sending the parcels
+	Shipping    state.Decimal `v:"shipping"`    // the cost of sending the parcels, including the price of the distance
 	Handling    state.Decimal `v:"handling"`    // the cost of handling the goods
-	Split       state.Decimal `v:"split"`       // the policy's price for splitting the order
+	Split       state.Decimal `v:"split"`       // the policy's price for each parcel after the first
 	Capacity    state.Decimal `v:"capacity"`    // the policy's price for the capacity that the order uses
 	Opportunity state.Decimal `v:"opportunity"` // the bid prices of the units, or 0 unless the policy uses them; see docs/reference/features/bid-prices.md
 	Markdown    state.Decimal `v:"markdown"`    // always 0
@@ -199,11 +197,12 @@ type PolicyRef struct {
 	Version int64  `v:"version"` // its version; 0 is the built-in default
 }
 
-// AllocationReleased ("allocation.released") takes an earlier allocation back.
+// AllocationReleased ("allocation.released") releases all or part of what an earlier
+// attempt reserved.
 type AllocationReleased struct {
 	Order   string         `v:"order"`   // the order number
 	Attempt int64          `v:"attempt"` // the attempt that had reserved the units
-	Reason  string         `v:"reason"`  // `cancelled`, `rejected`, `shortfall`, `expired`, `shipped_elsewhere`, `substituted` or `readdressed`
+	Reason  string         `v:"reason"`  // why the units are released; see docs/reference/topics/allocations.md#allocationreleased
 	Lines   []ReleasedLine `v:"lines"`   // the lines that lose units
 }
 

@@ -23,7 +23,7 @@ type Location struct {
 	Opens         string        `v:"opens" privacy:"kept"`                    // `HH:MM`, local time. Without hours it is open all day
 	Closes        string        `v:"closes" privacy:"kept"`                   // `HH:MM`, up to `24:00`
 	DailyCapacity int64         `v:"daily_capacity"`                          // parcels and pickups per day, at most 1,000,000; 0 means no limit. See docs/reference/features/orders.md#capacity
-	TakesReturns  bool          `v:"takes_returns"`                           // true if it takes returned goods
+	TakesReturns  bool          `v:"takes_returns"`                           // true if it takes returned goods. An action offers an exchange only at such a location, and only while it is open
 	HandlingCost  state.Decimal `v:"handling_cost"`                           // per unit, at most 500; added to the policy's
 	ShippingCost  state.Decimal `v:"shipping_cost"`                           // per parcel, at most 1,000,000; added to the policy's
 	Pools         []string      `v:"pools" privacy:"kept" rules:"key"`        // at most 64, none twice; the first is the default pool
@@ -55,7 +55,7 @@ type Product struct {
 	Attributes   []Attribute   `v:"attributes"`                                // at most 1,000; a profile shows those that are common to the goods that a customer likes
 	Price        state.Decimal `v:"price" privacy:"shown"`                     // at most 10,000,000,000; proposals use it if the SKU has no price for a channel
 	Currency     string        `v:"currency" privacy:"shown" rules:"currency"` // of `price`
-	ReturnDays   int64         `v:"return_days"`                               // 0 means the policy's
+	ReturnDays   int64         `v:"return_days"`                               // the return period in days; 0 means the allocation policy's
 	WarrantyDays int64         `v:"warranty_days"`                             // from the purchase, at most 36,525, for warranty reminders; 0 means unknown
 	SafetyStock  int64         `v:"safety_stock"`                              // units per location and pool that are never promised, at most 1,000,000; 0 means the policy's
 	Deleted      bool          `v:"deleted"`                                   // true deletes the reference record
@@ -86,7 +86,7 @@ type Price struct {
 	Price    state.Decimal `v:"price" privacy:"shown"`                      // at most 10,000,000,000
 	Currency string        `v:"currency" privacy:"shown" rules:"currency"`  // required unless `deleted` is true
 	From     state.Time    `v:"from"`                                       // when the price begins to apply
-	Until    state.Time    `v:"until"`                                      // must be after `from`
+	Until    state.Time    `v:"until"`                                      // when it ceases to apply, after `from`; default: never
 	Deleted  bool          `v:"deleted"`                                    // true deletes the reference record
 }
 
@@ -171,7 +171,7 @@ type District struct {
 	City     string        `v:"city" privacy:"kept"`                    // its city
 	Lat      state.Decimal `v:"lat"`                                    // of its centre, in degrees north
 	Lon      state.Decimal `v:"lon"`                                    // of its centre, in degrees east
-	Radius   int64         `v:"radius_m"`                               // its extent in metres
+	Radius   int64         `v:"radius_m"`                               // its radius in metres. A campaign that names the district also applies at the locations within it
 	Deleted  bool          `v:"deleted"`                                // true deletes the reference record
 }
 
@@ -185,7 +185,7 @@ type Campaign struct {
 	Locations []string   `v:"locations" privacy:"kept" rules:"key"` // without locations and districts, it applies everywhere
 	Districts []string   `v:"districts" privacy:"kept" rules:"key"` // the districts in which it applies
 	From      state.Time `v:"from"`                                 // when it begins
-	Until     state.Time `v:"until"`                                // must be after `from`
+	Until     state.Time `v:"until"`                                // when it ends, after `from`. Without it, stock proposals ignore the campaign
 	Budget    int64      `v:"budget"`                               // coupons in total, if `coupons` is true
 	PerPerson int64      `v:"per_person"`                           // coupons per person, at most 100; default: 1
 	Deleted   bool       `v:"deleted"`                              // true deletes the reference record

@@ -45,7 +45,7 @@ type ReservationReleased struct {
 	Reservation string         `v:"reservation"` // the reservation's number
 	Owner       string         `v:"owner"`       // the reservation's `owner`
 	Attempt     int64          `v:"attempt"`     // the attempt that had reserved the units
-	Reason      string         `v:"reason"`      // `taken_over`, or one of the reasons of `allocation.released`
+	Reason      string         `v:"reason"`      // `taken_over` by an order, or a reason of docs/reference/topics/allocations.md#allocationreleased
 	Order       string         `v:"order"`       // the order that has taken the units over
 	Lines       []ReleasedLine `v:"lines"`       // the lines that lose units
 }

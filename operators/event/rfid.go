@@ -96,7 +96,8 @@ type ReaderAssigned struct {
 	Grace    state.Time `v:"grace_us"` // on both sides, for batches that only have the time of their upload
 }
 
-// TagDescribed ("tag") says which SKU a tag is attached to, for codes without a GTIN.
+// TagDescribed ("tag") says which SKU a tag is attached to. It is needed for a code without a GTIN,
+// and overrules the GTIN of any other.
 type TagDescribed struct {
 	_ operators.Input `type:"tag"`
 

@@ -59,7 +59,7 @@ func (e *ReturnReceived) Visit(v state.Visitor) {
 	}
 }
 
-// SaleCompleted ("sale.completed") is a till or web sale whose goods are gone.
+// SaleCompleted ("sale.completed") records a sale at a till or on the web whose goods have already left.
 type SaleCompleted struct {
 	_ operators.Input `type:"sale.completed"`
 

@@ -55,7 +55,7 @@ type LowScore struct {
 type ExecutionAlert struct {
 	Location string        `v:"location"` // the store
 	Score    state.Decimal `v:"score"`    // its execution score, which is the product of the terms' factors
-	Bar      state.Decimal `v:"bar"`      // the score that the policy asks for
+	Bar      state.Decimal `v:"bar"`      // the score below which the policy raises this alert
 	Weakest  string        `v:"weakest"`  // the term that lowers the score most
 	Terms    []ScoreTerm   `v:"terms"`    // the terms; see docs/reference/features/scores.md#terms-of-a-score
 	Policy   PolicyRef     `v:"policy"`   // the policy version that was used

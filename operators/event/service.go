@@ -130,7 +130,7 @@ type ContactEnded struct {
 	Contact string         `v:"contact"` // the contact's name: its case, or else the id of its event
 	About   ContactSubject `v:"about"`   // the contact's latest `service.contacted`
 	Agent   string         `v:"agent"`   // the agent who had the contact, if anybody did
-	Reason  string         `v:"reason"`  // `resolved`, `expired`, `late`, `queue_full` or `erased`
+	Reason  string         `v:"reason"`  // `resolved` by a `service.resolved`; `expired` when its time is over; `late` if it was over before its event arrived, so that it was not routed; `queue_full` if nobody was free and `max_waiting` contacts were waiting; `erased` with its customer
 	Because string         `v:"because"` // the reason in words; the wording may change
 }
 

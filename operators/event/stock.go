@@ -104,7 +104,7 @@ type StockAsked struct {
 	_ operators.Input `type:"stock.asked"`
 
 	SKU      string       `v:"sku" privacy:"shown" rules:"required,key"`      // the product
-	Location string       `v:"location" privacy:"shown" rules:"required,key"` // where it was asked for; its `timezone` (default UTC) defines the day
+	Location string       `v:"location" privacy:"shown" rules:"required,key"` // where it was asked for; its `timezone` (default UTC) defines the calendar day on which the event counts
 	Pool     string       `v:"pool" privacy:"shown" rules:"key"`              // default: any of the location's pools
 	Quantity int64        `v:"quantity" privacy:"shown" rules:"quantity"`     // default: 1
 	Channel  string       `v:"channel" privacy:"shown" rules:"channel"`       // the sales channel
@@ -157,7 +157,7 @@ type StockLevel struct {
 	Location    string `v:"location"`     // the location
 	Pool        string `v:"pool"`         // the pool
 	OnHand      int64  `v:"on_hand"`      // the units that are there
-	Reserved    int64  `v:"reserved"`     // the units that are held for orders
+	Reserved    int64  `v:"reserved"`     // the units that are held for orders and reservations
 	Withheld    int64  `v:"withheld"`     // the units that are kept back by `stock.withheld`
 	InTransit   int64  `v:"in_transit"`   // the units that are on their way to this place
 	SafetyStock int64  `v:"safety_stock"` // the units that are never promised to orders
@@ -173,7 +173,7 @@ type StockLevel struct {
 // StockAlert ("stock.alert") says that an SKU needs attention at a place. A field that does not
 // apply to the alert's kind is 0, empty or null.
 type StockAlert struct {
-	Kind     string `v:"kind"`     // what needs attention; the rules list the kinds
+	Kind     string `v:"kind"`     // what needs attention; see docs/reference/topics/alerts.md#stockalert
 	SKU      string `v:"sku"`      // the product. In an `unsold_exit`, it is set only if all tags are of one SKU
 	Location string `v:"location"` // the location, for all kinds but `price_diverges`
 	Pool     string `v:"pool"`     // the pool. In alerts about tags, it is set only if the tags can belong to just one pool
