@@ -119,8 +119,8 @@ type AllocationPolicy struct {
 	Pools             []PoolRule       `v:"pools"`                                   // rules that close a pool to some channels; at most 200 together with `franchises`
 	Franchises        []OwnerRule      `v:"franchises"`                              // rules that close an owner's stock to some channels; at most 200 together with `pools`
 	ConfidenceWeight  state.Decimal    `v:"confidence_weight"`                       // reduces what a place can promise by the fraction weight × (1 − confidence), rounded up; 0 to 1
-	RejectionCost     state.Decimal    `v:"rejection_cost"`                          // the cost of a parcel, multiplied by how far the place's acceptance is below 0.95; 0 to 1,000,000
-	AcceptanceFloor   state.Decimal    `v:"acceptance_floor"`                        // places whose acceptance is below it are not chosen; 0 to 1
+	RejectionCost     state.Decimal    `v:"rejection_cost"`                          // the cost of a parcel, multiplied by how far the location's acceptance is below 0.95; 0 to 1,000,000
+	AcceptanceFloor   state.Decimal    `v:"acceptance_floor"`                        // locations whose acceptance is below it are not chosen; 0 to 1
 	DepletionAlerts   string           `v:"depletion_alerts" privacy:"kept"`         // which places raise `out_of_stock` without a `stock.asked`: `online` (also if empty), `all` or `none`
 	Rules             []AllocationRule `v:"rules"`                                   // up to 32 rules that forbid a place, or make it more expensive, where a condition holds
 	OnlineDemand      bool             `v:"online_demand" since:"feature.Proposals"` // counts online orders for the assortment of the store nearest to their destination; see docs/reference/features/proposals.md#catchments
@@ -128,8 +128,8 @@ type AllocationPolicy struct {
 	Currency          string     `v:"currency" privacy:"shown" rules:"currency" since:"feature.HomeCurrency"` // the home currency, in which all costs are; if empty, they are in whichever currency the order has
 	LocalDays         bool       `v:"local_days" since:"feature.HomeCurrency"`                                // a location's days are those of its `timezone`, not of UTC: for its `daily_capacity`, and for its counts of orders and visits
 	Readdress         bool       `v:"readdress" since:"feature.OrderChanges"`                                 // an edit with a new destination is decided again, as far as nothing is picked
-	PickupPreparation state.Time `v:"pickup_preparation_us" since:"feature.Pickups"`                          // 0 to 12 h: how long an open store takes to get an order ready for pickup
-	PickupWindow      state.Time `v:"pickup_window_us" since:"feature.Pickups"`                               // up to 365 days: how long a ready order waits to be collected; 0 means 7 days
+	PickupPreparation state.Time `v:"pickup_preparation_us" since:"feature.Pickups"`                          // how long an open store takes to get an order ready for pickup; 0 to 12 hours
+	PickupWindow      state.Time `v:"pickup_window_us" since:"feature.Pickups"`                               // how long a ready order waits to be collected, up to 365 days; 0 means 7 days
 
 	BidPrices *BidPricePolicy `v:"bid_prices" since:"feature.BidPrices" rare:"true"` // adds the opportunity cost of scarce units; see docs/reference/features/bid-prices.md
 }
@@ -167,7 +167,7 @@ type OwnerRule struct {
 // docs/reference/features/customer-value.md.
 type ValuePolicy struct {
 	ChannelDays    int64           `v:"channel_days"`    // for how many days after its last use a channel counts; 1 to 730
-	ChannelFactors []ChannelFactor `v:"channel_factors"` // the factors for one channel, two channels and so on; they must rise, and no step may be larger than the one before
+	ChannelFactors []ChannelFactor `v:"channel_factors"` // from 1 to 5 factors, for one channel, two channels and so on; they must rise, and no step may be larger than the one before
 	HalfLifeDays   int64           `v:"half_life_days"`  // after how many days an engagement is worth half; 1 to 730
 	Worth          EngagementWorth `v:"worth"`           // what each kind of engagement is worth before it decays; 0 to 90,000,000 unless its row says otherwise
 	StageDays      StageDays       `v:"stage_days"`      // for how many days an engagement keeps a customer in a lifecycle phase; each 1 to 3,650
@@ -308,8 +308,8 @@ type ActionRule struct {
 	Escalation []TimeOut     `v:"escalation"`                    // up to 5 waits, after each of which the next superior is told; together at most `valid_us`, and not with `to: customer`
 	Say        string        `v:"say" privacy:"remark"`          // how the message begins; at most 200 bytes
 	After      state.Time    `v:"after_us"`                      // defers the rule by up to 400 days; see docs/reference/features/actions.md#deferred-rules
-	Warranty   bool          `v:"warranty"`                      // `after_us` counts back from the end of the purchase's warranty; not with `restocked`
-	Restocked  bool          `v:"restocked"`                     // the rule is evaluated when the trigger's SKU is back in stock, within `after_us`
+	Warranty   bool          `v:"warranty"`                      // `after_us` counts back from the end of the purchase's warranty, and must be set; not with `restocked`
+	Restocked  bool          `v:"restocked"`                     // the rule is evaluated when the trigger's SKU is back in stock, within `after_us`, which must be set
 }
 
 // Purposes of actions. Marketing needs consent, keeps to caps and waits until open
@@ -352,7 +352,7 @@ type TimeOut struct {
 // are their local calendar days: 1 is today, 7 the last seven.
 type ContactCap struct {
 	Cap     string   `v:"cap" privacy:"kept"`     // its name of 1 to 100 bytes, which its suppressions cite
-	Actions []string `v:"actions" privacy:"kept"` // the actions that it counts and stops; if empty, all of marketing
+	Actions []string `v:"actions" privacy:"kept"` // up to 64 actions of the rules, which it counts and stops; if empty, all of marketing
 	Most    int64    `v:"most"`                   // how many contacts it allows; 0 to 100
 	Days    int64    `v:"days"`                   // in how many of the customer's calendar days, from 1 (today) to 31
 }

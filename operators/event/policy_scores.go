@@ -9,7 +9,7 @@ type ScoresPolicy struct {
 	// The bar of the service score, and the target of each of its terms. All are from 0 to 1, and a target of 0 leaves
 	// its term out.
 	Service   ServiceTargets   `v:"service"`
-	Execution ExecutionTargets `v:"execution"` // the same for the execution score of stores
+	Execution ExecutionTargets `v:"execution"` // the bar and the targets of a store's execution score; all but `count_every_us` are from 0 to 1
 }
 
 // ServiceTargets are the shares that a location should reach. A target of 0 leaves its term out.

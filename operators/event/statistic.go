@@ -10,7 +10,7 @@ import (
 )
 
 // ReportsPolicy switches on the counts for reports that add work to every sale. See
-// docs/reference/features/reports.md#count-sales.
+// docs/guides/reports.md#count-sales.
 type ReportsPolicy struct {
 	CountSales bool `v:"count_sales"` // shipments and till sales are summed by origin and by fulfiller
 }
