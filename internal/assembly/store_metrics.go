@@ -48,6 +48,7 @@ func (w *meteredStore) emitMetrics(value func(name, help string, kind metrics.Ki
 	value("anabranch_state_hot_bytes", "Rows in memory, about.", metrics.Gauge, float64(s.HotBytes))
 	// They are handed to the writer, and not yet written.
 	value("anabranch_state_queue_entries", "Entries waiting to be written behind.", metrics.Gauge, float64(s.QueueEntries))
+	// This is the size of the rows in `anabranch_state_queue_entries`.
 	value("anabranch_state_queue_bytes", "Rows waiting or being written behind.", metrics.Gauge, float64(s.QueueBytes))
 	value("anabranch_state_flushes_total", "Flushes to disk.", metrics.Counter, float64(s.Flushes))
 	value("anabranch_state_disk_bytes", "State on disk.", metrics.Gauge, float64(s.DiskBytes))

@@ -43,7 +43,7 @@ func (c *Config) bindClusterKeys() []key {
 		{"node.data", textVar(&n.Data, "", nil), true},
 		// The listen address for other nodes; all interfaces if it has no host.
 		{"node.peer", textVar(&n.Peer, "127.0.0.1:8471", checkPeerAddress), false},
-		// The address that other nodes dial, if it is not `node.peer`. See docs/operate/cluster.md#run-a-cluster.
+		// The address that other nodes dial, if it is not `node.peer`. See docs/operate/cluster.md#behind-a-nat-or-proxy.
 		{"node.advertise", textVar(&n.Advertise, "", checkAddress), false},
 		// The listen address of the API; all interfaces if it has no host.
 		{"node.http", textVar(&n.HTTP, ":8470", checkListenAddress), false},
@@ -196,7 +196,7 @@ func (c *Config) bindProcessKeys() []key {
 		// being sent, the log may grow by the snapshot's size as well.
 		{"limits.log", sizeVar(&l.Log, 64<<20, minLog, 1<<40), false},
 		// Bytes a second at which this node sends a moving replica its snapshot. See
-		// docs/operate/growing.md#add-and-remove-nodes.
+		// docs/operate/growing.md#how-replicas-move.
 		{"limits.copy_rate", sizeVar(&l.CopyRate, 32<<20, 1<<20, 1<<40), false},
 		// API requests per second; the excess gets 429. Exempt are `/v1/cluster`, `/v1/groups`, `/v1/shards`, `/v1/live`
 		// and paths outside `/v1`.

@@ -103,7 +103,7 @@ const (
 	Proposals         = 5 // stock is reviewed for transfers, prices and assortment, and campaigns are taken
 	ShelfObservations = 5 // the tags seen on a shelf are compared with its book
 	StockPolicy       = 5 // a policy may have a stock section
-	TagPresence       = 5 // batches of reads and tag facts are taken, and fixed readers place tags
+	TagPresence       = 5 // batches of reads and tag records are taken, and fixed readers place tags
 )
 
 // Level 6.
@@ -152,9 +152,9 @@ const (
 	EPCISContainers   = 6 // an object is in one container at a time
 	EPCISDoubts       = 6 // EPCIS goods that cannot be booked give a dead letter
 	EPCISEventIDs     = 6 // an eventID tells equal EPCIS events apart, and leads a declaration to its event
-	FewClaims         = 6 // a resource's claims share a row while they are few
+	FewClaims         = 6 // a resource's hold records share a row while they are few
 	FewCounts         = 6 // an item's tag counts share a row while they are few
-	FewEvidence       = 6 // a visitor's evidence shares a row while it is of few places
+	FewEvidence       = 6 // a visitor's evidence shares a row while it is of few locations
 	FewPlaces         = 6 // the places of a stock review share a row while they are few
 	FewShelves        = 6 // an SKU's shelves share a row while they are few
 	FewTagRows        = 6 // a try-on and a reader's report store and scan fewer rows
@@ -167,7 +167,7 @@ const (
 	Imports           = 6 // history, stock and open orders of any age can be imported
 	JoinedShipments   = 6 // the lines of a shipment travel as one fact
 	LateSessionChecks = 6 // a live session is first looked at when it can have ended
-	LazyClaimIndex    = 6 // decided claims are indexed only once units must be taken back
+	LazyClaimIndex    = 6 // decided hold records are indexed only once units must be taken back
 	Lists             = 6 // receipts, transfers and proposed search terms keep what their lists show
 	LocationURIs      = 6 // EPCIS events may name a location by any URI
 	OneRowReceipts    = 6 // a short receipt holds its content in its own row
@@ -179,7 +179,7 @@ const (
 	PendingSales      = 6 // bestsellers collect a few sales before they count them
 	OrderOptions      = 6 // an order may name a store, a delivery service and a reservation, and say that it edits or reopens
 	Pickups           = 6 // an order may be collected at a store
-	PlaceScores       = 6 // a place is scored for its service and its execution
+	PlaceScores       = 6 // a location is scored for its service and its execution
 	Recommendations   = 6 // neighbours of products are taken, and a customer is recommended items that are in stock
 	ReplicaLayout     = 6 // a group may live on only some of the nodes
 	Reservations      = 6 // stock may be reserved without a sale, for an order to take over
@@ -198,10 +198,10 @@ const (
 	TagDepartures     = 6 // a reader can report that a tag has left
 	TillReceipts      = 6 // a receipt may have returned lines and discounts, and a return may name its receipt
 	TimeoutReason     = 6 // an explanation says that a line failed because its attempt timed out
-	Tombstones        = 6 // ended claims and booked documents are remembered by their hashes
+	Tombstones        = 6 // ended hold records and booked documents are remembered by their hashes
 	Traits            = 6 // a customer may have coarse traits, which action rules can read
 	UnitsSinceCount   = 6 // a shelf's items show what came and went since their count
-	Worklists         = 6 // proposals are ranked into a list per place and day, and can be answered
+	Worklists         = 6 // proposals are ranked into a list per location and day, and can be answered
 	ZoneNames         = 6 // Windows' names of time zones are taken, and an unknown zone is refused
 )
 

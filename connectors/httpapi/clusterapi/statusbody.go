@@ -137,7 +137,7 @@ type GroupBody struct {
 	LaneMessages int `json:"lane_messages" doc:"messages to other shards that are not known to be applied there"`
 	// When the oldest of the `outbox_records` was decided. Healthy: absent, or recent.
 	OutboxOldest time.Time `json:"outbox_oldest,omitzero" doc:"log time of the oldest undelivered record"`
-	// How the delivery of output records to Kafka stands. Healthy: `ready`, `sending`.
+	// The state of the delivery of output records to Kafka. Healthy: `ready`, `sending`.
 	//   - `ready`, `sending`: Healthy, unless `sending` persists: a transaction is tried for up to 10 seconds.
 	//   - `closed`, `opening`: Delivery is starting or restarting; any text is the last error.
 	//   - `waiting: …`: An operation failed, and is retried after 0.1 to 5 seconds.
@@ -161,8 +161,8 @@ type GroupBody struct {
 	// The feature level in force in this group.
 	Level uint64 `json:"level,omitempty" doc:"feature level in force"`
 
-	// Only the group's leader has it, while the cluster has a backlog. See docs/operate/on-call.md#catching-up. Healthy:
-	// absent.
+	// How far a backlog has been read. Only the group's leader reports it. See docs/operate/on-call.md#catching-up.
+	// Healthy: absent.
 	CatchingUp *CatchUpBody `json:"catching_up,omitempty" doc:"given by the group's leader while the cluster has a backlog"`
 	// The queried node's latest digests of its state, oldest first. All replicas compute a digest at the same entry,
 	// every 5 seconds of log time or 4,096 entries, and `anabranch verify` compares them. Healthy: equal on all nodes.
@@ -209,7 +209,7 @@ type InputBody struct {
 	Bad int64 `json:"dead_letters"`
 	// Analytics events that Anabranch has no use for. See docs/reference/topics/formats.md#analytics-tools.
 	Ignored int64 `json:"ignored" doc:"of no use here, such as page views"`
-	// How the reading of the partition stands. Healthy: `reading`, `idle`.
+	// Whether the partition is being read, or why not. Healthy: `reading`, `idle`.
 	//   - `reading`: Records are arriving.
 	//   - `idle`: No new record has come for 5 seconds.
 	//   - `paused`: 2 MiB are fetched but not applied. Reading resumes automatically.

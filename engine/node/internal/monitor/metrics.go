@@ -30,7 +30,7 @@ func (rp *Reporter) EmitMetrics(emit metrics.Emit) {
 		emitLevel("warning", counts[false])
 	}
 	rp.emitPeerMetrics(emit)
-	// It is that of all groups together. See docs/reference/features/lists.md#the-index.
+	// This is the sum over the node's groups. See docs/reference/features/lists.md#the-index.
 	emit("anabranch_index_bytes", "Memory of the index of lists.", metrics.Gauge, float64(rp.index.Bytes()))
 	for slot := range rp.replicas.ListHeldSlots() {
 		rp.emitSlotMetrics(slot, emit)
@@ -82,7 +82,7 @@ func emitGroupMetrics(emit metrics.Emit, s *group.Status) {
 func (rp *Reporter) emitPeerMetrics(emit metrics.Emit) {
 	id := rp.dir.Identity()
 	emit("anabranch_node_members", "Nodes of the cluster.", metrics.Gauge, float64(len(id.Members)))
-	// See docs/operate/growing.md#add-and-remove-nodes.
+	// See docs/operate/growing.md#how-replicas-move.
 	emit("anabranch_node_replica_moves", "Replicas that are still to move to other nodes, the one under way included.", metrics.Gauge,
 		float64(rp.layoutController.CountMoves()))
 	reached := 0.0
@@ -126,7 +126,7 @@ func (rp *Reporter) emitSlotMetrics(s *replica.Slot, emit metrics.Emit) {
 	for _, m := range rp.dir.Identity().Members {
 		v := rp.peers.ViewOf(m.ID)
 		if behind, ok := v.LagOf(s.GroupID()); ok {
-			// Only the leader has it, and asks about once a second. It counts committed entries.
+			// Only committed entries count. The leader alone reports this, and asks about once a second.
 			emit("anabranch_group_follower_lag_entries", "Entries that a follower had not applied, when it last said how far it is.", metrics.Gauge,
 				float64(behind), append(label, "node", m.ID)...)
 		}
