@@ -184,7 +184,8 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	if t.Inline && c.inBlocks {
 		// Size is only a bound, which another build may estimate otherwise.
 		large := size > maxInlineBytes && !t.Main && c.codec.Size(c.level, value) > maxInlineBytes
-		if c.meta.setInline(t, row, value, expires, large) {
+		stored := c.meta.setInline(t, row, value, expires, large)
+		if stored {
 			return
 		}
 	}

@@ -76,8 +76,11 @@ func (e *resolvedEvent) addressMessage(m *Message) {
 // routePrimary delivers an event at its primary key, or puts it on the lane there.
 func (d *dispatcher) routePrimary(from state.Shard, m *Message, e *resolvedEvent) {
 	e.addressMessage(m)
-	if to := d.cfg.shardOf(e.key, e.input.Together); !d.router.forwardIfRemote(from, to, m) {
+	to := d.cfg.shardOf(e.key, e.input.Together)
+	if d.router.isLocal(from, to) {
 		d.deliverPrimary(e.input, to, m, e.value)
+	} else {
+		d.router.lanes.sendMessage(laneID{from, to}, m)
 	}
 }
 

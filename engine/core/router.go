@@ -120,15 +120,6 @@ func (r *router) isLocal(from, to state.Shard) bool {
 	return r.placement.servesShard(to) && r.lanes.isEmpty(laneID{from, to})
 }
 
-// forwardIfRemote puts m on its lane and returns true, unless it may bypass the lane.
-func (r *router) forwardIfRemote(from, to state.Shard, m *Message) bool {
-	if r.isLocal(from, to) {
-		return false
-	}
-	r.lanes.sendMessage(laneID{from, to}, m)
-	return true
-}
-
 // sendEvent sends an event to a key in each target of a route.
 func (r *router) sendEvent(from state.Shard, cause *Message, via *route, key string, depth uint64, event state.Visitable) {
 	if via.summable && r.inBlocks && r.addToSum(cause, via, key, depth, event) {

@@ -67,11 +67,14 @@ func (d *dispatcher) deliverSums() {
 		*m = r.sums[0].message
 		shard := d.cfg.shardOf(m.Key, r.sums[0].via.together)
 		r.sums = slices.Delete(r.sums, 0, 1)
-		switch {
-		case r.forwardIfRemote(d.groupShard, shard, m):
-		case d.beginMessage():
+		if !r.isLocal(d.groupShard, shard) {
+			r.lanes.sendMessage(laneID{d.groupShard, shard}, m)
+			continue
+		}
+		skip := d.beginMessage()
+		if skip {
 			d.skipMessage(shard, m)
-		default:
+		} else {
 			d.receiveDerived(shard, m)
 		}
 	}
