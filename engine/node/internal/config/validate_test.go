@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/engine/node/internal/config"
 	"anabranch.dev/engine/node/internal/nodetest"
 )
@@ -39,8 +40,8 @@ func TestValidateJoin(t *testing.T) {
 }
 
 func TestValidateReportsAllFaults(t *testing.T) {
-	err := config.Config{ID: "a b", Shards: -1, Durability: "often", Clock: "sun"}.WithDefaults().Validate()
-	for _, want := range []string{"node id", "cluster name", "data directory", "shards", "durability", "clock", "codec", "store", "sink", "topology"} {
+	err := config.Config{ID: "a b", Shards: -1, Durability: "often", Clock: "sun", MaxLevel: core.Level + 1}.WithDefaults().Validate()
+	for _, want := range []string{"node id", "cluster name", "data directory", "shards", "durability", "clock", "codec", "store", "sink", "topology", "feature level"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate = %v; want it to name the %s", err, want)
 		}
