@@ -57,6 +57,7 @@ func TestFirstChanges(t *testing.T) {
 
 // copySources copies the module's Go files and pages, whose comments and headings the generator of the docs reads.
 func (x *exercise) copySources() {
+	requireClone(x.t)
 	for _, name := range strings.Fields(run(x.t, "..", "git", "ls-files", "*.go", "*.md")) {
 		writeOverlayFile(x.t, filepath.Join(x.dir, name), readPage(x.t, "../"+name))
 	}

@@ -61,10 +61,15 @@ func findCommits(page string) (found []string) {
 	return found
 }
 
+func requireClone(t *testing.T) {
+	t.Helper()
+	tier.RequireTool(t, "a git clone", func() error { return exec.Command("git", "rev-parse", "--git-dir").Run() })
+}
+
 // listTrackedPages returns the Markdown files that git tracks, relative to the repository's root.
 func listTrackedPages(t *testing.T) []string {
 	t.Helper()
-	tier.RequireTool(t, "a git clone", func() error { return exec.Command("git", "rev-parse", "--git-dir").Run() })
+	requireClone(t)
 	out, err := exec.Command("git", "-C", "..", "ls-files", "*.md").Output()
 	pages := strings.Fields(string(out))
 	if err != nil || !slices.Contains(pages, "README.md") {

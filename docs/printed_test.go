@@ -35,8 +35,10 @@ func grepPageNames(t *testing.T, commit string, leftOut ...string) []string {
 
 // Messages, help texts and comments name pages and sections that are there, and none that only forwards.
 func TestSourcesNamePagesThatExist(t *testing.T) {
-	tier.RequireTool(t, "a git clone", func() error { return exec.Command("git", "rev-parse", "--git-dir").Run() })
-	for _, line := range grepPageNames(t, "", "docs/printed_test.go", "docs/generate/forwarding.go", "docs/generate/*_test.go") {
+	requireClone(t)
+	// Debian's configuration keeps its old path: dpkg would ask everybody who has edited the file what to do with a new one.
+	leftOut := []string{"cmd/anabranch/packaging/debian/anabranch.yaml", "docs/printed_test.go", "docs/generate/forwarding.go", "docs/generate/*_test.go"}
+	for _, line := range grepPageNames(t, "", leftOut...) {
 		file, _, _ := strings.Cut(line, ":")
 		for _, m := range namedPage.FindAllStringSubmatch(line, -1) {
 			page, anchor, section := m[1], m[2], m[3]
@@ -54,13 +56,14 @@ func TestSourcesNamePagesThatExist(t *testing.T) {
 
 // What a released program or package says about the docs still leads somewhere: the page is
 // there, and it has the named section or a link to it.
-func TestReleasedPathsLeadOn(t *testing.T) {
+func TestReleasedPathsStillResolve(t *testing.T) {
 	for _, release := range process.Releases {
 		tier.RequireTool(t, "the history of release "+release.Version, func() error {
 			return exec.Command("git", "cat-file", "-e", release.Commit+"^{commit}").Run()
 		})
 		printed := 0
-		for _, line := range grepPageNames(t, release.Commit, "*_test.go", "bench", "docs/generate", ".ci/clients") {
+		// The console read a page when it was built, and prints no path.
+		for _, line := range grepPageNames(t, release.Commit, "*_test.go", "bench", "docs/generate", ".ci/clients", "connectors/httpapi/console") {
 			code, _, _ := strings.Cut(line, "// ") // no program prints its comments
 			for _, m := range namedPage.FindAllStringSubmatch(code, -1) {
 				printed++

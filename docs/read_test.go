@@ -57,8 +57,8 @@ func topicBlocks(t *testing.T, words ...string) (found []block) {
 	return found
 }
 
-// manualBlocks lists such blocks of all pages that are written by hand.
-func manualBlocks(t *testing.T, words ...string) (found []block) {
+// readManualBlocks lists such blocks of all pages that are written by hand.
+func readManualBlocks(t *testing.T, words ...string) (found []block) {
 	t.Helper()
 	for _, page := range listManual(t) {
 		if !isGenerated(readPage(t, page)) {

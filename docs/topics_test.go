@@ -173,7 +173,7 @@ func shape(at string, v any) (paths []string) {
 
 // The policies that the pages show can be published.
 func TestPolicyExample(t *testing.T) {
-	for _, b := range manualBlocks(t, "yaml", "policy") {
+	for _, b := range readManualBlocks(t, "yaml", "policy") {
 		var doc map[string]any
 		if err := yaml.Unmarshal([]byte(b.text), &doc); err != nil {
 			t.Fatalf("%s: %v", b.at, err)

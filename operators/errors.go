@@ -101,16 +101,16 @@ const (
 	// Bug: A table would have more rows than its declared limit.
 	CodeTooManyRows = "too_many_rows"
 	CodeUnknownType = "unknown_type" // no stage of the topology takes this event type
-	// Dead letter: The event came too late to be used. It is more than 31 days before log time under the replay clock;
-	// or it is a count from before the last 2 days, whose movements are no longer kept; or a ping that could change a
-	// visit that is already final; or it missed its window or join. See
+	// Dead letter: The event came too late to be used. A count may be 2 days late, since older movements are not kept.
+	// A ping must not change a visit that is already final, nor any event a window or join that has closed. Under the
+	// replay clock, an event may be 31 days before log time. See
 	// docs/extend/windows-and-joins.md#time-and-late-events.
 	// Remedy: For a count, count again. A late ping cannot be recovered.
 	CodeLate = "late"
 	// Dead letter: `time` is more than 5 minutes after the leader's clock.
 	// Remedy: Fix the sender's clock. Redrive once that time is reached.
 	CodeClockAhead = "clock_ahead"
-	// Dead letter: `time` is more than 30 days before log time. Reference data is never too old.
+	// Dead letter: `time` is more than 30 days before log time. Reference data and EPCIS events are never too old.
 	// Remedy: If the event still holds, send it again with a current time. Load historical data under the replay
 	// clock.
 	CodeClockBehind = "clock_behind"

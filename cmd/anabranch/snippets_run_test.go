@@ -30,7 +30,7 @@ func TestSnippetsRun(t *testing.T) {
 			if !s.isRun() {
 				continue
 			}
-			t.Run(filepath.Base(s.String()), func(t *testing.T) {
+			t.Run(strings.TrimPrefix(s.String(), "docs/"), func(t *testing.T) {
 				commands, shown := s.splitCommands()
 				out := sh.runScript(t, commands)
 				if s.marker == "run output" {

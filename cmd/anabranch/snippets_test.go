@@ -48,24 +48,30 @@ func (s snippet) splitCommands() (commands, output string) {
 	return commands, output
 }
 
-// listPages returns the pages that are written by hand. Those of the topics come last, in their own order.
+// listPages returns the pages that are written by hand. The first tutorials come first, since their readers have
+// a shop that nobody has changed yet. The pages of the topics come last, in their own order.
 func listPages(t *testing.T) []string {
 	t.Helper()
-	pages, topics, files := []string{"README.md", "CONTRIBUTING.md"}, listTopicPages(t), os.DirFS(moduleRoot)
+	var start, others []string
+	topics, files := listTopicPages(t), os.DirFS(moduleRoot)
 	err := fs.WalkDir(files, "docs", func(page string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(page) != ".md" || slices.Contains(topics, page) {
 			return err
 		}
 		text, err := fs.ReadFile(files, page)
-		if !strings.HasPrefix(string(text), "<!-- Code generated") {
-			pages = append(pages, page)
+		switch {
+		case strings.HasPrefix(string(text), "<!-- Code generated"):
+		case filepath.Dir(page) == "docs/start":
+			start = append(start, page)
+		default:
+			others = append(others, page)
 		}
 		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return append(pages, topics...)
+	return slices.Concat([]string{"README.md", "CONTRIBUTING.md"}, start, others, topics)
 }
 
 // listTopicPages returns the pages in docs/reference/topics in the order of their links in topics.md,

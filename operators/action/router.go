@@ -53,7 +53,7 @@ const (
 
 // Codes of answers that are refused.
 const (
-	// Dead letter: The event answers an alert that was not known, and did not become known within an hour.
+	// Dead letter: The event answers an alert that was not known, and did not become known within an hour. Of such answers, only 8 can wait for one alert.
 	// Remedy: Fix the sender: `alert` must be the `id` of the record on `retail.alerts`.
 	CodeAlertUnknown = "alert_unknown"
 	// Dead letter: `outcome` is none of `bought`, `declined`, `not_met`, `ignored`.

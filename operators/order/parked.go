@@ -92,7 +92,7 @@ func (pk *parking) parkEvent(c operators.Context, p *Parked, known bool) error {
 
 // CodeTooManyParked refuses an event when too many wait for the same order.
 //
-// Dead letter: More than 256 events are waiting for the order.
+// Dead letter: 256 events are already waiting for the order.
 // Remedy: Redrive once the order is decided.
 const CodeTooManyParked = "too_many_parked"
 

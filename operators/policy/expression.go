@@ -123,7 +123,7 @@ type Variable struct {
 // MaxTextBytes bounds a fact that is a text; see [CodeTextTooLong].
 //
 // Limit (policies): A string that a condition reads.
-// Beyond: The condition fails with `text_too_long`, and counts as true.
+// Beyond: The condition fails with `text_too_long`, which counts as true in the allocation policy and as false in others.
 const MaxTextBytes = 1 << 10
 
 // Vocabulary is the set of variables and functions that expressions may use.

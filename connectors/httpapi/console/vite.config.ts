@@ -17,7 +17,9 @@ const deadLetterRows: Plugin = {
     const section = /^## Codes of dead letters$(.*?)^#+ Codes of conditions$/ms.exec(page)?.[1];
     if (!section) throw new Error("codes.md has no section about dead letters before that about conditions");
     const rows = section.split("\n").filter((line) => line.startsWith("| `"));
-    return `export default ${JSON.stringify(rows.join("\n").replace(/\. See (docs\/|\[)[^|]*/g, " "))};`;
+    const text = rows.join("\n").replace(/\. See \[[^|]*/g, " ");
+    if (text.includes("](")) throw new Error('in codes.md, a dead letter has a link that does not follow "See"');
+    return `export default ${JSON.stringify(text)};`;
   },
 };
 

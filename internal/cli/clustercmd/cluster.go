@@ -93,7 +93,7 @@ func newClusterMove() *cobra.Command {
 		Long: `Events for the shard's keys wait while its rows are copied; none is lost, duplicated
 or reordered. A move that takes too long is cancelled, and the shard stays where it
 was. GET /v1/shards lists the shards and their groups.`,
-		Example: "  anabranch cluster move 17 1",
+		Example: "  anabranch cluster move 40 1",
 		Args:    cobra.ExactArgs(2),
 	}
 	var body struct {

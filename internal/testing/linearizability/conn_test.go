@@ -97,7 +97,8 @@ func (e *end) Read(b []byte) (int, error) {
 func (e *end) take(c *chunk, b []byte) int {
 	m := copy(b, c.data)
 	e.in.bytes -= m
-	if c.data = c.data[m:]; len(c.data) == 0 {
+	c.data = c.data[m:]
+	if len(c.data) == 0 {
 		e.in.chunks = e.in.chunks[1:]
 	}
 	if e.in.bytes+m > maxUnread {

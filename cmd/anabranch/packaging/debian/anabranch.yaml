@@ -1,5 +1,5 @@
 # One node, reachable from this machine only. For all keys and for a cluster, see
-# /usr/share/doc/anabranch/operate/cluster.md. The first start fixes node.id and cluster.name.
+# /usr/share/doc/anabranch/operating.md. The first start fixes node.id and cluster.name.
 node:
   id: n1
   data: /var/lib/anabranch
