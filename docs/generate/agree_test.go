@@ -17,8 +17,8 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
-// examples are the JSON objects of the pages in docs/reference/topics that are marked with a word.
-func examples(t *testing.T, word string) []map[string]any {
+// readExamples returns the JSON objects of the pages in docs/reference/topics that are marked with a word.
+func readExamples(t *testing.T, word string) []map[string]any {
 	t.Helper()
 	pages, err := filepath.Glob("../reference/topics/*.md")
 	if err != nil {
@@ -32,7 +32,7 @@ func examples(t *testing.T, word string) []map[string]any {
 		}
 		for _, part := range strings.Split(string(text), "```json "+word+"\n")[1:] {
 			body, _, _ := strings.Cut(part, "\n```")
-			found = append(found, parse(t, []byte(body)).(map[string]any))
+			found = append(found, parseJSON(t, []byte(body)).(map[string]any))
 		}
 	}
 	if len(found) < 5 {
@@ -43,13 +43,13 @@ func examples(t *testing.T, word string) []map[string]any {
 
 // Every example of the documentation is what its schema describes.
 func TestExamples(t *testing.T) {
-	files, err := documents(moduleRoot)
+	files, err := renderDocuments(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
-	compiled := schemas(t, files)
+	compiled := compileSchemas(t, files)
 	for _, word := range []string{"input", "output"} {
-		for _, e := range examples(t, word) {
+		for _, e := range readExamples(t, word) {
 			schema := compiled[fmt.Sprint(e["type"])]
 			if schema == nil {
 				t.Errorf("type %v has no schema", e["type"])
@@ -60,25 +60,25 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// hostile values take the place of every value of the examples.
-var hostile = []any{nil, "", "x", "a\u0000b", strings.Repeat("x", 1025), json.Number("0"), json.Number("-1"), json.Number("1.5"),
+// hostileValues take the place of every value of the examples.
+var hostileValues = []any{nil, "", "x", "a\u0000b", strings.Repeat("x", 1025), json.Number("0"), json.Number("-1"), json.Number("1.5"),
 	json.Number("1000001"), json.Number("1000000001"), json.Number("91"), json.Number("1e3"), "12.34", "-0.01", "USD", "own_store",
 	"2026-11-20T09:30:00Z", "yesterday", true, []any{}, map[string]any{}, []any{nil}, []any{"x"}, []any{map[string]any{}}}
 
-// beyond are the codes of faults that a JSON Schema can't know: about several
+// codesBeyondSchemas are the codes of faults that a JSON Schema can't know: about several
 // values together, text behind a pattern, or how a number is written.
-var beyond = []string{wire.CodeUnknownType, wire.CodeGTINInvalid, wire.CodeCurrencyInvalid, wire.CodeTimeInvalid, wire.CodeStringInvalid, wire.CodeAmountAbsurd,
+var codesBeyondSchemas = []string{wire.CodeUnknownType, wire.CodeGTINInvalid, wire.CodeCurrencyInvalid, wire.CodeTimeInvalid, wire.CodeStringInvalid, wire.CodeAmountAbsurd,
 	wire.CodeLineDuplicate, wire.CodeIdentifierInvalid, wire.CodeMoneyInvalid, wire.CodeIntegerInvalid, wire.CodeQuantityInvalid, wire.CodePositionInvalid,
 	wire.CodeSignalInvalid, wire.CodeIdentifiersMissing, wire.CodeTagInvalid}
 
 // The decoder and the schemas agree: what is decoded fits its schema, and what is
 // refused does not, unless no schema could know.
 func TestAgreeWithDecoder(t *testing.T) {
-	files, err := documents(moduleRoot)
+	files, err := renderDocuments(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
-	compiled := schemas(t, files)
+	compiled := compileSchemas(t, files)
 	key, err := wire.ParseKey(strings.Repeat("5a", wire.MinKeyBytes))
 	if err != nil {
 		t.Fatal(err)
@@ -96,16 +96,16 @@ func TestAgreeWithDecoder(t *testing.T) {
 		t.Fatal(err)
 	}
 	taken, refused := 0, 0
-	for _, example := range examples(t, "input") {
+	for _, example := range readExamples(t, "input") {
 		schema := compiled[fmt.Sprint(example["type"])]
-		spoil(example, "", func(at string) {
+		spoilValues(example, "", func(at string) {
 			text, err := json.Marshal(example)
 			if err != nil {
 				t.Fatal(err)
 			}
 			var e operators.Event
 			decoder.Decode("", &connectors.RawRecord{Value: text}, func(one operators.Event) { e = one })
-			fault := schema.Validate(parse(t, text))
+			fault := schema.Validate(parseJSON(t, text))
 			switch {
 			case e.Reject == nil && strings.Contains(string(text), ":1000000001") && strings.Contains(fmt.Sprint(fault), "want string"):
 				// Seconds since 1970. Schemas keep times as strings, for the clients generated from them.
@@ -115,7 +115,7 @@ func TestAgreeWithDecoder(t *testing.T) {
 				// An empty batch is valid, and ignored.
 			case e.Reject == nil && fault != nil:
 				t.Errorf("%s is decoded, but its schema says: %v\n%s", at, fault, text)
-			case e.Reject != nil && fault == nil && !slices.Contains(beyond, e.Reject.Code):
+			case e.Reject != nil && fault == nil && !slices.Contains(codesBeyondSchemas, e.Reject.Code):
 				t.Errorf("%s fits its schema, but is refused: %s %v\n%s", at, e.Reject.Code, e.Reject.Fields, text)
 			case fault == nil:
 				taken++
@@ -129,15 +129,15 @@ func TestAgreeWithDecoder(t *testing.T) {
 	}
 }
 
-// spoil puts every hostile value in the place of every value of o, one at a time,
+// spoilValues puts every hostile value in the place of every value of o, one at a time,
 // and leaves every value out.
-func spoil(o map[string]any, at string, try func(at string)) {
+func spoilValues(o map[string]any, at string, try func(at string)) {
 	for _, name := range slices.Sorted(maps.Keys(o)) {
 		if at == "" && name == "type" {
 			continue // another type has another schema
 		}
 		good := o[name]
-		for i, bad := range hostile {
+		for i, bad := range hostileValues {
 			o[name] = bad
 			try(fmt.Sprintf("%s.%s with value %d", at, name, i))
 		}
@@ -146,11 +146,11 @@ func spoil(o map[string]any, at string, try func(at string)) {
 		o[name] = good
 		switch v := good.(type) {
 		case map[string]any:
-			spoil(v, at+"."+name, try)
+			spoilValues(v, at+"."+name, try)
 		case []any:
 			if len(v) > 0 {
 				if item, ok := v[0].(map[string]any); ok {
-					spoil(item, at+"."+name+"[0]", try)
+					spoilValues(item, at+"."+name+"[0]", try)
 				}
 			}
 		}

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"time"
@@ -34,19 +33,11 @@ type statusPage struct {
 
 func renderClusterStatus(src source) (map[string]string, error) {
 	root := reflect.TypeFor[clusterapi.ClusterBody]()
-	paths, err := filepath.Glob(filepath.Join(src.root, "connectors/httpapi/clusterapi/*.go"))
-	if err != nil {
+	c := comments{}
+	if err := c.addPackage(src.root, root.PkgPath()); err != nil {
 		return nil, err
 	}
-	found := comments{}
-	for _, path := range paths {
-		file, err := parseCommentedFile(path)
-		if err != nil {
-			return nil, err
-		}
-		found.addFile(root.PkgPath(), file.File)
-	}
-	page, err := formatClusterStatus(root, found)
+	page, err := formatClusterStatus(root, c)
 	return map[string]string{"cluster-status.md": page}, err
 }
 
@@ -64,12 +55,13 @@ func formatClusterStatus(root reflect.Type, c comments) (string, error) {
 }
 
 func (p *statusPage) formatSection(t reflect.Type) (string, error) {
-	table, lists := "\n## "+p.sections[t]+"\n\n"+formatTableHead("Field", "Healthy", "Meaning"), ""
+	table := "\n## " + p.sections[t] + "\n\n" + formatTableHead("Field", "Healthy", "Meaning")
+	lists := ""
 	for i := range t.NumField() {
 		f := t.Field(i)
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		field := parseStatusField(p.comments[commentKey(t, f.Name)])
-		meaning := strings.TrimSuffix(cmp.Or(field.meaning, capitalise(f.Tag.Get("doc"))), ".")
+		field := parseStatusField(p.comments[formatCommentKey(t, f.Name)])
+		meaning := strings.TrimSuffix(cmp.Or(field.meaning, capitaliseSentence(f.Tag.Get("doc"))), ".")
 		if meaning == "" {
 			return "", fmt.Errorf("field %s of %s has neither a comment nor a tag doc", f.Name, t)
 		}
@@ -77,11 +69,13 @@ func (p *statusPage) formatSection(t reflect.Type) (string, error) {
 			meaning += ". One of " + formatCodeWords(strings.Split(choices, ",")...)
 		}
 		label := formatCodeWords(name)
-		if section := p.addSection(f.Type, name); section != "" {
-			label = fmt.Sprintf("[%s](#%s)", label, section)
+		section := p.addSection(f.Type, name)
+		if section != "" {
+			label = formatSectionLink(label, section)
 		} else if len(field.values) > 0 {
-			label = fmt.Sprintf("[%s](#values-of-%s)", label, name)
-			lists += formatStatusValues(name, field.values)
+			heading := "Values of " + name
+			label = formatSectionLink(label, heading)
+			lists += formatStatusValues(heading, field.values)
 		}
 		table += formatTableRow(label, field.healthy, meaning)
 	}
@@ -97,7 +91,8 @@ func (p *statusPage) addSection(t reflect.Type, name string) string {
 		return ""
 	}
 	if p.sections[t] == "" {
-		p.sections[t], p.queue = name, append(p.queue, t)
+		p.sections[t] = name
+		p.queue = append(p.queue, t)
 	}
 	return p.sections[t]
 }
@@ -108,8 +103,8 @@ func parseStatusField(comment string) statusField {
 	return statusField{strings.TrimSpace(meaning), healthy, parts[1:]}
 }
 
-func formatStatusValues(name string, items []string) string {
-	text := "\n### Values of " + name + "\n\n" + formatTableHead("Value", "Meaning")
+func formatStatusValues(heading string, items []string) string {
+	text := "\n### " + heading + "\n\n" + formatTableHead("Value", "Meaning")
 	for _, item := range items {
 		value, meaning, _ := strings.Cut(item, "`: ")
 		text += formatTableRow(formatCodeWords(value), meaning)

@@ -2,12 +2,9 @@ package main
 
 import (
 	"fmt"
-	"go/ast"
-	"go/token"
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"anabranch.dev/connectors/wire"
@@ -25,6 +22,7 @@ const (
 	labelUnreadable = "Advice"      // is optional, and follows what [wire.DescribeCode] says
 	labelRefused    = "Dead letter" // needs a second mark, labelRemedy
 	labelRemedy     = "Remedy"
+	labelBug        = "Bug"
 )
 
 const codesIntro = `# Error codes and alarms
@@ -47,31 +45,34 @@ Otherwise fix the producer and send the event again. It may keep its id.`, []str
 
 	{labelRefused, "### The event can't be applied as it is", []string{"Code", "Cause", "What to do"}},
 
-	{"Bug", `### Limits and bugs
+	{labelBug, `### Limits and bugs
 
 These codes mean that Anabranch has a bug, or that the data of one key, such as one order or SKU, has outgrown a limit. The failed message has changed
 nothing. Report the dead letter, and redrive it after an upgrade.`, []string{"Code", "Cause"}},
 
 	{"Invalid condition", `### Codes of conditions
 
-The rules of a policy have [conditions](features/order-sourcing.md#conditions). If a condition is invalid, the publication fails with ` + "`policy_invalid`" + `,
+The rules of a policy have [conditions](features/order-sourcing.md#conditions). If a condition is invalid, the publication fails with ~policy_invalid~,
 and the fault is reported with its line, its column and one of these codes:`, []string{"Code", "Meaning"}},
 
 	{"Failed condition", `A valid condition can still fail when it is evaluated for an order. It then counts as true.
-The decision gives one of the following codes after the rule's name, as in ` + "`rule:far-away (overflow)`:", []string{"Code", "Meaning"}},
+The decision gives one of the following codes after the rule's name, as in ~rule:far-away (overflow)~:`, []string{"Code", "Meaning"}},
 
-	{"API error", "## Errors of the API\n\n" +
-		"The [HTTP API](http.md) answers an error with a problem document (RFC 9457). Its `code` is stable, and its `detail` is for people.\n" +
-		"A request whose event is refused gets the [code of a dead letter](#codes-of-dead-letters), usually with the status 422, or with 409 if it conflicts with a known order.\n" +
-		"The API has these codes of its own:", []string{"Code", "Status", "Meaning"}},
+	{"API error", `## Errors of the API
 
-	{"Alarm", "## Alarms\n\n" +
-		"An alarm is a problem that a node reports by itself. A critical alarm makes the node not ready.\n" +
-		"[On call](../operate/on-call.md#alarms) says where alarms appear.", []string{"Code", "Severity", "Raised when"}},
+The [HTTP API](http.md) answers an error with a problem document (RFC 9457). Its ~code~ is stable, and its ~detail~ is for people.
+A request whose event is refused gets the [code of a dead letter](#codes-of-dead-letters), usually with the status 422, or with 409 if it conflicts with a known order.
+The API has these codes of its own:`, []string{"Code", "Status", "Meaning"}},
 
-	{"Status problem", "## Problems of the cluster\n\n" +
-		"`cluster status` and the `problems` of [`/v1/cluster`](cluster-status.md) list what is wrong, each time with an action to take.\n" +
-		"They include the alarms of all nodes, with the severity `stopped` if the alarm is critical and `unsafe` if it is not. These are the other problems:",
+	{"Alarm", `## Alarms
+
+An alarm is a problem that a node reports by itself. A critical alarm makes the node not ready.
+[On call](../operate/on-call.md#alarms) says where alarms appear.`, []string{"Code", "Severity", "Raised when"}},
+
+	{"Status problem", `## Problems of the cluster
+
+~cluster status~ and the ~problems~ of [~/v1/cluster~](cluster-status.md) list what is wrong, each time with an action to take.
+They include the alarms of all nodes, with the severity ~stopped~ if the alarm is critical and ~unsafe~ if it is not. These are the other problems:`,
 		[]string{"Code", "Severity", "Meaning"}},
 }
 
@@ -96,7 +97,8 @@ func renderCodes(src source) (map[string]string, error) {
 	}
 	page := codesIntro
 	for _, t := range codeTables {
-		page += "\n" + t.intro + "\n" + formatMarkTable(t.columns, slices.Sorted(maps.Values(rows[t.label])))
+		page += "\n" + restoreBackticks(t.intro) + "\n\n" + formatTableHead(t.columns...)
+		page += strings.Join(slices.Sorted(maps.Values(rows[t.label])), "")
 	}
 	return map[string]string{"codes.md": page}, nil
 }
@@ -105,10 +107,11 @@ func renderCodes(src source) (map[string]string, error) {
 type codeRows map[string]map[string]string
 
 func collectCodeRows(constants []declaredConstant, values *evaluator) (codeRows, error) {
-	rows, unmarked := codeRows{}, []declaredConstant{}
+	rows := codeRows{}
 	for _, t := range codeTables {
 		rows[t.label] = map[string]string{}
 	}
+	var unmarked []declaredConstant
 	for _, c := range constants {
 		if !codeName.MatchString(c.name) {
 			continue
@@ -144,7 +147,7 @@ func (rows codeRows) addMarked(c declaredConstant, code string) error {
 		case t.label == labelUnreadable && wire.DescribeCode(code) == "":
 			return fmt.Errorf("%s has advice, but wire.DescribeCode does not describe it", c)
 		case t.label == labelUnreadable:
-			cells[0] = capitalise(wire.DescribeCode(code)) + ". " + m.text
+			cells[0] = formatCommentText(wire.DescribeCode(code)) + ". " + m.text
 		case t.label == labelRefused:
 			remedy, _ := c.findMark(labelRemedy)
 			cells = append(cells, remedy.text)
@@ -157,30 +160,29 @@ func (rows codeRows) addMarked(c declaredConstant, code string) error {
 		if rows[t.label][code] != "" {
 			return fmt.Errorf("%s describes %s a second time", c, code)
 		}
-		rows[t.label][code] = formatMarkRow(append([]string{"`" + code + "`"}, cells...)...)
+		rows[t.label][code] = formatTableRow(append([]string{formatCodeWords(code)}, cells...)...)
 	}
 	return nil
 }
 
 // addUnmarked adds a code that the decoder describes, and fails for one that nothing describes.
 func (rows codeRows) addUnmarked(c declaredConstant) error {
-	literal, ok := c.value.(*ast.BasicLit)
-	isIn := func(folder string) bool { return strings.HasPrefix(c.path, folder) }
-	if !ok || literal.Kind != token.STRING || !slices.ContainsFunc(slices.Concat(deadLetterFolders, otherCodeFolders), isIn) {
+	code := readStringLiteral(c.value)
+	if code == "" || !isInFolders(c.path, slices.Concat(deadLetterFolders, otherCodeFolders)) {
 		return nil // it is another name for a code, or a code that only nodes see
 	}
-	code, err := strconv.Unquote(literal.Value)
-	if err != nil {
-		return fmt.Errorf("%s: %w", c, err)
-	}
-	if slices.ContainsFunc(deadLetterFolders, isIn) {
-		if rows[labelUnreadable][code]+rows[labelRefused][code]+rows["Bug"][code] != "" {
+	if isInFolders(c.path, deadLetterFolders) {
+		if rows[labelUnreadable][code]+rows[labelRefused][code]+rows[labelBug][code] != "" {
 			return nil
 		}
 		if cause := wire.DescribeCode(code); cause != "" {
-			rows[labelUnreadable][code] = formatMarkRow("`"+code+"`", capitalise(cause))
+			rows[labelUnreadable][code] = formatTableRow(formatCodeWords(code), formatCommentText(cause))
 			return nil
 		}
 	}
 	return fmt.Errorf("%s has no description: add a mark such as %q and %q to its doc comment", c, labelRefused+":", labelRemedy+":")
+}
+
+func isInFolders(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(name, folder) })
 }

@@ -1,19 +1,11 @@
 package main
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
-
-// declareConstants parses the declarations as a file of the package operators/sample.
-func declareConstants(t *testing.T, declarations string) []declaredConstant {
-	t.Helper()
-	constants, err := parseConstants("operators/sample/sample.go", []byte("package sample\nimport \"anabranch.dev/state\"\n"+declarations))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return constants
-}
 
 func TestCodesPage(t *testing.T) {
 	pages, err := renderCodes(source{root: moduleRoot})
@@ -43,18 +35,50 @@ func TestFaultyCodeIsNamed(t *testing.T) {
 		"CodeNew has advice, but":                         "// Advice: Wait.\nconst CodeNew = `new`",
 		"CodeTwin describes new a second time":            "// Bug: One.\nconst CodeNew = `new`\n// Bug: Two.\nconst CodeTwin = `new`",
 	} {
-		_, err := collectCodeRows(declareConstants(t, declarations), newEvaluator(moduleRoot))
+		_, err := collectCodeRows(readConstants(parseDeclarations(t, declarations)), newEvaluator(moduleRoot))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
 }
 
+var (
+	codeLiterals   = []string{`Alarm{Code: "`, `Alarm{{Code: "`, `critical("`, `Finding{"`, `Finding{{"`, `Finding{Code: "`}
+	codeAssignment = regexp.MustCompile(`\.Code(, [\w.]+)* = "`)
+)
+
+// hasLiteralCode reports whether a file spells out the code of an alarm or a problem. Assignments count
+// only within otherCodeFolders, because other packages assign codes that only nodes see.
+func hasLiteralCode(name, text string) bool {
+	if isInFolders(name, otherCodeFolders) && codeAssignment.MatchString(text) {
+		return true
+	}
+	return slices.ContainsFunc(codeLiterals, func(literal string) bool { return strings.Contains(text, literal) })
+}
+
+func TestLiteralCodesAreRecognised(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		want       bool
+	}{
+		{"engine/leader/a.go", `a.Code = "new"`, true},
+		{"engine/leader/a.go", `a.Code, a.Action = "new", "Wait."`, true},
+		{"engine/leader/a.go", `a.Code, a.Action = codeNew, "Wait."`, false},
+		{"engine/core/a.go", `r.Code = "new"`, false},
+		{"engine/core/a.go", `Alarm{Code: "new"}`, true},
+	} {
+		if got := hasLiteralCode(c.name, c.text); got != c.want {
+			t.Errorf("hasLiteralCode(%s, %s) = %t; want %t", c.name, c.text, got, c.want)
+		}
+	}
+}
+
 // An alarm or a problem of the cluster whose code is a literal would be missing from codes.md.
 func TestAlarmsHaveConstants(t *testing.T) {
-	literals := []string{`Alarm{Code: "`, `Alarm{{Code: "`, `critical("`, `Finding{"`, `Finding{{"`, `Finding{Code: "`}
-	err := searchProduct(moduleRoot, literals, func(name string, _ []byte) error {
-		t.Errorf("%s spells out the code of an alarm or problem: declare a constant with a mark", name)
+	err := searchProduct(moduleRoot, append([]string{".Code"}, codeLiterals...), func(name string, text []byte) error {
+		if hasLiteralCode(name, string(text)) {
+			t.Errorf("%s spells out the code of an alarm or problem: declare a constant with a mark", name)
+		}
 		return nil
 	})
 	if err != nil {

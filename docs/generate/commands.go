@@ -59,9 +59,11 @@ func flattenCommands(c cli.CommandHelp) []cli.CommandHelp {
 	return all
 }
 
-// findSharedFlags takes the first to be frequent enough among different flags of one name.
+// findSharedFlags returns the flags that enough commands have. If different flags have one name,
+// only the first to reach minFlagSharers is shared.
 func findSharedFlags(commands []cli.CommandHelp) sharedFlags {
-	shared, counts := sharedFlags{}, map[cli.FlagHelp]int{}
+	shared := sharedFlags{}
+	counts := map[cli.FlagHelp]int{}
 	for _, c := range commands {
 		for _, f := range c.Flags {
 			counts[f]++
@@ -82,7 +84,7 @@ func (s sharedFlags) formatTables(root cli.CommandHelp) (text string) {
 	}
 	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
 		if owner != root.Path {
-			text += "\nOf the commands below " + formatCodeWords(owner) + ":\n"
+			text += "\nThe subcommands of " + formatCodeWords(owner) + " also share these flags:\n"
 		}
 		text += "\n" + formatFlagTable(byOwner[owner])
 	}
@@ -173,7 +175,7 @@ func formatSubcommands(c cli.CommandHelp) string {
 	}
 	text := "\n" + formatTableHead("Command", "Purpose")
 	for _, child := range c.Commands {
-		link := fmt.Sprintf("[%s](#%s)", strings.TrimPrefix(child.Path, c.Path+" "), strings.ReplaceAll(child.Path, " ", "-"))
+		link := formatSectionLink(strings.TrimPrefix(child.Path, c.Path+" "), child.Path)
 		text += formatTableRow(link, escapeHelpText(child.Short))
 	}
 	return text

@@ -3,20 +3,18 @@ package main
 import (
 	"cmp"
 	"go/ast"
-	"go/parser"
 	"go/token"
-	"path/filepath"
 	"reflect"
 	"strings"
-	"unicode"
 
 	"anabranch.dev/connectors/wire"
 )
 
-// comments holds those of structs and their fields, by commentKey.
+// comments holds the comments of structs and their fields, by the keys of formatCommentKey.
 type comments map[string]string
 
-func commentKey(t reflect.Type, field string) string {
+// formatCommentKey returns the key of a field's comment, or that of the struct's own if field is empty.
+func formatCommentKey(t reflect.Type, field string) string {
 	return t.PkgPath() + "." + t.Name() + "." + field
 }
 
@@ -24,30 +22,34 @@ func commentKey(t reflect.Type, field string) string {
 func readComments(root string, shapes []wire.Shape) (comments, error) {
 	packages := map[string]bool{}
 	for _, s := range shapes {
-		walkFields([]*wire.Field{s.Root}, "", func(f *wire.Field, _ string) bool { packages[f.Owner.PkgPath()] = true; return true })
+		walkFields([]*wire.Field{s.Root}, "", func(f *wire.Field, _ string) bool {
+			packages[f.Owner.PkgPath()] = true
+			return true
+		})
 	}
-	found := comments{}
+	c := comments{}
 	for pkg := range packages {
-		paths, err := filepath.Glob(filepath.Join(root, strings.TrimPrefix(pkg, "anabranch.dev"), "*.go"))
-		if err != nil {
+		if err := c.addPackage(root, pkg); err != nil {
 			return nil, err
 		}
-		for _, path := range paths {
-			file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments)
-			if err != nil {
-				return nil, err
-			}
-			found.addFile(pkg, file)
-		}
 	}
-	return found, nil
+	return c, nil
 }
 
-// addFile adds the comments of a file's types, each as one line in which the names of pages are links.
-func (c comments) addFile(pkg string, file *ast.File) {
-	add := func(key, text string) {
-		c[key] = capitalise(markLinks(strings.Join(strings.Fields(text), " ")))
+// addPackage adds the comments of the package that has the import path pkg in the module at root.
+func (c comments) addPackage(root, pkg string) error {
+	files, err := parsePackage(root, strings.TrimPrefix(pkg, modulePrefix))
+	if err != nil {
+		return err
 	}
+	for _, file := range files {
+		c.addFile(pkg, file)
+	}
+	return nil
+}
+
+// addFile adds the comments of a file's types, as Markdown.
+func (c comments) addFile(pkg string, file commentedFile) {
 	for _, decl := range file.Decls {
 		gen, ok := decl.(*ast.GenDecl)
 		if !ok || gen.Tok != token.TYPE {
@@ -55,21 +57,15 @@ func (c comments) addFile(pkg string, file *ast.File) {
 		}
 		for _, spec := range gen.Specs {
 			ts := spec.(*ast.TypeSpec)
-			add(pkg+"."+ts.Name.Name+".", cmp.Or(ts.Doc, gen.Doc).Text())
+			prefix := pkg + "." + ts.Name.Name + "."
+			c[prefix] = formatCommentText(cmp.Or(ts.Doc, gen.Doc).Text())
 			if st, ok := ts.Type.(*ast.StructType); ok {
 				for _, f := range st.Fields.List {
 					for _, name := range f.Names {
-						add(pkg+"."+ts.Name.Name+"."+name.Name, f.Doc.Text()+f.Comment.Text())
+						c[prefix+name.Name] = formatCommentText(f.Doc.Text() + f.Comment.Text())
 					}
 				}
 			}
 		}
 	}
-}
-
-func capitalise(text string) string {
-	if text == "" || text[0] > unicode.MaxASCII {
-		return text
-	}
-	return strings.ToUpper(text[:1]) + text[1:]
 }

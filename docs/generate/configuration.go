@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
-	"path/filepath"
 	"strings"
 
 	"anabranch.dev/internal/config"
@@ -38,7 +37,7 @@ type keyNote struct {
 }
 
 func renderConfiguration(src source) (map[string]string, error) {
-	file, err := parseCommentedFile(filepath.Join(src.root, "internal/config/key.go"))
+	file, err := readCommentedFile(src.root, "internal/config/key.go")
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +66,7 @@ func readKeyNotes(file commentedFile) map[string]keyNote {
 
 func readKeyChoices(key *ast.CompositeLit) []string {
 	for n := range ast.Preorder(key) {
-		if call, ok := n.(*ast.CallExpr); ok && nameCallee(call) == "oneOf" {
+		if call, ok := n.(*ast.CallExpr); ok && readCalleeName(call) == "oneOf" {
 			return readStringLiterals(call.Args)
 		}
 	}

@@ -6,8 +6,6 @@ import (
 	"go/constant"
 	"go/token"
 	"go/types"
-	"io/fs"
-	"os"
 	"path"
 	"strings"
 )
@@ -15,7 +13,7 @@ import (
 // An evaluator computes constants from their source. Most are not exported, so this program cannot import
 // them, and checking the types of their packages would take minutes.
 type evaluator struct {
-	module   fs.FS
+	root     string                                 // of the module
 	packages map[string]map[string]declaredConstant // by folder and name
 }
 
@@ -26,7 +24,7 @@ type typedValue struct {
 }
 
 func newEvaluator(root string) *evaluator {
-	return &evaluator{module: os.DirFS(root), packages: map[string]map[string]declaredConstant{}}
+	return &evaluator{root: root, packages: map[string]map[string]declaredConstant{}}
 }
 
 func (e *evaluator) evaluateString(c declaredConstant) (string, error) {
@@ -62,7 +60,7 @@ func (e *evaluator) evaluateExpression(c declaredConstant, expr ast.Expr) (typed
 		return e.evaluateName(path.Dir(c.path), x.Name)
 	case *ast.SelectorExpr:
 		for _, imported := range c.file.Imports {
-			folder, ours := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), "anabranch.dev/")
+			folder, ours := strings.CutPrefix(strings.Trim(imported.Path.Value, `"`), modulePrefix)
 			if ours && path.Base(folder) == types.ExprString(x.X) {
 				return e.evaluateName(folder, x.Sel.Name)
 			}
@@ -87,7 +85,10 @@ func (e *evaluator) evaluateBinary(c declaredConstant, x *ast.BinaryExpr) (typed
 	}
 	switch {
 	case x.Op == token.SHL || x.Op == token.SHR:
-		bits, _ := constant.Uint64Val(right.Value)
+		bits, exact := constant.Uint64Val(constant.ToInt(right.Value))
+		if !exact {
+			return typedValue{}, fmt.Errorf("cannot shift by %s", right.Value)
+		}
 		left.Value = constant.Shift(left.Value, x.Op, uint(bits))
 	case x.Op == token.QUO && left.Kind() == constant.Int && right.Kind() == constant.Int:
 		left.Value = constant.BinaryOp(left.Value, token.QUO_ASSIGN, right.Value) // which means division of integers
@@ -99,7 +100,7 @@ func (e *evaluator) evaluateBinary(c declaredConstant, x *ast.BinaryExpr) (typed
 
 func (e *evaluator) evaluateName(folder, name string) (typedValue, error) {
 	if e.packages[folder] == nil {
-		if err := e.readPackage(folder); err != nil {
+		if err := e.addPackage(folder); err != nil {
 			return typedValue{}, err
 		}
 	}
@@ -110,25 +111,14 @@ func (e *evaluator) evaluateName(folder, name string) (typedValue, error) {
 	return e.evaluateConstant(c)
 }
 
-func (e *evaluator) readPackage(folder string) error {
-	names, err := fs.Glob(e.module, folder+"/*.go")
+func (e *evaluator) addPackage(folder string) error {
+	files, err := parsePackage(e.root, folder)
 	if err != nil {
 		return err
 	}
 	e.packages[folder] = map[string]declaredConstant{}
-	for _, name := range names {
-		if !isProductFile(name) {
-			continue
-		}
-		text, err := fs.ReadFile(e.module, name)
-		if err != nil {
-			return err
-		}
-		constants, err := parseConstants(name, text)
-		if err != nil {
-			return err
-		}
-		for _, c := range constants {
+	for _, file := range files {
+		for _, c := range readConstants(file) {
 			e.packages[folder][c.name] = c
 		}
 	}

@@ -42,8 +42,8 @@ func (e *eventType) publishesPolicy() bool {
 	return e.root != nil && e.root.Type == reflect.TypeFor[event.PolicyPublished]()
 }
 
-// namePage returns the name of the event's page, both in events and in topics.
-func (e *eventType) namePage() string {
+// choosePage returns the name of the event's page, both in events and in topics.
+func (e *eventType) choosePage() string {
 	if e.publishesPolicy() {
 		return "policy.md"
 	}
@@ -59,7 +59,7 @@ func renderEvents(src source) (map[string]string, error) {
 	var shapes []wire.Shape
 	byPage := map[string][]*eventType{}
 	for _, e := range events {
-		byPage[e.namePage()] = append(byPage[e.namePage()], e)
+		byPage[e.choosePage()] = append(byPage[e.choosePage()], e)
 		if e.root != nil {
 			shapes = append(shapes, wire.Shape{Type: e.name, Root: e.root})
 		}
@@ -77,7 +77,8 @@ func renderEvents(src source) (map[string]string, error) {
 			return nil, err
 		}
 		page, err := c.formatEventPage(byPage[name], splitSections(string(rules)))
-		pages[filepath.Join("events", name)], faults = page, append(faults, err)
+		pages[filepath.Join("events", name)] = page
+		faults = append(faults, err)
 	}
 	return pages, errors.Join(faults...)
 }
@@ -100,7 +101,8 @@ func listEventTypes(plan *topology.Plan) ([]*eventType, error) {
 		}
 		events = append(events, &eventType{name: e.Type, topic: e.Topic, input: true, root: cmp.Or(shape, &wire.Shape{}).Root})
 	}
-	roots, members := map[string]*wire.Field{}, outputMembers{}
+	roots := map[string]*wire.Field{}
+	members := outputMembers{}
 	for _, sink := range plan.Sinks {
 		t := reflect.TypeOf(sink.Port.New()).Elem()
 		roots[sink.Port.Name] = &wire.Field{Type: t, Members: members.deriveMembers(t)}
@@ -128,20 +130,29 @@ func (c comments) formatEventPage(events []*eventType, rules []pageSection) (str
 // formatEventIntro returns the title and the first paragraph of the page that an event is on.
 func formatEventIntro(e *eventType, hasRules bool) string {
 	topic := cmp.Or(retail.DefaultTopics()[e.topic], e.topic)
-	title, subject, rest := "Records on "+topic, "the records on the output topic `"+topic+"`", outputIntro
-	if e.input {
-		title, subject, rest = "Events on "+topic, "the events on the input topic `"+topic+"`", inputIntro
-	}
-	if e.publishesPolicy() {
-		title, subject = "The event that publishes a policy", "the event that publishes a policy, which only the API accepts"
-	} else if e.topic == "" {
-		title, subject = "Events of the API", "the events that only the API accepts"
+	var title, subject string
+	switch {
+	case e.publishesPolicy():
+		title = "The event that publishes a policy"
+		subject = "the event that publishes a policy, which only the API accepts"
+	case e.topic == "":
+		title = "Events of the API"
+		subject = "the events that only the API accepts"
+	case e.input:
+		title = "Events on " + topic
+		subject = "the events on the input topic " + formatCodeWords(topic)
+	default:
+		title = "Records on " + topic
+		subject = "the records on the output topic " + formatCodeWords(topic)
 	}
 	text := fmt.Sprintf("# %s\n\nThis page lists the fields of %s.\n", title, subject)
 	if hasRules {
-		text += fmt.Sprintf("[](/docs/reference/topics/%s) has the rules and examples.\n", e.namePage())
+		text += fmt.Sprintf("[](/docs/reference/topics/%s) has the rules and examples.\n", e.choosePage())
 	}
-	return text + rest
+	if e.input {
+		return text + inputIntro
+	}
+	return text + outputIntro
 }
 
 // formatEventFields returns an event's description and its table.
@@ -149,7 +160,7 @@ func (c comments) formatEventFields(e *eventType) (string, error) {
 	if e.root == nil {
 		return "The rules and the schema of this type list its fields.\n", nil
 	}
-	comment := c[commentKey(e.root.Type, "")]
+	comment := c[formatCommentKey(e.root.Type, "")]
 	if comment == "" {
 		return "", fmt.Errorf("%s has no description: add a comment to %s", e.name, e.root.Type)
 	}
@@ -171,7 +182,7 @@ var (
 func describeEvent(comment string) string {
 	text := quotedType.ReplaceAllString(commentSubject.ReplaceAllString(comment, ""), "`$1`")
 	if sentence, ok := strings.CutPrefix(text, ": "); ok {
-		return capitalise(sentence)
+		return capitaliseSentence(sentence)
 	}
 	return "This event" + text
 }
@@ -191,5 +202,5 @@ func formatEventLinks(e *eventType, rules []pageSection) string {
 	if i < 0 {
 		return "See its " + schema + "."
 	}
-	return fmt.Sprintf("See its [rules and example](../topics/%s#%s), and its %s.", e.namePage(), headingAnchor(rules[i].heading), schema)
+	return fmt.Sprintf("See its [rules and example](../topics/%s#%s), and its %s.", e.choosePage(), formatAnchor(rules[i].heading), schema)
 }

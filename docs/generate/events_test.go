@@ -122,7 +122,10 @@ func TestOutputTablesAgreeWithSchemas(t *testing.T) {
 			t.Fatalf("%s is not listed", sink.Port.Name)
 		}
 		var got []string
-		walkFields([]*wire.Field{events[i].root}, "", func(_ *wire.Field, name string) bool { got = append(got, name); return true })
+		walkFields([]*wire.Field{events[i].root}, "", func(_ *wire.Field, name string) bool {
+			got = append(got, name)
+			return true
+		})
 		want := listSchemaFields(contract.OutputSchema(sink.Port.New()), "")
 		slices.Sort(got)
 		slices.Sort(want)

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"go/ast"
-	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -28,7 +27,7 @@ type featureLevel struct {
 }
 
 func renderFeatureLevels(src source) (map[string]string, error) {
-	file, err := parseCommentedFile(filepath.Join(src.root, "internal/feature/feature.go"))
+	file, err := readCommentedFile(src.root, "internal/feature/feature.go")
 	if err != nil {
 		return nil, err
 	}
@@ -42,8 +41,9 @@ func renderFeatureLevels(src source) (map[string]string, error) {
 	page := featureLevelsIntro + formatTableHead("Level", "Release") + formatTableRow(strconv.Itoa(feature.First), findFirstRelease(feature.First))
 	sections := ""
 	for _, l := range levels {
-		page += formatTableRow(fmt.Sprintf("[%d](#level-%[1]d)", l.number), findFirstRelease(l.number))
-		sections += fmt.Sprintf("\n## Level %d\n\n%s\n%s%s", l.number, l.summary, formatTableHead("Feature", "What it turns on"), l.rows)
+		heading := fmt.Sprint("Level ", l.number)
+		page += formatTableRow(formatSectionLink(strconv.Itoa(l.number), heading), findFirstRelease(l.number))
+		sections += fmt.Sprintf("\n## %s\n\n%s\n%s%s", heading, l.summary, formatTableHead("Feature", "What it turns on"), l.rows)
 	}
 	return map[string]string{"feature-levels.md": page + sections}, nil
 }

@@ -12,11 +12,8 @@ import (
 	"anabranch.dev/state"
 )
 
-const (
-	inputTableHead = "| Field | Type | Required | [Privacy](/docs/reference/declaring-events.md#privacy-classes) | Meaning |\n" +
-		"|---|---|---|---|---|\n"
-	outputTableHead = "| Field | Type | Meaning |\n|---|---|---|\n"
-)
+// privacyTitle heads the column of privacy classes.
+const privacyTitle = "[Privacy](/docs/reference/declaring-events.md#privacy-classes)"
 
 // walkFields visits the members of the last field of a path, and those within them if visit says so.
 func walkFields(path []*wire.Field, prefix string, visit func(f *wire.Field, name string) bool) {
@@ -34,41 +31,45 @@ func walkFields(path []*wire.Field, prefix string, visit func(f *wire.Field, nam
 
 // formatEventTable returns the table of an event's fields. Its error names every field without a comment.
 func (c comments) formatEventTable(e *eventType) (string, error) {
-	table, formatCells := outputTableHead, formatOutputCells
+	table := formatTableHead("Field", "Type", "Meaning")
 	if e.input {
-		table, formatCells = inputTableHead, formatInputCells
+		table = formatTableHead("Field", "Type", "Required", privacyTitle, "Meaning")
 	}
 	var faults []error
 	walkFields([]*wire.Field{e.root}, "", func(f *wire.Field, name string) bool {
-		meaning := strings.TrimSuffix(c[commentKey(f.Owner, f.GoName)], ".")
+		meaning := c[formatCommentKey(f.Owner, f.GoName)]
 		if meaning == "" {
 			faults = append(faults, fmt.Errorf("%s: field %s has no description: add a comment to %s.%s", e.name, name, f.Owner, f.GoName))
 		}
-		row := fmt.Sprintf("| `%s` | %s | %s |\n", name, formatCells(f), strings.ReplaceAll(meaning, "|", `\|`))
-		table += strings.ReplaceAll(row, "  ", " ")
+		if e.input {
+			table += formatTableRow(formatCodeWords(name), describeType(f), describeRequirement(f), fmt.Sprint(f.Class), meaning)
+		} else {
+			table += formatTableRow(formatCodeWords(name), describeOutputType(f), meaning)
+		}
 		return !e.publishesPolicy()
 	})
 	return table, errors.Join(faults...)
 }
 
-// formatInputCells returns a field's type, whether it is required, and its privacy class.
-func formatInputCells(f *wire.Field) string {
-	required := ""
-	if f.MinItems > 1 {
-		required = fmt.Sprint("at least ", f.MinItems)
-	} else if f.IsRequired() {
-		required = "yes"
+// describeRequirement says whether an input event must have a field.
+func describeRequirement(f *wire.Field) string {
+	switch {
+	case f.MinItems > 1:
+		return fmt.Sprint("at least ", f.MinItems)
+	case f.IsRequired():
+		return "yes"
 	}
-	return fmt.Sprintf("%s | %s | %s", describeType(f), required, f.Class)
+	return ""
 }
 
-// formatOutputCells returns a field's type, with the ways in which a record may lack its value.
-func formatOutputCells(f *wire.Field) string {
+// describeOutputType returns a field's type, with the ways in which a record may lack its value.
+func describeOutputType(f *wire.Field) string {
 	text := describeType(f)
 	if f.Type.Kind() == reflect.Pointer {
 		text += " or null"
 	}
-	if declared, _ := f.Owner.FieldByName(f.GoName); declared.Tag.Get("rare") == "true" {
+	declared, ok := f.Owner.FieldByName(f.GoName)
+	if ok && declared.Tag.Get("rare") == "true" {
 		text += ", optional"
 	}
 	return text
@@ -79,8 +80,8 @@ type outputMembers map[reflect.Type][]*wire.Field
 
 // deriveMembers returns the fields of an output struct in the form that wire gives to those of an input.
 // Wire itself refuses these structs, because their strings have no privacy classes.
-func (known outputMembers) deriveMembers(t reflect.Type) []*wire.Field {
-	if members, begun := known[t]; begun {
+func (o outputMembers) deriveMembers(t reflect.Type) []*wire.Field {
+	if members, begun := o[t]; begun {
 		return members
 	}
 	var members []*wire.Field
@@ -89,12 +90,12 @@ func (known outputMembers) deriveMembers(t reflect.Type) []*wire.Field {
 			members = append(members, &wire.Field{Name: name, GoName: declared.Name, Type: declared.Type, Owner: t})
 		}
 	}
-	known[t] = members
+	o[t] = members
 	for _, f := range members {
 		kind, item := classifyOutputType(f.Type)
 		f.Kind = kind
 		if item.Kind() == reflect.Struct {
-			f.Members = known.deriveMembers(item)
+			f.Members = o.deriveMembers(item)
 		}
 	}
 	return members
@@ -124,17 +125,19 @@ func classifyOutputType(t reflect.Type) (kind eventtag.Kind, item reflect.Type) 
 
 // describeType names a field's type in the words of docs/reference/topics/formats.md.
 func describeType(f *wire.Field) string {
-	text := "string"
-	if f.Has(eventtag.Channel) {
-		text = "channel"
-	} else if f.Has(eventtag.Currency) {
-		text = "currency"
-	}
 	switch {
+	case f.Kind == eventtag.String && f.Has(eventtag.Channel):
+		return "channel"
+	case f.Kind == eventtag.String && f.Has(eventtag.Currency):
+		return "currency"
 	case f.Kind == eventtag.String:
-		return text
+		return "string"
+	case f.Kind == eventtag.Strings && f.Has(eventtag.Channel):
+		return "list of channels"
+	case f.Kind == eventtag.Strings && f.Has(eventtag.Currency):
+		return "list of currencies"
 	case f.Kind == eventtag.Strings:
-		return "list, each a " + text
+		return "list of strings"
 	case f.Kind == eventtag.Identifiers:
 		return "[identifiers](/docs/reference/topics/identifiers.md)"
 	case f.Kind&eventtag.List != 0:

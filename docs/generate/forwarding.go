@@ -10,7 +10,7 @@ type forward struct{ subject, target string }
 
 // forwards has the pages that released programs and packages name, such as "see docs/on-call.md, Gaps". Those
 // programs are still running, so each of these paths stays as a short page. Where a message names a
-// section, that is a subject here. TestReleasedPathsLeadOn reads the messages from the releases' sources.
+// section, that is a subject here. TestReleasedPathsStillResolve reads the messages from the releases' sources.
 var forwards = map[string][]forward{
 	"existing-topics.md": {{"Existing topics", "guides/existing-topics.md"}},
 	"going-live.md":      {{"Going live", "guides/going-live.md"}},

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"go/constant"
 	"slices"
-	"strconv"
 	"strings"
 
 	"anabranch.dev/state"
@@ -56,7 +55,7 @@ func renderLimits(src source) (map[string]string, error) {
 		if s.subject == subjectRetention {
 			columns = []string{"Data", "Kept for", "Afterwards"}
 		}
-		page += formatMarkTable(columns, rows[s.subject])
+		page += "\n" + formatTableHead(columns...) + strings.Join(rows[s.subject], "")
 	}
 	return map[string]string{"limits.md": page}, nil
 }
@@ -88,44 +87,24 @@ func collectLimitRows(constants []declaredConstant, values *evaluator) (map[stri
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c, err)
 		}
-		rows[subject] = append(rows[subject], formatMarkRow(limit.text, text, beyond.text))
+		rows[subject] = append(rows[subject], formatTableRow(limit.text, text, beyond.text))
 	}
 	return rows, nil
 }
 
-// A limitUnit is used for values that are multiples of its size, from least on.
-type limitUnit struct {
-	name        string
-	size, least int64
-}
-
-// The largest unit comes first. A singular is avoided by the next smaller unit, as in "24 hours".
-var (
-	limitTimeUnits = []limitUnit{
-		{"days", int64(state.Day), 2}, {"hours", int64(state.Hour), 2}, {"minutes", int64(state.Minute), 2},
-		{"seconds", int64(state.Second), 2}, {"ms", int64(state.Millisecond), 1}, {"µs", 1, 0},
-	}
-	limitByteUnits = []limitUnit{{"GiB", 1 << 30, 1}, {"MiB", 1 << 20, 1}, {"KiB", 1 << 10, 2}, {"bytes", 1, 0}}
-)
-
+// formatLimit returns a value with its unit. A duration needs none, because its type says what it is.
 func formatLimit(v typedValue, unit string) (string, error) {
-	n, exact := constant.Int64Val(constant.ToInt(v.Value))
-	units := []limitUnit{{unit, 1, 0}}
-	switch {
-	case v.typeName == "Time":
-		units = limitTimeUnits
-	case v.typeName != "":
+	if v.typeName != "" && v.typeName != "Time" {
 		return "", fmt.Errorf("a limit of the type %s cannot be shown", v.typeName)
-	case unit == "bytes":
-		units = limitByteUnits
 	}
-	i := slices.IndexFunc(units, func(u limitUnit) bool { return n%u.size == 0 && n/u.size >= u.least })
-	if !exact || i < 0 {
+	n, exact := constant.Int64Val(constant.ToInt(v.Value))
+	switch {
+	case !exact || n < 0:
 		return "", fmt.Errorf("%s is no natural number", v.Value)
+	case v.typeName == "Time":
+		return formatDuration(state.Time(n)), nil
+	case unit == "bytes":
+		return formatBytes(n), nil
 	}
-	digits := strconv.FormatInt(n/units[i].size, 10)
-	for at := len(digits) - 3; at > 0; at -= 3 {
-		digits = digits[:at] + "," + digits[at:]
-	}
-	return strings.TrimSpace(digits + " " + units[i].name), nil
+	return strings.TrimSpace(formatCount(n) + " " + unit), nil
 }

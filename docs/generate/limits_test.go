@@ -15,9 +15,10 @@ func TestLimitValues(t *testing.T) {
 		{"stock, days", "daysKept = 400", "400 days"},
 		{"stock", "kept = 3 * 365 * state.Day", "1,095 days"},
 		{"stock", "kept = state.Day + state.Hour", "25 hours"},
+		{"stock", "kept = state.Day", "1 day"},
 	} {
-		constants := declareConstants(t, "// Why.\n//\n// Limit ("+c.argument+"): Things of\n// one SKU.\n// Beyond: No.\n//\n// More.\nconst "+c.declaration)
-		rows, err := collectLimitRows(constants, newEvaluator(moduleRoot))
+		file := parseDeclarations(t, "// Why.\n//\n// Limit ("+c.argument+"): Things of\n// one SKU.\n// Beyond: No.\n//\n// More.\nconst "+c.declaration)
+		rows, err := collectLimitRows(readConstants(file), newEvaluator(moduleRoot))
 		if got, want := strings.Join(rows["stock"], ""), "| Things of one SKU | "+c.want+" | No |\n"; err != nil || got != want {
 			t.Errorf("%s: got %q, %v; want %q", c.declaration, got, err, want)
 		}
@@ -29,9 +30,10 @@ func TestFaultyLimitIsNamed(t *testing.T) {
 		"maxThings needs both":                   "// Limit (stock): Things.\nconst maxThings = 1",
 		`maxThings has the subject "things"`:     "// Limit (things): Things.\n// Beyond: No.\nconst maxThings = 1",
 		"maxThings: cannot evaluate":             "// Limit (stock): Things.\n// Beyond: No.\nconst maxThings = len(`a`)",
+		"maxThings: cannot shift by -1":          "// Limit (stock): Things.\n// Beyond: No.\nconst maxThings = 1 << (1 - 2)",
 		"maxThings: a limit of the type Decimal": "// Limit (stock): Things.\n// Beyond: No.\nconst maxThings = 5 * state.One",
 	} {
-		_, err := collectLimitRows(declareConstants(t, declarations), newEvaluator(moduleRoot))
+		_, err := collectLimitRows(readConstants(parseDeclarations(t, declarations)), newEvaluator(moduleRoot))
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}

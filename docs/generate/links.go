@@ -16,13 +16,11 @@ var (
 	pageName = regexp.MustCompile(`(^|[\s(])(docs/[\w/-]+\.md(?:#[\w-]+)?)`)
 	// rootedLink matches a link that begins at the module's root. Its groups are the text, the page and the anchor.
 	rootedLink = regexp.MustCompile(`\[([^\[\]]*)\]\(/docs/([\w/-]+\.md)(#[\w-]+)?\)`)
-	// notInAnchor matches what GitHub leaves out when it makes an anchor of a heading.
-	notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
 )
 
-// markLinks turns the names of pages in a text into links without a text, which resolveLinks completes.
+// linkPageNames turns the names of pages in a text into links without a text, which resolveLinks completes.
 // They begin at the module's root, so one comment can serve pages at any depth.
-func markLinks(text string) string {
+func linkPageNames(text string) string {
 	return pageName.ReplaceAllString(text, "$1[](/$2)")
 }
 
@@ -60,31 +58,9 @@ func findHeading(root string, generated map[string][]byte, page, anchor string) 
 		text = written
 	}
 	for _, s := range splitSections(string(text)) {
-		if anchor == "" || anchor == headingAnchor(s.heading) {
+		if anchor == "" || anchor == formatAnchor(s.heading) {
 			return s.heading, nil
 		}
 	}
 	return "", errors.New("no such heading")
-}
-
-// pageSection is a heading of any level, and what follows it up to the next.
-type pageSection struct{ heading, body string }
-
-func splitSections(page string) (sections []pageSection) {
-	fenced := false
-	for line := range strings.Lines(page) {
-		if strings.HasPrefix(strings.TrimSpace(line), "```") {
-			fenced = !fenced
-		}
-		if !fenced && strings.HasPrefix(line, "#") {
-			sections = append(sections, pageSection{heading: strings.TrimSpace(strings.TrimLeft(line, "#"))})
-		} else if len(sections) > 0 {
-			sections[len(sections)-1].body += line
-		}
-	}
-	return sections
-}
-
-func headingAnchor(heading string) string {
-	return strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
 }

@@ -23,7 +23,7 @@ func TestLinksServeAnyDepth(t *testing.T) {
 		{page: "reference/a.md", comment: "see docs/gone.md", fault: "link to docs/gone.md"},
 	} {
 		page := filepath.FromSlash(c.page)
-		pages := map[string][]byte{page: []byte(markLinks(c.comment)), filepath.Join("reference", "made.md"): []byte(generatedNotice + "\n# Made\n")}
+		pages := map[string][]byte{page: []byte(linkPageNames(c.comment)), filepath.Join("reference", "made.md"): []byte(generatedNotice + "\n# Made\n")}
 		err := resolveLinks(root, pages)
 		if c.fault != "" {
 			if err == nil || !strings.Contains(err.Error(), c.fault) {

@@ -29,16 +29,16 @@ const contractVersion = "1"
 const schemaFolder = "schemas"
 
 func main() {
-	if err := generate("..", "."); err != nil {
+	if err := writeDocuments("..", "."); err != nil {
 		fmt.Fprintln(os.Stderr, "generate:", err)
 		os.Exit(1)
 	}
 }
 
-// generate writes the documents of the module at root below dir, and removes the schemas and pages
+// writeDocuments writes the documents of the module at root below dir, and removes the schemas and pages
 // that it once wrote and that describe nothing any more.
-func generate(root, dir string) error {
-	files, err := documents(root)
+func writeDocuments(root, dir string) error {
+	files, err := renderDocuments(root)
 	if err != nil {
 		return err
 	}
@@ -92,8 +92,8 @@ func writeFiles(dir string, files map[string][]byte) error {
 	return nil
 }
 
-// documents are all generated files by their path below docs.
-func documents(root string) (map[string][]byte, error) {
+// renderDocuments returns all generated files by their path below docs.
+func renderDocuments(root string) (map[string][]byte, error) {
 	plan, err := retail.Plan()
 	if err != nil {
 		return nil, err
@@ -102,10 +102,12 @@ func documents(root string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if files["openapi.json"], err = httpapi.OpenAPI(plan, contractVersion, retailapi.Features()...); err != nil {
+	files["openapi.json"], err = httpapi.OpenAPI(plan, contractVersion, retailapi.Features()...)
+	if err != nil {
 		return nil, fmt.Errorf("openapi.json: %w", err)
 	}
-	if files["asyncapi.json"], err = contract.AsyncAPI(plan, retail.DefaultTopics(), contractVersion); err != nil {
+	files["asyncapi.json"], err = contract.AsyncAPI(plan, retail.DefaultTopics(), contractVersion)
+	if err != nil {
 		return nil, fmt.Errorf("asyncapi.json: %w", err)
 	}
 	inputs, err := contract.Inputs(plan)
@@ -114,9 +116,11 @@ func documents(root string) (map[string][]byte, error) {
 	}
 	for folder, events := range map[string][]contract.Event{"in": inputs, "out": contract.Outputs(plan)} {
 		for _, e := range events {
-			if files[filepath.Join(schemaFolder, folder, e.Type+".json")], err = e.Document(); err != nil {
+			schema, err := e.Document()
+			if err != nil {
 				return nil, err
 			}
+			files[filepath.Join(schemaFolder, folder, e.Type+".json")] = schema
 		}
 	}
 	return files, nil

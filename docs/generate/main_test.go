@@ -16,7 +16,7 @@ const moduleRoot = "../.."
 
 // What is in docs is what the code says.
 func TestCurrent(t *testing.T) {
-	want, err := documents(moduleRoot)
+	want, err := renderDocuments(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,25 +49,32 @@ func TestGenerate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := generate(moduleRoot, dir); err != nil {
+	if err := writeDocuments(moduleRoot, dir); err != nil {
 		t.Fatal(err)
 	}
-	want, err := documents(moduleRoot)
+	want, err := renderDocuments(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
 	want[byHand] = handText
 	var got []string
 	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() {
-			name, _ := filepath.Rel(dir, path)
-			got = append(got, name)
-			text, _ := os.ReadFile(path)
-			if !bytes.Equal(text, want[name]) {
-				t.Errorf("%s differs from run to run", name)
-			}
+		if err != nil || d.IsDir() {
+			return err
 		}
-		return err
+		name, err := filepath.Rel(dir, path)
+		if err != nil {
+			return err
+		}
+		got = append(got, name)
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		if !bytes.Equal(text, want[name]) {
+			t.Errorf("%s differs from run to run", name)
+		}
+		return nil
 	})
 	slices.Sort(got) // the walk has a folder before the page of the same name
 	if names := slices.Sorted(maps.Keys(want)); err != nil || !slices.Equal(got, names) {
@@ -78,7 +85,7 @@ func TestGenerate(t *testing.T) {
 // The documents are what their formats' own schemas ask for, and every schema in
 // them compiles.
 func TestFormats(t *testing.T) {
-	files, err := documents(moduleRoot)
+	files, err := renderDocuments(moduleRoot)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,15 +95,15 @@ func TestFormats(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := schema.Validate(parse(t, files[name])); err != nil {
+		if err := schema.Validate(parseJSON(t, files[name])); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	schemas(t, files)
+	compileSchemas(t, files)
 }
 
-// parse reads JSON as the validator wants it.
-func parse(t *testing.T, text []byte) any {
+// parseJSON reads JSON as the validator wants it.
+func parseJSON(t *testing.T, text []byte) any {
 	t.Helper()
 	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	if err != nil {
@@ -105,8 +112,8 @@ func parse(t *testing.T, text []byte) any {
 	return v
 }
 
-// schemas compiles the schemas of all events, by type.
-func schemas(t *testing.T, files map[string][]byte) map[string]*jsonschema.Schema {
+// compileSchemas compiles the schemas of all events, by type.
+func compileSchemas(t *testing.T, files map[string][]byte) map[string]*jsonschema.Schema {
 	t.Helper()
 	compiled := map[string]*jsonschema.Schema{}
 	for name, text := range files {
@@ -115,7 +122,7 @@ func schemas(t *testing.T, files map[string][]byte) map[string]*jsonschema.Schem
 		}
 		c := jsonschema.NewCompiler()
 		c.AssertFormat()
-		if err := c.AddResource(name, parse(t, text)); err != nil {
+		if err := c.AddResource(name, parseJSON(t, text)); err != nil {
 			t.Fatal(err)
 		}
 		schema, err := c.Compile(name)

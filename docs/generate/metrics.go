@@ -1,13 +1,9 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"go/ast"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -44,13 +40,9 @@ var metricDeclarers = map[string]metric{
 }
 
 func renderMetrics(src source) (map[string]string, error) {
-	var all []metric
-	for _, folder := range []string{"connectors", "engine", "internal"} {
-		found, err := findMetrics(filepath.Join(src.root, folder))
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, found...)
+	all, err := findMetrics(src.root)
+	if err != nil {
+		return nil, err
 	}
 	slices.SortFunc(all, func(a, b metric) int { return cmp.Compare(a.name, b.name) })
 	page := restoreBackticks(metricsIntro) + formatTableHead("Name", "Type", "Labels", "Meaning")
@@ -63,35 +55,30 @@ func renderMetrics(src source) (map[string]string, error) {
 	return map[string]string{"metrics.md": page}, nil
 }
 
-// findMetrics parses only those files below dir that name a metric.
-func findMetrics(dir string) (all []metric, err error) {
-	err = filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
-			return err
-		}
-		text, err := os.ReadFile(path)
-		if err != nil || !bytes.Contains(text, []byte(`"`+metricPrefix)) {
-			return err
-		}
-		file, err := parseCommentedFile(path)
+// findMetrics returns the metrics that the product's files declare.
+func findMetrics(root string) ([]metric, error) {
+	var all []metric
+	err := searchProduct(root, []string{`"` + metricPrefix}, func(name string, text []byte) error {
+		file, err := parseCommentedFile(name, text)
 		if err != nil {
 			return err
 		}
-		found, err := readMetrics(file)
-		all = append(all, found...)
+		metrics, err := readMetrics(file)
+		all = append(all, metrics...)
 		return err
 	})
 	return all, err
 }
 
 // readMetrics fails for a metric's name that stands outside a declaration, so that none is overlooked.
-func readMetrics(file commentedFile) (found []metric, err error) {
+func readMetrics(file commentedFile) (metrics []metric, err error) {
 	declared := map[ast.Expr]bool{}
 	for n := range ast.Preorder(file.File) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			at := slices.IndexFunc(n.Args, isMetricName)
-			if _, known := metricDeclarers[nameCallee(n)]; !known || at < 0 {
+			_, isDeclarer := metricDeclarers[readCalleeName(n)]
+			if !isDeclarer || at < 0 {
 				continue
 			}
 			m, err := readMetric(n, n.Args[at:])
@@ -99,21 +86,22 @@ func readMetrics(file commentedFile) (found []metric, err error) {
 				return nil, err
 			}
 			m.meaning = strings.TrimSpace(m.meaning + " " + file.findCommentAbove(n))
-			found, declared[n.Args[at]] = append(found, m), true
+			metrics = append(metrics, m)
+			declared[n.Args[at]] = true
 		case *ast.BasicLit:
 			if isMetricName(n) && !declared[n] {
 				return nil, fmt.Errorf("metric %s is not declared by a function of metricDeclarers", readStringLiteral(n))
 			}
 		}
 	}
-	return found, nil
+	return metrics, nil
 }
 
 func isMetricName(e ast.Expr) bool { return strings.HasPrefix(readStringLiteral(e), metricPrefix) }
 
 // readMetric takes the arguments of the call from the metric's name on.
 func readMetric(call *ast.CallExpr, args []ast.Expr) (metric, error) {
-	m := metricDeclarers[nameCallee(call)]
+	m := metricDeclarers[readCalleeName(call)]
 	m.name = readStringLiteral(args[0])
 	if len(args) < 2 || readStringLiteral(args[1]) == "" {
 		return m, fmt.Errorf("metric %s has no help text after its name", m.name)

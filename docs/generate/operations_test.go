@@ -90,18 +90,17 @@ func TestUndescribedOperationsAreNamed(t *testing.T) {
 	type body struct {
 		Bare int `json:"bare"`
 	}
-	parseDecl := func(text string) commentedFile { return parseTestSource(t, "package p\n"+text) }
-	keys := readKeyNotes(parseDecl("var k = []key{\n// Said.\n{\"a.b\", nil},\n{\"a.c\", nil},\n}"))
+	keys := readKeyNotes(parseDeclarations(t, "var k = []key{\n// Said.\n{\"a.b\", nil},\n{\"a.c\", nil},\n}"))
 	for want, err := range map[string]error{
 		"key a.c":            dropResult(formatConfiguration([]config.Setting{{Path: "a.b"}, {Path: "a.c"}}, keys)),
 		"command p":          dropResult(formatCommands(cli.CommandHelp{Path: "p"})),
 		"flag --bare of p":   dropResult(formatCommands(cli.CommandHelp{Path: "p", Short: "P", Flags: []cli.FlagHelp{{Name: "bare"}}})),
-		"anabranch_a has no": dropResult(readMetrics(parseDecl(`var m = counter("anabranch_a", "")`))),
-		"anabranch_b is not": dropResult(readMetrics(parseDecl(`const name = "anabranch_b"`))),
-		"anabranch_c has ne": dropResult(readMetrics(parseDecl(`var m = emit("anabranch_c", "Help.", kind, 1)`))),
+		"anabranch_a has no": dropResult(readMetrics(parseDeclarations(t, `var m = counter("anabranch_a", "")`))),
+		"anabranch_b is not": dropResult(readMetrics(parseDeclarations(t, `const name = "anabranch_b"`))),
+		"anabranch_c has ne": dropResult(readMetrics(parseDeclarations(t, `var m = emit("anabranch_c", "Help.", kind, 1)`))),
 		"field Bare":         dropResult(formatClusterStatus(reflect.TypeFor[body](), comments{})),
-		"Bare has no":        dropResult(readFeatureLevels(parseDecl("// Level 2.\nconst (\nBare = 2\n)"))),
-		"Stray stands":       dropResult(readFeatureLevels(parseDecl("// Level 2.\nconst (\nStray = 3 // said\n)"))),
+		"Bare has no":        dropResult(readFeatureLevels(parseDeclarations(t, "// Level 2.\nconst (\nBare = 2\n)"))),
+		"Stray stands":       dropResult(readFeatureLevels(parseDeclarations(t, "// Level 2.\nconst (\nStray = 3 // said\n)"))),
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v; want an error with %q", err, want)
@@ -110,16 +109,3 @@ func TestUndescribedOperationsAreNamed(t *testing.T) {
 }
 
 func dropResult[T any](_ T, err error) error { return err }
-
-func parseTestSource(t *testing.T, text string) commentedFile {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "p.go")
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	file, err := parseCommentedFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return file
-}

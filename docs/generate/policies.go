@@ -40,11 +40,11 @@ func renderPolicies(src source) (map[string]string, error) {
 	if len(shapes) != 1 {
 		return nil, fmt.Errorf("policies.md: %d input types publish a policy, want 1", len(shapes))
 	}
-	found, err := readComments(src.root, shapes)
+	c, err := readComments(src.root, shapes)
 	if err != nil {
 		return nil, err
 	}
-	text, err := formatPolicies(shapes[0].Root, found)
+	text, err := formatPolicies(shapes[0].Root, c)
 	if err != nil {
 		return nil, fmt.Errorf("policies.md: %w", err)
 	}
@@ -58,13 +58,13 @@ type policiesPage struct {
 	faults   []error
 }
 
-func formatPolicies(document *wire.Field, found comments) (string, error) {
-	p := &policiesPage{comments: found}
+func formatPolicies(document *wire.Field, c comments) (string, error) {
+	p := &policiesPage{comments: c}
 	p.text.WriteString(policiesIntro)
-	p.writeTable(withoutObjects(document), reflect.Value{})
+	p.writeTable(dropObjects(document), reflect.Value{})
 	var links []string
 	for _, section := range listObjects(document) {
-		links = append(links, fmt.Sprintf("[`%s`](#%[1]s)", section.Name))
+		links = append(links, formatSectionLink(formatCodeWords(section.Name), section.Name))
 	}
 	fmt.Fprintf(&p.text, "\nThe policies are %s.\n", strings.Join(links, ", "))
 	for _, section := range listObjects(document) {
@@ -78,8 +78,8 @@ func listObjects(f *wire.Field) []*wire.Field {
 	return slices.DeleteFunc(slices.Clone(f.Members), func(m *wire.Field) bool { return len(m.Members) == 0 })
 }
 
-// withoutObjects returns a field that has only the other members.
-func withoutObjects(f *wire.Field) *wire.Field {
+// dropObjects returns a field that has only those members of f that have no members of their own.
+func dropObjects(f *wire.Field) *wire.Field {
 	return &wire.Field{Members: slices.DeleteFunc(slices.Clone(f.Members), func(m *wire.Field) bool { return len(m.Members) > 0 })}
 }
 
@@ -91,15 +91,15 @@ func (p *policiesPage) writePolicy(section *wire.Field) {
 		return
 	}
 	defaults := reflect.ValueOf(builtIn).Elem().FieldByName(section.GoName).Elem()
-	intro := strings.Replace(p.describe(defaults.Type(), ""), defaults.Type().Name(), "This policy", 1)
+	intro := strings.Replace(p.findComment(defaults.Type(), ""), defaults.Type().Name(), "This policy", 1)
 	fmt.Fprintf(&p.text, "\n## %s\n\n%s.\n\n%s\n", section.Name, intro, describeOmission(section))
-	simple := withoutObjects(section)
+	simple := dropObjects(section)
 	if len(simple.Members) > 0 {
 		p.text.WriteString("\n")
 		p.writeTable(simple, defaults)
 	}
 	for _, object := range listObjects(section) {
-		fmt.Fprintf(&p.text, "\n### %s.%s\n\n%s.\n\n", section.Name, object.Name, p.describe(object.Owner, object.GoName))
+		fmt.Fprintf(&p.text, "\n### %s.%s\n\n%s.\n\n", section.Name, object.Name, p.findComment(object.Owner, object.GoName))
 		p.writeObject(object, defaults.FieldByName(object.GoName))
 	}
 }
@@ -131,34 +131,31 @@ func (p *policiesPage) writeObject(object *wire.Field, value reflect.Value) {
 	}
 	p.text.WriteString("\nBy default it has these entries:\n\n")
 	for i := range value.Len() {
-		fmt.Fprintf(&p.text, "- `%s`\n", spellValue(object, value.Index(i)))
+		fmt.Fprintf(&p.text, "- `%s`\n", formatValue(object, value.Index(i)))
 	}
 }
 
 // writeTable writes a row for each field within an object. Without a value, it has no column of defaults.
 func (p *policiesPage) writeTable(object *wire.Field, defaults reflect.Value) {
 	if defaults.IsValid() {
-		p.text.WriteString("| Field | Type | Default | Meaning |\n|---|---|---|---|\n")
+		p.text.WriteString(formatTableHead("Field", "Type", "Default", "Meaning"))
 	} else {
-		p.text.WriteString("| Field | Type | Meaning |\n|---|---|---|\n")
+		p.text.WriteString(formatTableHead("Field", "Type", "Meaning"))
 	}
 	walkFields([]*wire.Field{object}, "", func(f *wire.Field, name string) bool {
-		cells := []string{"`" + name + "`", describeType(f)}
+		cells := []string{formatCodeWords(name), describeType(f)}
 		if defaults.IsValid() {
 			cells = append(cells, describeDefault(f, findValue(object, defaults, name)))
 		}
-		cells = append(cells, p.describe(f.Owner, f.GoName))
-		for _, cell := range cells {
-			p.text.WriteString(strings.TrimRight("| "+strings.ReplaceAll(cell, "|", `\|`), " ") + " ")
-		}
-		p.text.WriteString("|\n")
+		cells = append(cells, p.findComment(f.Owner, f.GoName))
+		p.text.WriteString(formatTableRow(cells...))
 		return true
 	})
 }
 
-// describe returns the comment of a field, or of the struct itself, without its last full stop.
-func (p *policiesPage) describe(owner reflect.Type, field string) string {
-	text := strings.TrimSuffix(p.comments[commentKey(owner, field)], ".")
+// findComment returns the comment of a field, or of the struct itself, without its last full stop.
+func (p *policiesPage) findComment(owner reflect.Type, field string) string {
+	text := strings.TrimSuffix(p.comments[formatCommentKey(owner, field)], ".")
 	if text == "" {
 		p.faults = append(p.faults, fmt.Errorf("%s has no comment", strings.TrimSuffix(owner.String()+"."+field, ".")))
 	}

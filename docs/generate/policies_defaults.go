@@ -15,7 +15,8 @@ import (
 // within an absent object has no value.
 func findValue(object *wire.Field, value reflect.Value, name string) reflect.Value {
 	for part := range strings.SplitSeq(name, ".") {
-		object, value = object.Member(part), reflect.Indirect(value)
+		object = object.Member(part)
+		value = reflect.Indirect(value)
 		if object == nil || !value.IsValid() {
 			return reflect.Value{}
 		}
@@ -34,29 +35,29 @@ func describeDefault(f *wire.Field, value reflect.Value) string {
 	case len(f.Members) > 0:
 		return ""
 	case value.Type() == reflect.TypeFor[state.Time]() && !value.IsZero():
-		return fmt.Sprintf("`%s` (%s)", spellValue(f, value), spellPolicyDuration(state.Time(value.Int())))
+		return fmt.Sprintf("`%s` (%s)", formatValue(f, value), formatDuration(state.Time(value.Int())))
 	}
-	return "`" + spellValue(f, value) + "`"
+	return formatCodeWords(formatValue(f, value))
 }
 
 // plainWord matches the texts of the built-in policies that need no quotes in YAML.
 var plainWord = regexp.MustCompile(`^[a-z][a-z_.]*$`)
 
-// spellValue returns a value as a user writes it, in YAML on one line. An object leaves out its empty fields.
-func spellValue(f *wire.Field, value reflect.Value) string {
+// formatValue returns a value as a user writes it, in YAML on one line. An object leaves out its empty fields.
+func formatValue(f *wire.Field, value reflect.Value) string {
 	var parts []string
 	switch value.Kind() {
 	case reflect.Pointer:
-		return spellValue(f, value.Elem())
+		return formatValue(f, value.Elem())
 	case reflect.Slice:
 		for i := range value.Len() {
-			parts = append(parts, spellValue(f, value.Index(i)))
+			parts = append(parts, formatValue(f, value.Index(i)))
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case reflect.Struct:
 		for _, m := range f.Members {
 			if member := value.FieldByName(m.GoName); !member.IsZero() {
-				parts = append(parts, m.Name+": "+spellValue(m, member))
+				parts = append(parts, m.Name+": "+formatValue(m, member))
 			}
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
@@ -72,20 +73,4 @@ func spellValue(f *wire.Field, value reflect.Value) string {
 		}
 	}
 	return fmt.Sprint(value.Interface())
-}
-
-// spellPolicyDuration says a duration in the largest unit that divides it, since nobody reads microseconds.
-func spellPolicyDuration(d state.Time) string {
-	for _, unit := range []struct {
-		length state.Time
-		name   string
-	}{{state.Day, "day"}, {state.Hour, "hour"}, {state.Minute, "minute"}, {state.Second, "second"}} {
-		switch {
-		case d == unit.length:
-			return "1 " + unit.name
-		case d%unit.length == 0:
-			return fmt.Sprintf("%d %ss", int64(d/unit.length), unit.name)
-		}
-	}
-	return fmt.Sprintf("%d µs", int64(d))
 }

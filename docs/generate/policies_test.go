@@ -59,8 +59,8 @@ func TestPoliciesPageHasKnownRows(t *testing.T) {
 
 func TestPoliciesPageNamesMissingComments(t *testing.T) {
 	document, found := readPolicyDocument(t)
-	delete(found, commentKey(reflect.TypeFor[event.TimeOut](), "After"))
-	delete(found, commentKey(reflect.TypeFor[event.TraitsPolicy](), ""))
+	delete(found, formatCommentKey(reflect.TypeFor[event.TimeOut](), "After"))
+	delete(found, formatCommentKey(reflect.TypeFor[event.TraitsPolicy](), ""))
 	_, err := formatPolicies(document, found)
 	const want = "event.TimeOut.After has no comment\nevent.TraitsPolicy has no comment"
 	if err == nil || err.Error() != want {
@@ -73,9 +73,9 @@ func TestPolicyDefaultsReadBack(t *testing.T) {
 	document, _ := readPolicyDocument(t)
 	for _, section := range listObjects(document) {
 		want := policy.Default(section.Name)
-		spelt := spellValue(section, reflect.ValueOf(want).Elem().FieldByName(section.GoName))
+		text := formatValue(section, reflect.ValueOf(want).Elem().FieldByName(section.GoName))
 		var fields map[string]any
-		if err := yaml.Unmarshal(fmt.Appendf(nil, "name: %s\n%[1]s: %s", section.Name, spelt), &fields); err != nil {
+		if err := yaml.Unmarshal(fmt.Appendf(nil, "name: %s\n%[1]s: %s", section.Name, text), &fields); err != nil {
 			t.Fatalf("%s: %v", section.Name, err)
 		}
 		body, err := json.Marshal(fields)
@@ -87,7 +87,7 @@ func TestPolicyDefaultsReadBack(t *testing.T) {
 			t.Fatalf("%s: %v", section.Name, err)
 		}
 		if !reflect.DeepEqual(got, want) {
-			t.Errorf("%s is not the built-in policy: %s", section.Name, spelt)
+			t.Errorf("%s is not the built-in policy: %s", section.Name, text)
 		}
 	}
 }

@@ -11,13 +11,14 @@ import (
 // commentedFile is a Go file in which a comment describes the line below it.
 type commentedFile struct {
 	*ast.File
+	name      string // its path below the module's root
 	positions *token.FileSet
 }
 
-func parseCommentedFile(path string) (commentedFile, error) {
+func parseCommentedFile(name string, text []byte) (commentedFile, error) {
 	positions := token.NewFileSet()
-	file, err := parser.ParseFile(positions, path, nil, parser.ParseComments|parser.SkipObjectResolution)
-	return commentedFile{file, positions}, err
+	file, err := parser.ParseFile(positions, name, text, parser.ParseComments|parser.SkipObjectResolution)
+	return commentedFile{file, name, positions}, err
 }
 
 // findCommentAbove returns the comment that ends on the line above a node, as Markdown.
@@ -32,8 +33,9 @@ func (f commentedFile) findCommentAbove(n ast.Node) string {
 }
 
 // formatCommentText turns the text of a comment into one line of Markdown.
+// It links first, because the name of a page is not recognised with a capital.
 func formatCommentText(text string) string {
-	return markLinks(capitalise(strings.Join(strings.Fields(text), " ")))
+	return capitaliseSentence(linkPageNames(strings.Join(strings.Fields(text), " ")))
 }
 
 // readStringLiteral returns "" for an expression that is no string literal.
@@ -59,8 +61,8 @@ func readStringLiterals(list []ast.Expr) (texts []string) {
 	return texts
 }
 
-// nameCallee returns the name of the function or method that is called.
-func nameCallee(call *ast.CallExpr) string {
+// readCalleeName returns the name of the function or method that is called.
+func readCalleeName(call *ast.CallExpr) string {
 	switch fun := call.Fun.(type) {
 	case *ast.Ident:
 		return fun.Name
@@ -68,34 +70,4 @@ func nameCallee(call *ast.CallExpr) string {
 		return fun.Sel.Name
 	}
 	return ""
-}
-
-// restoreBackticks lets a raw string, which cannot hold a backtick, have a tilde instead.
-func restoreBackticks(text string) string { return strings.ReplaceAll(text, "~", "`") }
-
-// formatTableHead returns the two lines that begin a table.
-func formatTableHead(titles ...string) string {
-	return formatTableRow(titles...) + strings.Repeat("|---", len(titles)) + "|\n"
-}
-
-func formatTableRow(cells ...string) string {
-	row := "|"
-	for _, cell := range cells {
-		if cell != "" {
-			row += " " + strings.ReplaceAll(strings.TrimSuffix(cell, "."), "|", `\|`)
-		}
-		row += " |"
-	}
-	return row + "\n"
-}
-
-// formatCodeWords puts each word that is not empty in code font, and commas between them.
-func formatCodeWords(words ...string) string {
-	var quoted []string
-	for _, word := range words {
-		if word != "" {
-			quoted = append(quoted, "`"+word+"`")
-		}
-	}
-	return strings.Join(quoted, ", ")
 }
