@@ -66,8 +66,8 @@ func (c *Config) bindClusterKeys() []key {
 		{"cluster.durability", textVar(&cl.Durability, "disk", oneOf("disk", "memory")), false},
 		// Whether log time follows the wall clock or the events' times; cannot be changed. See docs/guides/replay.md.
 		{"cluster.clock", textVar(&cl.Clock, "wall", oneOf("wall", "replay")), false},
-		// The advertised addresses of all nodes, including this one. It must be the same on all nodes. Without it, the
-		// node is a cluster of one.
+		// The advertised addresses of all nodes, including this one. `cluster init` and a restore need it to be
+		// the same on all nodes. Without it, the node is a cluster of one.
 		{"cluster.join", listVar(&cl.Join, checkAddress), false},
 	}
 }
