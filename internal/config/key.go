@@ -185,7 +185,7 @@ func (c *Config) bindProcessKeys() []key {
 		// A larger Kafka record becomes a dead letter, and a larger request body gets 413. Tag reads have a higher
 		// limit: see docs/reference/features/rfid.md#send-reads.
 		{"limits.record", sizeVar(&l.Record, maxRecord, minRecord, maxRecord), false},
-		// Memory for the rows of all groups, at most half of it for decoded rows. For resident memory, see
+		// Memory for the rows of all groups, at most half of it for decoded rows. The process needs about twice as much: see
 		// docs/reference/resources.md.
 		{"limits.hot_memory", sizeVar(&l.HotMemory, 2<<30, minHotMemory, maxHotMemory), false},
 		// Memory for the index of lists. With `0B` the node serves no lists. See
