@@ -15,6 +15,7 @@ type appliedIndex struct {
 	mu      sync.Mutex // held to change index, and to wait
 	changed sync.Cond
 	index   atomic.Uint64
+	closed  bool // no entry will be applied any more. Guarded by mu
 }
 
 func newAppliedIndex(f *failure) *appliedIndex {
@@ -42,7 +43,7 @@ func (a *appliedIndex) waitFor(ctx context.Context, index uint64) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for a.Load() < index {
-		if a.failure.isStopped() {
+		if a.closed || a.failure.isStopped() {
 			return connectors.ErrUnavailable
 		}
 		if err := ctx.Err(); err != nil {
@@ -51,6 +52,15 @@ func (a *appliedIndex) waitFor(ctx context.Context, index uint64) error {
 		a.changed.Wait()
 	}
 	return nil
+}
+
+// endWaits fails all waits for later entries, present and future. A replica that has left its group
+// stops without a fault, and a read that went on waiting there would never turn to another node.
+func (a *appliedIndex) endWaits() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.closed = true
+	a.changed.Broadcast()
 }
 
 // wakeWaiters takes the mutex so that no waiter is between its checks and its wait.

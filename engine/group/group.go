@@ -144,6 +144,7 @@ func (g *Group) runHousekeeping(ctx context.Context) {
 // Close releases a group that was never run. After a fault it returns only that fault,
 // since later errors follow from it.
 func (g *Group) Close() error {
+	g.replica.applied.endWaits()
 	committed := g.CommitIndex()
 	err := errors.Join(g.consensus.closeTransport(), g.replica.closeState(), g.storage.closeLog(committed))
 	return cmp.Or(g.Err(), err)

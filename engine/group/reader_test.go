@@ -41,3 +41,15 @@ func TestReadNamesWhatItSees(t *testing.T) {
 		t.Errorf("Ask = %+v at index %d, %v; want 2, at index %d", answer, index, err, second.Index)
 	}
 }
+
+// A replica that moves to another node stops in order. A read that waits there must hear of it, to be tried elsewhere.
+func TestOrderlyStopEndsWaitsForEntries(t *testing.T) {
+	r := start(t, config(t, t.TempDir(), &broker{}))
+	r.add("1", "a", 1)
+	ended := make(chan error, 1)
+	go func() { ended <- r.AwaitApplied(t.Context(), r.LastApplied()+1000) }()
+	r.mustEnd()
+	if err := receive(t, "the end of the wait", ended); !errors.Is(err, connectors.ErrUnavailable) {
+		t.Errorf("AwaitApplied on a stopped replica = %v; want %v", err, connectors.ErrUnavailable)
+	}
+}
