@@ -76,11 +76,31 @@ func (r *rig) produceTo(topic, name string, at time.Time) {
 	}
 }
 
+// putTopic asks again if a leadership has moved meanwhile, as the error tells a client to.
 func (r *rig) putTopic(i int, name, start, mapping string) {
 	r.t.Helper()
-	if _, err := r.nodes[i].PutTopic(patient(r.t), connectors.Topic{Name: name, Input: countertest.Input, Start: start, Mapping: mapping}); err != nil {
-		r.t.Fatal(err)
-	}
+	eventually(r.t, "the topic "+name+" to be put", func() bool {
+		_, err := r.nodes[i].PutTopic(patient(r.t), connectors.Topic{Name: name, Input: countertest.Input, Start: start, Mapping: mapping})
+		if err != nil && !leaderless(err) {
+			r.t.Fatal(err)
+		}
+		return err == nil
+	})
+}
+
+// removeTopic asks again as putTopic does. A try whose outcome was unknown may have removed the topic.
+func (r *rig) removeTopic(i int, name string) {
+	r.t.Helper()
+	tries := 0
+	eventually(r.t, "the topic "+name+" to be removed", func() bool {
+		tries++
+		err := r.nodes[i].RemoveTopic(patient(r.t), name)
+		removed := err == nil || tries > 1 && errors.Is(err, connectors.ErrNotFound)
+		if !removed && !leaderless(err) {
+			r.t.Fatal(err)
+		}
+		return removed
+	})
 }
 
 func (r *rig) awaitSum(name string, want int64) {
@@ -111,9 +131,7 @@ func TestAllNodesReadAnAddedTopicAlike(t *testing.T) {
 	r.produceTo("shop", "new", time.Now())
 	r.awaitSum("b", 6)
 
-	if err := r.nodes[2].RemoveTopic(patient(t), "shop"); err != nil {
-		t.Fatal(err)
-	}
+	r.removeTopic(2, "shop")
 	r.produceTo("shop", "x", time.Now())
 	r.putTopic(1, "shop", "earliest", "c")
 	r.awaitSum("c", 3)
