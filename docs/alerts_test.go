@@ -94,12 +94,9 @@ func query(t *testing.T, where, text string) (names []string) {
 // Every alert parses, has a severity and a summary, and has its
 // runbook in runbooks.md; and every such runbook has its alert.
 func TestAlertsHaveParagraphs(t *testing.T) {
-	text, err := os.ReadFile("operate/runbooks.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	text := readPage(t, "operate/runbooks.md")
 	runbooks := map[string]string{} // alert → its runbook
-	for _, p := range strings.Split(string(text), "\n## ")[1:] {
+	for _, p := range strings.Split(text, "\n## ")[1:] {
 		name, rest, _ := strings.Cut(p, "\n")
 		runbooks[name], _, _ = strings.Cut(rest, "\n#")
 	}

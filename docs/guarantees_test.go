@@ -16,12 +16,8 @@ var (
 
 // Each promise names tests, and those tests are there, in the folders named.
 func TestPromisesNameTheirTests(t *testing.T) {
-	b, err := os.ReadFile("reference/guarantees.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	promises := 0
-	for _, line := range strings.Split(string(b), "\n") {
+	for _, line := range strings.Split(readPage(t, "reference/guarantees.md"), "\n") {
 		cells := strings.Split(strings.Trim(line, "|"), "|")
 		if !strings.HasPrefix(line, "| ") || len(cells) != 3 || strings.Contains(line, "shown by") {
 			continue

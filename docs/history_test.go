@@ -2,7 +2,6 @@ package docs_test
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"path"
 	"regexp"
@@ -16,7 +15,7 @@ import (
 
 // historyPages may name numbered levels: they are about older builds, or for contributors.
 var historyPages = []string{"docs/operate/upgrading.md", "docs/reference/feature-levels.md", "docs/reference/commands.md",
-	"CHANGELOG.md", "CONTRIBUTING.md", "docs/internals/first-changes.md", "docs/internals/testing.md", "docs/internals/simulator.md"}
+	"CHANGELOG.md", "CONTRIBUTING.md", "docs/internals/first-changes.md", "docs/internals/testing.md"}
 
 var (
 	// numberedLevel matches "level 4", "levels 1 to 5", also across a line break, and the tags since:"6" and until:"6".
@@ -84,11 +83,8 @@ func TestPagesNameNoCommitOrLevel(t *testing.T) {
 		if slices.Contains(historyPages, page) || strings.Contains(page, "/testdata/") {
 			continue
 		}
-		text, err := os.ReadFile(path.Join("..", page))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if found := findHistory(string(text)); len(found) > 0 {
+		text := readPage(t, path.Join("..", page))
+		if found := findHistory(text); len(found) > 0 {
 			t.Errorf("%s names %q; what concerns older builds belongs in docs/operate/upgrading.md", page, found)
 		}
 	}
@@ -97,11 +93,7 @@ func TestPagesNameNoCommitOrLevel(t *testing.T) {
 // People remember versions. Only the table of formats says which commit each release is.
 func TestReleasesAreNamedByVersion(t *testing.T) {
 	for _, page := range historyPages {
-		raw, err := os.ReadFile(path.Join("..", page))
-		if err != nil {
-			t.Fatal(err)
-		}
-		text := string(raw)
+		text := readPage(t, path.Join("..", page))
 		if page == "docs/operate/upgrading.md" {
 			text = cutFormatRows(t, text)
 		}

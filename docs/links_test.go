@@ -67,9 +67,5 @@ func hasAnchor(prose, anchor string) bool {
 // readProse returns a page without its fenced blocks.
 func readProse(t *testing.T, page string) string {
 	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return fencedBlock.ReplaceAllString(string(text), "")
+	return fencedBlock.ReplaceAllString(readPage(t, page), "")
 }

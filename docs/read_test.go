@@ -2,7 +2,6 @@ package docs_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -74,13 +73,9 @@ func readManualBlocks(t *testing.T, words ...string) (found []block) {
 // readBlocks also finds the blocks that are indented in a list, and takes that indentation away.
 func readBlocks(t *testing.T, file string, words []string) (found []block) {
 	t.Helper()
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var open *block
 	var indentation string
-	for i, line := range strings.Split(string(b), "\n") {
+	for i, line := range strings.Split(readPage(t, file), "\n") {
 		if open == nil {
 			indentation = line[:len(line)-len(strings.TrimLeft(line, " "))]
 		}
