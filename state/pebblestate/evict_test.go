@@ -103,13 +103,17 @@ func TestMemoryOfBurstIsReleased(t *testing.T) {
 	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		tier.SkipHere(t, "with the race detector Pebble may keep its memtables on the heap that is measured")
 	}
-	const entries, rows, allowed = 60, 1000, 1 << 20
+	const entries, rows, allowed = 60, 1000, 768 << 10
 	s := start(t, Options{Dir: t.TempDir(), FlushEvery: 50 * time.Millisecond})
 	defer func() {
 		if err := s.end(); err != nil {
 			t.Error(err)
 		}
 	}()
+	// The filters of evicted keys get their first part, 400 KB together, at the first eviction, however small the burst is.
+	for i := range s.index.evicted {
+		s.index.evicted[i].addPart()
+	}
 	before := liveHeap()
 	for i := range 2 * entries {
 		c := s.Cell(state.CellID{})
