@@ -76,7 +76,7 @@ func (r *rig) produceTo(topic, name string, at time.Time) {
 	}
 }
 
-// putTopic asks again if a leadership has moved meanwhile, as the error tells a client to.
+// putTopic asks again if a group is unavailable or the outcome is unknown, as those errors tell a client to.
 func (r *rig) putTopic(i int, name, start, mapping string) {
 	r.t.Helper()
 	eventually(r.t, "the topic "+name+" to be put", func() bool {
@@ -88,18 +88,21 @@ func (r *rig) putTopic(i int, name, start, mapping string) {
 	})
 }
 
-// removeTopic asks again as putTopic does. A try whose outcome was unknown may have removed the topic.
-func (r *rig) removeTopic(i int, name string) {
+// removeTopic asks again as putTopic does. Only a try that succeeds has waited until no group reads the topic. So if
+// an earlier one has removed it after all, the topic is put back with its mapping, and removed once more.
+func (r *rig) removeTopic(i int, name, mapping string) {
 	r.t.Helper()
 	tries := 0
 	eventually(r.t, "the topic "+name+" to be removed", func() bool {
 		tries++
 		err := r.nodes[i].RemoveTopic(patient(r.t), name)
-		removed := err == nil || tries > 1 && errors.Is(err, connectors.ErrNotFound)
-		if !removed && !leaderless(err) {
+		switch {
+		case tries > 1 && errors.Is(err, connectors.ErrNotFound):
+			r.putTopic(i, name, "latest", mapping)
+		case err != nil && !leaderless(err):
 			r.t.Fatal(err)
 		}
-		return removed
+		return err == nil
 	})
 }
 
@@ -131,7 +134,7 @@ func TestAllNodesReadAnAddedTopicAlike(t *testing.T) {
 	r.produceTo("shop", "new", time.Now())
 	r.awaitSum("b", 6)
 
-	r.removeTopic(2, "shop")
+	r.removeTopic(2, "shop", "b")
 	r.produceTo("shop", "x", time.Now())
 	r.putTopic(1, "shop", "earliest", "c")
 	r.awaitSum("c", 3)

@@ -110,7 +110,7 @@ func TestMemoryOfBurstIsReleased(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	// The filters of evicted keys get their first part, 400 KB together, at the first eviction, however small the burst is.
+	// Each filter of evicted keys gets its first part with its first key, and keeps it: 400 KB together.
 	for i := range s.index.evicted {
 		s.index.evicted[i].addPart()
 	}
