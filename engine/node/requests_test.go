@@ -17,7 +17,8 @@ func TestForwarding(t *testing.T) {
 	t.Parallel()
 	r := startRig(t, nil)
 	ctx := patient(t)
-	n := r.nodes[r.follower()]
+	forwarder := r.follower()
+	n := r.nodes[forwarder]
 	watched := n.Watch(ctx)
 	produce(t, r.broker.Addr(), []byte("garbage"), countertest.Line("1", "a", 1))
 	for range 2 { // a total and a dead letter
@@ -84,14 +85,17 @@ func TestForwarding(t *testing.T) {
 	}{
 		{r.leader(), "anabranch_node_members 3"},
 		{r.leader(), "anabranch_node_members_reached 3"},
-		{r.leader(), `anabranch_group_follower_lag_entries{group="0",node="` + n.cfg.ID + `"} 0`},
 		{r.leader(), `anabranch_group_votes{group="0"} 1`},
 		{r.leader(), "anabranch_node_clock_offset_seconds "},
-		{r.follower(), `anabranch_node_forwarded_calls_total{call="submit",outcome="ok"} 2`},
-		{r.follower(), `anabranch_node_forwarded_calls_total{call="ask",outcome="error"} 1`},
+		{forwarder, `anabranch_node_forwarded_calls_total{call="submit",outcome="ok"} 2`},
+		{forwarder, `anabranch_node_forwarded_calls_total{call="ask",outcome="error"} 1`},
 	} {
 		eventually(t, tt.want, func() bool { return strings.Contains(r.metrics(tt.node), tt.want) })
 	}
+	// Only the leader reports this, about a second after it asks, and on a busy machine another node may lead by then.
+	eventually(t, "the leader to report a follower without lag", func() bool {
+		return strings.Contains(r.metrics(r.leader()), `anabranch_group_follower_lag_entries{group="0",node="`+r.cfgs[r.follower()].ID+`"} 0`)
+	})
 
 	target := (r.leader() + 1) % 3
 	if err := n.Transfer(ctx, 0, r.cfgs[target].ID); err != nil {
