@@ -8,7 +8,7 @@
 // network, soak_test.go to its topics, clocks and inputs.
 // Tests that mostly wait run side by side; those that keep all processors
 // busy don't. Few are in the basic tier; see package tier. The full tier runs the
-// crash test on all of its data set, and the sieges.
+// crash test on all of its data set, and the siege at its full length.
 package acceptance
 
 import (

@@ -36,21 +36,20 @@ type siege struct {
 // replicas agree.
 func TestSiege(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.Full) // kills processes and brokers for minutes
-	t.Run("short", siegePlan{leaderKills: 3, followerKills: 2, cuts: 3, brokerKills: 1}.runSiege)
-	t.Run("long", siegePlan{leaderKills: 12, followerKills: 8, cuts: 10, brokerKills: 3, pauses: 6, fullDisks: 1, recreations: 1, restarts: 1}.runSiege)
-}
-
-func (p siegePlan) runSiege(t *testing.T) {
+	tier.Require(t, tier.CI) // kills processes and brokers for minutes
+	plan := siegePlan{leaderKills: 3, followerKills: 2, cuts: 3, brokerKills: 1}
+	if tier.IsFull() {
+		plan = siegePlan{leaderKills: 12, followerKills: 8, cuts: 10, brokerKills: 3, pauses: 6, fullDisks: 1, recreations: 1, restarts: 1}
+	}
 	seed := chooseSeed(t)
-	t.Logf("seed %d; the same again: ANABRANCH_TIER=%s %s=%d go test ./cmd/anabranch/acceptance -run '^%s$' -count=1 -v -timeout 1h", seed, tier.Current(), siegeSeed, seed, t.Name())
-	strikes := p.strikes(rand.New(rand.NewPCG(seed, 0)))
-	s := newSiege(t, seed, p)
+	t.Logf("seed %d; the same again: ANABRANCH_TIER=%s %s=%d go test ./cmd/anabranch/acceptance -run 'TestSiege$' -count=1 -v -timeout 1h", seed, tier.Current(), siegeSeed, seed)
+	strikes := plan.strikes(rand.New(rand.NewPCG(seed, 0)))
+	s := newSiege(t, seed, plan)
 	for _, k := range strikes {
 		s.strike(k)
 	}
 	s.reckon()
-	for _, what := range p.kinds() {
+	for _, what := range plan.kinds() {
 		if t.Logf("%s: %d", what, s.met[what]); s.met[what] == 0 {
 			t.Errorf("no %s took effect", what)
 		}
