@@ -68,7 +68,8 @@ func (c *consensus) startRaft(machine raft.FSM, members *configuration, level fu
 	if err != nil {
 		return err
 	}
-	c.transport = &transport{cfg: c.cfg, streams: c.streams, members: members, lastIndex: log.last.Load, level: level, rank: c.electionRank}
+	c.transport = &transport{cfg: c.cfg, streams: c.streams, members: members, lastIndex: log.last.Load, level: level,
+		rank: c.electionRank, standsAgainstLeader: c.standsAgainstLeader}
 	c.transport.startServing(conf.Logger)
 	log.beforeWrite = func(logs []*raft.Log) { c.transport.sendEarly(logs, c.CommitIndex()) }
 	if !exists && len(c.cfg.Voters) > 0 {
@@ -218,9 +219,18 @@ func (c *consensus) electionRank(except string) int {
 
 // requestElection asks a replica, possibly this one, to stand for election at once.
 func (c *consensus) requestElection(id raft.ServerID) error {
-	self := []byte(c.cfg.Replica)
-	q := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: self, Addr: self}}
-	return c.transport.TimeoutNow(id, raft.ServerAddress(id), q, new(raft.TimeoutNowResponse))
+	return c.transport.TimeoutNow(id, raft.ServerAddress(id), newElectionRequest(c.cfg.Replica), new(raft.TimeoutNowResponse))
+}
+
+func newElectionRequest(sender string) *raft.TimeoutNowRequest {
+	return &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(sender), Addr: []byte(sender)}}
+}
+
+// standsAgainstLeader reports whether this replica is a candidate and yet knows of a leader. Raft forgets the
+// leader whenever its state changes, so the second look rules out a change between the readings.
+func (c *consensus) standsAgainstLeader() bool {
+	leader := c.Leader()
+	return leader != "" && c.raft.State() == raft.Candidate && c.Leader() == leader
 }
 
 // awaitTask runs a blocking call of Raft's as a task. It waits for the result, unless ctx ends

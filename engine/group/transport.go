@@ -25,6 +25,8 @@ type transport struct {
 	level     func() uint64           // feature level in force
 	rank      func(except string) int // see [consensus.electionRank]
 
+	standsAgainstLeader func() bool // see [consensus.standsAgainstLeader]
+
 	rpcs          chan raft.RPC // of both kinds of streams
 	installFailed chan struct{} // signalled when a follower could not install a snapshot
 	confirmations confirmations
@@ -71,14 +73,37 @@ func (t *transport) forwardRPCs() {
 		case <-t.streams.cut:
 			return
 		case rpc := <-t.NetworkTransport.Consumer():
-			if q, ok := rpc.Command.(*raft.RequestPreVoteRequest); ok && q.LastLogIndex < t.lastIndex() {
-				t.mu.Lock()
-				close(t.lagging)
-				t.lagging = make(chan struct{})
-				t.mu.Unlock()
+			if q, ok := rpc.Command.(*raft.RequestPreVoteRequest); ok {
+				t.noteLaggingCandidate(q)
+				t.forgetFormerLeader()
 			}
 			t.dispatchRPC(rpc)
 		}
+	}
+}
+
+// noteLaggingCandidate wakes the requests that [transport.RequestPreVote] holds back, if q's sender has a shorter log.
+func (t *transport) noteLaggingCandidate(q *raft.RequestPreVoteRequest) {
+	if q.LastLogIndex >= t.lastIndex() {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	close(t.lagging)
+	t.lagging = make(chan struct{})
+}
+
+// forgetFormerLeader lets a candidate vote again. A replica that was asked to stand remembers the leader
+// if a heartbeat still arrives, which is likely while a slow disk stores the new term. For as long as it
+// stays a candidate, it then refuses all others because it "has a leader". If that leader has stopped and the
+// candidate cannot win, the group would never get another. Being asked to stand once more clears that memory.
+func (t *transport) forgetFormerLeader() {
+	if !t.standsAgainstLeader() {
+		return
+	}
+	select {
+	case t.rpcs <- raft.RPC{Command: newElectionRequest(t.cfg.Replica), RespChan: make(chan raft.RPCResponse, 1)}:
+	default: // Raft is busy. Later the request might depose a new leader, so it is left to the next pre-vote.
 	}
 }
 

@@ -23,6 +23,7 @@ func startTransports(t *testing.T, lastIndexes [3]uint64) (all [3]*transport) {
 		all[i] = &transport{
 			cfg: &Config{Replica: firstVoters[i], Timeout: longest, Log: slog.New(slog.DiscardHandler)}, streams: newStreams(layer), members: &configuration{},
 			lastIndex: func() uint64 { return lastIndexes[i] }, level: func() uint64 { return feature.AppendStreams }, rank: func(string) int { return 0 },
+			standsAgainstLeader: func() bool { return false },
 		}
 		all[i].members.setIfNewer(1, initialConfiguration(firstVoters))
 		all[i].startServing(hclog.NewNullLogger())
@@ -72,4 +73,39 @@ func TestPreVoteIsRepeatedWhenAShorterLogStands(t *testing.T) {
 	if !<-granted {
 		t.Error("the longer log is refused")
 	}
+}
+
+// The candidate has the shorter log, so only its vote for the other survivor can give the group a leader.
+func TestCandidateVotesAfterLateHeartbeatOfStoppedLeader(t *testing.T) {
+	c := newTrio(t, nil)
+	candidate := c.follower()
+	if err := c.close(candidate.node); err != nil {
+		t.Fatal(err)
+	}
+	c.add("missed by the candidate", "a")
+	stopped := c.leader()
+	survivor := c.members[3-candidate.node-stopped.node]
+	c.stopAll()
+
+	c.open(candidate.node)
+	if err := candidate.AwaitStart(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	deliver := func(command any) {
+		response := make(chan raft.RPCResponse, 1)
+		candidate.transport.dispatchRPC(raft.RPC{Command: command, RespChan: response})
+		<-response
+	}
+	eventually(t, "a candidate that remembers the leader", func() bool {
+		request := newElectionRequest(stopped.replica())
+		deliver(request)
+		deliver(&raft.AppendEntriesRequest{RPCHeader: request.RPCHeader, Term: candidate.raft.CurrentTerm()})
+		return candidate.standsAgainstLeader()
+	})
+
+	c.open(survivor.node)
+	if leader := c.leader(); leader != survivor {
+		t.Errorf("%s leads; want %s, which has the longer log", leader.replica(), survivor.replica())
+	}
+	c.expectSame("a", 1)
 }
