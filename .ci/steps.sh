@@ -73,8 +73,13 @@ go_test() {
   local flags
   read -ra flags <<<"$1"
   shift
-  print_command 'ANABRANCH_TIER ANABRANCH_TEST_SEED ANABRANCH_SOAK' go test -count=1 -timeout=90m "${flags[@]}"
+  print_go_test "${flags[@]}"
   go test "${flags[@]}" "$@"
+}
+
+# print_go_test FLAG… shows how the tests that follow are repeated, once their package is added.
+print_go_test() {
+  print_command 'ANABRANCH_TIER ANABRANCH_TEST_SEED ANABRANCH_SOAK' go test -count=1 -timeout=90m "$@"
 }
 
 # summarise prints the times and failures of all steps, and fails if one has.
@@ -145,10 +150,10 @@ test_tagged() {
 }
 
 # test_races [TESTS [FLAGS]] runs the race detector, but not on the tests that match TESTS. The flags are go test's.
-# What it always leaves out starts no goroutine, or is about what disks do.
+# What it always leaves out starts no goroutine of its own, or is about what disks do. See also part_races of .ci/full.
 test_races() {
   local packages
-  mapfile -t packages < <(go list ./engine/{app,group,index,node/...,peer,program,raftlog} ./state/pebblestate ./connectors/... |
+  mapfile -t packages < <(go list ./engine/{group,index,node/...,peer,raftlog} ./state/pebblestate ./connectors/... |
     grep -vE '/(connectors/(contract|debezium|epcis|wire(/.*)?)|node/internal/(config|datadir|replica|roster))$')
   go_test "-race ${2:-}" -skip "TestCrash|TestFlippedBits|TestDiskErrors|TestTooManyTerms${1:+|$1}" "${packages[@]}"
 }
