@@ -23,7 +23,7 @@ const (
 // read the decisions, with and without transactions.
 func TestStockClients(t *testing.T) {
 	t.Parallel()
-	tier.Require(t, tier.CI) // starts Apache Kafka
+	tier.Require(t, tier.Full) // starts four JVMs; in the tier ci, TestSnippetsRun has other stock clients
 	broker := apachekafka.Run(t, apachekafka.Config{}).Addrs()[0]
 	d := process.StartDev(t, "--kafka", broker, "--no-sample", "--quiet")
 	s := newShop(t, broker)
