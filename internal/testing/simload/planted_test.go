@@ -23,6 +23,8 @@ var likelySeeds = map[string]uint64{
 	"leader: a partition is not waited for":           13,
 	"group: deposed leader reads without asking":      13,
 	"hold: a takeover gets units that were reclaimed": 7,
+	"hold: a waiting claim gives units back":          5,
+	"allocation: no answer in time taken for a grant": 5,
 }
 
 // TestPlantedBugs checks that a few seeds find each planted bug of operators, recovery, backlogs,
