@@ -140,11 +140,11 @@ fault_tags=-tags=faults,plantedbugs
 list_tagged_files() { git grep --untracked -lE '^//go:build.*(faults|plantedbugs)' -- "$1"; }
 list_tagged_packages() { list_tagged_files "$1" | xargs -n1 dirname | sort -u | sed 's#^#./#'; }
 
-# test_tagged [PREFIX] runs the tests of the files with those tags, or those whose names begin so. The
-# other tests of their packages run without the tags.
+# test_tagged [PREFIX [PACKAGES]] runs the tests of the files with those tags, or those whose names begin so, but not
+# in the packages that match PACKAGES. The other tests of their packages run without the tags.
 test_tagged() {
   local packages tests
-  mapfile -t packages < <(list_tagged_packages '*_test.go')
+  mapfile -t packages < <(list_tagged_packages '*_test.go' | grep -vE "${2:-^$}")
   tests=$(list_tagged_files '*_test.go' | xargs sed -nE 's/^func ((Test|Fuzz|Example)\w*)\(.*/\1/p' | grep "^${1:-}" | sort -u | paste -sd'|') || return
   go_test "$fault_tags" -run "^($tests)\$" "${packages[@]}"
 }

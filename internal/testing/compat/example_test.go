@@ -16,6 +16,9 @@ func TestCompatExample(t *testing.T) {
 	tier.Require(t, tier.CI) // compiles the engine for other modules
 	for _, release := range process.Releases {
 		t.Run(release.Version, func(t *testing.T) {
+			if release != process.Releases[len(process.Releases)-1] {
+				tier.Require(t, tier.Full) // as with upgrades, the tier ci tries only the newest
+			}
 			dir := createExampleModule(t, "testdata/example-"+release.Version)
 			runGo(t, dir, "test", "-vet=off", ".")
 

@@ -15,6 +15,7 @@ import (
 
 // likelySeeds last found the bugs that take a long search.
 var likelySeeds = map[string]uint64{
+	"core: hole in a lane accepted":                       3, // seed 1 finds it too, but takes a hundred times as long
 	"core: gap applied twice":                             91,
 	"core: failed call keeps its rows":                    7,
 	"leader: failed entry forgotten":                      11,
