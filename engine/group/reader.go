@@ -55,6 +55,9 @@ func (r *reader) queryCore(ctx context.Context, consistency connectors.Consisten
 	if err := r.AwaitConsistency(ctx, consistency); err != nil {
 		return 0, err
 	}
+	if hasTurn := r.replica.awaitQueryTurn(); hasTurn {
+		defer r.replica.endQueryTurn()
+	}
 	var queryErr error
 	index, err := r.replica.readState(func(c *core.Core, _ Store) { queryErr = query(c) })
 	return index, cmp.Or(err, queryErr)

@@ -30,6 +30,8 @@ type replica struct {
 	core  *core.Core
 	store Store
 
+	queryTurn chan struct{} // has a token while it is some query's turn; see [replica.awaitQueryTurn]
+
 	stopWriter func() // ends the store's goroutines; nil unless they run
 
 	applied      *appliedIndex
@@ -47,7 +49,8 @@ var (
 )
 
 func newReplica(cfg *Config, f *failure, d *storage) *replica {
-	return &replica{cfg: cfg, failure: f, storage: d, applied: newAppliedIndex(f), haltChanged: make(chan struct{}, 1)}
+	return &replica{cfg: cfg, failure: f, storage: d, applied: newAppliedIndex(f), haltChanged: make(chan struct{}, 1),
+		queryTurn: make(chan struct{}, 1)}
 }
 
 // openState opens the state. If the newest snapshot is ahead of it, the replica stopped while

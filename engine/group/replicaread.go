@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -30,6 +31,31 @@ func (r *replica) readState(fn func(c *core.Core, store Store)) (index uint64, e
 	fn(r.core, r.store)
 	return index, nil
 }
+
+// queryPatience is how long a query lets entries pass.
+const queryPatience = 20 * time.Millisecond
+
+// awaitQueryTurn lets only one query at a time wait for the apply mutex. Otherwise an entry could find dozens ahead of it,
+// each of which has to be woken first.
+//
+// In a backlog, only one query would then be answered between two entries. So a query that has run out of patience goes on without its turn.
+func (r *replica) awaitQueryTurn() (hasTurn bool) {
+	select {
+	case r.queryTurn <- struct{}{}:
+		return true
+	default:
+	}
+	patience := time.NewTimer(queryPatience)
+	defer patience.Stop()
+	select {
+	case r.queryTurn <- struct{}{}:
+		return true
+	case <-patience.C:
+		return false
+	}
+}
+
+func (r *replica) endQueryTurn() { <-r.queryTurn }
 
 // peekCore runs fn between two entries, or returns the zero value if there is no state. It is
 // for what the core keeps in memory: it does not catch faults of the store.
