@@ -148,10 +148,15 @@ type builder struct {
 	since  state.Time // of the list
 	key    string
 	tagsAt int // in records; 0 while an item is left out
+
+	// A key may have thousands of rows, so the update also rests within one.
+	rest  func()
+	steps int
 }
 
 // Add implements operators.Listing, as do the methods below.
 func (b *builder) Add(id string, at state.Time) {
+	b.countStep()
 	if b.tagsAt = 0; at < b.since && b.since != 0 {
 		return
 	}
@@ -188,6 +193,18 @@ func (b *builder) ReadAgain(after state.Time) {
 	}
 }
 
-func (*builder) IsWanted() bool           { return false }
-func (*builder) Selects(_, _ string) bool { return true }
-func (*builder) Show(state.Visitable)     {}
+func (b *builder) Selects(_, _ string) bool {
+	b.countStep()
+	return true
+}
+
+func (*builder) IsWanted() bool       { return false }
+func (*builder) Show(state.Visitable) {}
+
+func (b *builder) countStep() {
+	const stepsPerRest = 64
+	b.steps++
+	if b.steps%stepsPerRest == 0 && b.rest != nil {
+		b.rest()
+	}
+}

@@ -178,7 +178,7 @@ func (s *stage) listOutdated(shard state.Shard, changed []byte, now state.Time) 
 func (w *updater) updateSegments(ctx context.Context, v *view.View, s *stage, shard state.Shard, keys []string, whole bool) (err error) {
 	w.fresh = w.fresh[:0]
 	for _, src := range s.sources {
-		w.fresh = append(w.fresh, builder{since: src.list.since})
+		w.fresh = append(w.fresh, builder{since: src.list.since, rest: w.rest})
 	}
 	readItems := func(r operators.Reader) error {
 		for i, src := range s.sources {
