@@ -134,6 +134,15 @@ func Ask[A, E any](c Context, out Out[E], key string, request *E) *A {
 	return nil
 }
 
+// NextStep returns when long work should go on, so that other events pass first. That is in a millisecond, or at once
+// where log time may leap: under the replay clock, and in a backlog.
+func NextStep(c Context) state.Time {
+	if IsReplay(c) || Backlog(c) != 0 {
+		return c.LogTime()
+	}
+	return c.LogTime() + state.Millisecond
+}
+
 // Deferring extends the engine's [Context] for operators that postpone work to later
 // calls.
 type Deferring interface {

@@ -73,6 +73,11 @@ func Inline() Bound { return func(t *state.Table) { t.Inline = true } }
 // even if all is deleted. So the stage's keys must not identify a person. A stage has at most one.
 func Main() Bound { return func(t *state.Table) { t.MaxRows, t.Inline, t.Main = 1, true, true } }
 
+// Piecemeal is for a table of which a key may have thousands of rows, while a call reads or changes a few that exist. If the key is
+// not in memory, only those are read from disk, and likewise in the stage's other large tables. Counting the rows of one, and so
+// adding a row under [MaxRows], still reads them all once; [Table.HasRows] does not.
+func Piecemeal() Bound { return func(t *state.Table) { t.Piecemeal = true } }
+
 // Keeps declares a table. At least one bound must be given.
 func Keeps[R any, P ptr[R]](d *Declaration, name string, bounds ...Bound) Table[R] {
 	t := state.NewTable(d.Stage, name, func() state.Visitable { return P(new(R)) })

@@ -12,6 +12,7 @@ type DryRun struct {
 	Now     state.Time
 	Emitted []Emitted
 
+	level   uint8
 	scratch *any
 }
 
@@ -25,14 +26,29 @@ type Emitted struct {
 // NewDryRun begins a dry run at the asker's time, because the log time of a quiet group stands still. Under the
 // replay clock, and if that time is earlier, it begins at log time.
 func NewDryRun(r Reader, now state.Time) *DryRun {
-	d := &DryRun{Reader: r, Now: Present(r), scratch: new(any)}
+	d := &DryRun{Reader: r, Now: Present(r), level: feature.Newest, scratch: new(any)}
 	if !IsReplay(r) {
 		d.Now = max(d.Now, now)
+	}
+	if group, ok := r.(interface{ Level() uint8 }); ok {
+		// A dry run stores nothing, so it needs no older format. But its questions and answers may travel
+		// between nodes, and lose on the way the fields that are not in force.
+		d.level = max(group.Level(), feature.DeliveryServices)
 	}
 	if queries, ok := r.(interface{ QueryScratch() *any }); ok {
 		d.scratch = queries.QueryScratch()
 	}
 	return d
+}
+
+func (d *DryRun) queryReader() Reader { return d.Reader }
+
+// unwrapReader returns the engine's reader behind a dry run, which has more methods than [Reader]. Any other reader is returned as it is.
+func unwrapReader(r Reader) Reader {
+	if run, ok := r.(interface{ queryReader() Reader }); ok {
+		return run.queryReader()
+	}
+	return r
 }
 
 // Emit implements [Context], as do the methods below.
@@ -45,7 +61,7 @@ func (d *DryRun) LogTime() state.Time                               { return d.N
 func (d *DryRun) EventTime() state.Time                             { return d.Now }
 func (d *DryRun) Watermark() state.Time                             { return d.Now }
 func (d *DryRun) Cause() Cause                                      { return Cause{} }
-func (d *DryRun) Level() uint8                                      { return feature.Newest }
+func (d *DryRun) Level() uint8                                      { return d.level }
 func (d *DryRun) Request() string                                   { return "" }
 func (d *DryRun) Scratch() *any                                     { return d.scratch }
 func (d *DryRun) SetRow(*state.Table, string, state.Visitable)      {}

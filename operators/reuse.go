@@ -41,9 +41,26 @@ type BroadcastVersion struct{ seen uint64 }
 func (v *BroadcastVersion) Update(r Reader) (changed bool) {
 	tables, ok := r.(interface{ BroadcastChanges() uint64 })
 	if !ok {
+		tables, ok = unwrapReader(r).(interface{ BroadcastChanges() uint64 })
+	}
+	if !ok {
 		return true
 	}
 	now := tables.BroadcastChanges() + 1
+	changed, v.seen = now != v.seen, now
+	return changed
+}
+
+// TableVersion is a [BroadcastVersion] of one table, for what is costly to derive from it.
+type TableVersion struct{ seen uint64 }
+
+// Update reports whether a broadcast table may have changed since the last Update. The first always does.
+func (v *TableVersion) Update(r Reader, table *ReadPort) (changed bool) {
+	tables, ok := unwrapReader(r).(interface{ TableChanges(*state.Table) uint64 })
+	if !ok {
+		return true
+	}
+	now := tables.TableChanges(table.Table) + 1
 	changed, v.seen = now != v.seen, now
 	return changed
 }

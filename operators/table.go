@@ -45,6 +45,19 @@ func (t Table[R]) Delete(c Context, row string) { c.DeleteRow(t.Spec, row) }
 // Count is the number of rows under this key.
 func (t Table[R]) Count(r Reader) int { return r.CountRows(t.Spec) }
 
+// HasRows is Count(r) > 0, without reading all of a large table from disk.
+func (t Table[R]) HasRows(r Reader) bool {
+	if cell, ok := r.(rowFinder); ok {
+		return cell.HasRows(t.Spec)
+	}
+	if cell, ok := unwrapReader(r).(rowFinder); ok {
+		return cell.HasRows(t.Spec)
+	}
+	return t.Count(r) > 0
+}
+
+type rowFinder interface{ HasRows(*state.Table) bool }
+
 // Scan visits rows whose key starts with prefix, in key order, until fn returns
 // false. fn must not write to the table.
 func (t Table[R]) Scan(r Reader, prefix string, fn func(row string, value *R) bool) {
@@ -99,7 +112,7 @@ func (t Table[R]) Keys(r Reader, prefix string) []string {
 
 // FirstKeys is Keys for the first n rows, where n is at least 1.
 func (t Table[R]) FirstKeys(r Reader, prefix string, n int) []string {
-	if t.Count(r) == 0 {
+	if !t.HasRows(r) {
 		return nil
 	}
 	var keys []string

@@ -84,6 +84,9 @@ type Table struct {
 	Inline bool
 	// Main marks an inline table of one row, in a stage whose keys identify nobody.
 	Main bool
+	// Piecemeal says that a key may have thousands of rows, of which a call reads few. A store then does not load
+	// the large tables of such a key ahead of their use: neither this one, nor the others of the stage, which grow with it.
+	Piecemeal bool
 	// Sized says that the rows have a method MostBytes, an upper bound of their stored size.
 	Sized bool
 	// Erase says how a person's erasure reaches the rows; see operators.Erase.

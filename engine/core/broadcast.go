@@ -23,6 +23,7 @@ type broadcasts struct {
 	received map[state.Shard]uint64        // by publishing shard
 	cells    [256]broadcastCell            // recently used, by the table's id
 	changes  uint64                        // of rows, since the part was loaded
+	changed  map[state.TableID]uint64      // by table: changes, when it last changed
 	recent   [1 << recentRowBits]recentRow // by a hash of table and key
 	first    firstRow
 }
@@ -49,7 +50,7 @@ type broadcastPosition struct {
 }
 
 func loadBroadcasts(t *txn, l *lanes, e *erasures) *broadcasts {
-	b := &broadcasts{txn: t, lanes: l, erasures: e, received: map[state.Shard]uint64{}}
+	b := &broadcasts{txn: t, lanes: l, erasures: e, received: map[state.Shard]uint64{}, changed: map[state.TableID]uint64{}}
 	t.groupCell.Scan(tabReceived, "", "", byShard(func(s state.Shard, row *numberRow) { b.received[s] = row.Last }))
 	return b
 }
@@ -130,6 +131,7 @@ func (b *broadcasts) publishIfErasure(from state.Shard, key string, event state.
 
 func (b *broadcasts) applyRow(m *Message) {
 	b.changes++
+	b.changed[state.TableID(m.Port)] = b.changes
 	switch t := b.cfg.Plan.Table(state.TableID(m.Port)); {
 	case m.Port == uint64(tabErased.ID):
 		b.erasures.recordErasure(m.Key)

@@ -173,6 +173,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
+	case t.Piecemeal && c.meta.hasRow(t, row): // counting would read the table from disk
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && !c.meta.hasRow(t, row):
 		abortCall(operators.CodeTooManyRows)
 	}

@@ -121,6 +121,7 @@ func New(cfg Config, store state.Store) (*Core, error) {
 // loadParts builds all parts from the rows. It also runs after an entry is rolled back, so
 // no part has to undo changes to its caches.
 func (c *Core) loadParts() {
+	c.queryScratches = nil // their caches follow counts of the old parts
 	t := c.txn
 	group := rowOr(t.groupCell, tabGroup, "", groupRow{})
 	t.logTime = group.LogTime

@@ -54,12 +54,15 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	}
 	be, hash, today := binary.BigEndian, xxh3.HashStringSeed(key, uint64(state.IDOf(topic))), uint64(min(max(d.logTime/state.Day, 0), 1<<dayBits-1))
 	stored, last := rowOr(meta.cell, tabNumberList, "", numberList{}).Numbers, uint64(0)
+	if len(stored) == maxListedNumbers*listedNumberBytes && !hasRoomFor(stored, hash, today) { // as for most shelves of a large chain
+		return d.nextRowNumber(meta, topic, key)
+	}
 	row := newNumberList(len(stored))
 	others, from := row.Numbers, 0 // the stored items are copied in runs, without this key's and the expired ones
 	for at := 0; at+listedNumberBytes <= len(stored); at += listedNumberBytes {
 		item := (*[listedNumberBytes]byte)(stored[at:])
 		switch word := be.Uint64(item[8:]); {
-		case word&(1<<dayBits-1)+uint64(numberLifetime/state.Day) < today: // expired
+		case isNumberExpired(word, today):
 		case be.Uint64(item[:]) == hash:
 			last = word >> dayBits
 		default:
@@ -68,10 +71,7 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 		others, from = append(others, stored[from:at]...), at+listedNumberBytes
 	}
 	others = append(others, stored[from:]...)
-	if len(others) == maxListedNumbers*listedNumberBytes {
-		return d.nextRowNumber(meta, topic, key)
-	}
-	if last == 0 && meta.cell.Count(tabNumber) > 0 {
+	if last == 0 && !isEmptyTable(meta.cell, tabNumber) {
 		own := numberRowKey(topic, key)
 		last = rowOr(meta.cell, tabNumber, own, numberRow{}).Last
 		meta.cell.Delete(tabNumber, own)
@@ -82,6 +82,20 @@ func (d *decisions) nextForeignNumber(meta *keyMeta, topic, key string) uint64 {
 	row.Numbers = be.AppendUint64(be.AppendUint64(others, hash), (last+1)<<dayBits|today)
 	meta.cell.Set(tabNumberList, "", row, d.logTime+numberLifetime)
 	return last + 1
+}
+
+func isNumberExpired(word, today uint64) bool {
+	return word&(1<<dayBits-1)+uint64(numberLifetime/state.Day) < today
+}
+
+// hasRoomFor reports whether a full list has a key, or one that has expired.
+func hasRoomFor(list []byte, hash, today uint64) bool {
+	for ; len(list) >= listedNumberBytes; list = list[listedNumberBytes:] {
+		if binary.BigEndian.Uint64(list) == hash || isNumberExpired(binary.BigEndian.Uint64(list[8:]), today) {
+			return true
+		}
+	}
+	return false
 }
 
 func (d *decisions) nextRowNumber(meta *keyMeta, topic, key string) uint64 {

@@ -65,6 +65,9 @@ func (r queryReader) QueryScratch() *any {
 	return r.scratches[r.id.Stage]
 }
 
+// Level is the feature level in force, which a dry run follows.
+func (r queryReader) Level() uint8 { return r.level }
+
 // ReadKey calls fn with the rows of a stage's key as its operator sees them. It is for tests.
 func (c *Core) ReadKey(stage *topology.Stage, key string, fn func(r operators.Reader)) {
 	id := state.CellID{Shard: c.txn.cfg.shardOf(key, stage.Together), Stage: stage.ID, Key: key}
@@ -117,6 +120,11 @@ func (r *cellReader) CountRows(t *state.Table) int {
 	return r.cell.Count(t)
 }
 
+// HasRows is what [operators.Table.HasRows] asks for.
+func (r *cellReader) HasRows(t *state.Table) bool {
+	return t.Inline && r.meta.findInline(t) != nil || !isEmptyTable(r.cell, t)
+}
+
 func (r *cellReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
 	switch inline := r.meta.findInline(t); {
 	case inline == nil || !isInScan(inline.Key, prefix, from):
@@ -167,3 +175,6 @@ func (r *cellReader) FirstBroadcast(t *state.Table, prefix string) (string, stat
 
 // BroadcastChanges is what [operators.BroadcastVersion] asks for.
 func (r *cellReader) BroadcastChanges() uint64 { return r.broadcasts.changes }
+
+// TableChanges is what [operators.TableVersion] asks for.
+func (r *cellReader) TableChanges(t *state.Table) uint64 { return r.broadcasts.changed[t.ID] }

@@ -128,6 +128,11 @@ var DivisionBugs = []string{
 	"identity: a guard forgets who has joined",
 }
 
+// SearchBugs are in an order's search among the places of a large chain.
+var SearchBugs = []string{
+	"atlas: a bound that is too high",
+}
+
 // ClusterBugs show only with several real nodes.
 var ClusterBugs = []string{
 	"group: reads before an entry of the own term",
@@ -155,7 +160,7 @@ var name = bugFromEnv()
 // look blind.
 func bugFromEnv() string {
 	bug := os.Getenv("ANABRANCH_PLANTED_BUG")
-	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, LayoutBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, ClusterBugs, DiskBugs)
+	all := slices.Concat(Bugs, LevelBugs, RecoveryBugs, RegroupBugs, LayoutBugs, BacklogBugs, RetailBugs, OrderBugs, ServiceBugs, PeopleBugs, CouponBugs, CreditBugs, SegmentBugs, DivisionBugs, SearchBugs, ClusterBugs, DiskBugs)
 	if bug != "" && !slices.Contains(all, bug) {
 		fmt.Fprintf(os.Stderr, "ANABRANCH_PLANTED_BUG=%q is none of:\n  %s\n", bug, strings.Join(all, "\n  "))
 		os.Exit(2)

@@ -25,7 +25,7 @@ var portKinds = map[string]portKind{
 	"Out": {needs: []string{"name"}, takes: []string{"since", "topic", "erases"}, write: (*port).writeOut,
 		options: map[string]string{"conflated": "Conflated: true", "indexed": "Indexed: true"}},
 	"Table": {needs: []string{"name"}, takes: []string{"rows", "lifetime", "erase"}, write: (*port).writeTable,
-		options: map[string]string{"inline": "operators.Inline()", "main": "operators.Main()"}},
+		options: map[string]string{"inline": "operators.Inline()", "main": "operators.Main()", "piecemeal": "operators.Piecemeal()"}},
 	"Timer": {needs: []string{"name", "call"}, write: (*port).writeTimer,
 		options: map[string]string{"event_clock": "operators.EventClock"}},
 	"Query":       {needs: []string{"name", "call"}, takes: []string{"route", "help", "prefix", "key"}, write: (*port).writeQuery},

@@ -1,6 +1,8 @@
 package pebblestate
 
 import (
+	"slices"
+
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 )
@@ -195,6 +197,8 @@ type tableKind struct {
 	key      uint64 // in Store.kinds
 	churn    int    // positive while most rows are replaced or deleted soon after they are set
 	rowBytes int    // decaying maximum of the encoded row size
+
+	isPiecemeal bool // its stage has a table that is [state.Table.Piecemeal], and it is not declared to be small
 }
 
 func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
@@ -208,6 +212,10 @@ func (s *Store) kindOf(stage state.StageID, id state.TableID) *tableKind {
 		if kind = (&tableKind{Table: s.tables[id], key: key}); kind.Table == nil {
 			kind.Table = codec.UnknownTable(id)
 		}
+		isSmall := kind.MaxRows > 0 && kind.MaxRows <= s.opts.limits.loadRows
+		kind.isPiecemeal = !isSmall && slices.ContainsFunc(s.opts.Tables, func(t *state.Table) bool {
+			return t.Piecemeal && state.StageID(state.IDOf(t.Stage)) == stage
+		})
 		s.kinds[key] = kind
 	}
 	*recent = kind

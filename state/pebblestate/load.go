@@ -98,14 +98,19 @@ func (c *cell) loadTables() {
 	s.counts.loads++
 	prefix := appendCellKey(s.key[:0], c.id)
 	it := s.takeCopy(c.hash, prefix)
-	if it == nil {
+	isCopied := it != nil
+	if !isCopied {
 		it = s.disk.openIterator()
 	}
 	for it.SeekPrefixGE(prefix); it.Valid(); {
 		id, _ := splitRow(it.Key(), len(prefix))
 		tb := c.openTable(id)
 		tb.expiries = unknownExpiries
-		tb.count, tb.counted = tb.loadRows(it, s.opts.limits)
+		limits := s.opts.limits
+		if tb.kind.isPiecemeal && !isCopied {
+			limits.loadRows, limits.noteRows = 2*limits.smallRows, 2*limits.smallRows
+		}
+		tb.count, tb.counted = tb.loadRows(it, limits)
 		if c.changed = true; !tb.counted {
 			if id+1 == 0 {
 				break
@@ -117,6 +122,30 @@ func (c *cell) loadTables() {
 		state.Faultf("read key %q: %w", c.id.Key, classifyDamage(err))
 	}
 	c.unread = false
+}
+
+// The load of a piecemeal table has not read its keys, so each new row and each scan has to ask Pebble. That is the cheaper way
+// for a key that is used now and then. After so many, it has cost about as much as reading the keys, which is then done after all.
+const (
+	missesPerCount = 128
+	scansPerCount  = 32
+)
+
+// countMiss notes that Pebble was asked in vain.
+func (tb *table) countMiss() {
+	tb.misses = min(tb.misses+1, missesPerCount)
+	if tb.misses == missesPerCount {
+		tb.countOnce()
+	}
+}
+
+// countOnce reads the keys of a piecemeal table, unless they have turned out to be too many.
+func (tb *table) countOnce() {
+	s := tb.cell.s
+	if !tb.counted && tb.kind.isPiecemeal && !tb.isEndless && s.scans == 0 {
+		tb.countRowsUpTo(s.opts.limits.noteRows)
+		tb.isEndless = !tb.counted
+	}
 }
 
 // loadRows copies the table's rows into the log, from an iterator at the first. Beyond
@@ -209,6 +238,9 @@ const rowsPerScan = 16
 func (tb *table) reloadScanned() {
 	opts := &tb.cell.s.opts
 	limits := opts.limits
+	if tb.diskScans >= scansPerCount {
+		tb.countOnce()
+	}
 	if !tb.counted || tb.count > limits.noteRows || tb.allInMemory() {
 		return
 	}

@@ -35,10 +35,15 @@ func tablesOf(stage string, names ...string) (tables []*state.Table) {
 }
 
 var (
-	testTables = append(tablesOf("one", "a", "b"), tablesOf("two", "a")...)
+	testTables = append(tablesOf("one", "a", "b"), markPiecemeal(tablesOf("two", "a"))...)
 	testStages = []state.StageID{state.StageID(state.IDOf("one")), state.StageID(state.IDOf("two"))}
 	testShards = []state.Shard{0, 7, 256}
 )
+
+func markPiecemeal(tables []*state.Table) []*state.Table {
+	tables[0].Piecemeal = true
+	return tables
+}
 
 // running is a store with its writer.
 type running struct {

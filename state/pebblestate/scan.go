@@ -2,6 +2,7 @@ package pebblestate
 
 import (
 	"bytes"
+	"math"
 	"slices"
 	"strings"
 
@@ -235,20 +236,30 @@ func (tb *table) checkMove(it rowIterator, found bool) bool {
 
 func (tb *table) countRows() int {
 	if !tb.counted {
-		n := 0
-		tb.ascendRows("", "", false, func(r foundRow) bool {
-			tb.cell.s.index.noteEvicted(r.hash)
-			n++
-			return true
-		})
-		tb.count, tb.counted, tb.cell.changed = n, true, true
+		tb.countRowsUpTo(math.MaxInt)
 	}
 	return tb.count
+}
+
+// countRowsUpTo makes the table counted, unless it has more rows than a limit.
+func (tb *table) countRowsUpTo(limit int) {
+	n := 0
+	tb.ascendRows("", "", false, func(r foundRow) bool {
+		tb.cell.s.index.noteEvicted(r.hash)
+		n++
+		return n <= limit
+	})
+	if n <= limit {
+		tb.count, tb.counted, tb.cell.changed = n, true, true
+	}
 }
 
 func (tb *table) hasRows() (found bool) {
 	if tb.counted {
 		return tb.count > 0
+	}
+	if tb.live > 0 {
+		return true
 	}
 	tb.ascendRows("", "", true, func(foundRow) bool { found = true; return false })
 	return found

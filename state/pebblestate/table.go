@@ -21,6 +21,8 @@ type table struct {
 	// false for a table that was too large to enumerate on load.
 	counted   bool
 	large     bool  // its rows were too many or too large to load
+	isEndless bool  // too large for [table.countOnce]
+	misses    uint8 // since the cell was opened; see [table.countMiss]
 	diskScans int32 // since it was last loaded
 	kind      *tableKind
 
@@ -76,6 +78,7 @@ func (tb *table) findSlot(hash uint64, row string) *slot {
 			return tb.findSlot(hash, row)
 		}
 		if a = tb.fetchRow(hash, row); a == 0 {
+			tb.countMiss()
 			sl := tb.addSlot(hash, row) // so that Pebble is not asked again
 			s.admitSlot(sl)
 			return sl

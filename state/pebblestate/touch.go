@@ -11,6 +11,8 @@ const (
 	coldUses = 256
 	// touchedSlots is the size of the largest table of which a call is expected to read much.
 	touchedSlots = 16
+	// crowdedSlots are those of a cell of which a call reads a small part. Only its smallest tables are touched.
+	crowdedSlots = 48
 )
 
 // touchRows loads the small tables of a cell into the processor's cache. A row is three pointers
@@ -22,8 +24,12 @@ func (c *cell) touchRows() {
 	for _, ref := range c.tables {
 		sum += ref.seed + uint64(ref.count) // in different cache lines
 	}
+	most := touchedSlots
+	if c.slots > crowdedSlots {
+		most = 1
+	}
 	for _, ref := range c.tables {
-		if list := ref.slots.list; len(list) <= min(touchedSlots, cap(slots)-len(slots)) {
+		if list := ref.slots.list; len(list) <= min(most, cap(slots)-len(slots)) {
 			for _, h := range list {
 				slots, sum = append(slots, h.slot), sum+uint64(len(h.row))+uint64(h.writes)
 			}
