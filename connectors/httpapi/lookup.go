@@ -13,6 +13,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
@@ -146,7 +147,7 @@ func (a *lookupAPI) addRoutes(r *route.Router, plan *topology.Plan, domain *Doma
 		route.Add(r, route.Route{Pattern: "GET " + l.Lookup.Route, Rule: stated.Rule,
 			ID: "get-" + l.Name, Summary: l.Lookup.Help, Parameters: append(key, l.Parameters...), Response: r.Schemas.DescribeAnswer(l.QueryPort, schema)},
 			func(ctx context.Context, in *lookupInput) (*route.RawResponse, error) {
-				return a.answerLookup(ctx, l, stated.Complete, in)
+				return a.answerLookup(ctx, l, stated, in)
 			})
 	}
 	return err
@@ -164,7 +165,7 @@ func (in *lookupInput) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
-func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, complete func(question state.Visitable), in *lookupInput) (*route.RawResponse, error) {
+func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, stated route.Lookup, in *lookupInput) (*route.RawResponse, error) {
 	question := l.NewQuestion()
 	name, fields := in.request.Param(l.Key), map[string]any{}
 	if l.Lookup.Key != "" && l.Key != "" {
@@ -173,8 +174,8 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, complete func(qu
 	if err := readParameters(in.request, l.Parameters, fields, question); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, problem.CodeBadParameter, err.Error())
 	}
-	if complete != nil {
-		complete(question)
+	if stated.Complete != nil {
+		stated.Complete(question)
 	}
 	if err := backend.CheckKey(l.Name, l.Lookup.Prefix+name); err != nil && l.Key != "" {
 		return nil, err
@@ -184,6 +185,12 @@ func (a *lookupAPI) answerLookup(ctx context.Context, l Lookup, complete func(qu
 			return nil, err
 		}
 	}
-	answer, index, err := a.stages.Ask(ctx, l.Stage, l.Name, cmp.Or(l.Lookup.Key, l.Lookup.Prefix+name), question, in.Consistency)
+	ask := stated.Ask
+	if ask == nil {
+		ask = func(ctx context.Context, key string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
+			return a.stages.Ask(ctx, l.Stage, l.Name, key, question, consistency)
+		}
+	}
+	answer, index, err := ask(ctx, cmp.Or(l.Lookup.Key, l.Lookup.Prefix+name), in.Consistency)
 	return a.answers.Reveal(ctx, strings.TrimSpace(l.Name+" "+name), answer, index, err)
 }

@@ -20,6 +20,8 @@ type Sheet struct {
 	Free      int64 `v:"free"`
 	Expected  int64 `v:"expected"` // see [Problem.ExpectSales]
 	OrderSize int64 `v:"order_size"`
+
+	Zoning *Zoning `v:"zoning" since:"feature.PlaceSearch" rare:"true"` // instead of the curves, in a large chain
 }
 
 // Bounds of a sheet's size.

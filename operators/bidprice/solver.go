@@ -63,6 +63,12 @@ const (
 
 // Solve returns the curves of an SKU's places, or none if it is nowhere scarce.
 func (s *Solver) Solve(p *Problem) []Curve {
+	s.solveAll(p)
+	return keepDearest(slices.DeleteFunc(s.curves, func(c Curve) bool { return c.Ceiling == 0 && c.LostSale == 0 }))
+}
+
+// solveAll leaves a curve for each place in s.curves.
+func (s *Solver) solveAll(p *Problem) {
 	sold, demand, tills := p.ExpectSales()
 	ordered := sold - fixed.MulDiv(tills, min(sold, demand), demand)
 	s.curves, s.supplies = s.curves[:0], s.supplies[:0]
@@ -76,7 +82,6 @@ func (s *Solver) Solve(p *Problem) []Curve {
 		}
 	}
 	s.priceOrders(p, ordered)
-	return keepDearest(slices.DeleteFunc(s.curves, func(c Curve) bool { return c.Ceiling == 0 && c.LostSale == 0 }))
 }
 
 // priceOrders adds to the curves what later orders would pay for a longer way.

@@ -82,13 +82,22 @@ func (x *Sheet) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Structs(e, len(x.Curves), func(i int) state.Visitable { return &x.Curves[i] }).Int(int64(x.Until)).Bool(x.Given).Int(int64(x.Valued)).
 			Int(int64(x.Due)).Struct(e, &x.Sales).Int(x.Sold).Int(x.Free).Int(x.Expected).Int(x.OrderSize))
+		if e.Level() >= feature.PlaceSearch && (x.Zoning != nil) {
+			e.End(e.Fields(1).Optional(e, x.Zoning != nil, x.Zoning))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "curves", &x.Curves)
 		d.Fields(4).Int((*int64)(&x.Until)).Bool(&x.Given).Int((*int64)(&x.Valued)).Int((*int64)(&x.Due))
 		state.VisitStruct(v, "sales", &x.Sales)
 		d.Fields(4).Int(&x.Sold).Int(&x.Free).Int(&x.Expected).Int(&x.OrderSize)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "zoning", &x.Zoning)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(74).AddStructs(len(x.Curves), func(i int) state.Visitable { return &x.Curves[i] }).AddStruct(true, &x.Sales)
+		if b.Level() >= feature.PlaceSearch && (x.Zoning != nil) {
+			b.Add(5).AddStruct(x.Zoning != nil, x.Zoning)
+		}
 	} else {
 		state.VisitStructs(v, "curves", &x.Curves)
 		v.Time("until", &x.Until)
@@ -100,6 +109,9 @@ func (x *Sheet) Visit(v state.Visitor) {
 		v.Int("free", &x.Free)
 		v.Int("expected", &x.Expected)
 		v.Int("order_size", &x.OrderSize)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Zoning != nil) {
+			state.VisitOptional(v, "zoning", &x.Zoning)
+		}
 	}
 }
 
@@ -126,5 +138,44 @@ func (x *Pace) Visit(v state.Visitor) {
 		v.Int("demand", &x.Demand)
 		v.Time("span", &x.Span)
 		v.Time("at", &x.At)
+	}
+}
+
+func (x *Zone) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(11).Int(int64(x.Lat)).Int(int64(x.Lon)).Int(x.Free).Int(x.Coming).Int(x.Closed).Int(x.Till).Int(int64(x.MeanLat)).Int(int64(x.MeanLon)).
+			Int(int64(x.MeanParcel)).Int(int64(x.MeanHandling)).Int(int64(x.Price)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(11).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).Int(&x.Free).Int(&x.Coming).Int(&x.Closed).Int(&x.Till).Int((*int64)(&x.MeanLat)).
+			Int((*int64)(&x.MeanLon)).Int((*int64)(&x.MeanParcel)).Int((*int64)(&x.MeanHandling)).Int((*int64)(&x.Price))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(99)
+	} else {
+		v.Decimal("lat", &x.Lat)
+		v.Decimal("lon", &x.Lon)
+		v.Int("free", &x.Free)
+		v.Int("coming", &x.Coming)
+		v.Int("closed", &x.Closed)
+		v.Int("till", &x.Till)
+		v.Decimal("mean_lat", &x.MeanLat)
+		v.Decimal("mean_lon", &x.MeanLon)
+		v.Decimal("mean_parcel", &x.MeanParcel)
+		v.Decimal("mean_handling", &x.MeanHandling)
+		v.Decimal("price", &x.Price)
+	}
+}
+
+func (x *Zoning) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Structs(e, len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] }).Int(int64(x.Served)).Int(int64(x.LostSale)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "zones", &x.Zones)
+		d.Fields(2).Int((*int64)(&x.Served)).Int((*int64)(&x.LostSale))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStructs(len(x.Zones), func(i int) state.Visitable { return &x.Zones[i] })
+	} else {
+		state.VisitStructs(v, "zones", &x.Zones)
+		v.Decimal("served", &x.Served)
+		v.Decimal("lost_sale", &x.LostSale)
 	}
 }

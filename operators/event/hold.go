@@ -29,6 +29,9 @@ type AvailabilityRequested struct {
 
 	Now state.Time `v:"now" since:"feature.DeliveryServices" rare:"true"` // of a quote: the asker's time
 
+	// Search says that the order can search. An SKU with many shelves then lists only the places that it names.
+	Search *PlaceQuestion `v:"search" since:"feature.PlaceSearch" rare:"true"`
+
 	// Room is memory for the answer, whose Places may be reused too. Only a direct call has it.
 	Room *AvailabilityAnswered
 }
@@ -42,11 +45,42 @@ type AvailabilityAnswered struct {
 	Fault    string      `v:"fault"` // code if the question could not be processed
 	Places   []Available `v:"places"`
 	Inbound  []Inbound   `v:"inbound"`
+
+	Survey   *StockSurvey `v:"survey" since:"feature.PlaceSearch" rare:"true"`   // of an SKU with many shelves, if it was asked for
+	Overflow bool         `v:"overflow" since:"feature.PlaceSearch" rare:"true"` // the named places have more shelves than an answer holds
+	Loads    []string     `v:"loads" since:"feature.PlaceSearch" rare:"true"`    // of a day's key among the capacities: a placeset.Loads
 }
 
-// Available is what one place could promise of an SKU. An answer lists up to 512 places by
-// location and pool, fewer if their names are long. Of more it picks the nearest that have enough
-// and those that have most.
+// PlaceQuestion is one step of an order's search among the places of an SKU.
+type PlaceQuestion struct {
+	Locations []string `v:"locations"`  // whose shelves are to be listed, in order
+	WithEmpty bool     `v:"with_empty"` // also those that have nothing to promise
+
+	Survey   bool   `v:"survey"`   // asks for a [StockSurvey]
+	Numbered int64  `v:"numbered"` // the order knows the places with numbers below this one
+	After    string `v:"after"`    // the other places up to this one need not be named again
+}
+
+// StockSurvey says which places could promise an SKU if all undecided holds were released. The sets are those of package placeset.
+type StockSurvey struct {
+	Some     []byte `v:"some"`      // the numbered places that could promise anything
+	Plenty   []byte `v:"plenty"`    // of those, the ones that have the whole quantity; if none has, the ones that have most
+	IsEnough bool   `v:"is_enough"` // Plenty has the whole quantity
+
+	Others  []string `v:"others"`   // the first places without a number that could promise anything, in order
+	HasMore bool     `v:"has_more"` // further ones follow
+
+	HasQueue bool `v:"has_queue"` // claims wait at some places, where a new one would be refused
+}
+
+// ParcelsCounted ("parcels.counted", capacity → the key of its day) says how many parcels a numbered place has sent or promised on that day.
+type ParcelsCounted struct {
+	Place   int64 `v:"place"`
+	Parcels int64 `v:"parcels"`
+}
+
+// Available is what one place could promise of an SKU. An answer lists its places by location and pool. For an order that
+// can't search it lists up to 512, fewer if their names are long: the nearest that have enough and those that have most.
 //
 // SafetyStock includes the policy's discount for low confidence.
 //
@@ -90,8 +124,8 @@ type HoldPart struct {
 // undecided holds, and is refused, at once or when its turn comes, only if
 // decided holds make it impossible. Asked again with the same attempt and round
 // it is answered the same; once given back it is refused with reason released,
-// for nothing is held for it any more. A final claim is the only one that its
-// order waits for: the grant decides it.
+// for nothing is held for it any more. The grant of a final claim decides it: its
+// order waits for no other, or expects no other to be refused.
 type HoldRequested struct {
 	Order    string     `v:"order"`
 	Attempt  int64      `v:"attempt"`
@@ -99,6 +133,8 @@ type HoldRequested struct {
 	Final    bool       `v:"final"`
 	Resource string     `v:"resource"`
 	Parts    []HoldPart `v:"parts"`
+
+	Searches bool `v:"searches" since:"feature.PlaceSearch" rare:"true"` // the order will ask anew, so a refusal lists only the claimed places
 }
 
 // HoldAnswered ("hold.answered", resource → order). A refusal carries the current availability in

@@ -53,6 +53,8 @@ type OrderPlaced struct {
 	Reservation string  `v:"reservation" privacy:"shown" rules:"key" since:"feature.OrderOptions" rare:"true"` // the reservation whose units it takes over; see docs/reference/features/orders.md#reservations
 	Reopen      bool    `v:"reopen" since:"feature.OrderOptions" rare:"true"`                                  // true places a cancelled order again
 	Edit        bool    `v:"edit" since:"feature.OrderOptions" rare:"true"`                                    // true says that it edits a known order, which any source may then do
+
+	LocationGroup string `v:"location_group" privacy:"shown" rules:"key" since:"feature.LocationGroups" rare:"true"` // only the locations of this group may serve it
 }
 
 // OrderDecided ("order.told", order → buyer) reports an order's first decision. Time, Source and ID

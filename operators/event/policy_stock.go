@@ -15,6 +15,10 @@ type StockPolicy struct {
 	// What is proposed about stock, prices and assortment. Quantities are whole units, from 1. Durations are from 1
 	// minute to 400 days, unless their row says otherwise. See docs/reference/features/proposals.md.
 	Proposals ProposalsPolicy `v:"proposals"`
+
+	// Up to 64 location groups for which `availability.changed` is published. A new group, or a change of its locations, applies to
+	// an SKU when its stock in the group next changes.
+	FollowedGroups []string `v:"followed_groups" privacy:"kept" since:"feature.LocationGroups" rare:"true"`
 }
 
 // DefaultStockPolicy returns the built-in policy. Its lists must be empty, since a document

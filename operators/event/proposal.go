@@ -97,6 +97,9 @@ type ReviewRequested struct {
 // PositionsRequested ("positions.requested", review → SKU) asks for the stock at all places.
 type PositionsRequested struct {
 	SKU string `v:"sku"`
+
+	InSteps bool   `v:"in_steps" since:"feature.PlaceSearch" rare:"true"` // the review follows [PositionsReported.Next]
+	From    string `v:"from" since:"feature.PlaceSearch" rare:"true"`     // the Next of the step before
 }
 
 // PositionsReported ("positions.reported", SKU → review) answers [PositionsRequested].
@@ -105,6 +108,9 @@ type PositionsReported struct {
 	Places []StockPosition `v:"places"`
 
 	Ordered []Inbound `v:"ordered" since:"feature.SupplierOrders" rare:"true"` // what suppliers have yet to deliver
+
+	From string `v:"from" since:"feature.PlaceSearch" rare:"true"` // as in the question
+	Next string `v:"next" since:"feature.PlaceSearch" rare:"true"` // where the next step begins, if the places are too many for one
 }
 
 // StockPosition is the stock at one place. Supplied and Sold are meters: only their changes have a meaning.

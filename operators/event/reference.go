@@ -34,6 +34,8 @@ type Location struct {
 
 	Closed   []string `v:"closed" privacy:"kept" since:"feature.DeliveryServices" rare:"true"`                     // up to 400 local days on which it does not open: weekdays, such as `sun`, or dates, such as `2026-12-25`
 	Currency string   `v:"currency" privacy:"shown" rules:"currency" since:"feature.DeliveryServices" rare:"true"` // of its costs, if the allocation policy names a home currency; default: that one
+
+	Groups []string `v:"groups" privacy:"kept" since:"feature.LocationGroups" rare:"true"` // up to 16 location groups that it is in, such as `north` or `ships-online`
 }
 
 // ProductDescribed ("product.described", reference data → SKU) signals a changed product. Its

@@ -150,6 +150,15 @@ type StockFound struct {
 	Places    []StockNear `v:"places"`    // some of those, nearest first, unknown distances last
 }
 
+// AvailabilityChanged ("availability.changed", key sku/location group) says that an SKU has come into stock, or gone out of it,
+// in a location group that the stock policy follows.
+type AvailabilityChanged struct {
+	SKU           string `v:"sku"`            // the product
+	LocationGroup string `v:"location_group"` // the location group
+	InStock       bool   `v:"in_stock"`       // true if any location of the group can promise something
+	ATP           int64  `v:"atp"`            // what they can promise together at this moment; later changes are not published
+}
+
 // StockLevel ("stock.level", compacted, key sku/location/pool) gives the current
 // stock of one SKU in one pool of one location.
 type StockLevel struct {

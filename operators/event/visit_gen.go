@@ -2124,18 +2124,27 @@ func (x *DeliveryConfirmed) Visit(v state.Visitor) {
 func (x *AvailabilityRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).Int(x.Quantity).Int(int64(x.Lat)).Int(int64(x.Lon)))
-		if e.Level() >= feature.DeliveryServices && (x.Now != 0) {
+		if e.Level() >= feature.DeliveryServices && (x.Now != 0 || x.Search != nil) {
 			e.End(e.Fields(1).Int(int64(x.Now)))
+		}
+		if e.Level() >= feature.PlaceSearch && (x.Search != nil) {
+			e.End(e.Fields(1).Optional(e, x.Search != nil, x.Search))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(7).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).Int(&x.Quantity).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon))
 		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.Now))
 		}
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "search", &x.Search)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(55 + len(x.Order) + len(x.Resource))
-		if b.Level() >= feature.DeliveryServices && (x.Now != 0) {
+		if b.Level() >= feature.DeliveryServices && (x.Now != 0 || x.Search != nil) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.PlaceSearch && (x.Search != nil) {
+			b.Add(5).AddStruct(x.Search != nil, x.Search)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -2145,8 +2154,11 @@ func (x *AvailabilityRequested) Visit(v state.Visitor) {
 		v.Int("quantity", &x.Quantity)
 		v.Decimal("lat", &x.Lat)
 		v.Decimal("lon", &x.Lon)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Now != 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.Now != 0 || x.Search != nil) {
 			v.Time("now", &x.Now)
+		}
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Search != nil) {
+			state.VisitOptional(v, "search", &x.Search)
 		}
 	}
 }
@@ -2155,13 +2167,24 @@ func (x *AvailabilityAnswered) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.Resource).String(x.Fault).
 			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.Survey != nil || x.Overflow || len(x.Loads) > 0) {
+			e.End(e.Fields(3).Optional(e, x.Survey != nil, x.Survey).Bool(x.Overflow).Strings(e, x.Loads))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.Resource).String(&x.Fault)
 		state.VisitStructs(v, "places", &x.Places)
 		state.VisitStructs(v, "inbound", &x.Inbound)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "survey", &x.Survey)
+			d.Fields(1).Bool(&x.Overflow)
+			state.VisitStrings(v, "loads", &x.Loads)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(43+len(x.Order)+len(x.Resource)+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] })
+		if b.Level() >= feature.PlaceSearch && (x.Survey != nil || x.Overflow || len(x.Loads) > 0) {
+			b.Add(11).AddStruct(x.Survey != nil, x.Survey).AddStrings(x.Loads)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Int("attempt", &x.Attempt)
@@ -2170,6 +2193,60 @@ func (x *AvailabilityAnswered) Visit(v state.Visitor) {
 		v.String("fault", &x.Fault)
 		state.VisitStructs(v, "places", &x.Places)
 		state.VisitStructs(v, "inbound", &x.Inbound)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Survey != nil || x.Overflow || len(x.Loads) > 0) {
+			state.VisitOptional(v, "survey", &x.Survey)
+			v.Bool("overflow", &x.Overflow)
+			state.VisitStrings(v, "loads", &x.Loads)
+		}
+	}
+}
+
+func (x *PlaceQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Strings(e, x.Locations).Bool(x.WithEmpty).Bool(x.Survey).Int(x.Numbered).String(x.After))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "locations", &x.Locations)
+		d.Fields(4).Bool(&x.WithEmpty).Bool(&x.Survey).Int(&x.Numbered).String(&x.After)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(21 + len(x.After)).AddStrings(x.Locations)
+	} else {
+		state.VisitStrings(v, "locations", &x.Locations)
+		v.Bool("with_empty", &x.WithEmpty)
+		v.Bool("survey", &x.Survey)
+		v.Int("numbered", &x.Numbered)
+		v.String("after", &x.After)
+	}
+}
+
+func (x *StockSurvey) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Bytes(x.Some).Bytes(x.Plenty).Bool(x.IsEnough).Strings(e, x.Others).Bool(x.HasMore).Bool(x.HasQueue))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Bytes(&x.Some).Bytes(&x.Plenty).Bool(&x.IsEnough)
+		state.VisitStrings(v, "others", &x.Others)
+		d.Fields(2).Bool(&x.HasMore).Bool(&x.HasQueue)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18 + len(x.Some) + len(x.Plenty)).AddStrings(x.Others)
+	} else {
+		v.Bytes("some", &x.Some)
+		v.Bytes("plenty", &x.Plenty)
+		v.Bool("is_enough", &x.IsEnough)
+		state.VisitStrings(v, "others", &x.Others)
+		v.Bool("has_more", &x.HasMore)
+		v.Bool("has_queue", &x.HasQueue)
+	}
+}
+
+func (x *ParcelsCounted) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Place).Int(x.Parcels))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Place).Int(&x.Parcels)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("place", &x.Place)
+		v.Int("parcels", &x.Parcels)
 	}
 }
 
@@ -2253,11 +2330,20 @@ func (x *HoldRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Order).Int(x.Attempt).Int(x.Round).Bool(x.Final).String(x.Resource).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.Searches) {
+			e.End(e.Fields(1).Bool(x.Searches))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Order).Int(&x.Attempt).Int(&x.Round).Bool(&x.Final).String(&x.Resource)
 		state.VisitStructs(v, "parts", &x.Parts)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Searches)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(34+len(x.Order)+len(x.Resource)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		if b.Level() >= feature.PlaceSearch && (x.Searches) {
+			b.Add(1)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Int("attempt", &x.Attempt)
@@ -2265,6 +2351,9 @@ func (x *HoldRequested) Visit(v state.Visitor) {
 		v.Bool("final", &x.Final)
 		v.String("resource", &x.Resource)
 		state.VisitStructs(v, "parts", &x.Parts)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Searches) {
+			v.Bool("searches", &x.Searches)
+		}
 	}
 }
 
@@ -3003,8 +3092,11 @@ func (x *OrderPlaced) Visit(v state.Visitor) {
 		e.End(e.Fields(11).String(x.Order).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
 			Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).Optional(e, x.Destination != nil, x.Destination).
 			Int(int64(x.PromisedBy)).Bool(x.Backorder).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.Edit) {
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.Edit || x.LocationGroup != "") {
 			e.End(e.Fields(5).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen).Bool(x.Edit))
+		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			e.End(e.Fields(1).String(x.LocationGroup))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Order).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
@@ -3017,12 +3109,18 @@ func (x *OrderPlaced) Visit(v state.Visitor) {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			d.Fields(4).String(&x.Service).String(&x.Reservation).Bool(&x.Reopen).Bool(&x.Edit)
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(1).String(&x.LocationGroup)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(55+len(x.Order)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.PaymentToken)).
 			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.Edit) {
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.Edit || x.LocationGroup != "") {
 			b.Add(17+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			b.Add(5 + len(x.LocationGroup))
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -3036,12 +3134,15 @@ func (x *OrderPlaced) Visit(v state.Visitor) {
 		v.Time("promised_by", &x.PromisedBy)
 		v.Bool("backorder", &x.Backorder)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.Edit) {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.Edit || x.LocationGroup != "") {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
 			v.Bool("reopen", &x.Reopen)
 			v.Bool("edit", &x.Edit)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
+			v.String("location_group", &x.LocationGroup)
 		}
 	}
 }
@@ -4410,14 +4511,23 @@ func (x *SkillGroup) Visit(v state.Visitor) {
 func (x *StockPolicy) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Presence).Struct(e, &x.Shelves).Struct(e, &x.Gates).Struct(e, &x.EPCIS).Struct(e, &x.Proposals))
+		if e.Level() >= feature.LocationGroups && (len(x.FollowedGroups) > 0) {
+			e.End(e.Fields(1).Strings(e, x.FollowedGroups))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25).AddStruct(true, &x.Presence).AddStruct(true, &x.Shelves).AddStruct(true, &x.Gates).AddStruct(true, &x.EPCIS).AddStruct(true, &x.Proposals)
+		if b.Level() >= feature.LocationGroups && (len(x.FollowedGroups) > 0) {
+			b.Add(5).AddStrings(x.FollowedGroups)
+		}
 	} else {
 		state.VisitStruct(v, "presence", &x.Presence)
 		state.VisitStruct(v, "shelves", &x.Shelves)
 		state.VisitStruct(v, "gates", &x.Gates)
 		state.VisitStruct(v, "epcis", &x.EPCIS)
 		state.VisitStruct(v, "proposals", &x.Proposals)
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, len(x.FollowedGroups) > 0) {
+			state.VisitStrings(v, "followed_groups", &x.FollowedGroups)
+		}
 	}
 }
 
@@ -4709,20 +4819,36 @@ func (x *ReviewRequested) Visit(v state.Visitor) {
 func (x *PositionsRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.SKU))
+		if e.Level() >= feature.PlaceSearch && (x.InSteps || x.From != "") {
+			e.End(e.Fields(2).Bool(x.InSteps).String(x.From))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.SKU)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(2).Bool(&x.InSteps).String(&x.From)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.SKU))
+		if b.Level() >= feature.PlaceSearch && (x.InSteps || x.From != "") {
+			b.Add(6 + len(x.From))
+		}
 	} else {
 		v.String("sku", &x.SKU)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.InSteps || x.From != "") {
+			v.Bool("in_steps", &x.InSteps)
+			v.String("from", &x.From)
+		}
 	}
 }
 
 func (x *PositionsReported) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Fault).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
-		if e.Level() >= feature.SupplierOrders && (len(x.Ordered) > 0) {
+		if e.Level() >= feature.SupplierOrders && (len(x.Ordered) > 0 || x.From != "" || x.Next != "") {
 			e.End(e.Fields(1).Structs(e, len(x.Ordered), func(i int) state.Visitable { return &x.Ordered[i] }))
+		}
+		if e.Level() >= feature.PlaceSearch && (x.From != "" || x.Next != "") {
+			e.End(e.Fields(2).String(x.From).String(x.Next))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Fault)
@@ -4730,16 +4856,26 @@ func (x *PositionsReported) Visit(v state.Visitor) {
 		if d.Level() >= feature.SupplierOrders && d.VisitsRare(false) {
 			state.VisitStructs(v, "ordered", &x.Ordered)
 		}
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(2).String(&x.From).String(&x.Next)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
-		if b.Level() >= feature.SupplierOrders && (len(x.Ordered) > 0) {
+		if b.Level() >= feature.SupplierOrders && (len(x.Ordered) > 0 || x.From != "" || x.Next != "") {
 			b.Add(5).AddStructs(len(x.Ordered), func(i int) state.Visitable { return &x.Ordered[i] })
+		}
+		if b.Level() >= feature.PlaceSearch && (x.From != "" || x.Next != "") {
+			b.Add(10 + len(x.From) + len(x.Next))
 		}
 	} else {
 		v.String("fault", &x.Fault)
 		state.VisitStructs(v, "places", &x.Places)
-		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, len(x.Ordered) > 0) {
+		if v.Level() >= feature.SupplierOrders && state.VisitsRare(v, len(x.Ordered) > 0 || x.From != "" || x.Next != "") {
 			state.VisitStructs(v, "ordered", &x.Ordered)
+		}
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.From != "" || x.Next != "") {
+			v.String("from", &x.From)
+			v.String("next", &x.Next)
 		}
 	}
 }
@@ -4880,8 +5016,11 @@ func (x *Location) Visit(v state.Visitor) {
 		if e.Level() >= feature.EPCIS {
 			e.End(e.Fields(2).String(x.GLN).Structs(e, len(x.Sublocations), func(i int) state.Visitable { return &x.Sublocations[i] }))
 		}
-		if e.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "") {
+		if e.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0) {
 			e.End(e.Fields(2).Strings(e, x.Closed).String(x.Currency))
+		}
+		if e.Level() >= feature.LocationGroups && (len(x.Groups) > 0) {
+			e.End(e.Fields(1).Strings(e, x.Groups))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(17).String(&x.Location).String(&x.Owner).String(&x.Kind).String(&x.Format).String(&x.Channel).Int((*int64)(&x.Lat)).Int((*int64)(&x.Lon)).
@@ -4897,14 +5036,20 @@ func (x *Location) Visit(v state.Visitor) {
 			state.VisitStrings(v, "closed", &x.Closed)
 			d.Fields(1).String(&x.Currency)
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			state.VisitStrings(v, "groups", &x.Groups)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(111 + len(x.Location) + len(x.Owner) + len(x.Kind) + len(x.Format) + len(x.Channel) + len(x.Region) + len(x.City) + len(x.Timezone) + len(x.Opens) + len(x.Closes)).
 			AddStrings(x.Pools)
 		if b.Level() >= feature.EPCIS {
 			b.Add(10+len(x.GLN)).AddStructs(len(x.Sublocations), func(i int) state.Visitable { return &x.Sublocations[i] })
 		}
-		if b.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "") {
+		if b.Level() >= feature.DeliveryServices && (len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0) {
 			b.Add(10 + len(x.Currency)).AddStrings(x.Closed)
+		}
+		if b.Level() >= feature.LocationGroups && (len(x.Groups) > 0) {
+			b.Add(5).AddStrings(x.Groups)
 		}
 	} else {
 		v.String("location", &x.Location)
@@ -4930,9 +5075,12 @@ func (x *Location) Visit(v state.Visitor) {
 			v.String("gln", &x.GLN)
 			state.VisitStructs(v, "sublocations", &x.Sublocations)
 		}
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Closed) > 0 || x.Currency != "") {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Closed) > 0 || x.Currency != "" || len(x.Groups) > 0) {
 			state.VisitStrings(v, "closed", &x.Closed)
 			v.String("currency", &x.Currency)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, len(x.Groups) > 0) {
+			state.VisitStrings(v, "groups", &x.Groups)
 		}
 	}
 }
@@ -6426,6 +6574,21 @@ func (x *StockFound) Visit(v state.Visitor) {
 		v.Int("here", &x.Here)
 		v.Int("elsewhere", &x.Elsewhere)
 		state.VisitStructs(v, "places", &x.Places)
+	}
+}
+
+func (x *AvailabilityChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.SKU).String(x.LocationGroup).Bool(x.InStock).Int(x.ATP))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.SKU).String(&x.LocationGroup).Bool(&x.InStock).Int(&x.ATP)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(20 + len(x.SKU) + len(x.LocationGroup))
+	} else {
+		v.String("sku", &x.SKU)
+		v.String("location_group", &x.LocationGroup)
+		v.Bool("in_stock", &x.InStock)
+		v.Int("atp", &x.ATP)
 	}
 }
 

@@ -66,6 +66,8 @@ type Claim struct {
 	Final   bool             `v:"final"`  // decided when it is granted
 	Number  int64            `v:"number"` // position in the queues, or in the order of decisions, at its places
 	Parts   []event.HoldPart `v:"parts"`
+
+	Searches bool `v:"searches" since:"feature.PlaceSearch" rare:"true"` // until it is granted; see [event.HoldRequested]
 }
 
 // MostBytes implements [operators.Sized].
@@ -126,6 +128,9 @@ func (b *Book) ListClaims(r operators.Reader, limit int64) (claims []Claim) {
 	return claims
 }
 
+// HasQueue reports whether any claim waits.
+func (b *Book) HasQueue(r operators.Reader) bool { return b.queue.HasRows(r) }
+
 // CountClaims is the number of open claims.
 func (b *Book) CountClaims(r operators.Reader) int { return b.claims.count(r) }
 
@@ -136,7 +141,8 @@ func (b *Book) RequestHold(c operators.Context, r Resource, e *event.HoldRequest
 	if err := checkParts(e.Parts); err != nil {
 		return err
 	}
-	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts}
+	claim := &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Final: e.Final, Parts: e.Parts,
+		Searches: e.Searches && c.Level() >= feature.PlaceSearch}
 	closed := closedKey(e.Order, e.Attempt, e.Round)
 	if reason := b.findClosed(c, closed); reason != "" {
 		r.Answer(*claim, false, reason) // it was refused or has ended, and must not be granted now
@@ -194,7 +200,8 @@ func (b *Book) grantClaim(c operators.Context, r Resource, claim *Claim, key str
 			panic("hold: granted above the limit")
 		}
 	}
-	if claim.State = Granted; claim.Final {
+	claim.State, claim.Searches = Granted, false
+	if claim.Final {
 		b.markDecided(c, claim, key, sums)
 	}
 	b.claims.write(c, key, claim)

@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 )
 
@@ -14,6 +15,8 @@ import (
 // decides, and releases or settles them. The limit comes from the location's reference
 // data and may change at any time; what was granted under an earlier limit stands. A
 // location that reference data don't know or don't limit grants everything.
+//
+// A [LoadsKey] sums up a day of all places; see loads.go.
 type Capacity struct {
 	Asked        operators.In[event.AvailabilityRequested] `name:"availability.asked" call:"answerAvailability" answer:"Answered" refuse:"RefuseAvailability"`
 	HoldAsked    operators.In[event.HoldRequested]         `name:"hold.asked" call:"requestHold" answer:"HoldAnswered" refuse:"RefuseHold"`
@@ -25,6 +28,12 @@ type Capacity struct {
 	HoldAnswered operators.Out[event.HoldAnswered]         `name:"hold.answered"`         // key order
 
 	Locations operators.Broadcast[event.Location] `name:"locations"`
+
+	// Between a location's day and the loads of that day.
+	CountParcels   operators.Out[event.ParcelsCounted]  `name:"parcels.counted" since:"feature.PlaceSearch"`
+	ParcelsCounted operators.In[event.ParcelsCounted]   `name:"parcels.counted" call:"recordLoad" since:"feature.PlaceSearch"`
+	Numbers        operators.Broadcast[placeset.Number] `name:"place_numbers"`
+	loads          operators.Table[placeset.LoadPage]   `name:"loads" rows:"placeset.MaxLoadPages" lifetime:"loadsKept"` // by page
 
 	Parcels operators.Query[CapacityQuestion, CapacityAnswer]                        `name:"parcels" call:"answerParcels"`
 	Quoted  operators.Query[event.AvailabilityRequested, event.AvailabilityAnswered] `name:"availability" call:"quoteAvailability"`
@@ -102,6 +111,7 @@ func (o *Capacity) runTxn(c operators.Context, fn func(tx *txn) error) error {
 	}
 	if tx.row != before {
 		o.days.Set(c, "", tx.row)
+		o.reportLoad(c, location, &before, &tx.row)
 	}
 	return nil
 }
@@ -150,6 +160,10 @@ func (tx *txn) listAvailability() []event.Available {
 }
 
 func (o *Capacity) answerAvailability(c operators.Context, e *event.AvailabilityRequested) error {
+	if IsLoadsKey(c.Key()) {
+		o.Answered.Emit(c, e.Order, o.answerLoads(c, e))
+		return nil
+	}
 	return o.runTxn(c, func(tx *txn) error {
 		o.Answered.Emit(c, e.Order, &event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt,
 			Round: e.Round, Resource: c.Key(), Places: tx.listAvailability()})
@@ -159,6 +173,9 @@ func (o *Capacity) answerAvailability(c operators.Context, e *event.Availability
 
 // quoteAvailability returns what an order would be told.
 func (o *Capacity) quoteAvailability(r operators.Reader, e *event.AvailabilityRequested) (*event.AvailabilityAnswered, error) {
+	if IsLoadsKey(r.Key()) {
+		return o.answerLoads(r, e), nil
+	}
 	location, err := locationOf(r.Key())
 	if err != nil {
 		return nil, err

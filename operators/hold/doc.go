@@ -10,8 +10,8 @@
 //  1. [Book.RequestHold] (book.go) grants or refuses a claim of round 1 at once. From round 2 on, a
 //     claim waits behind undecided holds, and is refused only if decided holds make it impossible.
 //  2. [Book.ServeQueue] (queue.go) answers waiting claims, first in, first out.
-//  3. [Book.DecideHold] (book.go) turns a grant into a reservation. An order's only claim is final:
-//     it becomes a reservation as soon as it is granted.
+//  3. [Book.DecideHold] (book.go) turns a grant into a reservation. A final claim becomes one as soon as it is
+//     granted: an order's only claim, or one of several that meet no competition.
 //  4. [Book.SettleHold] (release.go) ends the reservation when the goods ship, [Book.ReleaseHold] when
 //     the order gives them up, and [Book.ReclaimUnits] when they are no longer there.
 //  5. [Book.MoveHold] (move.go) passes reserved units to another holder.

@@ -3,8 +3,10 @@
 package hold
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -23,12 +25,18 @@ func (o *Book) Declare(d *operators.Declaration) {
 func (o *Capacity) Declare(d *operators.Declaration) {
 	o.Answered = operators.Emits[event.AvailabilityAnswered](d, "availability.answered")
 	o.HoldAnswered = operators.Emits[event.HoldAnswered](d, "hold.answered")
+	o.CountParcels = operators.Emits[event.ParcelsCounted](d, "parcels.counted")
+	o.CountParcels.Since = feature.PlaceSearch
 	o.Asked = operators.OnRequest(d, "availability.asked", o.answerAvailability, o.Answered, RefuseAvailability)
 	o.HoldAsked = operators.OnRequest(d, "hold.asked", o.requestHold, o.HoldAnswered, RefuseHold)
 	o.HoldDecided = operators.On(d, "hold.decided", o.decideHold)
 	o.HoldReleased = operators.On(d, "hold.released", o.releaseHold)
 	o.HoldSettled = operators.On(d, "hold.settled", o.settleHold)
 	o.Locations = operators.Reads[event.Location](d, "locations")
+	o.ParcelsCounted = operators.On(d, "parcels.counted", o.recordLoad)
+	o.ParcelsCounted.Since = feature.PlaceSearch
+	o.Numbers = operators.Reads[placeset.Number](d, "place_numbers")
+	o.loads = operators.Keeps[placeset.LoadPage](d, "loads", operators.MaxRows(placeset.MaxLoadPages), operators.Lifetime(loadsKept))
 	o.Parcels = operators.Answers(d, "parcels", o.answerParcels)
 	o.Quoted = operators.Answers(d, "availability", o.quoteAvailability)
 	o.book.Declare(d)
@@ -67,11 +75,20 @@ func (x *Claim) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Order).Int(x.Attempt).Int(x.Round).String(x.State).Bool(x.Final).Int(x.Number).
 			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.Searches) {
+			e.End(e.Fields(1).Bool(x.Searches))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).Int(&x.Attempt).Int(&x.Round).String(&x.State).Bool(&x.Final).Int(&x.Number)
 		state.VisitStructs(v, "parts", &x.Parts)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Searches)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(43+len(x.Order)+len(x.State)).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
+		if b.Level() >= feature.PlaceSearch && (x.Searches) {
+			b.Add(1)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.Int("attempt", &x.Attempt)
@@ -80,6 +97,9 @@ func (x *Claim) Visit(v state.Visitor) {
 		v.Bool("final", &x.Final)
 		v.Int("number", &x.Number)
 		state.VisitStructs(v, "parts", &x.Parts)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Searches) {
+			v.Bool("searches", &x.Searches)
+		}
 	}
 }
 

@@ -18,22 +18,23 @@ import (
 
 // updateAlerts raises and clears the alerts of shelves whose row or safety stock changed.
 func (tx *txn) updateAlerts() {
+	var others otherStock
 	for i := 0; i < len(tx.shelves); i++ {
 		sh := tx.shelves[i]
 		if sh.row == sh.before && sh.row.Safety == tx.rules.safety {
 			continue
 		}
-		tx.updateStockAlert(sh)
+		tx.updateStockAlert(sh, &others)
 		tx.updateSafetyAlert(sh)
 	}
 }
 
-func (tx *txn) updateStockAlert(sh *shelf) {
+func (tx *txn) updateStockAlert(sh *shelf, others *otherStock) {
 	was, is := tx.rules.decidedATP(&sh.before), tx.rules.decidedATP(&sh.row)
 	switch {
 	case was > 0 && is <= 0:
 		if tx.alertsOnDepletion(sh.at.Location) && max(0, sh.row.Demands+tx.countDemand(sh)) >= tx.readMinEvidence(sh) {
-			tx.alertOutOfStock(sh.at, is, nil)
+			tx.alertOutOfStock(sh.at, is, nil, others)
 		}
 	case is > 0 && tx.rules.reservableUnits(&sh.row) > tx.rules.reservableUnits(&sh.before):
 		if sh.sold < 0 && tx.readMinEvidence(sh) > 0 { // a return does not restock a warehouse
@@ -84,13 +85,22 @@ var onlineChannels = []string{"own_online", "marketplace", "social"}
 // Beyond: Further places are not listed.
 const MaxElsewhere = 16
 
+// otherStock is where an SKU is stocked. One claim may empty hundreds of shelves, whose alerts share it. Its zero value is not read yet.
+type otherStock struct {
+	shelves     []*Shelf
+	unlistedATP int64
+}
+
 // alertOutOfStock alerts that a place has run out, if another has stock. asked is the enquiry that showed it, or nil.
-func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAsked) {
+func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAsked, others *otherStock) {
 	if tx.isAlerted(event.AlertOutOfStock, at) {
 		return
 	}
-	a := &event.StockAlert{Kind: event.AlertOutOfStock, Here: max(0, here)}
-	for _, row := range tx.listShelves() {
+	if others.shelves == nil {
+		others.shelves, others.unlistedATP = tx.finder.listFullest(MaxElsewhere + 1) // one of them may be this place
+	}
+	a := &event.StockAlert{Kind: event.AlertOutOfStock, Here: max(0, here), Elsewhere: others.unlistedATP}
+	for _, row := range others.shelves {
 		if atp := tx.rules.atp(row); atp > 0 && (row.Location != at.Location || row.Pool != at.Pool) {
 			a.Elsewhere += atp
 			a.Places = append(a.Places, event.StockThere{Location: row.Location, Pool: row.Pool, ATP: atp})
@@ -138,7 +148,7 @@ func conditionKey(kind string, at hold.Place) string {
 
 // isAlerted reports whether a condition was alerted and has not ended.
 func (tx *txn) isAlerted(kind string, at hold.Place) bool {
-	return tx.o.conditions.Count(tx.c) > 0 && tx.o.conditions.Stored(tx.c, conditionKey(kind, at)) != nil
+	return tx.o.conditions.HasRows(tx.c) && tx.o.conditions.Stored(tx.c, conditionKey(kind, at)) != nil
 }
 
 // openCondition records a condition and sends its alert.
@@ -174,7 +184,7 @@ func (o *Operator) recordEnquiry(c operators.Context, e *event.StockAsked) error
 	}
 	tx, units := o.beginRead(c), max(1, e.Quantity)
 	here := int64(0)
-	for _, row := range tx.listShelves() {
+	for _, row := range tx.listAround(e.Location, tx.indexer.readIndexState()) {
 		if row.Location == e.Location && (e.Pool == "" || row.Pool == e.Pool) {
 			here += tx.rules.atp(row)
 		}
@@ -184,9 +194,17 @@ func (o *Operator) recordEnquiry(c operators.Context, e *event.StockAsked) error
 	}
 	tx.countUnmet(e, units)
 	if here == 0 {
-		tx.alertOutOfStock(o.resolvePlace(c, e.Location, e.Pool), 0, e)
+		tx.alertOutOfStock(o.resolvePlace(c, e.Location, e.Pool), 0, e, new(otherStock))
 	}
 	return nil
+}
+
+// listAround returns at least the shelves of a location that could promise anything.
+func (tx *txn) listAround(location string, status indexState) []*Shelf {
+	if status != indexNeedless {
+		return tx.indexer.appendShelvesAt(nil, location, false, status)
+	}
+	return tx.listShelves()
 }
 
 // countUnmet counts what was asked for, once per customer and day.

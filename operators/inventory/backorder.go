@@ -153,8 +153,9 @@ func (o *Operator) updateWatcher(c operators.Context, e *event.StockAwaited) err
 	return nil
 }
 
-func (tx *txn) totalATP() (n int64) {
-	for _, row := range tx.listShelves() {
+func (tx *txn) totalATP() int64 {
+	shelves, n := tx.finder.listFullest(0)
+	for _, row := range shelves {
 		n += tx.rules.atp(row)
 	}
 	return n

@@ -22,7 +22,17 @@ const (
 	defaultHorizon = 28 * state.Day
 	// supplyPause is the least time between two runs of the solver that deliveries and counts cause.
 	supplyPause = state.Hour
+	// stocktakingPatience is after how long a run in steps counts as failed.
+	stocktakingPatience = state.Minute
 )
+
+// pricer keeps an SKU's bid prices, and adds them to its offers.
+type pricer struct {
+	*txn
+	solver       bidprice.Solver
+	problem      bidprice.Problem
+	derivedSheet bidprice.Sheet // see [pricer.deriveCurves]
+}
 
 var noSheet bidprice.Sheet
 
@@ -32,6 +42,9 @@ func (o *Operator) readSheet(r operators.Reader) *bidprice.Sheet {
 }
 
 func horizonOf(p *event.AllocationPolicy) state.Time {
+	if p == nil { // prices may outlast their policy
+		return defaultHorizon
+	}
 	return cmp.Or(p.BidPrices.Horizon, defaultHorizon)
 }
 
@@ -40,51 +53,55 @@ func (rs *rules) demandOfQuantity(quantity int64) int64 {
 	return quantity * (bidprice.Unit / event.Scale(rs.decimals))
 }
 
-// priceOffers adds bid prices to the availability of all shelves, and learns from the order that asks.
-func (tx *txn) priceOffers(all []event.Available, w demand) {
-	stored, now, free := tx.o.readSheet(tx.c), tx.c.LogTime(), int64(0)
-	if now < stored.Until {
-		stored.PriceOffers(all, w.units, tx.rules.decimals)
-	}
-	if w.order == "" || len(all) < 2 {
+// priceOffers adds the bid prices for an order of some units.
+func (pr *pricer) priceOffers(offers []event.Available, units int64) {
+	sheet := pr.o.readSheet(pr.c)
+	if pr.c.LogTime() >= sheet.Until {
 		return
 	}
-	for i := range all {
-		free += all[i].ATP
+	if sheet.Zoning != nil {
+		sheet = pr.deriveCurves(sheet.Zoning, offers)
 	}
-	isStale := stored.Due <= now && stored.IsStale(now, horizonOf(tx.pricing), free, tx.rules.decimals)
+	sheet.PriceOffers(offers, units, pr.rules.decimals)
+}
+
+// learnFromOrder samples the size of an order that asks for the first time, and has the prices solved again if they are stale.
+// free is the ATP of all shelves.
+func (pr *pricer) learnFromOrder(w demand, free int64) {
+	stored, now := pr.o.readSheet(pr.c), pr.c.LogTime()
+	isStale := stored.Due <= now && stored.IsStale(now, horizonOf(pr.pricing), free, pr.rules.decimals)
 	if isStale || stored.OrderSize == 0 || bidprice.IsSampled(w.order) {
-		size, _ := tx.o.orderSizes.Get(tx.c, "")
-		size.AddOrder(event.WholeUnits(w.units, tx.rules.decimals))
-		tx.o.orderSizes.Set(tx.c, "", size)
+		size, _ := pr.o.orderSizes.Get(pr.c, "")
+		size.AddOrder(event.WholeUnits(w.units, pr.rules.decimals))
+		pr.o.orderSizes.Set(pr.c, "", size)
 	}
 	if isStale {
 		sheet := *stored
-		tx.o.scheduleSolver(tx.c, &sheet, now)
-		tx.o.sheets.Put(tx.c, "", &sheet)
+		pr.o.scheduleSolver(pr.c, &sheet, now)
+		pr.o.sheets.Put(pr.c, "", &sheet)
 	}
 }
 
 // countTillSale records demand that only one location can meet.
-func (tx *txn) countTillSale(location string, quantity int64) {
-	if tx.pricing != nil {
-		pace, _ := tx.o.tills.Get(tx.c, location)
-		pace.Add(tx.rules.demandOfQuantity(quantity), tx.c.LogTime())
-		tx.o.tills.Set(tx.c, location, pace)
+func (pr *pricer) countTillSale(location string, quantity int64) {
+	if pr.pricing != nil {
+		pace, _ := pr.o.tills.Get(pr.c, location)
+		pace.Add(pr.rules.demandOfQuantity(quantity), pr.c.LogTime())
+		pr.o.tills.Set(pr.c, location, pace)
 	}
 }
 
 // requestBidPrices schedules the solver after supply, and after a sale if the prices are old.
-func (tx *txn) requestBidPrices() {
-	if !slices.ContainsFunc(tx.shelves, (*shelf).isRebooked) {
+func (pr *pricer) requestBidPrices() {
+	if !slices.ContainsFunc(pr.shelves, (*shelf).isRebooked) {
 		return
 	}
-	stored, now := tx.o.readSheet(tx.c), tx.c.LogTime()
-	isSupplied := slices.ContainsFunc(tx.shelves, func(sh *shelf) bool { return sh.suppliedUnits() != 0 })
-	if stored.Due <= now && (isSupplied || stored.IsOld(now, horizonOf(tx.pricing))) && tx.o.shelves.Count(tx.c) > 1 {
+	stored, now := pr.o.readSheet(pr.c), pr.c.LogTime()
+	isSupplied := slices.ContainsFunc(pr.shelves, func(sh *shelf) bool { return sh.suppliedUnits() != 0 })
+	if stored.Due <= now && (isSupplied || stored.IsOld(now, horizonOf(pr.pricing))) && pr.o.shelves.HasSeveral(pr.c) {
 		sheet := *stored
-		tx.o.scheduleSolver(tx.c, &sheet, max(now, min(now, sheet.Sales.At)+supplyPause))
-		tx.o.sheets.Put(tx.c, "", &sheet)
+		pr.o.scheduleSolver(pr.c, &sheet, max(now, min(now, sheet.Sales.At)+supplyPause))
+		pr.o.sheets.Put(pr.c, "", &sheet)
 	}
 }
 
@@ -96,61 +113,91 @@ func (o *Operator) scheduleSolver(c operators.Context, sheet *bidprice.Sheet, fr
 }
 
 func (o *Operator) solveBidPrices(c operators.Context, _ string) error {
-	tx, sheet, now := o.beginTxn(c), *o.readSheet(c), c.LogTime()
-	sold := tx.accounts.Sold
-	size, _ := o.orderSizes.Get(c, "")
-	sheet.Free, sheet.Due, sheet.OrderSize = 0, 0, size.Mean
-	for _, s := range tx.listShelves() {
-		sold, sheet.Free = sold+s.Marks.Reserved-s.Marks.Undecided, sheet.Free+tx.rules.atp(s)
+	tx := o.beginTxn(c)
+	var shelves []*Shelf
+	var next string
+	if tx.indexer.readIndexState() == indexNeedless {
+		shelves = tx.listShelves()
+	} else {
+		shelves, next = tx.listStep("")
 	}
-	sheet.Sales.Add(tx.rules.demandOfQuantity(sold-sheet.Sold), now)
-	switch sheet.Sold = sold; {
-	case sheet.Given && now < sheet.Until:
-		o.scheduleSolver(c, &sheet, sheet.Until)
-	case tx.pricing != nil:
-		problem := tx.buildProblem(&sheet)
-		sheet.Expected, _, _ = problem.ExpectSales()
-		sheet.Curves, sheet.Until, sheet.Given = tx.solver.Solve(problem), now+horizonOf(tx.pricing), false
+	if next != "" {
+		sheet := *o.readSheet(c)
+		sheet.Due = c.LogTime() + stocktakingPatience // until then no order asks for another run
+		o.sheets.Put(c, "", &sheet)
+		tx.pricer.beginStocktaking(shelves, next)
+		return nil
 	}
-	o.sheets.Put(c, "", &sheet)
+	var sums stockSums
+	sums.addShelves(&tx.rules, shelves)
+	tx.pricer.renewSheet(sums, func(sheet *bidprice.Sheet, p *bidprice.Problem) {
+		p.Places = tx.pricer.listPricedPlaces(shelves)
+		sheet.Curves, sheet.Zoning = tx.pricer.solver.Solve(p), nil
+	})
 	return nil
 }
 
-// buildProblem gathers the solver's input, which is valid until the next one.
-func (tx *txn) buildProblem(sheet *bidprice.Sheet) *bidprice.Problem {
-	pol, now, horizon, p := tx.pricing, tx.c.LogTime(), horizonOf(tx.pricing), &tx.problem
-	*p = bidprice.Problem{Places: p.Places[:0], Map: tx.o.DemandMap.Get(tx.c, event.DestinationsKey), Demand: sheet.Sales.Forecast(now, horizon),
-		OrderSize: sheet.OrderSize, SellThrough: pol.BidPrices.SellThrough, PerKM: pol.ShippingPerKM}
-	if product := tx.o.Products.Get(tx.c, tx.c.Key()); product != nil {
-		p.LostSale = tx.convertCost(fixed.MulDiv(product.Price, pol.BidPrices.Margin, state.One), product.Currency)
+// renewSheet ends a run of the solver. Unless prices were given or are of no use, solve gives the problem its places and the sheet its prices.
+func (pr *pricer) renewSheet(sums stockSums, solve func(*bidprice.Sheet, *bidprice.Problem)) {
+	o, c := pr.o, pr.c
+	sheet, now, sold := *o.readSheet(c), c.LogTime(), pr.accounts.Sold+sums.Reserved
+	size, _ := o.orderSizes.Get(c, "")
+	sheet.Free, sheet.Due, sheet.OrderSize = sums.Free, 0, size.Mean
+	sheet.Sales.Add(pr.rules.demandOfQuantity(sold-sheet.Sold), now)
+	switch sheet.Sold = sold; {
+	case sheet.Given && now < sheet.Until:
+		o.scheduleSolver(c, &sheet, sheet.Until)
+	case pr.pricing != nil:
+		problem := pr.beginProblem(&sheet)
+		solve(&sheet, problem)
+		sheet.Expected, _, _ = problem.ExpectSales()
+		sheet.Until, sheet.Given = now+horizonOf(pr.pricing), false
 	}
-	inbound, hasTills := tx.o.promisableInbound(tx.c), tx.o.tills.Count(tx.c) > 0
-	for _, s := range tx.listShelves() {
-		l := cmp.Or(tx.o.lookupLocation(tx.c, s.Location), &noLocation)
+	o.sheets.Put(c, "", &sheet)
+}
+
+// beginProblem gathers the solver's input apart from the places. It is valid until the next one.
+func (pr *pricer) beginProblem(sheet *bidprice.Sheet) *bidprice.Problem {
+	pol, p := pr.pricing, &pr.problem
+	*p = bidprice.Problem{Places: p.Places[:0], Map: pr.o.DemandMap.Get(pr.c, event.DestinationsKey), Demand: sheet.Sales.Forecast(pr.c.LogTime(), horizonOf(pol)),
+		OrderSize: sheet.OrderSize, SellThrough: pol.BidPrices.SellThrough, PerKM: pol.ShippingPerKM}
+	if product := pr.o.Products.Get(pr.c, pr.c.Key()); product != nil {
+		p.LostSale = pr.convertCost(fixed.MulDiv(product.Price, pol.BidPrices.Margin, state.One), product.Currency)
+	}
+	return p
+}
+
+// listPricedPlaces sums shelves by location, for the solver. The result is valid until the next one.
+func (pr *pricer) listPricedPlaces(shelves []*Shelf) []bidprice.Place {
+	pol, now, horizon, p := pr.pricing, pr.c.LogTime(), horizonOf(pr.pricing), &pr.problem
+	p.Places = p.Places[:0]
+	inbound, hasTills := pr.o.promisableInbound(pr.c, nil), pr.o.tills.HasRows(pr.c)
+	for _, s := range shelves {
+		l := cmp.Or(pr.o.lookupLocation(pr.c, s.Location), &noLocation)
 		if n := len(p.Places); n == 0 || p.Places[n-1].Location != s.Location {
-			p.Places = append(p.Places, bidprice.Place{Location: s.Location, Handling: tx.convertCost(l.HandlingCost, l.Currency),
-				Origin: bidprice.Origin{Lat: l.Lat, Lon: l.Lon, Parcel: tx.convertCost(l.ShippingCost, l.Currency)},
-				Coming: event.WholeUnits(sumComing(inbound, s.Location, now, horizon), tx.rules.decimals)})
+			p.Places = append(p.Places, bidprice.Place{Location: s.Location, Handling: pr.convertCost(l.HandlingCost, l.Currency),
+				Origin: bidprice.Origin{Lat: l.Lat, Lon: l.Lon, Parcel: pr.convertCost(l.ShippingCost, l.Currency)},
+				Coming: event.WholeUnits(sumComing(inbound, s.Location, now, horizon), pr.rules.decimals)})
 		}
-		at, free := &p.Places[len(p.Places)-1], event.WholeUnits(tx.rules.atp(s), tx.rules.decimals)
+		at, free := &p.Places[len(p.Places)-1], event.WholeUnits(pr.rules.atp(s), pr.rules.decimals)
 		if at.Free += free; isClosedOnline(pol, l.Owner, s.Pool) {
 			at.Closed += free
 		}
 		if hasTills {
-			till, _ := tx.o.tills.Get(tx.c, s.Location)
+			till, _ := pr.o.tills.Get(pr.c, s.Location)
 			at.Till = till.Forecast(now, horizon)
 		}
 	}
-	return p
+	return p.Places
 }
 
 var noLocation event.Location
 
 // convertCost returns an amount in the policy's currency, or 0 without an exchange rate.
-func (tx *txn) convertCost(amount state.Decimal, currency string) state.Decimal {
-	if home := tx.pricing.Currency; amount != 0 && home != "" && currency != "" {
+func (pr *pricer) convertCost(amount state.Decimal, currency string) state.Decimal {
+	if home := pr.pricing.Currency; amount != 0 && home != "" && currency != "" {
 		var known bool
-		if amount, known = reference.Convert(tx.c, tx.o.ExchangeRates, amount, currency, home, tx.c.LogTime()); !known {
+		if amount, known = reference.Convert(pr.c, pr.o.ExchangeRates, amount, currency, home, pr.c.LogTime()); !known {
 			return 0
 		}
 	}
@@ -200,7 +247,7 @@ func (o *Operator) takeBidPrices(c operators.Context, e *event.StockValued) erro
 	if c.EventTime() < sheet.Valued {
 		return operators.ErrDuplicate
 	}
-	sheet.Curves, sheet.Until, sheet.Given, sheet.Valued = curves, e.Until, true, c.EventTime()
+	sheet.Curves, sheet.Zoning, sheet.Until, sheet.Given, sheet.Valued = curves, nil, e.Until, true, c.EventTime()
 	o.scheduleSolver(c, &sheet, c.LogTime())
 	o.sheets.Put(c, "", &sheet)
 	return nil
@@ -230,6 +277,13 @@ type BidPricesAnswer struct {
 	Until    state.Time       `v:"until"`    // when the prices expire
 	Forecast int64            `v:"forecast"` // whole units that orders and tills want within the horizon, at the pace so far
 	Places   []PricedLocation `v:"places"`
+
+	Next string `v:"next" since:"feature.PlaceSearch" rare:"true"` // where the next page begins, if there is one
+}
+
+// BidPricesQuestion ("bids_page") asks for one page of a [BidPricesAnswer].
+type BidPricesQuestion struct {
+	From string `v:"from"` // the Next of the page before
 }
 
 // PricedLocation is one location of a [BidPricesAnswer].
@@ -241,15 +295,24 @@ type PricedLocation struct {
 }
 
 func (o *Operator) answerBidPrices(r operators.Reader, _ *operators.NoQuestion) (*BidPricesAnswer, error) {
+	return o.describeBidPrices(r, o.shelves.listAtLeast(r), ""), nil
+}
+
+func (o *Operator) answerBidPricesPage(r operators.Reader, q *BidPricesQuestion) (*BidPricesAnswer, error) {
+	shelves, next := o.beginQuery(r).listStep(q.From)
+	return o.describeBidPrices(r, shelves, next), nil
+}
+
+func (o *Operator) describeBidPrices(r operators.Reader, shelves []*Shelf, next string) *BidPricesAnswer {
 	sheet, rules := o.readSheet(r), o.loadRules(r)
 	var offers []event.Available
-	for _, s := range o.shelves.listAtLeast(r) {
+	for _, s := range shelves {
 		offers = append(offers, event.Available{Location: s.Location, Pool: s.Pool, ATP: rules.atp(s)})
 	}
 	if offers == nil {
-		return nil, nil
+		return nil
 	}
-	a := &BidPricesAnswer{SKU: r.Key(), Use: "off", Source: "none", Solved: sheet.Sales.At}
+	a := &BidPricesAnswer{SKU: r.Key(), Use: "off", Source: "none", Solved: sheet.Sales.At, Next: next}
 	if p := policy.FindBidPricing(r, o.Policies); p != nil {
 		a.Use, a.Forecast = "shadow", (sheet.Sales.Forecast(sheet.Sales.At, horizonOf(p))+bidprice.Unit/2)/bidprice.Unit
 		if policy.UsesBidPrices(policy.Allocation(r, o.Policies).Allocation) {
@@ -260,10 +323,10 @@ func (o *Operator) answerBidPrices(r operators.Reader, _ *operators.NoQuestion) 
 		if a.Source, a.Until = "solver", sheet.Until; sheet.Given {
 			a.Source = o.Valued.Name
 		}
-		sheet.PriceOffers(offers, 1, rules.decimals)
+		o.beginQuery(r).pricer.priceOffers(offers, 1)
 	}
 	for _, at := range offers {
 		a.Places = append(a.Places, PricedLocation{Location: at.Location, Pool: at.Pool, ATP: at.ATP, BidPrice: at.BidPrice})
 	}
-	return a, nil
+	return a
 }

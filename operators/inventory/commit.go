@@ -71,18 +71,35 @@ func (tx *txn) storeChanges() error {
 		}
 		sh.row.Safety, sh.row.Promised = tx.rules.safety, tx.rules.atp(&sh.row)
 		sh.row.Demands += tx.countDemand(sh)
-		if tx.meterSupply(sh); sh.row == sh.before {
-			continue
+		tx.meterSupply(sh)
+		switch {
+		case sh.row != sh.before:
+			tx.storeShelf(sh)
+			tx.publishLevel(sh)
+		case sh.isRemarked && sh.stored != nil:
+			tx.indexer.followShelf(sh, tx.indexer.readIndexState())
 		}
-		tx.o.shelves.Put(tx.c, new(sh.row), sh.stored)
-		tx.publishLevel(sh)
+	}
+	if len(tx.followedGroups) > 0 {
+		tx.finder.announceGroups()
 	}
 	tx.announceSupply()
 	tx.requestReview()
 	if tx.pricing != nil {
-		tx.requestBidPrices()
+		tx.pricer.requestBidPrices()
 	}
 	return nil
+}
+
+func (tx *txn) storeShelf(sh *shelf) {
+	if wereMany := tx.o.shelves.Put(tx.c, new(sh.row), sh.stored); !wereMany {
+		return
+	}
+	if status := tx.indexer.readIndexState(); status == indexNeedless {
+		tx.o.shelves.joinRows(tx.c)
+	} else {
+		tx.indexer.followShelf(sh, status)
+	}
 }
 
 // reclaimShortfalls takes reservations back, the newest first, where less is on hand than
@@ -271,7 +288,7 @@ func (tx *txn) requestReview() {
 // catchUp continues work that one call could not finish.
 func (o *Operator) catchUp(c operators.Context, id string) error {
 	if id == "" {
-		return o.refreshLevels(c)
+		return o.refreshLevels(c, "")
 	}
 	var row *Shelf
 	o.shelves.Scan(c, id, func(key string, s *Shelf) bool {
@@ -292,7 +309,7 @@ func (o *Operator) catchUp(c operators.Context, id string) error {
 // later.
 func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed) error {
 	o.reviewProduct(c, e)
-	if e.Repriced || o.shelves.Count(c) == 0 {
+	if e.Repriced || !o.shelves.HasRows(c) {
 		return nil
 	}
 	if c.Level() >= feature.ShelfObservations {
@@ -301,12 +318,12 @@ func (o *Operator) refreshProduct(c operators.Context, e *event.ProductDescribed
 		}
 	}
 	o.resumeTimer.Set(c, "", c.LogTime()+state.Minute)
-	return o.refreshLevels(c)
+	return o.refreshLevels(c, "")
 }
 
 // reviewProduct asks for a review after a change of price, or of a product that has stock.
 func (o *Operator) reviewProduct(c operators.Context, e *event.ProductDescribed) {
-	if !e.Resent && (e.Repriced || o.shelves.Count(c) > 0) {
+	if !e.Resent && (e.Repriced || o.shelves.HasRows(c)) {
 		o.RequestReview.Emit(c, c.Key(), &event.ReviewRequested{Urgent: e.Repriced})
 	}
 }
@@ -314,9 +331,13 @@ func (o *Operator) reviewProduct(c operators.Context, e *event.ProductDescribed)
 // maxRefreshed bounds the levels that one call refreshes.
 const maxRefreshed = 256
 
-// refreshLevels commits the shelves whose ATP or safety stock a new policy or product has changed.
-func (o *Operator) refreshLevels(c operators.Context) error {
+// refreshLevels commits the shelves whose ATP or safety stock a new policy or product has changed. It
+// goes through many shelves in steps, from a row key on.
+func (o *Operator) refreshLevels(c operators.Context, from string) error {
 	tx := o.beginTxn(c)
+	if tx.indexer.readIndexState() != indexNeedless {
+		return tx.refreshSomeLevels(from)
+	}
 	var stale []hold.Place
 	for _, row := range tx.listShelves() {
 		if row.Safety != tx.rules.safety || row.Promised != tx.rules.atp(row) {
@@ -328,6 +349,23 @@ func (o *Operator) refreshLevels(c operators.Context) error {
 	}
 	if len(stale) > maxRefreshed {
 		o.resumeTimer.Set(c, "", c.LogTime())
+	}
+	return tx.commit()
+}
+
+func (tx *txn) refreshSomeLevels(from string) error {
+	var stale []hold.Place
+	shelves, next := tx.listStep(from)
+	for _, row := range shelves {
+		if row.Safety != tx.rules.safety || row.Promised != tx.rules.atp(row) {
+			stale = append(stale, row.place())
+		}
+	}
+	if next != "" {
+		tx.o.refreshTimer.Set(tx.c, next, operators.NextStep(tx.c))
+	}
+	for _, at := range stale {
+		tx.loadShelf(at)
 	}
 	return tx.commit()
 }

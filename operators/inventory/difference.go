@@ -219,10 +219,11 @@ func spreadLoss(shelves []*shelf, units int64) []int64 {
 }
 
 func (tx *txn) markShelf(sh *shelf, differs bool, missing int64) {
-	if !differs && tx.o.unseen.Count(tx.c) == 0 {
+	if !differs && !tx.o.unseen.HasRows(tx.c) {
 		return
 	}
 	was, marked := tx.o.unseen.Get(tx.c, sh.at.Key())
+	sh.isRemarked = sh.isRemarked || differs || marked
 	if !sh.counted { // which has cleared all doubt
 		sh.row.Doubt = max(0, sh.row.Doubt-was.Doubt)
 	}

@@ -21,9 +21,19 @@ func (o *Operator) answerAvailability(c operators.Context, e *event.Availability
 	if a == nil {
 		a = new(event.AvailabilityAnswered)
 	}
-	*a = event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Resource: c.Key(),
-		Places:  o.beginRead(c).listAvailability(a.Places, demand{order: e.Order, units: e.Quantity, lat: e.Lat, lon: e.Lon}),
-		Inbound: o.promisableInbound(c)}
+	*a = event.AvailabilityAnswered{Order: e.Order, Attempt: e.Attempt, Round: e.Round, Resource: c.Key(), Places: a.Places}
+	tx := o.beginRead(c)
+	var later []event.Inbound
+	wanted := demand{order: e.Order, units: e.Quantity, lat: e.Lat, lon: e.Lon}
+	if few := o.shelves.listFew(c); few != nil {
+		a.Places = tx.listAvailability(a.Places, few, wanted)
+	} else if status := tx.indexer.readIndexState(); status == indexNeedless || e.Search == nil {
+		a.Places = tx.listAvailability(a.Places, tx.listShelves(), wanted)
+	} else {
+		tx.surveyor.answerSearch(a, e, status)
+		later = o.listLaterInbound(c, e.Search, status)
+	}
+	a.Inbound = o.promisableInbound(c, later)
 	o.Answered.Emit(c, e.Order, a)
 	return nil
 }
@@ -37,12 +47,9 @@ func (o *Operator) quoteAvailability(r operators.Reader, e *event.AvailabilityRe
 	return run.Emitted[0].Event.(*event.AvailabilityAnswered), nil
 }
 
-// listAvailability lists availability by location and pool. If not all places fit, half are those that
-// best serve the demand and half those that have most. It overwrites buffer.
-func (tx *txn) listAvailability(buffer []event.Available, w demand) []event.Available {
-	rows := tx.listShelves()
-	all, longest := slices.Grow(buffer[:0], len(rows))[:len(rows)], 0
-	rules := &tx.rules
+// describeShelves says what some shelves could promise. It overwrites buffer.
+func (tx *txn) describeShelves(buffer []event.Available, rows []*Shelf) []event.Available {
+	all, rules := slices.Grow(buffer[:0], len(rows))[:len(rows)], &tx.rules
 	for i, row := range rows {
 		at := &all[i]
 		at.Location, at.Pool, at.OnHand, at.Withheld = row.Location, row.Pool, row.OnHand, row.Withheld
@@ -50,10 +57,22 @@ func (tx *txn) listAvailability(buffer []event.Available, w demand) []event.Avai
 		if at.SafetyStock, at.ATP = rules.safety, max(0, rules.undoubtedUnits(row)-at.Reserved); row.Doubt != 0 {
 			at.SafetyStock, at.ATP = rules.keptBack(row), rules.atp(row)
 		}
-		longest = max(longest, len(row.Location)+len(row.Pool))
+	}
+	return all
+}
+
+// listAvailability lists the availability of all shelves by location and pool. If not all places fit, half are those that
+// best serve the demand and half those that have most. It overwrites buffer.
+func (tx *txn) listAvailability(buffer []event.Available, shelves []*Shelf, w demand) []event.Available {
+	all, longest, free := tx.describeShelves(buffer, shelves), 0, int64(0)
+	for i := range all {
+		longest, free = max(longest, len(all[i].Location)+len(all[i].Pool)), free+all[i].ATP
 	}
 	if tx.pricing != nil {
-		tx.priceOffers(all, w)
+		tx.pricer.priceOffers(all, w.units)
+		if w.order != "" && len(all) > 1 {
+			tx.pricer.learnFromOrder(w, free)
+		}
 	}
 	room := min(MaxPlaces, maxPlacesBytes/(placeBytes+longest))
 	if len(all) <= room {
@@ -153,17 +172,20 @@ func markLowest(keys []int64, n int, kept []bool) {
 }
 
 // MaxInbound is how many dated arrivals an answer names, the earliest first.
+//
+// Limit (orders): The earliest arrivals of an SKU that an order can wait for. A pickup in a large chain also knows as many at its store.
+// Beyond: A later arrival gives the order no date. A backorder is served all the same when the goods come.
 const MaxInbound = 64
 
 // maxOverdue is how late goods may be and still count as dated supply.
 const maxOverdue = state.Day
 
-// promisableInbound lists the dated supply left after deficits and then backorders take the earliest.
-func (o *Operator) promisableInbound(c operators.Context) []event.Inbound {
-	if o.inbound.Count(c) == 0 {
+// promisableInbound lists the dated supply left after deficits and then backorders take the earliest. later is more of it, after the earliest.
+func (o *Operator) promisableInbound(c operators.Context, later []event.Inbound) []event.Inbound {
+	if !o.inbound.HasRows(c) {
 		return nil
 	}
-	coming := o.listInbound(c, c.LogTime()-maxOverdue)
+	coming := append(o.listInbound(c, c.LogTime()-maxOverdue), later...)
 	if c.Level() >= feature.Deficits {
 		o.deductDeficits(c, coming)
 	}
@@ -192,7 +214,7 @@ func (o *Operator) deductDeficits(r operators.Reader, coming []event.Inbound) {
 
 // listInbound lists what arrives from a time on.
 func (o *Operator) listInbound(r operators.Reader, from state.Time) []event.Inbound {
-	if o.inbound.Count(r) == 0 {
+	if !o.inbound.HasRows(r) {
 		return nil
 	}
 	var rows []*Inbound
@@ -202,12 +224,7 @@ func (o *Operator) listInbound(r operators.Reader, from state.Time) []event.Inbo
 	})
 	in := make([]event.Inbound, 0, len(rows))
 	for _, row := range rows {
-		if row.Ordered != nil {
-			in = append(in, *row.Ordered)
-			continue
-		}
-		t, _ := o.transfers.Get(r, row.Document)
-		in = append(in, event.Inbound{Location: t.Location, Pool: t.Pool, Quantity: t.Coming(), Arrives: t.Arrives})
+		in = append(in, o.describeInbound(r, row))
 	}
 	return in
 }
@@ -246,10 +263,33 @@ func (tx *txn) Answer(claim hold.Claim, granted bool, reason string) {
 	a := tx.answers.New()
 	*a = event.HoldAnswered{Order: claim.Order, Attempt: claim.Attempt, Round: claim.Round,
 		Resource: tx.c.Key(), Granted: granted, Reason: reason}
-	if !granted {
-		a.Places = tx.listAvailability(nil, tx.demandOf(&claim))
+	switch {
+	case granted:
+	case claim.Searches:
+		a.Places = tx.listClaimed(&claim)
+	default:
+		a.Places = tx.listAvailability(nil, tx.listShelves(), tx.demandOf(&claim))
 	}
 	tx.o.HoldAnswered.Emit(tx.c, claim.Order, a)
+}
+
+// listClaimed lists the availability of the shelves that a claim names.
+func (tx *txn) listClaimed(claim *hold.Claim) []event.Available {
+	var shelves []*Shelf
+	for _, p := range claim.Parts {
+		at := hold.Place{Location: p.Location, Pool: p.Pool}
+		if sh := tx.loadedShelf(at); sh != nil {
+			shelves = append(shelves, &sh.row)
+		} else if stored := tx.o.shelves.Find(tx.c, at); stored != nil {
+			shelves = append(shelves, stored)
+		}
+	}
+	slices.SortFunc(shelves, func(x, y *Shelf) int { return cmp.Or(cmp.Compare(x.Location, y.Location), cmp.Compare(x.Pool, y.Pool)) })
+	places := tx.describeShelves(nil, slices.Compact(shelves))
+	if tx.pricing != nil {
+		tx.pricer.priceOffers(places, sumUnits(claim.Parts))
+	}
+	return places
 }
 
 func (o *Operator) decideHold(c operators.Context, e *event.HoldDecided) error {

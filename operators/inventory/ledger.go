@@ -256,7 +256,7 @@ func (tx *txn) readMovement(sh *shelf, at state.Time) (Movement, bool) {
 		}
 		rest = rest[size:]
 	}
-	if tx.o.movements.Count(tx.c) == 0 {
+	if !tx.o.movements.HasRows(tx.c) {
 		return Movement{}, false
 	}
 	return tx.o.movements.Get(tx.c, movementKey(sh.at, at))
@@ -274,7 +274,7 @@ func (tx *txn) storeMovement(sh *shelf, at state.Time, m Movement) {
 		rest = rest[size:]
 	}
 	if !replaces && (tx.c.Level() < feature.ShelfMovements || others >= maxShelfMovements ||
-		tx.o.movements.Count(tx.c) > 0 && tx.o.movements.Stored(tx.c, movementKey(sh.at, at)) != nil) {
+		tx.o.movements.HasRows(tx.c) && tx.o.movements.Stored(tx.c, movementKey(sh.at, at)) != nil) {
 		tx.o.movements.Set(tx.c, movementKey(sh.at, at), m)
 		return
 	}

@@ -16,7 +16,7 @@ type Listing struct {
 const maxListed = 256
 
 func (o *Operator) listOnRequest(c operators.Context, _ *event.IndexRequested) error {
-	if o.shelves.Count(c) == 0 {
+	if !o.shelves.HasRows(c) {
 		return nil
 	}
 	return o.beginListing(c)

@@ -143,7 +143,7 @@ func (o *Operator) moveGoods(c operators.Context, e *event.GoodsMoved) error {
 	tx.notifyGates(sh, e.Line, event.GoodsBooked{Kind: e.Kind, Document: e.Document, Quantity: e.Quantity, Time: at, EPCs: e.EPCs})
 	if e.Kind == KindSale {
 		sh.sameDemand = e.Line > 1 && at <= max(sh.row.Moved, sh.row.Counted) && tx.continuesReceipt(e)
-		tx.countTillSale(e.Location, e.Quantity)
+		tx.pricer.countTillSale(e.Location, e.Quantity)
 		tx.bookMovement(sh, &tx.accounts.Sold, -e.Quantity, at)
 		return tx.commit()
 	}
@@ -264,10 +264,10 @@ func (tx *txn) updateTransfer(t Transfer, change func(t *Transfer), seen *shelf)
 	}
 	if now := inboundKey(&t); now != dated {
 		if dated != "" {
-			tx.o.inbound.Delete(tx.c, dated)
+			tx.o.deleteInbound(tx.c, t.Location, dated)
 		}
 		if now != "" {
-			tx.o.inbound.Set(tx.c, now, Inbound{Document: t.Document})
+			tx.o.storeInbound(tx.c, t.Location, now, Inbound{Document: t.Document})
 		}
 	}
 	tx.o.transfers.Set(tx.c, t.Document, t)
@@ -303,7 +303,7 @@ func (o *Operator) writeOff(c operators.Context, document string) error {
 		tx.accounts.Shrink += lost
 		tx.alertDiscrepancy(sh, t.Sent, t.Received, document)
 		if key := inboundKey(&t); key != "" {
-			o.inbound.Delete(c, key)
+			o.deleteInbound(c, t.Location, key)
 		}
 	}
 	o.transfers.Delete(c, document)

@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -93,6 +94,22 @@ type Operator struct {
 	Demand         operators.Out[event.DemandObserved]    `name:"demand.unmet" since:"feature.Proposals"`     // key origin
 	legacySupplies operators.Table[Supply]                `name:"supplies" rows:"MaxShelves"`                 // as shelves; written below feature.ShelfSupply
 
+	// For a storefront.
+	Storefront          operators.Query[AvailabilityQuestion, Availability] `name:"stocked" call:"answerStorefront"`
+	AvailabilityChanged operators.Out[event.AvailabilityChanged]            `name:"availability.changed" topic:"stock-availability" since:"feature.LocationGroups"` // key sku/location group
+	Members             operators.Broadcast[reference.Member]               `name:"location_groups"`
+	groupStocks         operators.Table[GroupStock]                         `name:"group_stocks" lifetime:"groupStockKept"` // by location group
+
+	// For SKUs with many shelves.
+	AskNumbers   operators.Out[placeset.NumbersRequested] `name:"numbers.asked" since:"feature.PlaceSearch"`
+	index        stockIndex                               `opts:"part"`
+	indexTimer   operators.Timer                          `name:"stock_index" call:"maintainIndex"`
+	refreshTimer operators.Timer                          `name:"refresh" call:"refreshLevels"` // id: the next shelf
+
+	BidPricesPage    operators.Query[BidPricesQuestion, BidPricesAnswer] `name:"bids_page" call:"answerBidPricesPage"`
+	stocktakings     operators.Table[Stocktaking]                        `name:"stocktaking" rows:"1"`
+	stocktakingTimer operators.Timer                                     `name:"stocktaking" call:"continueStocktaking"`
+
 	book        hold.Book                    `opts:"part"`
 	shelves     shelfStore                   `opts:"part"`
 	movements   operators.Table[Movement]    `name:"movements" lifetime:"MovementsKept"` // by location, pool and event time; see ledger.go
@@ -170,6 +187,8 @@ const (
 	UnmetKept = 92 * state.Day
 	// MaxQuantity is the largest quantity of one event.
 	MaxQuantity = hold.MaxQuantity
+	// groupStockKept is after how long the next change of stock publishes an SKU's availability in a group again.
+	groupStockKept = 400 * state.Day
 	// clockSlack is how far event time may run ahead of log time.
 	clockSlack = 5 * state.Minute
 )

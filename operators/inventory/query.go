@@ -1,15 +1,12 @@
 package inventory
 
 import (
-	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/atlas"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
-	"anabranch.dev/operators/policy"
-	"anabranch.dev/operators/rates"
-	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -22,6 +19,11 @@ type StockQuestion struct {
 	Quantity int64      `v:"quantity" since:"feature.DeliveryServices"` // only places that can promise this many
 	At       state.Time `v:"at" since:"feature.DeliveryServices"`       // the time that opening hours are told for; 0: now
 	Now      state.Time `v:"now" since:"feature.DeliveryServices"`      // the asker's wall clock
+
+	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"` // only its locations
+	Limit         int64  `v:"limit" since:"feature.LocationGroups" rare:"true"`          // only so many places that can promise something, the nearest if there is a position
+	InPages       bool   `v:"in_pages" since:"feature.LocationGroups" rare:"true"`       // the asker follows [StockAnswer.Next]
+	From          string `v:"from" since:"feature.LocationGroups" rare:"true"`           // the Next of the page before
 }
 
 // NeedsTime reports whether the answer must have [StockAnswer.At]. One without it comes from a leader that
@@ -43,6 +45,9 @@ type StockAnswer struct {
 	Unmet   []Unmet         `v:"unmet"` // latest day first, at most [MaxUnmet]
 
 	At state.Time `v:"at" since:"feature.DeliveryServices" rare:"true"` // the time of the places' hours, if the question names a time or selects places
+
+	Next           string `v:"next" since:"feature.LocationGroups" rare:"true"`          // where the next page begins, if there is one
+	IsUnknownGroup bool   `v:"unknown_group" since:"feature.LocationGroups" rare:"true"` // no location is in the question's group
 }
 
 // StockPlace is the stock at one location and pool.
@@ -81,62 +86,6 @@ type LedgerAnswer struct {
 	Holds      []hold.Claim `v:"holds"`
 }
 
-func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnswer, error) {
-	a := &StockAnswer{SKU: r.Key(), Inbound: o.listInbound(r, 0), Unmet: o.listUnmet(r)}
-	if o.shelves.Count(r)+len(a.Inbound)+len(a.Unmet) == 0 {
-		return nil, nil
-	}
-	rules, zones, now := o.loadRules(r), &reference.TimeZones{}, q.resolveTime(r)
-	if q.NeedsTime() {
-		a.At = now
-	}
-	o.shelves.Scan(r, "", func(key string, s *Shelf) bool {
-		l := o.lookupLocation(r, s.Location)
-		if atp := rules.atp(s); atp < q.Quantity || q.Open && (atp == 0 || !zones.IsOpenStore(l, now)) {
-			return true
-		}
-		p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
-			Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: rules.safety, ATP: rules.atp(s), Deficit: s.Found,
-			Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance}
-		if mark := o.unseen.Stored(r, key); mark != nil {
-			p.Missing = mark.Units
-		}
-		if at := o.Acceptances.Get(r, s.Location); at != nil {
-			p.Acceptance = at.Probability
-		}
-		if l != nil {
-			p.Described, p.Hours = true, describeHours(zones, l, now)
-			if q.Near != nil && (l.Lat != 0 || l.Lon != 0) {
-				p.Distance = reference.Metres(q.Near.Lat, q.Near.Lon, l.Lat, l.Lon)
-			}
-		}
-		a.Places = append(a.Places, p)
-		return true
-	})
-	if q.Near != nil {
-		slices.SortStableFunc(a.Places, func(x, y StockPlace) int {
-			// As unsigned numbers unknown distances are the largest.
-			return cmp.Compare(uint64(x.Distance), uint64(y.Distance))
-		})
-	}
-	return a, nil
-}
-
-// MaxUnmet is how many days and locations of unmet demand an answer lists.
-const MaxUnmet = 100
-
-func (o *Operator) listUnmet(r operators.Reader) (list []Unmet) {
-	if o.unmet.Count(r) == 0 {
-		return nil
-	}
-	o.unmet.Scan(r, "", func(_ string, u *Unmet) bool {
-		list = append(list, *u)
-		return true
-	})
-	slices.SortStableFunc(list, func(x, y Unmet) int { return cmp.Compare(y.Day, x.Day) })
-	return list[:min(len(list), MaxUnmet)]
-}
-
 func (o *Operator) answerLedger(r operators.Reader, q *LedgerQuestion) (*LedgerAnswer, error) {
 	accounts, known := o.accounts.Get(r, "")
 	a := &LedgerAnswer{SKU: r.Key(), Accounts: accounts, Sum: accounts.Sum(),
@@ -152,25 +101,27 @@ func (o *Operator) answerLedger(r operators.Reader, q *LedgerQuestion) (*LedgerA
 const MaxNear = 8
 
 func (o *Operator) answerStockRequest(c operators.Context, e *event.StockRequested) error {
-	tx := o.beginRead(c)
-	o.Found.Emit(c, e.Customer, o.findNearby(c, &tx.zones, &tx.distances, e))
+	o.Found.Emit(c, e.Customer, o.beginRead(c).finder.findNearby(e))
 	return nil
 }
 
 func (o *Operator) answerNear(r operators.Reader, e *event.StockRequested) (*event.StockFound, error) {
-	return o.findNearby(r, &reference.TimeZones{}, &reference.Distances{}, e), nil
+	return o.beginQuery(r).finder.findNearby(e), nil
 }
 
-func (o *Operator) findNearby(r operators.Reader, zones *reference.TimeZones, distances *reference.Distances, e *event.StockRequested) *event.StockFound {
+func (fd *finder) findNearby(e *event.StockRequested) *event.StockFound {
+	o, r, rules, zones, distances := fd.o, fd.c, &fd.rules, &fd.zones, &fd.distances
 	a := &event.StockFound{Customer: e.Customer, Number: e.Number, SKU: r.Key()}
 	lat, lon := e.Lat, e.Lon
 	if l := o.lookupLocation(r, e.Location); l != nil && lat == 0 && lon == 0 {
 		lat, lon = l.Lat, l.Lon
 	}
-	rules, shelves := o.loadRules(r), o.shelves.listAtLeast(r)
-	var open []event.StockNear // with OpenFirst
 	_, anyLow := o.LowScores.First(r, "")
-	skipsLow := anyLow != nil && policy.Scores(r, o.Policies).Scores.Enabled
+	skipsLow, shelves := anyLow != nil && fd.scoresOn, o.shelves.listFew(r)
+	if shelves == nil {
+		shelves, a.Elsewhere = fd.listNearby(e, atlas.Point{Lat: lat, Lon: lon}, skipsLow)
+	}
+	var open []event.StockNear // with OpenFirst
 	for _, row := range shelves {
 		atp := rules.atp(row)
 		if atp <= 0 {
@@ -224,26 +175,4 @@ func insertNearest(list []event.StockNear, p event.StockNear) []event.StockNear 
 // refuseStockRequest is the answer to a question that failed with code.
 func refuseStockRequest(e *event.StockRequested, code string) (key string, answer *event.StockFound) {
 	return e.Customer, &event.StockFound{Customer: e.Customer, Number: e.Number, SKU: e.SKU, Fault: code}
-}
-
-// reportPositions tells the periodic review in package proposal what each shelf has, was supplied and has sold.
-func (o *Operator) reportPositions(c operators.Context, _ *event.PositionsRequested) error {
-	tx, hasLegacy := o.beginRead(c), o.legacySupplies.Count(c) > 0
-	shelves := tx.listShelves()
-	places := make([]event.StockPosition, len(shelves))
-	for i, s := range shelves {
-		supplied := s.Supplied
-		if hasLegacy {
-			legacy, _ := o.legacySupplies.Get(c, s.place().Key())
-			supplied += legacy.Units
-		}
-		places[i] = event.StockPosition{Location: s.Location, Pool: s.Pool, Free: max(0, tx.rules.decidedATP(s)),
-			InTransit: s.InTransit, Supplied: supplied + s.InTransit, Sold: supplied - s.OnHand + s.Marks.Reserved - s.Marks.Undecided, Demands: s.Demands}
-	}
-	o.Positions.Emit(c, c.Key(), &event.PositionsReported{Places: places, Ordered: o.listOrdered(c)})
-	return nil
-}
-
-func refusePositions(e *event.PositionsRequested, code string) (key string, answer *event.PositionsReported) {
-	return e.SKU, &event.PositionsReported{Fault: code}
 }

@@ -105,7 +105,7 @@ func (o *Operator) storeSupplierOrder(c operators.Context, s *SupplierOrder) {
 		if in.Quantity == 0 {
 			continue
 		}
-		o.inbound.Set(c, orderedKey(&in), Inbound{Ordered: &in})
+		o.storeInbound(c, in.Location, orderedKey(&in), Inbound{Ordered: &in})
 		if !s.Pools[i].Overdue {
 			due = min(due, in.Arrives+maxOverdue+1)
 		}
@@ -119,7 +119,7 @@ func (o *Operator) withdrawSupply(c operators.Context, key string) {
 	s, _ := o.supplierOrders.Get(c, key)
 	for _, in := range s.listComing() {
 		if in.Quantity > 0 {
-			o.inbound.Delete(c, orderedKey(&in))
+			o.deleteInbound(c, in.Location, orderedKey(&in))
 		}
 	}
 }
@@ -233,7 +233,7 @@ func (o *Operator) reviewSupplierOrder(c operators.Context, key string) error {
 
 // listOrdered returns all goods that are on order, the earliest first.
 func (o *Operator) listOrdered(r operators.Reader) (list []event.Inbound) {
-	if o.inbound.Count(r) == 0 {
+	if !o.inbound.HasRows(r) {
 		return nil
 	}
 	o.inbound.Scan(r, "", func(_ string, in *Inbound) bool {

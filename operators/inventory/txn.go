@@ -3,14 +3,12 @@ package inventory
 import (
 	"cmp"
 	"slices"
-	"strings"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -27,22 +25,28 @@ type txn struct {
 	shelves  []*shelf
 	replan   bool // what became free in this call is not supply
 
-	zones     reference.TimeZones
-	distances reference.Distances
-	version   operators.BroadcastVersion
-	scoresOn  bool
-	policy    *event.AllocationPolicy // of that version
-	sku       string                  // whose rules are known under that version
+	zones          reference.TimeZones
+	distances      reference.Distances
+	version        operators.BroadcastVersion
+	scoresOn       bool
+	policy         *event.AllocationPolicy // of that version
+	followedGroups []string                // of the stock policy
+	sku            string                  // whose rules are known under that version
 
 	pricing *event.AllocationPolicy // see [policy.FindBidPricing]
-	solver  bidprice.Solver
-	problem bidprice.Problem
 
 	answers    operators.Slab[event.HoldAnswered]
 	levels     operators.Slab[event.StockLevel]
 	keys       operators.TextSlab
 	rows       []*Shelf // buffer of listShelves
 	collectRow func(row string, value *Shelf) bool
+	set        placeset.Set // a buffer
+
+	// Its parts, each with the memory that it reuses.
+	indexer  indexer
+	surveyor surveyor
+	finder   finder
+	pricer   pricer
 }
 
 // shelf is the working copy of a Shelf row.
@@ -55,6 +59,7 @@ type shelf struct {
 	sold       int64  // in this call, less returns
 	sameDemand bool   // the call goes on with a sale that was counted
 	unfinished bool   // waiting claims or a shortfall are left for another call
+	isRemarked bool   // its mark of unseen units may have changed, and with it its ATP
 
 	counted   bool  // in this call
 	carried   int64 // units that really came or left in this call, unlike corrections
@@ -77,9 +82,11 @@ type rules struct {
 // beginRead starts a txn that is never committed.
 func (o *Operator) beginRead(c operators.Context) *txn {
 	tx := operators.Scratch[txn](c)
-	if tx.version.Update(c) {
+	if tx.version.Update(c) { // as in the first call
+		tx.indexer.txn, tx.surveyor.txn, tx.finder.txn, tx.pricer.txn = tx, tx, tx, tx
 		tx.policy, tx.sku = policy.Allocation(c, o.Policies).Allocation, ""
 		tx.scoresOn = policy.Scores(c, o.Policies).Scores.Enabled
+		tx.followedGroups = policy.Stock(c, o.Policies).Stock.FollowedGroups
 		tx.pricing = policy.FindBidPricing(c, o.Policies)
 	}
 	if sku := c.Key(); sku != tx.sku {
@@ -87,6 +94,13 @@ func (o *Operator) beginRead(c operators.Context) *txn {
 	}
 	tx.o, tx.c, tx.rules.reader, tx.shelves, tx.replan = o, c, c, tx.shelves[:0], false
 	return tx
+}
+
+// beginQuery is beginRead for a query, as of log time.
+func (o *Operator) beginQuery(r operators.Reader) *txn {
+	run := operators.NewDryRun(r, 0)
+	run.Now = r.LogTime()
+	return o.beginRead(run)
 }
 
 func (o *Operator) beginTxn(c operators.Context) *txn {
@@ -233,152 +247,4 @@ func (tx *txn) listShelves() []*Shelf {
 		}
 	}
 	return tx.rows
-}
-
-// shelfStore hides how an SKU's shelves are stored. Every order reads all of them, so a few are one
-// row. Many have a row each, because a change stores its whole row. An SKU takes the form that suits
-// it when one of its shelves changes.
-type shelfStore struct {
-	few  operators.Table[Shelves] `name:"few_shelves" rows:"1"`
-	many operators.Table[Shelf]   `name:"shelves" rows:"MaxShelves"` // by location and pool
-}
-
-// Shelves is the row of an SKU that has few shelves, in order of location and pool.
-type Shelves struct{ List []*Shelf }
-
-const (
-	maxFewShelves   = 16
-	maxFewNameBytes = 1 << 10 // of the names in one of them
-)
-
-// Visit implements [state.Visitable]. The shelves are pointers, so that a change copies only one.
-func (s *Shelves) Visit(v state.Visitor) { state.VisitPointers(v, "shelves", &s.List) }
-
-// MostBytes implements [operators.Sized].
-func (s *Shelves) MostBytes() int {
-	return (len(s.List) + 1) * (maxFewNameBytes + maxMovementsBytes + 256)
-}
-
-func (s *Shelf) place() hold.Place { return hold.Place{Location: s.Location, Pool: s.Pool} }
-
-// listFew returns nil if the shelves have a row each, or there is none.
-func (s *shelfStore) listFew(r operators.Reader) []*Shelf {
-	if row := s.few.Stored(r, ""); row != nil {
-		return row.List
-	}
-	return nil
-}
-
-func findShelf(list []*Shelf, at hold.Place) int {
-	for i, shelf := range list {
-		if endsAlike(shelf.Location, at.Location) && shelf.Location == at.Location && shelf.Pool == at.Pool {
-			return i
-		}
-	}
-	return -1
-}
-
-// endsAlike tells most numbered names apart without a call.
-func endsAlike(a, b string) bool { return a == "" || b == "" || a[len(a)-1] == b[len(b)-1] }
-
-// Find returns a shelf, which must not be changed, or nil.
-func (s *shelfStore) Find(r operators.Reader, at hold.Place) *Shelf {
-	few := s.listFew(r)
-	if few == nil {
-		return s.many.Stored(r, at.Key())
-	}
-	if i := findShelf(few, at); i >= 0 {
-		return few[i]
-	}
-	return nil
-}
-
-func (s *shelfStore) Count(r operators.Reader) int { return len(s.listFew(r)) + s.many.Count(r) }
-
-// listAtLeast returns at least the shelves of a location, or all if none is given, in row order. Unlike
-// a scan it makes no keys. They must not be changed.
-func (s *shelfStore) listAtLeast(r operators.Reader, location ...string) []*Shelf {
-	if few := s.listFew(r); few != nil {
-		return few
-	}
-	var list []*Shelf
-	s.many.Scan(r, operators.RowKey(location...), func(_ string, shelf *Shelf) bool {
-		list = append(list, shelf)
-		return true
-	})
-	return list
-}
-
-// Scan and ScanFrom are those of [operators.Table], by [hold.Place.Key].
-func (s *shelfStore) Scan(r operators.Reader, prefix string, fn func(key string, shelf *Shelf) bool) {
-	s.ScanFrom(r, prefix, "", fn)
-}
-
-func (s *shelfStore) ScanFrom(r operators.Reader, prefix, from string, fn func(key string, shelf *Shelf) bool) {
-	few := s.listFew(r)
-	if few == nil {
-		s.many.ScanFrom(r, prefix, from, fn)
-	}
-	for _, shelf := range few {
-		if key := shelf.place().Key(); key >= from && strings.HasPrefix(key, prefix) && !fn(key, shelf) {
-			return
-		}
-	}
-}
-
-// Put stores a shelf, which must not be changed afterwards. found is what Find gave for its place.
-func (s *shelfStore) Put(c operators.Context, shelf, found *Shelf) {
-	old := s.listFew(c)
-	if old == nil {
-		s.many.Put(c, shelf.place().Key(), shelf)
-		s.joinRows(c)
-		return
-	}
-	row := &struct { // one allocation for most SKUs
-		Shelves
-		room [maxFewShelves / 2]*Shelf
-	}{}
-	row.List = append(row.room[:0], old...)
-	i := slices.Index(old, found)
-	if i < 0 {
-		i = findShelf(old, shelf.place())
-	}
-	if i >= 0 {
-		row.List[i] = shelf
-	} else {
-		row.List = append(row.List, shelf)
-		slices.SortFunc(row.List, func(a, b *Shelf) int { return strings.Compare(a.place().Key(), b.place().Key()) })
-	}
-	if len(row.List) <= maxFewShelves && hasShortNames(shelf) {
-		s.few.Put(c, "", &row.Shelves)
-		return
-	}
-	s.few.Delete(c, "")
-	for _, shelf := range row.List {
-		s.many.Put(c, shelf.place().Key(), shelf)
-	}
-}
-
-func hasShortNames(s *Shelf) bool {
-	return len(s.Location)+len(s.Pool)+len(s.CountDocument) <= maxFewNameBytes
-}
-
-// joinRows makes one row of the shelves' rows, if they are few.
-func (s *shelfStore) joinRows(c operators.Context) {
-	if c.Level() < feature.FewShelves || s.many.Count(c) > maxFewShelves {
-		return
-	}
-	var all []*Shelf
-	short := true
-	s.many.Scan(c, "", func(_ string, shelf *Shelf) bool {
-		all, short = append(all, shelf), hasShortNames(shelf)
-		return short
-	})
-	if !short {
-		return
-	}
-	for _, shelf := range all {
-		s.many.Delete(c, shelf.place().Key())
-	}
-	s.few.Put(c, "", &Shelves{List: all})
 }

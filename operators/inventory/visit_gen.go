@@ -8,6 +8,8 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -37,6 +39,11 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.RequestReview.Since = feature.Proposals
 	o.Demand = operators.Emits[event.DemandObserved](d, "demand.unmet")
 	o.Demand.Since = feature.Proposals
+	o.AvailabilityChanged = operators.Emits[event.AvailabilityChanged](d, "availability.changed")
+	o.AvailabilityChanged.Sink = &operators.Sink{Topic: "stock-availability"}
+	o.AvailabilityChanged.Since = feature.LocationGroups
+	o.AskNumbers = operators.Emits[placeset.NumbersRequested](d, "numbers.asked")
+	o.AskNumbers.Since = feature.PlaceSearch
 	o.Counted = operators.On(d, operators.InputType[event.StockCounted](), o.countStock)
 	o.Counted.Source = &operators.Source{Topic: "stock", Key: func(v state.Visitable) string { e := v.(*event.StockCounted); return e.SKU }}
 	o.Received = operators.On(d, operators.InputType[event.StockReceived](), o.receiveStock)
@@ -98,6 +105,15 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.PositionsAsked = operators.OnRequest(d, "positions.requested", o.reportPositions, o.Positions, refusePositions)
 	o.AlertRaised = operators.On(d, "review.alerted", o.relayAlert)
 	o.legacySupplies = operators.Keeps[Supply](d, "supplies", operators.MaxRows(MaxShelves))
+	o.Storefront = operators.Answers(d, "stocked", o.answerStorefront)
+	o.Members = operators.Reads[reference.Member](d, "location_groups")
+	o.groupStocks = operators.Keeps[GroupStock](d, "group_stocks", operators.Lifetime(groupStockKept))
+	o.index.Declare(d)
+	o.indexTimer = operators.OnTimer(d, "stock_index", operators.LogClock, o.maintainIndex)
+	o.refreshTimer = operators.OnTimer(d, "refresh", operators.LogClock, o.refreshLevels)
+	o.BidPricesPage = operators.Answers(d, "bids_page", o.answerBidPricesPage)
+	o.stocktakings = operators.Keeps[Stocktaking](d, "stocktaking", operators.MaxRows(1))
+	o.stocktakingTimer = operators.OnTimer(d, "stocktaking", operators.LogClock, o.continueStocktaking)
 	o.book.Declare(d)
 	o.shelves.Declare(d)
 	o.movements = operators.Keeps[Movement](d, "movements", operators.Lifetime(MovementsKept))
@@ -131,7 +147,28 @@ func (o *Operator) Declare(d *operators.Declaration) {
 // Declare implements [operators.Operator].
 func (o *shelfStore) Declare(d *operators.Declaration) {
 	o.few = operators.Keeps[Shelves](d, "few_shelves", operators.MaxRows(1))
-	o.many = operators.Keeps[Shelf](d, "shelves", operators.MaxRows(MaxShelves))
+	o.many = operators.Keeps[Shelf](d, "shelves", operators.Piecemeal(), operators.MaxRows(MaxShelves))
+}
+
+// Declare implements [operators.Operator].
+func (o *stockIndex) Declare(d *operators.Declaration) {
+	o.Numbers = operators.Reads[placeset.Number](d, "place_numbers")
+	o.head = operators.Keeps[IndexHead](d, "stock_index", operators.MaxRows(1))
+	o.pages = operators.Keeps[StockPage](d, "stock_pages", operators.MaxRows(maxStockPages))
+	o.unnumbered = operators.Keeps[Unnumbered](d, "unnumbered", operators.MaxRows(MaxShelves))
+	o.arrivals = operators.Keeps[Arrival](d, "arrivals", operators.MaxRows(MaxTransfers+MaxSupplierOrders))
+}
+
+func (x *Arrival) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Inbound))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Inbound)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Inbound))
+	} else {
+		v.String("inbound", &x.Inbound)
+	}
 }
 
 func (x *Watcher) Visit(v state.Visitor) {
@@ -150,11 +187,20 @@ func (x *BidPricesAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.SKU).String(x.Use).String(x.Source).Int(int64(x.Solved)).Int(int64(x.Until)).Int(x.Forecast).
 			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.Next != "") {
+			e.End(e.Fields(1).String(x.Next))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.SKU).String(&x.Use).String(&x.Source).Int((*int64)(&x.Solved)).Int((*int64)(&x.Until)).Int(&x.Forecast)
 		state.VisitStructs(v, "places", &x.Places)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Next)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(47+len(x.SKU)+len(x.Use)+len(x.Source)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] })
+		if b.Level() >= feature.PlaceSearch && (x.Next != "") {
+			b.Add(5 + len(x.Next))
+		}
 	} else {
 		v.String("sku", &x.SKU)
 		v.String("use", &x.Use)
@@ -163,6 +209,21 @@ func (x *BidPricesAnswer) Visit(v state.Visitor) {
 		v.Time("until", &x.Until)
 		v.Int("forecast", &x.Forecast)
 		state.VisitStructs(v, "places", &x.Places)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Next != "") {
+			v.String("next", &x.Next)
+		}
+	}
+}
+
+func (x *BidPricesQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.From))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.From)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.From))
+	} else {
+		v.String("from", &x.From)
 	}
 }
 
@@ -178,6 +239,35 @@ func (x *PricedLocation) Visit(v state.Visitor) {
 		v.String("pool", &x.Pool)
 		v.Int("atp", &x.ATP)
 		v.Decimal("bid_price", &x.BidPrice)
+	}
+}
+
+func (x *Stocktaking) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Next).Struct(e, &x.Sums).Struct(e, &x.Zoning))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Next)
+		state.VisitStruct(v, "sums", &x.Sums)
+		state.VisitStruct(v, "zoning", &x.Zoning)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(15+len(x.Next)).AddStruct(true, &x.Sums).AddStruct(true, &x.Zoning)
+	} else {
+		v.String("next", &x.Next)
+		state.VisitStruct(v, "sums", &x.Sums)
+		state.VisitStruct(v, "zoning", &x.Zoning)
+	}
+}
+
+func (x *stockSums) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(x.Reserved).Int(x.Free))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int(&x.Reserved).Int(&x.Free)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Int("reserved", &x.Reserved)
+		v.Int("free", &x.Free)
 	}
 }
 
@@ -703,15 +793,24 @@ func (x *StockQuestion) Visit(v state.Visitor) {
 		if e.Level() >= feature.DeliveryServices {
 			e.End(e.Fields(4).Bool(x.Open).Int(x.Quantity).Int(int64(x.At)).Int(int64(x.Now)))
 		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.Limit != 0 || x.InPages || x.From != "") {
+			e.End(e.Fields(4).String(x.LocationGroup).Int(x.Limit).Bool(x.InPages).String(x.From))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "near", &x.Near)
 		if d.Level() >= feature.DeliveryServices {
 			d.Fields(4).Bool(&x.Open).Int(&x.Quantity).Int((*int64)(&x.At)).Int((*int64)(&x.Now))
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(4).String(&x.LocationGroup).Int(&x.Limit).Bool(&x.InPages).String(&x.From)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5).AddStruct(x.Near != nil, x.Near)
 		if b.Level() >= feature.DeliveryServices {
 			b.Add(28)
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.Limit != 0 || x.InPages || x.From != "") {
+			b.Add(20 + len(x.LocationGroup) + len(x.From))
 		}
 	} else {
 		state.VisitOptional(v, "near", &x.Near)
@@ -720,6 +819,12 @@ func (x *StockQuestion) Visit(v state.Visitor) {
 			v.Int("quantity", &x.Quantity)
 			v.Time("at", &x.At)
 			v.Time("now", &x.Now)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.Limit != 0 || x.InPages || x.From != "") {
+			v.String("location_group", &x.LocationGroup)
+			v.Int("limit", &x.Limit)
+			v.Bool("in_pages", &x.InPages)
+			v.String("from", &x.From)
 		}
 	}
 }
@@ -741,8 +846,11 @@ func (x *StockAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.SKU).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).Structs(e, len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] }))
-		if e.Level() >= feature.DeliveryServices && (x.At != 0) {
+		if e.Level() >= feature.DeliveryServices && (x.At != 0 || x.Next != "" || x.IsUnknownGroup) {
 			e.End(e.Fields(1).Int(int64(x.At)))
+		}
+		if e.Level() >= feature.LocationGroups && (x.Next != "" || x.IsUnknownGroup) {
+			e.End(e.Fields(2).String(x.Next).Bool(x.IsUnknownGroup))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.SKU)
@@ -752,19 +860,29 @@ func (x *StockAnswer) Visit(v state.Visitor) {
 		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
 			d.Fields(1).Int((*int64)(&x.At))
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(2).String(&x.Next).Bool(&x.IsUnknownGroup)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.SKU)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).AddStructs(len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] })
-		if b.Level() >= feature.DeliveryServices && (x.At != 0) {
+		if b.Level() >= feature.DeliveryServices && (x.At != 0 || x.Next != "" || x.IsUnknownGroup) {
 			b.Add(9)
+		}
+		if b.Level() >= feature.LocationGroups && (x.Next != "" || x.IsUnknownGroup) {
+			b.Add(6 + len(x.Next))
 		}
 	} else {
 		v.String("sku", &x.SKU)
 		state.VisitStructs(v, "places", &x.Places)
 		state.VisitStructs(v, "inbound", &x.Inbound)
 		state.VisitStructs(v, "unmet", &x.Unmet)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.At != 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.At != 0 || x.Next != "" || x.IsUnknownGroup) {
 			v.Time("at", &x.At)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.Next != "" || x.IsUnknownGroup) {
+			v.String("next", &x.Next)
+			v.Bool("unknown_group", &x.IsUnknownGroup)
 		}
 	}
 }
@@ -861,6 +979,133 @@ func (x *LedgerAnswer) Visit(v state.Visitor) {
 		v.Int("open_holds", &x.Open)
 		v.Int("backorders", &x.Backorders)
 		state.VisitStructs(v, "holds", &x.Holds)
+	}
+}
+
+func (x *IndexHead) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).Int(x.Safety).Int(int64(x.Floor)).Int(int64(x.Weight)).Bool(x.IsBuilt).Bool(x.HasShelves).String(x.Next).Int(int64(x.Pause)).Bytes(x.Stocked).
+			Bool(x.HasPools))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(9).Int(&x.Safety).Int((*int64)(&x.Floor)).Int((*int64)(&x.Weight)).Bool(&x.IsBuilt).Bool(&x.HasShelves).String(&x.Next).Int((*int64)(&x.Pause)).
+			Bytes(&x.Stocked).Bool(&x.HasPools)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(49 + len(x.Next) + len(x.Stocked))
+	} else {
+		v.Int("safety", &x.Safety)
+		v.Decimal("floor", &x.Floor)
+		v.Decimal("weight", &x.Weight)
+		v.Bool("is_built", &x.IsBuilt)
+		v.Bool("has_shelves", &x.HasShelves)
+		v.String("next", &x.Next)
+		v.Time("pause", &x.Pause)
+		v.Bytes("stocked", &x.Stocked)
+		v.Bool("has_pools", &x.HasPools)
+	}
+}
+
+func (x *Unnumbered) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Uint(x.Entry))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Entry)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Uint("entry", &x.Entry)
+	}
+}
+
+func (x *StockPage) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Page).Bytes(x.Entries).Int(x.Units).Int(x.Least).Int(x.Inexact))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Page).Bytes(&x.Entries).Int(&x.Units).Int(&x.Least).Int(&x.Inexact)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Entries))
+	} else {
+		v.Int("page", &x.Page)
+		v.Bytes("entries", &x.Entries)
+		v.Int("units", &x.Units)
+		v.Int("least", &x.Least)
+		v.Int("inexact", &x.Inexact)
+	}
+}
+
+func (x *AvailabilityQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.LocationGroup).Strings(e, x.Locations))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.LocationGroup)
+		state.VisitStrings(v, "locations", &x.Locations)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10 + len(x.LocationGroup)).AddStrings(x.Locations)
+	} else {
+		v.String("location_group", &x.LocationGroup)
+		state.VisitStrings(v, "locations", &x.Locations)
+	}
+}
+
+func (x *Availability) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.SKU).Int(x.ATP).Int(x.Stocked).Structs(e, len(x.Locations), func(i int) state.Visitable { return &x.Locations[i] }))
+		if x.IsUnknownGroup {
+			e.End(e.Fields(1).Bool(x.IsUnknownGroup))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.SKU).Int(&x.ATP).Int(&x.Stocked)
+		state.VisitStructs(v, "locations", &x.Locations)
+		if d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsUnknownGroup)
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28+len(x.SKU)).AddStructs(len(x.Locations), func(i int) state.Visitable { return &x.Locations[i] })
+		if x.IsUnknownGroup {
+			b.Add(1)
+		}
+	} else {
+		v.String("sku", &x.SKU)
+		v.Int("atp", &x.ATP)
+		v.Int("stocked", &x.Stocked)
+		state.VisitStructs(v, "locations", &x.Locations)
+		if state.VisitsRare(v, x.IsUnknownGroup) {
+			v.Bool("unknown_group", &x.IsUnknownGroup)
+		}
+	}
+}
+
+func (x *AvailabilityList) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5).AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] })
+	} else {
+		state.VisitStructs(v, "skus", &x.SKUs)
+	}
+}
+
+func (x *LocationATP) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Location).Int(x.ATP))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Location).Int(&x.ATP)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
+		v.Int("atp", &x.ATP)
+	}
+}
+
+func (x *GroupStock) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Bool(x.InStock))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Bool(&x.InStock)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(1)
+	} else {
+		v.Bool("in_stock", &x.InStock)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 )
 
@@ -113,6 +114,7 @@ type Allocation struct {
 	Policies  operators.Broadcast[event.Policy]          `name:"policies"`
 	Services  operators.Broadcast[event.DeliveryService] `name:"delivery_services"`
 	Rates     operators.Broadcast[event.ExchangeRate]    `name:"exchange_rates"`
+	Numbers   operators.Broadcast[placeset.Number]       `name:"place_numbers"`
 	// Acceptances are of the places that have a low acceptance.
 	Acceptances operators.Broadcast[event.Acceptance] `name:"acceptances"`
 
@@ -122,7 +124,8 @@ type Allocation struct {
 	lineRows     operators.Table[Line]               `name:"lines" rows:"event.MaxLines" lifetime:"Lifetime"`
 	demandRows   operators.Table[Demand]             `name:"demands" rows:"event.MaxLines" lifetime:"Lifetime"`
 	resourceRows operators.Table[Resource]           `name:"resources" rows:"maxResources" lifetime:"Lifetime"`
-	plans        operators.Table[Plan]               `name:"plans" rows:"1" lifetime:"Lifetime"` // the running round's
+	plans        operators.Table[Plan]               `name:"plans" rows:"1" lifetime:"Lifetime"`    // the running round's
+	searches     operators.Table[Search]             `name:"searches" rows:"1" lifetime:"Lifetime"` // the running attempt's
 	parcels      operators.Table[Parcel]             `name:"parcels" lifetime:"Lifetime"`
 	rejections   operators.Table[Rejection]          `name:"rejections" lifetime:"Lifetime"`
 	documents    operators.Table[Document]           `name:"documents" lifetime:"DocumentLifetime"`
@@ -138,7 +141,7 @@ type Allocation struct {
 	legacyDecisions operators.Table[Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
 	orderTimer   operators.Timer `name:"order" call:"forceDecision"`
-	stepTimer    operators.Timer `name:"step" call:"endQueuedRound"`
+	stepTimer    operators.Timer `name:"step" call:"continueAttempt"`
 	expiryTimer  operators.Timer `name:"expiry" call:"expireReservations"`
 	parkedTimer  operators.Timer `name:"parked" call:"dispatchParked"`
 	promiseTimer operators.Timer `name:"promise" call:"expireBackorders"` // ends the wait for supply

@@ -49,24 +49,38 @@ func (sg *saga) beginAttempt() {
 		}
 	}
 	sg.fixPresent()
-	sg.demands = sg.rows.listDemands(sg.demands[:0], "")
-	for i := 0; i < len(sg.demands); {
-		ask := event.AvailabilityRequested{Order: sg.c.Key(), Attempt: sg.head.Attempt, Resource: sg.demands[i].SKU}
-		if to != nil {
-			ask.Lat, ask.Lon = to.Lat, to.Lon
-		}
-		for ; i < len(sg.demands) && sg.demands[i].SKU == ask.Resource; i++ {
-			ask.Quantity += sg.demands[i].Quantity
-		}
-		row := sg.texts.New(append(append(make([]byte, 0, 64), kindStock...), ask.Resource...))
-		sg.rows.setResource(&Resource{Key: row, State: resourceAsked})
-		sg.requester.requestAvailability(row, ask)
-		sg.head.Pending++
+	var ask event.AvailabilityRequested
+	if to != nil {
+		ask.Lat, ask.Lon = to.Lat, to.Lon
 	}
+	if sg.level >= feature.PlaceSearch {
+		ask.Search = sg.shared.load().firstQuestion
+	}
+	sg.askSKUs(ask, func(row string) bool {
+		sg.rows.setResource(&Resource{Key: row, State: resourceAsked})
+		return true
+	})
 	if sg.head.Pending == 0 && sg.head.extras().WithoutStock { // there is nobody to ask
 		sg.measureCapacity()
 	} else if sg.first == nil {
 		sg.setOrderTimer()
+	}
+}
+
+// askSKUs completes a question for each SKU, and sends it if markAsked, which gets the SKU's resource key, says so.
+func (sg *saga) askSKUs(ask event.AvailabilityRequested, markAsked func(row string) bool) {
+	ask.Order, ask.Attempt = sg.c.Key(), sg.head.Attempt
+	sg.demands = sg.rows.listDemands(sg.demands[:0], "")
+	for i := 0; i < len(sg.demands); {
+		ask.Resource, ask.Quantity = sg.demands[i].SKU, 0
+		for ; i < len(sg.demands) && sg.demands[i].SKU == ask.Resource; i++ {
+			ask.Quantity += sg.demands[i].Quantity
+		}
+		row := sg.texts.New(append(append(make([]byte, 0, 64), kindStock...), ask.Resource...))
+		if isAsked := markAsked(row); isAsked {
+			sg.requester.requestAvailability(row, ask)
+			sg.head.Pending++
+		}
 	}
 }
 
@@ -136,13 +150,16 @@ func (sg *saga) applyAnswer(a answer) bool {
 }
 
 // applyAvailability records what a resource could promise. The last SKU's answer leads on to the
-// capacities, and the last capacity's answer to a round.
+// capacities, and the last capacity's answer to a round. In a search, both lead on to its next step.
 func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) bool {
 	in := Measuring
 	if isStock(row) {
 		in = Asking
 	}
 	if sg.head.State != in || sg.head.Attempt != e.Attempt {
+		return false
+	}
+	if s := sg.rows.search; s != nil && in == Asking && s.Question != e.Round {
 		return false
 	}
 	res := sg.rows.editResource(row)
@@ -153,10 +170,17 @@ func (sg *saga) applyAvailability(row string, e *event.AvailabilityAnswered) boo
 	if e.Fault != "" {
 		res.State, res.Fault = resourceUnusable, e.Fault
 	}
+	if e.Survey != nil || sg.rows.search != nil || len(e.Places) > maxUnsearched && sg.shared.load().firstQuestion.Numbered > 0 {
+		sg.rows.applySurvey(res, e)
+	}
 	sg.rows.setResource(res)
 	sg.head.Pending--
 	switch {
 	case sg.head.Pending != 0:
+	case sg.rows.search != nil && sg.rows.search.Question == 0 && isStock(row):
+		sg.beginSearch()
+	case sg.rows.search != nil:
+		sg.advanceSearch()
 	case isStock(row):
 		sg.measureCapacity()
 	default:

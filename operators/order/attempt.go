@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 )
 
@@ -44,6 +45,7 @@ type attempt struct {
 	parts     operators.Slab[event.Part]
 	resources []*Resource
 	taken     []int64
+	named     []event.Available
 }
 
 // skuDemand is what the attempt wants of one SKU.
@@ -103,8 +105,44 @@ func (a *attempt) fillSKUs() {
 			s.Claimed = append(s.Claimed, d.Parts...)
 		}
 	}
+	a.market.Frontier = nil
+	if a.rows.search != nil {
+		a.fillSearch()
+	}
 	for i := 0; a.extras.Held && i < n; i++ {
 		a.skus[i].Available = a.skus[i].withHeld()
+	}
+}
+
+// fillSearch keeps the market to the named places, and tells it of the others.
+func (a *attempt) fillSearch() {
+	m := &a.market
+	m.Frontier, m.Pinned, a.named = &a.rows.search.Frontier, m.Pinned[:0], a.named[:0]
+	pin := func(location string) {
+		if location != "" && !slices.Contains(m.Pinned, location) {
+			m.Pinned = append(m.Pinned, location)
+		}
+	}
+	m.Occupied = 0
+	pin(m.Store)
+	pin(m.Preferred)
+	for i := range a.skus {
+		s := &a.skus[i]
+		s.Survey = s.resource.Survey
+		if s.Survey == nil {
+			first := len(a.named)
+			a.named = m.Frontier.AppendNamed(a.named, s.resource.Places)
+			s.Listed, s.Available = s.resource.Places, slices.Clip(a.named[first:])
+		}
+		for j := range s.lines {
+			for _, h := range s.lines[j].Held {
+				pin(h.Location)
+			}
+			if a.head.Attempt > 1 {
+				line, _ := a.rows.readLine(s.lines[j].Line)
+				m.Occupied = max(m.Occupied, weighParts(line.Parts))
+			}
+		}
 	}
 }
 
@@ -115,6 +153,12 @@ func (a *attempt) ReadCapacity(key string) (parcels *event.Available, claimed bo
 		return nil, false
 	}
 	return &r.Places[0], r.Round == a.head.Round && r.Round > 0 && r.State != resourceRefused
+}
+
+// ReadLoads implements [sourcing.Order].
+func (a *attempt) ReadLoads(key string) (loads placeset.Loads, isAsked bool) {
+	r, isAsked := a.rows.readResource(kindCapacity + key)
+	return r.Loads, isAsked
 }
 
 // IsRejectedBy implements [sourcing.Order].

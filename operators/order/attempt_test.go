@@ -18,7 +18,7 @@ func TestMostOfManyPlaces(t *testing.T) {
 	n.Tell("stock.counted", &event.StockCounted{SKU: "A", Location: "warehouse", Pool: "store", Quantity: 10_000})
 	n.Settle()
 	n.Tell("order.placed", newOrder("O1", event.Line{SKU: "A", Quantity: 1_000}))
-	n.Settle()
+	n.settleSteps()
 	n.verify(t, 1)
 	parts := n.decision(t, "O1", 1).Lines[0].Parts
 	if len(parts) != 1 || parts[0].Location != "warehouse" || parts[0].Quantity != 1_000 {
@@ -50,7 +50,7 @@ func TestNearestOfManyPlaces(t *testing.T) {
 			o.Destination = &event.Destination{Lat: 40 * state.One, Lon: 100 * state.One}
 			n.Tell("order.placed", o)
 		}
-		n.Settle()
+		n.settleSteps()
 		n.verify(t, 1)
 		for _, number := range []string{"O1", "O2"} {
 			if parts := n.decision(t, number, 1).Lines[0].Parts; len(parts) != 1 || parts[0].Location < name(test.places-2) {

@@ -17,6 +17,9 @@ func (d *decision) describeDecision() string {
 	if !d.market.Priced || !d.sparesStock() {
 		text = d.describeOutcome(d.allocated, d.backordered, d.open)
 	}
+	if d.market.Rest().IsCut && d.open+d.backordered > 0 {
+		text += "; " + sourcing.WhyCut
+	}
 	for _, rule := range d.market.ListExcludingRules() {
 		if !strings.Contains(text, rule) {
 			text += "; " + rule
@@ -62,12 +65,12 @@ func (a *attempt) describeSources() string {
 		return "where its voided shipment is"
 	}
 	if len(used) > 1 {
-		if a.market.NearestWithAll() < 0 {
+		if a.market.NearestWithAll() < 0 && !a.market.Rest().HasWhole {
 			return fmt.Sprintf("split over %d places, none has all", len(used))
 		}
 		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
 	}
-	if a.market.HasDistances() && (a.isNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
+	if a.market.HasDistances() && !a.market.Rest().HasNearer && (a.isNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
 		return explanation.BecauseNearest
 	}
 	return explanation.BecauseCheapest

@@ -20,7 +20,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 }
 
 func (o *Allocation) bindRows(rows *orderRows, c *call) {
-	*rows = orderRows{call: c, heads: o.heads, plans: o.plans, versions: o.versions, progress: o.progress, history: o.history}
+	*rows = orderRows{call: c, heads: o.heads, plans: o.plans, searches: o.searches, versions: o.versions, progress: o.progress, history: o.history}
 	rows.bindLists(o.lineRows, o.demandRows, o.resourceRows)
 }
 
@@ -32,6 +32,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared = sharedCache{call: c, DemandMap: a.DemandMap, Policies: a.Policies}
 	o.shared.data.network = sourcing.Network{Locations: a.Locations, Products: a.Products, Services: a.Services, Rates: a.Rates,
 		Acceptances: a.Acceptances, LowScores: a.LowScores}
+	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
 
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
 	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history}

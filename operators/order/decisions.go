@@ -87,9 +87,9 @@ func (dl *decisionLog) listDecisions(r operators.Reader, head *Head) (list []*De
 	return list
 }
 
-func (dl *decisionLog) readDeliveries(r operators.Reader, d *Decision) []event.Delivery {
-	row, _ := dl.deliveries.Get(r, trade.ZeroPad(d.Attempt, 6))
-	return row.List
+func (dl *decisionLog) readDeliveries(r operators.Reader, d *Decision) (list []event.Delivery) {
+	dl.deliveries.Each(r, trade.ZeroPad(d.Attempt, 6), func(_ string, row *Deliveries) { list = append(list, row.List...) })
+	return list
 }
 
 func (dl *decisionLog) renderDecisions(r operators.Reader, h *Head) (rows []DecisionRow) {

@@ -1,34 +1,30 @@
 package order
 
 import (
-	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 )
 
-// Deliveries is the row with the dates of one decision.
+// Deliveries is a row with the dates of one decision. Few have more than one.
 type Deliveries struct {
 	List []event.Delivery `v:"list"`
 }
 
 // addDelivery notes the dates of a place. Of several arrivals that one place waits for, the last counts.
 func (d *decision) addDelivery(p *sourcing.Place, backordered bool) {
-	s := p.Schedule
-	if s == nil || s.Arrives == 0 {
+	next, isDated := d.market.DescribeDelivery(p)
+	if !isDated {
 		return
 	}
-	next := event.Delivery{Location: p.Location, ReadyAt: s.Arrives, Backordered: backordered}
-	if s.Service != nil {
-		next.Service, next.Price, next.Currency = s.Service.Service, s.Service.Price, cmp.Or(s.Service.Currency, d.market.CostCurrency())
-		next.ShipsBy, next.ArrivesBy, next.ReadyAt = s.Leaves, s.Arrives, 0
-	}
+	next.Backordered = backordered
 	at := slices.IndexFunc(d.dates, func(x event.Delivery) bool { return x.Location == p.Location && x.Backordered == backordered })
 	if at < 0 {
 		d.dates = append(d.dates, next)
-	} else if old := &d.dates[at]; s.Arrives > max(old.ArrivesBy, old.ReadyAt) {
+	} else if old := &d.dates[at]; p.Schedule.Arrives > max(old.ArrivesBy, old.ReadyAt) {
 		*old = next
 	}
 }
@@ -53,6 +49,19 @@ func (d *decision) writeDeliveries() {
 		}
 	}
 	if len(d.dates) > 0 && !d.head.isReservation() {
-		d.deliveries.Set(d.c, trade.ZeroPad(d.head.Attempt, 6), Deliveries{d.dates})
+		d.storeDeliveries()
+	}
+}
+
+const deliveriesPerRow = 256
+
+func (d *decision) storeDeliveries() {
+	perRow, row := deliveriesPerRow, trade.ZeroPad(d.head.Attempt, 6)
+	if d.level < feature.PlaceSearch {
+		perRow = len(d.dates)
+	}
+	for dates := range slices.Chunk(d.dates, perRow) {
+		d.deliveries.Set(d.c, row, Deliveries{dates})
+		row += "+" // which sorts after it
 	}
 }

@@ -171,13 +171,14 @@ func (ed *editor) reopenLines(lines []Line, p *Parked) {
 func (ed *editor) reconsiderParts(p *Parked) {
 	change := event.OrderChanged{Change: event.ChangeReaddressed, At: p.Time}
 	lines := ed.rows.copyLines()
+	isTooWide := ed.level >= feature.PlaceSearch && slices.ContainsFunc(lines, isTooWideToHold)
 	var moved, stays bool
 	for i := range lines {
 		l := &lines[i]
 		var free, picked []ReservedPart
 		var staying []event.Part
 		for _, part := range l.Parts {
-			if len(lines) > maxHeldLines || ed.rows.isPicked(part.Location, part.decidedBy()) {
+			if len(lines) > maxHeldLines || isTooWide || ed.rows.isPicked(part.Location, part.decidedBy()) {
 				picked, staying = append(picked, part), addPart(staying, part.place())
 			} else {
 				free = append(free, part)
@@ -196,6 +197,8 @@ func (ed *editor) reconsiderParts(p *Parked) {
 	switch {
 	case len(lines) > maxHeldLines:
 		change.Because = "not decided again: more than " + strconv.Itoa(maxHeldLines) + " lines"
+	case isTooWide:
+		change.Because = "not decided again: a line has too many places"
 	case moved && stays:
 		change.Because = "decided again, except for what is picked"
 	case stays:

@@ -18,11 +18,38 @@ import (
 // maxHeldLines bounds an order whose attempt has held units, since each may cost its decision a second message.
 const maxHeldLines = 2_000
 
+// maxHeldBytes bounds the parts of a line that an attempt holds. Its [Demand] has each twice: as held, and as kept.
+const maxHeldBytes = 30 << 10
+
+// weighPart returns about the bytes of a [ReservedPart].
+func weighPart(location, pool string) int { return 20 + len(location) + len(pool) }
+
+func weighParts(parts []ReservedPart) (bytes int) {
+	for _, p := range parts {
+		bytes += weighPart(p.Location, p.Pool)
+	}
+	return bytes
+}
+
+func isTooWideToHold(l Line) bool { return weighParts(l.Parts) > maxHeldBytes }
+
+// isTooWideToTake is isTooWideToHold for what a reservation hands over.
+func isTooWideToTake(parts []event.HandedPart) bool {
+	bytes := map[string]int{}
+	for _, p := range parts {
+		bytes[p.SKU] += weighPart(p.Part.Location, p.Part.Pool)
+		if bytes[p.SKU] > maxHeldBytes {
+			return true
+		}
+	}
+	return false
+}
+
 const reasonReaddressed = "readdressed"
 
 // withHeld returns an SKU's availability as it would be without the order's held units.
 func (s *skuDemand) withHeld() []event.Available {
-	places := slices.Clone(s.resource.Places)
+	places := slices.Clone(s.Available)
 	for i := range s.lines {
 		for _, h := range s.lines[i].Held {
 			at := slices.IndexFunc(places, func(at event.Available) bool { return at.Location == h.Location && at.Pool == h.Pool })

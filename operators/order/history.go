@@ -3,8 +3,10 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/sourcing"
 )
 
 // changeLines is how many lines a row of the history holds. A change of more takes several entries.
@@ -23,13 +25,26 @@ func (cl *changeLog) recordChange(e event.OrderChanged) {
 	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
 	x := cl.head.editExtras()
 	for lines := e.Lines; ; {
-		e.Lines, lines = lines[:min(len(lines), changeLines)], lines[min(len(lines), changeLines):]
+		n := cl.countFitting(lines)
+		e.Lines, lines = lines[:n], lines[n:]
 		x.Changes++
 		cl.history.Set(cl.c, lineRow(x.Changes), e)
 		if len(lines) == 0 {
 			return
 		}
 	}
+}
+
+// countFitting returns how many of some lines the next entry takes.
+func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
+	lines = lines[:min(len(lines), changeLines)]
+	for i, parts := 0, 0; i < len(lines) && cl.level >= feature.PlaceSearch; i++ {
+		parts += len(lines[i].Parts)
+		if i > 0 && parts > sourcing.MaxSuppliers {
+			return i
+		}
+	}
+	return len(lines)
 }
 
 // publishChange also tells the outside. Only what a new field, event type or policy has asked for is published,

@@ -152,6 +152,14 @@ func (l *list[R]) appendRows(to []*R, from itemKey, until *itemKey) []*R {
 	return to
 }
 
+func (l *list[R]) deleteWhere(matches func(*R) bool) {
+	if l.owner.large {
+		l.table.DeleteKeys(l.owner.c, l.table.KeysWhere(l.owner.r, matches))
+		return
+	}
+	l.items = slices.DeleteFunc(l.items, func(item R) bool { return matches(&item) })
+}
+
 func (l *list[R]) clear() {
 	l.items = l.items[:0]
 	if l.owner.large {

@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/state"
 )
@@ -53,7 +54,11 @@ func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*D
 	if found == nil {
 		return nil, nil
 	}
-	return o.decisionLog.explainDecision(r, found, &order.head), nil
+	a := o.decisionLog.explainDecision(r, found, &order.head)
+	if q.WhyNot != "" {
+		a.WhyNot = o.explainLoss(r, a, q.WhyNot)
+	}
+	return a, nil
 }
 
 // Question asks for an order; the key is its number.
@@ -64,6 +69,8 @@ type Question struct {
 // DecisionQuestion asks for a decision; the key is its order.
 type DecisionQuestion struct {
 	ID string `v:"id"` // decision id; empty: the latest kept one
+
+	WhyNot string `v:"why_not" since:"feature.PlaceSearch" rare:"true"` // a location
 }
 
 // DecisionState answers a [DecisionQuestion].
@@ -71,6 +78,8 @@ type DecisionState struct {
 	Order    string            `v:"order"`
 	Decision DecisionRow       `v:"decision"`
 	Lines    []LineExplanation `v:"lines"`
+
+	WhyNot *explanation.WhyNot `v:"why_not" since:"feature.PlaceSearch" rare:"true"` // if the question names a location
 }
 
 // PickupState is where a pickup stands.

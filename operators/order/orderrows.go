@@ -20,6 +20,7 @@ type orderRows struct {
 
 	heads    operators.Table[Head]
 	plans    operators.Table[Plan]
+	searches operators.Table[Search]
 	versions operators.Table[Version]
 	progress operators.Table[Progress]
 	history  operators.Table[event.OrderChanged]
@@ -29,10 +30,12 @@ type orderRows struct {
 	resources list[Resource] // by key
 	plan      []byte         // see [orderRows.setPlan]
 	large     bool
+	search    *Search // of the running attempt, if it has one
 
 	// Memory that calls reuse.
 	reservedParts operators.Slab[ReservedPart]
 	smallRows     operators.Slab[smallRow]
+	searchMemory  Search
 }
 
 // bindLists gives the lists their tables.
@@ -50,7 +53,7 @@ func (w *orderRows) bindLists(lines operators.Table[Line], demands operators.Tab
 
 // loadOrder reads the order of the call. It is empty unless it is known.
 func (w *orderRows) loadOrder() (known bool) {
-	w.large, w.plan = false, nil
+	w.large, w.plan, w.search = false, nil, nil
 	w.lines.items, w.demands.items, w.resources.items = w.lines.items[:0], w.demands.items[:0], w.resources.items[:0]
 	stored := w.heads.Stored(w.r, rowHead)
 	if stored == nil {
@@ -64,6 +67,12 @@ func (w *orderRows) loadOrder() (known bool) {
 		w.replaceExpiry(w.lines.items, 0, w.head.Expiry)
 		w.demands.items = append(w.demands.items, s.Demands...)
 		w.resources.items = append(w.resources.items, s.Resources...)
+	}
+	if w.head.State != Decided {
+		if stored := w.searches.Stored(w.r, ""); stored != nil {
+			w.searchMemory = *stored
+			w.search = &w.searchMemory
+		}
 	}
 	return true
 }
@@ -79,6 +88,9 @@ type smallRow struct {
 func (w *orderRows) storeOrder() {
 	if !w.large && w.level >= feature.CompactOrders && !w.fitsHead() {
 		w.spill()
+	}
+	if w.search != nil {
+		w.searches.Set(w.c, "", *w.search)
 	}
 	row := w.smallRows.New()
 	row.head = w.head
@@ -143,6 +155,11 @@ func (w *orderRows) readResource(key string) (Resource, bool) {
 	return w.resources.get(itemKey{name: key})
 }
 
+func (w *orderRows) hasAskedCapacity(key string) bool {
+	_, isAsked := w.readResource(kindCapacity + key)
+	return isAsked
+}
+
 func (w *orderRows) editResource(key string) *Resource { return w.resources.edit(itemKey{name: key}) }
 
 func (w *orderRows) setResource(r *Resource) { w.resources.set(itemKey{name: r.Key}, r) }
@@ -176,11 +193,15 @@ func (w *orderRows) readPlan() []byte {
 	return w.plan
 }
 
-// clearAttempt deletes the running attempt's demands, resources and plan.
+// clearAttempt deletes the running attempt's demands, resources, plan and search.
 func (w *orderRows) clearAttempt() {
 	w.plan = nil
 	if w.large {
 		w.plans.Delete(w.c, rowPlan)
+	}
+	if w.search != nil {
+		w.search = nil
+		w.searches.Delete(w.c, "")
 	}
 	w.resources.clear()
 	w.demands.clear()

@@ -212,7 +212,7 @@ func (pk *parking) hasCancellation(r operators.Reader) bool {
 }
 
 // resumeParked schedules the parked events. Each may start an attempt that the others wait for, so it
-// uses a timer that is due at once, for the same reason as [Allocation.endQueuedRound].
+// uses a timer that is due at once, for the same reason as [Allocation.continueAttempt].
 func (pk *parking) resumeParked(c operators.Context) {
 	if pk.parked.Count(c) > 0 {
 		pk.parkedTimer.Set(c, timerParked, c.LogTime())

@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
@@ -170,8 +171,10 @@ func (a *attempt) mustFail() bool {
 	return false
 }
 
-// storeClaims writes the round's parts into the demands and marks their resources as claimed. An only
-// claim is final: no other can be refused, so its grant needs no confirmation. It returns how many there are.
+// storeClaims writes the round's parts into the demands and marks their resources as claimed. It returns how many there are.
+//
+// A claim on stock is final, and its grant needs no confirmation, if no other claim will be refused. Should one be
+// all the same, the grant is released like any other.
 func (a *attempt) storeClaims() (claims int) {
 	for i := range a.skus {
 		if a.skus[i].hasParts() {
@@ -184,13 +187,14 @@ func (a *attempt) storeClaims() (claims int) {
 			claims++
 		}
 	}
+	isFinal := claims == 1 || a.isUncontested()
 	for i := range a.skus {
 		s := &a.skus[i]
 		for j := range s.lines {
 			a.rows.setDemand(&s.lines[j])
 		}
 		if s.hasParts() {
-			a.markClaimed(a.rows.editResource(s.resource.Key), claims == 1)
+			a.markClaimed(a.rows.editResource(s.resource.Key), isFinal)
 		}
 	}
 	for _, k := range places {
@@ -200,6 +204,25 @@ func (a *attempt) storeClaims() (claims int) {
 		}
 	}
 	return claims
+}
+
+// isUncontested reports whether the claims are made in the call that got the answers, which told of no other order's undecided or waiting claims.
+func (a *attempt) isUncontested() bool {
+	if a.level < feature.FinalClaims || a.rows.first == nil || a.head.Round != 1 {
+		return false
+	}
+	a.resources = a.rows.listResources(a.resources[:0], "")
+	for _, r := range a.resources {
+		if r.Survey != nil && r.Survey.HasQueue { // they may wait for a place that was not named
+			return false
+		}
+		for i := range r.Places {
+			if r.Places[i].Undecided > 0 {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 func (a *attempt) markClaimed(r *Resource, final bool) {

@@ -1,8 +1,11 @@
 package order
 
 import (
+	"encoding/binary"
 	"slices"
 	"strings"
+
+	"github.com/zeebo/xxh3"
 
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
@@ -58,22 +61,47 @@ const (
 // maxChoiceNames bounds the lists of a [event.Choice].
 const maxChoiceNames = 8
 
-// compareShadow reports to the policy stage what the shadow policy would have chosen instead of an attempt. It uses
-// the same answers: a place whose capacity was not requested counts as full.
+// ShadowChoice is what a shadow policy would do with an order.
+type ShadowChoice struct {
+	Version int64        `v:"version"`
+	Choice  event.Choice `v:"choice"`
+	Parts   uint64       `v:"parts"` // see [attempt.hashParts]
+}
+
+// compareShadow reports to the policy stage what the shadow policy would have chosen instead of an attempt. Unless it has had a
+// search of its own, it uses the same answers: a place whose capacity was not requested counts as full.
 func (pn *planner) compareShadow(a *attempt) {
-	p := pn.shared.load().shadow
-	if p == nil || a.policy.Version != pn.shared.load().policy.Version {
+	if pn.shared.load().shadow == nil || a.policy.Version != pn.shared.load().policy.Version {
 		return // an attempt under an earlier policy says nothing about the one in force
 	}
-	b := &pn.attempts[slotShadow]
-	b.policy, b.market.Rules = p, pn.rules[slotShadow].Compile(&pn.compiler, p.Allocation)
-	b.chooseAlone()
+	var shadow *ShadowChoice
+	switch s := a.rows.search; {
+	case s == nil:
+		shadow = pn.chooseInShadow()
+	case s.Shadow == nil: // it was published during the search, or its own took too long
+		return
+	default:
+		shadow = s.Shadow
+	}
 	e := &event.ShadowCompared{
 		Name: policy.NameAllocation, Order: pn.c.Key(), Attempt: pn.head.Attempt, Time: pn.c.LogTime(),
-		Version: a.policy.Version, Shadow: p.Version, Wanted: event.WholeUnits(a.market.Wanted, a.market.Decimals), Same: a.servesLike(b),
+		Version: a.policy.Version, Shadow: shadow.Version, Wanted: event.WholeUnits(a.market.Wanted, a.market.Decimals),
 	}
-	e.Chosen, e.Instead = a.summariseChoice(), b.summariseChoice()
+	e.Chosen, e.Instead, e.Same = a.summariseChoice(), shadow.Choice, a.hashParts() == shadow.Parts
 	pn.Compared.Emit(pn.c, e.Name, e)
+}
+
+// bindShadow returns the attempt under the shadow policy, which there must be. It is yet to be loaded.
+func (pn *planner) bindShadow() *attempt {
+	b, p := &pn.attempts[slotShadow], pn.shared.load().shadow
+	b.policy, b.market.Rules = p, pn.rules[slotShadow].Compile(&pn.compiler, p.Allocation)
+	return b
+}
+
+func (pn *planner) chooseInShadow() *ShadowChoice {
+	b := pn.bindShadow()
+	b.chooseAlone()
+	return &ShadowChoice{Version: b.policy.Version, Choice: b.summariseChoice(), Parts: b.hashParts()}
 }
 
 // chooseAlone plans an order's demand under a's policy, counting undecided holds when
@@ -92,16 +120,18 @@ func (a *attempt) chooseAlone() {
 	}
 }
 
-// servesLike reports whether two attempts serve every line from the same places.
-func (a *attempt) servesLike(b *attempt) bool {
+// hashParts returns the same number for two attempts that serve every line from the same places.
+func (a *attempt) hashParts() uint64 {
+	text := make([]byte, 0, 256)
 	for i := range a.skus {
-		for j := range a.skus[i].lines {
-			if !slices.Equal(a.skus[i].lines[j].Parts, b.skus[i].lines[j].Parts) {
-				return false
+		for _, l := range a.skus[i].lines {
+			for _, p := range l.Parts {
+				text = operators.AppendRowKey(operators.AppendRowKey(text, p.Location), p.Pool)
+				text = binary.AppendVarint(binary.AppendVarint(text, l.Line), p.Quantity)
 			}
 		}
 	}
-	return true
+	return xxh3.Hash(text)
 }
 
 // summariseChoice sums up what is assigned.
@@ -136,7 +166,12 @@ func (pn *planner) loadAttempt(slot int, undecided sourcing.Undecided) *attempt 
 }
 
 func (pn *planner) loadUnderPolicy(p *event.Policy, slot int, undecided sourcing.Undecided) *attempt {
+	return pn.bindPolicy(p, slot).loadRows(undecided)
+}
+
+// bindPolicy returns the attempt of a slot under a policy that is no shadow. It is yet to be loaded.
+func (pn *planner) bindPolicy(p *event.Policy, slot int) *attempt {
 	a := &pn.attempts[slot]
 	a.policy, a.market.Rules = p, pn.rules[slotInForce].Compile(&pn.compiler, p.Allocation)
-	return a.loadRows(undecided)
+	return a
 }

@@ -13,7 +13,7 @@ import (
 
 // A quote places the order in a dry run, so that it can't differ from the decision that the same order would get.
 // A query reads only one key. The answer therefore lists what the order would have asked SKUs and capacities, and
-// the asker comes back with their answers, until nothing is missing.
+// the asker comes back with their answers, until nothing is missing. Each turn places the order again, unless it has a [QuoteState].
 
 // MaxQuoteLines bounds a quote's lines, the parts of bundles included. Each may cost a query.
 //
@@ -28,6 +28,8 @@ type QuoteQuestion struct {
 	Reserved   []ReservedLine               `v:"reserved"` // of the reservation that the order names
 	Stock      []event.AvailabilityAnswered `v:"stock"`
 	Capacities []event.AvailabilityAnswered `v:"capacities"`
+
+	State *QuoteState `v:"state" since:"feature.PlaceSearch" rare:"true"` // of the last answer. The lists then answer only its questions
 }
 
 // QuoteAnswer has a quote, a refusal, or the questions that must be answered first.
@@ -37,6 +39,8 @@ type QuoteAnswer struct {
 	Detail     string                        `v:"detail"`
 	Stock      []event.AvailabilityRequested `v:"stock"`
 	Capacities []event.AvailabilityRequested `v:"capacities"`
+
+	State *QuoteState `v:"state" since:"feature.PlaceSearch" rare:"true"`
 }
 
 // Quote is the decision that an order would get.
@@ -52,15 +56,13 @@ type Quote struct {
 
 func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAnswer, error) {
 	run := &quoteRun{DryRun: operators.NewDryRun(r, q.Now), rows: map[*state.Table][]operators.ListedRow{}}
-	a, placed := new(QuoteAnswer), q.Order
-	placed.Edit = false
-	order, _ := o.openOrder(run)
-	resolved, err := order.placer.checkOrder(new(terms.Of(&placed)))
-	if lines := max(len(placed.Lines), len(resolved)); lines > MaxQuoteLines { // before the run, which holds up its group
-		err = operators.Rejectf(event.CodeLines, "%d lines, at most %d in a quote", lines, MaxQuoteLines)
-	}
-	if err == nil {
-		err = o.placeOrder(run, &placed)
+	a := new(QuoteAnswer)
+	var err error
+	if q.State == nil {
+		err = run.beginQuote(o, q.Order)
+	} else {
+		err = run.resumeQuote(o, q)
+		q = &QuoteQuestion{} // its answers are used up
 	}
 	for i := 0; err == nil && i < len(run.Emitted); i++ {
 		err = o.replyInQuote(run, run.Emitted[i], q, a)
@@ -68,7 +70,46 @@ func (o *Allocation) answerQuote(r operators.Reader, q *QuoteQuestion) (*QuoteAn
 	if refusal, refused := errors.AsType[*operators.Rejection](err); refused {
 		return &QuoteAnswer{Code: refusal.Code, Detail: refusal.Detail}, nil
 	}
+	if a.Quote == nil {
+		order, _ := o.openOrder(run)
+		a.State = order.rows.suspendQuote()
+	}
 	return a, err
+}
+
+func (run *quoteRun) beginQuote(o *Allocation, placed event.OrderPlaced) error {
+	placed.Edit = false
+	order, _ := o.openOrder(run)
+	resolved, err := order.placer.checkOrder(new(terms.Of(&placed)))
+	if lines := max(len(placed.Lines), len(resolved)); lines > MaxQuoteLines { // before the run, which holds up its group
+		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in a quote", lines, MaxQuoteLines)
+	}
+	if err != nil {
+		return err
+	}
+	return o.placeOrder(run, &placed)
+}
+
+func (run *quoteRun) resumeQuote(o *Allocation, q *QuoteQuestion) error {
+	order, _ := o.openOrder(run)
+	order.rows.resumeQuote(q.State)
+	var faults []error
+	for _, reply := range q.Stock {
+		faults = append(faults, o.takeInQuote(run, kindStock, reply))
+	}
+	for _, reply := range q.Capacities {
+		faults = append(faults, o.takeInQuote(run, kindCapacity, reply))
+	}
+	return errors.Join(faults...)
+}
+
+// takeInQuote hands the order the answer of a resource of some kind.
+func (o *Allocation) takeInQuote(run *quoteRun, kind string, reply event.AvailabilityAnswered) error {
+	reply.Places = slices.Clone(reply.Places)
+	for i := range reply.Places {
+		reply.Places[i].Undecided = 0 // a quote can't wait for what other orders will release
+	}
+	return o.takeAnswer(run, answer{kind + reply.Resource, &reply})
 }
 
 // replyInQuote answers what the order has sent, as its receiver would. Every claim is granted.
@@ -79,18 +120,13 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 	}
 	switch e := sent.Event.(type) {
 	case *event.AvailabilityRequested:
-		at := slices.IndexFunc(known, func(x event.AvailabilityAnswered) bool { return x.Resource == e.Resource })
+		at := slices.IndexFunc(known, func(x event.AvailabilityAnswered) bool { return x.Resource == e.Resource && x.Round == e.Round })
 		if at < 0 {
 			e.Now = run.Now
 			*missing = append(*missing, *e)
 			return nil
 		}
-		reply := known[at]
-		reply.Places = slices.Clone(reply.Places)
-		for i := range reply.Places {
-			reply.Places[i].Undecided = 0 // a quote can't wait for what other orders will release
-		}
-		return o.takeAnswer(run, answer{kind + e.Resource, &reply})
+		return o.takeInQuote(run, kind, known[at])
 	case *event.HoldRequested:
 		return o.takeAnswer(run, answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
 	case *event.HandoverRequested:
@@ -115,36 +151,38 @@ type quoteRun struct {
 	rows map[*state.Table][]operators.ListedRow // by key
 }
 
-func (q *quoteRun) findRow(t *state.Table, row string) (at int, found bool) {
-	return slices.BinarySearchFunc(q.rows[t], row, func(x operators.ListedRow, key string) int { return strings.Compare(x.Key, key) })
+func (run *quoteRun) findRow(t *state.Table, row string) (at int, found bool) {
+	return slices.BinarySearchFunc(run.rows[t], row, func(x operators.ListedRow, key string) int { return strings.Compare(x.Key, key) })
 }
 
-func (q *quoteRun) Row(t *state.Table, row string) state.Visitable {
-	if at, found := q.findRow(t, row); found {
-		return q.rows[t][at].Value
+func (run *quoteRun) Row(t *state.Table, row string) state.Visitable {
+	if at, found := run.findRow(t, row); found {
+		return run.rows[t][at].Value
 	}
 	return nil
 }
 
-func (q *quoteRun) CountRows(t *state.Table) int { return len(q.rows[t]) }
+func (run *quoteRun) CountRows(t *state.Table) int { return len(run.rows[t]) }
 
-func (q *quoteRun) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	at, _ := q.findRow(t, max(prefix, from))
-	for _, x := range q.rows[t][at:] {
+func (run *quoteRun) HasRows(t *state.Table) bool { return len(run.rows[t]) > 0 }
+
+func (run *quoteRun) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
+	at, _ := run.findRow(t, max(prefix, from))
+	for _, x := range run.rows[t][at:] {
 		if !strings.HasPrefix(x.Key, prefix) || !fn(x.Key, x.Value) {
 			return
 		}
 	}
 }
 
-func (q *quoteRun) SetRow(t *state.Table, row string, value state.Visitable) {
-	q.DeleteRow(t, row)
-	at, _ := q.findRow(t, row)
-	q.rows[t] = slices.Insert(q.rows[t], at, operators.ListedRow{Key: row, Value: value})
+func (run *quoteRun) SetRow(t *state.Table, row string, value state.Visitable) {
+	run.DeleteRow(t, row)
+	at, _ := run.findRow(t, row)
+	run.rows[t] = slices.Insert(run.rows[t], at, operators.ListedRow{Key: row, Value: value})
 }
 
-func (q *quoteRun) DeleteRow(t *state.Table, row string) {
-	if at, found := q.findRow(t, row); found {
-		q.rows[t] = slices.Delete(q.rows[t], at, at+1)
+func (run *quoteRun) DeleteRow(t *state.Table, row string) {
+	if at, found := run.findRow(t, row); found {
+		run.rows[t] = slices.Delete(run.rows[t], at, at+1)
 	}
 }

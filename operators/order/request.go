@@ -68,7 +68,7 @@ func (rq *requester) sendClaim(row string, a *attempt) {
 	r, known := rq.rows.readResource(row)
 	ask := event.HoldRequested{Order: rq.c.Key(), Attempt: rq.head.Attempt, Round: rq.head.Round, Final: r.Final, Resource: resourceOf(row)}
 	if isStock(row) {
-		ask.Parts = rq.claimedParts(ask.Resource)
+		ask.Parts, ask.Searches = rq.claimedParts(ask.Resource), r.Survey != nil
 		rq.requestHold(rq.HoldStock, row, ask)
 		return
 	}

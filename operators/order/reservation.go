@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -205,15 +206,23 @@ func sumBySKU(lines []event.Line) map[string]int64 {
 func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) error {
 	order, _ := o.openOrder(c)
 	if order.head.State != Taking || e.Reservation != ReservationPrefix+order.head.extras().Reservation {
-		for _, p := range e.Parts {
-			o.ReleaseStock.Emit(c, p.SKU, &event.HoldReleased{Order: e.Reservation, Attempt: p.Attempt, Round: p.Round, Resource: p.SKU,
-				Reason: reasonCancelled, Parts: []event.HoldPart{p.Part}})
-		}
+		releaseHanded(c, o.ReleaseStock, e)
 		return nil
+	}
+	if order.level >= feature.PlaceSearch && isTooWideToTake(e.Parts) {
+		releaseHanded(c, o.ReleaseStock, e)
+		e = &event.HandedOver{Because: "has a line at too many places"}
 	}
 	order.handover.endHandover(e)
 	order.save()
 	return nil
+}
+
+func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased], e *event.HandedOver) {
+	for _, p := range e.Parts {
+		release.Emit(c, p.SKU, &event.HoldReleased{Order: e.Reservation, Attempt: p.Attempt, Round: p.Round, Resource: p.SKU,
+			Reason: reasonCancelled, Parts: []event.HoldPart{p.Part}})
+	}
 }
 
 // endHandover moves the handed units into a claim that has the next attempt's number, negated, and begins that attempt.

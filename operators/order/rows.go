@@ -193,10 +193,13 @@ type Resource struct {
 	Key     string            `v:"key"` // kind and key
 	State   string            `v:"state"`
 	Round   int64             `v:"round"` // of its claim
-	Final   bool              `v:"final"` // it is the only claim: the grant has decided it
+	Final   bool              `v:"final"` // the grant decides it; see [attempt.storeClaims]
 	Fault   string            `v:"fault"`
 	Places  []event.Available `v:"places"`
 	Inbound []event.Inbound   `v:"inbound"`
+
+	Survey *event.StockSurvey `v:"survey" since:"feature.PlaceSearch" rare:"true"` // of an SKU whose Places are only the named ones
+	Loads  []string           `v:"loads" since:"feature.PlaceSearch" rare:"true"`  // of a [hold.LoadsKey]
 }
 
 // isClaimed reports whether this round's claim is out.

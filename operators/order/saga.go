@@ -1,6 +1,7 @@
 package order
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
@@ -48,6 +49,11 @@ type saga struct {
 // choice does not depend on how parcels were counted.
 func (sg *saga) measureCapacity() {
 	a := sg.planner.loadUnderPolicy(sg.planner.pinPolicy(), slotInForce, sourcing.Undecided{Parcels: true})
+	if a.market.IsTrimmed && sg.level >= feature.PlaceSearch {
+		sg.rows.openSearch()
+		sg.beginSearch()
+		return
+	}
 	if keys := a.market.ListCapacities(); len(keys) > 0 {
 		sg.askCapacities(keys)
 		return
@@ -67,6 +73,10 @@ func (sg *saga) askCapacities(keys []string) {
 // nextRound starts a round with the latest answers. If the attempt's policy is no longer kept, it
 // first measures capacities again under the current one.
 func (sg *saga) nextRound() {
+	if sg.rows.search != nil {
+		sg.searchAgain()
+		return
+	}
 	if sg.planner.isPolicyDropped() {
 		sg.head.State = Asking
 		sg.measureCapacity()
@@ -85,7 +95,17 @@ func (sg *saga) startRound(a *attempt) {
 			return
 		}
 	}
-	first := sg.head.Round == 0
+	sg.claimPlan(a, result)
+}
+
+// comparesShadow reports whether the next round is the one that a shadow policy is compared with.
+func (sg *saga) comparesShadow() bool {
+	return sg.head.Round == 0 && !sg.head.extras().Held && !sg.head.isReservation()
+}
+
+// claimPlan is startRound once the plan is chosen.
+func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
+	comparesShadow := sg.comparesShadow()
 	sg.head.Round++
 	sg.head.Refused, sg.head.Pending = 0, 0
 	if result.Best.Filled < a.market.Wanted {
@@ -101,7 +121,7 @@ func (sg *saga) startRound(a *attempt) {
 	if none {
 		a.clearParts()
 	}
-	if first && !a.extras.Held && !sg.head.isReservation() {
+	if comparesShadow {
 		sg.planner.compareShadow(a)
 	}
 	if none {
@@ -134,7 +154,7 @@ func (sg *saga) listLaterCapacities(a *attempt) (keys []string) {
 		if p.Why != sourcing.WhyCapacity || !a.market.HasStock(i) {
 			continue
 		}
-		if _, asked := sg.rows.readResource(kindCapacity + p.Capacity); !asked {
+		if !sg.rows.hasAskedCapacity(p.Capacity) {
 			keys = append(keys, p.Capacity)
 		}
 	}
@@ -221,15 +241,21 @@ func (sg *saga) loadClaimed() *attempt {
 	return sg.planner.loadAttempt(slotInForce, countFree)
 }
 
-// endQueuedRound ends a round after the first. Such a round often ends because another order has
+// continueAttempt ends the pause of a search, or a round after the first. Such a round often ends because another order has
 // decided. It runs from a timer that is due at once, since a long queue of orders that wake each
 // other by message would exceed the core's limit on the depth of messages.
-func (o *Allocation) endQueuedRound(c operators.Context, _ string) error {
+func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 	order, known := o.openOrder(c)
-	if !known || order.head.State != Holding || order.head.Round < 2 || order.head.Pending > 0 {
+	switch {
+	case !known || order.head.Pending > 0:
+		return nil
+	case order.head.State == Asking && order.rows.search != nil:
+		order.saga.resumeSearch()
+	case order.head.State == Holding && order.head.Round >= 2:
+		order.saga.endRound()
+	default:
 		return nil
 	}
-	order.saga.endRound()
 	order.save()
 	return nil
 }

@@ -18,6 +18,7 @@ type sharedData struct {
 	samplesOrders  bool // for bid prices
 	demandMap      *bidprice.DemandMap
 	network        sourcing.Network
+	firstQuestion  *event.PlaceQuestion // of an attempt to its SKUs. It is replaced, never changed
 }
 
 // sharedCache keeps what all orders read of the broadcast tables, and looks at most once in a call whether they have changed.
@@ -51,6 +52,7 @@ func (sc *sharedCache) refreshShared() {
 			s.demandMap = sc.DemandMap.Get(sc.r, event.DestinationsKey)
 		}
 		s.network.Refresh(sc.r, s.scoresOn)
+		s.firstQuestion = &event.PlaceQuestion{Survey: true, Numbered: int64(len(s.network.Atlas.Places))}
 	}
 	sc.sharedChecked = true
 }

@@ -91,10 +91,10 @@ func (a *attempt) describeShortage(s *skuDemand) string {
 	if s.resource.Fault != "" {
 		return "fault:" + s.resource.Fault
 	}
-	if s.resource.State == resourceAsked {
+	if s.resource.State == resourceAsked || a.timedOut && a.rows.search != nil && a.head.State != Holding {
 		return whyTimedOut
 	}
-	if len(s.Offers) == 0 {
+	if len(s.Offers) == 0 && s.Survey == nil && len(s.Listed) == 0 {
 		return "no stock known"
 	}
 	var usable int64

@@ -1,6 +1,9 @@
 package order
 
-import "anabranch.dev/internal/feature"
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/order/sourcing"
+)
 
 // Bounds of a small order.
 const (
@@ -60,6 +63,9 @@ func (s *Small) maxBytes() int {
 	for i := range s.Resources {
 		r := &s.Resources[i]
 		n += len(r.Key) + len(r.State) + len(r.Fault)
+		if r.Survey != nil || r.Loads != nil {
+			n += sourcing.BoundBytes(r.Survey, r.Loads)
+		}
 		for j := range r.Places {
 			n += partBytes(r.Places[j].Location, r.Places[j].Pool)
 		}
@@ -81,7 +87,7 @@ func (h *Head) MostBytes() int {
 		n += len(h.Destination.Region)
 	}
 	if x := h.Extras; x != nil {
-		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred)
+		n += fields + 2*len(x.Store) + len(x.Service) + len(x.Reservation) + len(x.Owner) + len(x.Preferred) + len(x.LocationGroup)
 	}
 	if h.Small != nil {
 		n += h.Small.maxBytes()

@@ -30,6 +30,8 @@ type Extras struct {
 	Now       state.Time `v:"now"`       // from when dates count; 0: Started
 
 	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
+
+	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 }
 
 // storeTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.
@@ -41,6 +43,9 @@ func (h *Head) storeTerms(t *terms.Terms) {
 	if !t.HasDelivery(x.Pickup, x.Service) {
 		h.setDelivery(t.Pickup, t.Service)
 	}
+	if t.LocationGroup != x.LocationGroup {
+		h.editExtras().LocationGroup = t.LocationGroup
+	}
 }
 
 // readTerms sets all terms but the lines and the buyer to those of the head. It fills t in place because
@@ -49,7 +54,7 @@ func (h *Head) readTerms(t *terms.Terms) {
 	x := h.extras()
 	t.Channel, t.Currency, t.Location, t.Staff = h.Channel, h.Currency, h.Location, h.Staff
 	t.Destination, t.PromisedBy, t.Backorder = h.Destination, h.PromisedBy, h.Backorder
-	t.Pickup, t.Service, t.Reservation = x.Pickup, x.Service, x.Reservation
+	t.Pickup, t.Service, t.Reservation, t.LocationGroup = x.Pickup, x.Service, x.Reservation, x.LocationGroup
 }
 
 // Edit is what a new version of an order says besides its lines.
@@ -63,18 +68,20 @@ type Edit struct {
 	Service     string        `v:"service" since:"feature.OrderOptions" rare:"true"`
 	Reservation string        `v:"reservation" since:"feature.OrderOptions" rare:"true"`
 	Reopen      bool          `v:"reopen" since:"feature.OrderOptions" rare:"true"`
+
+	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 }
 
 // storeTerms writes the terms that an edit replaces. Its lines are those of the parked event.
 func (e *Edit) storeTerms(t *terms.Terms) {
 	e.Destination, e.PromisedBy, e.Backorder = t.Destination, t.PromisedBy, t.Backorder
-	e.Pickup, e.Service, e.Reservation = t.Pickup, t.Service, t.Reservation
+	e.Pickup, e.Service, e.Reservation, e.LocationGroup = t.Pickup, t.Service, t.Reservation, t.LocationGroup
 }
 
 // readTerms replaces those terms in t.
 func (e *Edit) readTerms(t *terms.Terms) {
 	t.Destination, t.PromisedBy, t.Backorder = e.Destination, e.PromisedBy, e.Backorder
-	t.Pickup, t.Service, t.Reservation = e.Pickup, e.Service, e.Reservation
+	t.Pickup, t.Service, t.Reservation, t.LocationGroup = e.Pickup, e.Service, e.Reservation, e.LocationGroup
 }
 
 // State answers a [Question].
@@ -100,18 +107,20 @@ type State struct {
 	History     []event.OrderChanged `v:"history" since:"feature.OrderOptions" rare:"true"`  // oldest first
 	Parked      int64                `v:"parked" since:"feature.OrderOptions" rare:"true"`   // events that wait for the running attempt
 	Imported    string               `v:"imported" since:"feature.OrderOptions" rare:"true"` // history or open, if an import has brought it
+
+	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
 }
 
 // storeTerms shows all terms but the lines and the buyer.
 func (s *State) storeTerms(t *terms.Terms) {
 	s.Origin, s.Currency = event.Origin{Channel: t.Channel, Location: t.Location, Staff: t.Staff}, t.Currency
 	s.Destination, s.PromisedBy, s.Backorder = t.Destination, t.PromisedBy, t.Backorder
-	s.Pickup, s.Service, s.Reservation = newPickupState(t.Pickup), t.Service, t.Reservation
+	s.Pickup, s.Service, s.Reservation, s.LocationGroup = newPickupState(t.Pickup), t.Service, t.Reservation, t.LocationGroup
 }
 
 // readTerms sets all terms but the lines and the buyer to those that are shown.
 func (s *State) readTerms(t *terms.Terms) {
 	t.Channel, t.Currency, t.Location, t.Staff = s.Origin.Channel, s.Currency, s.Origin.Location, s.Origin.Staff
 	t.Destination, t.PromisedBy, t.Backorder = s.Destination, s.PromisedBy, s.Backorder
-	t.Pickup, t.Service, t.Reservation = s.Pickup.asPlaced(), s.Service, s.Reservation
+	t.Pickup, t.Service, t.Reservation, t.LocationGroup = s.Pickup.asPlaced(), s.Service, s.Reservation, s.LocationGroup
 }

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
@@ -137,6 +138,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.Services = operators.Reads[event.DeliveryService](d, "delivery_services")
 	o.Rates = operators.Reads[event.ExchangeRate](d, "exchange_rates")
+	o.Numbers = operators.Reads[placeset.Number](d, "place_numbers")
 	o.Acceptances = operators.Reads[event.Acceptance](d, "acceptances")
 	o.heads = operators.Keeps[Head](d, "heads", operators.Main(), operators.Lifetime(Lifetime))
 	o.buyerKeys = operators.Keeps[BuyerKey](d, "buyer_key", operators.Inline(), operators.MaxRows(1), operators.Lifetime(event.BuyerRetention), operators.Erase("by_handler"))
@@ -145,6 +147,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.demandRows = operators.Keeps[Demand](d, "demands", operators.MaxRows(event.MaxLines), operators.Lifetime(Lifetime))
 	o.resourceRows = operators.Keeps[Resource](d, "resources", operators.MaxRows(maxResources), operators.Lifetime(Lifetime))
 	o.plans = operators.Keeps[Plan](d, "plans", operators.MaxRows(1), operators.Lifetime(Lifetime))
+	o.searches = operators.Keeps[Search](d, "searches", operators.MaxRows(1), operators.Lifetime(Lifetime))
 	o.parcels = operators.Keeps[Parcel](d, "parcels", operators.Lifetime(Lifetime))
 	o.rejections = operators.Keeps[Rejection](d, "rejections", operators.Lifetime(Lifetime))
 	o.documents = operators.Keeps[Document](d, "documents", operators.Lifetime(DocumentLifetime))
@@ -158,7 +161,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.history = operators.Keeps[event.OrderChanged](d, "history", operators.Lifetime(Lifetime))
 	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
-	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.endQueuedRound)
+	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueAttempt)
 	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.expireReservations)
 	o.parkedTimer = operators.OnTimer(d, "parked", operators.LogClock, o.dispatchParked)
 	o.promiseTimer = operators.OnTimer(d, "promise", operators.LogClock, o.expireBackorders)
@@ -322,28 +325,52 @@ func (x *Question) Visit(v state.Visitor) {
 func (x *DecisionQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.ID))
+		if e.Level() >= feature.PlaceSearch && (x.WhyNot != "") {
+			e.End(e.Fields(1).String(x.WhyNot))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.ID)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(1).String(&x.WhyNot)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(5 + len(x.ID))
+		if b.Level() >= feature.PlaceSearch && (x.WhyNot != "") {
+			b.Add(5 + len(x.WhyNot))
+		}
 	} else {
 		v.String("id", &x.ID)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.WhyNot != "") {
+			v.String("why_not", &x.WhyNot)
+		}
 	}
 }
 
 func (x *DecisionState) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).String(x.Order).Struct(e, &x.Decision).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.WhyNot != nil) {
+			e.End(e.Fields(1).Optional(e, x.WhyNot != nil, x.WhyNot))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Order)
 		state.VisitStruct(v, "decision", &x.Decision)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "why_not", &x.WhyNot)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(15+len(x.Order)).AddStruct(true, &x.Decision).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.PlaceSearch && (x.WhyNot != nil) {
+			b.Add(5).AddStruct(x.WhyNot != nil, x.WhyNot)
+		}
 	} else {
 		v.String("order", &x.Order)
 		state.VisitStruct(v, "decision", &x.Decision)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.WhyNot != nil) {
+			state.VisitOptional(v, "why_not", &x.WhyNot)
+		}
 	}
 }
 
@@ -539,27 +566,55 @@ func (x *Progress) Visit(v state.Visitor) {
 	}
 }
 
+func (x *ShadowChoice) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).Int(x.Version).Struct(e, &x.Choice).Uint(x.Parts))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Version)
+		state.VisitStruct(v, "choice", &x.Choice)
+		d.Fields(1).Uint(&x.Parts)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23).AddStruct(true, &x.Choice)
+	} else {
+		v.Int("version", &x.Version)
+		state.VisitStruct(v, "choice", &x.Choice)
+		v.Uint("parts", &x.Parts)
+	}
+}
+
 func (x *QuoteQuestion) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Order).Int(int64(x.Now)).Structs(e, len(x.Reserved), func(i int) state.Visitable { return &x.Reserved[i] }).
 			Structs(e, len(x.Stock), func(i int) state.Visitable { return &x.Stock[i] }).
 			Structs(e, len(x.Capacities), func(i int) state.Visitable { return &x.Capacities[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.State != nil) {
+			e.End(e.Fields(1).Optional(e, x.State != nil, x.State))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "order", &x.Order)
 		d.Fields(1).Int((*int64)(&x.Now))
 		state.VisitStructs(v, "reserved", &x.Reserved)
 		state.VisitStructs(v, "stock", &x.Stock)
 		state.VisitStructs(v, "capacities", &x.Capacities)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "state", &x.State)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29).AddStruct(true, &x.Order).AddStructs(len(x.Reserved), func(i int) state.Visitable { return &x.Reserved[i] }).
 			AddStructs(len(x.Stock), func(i int) state.Visitable { return &x.Stock[i] }).
 			AddStructs(len(x.Capacities), func(i int) state.Visitable { return &x.Capacities[i] })
+		if b.Level() >= feature.PlaceSearch && (x.State != nil) {
+			b.Add(5).AddStruct(x.State != nil, x.State)
+		}
 	} else {
 		state.VisitStruct(v, "order", &x.Order)
 		v.Time("now", &x.Now)
 		state.VisitStructs(v, "reserved", &x.Reserved)
 		state.VisitStructs(v, "stock", &x.Stock)
 		state.VisitStructs(v, "capacities", &x.Capacities)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.State != nil) {
+			state.VisitOptional(v, "state", &x.State)
+		}
 	}
 }
 
@@ -568,20 +623,32 @@ func (x *QuoteAnswer) Visit(v state.Visitor) {
 		e.End(e.Fields(5).Optional(e, x.Quote != nil, x.Quote).String(x.Code).String(x.Detail).
 			Structs(e, len(x.Stock), func(i int) state.Visitable { return &x.Stock[i] }).
 			Structs(e, len(x.Capacities), func(i int) state.Visitable { return &x.Capacities[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.State != nil) {
+			e.End(e.Fields(1).Optional(e, x.State != nil, x.State))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "quote", &x.Quote)
 		d.Fields(2).String(&x.Code).String(&x.Detail)
 		state.VisitStructs(v, "stock", &x.Stock)
 		state.VisitStructs(v, "capacities", &x.Capacities)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "state", &x.State)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(25+len(x.Code)+len(x.Detail)).AddStruct(x.Quote != nil, x.Quote).AddStructs(len(x.Stock), func(i int) state.Visitable { return &x.Stock[i] }).
 			AddStructs(len(x.Capacities), func(i int) state.Visitable { return &x.Capacities[i] })
+		if b.Level() >= feature.PlaceSearch && (x.State != nil) {
+			b.Add(5).AddStruct(x.State != nil, x.State)
+		}
 	} else {
 		state.VisitOptional(v, "quote", &x.Quote)
 		v.String("code", &x.Code)
 		v.String("detail", &x.Detail)
 		state.VisitStructs(v, "stock", &x.Stock)
 		state.VisitStructs(v, "capacities", &x.Capacities)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.State != nil) {
+			state.VisitOptional(v, "state", &x.State)
+		}
 	}
 }
 
@@ -607,6 +674,24 @@ func (x *Quote) Visit(v state.Visitor) {
 		state.VisitStruct(v, "cost", &x.Cost)
 		v.String("because", &x.Because)
 		state.VisitStruct(v, "policy", &x.Policy)
+	}
+}
+
+func (x *QuoteState) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Struct(e, &x.Head).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			Structs(e, len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
+			Structs(e, len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] }).Struct(e, &x.Search))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(25).AddStruct(true, &x.Head).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
+			AddStructs(len(x.Demands), func(i int) state.Visitable { return &x.Demands[i] }).
+			AddStructs(len(x.Resources), func(i int) state.Visitable { return &x.Resources[i] }).AddStruct(true, &x.Search)
+	} else {
+		state.VisitStruct(v, "head", &x.Head)
+		state.VisitStructs(v, "lines", &x.Lines)
+		state.VisitStructs(v, "demands", &x.Demands)
+		state.VisitStructs(v, "resources", &x.Resources)
+		state.VisitStruct(v, "search", &x.Search)
 	}
 }
 
@@ -902,13 +987,23 @@ func (x *Resource) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(7).String(x.Key).String(x.State).Int(x.Round).Bool(x.Final).String(x.Fault).
 			Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }))
+		if e.Level() >= feature.PlaceSearch && (x.Survey != nil || len(x.Loads) > 0) {
+			e.End(e.Fields(2).Optional(e, x.Survey != nil, x.Survey).Strings(e, x.Loads))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Key).String(&x.State).Int(&x.Round).Bool(&x.Final).String(&x.Fault)
 		state.VisitStructs(v, "places", &x.Places)
 		state.VisitStructs(v, "inbound", &x.Inbound)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			state.VisitOptional(v, "survey", &x.Survey)
+			state.VisitStrings(v, "loads", &x.Loads)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(35+len(x.Key)+len(x.State)+len(x.Fault)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] })
+		if b.Level() >= feature.PlaceSearch && (x.Survey != nil || len(x.Loads) > 0) {
+			b.Add(10).AddStruct(x.Survey != nil, x.Survey).AddStrings(x.Loads)
+		}
 	} else {
 		v.String("key", &x.Key)
 		v.String("state", &x.State)
@@ -917,6 +1012,10 @@ func (x *Resource) Visit(v state.Visitor) {
 		v.String("fault", &x.Fault)
 		state.VisitStructs(v, "places", &x.Places)
 		state.VisitStructs(v, "inbound", &x.Inbound)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Survey != nil || len(x.Loads) > 0) {
+			state.VisitOptional(v, "survey", &x.Survey)
+			state.VisitStrings(v, "loads", &x.Loads)
+		}
 	}
 }
 
@@ -961,12 +1060,39 @@ func (x *Rejection) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Search) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Struct(e, &x.Frontier).Int(x.Question).Bool(x.Surveys).Bool(x.HasOverflow).Bool(x.InShadow).Optional(e, x.Shadow != nil, x.Shadow).
+			Int(x.Offers).Optional(e, x.Cause != nil, x.Cause))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "frontier", &x.Frontier)
+		d.Fields(4).Int(&x.Question).Bool(&x.Surveys).Bool(&x.HasOverflow).Bool(&x.InShadow)
+		state.VisitOptional(v, "shadow", &x.Shadow)
+		d.Fields(1).Int(&x.Offers)
+		state.VisitOptional(v, "cause", &x.Cause)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(36).AddStruct(true, &x.Frontier).AddStruct(x.Shadow != nil, x.Shadow).AddStruct(x.Cause != nil, x.Cause)
+	} else {
+		state.VisitStruct(v, "frontier", &x.Frontier)
+		v.Int("question", &x.Question)
+		v.Bool("surveys", &x.Surveys)
+		v.Bool("has_overflow", &x.HasOverflow)
+		v.Bool("in_shadow", &x.InShadow)
+		state.VisitOptional(v, "shadow", &x.Shadow)
+		v.Int("offers", &x.Offers)
+		state.VisitOptional(v, "cause", &x.Cause)
+	}
+}
+
 func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "") {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "") {
 			e.End(e.Fields(1).String(x.Imported))
+		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			e.End(e.Fields(1).String(x.LocationGroup))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -975,10 +1101,16 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.Imports && d.VisitsRare(false) {
 			d.Fields(1).String(&x.Imported)
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(1).String(&x.LocationGroup)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "") {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "") {
 			b.Add(5 + len(x.Imported))
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			b.Add(5 + len(x.LocationGroup))
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -994,8 +1126,11 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "") {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "") {
 			v.String("imported", &x.Imported)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
+			v.String("location_group", &x.LocationGroup)
 		}
 	}
 }
@@ -1003,8 +1138,11 @@ func (x *Extras) Visit(v state.Visitor) {
 func (x *Edit) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
 			e.End(e.Fields(4).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen))
+		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			e.End(e.Fields(1).String(x.LocationGroup))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int(&x.Number)
@@ -1014,21 +1152,30 @@ func (x *Edit) Visit(v state.Visitor) {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			d.Fields(3).String(&x.Service).String(&x.Reservation).Bool(&x.Reopen)
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(1).String(&x.LocationGroup)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
 			b.Add(16+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			b.Add(5 + len(x.LocationGroup))
 		}
 	} else {
 		v.Int("number", &x.Number)
 		state.VisitOptional(v, "destination", &x.Destination)
 		v.Time("promised_by", &x.PromisedBy)
 		v.Bool("backorder", &x.Backorder)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen) {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
 			v.Bool("reopen", &x.Reopen)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
+			v.String("location_group", &x.LocationGroup)
 		}
 	}
 }
@@ -1039,9 +1186,12 @@ func (x *State) Visit(v state.Visitor) {
 			Int(int64(x.PromisedBy)).Optional(e, x.Destination != nil, x.Destination).Bool(x.Backorder).Int(x.Reserved).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			Structs(e, len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] }))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "") {
 			e.End(e.Fields(6).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).
 				Structs(e, len(x.History), func(i int) state.Visitable { return &x.History[i] }).Int(x.Parked).String(x.Imported))
+		}
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			e.End(e.Fields(1).String(x.LocationGroup))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(6).String(&x.Order).String(&x.State).Int(&x.Attempt).Int(&x.Round).Int((*int64)(&x.Placed)).String(&x.Currency)
@@ -1057,13 +1207,19 @@ func (x *State) Visit(v state.Visitor) {
 			state.VisitStructs(v, "history", &x.History)
 			d.Fields(2).Int(&x.Parked).String(&x.Imported)
 		}
+		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
+			d.Fields(1).String(&x.LocationGroup)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(81+len(x.Order)+len(x.State)+len(x.Currency)).AddStruct(true, &x.Origin).AddStruct(x.Destination != nil, x.Destination).
 			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
 			AddStructs(len(x.Decisions), func(i int) state.Visitable { return &x.Decisions[i] })
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "") {
 			b.Add(34+len(x.Service)+len(x.Reservation)+len(x.Imported)).AddStruct(x.Pickup != nil, x.Pickup).
 				AddStructs(len(x.History), func(i int) state.Visitable { return &x.History[i] })
+		}
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+			b.Add(5 + len(x.LocationGroup))
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -1079,13 +1235,16 @@ func (x *State) Visit(v state.Visitor) {
 		v.Int("reserved", &x.Reserved)
 		state.VisitStructs(v, "lines", &x.Lines)
 		state.VisitStructs(v, "decisions", &x.Decisions)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "") {
+		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || len(x.History) > 0 || x.Parked != 0 || x.Imported != "" || x.LocationGroup != "") {
 			state.VisitOptional(v, "pickup", &x.Pickup)
 			v.String("service", &x.Service)
 			v.String("reservation", &x.Reservation)
 			state.VisitStructs(v, "history", &x.History)
 			v.Int("parked", &x.Parked)
 			v.String("imported", &x.Imported)
+		}
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
+			v.String("location_group", &x.LocationGroup)
 		}
 	}
 }

@@ -87,6 +87,7 @@ const (
 	LineQuantity
 	LineBrand
 	LineCategory
+	PlaceGroups // again the same for all offers. Feature levels add their variables at the end
 )
 
 // allocationVariables is the vocabulary of allocation rules.
@@ -111,6 +112,7 @@ var allocationVariables = []Variable{
 	LineQuantity:       {Name: "line.quantity", Kind: KindNumber},
 	LineBrand:          {Name: "line.brand", Kind: KindText},
 	LineCategory:       {Name: "line.category", Kind: KindText},
+	PlaceGroups:        {Name: "place.groups", Kind: KindTexts},
 }
 
 // Rules holds an allocation policy's compiled rules and the facts to evaluate them on.
@@ -147,7 +149,7 @@ func (c *Compiler) CompileRules(list []event.AllocationRule) (*Rules, error) {
 			one.when = e
 			for n := range allocationVariables {
 				r.uses[n] = r.uses[n] || e.UsesVariable(n)
-				offer = offer || n >= PlacePool && e.UsesVariable(n)
+				offer = offer || n >= PlacePool && n <= LineCategory && e.UsesVariable(n)
 			}
 		}
 		if offer {
@@ -200,6 +202,8 @@ const maxCompiled = 4 * maxConditions
 type Compiler struct {
 	vocabulary *Vocabulary
 	cache      map[string]condition
+
+	lacksGroups bool // it has the vocabulary below feature.LocationGroups
 }
 
 type condition struct {
@@ -208,8 +212,12 @@ type condition struct {
 }
 
 func (c *Compiler) initVocabulary() (err error) {
+	variables := allocationVariables
+	if c.lacksGroups {
+		variables = variables[:PlaceGroups]
+	}
 	if c.vocabulary == nil {
-		c.vocabulary, err = NewVocabulary(allocationVariables)
+		c.vocabulary, err = NewVocabulary(variables)
 		c.cache = map[string]condition{}
 	}
 	return err

@@ -43,6 +43,22 @@ func (k *checker) checkStock(p *event.StockPolicy) {
 		k.faultf("epcis.sources[%d] is empty", i)
 	}
 	k.checkProposals(&p.Proposals)
+	k.checkFollowedGroups(p.FollowedGroups)
+}
+
+// MaxFollowedGroups bounds the location groups whose availability is published.
+const MaxFollowedGroups = 64
+
+func (k *checker) checkFollowedGroups(groups []string) {
+	if len(groups) > MaxFollowedGroups {
+		k.faultf("followed_groups: %d, at most %d", len(groups), MaxFollowedGroups)
+		return
+	}
+	for i, group := range groups {
+		if event.CheckName("group", group) != nil || slices.Contains(groups[:i], group) {
+			k.faultf("followed_groups[%d]: %q is no name, or there twice", i, group)
+		}
+	}
 }
 
 func (k *checker) checkShelves(p *event.ShelvesPolicy) {

@@ -278,7 +278,11 @@ func (k *checker) checkConditionalRules(list []event.AllocationRule, names []str
 	if len(list) == 0 {
 		return
 	}
-	if err := k.compiler.initVocabulary(); err != nil {
+	compiler := k.compiler
+	if k.level < feature.LocationGroups {
+		compiler = &Compiler{lacksGroups: true}
+	}
+	if err := compiler.initVocabulary(); err != nil {
 		k.faultf("rules: %v", err)
 		return
 	}
@@ -286,7 +290,7 @@ func (k *checker) checkConditionalRules(list []event.AllocationRule, names []str
 		r := &list[i]
 		field := fmt.Sprintf("rules[%d]", i)
 		names = k.checkRuleName(field, r.Rule, names)
-		if _, fault := k.compiler.compileCached(r.When); fault != nil {
+		if _, fault := compiler.compileCached(r.When); fault != nil {
 			k.addExpressionFault(field+".when", fault)
 		}
 		switch r.Effect {

@@ -95,12 +95,15 @@ func (o *Operator) recordDemand(c operators.Context, e *event.DemandObserved) er
 	return o.advanceReview(c, &event.ReviewRequested{})
 }
 
-// reviewAssortment compares each store's stock with the demand of its catchment.
-func (tx *txn) reviewAssortment() {
-	tx.stores = tx.o.demands.Keys(tx.c, "")
+// reviewDemands compares the stock of some stores with the demand of their catchments.
+func (tx *txn) reviewDemands() {
 	for _, store := range tx.stores {
 		tx.reviewDemand(store)
 	}
+}
+
+// reviewRemovals suggests that stores drop what nobody wants there.
+func (tx *txn) reviewRemovals() {
 	for i := range tx.places {
 		p := &tx.places[i]
 		if p.unsold < tx.policy.RemoveAfter {

@@ -51,8 +51,19 @@ func categoryKey(category string) string {
 	return operators.RowNumber(event.HashContent(nil, category))
 }
 
+// readCategory returns the SKU's category, or "".
+func (tx *txn) readCategory() string {
+	if p := tx.o.Products.Get(tx.c, tx.c.Key()); p != nil {
+		return p.Category
+	}
+	return ""
+}
+
 // readCategoryPrior returns what the SKU's category adds to the peers of its places.
 func (tx *txn) readCategoryPrior(category string) Pace {
+	if category == "" {
+		return Pace{}
+	}
 	learned := tx.o.Priors.Get(tx.c, categoryKey(category))
 	if learned == nil || learned.Demands == 0 {
 		return Pace{}
@@ -62,17 +73,20 @@ func (tx *txn) readCategoryPrior(category string) Pace {
 	return prior
 }
 
-// reportPace tells the category what the SKU sells in a week at a place that sells it.
-func (tx *txn) reportPace(category string) {
-	if tx.now < tx.head.Reported+reportPause {
-		return
-	}
-	var sum Pace
+func (tx *txn) isPaceDue() bool { return tx.now >= tx.head.Reported+reportPause }
+
+// sumUsualPaces sums the places that have sold the SKU for long enough.
+func (tx *txn) sumUsualPaces() (sum Pace) {
 	for i := range tx.places {
 		if row := &tx.places[i].row; row.Stocked >= reportPause && row.Usual.Span > 0 && row.Usual.isActive() {
 			sum = sum.addPace(row.Usual)
 		}
 	}
+	return sum
+}
+
+// reportPace tells the category what the SKU sells in a week at a place that sells it.
+func (tx *txn) reportPace(category string, sum Pace) {
 	if sum.Demands > 0 {
 		tx.head.Reported = tx.now
 		tx.o.Report.Emit(tx.c, categoryKey(category), &Pace{Span: reportPause,

@@ -7,7 +7,7 @@
 //
 // Start at [Operator], then txn.go. The forecast is in posterior.go, and what it must show for a
 // proposal in evidence.go. [Categories] learns its prior, [Catchment] assigns demand to stores, and
-// [Campaigns] broadcasts the campaigns that have not ended.
+// [Campaigns] broadcasts the campaigns that have not ended. An SKU with many places is reviewed in steps (steps.go).
 package proposal
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -19,18 +19,18 @@ const (
 	daysToKnowPace = 7
 )
 
-// estimatePlaces replaces each place's average with its posterior.
-func (tx *txn) estimatePlaces() {
-	if p := tx.o.Products.Get(tx.c, tx.c.Key()); p != nil && p.Category != "" {
-		tx.prior = tx.readCategoryPrior(p.Category)
-		tx.reportPace(p.Category)
-	}
+// poolPaces adds the places to the peers of their campaigns.
+func (tx *txn) poolPaces() {
 	for i := range tx.places {
 		if p := &tx.places[i]; p.pace.isActive() {
 			sum := tx.findPooled(p.campaign)
 			*sum = sum.addPace(p.pace)
 		}
 	}
+}
+
+// estimatePlaces replaces each place's average with its posterior. All places must have been pooled.
+func (tx *txn) estimatePlaces() {
 	for i := range tx.places {
 		p := &tx.places[i]
 		if p.pace.isActive() {
@@ -75,8 +75,8 @@ func (tx *txn) findPooled(k *event.Campaign) *Pace {
 // sumPeers adds up the other places that sell the SKU, and its category, which says nothing about a campaign.
 func (tx *txn) sumPeers(p *place) Pace {
 	sum := *tx.findPooled(p.campaign)
-	if p.pace.isActive() {
-		sum = Pace{Units: sum.Units - p.pace.Units, Span: sum.Span - p.pace.Span, Demands: sum.Demands - p.pace.Demands}
+	if p.pace.isActive() { // the sum lacks it only if campaigns have changed between two steps
+		sum = Pace{Units: max(0, sum.Units-p.pace.Units), Span: max(0, sum.Span-p.pace.Span), Demands: max(0, sum.Demands-p.pace.Demands)}
 	}
 	if p.campaign == nil {
 		sum = sum.addPace(tx.prior)

@@ -42,9 +42,9 @@ func (o *Operator) recordPastDemand(c operators.Context, e *event.DemandImported
 	return nil
 }
 
-// addPastSales moves the imported sales into the paces. Those of a location without stock, such as a web shop,
+// addPastSales moves the imported sales of some locations into the paces. Those of a location without stock, such as a web shop,
 // count where most is free.
-func (tx *txn) addPastSales() {
+func (tx *txn) addPastSales(locations []string) {
 	var fullest *place
 	byLocation := map[string]*place{}
 	for i := range tx.places {
@@ -57,10 +57,10 @@ func (tx *txn) addPastSales() {
 		}
 	}
 	sums := map[*place]PastSales{}
-	tx.o.pastSales.Each(tx.c, "", func(location string, past *PastSales) {
-		p := cmp.Or(byLocation[location], fullest)
+	for _, location := range locations {
+		p, past := cmp.Or(byLocation[location], fullest), tx.o.pastSales.Stored(tx.c, location)
 		sums[p] = PastSales{sums[p].Units + past.Units, sums[p].Demands + past.Demands, max(sums[p].Span, past.Span)}
-	})
+	}
 	for i := range tx.places {
 		p := &tx.places[i]
 		if past, usual := sums[p], &p.row.Usual; past.Units > 0 {
@@ -70,12 +70,11 @@ func (tx *txn) addPastSales() {
 			tx.forecastPlace(p, p.campaign)
 		}
 	}
-	tx.o.pastSales.DeletePrefix(tx.c, "")
-	tx.head.HasPast = false
+	tx.o.pastSales.DeleteKeys(tx.c, locations)
 }
 
-// staysQuiet ends the quiet if its time is over or something was sold.
-func (tx *txn) staysQuiet() bool {
+// updateQuiet ends the quiet if its time is over or something was sold.
+func (tx *txn) updateQuiet() {
 	for i := range tx.places {
 		if row := &tx.places[i].row; row.Stock.Sold != 0 {
 			tx.head.QuietUntil = 0
@@ -86,5 +85,4 @@ func (tx *txn) staysQuiet() bool {
 	if tx.now >= tx.head.QuietUntil {
 		tx.head.QuietUntil = 0
 	}
-	return tx.head.QuietUntil != 0
 }

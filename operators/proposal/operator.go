@@ -41,9 +41,14 @@ type Operator struct {
 
 	heads       operators.Table[Head]      `name:"heads" opts:"main"` // one row
 	fewPlaces   operators.Table[FewPlaces] `name:"few_places" rows:"1"`
-	places      operators.Table[Place]     `name:"places" rows:"maxPlaces"`                 // the others, by location and pool
-	demands     operators.Table[Demand]    `name:"demands" lifetime:"demandDays*state.Day"` // by store
+	places      operators.Table[Place]     `name:"places" rows:"maxPlaces" opts:"piecemeal"` // the others, by location and pool
+	demands     operators.Table[Demand]    `name:"demands" lifetime:"demandDays*state.Day"`  // by store
 	reviewTimer operators.Timer            `name:"review" call:"startReview"`
+
+	// For an SKU with many places.
+	reviews   operators.Table[Review]    `name:"reviews" rows:"1"`
+	earmarked operators.Table[Earmarked] `name:"earmarked" rows:"maxPlaces"` // as places
+	stepTimer operators.Timer            `name:"review_step" call:"continueReview"`
 }
 
 // maxPlaces is as many as the stock of an SKU can have.
@@ -76,6 +81,8 @@ type Place struct {
 	Shortage *Shortage           `v:"shortage"`
 	Slow     bool                `v:"slow"`
 	Delisted bool                `v:"delisted"` // removal was suggested
+
+	OnOrder int64 `v:"on_order" since:"feature.PlaceSearch" rare:"true"` // for the later passes of a [Review]; see countOrdered
 }
 
 // settleTime lets broadcasts arrive, and the prices of several channels follow each other.
@@ -112,7 +119,7 @@ func (o *Operator) advanceReview(c operators.Context, e *event.ReviewRequested) 
 	if !e.Urgent {
 		due = max(due, min(cmp.Or(head.Reviewed, now), now)+pause)
 	}
-	if due < head.Due || head.Due < now {
+	if due < head.Due || head.Due < now || head.Due == now && o.isReviewing(c) {
 		o.scheduleReview(c, head, due)
 	}
 	return nil
@@ -131,13 +138,36 @@ func (o *Operator) startReview(c operators.Context, _ string) error {
 		o.postponeReview(c)
 		return nil
 	}
-	if a := operators.Ask[event.PositionsReported](c, o.AskPositions, c.Key(), &event.PositionsRequested{SKU: c.Key()}); a != nil {
+	o.dropReview(c) // one that has not ended by now has failed, or lost its question in a recovery
+	return o.askPositions(c, "")
+}
+
+func (o *Operator) isReviewing(c operators.Context) bool {
+	return c.Level() >= feature.PlaceSearch && o.reviews.Stored(c, "") != nil
+}
+
+func (o *Operator) dropReview(c operators.Context) {
+	if o.isReviewing(c) {
+		o.reviews.Delete(c, "")
+	}
+}
+
+// needsSteps reports whether an answer belongs to a review in steps, or begins one.
+func (o *Operator) needsSteps(c operators.Context, e *event.PositionsReported) bool {
+	return e.From != "" || e.Next != "" || o.isReviewing(c) ||
+		c.Level() >= feature.PlaceSearch && len(o.demands.FirstKeys(c, "", stepPlaces+1)) > stepPlaces
+}
+
+func (o *Operator) askPositions(c operators.Context, from string) error {
+	question := &event.PositionsRequested{SKU: c.Key(), InSteps: c.Level() >= feature.PlaceSearch, From: from}
+	if a := operators.Ask[event.PositionsReported](c, o.AskPositions, c.Key(), question); a != nil {
 		return o.reviewPositions(c, a)
 	}
 	return nil
 }
 
 func (o *Operator) postponeReview(c operators.Context) {
+	o.dropReview(c)
 	head, _ := o.heads.Get(c, "")
 	o.scheduleReview(c, head, c.LogTime()+readPolicy(c, o.Policies).MaxPause)
 }
@@ -147,16 +177,27 @@ func (o *Operator) reviewPositions(c operators.Context, e *event.PositionsReport
 		o.postponeReview(c)
 		return nil
 	}
-	tx := o.beginTxn(c, e.Places)
-	if tx.head.QuietUntil != 0 && tx.staysQuiet() {
+	if o.needsSteps(c, e) {
+		o.countPositions(c, e)
+		return nil
+	}
+	tx := o.beginTxn(c, c.LogTime())
+	tx.loadAllPlaces(e.Places)
+	if tx.head.QuietUntil != 0 {
+		tx.updateQuiet()
+	}
+	if tx.head.QuietUntil != 0 {
 		tx.commitChanges()
 		return nil
 	}
 	tx.countOrdered(e.Ordered)
+	tx.addToSums()
 	tx.reviewShortages()
 	tx.reviewSlowSellers()
 	tx.reviewPrices()
-	tx.reviewAssortment()
+	tx.stores = o.demands.Keys(c, "")
+	tx.reviewDemands()
+	tx.reviewRemovals()
 	tx.reportProposals()
 	tx.commitChanges()
 	return nil

@@ -107,11 +107,13 @@ func (f *forecast) addPlace(p *forecast) {
 	}
 }
 
-func (f *forecast) campaignName() string {
-	if f.campaign == nil {
+func (f *forecast) campaignName() string { return nameOf(f.campaign) }
+
+func nameOf(k *event.Campaign) string {
+	if k == nil {
 		return ""
 	}
-	return f.campaign.Campaign
+	return k.Campaign
 }
 
 func (f *forecast) outlookAt(now state.Time, confidence string) event.Outlook {

@@ -23,7 +23,7 @@ func (tx *txn) reviewPrices() {
 		tx.reviewSpread(prices)
 	}
 	var open []Repricing
-	for _, f := range tx.sumByCampaign() {
+	for _, f := range tx.sums {
 		was := ""
 		for _, r := range tx.head.Repriced {
 			if r.Campaign == f.campaignName() {
@@ -49,18 +49,17 @@ func (tx *txn) gradePrice(kind string, f *forecast) string {
 	return tx.gradePace(f)
 }
 
-func (tx *txn) sumByCampaign() (sums []forecast) {
+// addToSums adds the places to the sums of their campaigns.
+func (tx *txn) addToSums() {
 	for i := range tx.places {
-		p := &tx.places[i].forecast
-		if j := slices.IndexFunc(sums, func(f forecast) bool { return f.campaign == p.campaign }); j >= 0 {
-			sums[j].addPlace(p)
-			continue
+		p := &tx.places[i]
+		j := slices.IndexFunc(tx.sums, func(f forecast) bool { return f.campaign == p.campaign })
+		if j < 0 {
+			j, tx.sums = len(tx.sums), append(tx.sums, forecast{campaign: p.campaign, left: p.left, unsold: never})
 		}
-		sum := forecast{campaign: p.campaign, left: p.left, unsold: never}
-		sum.addPlace(p)
-		sums = append(sums, sum)
+		tx.sums[j].addPlace(&p.forecast)
+		tx.usualDemands += p.row.Usual.Demands
 	}
-	return sums
 }
 
 // judgePrice returns the direction in which the price should change, if any.
@@ -88,11 +87,7 @@ func (tx *txn) judgePrice(f *forecast, was string) string {
 // isCampaignFailing reports whether a campaign's low sales are more than chance. Within its first day
 // that takes an SKU whose demand is known.
 func (tx *txn) isCampaignFailing(f *forecast) bool {
-	var usual state.Decimal
-	for i := range tx.places {
-		usual += tx.places[i].row.Usual.Demands
-	}
-	known := !tx.usesPosterior || tx.now-f.campaign.From >= state.Day || roundUnits(max(usual, f.pace.Demands)) >= tx.minEvidence
+	known := !tx.usesPosterior || tx.now-f.campaign.From >= state.Day || roundUnits(max(tx.usualDemands, f.pace.Demands)) >= tx.minEvidence
 	return known && tx.isSurelyLeft(f, Pace{}, f.left)
 }
 
@@ -173,8 +168,8 @@ func (tx *txn) isSlow(f *forecast, was bool) bool {
 // if the SKU as a whole is.
 func (tx *txn) reviewSlowSellers() {
 	all := forecast{unsold: never}
-	for i := range tx.places {
-		all.addPlace(&tx.places[i].forecast)
+	for i := range tx.sums {
+		all.addPlace(&tx.sums[i])
 	}
 	if all.free > 0 {
 		tx.reviewBy(tx.now + tx.policy.SlowAfter - all.stocked)

@@ -83,21 +83,7 @@ func (p *place) describeOutlook(now state.Time, confidence string) event.Outlook
 
 // reviewShortages refills the places that have begun to run short, the most urgent first.
 func (tx *txn) reviewShortages() {
-	var needy []*place
-	for i := range tx.places {
-		p := &tx.places[i]
-		tx.updateShortage(p)
-		if p.row.Shortage != nil || !p.usesUsualPace && !tx.isSelling(&p.forecast) {
-			continue
-		}
-		short, full := tx.refillLimits(p)
-		f := p.withOrdered()
-		if cover := tx.estimateSafeCover(p, short); cover < short && tx.countNeeded(p, full) > f.countSupply() {
-			needy = append(needy, p)
-		} else if f.countSupply() > 0 {
-			tx.reviewBy(tx.now + max(cover-short, short/8, tx.policy.MinPause))
-		}
-	}
+	needy := tx.listNeedy()
 	if len(needy) == 0 {
 		return
 	}
@@ -110,15 +96,48 @@ func (tx *txn) reviewShortages() {
 	}
 }
 
+// listNeedy ends the shortages that are over, and returns the places that have begun to run short.
+func (tx *txn) listNeedy() (needy []*place) {
+	for i := range tx.places {
+		p := &tx.places[i]
+		p.noteArrival()
+		tx.updateShortage(p)
+		if tx.isNeedy(p) {
+			needy = append(needy, p)
+		}
+	}
+	return needy
+}
+
+// isNeedy reports whether a place has begun to run short. If not, it has the SKU reviewed when that may be so.
+func (tx *txn) isNeedy(p *place) bool {
+	if p.row.Shortage != nil || !p.usesUsualPace && !tx.isSelling(&p.forecast) {
+		return false
+	}
+	short, full := tx.refillLimits(p)
+	f, cover := p.withOrdered(), tx.estimateSafeCover(p, short)
+	if cover < short && tx.countNeeded(p, full) > f.countSupply() {
+		return true
+	}
+	if f.countSupply() > 0 {
+		tx.reviewBy(tx.now + max(cover-short, short/8, tx.policy.MinPause))
+	}
+	return false
+}
+
+// noteArrival counts what was supplied since the last review towards the place's shortage.
+func (p *place) noteArrival() {
+	if s := p.row.Shortage; s != nil && p.arrived > 0 {
+		p.row.Shortage = &Shortage{Since: s.Since, Suggested: s.Suggested, Arrived: s.Arrived + p.arrived}
+	}
+}
+
 // updateShortage ends a shortage once the suggestion was followed or the cover is half way to full.
 // Supplier orders may not be reported, so the rest of a partial delivery is awaited for a lead time.
 func (tx *txn) updateShortage(p *place) {
 	s := p.row.Shortage
 	if s == nil {
 		return
-	}
-	if p.arrived > 0 {
-		s = &Shortage{Since: s.Since, Suggested: s.Suggested, Arrived: s.Arrived + p.arrived}
 	}
 	short, full := tx.refillLimits(p)
 	overdue := s.Since + tx.policy.LeadTime + tx.policy.LeadTime/4
@@ -131,21 +150,31 @@ func (tx *txn) updateShortage(p *place) {
 	p.row.Shortage = s
 }
 
-// listDonors returns, by owner, the places that can spare units, the longest cover first.
-func (tx *txn) listDonors() map[string][]*place {
-	earmarked := map[string]int64{}
+// visitEarmarks visits the earmarks of the places' shortages that still count.
+func (tx *txn) visitEarmarks(visit func(Earmark)) {
 	for i := range tx.places {
 		if s := tx.places[i].row.Shortage; s != nil && tx.now < s.Since+tx.policy.LeadTime {
 			for _, e := range s.Earmarks {
-				earmarked[e.Place] += e.Units
+				visit(e)
 			}
 		}
 	}
+}
+
+// countSpare returns how many units a place can give away, or less than 1.
+func (tx *txn) countSpare(p *place, earmarked int64) int64 {
+	_, full := tx.coverLimits(&p.forecast)
+	return p.free - earmarked - tx.countKept(p, mulDiv(full, tx.policy.DonorKeeps, state.One))
+}
+
+// listDonors returns, by owner, the places that can spare units, the longest cover first.
+func (tx *txn) listDonors() map[string][]*place {
+	earmarked := map[string]int64{}
+	tx.visitEarmarks(func(e Earmark) { earmarked[e.Place] += e.Units })
 	var all []*place
 	for i := range tx.places {
 		p := &tx.places[i]
-		_, full := tx.coverLimits(&p.forecast)
-		p.spare = p.free - earmarked[p.key] - tx.countKept(p, mulDiv(full, tx.policy.DonorKeeps, state.One))
+		p.spare = tx.countSpare(p, earmarked[p.key])
 		if p.spare > 0 {
 			all = append(all, p)
 		}

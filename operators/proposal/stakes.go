@@ -25,30 +25,42 @@ func (tx *txn) reportProposals() {
 		return
 	}
 	a := appraisal{txn: tx}
-	for i := range tx.places {
-		p := &tx.places[i]
-		if p.row.Shortage != nil {
-			a.addShortage(p)
-		}
-		if p.row.Delisted && p.free > 0 {
-			item := ProposalItem{Kind: event.AssortmentRemove, Location: p.row.Stock.Location, Pool: p.row.Stock.Pool, Quantity: p.free}
-			line := a.addProposal(item, "")
-			line.Stake = line.PriceQuantity(p.free, tx.policy.PriceStep)
-			line.Confidence = tx.gradeSurplus(&p.forecast)
-		}
-	}
-	for _, change := range tx.head.Repriced {
-		a.addRepricing(change)
-	}
-	for _, store := range tx.stores {
-		a.addDemand(store)
-	}
+	a.addPlaces()
+	a.addRepricings()
+	a.addDemands()
 	if len(a.proposals) == 0 && !tx.head.Listed {
 		return
 	}
 	done := tx.o.Worklists.ReportAll(tx.c, a.proposals)
 	if tx.head.Listed = len(a.proposals) > 0 || !done; !done {
 		tx.reviewBy(tx.now + state.Second)
+	}
+}
+
+func (a *appraisal) addPlaces() {
+	for i := range a.places {
+		p := &a.places[i]
+		if p.row.Shortage != nil {
+			a.addShortage(p)
+		}
+		if p.row.Delisted && p.free > 0 {
+			item := ProposalItem{Kind: event.AssortmentRemove, Location: p.row.Stock.Location, Pool: p.row.Stock.Pool, Quantity: p.free}
+			line := a.addProposal(item, "")
+			line.Stake = line.PriceQuantity(p.free, a.policy.PriceStep)
+			line.Confidence = a.gradeSurplus(&p.forecast)
+		}
+	}
+}
+
+func (a *appraisal) addRepricings() {
+	for _, change := range a.head.Repriced {
+		a.addRepricing(change)
+	}
+}
+
+func (a *appraisal) addDemands() {
+	for _, store := range a.stores {
+		a.addDemand(store)
 	}
 }
 
@@ -100,13 +112,7 @@ func (a *appraisal) addRepricing(change Repricing) {
 	if change.Kind == event.PriceDown {
 		item.Kind, step = event.ProposalPriceDown, -step
 	}
-	var sum forecast
-	for i := range a.places {
-		if p := &a.places[i]; p.campaignName() == change.Campaign {
-			sum.campaign = p.campaign
-			sum.addPlace(&p.forecast)
-		}
-	}
+	sum := a.sums[slices.IndexFunc(a.sums, func(f forecast) bool { return f.campaignName() == change.Campaign })]
 	if item.Quantity = sum.countSupply(); item.Quantity > 0 {
 		line := a.addProposal(item, change.Campaign)
 		line.Stake, line.Suggested = line.PriceQuantity(item.Quantity, a.policy.PriceStep), mulDiv(line.Price, state.One+step, state.One)

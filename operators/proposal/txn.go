@@ -11,7 +11,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// txn is the working state of one review.
+// txn is the working state of one review, or of one step of it.
 type txn struct {
 	o      *Operator
 	c      operators.Context
@@ -29,6 +29,11 @@ type txn struct {
 	minEvidence   int64
 	prior         Pace // of the category
 	pooled        []pooledPace
+
+	campaigns    []*event.Campaign // that are running
+	sums         []forecast        // of all places, by campaign
+	usualDemands state.Decimal     // of all places
+	isInSteps    bool              // places has only some
 }
 
 // place is the working copy of a Place row.
@@ -52,28 +57,45 @@ const (
 	campaignReviews = 32
 )
 
-func (o *Operator) beginTxn(c operators.Context, stock []event.StockPosition) *txn {
+// beginTxn starts a review, or a step of one, that counts time up to now.
+func (o *Operator) beginTxn(c operators.Context, now state.Time) *txn {
 	tx := operators.Scratch[txn](c)
-	*tx = txn{o: o, c: c, policy: readPolicy(c, o.Policies), now: c.LogTime(), scale: o.readScale(c),
-		places: slices.Grow(tx.places[:0], len(stock))[:len(stock)], pooled: tx.pooled[:0]}
+	*tx = txn{o: o, c: c, policy: readPolicy(c, o.Policies), now: now, scale: o.readScale(c),
+		places: tx.places[:0], pooled: tx.pooled[:0], sums: tx.sums[:0]}
 	tx.minEvidence = policy.MinEvidence(c.Level(), tx.policy)
 	tx.usesPosterior = tx.minEvidence > 0
 	tx.head, _ = o.heads.Get(c, "")
-	few, _ := o.fewPlaces.Get(c, "")
-	tx.few = few.Places
-	campaigns := tx.listCampaigns()
+	return tx
+}
+
+// loadAllPlaces prepares a review in one call.
+func (tx *txn) loadAllPlaces(stock []event.StockPosition) {
+	few, _ := tx.o.fewPlaces.Get(tx.c, "")
+	tx.few, tx.campaigns = few.Places, tx.listCampaigns()
+	tx.loadPlaces(stock)
+	if tx.head.HasPast && len(stock) > 0 {
+		tx.addPastSales(tx.o.pastSales.Keys(tx.c, ""))
+		tx.head.HasPast = false
+	}
+	if !tx.usesPosterior {
+		return
+	}
+	category := tx.readCategory()
+	tx.prior = tx.readCategoryPrior(category)
+	if category != "" && tx.isPaceDue() {
+		tx.reportPace(category, tx.sumUsualPaces())
+	}
+	tx.poolPaces()
+	tx.estimatePlaces()
+}
+
+func (tx *txn) loadPlaces(stock []event.StockPosition) {
+	tx.places = slices.Grow(tx.places[:0], len(stock))[:len(stock)]
 	for i := range stock {
 		p := &tx.places[i]
 		tx.loadPlace(p, &stock[i], i)
-		tx.forecastPlace(p, tx.findCampaign(campaigns, stock[i].Location))
+		tx.forecastPlace(p, tx.findCampaign(tx.campaigns, stock[i].Location))
 	}
-	if tx.head.HasPast && len(stock) > 0 {
-		tx.addPastSales()
-	}
-	if tx.usesPosterior {
-		tx.estimatePlaces()
-	}
-	return tx
 }
 
 // loadPlace reads a place's row and adds the sales since the last review.
@@ -197,13 +219,18 @@ func (tx *txn) raiseAlert(kind string, p *place, quantity int64, confidence stri
 		Here: p.free, Quantity: quantity, Outlook: new(p.describeOutlook(tx.now, confidence))})
 }
 
-// commitChanges writes what has changed and schedules the next review. Without stock none is needed.
+// commitChanges writes what has changed and schedules the next review.
 func (tx *txn) commitChanges() {
 	tx.storePlaces()
 	stocked := false
 	for i := range tx.places {
 		stocked = stocked || tx.places[i].countSupply() > 0
 	}
+	tx.scheduleNext(stocked)
+}
+
+// scheduleNext ends a review. Without stock no further one is needed.
+func (tx *txn) scheduleNext(stocked bool) {
 	pause := state.Time(0)
 	if stocked {
 		pause = min(max(2*tx.head.Pause, tx.policy.MinPause), tx.policy.MaxPause)
@@ -258,7 +285,7 @@ func isSamePlace(a, b *event.StockPosition) bool {
 // storePlaces writes the places that have changed.
 func (tx *txn) storePlaces() {
 	o, c := tx.o, tx.c
-	mayShare, few := c.Level() >= feature.FewPlaces && len(tx.places) <= maxFewPlaces, tx.few
+	mayShare, few := c.Level() >= feature.FewPlaces && !tx.isInSteps && len(tx.places) <= maxFewPlaces, tx.few
 	for i, copied := 0, false; i < len(tx.places); i++ {
 		p := &tx.places[i]
 		if p.row == p.idle {

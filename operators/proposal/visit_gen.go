@@ -88,9 +88,12 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Priors = operators.Reads[Pace](d, "category_paces")
 	o.heads = operators.Keeps[Head](d, "heads", operators.Main())
 	o.fewPlaces = operators.Keeps[FewPlaces](d, "few_places", operators.MaxRows(1))
-	o.places = operators.Keeps[Place](d, "places", operators.MaxRows(maxPlaces))
+	o.places = operators.Keeps[Place](d, "places", operators.Piecemeal(), operators.MaxRows(maxPlaces))
 	o.demands = operators.Keeps[Demand](d, "demands", operators.Lifetime(demandDays*state.Day))
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.startReview)
+	o.reviews = operators.Keeps[Review](d, "reviews", operators.MaxRows(1))
+	o.earmarked = operators.Keeps[Earmarked](d, "earmarked", operators.MaxRows(maxPlaces))
+	o.stepTimer = operators.OnTimer(d, "review_step", operators.LogClock, o.continueReview)
 }
 
 func (x *Demand) Visit(v state.Visitor) {
@@ -202,6 +205,33 @@ func (x *CouponDistricts) Visit(v state.Visitor) {
 	}
 }
 
+func (x *RankedPlace) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Key).Int(int64(x.Cover)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Key).Int((*int64)(&x.Cover)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(23 + len(x.Key))
+	} else {
+		v.String("key", &x.Key)
+		v.Time("cover", &x.Cover)
+		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Earmarked) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Review)).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Review)).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("review", &x.Review)
+		v.Int("units", &x.Units)
+	}
+}
+
 func (x *PastSales) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(3).Int(x.Units).Int(x.Demands).Int(int64(x.Span)))
@@ -304,6 +334,9 @@ func (x *Place) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Struct(e, &x.Stock).Int(int64(x.At)).Struct(e, &x.Usual).String(x.Campaign).Struct(e, &x.Promoted).Int(int64(x.Stocked)).
 			Int(int64(x.Unsold)).Optional(e, x.Shortage != nil, x.Shortage).Bool(x.Slow).Bool(x.Delisted))
+		if e.Level() >= feature.PlaceSearch && (x.OnOrder != 0) {
+			e.End(e.Fields(1).Int(x.OnOrder))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "stock", &x.Stock)
 		d.Fields(1).Int((*int64)(&x.At))
@@ -313,8 +346,14 @@ func (x *Place) Visit(v state.Visitor) {
 		d.Fields(2).Int((*int64)(&x.Stocked)).Int((*int64)(&x.Unsold))
 		state.VisitOptional(v, "shortage", &x.Shortage)
 		d.Fields(2).Bool(&x.Slow).Bool(&x.Delisted)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.OnOrder)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(54+len(x.Campaign)).AddStruct(true, &x.Stock).AddStruct(true, &x.Usual).AddStruct(true, &x.Promoted).AddStruct(x.Shortage != nil, x.Shortage)
+		if b.Level() >= feature.PlaceSearch && (x.OnOrder != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "stock", &x.Stock)
 		v.Time("at", &x.At)
@@ -326,6 +365,9 @@ func (x *Place) Visit(v state.Visitor) {
 		state.VisitOptional(v, "shortage", &x.Shortage)
 		v.Bool("slow", &x.Slow)
 		v.Bool("delisted", &x.Delisted)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.OnOrder != 0) {
+			v.Int("on_order", &x.OnOrder)
+		}
 	}
 }
 
@@ -393,6 +435,82 @@ func (x *Earmark) Visit(v state.Visitor) {
 	} else {
 		v.String("place", &x.Place)
 		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Review) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(14).Int(int64(x.Now)).Int(x.Pass).String(x.From).Int(int64(x.Next)).
+			Structs(e, len(x.Pooled), func(i int) state.Visitable { return &x.Pooled[i] }).Struct(e, &x.Category).Struct(e, &x.Fullest).Bool(x.Stocked).
+			Structs(e, len(x.Sums), func(i int) state.Visitable { return &x.Sums[i] }).Int(int64(x.UsualDemands)).
+			Structs(e, len(x.Needy), func(i int) state.Visitable { return &x.Needy[i] }).Structs(e, len(x.Donors), func(i int) state.Visitable { return &x.Donors[i] }).
+			Bool(x.HasMoreNeedy).Int(x.Refilled))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).Int((*int64)(&x.Now)).Int(&x.Pass).String(&x.From).Int((*int64)(&x.Next))
+		state.VisitStructs(v, "pooled", &x.Pooled)
+		state.VisitStruct(v, "category", &x.Category)
+		state.VisitStruct(v, "fullest", &x.Fullest)
+		d.Fields(1).Bool(&x.Stocked)
+		state.VisitStructs(v, "sums", &x.Sums)
+		d.Fields(1).Int((*int64)(&x.UsualDemands))
+		state.VisitStructs(v, "needy", &x.Needy)
+		state.VisitStructs(v, "donors", &x.Donors)
+		d.Fields(2).Bool(&x.HasMoreNeedy).Int(&x.Refilled)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(82+len(x.From)).AddStructs(len(x.Pooled), func(i int) state.Visitable { return &x.Pooled[i] }).AddStruct(true, &x.Category).AddStruct(true, &x.Fullest).
+			AddStructs(len(x.Sums), func(i int) state.Visitable { return &x.Sums[i] }).AddStructs(len(x.Needy), func(i int) state.Visitable { return &x.Needy[i] }).
+			AddStructs(len(x.Donors), func(i int) state.Visitable { return &x.Donors[i] })
+	} else {
+		v.Time("now", &x.Now)
+		v.Int("pass", &x.Pass)
+		v.String("from", &x.From)
+		v.Time("next", &x.Next)
+		state.VisitStructs(v, "pooled", &x.Pooled)
+		state.VisitStruct(v, "category", &x.Category)
+		state.VisitStruct(v, "fullest", &x.Fullest)
+		v.Bool("stocked", &x.Stocked)
+		state.VisitStructs(v, "sums", &x.Sums)
+		v.Decimal("usual_demands", &x.UsualDemands)
+		state.VisitStructs(v, "needy", &x.Needy)
+		state.VisitStructs(v, "donors", &x.Donors)
+		v.Bool("has_more_needy", &x.HasMoreNeedy)
+		v.Int("refilled", &x.Refilled)
+	}
+}
+
+func (x *PooledPace) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Uint(x.Campaign).Struct(e, &x.Sum))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Uint(&x.Campaign)
+		state.VisitStruct(v, "sum", &x.Sum)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(14).AddStruct(true, &x.Sum)
+	} else {
+		v.Uint("campaign", &x.Campaign)
+		state.VisitStruct(v, "sum", &x.Sum)
+	}
+}
+
+func (x *CampaignSum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Uint(x.Campaign).Int(x.Free).Int(x.InTransit).Struct(e, &x.Pace).Int(int64(x.PerDay)).Int(int64(x.Stocked)).Int(int64(x.Unsold)).
+			Int(int64(x.Left)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).Uint(&x.Campaign).Int(&x.Free).Int(&x.InTransit)
+		state.VisitStruct(v, "pace", &x.Pace)
+		d.Fields(4).Int((*int64)(&x.PerDay)).Int((*int64)(&x.Stocked)).Int((*int64)(&x.Unsold)).Int((*int64)(&x.Left))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(68).AddStruct(true, &x.Pace)
+	} else {
+		v.Uint("campaign", &x.Campaign)
+		v.Int("free", &x.Free)
+		v.Int("in_transit", &x.InTransit)
+		state.VisitStruct(v, "pace", &x.Pace)
+		v.Decimal("per_day", &x.PerDay)
+		v.Time("stocked", &x.Stocked)
+		v.Time("unsold", &x.Unsold)
+		v.Time("left", &x.Left)
 	}
 }
 

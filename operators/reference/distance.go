@@ -31,6 +31,12 @@ func (p Point) MetresTo(q Point) int64 {
 	return metresOf(squareRoot(along.plus(across.times(mulFixed(p.cosine, q.cosine)))))
 }
 
+// PriceDistance prices a distance at a price for each kilometre, rounded down.
+func PriceDistance(price state.Decimal, metres int64) state.Decimal {
+	km, rest := state.Decimal(metres/1000), state.Decimal(metres%1000)
+	return price*km + price*rest/1000
+}
+
 // Distances remembers recent results of [Metres], for callers that mostly measure between locations.
 // The zero value is ready. It is not safe for concurrent use.
 type Distances struct{ known map[[4]state.Decimal]int64 }
@@ -231,6 +237,14 @@ func NewPosition(lat, lon state.Decimal) Position {
 		x: withSign(mulFixed(ring, estimateSine(absDiff(90*degree, turn))), 90*degree-turn),
 		y: withSign(mulFixed(ring, estimateSine(min(turn, 180*degree-turn))), east),
 		z: withSign(estimateSine(absDiff(north, 0)), north)}
+}
+
+// InMetres returns the position's coordinates from the centre of the Earth, each to within a metre.
+func (p *Position) InMetres() (axes [3]int32) {
+	for i, axis := range [...]int64{p.x, p.y, p.z} {
+		axes[i] = int32(axis >> 30 * EarthRadius >> 31)
+	}
+	return axes
 }
 
 func withSign(fixed uint64, of int64) int64 {

@@ -44,6 +44,8 @@ type Operator struct {
 	StaffIndex operators.Publication[StaffRef]       `name:"owners"`    // rows: [IdentifierPrefix] and the employee
 	Gates      operators.Publication[Gate]           `name:"gates"`     // see [GateIndex]
 
+	Members operators.Publication[Member] `name:"location_groups" since:"feature.LocationGroups"`
+
 	ExchangeRate  operators.In[event.ExchangeRate]          `call:"updateExchangeRate" topic:"reference" key:"ExchangeRateKey(e)" since:"feature.HomeCurrency"`
 	ExchangeRates operators.Publication[event.ExchangeRate] `name:"exchange_rates" since:"feature.HomeCurrency"`                                // see [Convert]
 	RateMissing   operators.In[event.ExchangeRateMissing]   `name:"exchange_rate.missing" call:"alertMissingRate" since:"feature.HomeCurrency"` // from homes, to the [MissingRateKey]
@@ -104,9 +106,13 @@ func (o *Operator) updateLocation(c operators.Context, e *event.Location) error 
 				operators.Public(e.Timezone))
 		}
 	}
+	before := o.Locations.Get(c, e.Location)
 	newest, err := publishLatest(o, c, o.Locations, e.Location, e, e.Deleted, func(e *event.Location) error {
-		return cmp.Or(checkLocation(e), checkSites(e, c.Level()))
+		return cmp.Or(checkLocation(e), checkSites(e, c.Level()), checkGroups(e))
 	})
+	if newest {
+		o.indexGroups(c, before, e)
+	}
 	if newest && c.Level() >= feature.EPCIS {
 		updateIndex(o, c, o.Sites, listSiteRows(e), Site{Location: e.Location})
 	}

@@ -62,6 +62,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Sites = operators.Publishes[Site](d, "sites")
 	o.StaffIndex = operators.Publishes[StaffRef](d, "owners")
 	o.Gates = operators.Publishes[Gate](d, "gates")
+	o.Members = operators.Publishes[Member](d, "location_groups")
+	o.Members.Since = feature.LocationGroups
 	o.ExchangeRate = operators.On(d, operators.InputType[event.ExchangeRate](), o.updateExchangeRate)
 	o.ExchangeRate.Source = &operators.Source{Topic: "reference", Key: func(v state.Visitable) string { e := v.(*event.ExchangeRate); return ExchangeRateKey(e) }}
 	o.ExchangeRate.Since = feature.HomeCurrency
@@ -97,6 +99,18 @@ func (x *RateAlert) Visit(v state.Visitor) {
 	} else {
 		v.String("day", &x.Day)
 		v.Time("raised", &x.Raised)
+	}
+}
+
+func (x *Member) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Location))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Location)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Location))
+	} else {
+		v.String("location", &x.Location)
 	}
 }
 

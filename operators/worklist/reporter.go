@@ -3,6 +3,7 @@ package worklist
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // Reporter is the part of a proposing stage that keeps the worklists up to date. It remembers what it has
@@ -24,6 +25,8 @@ type Change struct {
 type Entry struct {
 	Proposal Proposal `v:"proposal"`
 	Answer   *Answer  `v:"answer"` // nil: it is open
+
+	Seen state.Time `v:"seen" since:"feature.PlaceSearch" rare:"true"` // see [Reporter.ReportSeen]
 }
 
 // maxChanges bounds the messages of one call.
@@ -63,6 +66,28 @@ func (o *Reporter) ReportAll(c operators.Context, proposals []Proposal) (done bo
 		}
 	}
 	return true
+}
+
+// ReportSeen and [Reporter.EndUnseen] are ReportAll in steps. All steps name the same time.
+func (o *Reporter) ReportSeen(c operators.Context, at state.Time, proposals []Proposal) {
+	for i := range proposals {
+		o.ReportProposal(c, &proposals[i])
+		if entry := *o.FindEntry(c, &proposals[i]); entry.Seen != at {
+			entry.Seen = at
+			o.reported.Set(c, proposals[i].reportedKey(), entry)
+		}
+	}
+}
+
+// EndUnseen looks at so many reported proposals from a row key on, and ends those that were not seen at a time. It returns where to go on, or "".
+func (o *Reporter) EndUnseen(c operators.Context, at state.Time, from string, limit int) (next string) {
+	entries, next := o.reported.Page(c, "", from, limit)
+	for i := range entries {
+		if entries[i].Seen != at {
+			o.EndProposal(c, &entries[i].Proposal)
+		}
+	}
+	return next
 }
 
 // ReportProposal reports a proposal if it is new or has changed, and returns whether it did.
@@ -105,7 +130,7 @@ func (o *Reporter) EndProposal(c operators.Context, p *Proposal) {
 
 func (o *Reporter) noteAnswer(c operators.Context, e *Entry) error {
 	if entry := o.FindEntry(c, &e.Proposal); entry != nil {
-		o.reported.Set(c, e.Proposal.reportedKey(), Entry{Proposal: entry.Proposal, Answer: e.Answer})
+		o.reported.Set(c, e.Proposal.reportedKey(), Entry{Proposal: entry.Proposal, Answer: e.Answer, Seen: entry.Seen})
 	}
 	return nil
 }

@@ -254,10 +254,25 @@ func (x *Change) Visit(v state.Visitor) {
 func (x *Entry) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Struct(e, &x.Proposal).Optional(e, x.Answer != nil, x.Answer))
+		if e.Level() >= feature.PlaceSearch && (x.Seen != 0) {
+			e.End(e.Fields(1).Int(int64(x.Seen)))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "proposal", &x.Proposal)
+		state.VisitOptional(v, "answer", &x.Answer)
+		if d.Level() >= feature.PlaceSearch && d.VisitsRare(false) {
+			d.Fields(1).Int((*int64)(&x.Seen))
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10).AddStruct(true, &x.Proposal).AddStruct(x.Answer != nil, x.Answer)
+		if b.Level() >= feature.PlaceSearch && (x.Seen != 0) {
+			b.Add(9)
+		}
 	} else {
 		state.VisitStruct(v, "proposal", &x.Proposal)
 		state.VisitOptional(v, "answer", &x.Answer)
+		if v.Level() >= feature.PlaceSearch && state.VisitsRare(v, x.Seen != 0) {
+			v.Time("seen", &x.Seen)
+		}
 	}
 }

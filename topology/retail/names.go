@@ -98,6 +98,7 @@ const (
 	TopicCredits      = outline.TopicCredits
 	TopicService      = outline.TopicService
 	TopicSegments     = outline.TopicSegments
+	TopicAvailability = outline.TopicAvailability
 	TopicDeadLetters  = outline.TopicDeadLetters
 )
 

@@ -9,10 +9,13 @@ import (
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/order"
 )
 
 // decisionAPI explains a decision by its id.
 type decisionAPI struct {
+	cluster connectors.Cluster
 	stages  *backend.Stages
 	answers *backend.Answers
 }
@@ -24,17 +27,21 @@ func addDecisionRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &decisionAPI{stages: parts.Stages, answers: parts.Answers}
+	a := &decisionAPI{cluster: parts.Cluster, stages: parts.Stages, answers: parts.Answers}
 	route.Add(r, route.Route{Pattern: "GET /v1/decisions/{id}", Rule: access.Allow(access.ScopeOwn, access.RoleOrders),
 		ID: "get-decision", Summary: "A decision with its full explanation", Response: r.Schemas.DescribeAnswer(q, "Decision")},
 		func(ctx context.Context, in *decisionInput) (*route.RawResponse, error) {
+			if in.WhyNot != "" {
+				return a.explainLoss(ctx, in)
+			}
 			return a.queryDecision(ctx, in.ID, in.Consistency)
 		})
 }
 
 type decisionInput struct {
 	route.ReadInput
-	ID string `path:"id" doc:"decision id"`
+	ID     string `path:"id" doc:"decision id"`
+	WhyNot string `query:"why_not" doc:"a location: the answer also says why it did not serve"`
 }
 
 // queryDecision finds the key that made a decision, and queries the decision there.
@@ -48,4 +55,27 @@ func (a *decisionAPI) queryDecision(ctx context.Context, id string, consistency 
 	}
 	answer, index, err := a.stages.AskByID(ctx, stage, "decision", key, id, consistency)
 	return a.answers.Reveal(ctx, "decision "+id, answer, index, err)
+}
+
+// explainLoss is queryDecision for a decision about an order, with the reason why a location did not serve it.
+func (a *decisionAPI) explainLoss(ctx context.Context, in *decisionInput) (*route.RawResponse, error) {
+	what := "decision " + in.ID
+	if err := backend.CheckKey("why_not", in.WhyNot); err != nil {
+		return nil, err
+	}
+	if err := requireLevel(a.cluster, feature.PlaceSearch, "why_not needs"); err != nil {
+		return nil, err
+	}
+	stage, key, err := a.stages.FindDecision(ctx, in.ID)
+	if err != nil {
+		return nil, problem.Of(what, err)
+	}
+	if stage != "allocation" {
+		return nil, problem.New(http.StatusBadRequest, problem.CodeBadParameter, "why_not is for decisions about orders and reservations, and "+in.ID+" is none")
+	}
+	answer, index, err := backend.Query[order.DecisionState](ctx, a.stages, stage, "decision", key, &order.DecisionQuestion{ID: in.ID, WhyNot: in.WhyNot}, in.Consistency)
+	if err != nil {
+		return nil, problem.Of(what, err)
+	}
+	return a.answers.Reveal(ctx, what, answer, index, nil)
 }

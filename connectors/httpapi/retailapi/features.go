@@ -13,6 +13,7 @@ func Features() []httpapi.Feature {
 	return []httpapi.Feature{
 		{Domain: newDomain()},
 		{AddRoutes: addStockRoutes},
+		{AddRoutes: addAvailabilityRoutes},
 		{AddRoutes: addTagRoutes},
 		{AddRoutes: addEPCISRoutes},
 		{AddRoutes: addOrderRoutes},

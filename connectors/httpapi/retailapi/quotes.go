@@ -57,7 +57,7 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 			return nil, problem.Of("quote", err)
 		}
 	}
-	for { // each turn answers all that is missing; an order asks its SKUs once, and a capacity for at most three days
+	for { // each turn answers all that is missing, and takes the order one step further
 		answer, index, err := backend.Query[order.QuoteAnswer](ctx, a.stages, "allocation", "quote", placed.Lines[0].SKU, q, in.Consistency)
 		switch {
 		case err != nil:
@@ -69,6 +69,9 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 		case len(answer.Stock)+len(answer.Capacities) == 0:
 			return nil, problem.Of("quote", errors.New("the order has come to no decision"))
 		}
+		if answer.State != nil {
+			q.State, q.Stock, q.Capacities = answer.State, nil, nil
+		}
 		if q.Stock, err = a.askAvailability(ctx, "inventory", q.Stock, answer.Stock, in.Consistency); err == nil {
 			q.Capacities, err = a.askAvailability(ctx, "capacity", q.Capacities, answer.Capacities, in.Consistency)
 		}
@@ -78,13 +81,12 @@ func (a *quoteAPI) quoteOrder(ctx context.Context, in *quoteInput) (*route.RawRe
 	}
 }
 
-// askAvailability appends the answers of a stage's keys. It asks several at once, so that they share the check of leadership.
+// askAvailability appends the answers of a stage's keys.
 func (a *quoteAPI) askAvailability(ctx context.Context, stage string, known []event.AvailabilityAnswered, questions []event.AvailabilityRequested,
 	consistency connectors.Consistency) ([]event.AvailabilityAnswered, error) {
-	const atOnce = 32
 	answers := make([]event.AvailabilityAnswered, len(questions))
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(atOnce)
+	group.SetLimit(questionsAtOnce)
 	for i := range questions {
 		group.Go(func() error {
 			answer, _, err := backend.Query[event.AvailabilityAnswered](ctx, a.stages, stage, "availability", questions[i].Resource, &questions[i], consistency)

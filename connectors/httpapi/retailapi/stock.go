@@ -8,10 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/connectors/httpapi/backend"
 	"anabranch.dev/connectors/httpapi/problem"
 	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/state"
@@ -19,12 +21,18 @@ import (
 
 // stockAPI shows the stock of an SKU.
 type stockAPI struct {
-	stages *backend.Stages
+	stages  *backend.Stages
+	cluster connectors.Cluster
 }
 
 // addStockRoutes adds the route of stock. It is no lookup, because it reads a position.
 func addStockRoutes(r *route.Router, parts backend.Parts) {
-	r.AllowLookup(route.Lookup{Path: "/v1/bids/{sku}", Rule: access.Allow(access.ScopeNone, access.RoleStock)})
+	a := &stockAPI{stages: parts.Stages, cluster: parts.Cluster}
+	bids := route.Lookup{Path: "/v1/bids/{sku}", Rule: access.Allow(access.ScopeNone, access.RoleStock)}
+	if findShipped(parts.Plan, "inventory", "bids_page") != nil {
+		bids.Ask = a.askBidPrices
+	}
+	r.AllowLookup(bids)
 	r.AllowList("locations", access.AnyToken)
 	r.AllowList("products", access.AnyToken)
 	r.AllowList("stock", access.Allow(access.ScopeOwn, access.RoleStock))
@@ -34,7 +42,6 @@ func addStockRoutes(r *route.Router, parts backend.Parts) {
 	if q == nil {
 		return
 	}
-	a := &stockAPI{stages: parts.Stages}
 	route.Add(r, route.Route{Pattern: "GET /v1/stock/{sku}", Rule: access.Allow(access.ScopeAny, access.RoleStock),
 		ID: "get-stock", Summary: "Stock of an SKU per location and pool", Response: r.Schemas.DescribeAnswer(q, "Stock")}, a.getStock)
 }
@@ -47,6 +54,9 @@ type stockInput struct {
 	Open     bool   `query:"open" doc:"only stores that are open and can promise something"`
 	Quantity int64  `query:"quantity" minimum:"1" doc:"only places that can promise this many units; of weighed goods, thousandths"`
 	At       string `query:"at" doc:"the time for which opening hours are told, in RFC 3339; default: now. The stock is always that of now" example:"2026-11-20T18:30:00Z"`
+
+	LocationGroup string `query:"location_group" doc:"only the locations of this group"`
+	Limit         int64  `query:"limit" minimum:"1" maximum:"100" doc:"only so many places that can promise something; with near, the nearest"`
 }
 
 func (a *stockAPI) getStock(ctx context.Context, in *stockInput) (*route.RawResponse, error) {
@@ -57,15 +67,71 @@ func (a *stockAPI) getStock(ctx context.Context, in *stockInput) (*route.RawResp
 	if err != nil {
 		return nil, err
 	}
-	answer, index, err := a.stages.Ask(ctx, "inventory", "stock", in.SKU, question, in.Consistency)
-	if stock, ok := answer.(*inventory.StockAnswer); ok && stock != nil && stock.At == 0 && question.NeedsTime() {
+	if in.LocationGroup != "" || in.Limit > 0 {
+		if err := requireLevel(a.cluster, feature.LocationGroups, "location_group and limit need"); err != nil {
+			return nil, err
+		}
+	}
+	question.InPages = hasLevel(a.cluster, feature.LocationGroups)
+	answer, index, err := a.askInPages(ctx, in, question)
+	switch {
+	case err != nil:
+		return nil, problem.Of("stock "+in.SKU, err)
+	case answer.IsUnknownGroup:
+		return nil, refuseGroup(in.LocationGroup)
+	case answer.At == 0 && question.NeedsTime():
 		return nil, problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, "open, quantity and at need a newer feature level: run cluster upgrade first")
 	}
-	return route.EncodeAnswer("stock "+in.SKU, answer, index, err)
+	return route.EncodeAnswer("stock "+in.SKU, answer, index, nil)
+}
+
+// askInPages puts an answer together from pages, between which orders pass. Its index is that of the first.
+func (a *stockAPI) askInPages(ctx context.Context, in *stockInput, question *inventory.StockQuestion) (*inventory.StockAnswer, uint64, error) {
+	answer, index, err := backend.Query[inventory.StockAnswer](ctx, a.stages, "inventory", "stock", in.SKU, question, in.Consistency)
+	if err != nil || answer.Next == "" {
+		return answer, index, err
+	}
+	hasEnough := func() bool {
+		return question.Near == nil && question.Limit > 0 && len(answer.Places) >= int(question.Limit)
+	}
+	for next := *question; answer.Next != "" && !hasEnough(); {
+		next.From = answer.Next
+		page, _, err := backend.Query[inventory.StockAnswer](ctx, a.stages, "inventory", "stock", in.SKU, &next, in.Consistency)
+		if err != nil {
+			return nil, 0, err
+		}
+		answer.Places, answer.Next = append(answer.Places, page.Places...), page.Next
+	}
+	answer.Next = ""
+	answer.ArrangePlaces(question)
+	return answer, index, nil
+}
+
+// askBidPrices is askInPages for bid prices.
+func (a *stockAPI) askBidPrices(ctx context.Context, sku string, consistency connectors.Consistency) (state.Visitable, uint64, error) {
+	if !hasLevel(a.cluster, feature.PlaceSearch) {
+		return a.stages.Ask(ctx, "inventory", "bids", sku, &operators.NoQuestion{}, consistency)
+	}
+	askPage := func(from string) (*inventory.BidPricesAnswer, uint64, error) {
+		return backend.Query[inventory.BidPricesAnswer](ctx, a.stages, "inventory", "bids_page", sku, &inventory.BidPricesQuestion{From: from}, consistency)
+	}
+	answer, index, err := askPage("")
+	if err != nil {
+		return nil, index, err
+	}
+	for answer.Next != "" {
+		page, _, err := askPage(answer.Next)
+		if err != nil {
+			return nil, 0, err
+		}
+		answer.Places, answer.Next = append(answer.Places, page.Places...), page.Next
+	}
+	return answer, index, nil
 }
 
 func readStockQuestion(in *stockInput) (*inventory.StockQuestion, error) {
-	question := &inventory.StockQuestion{Open: in.Open, Quantity: in.Quantity, Now: state.TimeOf(time.Now())}
+	question := &inventory.StockQuestion{Open: in.Open, Quantity: in.Quantity, Now: state.TimeOf(time.Now()),
+		LocationGroup: in.LocationGroup, Limit: in.Limit}
 	if in.At != "" {
 		// The + of an offset that was not escaped arrives as a space.
 		at, err := time.Parse(time.RFC3339, strings.Replace(in.At, " ", "+", 1))

@@ -1,6 +1,9 @@
 package route
 
 import (
+	"context"
+
+	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/httpapi/access"
 	"anabranch.dev/state"
 )
@@ -14,6 +17,8 @@ type Lookup struct {
 	Schema string
 	// Complete, if set, adjusts the question after the parameters were read into it.
 	Complete func(question state.Visitable)
+	// Ask, if set, takes the place of the one query, for an answer that is put together from several.
+	Ask func(ctx context.Context, key string, consistency connectors.Consistency) (answer state.Visitable, index uint64, err error)
 }
 
 // AllowLookup states who may use a lookup. One that nobody speaks for needs all rights.

@@ -34,7 +34,7 @@
 // The currency is 0 for the order's, and otherwise its three letters.
 //
 //	plan     = -2  count name…  compared pruned wanted filled cost  split:price  per-km
-//	           places  plans  more [fills cost]  [rules [bids]]
+//	           places  plans  [-unasked bound]  more [fills cost]  [rules [bids]]
 //	places   = count chosen-index…  run…
 //	run      = length  terms  [why:word]  metres…
 //	terms    = shipping:price, capacity, handling:price, acceptance, fills, free parcels
@@ -45,7 +45,8 @@
 // The listed places are in order of location. Neighbours with the same terms form a run, and each place's metres
 // are a difference from the place before. alone is how many of the best candidates are a plan each, which their
 // terms describe. more counts the places that could fill something and were no candidates; fills and cost are
-// those of the last candidate, and so bound theirs.
+// those of the last candidate, and so bound theirs. unasked counts the places with stock that a search has left out, and
+// bound is the least that one of them would cost alone, or -1 if none could serve the order.
 //
 //	lines    = -2  line…
 //	line     = number  sku:string  quantity  outcome:word  reason:word  count {place pool:word quantity}…

@@ -2,10 +2,13 @@ package explanation
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
+	"strings"
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -76,6 +79,27 @@ func (f *factWriter) writePlans(result *sourcing.Choice, places []sourcing.Place
 	}
 }
 
+// writeBounds writes what is known of the places that were no candidates, and of those that a search has not asked.
+func (f *factWriter) writeBounds(result *sourcing.Choice, rest *sourcing.Rest) {
+	if rest.Places > 0 {
+		f.writeInt(-rest.Places)
+		if rest.HasWhole {
+			f.writeInt(int64(rest.Bound))
+		} else {
+			f.writeInt(noBound)
+		}
+	}
+	more := result.Suppliers - len(result.Candidates)
+	f.writeInt(int64(more))
+	if more > 0 {
+		last := &result.Places[result.Candidates[len(result.Candidates)-1]]
+		f.writeInts(last.Fills, int64(last.Alone))
+	}
+}
+
+// noBound says that none of the places that were not asked could serve the order alone.
+const noBound = -1
+
 // writeRuleCosts writes which rules have added to the costs of places:
 //
 //	rules: how many, and of each: name, cost
@@ -141,7 +165,7 @@ func (k *factReader) readPlaces(places []PlaceTerms, pricePerKM state.Decimal) {
 		for i := range length {
 			metres += k.readInt()
 			t := &places[i]
-			t.Metres, t.Distance, t.Shipping = metres, sourcing.PriceDistance(pricePerKM, metres), lengthen(n[0])
+			t.Metres, t.Distance, t.Shipping = metres, reference.PriceDistance(pricePerKM, metres), lengthen(n[0])
 			t.Capacity, t.Handling, t.Acceptance = state.Decimal(n[1]), lengthen(n[2]), state.Decimal(n[3])
 			t.Fills, t.Free, t.Why = n[4], n[5], why
 		}
@@ -162,6 +186,26 @@ func (k *factReader) readPlans(wanted int64, places []PlaceTerms) (alone int64, 
 		plans = append(plans, p)
 	}
 	return alone, plans
+}
+
+// readBounds returns what writeBounds wrote, in words.
+func (k *factReader) readBounds(decimals int64) string {
+	var texts []string
+	more := k.readInt()
+	if more < 0 {
+		text := fmt.Sprintf("%d other places have stock: ", -more)
+		if bound := k.readInt(); bound == noBound {
+			text += "none could serve the order alone"
+		} else {
+			text += fmt.Sprintf("alone each would cost %s or more", state.Decimal(bound))
+		}
+		texts, more = append(texts, text), k.readInt()
+	}
+	if more > 0 {
+		texts = slices.Insert(texts, 0, fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
+			more, event.InUnits(k.readInt(), decimals), state.Decimal(k.readInt())))
+	}
+	return strings.Join(texts, "; ")
 }
 
 // readRuleCosts reads what writeRuleCosts wrote, if anything.

@@ -51,10 +51,7 @@ func (d *Decision) render(h *Subject) (row DecisionRow, listed []PlaceTerms) {
 	}
 	k.readPlaces(row.Places, pricePerKM)
 	alone, others := k.readPlans(wanted, row.Places)
-	if more := k.readInt(); more > 0 {
-		row.Bound = fmt.Sprintf("%d more places: alone each fills at most %d units, or as many at %s or more",
-			more, event.InUnits(k.readInt(), d.Decimals), state.Decimal(k.readInt()))
-	}
+	row.Bound = k.readBounds(d.Decimals)
 	k.readRuleCosts(row.Places)
 	k.readOpportunity(row.Places, others)
 	for i := range row.Places {

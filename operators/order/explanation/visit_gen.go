@@ -222,3 +222,17 @@ func (x *LineOffered) Visit(v state.Visitor) {
 		}
 	}
 }
+
+func (x *WhyNot) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Location).String(x.Because).Bool(x.IsStored))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Location).String(&x.Because).Bool(&x.IsStored)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(11 + len(x.Location) + len(x.Because))
+	} else {
+		v.String("location", &x.Location)
+		v.String("because", &x.Because)
+		v.Bool("stored", &x.IsStored)
+	}
+}

@@ -43,12 +43,7 @@ func (w *Writer) WritePlan(m *sourcing.Market, result *sourcing.Choice) []byte {
 	}
 	f.writePlaces(m.Places, result.Places, listed, result.Best.Places)
 	f.writePlans(result, m.Places)
-	more := result.Suppliers - len(result.Candidates)
-	f.writeInt(int64(more))
-	if more > 0 {
-		last := &result.Places[result.Candidates[len(result.Candidates)-1]]
-		f.writeInts(last.Fills, int64(last.Alone))
-	}
+	f.writeBounds(result, m.Rest())
 	if m.Rules != nil || m.Priced { // a section can be left out only if none follows
 		f.writeRuleCosts(m.Places, listed)
 	}

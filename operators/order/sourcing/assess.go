@@ -17,6 +17,7 @@ const (
 	whyRejected   = "rejected"
 	whyConfidence = "confidence"
 	whyAcceptance = "acceptance"
+	whyOtherGroup = "other_group" // the order names a location group that it is not in
 	whyLowScore   = "low_service_score"
 	WhyCapacity   = "capacity"
 	WhyShort      = "short"
@@ -44,8 +45,9 @@ type assessor struct {
 
 	to           reference.Position // of the destination
 	hasDistances bool               // it has coordinates
+	mayExclude   bool               // [assessor.excludePlace] matters even for a place without an owner that is not full
 	pricePerKM   state.Decimal
-	hasOptions   bool // every place needs [assessor.assessOptions]
+	hasOptions   bool // every place needs [assessor.admitOptions] and a schedule
 	dated        bool // every parcel needs one of services
 	services     []*event.DeliveryService
 }
@@ -70,6 +72,7 @@ func (a *assessor) prepare(wanted int64) {
 	if a.hasDistances {
 		a.to = reference.NewPosition(d.Lat, d.Lon)
 	}
+	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
 }
 
 // The simple way to assess a place is to schedule it, price it, and try each reason for leaving it out. That is
@@ -93,18 +96,30 @@ func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 
 	p.Free = unlimited
 	own := ownCosts{shipping: loc.ShippingCost, handling: loc.HandlingCost}
-	if a.hasOptions || loc.Currency != "" && a.Policy.Currency != "" {
-		own, p.Why = a.assessOptions(p, own, supplied)
+	if a.needsOptions(loc) {
+		own, p.Why = a.admitOptions(p, own)
+		if p.Why == "" {
+			p.Why = a.schedulePlace(p, loc, supplied)
+		}
 	} else if loc.DailyCapacity > 0 {
 		a.pickParcelDay(p, a.Policy.CapacityPrice)
 	}
 	a.pricePlace(p, own)
+	if a.mayExclude || loc.Owner != "" || p.Free == 0 {
+		a.excludePlace(p)
+	}
+}
 
+// excludePlace tries the reasons for leaving out a place that is priced and scheduled, and adds the costs of rules and of rejections.
+func (a *assessor) excludePlace(p *Place) {
 	if a.MayBeRejected && a.Order.IsRejectedBy(p.Location) {
 		p.Why = whyRejected
 	}
-	if p.Why == "" && loc.Owner != "" {
-		p.Why = a.ownerRule(loc.Owner)
+	if a.LocationGroup != "" && p.Why == "" && !slices.Contains(p.row.Groups, a.LocationGroup) {
+		p.Why = whyOtherGroup
+	}
+	if p.Why == "" && p.row.Owner != "" {
+		p.Why = a.ownerRule(p.row.Owner)
 	}
 	if p.Why == "" && a.Rules != nil {
 		p.Why = a.rules.evalPlaceRules(p)
@@ -197,8 +212,9 @@ func (a *assessor) pickParcelDay(p *Place, price state.Decimal) {
 // tryParcelDay gives a place the capacity with a key and its price. It reports whether that has not been
 // asked yet, has a parcel left, or has one claimed for the order.
 func (a *assessor) tryParcelDay(p *Place, key string, price state.Decimal) bool {
-	p.Capacity, p.Free = key, 0
 	at, claimed := a.Order.ReadCapacity(key)
+	p.Capacity, p.Free = key, 0
+	p.triedDays++
 	if at == nil {
 		return true
 	}
@@ -207,7 +223,7 @@ func (a *assessor) tryParcelDay(p *Place, key string, price state.Decimal) bool 
 		p.Free = potentialATP(at)
 	}
 	if at.OnHand > 0 {
-		p.CapacityPrice = price * state.Decimal(at.OnHand-at.ATP) / state.Decimal(at.OnHand)
+		p.CapacityPrice = priceCapacity(price, at.OnHand-at.ATP, at.OnHand)
 	}
 	return p.Free > 0 || claimed
 }

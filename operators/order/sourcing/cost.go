@@ -19,7 +19,7 @@ type ownCosts struct {
 func (a *assessor) pricePlace(p *Place, own ownCosts) {
 	pol := a.Policy
 	p.Handling = pol.HandlingPerUnit + own.handling
-	p.Distance = PriceDistance(a.pricePerKM, p.Metres)
+	p.Distance = reference.PriceDistance(a.pricePerKM, p.Metres)
 	switch {
 	case a.Pickup != nil && !own.lackRate:
 		p.Shipping = 0
@@ -30,10 +30,9 @@ func (a *assessor) pricePlace(p *Place, own ownCosts) {
 	}
 }
 
-// PriceDistance prices a distance, rounded down.
-func PriceDistance(price state.Decimal, metres int64) state.Decimal {
-	km, rest := state.Decimal(metres/1000), state.Decimal(metres%1000)
-	return price*km + price*rest/1000
+// priceCapacity prices a parcel of a place that has taken some of its limit.
+func priceCapacity(price state.Decimal, taken, limit int64) state.Decimal {
+	return price * state.Decimal(taken) / state.Decimal(limit)
 }
 
 // convertCost returns an amount in the currency of the costs. It fails without a rate, and for an
@@ -46,11 +45,14 @@ func (a *assessor) convertCost(amount state.Decimal, currency string) (_ state.D
 	return amount, known && amount < math.MaxInt64/4/state.Decimal(max(MaxPlaces, a.wanted))
 }
 
-// assessOptions is the part of [assessor.assessPlace] for pickups, delivery services, local days and other currencies.
-// It returns the location's costs in the currency of the others, and why the place is excluded, or "".
-func (a *assessor) assessOptions(p *Place, own ownCosts, supplied state.Time) (_ ownCosts, why string) {
-	loc := p.row
-	currency := loc.Currency
+// needsOptions reports whether a place must be admitted and scheduled: for pickups, delivery services, local days and other currencies.
+func (a *assessor) needsOptions(loc *event.Location) bool {
+	return a.hasOptions || loc.Currency != "" && a.Policy.Currency != ""
+}
+
+// admitOptions returns a location's costs in the currency of the others, and why it is excluded, or "".
+func (a *assessor) admitOptions(p *Place, own ownCosts) (_ ownCosts, why string) {
+	currency := p.row.Currency
 	if a.Policy.Currency == "" {
 		currency = ""
 	}
@@ -62,9 +64,6 @@ func (a *assessor) assessOptions(p *Place, own ownCosts, supplied state.Time) (_
 	if !knownShipping || !knownHandling {
 		own.lackRate = true
 		return own, cmp.Or(why, whyNoRate)
-	}
-	if why == "" {
-		why = a.schedulePlace(p, loc, supplied)
 	}
 	return ownCosts{shipping: shipping, handling: handling}, why
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -22,6 +23,7 @@ type Market struct {
 	AnyLimited  bool    // some place has a capacity
 	AnyExcluded bool    // some offer has a reason why nothing is taken from it
 	Priced      bool    // some SKU has bid prices that count
+	IsTrimmed   bool    // the SKUs have listed more than [MaxPlaces]
 
 	// NeedsLowScore says that the last choice can't do without a place that ranks last.
 	NeedsLowScore bool
@@ -30,8 +32,11 @@ type Market struct {
 	assessor assessor
 	problem  problem
 	search   search
+	widener  widener
 	chosen   bool // Choose has run since Load
-	recent   int  // see [Market.FindPlace]
+
+	hasPreferred bool // the preferred place has everything, and all others are out
+	recent       int  // see [Market.FindPlace]
 
 	// Buffers.
 	hasAll   []bool
@@ -46,7 +51,8 @@ func (m *Market) Reset(skus int) {
 		s := &m.SKUs[i]
 		*s = SKU{Offers: s.Offers[:0], Claimed: s.Claimed[:0]}
 	}
-	m.AnyLimited, m.AnyExcluded, m.Priced, m.chosen = false, false, false, false
+	m.AnyLimited, m.AnyExcluded, m.Priced, m.chosen, m.hasPreferred = false, false, false, false, false
+	m.IsTrimmed = false
 }
 
 // Load prices or excludes every place and pool that an SKU names.
@@ -62,7 +68,7 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 	a.Request, a.r, a.network = &m.Request, r, n
 	a.prepare(m.Wanted)
 
-	sites := m.sites.findOffers(r, n, m.SKUs, m.Destination)
+	sites := m.sites.findOffers(r, n, m)
 	places := resizeBuffer(m.Places, len(sites))
 	clear(places)
 	m.Places = places
@@ -77,6 +83,15 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 	if m.Policy.BidPrices != nil {
 		m.admitBidPrices()
 	}
+}
+
+// AssessAlone prices or excludes one location for the market's request, whatever it has. It takes the place of a load.
+func (m *Market) AssessAlone(r operators.Reader, n *Network, location string) *Place {
+	m.Reset(0)
+	m.Load(r, n)
+	p := &Place{Site: n.findSite(r, location, nil)}
+	m.assessor.assessPlace(p, 0)
+	return p
 }
 
 // excludeOffers notes which offers may not be taken, and leaves each SKU's in order of place.
@@ -128,11 +143,25 @@ func (m *Market) Choose() *Choice {
 	}
 	m.buildProblem()
 	m.chosen = true
-	return m.search.run(&m.problem)
+	choice := m.search.run(&m.problem)
+	if m.Level >= feature.PlaceSearch {
+		m.search.comparePartitions()
+	}
+	return choice
 }
 
 // HasExactChoice reports whether [Market.Choose] has run since the load, and has counted only the units that are free.
 func (m *Market) HasExactChoice() bool { return m.chosen && !m.Undecided.Units }
+
+// Rest returns what the market's search knows of the places that it has left out.
+func (m *Market) Rest() *Rest {
+	if m.Frontier == nil {
+		return &noRest
+	}
+	return &m.Frontier.Rest
+}
+
+var noRest Rest
 
 // RankPlans makes the last choice list its plans. It leaves them out if no split could win.
 func (m *Market) RankPlans() { m.search.rankPlans() }

@@ -5,7 +5,9 @@ import (
 	"encoding/binary"
 
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/atlas"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 )
 
@@ -19,13 +21,19 @@ type Network struct {
 	LowScores   operators.Broadcast[event.LowScore]
 
 	Zones reference.TimeZones
+	Atlas atlas.Atlas // of a large chain; otherwise it is empty
+
+	chain     chain
+	lowPlaces placeset.Set // the numbered places that rank last
+
+	servicesSeen, lowScoresSeen operators.TableVersion
 
 	anyLowAcceptance bool                     // mostly there is none, and then no place needs to be looked up
 	anyLowScore      bool                     // some place ranks last
 	services         []*event.DeliveryService // by name
 	sites            map[string]*Site
 	first            Site   // heads the chain of next pointers, and is no place itself
-	generation       uint64 // counts refreshes
+	generation       uint64 // counts the changes of what sites cache
 	loads            uint64 // counts the loads of markets
 }
 
@@ -52,15 +60,27 @@ const maxSites = 1 << 16
 
 // Refresh must be called before the first order, and whenever a broadcast table may have changed.
 func (n *Network) Refresh(r operators.Reader, scoresOn bool) {
-	n.generation++
+	hadLowScore, edition := n.anyLowScore, n.Atlas.Edition
 	_, lowAcceptance := n.Acceptances.First(r, "")
 	_, lowScore := n.LowScores.First(r, "")
 	n.anyLowAcceptance, n.anyLowScore = lowAcceptance != nil, scoresOn && lowScore != nil
-	n.services = n.services[:0]
-	n.Services.Scan(r, "", func(_ string, service *event.DeliveryService) bool {
-		n.services = append(n.services, service)
-		return true
-	})
+	n.Atlas.Refresh(r)
+
+	isRescored := n.lowScoresSeen.Update(r, n.LowScores.ReadPort)
+	if isRescored || n.anyLowScore != hadLowScore || n.Atlas.Edition != edition {
+		n.generation++
+		n.lowPlaces = n.lowPlaces[:0]
+		if n.anyLowScore {
+			n.lowPlaces = atlas.CollectRows(n.lowPlaces, &n.Atlas, r, n.LowScores)
+		}
+	}
+	if isChanged := n.servicesSeen.Update(r, n.Services.ReadPort); isChanged {
+		n.services, n.chain.edition = n.services[:0], 0
+		n.Services.Scan(r, "", func(_ string, service *event.DeliveryService) bool {
+			n.services = append(n.services, service)
+			return true
+		})
+	}
 }
 
 // HasServices reports whether any delivery service is described.

@@ -20,8 +20,9 @@ type siteList struct {
 	moved []int // a buffer: by former position, the new one
 }
 
-// findOffers lists the sites that any SKU names, and links each SKU's availability to them.
-func (l *siteList) findOffers(r operators.Reader, n *Network, skus []SKU, to *event.Destination) []*Site {
+// findOffers lists the sites that any SKU names, and links each SKU's availability to them. A search bounds its sites itself.
+func (l *siteList) findOffers(r operators.Reader, n *Network, m *Market) []*Site {
+	skus := m.SKUs
 	n.beginLoad()
 	l.list = l.list[:0]
 	for i := range skus {
@@ -42,8 +43,9 @@ func (l *siteList) findOffers(r operators.Reader, n *Network, skus []SKU, to *ev
 			l.addSite(n.findSite(r, s.Claimed[j].Location, nil), n)
 		}
 	}
-	if named := len(l.list); named > MaxPlaces {
-		l.trimSites(r, n, skus, to)
+	if named := len(l.list); named > MaxPlaces && m.Frontier == nil {
+		m.IsTrimmed = true
+		l.trimSites(r, n, skus, m.Destination)
 		l.sortSites(skus, named)
 	} else if !isByLocation(l.list) {
 		l.sortSites(skus, named)

@@ -23,6 +23,13 @@ type want struct {
 	supply   []supply // in order of place, quantities above 0
 }
 
+func (w *want) sumSupply() (units int64) {
+	for _, a := range w.supply {
+		units += a.quantity
+	}
+	return units
+}
+
 type supply struct {
 	place    int
 	quantity int64

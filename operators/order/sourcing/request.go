@@ -5,6 +5,7 @@ import (
 
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -32,6 +33,11 @@ type Request struct {
 
 	MayBeRejected   bool // some place may have rejected it
 	CapacitiesAsked bool // a limited place that is not known to have a parcel left is out
+
+	// Of a search among the places of a large chain; see widen.go.
+	Frontier *Frontier // nil if every SKU has listed all its places
+	Pinned   []string  // the locations that are named whatever their bounds: Store, Preferred, and where it holds units
+	Occupied int       // the most bytes that the parts of earlier attempts take in the row of one of its lines
 }
 
 // Undecided says which undecided holds of other orders count as available. Those orders may yet release them.
@@ -44,6 +50,8 @@ type Undecided struct {
 type Order interface {
 	// ReadCapacity returns what the capacity with a key has answered, or nil, and whether the order has a claim on it.
 	ReadCapacity(key string) (parcels *event.Available, claimed bool)
+	// ReadLoads returns the loads with a key, and whether the order has asked for them.
+	ReadLoads(key string) (loads placeset.Loads, isAsked bool)
 	// IsRejectedBy reports whether a location has said that it can't serve the order.
 	IsRejectedBy(location string) bool
 	// HasOwnParcel reports whether the order already has a parcel at a location, and so needs no capacity there.
@@ -67,6 +75,10 @@ type SKU struct {
 	Available []event.Available // in order of location; never changed
 	Inbound   []event.Inbound
 	Claimed   []event.Part // by the order. Their places are listed even if they offer nothing
+
+	// In a search, Available has only the named places. One of these two tells of the others.
+	Survey *event.StockSurvey
+	Listed []event.Available // of an SKU that has few shelves: all of them
 
 	Offers     []Offer // set by [Market.Load]: in order of place, until they are sorted by distance
 	byDistance bool
@@ -102,6 +114,7 @@ type Place struct {
 	Handling      state.Decimal // per unit
 	Free          int64         // parcels left, or -1 when it is not limited
 	offered       int64         // if it is limited: units it could promise if it were not
+	triedDays     int8          // how many capacities it has turned to, with this one
 
 	// The market only clears these two. They are here because a lookup for each would cost every order.
 	Units  int64 // that the caller takes from it, in [Market.Decimals]
@@ -113,6 +126,18 @@ const unlimited = -1 // as [Place.Free]
 // parcelCost is what the place costs whatever it sends.
 func (p *Place) parcelCost() state.Decimal {
 	return p.Shipping + p.Distance + p.CapacityPrice + p.Risk + p.RuleCost
+}
+
+// Units is a quantity of one SKU.
+type Units struct{ Quantity, Decimals int64 }
+
+// PriceAlone returns what it costs at least to send some goods from the place.
+func (p *Place) PriceAlone(goods []Units) state.Decimal {
+	cost := p.parcelCost()
+	for _, units := range goods {
+		cost += event.Amount(p.Handling, units.Quantity, units.Decimals)
+	}
+	return cost
 }
 
 // TakenFrom returns how many units of parts are from a place and pool.

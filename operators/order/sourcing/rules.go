@@ -60,6 +60,28 @@ func (e *ruleEvaluator) begin(r operators.Reader, products operators.Broadcast[e
 	f.SetNumber(policy.OrderLines, order.LineCount)
 }
 
+// listRuleFacts returns what an order's rules read of the facts that [ruleEvaluator.begin] presents.
+func listRuleFacts(order *Request) ruleFacts {
+	facts, uses := ruleFacts{rules: order.Rules}, order.Rules.UsesVariable
+	if uses(policy.OrderChannel) {
+		facts.channel = order.Channel
+	}
+	if uses(policy.OrderCurrency) {
+		facts.currency = order.Currency
+	}
+	if uses(policy.OrderLocation) {
+		facts.location = order.Location
+	}
+	if uses(policy.OrderRegion) && order.Destination != nil {
+		facts.region = order.Destination.Region
+	}
+	if uses(policy.OrderLines) {
+		facts.lines = order.LineCount
+	}
+	facts.isBuyerKnown = uses(policy.OrderCustomerKnown) && order.KnownBuyer
+	return facts
+}
+
 // maxRuleWork bounds the rule evaluation of each load of a market, in units of
 // [policy.Rule.MaxWork]: some tens of milliseconds. Rules beyond it count as matched.
 const maxRuleWork = 5_000_000
@@ -74,6 +96,12 @@ func (e *ruleEvaluator) setPlaceFacts(p *Place) {
 	f.SetText(policy.PlaceRegion, loc.Region)
 	f.SetText(policy.PlaceCity, loc.City)
 	f.SetNumber(policy.PlaceTier, loc.Tier)
+	if e.rules.UsesVariable(policy.PlaceGroups) {
+		f.ClearTexts(policy.PlaceGroups)
+		for _, group := range loc.Groups {
+			f.AddText(policy.PlaceGroups, group)
+		}
+	}
 	if e.rules.UsesVariable(policy.PlaceMetres) {
 		f.SetNumber(policy.PlaceMetres, p.Metres)
 	}

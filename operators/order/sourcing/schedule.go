@@ -174,3 +174,16 @@ func (a *assessor) schedulePickup(s *Schedule, loc *event.Location, from state.T
 	}
 	return ""
 }
+
+// DescribeDelivery returns the dates of a place as a decision publishes them, if it has any.
+func (m *Market) DescribeDelivery(p *Place) (d event.Delivery, isDated bool) {
+	s := p.Schedule
+	if s == nil || s.Arrives == 0 {
+		return d, false
+	}
+	if s.Service == nil {
+		return event.Delivery{Location: p.Location, ReadyAt: s.Arrives}, true
+	}
+	return event.Delivery{Location: p.Location, Service: s.Service.Service, Price: s.Service.Price,
+		Currency: cmp.Or(s.Service.Currency, m.CostCurrency()), ShipsBy: s.Leaves, ArrivesBy: s.Arrives}, true
+}

@@ -18,6 +18,8 @@ type search struct {
 	single [1]int                 // the places of the best plan, if it has one
 	left   []int64                // wants still open
 	taken  []int                  // places of the plans
+
+	partition partition
 }
 
 // Bounds of the choice.
@@ -26,9 +28,9 @@ const (
 	// Beyond: The places that fill most of the order alone are taken, and among equals the cheapest.
 	MaxCandidates = 16            // places whose sets are compared exhaustively
 	maxKeptPlans  = MaxCandidates // compared plans that are kept for the explanation
-	// Limit (orders): Places that sourcing looks at for one order.
-	// Beyond: It keeps those that cover most of the order, and among equals the nearest.
-	MaxPlaces = 512 // places that are looked at for one order: as many as an SKU names
+	// MaxPlaces are kept of a market without a search: those that cover most of the order, and among equals the nearest.
+	// From feature.PlaceSearch on, an order with more begins a search instead.
+	MaxPlaces = 512
 )
 
 // run minimises (units unfilled, cost), in this order. Among sets of up to

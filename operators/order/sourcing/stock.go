@@ -82,6 +82,18 @@ func (m *Market) ListCapacities() (keys []string) {
 	return keys
 }
 
+// ListOpenCapacities is ListCapacities for a search, in which places come into the market at any time. It returns the keys of the
+// stocked places that are not known to have a parcel left, on the days that the order settles for.
+func (m *Market) ListOpenCapacities() (keys []string) {
+	for k := 0; m.AnyLimited && k < len(m.Places); k++ {
+		p := &m.Places[k]
+		if p.Why == WhyCapacity && int64(p.triedDays) <= 1+m.Frontier.LaterDays && m.HasStock(k) {
+			keys = append(keys, p.Capacity)
+		}
+	}
+	return keys
+}
+
 // findPlacesWithAll says of each place whether it could fill everything alone. The result is valid until the next.
 func (m *Market) findPlacesWithAll() []bool {
 	m.numbers, m.hasAll = resizeBuffer(m.numbers, len(m.Places)), resizeBuffer(m.hasAll, len(m.Places))
@@ -127,6 +139,7 @@ func (m *Market) KeepOnePlace() {
 	if !m.SeeksStore() {
 		if k, known := m.FindPlace(m.Preferred); known && m.findPlacesWithAll()[k] {
 			m.excludeOthers(k, func(int) string { return whyPackedElsewhere })
+			m.hasPreferred = true
 		}
 		return
 	}

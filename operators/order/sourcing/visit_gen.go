@@ -7,6 +7,51 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
+func (x *Frontier) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(14).Strings(e, x.Named).Bytes(x.Dropped).Bool(x.HasDropped).Bool(x.IsCrowded).Bytes(x.Relied).String(x.After).Int(x.Steps).Int(x.Losses).
+			Int(x.Room).Int(x.LaterDays).Bool(x.LowScores).Bool(x.HasTriedNearest).Bool(x.HasExplained).Struct(e, &x.Rest))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStrings(v, "named", &x.Named)
+		d.Fields(12).Bytes(&x.Dropped).Bool(&x.HasDropped).Bool(&x.IsCrowded).Bytes(&x.Relied).String(&x.After).Int(&x.Steps).Int(&x.Losses).Int(&x.Room).
+			Int(&x.LaterDays).Bool(&x.LowScores).Bool(&x.HasTriedNearest).Bool(&x.HasExplained)
+		state.VisitStruct(v, "rest", &x.Rest)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(66+len(x.Dropped)+len(x.Relied)+len(x.After)).AddStrings(x.Named).AddStruct(true, &x.Rest)
+	} else {
+		state.VisitStrings(v, "named", &x.Named)
+		v.Bytes("dropped", &x.Dropped)
+		v.Bool("has_dropped", &x.HasDropped)
+		v.Bool("is_crowded", &x.IsCrowded)
+		v.Bytes("relied", &x.Relied)
+		v.String("after", &x.After)
+		v.Int("steps", &x.Steps)
+		v.Int("losses", &x.Losses)
+		v.Int("room", &x.Room)
+		v.Int("later_days", &x.LaterDays)
+		v.Bool("low_scores", &x.LowScores)
+		v.Bool("has_tried_nearest", &x.HasTriedNearest)
+		v.Bool("has_explained", &x.HasExplained)
+		state.VisitStruct(v, "rest", &x.Rest)
+	}
+}
+
+func (x *Rest) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Places).Int(int64(x.Bound)).Bool(x.HasWhole).Bool(x.HasNearer).Bool(x.IsCut))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Places).Int((*int64)(&x.Bound)).Bool(&x.HasWhole).Bool(&x.HasNearer).Bool(&x.IsCut)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(21)
+	} else {
+		v.Int("places", &x.Places)
+		v.Decimal("bound", &x.Bound)
+		v.Bool("has_whole", &x.HasWhole)
+		v.Bool("has_nearer", &x.HasNearer)
+		v.Bool("is_cut", &x.IsCut)
+	}
+}
+
 func (x *RuleCost) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).String(x.Rule).Int(int64(x.Cost)))

@@ -33,13 +33,14 @@ type Terms struct {
 	Customer     []event.Identifier `term:"buyer"`
 	PaymentToken string             `term:"buyer"`
 
-	Lines       []event.Line       `term:"goods"` // their prices are content, and their numbers unhashed
-	Destination *event.Destination `term:"goods"`
-	PromisedBy  state.Time         `term:"content"`
-	Pickup      *event.Pickup      `term:"content"`
-	Service     string             `term:"content"`
-	Backorder   bool               `term:"unhashed"`
-	Reservation string             `term:"unhashed"`
+	Lines         []event.Line       `term:"goods"` // their prices are content, and their numbers unhashed
+	Destination   *event.Destination `term:"goods"`
+	PromisedBy    state.Time         `term:"content"`
+	Pickup        *event.Pickup      `term:"content"`
+	Service       string             `term:"content"`
+	LocationGroup string             `term:"content"`
+	Backorder     bool               `term:"unhashed"`
+	Reservation   string             `term:"unhashed"`
 }
 
 // Of returns the terms of an event. They share its lists and pointers.
@@ -48,7 +49,7 @@ func Of(e *event.OrderPlaced) Terms {
 		Channel: e.Channel, Currency: e.Currency, Location: e.Location, Staff: e.Staff,
 		Customer: e.Customer, PaymentToken: e.PaymentToken,
 		Lines: e.Lines, Destination: e.Destination, PromisedBy: e.PromisedBy,
-		Pickup: e.Pickup, Service: e.Service, Backorder: e.Backorder, Reservation: e.Reservation,
+		Pickup: e.Pickup, Service: e.Service, LocationGroup: e.LocationGroup, Backorder: e.Backorder, Reservation: e.Reservation,
 	}
 }
 
@@ -56,7 +57,7 @@ func Of(e *event.OrderPlaced) Terms {
 func (t *Terms) Equal(u *Terms) bool {
 	return t.Channel == u.Channel && t.Currency == u.Currency && t.Location == u.Location && t.Staff == u.Staff &&
 		t.PromisedBy == u.PromisedBy && t.Backorder == u.Backorder && t.Reservation == u.Reservation &&
-		t.HasDestination(u.Destination) && t.HasDelivery(u.Pickup, u.Service) &&
+		t.LocationGroup == u.LocationGroup && t.HasDestination(u.Destination) && t.HasDelivery(u.Pickup, u.Service) &&
 		slices.Equal(sortLines(t.Lines), sortLines(u.Lines))
 }
 
@@ -101,6 +102,9 @@ func (t *Terms) Hash() Hashes {
 		h.Content += event.HashContent(nil, "pickup", t.Pickup.Location)
 	} else if t.Service != "" {
 		h.Content += event.HashContent(nil, "service", t.Service)
+	}
+	if t.LocationGroup != "" {
+		h.Content += event.HashContent(nil, "location_group", t.LocationGroup)
 	}
 	return h
 }

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators/hold"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/rates"
 	"anabranch.dev/operators/statistics"
 	"anabranch.dev/topology"
@@ -27,6 +28,7 @@ const (
 	StageRequest      = "request"
 	StageStatistics   = "statistics"
 	StageDestinations = "destinations"
+	StagePlaceNumbers = "place_numbers"
 )
 
 // Feature is stock, orders and sales. Other features connect to the exported stages.
@@ -40,6 +42,7 @@ type Feature struct {
 	capacity     *hold.Capacity
 	totals       *order.Totals
 	destinations *bidprice.Destinations
+	registry     *placeset.Registry
 }
 
 // aside marks a connection for which the receiver's watermark does not wait.
@@ -58,15 +61,17 @@ func (f *Feature) Attach(b *topology.Builder) {
 	topology.Attach(b, StageRequest, &order.Requests{})
 	f.Statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})
 	f.destinations = topology.Attach(b, StageDestinations, &bidprice.Destinations{})
+	f.registry = topology.Attach(b, StagePlaceNumbers, &placeset.Registry{})
 
 	// An order asks stock and capacity, and a return its receipt.
 	topology.Together(b, StageAllocation, StageInventory, StageCapacity, StageReceipt)
 	// These have few keys and hear of orders all the time, which would cost more across groups than it does here.
-	topology.Together(b, StageTotals, StageAcceptance, StageDestinations)
+	topology.Together(b, StageTotals, StageAcceptance, StageDestinations, StagePlaceNumbers)
 	topology.TogetherTopics(b, outline.TopicSales, outline.TopicStock)
 
 	f.connectOrders(b, master)
 	f.connectHolds(b)
+	f.connectSearch(b)
 	f.connectScores(b)
 	f.connectGates(b, master)
 }
@@ -115,6 +120,12 @@ func (f *Feature) connectHolds(b *topology.Builder) {
 
 	topology.Connect(b, f.Allocation.ImportHold, f.Inventory.ImportHold, aside)
 	topology.Connect(b, f.Inventory.ImportHeld, f.Allocation.ImportHeld, aside)
+}
+
+// connectSearch keeps up what an order's search among many places reads: their numbers, and how busy they are.
+func (f *Feature) connectSearch(b *topology.Builder) {
+	topology.Connect(b, f.Inventory.AskNumbers, f.registry.Asked, aside)
+	topology.Connect(b, f.capacity.CountParcels, f.capacity.ParcelsCounted, aside)
 }
 
 // connectScores leads to each place what counts for its scores.

@@ -26,6 +26,7 @@ const (
 	TopicCredits      = "credits"
 	TopicService      = "service"
 	TopicSegments     = "segments"
+	TopicAvailability = "stock-availability"
 	TopicDeadLetters  = "dead-letters" // the core's own
 )
 
@@ -34,7 +35,7 @@ func DefaultTopics() map[string]string {
 	names := map[string]string{}
 	for _, alias := range []string{
 		TopicSales, TopicStock, TopicInteractions, TopicClicks, TopicBeacons, TopicRFID, TopicIdentities, TopicReference,
-		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicSegments, TopicDeadLetters,
+		TopicAllocations, TopicStockLevels, TopicAlerts, TopicCustomers, TopicCredits, TopicService, TopicSegments, TopicAvailability, TopicDeadLetters,
 	} {
 		names[alias] = "retail." + alias
 	}
@@ -60,6 +61,7 @@ func New() *topology.Builder {
 	topology.OptionalOutput(b, TopicCredits)
 	topology.OptionalOutput(b, TopicService)
 	topology.OptionalOutput(b, TopicSegments)
+	topology.OptionalOutput(b, TopicAvailability)
 	return b
 }
 

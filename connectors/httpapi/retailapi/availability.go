@@ -1,0 +1,109 @@
+package retailapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"anabranch.dev/connectors"
+	"anabranch.dev/connectors/contract"
+	"anabranch.dev/connectors/httpapi/access"
+	"anabranch.dev/connectors/httpapi/backend"
+	"anabranch.dev/connectors/httpapi/problem"
+	"anabranch.dev/connectors/httpapi/route"
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/inventory"
+)
+
+// availabilityAPI tells a storefront what many SKUs can promise.
+type availabilityAPI struct {
+	stages  *backend.Stages
+	cluster connectors.Cluster
+}
+
+func addAvailabilityRoutes(r *route.Router, parts backend.Parts) {
+	if findShipped(parts.Plan, "inventory", "stocked") == nil {
+		return
+	}
+	a := &availabilityAPI{stages: parts.Stages, cluster: parts.Cluster}
+	route.Add(r, route.Route{Pattern: "GET /v1/availability", Rule: access.Allow(access.ScopeAny, access.RoleStock),
+		ID: "get-availability", Summary: "What up to 100 SKUs can promise in a location group, or at up to 100 locations",
+		Response: r.Schemas.RegisterSchema("Availability", contract.OutputSchema(new(inventory.AvailabilityList)))}, a.getAvailability)
+}
+
+type availabilityInput struct {
+	route.ReadInput
+	SKUs          []string `query:"sku,explode" required:"true" doc:"an SKU; give it once for each"`
+	LocationGroup string   `query:"location_group" doc:"sum the locations of this group; default: all locations"`
+	Locations     []string `query:"location,explode" doc:"a location, instead of a group; give it once for each"`
+}
+
+func (in *availabilityInput) check() error {
+	switch {
+	case len(in.SKUs) > inventory.MaxAskedLocations || len(in.Locations) > inventory.MaxAskedLocations:
+		return problem.New(http.StatusBadRequest, problem.CodeBadParameter,
+			fmt.Sprintf("%d SKUs and %d locations; want at most %d of each", len(in.SKUs), len(in.Locations), inventory.MaxAskedLocations))
+	case in.LocationGroup != "" && len(in.Locations) > 0:
+		return problem.New(http.StatusBadRequest, problem.CodeBadParameter, "give location_group or location, not both")
+	}
+	for _, name := range slices.Concat(in.SKUs, in.Locations) {
+		if err := backend.CheckKey("availability", name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// getAvailability asks each SKU by itself, so that orders pass between them. Its index is the lowest of theirs.
+func (a *availabilityAPI) getAvailability(ctx context.Context, in *availabilityInput) (*route.RawResponse, error) {
+	if err := in.check(); err != nil {
+		return nil, err
+	}
+	if err := requireLevel(a.cluster, feature.LocationGroups, "availability needs"); err != nil {
+		return nil, err
+	}
+	question := &inventory.AvailabilityQuestion{LocationGroup: in.LocationGroup, Locations: in.Locations}
+	list, indexes := &inventory.AvailabilityList{SKUs: make([]inventory.Availability, len(in.SKUs))}, make([]uint64, len(in.SKUs))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(questionsAtOnce)
+	for i, sku := range in.SKUs {
+		group.Go(func() error {
+			answer, index, err := backend.Query[inventory.Availability](ctx, a.stages, "inventory", "stocked", sku, question, in.Consistency)
+			if err == nil {
+				list.SKUs[i], indexes[i] = *answer, index
+			}
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, problem.Of("availability", err)
+	}
+	if list.SKUs[0].IsUnknownGroup {
+		return nil, refuseGroup(in.LocationGroup)
+	}
+	return route.EncodeAnswer("availability", list, slices.Min(indexes), nil)
+}
+
+// questionsAtOnce are asked together, so that they share the check of leadership.
+const questionsAtOnce = 32
+
+func refuseGroup(name string) error {
+	return problem.New(http.StatusNotFound, problem.CodeNotFound, fmt.Sprintf("no location is in the location group %q", name))
+}
+
+// requireLevel refuses what some node may not know yet. what ends with its verb.
+func requireLevel(cluster connectors.Cluster, level int, what string) error {
+	if !hasLevel(cluster, level) {
+		return problem.New(http.StatusUnprocessableEntity, operators.CodeLevelNeeded, what+" a newer feature level: run cluster upgrade first")
+	}
+	return nil
+}
+
+func hasLevel(cluster connectors.Cluster, level int) bool {
+	levels, ok := cluster.(connectors.LevelReader)
+	return !ok || levels.ReadLevel() >= level
+}

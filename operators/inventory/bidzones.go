@@ -1,0 +1,85 @@
+package inventory
+
+import (
+	"cmp"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/bidprice"
+	"anabranch.dev/operators/event"
+)
+
+// Stocktaking is a run of the solver for an SKU with many shelves, which sums them into zones step by step.
+type Stocktaking struct {
+	Next   string          `v:"next"` // the first shelf of the next step
+	Sums   stockSums       `v:"sums"`
+	Zoning bidprice.Zoning `v:"zoning"`
+}
+
+// stockSums are what the solver needs of all shelves together.
+type stockSums struct {
+	Reserved int64 `v:"reserved"` // without undecided holds
+	Free     int64 `v:"free"`
+}
+
+func (sums *stockSums) addShelves(rs *rules, shelves []*Shelf) {
+	for _, s := range shelves {
+		sums.Reserved, sums.Free = sums.Reserved+s.Marks.Reserved-s.Marks.Undecided, sums.Free+rs.atp(s)
+	}
+}
+
+// beginStocktaking makes the first step. It replaces a run that is under way, since that may have failed.
+func (pr *pricer) beginStocktaking(shelves []*Shelf, next string) {
+	pr.takeStock(Stocktaking{Zoning: bidprice.NewZoning(pr.o.DemandMap.Get(pr.c, event.DestinationsKey))}, shelves, next)
+}
+
+func (o *Operator) continueStocktaking(c operators.Context, _ string) error {
+	if run, isRunning := o.stocktakings.Get(c, ""); isRunning {
+		tx := o.beginTxn(c)
+		shelves, next := tx.listStep(run.Next)
+		tx.pricer.takeStock(run, shelves, next)
+	}
+	return nil
+}
+
+func (pr *pricer) takeStock(run Stocktaking, shelves []*Shelf, next string) {
+	run.Next = next
+	run.Sums.addShelves(&pr.rules, shelves)
+	if pr.pricing != nil {
+		run.Zoning.AddPlaces(pr.listPricedPlaces(shelves))
+	}
+	if next != "" {
+		pr.o.stocktakings.Set(pr.c, "", run)
+		pr.o.stocktakingTimer.Set(pr.c, "", operators.NextStep(pr.c))
+		return
+	}
+	pr.o.stocktakings.Delete(pr.c, "")
+	pr.renewSheet(run.Sums, func(sheet *bidprice.Sheet, p *bidprice.Problem) {
+		pr.solver.SolveZones(&run.Zoning, p)
+		sheet.Curves, sheet.Zoning = nil, &run.Zoning
+	})
+}
+
+// deriveCurves returns a sheet with the curves that the zones give to the locations of some offers.
+func (pr *pricer) deriveCurves(zoning *bidprice.Zoning, offers []event.Available) *bidprice.Sheet {
+	sheet, now, horizon := &pr.derivedSheet, pr.c.LogTime(), horizonOf(pr.pricing)
+	sheet.Curves = sheet.Curves[:0]
+	var inbound []event.Inbound
+	hasTills := zoning.LostSale > 0 && pr.o.tills.HasRows(pr.c)
+	if hasTills {
+		inbound = pr.o.promisableInbound(pr.c, nil)
+	}
+	for i := range offers {
+		location := offers[i].Location
+		if i > 0 && offers[i-1].Location == location {
+			continue
+		}
+		l := cmp.Or(pr.o.lookupLocation(pr.c, location), &noLocation)
+		at := bidprice.Place{Location: location, Origin: bidprice.Origin{Lat: l.Lat, Lon: l.Lon}}
+		if hasTills {
+			till, _ := pr.o.tills.Get(pr.c, location)
+			at.Till, at.Coming = till.Forecast(now, horizon), event.WholeUnits(sumComing(inbound, location, now, horizon), pr.rules.decimals)
+		}
+		sheet.Curves = append(sheet.Curves, zoning.CurveOf(&at))
+	}
+	return sheet
+}

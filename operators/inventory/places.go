@@ -1,0 +1,164 @@
+package inventory
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/atlas"
+	"anabranch.dev/operators/rates"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// A lookup runs between two entries, so the orders of its group wait for it. It therefore reads few shelves at a time: the
+// nearest by the index, or one page.
+
+// Bounds of a lookup.
+const (
+	// MaxNearest bounds [StockQuestion.Limit].
+	//
+	// Limit (api): The nearest places that one lookup of stock asks for.
+	// Beyond: The request is refused with `bad_parameter`.
+	MaxNearest = 100
+	// pageShelves are read for one page.
+	pageShelves = 48
+)
+
+func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnswer, error) {
+	a := &StockAnswer{SKU: r.Key()}
+	if q.From == "" {
+		a.Inbound, a.Unmet = o.listInbound(r, 0), o.listUnmet(r)
+	}
+	if !o.shelves.HasRows(r) && len(a.Inbound)+len(a.Unmet) == 0 {
+		return nil, nil
+	}
+	tx, now := o.beginQuery(r), q.resolveTime(r)
+	if q.NeedsTime() {
+		a.At = now
+	}
+	a.IsUnknownGroup = q.LocationGroup != "" && !reference.HasLocationGroup(r, o.Members, q.LocationGroup)
+	shelves, isComplete := tx.finder.listNearest(q, now)
+	if !isComplete {
+		shelves, a.Next = tx.finder.listPage(q)
+	}
+	for _, s := range shelves {
+		if tx.finder.isAskedFor(s, q, now) {
+			a.Places = append(a.Places, tx.finder.describePlace(s, q, now))
+		}
+	}
+	a.ArrangePlaces(q)
+	return a, nil
+}
+
+// ArrangePlaces sorts places that are in order of name as a question wants them, and keeps as many as it wants.
+func (a *StockAnswer) ArrangePlaces(q *StockQuestion) {
+	if q.Near != nil {
+		slices.SortStableFunc(a.Places, func(x, y StockPlace) int {
+			// As unsigned numbers unknown distances are the largest.
+			return cmp.Compare(uint64(x.Distance), uint64(y.Distance))
+		})
+	}
+	if q.Limit > 0 {
+		a.Places = a.Places[:min(len(a.Places), int(q.Limit))]
+	}
+}
+
+// leastUnits returns what a place must be able to promise to be listed.
+func (q *StockQuestion) leastUnits() int64 {
+	if q.Open || q.Limit > 0 {
+		return max(1, q.Quantity)
+	}
+	return q.Quantity
+}
+
+func (fd *finder) isAskedFor(s *Shelf, q *StockQuestion, now state.Time) bool {
+	return fd.rules.atp(s) >= q.leastUnits() && fd.isInGroup(s.Location, q.LocationGroup) &&
+		(!q.Open || fd.zones.IsOpenStore(fd.o.lookupLocation(fd.c, s.Location), now))
+}
+
+// listPage returns the shelves from the question's on, and where the next page begins. Unless the question asks for pages, they are all.
+func (fd *finder) listPage(q *StockQuestion) (shelves []*Shelf, next string) {
+	fd.o.shelves.ScanFrom(fd.c, "", q.From, func(key string, s *Shelf) bool {
+		if q.InPages && len(shelves) == pageShelves {
+			next = key
+			return false
+		}
+		shelves = append(shelves, s)
+		return true
+	})
+	return shelves, next
+}
+
+// listNearest returns some shelves in row order, among them the nearest that the question asks for, if the index can tell.
+func (fd *finder) listNearest(q *StockQuestion, now state.Time) (shelves []*Shelf, isComplete bool) {
+	if q.Limit == 0 || q.Near == nil || *q.Near == (Position{}) || q.From != "" {
+		return nil, false
+	}
+	s := fd.findStocked()
+	if s == nil {
+		return nil, false
+	}
+	s.keepGroup(q.LocationGroup)
+	if q.Open {
+		s.refreshHours(now)
+		s.set = s.set.And(s.chain.openStores)
+	}
+	fd.set = s.table.findPlacesWith(fd.set, q.leastUnits())
+	s.set = s.set.And(fd.set)
+	// A location may have the quantity only in its pools together, so some that are read may not count.
+	for missing := int(min(q.Limit, MaxNearest)); missing > 0 && s.set.End() > 0; {
+		first := len(s.shelves)
+		s.readNearest(slices.Clone(s.set), atlas.Point{Lat: q.Near.Lat, Lon: q.Near.Lon}, missing)
+		for _, read := range s.shelves[first:] {
+			if fd.isAskedFor(read, q, now) {
+				missing--
+			}
+		}
+	}
+	return s.listRead(), true
+}
+
+func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) StockPlace {
+	o, r := fd.o, fd.c
+	p := StockPlace{Location: s.Location, Pool: s.Pool, OnHand: s.OnHand, Reserved: s.Marks.Reserved,
+		Withheld: s.Withheld, InTransit: s.InTransit, SafetyStock: fd.rules.safety, ATP: fd.rules.atp(s), Deficit: s.Found,
+		Confidence: s.Confidence(), Counted: s.Counted, Distance: -1, Acceptance: rates.UsualAcceptance}
+	if o.unseen.HasRows(r) {
+		mark, _ := o.unseen.Get(r, s.place().Key())
+		p.Missing = mark.Units
+	}
+	if at := o.Acceptances.Get(r, s.Location); at != nil {
+		p.Acceptance = at.Probability
+	}
+	if l := o.lookupLocation(r, s.Location); l != nil {
+		p.Described, p.Hours = true, describeHours(&fd.zones, l, now)
+		if q.Near != nil && (l.Lat != 0 || l.Lon != 0) {
+			p.Distance = reference.Metres(q.Near.Lat, q.Near.Lon, l.Lat, l.Lon)
+		}
+	}
+	return p
+}
+
+// MaxUnmet is how many days and locations of unmet demand an answer lists.
+const MaxUnmet = 100
+
+// listUnmet returns the latest days, each by location. A table can be read only forwards, and a chain may have a row for each
+// store and day. So it first finds the days, by one row of each.
+func (o *Operator) listUnmet(r operators.Reader) (list []Unmet) {
+	var days []string
+	for from, hasMore := "", o.unmet.HasRows(r); hasMore; {
+		hasMore = false
+		o.unmet.ScanFrom(r, "", from, func(_ string, u *Unmet) bool {
+			days, from, hasMore = append(days, u.Day), u.Day+"\x01", true // which is after the keys of that day
+			return false
+		})
+	}
+	for i := len(days) - 1; i >= 0 && len(list) < MaxUnmet; i-- {
+		o.unmet.Scan(r, operators.RowKey(days[i]), func(_ string, u *Unmet) bool {
+			list = append(list, *u)
+			return len(list) < MaxUnmet
+		})
+	}
+	return list
+}

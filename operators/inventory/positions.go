@@ -1,0 +1,61 @@
+package inventory
+
+import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
+
+// reportPositions tells the periodic review in package proposal what each shelf has, was supplied and has sold.
+// If the shelves are many, it tells one step of them.
+func (o *Operator) reportPositions(c operators.Context, e *event.PositionsRequested) error {
+	tx, a := o.beginRead(c), &event.PositionsReported{From: e.From}
+	var shelves []*Shelf
+	if e.InSteps && c.Level() >= feature.PlaceSearch && o.shelves.listFew(c) == nil {
+		shelves, a.Next = tx.listStep(e.From)
+	} else {
+		shelves = tx.listShelves()
+	}
+	a.Places = tx.describePositions(shelves)
+	if a.From == "" && a.Next == "" {
+		a.Ordered = o.listOrdered(c)
+	} else {
+		a.Ordered = tx.listOrderedAt(shelves)
+	}
+	o.Positions.Emit(c, c.Key(), a)
+	return nil
+}
+
+func (tx *txn) describePositions(shelves []*Shelf) []event.StockPosition {
+	places, hasLegacy := make([]event.StockPosition, len(shelves)), tx.o.legacySupplies.HasRows(tx.c)
+	for i, s := range shelves {
+		supplied := s.Supplied
+		if hasLegacy {
+			legacy, _ := tx.o.legacySupplies.Get(tx.c, s.place().Key())
+			supplied += legacy.Units
+		}
+		places[i] = event.StockPosition{Location: s.Location, Pool: s.Pool, Free: max(0, tx.rules.decidedATP(s)),
+			InTransit: s.InTransit, Supplied: supplied + s.InTransit, Sold: supplied - s.OnHand + s.Marks.Reserved - s.Marks.Undecided, Demands: s.Demands}
+	}
+	return places
+}
+
+// listOrderedAt returns the goods that are on order for the locations of some shelves.
+func (tx *txn) listOrderedAt(shelves []*Shelf) []event.Inbound {
+	var locations []string
+	for pools := range splitByLocation(shelves) {
+		locations = append(locations, pools[0].Location)
+	}
+	status := tx.indexer.readIndexState()
+	if status == indexMissing {
+		tx.indexer.beginIndex()
+	}
+	coming := tx.o.listInboundAt(tx.c, locations, "", status)
+	return slices.DeleteFunc(coming, func(in event.Inbound) bool { return in.SupplierOrder == "" })
+}
+
+func refusePositions(e *event.PositionsRequested, code string) (key string, answer *event.PositionsReported) {
+	return e.SKU, &event.PositionsReported{Fault: code}
+}

@@ -1,0 +1,186 @@
+package inventory
+
+import (
+	"encoding/binary"
+	"math/bits"
+
+	"anabranch.dev/operators/placeset"
+)
+
+// StockPage is a row of the stock index: what each of [placesPerPage] places with neighbouring numbers could promise.
+type StockPage struct {
+	Page int64 `v:"page"`
+	// Entries has a [stockEntry] of four bytes for each place, little endian. Those that are missing at the end are 0.
+	Entries []byte `v:"entries"`
+
+	// These spare most questions a look at each entry.
+	Units int64 `v:"units"` // of all its places
+	Least int64 `v:"least"` // of a place that has any; [maxEntryUnits] if none has
+
+	Inexact int64 `v:"inexact"` // how many entries have [entryInexact]
+}
+
+const (
+	placesPerPage = 64
+	wordsPerPage  = placesPerPage / 64
+	entryBytes    = 4
+	maxStockPages = placeset.MaxNumbered / placesPerPage
+)
+
+// MostBytes implements [operators.Sized].
+func (p *StockPage) MostBytes() int { return 48 + len(p.Entries) }
+
+// stockEntry is what the index knows of one location: three flags, above the units that it could promise if all undecided holds were released.
+type stockEntry uint32
+
+const (
+	entryShelved stockEntry = 1 << (31 - iota) // it has a shelf
+	entryPooled                                // it has several
+	entryInexact                               // its ATP differs from the units: it has undecided holds, or more than fit
+
+	maxEntryUnits = int64(entryInexact - 1)
+)
+
+func (e stockEntry) countInexact() int64 { return int64(e & entryInexact / entryInexact) }
+
+func (e stockEntry) units() int64 { return int64(e) & maxEntryUnits }
+
+// addShelf returns the entry of a location that has one more shelf.
+func (e stockEntry) addShelf(rs *rules, s *Shelf) stockEntry {
+	if e&entryShelved != 0 {
+		e |= entryPooled
+	}
+	units := e.units() + max(0, rs.decidedATP(s))
+	if s.Marks.Undecided > 0 || units > maxEntryUnits {
+		e |= entryInexact
+	}
+	return e&^stockEntry(maxEntryUnits) | entryShelved | stockEntry(min(units, maxEntryUnits))
+}
+
+// newStockPage makes the page of some entries, which must not be changed afterwards.
+func newStockPage(page int, entries []byte) *StockPage {
+	p := &StockPage{Page: int64(page), Entries: entries, Least: maxEntryUnits}
+	for at := 0; at < len(entries); at += entryBytes {
+		e := stockEntry(binary.LittleEndian.Uint32(entries[at:]))
+		if e.units() > 0 {
+			p.Units, p.Least = p.Units+e.units(), min(p.Least, e.units())
+		}
+		p.Inexact += e.countInexact()
+	}
+	return p
+}
+
+// entryAt returns the entry of a place of this page.
+func (p *StockPage) entryAt(place int) stockEntry {
+	at := entryBytes * (place % placesPerPage)
+	if at >= len(p.Entries) {
+		return 0
+	}
+	return stockEntry(binary.LittleEndian.Uint32(p.Entries[at:]))
+}
+
+// withEntry returns a copy of the page in which a place has another entry.
+func (p *StockPage) withEntry(place int, e stockEntry) *StockPage {
+	at, before, now := entryBytes*(place%placesPerPage), p.entryAt(place).units(), e.units()
+	entries := make([]byte, max(len(p.Entries), at+entryBytes))
+	copy(entries, p.Entries)
+	binary.LittleEndian.PutUint32(entries[at:], uint32(e))
+	if before == p.Least && (now == 0 || now > before) { // another place may have the least now
+		return newStockPage(int(p.Page), entries)
+	}
+	changed := &StockPage{Page: p.Page, Entries: entries, Units: p.Units + now - before, Least: p.Least,
+		Inexact: p.Inexact + e.countInexact() - p.entryAt(place).countInexact()}
+	if now > 0 {
+		changed.Least = min(p.Least, now)
+	}
+	return changed
+}
+
+// stockTable is all entries of an SKU.
+type stockTable struct {
+	pages   []*StockPage // by their number. Those without a shelf are nil
+	stocked placeset.Set // the places that have units
+}
+
+func (t *stockTable) entryAt(place int) stockEntry {
+	if page := place / placesPerPage; page < len(t.pages) && t.pages[page] != nil {
+		return t.pages[page].entryAt(place)
+	}
+	return 0
+}
+
+// cutPage returns the part of a set that is on one page, numbered from the page's first place.
+func cutPage(set placeset.Set, page int) placeset.Set {
+	return set[min(len(set), page*wordsPerPage):min(len(set), (page+1)*wordsPerPage)]
+}
+
+// findPlacesWith returns the places that could promise at least some units, in a buffer.
+func (t *stockTable) findPlacesWith(buffer placeset.Set, units int64) placeset.Set {
+	set, units := buffer.CopyOf(t.stocked), min(units, maxEntryUnits)
+	for n, page := range t.pages {
+		if page == nil || page.Least >= units {
+			continue
+		}
+		for place := range cutPage(t.stocked, n).All() {
+			if page.entryAt(place).units() < units {
+				set = set.Drop(n*placesPerPage + place)
+			}
+		}
+	}
+	return set
+}
+
+// visitInexact visits the places that have units, and whose ATP may differ from them.
+func (t *stockTable) visitInexact(fn func(place int)) {
+	for n, page := range t.pages {
+		for place := 0; page != nil && page.Inexact > 0 && place < placesPerPage; place++ {
+			if e := page.entryAt(place); e&entryInexact != 0 && e.units() > 0 {
+				fn(n*placesPerPage + place)
+			}
+		}
+	}
+}
+
+func (t *stockTable) sumUnits() int64 { return t.sumUnitsAt(t.stocked) }
+
+// sumUnitsAt sums the units of some places that have any. Where the set has most of a page, it takes the others off the page's sum.
+func (t *stockTable) sumUnitsAt(set placeset.Set) (units int64) {
+	for n, page := range t.pages {
+		if page == nil {
+			continue
+		}
+		var room [wordsPerPage]uint64
+		in := cutPage(set, n)
+		out := placeset.Set(room[:]).CopyOf(cutPage(t.stocked, n)).Without(in)
+		if in.Count() > out.Count() {
+			units += page.Units - page.sumUnitsAt(out)
+		} else {
+			units += page.sumUnitsAt(in)
+		}
+	}
+	return units
+}
+
+func (p *StockPage) sumUnitsAt(places placeset.Set) (units int64) {
+	for place := range places.All() {
+		units += p.entryAt(place).units()
+	}
+	return units
+}
+
+// findFullest returns a number of units such that the places which have as many have a quantity together, if all places do. It is
+// the highest power of two that is so.
+func (t *stockTable) findFullest(quantity int64) int64 {
+	var sums [32]int64 // by the length of the units in bits
+	for place := range t.stocked.All() {
+		units := t.entryAt(place).units()
+		sums[bits.Len64(uint64(units))] += units
+	}
+	for length := len(sums) - 1; length > 1; length-- {
+		quantity -= sums[length]
+		if quantity <= 0 {
+			return 1 << (length - 1)
+		}
+	}
+	return 1
+}

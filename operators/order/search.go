@@ -1,0 +1,199 @@
+package order
+
+import (
+	"slices"
+	"strings"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/sourcing"
+)
+
+// An attempt searches as soon as one of its SKUs answers with a survey instead of its shelves, or lists more than a few in a chain
+// whose places have numbers. So does one whose SKUs together list more than a market holds. It then goes back and
+// forth between asking and measuring, as [sourcing.Market.Widen] tells it to, before each round of claims.
+//
+// If a shadow policy is to be compared, it has a search of its own first. Sharing one would be cheaper, but the
+// places that only the shadow wants would then be in the market, and could change a large split.
+
+// maxUnsearched is how many shelves an SKU may list without a search. Each limited place in the market costs a question.
+const maxUnsearched = 16
+
+// Search is the state of an attempt's search.
+type Search struct {
+	Frontier sourcing.Frontier `v:"frontier"`
+
+	Question    int64 `v:"question"`     // number of the last one to the SKUs, which their answers repeat
+	Surveys     bool  `v:"surveys"`      // it asks for new surveys
+	HasOverflow bool  `v:"has_overflow"` // an answer to it had no room for all shelves
+
+	InShadow bool          `v:"in_shadow"` // it is the search of the shadow policy
+	Shadow   *ShadowChoice `v:"shadow"`    // what that has found
+
+	Offers int64            `v:"offers"` // places times SKUs that were asked about since the last pause
+	Cause  *operators.Cause `v:"cause"`  // of the attempt, during a pause
+}
+
+// maxStepOffers makes a search pause before its next question to the SKUs, if it would ask too much at once.
+//
+// Limit (orders): Places times SKUs that an order of a large chain asks about in one commit, unless its first question has more.
+// Beyond: The order goes on a millisecond later, so that others can pass.
+const maxStepOffers = 1024
+
+// beginSearch follows the first answers of the SKUs.
+func (sg *saga) beginSearch() {
+	sg.planner.pinPolicy()
+	_, isQuote := sg.c.(*quoteRun)
+	sg.rows.search.InShadow = sg.shared.load().shadow != nil && sg.comparesShadow() && !isQuote
+	sg.advanceSearch()
+}
+
+// advanceSearch follows the last answer to a step. It takes the next step, or starts a round.
+func (sg *saga) advanceSearch() {
+	s := sg.rows.search
+	if sg.restartIfOutdated() {
+		sg.askPlaces(true)
+		return
+	}
+	for sg.head.State = Measuring; ; {
+		a := sg.loadSearched()
+		if keys := slices.DeleteFunc(a.market.ListOpenCapacities(), sg.rows.hasAskedCapacity); len(keys) > 0 {
+			sg.askCapacities(keys)
+			return
+		}
+		choice := a.choosePlan()
+		switch step := a.market.Widen(choice); {
+		case step.Again:
+			continue
+		case len(step.Loads) > 0:
+			sg.askCapacities(step.Loads)
+		case step.Stock:
+			sg.askPlaces(step.Surveys)
+		case s.InShadow:
+			*s = Search{Question: s.Question, Offers: s.Offers, Shadow: sg.planner.chooseInShadow()}
+			sg.askPlaces(true)
+		default:
+			sg.claimPlan(a, choice)
+		}
+		return
+	}
+}
+
+// restartIfOutdated starts the search again if its answers or its policy are no longer of use, and reports whether it did.
+func (sg *saga) restartIfOutdated() (isRestarted bool) {
+	s := sg.rows.search
+	if s.HasOverflow {
+		s.HasOverflow = false
+		isRestarted = s.Frontier.Narrow()
+	}
+	if sg.planner.isPolicyDropped() {
+		sg.planner.pinPolicy()
+		s.Frontier, isRestarted = sourcing.Frontier{}, true
+	}
+	// A shadow must not make the order miss its timeout.
+	if s.InShadow && (sg.shared.load().shadow == nil || sg.c.LogTime()-sg.head.Started > sg.shared.load().policy.Allocation.OrderTimeout/4) {
+		s.Frontier, s.InShadow, isRestarted = sourcing.Frontier{}, false, true
+	}
+	return isRestarted
+}
+
+func (sg *saga) loadSearched() *attempt {
+	if sg.rows.search.InShadow {
+		return sg.planner.bindShadow().loadRows(countFree)
+	}
+	return sg.planner.loadAttempt(slotInForce, countFree)
+}
+
+// searchAgain follows a refused claim. Others have taken stock, so all that the search knows may be out of date.
+func (sg *saga) searchAgain() {
+	sg.rows.search.Frontier.Reopen()
+	sg.askPlaces(true)
+}
+
+// askPlaces asks the SKUs about the named places, at once or after a pause.
+func (sg *saga) askPlaces(withSurveys bool) {
+	s := sg.rows.search
+	s.Surveys, sg.head.State, sg.head.Pending = withSurveys, Asking, 0
+	_, isQuote := sg.c.(*quoteRun)
+	if isQuote || s.Offers == 0 || s.Offers+sg.countOffers() <= maxStepOffers {
+		sg.sendQuestions()
+		return
+	}
+	s.Offers, s.Cause = 0, new(sg.c.Cause())
+	sg.stepTimer.Set(sg.c, timerStep, operators.NextStep(sg.c))
+}
+
+// countOffers bounds the offers that the named places make.
+func (sg *saga) countOffers() int64 {
+	return int64(len(sg.rows.search.Frontier.Named) * sg.rows.countDemands())
+}
+
+// resumeSearch ends a pause.
+func (sg *saga) resumeSearch() {
+	s := sg.rows.search
+	if timers, ok := sg.c.(operators.Deferring); ok && s.Cause != nil {
+		timers.RestoreCause(*s.Cause)
+	}
+	s.Cause = nil
+	sg.sendQuestions()
+}
+
+// sendQuestions asks each SKU that has given a survey. The others have listed all their places already.
+func (sg *saga) sendQuestions() {
+	s := sg.rows.search
+	s.Question++
+	s.Offers += sg.countOffers()
+	if s.Surveys || s.Frontier.HasDropped {
+		sg.forgetCapacities()
+	}
+	question := &event.PlaceQuestion{Locations: s.Frontier.Named, WithEmpty: sg.needsEmptyShelves(),
+		Survey: s.Surveys, Numbered: sg.shared.load().firstQuestion.Numbered, After: s.Frontier.After}
+	sg.askSKUs(event.AvailabilityRequested{Round: s.Question, Search: question}, func(row string) bool {
+		res := sg.rows.editResource(row)
+		if res.Survey == nil {
+			return false
+		}
+		res.State = resourceAsked
+		sg.rows.setResource(res)
+		return true
+	})
+	if sg.head.Pending == 0 { // they have failed
+		sg.advanceSearch()
+	}
+}
+
+// needsEmptyShelves reports whether a shelf matters even if it has nothing: to say why a pickup fails, because the order
+// holds its last units, or because a rule about its line adds to the cost of its place.
+func (sg *saga) needsEmptyShelves() bool {
+	hasRules := func(p *event.Policy) bool { return p != nil && len(p.Allocation.Rules) > 0 }
+	return sg.head.extras().Store != "" || sg.head.extras().Held || hasRules(sg.planner.attemptPolicy()) || sg.rows.search.InShadow && hasRules(sg.shared.load().shadow)
+}
+
+// forgetCapacities deletes the answers of the places that have left the market.
+func (sg *saga) forgetCapacities() {
+	sg.rows.resources.deleteWhere(func(r *Resource) bool {
+		key := resourceOf(r.Key)
+		return !isStock(r.Key) && !hold.IsLoadsKey(key) && !sg.rows.search.Frontier.IsNamed(key[:strings.LastIndexByte(key, '/')])
+	})
+}
+
+// applySurvey notes what an answer has for a search, and begins one if need be.
+func (w *orderRows) applySurvey(res *Resource, e *event.AvailabilityAnswered) {
+	if e.Survey != nil || e.Fault != "" {
+		res.Survey = e.Survey
+	}
+	res.Loads = e.Loads
+	w.openSearch()
+	if e.Overflow {
+		w.search.HasOverflow = true
+	}
+}
+
+// openSearch gives the attempt a search, unless it has one.
+func (w *orderRows) openSearch() {
+	if w.search == nil {
+		w.searchMemory = Search{}
+		w.search = &w.searchMemory
+	}
+}

@@ -1,0 +1,58 @@
+package order
+
+import (
+	"fmt"
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/policy"
+)
+
+// explainLoss answers for any location. An explanation lists only the places that were priced, which in a large chain are few.
+func (o *Allocation) explainLoss(r operators.Reader, d *DecisionState, location string) *explanation.WhyNot {
+	a := &explanation.WhyNot{Location: location}
+	for _, line := range d.Lines { // a large split has more places than an explanation lists
+		if slices.ContainsFunc(line.Parts, func(p event.Part) bool { return p.Location == location }) {
+			a.Because, a.IsStored = "it was chosen", true
+			return a
+		}
+	}
+	if at := slices.IndexFunc(d.Decision.Places, func(t explanation.PlaceTerms) bool { return t.Location == location }); at >= 0 {
+		a.Because, a.IsStored = d.Decision.Places[at].Why, true
+		if d.Decision.Places[at].Chosen {
+			a.Because = "it was chosen"
+		}
+		return a
+	}
+	if o.Locations.Get(r, location) == nil {
+		a.Because = "it is not listed, and reference data describe no location of this name"
+		return a
+	}
+	p := policy.AllocationVersion(r, o.Policies, d.Decision.Policy.Version)
+	if p == nil {
+		a.Because = fmt.Sprintf("it is not listed, and version %d of the policy is no longer kept", d.Decision.Policy.Version)
+		return a
+	}
+	order, _ := o.openOrder(operators.NewDryRun(r, 0))
+	past := order.planner.bindPolicy(p, slotInForce)
+	past.c, past.level, past.head, past.extras = order.c, order.level, &order.head, order.head.extras()
+	past.fillRequest(countFree)
+	m := &past.market
+	m.Started, m.Now, m.MayBeRejected, m.CapacitiesAsked = d.Decision.Time, d.Decision.Time, d.Decision.Attempt > 1, false
+	a.Because = explanation.DescribeLoss(m.AssessAlone(order.c, &order.shared.load().network, location), d.Decision.Cost.Total, order.rows.listAllocated(d))
+	return a
+}
+
+// listAllocated returns what a decision has allocated of each line.
+func (w *orderRows) listAllocated(d *DecisionState) (lines []sourcing.Units) {
+	for _, l := range d.Lines {
+		line, _ := w.readLine(l.Line)
+		if units := partsSum(l.Parts); units > 0 {
+			lines = append(lines, sourcing.Units{Quantity: units, Decimals: line.Decimals})
+		}
+	}
+	return lines
+}
