@@ -6,7 +6,7 @@
 // A [Report] names the commit, machine, durability, fdatasync time, GC settings and
 // command.
 //
-// [Decide], [HotSKU], [Mix], [Claims] and [Customers] run without a broker (memoryrun.go); their
+// [Decide], [HotSKU], [Mix], [Chain], [Claims] and [Customers] run without a broker (memoryrun.go); their
 // latency ends when a decision is replicated. [Kafka], [Failover], [Restart] and [Move]
 // run on a broker (kafka.go); their latency ends when a read_committed consumer sees
 // the decision. The two are never mixed. [RFID] measures throughput from a preloaded topic.

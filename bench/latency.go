@@ -27,6 +27,8 @@ type latencyMeter struct {
 	atDelivery int64 // events timed by timeMissed
 
 	phase atomic.Pointer[hdrhistogram.Histogram] // if it is set, it gets each latency too
+	// phaseAt does the same by when an event was due. It may be set before the schedule.
+	phaseAt func(due time.Time) *hdrhistogram.Histogram
 }
 
 func newLatencyMeter(warmups, total int) *latencyMeter {
@@ -59,7 +61,7 @@ func (o *latencyMeter) recordDecision(n int, now time.Time) {
 		if o.first.IsZero() {
 			o.first = s.dueAt(o.warmups)
 		}
-		recordDuration(o.latency, now.Sub(due))
+		o.recordLatency(due, now)
 		if phase := o.phase.Load(); phase != nil {
 			recordDuration(phase, now.Sub(due))
 		}
@@ -68,6 +70,13 @@ func (o *latencyMeter) recordDecision(n int, now time.Time) {
 	}
 	o.last = now
 	o.count.Add(1)
+}
+
+func (o *latencyMeter) recordLatency(due, decided time.Time) {
+	recordDuration(o.latency, decided.Sub(due))
+	if o.phaseAt != nil {
+		recordDuration(o.phaseAt(due), decided.Sub(due))
+	}
 }
 
 func (o *latencyMeter) recordStall(d time.Duration) {
@@ -92,7 +101,7 @@ func (o *latencyMeter) timeMissed(t *deliveryCounter) {
 		}
 		o.timed[n] = true
 		o.atDelivery++
-		recordDuration(o.latency, at.Sub(s.dueAt(n)))
+		o.recordLatency(s.dueAt(n), at)
 	}
 }
 

@@ -69,7 +69,7 @@ const hugePageBytes = 512 << 20
 // run runs the cluster while measure runs, passes replicated records to record, and checks the stock.
 func (r *memoryRun) run(ctx context.Context, what string, record func(*operators.Record), measure func(context.Context, *Report) error) (*Report, error) {
 	assembly.PrepareHeap(hugePageBytes, r.cfg.Nodes)
-	assembly.Tune(memoryLimit + 2*r.cfg.State*int64(r.cfg.Nodes))
+	assembly.Tune(max(memoryLimit+2*r.cfg.State*int64(r.cfg.Nodes), (2*r.cfg.HotMemory+hugePageBytes)*int64(r.cfg.Nodes)))
 	return r.cfg.withReport(what, func(dir string, report *Report) error {
 		return r.cfg.withLocalCluster(ctx, dir, r.connectNode, func(ctx context.Context, cluster *assembly.Cluster) (err error) {
 			r.dir, r.cluster = dir, cluster

@@ -51,6 +51,7 @@ type Report struct {
 	Restart  *RestartTimes  `json:"restart,omitempty"`
 	Move     *MoveTimes     `json:"move,omitempty"`
 	Mix      *MixTimes      `json:"mix,omitempty"`
+	Chain    *ChainTimes    `json:"chain,omitempty"`
 
 	Customers *CustomerTimes `json:"customers,omitempty"`
 	Claims    *ClaimTimes    `json:"claims,omitempty"`

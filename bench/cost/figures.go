@@ -61,7 +61,10 @@ func compareFigures(w io.Writer, got, want figures) (risen bool) {
 		{"stored rows", got.StoredRows, want.StoredRows, storedNoise},
 		{"stored bytes", got.StoredBytes, want.StoredBytes, storedNoise},
 	} {
-		line := fmt.Sprintf("%-16s %10.2f %-15s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
+		if f.got == 0 && f.want == 0 { // a lookup stores nothing
+			continue
+		}
+		line := fmt.Sprintf("%-26s %10.2f %-15s recorded %10.2f %+6.1f%%", got.Load, f.got, f.unit, f.want, 100*(f.got/f.want-1))
 		switch {
 		case f.got > f.want*(1+f.noise):
 			line, risen = fmt.Sprintf("--- FAIL: %s, above the noise of %g%%", line, 100*f.noise), true

@@ -13,6 +13,7 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/assembly"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -30,12 +31,15 @@ type eventLoad struct {
 	warmup       int        // events before the measurement, after which journals are full and timers fire
 	prepare      func(*machine)
 	newEvents    func() eventMaker
+	maxEvents    int                             // if set, the load becomes another after so many
+	isSoldOut    bool                            // every order must fail
+	ask          func(*machine, state.Visitable) // if set, it gets each event instead of the log
 }
 
 // eventMaker returns the type and payload of the n-th event. It is called for each in turn.
 type eventMaker func(n int) (eventType string, payload state.Visitable)
 
-var eventLoads = slices.Concat(orderLoads, listBidLoads(), streamLoads)
+var eventLoads = slices.Concat(orderLoads, listBidLoads(), listChainLoads(), streamLoads)
 
 var orderLoads = []eventLoad{
 	orderLoad{skus: 2000, places: 8, lines: 1}.buildLoad("plain"),
@@ -59,11 +63,14 @@ const (
 func BenchmarkCore(b *testing.B) {
 	for _, load := range eventLoads {
 		b.Run(load.name, func(b *testing.B) {
+			if load.maxEvents > 0 && b.N > load.maxEvents {
+				tier.SkipHere(b, "it has only %d events: use -benchtime %[1]dx", load.maxEvents)
+			}
 			if b.N == 1 { // a trial
 				load.warmup = 0
 			}
 			run := newMachine(b, core.ClockWall).beginLoad(load, b.N)
-			run.measureEntries(b, run.encodeNext(b.N))
+			run.measureWork(b, run.prepareNext(b.N))
 			run.checkApplied()
 		})
 	}
@@ -84,11 +91,34 @@ func (m *machine) beginLoad(load eventLoad, events int) *loadRun {
 	load.interval = max(load.interval, load.span/state.Time(events))
 	r := &loadRun{machine: m, load: load, makeEvent: load.newEvents(), before: m.next[load.topic]}
 	for m.seen = nil; r.made < load.warmup; {
-		for _, raw := range r.encodeNext(min(load.warmup-r.made, 10*linesPerEntry)) {
+		r.prepareNext(min(load.warmup-r.made, 10*linesPerEntry))()
+	}
+	return r
+}
+
+// prepareNext returns the work of the next events.
+func (r *loadRun) prepareNext(events int) func() {
+	if r.load.ask == nil {
+		return r.prepareEntries(r.encodeNext(events))
+	}
+	payloads := make([]state.Visitable, events)
+	for i := range payloads {
+		_, payloads[i] = r.makeEvent(r.made + i)
+	}
+	r.made += events
+	return func() {
+		for _, payload := range payloads {
+			r.load.ask(r.machine, payload)
+		}
+	}
+}
+
+func (m *machine) prepareEntries(entries [][]byte) func() {
+	return func() {
+		for _, raw := range entries {
 			m.applyBytes(raw)
 		}
 	}
-	return r
 }
 
 // encodeNext makes the entries of the next events.
@@ -106,27 +136,32 @@ func (r *loadRun) encodeNext(events int) (entries [][]byte) {
 
 // checkApplied fails unless each event was applied, and each order allocated.
 func (r *loadRun) checkApplied() {
+	if r.load.ask != nil { // which has checked its answers
+		return
+	}
 	for _, p := range r.core.Partitions() {
 		if p.Partition.Topic == r.load.topic && p.Applied-r.before != int64(r.made) {
 			r.t.Fatalf("%d of %d events were applied, %d were duplicates, dead letters %v", p.Applied-r.before, r.made, p.Duplicates, r.dead)
 		}
 	}
-	if eventType, _ := r.makeEvent(r.made); r.failed > 0 || len(r.dead) > 0 || eventType == "order.placed" && r.decided != r.made {
+	expected, unexpected := r.decided, r.failed
+	if r.load.isSoldOut {
+		expected, unexpected = r.failed, r.decided
+	}
+	if eventType, _ := r.makeEvent(r.made); unexpected > 0 || len(r.dead) > 0 || eventType == "order.placed" && expected != r.made {
 		r.t.Fatalf("%d decisions after %d events, %d failed, dead letters %v", r.decided, r.made, r.failed, r.dead)
 	}
 }
 
-// measureEntries applies entries as the timed part of a benchmark.
-func (m *machine) measureEntries(b *testing.B, entries [][]byte) {
+// measureWork runs the timed part of a benchmark.
+func (m *machine) measureWork(b *testing.B, work func()) {
 	defer debug.SetGCPercent(debug.SetGCPercent(assembly.GCPercent))
 	m.awaitWriter()
 	m.seen, m.records = nil, 0
 	b.ReportAllocs()
 	used, before := cpuTime(b), m.store.Stats()
 	b.ResetTimer()
-	for _, raw := range entries {
-		m.applyBytes(raw)
-	}
+	work()
 	m.awaitWriter()
 	b.StopTimer()
 	after, n := m.store.Stats(), float64(b.N)
@@ -187,6 +222,7 @@ func (m *machine) markIdle(topics ...string) {
 type orderLoad struct {
 	skus, places, lines, customers int
 	span                           state.Time
+	isUnlocated                    bool
 }
 
 func (l orderLoad) buildLoad(name string) eventLoad {
@@ -199,6 +235,9 @@ func (l orderLoad) newOrders() eventMaker {
 	return func(n int) (string, state.Visitable) {
 		o := &event.OrderPlaced{Order: "o" + strconv.Itoa(1e8+n), Channel: "own_online", Location: placeName(0), Currency: "EUR",
 			Destination: &event.Destination{Lat: state.Decimal(30e6 + random.IntN(7e6)), Lon: state.Decimal(110e6 + random.IntN(9e6))}}
+		if l.isUnlocated {
+			o.Destination = nil
+		}
 		first := random.IntN(l.skus)
 		for line := range l.lines {
 			o.Lines = append(o.Lines, event.Line{Line: int64(line + 1), SKU: skuName((first + line*31) % l.skus), Quantity: 1, UnitPrice: 9_990_000})

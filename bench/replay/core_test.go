@@ -27,6 +27,7 @@ type machine struct {
 	t       testing.TB
 	core    *core.Core
 	store   *pebblestate.Store
+	open    func() // the store and its core
 	stop    func() // ends the store's writer, which first makes all rows durable
 	decoder connectors.Decoder
 	codec   state.Codec
@@ -76,38 +77,55 @@ func newMachineAt(t testing.TB, level uint64, reserved int, plan *topology.Plan,
 	if err != nil {
 		t.Fatal(err)
 	}
-	store, err := pebblestate.Open(pebblestate.Options{Dir: t.TempDir(), Tables: core.Tables(plan), Codec: codec.New(), FlushEvery: *flushEvery})
+	m := &machine{t: t, decoder: wire.NewDecoder(pseudonyms, retailwire.Formats()...), codec: codec.New(),
+		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
+	dir := t.TempDir()
+	m.open = func() {
+		m.startStore(pebblestate.Options{Dir: dir, Tables: core.Tables(plan), Codec: codec.New(), FlushEvery: *flushEvery})
+		var rows state.Store = m.store
+		if meter != nil {
+			meter.Store, rows = m.store, meter
+		}
+		m.core, err = core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Reserved: reserved, Groups: 1, Incarnation: 1, Clock: clock,
+			GroupOf: func(state.Shard) int { return 0 }, Fields: wire.ShownFields}, rows)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	m.open()
+	t.Cleanup(m.closeStore)
+	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: level}}})
+	return m
+}
+
+func (m *machine) startStore(opts pebblestate.Options) {
+	store, err := pebblestate.Open(opts)
 	if err != nil {
-		t.Fatal(err)
+		m.t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
 	go func() { stopped <- store.Run(ctx) }()
-	stop := sync.OnceFunc(func() {
+	m.store, m.stop = store, sync.OnceFunc(func() {
 		cancel()
 		if err := <-stopped; err != nil {
-			t.Error(err)
+			m.t.Error(err)
 		}
 	})
-	t.Cleanup(func() {
-		stop()
-		if err := store.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	var rows state.Store = store
-	if meter != nil {
-		meter.Store, rows = store, meter
+}
+
+func (m *machine) closeStore() {
+	m.stop()
+	if err := m.store.Close(); err != nil {
+		m.t.Error(err)
 	}
-	c, err := core.New(core.Config{Plan: plan, Codec: codec.New(), Shards: 256, Reserved: reserved, Groups: 1, Incarnation: 1, Clock: clock,
-		GroupOf: func(state.Shard) int { return 0 }, Fields: wire.ShownFields}, rows)
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := &machine{t: t, core: c, store: store, stop: stop, decoder: wire.NewDecoder(pseudonyms, retailwire.Formats()...), codec: codec.New(),
-		next: map[string]int64{}, dead: map[string]int{}, seen: map[string]int{}, acks: make([]core.Ack, 257)}
-	m.apply([]core.Item{{Control: &core.Control{Kind: core.ControlRaise, Level: level}}})
-	return m
+}
+
+// reopenStore leaves nothing in memory, as a restart does.
+func (m *machine) reopenStore() {
+	m.flushStore()
+	m.closeStore()
+	m.open()
 }
 
 func (m *machine) openTopics(topics ...string) {

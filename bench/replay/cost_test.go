@@ -38,12 +38,10 @@ func TestCost(t *testing.T) {
 			stopCollector()
 
 			callgrind.Start()
-			entries := m.encodeNext(*costEvents)
+			work := m.prepareNext(*costEvents)
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
-			for _, raw := range entries {
-				m.applyBytes(raw)
-			}
+			work()
 			m.awaitWriter()
 			awaited := m.store.Stats()
 			m.stop()

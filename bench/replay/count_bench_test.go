@@ -53,7 +53,7 @@ func benchmarkCounter(b *testing.B, options ...topology.SourceOption) {
 			entries, batch = append(entries, m.encodeEvents("in", "counted", loadStart+state.Time(n), batch...)), batch[:0]
 		}
 	}
-	m.measureEntries(b, entries)
+	m.measureWork(b, m.prepareEntries(entries))
 	if applied := m.core.Partitions()[0].Applied; applied != int64(b.N) {
 		b.Fatalf("%d of %d events were applied", applied, b.N)
 	}

@@ -9,13 +9,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/engine/node"
 	"anabranch.dev/internal/cli"
 	"anabranch.dev/internal/cli/api"
+	"anabranch.dev/internal/cli/runcmd"
 	"anabranch.dev/internal/cli/sample"
+	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
@@ -24,9 +28,33 @@ import (
 	"anabranch.dev/topology/retail"
 )
 
+// newSample returns the sample shop with its flags.
+func newSample() *runcmd.Sample {
+	stores := sample.MinStores
+	return &runcmd.Sample{
+		Name:    "sample shop",
+		NewDemo: func(env cli.DemoEnv) (*cli.Demo, error) { return newDemo(env, stores) },
+		AddFlags: func(dev *cobra.Command) {
+			dev.Flags().IntVar(&stores, "stores", stores, "stores of the sample shop; a data directory keeps those that it has")
+			dev.PreRunE = func(*cobra.Command, []string) error { return checkStores(dev, stores) }
+		},
+	}
+}
+
+func checkStores(dev *cobra.Command, stores int) error {
+	valueOf := func(flag string) string { return dev.Flags().Lookup(flag).Value.String() }
+	switch {
+	case stores < sample.MinStores || stores > sample.MaxStores:
+		return ui.Usagef("--stores %d is not from %d to %d", stores, sample.MinStores, sample.MaxStores)
+	case stores > sample.MinStores && (valueOf("no-sample") == "true" || valueOf("clock") == node.ClockReplay):
+		return ui.Usagef("--stores is for the sample shop, which --no-sample and the replay clock switch off")
+	}
+	return nil
+}
+
 // newDemo connects dev's output records to the screen and, on the wall clock, to the
 // sample shop, which reacts to them as a warehouse and its staff would.
-func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
+func newDemo(env cli.DemoEnv, stores int) (demo *cli.Demo, err error) {
 	demo = &cli.Demo{Topics: []string{retail.TopicAllocations, retail.TopicAlerts, retail.TopicCustomers, retail.TopicService, retail.TopicCredits, retail.TopicSegments, retail.TopicDeadLetters}}
 	var shop *sample.Shop
 	switch {
@@ -43,6 +71,7 @@ func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
 		if shop, err = sample.New(sampleCluster{env}, env.Dir.SampleFile()); err != nil {
 			return nil, err
 		}
+		shop.SetStores(stores)
 		demo.Run = shop.Run
 		if env.Fresh {
 			demo.Prepare = sampleCluster{env}.publishAllocation
@@ -53,6 +82,9 @@ func newDemo(env cli.DemoEnv) (demo *cli.Demo, err error) {
 		}
 		if env.Fresh || shop.HasSpecials() {
 			demo.Banner = fmt.Sprintf("  sample   on; order %s is a pickup, %s has a bundle, and %s gets changed\n", sample.FirstPickup, sample.FirstBundle, sample.FirstChanged)
+		}
+		if n := shop.CountStores(); n > sample.MinStores {
+			demo.Banner += fmt.Sprintf("  stores   %d; the location groups north and south have most of them\n", n)
 		}
 		if env.Fresh || shop.HasClub() {
 			demo.Commands = append(demo.Commands, "get staff "+sample.FirstGuide, "get service", "get campaign "+sample.WelcomeCampaign, "get scores "+sample.CarelessStore,

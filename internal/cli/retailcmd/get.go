@@ -44,6 +44,8 @@ func newGetStock() *cobra.Command {
 	cmd.Flags().Bool("open", false, "list only stores that are open and can promise something")
 	cmd.Flags().Int64("quantity", 0, "list only places that can promise this many units")
 	cmd.Flags().String("at", "", "tell opening hours for this time, such as 2026-11-20T18:30:00+08:00, instead of now")
+	cmd.Flags().String("location-group", "", "list only the locations of this group")
+	cmd.Flags().Int64("limit", 0, "list only so many places that can promise something, up to 100; with --near, the nearest")
 	return api.NewLookupCommand(cmd, "/v1/stock/{sku}", viewOf(renderStock))
 }
 

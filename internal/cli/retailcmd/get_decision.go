@@ -3,6 +3,7 @@ package retailcmd
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,17 +17,21 @@ import (
 )
 
 func newGetDecision() *cobra.Command {
-	return api.NewLookupCommand(&cobra.Command{
+	cmd := &cobra.Command{
 		Use:     "decision ID",
 		Short:   "Show a decision: what was chosen, its cost, and why other locations were not",
 		Long:    "ID is a decision's id, which begins with d-, or an order's number for its latest decision.",
-		Example: "  anabranch get decision A-000003\n  anabranch get decision d-00a1f4c2… -o yaml",
-	}, "/v1/decisions/{id}", printDecision)
+		Example: "  anabranch get decision A-000003\n  anabranch get decision A-000003 --why-not sanlitun\n  anabranch get decision d-00a1f4c2… -o yaml",
+	}
+	cmd.Flags().String("why-not", "", "also say why this location did not serve")
+	return api.NewLookupCommand(cmd, "/v1/decisions/{id}", printDecision)
 }
 
 func printDecision(ctx context.Context, l *api.Lookup) error {
 	if !strings.HasPrefix(l.Key, "d-") {
-		o, _, err := api.Call[answer[order.State]](ctx, l.Client, api.Get(l.Query, "orders", l.Key))
+		orderQuery := maps.Clone(l.Query)
+		orderQuery.Del("why_not")
+		o, _, err := api.Call[answer[order.State]](ctx, l.Client, api.Get(orderQuery, "orders", l.Key))
 		if err != nil {
 			return err
 		}
@@ -69,6 +74,14 @@ func renderDecision(d *decisionAnswer, w *ui.Page) {
 	}
 	w.PrintTable(lines)
 	w.PrintFilledTables(tabulateDeliveries(row.DecisionRow), tabulatePlaces(&row.DecisionRow))
+	if row.Bound != "" {
+		w.Printf("%s\n", row.Bound)
+	}
+	if a := d.WhyNot; a != nil && a.IsStored {
+		w.Printf("why not %s: %s\n", a.Location, a.Because)
+	} else if a != nil {
+		w.Printf("why not %s, by today's reference data: %s\n", a.Location, a.Because)
+	}
 }
 
 func describeOutcome(l *order.LineExplanation) string {

@@ -12,7 +12,6 @@ import (
 	"anabranch.dev/connectors/httpapi/retailapi"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/cli"
-	"anabranch.dev/internal/cli/runcmd"
 	"anabranch.dev/internal/cli/secretcmd"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -34,7 +33,7 @@ and writes order allocations to Kafka, exactly once and with their reasons.`,
 		Formats:         retailwire.Formats(),
 		Features:        retailapi.Features(),
 		CheckInvariants: checkInvariants,
-		Sample:          &runcmd.Sample{Name: "sample shop", NewDemo: newDemo},
+		Sample:          newSample(),
 		TokenHelp: secretcmd.TokenHelp{
 			Roles:   "stock, orders, customers, act, operate",
 			Example: "--name till-7 --roles stock,orders --locations riverside",

@@ -66,6 +66,9 @@ stopped.`,
 		cmd.Long += "\n\nA " + sample.Name + " produces events, and the API serves a web console."
 		cmd.Flags().BoolVar(&f.noSample, "no-sample", false, "do not run the "+sample.Name)
 	}
+	if sample != nil && sample.AddFlags != nil {
+		sample.AddFlags(cmd)
+	}
 	cmd.Flags().BoolVar(&f.audit, "audit", false, "record who reads about a person, on the topic "+devAuditTopic)
 	cmd.Flags().BoolVar(&f.quiet, "quiet", false, "print no decisions after the first")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) (err error) {

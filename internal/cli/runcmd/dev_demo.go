@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/kafka"
 	"anabranch.dev/internal/assembly"
@@ -20,6 +22,8 @@ import (
 // Sample is a source of input that a program brings along, so that dev has something to show.
 type Sample struct {
 	Name string // for dev's help, such as "sample shop"
+	// AddFlags gives dev the sample's own flags. It may be nil.
+	AddFlags func(dev *cobra.Command)
 	// NewDemo creates what dev runs beside the nodes. It is also called with --no-sample, to show the output.
 	NewDemo func(env DemoEnv) (*Demo, error)
 }

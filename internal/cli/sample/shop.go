@@ -23,6 +23,9 @@ type Shop struct {
 	progress *progress
 	now      func() time.Time
 
+	wantedStores    int64
+	chainTradesFrom int64 // a tick
+
 	mu   sync.Mutex     // guards plan, and the setting of progress.Club
 	plan []plannedEvent // earliest first
 }
@@ -141,6 +144,9 @@ func wrapUnlessStopped(ctx context.Context, err error) error {
 
 // runTick does what one tick asks for.
 func (s *Shop) runTick(ctx context.Context) error {
+	if err := s.openSomeStores(ctx); err != nil {
+		return err
+	}
 	s.progress.Tick++
 	n := s.progress.Tick
 	var batch []plannedEvent
@@ -166,6 +172,7 @@ func (s *Shop) runTick(ctx context.Context) error {
 		batch = append(batch, rushOrder(n/rushEvery, i))
 	}
 	batch = append(batch, newVisit(n/shopperEvery).eventsAt(n%shopperEvery)...)
+	batch = append(batch, s.chainEventsAt(n)...)
 	if s.progress.Boutique && n%ticksPerSecond == 0 {
 		batch = append(batch, boutiqueEventsAt(n/ticksPerSecond, state.TimeOf(s.now()))...)
 	}
@@ -244,6 +251,8 @@ type progress struct {
 	Boutique bool  `json:"boutique,omitempty"` // it was opened too
 	Specials bool  `json:"specials,omitempty"` // the products of special orders were described
 	Club     bool  `json:"club,omitempty"`     // it was opened too
+
+	MoreStores int64 `json:"more_stores,omitempty"` // that were opened besides the first
 
 	file  string
 	saved int64

@@ -25,6 +25,8 @@ const (
 	readChance
 	specialChance
 	memberChance
+	chainChance
+	chainSaleChance
 )
 
 // sendOpeningEvents sends reference data and opening counts.

@@ -14,7 +14,7 @@ import (
 func newBench() *cobra.Command {
 	return ui.NewGroup("bench", "Run open-loop benchmarks that also check correctness",
 		"  anabranch bench decide --durability disk --rate 5000 --duration 30s -o json",
-		newBenchDecide(), newBenchHotSKU(), newBenchKafka(), newBenchFailover(), newBenchRestart(), newBenchMove(), newBenchMix(), newBenchClaims(), newBenchContacts(),
+		newBenchDecide(), newBenchHotSKU(), newBenchKafka(), newBenchFailover(), newBenchRestart(), newBenchMove(), newBenchMix(), newBenchChain(), newBenchClaims(), newBenchContacts(),
 		newBenchCustomers(), newBenchRFID(), newBenchSizing(), newBenchSummary())
 }
 
@@ -177,12 +177,12 @@ closed-loop, so the rate is what the machine can do. There is no broker. At the 
 	cmd.Flags().IntVar(&cfg.Customers, "customers", 300_000, "number of customers; every three have ten identifiers")
 	cmd.Flags().IntVar(&cfg.Regulars, "regulars", 0, "number of regulars; by default one in a hundred")
 	cmd.Flags().IntVar(&cfg.Clicks, "clicks", 200_000, "clicks by regulars, and as many by random customers")
-	addHotMemoryFlag(cmd, &cfg.Config)
+	addHotMemoryFlag(cmd, &cfg.Config, 512)
 	return bindBenchmark(cmd, f, &cfg, bench.Customers)
 }
 
-func addHotMemoryFlag(cmd *cobra.Command, cfg *bench.Config) {
-	memory := cmd.Flags().Int64("hot-memory-mib", 512, "rows that a node keeps in memory, in MiB")
+func addHotMemoryFlag(cmd *cobra.Command, cfg *bench.Config, mib int64) {
+	memory := cmd.Flags().Int64("hot-memory-mib", mib, "rows that a node keeps in memory, in MiB")
 	cmd.PreRun = func(*cobra.Command, []string) { cfg.HotMemory = *memory << 20 }
 }
 

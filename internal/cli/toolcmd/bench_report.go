@@ -40,6 +40,9 @@ func renderReport(w *ui.Page, r *bench.Report) {
 	if m := r.Mix; m != nil {
 		addMixRows(t, m)
 	}
+	if r.Chain != nil {
+		addChainRows(t, r.Chain)
+	}
 	if c := r.Customers; c != nil {
 		addCustomerRows(t, c)
 	}

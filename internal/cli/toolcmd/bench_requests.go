@@ -19,7 +19,7 @@ exit code is 1 if too many are granted, or an answer is lost or duplicated.`,
 	var cfg bench.ClaimsConfig
 	f := addBenchFlags(cmd, &cfg.Config, 1)
 	f.addLoadFlags(cmd, 5000, "claims")
-	addHotMemoryFlag(cmd, &cfg.Config)
+	addHotMemoryFlag(cmd, &cfg.Config, 512)
 	cmd.Flags().IntVar(&cfg.Persons, "persons", 100_000, "number of persons who claim")
 	cmd.Flags().IntVar(&cfg.Campaigns, "campaigns", 40, "number of campaigns; one in ten has no budget")
 	return bindBenchmark(cmd, f, &cfg, bench.Claims)
@@ -39,7 +39,7 @@ above their capacity, which counts as oversold, or an answer is lost or duplicat
 	var cfg bench.ContactsConfig
 	f := addBenchFlags(cmd, &cfg.Config, 1)
 	f.addLoadFlags(cmd, 2315, "contacts")
-	addHotMemoryFlag(cmd, &cfg.Config)
+	addHotMemoryFlag(cmd, &cfg.Config, 512)
 	cmd.Flags().IntVar(&cfg.Persons, "persons", 100_000, "number of persons who ask for service")
 	cmd.Flags().IntVar(&cfg.Agents, "agents", 2000, "number of agents")
 	cmd.Flags().IntVar(&cfg.Capacity, "capacity", 40, "contacts that an agent takes at a time")

@@ -29,7 +29,7 @@ lost or duplicated.`,
 	f.addLoadFlags(cmd, 100, "timed clicks")
 	cmd.Flags().IntVar(&cfg.Customers, "customers", 100_000, "number of customers; every three have ten identifiers")
 	cmd.Flags().IntVar(&cfg.Events, "events", 20_000, "number of clicks, of orders and of tags")
-	addHotMemoryFlag(cmd, &cfg.Config)
+	addHotMemoryFlag(cmd, &cfg.Config, 512)
 	return bindBenchmark(cmd, f, &cfg, bench.Sizing)
 }
 
