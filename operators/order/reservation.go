@@ -218,10 +218,14 @@ func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) erro
 	return nil
 }
 
+// releaseHanded sends one message for each claim, since the parts may be more than a call has effects.
 func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased], e *event.HandedOver) {
-	for _, p := range e.Parts {
-		release.Emit(c, p.SKU, &event.HoldReleased{Order: e.Reservation, Attempt: p.Attempt, Round: p.Round, Resource: p.SKU,
-			Reason: reasonCancelled, Parts: []event.HoldPart{p.Part}})
+	for rest := e.Parts; len(rest) > 0; {
+		p, parts := rest[0], []event.HoldPart{rest[0].Part}
+		for rest = rest[1:]; c.Level() >= feature.PlaceSearch && len(rest) > 0 && rest[0].SKU == p.SKU && rest[0].Attempt == p.Attempt; rest = rest[1:] {
+			parts = append(parts, rest[0].Part)
+		}
+		release.Emit(c, p.SKU, &event.HoldReleased{Order: e.Reservation, Attempt: p.Attempt, Round: p.Round, Resource: p.SKU, Reason: reasonCancelled, Parts: parts})
 	}
 }
 

@@ -181,6 +181,30 @@ func TestLineGrowsUntilItsRowIsFull(t *testing.T) {
 	}
 }
 
+// A reservation that is too wide to be held is released, so that its order gets the same units anew.
+func TestWideReservationIsReleasedToItsOrder(t *testing.T) {
+	const stores, pools = 400, 3
+	r := openRow(t, stores, 1)
+	for store := range stores {
+		for _, pool := range []string{"back", "window"} {
+			r.sendEvent("stock.counted", &event.StockCounted{SKU: "A", Location: shopName(store), Pool: pool, Quantity: 1})
+		}
+	}
+	o := newOrder("O1", event.Line{SKU: "A", Quantity: stores * pools})
+	r.sendEvent("reservation.placed", &event.ReservationPlaced{Reservation: "cart", Owner: "web", Channel: o.Channel, Lines: o.Lines, Expires: r.rig.Now() + state.Hour})
+	r.passTime(state.Second)
+	var because string
+	r.rig.Emitted = func(record *operators.Record) {
+		if e, isChange := record.Payload.Value.(*event.OrderChanged); isChange {
+			because = e.Because
+		}
+	}
+	o.Reservation = "cart"
+	if parts := len(decideIn(t, r.rig, o).Lines[0].Parts); parts != stores*pools || !strings.Contains(because, "too many places") {
+		t.Errorf("the order gets %d parts, and its change says %q; want %d, and the reason", parts, because, stores*pools)
+	}
+}
+
 // No SKU of this order has many shelves, but together they are at more places than a market without a search holds.
 func TestOrderOfManyLocalSKUs(t *testing.T) {
 	rig, err := operatortest.NewRig(buildPlan(t), start)

@@ -82,13 +82,14 @@ func weighNames(locations []string) (weight int) {
 
 // weighRoom returns the weight of the places that a market may have.
 func (m *Market) weighRoom() int {
-	switch {
-	case m.Frontier.Room != 0:
+	if m.Frontier.Room != 0 {
 		return int(m.Frontier.Room)
-	case m.IsReservation: // the order that takes it over has each part twice while it is decided
-		return fullRoom / 2
 	}
-	return max(leastRoom, min(fullRoom, lineRoom-m.Occupied))
+	room := fullRoom
+	if m.IsReservation { // the order that takes it over has each part twice while it is decided
+		room /= 2
+	}
+	return max(leastRoom, min(room, lineRoom-m.Occupied))
 }
 
 // countRoom returns how many places with short names that is.
