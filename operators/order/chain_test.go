@@ -78,7 +78,7 @@ func sketchOrder(o *event.OrderPlaced) string {
 // placeOrder returns an order's decision, and its comparison with the shadow policy if there is one.
 func (w *chainWorld) placeOrder(o *event.OrderPlaced) (d *event.AllocationDecided, compared *event.ShadowCompared) {
 	w.records = nil
-	w.tell("order.placed", o)
+	w.sendEvent("order.placed", o)
 	for steps := 0; d == nil; steps++ {
 		if steps == 1000 {
 			w.t.Fatalf("%s is not decided", sketchOrder(o))

@@ -115,7 +115,7 @@ func newChainWorld(t testing.TB, seed uint64, places int, newRig func(*topology.
 	return w
 }
 
-func (w *chainWorld) tell(eventType string, e state.Visitable) {
+func (w *chainWorld) sendEvent(eventType string, e state.Visitable) {
 	w.t.Helper()
 	if _, err := w.rig.Tell(eventType, e, operatortest.Envelope{}); err != nil {
 		w.t.Fatal(err)
@@ -139,8 +139,8 @@ func (w *chainWorld) drawPoint() (lat, lon state.Decimal) {
 func (w *chainWorld) describeChain() {
 	scores := policy.Default(policy.NameScores).Scores
 	scores.Enabled = true
-	w.tell("policy.published", &event.PolicyPublished{Name: policy.NameScores, Scores: scores})
-	w.tell("exchange_rate", &event.ExchangeRate{Base: "EUR", Currency: "USD", Day: start.Wall().Format("2006-01-02"), Rate: dollarsPerEuro * state.One})
+	w.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameScores, Scores: scores})
+	w.sendEvent("exchange_rate", &event.ExchangeRate{Base: "EUR", Currency: "USD", Day: start.Wall().Format("2006-01-02"), Rate: dollarsPerEuro * state.One})
 	for _, p := range w.places {
 		w.describePlace(p)
 	}
@@ -155,7 +155,7 @@ func (w *chainWorld) describeChain() {
 	}
 	w.services = []*event.DeliveryService{express, {Service: "standard", Days: 3, Price: 2 * state.One}}
 	for _, s := range w.services {
-		w.tell("delivery_service", s)
+		w.sendEvent("delivery_service", s)
 	}
 }
 
@@ -180,10 +180,10 @@ func (w *chainWorld) describePlace(p *modelPlace) {
 		l.Currency = pickOne(r, "", "EUR", "USD")
 	}
 	p.Location, p.isDescribed = l, !l.Deleted
-	w.tell("location", &l)
+	w.sendEvent("location", &l)
 	if has.scores {
 		p.isLow, p.acceptance = w.oneIn(3), pickOne[state.Decimal](r, 0, 0, 0, 3, 8)*state.One/10
-		w.tell("place.served", &event.PlaceServed{Location: l.Location})
+		w.sendEvent("place.served", &event.PlaceServed{Location: l.Location})
 	}
 }
 
@@ -197,7 +197,7 @@ func (w *chainWorld) formGroups() {
 			p.Groups = append(p.Groups, "few")
 		}
 		if p.isDescribed && p.Groups != nil {
-			w.tell("location", new(p.Location))
+			w.sendEvent("location", new(p.Location))
 		}
 	}
 }
@@ -216,7 +216,7 @@ func (w *chainWorld) stockChain(places []*modelPlace) {
 				valued.Prices = append(valued.Prices, event.BidPrice{Location: p.Location.Location, Price: p.bids[valued.SKU]})
 			}
 		}
-		w.tell("stock.valued", valued)
+		w.sendEvent("stock.valued", valued)
 	}
 }
 
@@ -233,7 +233,7 @@ func (w *chainWorld) countShelves(p *modelPlace, sku string, isStocked bool) {
 			units = 1 + w.random.Int64N(w.traits.mostUnits)
 		}
 		p.shelves[sku][pool] = units
-		w.tell("stock.counted", &event.StockCounted{SKU: sku, Location: p.Location.Location, Pool: pool, Quantity: units})
+		w.sendEvent("stock.counted", &event.StockCounted{SKU: sku, Location: p.Location.Location, Pool: pool, Quantity: units})
 	}
 }
 
@@ -281,11 +281,11 @@ func (w *chainWorld) drawPolicy() *modelPolicy {
 func (w *chainWorld) publishPolicies() {
 	w.inForce = w.drawPolicy()
 	w.safety = w.inForce.SafetyStock
-	w.tell("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &w.inForce.AllocationPolicy})
+	w.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &w.inForce.AllocationPolicy})
 	if w.shadow = nil; w.oneIn(3) {
 		w.shadow = w.drawPolicy()
 		w.shadow.SafetyStock = w.safety
-		w.tell("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &w.shadow.AllocationPolicy, Shadow: true})
+		w.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &w.shadow.AllocationPolicy, Shadow: true})
 	}
 }
 
@@ -333,7 +333,7 @@ func (w *chainWorld) changeChain() {
 			p.shelves[sku] = map[string]int64{}
 		}
 		p.shelves[sku][pool] += units
-		w.tell("stock.received", &event.StockReceived{SKU: sku, Location: p.Location.Location, Pool: pool, Quantity: units})
+		w.sendEvent("stock.received", &event.StockReceived{SKU: sku, Location: p.Location.Location, Pool: pool, Quantity: units})
 	case 9, 10, 11:
 		w.passTime(100 * state.Millisecond)
 	}

@@ -32,7 +32,8 @@ func (tx *txn) reportProposals() {
 		return
 	}
 	done := tx.o.Worklists.ReportAll(tx.c, a.proposals)
-	if tx.head.Listed = len(a.proposals) > 0 || !done; !done {
+	tx.head.Listed = len(a.proposals) > 0 || !done
+	if !done {
 		tx.reviewBy(tx.now + state.Second)
 	}
 }
