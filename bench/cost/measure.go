@@ -18,7 +18,8 @@ import (
 const testName = "replay.test"
 
 func buildTest(ctx context.Context, dir string) error {
-	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-ldflags=-w", "-o", filepath.Join(dir, testName), "./bench/replay")
+	const linking = "-ldflags=-w -X anabranch.dev/state/pebblestate.fixedHashes=true"
+	build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", linking, "-o", filepath.Join(dir, testName), "./bench/replay")
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("build bench/replay: %w\n%s", err, out)
 	}

@@ -10,7 +10,19 @@ import (
 
 // The hashes that find cells and rows in memory. They are never stored, and differ between
 // processes so that nobody can choose keys that collide.
-var hashSeed, hashFactor = rand.Uint64(), rand.Uint64()&0x7ffffffe_7ffffffe ^ goldenRatio
+var hashSeed, hashFactor = drawHashSeeds()
+
+// fixedHashes is set by the linker for bench/cost. The seeds decide when each part of the row index grows, and with that
+// what a run allocates.
+var fixedHashes string
+
+func drawHashSeeds() (seed, factor uint64) {
+	draw := rand.Uint64
+	if fixedHashes != "" {
+		draw = rand.NewPCG(1, 2).Uint64
+	}
+	return draw(), draw()&0x7ffffffe_7ffffffe ^ goldenRatio
+}
 
 func hashCell(id state.CellID) uint64 {
 	return hashString(mixHash(hashSeed, stageKey(id.Shard, id.Stage)), id.Key)
