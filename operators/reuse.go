@@ -21,6 +21,20 @@ func TryAsk[A, E any](c Context, out Out[E], key string, request *E) (answer *A,
 	return answer, handled
 }
 
+// EmitAfter is [Out.Emit] for an operator that has a row for each of thousands of record keys. It keeps a key's last sequence
+// number in that row, which spares the engine a row of its own. last is 0 for the first record, and the result is to be
+// kept for the next. The engine knows nothing of these numbers, so all records of a key must be emitted in the same way.
+// It needs feature level 7.
+func EmitAfter[E any](c Context, out Out[E], key string, e *E, last uint64) (number uint64) {
+	if numbering, ok := c.(interface {
+		EmitAfter(out *OutPort, key string, e state.Visitable, last uint64) uint64
+	}); ok {
+		return numbering.EmitAfter(out.OutPort, key, any(e).(state.Visitable), last)
+	}
+	out.Emit(c, key, e)
+	return last + 1
+}
+
 // TryRead returns the answer that a request would get, without sending it: whatever its handler
 // changes or emits is dropped. Unlike [Ask] it works while messages wait for other keys, or for the
 // port that is being handled. It returns nil if the answer can't be had at once; the caller must then use messages.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -18,6 +19,7 @@ type call struct {
 	watermarks *watermarks
 	timers     *timers
 	decisions  *decisions
+	conflater  *conflater
 	erasures   *erasures
 	router     *router
 
@@ -56,9 +58,9 @@ const (
 	envelopeBytes = 4096 // reserved in an outbox row for all but the payload
 )
 
-func newCall(t *txn, w *watermarks, timers *timers, d *decisions, e *erasures, b *broadcasts, r *router) *call {
-	c := call{cellReader: cellReader{txn: t, broadcasts: b}, watermarks: w, timers: timers, decisions: d, erasures: e, router: r,
-		effects: new([]effect), scratches: map[state.StageID]*any{}}
+func newCall(t *txn, w *watermarks, timers *timers, d *decisions, latest *conflater, e *erasures, b *broadcasts, r *router) *call {
+	c := call{cellReader: cellReader{txn: t, broadcasts: b}, watermarks: w, timers: timers, decisions: d, conflater: latest,
+		erasures: e, router: r, effects: new([]effect), scratches: map[state.StageID]*any{}}
 	for _, s := range t.cfg.Plan.Stages {
 		c.scratches[s.ID] = new(any)
 	}
@@ -208,9 +210,37 @@ func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) s
 		c.answer = event
 		return ""
 	}
+	e := c.addEvent(out, key, event)
+	if e == nil || e.route.sink == nil || e.route.sink.Conflated {
+		return ""
+	}
+	e.number, e.decisionID = c.decisions.numberRecord(&c.meta, c.stage.Name, e.route.sink.Topic, key)
+	return e.decisionID
+}
+
+// EmitAfter is what [operators.EmitAfter] asks for.
+func (c *call) EmitAfter(out *operators.OutPort, key string, event state.Visitable, last uint64) (number uint64) {
+	if c.level < feature.ShelfNumbers {
+		panic("EmitAfter below its feature level")
+	}
+	e := c.addEvent(out, key, event)
+	if e == nil || e.route.sink == nil {
+		return last
+	}
+	e.number = last + 1
+	if !e.route.sink.Conflated {
+		e.decisionID = c.decisions.formatID(c.id.Shard, c.stage.Name, e.route.sink.Topic, key, e.number)
+	} else if c.conflater.mayReplace(c.id.Shard, out, key, last) {
+		e.number = last
+	}
+	return e.number
+}
+
+// addEvent returns the effect of an emitted event, or nil if its port is closed.
+func (c *call) addEvent(out *operators.OutPort, key string, event state.Visitable) *effect {
 	via, depth := c.router.routeOf(out), c.message.Depth
 	if via.closed {
-		return ""
+		return nil
 	}
 	if !isValidKey(key, c.level) {
 		abortCall(operators.CodeKeyInvalid)
@@ -223,15 +253,12 @@ func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) s
 	}
 	e := c.addEffect(key, event)
 	e.route, e.depth = via, depth
-	if sink := via.sink; sink != nil {
+	if via.sink != nil {
 		limit := state.MaxOutboxBytes - envelopeBytes - max(0, len(key)-state.MaxKeyBytes)
 		e.maxBytes = uint64(c.checkSize(event, via.sized, limit, operators.CodeRecordTooLarge))
-		if !sink.Conflated {
-			e.number, e.decisionID = c.decisions.numberRecord(&c.meta, c.stage.Name, sink.Topic, key)
-		}
 	}
 	c.countEffect()
-	return e.decisionID
+	return e
 }
 
 func (c *call) Publish(p *operators.PublicationPort, row string, value state.Visitable) {

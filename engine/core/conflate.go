@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/engine/core/internal/packing"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -16,8 +17,9 @@ import (
 // one supersedes those with its key and round. A large round leaves in slices, so that no decision
 // waits for all of it. What an entry has added is a block in the group shard; see block.go.
 //
-// Invariants: a record is numbered only when it is flushed, so replaced records leave no
-// gaps. A flush is scheduled whenever records wait. None of a frozen shard is in the queue.
+// Invariants: replaced records leave no gaps, since a record is numbered only when it is flushed. One that has come with
+// its number, from [operators.EmitAfter], replaces only a record of the same number. A flush is scheduled whenever
+// records wait. None of a frozen shard is in the queue.
 type conflater struct {
 	*txn
 	outbox    *outbox
@@ -49,6 +51,7 @@ type queuedRecord struct {
 	shard, stage uint64
 	key          string
 	round        state.Time // when its round is due; a round takes records until it begins to leave
+	number       uint64     // 0 unless its operator keeps the numbers
 	record       *operators.Record
 }
 
@@ -70,16 +73,26 @@ func (q *queuedRecord) Visit(v state.Visitor) {
 	state.VisitStruct(v, "cause", &r.Cause)
 	v.Uint("bytes", &r.Bytes)
 	v.Nested("payload", r.Payload.Value, &r.Payload.Raw)
+	if v.Level() >= feature.ShelfNumbers {
+		v.Uint("number", &q.number)
+	}
 }
 
+// conflateKey is the same for the records that replace each other.
 type conflateKey struct {
 	shardAndPort uint64
-	round        state.Time
+	turn         int64 // the round, or else the negative of the record's number
 	key          string
 }
 
 func (q *queuedRecord) conflateKey() conflateKey {
-	return conflateKey{q.shard<<32 | q.record.Port, q.round, q.record.Key}
+	return conflateKey{q.shard<<32 | q.record.Port, cmp.Or(-int64(q.number), int64(q.round)), q.record.Key}
+}
+
+// mayReplace reports whether a record with a number of its operator's waits in a round that still takes records.
+func (c *conflater) mayReplace(shard state.Shard, out *operators.OutPort, key string, number uint64) bool {
+	at, isQueued := c.latest[conflateKey{uint64(shard)<<32 | uint64(out.ID), -int64(number), key}]
+	return number > 0 && isQueued && at >= c.flushed && !c.isLeaving(c.queue[at].round)
 }
 
 // queuedBlock is the stored form of queue[from:to].
@@ -109,7 +122,9 @@ func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Ti
 		return true
 	})
 	for i := range c.queue {
-		c.queue[i].record = o.copyDecoded(c.queue[i].record)
+		q := &c.queue[i]
+		q.record = o.copyDecoded(q.record)
+		q.record.Number = q.number
 	}
 	c.indexQueue()
 	return c
@@ -130,7 +145,7 @@ func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 	if last > c.flushed && !c.isLeaving(c.queue[last-1].round) {
 		round = c.queue[last-1].round
 	}
-	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r})
+	c.queue = append(c.queue, queuedRecord{uint64(from.Shard), uint64(from.Stage), from.Key, round, r.Number, r})
 	c.latest[c.queue[last].conflateKey()] = last
 	if last-c.flushed >= maxQueuedRecords {
 		c.due = min(c.due, c.logTime)
@@ -201,7 +216,7 @@ func (c *conflater) flushRecords() {
 		if x.shardAndPort != y.shardAndPort {
 			return cmp.Compare(x.shardAndPort, y.shardAndPort)
 		}
-		return cmp.Compare(x.key, y.key)
+		return cmp.Or(cmp.Compare(x.key, y.key), cmp.Compare(a.number, b.number))
 	})
 	for _, row := range batch {
 		c.publishRecord(row)
@@ -255,9 +270,13 @@ func (c *conflater) publishRecord(q *queuedRecord) {
 	if stage == nil {
 		return // the plan no longer has the stage, nor its topic
 	}
-	meta := c.timers.openMeta(state.CellID{Shard: shard, Stage: stage.ID, Key: q.key})
-	r.Number, r.ID = c.decisions.numberRecord(meta, stage.Name, r.Topic, r.Key)
-	c.timers.saveMeta(meta)
+	if q.number > 0 {
+		r.Number, r.ID = q.number, c.decisions.formatID(shard, stage.Name, r.Topic, r.Key, q.number)
+	} else {
+		meta := c.timers.openMeta(state.CellID{Shard: shard, Stage: stage.ID, Key: q.key})
+		r.Number, r.ID = c.decisions.numberRecord(meta, stage.Name, r.Topic, r.Key)
+		c.timers.saveMeta(meta)
+	}
 	c.outbox.appendRecord(shard, r)
 }
 

@@ -3,11 +3,13 @@ package core_test
 import (
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -120,5 +122,63 @@ func TestBusyKeyIsPublishedAfterARewind(t *testing.T) {
 	}
 	if busy != 3 {
 		t.Errorf("the busy key was published %d times in 350 ms; want 3", busy)
+	}
+}
+
+// publishAtRandom has 150 keys emit conflated records, in rounds of all sizes and through restarts. disturb may change each
+// event or the rig. It returns all records, and the sum of each key.
+func publishAtRandom(t *testing.T, do string, disturb func(*rig, *told)) (records []*operators.Record, sums map[string]int64) {
+	r, random, sums := newRig(t, 1), rand.New(rand.NewPCG(1, 2)), map[string]int64{}
+	r.raiseTo(feature.ShelfNumbers)
+	for step := range 6000 {
+		e := told{Key: fmt.Sprint("k", random.IntN(1+random.IntN(150))), N: 1, Do: do}
+		disturb(r, &e)
+		r.now += state.Time(random.IntN(1 + step/500%3*2000))
+		sums[e.Key]++
+		records = append(records, r.tell(e).Records...)
+		if random.IntN(300) == 0 {
+			r.restart()
+		}
+	}
+	return append(records, r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlPause}}).Records...), sums
+}
+
+// It makes no difference to a consumer who keeps the numbers.
+func TestOperatorNumbersAsTheEngineDoes(t *testing.T) {
+	want, _ := publishAtRandom(t, "latest", func(*rig, *told) {})
+	got, _ := publishAtRandom(t, "latest-after", func(*rig, *told) {})
+	if len(got) != len(want) || len(want) < 1000 || len(want) > 5000 {
+		t.Fatalf("records = %d; want %d, which is a part of those emitted", len(got), len(want))
+	}
+	describe := func(r *operators.Record) string {
+		return fmt.Sprint(r.Time, r.Key, " ", r.Number, r.ID, r.Payload.Value)
+	}
+	for i := range want {
+		if describe(got[i]) != describe(want[i]) {
+			t.Fatalf("record %d = %s; want %s", i, describe(got[i]), describe(want[i]))
+		}
+	}
+}
+
+// A rewind joins rounds, and a call may emit twice. Records of one key with two numbers then wait together.
+func TestOperatorsNumbersHaveNoGaps(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
+	records, sums := publishAtRandom(t, "latest-after", func(r *rig, e *told) {
+		e.Deep = random.Int64N(3) / 2
+		if random.IntN(200) == 0 {
+			r.now -= state.Hour
+			r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRewind, To: int64(r.now)}})
+		}
+	})
+	numbers, published := map[string]uint64{}, map[string]int64{}
+	for _, record := range records {
+		numbers[record.Key]++
+		if record.Number != numbers[record.Key] {
+			t.Fatalf("a record of %s has the number %d; want %d", record.Key, record.Number, numbers[record.Key])
+		}
+		published[record.Key] = record.Payload.Value.(*told).N
+	}
+	if !maps.Equal(published, sums) {
+		t.Errorf("the last records have %v; want %v", published, sums)
 	}
 }

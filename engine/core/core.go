@@ -146,7 +146,7 @@ func (c *Core) loadParts() {
 	c.broadcasts = loadBroadcasts(t, c.lanes, c.erasures)
 
 	router := newRouter(t, c.placement, c.lanes)
-	call := newCall(t, c.watermarks, c.timers, c.decisions, c.erasures, c.broadcasts, router)
+	call := newCall(t, c.watermarks, c.timers, c.decisions, c.conflater, c.erasures, c.broadcasts, router)
 	invoker := &invoker{call: call, outbox: c.outbox, dedup: dedup, decisions: c.decisions, conflater: c.conflater, broadcasts: c.broadcasts, router: router}
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}

@@ -214,4 +214,5 @@ const (
 	FinalClaims    = 7 // the claims of an order that meet no competition are decided when they are granted
 	LocationGroups = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	PlaceSearch    = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
+	ShelfNumbers   = 7 // a new shelf keeps the number of its last stock.level in its own row
 )

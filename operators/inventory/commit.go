@@ -74,8 +74,8 @@ func (tx *txn) storeChanges() error {
 		tx.meterSupply(sh)
 		switch {
 		case sh.row != sh.before:
-			tx.storeShelf(sh)
 			tx.publishLevel(sh)
+			tx.storeShelf(sh)
 		case sh.isRemarked && sh.stored != nil:
 			tx.indexer.followShelf(sh, tx.indexer.readIndexState())
 		}
@@ -210,7 +210,7 @@ func (tx *txn) countDemand(sh *shelf) int64 {
 	return 0
 }
 
-// publishLevel emits a shelf's level if it changed.
+// publishLevel emits a shelf's level if it changed. The shelf must be stored afterwards.
 func (tx *txn) publishLevel(sh *shelf) {
 	row, was, sku := &sh.row, &sh.before, tx.c.Key()
 	if sh.stored != nil && row.Promised == was.Promised && row.OnHand == was.OnHand && row.Marks.Reserved == was.Marks.Reserved &&
@@ -220,7 +220,12 @@ func (tx *txn) publishLevel(sh *shelf) {
 	e := tx.levels.New()
 	e.SKU, e.Location, e.Pool, e.OnHand, e.Reserved = sku, row.Location, row.Pool, row.OnHand, row.Marks.Reserved
 	e.Withheld, e.InTransit, e.SafetyStock, e.ATP, e.Confidence = row.Withheld, row.InTransit, row.Safety, row.Promised, row.Confidence()
-	tx.o.Level.Emit(tx.c, tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e)
+	key := tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at))
+	if row.Published > 0 || sh.stored == nil && tx.c.Level() >= feature.ShelfNumbers {
+		row.Published = operators.EmitAfter(tx.c, tx.o.Level, key, e, row.Published)
+	} else {
+		tx.o.Level.Emit(tx.c, key, e)
+	}
 }
 
 // keyEscaper keeps record keys apart whose parts hold a slash.

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"testing"
 
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
@@ -134,4 +136,51 @@ func TestDeficitOfLevel5(t *testing.T) {
 		t.Fatal(err)
 	}
 	receive(17, 0)
+}
+
+// The engine goes on numbering the levels of old shelves, and has no row for those of new ones.
+func TestLevelsAreNumberedThroughARaise(t *testing.T) {
+	const oldShelves, shelves = 20, 40
+	rig, numbers := newRigAt(t, 6), map[string]uint64{}
+	receive := func(shelves int, pause state.Time) {
+		t.Helper()
+		var all []*operators.Record
+		for n := range shelves {
+			told, err := rig.Tell("stock.received", &event.StockReceived{SKU: sku, Location: fmt.Sprint("store-", n), Quantity: 1}, operatortest.Envelope{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			all = append(all, told.Records...)
+		}
+		later, err := rig.Step(pause)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range append(all, later.Records...) {
+			if r.Type != "stock.level" {
+				continue
+			}
+			numbers[r.Key]++
+			if r.Number != numbers[r.Key] {
+				t.Fatalf("the level of %s has the number %d; want %d", r.Key, r.Number, numbers[r.Key])
+			}
+		}
+	}
+	receive(oldShelves, state.Minute)
+	if err := rig.Raise(feature.ShelfNumbers); err != nil {
+		t.Fatal(err)
+	}
+	receive(shelves, state.Minute)
+	receive(shelves, state.Minute)
+	if old, added := numbers[sku+"/store-0/store"], numbers[sku+"/store-39/store"]; old != 3 || added != 2 {
+		t.Errorf("an old shelf has %d levels, and a new one %d; want 3 and 2", old, added)
+	}
+	counting := 0
+	if err := rig.Rows("inventory", sku, func(_ *state.Table, _ string, row state.Visitable) {
+		if s, isShelf := row.(*inventory.Shelf); isShelf && s.Published > 0 {
+			counting++
+		}
+	}); err != nil || counting != shelves-oldShelves {
+		t.Errorf("%d shelves keep their own number, %v; want %d", counting, err, shelves-oldShelves)
+	}
 }
