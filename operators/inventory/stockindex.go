@@ -283,17 +283,17 @@ func (w *indexWrite) setEntry(location string, number *placeset.Number, entry st
 		return
 	}
 	place := int(number.Number)
-	before := index.readEntry(c, place)
+	row := pageRows[place/placesPerPage]
+	page := index.pages.Stored(c, row)
+	if page == nil {
+		page = newStockPage(place/placesPerPage, nil)
+	}
+	before := page.entryAt(place)
 	if before == entry {
 		return
 	}
 	if before == 0 && index.isUnnumbered(c, location) {
 		index.unnumbered.Delete(c, location)
-	}
-	row := pageRows[place/placesPerPage]
-	page := index.pages.Stored(c, row)
-	if page == nil {
-		page = newStockPage(place/placesPerPage, nil)
 	}
 	index.pages.Put(c, row, page.withEntry(place, entry))
 	if (before.units() > 0) != (entry.units() > 0) || entry&entryPooled > before&entryPooled {

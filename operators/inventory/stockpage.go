@@ -59,15 +59,20 @@ func (e stockEntry) addShelf(rs *rules, s *Shelf) stockEntry {
 
 // newStockPage makes the page of some entries, which must not be changed afterwards.
 func newStockPage(page int, entries []byte) *StockPage {
-	p := &StockPage{Page: int64(page), Entries: entries, Least: maxEntryUnits}
-	for at := 0; at < len(entries); at += entryBytes {
-		e := stockEntry(binary.LittleEndian.Uint32(entries[at:]))
+	p := &StockPage{Page: int64(page), Entries: entries}
+	p.sumEntries()
+	return p
+}
+
+func (p *StockPage) sumEntries() {
+	p.Units, p.Least, p.Inexact = 0, maxEntryUnits, 0
+	for at := 0; at < len(p.Entries); at += entryBytes {
+		e := stockEntry(binary.LittleEndian.Uint32(p.Entries[at:]))
 		if e.units() > 0 {
 			p.Units, p.Least = p.Units+e.units(), min(p.Least, e.units())
 		}
 		p.Inexact += e.countInexact()
 	}
-	return p
 }
 
 // entryAt returns the entry of a place of this page.
@@ -82,18 +87,21 @@ func (p *StockPage) entryAt(place int) stockEntry {
 // withEntry returns a copy of the page in which a place has another entry.
 func (p *StockPage) withEntry(place int, e stockEntry) *StockPage {
 	at, before, now := entryBytes*(place%placesPerPage), p.entryAt(place).units(), e.units()
-	entries := make([]byte, max(len(p.Entries), at+entryBytes))
-	copy(entries, p.Entries)
-	binary.LittleEndian.PutUint32(entries[at:], uint32(e))
+	changed := &struct { // one allocation, and one wait for memory when it is read next
+		StockPage
+		room [entryBytes * placesPerPage]byte
+	}{StockPage: *p}
+	changed.Entries = changed.room[:max(copy(changed.room[:], p.Entries), at+entryBytes)]
+	binary.LittleEndian.PutUint32(changed.Entries[at:], uint32(e))
 	if before == p.Least && (now == 0 || now > before) { // another place may have the least now
-		return newStockPage(int(p.Page), entries)
+		changed.sumEntries()
+		return &changed.StockPage
 	}
-	changed := &StockPage{Page: p.Page, Entries: entries, Units: p.Units + now - before, Least: p.Least,
-		Inexact: p.Inexact + e.countInexact() - p.entryAt(place).countInexact()}
+	changed.Units, changed.Inexact = p.Units+now-before, p.Inexact+e.countInexact()-p.entryAt(place).countInexact()
 	if now > 0 {
 		changed.Least = min(p.Least, now)
 	}
-	return changed
+	return &changed.StockPage
 }
 
 // stockTable is all entries of an SKU.
