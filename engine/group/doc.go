@@ -35,7 +35,7 @@
 // and the transport's goroutines and all that wait for Raft, replica the store's, and a
 // leadership the one that talks to the sink.
 //
-// The lock order is scrubber.mu or backups.mu, then replica.mu, then any other.
+// The lock order is scrubber.mu or backups.mu, then replica.entryDue, then replica.mu, then any other.
 //
 // Start at [Open], then follow an entry from [leadership.proposeEntries] to [fsm.ApplyBatch].
 package group

@@ -57,6 +57,7 @@ func (r *reader) queryCore(ctx context.Context, consistency connectors.Consisten
 	}
 	if hasTurn := r.replica.awaitQueryTurn(); hasTurn {
 		defer r.replica.endQueryTurn()
+		r.replica.letEntryPass()
 	}
 	var queryErr error
 	index, err := r.replica.readState(func(c *core.Core, _ Store) { queryErr = query(c) })

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"anabranch.dev/connectors"
+	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/countertest"
 )
 
@@ -51,5 +52,33 @@ func TestOrderlyStopEndsWaitsForEntries(t *testing.T) {
 	r.mustEnd()
 	if err := receive(t, "the end of the wait", ended); !errors.Is(err, connectors.ErrUnavailable) {
 		t.Errorf("AwaitApplied on a stopped replica = %v; want %v", err, connectors.ErrUnavailable)
+	}
+}
+
+// The pages of a list follow each other at once. An entry that has come during one is applied before the next.
+func TestEntryPassesBetweenTwoQueries(t *testing.T) {
+	r := start(t, config(t, t.TempDir(), &broker{}))
+	defer r.mustEnd()
+	r.add("1", "a", 1)
+	r.quiet()
+	isEntryDue := func() bool {
+		isFree := r.replica.entryDue.TryLock()
+		if isFree {
+			r.replica.entryDue.Unlock()
+		}
+		return !isFree
+	}
+	submitted, wasDue := make(chan error, 1), false
+	first, err := r.reader.queryCore(t.Context(), connectors.Stale, func(*core.Core) error {
+		go func() {
+			_, err := r.submit("2", "a", 1)
+			submitted <- err
+		}()
+		wasDue = within(longest, isEntryDue)
+		return nil
+	})
+	second, secondErr := r.reader.queryCore(t.Context(), connectors.Stale, func(*core.Core) error { return nil })
+	if err := errors.Join(err, secondErr, receive(t, "the event's reply", submitted)); err != nil || !wasDue || second <= first {
+		t.Errorf("the queries saw the entries %d and %d, %v; want one between them", first, second, err)
 	}
 }

@@ -30,6 +30,7 @@ type replica struct {
 	core  *core.Core
 	store Store
 
+	entryDue  sync.Mutex    // held while an entry waits for the apply mutex or has it; see [replica.letEntryPass]
 	queryTurn chan struct{} // has a token while it is some query's turn; see [replica.awaitQueryTurn]
 
 	stopWriter func() // ends the store's goroutines; nil unless they run
@@ -161,6 +162,8 @@ func (r *replica) closeState() error {
 // applyEntry applies an entry and calls publish with the result, under the apply mutex.
 func (r *replica) applyEntry(index uint64, entry *core.Entry, publish func(leader.Applied)) {
 	start := time.Now()
+	r.entryDue.Lock()
+	defer r.entryDue.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	defer func() {

@@ -57,6 +57,13 @@ func (r *replica) awaitQueryTurn() (hasTurn bool) {
 
 func (r *replica) endQueryTurn() { <-r.queryTurn }
 
+// letEntryPass returns when no entry waits for the apply mutex. A mutex goes to whoever runs, before one who has to be woken. So
+// the pages of a long list would follow each other, and keep an entry waiting for a millisecond.
+func (r *replica) letEntryPass() {
+	r.entryDue.Lock()
+	defer r.entryDue.Unlock()
+}
+
 // peekCore runs fn between two entries, or returns the zero value if there is no state. It is
 // for what the core keeps in memory: it does not catch faults of the store.
 func peekCore[T any](r *replica, fn func(c *core.Core) T) (v T) {
