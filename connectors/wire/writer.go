@@ -1,11 +1,13 @@
 package wire
 
 import (
+	"bytes"
 	"encoding/hex"
 	"errors"
 	"math"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"anabranch.dev/connectors/wire/document"
@@ -22,10 +24,16 @@ func MarshalJSON(v state.Visitable) ([]byte, error) {
 	if v == nil {
 		return nil, errors.New("nothing to write as JSON")
 	}
-	w := writer{b: []byte{'{'}}
-	v.Visit(&w)
-	return append(w.b, '}'), nil
+	w := writers.Get().(*writer)
+	defer writers.Put(w)
+	w.b = append(w.b[:0], '{')
+	v.Visit(w)
+	w.b = append(w.b, '}')
+	return bytes.Clone(w.b), nil
 }
+
+// writers keeps buffers, because growing one to the size of a large answer allocates five times as much.
+var writers = sync.Pool{New: func() any { return new(writer) }}
 
 // MarshalEvent writes an event as it would come in: its envelope, then the
 // fields of its payload. Decoding it gives the event again, with pseudonyms

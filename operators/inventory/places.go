@@ -42,10 +42,10 @@ func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnsw
 	if !isComplete {
 		shelves, a.Next = tx.finder.listPage(q)
 	}
+	shelves = slices.DeleteFunc(shelves, func(s *Shelf) bool { return !tx.finder.isAskedFor(s, q, now) })
+	a.Places = slices.Grow(a.Places, len(shelves))
 	for _, s := range shelves {
-		if tx.finder.isAskedFor(s, q, now) {
-			a.Places = append(a.Places, tx.finder.describePlace(s, q, now))
-		}
+		a.Places = append(a.Places, tx.finder.describePlace(s, q, now))
 	}
 	a.ArrangePlaces(q)
 	return a, nil

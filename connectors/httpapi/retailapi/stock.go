@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -91,18 +92,17 @@ func (a *stockAPI) askInPages(ctx context.Context, in *stockInput, question *inv
 	if err != nil || answer.Next == "" {
 		return answer, index, err
 	}
-	hasEnough := func() bool {
-		return question.Near == nil && question.Limit > 0 && len(answer.Places) >= int(question.Limit)
-	}
+	pages, places := [][]inventory.StockPlace{answer.Places}, len(answer.Places)
+	hasEnough := func() bool { return question.Near == nil && question.Limit > 0 && places >= int(question.Limit) }
 	for next := *question; answer.Next != "" && !hasEnough(); {
 		next.From = answer.Next
 		page, _, err := backend.Query[inventory.StockAnswer](ctx, a.stages, "inventory", "stock", in.SKU, &next, in.Consistency)
 		if err != nil {
 			return nil, 0, err
 		}
-		answer.Places, answer.Next = append(answer.Places, page.Places...), page.Next
+		pages, places, answer.Next = append(pages, page.Places), places+len(page.Places), page.Next
 	}
-	answer.Next = ""
+	answer.Places, answer.Next = slices.Concat(pages...), ""
 	answer.ArrangePlaces(question)
 	return answer, index, nil
 }
