@@ -36,6 +36,8 @@ func newUpdate() *update {
 const (
 	// updateRest leaves an update about 3 % of a processor, while the node is deciding and nobody waits for a page.
 	updateRest = 6 * time.Millisecond
+	// longestRest keeps that share after a step of 2 ms, such as copying the shelves of an SKU in thousands of stores.
+	longestRest = 10 * updateRest
 	// viewLifetime bounds how long an update keeps deleted rows on disk.
 	viewLifetime = 5 * time.Second
 	// seekCost is how many keys a scan passes in the time of one seek. Many changed keys are found by a scan.
@@ -223,7 +225,7 @@ func (w *updater) rest() {
 	if w.hurried.Load() {
 		w.throttle.RestIfDue(0, 0)
 	} else {
-		w.throttle.RestIfDue(updateRest, 3*updateRest)
+		w.throttle.RestIfDue(updateRest, longestRest)
 	}
 }
 
