@@ -21,18 +21,22 @@ func TryAsk[A, E any](c Context, out Out[E], key string, request *E) (answer *A,
 	return answer, handled
 }
 
-// EmitAfter is [Out.Emit] for an operator that has a row for each of thousands of record keys. It keeps a key's last sequence
-// number in that row, which spares the engine a row of its own. last is 0 for the first record, and the result is to be
-// kept for the next. The engine knows nothing of these numbers, so all records of a key must be emitted in the same way.
-// It needs feature level 7.
-func EmitAfter[E any](c Context, out Out[E], key string, e *E, last uint64) (number uint64) {
-	if numbering, ok := c.(interface {
-		EmitAfter(out *OutPort, key string, e state.Visitable, last uint64) uint64
-	}); ok {
-		return numbering.EmitAfter(out.OutPort, key, any(e).(state.Visitable), last)
+// Numbering extends the engine's [Context] for [EmitNumbered]. A type that wraps a context must pass it on.
+type Numbering interface {
+	EmitNumbered(out *OutPort, key string, e state.Visitable, last uint64) (number uint64)
+}
+
+// EmitNumbered is [Out.Emit] for an operator that has a row for each of thousands of record keys. It keeps a key's last sequence
+// number in that row, which spares the engine a row of its own. last is 0 for the first record, and the result is to be kept for
+// the next. The result is last again if the record replaces a conflated one that still waits, or if the context numbers no records.
+//
+// The engine knows nothing of these numbers, so all records of a key must be emitted in the same way. It needs feature level 7.
+func EmitNumbered[E any](c Context, out Out[E], key string, e *E, last uint64) (number uint64) {
+	if numbering, ok := c.(Numbering); ok {
+		return numbering.EmitNumbered(out.OutPort, key, any(e).(state.Visitable), last)
 	}
 	out.Emit(c, key, e)
-	return last + 1
+	return last
 }
 
 // TryRead returns the answer that a request would get, without sending it: whatever its handler

@@ -46,6 +46,7 @@ var (
 	_ operators.Asker     = (*call)(nil)
 	_ operators.Deferring = (*call)(nil)
 	_ operators.KeyLister = (*call)(nil)
+	_ operators.Numbering = (*call)(nil)
 )
 
 const (
@@ -58,8 +59,8 @@ const (
 	envelopeBytes = 4096 // reserved in an outbox row for all but the payload
 )
 
-func newCall(t *txn, w *watermarks, timers *timers, d *decisions, latest *conflater, e *erasures, b *broadcasts, r *router) *call {
-	c := call{cellReader: cellReader{txn: t, broadcasts: b}, watermarks: w, timers: timers, decisions: d, conflater: latest,
+func newCall(t *txn, w *watermarks, timers *timers, d *decisions, cf *conflater, e *erasures, b *broadcasts, r *router) *call {
+	c := call{cellReader: cellReader{txn: t, broadcasts: b}, watermarks: w, timers: timers, decisions: d, conflater: cf,
 		erasures: e, router: r, effects: new([]effect), scratches: map[state.StageID]*any{}}
 	for _, s := range t.cfg.Plan.Stages {
 		c.scratches[s.ID] = new(any)
@@ -218,10 +219,9 @@ func (c *call) Emit(out *operators.OutPort, key string, event state.Visitable) s
 	return e.decisionID
 }
 
-// EmitAfter is what [operators.EmitAfter] asks for.
-func (c *call) EmitAfter(out *operators.OutPort, key string, event state.Visitable, last uint64) (number uint64) {
-	if c.level < feature.ShelfNumbers {
-		panic("EmitAfter below its feature level")
+func (c *call) EmitNumbered(out *operators.OutPort, key string, event state.Visitable, last uint64) (number uint64) {
+	if c.level < feature.ShelfNumbers { // a waiting record would be stored without its number
+		panic("EmitNumbered below its feature level")
 	}
 	e := c.addEvent(out, key, event)
 	if e == nil || e.route.sink == nil {

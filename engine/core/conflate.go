@@ -18,7 +18,7 @@ import (
 // waits for all of it. What an entry has added is a block in the group shard; see block.go.
 //
 // Invariants: replaced records leave no gaps, since a record is numbered only when it is flushed. One that has come with
-// its number, from [operators.EmitAfter], replaces only a record of the same number. A flush is scheduled whenever
+// its number, from [operators.EmitNumbered], replaces only a record of the same number. A flush is scheduled whenever
 // records wait. None of a frozen shard is in the queue.
 type conflater struct {
 	*txn
@@ -81,17 +81,21 @@ func (q *queuedRecord) Visit(v state.Visitor) {
 // conflateKey is the same for the records that replace each other.
 type conflateKey struct {
 	shardAndPort uint64
-	turn         int64 // the round, or else the negative of the record's number
+	round        state.Time // 0 if there is a number
+	number       uint64
 	key          string
 }
 
 func (q *queuedRecord) conflateKey() conflateKey {
-	return conflateKey{q.shard<<32 | q.record.Port, cmp.Or(-int64(q.number), int64(q.round)), q.record.Key}
+	if q.number > 0 {
+		return conflateKey{q.shard<<32 | q.record.Port, 0, q.number, q.record.Key}
+	}
+	return conflateKey{q.shard<<32 | q.record.Port, q.round, 0, q.record.Key}
 }
 
 // mayReplace reports whether a record with a number of its operator's waits in a round that still takes records.
 func (c *conflater) mayReplace(shard state.Shard, out *operators.OutPort, key string, number uint64) bool {
-	at, isQueued := c.latest[conflateKey{uint64(shard)<<32 | uint64(out.ID), -int64(number), key}]
+	at, isQueued := c.latest[conflateKey{uint64(shard)<<32 | uint64(out.ID), 0, number, key}]
 	return number > 0 && isQueued && at >= c.flushed && !c.isLeaving(c.queue[at].round)
 }
 
@@ -132,7 +136,7 @@ func loadConflater(t *txn, o *outbox, timers *timers, d *decisions, due state.Ti
 
 func (c *conflater) cellOf(shard state.Shard) state.Cell { return c.openCell(shard, stageConflate, "") }
 
-// keepLatest keeps r, replacing the record with the same port and key.
+// keepLatest keeps r, replacing the waiting record with the same [conflateKey].
 func (c *conflater) keepLatest(from state.CellID, r *operators.Record) {
 	if c.due == 0 {
 		c.due = c.logTime + topology.ConflateEvery
@@ -264,7 +268,7 @@ func (c *conflater) flushAll() {
 	}
 }
 
-// publishRecord numbers a record and appends it to the outbox.
+// publishRecord gives a record its id, and its number unless it has one. It appends it to the outbox.
 func (c *conflater) publishRecord(q *queuedRecord) {
 	shard, stage, r := state.Shard(q.shard), c.stages[state.StageID(q.stage)], q.record
 	if stage == nil {

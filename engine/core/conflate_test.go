@@ -125,14 +125,20 @@ func TestBusyKeyIsPublishedAfterARewind(t *testing.T) {
 	}
 }
 
-// publishAtRandom has 150 keys emit conflated records, in rounds of all sizes and through restarts. disturb may change each
-// event or the rig. It returns all records, and the sum of each key.
-func publishAtRandom(t *testing.T, do string, disturb func(*rig, *told)) (records []*operators.Record, sums map[string]int64) {
+// publishAtRandom has 150 keys emit conflated records, in rounds of all sizes and through restarts. If it is unruly, log time
+// is set back now and then, and some calls emit twice. It returns all records, and the sum of each key.
+func publishAtRandom(t *testing.T, do string, isUnruly bool) (records []*operators.Record, sums map[string]int64) {
 	r, random, sums := newRig(t, 1), rand.New(rand.NewPCG(1, 2)), map[string]int64{}
 	r.raiseTo(feature.ShelfNumbers)
 	for step := range 6000 {
 		e := told{Key: fmt.Sprint("k", random.IntN(1+random.IntN(150))), N: 1, Do: do}
-		disturb(r, &e)
+		if isUnruly {
+			e.Deep = random.Int64N(3) / 2
+		}
+		if isUnruly && random.IntN(200) == 0 {
+			r.now -= state.Hour
+			records = append(records, r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRewind, To: int64(r.now)}}).Records...)
+		}
 		r.now += state.Time(random.IntN(1 + step/500%3*2000))
 		sums[e.Key]++
 		records = append(records, r.tell(e).Records...)
@@ -145,8 +151,8 @@ func publishAtRandom(t *testing.T, do string, disturb func(*rig, *told)) (record
 
 // It makes no difference to a consumer who keeps the numbers.
 func TestOperatorNumbersAsTheEngineDoes(t *testing.T) {
-	want, _ := publishAtRandom(t, "latest", func(*rig, *told) {})
-	got, _ := publishAtRandom(t, "latest-after", func(*rig, *told) {})
+	want, _ := publishAtRandom(t, "latest", false)
+	got, _ := publishAtRandom(t, "latest-numbered", false)
 	if len(got) != len(want) || len(want) < 1000 || len(want) > 5000 {
 		t.Fatalf("records = %d; want %d, which is a part of those emitted", len(got), len(want))
 	}
@@ -162,14 +168,7 @@ func TestOperatorNumbersAsTheEngineDoes(t *testing.T) {
 
 // A rewind joins rounds, and a call may emit twice. Records of one key with two numbers then wait together.
 func TestOperatorsNumbersHaveNoGaps(t *testing.T) {
-	random := rand.New(rand.NewPCG(3, 4))
-	records, sums := publishAtRandom(t, "latest-after", func(r *rig, e *told) {
-		e.Deep = random.Int64N(3) / 2
-		if random.IntN(200) == 0 {
-			r.now -= state.Hour
-			r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlRewind, To: int64(r.now)}})
-		}
-	})
+	records, sums := publishAtRandom(t, "latest-numbered", true)
 	numbers, published := map[string]uint64{}, map[string]int64{}
 	for _, record := range records {
 		numbers[record.Key]++

@@ -30,7 +30,7 @@ const (
 	// A key without a record for numberLifetime starts at 1 again. Its ids still differ, by their hour.
 	//
 	// Limit (retention): The last sequence number of an output key, from its last record.
-	// Beyond: The key's numbers start at 1 again.
+	// Beyond: The key's numbers start at 1 again. Those of a `stock.level` may go on instead.
 	numberLifetime = 400 * state.Day
 	// idHashOffset is where the hash begins in a decision id.
 	idHashOffset = 12

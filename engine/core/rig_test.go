@@ -130,10 +130,10 @@ func (o *tally) told(c operators.Context, e *told) error {
 		}
 	case "latest":
 		o.Latest.Emit(c, c.Key(), &row)
-	case "latest-after": // Deep more times
+	case "latest-numbered": // Deep more times
 		last, _ := o.few.Get(c, "number")
 		for range 1 + e.Deep {
-			last.N = int64(operators.EmitAfter(c, o.Latest, c.Key(), &row, uint64(last.N)))
+			last.N = int64(operators.EmitNumbered(c, o.Latest, c.Key(), &row, uint64(last.N)))
 		}
 		o.few.Set(c, "number", last)
 	case "answer":

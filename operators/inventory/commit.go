@@ -73,9 +73,16 @@ func (tx *txn) storeChanges() error {
 		sh.row.Demands += tx.countDemand(sh)
 		tx.meterSupply(sh)
 		switch {
-		case sh.row != sh.before:
-			tx.publishLevel(sh)
+		case sh.row != sh.before && tx.keepsLevelNumber(sh):
+			if key, level := tx.describeLevel(sh); level != nil {
+				sh.row.LevelNumber = operators.EmitNumbered(tx.c, tx.o.Level, key, level, sh.row.LevelNumber)
+			}
 			tx.storeShelf(sh)
+		case sh.row != sh.before:
+			tx.storeShelf(sh) // first, since that decides the dead letter's code if both fail
+			if key, level := tx.describeLevel(sh); level != nil {
+				tx.o.Level.Emit(tx.c, key, level)
+			}
 		case sh.isRemarked && sh.stored != nil:
 			tx.indexer.followShelf(sh, tx.indexer.readIndexState())
 		}
@@ -210,22 +217,21 @@ func (tx *txn) countDemand(sh *shelf) int64 {
 	return 0
 }
 
-// publishLevel emits a shelf's level if it changed. The shelf must be stored afterwards.
-func (tx *txn) publishLevel(sh *shelf) {
+// describeLevel returns a shelf's record and its key, or nil if nothing in it has changed.
+func (tx *txn) describeLevel(sh *shelf) (key string, level *event.StockLevel) {
 	row, was, sku := &sh.row, &sh.before, tx.c.Key()
 	if sh.stored != nil && row.Promised == was.Promised && row.OnHand == was.OnHand && row.Marks.Reserved == was.Marks.Reserved &&
 		row.Withheld == was.Withheld && row.InTransit == was.InTransit && row.Safety == was.Safety && row.Doubt == was.Doubt {
-		return
+		return "", nil
 	}
 	e := tx.levels.New()
 	e.SKU, e.Location, e.Pool, e.OnHand, e.Reserved = sku, row.Location, row.Pool, row.OnHand, row.Marks.Reserved
 	e.Withheld, e.InTransit, e.SafetyStock, e.ATP, e.Confidence = row.Withheld, row.InTransit, row.Safety, row.Promised, row.Confidence()
-	key := tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at))
-	if row.Published > 0 || sh.stored == nil && tx.c.Level() >= feature.ShelfNumbers {
-		row.Published = operators.EmitAfter(tx.c, tx.o.Level, key, e, row.Published)
-	} else {
-		tx.o.Level.Emit(tx.c, key, e)
-	}
+	return tx.keys.New(appendRecordKey(make([]byte, 0, 96), sku, sh.at)), e
+}
+
+func (tx *txn) keepsLevelNumber(sh *shelf) bool {
+	return sh.row.LevelNumber > 0 || sh.stored == nil && tx.c.Level() >= feature.ShelfNumbers
 }
 
 // keyEscaper keeps record keys apart whose parts hold a slash.

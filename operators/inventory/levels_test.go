@@ -177,7 +177,7 @@ func TestLevelsAreNumberedThroughARaise(t *testing.T) {
 	}
 	counting := 0
 	if err := rig.Rows("inventory", sku, func(_ *state.Table, _ string, row state.Visitable) {
-		if s, isShelf := row.(*inventory.Shelf); isShelf && s.Published > 0 {
+		if s, isShelf := row.(*inventory.Shelf); isShelf && s.LevelNumber > 0 {
 			counting++
 		}
 	}); err != nil || counting != shelves-oldShelves {

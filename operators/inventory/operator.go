@@ -224,8 +224,9 @@ type Shelf struct {
 	Movements string `v:"movements" since:"feature.ShelfMovements"`
 	// Demands is a meter of the separate orders and sales, less cancellations.
 	Demands int64 `v:"demands" since:"feature.DemandPosterior" rare:"true"`
-	// Published is the sequence number of its last stock.level. It is 0 for a shelf from before that feature, whose numbers the engine keeps.
-	Published uint64 `v:"published" since:"feature.ShelfNumbers" rare:"true"`
+	// LevelNumber is the sequence number of its last stock.level. It stays 0 in a shelf that was made below feature.ShelfNumbers,
+	// whose numbers the engine keeps.
+	LevelNumber uint64 `v:"level_number" since:"feature.ShelfNumbers" rare:"true"`
 }
 
 // Confidence is how far the book is to be trusted.

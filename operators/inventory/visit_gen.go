@@ -486,11 +486,11 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if e.Level() >= feature.ShelfMovements {
 			e.End(e.Fields(1).String(x.Movements))
 		}
-		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.Published != 0) {
+		if e.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0) {
 			e.End(e.Fields(1).Int(x.Demands))
 		}
-		if e.Level() >= feature.ShelfNumbers && (x.Published != 0) {
-			e.End(e.Fields(1).Uint(x.Published))
+		if e.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0) {
+			e.End(e.Fields(1).Uint(x.LevelNumber))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Location).String(&x.Pool).Int(&x.OnHand).Int(&x.Withheld).Int(&x.InTransit)
@@ -507,7 +507,7 @@ func (x *Shelf) Visit(v state.Visitor) {
 			d.Fields(1).Int(&x.Demands)
 		}
 		if d.Level() >= feature.ShelfNumbers && d.VisitsRare(false) {
-			d.Fields(1).Uint(&x.Published)
+			d.Fields(1).Uint(&x.LevelNumber)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(120+len(x.Location)+len(x.Pool)+len(x.CountDocument)).AddStruct(true, &x.Marks)
@@ -517,10 +517,10 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if b.Level() >= feature.ShelfMovements {
 			b.Add(5 + len(x.Movements))
 		}
-		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.Published != 0) {
+		if b.Level() >= feature.DemandPosterior && (x.Demands != 0 || x.LevelNumber != 0) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.ShelfNumbers && (x.Published != 0) {
+		if b.Level() >= feature.ShelfNumbers && (x.LevelNumber != 0) {
 			b.Add(9)
 		}
 	} else {
@@ -546,11 +546,11 @@ func (x *Shelf) Visit(v state.Visitor) {
 		if v.Level() >= feature.ShelfMovements {
 			v.String("movements", &x.Movements)
 		}
-		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.Published != 0) {
+		if v.Level() >= feature.DemandPosterior && state.VisitsRare(v, x.Demands != 0 || x.LevelNumber != 0) {
 			v.Int("demands", &x.Demands)
 		}
-		if v.Level() >= feature.ShelfNumbers && state.VisitsRare(v, x.Published != 0) {
-			v.Uint("published", &x.Published)
+		if v.Level() >= feature.ShelfNumbers && state.VisitsRare(v, x.LevelNumber != 0) {
+			v.Uint("level_number", &x.LevelNumber)
 		}
 	}
 }
