@@ -16,7 +16,7 @@ type Throttle struct {
 
 const (
 	sliceTime = 200 * time.Microsecond
-	idleAfter = 500 * time.Millisecond // without an entry. One of a backlog may take a good part of that
+	idleAfter = 100 * time.Millisecond // without an entry
 )
 
 // NewThrottle takes a number that grows whenever the node applies an entry.
