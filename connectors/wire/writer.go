@@ -25,15 +25,20 @@ func MarshalJSON(v state.Visitable) ([]byte, error) {
 		return nil, errors.New("nothing to write as JSON")
 	}
 	w := writers.Get().(*writer)
-	defer writers.Put(w)
 	w.b = append(w.b[:0], '{')
 	v.Visit(w)
 	w.b = append(w.b, '}')
+	if cap(w.b) > maxReusedBytes {
+		return w.b, nil
+	}
+	defer writers.Put(w)
 	return bytes.Clone(w.b), nil
 }
 
 // writers keeps buffers, because growing one to the size of a large answer allocates five times as much.
 var writers = sync.Pool{New: func() any { return new(writer) }}
+
+const maxReusedBytes = 4 << 20
 
 // MarshalEvent writes an event as it would come in: its envelope, then the
 // fields of its payload. Decoding it gives the event again, with pseudonyms
