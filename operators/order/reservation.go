@@ -218,7 +218,7 @@ func (o *Allocation) takeHandover(c operators.Context, e *event.HandedOver) erro
 	return nil
 }
 
-// releaseHanded sends one message for each claim, since the parts may be more than a call has effects.
+// releaseHanded sends one message for each part. From feature.PlaceSearch on it is one for each claim, since parts may outnumber a call's effects.
 func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased], e *event.HandedOver) {
 	for rest := e.Parts; len(rest) > 0; {
 		p, parts := rest[0], []event.HoldPart{rest[0].Part}
