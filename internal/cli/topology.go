@@ -181,7 +181,7 @@ func newTopologyCheck(p *Program) *cobra.Command {
 			if invalid != nil {
 				text = invalid.Error()
 			}
-			w.Println(text)
+			w.Println(ui.Lines(text))
 		})
 		if err == nil && invalid != nil {
 			err = ui.Findingsf("topology %s: %s", result.Name, ui.Plural(len(result.Faults), "fault"))

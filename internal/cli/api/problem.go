@@ -39,11 +39,7 @@ func decodeProblem(addr string, status int, answer []byte) error {
 	if err := json.Unmarshal(answer, p); err != nil || p.Detail == "" {
 		return fmt.Errorf("%s: answered %d, not as an Anabranch node does; check --addr", addr, status)
 	}
-	lines := strings.Split(p.Detail, "\n")
-	for i := range lines {
-		lines[i] = ui.EscapeControls(lines[i]) // it may quote a key or a field
-	}
-	p.Status, p.Detail = status, strings.Join(lines, "\n")
+	p.Status = status
 	if p.Code == "bad_parameter" { // the parameter came from a flag or an argument
 		return ui.Usagef("%w", p)
 	}

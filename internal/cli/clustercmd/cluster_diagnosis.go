@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"anabranch.dev/internal/cli/ui"
 )
 
 // formatDiagnosis lists the problems, worst first, or says that there are none.
@@ -14,7 +16,7 @@ func (s *clusterStatus) formatDiagnosis(now time.Time) string {
 	}
 	var b strings.Builder
 	for i, t := range list {
-		fmt.Fprintf(&b, "%d. %s\n   -> %s\n", i+1, t.Message, t.Action)
+		ui.Printf(&b, "%d. %s\n   -> %s\n", i+1, t.Message, t.Action)
 	}
 	return b.String()
 }

@@ -73,7 +73,7 @@ func renderStatus(w *ui.Page, s clusterStatus, diagnosis string) {
 	if moves := s.describeMoves(); moves != "" {
 		w.Printf("%s\n", moves)
 	}
-	w.Printf("\n%s\n", diagnosis)
+	w.Printf("\n%s\n", ui.Lines(diagnosis))
 	w.PrintTable(nodeTable(s))
 	w.PrintFilledTables(replicaTable(s), inputTable(s)) // empty before the cluster is formed
 }

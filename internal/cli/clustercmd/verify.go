@@ -141,7 +141,7 @@ func renderDirectoryReport(w *ui.Page, r *verify.Report) {
 // renderFindings prints the findings, then each distinct explanation once.
 func renderFindings(w *ui.Page, list []verify.Finding, omitted int) {
 	if len(list) == 0 {
-		w.Println("\nnothing is off")
+		w.Printf("\nnothing is off\n")
 		return
 	}
 	t := ui.NewTable("NODE", "GROUP", "PART", "PLACE", "FINDING")
@@ -159,9 +159,9 @@ func renderFindings(w *ui.Page, list []verify.Finding, omitted int) {
 	}
 	printed := map[string]bool{}
 	for _, f := range list {
-		if line := fmt.Sprintf("\n%s: %s\n", f.Part, f.Meaning); f.Meaning != "" && !printed[line] {
+		if line := fmt.Sprintf("%s: %s", f.Part, f.Meaning); f.Meaning != "" && !printed[line] {
 			printed[line] = true
-			w.Printf("%s", line)
+			w.Printf("\n%s\n", line)
 		}
 	}
 }

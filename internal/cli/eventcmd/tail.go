@@ -8,9 +8,9 @@ import (
 	"io"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -91,6 +91,13 @@ func (t *tail) printFeed(feed *api.Feed) (broken bool, err error) {
 
 const maxSummaryRunes = 240
 
+// tombstone stands for a record without a value.
+type tombstone struct {
+	ID      string `json:"id"`
+	Type    string `json:"type"`
+	Deleted bool   `json:"deleted"`
+}
+
 func (t *tail) printEvent(e api.FeedEvent) error {
 	if e.Type == "lost" && e.ID == "" {
 		var lost struct{ Records int }
@@ -99,7 +106,11 @@ func (t *tail) printEvent(e api.FeedEvent) error {
 		return err
 	}
 	if e.Data == "" { // a tombstone
-		e.Data = fmt.Sprintf(`{"id":%q,"type":%q,"deleted":true}`, e.ID, e.Type)
+		doc, err := json.Marshal(tombstone{e.ID, e.Type, true})
+		if err != nil {
+			return err
+		}
+		e.Data = string(doc)
 	}
 	tokens := json.NewDecoder(strings.NewReader(e.Data))
 	tokens.UseNumber()
@@ -127,7 +138,7 @@ func summariseValue(tokens *json.Decoder, outermost bool) (string, error) {
 	open, nested := token.(json.Delim)
 	if !nested {
 		text := fmt.Sprint(token)
-		if quoted := strconv.Quote(text); len(quoted) > len(text)+2 || strings.Contains(text, " ") {
+		if quoted := ui.QuoteText(text); len(quoted) > len(text)+2 || strings.ContainsFunc(text, unicode.IsSpace) {
 			return quoted, nil
 		}
 		return text, nil

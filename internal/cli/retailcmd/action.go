@@ -69,7 +69,7 @@ func renderActions(a *retailapi.Actions, w *ui.Page) {
 	}
 	w.PrintTable(t)
 	if best != "" {
-		best = "\nsay: " + best
+		w.Printf("\nsay: %s", best)
 	}
-	w.Printf("%s\nranked for %s, policy %s version %d\n", best, joinNonEmpty(a.Trigger, " at ", a.Location), a.Policy.Name, a.Policy.Version)
+	w.Printf("\nranked for %s, policy %s version %d\n", joinNonEmpty(a.Trigger, " at ", a.Location), a.Policy.Name, a.Policy.Version)
 }

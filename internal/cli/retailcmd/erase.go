@@ -128,9 +128,7 @@ func awaitSweep(ctx context.Context, w io.Writer, c *api.Client, before httpapi.
 			}
 			if printed[name] != state {
 				printed[name] = state
-				if _, err := fmt.Fprintf(w, "%s: %s\n", name, state); err != nil {
-					return err
-				}
+				ui.Printf(w, "%s: %s\n", name, state)
 			}
 		}
 		if done {

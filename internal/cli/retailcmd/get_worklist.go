@@ -3,7 +3,6 @@ package retailcmd
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/event"
@@ -32,7 +31,7 @@ func renderWorklist(list *worklist.Worklist, w *ui.Page) {
 			if l.Price > 0 {
 				stake = formatEstimate(l.Stake, l.Currency)
 			}
-			table.AddRow(i+1, item.Kind, cmp.Or(item.From, "-"), cmp.Or(l.SKU, strconv.Quote(l.Query)), cmp.Or(l.Pool, "-"),
+			table.AddRow(i+1, item.Kind, cmp.Or(item.From, "-"), cmp.Or(l.SKU, ui.QuoteText(l.Query)), cmp.Or(l.Pool, "-"),
 				fmt.Sprintf("%d", event.InUnits(l.Quantity, l.Decimals)), price, stake, cmp.Or(l.Confidence, "-"))
 		}
 	}

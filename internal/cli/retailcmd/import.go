@@ -155,15 +155,15 @@ func (r *importResult) printResult(out *ui.Output) error {
 	err := out.PrintValue(r, func(w *ui.Page) {
 		counts, short := ui.NewTable("EVENTS", ">TAKEN", ">KNOWN", ">REFUSED"), ui.NewTable("ORDER", ">LINE", "SKU", "LOCATION", ">WANTED", ">HELD", ">SHORT")
 		for _, c := range r.Types {
-			counts.AddRow(cmp.Or(ui.EscapeControls(c.Type), "(unreadable)"), c.Taken, c.Known, c.Refused)
+			counts.AddRow(cmp.Or(c.Type, "(unreadable)"), c.Taken, c.Known, c.Refused)
 		}
 		for _, s := range r.Shortages {
-			short.AddRow(ui.EscapeControls(s.Order), s.Line, ui.EscapeControls(s.SKU), ui.EscapeControls(s.Location), s.Wanted, s.Held, s.Wanted-s.Held)
+			short.AddRow(s.Order, s.Line, s.SKU, s.Location, s.Wanted, s.Held, s.Wanted-s.Held)
 		}
 		w.PrintTable(counts)
 		w.PrintFilledTables(short)
 		for _, row := range r.Refused[:min(len(r.Refused), maxShownRefusals)] {
-			w.Printf("%s: %s (%s)\n", row.Position, ui.EscapeControls(row.Detail), row.Code)
+			w.Printf("%s: %s (%s)\n", row.Position, row.Detail, row.Code)
 		}
 		if more := len(r.Refused) - maxShownRefusals; more > 0 {
 			w.Printf("%d more were refused; -o json lists them all\n", more)

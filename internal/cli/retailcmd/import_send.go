@@ -43,7 +43,7 @@ const (
 func (r *importRun) addNote(format string, args ...any) {
 	if note := fmt.Sprintf(format, args...); !slices.Contains(r.result.Notes, note) {
 		r.result.Notes = append(r.result.Notes, note)
-		ui.Printf(r.errs, "note: %s\n", ui.EscapeControls(note))
+		ui.Printf(r.errs, "note: %s\n", note)
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -131,16 +130,16 @@ func printCSV(cmd *cobra.Command, a *report.Answer) error {
 		ui.Printf(cmd.ErrOrStderr(), "warning: %s\n", warning)
 	}
 	text, err := a.MarshalCSV()
-	if err == nil {
-		_, err = cmd.OutOrStdout().Write(text)
+	if err != nil {
+		return err
 	}
-	return err
+	return ui.PrintCSV(cmd.OutOrStdout(), text)
 }
 
 func renderMeasures(list *retailapi.ReportsBody, w *ui.Page) {
 	t := ui.NewTable("MEASURE", "SHOWS")
 	for _, m := range list.Measures {
-		t.AddRow(m.Name, m.Help+"\n  by "+strings.Join(m.Dimensions, ", "))
+		t.AddRow(m.Name, ui.Lines(m.Help+"\n  by "+strings.Join(m.Dimensions, ", ")))
 	}
 	w.PrintTable(t)
 }
@@ -165,7 +164,10 @@ func renderReport(a *report.Answer, w *ui.Page) {
 	if w.PrintTable(t); len(a.Rows) == 0 {
 		w.Println("nothing has been counted for this question")
 	}
-	w.Printf("\n%s\n", strings.Join(a.ListNotes(), "\n"))
+	w.Println()
+	for _, note := range a.ListNotes() {
+		w.Println(note)
+	}
 }
 
 func formatReportCell(columnType string, cell any) string {
@@ -176,8 +178,6 @@ func formatReportCell(columnType string, cell any) string {
 		return fmt.Sprintf("%.1f%%", 100*number)
 	case err == nil && columnType == report.TypeScore:
 		return fmt.Sprintf("%.3f", number)
-	case strings.ContainsFunc(text, unicode.IsControl): // anybody can type a search term, and a terminal would obey it
-		return strconv.Quote(text)
 	}
 	return cmp.Or(text, "-")
 }

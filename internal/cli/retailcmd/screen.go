@@ -16,10 +16,9 @@ import (
 
 // screen prints one line for each output record of dev. It is used by one goroutine.
 type screen struct {
-	out     io.Writer
-	quiet   bool
-	colours bool
-	first   bool
+	out   io.Writer
+	quiet bool
+	first bool
 	// followed are the customers merged last. Only their values are printed; all would be too many.
 	followed []string
 
@@ -39,19 +38,20 @@ const (
 var processStart = time.Now()
 
 func newScreen(out io.Writer, quiet bool) *screen {
-	return &screen{out: out, quiet: quiet, colours: ui.UseColours(out), first: true}
+	return &screen{out: out, quiet: quiet, first: true}
 }
 
 func (s *screen) printRecord(d *outputRecord) {
 	switch d.Type {
 	case typeDecided, typeFailed:
 		if s.first {
-			s.first = false
 			ui.Printf(s.out, "first decision read back from the topic %.1f s after the start of this process\n", time.Since(processStart).Seconds())
-			s.printLine(d, d.Order, s.formatOutcome(d), describeDecision(d))
-			return
 		}
-		s.printUnlessQuiet(d, d.Order, s.formatOutcome(d), describeDecision(d))
+		if s.first || !s.quiet {
+			outcome, colour := classifyOutcome(d)
+			s.printLine(d, d.Order, outcome, describeDecision(d), colour)
+		}
+		s.first = false
 	case typeReleased:
 		s.printUnlessQuiet(d, d.Order, "released", d.Reason)
 	case typeChanged:
@@ -105,8 +105,9 @@ func (s *screen) printUnlessQuiet(d *outputRecord, who, what, text string) {
 	}
 }
 
-func (s *screen) printLine(d *outputRecord, who, what, text string) {
-	ui.Printf(s.out, "%s  %-10s %-11s  %s\n", d.Time.Local().Format("15:04:05.000"), shortenID(who), what, text)
+func (s *screen) printLine(d *outputRecord, who, what, details string, colour ...text.Color) {
+	head := fmt.Sprintf("%s  %-10s ", d.Time.Local().Format("15:04:05.000"), shortenID(who))
+	ui.PrintHighlighted(s.out, colour, head, fmt.Sprintf("%-11s", what), "  "+details)
 }
 
 // shortenID abbreviates a customer id and leaves other ids unchanged.
@@ -117,8 +118,8 @@ func shortenID(id string) string {
 	return id
 }
 
-// formatOutcome says whether an order got all, some or none of its units, padded and coloured.
-func (s *screen) formatOutcome(d *outputRecord) string {
+// classifyOutcome says whether an order got all, some or none of its units.
+func classifyOutcome(d *outputRecord) (string, text.Color) {
 	lines := d.listLines()
 	short := slices.ContainsFunc(lines, func(l event.DecidedLine) bool { return l.Outcome != event.Allocated || l.Reason != "" })
 	outcome, colour := event.Allocated, text.FgGreen
@@ -131,11 +132,7 @@ func (s *screen) formatOutcome(d *outputRecord) string {
 	default:
 		outcome, colour = event.Failed, text.FgRed
 	}
-	padded := fmt.Sprintf("%-11s", outcome)
-	if !s.colours {
-		return padded
-	}
-	return text.Colors{colour}.Sprint(padded)
+	return outcome, colour
 }
 
 // describeDecision lists what is served from where, and how it reaches the customer.

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"anabranch.dev/internal/cli/ui"
 )
 
 // lineLog is the slog.Handler of dev. It prints each warning or error as one short line,
@@ -70,9 +72,8 @@ func (l *lineLog) Handle(_ context.Context, r slog.Record) error {
 		add(a)
 	}
 	r.Attrs(add)
-	b.WriteByte('\n')
-	_, err := io.WriteString(l.out, b.String())
-	return err
+	ui.Printf(l.out, "%s\n", b.String())
+	return nil
 }
 
 // WithAttrs implements slog.Handler.

@@ -41,7 +41,7 @@ and is switched on: review the file before you publish it.`,
 			return err
 		}
 		for _, note := range notes {
-			cmd.PrintErrln("anabranch:", note)
+			ui.Printf(cmd.ErrOrStderr(), "anabranch: %s\n", note)
 		}
 		p := event.DefaultCreditPolicy()
 		p.Enabled, p.MediaModel, p.MediaWeights = true, event.MediaWeights, weights

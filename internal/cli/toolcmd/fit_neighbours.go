@@ -50,7 +50,7 @@ events. DATASET is one of those of 'anabranch fit value'.`,
 			return err
 		}
 		for _, note := range notes {
-			cmd.PrintErrln(note)
+			ui.Printf(cmd.ErrOrStderr(), "%s\n", note)
 		}
 		events, s, err := fitNeighbours(baskets, last)
 		if err != nil {

@@ -126,7 +126,9 @@ func (f *fittedValue) renderSummary(w *ui.Page, file string) {
 		lines = append(lines, fmt.Sprintf("tier        %s from %s", t.Tier, t.From))
 	}
 	lines = append(lines, "", "written to "+file+"; see 'anabranch policy publish -f "+file+"'")
-	w.Println(strings.Join(lines, "\n"))
+	for _, line := range lines {
+		w.Println(line)
+	}
 }
 
 func formatScore(j value.Evaluation) string {

@@ -111,7 +111,7 @@ func (f *simFlags) replaySeed(w io.Writer) error {
 	for _, groups := range f.groups {
 		report, err := simload.Run(f.simConfig(f.seed, groups, w), f.things)
 		if report != nil {
-			ui.Printf(w, "seed %d, groups %d: trace %016x, tables %s\n%s", f.seed, groups, report.Trace, report.Tables, report)
+			ui.Printf(w, "seed %d, groups %d: trace %016x, tables %s\n%s", f.seed, groups, report.Trace, report.Tables, ui.Lines(report.String()))
 		}
 		if err != nil {
 			return explainFailure(err)

@@ -145,7 +145,7 @@ func printTried(topics []*assembly.Trial, w *ui.Page) {
 			case "dead_letter":
 				text = "dead letter " + r.Code + ": " + r.Detail
 			}
-			w.Printf("%s: %s\n", r.Record, ui.EscapeControls(text))
+			w.Printf("%s: %s\n", r.Record, text)
 		}
 		w.Printf("%s: %s: %s, %d ignored, %s\n", t.Topic, ui.Plural(t.Records, "record"), ui.Plural(t.Events, "event"), t.Ignored, ui.Plural(t.DeadLetters, "dead letter"))
 		if len(t.EmptyPaths) > 0 {

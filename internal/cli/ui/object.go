@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // field is a member of a JSON object. Those of nested objects are named by their path, such as cost.total.
@@ -30,7 +30,7 @@ func (p *Page) PrintObject(doc []byte) {
 	width := 0
 	for _, f := range fields {
 		if f.rows == nil {
-			width = max(width, len(f.name))
+			width = max(width, utf8.RuneCountInString(escapeText(f.name)))
 		}
 	}
 	for _, f := range fields {
@@ -83,14 +83,14 @@ func readFields(d *json.Decoder, path string) (fields []field, err error) {
 	case token == json.Delim('['):
 		return readList(d, path)
 	case token != json.Delim('{'):
-		return []field{{name: path, text: EscapeControls(fmt.Sprint(token))}}, nil
+		return []field{{name: path, text: fmt.Sprint(token)}}, nil
 	}
 	for d.More() {
 		name, err := d.Token()
 		if err != nil {
 			return nil, err
 		}
-		more, err := readFields(d, strings.TrimPrefix(path+"."+EscapeControls(fmt.Sprint(name)), "."))
+		more, err := readFields(d, strings.TrimPrefix(path+"."+fmt.Sprint(name), "."))
 		if err != nil {
 			return nil, err
 		}
@@ -161,22 +161,4 @@ func tabulateRows(rows [][]field) *Table {
 		t.AddRow(row...)
 	}
 	return t
-}
-
-// controls are the characters with which a text could break a line, command the terminal or reverse what follows.
-var controls = regexp.MustCompile(`[\x00-\x1f\x7f-\x9f\x{2028}-\x{202e}\x{2066}-\x{2069}]`)
-
-// EscapeControls writes out the control characters of a text, as in \n or \x1b.
-func EscapeControls(text string) string {
-	return controls.ReplaceAllStringFunc(text, func(c string) string { return strings.Trim(strconv.QuoteToASCII(c), `"`) })
-}
-
-// escapeJSON escapes those control characters too that JSON and YAML allow between double quotes.
-func escapeJSON(doc []byte) []byte {
-	return controls.ReplaceAllFunc(doc, func(c []byte) []byte {
-		if c[0] < ' ' { // white space between values
-			return c
-		}
-		return fmt.Appendf(nil, `\u%04x`, bytes.Runes(c)[0])
-	})
 }

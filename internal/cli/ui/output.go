@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v4"
-	"golang.org/x/term"
 )
 
 // Output prints a command's result to standard output, in the format chosen with -o.
@@ -65,7 +63,7 @@ func (o *Output) PrintRecord(doc []byte, render func(w *Page)) error {
 	var page Page
 	switch o.format {
 	case "json":
-		page.err = json.Compact(&page.text, doc)
+		page.err = json.Compact(&page.text, escapeJSON(doc))
 		page.Println()
 	case "yaml":
 		page.Println("---")
@@ -91,11 +89,17 @@ type Page struct {
 	err  error
 }
 
-// Printf appends formatted text.
-func (p *Page) Printf(format string, args ...any) { fmt.Fprintf(&p.text, format, args...) }
+// Printf appends formatted text, with the control characters of args written out. See [Lines] for line breaks.
+func (p *Page) Printf(format string, args ...any) {
+	escapeValues(args)
+	fmt.Fprintf(&p.text, format, args...)
+}
 
-// Println appends a line.
-func (p *Page) Println(args ...any) { fmt.Fprintln(&p.text, args...) }
+// Println appends one line, with the control characters of args written out.
+func (p *Page) Println(args ...any) {
+	escapeValues(args)
+	fmt.Fprintln(&p.text, args...)
+}
 
 // PrintTable appends a table, without trailing spaces.
 func (p *Page) PrintTable(t *Table) {
@@ -124,12 +128,12 @@ func (p *Page) PrintYAML(doc []byte) {
 	}
 	setBlockStyle(&n)
 	b, err := yaml.Marshal(&n)
-	p.text.Write(escapeJSON(b))
+	p.text.Write(escapeStream(b))
 	p.err = errors.Join(p.err, err)
 }
 
 func setBlockStyle(n *yaml.Node) {
-	if !controls.MatchString(strings.ReplaceAll(n.Value, "\n", "")) { // only double quotes escape them
+	if !strings.ContainsFunc(strings.ReplaceAll(n.Value, "\n", ""), isControl) { // only double quotes escape them
 		n.Style = 0
 	}
 	for _, c := range n.Content {
@@ -156,7 +160,7 @@ func NewTable(columns ...string) *Table {
 	var configs []table.ColumnConfig
 	for i, column := range columns {
 		name, right := strings.CutPrefix(column, ">")
-		header = append(header, name)
+		header = append(header, escapeText(name))
 		if right {
 			configs = append(configs, table.ColumnConfig{Number: i + 1, Align: text.AlignRight, AlignHeader: text.AlignRight})
 		}
@@ -168,8 +172,11 @@ func NewTable(columns ...string) *Table {
 	return &Table{w}
 }
 
-// AddRow appends a row.
-func (t *Table) AddRow(cells ...any) { t.writer.AppendRow(cells) }
+// AddRow appends a row, with the control characters of its cells written out.
+func (t *Table) AddRow(cells ...any) {
+	escapeValues(cells)
+	t.writer.AppendRow(cells)
+}
 
 // Len returns the number of rows.
 func (t *Table) Len() int { return t.writer.Length() }
@@ -180,19 +187,4 @@ func Plural[N int | int64](n N, noun string) string {
 		noun += "s"
 	}
 	return fmt.Sprintf("%d %s", n, noun)
-}
-
-// Printf prints a progress message. It ignores write errors: a closed terminal must not
-// stop the work.
-func Printf(w io.Writer, form string, args ...any) { _, _ = fmt.Fprintf(w, form, args...) }
-
-// UseColours reports whether w is a terminal and NO_COLOR is unset.
-func UseColours(w io.Writer) bool {
-	_, disabled := os.LookupEnv("NO_COLOR")
-	return !disabled && isTerminal(w)
-}
-
-func isTerminal(w io.Writer) bool {
-	f, ok := w.(*os.File)
-	return ok && term.IsTerminal(int(f.Fd()))
 }

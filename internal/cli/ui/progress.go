@@ -25,9 +25,9 @@ const ProgressInterval = 5 * time.Second
 func NewProgress(w io.Writer, label string, total int64) *Progress {
 	p := &Progress{w: w, label: label, total: total, nextLine: time.Now().Add(ProgressInterval)}
 	if isTerminal(w) {
-		p.bar = progressbar.NewOptions64(max(total, 1), progressbar.OptionSetWriter(w), progressbar.OptionSetDescription(label),
+		p.bar = progressbar.NewOptions64(max(total, 1), progressbar.OptionSetWriter(unwrapStream(w)), progressbar.OptionSetDescription(escapeText(label)),
 			progressbar.OptionShowCount(), progressbar.OptionClearOnFinish(), progressbar.OptionThrottle(100*time.Millisecond),
-			progressbar.OptionEnableColorCodes(UseColours(w)))
+			progressbar.OptionEnableColorCodes(useColours(w)))
 	}
 	return p
 }

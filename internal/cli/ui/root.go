@@ -25,14 +25,16 @@ func NewRoot(name string) *cobra.Command {
 }
 
 // Execute runs the command below root that args name, prints its error, and returns the exit code.
+// What the command writes has its control characters written out, but for line feeds, tabs and [KeepBytes].
 func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
+	stdout, stderr = stream{stdout}, stream{stderr}
 	EnforceUsage(root)
 	root.SetArgs(append([]string{}, args...)) // cobra replaces nil with os.Args
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	cmd, err := root.ExecuteContextC(ctx)
 	if err != nil {
-		Printf(stderr, "%s: %s\n", ProgramName(root), InsertName(root, err.Error()))
+		Printf(stderr, "%s: %s\n", ProgramName(root), Lines(InsertName(root, err.Error())))
 	}
 	code := ExitCode(err)
 	if code == ExitUsage {
