@@ -39,6 +39,7 @@ func Check(dir string) ([]string, error) {
 		c.checkImports(p)
 		c.checkComposition(p)
 		c.checkMethods(p)
+		c.checkOutput(p)
 		if err := c.checkPackageLines(p); err != nil {
 			return nil, err
 		}

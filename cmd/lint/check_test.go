@@ -63,6 +63,7 @@ func F(m map[string]int) (n int64) {
 		methods += fmt.Sprintf("func (timers) m%d() {}\n", i)
 	}
 	write("engine/core/timers.go", methods)
+	write("internal/cli/newcmd/new.go", "package newcmd\n\nimport (\n\t\"fmt\"\n\t\"os\"\n)\n\nfunc F() { fmt.Println(os.Stderr) }\n")
 	write("connectors/connectors.go", "package connectors\n\nconst X = 1\n")
 	write("connectors/x_test.go", "package connectors\n\n// time."+"Sleep(1)\n// ../shared"+"/data\n")
 	faults, err := Check(dir)
@@ -70,7 +71,8 @@ func F(m map[string]int) (n int64) {
 		t.Fatal(err)
 	}
 	all := strings.Join(faults, "\n")
-	for _, want := range []string{"imports connectors, which its layer", "imports os", "starts a goroutine", "ranges over a map", "reads time.Now", "sleeps", "looks for data sets", "a line of replace", "holds the whole Core", "timers has 51 methods"} {
+	for _, want := range []string{"imports connectors, which its layer", "imports os", "starts a goroutine", "ranges over a map", "reads time.Now", "sleeps", "looks for data sets", "a line of replace", "holds the whole Core", "timers has 51 methods",
+		"uses fmt.Println", "uses os.Stderr"} {
 		if !strings.Contains(all, want) {
 			t.Errorf("Check did not find %q in:\n%s", want, all)
 		}

@@ -1,6 +1,7 @@
 // Command lint checks the house rules that a compiler does not: who may import
 // whom, where third-party libraries live, what deterministic code must not do, how large
-// types and packages may grow, what programs and tests may link, and that every test is in a tier.
+// types and packages may grow, what programs and tests may link, that commands print only
+// through their own streams, and that every test is in a tier.
 // It runs as a test too, in the tier ci.
 //
 //	go run ./cmd/lint
