@@ -3,167 +3,224 @@ package registry
 import (
 	"cmp"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/twmb/avro"
 
 	"anabranch.dev/connectors/debezium"
 )
 
-// avroDecoder has the library call convertValue for each value that it has read, the inner ones
-// first. Only there is a union's branch known, and with it the logical type.
-type avroDecoder struct {
-	schema *avro.Schema
-	shape  *avroShape
+var errNotAvro = errors.New("the record is not Avro of this schema")
 
-	mu   sync.Mutex // guards json
-	json []byte     // of each value so far, of the record at hand
+// avroReader turns one record into JSON.
+//
+// The simple way is to have the library decode it. But the library allocates for the length that each array
+// claims, so with a recursive schema one megabyte could claim gigabytes. And it tells a value's logical type
+// only to a callback, with which the time to parse a schema grows with the square of its fields. So Avro's
+// binary encoding is read by hand:
+//
+//	null              nothing
+//	boolean           one byte, which is 1 for true
+//	int, long, enum   a long, which is the zigzag varint that binary.Varint reads
+//	float, double     4 or 8 bytes of IEEE 754, little endian
+//	string, bytes     length (long) | that many bytes
+//	fixed             as many bytes as its shape's size
+//	record, error     each field, in the schema's order
+//	union             index of the branch, from 0 (long) | its value
+//	array, map        any number of blocks | 0 (long)
+//
+// A block is a count (long) and that many items, each after its key (string) in a map. A negative count stands
+// for its absolute value, and the block's size in bytes (long) comes between it and the items.
+type avroReader struct {
+	rest   []byte
+	json   []byte
+	limit  int // of len(json)
+	values int
+	err    error // the first
+
+	members []member // of the objects that are being read, the innermost last
+	scratch []byte
 }
 
-// span is the place of a value in avroDecoder.json.
-type span struct{ from, to int }
-
-// maxAvroBytes bounds avroDecoder.json, which repeats a value in each that encloses it.
-const maxAvroBytes = 4 * maxJSONBytes
-
-func compileAvro(files []file) (decodeFunc, error) {
-	d := new(avroDecoder)
-	// Some producers register a schema that both refers to types and spells them out.
-	if d.parseFiles(files[len(files)-1:]) == nil {
-		return d.appendJSON, nil
-	}
-	return d.appendJSON, d.parseFiles(files)
+// member is a field or a map's entry, with the place of its value in avroReader.json.
+type member struct {
+	name     string
+	from, to int
 }
 
-func (d *avroDecoder) parseFiles(files []file) error {
-	var named avro.SchemaCache
-	for _, f := range files {
-		var tree any
-		if err := json.Unmarshal([]byte(f.text), &tree); err != nil {
-			return err
-		}
-		simplifySchema(tree)
-		text, err := json.Marshal(tree)
-		if err != nil {
-			return err
-		}
-		if d.schema, err = named.Parse(string(text), avro.WithLaxNames(nil), avro.CustomType{Decode: d.convertValue}); err != nil {
-			return err
-		}
+func appendAvro(dst, body []byte, root *avroShape) ([]byte, error) {
+	r := avroReader{rest: body, json: dst, limit: len(dst) + maxJSONBytes}
+	r.convertValue(root, 0)
+	if len(r.rest) > 0 {
+		r.setError(errNotAvro)
 	}
-	if d.shape = buildShape(d.schema.Root(), "", map[string]*avroShape{}); d.shape.kind == "bytes" {
-		return errors.New("a schema of bytes does not say what they hold")
-	}
-	return nil
+	return r.json, r.err
 }
 
-// Properties under which simplifySchema notes a logical type.
-const logicalProperty, scaleProperty = "anabranch.type", "anabranch.scale"
+func (r *avroReader) setError(err error) { r.err = cmp.Or(r.err, err) }
 
-// simplifySchema drops defaults, which reading does not need: registries hold many invalid
-// ones. It also gives Avro's and Connect's logical types one form that the library leaves to us.
-func simplifySchema(tree any) {
-	switch node := tree.(type) {
-	case []any:
-		for _, inner := range node {
-			simplifySchema(inner)
+func (r *avroReader) convertValue(s *avroShape, depth int) {
+	r.values++
+	if r.values > maxValues || depth > maxDepth {
+		r.setError(errTooLarge)
+	}
+	if r.err != nil {
+		return
+	}
+	switch s.kind {
+	case "record", "error", "map":
+		r.convertObject(s, depth)
+	case "array":
+		r.json = append(r.json, '[')
+		r.readBlocks(func() {
+			r.json = appendComma(r.json)
+			r.convertValue(s.inner[0], depth+1)
+		})
+		r.json = append(r.json, ']')
+	case "union":
+		if i, ok := r.readIndex(len(s.inner)); ok {
+			r.convertValue(s.inner[i], depth)
 		}
-	case map[string]any:
-		if name, ok := node["logicalType"]; ok {
-			scale, _ := node["scale"].(float64)
-			node[logicalProperty], node[scaleProperty] = name, fmt.Sprint(scale)
-		} else if name, ok := node["connect.name"]; ok {
-			parameters, _ := node["connect.parameters"].(map[string]any)
-			node[logicalProperty], node[scaleProperty] = name, parameters["scale"]
-		}
-		for _, key := range []string{"default", "logicalType", "scale", "precision", "aliases"} {
-			delete(node, key)
-		}
-		for _, key := range []string{"type", "fields", "items", "values"} {
-			simplifySchema(node[key])
-		}
+	default:
+		r.convertScalar(s)
+	}
+	if len(r.json) > r.limit {
+		r.setError(errTooLarge)
 	}
 }
 
-func (d *avroDecoder) appendJSON(dst, body []byte) ([]byte, error) {
-	skipper := avroSkipper{rest: body}
-	if skipper.skipValue(d.shape, 0); skipper.err != nil || len(skipper.rest) > 0 {
-		return nil, cmp.Or(skipper.err, errNotAvro)
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.json = make([]byte, 0, 1024)
-	defer func() { d.json = nil }()
-	var value any
-	_, err := d.schema.Decode(body, &value, avro.AliasInput())
-	if errors.Is(err, errTooLarge) {
-		return nil, errTooLarge
-	}
-	if err != nil { // the library's error may quote the record
-		return nil, errNotAvro
-	}
-	return d.appendConverted(dst, value), nil
-}
-
-func (d *avroDecoder) appendConverted(dst []byte, value any) []byte {
-	if s, ok := value.(span); ok {
-		return append(dst, d.json[s.from:s.to]...)
-	}
-	return appendScalar(dst, value)
-}
-
-func (d *avroDecoder) convertValue(value any, node *avro.SchemaNode) (_ any, err error) {
-	from := len(d.json)
-	if d.json, err = d.appendValue(d.json, value, node); err != nil {
-		return nil, err
-	}
-	if len(d.json) > maxAvroBytes || len(d.json)-from > maxJSONBytes {
-		return nil, errTooLarge
-	}
-	return span{from, len(d.json)}, nil
-}
-
-func (d *avroDecoder) appendValue(dst []byte, value any, node *avro.SchemaNode) ([]byte, error) {
-	logical, _ := node.Props[logicalProperty].(string)
-	switch v := value.(type) {
-	case int32:
-		return appendAvroNumber(dst, int64(v), logical), nil
-	case int64:
-		return appendAvroNumber(dst, v, logical), nil
-	case []byte:
-		return appendAvroBytes(dst, v, logical, node)
-	case string:
-		if logical == debezium.ISODate {
-			value = strings.TrimSuffix(v, "Z")
+func (r *avroReader) convertScalar(s *avroShape) {
+	switch s.kind {
+	case "null":
+		r.json = append(r.json, "null"...)
+	case "boolean":
+		r.json = strconv.AppendBool(r.json, r.readLittleEndian(1) == 1)
+	case "int":
+		r.json = appendAvroNumber(r.json, r.readInt(), s.logical)
+	case "long":
+		r.json = appendAvroNumber(r.json, r.readLong(), s.logical)
+	case "float":
+		r.json = appendFloat(r.json, float64(math.Float32frombits(uint32(r.readLittleEndian(4)))), 32)
+	case "double":
+		r.json = appendFloat(r.json, math.Float64frombits(r.readLittleEndian(8)), 64)
+	case "string":
+		r.json = appendAvroString(r.json, string(r.readBytes(r.readLong())), s.logical)
+	case "enum":
+		if i, ok := r.readIndex(len(s.names)); ok {
+			r.json = appendAvroString(r.json, s.names[i], s.logical)
 		}
-	case []any:
-		dst = append(dst, '[')
-		for _, item := range v {
-			dst = d.appendConverted(appendComma(dst), item)
-		}
-		return append(dst, ']'), nil
-	case map[string]any:
-		if logical == debezium.VariableScaleDecimal {
-			return debezium.AppendVariableDecimal(dst, d.appendObject(nil, v))
-		}
-		return d.appendObject(dst, v), nil
+	case "bytes":
+		r.keepJSON(appendAvroBytes(r.json, r.readBytes(r.readLong()), s))
+	case "fixed":
+		r.keepJSON(appendAvroBytes(r.json, r.readBytes(s.size), s))
 	}
-	return d.appendConverted(dst, value), nil
 }
 
-func (d *avroDecoder) appendObject(dst []byte, fields map[string]any) []byte {
-	dst = append(dst, '{')
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		dst = d.appendConverted(appendName(dst, name), fields[name])
+func (r *avroReader) keepJSON(json []byte, err error) {
+	r.setError(err)
+	if err == nil {
+		r.json = json
 	}
-	return append(dst, '}')
+}
+
+// convertObject writes the values as they come, and then replaces them by the object.
+func (r *avroReader) convertObject(s *avroShape, depth int) {
+	start, outer := len(r.json), len(r.members)
+	convertMember := func(name string, value *avroShape) {
+		from := len(r.json)
+		r.convertValue(value, depth+1)
+		r.members = append(r.members, member{name, from, len(r.json)})
+	}
+	if s.kind == "map" {
+		r.readBlocks(func() { convertMember(string(r.readBytes(r.readLong())), s.inner[0]) })
+	} else {
+		for i := 0; i < len(s.inner) && r.err == nil; i++ {
+			convertMember(s.names[i], s.inner[i])
+		}
+	}
+	if r.err != nil {
+		return
+	}
+	r.joinMembers(start, r.members[outer:])
+	r.members = r.members[:outer]
+	if s.logical == debezium.VariableScaleDecimal {
+		r.scratch = append(r.scratch[:0], r.json[start:]...)
+		r.keepJSON(debezium.AppendVariableDecimal(r.json[:start], r.scratch))
+	}
+}
+
+// joinMembers sorts by name, so that equal objects have equal texts. Of a map's equal keys the last one counts.
+func (r *avroReader) joinMembers(start int, members []member) {
+	slices.SortFunc(members, func(a, b member) int { return cmp.Or(strings.Compare(a.name, b.name), b.from-a.from) })
+	members = slices.CompactFunc(members, func(a, b member) bool { return a.name == b.name })
+	r.scratch = append(r.scratch[:0], r.json[start:]...)
+	r.json = append(r.json[:start], '{')
+	for _, m := range members {
+		r.json = append(appendName(r.json, m.name), r.scratch[m.from-start:m.to-start]...)
+	}
+	r.json = append(r.json, '}')
+}
+
+func (r *avroReader) readBlocks(readItem func()) {
+	for n := r.readLong(); n != 0 && r.err == nil; n = r.readLong() {
+		if n < 0 { // the block's size in bytes follows
+			n = -n
+			r.readLong()
+		}
+		for ; n != 0 && r.err == nil; n-- {
+			readItem()
+		}
+	}
+}
+
+func (r *avroReader) readIndex(choices int) (_ int64, ok bool) {
+	i := r.readInt()
+	if i < 0 || i >= int64(choices) {
+		r.setError(errNotAvro)
+	}
+	return i, r.err == nil
+}
+
+func (r *avroReader) readInt() int64 {
+	before := len(r.rest)
+	n := r.readLong()
+	if n != int64(int32(n)) || before-len(r.rest) > binary.MaxVarintLen32 {
+		r.setError(errNotAvro)
+	}
+	return n
+}
+
+func (r *avroReader) readLong() int64 {
+	n, size := binary.Varint(r.rest)
+	r.readBytes(int64(cmp.Or(size, -1))) // a size of 0 means that the number is cut short
+	return n
+}
+
+func (r *avroReader) readLittleEndian(size int64) uint64 {
+	var b [8]byte
+	copy(b[:], r.readBytes(size))
+	return binary.LittleEndian.Uint64(b[:])
+}
+
+func (r *avroReader) readBytes(n int64) (b []byte) {
+	if n < 0 || n > int64(len(r.rest)) {
+		r.setError(errNotAvro)
+		return nil
+	}
+	b, r.rest = r.rest[:n], r.rest[n:]
+	return b
+}
+
+func appendAvroString(dst []byte, s, logical string) []byte {
+	if logical == debezium.ISODate {
+		s = strings.TrimSuffix(s, "Z")
+	}
+	return appendString(dst, s)
 }
 
 func appendAvroNumber(dst []byte, n int64, logical string) []byte {
@@ -173,21 +230,18 @@ func appendAvroNumber(dst []byte, n int64, logical string) []byte {
 	return strconv.AppendInt(dst, n, 10)
 }
 
-func appendAvroBytes(dst, b []byte, logical string, node *avro.SchemaNode) ([]byte, error) {
-	switch {
+func appendAvroBytes(dst, b []byte, s *avroShape) ([]byte, error) {
+	switch logical := s.logical; {
 	case logical == "decimal" || logical == debezium.Decimal:
-		text, _ := node.Props[scaleProperty].(string)
-		scale, err := strconv.Atoi(text)
+		scale, err := strconv.Atoi(s.scale)
 		if err != nil {
-			return nil, err
+			return nil, errors.New("a decimal's scale is not an integer")
 		}
 		return debezium.AppendUnscaled(dst, b, scale)
 	case logical == "big-decimal":
-		// The bytes hold Avro again. They are read by hand, as simplifySchema hides logical types from the library:
+		// The bytes hold Avro again:
 		//
 		//	size (long) | unscaled number (size bytes, big endian, two's complement) | scale (int)
-		//
-		// Avro's long and int are the zigzag varints that binary.Varint reads.
 		if size, n := binary.Varint(b); n > 0 && size >= 0 && size < int64(len(b)-n) {
 			if scale, m := binary.Varint(b[n+int(size):]); m > 0 {
 				return debezium.AppendUnscaled(dst, b[n:][:size], int(scale))

@@ -13,12 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 )
 
-// Limits of a schema together with all that it refers to.
-const (
-	maxSchemaBytes = 2 << 20
-	maxReferences  = 256
-)
-
 // file is the text of a schema, and the name by which others refer to it.
 type file struct {
 	name, text string

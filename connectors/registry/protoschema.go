@@ -1,11 +1,11 @@
 package registry
 
 import (
+	"bytes"
 	"context"
 	"encoding/base64"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/bufbuild/protocompile"
 	"github.com/bufbuild/protocompile/parser"
@@ -18,15 +18,13 @@ import (
 )
 
 func compileProtobuf(files []file) (decodeFunc, error) {
-	resolve := func(name string) (found protocompile.SearchResult, err error) {
-		text, ok := builtinFiles[name]
-		if i := slices.IndexFunc(files, func(f file) bool { return f.name == name }); i >= 0 {
-			text = files[i].text
-		} else if !ok {
-			return found, errors.New("an import is not among the schema's references: " + name)
+	l := protoLoader{files: files, loaded: map[string]*protoFile{}}
+	l.loadFile(files[len(files)-1].name)
+	resolve := func(name string) (protocompile.SearchResult, error) {
+		if f := l.loaded[name]; f != nil {
+			return protocompile.SearchResult{Proto: f.descriptor}, f.err
 		}
-		found.Proto, err = parseProtobuf(name, text)
-		return found, err
+		return protocompile.SearchResult{}, protoregistry.NotFound
 	}
 	compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(protocompile.ResolverFunc(resolve)), MaxParallelism: 1}
 	// Not the caller's context: if that ended, a good schema would count as invalid.
@@ -39,6 +37,62 @@ func compileProtobuf(files []file) (decodeFunc, error) {
 		return nil, err
 	}
 	return func(dst, body []byte) ([]byte, error) { return appendProtobuf(dst, body, root) }, nil
+}
+
+// protoLoader parses and checks a schema's files before the compiler links any, since the work of linking
+// one depends on those that it imports.
+type protoLoader struct {
+	files   []file
+	loaded  map[string]*protoFile // by name
+	size    schemaSize
+	linking linkCheck
+}
+
+// protoFile is a parsed file. Its error is left for the compiler to report, which may have a file of that name itself.
+type protoFile struct {
+	descriptor *descriptorpb.FileDescriptorProto
+	err        error
+	reexported int // its public imports and theirs, once for each way to them
+}
+
+func (l *protoLoader) loadFile(name string) *protoFile {
+	if f := l.loaded[name]; f != nil { // In a cycle it is not complete, but the compiler refuses that.
+		return f
+	}
+	f := new(protoFile)
+	l.loaded[name] = f
+	text, ok := builtinFiles[name]
+	if i := slices.IndexFunc(l.files, func(f file) bool { return f.name == name }); i >= 0 {
+		text = l.files[i].text
+	} else if !ok {
+		f.err = errors.New("an import is not among the schema's references: " + name)
+		return f
+	}
+	f.descriptor, f.err = parseProtobuf(name, text, &l.size)
+	if f.err == nil {
+		f.err = l.checkLinking(f)
+	}
+	return f
+}
+
+// checkLinking loads a file's imports, and refuses it if it would take too long to link.
+func (l *protoLoader) checkLinking(f *protoFile) error {
+	public := map[int32]bool{}
+	for _, i := range f.descriptor.PublicDependency {
+		public[i] = true
+	}
+	imports := 0
+	for i, name := range f.descriptor.Dependency {
+		ways := 1 + l.loadFile(name).reexported
+		imports += ways
+		if imports > maxImports {
+			return errTooManyImports
+		}
+		if public[int32(i)] {
+			f.reexported += ways
+		}
+	}
+	return l.linking.checkFile(f.descriptor, imports)
 }
 
 // rebuildFile replaces the compiler's descriptors by Google's, which have their answers computed beforehand.
@@ -59,16 +113,26 @@ func rebuildFile(f protoreflect.FileDescriptor, done *protoregistry.Files) (prot
 }
 
 // parseProtobuf reads a file's source, or its descriptor in base64, which some clients register instead.
-func parseProtobuf(name, text string) (*descriptorpb.FileDescriptorProto, error) {
+func parseProtobuf(name, text string, size *schemaSize) (*descriptorpb.FileDescriptorProto, error) {
 	if b, err := base64.StdEncoding.DecodeString(text); err == nil {
 		f := new(descriptorpb.FileDescriptorProto)
+		if err := size.addDescriptor(b, f.ProtoReflect().Descriptor(), 0); err != nil {
+			return nil, err
+		}
 		err := proto.Unmarshal(b, f)
 		f.Name = &name
 		return f, err
 	}
-	faults := reporter.NewHandler(nil)
-	tree, err := parser.Parse(name, strings.NewReader(text), faults)
+	source, err := size.addProtoSource(text)
 	if err != nil {
+		return nil, err
+	}
+	faults := reporter.NewHandler(nil)
+	tree, err := parser.Parse(name, bytes.NewReader(source), faults)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkFieldNames(tree); err != nil {
 		return nil, err
 	}
 	// Validation is left to rebuildFile. Here it would refuse the option map_entry, which Confluent's serializer spells out.
@@ -97,6 +161,9 @@ func moveMapEntriesLast(messages []*descriptorpb.DescriptorProto) {
 // dropCustomOptions removes options such as (confluent.field_meta). They don't change how a
 // record is read, and registries accept them without their definitions.
 func dropCustomOptions(m protoreflect.Message) {
+	if r, ok := m.Interface().(*descriptorpb.DescriptorProto_ExtensionRange); ok {
+		r.Options = nil // Extensions are not read, and one list of options would be gone through for each of its ranges.
+	}
 	for field, v := range m.Range {
 		switch {
 		case field.Message() == nil:

@@ -4,7 +4,8 @@
 // Each record is read with the schema that wrote it. Fetching and decoding are separate, so
 // that decoding never waits: an error of [Registry.FetchSchema] means that the record has to
 // wait, and one of [Registry.AppendJSON] that it is a dead letter. Errors never quote a record,
-// and a schema can't name a file or a URL to be read. Its goroutines end with the call that starts them.
+// and a schema can't name a file or a URL to be read. A schema is checked against the limits in limits.go
+// before it is compiled. The package's goroutines end with the call that starts them.
 //
 // Start at [New].
 package registry
@@ -31,10 +32,18 @@ var (
 type Registry struct {
 	cfg Config
 
-	mu sync.Mutex // guards the caches
+	mu sync.Mutex // guards what follows
 	// Ids without a usable schema are kept apart, so that garbage can't displace real schemas.
 	schemas, faults cache
 	unfinished      cache // so that each attempt at a slow registry gets further
+	attempts        map[int32]*attempt
+}
+
+// attempt is the fetching and compiling of one schema. All partitions of a topic tend to need a new schema at
+// once, so they share it.
+type attempt struct {
+	done chan struct{}
+	err  error // set before done is closed
 }
 
 // decodeFunc appends the JSON of what follows a record's header.
@@ -51,7 +60,7 @@ func New(cfg Config) (*Registry, error) {
 	if err := errors.Join(cfg.Validate(), cfg.checkFiles()); err != nil {
 		return nil, err
 	}
-	return &Registry{cfg: cfg}, nil
+	return &Registry{cfg: cfg, attempts: map[int32]*attempt{}}, nil
 }
 
 // IsFramed reports whether a key or value begins like Confluent's wire format.
@@ -91,7 +100,52 @@ func (r *Registry) FetchSchema(ctx context.Context, framed []byte) error {
 	if e := r.findEntry(framed); e != nil && e.expires.IsZero() {
 		return nil
 	}
-	e := &entry{id: readID(framed)}
+	id := readID(framed)
+	for {
+		a, isNew := r.joinAttempt(id)
+		if isNew {
+			a.err = r.loadSchema(ctx, id)
+			r.endAttempt(id, a)
+			return a.err
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("wait for schema %d: %w", id, ctx.Err())
+		case <-a.done:
+		}
+		if !errors.Is(a.err, context.Canceled) { // That another caller has left says nothing about the registry.
+			return a.err
+		}
+	}
+}
+
+// joinAttempt returns the attempt that is under way, or else a new one, which the caller must make and end.
+func (r *Registry) joinAttempt(id int32) (_ *attempt, isNew bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if a := r.attempts[id]; a != nil {
+		return a, false
+	}
+	r.attempts[id] = &attempt{done: make(chan struct{})}
+	return r.attempts[id], true
+}
+
+func (r *Registry) endAttempt(id int32, a *attempt) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.attempts, id)
+	close(a.done)
+}
+
+// loadSchema caches a schema or its fault. No lock is held while it is fetched and compiled.
+func (r *Registry) loadSchema(ctx context.Context, id int32) error {
+	r.mu.Lock()
+	cached := r.schemas.findEntry(id) != nil
+	r.mu.Unlock()
+	if cached { // by an attempt that has just ended
+		return nil
+	}
+	e := &entry{id: id}
 	files, err := r.fetchFiles(ctx, e.id)
 	if err != nil && !isSchemaFault(err) {
 		return fmt.Errorf("fetch schema %d: %w", e.id, err)

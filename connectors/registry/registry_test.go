@@ -1,6 +1,7 @@
 package registry_test
 
 import (
+	"context"
 	"encoding/binary"
 	"encoding/json"
 	"encoding/pem"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -115,6 +117,41 @@ func TestUnknownIDIsAskedForAgain(t *testing.T) {
 		if _, err := r.AppendJSON(nil, frame(1, "\x02")); !errors.Is(err, want) || requests.Load() > 2 {
 			t.Errorf("AppendJSON after fetch %d = %v, with %d requests; want %v", i+1, err, requests.Load(), want)
 		}
+	}
+}
+
+func TestSchemaUnderWayHoldsUpOnlyItsCallers(t *testing.T) {
+	var requests atomic.Int32
+	asked := make(chan struct{})
+	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/schemas/ids/1" && requests.Add(1) == 1 {
+			close(asked)
+			<-r.Context().Done()
+			return
+		}
+		fmt.Fprint(w, intAnswer)
+	}))
+	first, leave := context.WithCancel(t.Context())
+	defer leave()
+	var callers sync.WaitGroup
+	callers.Go(func() {
+		if err := r.FetchSchema(first, frame(1, "")); !errors.Is(err, context.Canceled) {
+			t.Errorf("FetchSchema of the caller that leaves = %v; want it canceled", err)
+		}
+	})
+	<-asked
+	for range 8 {
+		callers.Go(func() {
+			if err := r.FetchSchema(t.Context(), frame(1, "")); err != nil {
+				t.Errorf("FetchSchema of a caller that stays = %v; want nil", err)
+			}
+		})
+	}
+	mustFetch(t, r, 2)
+	leave()
+	callers.Wait()
+	if n := requests.Load(); n != 2 {
+		t.Errorf("the schema was asked for %d times; want once for the caller that left, and once for all others", n)
 	}
 }
 
