@@ -43,9 +43,10 @@ type Poller struct {
 	routed  *topicTable                       // that routes follow from
 
 	// The same, for poller_prepare.go.
-	paused    map[connectors.PartitionID]bool // by their readers
-	preparing map[connectors.PartitionID]*preparation
-	preparers sync.WaitGroup
+	paused     map[connectors.PartitionID]bool // by their readers
+	preparing  map[connectors.PartitionID]*preparation
+	preparers  sync.WaitGroup
+	graceSince map[string]time.Time // by topic; see prepareGrace
 }
 
 // NewPoller returns a poller without partitions. [Inputs.Run] runs it.
@@ -53,7 +54,7 @@ func NewPoller(cfg *config.Config, placements *replica.Placements, replicas *rep
 	return &Poller{cfg: cfg, placements: placements, replicas: replicas, kafka: kafka, topics: topics,
 		readers: map[connectors.PartitionID]uint64{}, failing: map[connectors.PartitionID]bool{},
 		routes: map[connectors.PartitionID]route{}, paused: map[connectors.PartitionID]bool{},
-		preparing: map[connectors.PartitionID]*preparation{}}
+		preparing: map[connectors.PartitionID]*preparation{}, graceSince: map[string]time.Time{}}
 }
 
 // route says where a partition's records go.
@@ -168,7 +169,7 @@ func (po *Poller) deliverFetch(ctx context.Context, fetcher connectors.Fetcher, 
 	}
 	po.trackFailures(f)
 	if to.Mapping != "" {
-		po.cutUnprepared(ctx, fetcher, to.decoder, f)
+		po.cutUnprepared(ctx, fetcher, to.inputTopic, f)
 	}
 	if g := po.replicas.Group(po.placements.GroupOf(to.shard)); g != nil {
 		g.HandleFetch(to.decoder, to.alias, f)
