@@ -160,6 +160,9 @@ func (b *Builder) addInput(input *Input) {
 		b.faultf("event type %q: has two sources; read it once with stream.From, "+
 			"and share that stream with stream.KeyBy and stream.ToPort", input.Type)
 	}
+	if s := b.plan.stages[input.Port.Stage]; s != nil {
+		input.Screener, _ = s.Operator.(Screener) // most operators are none
+	}
 	b.plan.inputs[input.Type] = input
 	b.plan.Inputs = append(b.plan.Inputs, input)
 }

@@ -65,6 +65,8 @@ type Input struct {
 	Idempotent bool
 	// Wanted, if set, says whether an event can have any effect; see [OnlyIf].
 	Wanted func(e state.Visitable) bool
+	// Screener is the port's operator, if it is one.
+	Screener Screener
 	// Facts are reference data, which is never too old. Build sets it for First topics; see also [AnyAge].
 	Facts bool
 	// AfterBacklog events from the API wait until the topics are read; see [AfterBacklog].
@@ -73,6 +75,13 @@ type Input struct {
 	Since uint64
 	// Together is that of the port's stage.
 	Together bool
+}
+
+// Screener is an operator that keeps some events of the API out of the log, when they are sent and when they are
+// redriven. One node decides that, so a new refusal needs no feature level. Events from a topic are not screened.
+type Screener interface {
+	// ScreenInput returns why an event is refused, or nil. It runs on any goroutine, and must depend on the event alone.
+	ScreenInput(e state.Visitable) *operators.Rejection
 }
 
 // SinkLink takes what a port emits to an output topic.

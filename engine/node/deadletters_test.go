@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/countertest"
 	"anabranch.dev/operators"
+	"anabranch.dev/state"
 )
 
 func TestDeadLetters(t *testing.T) {
@@ -94,5 +96,43 @@ func TestRedriveAppliesAllEventsOfAnUnmappedRecord(t *testing.T) {
 			t.Fatalf("Redrive as %q = %+v, %v; want the code %q", tt.mapping, reply, err, tt.code)
 		}
 		r.awaitSum("a", tt.sum)
+	}
+}
+
+// screener refuses every event once it is strict, as a later build might.
+type screener struct{ isStrict atomic.Bool }
+
+func (s *screener) ScreenInput(e state.Visitable) *operators.Rejection {
+	if !s.isStrict.Load() {
+		return nil
+	}
+	return &operators.Rejection{Code: "screened", Detail: e.(*countertest.Added).Name}
+}
+
+func TestScreenedEventIsNeitherSubmittedNorRedriven(t *testing.T) {
+	t.Parallel()
+	for _, level := range []uint64{core.Level - 1, core.Level} {
+		cfg, s := newConfig(t, t.TempDir(), startBroker(t, 0, allTopics...).Addr()), new(screener)
+		cfg.MaxLevel, cfg.Plan.Input("added").Screener = level, s
+		r := start(t, cfg)
+		r.ready()
+		ctx := patient(t)
+		failed, err := r.Submit(ctx, countertest.Event("1", "old", -5), false)
+		if err != nil || failed.Outcome != core.OutcomeDeadLetter {
+			t.Fatalf("Submit = %+v, %v; want a dead letter", failed, err)
+		}
+		s.isStrict.Store(true)
+		want := connectors.Reply{Outcome: core.OutcomeRefused, Code: "screened", Detail: "new"}
+		if reply, err := r.Submit(ctx, countertest.Event("2", "new", 1), false); err != nil || reply != want {
+			t.Errorf("level %d: Submit = %+v, %v; want %+v", level, reply, err, want)
+		}
+		want.Detail = "old"
+		if reply, err := r.Redrive(ctx, failed.DeadLetter); err != nil || reply != want {
+			t.Errorf("level %d: Redrive = %+v, %v; want %+v", level, reply, err, want)
+		}
+		if all, err := r.DeadLetters(ctx, connectors.DeadLetterFilter{}); err != nil || len(all) != 1 || all[0].ID != failed.DeadLetter {
+			t.Errorf("level %d: DeadLetters = %v, %v; want only the first", level, all, err)
+		}
+		r.mustEnd()
 	}
 }

@@ -121,6 +121,9 @@ func (dl *DeadLetters) serveRedrive(ctx context.Context, q *rpc.IDRequest) (*rpc
 		return nil, err
 	}
 	d := &found.Letters[0]
+	if refusal := dl.screenLetter(d); refusal != nil {
+		return refusal, nil
+	}
 	c := core.Control{Kind: core.ControlRedrive, DeadLetter: d.ID}
 	var failed connectors.Reply // of an event that was applied ahead of c
 	if d.External {
@@ -163,6 +166,19 @@ func (dl *DeadLetters) serveRedrive(ctx context.Context, q *rpc.IDRequest) (*rpc
 		}
 		return err
 	})
+}
+
+// screenLetter screens the event of the API that a dead letter holds, which an earlier build may have let into the log.
+// The port tells its type, because the letter of an event that was skipped between groups names none.
+func (dl *DeadLetters) screenLetter(d *operators.DeadLetter) *rpc.ReplyAnswer {
+	in := dl.cfg.Plan.In(uint32(d.Port))
+	if d.External || in == nil {
+		return nil
+	}
+	if input := dl.cfg.Plan.Input(in.Name); input == nil || input.Port != in {
+		return nil // it is an operator's message
+	}
+	return dl.requests.ScreenEvent(in.Name, d.Payload)
 }
 
 // unmappedType is the type that a mapping gives to a record of which it has made no event.

@@ -19,6 +19,10 @@ func (rq *Requests) SubmitEvent(ctx context.Context, e operators.Event, answer b
 		if err := rq.fitToLevel(ctx, &e); err != nil {
 			return connectors.Reply{}, err
 		}
+		// The leader may run an earlier build, which screens less.
+		if refusal := rq.ScreenEvent(e.Type, e.Payload); refusal != nil {
+			return refusal.ToReply(), nil
+		}
 	}
 	q := &submitRequest{Event: e, Answer: answer}
 	shard, err := rq.shardOfEvent(&q.Event)
@@ -48,6 +52,9 @@ func (rq *Requests) serveSubmit(ctx context.Context, q *submitRequest) (*rpc.Rep
 	if err != nil {
 		return nil, err
 	}
+	if refusal := rq.ScreenEvent(q.Event.Type, q.Event.Payload); refusal != nil {
+		return refusal, nil
+	}
 	var a rpc.ReplyAnswer
 	return &a, rq.router.WithShardLeader(shard, func(g *group.Group) error {
 		r, err := g.SubmitEvent(ctx, q.Event, q.Answer)
@@ -57,6 +64,26 @@ func (rq *Requests) serveSubmit(ctx context.Context, q *submitRequest) (*rpc.Rep
 		a = rpc.ReplyAnswer(r)
 		return err
 	})
+}
+
+// ScreenEvent returns the refusal of an event that its operator keeps out of the log, or nil; see topology.Screener.
+// Bytes that can't be decoded are left for the core to refuse.
+func (rq *Requests) ScreenEvent(eventType string, payload state.Nested) *rpc.ReplyAnswer {
+	input := rq.cfg.Plan.Input(eventType)
+	if input == nil || input.Screener == nil {
+		return nil
+	}
+	if payload.Value == nil {
+		payload.Value = input.Port.New()
+		if rq.cfg.Codec.Decode(payload.Raw, payload.Value) != nil {
+			return nil
+		}
+	}
+	why := input.Screener.ScreenInput(payload.Value)
+	if why == nil {
+		return nil
+	}
+	return &rpc.ReplyAnswer{Outcome: core.OutcomeRefused, Code: why.Code, Detail: why.Detail}
 }
 
 // shardOfEvent returns the shard of an event's primary key. An event without one goes to the
