@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/customer"
 	"anabranch.dev/operators/identity"
@@ -71,7 +72,13 @@ func (c *census) compileSegments(r operators.Reader) (err error) {
 	}
 	c.warnIf(names == nil, "No segment is declared. Publish the policy segments.")
 	c.segmenter, err = policy.NewSegmenter(p)
-	return err
+	if err != nil {
+		return err
+	}
+	// A report is not replicated, so it meters conditions at every level.
+	metered := c.segmenter.ListMetered()
+	c.warnIf(metered != nil, "Customers for whom a condition takes too many steps are left out of: %s. Publish a simpler one.", strings.Join(metered, ", "))
+	return nil
 }
 
 func (c *census) readHome(r operators.Reader) error {
@@ -99,7 +106,7 @@ func (c *census) checkIdentifiers() pass {
 func (c *census) countCustomer(x *customer.Record) {
 	c.customer, c.goods = x, nil
 	if c.segmenter != nil {
-		if c.segments = c.segmenter.ListSegments(new(x.ReadProfile()), c.reader.LogTime()); len(c.segments) == 0 {
+		if c.segments = c.segmenter.ListSegments(new(x.ReadProfile()), c.reader.LogTime(), feature.Newest); len(c.segments) == 0 {
 			c.segments = inNoSegment
 		}
 	}

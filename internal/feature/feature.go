@@ -210,9 +210,10 @@ const (
 // `POST /v1/orders` answers 409 to a known number with another buyer. An order sees every place of a large chain, and
 // finds the best split of up to four units. Locations may form groups.
 const (
-	BuyerConflicts = 7 // an order can be asked whether a repeated request names another buyer
-	FinalClaims    = 7 // the claims of an order that meet no competition are decided when they are granted
-	LocationGroups = 7 // locations form named groups, which orders, rules, lookups and a topic can name
-	PlaceSearch    = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
-	ShelfNumbers   = 7 // a new shelf keeps the number of its last stock.level in its own row
+	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
+	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
+	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
+	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
+	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 )

@@ -198,7 +198,7 @@ func (o *Operator) recordStock(c operators.Context, e *event.StockFound) error {
 	tx := operators.Scratch[txn](c)
 	tx.loadRules(o, c)
 	tx.head, tx.request = head, w.Request
-	tx.matchRules(o, c)
+	tx.matchRules(o, c, c.Level())
 	tx.ranksNew, tx.newAsked = w.NewAsked > 0, int(w.NewAsked)
 	for _, l := range w.Items {
 		if l.New && tx.wasOffered(l.SKU) { // by another trigger, while this one waited

@@ -44,7 +44,7 @@ func (o *Operator) queryNext(r operators.Reader, q *NextQuestion) (*NextAnswer, 
 	}
 	tx := &txn{head: head, request: asked}
 	tx.loadRules(o, r)
-	tx.matchRules(o, r)
+	tx.matchRules(o, r, operators.NewDryRun(r, 0).Level())
 	a := &NextAnswer{Customer: r.Key(), Policy: tx.policyRef(), SurvivorID: head.SurvivorID, Awaits: head.PendingHandovers > 0}
 	for more := tx.collectItems(); more; more = len(a.Wants) == 0 && tx.searchNewItem() {
 		at, lat, lon := tx.customerPosition()

@@ -175,7 +175,7 @@ func (o *Operator) reminderDelay(c operators.Context, r *event.Reminder, p *even
 	tx.loadRules(o, c)
 	tx.head, _ = o.heads.Get(c, "")
 	tx.request = event.ActionTriggered{Trigger: r.Trigger, Portrait: *p, Rule: r.Rule}
-	tx.matchRules(o, c)
+	tx.matchRules(o, c, c.Level())
 	own := slices.ContainsFunc(tx.rules.ForTrigger(r.Trigger.Kind), func(x *policy.ActionRule) bool { return x.ActionRule.Rule == r.Rule && x.To == event.ToCustomer })
 	if wait := tx.quietTimeLeft(); own && wait < state.Day {
 		return wait

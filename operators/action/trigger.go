@@ -56,7 +56,7 @@ func (o *Operator) handleTrigger(c operators.Context, e *event.ActionTriggered) 
 
 // decideItem applies the rules to a request about one item. Its reminders are about remindOf, if set.
 func (o *Operator) decideItem(c operators.Context, tx *txn, remindOf []event.FactItem) {
-	tx.matchRules(o, c)
+	tx.matchRules(o, c, c.Level())
 	o.scheduleReminders(c, tx, remindOf)
 	if tx.collectItems() {
 		o.decideWithStock(c, tx)

@@ -1,8 +1,11 @@
 package action
 
 import (
+	"strings"
 	"testing"
 
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -36,6 +39,26 @@ func TestWitnessedPurchaseNeedsNoRanking(t *testing.T) {
 		holds := tx.evaluateRule(rules.ForTrigger(event.FactVisitEnded)[0])
 		if ranked := tx.request.Ranker == nil; holds != test.during || ranked == test.during {
 			t.Errorf("bought at %s: the rule holds %t, ranked %t; want %t, %t", test.at, holds, ranked, test.during, !test.during)
+		}
+	}
+}
+
+// presentReader is all that matching reads of a trigger without a place.
+type presentReader struct{ operators.Reader }
+
+func (presentReader) LogTime() state.Time { return state.Day }
+
+func TestStoredRuleIsMeteredFromLevel7(t *testing.T) {
+	when := "[" + strings.Repeat("0,", 40) + "0].all(a," + strings.Repeat("true&&", 100) + "true)"
+	rules, err := policy.NewActionRules(&event.ActionPolicy{Rules: []event.ActionRule{{On: []string{event.FactVisitEnded}, When: when, Valid: state.Day}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for level, want := range map[uint8]int{feature.MeteredConditions - 1: 1, feature.MeteredConditions: 0} {
+		tx := &txn{rules: rules, facts: rules.Facts, request: event.ActionTriggered{Trigger: event.Fact{Kind: event.FactVisitEnded, Time: state.Day}}}
+		tx.matchRules(nil, presentReader{}, level)
+		if len(tx.matched) != want {
+			t.Errorf("level %d: %d rules match; want %d", level, len(tx.matched), want)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func (s *segmentRules) setPolicy(p *event.Policy) {
 	}
 }
 
-func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time) []string {
+func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time, level uint8) []string {
 	if s.segmenter == nil {
 		var err error
 		s.segmenter, err = policy.NewSegmenter(s.policy.Segments)
@@ -70,5 +70,5 @@ func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time) []
 			panic(err) // it was checked when it was published
 		}
 	}
-	return s.segmenter.ListSegments(p, now)
+	return s.segmenter.ListSegments(p, now, level)
 }

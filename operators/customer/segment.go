@@ -34,9 +34,10 @@ type segmentFollower struct {
 
 // querySegments lists a profile's segments. The queries of a replica share the compiled policy.
 func (o *Operator) querySegments(r operators.Reader, p *event.CustomerProfile) []string {
-	rules := operators.Scratch[segmentRules](operators.NewDryRun(r, 0))
+	run := operators.NewDryRun(r, 0)
+	rules := operators.Scratch[segmentRules](run)
 	rules.setPolicy(policy.Segments(r, o.Policies))
-	return rules.listSegments(p, r.LogTime())
+	return rules.listSegments(p, r.LogTime(), run.Level())
 }
 
 // segmentReason names the occasion on which a customer is published.
@@ -97,7 +98,7 @@ func (sf *segmentFollower) followSegments(id string, list []resident, reason str
 func (sf *segmentFollower) listLiveSegments(founder *resident, list []resident) (live []string) {
 	p := sf.profiles.readProfile(founder.OwnID, list)
 	profile.AssignTier(&p.Value, founder.Tier, sf.policies.value)
-	all := sf.policies.segments.listSegments(&p, sf.c.LogTime())
+	all := sf.policies.segments.listSegments(&p, sf.c.LogTime(), sf.c.Level())
 	for _, d := range sf.policies.segments.policy.Segments.Declared {
 		if d.Live && slices.Contains(all, d.Segment) {
 			live = append(live, d.Segment)

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
@@ -106,6 +108,28 @@ func TestPolicyReachesSilentCustomers(t *testing.T) {
 		}
 		if seen[want] != customers {
 			t.Errorf("%d records of %s; want %d", seen[want], want, customers)
+		}
+	}
+}
+
+func TestStoredSegmentIsMeteredFromLevel7(t *testing.T) {
+	rig, err := operatortest.NewRigAt(feature.MeteredConditions-1, 1, planOf(t), start)
+	o, live := &observer{t: t, rig: rig}, false
+	o.must(nil, err)
+	rig.Emitted = func(rec *operators.Record) {
+		if _, ok := rec.Payload.Value.(*event.SegmentChanged); ok {
+			live = rec.Type == "segment.entered"
+		}
+	}
+	when := "[" + strings.Repeat("0,", 40) + "0].all(a," + strings.Repeat("true&&", 100) + "true)"
+	o.tell(&happening{typ: "policy.published", e: &event.PolicyPublished{Name: "segments", Segments: &event.SegmentsPolicy{ReviewEvery: state.Minute,
+		Declared: []event.Segment{{Segment: "all", When: when, Purpose: "marketing", Live: true}}}}})
+	for _, level := range []uint64{feature.MeteredConditions - 1, feature.MeteredConditions} {
+		o.must(nil, rig.Raise(level))
+		o.tell(&happening{typ: "consent.changed", e: &event.ConsentChanged{Identifiers: []event.Identifier{event.IdentifierOf("device:1")}, Purpose: "marketing", Granted: true}})
+		o.must(rig.Step(2 * state.Minute))
+		if want, asked := level < feature.MeteredConditions, o.lookUp("device:1").Segments; live != want || (len(asked) > 0) != want {
+			t.Errorf("level %d: a member on the topic: %t, and by a query: %v; want %t", level, live, asked, want)
 		}
 	}
 }

@@ -185,9 +185,8 @@ func (k *checker) checkActionCondition(field string, v *Vocabulary, text string,
 	if text == "" {
 		return
 	}
-	e, fault := v.Compile(text)
-	if fault != nil {
-		k.addExpressionFault(field, fault)
+	e := k.checkCondition(field, text, v, v.Compile)
+	if e == nil {
 		return
 	}
 	for n := before; n < len(actionVariables); n++ {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -176,12 +177,16 @@ const (
 	CodeTooMuchWork = "too_much_work"
 )
 
-// MaxWork bounds the cost of one evaluation; see [MaxExpressionCost].
-func (r *Rule) MaxWork() uint64 {
-	if r.when == nil {
+// MaxWork is what one evaluation is charged at a feature level, up to [MaxExpressionCost]. The library's estimate alone
+// can be far too low, and is even 0 for a condition of literals.
+func (r *Rule) MaxWork(level uint8) uint64 {
+	switch {
+	case r.when == nil:
 		return 0
+	case level < feature.MeteredConditions:
+		return r.when.cost
 	}
-	return r.when.MaxCost()
+	return max(r.when.cost, (min(r.when.steps, MaxExpressionSteps)+stepsPerUnit-1)/stepsPerUnit)
 }
 
 // Holds evaluates the rule. A failed evaluation holds and returns a code: it is safer to

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"fmt"
+	"math"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/ast"
@@ -9,6 +10,8 @@ import (
 	"cel.dev/cel-go/common/env"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/overloads"
+
+	"anabranch.dev/internal/feature"
 )
 
 // Expression is a compiled condition. The CEL library parses and type-checks it,
@@ -17,14 +20,16 @@ import (
 // It gives the same result on every replica: it has only strings, integers, booleans, literal
 // lists and a closed set of functions. Without floats, maps, time, regular expressions and
 // conversions, neither the machine nor the library's version can matter; golden files pin the
-// results. Its cost is bounded at compile time, because lists and texts are limited.
+// results. Its steps are bounded at compile time, because lists and texts are limited; see expression_steps.go.
 //
 // A failed evaluation returns a code of this package, never the library's words, and the
 // caller decides what it means. An Expression and its [Facts] are for one goroutine.
 type Expression struct {
 	evaluate evaluator
 	uses     uint64 // a bit for each variable
-	cost     uint64
+	cost     uint64 // as the library estimates it
+	steps    uint64 // at most
+	meter    *meter // nil unless steps is above [MaxExpressionSteps]
 }
 
 // Bounds of an expression.
@@ -39,7 +44,8 @@ const (
 	maxDepth          = 32
 )
 
-// Compile compiles a condition, or says what is wrong with it.
+// Compile compiles a condition, or says what is wrong with it. It accepts one that could take too many steps,
+// which may be stored; [checker.checkCondition] keeps new ones out.
 func (v *Vocabulary) Compile(text string) (*Expression, *ExpressionFault) {
 	if len(text) > MaxExpressionBytes {
 		return nil, &ExpressionFault{Code: CodeTooLong, Detail: "longer than a rule may be"}
@@ -63,7 +69,13 @@ func (v *Vocabulary) Compile(text string) (*Expression, *ExpressionFault) {
 	if err != nil || estimate.Max > MaxExpressionCost {
 		return nil, &ExpressionFault{Code: CodeCost, Line: 1, Column: 1, Detail: "may cost more than a rule may"}
 	}
-	return &Expression{evaluate: v.translateExpr(checked.NativeRep().Expr(), nil), uses: r.uses, cost: estimate.Max}, nil
+	root, e := checked.NativeRep().Expr(), &Expression{uses: r.uses, cost: estimate.Max}
+	e.steps, _ = v.boundSteps(root, nil)
+	if e.steps > MaxExpressionSteps {
+		e.meter = newMeter()
+	}
+	e.evaluate = translator{index: v.index, meter: e.meter}.translateExpr(root, nil)
+	return e, nil
 }
 
 // firstFault converts the library's first issue, if any.
@@ -84,7 +96,7 @@ func firstFault(issues *cel.Issues, code string) *ExpressionFault {
 // UsesVariable reports whether the expression reads a variable.
 func (e *Expression) UsesVariable(variable int) bool { return e.uses>>variable&1 != 0 }
 
-// MaxCost bounds the cost of one evaluation; see [MaxExpressionCost].
+// MaxCost is the library's estimate of one evaluation; see [MaxExpressionCost].
 func (e *Expression) MaxCost() uint64 { return e.cost }
 
 // Holds evaluates the condition. A non-empty code means that the evaluation failed.
@@ -92,8 +104,17 @@ func (e *Expression) Holds(f *Facts) (holds bool, code string) {
 	if f.tooLong&e.uses != 0 {
 		return false, CodeTextTooLong
 	}
+	if e.meter != nil {
+		e.meter.steps, e.meter.limit = 0, math.MaxUint64
+		if f.level >= feature.MeteredConditions {
+			e.meter.limit = MaxExpressionSteps
+		}
+	}
 	result, ok := e.evaluate(f)
-	if !ok {
+	switch {
+	case e.meter != nil && e.meter.isExhausted():
+		return false, CodeTooManySteps
+	case !ok:
 		return false, CodeOverflow
 	}
 	return result.n != 0, ""
@@ -225,7 +246,11 @@ func (sizeEstimator) EstimateCallCost(string, string, *cost.AstNode, []cost.AstN
 type Facts struct {
 	values  []operand
 	tooLong uint64 // a bit for each variable
+	level   uint8
 }
+
+// SetLevel sets the feature level under which expressions are evaluated.
+func (f *Facts) SetLevel(level uint8) { f.level = level }
 
 // NewFacts returns reusable facts with zero values.
 func (v *Vocabulary) NewFacts() *Facts {

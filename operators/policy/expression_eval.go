@@ -10,7 +10,7 @@ import (
 	"cel.dev/cel-go/common/overloads"
 )
 
-// evaluator computes one node of a checked [Expression]. It fails only on integer overflow.
+// evaluator computes one node of a checked [Expression]. It fails only on integer overflow, or if its [meter] is exhausted.
 type evaluator func(*Facts) (result operand, ok bool)
 
 // operand is a text, a number, a truth value (0 or 1) or a list; the type check knows which.
@@ -41,9 +41,22 @@ type binding struct {
 	ok    bool
 }
 
-// translateExpr turns a checked expression into closures, which allocate nothing. The innermost
-// binding comes first.
-func (v *Vocabulary) translateExpr(e ast.Expr, bound []*binding) evaluator {
+// translator turns a checked expression into closures. Without a meter they allocate nothing.
+type translator struct {
+	index map[string]int // of the vocabulary
+	meter *meter         // may be nil
+}
+
+// translateExpr translates a node and all below it. The innermost binding comes first.
+func (t translator) translateExpr(e ast.Expr, bound []*binding) evaluator {
+	evaluate := t.translateNode(e, bound)
+	if t.meter != nil {
+		return t.meter.meterNode(evaluate)
+	}
+	return evaluate
+}
+
+func (t translator) translateNode(e ast.Expr, bound []*binding) evaluator {
 	switch e.Kind() {
 	case ast.LiteralKind:
 		var x operand
@@ -57,7 +70,7 @@ func (v *Vocabulary) translateExpr(e ast.Expr, bound []*binding) evaluator {
 		}
 		return func(*Facts) (operand, bool) { return x, true }
 	case ast.ListKind:
-		items := v.translateAll(e.AsList().Elements(), bound)
+		items := t.translateAll(e.AsList().Elements(), bound)
 		list := make([]operand, len(items))
 		return func(f *Facts) (_ operand, ok bool) {
 			for i, item := range items {
@@ -68,14 +81,9 @@ func (v *Vocabulary) translateExpr(e ast.Expr, bound []*binding) evaluator {
 			return operand{list: &list}, true
 		}
 	case ast.CallKind:
-		c := e.AsCall()
-		args := c.Args()
-		if c.IsMemberFunction() {
-			args = append([]ast.Expr{c.Target()}, args...)
-		}
-		return translateCall(c.FunctionName(), v.translateAll(args, bound))
+		return t.translateCall(e.AsCall().FunctionName(), t.translateAll(listArguments(e.AsCall()), bound))
 	case ast.ComprehensionKind:
-		return v.translateMacro(e.AsComprehension(), bound)
+		return t.translateMacro(e.AsComprehension(), bound)
 	}
 	name, _ := dottedName(e)
 	for _, b := range bound {
@@ -83,23 +91,31 @@ func (v *Vocabulary) translateExpr(e ast.Expr, bound []*binding) evaluator {
 			return func(*Facts) (operand, bool) { return b.value, b.ok }
 		}
 	}
-	i := v.index[name]
+	i := t.index[name]
 	return func(f *Facts) (operand, bool) { return f.values[i], true }
 }
 
-func (v *Vocabulary) translateAll(list []ast.Expr, bound []*binding) (all []evaluator) {
+// listArguments returns a call's arguments, after its target if it has one.
+func listArguments(c ast.CallExpr) []ast.Expr {
+	if c.IsMemberFunction() {
+		return append([]ast.Expr{c.Target()}, c.Args()...)
+	}
+	return c.Args()
+}
+
+func (t translator) translateAll(list []ast.Expr, bound []*binding) (all []evaluator) {
 	for _, e := range list {
-		all = append(all, v.translateExpr(e, bound))
+		all = append(all, t.translateExpr(e, bound))
 	}
 	return all
 }
 
 // translateMacro folds a list for exists or all. Their steps leave a decided result as it is,
 // so the loop needs no condition.
-func (v *Vocabulary) translateMacro(c ast.ComprehensionExpr, bound []*binding) evaluator {
+func (t translator) translateMacro(c ast.ComprehensionExpr, bound []*binding) evaluator {
 	item, result := &binding{name: c.IterVar(), ok: true}, &binding{name: c.AccuVar()}
-	items, start := v.translateExpr(c.IterRange(), bound), v.translateExpr(c.AccuInit(), bound)
-	step := v.translateExpr(c.LoopStep(), append([]*binding{item, result}, bound...))
+	items, start := t.translateExpr(c.IterRange(), bound), t.translateExpr(c.AccuInit(), bound)
+	step := t.translateExpr(c.LoopStep(), append([]*binding{item, result}, bound...))
 	return func(f *Facts) (operand, bool) {
 		all, ok := items(f)
 		if !ok {
@@ -113,13 +129,13 @@ func (v *Vocabulary) translateMacro(c ast.ComprehensionExpr, bound []*binding) e
 	}
 }
 
-func translateCall(function string, args []evaluator) evaluator {
+func (t translator) translateCall(function string, args []evaluator) evaluator {
 	zero := func(*Facts) (operand, bool) { return operand{}, true }
 	switch function {
 	case operators.LogicalNot:
-		return translateCall(operators.Equals, []evaluator{zero, args[0]})
+		return t.translateCall(operators.Equals, []evaluator{zero, args[0]})
 	case operators.Negate:
-		return translateCall(operators.Subtract, []evaluator{zero, args[0]})
+		return t.translateCall(operators.Subtract, []evaluator{zero, args[0]})
 	case operators.Conditional:
 		return func(f *Facts) (operand, bool) {
 			if condition, ok := args[0](f); ok {
@@ -139,6 +155,9 @@ func translateCall(function string, args []evaluator) evaluator {
 		}
 	}
 	apply, left, right := binaryFunctions[function], args[0], args[1]
+	if t.meter != nil {
+		apply = t.meter.meterFunction(function)
+	}
 	return func(f *Facts) (operand, bool) {
 		a, okA := left(f)
 		if b, okB := right(f); okA && okB {
@@ -148,7 +167,9 @@ func translateCall(function string, args []evaluator) evaluator {
 	}
 }
 
-var binaryFunctions = map[string]func(a, b operand) (operand, bool){
+type binaryFunction func(a, b operand) (result operand, ok bool)
+
+var binaryFunctions = map[string]binaryFunction{
 	operators.Equals:        func(a, b operand) (operand, bool) { return flagOf(a.equals(b)), true },
 	operators.NotEquals:     func(a, b operand) (operand, bool) { return flagOf(!a.equals(b)), true },
 	operators.In:            func(a, b operand) (operand, bool) { return flagOf(slices.ContainsFunc(*b.list, a.equals)), true },

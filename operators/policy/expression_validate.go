@@ -139,16 +139,18 @@ const (
 	// Invalid condition: The result is not true or false.
 	CodeNotBool = "not_bool"
 	// Invalid condition: The estimated cost of evaluating it is above 1,000 units. A name, a comparison or ten bytes
-	// of text cost about one unit.
+	// of text cost about one unit. Or it could take more than 5,000 steps, or it nests more than 32 lists.
 	CodeCost = "cost"
 )
 
 // Codes of failed evaluations.
 const (
 	// Failed condition: A number does not fit in 64 bits.
-	CodeOverflow = "overflow" // a number is beyond 64 bits: nothing else can go wrong
+	CodeOverflow = "overflow"
 	// Failed condition: A string that the condition reads is longer than 1,024 bytes.
 	CodeTextTooLong = "text_too_long"
+	// Failed condition: The condition took more than 5,000 steps. Only an earlier release can have accepted it.
+	CodeTooManySteps = "too_many_steps"
 )
 
 // ExpressionFault says what is wrong with an expression, and where. Code, line and column

@@ -54,14 +54,25 @@ func NewSegmenter(p *event.SegmentsPolicy) (*Segmenter, error) {
 
 // ListSegments returns the names of a customer's segments, in the policy's order. The profile must be
 // complete and valued as of now: with its ranked lists, consents and traits.
-func (s *Segmenter) ListSegments(p *event.CustomerProfile, now state.Time) (names []string) {
+func (s *Segmenter) ListSegments(p *event.CustomerProfile, now state.Time, level uint8) (names []string) {
 	if len(s.declared) == 0 || p.Last == 0 && len(p.Consents)+len(p.Traits) == 0 { // mere links make no customer
 		return nil
 	}
+	s.facts.SetLevel(level)
 	setSegmentFacts(s.facts, p, now)
 	for i := range s.declared {
-		// A condition whose arithmetic overflows does not hold.
+		// A condition that fails does not hold.
 		if holds, _ := s.conditions[i].Holds(s.facts); holds && event.Consents(p.Consents).AllowsSegment(&s.declared[i]) {
+			names = append(names, s.declared[i].Segment)
+		}
+	}
+	return names
+}
+
+// ListMetered returns the segments whose conditions can fail with [CodeTooManySteps].
+func (s *Segmenter) ListMetered() (names []string) {
+	for i, e := range s.conditions {
+		if e.meter != nil {
 			names = append(names, s.declared[i].Segment)
 		}
 	}
@@ -87,8 +98,8 @@ func (k *checker) checkSegments(p *event.SegmentsPolicy) {
 		names = k.checkTraitWord(field+".segment", d.Segment, names)
 		if d.When == "" {
 			k.faultf("%s.when: is missing", field)
-		} else if _, fault := v.Compile(d.When); fault != nil {
-			k.addExpressionFault(field+".when", fault)
+		} else {
+			k.checkCondition(field+".when", d.When, v, v.Compile)
 		}
 		switch {
 		case d.Purpose != "":

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -44,7 +45,7 @@ func TestSegmentVariables(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if full, empty := s.ListSegments(p, now), s.ListSegments(&event.CustomerProfile{Last: now}, now); len(full) != 1 || len(empty) != 0 {
+		if full, empty := s.ListSegments(p, now, feature.Newest), s.ListSegments(&event.CustomerProfile{Last: now}, now, feature.Newest); len(full) != 1 || len(empty) != 0 {
 			t.Errorf("segments by %s = %v, and of an empty profile %v; want one and none", when, full, empty)
 		}
 	}

@@ -74,6 +74,7 @@ func checkPolicy(k *checker, e *event.PolicyPublished) []string {
 type checker struct {
 	compiler *Compiler
 	faults   []string
+	costly   []string // those of the faults that earlier releases did not find; see [Operator.ScreenInput]
 	detail   bool
 	level    uint8 // the feature level in force
 }
@@ -290,9 +291,7 @@ func (k *checker) checkConditionalRules(list []event.AllocationRule, names []str
 		r := &list[i]
 		field := fmt.Sprintf("rules[%d]", i)
 		names = k.checkRuleName(field, r.Rule, names)
-		if _, fault := compiler.compileCached(r.When); fault != nil {
-			k.addExpressionFault(field+".when", fault)
-		}
+		k.checkCondition(field+".when", r.When, compiler.vocabulary, compiler.compileCached)
 		switch r.Effect {
 		case event.EffectForbid:
 			if r.Cost != 0 {

@@ -85,6 +85,7 @@ type policySummary struct {
 	Author        string    `json:"author,omitempty"`
 	Comment       string    `json:"comment,omitempty"`
 	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"that is being compared with it"`
+	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release has accepted, but that cost too much; they can fail with too_many_steps"`
 }
 
 func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*route.Response[policiesBody], error) {
@@ -103,6 +104,7 @@ func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*rou
 		}
 		p := &answer.Current
 		summary := policySummary{Name: name, Version: p.Version, Published: route.WallTime(p.Published), Author: p.Author, Comment: p.Comment}
+		summary.Faults = policy.FindCostly(p)
 		if answer.Shadow != nil {
 			summary.ShadowVersion = answer.Shadow.Policy.Version
 		}

@@ -188,7 +188,7 @@ func (b *bounds) prepareRules() {
 	}
 	var work uint64
 	for i := range m.Rules.Place {
-		work += m.Rules.Place[i].MaxWork()
+		work += m.Rules.Place[i].MaxWork(m.Level)
 	}
 	if work*uint64(len(c.limits)) > maxRuleWork { // they are left to the steps of the search
 		return

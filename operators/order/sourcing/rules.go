@@ -41,13 +41,15 @@ type ruleEvaluator struct {
 	r        operators.Reader
 	products operators.Broadcast[event.Product]
 	rules    *policy.Rules
+	level    uint8
 	work     uint64 // spent so far
 }
 
 // begin presents an order to the rules, of which it must have some.
 func (e *ruleEvaluator) begin(r operators.Reader, products operators.Broadcast[event.Product], order *Request) {
-	*e = ruleEvaluator{r: r, products: products, rules: order.Rules}
+	*e = ruleEvaluator{r: r, products: products, rules: order.Rules, level: order.Level}
 	f := e.rules.Facts
+	f.SetLevel(order.Level)
 	f.SetText(policy.OrderChannel, order.Channel)
 	f.SetText(policy.OrderCurrency, order.Currency)
 	f.SetText(policy.OrderLocation, order.Location)
@@ -146,7 +148,7 @@ func (e *ruleEvaluator) evalRules(p *Place, rules []policy.Rule) (why string) {
 			continue
 		}
 		holds, code := true, policy.CodeTooMuchWork
-		e.work += r.MaxWork()
+		e.work += r.MaxWork(e.level)
 		if e.work <= maxRuleWork {
 			holds, code = r.Holds(e.rules.Facts)
 		}

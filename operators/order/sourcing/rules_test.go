@@ -2,8 +2,10 @@ package sourcing
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
@@ -95,5 +97,20 @@ func BenchmarkRules(b *testing.B) {
 	for i := 0; b.Loop(); i++ {
 		a.work = 0
 		a.evalOfferRules(&places[i%2], "store", s)
+	}
+}
+
+// A stored rule of too many steps keeps its result below the level of metering. From then on it holds, says why, and is charged in full.
+func TestStoredRuleIsMeteredFromLevel7(t *testing.T) {
+	when := "![" + strings.Repeat("0,", 40) + "0].all(a," + strings.Repeat("true&&", 100) + "true)"
+	rules := newTestEvaluator(t, event.AllocationRule{Rule: "r", When: when, Effect: event.EffectForbid}).rules
+	p := &Place{Site: &Site{Location: "shop", row: &unknownPlace}}
+	e := beginRules(new(ruleEvaluator), &Request{Rules: rules, Level: feature.MeteredConditions - 1})
+	if why := e.evalPlaceRules(p); why != "" || e.work >= policy.MaxExpressionCost/2 {
+		t.Errorf("below the level: evalPlaceRules = %q for %d units; want none, for the library's estimate", why, e.work)
+	}
+	beginRules(e, &Request{Rules: rules, Level: feature.MeteredConditions})
+	if why, want := e.evalPlaceRules(p), "rule:r (too_many_steps)"; why != want || e.work != policy.MaxExpressionCost {
+		t.Errorf("evalPlaceRules = %q for %d units; want %q for %d", why, e.work, want, policy.MaxExpressionCost)
 	}
 }
