@@ -49,8 +49,6 @@ func (in *Inputs) listSourceAlarms(sources []group.SourceStatus) (list []connect
 		switch state, why, _ := strings.Cut(s.State, ": "); {
 		case state == "stopped" && !(in.cfg.OnGap == config.GapSkip && strings.HasPrefix(why, leader.GapRecreated)):
 			a.Code, a.Action = codeInputStopped, "records are gone from Kafka: see docs/operate/on-call.md, Gaps"
-		case why == errStillPreparing.Error(): // If the attempt fails, its error takes this one's place.
-			continue
 		case strings.HasPrefix(why, connectors.ErrUnprepared.Error()):
 			a.Code, a.Action = codeInputStalled, "look at the schema registry and the nodes' settings for it; reading then goes on by itself"
 		case state == "waiting":

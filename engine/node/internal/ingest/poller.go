@@ -43,10 +43,9 @@ type Poller struct {
 	routed  *topicTable                       // that routes follow from
 
 	// The same, for poller_prepare.go.
-	paused     map[connectors.PartitionID]bool // by their readers
-	preparing  map[connectors.PartitionID]*preparation
-	preparers  sync.WaitGroup
-	graceSince map[string]time.Time // by topic; see prepareGrace
+	paused    map[connectors.PartitionID]bool // by their readers
+	preparing map[connectors.PartitionID]*preparation
+	preparers sync.WaitGroup
 }
 
 // NewPoller returns a poller without partitions. [Inputs.Run] runs it.
@@ -54,7 +53,7 @@ func NewPoller(cfg *config.Config, placements *replica.Placements, replicas *rep
 	return &Poller{cfg: cfg, placements: placements, replicas: replicas, kafka: kafka, topics: topics,
 		readers: map[connectors.PartitionID]uint64{}, failing: map[connectors.PartitionID]bool{},
 		routes: map[connectors.PartitionID]route{}, paused: map[connectors.PartitionID]bool{},
-		preparing: map[connectors.PartitionID]*preparation{}, graceSince: map[string]time.Time{}}
+		preparing: map[connectors.PartitionID]*preparation{}}
 }
 
 // route says where a partition's records go.
@@ -169,7 +168,7 @@ func (po *Poller) deliverFetch(ctx context.Context, fetcher connectors.Fetcher, 
 	}
 	po.trackFailures(f)
 	if to.Mapping != "" {
-		po.cutUnprepared(ctx, fetcher, to.inputTopic, f)
+		po.cutUnprepared(ctx, fetcher, to.decoder, f)
 	}
 	if g := po.replicas.Group(po.placements.GroupOf(to.shard)); g != nil {
 		g.HandleFetch(to.decoder, to.alias, f)
