@@ -41,11 +41,16 @@ type avroReader struct {
 	json   []byte
 	limit  int // of len(json)
 	values int
+	joined int   // bytes of all objects so far; see maxJoinedBytes
 	err    error // the first
 
 	members []member // of the objects that are being read, the innermost last
 	scratch []byte
 }
+
+// maxJoinedBytes bounds the work of a record. Its length alone does not, since a map's repeated keys are written and then dropped.
+// A byte counts once for each object that it is in.
+const maxJoinedBytes = 8 * maxJSONBytes
 
 // member is a field or a map's entry, with the place of its value in avroReader.json.
 type member struct {
@@ -115,13 +120,13 @@ func (r *avroReader) convertScalar(s *avroShape) {
 			r.json = appendAvroString(r.json, s.names[i], s.logical)
 		}
 	case "bytes":
-		r.keepJSON(appendAvroBytes(r.json, r.readBytes(r.readLong()), s))
+		r.setJSONOrError(appendAvroBytes(r.json, r.readBytes(r.readLong()), s))
 	case "fixed":
-		r.keepJSON(appendAvroBytes(r.json, r.readBytes(s.size), s))
+		r.setJSONOrError(appendAvroBytes(r.json, r.readBytes(s.size), s))
 	}
 }
 
-func (r *avroReader) keepJSON(json []byte, err error) {
+func (r *avroReader) setJSONOrError(json []byte, err error) {
 	r.setError(err)
 	if err == nil {
 		r.json = json
@@ -143,6 +148,10 @@ func (r *avroReader) convertObject(s *avroShape, depth int) {
 			convertMember(s.names[i], s.inner[i])
 		}
 	}
+	r.joined += len(r.json) - start
+	if r.joined > maxJoinedBytes {
+		r.setError(errTooLarge)
+	}
 	if r.err != nil {
 		return
 	}
@@ -150,7 +159,7 @@ func (r *avroReader) convertObject(s *avroShape, depth int) {
 	r.members = r.members[:outer]
 	if s.logical == debezium.VariableScaleDecimal {
 		r.scratch = append(r.scratch[:0], r.json[start:]...)
-		r.keepJSON(debezium.AppendVariableDecimal(r.json[:start], r.scratch))
+		r.setJSONOrError(debezium.AppendVariableDecimal(r.json[:start], r.scratch))
 	}
 }
 

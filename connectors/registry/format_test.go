@@ -152,9 +152,11 @@ func TestRecordsCannotExhaustMemory(t *testing.T) {
 		"claimed lengths":    {tree, strings.Repeat(long(100_000), 100_000)},
 		"claimed maps":       {avroSchema(`{"type":"record","name":"T","fields":[{"name":"t","type":{"type":"map","values":"T"}}]}`), strings.Repeat(long(50_000)+"\x00", 100_000)},
 		"claimed unions":     {avroSchema(`{"type":"record","name":"T","fields":[{"name":"t","type":{"type":"array","items":["null","T"]}}]}`), strings.Repeat(long(100_000)+"\x02", 200_000)},
-		"deep nesting":       {tree, strings.Repeat("\x02", 1<<20)},
-		"empty messages":     {protoSchema(`message M { repeated M children = 1; }`), "\x00" + strings.Repeat("\x0a\x00", 1<<19)},
-		"long names":         {protoSchema(`message M { repeated M ` + strings.Repeat("n", 10_000) + ` = 1; }`), "\x00" + strings.Repeat("\x0a\x00", 50_000)},
+		"repeated keys": {avroSchema(`{"type":"array","items":{"type":"map","values":{"type":"enum","name":"E","symbols":["A","` + strings.Repeat("x", 1<<20) + `"]}}}`),
+			long(100) + strings.Repeat("\x08\x00\x02\x00\x02\x00\x02\x00\x00\x00", 100) + "\x00"},
+		"deep nesting":   {tree, strings.Repeat("\x02", 1<<20)},
+		"empty messages": {protoSchema(`message M { repeated M children = 1; }`), "\x00" + strings.Repeat("\x0a\x00", 1<<19)},
+		"long names":     {protoSchema(`message M { repeated M ` + strings.Repeat("n", 10_000) + ` = 1; }`), "\x00" + strings.Repeat("\x0a\x00", 50_000)},
 	} {
 		r := fetchSchema(t, c.schema)
 		var before, after runtime.MemStats

@@ -13,7 +13,7 @@ const (
 	maxReferences = 256
 	// Limit (events): Levels of brackets in an Avro or Protobuf schema. Protobuf itself allows 31 levels of messages.
 	// Beyond: Its records are refused with `encoding_unsupported`.
-	maxSchemaDepth = 256
+	maxSchemaDepth = 1024
 	// Limit (events): Parts of a schema and its references: JSON values in Avro, words and signs in Protobuf.
 	// Beyond: Its records are refused with `encoding_unsupported`.
 	maxSchemaParts = 1 << 18

@@ -78,7 +78,7 @@ func TestSchemasBeyondALimitAreRefusedEarly(t *testing.T) {
 		return protowire.AppendBytes(protowire.AppendTag(nil, n, protowire.BytesType), b)
 	}
 	var deep []byte
-	for range 1000 {
+	for range maxSchemaDepth + 1 {
 		deep = wrap(nestedType, deep)
 	}
 	long, halfOfParts := strings.Repeat("n", maxTypeNameBytes+1), strings.Repeat(";", maxSchemaParts/2)
@@ -92,7 +92,7 @@ func TestSchemasBeyondALimitAreRefusedEarly(t *testing.T) {
 		"deep messages":    {protoFiles(nestText("message M{", "", "}", 60_000)), errSchemaTooDeep.Error()},
 		"deep option":      {protoFiles("option (o) = " + nestText("{a:", "1", "}", 60_000) + ";"), errSchemaTooDeep.Error()},
 		"deep angles":      {protoFiles("option (o) = {" + nestText("a<", "", ">", 60_000) + "};"), errSchemaTooDeep.Error()},
-		"hidden closings":  {protoFiles(strings.Repeat(`message M{ /*}*/ reserved "\"}", '}'; //}`+"\n", 1000)), errSchemaTooDeep.Error()},
+		"hidden closings":  {protoFiles(strings.Repeat(`message M{ /*}*/ reserved "\"}", '}'; //}`+"\n", maxSchemaDepth+1)), errSchemaTooDeep.Error()},
 		"deep descriptor":  {descriptorFile(wrap(messageType, deep)), errSchemaTooDeep.Error()},
 		"wide descriptor":  {descriptorFile([]byte(strings.Repeat(string(wrap(messageType, nil)), maxSchemaParts+1))), errSchemaTooWide.Error()},
 		"long option":      {protoFiles("option (o) = {a:[1" + strings.Repeat(",1", maxSchemaParts) + "]};"), errSchemaTooWide.Error()},
