@@ -14,7 +14,7 @@ var commandLine = []string{"internal/cli/...", "cmd/anabranch"}
 // rawOutput matches what writes to the streams of the process.
 var rawOutput = regexp.MustCompile(`^(os\.Std(out|err)|(fmt|log)\.Print(f|ln)?)$`)
 
-// checkOutput checks that commands print only to the streams that ui.Execute gives them, which write out
+// checkOutput checks that commands print only to the streams that ui.Execute gives them, which escape
 // control characters. Main is what hands it those of the process.
 func (c *checker) checkOutput(p *packages.Package) {
 	if !matches(relativePath(p), commandLine) {

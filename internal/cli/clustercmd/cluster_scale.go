@@ -99,7 +99,7 @@ func (sc *scaling) repeatStep(ctx context.Context, step scaleStep, wait time.Dur
 			doing = "waiting: " + err.Error()
 		}
 		if doing != logged {
-			ui.Printf(log, "%s\n", doing)
+			ui.Printf(log, "%s\n", ui.Lines(doing))
 			logged = doing
 		}
 		if err := api.Sleep(ctx, 250*time.Millisecond); err != nil {

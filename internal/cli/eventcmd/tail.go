@@ -106,11 +106,13 @@ func (t *tail) printEvent(e api.FeedEvent) error {
 		return err
 	}
 	if e.Data == "" { // a tombstone
-		doc, err := json.Marshal(tombstone{e.ID, e.Type, true})
-		if err != nil {
+		var doc strings.Builder
+		encoder := json.NewEncoder(&doc)
+		encoder.SetEscapeHTML(false) // so that a search for the id finds it
+		if err := encoder.Encode(tombstone{e.ID, e.Type, true}); err != nil {
 			return err
 		}
-		e.Data = string(doc)
+		e.Data = strings.TrimSpace(doc.String())
 	}
 	tokens := json.NewDecoder(strings.NewReader(e.Data))
 	tokens.UseNumber()

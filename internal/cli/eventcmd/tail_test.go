@@ -25,8 +25,8 @@ func TestTailFormats(t *testing.T) {
 	}
 }
 
-func TestTailWritesOutControls(t *testing.T) {
-	const feed = "id: d\u202e\nevent: made\ndata: {\"a\u009b\":\"b\u202e\",\"c\":\"👩\u200d👧\"}\n\nid: e\x7f\nevent: made\ndata: \n\n"
+func TestTailEscapesControls(t *testing.T) {
+	const feed = "id: d\u202e\nevent: made\ndata: {\"a\u009b\":\"b\u202e\",\"c\":\"👩\u200d👧\"}\n\nid: e&\x7f\nevent: made\ndata: \n\n"
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
 		if _, err := w.Write([]byte(feed)); err != nil {
@@ -36,7 +36,7 @@ func TestTailWritesOutControls(t *testing.T) {
 	t.Cleanup(node.Close)
 	for format, want := range map[string]string{
 		"table": `d\u202e  a\u009b="b\u202e" c=` + "👩\u200d👧\n",
-		"json":  `{"a\u009b":"b\u202e","c":"` + "👩\u200d👧\"}\n" + `{"id":"e\u007f","type":"made","deleted":true}`,
+		"json":  `{"a\u009b":"b\u202e","c":"` + "👩\u200d👧\"}\n" + `{"id":"e&\u007f","type":"made","deleted":true}`,
 	} {
 		if code, out, errs := run(t, "tail", "--limit", "2", "-o", format, "--addr", node.URL); code != ui.ExitOK || !strings.Contains(out, want) {
 			t.Errorf("%s = %d: %q%s; want %q", format, code, out, errs, want)

@@ -60,10 +60,10 @@ func TestGetChangedOrder(t *testing.T) {
 		readdressed 2026-11-20T12:00:00Z          decided again`, "get", "order", "1", "--addr", clitest.ServeAnswer(t, 200, string(answer), nil))
 }
 
-func TestGetStockWritesOutControls(t *testing.T) {
+func TestGetStockEscapesControls(t *testing.T) {
 	answer := marshalAnswer(t, &inventory.StockAnswer{Places: []inventory.StockPlace{{Location: "kite\u202ered\n", Pool: "store", Distance: -1}}})
 	_, got, errs := run(t, "get", "stock", "mug", "--addr", clitest.ServeAnswer(t, 200, string(answer), nil))
 	if !strings.HasPrefix(got, "LOCATION         POOL") || !strings.Contains(got, "\n"+`kite\u202ered\n  store`) {
-		t.Errorf("get stock =\n%s%swant the name written out, in a column that fits it", got, errs)
+		t.Errorf("get stock =\n%s%swant the name escaped, in a column that fits it", got, errs)
 	}
 }

@@ -80,7 +80,7 @@ leadership is handed over. A second signal exits at once.`,
 			return fmt.Errorf("privacy.phone_region: %w", err)
 		}
 		if printOnly {
-			return s.cfg.Print(ui.KeepBytes(cmd.OutOrStdout()))
+			return s.cfg.Print(ui.ExactUnlessTerminal(cmd.OutOrStdout()))
 		}
 		s.log = newServeLog(cmd.ErrOrStderr(), s.cfg.Log)
 		for _, w := range checkEnvironment(cmd.Root()) {

@@ -65,7 +65,7 @@ func (r *replayRun) awaitInputs(ctx context.Context) (clusterStatus, error) {
 		}
 		if !told && time.Since(began) > time.Second {
 			told = true
-			ui.Printf(r.errs, "waiting up to %s for the node: %v\n", r.flags.stall, err)
+			ui.Printf(r.errs, "waiting up to %s for the node: %v\n", r.flags.stall, ui.JoinErrorLines(err))
 		}
 		if err := api.Sleep(ctx, pollInterval); err != nil {
 			return s, err

@@ -11,12 +11,14 @@ import (
 )
 
 // Anybody can type a search term or a name, and a terminal obeys the control characters in it.
-// They are written out in two places, so that no command has to think of them:
+// They are escaped in two places, so that no command has to think of them:
 //
 //   - Values: the cells of a table, and the arguments of Printf and Println. They are escaped before
 //     they are measured or padded, and can't begin a line or a column of their own.
-//   - Streams: all that a command writes to standard output or error, by whatever means. A stream
+//   - Streams: all that a command writes to standard output or error, also a value of bytes. A stream
 //     can't tell text from layout, so it lets line feeds and tabs pass.
+//
+// Only [ExactUnlessTerminal], [PrintHighlighted] and the progress bar go around a stream.
 
 // isControl reports whether a character could command a terminal, break a line or reorder it: C0, DEL, C1,
 // the bidirectional controls, and the separators of lines and paragraphs. Other invisible characters
@@ -61,7 +63,7 @@ func QuoteText(text string) string { return `"` + escapeText(quoteEscaper.Replac
 
 var quoteEscaper = strings.NewReplacer(`"`, `\"`, `\`, `\\`)
 
-// Lines is a value whose line breaks are the program's own, and are kept.
+// Lines is a value that keeps its line feeds and tabs, such as an error with a stack trace.
 type Lines string
 
 // escapeValues replaces the values that would print a control character with their escaped text. It works
@@ -69,7 +71,7 @@ type Lines string
 func escapeValues(values []any) {
 	for i, v := range values {
 		if lines, ok := v.(Lines); ok {
-			values[i] = Lines(replaceControls(string(lines), "\n", spellForPeople))
+			values[i] = Lines(replaceControls(string(lines), "\n\t", spellForPeople))
 			continue
 		}
 		text := fmt.Sprint(v)
@@ -79,12 +81,12 @@ func escapeValues(values []any) {
 	}
 }
 
-// escapeStream writes out all control characters but line feed and tab. JSON keeps its meaning, and so does a log of it.
+// escapeStream escapes all control characters but line feed and tab. JSON keeps its meaning, and so does a log of it.
 func escapeStream(text []byte) []byte {
 	return []byte(replaceControls(string(text), "\n\t", spellAsJSON))
 }
 
-// escapeJSON is escapeStream for a document from elsewhere, which may have carriage returns between its values.
+// escapeJSON is escapeStream for a document from elsewhere. It deletes the carriage returns between its values.
 func escapeJSON(doc []byte) []byte { return escapeStream(bytes.ReplaceAll(doc, []byte("\r"), nil)) }
 
 // stream is the standard output or error of a command. It keeps no state, so it is as safe for concurrent
@@ -107,9 +109,9 @@ func unwrapStream(w io.Writer) io.Writer {
 	return w
 }
 
-// KeepBytes returns the writer for a format that programs read, and whose meaning JSON's escapes would
+// ExactUnlessTerminal returns the writer for a format that programs read, and whose meaning JSON's escapes would
 // change. A file or a pipe gets the bytes as they are. A terminal still gets them escaped.
-func KeepBytes(w io.Writer) io.Writer {
+func ExactUnlessTerminal(w io.Writer) io.Writer {
 	if isTerminal(w) {
 		return w
 	}

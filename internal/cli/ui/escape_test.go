@@ -40,7 +40,7 @@ func TestEscapeText(t *testing.T) {
 	}
 	for _, r := range everyControl {
 		if got := escapeText(string(r)); got[0] != '\\' {
-			t.Errorf("escapeText(%q) = %q; want it written out", r, got)
+			t.Errorf("escapeText(%q) = %q; want it escaped", r, got)
 		}
 	}
 	for _, text := range []string{"", "می\u200cخواهم", "क्\u200dष", "👩\u200d👧 ❤\ufe0f", "שלום", "1\u202f000\u00a0€", "\ufffd", `C:\new`} {
@@ -60,7 +60,7 @@ func TestCarelessCommandPrintsNoControls(t *testing.T) {
 	} {
 		out, errs := execute(t, run)
 		if got := out + errs; holdsControl(got) || !strings.Contains(got, `\u202e`) {
-			t.Errorf("%s = %q; want the control characters written out", name, got)
+			t.Errorf("%s = %q; want the control characters escaped", name, got)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package ui holds the conventions that all commands share: the root command, exit codes, flags from
-// the environment, input files, output formats, tables and progress bars. It alone writes out the control
+// the environment, input files, output formats, tables and progress bars. It alone escapes the control
 // characters in users' text; escape.go says how.
 //
 // It knows nothing of clusters and starts no goroutine. Start at [Output].

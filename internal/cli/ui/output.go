@@ -89,13 +89,13 @@ type Page struct {
 	err  error
 }
 
-// Printf appends formatted text, with the control characters of args written out. See [Lines] for line breaks.
+// Printf appends formatted text, with the control characters of args escaped. See [Lines] for line breaks.
 func (p *Page) Printf(format string, args ...any) {
 	escapeValues(args)
 	fmt.Fprintf(&p.text, format, args...)
 }
 
-// Println appends one line, with the control characters of args written out.
+// Println appends one line, with the control characters of args escaped.
 func (p *Page) Println(args ...any) {
 	escapeValues(args)
 	fmt.Fprintln(&p.text, args...)
@@ -172,7 +172,7 @@ func NewTable(columns ...string) *Table {
 	return &Table{w}
 }
 
-// AddRow appends a row, with the control characters of its cells written out.
+// AddRow appends a row, with the control characters of its cells escaped in place.
 func (t *Table) AddRow(cells ...any) {
 	escapeValues(cells)
 	t.writer.AppendRow(cells)

@@ -25,7 +25,7 @@ func NewRoot(name string) *cobra.Command {
 }
 
 // Execute runs the command below root that args name, prints its error, and returns the exit code.
-// What the command writes has its control characters written out, but for line feeds, tabs and [KeepBytes].
+// What the command writes has its control characters escaped, except line feeds and tabs.
 func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
 	stdout, stderr = stream{stdout}, stream{stderr}
 	EnforceUsage(root)

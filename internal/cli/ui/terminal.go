@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 )
 
-// Printf prints a progress message, with the control characters of args written out. It ignores
+// Printf prints a progress message, with the control characters of args escaped. It ignores
 // write errors: a closed terminal must not stop the work.
 func Printf(w io.Writer, form string, args ...any) {
 	escapeValues(args)
@@ -33,7 +33,7 @@ func PrintCSV(w io.Writer, doc []byte) error {
 	if isTerminal(w) {
 		return writeEscapedCSV(w, doc)
 	}
-	_, err := KeepBytes(w).Write(doc)
+	_, err := ExactUnlessTerminal(w).Write(doc)
 	return err
 }
 
