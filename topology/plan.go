@@ -79,6 +79,7 @@ type Input struct {
 
 // Screener is an operator that keeps some events of the API out of the log, when they are sent and when they are
 // redriven. One node decides that, so a new refusal needs no feature level. Events from a topic are not screened.
+// The repeat of an event that an earlier build has accepted is refused too, instead of being answered as a duplicate.
 type Screener interface {
 	// ScreenInput returns why an event is refused, or nil. It runs on any goroutine, and must depend on the event alone.
 	ScreenInput(e state.Visitable) *operators.Rejection

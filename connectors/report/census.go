@@ -75,7 +75,6 @@ func (c *census) compileSegments(r operators.Reader) (err error) {
 	if err != nil {
 		return err
 	}
-	// A report is not replicated, so it meters conditions at every level.
 	metered := c.segmenter.ListMetered()
 	c.warnIf(metered != nil, "Customers for whom a condition takes too many steps are left out of: %s. Publish a simpler one.", strings.Join(metered, ", "))
 	return nil
@@ -105,7 +104,7 @@ func (c *census) checkIdentifiers() pass {
 
 func (c *census) countCustomer(x *customer.Record) {
 	c.customer, c.goods = x, nil
-	if c.segmenter != nil {
+	if c.segmenter != nil { // a report is not replicated, so it meters conditions at every level
 		if c.segments = c.segmenter.ListSegments(new(x.ReadProfile()), c.reader.LogTime(), feature.Newest); len(c.segments) == 0 {
 			c.segments = inNoSegment
 		}

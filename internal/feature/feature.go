@@ -208,7 +208,7 @@ const (
 // Level 7 is not released yet. New gates join this group.
 //
 // `POST /v1/orders` answers 409 to a known number with another buyer. An order sees every place of a large chain, and
-// finds the best split of up to four units. Locations may form groups.
+// finds the best split of up to four units. Locations may form groups. A stored condition that takes too many steps fails.
 const (
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted

@@ -79,7 +79,7 @@ func (tx *txn) storeChanges() error {
 			}
 			tx.storeShelf(sh)
 		case sh.row != sh.before:
-			tx.storeShelf(sh) // first, since that decides the dead letter's code if both fail
+			tx.storeShelf(sh) // first, since that decides the dead letter's code if storing and emitting both fail
 			if key, level := tx.describeLevel(sh); level != nil {
 				tx.o.Level.Emit(tx.c, key, level)
 			}

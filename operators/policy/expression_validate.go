@@ -139,7 +139,7 @@ const (
 	// Invalid condition: The result is not true or false.
 	CodeNotBool = "not_bool"
 	// Invalid condition: The estimated cost of evaluating it is above 1,000 units. A name, a comparison or ten bytes
-	// of text cost about one unit. Or it could take more than 5,000 steps, or it nests more than 32 lists.
+	// of text cost about one unit. Or it could take more than 5,000 steps, or it nests more than 8 lists.
 	CodeCost = "cost"
 )
 

@@ -14,6 +14,9 @@ import (
 	"anabranch.dev/topology/retail/masterdata"
 )
 
+// fewSharedLists takes too many steps, without nesting too many lists.
+var fewSharedLists = "[[1]].all(a," + strings.Repeat("[[a,a,a,a,a,a,a,a]].all(a,", 7) + "a==a" + strings.Repeat(")", 8)
+
 // listPoliciesWith returns a policy for each place in which a condition can stand, by the field's name.
 func listPoliciesWith(condition string) map[string]*event.PolicyPublished {
 	allocation, when, suits := newPolicyEvent(), publishedActions(), publishedActions()
@@ -29,7 +32,7 @@ func TestCostlyConditionIsKeptOutOfTheLog(t *testing.T) {
 	if input.Topic != "" {
 		t.Errorf("policies come on the topic %s, which is not screened", input.Topic)
 	}
-	for field, e := range listPoliciesWith(sharedLists) {
+	for field, e := range listPoliciesWith(fewSharedLists) {
 		want := field + ": cost at 1:1: may take more than 5000 steps"
 		if why := input.Screener.ScreenInput(e); why == nil || why.Code != policy.CodeInvalid || why.Detail != want {
 			t.Errorf("ScreenInput = %v; want %s", why, want)
@@ -55,7 +58,7 @@ func TestOperatorRefusesCostlyConditionOnlyFromLevel7(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for field, e := range listPoliciesWith(sharedLists) {
+		for field, e := range listPoliciesWith(fewSharedLists) {
 			effects, err := rig.Tell("policy.published", e, operatortest.Envelope{})
 			if err != nil {
 				t.Fatal(err)
@@ -78,8 +81,8 @@ func TestOperatorRefusesCostlyConditionOnlyFromLevel7(t *testing.T) {
 func TestDeeplyNestedListsAreRefusedUncompiled(t *testing.T) {
 	const illTyped = "1==true"
 	for condition, want := range map[string]string{
-		"[[]].all(a," + strings.Repeat("[[[[[[[[a]]]]]]]].all(a,", 20) + illTyped + strings.Repeat(")", 21):         ": cost at 1:1: nests more than 32 lists",
-		"[[]].all(a," + strings.Repeat("[[true?[true?[a]:[]]:[]]].all(a,", 11) + illTyped + strings.Repeat(")", 12): ": cost at 1:1: nests more than 32 lists",
+		"[[]].all(a," + strings.Repeat("[[[[[[[[a]]]]]]]].all(a,", 20) + illTyped + strings.Repeat(")", 21):         ": cost at 1:1: nests more than 8 lists",
+		"[[]].all(a," + strings.Repeat("[[true?[true?[a]:[]]:[]]].all(a,", 11) + illTyped + strings.Repeat(")", 12): ": cost at 1:1: nests more than 8 lists",
 		"[1,2] in " + repeatItem("[1,-2]", 60): "",
 	} {
 		for field, e := range listPoliciesWith(condition) {

@@ -85,7 +85,7 @@ type policySummary struct {
 	Author        string    `json:"author,omitempty"`
 	Comment       string    `json:"comment,omitempty"`
 	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"that is being compared with it"`
-	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release has accepted, but that cost too much; they can fail with too_many_steps"`
+	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release has accepted, but that cost too much to be published again; those of too many steps can fail with too_many_steps"`
 }
 
 func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*route.Response[policiesBody], error) {
@@ -107,6 +107,9 @@ func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*rou
 		summary.Faults = policy.FindCostly(p)
 		if answer.Shadow != nil {
 			summary.ShadowVersion = answer.Shadow.Policy.Version
+			for _, fault := range policy.FindCostly(&answer.Shadow.Policy) {
+				summary.Faults = append(summary.Faults, "shadow: "+fault)
+			}
 		}
 		out.Index, out.Body.Policies = min(cmp.Or(out.Index, index), index), append(out.Body.Policies, summary)
 	}

@@ -68,7 +68,7 @@ func (rq *Requests) serveSubmit(ctx context.Context, q *submitRequest) (*rpc.Rep
 
 // ScreenEvent returns the refusal of an event that its operator keeps out of the log, or nil; see topology.Screener.
 // Bytes that can't be decoded are left for the core to refuse.
-func (rq *Requests) ScreenEvent(eventType string, payload state.Nested) *rpc.ReplyAnswer {
+func (rq *Requests) ScreenEvent(eventType string, payload state.Nested) (refusal *rpc.ReplyAnswer) {
 	input := rq.cfg.Plan.Input(eventType)
 	if input == nil || input.Screener == nil {
 		return nil
@@ -79,6 +79,11 @@ func (rq *Requests) ScreenEvent(eventType string, payload state.Nested) *rpc.Rep
 			return nil
 		}
 	}
+	defer func() {
+		if recover() != nil { // as in a handler, the fault of an operator must not end the node
+			refusal = &rpc.ReplyAnswer{Outcome: core.OutcomeRefused, Code: operators.CodeOperatorPanic, Detail: input.Port.Stage + ": panic"}
+		}
+	}()
 	why := input.Screener.ScreenInput(payload.Value)
 	if why == nil {
 		return nil
