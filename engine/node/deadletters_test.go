@@ -106,6 +106,9 @@ func (s *screener) ScreenInput(e state.Visitable) *operators.Rejection {
 	if !s.isStrict.Load() {
 		return nil
 	}
+	if e.(*countertest.Added).Name == "panic" {
+		panic("told to")
+	}
 	return &operators.Rejection{Code: "screened", Detail: e.(*countertest.Added).Name}
 }
 
@@ -125,6 +128,9 @@ func TestScreenedEventIsNeitherSubmittedNorRedriven(t *testing.T) {
 		want := connectors.Reply{Outcome: core.OutcomeRefused, Code: "screened", Detail: "new"}
 		if reply, err := r.Submit(ctx, countertest.Event("2", "new", 1), false); err != nil || reply != want {
 			t.Errorf("level %d: Submit = %+v, %v; want %+v", level, reply, err, want)
+		}
+		if reply, err := r.Submit(ctx, countertest.Event("3", "panic", 1), false); err != nil || reply.Code != operators.CodeOperatorPanic {
+			t.Errorf("level %d: Submit = %+v, %v; want the panic as a refusal", level, reply, err)
 		}
 		want.Detail = "old"
 		if reply, err := r.Redrive(ctx, failed.DeadLetter); err != nil || reply != want {

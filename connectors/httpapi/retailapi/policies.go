@@ -85,7 +85,7 @@ type policySummary struct {
 	Author        string    `json:"author,omitempty"`
 	Comment       string    `json:"comment,omitempty"`
 	ShadowVersion int64     `json:"shadow_version,omitempty" doc:"that is being compared with it"`
-	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release has accepted, but that cost too much to be published again; those of too many steps can fail with too_many_steps"`
+	Faults        []string  `json:"faults,omitempty" doc:"conditions that an earlier release has accepted, but that cost too much to be published again; those of too many steps can fail with too_many_steps. Those of the shadow policy begin with shadow:"`
 }
 
 func (a *policyAPI) listPolicies(ctx context.Context, in *route.ReadInput) (*route.Response[policiesBody], error) {

@@ -12,7 +12,8 @@ import (
 )
 
 // This file is how the [Poller] waits for what a record needs, such as its schema. The partition is taken
-// from the fetcher meanwhile, so the others go on, and is fetched again from that record.
+// from the fetcher meanwhile, and is fetched again from that record. Its group keeps the order of arrival, and so waits for
+// it until an attempt has failed.
 
 // preparation is the wait of one partition.
 type preparation struct {
