@@ -90,6 +90,8 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	c.outcomes.flushCounters()
 	c.watermarks.flushAndAnnounce()
 	c.commitEntry()
+	t.meter.endMessage()
+	t.out.Peak.Include(&t.meter.peak)
 	delete(t.skips, index)
 	return true
 }

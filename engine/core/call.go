@@ -74,6 +74,7 @@ func newCall(t *txn, w *watermarks, timers *timers, d *decisions, cf *conflater,
 // After a success the caller must call saveMeta.
 func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, m *Message, handler func(*call) error) error {
 	savepoint, effects, edits := c.store.Savepoint(), len(*c.effects), len(c.timers.indexEdits)
+	c.meter.countCall()
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.switchTo(c.id, c.cell)
@@ -121,6 +122,7 @@ func abortCall(code string) { panic(&abortSignal{code}) }
 func (c *call) isCallee() bool { return c.callee == nil }
 
 func (c *call) countEffect() {
+	c.meter.countRows(1)
 	if c.effectCount++; c.effectCount > maxEffects {
 		abortCall(operators.CodeTooManyEmits)
 	}
@@ -181,6 +183,8 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 		abortCall(operators.CodeTooManyRows)
 	}
 	size := c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
+	c.meter.countRows(1)
+	c.meter.countBytes(size)
 	var expires state.Time
 	if t.Lifetime > 0 {
 		expires, c.minLifetime = c.logTime+t.Lifetime, duetime.Earlier(c.minLifetime, t.Lifetime)
@@ -198,6 +202,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 
 func (c *call) DeleteRow(t *state.Table, row string) {
 	c.checkOwnTable(t)
+	c.meter.countRows(1)
 	if r := c.meta.findInline(t); r != nil && r.Key == row {
 		c.meta.deleteInline(t)
 	} else {
@@ -256,6 +261,7 @@ func (c *call) addEvent(out *operators.OutPort, key string, event state.Visitabl
 	if via.sink != nil {
 		limit := state.MaxOutboxBytes - envelopeBytes - max(0, len(key)-state.MaxKeyBytes)
 		e.maxBytes = uint64(c.checkSize(event, via.sized, limit, operators.CodeRecordTooLarge))
+		c.meter.countBytes(int(e.maxBytes))
 	}
 	c.countEffect()
 	return e
@@ -269,7 +275,7 @@ func (c *call) Publish(p *operators.PublicationPort, row string, value state.Vis
 		abortCall(operators.CodeRowTooLarge)
 	}
 	if value != nil {
-		c.checkSize(value, p.Table.Sized, state.MaxRowBytes, operators.CodeRowTooLarge)
+		c.meter.countBytes(c.checkSize(value, p.Table.Sized, state.MaxRowBytes, operators.CodeRowTooLarge))
 	}
 	c.countEffect()
 	c.addEffect(row, value).table = p.Table
@@ -313,6 +319,9 @@ func (c *call) SetErasing(unfinished bool) {
 	}
 }
 
+// CountForgotten is what [operators.CountForgotten] asks for. It is no effect to [maxEffects], since it changes no result.
+func (c *call) CountForgotten(limit string, n int) { c.addEffect(limit, nil).forgotten = n }
+
 func (c *call) CountShards() int {
 	_, count := c.cfg.Sharding().Range(c.stage.Together)
 	return count
@@ -323,7 +332,9 @@ func (c *call) ListKeys(stage, from string, limit int) []string {
 	if listed.Together != c.stage.Together {
 		panic("keys of a stage in other shards: name both stages to topology.Together, or neither")
 	}
-	return c.store.(state.KeyLister).Keys(c.id.Shard, listed.ID, from, limit)
+	keys := c.store.(state.KeyLister).Keys(c.id.Shard, listed.ID, from, limit)
+	c.meter.countRows(len(keys))
+	return keys
 }
 
 func (c *call) checkOwnTable(t *state.Table) {

@@ -108,7 +108,7 @@ func (d *deadLetters) deleteLetter(shard state.Shard, id string) {
 
 func (d *deadLetters) deleteOldest(shard state.Shard) {
 	var oldest string
-	d.cellOf(shard).Scan(tabDeadLetter, "", "", func(id string, _ state.Visitable) bool {
+	d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, _ state.Visitable) bool {
 		oldest = id
 		return false
 	})
@@ -125,7 +125,7 @@ func (d *deadLetters) deleteCommonest(shard state.Shard) {
 	}
 	letters := make([]letter, 0, maxDeadLetters)
 	byCode, byKind := map[string]int{}, map[kind]int{}
-	d.cellOf(shard).Scan(tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
+	d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
 		l := v.(*operators.DeadLetter)
 		k := kind{l.Code, l.Type}
 		letters = append(letters, letter{k, id})
@@ -169,7 +169,7 @@ func (d *deadLetters) deleteMentioning(name string) {
 			continue
 		}
 		var ids []string
-		d.cellOf(shard).Scan(tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
+		d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
 			// A row that can't be encoded has no stored bytes.
 			if b, err := d.cfg.Codec.Append(nil, d.level, v); err == nil && bytes.Contains(b, []byte(name)) {
 				ids = append(ids, id)

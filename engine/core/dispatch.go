@@ -63,6 +63,7 @@ func (d *dispatcher) receiveDerived(shard state.Shard, m *Message) {
 		d.failUndelivered(shard, m, operators.CodeUnknownType)
 		return
 	}
+	d.meter.nameMessage(in.Stage, in.Name)
 	d.deliverDerived(&target{port: in, stage: d.cfg.Plan.Stage(in.Stage)}, shard, m)
 	d.runQueue(m)
 }
@@ -132,6 +133,7 @@ func (d *dispatcher) deliverTimer(shard state.Shard, m *Message, id string) {
 		d.failTimer(shard, m, id, &operators.Rejection{Code: operators.CodeUnknownType})
 		return
 	}
+	d.meter.nameMessage(port.Stage, port.Name)
 	original := *m // the handler may change the cause
 	if err := d.invoker.invokeHandler(d.cfg.Plan.Stage(port.Stage), shard, m, func(c *call) error { return port.Fire(c, id) }); err != nil {
 		d.failTimer(shard, &original, id, err)

@@ -20,6 +20,7 @@ func (d *dispatcher) deliverImported(shard state.Shard, m *Message, e *resolvedE
 		err = operators.Rejectf(operators.CodeClockAhead, "time %s is more than 5 minutes after %s", m.Time, d.Present())
 	} else {
 		d.callCount++
+		d.meter.nameMessage(e.input.Port.Stage, e.input.Type)
 		err = d.invoker.invokeHandler(d.cfg.Plan.Stage(e.input.Port.Stage), shard, m, func(c *call) error {
 			err := e.input.Port.Handle(c, e.value)
 			if noted = errors.Is(err, operators.ErrDuplicateNoted); noted {

@@ -122,6 +122,7 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 		d.lastStage = d.cfg.Plan.Stage(input.Port.Stage)
 	}
 	stage := d.lastStage
+	d.meter.nameMessage(stage.Name, input.Type)
 	deduplicate := !input.Idempotent || !m.isFromTopic() // a repeated command needs its stored answer
 	var slot seenSlot
 	if deduplicate {

@@ -25,18 +25,20 @@ type invoker struct {
 }
 
 // effect is something a call asked for beyond its own rows and timers: an emitted event if
-// route is set, a broadcast row if table is, a queued timer if timer is, otherwise the answer to a command.
+// route is set, a broadcast row if table is, a queued timer if timer is, a count for the metrics if forgotten is,
+// otherwise the answer to a command.
 type effect struct {
 	from       state.CellID
 	route      *route
 	table      *state.Table
 	timer      *operators.TimerPort
-	key        string // target or record key, row key, timer id, or the command's request id
+	key        string // target or record key, row key, timer id, name of a limit, or the command's request id
 	payload    state.Visitable
 	depth      uint64
 	decisionID string
 	number     uint64 // of a record; a timer's due time
 	maxBytes   uint64 // of the stored payload
+	forgotten  int
 }
 
 // invokeHandler calls handler for the cell that m is addressed to.
@@ -64,6 +66,8 @@ func (v *invoker) applyEffect(e *effect, m *Message) {
 		v.broadcasts.publishRow(e.from.Shard, e.table, e.key, e.payload)
 	case e.timer != nil:
 		v.call.timers.enqueueTimer(e, m)
+	case e.forgotten > 0:
+		v.call.addForgotten(e.key, e.forgotten)
 	default:
 		v.dedup.answerCommand(&v.call.meta, e.key, e.decisionID)
 	}

@@ -25,6 +25,15 @@ type Output struct {
 	Rewound  bool  // log time was set back
 	Members  bool  // the list of the cluster's nodes has changed
 	Overdue  bool  // timers are left for the next entry, after going live
+
+	Peak      Peak // of the work of the entry's messages
+	Forgotten []Forgotten
+}
+
+// Forgotten says how many things a bound has dropped; see [operators.CountForgotten].
+type Forgotten struct {
+	Limit string
+	Count int
 }
 
 // Seek tells a source where to continue after its range did not fit. Next is -1 if the

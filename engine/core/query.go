@@ -107,6 +107,7 @@ func (r *cellReader) Key() string         { return r.id.Key }
 func (r *cellReader) LogTime() state.Time { return r.logTime }
 
 func (r *cellReader) Row(t *state.Table, row string) state.Visitable {
+	r.meter.countRows(1)
 	if t.Inline {
 		return r.readRow(&r.meta, t, row)
 	}
@@ -128,11 +129,14 @@ func (r *cellReader) HasRows(t *state.Table) bool {
 func (r *cellReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
 	switch inline := r.meta.findInline(t); {
 	case inline == nil || !isInScan(inline.Key, prefix, from):
-		r.cell.Scan(t, prefix, from, fn)
+		r.meter.scanRows(r.cell, t, prefix, from, fn)
 	case isEmptyTable(r.cell, t):
+		r.meter.countRows(1)
 		fn(inline.Key, r.decodeInline(&r.meta, inline, t))
 	default:
-		scanWithInline(inline.Key, r.decodeInline(&r.meta, inline, t), fn, func(fn func(string, state.Visitable) bool) { r.cell.Scan(t, prefix, from, fn) })
+		scanWithInline(inline.Key, r.decodeInline(&r.meta, inline, t), fn, func(fn func(string, state.Visitable) bool) {
+			r.meter.scanRows(r.cell, t, prefix, from, fn)
+		})
 	}
 }
 
@@ -155,21 +159,24 @@ func (r *cellReader) ListRows(t *state.Table, prefix string) []operators.ListedR
 		}
 		r.listed = slices.Insert(r.listed, at, operators.ListedRow{Key: inline.Key, Value: r.decodeInline(&r.meta, inline, t)})
 	}
+	r.meter.countRows(len(r.listed))
 	return r.listed
 }
 
 const maxReusedRows = 256
 
 func (r *cellReader) BroadcastRow(t *state.Table, row string) state.Visitable {
+	r.meter.countRows(1)
 	return r.broadcasts.readRow(t, row)
 }
 
 func (r *cellReader) ScanBroadcast(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	r.broadcasts.cellOf(t).Scan(t, prefix, from, fn)
+	r.meter.scanRows(r.broadcasts.cellOf(t), t, prefix, from, fn)
 }
 
 // FirstBroadcast is what [operators.Broadcast.First] asks for.
 func (r *cellReader) FirstBroadcast(t *state.Table, prefix string) (string, state.Visitable) {
+	r.meter.countRows(1)
 	return r.broadcasts.findFirst(t, prefix)
 }
 

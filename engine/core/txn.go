@@ -27,13 +27,14 @@ type txn struct {
 	epoch            uint64     // changes before and after each entry; cell handles last one epoch
 
 	messageCount uint64              // begun in this entry
+	meter        *meter              // the work of its messages
 	callCount    int                 // operator calls caused by the current message
 	skips        map[uint64][]uint64 // messages to skip, by entry index
 }
 
 func newTxn(cfg Config, store state.Store) *txn {
 	t := &txn{cfg: cfg, store: store, codec: cfg.Codec, groupShard: GroupShard(cfg.Shards, cfg.Group),
-		stages: map[state.StageID]*topology.Stage{}, skips: map[uint64][]uint64{}}
+		stages: map[state.StageID]*topology.Stage{}, skips: map[uint64][]uint64{}, meter: newMeter()}
 	if shared, ok := cfg.Codec.(interface{ Unshared() state.Codec }); ok {
 		t.codec = shared.Unshared()
 	}
@@ -46,6 +47,7 @@ func newTxn(cfg Config, store state.Store) *txn {
 
 func (t *txn) beginEntry(index uint64) {
 	t.index, t.messageCount = index, 0
+	t.meter.beginEntry()
 	t.epoch++
 	t.groupCell = t.openGroupCell()
 }
@@ -63,6 +65,7 @@ func (t *txn) IsReplay() bool { return t.cfg.Clock == ClockReplay }
 func (t *txn) beginMessage() (skip bool) {
 	t.messageCount++
 	t.callCount = 0
+	t.meter.endMessage()
 	return len(t.skips) > 0 && slices.Contains(t.skips[t.index], t.messageCount-1)
 }
 
@@ -96,6 +99,16 @@ func (t *txn) setWriteLevel(level uint64) {
 }
 
 func (t *txn) addReply(r Reply) { t.out.Replies = append(t.out.Replies, r) }
+
+// addForgotten adds to what a bound has dropped in this entry; see [operators.CountForgotten].
+func (t *txn) addForgotten(limit string, n int) {
+	i := slices.IndexFunc(t.out.Forgotten, func(f Forgotten) bool { return f.Limit == limit })
+	if i < 0 {
+		t.out.Forgotten = append(t.out.Forgotten, Forgotten{limit, n})
+		return
+	}
+	t.out.Forgotten[i].Count += n
+}
 
 func (t *txn) addShardChange(c ShardChange) { t.out.Moved = append(t.out.Moved, c) }
 

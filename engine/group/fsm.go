@@ -113,6 +113,9 @@ func (f *fsm) publishOutput(a leader.Applied, entry *core.Entry) {
 	for _, eventType := range out.Ignored {
 		f.cfg.Metrics.CountIgnored(eventType)
 	}
+	for _, forgotten := range out.Forgotten {
+		f.cfg.Metrics.CountForgotten(forgotten.Limit, forgotten.Count)
+	}
 	for _, ch := range out.Moved {
 		if ch.Change == core.ShardLeft {
 			f.replies.abandonShard(ch.Shard)

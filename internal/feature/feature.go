@@ -211,9 +211,16 @@ const (
 // finds the best split of up to four units. Locations may form groups. A stored condition that takes too many steps fails.
 const (
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
+	FittingWakes      = 7 // a backorder is woken only by units that it could take
+	KeptInterests     = 7 // a customer's purchases do not push out their views, carts and favourites
+	LargeShipments    = 7 // every order that was accepted can be carried to its end
 	LocationGroups    = 7 // locations form named groups, which orders, rules, lookups and a topic can name
 	MeteredConditions = 7 // a condition is stopped after too many steps, and an order is charged for the steps of its rules
 	PlaceSearch       = 7 // an SKU with many shelves keeps an index of its stock, and an order searches its places by bounds
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
+	SteppedLetters    = 7 // an erasure searches the dead letters in steps
+	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
+	WideSums          = 7 // sums of money and units do not wrap
 )

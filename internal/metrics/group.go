@@ -16,6 +16,7 @@ type Group struct {
 
 	records, outcomes    *prometheus.CounterVec
 	deadLetters, ignored *prometheus.CounterVec
+	forgotten            *prometheus.CounterVec
 	elections            prometheus.Counter
 	faults               *prometheus.CounterVec
 	deliveries, lanes    *prometheus.CounterVec
@@ -32,7 +33,7 @@ type recordCounters struct{ records, outcomes prometheus.Counter }
 
 type groupVectors struct {
 	decision, commit, apply, fsync, entryBytes, entryItems *prometheus.HistogramVec
-	records, outcomes, deadLetters, ignored                *prometheus.CounterVec
+	records, outcomes, deadLetters, ignored, forgotten     *prometheus.CounterVec
 	elections, faults, deliveries, lanes                   *prometheus.CounterVec
 }
 
@@ -61,6 +62,8 @@ func (v *groupVectors) registerAll(reg *prometheus.Registry) {
 	v.deadLetters = counter("anabranch_core_dead_letters_total", "Dead letters by reason.", "code")
 	// See docs/reference/topics/formats.md#analytics-tools.
 	v.ignored = counter("anabranch_core_ignored_events_total", "Events of analytics tools that are of no use here, by type.", "type")
+	// The [limits](limits.md) say what each `limit` means.
+	v.forgotten = counter("anabranch_core_forgotten_total", "Things that were dropped or left out because a limit was reached.", "limit")
 	// With reserved shards, orders add nothing for `allocation`, `inventory` and `capacity`, because each takes one
 	// commit. See docs/internals/architecture.md#shards.
 	v.lanes = counter("anabranch_lane_messages_total", "Messages that had to wait for a later commit, mostly of another group, by the stage that they go to.", "stage")
@@ -82,7 +85,7 @@ func (r *Registry) Group(group int) *Group {
 		apply: v.apply.WithLabelValues(label), fsync: v.fsync.WithLabelValues(label),
 		entryBytes: v.entryBytes.WithLabelValues(label), entryItems: v.entryItems.WithLabelValues(label),
 		records: v.records, outcomes: v.outcomes, deadLetters: v.deadLetters, elections: v.elections.WithLabelValues(label),
-		ignored: v.ignored, faults: v.faults, deliveries: v.deliveries, lanes: v.lanes, label: label, counters: map[recordKind]recordCounters{},
+		ignored: v.ignored, forgotten: v.forgotten, faults: v.faults, deliveries: v.deliveries, lanes: v.lanes, label: label, counters: map[recordKind]recordCounters{},
 		byStage: map[string]prometheus.Counter{},
 	}
 }
@@ -140,6 +143,11 @@ func (g *Group) CountDeadLetter(code string) { g.deadLetters.WithLabelValues(g.l
 
 // CountIgnored counts an event that is of no use here.
 func (g *Group) CountIgnored(eventType string) { g.ignored.WithLabelValues(g.label, eventType).Inc() }
+
+// CountForgotten counts what a limit has dropped or left out.
+func (g *Group) CountForgotten(limit string, n int) {
+	g.forgotten.WithLabelValues(g.label, limit).Add(float64(n))
+}
 
 // CountElection counts a leadership.
 func (g *Group) CountElection() { g.elections.Inc() }

@@ -54,6 +54,9 @@ func (m *meter) DeleteRow(t *state.Table, row string) {
 	m.Context.DeleteRow(t, row)
 }
 
+// CountForgotten is what [operators.CountForgotten] asks for.
+func (m *meter) CountForgotten(limit string, n int) { operators.CountForgotten(m.Context, limit, n) }
+
 // Emit implements operators.Context.
 func (m *meter) Emit(out *operators.OutPort, key string, e state.Visitable) string {
 	m.work += emitWork

@@ -20,6 +20,10 @@ type Rig struct {
 	Through func(e *operators.Event) error
 	// Emitted, if it is set, is handed every record that comes out.
 	Emitted func(r *operators.Record)
+	// Peak is the most work that one message has caused, and Forgotten what each limit has dropped.
+	// A test may reset both.
+	Peak      core.Peak
+	Forgotten map[string]int
 
 	plan         *topology.Plan
 	sharding     state.Sharding
@@ -75,7 +79,7 @@ func NewReservedRig(groups int, plan *topology.Plan, start state.Time) (*Rig, er
 }
 
 func newRig(level uint64, groups int, sharding state.Sharding, plan *topology.Plan, start state.Time) (*Rig, error) {
-	r := &Rig{plan: plan, sharding: sharding, codec: codec.New(), now: start, next: map[string]int64{}}
+	r := &Rig{plan: plan, sharding: sharding, codec: codec.New(), now: start, next: map[string]int64{}, Forgotten: map[string]int{}}
 	for n := range groups {
 		store := memstate.New(core.Tables(plan), r.codec)
 		k, err := core.New(core.Config{Plan: plan, Codec: r.codec, Shards: shards, Reserved: sharding.Reserved, Group: n, Groups: groups, Incarnation: 1,
@@ -326,6 +330,10 @@ func (r *Rig) applyEntry(g *group, items ...core.Item) (*core.Output, error) {
 	out := g.core.Apply(g.index, &entry)
 	if out.Halt != nil {
 		return nil, fmt.Errorf("halted at entry %d, message %d: %s", out.Halt.Index, out.Halt.Message, out.Halt.Code)
+	}
+	r.Peak.Include(&out.Peak)
+	for _, f := range out.Forgotten {
+		r.Forgotten[f.Limit] += f.Count
 	}
 	if len(out.Seeks) > 0 {
 		return nil, fmt.Errorf("entry %d: the range did not fit: %v", g.index, out.Seeks)

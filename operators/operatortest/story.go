@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
@@ -93,8 +94,14 @@ func NewStory(suite *Suite) (*Story, error) {
 	return &Story{Rig: rig, suite: suite, last: map[string]string{}}, nil
 }
 
-// Tell carries out one directive and returns what came of it.
+// Tell carries out one directive and returns what came of it. It is an error if a message goes over [core.Budget].
 func (s *Story) Tell(d *datadriven.TestData) (string, error) {
+	s.Peak = core.Peak{}
+	text, err := s.runDirective(d)
+	return text, cmp.Or(err, s.Peak.CheckBudget())
+}
+
+func (s *Story) runDirective(d *datadriven.TestData) (string, error) {
 	given := fieldsOf(d.CmdArgs)
 	switch d.Cmd {
 	case "clock", "clock-behind":

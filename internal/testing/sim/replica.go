@@ -213,6 +213,9 @@ func (r *replica) applyNext() {
 		w.failf("g%d r%d: halted at entry %d message %d: %s", g.id, r.id, out.Halt.Index, out.Halt.Message, out.Halt.Code)
 		return
 	}
+	if err := out.Peak.CheckBudget(); err != nil {
+		w.failf("g%d r%d: entry %d: %v", g.id, r.id, r.applied, err)
+	}
 	first := r.applied > len(g.results)
 	if out.Time < before {
 		w.failf("V7: g%d r%d: log time went back from %v to %v at %d", g.id, r.id, before, out.Time, r.applied)

@@ -1,0 +1,94 @@
+package core
+
+import (
+	"fmt"
+
+	"anabranch.dev/state"
+)
+
+// Work is what one message has caused in its group: an outside event, a timer or a message from a lane, with all
+// local messages that follow from it. One goroutine does the work of all senders, so it is what the others wait for.
+//
+// Work is only reported. No result may depend on it, because another build may count otherwise.
+type Work struct {
+	Calls int // of handlers
+	Rows  int // read, written or deleted. A timer and an emitted event count as one each
+	Bytes int // at most, of the rows and records that were written
+}
+
+// Budget is the most work that a message may cause, unless the lines of its own order, sale or return call for more.
+// What is larger must go on in steps. Stories and the simulator fail above it. A node does not, but logs slow entries.
+var Budget = Work{Calls: 2_000, Rows: 20_000, Bytes: 8 << 20}
+
+// Exceeds reports whether w is above limit in any respect.
+func (w Work) Exceeds(limit Work) bool {
+	return w.Calls > limit.Calls || w.Rows > limit.Rows || w.Bytes > limit.Bytes
+}
+
+func (w Work) String() string {
+	return fmt.Sprintf("%d calls, %d rows and %d bytes", w.Calls, w.Rows, w.Bytes)
+}
+
+// Peak is the most work of each kind that one of several messages has caused.
+type Peak struct {
+	Work
+	Stage, Type string // where the message with the most rows began
+}
+
+// Include raises p to cover other.
+func (p *Peak) Include(other *Peak) {
+	if other.Rows >= p.Rows && other.Type != "" {
+		p.Stage, p.Type = other.Stage, other.Type
+	}
+	p.Calls, p.Rows, p.Bytes = max(p.Calls, other.Calls), max(p.Rows, other.Rows), max(p.Bytes, other.Bytes)
+}
+
+// CheckBudget returns an error that names the message, if p is above the [Budget].
+func (p *Peak) CheckBudget() error {
+	if p.Exceeds(Budget) {
+		return fmt.Errorf("%s at stage %s caused %s; the budget is %s", p.Type, p.Stage, p.Work, Budget)
+	}
+	return nil
+}
+
+// meter counts the work of the current message, and keeps the peak of the entry. It counts what operators do
+// and what the core's own parts scan. The few rows that the core writes for every message are left out.
+type meter struct {
+	current, peak Peak
+
+	// A scan calls countRow, which calls visit. Both are kept here so that a scan allocates no closure.
+	visit, countRow func(row string, value state.Visitable) bool
+}
+
+func newMeter() *meter {
+	m := &meter{}
+	m.countRow = func(row string, value state.Visitable) bool {
+		m.current.Rows++
+		return m.visit(row, value)
+	}
+	return m
+}
+
+// beginEntry drops what queries have counted since the last entry.
+func (m *meter) beginEntry() { m.current, m.peak = Peak{}, Peak{} }
+
+func (m *meter) endMessage() {
+	m.peak.Include(&m.current)
+	m.current = Peak{}
+}
+
+func (m *meter) nameMessage(stage, messageType string) {
+	m.current.Stage, m.current.Type = stage, messageType
+}
+
+func (m *meter) countCall()           { m.current.Calls++ }
+func (m *meter) countRows(n int)      { m.current.Rows += n }
+func (m *meter) countBytes(bytes int) { m.current.Bytes += bytes }
+
+// scanRows is [state.Cell.Scan], and counts the rows that fn is shown. fn may scan too.
+func (m *meter) scanRows(cell state.Cell, t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
+	outer := m.visit
+	m.visit = fn
+	cell.Scan(t, prefix, from, m.countRow)
+	m.visit = outer
+}
