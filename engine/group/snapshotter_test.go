@@ -138,13 +138,22 @@ func TestLogIsKeptBehindASnapshotThatIsSent(t *testing.T) {
 	if err := c.close(away.node); err != nil {
 		t.Fatal(err)
 	}
-	c.addMany("a", 30)
-	if err := c.leader().TakeSnapshot(); err != nil {
-		t.Fatal(err)
+	// Nothing but a snapshot must help the follower: neither a request that was made before the log
+	// was cut, nor the log of the other node, which may come to lead.
+	const missed = maxAppendEntries + 30
+	c.addMany("a", missed)
+	c.expectSame("a", missed)
+	for _, m := range c.members {
+		if m == away {
+			continue
+		}
+		if err := m.TakeSnapshot(); err != nil {
+			t.Fatal(err)
+		}
 	}
 	late.Store(int64(away.node))
 	c.open(away.node)
-	c.expectSame("a", 30)
+	c.expectSame("a", missed)
 	if n := received.Load(); n != 1 {
 		t.Errorf("%d snapshots were sent; want one", n)
 	}
