@@ -42,6 +42,7 @@ type replica struct {
 	haltChanged  chan struct{}
 	shardChanges atomic.Uint64
 	digests      digestHistory
+	slowEntries  slowEntryLog
 }
 
 var (
@@ -181,6 +182,7 @@ func (r *replica) applyEntry(index uint64, entry *core.Entry, publish func(leade
 	a.OutboxRecords, a.OutboxBytes = r.core.OutboxDepth()
 	r.cfg.Metrics.ObserveApply(took)
 	publish(a)
+	r.slowEntries.noteEntry(r.cfg.Log, start, took, entry, out)
 }
 
 // announceChanges records what an entry changed about members, level, halt and shards, and
