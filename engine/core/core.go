@@ -151,14 +151,15 @@ func (c *Core) loadParts() {
 	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}
 	c.dispatcher = dispatcher
-	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, dispatcher: dispatcher, paused: t.groupCell.Get(tabPaused, "") != nil}
+	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, erasures: c.erasures, dispatcher: dispatcher,
+		paused: t.groupCell.Get(tabPaused, "") != nil}
 	c.ingester = &ingester{txn: t, placement: c.placement, inputs: c.inputs, watermarks: c.watermarks,
 		dispatcher: dispatcher, scheduler: c.scheduler}
 	c.redriver = &redriver{t, c.placement, c.inputs, c.outcomes, c.outbox, c.deadLetters, dispatcher}
 
 	caches := &shardCaches{c.inputs, c.outbox, c.timers, c.decisions, c.conflater, c.deadLetters}
 	c.importer = &importer{t, c.placement, c.lanes, c.watermarks, c.erasures, c.broadcasts, caches}
-	c.mover = &mover{t, c.placement, c.lanes, c.watermarks, caches, c.importer}
+	c.mover = &mover{t, c.placement, c.lanes, c.watermarks, c.erasures, caches, c.importer}
 	c.inbox = &inbox{t, c.placement, c.watermarks, c.broadcasts, dispatcher, c.scheduler, c.mover}
 	c.prefetcher = &prefetcher{txn: t, placement: c.placement, watermarks: c.watermarks, agenda: c.agenda, timers: c.timers,
 		dispatcher: dispatcher, clocksUntil: make([]state.Time, len(c.timers.clocks))}

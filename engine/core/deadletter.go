@@ -33,7 +33,7 @@ const (
 
 const (
 	// Limit (events): Dead letters that one shard stores.
-	// Beyond: The oldest ones of the commonest code and type are deleted.
+	// Beyond (forgets dead_letters): The oldest ones of the commonest code and type are deleted.
 	maxDeadLetters = 4096
 	evictedAtOnce  = 128 // so that a flood reads a shard's letters only now and then
 	maxDetailRunes = 600
@@ -101,6 +101,7 @@ func (d *deadLetters) findLetter(shard state.Shard, id string) *operators.DeadLe
 // deleteLetter deletes a dead letter, which must exist.
 func (d *deadLetters) deleteLetter(shard state.Shard, id string) {
 	cell, head := d.cellOf(shard), d.readHead(shard)
+	d.meter.countRows(1)
 	cell.Delete(tabDeadLetter, id)
 	cell.Set(tabDeadLetterHead, "", &deadLetterHead{head.Next, head.Count - 1}, 0)
 	d.count--
@@ -113,6 +114,7 @@ func (d *deadLetters) deleteOldest(shard state.Shard) {
 		return false
 	})
 	d.deleteLetter(shard, oldest)
+	d.addForgotten("dead_letters", 1)
 }
 
 // deleteCommonest makes room in a full shard. It deletes the oldest letters of the commonest code
@@ -121,24 +123,28 @@ func (d *deadLetters) deleteCommonest(shard state.Shard) {
 	type kind struct{ code, eventType string }
 	type letter struct {
 		kind
-		id string
+		id             string
+		ofCode, ofKind int // how many letters share its code, and its type too
 	}
 	letters := make([]letter, 0, maxDeadLetters)
 	byCode, byKind := map[string]int{}, map[kind]int{}
 	d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
 		l := v.(*operators.DeadLetter)
 		k := kind{l.Code, l.Type}
-		letters = append(letters, letter{k, id})
+		letters = append(letters, letter{kind: k, id: id})
 		byCode[k.code]++
 		byKind[k]++
 		return true
 	})
-	slices.SortStableFunc(letters, func(a, b letter) int {
-		return cmp.Or(byCode[b.code]-byCode[a.code], byKind[b.kind]-byKind[a.kind])
-	})
+	for i := range letters {
+		l := &letters[i]
+		l.ofCode, l.ofKind = byCode[l.code], byKind[l.kind]
+	}
+	slices.SortStableFunc(letters, func(a, b letter) int { return cmp.Or(b.ofCode-a.ofCode, b.ofKind-a.ofKind) })
 	for _, l := range letters[:evictedAtOnce] {
 		d.deleteLetter(shard, l.id)
 	}
+	d.addForgotten("dead_letters", evictedAtOnce)
 }
 
 // addDetail adds what a rejection says about its cause to a letter's fields.
@@ -162,10 +168,11 @@ func describeLetter(l *operators.DeadLetter) string {
 	return cmp.Or(l.Type, l.Stage) + ": " + cmp.Or(findDetail(l.Fields), l.Code)
 }
 
-// deleteMentioning deletes the group's dead letters whose stored bytes contain name.
+// deleteMentioning deletes the group's dead letters whose stored bytes contain name, all at once.
+// From feature.SteppedLetters on, [letterSearch] does that.
 func (d *deadLetters) deleteMentioning(name string) {
 	for shard := range d.placement.ownedShards {
-		if d.count == 0 || d.readHead(shard).Count == 0 {
+		if d.readHead(shard).Count == 0 {
 			continue
 		}
 		var ids []string

@@ -33,6 +33,7 @@
 //	decisions     decision.go    record numbers, decision ids and their index
 //	conflater     conflate.go    the latest record per key of conflated sinks
 //	deadLetters   deadletter.go  messages that failed
+//	letterSearch  deadletter_search.go  the search of dead letters for erased names
 //	erasures      erasure.go     the last erasure and unfinished ones
 //	broadcasts    broadcast.go   tables copied to every group
 //	router        router.go      sends a message to the local queue or a lane

@@ -1,17 +1,21 @@
 package core
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/state"
+)
 
 // erasures is the part that tracks erasures of personal data. Operators delete the rows, but
 // the bytes remain in older table files, the log and snapshots. So the group records the
 // last entry with an erasure, and each replica sweeps its files some time after it.
 //
 // Invariants: every group records every erasure, because the person's shards may once have
-// been there. Recording one deletes the dead letters that mention the person.
+// been there. Recording one has [letterSearch] delete the dead letters that mention the person.
 type erasures struct {
 	*txn
 	placement   *placement
 	deadLetters *deadLetters
+	search      *letterSearch
 
 	last erasedRow
 }
@@ -34,14 +38,29 @@ type erasedRow struct {
 const erasureSpread = state.Minute
 
 func loadErasures(t *txn, p *placement, d *deadLetters) *erasures {
-	return &erasures{t, p, d, rowOr(t.groupCell, tabErased, "", erasedRow{})}
+	return &erasures{t, p, d, loadLetterSearch(t, p, d), rowOr(t.groupCell, tabErased, "", erasedRow{})}
 }
 
 // recordErasure records an erasure in the current entry. The name may be empty.
 func (e *erasures) recordErasure(name string) {
 	e.setLast(erasedRow{e.index, e.logTime})
-	if name != "" {
+	switch {
+	case name == "" || e.deadLetters.count == 0:
+	case e.level >= feature.SteppedLetters:
+		e.search.addName(name)
+	default:
 		e.deadLetters.deleteMentioning(name)
+	}
+}
+
+// searchLetters takes a step of the search, as a message of its own. Files are swept up to the end of a round.
+func (e *erasures) searchLetters() {
+	// A step calls no operator and can't halt the group, so no skip names it.
+	e.beginMessage()
+	e.meter.nameMessage(tabDeadLetter.Stage, "erasure")
+	ended := e.search.takeStep()
+	if ended {
+		e.setLast(erasedRow{e.index, e.last.Time})
 	}
 }
 
@@ -51,6 +70,7 @@ func (e *erasures) setLast(row erasedRow) {
 }
 
 func (e *erasures) rewindTo(to state.Time) {
+	e.search.rewindTo(to)
 	if e.last.Time > to {
 		e.setLast(erasedRow{e.last.Index, to})
 	}
@@ -66,6 +86,9 @@ func (e *erasures) setUnfinished(shard state.Shard, stage, key string, unfinishe
 }
 
 func (e *erasures) hasUnfinished() bool {
+	if e.search.isRunning() {
+		return true
+	}
 	for shard := range e.placement.ownedShards {
 		if e.openCell(shard, stageErasing, "").Count(tabErasing) > 0 {
 			return true

@@ -18,6 +18,7 @@ type mover struct {
 	placement  *placement
 	lanes      *lanes
 	watermarks *watermarks
+	erasures   *erasures
 	caches     *shardCaches
 	importer   *importer
 }
@@ -48,7 +49,7 @@ type Move struct {
 	Next     uint64 // importing: number of the next piece
 	// Records and Messages count what is unacknowledged in a frozen shard's outbox and lanes.
 	Records, Messages uint64
-	// Drained is set when a frozen shard has neither; its rows then no longer change.
+	// Drained is set when a frozen shard has neither, and no erasure is searching its dead letters. Its rows then no longer change.
 	Drained bool
 }
 
@@ -74,7 +75,7 @@ func (v *mover) describeMove(s state.Shard) Move {
 	mv := Move{Shard: s, Phase: m.Phase, From: int(m.From), To: int(m.To), Move: m.Move, Version: m.Version, Next: m.Next}
 	if m.Phase == PhaseFrozen {
 		mv.Records, mv.Messages = v.caches.outboxHead(s).countUnacked(), v.lanes.unackedFrom[s]
-		mv.Drained = mv.Records+mv.Messages == 0
+		mv.Drained = mv.Records+mv.Messages == 0 && !v.erasures.search.mayChangeShard(s)
 	}
 	return mv
 }

@@ -41,6 +41,7 @@ type oldGroup struct {
 	logTime   state.Time
 	position  uint64
 	erased    erasedRow
+	sought    []string // names that its dead letters have yet to be searched for
 	goingLive *floorRow
 	topics    Topics
 	local     []state.Time // watermarks, as in watermarks.topics
@@ -59,6 +60,7 @@ func (r *Regrouping) AddGroup(old *Core) error {
 	t, shards := old.txn, old.Shards()
 	g := &oldGroup{shards: shards[:len(shards)-1], index: t.store.Applied(), level: old.Level(), inBlocks: t.inBlocks, logTime: t.logTime,
 		position: old.outbox.position, erased: old.erasures.last, goingLive: old.timers.goingLive, topics: old.Topics(), visible: old.watermarks.listVisible()}
+	g.sought = old.erasures.search.listNames(old.erasures.search.head.Last)
 	for _, topic := range old.watermarks.topics {
 		g.local = append(g.local, old.watermarks.localTime(topic))
 	}
@@ -200,11 +202,14 @@ func (r *Regrouping) mergeWatermarks(w *watermarks) {
 }
 
 // mergeErasures records the last erasure as one of this entry, so that every replica sweeps its files
-// once the operators have finished it.
+// once the operators have finished it. The search of dead letters begins anew, for the names of all old groups.
 func (r *Regrouping) mergeErasures(e *erasures) {
 	for _, g := range r.groups {
 		if g.erased.Index != 0 {
 			e.setLast(erasedRow{e.index, max(e.last.Time, g.erased.Time)})
+		}
+		for _, name := range g.sought {
+			e.search.addName(name)
 		}
 	}
 }

@@ -1,13 +1,14 @@
 package core
 
 import (
+	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
-// scheduler is the part that runs due work between messages: timers, row expiry and the flush
-// of conflated records. Its only row says that the group is paused.
+// scheduler is the part that runs due work between messages: timers, row expiry, the flush
+// of conflated records and the steps of [letterSearch]. Its only row says that the group is paused.
 //
 // Invariants: one pass runs before every message, in (due, shard, stage, port, key, id) order.
 // A timer set during a pass waits for the next. A timer fires once, even if its call fails.
@@ -16,6 +17,7 @@ type scheduler struct {
 	*txn
 	timers     *timers
 	conflater  *conflater
+	erasures   *erasures
 	dispatcher *dispatcher
 
 	paused  bool        // see pause.go
@@ -44,6 +46,10 @@ func (s *scheduler) fireDueTimers() (worked bool) {
 	s.fireOrderedTimers()
 	if s.conflater.isDueBy(s.logTime) {
 		s.conflater.flushRecords()
+		worked = true
+	}
+	if duetime.ComesBy(s.erasures.search.nextDue(), s.logTime) {
+		s.erasures.searchLetters()
 		worked = true
 	}
 	return worked

@@ -38,7 +38,8 @@ func (c *Core) NextTimer() state.Time {
 	if c.timers.leftOverdue {
 		return c.txn.logTime
 	}
-	return duetime.Earlier(duetime.Earlier(c.timers.nextLogClockDue(), c.timers.nextOrderedDue()), c.conflater.nextTick())
+	timer := duetime.Earlier(c.timers.nextLogClockDue(), c.timers.nextOrderedDue())
+	return duetime.Earlier(timer, duetime.Earlier(c.conflater.nextTick(), c.erasures.search.nextDue()))
 }
 
 // PartitionState is a partition's position, with the outcomes of its events in this group.
@@ -121,7 +122,7 @@ func (c *Core) LastErasure() (index uint64, at state.Time) {
 	return c.erasures.last.Index, c.erasures.last.Time
 }
 
-// HasUnfinishedErasure reports whether an operator has yet to delete rows for an erasure.
+// HasUnfinishedErasure reports whether rows or dead letters have yet to be deleted for an erasure.
 func (c *Core) HasUnfinishedErasure() bool { return c.erasures.hasUnfinished() }
 
 // HasUnacked reports whether a message or record from up to an entry, and its log time, is still

@@ -24,7 +24,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
 		tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell,
-	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst})
+	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead})
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.

@@ -61,6 +61,14 @@ func (t *txn) Backlog() state.Time { return t.present - t.reached }
 // IsReplay is what [operators.IsReplay] asks for.
 func (t *txn) IsReplay() bool { return t.cfg.Clock == ClockReplay }
 
+// nextStep is [operators.NextStep] for the core's own long work.
+func (t *txn) nextStep() state.Time {
+	if t.IsReplay() || t.Backlog() != 0 {
+		return max(t.logTime, 1)
+	}
+	return t.logTime + state.Millisecond
+}
+
 // beginMessage starts a message, the unit that can halt the group and be skipped.
 func (t *txn) beginMessage() (skip bool) {
 	t.messageCount++

@@ -59,6 +59,35 @@ func (x *deadLetterHead) Visit(v state.Visitor) {
 	}
 }
 
+func (x *soughtName) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Name))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Name)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Name))
+	} else {
+		v.String("name", &x.Name)
+	}
+}
+
+func (x *searchHead) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).Uint(x.Done).Uint(x.Taken).Uint(x.Last).Uint(x.Shard).String(x.From).Int(int64(x.Due)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).Uint(&x.Done).Uint(&x.Taken).Uint(&x.Last).Uint(&x.Shard).String(&x.From).Int((*int64)(&x.Due))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(50 + len(x.From))
+	} else {
+		v.Uint("done", &x.Done)
+		v.Uint("taken", &x.Taken)
+		v.Uint("last", &x.Last)
+		v.Uint("shard", &x.Shard)
+		v.String("from", &x.From)
+		v.Time("due", &x.Due)
+	}
+}
+
 func (x *numberList) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Bytes(x.Numbers))

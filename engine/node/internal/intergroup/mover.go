@@ -187,7 +187,7 @@ func (m *Mover) readPieces(ctx context.Context, g *group.Group, mv core.Move, de
 	return leader.SplitImports(mv, d, rows), nil
 }
 
-// awaitDrained waits until all records and messages of a frozen shard are acknowledged.
+// awaitDrained waits until the rows of a frozen shard no longer change.
 func (m *Mover) awaitDrained(ctx context.Context, g *group.Group, mv core.Move) error {
 	for {
 		now, ok := currentMove(g, mv)
@@ -196,7 +196,10 @@ func (m *Mover) awaitDrained(ctx context.Context, g *group.Group, mv core.Move) 
 			return fmt.Errorf("%w: the move is over", errMoving)
 		case now.Drained:
 			return nil
-		case !wait.Sleep(ctx, movePollEvery):
+		case wait.Sleep(ctx, movePollEvery):
+		case now.Records+now.Messages == 0:
+			return fmt.Errorf("an erasure is still searching its dead letters: %w", ctx.Err())
+		default:
 			return fmt.Errorf("%d records and %d messages of it are not acknowledged: %w", now.Records, now.Messages, ctx.Err())
 		}
 	}
