@@ -1,0 +1,185 @@
+package retail_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/testing/tier"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+)
+
+// A growingThing is something of which a cluster can come to store very many.
+type growingThing struct {
+	name   string
+	step   int    // how many fill one step of the work that deals with them
+	setup  string // directives before the first one is added
+	add    string // directives that add one; "#" stands for its number
+	probes string // further directives that touch them, besides those of testdata/growth/probes
+}
+
+var growingThings = []growingThing{
+	{name: "dead letters", step: 65, add: "ping device=stranger-# beacon.uuid=unknown"},
+	{name: "backorders", step: 64, setup: "count sku=HAT location=A quantity=0",
+		add: "place order=O# channel=own_online backorder pickup.location=A sku=HAT line=1 quantity=1 unit_price=50"},
+	{name: "reserved orders", step: 64, setup: "count sku=HAT location=A quantity=1000000",
+		add: "place order=O# channel=own_online sku=HAT line=1 quantity=1 unit_price=50"},
+	{name: "receipts", step: 100, add: "sell receipt=R# location=A ANN sku=HAT line=1 quantity=1 unit_price=50"},
+	{name: "contacts that wait", step: 64, add: "chat case=C# customer.type=phone customer.value=P#"},
+	{name: "contacts of a customer", step: 100, add: "chat case=C# ANN"},
+	{name: "coupons of a campaign", step: 64, add: "coupon.claimed campaign=K customer.type=phone customer.value=P#"},
+	{name: "coupons of a customer", step: 20, add: "campaign campaign=K# budget=5 coupons\ncoupon.claimed campaign=K# ANN"},
+	{name: "SKUs of a customer", step: 100, add: "sell receipt=R# location=A ANN sku=S# line=1 quantity=1 unit_price=50\nview sku=V# ANN"},
+	{name: "stock movements", step: 64, add: "receive sku=HAT location=B quantity=1 document=D#"},
+	{name: "transfers", step: 64, add: "stock.transferred sku=HAT location=B to=A quantity=1 document=D# arrives=+3d"},
+	{name: "supplier orders", step: 64, add: "stock.ordered sku=HAT location=A quantity=1 supplier_order=P# arrives=+3d"},
+	{name: "reminders of an SKU", step: 64, add: "consent type=phone value=P#\nask sku=HAT location=A customer.type=phone customer.value=P#"},
+	{name: "visitors of a store", step: 64, add: "code.scanned code=door location=A customer.type=phone customer.value=P#"},
+	{name: "agents", step: 64, add: "agent staff=B#"},
+}
+
+// No event's work grows with what is stored: with a hundred times as many of a thing, adding one and every type of input
+// cause at most twice the work in any one message or step.
+func TestWorkDoesNotGrowWithWhatIsStored(t *testing.T) {
+	tier.Require(t, tier.CI)
+	for _, thing := range growingThings {
+		t.Run(thing.name, func(t *testing.T) {
+			t.Parallel()
+			few, many := measureProbes(t, thing, thing.step), measureProbes(t, thing, 100*thing.step)
+			for i, small := range few {
+				double := core.Work{Calls: 2 * small.Calls, Rows: 2 * small.Rows, Bytes: 2 * small.Bytes}
+				if large := many[i]; large.Exceeds(double) {
+					t.Errorf("%s: %s with %d, and %s with %d (%s at stage %s)", small.probe, small.Work, thing.step, large.Work, 100*thing.step, large.Type, large.Stage)
+				}
+			}
+		})
+	}
+}
+
+// A probe that the door refuses would measure nothing.
+func TestProbesApplyEveryTypeOfInput(t *testing.T) {
+	s := openGrowthShop(t)
+	probed := map[string]bool{operators.TypeImportClock: true, event.TypeCaptureJob: true} // these two name nothing of a shop
+	s.Through = func(e *operators.Event) error {
+		probed[e.Type] = true
+		return nil
+	}
+	s.Emitted = func(r *operators.Record) {
+		// The shop has no proposal yet. The answer is refused only after the store's list was searched.
+		if l := operatortest.DeadLetterOf(r); l != nil && l.Code != "proposal_unknown" {
+			t.Errorf("%s failed at stage %s with %s %v", l.Type, l.Stage, l.Code, l.Fields)
+		}
+	}
+	s.runProbes(readGrowthFile(t, "probes"))
+	plan := planWith(t, nil)
+	for _, in := range plan.Inputs {
+		if !probed[in.Type] {
+			t.Errorf("testdata/growth/probes has no %s", in.Type)
+		}
+	}
+}
+
+// probeWork is the most work in one message or step that followed from a probe.
+type probeWork struct {
+	probe string
+	core.Peak
+}
+
+func measureProbes(t *testing.T, thing growingThing, count int) []probeWork {
+	s := openGrowthShop(t)
+	s.tellAll(thing.setup)
+	for i := range count {
+		s.tellAll(strings.ReplaceAll(thing.add, "#", fmt.Sprint(i)))
+	}
+	s.letStepsRun()
+	oneMore := strings.ReplaceAll(thing.add, "#", "more")
+	return s.runProbes(oneMore + "\n" + thing.probes + "\n" + readGrowthFile(t, "probes"))
+}
+
+// growthShop is a story that fails its test at the first error, which includes work above the budget.
+type growthShop struct {
+	*operatortest.Story
+	t *testing.T
+}
+
+func openGrowthShop(t *testing.T) *growthShop {
+	story, err := newStory(1, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &growthShop{story, t}
+	scores, worklists, stock := event.DefaultScoresPolicy(), event.DefaultWorklistsPolicy(), event.DefaultStockPolicy()
+	scores.Enabled, worklists.Enabled, worklists.Currency = true, true, "CNY"
+	stock.EPCIS.Sources = []string{"story"}
+	for _, policy := range []*event.PolicyPublished{{Name: "scores", Scores: scores}, {Name: "worklists", Worklists: worklists}, {Name: "stock", Stock: stock}} {
+		if _, err := s.Rig.Tell("policy.published", policy, operatortest.Envelope{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	s.tellAll(readGrowthFile(t, "shop"))
+	return s
+}
+
+func (s *growthShop) tellAll(text string) {
+	for _, d := range parseDirectives(s.t, text) {
+		s.tellOne(d)
+	}
+}
+
+func (s *growthShop) tellOne(d *datadriven.TestData) {
+	if _, err := s.Tell(d); err != nil {
+		s.t.Fatalf("%s: %v", d.Pos, err)
+	}
+}
+
+// letStepsRun gives work that goes on in steps the time to end.
+func (s *growthShop) letStepsRun() {
+	if _, err := s.Step(3 * state.Second); err != nil {
+		s.t.Fatal(err)
+	}
+	if err := s.Peak.CheckBudget(); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *growthShop) runProbes(text string) (work []probeWork) {
+	for _, d := range parseDirectives(s.t, text) {
+		s.tellOne(d)
+		s.letStepsRun()
+		work = append(work, probeWork{d.Pos, s.Peak})
+	}
+	return work
+}
+
+func readGrowthFile(t *testing.T, name string) string {
+	text, err := os.ReadFile("testdata/growth/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// parseDirectives reads directives without expected results, one a line. Indented lines are the items of the one above.
+func parseDirectives(t *testing.T, text string) (directives []*datadriven.TestData) {
+	for line := range strings.Lines(text) {
+		switch trimmed := strings.TrimSpace(line); {
+		case trimmed == "" || trimmed[0] == '#':
+		case line[0] == ' ':
+			directives[len(directives)-1].Input += trimmed + "\n"
+		default:
+			command, args, err := datadriven.ParseLine(strings.ReplaceAll(trimmed, "ANN", "customer.type=loyalty customer.value=ann"))
+			if err != nil {
+				t.Fatalf("%s: %v", trimmed, err)
+			}
+			directives = append(directives, &datadriven.TestData{Pos: trimmed, Cmd: command, CmdArgs: args})
+		}
+	}
+	return directives
+}
