@@ -33,6 +33,7 @@
 //	decisions     decision.go    record numbers, decision ids and their index
 //	conflater     conflate.go    the latest record per key of conflated sinks
 //	deadLetters   deadletter.go  messages that failed
+//	letterSearch  deadletter_search.go  the search of dead letters for erased names
 //	erasures      erasure.go     the last erasure and unfinished ones
 //	broadcasts    broadcast.go   tables copied to every group
 //	router        router.go      sends a message to the local queue or a lane
@@ -49,7 +50,7 @@
 // [Regrouping] deals a saved cluster's shards to another number of groups. It writes the tables of all parts.
 //
 // Start at [Core.Apply]. An event passes ingest.go, dispatch.go, invoke.go and call.go, and
-// its effects leave through outbox.go or lane.go. timer.go explains how timers are stored and found, and block.go
+// its effects leave through outbox.go or lane.go. meter.go counts its work. timer.go explains how timers are stored and found, and block.go
 // how queues are stored. The layouts of packed bytes are written in the words of package internal/packing.
 package core
 
