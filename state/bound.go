@@ -24,7 +24,7 @@ func (b *SizeBound) Measure(level uint8, v Visitable) int {
 }
 
 // Add counts n bytes: numbers, strings, and the header of every other field. The contents of
-// these are counted by the four methods below.
+// these are counted by the methods below.
 func (b *SizeBound) Add(n int) *SizeBound {
 	b.n += n
 	return b
@@ -51,6 +51,14 @@ func (b *SizeBound) AddStructs(n int, item func(int) Visitable) *SizeBound {
 func (b *SizeBound) AddStrings(list []string) *SizeBound {
 	for _, s := range list {
 		b.n += MaxHeaderBytes + len(s)
+	}
+	return b
+}
+
+// AddWideDecimal counts what a number takes beyond [MaxNumberBytes].
+func (b *SizeBound) AddWideDecimal(w WideDecimal) *SizeBound {
+	if w.carry != 0 {
+		b.n += MaxHeaderBytes + len(w.String()) - MaxNumberBytes
 	}
 	return b
 }

@@ -96,6 +96,11 @@ func (g *generator) describeField(name, x string, t ast.Expr) (field, error) {
 		if typ == "state.Nested" {
 			return compound("v.Nested(NAME, X.Value, &X.Raw)", "Nested(e, X.Value, X.Raw)", "Nested(&X.Raw)", "AddNested(X.Value, &X.Raw)"), nil
 		}
+		if typ == "state.WideDecimal" {
+			f := compound("state.VisitWideDecimal(v, NAME, &X)", "WideDecimal(X)", "WideDecimal(&X)", "AddWideDecimal(X)")
+			f.bytes = state.MaxNumberBytes
+			return f, nil
+		}
 		if method, ok := scalars[typ]; ok {
 			return describeScalar(method, name, x, "&"+x, x), nil
 		}

@@ -99,6 +99,9 @@ func (d *Decoder) Level() uint8 { return d.level }
 // VisitsRare implements [state.RareVisitor]: they were written if the open struct has more values.
 func (d *Decoder) VisitsRare(bool) bool { return d.left > 0 }
 
+// WideDecimal implements [state.WideDecoder].
+func (d *Decoder) WideDecimal(_ string, p *state.WideDecimal) { d.Fields(1).WideDecimal(p) }
+
 func (d *Decoder) Int(_ string, p *int64)                          { d.Fields(1).Int(p) }
 func (d *Decoder) Uint(_ string, p *uint64)                        { d.Fields(1).Uint(p) }
 func (d *Decoder) Bool(_ string, p *bool)                          { d.Fields(1).Bool(p) }

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+
+	"anabranch.dev/state"
 )
 
 // FieldReader reads the fields that [Decoder.Fields] has counted, one with each method. After its
@@ -46,6 +48,27 @@ func (r *FieldReader) Int(p *int64) *FieldReader {
 	if r.err == nil {
 		*p = n
 	}
+	return r
+}
+
+// WideDecimal reads what [FieldWriter.WideDecimal] has appended.
+func (r *FieldReader) WideDecimal(p *state.WideDecimal) *FieldReader {
+	if r.pos == len(r.b) || r.b[r.pos]&^31 != codeFixedStr && r.b[r.pos] != codeStr8 {
+		var n int64
+		r.Int(&n)
+		if r.err == nil {
+			*p = state.Decimal(n).Widen()
+		}
+		return r
+	}
+	var text string
+	r.String(&text)
+	n, _ := state.ParseWideDecimal(text) // what is no number gives 0, which fits
+	if _, fits := n.Narrow(); fits || n.String() != text {
+		r.fail("wide decimal not in its shortest form")
+		return r
+	}
+	*p = n
 	return r
 }
 

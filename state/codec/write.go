@@ -30,6 +30,14 @@ func (w FieldWriter) Int(n int64) FieldWriter {
 	return appendInt(w, n)
 }
 
+// WideDecimal appends a decimal, or the text of a number that is too large for one.
+func (w FieldWriter) WideDecimal(n state.WideDecimal) FieldWriter {
+	if d, fits := n.Narrow(); fits {
+		return w.Int(int64(d))
+	}
+	return w.String(n.String())
+}
+
 // Uint appends an unsigned number.
 func (w FieldWriter) Uint(n uint64) FieldWriter {
 	if n <= math.MaxInt8 {
