@@ -1,6 +1,9 @@
 package operators
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/state"
+)
 
 // Operator is one kind of processing. Declare is called once per stage, before
 // anything else; it stores the typed ports and tables it gets in the operator's
@@ -74,6 +77,14 @@ func Scratch[T any](c Context) *T {
 	s := new(T)
 	*slot = s
 	return s
+}
+
+// LevelOf returns the feature level at which a handler or a query reads. A reader outside a group has the newest.
+func LevelOf(r Reader) uint8 {
+	if group, ok := r.(interface{ Level() uint8 }); ok {
+		return group.Level()
+	}
+	return feature.Newest
 }
 
 // Context is one call of a handler.

@@ -89,6 +89,14 @@ type Summable interface {
 	Add(other state.Visitable)
 }
 
+// BoundedSum is a [Summable] whose counts may be too large to add up, as amounts of money are. From
+// feature.WideSums on, the engine then begins another sum.
+type BoundedSum interface {
+	Summable
+	// HasRoomFor reports whether an event that adds up with this one can be added without a count wrapping.
+	HasRoomFor(other state.Visitable) bool
+}
+
 // Counted is an outgoing event that anabranch_outbox_outcomes_total counts. Outcomes must
 // be a few fixed words; "" is not counted.
 type Counted interface{ Outcome() string }

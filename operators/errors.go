@@ -45,7 +45,7 @@ var (
 
 func mayShow(arg any) bool {
 	switch arg := arg.(type) {
-	case Public, int, int64, uint8, uint64, state.Decimal, state.Time:
+	case Public, int, int64, uint8, uint64, state.Decimal, state.WideDecimal, state.Time:
 		return true
 	case string:
 		return codePattern.MatchString(arg) && !pseudonymPattern.MatchString(arg)

@@ -3,6 +3,7 @@ package core
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -42,7 +43,7 @@ func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, 
 		if s.via != via || s.message.Key != key {
 			continue
 		}
-		if s.sum.AddsUpWith(event) {
+		if s.sum.AddsUpWith(event) && r.hasRoom(s.sum, event) {
 			if !s.copied {
 				s.sum = via.port.New().(operators.Summable)
 				s.sum.Add(s.message.Payload.Value)
@@ -58,6 +59,12 @@ func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, 
 	r.sums = append(r.sums, pendingSum{via: via, sum: event.(operators.Summable), message: Message{Port: uint64(via.targets[0].port.ID), Key: key, Time: cause.Time,
 		Depth: depth, Cause: cause.Cause, TopicID: cause.TopicID, Payload: state.Nested{Value: event}}})
 	return true
+}
+
+// hasRoom reports whether an event may be added to a sum. Below feature.WideSums the sum wraps instead.
+func (r *router) hasRoom(sum operators.Summable, event state.Visitable) bool {
+	bounded, isBounded := sum.(operators.BoundedSum)
+	return !isBounded || r.level < feature.WideSums || bounded.HasRoomFor(event)
 }
 
 // deliverSums delivers each sum as a message of its own.

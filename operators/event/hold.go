@@ -250,6 +250,11 @@ func (t *TotalsAdded) AddsUpWith(other state.Visitable) bool {
 	return t.Outcome == other.(*TotalsAdded).Outcome
 }
 
+// HasRoomFor implements operators.BoundedSum.
+func (t *TotalsAdded) HasRoomFor(other state.Visitable) bool {
+	return t.Amount.CanAdd(other.(*TotalsAdded).Amount)
+}
+
 // Add implements operators.Summable.
 func (t *TotalsAdded) Add(other state.Visitable) {
 	o := other.(*TotalsAdded)

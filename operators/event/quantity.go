@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -37,6 +38,24 @@ func Amount(unitPrice state.Decimal, quantity, decimals int64) state.Decimal {
 		return unitPrice/1000*q + (unitPrice%1000*q+999)/1000
 	}
 	return unitPrice * q
+}
+
+// WideAmount is [Amount] for a price and a quantity that were not checked together. It does not overflow.
+func WideAmount(unitPrice state.Decimal, quantity, decimals int64) state.WideDecimal {
+	if decimals == Weighed {
+		return (unitPrice / 1000).Times(quantity).Add(Amount(unitPrice%1000, quantity, Weighed).Widen())
+	}
+	return unitPrice.Times(quantity)
+}
+
+// AddToSum adds an amount to a stored sum. Below feature.WideSums the sum wraps as a Decimal does, because
+// other replicas may store nothing larger.
+func AddToSum(level uint8, sum *state.WideDecimal, amount state.Decimal) {
+	*sum = sum.Add(amount.Widen())
+	if level < feature.WideSums {
+		wrapped, _ := sum.Narrow()
+		*sum = wrapped.Widen()
+	}
 }
 
 // CheckDecimals rejects lines whose decimals differ from their product's: sender and
