@@ -47,7 +47,7 @@ func (a *appraisal) addPlaces() {
 		if p.row.Delisted && p.free > 0 {
 			item := ProposalItem{Kind: event.AssortmentRemove, Location: p.row.Stock.Location, Pool: p.row.Stock.Pool, Quantity: p.free}
 			line := a.addProposal(item, "")
-			line.Stake = line.PriceQuantity(p.free, a.policy.PriceStep)
+			line.Stake = a.priceQuantity(line, p.free, a.policy.PriceStep)
 			line.Confidence = a.gradeSurplus(&p.forecast)
 		}
 	}
@@ -80,6 +80,10 @@ func (a *appraisal) addProposal(item ProposalItem, detail string) *worklist.Line
 	return &a.proposals[len(a.proposals)-1].Line
 }
 
+func (a *appraisal) priceQuantity(line *worklist.Line, quantity int64, share state.Decimal) state.Decimal {
+	return worklist.NewEstimator(a.c.Level()).PriceQuantity(line, quantity, share)
+}
+
 var unknownProduct = &event.Product{}
 
 // choosePrice returns the price of the location's channel, or else the lowest. For a change of price it agrees with suggestPrice.
@@ -102,7 +106,7 @@ func (a *appraisal) addShortage(p *place) {
 	lost := min(max(p.demandIn(full)-p.countSupply()-p.onOrder, a.scale), proposed)
 	s.visitItems(ProposalItem{Location: p.row.Stock.Location, Pool: p.row.Stock.Pool}, func(item ProposalItem, detail string) {
 		line := a.addProposal(item, detail)
-		line.Stake = mulDiv(line.PriceQuantity(lost, state.One), item.Quantity, proposed)
+		line.Stake = mulDiv(a.priceQuantity(line, lost, state.One), item.Quantity, proposed)
 		line.Confidence = a.gradePace(&p.forecast)
 	})
 }
@@ -116,7 +120,7 @@ func (a *appraisal) addRepricing(change Repricing) {
 	sum := a.sums[slices.IndexFunc(a.sums, func(f forecast) bool { return f.campaignName() == change.Campaign })]
 	if item.Quantity = sum.countSupply(); item.Quantity > 0 {
 		line := a.addProposal(item, change.Campaign)
-		line.Stake, line.Suggested = line.PriceQuantity(item.Quantity, a.policy.PriceStep), mulDiv(line.Price, state.One+step, state.One)
+		line.Stake, line.Suggested = a.priceQuantity(line, item.Quantity, a.policy.PriceStep), mulDiv(line.Price, state.One+step, state.One)
 		line.Confidence = a.gradePrice(change.Kind, &sum)
 	}
 }
@@ -134,7 +138,7 @@ func (a *appraisal) addDemand(store string) {
 	}
 	if item.Quantity > 0 {
 		line := a.addProposal(item, "")
-		line.Stake = line.PriceQuantity(item.Quantity, state.One)
+		line.Stake = a.priceQuantity(line, item.Quantity, state.One)
 		line.Confidence = gradeCatchment(a.c, a.policy, d)
 		a.reviewBy(d.findNextDrop(a.now)) // an SKU without stock has no other review
 	}

@@ -99,12 +99,17 @@ func findRate(r operators.Reader, rates operators.Broadcast[event.ExchangeRate],
 // Apply converts an amount in 128 bits. It rounds to the nearest millionth, halves away from zero, and stops at
 // ±[event.MaxAmount]. A conversion that is not known gives 0.
 func (c Conversion) Apply(amount state.Decimal) state.Decimal {
+	return c.ApplyUpTo(amount, event.MaxAmount)
+}
+
+// ApplyUpTo is [Conversion.Apply] for an amount that may be more than one document is worth. It stops at ±most.
+func (c Conversion) ApplyUpTo(amount, most state.Decimal) state.Decimal {
 	if !c.IsKnown() {
 		return 0
 	}
 	high, low := bits.Mul64(uint64(abs(amount)), uint64(c.Target))
 	low, carry := bits.Add64(low, uint64(c.Source)/2, 0)
-	scaled := uint64(event.MaxAmount)
+	scaled := uint64(most)
 	if high += carry; high < uint64(c.Source) {
 		quotient, _ := bits.Div64(high, low, uint64(c.Source))
 		scaled = min(scaled, quotient)

@@ -150,7 +150,7 @@ func (tx *txn) estimateCost(p *Proposal) state.Decimal {
 	if !buysGoods(p.Kind) {
 		return 0
 	}
-	return p.Line.PriceQuantity(p.Line.Quantity, tx.policy.CostShare)
+	return tx.PriceQuantity(&p.Line, p.Line.Quantity, tx.policy.CostShare)
 }
 
 func (tx *txn) chargeGoods(p *Proposal) {
@@ -159,7 +159,7 @@ func (tx *txn) chargeGoods(p *Proposal) {
 	if i < 0 {
 		i, spent = len(spent), append(spent, Spent{Currency: p.Line.Currency})
 	}
-	spent[i].Amount = addAmounts(spent[i].Amount, tx.estimateCost(p))
+	spent[i].Amount = tx.addAmounts(spent[i].Amount, tx.estimateCost(p))
 	tx.head.Used.Spent = spent
 }
 

@@ -82,19 +82,19 @@ func (tx *txn) composeWorklist() *Worklist {
 	d := tx.newDraft()
 	w, room := d.list, maxListBytes
 	for _, s := range tx.head.Used.Spent {
-		w.AcceptedSpend = addAmounts(w.AcceptedSpend, d.findConversion(s.Currency).Apply(s.Amount))
+		w.AcceptedSpend = d.addAmounts(w.AcceptedSpend, d.convertAmount(d.findConversion(s.Currency), s.Amount))
 	}
 	for _, item := range d.rankItems() {
 		if reason := w.findObstacle(&item, room); reason != "" {
-			w.leaveOut(reason, int64(len(item.Lines)), item.Stake)
+			d.leaveOut(reason, int64(len(item.Lines)), item.Stake)
 			continue
 		}
 		w.Items, room = append(w.Items, item), room-item.estimateBytes()
-		w.Stake, w.Spend = addAmounts(w.Stake, item.Stake), addAmounts(w.Spend, item.Spend)
+		w.Stake, w.Spend = d.addAmounts(w.Stake, item.Stake), d.addAmounts(w.Spend, item.Spend)
 	}
-	w.leaveOut(ReasonNotCompared, int64(tx.o.ranks.Count(tx.r)-len(d.candidates)), 0)
-	w.leaveOut(event.ProposalAccepted, tx.head.Accepted, 0)
-	w.leaveOut(event.ProposalDeclined, tx.head.Declined, 0)
+	d.leaveOut(ReasonNotCompared, int64(tx.o.ranks.Count(tx.r)-len(d.candidates)), 0)
+	d.leaveOut(event.ProposalAccepted, tx.head.Accepted, 0)
+	d.leaveOut(event.ProposalDeclined, tx.head.Declined, 0)
 	return w
 }
 
@@ -124,9 +124,10 @@ func (item *Item) estimateBytes() int {
 	return n
 }
 
-func (w *Worklist) leaveOut(reason string, proposals int64, stake state.Decimal) {
+func (d *draft) leaveOut(reason string, proposals int64, stake state.Decimal) {
+	w := d.list
 	if i := slices.IndexFunc(w.LeftOut, func(o Omission) bool { return o.Reason == reason }); i >= 0 {
-		w.LeftOut[i] = Omission{reason, w.LeftOut[i].Proposals + proposals, addAmounts(w.LeftOut[i].Stake, stake)}
+		w.LeftOut[i] = Omission{reason, w.LeftOut[i].Proposals + proposals, d.addAmounts(w.LeftOut[i].Stake, stake)}
 	} else if proposals > 0 {
 		w.LeftOut = append(w.LeftOut, Omission{reason, proposals, stake})
 	}
@@ -190,7 +191,7 @@ func (d *draft) findConversion(currency string) reference.Conversion {
 }
 
 func (d *draft) convertStake(p *Proposal) state.Decimal {
-	return d.findConversion(p.Line.Currency).Apply(p.Line.Stake)
+	return d.convertAmount(d.findConversion(p.Line.Currency), p.Line.Stake)
 }
 
 // rankItems bundles the candidates, and sorts both items and their lines by stake.
@@ -211,11 +212,11 @@ func (d *draft) rankItems() (items []Item) {
 		}
 		item, conversion := &items[positions[n]], d.findConversion(p.Line.Currency)
 		if len(item.Lines) == maxBundleLines {
-			d.list.leaveOut(ReasonTooLong, 1, d.convertStake(p))
+			d.leaveOut(ReasonTooLong, 1, d.convertStake(p))
 			continue
 		}
 		item.Lines = append(item.Lines, p.Line)
-		item.Stake, item.Spend = addAmounts(item.Stake, d.convertStake(p)), addAmounts(item.Spend, conversion.Apply(d.estimateCost(p)))
+		item.Stake, item.Spend = d.addAmounts(item.Stake, d.convertStake(p)), d.addAmounts(item.Spend, d.convertAmount(conversion, d.estimateCost(p)))
 		item.Unpriced = item.Unpriced || p.Line.Price == 0 || !conversion.IsKnown()
 	}
 	slices.SortStableFunc(items, func(a, b Item) int { return cmp.Compare(b.Stake, a.Stake) })

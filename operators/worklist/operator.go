@@ -55,6 +55,8 @@ type Rank struct {
 
 // txn is the working state of one call or query.
 type txn struct {
+	Estimator
+
 	o        *Operator
 	r        operators.Reader
 	policy   *event.WorklistsPolicy
@@ -67,7 +69,7 @@ type txn struct {
 var undescribed = &event.Location{}
 
 func (o *Operator) beginRead(r operators.Reader, zones *reference.TimeZones) txn {
-	tx := txn{o: o, r: r, policy: policy.Worklists(r, o.Policies).Worklists, location: cmp.Or(o.Locations.Get(r, r.Key()), undescribed), zones: zones}
+	tx := txn{Estimator: NewEstimator(operators.LevelOf(r)), o: o, r: r, policy: policy.Worklists(r, o.Policies).Worklists, location: cmp.Or(o.Locations.Get(r, r.Key()), undescribed), zones: zones}
 	tx.today, _ = zones.LocalTime(tx.location.Timezone, r.LogTime())
 	if tx.head, _ = o.heads.Get(r, ""); tx.head.Used.Day != tx.today {
 		tx.head.Used = Usage{Day: tx.today}

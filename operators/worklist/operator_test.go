@@ -131,7 +131,7 @@ func TestLongestNamesAndLargestAmountsFit(t *testing.T) {
 	s, name := openShop(t, cutPlan(t), feature.Worklists), func(i int) string { return fmt.Sprintf("%0512d", i) }
 	for i := range lines {
 		line := worklist.Line{SKU: name(i), Pool: name(0), FromPool: name(0), Quantity: event.MaxQuantity, Price: event.MaxAmount}
-		line.Stake = line.PriceQuantity(line.Quantity, state.One)
+		line.Stake = worklist.NewEstimator(feature.Worklists).PriceQuantity(&line, line.Quantity, state.One)
 		s.sendEvent("proposal.changed", &worklist.Change{Proposal: worklist.Proposal{Location: name(0), Kind: "transfer", From: name(i % 8), Line: line}})
 	}
 	s.sendEvent("proposal.answered", &event.ProposalAnswered{Location: name(0), Kind: "transfer", From: name(1), Outcome: "declined"})
@@ -156,4 +156,26 @@ func TestProposalsFromBeforeUpgradeAreReported(t *testing.T) {
 	s.sendEvent("product", &event.Product{SKU: "H"})
 	s.sendEvent("price", &event.Price{SKU: "H", Price: state.One, Currency: "EUR"})
 	s.passDay(stores)
+}
+
+// Goods for 100 billion dong cost 50 billion, which a budget of 6 billion does not allow.
+func TestCostsBeyondTheWorthOfADocument(t *testing.T) {
+	for level, want := range map[uint64]string{
+		feature.WideSums - 1: "2 items, stake 10000000000.00, spend 5000000000.00, left out []",
+		feature.WideSums:     "1 items, stake 100000000000.00, spend 0.00, left out [{max_spend 1 100000000000.00}]",
+	} {
+		s := openShop(t, cutPlan(t), level)
+		s.sendEvent("policy.published", &event.PolicyPublished{Name: "worklists", Worklists: &event.WorklistsPolicy{Enabled: true, MaxItems: 20,
+			MaxSpend: 6_000_000_000 * state.One, Currency: "VND", CostShare: state.One / 2, WriteAt: "06:00", Gather: state.Hour, DeclinedRest: state.Day, AcceptedRest: state.Day}})
+		for _, kind := range []string{"replenish", "remove"} {
+			line := worklist.Line{SKU: "phone", Quantity: 5000, Price: 20_000_000 * state.One, Currency: "VND"}
+			line.Stake = worklist.NewEstimator(uint8(level)).PriceQuantity(&line, line.Quantity, state.One)
+			s.sendEvent("proposal.changed", &worklist.Change{Proposal: worklist.Proposal{Location: "A", Kind: kind, Line: line}})
+		}
+		s.passDay(1)
+		list := s.lists[0]
+		if got := fmt.Sprintf("%d items, stake %s, spend %s, left out %v", len(list.Items), list.Stake, list.Spend, list.LeftOut); got != want {
+			t.Errorf("level %d: %s; want %s", level, got, want)
+		}
+	}
 }

@@ -3,6 +3,7 @@ package worklist
 import (
 	"math"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -64,10 +65,30 @@ func buysGoods(kind string) bool {
 	return kind == event.AlertReplenish || kind == event.AssortmentAdd || kind == event.AssortmentDeepen
 }
 
-// PriceQuantity returns a share of what a quantity sells for. It stops at [event.MaxAmount].
-func (l *Line) PriceQuantity(quantity int64, share state.Decimal) state.Decimal {
-	whole := reference.Conversion{Source: state.Decimal(event.Scale(l.Decimals)), Target: state.Decimal(quantity)}.Apply(l.Price)
-	return reference.Conversion{Source: state.One, Target: share}.Apply(whole)
+// MaxEstimate is where stakes and costs stop growing. They only rank proposals and are held against a budget, which
+// is far lower. Three of them add up without wrapping.
+const MaxEstimate = 3_000_000_000_000 * state.One
+
+// Estimator does the arithmetic of stakes and costs, all of which stops at a ceiling.
+type Estimator struct{ ceiling state.Decimal }
+
+// NewEstimator returns the arithmetic of a feature level. The ceiling below feature.WideSums is one that a
+// warehouse which buys in dong reaches daily.
+func NewEstimator(level uint8) Estimator {
+	if level < feature.WideSums {
+		return Estimator{event.MaxAmount}
+	}
+	return Estimator{MaxEstimate}
 }
 
-func addAmounts(a, b state.Decimal) state.Decimal { return min(a+b, event.MaxAmount) }
+// PriceQuantity returns a share of what a quantity of a line's goods sells for.
+func (e Estimator) PriceQuantity(l *Line, quantity int64, share state.Decimal) state.Decimal {
+	whole := e.convertAmount(reference.Conversion{Source: state.Decimal(event.Scale(l.Decimals)), Target: state.Decimal(quantity)}, l.Price)
+	return e.convertAmount(reference.Conversion{Source: state.One, Target: share}, whole)
+}
+
+func (e Estimator) convertAmount(c reference.Conversion, amount state.Decimal) state.Decimal {
+	return c.ApplyUpTo(amount, e.ceiling)
+}
+
+func (e Estimator) addAmounts(a, b state.Decimal) state.Decimal { return min(a+b, e.ceiling) }
