@@ -34,10 +34,11 @@ func TestReadPurchases(t *testing.T) {
 
 func TestParsePurchase(t *testing.T) {
 	for line, ok := range map[string]bool{
-		`"quantity":2.0,"unit_price":15e-1`: true,
-		`"quantity":2,"unit_price":"1,50"`:  false,
-		`"quantity":2,"unit_price":"NaN"`:   false,
-		`"quantity":2`:                      false,
+		`"quantity":2.0,"unit_price":15e-1`:       true,
+		`"quantity":2,"unit_price":"1,50"`:        false,
+		`"quantity":2,"unit_price":"NaN"`:         false,
+		`"quantity":2`:                            false,
+		`"quantity":899999,"unit_price":15000000`: false,
 	} {
 		p, err := parsePurchase(&replay.Event{Value: []byte(`{"specversion":"1.0","type":"order.placed","data":{"customer":[{"type":"loyalty","value":"L1"}],"lines":[{` + line + `}]}}`)})
 		if (err == nil) != ok || ok && p.toValueLines(nil)[0].Paid.String() != "3.00" {

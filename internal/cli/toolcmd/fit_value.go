@@ -215,6 +215,10 @@ func parsePurchase(e *replay.Event) (p purchase, err error) {
 		if l.Quantity == nil || *l.Quantity%one != 0 || l.UnitPrice == nil {
 			return p, fmt.Errorf("lines[%d] needs a whole quantity and a unit_price", i)
 		}
+		worth := event.WideAmount(state.Decimal(*l.UnitPrice), int64(*l.Quantity/one), int64(l.Decimals/one))
+		if worth.Exceeds(event.MaxAmount.Widen()) {
+			return p, fmt.Errorf("lines[%d] is worth %s, at most %s", i, worth, event.MaxAmount)
+		}
 	}
 	return p, nil
 }
