@@ -19,7 +19,7 @@ import (
 	"anabranch.dev/connectors/wire"
 	"anabranch.dev/connectors/wire/retailwire"
 	"anabranch.dev/internal/assembly"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/topology/retail"
 )
 
@@ -130,7 +130,7 @@ func startThree(t *testing.T) *assembly.Cluster {
 		_, err = stranger.Write([]byte("GET / HTTP/1.1\r\n\r\n"))
 		must(t, err)
 		must(t, stranger.Close())
-		_, _, err = n.Ask(soon, retail.StageTotals, "totals", "GBP", &order.TotalsQuestion{}, connectors.Linearizable)
+		_, _, err = n.Ask(soon, retail.StageTotals, "totals", "GBP", &statistics.TotalsQuestion{}, connectors.Linearizable)
 		t.Logf("totals at %s: %v", n.ID, err) // an answer or none: two of three have asked the leader
 		n.Metrics.InstrumentRequests(http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/v1/nothing", nil))
 	}

@@ -14,7 +14,7 @@ import (
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
 	"anabranch.dev/state/pebblestate"
@@ -282,21 +282,22 @@ func TestUCIThroughTheCore(t *testing.T) {
 			t.Errorf("decision %s: %d times", id, n)
 		}
 	}
-	a, err := m.core.Query("totals", "totals", "GBP", &order.TotalsQuestion{})
+	a, err := m.core.Query("totals", "totals", "GBP", &statistics.TotalsQuestion{})
 	if err != nil || a == nil {
 		t.Fatalf("totals: %v, %v", a, err)
 	}
 	sum := m.bad
-	for _, o := range a.(*order.TotalsAnswer).Outcomes {
+	for _, o := range a.(*statistics.TotalsAnswer).Outcomes {
 		t.Logf("%+v", o)
+		amount, _ := o.Amount.Narrow() // pounds fit
 		switch o.Outcome {
 		case "ordered":
-			sum += int64(o.Amount)
+			sum += int64(amount)
 			if o.Documents != int64(s.Totals.Orders) {
 				t.Errorf("orders = %d; want %d", o.Documents, s.Totals.Orders)
 			}
 		case "cancelled", "returned":
-			sum -= int64(o.Amount)
+			sum -= int64(amount)
 		}
 	}
 	if sum != s.Totals.Amount {

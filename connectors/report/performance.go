@@ -21,10 +21,10 @@ var credits = &measure{
 	dimensions: byPlaceAndDay(byAccount, byKind, byRole, byCurrency), usual: []dimension{byKind, byRole}, always: []dimension{byCurrency},
 	figures: []figure{newAmount(0, "Credit, after the corrections that were booked on these days")},
 	limits:  limitsOfCredit,
-	begin: readPostings(func(s *scan, f *fact, p *credit.Posting) {
+	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		for i, amount := range p.Balance.Roles.ByRole() {
-			if f[byRole] = event.CreditRoles[i]; *amount != 0 {
-				s.add(f, int64(*amount))
+			if f[byRole] = event.CreditRoles[i]; *amount != (state.WideDecimal{}) {
+				s.addAmount(f, *amount)
 			}
 		}
 	}),
@@ -35,18 +35,18 @@ var points = &measure{
 	dimensions: byPlaceAndDay(byAccount), usual: []dimension{byAccount},
 	figures: []figure{newCount("points", 0, "Points, without those that were taken back")},
 	limits:  limitsOfCredit,
-	begin: readPostings(func(s *scan, f *fact, p *credit.Posting) {
+	begin: readPostings(func(s *scan, f *fact, p *credit.DaySum) {
 		if p.Points != 0 {
 			s.add(f, p.Points)
 		}
 	}),
 }
 
-func readPostings(add func(*scan, *fact, *credit.Posting)) func(*scan, operators.Reader) (readKey, error) {
+func readPostings(add func(*scan, *fact, *credit.DaySum)) func(*scan, operators.Reader) (readKey, error) {
 	return func(s *scan, r operators.Reader) (readKey, error) {
 		s.warnIf(!policy.Credit(r, s.findPolicies()).Credit.Enabled, "Credit is switched off. Publish the policy credit with enabled: true.")
 		staff := findBroadcast[event.Staff](s, "staff")
-		return readRows(s, "days", func(r operators.Reader, p *credit.Posting) {
+		return readRows(s, "days", func(r operators.Reader, p *credit.DaySum) {
 			kind, name, _ := strings.Cut(r.Key(), ":")
 			f := fact{byAccount: r.Key(), byKind: kind, byDay: p.Day, byCurrency: p.Currency}
 			switch kind {

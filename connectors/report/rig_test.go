@@ -10,6 +10,7 @@ import (
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/connectors/wire"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/operatortest"
@@ -32,9 +33,11 @@ func check(t *testing.T, err error) {
 	}
 }
 
-func openShop(t *testing.T) *shop {
+func openShop(t *testing.T) *shop { return openShopAt(t, feature.Newest) }
+
+func openShopAt(t *testing.T, level uint64) *shop {
 	plan := storytest.BuildPlan(t, &creditfeature.Feature{})
-	rig, err := operatortest.NewRigOf(2, plan, 20_000*state.Day)
+	rig, err := operatortest.NewRigAt(level, 2, plan, 20_000*state.Day)
 	check(t, err)
 	return &shop{rig, t, plan}
 }

@@ -122,18 +122,38 @@ func (s *scan) isTooLarge() bool {
 
 // add adds a fact's numbers to the sums of its row, unless it is filtered out.
 func (s *scan) add(f *fact, numbers ...int64) {
+	if x := s.ensureRow(f, len(numbers)); x != nil {
+		x.addNumbers(numbers)
+	}
+}
+
+// addAmount is [scan.add] for a measure whose last sum is money.
+func (s *scan) addAmount(f *fact, amount state.WideDecimal, numbers ...int64) {
+	if x := s.ensureRow(f, len(numbers)+1); x != nil {
+		x.addNumbers(numbers)
+		money := &x.sums[len(numbers)]
+		money.Add(money, amount.Millionths())
+	}
+}
+
+// ensureRow returns a fact's row, or nil if the fact is filtered out.
+func (s *scan) ensureRow(f *fact, sums int) *row {
 	if s.deriveDimensions(f); !s.admits(f, nil) || s.isTooLarge() {
-		return
+		return nil
 	}
 	x := s.rows[string(s.joinKey(f, nil))]
 	if x == nil {
-		x = &row{sums: make([]big.Int, len(numbers))}
+		x = &row{sums: make([]big.Int, sums)}
 		s.rows[string(s.key)], s.nameBytes = x, s.nameBytes+len(s.key)
 		x.base = string(s.joinKey(f, s.measure.always))
 		for _, d := range s.by {
 			x.values = append(x.values, strings.Clone(f[d])) // it may be a part of a large stored row
 		}
 	}
+	return x
+}
+
+func (x *row) addNumbers(numbers []int64) {
 	for i, n := range numbers {
 		x.sums[i].Add(&x.sums[i], big.NewInt(n))
 	}

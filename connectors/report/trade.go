@@ -147,7 +147,7 @@ func readSums(subject, table string, place dimension) func(*scan, operators.Read
 			f := fact{byPlace: x.Location, byFulfiller: x.Location, byOrigin: x.Origin, byDay: sum.Day, byChannel: x.Channel, byCurrency: x.Currency,
 				byBrand: sum.Brand, byCategory: sum.Category, bySKU: sum.SKU, byKind: x.Kind, byReason: x.Reason, byTerm: x.Term}
 			f[byPlace], overflowed = f[place], overflowed || x.Reason == statistics.Other
-			s.add(&f, sum.Count, int64(sum.Amount))
+			s.addAmount(&f, sum.Amount, sum.Count)
 		})
 		return func(r operators.Reader) error {
 			if !strings.HasPrefix(r.Key(), subject+"/") {

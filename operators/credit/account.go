@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -23,13 +24,13 @@ type Accounts struct {
 
 	Reference Reference `opts:"part"`
 
-	days operators.Table[Posting] `name:"days" lifetime:"kept"` // row: day, currency
+	days operators.Table[DaySum] `name:"days" lifetime:"kept"` // row: day, currency
 
 	staffQuery   operators.Query[AccountQuestion, AccountAnswer] `name:"staff" call:"queryAccount" route:"/v1/staff/{id}" prefix:"staffPrefix" help:"An employee's credit by role, and their points"`
 	accountQuery operators.Query[AccountQuestion, AccountAnswer] `name:"account" call:"queryAccount" route:"/v1/accounts/{account}" help:"The credit of an account, such as sales, department:NAME or location:NAME"`
 }
 
-// Balance is credit in one currency.
+// Balance is credit in one currency, on its way to an account.
 type Balance struct {
 	Amount  state.Decimal     `v:"amount"`
 	Online  state.Decimal     `v:"online"` // of Amount: from sales that count for that target
@@ -45,7 +46,7 @@ func (b *Balance) add(other *Balance) {
 	}
 }
 
-// Posting ("credit.posted", → account) adds to one day. It is also that day's row. Points have no currency.
+// Posting ("credit.posted", → account) adds to one day. Points have no currency.
 type Posting struct {
 	Day      string  `v:"day"`
 	Currency string  `v:"currency"`
@@ -59,6 +60,18 @@ func (p *Posting) AddsUpWith(other state.Visitable) bool {
 	return p.Day == o.Day && p.Currency == o.Currency
 }
 
+// HasRoomFor implements [operators.BoundedSum].
+func (p *Posting) HasRoomFor(other state.Visitable) bool {
+	a, b := &p.Balance, &other.(*Posting).Balance
+	others := b.Roles.ByRole()
+	for i, role := range a.Roles.ByRole() {
+		if !role.CanAdd(*others[i]) {
+			return false
+		}
+	}
+	return a.Amount.CanAdd(b.Amount) && a.Online.CanAdd(b.Online) && a.Offline.CanAdd(b.Offline)
+}
+
 // Add implements [operators.Summable].
 func (p *Posting) Add(other state.Visitable) {
 	o := other.(*Posting)
@@ -69,7 +82,7 @@ func (p *Posting) Add(other state.Visitable) {
 func (o *Accounts) addPosting(c operators.Context, e *Posting) error {
 	row := e.Day + e.Currency
 	sum, _ := o.days.Get(c, row)
-	sum.Add(e)
+	sum.addPosting(c.Level(), e)
 	o.days.Set(c, row, sum)
 	return nil
 }
@@ -107,13 +120,14 @@ type CreditLine struct {
 	From     string            `v:"from"`
 	To       string            `v:"to"`
 	Currency string            `v:"currency"`
-	Amount   state.Decimal     `v:"amount"`
-	Online   state.Decimal     `v:"online"`
-	Offline  state.Decimal     `v:"offline"`
-	Roles    event.CreditSplit `v:"roles"`
+	Amount   state.WideDecimal `v:"amount"`
+	Online   state.WideDecimal `v:"online"`
+	Offline  state.WideDecimal `v:"offline"`
+	Roles    RoleSums          `v:"roles"`
 }
 
-// maxLine is the amount at which a line is continued in another, far before its sum could overflow.
+// maxLine is the amount at which a line is continued in another below feature.WideSums, where the node
+// that has asked may read nothing larger than a Decimal.
 const maxLine = 1_000_000_000_000 * state.One
 
 func (o *Accounts) queryAccount(r operators.Reader, q *AccountQuestion) (*AccountAnswer, error) {
@@ -125,19 +139,22 @@ func (o *Accounts) queryAccount(r operators.Reader, q *AccountQuestion) (*Accoun
 	if isStaff {
 		a.Department = o.Reference.findDepartment(r, staff)
 	}
-	var days []*Posting
-	o.days.Each(r, "", func(_ string, p *Posting) {
+	var days []*DaySum
+	o.days.Each(r, "", func(_ string, p *DaySum) {
 		if q.From <= p.Day && p.Day <= cmp.Or(q.To, p.Day) {
 			if a.Points += p.Points; p.Currency != "" {
 				days = append(days, p)
 			}
 		}
 	})
-	slices.SortStableFunc(days, func(x, y *Posting) int { return cmp.Compare(x.Currency, y.Currency) })
+	slices.SortStableFunc(days, func(x, y *DaySum) int { return cmp.Compare(x.Currency, y.Currency) })
+	isWide := operators.LevelOf(r) >= feature.WideSums
+	hasRoom := func(sum *DaySum) bool { return isWide || maxLine.Widen().Exceeds(sum.Balance.Amount) }
 	for len(days) > 0 {
 		from, sum := days[0].Day, *days[0]
-		for days = days[1:]; len(days) > 0 && !q.Daily && days[0].Currency == sum.Currency && sum.Balance.Amount < maxLine; days = days[1:] {
-			sum.Add(days[0])
+		for days = days[1:]; len(days) > 0 && !q.Daily && days[0].Currency == sum.Currency && hasRoom(&sum); days = days[1:] {
+			sum.Day = days[0].Day
+			sum.Balance.add(&days[0].Balance)
 		}
 		b := &sum.Balance
 		a.Credit = append(a.Credit, CreditLine{from, sum.Day, sum.Currency, b.Amount, b.Online, b.Offline, b.Roles})

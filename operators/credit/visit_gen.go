@@ -24,7 +24,7 @@ func (o *Accounts) Declare(d *operators.Declaration) {
 	o.Opened = operators.On(d, "referrer.opened", o.announceReferrer)
 	o.Opened.Since = feature.Credits
 	o.Reference.Declare(d)
-	o.days = operators.Keeps[Posting](d, "days", operators.Lifetime(kept))
+	o.days = operators.Keeps[DaySum](d, "days", operators.Lifetime(kept))
 	o.staffQuery = operators.Answers(d, "staff", o.queryAccount)
 	o.staffQuery.Lookup = &operators.Lookup{Route: "/v1/staff/{id}", Help: "An employee's credit by role, and their points", Prefix: staffPrefix}
 	o.accountQuery = operators.Answers(d, "account", o.queryAccount)
@@ -134,20 +134,73 @@ func (x *AccountAnswer) Visit(v state.Visitor) {
 
 func (x *CreditLine) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.From).String(x.To).String(x.Currency).Int(int64(x.Amount)).Int(int64(x.Online)).Int(int64(x.Offline)).Struct(e, &x.Roles))
+		e.End(e.Fields(7).String(x.From).String(x.To).String(x.Currency).WideDecimal(x.Amount).WideDecimal(x.Online).WideDecimal(x.Offline).Struct(e, &x.Roles))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(6).String(&x.From).String(&x.To).String(&x.Currency).Int((*int64)(&x.Amount)).Int((*int64)(&x.Online)).Int((*int64)(&x.Offline))
+		d.Fields(6).String(&x.From).String(&x.To).String(&x.Currency).WideDecimal(&x.Amount).WideDecimal(&x.Online).WideDecimal(&x.Offline)
 		state.VisitStruct(v, "roles", &x.Roles)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(47+len(x.From)+len(x.To)+len(x.Currency)).AddStruct(true, &x.Roles)
+		b.Add(47+len(x.From)+len(x.To)+len(x.Currency)).AddWideDecimal(x.Amount).AddWideDecimal(x.Online).AddWideDecimal(x.Offline).AddStruct(true, &x.Roles)
 	} else {
 		v.String("from", &x.From)
 		v.String("to", &x.To)
 		v.String("currency", &x.Currency)
-		v.Decimal("amount", &x.Amount)
-		v.Decimal("online", &x.Online)
-		v.Decimal("offline", &x.Offline)
+		state.VisitWideDecimal(v, "amount", &x.Amount)
+		state.VisitWideDecimal(v, "online", &x.Online)
+		state.VisitWideDecimal(v, "offline", &x.Offline)
 		state.VisitStruct(v, "roles", &x.Roles)
+	}
+}
+
+func (x *DaySum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Day).String(x.Currency).Struct(e, &x.Balance).Int(x.Points))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.Day).String(&x.Currency)
+		state.VisitStruct(v, "balance", &x.Balance)
+		d.Fields(1).Int(&x.Points)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(24+len(x.Day)+len(x.Currency)).AddStruct(true, &x.Balance)
+	} else {
+		v.String("day", &x.Day)
+		v.String("currency", &x.Currency)
+		state.VisitStruct(v, "balance", &x.Balance)
+		v.Int("points", &x.Points)
+	}
+}
+
+func (x *BalanceSum) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).WideDecimal(x.Amount).WideDecimal(x.Online).WideDecimal(x.Offline).Struct(e, &x.Roles))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).WideDecimal(&x.Amount).WideDecimal(&x.Online).WideDecimal(&x.Offline)
+		state.VisitStruct(v, "roles", &x.Roles)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(32).AddWideDecimal(x.Amount).AddWideDecimal(x.Online).AddWideDecimal(x.Offline).AddStruct(true, &x.Roles)
+	} else {
+		state.VisitWideDecimal(v, "amount", &x.Amount)
+		state.VisitWideDecimal(v, "online", &x.Online)
+		state.VisitWideDecimal(v, "offline", &x.Offline)
+		state.VisitStruct(v, "roles", &x.Roles)
+	}
+}
+
+func (x *RoleSums) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(6).WideDecimal(x.Originator).WideDecimal(x.Assister).WideDecimal(x.Fulfiller).WideDecimal(x.Service).WideDecimal(x.Media).
+			WideDecimal(x.Referrer))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(6).WideDecimal(&x.Originator).WideDecimal(&x.Assister).WideDecimal(&x.Fulfiller).WideDecimal(&x.Service).WideDecimal(&x.Media).
+			WideDecimal(&x.Referrer)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(54).AddWideDecimal(x.Originator).AddWideDecimal(x.Assister).AddWideDecimal(x.Fulfiller).AddWideDecimal(x.Service).AddWideDecimal(x.Media).
+			AddWideDecimal(x.Referrer)
+	} else {
+		state.VisitWideDecimal(v, "originator", &x.Originator)
+		state.VisitWideDecimal(v, "assister", &x.Assister)
+		state.VisitWideDecimal(v, "fulfiller", &x.Fulfiller)
+		state.VisitWideDecimal(v, "service", &x.Service)
+		state.VisitWideDecimal(v, "media", &x.Media)
+		state.VisitWideDecimal(v, "referrer", &x.Referrer)
 	}
 }
 

@@ -65,6 +65,9 @@ func (cn *canceller) applyCancel(p *Parked) error {
 	}
 
 	u.releaseParts(reasonCancelled)
+	if err := trade.CheckMatchedWorth(cn.level, given); err != nil {
+		return err
+	}
 	sum.emit()
 	released.emit()
 	return cn.notifier.notifyCustomer(p, "order.cancelled", changed)

@@ -1,6 +1,5 @@
-// Package order decides where each order is served from and follows it afterwards ([Allocation]), sums orders and
-// sales per currency ([Totals]) and keeps the idempotency keys of commands ([Requests]). It keeps no stock:
-// packages inventory and hold do.
+// Package order decides where each order is served from and follows it afterwards ([Allocation]), and keeps the
+// idempotency keys of commands ([Requests]). It keeps no stock: packages inventory and hold do.
 //
 // Its children know nothing of how an order is stored:
 //

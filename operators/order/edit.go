@@ -61,10 +61,17 @@ func (ed *editor) applyEdit(p *Parked) error {
 	}
 	keepShipped(edits, ed.level >= feature.ShipmentsAsSent)
 	b := editBatch{releaseBatch: ed.releaser.newReleaseBatch(), removals: ed.removals, edit: p, released: ed.totals.newTotal(trade.OutcomeReleased)}
+	var before, after trade.Worth
 	for i := range edits {
+		l := &edits[i].line
+		before.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
 		if err := b.editLine(&edits[i]); err != nil {
 			return err
 		}
+		after.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
+	}
+	if err := after.CheckGrowth(ed.level, before); err != nil {
+		return err
 	}
 	numberLines(edits)
 	waits := false

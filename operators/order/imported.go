@@ -185,6 +185,9 @@ func (im *importer) applyPastDocument(p *Parked) error {
 			sent = append(sent, event.ChangedLine{Line: l.Line, Parts: []event.Part{{Location: p.Location, Quantity: units}}})
 		}
 	}
+	if err := trade.CheckMatchedWorth(im.level, given); err != nil {
+		return err
+	}
 	sum.emit()
 	if p.Kind == kindReturned {
 		im.returnBooker.countReturn(im.c, p, im.head.Currency, trade.ListPositiveGoods(changed))

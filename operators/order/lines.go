@@ -142,7 +142,8 @@ func (lm *lineMatcher) spreadLines(given []event.Line, kind string) (spread []ev
 		}
 		move(g, first[i], g.Quantity)
 	}
-	return slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 }), nil
+	spread = slices.DeleteFunc(found, func(l event.Line) bool { return l.Quantity == 0 })
+	return spread, trade.CheckMatchedUnits(lm.level, spread)
 }
 
 // expandBundles replaces the bundles that an event names by their parts, as they were when the order was placed.

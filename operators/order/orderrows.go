@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -251,6 +252,18 @@ func (w *orderRows) addHeld(sku string, line int64, part ReservedPart) {
 	d.Held = append(slices.Clip(d.Held), part)
 	w.setDemand(&d)
 	w.head.editExtras().Held = true
+}
+
+// checkWorth refuses an event that has added units to the order, if it is now worth too much.
+func (w *orderRows) checkWorth() error {
+	if w.level < feature.WideSums { // reading the lines would count as work
+		return nil
+	}
+	var worth trade.Worth
+	for _, l := range w.listLines(nil) {
+		worth.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
+	}
+	return worth.CheckGrowth(w.level, trade.Worth{})
 }
 
 // hasDemand reports whether any units wait for an attempt.

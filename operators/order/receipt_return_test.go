@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 )
 
@@ -59,11 +60,11 @@ func (s till) takeBack(document, receipt, sku string, units int64) string {
 
 func (s till) wantReturned(units int64, amount state.Decimal) {
 	s.t.Helper()
-	answer, err := s.Query("totals", "totals", "EUR", &order.TotalsQuestion{Outcome: "returned"})
+	answer, err := s.Query("totals", "totals", "EUR", &statistics.TotalsQuestion{Outcome: "returned"})
 	if err != nil || answer == nil {
 		s.t.Fatalf("totals = %v, %v", answer, err)
 	}
-	if got := answer.(*order.TotalsAnswer).Outcomes[0]; got.Units != units || got.Amount != amount {
+	if got := answer.(*statistics.TotalsAnswer).Outcomes[0]; got.Units != units || got.Amount != amount.Widen() {
 		s.t.Errorf("returned %d units for %s; want %d for %s", got.Units, got.Amount, units, amount)
 	}
 }

@@ -249,6 +249,9 @@ func (rt *orderReturns) applyReturn(p *Parked) error {
 			rt.returnBooker.moveBack(rt.c, p, &event.Line{Line: l.Line, SKU: l.SKU, Quantity: given[i].Quantity}, rt.c.Key()+"/"+p.Document, epcs)
 		}
 	}
+	if err := trade.CheckMatchedWorth(rt.level, given); err != nil {
+		return err
+	}
 	sum.emit()
 	rt.reporter.observeRefund(changed)
 	rt.returnBooker.countReturn(rt.c, p, rt.head.Currency, trade.ListPositiveGoods(changed))

@@ -47,6 +47,7 @@ type shipment struct {
 	substituted    []event.ChangedLine
 	withoutParcel  []string // locations that send goods which were not reserved there
 	added, removed []event.Line
+	hasExcess      bool // it adds to what the order is worth
 }
 
 // applyShipment books the goods that have left, and ends their reservations.
@@ -59,6 +60,9 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	}
 	if err == nil && len(p.Substitutes) > 0 {
 		changed, err = sh.shipSubstitutes(&s, changed)
+	}
+	if err == nil && s.hasExcess {
+		err = sh.rows.checkWorth()
 	}
 	if err != nil {
 		return err
@@ -222,6 +226,7 @@ func (s *shipment) noteUnreserved(before, l *Line, location string) {
 	note := event.ChangedLine{Excess: l.Quantity - before.Quantity, Cancelled: before.Cancelled - l.Cancelled}
 	l.Excess, l.Substituted = l.Excess+note.Excess, min(l.Substituted, l.Cancelled)
 	s.unreserved[l.Line] = note
+	s.hasExcess = s.hasExcess || note.Excess > 0
 	s.added = l.appendNotice(s.added, note.Excess+note.Cancelled+before.Failed-l.Failed, l.UnitPrice)
 	if !slices.Contains(s.withoutParcel, location) {
 		s.withoutParcel = append(s.withoutParcel, location)

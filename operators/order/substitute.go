@@ -44,7 +44,10 @@ func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.
 		if !known {
 			return nil, operators.Rejectf(CodeShipExceeds, "substitute %s: name the location that it left from", sub.SKU)
 		}
-		price := cmp.Or(sub.UnitPrice, paid/state.Decimal(sub.Quantity)*state.Decimal(event.Scale(sub.Decimals)))
+		price, err := trade.PriceSubstitute(sh.level, &sub, paid)
+		if err != nil {
+			return nil, err
+		}
 		l := &Line{Line: number, SKU: sub.SKU, UnitPrice: price, Decimals: sub.Decimals, Replaces: sub.Replaces}
 		before := *l
 		from.Quantity, sh.head.Lines = sub.Quantity, sh.head.Lines+1

@@ -7,7 +7,7 @@ import (
 	"anabranch.dev/state"
 )
 
-// totalSender tells [Totals] what the order adds to the sums of its currency.
+// totalSender tells statistics.Totals what the order adds to the sums of its currency.
 type totalSender struct {
 	*call
 

@@ -188,14 +188,6 @@ func (o *Requests) Declare(d *operators.Declaration) {
 	o.contents = operators.Keeps[RequestContent](d, "contents", operators.MaxRows(1), operators.Lifetime(RequestLifetime))
 }
 
-// Declare implements [operators.Operator].
-func (o *Totals) Declare(d *operators.Declaration) {
-	o.Added = operators.On(d, "totals.added", o.addTotals)
-	o.totals = operators.Keeps[Total](d, "totals", operators.MaxRows(maxOutcomes))
-	o.totalsQuery = operators.Answers(d, "totals", o.answerTotals)
-	o.totalsQuery.Lookup = &operators.Lookup{Route: "/v1/totals/{currency}", Help: "Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"}
-}
-
 func (x *Explanation) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Bytes(x.Facts))
@@ -265,15 +257,15 @@ func (x *ImportState) Visit(v state.Visitor) {
 func (x *OrderItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Order).Int(int64(x.Placed)).Strings(e, x.States).String(x.Channel).String(x.Location).Strings(e, x.ServedBy).Int(x.Lines).
-			Int(int64(x.Amount)).String(x.Currency))
+			WideDecimal(x.Amount).String(x.Currency))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int((*int64)(&x.Placed))
 		state.VisitStrings(v, "states", &x.States)
 		d.Fields(2).String(&x.Channel).String(&x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
-		d.Fields(3).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
+		d.Fields(3).Int(&x.Lines).WideDecimal(&x.Amount).String(&x.Currency)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy)
+		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy).AddWideDecimal(x.Amount)
 	} else {
 		v.String("order", &x.Order)
 		v.Time("placed", &x.Placed)
@@ -282,7 +274,7 @@ func (x *OrderItem) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
 		v.Int("lines", &x.Lines)
-		v.Decimal("amount", &x.Amount)
+		state.VisitWideDecimal(v, "amount", &x.Amount)
 		v.String("currency", &x.Currency)
 	}
 }
@@ -1245,60 +1237,6 @@ func (x *State) Visit(v state.Visitor) {
 		}
 		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
 			v.String("location_group", &x.LocationGroup)
-		}
-	}
-}
-
-func (x *TotalsQuestion) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).String(x.Outcome))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Outcome)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.Outcome))
-	} else {
-		v.String("outcome", &x.Outcome)
-	}
-}
-
-func (x *TotalsAnswer) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(2).String(x.Currency).Structs(e, len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Currency)
-		state.VisitStructs(v, "outcomes", &x.Outcomes)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(10+len(x.Currency)).AddStructs(len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] })
-	} else {
-		v.String("currency", &x.Currency)
-		state.VisitStructs(v, "outcomes", &x.Outcomes)
-	}
-}
-
-func (x *Total) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).String(x.Outcome).Int(x.Documents).Int(x.Lines).Int(x.Units).Int(int64(x.Amount)))
-		if e.Level() >= feature.TotalsChanged {
-			e.End(e.Fields(1).Int(int64(x.Changed)))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).String(&x.Outcome).Int(&x.Documents).Int(&x.Lines).Int(&x.Units).Int((*int64)(&x.Amount))
-		if d.Level() >= feature.TotalsChanged {
-			d.Fields(1).Int((*int64)(&x.Changed))
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(41 + len(x.Outcome))
-		if b.Level() >= feature.TotalsChanged {
-			b.Add(9)
-		}
-	} else {
-		v.String("outcome", &x.Outcome)
-		v.Int("documents", &x.Documents)
-		v.Int("lines", &x.Lines)
-		v.Int("units", &x.Units)
-		v.Decimal("amount", &x.Amount)
-		if v.Level() >= feature.TotalsChanged {
-			v.Time("changed", &x.Changed)
 		}
 	}
 }

@@ -1,5 +1,5 @@
-// Package statistics keeps the daily sums that reports need and no other stage has: sales, returns,
-// feedback and searches that found nothing.
+// Package statistics keeps the running totals of each currency ([Totals]), and the daily sums that reports need
+// and no other stage has ([Operator]): sales, returns, feedback and searches that found nothing.
 //
 // The stage that owns an event sends it here once, so the sums equal a batch count over the applied events.
 // Nothing is decided from them, and they name no person.
@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"math"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -44,13 +45,13 @@ const Other = "(other)"
 
 // Sum is what has been added with the same details.
 type Sum struct {
-	Statistic event.Statistic `v:"statistic"`
-	Day       string          `v:"day"` // in the location's time zone
-	SKU       string          `v:"sku"` // empty for sales, which would need a row for most lines
-	Brand     string          `v:"brand"`
-	Category  string          `v:"category"`
-	Count     int64           `v:"count"`
-	Amount    state.Decimal   `v:"amount"`
+	Statistic event.Statistic   `v:"statistic"`
+	Day       string            `v:"day"` // in the location's time zone
+	SKU       string            `v:"sku"` // empty for sales, which would need a row for most lines
+	Brand     string            `v:"brand"`
+	Category  string            `v:"category"`
+	Count     int64             `v:"count"`
+	Amount    state.WideDecimal `v:"amount"`
 }
 
 func (s *Sum) rowKey() string {
@@ -72,18 +73,18 @@ func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error 
 		if e.Statistic.Subject != event.StatisticSales {
 			s.SKU = item.SKU
 		}
-		if e.Statistic.Currency != "" {
-			s.Amount = item.Amount
+		if e.Statistic.Currency == "" {
+			item.Amount = 0
 		}
 		if p := o.Products.Get(c, item.SKU); p != nil {
 			s.Brand, s.Category = p.Brand, p.Category
 		}
-		addSum(c, table, s)
+		addSum(c, table, s, item.Amount)
 	}
 	return nil
 }
 
-func addSum(c operators.Context, table operators.Table[Sum], s Sum) {
+func addSum(c operators.Context, table operators.Table[Sum], s Sum, amount state.Decimal) {
 	row := s.rowKey()
 	if table.Count(c) >= MaxSums && table.Stored(c, row) == nil {
 		x := &s.Statistic
@@ -91,10 +92,16 @@ func addSum(c operators.Context, table operators.Table[Sum], s Sum) {
 		row = s.rowKey()
 	}
 	before, _ := table.Get(c, row)
-	for max(before.Amount, -before.Amount) > math.MaxInt64/2 { // it continues in another row before it can overflow
+	for c.Level() < feature.WideSums && isHalfFull(before.Amount) { // it continues in another row before it can overflow
 		row += "+"
 		before, _ = table.Get(c, row)
 	}
-	s.Count, s.Amount = s.Count+before.Count, s.Amount+before.Amount
+	s.Count, s.Amount = s.Count+before.Count, before.Amount
+	event.AddToSum(c.Level(), &s.Amount, amount)
 	table.Set(c, row, s)
+}
+
+func isHalfFull(sum state.WideDecimal) bool {
+	amount, _ := sum.Narrow() // it fits at the levels that ask
+	return max(amount, -amount) > math.MaxInt64/2
 }

@@ -20,14 +20,22 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.searches = operators.Keeps[Sum](d, "searches", operators.Lifetime(SearchDaysKept*state.Day))
 }
 
+// Declare implements [operators.Operator].
+func (o *Totals) Declare(d *operators.Declaration) {
+	o.Added = operators.On(d, "totals.added", o.addTotals)
+	o.totals = operators.Keeps[Total](d, "totals", operators.MaxRows(maxOutcomes))
+	o.totalsQuery = operators.Answers(d, "totals", o.answerTotals)
+	o.totalsQuery.Lookup = &operators.Lookup{Route: "/v1/totals/{currency}", Help: "Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"}
+}
+
 func (x *Sum) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).Struct(e, &x.Statistic).String(x.Day).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Count).Int(int64(x.Amount)))
+		e.End(e.Fields(7).Struct(e, &x.Statistic).String(x.Day).String(x.SKU).String(x.Brand).String(x.Category).Int(x.Count).WideDecimal(x.Amount))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "statistic", &x.Statistic)
-		d.Fields(6).String(&x.Day).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Count).Int((*int64)(&x.Amount))
+		d.Fields(6).String(&x.Day).String(&x.SKU).String(&x.Brand).String(&x.Category).Int(&x.Count).WideDecimal(&x.Amount)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(43+len(x.Day)+len(x.SKU)+len(x.Brand)+len(x.Category)).AddStruct(true, &x.Statistic)
+		b.Add(43+len(x.Day)+len(x.SKU)+len(x.Brand)+len(x.Category)).AddStruct(true, &x.Statistic).AddWideDecimal(x.Amount)
 	} else {
 		state.VisitStruct(v, "statistic", &x.Statistic)
 		v.String("day", &x.Day)
@@ -35,6 +43,60 @@ func (x *Sum) Visit(v state.Visitor) {
 		v.String("brand", &x.Brand)
 		v.String("category", &x.Category)
 		v.Int("count", &x.Count)
-		v.Decimal("amount", &x.Amount)
+		state.VisitWideDecimal(v, "amount", &x.Amount)
+	}
+}
+
+func (x *TotalsQuestion) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.Outcome))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Outcome)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.Outcome))
+	} else {
+		v.String("outcome", &x.Outcome)
+	}
+}
+
+func (x *TotalsAnswer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).String(x.Currency).Structs(e, len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] }))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.Currency)
+		state.VisitStructs(v, "outcomes", &x.Outcomes)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10+len(x.Currency)).AddStructs(len(x.Outcomes), func(i int) state.Visitable { return &x.Outcomes[i] })
+	} else {
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "outcomes", &x.Outcomes)
+	}
+}
+
+func (x *Total) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).String(x.Outcome).Int(x.Documents).Int(x.Lines).Int(x.Units).WideDecimal(x.Amount))
+		if e.Level() >= feature.TotalsChanged {
+			e.End(e.Fields(1).Int(int64(x.Changed)))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Outcome).Int(&x.Documents).Int(&x.Lines).Int(&x.Units).WideDecimal(&x.Amount)
+		if d.Level() >= feature.TotalsChanged {
+			d.Fields(1).Int((*int64)(&x.Changed))
+		}
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(41 + len(x.Outcome)).AddWideDecimal(x.Amount)
+		if b.Level() >= feature.TotalsChanged {
+			b.Add(9)
+		}
+	} else {
+		v.String("outcome", &x.Outcome)
+		v.Int("documents", &x.Documents)
+		v.Int("lines", &x.Lines)
+		v.Int("units", &x.Units)
+		state.VisitWideDecimal(v, "amount", &x.Amount)
+		if v.Level() >= feature.TotalsChanged {
+			v.Time("changed", &x.Changed)
+		}
 	}
 }

@@ -38,7 +38,17 @@ func readValue(doc []byte, v reflect.Value) error {
 		if !ok || !value.Mul(value, big.NewRat(int64(state.One), 1)).IsInt() {
 			return fmt.Errorf("%s is no decimal", doc)
 		}
+		if !value.Num().IsInt64() {
+			return fmt.Errorf("%s is too large for a table; ask for --output json", doc)
+		}
 		*p = state.Decimal(value.Num().Int64())
+		return nil
+	case *state.WideDecimal:
+		value, ok := state.ParseWideDecimal(strings.Trim(string(doc), `"`))
+		if !ok {
+			return fmt.Errorf("%s is no decimal", doc)
+		}
+		*p = value
 		return nil
 	case *state.Time:
 		if doc[0] == '"' { // a duration is a number

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/cli/ui"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // renderAccount leaves out the roles that the account has no credit in, so that the table fits a terminal.
@@ -22,7 +23,7 @@ func renderAccount(a *credit.AccountAnswer, w *ui.Page) {
 	columns := []string{"FROM", "TO", "CURRENCY", ">AMOUNT", ">ONLINE", ">OFFLINE"}
 	var roles []int
 	for i, role := range event.CreditRoles {
-		if slices.ContainsFunc(a.Credit, func(l credit.CreditLine) bool { return *l.Roles.ByRole()[i] != 0 }) {
+		if slices.ContainsFunc(a.Credit, func(l credit.CreditLine) bool { return *l.Roles.ByRole()[i] != state.WideDecimal{} }) {
 			columns, roles = append(columns, ">"+strings.ToUpper(role)), append(roles, i)
 		}
 	}

@@ -47,7 +47,7 @@ func (w *Credit) Check(f *sim.Final) (errs []error) {
 	}
 	for _, account := range slices.Sorted(maps.Keys(b.accounts)) {
 		a, err := queryKey[*credit.AccountAnswer](f, retail.StageAccount, "account", account, &credit.AccountQuestion{})
-		if err != nil || len(a.Credit) != 1 || a.Credit[0].Amount != b.accounts[account] {
+		if err != nil || len(a.Credit) != 1 || a.Credit[0].Amount != b.accounts[account].Widen() {
 			errs = append(errs, fmt.Errorf("account %s is %+v (%v); its entries sum to %s", account, a, err, b.accounts[account]))
 		}
 	}

@@ -40,7 +40,7 @@ type Feature struct {
 	Statistics *statistics.Operator
 
 	capacity     *hold.Capacity
-	totals       *order.Totals
+	totals       *statistics.Totals
 	destinations *bidprice.Destinations
 	registry     *placeset.Registry
 }
@@ -56,7 +56,7 @@ func (f *Feature) Attach(b *topology.Builder) {
 	f.capacity = topology.Attach(b, StageCapacity, &hold.Capacity{})
 	f.Allocation = topology.Attach(b, StageAllocation, &order.Allocation{})
 	f.Receipt = topology.Attach(b, StageReceipt, &order.Sales{})
-	f.totals = topology.Attach(b, StageTotals, &order.Totals{})
+	f.totals = topology.Attach(b, StageTotals, &statistics.Totals{})
 	f.Acceptance = topology.Attach(b, StageAcceptance, &rates.Acceptance{})
 	topology.Attach(b, StageRequest, &order.Requests{})
 	f.Statistics = topology.Attach(b, StageStatistics, &statistics.Operator{})

@@ -1,7 +1,8 @@
-package order
+package statistics
 
 import (
 	"encoding/hex"
+	"errors"
 	"testing"
 
 	"anabranch.dev/state"
@@ -13,7 +14,7 @@ import (
 const first = "9601a76f72646572656403070ace007f2815"
 
 func firstTotal() Total {
-	return Total{Outcome: "ordered", Documents: 3, Lines: 7, Units: 10, Amount: 8333333}
+	return Total{Outcome: "ordered", Documents: 3, Lines: 7, Units: 10, Amount: state.Decimal(8333333).Widen()}
 }
 
 func encode(t *testing.T, level uint8, row *Total) string {
@@ -61,5 +62,25 @@ func TestSecondFormat(t *testing.T) {
 	}
 	if old := decode(t, first); old.Changed != 0 || encode(t, 1, &old) != first {
 		t.Errorf("row of level 1 = %+v, written as %s; want it as it was", old, encode(t, 1, &old))
+	}
+}
+
+func TestAmountBeyondADecimal(t *testing.T) {
+	const stored = "9707a76f72646572656403070ab0393330303030303030303030302e303000"
+	row := firstTotal()
+	row.Amount = state.One.Times(9_300_000_000_000)
+	if got := encode(t, 7, &row); got != stored || decode(t, got) != row {
+		t.Errorf("row = %s, read as %+v; want %s", got, decode(t, got), stored)
+	}
+	row.Amount = state.Decimal(-1 << 63).Times(1 << 62)
+	if got := encode(t, 7, &row); decode(t, got) != row || len(got)/2 > new(state.SizeBound).Measure(7, &row) {
+		t.Errorf("row = %s, read as %+v; want %+v, within its bound", got, decode(t, got), row)
+	}
+	// Replicas compare their bytes, so a number has one form.
+	for _, text := range []string{"1.00", "9300000000000.0", "many"} {
+		b := codec.FieldWriter{0x97, 7}.String("ordered").Int(3).Int(7).Int(10).String(text).Int(0)
+		if err := codec.New().Decode(b, &row); !errors.Is(err, codec.ErrCorrupt) {
+			t.Errorf("Decode(amount %q) = %v; want ErrCorrupt", text, err)
+		}
 	}
 }

@@ -1,4 +1,4 @@
-package order
+package statistics
 
 import (
 	"anabranch.dev/internal/feature"
@@ -48,12 +48,12 @@ func (o *Totals) answerTotals(r operators.Reader, q *TotalsQuestion) (*TotalsAns
 
 // Total is the sum of one outcome. Units are [event.WholeUnits].
 type Total struct {
-	Outcome   string        `v:"outcome"`
-	Documents int64         `v:"documents"`
-	Lines     int64         `v:"lines"`
-	Units     int64         `v:"units"`
-	Amount    state.Decimal `v:"amount"`
-	Changed   state.Time    `v:"changed" since:"feature.TotalsChanged"` // log time of the last document
+	Outcome   string            `v:"outcome"`
+	Documents int64             `v:"documents"`
+	Lines     int64             `v:"lines"`
+	Units     int64             `v:"units"`
+	Amount    state.WideDecimal `v:"amount"`
+	Changed   state.Time        `v:"changed" since:"feature.TotalsChanged"` // log time of the last document
 }
 
 func (o *Totals) addTotals(c operators.Context, e *event.TotalsAdded) error {
@@ -62,7 +62,7 @@ func (o *Totals) addTotals(c operators.Context, e *event.TotalsAdded) error {
 	t.Documents += e.Documents
 	t.Lines += e.Lines
 	t.Units += e.Units
-	t.Amount += e.Amount
+	event.AddToSum(c.Level(), &t.Amount, e.Amount)
 	if c.Level() >= feature.TotalsChanged {
 		t.Changed = c.LogTime()
 	}

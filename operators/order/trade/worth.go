@@ -1,0 +1,76 @@
+package trade
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// The door checks each document by itself. But an order puts the prices of one document together with the
+// quantities of another: a shipment names no price, and an edit keeps the price of what has shipped. This file
+// checks the result, so that every amount of one order fits into a Decimal.
+
+const (
+	// maxWorthUnits leaves the largest order room to be shipped as substitutes, which it lists beside what they replace.
+	//
+	// Limit (orders): The worth of an order together with its excess and substitutes, and with what it had shipped
+	// before an edit, in units of its currency.
+	// Beyond (refusal): The shipment, edit or return is refused with `amount_absurd`.
+	maxWorthUnits = 20_000_000_000
+	// MaxWorth is that limit as an amount.
+	MaxWorth = maxWorthUnits * state.One
+)
+
+// Worth adds up lines, each without its sign. The zero value has none.
+type Worth struct{ sum state.WideDecimal }
+
+// AddLine adds a quantity at a price.
+func (w *Worth) AddLine(unitPrice state.Decimal, quantity, decimals int64) {
+	w.sum = w.sum.Add(event.WideAmount(max(unitPrice, -unitPrice), quantity, decimals))
+}
+
+// CheckGrowth refuses an event that makes an order worth more than [MaxWorth]. An order that an earlier level has
+// let grow beyond it can still be served and corrected.
+func (w Worth) CheckGrowth(level uint8, before Worth) error {
+	if level < feature.WideSums || !w.sum.Exceeds(MaxWorth.Widen()) || !w.sum.Exceeds(before.sum) {
+		return nil
+	}
+	return operators.Rejectf(event.CodeAmount, "with these quantities at its prices, the order would be worth %s, at most %s", w.sum, MaxWorth)
+}
+
+// CheckMatchedUnits checks a document's quantities again once its lines have become those of its order. That has
+// multiplied the quantities of bundles, and may have joined lines of one SKU.
+func CheckMatchedUnits(level uint8, lines []event.Line) error {
+	for _, l := range lines {
+		if level >= feature.WideSums && l.Quantity > event.MaxQuantity {
+			return operators.Rejectf(event.CodeQuantityLarge, "line %d of the order: quantity %d, at most %d", l.Line, l.Quantity, event.MaxQuantity)
+		}
+	}
+	return nil
+}
+
+// CheckMatchedWorth does the same for a document whose own prices count. Lines that were joined have the price of the last.
+func CheckMatchedWorth(level uint8, lines []event.Line) error {
+	var worth Worth
+	for _, l := range lines {
+		worth.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
+	}
+	if level >= feature.WideSums && worth.sum.Exceeds(MaxWorth.Widen()) {
+		return operators.Rejectf(event.CodeAmount, "as lines of its order it would be worth %s, at most %s; give each SKU one price", worth.sum, MaxWorth)
+	}
+	return nil
+}
+
+// PriceSubstitute returns a substitute's unit price: its own, or that at which it costs what was paid for the replaced goods.
+func PriceSubstitute(level uint8, sub *event.Substitute, paid state.Decimal) (state.Decimal, error) {
+	if sub.UnitPrice != 0 {
+		return sub.UnitPrice, nil
+	}
+	exact := (paid / state.Decimal(sub.Quantity)).Times(event.Scale(sub.Decimals))
+	if level >= feature.WideSums && exact.Exceeds(MaxWorth.Widen()) {
+		return 0, operators.Rejectf(event.CodeAmount, "substitute %s: a whole unit would cost %s, at most %s", sub.SKU, exact, MaxWorth)
+	}
+	price, _ := exact.Narrow() // it wraps only at an earlier level
+	return price, nil
+}
