@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -41,6 +42,7 @@ type Session struct {
 
 	closeTimer operators.Timer `name:"close" call:"closeSession"` // ends the grace, or abandons the session
 	stepTimer  operators.Timer `name:"step" call:"sendTallies"`   // id: the next tally to send
+	zoneTimer  operators.Timer `name:"zones" call:"findZones"`    // id: the next reader
 }
 
 // Codes of rejected events.
@@ -249,12 +251,31 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 	}
 	s.Status = StatusComparing
 	o.count.Set(c, "", s)
-	o.Readers.Scan(c, "", func(_ string, r *event.Reader) bool {
-		if r.Location == s.Location && r.Role == event.RoleShelf && r.Zone != "" && r.Pool != "" {
+	return o.findZones(c, "")
+}
+
+// Limit (rfid): Antennas that one step reads to find the zones of a count's location.
+// Beyond (steps): The count is compared with the book after the last step.
+const stepReaders = 1024
+
+// findZones notes the zones of the session's location that name a pool, from a reader's row on. Then it begins to send the tallies.
+func (o *Session) findZones(c operators.Context, from string) error {
+	s, seen, next := o.loadCount(c), 0, ""
+	c.ScanBroadcast(o.Readers.Table, "", from, func(row string, value state.Visitable) bool {
+		if seen == stepReaders && c.Level() >= feature.SteppedScans {
+			next = row
+			return false
+		}
+		seen++
+		if r := value.(*event.Reader); r.Location == s.Location && r.Role == event.RoleShelf && r.Zone != "" && r.Pool != "" {
 			o.zones.Set(c, r.Zone, event.ZoneTags{Zone: r.Zone, Pool: r.Pool})
 		}
 		return true
 	})
+	if next != "" {
+		o.zoneTimer.Set(c, next, operators.NextStep(c))
+		return nil
+	}
 	return o.sendTallies(c, "")
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/testing/storytest"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -86,5 +87,31 @@ func TestOldStockWithoutProductIsListedOnceItMoves(t *testing.T) {
 		if len(items) != 1 || items[0].SKU != "A" {
 			t.Fatalf("items of L%d = %+v; want A", i, items)
 		}
+	}
+}
+
+// The antenna that names the zone's pool sorts after those of all other stores.
+func TestZonesAreFoundInSteps(t *testing.T) {
+	var rows []int
+	for _, readers := range []int{1100, 3300} {
+		s := newStore(t, 1)
+		for i := range readers {
+			s.sendEvent("reader", &event.Reader{Reader: fmt.Sprint("R", i), Location: "other", Role: event.RoleShelf, Zone: "floor"})
+		}
+		s.sendEvent("reader", &event.Reader{Reader: "Z", Location: "M", Role: event.RoleShelf, Zone: "back", Pool: "reserve"})
+		s.sendEvent("product", &event.Product{SKU: "S", GTIN: makeGTIN(1)})
+		s.sendEvent("count.started", &event.CountStarted{Session: "C", Location: "M"})
+		s.sendEvent("tags.read", &event.TagsRead{Reader: "H", Session: "C", Zone: "back", Reads: makeReads(1, 1, 5)})
+		s.sendEvent("count.ended", &event.CountEnded{Session: "C"})
+		s.Peak = core.Peak{}
+		s.stepClock(state.Minute)
+		rows = append(rows, s.Peak.Rows)
+		a := askStage[shelf.CountAnswer](s, stores.StageCount, "count", "C", &shelf.Question{})
+		if items := a.Page.Items; a.Count.Status != shelf.StatusDone || len(items) != 1 || items[0].Zones[0].Pool != "reserve" {
+			t.Errorf("count = %+v of %+v; want it done, with tags in the pool reserve", a.Count, items)
+		}
+	}
+	if t.Log(rows); rows[1] > rows[0] {
+		t.Errorf("rows of one message = %v; want no more with three times the readers", rows)
 	}
 }

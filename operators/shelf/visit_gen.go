@@ -82,6 +82,7 @@ func (o *Session) Declare(d *operators.Declaration) {
 	o.coverage = operators.Keeps[Coverage](d, "coverage", operators.Lifetime(tagsKept))
 	o.closeTimer = operators.OnTimer(d, "close", operators.LogClock, o.closeSession)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.sendTallies)
+	o.zoneTimer = operators.OnTimer(d, "zones", operators.LogClock, o.findZones)
 	o.declareMore(d)
 }
 
