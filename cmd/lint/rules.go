@@ -56,7 +56,7 @@ var layers = []struct {
 	{"operators/policy", []string{"state", "operators", "operators/event", "operators/reference", "operators/identity/matching"}},
 	{"operators/identity/matching/...", []string{"state", "operators/identity/matching"}},
 	{"operators/identity", []string{"state", "operators", "operators/event", "operators/reference", "operators/policy"}},
-	{"operators/inventory", []string{"state", "operators", "operators/event", "operators/atlas", "operators/placeset", "operators/bidprice", "operators/hold", "operators/reference", "operators/policy", "operators/rates", "operators/identity"}},
+	{"operators/inventory", []string{"state", "operators", "operators/event", "operators/order/sourcing", "operators/atlas", "operators/placeset", "operators/bidprice", "operators/hold", "operators/reference", "operators/policy", "operators/rates", "operators/identity"}},
 	{"operators/order/terms", []string{"state", "operators/event", "operators/identity"}},
 	{"operators/order/sourcing", []string{"state", "operators", "operators/event", "operators/atlas", "operators/placeset", "operators/hold", "operators/policy", "operators/rates", "operators/reference", "operators/order/terms"}},
 	{"operators/order/explanation", []string{"state", "operators", "operators/event", "operators/policy", "operators/reference", "operators/order/sourcing"}},

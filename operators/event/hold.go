@@ -224,11 +224,39 @@ type BackorderRequested struct {
 	SKU      string `v:"sku"`
 	Line     int64  `v:"line"`
 	Quantity int64  `v:"quantity"`
+
+	Terms    *BackorderTerms `v:"terms" since:"feature.FittingWakes" rare:"true"`     // nil keeps those that the line has
+	FullDays []string        `v:"full_days" since:"feature.FittingWakes" rare:"true"` // keys of the capacities that a woken order has found used up
+}
+
+// BackorderTerms are what decides from which places and pools a waiting order may take units.
+type BackorderTerms struct {
+	Channel       string       `v:"channel"`
+	Currency      string       `v:"currency"`
+	Location      string       `v:"location"`
+	Destination   *Destination `v:"destination"`
+	PromisedBy    state.Time   `v:"promised_by"`
+	Pickup        *Pickup      `v:"pickup"` // as it was placed: an order may leave a store that was chosen for it
+	Service       string       `v:"service"`
+	LocationGroup string       `v:"location_group"`
+	KnownBuyer    bool         `v:"known_buyer"`
+	Lines         int64        `v:"lines"` // how many the order has
+	IsReservation bool         `v:"reservation"`
+	RejectedBy    []string     `v:"rejected_by"` // some or all of the locations that have rejected it
+}
+
+// NamedStore returns the only location that can serve the order, or "".
+func (t *BackorderTerms) NamedStore() string {
+	if t.Pickup == nil {
+		return ""
+	}
+	return t.Pickup.Location
 }
 
 // BackorderReady ("backorder.ready", SKU → order) says that supply has come; the
 // order starts its next attempt. The line no longer waits then; if the supply
 // did not suffice the order asks again, within a day without losing its turn.
+// From feature.FittingWakes on it always answers, with quantity 0 if it was served.
 type BackorderReady struct {
 	Order string `v:"order"`
 	SKU   string `v:"sku"`

@@ -2483,15 +2483,59 @@ func (x *ShortfallFound) Visit(v state.Visitor) {
 func (x *BackorderRequested) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Order).String(x.SKU).Int(x.Line).Int(x.Quantity))
+		if e.Level() >= feature.FittingWakes && (x.Terms != nil || len(x.FullDays) > 0) {
+			e.End(e.Fields(2).Optional(e, x.Terms != nil, x.Terms).Strings(e, x.FullDays))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Order).String(&x.SKU).Int(&x.Line).Int(&x.Quantity)
+		if d.Level() >= feature.FittingWakes && d.VisitsRare(false) {
+			state.VisitOptional(v, "terms", &x.Terms)
+			state.VisitStrings(v, "full_days", &x.FullDays)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(28 + len(x.Order) + len(x.SKU))
+		if b.Level() >= feature.FittingWakes && (x.Terms != nil || len(x.FullDays) > 0) {
+			b.Add(10).AddStruct(x.Terms != nil, x.Terms).AddStrings(x.FullDays)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("sku", &x.SKU)
 		v.Int("line", &x.Line)
 		v.Int("quantity", &x.Quantity)
+		if v.Level() >= feature.FittingWakes && state.VisitsRare(v, x.Terms != nil || len(x.FullDays) > 0) {
+			state.VisitOptional(v, "terms", &x.Terms)
+			state.VisitStrings(v, "full_days", &x.FullDays)
+		}
+	}
+}
+
+func (x *BackorderTerms) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(12).String(x.Channel).String(x.Currency).String(x.Location).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).
+			Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.LocationGroup).Bool(x.KnownBuyer).Int(x.Lines).Bool(x.IsReservation).Strings(e, x.RejectedBy))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Channel).String(&x.Currency).String(&x.Location)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(1).Int((*int64)(&x.PromisedBy))
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		d.Fields(5).String(&x.Service).String(&x.LocationGroup).Bool(&x.KnownBuyer).Int(&x.Lines).Bool(&x.IsReservation)
+		state.VisitStrings(v, "rejected_by", &x.RejectedBy)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(60+len(x.Channel)+len(x.Currency)+len(x.Location)+len(x.Service)+len(x.LocationGroup)).AddStruct(x.Destination != nil, x.Destination).
+			AddStruct(x.Pickup != nil, x.Pickup).AddStrings(x.RejectedBy)
+	} else {
+		v.String("channel", &x.Channel)
+		v.String("currency", &x.Currency)
+		v.String("location", &x.Location)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		v.String("service", &x.Service)
+		v.String("location_group", &x.LocationGroup)
+		v.Bool("known_buyer", &x.KnownBuyer)
+		v.Int("lines", &x.Lines)
+		v.Bool("reservation", &x.IsReservation)
+		state.VisitStrings(v, "rejected_by", &x.RejectedBy)
 	}
 }
 

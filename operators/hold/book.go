@@ -94,7 +94,7 @@ const (
 	// MaxClaims is how many claims can be open on one resource, beside those that share a row.
 	MaxClaims = 1 << 20
 	// MaxAnswers is how many waiting claims one call answers, and from how
-	// many orders it takes reservations back.
+	// many orders it takes reservations back at most.
 	MaxAnswers = 256
 	// MaxGrantScan bounds the claims that one call scans for grants to repeat.
 	MaxGrantScan = 256

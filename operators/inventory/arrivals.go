@@ -71,15 +71,21 @@ func (o *Operator) describeInbound(r operators.Reader, row *Inbound) event.Inbou
 }
 
 // listInboundAt returns the dated supply of some locations from a key on, the earliest first. Until the index is built, it reads all.
-func (o *Operator) listInboundAt(r operators.Reader, locations []string, from string, status indexState) (list []event.Inbound) {
+// Afterwards it reads at most a number for each location, and reports whether that has left any out.
+func (o *Operator) listInboundAt(r operators.Reader, locations []string, from string, status indexState, most int) (list []event.Inbound, isCut bool) {
 	if !o.inbound.HasRows(r) {
-		return nil
+		return nil, false
 	}
 	keys := map[string]bool{}
 	if status == indexBuilt {
 		for _, location := range locations {
-			prefix := arrivalPrefix(location)
+			prefix, left := arrivalPrefix(location), most
 			o.index.arrivals.ScanFrom(r, prefix, prefix+from[:min(len(from), len(arrivalKey(0)))], func(_ string, a *Arrival) bool {
+				if left == 0 {
+					isCut = true
+					return false
+				}
+				left--
 				keys[a.Inbound] = a.Inbound >= from
 				return true
 			})
@@ -95,7 +101,7 @@ func (o *Operator) listInboundAt(r operators.Reader, locations []string, from st
 			list = append(list, in)
 		}
 	}
-	return list
+	return list, isCut
 }
 
 // findLaterInbound returns the key of the first dated supply that an answer has no room for, or "".
@@ -120,6 +126,7 @@ func (o *Operator) listLaterInbound(c operators.Context, q *event.PlaceQuestion,
 	if later == "" {
 		return nil
 	}
-	list := o.listInboundAt(c, q.Locations, later, status)
+	// Some rows may have the time of the first that is wanted, and be among the earliest all the same.
+	list, _ := o.listInboundAt(c, q.Locations, later, status, 2*MaxInbound)
 	return list[:min(len(list), MaxInbound)]
 }

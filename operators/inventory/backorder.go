@@ -2,13 +2,54 @@ package inventory
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
+
+// Backorder is an order line that waits for supply.
+type Backorder struct {
+	Order    string `v:"order"`
+	Line     int64  `v:"line"`
+	Quantity int64  `v:"quantity"`
+	Number   uint64 `v:"number"` // its turn
+
+	Terms     *event.BackorderTerms `v:"terms" since:"feature.FittingWakes" rare:"true"`      // nil if the order has not sent any
+	NextShelf string                `v:"next_shelf" since:"feature.FittingWakes" rare:"true"` // while it reviews the shelves
+}
+
+// Turn indexes backorders by number.
+type Turn struct {
+	Backorder string `v:"backorder"`
+}
+
+// Woken keeps the turn of a woken backorder, in case the supply does not suffice.
+type Woken struct {
+	Number uint64 `v:"number"`
+
+	Shelf    string `v:"shelf" since:"feature.FittingWakes" rare:"true"`    // the key of the [Offer] that has woken it
+	Units    int64  `v:"units" since:"feature.FittingWakes" rare:"true"`    // that it wanted; 0 once its order has reported back
+	Supplies uint64 `v:"supplies" since:"feature.FittingWakes" rare:"true"` // of the [Backlog] at that time
+}
+
+// Backlog is the state of the backorders' queue.
+type Backlog struct {
+	Last   uint64     `v:"last"`   // number given last
+	Served uint64     `v:"served"` // last number woken for the current supply, below feature.FittingWakes
+	Retry  state.Time `v:"retry"`  // time of the next rescan
+	Pause  state.Time `v:"pause"`  // current backoff
+	Units  int64      `v:"units"`  // that wait
+
+	Supplies uint64     `v:"supplies" since:"feature.FittingWakes" rare:"true"` // how often units were offered anew
+	Review   state.Time `v:"review" since:"feature.FittingWakes" rare:"true"`   // when all shelves are next offered
+}
+
+func backorderKey(order string, line int64) string {
+	return operators.RowKey(order, strconv.FormatInt(line, 10))
+}
 
 // updateBackorder queues an order line for supply, first come, first served, or withdraws it. A
 // woken line that returns keeps its turn and is retried the next day.
@@ -16,11 +57,15 @@ func (o *Operator) updateBackorder(c operators.Context, e *event.BackorderReques
 	if e.Quantity < 0 || e.Quantity > MaxQuantity {
 		return quantityInvalid(e.Quantity)
 	}
-	key := operators.RowKey(e.Order, strconv.FormatInt(e.Line, 10))
+	key := backorderKey(e.Order, e.Line)
+	if c.Level() >= feature.FittingWakes {
+		o.beginWake(c).updateLine(key, e)
+		return nil
+	}
 	b, waits := o.backorders.Get(c, key)
 	if e.Quantity == 0 {
 		if waits {
-			o.deleteBackorder(c, key, b.Number)
+			o.deleteBackorder(c, key, &b)
 			o.addBacklogUnits(c, -b.Quantity)
 			return nil
 		}
@@ -41,9 +86,43 @@ func (o *Operator) updateBackorder(c operators.Context, e *event.BackorderReques
 	return nil
 }
 
+// updateLine is updateBackorder from feature.FittingWakes on.
+func (w *waker) updateLine(key string, e *event.BackorderRequested) {
+	o, c := w.o, w.c
+	b, waits := o.backorders.Get(c, key)
+	told, wasWoken := o.woken.Get(c, key)
+	switch {
+	case told.Units > 0:
+		w.takeReport(key, told, e)
+	case wasWoken && told.Shelf == "" && !waits: // it was woken at an earlier level, and no offer follows it
+		o.supplyTimer.Set(c, "", c.LogTime())
+	}
+	if waits {
+		o.deleteBackorder(c, key, &b) // new terms may move it to another queue
+	}
+	o.addBacklogUnits(c, e.Quantity-b.Quantity)
+	if e.Quantity == 0 {
+		return
+	}
+	if !waits {
+		b = Backorder{Order: e.Order, Line: e.Line, Number: o.assignTurn(c, key)}
+	}
+	b.Quantity, b.Terms, b.NextShelf = e.Quantity, cmp.Or(e.Terms, b.Terms), ""
+	o.backorders.Set(c, key, b)
+	o.findTurns(b.queueName()).Set(c, b.turnKey(), Turn{Backorder: key})
+	o.scheduleDailyReview(c)
+
+	// An order that has just seen all units and taken none would only be woken again, and so on for ever.
+	if q, _ := o.backlog.Get(c, ""); told.Units == 0 || e.Quantity < told.Units || q.Supplies != told.Supplies {
+		w.reviewLine(key, b)
+	}
+}
+
+func (b *Backorder) turnKey() string { return b.queueName() + operators.RowNumber(b.Number) }
+
 // Limits of waking backorders.
 const (
-	// MaxWoken is how many backorders one call wakes.
+	// MaxWoken is how many backorders one call wakes, below feature.FittingWakes.
 	MaxWoken = 256
 	// RetryBackorders delays waking backorders for units that a replanning order released. An order
 	// that can't use them would hold and release them again, so the delay doubles up to MaxRetry,
@@ -72,13 +151,13 @@ func (o *Operator) addBacklogUnits(c operators.Context, more int64) {
 	}
 }
 
-func (o *Operator) deleteBackorder(c operators.Context, key string, number uint64) {
+func (o *Operator) deleteBackorder(c operators.Context, key string, b *Backorder) {
 	o.backorders.Delete(c, key)
-	o.turns.Delete(c, operators.RowNumber(number))
+	o.findTurns(b.queueName()).Delete(c, b.turnKey())
 }
 
-// Ids of the supply timers that rescan the whole backlog. The empty id resumes where the last call
-// stopped.
+// Ids of the supply timers that rescan the whole backlog. Below feature.FittingWakes the empty id
+// resumes where the last call stopped.
 const (
 	timerRetry    = "retry"
 	timerTomorrow = "tomorrow" // a place may send parcels again, or a rule may have gone
@@ -87,6 +166,9 @@ const (
 // serveBacklog handles the supply timer.
 func (o *Operator) serveBacklog(c operators.Context, id string) error {
 	operators.EndImport(c)
+	if c.Level() >= feature.FittingWakes {
+		return o.reviewShelves(c, "")
+	}
 	q, _ := o.backlog.Get(c, "")
 	if id != "" {
 		q.Served = 0
@@ -95,7 +177,7 @@ func (o *Operator) serveBacklog(c operators.Context, id string) error {
 	return nil
 }
 
-// wakeBackorders wakes backorders in turn until they use up the ATP.
+// wakeBackorders wakes backorders in turn until they use up the ATP, below feature.FittingWakes.
 func (tx *txn) wakeBackorders(q Backlog) {
 	units := tx.totalATP()
 	var keys []string
@@ -113,7 +195,7 @@ func (tx *txn) wakeBackorders(q Backlog) {
 		units -= b.Quantity
 		q.Units -= b.Quantity
 		q.Served = b.Number
-		tx.o.deleteBackorder(tx.c, key, b.Number)
+		tx.o.deleteBackorder(tx.c, key, &b)
 		tx.o.woken.Set(tx.c, key, Woken{Number: b.Number})
 		tx.o.BackorderReady.Emit(tx.c, b.Order, &event.BackorderReady{Order: b.Order, SKU: tx.c.Key(), Line: b.Line})
 	}
@@ -121,69 +203,4 @@ func (tx *txn) wakeBackorders(q Backlog) {
 		tx.o.supplyTimer.Set(tx.c, "", tx.c.LogTime())
 	}
 	tx.o.backlog.Set(tx.c, "", q)
-}
-
-// Limits of restock notices.
-const (
-	// MaxWatchers bounds the subscribers of an SKU.
-	MaxWatchers = 10_000
-	// WatchersKept is the lifetime of a subscription.
-	WatchersKept = 92 * state.Day
-	// NoticeBatch notices are sent together. The next batch follows after NoticeInterval, while stock
-	// lasts.
-	NoticeBatch    = 100
-	NoticeInterval = state.Minute
-)
-
-// Watcher is a customer's subscription to a restock notice.
-type Watcher struct {
-	Since state.Time `v:"since"` // log time
-}
-
-// updateWatcher subscribes or unsubscribes a customer, or answers at once if there is stock.
-func (o *Operator) updateWatcher(c operators.Context, e *event.StockAwaited) error {
-	switch {
-	case e.Gone:
-		o.watchers.Delete(c, e.Customer)
-	case o.beginRead(c).totalATP() > 0:
-		o.Replenished.Emit(c, e.Customer, &event.StockReplenished{SKU: c.Key(), Already: true})
-	case o.watchers.Count(c) < MaxWatchers:
-		o.watchers.Set(c, e.Customer, Watcher{Since: c.LogTime()})
-	}
-	return nil
-}
-
-func (tx *txn) totalATP() int64 {
-	shelves, n := tx.finder.listFullest(0)
-	for _, row := range shelves {
-		n += tx.rules.atp(row)
-	}
-	return n
-}
-
-// notifyWatchers notifies a batch of subscribers, oldest first.
-func (o *Operator) notifyWatchers(c operators.Context, _ string) error {
-	if o.beginRead(c).totalATP() == 0 {
-		return nil
-	}
-	type watcher struct {
-		customer string
-		since    state.Time
-	}
-	var all []watcher
-	o.watchers.Scan(c, "", func(customer string, w *Watcher) bool {
-		all = append(all, watcher{customer, w.Since})
-		return true
-	})
-	slices.SortFunc(all, func(a, b watcher) int {
-		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.customer, b.customer))
-	})
-	for _, w := range all[:min(len(all), NoticeBatch)] {
-		o.watchers.Delete(c, w.customer)
-		o.Replenished.Emit(c, w.customer, &event.StockReplenished{SKU: c.Key()})
-	}
-	if len(all) > NoticeBatch {
-		o.restockTimer.Set(c, "", c.LogTime()+NoticeInterval)
-	}
-	return nil
 }

@@ -109,10 +109,19 @@ func (tx *txn) storeShelf(sh *shelf) {
 	}
 }
 
+// stepReclaimed is small because each order that loses units may be decided again within the same message.
+//
+// Limit (stock): Orders from which one step takes back reserved units that are gone.
+// Beyond (steps): The others follow at once.
+const stepReclaimed = 32
+
 // reclaimShortfalls takes reservations back, the newest first, where less is on hand than
 // is reserved.
 func (tx *txn) reclaimShortfalls() {
 	budget := hold.MaxAnswers
+	if tx.c.Level() >= feature.SteppedScans {
+		budget = stepReclaimed
+	}
 	for i := 0; i < len(tx.shelves); i++ {
 		sh := tx.shelves[i]
 		short := sh.row.Marks.Reserved - sh.row.OnHand
@@ -272,10 +281,18 @@ func (tx *txn) announceSupply() {
 			q.Retry = tx.c.LogTime() + q.Pause
 			tx.o.backlog.Set(tx.c, "", q)
 			tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry)
+		} else if tx.c.Level() >= feature.FittingWakes { // supply has set the time, but no timer
+			tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry)
 		}
 		return
 	}
 	q.Served, q.Pause, q.Retry = 0, 0, tx.c.LogTime()+RetryBackorders
+	if tx.c.Level() >= feature.FittingWakes {
+		q.Supplies++
+		tx.o.backlog.Set(tx.c, "", q)
+		tx.waker.begin().offerSupply()
+		return
+	}
 	tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry) // for orders that return after others were woken
 	if operators.IsImport(tx.c) {                   // the orders are live, so they are woken in a call of their own
 		tx.o.backlog.Set(tx.c, "", q)

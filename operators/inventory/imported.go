@@ -27,7 +27,7 @@ func (o *Operator) importCount(c operators.Context, e *event.StockCounted) error
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}
-	tx.applyCount(sh, e.Quantity, at, document)
+	tx.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: document, IsImported: true})
 	return tx.commit()
 }
 

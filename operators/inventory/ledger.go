@@ -32,6 +32,9 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 	if account != &tx.accounts.Shrink && account != &tx.accounts.Found {
 		sh.carried, sh.carriedAt = sh.carried+units, at
 	}
+	if at < sh.row.Moved {
+		tx.addToPendingCount(sh, units, at)
+	}
 	m, _ := tx.readMovement(sh, at)
 	m.Delta += units
 	sh.row.Moved = max(sh.row.Moved, at)
@@ -135,15 +138,7 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}
-	opening := neverStocked(last)
-	tx.applyCount(sh, e.Quantity, at, e.Document)
-	expected := e.Quantity - last.Difference
-	if c.Level() >= feature.Deficits {
-		expected = max(0, expected) // a deficit had its own alert
-	}
-	if expected != e.Quantity && !opening {
-		tx.alertDiscrepancy(sh, expected, e.Quantity, e.Document)
-	}
+	tx.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document})
 	return tx.commit()
 }
 
@@ -283,9 +278,8 @@ func (tx *txn) storeMovement(sh *shelf, at state.Time, m Movement) {
 	sh.row.Movements = string(binary.AppendVarint(binary.AppendVarint(packed, m.Delta), m.Found))
 }
 
-// listMovements returns a shelf's movements after an event time, in the order of their times.
-func (tx *txn) listMovements(sh *shelf, after state.Time) []datedMovement {
-	var list []datedMovement
+// listPackedMovements returns the movements after an event time that are in a shelf's own row.
+func (tx *txn) listPackedMovements(sh *shelf, after state.Time) (list []datedMovement) {
 	for rest := sh.row.Movements; rest != ""; {
 		at, expires, size := cutMovement(rest)
 		if at > after && expires > tx.c.LogTime() {
@@ -293,6 +287,12 @@ func (tx *txn) listMovements(sh *shelf, after state.Time) []datedMovement {
 		}
 		rest = rest[size:]
 	}
+	return list
+}
+
+// listMovements returns a shelf's movements after an event time, in the order of their times.
+func (tx *txn) listMovements(sh *shelf, after state.Time) []datedMovement {
+	list := tx.listPackedMovements(sh, after)
 	tx.o.movements.ScanFrom(tx.c, sh.at.Key(), movementKey(sh.at, after+1), func(key string, m *Movement) bool {
 		list = append(list, datedMovement{Movement: *m, at: parseMovementTime(key)})
 		return true

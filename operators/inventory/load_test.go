@@ -32,6 +32,18 @@ func newCrowd(t testing.TB, onHand int64) *crowd {
 func (c *crowd) tell(kind string, e state.Visitable) map[string]int {
 	c.t.Helper()
 	effects, err := c.rig.Tell(kind, e, operatortest.Envelope{})
+	return c.countEffects(kind, effects, err)
+}
+
+// step is tell for the clock.
+func (c *crowd) step(d state.Time) map[string]int {
+	c.t.Helper()
+	effects, err := c.rig.Step(d)
+	return c.countEffects("clock", effects, err)
+}
+
+func (c *crowd) countEffects(kind string, effects *operatortest.Effects, err error) map[string]int {
+	c.t.Helper()
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -129,6 +141,7 @@ func TestManyAreServed(t *testing.T) {
 			c.tell("backorder.asked", &event.BackorderRequested{Order: fmt.Sprint("o", i), SKU: sku, Line: 1, Quantity: 1})
 		}
 		got := c.tell("stock.received", &event.StockReceived{SKU: sku, Location: "a", Quantity: many})
+		got["backorder.ready"] += c.step(state.Second)["backorder.ready"]
 		if got["backorder.ready"] != many || c.ledger().Backorders != 0 {
 			t.Errorf("effects = %v, %d left; want %d told", got, c.ledger().Backorders, many)
 		}

@@ -110,6 +110,20 @@ type Operator struct {
 	stocktakings     operators.Table[Stocktaking]                        `name:"stocktaking" rows:"1"`
 	stocktakingTimer operators.Timer                                     `name:"stocktaking" call:"continueStocktaking"`
 
+	// For waking backorders; see wake.go.
+	Services    operators.Broadcast[event.DeliveryService] `name:"delivery_services"`
+	boundTurns  operators.Table[Turn]                      `name:"bound_turns" rows:"MaxBackorders"`      // by store or location group, and number
+	offers      operators.Table[Offer]                     `name:"offers" lifetime:"offerKept"`           // as shelves
+	offerTimer  operators.Timer                            `name:"offer" call:"continueOffer"`            // id: its row
+	lineTimer   operators.Timer                            `name:"line_review" call:"continueLineReview"` // id: the backorder's row
+	reviewTimer operators.Timer                            `name:"shelf_review" call:"reviewShelves"`     // id: the next shelf
+
+	// For work that goes on in steps.
+	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"` // as shelves
+	countTimer    operators.Timer               `name:"count" call:"continueCount"`       // id: its row
+	noticeRound   operators.Table[NoticeRound]  `name:"notice_round" rows:"1"`
+	noticeTimer   operators.Timer               `name:"notice_round" call:"continueNotices"`
+
 	book        hold.Book                    `opts:"part"`
 	shelves     shelfStore                   `opts:"part"`
 	movements   operators.Table[Movement]    `name:"movements" lifetime:"MovementsKept"` // by location, pool and event time; see ledger.go
@@ -178,6 +192,8 @@ const (
 	MaxBackorders = 1 << 20
 	// WokenKept is how long a woken backorder keeps its turn.
 	WokenKept = state.Day
+	// offerKept outlasts the time between two reviews of the shelves.
+	offerKept = 2 * state.Day
 	// ConditionKept is how long an open condition suppresses its alert.
 	ConditionKept = 31 * state.Day
 	// UnmetKept is how long unmet demand is known, by day.
@@ -299,33 +315,6 @@ func (t *Transfer) Coming() int64 {
 type Inbound struct {
 	Document string         `v:"document"` // of a transfer
 	Ordered  *event.Inbound `v:"ordered" since:"feature.SupplierOrders" rare:"true"`
-}
-
-// Backorder is an order line that waits for supply.
-type Backorder struct {
-	Order    string `v:"order"`
-	Line     int64  `v:"line"`
-	Quantity int64  `v:"quantity"`
-	Number   uint64 `v:"number"` // its turn
-}
-
-// Turn indexes backorders by number.
-type Turn struct {
-	Backorder string `v:"backorder"`
-}
-
-// Woken keeps the turn of a woken backorder, in case the supply does not suffice.
-type Woken struct {
-	Number uint64 `v:"number"`
-}
-
-// Backlog is the state of the backorders' queue.
-type Backlog struct {
-	Last   uint64     `v:"last"`   // number given last
-	Served uint64     `v:"served"` // last number woken for the current supply
-	Retry  state.Time `v:"retry"`  // time of the next rescan
-	Pause  state.Time `v:"pause"`  // current backoff
-	Units  int64      `v:"units"`  // that wait
 }
 
 // Condition is an alerted state that has not ended.

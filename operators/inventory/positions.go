@@ -52,7 +52,10 @@ func (tx *txn) listOrderedAt(shelves []*Shelf) []event.Inbound {
 	if status == indexMissing {
 		tx.indexer.beginIndex()
 	}
-	coming := tx.o.listInboundAt(tx.c, locations, "", status)
+	coming, isCut := tx.o.listInboundAt(tx.c, locations, tx.o.findReviewedStart(tx.c), status, maxReviewedArrivals/max(1, len(locations)))
+	if isCut {
+		operators.CountForgotten(tx.c, "reviewed_arrivals", 1)
+	}
 	return slices.DeleteFunc(coming, func(in event.Inbound) bool { return in.SupplierOrder == "" })
 }
 

@@ -2,11 +2,14 @@ package inventory
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
 
@@ -231,12 +234,32 @@ func (o *Operator) reviewSupplierOrder(c operators.Context, key string) error {
 	return nil
 }
 
-// listOrdered returns all goods that are on order, the earliest first.
-func (o *Operator) listOrdered(r operators.Reader) (list []event.Inbound) {
-	if !o.inbound.HasRows(r) {
+// maxReviewedArrivals keeps the earliest, because goods that come last do least against a shortage.
+//
+// Limit (stock): Open transfers and supplier orders of an SKU that a review reads for 128 of its places, the earliest first.
+// Beyond (forgets reviewed_arrivals): Later goods do not count as on order. Each such reading is counted once.
+const maxReviewedArrivals = 2048
+
+// findReviewedStart returns the key of the first dated supply that a review has not given up on.
+func (o *Operator) findReviewedStart(c operators.Context) string {
+	return arrivalKey(c.LogTime() - policy.Stock(c, o.Policies).Stock.Proposals.LeadTime)
+}
+
+// listOrdered returns the goods that are on order for a review, the earliest first.
+func (o *Operator) listOrdered(c operators.Context) (list []event.Inbound) {
+	if !o.inbound.HasRows(c) {
 		return nil
 	}
-	o.inbound.Scan(r, "", func(_ string, in *Inbound) bool {
+	from, left := "", math.MaxInt
+	if c.Level() >= feature.SteppedScans {
+		from, left = o.findReviewedStart(c), maxReviewedArrivals
+	}
+	o.inbound.ScanFrom(c, "", from, func(_ string, in *Inbound) bool {
+		if left == 0 {
+			operators.CountForgotten(c, "reviewed_arrivals", 1)
+			return false
+		}
+		left--
 		if in.Ordered != nil {
 			list = append(list, *in.Ordered)
 		}

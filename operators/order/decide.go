@@ -138,11 +138,13 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		d.rows.setLine(line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
-			d.waiting = append(d.waiting, event.BackorderRequested{
-				Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered})
-		} else if want.Waited && (line.Cancelled > 0 || len(line.Former) > 0) {
-			// A change of the backorder may have crossed the supply notice, in which case the SKU queued it
-			// again.
+			ask := event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered}
+			if want.Waited && d.level >= feature.FittingWakes {
+				ask.FullDays = d.rows.listFullDays()
+			}
+			d.waiting = append(d.waiting, ask)
+		} else if want.Waited && (line.Cancelled > 0 || len(line.Former) > 0 || d.level >= feature.FittingWakes) {
+			// The SKU waits for an answer to its supply notice. It may also have queued the line again, if a change crossed that.
 			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line})
 		}
 		if open > 0 && d.head.Attempt > 1 {
@@ -274,7 +276,12 @@ func (d *decision) finishAttempt(expires state.Time) {
 		d.Resume.Emit(d.c, d.c.Key(), &Resumed{Row: resumeRest})
 		return
 	}
+	var terms *event.BackorderTerms
 	for i := range d.waiting {
+		if terms == nil {
+			terms = d.rows.describeWait(d.rejections)
+		}
+		d.waiting[i].Terms = terms
 		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
 	}
 	d.parking.resumeParked(d.c)

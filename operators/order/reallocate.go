@@ -195,9 +195,10 @@ func (ra *reallocator) stopWaiting() {
 
 // askBackorders asks for every line that waits.
 func (ra *reallocator) askBackorders() {
+	terms := ra.rows.describeWait(ra.rejections)
 	for _, l := range ra.rows.listLines(nil) {
 		if l.Backordered > 0 {
-			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered})
+			ra.AskBackorder.Emit(ra.c, l.SKU, &event.BackorderRequested{Order: ra.c.Key(), SKU: l.SKU, Line: l.Line, Quantity: l.Backordered, Terms: terms})
 		}
 	}
 }

@@ -1,0 +1,121 @@
+package inventory
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/hold"
+	"anabranch.dev/state"
+)
+
+// A count applies as of its event time, so the movements since then are added to it. A busy shelf may have had any number.
+// From feature.SteppedScans on they are added in steps, and the book stays as it was until the last.
+//
+// Invariant: Book is the count plus all movements up to Through, also those that arrive between the steps.
+
+// PendingCount is a count that has yet to be applied.
+type PendingCount struct {
+	Location   string     `v:"location"`
+	Pool       string     `v:"pool"`
+	Quantity   int64      `v:"quantity"`
+	Time       state.Time `v:"time"` // event time
+	Document   string     `v:"document"`
+	IsImported bool       `v:"imported"` // it raises no alert
+	Book       int64      `v:"book"`
+	Through    state.Time `v:"through"` // event time
+}
+
+// Limit (stock): Later movements that one step adds to a count.
+// Beyond (steps): The count takes effect after the last step.
+const stepMovements = 512
+
+// isOlderThan reports whether another count stands in its place. Of two at one time the greater document number does.
+func (k *PendingCount) isOlderThan(at state.Time, document string) bool {
+	return at != 0 && (k.Time < at || k.Time == at && k.Document < document)
+}
+
+// beginCount applies a count that is not older than the shelf's last, at once or in steps.
+func (tx *txn) beginCount(sh *shelf, k PendingCount) {
+	k.Location, k.Pool, k.Book, k.Through = sh.at.Location, sh.at.Pool, k.Quantity, k.Time
+	if isLeft := tx.addMovementsStep(sh, &k); !isLeft {
+		tx.finishCount(sh, &k)
+		return
+	}
+	if other, _ := tx.o.pendingCounts.Get(tx.c, sh.at.Key()); !k.isOlderThan(other.Time, other.Document) {
+		tx.postponeCount(sh, k)
+	}
+}
+
+func (tx *txn) postponeCount(sh *shelf, k PendingCount) {
+	tx.o.pendingCounts.Set(tx.c, sh.at.Key(), k)
+	tx.o.countTimer.Set(tx.c, sh.at.Key(), operators.NextStep(tx.c))
+}
+
+// continueCount takes the next step of a shelf's pending count, unless a newer one has overtaken it.
+func (o *Operator) continueCount(c operators.Context, key string) error {
+	k, isPending := o.pendingCounts.Get(c, key)
+	if !isPending {
+		return nil
+	}
+	o.pendingCounts.Delete(c, key)
+	tx := o.beginTxn(c)
+	sh := tx.loadShelf(hold.Place{Location: k.Location, Pool: k.Pool})
+	if k.isOlderThan(sh.row.Counted, sh.row.CountDocument) {
+		return nil
+	}
+	if isLeft := tx.addMovementsStep(sh, &k); isLeft {
+		tx.postponeCount(sh, k)
+		return nil
+	}
+	tx.finishCount(sh, &k)
+	return tx.commit()
+}
+
+// addMovementsStep adds one step of movements to a count, if more than that are left, and reports whether it has.
+func (tx *txn) addMovementsStep(sh *shelf, k *PendingCount) (isLeft bool) {
+	if k.Through >= sh.row.Moved || tx.c.Level() < feature.SteppedScans {
+		return false
+	}
+	var sum int64
+	seen, through := 0, k.Through
+	tx.o.movements.ScanFrom(tx.c, sh.at.Key(), movementKey(sh.at, k.Through+1), func(key string, m *Movement) bool {
+		if isLeft = seen == stepMovements; !isLeft {
+			seen, sum, through = seen+1, sum+m.Delta, parseMovementTime(key)
+		}
+		return !isLeft
+	})
+	if !isLeft {
+		return false
+	}
+	for _, m := range tx.listPackedMovements(sh, k.Through) {
+		if m.at <= through {
+			sum += m.Delta
+		}
+	}
+	k.Book, k.Through = k.Book+sum, through
+	return true
+}
+
+// addToPendingCount keeps the invariant for a movement that is older than the shelf's latest.
+func (tx *txn) addToPendingCount(sh *shelf, units int64, at state.Time) {
+	if tx.c.Level() < feature.SteppedScans || !tx.o.pendingCounts.HasRows(tx.c) {
+		return
+	}
+	if k, isPending := tx.o.pendingCounts.Get(tx.c, sh.at.Key()); isPending && k.Time <= at && at <= k.Through {
+		k.Book += units
+		tx.o.pendingCounts.Set(tx.c, sh.at.Key(), k)
+	}
+}
+
+// finishCount applies a count with the movements that are left, and alerts if it differs from the book.
+func (tx *txn) finishCount(sh *shelf, k *PendingCount) {
+	opening := neverStocked(&sh.row)
+	tx.applyCount(sh, k.Book, k.Through, k.Document)
+	sh.row.Counted = k.Time
+	expected := k.Quantity - sh.row.Difference
+	if tx.c.Level() >= feature.Deficits {
+		expected = max(0, expected) // a deficit had its own alert
+	}
+	if expected != k.Quantity && !opening && !k.IsImported {
+		tx.alertDiscrepancy(sh, expected, k.Quantity, k.Document)
+	}
+}

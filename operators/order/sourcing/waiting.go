@@ -1,0 +1,87 @@
+package sourcing
+
+import (
+	"slices"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
+	"anabranch.dev/operators/placeset"
+	"anabranch.dev/operators/policy"
+)
+
+// DescribeWait returns what decides where a request may be served, for the SKUs that it waits for. Whatever [assessor]
+// reads of a request must be set here and read in [Screen.Admits]. Otherwise a backorder could sleep beside units that it may take.
+func (r *Request) DescribeWait(rejectedBy []string) *event.BackorderTerms {
+	return &event.BackorderTerms{
+		Channel: r.Channel, Currency: r.Currency, Location: r.Location, Destination: r.Destination, PromisedBy: r.PromisedBy,
+		Pickup: r.Pickup, Service: r.Service, LocationGroup: r.LocationGroup,
+		KnownBuyer: r.KnownBuyer, Lines: r.LineCount, IsReservation: r.IsReservation, RejectedBy: rejectedBy,
+	}
+}
+
+// Screen tells an SKU whether a waiting order could take the units of a shelf, by the code that will decide the order.
+// Set the tables of its Network once, and call [Screen.Begin] in every call that uses it.
+type Screen struct {
+	Network  Network
+	Policies operators.Broadcast[event.Policy]
+
+	version  operators.BroadcastVersion
+	policy   *event.AllocationPolicy
+	compiler policy.Compiler
+	rules    RuleCache
+	market   Market
+	order    waitingOrder
+	ruleWork uint64 // since Begin
+}
+
+// Begin brings the screen up to date with the broadcast tables.
+func (s *Screen) Begin(r operators.Reader) {
+	s.ruleWork = 0
+	if isChanged := s.version.Update(r); isChanged {
+		s.policy = policy.Allocation(r, s.Policies).Allocation
+		s.Network.Refresh(r, false) // a low score only ranks a place
+	}
+}
+
+// IsSpent reports whether the rules have had as much work since [Screen.Begin] as one order may give them.
+func (s *Screen) IsSpent() bool { return s.ruleWork >= maxRuleWork }
+
+// Admits reports whether an order could now take an SKU from a pool. fullDays are the capacities that are known to
+// have no parcel left. All others count as free.
+func (s *Screen) Admits(c operators.Context, t *event.BackorderTerms, sku *SKU, at *event.Available, fullDays []string) bool {
+	s.order = waitingOrder{rejectedBy: t.RejectedBy, fullDays: fullDays}
+	m := &s.market
+	m.Request = Request{
+		Terms: terms.Terms{Channel: t.Channel, Currency: t.Currency, Location: t.Location, Destination: t.Destination,
+			PromisedBy: t.PromisedBy, Pickup: t.Pickup, Service: t.Service, LocationGroup: t.LocationGroup},
+		Order: &s.order, Policy: s.policy, Rules: s.rules.Compile(&s.compiler, s.policy), Level: c.Level(),
+		KnownBuyer: t.KnownBuyer, LineCount: t.Lines, IsReservation: t.IsReservation, Store: t.NamedStore(),
+		Started: c.LogTime(), Now: operators.Present(c), MayBeRejected: len(t.RejectedBy) > 0, CapacitiesAsked: true,
+	}
+	why := m.assessor.exclusionReason(m.AssessAlone(c, &s.Network, at.Location), at, sku)
+	if m.Rules != nil {
+		s.ruleWork += m.assessor.rules.work
+	}
+	return why == ""
+}
+
+// waitingOrder implements [Order] for one that holds nothing of what it waits for.
+type waitingOrder struct{ rejectedBy, fullDays []string }
+
+var noParcel, oneParcel = event.Available{}, event.Available{ATP: 1}
+
+func (w *waitingOrder) ReadCapacity(key string) (parcels *event.Available, claimed bool) {
+	if slices.Contains(w.fullDays, key) {
+		return &noParcel, false
+	}
+	return &oneParcel, false
+}
+
+func (w *waitingOrder) IsRejectedBy(location string) bool {
+	return slices.Contains(w.rejectedBy, location)
+}
+
+func (w *waitingOrder) ReadLoads(string) (loads placeset.Loads, isAsked bool) { return loads, false }
+func (w *waitingOrder) HasOwnParcel(string) bool                              { return false }
+func (w *waitingOrder) HasUnitsAt(int, *event.Available) bool                 { return false }
