@@ -70,21 +70,10 @@ func (a *attempt) describeSources() string {
 		}
 		return fmt.Sprintf("split over %d places, cheaper than one", len(used))
 	}
-	if a.market.HasDistances() && !a.market.Rest().HasNearer && (a.isNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
+	if a.market.HasDistances() && !a.market.Rest().HasNearer && (a.market.IsNearest(used[0]) || a.market.NearestWithAll() == used[0]) {
 		return explanation.BecauseNearest
 	}
 	return explanation.BecauseCheapest
-}
-
-// isNearest reports whether this call has chosen a place that is nearer than all others. It is a
-// shortcut that saves most orders the work of [sourcing.Market.NearestWithAll].
-func (a *attempt) isNearest(place int) bool {
-	for k := range a.market.Places {
-		if k != place && a.market.Places[k].Metres <= a.market.Places[place].Metres {
-			return false
-		}
-	}
-	return a.market.HasExactChoice()
 }
 
 // sparesStock reports whether a place that has everything would cost less than the assigned parts, but for its bid prices.
