@@ -18,6 +18,7 @@ type Declaration struct {
 	Shallow      bool // see [ReadsWatermarkOfInput]
 	Ordered      bool // see [OrdersTimers]
 	Grace        state.Time
+	Raised       []RaisedLimit
 }
 
 // On declares an input port and its handler.

@@ -124,7 +124,15 @@ func (c *call) isCallee() bool { return c.callee == nil }
 func (c *call) countEffect() {
 	c.meter.countRows(1)
 	if c.effectCount++; c.effectCount > maxEffects {
-		abortCall(operators.CodeTooManyEmits)
+		c.checkRaisedLimit(operators.CodeTooManyEmits, nil, c.effectCount)
+	}
+}
+
+// checkRaisedLimit follows a call that has passed a usual limit, so that no other pays for the lookup. It aborts
+// the call with code unless the stage has raised that limit to n or more.
+func (c *call) checkRaisedLimit(code string, t *state.Table, n int) {
+	if n > c.stage.Decl.FindRaisedLimit(c.level, code, t) {
+		abortCall(code)
 	}
 }
 
@@ -180,9 +188,12 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 		abortCall(operators.CodeRowTooLarge)
 	case t.Piecemeal && c.meta.hasRow(t, row): // counting would read the table from disk
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && !c.meta.hasRow(t, row):
-		abortCall(operators.CodeTooManyRows)
+		c.checkRaisedLimit(operators.CodeTooManyRows, t, c.CountRows(t)+1)
 	}
-	size := c.checkSize(value, t.Sized, t.MaxBytes, operators.CodeRowTooLarge)
+	size := c.boundSize(value, t.Sized, t.MaxBytes)
+	if size > t.MaxBytes {
+		c.checkRaisedLimit(operators.CodeRowTooLarge, t, size)
+	}
 	c.meter.countRows(1)
 	c.meter.countBytes(size)
 	var expires state.Time
@@ -343,9 +354,17 @@ func (c *call) checkOwnTable(t *state.Table) {
 	}
 }
 
-// checkSize returns an upper bound of v's stored size, trying the cheapest estimate first.
-// It aborts the call with code if the exact size exceeds limit.
+// checkSize is boundSize, but aborts the call with code if the size exceeds limit.
 func (c *call) checkSize(v state.Visitable, sized bool, limit int, code string) int {
+	size := c.boundSize(v, sized, limit)
+	if size > limit {
+		abortCall(code)
+	}
+	return size
+}
+
+// boundSize returns an upper bound of v's stored size, trying the cheapest estimate first. A result above limit is exact.
+func (c *call) boundSize(v state.Visitable, sized bool, limit int) int {
 	if sized {
 		if size := v.(operators.Sized).MostBytes(); size <= limit {
 			return size
@@ -358,11 +377,7 @@ func (c *call) checkSize(v state.Visitable, sized bool, limit int, code string) 
 	if size := c.sizer.measureValue(level, v); size <= limit {
 		return size
 	}
-	size := c.codec.Size(level, v)
-	if size > limit {
-		abortCall(code)
-	}
-	return size
+	return c.codec.Size(level, v)
 }
 
 func isValidKey(key string, level uint8) bool {

@@ -213,7 +213,7 @@ func (c *networkCall) ScanRows(t *state.Table, prefix, from string, fn func(stri
 
 func (c *networkCall) SetRow(t *state.Table, row string, value state.Visitable) {
 	c.cell.Set(t, row, value, 0)
-	if t.MaxRows > 0 && c.cell.Count(t) > t.MaxRows {
+	if t.MaxRows > 0 && c.cell.Count(t) > max(t.MaxRows, c.stage.Decl.FindRaisedLimit(core.Level, operators.CodeTooManyRows, t)) {
 		panic(fmt.Sprintf("table %s: more than %d rows", t, t.MaxRows))
 	}
 }
