@@ -61,6 +61,7 @@ var layers = []struct {
 	{"operators/order/sourcing", []string{"state", "operators", "operators/event", "operators/atlas", "operators/placeset", "operators/hold", "operators/policy", "operators/rates", "operators/reference", "operators/order/terms"}},
 	{"operators/order/explanation", []string{"state", "operators", "operators/event", "operators/policy", "operators/reference", "operators/order/sourcing"}},
 	{"operators/order/trade", []string{"state", "operators", "operators/event", "operators/policy", "operators/rfid/epc", "operators/order/terms"}},
+	{"operators/order/intake", []string{"state", "operators", "operators/event", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order/till", []string{"state", "operators", "operators/event", "operators/identity", "operators/policy", "operators/reference", "operators/order/terms", "operators/order/trade"}},
 	{"operators/order", []string{"state", "operators", "operators/event", "operators/placeset", "operators/bidprice", "operators/hold", "operators/reference", "operators/policy", "operators/identity"}},
 	{"operators/activity", []string{"state", "operators", "operators/event", "operators/hold", "operators/reference", "operators/policy", "operators/identity"}},

@@ -3,6 +3,7 @@ package order
 import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/explanation"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
@@ -29,6 +30,21 @@ type (
 
 // CodeImportConflict refuses a row that contradicts what the cluster has under its number.
 const CodeImportConflict = trade.CodeImportConflict
+
+// These are the types of events that are yet to be applied, and the parts that keep them.
+type (
+	Parked      = intake.Parked
+	Edit        = intake.Edit
+	parking     = intake.Parking
+	documentLog = intake.DocumentLog
+)
+
+// These are the constants of events that wait.
+const (
+	CodeTooManyParked   = intake.CodeTooManyParked
+	OrphanTimeout       = intake.OrphanTimeout
+	OrphanReturnTimeout = intake.OrphanReturnTimeout
+)
 
 // These are the types of till sales.
 type (

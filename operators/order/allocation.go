@@ -178,15 +178,6 @@ const (
 	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
 )
 
-// How long an event waits for its order. Returned goods are there even if the order never comes,
-// say because it predates the cluster.
-const (
-	// Limit (orders): How long an event other than a return waits for its order to arrive.
-	// Beyond: The event is refused with `order_unknown`.
-	OrphanTimeout       = 7 * state.Day
-	OrphanReturnTimeout = state.Hour
-)
-
 // WaitLifetime is how long a backorder without a promise date waits.
 //
 // Limit (orders): How long a backorder without a promise date waits.

@@ -9,8 +9,8 @@ import (
 
 // declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
 func (o *Allocation) declareMore(*operators.Declaration) {
-	o.parking = parking{heads: o.heads, parked: o.parked, parkedTimer: o.parkedTimer, orphanTimer: o.orphanTimer}
-	o.documentLog = documentLog{parking: &o.parking, documents: o.documents}
+	o.parking = parking{IsDecided: o.isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,

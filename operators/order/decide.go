@@ -277,7 +277,7 @@ func (d *decision) finishAttempt(expires state.Time) {
 	for i := range d.waiting {
 		d.AskBackorder.Emit(d.c, d.waiting[i].SKU, &d.waiting[i])
 	}
-	d.parking.resumeParked(d.c)
+	d.parking.ResumeParked(d.c)
 }
 
 // finishExtras binds a pickup to the store that was found, and clears what only the attempt has needed.

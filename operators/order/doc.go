@@ -7,6 +7,7 @@
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
+//   - intake recognises repeated events, and parks those that must wait.
 //   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
 // # The life of an order
@@ -43,7 +44,7 @@
 // Otherwise a unit could be shipped twice, or stay reserved with nobody to release it.
 //
 // At most one attempt runs at a time, and no other event changes the lines while it does. An event
-// that arrives then, or before its order, is parked until the decision (parked.go). Otherwise a
+// that arrives then, or before its order, is parked until the decision (resume.go). Otherwise a
 // cancellation could miss the units that the attempt is about to reserve.
 //
 // Every attempt ends: after [MaxRounds] rounds, or at the policy's timeout, the order takes what it

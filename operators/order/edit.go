@@ -54,7 +54,7 @@ func (ed *editor) applyEdit(p *Parked) error {
 	}
 	var t terms.Terms
 	ed.head.readTerms(&t)
-	p.Edit.readTerms(&t)
+	p.Edit.ReadTerms(&t)
 	moves, err := ed.checkMove(&t)
 	if err != nil {
 		return err

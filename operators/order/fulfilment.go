@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 )
 
@@ -27,7 +28,7 @@ func (o *Allocation) rejectAllocation(c operators.Context, e *event.OrderRejecte
 }
 
 func (o *Allocation) handleShortfall(c operators.Context, e *event.ShortfallFound) error {
-	row := documentRow(kindShortfall, operators.RowKey(strconv.FormatInt(e.Attempt, 10), e.SKU, strconv.FormatInt(e.Left, 10)))
+	row := intake.DocumentRow(kindShortfall, operators.RowKey(strconv.FormatInt(e.Attempt, 10), e.SKU, strconv.FormatInt(e.Left, 10)))
 	if _, known := o.documents.Get(c, row); known {
 		return operators.ErrDuplicate
 	}
@@ -44,20 +45,38 @@ func (o *Allocation) handleSupply(c operators.Context, e *event.BackorderReady) 
 func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 	p.Time = c.EventTime()
 	if hasDocument(p.Kind) {
-		if err := o.documentLog.admitDocument(c, p); err != nil {
+		if err := checkDocument(p); err != nil {
+			return err
+		}
+		if err := o.documentLog.AdmitDocument(c, p); err != nil {
 			return err
 		}
 	}
 	order, known := o.openOrder(c)
 	if !known || order.head.State != Decided {
-		return o.parking.parkEvent(c, p, known)
+		return o.parking.ParkEvent(c, p, known)
 	}
 	// A timer has just decided the order, and its parked events follow in the next entry. What undoes or repeats one must not pass it.
-	if (p.renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent && o.parking.countParked(c) > 0 {
-		o.parking.resumeParked(c)
-		return o.parking.parkEvent(c, p, true)
+	if (p.Renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent && o.parking.CountParked(c) > 0 {
+		o.parking.ResumeParked(c)
+		return o.parking.ParkEvent(c, p, true)
 	}
 	return order.applyEvent(p)
+}
+
+// hasDocument reports whether repeats of a kind of event are recognised by number and content.
+func hasDocument(kind string) bool {
+	return kind == kindShipped || kind == kindCancelled || kind == kindReturned || kind == kindRejected
+}
+
+func checkDocument(p *Parked) error {
+	if len(p.Document) > event.MaxText {
+		return operators.Rejectf(event.CodeName, "document of %d bytes", len(p.Document))
+	}
+	if len(p.Substitutes) > maxSubstitutes {
+		return operators.Rejectf(CodeSubstituteInvalid, "%d substitutes, at most %d in one event", len(p.Substitutes), maxSubstitutes)
+	}
+	return nil
 }
 
 // Codes of events about an order that can't be applied.
@@ -80,14 +99,14 @@ const (
 
 // Kinds of documents and parked events.
 const (
-	kindCancelled = "cancelled"
-	kindShipped   = "shipped"
-	kindRejected  = "rejected"
-	kindReturned  = trade.KindReturned
-	kindVoided    = "voided"
+	kindCancelled = intake.KindCancelled
+	kindShipped   = intake.KindShipped
+	kindRejected  = intake.KindRejected
+	kindReturned  = intake.KindReturned
+	kindVoided    = intake.KindVoided
 	kindEdited    = "edited"
-	kindShortfall = "shortfall"
-	kindReady     = "ready" // supply
+	kindShortfall = intake.KindShortfall
+	kindReady     = intake.KindReady // supply
 	kindPicking   = "picking"
 	kindPicked    = "picked"
 )

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
 )
 
@@ -22,7 +23,7 @@ type changeLog struct {
 
 // recordChange adds an entry to the order's history.
 func (cl *changeLog) recordChange(e event.OrderChanged) {
-	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
+	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
 	x := cl.head.editExtras()
 	for lines := e.Lines; ; {
 		n := cl.countFitting(lines)
@@ -51,7 +52,7 @@ func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 // since a consumer may know no other types than those of decisions and releases.
 func (cl *changeLog) publishChange(e event.OrderChanged) {
 	cl.recordChange(e)
-	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
+	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
 	if !cl.head.isReservation() {
 		cl.Changed.Emit(cl.c, e.Order, &e)
 	}

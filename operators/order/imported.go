@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 )
@@ -39,7 +40,7 @@ func (o *Allocation) importEvent(c operators.Context, e *event.OrderImported) er
 		return err
 	}
 	if order.head.State == Decided {
-		o.parking.resumeParked(c)
+		o.parking.ResumeParked(c)
 	}
 	order.save()
 	return nil
@@ -132,18 +133,18 @@ func (im *importer) bookDocument(p *Parked, known bool) error {
 	if err := im.markImported(trade.NameImportMark(p.Kind, p.Document, p.Location, p.Time, p.Lines), 0); err != nil {
 		return err
 	}
-	row, used := im.documentLog.findDocument(c, documentRow(p.Kind, p.Document), p)
-	if p.withoutOrder {
-		row, used = im.documentLog.findReturn(c, p)
+	row, used := im.documentLog.FindDocument(c, intake.DocumentRow(p.Kind, p.Document), p)
+	if p.WithoutOrder {
+		row, used = im.documentLog.FindReturn(c, p)
 	}
-	if used || known && !p.withoutOrder && im.head.extras().Imported == "" { // live events have told it, or will
+	if used || known && !p.WithoutOrder && im.head.extras().Imported == "" { // live events have told it, or will
 		return operators.ErrDuplicateNoted
 	}
 	if p.Time > c.LogTime()-DocumentLifetime { // a topic may still bring it
-		im.documentLog.recordDocument(c, row, p)
+		im.documentLog.RecordDocument(c, row, p)
 	}
 	switch {
-	case p.withoutOrder:
+	case p.WithoutOrder:
 		goods := trade.ListPositiveGoods(p.Lines)
 		trade.EmitGoodsTotal(c, im.TotalsAdded, p.Currency, trade.OutcomeReturned, goods)
 		im.returnBooker.countReturn(c, p, p.Currency, goods)

@@ -172,7 +172,7 @@ func (im *importer) finishImport() {
 	} else {
 		im.expiryTimer.Set(im.c, timerExpiry, im.head.Expiry)
 	}
-	im.parking.resumeParked(im.c)
+	im.parking.ResumeParked(im.c)
 }
 
 // ImportState says what an open order lacked when it was imported.

@@ -8,6 +8,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -92,14 +93,14 @@ func (lm *lineMatcher) spreadDocument(given []event.Line, p *Parked) ([]event.Li
 	if err != nil || p.Kind != kindShipped && p.Kind != kindReturned {
 		return meant.Lines, err
 	}
-	content := hashDocument(&meant)
-	if content == hashDocument(p) {
+	content := intake.HashDocument(&meant)
+	if content == intake.HashDocument(p) {
 		return meant.Lines, nil
 	}
-	if slices.ContainsFunc(lm.documentLog.listReports(lm.c, p.Kind, p.Document), func(d Document) bool { return trade.IsSameContent(d.Content, content) }) {
+	if slices.ContainsFunc(lm.documentLog.ListReports(lm.c, p.Kind, p.Document), func(d Document) bool { return trade.IsSameContent(d.Content, content) }) {
 		return nil, operators.ErrDuplicate
 	}
-	lm.documents.Set(lm.c, documentRow(p.Kind, trimDocument(p.Document))+"#"+operators.RowNumber(content), Document{Time: p.Time, Content: content})
+	lm.documents.Set(lm.c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), Document{Time: p.Time, Content: content})
 	return meant.Lines, nil
 }
 

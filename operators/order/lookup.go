@@ -39,7 +39,7 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 	if a.Pickup != nil {
 		order.describePickup(a.Pickup)
 	}
-	a.History, a.Parked, a.Imported = order.listHistory(), o.parking.countParked(r), order.head.extras().Imported
+	a.History, a.Parked, a.Imported = order.listHistory(), o.parking.CountParked(r), order.head.extras().Imported
 	return a, nil
 }
 
@@ -182,7 +182,7 @@ func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestio
 	}
 	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.head.extras().Owner,
 		State: order.describeFate(reasonTakenOver), Expires: order.head.PromisedBy, Complete: true}
-	if o.parking.countParked(r) > 0 {
+	if o.parking.CountParked(r) > 0 {
 		a.State = Deciding
 	}
 	for _, l := range slices.DeleteFunc(order.listLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {

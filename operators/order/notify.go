@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/state"
 )
 
@@ -153,10 +154,10 @@ func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line)
 		nt.emitFacts(&rest)
 		return nil
 	}
-	if err := nt.parking.parkEvent(nt.c, &rest, true); err != nil {
+	if err := nt.parking.ParkEvent(nt.c, &rest, true); err != nil {
 		return err
 	}
-	nt.parking.resumeParked(nt.c)
+	nt.parking.ResumeParked(nt.c)
 	return nil
 }
 
@@ -165,7 +166,7 @@ func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line)
 const maxInlineNotices = 2_000
 
 // kindNotice prefixes the kind of a parked notification.
-const kindNotice = "told "
+const kindNotice = intake.KindNotice
 
 // factPlaced is the kind of fact for units that an edit adds.
 const factPlaced = "order.placed"

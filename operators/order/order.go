@@ -153,7 +153,7 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 		o.versionLog.noteLaterRetry(&r)
 		return operators.ErrDuplicateNoted
 	case terms.RetryBehindCancel:
-		return o.parking.parkEvent(o.c, &Parked{Kind: kindPlacedAgain, Time: r.sent.Time}, true)
+		return o.parking.ParkEvent(o.c, &Parked{Kind: kindPlacedAgain, Time: r.sent.Time}, true)
 	case terms.AfterCancellation:
 		return rejectCancelled(o.c.Key())
 	case terms.Conflict:
@@ -180,7 +180,7 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 // applyVersion applies an edit, at once or when the order is decided.
 func (o *Order) applyVersion(p *Parked) error {
 	if o.head.State != Decided {
-		return o.parking.parkEvent(o.c, p, true)
+		return o.parking.ParkEvent(o.c, p, true)
 	}
 	o.head.Request = o.c.Request()
 	if err := o.applyEvent(p); err != nil {
@@ -197,7 +197,7 @@ func (o *Order) importDocument(p *Parked, known bool) error {
 	if err := o.importer.bookDocument(p, known); err != nil {
 		return err
 	}
-	if !p.withoutOrder {
+	if !p.WithoutOrder {
 		o.save()
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/state"
 )
 
@@ -37,8 +38,8 @@ const (
 
 // Kinds of parked events about a reservation.
 const (
-	kindGivenUp  = "given up" // Reason is the owner
-	kindHandover = "handover" // Document is the order
+	kindGivenUp  = intake.KindGivenUp // Reason is the owner
+	kindHandover = "handover"         // Document is the order
 )
 
 const reasonTakenOver = "taken_over"
@@ -143,7 +144,7 @@ func (hv *handover) applyGivingUp(p *Parked) error {
 
 // recordEnd notes when a reservation was given up or taken over.
 func (hv *handover) recordEnd(at state.Time) {
-	hv.documents.Set(hv.c, documentRow(kindCancelled, ""), Document{Time: max(at, hv.documentLog.latestDocument(hv.c, kindCancelled, ""))})
+	hv.documents.Set(hv.c, intake.DocumentRow(kindCancelled, ""), Document{Time: max(at, hv.documentLog.LatestDocument(hv.c, kindCancelled, ""))})
 }
 
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the

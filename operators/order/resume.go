@@ -6,6 +6,7 @@ import (
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -22,13 +23,19 @@ const (
 	resumeBegin = "begin" // the next attempt
 )
 
+// isDecided reports whether the order is known, and no attempt runs.
+func (o *Allocation) isDecided(r operators.Reader) bool {
+	head := o.heads.Stored(r, rowHead)
+	return head != nil && head.Expand().State == Decided
+}
+
 // dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
 // once.
 func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	var rows []string
 	var events []Parked
 	o.parked.Scan(c, "", func(row string, p *Parked) bool {
-		if event, first := strings.CutSuffix(row, firstChunk); first && !p.Told && c.LogTime() < p.Since+OrphanTimeout { // else it was refused
+		if event, first := strings.CutSuffix(row, intake.FirstChunk); first && !p.Told && c.LogTime() < p.Since+OrphanTimeout { // else it was refused
 			rows = append(rows, event)
 			events = append(events, *p)
 		}
@@ -39,7 +46,7 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	}
 	for i, row := range rows {
 		events[i].Told = true
-		o.parked.Set(c, row+firstChunk, events[i])
+		o.parked.Set(c, row+intake.FirstChunk, events[i])
 		o.Resume.Emit(c, c.Key(), &Resumed{Row: row})
 	}
 	return nil
@@ -51,7 +58,7 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 	case resumeRest:
 		order, _ := o.openOrder(c)
 		order.reallocator.askBackorders()
-		o.parking.resumeParked(c)
+		o.parking.ResumeParked(c)
 		return nil
 	case resumeBegin:
 		order, known := o.openOrder(c)
@@ -65,7 +72,7 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 }
 
 func (o *Allocation) applyParked(c operators.Context, event string) error {
-	p, rows := o.parking.loadParked(c, event)
+	p, rows := o.parking.LoadParked(c, event)
 	if p == nil {
 		return refuseExpired(c, event)
 	}
@@ -76,7 +83,7 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 		o.parked.Set(c, rows[0], again) // until the running attempt is decided
 		return nil
 	}
-	o.parking.deleteParked(c, event, rows)
+	o.parking.DeleteParked(c, event, rows)
 	return order.applyEvent(p)
 }
 
@@ -98,7 +105,7 @@ func refuseExpired(c operators.Context, event string) error {
 // expireOrphan ends the wait for an unknown order. A return is booked without order once the watermark
 // has passed it; other events are rejected.
 func (o *Allocation) expireOrphan(c operators.Context, event string) error {
-	p, rows := o.parking.loadParked(c, event)
+	p, rows := o.parking.LoadParked(c, event)
 	if p == nil {
 		return nil
 	}
@@ -115,6 +122,6 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 		o.orphanTimer.Set(c, event, c.LogTime()+recheckDelay)
 		return nil
 	}
-	o.parking.deleteParked(c, event, rows)
+	o.parking.DeleteParked(c, event, rows)
 	return o.returnBooker.returnWithoutOrder(c, p)
 }

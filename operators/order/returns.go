@@ -53,7 +53,7 @@ func (o *Allocation) receiveReturn(c operators.Context, e *event.ReturnReceived)
 func newReturn(c operators.Context, e *event.ReturnReceived) *Parked {
 	return &Parked{
 		Kind: kindReturned, Document: e.Document, Location: e.Location, Pool: e.Pool, Reason: e.Reason,
-		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), withoutOrder: e.Order == "",
+		Channel: e.Channel, Currency: e.Currency, Lines: e.Lines, Tags: listReturnedTags(c, e), WithoutOrder: e.Order == "",
 	}
 }
 
@@ -85,7 +85,7 @@ func (rb *returnBooker) claimReturn(c operators.Context, e *event.ReturnReceived
 	if _, ok := reference.ParseDay(e.ReceiptDay); !ok {
 		return operators.Rejectf(CodeDayInvalid, "receipt_day %q is no date such as 2026-11-20", e.ReceiptDay)
 	}
-	if _, used := rb.documentLog.findReturn(c, newReturn(c, e)); used {
+	if _, used := rb.documentLog.FindReturn(c, newReturn(c, e)); used {
 		return operators.ErrDuplicate
 	}
 	claim, key := ReturnClaimed{ReturnReceived: *e}, till.JoinReceiptKey(e.ReceiptLocation, e.Receipt)
@@ -143,11 +143,11 @@ func (rb *returnBooker) returnWithoutOrder(c operators.Context, p *Parked) error
 
 // bookReturn moves the goods of a return that no order knows of, unless it is a repeat.
 func (rb *returnBooker) bookReturn(c operators.Context, p *Parked, goods []GoodsLine) error {
-	row, used := rb.documentLog.findReturn(c, p)
+	row, used := rb.documentLog.FindReturn(c, p)
 	if used {
 		return operators.ErrDuplicate
 	}
-	rb.documentLog.recordDocument(c, row, p)
+	rb.documentLog.RecordDocument(c, row, p)
 	m := event.GoodsMoved{Kind: "return", Document: p.Document, Location: p.Location, Pool: p.Pool, Time: p.Time}
 	if c.Key() != p.Document {
 		m.Document = c.Key() + "/" + p.Document
@@ -173,9 +173,6 @@ func (rb *returnBooker) moveBack(c operators.Context, p *Parked, l *event.Line, 
 		Location: p.Location, Pool: p.Pool, Quantity: l.Quantity, Time: p.Time, EPCs: epcs.takeEPCs(l),
 	})
 }
-
-// parkedTags is how many tags fit into a parked row, even with the longest codes and SKUs.
-const parkedTags = 32
 
 // listReturnedTags lists a return's tags with their SKUs, because an edit of the order may
 // renumber its lines.

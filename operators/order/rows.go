@@ -261,8 +261,6 @@ func parcelRow(attempt int64, location string) string {
 	return trade.ZeroPad(attempt, 6) + "/" + location
 }
 
-func documentRow(kind, document string) string { return kind + "/" + document }
-
 func explanationRow(attempt, chunk int64) string {
 	return trade.ZeroPad(attempt, 6) + "/" + trade.ZeroPad(chunk, 6)
 }

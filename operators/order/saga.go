@@ -13,7 +13,6 @@ const (
 	timerOrder   = "order"
 	timerStep    = "step"
 	timerExpiry  = "expiry"
-	timerParked  = "parked"
 	timerPromise = "promise"
 )
 

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -52,7 +53,7 @@ type shipment struct {
 // applyShipment books the goods that have left, and ends their reservations.
 func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
-	s.repeats = trimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && len(sh.documentLog.listReports(sh.c, kindShipped, p.Document)) > 1
+	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && len(sh.documentLog.ListReports(sh.c, kindShipped, p.Document)) > 1
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {
 		changed, err = sh.shipLines(&s)
@@ -127,7 +128,7 @@ func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {
 				return nil, sh.rejectShipment(l, units, got)
 			}
 			if s.repeats && l.Quantity > ordered {
-				return nil, operators.Rejectf(CodeShipExceeds, "line %d: shipment %q is booked already, and this report of it would exceed the order", l.Line, trimDocument(p.Document))
+				return nil, operators.Rejectf(CodeShipExceeds, "line %d: shipment %q is booked already, and this report of it would exceed the order", l.Line, intake.TrimDocument(p.Document))
 			}
 		}
 		changed = sh.addShipped(s, l, got, changed)

@@ -6,9 +6,9 @@ import (
 	"anabranch.dev/state"
 )
 
-// This file has the three places where an order's terms are stored or answered: its head, a parked edit, and the answer
-// to a lookup. Their layouts are released, so each has fields of its own for the terms. A new term gets a field
-// in [Extras], [Edit] and [State], and a line in the two functions that follow each of them.
+// An order's terms are stored or answered in three places: its head and the answer to a lookup, which are here, and
+// a parked edit, in package intake. Their layouts are released, so each has fields of its own for the terms.
+// A new term gets a field in [Extras], [Edit] and [State], and a line in the two functions that follow each of them.
 // A term that is a string or a list must also be counted by [Head.MostBytes].
 
 // Extras is the part of a head that most orders do without.
@@ -55,33 +55,6 @@ func (h *Head) readTerms(t *terms.Terms) {
 	t.Channel, t.Currency, t.Location, t.Staff = h.Channel, h.Currency, h.Location, h.Staff
 	t.Destination, t.PromisedBy, t.Backorder = h.Destination, h.PromisedBy, h.Backorder
 	t.Pickup, t.Service, t.Reservation, t.LocationGroup = x.Pickup, x.Service, x.Reservation, x.LocationGroup
-}
-
-// Edit is what a new version of an order says besides its lines.
-type Edit struct {
-	Number      int64              `v:"number"` // see [Version]
-	Destination *event.Destination `v:"destination"`
-	PromisedBy  state.Time         `v:"promised_by"`
-	Backorder   bool               `v:"backorder"`
-
-	Pickup      *event.Pickup `v:"pickup" since:"feature.OrderOptions" rare:"true"`
-	Service     string        `v:"service" since:"feature.OrderOptions" rare:"true"`
-	Reservation string        `v:"reservation" since:"feature.OrderOptions" rare:"true"`
-	Reopen      bool          `v:"reopen" since:"feature.OrderOptions" rare:"true"`
-
-	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
-}
-
-// storeTerms writes the terms that an edit replaces. Its lines are those of the parked event.
-func (e *Edit) storeTerms(t *terms.Terms) {
-	e.Destination, e.PromisedBy, e.Backorder = t.Destination, t.PromisedBy, t.Backorder
-	e.Pickup, e.Service, e.Reservation, e.LocationGroup = t.Pickup, t.Service, t.Reservation, t.LocationGroup
-}
-
-// readTerms replaces those terms in t.
-func (e *Edit) readTerms(t *terms.Terms) {
-	t.Destination, t.PromisedBy, t.Backorder = e.Destination, e.PromisedBy, e.Backorder
-	t.Pickup, t.Service, t.Reservation, t.LocationGroup = e.Pickup, e.Service, e.Reservation, e.LocationGroup
 }
 
 // State answers a [Question].

@@ -29,6 +29,12 @@ func setExample(t *testing.T, v reflect.Value) {
 	}
 }
 
+// editHolder gives an edit the method names of the other holders.
+type editHolder struct{ Edit }
+
+func (e *editHolder) storeTerms(t *terms.Terms) { e.StoreTerms(t) }
+func (e *editHolder) readTerms(t *terms.Terms)  { e.ReadTerms(t) }
+
 // Each term comes back from each place that is to hold it.
 func TestEveryTermIsStored(t *testing.T) {
 	type holder interface {
@@ -45,7 +51,7 @@ func TestEveryTermIsStored(t *testing.T) {
 			holders = append(holders, new(Head))
 		}
 		if tag != "fixed" {
-			holders = append(holders, new(Edit))
+			holders = append(holders, new(editHolder))
 		}
 		var set terms.Terms
 		setExample(t, reflect.ValueOf(&set).Elem().FieldByName(field.Name))

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
@@ -113,7 +114,7 @@ func (vl *versionLog) findLatestTime(newest *Version) state.Time {
 	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
 	latest := max(newest.Time, retried.Time)
 	if vl.head.isReservation() { // a version from before its end must not revive it
-		latest = max(latest, vl.documentLog.latestDocument(vl.c, kindCancelled, ""))
+		latest = max(latest, vl.documentLog.LatestDocument(vl.c, kindCancelled, ""))
 	}
 	return latest
 }
@@ -128,7 +129,7 @@ func (vl *versionLog) noteLaterRetry(r *repeat) {
 // recordEvent remembers the event of a version, so that it counts once.
 func (vl *versionLog) recordEvent(r *repeat) {
 	if r.Reopens() {
-		vl.documents.Set(vl.c, documentRow(kindReopened, ""), Document{Time: r.sent.Time})
+		vl.documents.Set(vl.c, intake.DocumentRow(kindReopened, ""), Document{Time: r.sent.Time})
 	}
 	vl.documents.Set(vl.c, versionRow(kindVersionID, r.id), Document{Time: r.sent.Time})
 }
@@ -147,11 +148,13 @@ func (vl *versionLog) recordNewest(r *repeat) *Parked {
 	v.Edits, v.Applied = r.newest.Edits+1, r.newest.Applied
 	vl.versions.Set(vl.c, rowVersion, v)
 	edit := &Edit{Number: v.Edits, Reopen: r.Reopens()}
-	edit.storeTerms(&r.terms)
+	edit.StoreTerms(&r.terms)
 	return &Parked{Kind: kindEdited, Time: v.Time, Document: "edit " + strconv.FormatInt(v.Edits, 10), Lines: r.terms.Lines, Edit: edit}
 }
 
-func versionRow(kind string, hash uint64) string { return documentRow(kind, operators.RowNumber(hash)) }
+func versionRow(kind string, hash uint64) string {
+	return intake.DocumentRow(kind, operators.RowNumber(hash))
+}
 
 func (vl *versionLog) recordReplaced(v *Version) {
 	vl.documents.Set(vl.c, versionRow(kindVersionGoods, v.Goods), Document{Time: v.Time})
@@ -176,7 +179,7 @@ func newVersion(t *terms.Terms, at state.Time) Version {
 
 // Kinds of documents and parked events.
 const (
-	kindReopened    = "reopened"
+	kindReopened    = intake.KindReopened
 	kindPlacedAgain = "placed again" // unchanged and without reopen, behind a parked cancellation
 )
 
@@ -184,12 +187,12 @@ const (
 // the call's event is later. An earlier one is a copy of the order that has come late.
 func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	var at state.Time
-	vl.documents.Each(vl.c, documentRow(kindCancelled, ""), func(_ string, d *Document) { at = max(at, d.Time) })
+	vl.documents.Each(vl.c, intake.DocumentRow(kindCancelled, ""), func(_ string, d *Document) { at = max(at, d.Time) })
 	if now := vl.c.EventTime(); now < at || now == at && !reopen {
 		return false, false
 	}
 	if vl.head.State == Decided {
 		return isCancelled(vl.rows.listLines(nil)), false
 	}
-	return false, vl.parking.hasCancellation(vl.c)
+	return false, vl.parking.HasCancellation(vl.c)
 }

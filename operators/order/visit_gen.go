@@ -484,75 +484,6 @@ func (x *Shipper) Visit(v state.Visitor) {
 	}
 }
 
-func (x *Parked) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(14).String(x.Kind).Bool(x.Told).Int(int64(x.Time)).Int(int64(x.Since)).String(x.Document).String(x.Location).String(x.Pool).String(x.Channel).
-			String(x.Reason).String(x.Currency).Int(x.Attempt).String(x.SKU).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).
-			Structs(e, len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] }))
-		if e.Level() >= feature.OrderEdits {
-			e.End(e.Fields(1).Optional(e, x.Edit != nil, x.Edit))
-		}
-		if e.Level() >= feature.Gates {
-			e.End(e.Fields(1).Structs(e, len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] }))
-		}
-		if e.Level() >= feature.ShipmentsAsSent && (len(x.Substitutes) > 0 || x.Collected) {
-			e.End(e.Fields(2).Structs(e, len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] }).Bool(x.Collected))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(12).String(&x.Kind).Bool(&x.Told).Int((*int64)(&x.Time)).Int((*int64)(&x.Since)).String(&x.Document).String(&x.Location).String(&x.Pool).
-			String(&x.Channel).String(&x.Reason).String(&x.Currency).Int(&x.Attempt).String(&x.SKU)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "parts", &x.Parts)
-		if d.Level() >= feature.OrderEdits {
-			state.VisitOptional(v, "edit", &x.Edit)
-		}
-		if d.Level() >= feature.Gates {
-			state.VisitStructs(v, "tags", &x.Tags)
-		}
-		if d.Level() >= feature.ShipmentsAsSent && d.VisitsRare(false) {
-			state.VisitStructs(v, "substitutes", &x.Substitutes)
-			d.Fields(1).Bool(&x.Collected)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(78+len(x.Kind)+len(x.Document)+len(x.Location)+len(x.Pool)+len(x.Channel)+len(x.Reason)+len(x.Currency)+len(x.SKU)).
-			AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStructs(len(x.Parts), func(i int) state.Visitable { return &x.Parts[i] })
-		if b.Level() >= feature.OrderEdits {
-			b.Add(5).AddStruct(x.Edit != nil, x.Edit)
-		}
-		if b.Level() >= feature.Gates {
-			b.Add(5).AddStructs(len(x.Tags), func(i int) state.Visitable { return &x.Tags[i] })
-		}
-		if b.Level() >= feature.ShipmentsAsSent && (len(x.Substitutes) > 0 || x.Collected) {
-			b.Add(6).AddStructs(len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] })
-		}
-	} else {
-		v.String("kind", &x.Kind)
-		v.Bool("told", &x.Told)
-		v.Time("time", &x.Time)
-		v.Time("since", &x.Since)
-		v.String("document", &x.Document)
-		v.String("location", &x.Location)
-		v.String("pool", &x.Pool)
-		v.String("channel", &x.Channel)
-		v.String("reason", &x.Reason)
-		v.String("currency", &x.Currency)
-		v.Int("attempt", &x.Attempt)
-		v.String("sku", &x.SKU)
-		state.VisitStructs(v, "lines", &x.Lines)
-		state.VisitStructs(v, "parts", &x.Parts)
-		if v.Level() >= feature.OrderEdits {
-			state.VisitOptional(v, "edit", &x.Edit)
-		}
-		if v.Level() >= feature.Gates {
-			state.VisitStructs(v, "tags", &x.Tags)
-		}
-		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, len(x.Substitutes) > 0 || x.Collected) {
-			state.VisitStructs(v, "substitutes", &x.Substitutes)
-			v.Bool("collected", &x.Collected)
-		}
-	}
-}
-
 func (x *Progress) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Int(x.Attempt).Bool(x.Ready))
@@ -1128,51 +1059,6 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Time("now", &x.Now)
 		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "") {
 			v.String("imported", &x.Imported)
-		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
-			v.String("location_group", &x.LocationGroup)
-		}
-	}
-}
-
-func (x *Edit) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
-			e.End(e.Fields(4).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen))
-		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
-			e.End(e.Fields(1).String(x.LocationGroup))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int(&x.Number)
-		state.VisitOptional(v, "destination", &x.Destination)
-		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
-		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			d.Fields(3).String(&x.Service).String(&x.Reservation).Bool(&x.Reopen)
-		}
-		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
-			d.Fields(1).String(&x.LocationGroup)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
-			b.Add(16+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
-		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
-			b.Add(5 + len(x.LocationGroup))
-		}
-	} else {
-		v.Int("number", &x.Number)
-		state.VisitOptional(v, "destination", &x.Destination)
-		v.Time("promised_by", &x.PromisedBy)
-		v.Bool("backorder", &x.Backorder)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			v.String("service", &x.Service)
-			v.String("reservation", &x.Reservation)
-			v.Bool("reopen", &x.Reopen)
 		}
 		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
 			v.String("location_group", &x.LocationGroup)

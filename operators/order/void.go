@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 )
 
@@ -24,17 +25,17 @@ const (
 // several times, so a void is a repeat unless a shipment has come since the last.
 func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) error {
 	p := &Parked{Kind: kindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
-	shipped, voided := o.documentLog.latestDocument(c, kindShipped, e.Document), o.documentLog.latestDocument(c, kindVoided, e.Document)
+	shipped, voided := o.documentLog.LatestDocument(c, kindShipped, e.Document), o.documentLog.LatestDocument(c, kindVoided, e.Document)
 	switch {
 	case shipped == 0 || voided == 0 && p.Time < shipped:
 		return operators.Rejectf(CodeShipmentUnknown, "order %s has had no shipment %q by %s", c.Key(), e.Document, p.Time)
 	case voided >= shipped || p.Time < shipped:
-		corrects := o.parking.dropCorrected(c, p)
+		corrects := o.parking.DropCorrected(c, p)
 		if !corrects {
 			return operators.ErrDuplicate
 		}
 	}
-	o.documents.Set(c, documentRow(kindVoided, e.Document), Document{Time: p.Time})
+	o.documents.Set(c, intake.DocumentRow(kindVoided, e.Document), Document{Time: p.Time})
 	return o.applyOrPark(c, p)
 }
 
@@ -140,9 +141,9 @@ func (vd *voider) checkVoid(p *Parked) error {
 		}
 		meant.Lines = given
 	}
-	sent, found, unlisted := hashDocument(p), hashDocument(&meant), hashDocument(&Parked{})
+	sent, found, unlisted := intake.HashDocument(p), intake.HashDocument(&meant), intake.HashDocument(&Parked{})
 	anyGoods := len(p.Lines) == 0 || vd.listsSubstitutedParcel(&meant)
-	for _, d := range vd.documentLog.listDocuments(vd.c, kindShipped, p.Document) {
+	for _, d := range vd.documentLog.ListDocuments(vd.c, kindShipped, p.Document) {
 		goods, place := d.Content|trade.PlaceBits, d.Content&trade.PlaceBits
 		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|trade.PlaceBits || goods == found|trade.PlaceBits) &&
 			(p.Location == "" || place == trade.PlaceBits || place == sent&trade.PlaceBits) {
@@ -190,9 +191,9 @@ func (vd *voider) findShipment(document string) (shipped, substituted []event.Ch
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
 // would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
-	at, others := vd.documentLog.latestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
-	vd.documents.Each(vd.c, documentRow(kindShipped, ""), func(row string, d *Document) {
-		others = others || d.Time != at || trimDocument(row) != documentRow(kindShipped, p.Document)
+	at, others := vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
+	vd.documents.Each(vd.c, intake.DocumentRow(kindShipped, ""), func(row string, d *Document) {
+		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(kindShipped, p.Document)
 	})
 	if len(p.Lines) == 0 && others {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")

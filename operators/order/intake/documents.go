@@ -1,0 +1,150 @@
+package intake
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// DocumentLog remembers the cancellations, shipments, rejections and returns of an order, to recognise them when they come again.
+type DocumentLog struct {
+	Parking *Parking
+	Rows    operators.Table[trade.Document]
+}
+
+// AdmitDocument records an event's document, unless it is a repeat.
+func (dl *DocumentLog) AdmitDocument(c operators.Context, p *Parked) error {
+	row, used := dl.FindDocument(c, DocumentRow(p.Kind, p.Document), p)
+	if used {
+		corrects := dl.Parking.DropCorrected(c, p)
+		used = !corrects
+	}
+	if used {
+		if c.Level() < feature.ShipmentsAsSent || !dl.isRenewed(c, row, p) {
+			return operators.ErrDuplicate
+		}
+		p.Document += "#" + operators.RowNumber(uint64(p.Time))
+		p.Renewed = true
+	}
+	dl.RecordDocument(c, row, p)
+	return nil
+}
+
+// FindDocument returns the row that records an event, and whether the event is a repeat. row is the
+// key of its document number. From feature.DocumentContent on, an event with a known number and other
+// content is new. Its number then gets a suffix, because SKUs and customers count each number once.
+func (dl *DocumentLog) FindDocument(c operators.Context, row string, p *Parked) (string, bool) {
+	first, used := dl.Rows.Get(c, row)
+	if c.Level() < feature.DocumentContent {
+		return row, used
+	}
+	content := HashDocument(p)
+	suffix := "#" + operators.RowNumber(content)
+	repeated := dl.Rows.Stored(c, row+suffix) != nil || used && dl.isSameParcel(c, row, p, content)
+	if !repeated && (first.Content == 0 || first.Content == content || dl.Parking.isCorrection(c, p)) {
+		return row, used
+	}
+	p.Document += suffix
+	return row + suffix, repeated
+}
+
+// RecordDocument stores an event under the row that was found for it.
+func (dl *DocumentLog) RecordDocument(c operators.Context, row string, p *Parked) {
+	d := trade.Document{Time: c.EventTime()}
+	if c.Level() >= feature.DocumentContent {
+		d.Content = HashDocument(p)
+	}
+	dl.Rows.Set(c, row, d)
+}
+
+// HashDocument hashes which goods an event moves and where.
+func HashDocument(p *Parked) uint64 {
+	lines := p.Lines
+	if p.WithoutOrder {
+		lines = trade.DropLineNumbers(lines)
+	}
+	return trade.HashDocument(lines, p.Substitutes, p.Location, p.Pool)
+}
+
+// isSameParcel reports whether a shipment has the number and lines of an earlier one, and only one
+// of the two names a location, as when both the shop and the warehouse report it.
+func (dl *DocumentLog) isSameParcel(c operators.Context, row string, p *Parked, content uint64) bool {
+	if p.Kind != KindShipped || len(p.Lines) == 0 || dl.Parking.isCorrection(c, p) {
+		return false
+	}
+	matches := func(d *trade.Document) bool { return d.Content != content && trade.IsSameContent(d.Content, content) }
+	found := matches(dl.Rows.Stored(c, row))
+	dl.Rows.Scan(c, row+"#", func(key string, d *trade.Document) bool {
+		found = found || matches(d) && key == row+"#"+operators.RowNumber(d.Content)
+		return !found
+	})
+	return found
+}
+
+// ListDocuments returns the documents with a number, whatever their content.
+func (dl *DocumentLog) ListDocuments(c operators.Context, kind, number string) (list []trade.Document) {
+	row := DocumentRow(kind, TrimDocument(number))
+	dl.Rows.Each(c, row, func(key string, d *trade.Document) {
+		if TrimDocument(key) == row {
+			list = append(list, *d)
+		}
+	})
+	return list
+}
+
+// LatestDocument returns the event time of the last of them, or 0.
+func (dl *DocumentLog) LatestDocument(c operators.Context, kind, number string) (latest state.Time) {
+	for _, d := range dl.ListDocuments(c, kind, number) {
+		latest = max(latest, d.Time)
+	}
+	return latest
+}
+
+// ListReports returns the documents with a number, without the shipments that were voided since.
+func (dl *DocumentLog) ListReports(c operators.Context, kind, number string) []trade.Document {
+	var voided state.Time
+	if kind == KindShipped {
+		voided = dl.LatestDocument(c, KindVoided, number)
+	}
+	return slices.DeleteFunc(dl.ListDocuments(c, kind, number), func(d trade.Document) bool { return d.Time <= voided })
+}
+
+// isRenewed reports whether an event that equals an earlier one is new all the same: a shipment that was voided
+// in between, or a cancellation or rejection of an order that was reopened in between.
+func (dl *DocumentLog) isRenewed(c operators.Context, row string, p *Parked) bool {
+	var undone state.Time
+	switch p.Kind {
+	case KindShipped:
+		undone = dl.LatestDocument(c, KindVoided, p.Document)
+	case KindCancelled, KindRejected:
+		undone = dl.LatestDocument(c, KindReopened, "")
+	}
+	if undone == 0 {
+		return false
+	}
+	earlier, _ := dl.Rows.Get(c, row)
+	before := cmp.Or(earlier.Time, dl.LatestDocument(c, p.Kind, p.Document))
+	return before <= undone && undone <= p.Time && before < p.Time
+}
+
+// FindReturn is FindDocument for a return without an order.
+func (dl *DocumentLog) FindReturn(c operators.Context, p *Parked) (row string, used bool) {
+	return dl.FindDocument(c, DocumentRow("return without order", operators.RowKey(p.Document, p.Location)), p)
+}
+
+// DocumentRow returns the key of a document's row.
+func DocumentRow(kind, document string) string { return kind + "/" + document }
+
+// TrimDocument returns a document's number as it was sent, without the suffixes of [DocumentLog.AdmitDocument].
+func TrimDocument(document string) string {
+	const suffixBytes = 17
+	for at := len(document) - suffixBytes; at >= 0 && document[at] == '#' && strings.Trim(document[at+1:], "0123456789abcdef") == ""; at -= suffixBytes {
+		document = document[:at]
+	}
+	return document
+}

@@ -1,0 +1,17 @@
+package intake
+
+import "anabranch.dev/operators/order/trade"
+
+// The kinds of documents and parked events that this package tells apart. An order has more.
+const (
+	KindCancelled = "cancelled"
+	KindShipped   = "shipped"
+	KindRejected  = "rejected"
+	KindReturned  = trade.KindReturned
+	KindVoided    = "voided"
+	KindShortfall = "shortfall"
+	KindReady     = "ready" // supply
+	KindReopened  = "reopened"
+	KindGivenUp   = "given up" // of a reservation
+	KindNotice    = "told "    // begins the kind of a notification
+)

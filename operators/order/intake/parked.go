@@ -1,0 +1,243 @@
+package intake
+
+import (
+	"slices"
+	"strings"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/state"
+)
+
+// Parked is an event that can't be applied yet: its order has not come, or has
+// a saga running. Its lines are spread over rows of at most [parkedLines].
+type Parked struct {
+	Kind     string           `v:"kind"`
+	Told     bool             `v:"told"`  // a message to apply it was sent for it
+	Time     state.Time       `v:"time"`  // event time
+	Since    state.Time       `v:"since"` // log time
+	Document string           `v:"document"`
+	Location string           `v:"location"`
+	Pool     string           `v:"pool"`
+	Channel  string           `v:"channel"`
+	Reason   string           `v:"reason"`
+	Currency string           `v:"currency"`
+	Attempt  int64            `v:"attempt"`
+	SKU      string           `v:"sku"`
+	Lines    []event.Line     `v:"lines"`
+	Parts    []event.HoldPart `v:"parts"`
+	Edit     *Edit            `v:"edit" since:"feature.OrderEdits"`
+	Tags     []event.Tag      `v:"tags" since:"feature.Gates"` // of a return
+
+	Substitutes []event.Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`
+	Collected   bool               `v:"collected" since:"feature.ShipmentsAsSent" rare:"true"` // the shipment is a pickup
+
+	WithoutOrder bool // a return that names none, and so is never parked
+	Renewed      bool // see [DocumentLog.isRenewed]
+}
+
+// Parking keeps the events that wait for their order or for its decision. The order applies them.
+type Parking struct {
+	// IsDecided reports whether the order is known, and no attempt runs.
+	IsDecided   func(operators.Reader) bool
+	Rows        operators.Table[Parked]
+	Timer       operators.Timer // has the order apply them
+	OrphanTimer operators.Timer // id: an event whose order has not come
+}
+
+// ParkEvent stores an event until its order is decided. Parked events apply by event time, then
+// arrival. The wait for an unknown order is limited.
+func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
+	if p.Kind == KindShortfall || p.Kind == KindReady {
+		merged := pk.mergeParked(c, p)
+		if merged {
+			return nil
+		}
+	}
+	events, number := 0, int64(0)
+	pk.Rows.Scan(c, "", func(row string, _ *Parked) bool {
+		if strings.HasSuffix(row, FirstChunk) {
+			events++
+		}
+		number = max(number, arrivalNumber(row))
+		return true
+	})
+	if events >= maxParked && !strings.HasPrefix(p.Kind, KindNotice) {
+		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
+	}
+	row := trade.ZeroPad(int64(p.Time), 19) + "/" + trade.ZeroPad(number+1, 10)
+	lines := p.Lines
+	chunk := int64(0)
+	for ; chunk == 0 || len(lines) > 0; chunk++ {
+		part := *p
+		part.Since, part.Tags = c.LogTime(), nil
+		part.Lines = lines[:min(parkedLines, len(lines))]
+		lines = lines[len(part.Lines):]
+		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), part)
+	}
+	for tags := range slices.Chunk(p.Tags, parkedTags) {
+		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), Parked{Tags: tags})
+		chunk++
+	}
+	if !known {
+		wait := OrphanTimeout
+		if p.Kind == KindReturned {
+			wait = OrphanReturnTimeout
+		}
+		pk.OrphanTimer.Set(c, row, c.LogTime()+wait)
+	}
+	return nil
+}
+
+// CodeTooManyParked refuses an event when too many wait for the same order.
+//
+// Dead letter: 256 events are already waiting for the order.
+// Remedy: Redrive once the order is decided.
+const CodeTooManyParked = "too_many_parked"
+
+const (
+	// maxParked bounds the events that wait for one order.
+	//
+	// Limit (orders): Events that wait for one order.
+	// Beyond (refusal): A further event is refused with `too_many_parked`.
+	maxParked = 256
+	// parkedLines is how many lines a parked row holds.
+	parkedLines = 256
+)
+
+// parkedTags is how many tags fit into a parked row, even with the longest codes and SKUs.
+const parkedTags = 32
+
+// How long an event waits for its order. Returned goods are there even if the order never comes,
+// say because it predates the cluster.
+const (
+	// Limit (orders): How long an event other than a return waits for its order to arrive.
+	// Beyond (refusal): The event is refused with `order_unknown`.
+	OrphanTimeout       = 7 * state.Day
+	OrphanReturnTimeout = state.Hour
+)
+
+// mergeParked adds supply or a shortfall to a parked event of its kind. There may be one per line, and
+// one attempt serves them all.
+func (pk *Parking) mergeParked(c operators.Context, p *Parked) bool {
+	same, chunks := "", int64(0)
+	pk.Rows.Scan(c, "", func(row string, x *Parked) bool {
+		event, first := strings.CutSuffix(row, FirstChunk)
+		if first && same != "" {
+			return false
+		}
+		if first && x.Kind == p.Kind && x.Attempt == p.Attempt && !x.Told {
+			same = event
+		}
+		if same != "" {
+			chunks++
+		}
+		return true
+	})
+	if same == "" {
+		return false
+	}
+	pk.Rows.Set(c, same+"/"+trade.ZeroPad(chunks, 3), *p)
+	return true
+}
+
+// timerID is the id of [Parking.Timer], of which an order has one.
+const timerID = "parked"
+
+// FirstChunk ends the first row of each parked event.
+const FirstChunk = "/000"
+
+// arrivalNumber is the number in a parked row's key: time, number, chunk.
+func arrivalNumber(row string) int64 {
+	var n int64
+	for _, digit := range row[20:30] {
+		n = n*10 + int64(digit-'0')
+	}
+	return n
+}
+
+// CountParked is the number of events that wait to be applied.
+func (pk *Parking) CountParked(r operators.Reader) (events int64) {
+	pk.Rows.Each(r, "", func(row string, p *Parked) {
+		if strings.HasSuffix(row, FirstChunk) && !p.Told && r.LogTime() < p.Since+OrphanTimeout {
+			events++
+		}
+	})
+	return events
+}
+
+// DeleteParked deletes the rows of a parked event, and ends its wait.
+func (pk *Parking) DeleteParked(c operators.Context, event string, rows []string) {
+	for _, row := range rows {
+		pk.Rows.Delete(c, row)
+	}
+	pk.OrphanTimer.Clear(c, event)
+}
+
+// DropCorrected deletes a parked event that failed and has p's document number, and reports whether
+// there was one.
+func (pk *Parking) DropCorrected(c operators.Context, p *Parked) bool {
+	if !pk.IsDecided(c) {
+		return false
+	}
+	faulty := ""
+	pk.Rows.Scan(c, "", func(row string, x *Parked) bool {
+		waits := !x.Told && c.LogTime() < x.Since+OrphanTimeout && c.Level() >= feature.ShipmentsAsSent
+		if event, first := strings.CutSuffix(row, FirstChunk); first && x.Kind == p.Kind && x.Document == p.Document && !waits {
+			faulty = event
+		}
+		return faulty == ""
+	})
+	if faulty == "" {
+		return false
+	}
+	_, rows := pk.LoadParked(c, faulty)
+	pk.DeleteParked(c, faulty, rows)
+	return true
+}
+
+// LoadParked reassembles a parked event and lists its rows.
+func (pk *Parking) LoadParked(c operators.Context, prefix string) (*Parked, []string) {
+	var whole *Parked
+	var rows []string
+	pk.Rows.Scan(c, prefix+"/", func(row string, p *Parked) bool {
+		rows = append(rows, row)
+		if whole == nil {
+			first := *p
+			first.Lines, first.Parts = slices.Clone(p.Lines), slices.Clone(p.Parts)
+			whole = &first
+			return true
+		}
+		whole.Lines, whole.Parts = append(whole.Lines, p.Lines...), append(whole.Parts, p.Parts...)
+		whole.Tags = append(whole.Tags, p.Tags...)
+		return true
+	})
+	return whole, rows
+}
+
+// HasCancellation reports whether a cancellation waits to be applied.
+func (pk *Parking) HasCancellation(r operators.Reader) bool {
+	return pk.Rows.HasRow(r, func(p *Parked) bool { return (p.Kind == KindCancelled || p.Kind == KindGivenUp) && !p.Told })
+}
+
+// ResumeParked schedules the parked events. Each may start an attempt that the others wait for, so it
+// uses a timer that is due at once, since a chain of messages would exceed the core's limit on their depth.
+func (pk *Parking) ResumeParked(c operators.Context) {
+	if pk.Rows.Count(c) > 0 {
+		pk.Timer.Set(c, timerID, c.LogTime())
+	}
+}
+
+// isCorrection reports whether p has the number of a parked event that was tried and failed.
+func (pk *Parking) isCorrection(c operators.Context, p *Parked) (found bool) {
+	if !pk.IsDecided(c) || p.Document == "" {
+		return false
+	}
+	pk.Rows.Scan(c, "", func(_ string, x *Parked) bool {
+		found = x.Told && x.Kind == p.Kind && x.Document == p.Document
+		return !found
+	})
+	return found
+}
