@@ -111,8 +111,25 @@ func (o *Cases) attributeFact(c operators.Context, table operators.Table[Case], 
 	case len(known.Waiting) < maxWaiting:
 		known.Waiting = slices.AppendSeq(slices.Clip(known.Waiting), f.Lines)
 		known.Waiting = known.Waiting[:min(len(known.Waiting), maxWaiting)]
+		if c.Level() >= feature.LargeShipments {
+			known.Waiting = trimWaiting(known.Waiting)
+		}
 		table.Set(c, rowCase, known)
 	}
+}
+
+// trimWaiting keeps the first facts that fit into a row. With long names those are fewer than [maxWaiting].
+func trimWaiting(facts []event.Fact) []event.Fact {
+	room := state.MaxRowBytes - 4<<10
+	for i := range facts {
+		f := &facts[i]
+		room -= 128 + len(f.Source) + len(f.ID) + len(f.Location) + len(f.SKU) + len(f.Brand) + len(f.Category) +
+			len(f.Staff) + len(f.Order) + len(f.Receipt) + len(f.Case) + len(f.Reason)
+		if room < 0 {
+			return facts[:i]
+		}
+	}
+	return facts
 }
 
 func (o *Cases) emitFact(c operators.Context, who []event.Identifier, f *event.Fact) {

@@ -137,6 +137,8 @@ type AllocationDecided struct {
 	// How and when each location's goods reach the customer. Only for a pickup, or if delivery services apply; see
 	// docs/reference/features/orders.md#promises.
 	Deliveries []Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"`
+	// True if the attempt is too large for one record, and the next record has further lines or deliveries. Only the first has a cost.
+	More bool `v:"more" since:"feature.LargeShipments" rare:"true"`
 }
 
 // DecidedLine is the outcome for one line. Quantities of parts sum to what is

@@ -35,6 +35,8 @@ type ReservationDecided struct {
 	Attempt     int64         `v:"attempt"`     // the attempt's number, from 1
 	Lines       []DecidedLine `v:"lines"`       // the lines that this attempt is about
 	Because     string        `v:"because"`     // a short explanation for people to read
+
+	More bool `v:"more" since:"feature.LargeShipments" rare:"true"` // true if the attempt is too large for one record, and the next record has further lines
 }
 
 // Outcome is what became of the reservation; see [AllocationDecided.Outcome].

@@ -3272,8 +3272,11 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).Int(x.Attempt).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Struct(e, &x.Origin).
 			Struct(e, &x.Cost).String(x.Because).Int(x.Candidate).Struct(e, &x.Policy))
-		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0) {
+		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More) {
 			e.End(e.Fields(1).Structs(e, len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] }))
+		}
+		if e.Level() >= feature.LargeShipments && (x.More) {
+			e.End(e.Fields(1).Bool(x.More))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int(&x.Attempt)
@@ -3285,11 +3288,17 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 		if d.Level() >= feature.DeliveryServices && d.VisitsRare(false) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
 		}
+		if d.Level() >= feature.LargeShipments && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.More)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Because)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStruct(true, &x.Origin).
 			AddStruct(true, &x.Cost).AddStruct(true, &x.Policy)
-		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0) {
+		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More) {
 			b.Add(5).AddStructs(len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] })
+		}
+		if b.Level() >= feature.LargeShipments && (x.More) {
+			b.Add(1)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -3300,8 +3309,11 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Int("candidates", &x.Candidate)
 		state.VisitStruct(v, "policy", &x.Policy)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0 || x.More) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
+		}
+		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More) {
+			v.Bool("more", &x.More)
 		}
 	}
 }
@@ -5459,12 +5471,21 @@ func (x *ReservationDecided) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Reservation).String(x.Owner).Int(int64(x.Expires)).Int(x.Attempt).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).String(x.Because))
+		if e.Level() >= feature.LargeShipments && (x.More) {
+			e.End(e.Fields(1).Bool(x.More))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Reservation).String(&x.Owner).Int((*int64)(&x.Expires)).Int(&x.Attempt)
 		state.VisitStructs(v, "lines", &x.Lines)
 		d.Fields(1).String(&x.Because)
+		if d.Level() >= feature.LargeShipments && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.More)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38+len(x.Reservation)+len(x.Owner)+len(x.Because)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.LargeShipments && (x.More) {
+			b.Add(1)
+		}
 	} else {
 		v.String("reservation", &x.Reservation)
 		v.String("owner", &x.Owner)
@@ -5472,6 +5493,9 @@ func (x *ReservationDecided) Visit(v state.Visitor) {
 		v.Int("attempt", &x.Attempt)
 		state.VisitStructs(v, "lines", &x.Lines)
 		v.String("because", &x.Because)
+		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More) {
+			v.Bool("more", &x.More)
+		}
 	}
 }
 

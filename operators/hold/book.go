@@ -22,6 +22,15 @@ type Book struct {
 	indexing operators.Table[IndexProgress] `name:"index_progress" rows:"1"`
 }
 
+// maxEffects allows for a claim of the most lines and places, each of which may be reported.
+const maxEffects = 8 * event.MaxLines
+
+// declareMore makes room for the claim of an order that has all its lines of one SKU, or one line at very many places.
+func (b *Book) declareMore(d *operators.Declaration) {
+	operators.RaiseEffects(d, feature.LargeShipments, maxEffects)
+	operators.RaiseRowBytes(d, feature.LargeShipments, b.claims.many.Spec)
+}
+
 // Place is one place of a resource.
 type Place struct{ Location, Pool string }
 

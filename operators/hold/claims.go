@@ -30,6 +30,9 @@ func ExpandClaim(key string, row *Claim) Claim {
 	if claim.State = cmp.Or(claim.State, Decided); claim.Order == "" {
 		claim.Order, _, _ = strings.Cut(key, "\x00")
 	}
+	if len(claim.Parts) > maxPlainParts {
+		claim.Parts = restorePlaces(claim.Parts)
+	}
 	return claim
 }
 
@@ -86,7 +89,35 @@ func (s *claimStore) write(c operators.Context, key string, claim *Claim) {
 			s.storeFew(c, few)
 		}
 	}
+	if len(row.Parts) > maxPlainParts && c.Level() >= feature.LargeShipments {
+		row.Parts = omitRepeatedPlaces(row.Parts)
+	}
 	s.many.Set(c, key, row)
+}
+
+// maxPlainParts is how many parts a claim stores with their names. An order may have thousands of lines of one SKU.
+const maxPlainParts = 32
+
+// omitRepeatedPlaces returns a copy of parts in which one without a location is at the place of the one before.
+func omitRepeatedPlaces(parts []event.HoldPart) []event.HoldPart {
+	short := slices.Clone(parts)
+	for i := 1; i < len(parts); i++ {
+		if parts[i].Location == parts[i-1].Location && parts[i].Pool == parts[i-1].Pool {
+			short[i].Location, short[i].Pool = "", ""
+		}
+	}
+	return short
+}
+
+// restorePlaces undoes omitRepeatedPlaces. No part of a claim on stock lacks a location, and one on a capacity has one part.
+func restorePlaces(short []event.HoldPart) []event.HoldPart {
+	parts := slices.Clone(short)
+	for i := 1; i < len(parts); i++ {
+		if parts[i].Location == "" {
+			parts[i].Location, parts[i].Pool = parts[i-1].Location, parts[i-1].Pool
+		}
+	}
+	return parts
 }
 
 func (s *claimStore) delete(c operators.Context, key string) {

@@ -12,21 +12,40 @@ import (
 // stay reserved throughout, so no limit is asked. It returns the new claim and the parts that were no longer held.
 func (b *Book) MoveHold(c operators.Context, r Resource, e *event.HoldMoved) (claim *Claim, missing []event.HoldPart) {
 	claim = &Claim{Order: e.Order, Attempt: e.Attempt, Round: e.Round}
-	for _, p := range e.Parts {
-		var units int64
-		if from, open := b.claims.read(c, claimKey(e.From, p.Attempt)); open && from.Round == p.Round && from.State != Queued {
-			for _, taken := range b.removeParts(c, r, &from, []event.HoldPart{p.Part}) {
-				units += taken.Quantity
+	for rest := e.Parts; len(rest) > 0; {
+		n := 1 // the next parts of one claim, which is stored once for all of them
+		for n < len(rest) && rest[n].Attempt == rest[0].Attempt && rest[n].Round == rest[0].Round {
+			n++
+		}
+		for i, units := range b.takeHanded(c, r, e.From, rest[:n]) {
+			p := rest[i]
+			if units < p.Part.Quantity && planted.Is("hold: a takeover gets units that were reclaimed") {
+				p.Part.Quantity = units // so the order is not told
 			}
+			part := event.HoldPart{Line: p.Line, Location: p.Part.Location, Pool: p.Part.Pool}
+			claim.Parts, missing = addUnits(claim.Parts, part, units), addUnits(missing, part, p.Part.Quantity-units)
 		}
-		if units < p.Part.Quantity && planted.Is("hold: a takeover gets units that were reclaimed") {
-			p.Part.Quantity = units // so the order is not told
-		}
-		part := event.HoldPart{Line: p.Line, Location: p.Part.Location, Pool: p.Part.Pool}
-		claim.Parts, missing = addUnits(claim.Parts, part, units), addUnits(missing, part, p.Part.Quantity-units)
+		rest = rest[n:]
 	}
 	b.AddDecided(c, r, claim)
 	return claim, missing
+}
+
+// takeHanded removes parts from the one claim of a holder that they all name, and returns the units that each has got.
+func (b *Book) takeHanded(c operators.Context, r Resource, holder string, parts []event.HandedPart) []int64 {
+	units := make([]int64, len(parts))
+	from, open := b.claims.read(c, claimKey(holder, parts[0].Attempt))
+	if !open || from.Round != parts[0].Round || from.State == Queued {
+		return units
+	}
+	left := slices.Clone(from.Parts)
+	for i, p := range parts {
+		for _, taken := range b.subtractParts(r, &from, left, []event.HoldPart{p.Part}) {
+			units[i] += taken.Quantity
+		}
+	}
+	b.storeRemainder(c, &from, left)
+	return units
 }
 
 // AddDecided stores a claim as a reservation, without asking for a limit. One without parts is left out.

@@ -76,7 +76,13 @@ func (b *Book) ReclaimUnits(c operators.Context, r Resource, at Place, units int
 // holds, and returns what it removed. A claim without parts ends.
 func (b *Book) removeParts(c operators.Context, r Resource, claim *Claim, parts []event.HoldPart) []event.HoldPart {
 	left := slices.Clone(claim.Parts)
-	var taken []event.HoldPart
+	taken := b.subtractParts(r, claim, left, parts)
+	b.storeRemainder(c, claim, left)
+	return taken
+}
+
+// subtractParts takes parts off left, which is a copy of the claim's, and frees their units. It stores nothing.
+func (b *Book) subtractParts(r Resource, claim *Claim, left, parts []event.HoldPart) (taken []event.HoldPart) {
 	for _, p := range parts {
 		want := p.Quantity
 		for i := range left {
@@ -94,7 +100,6 @@ func (b *Book) removeParts(c operators.Context, r Resource, claim *Claim, parts 
 			taken = append(taken, event.HoldPart{Line: p.Line, Location: p.Location, Pool: p.Pool, Quantity: units})
 		}
 	}
-	b.storeRemainder(c, claim, left)
 	return taken
 }
 

@@ -138,6 +138,8 @@ type Allocation struct {
 	progress     operators.Table[Progress]           `name:"progress" lifetime:"Lifetime"`                                  // by location
 	history      operators.Table[event.OrderChanged] `name:"history" lifetime:"Lifetime"`                                   // by number
 
+	furtherIDs operators.Table[FurtherID] `name:"further_ids" lifetime:"ExplanationLifetime"` // by decision id
+
 	legacyDecisions operators.Table[Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
 	orderTimer   operators.Timer `name:"order" call:"forceDecision"`

@@ -7,8 +7,9 @@ import (
 
 // This file hands each part the ports and the other parts that it needs.
 
-// declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
-func (o *Allocation) declareMore(*operators.Declaration) {
+// declareMore raises limits, and binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
+func (o *Allocation) declareMore(d *operators.Declaration) {
+	o.raiseLimits(d)
 	o.parking = parking{IsDecided: o.isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
@@ -58,7 +59,7 @@ func (o *Order) bindParts(a *Allocation) {
 		AskBackorder: a.AskBackorder, DecideCapacity: a.DecideCapacity, Resume: a.Resume, Decided: a.Decided,
 		DecisionFailed: a.DecisionFailed, decisions: a.decisions, explanations: a.explanations, deliveries: a.deliveries,
 		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.stepTimer, expiryTimer: a.expiryTimer,
-		promiseTimer: a.promiseTimer}
+		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs}
 	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
 		stepTimer: a.stepTimer}

@@ -36,6 +36,7 @@ type decision struct {
 	decisions       operators.Table[Explanation]
 	explanations    operators.Table[Explanation]
 	deliveries      operators.Table[Deliveries]
+	furtherIDs      operators.Table[FurtherID]
 	legacyDecisions operators.Table[Decision]
 	orderTimer      operators.Timer
 	stepTimer       operators.Timer
@@ -233,13 +234,11 @@ func (d *decision) publishDecision() {
 	e.Origin = event.Origin{Channel: d.head.Channel, Location: d.head.Location, Staff: d.head.Staff}
 	e.Policy = event.PolicyRef{Name: policy.NameAllocation, Version: d.row.Policy}
 	e.Deliveries = d.dates
-	switch {
-	case d.head.isReservation():
-		d.row.ID = d.publishReservation()
-	case d.row.Failed:
-		d.row.ID = d.DecisionFailed.Emit(d.c, e.Order, e)
-	default:
-		d.row.ID = d.Decided.Emit(d.c, e.Order, e)
+	rest := d.splitRecord(e)
+	d.row.ID = d.emitRecord(e)
+	for rest != nil {
+		e, rest = rest, d.splitRecord(rest)
+		d.furtherIDs.Set(d.c, d.emitRecord(e), FurtherID{First: d.row.ID})
 	}
 	d.storeExplanation()
 	for i := range d.sums {
@@ -249,6 +248,32 @@ func (d *decision) publishDecision() {
 		d.c.Answer(d.head.Request, d.row.ID)
 		d.head.Request = ""
 	}
+}
+
+// splitRecord returns what the decision's record has no room for, or nil.
+func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.AllocationDecided) {
+	const alwaysFit = 2 // lines: weighing them would cost every order
+	if len(e.Lines) <= alwaysFit && len(e.Deliveries) <= alwaysFit || d.level < feature.LargeShipments {
+		return nil
+	}
+	if _, isQuote := d.c.(*quoteRun); isQuote { // it makes no record
+		return nil
+	}
+	if d.head.isReservation() { // its records have no dates
+		e.Deliveries = nil
+	}
+	return trade.SplitDecision(e)
+}
+
+// emitRecord publishes a record of the decision, and returns its id.
+func (d *decision) emitRecord(e *event.AllocationDecided) string {
+	switch {
+	case d.head.isReservation():
+		return d.publishReservation(e)
+	case d.row.Failed:
+		return d.DecisionFailed.Emit(d.c, e.Order, e)
+	}
+	return d.Decided.Emit(d.c, e.Order, e)
 }
 
 // finishAttempt clears the attempt's rows, then requests backorders and resumes parked events.

@@ -18,6 +18,11 @@ type Explanation struct {
 	Facts []byte `v:"facts"`
 }
 
+// FurtherID leads from a further record of a decision to the first, under whose id the decision is kept.
+type FurtherID struct {
+	First string `v:"first"`
+}
+
 // explanationBytes is the size at which the facts of lines continue in another row.
 const explanationBytes = 16 << 10
 

@@ -52,6 +52,9 @@ func (ed *editor) applyEdit(p *Parked) error {
 	if err != nil {
 		return err
 	}
+	if err := ed.checkKeptLines(len(edits)); err != nil {
+		return err
+	}
 	var t terms.Terms
 	ed.head.readTerms(&t)
 	p.Edit.ReadTerms(&t)

@@ -19,7 +19,7 @@ import (
 const maxHeldLines = 2_000
 
 // maxHeldBytes bounds the parts of a line that an attempt holds. Its [Demand] has each twice: as held, and as kept.
-const maxHeldBytes = 30 << 10
+const maxHeldBytes = sourcing.LineRoom
 
 // weighPart returns about the bytes of a [ReservedPart].
 func weighPart(location, pool string) int { return 20 + len(location) + len(pool) }

@@ -7,11 +7,14 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/trade"
 )
 
-// changeLines is how many lines a row of the history holds. A change of more takes several entries.
-const changeLines = 24
+// How many lines a row of the history holds, and how much they may weigh. A change of more takes several entries.
+const (
+	changeLines = 24
+	changeRoom  = 48 << 10
+)
 
 // changeLog writes the order's history, and publishes those of its entries that the outside has asked for.
 type changeLog struct {
@@ -39,13 +42,11 @@ func (cl *changeLog) recordChange(e event.OrderChanged) {
 // countFitting returns how many of some lines the next entry takes.
 func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 	lines = lines[:min(len(lines), changeLines)]
-	for i, parts := 0, 0; i < len(lines) && cl.level >= feature.PlaceSearch; i++ {
-		parts += len(lines[i].Parts)
-		if i > 0 && parts > sourcing.MaxSuppliers {
-			return i
-		}
+	if cl.level < feature.LargeShipments {
+		return len(lines)
 	}
-	return len(lines)
+	n, _ := trade.CountFitting(lines, changeRoom, trade.WeighChanged)
+	return n
 }
 
 // publishChange also tells the outside. Only what a new field, event type or policy has asked for is published,
@@ -53,8 +54,19 @@ func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 func (cl *changeLog) publishChange(e event.OrderChanged) {
 	cl.recordChange(e)
 	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
-	if !cl.head.isReservation() {
-		cl.Changed.Emit(cl.c, e.Order, &e)
+	if cl.head.isReservation() {
+		return
+	}
+	for rest := e.Lines; ; {
+		record, n := e, len(rest)
+		if cl.level >= feature.LargeShipments {
+			n, _ = trade.CountFitting(rest, trade.RecordRoom, trade.WeighChanged)
+		}
+		record.Lines, rest = rest[:n], rest[n:]
+		cl.Changed.Emit(cl.c, e.Order, &record)
+		if len(rest) == 0 {
+			return
+		}
 	}
 }
 

@@ -46,8 +46,12 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
 	order, _ := o.readOrder(r)
+	id := q.ID
+	if further := o.furtherIDs.Stored(r, id); further != nil {
+		id = further.First
+	}
 	for _, d := range o.decisionLog.listDecisions(r, &order.head) {
-		if q.ID == "" || d.ID == q.ID {
+		if id == "" || d.ID == id {
 			found = d
 		}
 	}

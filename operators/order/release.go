@@ -3,8 +3,10 @@ package order
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -224,14 +226,28 @@ func (u *releaseBatch) sendParcels(document string) {
 	})
 }
 
-// publishRelease emits one release record per attempt.
+// listRecords returns the lines of each release record: one for each attempt, unless that has too many.
+func (u *releaseBatch) listRecords() []attemptLines {
+	if u.level < feature.LargeShipments || len(u.attempts) == 1 && len(u.attempts[0].lines) == 1 {
+		return u.attempts
+	}
+	records := make([]attemptLines, 0, len(u.attempts))
+	for _, t := range u.attempts {
+		for rest := t.lines; len(rest) > 0; {
+			n, _ := trade.CountFitting(rest, trade.RecordRoom, trade.WeighReleased)
+			records, rest = append(records, attemptLines{t.attempt, rest[:n]}), rest[n:]
+		}
+	}
+	return records
+}
+
+// publishRelease emits the release records.
 func (u *releaseBatch) publishRelease(reason string) {
 	if u.head.isReservation() {
 		u.publishReservationRelease(reason, "")
 		return
 	}
-	for i := range u.attempts {
-		t := &u.attempts[i]
+	for _, t := range u.listRecords() {
 		u.Released.Emit(u.c, u.c.Key(), &event.AllocationReleased{
 			Order: u.c.Key(), Attempt: t.attempt, Reason: reason, Lines: t.lines,
 		})

@@ -261,14 +261,14 @@ func (hv *handover) endHandover(e *event.HandedOver) {
 	hv.saga.scheduleAttempt()
 }
 
-// publishReservation emits the decision of a reservation, and returns its id.
-func (d *decision) publishReservation() string {
+// publishReservation emits a record of the decision of a reservation, and returns its id.
+func (d *decision) publishReservation(e *event.AllocationDecided) string {
 	return d.Reserved.Emit(d.c, d.c.Key(), &event.ReservationDecided{Reservation: strings.TrimPrefix(d.c.Key(), ReservationPrefix),
-		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: d.lines, Because: d.row.Because})
+		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: e.Lines, Because: e.Because, More: e.More})
 }
 
 func (u *releaseBatch) publishReservationRelease(reason, order string) {
-	for _, t := range u.attempts {
+	for _, t := range u.listRecords() {
 		u.Unreserved.Emit(u.c, u.c.Key(), &event.ReservationReleased{Reservation: strings.TrimPrefix(u.c.Key(), ReservationPrefix),
 			Owner: u.head.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
 	}

@@ -247,7 +247,7 @@ func (sh *shipping) shipWithoutStock(s *shipment, changed []event.Line) []event.
 		return changed
 	}
 	for i := range lines {
-		if l := &lines[i]; !slices.ContainsFunc(changed, func(c event.Line) bool { return c.Line == l.Line }) {
+		if l := &lines[i]; l.Unshipped > 0 && !slices.ContainsFunc(changed, func(c event.Line) bool { return c.Line == l.Line }) {
 			changed = sh.addShipped(s, l, takeUnits(&l.Unshipped, l.Unshipped), changed)
 		}
 	}

@@ -26,6 +26,9 @@ const (
 // shipSubstitutes cancels the replaced units, and ships each substitute as a new line.
 func (sh *shipping) shipSubstitutes(s *shipment, changed []event.Line) ([]event.Line, error) {
 	all := sh.rows.listLines(nil)
+	if err := sh.checkKeptLines(len(all) + len(s.p.Substitutes)); err != nil {
+		return nil, err
+	}
 	number := all[len(all)-1].Line
 	for _, sub := range s.p.Substitutes {
 		number++

@@ -159,6 +159,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.deliveries = operators.Keeps[Deliveries](d, "deliveries", operators.Lifetime(ExplanationLifetime))
 	o.progress = operators.Keeps[Progress](d, "progress", operators.Lifetime(Lifetime))
 	o.history = operators.Keeps[event.OrderChanged](d, "history", operators.Lifetime(Lifetime))
+	o.furtherIDs = operators.Keeps[FurtherID](d, "further_ids", operators.Lifetime(ExplanationLifetime))
 	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueAttempt)
@@ -205,6 +206,18 @@ func (x *Explanation) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Facts))
 	} else {
 		v.Bytes("facts", &x.Facts)
+	}
+}
+
+func (x *FurtherID) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).String(x.First))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).String(&x.First)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(5 + len(x.First))
+	} else {
+		v.String("first", &x.First)
 	}
 }
 

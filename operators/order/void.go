@@ -99,8 +99,9 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 		added = l.appendNotice(added, units, l.UnitPrice)
 		vd.rows.addDemand(&l, units, false)
 	}
-	for _, l := range vd.rows.copyLines() { // fees have gone with the first goods
-		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && !vd.rows.hasShipped() {
+	feesReturn := vd.head.extras().WithoutStock && !vd.rows.hasShipped() // they have gone with the first goods
+	for _, l := range vd.rows.copyLines() {
+		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && feesReturn {
 			addDifference(&unshipped, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
 			fees = l.appendNotice(fees, units, l.UnitPrice)

@@ -68,13 +68,17 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
 	}
 	row := trade.ZeroPad(int64(p.Time), 19) + "/" + trade.ZeroPad(number+1, 10)
-	lines := p.Lines
+	lines, parts := p.Lines, p.Parts
 	chunk := int64(0)
-	for ; chunk == 0 || len(lines) > 0; chunk++ {
+	for ; chunk == 0 || len(lines)+len(parts) > 0; chunk++ {
 		part := *p
 		part.Since, part.Tags = c.LogTime(), nil
 		part.Lines = lines[:min(parkedLines, len(lines))]
-		lines = lines[len(part.Lines):]
+		part.Parts = parts
+		if c.Level() >= feature.LargeShipments {
+			part.Parts = parts[:min(parkedLines, len(parts))]
+		}
+		lines, parts = lines[len(part.Lines):], parts[len(part.Parts):]
 		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), part)
 	}
 	for tags := range slices.Chunk(p.Tags, parkedTags) {

@@ -55,7 +55,7 @@ type Step struct {
 
 // MaxSuppliers bounds the places that stay in the market of a search from step to step. A line keeps all its parts in one row.
 //
-// Limit (orders): Locations that one decision in a large chain takes goods from. A reservation has half as many. Long names, large counts and several pools at each make it fewer.
+// Limit (orders): Locations that one decision in a large chain takes goods from. Long names, large counts and several pools at each make it fewer.
 // Beyond: The order gets what the fullest locations have, and the decision's reason says that it needs more places.
 const MaxSuppliers = 1000
 
@@ -63,9 +63,11 @@ const MaxSuppliers = 1000
 const (
 	leastNameWeight = 32
 	fullRoom        = MaxSuppliers * leastNameWeight * 5 / 4 // see [widener.thinOut]
-	lineRoom        = 56 << 10                               // for the parts of all attempts
 	leastRoom       = 4 * leastNameWeight
 )
+
+// LineRoom is the weight of the parts that all attempts together may give a line.
+const LineRoom = 256 << 10
 
 // WhyCut is what a decision's reason says if [Rest.IsCut].
 const WhyCut = "needs more places than one order can have"
@@ -85,11 +87,7 @@ func (m *Market) weighRoom() int {
 	if m.Frontier.Room != 0 {
 		return int(m.Frontier.Room)
 	}
-	room := fullRoom
-	if m.IsReservation { // the order that takes it over has each part twice while it is decided
-		room /= 2
-	}
-	return max(leastRoom, min(room, lineRoom-m.Occupied))
+	return max(leastRoom, min(fullRoom, LineRoom-m.Occupied))
 }
 
 // countRoom returns how many places with short names that is.

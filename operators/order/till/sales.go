@@ -51,6 +51,14 @@ type Sales struct {
 	receiptTimer operators.Timer                 `name:"receipt" call:"expireReceipt"`              // of a receipt that was stored with its content
 }
 
+// maxEffects allows for a sale or return of the most lines, each of which tells its SKU and its buyer.
+const maxEffects = 8 * event.MaxLines
+
+func (o *Sales) declareMore(d *operators.Declaration) {
+	operators.RaiseEffects(d, feature.LargeShipments, maxEffects)
+	operators.RaiseRows(d, feature.LargeShipments, o.contents.Spec, 2*maxContentRows) // the rows of bundles hold half as many lines
+}
+
 // salesScratch is the memory that all calls of [Sales] reuse.
 type salesScratch struct {
 	zones  reference.TimeZones

@@ -1,6 +1,8 @@
 package check
 
 import (
+	"slices"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -37,6 +39,7 @@ type orderOutput struct {
 	asked   map[int64]int64 // units per line, as the first attempt names them
 	net     map[int64]int64 // allocated less released, per line
 	parts   map[outputPart]int64
+	begun   *event.AllocationDecided // the records so far of an attempt that has more
 
 	// Of an edited order, by SKU: the most that a version asks for, and allocated less released.
 	mostOfSKU, netOfSKU map[string]int64
@@ -70,7 +73,9 @@ func (o *Output) Add(r *operators.Record) {
 			o.violations.addf(CodeUnreadable, r.Key, "%s %s", r.Type, r.ID)
 			return
 		}
-		o.checkDecision(e, r.Type == "allocation.failed")
+		if whole := o.joinRecords(e); whole != nil {
+			o.checkDecision(whole, r.Type == "allocation.failed")
+		}
 	case "allocation.released":
 		e, ok := r.Payload.Value.(*event.AllocationReleased)
 		if !ok {
@@ -88,7 +93,9 @@ func (o *Output) Add(r *operators.Record) {
 func (o *Output) addChange(r *operators.Record) {
 	switch e := r.Payload.Value.(type) {
 	case *event.ReservationDecided:
-		o.checkLines(&event.AllocationDecided{Order: r.Key, Attempt: e.Attempt, Lines: e.Lines})
+		if whole := o.joinRecords(&event.AllocationDecided{Order: r.Key, Attempt: e.Attempt, Lines: e.Lines, More: e.More}); whole != nil {
+			o.checkLines(whole)
+		}
 	case *event.ReservationReleased:
 		o.checkRelease(&event.AllocationReleased{Order: r.Key, Attempt: e.Attempt, Lines: e.Lines})
 	case *event.OrderChanged:
@@ -130,6 +137,25 @@ func (o *Output) trackOrder(name string) *orderOutput {
 		o.orders[name] = s
 	}
 	return s
+}
+
+// joinRecords returns a whole attempt when it is given its last record, and nil before.
+func (o *Output) joinRecords(e *event.AllocationDecided) (whole *event.AllocationDecided) {
+	s := o.trackOrder(e.Order)
+	whole, s.begun = s.begun, nil
+	if whole == nil {
+		whole = new(*e)
+	} else {
+		whole.Lines = slices.Concat(whole.Lines, e.Lines)
+	}
+	if whole.Attempt != e.Attempt {
+		o.violations.addf(CodeAttempt, e.Order, "attempt %d before the last record of %d", e.Attempt, whole.Attempt)
+	}
+	if e.More {
+		s.begun = whole
+		return nil
+	}
+	return whole
 }
 
 func (o *Output) checkDecision(e *event.AllocationDecided, failed bool) {
