@@ -138,7 +138,8 @@ type Allocation struct {
 	progress     operators.Table[Progress]           `name:"progress" lifetime:"Lifetime"`                                  // by location
 	history      operators.Table[event.OrderChanged] `name:"history" lifetime:"Lifetime"`                                   // by number
 
-	furtherIDs operators.Table[FurtherID] `name:"further_ids" lifetime:"ExplanationLifetime"` // by decision id
+	furtherIDs    operators.Table[FurtherID]    `name:"further_ids" lifetime:"ExplanationLifetime"` // by decision id
+	parcelEntries operators.Table[HistoryEntry] `name:"parcel_entries" lifetime:"Lifetime"`         // of a long history, by document and number
 
 	legacyDecisions operators.Table[Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 

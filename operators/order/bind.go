@@ -36,7 +36,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
 
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
-	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history}
+	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
 	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,
 		OrderChanged: a.OrderChanged, Products: a.Products, buyerKeys: a.buyerKeys, buyers: a.buyers}
 	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,

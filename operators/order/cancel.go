@@ -2,7 +2,9 @@ package order
 
 import (
 	"slices"
+	"sort"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
@@ -74,18 +76,40 @@ func (cn *canceller) applyCancel(p *Parked) error {
 // Each removed unit counts for one cancellation.
 func (cn *canceller) takeRemoved(sku string, units int64, cancelled state.Time) (got int64) {
 	var rows []string
-	cn.removals.Scan(cn.c, demandPrefix(sku), func(row string, r *Removal) bool {
+	from, found, isStepped := "", int64(0), cn.level >= feature.SteppedScans
+	if isStepped {
+		from = demandRow(sku, cn.findEditSince(sku, cancelled))
+	}
+	cn.removals.ScanFrom(cn.c, demandPrefix(sku), from, func(row string, r *Removal) bool {
 		if r.Time >= cancelled {
-			rows = append(rows, row)
+			rows, found = append(rows, row), found+r.Units
 		}
-		return true
+		return !isStepped || found < units
 	})
 	for _, row := range rows {
 		r, _ := cn.removals.Get(cn.c, row)
 		got += takeUnits(&r.Units, units-got)
-		cn.removals.Set(cn.c, row, r)
+		if r.Units == 0 && isStepped {
+			cn.removals.Delete(cn.c, row)
+		} else {
+			cn.removals.Set(cn.c, row, r)
+		}
 	}
 	return got
+}
+
+// findEditSince returns the number of the first edit from which on all removals of an SKU are at or after a time. Edits
+// are numbered in the order of their times, so it can bisect them.
+func (cn *canceller) findEditSince(sku string, at state.Time) int64 {
+	version, _ := cn.rows.versions.Get(cn.c, rowVersion)
+	return int64(sort.Search(int(version.Edits)+1, func(edit int) bool {
+		isSince := true
+		cn.removals.ScanFrom(cn.c, demandPrefix(sku), demandRow(sku, int64(edit)), func(_ string, r *Removal) bool {
+			isSince = r.Time >= at
+			return false
+		})
+		return isSince
+	}))
 }
 
 // CodeOrderCancelled refuses a version of an order whose remainder is cancelled, unless it says reopen.

@@ -85,9 +85,20 @@ type decisionLog struct {
 }
 
 // listDecisions returns the decisions that are kept, oldest first.
-func (dl *decisionLog) listDecisions(r operators.Reader, head *Head) (list []*Decision) {
-	dl.legacyDecisions.Each(r, "", func(_ string, d *Decision) { list = append(list, d) })
-	dl.decisions.Each(r, "", func(_ string, e *Explanation) { list = append(list, explanation.Unpack(e.Facts, head.subject())) })
+func (dl *decisionLog) listDecisions(r operators.Reader, head *Head) []*Decision {
+	return dl.listDecisionsFrom(r, head, 1)
+}
+
+// listDecisionsFrom is listDecisions without those before an attempt.
+func (dl *decisionLog) listDecisionsFrom(r operators.Reader, head *Head, first int64) (list []*Decision) {
+	dl.legacyDecisions.ScanFrom(r, "", decisionRow(first), func(_ string, d *Decision) bool {
+		list = append(list, d)
+		return true
+	})
+	dl.decisions.ScanFrom(r, "", decisionRow(first), func(_ string, e *Explanation) bool {
+		list = append(list, explanation.Unpack(e.Facts, head.subject()))
+		return true
+	})
 	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
 	return list
 }

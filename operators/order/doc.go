@@ -59,6 +59,7 @@
 //
 // The work of a call does not depend on the size of the order, except that choosing, deciding and
 // events about the whole order walk its lines once. Otherwise one large order would delay all others.
+// Nor does it depend on how many events the order has had. limits.go has the room that the largest orders need.
 package order
 
 //go:generate go run anabranch.dev/internal/visitgen .

@@ -57,7 +57,10 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 		return o.parking.ParkEvent(c, p, known)
 	}
 	// A timer has just decided the order, and its parked events follow in the next entry. What undoes or repeats one must not pass it.
-	if (p.Renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent && o.parking.CountParked(c) > 0 {
+	// Once they may take several steps, no event does.
+	keepsTurn := (p.Renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent ||
+		order.level >= feature.SteppedScans && o.parked.HasRows(c)
+	if keepsTurn && o.parking.CountParked(c) > 0 {
 		o.parking.ResumeParked(c)
 		return o.parking.ParkEvent(c, p, true)
 	}

@@ -2,6 +2,7 @@ package order
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"anabranch.dev/operators/event"
@@ -182,23 +183,29 @@ func (d *decision) releaseHeld() {
 
 // findOwnParcel returns the row of a parcel that has nothing but held units, or "". It serves the attempt, which so
 // needs no capacity of that place.
-func (a *attempt) findOwnParcel(location string) (found string) {
-	for attempt := int64(1); a.extras.Held && found == "" && attempt < a.head.Attempt; attempt++ {
+func (a *attempt) findOwnParcel(location string) string {
+	if !a.extras.Held || !a.parcels.HasRows(a.c) {
+		return ""
+	}
+	held := a.sumHeldAt(location)
+	for _, attempt := range slices.Sorted(maps.Keys(held)) {
 		row := parcelRow(attempt, location)
 		p := a.parcels.Stored(a.c, row)
-		if p != nil && p.Reserved > 0 && p.Reserved == a.heldAt(location, attempt) {
-			found = row
+		if p != nil && p.Reserved > 0 && p.Reserved == held[attempt] {
+			return row
 		}
 	}
-	return found
+	return ""
 }
 
-func (a *attempt) heldAt(location string, attempt int64) (units int64) {
+// sumHeldAt returns the held units at a location, by the earlier attempt that has named them.
+func (a *attempt) sumHeldAt(location string) map[int64]int64 {
+	units := map[int64]int64{}
 	for i := range a.skus {
 		for _, l := range a.skus[i].lines {
 			for _, h := range l.Held {
-				if h.Location == location && h.decidedBy() == attempt {
-					units += h.Quantity
+				if attempt := h.decidedBy(); h.Location == location && attempt > 0 && attempt < a.head.Attempt {
+					units[attempt] += h.Quantity
 				}
 			}
 		}

@@ -1,6 +1,7 @@
 package order
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/feature"
@@ -20,23 +21,71 @@ const (
 type changeLog struct {
 	*call
 
-	Changed operators.Out[event.OrderChanged]
-	history operators.Table[event.OrderChanged]
+	Changed       operators.Out[event.OrderChanged]
+	history       operators.Table[event.OrderChanged]
+	parcelEntries operators.Table[HistoryEntry]
 }
 
 // recordChange adds an entry to the order's history.
 func (cl *changeLog) recordChange(e event.OrderChanged) {
 	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
 	x := cl.head.editExtras()
+	if e.Change == event.ChangeVoided && x.IndexedFrom != 0 { // what came before it is of no more use
+		cl.parcelEntries.DeletePrefix(cl.c, operators.RowKey(e.Document))
+	}
 	for lines := e.Lines; ; {
 		n := cl.countFitting(lines)
 		e.Lines, lines = lines[:n], lines[n:]
 		x.Changes++
 		cl.history.Set(cl.c, lineRow(x.Changes), e)
+		cl.indexEntry(&e, x)
 		if len(lines) == 0 {
 			return
 		}
 	}
+}
+
+// HistoryEntry names an entry of the history.
+type HistoryEntry struct {
+	Number int64 `v:"number"`
+}
+
+// maxUnindexed is how many entries a void may search. Few orders have more, so few pay for an index.
+const maxUnindexed = 64
+
+// indexEntry lets a void find the newest entry by its document, if that is about a parcel.
+//
+// Invariant: from [Extras.IndexedFrom] on, the index has every such entry since the last void of its document.
+func (cl *changeLog) indexEntry(e *event.OrderChanged, x *Extras) {
+	isOfParcel := e.Change == event.ChangeShipped || e.Change == event.ChangeSubstituted || e.Change == event.ChangeVoided
+	if x.Changes <= maxUnindexed || cl.level < feature.SteppedScans {
+		return
+	}
+	x.IndexedFrom = cmp.Or(x.IndexedFrom, x.Changes)
+	if isOfParcel {
+		cl.parcelEntries.Set(cl.c, operators.RowKey(e.Document)+lineRow(x.Changes), HistoryEntry{x.Changes})
+	}
+}
+
+// listEntries returns the entries with a document, oldest first. It may leave out those that a void has no use for.
+func (cl *changeLog) listEntries(document string) (entries []*event.OrderChanged) {
+	indexed := cl.head.extras().IndexedFrom
+	end := lineRow(indexed)
+	cl.history.Scan(cl.c, "", func(row string, e *event.OrderChanged) bool {
+		if indexed != 0 && row >= end {
+			return false
+		}
+		if e.Document == document {
+			entries = append(entries, e)
+		}
+		return true
+	})
+	cl.parcelEntries.Each(cl.c, operators.RowKey(document), func(_ string, at *HistoryEntry) {
+		if e := cl.history.Stored(cl.c, lineRow(at.Number)); e != nil {
+			entries = append(entries, e)
+		}
+	})
+	return entries
 }
 
 // countFitting returns how many of some lines the next entry takes.

@@ -9,7 +9,6 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
-	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -97,7 +96,7 @@ func (lm *lineMatcher) spreadDocument(given []event.Line, p *Parked) ([]event.Li
 	if content == intake.HashDocument(p) {
 		return meant.Lines, nil
 	}
-	if slices.ContainsFunc(lm.documentLog.ListReports(lm.c, p.Kind, p.Document), func(d Document) bool { return trade.IsSameContent(d.Content, content) }) {
+	if lm.documentLog.HasReport(lm.c, p.Kind, p.Document, content) {
 		return nil, operators.ErrDuplicate
 	}
 	lm.documents.Set(lm.c, intake.DocumentRow(p.Kind, intake.TrimDocument(p.Document))+"#"+operators.RowNumber(content), Document{Time: p.Time, Content: content})

@@ -5,8 +5,10 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 
@@ -83,21 +85,33 @@ func (rp *reporter) observeShipment(s *shipment) {
 	if !rp.shared.load().scoresOn && !rp.head.extras().Credited {
 		return
 	}
+	attempts := map[string]int64{} // the last that has reserved goods of the shipment
+	for _, t := range s.sent.attempts {
+		for _, l := range t.lines {
+			for _, p := range l.Parts {
+				attempts[p.Location] = max(attempts[p.Location], t.attempt)
+			}
+		}
+	}
 	for _, location := range rp.noteShippers(s.sent.listChanged(), 1) {
 		// When a pickup is collected is up to its customer, and a place that steps in for another was given no time to keep.
 		if rp.head.extras().Pickup == nil && !slices.Contains(s.withoutParcel, location) {
-			rp.observeDeadline(location, s.p.Time)
+			rp.observeDeadline(location, attempts[location], s.p.Time)
 		}
 	}
 }
 
 // observeDeadline tells a place whether it had a parcel shipped or a pickup ready in time, if there was a time to keep.
-func (rp *reporter) observeDeadline(location string, done state.Time) {
+// That is the time of the attempt which has reserved the goods.
+func (rp *reporter) observeDeadline(location string, attempt int64, done state.Time) {
 	if !rp.shared.load().scoresOn {
 		return
 	}
-	due := rp.head.PromisedBy
-	rp.deliveries.Each(rp.c, "", func(_ string, row *Deliveries) { // the last attempt's counts
+	due, rows := rp.head.PromisedBy, trade.ZeroPad(attempt, 6)
+	if rp.level < feature.SteppedScans || attempt == 0 { // the last of all attempts counts
+		rows = ""
+	}
+	rp.deliveries.Each(rp.c, rows, func(_ string, row *Deliveries) {
 		for _, d := range row.List {
 			switch {
 			case d.Location != location || d.Backordered:

@@ -89,7 +89,7 @@ func (pk *picking) applyProgress(p *Parked) error {
 			change.Change = event.ChangeReady
 		}
 		if ready && pk.head.extras().Pickup != nil {
-			pk.reporter.observeDeadline(location, p.Time)
+			pk.reporter.observeDeadline(location, newest[location], p.Time)
 		}
 		if !ready || pk.head.extras().Pickup == nil {
 			pk.changes.recordChange(change)

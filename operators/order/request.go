@@ -159,9 +159,12 @@ func (rq *requester) answerStaleGrant(e *event.HoldAnswered, row string) {
 // keepsGrant reports whether the order has decided to keep something of a grant.
 func (rq *requester) keepsGrant(e *event.HoldAnswered, stock bool) bool {
 	if !stock {
-		return rq.parcels.HasRow(rq.c, func(p *Parcel) bool {
-			return p.Attempt == e.Attempt && p.Round == e.Round && p.Capacity == e.Resource && (p.Reserved > 0 || p.Shipped)
+		keeps := false
+		rq.parcels.ScanFrom(rq.c, "", parcelRow(e.Attempt, ""), func(_ string, p *Parcel) bool { // a later attempt may have taken it over
+			keeps = p.Attempt == e.Attempt && p.Round == e.Round && p.Capacity == e.Resource && (p.Reserved > 0 || p.Shipped)
+			return !keeps
 		})
+		return keeps
 	}
 	isOfGrant := func(p ReservedPart) bool { return p.Attempt == e.Attempt && p.Round == e.Round }
 	return slices.ContainsFunc(rq.rows.listLines(nil), func(l *Line) bool { return l.SKU == e.Resource && slices.ContainsFunc(l.Parts, isOfGrant) }) ||

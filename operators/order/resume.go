@@ -1,12 +1,10 @@
 package order
 
 import (
-	"slices"
 	"strings"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
-	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -32,25 +30,35 @@ func (o *Allocation) isDecided(r operators.Reader) bool {
 // dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
 // once.
 func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
-	var rows []string
-	var events []Parked
-	o.parked.Scan(c, "", func(row string, p *Parked) bool {
-		if event, first := strings.CutSuffix(row, intake.FirstChunk); first && !p.Told && c.LogTime() < p.Since+OrphanTimeout { // else it was refused
-			rows = append(rows, event)
-			events = append(events, *p)
-		}
-		return true
+	var events []string
+	hasNotice := false
+	o.parking.ScanWaiting(c, func(event string, p *Parked) {
+		events, hasNotice = append(events, event), hasNotice || strings.HasPrefix(p.Kind, kindNotice)
 	})
-	if !slices.ContainsFunc(events, func(p Parked) bool { return strings.HasPrefix(p.Kind, kindNotice) }) { // an import parks nothing else
+	if !hasNotice { // an import parks nothing else
 		operators.EndImport(c)
 	}
-	for i, row := range rows {
-		events[i].Told = true
-		o.parked.Set(c, row+intake.FirstChunk, events[i])
-		o.Resume.Emit(c, c.Key(), &Resumed{Row: row})
+	if head := o.heads.Stored(c, rowHead); head != nil && c.Level() >= feature.SteppedScans {
+		const perEvent = 3 // what an event costs beside its lines
+		if most := max(1, maxResumedLines/int(head.Lines+perEvent)); len(events) > most {
+			events = events[:most]
+			if o.isDecided(c) { // otherwise its decision resumes them
+				o.parking.ResumeLater(c)
+			}
+		}
+	}
+	for _, event := range events {
+		o.parking.MarkTold(c, event)
+		o.Resume.Emit(c, c.Key(), &Resumed{Row: event})
 	}
 	return nil
 }
+
+// maxResumedLines bounds a step of parked events, each of which may walk all lines of the order.
+//
+// Limit (orders): Parked events times lines of their order that are applied in one commit, unless one event has more.
+// Beyond (steps): The others follow a millisecond later, and new events wait behind them.
+const maxResumedLines = 256
 
 // resumeWork continues the work that an earlier call deferred.
 func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {

@@ -131,7 +131,7 @@ func TestOrderOfTooManyPlaces(t *testing.T) {
 	}
 }
 
-// As many stores as an order can have send one unit each, against their capacities. An edit keeps them all, also one of the address.
+// As many stores as an order can have send one unit each, against their capacities. An edit keeps them all, and a new address has them decided again.
 func TestOrderOfMostPlaces(t *testing.T) {
 	rig, err := operatortest.NewRig(buildPlan(t), start)
 	if err != nil {
@@ -161,47 +161,73 @@ func TestOrderOfMostPlaces(t *testing.T) {
 	moved.Destination = &event.Destination{Lat: 50 * state.One, Lon: 100 * state.One}
 	if !slices.ContainsFunc(tell(t, rig, "order.placed", &moved).Records, func(r *operators.Record) bool {
 		e, isChange := r.Payload.Value.(*event.OrderChanged)
-		return isChange && e.Because == "not decided again: a line has too many places"
+		return isChange && e.Because == "decided again"
 	}) {
-		t.Error("a new address is not answered by leaving the parts where they are")
+		t.Error("a new address is not decided again")
 	}
 }
 
-// A line that is edited again and again gets no more parts than its row holds, and its decision says so.
+// wideLine is a shop whose places have the longest names and one unit each, so that a few hundred fill the room of a line.
+type wideLine struct {
+	rig     *operatortest.Rig
+	because string // of the last change
+}
+
+// Each version of a wide line asks for unitsPerVersion more, and so many versions fill its room.
+const unitsPerVersion, fillingVersions = 30, 9
+
+func openWideLine(t *testing.T) *wideLine {
+	w := &wideLine{rig: bigShop(t, 0, 0)}
+	for i := range 2 * unitsPerVersion * fillingVersions {
+		location, pool := shopName(i)+strings.Repeat("-", 500), strings.Repeat("p", event.MaxText)
+		tell(t, w.rig, "location", &event.Location{Location: location, Pools: []string{pool}, Lat: 50 * state.One, Lon: state.Decimal(i+1) * state.One / 100})
+		tell(t, w.rig, "stock.counted", &event.StockCounted{SKU: "A", Location: location, Quantity: 1})
+	}
+	w.rig.Emitted = func(record *operators.Record) {
+		if e, isChange := record.Payload.Value.(*event.OrderChanged); isChange {
+			w.because = e.Because
+		}
+	}
+	return w
+}
+
+// A line that is edited again and again gets no more parts than it has room for, and its decision says so.
 func TestLineGrowsUntilItsRowIsFull(t *testing.T) {
-	r := openRow(t, 4*sourcing.MaxSuppliers, 1)
+	w := openWideLine(t)
+	var o *event.OrderPlaced
 	var d *event.AllocationDecided
-	for version := range int64(3) {
-		o := newOrder("O1", event.Line{SKU: "A", Quantity: (version + 1) * sourcing.MaxSuppliers})
+	for version := range int64(fillingVersions + 1) {
+		o = newOrder("O1", event.Line{SKU: "A", Quantity: (version + 1) * unitsPerVersion})
 		o.Edit = version > 0
-		d = decideIn(t, r.rig, o)
+		d = decideIn(t, w.rig, o)
 	}
 	if !strings.Contains(d.Because, sourcing.WhyCut) {
 		t.Errorf("the last decision's reason is %q; want %q", d.Because, sourcing.WhyCut)
 	}
+	allocation := *policy.Default(policy.NameAllocation).Allocation
+	allocation.Readdress = true
+	tell(t, w.rig, "policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &allocation})
+	o.Lines[0].Quantity, o.Destination = fillingVersions*unitsPerVersion, &event.Destination{Lat: 50 * state.One, Lon: 100 * state.One}
+	tell(t, w.rig, "order.placed", o)
+	if want := "not decided again: a line has too many places"; w.because != want {
+		t.Errorf("a new address is answered with %q; want %q", w.because, want)
+	}
 }
 
-// A reservation that is too wide to be held is released, so that its order gets the same units anew.
+// A reservation that is too wide to be held is released, and its order is decided anew.
 func TestWideReservationIsReleasedToItsOrder(t *testing.T) {
-	const stores, pools = 400, 3
-	r := openRow(t, stores, 1)
-	for store := range stores {
-		for _, pool := range []string{"back", "window"} {
-			r.sendEvent("stock.counted", &event.StockCounted{SKU: "A", Location: shopName(store), Pool: pool, Quantity: 1})
-		}
-	}
-	o := newOrder("O1", event.Line{SKU: "A", Quantity: stores * pools})
-	r.sendEvent("reservation.placed", &event.ReservationPlaced{Reservation: "cart", Owner: "web", Channel: o.Channel, Lines: o.Lines, Expires: r.rig.Now() + state.Hour})
-	r.passTime(state.Second)
-	var because string
-	r.rig.Emitted = func(record *operators.Record) {
-		if e, isChange := record.Payload.Value.(*event.OrderChanged); isChange {
-			because = e.Because
+	w := openWideLine(t)
+	var o *event.OrderPlaced
+	for version := range int64(fillingVersions) {
+		o = newOrder("O1", event.Line{SKU: "A", Quantity: (version + 1) * unitsPerVersion})
+		tell(t, w.rig, "reservation.placed", &event.ReservationPlaced{Reservation: "cart", Owner: "web", Channel: o.Channel, Lines: o.Lines, Expires: w.rig.Now() + state.Hour})
+		if _, err := w.rig.Step(state.Second); err != nil {
+			t.Fatal(err)
 		}
 	}
 	o.Reservation = "cart"
-	if parts := len(decideIn(t, r.rig, o).Lines[0].Parts); parts != stores*pools || !strings.Contains(because, "too many places") {
-		t.Errorf("the order gets %d parts, and its change says %q; want %d, and the reason", parts, because, stores*pools)
+	if parts := len(decideIn(t, w.rig, o).Lines[0].Parts); parts < unitsPerVersion || !strings.Contains(w.because, "too many places") {
+		t.Errorf("the order gets %d parts, and its change says %q; want at least %d, and the reason", parts, w.because, unitsPerVersion)
 	}
 }
 

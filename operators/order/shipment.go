@@ -53,7 +53,7 @@ type shipment struct {
 // applyShipment books the goods that have left, and ends their reservations.
 func (sh *shipping) applyShipment(p *Parked) (err error) {
 	s := shipment{p: p, sent: *sh.releaser.newReleaseBatch(), elsewhere: *sh.releaser.newReleaseBatch(), replaced: *sh.releaser.newReleaseBatch(), sum: sh.totals.newTotal(trade.OutcomeShipped)}
-	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && len(sh.documentLog.ListReports(sh.c, kindShipped, p.Document)) > 1
+	s.repeats = intake.TrimDocument(p.Document) != p.Document && sh.level >= feature.ShipmentsAsSent && sh.documentLog.IsReportedTwice(sh.c, p.Document)
 	var changed []event.Line
 	if len(p.Lines) > 0 || len(p.Substitutes) == 0 {
 		changed, err = sh.shipLines(&s)

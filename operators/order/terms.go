@@ -32,6 +32,7 @@ type Extras struct {
 	Imported string `v:"imported" since:"feature.Imports" rare:"true"` // [ImportedPast] or [ImportedOpen]
 
 	LocationGroup string `v:"location_group" since:"feature.LocationGroups" rare:"true"`
+	IndexedFrom   int64  `v:"indexed_from" since:"feature.SteppedScans" rare:"true"` // see [changeLog.indexEntry]; 0 if no entry is
 }
 
 // storeTerms writes terms into the head. Lines, buyer and reservation are stored when they are acted on.

@@ -186,8 +186,7 @@ const (
 // findCancellation reports whether the order is cancelled, or has a cancellation parked, and in both cases only if
 // the call's event is later. An earlier one is a copy of the order that has come late.
 func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
-	var at state.Time
-	vl.documents.Each(vl.c, intake.DocumentRow(kindCancelled, ""), func(_ string, d *Document) { at = max(at, d.Time) })
+	at := vl.documentLog.LatestCancellation(vl.c)
 	if now := vl.c.EventTime(); now < at || now == at && !reopen {
 		return false, false
 	}

@@ -160,6 +160,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.progress = operators.Keeps[Progress](d, "progress", operators.Lifetime(Lifetime))
 	o.history = operators.Keeps[event.OrderChanged](d, "history", operators.Lifetime(Lifetime))
 	o.furtherIDs = operators.Keeps[FurtherID](d, "further_ids", operators.Lifetime(ExplanationLifetime))
+	o.parcelEntries = operators.Keeps[HistoryEntry](d, "parcel_entries", operators.Lifetime(Lifetime))
 	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueAttempt)
@@ -241,6 +242,18 @@ func (x *Removal) Visit(v state.Visitor) {
 	} else {
 		v.Time("time", &x.Time)
 		v.Int("units", &x.Units)
+	}
+}
+
+func (x *HistoryEntry) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Number))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Number)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("number", &x.Number)
 	}
 }
 
@@ -1032,11 +1045,14 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "") {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0) {
 			e.End(e.Fields(1).String(x.LocationGroup))
+		}
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0) {
+			e.End(e.Fields(1).Int(x.IndexedFrom))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -1048,13 +1064,19 @@ func (x *Extras) Visit(v state.Visitor) {
 		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
 			d.Fields(1).String(&x.LocationGroup)
 		}
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.IndexedFrom)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "") {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0) {
 			b.Add(5 + len(x.LocationGroup))
+		}
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0) {
+			b.Add(9)
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -1070,11 +1092,14 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "") {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0) {
 			v.String("location_group", &x.LocationGroup)
+		}
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0) {
+			v.Int("indexed_from", &x.IndexedFrom)
 		}
 	}
 }

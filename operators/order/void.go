@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -175,26 +176,30 @@ func (vd *voider) listsSubstitutedParcel(p *Parked) bool {
 
 // findShipment returns what the history says of the parcels with a number, since its last void.
 func (vd *voider) findShipment(document string) (shipped, substituted []event.ChangedLine) {
-	for _, e := range vd.rows.listHistory() {
-		switch {
-		case e.Document != document:
-		case e.Change == event.ChangeShipped:
+	for _, e := range vd.changes.listEntries(document) {
+		switch e.Change {
+		case event.ChangeShipped:
 			shipped = append(shipped, e.Lines...)
-		case e.Change == event.ChangeSubstituted:
+		case event.ChangeSubstituted:
 			substituted = append(substituted, e.Lines...)
-		case e.Change == event.ChangeVoided:
+		case event.ChangeVoided:
 			shipped, substituted = nil, nil
 		}
 	}
 	return shipped, substituted
 }
 
+// Limit (orders): Attempts of an order in whose decisions a void finds where its shipment left from.
+// Beyond (refusal): A void without a `location` is refused with `missing_field`.
+const maxInferredAttempts = 64
+
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
 // would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
 	at, others := vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
-	vd.documents.Each(vd.c, intake.DocumentRow(kindShipped, ""), func(row string, d *Document) {
+	vd.documents.Scan(vd.c, intake.DocumentRow(kindShipped, ""), func(row string, d *Document) bool {
 		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(kindShipped, p.Document)
+		return !others
 	})
 	if len(p.Lines) == 0 && others {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
@@ -203,7 +208,14 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 	if err != nil {
 		return nil, err
 	}
-	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisions(vd.c, &vd.head)
+	first := int64(1)
+	if vd.level >= feature.SteppedScans {
+		first = max(1, vd.head.Attempt-maxInferredAttempts+1)
+	}
+	if first > 1 && p.Location == "" {
+		return nil, operators.Rejectf(event.CodeMissing, "location: the order has had more than %d attempts, so name where the shipment left from", maxInferredAttempts)
+	}
+	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisionsFrom(vd.c, &vd.head, first)
 	for _, d := range slices.Backward(decisions) {
 		for _, l := range vd.decisionLog.explainDecision(vd.c, d, &vd.head).Lines {
 			for _, part := range l.Parts {

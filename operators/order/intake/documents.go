@@ -2,7 +2,6 @@ package intake
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"anabranch.dev/internal/feature"
@@ -60,6 +59,9 @@ func (dl *DocumentLog) RecordDocument(c operators.Context, row string, p *Parked
 		d.Content = HashDocument(p)
 	}
 	dl.Rows.Set(c, row, d)
+	if p.Kind == KindCancelled && c.Level() >= feature.SteppedScans {
+		dl.noteCancellation(c, d.Time)
+	}
 }
 
 // HashDocument hashes which goods an event moves and where.
@@ -79,20 +81,34 @@ func (dl *DocumentLog) isSameParcel(c operators.Context, row string, p *Parked, 
 	}
 	matches := func(d *trade.Document) bool { return d.Content != content && trade.IsSameContent(d.Content, content) }
 	found := matches(dl.Rows.Stored(c, row))
-	dl.Rows.Scan(c, row+"#", func(key string, d *trade.Document) bool {
+	dl.Rows.Scan(c, goodsPrefix(row, content), func(key string, d *trade.Document) bool {
 		found = found || matches(d) && key == row+"#"+operators.RowNumber(d.Content)
 		return !found
 	})
 	return found
 }
 
+// goodsPrefix begins the rows of those further documents of a number that have the same goods, at any place. A sender
+// may give all parcels of an order one number.
+func goodsPrefix(row string, content uint64) string {
+	const goodsDigits = 10 // the others are the [trade.PlaceBits]
+	return row + "#" + operators.RowNumber(content)[:goodsDigits]
+}
+
+// scanNumber visits the first document of a number, and then those further ones whose rows have a prefix, until fn returns false.
+func (dl *DocumentLog) scanNumber(c operators.Context, row, prefix string, fn func(*trade.Document) bool) {
+	if first := dl.Rows.Stored(c, row); first != nil && !fn(first) {
+		return
+	}
+	dl.Rows.Scan(c, prefix, func(key string, d *trade.Document) bool { return TrimDocument(key) != row || fn(d) })
+}
+
 // ListDocuments returns the documents with a number, whatever their content.
 func (dl *DocumentLog) ListDocuments(c operators.Context, kind, number string) (list []trade.Document) {
 	row := DocumentRow(kind, TrimDocument(number))
-	dl.Rows.Each(c, row, func(key string, d *trade.Document) {
-		if TrimDocument(key) == row {
-			list = append(list, *d)
-		}
+	dl.scanNumber(c, row, row+"#", func(d *trade.Document) bool {
+		list = append(list, *d)
+		return true
 	})
 	return list
 }
@@ -105,13 +121,56 @@ func (dl *DocumentLog) LatestDocument(c operators.Context, kind, number string) 
 	return latest
 }
 
-// ListReports returns the documents with a number, without the shipments that were voided since.
-func (dl *DocumentLog) ListReports(c operators.Context, kind, number string) []trade.Document {
+// IsReportedTwice reports whether two shipments have a number, and neither was voided.
+func (dl *DocumentLog) IsReportedTwice(c operators.Context, number string) bool {
+	row, voided, reports := DocumentRow(KindShipped, TrimDocument(number)), dl.LatestDocument(c, KindVoided, number), 0
+	dl.scanNumber(c, row, row+"#", func(d *trade.Document) bool {
+		if d.Time > voided {
+			reports++
+		}
+		return reports < 2
+	})
+	return reports == 2
+}
+
+// HasReport reports whether a document has this number and the same content, and was not voided since.
+func (dl *DocumentLog) HasReport(c operators.Context, kind, number string, content uint64) (found bool) {
 	var voided state.Time
 	if kind == KindShipped {
 		voided = dl.LatestDocument(c, KindVoided, number)
 	}
-	return slices.DeleteFunc(dl.ListDocuments(c, kind, number), func(d trade.Document) bool { return d.Time <= voided })
+	row := DocumentRow(kind, TrimDocument(number))
+	prefix := row + "#"
+	if c.Level() >= feature.SteppedScans {
+		prefix = goodsPrefix(row, content)
+	}
+	dl.scanNumber(c, row, prefix, func(d *trade.Document) bool {
+		found = d.Time > voided && trade.IsSameContent(d.Content, content)
+		return !found
+	})
+	return found
+}
+
+// An order with more than fewDocuments keeps the time of its latest cancellation in a row, instead of searching them.
+const (
+	fewDocuments     = 32
+	rowLastCancelled = "last cancelled/"
+)
+
+// LatestCancellation returns the event time of the last cancellation under any number, or 0.
+func (dl *DocumentLog) LatestCancellation(c operators.Context) (latest state.Time) {
+	if last := dl.Rows.Stored(c, rowLastCancelled); last != nil {
+		unnumbered, _ := dl.Rows.Get(c, DocumentRow(KindCancelled, "")) // a reservation notes its end there
+		return max(last.Time, unnumbered.Time)
+	}
+	dl.Rows.Each(c, DocumentRow(KindCancelled, ""), func(_ string, d *trade.Document) { latest = max(latest, d.Time) })
+	return latest
+}
+
+func (dl *DocumentLog) noteCancellation(c operators.Context, at state.Time) {
+	if dl.Rows.Count(c) > fewDocuments || dl.Rows.Stored(c, rowLastCancelled) != nil {
+		dl.Rows.Set(c, rowLastCancelled, trade.Document{Time: max(at, dl.LatestCancellation(c))})
+	}
 }
 
 // isRenewed reports whether an event that equals an earlier one is new all the same: a shipment that was voided

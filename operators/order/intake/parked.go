@@ -57,8 +57,8 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 		}
 	}
 	events, number := 0, int64(0)
-	pk.Rows.Scan(c, "", func(row string, _ *Parked) bool {
-		if strings.HasSuffix(row, FirstChunk) {
+	pk.scanEvents(c, func(row string, _ *Parked) bool {
+		if strings.HasSuffix(row, firstChunk) {
 			events++
 		}
 		number = max(number, arrivalNumber(row))
@@ -68,19 +68,9 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
 	}
 	row := trade.ZeroPad(int64(p.Time), 19) + "/" + trade.ZeroPad(number+1, 10)
-	lines, parts := p.Lines, p.Parts
-	chunk := int64(0)
-	for ; chunk == 0 || len(lines)+len(parts) > 0; chunk++ {
-		part := *p
-		part.Since, part.Tags = c.LogTime(), nil
-		part.Lines = lines[:min(parkedLines, len(lines))]
-		part.Parts = parts
-		if c.Level() >= feature.LargeShipments {
-			part.Parts = parts[:min(parkedLines, len(parts))]
-		}
-		lines, parts = lines[len(part.Lines):], parts[len(part.Parts):]
-		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), part)
-	}
+	parked := *p
+	parked.Since, parked.Tags = c.LogTime(), nil
+	chunk := pk.storeChunks(c, row, 0, &parked)
 	for tags := range slices.Chunk(p.Tags, parkedTags) {
 		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), Parked{Tags: tags})
 		chunk++
@@ -93,6 +83,21 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 		pk.OrphanTimer.Set(c, row, c.LogTime()+wait)
 	}
 	return nil
+}
+
+// storeChunks spreads lines and parts over an event's rows from one on, and returns the number of the next.
+func (pk *Parking) storeChunks(c operators.Context, event string, chunk int64, p *Parked) (next int64) {
+	lines, parts := p.Lines, p.Parts
+	for next = chunk; next == chunk || len(lines)+len(parts) > 0; next++ {
+		row := *p
+		row.Lines, row.Parts = lines[:min(parkedLines, len(lines))], parts
+		if c.Level() >= feature.LargeShipments {
+			row.Parts = parts[:min(parkedLines, len(parts))]
+		}
+		lines, parts = lines[len(row.Lines):], parts[len(row.Parts):]
+		pk.Rows.Set(c, event+"/"+trade.ZeroPad(next, 3), row)
+	}
+	return next
 }
 
 // CodeTooManyParked refuses an event when too many wait for the same order.
@@ -126,9 +131,38 @@ const (
 // mergeParked adds supply or a shortfall to a parked event of its kind. There may be one per line, and
 // one attempt serves them all.
 func (pk *Parking) mergeParked(c operators.Context, p *Parked) bool {
+	if c.Level() < feature.SteppedScans {
+		return pk.mergeAsRow(c, p)
+	}
+	same := ""
+	pk.scanEvents(c, func(row string, x *Parked) bool {
+		if event, first := strings.CutSuffix(row, firstChunk); first && x.Kind == p.Kind && x.Attempt == p.Attempt && !x.Told {
+			same = event
+		}
+		return same == ""
+	})
+	if same == "" {
+		return false
+	}
+	// It fills up the last row, so that thousands of them leave few rows to count.
+	chunk := int64(len(pk.Rows.Keys(c, same+"/"))) - 1
+	last, _ := pk.Rows.Get(c, same+"/"+trade.ZeroPad(chunk, 3))
+	merged := *p
+	if last.Kind == p.Kind && len(last.Lines)+len(last.Parts) < parkedLines {
+		merged = last
+		merged.Lines, merged.Parts = slices.Concat(last.Lines, p.Lines), slices.Concat(last.Parts, p.Parts)
+	} else {
+		chunk++
+	}
+	pk.storeChunks(c, same, chunk, &merged)
+	return true
+}
+
+// mergeAsRow is mergeParked below feature.SteppedScans, where each merged event has a row.
+func (pk *Parking) mergeAsRow(c operators.Context, p *Parked) bool {
 	same, chunks := "", int64(0)
 	pk.Rows.Scan(c, "", func(row string, x *Parked) bool {
-		event, first := strings.CutSuffix(row, FirstChunk)
+		event, first := strings.CutSuffix(row, firstChunk)
 		if first && same != "" {
 			return false
 		}
@@ -150,8 +184,8 @@ func (pk *Parking) mergeParked(c operators.Context, p *Parked) bool {
 // timerID is the id of [Parking.Timer], of which an order has one.
 const timerID = "parked"
 
-// FirstChunk ends the first row of each parked event.
-const FirstChunk = "/000"
+// firstChunk ends the first row of each parked event.
+const firstChunk = "/000"
 
 // arrivalNumber is the number in a parked row's key: time, number, chunk.
 func arrivalNumber(row string) int64 {
@@ -164,12 +198,39 @@ func arrivalNumber(row string) int64 {
 
 // CountParked is the number of events that wait to be applied.
 func (pk *Parking) CountParked(r operators.Reader) (events int64) {
-	pk.Rows.Each(r, "", func(row string, p *Parked) {
-		if strings.HasSuffix(row, FirstChunk) && !p.Told && r.LogTime() < p.Since+OrphanTimeout {
-			events++
-		}
-	})
+	pk.ScanWaiting(r, func(string, *Parked) { events++ })
 	return events
+}
+
+// ScanWaiting visits the first row of each event that waits to be applied, in their order. The others were refused.
+func (pk *Parking) ScanWaiting(r operators.Reader, fn func(event string, first *Parked)) {
+	pk.scanEvents(r, func(row string, p *Parked) bool {
+		if event, first := strings.CutSuffix(row, firstChunk); first && !p.Told && r.LogTime() < p.Since+OrphanTimeout {
+			fn(event, p)
+		}
+		return true
+	})
+}
+
+// MarkTold notes that a message is on its way to apply an event. One that fails stays told.
+func (pk *Parking) MarkTold(c operators.Context, event string) {
+	first, _ := pk.Rows.Get(c, event+firstChunk)
+	first.Told = true
+	pk.Rows.Set(c, event+firstChunk, first)
+}
+
+// scanEvents is a scan of all rows that leaves out those of an event after its second. They have only lines.
+func (pk *Parking) scanEvents(r operators.Reader, fn func(row string, p *Parked) bool) {
+	for from, skips := "", true; skips; {
+		skips = false
+		pk.Rows.ScanFrom(r, "", from, func(row string, p *Parked) bool {
+			goesOn := fn(row, p)
+			if goesOn && !strings.HasSuffix(row, firstChunk) {
+				from, skips = row[:strings.LastIndexByte(row, '/')]+"0", true // which sorts after its slash
+			}
+			return goesOn && !skips
+		})
+	}
 }
 
 // DeleteParked deletes the rows of a parked event, and ends its wait.
@@ -187,9 +248,9 @@ func (pk *Parking) DropCorrected(c operators.Context, p *Parked) bool {
 		return false
 	}
 	faulty := ""
-	pk.Rows.Scan(c, "", func(row string, x *Parked) bool {
+	pk.scanEvents(c, func(row string, x *Parked) bool {
 		waits := !x.Told && c.LogTime() < x.Since+OrphanTimeout && c.Level() >= feature.ShipmentsAsSent
-		if event, first := strings.CutSuffix(row, FirstChunk); first && x.Kind == p.Kind && x.Document == p.Document && !waits {
+		if event, first := strings.CutSuffix(row, firstChunk); first && x.Kind == p.Kind && x.Document == p.Document && !waits {
 			faulty = event
 		}
 		return faulty == ""
@@ -222,8 +283,12 @@ func (pk *Parking) LoadParked(c operators.Context, prefix string) (*Parked, []st
 }
 
 // HasCancellation reports whether a cancellation waits to be applied.
-func (pk *Parking) HasCancellation(r operators.Reader) bool {
-	return pk.Rows.HasRow(r, func(p *Parked) bool { return (p.Kind == KindCancelled || p.Kind == KindGivenUp) && !p.Told })
+func (pk *Parking) HasCancellation(r operators.Reader) (found bool) {
+	pk.scanEvents(r, func(_ string, p *Parked) bool {
+		found = (p.Kind == KindCancelled || p.Kind == KindGivenUp) && !p.Told
+		return !found
+	})
+	return found
 }
 
 // ResumeParked schedules the parked events. Each may start an attempt that the others wait for, so it
@@ -234,12 +299,15 @@ func (pk *Parking) ResumeParked(c operators.Context) {
 	}
 }
 
+// ResumeLater is ResumeParked for the rest of the events, after other orders have had their turn.
+func (pk *Parking) ResumeLater(c operators.Context) { pk.Timer.Set(c, timerID, operators.NextStep(c)) }
+
 // isCorrection reports whether p has the number of a parked event that was tried and failed.
 func (pk *Parking) isCorrection(c operators.Context, p *Parked) (found bool) {
 	if !pk.IsDecided(c) || p.Document == "" {
 		return false
 	}
-	pk.Rows.Scan(c, "", func(_ string, x *Parked) bool {
+	pk.scanEvents(c, func(_ string, x *Parked) bool {
 		found = x.Told && x.Kind == p.Kind && x.Document == p.Document
 		return !found
 	})

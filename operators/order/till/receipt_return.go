@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/trade"
+	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
 
@@ -113,7 +114,10 @@ func (o *Sales) findSale(c operators.Context, e *ReturnClaimed) (sale *storedSal
 			return sale
 		}
 	}
-	o.contents.Each(c, "", func(row string, chunk *ReceiptContent) {
+	// Rows begin with the time in UTC, which is at most a day from the local one. A till may use the number every day.
+	day, _ := reference.ParseDay(e.ReceiptDay)
+	end := reference.FormatDay(day + 2)
+	o.contents.ScanFrom(c, "", reference.FormatDay(day-1), func(row string, chunk *ReceiptContent) bool {
 		text, _, _ := strings.Cut(row, "/")
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && isNamed(state.Time(at.UnixMicro())) {
 			if t := state.Time(at.UnixMicro()); sale == nil || sale.time != t {
@@ -121,6 +125,7 @@ func (o *Sales) findSale(c operators.Context, e *ReturnClaimed) (sale *storedSal
 			}
 			sale.addChunk(row, chunk)
 		}
+		return row < end
 	})
 	return sale
 }
