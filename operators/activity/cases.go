@@ -109,10 +109,14 @@ func (o *Cases) attributeFact(c operators.Context, table operators.Table[Case], 
 	case len(who) > 0:
 		o.emitFact(c, who, f)
 	case len(known.Waiting) < maxWaiting:
+		before := len(known.Waiting)
 		known.Waiting = slices.AppendSeq(slices.Clip(known.Waiting), f.Lines)
 		known.Waiting = known.Waiting[:min(len(known.Waiting), maxWaiting)]
 		if c.Level() >= feature.LargeShipments {
 			known.Waiting = trimWaiting(known.Waiting)
+			if len(known.Waiting) <= before {
+				return
+			}
 		}
 		table.Set(c, rowCase, known)
 	}
