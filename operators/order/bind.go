@@ -9,8 +9,12 @@ import (
 
 // declareMore raises limits, and binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
 func (o *Allocation) declareMore(d *operators.Declaration) {
-	o.raiseLimits(d)
-	o.parking = parking{IsDecided: o.isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	raiseLimits(d, o)
+	isDecided := func(r operators.Reader) bool {
+		head := o.heads.Stored(r, rowHead)
+		return head != nil && head.Expand().State == Decided
+	}
+	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}

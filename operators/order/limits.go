@@ -24,7 +24,7 @@ const (
 	maxSearchResources = maxKeptLines + 4*sourcing.MaxParcelDays*sourcing.MaxSuppliers
 )
 
-func (o *Allocation) raiseLimits(d *operators.Declaration) {
+func raiseLimits(d *operators.Declaration, o *Allocation) {
 	const since = feature.LargeShipments
 	operators.RaiseEffects(d, since, maxEffects)
 	operators.RaiseRows(d, since, o.lineRows.Spec, maxKeptLines)

@@ -21,12 +21,6 @@ const (
 	resumeBegin = "begin" // the next attempt
 )
 
-// isDecided reports whether the order is known, and no attempt runs.
-func (o *Allocation) isDecided(r operators.Reader) bool {
-	head := o.heads.Stored(r, rowHead)
-	return head != nil && head.Expand().State == Decided
-}
-
 // dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
 // once.
 func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
@@ -42,7 +36,7 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 		const perEvent = 3 // what an event costs beside its lines
 		if most := max(1, maxResumedLines/int(head.Lines+perEvent)); len(events) > most {
 			events = events[:most]
-			if o.isDecided(c) { // otherwise its decision resumes them
+			if o.parking.IsDecided(c) { // otherwise its decision resumes them
 				o.parking.ResumeLater(c)
 			}
 		}
