@@ -138,6 +138,9 @@ type Allocation struct {
 	progress     operators.Table[Progress]           `name:"progress" lifetime:"Lifetime"`                                  // by location
 	history      operators.Table[event.OrderChanged] `name:"history" lifetime:"Lifetime"`                                   // by number
 
+	furtherIDs    operators.Table[FurtherID]    `name:"further_ids" lifetime:"ExplanationLifetime"` // by decision id
+	parcelEntries operators.Table[HistoryEntry] `name:"parcel_entries" lifetime:"Lifetime"`         // of a long history, by document and number
+
 	legacyDecisions operators.Table[Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
 	orderTimer   operators.Timer `name:"order" call:"forceDecision"`
@@ -176,15 +179,6 @@ const (
 	ExplanationLifetime = 7 * state.Day
 	DocumentLifetime    = trade.DocumentLifetime
 	ParkedLifetime      = DocumentLifetime // a rejected event can be corrected this long
-)
-
-// How long an event waits for its order. Returned goods are there even if the order never comes,
-// say because it predates the cluster.
-const (
-	// Limit (orders): How long an event other than a return waits for its order to arrive.
-	// Beyond: The event is refused with `order_unknown`.
-	OrphanTimeout       = 7 * state.Day
-	OrphanReturnTimeout = state.Hour
 )
 
 // WaitLifetime is how long a backorder without a promise date waits.

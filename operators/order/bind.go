@@ -7,10 +7,15 @@ import (
 
 // This file hands each part the ports and the other parts that it needs.
 
-// declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
-func (o *Allocation) declareMore(*operators.Declaration) {
-	o.parking = parking{heads: o.heads, parked: o.parked, parkedTimer: o.parkedTimer, orphanTimer: o.orphanTimer}
-	o.documentLog = documentLog{parking: &o.parking, documents: o.documents}
+// declareMore raises limits, and binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
+func (o *Allocation) declareMore(d *operators.Declaration) {
+	raiseLimits(d, o)
+	isDecided := func(r operators.Reader) bool {
+		head := o.heads.Stored(r, rowHead)
+		return head != nil && head.Expand().State == Decided
+	}
+	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}
 	o.returnBooker = returnBooker{documentLog: &o.documentLog, MoveGoods: o.MoveGoods, ClaimReturn: o.ClaimReturn,
@@ -35,7 +40,7 @@ func (o *Order) bindParts(a *Allocation) {
 	o.shared.data.network.Atlas.Locations, o.shared.data.network.Atlas.Numbers = a.Locations, a.Numbers
 
 	o.totals = totalSender{call: c, TotalsAdded: a.TotalsAdded}
-	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history}
+	o.changes = changeLog{call: c, Changed: a.Changed, history: a.history, parcelEntries: a.parcelEntries}
 	o.notifier = notifier{call: c, rows: &o.rows, parking: &a.parking, BuyerNotified: a.BuyerNotified, Activity: a.Activity,
 		OrderChanged: a.OrderChanged, Products: a.Products, buyerKeys: a.buyerKeys, buyers: a.buyers}
 	o.reporter = reporter{call: c, rows: &o.rows, shared: &o.shared, Demand: a.Demand, Stated: a.Stated,
@@ -58,7 +63,7 @@ func (o *Order) bindParts(a *Allocation) {
 		AskBackorder: a.AskBackorder, DecideCapacity: a.DecideCapacity, Resume: a.Resume, Decided: a.Decided,
 		DecisionFailed: a.DecisionFailed, decisions: a.decisions, explanations: a.explanations, deliveries: a.deliveries,
 		legacyDecisions: a.legacyDecisions, orderTimer: a.orderTimer, stepTimer: a.stepTimer, expiryTimer: a.expiryTimer,
-		promiseTimer: a.promiseTimer}
+		promiseTimer: a.promiseTimer, furtherIDs: a.furtherIDs}
 	o.saga = saga{call: c, rows: &o.rows, shared: &o.shared, notifier: &o.notifier, requester: &o.requester,
 		planner: &o.planner, decision: &o.decision, Resume: a.Resume, Locations: a.Locations, orderTimer: a.orderTimer,
 		stepTimer: a.stepTimer}

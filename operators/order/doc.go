@@ -6,6 +6,7 @@
 //   - terms says what an order asks for, and whether a known number is a retry, an edit or a conflict.
 //   - sourcing prices the places that could serve it, and chooses among them.
 //   - explanation packs the reasons for a decision, and expands them.
+//   - intake recognises repeated events, and parks those that must wait.
 //   - till books the sales of tills, and trade has the bookkeeping that they share with orders.
 //
 // # The life of an order
@@ -42,7 +43,7 @@
 // Otherwise a unit could be shipped twice, or stay reserved with nobody to release it.
 //
 // At most one attempt runs at a time, and no other event changes the lines while it does. An event
-// that arrives then, or before its order, is parked until the decision (parked.go). Otherwise a
+// that arrives then, or before its order, is parked until the decision (resume.go). Otherwise a
 // cancellation could miss the units that the attempt is about to reserve.
 //
 // Every attempt ends: after [MaxRounds] rounds, or at the policy's timeout, the order takes what it
@@ -57,6 +58,7 @@
 //
 // The work of a call does not depend on the size of the order, except that choosing, deciding and
 // events about the whole order walk its lines once. Otherwise one large order would delay all others.
+// Nor does it depend on how many events the order has had. limits.go has the room that the largest orders need.
 package order
 
 //go:generate go run anabranch.dev/internal/visitgen .

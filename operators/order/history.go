@@ -1,59 +1,121 @@
 package order
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
-	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/trade"
 )
 
-// changeLines is how many lines a row of the history holds. A change of more takes several entries.
-const changeLines = 24
+// How many lines a row of the history holds, and how much they may weigh. A change of more takes several entries.
+const (
+	changeLines = 24
+	changeRoom  = 48 << 10
+)
 
 // changeLog writes the order's history, and publishes those of its entries that the outside has asked for.
 type changeLog struct {
 	*call
 
-	Changed operators.Out[event.OrderChanged]
-	history operators.Table[event.OrderChanged]
+	Changed       operators.Out[event.OrderChanged]
+	history       operators.Table[event.OrderChanged]
+	parcelEntries operators.Table[HistoryEntry]
 }
 
 // recordChange adds an entry to the order's history.
 func (cl *changeLog) recordChange(e event.OrderChanged) {
-	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
+	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
 	x := cl.head.editExtras()
+	if e.Change == event.ChangeVoided && x.IndexedFrom != 0 { // what came before it is of no more use
+		cl.parcelEntries.DeletePrefix(cl.c, operators.RowKey(e.Document))
+	}
 	for lines := e.Lines; ; {
 		n := cl.countFitting(lines)
 		e.Lines, lines = lines[:n], lines[n:]
 		x.Changes++
 		cl.history.Set(cl.c, lineRow(x.Changes), e)
+		cl.indexEntry(&e, x)
 		if len(lines) == 0 {
 			return
 		}
 	}
 }
 
+// HistoryEntry names an entry of the history.
+type HistoryEntry struct {
+	Number int64 `v:"number"`
+}
+
+// maxUnindexed is how many entries a void may search. Few orders have more, so few pay for an index.
+const maxUnindexed = 64
+
+// indexEntry lets a void find the newest entry by its document, if that is about a parcel.
+//
+// Invariant: from [Extras.IndexedFrom] on, the index has every such entry since the last void of its document.
+func (cl *changeLog) indexEntry(e *event.OrderChanged, x *Extras) {
+	isOfParcel := e.Change == event.ChangeShipped || e.Change == event.ChangeSubstituted || e.Change == event.ChangeVoided
+	if x.Changes <= maxUnindexed || cl.level < feature.SteppedScans {
+		return
+	}
+	x.IndexedFrom = cmp.Or(x.IndexedFrom, x.Changes)
+	if isOfParcel {
+		cl.parcelEntries.Set(cl.c, operators.RowKey(e.Document)+lineRow(x.Changes), HistoryEntry{x.Changes})
+	}
+}
+
+// listEntries returns the entries with a document, oldest first. It may leave out those that a void has no use for.
+func (cl *changeLog) listEntries(document string) (entries []*event.OrderChanged) {
+	indexed := cl.head.extras().IndexedFrom
+	end := lineRow(indexed)
+	cl.history.Scan(cl.c, "", func(row string, e *event.OrderChanged) bool {
+		if indexed != 0 && row >= end {
+			return false
+		}
+		if e.Document == document {
+			entries = append(entries, e)
+		}
+		return true
+	})
+	cl.parcelEntries.Each(cl.c, operators.RowKey(document), func(_ string, at *HistoryEntry) {
+		if e := cl.history.Stored(cl.c, lineRow(at.Number)); e != nil {
+			entries = append(entries, e)
+		}
+	})
+	return entries
+}
+
 // countFitting returns how many of some lines the next entry takes.
 func (cl *changeLog) countFitting(lines []event.ChangedLine) int {
 	lines = lines[:min(len(lines), changeLines)]
-	for i, parts := 0, 0; i < len(lines) && cl.level >= feature.PlaceSearch; i++ {
-		parts += len(lines[i].Parts)
-		if i > 0 && parts > sourcing.MaxSuppliers {
-			return i
-		}
+	if cl.level < feature.LargeShipments {
+		return len(lines)
 	}
-	return len(lines)
+	n, _ := trade.CountFitting(lines, changeRoom, trade.WeighChanged)
+	return n
 }
 
 // publishChange also tells the outside. Only what a new field, event type or policy has asked for is published,
 // since a consumer may know no other types than those of decisions and releases.
 func (cl *changeLog) publishChange(e event.OrderChanged) {
 	cl.recordChange(e)
-	e.Order, e.Document = cl.c.Key(), trimDocument(e.Document)
-	if !cl.head.isReservation() {
-		cl.Changed.Emit(cl.c, e.Order, &e)
+	e.Order, e.Document = cl.c.Key(), intake.TrimDocument(e.Document)
+	if cl.head.isReservation() {
+		return
+	}
+	for rest := e.Lines; ; {
+		record, n := e, len(rest)
+		if cl.level >= feature.LargeShipments {
+			n, _ = trade.CountFitting(rest, trade.RecordRoom, trade.WeighChanged)
+		}
+		record.Lines, rest = rest[:n], rest[n:]
+		cl.Changed.Emit(cl.c, e.Order, &record)
+		if len(rest) == 0 {
+			return
+		}
 	}
 }
 

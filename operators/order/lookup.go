@@ -39,15 +39,19 @@ func (o *Allocation) answerOrder(r operators.Reader, q *Question) (*State, error
 	if a.Pickup != nil {
 		order.describePickup(a.Pickup)
 	}
-	a.History, a.Parked, a.Imported = order.listHistory(), o.parking.countParked(r), order.head.extras().Imported
+	a.History, a.Parked, a.Imported = order.listHistory(), o.parking.CountParked(r), order.head.extras().Imported
 	return a, nil
 }
 
 func (o *Allocation) answerDecision(r operators.Reader, q *DecisionQuestion) (*DecisionState, error) {
 	var found *Decision
 	order, _ := o.readOrder(r)
+	id := q.ID
+	if further := o.furtherIDs.Stored(r, id); further != nil {
+		id = further.First
+	}
 	for _, d := range o.decisionLog.listDecisions(r, &order.head) {
-		if q.ID == "" || d.ID == q.ID {
+		if id == "" || d.ID == id {
 			found = d
 		}
 	}
@@ -182,7 +186,7 @@ func (o *Allocation) answerReservation(r operators.Reader, q *ReservationQuestio
 	}
 	a := &ReservationState{Reservation: strings.TrimPrefix(r.Key(), ReservationPrefix), Owner: order.head.extras().Owner,
 		State: order.describeFate(reasonTakenOver), Expires: order.head.PromisedBy, Complete: true}
-	if o.parking.countParked(r) > 0 {
+	if o.parking.CountParked(r) > 0 {
 		a.State = Deciding
 	}
 	for _, l := range slices.DeleteFunc(order.listLines(nil), func(l *Line) bool { return l.Quantity == 0 }) {

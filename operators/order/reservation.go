@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/state"
 )
 
@@ -37,8 +38,8 @@ const (
 
 // Kinds of parked events about a reservation.
 const (
-	kindGivenUp  = "given up" // Reason is the owner
-	kindHandover = "handover" // Document is the order
+	kindGivenUp  = intake.KindGivenUp // Reason is the owner
+	kindHandover = "handover"         // Document is the order
 )
 
 const reasonTakenOver = "taken_over"
@@ -143,7 +144,7 @@ func (hv *handover) applyGivingUp(p *Parked) error {
 
 // recordEnd notes when a reservation was given up or taken over.
 func (hv *handover) recordEnd(at state.Time) {
-	hv.documents.Set(hv.c, documentRow(kindCancelled, ""), Document{Time: max(at, hv.documentLog.latestDocument(hv.c, kindCancelled, ""))})
+	hv.documents.Set(hv.c, intake.DocumentRow(kindCancelled, ""), Document{Time: max(at, hv.documentLog.LatestDocument(hv.c, kindCancelled, ""))})
 }
 
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the
@@ -260,14 +261,14 @@ func (hv *handover) endHandover(e *event.HandedOver) {
 	hv.saga.scheduleAttempt()
 }
 
-// publishReservation emits the decision of a reservation, and returns its id.
-func (d *decision) publishReservation() string {
+// publishReservation emits a record of the decision of a reservation, and returns its id.
+func (d *decision) publishReservation(e *event.AllocationDecided) string {
 	return d.Reserved.Emit(d.c, d.c.Key(), &event.ReservationDecided{Reservation: strings.TrimPrefix(d.c.Key(), ReservationPrefix),
-		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: d.lines, Because: d.row.Because})
+		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: e.Lines, Because: e.Because, More: e.More})
 }
 
 func (u *releaseBatch) publishReservationRelease(reason, order string) {
-	for _, t := range u.attempts {
+	for _, t := range u.listRecords() {
 		u.Unreserved.Emit(u.c, u.c.Key(), &event.ReservationReleased{Reservation: strings.TrimPrefix(u.c.Key(), ReservationPrefix),
 			Owner: u.head.extras().Owner, Attempt: t.attempt, Reason: reason, Order: order, Lines: t.lines})
 	}

@@ -1,7 +1,6 @@
 package order
 
 import (
-	"slices"
 	"strings"
 
 	"anabranch.dev/internal/feature"
@@ -25,25 +24,35 @@ const (
 // dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
 // once.
 func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
-	var rows []string
-	var events []Parked
-	o.parked.Scan(c, "", func(row string, p *Parked) bool {
-		if event, first := strings.CutSuffix(row, firstChunk); first && !p.Told && c.LogTime() < p.Since+OrphanTimeout { // else it was refused
-			rows = append(rows, event)
-			events = append(events, *p)
-		}
-		return true
+	var events []string
+	hasNotice := false
+	o.parking.ScanWaiting(c, func(event string, p *Parked) {
+		events, hasNotice = append(events, event), hasNotice || strings.HasPrefix(p.Kind, kindNotice)
 	})
-	if !slices.ContainsFunc(events, func(p Parked) bool { return strings.HasPrefix(p.Kind, kindNotice) }) { // an import parks nothing else
+	if !hasNotice { // an import parks nothing else
 		operators.EndImport(c)
 	}
-	for i, row := range rows {
-		events[i].Told = true
-		o.parked.Set(c, row+firstChunk, events[i])
-		o.Resume.Emit(c, c.Key(), &Resumed{Row: row})
+	if head := o.heads.Stored(c, rowHead); head != nil && c.Level() >= feature.SteppedScans {
+		const perEvent = 3 // what an event costs beside its lines
+		if most := max(1, maxResumedLines/int(head.Lines+perEvent)); len(events) > most {
+			events = events[:most]
+			if o.parking.IsDecided(c) { // otherwise its decision resumes them
+				o.parking.ResumeLater(c)
+			}
+		}
+	}
+	for _, event := range events {
+		o.parking.MarkTold(c, event)
+		o.Resume.Emit(c, c.Key(), &Resumed{Row: event})
 	}
 	return nil
 }
+
+// maxResumedLines bounds a step of parked events, each of which may walk all lines of the order.
+//
+// Limit (orders): Parked events times lines of their order that are applied in one commit, unless one event has more.
+// Beyond (steps): The others follow a millisecond later, and new events wait behind them.
+const maxResumedLines = 256
 
 // resumeWork continues the work that an earlier call deferred.
 func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
@@ -51,7 +60,7 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 	case resumeRest:
 		order, _ := o.openOrder(c)
 		order.reallocator.askBackorders()
-		o.parking.resumeParked(c)
+		o.parking.ResumeParked(c)
 		return nil
 	case resumeBegin:
 		order, known := o.openOrder(c)
@@ -65,7 +74,7 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 }
 
 func (o *Allocation) applyParked(c operators.Context, event string) error {
-	p, rows := o.parking.loadParked(c, event)
+	p, rows := o.parking.LoadParked(c, event)
 	if p == nil {
 		return refuseExpired(c, event)
 	}
@@ -76,7 +85,7 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 		o.parked.Set(c, rows[0], again) // until the running attempt is decided
 		return nil
 	}
-	o.parking.deleteParked(c, event, rows)
+	o.parking.DeleteParked(c, event, rows)
 	return order.applyEvent(p)
 }
 
@@ -98,7 +107,7 @@ func refuseExpired(c operators.Context, event string) error {
 // expireOrphan ends the wait for an unknown order. A return is booked without order once the watermark
 // has passed it; other events are rejected.
 func (o *Allocation) expireOrphan(c operators.Context, event string) error {
-	p, rows := o.parking.loadParked(c, event)
+	p, rows := o.parking.LoadParked(c, event)
 	if p == nil {
 		return nil
 	}
@@ -115,6 +124,6 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 		o.orphanTimer.Set(c, event, c.LogTime()+recheckDelay)
 		return nil
 	}
-	o.parking.deleteParked(c, event, rows)
+	o.parking.DeleteParked(c, event, rows)
 	return o.returnBooker.returnWithoutOrder(c, p)
 }

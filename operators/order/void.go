@@ -5,8 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 )
 
@@ -24,17 +26,17 @@ const (
 // several times, so a void is a repeat unless a shipment has come since the last.
 func (o *Allocation) voidShipment(c operators.Context, e *event.ShipmentVoided) error {
 	p := &Parked{Kind: kindVoided, Time: c.EventTime(), Document: e.Document, Location: e.Location, Lines: e.Lines}
-	shipped, voided := o.documentLog.latestDocument(c, kindShipped, e.Document), o.documentLog.latestDocument(c, kindVoided, e.Document)
+	shipped, voided := o.documentLog.LatestDocument(c, kindShipped, e.Document), o.documentLog.LatestDocument(c, kindVoided, e.Document)
 	switch {
 	case shipped == 0 || voided == 0 && p.Time < shipped:
 		return operators.Rejectf(CodeShipmentUnknown, "order %s has had no shipment %q by %s", c.Key(), e.Document, p.Time)
 	case voided >= shipped || p.Time < shipped:
-		corrects := o.parking.dropCorrected(c, p)
+		corrects := o.parking.DropCorrected(c, p)
 		if !corrects {
 			return operators.ErrDuplicate
 		}
 	}
-	o.documents.Set(c, documentRow(kindVoided, e.Document), Document{Time: p.Time})
+	o.documents.Set(c, intake.DocumentRow(kindVoided, e.Document), Document{Time: p.Time})
 	return o.applyOrPark(c, p)
 }
 
@@ -98,8 +100,9 @@ func (vd *voider) applyVoid(p *Parked) (err error) {
 		added = l.appendNotice(added, units, l.UnitPrice)
 		vd.rows.addDemand(&l, units, false)
 	}
-	for _, l := range vd.rows.copyLines() { // fees have gone with the first goods
-		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && !vd.rows.hasShipped() {
+	feesReturn := vd.head.extras().WithoutStock && !vd.rows.hasShipped() // they have gone with the first goods
+	for _, l := range vd.rows.copyLines() {
+		if units := l.Shipped - l.Returned; l.WithoutStock && units > 0 && feesReturn {
 			addDifference(&unshipped, &Line{Quantity: units, UnitPrice: l.UnitPrice}, &Line{UnitPrice: l.UnitPrice, Decimals: l.Decimals})
 			l.Shipped, l.Unshipped = l.Returned, l.Unshipped+units
 			fees = l.appendNotice(fees, units, l.UnitPrice)
@@ -140,9 +143,9 @@ func (vd *voider) checkVoid(p *Parked) error {
 		}
 		meant.Lines = given
 	}
-	sent, found, unlisted := hashDocument(p), hashDocument(&meant), hashDocument(&Parked{})
+	sent, found, unlisted := intake.HashDocument(p), intake.HashDocument(&meant), intake.HashDocument(&Parked{})
 	anyGoods := len(p.Lines) == 0 || vd.listsSubstitutedParcel(&meant)
-	for _, d := range vd.documentLog.listDocuments(vd.c, kindShipped, p.Document) {
+	for _, d := range vd.documentLog.ListDocuments(vd.c, kindShipped, p.Document) {
 		goods, place := d.Content|trade.PlaceBits, d.Content&trade.PlaceBits
 		if d.Content == 0 || (anyGoods || goods == unlisted || goods == sent|trade.PlaceBits || goods == found|trade.PlaceBits) &&
 			(p.Location == "" || place == trade.PlaceBits || place == sent&trade.PlaceBits) {
@@ -173,26 +176,30 @@ func (vd *voider) listsSubstitutedParcel(p *Parked) bool {
 
 // findShipment returns what the history says of the parcels with a number, since its last void.
 func (vd *voider) findShipment(document string) (shipped, substituted []event.ChangedLine) {
-	for _, e := range vd.rows.listHistory() {
-		switch {
-		case e.Document != document:
-		case e.Change == event.ChangeShipped:
+	for _, e := range vd.changes.listEntries(document) {
+		switch e.Change {
+		case event.ChangeShipped:
 			shipped = append(shipped, e.Lines...)
-		case e.Change == event.ChangeSubstituted:
+		case event.ChangeSubstituted:
 			substituted = append(substituted, e.Lines...)
-		case e.Change == event.ChangeVoided:
+		case event.ChangeVoided:
 			shipped, substituted = nil, nil
 		}
 	}
 	return shipped, substituted
 }
 
+// Limit (orders): Attempts of an order in whose decisions a void finds where its shipment left from.
+// Beyond (refusal): A void without a `location` is refused with `missing_field`.
+const maxInferredAttempts = 64
+
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
 // would pay for that. They are the void's lines, or all that has shipped, at the places that the decisions name.
 func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err error) {
-	at, others := vd.documentLog.latestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
-	vd.documents.Each(vd.c, documentRow(kindShipped, ""), func(row string, d *Document) {
-		others = others || d.Time != at || trimDocument(row) != documentRow(kindShipped, p.Document)
+	at, others := vd.documentLog.LatestDocument(vd.c, kindShipped, p.Document), vd.c.LogTime() > vd.head.Placed+DocumentLifetime
+	vd.documents.Scan(vd.c, intake.DocumentRow(kindShipped, ""), func(row string, d *Document) bool {
+		others = others || d.Time != at || intake.TrimDocument(row) != intake.DocumentRow(kindShipped, p.Document)
+		return !others
 	})
 	if len(p.Lines) == 0 && others {
 		return nil, operators.Rejectf(event.CodeMissing, "lines: the order may have had other shipments, so list what was in this one")
@@ -201,7 +208,14 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 	if err != nil {
 		return nil, err
 	}
-	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisions(vd.c, &vd.head)
+	first := int64(1)
+	if vd.level >= feature.SteppedScans {
+		first = max(1, vd.head.Attempt-maxInferredAttempts+1)
+	}
+	if first > 1 && p.Location == "" {
+		return nil, operators.Rejectf(event.CodeMissing, "location: the order has had more than %d attempts, so name where the shipment left from", maxInferredAttempts)
+	}
+	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisionsFrom(vd.c, &vd.head, first)
 	for _, d := range slices.Backward(decisions) {
 		for _, l := range vd.decisionLog.explainDecision(vd.c, d, &vd.head).Lines {
 			for _, part := range l.Parts {
