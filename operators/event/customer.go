@@ -194,7 +194,8 @@ type ValueTerms struct {
 	Alive         state.Decimal `v:"alive"`              // the probability that the customer is still active, from 0 to 1
 }
 
-// MaxInterests bounds a portrait's Interests and Bought.
+// MaxInterests bounds a portrait's Bought. Its Interests can have so many SKUs that were bought, as many that
+// were chosen, and as many that were only looked at.
 const MaxInterests = 64
 
 // CustomerProfile is the customer profile that actions are decided from.
@@ -202,7 +203,7 @@ type CustomerProfile struct {
 	Customer  string        `v:"customer"`
 	Value     CustomerValue `v:"value"`
 	Presence  *Presence     `v:"presence"`  // current whereabouts, if known
-	Interests []Interest    `v:"interests"` // strongest first, at most MaxInterests
+	Interests []Interest    `v:"interests"` // strongest first; see MaxInterests
 	Bought    []Interest    `v:"bought"`    // newest first, at most MaxInterests
 	Brands    []string      `v:"brands"`    // favourites, at most 8
 	Cases     []string      `v:"cases"`     // open ones
@@ -213,7 +214,7 @@ type CustomerProfile struct {
 	Purchases int64         `v:"purchases"`
 	Last      state.Time    `v:"last"` // event time of the newest fact
 
-	Stages     []BrandStage `v:"stages"` // of the favourite brands, at most 32
+	Stages     []BrandStage `v:"stages"` // of the favourite brands, at most 48
 	Tastes     []Taste      `v:"tastes"` // of the favourite categories, at most 8
 	FirstTouch *Touch       `v:"first_touch"`
 	LastTouch  *Touch       `v:"last_touch"`
@@ -223,6 +224,9 @@ type CustomerProfile struct {
 
 	// No field of a profile can be rare, because a stored profile has more fields after these.
 	Traits []Trait `v:"traits" since:"feature.Traits"`
+
+	// Earlier has the purchases for which Bought has no room; see [FindEarlierPurchase].
+	Earlier []byte `v:"earlier" since:"feature.KeptInterests"`
 }
 
 // Presence is where a customer is.

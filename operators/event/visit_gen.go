@@ -1640,6 +1640,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.Traits {
 			e.End(e.Fields(1).Structs(e, len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] }))
 		}
+		if e.Level() >= feature.KeptInterests {
+			e.End(e.Fields(1).Bytes(x.Earlier))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.Customer)
 		state.VisitStruct(v, "value", &x.Value)
@@ -1659,6 +1662,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		if d.Level() >= feature.Traits {
 			state.VisitStructs(v, "traits", &x.Traits)
 		}
+		if d.Level() >= feature.KeptInterests {
+			d.Fields(1).Bytes(&x.Earlier)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(102+len(x.Customer)+len(x.Timezone)).AddStruct(true, &x.Value).AddStruct(x.Presence != nil, x.Presence).
 			AddStructs(len(x.Interests), func(i int) state.Visitable { return &x.Interests[i] }).
@@ -1668,6 +1674,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 			AddStruct(x.FirstTouch != nil, x.FirstTouch).AddStruct(x.LastTouch != nil, x.LastTouch).AddStruct(x.Destination != nil, x.Destination)
 		if b.Level() >= feature.Traits {
 			b.Add(5).AddStructs(len(x.Traits), func(i int) state.Visitable { return &x.Traits[i] })
+		}
+		if b.Level() >= feature.KeptInterests {
+			b.Add(5 + len(x.Earlier))
 		}
 	} else {
 		v.String("customer", &x.Customer)
@@ -1690,6 +1699,9 @@ func (x *CustomerProfile) Visit(v state.Visitor) {
 		state.VisitOptional(v, "destination", &x.Destination)
 		if v.Level() >= feature.Traits {
 			state.VisitStructs(v, "traits", &x.Traits)
+		}
+		if v.Level() >= feature.KeptInterests {
+			v.Bytes("earlier", &x.Earlier)
 		}
 	}
 }
