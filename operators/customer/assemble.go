@@ -11,7 +11,7 @@ func (v *view) assemble(o *Operator) {
 	v.histories = historyStore{
 		call: c, policies: &v.policies, legacy: &v.legacy, blocks: &v.blocks, histories: o.histories, packedGoods: o.packedGoods,
 	}
-	v.totals = runningTotals{call: c, totals: o.totals, evicted: o.evicted}
+	v.totals = runningTotals{call: c, policies: &v.policies, totals: o.totals, evicted: o.evicted}
 	v.consents = consentStore{call: c, consents: o.consents, latestConsents: o.latestConsents}
 	v.traits = traitStore{call: c, policies: &v.policies, roster: &v.roster, traits: o.traits, latestTraits: o.latestTraits}
 	v.profiles = profileReader{

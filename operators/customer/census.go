@@ -76,7 +76,7 @@ func (c *Census) readRecord(members []resident, founder *resident) *Record {
 			c.fold.AddPartial(part)
 		}
 	}
-	x.Facts = c.fold.Finish().Reconcile()
+	x.Facts = c.fold.Finish(c.view.policies.value).Reconcile()
 	x.PurchaseDays, _ = x.Facts.CountPurchaseDays()
 	return x
 }
@@ -86,7 +86,7 @@ func (x *Record) ReadGoods() (g profile.Goods, full bool) {
 	for i := range x.members {
 		part := x.view.histories.wholePartial(x.members[i].key)
 		g.MergeGoods(part.InlineGoods())
-		full = full || len(part.SKUs) >= profile.Limits.SKUs
+		full = full || len(part.SKUs) >= profile.Limits.SKUs || len(part.Earlier) > 0
 	}
 	return g, full
 }

@@ -24,6 +24,7 @@ func (cs *consentStore) storeConsent(key string, m *Member, consent *event.Conse
 	before, known := cs.consents.Get(cs.c, row)
 	if !known {
 		if m.Consents >= maxConsents {
+			operators.CountForgotten(cs.c, "consents", 1) // this one, or the one that makes room
 			spare := cs.findSpareConsent(key, consent)
 			if spare == "" {
 				return false

@@ -3,6 +3,7 @@ package customer
 import (
 	"strconv"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
@@ -19,8 +20,13 @@ type Forwarding struct {
 // maxHops bounds forwards in one chain of causes. After that a timer starts a new chain.
 const maxHops = 6
 
-// relayBatch is how many queued messages one call forwards.
-const relayBatch = 1_000
+const (
+	// Limit (customers): Messages that follow moved identifiers in one step.
+	// Beyond (steps): The others follow in order.
+	relayBatch = 100
+	// earlyRelayBatch takes its place below feature.SteppedScans.
+	earlyRelayBatch = 1_000
+)
 
 // forwarder sends messages after the identifiers that have left a home, in the order in which they came.
 type forwarder struct {
@@ -67,9 +73,13 @@ func (o *Operator) relayQueued(c operators.Context, _ string) error {
 
 // forwardQueued sends a batch of the queued messages, each as the start of a new chain of causes.
 func (fw *forwarder) forwardQueued() {
-	rows := fw.relayQueue.FirstKeys(fw.c, "", relayBatch+1)
-	if len(rows) > relayBatch {
-		rows = rows[:relayBatch]
+	batch := relayBatch
+	if fw.c.Level() < feature.SteppedScans {
+		batch = earlyRelayBatch
+	}
+	rows := fw.relayQueue.FirstKeys(fw.c, "", batch+1)
+	if len(rows) > batch {
+		rows = rows[:batch]
 		fw.relayTimer.Set(fw.c, "", fw.c.LogTime())
 	}
 	for _, row := range rows {

@@ -58,17 +58,36 @@ func (hs *historyStore) addToHistory(key string, m *Member, h profile.History, f
 		hs.sealJournal(key, &h)
 	}
 	hs.histories.Put(hs.c, key, &h)
+	if hs.workspace.Forgotten != (profile.Forgotten{}) {
+		hs.countForgotten()
+	}
+}
+
+// countForgotten reports what the limits of a partial and of its goods have dropped.
+func (hs *historyStore) countForgotten() {
+	lost := hs.workspace.Forgotten
+	hs.workspace.Forgotten = profile.Forgotten{}
+	operators.CountForgotten(hs.c, "profile_skus", lost.SKUs)
+	operators.CountForgotten(hs.c, "profile_earlier_purchases", lost.Earlier)
+	operators.CountForgotten(hs.c, "profile_brands", lost.Brands)
+	operators.CountForgotten(hs.c, "profile_categories", lost.Categories)
+	operators.CountForgotten(hs.c, "profile_purchases", lost.Purchases)
+	operators.CountForgotten(hs.c, "profile_cases", lost.Cases)
+	operators.CountForgotten(hs.c, "profile_anonymous_days", lost.Anonymous)
+	operators.CountForgotten(hs.c, "profile_visits", lost.Stays)
 }
 
 // sealJournal folds the journal into the goods, and makes it a block of the timeline.
 func (hs *historyStore) sealJournal(key string, h *profile.History) {
 	stored, _ := hs.packedGoods.Get(hs.c, key)
-	goods, block := hs.workspace.SealJournal(h, stored)
+	goods, block := hs.workspace.SealJournal(h, stored, hs.policies.value)
 	if goods != nil {
 		hs.packedGoods.Put(hs.c, key, goods)
 	}
 	hs.blocks.appendBlock(key, h, block)
+	lines := h.SealedLines
 	hs.blocks.trimTimeline(key, h)
+	operators.CountForgotten(hs.c, "timeline_facts", int(lines-h.SealedLines))
 }
 
 // convertLegacyRows replaces an identifier's partial, goods and timeline by a history, which the caller must store.
@@ -84,7 +103,7 @@ func (hs *historyStore) convertLegacyRows(key string) profile.History {
 // amendPartial adds to the partial of an identifier that has a history, without a fact.
 func (hs *historyStore) amendPartial(key string, more *profile.PartialProfile) {
 	h := *hs.findHistory(key)
-	h.AddPartial(more)
+	h.AddPartial(more, hs.policies.value)
 	hs.histories.Put(hs.c, key, &h)
 }
 
@@ -104,7 +123,7 @@ func (hs *historyStore) wholePartial(key string) *profile.PartialProfile {
 		return hs.legacy.wholeLegacyPartial(key)
 	}
 	stored, _ := hs.packedGoods.Get(hs.r, key)
-	return h.UnpackWithGoods(stored)
+	return h.UnpackWithGoods(stored, hs.policies.value)
 }
 
 // addToRanker gives a ranker the rows that have an identifier's goods and brands.

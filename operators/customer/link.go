@@ -103,6 +103,7 @@ func (lk *linker) handleInvitation(key string, m *event.HomeMerge) {
 
 // refuseInvitation drops the link between two homes that together exceed [MaxMembers].
 func (lk *linker) refuseInvitation(key string, m *event.HomeMerge) {
+	operators.CountForgotten(lk.c, "connected_identifiers", 1)
 	shown := identity.ShortKey(key)
 	lk.alert.Emit(lk.c, shown, &event.IdentityAlert{Kind: "large", Identifier: shown, Size: m.Size + int64(lk.roster.members.Count(lk.c))})
 	lk.forward.Emit(lk.c, m.Home, &event.MemberUpdated{Identifier: m.Other, Move: event.Wherever, Link: &event.MemberLink{Other: key}})

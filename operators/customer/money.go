@@ -77,7 +77,7 @@ func (cv *currencyConverter) convertFact(key string, f *event.Fact) *event.Fact 
 	if !one.Rate.IsKnown() {
 		one.HoldAmounts(f, cv.policies.value)
 	}
-	all.AddDay(one)
+	operators.CountForgotten(cv.c, "conversion_days", all.AddDay(one))
 	cv.conversions.Set(cv.c, key, all)
 	return scaleFact(f, one.Rate)
 }

@@ -98,12 +98,16 @@ type Operator struct {
 
 // Limits of a home.
 const (
+	// Limit (customers): Identifiers that are connected by links, whether or not the guards accept those.
+	// Beyond (forgets connected_identifiers): The link that would connect more is dropped, and raises an identity alert of the kind `large`.
 	MaxMembers = 5_500 // as many as one call can hand over
 	maxLinks   = 64 * MaxMembers
 	// Limit (customers): Facts in the timeline of one identifier.
-	// Beyond: The oldest facts are dropped.
+	// Beyond (forgets timeline_facts): The oldest facts are dropped.
 	MaxTimeline = 100
-	maxConsents = 64 // of one identifier
+	// Limit (customers): Consents and refusals of one identifier, by purpose, medium and brand.
+	// Beyond (forgets consents): A further consent is dropped. A refusal takes the place of a consent, or else refuses its whole purpose.
+	maxConsents = 64
 )
 
 func (o *Operator) declareMore(d *operators.Declaration) {

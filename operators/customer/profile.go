@@ -38,12 +38,12 @@ func (pr *profileReader) foldCustomer(id string, list []resident) *profile.Parti
 			pr.fold.AddPartial(part)
 		}
 	}
-	return pr.fold.Finish()
+	return pr.fold.Finish(pr.policies.value)
 }
 
 // newRanker collects the rows from which the ranked lists of a valued customer can be built.
 func (pr *profileReader) newRanker(list []resident, now *profile.Inactivity) *profile.Ranker {
-	r := profile.NewRanker(now.At)
+	r := profile.NewRanker(now.At, pr.c.Level())
 	if pr.large != nil {
 		r.AddPartial(now.Partial())
 		return r

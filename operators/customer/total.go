@@ -9,6 +9,7 @@ import (
 // runningTotals keeps the fold of each customer's partials in a large home; see [profile.PartialProfile.Accumulate].
 type runningTotals struct {
 	*call
+	policies *homePolicies
 
 	totals  operators.Table[profile.PartialProfile]
 	evicted operators.Table[profile.Evicted]
@@ -21,7 +22,7 @@ type runningTotals struct {
 func (rt *runningTotals) readTotal(label string) *profile.PartialProfile {
 	total, _ := rt.totals.Get(rt.r, operators.RowKey(label))
 	if goods := rt.totals.Stored(rt.r, operators.RowKey(label, "skus")); goods != nil {
-		total.SKUs = goods.SKUs
+		total.SKUs, total.Earlier = goods.SKUs, goods.Earlier
 	}
 	return &total
 }
@@ -29,17 +30,20 @@ func (rt *runningTotals) readTotal(label string) *profile.PartialProfile {
 func (rt *runningTotals) addToTotal(label string, part *profile.PartialProfile) {
 	total := rt.readTotal(label)
 	rt.overflow = overflow{rt.c, rt.evicted, label}
-	total.Accumulate(part, &rt.overflow)
+	total.Accumulate(part, &rt.overflow, rt.policies.value)
 	if len(part.SKUs) > 0 {
-		rt.totals.Put(rt.c, operators.RowKey(label, "skus"), &profile.PartialProfile{SKUs: total.SKUs})
+		rt.totals.Put(rt.c, operators.RowKey(label, "skus"), &profile.PartialProfile{SKUs: total.SKUs, Earlier: total.Earlier})
 	}
-	total.SKUs = nil
+	total.SKUs, total.Earlier = nil, nil
 	rt.totals.Put(rt.c, operators.RowKey(label), total)
 }
 
 func (rt *runningTotals) countEvicted() int { return rt.evicted.Count(rt.c) }
 
-// maxEvicted bounds the evicted entries of a home. More are dropped, as a partial drops them.
+// maxEvicted bounds the evicted entries of a home.
+//
+// Limit (customers): SKUs, brands, categories and cases that are set aside for linked customers with more than 32 identifiers.
+// Beyond (forgets set_aside_entries): A further one is dropped, and counts from zero if it comes up again.
 const maxEvicted = 100_000
 
 // overflow stores the entries evicted from one customer's total, by name.
@@ -53,6 +57,8 @@ type overflow struct {
 func (o *overflow) PutEntry(name string, e profile.Evicted) {
 	if row := operators.RowKey(o.label, name); len(row) <= state.KeyLimitsAt(o.c.Level()).Row && o.table.Count(o.c) < maxEvicted {
 		o.table.Set(o.c, row, e)
+	} else {
+		operators.CountForgotten(o.c, "set_aside_entries", 1)
 	}
 }
 

@@ -38,6 +38,9 @@ func (ts *traitStore) indexTraits(label string, traits []event.Trait) {
 }
 
 // maxStoredTraits leaves room for traits that the policy no longer declares, or does not yet in this group.
+//
+// Limit (customers): Traits of one identifier, with those that the policy no longer declares.
+// Beyond (forgets undeclared_traits): Those that it does not declare are dropped.
 const maxStoredTraits = 4 * policy.MaxTraits
 
 func (ts *traitStore) addTraits(table operators.Table[TraitSet], name string, traits []event.Trait) {
@@ -45,7 +48,9 @@ func (ts *traitStore) addTraits(table operators.Table[TraitSet], name string, tr
 	list := mergeTraits(set.List, traits)
 	if len(list) > maxStoredTraits {
 		p := policy.Traits(ts.c, ts.policies.table).Traits
+		before := len(list)
 		list = slices.DeleteFunc(list, func(t event.Trait) bool { return p.FindTrait(t.Trait) == nil })
+		operators.CountForgotten(ts.c, "undeclared_traits", before-len(list))
 	}
 	table.Set(ts.c, operators.RowKey(name), TraitSet{list})
 }

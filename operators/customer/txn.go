@@ -71,6 +71,7 @@ func (o *Operator) bindTxn(c operators.Context) *txn {
 	if changed {
 		tx.policies.reload(c)
 	}
+	tx.policies.value.SetLevel(c.Level())
 	tx.r, tx.c, tx.large, tx.meter = c, c, nil, nil
 	tx.policies.guards, tx.policies.identityVersion = nil, 0
 	tx.roster.excluded, tx.backlog.plan = nil, nil

@@ -42,6 +42,9 @@ func (d *DayConversion) mergeFrom(o *DayConversion) {
 }
 
 // maxConversions is how many entries are kept. Those that lack a rate are never dropped.
+//
+// Limit (customers): Combinations of day and foreign currency whose exchange rate an identifier remembers.
+// Beyond (forgets conversion_days): The oldest is dropped. Its refunds are converted at the rate that is then known for that day.
 const maxConversions = 128
 
 // IsPurchaseOrRefund reports whether a fact's amounts count, and so must be converted.
@@ -64,13 +67,15 @@ func (c *Conversions) FindDay(like *DayConversion) *DayConversion {
 }
 
 // AddDay merges an entry into a copy of the list, and drops the oldest with a rate if there are too many.
-func (c *Conversions) AddDay(one DayConversion) {
+func (c *Conversions) AddDay(one DayConversion) (dropped int) {
 	c.Days = addEntry(cloneToGrow(c.Days, 1), one)
 	oldest := slices.IndexFunc(c.Days, func(d DayConversion) bool { return d.Rate.IsKnown() })
 	if len(c.Days) > maxConversions && oldest >= 0 {
 		c.Days = slices.Delete(c.Days, oldest, oldest+1)
 		c.LastEarlierDay = 0 // having no entry no longer means face value
+		return 1
 	}
+	return 0
 }
 
 // LacksRates reports whether any amounts wait for their rate.

@@ -3,6 +3,6 @@ package profile
 // NewInactivity starts at the newest fact of a customer with a previous tier.
 func NewInactivity(customer string, parts []*PartialProfile, tier string, r *ValueRules) *Inactivity {
 	s := &Inactivity{}
-	s.StartAtNewestFact(customer, foldPartials(parts), tier, r)
+	s.StartAtNewestFact(customer, foldPartials(parts, r), tier, r)
 	return s
 }

@@ -13,19 +13,23 @@ import (
 type Goods struct {
 	SKUs       []SKU      `v:"skus"`
 	Categories []Category `v:"categories"`
+
+	// Earlier says when the SKUs were bought that have been dropped; see earlier.go.
+	Earlier []byte `v:"earlier" since:"feature.KeptInterests" rare:"true"`
 }
 
 // InlineGoods returns the goods that p holds itself, without those of a journal.
-func (p *PartialProfile) InlineGoods() Goods { return Goods{p.SKUs, p.Categories} }
+func (p *PartialProfile) InlineGoods() Goods { return Goods{p.SKUs, p.Categories, p.Earlier} }
 
 // SetGoods replaces all goods of p, including those of a journal.
 func (p *PartialProfile) SetGoods(g Goods) {
-	p.SKUs, p.Categories, p.Journal = g.SKUs, g.Categories, nil
+	p.SKUs, p.Categories, p.Earlier, p.Journal = g.SKUs, g.Categories, g.Earlier, nil
 }
 
 // MergeGoods adds more goods in place, without a limit.
 func (g *Goods) MergeGoods(more Goods) {
 	g.SKUs, g.Categories = mergeInto(g.SKUs, more.SKUs), mergeInto(g.Categories, more.Categories)
+	g.Earlier = mergeEarlier(g.Earlier, more.Earlier)
 }
 
 // addFact adds a fact's goods in place, with its [ValueRules.priceQuintiles].
@@ -48,12 +52,13 @@ func (g *Goods) addFact(f *event.Fact, quintiles string) {
 	}
 }
 
-func (g *Goods) trimToLimits() {
+// trimToLimits is trimByKind below feature.KeptInterests, where all SKUs share one limit.
+func (g *Goods) trimToLimits(lost *Forgotten) {
 	if len(g.SKUs) > maxSKUs.entries || g.countSKUBytes() > maxSKUs.bytes {
-		g.SKUs = keepWithin(g.SKUs, maxSKUs)
+		g.SKUs = keepCounting(g.SKUs, maxSKUs, &lost.SKUs)
 	}
 	if len(g.Categories) > maxCategories.entries || g.countCategoryBytes() > maxCategories.bytes {
-		g.Categories = keepWithin(g.Categories, maxCategories)
+		g.Categories = keepCounting(g.Categories, maxCategories, &lost.Categories)
 	}
 }
 
@@ -130,7 +135,7 @@ func (s *SKU) mergeFrom(o *SKU) {
 	s.Last = max(s.Last, o.Last)
 }
 
-// purchaseRetention is how much longer a purchase is kept than a view.
+// purchaseRetention is how much longer an entry that matters is kept than another in its list.
 const purchaseRetention = 365 * state.Day
 
 func (s *SKU) ageAndSize() (state.Time, int) {

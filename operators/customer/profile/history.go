@@ -3,6 +3,7 @@ package profile
 import (
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 )
 
@@ -20,7 +21,8 @@ import (
 //   - The partial includes every fact, also those in the journal. Otherwise a valuation would have to replay it.
 //   - The packed goods include every sealed fact and none of the journal. Otherwise a fact would count twice, or not at all.
 //   - A fact is journaled with the price quintiles of its day. Otherwise the goods would depend on when they are read.
-//   - A replay trims the goods after every fact. Otherwise they would depend on where journals end.
+//   - Below feature.KeptInterests a replay trims the goods after every fact. Otherwise they would depend on where
+//     journals end, which differs between those levels. From then on it trims once, and so forgets no more.
 //
 // Unpacking the partial would then be the dearest part of a fact. A [Workspace] avoids most of it by
 // keeping the partials that it has packed last. It is not replicated, so it must never decide a result:
@@ -54,19 +56,19 @@ func NewHistory(p *PartialProfile) History { return History{Partial: string(p.pa
 func (h *History) HasFullJournal() bool { return len(h.Journal) >= fullJournalBytes }
 
 // AddPartial adds what no fact brings, such as amounts that were converted late. It ignores the goods of more.
-func (h *History) AddPartial(more *PartialProfile) {
+func (h *History) AddPartial(more *PartialProfile, r *ValueRules) {
 	var p PartialProfile
 	p.unpack(h.Partial)
-	p.addWithoutGoods(more)
+	p.addWithoutGoods(more, r.level, new(Forgotten))
 	h.Partial = string(p.pack(nil))
 }
 
 // UnpackWithGoods returns the whole partial in memory of its own. stored is the identifier's packed goods, if any.
-func (h *History) UnpackWithGoods(stored PackedGoods) *PartialProfile {
+func (h *History) UnpackWithGoods(stored PackedGoods, r *ValueRules) *PartialProfile {
 	part, goods := new(PartialProfile), Goods{}
 	part.unpack(h.Partial)
 	goods.unpack(stored.Goods)
-	goods.addJournal(h.Journal, new(event.Fact), nil)
+	goods.addJournal(h.Journal, new(event.Fact), nil, r.level, new(Forgotten))
 	part.SetGoods(goods)
 	return part
 }
@@ -78,6 +80,8 @@ func IsActivity(f *event.Fact) bool {
 
 // Workspace is the memory in which histories are unpacked and packed. The zero value is ready.
 type Workspace struct {
+	Forgotten Forgotten // by AddFact and SealJournal, until the caller resets it
+
 	recent  [recentPartials]*recentPartial // by a hash of the identifier, whose facts come in runs
 	other   PartialProfile                 // the last one that was read and was not recent
 	ranking rankingBuffers
@@ -121,7 +125,7 @@ func (w *Workspace) AddFact(key string, h *History, f, counted *event.Fact, r *V
 	}
 	p.packed = "" // after a panic below, p must not pass for any row
 	r.delta.setToFact(counted)
-	p.addWithoutGoods(&r.delta)
+	p.addWithoutGoods(&r.delta, r.level, &w.Forgotten)
 
 	partial := p.pack(w.packed[:0])
 	w.packed = append(partial, h.Journal...)
@@ -139,10 +143,10 @@ func (w *Workspace) AddFact(key string, h *History, f, counted *event.Fact, r *V
 
 // SealJournal empties a history's journal. It returns the stored goods with the journal folded in, or nil if
 // there are still none, and the journal's facts as a block.
-func (w *Workspace) SealJournal(h *History, stored PackedGoods) (*PackedGoods, *FactBlock) {
+func (w *Workspace) SealJournal(h *History, stored PackedGoods, r *ValueRules) (*PackedGoods, *FactBlock) {
 	b, block := &w.ranking, newFactBlock()
 	b.goods.unpack(stored.Goods)
-	b.goods.addJournal(h.Journal, &b.fact, block)
+	b.goods.addJournal(h.Journal, &b.fact, block, r.level, &w.Forgotten)
 	block.Facts, h.Journal = h.Journal, ""
 	if countEntries(b.goods) == 0 {
 		return nil, block
@@ -157,18 +161,22 @@ func (w *Workspace) PackGoods(g *Goods) *PackedGoods {
 }
 
 // addJournal adds packed facts in place. It counts them in block, unless that is nil.
-func (g *Goods) addJournal(journal string, buffer *event.Fact, block *FactBlock) {
+func (g *Goods) addJournal(journal string, buffer *event.Fact, block *FactBlock, level uint8, lost *Forgotten) {
+	byKind := level >= feature.KeptInterests
 	// Trimming counts the bytes of all names. The journal adds no more names than it has bytes, so
 	// usually the lower of the two limits is out of reach, and counting entries is enough.
-	namesFit := g.countSKUBytes()+g.countCategoryBytes()+len(journal) <= maxCategories.bytes
+	namesFit := byKind || g.countSKUBytes()+g.countCategoryBytes()+len(journal) <= maxCategories.bytes
 	for u := (unpacker{packed: journal}); u.hasMore(); {
 		lines, quintiles, _ := u.readFactGoods(buffer)
 		g.addFact(buffer, quintiles)
-		if !namesFit || len(g.SKUs) > maxSKUs.entries || len(g.Categories) > maxCategories.entries {
-			g.trimToLimits()
+		if !byKind && (!namesFit || len(g.SKUs) > maxSKUs.entries || len(g.Categories) > maxCategories.entries) {
+			g.trimToLimits(lost)
 		}
 		if block != nil {
 			block.countFact(buffer.Time, lines)
 		}
+	}
+	if byKind && journal != "" {
+		g.trimByKind(lost)
 	}
 }

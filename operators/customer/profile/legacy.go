@@ -19,10 +19,10 @@ func countEntries(journal ...Goods) (n int) {
 // applyJournal returns g with the entries added in order. It modifies neither.
 func (g Goods) applyJournal(journal ...Goods) Goods {
 	if n := countEntries(journal...); n > 0 {
-		g = Goods{cloneToGrow(g.SKUs, n), cloneToGrow(g.Categories, len(journal[0].Categories))}
+		g.SKUs, g.Categories = cloneToGrow(g.SKUs, n), cloneToGrow(g.Categories, len(journal[0].Categories))
 		for _, more := range journal {
-			g = Goods{mergeInto(g.SKUs, more.SKUs), mergeInto(g.Categories, more.Categories)}
-			g.trimToLimits()
+			g.MergeGoods(more)
+			g.trimToLimits(new(Forgotten))
 		}
 	}
 	return g

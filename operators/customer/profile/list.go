@@ -101,13 +101,18 @@ func nameBytes[T any, P evictable[T]](list []T) (size int) {
 	return size
 }
 
-// keepWithin evicts the oldest entries beyond a limit, in place: a list above its limit is
-// never a stored row's.
-func keepWithin[T any, P evictable[T]](list []T, l limit) []T {
-	return evictOldest[T, P](list, l, nil)
+// keepCounting evicts the oldest entries beyond a limit, and adds their number to lost. It works in place: a
+// list above its limit is never a stored row's.
+func keepCounting[T any, P evictable[T]](list []T, l limit, lost *int) []T {
+	if len(list) == 0 { // most are
+		return list
+	}
+	kept := evictOldest[T, P](list, l, nil)
+	*lost += len(list) - len(kept)
+	return kept
 }
 
-// evictOldest is [keepWithin] with a callback for each evicted entry.
+// evictOldest is [keepCounting] with a callback for each evicted entry.
 func evictOldest[T any, P evictable[T]](list []T, l limit, evicted func(T)) []T {
 	size := nameBytes[T, P](list)
 	for len(list) > l.entries || size > l.bytes {

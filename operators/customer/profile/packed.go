@@ -35,6 +35,7 @@ import (
 //	list    SKUs: text SKU, Brand, Category; number Last, Viewed, Tried, Favoured, Unfavoured, Bought, LastBought;
 //	        list Carted: number Time, Units
 //	list    Categories: text Category; number Period and Sum of Affinity, Priced and Prices; number Last
+//	text    Earlier, unless it is empty
 
 // packedEntry is the bytes that an entry of a long list was unpacked from. A fact changes few entries,
 // and the others are copied. Whatever changes an entry must empty it.
@@ -203,12 +204,15 @@ func (g *Goods) pack(b packer) packer {
 		x := &g.Categories[i]
 		b = b.addText(x.Category).addNumbers(x.Affinity.Period, x.Affinity.Sum, x.Priced.Period, x.Priced.Sum, x.Prices.Period, x.Prices.Sum, int64(x.Last))
 	}
+	if len(g.Earlier) > 0 {
+		b = append(b.addLength(len(g.Earlier)), g.Earlier...)
+	}
 	return b
 }
 
 // unpack overwrites g, which must own its lists. No bytes are no goods.
 func (g *Goods) unpack(packed string) {
-	g.SKUs, g.Categories = g.SKUs[:0], g.Categories[:0]
+	g.SKUs, g.Categories, g.Earlier = g.SKUs[:0], g.Categories[:0], nil
 	if packed == "" {
 		return
 	}
@@ -231,5 +235,8 @@ func (g *Goods) unpack(packed string) {
 		name := u.readText()
 		u.readNumbers(n[:])
 		g.Categories[i] = Category{name, Points{n[0], n[1]}, Points{n[2], n[3]}, Points{n[4], n[5]}, state.Time(n[6])}
+	}
+	if u.hasMore() {
+		g.Earlier = []byte(u.readText())
 	}
 }

@@ -40,7 +40,7 @@ func TestPackedLayouts(t *testing.T) {
 		Order: "i", Receipt: "j", Case: "k", Campaign: "l", Medium: "m", Query: "n", Reason: "o"}
 	factGoods := fmt.Sprintf("0302%02x 0161 0162 0163 0164 0105  01 0161 0162 0163 0102", fact.CountLines())
 	journal := packer(nil).addFact(fact, "\x05")
-	ranker := NewRanker(5)
+	ranker := NewRanker(5, 6)
 	ranker.AddHistory(&History{Partial: string(partial.pack(nil)), Journal: string(journal)}, nil)
 
 	for _, test := range []struct {

@@ -1,6 +1,7 @@
 package profile
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -10,7 +11,7 @@ import (
 //
 // A customer's profile is the fold of their identifiers' partials. The fold is the same for
 // any division and order of the facts, so a merge counts nothing twice and a split leaves
-// nothing behind. Beyond a limit the oldest entries are dropped.
+// nothing behind. Beyond a limit entries are dropped; see keep.go.
 type PartialProfile struct {
 	First       event.Touch       `v:"first"`
 	Last        event.Touch       `v:"last"`
@@ -37,18 +38,9 @@ type PartialProfile struct {
 	// These are in use from feature.GoodsJournal until feature.CustomerHistory; see legacy.go.
 	Journal      []Goods `v:"journal" since:"feature.GoodsJournal"`
 	TimelineRows int64   `v:"items" since:"feature.GoodsJournal"` // in addition to those that its member counts
-}
 
-// Limits of the lists of a partial, and of a fold.
-var (
-	maxSKUs       = limit{64, 20_000}
-	maxBrands     = limit{32, 6_000}
-	maxPurchases  = limit{64, 4_000}
-	maxCategories = limit{32, 6_000}
-	maxCases      = limit{16, 4_000}
-	maxAnonymous  = limit{64, 4_000}
-	maxStays      = limit{64, 4_000}
-)
+	Earlier []byte `v:"earlier" since:"feature.KeptInterests" rare:"true"` // see [Goods]
+}
 
 // Limits are how many entries the lists of a partial keep, for readers who must know whether one is complete.
 var Limits = struct{ SKUs, Brands, Purchases, Visits, AnonymousDays int }{
@@ -64,7 +56,7 @@ func (p *PartialProfile) MostBytes() int {
 		n += len(t.Kind) + len(t.Channel) + len(t.Location) + len(t.Campaign)
 	}
 	addGoods := func(g Goods) {
-		n += perEntry*(1+len(g.Categories)) + perSKU*len(g.SKUs) + nameBytes(g.SKUs) + nameBytes(g.Categories)
+		n += perEntry*(1+len(g.Categories)) + perSKU*len(g.SKUs) + nameBytes(g.SKUs) + nameBytes(g.Categories) + len(g.Earlier)
 	}
 	addGoods(p.InlineGoods())
 	for _, g := range p.Journal {
@@ -75,24 +67,32 @@ func (p *PartialProfile) MostBytes() int {
 
 // AddFact adds a fact. Each must be added once, in any order.
 func (p *PartialProfile) AddFact(f *event.Fact, r *ValueRules) {
-	p.SetGoods(p.InlineGoods().applyJournal(p.addToCopy(f, r)))
+	g, more := p.InlineGoods(), p.addToCopy(f, r)
+	if r.level < feature.KeptInterests {
+		p.SetGoods(g.applyJournal(more))
+		return
+	}
+	g.SKUs, g.Categories = cloneToGrow(g.SKUs, len(more.SKUs)), cloneToGrow(g.Categories, len(more.Categories))
+	g.MergeGoods(more)
+	g.trimByKind(new(Forgotten))
+	p.SetGoods(g)
 }
 
 // addToCopy is addWithoutGoods for a partial that shares its lists. It returns the fact's goods.
 func (p *PartialProfile) addToCopy(f *event.Fact, r *ValueRules) (g Goods) {
 	r.delta.setToFact(f)
 	p.copyListsOf(&r.delta)
-	p.addWithoutGoods(&r.delta)
+	p.addWithoutGoods(&r.delta, r.level, new(Forgotten))
 	g.addFact(f, r.priceQuintiles(f))
 	return g
 }
 
 // addWithoutGoods merges in place and trims.
-func (p *PartialProfile) addWithoutGoods(o *PartialProfile) {
+func (p *PartialProfile) addWithoutGoods(o *PartialProfile, level uint8, lost *Forgotten) {
 	before := p.countEntries()
 	p.mergePartial(o)
 	if p.countEntries() > before {
-		p.trimToLimits()
+		p.trimToLimits(level, lost)
 	}
 }
 
@@ -123,8 +123,8 @@ func (f *Fold) Reset() { f.sum.clear() }
 func (f *Fold) AddPartial(p *PartialProfile) { f.sum.mergePartial(p) }
 
 // Finish returns the sum within the limits of a partial. It must not be changed.
-func (f *Fold) Finish() *PartialProfile {
-	f.sum.trimToLimits()
+func (f *Fold) Finish(r *ValueRules) *PartialProfile {
+	f.sum.trimToLimits(r.level, new(Forgotten))
 	return &f.sum
 }
 
@@ -133,7 +133,7 @@ func (f *Fold) Finish() *PartialProfile {
 func (p *PartialProfile) Reconcile() *PartialProfile { return p.dedupeVisits().dropRefunded() }
 
 // foldPartials merges partials, except for their goods.
-func foldPartials(parts []*PartialProfile) *PartialProfile {
+func foldPartials(parts []*PartialProfile, r *ValueRules) *PartialProfile {
 	if len(parts) == 1 {
 		return parts[0]
 	}
@@ -141,7 +141,7 @@ func foldPartials(parts []*PartialProfile) *PartialProfile {
 	for _, part := range parts {
 		p.mergePartial(part)
 	}
-	p.trimToLimits()
+	p.trimToLimits(r.level, new(Forgotten))
 	return p
 }
 
@@ -193,12 +193,13 @@ func firstRefund(p, o *PartialProfile) (state.Time, state.Decimal) {
 	return p.FirstRefundDay, saturatingAdd(p.FirstRefund, o.FirstRefund)
 }
 
-func (p *PartialProfile) trimToLimits() {
+func (p *PartialProfile) trimToLimits(level uint8, lost *Forgotten) {
 	p.Days = p.Days[max(0, len(p.Days)-MaxDays):]
-	p.Purchases = keepWithin(p.Purchases, maxPurchases)
+	p.Purchases = keepCounting(p.Purchases, maxPurchases, &lost.Purchases)
 	p.Weeks = trimWeeks(p.Weeks)
-	p.Brands = keepWithin(p.Brands, maxBrands)
-	p.Cases = keepWithin(p.Cases, maxCases)
-	p.Anonymous = keepWithin(p.Anonymous, maxAnonymous)
-	p.Stays = keepWithin(p.Stays, maxStays)
+	brands, cases := len(p.Brands), len(p.Cases)
+	p.Brands, p.Cases = trimBrands(p.Brands, level, nil), trimCases(p.Cases, level, nil)
+	lost.Brands, lost.Cases = lost.Brands+brands-len(p.Brands), lost.Cases+cases-len(p.Cases)
+	p.Anonymous = keepCounting(p.Anonymous, maxAnonymous, &lost.Anonymous)
+	p.Stays = keepCounting(p.Stays, maxStays, &lost.Stays)
 }

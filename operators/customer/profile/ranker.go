@@ -2,7 +2,9 @@ package profile
 
 import (
 	"cmp"
+	"math"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -14,12 +16,13 @@ import (
 // That may happen after the home has changed its rows, or on another node. Two invariants keep the lists the same:
 //
 //   - A ranker refers only to stored rows and to lists that never change. Otherwise a later fact would show through.
-//   - It has its own time, and reads no policy. Otherwise the lists would depend on when they are built.
+//   - It has its own time and feature level, and reads no policy. Otherwise the lists would depend on when they are built.
 
 // Ranker builds a profile's ranked lists on demand. It implements [event.Ranker].
 type Ranker struct {
 	sources []rankedSource
 	now     state.Time
+	level   uint8
 
 	// What the trigger points to, and the usual only source, share the allocation.
 	first, last event.Touch
@@ -40,16 +43,20 @@ type unpackedSource struct {
 	brands []Brand
 }
 
+// maxKindsSKUs is how many SKUs all kinds have together.
+const maxKindsSKUs = keptSKUs * len(skuRanks)
+
 // rankingBuffers are the lists that are ranked. The zero value is ready.
 type rankingBuffers struct {
 	goods, moreGoods   Goods
 	brands, moreBrands []Brand
 	fact               event.Fact
+	top                [maxKindsSKUs]rankedEntry
 }
 
 // NewRanker returns a ranker without sources, which scores interests as of a time.
-func NewRanker(now state.Time) *Ranker {
-	r := &Ranker{now: now}
+func NewRanker(now state.Time, level uint8) *Ranker {
+	r := &Ranker{now: now, level: level}
 	r.sources = r.only[:0]
 	return r
 }
@@ -73,14 +80,15 @@ func (r *Ranker) AddLegacyPartial(p *PartialProfile, base Goods) {
 func (r *Ranker) CopyCauses(causes []string) []string { return append(r.cause[:0], causes...) }
 
 // readInto overwrites goods and brands.
-func (s *rankedSource) readInto(goods *Goods, brands *[]Brand, buffer *event.Fact) {
+func (s *rankedSource) readInto(goods *Goods, brands *[]Brand, buffer *event.Fact, level uint8) {
 	if s.history == nil {
 		all := s.unpacked.replayJournal()
-		*goods, *brands = Goods{append(goods.SKUs[:0], all.SKUs...), append(goods.Categories[:0], all.Categories...)}, append((*brands)[:0], s.unpacked.brands...)
+		*goods = Goods{append(goods.SKUs[:0], all.SKUs...), append(goods.Categories[:0], all.Categories...), all.Earlier}
+		*brands = append((*brands)[:0], s.unpacked.brands...)
 		return
 	}
 	goods.unpack(cmp.Or(s.goods, noGoods).Goods)
-	goods.addJournal(s.history.Journal, buffer, nil)
+	goods.addJournal(s.history.Journal, buffer, nil, level, new(Forgotten))
 	*brands = (&unpacker{packed: s.history.Partial}).readBrands(*brands)
 }
 
@@ -97,22 +105,32 @@ func (r *Ranker) Rank(p *event.CustomerProfile, scratch *any) {
 		*scratch = b
 	}
 	all := &b.goods
-	all.SKUs, all.Categories, b.brands = all.SKUs[:0], all.Categories[:0], b.brands[:0]
+	all.SKUs, all.Categories, all.Earlier, b.brands = all.SKUs[:0], all.Categories[:0], nil, b.brands[:0]
 	for i := range r.sources {
 		if i == 0 {
-			r.sources[i].readInto(all, &b.brands, &b.fact)
+			r.sources[i].readInto(all, &b.brands, &b.fact, r.level)
 			continue
 		}
-		r.sources[i].readInto(&b.moreGoods, &b.moreBrands, &b.fact)
-		*all, b.brands = Goods{mergeInto(all.SKUs, b.moreGoods.SKUs), mergeInto(all.Categories, b.moreGoods.Categories)}, mergeInto(b.brands, b.moreBrands)
+		r.sources[i].readInto(&b.moreGoods, &b.moreBrands, &b.fact, r.level)
+		all.MergeGoods(b.moreGoods)
+		b.brands = mergeInto(b.brands, b.moreBrands)
 	}
-	all.trimToLimits()
+	all.recallPurchases()
+	if r.level < feature.KeptInterests {
+		all.trimToLimits(new(Forgotten))
+	} else if len(r.sources) > 1 {
+		all.trimByKind(new(Forgotten))
+	}
 	if len(r.sources) > 1 {
-		b.brands = keepWithin(b.brands, maxBrands)
+		b.brands = trimBrands(b.brands, r.level, nil)
 	}
-	p.Interests = topInterests(all.SKUs, func(s *SKU) int64 { return s.interestScore(r.now) })
-	p.Bought = topInterests(all.SKUs, func(s *SKU) int64 { return int64(s.LastBought) })
+	// All interests are listed. Otherwise many views, or viewed purchases, would outrank a cart.
+	p.Interests = topInterests(all.SKUs, b.top[:0], func(s *SKU) int64 { return s.interestScore(r.now) })
+	p.Bought = topInterests(all.SKUs, b.top[:0:event.MaxInterests], func(s *SKU) int64 { return int64(s.LastBought) })
 	p.Brands, p.Tastes = topBrands(b.brands), tastesOf(all.Categories)
+	if r.level >= feature.KeptInterests {
+		p.Earlier = all.listUnlisted(p.Bought)
+	}
 }
 
 // HasBoughtSince implements [event.PurchaseWitness]. It looks only into the journals. An SKU that was bought
@@ -147,7 +165,7 @@ const maxPackedRanker = 16 << 10
 // Pack implements [event.Ranker]. It copies the rows' brands and goods, which costs far less than ranking them.
 // The result is empty if a source has no history, or if the rows are too large. Otherwise it is:
 //
-//	number  now
+//	number  now; from feature.KeptInterests on it is preceded by the level, negated
 //	then for each source, until the bytes end:
 //	text    the beginning of its packed partial, which is the list of brands
 //	text    its journal, each fact without its details
@@ -166,7 +184,11 @@ func (r *Ranker) Pack() string {
 	if size > maxPackedRanker {
 		return ""
 	}
-	b := make(packer, 0, size).addNumbers(int64(r.now))
+	b := make(packer, 0, size)
+	if r.level >= feature.KeptInterests {
+		b = b.addNumbers(-int64(r.level))
+	}
+	b = b.addNumbers(int64(r.now))
 	for _, s := range r.sources {
 		b = b.addText(cutBrands(s.history.Partial)).addGoodsOf(s.history.Journal).addText(cmp.Or(s.goods, noGoods).Goods)
 	}
@@ -177,7 +199,12 @@ func (r *Ranker) Pack() string {
 func UnpackRanker(packed string) event.Ranker {
 	u, now := &unpacker{packed: packed}, [1]int64{}
 	u.readNumbers(now[:])
-	r := &Ranker{now: state.Time(now[0])}
+	r := &Ranker{}
+	if now[0] < 0 {
+		r.level = uint8(-now[0])
+		u.readNumbers(now[:])
+	}
+	r.now = state.Time(now[0])
 	for u.hasMore() {
 		r.sources = append(r.sources, rankedSource{history: &History{Partial: u.readText(), Journal: u.readText()}, goods: &PackedGoods{Goods: u.readText()}})
 	}
@@ -199,5 +226,29 @@ func (r *Ranker) MostBytes() int {
 			skus += more.countSKUBytes()
 		}
 	}
-	return (2*event.MaxInterests+maxProfileBrands+maxTastes)*perEntry + 2*skus + min(brands, maxBrands.bytes) + maxCategories.bytes
+	n := (maxProfileBrands+maxTastes)*perEntry + 2*skus + min(brands, maxBrands.bytes)
+	if r.level < feature.KeptInterests {
+		return n + 2*event.MaxInterests*perEntry + maxCategories.bytes
+	}
+	entries, rest := r.measureGoods()
+	n += (min(entries, maxKindsSKUs) + min(entries, event.MaxInterests)) * perEntry
+	n += min(rest+entries*event.EarlierPurchaseBytes, maxCategories.bytes+keptEarlier*event.EarlierPurchaseBytes)
+	return max(n, maxPackedRanker+1)
+}
+
+// measureGoods returns upper bounds of the number of SKUs, and of the bytes of categories and earlier purchases.
+// The limits would do as bounds, but then no profile would be sure to fit into a row before it is ranked.
+func (r *Ranker) measureGoods() (skus, rest int) {
+	const leastItemBytes = 6 // of a journal's item that has an SKU
+	for i := range r.sources {
+		s := &r.sources[i]
+		if s.history == nil {
+			return maxKindsSKUs, math.MaxInt32
+		}
+		skus, rest = skus+len(s.history.Journal)/leastItemBytes, rest+len(s.history.Journal)
+		if s.goods != nil && s.goods.Goods != "" {
+			skus, rest = skus+(&unpacker{packed: s.goods.Goods}).readLength(), rest+len(s.goods.Goods)
+		}
+	}
+	return skus, rest
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -14,8 +15,9 @@ import (
 
 func TestRankedListsStayWithinTheirBound(t *testing.T) {
 	const large = math.MaxInt64 / 4
-	for _, name := range []string{"%03d", strings.Repeat("x", 90) + "%03d", strings.Repeat("x", 500) + "%03d"} {
+	for n, name := range []string{"%03d", "%03d", strings.Repeat("x", 90) + "%03d", strings.Repeat("x", 90) + "%03d", strings.Repeat("x", 500) + "%03d"} {
 		r := &Ranker{sources: []rankedSource{{unpacked: &unpackedSource{}}, {history: &History{}, goods: &PackedGoods{}}}, now: large}
+		r.level = feature.KeptInterests - uint8(n%2)
 		source := r.sources[0].unpacked
 		for i := range 200 {
 			text := fmt.Sprintf(name, i)
@@ -58,8 +60,9 @@ func TestRepackingKeepsEveryChange(t *testing.T) {
 		var p PartialProfile
 		p.unpack(packed)
 		delta.setToFact(drawFact(random, 1000*state.Day+state.Time(i/100+random.IntN(3))*state.Day))
-		p.addWithoutGoods(&delta)
-		if plain.addWithoutGoods(&delta); string(p.pack(nil)) != string(plain.pack(nil)) {
+		p.addWithoutGoods(&delta, feature.Newest, new(Forgotten))
+		plain.addWithoutGoods(&delta, feature.Newest, new(Forgotten))
+		if string(p.pack(nil)) != string(plain.pack(nil)) {
 			t.Fatalf("after fact %d the partial is %+v; want %+v", i, p, plain)
 		}
 		packed = string(p.pack(nil))
@@ -68,7 +71,7 @@ func TestRepackingKeepsEveryChange(t *testing.T) {
 
 func TestWitnessAgreesWithRanking(t *testing.T) {
 	random, witnessed := rand.New(rand.NewPCG(1, 2)), 0
-	for range 2000 {
+	for i := range 2000 {
 		const now = 1000 * state.Day
 		span := state.Time(1+random.IntN(2)*900) * state.Day
 		var journal packer
@@ -79,7 +82,7 @@ func TestWitnessAgreesWithRanking(t *testing.T) {
 			}
 			journal = journal.addFact(f, "")
 		}
-		r := &Ranker{now: now, sources: []rankedSource{{history: &History{Partial: string(new(PartialProfile).pack(nil)), Journal: string(journal)}}}}
+		r := &Ranker{now: now, level: feature.KeptInterests - uint8(i%2), sources: []rankedSource{{history: &History{Partial: string(new(PartialProfile).pack(nil)), Journal: string(journal)}}}}
 		var p event.CustomerProfile
 		r.Rank(&p, nil)
 		since := now - state.Time(random.Int64N(int64(span)))

@@ -40,9 +40,9 @@ func makeList[T any](n int) []T {
 	return make([]T, n)
 }
 
-// topInterests returns the SKUs with the highest positive rank, the newest first among equals.
-func topInterests(skus []SKU, rank func(*SKU) int64) []event.Interest {
-	top := make([]rankedEntry, 0, event.MaxInterests)
+// topInterests returns the SKUs with the highest positive rank, the newest first among equals. top is an empty
+// list with room for as many as are wanted.
+func topInterests(skus []SKU, top []rankedEntry, rank func(*SKU) int64) []event.Interest {
 	for i := range skus {
 		if n := rank(&skus[i]); n > 0 {
 			top = insertRanked(top, rankedEntry{n, skus[i].Last, i})

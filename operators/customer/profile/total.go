@@ -1,6 +1,10 @@
 package profile
 
-import "slices"
+import (
+	"slices"
+
+	"anabranch.dev/internal/feature"
+)
 
 // A running total is the fold of a customer's partials, kept up to date fact by fact, for a customer
 // who has too many identifiers to fold them each time. It must equal that fold. A fold evicts only
@@ -26,23 +30,42 @@ type Overflow interface {
 // Accumulate adds a partial to a running total. An evicted entry resumes when it comes
 // up again, as in a fold of all partials. Lists by time need no overflow: what they evict
 // stays too old.
-func (p *PartialProfile) Accumulate(o *PartialProfile, overflow Overflow) {
+func (p *PartialProfile) Accumulate(o *PartialProfile, overflow Overflow, r *ValueRules) {
 	rest := *o
 	rest.Brands, rest.Cases, rest.Anonymous = nil, nil, nil
 	p.copyListsOf(&rest)
 	p.mergePartial(&rest)
-	p.trimToLimits()
-	p.SKUs = accumulateList(p.SKUs, o.SKUs, maxSKUs, overflow,
+	p.trimToLimits(r.level, new(Forgotten))
+	p.Earlier = mergeEarlier(p.Earlier, o.Earlier)
+	p.SKUs = accumulateList(p.SKUs, o.SKUs, overflow,
+		func(list []SKU, evicted func(SKU)) []SKU { return p.trimTotalSKUs(list, r.level, evicted) },
 		func(x *SKU) string { return "s" + x.SKU }, func(e *Evicted) **SKU { return &e.SKU })
-	p.Brands = accumulateList(p.Brands, o.Brands, maxBrands, overflow,
+	p.Brands = accumulateList(p.Brands, o.Brands, overflow,
+		func(list []Brand, evicted func(Brand)) []Brand { return trimBrands(list, r.level, evicted) },
 		func(x *Brand) string { return "b" + x.Brand }, func(e *Evicted) **Brand { return &e.Brand })
-	p.Categories = accumulateList(p.Categories, o.Categories, maxCategories, overflow,
+	p.Categories = accumulateList(p.Categories, o.Categories, overflow,
+		func(list []Category, evicted func(Category)) []Category {
+			return evictOldest(list, maxCategories, evicted)
+		},
 		func(x *Category) string { return "c" + x.Category }, func(e *Evicted) **Category { return &e.Category })
-	p.Cases = accumulateList(p.Cases, o.Cases, maxCases, overflow,
+	p.Cases = accumulateList(p.Cases, o.Cases, overflow,
+		func(list []Case, evicted func(Case)) []Case { return trimCases(list, r.level, evicted) },
 		func(x *Case) string { return "k" + x.Case }, func(e *Evicted) **Case { return &e.Case })
 }
 
-func accumulateList[T any, P evictable[T]](total, more []T, l limit, overflow Overflow, name func(*T) string, field func(*Evicted) **T) []T {
+// trimTotalSKUs returns the SKUs that a total keeps, and adds the purchases among the others to its earlier ones.
+func (p *PartialProfile) trimTotalSKUs(list []SKU, level uint8, evicted func(SKU)) []SKU {
+	if level < feature.KeptInterests {
+		return evictOldest(list, maxSKUs, evicted)
+	}
+	g := Goods{SKUs: list, Earlier: p.Earlier}
+	g.trimSKUsByKind(new(Forgotten), evicted)
+	p.Earlier = g.Earlier
+	return g.SKUs
+}
+
+func accumulateList[T any, P evictable[T]](total, more []T, overflow Overflow, trim func([]T, func(T)) []T,
+	name func(*T) string, field func(*Evicted) **T) []T {
 	if len(more) == 0 {
 		return total
 	}
@@ -53,7 +76,7 @@ func accumulateList[T any, P evictable[T]](total, more []T, l limit, overflow Ov
 			P(&more[i]).mergeFrom(*field(&e))
 		}
 	}
-	return evictOldest[T, P](mergeLists[T, P](total, more), l, func(x T) {
+	return trim(mergeLists[T, P](total, more), func(x T) {
 		var e Evicted
 		*field(&e) = &x
 		overflow.PutEntry(name(&x), e)

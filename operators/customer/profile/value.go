@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -12,6 +13,7 @@ import (
 // It touches no rows. It caches, so it is for one goroutine at a time.
 type ValueRules struct {
 	policy event.PolicyRef
+	level  uint8 // see SetLevel
 	event.ValuePolicy
 	decayByAge []uint64       // factor by days, times 2³²; filled on demand
 	priced     map[string]int // index into Prices, by category
@@ -25,6 +27,7 @@ type ValueRules struct {
 // NewValueRules prepares a policy whose Value is set.
 func NewValueRules(p *event.Policy) *ValueRules {
 	r := &ValueRules{policy: event.PolicyRef{Name: p.Name, Version: p.Version}, ValuePolicy: *p.Value, priced: map[string]int{},
+		level: feature.Newest,
 		// A week decays to nothing before the first day on which it can be dropped.
 		decayByAge: make([]uint64, (WeeksKept-1)*daysPerWeek+1)}
 	for i := range r.Prices {
@@ -32,6 +35,9 @@ func NewValueRules(p *event.Policy) *ValueRules {
 	}
 	return r
 }
+
+// SetLevel names the feature level, which decides what full lists keep. It is the newest at first.
+func (r *ValueRules) SetLevel(level uint8) { r.level = level }
 
 // BuiltFrom reports whether r, which may be nil, was made of p.
 func (r *ValueRules) BuiltFrom(p *event.Policy) bool {

@@ -189,12 +189,27 @@ func (x *Goods) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
 			Structs(e, len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] }))
+		if e.Level() >= feature.KeptInterests && (len(x.Earlier) > 0) {
+			e.End(e.Fields(1).Bytes(x.Earlier))
+		}
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStructs(v, "skus", &x.SKUs)
+		state.VisitStructs(v, "categories", &x.Categories)
+		if d.Level() >= feature.KeptInterests && d.VisitsRare(false) {
+			d.Fields(1).Bytes(&x.Earlier)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(10).AddStructs(len(x.SKUs), func(i int) state.Visitable { return &x.SKUs[i] }).
 			AddStructs(len(x.Categories), func(i int) state.Visitable { return &x.Categories[i] })
+		if b.Level() >= feature.KeptInterests && (len(x.Earlier) > 0) {
+			b.Add(5 + len(x.Earlier))
+		}
 	} else {
 		state.VisitStructs(v, "skus", &x.SKUs)
 		state.VisitStructs(v, "categories", &x.Categories)
+		if v.Level() >= feature.KeptInterests && state.VisitsRare(v, len(x.Earlier) > 0) {
+			v.Bytes("earlier", &x.Earlier)
+		}
 	}
 }
 
@@ -293,6 +308,9 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 		if e.Level() >= feature.GoodsJournal {
 			e.End(e.Fields(2).Structs(e, len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] }).Int(x.TimelineRows))
 		}
+		if e.Level() >= feature.KeptInterests && (len(x.Earlier) > 0) {
+			e.End(e.Fields(1).Bytes(x.Earlier))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "first", &x.First)
 		state.VisitStruct(v, "last", &x.Last)
@@ -314,6 +332,9 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 			state.VisitStructs(v, "journal", &x.Journal)
 			d.Fields(1).Int(&x.TimelineRows)
 		}
+		if d.Level() >= feature.KeptInterests && d.VisitsRare(false) {
+			d.Fields(1).Bytes(&x.Earlier)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(128).AddStruct(true, &x.First).AddStruct(true, &x.Last).AddStructs(len(x.Stays), func(i int) state.Visitable { return &x.Stays[i] }).
 			AddStructs(len(x.Days), func(i int) state.Visitable { return &x.Days[i] }).AddStructs(len(x.Purchases), func(i int) state.Visitable { return &x.Purchases[i] }).
@@ -324,6 +345,9 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 			AddStructs(len(x.Anonymous), func(i int) state.Visitable { return &x.Anonymous[i] }).AddStruct(true, &x.Destination)
 		if b.Level() >= feature.GoodsJournal {
 			b.Add(14).AddStructs(len(x.Journal), func(i int) state.Visitable { return &x.Journal[i] })
+		}
+		if b.Level() >= feature.KeptInterests && (len(x.Earlier) > 0) {
+			b.Add(5 + len(x.Earlier))
 		}
 	} else {
 		state.VisitStruct(v, "first", &x.First)
@@ -349,6 +373,9 @@ func (x *PartialProfile) Visit(v state.Visitor) {
 		if v.Level() >= feature.GoodsJournal {
 			state.VisitStructs(v, "journal", &x.Journal)
 			v.Int("items", &x.TimelineRows)
+		}
+		if v.Level() >= feature.KeptInterests && state.VisitsRare(v, len(x.Earlier) > 0) {
+			v.Bytes("earlier", &x.Earlier)
 		}
 	}
 }
