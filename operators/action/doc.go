@@ -12,7 +12,7 @@
 // counted.
 //
 // An alert stays under the customer id that it was offered to, with its explanation and its
-// escalation (alert.go).
+// escalation (alert.go). A flood of offers pushes the oldest out (forget.go).
 //
 // Items are ranked for a customer (ranking.go, score.go) both for the API (recommendation.go) and for
 // the new item of an alert (newitem.go). What an offer has named rests (rest.go).

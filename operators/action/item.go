@@ -69,6 +69,9 @@ func (tx *txn) inCoolDown(sku string, x *event.Interest) bool {
 	if x != nil && x.LastBought > after {
 		return true
 	}
+	if earlier := event.FindEarlierPurchase(tx.profile.Earlier, sku); earlier != 0 && earlier > after {
+		return true
+	}
 	return slices.ContainsFunc(tx.profile.Bought, func(b event.Interest) bool { return b.SKU == sku && b.LastBought > after })
 }
 
@@ -125,11 +128,13 @@ func (o *Operator) readStock(c operators.Context, tx *txn) bool {
 // requestStock asks each SKU for its stock and stores the trigger until all have answered. It
 // returns false if there is no room; the decision is then made without stock.
 func (o *Operator) requestStock(c operators.Context, tx *txn) bool {
+	profile := *tx.profile
 	slot, free := o.freeSlot(c)
-	if !free || !fitsInRow(tx.profile, nil) {
+	if !free || !fitIntoRow(c, &profile, nil) {
+		operators.CountForgotten(c, "waiting_triggers", 1)
 		return false
 	}
-	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: *tx.profile, Rule: tx.onlyRule},
+	w := &Waiting{Request: event.ActionTriggered{Trigger: *tx.trigger, Causes: tx.causes, Portrait: profile, Rule: tx.onlyRule},
 		Items: make([]StockLookup, len(tx.items)), NewAsked: int64(tx.newAsked)}
 	at, lat, lon := tx.customerPosition()
 	for i := range tx.items {

@@ -46,11 +46,11 @@ func (tx *txn) addNewItem() {
 	}
 }
 
-// hasUnlistedPurchases reports whether recent purchases overflow the profile's list, as a
-// reseller's can. No item is certain to be new then.
+// hasUnlistedPurchases reports whether recent purchases overflow the profile's list, and it
+// does not know the earlier ones. No item is certain to be new then.
 func (tx *txn) hasUnlistedPurchases() bool {
 	n := len(tx.profile.Bought)
-	return n >= event.MaxInterests && tx.profile.Bought[n-1].LastBought > tx.now-tx.actions.CoolDown
+	return n >= event.MaxInterests && len(tx.profile.Earlier) == 0 && tx.profile.Bought[n-1].LastBought > tx.now-tx.actions.CoolDown
 }
 
 // addRankedItems adds the next n new items of the ranking, and reports whether there were any.

@@ -64,13 +64,13 @@ func (o *Operator) suppressAction(c operators.Context, tx *txn, x *candidate, li
 	if before, known := o.causes.Get(c, x.cause); known && before.Suppressed == x.fate && tx.now < before.Time+state.Day {
 		return
 	}
-	o.causes.Set(c, x.cause, HandledCause{Time: tx.now, Suppressed: x.fate})
+	o.storeCause(c, x.cause, HandledCause{Time: tx.now, Suppressed: x.fate})
 	o.Suppressed.Emit(c, c.Key(), &event.ActionSuppressed{Customer: c.Key(), Action: x.rule.Action, Trigger: tx.trigger.Kind,
 		Reason: x.fate, Cap: limit, Rule: x.rule.Rule, Policy: tx.policyRef(), Causes: tx.causes})
 }
 
 func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {
-	o.causes.Set(c, x.cause, HandledCause{Time: tx.now})
+	o.storeCause(c, x.cause, HandledCause{Time: tx.now})
 	facts := tx.factsFor(x)
 	e := &event.ActionOffered{Customer: c.Key(), Action: x.rule.Action, To: x.to, Trigger: tx.trigger.Kind,
 		Message: tx.composeMessage(x, &facts), Facts: facts, Score: x.score, Rule: x.rule.Rule, Policy: tx.policyRef(),
@@ -86,6 +86,7 @@ func (o *Operator) offerAction(c operators.Context, tx *txn, x *candidate) {
 	}
 	a := &Alert{ID: id, Time: tx.now, State: StateOpen, Offer: *e, Trigger: trimTrigger(tx.trigger), Purpose: x.rule.Purpose, Segment: tx.propensitySegment(),
 		Candidates: tx.explainCandidates(), Escalation: x.rule.Escalation}
+	o.makeRoomForAlert(c)
 	o.alerts.Put(c, id, a)
 	if len(a.Escalation) > 0 {
 		o.escalateTimer.Set(c, id, tx.now+a.Escalation[0].After)

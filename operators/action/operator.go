@@ -128,8 +128,14 @@ const (
 	// ContactsKept is how long contacts count; no cap looks further back.
 	ContactsKept = 33 * state.Day
 	// MaxContacts is the number of stored contacts at which all capped actions stop.
+	//
+	// Limit (customers): Offers to one customer that count for frequency caps.
+	// Beyond (refusal): Actions that have a cap are suppressed as `frequency_cap`.
 	MaxContacts = 256
 	// maxMerged bounds the contacts after a merge.
+	//
+	// Limit (customers): Offers that count for frequency caps after a merge.
+	// Beyond (forgets merged_offers): The oldest are dropped.
 	maxMerged = 400
 	// HeadsKept is the lifetime of an idle [Head]. By then nothing arrives for an alias any
 	// more.
@@ -146,8 +152,14 @@ const (
 	// MaxCandidates is how many candidates an explanation names.
 	MaxCandidates = 16
 	// maxWaiting bounds a customer's waiting triggers.
+	//
+	// Limit (customers): Triggers of one customer that wait for stock, a merge or a backlog.
+	// Beyond (forgets waiting_triggers): A further one is decided without stock, or else dropped.
 	maxWaiting = 64
 	// maxReminders bounds a customer's reminders.
+	//
+	// Limit (customers): Deferred evaluations of one customer.
+	// Beyond (forgets reminders): The one that is due last is dropped.
 	maxReminders = 32
 	// maxText bounds texts that go into rows and messages.
 	maxText = 512

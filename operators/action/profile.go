@@ -66,7 +66,41 @@ func (o *Operator) storeProfile(c operators.Context, e *event.ActionTriggered) {
 	if row.mostBytes > maxProfileBytes { // only the lists themselves tell whether they fit
 		*row = StoredProfile{profile: *o.completeProfile(row)}
 	}
-	if fitsInRow(&row.profile, nil) {
+	if fitIntoRow(c, &row.profile, nil) {
 		o.profiles.Put(c, "", row)
 	}
+}
+
+const (
+	// maxProfileBytes leaves room for the rest of its row.
+	//
+	// Limit (customers): The SKUs in a profile that is stored for a deferred evaluation or a waiting trigger.
+	// Beyond (forgets stored_profiles): Earlier purchases are left out, and then the weakest interests. If that is not enough, it is not stored.
+	maxProfileBytes = 40 << 10
+	itemBytes       = 64 // per item, besides its texts
+)
+
+// fitIntoRow shortens a profile, of which it changes no list, until it can be stored with some items. Only names of
+// hundreds of bytes make it return false.
+func fitIntoRow(c operators.Context, p *event.CustomerProfile, items []event.FactItem) bool {
+	size := sizeOf(items) + sizeOfInterests(p.Bought)
+	if size+sizeOfInterests(p.Interests)+len(p.Earlier) <= maxProfileBytes {
+		return true
+	}
+	operators.CountForgotten(c, "stored_profiles", 1)
+	if c.Level() < feature.KeptInterests {
+		return false
+	}
+	p.Earlier = nil
+	if size+sizeOfInterests(p.Interests) > maxProfileBytes {
+		p.Interests = p.Interests[:min(len(p.Interests), event.MaxInterests)]
+	}
+	return size+sizeOfInterests(p.Interests) <= maxProfileBytes
+}
+
+func sizeOfInterests(list []event.Interest) (size int) {
+	for i := range list {
+		size += itemBytes + len(list[i].SKU) + len(list[i].Brand) + len(list[i].Category)
+	}
+	return size
 }

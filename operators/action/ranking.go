@@ -115,7 +115,13 @@ func (k *ranking) findOwnItem(sku string) *event.Interest {
 	if bought := findInterest(k.profile.Bought, sku); bought != nil {
 		return bought
 	}
-	return findInterest(k.profile.Interests, sku)
+	if interest := findInterest(k.profile.Interests, sku); interest != nil {
+		return interest
+	}
+	if earlier := event.FindEarlierPurchase(k.profile.Earlier, sku); earlier != 0 {
+		return &event.Interest{SKU: sku, LastBought: earlier}
+	}
+	return nil
 }
 
 func findInterest(list []event.Interest, sku string) *event.Interest {

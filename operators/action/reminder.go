@@ -107,6 +107,7 @@ func containsSKU(items []event.FactItem, sku string) bool {
 // evictReminder drops the reminder that is due last, if that is after due. A later restock
 // notice for it is ignored.
 func (o *Operator) evictReminder(c operators.Context, due state.Time) bool {
+	operators.CountForgotten(c, "reminders", 1) // that one, or else the new one
 	last := ""
 	o.reminders.Scan(c, "", func(row string, r *event.Reminder) bool {
 		if r.Due > due {

@@ -16,7 +16,9 @@ type OfferedItems struct {
 }
 
 const (
-	offeredKept     = 400 * state.Day // the longest cool-down
+	offeredKept = 400 * state.Day // the longest cool-down
+	// Limit (customers): SKUs of which a customer's last offer is remembered.
+	// Beyond (forgets offered_items): The oldest is dropped, and can be offered as new.
 	maxOffered      = 256
 	maxOfferedBytes = 16 << 10 // of their names
 )
@@ -54,9 +56,11 @@ func (o *Operator) addOfferedItems(c operators.Context, more []event.OfferedItem
 	for _, x := range all {
 		size += len(x.SKU)
 	}
+	before := len(all)
 	for len(all) > maxOffered || size > maxOfferedBytes {
 		size, all = size-len(all[0].SKU), all[1:]
 	}
+	operators.CountForgotten(c, "offered_items", before-len(all))
 	o.offered.Put(c, "", &OfferedItems{Items: all})
 }
 

@@ -48,6 +48,9 @@ const (
 	// group.
 	EarlyAnswerKept = state.Hour
 	// maxEarly is how many answers wait for an alert.
+	//
+	// Limit (customers): Answers that wait for an alert that is not known yet.
+	// Beyond (refusal): The event is refused with `alert_unknown`.
 	maxEarly = 8
 )
 
@@ -78,7 +81,7 @@ func (o *AlertRouter) registerAlert(c operators.Context, e *event.AlertRegistere
 	}
 	owner := AlertOwner{Customer: e.Customer, First: e.First}
 	if e.Stock != nil {
-		owner = AlertOwner{Stock: fitStockAlert(e.Stock), Sent: c.LogTime()}
+		owner = AlertOwner{Stock: fitStockAlert(c, e.Stock), Sent: c.LogTime()}
 	} else if e.Execution != nil {
 		owner = AlertOwner{Execution: e.Execution, Sent: c.LogTime()}
 	}

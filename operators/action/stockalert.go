@@ -12,6 +12,9 @@ import (
 // Those sent before [feature.StockAlertLookup] are not kept.
 
 // maxListBytes bounds the list of a gate's report in its row. About 500 tags with usual names fit.
+//
+// Limit (stock): The tags, and the differences, that the lookup of a gate's alert shows.
+// Beyond (forgets alert_tags): The last are left out. The record on the topic has all.
 const maxListBytes = 48 << 10
 
 func cutList[T any](list []T, nameBytes func(*T) int) []T {
@@ -25,12 +28,13 @@ func cutList[T any](list []T, nameBytes func(*T) int) []T {
 }
 
 // fitStockAlert returns an alert that fits into a row.
-func fitStockAlert(a *event.StockAlert) *event.StockAlert {
+func fitStockAlert(c operators.Context, a *event.StockAlert) *event.StockAlert {
 	if gate := a.Gate; gate != nil {
 		a = new(*a)
 		a.Gate = &event.GateReport{Movement: gate.Movement,
 			Tags:        cutList(gate.Tags, func(t *event.Tag) int { return len(t.EPC) + len(t.GTIN) + len(t.SKU) }),
 			Differences: cutList(gate.Differences, func(d *event.DeliveryDifference) int { return len(d.SKU) })}
+		operators.CountForgotten(c, "alert_tags", len(gate.Tags)+len(gate.Differences)-len(a.Gate.Tags)-len(a.Gate.Differences))
 	}
 	return a
 }
@@ -91,6 +95,6 @@ func (o *AlertRouter) reviseStockAlert(c operators.Context, e *event.AlertRegist
 		})
 	}
 	stock.Gate = &gate
-	kept.Stock = fitStockAlert(&stock)
+	kept.Stock = fitStockAlert(c, &stock)
 	o.owners.Set(c, "", kept)
 }

@@ -136,12 +136,12 @@ func (o *Operator) handOver(c operators.Context, head *Head, to string, version 
 
 func (o *Operator) receiveHandover(c operators.Context, e *event.ContactsTransferred) error {
 	head, _ := o.heads.Get(c, "")
-	head.Contacts = mergeContacts(recentContacts(head.Contacts, c.LogTime()), e.Contacts)
+	head.Contacts = mergeContacts(c, recentContacts(head.Contacts, c.LogTime()), e.Contacts)
 	head.Zone = cmp.Or(head.Zone, e.Zone)
 	o.addOfferedItems(c, e.Offered)
 	for _, t := range e.Causes {
 		if mine, known := o.causes.Get(c, t.Cause); !known || mine.Suppressed != "" || mine.Time < t.Time {
-			o.causes.Set(c, t.Cause, HandledCause{Time: t.Time})
+			o.storeCause(c, t.Cause, HandledCause{Time: t.Time})
 		}
 	}
 	for i := range e.Reminders {
@@ -165,7 +165,7 @@ func (o *Operator) receiveHandover(c operators.Context, e *event.ContactsTransfe
 }
 
 // mergeContacts returns the newest maxMerged contacts of both lists, each once, oldest first.
-func mergeContacts(a, b []event.Contact) []event.Contact {
+func mergeContacts(c operators.Context, a, b []event.Contact) []event.Contact {
 	all := slices.Clone(a)
 	for _, x := range b {
 		if !slices.ContainsFunc(a, func(y event.Contact) bool { return y.Alert == x.Alert }) {
@@ -175,6 +175,7 @@ func mergeContacts(a, b []event.Contact) []event.Contact {
 	slices.SortStableFunc(all, func(x, y event.Contact) int {
 		return cmp.Or(cmp.Compare(x.Time, y.Time), cmp.Compare(x.Alert, y.Alert))
 	})
+	operators.CountForgotten(c, "merged_offers", len(all)-maxMerged)
 	return all[max(0, len(all)-maxMerged):]
 }
 

@@ -171,6 +171,7 @@ func (o *Operator) refreshWaiting(c operators.Context, e *event.ActionTriggered)
 		w, _ := o.waiting.Get(c, row)
 		e.CompletePortrait(&operators.Scratch[txn](c).ranking)
 		w.Request.Portrait = e.Portrait
+		fitIntoRow(c, &w.Request.Portrait, w.Request.Trigger.Items) // even one that stays too long has the newer consents
 		o.waiting.Put(c, row, &w)
 	}
 }
@@ -179,30 +180,15 @@ func (o *Operator) refreshWaiting(c operators.Context, e *event.ActionTriggered)
 // room it drops the trigger, which is then one of a flood, and returns "".
 func (o *Operator) parkTrigger(c operators.Context, e *event.ActionTriggered) (row string) {
 	e.CompletePortrait(&operators.Scratch[txn](c).ranking)
+	w := &Waiting{Request: *e}
 	slot, free := o.freeSlot(c)
-	if !free || !fitsInRow(&e.Portrait, e.Trigger.Items) {
+	if !free || !fitIntoRow(c, &w.Request.Portrait, e.Trigger.Items) {
+		operators.CountForgotten(c, "waiting_triggers", 1)
 		return ""
 	}
 	row = operators.RowNumber(slot)
-	o.waiting.Put(c, row, &Waiting{Request: *e})
+	o.waiting.Put(c, row, w)
 	return row
-}
-
-const (
-	maxProfileBytes = 40 << 10 // leaves room for the rest of its row
-	itemBytes       = 64       // per item, besides its texts
-)
-
-// fitsInRow reports whether a profile and items can be stored. Only names of hundreds of bytes
-// prevent it.
-func fitsInRow(p *event.CustomerProfile, items []event.FactItem) bool {
-	size := sizeOf(items)
-	for _, list := range [][]event.Interest{p.Interests, p.Bought} {
-		for i := range list {
-			size += itemBytes + len(list[i].SKU) + len(list[i].Brand) + len(list[i].Category)
-		}
-	}
-	return size <= maxProfileBytes
 }
 
 // sizeOf estimates the stored bytes of items.

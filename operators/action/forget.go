@@ -1,0 +1,69 @@
+package action
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// No frequency cap bounds the offers of service rules. But every purchase reads all of a customer's alerts, a merge
+// all their causes, and an erasure both. So each table has a limit, far above what a person causes.
+const (
+	// Limit (customers): Alerts about one customer.
+	// Beyond (forgets customer_alerts): The oldest are dropped, open ones last. They can no longer be explained or answered, and do not escalate.
+	maxAlerts = 128
+	// Limit (customers): Causes for which one customer has had an action offered or suppressed.
+	// Beyond (forgets handled_causes): The oldest are dropped, suppressed ones first, and can be offered again.
+	maxHandledCauses = 256
+	// forgottenAtOnce bounds what one offer drops of a table that an earlier feature level has let grow.
+	forgottenAtOnce = 50
+)
+
+func (o *Operator) storeCause(c operators.Context, cause string, handled HandledCause) {
+	if c.Level() >= feature.SteppedScans && o.causes.Count(c) >= maxHandledCauses && o.causes.Stored(c, cause) == nil {
+		rows := findSpareRows(c, o.causes, maxHandledCauses, func(x *HandledCause) state.Time {
+			if x.Suppressed == "" {
+				return x.Time + CausesKept
+			}
+			return x.Time
+		})
+		o.causes.DeleteKeys(c, rows)
+		operators.CountForgotten(c, "handled_causes", len(rows))
+	}
+	o.causes.Set(c, cause, handled)
+}
+
+func (o *Operator) makeRoomForAlert(c operators.Context) {
+	if c.Level() < feature.SteppedScans || o.alerts.Count(c) < maxAlerts {
+		return
+	}
+	rows := findSpareRows(c, o.alerts, maxAlerts, func(a *Alert) state.Time {
+		if a.isOpenAt(c.LogTime()) {
+			return a.Time + AlertsKept
+		}
+		return a.Time
+	})
+	for _, id := range rows {
+		o.escalateTimer.Clear(c, id)
+		o.alerts.Delete(c, id)
+	}
+	operators.CountForgotten(c, "customer_alerts", len(rows))
+}
+
+// findSpareRows returns the keys of the oldest rows, which must go for a full table to take another.
+func findSpareRows[R any](c operators.Context, table operators.Table[R], limit int, timeOf func(*R) state.Time) (rows []string) {
+	type timedRow struct {
+		row  string
+		time state.Time
+	}
+	var all []timedRow
+	table.Each(c, "", func(row string, value *R) { all = append(all, timedRow{row, timeOf(value)}) })
+	slices.SortStableFunc(all, func(a, b timedRow) int { return cmp.Compare(a.time, b.time) })
+	for _, x := range all[:min(len(all)-limit+1, forgottenAtOnce)] {
+		rows = append(rows, x.row)
+	}
+	return rows
+}
