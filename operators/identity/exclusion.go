@@ -12,7 +12,7 @@ import (
 // employee's or erased. It leaves its partners, its match blocks and its home.
 func (tx *txn) excludeIdentifier(reason string) {
 	tx.status.Excluded = reason
-	tx.leaveOrders(reason == Erased)
+	tx.leaveOrders(reason)
 	if reason != Erased {
 		for _, other := range tx.o.partners.DeletePrefix(tx.c, "") {
 			if reason == Staff {
@@ -67,6 +67,9 @@ func (tx *txn) admitPartner() bool {
 	if left == 1 {
 		shown := ShortKey(tx.c.Key())
 		tx.o.Alert.Emit(tx.c, shown, &event.IdentityAlert{Kind: "large", Identifier: shown, Size: MaxPartners})
+	}
+	if left <= 0 {
+		operators.CountForgotten(tx.c, "partners", 1)
 	}
 	return left > 0
 }
@@ -198,31 +201,4 @@ func (p *Partner) dropUpTo(t state.Time) bool {
 
 func (p *Partner) isAuthenticated() bool {
 	return slices.ContainsFunc(p.Rules, func(w RuleEvidence) bool { return w.First.Authenticated })
-}
-
-// An order keeps its buyer's strongest identifier, to report what becomes of it. That identifier
-// lists the order, so that an erasure reaches it.
-
-// OrderRef is the row of an order that keeps the identifier.
-type OrderRef struct{}
-
-// Visit lists no fields.
-func (*OrderRef) Visit(state.Visitor) {}
-
-// maxOrders is as many as one call can reach, besides the partners.
-const maxOrders = 2_000
-
-// listOrder lists an order, or makes it forget its buyer.
-func (tx *txn) listOrder(order string, admitted bool) {
-	if admitted && (tx.o.orders.Count(tx.c) < maxOrders || tx.o.orders.Stored(tx.c, order) != nil) {
-		tx.o.orders.Put(tx.c, order, &OrderRef{})
-	} else {
-		tx.o.ForgetBuyer.Emit(tx.c, order, &event.BuyerForgotten{Erased: !admitted && tx.status.Erased != 0})
-	}
-}
-
-func (tx *txn) leaveOrders(erased bool) {
-	for _, order := range tx.o.orders.DeletePrefix(tx.c, "") {
-		tx.o.ForgetBuyer.Emit(tx.c, order, &event.BuyerForgotten{Erased: erased})
-	}
 }

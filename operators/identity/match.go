@@ -33,6 +33,7 @@ const rowAbandoned = "given_up"
 
 func (o *MatchBlock) compareCandidate(c operators.Context, e *event.CandidateUpdated) error {
 	if _, given := o.abandoned.Get(c, rowAbandoned); given {
+		operators.CountForgotten(c, "block_descriptions", min(1, len(e.Fields)))
 		return nil
 	}
 	p := policy.Identity(c, o.Policies)
@@ -80,6 +81,7 @@ func (o *MatchBlock) emitVerdict(c operators.Context, a, b *event.CandidateUpdat
 
 // abandonBlock withdraws all of the block's verdicts.
 func (o *MatchBlock) abandonBlock(c operators.Context) {
+	operators.CountForgotten(c, "block_descriptions", o.candidates.Count(c))
 	for _, key := range o.candidates.DeletePrefix(c, "") {
 		o.Matched.Emit(c, key, &event.PairMatched{Block: c.Key()})
 	}

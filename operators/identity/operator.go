@@ -45,7 +45,8 @@ type Operator struct {
 	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"` // devices and cards of employees
 
 	followTimer operators.Timer `name:"follow" call:"followMove"`
-	reviewTimer operators.Timer `name:"review" call:"sendReviews"` // id: when it is due
+	reviewTimer operators.Timer `name:"review" call:"sendReviews"`    // id: when it is due
+	leaveTimer  operators.Timer `name:"leave" call:"continueLeaving"` // id: why it is excluded
 
 	status   operators.Table[Status]              `name:"place" rows:"1" opts:"inline" erase:"remains"`
 	partners operators.Table[Partner]             `name:"partners" rows:"MaxPartners" opts:"inline" erase:"by_handler"` // row: the other identifier's key
@@ -62,10 +63,13 @@ type Operator struct {
 // for each payment, new partners are ignored.
 //
 // Limit (customers): Identifiers that one identifier is linked to directly.
-// Beyond: Links to further ones are ignored. Reaching the limit raises an identity alert of the kind `large`.
+// Beyond (forgets partners): Links to further ones are ignored. Reaching the limit raises an identity alert of the kind `large`.
 const MaxPartners = 1_000
 
 // maxWaiting bounds the messages that wait during a move.
+//
+// Limit (customers): Events of one identifier that wait while a link moves it to its customer.
+// Beyond (refusal): The event is refused with `too_many_rows`, and a claim as `busy`.
 const maxWaiting = 8_000
 
 // Bounds of the identifiers of one event.

@@ -36,7 +36,7 @@ type Split struct {
 // maxRules bounds the rules by which two identifiers are linked.
 //
 // Limit (customers): Rules by which the same two identifiers are linked.
-// Beyond: The event is refused with `too_many_rules`.
+// Beyond (refusal): The event is refused with `too_many_rules`.
 const maxRules = 32
 
 // CodeTooManyRules rejects a link beyond maxRules.

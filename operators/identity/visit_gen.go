@@ -60,6 +60,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.StaffIndex = operators.Reads[reference.StaffRef](d, "owners")
 	o.followTimer = operators.OnTimer(d, "follow", operators.LogClock, o.followMove)
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.sendReviews)
+	o.leaveTimer = operators.OnTimer(d, "leave", operators.LogClock, o.continueLeaving)
 	o.status = operators.Keeps[Status](d, "place", operators.Inline(), operators.MaxRows(1), operators.Erase("remains"))
 	o.partners = operators.Keeps[Partner](d, "partners", operators.Inline(), operators.MaxRows(MaxPartners), operators.Erase("by_handler"))
 	o.waiting = operators.Keeps[event.MemberUpdated](d, "waiting", operators.Inline(), operators.MaxRows(maxWaiting), operators.Erase("by_handler"))

@@ -132,7 +132,7 @@ func (f *Field) weightAt(l Level, v *Value) state.Decimal {
 const (
 	MaxWeight = 100 * state.One
 	// Limit (customers): Fields in the description of a person.
-	// Beyond: The event is refused with `fields_invalid`.
+	// Beyond (refusal): The event is refused with `fields_invalid`.
 	MaxFields = 64
 )
 
@@ -169,6 +169,9 @@ func (m *Model) Compare(a, b []Value) (odds state.Decimal) {
 }
 
 // MaxInBlock is the most descriptions that a useful block has.
+//
+// Limit (customers): Descriptions of people that agree on one block of the matching model.
+// Beyond (forgets block_descriptions): The block says too little, and compares nobody any more. Its links are withdrawn.
 const MaxInBlock = 100
 
 // Block is what two descriptions must agree on to be compared: all of its parts.

@@ -1,0 +1,95 @@
+package identity
+
+import (
+	"math"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// An order keeps its buyer's strongest identifier, to report what becomes of it. That identifier
+// lists the order, so that an erasure reaches it.
+
+// OrderRef is the row of an order that keeps the identifier.
+type OrderRef struct{}
+
+// Visit lists no fields.
+func (*OrderRef) Visit(state.Visitor) {}
+
+const (
+	// Limit (customers): Orders of one identifier within 62 days.
+	// Beyond (forgets buyer_orders): An earlier order forgets its buyer, the oldest if numbers ascend. Its shipments and returns do not reach the profile.
+	maxOrders = 2_000
+	// Limit (customers): Orders of an identifier that one step of its erasure or exclusion reaches.
+	// Beyond (steps): The others follow.
+	ordersPerStep = 100
+)
+
+// listOrder lists an order, or makes it forget its buyer.
+func (tx *txn) listOrder(order string, admitted bool) {
+	if admitted && tx.makeRoomForOrder(order) {
+		tx.o.orders.Put(tx.c, order, &OrderRef{})
+	} else {
+		tx.o.ForgetBuyer.Emit(tx.c, order, &event.BuyerForgotten{Erased: !admitted && tx.status.Erased != 0})
+	}
+}
+
+// makeRoomForOrder reports whether the list can take an order. A full one gives up the number that follows the new
+// one, or else the first, because it is the newest orders that are shipped and come back.
+func (tx *txn) makeRoomForOrder(order string) bool {
+	o, c := tx.o, tx.c
+	if o.orders.Count(c) < maxOrders || o.orders.Stored(c, order) != nil {
+		return true
+	}
+	operators.CountForgotten(c, "buyer_orders", 1)
+	if c.Level() < feature.KeptInterests {
+		return false
+	}
+	spare := o.orders.FirstKeys(c, "", 1)[0]
+	o.orders.ScanFrom(c, "", order, func(row string, _ *OrderRef) bool {
+		spare = row
+		return false
+	})
+	o.orders.Delete(c, spare)
+	o.ForgetBuyer.Emit(c, spare, &event.BuyerForgotten{})
+	return true
+}
+
+// leaveOrders makes the listed orders forget their buyer. It reports whether that is done. Otherwise a timer
+// takes the next step.
+func (tx *txn) leaveOrders(reason string) (done bool) {
+	o, c, most := tx.o, tx.c, ordersPerStep
+	if c.Level() < feature.SteppedScans {
+		most = math.MaxInt
+	}
+	orders := o.orders.DeleteKeys(c, o.orders.FirstKeys(c, "", most))
+	for _, order := range orders {
+		o.ForgetBuyer.Emit(c, order, &event.BuyerForgotten{Erased: reason == Erased})
+	}
+	if len(orders) < most {
+		return true
+	}
+	o.leaveTimer.Set(c, reason, operators.NextStep(c))
+	if reason == Erased {
+		MarkErasing(c, true)
+	}
+	return false
+}
+
+func (o *Operator) continueLeaving(c operators.Context, reason string) error {
+	tx := o.beginTxn(c)
+	done := tx.leaveOrders(reason)
+	if done && reason == Erased {
+		MarkErasing(c, false)
+	}
+	return tx.finishCall()
+}
+
+// MarkErasing says whether the erasure of a call's key has steps left. No files are swept until it has none.
+func MarkErasing(c operators.Context, unfinished bool) {
+	if engine, ok := c.(operators.Deferring); ok {
+		engine.SetErasing(unfinished)
+	}
+}
