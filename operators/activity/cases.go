@@ -39,7 +39,10 @@ const (
 	rowCase        = "case"
 	caseRetention  = 365 * state.Day
 	orderRetention = event.BuyerRetention
-	maxWaiting     = 100
+
+	// Limit (customers): Lines of shipments, returns and resolutions that wait until the customer of their order, receipt or case is known.
+	// Beyond (forgets unattributed_lines): Further ones do not reach the customer's profile.
+	maxWaiting = 100
 )
 
 func (o *Cases) attributeOrderFact(c operators.Context, e *event.ActivityRecorded) error {
@@ -71,6 +74,10 @@ func (o *Cases) forgetCase(c operators.Context, _ *event.IdentifierErased) error
 
 // openCase records the customer, once, and emits the waiting facts.
 func (o *Cases) openCase(c operators.Context, e *event.ActivityRecorded) error {
+	if e.Fact.Kind == kindCaseDropped {
+		o.dropCase(c, e.Identifiers[0])
+		return nil
+	}
 	table := o.cases
 	if e.Fact.Case == "" || c.Level() >= feature.ShortCases && e.Fact.Until != 0 && e.Fact.Until <= c.LogTime()+orderRetention {
 		table = o.orders // also for most receipts, since its row costs less
@@ -110,8 +117,11 @@ func (o *Cases) attributeFact(c operators.Context, table operators.Table[Case], 
 		o.emitFact(c, who, f)
 	case len(known.Waiting) < maxWaiting:
 		known.Waiting = slices.AppendSeq(slices.Clip(known.Waiting), f.Lines)
+		operators.CountForgotten(c, "unattributed_lines", len(known.Waiting)-maxWaiting)
 		known.Waiting = known.Waiting[:min(len(known.Waiting), maxWaiting)]
 		table.Set(c, rowCase, known)
+	default:
+		operators.CountForgotten(c, "unattributed_lines", f.CountLines())
 	}
 }
 
@@ -121,9 +131,9 @@ func (o *Cases) emitFact(c operators.Context, who []event.Identifier, f *event.F
 }
 
 // openReceiptCase keeps the buyer of a receipt as a case, so that their erasure reaches
-// it. Receipts take at most half of a person's cases, which leaves room for service.
+// it. Below feature.KeptInterests receipts take at most half of a person's cases, which leaves room for service.
 func (o *Interactions) openReceiptCase(c operators.Context, e *event.ActivityRecorded) error {
-	if !o.isErased(c, e.Fact.Time) && o.cases.Count(c) < maxCases/2 {
+	if !o.isErased(c, e.Fact.Time) && (o.cases.Count(c) < maxCases/2 || o.makeRoomForCase(c, o.cases, e.Fact.Case)) {
 		o.cases.Set(c, e.Fact.Case, CaseRef{Time: e.Fact.Time})
 		o.CaseOpen.Emit(c, e.Fact.Case, e)
 	}

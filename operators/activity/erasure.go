@@ -1,18 +1,24 @@
 package activity
 
 import (
+	"math"
 	"slices"
 	"strings"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 )
 
 // Locations keep their recent visitors, to attribute try-ons. This file passes an erasure on to
 // them. It takes the same lane as what it erases, so it arrives later.
 
-const maxErasedPlaces = 2_000 // per identifier: one call can reach them all
+// maxErasedPlaces bounds the locations that an erasure must reach.
+//
+// Limit (customers): Stores at which one identifier is known as a visitor, and as many at which it was helped within a day.
+// Beyond (forgets visited_stores): Further help gets no try-on. An erasure leaves further stores out, which forget a visitor after 12 hours.
+const maxErasedPlaces = 2_000
 
 // erasePresence tells the locations at which the identifier is heard or has stayed.
 func (o *Visits) erasePresence(c operators.Context) {
@@ -20,6 +26,7 @@ func (o *Visits) erasePresence(c operators.Context) {
 		return
 	}
 	rows := append(o.tracks.Keys(c, ""), o.stays.Keys(c, "")...)
+	operators.CountForgotten(c, "visited_stores", len(rows)-maxErasedPlaces)
 	rows = rows[:min(len(rows), maxErasedPlaces)]
 	slices.Sort(rows)
 	for _, row := range slices.Compact(rows) {
@@ -33,6 +40,7 @@ func (o *Visits) erasePresence(c operators.Context) {
 func (o *Interactions) emitAssistance(c operators.Context, location string, msg *event.ActivityRecorded) {
 	if c.Level() >= feature.VisitorErasure {
 		if _, known := o.assistedAt.Get(c, location); !known && o.assistedAt.Count(c) == maxErasedPlaces {
+			operators.CountForgotten(c, "visited_stores", 1)
 			return
 		}
 		o.assistedAt.Set(c, location, CaseRef{Time: msg.Fact.Time})
@@ -42,9 +50,53 @@ func (o *Interactions) emitAssistance(c operators.Context, location string, msg 
 	o.Assistance.Emit(c, location, msg)
 }
 
-// eraseAssistance tells the locations at which a guide has helped the person.
-func (o *Interactions) eraseAssistance(c operators.Context) {
-	for _, location := range o.assistedAt.Keys(c, "") {
-		o.ForgetVisitor.Emit(c, location, &event.VisitorErased{Identifier: c.Key()})
+// erasedPerStep bounds one call of an erasure.
+//
+// Limit (customers): Receipts, cases, contacts and stores of an identifier that one step of its erasure reaches.
+// Beyond (steps): The others follow. What the identifier brings in those milliseconds is erased too.
+const erasedPerStep = 100
+
+// eraseListed passes an erasure on to all that the identifier lists, and deletes its rows. It reports whether that is
+// done. Otherwise a timer takes the next step.
+func (o *Interactions) eraseListed(c operators.Context, e *event.IdentifierErased) (done bool) {
+	lists := [...]struct {
+		table  operators.Table[CaseRef]
+		notify func(row string)
+	}{
+		{o.assistedAt, func(row string) { o.ForgetVisitor.Emit(c, row, &event.VisitorErased{Identifier: c.Key()}) }},
+		{o.contacts, func(row string) { o.EraseContact.Emit(c, row, &event.ContactErased{Identifier: c.Key()}) }},
+		{o.cases, func(row string) { o.Forget.Emit(c, row, e) }},
+		{o.orders, func(row string) { o.Forget.Emit(c, row, e) }},
 	}
+	left := erasedPerStep
+	if c.Level() < feature.SteppedScans {
+		left = math.MaxInt
+	}
+	for _, list := range lists {
+		rows := list.table.FirstKeys(c, "", left)
+		for _, row := range rows {
+			list.notify(row)
+		}
+		if c.Level() >= feature.SteppedScans { // or the next step would find them again
+			list.table.DeleteKeys(c, rows)
+		}
+		left -= len(rows)
+		if left == 0 {
+			o.eraseTimer.Set(c, "", operators.NextStep(c))
+			identity.MarkErasing(c, true)
+			return false
+		}
+	}
+	o.Erased.EraseRows(c)
+	return true
+}
+
+func (o *Interactions) continueErasure(c operators.Context, _ string) error {
+	erasure, _ := o.erasures.Get(c, rowErased)
+	done := o.eraseListed(c, &event.IdentifierErased{Time: erasure.Time})
+	o.idleTimer.Clear(c, "")
+	if done {
+		identity.MarkErasing(c, false)
+	}
+	return nil
 }

@@ -132,6 +132,9 @@ func (o *Interactions) recordServiceContact(c operators.Context, e *event.Servic
 	o.reportComplaint(c, e.Kind, e.Order, e.Location, "", e.Case)
 	f := event.Fact{Medium: e.Medium, Reason: e.Kind, Case: e.Case, Order: e.Order, SKU: e.SKU, Channel: e.Channel, Location: e.Location}
 	msg := o.emitFact(c, event.FactServiceContacted, e.Customer, f)
+	if msg != nil && e.Case != "" {
+		o.makeRoomForCase(c, o.cases, e.Case)
+	}
 	if policy.Service(c, o.Policies).Service.Enabled {
 		o.routeContact(c, e, f, msg != nil)
 		if o.cases.Count(c) >= maxCases && o.cases.Stored(c, e.Case) == nil {
@@ -230,7 +233,7 @@ func (o *Interactions) recordOrder(c operators.Context, e *event.OrderDecided) e
 	switch key := event.OrderKey(e.Order); {
 	case e.KeepsBuyer && msg == nil:
 		o.ForgetBuyer.Emit(c, e.Order, &event.BuyerForgotten{Erased: true})
-	case !e.KeepsBuyer && msg != nil && (o.orders.Count(c) < maxCases || o.orders.Stored(c, key) != nil):
+	case !e.KeepsBuyer && msg != nil && (o.orders.Count(c) < maxCases || o.makeRoomForCase(c, o.orders, key) || o.orders.Stored(c, key) != nil):
 		o.orders.Set(c, key, CaseRef{Time: e.Time})
 		o.CaseOpen.Emit(c, key, msg)
 	}

@@ -68,6 +68,8 @@ type Interactions struct {
 	erasures   operators.Table[Erasure]  `name:"erasures" rows:"1" lifetime:"31*state.Day" erase:"remains"`
 	idleTimer  operators.Timer           `name:"idle" call:"closeIdleSessions"`
 
+	eraseTimer operators.Timer `name:"erase" call:"continueErasure"`
+
 	_ operators.Watermark
 }
 
@@ -160,6 +162,7 @@ func (o *Interactions) extendSession(c operators.Context, channel string) {
 	}
 	row.Spans, _ = AddSpan(row.Spans, Span{From: c.EventTime(), Until: c.EventTime(), Count: 1, Heard: c.LogTime()}, sessionGap)
 	if len(row.Spans) > maxSessions {
+		operators.CountForgotten(c, "open_sessions", 1)
 		o.emitSessions(c, channel, &row, row.Spans[:1])
 		row.Spans = row.Spans[1:]
 	}
@@ -178,6 +181,9 @@ func (o *Interactions) firstWait(c operators.Context) state.Time {
 }
 
 // maxSessions bounds the open sessions of one identifier and channel.
+//
+// Limit (customers): Click sessions of one identifier and channel that are open at a time, as in a replay.
+// Beyond (forgets open_sessions): The oldest ends at once, and its late clicks count in no session.
 const maxSessions = 64
 
 // closeIdleSessions ends the sessions that no click can extend any more.
@@ -220,20 +226,13 @@ type Erasure struct {
 	Time state.Time `v:"time"` // events up to this time are ignored
 }
 
-const maxCases = 2_000 // per identifier, and as many orders: one call can erase them all
-
 // eraseIdentifier deletes the identifier's rows, here and in [Cases]. An older erasure is
 // ignored.
 func (o *Interactions) eraseIdentifier(c operators.Context, e *event.IdentifierErased) error {
 	if o.isErased(c, e.Time) {
 		return nil
 	}
-	o.eraseAssistance(c)
-	o.eraseContacts(c)
-	for _, row := range append(o.cases.Keys(c, ""), o.orders.Keys(c, "")...) {
-		o.Forget.Emit(c, row, e)
-	}
-	o.Erased.EraseRows(c)
+	o.eraseListed(c, e)
 	o.idleTimer.Clear(c, "")
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
 	return nil

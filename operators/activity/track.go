@@ -33,8 +33,12 @@ type Beacon struct {
 // Limits of a track.
 const (
 	maxDisorder = 10 * state.Second // how far readings of one device overtake each other
+	// Limit (customers): Pings of one device at one place that wait for the watermark.
+	// Beyond (refusal): The older half is decided at once. A ping that then comes before it is refused with `late`, if it could have begun a visit.
 	maxReadings = 1024
-	maxBeacons  = 64 // further beacons are ignored
+	// Limit (customers): Beacons that one device hears during one stay.
+	// Beyond (forgets beacon_pings): The pings of further beacons are ignored.
+	maxBeacons = 64
 )
 
 // MostBytes implements [operators.Sized].

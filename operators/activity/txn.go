@@ -48,6 +48,7 @@ func (tx *txn) recordReading(t *Track, b *knownBeacon, p *beaconPlace, rssi stat
 	}
 	r := Reading{At: at, Beacon: t.addBeacon(b.row, b.Beacon), RSSI: max(rssi, -maxAttenuation)}
 	if r.Beacon < 0 {
+		operators.CountForgotten(c, "beacon_pings", 1)
 		return applied
 	}
 	if known && at <= t.Detector.Last {
@@ -161,6 +162,7 @@ func (tx *txn) storeStay(t *Track, s *Stay) {
 	row := placeRow(t.District, t.Place)
 	past, _ := tx.o.stays.Get(tx.c, row)
 	stays := append(slices.Clip(past.Stays), *s)
+	operators.CountForgotten(tx.c, "past_stays", len(stays)-maxStays)
 	tx.o.stays.Set(tx.c, row, Stays{Stays: stays[max(0, len(stays)-maxStays):]})
 }
 

@@ -109,6 +109,7 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.contacts = operators.Keeps[CaseRef](d, "contacts", operators.Inline(), operators.MaxRows(maxContacts), operators.Lifetime(contactListTime), operators.Erase("identifier"))
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(31*state.Day), operators.Erase("remains"))
 	o.idleTimer = operators.OnTimer(d, "idle", operators.LogClock, o.closeIdleSessions)
+	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
 	operators.ReadsWatermark(d)
 	o.declareMore(d)
 }

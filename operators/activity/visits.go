@@ -54,8 +54,12 @@ type Stays struct {
 
 // Limits per identifier.
 const (
-	maxPlaces      = 256 // heard at a time
-	maxStays       = 64  // per place
+	// Limit (customers): Places at which one identifier is heard at a time, and as many at which it is otherwise active.
+	// Beyond (refusal): The event is refused with `too_many_rows`.
+	maxPlaces = 256
+	// Limit (customers): Past stays of one device at one place, by which repeated pings are recognised.
+	// Beyond (forgets past_stays): The oldest is dropped. If its pings come again, they count as another visit.
+	maxStays       = 64
 	visitRetention = 31 * state.Day
 )
 
