@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
@@ -31,15 +32,23 @@ type Contacts struct {
 
 	contacts operators.Table[Contact] `name:"contacts" rows:"maxSources" lifetime:"caseMemory" opts:"inline" erase:"by_handler"` // row: see [contactRow]
 	dueTimer operators.Timer          `name:"due" call:"handleDeadline"`                                                         // id: the row
+
+	erasedTimer operators.Timer `name:"erased" call:"endErasedContact"` // id: the row
 }
 
 const (
 	// caseMemory is for how long a case is known to be open, and to have had an agent.
 	caseMemory = 31 * state.Day
 	// maxSources bounds the sources whose contacts have the same event id at one time.
+	//
+	// Limit (customers): Sources whose service contacts without a case have the same event id at one time.
+	// Beyond (refusal): The contact is refused with `too_many_rows`.
 	maxSources = 64
 	// maxInquiries is how many of an event's identifiers are asked. They may be linked only by this event,
 	// so the strongest need not know what the others do.
+	//
+	// Limit (customers): Identifiers of a service contact whose own agents are looked for.
+	// Beyond (forgets contact_identifiers): The weakest are left out, unless they are linked with the others already.
 	maxInquiries = 4
 	// inquiryTimeout ends the wait for a home. The contact is then routed with what is known.
 	inquiryTimeout = state.Minute
@@ -104,6 +113,7 @@ func (o *Contacts) openContact(c operators.Context, e *event.ContactOpened) erro
 	case until <= c.LogTime():
 		tx.endContact(EndLate, "its time was over when the event arrived")
 	default:
+		operators.CountForgotten(c, "contact_identifiers", len(e.Identifiers)-maxInquiries)
 		tx.askHomes(e.Identifiers[min(1, len(e.Identifiers)):min(maxInquiries, len(e.Identifiers))])
 	}
 	tx.storeContact()
@@ -118,7 +128,11 @@ func (o *Contacts) recordAnswer(c operators.Context, e *event.CustomerRequest) e
 		return nil
 	}
 	if e.NoCustomer == event.NoCustomerErased && !l.Changed { // it had a customer, and this answer has overtaken their erasure
-		tx.eraseContact()
+		if c.Level() < feature.SteppedScans {
+			tx.eraseContact()
+		} else { // its agent may get the same person's next contact, and so on through the whole queue
+			o.erasedTimer.Set(c, tx.row, operators.NextStep(c))
+		}
 		return nil
 	}
 	if answer.Strongest {
@@ -189,6 +203,11 @@ func (o *Contacts) handleDeadline(c operators.Context, row string) error {
 		tx.finishInquiry()
 	}
 	tx.storeContact()
+	return nil
+}
+
+func (o *Contacts) endErasedContact(c operators.Context, row string) error {
+	o.beginTxn(c, row).eraseContact()
 	return nil
 }
 

@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -159,6 +160,9 @@ func (tx *contactTxn) endContact(reason, because string) {
 		tx.reportToHome()
 	}
 	tx.Live = nil
+	if tx.c.Level() >= feature.SteppedScans {
+		tx.o.erasedTimer.Clear(tx.c, tx.row)
+	}
 }
 
 // eraseContact ends an erased customer's contact, and stores its case as one without a past.

@@ -42,7 +42,7 @@ type Desk struct {
 
 const (
 	// Limit (customers): Service agents.
-	// Beyond: The status of a further agent is refused with `agent_invalid`.
+	// Beyond (refusal): The status of a further agent is refused with `agent_invalid`.
 	maxAgents  = 20_000
 	maxTickets = event.MaxWaitingLimit + maxAgents*event.MaxAgentCapacity
 	maxSkill   = 100 // bytes

@@ -34,6 +34,7 @@ func (o *Contacts) Declare(d *operators.Declaration) {
 	o.Policies = operators.Reads[event.Policy](d, "policies")
 	o.contacts = operators.Keeps[Contact](d, "contacts", operators.Inline(), operators.MaxRows(maxSources), operators.Lifetime(caseMemory), operators.Erase("by_handler"))
 	o.dueTimer = operators.OnTimer(d, "due", operators.LogClock, o.handleDeadline)
+	o.erasedTimer = operators.OnTimer(d, "erased", operators.LogClock, o.endErasedContact)
 }
 
 // Declare implements [operators.Operator].
