@@ -9,6 +9,9 @@ import (
 )
 
 // maxDistrictCampaigns is how many of a district's campaigns a bundle is chosen from.
+//
+// Limit (customers): Campaigns of one district from which a bundle is chosen.
+// Beyond (forgets district_campaigns): Those with the last names are left out.
 const maxDistrictCampaigns = 512
 
 // continueBundle returns the next hold that a bundle needs. Without one the bundle is complete, and is
@@ -40,13 +43,19 @@ func (tx *txn) dayOf(r *event.CustomerRequest) int64 {
 func (tx *txn) findCampaign(q *Queued, brand string) (found string) {
 	seen := 0
 	tx.o.DistrictCampaigns.Scan(tx.c, operators.RowKey(q.Request.Bundle.District), func(_ string, listed *event.DistrictCampaign) bool {
+		seen++
+		if seen > maxDistrictCampaigns {
+			return false
+		}
 		k := tx.o.Campaigns.Get(tx.c, listed.Campaign)
 		if listed.Campaign > q.Tried && isOpen(k, q.Request.Time) && slices.Contains(k.Brands, brand) && tx.checkLimits(k) == "" {
 			found = k.Campaign
 		}
-		seen++
-		return found == "" && seen < maxDistrictCampaigns
+		return found == ""
 	})
+	if seen > maxDistrictCampaigns {
+		operators.CountForgotten(tx.c, "district_campaigns", 1)
+	}
 	return found
 }
 

@@ -44,7 +44,11 @@ func (n *Counted) Add(other state.Visitable) {
 // Senders choose the names of places and brands, so their rows are bounded. Further ones are
 // counted in the row without a name, and the sums still hold.
 const (
+	// Limit (customers): Brands by which one campaign's coupons are counted.
+	// Beyond (forgets campaign_rows): Further ones are counted in the row without a name.
 	maxBrands = 1_000
+	// Limit (customers): Combinations of place and brand by which one campaign's coupons are counted.
+	// Beyond (forgets campaign_rows): Further ones are counted in the row without a name.
 	maxPlaces = 200_000
 )
 
@@ -64,6 +68,7 @@ func (o *Budget) countEverywhere(c operators.Context, totals *Totals, e *Counted
 func addToRow(c operators.Context, table operators.Table[Counted], most int, n Counted) {
 	row := operators.RowKey(n.Place, n.Brand)
 	if table.Count(c) >= most && table.Stored(c, row) == nil {
+		operators.CountForgotten(c, "campaign_rows", 1)
 		row, n.Place, n.Brand = operators.RowKey("", ""), "", ""
 	}
 	if before := table.Stored(c, row); before != nil {

@@ -3,9 +3,11 @@ package coupon
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
 )
@@ -23,6 +25,8 @@ type Transfer struct {
 	Version int64      `v:"version"`
 	Gives   bool       `v:"gives"`
 	Since   state.Time `v:"since"`
+
+	Next string `v:"next" since:"feature.SteppedScans" rare:"true"` // the row of the first coupon that is yet to be given
 }
 
 // Handover ("coupons.handed") copies coupons to another wallet.
@@ -34,6 +38,9 @@ type Handover struct {
 }
 
 // maxHanded is how many coupons one message hands over.
+//
+// Limit (customers): Coupons that one step of a merge or a split copies.
+// Beyond (steps): The others follow, and the customer's claims wait for them.
 const maxHanded = 100
 
 func transferRow(version int64, other string) string {
@@ -47,8 +54,8 @@ func (o *Wallet) recordSuccession(c operators.Context, e *event.CustomerSucceede
 		t.Other = e.Customer
 	}
 	if tx.head.Erased {
-		if t.Gives {
-			tx.giveCoupons(&t)
+		if t.Gives { // without the coupons that the erasure has yet to delete
+			o.HandOver.Emit(c, t.Other, &Handover{From: c.Key(), Completes: t.Version})
 		}
 		return nil
 	}
@@ -78,6 +85,14 @@ func (tx *txn) oldestTransfer() *Transfer {
 // worst that follows is a grant above a person's limit.
 func (tx *txn) runTransfer(t *Transfer) (ended bool) {
 	switch {
+	case t.Gives && tx.c.Level() >= feature.SteppedScans:
+		rest := *t
+		rest.Next = tx.giveNextCoupons(t)
+		if rest.Next != "" {
+			tx.o.transfers.Set(tx.c, transferRow(t.Version, t.Other), rest)
+			tx.o.resumeTimer.Set(tx.c, "", operators.NextStep(tx.c))
+			return false
+		}
 	case t.Gives:
 		tx.giveCoupons(t)
 	case tx.c.LogTime() < t.Since+patience:
@@ -88,6 +103,21 @@ func (tx *txn) runTransfer(t *Transfer) (ended bool) {
 	return true
 }
 
+// giveNextCoupons sends one message of a transfer. It returns the row at which the next begins, or "".
+func (tx *txn) giveNextCoupons(t *Transfer) (next string) {
+	e := &Handover{From: tx.c.Key()}
+	e.Holdings, next = tx.o.holdings.Page(tx.c, "", t.Next, maxHanded)
+	if planted.Is("coupon: a merge forgets the alias's coupons") {
+		e.Holdings = nil
+	}
+	if next == "" {
+		e.BundleDay, e.Completes = tx.head.BundleDay, t.Version
+	}
+	tx.o.HandOver.Emit(tx.c, t.Other, e)
+	return next
+}
+
+// giveCoupons sends all messages of a transfer at once.
 func (tx *txn) giveCoupons(t *Transfer) {
 	next := &Handover{From: tx.c.Key()}
 	tx.o.holdings.Each(tx.c, "", func(_ string, h *Holding) {
@@ -120,7 +150,8 @@ func (o *Wallet) receiveHandover(c operators.Context, e *Handover) error {
 	}
 	tx.passToSurvivor(added)
 	// A wallet this full refuses every claim anyway, and must stay small enough to be erased in one call.
-	for i := 0; i < len(added) && o.holdings.Count(c) > 2*maxHoldings; i++ {
+	for i := 0; i < len(added) && o.holdings.Count(c) > maxMergedHoldings; i++ {
+		operators.CountForgotten(c, "merged_coupons", 1)
 		o.holdings.Delete(c, added[i].row())
 	}
 	switch row := transferRow(e.Completes, e.From); {
@@ -168,8 +199,36 @@ func (o *Wallet) eraseCustomer(c operators.Context, _ *event.CustomerErased) err
 			o.HandOver.Emit(c, t.Other, &Handover{From: c.Key(), Completes: t.Version})
 		}
 	})
-	o.Erased.EraseRows(c)
+	o.eraseRows(c)
 	o.resumeTimer.Clear(c, "")
 	o.heads.Set(c, "", Head{Erased: true})
+	return nil
+}
+
+// erasedPerStep bounds one call of an erasure.
+//
+// Limit (customers): Coupons that one step of an erasure deletes from a wallet.
+// Beyond (steps): The others follow.
+const erasedPerStep = 100
+
+// eraseRows reports whether the wallet is empty now. Otherwise only coupons are left, for a timer's next step.
+func (o *Wallet) eraseRows(c operators.Context) (done bool) {
+	if c.Level() < feature.SteppedScans || o.holdings.Count(c) <= erasedPerStep {
+		o.Erased.EraseRows(c)
+		return true
+	}
+	o.queue.DeletePrefix(c, "")
+	o.transfers.DeletePrefix(c, "")
+	o.holdings.DeleteKeys(c, o.holdings.FirstKeys(c, "", erasedPerStep))
+	o.eraseTimer.Set(c, "", operators.NextStep(c))
+	identity.MarkErasing(c, true)
+	return false
+}
+
+func (o *Wallet) continueErasure(c operators.Context, _ string) error {
+	done := o.eraseRows(c)
+	if done {
+		identity.MarkErasing(c, false)
+	}
 	return nil
 }

@@ -91,6 +91,7 @@ func (o *Wallet) Declare(d *operators.Declaration) {
 	o.transfers = operators.Keeps[Transfer](d, "transfers", operators.Lifetime(headsKept), operators.Erase("customer"))
 	o.early = operators.Keeps[Transfer](d, "early_handovers", operators.Lifetime(state.Day), operators.Erase("customer"))
 	o.resumeTimer = operators.OnTimer(d, "resume", operators.LogClock, o.resumeWork)
+	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
 }
 
 func (x *BudgetRequested) Visit(v state.Visitor) {
@@ -253,15 +254,27 @@ func (x *State) Visit(v state.Visitor) {
 func (x *Transfer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Other).Int(x.Version).Bool(x.Gives).Int(int64(x.Since)))
+		if e.Level() >= feature.SteppedScans && (x.Next != "") {
+			e.End(e.Fields(1).String(x.Next))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Other).Int(&x.Version).Bool(&x.Gives).Int((*int64)(&x.Since))
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).String(&x.Next)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(24 + len(x.Other))
+		if b.Level() >= feature.SteppedScans && (x.Next != "") {
+			b.Add(5 + len(x.Next))
+		}
 	} else {
 		v.String("other", &x.Other)
 		v.Int("version", &x.Version)
 		v.Bool("gives", &x.Gives)
 		v.Time("since", &x.Since)
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.Next != "") {
+			v.String("next", &x.Next)
+		}
 	}
 }
 

@@ -45,6 +45,7 @@ type Wallet struct {
 	early     operators.Table[Transfer] `name:"early_handovers" lifetime:"state.Day" erase:"customer"` // that came before their merge or split
 
 	resumeTimer operators.Timer `name:"resume" call:"resumeWork"`
+	eraseTimer  operators.Timer `name:"erase" call:"continueErasure"`
 }
 
 // Head is what a wallet knows about its customer. After an erasure only Erased is set.
@@ -88,10 +89,15 @@ const (
 	holdingsKept = 400 * state.Day // so that a campaign of a year is granted once
 	headsKept    = 31 * state.Day  // no event is older
 	// Limit (customers): Coupons that one customer has been granted and that still count.
-	// Beyond: A claim is refused as `wallet_full`.
-	maxHoldings = 2_000 // at which claims are refused; merges may double it
-	maxQueued   = 256
-	maxSteps    = 16 // transfers and requests that one call deals with
+	// Beyond (refusal): A claim is refused as `wallet_full`.
+	maxHoldings = 2_000
+	// Limit (customers): Coupons that count for one customer after merges.
+	// Beyond (forgets merged_coupons): Further ones stay valid, but do not count for a campaign's limit.
+	maxMergedHoldings = 2 * maxHoldings
+	// Limit (customers): Claims and bundles of one customer that wait for a decision.
+	// Beyond (refusal): A claim is refused as `busy`. A bundle is tried again at the customer's next arrival.
+	maxQueued = 256
+	maxSteps  = 16 // transfers and requests that one call deals with
 
 	// patience is how long a wallet waits for a message. Messages are lost only with a group's log.
 	patience = state.Minute
