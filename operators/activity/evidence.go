@@ -30,7 +30,7 @@ func EvidenceKey(ids []event.Identifier) string {
 // recordEvidence starts or extends a visit from activity in a store.
 func (o *Visits) recordEvidence(c operators.Context, e *event.ActivityRecorded) error {
 	tx, place := &txn{o: o, c: c, id: identifierOf(c.Key())}, e.Fact.Location
-	if place == "" || tx.isErased() || tx.isStaff() {
+	if place == "" || tx.isErased() && !tx.optsIn(e) || tx.isStaff() {
 		return nil
 	}
 	if f := &e.Fact; f.IsImported(c) { // the visit is long over, so nothing more is awaited

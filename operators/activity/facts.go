@@ -230,6 +230,8 @@ func (o *Interactions) recordOrder(c operators.Context, e *event.OrderDecided) e
 	switch key := event.OrderKey(e.Order); {
 	case e.KeepsBuyer && msg == nil:
 		o.ForgetBuyer.Emit(c, e.Order, &event.BuyerForgotten{Erased: true})
+	case e.KeepsBuyer && c.Level() >= feature.ErasedBuyers && !identity.CanStore(msg.Identifiers):
+		o.ForgetBuyer.Emit(c, e.Order, &event.BuyerForgotten{}) // the identifier refuses the fact, so no erasure would find the order
 	case !e.KeepsBuyer && msg != nil && (o.orders.Count(c) < maxCases || o.orders.Stored(c, key) != nil):
 		o.orders.Set(c, key, CaseRef{Time: e.Time})
 		o.CaseOpen.Emit(c, key, msg)

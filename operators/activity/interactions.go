@@ -14,22 +14,23 @@ import (
 // Its key is a [PersonKey], the event's strongest identifier, to which the facts also go. An
 // event without identifiers gives no fact.
 type Interactions struct {
-	Clicked  []operators.In[event.Click]          // one for each of [Clicks]
-	Assisted operators.In[event.StaffAssisted]    `call:"recordAssistance" topic:"interactions" key:"PersonKey(e.Customer, e.Staff)"`
-	Scanned  operators.In[event.CodeScanned]      `call:"recordScan" topic:"interactions" key:"PersonKey(e.Customer, e.Code)"`
-	Shown    operators.In[event.AdShown]          `call:"recordAd" topic:"interactions" key:"PersonKey(e.Customer, e.Campaign)"`
-	Feedback operators.In[event.FeedbackGiven]    `call:"recordFeedback" topic:"interactions" key:"PersonKey(e.Customer, e.SKU)"`
-	Claimed  operators.In[event.CouponClaimed]    `call:"recordCouponClaim" topic:"interactions" key:"PersonKey(e.Customer, e.Campaign)"`
-	Redeemed operators.In[event.CouponRedeemed]   `call:"recordCouponRedemption" topic:"interactions" key:"PersonKey(e.Customer, e.Code)"`
-	Called   operators.In[event.ServiceContacted] `call:"recordServiceContact" topic:"interactions" key:"PersonKey(e.Customer, e.Case)"`
-	Posted   operators.In[event.SocialPosted]     `call:"recordPost" topic:"interactions" key:"PersonKey(e.Customer, e.Post)"`
-	Followed operators.In[event.SocialFollowed]   `call:"recordFollow" topic:"interactions" key:"PersonKey(e.Customer, e.Brand)"`
-	Shared   operators.In[event.SocialShared]     `call:"recordShare" topic:"interactions" key:"PersonKey(e.Customer, e.Post)"`
-	Asked    operators.In[event.StockAsked]       `call:"recordStockInquiry" topic:"interactions" key:"PersonKey(e.Customer, e.SKU)"`
-	Sold     operators.In[event.SaleCompleted]    `name:"sale.told" call:"recordSale"`   // once it is booked
-	Ordered  operators.In[event.OrderDecided]     `name:"order.told" call:"recordOrder"` // once it is decided
-	Receipt  operators.In[event.ActivityRecorded] `name:"receipt.kept" call:"openReceiptCase"`
-	Erased   operators.In[event.IdentifierErased] `name:"identifier.erased" call:"eraseIdentifier" erases:"identifier"`
+	Clicked  []operators.In[event.Click]           // one for each of [Clicks]
+	Assisted operators.In[event.StaffAssisted]     `call:"recordAssistance" topic:"interactions" key:"PersonKey(e.Customer, e.Staff)"`
+	Scanned  operators.In[event.CodeScanned]       `call:"recordScan" topic:"interactions" key:"PersonKey(e.Customer, e.Code)"`
+	Shown    operators.In[event.AdShown]           `call:"recordAd" topic:"interactions" key:"PersonKey(e.Customer, e.Campaign)"`
+	Feedback operators.In[event.FeedbackGiven]     `call:"recordFeedback" topic:"interactions" key:"PersonKey(e.Customer, e.SKU)"`
+	Claimed  operators.In[event.CouponClaimed]     `call:"recordCouponClaim" topic:"interactions" key:"PersonKey(e.Customer, e.Campaign)"`
+	Redeemed operators.In[event.CouponRedeemed]    `call:"recordCouponRedemption" topic:"interactions" key:"PersonKey(e.Customer, e.Code)"`
+	Called   operators.In[event.ServiceContacted]  `call:"recordServiceContact" topic:"interactions" key:"PersonKey(e.Customer, e.Case)"`
+	Posted   operators.In[event.SocialPosted]      `call:"recordPost" topic:"interactions" key:"PersonKey(e.Customer, e.Post)"`
+	Followed operators.In[event.SocialFollowed]    `call:"recordFollow" topic:"interactions" key:"PersonKey(e.Customer, e.Brand)"`
+	Shared   operators.In[event.SocialShared]      `call:"recordShare" topic:"interactions" key:"PersonKey(e.Customer, e.Post)"`
+	Asked    operators.In[event.StockAsked]        `call:"recordStockInquiry" topic:"interactions" key:"PersonKey(e.Customer, e.SKU)"`
+	Sold     operators.In[event.SaleCompleted]     `name:"sale.told" call:"recordSale"`   // once it is booked
+	Ordered  operators.In[event.OrderDecided]      `name:"order.told" call:"recordOrder"` // once it is decided
+	Receipt  operators.In[event.ActivityRecorded]  `name:"receipt.kept" call:"openReceiptCase"`
+	Erased   operators.In[event.IdentifierErased]  `name:"identifier.erased" call:"eraseIdentifier" erases:"identifier"`
+	Absent   operators.In[identity.AbsenceChanged] `name:"absence.changed" call:"recordAbsence" since:"feature.ErasedBuyers"`
 
 	Activity      operators.Out[event.ActivityRecorded] `name:"person.told"`                     // to the person's identifier
 	VisitEvidence operators.Out[event.ActivityRecorded] `name:"visit.evidence"`                  // to [Visits]
@@ -59,14 +60,15 @@ type Interactions struct {
 	Redeem          operators.Out[event.RedemptionRequested] `name:"redemption.forwarded" since:"feature.Coupons"` // to the coupon
 	CouponCampaigns operators.Broadcast[event.Campaign]      `name:"coupon_campaigns"`
 
-	sessions   operators.Table[Sessions] `name:"sessions" rows:"len(event.ChannelClasses)+1" opts:"inline" erase:"identifier"`
-	cases      operators.Table[CaseRef]  `name:"cases" rows:"maxCases" lifetime:"caseRetention" opts:"inline" erase:"identifier"` // row: the case
-	orders     operators.Table[CaseRef]  `name:"orders" rows:"maxCases" lifetime:"orderRetention" erase:"identifier"`             // row: the order's [event.OrderKey]
-	assistedAt operators.Table[CaseRef]  `name:"assisted_at" rows:"maxErasedPlaces" lifetime:"state.Day" erase:"identifier"`      // row: the location
-	askers     operators.Table[Asker]    `name:"asker" rows:"1" lifetime:"askerRetention" erase:"identifier"`
-	contacts   operators.Table[CaseRef]  `name:"contacts" rows:"maxContacts" lifetime:"contactListTime" opts:"inline" erase:"identifier"` // row: the contact
-	erasures   operators.Table[Erasure]  `name:"erasures" rows:"1" lifetime:"31*state.Day" erase:"remains"`
-	idleTimer  operators.Timer           `name:"idle" call:"closeIdleSessions"`
+	sessions   operators.Table[Sessions]         `name:"sessions" rows:"len(event.ChannelClasses)+1" opts:"inline" erase:"identifier"`
+	cases      operators.Table[CaseRef]          `name:"cases" rows:"maxCases" lifetime:"caseRetention" opts:"inline" erase:"identifier"` // row: the case
+	orders     operators.Table[CaseRef]          `name:"orders" rows:"maxCases" lifetime:"orderRetention" erase:"identifier"`             // row: the order's [event.OrderKey]
+	assistedAt operators.Table[CaseRef]          `name:"assisted_at" rows:"maxErasedPlaces" lifetime:"state.Day" erase:"identifier"`      // row: the location
+	askers     operators.Table[Asker]            `name:"asker" rows:"1" lifetime:"askerRetention" erase:"identifier"`
+	contacts   operators.Table[CaseRef]          `name:"contacts" rows:"maxContacts" lifetime:"contactListTime" opts:"inline" erase:"identifier"` // row: the contact
+	erasures   operators.Table[Erasure]          `name:"erasures" rows:"1" lifetime:"31*state.Day" erase:"remains"`
+	absences   operators.Table[identity.Absence] `name:"absences" rows:"1" erase:"remains"`
+	idleTimer  operators.Timer                   `name:"idle" call:"closeIdleSessions"`
 
 	_ operators.Watermark
 }
@@ -129,7 +131,7 @@ func (o *Interactions) newMessage(c operators.Context, kind string, who []event.
 	if f.Time == 0 { // default to the causing event
 		f.Time, f.Source = c.EventTime(), c.Cause().Source
 	}
-	if len(who) == 0 || o.isErased(c, f.Time) {
+	if len(who) == 0 || o.isErased(c, f.Time) && !o.optIn(c, who, f.Time) {
 		return nil
 	}
 	if f.ID == "" { // the event has no other facts
@@ -215,7 +217,7 @@ type CaseRef struct {
 	Time state.Time `v:"time"` // when it was opened
 }
 
-// Erasure is the only row that is kept of an erased identifier.
+// Erasure is the latest erasure of an identifier, for as long as older events can arrive.
 type Erasure struct {
 	Time state.Time `v:"time"` // events up to this time are ignored
 }
@@ -225,7 +227,7 @@ const maxCases = 2_000 // per identifier, and as many orders: one call can erase
 // eraseIdentifier deletes the identifier's rows, here and in [Cases]. An older erasure is
 // ignored.
 func (o *Interactions) eraseIdentifier(c operators.Context, e *event.IdentifierErased) error {
-	if o.isErased(c, e.Time) {
+	if o.predatesErasure(c, e.Time) {
 		return nil
 	}
 	o.eraseAssistance(c)
@@ -236,11 +238,12 @@ func (o *Interactions) eraseIdentifier(c operators.Context, e *event.IdentifierE
 	o.Erased.EraseRows(c)
 	o.idleTimer.Clear(c, "")
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
+	beginAbsence(c, o.absences, e.Time)
 	return nil
 }
 
-// isErased reports whether an event time is covered by an erasure.
-func (o *Interactions) isErased(c operators.Context, at state.Time) bool {
+// predatesErasure reports whether an event time is not after that of a recent erasure.
+func (o *Interactions) predatesErasure(c operators.Context, at state.Time) bool {
 	e, erased := o.erasures.Get(c, rowErased)
 	return erased && at <= e.Time
 }

@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
@@ -94,6 +95,8 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.Receipt = operators.On(d, "receipt.kept", o.openReceiptCase)
 	o.Erased = operators.On(d, "identifier.erased", o.eraseIdentifier)
 	o.Erased.Erases = "identifier"
+	o.Absent = operators.On(d, "absence.changed", o.recordAbsence)
+	o.Absent.Since = feature.ErasedBuyers
 	o.Dedicated = operators.On(d, operators.InputType[event.AgentDedicated](), o.recordDedication)
 	o.Dedicated.Source = &operators.Source{Topic: "interactions", Key: func(v state.Visitable) string { e := v.(*event.AgentDedicated); return PersonKey(e.Customer, e.Staff) }}
 	o.Dedicated.Since = feature.ServiceRouting
@@ -108,6 +111,7 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.askers = operators.Keeps[Asker](d, "asker", operators.MaxRows(1), operators.Lifetime(askerRetention), operators.Erase("identifier"))
 	o.contacts = operators.Keeps[CaseRef](d, "contacts", operators.Inline(), operators.MaxRows(maxContacts), operators.Lifetime(contactListTime), operators.Erase("identifier"))
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(31*state.Day), operators.Erase("remains"))
+	o.absences = operators.Keeps[identity.Absence](d, "absences", operators.MaxRows(1), operators.Erase("remains"))
 	o.idleTimer = operators.OnTimer(d, "idle", operators.LogClock, o.closeIdleSessions)
 	operators.ReadsWatermark(d)
 	o.declareMore(d)
@@ -125,6 +129,8 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	o.Evidence = operators.On(d, "visit.evidence", o.recordEvidence)
 	o.Erased = operators.On(d, "identifier.erased", o.eraseIdentifier)
 	o.Erased.Erases = "identifier"
+	o.Absent = operators.On(d, "absence.changed", o.recordAbsence)
+	o.Absent.Since = feature.ErasedBuyers
 	o.Beacons = operators.Reads[event.Beacon](d, "beacons")
 	o.Surveys = operators.Reads[reference.Survey](d, "surveys")
 	o.Locations = operators.Reads[event.Location](d, "locations")
@@ -133,6 +139,7 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	o.stays = operators.Keeps[Stays](d, "stays", operators.Lifetime(visitRetention), operators.Erase("identifier"))
 	o.evidence.Declare(d)
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(visitRetention), operators.Erase("remains"))
+	o.absences = operators.Keeps[identity.Absence](d, "absences", operators.MaxRows(1), operators.Erase("remains"))
 	o.silenceTimer = operators.OnTimer(d, "silence", operators.LogClock, o.closeIdleVisits)
 	operators.ReadsWatermark(d)
 }

@@ -3,6 +3,7 @@ package activity
 import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
 )
@@ -17,9 +18,10 @@ import (
 // Employees' devices are ignored. Without a device, a scanned code, a sale or a guide's help
 // is evidence of a visit.
 type Visits struct {
-	Pinged   operators.In[event.BeaconPing]       `call:"recordPing" topic:"beacons" key:"PingKey(e)" opts:"idempotent"`
-	Evidence operators.In[event.ActivityRecorded] `name:"visit.evidence" call:"recordEvidence"` // activity in a store; see [EvidenceKey]
-	Erased   operators.In[event.IdentifierErased] `name:"identifier.erased" call:"eraseIdentifier" erases:"identifier"`
+	Pinged   operators.In[event.BeaconPing]        `call:"recordPing" topic:"beacons" key:"PingKey(e)" opts:"idempotent"`
+	Evidence operators.In[event.ActivityRecorded]  `name:"visit.evidence" call:"recordEvidence"` // activity in a store; see [EvidenceKey]
+	Erased   operators.In[event.IdentifierErased]  `name:"identifier.erased" call:"eraseIdentifier" erases:"identifier"`
+	Absent   operators.In[identity.AbsenceChanged] `name:"absence.changed" call:"recordAbsence" since:"feature.ErasedBuyers"`
 
 	Activity      operators.Out[event.ActivityRecorded] `name:"person.told"`                     // to the identifier
 	Counted       operators.Out[event.OrdersCounted]    `name:"orders.counted"`                  // to the location: a completed visit
@@ -31,11 +33,12 @@ type Visits struct {
 	Locations  operators.Broadcast[event.Location]     `name:"locations"`
 	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"`
 
-	tracks       operators.Table[Track]   `name:"tracks" rows:"maxPlaces" erase:"identifier"`
-	stays        operators.Table[Stays]   `name:"stays" lifetime:"visitRetention" erase:"identifier"`
-	evidence     evidenceStore            `opts:"part"`
-	erasures     operators.Table[Erasure] `name:"erasures" rows:"1" lifetime:"visitRetention" erase:"remains"`
-	silenceTimer operators.Timer          `name:"silence" call:"closeIdleVisits"`
+	tracks       operators.Table[Track]            `name:"tracks" rows:"maxPlaces" erase:"identifier"`
+	stays        operators.Table[Stays]            `name:"stays" lifetime:"visitRetention" erase:"identifier"`
+	evidence     evidenceStore                     `opts:"part"`
+	erasures     operators.Table[Erasure]          `name:"erasures" rows:"1" lifetime:"visitRetention" erase:"remains"`
+	absences     operators.Table[identity.Absence] `name:"absences" rows:"1" erase:"remains"`
+	silenceTimer operators.Timer                   `name:"silence" call:"closeIdleVisits"`
 
 	_ operators.Watermark
 }
@@ -122,15 +125,14 @@ func (o *Visits) eraseIdentifier(c operators.Context, e *event.IdentifierErased)
 	if before, erased := o.erasures.Get(c, rowErased); erased && e.Time <= before.Time {
 		return nil
 	}
-	o.erasePresence(c)
-	o.Erased.EraseRows(c)
-	o.silenceTimer.Clear(c, "")
+	o.deleteVisits(c)
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
+	beginAbsence(c, o.absences, e.Time)
 	return nil
 }
 
-// isErased reports whether the current event is covered by an erasure.
-func (tx *txn) isErased() bool {
-	e, erased := tx.o.erasures.Get(tx.c, rowErased)
-	return erased && tx.c.EventTime() <= e.Time
+func (o *Visits) deleteVisits(c operators.Context) {
+	o.erasePresence(c)
+	o.Erased.EraseRows(c)
+	o.silenceTimer.Clear(c, "")
 }

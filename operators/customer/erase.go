@@ -1,6 +1,7 @@
 package customer
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
 	"anabranch.dev/operators/event"
@@ -144,4 +145,7 @@ func (er *eraser) deleteMemberData(r *resident) {
 	er.reporter.setIdentified(r, false)
 	er.data.deleteRows(r.key)
 	er.valuer.cancelCheck(r.OwnID)
+	if er.c.Level() >= feature.ErasedBuyers { // a customer who is not followed may await a review too
+		er.segments.cancelReview(r.OwnID)
+	}
 }

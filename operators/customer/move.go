@@ -72,7 +72,8 @@ func (mv *mover) handMembers(keys []string, to string, last bool) {
 		if m.OwnID == m.Customer || mv.c.Level() >= feature.LargeHomes { // an alias's leftover check would outlive an erasure
 			mv.valuer.cancelCheck(m.OwnID)
 		}
-		if m.Following != nil { // the new home sets its own
+		mayAwaitReview := m.Following != nil || mv.c.Level() >= feature.ErasedBuyers && mv.segments.policies.segments.anyLive
+		if mayAwaitReview { // the new home sets its own
 			mv.segments.cancelReview(m.OwnID)
 		}
 		m.Moves++

@@ -5,7 +5,7 @@
 // not matter and a withdrawn link leaves no trace.
 //
 // [Operator] has a key for each identifier. It keeps the evidence of the identifier's links
-// (pair.go), excludes it if it is shared, an employee's or erased (exclusion.go), and routes
+// (pair.go), excludes it if it is shared, an employee's or erased (exclusion.go, absence.go), and routes
 // messages to its home in order, also during a move (route.go). It stores no profile: homes
 // are in package customer.
 //

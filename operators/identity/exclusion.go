@@ -100,7 +100,7 @@ func (o *Operator) eraseIdentifier(c operators.Context, e *event.IdentifierErase
 	if tx.status.predatesErasure(e.Time) { // a repeated or older erasure
 		return nil
 	}
-	tx.status.Erased = max(tx.status.Erased, e.Time)
+	tx.status.Erased, tx.status.Returned = max(tx.status.Erased, e.Time), 0
 	switch tx.status.Excluded {
 	case "":
 		tx.status.Erasures++

@@ -154,10 +154,10 @@ const CodeFields = "fields_invalid"
 // recordDescription submits a description for matching, unless a later one is stored.
 func (o *Operator) recordDescription(c operators.Context, e *event.IdentityDescribed) error {
 	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
-		return err
+		return o.refuseEvent(c, e.Identifiers, err)
 	}
 	if len(e.Fields) > matching.MaxFields {
-		return operators.Rejectf(CodeFields, "%d fields, at most %d", len(e.Fields), matching.MaxFields)
+		return o.refuseEvent(c, e.Identifiers, operators.Rejectf(CodeFields, "%d fields, at most %d", len(e.Fields), matching.MaxFields))
 	}
 	tx, cause := o.beginTxn(c), c.Cause()
 	tx.linkCooccurring(e.Identifiers, c.EventTime(), cause.Source, cause.ID)

@@ -1,8 +1,6 @@
 package identity
 
 import (
-	"slices"
-
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -37,6 +35,8 @@ type Operator struct {
 	Alert   operators.Out[event.IdentityAlert]    `name:"identity.alert"`
 
 	ForgetBuyer operators.Out[event.BuyerForgotten] `name:"buyer.forgotten" erases:"buyer"` // to an order
+
+	Absent operators.Out[AbsenceChanged] `name:"absence.changed" since:"feature.ErasedBuyers"` // to its own key
 
 	Requested operators.In[event.CustomerRequest] `name:"customer.requested" call:"routeRequest" since:"feature.Coupons"`
 	Requests  Requests                            `opts:"part"`
@@ -85,6 +85,9 @@ type Status struct {
 	Erasures  int64      `v:"erasures"`                      // also counts becoming staff; each gives a new customer id
 	Dropped   int64      `v:"dropped"`                       // events ignored because of an exclusion
 	Asking    bool       `v:"asking" since:"feature.Guests"` // to be a guest; it is Following too
+
+	Returned  state.Time `v:"returned" since:"feature.ErasedBuyers" rare:"true"`  // see [Absence]
+	Announced bool       `v:"announced" since:"feature.ErasedBuyers" rare:"true"` // the other stages know of its absence
 }
 
 // Trace is a move whose forwarding a former home still keeps.
@@ -132,6 +135,9 @@ func (o *Operator) beginTxn(c operators.Context) *txn {
 
 // finishCall stores a changed status and returns the call's error.
 func (tx *txn) finishCall() error {
+	if tx.status.Erased != 0 {
+		tx.announceAbsence()
+	}
 	if tx.status != tx.before {
 		tx.o.status.Set(tx.c, rowStatus, tx.status)
 	}
@@ -170,7 +176,7 @@ const RuleTogether = "together"
 // recordActivity links a fact's identifiers and sends the fact to the home.
 func (o *Operator) recordActivity(c operators.Context, e *event.ActivityRecorded) error {
 	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
-		return err
+		return o.refuseEvent(c, e.Identifiers, err)
 	}
 	tx := o.beginTxn(c)
 	tx.linkCooccurring(e.Identifiers, e.Fact.Time, e.Fact.Source, e.Fact.ID)
@@ -258,8 +264,7 @@ func (tx *txn) linkCooccurring(ids []event.Identifier, t state.Time, source, id 
 	if len(ids) < 2 {
 		return
 	}
-	proved := !slices.ContainsFunc(ids, func(i event.Identifier) bool { return !i.Authenticated })
-	tx.linkToAnchor(ids, &event.LinkEvidence{Source: source, ID: id, Rule: RuleTogether, Time: t, Authenticated: proved})
+	tx.linkToAnchor(ids, &event.LinkEvidence{Source: source, ID: id, Rule: RuleTogether, Time: t, Authenticated: areAuthenticated(ids)})
 }
 
 // linkToAnchor links the strongest identifier with each of the others.
@@ -272,17 +277,10 @@ func (tx *txn) linkToAnchor(ids []event.Identifier, ev *event.LinkEvidence) {
 	}
 }
 
-// liftErasure readmits an erased identifier after a later authentication or consent.
-func (tx *txn) liftErasure(t state.Time, proof bool) {
-	if tx.status.Excluded == Erased && proof && t > tx.status.Erased {
-		tx.status.Excluded = ""
-	}
-}
-
 // admitEvent reports whether an event counts, and records it as dropped if not.
 func (tx *txn) admitEvent(t state.Time, proof bool) bool {
 	tx.liftErasure(t, proof)
-	if tx.status.Excluded == "" && !tx.status.predatesErasure(t) {
+	if tx.status.Excluded == "" && !tx.status.predatesReturn(t) {
 		return true
 	}
 	tx.status.Dropped++

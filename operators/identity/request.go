@@ -65,7 +65,7 @@ func (tx *txn) sendRequest(m *event.MemberUpdated) {
 	reason := tx.status.Excluded
 	switch {
 	case reason != "":
-	case tx.status.predatesErasure(m.Request.Time):
+	case tx.status.predatesReturn(m.Request.Time):
 		reason = event.NoCustomerErased
 	case tx.status.Following && tx.o.waiting.Count(tx.c) >= maxWaiting:
 		reason = event.NoCustomerBusy

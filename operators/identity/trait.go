@@ -29,10 +29,10 @@ const (
 // another customer's.
 func (o *Operator) recordTraits(c operators.Context, e *event.TraitsChanged) error {
 	if err := validateIdentifiers(e.Identifiers, 1); err != nil {
-		return err
+		return o.refuseEvent(c, e.Identifiers, err)
 	}
 	if err := checkTraits(e.Traits, policy.Traits(c, o.Policies).Traits); err != nil {
-		return err
+		return o.refuseEvent(c, e.Identifiers, err)
 	}
 	traits := make([]event.Trait, len(e.Traits))
 	for i, t := range e.Traits {

@@ -33,6 +33,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.Alert = operators.Emits[event.IdentityAlert](d, "identity.alert")
 	o.ForgetBuyer = operators.Emits[event.BuyerForgotten](d, "buyer.forgotten")
 	o.ForgetBuyer.Erases = "buyer"
+	o.Absent = operators.Emits[AbsenceChanged](d, "absence.changed")
+	o.Absent.Since = feature.ErasedBuyers
 	o.Activity = operators.On(d, "person.told", o.recordActivity)
 	o.Linked = operators.On(d, operators.InputType[event.IdentityLinked](), o.linkIdentifiers)
 	o.Linked.Source = &operators.Source{Topic: "identities", Key: func(v state.Visitable) string { e := v.(*event.IdentityLinked); return AnchorKey(e.Identifiers) }}
@@ -77,6 +79,33 @@ func (o *Requests) Declare(d *operators.Declaration) {
 	o.Inquiry.Since = feature.ServiceRouting
 	o.Sale = operators.Emits[event.CustomerRequest](d, "sale.unattributed")
 	o.Sale.Since = feature.Credits
+}
+
+func (x *Absence) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Erased)).Int(int64(x.Returned)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Erased)).Int((*int64)(&x.Returned))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(18)
+	} else {
+		v.Time("erased", &x.Erased)
+		v.Time("returned", &x.Returned)
+	}
+}
+
+func (x *AbsenceChanged) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Struct(e, &x.Absence).Bool(x.Overdue))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "absence", &x.Absence)
+		d.Fields(1).Bool(&x.Overdue)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(6).AddStruct(true, &x.Absence)
+	} else {
+		state.VisitStruct(v, "absence", &x.Absence)
+		v.Bool("overdue", &x.Overdue)
+	}
 }
 
 func (x *Traits) Visit(v state.Visitor) {
@@ -190,15 +219,24 @@ func (x *Status) Visit(v state.Visitor) {
 		if e.Level() >= feature.Guests {
 			e.End(e.Fields(1).Bool(x.Asking))
 		}
+		if e.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced) {
+			e.End(e.Fields(2).Int(int64(x.Returned)).Bool(x.Announced))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Home).Int(&x.Move).Bool(&x.Following).Int(&x.Waiting).String(&x.Excluded).Int((*int64)(&x.Erased)).Int(&x.Erasures).Int(&x.Dropped)
 		if d.Level() >= feature.Guests {
 			d.Fields(1).Bool(&x.Asking)
 		}
+		if d.Level() >= feature.ErasedBuyers && d.VisitsRare(false) {
+			d.Fields(2).Int((*int64)(&x.Returned)).Bool(&x.Announced)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Home) + len(x.Excluded))
 		if b.Level() >= feature.Guests {
 			b.Add(1)
+		}
+		if b.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced) {
+			b.Add(10)
 		}
 	} else {
 		v.String("home", &x.Home)
@@ -211,6 +249,10 @@ func (x *Status) Visit(v state.Visitor) {
 		v.Int("dropped", &x.Dropped)
 		if v.Level() >= feature.Guests {
 			v.Bool("asking", &x.Asking)
+		}
+		if v.Level() >= feature.ErasedBuyers && state.VisitsRare(v, x.Returned != 0 || x.Announced) {
+			v.Time("returned", &x.Returned)
+			v.Bool("announced", &x.Announced)
 		}
 	}
 }

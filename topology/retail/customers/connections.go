@@ -39,6 +39,8 @@ func (f *Feature) connectIdentities(b *topology.Builder, master *masterdata.Feat
 	topology.Connect(b, f.Customer.Seek, f.Identifier.Routed)
 	topology.Connect(b, f.Customer.Placed, f.Identifier.Placed)
 	topology.Connect(b, f.Identifier.Decline, f.Identifier.Placed)
+	topology.Connect(b, f.Identifier.Absent, f.Visit.Absent, aside)
+	topology.Connect(b, f.Identifier.Absent, f.Interactions.Absent, aside)
 	topology.Connect(b, f.Customer.Merged, f.directory.Merged)
 	topology.Connect(b, f.Customer.Split, f.directory.Split)
 	topology.Connect(b, f.Customer.Valued, f.directory.Valued)

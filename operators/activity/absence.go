@@ -1,0 +1,91 @@
+package activity
+
+import (
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// [Interactions] and [Visits] each keep a copy of an erased identifier's [identity.Absence], and store nothing
+// that it covers. The copy never expires, since the person may stay away for years.
+
+// beginAbsence covers the time up to an erasure, unless the identifier has announced more.
+func beginAbsence(c operators.Context, absences operators.Table[identity.Absence], erased state.Time) {
+	if c.Level() < feature.ErasedBuyers {
+		return
+	}
+	if a := absences.Stored(c, ""); a == nil || a.Erased < erased {
+		absences.Set(c, "", identity.Absence{Erased: erased, Returned: erased + 1})
+	}
+}
+
+// isErased reports whether the person's events of a time are ignored. An erasure from below
+// feature.ErasedBuyers is unknown here until the next fact has reached the identifier; see recordAbsence.
+func (o *Interactions) isErased(c operators.Context, at state.Time) bool {
+	if c.Level() < feature.ErasedBuyers {
+		return o.predatesErasure(c, at)
+	}
+	a := o.absences.Stored(c, "")
+	return a != nil && a.Covers(at)
+}
+
+// optIn ends the absence if an event proves who the person is, and reports whether it does. The identifier
+// will decide the same, but too late for the rows that this event leaves here.
+func (o *Interactions) optIn(c operators.Context, who []event.Identifier, at state.Time) bool {
+	a := o.absences.Stored(c, "")
+	if a == nil || at <= a.Erased || !identity.OptsIn(who) {
+		return false
+	}
+	o.absences.Set(c, "", identity.Absence{Erased: a.Erased, Returned: at})
+	return true
+}
+
+// recordAbsence also deletes what was stored while the absence was unknown.
+func (o *Interactions) recordAbsence(c operators.Context, e *identity.AbsenceChanged) error {
+	o.absences.Set(c, "", e.Absence)
+	if !e.Overdue {
+		return nil
+	}
+	for _, table := range []operators.Table[CaseRef]{o.cases, o.orders} {
+		for _, row := range table.KeysWhere(c, func(ref *CaseRef) bool { return e.Absence.Covers(ref.Time) }) {
+			o.Forget.Emit(c, row, &event.IdentifierErased{Time: e.Absence.Erased})
+			table.Delete(c, row)
+		}
+	}
+	if e.Absence.Returned == 0 { // contacts go on: they hear from the identifier that they are nobody's
+		o.eraseAssistance(c)
+		o.Erased.EraseRows(c)
+		o.idleTimer.Clear(c, "")
+	}
+	return nil
+}
+
+// isErased reports whether the current event is ignored.
+func (tx *txn) isErased() bool {
+	at := tx.c.EventTime()
+	if tx.c.Level() >= feature.ErasedBuyers {
+		if a := tx.o.absences.Stored(tx.c, ""); a != nil {
+			return a.Covers(at)
+		}
+	}
+	e, erased := tx.o.erasures.Get(tx.c, rowErased)
+	return erased && at <= e.Time
+}
+
+// optsIn reports whether evidence ends the absence. The announcement of that comes behind it.
+func (tx *txn) optsIn(e *event.ActivityRecorded) bool {
+	a := tx.o.absences.Stored(tx.c, "")
+	return a != nil && tx.c.EventTime() > a.Erased && identity.OptsIn(e.Identifiers)
+}
+
+// recordAbsence also deletes what was stored while the absence was unknown. If the person is back, their
+// rows stay: a visit may be under way, and the identifier drops the facts of earlier ones.
+func (o *Visits) recordAbsence(c operators.Context, e *identity.AbsenceChanged) error {
+	o.absences.Set(c, "", e.Absence)
+	if e.Overdue && e.Absence.Returned == 0 {
+		o.deleteVisits(c)
+	}
+	return nil
+}
