@@ -136,6 +136,7 @@ var layers = []struct {
 	{"internal/testing/testbroker", []string{"connectors/kafka/embedded"}},
 	{"internal/testing/nodetest", []string{"operators", "topology", "connectors", "connectors/kafka/...", "internal/assembly"}},
 	{"internal/testing/storytest", []string{"state", "operators", "operators/operatortest", "topology", "topology/retail/outline"}},
+	{"internal/testing/erasuretest", []string{"state", "operators/identity", "connectors/wire"}},
 	{"internal/testing/countertest", []string{"state", "operators", "topology", "connectors"}},
 	{"internal/timezone", []string{"state"}},
 	{"internal/visitgen", []string{"state", "internal/eventtag"}},

@@ -211,7 +211,8 @@ func (f *fleet) holding(texts []string) (files []string) {
 
 // tombstones are the tables that may have rows under the key of an identifier, or the id
 // of a customer, that was erased: that it was, and which events have come to it.
-var tombstones = []string{"identifier/place", "visit/erasures", "trail/erasures", "action/heads", "directory/entries", "!cell/seen", "!cell/register", "!cell/cell"}
+var tombstones = []string{"identifier/place", "visit/erasures", "trail/erasures", "visit/absences", "trail/absences",
+	"action/heads", "directory/entries", "!cell/seen", "!cell/register", "!cell/cell"}
 
 // expiring are tables that name them under other keys until their rows expire: to which
 // customer's id an alert went.

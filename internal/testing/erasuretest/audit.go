@@ -1,0 +1,148 @@
+package erasuretest
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
+)
+
+// remnant is a row of the docs' list, with the tables that it stands for.
+type remnant struct {
+	text    string   // a part of the row that no other has
+	keys    []string // tables that may have the person in a cell's key
+	content []string // tables that may have them in a row or its key
+}
+
+var remnants = []remnant{
+	{text: "Each identifier's pseudonym", keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
+	{text: "Ids of the events", keys: []string{"!cell/seen", "!cell/register"}},
+	{text: "Alert ids", content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
+	{text: "updates of the customer's value", keys: []string{"directory/entries"}},
+	{text: "its merges and splits", keys: []string{"action/heads"}, content: []string{"action/others"}},
+	{text: "coupon claims", keys: []string{"wallet/heads"}},
+	{text: "[segments]", keys: []string{"membership/emptied"}},
+	{text: "output records", keys: []string{"!cell/numbers", "!cell/number"}},
+	{text: "waiting list for reminders", content: []string{"inventory/watchers"}},
+	{text: "first allocation", content: []string{"allocation/buyers"}},
+	{text: "Dead letters", content: []string{"!dead/letter"}},
+	{text: "employee's own", content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
+	{text: "Their orders"}, // this and the next two name nobody
+	{text: "[Credit]"},
+	{text: "their searches"},
+}
+
+// The core keeps a row for each cell, and a timer for its rows that expire. Either may have the key of a
+// cell that is listed.
+const (
+	CellTable  = "!cell/cell"
+	timerTable = "!timer/due"
+)
+
+// Audit collects the rows that name the erased person.
+type Audit struct {
+	names     []string              // pseudonyms and customer ids
+	lifetimes map[string]state.Time // by remnant's text; 0 if the docs give no time
+	traces    []trace
+}
+
+type trace struct {
+	table, name string
+	cell        state.CellID
+	row         string
+	inContent   bool
+}
+
+var lifetimePattern = regexp.MustCompile(`(\d+) (hours|days)`)
+
+// NewAudit reads the list from the docs, and fails unless each of its rows is a known one. root is the module's folder.
+func NewAudit(t testing.TB, root string, p *wire.Pseudonymiser) *Audit {
+	t.Helper()
+	a := &Audit{lifetimes: map[string]state.Time{}}
+	for _, typ := range Types {
+		pseudonym, _ := p.Pseudonym(typ, Gone)
+		a.names = append(a.names, pseudonym)
+		for erasures := range int64(3) {
+			a.names = append(a.names, identity.CustomerID(typ+":"+pseudonym, erasures))
+		}
+	}
+	page, err := os.ReadFile(root + "/docs/operate/privacy.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, list, _ := strings.Cut(string(page), "| What remains | For |\n|---|---|\n")
+	list, _, _ = strings.Cut(list, "\n\n")
+	for row := range strings.Lines(list) {
+		what, howLong, _ := strings.Cut(row, " | ")
+		at := slices.IndexFunc(remnants, func(r remnant) bool { return strings.Contains(what, r.text) })
+		if at < 0 {
+			t.Fatalf("the docs list %q as remaining; add it to remnants", what)
+		}
+		a.lifetimes[remnants[at].text] = parseLifetime(howLong)
+	}
+	if len(a.lifetimes) != len(remnants) {
+		t.Fatalf("the docs list %q as remaining; want all %d remnants", slices.Sorted(maps.Keys(a.lifetimes)), len(remnants))
+	}
+	return a
+}
+
+func parseLifetime(text string) state.Time {
+	m := lifetimePattern.FindStringSubmatch(text)
+	if m == nil {
+		return 0
+	}
+	n, _ := strconv.Atoi(m[1]) // the pattern has only digits
+	return state.Time(n) * map[string]state.Time{"hours": state.Hour, "days": state.Day}[m[2]]
+}
+
+// Names returns the person's pseudonyms and customer ids.
+func (a *Audit) Names() []string { return a.names }
+
+// AddRow looks for the person in a stored row, and reports whether they are in its content.
+func (a *Audit) AddRow(table string, cell state.CellID, row string, value []byte) (inContent bool) {
+	for _, name := range a.names {
+		found := strings.Contains(row, name) || bytes.Contains(value, []byte(name))
+		if found || strings.Contains(cell.Key, name) {
+			a.traces = append(a.traces, trace{table, name, cell, row, found})
+		}
+		inContent = inContent || found
+	}
+	return inContent
+}
+
+// Finish returns the tables that hold the person, and a fault for each that the docs do not allow so long after the
+// person's last event. It forgets the rows.
+func (a *Audit) Finish(age state.Time) (tables, faults []string) {
+	listed := map[string]bool{} // by name: it is the key of a listed row
+	for _, t := range a.traces {
+		listed[t.name] = listed[t.name] || !t.inContent && a.isListed(&t, age)
+	}
+	for _, t := range a.traces {
+		isBookkeeping := listed[t.name] && (t.table == timerTable || t.table == CellTable && !t.inContent)
+		if !isBookkeeping && !a.isListed(&t, age) {
+			faults = append(faults, fmt.Sprintf("table %s holds %s at key %q, row %q, which docs/operate/privacy.md does not list", t.table, t.name, t.cell.Key, t.row))
+		}
+		tables = append(tables, t.table)
+	}
+	a.traces = nil
+	slices.Sort(tables)
+	slices.Sort(faults)
+	return slices.Compact(tables), slices.CompactFunc(faults, func(x, y string) bool { return strings.Fields(x)[1] == strings.Fields(y)[1] })
+}
+
+func (a *Audit) isListed(t *trace, age state.Time) bool {
+	return slices.ContainsFunc(remnants, func(r remnant) bool {
+		lifetime := a.lifetimes[r.text]
+		isOver := lifetime != 0 && age > lifetime+lifetime/16 // the core rounds an expiry up
+		return !isOver && (slices.Contains(r.content, t.table) || !t.inContent && slices.Contains(r.keys, t.table))
+	})
+}
