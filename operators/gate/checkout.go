@@ -65,7 +65,9 @@ type Stay struct {
 
 const (
 	marksKept = 2 * 366 * state.Day
-	maxStays  = 8
+	// Limit (stores): Passages of one tag that a late sale or return can still revise.
+	// Beyond (forgets tag_passages): The verdict on the oldest becomes final.
+	maxStays = 8
 	// returnGrace is for how long after a return a till's read belongs to that return.
 	returnGrace = state.Minute
 	// paymentGrace is for how long after an exit a sale of the tag still clears it. A later one
@@ -108,6 +110,7 @@ func (o *Checkout) recordRead(c operators.Context, e *event.TagPassed) error {
 	p.Back = p.Cleared && m.lastSale()+visitGap < p.Time
 	o.Judged.Emit(c, e.Location, &p)
 	stays = append(stays, Stay{Passage: p, Location: e.Location, Until: e.Time})
+	operators.CountForgotten(c, "tag_passages", len(stays)-maxStays)
 	o.stays.Set(c, "", Stays{List: stays[max(0, len(stays)-maxStays):]})
 	if e.Role == event.RoleTill {
 		o.updateMarks(c, e.Time, func(m *Marks) { m.Till = max(m.Till, e.Time) })

@@ -68,7 +68,7 @@ func (o *Operator) reportDelivery(c operators.Context, id string) error {
 	}
 	d.Reported, d.Alert = hash, ""
 	if len(a.Gate.Differences) > 0 {
-		a.Gate.Differences = capList(a.Gate.Differences)
+		a.Gate.Differences = capList(c, a.Gate.Differences)
 		d.Alert = o.emitAlert(c, a)
 	} else if a.Found > 0 {
 		o.Confirmed.Emit(c, c.Key(), &event.DeliveryConfirmed{Location: c.Key(), Zone: a.Zone, Movement: d.Kind,

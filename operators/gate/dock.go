@@ -43,8 +43,14 @@ const (
 	// maxLoadTime ends a load at a door that is never quiet.
 	maxLoadTime = state.Hour
 	// maxLoadSKUs keeps the closing of a load within the effects of a call.
+	//
+	// Limit (stores): SKUs in one load at a dock door.
+	// Beyond (steps): Further tags begin another load.
 	maxLoadSKUs = 4000
 	// maxMatches keeps a movement within a row.
+	//
+	// Limit (stores): Loads that one line of a document is matched with.
+	// Beyond (forgets dock_matches): The loads farthest in time count as surplus.
 	maxMatches = 1000
 	// stepDelay lets all timers of one step fire before the next.
 	stepDelay = state.Second / 10
@@ -147,7 +153,7 @@ func (o *Operator) matchLots(c operators.Context, sku string) error {
 		m := &movements[i]
 		m.Docked = slices.DeleteFunc(slices.Clone(m.Docked), func(d Match) bool { return d.Load >= first })
 	}
-	matchNearest(lots, movements)
+	matchNearest(c, lots, movements)
 	var changed []*Movement
 	for i := range movements {
 		if m := &movements[i]; !slices.Equal(m.Docked, before[i].Docked) {
@@ -172,7 +178,7 @@ func (o *Operator) matchLots(c operators.Context, sku string) error {
 
 // matchNearest moves the surplus of lots to movements, the pairs nearest in time first. Unequal
 // quantities count as half as far again, since documents are often entered in one go.
-func matchNearest(lots []timedLot, movements []Movement) {
+func matchNearest(r operators.Reader, lots []timedLot, movements []Movement) {
 	type pair struct {
 		lot      *timedLot
 		movement *Movement
@@ -192,7 +198,11 @@ func matchNearest(lots []timedLot, movements []Movement) {
 	}
 	slices.SortStableFunc(pairs, func(a, b pair) int { return cmp.Compare(a.distance, b.distance) })
 	for _, p := range pairs {
-		if n := min(p.lot.Surplus, p.movement.freeUnits()); n > 0 && len(p.movement.Docked) < maxMatches {
+		switch n := min(p.lot.Surplus, p.movement.freeUnits()); {
+		case n <= 0:
+		case len(p.movement.Docked) >= maxMatches:
+			operators.CountForgotten(r, "dock_matches", 1)
+		default:
 			p.lot.Surplus -= n
 			p.lot.Delivery = cmp.Or(p.lot.Delivery, p.movement.Delivery)
 			p.movement.Docked = append(p.movement.Docked, Match{Load: p.lot.Load, Units: n})

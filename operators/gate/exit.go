@@ -24,6 +24,9 @@ const (
 	// tillWindow is how far apart a till's read and its sale may be.
 	tillWindow = 5 * state.Minute
 	// maxRevised bounds the passages that one movement revises, to fit the effects of a call.
+	//
+	// Limit (stores): Tags whose alerts one late movement withdraws, or that one return without EPCs takes back.
+	// Beyond (forgets revised_passages): The verdicts on those farthest in time stay.
 	maxRevised = 2500
 )
 
@@ -76,7 +79,7 @@ func (o *Operator) canCover(c operators.Context, m *Movement, p *Passage) bool {
 // seekCover gives a passage the first movement that has a unit for it.
 func (o *Operator) seekCover(c operators.Context, v *Verdict) {
 	p := &v.Passage
-	movements := o.listMovements(c, p.Tag.SKU, p.Time, event.BookedSale, event.BookedShipment, event.BookedTransferOut)
+	movements := o.listNearMovements(c, p.Tag.SKU, p.Time, event.BookedSale, event.BookedShipment, event.BookedTransferOut)
 	movements = slices.DeleteFunc(movements, func(m Movement) bool { return !o.canCover(c, &m, p) })
 	if i := slices.IndexFunc(movements, func(m Movement) bool { return m.freeUnits() > 0 }); i >= 0 {
 		o.takeCover(c, v, &movements[i])
@@ -93,14 +96,18 @@ func (o *Operator) seekCover(c operators.Context, v *Verdict) {
 
 // reclaimCover serves a till's read that arrives after a tag at an exit has taken its sale.
 func (o *Operator) reclaimCover(c operators.Context, till *Verdict, sales []Movement) bool {
+	sales = slices.DeleteFunc(sales, func(m Movement) bool { return m.Time < till.Passage.Time }) // the previous customers'
+	if len(sales) == 0 {
+		return false
+	}
+	w := window{from: till.Passage.Time - tillSkew, until: sales[len(sales)-1].Until, centre: till.Passage.Time}
+	exits, _ := o.listVerdicts(c, till.Passage.Tag.SKU, w, func(v *Verdict) bool { return v.Passage.Role == event.RoleExit })
+	byCover := map[string][]Verdict{}
+	for _, v := range exits {
+		byCover[v.Cover] = append(byCover[v.Cover], v)
+	}
 	for _, m := range sales {
-		if m.Time < till.Passage.Time { // the previous customer's
-			continue
-		}
-		row := m.rowKey()
-		holders := o.listVerdicts(c, m.SKU, m.From, m.Until, func(v *Verdict) bool {
-			return v.Cover == row && v.Passage.Role == event.RoleExit
-		})
+		holders := byCover[m.rowKey()]
 		// If the tag holds the sale itself, its exit is about to be cleared, which frees it.
 		if slices.ContainsFunc(holders, func(v Verdict) bool { return v.Passage.Tag.EPC == till.Passage.Tag.EPC }) {
 			return false
@@ -122,7 +129,8 @@ func (o *Operator) moveCover(c operators.Context, from, to *Verdict) {
 // offerCover gives a movement's free units to passages that lack one: those at tills first, then
 // the nearest in time, but those that left before a sale last.
 func (o *Operator) offerCover(c operators.Context, m *Movement) {
-	waiting := o.listVerdicts(c, m.SKU, m.From-tillWindow, m.Until, func(v *Verdict) bool {
+	w := window{from: m.From - tillWindow, until: m.Until, centre: m.Time, units: min(m.Quantity, maxRevised)}
+	waiting, _ := o.listVerdicts(c, m.SKU, w, func(v *Verdict) bool {
 		return v.needsCover() && o.canCover(c, m, &v.Passage)
 	})
 	rank := func(p *Passage) state.Time {
@@ -135,6 +143,7 @@ func (o *Operator) offerCover(c operators.Context, m *Movement) {
 		return timeBetween(p.Time, m.Time)
 	}
 	slices.SortStableFunc(waiting, func(a, b Verdict) int { return cmp.Compare(rank(&a.Passage), rank(&b.Passage)) })
+	operators.CountForgotten(c, "revised_passages", int(min(int64(len(waiting)), m.freeUnits())-maxRevised))
 	for i := range min(int64(len(waiting)), m.freeUnits(), maxRevised) {
 		if o.awaitsBuyer(c, &waiting[i], m) {
 			o.buyerTimer.Set(c, m.rowKey(), m.Until)
@@ -171,19 +180,15 @@ func (o *Operator) addExited(c operators.Context, m *Movement, p *Passage, units
 	o.Covered.Emit(c, p.Tag.EPC, &TagCovered{Time: p.Time, Revoked: units < 0})
 }
 
-// listVerdicts returns copies of those of an SKU within a span, oldest first.
-func (o *Operator) listVerdicts(c operators.Context, sku string, from, until state.Time, keep func(*Verdict) bool) (list []Verdict) {
-	prefix := operators.RowKey(sku)
-	o.passages.ScanFrom(c, prefix, prefix+timeKey(from), func(_ string, v *Verdict) bool {
-		if v.Passage.Time > until {
-			return false
-		}
+// listVerdicts returns copies of those of an SKU within a window, oldest first, and whether it has left some out.
+func (o *Operator) listVerdicts(c operators.Context, sku string, w window, keep func(*Verdict) bool) (list []Verdict, isCut bool) {
+	w.prefix = operators.RowKey(sku)
+	isCut = scanWindow(c, o.passages, w, func(v *Verdict) state.Time { return v.Passage.Time }, func(v *Verdict) {
 		if keep(v) {
 			list = append(list, *v)
 		}
-		return true
 	})
-	return list
+	return list, isCut
 }
 
 // undoSales attributes a return without EPCs: to sold tags that were just carried in, then to sales
@@ -192,7 +197,9 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 	units := min(ret.Quantity, maxRevised)
 	var others []Verdict
 	listed := map[string]bool{}
-	for _, v := range slices.Backward(o.listVerdicts(c, ret.SKU, ret.Time-passagesKept, ret.Time, (*Verdict).isSold)) {
+	operators.CountForgotten(c, "revised_passages", int(ret.Quantity-units))
+	sold, isCut := o.listVerdicts(c, ret.SKU, window{from: ret.Time - passagesKept, until: ret.Time, centre: ret.Time, units: units}, (*Verdict).isSold)
+	for _, v := range slices.Backward(sold) {
 		switch p := &v.Passage; {
 		case listed[p.Tag.EPC] || v.Returned:
 		case units > 0 && p.Back && ret.Time-p.Time <= visitGap:
@@ -203,13 +210,13 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 		}
 		listed[v.Passage.Tag.EPC] = true
 	}
-	for _, m := range o.listMovements(c, ret.SKU, ret.Time, event.BookedSale) {
+	for _, m := range o.listNearMovements(c, ret.SKU, ret.Time, event.BookedSale) {
 		if n := min(units, m.freeUnits()); n > 0 && m.Time <= ret.Time {
 			m.Exited, units = m.Exited+n, units-n
 			o.saveMovement(c, &m)
 		}
 	}
-	if int64(len(others)) <= units {
+	if int64(len(others)) <= units && !isCut {
 		for _, v := range others {
 			o.markReturned(c, v, ret.Time)
 		}
@@ -267,11 +274,11 @@ func (o *Operator) reclaimSale(c operators.Context, v *Verdict, movements []Move
 		return m != nil && h.Passage.Role == event.RoleExit && !h.Returned && (h.Passage.Time < m.Time || h.Passage.Time > p.Time)
 	}
 	first, last := &sales[0], &sales[len(sales)-1]
-	if earlier := o.listVerdicts(c, p.Tag.SKU, first.From, last.Time, mayYield); len(earlier) > 0 {
+	if earlier, _ := o.listVerdicts(c, p.Tag.SKU, window{from: first.From, until: last.Time, centre: last.Time}, mayYield); len(earlier) > 0 {
 		o.moveCover(c, &earlier[0], v)
 		return true
 	}
-	later := o.listVerdicts(c, p.Tag.SKU, p.Time+1, last.Until, mayYield)
+	later, _ := o.listVerdicts(c, p.Tag.SKU, window{from: p.Time + 1, until: last.Until, centre: last.Until}, mayYield)
 	if len(later) > 0 {
 		o.moveCover(c, &later[len(later)-1], v)
 	}

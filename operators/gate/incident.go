@@ -3,6 +3,7 @@ package gate
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -15,6 +16,10 @@ type Incident struct {
 	Until   state.Time `v:"until"`
 	Alert   string     `v:"alert"`   // decision id, while it stands
 	Pending bool       `v:"pending"` // its timer is set
+
+	// A report of an indexed incident reads only the suspects that have changed, not all.
+	IsIndexed bool  `v:"indexed" since:"feature.SteppedScans"`
+	Reported  int64 `v:"reported" since:"feature.SteppedScans"` // the tags that its alert names as unsold
 }
 
 // Suspect is a tag of an incident.
@@ -33,13 +38,16 @@ const (
 	// maxIncident is how long after its start an incident takes further tags.
 	maxIncident = state.Hour
 	// maxListed bounds the tags or differences in a record. Its totals count all.
+	//
+	// Limit (stores): Tags, or SKUs that differ, in one alert of a gate.
+	// Beyond (forgets alert_lines): Further tags follow in `alert.extended`. Further SKUs are not listed, but the totals include them.
 	maxListed = 500
 )
 
 // joinIncident returns the row of the incident that a passage extends or begins.
 func (o *Operator) joinIncident(c operators.Context, p *Passage) string {
 	prefix, gap := operators.RowKey(p.Zone), o.readPolicy(c).IncidentGap
-	row, in := prefix+timeKey(p.Time), Incident{Zone: p.Zone, From: p.Time, Until: p.Time}
+	row, in := prefix+timeKey(p.Time), Incident{Zone: p.Zone, From: p.Time, Until: p.Time, IsIndexed: c.Level() >= feature.SteppedScans}
 	o.incidents.ScanFrom(c, prefix, prefix+timeKey(p.Time-maxIncident), func(key string, x *Incident) bool {
 		if x.From-gap <= p.Time && p.Time <= x.Until+gap {
 			row, in = key, *x
@@ -55,7 +63,11 @@ func (o *Operator) setSuspect(c operators.Context, incident string, tag event.Ta
 	s, _ := o.suspects.Get(c, incident+tag.EPC)
 	s.Tag, s.Unsold = tag, unsold
 	o.suspects.Set(c, incident+tag.EPC, s)
-	if in, known := o.incidents.Get(c, incident); known && !in.Pending {
+	in, known := o.incidents.Get(c, incident)
+	if in.IsIndexed {
+		o.changes.Set(c, incident+tag.EPC, Ref{Row: incident + tag.EPC})
+	}
+	if known && !in.Pending {
 		in.Pending = true
 		o.incidents.Set(c, incident, in)
 		o.incidentTimer.Set(c, incident, c.LogTime()+in.reportDelay(c.LogTime()))
@@ -74,18 +86,27 @@ func (in *Incident) reportDelay(now state.Time) state.Time {
 // reportIncident sends an incident's alert, or what has changed since.
 func (o *Operator) reportIncident(c operators.Context, row string) error {
 	in, _ := o.incidents.Get(c, row)
-	added, cleared, unsold := o.collectChanges(c, row)
+	var added, cleared []event.Tag
+	var unsold int64
+	hasMore := false
+	if in.IsIndexed {
+		added, cleared, hasMore = o.takeChanges(c, row)
+		in.Reported += int64(len(added) - len(cleared))
+		unsold = in.Reported
+	} else {
+		added, cleared, unsold = o.collectChanges(c, row)
+	}
 	revise := func(out operators.Out[event.AlertRevised], tags []event.Tag) {
 		if len(tags) > 0 {
 			o.reviseAlert(c, out, &event.AlertRevised{Alert: in.Alert, Kind: event.AlertUnsoldExit, Location: c.Key(),
-				Tags: capList(tags), Remaining: unsold})
+				Tags: capList(c, tags), Remaining: unsold})
 		}
 	}
 	if in.Alert != "" {
 		revise(o.Extended, added)
 		revise(o.Withdrawn, cleared)
 	} else if len(added) > 0 {
-		a := &event.StockAlert{Kind: event.AlertUnsoldExit, Found: unsold, Zone: in.Zone, Gate: &event.GateReport{Tags: capList(added)}}
+		a := &event.StockAlert{Kind: event.AlertUnsoldExit, Found: unsold, Zone: in.Zone, Gate: &event.GateReport{Tags: capList(c, added)}}
 		if !slices.ContainsFunc(added, func(t event.Tag) bool { return t.SKU != added[0].SKU }) {
 			a.SKU = added[0].SKU
 		}
@@ -94,7 +115,10 @@ func (o *Operator) reportIncident(c operators.Context, row string) error {
 	if unsold == 0 {
 		in.Alert = ""
 	}
-	in.Pending = false
+	in.Pending = hasMore
+	if hasMore {
+		o.incidentTimer.Set(c, row, operators.NextStep(c))
+	}
 	o.incidents.Set(c, row, in)
 	return nil
 }
@@ -120,4 +144,24 @@ func (o *Operator) collectChanges(c operators.Context, incident string) (added, 
 	return added, cleared, unsold
 }
 
-func capList[T any](list []T) []T { return list[:min(len(list), maxListed)] }
+// takeChanges is collectChanges for an indexed incident. It takes only as many changes as a record can list.
+func (o *Operator) takeChanges(c operators.Context, incident string) (added, cleared []event.Tag, hasMore bool) {
+	changes, next := o.changes.Page(c, incident, "", maxListed)
+	for _, change := range changes {
+		o.changes.Delete(c, change.Row)
+		switch s, _ := o.suspects.Get(c, change.Row); {
+		case s.Unsold && !s.Reported:
+			added = append(added, s.Tag)
+			o.suspects.Set(c, change.Row, Suspect{Tag: s.Tag, Unsold: true, Reported: true})
+		case !s.Unsold && s.Reported:
+			cleared = append(cleared, s.Tag)
+			o.suspects.Delete(c, change.Row)
+		}
+	}
+	return added, cleared, next != ""
+}
+
+func capList[T any](r operators.Reader, list []T) []T {
+	operators.CountForgotten(r, "alert_lines", len(list)-maxListed)
+	return list[:min(len(list), maxListed)]
+}

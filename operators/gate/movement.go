@@ -1,6 +1,8 @@
 package gate
 
 import (
+	"math"
+
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid/epc"
@@ -70,6 +72,20 @@ func (o *Operator) listMovements(c operators.Context, sku string, at state.Time,
 			list = append(list, *m)
 			return true
 		})
+	}
+	return list
+}
+
+// listNearMovements is listMovements for a tag or a return, and leaves some out of a crowded window.
+func (o *Operator) listNearMovements(c operators.Context, sku string, at state.Time, kinds ...string) (list []Movement) {
+	rules := o.readPolicy(c)
+	for _, kind := range kinds {
+		// Rows are sorted by their ends, so the centre is the end of a movement that happens now.
+		w := window{prefix: operators.RowKey(kind, sku), from: at, until: math.MaxInt64, centre: at + rules.DockWindow}
+		if kind == event.BookedSale {
+			w.centre = at + rules.SaleWindow
+		}
+		scanWindow(c, o.tableOf(kind), w, func(m *Movement) state.Time { return m.Until }, func(m *Movement) { list = append(list, *m) })
 	}
 	return list
 }

@@ -33,6 +33,7 @@ type Operator struct {
 	passages  operators.Table[Verdict]  `name:"passages" lifetime:"passagesKept"`  // at tills and exits, by SKU, time, role and EPC
 	incidents operators.Table[Incident] `name:"incidents" lifetime:"passagesKept"` // by zone and start
 	suspects  operators.Table[Suspect]  `name:"suspects" lifetime:"passagesKept"`  // by incident and EPC
+	changes   operators.Table[Ref]      `name:"changes" lifetime:"passagesKept"`   // the suspects that the next report must read, likewise
 
 	docked     operators.Table[Ref]       `name:"docked" lifetime:"state.Day"`       // passages that were counted → load
 	loads      operators.Table[Load]      `name:"loads" lifetime:"freightKept"`      // by start and first tag

@@ -224,6 +224,7 @@ type scenario struct {
 func runScenarios(t *testing.T, pause state.Time, scenarios []scenario) {
 	runScenariosAt(t, 5, pause, scenarios)
 	runScenariosAt(t, 6, pause, scenarios)
+	runScenariosAt(t, feature.Newest, pause, scenarios)
 }
 
 // runScenariosAt sends the inputs in order, then shuffled with a pause after each.

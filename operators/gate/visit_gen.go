@@ -3,6 +3,7 @@
 package gate
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -47,6 +48,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.passages = operators.Keeps[Verdict](d, "passages", operators.Lifetime(passagesKept))
 	o.incidents = operators.Keeps[Incident](d, "incidents", operators.Lifetime(passagesKept))
 	o.suspects = operators.Keeps[Suspect](d, "suspects", operators.Lifetime(passagesKept))
+	o.changes = operators.Keeps[Ref](d, "changes", operators.Lifetime(passagesKept))
 	o.docked = operators.Keeps[Ref](d, "docked", operators.Lifetime(state.Day))
 	o.loads = operators.Keeps[Load](d, "loads", operators.Lifetime(freightKept))
 	o.lots = operators.Keeps[Lot](d, "lots", operators.Lifetime(freightKept))
@@ -218,16 +220,29 @@ func (x *Verdict) Visit(v state.Visitor) {
 func (x *Incident) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).String(x.Zone).Int(int64(x.From)).Int(int64(x.Until)).String(x.Alert).Bool(x.Pending))
+		if e.Level() >= feature.SteppedScans {
+			e.End(e.Fields(2).Bool(x.IsIndexed).Int(x.Reported))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).String(&x.Zone).Int((*int64)(&x.From)).Int((*int64)(&x.Until)).String(&x.Alert).Bool(&x.Pending)
+		if d.Level() >= feature.SteppedScans {
+			d.Fields(2).Bool(&x.IsIndexed).Int(&x.Reported)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(29 + len(x.Zone) + len(x.Alert))
+		if b.Level() >= feature.SteppedScans {
+			b.Add(10)
+		}
 	} else {
 		v.String("zone", &x.Zone)
 		v.Time("from", &x.From)
 		v.Time("until", &x.Until)
 		v.String("alert", &x.Alert)
 		v.Bool("pending", &x.Pending)
+		if v.Level() >= feature.SteppedScans {
+			v.Bool("indexed", &x.IsIndexed)
+			v.Int("reported", &x.Reported)
+		}
 	}
 }
 
