@@ -48,8 +48,12 @@ type tagCount struct {
 }
 
 const (
-	buckets           = 4 // per location; each costs a call per batch
-	maxTracks         = 1 << 24
+	buckets = 4 // per location; each costs a call per batch
+	// Limit (stores): Tags that fixed readers follow at one location, at least.
+	// Beyond (refusal): The reads fail with `too_many_rows`.
+	maxTracks = 1 << 24
+	// Limit (stores): Antennas of one location, counted once for each zone that they ever had.
+	// Beyond (refusal): The reads fail with `too_many_rows`.
 	maxHomes          = 1 << 16
 	vanishedRetention = state.Day
 )

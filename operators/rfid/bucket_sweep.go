@@ -37,6 +37,7 @@ type sweepState struct {
 const (
 	sweepDelay       = event.Epoch * 9 / 10
 	sweepStep        = 2048 // tags per call
+	stepVanished     = 256  // of those; each calls its tag and its SKU
 	freeSweepTags    = 512
 	readsPerSweptTag = 2
 	readsPerRound    = 32 // the credit of a round, so that an emptied shelf is swept too
@@ -124,7 +125,7 @@ func (o *Bucket) sweepTags(c operators.Context, _ string) error {
 func (t *bucketTxn) findOverdue(from string) (overdue []string, next string) {
 	rounds, tags := map[uint64]latestRound{}, 0
 	t.present.ScanFrom(t.c, "", from, func(row string, p *page) bool {
-		if tags >= sweepStep {
+		if tags >= sweepStep || len(overdue) >= stepVanished && t.c.Level() >= feature.SteppedScans {
 			next = row
 			return false
 		}

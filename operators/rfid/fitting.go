@@ -77,9 +77,25 @@ const (
 	leftRetention    = 15 * state.Minute // retention of one who has left
 	assistanceWindow = 15 * state.Minute // between a guide's help and a try-on
 	presenceDelay    = state.Minute      // event time until all visitors are known
-	maxWaiting       = 10_000
-	decideBatch      = 1_000 // try-ons per call
-	maxStays         = 16    // stays, and zones, of one person
+
+	// Limit (stores): Try-ons at one location that wait to be attributed.
+	// Beyond (refusal): A further one fails with `too_many_rows`.
+	maxWaiting = 10_000
+	// Limit (stores): Visits of one person to a location, and likewise their zones, to which try-ons are attributed.
+	// Beyond (forgets fitting_stays): The oldest is dropped.
+	maxStays = 16
+	// Limit (stores): Visitors of one location to whom try-ons are attributed.
+	// Beyond (forgets fitting_visitors): Those who have left are dropped first, then those who were heard of longest ago.
+	maxPersons = 2_048
+	// Limit (stores): Occasions of a guide's help at one location by which try-ons are attributed.
+	// Beyond (forgets fitting_assistances): The oldest are dropped.
+	maxAssistances = 512
+
+	// One call decides so many try-ons. From feature.SteppedScans on they are fewer, since each may call a customer, and fewer
+	// still if they would read more than stepVisitorRows together.
+	decideBatch     = 1_000
+	stepTryOns      = 128
+	stepVisitorRows = 4_096
 )
 
 func (o *Fitting) queryTally(r operators.Reader, q *TallyQuestion) (*Tally, error) {
@@ -96,12 +112,15 @@ func (o *Fitting) recordPresence(c operators.Context, e *event.ActivityRecorded)
 	p.Who, p.Heard = e.Identifiers[0], c.LogTime()
 	switch f.Kind {
 	case event.FactVisitStarted, event.FactVisitEnded:
-		p.addStay(ZoneStay{From: f.Time, Until: f.Until})
+		p.addStay(c, ZoneStay{From: f.Time, Until: f.Until})
 	case event.FactZoneEntered, event.FactZoneLeft:
 		zones := slices.DeleteFunc(append(make([]ZoneStay, 0, len(p.Zones)+1), p.Zones...), func(z ZoneStay) bool { return z.From == f.Time })
 		zones = append(zones, ZoneStay{Zone: f.Zone, From: f.Time, Until: f.Until})
+		operators.CountForgotten(c, "fitting_stays", len(zones)-maxStays)
 		p.Zones = zones[max(0, len(zones)-maxStays):]
 	}
+	lost := makeRoom(c, o.persons, row, maxPersons, (*Person).usefulUntil)
+	operators.CountForgotten(c, "fitting_visitors", lost)
 	o.persons.Set(c, row, p)
 	return nil
 }
@@ -109,13 +128,19 @@ func (o *Fitting) recordPresence(c operators.Context, e *event.ActivityRecorded)
 func (o *Fitting) recordAssistance(c operators.Context, e *event.ActivityRecorded) error {
 	h := Assistance{Who: e.Identifiers, Time: e.Fact.Time, SKU: e.Fact.SKU}
 	if h.SKU != "" {
-		o.assistances.Set(c, operators.RowKey(e.Fact.Source, e.Fact.ID), h)
+		o.storeAssistance(c, operators.RowKey(e.Fact.Source, e.Fact.ID), h)
 	}
 	if strings.HasPrefix(e.Fact.Reason, "fitting") {
 		h.SKU = "" // a customer may take other items along
-		o.assistances.Set(c, operators.RowKey(e.Fact.Source, e.Fact.ID, "fitting"), h)
+		o.storeAssistance(c, operators.RowKey(e.Fact.Source, e.Fact.ID, "fitting"), h)
 	}
 	return nil
+}
+
+func (o *Fitting) storeAssistance(c operators.Context, row string, h Assistance) {
+	lost := makeRoom(c, o.assistances, row, maxAssistances, func(h *Assistance) state.Time { return h.Time + assistanceWindow })
+	operators.CountForgotten(c, "fitting_assistances", lost)
+	o.assistances.Set(c, row, h)
 }
 
 // eraseVisitor deletes an identifier's stays and the help that it was given.
@@ -165,8 +190,13 @@ func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
 
 // listReady returns the rows of the try-ons whose wait is over, and the shortest wait of the others.
 func (o *Fitting) listReady(c operators.Context) (rows []string, next state.Time) {
+	batch := decideBatch
+	if c.Level() >= feature.SteppedScans {
+		rowsEach := 1 + o.persons.Count(c) + 2*o.assistances.Count(c)
+		batch = min(stepTryOns, max(1, stepVisitorRows/rowsEach))
+	}
 	o.waiting.Scan(c, "", func(row string, w *Waiting) bool {
-		if len(rows) == decideBatch {
+		if len(rows) == batch {
 			next = 1 // continue at once
 			return false
 		}
@@ -207,7 +237,7 @@ func (o *Fitting) findCustomer(c operators.Context, f *event.Fact) []event.Ident
 func (o *Fitting) findVisitors(c operators.Context, f *event.Fact) (inside, maybe []event.Identifier) {
 	var left []string
 	o.persons.Scan(c, "", func(row string, p *Person) bool {
-		if n := len(p.Stays); n > 0 && p.Stays[n-1].Until != 0 && p.Heard+leftRetention < c.LogTime() {
+		if p.hasLeft() && p.usefulUntil() < c.LogTime() {
 			left = append(left, row)
 		}
 		stay := p.stayAt(f.Time)
@@ -228,11 +258,22 @@ func (o *Fitting) findVisitors(c operators.Context, f *event.Fact) (inside, mayb
 	return inside, maybe
 }
 
+// usefulUntil is the log time up to which a try-on may still be the person's.
+func (p *Person) usefulUntil() state.Time {
+	if p.hasLeft() {
+		return p.Heard + leftRetention
+	}
+	return p.Heard + maxVisit
+}
+
+func (p *Person) hasLeft() bool { return len(p.Stays) > 0 && p.Stays[len(p.Stays)-1].Until != 0 }
+
 // addStay replaces the stays that overlap s.
-func (p *Person) addStay(s ZoneStay) {
+func (p *Person) addStay(r operators.Reader, s ZoneStay) {
 	stays := slices.DeleteFunc(slices.Clone(p.Stays), func(o ZoneStay) bool { return o.From <= s.latestEnd() && s.From <= o.latestEnd() })
 	at, _ := slices.BinarySearchFunc(stays, s.From, func(o ZoneStay, t state.Time) int { return cmp.Compare(o.From, t) })
 	stays = slices.Insert(stays, at, s)
+	operators.CountForgotten(r, "fitting_stays", len(stays)-maxStays)
 	p.Stays = stays[max(0, len(stays)-maxStays):]
 }
 

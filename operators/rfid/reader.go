@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -29,13 +30,14 @@ type Reader struct {
 
 	locationsQuery operators.Query[operators.NoQuestion, ReaderLocations] `name:"locations" call:"queryLocations"`
 
-	clock       operators.Table[readerClock]          `name:"clock" lifetime:"readerRetention"`
-	antennas    operators.Table[antennaClock]         `name:"antennas" rows:"maxAntennas"`
-	sessions    operators.Table[event.ReaderAssigned] `name:"sessions" lifetime:"sessionRetention"`
-	parked      operators.Table[event.TagsRead]       `name:"parked" rows:"maxParkedRows" lifetime:"parkedRetention"`
-	parking     operators.Table[parking]              `name:"parking" lifetime:"readerRetention"`
-	missTimer   operators.Timer                       `name:"miss" call:"reportMiss"`
-	lookupTimer operators.Timer                       `name:"lookup" call:"lookUpAntennas"`
+	clock        operators.Table[readerClock]          `name:"clock" lifetime:"readerRetention"`
+	antennas     operators.Table[antennaClock]         `name:"antennas" rows:"maxAntennas"`
+	sessions     operators.Table[event.ReaderAssigned] `name:"sessions" lifetime:"sessionRetention"`
+	parked       operators.Table[event.TagsRead]       `name:"parked" rows:"maxParkedRows" lifetime:"parkedRetention"`
+	parking      operators.Table[parking]              `name:"parking" lifetime:"readerRetention"`
+	missTimer    operators.Timer                       `name:"miss" call:"reportMiss"`
+	lookupTimer  operators.Timer                       `name:"lookup" call:"lookUpAntennas"`
+	releaseTimer operators.Timer                       `name:"release" call:"releaseStep"` // id: see releaseStep
 }
 
 // parking is the state of a reader with reads that neither reference data nor a session explain.
@@ -54,13 +56,21 @@ type awaitedAntenna struct {
 }
 
 const (
-	maxReadsPerCall   = 2000 // each causes up to three effects in its bucket
-	maxAntennas       = 1024
+	maxReadsPerCall = 2000 // each causes up to three effects in its bucket
+	// Limit (stores): Antennas of one reader.
+	// Beyond (refusal): The reads fail with `too_many_rows`.
+	maxAntennas = 1024
+	// Limit (stores): Batches of up to 100 reads that wait for their reader to be described, or for their count session to start.
+	// Beyond (forgets parked_reads): The oldest reads are dropped. So are a gate's reads that have waited for over a minute.
 	maxParkedRows     = 2048 // a large store's whole count may overtake its start
 	readsPerParkedRow = 100
-	parkedRetention   = state.Day
-	sessionRetention  = 7 * state.Day
-	readerRetention   = 31 * state.Day
+	stepParkedRows    = 4 // are released by one call, since each read may call its tag and what follows that
+	// Limit (stores): Count sessions of one reader to which its reads are assigned by their time.
+	// Beyond (forgets reader_sessions): Those that ended first are dropped.
+	maxSessions      = 256
+	parkedRetention  = state.Day
+	sessionRetention = 7 * state.Day
+	readerRetention  = 31 * state.Day
 	// missGrace lets a session's start or reference data arrive, which reads may have overtaken.
 	missGrace      = 2 * state.Second
 	maxLookupPause = state.Minute
@@ -100,6 +110,10 @@ func (o *Reader) assignSession(c operators.Context, e *event.ReaderAssigned) err
 	if known, ok := o.sessions.Get(c, e.Session); ok && known.From == e.From && e.Until == 0 {
 		return operators.ErrDuplicate // a repeated start must not reopen it
 	}
+	lost := makeRoom(c, o.sessions, e.Session, maxSessions, func(s *event.ReaderAssigned) state.Time {
+		return cmp.Or(s.Until, s.From+sessionRetention) + s.Grace
+	})
+	operators.CountForgotten(c, "reader_sessions", lost)
 	o.sessions.Set(c, e.Session, *e)
 	o.releaseParked(c)
 	return nil
@@ -115,7 +129,11 @@ func (o *Reader) parkReads(c operators.Context, batch event.TagsRead, reads []ev
 	p, _ := o.parking.Get(c, "")
 	for batch.Reads = range slices.Chunk(reads, readsPerParkedRow) {
 		if p.Next >= maxParkedRows {
-			o.parked.Delete(c, operators.RowNumber(p.Next-maxParkedRows))
+			oldest := operators.RowNumber(p.Next - maxParkedRows)
+			if dropped := o.parked.Stored(c, oldest); dropped != nil {
+				operators.CountForgotten(c, "parked_reads", len(dropped.Reads))
+			}
+			o.parked.Delete(c, oldest)
 		}
 		o.parked.Set(c, operators.RowNumber(p.Next), batch)
 		p.Next++
@@ -179,8 +197,25 @@ func rejectAntenna(reader string, antenna int64) error {
 // releaseParked routes the parked reads again. Those that are still unexplained return.
 func (o *Reader) releaseParked(c operators.Context) {
 	p, _ := o.parking.Get(c, "")
+	o.releaseBefore(c, operators.RowNumber(p.Next))
+}
+
+// releaseStep goes on with a release. Its id is the first row that was parked since, so that reads which return are not
+// released for ever.
+func (o *Reader) releaseStep(c operators.Context, end string) error {
+	o.releaseBefore(c, end)
+	return nil
+}
+
+func (o *Reader) releaseBefore(c operators.Context, end string) {
+	p, _ := o.parking.Get(c, "")
+	isStepped, hasMore := c.Level() >= feature.SteppedScans, false
 	var rows []string
 	o.parked.Scan(c, "", func(row string, parked *event.TagsRead) bool {
+		if isStepped && (row >= end || len(rows) == stepParkedRows) {
+			hasMore = row < end
+			return false
+		}
 		rows = append(rows, row)
 		batch := *parked
 		if c.LogTime()-max(batch.Sent, p.Since) > maxGateDelay { // a backlog is old without having waited
@@ -189,11 +224,15 @@ func (o *Reader) releaseParked(c operators.Context) {
 				return a != nil && (a.Role == event.RoleExit || a.Role == event.RoleDock)
 			})
 		}
+		operators.CountForgotten(c, "parked_reads", len(parked.Reads)-len(batch.Reads))
 		o.Relay.Emit(c, c.Key(), &ReadsRelayed{Batch: batch})
 		return true
 	})
 	for _, row := range rows {
 		o.parked.Delete(c, row)
+	}
+	if hasMore {
+		o.releaseTimer.Set(c, end, operators.NextStep(c))
 	}
 }
 

@@ -52,6 +52,7 @@ func TestUnknownReaderGivesOneLetter(t *testing.T) {
 	s.letters = nil
 	s.sendEvent("reader", &event.Reader{Reader: "new", Antenna: 1, Location: "S1", Zone: "aisle"})
 	s.sendEvent(redriven.Type, &rfid.AntennaMissed{Reader: redriven.Key, Antenna: 1})
+	s.passTime(state.Second / 100) // they are released in steps
 	s.checkCounts(counts{"aisle": 6})
 }
 

@@ -64,8 +64,12 @@ type TryOns struct {
 }
 
 const (
-	tryOnGap       = 5 * state.Minute // without a read ends a try-on
-	maxTryOns      = 64
+	tryOnGap = 5 * state.Minute // without a read ends a try-on
+	// Limit (stores): Try-ons of one tag in one zone that are kept to recognise repeated reads.
+	// Beyond (forgets tag_try_ons): The oldest is dropped.
+	maxTryOns = 64
+	// Limit (stores): Further fitting zones in which one tag is tried on within 31 days.
+	// Beyond (refusal): The read fails with `too_many_rows`.
 	maxZones       = 64
 	tryOnRetention = 31 * state.Day
 )
@@ -124,6 +128,7 @@ func (o *Tag) recordTryOn(c operators.Context, location, zone, sku string, s act
 	spans, at := activity.AddSpan(t.Spans, s, tryOnGap)
 	try := &spans[at]
 	try.Heard = firstHeard(t.Spans, try)
+	operators.CountForgotten(c, "tag_try_ons", len(spans)-maxTryOns)
 	t.Spans = spans[max(0, len(spans)-maxTryOns):]
 	table.Set(c, row, t)
 	if !try.Announced && try.Count == 1 { // it has just begun

@@ -77,6 +77,7 @@ func (o *Reader) Declare(d *operators.Declaration) {
 	o.parking = operators.Keeps[parking](d, "parking", operators.Lifetime(readerRetention))
 	o.missTimer = operators.OnTimer(d, "miss", operators.LogClock, o.reportMiss)
 	o.lookupTimer = operators.OnTimer(d, "lookup", operators.LogClock, o.lookUpAntennas)
+	o.releaseTimer = operators.OnTimer(d, "release", operators.LogClock, o.releaseStep)
 }
 
 // Declare implements [operators.Operator].
