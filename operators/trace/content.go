@@ -51,6 +51,7 @@ func (o *Object) recordPacking(c operators.Context, e *Packing) error {
 			o.links.Set(c, row, link{Hash: e.Hash, Time: at, Action: e.Action, Child: child})
 		}
 	}
+	o.updateEmptied(c, at, e.Action == event.EPCISDelete)
 	for i, r := range moves {
 		after := o.listContent(c, r.Moved.Move.Time)
 		o.Fanout.sendMove(c, r.Moved.passOn(c.Key(), true, maxReach), subtractContent(before[i], after), 2*len(moves))
@@ -61,11 +62,44 @@ func (o *Object) recordPacking(c operators.Context, e *Packing) error {
 	return nil
 }
 
+// The simple way to find a container's content applies all its links up to a time. But a tote that is packed every day has
+// a year of them. Links from before it was last empty change nothing, so those times are kept.
+
+// updateEmptied follows a change of the links of a time, which may have filled the container at any later one.
+func (o *Object) updateEmptied(c operators.Context, at state.Time, mayBeEmpty bool) {
+	if c.Level() < feature.SteppedScans {
+		return
+	}
+	var outdated []string
+	o.emptied.Scan(c, "", func(row string, m *mark) bool {
+		if m.Since >= at {
+			outdated = append(outdated, row)
+		}
+		return m.Since >= at
+	})
+	o.emptied.DeleteKeys(c, outdated)
+	if mayBeEmpty && at > 0 && len(o.listContent(c, at)) == 0 {
+		o.emptied.Set(c, operators.RowNumber(^uint64(at)), mark{Since: at})
+	}
+}
+
+// findFirstLink returns the row from which links bear on the content at a time.
+func (o *Object) findFirstLink(c operators.Context, at state.Time) (row string) {
+	if c.Level() < feature.SteppedScans || at <= 0 {
+		return ""
+	}
+	o.emptied.ScanFrom(c, "", operators.RowNumber(^uint64(at)), func(_ string, m *mark) bool {
+		row = operators.RowNumber(uint64(m.Since + 1))
+		return false
+	})
+	return row
+}
+
 // listContent returns what the container directly held at a time, sorted by key. A quantity is
 // named after the event that packed it, so that the next load of a reused container is another.
 func (o *Object) listContent(c operators.Context, at state.Time) (content []event.Object) {
 	inside := map[string]event.Object{}
-	o.links.Scan(c, "", func(_ string, l *link) bool {
+	o.links.ScanFrom(c, "", o.findFirstLink(c, at), func(_ string, l *link) bool {
 		if l.Time <= at {
 			l.applyTo(inside, c.Level())
 		}

@@ -3,8 +3,10 @@ package trace
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // Fanout sends moves to any number of objects, in order. What could exceed the bounds of one
@@ -25,11 +27,25 @@ type batch struct {
 
 const (
 	batchObjects = 24 // fit into a row with the longest keys
-	maxBatches   = 1 << 20
-	maxEmits     = 6_000  // of a call
-	maxReach     = 25_000 // objects that one message moves, at about ten calls each
-	maxNesting   = 8      // containers that one message passes
+	// Limit (stores, times 24): Objects that wait to be moved by one EPCIS event or container.
+	// Beyond (refusal): The message fails with `too_many_rows`.
+	maxBatches = 1 << 20
+	maxEmits   = 6_000  // of a call
+	maxReach   = 25_000 // objects that one message moves, at about ten calls each
+	maxNesting = 8      // containers that one message passes
+
+	// Limit (stores): Objects that an EPCIS event, or a container, moves at once. Under the replay clock they are 25,000.
+	// Beyond (steps): The others follow a millisecond later.
+	stepObjects = 5 * batchObjects
 )
+
+// findReach returns how many objects one message may move, and when the others follow. Nobody waits for a replay.
+func findReach(c operators.Context) (reach int, next state.Time) {
+	if c.Level() < feature.SteppedScans || operators.IsReplay(c) {
+		return maxReach, c.LogTime()
+	}
+	return stepObjects, operators.NextStep(c)
+}
 
 func (f *Fanout) findFirst(c operators.Context) (first batch) {
 	f.batches.Scan(c, "", func(_ string, b *batch) bool {
@@ -46,11 +62,12 @@ func (f *Fanout) sendMove(c operators.Context, m Moved, objects []event.Object, 
 	}
 	waiting := f.batches.Count(c)
 	if waiting == 0 {
-		if reach := int(m.Reach) / shares; len(objects) <= min(reach, maxEmits/shares) && len(m.Path) <= maxNesting {
+		most, due := findReach(c)
+		if reach := min(int(m.Reach), most) / shares; len(objects) <= min(reach, maxEmits/shares) && len(m.Path) <= maxNesting {
 			f.emitMoves(c, m, objects, reach)
 			return
 		}
-		f.timer.Set(c, "", c.LogTime())
+		f.timer.Set(c, "", due)
 	}
 	next := f.findFirst(c).Number + int64(waiting)
 	for some := range slices.Chunk(objects, batchObjects) {
@@ -72,17 +89,18 @@ func (f *Fanout) sendBatches(c operators.Context, _ string) error {
 	if deferring, ok := c.(operators.Deferring); ok {
 		deferring.RestoreCause(cause)
 	}
-	count := min(f.batches.Count(c), maxEmits/batchObjects)
+	reach, due := findReach(c)
+	count := min(f.batches.Count(c), min(reach, maxEmits)/batchObjects)
 	for range count {
 		b := f.findFirst(c)
 		if b.Cause != cause {
 			break
 		}
-		f.emitMoves(c, b.Moved, b.Objects, maxReach/count)
+		f.emitMoves(c, b.Moved, b.Objects, reach/count)
 		f.batches.Delete(c, operators.RowNumber(uint64(b.Number)))
 	}
 	if f.batches.Count(c) > 0 {
-		f.timer.Set(c, "", c.LogTime())
+		f.timer.Set(c, "", due)
 	}
 	return nil
 }

@@ -22,6 +22,7 @@ type Object struct {
 
 	moves     operators.Table[moveRecord] `name:"moves" lifetime:"Kept"`        // newest first
 	links     operators.Table[link]       `name:"links" lifetime:"linksKept"`   // oldest first
+	emptied   operators.Table[mark]       `name:"emptied" lifetime:"linksKept"` // times at which it held nothing, newest first
 	placement operators.Table[placement]  `name:"placement" lifetime:"Kept"`    // one row
 	holders   operators.Table[holder]     `name:"holders" lifetime:"linksKept"` // oldest first
 	missed    operators.Table[Moved]      `name:"missed" lifetime:"Kept"`       // of containers that it had left; newest first

@@ -91,6 +91,7 @@ func (o *Object) Declare(d *operators.Declaration) {
 	o.Fanout.Declare(d)
 	o.moves = operators.Keeps[moveRecord](d, "moves", operators.Lifetime(Kept))
 	o.links = operators.Keeps[link](d, "links", operators.Lifetime(linksKept))
+	o.emptied = operators.Keeps[mark](d, "emptied", operators.Lifetime(linksKept))
 	o.placement = operators.Keeps[placement](d, "placement", operators.Lifetime(Kept))
 	o.holders = operators.Keeps[holder](d, "holders", operators.Lifetime(linksKept))
 	o.missed = operators.Keeps[Moved](d, "missed", operators.Lifetime(Kept))
