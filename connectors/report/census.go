@@ -105,7 +105,7 @@ func (c *census) checkIdentifiers() pass {
 func (c *census) countCustomer(x *customer.Record) {
 	c.customer, c.goods = x, nil
 	if c.segmenter != nil { // a report is not replicated, so it meters conditions at every level
-		c.segments = c.segmenter.ListSegments(new(x.ReadProfile()), c.reader.LogTime(), feature.Newest)
+		c.segments = c.segmenter.ListSegments(c.reader, new(x.ReadProfile()), feature.Newest)
 		if len(c.segments) == 0 {
 			c.segments = inNoSegment
 		}

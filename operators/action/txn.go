@@ -68,6 +68,7 @@ func (tx *txn) loadRules(o *Operator, r operators.Reader) {
 // matchRules finds the rules that hold for the request. Rules and head must be loaded.
 func (tx *txn) matchRules(o *Operator, r operators.Reader, level uint8) {
 	tx.facts.SetLevel(level)
+	tx.facts.SetReader(r)
 	e := &tx.request
 	tx.o, tx.r, tx.trigger, tx.profile, tx.causes = o, r, &e.Trigger, &e.Portrait, limitCauses(e.Causes)
 	tx.now, tx.clocked, tx.late, tx.factsSet = operators.Present(r), false, false, false

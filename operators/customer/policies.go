@@ -6,7 +6,6 @@ import (
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/policy"
-	"anabranch.dev/state"
 )
 
 // homePolicies is the policies in force, in the form in which homes use them.
@@ -62,7 +61,7 @@ func (s *segmentRules) setPolicy(p *event.Policy) {
 	}
 }
 
-func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time, level uint8) []string {
+func (s *segmentRules) listSegments(r operators.Reader, p *event.CustomerProfile, level uint8) []string {
 	if s.segmenter == nil {
 		var err error
 		s.segmenter, err = policy.NewSegmenter(s.policy.Segments)
@@ -70,5 +69,5 @@ func (s *segmentRules) listSegments(p *event.CustomerProfile, now state.Time, le
 			panic(err) // it was checked when it was published
 		}
 	}
-	return s.segmenter.ListSegments(p, now, level)
+	return s.segmenter.ListSegments(r, p, level)
 }

@@ -37,7 +37,7 @@ func (o *Operator) querySegments(r operators.Reader, p *event.CustomerProfile) [
 	run := operators.NewDryRun(r, 0)
 	rules := operators.Scratch[segmentRules](run)
 	rules.setPolicy(policy.Segments(r, o.Policies))
-	return rules.listSegments(p, r.LogTime(), run.Level())
+	return rules.listSegments(r, p, run.Level())
 }
 
 // segmentReason names the occasion on which a customer is published.
@@ -98,7 +98,7 @@ func (sf *segmentFollower) followSegments(id string, list []resident, reason str
 func (sf *segmentFollower) listLiveSegments(founder *resident, list []resident) (live []string) {
 	p := sf.profiles.readProfile(founder.OwnID, list)
 	profile.AssignTier(&p.Value, founder.Tier, sf.policies.value)
-	all := sf.policies.segments.listSegments(&p, sf.c.LogTime(), sf.c.Level())
+	all := sf.policies.segments.listSegments(sf.c, &p, sf.c.Level())
 	for _, d := range sf.policies.segments.policy.Segments.Declared {
 		if d.Live && slices.Contains(all, d.Segment) {
 			live = append(live, d.Segment)

@@ -13,16 +13,18 @@ import (
 // Limits of an action policy.
 const (
 	// Limit (policies): Rules in the `actions` policy.
-	// Beyond: The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxActionRules = 64
 	// Limit (policies): Caps in the `actions` policy.
-	// Beyond: The policy is refused with `policy_invalid`.
-	maxCaps     = 16
-	maxCapDays  = 31 // for which contacts are kept
-	maxCapMost  = 100
-	maxName     = 40
-	maxKinds    = 16
-	maxSay      = 200
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
+	maxCaps    = 16
+	maxCapDays = 31 // for which contacts are kept
+	maxCapMost = 100
+	maxName    = 40
+	maxKinds   = 16
+	maxSay     = 200
+	// Limit (policies): Steps of an escalation.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxLevels   = 5
 	maxValid    = 7 * state.Day // as long as an alert can be found by its id
 	maxCoolDown = 400 * state.Day

@@ -52,6 +52,8 @@ func (k *checker) checkCredit(p *event.CreditPolicy) {
 
 // Limits of a credit policy.
 const (
+	// Limit (policies): Weights of media in the `credit` policy.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	MaxMediaWeights = 200
 	maxPoints       = 1_000_000
 )

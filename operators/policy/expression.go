@@ -35,11 +35,11 @@ type Expression struct {
 // Bounds of an expression.
 const (
 	// Limit (policies): The text of a condition.
-	// Beyond: The policy is refused, and the fault has the code `too_long`.
+	// Beyond (refusal): The policy is refused, and the fault has the code `too_long`.
 	MaxExpressionBytes = 1_000
 	// Limit (policies): The estimated cost of a condition. A name, a comparison or ten bytes of text cost about one
 	// unit.
-	// Beyond: The policy is refused, and the fault has the code `cost`.
+	// Beyond (refusal): The policy is refused, and the fault has the code `cost`.
 	MaxExpressionCost = 1_000
 	maxDepth          = 32
 )
@@ -99,10 +99,10 @@ func (e *Expression) UsesVariable(variable int) bool { return e.uses>>variable&1
 // MaxCost is the library's estimate of one evaluation; see [MaxExpressionCost].
 func (e *Expression) MaxCost() uint64 { return e.cost }
 
-// Holds evaluates the condition. A non-empty code means that the evaluation failed.
+// Holds evaluates the condition. A non-empty code means that the evaluation failed, which is counted in the metrics.
 func (e *Expression) Holds(f *Facts) (holds bool, code string) {
 	if f.tooLong&e.uses != 0 {
-		return false, CodeTextTooLong
+		return false, f.countFailure(CodeTextTooLong)
 	}
 	if e.meter != nil {
 		e.meter.steps, e.meter.limit = 0, math.MaxUint64
@@ -113,9 +113,9 @@ func (e *Expression) Holds(f *Facts) (holds bool, code string) {
 	result, ok := e.evaluate(f)
 	switch {
 	case e.meter != nil && e.meter.isExhausted():
-		return false, CodeTooManySteps
+		return false, f.countFailure(CodeTooManySteps)
 	case !ok:
-		return false, CodeOverflow
+		return false, f.countFailure(CodeOverflow)
 	}
 	return result.n != 0, ""
 }
@@ -131,6 +131,8 @@ const (
 	KindTexts // a list of at most [maxListed]
 )
 
+// Limit (policies): Names in a list that a segment's condition reads, such as the categories that a customer has bought.
+// Beyond (forgets condition_lists): The weakest or oldest are left out.
 const maxListed = max(MaxTraits, maxEntitled)
 
 func (k Kind) String() string { return [...]string{"text", "number", "flag", "texts"}[k] }
@@ -144,7 +146,8 @@ type Variable struct {
 // MaxTextBytes bounds a fact that is a text; see [CodeTextTooLong].
 //
 // Limit (policies): A string that a condition reads.
-// Beyond: The condition fails with `text_too_long`, which counts as true in the allocation policy and as false in others.
+// Beyond (forgets failed_conditions): The condition fails with `text_too_long`, which counts as true in the allocation policy and as false in others.
+// The metric counts conditions that fail for any reason.
 const MaxTextBytes = 1 << 10
 
 // Vocabulary is the set of variables and functions that expressions may use.
@@ -241,50 +244,3 @@ func (sizeEstimator) EstimateSize(node cost.AstNode) *cost.SizeEstimate {
 func (sizeEstimator) EstimateCallCost(string, string, *cost.AstNode, []cost.AstNode) *cost.CallEstimate {
 	return nil
 }
-
-// Facts are the values of a vocabulary's variables, by position.
-type Facts struct {
-	values  []operand
-	tooLong uint64 // a bit for each variable
-	level   uint8
-}
-
-// SetLevel sets the feature level under which expressions are evaluated.
-func (f *Facts) SetLevel(level uint8) { f.level = level }
-
-// NewFacts returns reusable facts with zero values.
-func (v *Vocabulary) NewFacts() *Facts {
-	f := &Facts{values: make([]operand, len(v.variables))}
-	for i, x := range v.variables {
-		if x.Kind == KindTexts {
-			f.values[i].list = new([]operand)
-		}
-	}
-	return f
-}
-
-// ClearTexts empties a list.
-func (f *Facts) ClearTexts(variable int) {
-	list := f.values[variable].list
-	*list = (*list)[:0]
-}
-
-// AddText adds a text to a list.
-func (f *Facts) AddText(variable int, text string) {
-	list := f.values[variable].list
-	*list = append(*list, operand{text: text})
-}
-
-// SetText sets a text.
-func (f *Facts) SetText(variable int, text string) {
-	f.values[variable].text = text
-	if f.tooLong &^= 1 << variable; len(text) > MaxTextBytes {
-		f.tooLong |= 1 << variable
-	}
-}
-
-// SetNumber sets a whole number.
-func (f *Facts) SetNumber(variable int, n int64) { f.values[variable].n = n }
-
-// SetFlag sets a truth value.
-func (f *Facts) SetFlag(variable int, set bool) { f.values[variable].n = flagOf(set).n }

@@ -13,7 +13,7 @@ import (
 //
 // Limit (policies): Lists in a condition that hold a list, a `?:` or a variable of `all` or `exists`. Those over which
 // `all` and `exists` run do not count.
-// Beyond: The policy is refused, and the fault has the code `cost`.
+// Beyond (refusal): The policy is refused, and the fault has the code `cost`.
 const maxNestingLists = 8
 
 // nestsTooManyLists needs no type check, and leaves faults of syntax to [Vocabulary.Compile].

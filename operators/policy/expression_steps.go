@@ -20,7 +20,7 @@ import (
 //
 // Limit (policies): The steps of a condition at worst. A name, a literal, an operator and each compared item of a list
 // take one step, each time that `all` or `exists` repeats them. Long texts take more.
-// Beyond: The policy is refused, and the fault has the code `cost`. A condition that an earlier release has stored
+// Beyond (refusal): The policy is refused, and the fault has the code `cost`. A condition that an earlier release has stored
 // can fail with `too_many_steps`.
 const MaxExpressionSteps = 5_000
 

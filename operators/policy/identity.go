@@ -47,7 +47,7 @@ func Identity(r operators.Reader, policies operators.Broadcast[event.Policy]) *e
 const (
 	maxTypes = 32
 	// Limit (customers): Identifiers of one customer: the highest `most_together` that the `identity` policy may set.
-	// Beyond: The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxTogether = 5_000
 	maxShared   = 500
 )
@@ -153,6 +153,9 @@ func EncodeModel(m *matching.Model, blocks []string, certain state.Decimal) *eve
 }
 
 // maxBlocks is how many blocking keys a model may have.
+//
+// Limit (policies): Blocking keys in the `identity` policy.
+// Beyond (refusal): The policy is refused with `policy_invalid`.
 const maxBlocks = 128
 
 func (k *checker) checkMatching(p *event.MatchingModel) {

@@ -38,7 +38,7 @@ const CodeInvalid = "policy_invalid"
 // in force if it is older.
 //
 // Limit (policies): Versions in the history of a policy, besides the one in force if that is older.
-// Beyond: The oldest version is dropped.
+// Beyond (forgets policy_versions): The oldest version is dropped.
 const KeptVersions = 100
 
 // Newest holds the latest version number and the version in force.
@@ -80,6 +80,7 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 	oldest := n.Version - KeptVersions
 	if oldest > 0 && oldest != n.InForce {
 		o.history.Delete(c, versionRow(oldest))
+		operators.CountForgotten(c, "policy_versions", 1)
 	}
 	o.endShadow(c, e.Name)
 	if e.Shadow {
@@ -91,6 +92,7 @@ func (o *Operator) publishPolicy(c operators.Context, e *event.PolicyPublished) 
 	} else {
 		if n.InForce > 0 && n.InForce <= oldest {
 			o.history.Delete(c, versionRow(n.InForce))
+			operators.CountForgotten(c, "policy_versions", 1)
 		}
 		n.InForce = n.Version
 		o.Policies.Publish(c, e.Name, p)
@@ -170,6 +172,8 @@ func Default(name string) *event.Policy {
 }
 
 // KeptReplaced is how many replaced versions stay broadcast.
+//
+// No limit: an order whose version has been withdrawn is decided again under the one in force.
 const KeptReplaced = 8
 
 // Replaced is a version that was in force and is still broadcast.

@@ -13,7 +13,7 @@ import (
 const NameSegments = "segments"
 
 // Limit (policies): Declared segments.
-// Beyond: The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is refused with `policy_invalid`.
 const maxSegments = 32
 
 var builtInSegments = Default(NameSegments)
@@ -53,13 +53,14 @@ func NewSegmenter(p *event.SegmentsPolicy) (*Segmenter, error) {
 }
 
 // ListSegments returns the names of a customer's segments, in the policy's order. The profile must be
-// complete and valued as of now: with its ranked lists, consents and traits.
-func (s *Segmenter) ListSegments(p *event.CustomerProfile, now state.Time, level uint8) (names []string) {
+// complete and valued as of the reader's log time: with its ranked lists, consents and traits.
+func (s *Segmenter) ListSegments(r operators.Reader, p *event.CustomerProfile, level uint8) (names []string) {
 	if len(s.declared) == 0 || p.Last == 0 && len(p.Consents)+len(p.Traits) == 0 { // mere links make no customer
 		return nil
 	}
 	s.facts.SetLevel(level)
-	setSegmentFacts(s.facts, p, now)
+	s.facts.SetReader(r)
+	setSegmentFacts(s.facts, p, r.LogTime())
 	for i := range s.declared {
 		// A condition that fails does not hold.
 		if holds, _ := s.conditions[i].Holds(s.facts); holds && event.Consents(p.Consents).AllowsSegment(&s.declared[i]) {

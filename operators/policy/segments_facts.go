@@ -3,6 +3,7 @@ package policy
 import (
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -118,8 +119,12 @@ func setTexts[T any](f *Facts, variable int, items []T, nameOf func(T) string) {
 	f.ClearTexts(variable)
 	list := f.values[variable].list
 	for _, item := range items {
-		if name := nameOf(item); name != "" && len(*list) < maxListed && !slices.Contains(*list, operand{text: name}) {
+		switch name := nameOf(item); {
+		case name == "" || slices.Contains(*list, operand{text: name}):
+		case len(*list) < maxListed:
 			f.AddText(variable, name)
+		default:
+			operators.CountForgotten(f.reader, "condition_lists", 1)
 		}
 	}
 }

@@ -1,10 +1,12 @@
 package policy_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -45,8 +47,49 @@ func TestSegmentVariables(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if full, empty := s.ListSegments(p, now, feature.Newest), s.ListSegments(&event.CustomerProfile{Last: now}, now, feature.Newest); len(full) != 1 || len(empty) != 0 {
+		if full, empty := s.ListSegments(&countingReader{now: now}, p, feature.Newest), s.ListSegments(&countingReader{now: now}, &event.CustomerProfile{Last: now}, feature.Newest); len(full) != 1 || len(empty) != 0 {
 			t.Errorf("segments by %s = %v, and of an empty profile %v; want one and none", when, full, empty)
+		}
+	}
+}
+
+// countingReader has only a time, and notes what is forgotten.
+type countingReader struct {
+	operators.Reader
+	now       state.Time
+	forgotten []string
+}
+
+func (r *countingReader) LogTime() state.Time { return r.now }
+
+func (r *countingReader) CountForgotten(limit string, n int) {
+	r.forgotten = append(r.forgotten, fmt.Sprint(limit, "+", n))
+}
+
+func TestFailedConditionsAndShortenedListsAreCounted(t *testing.T) {
+	var bought []event.Interest
+	for i := range 34 {
+		bought = append(bought, event.Interest{Category: fmt.Sprint("c", i%33), Bought: 1})
+	}
+	for _, c := range []struct {
+		when    string
+		profile event.CustomerProfile
+		want    string
+	}{
+		{"customer.tier == 'gold'", event.CustomerProfile{}, ""},
+		{"customer.tier != ''", event.CustomerProfile{Value: event.CustomerValue{Tier: strings.Repeat("x", policy.MaxTextBytes+1)}}, "failed_conditions+1"},
+		{"customer.days_since_purchase * 9223372036854775807 > 0", event.CustomerProfile{}, "failed_conditions+1"},
+		{"'c32' in customer.bought_categories", event.CustomerProfile{Bought: bought}, "condition_lists+1"},
+	} {
+		s, err := policy.NewSegmenter(&event.SegmentsPolicy{Declared: []event.Segment{{Segment: "s", When: c.when}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := &countingReader{now: state.Day}
+		c.profile.Last = r.now
+		segments := s.ListSegments(r, &c.profile, feature.Newest)
+		if got := strings.Join(r.forgotten, " "); len(segments) > 0 || got != c.want {
+			t.Errorf("%s: segments %v, forgotten %q; want none and %q", c.when, segments, got, c.want)
 		}
 	}
 }

@@ -19,6 +19,9 @@ type Shadow struct {
 }
 
 // KeptDifferences is how many of a shadow's latest differences are kept.
+//
+// Limit (policies): Orders that are kept as examples of how a shadow differs.
+// Beyond (forgets shadow_differences): The oldest is dropped. The totals include it.
 const KeptDifferences = 100
 
 // Counts compares the shadow's decisions with the real ones. Each policy computes its own
@@ -65,6 +68,9 @@ func (o *Operator) recordComparison(c operators.Context, e *event.ShadowCompared
 	n.Compared++
 	if !e.Same {
 		n.Different++
+		if n.Different > KeptDifferences {
+			operators.CountForgotten(c, "shadow_differences", 1)
+		}
 		o.differences.Set(c, differenceRow(n.Different), Difference{
 			Number: n.Different, Order: e.Order, Attempt: e.Attempt, Time: e.Time, Version: e.Version,
 			Wanted: e.Wanted, Chosen: e.Chosen, Instead: e.Instead,

@@ -47,6 +47,9 @@ func (k *checker) checkStock(p *event.StockPolicy) {
 }
 
 // MaxFollowedGroups bounds the location groups whose availability is published.
+//
+// Limit (policies): Location groups whose availability is published.
+// Beyond (refusal): The policy is refused with `policy_invalid`.
 const MaxFollowedGroups = 64
 
 func (k *checker) checkFollowedGroups(groups []string) {

@@ -22,10 +22,10 @@ func Traits(r operators.Reader, policies operators.Broadcast[event.Policy]) *eve
 // Limits that keep traits coarse.
 const (
 	// Limit (policies): Declared traits.
-	// Beyond: The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	MaxTraits = 16
 	// Limit (policies): Values of one trait.
-	// Beyond: The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxTraitValues = 32
 )
 

@@ -159,6 +159,8 @@ func (k *checker) checkOneOf(field string, names, all []string) {
 const (
 	maxCost     = 1_000_000 * state.One
 	maxHandling = 500 * state.One // times the units of an order it must not overflow
+	// Limit (policies): Rules for pools and franchises in the `allocation` policy.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxRules    = 200
 	maxText     = 1_000
 	maxSafety   = 1_000_000
@@ -268,7 +270,7 @@ func (k *checker) checkChannels(field string, channels []string) {
 // maxConditions is how many rules with a condition a policy may have.
 //
 // Limit (policies): Rules with a condition in the `allocation` policy.
-// Beyond: The policy is refused with `policy_invalid`.
+// Beyond (refusal): The policy is refused with `policy_invalid`.
 const maxConditions = 32
 
 func (k *checker) checkConditionalRules(list []event.AllocationRule, names []string) {

@@ -75,7 +75,7 @@ const (
 	maxWorth     = 90_000_000 * state.One    // times 100,000 engagements a week
 	maxDayWorth  = 1_000_000_000 * state.One // of a day of purchase, times 64 days
 	// Limit (policies): Tiers of customer value.
-	// Beyond: The policy is refused with `policy_invalid`.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxTiers      = 16
 	maxEntitled   = 32
 	maxStrategies = 64

@@ -12,6 +12,8 @@ import (
 // NameWorklists names the policy that says how much a location is asked to do in a day.
 const NameWorklists = "worklists"
 
+// Limit (policies): The highest `max_items` of a worklist.
+// Beyond (refusal): The policy is refused with `policy_invalid`.
 const maxWorklistItems = 200
 
 var builtInWorklists = Default(NameWorklists)

@@ -50,6 +50,7 @@ func (e *ruleEvaluator) begin(r operators.Reader, products operators.Broadcast[e
 	*e = ruleEvaluator{r: r, products: products, rules: order.Rules, level: order.Level}
 	f := e.rules.Facts
 	f.SetLevel(order.Level)
+	f.SetReader(r)
 	f.SetText(policy.OrderChannel, order.Channel)
 	f.SetText(policy.OrderCurrency, order.Currency)
 	f.SetText(policy.OrderLocation, order.Location)
@@ -86,6 +87,9 @@ func listRuleFacts(order *Request) ruleFacts {
 
 // maxRuleWork bounds the rule evaluation of each load of a market, in units of
 // [policy.Rule.MaxWork]: some tens of milliseconds. Rules beyond it count as matched.
+//
+// Limit (policies): The estimated cost of all conditions that one round of an order evaluates.
+// Beyond (forgets failed_conditions): Further conditions fail with `too_much_work`, which counts as true.
 const maxRuleWork = 5_000_000
 
 func (e *ruleEvaluator) setPlaceFacts(p *Place) {
@@ -151,6 +155,8 @@ func (e *ruleEvaluator) evalRules(p *Place, rules []policy.Rule) (why string) {
 		e.work += r.MaxWork(e.level)
 		if e.work <= maxRuleWork {
 			holds, code = r.Holds(e.rules.Facts)
+		} else {
+			operators.CountForgotten(e.r, "failed_conditions", 1)
 		}
 		if !holds {
 			continue
