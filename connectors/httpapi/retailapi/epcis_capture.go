@@ -62,12 +62,14 @@ type captureJob struct {
 }
 
 const (
+	// Limit (api): Errors that an EPCIS capture job lists.
+	// Beyond (refusal): The last one says how many further events were refused.
 	maxJobErrors       = 100
 	concurrentCaptures = 64
 )
 
 func (a *captureAPI) captureDocument(ctx context.Context, in *captureInput) (*epcisResponse[captureJob], error) {
-	job := captureJob{ID: rand.Text(), Created: time.Now().UTC(), Behaviour: in.Behaviour, Errors: []*problem.Problem{}}
+	job := captureJob{ID: rand.Text(), Created: time.Now().UTC(), Behaviour: in.Behaviour}
 	events, faults, err := a.decodeCapture(ctx, in.RawBody, in.headers)
 	if err != nil {
 		return nil, err
@@ -77,12 +79,7 @@ func (a *captureAPI) captureDocument(ctx context.Context, in *captureInput) (*ep
 			return nil, err
 		}
 	}
-	for i, p := range faults {
-		if p != nil && len(job.Errors) < maxJobErrors {
-			p.Detail = fmt.Sprintf("eventList[%d]: %s", i, p.Detail)
-			job.Errors = append(job.Errors, nameException(p, http.MethodPost))
-		}
-	}
+	job.Errors = listJobErrors(faults)
 	job.Success, job.Finished = len(job.Errors) == 0, time.Now().UTC()
 	body, err := json.Marshal(job)
 	if err != nil {
@@ -253,4 +250,23 @@ func (a *captureAPI) captureEvent(ctx context.Context, in *backend.EventBody) (*
 		id = e.EventID
 	}
 	return &epcisResponse[epcisEvent]{Index: reply.Index, Location: epcisPath + "/events/" + url.PathEscape(id), Body: e.Body}, nil
+}
+
+// listJobErrors returns the first faults of a document. A sender must not take the events after them for captured.
+func listJobErrors(faults []*problem.Problem) []*problem.Problem {
+	listed, unlisted := []*problem.Problem{}, 0
+	for i, p := range faults {
+		switch {
+		case p == nil:
+		case len(listed) == maxJobErrors:
+			unlisted++
+		default:
+			p.Detail = fmt.Sprintf("eventList[%d]: %s", i, p.Detail)
+			listed = append(listed, nameException(p, http.MethodPost))
+		}
+	}
+	if unlisted > 0 {
+		listed[maxJobErrors-1].Detail += fmt.Sprintf("; %d later events have errors too", unlisted)
+	}
+	return listed
 }
