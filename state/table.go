@@ -37,10 +37,10 @@ type CellID struct {
 // Limits of one row.
 const (
 	// Limit (operators): A stored row.
-	// Beyond: The message fails with `row_too_large`.
+	// Beyond (refusal): The message fails with `row_too_large`.
 	MaxRowBytes = 64 << 10
 	// Limit (operators): An output record, including 4 KiB that are set aside for its envelope.
-	// Beyond: The message fails with `record_too_large`.
+	// Beyond (refusal): The message fails with `record_too_large`.
 	MaxOutboxBytes = 1 << 20 // stored bytes of an outbox row: one record or message
 	MaxRowKeyBytes = 1 << 10 // bytes of a row key below feature.CompositeKeys
 	MaxKeyBytes    = 512     // bytes of a name, such as an SKU; of any key below feature.CompositeKeys
@@ -48,7 +48,7 @@ const (
 	// They are made of several names, each of which may have its full length.
 	//
 	// Limit (operators): The key of a message or of a row.
-	// Beyond: The message fails with `key_invalid`, or for a row with `row_too_large`.
+	// Beyond (refusal): The message fails with `key_invalid`, or for a row with `row_too_large`.
 	MaxCompositeKeyBytes = 4 << 10
 )
 

@@ -40,8 +40,13 @@ func IsType(name string) bool {
 const (
 	maxDepth     = 32
 	maxNameBytes = 512 // of a sender or an identifier
-	maxPrefixes  = 128
+	// Limit (events): Namespaces of an EPCIS event.
+	// Beyond (refusal): The document is refused.
+	maxPrefixes = 128
 	// maxExpansion bounds by what factor a document grows when its prefixes are written out.
+	//
+	// Limit (events, times): The growth of an EPCIS document when its namespaces are written out.
+	// Beyond (refusal): The document is refused.
 	maxExpansion = 12
 )
 

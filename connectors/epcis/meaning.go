@@ -18,6 +18,9 @@ import (
 const (
 	defaultSource = "epcis"
 	// maxPayloadBytes leaves room for the envelope in a message between groups.
+	//
+	// Limit (events): An EPCIS event, together with the keys of its objects.
+	// Beyond (refusal): The event is refused, with the advice to split it.
 	maxPayloadBytes = state.MaxOutboxBytes - 16<<10
 	objectOverhead  = 16 // bytes, encoded
 	maxQuantity     = 1e9

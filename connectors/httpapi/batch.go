@@ -19,7 +19,7 @@ import (
 // within the request's time.
 //
 // Limit (api): Events in one request to `/v1/events`. Up to 64 single tag reads in a row count as one.
-// Beyond: The request gets 413 `too_large`, and no event is applied.
+// Beyond (refusal): The request gets 413 `too_large`, and no event is applied.
 const maxBatchEvents = 1_000
 
 // maxConcurrentReads is how many single reads of a larger batch are replicated together. They bear their

@@ -105,7 +105,7 @@ type deadLetterCount struct {
 // maxCountedLetters bounds the dead letters that a count holds in memory.
 //
 // Limit (api): Dead letters that are counted by code.
-// Beyond: Further ones are not counted.
+// Beyond (refusal): Further ones are not counted, and the answer has `complete` false.
 const maxCountedLetters = 10_000
 
 func (a *deadLetterAPI) countDeadLetters(ctx context.Context, _ *struct{}) (*route.Response[deadLetterCountsBody], error) {

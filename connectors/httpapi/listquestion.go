@@ -39,7 +39,7 @@ func (in *pageInput) Resolve(ctx huma.Context) []error {
 // maxFilterValues bounds how often a request may repeat a filter.
 //
 // Limit (api): Values of one filter of a list.
-// Beyond: The request gets 422 `bad_parameter`.
+// Beyond (refusal): The request gets 422 `bad_parameter`.
 const maxFilterValues = 100
 
 // readPageQuestion also narrows the question to what the caller may see. customers are those that it names.

@@ -71,7 +71,7 @@ func (c *compressor) Compress(dst *bytes.Buffer, src []byte, flags ...kgo.Compre
 // broker limits only the compressed size, and zeros compress ten thousandfold.
 //
 // Limit (events): A Kafka batch when it is decompressed.
-// Beyond: The batch becomes one dead letter, with `too_large`.
+// Beyond (refusal): The batch becomes one dead letter, with `too_large`.
 const maxDecompressedBytes = 128 << 20
 
 // budgetDecompressor decompresses one partition's share of a response until a budget is spent. The

@@ -84,7 +84,7 @@ const (
 const (
 	DefaultTransactionTimeout = 10 * time.Second
 	// Limit (queues): One response to a fetch from Kafka. A node holds up to three for each broker.
-	// Beyond: The remaining records come with later fetches.
+	// Beyond (steps): The remaining records come with later fetches.
 	DefaultFetchBytes = 8 << 20
 	DefaultFetchWait  = 100 * time.Millisecond
 	DefaultGroup      = "anabranch"

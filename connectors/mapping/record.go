@@ -48,6 +48,8 @@ type scope struct {
 
 // The limits of one record. Work is counted in bytes and members looked at.
 const (
+	// Limit (events): The events that a mapping makes of one record.
+	// Beyond (refusal): The record is refused with `too_large`.
 	maxWrittenBytes = 4 * wire.MaxRecordBytes
 	maxWork         = 32 << 20
 	itemWork        = 16

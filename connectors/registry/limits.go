@@ -6,32 +6,32 @@ import "fmt"
 // interrupted, and its time or memory grows faster than the text in each of these directions.
 const (
 	// Limit (events): A registry's schema, together with those that it refers to.
-	// Beyond: Its records are refused with `encoding_unsupported`.
+	// Beyond (refusal): Its records are refused with `encoding_unsupported`.
 	maxSchemaBytes = 2 << 20
 	// Limit (events): References of a registry's schema.
-	// Beyond: Its records are refused with `encoding_unsupported`.
+	// Beyond (refusal): Its records are refused with `encoding_unsupported`.
 	maxReferences = 256
 	// Limit (events): Levels of brackets in an Avro or Protobuf schema. Protobuf itself allows 31 levels of messages.
-	// Beyond: Its records are refused with `encoding_unsupported`.
+	// Beyond (refusal): Its records are refused with `encoding_unsupported`.
 	maxSchemaDepth = 1024
 	// Limit (events): Parts of a schema and its references: JSON values in Avro, words and signs in Protobuf.
-	// Beyond: Its records are refused with `encoding_unsupported`.
+	// Beyond (refusal): Its records are refused with `encoding_unsupported`.
 	maxSchemaParts = 1 << 18
 	// A type's name is repeated in the full name of all that it holds.
 	//
 	// Limit (events): The name of an Avro type or namespace, or the full name of a Protobuf type.
-	// Beyond: The schema's records are refused with `encoding_unsupported`.
+	// Beyond (refusal): The schema's records are refused with `encoding_unsupported`.
 	maxTypeNameBytes = 512
 	// The libraries follow each way to a file anew, so a few dozen files can have billions of ways.
 	//
 	// Limit (events): Imports of one Protobuf file. A public import counts once for each way that leads to it.
-	// Beyond: The schema's records are refused with `encoding_unsupported`.
+	// Beyond (refusal): The schema's records are refused with `encoding_unsupported`.
 	maxImports = 1 << 12
 	// These take a few seconds. See [linkCheck] for what is counted.
 	//
 	// Limit (events): Steps to link a Protobuf schema, estimated from its uses of types, its imports, and the width of
 	// its messages. One message may have about 16,000 optional fields, or 2,500 maps.
-	// Beyond: Its records are refused with `encoding_unsupported`.
+	// Beyond (refusal): Its records are refused with `encoding_unsupported`.
 	maxLinkSteps = 1 << 24
 )
 

@@ -15,6 +15,8 @@ import (
 
 // Bounds of [Runs].
 const (
+	// Limit (api): Reports that one node runs or keeps at a time.
+	// Beyond (refusal): The request gets 429 `overloaded`.
 	maxRuns     = 24          // that wait, scan or keep their answer
 	idleTimeout = time.Minute // after which a run that nobody asks for is stopped and forgotten
 )

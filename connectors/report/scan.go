@@ -25,6 +25,8 @@ type Source struct {
 
 // Bounds of a report's memory.
 const (
+	// Limit (api): Rows of a report.
+	// Beyond (refusal): The report is refused, with the advice to narrow it.
 	maxRows      = 50_000
 	maxNameBytes = 8 << 20 // of the dimensions of all rows
 )

@@ -108,6 +108,9 @@ func (tx *txn) splitBatch() (members [][]byte, code string) {
 }
 
 // maxBatchBytes bounds a batch's members together with their copies of its defaults.
+//
+// Limit (events): The events of a batch, each with its copy of the batch's context.
+// Beyond (refusal): The batch is refused with `too_large`.
 const maxBatchBytes = 4 * MaxRecordBytes
 
 // maxVariantBytes bounds the variants of a batch, because a record's events must fit into one entry

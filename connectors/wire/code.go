@@ -146,35 +146,38 @@ const (
 const (
 	MaxRecordBytes = document.MaxRecordBytes
 	// Limit (events): Events in a batch, such as one Kafka record or EPCIS document.
-	// Beyond: The batch is refused with `batch_size_invalid`.
+	// Beyond (refusal): The batch is refused with `batch_size_invalid`.
 	MaxBatchEvents = 10_000
 	MaxDepth       = document.MaxDepth
 	MaxValues      = document.MaxValues
 	// Limit (events): A string.
-	// Beyond: The event is refused with `string_too_long`.
+	// Beyond (refusal): The event is refused with `string_too_long`.
 	MaxStringBytes = 1 << 10
 	// Limit (orders): Lines of an order, a sale or a return. The parts of bundles count as lines.
-	// Beyond: The event is refused with `too_many_lines`.
+	// Beyond (refusal): The event is refused with `too_many_lines`.
 	MaxLines = 8_000
 	// Limit (events): Fields of an event, and items of a list other than its lines.
-	// Beyond: The event is refused with `too_many_items`.
+	// Beyond (refusal): The event is refused with `too_many_items`.
 	MaxItems = 1_000
 	// Limit (events): Identifiers in one list of an event.
-	// Beyond: The event is refused with `too_many_items`.
+	// Beyond (refusal): The event is refused with `too_many_items`.
 	MaxIdentifiers = 64
 	// Limit (events): A quantity, positive or negative.
-	// Beyond: The event is refused with `quantity_absurd`.
+	// Beyond (refusal): The event is refused with `quantity_absurd`.
 	MaxQuantity = 1_000_000
 	// Limit (orders): The worth of an order, a sale or a return, in units of its currency.
-	// Beyond: The event is refused with `amount_absurd`.
+	// Beyond (refusal): The event is refused with `amount_absurd`.
 	MaxAmount = 10_000_000_000
 	// Limit (events): An integer that is no quantity.
-	// Beyond: The event is refused with `integer_invalid`.
+	// Beyond (refusal): The event is refused with `integer_invalid`.
 	MaxInteger = 1_000_000_000
 	MaxSignal  = 200 // dBm
 )
 
 // MaxTagBytes is twice the digits of the longest EPC. A stage would refuse a whole batch for a huge one.
+//
+// Limit (events): The code of a tag.
+// Beyond (refusal): The read is refused with `tag_invalid`.
 const MaxTagBytes = 256
 
 // TypeEmptyEPCIS is what an EPCIS document without events is counted as.

@@ -51,10 +51,10 @@ var (
 
 const (
 	// Limit (operators): Effects of one call of a handler, such as messages and timers.
-	// Beyond: The message fails with `too_many_emits`.
+	// Beyond (refusal): The message fails with `too_many_emits`.
 	maxEffects = 8192
 	// Limit (operators): Internal messages that cause each other in a row.
-	// Beyond: The message fails with `too_deep`.
+	// Beyond (refusal): The message fails with `too_deep`.
 	maxDepth      = 32
 	envelopeBytes = 4096 // reserved in an outbox row for all but the payload
 )

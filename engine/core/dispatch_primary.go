@@ -17,15 +17,15 @@ import (
 // Limits of an event's time, relative to log time.
 const (
 	// Limit (events): How far an event's `time` may be ahead of the leader's clock, except under the replay clock.
-	// Beyond: The event is refused with `clock_ahead`.
+	// Beyond (refusal): The event is refused with `clock_ahead`.
 	MaxClockAhead = 5 * state.Minute
 	// Limit (events): How far an event's `time` may be behind log time. Reference data and EPCIS events may be of any
 	// age.
-	// Beyond: The event is refused with `clock_behind`.
+	// Beyond (refusal): The event is refused with `clock_behind`.
 	maxClockBehind = 30 * state.Day
 	// Limit (events): How far an event's `time` may be behind log time under the replay clock, with the same
 	// exceptions.
-	// Beyond: The event is refused with `late`.
+	// Beyond (refusal): The event is refused with `late`.
 	maxEventAge = 31 * state.Day
 )
 

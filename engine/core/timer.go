@@ -86,6 +86,9 @@ const (
 	// index. The ports of operators are hashes.
 	portMeta = 0
 	// maxExpiredRows is how many rows of a table one expiry deletes.
+	//
+	// Limit (operators): Expired rows of one key and table that are deleted at once.
+	// Beyond (steps): The others follow.
 	maxExpiredRows = 1000
 )
 

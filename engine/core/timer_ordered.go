@@ -24,6 +24,9 @@ import (
 // a pass, so the clocks need no rows, and no announcement overtakes a result.
 
 // maxTimerSteps ends a chain of timers that set each other without time advancing.
+//
+// Limit (operators): Timers in event time that set each other while time stands still.
+// Beyond (refusal): The timer fails with `too_deep`.
 const maxTimerSteps = 10_000
 
 // orderedLag keeps a stage's clock just short of the watermark, at which events are still expected.

@@ -63,20 +63,20 @@ type Limits struct {
 // Defaults of [Limits] that users can run into.
 const (
 	// Limit (queues): Records that are fetched and not applied, per input partition.
-	// Beyond: Fetching pauses.
+	// Beyond (steps): Fetching pauses.
 	defaultBufferBytes = 2 << 20
 	// Limit (queues): Unacknowledged messages to other groups, per group.
-	// Beyond: The group stops reading Kafka, though events that it has already read still add messages. At four times
+	// Beyond (steps): The group stops reading Kafka, though events that it has already read still add messages. At four times
 	// as many all groups stop reading, and at ten times as many API requests wait.
 	defaultLaneMessages = 2_000
 	// Limit (queues): Queued messages from other groups, per group.
-	// Beyond: The group stops reading Kafka.
+	// Beyond (steps): The group stops reading Kafka.
 	defaultEntryBytes = 256 << 10
 	// Limit (queues): Queued API commands of a group, and likewise its queued messages from other groups.
-	// Beyond: Requests get 429 `overloaded`. Messages are dropped, and their senders send them again.
+	// Beyond (refusal): Requests get 429 `overloaded`. Messages are dropped, and their senders send them again.
 	defaultQueueBytes = 8 << 20
 	// Limit (queues): Records in a group's outbox.
-	// Beyond: Events and commands wait.
+	// Beyond (steps): Events and commands wait.
 	defaultOutboxRecords = 100_000
 )
 

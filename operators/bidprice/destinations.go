@@ -36,7 +36,8 @@ type Area struct {
 }
 
 const (
-	pole     = 90 * state.One
+	pole = 90 * state.One
+	// No limit: it is the resolution of the map, and every order counts in the nearest area.
 	maxAreas = 32
 	halfLife = 28 * state.Day
 	// minOrders is the smallest sample that the solver trusts.

@@ -38,9 +38,19 @@ const (
 	JourneyLifetime = event.MaxCreditWindow + openFor
 
 	// These bound the work for one event, and the size of a row.
-	maxJourneys  = 32 // of a customer
-	maxTouches   = 100
+
+	// Limit (credit): Identifiers of one customer whose touches and open sales are kept.
+	// Beyond (forgets credit_journeys): Those of the identifier that was used longest ago are dropped.
+	maxJourneys = 32 // of a customer
+	// Limit (credit): Touches of one identifier. Fewer fit if their names are long.
+	// Beyond (forgets credit_touches): The oldest are dropped, media before employees. The credit of the sales that they led to becomes
+	// final.
+	maxTouches = 100
+	// Limit (credit): Sales of one identifier whose credit late events can still change.
+	// Beyond (forgets credit_open_sales): The credit of the oldest becomes final.
 	maxOpenSales = 32
+	// Limit (credit): Efforts of employees for one identifier whose points can still change.
+	// Beyond (forgets credit_efforts): The points of the oldest become final.
 	maxEfforts   = 32
 	maxListBytes = 16 << 10 // of the names in each of the three lists
 )
@@ -93,6 +103,7 @@ func (u *Customer) Load(isMember func(key string) bool) {
 		stalest := slices.MinFunc(u.journeys, func(a, b *journey) int { return cmp.Compare(a.Used, b.Used) })
 		u.journeys = slices.DeleteFunc(u.journeys, func(j *journey) bool { return j == stalest })
 		u.Table.Delete(u.Context, stalest.key)
+		operators.CountForgotten(u.Context, "credit_journeys", 1)
 		u.closeSales(stalest.Touches)
 	}
 }
@@ -120,9 +131,13 @@ func (u *Customer) Save() {
 			continue
 		}
 		j.Sales = slices.DeleteFunc(j.Sales, func(s OpenSale) bool { return s.Time < oldest })
-		j.Sales = j.Sales[countSurplus(j.Sales, maxOpenSales, func(s *OpenSale) int { return len(s.Sale) + len(s.Seller) }):]
+		surplus := countSurplus(j.Sales, maxOpenSales, func(s *OpenSale) int { return len(s.Sale) + len(s.Seller) })
+		j.Sales = j.Sales[surplus:]
+		operators.CountForgotten(u.Context, "credit_open_sales", surplus)
 		j.Efforts = slices.DeleteFunc(j.Efforts, u.isSettled)
-		j.Efforts = j.Efforts[countSurplus(j.Efforts, maxEfforts, func(e *Effort) int { return len(e.Staff) + len(e.Department) + len(e.Sale) }):]
+		surplus = countSurplus(j.Efforts, maxEfforts, func(e *Effort) int { return len(e.Staff) + len(e.Department) + len(e.Sale) })
+		j.Efforts = j.Efforts[surplus:]
+		operators.CountForgotten(u.Context, "credit_efforts", surplus)
 		u.trimTouches(j, oldest-max(u.Policy.StaffWindow, u.Policy.MediaWindow))
 	}
 	for _, j := range u.journeys {
@@ -141,6 +156,7 @@ func (u *Customer) trimTouches(j *journey, oldest state.Time) {
 			if countSurplus(j.Touches, maxTouches, func(t *event.Touchpoint) int { return len(t.Names) * len(t.Names[0]) }) == 0 {
 				return
 			}
+			operators.CountForgotten(u.Context, "credit_touches", 1)
 			at = max(0, slices.IndexFunc(j.Touches, func(t event.Touchpoint) bool { return t.Role == event.CreditMedia }))
 		}
 		u.closeSales(j.Touches[at : at+1])

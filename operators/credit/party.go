@@ -116,6 +116,9 @@ func (ref Reference) findOriginator(r operators.Reader, e *event.SaleStated) Par
 }
 
 // maxFulfillers, with the bounds of touches, lets a sale fit into a row even with the longest names.
+//
+// Limit (credit): Locations that share the credit for fulfilling one sale.
+// Beyond (forgets credit_fulfillers): Those that sent most share it.
 const maxFulfillers = 16
 
 func (ref Reference) listFulfillers(r operators.Reader, e *event.SaleStated) (parties []Party) {
@@ -126,6 +129,7 @@ func (ref Reference) listFulfillers(r operators.Reader, e *event.SaleStated) (pa
 		}
 	}
 	slices.SortStableFunc(parties, func(a, b Party) int { return cmp.Compare(b.Weight, a.Weight) })
+	operators.CountForgotten(r, "credit_fulfillers", len(parties)-maxFulfillers)
 	return parties[:min(len(parties), maxFulfillers)]
 }
 

@@ -115,8 +115,13 @@ func (u *Customer) answerLedger(s *OpenSale) bool {
 
 // Bounds of the touches that count for one sale.
 const (
+	// Limit (credit): Employees who share the credit for assisting one sale, and likewise for its service.
+	// Beyond (forgets credit_helpers): The latest ones share it.
 	maxStaff = 4 // in each of their two roles
-	maxPath  = 16
+	// Limit (credit): Media on the path to one sale.
+	// Beyond (forgets credit_helpers): The first and the latest ones count.
+	maxPath = 16
+	// No limit: it is the rule that a referral earns credit for three generations.
 	maxChain = 3
 )
 
@@ -141,14 +146,18 @@ func (u *Customer) selectTouches(s *OpenSale) (selected []event.Touchpoint) {
 		switch {
 		case t.Role == event.CreditMedia:
 			if len(path) == 0 || path[len(path)-1].Names[0] != t.Names[0] {
+				operators.CountForgotten(u.Context, "credit_helpers", len(path)+1-maxPath)
 				path = append(path[:min(len(path), maxPath-1)], t) // a long path keeps its first step
 			}
 		case t.Role == event.CreditReferrer:
 			if t.Names = u.cutChain(t.Names); taken == 0 && len(t.Names) > 0 {
 				selected = append(selected, t)
 			}
-		case taken < maxStaff && !repeated && t.Names[0] != s.Seller:
+		case repeated || t.Names[0] == s.Seller:
+		case taken < maxStaff:
 			selected = append(selected, t)
+		default:
+			operators.CountForgotten(u.Context, "credit_helpers", 1)
 		}
 	}
 	selected = append(selected, path...)

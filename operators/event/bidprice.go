@@ -23,10 +23,10 @@ type BidPricePolicy struct {
 const (
 	MaxBidPrice = 1_000_000 * state.One
 	// Limit (stock): Bid prices in one `stock.valued`. Fewer fit if the locations have long names.
-	// Beyond: The event is refused with `bid_prices_invalid`.
+	// Beyond (refusal): The event is refused with `bid_prices_invalid`.
 	MaxBidPrices = 512
 	// Limit (stock): How far ahead the `until` of a `stock.valued` may be.
-	// Beyond: The event is refused with `bid_prices_invalid`.
+	// Beyond (refusal): The event is refused with `bid_prices_invalid`.
 	MaxBidPricesAhead = 365 * state.Day
 )
 

@@ -33,7 +33,7 @@ const CodeBundleInvalid = "bundle_invalid"
 // maxBundleDepth is how deep bundles may be nested.
 //
 // Limit (orders): Levels of bundles within bundles.
-// Beyond: The event is refused with `bundle_invalid`.
+// Beyond (refusal): The event is refused with `bundle_invalid`.
 const maxBundleDepth = 4
 
 // ResolveLines does what [CheckDecimals] does, and replaces each bundle by its parts. The first part keeps the

@@ -24,6 +24,9 @@ type Neighbour struct {
 }
 
 // MaxNeighbours bounds the neighbours of an SKU.
+//
+// Limit (reference): Neighbours of an SKU.
+// Beyond (refusal): The record is refused with `reference_invalid`.
 const MaxNeighbours = 50
 
 // OfferedItem is an SKU that an offer has named.

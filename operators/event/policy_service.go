@@ -27,11 +27,13 @@ type SkillGroup struct {
 const (
 	MaxContactTimeout = 4 * state.Hour
 	// Limit (customers): The capacity of a service agent.
-	// Beyond: The event is refused with `agent_invalid`.
+	// Beyond (refusal): The event is refused with `agent_invalid`.
 	MaxAgentCapacity = 200 // one call can fill an agent from the queue
 	// Limit (customers): Skills of a service agent, and skill groups in the `service` policy.
-	// Beyond: The event is refused with `agent_invalid`, or the policy with `policy_invalid`.
-	MaxSkillGroups  = 32
+	// Beyond (refusal): The event is refused with `agent_invalid`, or the policy with `policy_invalid`.
+	MaxSkillGroups = 32
+	// Limit (customers): The highest `max_waiting` that the `service` policy may set.
+	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	MaxWaitingLimit = 1_000_000
 )
 

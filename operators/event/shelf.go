@@ -139,6 +139,9 @@ const (
 )
 
 // MaxItemZones is in how many zones of a location one item is told apart.
+//
+// Limit (stores): Zones of a location in which one item is told apart. Twice as many of its counts are kept.
+// Beyond (forgets zone_counts): Tags in further zones count for the location as a whole. The oldest counts are dropped.
 const MaxItemZones = 64
 
 // AddTags adds tags to their zone in the list, or to the unnamed zone if the list is full.

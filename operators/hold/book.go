@@ -92,9 +92,15 @@ type Pointer struct {
 // Limits of a book.
 const (
 	// MaxClaims is how many claims can be open on one resource, beside those that share a row.
+	//
+	// Limit (stock): Open claims of orders on one SKU or capacity.
+	// Beyond (refusal): A further claim fails with `too_many_rows`.
 	MaxClaims = 1 << 20
 	// MaxAnswers is how many waiting claims one call answers, and from how
 	// many orders it takes reservations back.
+	//
+	// Limit (stock): Waiting claims that one event answers.
+	// Beyond (steps): A timer answers the others.
 	MaxAnswers = 256
 	// MaxGrantScan bounds the claims that one call scans for grants to repeat.
 	MaxGrantScan = 256

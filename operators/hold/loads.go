@@ -39,6 +39,7 @@ func (o *Capacity) reportLoad(c operators.Context, location string, before, now 
 func (o *Capacity) recordLoad(c operators.Context, e *event.ParcelsCounted) error {
 	page, isKept := placeset.FindLoadPage(int(e.Place))
 	if !isKept {
+		operators.CountForgotten(c, "place_loads", 1)
 		return nil
 	}
 	row := operators.RowNumber(uint64(page))

@@ -82,7 +82,7 @@ var onlineChannels = []string{"own_online", "marketplace", "social"}
 // MaxElsewhere bounds the alternative places in an alert.
 //
 // Limit (stock): Other places that an `out_of_stock` alert names.
-// Beyond: Further places are not listed.
+// Beyond (forgets alert_places): The emptiest places are not listed, but `elsewhere` includes their units.
 const MaxElsewhere = 16
 
 // otherStock is where an SKU is stocked. One claim may empty hundreds of shelves, whose alerts share it. Its zero value is not read yet.
@@ -110,6 +110,7 @@ func (tx *txn) alertOutOfStock(at hold.Place, here int64, asked *event.StockAske
 		return
 	}
 	slices.SortStableFunc(a.Places, func(x, y event.StockThere) int { return cmp.Compare(y.ATP, x.ATP) })
+	operators.CountForgotten(tx.c, "alert_places", len(a.Places)-MaxElsewhere)
 	a.Places = a.Places[:min(len(a.Places), MaxElsewhere)]
 	if asked != nil {
 		a.Staff = asked.Staff

@@ -126,6 +126,9 @@ func (tx *txn) wakeBackorders(q Backlog) {
 // Limits of restock notices.
 const (
 	// MaxWatchers bounds the subscribers of an SKU.
+	//
+	// Limit (stock): Customers who wait for the news that an SKU is back.
+	// Beyond (forgets stock_watchers): Further customers are not told.
 	MaxWatchers = 10_000
 	// WatchersKept is the lifetime of a subscription.
 	WatchersKept = 92 * state.Day
@@ -149,6 +152,8 @@ func (o *Operator) updateWatcher(c operators.Context, e *event.StockAwaited) err
 		o.Replenished.Emit(c, e.Customer, &event.StockReplenished{SKU: c.Key(), Already: true})
 	case o.watchers.Count(c) < MaxWatchers:
 		o.watchers.Set(c, e.Customer, Watcher{Since: c.LogTime()})
+	default:
+		operators.CountForgotten(c, "stock_watchers", 1)
 	}
 	return nil
 }

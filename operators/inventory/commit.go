@@ -340,6 +340,9 @@ func (o *Operator) reviewProduct(c operators.Context, e *event.ProductDescribed)
 }
 
 // maxRefreshed bounds the levels that one call refreshes.
+//
+// Limit (stock): Stock levels of one SKU that are published anew at once.
+// Beyond (steps): A timer publishes the others.
 const maxRefreshed = 256
 
 // refreshLevels commits the shelves whose ATP or safety stock a new policy or product has changed. It

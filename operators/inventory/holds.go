@@ -174,7 +174,8 @@ func markLowest(keys []int64, n int, kept []bool) {
 // MaxInbound is how many dated arrivals an answer names, the earliest first.
 //
 // Limit (orders): The earliest arrivals of an SKU that an order can wait for. A pickup in a large chain also knows as many at its store.
-// Beyond: A later arrival gives the order no date. A backorder is served all the same when the goods come.
+// Beyond (forgets later_arrivals): A later arrival gives the order no date. A backorder is served all the same when the goods come.
+// The metric counts the answers that reach the limit.
 const MaxInbound = 64
 
 // maxOverdue is how late goods may be and still count as dated supply.
@@ -222,6 +223,9 @@ func (o *Operator) listInbound(r operators.Reader, from state.Time) []event.Inbo
 		rows = append(rows, in)
 		return len(rows) < MaxInbound
 	})
+	if len(rows) == MaxInbound {
+		operators.CountForgotten(r, "later_arrivals", 1)
+	}
 	in := make([]event.Inbound, 0, len(rows))
 	for _, row := range rows {
 		in = append(in, o.describeInbound(r, row))

@@ -149,7 +149,7 @@ const (
 	// MaxShelves is how many locations and pools can hold an SKU.
 	//
 	// Limit (stock): Places that hold one SKU.
-	// Beyond: The event is refused with `too_many_rows`.
+	// Beyond (refusal): The event is refused with `too_many_rows`.
 	MaxShelves = 1 << 16
 	// MovementsKept is for how long after their arrival movements are kept;
 	// a count that is older than movements no longer kept is refused.
@@ -172,9 +172,12 @@ const (
 	// MaxTransfers is how many transfers of an SKU are known at a time.
 	//
 	// Limit (stock): Transfers of one SKU that are known at a time.
-	// Beyond: The event is refused with `too_many_rows`.
+	// Beyond (refusal): The event is refused with `too_many_rows`.
 	MaxTransfers = 1 << 16
 	// MaxBackorders is how many order lines can wait for an SKU.
+	//
+	// Limit (stock): Order lines that wait for one SKU.
+	// Beyond (refusal): A further backorder fails with `too_many_rows`.
 	MaxBackorders = 1 << 20
 	// WokenKept is how long a woken backorder keeps its turn.
 	WokenKept = state.Day

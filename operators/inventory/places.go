@@ -19,7 +19,7 @@ const (
 	// MaxNearest bounds [StockQuestion.Limit].
 	//
 	// Limit (api): The nearest places that one lookup of stock asks for.
-	// Beyond: The request is refused with `bad_parameter`.
+	// Beyond (refusal): The request is refused with `bad_parameter`.
 	MaxNearest = 100
 	// pageShelves are read for one page.
 	pageShelves = 48
@@ -141,6 +141,9 @@ func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) Stoc
 }
 
 // MaxUnmet is how many days and locations of unmet demand an answer lists.
+//
+// Limit (api): Days and locations of unmet demand in a lookup of stock.
+// Beyond (steps): The lookup has the latest days, and the report `unmet-demand` has all.
 const MaxUnmet = 100
 
 // listUnmet returns the latest days, each by location. A table can be read only forwards, and a chain may have a row for each

@@ -98,6 +98,8 @@ func (o *Operator) answerLedger(r operators.Reader, q *LedgerQuestion) (*LedgerA
 }
 
 // MaxNear is how many places an answer to a customer names.
+//
+// No limit: the answer is about the nearest places.
 const MaxNear = 8
 
 func (o *Operator) answerStockRequest(c operators.Context, e *event.StockRequested) error {

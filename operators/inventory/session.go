@@ -209,6 +209,7 @@ func (v *comparison) recordSession(e *event.ItemCounted, gaps []int64) {
 		}
 		v.Counts = append(v.Counts, ZoneCount{Seen: z, Ended: s.Ended, Left: left})
 	}
+	operators.CountForgotten(v.tx.c, "zone_counts", len(v.Counts)-2*event.MaxItemZones)
 	v.Counts = v.Counts[max(0, len(v.Counts)-2*event.MaxItemZones):]
 	if len(s.Zones) == 0 {
 		v.FullyCounted = s.Ended

@@ -22,6 +22,7 @@ type shelfStore struct {
 type Shelves struct{ List []*Shelf }
 
 const (
+	// No limit: more shelves get rows of their own.
 	maxFewShelves   = 16
 	maxFewNameBytes = 1 << 10 // of the names in one of them
 )

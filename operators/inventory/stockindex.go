@@ -58,6 +58,7 @@ type Unnumbered struct {
 
 const (
 	// maxUnindexed is how many shelves an SKU may have without an index. Listing as many costs an order about what a search does.
+	// No limit: more shelves get an index.
 	maxUnindexed = 64
 	// stepShelves are read by one step of the building, and of all other work that must see every shelf.
 	stepShelves      = 128

@@ -24,6 +24,7 @@ const (
 	placesPerPage = 64
 	wordsPerPage  = placesPerPage / 64
 	entryBytes    = 4
+	// No limit: the pages have room for all numbered places.
 	maxStockPages = placeset.MaxNumbered / placesPerPage
 )
 

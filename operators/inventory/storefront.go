@@ -13,7 +13,7 @@ import (
 // MaxAskedLocations bounds the locations of an [AvailabilityQuestion].
 //
 // Limit (api): SKUs, and locations, of one request for availability.
-// Beyond: The request is refused with `bad_parameter`.
+// Beyond (refusal): The request is refused with `bad_parameter`.
 const MaxAskedLocations = 100
 
 // AvailabilityQuestion ("stocked") asks for an SKU's ATP in a location group, or at some locations. With neither it is about all.

@@ -31,7 +31,7 @@ const (
 	// MaxSupplierOrders is how many supplier orders of an SKU are known at a time, counted once for each location.
 	//
 	// Limit (stock): Supplier orders of one SKU that are known at a time, counted once for each location.
-	// Beyond: The event is refused with `too_many_rows`.
+	// Beyond (refusal): The event is refused with `too_many_rows`.
 	MaxSupplierOrders = 1 << 16
 	// SupplierOrderKept is how long one is known after its last event, and after goods that it awaits were due.
 	//
@@ -41,7 +41,7 @@ const (
 	// maxLeadTime keeps a mistyped year from being supply for ever.
 	//
 	// Limit (stock): How long after its `time` a supplier order may arrive.
-	// Beyond: The event is refused with `arrives_invalid`.
+	// Beyond (refusal): The event is refused with `arrives_invalid`.
 	maxLeadTime = 3 * 365 * state.Day
 )
 

@@ -164,6 +164,7 @@ type Allocation struct {
 }
 
 // maxResources bounds the SKUs and capacities of one attempt.
+// No limit: no accepted order has more.
 const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.
@@ -182,7 +183,7 @@ const (
 // say because it predates the cluster.
 const (
 	// Limit (orders): How long an event other than a return waits for its order to arrive.
-	// Beyond: The event is refused with `order_unknown`.
+	// Beyond (refusal): The event is refused with `order_unknown`.
 	OrphanTimeout       = 7 * state.Day
 	OrphanReturnTimeout = state.Hour
 )
@@ -190,7 +191,7 @@ const (
 // WaitLifetime is how long a backorder without a promise date waits.
 //
 // Limit (orders): How long a backorder without a promise date waits.
-// Beyond: Its units are decided once more, and may not wait again.
+// Beyond (refusal): Its units are decided once more, and may not wait again.
 const WaitLifetime = 92 * state.Day
 
 // MaxRounds bounds the rounds of an attempt.

@@ -191,6 +191,7 @@ func (a *attempt) choosePlan() *sourcing.Choice {
 // explainPlan returns the facts of a choice, which its decision will keep.
 func (a *attempt) explainPlan(w *explanation.Writer, result *sourcing.Choice) []byte {
 	a.explained, a.compared = true, result.Compared
+	explanation.CountOmissions(a.c, &a.market, result)
 	return w.WritePlan(&a.market, result)
 }
 

@@ -6,6 +6,7 @@ import "anabranch.dev/operators/event"
 // emptied shelf or a late cancellation. It is still valid from any place where the line had units.
 
 // maxFormer is how many former places of a line are kept.
+// No limit: a shipment from an earlier one is taken like any other from where nothing is reserved.
 const maxFormer = 8
 
 // addFormer records where reservations ended.

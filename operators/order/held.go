@@ -16,6 +16,9 @@ import (
 // could take them, and a refused claim falls back on them.
 
 // maxHeldLines bounds an order whose attempt has held units, since each may cost its decision a second message.
+//
+// Limit (orders): Lines of an order that takes a reservation over, or keeps its units while it is decided again.
+// Beyond (refusal): The order is refused with `too_many_lines`. An edit says that it was not decided again.
 const maxHeldLines = 2_000
 
 // maxHeldBytes bounds the parts of a line that an attempt holds. Its [Demand] has each twice: as held, and as kept.

@@ -100,7 +100,7 @@ const (
 	// maxParked bounds the events that wait for one order.
 	//
 	// Limit (orders): Events that wait for one order.
-	// Beyond: A further event is refused with `too_many_parked`.
+	// Beyond (refusal): A further event is refused with `too_many_parked`.
 	maxParked = 256
 	// parkedLines is how many lines a parked row holds.
 	parkedLines = 256

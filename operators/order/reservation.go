@@ -20,7 +20,7 @@ const ReservationPrefix = "reservation/"
 const (
 	maxReservationBytes = event.MaxText - len(ReservationPrefix)
 	// Limit (orders): How long after its `time` a reservation may expire.
-	// Beyond: The event is refused with `expiry_invalid`.
+	// Beyond (refusal): The event is refused with `expiry_invalid`.
 	maxReservationTime = 365 * state.Day
 )
 

@@ -38,7 +38,7 @@ type Search struct {
 // maxStepOffers makes a search pause before its next question to the SKUs, if it would ask too much at once.
 //
 // Limit (orders): Places times SKUs that an order of a large chain asks about in one commit, unless its first question has more.
-// Beyond: The order goes on a millisecond later, so that others can pass.
+// Beyond (steps): The order goes on a millisecond later, so that others can pass.
 const maxStepOffers = 1024
 
 // beginSearch follows the first answers of the SKUs.

@@ -19,7 +19,7 @@ const CodeSubstituteInvalid = "substitute_invalid"
 const (
 	reasonSubstituted = "substituted"
 	// Limit (orders): Substitutes in one event.
-	// Beyond: The event is refused with `substitute_invalid`.
+	// Beyond (refusal): The event is refused with `substitute_invalid`.
 	maxSubstitutes = 32 // fit into a parked row, even with the longest SKUs
 )
 

@@ -20,6 +20,7 @@ type Totals struct {
 }
 
 // maxOutcomes bounds the outcomes of a currency; [event.TotalsAdded] names nine.
+// No limit: no event can add one.
 const maxOutcomes = 32
 
 // TotalsQuestion asks for a currency's totals.

@@ -15,6 +15,9 @@ type LoadPage struct {
 const (
 	placesPerLoadPage = 256
 	// MaxLoadPages is as many pages as an order can keep in one row. Later places count as idle.
+	//
+	// Limit (orders, times 256): Locations whose load a search knows before it asks them.
+	// Beyond (forgets place_loads): Further locations count as idle until they are asked.
 	MaxLoadPages = 96
 )
 

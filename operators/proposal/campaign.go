@@ -39,6 +39,9 @@ const (
 	walkProducts = 256
 	walkPause    = 100 * state.Millisecond
 	// maxCampaigns is how many running campaigns count for an SKU.
+	//
+	// Limit (reports): Running campaigns that count in the review of one SKU.
+	// Beyond (forgets review_campaigns): Those that end last are left out.
 	maxCampaigns = 32
 )
 
@@ -109,6 +112,7 @@ func (tx *txn) listCampaigns() (running []*event.Campaign) {
 		return true
 	})
 	slices.SortStableFunc(running, func(a, b *event.Campaign) int { return cmp.Compare(a.Until, b.Until) })
+	operators.CountForgotten(tx.c, "review_campaigns", len(running)-maxCampaigns)
 	return running[:min(len(running), maxCampaigns)]
 }
 

@@ -36,7 +36,9 @@ type Nearest struct {
 
 const (
 	maxCatchmentMetres = 100_000
-	maxTerms           = 1 << 16 // of a store; further ones wait until some expire
+	// Limit (reports): Search terms without results that are counted for one store's assortment.
+	// Beyond (forgets search_terms): Further terms are not counted until others expire.
+	maxTerms = 1 << 16
 )
 
 func isStore(l *event.Location) bool { return l.Kind == "store" }
@@ -95,7 +97,11 @@ func (o *Catchment) countSearch(c operators.Context, store, query string) error 
 	term := event.NormaliseQuery(query)
 	key := operators.RowNumber(event.HashContent(nil, term))
 	d, known := o.searches.Get(c, key)
-	if term == "" || !known && o.searches.Count(c) >= maxTerms {
+	if term == "" {
+		return nil
+	}
+	if !known && o.searches.Count(c) >= maxTerms {
+		operators.CountForgotten(c, "search_terms", 1)
 		return nil
 	}
 	if d.addDemand(c, DailyDemand{Searched: 1}, readPolicy(c, o.Policies).MinDemand) {

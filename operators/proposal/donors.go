@@ -27,6 +27,8 @@ type Earmarked struct {
 
 // Bounds of one round. The bytes matter only if names are very long.
 const (
+	// Limit (reports): Places of a large chain that one round of a review refills.
+	// Beyond (steps): The less urgent ones follow in further rounds.
 	maxNeedy      = 32
 	maxNeedyBytes = 8 << 10
 	maxDonorBytes = 32 << 10

@@ -52,6 +52,8 @@ type Operator struct {
 }
 
 // maxPlaces is as many as the stock of an SKU can have.
+//
+// No limit: the inventory has refused further places.
 const maxPlaces = inventory.MaxShelves
 
 // Head holds an SKU's schedule and the conditions that concern all its places.

@@ -26,6 +26,9 @@ type Bestsellers struct {
 
 const (
 	// BestsellerCounters is how many SKUs of a category are counted.
+	//
+	// Limit (reports): SKUs of a category whose sales are counted to find its bestsellers.
+	// Beyond (forgets bestseller_counters): A further SKU takes over the lowest count.
 	BestsellerCounters = 64
 	// BestsellersNamed is how many are broadcast.
 	BestsellersNamed = 16
@@ -54,13 +57,13 @@ func (o *Bestsellers) countSale(c operators.Context, e *event.ItemSold) error {
 	sale := event.Seller{SKU: e.SKU, Units: state.Decimal(min(max(1, e.Units), event.MaxQuantity)) * state.One}
 	switch day := int64(c.LogTime() / state.Day); {
 	case day > counts.Day:
-		counts.foldSales()
+		counts.foldSales(c)
 		counts.decayTo(day)
-		counts.addUnits(sale)
+		counts.addUnits(c, sale)
 		slices.SortStableFunc(counts.Items, compareSellers) // rounding has made ties
 	case c.Level() < feature.PendingSales || len(counts.Sales) == maxSales:
-		counts.foldSales()
-		counts.addUnits(sale)
+		counts.foldSales(c)
+		counts.addUnits(c, sale)
 	default: // in place: the row that this replaces ends before it
 		counts.Sales = append(slices.Grow(counts.Sales, maxSales-len(counts.Sales)), sale)
 	}
@@ -73,10 +76,10 @@ func (o *Bestsellers) countSale(c operators.Context, e *event.ItemSold) error {
 }
 
 // foldSales counts the sales in a copy of Items, which the stored row shares.
-func (c *BestsellerCounts) foldSales() {
+func (c *BestsellerCounts) foldSales(r operators.Reader) {
 	c.Items = slices.Clone(c.Items)
 	for _, sale := range c.Sales {
-		c.addUnits(sale)
+		c.addUnits(r, sale)
 	}
 	c.Sales = nil
 }
@@ -89,7 +92,7 @@ func (c *BestsellerCounts) decayTo(day int64) {
 	c.Day = day
 }
 
-func (c *BestsellerCounts) addUnits(sale event.Seller) {
+func (c *BestsellerCounts) addUnits(r operators.Reader, sale event.Seller) {
 	sku, units := sale.SKU, sale.Units
 	i := slices.IndexFunc(c.Items, func(s event.Seller) bool { return s.SKU == sku })
 	switch {
@@ -98,6 +101,7 @@ func (c *BestsellerCounts) addUnits(sale event.Seller) {
 	case len(c.Items) < BestsellerCounters:
 		i, c.Items = len(c.Items), append(c.Items, event.Seller{SKU: sku, Units: units})
 	default:
+		operators.CountForgotten(r, "bestseller_counters", 1)
 		i = len(c.Items) - 1
 		c.Items[i] = event.Seller{SKU: sku, Units: c.Items[i].Units + units}
 	}
@@ -115,7 +119,7 @@ func compareSellers(a, b event.Seller) int {
 
 func (o *Bestsellers) publishRanking(c operators.Context, _ string) error {
 	counts, _ := o.counts.Get(c, "")
-	counts.foldSales()
+	counts.foldSales(c)
 	counts.Pending = false
 	o.counts.Set(c, "", counts)
 	o.Bestsellers.Publish(c, c.Key(), event.Bestsellers{Category: c.Key(), Items: counts.Items[:min(len(counts.Items), BestsellersNamed)]})

@@ -20,7 +20,7 @@ func (o *Operator) updateService(c operators.Context, e *event.DeliveryService) 
 }
 
 // Limit (reference, days): The time in transit of a delivery service.
-// Beyond: The record is refused with `reference_invalid`.
+// Beyond (refusal): The record is refused with `reference_invalid`.
 const maxTransitDays = 365
 
 func checkService(e *event.DeliveryService, zones *TimeZones) error {

@@ -18,7 +18,7 @@ var weekdays = [...]string{"thu", "fri", "sat", "sun", "mon", "tue", "wed"}
 // maxClosed bounds a list of closed days.
 //
 // Limit (reference): Closed days in one record.
-// Beyond: The record is refused with `reference_invalid`.
+// Beyond (refusal): The record is refused with `reference_invalid`.
 const maxClosed = 400
 
 // FormatDay writes a local day as 2026-11-20.

@@ -28,7 +28,9 @@ type Level struct {
 
 const (
 	// Unheard stands for the strength of a beacon that is not heard.
-	Unheard   = -90 * state.One
+	Unheard = -90 * state.One
+	// Limit (reference): Spots times beacons of a survey.
+	// Beyond (refusal): The record is refused with `reference_invalid`.
 	maxLevels = 8192 // spots times beacons
 )
 

@@ -18,13 +18,13 @@ const CodeInvalid = "reference_invalid"
 // Limits of a location.
 const (
 	// Limit (reference): Pools of a location.
-	// Beyond: The record is refused with `reference_invalid`.
+	// Beyond (refusal): The record is refused with `reference_invalid`.
 	maxPools    = 64
 	maxCapacity = 1_000_000
 	maxCost     = 1_000_000 * state.One
 	maxHandling = 500 * state.One // times the units of an order it must not overflow
 	// Limit (reference): An employee's own devices and cards, and the GLNs of a location.
-	// Beyond: The record is refused with `reference_invalid`.
+	// Beyond (refusal): The record is refused with `reference_invalid`.
 	maxOwn    = 64
 	maxRadius = 1_000_000       // metres
 	maxSignal = 200 * state.One // dBm below zero
@@ -101,7 +101,7 @@ func checkProduct(e *event.Product) error {
 // maxParts bounds the parts that a bundle lists.
 //
 // Limit (reference): Parts that a bundle lists.
-// Beyond: The record is refused with `reference_invalid`.
+// Beyond (refusal): The record is refused with `reference_invalid`.
 const maxParts = 64
 
 func checkParts(e *event.Product) error {

@@ -16,6 +16,8 @@ type Unknown struct {
 }
 
 const (
+	// Limit (stores): Counts of an unknown GTIN that wait for its product.
+	// Beyond (forgets waiting_counts): The oldest is dropped.
 	maxWaitingCounts = 4
 	// joinPause is how often unknown GTINs are looked up, as a stage can't observe a broadcast.
 	joinPause = 5 * state.Second
@@ -68,6 +70,7 @@ func (o *Operator) listUnknown(c operators.Context, gtin string, count *event.It
 			return !slices.ContainsFunc(old.Zones, func(z event.ZoneTags) bool { return !count.Scope.CoversZone(z.Zone) })
 		})
 		if len(count.Zones) > 0 {
+			operators.CountForgotten(c, "waiting_counts", len(u.Counts)+1-maxWaitingCounts)
 			u.Counts = append(u.Counts[max(0, len(u.Counts)+1-maxWaitingCounts):], *count)
 		}
 	}

@@ -117,7 +117,7 @@ type Question struct {
 const (
 	DefaultLimit = 100
 	// Limit (api): Items on a page of a shelf or a count.
-	// Beyond: A larger `limit` gets 422 `bad_parameter`.
+	// Beyond (refusal): A larger `limit` gets 422 `bad_parameter`.
 	MaxLimit = 1000
 )
 

@@ -66,6 +66,9 @@ const (
 	// tagsKept outlasts the longest session by far.
 	tagsKept = 7 * state.Day
 	// maxNameBytes bounds a session's zones and readers together; the zones go to every SKU.
+	//
+	// Limit (stores): The names of the zones and readers of a count session.
+	// Beyond (refusal): The session is refused.
 	maxNameBytes = 4 << 10
 )
 

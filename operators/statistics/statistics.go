@@ -35,8 +35,10 @@ const (
 	DaysKept = 400
 	// Limit (retention, days): The daily sums of search terms.
 	// Beyond: Reports leave out the day.
-	SearchDaysKept = 92     // shorter, since people may type anything
-	MaxSums        = 20_000 // of one key, beyond which further details become [Other]
+	SearchDaysKept = 92 // shorter, since people may type anything
+	// Limit (reports): Different details, such as SKUs or search terms, in the sums of one subject, location and day.
+	// Beyond (forgets report_details): Further ones are summed as `(other)`.
+	MaxSums = 20_000 // of one key, beyond which further details become [Other]
 )
 
 // Other stands for the details that found no room.
@@ -86,6 +88,7 @@ func (o *Operator) addItems(c operators.Context, e *event.StatisticAdded) error 
 func addSum(c operators.Context, table operators.Table[Sum], s Sum) {
 	row := s.rowKey()
 	if table.Count(c) >= MaxSums && table.Stored(c, row) == nil {
+		operators.CountForgotten(c, "report_details", 1)
 		x := &s.Statistic
 		s.SKU, s.Brand, s.Category, x.Kind, x.Reason, x.Term = Other, Other, Other, Other, Other, Other
 		row = s.rowKey()

@@ -56,8 +56,12 @@ const (
 const (
 	// A list compares so many proposals for each item that it may have, or the minimum.
 	candidatesPerItem = 20
-	minCandidates     = 1000
+	// Limit (reports): Proposals that a worklist compares, or 20 for each item that it may have if that is more.
+	// Beyond (steps): It compares those with the highest stakes, and counts the others under `left_out`. They move up as items are answered.
+	minCandidates = 1000
 
+	// Limit (reports): Lines of one combined transfer on a worklist.
+	// Beyond (steps): The worklist counts the others under `left_out`. They move up as lines are answered.
 	maxBundleLines = 100
 	maxListBytes   = 512 << 10 // see estimateBytes
 )

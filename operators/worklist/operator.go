@@ -37,6 +37,8 @@ type Operator struct {
 	worklistQuery operators.Query[operators.NoQuestion, Worklist] `name:"worklist" call:"queryWorklist" route:"/v1/worklists/{location}" help:"What a place should do today, the most money first; head-office has the prices"`
 }
 
+// Limit (reports): Open proposals of one location.
+// Beyond (refusal): A further one fails with `too_many_rows`.
 const maxProposals = 1 << 24
 
 // Head holds a location's schedule and counts.

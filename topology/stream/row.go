@@ -9,6 +9,9 @@ import (
 )
 
 // maxRows bounds the open windows or waiting events of one key.
+//
+// Limit (operators): Open windows, or waiting events, of one key of a stream.
+// Beyond (refusal): The message fails with `too_many_rows`.
 const maxRows = 1 << 20
 
 // formatKey returns a row key that sorts as n does. It is text, as dead letters show timers' ids.

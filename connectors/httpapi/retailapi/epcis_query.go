@@ -64,9 +64,11 @@ type queryDocument struct {
 
 const (
 	// Limit (api): EPCIS events on a page.
-	// Beyond: A larger `perPage` is lowered to this.
+	// Beyond (steps): A larger `perPage` is lowered to this, and the next page has the rest.
 	maxPageEvents = 1_000
-	maxPageBytes  = 8 << 20
+	// Limit (api): A page of EPCIS events.
+	// Beyond (steps): The next page has the rest.
+	maxPageBytes = 8 << 20
 )
 
 // eventSearch collects one page of events.

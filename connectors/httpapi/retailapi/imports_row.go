@@ -44,7 +44,7 @@ const (
 // maxOpenParts bounds the places of one line, so that it fits into its row.
 //
 // Limit (api): Places at which one line of an imported order is reserved or shipped.
-// Beyond: The row is refused with `open_line_invalid`.
+// Beyond (refusal): The row is refused with `open_line_invalid`.
 const maxOpenParts = 32
 
 func (r *pastRow) refuse(code, detail string) *pastRow {

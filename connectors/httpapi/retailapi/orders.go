@@ -117,5 +117,5 @@ func (b *orderBody) Resolve(ctx huma.Context) []error {
 }
 
 // Limit (api): The `Idempotency-Key` of an order.
-// Beyond: The request gets 400 `idempotency_key_missing`.
+// Beyond (refusal): The request gets 400 `idempotency_key_missing`.
 const maxKeyBytes = 255

@@ -34,6 +34,8 @@ type analyticsEvent struct {
 type rawIdentifier struct{ typ, value string }
 
 const (
+	// Limit (events): Products in one event of an analytics tool.
+	// Beyond (refusal): The event is refused with `too_many_items`.
 	maxSubjects = 100
 	linkType    = "identity.linked"
 

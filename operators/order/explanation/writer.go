@@ -2,6 +2,7 @@ package explanation
 
 import (
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 )
@@ -9,8 +10,9 @@ import (
 // Limits of an explanation.
 const (
 	// Limit (orders): Places in the explanation of a decision.
-	// Beyond: Further places are not listed.
+	// Beyond (forgets explained_places): Places that were neither chosen nor compared are left out first.
 	maxExplainedPlaces = 32 // of a decision
+	// No limit: the explanation says how many offers there were.
 	maxExplainedOffers = 16 // of a line
 	maxExplainedBytes  = 1_700
 )
@@ -51,6 +53,15 @@ func (w *Writer) WritePlan(m *sourcing.Market, result *sourcing.Choice) []byte {
 		f.writeOpportunity(result, listed, m.Decimals)
 	}
 	return f.b
+}
+
+// CountOmissions counts what the bounds of the search and of the explanation have left out of a choice.
+func CountOmissions(r operators.Reader, m *sourcing.Market, result *sourcing.Choice) {
+	operators.CountForgotten(r, "explained_places", len(m.Places)-maxExplainedPlaces)
+	isExact := result.Suppliers <= sourcing.MaxCandidates || m.Decimals == 0 && m.Wanted <= sourcing.MaxExactUnits
+	if !isExact && len(result.Best.Places) > 1 {
+		operators.CountForgotten(r, "uncompared_splits", 1)
+	}
 }
 
 // listPlaces picks the places to explain: those chosen, then the other candidates, then the rest.

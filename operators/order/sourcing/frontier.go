@@ -56,7 +56,7 @@ type Step struct {
 // MaxSuppliers bounds the places that stay in the market of a search from step to step. A line keeps all its parts in one row.
 //
 // Limit (orders): Locations that one decision in a large chain takes goods from. A reservation has half as many. Long names, large counts and several pools at each make it fewer.
-// Beyond: The order gets what the fullest locations have, and the decision's reason says that it needs more places.
+// Beyond (refusal): The order gets what the fullest locations have, and the decision's reason says that it needs more places.
 const MaxSuppliers = 1000
 
 // The room of a market is a weight: that of a place is about the bytes of its part in such a row.

@@ -10,7 +10,7 @@ import (
 // MaxExactUnits is how many units an order may have for its best split to be found among any number of places.
 //
 // Limit (orders): Units of an order whose split is always the cheapest that there is.
-// Beyond: The order still gets as many units as all places together have, and no single place could send them for less. Another split may be cheaper.
+// Beyond (forgets uncompared_splits): The order still gets as many units as all places together have, and no single place could send them for less. Another split may be cheaper.
 const MaxExactUnits = 4
 
 // partition finds the best plan for a few whole units.

@@ -25,11 +25,14 @@ type search struct {
 // Bounds of the choice.
 const (
 	// Limit (orders): Places whose sets of up to three are all compared.
-	// Beyond: The places that fill most of the order alone are taken, and among equals the cheapest.
-	MaxCandidates = 16            // places whose sets are compared exhaustively
-	maxKeptPlans  = MaxCandidates // compared plans that are kept for the explanation
+	// Beyond (forgets uncompared_splits): The places that fill most of the order alone are taken, and among equals the cheapest.
+	// The metric counts the orders that are split in this way.
+	MaxCandidates = 16 // places whose sets are compared exhaustively
+	// No limit: the explanation says how many plans were compared.
+	maxKeptPlans = MaxCandidates // compared plans that are kept for the explanation
 	// MaxPlaces are kept of a market without a search: those that cover most of the order, and among equals the nearest.
 	// From feature.PlaceSearch on, an order with more begins a search instead.
+	// No limit: the search considers the others.
 	MaxPlaces = 512
 )
 

@@ -106,6 +106,10 @@ const (
 	maxContentDays = 365 // as long as a case is kept
 
 	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].
+	//
+	// Limit (orders, times 64): Lines of all the sales with one receipt number that are kept for returns.
+	// Beyond (forgets past_receipts): The sale is refused with `too_many_rows`. From half as many on, the lines of imported past sales are
+	// not kept.
 	maxContentRows = 13 * event.MaxLines / contentLines
 )
 

@@ -80,6 +80,9 @@ func IsSameContent(a, b uint64) bool { return a == b || a|PlaceBits == b || a ==
 
 // MaxImportMarks bounds the imported documents of one order or receipt number. Each leaves a [Document] that is
 // kept for good, because an import may be repeated after all else has expired.
+//
+// Limit (orders): Imported documents of one order or receipt number.
+// Beyond (refusal): The row is refused with `too_many_rows`.
 const MaxImportMarks = 1 << 16
 
 // NameImportMark returns the row that marks a cancellation, shipment or return as imported.

@@ -16,7 +16,7 @@ import (
 // MaxImportRows bounds a batch.
 //
 // Limit (api): Rows in one request of an import.
-// Beyond: The request gets 422 `wrong_type`.
+// Beyond (refusal): The request gets 422 `wrong_type`.
 const MaxImportRows = 5_000
 
 // ImportBatch is the body of an import's request.
