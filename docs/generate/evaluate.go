@@ -67,8 +67,25 @@ func (e *evaluator) evaluateExpression(c declaredConstant, expr ast.Expr) (typed
 		}
 	case *ast.BinaryExpr:
 		return e.evaluateBinary(c, x)
+	case *ast.CallExpr:
+		if types.ExprString(x.Fun) == "max" {
+			return e.evaluateMax(c, x.Args)
+		}
 	}
 	return typedValue{}, fmt.Errorf("cannot evaluate %s: use literals, operators and constants of this module", types.ExprString(expr))
+}
+
+func (e *evaluator) evaluateMax(c declaredConstant, args []ast.Expr) (greatest typedValue, _ error) {
+	for i, arg := range args {
+		v, err := e.evaluateExpression(c, arg)
+		if err != nil {
+			return v, err
+		}
+		if i == 0 || constant.Compare(v.Value, token.GTR, greatest.Value) {
+			greatest = v
+		}
+	}
+	return greatest, nil
 }
 
 func (e *evaluator) evaluateBinary(c declaredConstant, x *ast.BinaryExpr) (typedValue, error) {

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"go/constant"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +16,13 @@ const limitsIntro = `# Limits
 This page lists the built-in limits that you can run into, such as maximum sizes, counts and retention periods, and what happens beyond each.
 An event from Kafka that is refused becomes a [dead letter](topics/dead-letters.md), and a request to the API gets an error. [Codes](codes.md) explains both.
 The limits that you can change are in the [configuration](configuration.md) and in the [policies](policies.md).
+
+A limit is of one of three kinds:
+
+- **Refusal**: the sender gets an error or a dead letter, or the answer says what was not done.
+- **Steps**: nothing is lost. The rest follows in a later step or page, or its source has to wait.
+- **Forgets**: what matters least is dropped or left out. The [metric](metrics.md) ` + "`anabranch_core_forgotten_total`" + ` counts it,
+  with the name in the table as its label ` + "`limit`" + `. What a lookup leaves out is not counted.
 `
 
 // A limitSection has the limits whose mark names its subject, as in "Limit (orders): Lines of an order."
@@ -27,8 +36,11 @@ var limitSections = []limitSection{
 	{"api", "Requests to the API", "The [OpenAPI document](../openapi.json) gives the page size of every list."},
 	{"orders", "Orders and sourcing", ""},
 	{"stock", "Stock", ""},
+	{"stores", "Tags, gates and counts", ""},
 	{"reference", "Reference data", ""},
 	{"customers", "Customers and service", ""},
+	{"credit", "Credit", ""},
+	{"reports", "Reports and proposals", ""},
 	{"policies", "Policies", ""},
 	{"operators", "Operators", "These limits hold for the built-in operators and for your own. A message that fails changes nothing."},
 	{"queues", "Queues", "A full queue slows down its source; this is back-pressure. [Memory and disk](resources.md) says what a node needs in all."},
@@ -37,7 +49,7 @@ var limitSections = []limitSection{
 
 // renderLimits writes limits.md from the constants that have the marks "Limit" and "Beyond".
 func renderLimits(src source) (map[string]string, error) {
-	constants, err := findConstants(src.root, "// Limit (", "// Beyond:")
+	constants, err := findLimits(src.root)
 	if err != nil {
 		return nil, err
 	}
@@ -51,13 +63,33 @@ func renderLimits(src source) (map[string]string, error) {
 		if s.intro != "" {
 			page += "\n" + s.intro + "\n"
 		}
-		columns := []string{"What", "Limit", "Beyond it"}
+		columns := []string{"What", "Limit", "Kind", "Beyond it"}
 		if s.subject == subjectRetention {
 			columns = []string{"Data", "Kept for", "Afterwards"}
 		}
 		page += "\n" + formatTableHead(columns...) + strings.Join(rows[s.subject], "")
 	}
 	return map[string]string{"limits.md": page}, nil
+}
+
+func findLimits(root string) ([]declaredConstant, error) {
+	return findConstants(root, "// Limit (", "// Beyond:", "// Beyond (")
+}
+
+// forgetting matches the kind of a limit that forgets, and the name under which it counts.
+var forgetting = regexp.MustCompile(`^forgets ([a-z]+(?:_[a-z]+)*)$`)
+
+// formatKind returns the cell for the argument of a mark "Beyond".
+func formatKind(kind string) (string, error) {
+	switch m := forgetting.FindStringSubmatch(kind); {
+	case m != nil:
+		return "Forgets `" + m[1] + "`", nil
+	case kind == "refusal":
+		return "Refusal", nil
+	case kind == "steps":
+		return "Steps", nil
+	}
+	return "", errors.New(`needs a kind: "Beyond (refusal):", "Beyond (steps):" or "Beyond (forgets label_of_the_metric):"`)
 }
 
 // collectLimitRows returns the rows by subject.
@@ -70,7 +102,7 @@ func collectLimitRows(constants []declaredConstant, values *evaluator) (map[stri
 			continue
 		}
 		if limit.text == "" || beyond.text == "" {
-			return nil, fmt.Errorf(`%s needs both "Limit (subject): what it bounds" and "Beyond: what happens"`, c)
+			return nil, fmt.Errorf(`%s needs both "Limit (subject): what it bounds" and "Beyond (kind): what happens"`, c)
 		}
 		subject, unit, _ := strings.Cut(limit.argument, ", ")
 		if !slices.ContainsFunc(limitSections, func(s limitSection) bool { return s.subject == subject }) {
@@ -87,7 +119,15 @@ func collectLimitRows(constants []declaredConstant, values *evaluator) (map[stri
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", c, err)
 		}
-		rows[subject] = append(rows[subject], formatTableRow(limit.text, text, beyond.text))
+		if subject == subjectRetention {
+			rows[subject] = append(rows[subject], formatTableRow(limit.text, text, beyond.text))
+			continue
+		}
+		kind, err := formatKind(beyond.argument)
+		if err != nil {
+			return nil, fmt.Errorf("%s %w", c, err)
+		}
+		rows[subject] = append(rows[subject], formatTableRow(limit.text, text, kind, beyond.text))
 	}
 	return rows, nil
 }
