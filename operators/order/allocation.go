@@ -163,8 +163,7 @@ type Allocation struct {
 	lister       lister
 }
 
-// maxResources bounds the SKUs and capacities of one attempt.
-// No limit: no accepted order has more.
+// No limit: no accepted order has more SKUs and capacities in one attempt.
 const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.

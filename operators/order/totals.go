@@ -19,8 +19,7 @@ type Totals struct {
 	totalsQuery operators.Query[TotalsQuestion, TotalsAnswer] `name:"totals" call:"answerTotals" route:"/v1/totals/{currency}" help:"Documents, lines, units and amounts per outcome, in one currency (ISO 4217)"`
 }
 
-// maxOutcomes bounds the outcomes of a currency; [event.TotalsAdded] names nine.
-// No limit: no event can add one.
+// No limit: [event.TotalsAdded] names only nine outcomes of a currency.
 const maxOutcomes = 32
 
 // TotalsQuestion asks for a currency's totals.
