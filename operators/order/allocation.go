@@ -166,7 +166,7 @@ type Allocation struct {
 	lister       lister
 }
 
-// maxResources bounds the SKUs and capacities of one attempt.
+// No limit: no accepted order has more SKUs and capacities in one attempt.
 const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.
@@ -184,7 +184,7 @@ const (
 // WaitLifetime is how long a backorder without a promise date waits.
 //
 // Limit (orders): How long a backorder without a promise date waits.
-// Beyond: Its units are decided once more, and may not wait again.
+// Beyond (refusal): Its units are decided once more, and may not wait again.
 const WaitLifetime = 92 * state.Day
 
 // MaxRounds bounds the rounds of an attempt.
