@@ -48,16 +48,17 @@ func (o *Interactions) recordAbsence(c operators.Context, e *identity.AbsenceCha
 	if !e.Overdue {
 		return nil
 	}
+	if e.Absence.Returned == 0 {
+		o.contacts.DeletePrefix(c, "") // they go on, and hear from the identifier that they are nobody's
+		o.eraseListed(c, &event.IdentifierErased{Time: e.Absence.Erased})
+		o.idleTimer.Clear(c, "")
+		return nil
+	}
 	for _, table := range []operators.Table[CaseRef]{o.cases, o.orders} {
 		for _, row := range table.KeysWhere(c, func(ref *CaseRef) bool { return e.Absence.Covers(ref.Time) }) {
 			o.Forget.Emit(c, row, &event.IdentifierErased{Time: e.Absence.Erased})
 			table.Delete(c, row)
 		}
-	}
-	if e.Absence.Returned == 0 { // contacts go on: they hear from the identifier that they are nobody's
-		o.eraseAssistance(c)
-		o.Erased.EraseRows(c)
-		o.idleTimer.Clear(c, "")
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
+	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
 

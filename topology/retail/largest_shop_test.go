@@ -12,6 +12,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/statistics"
 	"anabranch.dev/state"
 	"anabranch.dev/topology/retail/check"
 	"anabranch.dev/topology/retail/ordering"
@@ -234,7 +235,7 @@ func (s *largeShop) wantPublished(each int64) {
 // wantTotal checks the units of an outcome.
 func (s *largeShop) wantTotal(outcome string, each int64) {
 	s.t.Helper()
-	a, _ := s.ask(ordering.StageTotals, "totals", "EUR", &order.TotalsQuestion{Outcome: outcome}).(*order.TotalsAnswer)
+	a, _ := s.ask(ordering.StageTotals, "totals", "EUR", &statistics.TotalsQuestion{Outcome: outcome}).(*statistics.TotalsAnswer)
 	if want := each * s.countUnits(); a == nil || a.Outcomes[0].Units != want {
 		s.t.Fatalf("totals %+v; want %d units %s", a, want, outcome)
 	}
