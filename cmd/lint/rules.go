@@ -41,6 +41,7 @@ var layers = []struct {
 	from []string
 }{
 	{"state", nil},
+	{"state/pebblestate/...", []string{"state", "state/codec", "internal/reclaim"}},
 	{"state/...", []string{"state", "state/codec"}},
 	{"operators/event", []string{"state", "operators"}},
 	{"operators/operatortest", []string{"state/...", "operators/...", "topology", "engine/core"}},
@@ -88,8 +89,8 @@ var layers = []struct {
 	{"engine/core", []string{"state", "operators", "topology", "engine/layout"}},
 	{"engine/core/internal/...", []string{"state", "operators", "engine/core/internal/..."}},
 	{"engine/leader", []string{"state", "operators", "topology", "engine/core", "connectors"}},
-	{"engine/raftlog", []string{"state", "internal/metrics", "internal/stored"}},
-	{"engine/group", []string{"state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/peer", "connectors", "internal/metrics", "internal/stored"}},
+	{"engine/raftlog", []string{"state", "internal/metrics", "internal/reclaim", "internal/stored"}},
+	{"engine/group", []string{"state", "state/codec", "state/pebblestate", "operators", "topology", "engine/core", "engine/leader", "engine/raftlog", "engine/peer", "connectors", "internal/metrics", "internal/reclaim", "internal/stored"}},
 	{"engine/peer", nil},
 	{"engine/view", []string{"state", "operators", "topology", "engine/core", "connectors"}},
 	{"engine/index", []string{"state", "operators", "topology", "engine/view", "connectors"}},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"anabranch.dev/internal/faultdisk"
+	"anabranch.dev/internal/reclaim"
 	"anabranch.dev/state"
 )
 
@@ -85,7 +86,7 @@ func (s *scrubber) scrubSnapshot(ctx context.Context, bytesPerSecond int64) (err
 	if err := faultdisk.RemoveAll(dir); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, faultdisk.RemoveAll(dir)) }()
+	defer func() { err = errors.Join(err, reclaim.Remove(dir, faultdisk.RemoveAll)) }()
 	if err := s.storage.snapshots.ExtractNewest(dir); err != nil {
 		return err
 	}

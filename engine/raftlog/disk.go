@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"sync"
 	"syscall"
@@ -13,6 +14,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 
 	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/reclaim"
 )
 
 // disk is the file system that raft-wal writes through. It defers syncs in [Memory]
@@ -216,7 +218,7 @@ func (d *disk) Delete(dir, name string) error {
 	if err := d.checkAccess(OpDelete, name); err != nil {
 		return err
 	}
-	if err := d.fs.Delete(dir, name); err != nil {
+	if err := reclaim.Remove(filepath.Join(dir, name), func(string) error { return d.fs.Delete(dir, name) }); err != nil {
 		return d.recordFault(OpDelete, name, err)
 	}
 	return nil

@@ -16,6 +16,7 @@ import (
 
 	"anabranch.dev/internal/faultdisk"
 	"anabranch.dev/internal/planted"
+	"anabranch.dev/internal/reclaim"
 	"anabranch.dev/internal/stored"
 )
 
@@ -290,7 +291,7 @@ func (s *Snapshots) removeSnapshot(id string) error {
 			return err
 		}
 	}
-	return faultdisk.RemoveAll(path + unfinished)
+	return reclaim.Remove(path+unfinished, faultdisk.RemoveAll)
 }
 
 // ExtractNewest makes a working copy of the newest snapshot's state in dir, which must not

@@ -18,7 +18,7 @@ type barrier struct {
 
 	cut         *cut // nil if the previous run has all entries
 	digestsOnly bool // the cut is not written
-	periodic    bool // the cut is written only because its time has come
+	patient     bool // only background work waits, so the writer may rest
 	frequent    bool // such barriers may be frequent: avoid making sstables for each
 
 	ready     chan struct{}
@@ -28,8 +28,8 @@ type barrier struct {
 	err       error
 }
 
-// isAwaited reports whether a caller or the apply goroutine may be waiting for the barrier.
-func (b *barrier) isAwaited() bool { return !b.digestsOnly && !b.periodic }
+// isAwaited reports whether a query or the apply goroutine may be waiting for the barrier.
+func (b *barrier) isAwaited() bool { return !b.digestsOnly && !b.patient }
 
 func (b *barrier) runTask() {
 	err := b.run()
@@ -53,9 +53,9 @@ func (s *Store) runAtBarrier(ctx context.Context, run func() error, undo func())
 	return s.awaitBarrier(ctx, b)
 }
 
-// enqueueTask queues a task behind the last committed entry.
+// enqueueTask queues a task of background work behind the last committed entry.
 func (s *Store) enqueueTask(run func() error, undo func()) (*barrier, error) {
-	b := &barrier{run: run, undo: undo, ready: make(chan struct{})}
+	b := &barrier{run: run, undo: undo, patient: true, ready: make(chan struct{})}
 	return b, s.queue.addBarrier(b)
 }
 

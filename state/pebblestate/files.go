@@ -42,9 +42,10 @@ func listFiles(fs vfs.FS, dir string, match func(name string) bool) ([]string, e
 	return slices.DeleteFunc(names, func(name string) bool { return !match(name) }), err
 }
 
-func isTableFile(name string) bool    { return strings.HasSuffix(name, ".sst") }
-func isDataFile(name string) bool     { return isTableFile(name) || strings.HasSuffix(name, ".blob") }
-func isManifestFile(name string) bool { return strings.HasPrefix(name, manifestPrefix) }
+func isTableFile(name string) bool       { return strings.HasSuffix(name, ".sst") }
+func isDataFile(name string) bool        { return isTableFile(name) || strings.HasSuffix(name, ".blob") }
+func isUnfinishedTable(name string) bool { return strings.HasPrefix(name, tablePrefix) }
+func isManifestFile(name string) bool    { return strings.HasPrefix(name, manifestPrefix) }
 
 // storeFile matches the names of Pebble's own files, and ours.
 var storeFile = regexp.MustCompile(`^(LOCK|CURRENT.*|(MANIFEST|OPTIONS)-\d+|marker\..*|temporary\..*|.*\.dbtmp|\d+\.(sst|log|blob)|run-\d+|manifest-mark(\.new)?|scrub)$`)
@@ -69,7 +70,7 @@ func removeUnfinished(fs vfs.FS, dir string) error {
 	}
 	errs := []error{fs.RemoveAll(fs.PathJoin(dir, scrubName))}
 	for _, name := range names {
-		if strings.HasPrefix(name, tablePrefix) {
+		if isUnfinishedTable(name) {
 			errs = append(errs, fs.Remove(fs.PathJoin(dir, name)))
 		}
 	}

@@ -120,7 +120,7 @@ const (
 func (s *Store) pebbleOptions() *pebble.Options {
 	memTable := min(max(s.opts.FlushBytes, 4<<20), 1<<30)
 	o := &pebble.Options{
-		FS:                 fencedFS{s.opts.FS, s},
+		FS:                 fencedFS{pacedFS{s.opts.FS, &s.pacer}, s},
 		Lock:               s.lock,
 		Comparer:           comparer,
 		FormatMajorVersion: pebble.FormatNewest,

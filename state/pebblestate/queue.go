@@ -138,7 +138,7 @@ func (q *queue) takeBarriers(all bool) (barriers []*barrier) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if requested := q.requested.Load() > q.runIndex; (all || requested) && !q.torn && q.index > q.runIndex {
-		q.addBarrierLocked(&barrier{periodic: !requested})
+		q.addBarrierLocked(&barrier{patient: !requested})
 	}
 	barriers, q.barriers = q.barriers, nil
 	return barriers

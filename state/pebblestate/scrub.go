@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"anabranch.dev/internal/reclaim"
 	"anabranch.dev/state"
 )
 
@@ -52,7 +53,7 @@ func (s *Store) runMaintenance(ctx context.Context, name string, task func(conte
 
 func (s *Store) scrubCheckpoint(ctx context.Context, bytesPerSecond int64) (err error) {
 	dir := s.opts.FS.PathJoin(s.opts.Dir, scrubName)
-	remove := func() error { return s.opts.FS.RemoveAll(dir) }
+	remove := func() error { return reclaim.Remove(dir, s.opts.FS.RemoveAll) }
 	if err := remove(); err != nil {
 		return err
 	}

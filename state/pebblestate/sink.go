@@ -21,6 +21,9 @@ import (
 // if the barrier may be a frequent one and sstables have piled up: small ones would be compacted over and over.
 func (w *writer) writeRun(r *run, frequent bool) error {
 	s := w.s
+	if r.bytes >= s.queue.runBytes || s.queue.requested.Load() > r.runIndex { // the load is too high to wait for a run's time
+		w.hurryCompactions()
+	}
 	write, large := w.insertRun, s.opts.limits.ingestBytes
 	if w.inserted > 0 || frequent && r.size >= large && s.db.Metrics().Levels[0].Sublevels >= mergedRuns/4 {
 		large *= 4

@@ -17,10 +17,12 @@ func TestWriterRestsUntilSomebodyWaits(t *testing.T) {
 		"time is up":     {10*restTime - 1, slices, 10},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var s slicer
-			began, done := time.Now(), 0
-			s.allowRests(c.within, func() bool { return done >= c.awaitedAt })
-			for ; done < slices; done++ {
+			store := newStore(Options{FlushEvery: 2 * c.within}.withDefaults())
+			began, s := time.Now(), store.writer.planRests(t.Context(), nil)
+			for done := range slices {
+				if done == c.awaitedAt {
+					store.queue.requestRun(1)
+				}
 				s.began = s.began.Add(-sliceTime) // the work of a slice
 				for range 64 {
 					s.countStep()
@@ -33,13 +35,14 @@ func TestWriterRestsUntilSomebodyWaits(t *testing.T) {
 	}
 }
 
-func TestOnlyPeriodicRunsAndDigestsAreNotAwaited(t *testing.T) {
+func TestOnlyBackgroundWorkIsNotAwaited(t *testing.T) {
 	for name, c := range map[string]struct {
 		act     func(q *queue)
 		awaited bool
 	}{
 		"a digest":        {func(q *queue) { q.addBarrierLocked(&barrier{digestsOnly: true}) }, false},
-		"a task":          {func(q *queue) { q.addBarrierLocked(&barrier{}) }, true},
+		"a checkpoint":    {func(q *queue) { q.addBarrierLocked(&barrier{patient: true}) }, false},
+		"a view":          {func(q *queue) { q.addBarrierLocked(&barrier{}) }, true},
 		"a requested run": {func(q *queue) { q.requestRun(1) }, true},
 		"a full run":      {func(q *queue) { q.unwritten.bytes = q.runBytes }, true},
 	} {

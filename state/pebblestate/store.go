@@ -94,6 +94,7 @@ type Store struct {
 	writer  writer
 
 	compactor  compactor
+	pacer      pacer
 	prefetcher prefetcher
 
 	compress atomic.Bool // the store is large enough to compress new sstables
@@ -224,6 +225,7 @@ func (s *Store) Close() error {
 
 // closeFiles closes what Open has opened.
 func (s *Store) closeFiles() error {
+	s.pacer.closing.Store(true)
 	var errs []error
 	if s.db != nil {
 		errs = append(errs, s.db.Close())

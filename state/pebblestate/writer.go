@@ -55,6 +55,7 @@ func (s *Store) Run(ctx context.Context) error {
 	helpers.Go(func() { failOn(s.compactForReads(writing)) })
 	helpers.Go(func() { failOn(s.copyBatches(writing)) })
 	failOn(s.writer.run(ctx))
+	s.pacer.closing.Store(true)
 	stop()
 	helpers.Wait()
 	s.queue.close(state.ErrClosed)
@@ -108,9 +109,7 @@ func (w *writer) drainQueue(ctx context.Context) error {
 // it also writes the entries behind them.
 func (w *writer) serveBarriers(ctx context.Context, all bool) error {
 	barriers := w.s.queue.takeBarriers(all)
-	if w.slicer = (slicer{}); !slices.ContainsFunc(barriers, (*barrier).isAwaited) {
-		w.slicer.allowRests(min(w.s.opts.FlushEvery/2, maxRestingTime), func() bool { return ctx.Err() != nil || w.s.Err() != nil || w.s.queue.isAwaited(w.s.written.Load()) })
-	}
+	w.slicer = w.planRests(ctx, barriers)
 	for _, b := range barriers {
 		err := w.s.Err()
 		if err == nil && b.cut != nil {
@@ -126,6 +125,18 @@ func (w *writer) serveBarriers(ctx context.Context, all bool) error {
 		}
 	}
 	return nil
+}
+
+// planRests lets the writer rest for a time, unless somebody waits for it before then.
+func (w *writer) planRests(ctx context.Context, barriers []*barrier) slicer {
+	if slices.ContainsFunc(barriers, (*barrier).isAwaited) {
+		return slicer{}
+	}
+	s := w.s
+	until := time.Now().Add(min(s.opts.FlushEvery/2, maxRestingTime))
+	return newSlicer(func() bool {
+		return time.Now().Before(until) && ctx.Err() == nil && s.Err() == nil && !s.queue.isAwaited(s.written.Load())
+	})
 }
 
 // startFlush starts a memtable flush. It waits, as Pebble would, if flushes or compactions are far behind.
@@ -177,11 +188,14 @@ func (w *writer) completeFlush() error {
 	return nil
 }
 
-// awaitCompactions waits while compactions are far behind.
+// awaitCompactions hurries compactions that are behind, and waits while they are far behind.
 func (w *writer) awaitCompactions() error {
 	for {
 		m := w.s.db.Metrics()
 		w.s.compress.Store(m.DiskSpaceUsage() > compressedBytes)
+		if m.Levels[0].Sublevels > restingSublevels {
+			w.hurryCompactions()
+		}
 		if m.Levels[0].Sublevels <= maxSublevel {
 			return nil
 		}
@@ -192,3 +206,6 @@ func (w *writer) awaitCompactions() error {
 		}
 	}
 }
+
+// hurryCompactions ends their rests until the next run has been written.
+func (w *writer) hurryCompactions() { w.s.pacer.hurryFor(w.s.opts.FlushEvery) }
