@@ -5,6 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/state/codec"
@@ -18,9 +19,9 @@ func TestBoundIsNotTooLow(t *testing.T) {
 		number := rapid.Int64()
 		cause := operators.Cause{Topic: text.Draw(t, "topic"), Partition: number.Draw(t, "partition"), Offset: number.Draw(t, "offset"),
 			Source: text.Draw(t, "source"), ID: text.Draw(t, "id"), Time: state.Time(number.Draw(t, "time"))}
-		row := &keyMetaRow{Expiry: state.Time(number.Draw(t, "expiry"))}
+		row := &keymeta.Row{Expiry: state.Time(number.Draw(t, "expiry"))}
 		for range rapid.IntRange(0, 20).Draw(t, "timers") {
-			row.Timers = append(row.Timers, inlineTimer{Port: rapid.Uint64().Draw(t, "port"), ID: text.Draw(t, "timer"), Cause: cause})
+			row.Timers = append(row.Timers, keymeta.Timer{Port: rapid.Uint64().Draw(t, "port"), ID: text.Draw(t, "timer"), Cause: cause})
 		}
 		values := []state.Visitable{row, &dueRow{}, &dueRow{Cause: &cause}, &positionRow{Idle: true, Gap: text.Draw(t, "gap")},
 			&operators.Record{Key: text.Draw(t, "key"), Payload: state.Nested{Value: row}},

@@ -47,7 +47,7 @@ func (b *Browser) ScanCells(shard state.Shard, stage state.StageID, from string,
 	var r operators.Reader = reused
 	b.rows.Cells(shard, stage, from, func(key string, cell state.Cell) bool {
 		reused.id, reused.cell = state.CellID{Shard: shard, Stage: stage, Key: key}, cell
-		reused.meta.switchTo(reused.id, cell)
+		reused.meta.SwitchTo(reused.id, cell)
 		return fn(r)
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
@@ -73,25 +74,25 @@ func newCall(t *txn, w *watermarks, timers *timers, d *decisions, cf *conflater,
 // runHandler runs handler for a cell, and takes back its writes and effects if it fails.
 // After a success the caller must call saveMeta.
 func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, m *Message, handler func(*call) error) error {
-	savepoint, effects, edits := c.store.Savepoint(), len(*c.effects), len(c.timers.indexEdits)
+	savepoint, effects, edits := c.store.Savepoint(), len(*c.effects), len(c.timers.saver.IndexEdits)
 	c.meter.countCall()
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
-	c.meta.switchTo(c.id, c.cell)
+	c.meta.SwitchTo(c.id, c.cell)
 	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
 		}
-		*c.effects, c.timers.indexEdits = (*c.effects)[:effects], c.timers.indexEdits[:edits]
+		*c.effects, c.timers.saver.IndexEdits = (*c.effects)[:effects], c.timers.saver.IndexEdits[:edits]
 		return err
 	}
 	switch {
 	case c.minLifetime == 0:
 	case m.Cause.Source == operators.ImportSource && operators.IsImport(c):
-		c.meta.scatterExpiry(c.logTime+c.minLifetime, c.minLifetime)
+		c.meta.ScatterExpiry(c.logTime+c.minLifetime, c.minLifetime)
 	default:
-		c.meta.scheduleExpiry(c.logTime+c.minLifetime, c.minLifetime)
+		c.meta.ScheduleExpiry(c.logTime+c.minLifetime, c.minLifetime)
 	}
 	return nil
 }
@@ -186,8 +187,8 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	switch {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
-	case t.Piecemeal && c.meta.hasRow(t, row): // counting would read the table from disk
-	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && !c.meta.hasRow(t, row):
+	case t.Piecemeal && c.meta.HasRow(t, row): // counting would read the table from disk
+	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && !c.meta.HasRow(t, row):
 		c.checkRaisedLimit(operators.CodeTooManyRows, t, c.CountRows(t)+1)
 	}
 	size := c.boundSize(value, t.Sized, t.MaxBytes)
@@ -202,8 +203,8 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	}
 	if t.Inline && c.inBlocks {
 		// Size is only a bound, which another build may estimate otherwise.
-		large := size > maxInlineBytes && !t.Main && c.codec.Size(c.level, value) > maxInlineBytes
-		stored := c.meta.setInline(t, row, value, expires, large)
+		large := size > keymeta.MaxInlineBytes && !t.Main && c.codec.Size(c.level, value) > keymeta.MaxInlineBytes
+		stored := c.meta.SetInline(t, row, value, expires, large)
 		if stored {
 			return
 		}
@@ -214,8 +215,8 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 func (c *call) DeleteRow(t *state.Table, row string) {
 	c.checkOwnTable(t)
 	c.meter.countRows(1)
-	if r := c.meta.findInline(t); r != nil && r.Key == row {
-		c.meta.deleteInline(t)
+	if r := c.meta.FindInline(t); r != nil && r.Key == row {
+		c.meta.DeleteInline(t)
 	} else {
 		c.cell.Delete(t, row)
 	}
@@ -297,7 +298,7 @@ func (c *call) Answer(request, decisionID string) {
 		return
 	}
 	if c.isCallee() {
-		// An answer changes the keyMeta, and a callee's is saved before effects are applied.
+		// An answer changes the cell's Meta, and a callee's is saved before effects are applied.
 		// Failing makes Ask send the request as a message.
 		abortCall(operators.CodeOperatorPanic)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -26,25 +27,18 @@ type decisions struct {
 	pendingHour int64
 }
 
-const (
-	// A key without a record for numberLifetime starts at 1 again. Its ids still differ, by their hour.
-	//
-	// Limit (retention): The last sequence number of an output key, from its last record.
-	// Beyond: The key's numbers start at 1 again. Those of a `stock.level` may go on instead.
-	numberLifetime = 400 * state.Day
-	// idHashOffset is where the hash begins in a decision id.
-	idHashOffset = 12
-)
+// idHashOffset is where the hash begins in a decision id.
+const idHashOffset = 12
 
 // numberRecord returns the number and decision id of the next record that meta's cell emits
 // for a topic and key.
-func (d *decisions) numberRecord(meta *keyMeta, stage, topic, key string) (number uint64, id string) {
-	if key == meta.id.Key {
-		number = meta.nextNumber(topic, d.logTime)
+func (d *decisions) numberRecord(meta *keymeta.Meta, stage, topic, key string) (number uint64, id string) {
+	if key == meta.ID.Key {
+		number = meta.NextNumber(topic, d.logTime)
 	} else {
-		number = d.nextForeignNumber(meta, topic, key)
+		number = meta.NextForeignNumber(topic, key, d.inBlocks, d.logTime)
 	}
-	return number, d.formatID(meta.id.Shard, stage, topic, key, number)
+	return number, d.formatID(meta.ID.Shard, stage, topic, key, number)
 }
 
 // formatID returns an id of 32 characters. It names its shard and hour, so that a lookup needs no global index:

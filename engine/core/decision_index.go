@@ -102,9 +102,9 @@ func (d *decisions) fullListBytes() uint64 {
 // within two hours of their last decision's lifetime.
 func (d *decisions) appendToHour(shard state.Shard, hour int64, items []byte) (size uint64) {
 	meta, expires := d.timers.openMeta(hourCellID(shard, hour)), state.Time(hour+1)*state.Hour+topology.IndexLifetime
-	meta.scheduleExpiry(expires, 0)
+	meta.ScheduleExpiry(expires, 0)
 	d.timers.saveMeta(meta)
-	return blocklist.New(meta.cell, tabDecisionBlock, "").Append(items, 0, expires)
+	return blocklist.New(meta.Cell, tabDecisionBlock, "").Append(items, 0, expires)
 }
 
 // dealOut empties an hour's list in the group shard. Shards that are not served have their copies.

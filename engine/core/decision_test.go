@@ -19,20 +19,3 @@ func TestNumbersArePerTopicAndKey(t *testing.T) {
 	}
 	checkEqual(t, "distinct ids", len(ids), 8)
 }
-
-// Numbers go on when a key moves from a row of its own into the list, and when the list is full.
-func TestNumbersOfManyKeys(t *testing.T) {
-	c := newBareCore(t)
-	meta := c.timers.openMeta(state.CellID{Shard: 2, Key: "own"})
-	for round := range uint64(3) {
-		c.txn.inBlocks = round > 0
-		for k := range maxListedNumbers + 4 {
-			number, _ := c.decisions.numberRecord(meta, "stage", "a", fmt.Sprint("k", k))
-			checkEqual(t, fmt.Sprint("number of key ", k), number, round+1)
-		}
-	}
-	checkEqual(t, "rows of their own", meta.cell.Count(tabNumber), 4)
-	c.txn.logTime += numberLifetime + state.Day
-	number, _ := c.decisions.numberRecord(meta, "stage", "a", "k0")
-	checkEqual(t, "number after its lifetime", number, 1)
-}

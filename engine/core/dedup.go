@@ -7,6 +7,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -67,7 +68,7 @@ var seenWithoutAnswer = &seenRow{}
 // findEvent returns an event's slot and, if the event is a duplicate, its row.
 func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *seenRow) {
 	slot := seenSlot{id: id, cell: d.store.Cell(id), source: cause.Source, event: cause.ID, fromTopic: cause.Topic != "", stateless: isStateless(d.stages[id.Stage])}
-	if !d.inBlocks || !isEmptyTable(slot.cell, tabSeen) {
+	if !d.inBlocks || !keymeta.IsEmptyTable(slot.cell, tabSeen) {
 		if row, ok := slot.cell.Get(tabSeen, seenKey(cause.Source, cause.ID)).(*seenRow); ok || !d.inBlocks {
 			return slot, row
 		}
@@ -82,7 +83,7 @@ func (d *dedup) findEvent(id state.CellID, cause *operators.Cause) (seenSlot, *s
 	if slot.burst != nil && slot.stateless {
 		return slot, nil
 	}
-	if stored, ok := d.readRow(d.timers.openMetaIn(id, slot.cell), tabSeenList, "").(*seenList); ok {
+	if stored, ok := d.timers.openMetaIn(id, slot.cell).ReadRow(d.codec, tabSeenList, "").(*seenList); ok {
 		slot.list = stored.Events
 	}
 	for slot.list != "" && state.Time(binary.BigEndian.Uint32([]byte(slot.list[8:12])))*state.Hour <= d.logTime {
@@ -101,11 +102,11 @@ func (s *seenSlot) goesInList() bool {
 }
 
 // listEvent remembers an event in the list of meta's cell, which is that of its call.
-func (d *dedup) listEvent(slot *seenSlot, meta *keyMeta) {
+func (d *dedup) listEvent(slot *seenSlot, meta *keymeta.Meta) {
 	expires := d.logTime + seenLifetime
 	b := binary.BigEndian.AppendUint64(append(make([]byte, 0, maxListedEvents*listedEventBytes), slot.list...), slot.hash)
-	meta.setInline(tabSeenList, "", &seenList{string(binary.BigEndian.AppendUint32(b, uint32(expires/state.Hour+1)))}, expires, false)
-	meta.scheduleExpiry(expires, seenLifetime)
+	meta.SetInline(tabSeenList, "", &seenList{string(binary.BigEndian.AppendUint32(b, uint32(expires/state.Hour+1)))}, expires, false)
+	meta.ScheduleExpiry(expires, seenLifetime)
 }
 
 // rememberEvent stores an event that does not go in the list.
@@ -121,11 +122,11 @@ func (d *dedup) rememberEvent(slot *seenSlot) {
 }
 
 // answerCommand replies to a command, and stores the answer in meta's cell for duplicates.
-func (d *dedup) answerCommand(meta *keyMeta, request, decisionID string) {
+func (d *dedup) answerCommand(meta *keymeta.Meta, request, decisionID string) {
 	source, id, _ := strings.Cut(request, "\x00")
 	expires := d.logTime + seenLifetime
-	meta.cell.Set(tabSeen, seenKey(source, id), &seenRow{decisionID}, expires)
-	meta.scheduleExpiry(expires, seenLifetime)
+	meta.Cell.Set(tabSeen, seenKey(source, id), &seenRow{decisionID}, expires)
+	meta.ScheduleExpiry(expires, seenLifetime)
 	d.addReply(Reply{Source: source, ID: id, Outcome: OutcomeAnswer, Answer: decisionID})
 }
 

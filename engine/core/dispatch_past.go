@@ -3,9 +3,6 @@ package core
 import (
 	"errors"
 
-	"github.com/zeebo/xxh3"
-
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -44,25 +41,4 @@ func (d *dispatcher) deliverImported(shard state.Shard, m *Message, e *resolvedE
 		d.replyIfCommand(m, Reply{Outcome: OutcomeApplied})
 	}
 	d.runQueue(m)
-}
-
-// Expiries are rounded up to times that all cells share, so the rows of a whole import would go in one pass. Those
-// of an import are therefore put off by up to an hour more, each cell's differently. Such a time is odd, by which
-// the cell's next expiry is scattered too.
-
-// scatterExpiry is [keyMeta.scheduleExpiry] for a row of an import.
-func (m *keyMeta) scatterExpiry(expires, lifetime state.Time) {
-	if m.scheduleExpiry(expires, lifetime); m.loadRow().Expiry > expires {
-		m.scatterAgain()
-	}
-}
-
-func (m *keyMeta) scatterAgain() {
-	if due := m.loadRow().Expiry; due != 0 && due&1 == 0 {
-		m.editRow().Expiry += state.Time(xxh3.HashString(m.id.Key)%uint64(state.Hour)) | 1
-	}
-}
-
-func isScattered(expiry state.Time, level uint8) bool {
-	return expiry&1 != 0 && level >= feature.Imports
 }

@@ -28,6 +28,7 @@
 //	watermarks    watermark.go   event clocks
 //	agenda        internal/      when to look into which cell
 //	timerqueue    internal/      an ordered stage's timers that are never cleared
+//	keymeta       internal/      a cell's expiry, inline timers, record numbers and inline rows
 //	timers        timer.go       timers, their index, row expiry
 //	dedup         dedup.go       (source, id) of applied events
 //	decisions     decision.go    record numbers, decision ids and their index

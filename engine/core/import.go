@@ -6,6 +6,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
@@ -145,7 +146,7 @@ func (im *importer) storePiece(s state.Shard, piece *Import) (code string) {
 	for _, r := range piece.Rows {
 		id := state.CellID{Shard: s, Stage: state.StageID(r.Stage), Key: r.Key}
 		im.store.Put(state.StoredRow{Cell: id, Table: state.TableID(r.Table), Row: r.Row, Expires: r.Expires, Value: r.Value})
-		if r.Table == uint64(tabCell.ID) && !planted.Is("core: imported cell gets no reminder") {
+		if r.Table == uint64(keymeta.TabCell.ID) && !planted.Is("core: imported cell gets no reminder") {
 			im.caches.timers.remindOfImport(id)
 		}
 	}

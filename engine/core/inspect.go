@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core/internal/blocklist"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -71,7 +72,7 @@ type inspector struct {
 	outcomes  map[string]counterRow // by origin
 	ignored   map[string]int64      // by origin
 	inBlocks  map[state.Shard]*shardInBlocks
-	meta      keyMeta // reused
+	meta      keymeta.Meta // reused
 	expiry    expiryCheck
 	list      blockListCheck
 
@@ -157,7 +158,7 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 		n.expiry.table = t
 	}
 	switch v := value.(type) {
-	case *cellRow:
+	case *keymeta.CellRow:
 		n.checkCellRow(id, v)
 	case *blocklist.Block:
 		if t.ID != tabDecisionBlock.ID { // those have gaps while they expire
@@ -178,8 +179,8 @@ func (n *inspector) checkRow(id state.CellID, t *state.Table, row string, value 
 		n.checkDeadLetter(row, v)
 	case *deadLetterHead:
 		n.head = *v
-	case *keyMetaRow:
-		if next := v.nextDue(); next != 0 {
+	case *keymeta.Row:
+		if next := v.NextDue(); next != 0 {
 			at := timerRef{CellID: id, port: portMeta}
 			n.wanted[indexRow{logClockKey, at.dueKey(next)}] = fmt.Sprintf("register of %q", id.Key)
 		}

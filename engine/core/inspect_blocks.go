@@ -7,6 +7,7 @@ import (
 
 	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/engine/core/internal/blocklist"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -94,18 +95,18 @@ func (n *inspector) endShardInBlocks() {
 	}
 }
 
-func (n *inspector) checkCellRow(id state.CellID, row *cellRow) {
-	n.meta.unpackRow(row)
-	due, l := n.meta.row.nextDue(), row.readListing()
-	for _, at := range []state.Time{l.indexed.first, l.indexed.second} {
+func (n *inspector) checkCellRow(id state.CellID, row *keymeta.CellRow) {
+	unpacked := n.meta.Unpack(row)
+	due, l := unpacked.NextDue(), row.ReadListing()
+	for _, at := range []state.Time{l.Indexed.First, l.Indexed.Second} {
 		if at != 0 {
 			n.wanted[indexRow{logClockKey, timerRef{CellID: id, port: portMeta}.dueKey(at)}] = fmt.Sprintf("register of %q", id.Key)
 		}
 	}
 	switch at, ok := n.remindedAt[hashCell(id)]; {
-	case due != l.due:
-		n.faultf("register of %q is due at %s, and says %s", id.Key, due, l.due)
-	case due == 0, l.indexed.comesBy(due):
+	case due != l.Due:
+		n.faultf("register of %q is due at %s, and says %s", id.Key, due, l.Due)
+	case due == 0, l.Indexed.ComesBy(due):
 	case !ok || at > due:
 		n.faultf("register of %q is not in the index of timers, for %s", id.Key, due)
 	}
@@ -118,8 +119,8 @@ func (n *inspector) checkCellRow(id state.CellID, row *cellRow) {
 			n.expiry.table = t
 		}
 	}
-	n.timersCounted[id] = n.meta.row.TimerRows
-	n.expiry.isScheduled = n.meta.row.Expiry != 0
+	n.timersCounted[id] = unpacked.TimerRows
+	n.expiry.isScheduled = unpacked.Expiry != 0
 }
 
 // expiryCheck collects whether the current cell has rows with a lifetime, and will delete them.

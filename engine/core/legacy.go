@@ -4,45 +4,21 @@ import (
 	"iter"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
 )
 
-// Below feature.Blocks a [keyMeta] has a row of its own, which is replaced when it next changes. The
-// index lists its cell at exactly its next due time.
+// Below feature.Blocks the index lists a cell at exactly its next due time.
 
-var tabKeyMeta = newTable[keyMetaRow](cellStageName, "register")
-
-func (m *keyMeta) readLegacyRow() {
-	stored, ok := m.cell.Get(tabKeyMeta, "").(*keyMetaRow)
-	m.legacy = ok
-	if !ok {
-		return
-	}
-	m.row = keyMetaRow{stored.Expiry, append(m.row.Timers, stored.Timers...), stored.TimerRows, append(m.row.Numbers, stored.Numbers...)}
-	for i, n := range m.row.Numbers {
-		m.row.Numbers[i].topicID = state.IDOf(n.Topic)
-	}
-	m.storedDue = stored.nextDue()
-	m.indexed = indexTimes{first: m.storedDue}
-}
-
-func (t *timers) saveLegacyMeta(m *keyMeta) {
-	if r := &m.row; m.isEmpty() {
-		m.cell.Delete(tabKeyMeta, "")
+func (t *timers) moveLegacyIndexRow(s *keymeta.StaleCell) {
+	stored, _ := s.Cell.Get(keymeta.TabLegacy, "").(*keymeta.Row)
+	if due := stored.NextDue(); due != s.ListedAt {
+		t.saver.MoveIndexRows(s.ID, keymeta.IndexTimes{First: s.ListedAt}, keymeta.IndexTimes{First: due})
 	} else {
-		m.cell.Set(tabKeyMeta, "", &keyMetaRow{r.Expiry, slices.Clone(r.Timers), r.TimerRows, slices.Clone(r.Numbers)}, 0)
-	}
-}
-
-func (t *timers) moveLegacyIndexRow(s *staleCell) {
-	stored, _ := s.cell.Get(tabKeyMeta, "").(*keyMetaRow)
-	if due := stored.nextDue(); due != s.listedAt {
-		t.moveIndexRows(s.id, indexTimes{first: s.listedAt}, indexTimes{first: due})
-	} else {
-		t.lowerBound(s.id.Shard, logClockKey, due)
+		t.lowerBound(s.ID.Shard, logClockKey, due)
 	}
 }
 
@@ -58,8 +34,8 @@ type decisionRow struct {
 
 func (d *decisions) indexLegacyDecision(id string, from state.CellID, hour int64) {
 	meta, expires := d.timers.openMeta(hourCellID(from.Shard, hour)), d.logTime+tabDecision.Lifetime
-	meta.cell.Set(tabDecision, id[idHashOffset:], &decisionRow{d.stages[from.Stage].Name, from.Key}, expires)
-	meta.scheduleExpiry(expires, tabDecision.Lifetime)
+	meta.Cell.Set(tabDecision, id[idHashOffset:], &decisionRow{d.stages[from.Stage].Name, from.Key}, expires)
+	meta.ScheduleExpiry(expires, tabDecision.Lifetime)
 	d.timers.saveMeta(meta)
 }
 

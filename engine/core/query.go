@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -93,14 +94,14 @@ type cellReader struct {
 	broadcasts *broadcasts
 	id         state.CellID
 	cell       state.Cell
-	meta       keyMeta
+	meta       keymeta.Meta
 
 	listed  []operators.ListedRow // reused by ListRows, as is listRow
 	listRow func(string, state.Visitable) bool
 }
 
 func newCellReader(t *txn, b *broadcasts, id state.CellID, cell state.Cell) *cellReader {
-	return &cellReader{txn: t, broadcasts: b, id: id, cell: cell, meta: keyMeta{id: id, cell: cell}}
+	return &cellReader{txn: t, broadcasts: b, id: id, cell: cell, meta: keymeta.Meta{ID: id, Cell: cell}}
 }
 
 func (r *cellReader) Key() string         { return r.id.Key }
@@ -109,13 +110,13 @@ func (r *cellReader) LogTime() state.Time { return r.logTime }
 func (r *cellReader) Row(t *state.Table, row string) state.Visitable {
 	r.meter.countRows(1)
 	if t.Inline {
-		return r.readRow(&r.meta, t, row)
+		return r.meta.ReadRow(r.codec, t, row)
 	}
 	return r.cell.Get(t, row)
 }
 
 func (r *cellReader) CountRows(t *state.Table) int {
-	if t.Inline && r.meta.findInline(t) != nil {
+	if t.Inline && r.meta.FindInline(t) != nil {
 		return 1 + r.cell.Count(t)
 	}
 	return r.cell.Count(t)
@@ -123,18 +124,18 @@ func (r *cellReader) CountRows(t *state.Table) int {
 
 // HasRows is what [operators.Table.HasRows] asks for.
 func (r *cellReader) HasRows(t *state.Table) bool {
-	return t.Inline && r.meta.findInline(t) != nil || !isEmptyTable(r.cell, t)
+	return t.Inline && r.meta.FindInline(t) != nil || !keymeta.IsEmptyTable(r.cell, t)
 }
 
 func (r *cellReader) ScanRows(t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	switch inline := r.meta.findInline(t); {
-	case inline == nil || !isInScan(inline.Key, prefix, from):
+	switch inline := r.meta.FindInline(t); {
+	case inline == nil || !keymeta.IsInScan(inline.Key, prefix, from):
 		r.meter.scanRows(r.cell, t, prefix, from, fn)
-	case isEmptyTable(r.cell, t):
+	case keymeta.IsEmptyTable(r.cell, t):
 		r.meter.countRows(1)
-		fn(inline.Key, r.decodeInline(&r.meta, inline, t))
+		fn(inline.Key, r.meta.DecodeInline(r.codec, inline, t))
 	default:
-		scanWithInline(inline.Key, r.decodeInline(&r.meta, inline, t), fn, func(fn func(string, state.Visitable) bool) {
+		keymeta.ScanWithInline(inline.Key, r.meta.DecodeInline(r.codec, inline, t), fn, func(fn func(string, state.Visitable) bool) {
 			r.meter.scanRows(r.cell, t, prefix, from, fn)
 		})
 	}
@@ -152,12 +153,12 @@ func (r *cellReader) ListRows(t *state.Table, prefix string) []operators.ListedR
 		r.listed = nil
 	}
 	r.cell.Scan(t, prefix, "", r.listRow)
-	if inline := r.meta.findInline(t); inline != nil && isInScan(inline.Key, prefix, "") {
+	if inline := r.meta.FindInline(t); inline != nil && keymeta.IsInScan(inline.Key, prefix, "") {
 		at := 0
 		for at < len(r.listed) && r.listed[at].Key < inline.Key {
 			at++
 		}
-		r.listed = slices.Insert(r.listed, at, operators.ListedRow{Key: inline.Key, Value: r.decodeInline(&r.meta, inline, t)})
+		r.listed = slices.Insert(r.listed, at, operators.ListedRow{Key: inline.Key, Value: r.meta.DecodeInline(r.codec, inline, t)})
 	}
 	r.meter.countRows(len(r.listed))
 	return r.listed

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"anabranch.dev/engine/core/internal/blocklist"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -79,7 +80,7 @@ func (d *dealer) takeShards(old *Core, rows state.Reader, shards []state.Shard) 
 
 func (d *dealer) putRow(r state.StoredRow) {
 	d.store.Put(r)
-	if r.Table == tabCell.ID && !planted.Is("core: a regrouped cell gets no reminder") {
+	if r.Table == keymeta.TabCell.ID && !planted.Is("core: a regrouped cell gets no reminder") {
 		d.timers.remindOfImport(r.Cell)
 	}
 	d.countBytes(len(r.Cell.Key) + len(r.Row) + len(r.Value))

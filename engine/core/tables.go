@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/engine/core/internal/timerqueue"
 	"anabranch.dev/operators"
@@ -21,9 +22,9 @@ func Tables(plan *topology.Plan) []*state.Table {
 	return slices.Concat(plan.Tables(), []*state.Table{
 		tabPosition, tabCounter, tabIgnored, tabGroup, tabWatermark, tabWatermarkPending, tabWatermarkAnnounced, tabWatermarkReceived,
 		tabOutbox, tabOutboxHead, tabLane, tabLaneHead, tabInbox, tabPlacement, tabMove, tabPublished, tabReceived,
-		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, tabNumber, tabNumberList, tabTimer, tabKeyMeta,
-		tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
-		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, tabCell,
+		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, keymeta.TabNumber, keymeta.TabNumberList,
+		tabTimer, keymeta.TabLegacy, tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
+		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, keymeta.TabCell,
 	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead})
 }
 
@@ -31,7 +32,7 @@ func Tables(plan *topology.Plan) []*state.Table {
 func expiringTables(plan *topology.Plan) map[state.StageID][]*state.Table {
 	tables := map[state.StageID][]*state.Table{stageDecision: {tabDecision, tabDecisionBlock}}
 	for _, s := range plan.Stages {
-		tables[s.ID] = []*state.Table{tabSeen, tabSeenList, tabBurst, tabNumber, tabNumberList}
+		tables[s.ID] = []*state.Table{tabSeen, tabSeenList, tabBurst, keymeta.TabNumber, keymeta.TabNumberList}
 		for _, t := range s.Decl.Tables {
 			if t.Lifetime > 0 {
 				tables[s.ID] = append(tables[s.ID], t)
@@ -41,10 +42,32 @@ func expiringTables(plan *topology.Plan) map[state.StageID][]*state.Table {
 	return tables
 }
 
+// findInlineTable returns nil if the plan no longer has the table.
+func findInlineTable(plan *topology.Plan, id uint64) *state.Table {
+	if id == uint64(tabSeenList.ID) {
+		return tabSeenList
+	}
+	return plan.Table(state.TableID(id))
+}
+
+func newTableFinder(plan *topology.Plan) keymeta.TableFinder {
+	return func(id uint64) *state.Table { return findInlineTable(plan, id) }
+}
+
+// WithInlineRows returns a view of a store in which inline rows are rows of their tables, as
+// operators see them.
+func WithInlineRows(r state.Reader, plan *topology.Plan, codec state.Codec) state.Reader {
+	isOperator := map[state.StageID]bool{}
+	for _, s := range plan.Stages {
+		isOperator[s.ID] = true
+	}
+	return keymeta.NewView(r, codec, newTableFinder(plan), func(id state.CellID) bool { return isOperator[id.Stage] && id.Key != broadcastKey })
+}
+
 // The core's stage names begin with "!", which an operator's can't. Parts share these two.
 const (
-	groupStageName = "!group" // tables in the group cell: key "" of the group shard
-	cellStageName  = "!cell"  // tables that the core keeps inside operators' cells
+	groupStageName = "!group"          // tables in the group cell: key "" of the group shard
+	cellStageName  = keymeta.StageName // tables that the core keeps inside operators' cells
 )
 
 var stageGroup = stageID(groupStageName)

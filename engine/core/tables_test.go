@@ -26,7 +26,7 @@ func TestEachTableHasOneWriter(t *testing.T) {
 	paths = append(paths, slices.DeleteFunc(children, func(path string) bool { return strings.HasSuffix(path, "_test.go") })...)
 	writers := map[string]string{}
 	noteWriter := func(table, writer string) {
-		if !strings.HasPrefix(table, "tab") {
+		if !strings.HasPrefix(strings.ToLower(table), "tab") {
 			return
 		}
 		if other, ok := writers[table]; ok && other != writer {
@@ -50,7 +50,7 @@ func TestEachTableHasOneWriter(t *testing.T) {
 				if types.ExprString(n.Fun) == "blocklist.New" {
 					noteWriter(types.ExprString(n.Args[1]), writer)
 				}
-				if f, ok := n.Fun.(*ast.SelectorExpr); !ok || f.Sel.Name != "Set" && f.Sel.Name != "Delete" && f.Sel.Name != "setInline" {
+				if f, ok := n.Fun.(*ast.SelectorExpr); !ok || f.Sel.Name != "Set" && f.Sel.Name != "Delete" && f.Sel.Name != "SetInline" {
 					continue
 				}
 				noteWriter(types.ExprString(n.Args[0]), writer)

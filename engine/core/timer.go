@@ -2,6 +2,7 @@ package core
 
 import (
 	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -27,11 +28,11 @@ import (
 // rest of it. So only some timers are stored in the simple way:
 //
 //	which timers                        where they are kept    what leads to them
-//	log clock, up to 8 in a cell        inline, in [keyMeta]   one reminder or index row for the cell; timer_inline.go
+//	log clock, up to 8 in a cell        inline, in its Meta    one reminder or index row for the cell; timer_inline.go
 //	event clock, and further ones       a row in the cell      a row in the index for each; timer_index.go
 //	those of [operators.Queuing]        a [timerQueue]         the queue itself; timer_queue.go
 //
-// An inline timer costs no row of its own, since the cell's keyMeta shares one with the operator's data. And
+// An inline timer costs no row of its own, since the cell's [keymeta.Meta] shares one with the operator's data. And
 // the cell has to be found only by its earliest due time, so setting or clearing a later timer writes nothing else.
 //
 // Nor is the index scanned before each message. A [timerClock] knows in memory a time before which nothing is due.
@@ -43,27 +44,18 @@ type timers struct {
 	watermarks *watermarks
 	agenda     *agenda.Agenda
 
-	// These follow from the plan.
-	impersonal []state.StageID // see listImpersonal
-	expiring   map[state.StageID][]*state.Table
+	saver    keymeta.Saver
+	expiring map[state.StageID][]*state.Table // follows from the plan
 
 	clocks []timerClock  // the log clock, then one per stage with event-clock timers
 	queues []*timerQueue // by position in the plan's ordered stages
 	pass   *orderedPass  // nil unless an ordered stage's timers are firing
 
-	// These wait for updateIndex, and are empty between entries.
-	stale      []staleCell // a failed call leaves its own, which is harmless
-	indexEdits []indexEdit // a failed call takes its own back
-
 	goingLive   *floorRow // nil unless passes are bounded; see golive.go
 	leftOverdue bool      // a bounded pass of this entry has left work that is due
 
 	// The rest only saves allocations.
-	meta        keyMeta // for work outside operator calls
-	packed      []byte  // the Meta of the row that saveMeta is storing
-	cellRows    operators.Slab[cellRow]
-	inlineRows  operators.Slab[inlineRow]
-	metas       operators.TextSlab
+	meta        keymeta.Meta // for work outside operator calls
 	indexReader indexReader
 	reminded    []agenda.Reminder
 }
@@ -82,7 +74,7 @@ type timerRef struct {
 }
 
 const (
-	// portMeta stands for a cell's expiry among due timers, and for its [keyMeta] in the
+	// portMeta stands for a cell's expiry among due timers, and for its [keymeta.Meta] in the
 	// index. The ports of operators are hashes.
 	portMeta = 0
 	// maxExpiredRows is how many rows of a table one expiry deletes.
@@ -93,32 +85,35 @@ const (
 )
 
 func newTimers(t *txn, p *placement, w *watermarks, a *agenda.Agenda) *timers {
-	return &timers{txn: t, placement: p, watermarks: w, agenda: a, impersonal: listImpersonal(t.cfg.Plan),
+	return &timers{txn: t, placement: p, watermarks: w, agenda: a, saver: keymeta.NewSaver(t.codec, newTableFinder(t.cfg.Plan), listImpersonal(t.cfg.Plan)),
 		expiring: expiringTables(t.cfg.Plan), clocks: newTimerClocks(&t.cfg), queues: loadTimerQueues(t)}
 }
 
-// openMeta opens a cell's [keyMeta] outside an operator call. Only one is open at a time.
-func (t *timers) openMeta(id state.CellID) *keyMeta { return t.openMetaIn(id, t.store.Cell(id)) }
+// openMeta opens a cell's [keymeta.Meta] outside an operator call. Only one is open at a time.
+func (t *timers) openMeta(id state.CellID) *keymeta.Meta { return t.openMetaIn(id, t.store.Cell(id)) }
 
-func (t *timers) openMetaIn(id state.CellID, cell state.Cell) *keyMeta {
-	t.meta.switchTo(id, cell)
+func (t *timers) openMetaIn(id state.CellID, cell state.Cell) *keymeta.Meta {
+	t.meta.SwitchTo(id, cell)
 	return &t.meta
 }
 
+// saveMeta stores m if it has changed.
+func (t *timers) saveMeta(m *keymeta.Meta) { t.saver.Save(m, t.level, t.inBlocks, t.logTime) }
+
 // setTimer sets or replaces a timer of m's cell. The timer inherits the message's cause.
-func (t *timers) setTimer(m *keyMeta, port *operators.TimerPort, id string, due state.Time, msg *Message) {
+func (t *timers) setTimer(m *keymeta.Meta, port *operators.TimerPort, id string, due state.Time, msg *Message) {
 	due = max(due, 1) // 0 means none
 	// The timer may have a row although there is room inline now, and its index row is under the old time.
 	t.clearTimerRow(m, port, id)
 	if port.Clock == operators.LogClock {
-		if i := m.placeTimer(port.ID, id); i >= 0 {
-			m.putTimer(i, port.ID, id, due, msg) // saveMeta has the cell listed
+		if i := m.PlaceTimer(port.ID, id); i >= 0 {
+			m.PutTimer(i, port.ID, id, due, &msg.Cause, msg.TopicID) // saveMeta has the cell listed
 			return
 		}
 	}
-	ref, clock := timerRef{m.id, port.ID, id}, t.clockKeyOf(m.id.Stage, port)
-	m.editRow().TimerRows++
-	m.cell.Set(tabTimer, portKey(port.ID, id), &timerRow{due}, 0)
+	ref, clock := timerRef{m.ID, port.ID, id}, t.clockKeyOf(m.ID.Stage, port)
+	m.EditRow().TimerRows++
+	m.Cell.Set(tabTimer, portKey(port.ID, id), &timerRow{due}, 0)
 	t.indexCell(ref.Shard, clock).Set(tabDue, ref.dueKey(due), &dueRow{new(msg.Cause), msg.TopicID}, 0)
 	t.lowerBound(ref.Shard, clock, due)
 	if t.pass != nil {
@@ -126,78 +121,78 @@ func (t *timers) setTimer(m *keyMeta, port *operators.TimerPort, id string, due 
 	}
 }
 
-func (t *timers) clearTimer(m *keyMeta, port *operators.TimerPort, id string) {
+func (t *timers) clearTimer(m *keymeta.Meta, port *operators.TimerPort, id string) {
 	if port.Clock == operators.LogClock {
-		if i := m.findTimer(port.ID, id); i >= 0 {
-			m.removeTimer(i)
+		if i := m.FindTimer(port.ID, id); i >= 0 {
+			m.RemoveTimer(i)
 			return
 		}
 	}
 	t.clearTimerRow(m, port, id)
 }
 
-func (t *timers) clearTimerRow(m *keyMeta, port *operators.TimerPort, id string) {
+func (t *timers) clearTimerRow(m *keymeta.Meta, port *operators.TimerPort, id string) {
 	if row := findTimerRow(m, port.ID, id); row != nil {
-		t.deleteTimerRow(m, timerRef{m.id, port.ID, id}, t.clockKeyOf(m.id.Stage, port), row.Due)
+		t.deleteTimerRow(m, timerRef{m.ID, port.ID, id}, t.clockKeyOf(m.ID.Stage, port), row.Due)
 	}
 }
 
-func findTimerRow(m *keyMeta, port uint32, id string) (row *timerRow) {
-	if m.loadRow().TimerRows > 0 { // the count spares most cells a lookup
-		row, _ = m.cell.Get(tabTimer, portKey(port, id)).(*timerRow)
+func findTimerRow(m *keymeta.Meta, port uint32, id string) (row *timerRow) {
+	if m.LoadRow().TimerRows > 0 { // the count spares most cells a lookup
+		row, _ = m.Cell.Get(tabTimer, portKey(port, id)).(*timerRow)
 	}
 	return row
 }
 
-func (t *timers) deleteTimerRow(m *keyMeta, ref timerRef, clock string, due state.Time) {
-	m.editRow().TimerRows--
-	m.cell.Delete(tabTimer, portKey(ref.port, ref.id))
+func (t *timers) deleteTimerRow(m *keymeta.Meta, ref timerRef, clock string, due state.Time) {
+	m.EditRow().TimerRows--
+	m.Cell.Delete(tabTimer, portKey(ref.port, ref.id))
 	t.indexCell(ref.Shard, clock).Delete(tabDue, ref.dueKey(due))
 }
 
 // isStillSet reports whether d was neither cleared nor moved since it was collected.
-func (d *dueTimer) isStillSet(m *keyMeta) bool {
+func (d *dueTimer) isStillSet(m *keymeta.Meta) bool {
 	if d.port == portMeta {
-		return m.loadRow().Expiry == d.due
+		return m.LoadRow().Expiry == d.due
 	}
-	if i := m.findTimer(d.port, d.id); i >= 0 {
-		return m.row.Timers[i].Due == d.due
+	if i := m.FindTimer(d.port, d.id); i >= 0 {
+		return m.LoadRow().Timers[i].Due == d.due
 	}
 	row := findTimerRow(m, d.port, d.id)
 	return row != nil && row.Due == d.due
 }
 
 // consumeTimer deletes a timer that is about to fire.
-func (t *timers) consumeTimer(m *keyMeta, d *dueTimer) {
-	if i := m.findTimer(d.port, d.id); i >= 0 {
-		m.removeTimer(i)
+func (t *timers) consumeTimer(m *keymeta.Meta, d *dueTimer) {
+	if i := m.FindTimer(d.port, d.id); i >= 0 {
+		m.RemoveTimer(i)
 	} else {
 		t.deleteTimerRow(m, d.timerRef, d.clock, d.due)
 	}
 	t.saveMeta(m)
 }
 
-// scheduleExpiry is [keyMeta.scheduleExpiry] for a row just written outside an operator call.
+// scheduleExpiry is [keymeta.Meta.ScheduleExpiry] for a row just written outside an operator call.
 func (t *timers) scheduleExpiry(id state.CellID, cell state.Cell, lifetime state.Time) {
 	m := t.openMetaIn(id, cell)
-	m.scheduleExpiry(t.logTime+lifetime, lifetime)
+	m.ScheduleExpiry(t.logTime+lifetime, lifetime)
 	t.saveMeta(m)
 }
 
 // expireRows deletes a cell's expired rows and schedules its next expiry.
-func (t *timers) expireRows(m *keyMeta) {
-	row := m.editRow()
-	scattered := isScattered(row.Expiry, t.level)
+func (t *timers) expireRows(m *keymeta.Meta) {
+	row := m.EditRow()
+	scattered := keymeta.IsScattered(row.Expiry, t.level)
 	row.Expiry = 0 // each kind of row below schedules the earliest that it has left
-	for _, table := range t.expiring[m.id.Stage] {
-		if next := m.cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
-			m.scheduleExpiry(next, table.Lifetime)
+	for _, table := range t.expiring[m.ID.Stage] {
+		if next := m.Cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
+			m.ScheduleExpiry(next, table.Lifetime)
 		}
-		m.expireInline(table, t.logTime)
+		m.ExpireInline(table, t.logTime)
 	}
-	m.expireNumbers(t.logTime)
+	m.ExpireNumbers(t.logTime)
 	if scattered {
-		m.scatterAgain()
+		m.ScatterAgain()
 	}
 	t.saveMeta(m)
 }

@@ -7,22 +7,23 @@ import (
 
 	"anabranch.dev/engine/core/internal/agenda"
 	"anabranch.dev/engine/core/internal/duetime"
+	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/state"
 )
 
 // This file opens the cells that the agenda reminds [timers] of. timer_inline.go says which cells get reminders.
 
-// remindOfImport lists a cell whose [cellRow] was imported, without changing its shard. The old
+// remindOfImport lists a cell whose [keymeta.CellRow] was imported, without changing its shard. The old
 // group's reminders stay there.
 func (t *timers) remindOfImport(id state.CellID) {
-	l := t.store.Cell(id).Get(tabCell, "").(*cellRow).readListing()
-	if l.due == 0 || l.indexed.comesBy(l.due) {
+	l := t.store.Cell(id).Get(keymeta.TabCell, "").(*keymeta.CellRow).ReadListing()
+	if l.Due == 0 || l.Indexed.ComesBy(l.Due) {
 		return // nothing is pending, or an index row comes with the shard
 	}
-	if !t.isImpersonal(id.Stage) {
-		l.due = min(l.due, t.logTime) // it is opened as soon as its shard is served, and listed then
+	if !t.saver.IsImpersonal(id.Stage) {
+		l.Due = min(l.Due, t.logTime) // it is opened as soon as its shard is served, and listed then
 	}
-	t.agenda.Add(agenda.Reminder{Cell: id, Due: l.due}, t.logTime)
+	t.agenda.Add(agenda.Reminder{Cell: id, Due: l.Due}, t.logTime)
 }
 
 // takeReminders takes the reminders that have come, one for each cell, in the order of the cells' stored keys.
@@ -61,16 +62,16 @@ func (t *timers) appendReminded(due []*dueTimer) []*dueTimer {
 			continue
 		}
 		meta := t.openMeta(r.Cell)
-		row, ok := meta.cell.Get(tabCell, "").(*cellRow)
+		row, ok := meta.Cell.Get(keymeta.TabCell, "").(*keymeta.CellRow)
 		if !ok {
 			continue // the reminder has outlasted the cell's row
 		}
 		if r.Next <= t.logTime {
 			r.Next = 0 // the other reminder has come too
 		}
-		t.stale = append(t.stale, staleCell{r.Cell, meta.cell, r.Next, t.logTime})
-		if duetime.ComesBy(row.readListing().due, t.logTime) { // a reminder that comes early needs no unpacking
-			due = meta.appendDue(due, t.logTime)
+		t.saver.Stale = append(t.saver.Stale, keymeta.StaleCell{ID: r.Cell, Cell: meta.Cell, ListedAt: r.Next, Since: t.logTime})
+		if duetime.ComesBy(row.ReadListing().Due, t.logTime) { // a reminder that comes early needs no unpacking
+			due = appendDueInCell(due, meta, t.logTime)
 		}
 	}
 	clear(list)

@@ -88,18 +88,6 @@ func (x *searchHead) Visit(v state.Visitor) {
 	}
 }
 
-func (x *numberList) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Bytes(x.Numbers))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Bytes(&x.Numbers)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.Numbers))
-	} else {
-		v.Bytes("numbers", &x.Numbers)
-	}
-}
-
 func (x *seenRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Answer))
@@ -484,21 +472,6 @@ func (x *inboxRow) Visit(v state.Visitor) {
 	}
 }
 
-func (x *inlineRow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Uint(x.Table).String(x.Key).Int(int64(x.Expires)).Nested(e, x.Value.Value, x.Value.Raw))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).Uint(&x.Table).String(&x.Key).Int((*int64)(&x.Expires)).Nested(&x.Value.Raw)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28+len(x.Key)).AddNested(x.Value.Value, &x.Value.Raw)
-	} else {
-		v.Uint("table", &x.Table)
-		v.String("key", &x.Key)
-		v.Time("expires", &x.Expires)
-		v.Nested("value", x.Value.Value, &x.Value.Raw)
-	}
-}
-
 func (x *positionRow) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Struct(e, &x.Partition).Int(x.Next).Int(x.Events).Int(int64(x.High)).Bool(x.Idle).String(x.Gap))
@@ -526,73 +499,6 @@ func (x *positionRow) Visit(v state.Visitor) {
 		if v.Level() >= feature.GoingLive && state.VisitsRare(v, x.Closed) {
 			v.Bool("closed", &x.Closed)
 		}
-	}
-}
-
-func (x *keyMetaRow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(int64(x.Expiry)).Structs(e, len(x.Timers), func(i int) state.Visitable { return &x.Timers[i] }).Uint(x.TimerRows).
-			Structs(e, len(x.Numbers), func(i int) state.Visitable { return &x.Numbers[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int((*int64)(&x.Expiry))
-		state.VisitStructs(v, "timers", &x.Timers)
-		d.Fields(1).Uint(&x.TimerRows)
-		state.VisitStructs(v, "numbers", &x.Numbers)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(28).AddStructs(len(x.Timers), func(i int) state.Visitable { return &x.Timers[i] }).
-			AddStructs(len(x.Numbers), func(i int) state.Visitable { return &x.Numbers[i] })
-	} else {
-		v.Time("expiry", &x.Expiry)
-		state.VisitStructs(v, "timers", &x.Timers)
-		v.Uint("others", &x.TimerRows)
-		state.VisitStructs(v, "numbers", &x.Numbers)
-	}
-}
-
-func (x *inlineTimer) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Uint(x.Port).String(x.ID).Int(int64(x.Due)).Struct(e, &x.Cause).String(x.TopicID))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).Uint(&x.Port).String(&x.ID).Int((*int64)(&x.Due))
-		state.VisitStruct(v, "cause", &x.Cause)
-		d.Fields(1).String(&x.TopicID)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(33+len(x.ID)+len(x.TopicID)).AddStruct(true, &x.Cause)
-	} else {
-		v.Uint("port", &x.Port)
-		v.String("id", &x.ID)
-		v.Time("due", &x.Due)
-		state.VisitStruct(v, "cause", &x.Cause)
-		v.String("topic_id", &x.TopicID)
-	}
-}
-
-func (x *recordNumber) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Topic).Uint(x.Last).Int(int64(x.Expires)))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(3).String(&x.Topic).Uint(&x.Last).Int((*int64)(&x.Expires))
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(23 + len(x.Topic))
-	} else {
-		v.String("topic", &x.Topic)
-		v.Uint("last", &x.Last)
-		v.Time("expires", &x.Expires)
-	}
-}
-
-func (x *cellRow) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Meta).Uint(x.Level).Structs(e, len(x.Inline), func(i int) state.Visitable { return &x.Inline[i] }))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(2).String(&x.Meta).Uint(&x.Level)
-		state.VisitStructs(v, "inline", &x.Inline)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19+len(x.Meta)).AddStructs(len(x.Inline), func(i int) state.Visitable { return &x.Inline[i] })
-	} else {
-		v.String("meta", &x.Meta)
-		v.Uint("level", &x.Level)
-		state.VisitStructs(v, "inline", &x.Inline)
 	}
 }
 

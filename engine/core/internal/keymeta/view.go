@@ -1,4 +1,4 @@
-package core
+package keymeta
 
 import (
 	"cmp"
@@ -6,32 +6,19 @@ import (
 	"slices"
 
 	"anabranch.dev/state"
-	"anabranch.dev/topology"
 )
 
-// findInlineTable returns nil if the plan no longer has the table.
-func findInlineTable(plan *topology.Plan, id uint64) *state.Table {
-	if id == uint64(tabSeenList.ID) {
-		return tabSeenList
-	}
-	return plan.Table(state.TableID(id))
-}
-
-// WithInlineRows returns a view of a store in which inline rows are rows of their tables, as
-// operators see them.
-func WithInlineRows(r state.Reader, plan *topology.Plan, codec state.Codec) state.Reader {
-	v := &inlineView{r, plan, codec, map[state.StageID]bool{}}
-	for _, s := range plan.Stages {
-		v.isOperator[s.ID] = true
-	}
-	return v
+// NewView returns a view of a store in which the inline rows of the operators' stages are rows of their tables.
+// isOperatorCell says which cells may have any.
+func NewView(r state.Reader, codec state.Codec, findTable TableFinder, isOperatorCell func(state.CellID) bool) state.Reader {
+	return &inlineView{r, codec, findTable, isOperatorCell}
 }
 
 type inlineView struct {
 	state.Reader
-	plan       *topology.Plan
-	codec      state.Codec
-	isOperator map[state.StageID]bool
+	codec          state.Codec
+	findTable      TableFinder
+	isOperatorCell func(state.CellID) bool
 }
 
 // viewedRow is a row of a cell.
@@ -43,9 +30,9 @@ type viewedRow struct {
 
 // decodeRows returns the inline rows of a stored value, which may be nil.
 func (v *inlineView) decodeRows(stored state.Visitable) (rows []viewedRow, err error) {
-	cell, _ := stored.(*cellRow)
-	for _, r := range cmp.Or(cell, &cellRow{}).Inline {
-		t := findInlineTable(v.plan, r.Table)
+	cell, _ := stored.(*CellRow)
+	for _, r := range cmp.Or(cell, &CellRow{}).Inline {
+		t := v.findTable(r.Table)
 		if t == nil {
 			continue
 		}
@@ -59,12 +46,12 @@ func (v *inlineView) decodeRows(stored state.Visitable) (rows []viewedRow, err e
 	return rows, err
 }
 
-// findInline returns a row without a value if the table has no inline one.
-func (v *inlineView) findInline(id state.CellID, t *state.Table) (viewedRow, error) {
+// findViewed returns a row without a value if the table has no inline one.
+func (v *inlineView) findViewed(id state.CellID, t *state.Table) (viewedRow, error) {
 	if !t.Inline {
 		return viewedRow{}, nil
 	}
-	stored, err := v.Reader.Get(id, tabCell, "")
+	stored, err := v.Reader.Get(id, TabCell, "")
 	if err != nil {
 		return viewedRow{}, err
 	}
@@ -76,21 +63,21 @@ func (v *inlineView) findInline(id state.CellID, t *state.Table) (viewedRow, err
 }
 
 func (v *inlineView) Get(id state.CellID, t *state.Table, row string) (state.Visitable, error) {
-	if r, err := v.findInline(id, t); err != nil || r.value != nil && r.key == row {
+	if r, err := v.findViewed(id, t); err != nil || r.value != nil && r.key == row {
 		return r.value, err
 	}
 	return v.Reader.Get(id, t, row)
 }
 
 func (v *inlineView) Scan(id state.CellID, t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) error {
-	r, err := v.findInline(id, t)
+	r, err := v.findViewed(id, t)
 	if err != nil {
 		return err
 	}
-	if !isInScan(r.key, prefix, from) {
+	if !IsInScan(r.key, prefix, from) {
 		r.value = nil
 	}
-	scanWithInline(r.key, r.value, fn, func(fn func(string, state.Visitable) bool) { err = v.Reader.Scan(id, t, prefix, from, fn) })
+	ScanWithInline(r.key, r.value, fn, func(fn func(string, state.Visitable) bool) { err = v.Reader.Scan(id, t, prefix, from, fn) })
 	return err
 }
 
@@ -111,13 +98,13 @@ func (v *inlineView) Rows(shard state.Shard, fn func(state.CellID, *state.Table,
 		if id != cell && !visitCell() {
 			return false
 		}
-		if cell = id; !v.isOperator[id.Stage] || id.Key == broadcastKey { // such cells may be too large to hold
+		if cell = id; !v.isOperatorCell(id) { // other cells may be too large to hold
 			return fn(id, t, row, value)
 		}
-		if stored, ok := value.(*cellRow); ok {
+		if stored, ok := value.(*CellRow); ok {
 			var inline []viewedRow
 			inline, unreadable = v.decodeRows(stored)
-			rows, value = append(rows, inline...), &cellRow{Meta: stored.Meta}
+			rows, value = append(rows, inline...), &CellRow{Meta: stored.Meta}
 		}
 		rows = append(rows, viewedRow{t, row, value})
 		return unreadable == nil
