@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/triage"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -141,7 +142,7 @@ func (c *Core) loadParts() {
 	dedup := &dedup{txn: t, timers: c.timers}
 	c.decisions = &decisions{txn: t, placement: c.placement, timers: c.timers}
 	c.conflater = loadConflater(t, c.outbox, c.timers, c.decisions, group.Conflate)
-	c.deadLetters = &deadLetters{txn: t, placement: c.placement, outbox: c.outbox}
+	c.deadLetters = &deadLetters{txn: t, placement: c.placement, outbox: c.outbox, indexes: map[state.Shard]*triage.Index{}}
 	c.erasures = loadErasures(t, c.placement, c.deadLetters)
 	c.broadcasts = loadBroadcasts(t, c.lanes, c.erasures)
 

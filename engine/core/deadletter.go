@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"anabranch.dev/engine/core/internal/triage"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -23,6 +24,8 @@ type deadLetters struct {
 	outbox    *outbox
 
 	count int64 // in all shards of the group
+	// indexes has the shards that were empty or full at some time since they were loaded. Loading reads no letter.
+	indexes map[state.Shard]*triage.Index
 }
 
 // The topic alias and the event type of the records that report dead letters.
@@ -35,7 +38,7 @@ const (
 	// Limit (events): Dead letters that one shard stores.
 	// Beyond (forgets dead_letters): The oldest ones of the commonest code and type are deleted.
 	maxDeadLetters = 4096
-	evictedAtOnce  = 128 // so that a flood reads a shard's letters only now and then
+	evictedAtOnce  = 128 // by deleteCommonest, so that a flood reads a shard's letters only now and then
 	maxDetailRunes = 600
 )
 
@@ -58,8 +61,12 @@ func (d *deadLetters) readHead(shard state.Shard) deadLetterHead {
 	return rowOr(d.cellOf(shard), tabDeadLetterHead, "", deadLetterHead{Next: 1})
 }
 
-func (d *deadLetters) loadShard(shard state.Shard)   { d.count += d.readHead(shard).Count }
-func (d *deadLetters) unloadShard(shard state.Shard) { d.count -= d.readHead(shard).Count }
+func (d *deadLetters) loadShard(shard state.Shard) { d.count += d.readHead(shard).Count }
+
+func (d *deadLetters) unloadShard(shard state.Shard) {
+	d.count -= d.readHead(shard).Count
+	delete(d.indexes, shard)
+}
 
 // addLetter sets a dead letter's id and time, stores it and reports it.
 func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter) {
@@ -78,11 +85,7 @@ func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter) {
 func (d *deadLetters) storeLetter(shard state.Shard, l *operators.DeadLetter) {
 	cell, head := d.cellOf(shard), d.readHead(shard)
 	if head.Count >= maxDeadLetters {
-		if d.level >= feature.DeadLetterTriage {
-			d.deleteCommonest(shard)
-		} else {
-			d.deleteOldest(shard)
-		}
+		d.makeRoom(shard)
 		head = d.readHead(shard)
 	}
 	if l.ID == "" {
@@ -91,6 +94,37 @@ func (d *deadLetters) storeLetter(shard state.Shard, l *operators.DeadLetter) {
 	cell.Set(tabDeadLetter, l.ID, l, 0)
 	cell.Set(tabDeadLetterHead, "", &deadLetterHead{head.Next + 1, head.Count + 1}, 0)
 	d.count++
+	if head.Count == 0 {
+		d.indexes[shard] = &triage.Index{}
+	}
+	if index := d.indexes[shard]; index != nil {
+		index.AddLetter(l.Code, l.Type, l.ID)
+	}
+}
+
+func (d *deadLetters) makeRoom(shard state.Shard) {
+	switch {
+	case d.level >= feature.SteppedLetters:
+		d.deleteLetter(shard, d.loadIndex(shard).ChooseLetter())
+		d.addForgotten("dead_letters", 1)
+	case d.level >= feature.DeadLetterTriage:
+		d.deleteCommonest(shard)
+	default:
+		d.deleteOldest(shard)
+	}
+}
+
+func (d *deadLetters) loadIndex(shard state.Shard) *triage.Index {
+	if d.indexes[shard] == nil {
+		index := &triage.Index{}
+		d.meter.scanRows(d.cellOf(shard), tabDeadLetter, "", "", func(id string, v state.Visitable) bool {
+			l := v.(*operators.DeadLetter)
+			index.AddLetter(l.Code, l.Type, id)
+			return true
+		})
+		d.indexes[shard] = index
+	}
+	return d.indexes[shard]
 }
 
 func (d *deadLetters) findLetter(shard state.Shard, id string) *operators.DeadLetter {
@@ -101,6 +135,10 @@ func (d *deadLetters) findLetter(shard state.Shard, id string) *operators.DeadLe
 // deleteLetter deletes a dead letter, which must exist.
 func (d *deadLetters) deleteLetter(shard state.Shard, id string) {
 	cell, head := d.cellOf(shard), d.readHead(shard)
+	if index := d.indexes[shard]; index != nil {
+		l := d.findLetter(shard, id)
+		index.RemoveLetter(l.Code, l.Type, id)
+	}
 	d.meter.countRows(1)
 	cell.Delete(tabDeadLetter, id)
 	cell.Set(tabDeadLetterHead, "", &deadLetterHead{head.Next, head.Count - 1}, 0)
@@ -117,8 +155,7 @@ func (d *deadLetters) deleteOldest(shard state.Shard) {
 	d.addForgotten("dead_letters", 1)
 }
 
-// deleteCommonest makes room in a full shard. It deletes the oldest letters of the commonest code
-// and, within that, type: one faulty tracker or beacon must not push out a refused order.
+// deleteCommonest reads a shard's letters, and deletes the oldest ones of the commonest code and, within that, type.
 func (d *deadLetters) deleteCommonest(shard state.Shard) {
 	type kind struct{ code, eventType string }
 	type letter struct {

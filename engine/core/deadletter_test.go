@@ -1,6 +1,7 @@
 package core
 
 import (
+	"fmt"
 	"testing"
 
 	"anabranch.dev/internal/feature"
@@ -36,6 +37,44 @@ func TestFloodEvictsItsOwnKind(t *testing.T) {
 	checkEqual(t, "oldest of the flood", c.deadLetters.findLetter(0, flood[0].ID), nil)
 	checkEqual(t, "cached count", c.deadLetters.count, maxDeadLetters)
 	checkEqual(t, "stored count", c.deadLetters.readHead(0).Count, maxDeadLetters)
+}
+
+// The rare letters are the oldest. The flood goes on after a restart, and then gives way to another rare letter.
+func TestLetterInFullShardReadsNoOthers(t *testing.T) {
+	c, _ := newSearchingCore(t)
+	add := func(code, eventType string) (l *operators.DeadLetter, rows int) {
+		l = &operators.DeadLetter{Code: code, Type: eventType}
+		c.txn.beginMessage()
+		c.deadLetters.addLetter(0, l)
+		return l, c.txn.meter.current.Rows
+	}
+	var rare, flood []*operators.DeadLetter
+	for i := range 300 {
+		l, _ := add([]string{"ship_exceeds", "missing_field"}[i%2], fmt.Sprint("type ", i%7))
+		rare = append(rare, l)
+	}
+	const restartAt = 2 * maxDeadLetters
+	for i := range restartAt + 10 {
+		if i == restartAt {
+			c.commitEntry()
+			c.txn.beginEntry(2)
+			c.loadParts()
+		}
+		l, rows := add("missing_field", "product.viewed")
+		if rows > 1 && i != restartAt {
+			t.Fatalf("letter %d caused %d rows; want at most 1", i, rows)
+		}
+		flood = append(flood, l)
+	}
+	last, _ := add("late", "order.placed")
+	rare = append(rare, last)
+	for _, l := range rare {
+		checkEqual(t, l.ID+" is kept", isKept(c, l), true)
+	}
+	evicted := len(rare) + len(flood) - maxDeadLetters
+	checkEqual(t, "last evicted letter is kept", isKept(c, flood[evicted-1]), false)
+	checkEqual(t, "the next is kept", isKept(c, flood[evicted]), true)
+	checkEqual(t, "forgotten", c.txn.out.Forgotten[0], Forgotten{"dead_letters", evicted})
 }
 
 func TestDetailShowsNobody(t *testing.T) {

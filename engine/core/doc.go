@@ -33,6 +33,7 @@
 //	dedup         dedup.go       (source, id) of applied events
 //	decisions     decision.go    record numbers, decision ids and their index
 //	conflater     conflate.go    the latest record per key of conflated sinks
+//	triage        internal/      which dead letter a full shard gives up
 //	deadLetters   deadletter.go  messages that failed
 //	letterSearch  deadletter_search.go  the search of dead letters for erased names
 //	erasures      erasure.go     the last erasure and unfinished ones
