@@ -74,7 +74,8 @@ type Mark struct{ Time state.Time }
 // deleted rows from its files.
 type Erasing interface {
 	// Erases reports whether the event, applied at key, is an erasure. Dead letters that
-	// contain name are deleted; it is empty if key does not identify the person.
+	// contain name are deleted, and later ones that have it as a string lose their key and message. So the
+	// name must stand for nothing but the person. It is empty if key does not identify them.
 	Erases(key string) (name string, erases bool)
 }
 

@@ -36,7 +36,8 @@ const (
 
 const (
 	// Limit (events): Dead letters that one shard stores.
-	// Beyond (forgets dead_letters): The oldest ones of the commonest code and type are deleted.
+	// Beyond (forgets dead_letters): The oldest ones of the commonest code and type are deleted. A new letter that names an
+	// erased person is counted too, if it can't be redriven without their data.
 	maxDeadLetters = 4096
 	evictedAtOnce  = 128 // by deleteCommonest, so that a flood reads a shard's letters only now and then
 	maxDetailRunes = 600
@@ -68,8 +69,9 @@ func (d *deadLetters) unloadShard(shard state.Shard) {
 	delete(d.indexes, shard)
 }
 
-// addLetter sets a dead letter's id and time, stores it and reports it.
-func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter) {
+// addLetter sets a dead letter's id and time, stores it and reports it. value is its decoded message, or nil.
+func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter, value state.Visitable) {
+	d.removeErased(l, value)
 	l.ID, l.LogTime = "", d.logTime
 	d.storeLetter(shard, l)
 	report := *l

@@ -1,8 +1,7 @@
 package core
 
 import (
-	"strings"
-
+	"anabranch.dev/engine/core/internal/mention"
 	"anabranch.dev/engine/core/internal/packing"
 	"anabranch.dev/state"
 )
@@ -13,21 +12,22 @@ import (
 // Names therefore wait in a queue, and a round reads the group's letters, shard by shard and a step at a time, for
 // the first [maxRoundNames] of them together. [scheduler] takes the steps.
 //
-// Invariants: a name leaves the queue only after a whole round that began after its arrival. A frozen shard is searched
-// like any other, and does not count as drained while it has letters and a name waits.
+// Invariants: a name leaves the queue only after a whole round that began after its arrival. So the round also reads letters
+// that were made after the erasure, but those no longer have the name; see [deadLetters.removeErased]. A frozen shard is
+// searched like any other, and does not count as drained while it has letters and a name waits.
 type letterSearch struct {
 	*txn
 	placement   *placement
 	deadLetters *deadLetters
 
 	head    searchHead
-	names   *nameSet // of the round; nil until a step needs it
-	encoded []byte   // reused
+	names   *mention.Set // of the round; nil until a step needs it
+	encoded []byte       // reused
 }
 
 const (
 	// Limit (events): Dead letters that an erasure searches in one step.
-	// Beyond (steps): The search goes on a millisecond later. Until its end, the erasure is `undelivered`.
+	// Beyond (steps): The others follow. Until its end, the erasure is `undelivered`.
 	stepLetters = 64
 	// stepLetterBytes ends a step early, because a letter may hold a whole record.
 	stepLetterBytes = 64 << 10
@@ -70,6 +70,9 @@ func (s *letterSearch) mayChangeShard(shard state.Shard) bool {
 
 // addName queues a name. If no other waits, the first step comes before the next message.
 func (s *letterSearch) addName(name string) {
+	if s.head.Last > s.head.Taken && readSoughtName(s.groupCell, s.head.Last) == name {
+		return // an erasure is announced by each stage that it reaches
+	}
 	if !s.isRunning() {
 		s.head.Due = max(s.logTime, 1)
 	}
@@ -81,10 +84,15 @@ func (s *letterSearch) addName(name string) {
 
 // listNames returns the waiting names up to a number.
 func (s *letterSearch) listNames(last uint64) (names []string) {
+	cell := s.openGroupCell() // a regrouping asks between entries
 	for n := s.head.Done + 1; n <= last; n++ {
-		names = append(names, s.groupCell.Get(tabSoughtName, packing.NumberKey(n)).(*soughtName).Name)
+		names = append(names, readSoughtName(cell, n))
 	}
 	return names
+}
+
+func readSoughtName(groupCell state.Cell, number uint64) string {
+	return groupCell.Get(tabSoughtName, packing.NumberKey(number)).(*soughtName).Name
 }
 
 func (s *letterSearch) rewindTo(to state.Time) {
@@ -110,7 +118,7 @@ func (s *letterSearch) takeStep() (ended bool) {
 	if s.names == nil {
 		names := s.listNames(s.head.Taken)
 		s.meter.countRows(len(names))
-		s.names = newNameSet(names)
+		s.names = mention.NewSet(names)
 	}
 	s.head.Due = s.nextStep()
 	ended = s.searchShards()
@@ -159,7 +167,7 @@ func (s *letterSearch) searchShard(shard state.Shard, from string, room *stepRoo
 		}
 		s.encoded = encoded
 		room.bytes -= len(encoded)
-		if s.names.occursIn(encoded) {
+		if s.names.OccursIn(encoded) {
 			found = append(found, id)
 		}
 		return true
@@ -180,34 +188,4 @@ func (s *letterSearch) endRound() {
 	if s.head.Done == s.head.Last {
 		s.head = searchHead{}
 	}
-}
-
-// nameSet finds any of many names in a text, in a time that hardly depends on how many they are.
-type nameSet struct {
-	shortest int
-	byStart  map[string][]string // by as many of their first bytes as the shortest name has
-}
-
-// newNameSet needs at least one name, and none may be empty.
-func newNameSet(names []string) *nameSet {
-	set := &nameSet{shortest: len(names[0]), byStart: map[string][]string{}}
-	for _, name := range names {
-		set.shortest = min(set.shortest, len(name))
-	}
-	for _, name := range names {
-		start := name[:set.shortest]
-		set.byStart[start] = append(set.byStart[start], name)
-	}
-	return set
-}
-
-func (set *nameSet) occursIn(encoded []byte) bool {
-	for text := string(encoded); len(text) >= set.shortest; text = text[1:] {
-		for _, name := range set.byStart[text[:set.shortest]] {
-			if strings.HasPrefix(text, name) {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,7 +20,7 @@ func newSearchingCore(t *testing.T, keys ...string) (*Core, []*operators.DeadLet
 	var letters []*operators.DeadLetter
 	for i, key := range keys {
 		letters = append(letters, &operators.DeadLetter{Key: key})
-		c.deadLetters.addLetter(state.Shard(i%3*2), letters[i])
+		c.deadLetters.addLetter(state.Shard(i%3*2), letters[i], nil)
 	}
 	return c, letters
 }
@@ -79,6 +80,17 @@ func TestSearchDeletesExactlyTheLettersOfErasedNames(t *testing.T) {
 	checkEqual(t, "names left", c.txn.groupCell.Count(tabSoughtName)+c.txn.groupCell.Count(tabSearchHead), 0)
 	checkEqual(t, "next step", c.NextTimer(), 0)
 	checkEqual(t, "entry to sweep up to", c.erasures.last.Index, c.txn.index-1)
+}
+
+func TestRepeatedNameWaitsOnce(t *testing.T) {
+	c, _ := newSearchingCore(t, slices.Repeat([]string{"bob"}, 2*stepLetters)...)
+	for range 3 {
+		c.erasures.recordErasure("alice")
+	}
+	checkEqual(t, "names before the round", c.erasures.search.head.Last, 1)
+	takeSearchStep(t, c)
+	c.erasures.recordErasure("alice")
+	checkEqual(t, "names after its first step", c.erasures.search.head.Last, 2)
 }
 
 func TestSearchStepEndsAtLargeLetters(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 func TestOldestDeadLetterMakesRoom(t *testing.T) {
 	c, letters := newBareCore(t), make([]operators.DeadLetter, maxDeadLetters+1)
 	for i := range letters {
-		c.deadLetters.addLetter(0, &letters[i])
+		c.deadLetters.addLetter(0, &letters[i], nil)
 	}
 	checkEqual(t, "cached count", c.deadLetters.count, maxDeadLetters)
 	checkEqual(t, "head", c.deadLetters.readHead(0), deadLetterHead{maxDeadLetters + 2, maxDeadLetters})
@@ -24,12 +24,12 @@ func TestFloodEvictsItsOwnKind(t *testing.T) {
 	c.txn.setWriteLevel(feature.DeadLetterTriage)
 	rare := []operators.DeadLetter{{Code: "ship_exceeds"}, {Code: "missing_field", Type: "order.placed"}}
 	for i := range rare {
-		c.deadLetters.addLetter(0, &rare[i])
+		c.deadLetters.addLetter(0, &rare[i], nil)
 	}
 	flood := make([]operators.DeadLetter, maxDeadLetters+evictedAtOnce-len(rare))
 	for i := range flood {
 		flood[i] = operators.DeadLetter{Code: "missing_field", Type: "product.viewed"}
-		c.deadLetters.addLetter(0, &flood[i])
+		c.deadLetters.addLetter(0, &flood[i], nil)
 	}
 	for _, l := range append(rare, flood[evictedAtOnce]) {
 		checkEqual(t, l.ID+" is kept", c.deadLetters.findLetter(0, l.ID) != nil, true)
@@ -45,7 +45,7 @@ func TestLetterInFullShardReadsNoOthers(t *testing.T) {
 	add := func(code, eventType string) (l *operators.DeadLetter, rows int) {
 		l = &operators.DeadLetter{Code: code, Type: eventType}
 		c.txn.beginMessage()
-		c.deadLetters.addLetter(0, l)
+		c.deadLetters.addLetter(0, l, nil)
 		return l, c.txn.meter.current.Rows
 	}
 	var rare, flood []*operators.DeadLetter

@@ -31,7 +31,8 @@ type dispatcher struct {
 	lastStage *topology.Stage
 }
 
-// maxCalls bounds the calls that one message causes. One more halts the group.
+// Limit (operators): Calls of handlers that one event or timer causes in its group.
+// Beyond (refusal): The group [halts](../operate/on-call.md#a-halted-group) with `too_many_calls`, until the message is skipped.
 const maxCalls = 1_000_000
 
 // codePayloadUndecodable fails a message whose payload does not decode.
@@ -95,7 +96,7 @@ func (d *dispatcher) failDerived(in *operators.InPort, shard state.Shard, m *Mes
 	if in.Refuse == nil {
 		l.Port = m.Port // a request gets none: once refused, it must not be redriven
 	}
-	d.deadLetters.addLetter(shard, l)
+	d.deadLetters.addLetter(shard, l, value)
 	if in.Refuse != nil && value != nil {
 		out, key, refusal := in.Refuse(value, l.Code)
 		d.router.sendEvent(shard, m, d.router.routeOf(out), key, m.Depth, refusal)
@@ -123,7 +124,7 @@ func (d *dispatcher) skipMessage(shard state.Shard, m *Message) {
 func (d *dispatcher) failUndelivered(shard state.Shard, m *Message, code string) {
 	l := newDeadLetter(m, "lane", code)
 	l.Port, l.Payload = m.Port, completePayload(m.Payload)
-	d.deadLetters.addLetter(shard, l)
+	d.deadLetters.addLetter(shard, l, nil)
 }
 
 // deliverTimer runs the timer with this id at the port and key of m.
@@ -150,7 +151,7 @@ func (d *dispatcher) failTimer(shard state.Shard, m *Message, id string, err err
 	if port := d.cfg.Plan.Timer(uint32(m.Port)); port != nil {
 		l.Stage, l.Type = port.Stage, "timer:"+port.Name
 	}
-	d.deadLetters.addLetter(shard, l)
+	d.deadLetters.addLetter(shard, l, nil)
 }
 
 func newDeadLetter(m *Message, stage, code string) *operators.DeadLetter {

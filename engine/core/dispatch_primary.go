@@ -91,7 +91,7 @@ func (d *dispatcher) receivePrimary(shard state.Shard, m *Message) {
 		return
 	}
 	d.outcomes.countDeadLetter(m)
-	d.deadLetters.addLetter(shard, newDeadLetter(m, "lane", operators.CodeUnknownType))
+	d.deadLetters.addLetter(shard, newDeadLetter(m, "lane", operators.CodeUnknownType), nil)
 }
 
 // decodePrimary decodes a primary message's payload and returns its input, or nil if it can't.
@@ -222,7 +222,7 @@ func (d *dispatcher) failAtSource(shard state.Shard, m *Message, e *resolvedEven
 	if !l.External && e.Reject == nil {
 		l.Payload = e.Payload
 	}
-	d.reportDeadLetter(shard, m, l)
+	d.reportDeadLetter(shard, m, l, e.value)
 }
 
 // failPrimary dead-letters an outside event at its primary key.
@@ -233,12 +233,12 @@ func (d *dispatcher) failPrimary(in *operators.InPort, shard state.Shard, m *Mes
 	if !l.External {
 		l.Payload = m.Payload
 	}
-	d.reportDeadLetter(shard, m, l)
+	d.reportDeadLetter(shard, m, l, value)
 }
 
-func (d *dispatcher) reportDeadLetter(shard state.Shard, m *Message, l *operators.DeadLetter) {
+func (d *dispatcher) reportDeadLetter(shard state.Shard, m *Message, l *operators.DeadLetter, value state.Visitable) {
 	d.outcomes.countDeadLetter(m)
-	d.deadLetters.addLetter(shard, l)
+	d.deadLetters.addLetter(shard, l, value)
 	d.replyIfCommand(m, Reply{Outcome: OutcomeDeadLetter, Code: l.Code, DeadLetter: l.ID, Detail: describeLetter(l)})
 }
 

@@ -10,7 +10,8 @@ import (
 // last entry with an erasure, and each replica sweeps its files some time after it.
 //
 // Invariants: every group records every erasure, because the person's shards may once have
-// been there. Recording one has [letterSearch] delete the dead letters that mention the person.
+// been there. Recording one has [letterSearch] delete the dead letters that mention the person,
+// and keeps the person out of later ones.
 type erasures struct {
 	*txn
 	placement   *placement
@@ -44,6 +45,7 @@ func loadErasures(t *txn, p *placement, d *deadLetters) *erasures {
 // recordErasure records an erasure in the current entry. The name may be empty.
 func (e *erasures) recordErasure(name string) {
 	e.setLast(erasedRow{e.index, e.logTime})
+	e.deadLetters.addErasedName(name)
 	switch {
 	case name == "" || e.deadLetters.count == 0:
 	case e.level >= feature.SteppedLetters:

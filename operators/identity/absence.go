@@ -30,6 +30,14 @@ type AbsenceChanged struct {
 	Overdue bool `v:"overdue"`
 }
 
+// Erases implements operators.Erasing. Until an overdue announcement, the core does not know the name as erased.
+func (e *AbsenceChanged) Erases(key string) (name string, erases bool) {
+	if !e.Overdue || e.Absence.Returned != 0 {
+		return "", false
+	}
+	return new(event.IdentifierErased).Erases(key)
+}
+
 // OptsIn reports whether the identifiers of an event end the absence of the strongest.
 func OptsIn(ids []event.Identifier) bool {
 	return CanStore(ids) && areAuthenticated(ids) &&
