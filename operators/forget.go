@@ -8,3 +8,12 @@ func CountForgotten(r Reader, limit string, n int) {
 		counter.CountForgotten(limit, n)
 	}
 }
+
+// ForgetNumbers has the last numbers of the records that this key has emitted deleted within a few hours, instead of 400 days.
+// They are stored under the key, so call it when a key that names a person is erased, after the call's last record.
+// A record that is emitted later keeps its number for the usual time. Below feature level 7 it does nothing.
+func ForgetNumbers(c Context) {
+	if numbered, ok := c.(interface{ ForgetNumbers() }); ok {
+		numbered.ForgetNumbers()
+	}
+}

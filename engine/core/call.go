@@ -334,6 +334,13 @@ func (c *call) SetErasing(unfinished bool) {
 // CountForgotten is what [operators.CountForgotten] asks for. It is no effect to [maxEffects], since it changes no result.
 func (c *call) CountForgotten(limit string, n int) { c.addEffect(limit, nil).forgotten = n }
 
+// ForgetNumbers is what [operators.ForgetNumbers] asks for.
+func (c *call) ForgetNumbers() {
+	if c.level >= feature.ErasedBuyers {
+		c.meter.countRows(c.meta.ForgetNumbers(c.logTime))
+	}
+}
+
 func (c *call) CountShards() int {
 	_, count := c.cfg.Sharding().Range(c.stage.Together)
 	return count

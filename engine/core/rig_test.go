@@ -82,6 +82,16 @@ func (o *tally) told(c operators.Context, e *told) error {
 		o.Counted.Emit(c, c.Key(), &row)
 	case "drop":
 		o.counts.Delete(c, "")
+	case "others": // Deep more keys
+		for i := range e.Deep {
+			o.Counted.Emit(c, fmt.Sprint(i), &row)
+		}
+	case "forget", "forget-and-fail":
+		o.counts.Delete(c, "")
+		operators.ForgetNumbers(c)
+		if e.Do == "forget-and-fail" {
+			panic("told to")
+		}
 	case "drop-wake":
 		o.counts.Delete(c, "")
 		o.wake.Set(c, "w", c.LogTime()+state.Time(e.Deep))

@@ -186,11 +186,11 @@ func (t *timers) expireRows(m *keymeta.Meta) {
 	row.Expiry = 0 // each kind of row below schedules the earliest that it has left
 	for _, table := range t.expiring[m.ID.Stage] {
 		if next := m.Cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
-			m.ScheduleExpiry(next, table.Lifetime)
+			m.ScheduleRemaining(table, next, t.level, t.logTime)
 		}
 		m.ExpireInline(table, t.logTime)
 	}
-	m.ExpireNumbers(t.logTime)
+	m.ExpireNumbers(t.level, t.logTime)
 	if scattered {
 		m.ScatterAgain()
 	}

@@ -180,5 +180,6 @@ func (o *Operator) eraseCustomer(c operators.Context, _ *event.CustomerErased) e
 	}
 	o.Erased.EraseRows(c)
 	o.relatedIDs.DeleteKeys(c, o.relatedIDs.KeysWhere(c, func(x *RelatedID) bool { return x.Requested == 0 }))
+	operators.ForgetNumbers(c)
 	return nil
 }

@@ -189,6 +189,7 @@ func (tx *txn) flagExtras(campaign string) {
 // eraseCustomer deletes the wallet. Its claims still get their answers, and other ids their handovers.
 // Its coupons name nobody, so they stay valid and counted.
 func (o *Wallet) eraseCustomer(c operators.Context, _ *event.CustomerErased) error {
+	operators.ForgetNumbers(c) // they may outlast all other rows, and this call emits no record
 	if o.Policies.Get(c, policy.NameCoupons) == nil && o.holdings.Count(c)+o.queue.Count(c)+o.heads.Count(c)+o.transfers.Count(c)+o.early.Count(c) == 0 {
 		return nil // a cluster without coupons keeps no tombstones
 	}

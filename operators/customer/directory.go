@@ -36,16 +36,28 @@ type DirectoryEntry struct {
 	Version    int64  `v:"version"`    // of the last value
 }
 
-const rowEntry = "entry"
+const (
+	rowEntry      = "entry"
+	erasedVersion = math.MaxInt64
+)
 
 func (o *Directory) publishMerge(c operators.Context, e *event.CustomerMerged) error {
 	o.MergedOut.Emit(c, c.Key(), e)
+	o.forgetIfErased(c)
 	return nil
 }
 
 func (o *Directory) publishSplit(c operators.Context, e *event.CustomerSplit) error {
 	o.SplitOut.Emit(c, c.Key(), e)
+	o.forgetIfErased(c)
 	return nil
+}
+
+// forgetIfErased follows a record that the erasure may have overtaken, and whose number would keep the id.
+func (o *Directory) forgetIfErased(c operators.Context) {
+	if entry := o.entries.Stored(c, rowEntry); entry != nil && entry.Version == erasedVersion {
+		operators.ForgetNumbers(c)
+	}
 }
 
 func (o *Directory) publishValue(c operators.Context, e *event.CustomerValued) error {
@@ -60,7 +72,8 @@ func (o *Directory) publishValue(c operators.Context, e *event.CustomerValued) e
 }
 
 func (o *Directory) eraseEntry(c operators.Context, _ *event.CustomerErased) error {
-	o.entries.Set(c, rowEntry, DirectoryEntry{Version: math.MaxInt64}) // a late value must not restore it
+	o.entries.Set(c, rowEntry, DirectoryEntry{Version: erasedVersion}) // a late value must not restore it
+	operators.ForgetNumbers(c)
 	return nil
 }
 

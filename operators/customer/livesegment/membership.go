@@ -55,6 +55,9 @@ func (o *Memberships) publishChanges(c operators.Context, e *Segmented) error {
 	}
 	publish(o.Left, before.Segments, e.Segments)
 	publish(o.Entered, e.Segments, before.Segments)
+	if e.Reason == event.SegmentErased {
+		operators.ForgetNumbers(c)
+	}
 	keep, drop := o.current, o.emptied
 	if len(e.Segments) == 0 {
 		keep, drop = drop, keep

@@ -6,6 +6,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
@@ -20,6 +21,10 @@ import (
 // Limit (retention): The last sequence number of an output key, from its last record.
 // Beyond: The key's numbers start at 1 again. Those of a `stock.level` may go on instead.
 const numberLifetime = 400 * state.Day
+
+// forgottenLifetime is how long numbers outlast [Meta.ForgetNumbers]. If they went at once, a late record would get the
+// number 1 again within the same hour, and with it an id that was given before.
+const forgottenLifetime = 2 * state.Hour
 
 // The tables of the foreign keys' numbers.
 var (
@@ -75,12 +80,46 @@ func (m *Meta) NextNumber(topic string, now state.Time) uint64 {
 }
 
 // ExpireNumbers deletes the expired numbers of the cell's key, and schedules the expiry of the others.
-func (m *Meta) ExpireNumbers(now state.Time) {
+func (m *Meta) ExpireNumbers(level uint8, now state.Time) {
 	row := m.EditRow()
 	row.Numbers = slices.DeleteFunc(row.Numbers, func(n recordNumber) bool { return n.Expires <= now })
 	for _, n := range row.Numbers {
-		m.ScheduleExpiry(n.Expires, numberLifetime)
+		m.ScheduleRemaining(TabNumber, n.Expires, level, now)
 	}
+}
+
+// ScheduleRemaining is [Meta.ScheduleExpiry] for the earliest row of a table that an expiry has left.
+func (m *Meta) ScheduleRemaining(t *state.Table, expires state.Time, level uint8, now state.Time) {
+	lifetime := t.Lifetime
+	if level >= feature.ErasedBuyers && (t == TabNumber || t == TabNumberList) && expires <= now+forgottenLifetime {
+		lifetime = forgottenLifetime // a 32nd of the table's would keep forgotten numbers for days
+	}
+	m.ScheduleExpiry(expires, lifetime)
+}
+
+// ForgetNumbers has all numbers of the cell expire soon, and returns how many rows it has written for that.
+// A number that is given later lives as long as any other.
+func (m *Meta) ForgetNumbers(now state.Time) (rows int) {
+	expires := now + forgottenLifetime
+	for _, t := range []*state.Table{TabNumberList, TabNumber} {
+		var keys []string
+		m.Cell.Scan(t, "", "", func(key string, _ state.Visitable) bool {
+			keys = append(keys, key)
+			return true
+		})
+		for _, key := range keys {
+			m.Cell.Set(t, key, m.Cell.Get(t, key), expires)
+		}
+		rows += len(keys)
+	}
+	own := m.LoadRow().Numbers
+	for i := range own {
+		own[i].Expires, m.changed = min(own[i].Expires, expires), true
+	}
+	if rows+len(own) > 0 {
+		m.ScheduleExpiry(expires, forgottenLifetime)
+	}
+	return rows
 }
 
 // NextForeignNumber is [Meta.NextNumber] for another key.
