@@ -92,6 +92,8 @@ func (c *Core) applyEntry(index uint64, e *Entry, announce func([]*operators.Rec
 	c.commitEntry()
 	t.meter.endMessage()
 	t.out.Peak.Include(&t.meter.peak)
+	t.out.Messages += int(t.messageCount)
+	t.out.Rows += t.meter.entryRows
 	delete(t.skips, index)
 	return true
 }

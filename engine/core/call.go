@@ -37,6 +37,7 @@ type call struct {
 	// runHandler resets the rest.
 	stage       *topology.Stage
 	message     *Message
+	firstEffect int // those before it are the caller's, and stay if this call fails
 	effectCount int
 	watermark   state.Time // computed on first use
 	minLifetime state.Time // of the rows set, 0 if none expires
@@ -79,7 +80,7 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.SwitchTo(c.id, c.cell)
-	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
+	c.stage, c.message, c.firstEffect, c.effectCount, c.watermark, c.minLifetime = stage, m, effects, 0, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
@@ -332,7 +333,17 @@ func (c *call) SetErasing(unfinished bool) {
 }
 
 // CountForgotten is what [operators.CountForgotten] asks for. It is no effect to [maxEffects], since it changes no result.
-func (c *call) CountForgotten(limit string, n int) { c.addEffect(limit, nil).forgotten = n }
+// Counts that follow each other are added up, so that a loop may count one by one.
+func (c *call) CountForgotten(limit string, n int) {
+	effects := *c.effects
+	for i := len(effects) - 1; i >= c.firstEffect && effects[i].forgotten > 0; i-- {
+		if effects[i].key == limit {
+			effects[i].forgotten += n
+			return
+		}
+	}
+	c.addEffect(limit, nil).forgotten = n
+}
 
 // ForgetNumbers is what [operators.ForgetNumbers] asks for.
 func (c *call) ForgetNumbers() {

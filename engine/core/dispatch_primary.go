@@ -209,6 +209,7 @@ func (d *dispatcher) failAtSource(shard state.Shard, m *Message, e *resolvedEven
 		d.replyIfCommand(m, Reply{Outcome: OutcomeIgnored})
 		return
 	}
+	d.meter.nameMessage(sourceStage, code) // the type may be any text of the sender
 	l := &operators.DeadLetter{Code: code, Stage: sourceStage, Type: e.Type, Cause: m.Cause, TopicID: m.TopicID, External: m.isFromTopic()}
 	if planted.Is("core: a dead letter shows what only the proposer has") {
 		e.value = e.Payload.Value

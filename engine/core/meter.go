@@ -16,9 +16,21 @@ type Work struct {
 	Bytes int // at most, of the rows and records that were written
 }
 
-// Budget is the most work that a message may cause, unless the lines of its own order, sale or return call for more.
-// What is larger must go on in steps. Stories and the simulator fail above it. A node does not, but logs slow entries.
-var Budget = Work{Calls: 2_000, Rows: 20_000, Bytes: 8 << 20}
+// Budget is the most work that a message should cause. What grows with the stored rows must go on in steps instead.
+// Stories and the simulator fail above it. A node does not, because a very large order may need more, but logs slow entries.
+var Budget = Work{Calls: budgetCalls, Rows: budgetRows, Bytes: budgetBytes}
+
+const (
+	// Limit (operators): Calls of handlers that one event or timer causes in a story.
+	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
+	budgetCalls = 2_000
+	// Limit (operators): Rows that these calls read or write, with their timers and events.
+	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
+	budgetRows = 20_000
+	// Limit (operators): The size of the rows and records that these calls write.
+	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
+	budgetBytes = 8 << 20
+)
 
 // Exceeds reports whether w is above limit in any respect.
 func (w Work) Exceeds(limit Work) bool {
@@ -32,29 +44,33 @@ func (w Work) String() string {
 // Peak is the most work of each kind that one of several messages has caused.
 type Peak struct {
 	Work
-	Stage, Type string // where the message with the most rows began
+	Stage, Type string // where the message with the most rows began; empty if it has no name
 }
 
 // Include raises p to cover other.
 func (p *Peak) Include(other *Peak) {
-	if other.Rows >= p.Rows && other.Type != "" {
+	if other.Rows > p.Rows || other.Rows == p.Rows && other.Type != "" {
 		p.Stage, p.Type = other.Stage, other.Type
 	}
 	p.Calls, p.Rows, p.Bytes = max(p.Calls, other.Calls), max(p.Rows, other.Rows), max(p.Bytes, other.Bytes)
 }
 
 // CheckBudget returns an error that names the message, if p is above the [Budget].
-func (p *Peak) CheckBudget() error {
-	if p.Exceeds(Budget) {
-		return fmt.Errorf("%s at stage %s caused %s; the budget is %s", p.Type, p.Stage, p.Work, Budget)
+func (p *Peak) CheckBudget() error { return p.CheckLimit(Budget) }
+
+// CheckLimit is [Peak.CheckBudget] for another budget.
+func (p *Peak) CheckLimit(budget Work) error {
+	if p.Exceeds(budget) {
+		return fmt.Errorf("%s at stage %s caused %s; the budget is %s", p.Type, p.Stage, p.Work, budget)
 	}
 	return nil
 }
 
 // meter counts the work of the current message, and keeps the peak of the entry. It counts what operators do
-// and what the core's own parts scan. The few rows that the core writes for every message are left out.
+// and the dead letters that the core reads. The few rows that the core writes for every message are left out.
 type meter struct {
 	current, peak Peak
+	entryRows     int // of the ended messages, and of the core's steps
 
 	// A scan calls countRow, which calls visit. Both are kept here so that a scan allocates no closure.
 	visit, countRow func(row string, value state.Visitable) bool
@@ -64,16 +80,20 @@ func newMeter() *meter {
 	m := &meter{}
 	m.countRow = func(row string, value state.Visitable) bool {
 		m.current.Rows++
-		return m.visit(row, value)
+		visit := m.visit
+		more := visit(row, value)
+		m.visit = visit // it may have scanned too, and that scan may have ended in a panic
+		return more
 	}
 	return m
 }
 
 // beginEntry drops what queries have counted since the last entry.
-func (m *meter) beginEntry() { m.current, m.peak = Peak{}, Peak{} }
+func (m *meter) beginEntry() { m.current, m.peak, m.entryRows = Peak{}, Peak{}, 0 }
 
 func (m *meter) endMessage() {
 	m.peak.Include(&m.current)
+	m.entryRows += m.current.Rows
 	m.current = Peak{}
 }
 
@@ -85,10 +105,11 @@ func (m *meter) countCall()           { m.current.Calls++ }
 func (m *meter) countRows(n int)      { m.current.Rows += n }
 func (m *meter) countBytes(bytes int) { m.current.Bytes += bytes }
 
+// countStep counts the rows of an expiry or a flush. Each has a limit of its own, so they count only for the entry.
+func (m *meter) countStep(rows int) { m.entryRows += rows }
+
 // scanRows is [state.Cell.Scan], and counts the rows that fn is shown. fn may scan too.
 func (m *meter) scanRows(cell state.Cell, t *state.Table, prefix, from string, fn func(string, state.Visitable) bool) {
-	outer := m.visit
 	m.visit = fn
 	cell.Scan(t, prefix, from, m.countRow)
-	m.visit = outer
 }

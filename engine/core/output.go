@@ -27,6 +27,8 @@ type Output struct {
 	Overdue  bool  // timers are left for the next entry, after going live
 
 	Peak      Peak // of the work of the entry's messages
+	Messages  int  // in the entry, with its timers and expiries
+	Rows      int  // of all its work
 	Forgotten []Forgotten
 }
 

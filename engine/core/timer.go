@@ -2,6 +2,7 @@ package core
 
 import (
 	"anabranch.dev/engine/core/internal/agenda"
+	"anabranch.dev/engine/core/internal/duetime"
 	"anabranch.dev/engine/core/internal/keymeta"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
@@ -181,12 +182,17 @@ func (t *timers) scheduleExpiry(id state.CellID, cell state.Cell, lifetime state
 
 // expireRows deletes a cell's expired rows and schedules its next expiry.
 func (t *timers) expireRows(m *keymeta.Meta) {
+	t.meter.nameMessage(cellStageName, "expiry")
 	row := m.EditRow()
 	scattered := keymeta.IsScattered(row.Expiry, t.level)
 	row.Expiry = 0 // each kind of row below schedules the earliest that it has left
 	for _, table := range t.expiring[m.ID.Stage] {
-		if next := m.Cell.Expire(table, t.logTime, maxExpiredRows); next != 0 {
+		next := m.Cell.Expire(table, t.logTime, maxExpiredRows)
+		if next != 0 {
 			m.ScheduleRemaining(table, next, t.level, t.logTime)
+		}
+		if duetime.ComesBy(next, t.logTime) { // only the size of a full step is known
+			t.meter.countStep(maxExpiredRows)
 		}
 		m.ExpireInline(table, t.logTime)
 	}

@@ -31,6 +31,7 @@ func (s *slowEntryLog) noteEntry(log *slog.Logger, began time.Time, took time.Du
 	}
 	peak := &out.Peak
 	log.Warn("entry was slow; this is its heaviest message", "entry", out.Index, "took", took.Round(time.Millisecond), "events", countEvents(entry),
+		"messages", out.Messages, "all_rows", out.Rows,
 		"stage", peak.Stage, "type", peak.Type, "calls", peak.Calls, "rows", peak.Rows, "bytes", peak.Bytes, "slow_since_last_warning", s.unreported)
 	s.lastWarning, s.unreported = began, 0
 }

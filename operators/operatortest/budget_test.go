@@ -71,6 +71,20 @@ func TestStoryFailsAboveTheBudget(t *testing.T) {
 	}
 }
 
+func TestSuiteSetsItsOwnBudget(t *testing.T) {
+	story := newHoardStory(t)
+	story.suite.Budget = Work{Rows: 2 * core.Budget.Rows}
+	for n := 1; story.Peak.Rows <= core.Budget.Rows; n++ {
+		if err := addToHoard(story, fmt.Sprint(n)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	story.suite.Budget = Work{}
+	if err := addToHoard(story, "more"); err == nil || !strings.Contains(err.Error(), "Suite.Budget") {
+		t.Errorf("error with the default budget = %v; want one that names Suite.Budget", err)
+	}
+}
+
 func TestFailedCallForgetsNothing(t *testing.T) {
 	story := newHoardStory(t)
 	for _, name := range []string{"a", "", "b"} {

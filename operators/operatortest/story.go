@@ -39,7 +39,14 @@ type Suite struct {
 	Start state.Time
 	// Idles lets silent inputs count as idle; see [Rig.LetIdle].
 	Idles bool
+	// Budget is the most work that one event or timer may cause. A field that is 0
+	// has its default: 2,000 calls, 20,000 rows and 8 MiB.
+	Budget Work
 }
+
+// Work is what one event or timer causes in its group, with all messages that follow there: Calls of handlers,
+// Rows that they read or write, and Bytes that they write. Its figures may differ between releases.
+type Work = core.Work
 
 // Verb is an event type under another name.
 type Verb struct {
@@ -94,11 +101,20 @@ func NewStory(suite *Suite) (*Story, error) {
 	return &Story{Rig: rig, suite: suite, last: map[string]string{}}, nil
 }
 
-// Tell carries out one directive and returns what came of it. It is an error if a message goes over [core.Budget].
+// Tell carries out one directive and returns what came of it. It is an error if a message goes over the suite's budget.
 func (s *Story) Tell(d *datadriven.TestData) (string, error) {
 	s.Peak = core.Peak{}
 	text, err := s.runDirective(d)
-	return text, cmp.Or(err, s.Peak.CheckBudget())
+	return text, cmp.Or(err, s.checkBudget())
+}
+
+func (s *Story) checkBudget() error {
+	own, usual := s.suite.Budget, core.Budget
+	budget := Work{Calls: cmp.Or(own.Calls, usual.Calls), Rows: cmp.Or(own.Rows, usual.Rows), Bytes: cmp.Or(own.Bytes, usual.Bytes)}
+	if err := s.Peak.CheckLimit(budget); err != nil {
+		return fmt.Errorf("%w: work in steps, or raise Suite.Budget", err)
+	}
+	return nil
 }
 
 func (s *Story) runDirective(d *datadriven.TestData) (string, error) {
