@@ -114,6 +114,13 @@ func TestFrozenShardWaitsForTheSearch(t *testing.T) {
 	checkEqual(t, "letters of the frozen shard", c.deadLetters.readHead(0).Count, 0)
 }
 
+func TestSearchedShardIsNotFrozen(t *testing.T) {
+	c, _ := newSearchingCore(t, "alice")
+	c.erasures.recordErasure("alice")
+	checkEqual(t, "code for the shard with letters", c.mover.freezeShard(&Control{Shard: 0, Group: 1}), CodeErasureRunning)
+	checkEqual(t, "code for a shard without", c.mover.freezeShard(&Control{Shard: 2, Group: 1}), "")
+}
+
 func TestSearchGoesOnAfterARewind(t *testing.T) {
 	c, _ := newSearchingCore(t, "alice")
 	c.erasures.recordErasure("alice")

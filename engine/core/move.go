@@ -39,6 +39,10 @@ const MaxFrozen = 8
 // CodeMovesFull refuses a move beyond [MaxFrozen]. Retry when another has finished.
 const CodeMovesFull = "moves_full"
 
+// CodeErasureRunning refuses to move a shard while an erasure searches its dead letters. The shard would be frozen
+// for nothing, because its new group would refuse it.
+const CodeErasureRunning = "erasure_running"
+
 // CodeShardReserved refuses to move a shard of the stages that decide together.
 const CodeShardReserved = "shard_reserved"
 
@@ -101,6 +105,8 @@ func (v *mover) freezeShard(k *Control) (code string) {
 		return "move_running"
 	case v.placement.countFrozen() >= MaxFrozen:
 		return CodeMovesFull
+	case v.erasures.search.mayChangeShard(s):
+		return CodeErasureRunning
 	}
 	v.caches.prepareMove(s)
 	v.placement.setMove(s, moveRow{Phase: PhaseFrozen, From: uint64(v.cfg.Group), To: k.Group, Move: v.index,

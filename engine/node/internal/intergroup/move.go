@@ -39,6 +39,8 @@ func (m *Mover) MoveShard(ctx context.Context, shard, to int) error {
 	case errors.Is(err, connectors.ErrUnknown): // it may have begun
 	case err != nil:
 		return err
+	case a.Code == core.CodeErasureRunning:
+		return fmt.Errorf("%w: shard %d can't move while an erasure searches its dead letters", connectors.ErrUnavailable, shard)
 	case a.Code != "" && m.placements.PlacementOf(s).Version == before.Version:
 		return fmt.Errorf("shard %d can't move: %s", shard, a.Code)
 	}

@@ -196,9 +196,10 @@ func (m *Mover) awaitDrained(ctx context.Context, g *group.Group, mv core.Move) 
 			return fmt.Errorf("%w: the move is over", errMoving)
 		case now.Drained:
 			return nil
-		case wait.Sleep(ctx, movePollEvery):
 		case now.Records+now.Messages == 0:
-			return fmt.Errorf("an erasure is still searching its dead letters: %w", ctx.Err())
+			// Waiting would pause the shard's keys for nothing: the new group refuses its letters so soon after an erasure.
+			return errors.New("an erasure is searching its dead letters")
+		case wait.Sleep(ctx, movePollEvery):
 		default:
 			return fmt.Errorf("%d records and %d messages of it are not acknowledged: %w", now.Records, now.Messages, ctx.Err())
 		}
