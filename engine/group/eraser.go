@@ -36,6 +36,8 @@ const (
 	sweepEvery = 12 * time.Hour
 	// sweepDelay lets further erasures of the same person arrive first.
 	sweepDelay = 3 * time.Second
+	// sweepPatience is how long a sweep waits for erasures to finish. While new ones keep coming they never all do.
+	sweepPatience = time.Hour
 	// resweepAfter is when a second sweep follows: a person's recent whereabouts are also kept
 	// by location, for 13 hours.
 	resweepAfter = 15 * state.Hour
@@ -103,12 +105,23 @@ func (e *eraser) sweepWhenDue(ctx context.Context) {
 			pendingSince = time.Now()
 			e.lead.postCall(func(l *leadership) { l.machines.Proposer.EnableKeepAlive(eraseKeepAlive) })
 		}
-		if err == nil && s.State == connectors.ErasurePending && time.Since(pendingSince) >= sweepDelay && e.maySweep() {
+		if err == nil && e.isSweepDue(s.State, time.Since(pendingSince)) && e.maySweep() {
 			err = e.sweepFiles(ctx)
 			pendingSince = time.Time{}
 		}
 		e.failure.warnUnlessStopping(ctx, "files are not swept after an erasure; it is tried again", err)
 	}
+}
+
+// isSweepDue reports whether a sweep has waited long enough in a state. One that goes ahead of an unfinished erasure
+// does not count for it, because its end is recorded as another erasure. Undelivered output has no such end, and is waited for.
+func (e *eraser) isSweepDue(erasureState string, waited time.Duration) bool {
+	if erasureState != connectors.ErasureUndelivered || waited < sweepPatience {
+		return erasureState == connectors.ErasurePending && waited >= sweepDelay
+	}
+	var erasing bool
+	_, err := e.replica.readState(func(c *core.Core, _ Store) { erasing = c.HasUnfinishedErasure() })
+	return err == nil && erasing
 }
 
 // maySweep lets a new replica catch up first, unless the sweep was requested: a sweep deletes the log that it needs.

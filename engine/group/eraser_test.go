@@ -55,6 +55,11 @@ func TestErasureWaitsForOperators(t *testing.T) {
 	for _, id := range []string{"begin", "end"} {
 		r.add(id, "anna", 1)
 		check("at the "+id, false)
+		// Erasures that never all end must not put off the sweep for ever.
+		early, late := r.isSweepDue(connectors.ErasureUndelivered, sweepPatience-1), r.isSweepDue(connectors.ErasureUndelivered, sweepPatience)
+		if early || late != (id == "begin") {
+			t.Errorf("at the %s a sweep is due: %t before its patience ends and %t then; want it only then, and while the erasure is unfinished", id, early, late)
+		}
 		if err := r.sweepFiles(t.Context()); err != nil {
 			t.Fatal(err)
 		}
