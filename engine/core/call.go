@@ -332,26 +332,6 @@ func (c *call) SetErasing(unfinished bool) {
 	}
 }
 
-// CountForgotten is what [operators.CountForgotten] asks for. It is no effect to [maxEffects], since it changes no result.
-// Counts that follow each other are added up, so that a loop may count one by one.
-func (c *call) CountForgotten(limit string, n int) {
-	effects := *c.effects
-	for i := len(effects) - 1; i >= c.firstEffect && effects[i].forgotten > 0; i-- {
-		if effects[i].key == limit {
-			effects[i].forgotten += n
-			return
-		}
-	}
-	c.addEffect(limit, nil).forgotten = n
-}
-
-// ForgetNumbers is what [operators.ForgetNumbers] asks for.
-func (c *call) ForgetNumbers() {
-	if c.level >= feature.ErasedBuyers {
-		c.meter.countRows(c.meta.ForgetNumbers(c.logTime))
-	}
-}
-
 func (c *call) CountShards() int {
 	_, count := c.cfg.Sharding().Range(c.stage.Together)
 	return count

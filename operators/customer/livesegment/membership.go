@@ -13,7 +13,8 @@ import (
 // Homes send whole lists, and this stage publishes how each differs from the one before. The records
 // of an id and a segment therefore alternate, whichever homes the lists come from.
 type Memberships struct {
-	Segmented operators.In[Segmented] `name:"customer.segmented" call:"publishChanges" since:"feature.Segments"`
+	Segmented operators.In[Segmented]            `name:"customer.segmented" call:"publishChanges" since:"feature.Segments"`
+	Erased    operators.In[event.CustomerErased] `name:"customer.erased" call:"eraseCustomer" erases:"customer" since:"feature.ErasedBuyers"`
 
 	Entered operators.Out[event.SegmentChanged] `name:"segment.entered" topic:"segments"`
 	Left    operators.Out[event.SegmentChanged] `name:"segment.left" topic:"segments"`
@@ -64,5 +65,12 @@ func (o *Memberships) publishChanges(c operators.Context, e *Segmented) error {
 	}
 	drop.Delete(c, "")
 	keep.Set(c, "", Membership{Segments: e.Segments, Moves: e.Moves})
+	return nil
+}
+
+// eraseCustomer is for a customer who has left all segments earlier, and for whom no list comes. One that does come
+// has the last records, so publishChanges forgets their numbers again.
+func (o *Memberships) eraseCustomer(c operators.Context, _ *event.CustomerErased) error {
+	operators.ForgetNumbers(c)
 	return nil
 }

@@ -14,6 +14,7 @@ func newMembershipRig(t *testing.T) *operatortest.Rig {
 	b := topology.New("memberships")
 	topology.Attach(b, "membership", &livesegment.Memberships{})
 	topology.FeedPort(b, "lists", "membership<customer.segmented", func(*livesegment.Segmented) string { return "c-1" })
+	topology.FeedPort(b, "erasures", "membership<customer.erased", func(e *event.CustomerErased) string { return e.Customer })
 	plan, err := b.Build()
 	if err != nil {
 		t.Fatal(err)
@@ -35,22 +36,27 @@ func TestOvertakenSegmentsAreDropped(t *testing.T) {
 	}
 }
 
-// The numbers of an id's records are stored under the id.
+// The numbers of an id's records are stored under the id, also after it has left its last segment.
 func TestErasureForgetsNumbers(t *testing.T) {
-	rig := newMembershipRig(t)
-	tell := func(e *livesegment.Segmented) uint64 {
-		effects, err := rig.Tell("customer.segmented", e, operatortest.Envelope{})
-		if err != nil || len(effects.Records) != 1 {
-			t.Fatalf("Tell(%+v) = %+v, %v; want one record", e, effects, err)
+	for _, reason := range []string{event.SegmentErased, event.SegmentByTime} {
+		rig := newMembershipRig(t)
+		tell := func(eventType string, e state.Visitable) *operatortest.Effects {
+			effects, err := rig.Tell(eventType, e, operatortest.Envelope{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return effects
 		}
-		return effects.Records[0].Number
-	}
-	tell(&livesegment.Segmented{Segments: []string{"a"}})
-	tell(&livesegment.Segmented{Reason: event.SegmentErased})
-	if _, err := rig.Step(4 * state.Hour); err != nil {
-		t.Fatal(err)
-	}
-	if got := tell(&livesegment.Segmented{Segments: []string{"a"}}); got != 1 {
-		t.Errorf("the number hours after the erasure is %d; want 1", got)
+		tell("customer.segmented", &livesegment.Segmented{Segments: []string{"a"}})
+		tell("customer.segmented", &livesegment.Segmented{Reason: reason})
+		if reason != event.SegmentErased {
+			tell("customer.erased", &event.CustomerErased{Customer: "c-1"})
+		}
+		if _, err := rig.Step(4 * state.Hour); err != nil {
+			t.Fatal(err)
+		}
+		if records := tell("customer.segmented", &livesegment.Segmented{Segments: []string{"a"}}).Records; len(records) != 1 || records[0].Number != 1 {
+			t.Errorf("having left by %s, the records hours after the erasure are %+v; want one with the number 1", reason, records)
+		}
 	}
 }

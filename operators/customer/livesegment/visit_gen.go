@@ -18,6 +18,9 @@ func (o *Memberships) Declare(d *operators.Declaration) {
 	o.Left.Sink = &operators.Sink{Topic: "segments"}
 	o.Segmented = operators.On(d, "customer.segmented", o.publishChanges)
 	o.Segmented.Since = feature.Segments
+	o.Erased = operators.On(d, "customer.erased", o.eraseCustomer)
+	o.Erased.Since = feature.ErasedBuyers
+	o.Erased.Erases = "customer"
 	o.current = operators.Keeps[Membership](d, "current", operators.Inline(), operators.MaxRows(1), operators.Erase("by_handler"))
 	o.emptied = operators.Keeps[Membership](d, "emptied", operators.Lifetime(30*state.Day), operators.Erase("remains"))
 }
