@@ -76,11 +76,12 @@ func newCall(t *txn, w *watermarks, timers *timers, d *decisions, cf *conflater,
 // After a success the caller must call saveMeta.
 func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, m *Message, handler func(*call) error) error {
 	savepoint, effects, edits := c.store.Savepoint(), len(*c.effects), len(c.timers.saver.IndexEdits)
+	c.firstEffect = effects
 	c.meter.countCall()
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.SwitchTo(c.id, c.cell)
-	c.stage, c.message, c.firstEffect, c.effectCount, c.watermark, c.minLifetime = stage, m, effects, 0, 0, 0
+	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
