@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,7 +20,7 @@ func newSearchingCore(t *testing.T, keys ...string) (*Core, []*operators.DeadLet
 	var letters []*operators.DeadLetter
 	for i, key := range keys {
 		letters = append(letters, &operators.DeadLetter{Key: key})
-		c.deadLetters.addLetter(state.Shard(i%3*2), letters[i])
+		c.deadLetters.addLetter(state.Shard(i%3*2), letters[i], nil)
 	}
 	return c, letters
 }
@@ -81,6 +82,17 @@ func TestSearchDeletesExactlyTheLettersOfErasedNames(t *testing.T) {
 	checkEqual(t, "entry to sweep up to", c.erasures.last.Index, c.txn.index-1)
 }
 
+func TestRepeatedNameWaitsOnce(t *testing.T) {
+	c, _ := newSearchingCore(t, slices.Repeat([]string{"bob"}, 2*stepLetters)...)
+	for range 3 {
+		c.erasures.recordErasure("alice")
+	}
+	checkEqual(t, "names before the round", c.erasures.search.head.Last, 1)
+	takeSearchStep(t, c)
+	c.erasures.recordErasure("alice")
+	checkEqual(t, "names after its first step", c.erasures.search.head.Last, 2)
+}
+
 func TestSearchStepEndsAtLargeLetters(t *testing.T) {
 	large := "alice" + strings.Repeat("x", stepLetterBytes)
 	c, _ := newSearchingCore(t, large, large, large)
@@ -100,6 +112,13 @@ func TestFrozenShardWaitsForTheSearch(t *testing.T) {
 	takeSearchStep(t, c)
 	checkEqual(t, "drained after the search", c.mover.describeMove(0).Drained, true)
 	checkEqual(t, "letters of the frozen shard", c.deadLetters.readHead(0).Count, 0)
+}
+
+func TestSearchedShardIsNotFrozen(t *testing.T) {
+	c, _ := newSearchingCore(t, "alice")
+	c.erasures.recordErasure("alice")
+	checkEqual(t, "code for the shard with letters", c.mover.freezeShard(&Control{Shard: 0, Group: 1}), CodeErasureRunning)
+	checkEqual(t, "code for a shard without", c.mover.freezeShard(&Control{Shard: 2, Group: 1}), "")
 }
 
 func TestSearchGoesOnAfterARewind(t *testing.T) {

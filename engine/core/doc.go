@@ -28,10 +28,12 @@
 //	watermarks    watermark.go   event clocks
 //	agenda        internal/      when to look into which cell
 //	timerqueue    internal/      an ordered stage's timers that are never cleared
+//	keymeta       internal/      a cell's expiry, inline timers, record numbers and inline rows
 //	timers        timer.go       timers, their index, row expiry
 //	dedup         dedup.go       (source, id) of applied events
 //	decisions     decision.go    record numbers, decision ids and their index
 //	conflater     conflate.go    the latest record per key of conflated sinks
+//	triage        internal/      which dead letter a full shard gives up
 //	deadLetters   deadletter.go  messages that failed
 //	letterSearch  deadletter_search.go  the search of dead letters for erased names
 //	erasures      erasure.go     the last erasure and unfinished ones
