@@ -79,6 +79,7 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	c.id = state.CellID{Shard: shard, Stage: stage.ID, Key: key}
 	c.cell = c.store.Cell(c.id)
 	c.meta.SwitchTo(c.id, c.cell)
+	c.meta.IsStaggered = c.staggersExpiries
 	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
 	if err := c.catchPanic(handler); err != nil {
 		if !planted.Is("core: failed call keeps its rows") {

@@ -94,6 +94,7 @@ func (t *timers) openMeta(id state.CellID) *keymeta.Meta { return t.openMetaIn(i
 
 func (t *timers) openMetaIn(id state.CellID, cell state.Cell) *keymeta.Meta {
 	t.meta.SwitchTo(id, cell)
+	t.meta.IsStaggered = t.staggersExpiries
 	return &t.meta
 }
 

@@ -2,6 +2,7 @@ package core_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 
@@ -227,4 +228,96 @@ func TestRowsExpire(t *testing.T) {
 	if got := r.cores[0].NextTimer(); got != 0 {
 		t.Errorf("NextTimer = %v; want none once everything has expired", got)
 	}
+}
+
+// What was written over a long time must not go in one entry. The released levels and a replay keep their shared times.
+func TestRowsExpireAsTheyWereWritten(t *testing.T) {
+	const seconds, perSecond, lifetime, never = 100, 2, 2 * state.Hour, -1
+	for _, tt := range []struct {
+		name    string
+		clock   core.Clock
+		raiseAt int
+		want    int // the most rows that one entry deletes
+	}{
+		{"staggered", core.ClockWall, 0, perSecond},
+		{"raised on the way", core.ClockWall, 10, 10 * perSecond},
+		{"released level", core.ClockWall, never, seconds * perSecond},
+		{"replay", core.ClockReplay, 0, seconds * perSecond},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			r := newRig(t, 1)
+			r.raiseTo(feature.SteppedScans - 1)
+			r.reopenWith(tt.clock)
+			r.now += 333 * state.Millisecond
+			written := map[string]state.Time{}
+			for second := range seconds {
+				if second == tt.raiseAt {
+					r.raiseTo(feature.SteppedScans)
+				}
+				r.now += state.Second
+				for i := range perSecond {
+					key := fmt.Sprint(second, "-", i)
+					r.tell(told{Key: key, Do: "brief"})
+					written[key] = r.now
+				}
+			}
+			r.reopenWith(tt.clock)
+			most := 0
+			for entries := 0; len(written) > 0; entries++ {
+				if entries > seconds {
+					t.Fatalf("%d rows are left after %d entries", len(written), entries)
+				}
+				r.now = max(r.now, r.cores[0].NextTimer())
+				r.apply(0)
+				left, before := r.listBriefKeys(), len(written)
+				maps.DeleteFunc(written, func(key string, at state.Time) bool {
+					if age := r.now - at; !left[key] && (age < lifetime || age > lifetime+state.ExpiryGrain) {
+						t.Errorf("row of %s, written at %s, is deleted at %s", key, at, r.now)
+					}
+					return !left[key]
+				})
+				most = max(most, before-len(written))
+			}
+			if most != tt.want {
+				t.Errorf("one entry has deleted %d rows; want %d", most, tt.want)
+			}
+			if faults := listFaults(t, r.stores[0], 0, 1); len(faults) > 0 {
+				t.Errorf("faults %q; want none", faults)
+			}
+		})
+	}
+}
+
+// reopenWith restarts a rig of one group under a clock.
+func (r *rig) reopenWith(source core.Clock) {
+	r.t.Helper()
+	p, ta := plan(r.t)
+	s, err := r.stores[0].Reopen(core.Tables(p))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	c, err := core.New(core.Config{Plan: p, Codec: codec.New(), Shards: shards, Groups: 1, Incarnation: 1,
+		Clock: source, GroupOf: func(state.Shard) int { return 0 }}, s)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.cores[0], r.stores[0], r.tally = c, s, ta
+}
+
+// listBriefKeys returns the keys of group 0 that have a row in the table "brief".
+func (r *rig) listBriefKeys() map[string]bool {
+	r.t.Helper()
+	keys, v := map[string]bool{}, r.stores[0].View()
+	for s := range state.Shard(shards) {
+		err := v.Rows(s, func(id state.CellID, t *state.Table, _ string, _ state.Visitable) bool {
+			if t.Name == "brief" {
+				keys[id.Key] = true
+			}
+			return true
+		})
+		if err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	return keys
 }

@@ -3,6 +3,7 @@ package core
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/planted"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -20,6 +21,7 @@ type txn struct {
 	index            uint64
 	level            uint8 // feature level that the entry writes in
 	inBlocks         bool  // the group has had an entry at feature.Blocks; see block.go
+	staggersExpiries bool  // see [keymeta.Meta.IsStaggered]
 	logTime          state.Time
 	present, reached state.Time // see [Entry]; 0 between entries
 	out              *Output
@@ -100,6 +102,8 @@ func (t *txn) advanceLogTime(to state.Time) {
 
 func (t *txn) setWriteLevel(level uint64) {
 	t.level = uint8(level)
+	// Nobody waits for a pass of a replay, and several groups would have to meet at every time of expiry.
+	t.staggersExpiries = level >= feature.SteppedScans && !t.IsReplay()
 	if planted.Is("core: row format changed before its level is in force") {
 		level = t.cfg.Knows
 	}

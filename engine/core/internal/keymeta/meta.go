@@ -16,6 +16,8 @@ import (
 type Meta struct {
 	ID   state.CellID
 	Cell state.Cell
+	// IsStaggered says that the cell does not share its times of expiry with all others; see [chooseExpiry].
+	IsStaggered bool
 
 	// The stored row is read in two steps, each only when a call needs it.
 	stored *CellRow // nil if there is none
@@ -130,10 +132,12 @@ func (m *Meta) EditRow() *Row {
 }
 
 // ScheduleExpiry has a row deleted after it expires, late by at most [state.ExpiryGrain] or
-// a 32nd of its lifetime. Rounding up lets one visit delete many rows, and most writes find it scheduled.
+// a 32nd of its lifetime. Being late lets one visit delete many rows, and most writes find it scheduled.
 func (m *Meta) ScheduleExpiry(expires, lifetime state.Time) {
-	grain := max(state.ExpiryGrain, lifetime/32)
-	due := (expires/grain + 1) * grain
+	m.lowerExpiry(chooseExpiry(expires, lifetime, m.IsStaggered))
+}
+
+func (m *Meta) lowerExpiry(due state.Time) {
 	m.openStored()
 	if !m.loaded && m.stored != nil && m.stored.expiresBy(due) { // the usual case needs no unpacking
 		return

@@ -7,13 +7,37 @@ import (
 	"anabranch.dev/state"
 )
 
-// Expiries are rounded up to times that all cells share, so the rows of a whole import would go in one pass. Those
-// of an import are therefore put off by up to an hour more, each cell's differently. Such a time is odd, by which
-// the cell's next expiry is scattered too.
+// This file keeps the expiries of many cells apart. One pass visits all that are due, and every event waits for it.
+
+// expiryTick is the precision of a staggered expiry. With a finer one, an idle group and a backlog would need more entries.
+// It must be even, because an odd time stands for a scattered one.
+//
+// Limit (operators): The time within which rows were written that are deleted together after their lifetime. Under the replay
+// clock it is an hour or 1/32 of that lifetime.
+// Beyond (steps): The others follow at the pace at which they were written.
+const expiryTick = state.Second
+
+// chooseExpiry returns when to visit a cell for a row that expires. That may be a grain later.
+//
+// The simple way is to round up to the grain. But then all cells share their times, and the orders of 12 days go in one
+// pass. A staggered time is a whole grain later instead, so cells are visited at the pace at which they were written, and no more often.
+// A hash of the key would spread them too, but each reminder of an entry would then change another row of the agenda.
+func chooseExpiry(expires, lifetime state.Time, isStaggered bool) state.Time {
+	grain := max(state.ExpiryGrain, lifetime/32)
+	if isStaggered {
+		return (expires + grain) / expiryTick * expiryTick
+	}
+	return (expires/grain + 1) * grain
+}
+
+// An import is written too fast for staggering, or while log time stands still. Its expiries are therefore rounded up, and
+// then put off by up to an hour more, each cell's differently. Such a time is odd, by which the cell's next expiry is
+// scattered too.
 
 // ScatterExpiry is [Meta.ScheduleExpiry] for a row of an import.
 func (m *Meta) ScatterExpiry(expires, lifetime state.Time) {
-	if m.ScheduleExpiry(expires, lifetime); m.LoadRow().Expiry > expires {
+	m.lowerExpiry(chooseExpiry(expires, lifetime, false))
+	if m.LoadRow().Expiry > expires {
 		m.ScatterAgain()
 	}
 }
