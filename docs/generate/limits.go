@@ -23,6 +23,11 @@ A limit is of one of three kinds:
 - **Steps**: nothing is lost. The rest follows in a later step or page, or its source has to wait.
 - **Forgets**: what matters least is dropped or left out. The [metric](metrics.md) ` + "`anabranch_core_forgotten_total`" + ` counts it,
   with the name in the table as its label ` + "`limit`" + `. What a lookup leaves out is not counted.
+
+Two kinds of work take no steps, and a group's other events wait for them:
+
+- All that follows from one event. It grows with the lines of an order, sale or return.
+- All timers that are due at the same time, such as those of backorders with one promised date, or the next step of each case on a pallet.
 `
 
 // A limitSection has the limits whose mark names its subject, as in "Limit (orders): Lines of an order."

@@ -16,8 +16,11 @@ type Work struct {
 	Bytes int // at most, of the rows and records that were written
 }
 
-// Budget is the most work that a message may cause, unless the lines of its own order, sale or return call for more.
-// What is larger must go on in steps. Stories and the simulator fail above it. A node does not, but logs slow entries.
+// Budget is the most work that a message may cause. An operator must do what is larger in steps, because the core
+// makes none. Stories and the simulator fail above it. A node does not, but logs slow entries.
+//
+// It is no bound on an entry. The lines of a large order, sale or return exceed it, and run to completion all
+// the same; [router] says why. And each timer is a message, so a pass of [scheduler] may take any number of budgets.
 var Budget = Work{Calls: 2_000, Rows: 20_000, Bytes: 8 << 20}
 
 // Exceeds reports whether w is above limit in any respect.

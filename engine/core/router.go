@@ -11,6 +11,10 @@ import (
 //
 // Invariants: messages from one shard to another keep their order, so the local queue is used
 // only while their lane is empty. The queue is empty between the messages of an entry.
+//
+// A long queue does not spill into lanes, although that would shorten its entry. The rest would be overtaken: a watermark
+// waits only for lanes to other groups, and with one group neither a replay nor a backlog waits for any. Later messages between
+// the same shards would have to queue behind it, which ends direct calls. And [maxCalls] would not stop a cycle.
 type router struct {
 	*txn
 	placement *placement

@@ -1,6 +1,7 @@
 package core_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -88,5 +89,46 @@ func TestPortsAreAbsentBelowTheirLevel(t *testing.T) {
 	}
 	if got := listRecords(1, []int{newer}); !slices.Equal(got, []string{"passed"}) {
 		t.Errorf("records of an entry proposed before the raise = %q; want only passed", got)
+	}
+}
+
+// fan sends a message to each of N keys, and counts those that arrive.
+type fan struct {
+	told, fanned operators.In[told]
+	out          operators.Out[told]
+	arrived      int64
+}
+
+func (o *fan) Declare(d *operators.Declaration) {
+	o.out = operators.Emits[told](d, "fanned")
+	o.told = operators.On(d, "told", func(c operators.Context, e *told) error {
+		for i := range e.N {
+			o.out.Emit(c, fmt.Sprint(i), &told{})
+		}
+		return nil
+	})
+	o.fanned = operators.On(d, "fanned", func(operators.Context, *told) error {
+		o.arrived++
+		return nil
+	})
+}
+
+// Nothing in a group waits for a lane that leads back to it.
+func TestMessageAboveBudgetTakesNoLane(t *testing.T) {
+	b := topology.New("test")
+	o := topology.Add(b, "fan", &fan{})
+	topology.Source(b, "in", o.told, func(e *told) string { return e.Key })
+	topology.Connect(b, o.out, o.fanned)
+	p, err := b.Build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := newRig(t, 1)
+	r.cores[0] = newCore(t, p, 0, 1, memstate.New(core.Tables(p), codec.New()))
+	r.apply(0, core.Item{Control: &core.Control{Kind: core.ControlOpen, Partition: &part}})
+	r.raiseTo(core.Level)
+	want := 2 * int64(core.Budget.Calls)
+	if out := r.apply(0, core.Item{Range: r.rangeOf(told{Key: "a", N: want})}); o.arrived != want || len(out.Lanes) > 0 {
+		t.Errorf("%d messages have arrived, and %d are on lanes; want %d and none", o.arrived, len(out.Lanes), want)
 	}
 }

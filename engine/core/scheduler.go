@@ -12,7 +12,11 @@ import (
 //
 // Invariants: one pass runs before every message, in (due, shard, stage, port, key, id) order.
 // A timer set during a pass waits for the next. A timer fires once, even if its call fails.
-// Ordered stages have a pass of their own, in timer_ordered.go. For a while after going live, passes are bounded: see golive.go.
+// Ordered stages have a pass of their own, in timer_ordered.go.
+//
+// A pass fires all that is due, however much. Otherwise a message could overtake a timer, which [operators.Timer.Set] rules
+// out, and whether it did would depend on how the log is cut into entries. Only going live accepts that; see golive.go.
+// So what need not come due together must be set apart, as package keymeta does with expiries.
 type scheduler struct {
 	*txn
 	timers     *timers

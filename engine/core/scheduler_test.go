@@ -1,6 +1,12 @@
 package core_test
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+
+	"anabranch.dev/engine/core"
+	"anabranch.dev/state"
+)
 
 func TestTimersFireInOrderBeforeMessages(t *testing.T) {
 	r := newRig(t, 1)
@@ -20,5 +26,25 @@ func TestTimersFireInOrderBeforeMessages(t *testing.T) {
 	}
 	if due := r.cores[0].NextTimer(); due != 0 && due < r.now {
 		t.Errorf("NextTimer = %d after all fired at %d", due, r.now)
+	}
+}
+
+// More timers are due than a step of going live takes. One that is set for at once does not wait behind them either.
+func TestNoMessageOvertakesTimers(t *testing.T) {
+	const keys = 5000
+	r := newRig(t, 1)
+	r.raiseTo(core.Level)
+	var events []told
+	for i := range keys {
+		events = append(events, told{Key: fmt.Sprint("a-key-of-some-length-", i), Do: "wake", Deep: int64(state.Minute)})
+	}
+	r.tell(events...)
+	r.now += state.Minute
+	out := r.tell(told{Key: "late", Do: "wake"}, told{Key: "late"})
+	if got := len(r.tally.observed); got != keys+1 {
+		t.Errorf("%d timers have fired; want %d", got, keys+1)
+	}
+	if len(out.Records) != 1 || out.Records[0].Payload.Value.(*told).Do != "woken" {
+		t.Errorf("records = %v; want one that has seen its key woken", out.Records)
 	}
 }
