@@ -1,6 +1,8 @@
 package activity
 
 import (
+	"cmp"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
@@ -50,15 +52,50 @@ func (o *Interactions) recordAbsence(c operators.Context, e *identity.AbsenceCha
 	}
 	if e.Absence.Returned == 0 {
 		o.contacts.DeletePrefix(c, "") // they go on, and hear from the identifier that they are nobody's
-		o.eraseListed(c, &event.IdentifierErased{Time: e.Absence.Erased})
+		o.eraseListed(c, e.Absence.Erased)
 		o.idleTimer.Clear(c, "")
 		return nil
 	}
-	for _, table := range []operators.Table[CaseRef]{o.cases, o.orders} {
-		for _, row := range table.KeysWhere(c, func(ref *CaseRef) bool { return e.Absence.Covers(ref.Time) }) {
-			o.Forget.Emit(c, row, &event.IdentifierErased{Time: e.Absence.Erased})
-			table.Delete(c, row)
+	o.forgetAbsentCases(c, "")
+	return nil
+}
+
+// forgetAbsentCases erases the cases and orders of an absence that has ended, from a row on. It reports whether
+// that is done. Otherwise a timer takes the next step.
+func (o *Interactions) forgetAbsentCases(c operators.Context, from string) (done bool) {
+	absence, _ := o.absences.Get(c, "")
+	erased := newCaseErasure(c, absence.Erased)
+	next := "" // both lists go on at the lower of their next rows
+	for _, list := range [...]operators.Table[CaseRef]{o.cases, o.orders} {
+		var covered []string
+		seen := 0
+		list.ScanFrom(c, "", from, func(row string, ref *CaseRef) bool {
+			if seen == erasedPerStep/2 {
+				next = min(cmp.Or(next, row), row)
+				return false
+			}
+			seen++
+			if absence.Covers(ref.Time) {
+				covered = append(covered, row)
+			}
+			return true
+		})
+		for _, row := range list.DeleteKeys(c, covered) {
+			o.Forget.Emit(c, row, erased)
 		}
+	}
+	if next == "" {
+		return true
+	}
+	o.absenceTimer.Set(c, next, operators.NextStep(c))
+	identity.MarkErasing(c, true)
+	return false
+}
+
+func (o *Interactions) continueForgetting(c operators.Context, from string) error {
+	done := o.forgetAbsentCases(c, from)
+	if done {
+		identity.MarkErasing(c, false)
 	}
 	return nil
 }

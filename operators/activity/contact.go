@@ -25,7 +25,8 @@ const (
 func (o *Interactions) routeContact(c operators.Context, e *event.ServiceContacted, f event.Fact, named bool) {
 	f.Kind, f.Time, f.Source, f.ID = event.FactServiceContacted, c.EventTime(), c.Cause().Source, c.Cause().ID
 	name, opened := cmp.Or(e.Case, f.ID), &event.ContactOpened{Fact: f, Skill: e.Skill, Person: e.Person}
-	if named && identity.CanStore(e.Customer) && (o.contacts.Count(c) < maxContacts || o.contacts.Stored(c, name) != nil) {
+	named = named && identity.CanStore(e.Customer)
+	if named && (o.contacts.Count(c) < maxContacts || o.contacts.Stored(c, name) != nil) {
 		opened.Identifiers = identity.StrongestFirst(e.Customer)
 		o.contacts.Set(c, name, CaseRef{Time: f.Time})
 	} else if named {

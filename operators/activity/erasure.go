@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/identity"
+	"anabranch.dev/state"
 )
 
 // Locations keep their recent visitors, to attribute try-ons. This file passes an erasure on to
@@ -16,16 +17,40 @@ import (
 
 // maxErasedPlaces bounds the locations that an erasure must reach.
 //
-// Limit (customers): Stores at which one identifier is known as a visitor, and as many at which it was helped within a day.
-// Beyond (forgets visited_stores): Further help gets no try-on. An erasure leaves further stores out, which forget a visitor after 12 hours.
+// Limit (customers): Stores at which one identifier was helped within a day.
+// Beyond (forgets visited_stores): Help at a further store gets no try-on.
 const maxErasedPlaces = 2_000
 
-// erasePresence tells the locations at which the identifier is heard or has stayed.
-func (o *Visits) erasePresence(c operators.Context) {
+// deleteVisits deletes the identifier's rows, and tells the locations at which it is heard or has stayed. It reports
+// whether that is done. Otherwise a timer takes the next step.
+func (o *Visits) deleteVisits(c operators.Context) (done bool) {
+	done = c.Level() < feature.SteppedScans || o.stays.Count(c) <= erasedPerStep
+	if done {
+		o.erasePresence(c, append(o.tracks.Keys(c, ""), o.stays.Keys(c, "")...))
+		o.Erased.EraseRows(c)
+	} else {
+		stays := o.stays.DeleteKeys(c, o.stays.FirstKeys(c, "", erasedPerStep))
+		o.erasePresence(c, append(o.tracks.DeletePrefix(c, ""), stays...))
+		o.eraseTimer.Set(c, "", operators.NextStep(c))
+		identity.MarkErasing(c, true)
+	}
+	o.silenceTimer.Clear(c, "")
+	return done
+}
+
+func (o *Visits) continueErasure(c operators.Context, _ string) error {
+	done := o.deleteVisits(c)
+	if done {
+		identity.MarkErasing(c, false)
+	}
+	return nil
+}
+
+// erasePresence tells the locations among some rows of tracks and stays. Only an erasure without steps has too many.
+func (o *Visits) erasePresence(c operators.Context, rows []string) {
 	if c.Level() < feature.VisitorErasure {
 		return
 	}
-	rows := append(o.tracks.Keys(c, ""), o.stays.Keys(c, "")...)
 	operators.CountForgotten(c, "visited_stores", len(rows)-maxErasedPlaces)
 	rows = rows[:min(len(rows), maxErasedPlaces)]
 	slices.Sort(rows)
@@ -56,9 +81,16 @@ func (o *Interactions) emitAssistance(c operators.Context, location string, msg 
 // Beyond (steps): The others follow. What the identifier brings in those milliseconds is erased too.
 const erasedPerStep = 100
 
+// newCaseErasure returns an erasure for the keys of cases. Without AtCase the core takes such a key for a name of
+// the person, and deletes every dead letter that contains it.
+func newCaseErasure(c operators.Context, at state.Time) *event.IdentifierErased {
+	return &event.IdentifierErased{Time: at, AtCase: c.Level() >= feature.SteppedLetters}
+}
+
 // eraseListed passes an erasure on to all that the identifier lists, and deletes its rows. It reports whether that is
 // done. Otherwise a timer takes the next step.
-func (o *Interactions) eraseListed(c operators.Context, e *event.IdentifierErased) (done bool) {
+func (o *Interactions) eraseListed(c operators.Context, at state.Time) (done bool) {
+	e := newCaseErasure(c, at)
 	lists := [...]struct {
 		table  operators.Table[CaseRef]
 		notify func(row string)
@@ -93,7 +125,7 @@ func (o *Interactions) eraseListed(c operators.Context, e *event.IdentifierErase
 
 func (o *Interactions) continueErasure(c operators.Context, _ string) error {
 	erasure, _ := o.erasures.Get(c, rowErased)
-	done := o.eraseListed(c, &event.IdentifierErased{Time: erasure.Time})
+	done := o.eraseListed(c, erasure.Time)
 	o.idleTimer.Clear(c, "")
 	if done {
 		identity.MarkErasing(c, false)

@@ -70,7 +70,8 @@ type Interactions struct {
 	absences   operators.Table[identity.Absence] `name:"absences" rows:"1" erase:"remains"`
 	idleTimer  operators.Timer                   `name:"idle" call:"closeIdleSessions"`
 
-	eraseTimer operators.Timer `name:"erase" call:"continueErasure"`
+	eraseTimer   operators.Timer `name:"erase" call:"continueErasure"`
+	absenceTimer operators.Timer `name:"absence" call:"continueForgetting"` // id: the next row of cases and orders
 
 	_ operators.Watermark
 }
@@ -234,7 +235,7 @@ func (o *Interactions) eraseIdentifier(c operators.Context, e *event.IdentifierE
 	if o.predatesErasure(c, e.Time) {
 		return nil
 	}
-	o.eraseListed(c, e)
+	o.eraseListed(c, e.Time)
 	o.idleTimer.Clear(c, "")
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
 	beginAbsence(c, o.absences, e.Time)

@@ -37,7 +37,7 @@ func (o *Interactions) makeRoomForCase(c operators.Context, list operators.Table
 }
 
 // findSpareCase returns the oldest receipt of a full list. Without one it returns the name that follows the new
-// one, or else the first. That is the oldest if names ascend, and needs no search.
+// one, or else the first. That is the oldest if names ascend in one series, and needs no search.
 func findSpareCase(c operators.Context, list operators.Table[CaseRef], name string) (spare string) {
 	if receipts := list.FirstKeys(c, receiptPrefix, 1); len(receipts) > 0 {
 		return receipts[0]

@@ -114,6 +114,7 @@ func (o *Interactions) Declare(d *operators.Declaration) {
 	o.absences = operators.Keeps[identity.Absence](d, "absences", operators.MaxRows(1), operators.Erase("remains"))
 	o.idleTimer = operators.OnTimer(d, "idle", operators.LogClock, o.closeIdleSessions)
 	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
+	o.absenceTimer = operators.OnTimer(d, "absence", operators.LogClock, o.continueForgetting)
 	operators.ReadsWatermark(d)
 	o.declareMore(d)
 }
@@ -142,6 +143,7 @@ func (o *Visits) Declare(d *operators.Declaration) {
 	o.erasures = operators.Keeps[Erasure](d, "erasures", operators.MaxRows(1), operators.Lifetime(visitRetention), operators.Erase("remains"))
 	o.absences = operators.Keeps[identity.Absence](d, "absences", operators.MaxRows(1), operators.Erase("remains"))
 	o.silenceTimer = operators.OnTimer(d, "silence", operators.LogClock, o.closeIdleVisits)
+	o.eraseTimer = operators.OnTimer(d, "erase", operators.LogClock, o.continueErasure)
 	operators.ReadsWatermark(d)
 }
 

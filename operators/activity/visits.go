@@ -39,6 +39,7 @@ type Visits struct {
 	erasures     operators.Table[Erasure]          `name:"erasures" rows:"1" lifetime:"visitRetention" erase:"remains"`
 	absences     operators.Table[identity.Absence] `name:"absences" rows:"1" erase:"remains"`
 	silenceTimer operators.Timer                   `name:"silence" call:"closeIdleVisits"`
+	eraseTimer   operators.Timer                   `name:"erase" call:"continueErasure"`
 
 	_ operators.Watermark
 }
@@ -133,10 +134,4 @@ func (o *Visits) eraseIdentifier(c operators.Context, e *event.IdentifierErased)
 	o.erasures.Set(c, rowErased, Erasure{Time: e.Time})
 	beginAbsence(c, o.absences, e.Time)
 	return nil
-}
-
-func (o *Visits) deleteVisits(c operators.Context) {
-	o.erasePresence(c)
-	o.Erased.EraseRows(c)
-	o.silenceTimer.Clear(c, "")
 }

@@ -141,6 +141,8 @@ type HomeMerge struct {
 	Other string `v:"other"` // its key
 	Size  int64  `v:"size"`  // identifiers there
 	Turns int64  `v:"turns"` // how often it was passed on between homes
+
+	Links int64 `v:"links" since:"feature.SteppedScans" rare:"true"` // there, if that home is large
 }
 
 // MemberPlaced ("member.placed", home → identifier) says where an identifier is
@@ -167,6 +169,8 @@ type PairUpdated struct {
 // IdentifierErased ("identifier.erased") requests the erasure of an identifier.
 type IdentifierErased struct {
 	Time state.Time `v:"time"`
+	// AtCase says that the key is a case, a receipt or an order of the person, and so is no name of theirs.
+	AtCase bool `v:"at_case" since:"feature.SteppedLetters" rare:"true"`
 }
 
 // CustomerErased ("customer.erased", home → what is kept by customer id).
@@ -196,7 +200,10 @@ const erasedReason = "erased"
 
 // Erases implements operators.Erasing. It returns the bare pseudonym, since rows may store the
 // type separately.
-func (*IdentifierErased) Erases(key string) (name string, erases bool) {
+func (e *IdentifierErased) Erases(key string) (name string, erases bool) {
+	if e.AtCase {
+		return "", true
+	}
 	_, name, typed := strings.Cut(key, ":")
 	if !typed {
 		name = key

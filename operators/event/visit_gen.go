@@ -2831,15 +2831,27 @@ func (x *MemberLink) Visit(v state.Visitor) {
 func (x *HomeMerge) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Home).String(x.Other).Int(x.Size).Int(x.Turns))
+		if e.Level() >= feature.SteppedScans && (x.Links != 0) {
+			e.End(e.Fields(1).Int(x.Links))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Home).String(&x.Other).Int(&x.Size).Int(&x.Turns)
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).Int(&x.Links)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(28 + len(x.Home) + len(x.Other))
+		if b.Level() >= feature.SteppedScans && (x.Links != 0) {
+			b.Add(9)
+		}
 	} else {
 		v.String("home", &x.Home)
 		v.String("other", &x.Other)
 		v.Int("size", &x.Size)
 		v.Int("turns", &x.Turns)
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.Links != 0) {
+			v.Int("links", &x.Links)
+		}
 	}
 }
 
@@ -2892,12 +2904,24 @@ func (x *PairUpdated) Visit(v state.Visitor) {
 func (x *IdentifierErased) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Int(int64(x.Time)))
+		if e.Level() >= feature.SteppedLetters && (x.AtCase) {
+			e.End(e.Fields(1).Bool(x.AtCase))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).Int((*int64)(&x.Time))
+		if d.Level() >= feature.SteppedLetters && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.AtCase)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(9)
+		if b.Level() >= feature.SteppedLetters && (x.AtCase) {
+			b.Add(1)
+		}
 	} else {
 		v.Time("time", &x.Time)
+		if v.Level() >= feature.SteppedLetters && state.VisitsRare(v, x.AtCase) {
+			v.Bool("at_case", &x.AtCase)
+		}
 	}
 }
 
