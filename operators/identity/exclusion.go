@@ -3,6 +3,7 @@ package identity
 import (
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -13,13 +14,7 @@ import (
 func (tx *txn) excludeIdentifier(reason string) {
 	tx.status.Excluded = reason
 	tx.leaveOrders(reason)
-	if reason != Erased {
-		for _, other := range tx.o.partners.DeletePrefix(tx.c, "") {
-			if reason == Staff {
-				tx.notifyUnlinked(other)
-			}
-		}
-	}
+	tx.leavePartners(reason)
 	if before, known := tx.o.descriptions.Get(tx.c, rowDescription); known {
 		tx.leaveBlocks(&before, nil, reason == Erased)
 		tx.o.descriptions.Delete(tx.c, rowDescription)
@@ -31,6 +26,43 @@ func (tx *txn) excludeIdentifier(reason string) {
 		tx.sendToHome(&event.MemberUpdated{Leave: reason, Erased: tx.status.Erased})
 	} else if reason == Erased {
 		tx.eraseLinks()
+	}
+}
+
+// partnersPerStep bounds the calls that follow from one: each partner tells its home.
+//
+// Limit (customers): Links of an identifier that one step of its erasure or exclusion withdraws.
+// Beyond (steps): The others follow.
+const partnersPerStep = 100
+
+// listPartners returns the partners of one step, from a key on, and whether more follow.
+func (tx *txn) listPartners(from string) (keys []string, more bool) {
+	if tx.c.Level() < feature.SteppedScans {
+		return tx.o.partners.Keys(tx.c, ""), false
+	}
+	tx.o.partners.ScanFrom(tx.c, "", from, func(other string, _ *Partner) bool {
+		more = len(keys) == partnersPerStep
+		if !more {
+			keys = append(keys, other)
+		}
+		return !more
+	})
+	return keys, more
+}
+
+// leavePartners drops the links of a shared identifier or an employee's. Those of an erased one wait for eraseLinks.
+func (tx *txn) leavePartners(reason string) {
+	switch reason {
+	case Shared:
+		tx.o.partners.DeletePrefix(tx.c, "")
+	case Staff:
+		partners, more := tx.listPartners("")
+		for _, other := range tx.o.partners.DeleteKeys(tx.c, partners) {
+			tx.notifyUnlinked(other)
+		}
+		if more {
+			tx.o.leaveTimer.Set(tx.c, reason, operators.NextStep(tx.c))
+		}
 	}
 }
 
@@ -122,28 +154,55 @@ func (o *Operator) eraseIdentifier(c operators.Context, e *event.IdentifierErase
 // eraseLinks drops the evidence up to the erasure, here and at the partners. Later
 // authenticated evidence readmits the identifier.
 func (tx *txn) eraseLinks() {
-	all := tx.o.partners.Keys(tx.c, "")
-	for _, other := range all {
-		p, _ := tx.o.partners.Get(tx.c, other)
+	// Every partner must hear the same, so all of them are read first. They are at most [MaxPartners].
+	tx.o.partners.Each(tx.c, "", func(_ string, stored *Partner) {
+		p := *stored
 		p.dropUpTo(tx.status.Erased)
 		tx.liftErasure(p.Met, p.isAuthenticated())
+	})
+	tx.unlinkPartners("")
+}
+
+// unlinkPartners takes a step of eraseLinks, and reports whether it was the last. Between steps the identifier counts
+// as still leaving its home: its messages wait, and a further erasure waits behind them and then begins anew.
+func (tx *txn) unlinkPartners(from string) (done bool) {
+	partners, more := tx.listPartners(from)
+	if more {
+		tx.status.Home, tx.status.Following = tx.c.Key(), true
 	}
-	for _, other := range all {
+	for _, other := range partners {
 		p, _ := tx.o.partners.Get(tx.c, other)
-		tx.notifyErased(other)
+		tx.notifyErased(other, tx.status.Erased)
 		p.Matches = nil // needs a new description
 		if p.dropUpTo(tx.status.Erased) && tx.status.Excluded == "" {
 			tx.restoreLink(other, &p, len(p.Rules) > 0)
+			from = other + "\x00" // only a row that stays is passed, so that the next step also finds new partners
 		} else {
 			tx.o.partners.Delete(tx.c, other)
 		}
 	}
+	if more {
+		tx.o.unlinkTimer.Set(tx.c, from, operators.NextStep(tx.c))
+		MarkErasing(tx.c, true)
+	}
+	return !more
 }
 
-// notifyErased sends a partner the erasure's time, and whether this identifier is readmitted.
-func (tx *txn) notifyErased(other string) {
+func (o *Operator) continueUnlinking(c operators.Context, from string) error {
+	tx := o.beginTxn(c)
+	done := tx.unlinkPartners(from)
+	if done {
+		tx.status.Home, tx.status.Following = "", false
+		tx.sendWaiting()
+		MarkErasing(c, false)
+	}
+	return tx.finishCall()
+}
+
+// notifyErased tells a partner up to when their links are void, and whether this identifier is readmitted.
+func (tx *txn) notifyErased(other string, until state.Time) {
 	tx.o.Pair.Emit(tx.c, other, &event.PairUpdated{Other: tx.c.Key(), Forget: true, Back: tx.status.Excluded == "",
-		Evidence: event.LinkEvidence{Time: tx.status.Erased}})
+		Evidence: event.LinkEvidence{Time: until}})
 }
 
 func (tx *txn) handlePartnerErased(e *event.PairUpdated) {
@@ -163,7 +222,7 @@ func (tx *txn) handlePartnerErased(e *event.PairUpdated) {
 }
 
 // isLeaving reports whether the identifier is erased but not yet released by its home.
-func (tx *txn) isLeaving() bool { return tx.status.Excluded == Erased && tx.status.Following }
+func (tx *txn) isLeaving() bool { return tx.status.Excluded == Erased && tx.status.isQueuing() }
 
 // restoreLink resends a link that survived an erasure to the home and, with notify, to the
 // partner.

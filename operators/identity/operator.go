@@ -45,8 +45,10 @@ type Operator struct {
 	StaffIndex operators.Broadcast[reference.StaffRef] `name:"owners"` // devices and cards of employees
 
 	followTimer operators.Timer `name:"follow" call:"followMove"`
-	reviewTimer operators.Timer `name:"review" call:"sendReviews"`    // id: when it is due
-	leaveTimer  operators.Timer `name:"leave" call:"continueLeaving"` // id: why it is excluded
+	reviewTimer operators.Timer `name:"review" call:"sendReviews"`       // id: when it is due
+	leaveTimer  operators.Timer `name:"leave" call:"continueLeaving"`    // id: why it is excluded
+	unlinkTimer operators.Timer `name:"unlink" call:"continueUnlinking"` // id: the partner with which eraseLinks goes on
+	drainTimer  operators.Timer `name:"drain" call:"continueDraining"`
 
 	status   operators.Table[Status]              `name:"place" rows:"1" opts:"inline" erase:"remains"`
 	partners operators.Table[Partner]             `name:"partners" rows:"MaxPartners" opts:"inline" erase:"by_handler"` // row: the other identifier's key
@@ -92,7 +94,11 @@ type Status struct {
 
 	Returned  state.Time `v:"returned" since:"feature.ErasedBuyers" rare:"true"`  // see [Absence]
 	Announced bool       `v:"announced" since:"feature.ErasedBuyers" rare:"true"` // the other stages know of its absence
+	Draining  bool       `v:"draining" since:"feature.SteppedScans" rare:"true"`  // it is not Following, but some messages still wait
 }
+
+// isQueuing reports whether a message to the home must wait.
+func (p *Status) isQueuing() bool { return p.Following || p.Draining }
 
 // Trace is a move whose forwarding a former home still keeps.
 type Trace struct {

@@ -20,7 +20,7 @@ func (*OrderRef) Visit(state.Visitor) {}
 
 const (
 	// Limit (customers): Orders of one identifier within 62 days.
-	// Beyond (forgets buyer_orders): An earlier order forgets its buyer, the oldest if numbers ascend. Its shipments and returns do not reach the profile.
+	// Beyond (forgets buyer_orders): An earlier order forgets its buyer, the oldest if numbers ascend in one series. Its shipments and returns do not reach the profile.
 	maxOrders = 2_000
 	// Limit (customers): Orders of an identifier that one step of its erasure or exclusion reaches.
 	// Beyond (steps): The others follow.
@@ -81,6 +81,9 @@ func (tx *txn) leaveOrders(reason string) (done bool) {
 func (o *Operator) continueLeaving(c operators.Context, reason string) error {
 	tx := o.beginTxn(c)
 	done := tx.leaveOrders(reason)
+	if tx.status.Excluded != "" { // otherwise it may have new links by now
+		tx.leavePartners(reason)
+	}
 	if done && reason == Erased {
 		MarkErasing(c, false)
 	}
@@ -88,6 +91,7 @@ func (o *Operator) continueLeaving(c operators.Context, reason string) error {
 }
 
 // MarkErasing says whether the erasure of a call's key has steps left. No files are swept until it has none.
+// Of two jobs at one key, the one that goes on says so again with its next step.
 func MarkErasing(c operators.Context, unfinished bool) {
 	if engine, ok := c.(operators.Deferring); ok {
 		engine.SetErasing(unfinished)

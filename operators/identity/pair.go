@@ -80,7 +80,7 @@ func (o *Operator) handlePairMessage(c operators.Context, e *event.PairUpdated) 
 // recordEvidence applies a link or a split at the link's owner.
 func (tx *txn) recordEvidence(other string, ev *event.LinkEvidence, split bool) {
 	tx.liftErasure(ev.Time, ev.Authenticated && !split)
-	if tx.status.Excluded == "" && tx.status.predatesErasure(ev.Time) {
+	if tx.status.Excluded == "" && tx.status.predatesReturn(ev.Time) {
 		return
 	}
 	if tx.status.Excluded != "" {
@@ -138,15 +138,18 @@ func (tx *txn) recordPartner(other string, ev *event.LinkEvidence) {
 	case tx.isLeaving():
 		return
 	case tx.status.Excluded == Erased, tx.status.predatesErasure(t):
-		tx.notifyErased(other)
+		tx.notifyErased(other, tx.status.Erased)
 		return
 	case tx.status.Excluded == Staff:
 		tx.notifyUnlinked(other)
 		return
 	case tx.status.Excluded != "":
 		return
+	case tx.status.predatesReturn(t):
+		tx.notifyErased(other, tx.status.Returned-1)
+		return
 	case !known && tx.status.Erased != 0: // the partner may still take this one for erased
-		tx.notifyErased(other)
+		tx.notifyErased(other, tx.status.Erased)
 	}
 	if !known && tx.admitPartner() || known && isEarlier(t, p.Met) {
 		p.Met = t

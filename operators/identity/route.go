@@ -2,8 +2,10 @@ package identity
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 )
@@ -12,16 +14,23 @@ import (
 // home forwards them along each move and notifies the identifier. The identifier then sends a
 // last message (Follow) along the old route and queues new ones until the current home
 // answers, so nothing on the new route overtakes anything on the old.
+//
+// A long queue is sent in steps, and new messages join its end meanwhile. Each of those sends two
+// older ones, so that the queue drains under any load.
 
 // sendToHome sends a message, or queues it during a move.
 func (tx *txn) sendToHome(m *event.MemberUpdated) {
 	m.Identifier = tx.c.Key()
-	if tx.status.Following {
-		tx.status.Waiting++
-		tx.o.waiting.Put(tx.c, FormatSequence(tx.status.Waiting), m)
+	if !tx.status.isQueuing() {
+		tx.emitToHome(m)
 		return
 	}
-	tx.emitToHome(m)
+	tx.status.Waiting++
+	tx.o.waiting.Put(tx.c, FormatSequence(tx.status.Waiting), m)
+	if tx.status.Draining {
+		tx.sendOldest(1)
+		tx.sendOldest(1)
+	}
 }
 
 // FormatSequence returns a row key of 16 digits, as %016d does.
@@ -83,8 +92,8 @@ func (tx *txn) clearForwarding(home string, move int64) {
 func (o *Operator) followMove(c operators.Context, _ string) error {
 	tx := o.beginTxn(c)
 	if !tx.status.Following && tx.status.Home != "" {
-		tx.sendToHome(&event.MemberUpdated{Follow: true})
-		tx.status.Following = true
+		tx.emitToHome(&event.MemberUpdated{Identifier: c.Key(), Follow: true}) // what still waits takes the new route
+		tx.status.Following, tx.status.Draining = true, false
 	}
 	return tx.finishCall()
 }
@@ -105,15 +114,53 @@ func (tx *txn) switchHome(e *event.MemberPlaced) {
 	}
 }
 
+// waitingPerStep is small, because a home may regroup its members for each message.
+//
+// Limit (customers): Events of an identifier, and their lines, that one step sends on after a link has moved it.
+// Beyond (steps): The others follow in order.
+const waitingPerStep = 32
+
+// sendWaiting sends the queued messages, or their first step.
 func (tx *txn) sendWaiting() {
-	for _, row := range tx.o.waiting.Keys(tx.c, "") {
-		if tx.status.Following {
+	if tx.c.Level() < feature.SteppedScans {
+		tx.sendOldest(math.MaxInt)
+		return
+	}
+	tx.sendOldest(waitingPerStep)
+	if tx.status.Draining {
+		tx.o.drainTimer.Set(tx.c, "", operators.NextStep(tx.c))
+	}
+}
+
+// sendOldest sends queued messages until they and their lines are so many, or one must be answered first.
+func (tx *txn) sendOldest(most int) {
+	o, c := tx.o, tx.c
+	var rows []string
+	left := o.waiting.Count(c)
+	if left <= most { // as after most links, for which a scan would allocate
+		rows = o.waiting.Keys(c, "")
+	} else {
+		rows = o.waiting.FirstKeys(c, "", most)
+	}
+	for _, row := range rows {
+		if tx.status.Following || most <= 0 {
 			break
 		}
-		m, _ := tx.o.waiting.Get(tx.c, row)
-		tx.o.waiting.Delete(tx.c, row)
+		m, _ := o.waiting.Get(c, row)
+		o.waiting.Delete(c, row)
 		tx.emitToHome(&m)
+		left, most = left-1, most-1
+		if m.Fact != nil {
+			most -= len(m.Fact.Items)
+		}
 	}
+	tx.status.Draining = !tx.status.Following && left > 0
+}
+
+func (o *Operator) continueDraining(c operators.Context, _ string) error {
+	tx := o.beginTxn(c)
+	tx.sendWaiting()
+	return tx.finishCall()
 }
 
 // routeMessage passes on a message whose sender does not know the home.
@@ -122,7 +169,7 @@ func (o *Operator) routeMessage(c operators.Context, e *event.MemberUpdated) err
 	m := *e
 	m.Name = ""
 	switch {
-	case m.Guest != nil && (tx.status.Following || tx.status.Excluded != ""): // guests of guests would make a long chain of causes
+	case m.Guest != nil && (tx.status.isQueuing() || tx.status.Excluded != ""): // guests of guests would make a long chain of causes
 		o.Decline.Emit(c, m.Guest.Identifier, &event.MemberPlaced{Asked: true})
 	case m.Request != nil:
 		tx.sendRequest(&m)

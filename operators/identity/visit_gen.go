@@ -63,6 +63,8 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.followTimer = operators.OnTimer(d, "follow", operators.LogClock, o.followMove)
 	o.reviewTimer = operators.OnTimer(d, "review", operators.LogClock, o.sendReviews)
 	o.leaveTimer = operators.OnTimer(d, "leave", operators.LogClock, o.continueLeaving)
+	o.unlinkTimer = operators.OnTimer(d, "unlink", operators.LogClock, o.continueUnlinking)
+	o.drainTimer = operators.OnTimer(d, "drain", operators.LogClock, o.continueDraining)
 	o.status = operators.Keeps[Status](d, "place", operators.Inline(), operators.MaxRows(1), operators.Erase("remains"))
 	o.partners = operators.Keeps[Partner](d, "partners", operators.Inline(), operators.MaxRows(MaxPartners), operators.Erase("by_handler"))
 	o.waiting = operators.Keeps[event.MemberUpdated](d, "waiting", operators.Inline(), operators.MaxRows(maxWaiting), operators.Erase("by_handler"))
@@ -220,8 +222,11 @@ func (x *Status) Visit(v state.Visitor) {
 		if e.Level() >= feature.Guests {
 			e.End(e.Fields(1).Bool(x.Asking))
 		}
-		if e.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced) {
+		if e.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced || x.Draining) {
 			e.End(e.Fields(2).Int(int64(x.Returned)).Bool(x.Announced))
+		}
+		if e.Level() >= feature.SteppedScans && (x.Draining) {
+			e.End(e.Fields(1).Bool(x.Draining))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).String(&x.Home).Int(&x.Move).Bool(&x.Following).Int(&x.Waiting).String(&x.Excluded).Int((*int64)(&x.Erased)).Int(&x.Erasures).Int(&x.Dropped)
@@ -231,13 +236,19 @@ func (x *Status) Visit(v state.Visitor) {
 		if d.Level() >= feature.ErasedBuyers && d.VisitsRare(false) {
 			d.Fields(2).Int((*int64)(&x.Returned)).Bool(&x.Announced)
 		}
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Draining)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(56 + len(x.Home) + len(x.Excluded))
 		if b.Level() >= feature.Guests {
 			b.Add(1)
 		}
-		if b.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced) {
+		if b.Level() >= feature.ErasedBuyers && (x.Returned != 0 || x.Announced || x.Draining) {
 			b.Add(10)
+		}
+		if b.Level() >= feature.SteppedScans && (x.Draining) {
+			b.Add(1)
 		}
 	} else {
 		v.String("home", &x.Home)
@@ -251,9 +262,12 @@ func (x *Status) Visit(v state.Visitor) {
 		if v.Level() >= feature.Guests {
 			v.Bool("asking", &x.Asking)
 		}
-		if v.Level() >= feature.ErasedBuyers && state.VisitsRare(v, x.Returned != 0 || x.Announced) {
+		if v.Level() >= feature.ErasedBuyers && state.VisitsRare(v, x.Returned != 0 || x.Announced || x.Draining) {
 			v.Time("returned", &x.Returned)
 			v.Bool("announced", &x.Announced)
+		}
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.Draining) {
+			v.Bool("draining", &x.Draining)
 		}
 	}
 }
