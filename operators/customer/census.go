@@ -81,12 +81,12 @@ func (c *Census) readRecord(members []resident, founder *resident) *Record {
 	return x
 }
 
-// ReadGoods returns the goods of all the customer's identifiers. full reports that one of them may have dropped SKUs.
+// ReadGoods returns the goods of all the customer's identifiers. full reports that one of them may have dropped purchases.
 func (x *Record) ReadGoods() (g profile.Goods, full bool) {
 	for i := range x.members {
 		part := x.view.histories.wholePartial(x.members[i].key)
 		g.MergeGoods(part.InlineGoods())
-		full = full || len(part.SKUs) >= profile.Limits.SKUs || len(part.Earlier) > 0
+		full = full || part.MayLackPurchases(operators.LevelOf(x.view.r))
 	}
 	return g, full
 }

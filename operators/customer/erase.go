@@ -1,6 +1,8 @@
 package customer
 
 import (
+	"slices"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/credit"
@@ -41,6 +43,10 @@ func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
 		er.removeMember(key, identity.Erased)
 		return
 	}
+	if er.large != nil && er.c.Level() >= feature.SteppedScans {
+		er.planExclusion(key, &m, e)
+		return
+	}
 	gone := map[string]bool{key: true}
 	if e.Leave == identity.Erased {
 		er.eraseOthers(key, &m, e.Erased, gone)
@@ -57,6 +63,53 @@ func (er *eraser) excludeMember(key string, m Member, e *event.MemberUpdated) {
 	if er.policies.segments.anyLive { // those who stay have lost its facts and consents
 		er.segments.reviewHome()
 	}
+}
+
+// planExclusion is the rest of excludeMember for a large home. It reads each member and link only once.
+func (er *eraser) planExclusion(key string, m *Member, e *event.MemberUpdated) {
+	var all, earlier []identity.Link
+	er.roster.links.Each(er.c, "", func(_ string, l *Link) {
+		all = append(all, identity.Link{A: l.A, B: l.B})
+		if l.Since <= e.Erased {
+			earlier = append(earlier, identity.Link{A: l.A, B: l.B})
+		}
+	})
+	gone := map[string]bool{key: true}
+	if e.Leave == identity.Erased {
+		for _, other := range er.findOthers(key, m, earlier) {
+			gone[other] = true
+			er.backlog.planTask(Task{Kind: taskErase, Key: other, Number: int64(e.Erased)})
+		}
+	}
+	for i := range all {
+		if l := &all[i]; gone[l.A] || gone[l.B] {
+			er.backlog.planTask(Task{Kind: taskUnlink, Key: operators.RowKey(l.A, l.B)})
+		}
+	}
+	er.backlog.planTask(Task{Kind: taskRemove, Key: key, Other: e.Leave})
+}
+
+// findOthers returns the members that eraseOthers would erase, given the links up to the erasure.
+func (er *eraser) findOthers(key string, gone *Member, links []identity.Link) (others []string) {
+	var members []identity.Member
+	var ofCustomer []string
+	er.roster.members.Each(er.c, "", func(row string, m *Member) {
+		if !m.Erased {
+			members = append(members, identity.Member{Key: row, Name: m.OwnID})
+		}
+		switch {
+		case row == key || m.Customer == "":
+		case m.Erased:
+			others = append(others, row)
+		case m.Customer == gone.Customer:
+			ofCustomer = append(ofCustomer, row)
+		}
+	})
+	if gone.Erased {
+		return others
+	}
+	linked := findConnected(key, links, members)
+	return append(others, slices.DeleteFunc(ofCustomer, func(row string) bool { return !containsSorted(linked, row) })...)
 }
 
 // submitTask runs one of the eraser's tasks, or plans it if the home is large.

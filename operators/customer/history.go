@@ -75,6 +75,8 @@ func (hs *historyStore) countForgotten() {
 	operators.CountForgotten(hs.c, "profile_cases", lost.Cases)
 	operators.CountForgotten(hs.c, "profile_anonymous_days", lost.Anonymous)
 	operators.CountForgotten(hs.c, "profile_visits", lost.Stays)
+	operators.CountForgotten(hs.c, "profile_cart_changes", lost.CartChanges)
+	operators.CountForgotten(hs.c, "profile_purchase_days", lost.Days)
 }
 
 // sealJournal folds the journal into the goods, and makes it a block of the timeline.
@@ -144,8 +146,9 @@ func (hs *historyStore) readTimeline(key string) []event.Fact {
 	return newestLines(profile.AppendFacts(hs.blocks.readBlocks(key), h.Journal))
 }
 
-// maxTimelines is how many identifiers' timelines a query reads. The MaxTimeline most recently
-// active ones would be enough; twice as many leave room for hidden facts.
+// maxTimelines is how many identifiers' timelines a query reads.
+//
+// No limit: the MaxTimeline most recently active ones would be enough, and twice as many leave room for hidden facts.
 const maxTimelines = 2 * MaxTimeline
 
 // latestActive lists the identifiers whose facts make up a customer's timeline, sorted.

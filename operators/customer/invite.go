@@ -37,6 +37,7 @@ func (iv *inviter) newInvitation(key, other, home string) *event.MemberUpdated {
 		event.MemberUpdated
 		meeting event.HomeMerge
 	}{meeting: event.HomeMerge{Home: home, Other: other, Size: int64(iv.roster.members.Count(iv.c))}}
+	both.meeting.Links = iv.roster.countLimitedLinks()
 	both.Identifier, both.Move, both.Meeting = key, event.Wherever, &both.meeting
 	return &both.MemberUpdated
 }

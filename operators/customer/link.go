@@ -42,6 +42,11 @@ func (lk *linker) updateLink(key string, l *event.MemberLink) {
 		return
 	}
 	before := lk.roster.links.Stored(lk.c, operators.RowKey(key, l.Other))
+	if links := lk.roster.countLimitedLinks(); before == nil && links >= maxHomeLinks {
+		operators.CountForgotten(lk.c, "connected_links", 1)
+		lk.alertLarge(key, links+1)
+		return
+	}
 	strict := lk.c.Level() >= feature.StrictLogins && (before == nil || before.Strict || !before.Evidence.Authenticated)
 	lk.roster.links.Set(lk.c, operators.RowKey(key, l.Other), Link{A: key, B: l.Other, Evidence: *l.Evidence, Since: l.Since,
 		Strict: strict, Proposed: before != nil && before.Proposed})
@@ -89,7 +94,11 @@ func (lk *linker) handleInvitation(key string, m *event.HomeMerge) {
 	case here:
 		lk.partitioner.partitionHome(nil)
 	case m.Size+int64(lk.roster.members.Count(lk.c)) > MaxMembers && m.Home != self:
-		lk.refuseInvitation(key, m)
+		operators.CountForgotten(lk.c, "connected_identifiers", 1)
+		lk.refuseInvitation(key, m, m.Size+int64(lk.roster.members.Count(lk.c)))
+	case m.Links+lk.roster.countLimitedLinks() > maxHomeLinks && m.Home != self:
+		operators.CountForgotten(lk.c, "connected_links", 1)
+		lk.refuseInvitation(key, m, m.Links+lk.roster.countLimitedLinks())
 	case m.Home < self && lk.large != nil:
 		lk.passes.planPass(key, m)
 	case m.Home < self:
@@ -101,11 +110,14 @@ func (lk *linker) handleInvitation(key string, m *event.HomeMerge) {
 	}
 }
 
-// refuseInvitation drops the link between two homes that together exceed [MaxMembers].
-func (lk *linker) refuseInvitation(key string, m *event.HomeMerge) {
-	operators.CountForgotten(lk.c, "connected_identifiers", 1)
-	shown := identity.ShortKey(key)
-	lk.alert.Emit(lk.c, shown, &event.IdentityAlert{Kind: "large", Identifier: shown, Size: m.Size + int64(lk.roster.members.Count(lk.c))})
+// refuseInvitation drops the link between two homes that together would have too many identifiers or links.
+func (lk *linker) refuseInvitation(key string, m *event.HomeMerge, size int64) {
+	lk.alertLarge(key, size)
 	lk.forward.Emit(lk.c, m.Home, &event.MemberUpdated{Identifier: m.Other, Move: event.Wherever, Link: &event.MemberLink{Other: key}})
 	lk.updateLink(key, &event.MemberLink{Other: m.Other})
+}
+
+func (lk *linker) alertLarge(key string, size int64) {
+	shown := identity.ShortKey(key)
+	lk.alert.Emit(lk.c, shown, &event.IdentityAlert{Kind: "large", Identifier: shown, Size: size})
 }

@@ -101,7 +101,14 @@ const (
 	// Limit (customers): Identifiers that are connected by links, whether or not the guards accept those.
 	// Beyond (forgets connected_identifiers): The link that would connect more is dropped, and raises an identity alert of the kind `large`.
 	MaxMembers = 5_500 // as many as one call can hand over
-	maxLinks   = 64 * MaxMembers
+	// maxHomeLinks and [MaxMembers] bound a pass and the planning of an erasure, which read a whole home in one call.
+	// Together they stay within the work that one message may cause.
+	//
+	// Limit (customers): Links among connected identifiers, whether or not the guards accept them.
+	// Beyond (forgets connected_links): A further link is dropped, and raises an identity alert of the kind `large`.
+	maxHomeLinks = 8_000
+	// No limit: it is the room of the tables, for homes that have grown before maxHomeLinks was in force.
+	maxLinks = 64 * MaxMembers
 	// Limit (customers): Facts in the timeline of one identifier.
 	// Beyond (forgets timeline_facts): The oldest facts are dropped.
 	MaxTimeline = 100

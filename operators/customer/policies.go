@@ -39,7 +39,7 @@ func (p *homePolicies) reload(c operators.Context) {
 // loadForProfiles reads the policies that a view needs to build profiles.
 func (p *homePolicies) loadForProfiles(r operators.Reader) {
 	p.value = profile.NewValueRules(policy.Value(r, p.table))
-	p.value.SetLevel(operators.NewDryRun(r, 0).Level())
+	p.value.SetLevel(operators.LevelOf(r))
 	p.traits = policy.Traits(r, p.table).Traits
 }
 

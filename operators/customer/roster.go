@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/state"
@@ -102,9 +103,22 @@ func (ro *roster) connectedMembers(key string, until state.Time) []string {
 			links = append(links, identity.Link{A: l.A, B: l.B})
 		}
 	})
-	parts := identity.Components(links, asMembers(ro.allResidents()))
+	return findConnected(key, links, asMembers(ro.allResidents()))
+}
+
+// findConnected returns the members that links connect with key, which is one of them.
+func findConnected(key string, links []identity.Link, members []identity.Member) []string {
+	parts := identity.Components(links, members)
 	i := slices.IndexFunc(parts, func(p identity.Customer) bool { return containsSorted(p.Members, key) })
 	return parts[i].Members
+}
+
+// countLimitedLinks returns the links that count towards [maxHomeLinks]. The few of a small home do not.
+func (ro *roster) countLimitedLinks() int64 {
+	if ro.large == nil || ro.c.Level() < feature.SteppedScans {
+		return 0
+	}
+	return int64(ro.links.Count(ro.c))
 }
 
 func (ro *roster) exceedsSize(members, links int) bool {

@@ -8,6 +8,8 @@ import (
 )
 
 // maxSharedAttributes is how many attributes a taste names.
+//
+// No limit: a taste is described by its strongest attributes.
 const maxSharedAttributes = 3
 
 // attributeVote is the support for one value of a product attribute.

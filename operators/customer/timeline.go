@@ -23,7 +23,8 @@ type blockStore struct {
 const (
 	trimmedLines   = 3 * MaxTimeline / 2 // in blocks, above which old blocks are deleted
 	maxSealedLines = 3 * MaxTimeline     // above which the blocks are rewritten, if that has not helped
-	maxFactBlocks  = 2 * maxSealedLines
+	// No limit: a block has at least one line, and the blocks are rewritten at half as many.
+	maxFactBlocks = 2 * maxSealedLines
 )
 
 func (bs *blockStore) appendBlock(key string, h *profile.History, b *profile.FactBlock) {

@@ -1,7 +1,7 @@
 package profile
 
 import (
-	"cmp"
+	"math/bits"
 	"slices"
 
 	"anabranch.dev/operators/event"
@@ -10,35 +10,37 @@ import (
 // This file builds the lists of earlier purchases that [event.FindEarlierPurchase] reads. Rows and
 // messages share them, so a list is replaced and never changed.
 
-func appendEarlier(all []event.EarlierPurchase, list []byte) []event.EarlierPurchase {
-	n := len(list) / event.EarlierPurchaseBytes
-	all = slices.Grow(all, n)
-	for i := range n {
-		all = append(all, event.ReadEarlierPurchase(list, i))
+func readEarlier(list []byte) []event.EarlierPurchase {
+	all := make([]event.EarlierPurchase, len(list)/event.EarlierPurchaseBytes)
+	for i := range all {
+		all[i] = event.ReadEarlierPurchase(list, i)
 	}
 	return all
 }
 
-// addEarlier returns a list with more purchases, whose memory it uses. It keeps the last purchase of each SKU,
+// addEarlier returns a list with more purchases, which it sorts. It keeps the last purchase of each SKU,
 // and of those the newest [keptEarlier].
 func addEarlier(list []byte, more []event.EarlierPurchase, lost *Forgotten) []byte {
 	if len(more) == 0 {
 		return list
 	}
-	all := appendEarlier(more, list)
-	slices.Sort(all)
-	last := all[:0]
-	for i, p := range all {
-		if i+1 == len(all) || all[i+1].Hash() != p.Hash() {
-			last = append(last, p)
+	slices.Sort(more)
+	n := len(list) / event.EarlierPurchaseBytes
+	last := make([]event.EarlierPurchase, 0, n+len(more))
+	for i := 0; i < n || len(more) > 0; {
+		var p event.EarlierPurchase
+		if len(more) == 0 || i < n && event.ReadEarlierPurchase(list, i) < more[0] {
+			p, i = event.ReadEarlierPurchase(list, i), i+1
+		} else {
+			p, more = more[0], more[1:]
 		}
+		if len(last) > 0 && last[len(last)-1].Hash() == p.Hash() {
+			last = last[:len(last)-1]
+		}
+		last = append(last, p)
 	}
 	if excess := len(last) - keptEarlier; excess > 0 {
-		slices.SortFunc(last, func(a, b event.EarlierPurchase) int {
-			return cmp.Or(cmp.Compare(a.Time(), b.Time()), cmp.Compare(a, b))
-		})
-		last = last[excess:]
-		slices.Sort(last)
+		last = dropOldestEarlier(last, excess)
 		lost.Earlier += excess
 	}
 	list = make([]byte, 0, len(last)*event.EarlierPurchaseBytes)
@@ -46,6 +48,17 @@ func addEarlier(list []byte, more []event.EarlierPurchase, lost *Forgotten) []by
 		list = p.AppendTo(list)
 	}
 	return list
+}
+
+// dropOldestEarlier removes the n oldest of more than n purchases, in place. Of two at one time the lower hash goes first.
+func dropOldestEarlier(all []event.EarlierPurchase, n int) []event.EarlierPurchase {
+	timeFirst := func(p event.EarlierPurchase) uint64 { return bits.RotateLeft64(uint64(p), 32) }
+	ages := make([]uint64, len(all))
+	for i, p := range all {
+		ages[i] = timeFirst(p)
+	}
+	slices.Sort(ages)
+	return slices.DeleteFunc(all, func(p event.EarlierPurchase) bool { return timeFirst(p) < ages[n] })
 }
 
 // mergeEarlier returns the purchases of two lists.
@@ -56,7 +69,7 @@ func mergeEarlier(a, b []byte) []byte {
 	case len(a) == 0:
 		return b
 	}
-	return addEarlier(a, appendEarlier(nil, b), new(Forgotten))
+	return addEarlier(a, readEarlier(b), new(Forgotten))
 }
 
 // recallPurchases gives the SKUs that have come up again, or that another identifier has, their earlier purchases.
@@ -74,15 +87,19 @@ func (g *Goods) recallPurchases() {
 	}
 }
 
-// listUnlisted returns all purchases that a profile's list of them may lack. Beside a full list the result is
-// never empty, which tells a reader that the two together are complete.
+// listUnlisted returns the purchases that a profile's list of them lacks.
 func (g *Goods) listUnlisted(listed []event.Interest) []byte {
 	if len(listed) < event.MaxInterests {
 		return g.Earlier
 	}
 	var more []event.EarlierPurchase
+	oldest := listed[len(listed)-1].LastBought
 	for i := range g.SKUs {
-		if s := &g.SKUs[i]; s.LastBought != 0 && s.LastBought <= listed[len(listed)-1].LastBought {
+		s := &g.SKUs[i]
+		if s.LastBought == 0 || s.LastBought > oldest {
+			continue
+		}
+		if s.LastBought < oldest || !slices.ContainsFunc(listed, func(x event.Interest) bool { return x.SKU == s.SKU }) {
 			more = append(more, event.NewEarlierPurchase(s.SKU, s.LastBought))
 		}
 	}

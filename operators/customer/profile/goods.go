@@ -2,6 +2,7 @@ package profile
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"anabranch.dev/operators/event"
@@ -157,7 +158,24 @@ type CartChange struct {
 }
 
 // maxCartChanges is how many are kept per SKU.
+//
+// Limit (customers): Changes of one SKU in the cart since it was last bought.
+// Beyond (forgets profile_cart_changes): The oldest is dropped, and its units no longer count.
 const maxCartChanges = 8
+
+// countFullCarts returns for how many of its SKUs a fact will push out a cart change that still counts.
+func (g *Goods) countFullCarts(f *event.Fact) (n int) {
+	if f.Kind != "cart.added" && f.Kind != "cart.removed" {
+		return 0
+	}
+	for item := range f.Goods {
+		at, found := slices.BinarySearchFunc(g.SKUs, item.SKU, func(s SKU, sku string) int { return strings.Compare(s.SKU, sku) })
+		if found && len(g.SKUs[at].Carted) == maxCartChanges && g.SKUs[at].Carted[0].Time > g.SKUs[at].LastBought {
+			n++
+		}
+	}
+	return n
+}
 
 func (x *CartChange) compareKey(o *CartChange) int { return cmp.Compare(x.Time, o.Time) }
 

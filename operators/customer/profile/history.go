@@ -168,6 +168,9 @@ func (g *Goods) addJournal(journal string, buffer *event.Fact, block *FactBlock,
 	namesFit := byKind || g.countSKUBytes()+g.countCategoryBytes()+len(journal) <= maxCategories.bytes
 	for u := (unpacker{packed: journal}); u.hasMore(); {
 		lines, quintiles, _ := u.readFactGoods(buffer)
+		if block != nil { // only a seal drops them for good
+			lost.CartChanges += g.countFullCarts(buffer)
+		}
 		g.addFact(buffer, quintiles)
 		if !byKind && (!namesFit || len(g.SKUs) > maxSKUs.entries || len(g.Categories) > maxCategories.entries) {
 			g.trimToLimits(lost)

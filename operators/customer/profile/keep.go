@@ -54,7 +54,19 @@ var (
 
 // Forgotten counts the entries that the limits have dropped, by list.
 type Forgotten struct {
-	SKUs, Earlier, Brands, Categories, Purchases, Cases, Anonymous, Stays int
+	SKUs, Earlier, Brands, Categories, Purchases, Cases, Anonymous, Stays, CartChanges, Days int
+}
+
+// MayLackPurchases reports whether the SKUs of a partial that holds its goods may have lost a bought one. Earlier
+// purchases show that, but were not noted below feature.KeptInterests.
+func (p *PartialProfile) MayLackPurchases(level uint8) bool {
+	competing := 0
+	for i := range p.SKUs {
+		if p.SKUs[i].LastBought != 0 || level < feature.KeptInterests {
+			competing++
+		}
+	}
+	return competing >= keptSKUs || len(p.Earlier) > 0
 }
 
 // cartChangeBytes is the most that a packed [CartChange] takes. It counts like a name, so that the goods fit into a row.

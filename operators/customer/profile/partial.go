@@ -194,7 +194,9 @@ func firstRefund(p, o *PartialProfile) (state.Time, state.Decimal) {
 }
 
 func (p *PartialProfile) trimToLimits(level uint8, lost *Forgotten) {
-	p.Days = p.Days[max(0, len(p.Days)-MaxDays):]
+	if excess := len(p.Days) - MaxDays; excess > 0 {
+		p.Days, lost.Days = p.Days[excess:], lost.Days+excess
+	}
 	p.Purchases = keepCounting(p.Purchases, maxPurchases, &lost.Purchases)
 	p.Weeks = trimWeeks(p.Weeks)
 	brands, cases := len(p.Brands), len(p.Cases)

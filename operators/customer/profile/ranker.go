@@ -51,7 +51,6 @@ type rankingBuffers struct {
 	goods, moreGoods   Goods
 	brands, moreBrands []Brand
 	fact               event.Fact
-	top                [maxKindsSKUs]rankedEntry
 }
 
 // NewRanker returns a ranker without sources, which scores interests as of a time.
@@ -125,8 +124,9 @@ func (r *Ranker) Rank(p *event.CustomerProfile, scratch *any) {
 		b.brands = trimBrands(b.brands, r.level, nil)
 	}
 	// All interests are listed. Otherwise many views, or viewed purchases, would outrank a cart.
-	p.Interests = topInterests(all.SKUs, b.top[:0], func(s *SKU) int64 { return s.interestScore(r.now) })
-	p.Bought = topInterests(all.SKUs, b.top[:0:event.MaxInterests], func(s *SKU) int64 { return int64(s.LastBought) })
+	var top [maxKindsSKUs]rankedEntry
+	p.Interests = topInterests(all.SKUs, top[:0], func(s *SKU) int64 { return s.interestScore(r.now) })
+	p.Bought = topInterests(all.SKUs, top[:0:event.MaxInterests], func(s *SKU) int64 { return int64(s.LastBought) })
 	p.Brands, p.Tastes = topBrands(b.brands), tastesOf(all.Categories)
 	if r.level >= feature.KeptInterests {
 		p.Earlier = all.listUnlisted(p.Bought)
@@ -213,7 +213,6 @@ func UnpackRanker(packed string) event.Ranker {
 
 // MostBytes implements [event.Ranker]. An SKU can be in two lists.
 func (r *Ranker) MostBytes() int {
-	const perEntry = 100 // besides its names
 	skus, brands := 0, 0
 	for i := range r.sources {
 		if s := &r.sources[i]; s.history != nil {
@@ -230,22 +229,51 @@ func (r *Ranker) MostBytes() int {
 	if r.level < feature.KeptInterests {
 		return n + 2*event.MaxInterests*perEntry + maxCategories.bytes
 	}
-	entries, rest := r.measureGoods()
-	n += (min(entries, maxKindsSKUs) + min(entries, event.MaxInterests)) * perEntry
-	n += min(rest+entries*event.EarlierPurchaseBytes, maxCategories.bytes+keptEarlier*event.EarlierPurchaseBytes)
-	return max(n, maxPackedRanker+1)
+	goods := r.boundGoods(estimateItems)
+	if n+goods > roughBytes {
+		goods = r.boundGoods(countItems)
+	}
+	return max(n+goods, maxPackedRanker+1)
+}
+
+const (
+	perEntry = 100 // bytes, besides its names
+	// roughBytes is the bound up to which journals are not read for a tighter one. A much higher bound has the action
+	// stage rank the lists at once, which costs far more.
+	roughBytes = 32 << 10
+)
+
+// estimateItems is an upper bound of the SKUs in a journal that does not read it.
+func estimateItems(journal string) int {
+	const leastItemBytes = 6 // of an item that has an SKU
+	return len(journal) / leastItemBytes
+}
+
+func countItems(journal string) (n int) {
+	f := event.Fact{Items: make([]event.FactItem, 0, 4)}
+	for u := (unpacker{packed: journal}); u.hasMore(); {
+		u.readFactGoods(&f)
+		n += max(1, len(f.Items))
+	}
+	return n
+}
+
+// boundGoods returns an upper bound of the bytes of the lists of SKUs without their names, and of categories and earlier purchases.
+func (r *Ranker) boundGoods(itemsOf func(journal string) int) int {
+	entries, rest := r.measureGoods(itemsOf)
+	return (min(entries, maxKindsSKUs)+min(entries, event.MaxInterests))*perEntry +
+		min(rest+entries*event.EarlierPurchaseBytes, maxCategories.bytes+keptEarlier*event.EarlierPurchaseBytes)
 }
 
 // measureGoods returns upper bounds of the number of SKUs, and of the bytes of categories and earlier purchases.
 // The limits would do as bounds, but then no profile would be sure to fit into a row before it is ranked.
-func (r *Ranker) measureGoods() (skus, rest int) {
-	const leastItemBytes = 6 // of a journal's item that has an SKU
+func (r *Ranker) measureGoods(itemsOf func(journal string) int) (skus, rest int) {
 	for i := range r.sources {
 		s := &r.sources[i]
 		if s.history == nil {
 			return maxKindsSKUs, math.MaxInt32
 		}
-		skus, rest = skus+len(s.history.Journal)/leastItemBytes, rest+len(s.history.Journal)
+		skus, rest = skus+itemsOf(s.history.Journal), rest+len(s.history.Journal)
 		if s.goods != nil && s.goods.Goods != "" {
 			skus, rest = skus+(&unpacker{packed: s.goods.Goods}).readLength(), rest+len(s.goods.Goods)
 		}
