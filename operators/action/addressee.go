@@ -68,6 +68,9 @@ func (o *Operator) findEmployee(r operators.Reader, location, role string) (staf
 }
 
 // maxChain bounds the walk up the managers, who may form a cycle.
+//
+// Limit (customers): Managers, one above the other, among whom an escalation looks for the next role.
+// Beyond (forgets manager_chain): The alert escalates as if the last of them had no manager.
 const maxChain = 16
 
 // findSuperior returns the first manager up the chain whose role has not been notified. If the
@@ -78,9 +81,13 @@ func (o *Operator) findSuperior(r operators.Context, notified []event.Addressee)
 		return slices.ContainsFunc(notified, func(a event.Addressee) bool { return a.Role == role })
 	}
 	staff := last.Staff
-	for range maxChain {
+	for walked := 0; ; walked++ {
 		s := o.Staff.Get(r, staff)
 		if s == nil || s.Manager == "" {
+			break
+		}
+		if walked == maxChain {
+			operators.CountForgotten(r, "manager_chain", 1)
 			break
 		}
 		staff = s.Manager

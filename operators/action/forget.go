@@ -13,27 +13,35 @@ import (
 // all their causes, and an erasure both. So each table has a limit, far above what a person causes.
 const (
 	// Limit (customers): Alerts about one customer.
-	// Beyond (forgets customer_alerts): The oldest are dropped, open ones last. They can no longer be explained or answered, and do not escalate.
+	// Beyond (forgets customer_alerts): The oldest 32 are dropped, open ones last. They can no longer be explained or answered, and do not escalate.
 	maxAlerts = 128
 	// Limit (customers): Causes for which one customer has had an action offered or suppressed.
-	// Beyond (forgets handled_causes): The oldest are dropped, suppressed ones first, and can be offered again.
+	// Beyond (forgets handled_causes): The oldest 32 are dropped, suppressed ones first, and can be offered again.
 	maxHandledCauses = 256
-	// forgottenAtOnce bounds what one offer drops of a table that an earlier feature level has let grow.
-	forgottenAtOnce = 50
+	// forgottenAtOnce lets many new rows share one search of a full table. An order may bring one for each line.
+	forgottenAtOnce = 32
 )
 
 func (o *Operator) storeCause(c operators.Context, cause string, handled HandledCause) {
-	if c.Level() >= feature.SteppedScans && o.causes.Count(c) >= maxHandledCauses && o.causes.Stored(c, cause) == nil {
-		rows := findSpareRows(c, o.causes, maxHandledCauses, func(x *HandledCause) state.Time {
-			if x.Suppressed == "" {
-				return x.Time + CausesKept
-			}
-			return x.Time
-		})
-		o.causes.DeleteKeys(c, rows)
-		operators.CountForgotten(c, "handled_causes", len(rows))
+	if o.hasFullCauses(c) && o.causes.Stored(c, cause) == nil {
+		o.dropOldCauses(c)
 	}
 	o.causes.Set(c, cause, handled)
+}
+
+func (o *Operator) hasFullCauses(c operators.Context) bool {
+	return c.Level() >= feature.SteppedScans && o.causes.Count(c) >= maxHandledCauses
+}
+
+func (o *Operator) dropOldCauses(c operators.Context) {
+	rows := findSpareRows(c, o.causes, maxHandledCauses, func(x *HandledCause) state.Time {
+		if x.Suppressed == "" {
+			return x.Time + CausesKept
+		}
+		return x.Time
+	})
+	o.causes.DeleteKeys(c, rows)
+	operators.CountForgotten(c, "handled_causes", len(rows))
 }
 
 func (o *Operator) makeRoomForAlert(c operators.Context) {
@@ -53,16 +61,20 @@ func (o *Operator) makeRoomForAlert(c operators.Context) {
 	operators.CountForgotten(c, "customer_alerts", len(rows))
 }
 
-// findSpareRows returns the keys of the oldest rows, which must go for a full table to take another.
+// findSpareRows returns the keys of the oldest rows, which must go for a full table to take [forgottenAtOnce] more.
+// Of a table that an earlier feature level has let grow it searches only a part, and the next new row another.
 func findSpareRows[R any](c operators.Context, table operators.Table[R], limit int, timeOf func(*R) state.Time) (rows []string) {
 	type timedRow struct {
 		row  string
 		time state.Time
 	}
 	var all []timedRow
-	table.Each(c, "", func(row string, value *R) { all = append(all, timedRow{row, timeOf(value)}) })
+	table.Scan(c, "", func(row string, value *R) bool {
+		all = append(all, timedRow{row, timeOf(value)})
+		return len(all) < 2*limit
+	})
 	slices.SortStableFunc(all, func(a, b timedRow) int { return cmp.Compare(a.time, b.time) })
-	for _, x := range all[:min(len(all)-limit+1, forgottenAtOnce)] {
+	for _, x := range all[:len(all)-limit+forgottenAtOnce] {
 		rows = append(rows, x.row)
 	}
 	return rows

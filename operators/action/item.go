@@ -17,6 +17,8 @@ type item struct {
 }
 
 // maxInterests is how many interests an action mentions.
+//
+// No limit: an offer is about the strongest ones.
 const maxInterests = 3
 
 // collectItems lists the SKUs that the matching rules are about, and reports whether there are

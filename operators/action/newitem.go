@@ -46,11 +46,19 @@ func (tx *txn) addNewItem() {
 	}
 }
 
-// hasUnlistedPurchases reports whether recent purchases overflow the profile's list, and it
-// does not know the earlier ones. No item is certain to be new then.
+// hasUnlistedPurchases reports whether the profile may have dropped a purchase that is still in its cool-down. It
+// drops the oldest first, so that is not so if it knows one from before. Otherwise no item is certain to be new.
 func (tx *txn) hasUnlistedPurchases() bool {
-	n := len(tx.profile.Bought)
-	return n >= event.MaxInterests && len(tx.profile.Earlier) == 0 && tx.profile.Bought[n-1].LastBought > tx.now-tx.actions.CoolDown
+	n, after := len(tx.profile.Bought), tx.now-tx.actions.CoolDown
+	if n < event.MaxInterests || tx.profile.Bought[n-1].LastBought <= after {
+		return false
+	}
+	for i := range len(tx.profile.Earlier) / event.EarlierPurchaseBytes {
+		if event.ReadEarlierPurchase(tx.profile.Earlier, i).Time() <= after {
+			return false
+		}
+	}
+	return true
 }
 
 // addRankedItems adds the next n new items of the ranking, and reports whether there were any.

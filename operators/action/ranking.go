@@ -160,23 +160,31 @@ func (k *ranking) walkCategoryBestsellers(yield func(category, sku string) bool)
 }
 
 // maxShopCategories bounds the search for the whole shop's live bestsellers.
+//
+// Limit (customers): Categories whose live bestsellers fill a lookup of recommendations up.
+// Beyond (refusal): Those with the last names are left out, and the answer has `categories_left_out`.
 const maxShopCategories = 512
 
-// addShopBestsellers fills the list up for a customer of whom too little is known.
-func (k *ranking) addShopBestsellers() {
+// addShopBestsellers fills the list up for a customer of whom too little is known. It reports whether the shop
+// has more categories than it has searched.
+func (k *ranking) addShopBestsellers() (leftOut bool) {
 	if len(k.list) == k.limit {
-		return
+		return false
 	}
 	var all []event.Seller
 	categories := 0
 	k.o.Bestsellers.Scan(k.r, "", func(_ string, b *event.Bestsellers) bool {
-		all, categories = append(all, b.Items...), categories+1
-		return categories < maxShopCategories
+		leftOut = categories == maxShopCategories
+		if !leftOut {
+			all, categories = append(all, b.Items...), categories+1
+		}
+		return !leftOut
 	})
 	slices.SortFunc(all, func(a, b event.Seller) int { return cmp.Or(cmp.Compare(b.Units, a.Units), cmp.Compare(a.SKU, b.SKU)) })
 	for i := 0; i < len(all) && len(k.list) < k.limit; i++ {
 		k.addItem(Recommendation{SKU: all[i].SKU, Reason: reasonBestseller})
 	}
+	return leftOut
 }
 
 // These stand in for missing reference data.

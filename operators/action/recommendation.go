@@ -55,6 +55,8 @@ type Shortlist struct {
 	OptedOut      bool             `v:"opted_out"`      // so nothing of the customer's history was used
 	Policy        event.PolicyRef  `v:"policy"`
 	SurvivorID    string           `v:"heir"` // set for an alias: ask there instead
+
+	CategoriesLeftOut bool `v:"categories_left_out" since:"feature.SteppedScans" rare:"true"` // see maxShopCategories
 }
 
 func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Shortlist, error) {
@@ -67,7 +69,7 @@ func (o *Operator) queryShortlist(r operators.Reader, q *ShortlistQuestion) (*Sh
 		k.profile, k.rest = &event.CustomerProfile{Consents: q.Profile.Consents}, 0
 	}
 	k.rankItems()
-	k.addShopBestsellers()
+	s.CategoriesLeftOut = k.addShopBestsellers()
 	for _, x := range k.list {
 		x.Message = reasonWords[x.Reason] + x.Because
 		x.Consent = !s.OptedOut && k.allowsMarketing(o.brandOf(r, x.SKU, k.findOwnItem(x.SKU)))

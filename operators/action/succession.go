@@ -141,8 +141,11 @@ func (o *Operator) receiveHandover(c operators.Context, e *event.ContactsTransfe
 	o.addOfferedItems(c, e.Offered)
 	for _, t := range e.Causes {
 		if mine, known := o.causes.Get(c, t.Cause); !known || mine.Suppressed != "" || mine.Time < t.Time {
-			o.storeCause(c, t.Cause, HandledCause{Time: t.Time})
+			o.causes.Set(c, t.Cause, HandledCause{Time: t.Time})
 		}
+	}
+	if len(e.Causes) > 0 && o.hasFullCauses(c) { // only now, so that an old one pushes out no newer one
+		o.dropOldCauses(c)
 	}
 	for i := range e.Reminders {
 		o.addReminder(c, &e.Reminders[i])

@@ -94,6 +94,8 @@ func (tx *txn) matchRules(o *Operator, r operators.Reader, level uint8) {
 }
 
 // maxCauses is how many causing events an alert names.
+//
+// No limit: they only explain it, and no decision depends on them.
 const maxCauses = 16
 
 func limitCauses(causes []string) []string {

@@ -62,3 +62,26 @@ func TestStoredRuleIsMeteredFromLevel7(t *testing.T) {
 		}
 	}
 }
+
+// A profile drops its oldest purchases, and a released level did so without a trace.
+func TestNothingIsNewWhileRecentPurchaseMayBeUnknown(t *testing.T) {
+	const now = 1_000 * state.Day
+	for _, c := range []struct {
+		listed  int
+		earlier state.Time
+		want    bool
+	}{
+		{event.MaxInterests - 1, now - state.Day, false},
+		{event.MaxInterests, now - state.Day, true},
+		{event.MaxInterests, now - 31*state.Day, false},
+	} {
+		p := &event.CustomerProfile{Earlier: event.NewEarlierPurchase("tea", c.earlier).AppendTo(nil)}
+		for range c.listed {
+			p.Bought = append(p.Bought, event.Interest{LastBought: now - state.Hour})
+		}
+		tx := &txn{profile: p, now: now, actions: &event.ActionPolicy{CoolDown: 30 * state.Day}}
+		if got := tx.hasUnlistedPurchases(); got != c.want {
+			t.Errorf("hasUnlistedPurchases(%d listed, one of %s) = %t; want %t", c.listed, c.earlier, got, c.want)
+		}
+	}
+}

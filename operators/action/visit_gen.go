@@ -432,13 +432,22 @@ func (x *Shortlist) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).String(x.Location).Bool(x.LocationKnown).Bool(x.OptedOut).
 			Struct(e, &x.Policy).String(x.SurvivorID))
+		if e.Level() >= feature.SteppedScans && (x.CategoriesLeftOut) {
+			e.End(e.Fields(1).Bool(x.CategoriesLeftOut))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStructs(v, "items", &x.Items)
 		d.Fields(3).String(&x.Location).Bool(&x.LocationKnown).Bool(&x.OptedOut)
 		state.VisitStruct(v, "policy", &x.Policy)
 		d.Fields(1).String(&x.SurvivorID)
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.CategoriesLeftOut)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(22+len(x.Location)+len(x.SurvivorID)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).AddStruct(true, &x.Policy)
+		if b.Level() >= feature.SteppedScans && (x.CategoriesLeftOut) {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStructs(v, "items", &x.Items)
 		v.String("location", &x.Location)
@@ -446,6 +455,9 @@ func (x *Shortlist) Visit(v state.Visitor) {
 		v.Bool("opted_out", &x.OptedOut)
 		state.VisitStruct(v, "policy", &x.Policy)
 		v.String("heir", &x.SurvivorID)
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.CategoriesLeftOut) {
+			v.Bool("categories_left_out", &x.CategoriesLeftOut)
+		}
 	}
 }
 

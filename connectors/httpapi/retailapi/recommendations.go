@@ -39,6 +39,8 @@ type Recommendations struct {
 	Items    []action.Recommendation `v:"items"`     // best first
 	Asked    int64                   `v:"asked"`     // candidates that were asked for their stock, at most 50
 	Policy   event.PolicyRef         `v:"policy"`
+
+	CategoriesLeftOut bool `v:"categories_left_out" rare:"true"` // the shop's bestsellers are those of only its first 512 categories
 }
 
 type recommendationsInput struct {
@@ -72,7 +74,8 @@ func (a *recommendationAPI) getRecommendations(ctx context.Context, in *recommen
 	if err != nil {
 		return nil, err
 	}
-	answer := &Recommendations{Customer: p.Profile.Customer, Location: q.Location, OptedOut: list.OptedOut, Policy: list.Policy}
+	answer := &Recommendations{Customer: p.Profile.Customer, Location: q.Location, OptedOut: list.OptedOut, Policy: list.Policy,
+		CategoriesLeftOut: list.CategoriesLeftOut}
 	answer.Items, answer.Asked, err = list.PickInStock(in.Limit, func(want *event.StockRequested) (*event.StockFound, error) {
 		found, _, err := backend.Query[event.StockFound](ctx, a.stages, "inventory", "near", want.SKU, want, in.Consistency)
 		return found, err

@@ -132,13 +132,22 @@ func (x *Recommendations) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Customer).String(x.Location).Bool(x.OptedOut).Structs(e, len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).
 			Int(x.Asked).Struct(e, &x.Policy))
+		if x.CategoriesLeftOut {
+			e.End(e.Fields(1).Bool(x.CategoriesLeftOut))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Customer).String(&x.Location).Bool(&x.OptedOut)
 		state.VisitStructs(v, "items", &x.Items)
 		d.Fields(1).Int(&x.Asked)
 		state.VisitStruct(v, "policy", &x.Policy)
+		if d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.CategoriesLeftOut)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(30+len(x.Customer)+len(x.Location)).AddStructs(len(x.Items), func(i int) state.Visitable { return &x.Items[i] }).AddStruct(true, &x.Policy)
+		if x.CategoriesLeftOut {
+			b.Add(1)
+		}
 	} else {
 		v.String("customer", &x.Customer)
 		v.String("location", &x.Location)
@@ -146,5 +155,8 @@ func (x *Recommendations) Visit(v state.Visitor) {
 		state.VisitStructs(v, "items", &x.Items)
 		v.Int("asked", &x.Asked)
 		state.VisitStruct(v, "policy", &x.Policy)
+		if state.VisitsRare(v, x.CategoriesLeftOut) {
+			v.Bool("categories_left_out", &x.CategoriesLeftOut)
+		}
 	}
 }
