@@ -143,13 +143,16 @@ func (o *Wallet) receiveHandover(c operators.Context, e *Handover) error {
 	for _, h := range added {
 		o.holdings.Set(c, h.row(), h)
 	}
-	for i, h := range added {
-		if i == 0 || h.Campaign != added[i-1].Campaign {
-			tx.flagExtras(h.Campaign)
+	for rest := added; len(rest) > 0; {
+		n := 1
+		for n < len(rest) && rest[n].Campaign == rest[0].Campaign {
+			n++
 		}
+		tx.flagExtras(rest[:n])
+		rest = rest[n:]
 	}
 	tx.passToSurvivor(added)
-	// A wallet this full refuses every claim anyway, and must stay small enough to be erased in one call.
+	// A wallet this full refuses every claim anyway, and each split would copy all of it.
 	for i := 0; i < len(added) && o.holdings.Count(c) > maxMergedHoldings; i++ {
 		operators.CountForgotten(c, "merged_coupons", 1)
 		o.holdings.Delete(c, added[i].row())
@@ -171,19 +174,37 @@ func (tx *txn) passToSurvivor(added []Holding) {
 	}
 }
 
-// flagExtras flags the newest coupons of a campaign, as far as they exceed its limit.
-func (tx *txn) flagExtras(campaign string) {
+// flagExtras flags the newest coupons of a campaign, as far as they exceed its limit. added are its coupons that
+// have just come, in the order of their rows.
+func (tx *txn) flagExtras(added []Holding) {
+	campaign := added[0].Campaign
 	k := tx.o.Campaigns.Get(tx.c, campaign)
 	if k == nil || tx.head.Survivor != "" {
 		return
 	}
-	for i, row := range tx.o.holdings.Keys(tx.c, operators.RowKey(campaign)) {
+	for i, row := range tx.listSuspects(added, int(k.PerPerson)) {
 		if h, _ := tx.o.holdings.Get(tx.c, row); int64(i) >= k.PerPerson && !h.Flagged {
 			h.Flagged = true
 			tx.o.holdings.Set(tx.c, row, h)
 			tx.o.Flag.Emit(tx.c, h.Coupon, &event.CouponFlagged{Coupon: h.Coupon, Customer: tx.c.Key(), Campaign: campaign})
 		}
 	}
+}
+
+// listSuspects returns the first rows of a campaign, up to the last that added coupons can have pushed beyond its
+// limit, and then the other added ones. The rest were beyond it before, and an earlier merge has dealt with them.
+func (tx *txn) listSuspects(added []Holding, perPerson int) []string {
+	prefix := operators.RowKey(added[0].Campaign)
+	if tx.c.Level() < feature.SteppedScans {
+		return tx.o.holdings.Keys(tx.c, prefix)
+	}
+	rows := tx.o.holdings.FirstKeys(tx.c, prefix, perPerson+len(added))
+	for i := range added {
+		if row := added[i].row(); row > rows[len(rows)-1] {
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }
 
 // eraseCustomer deletes the wallet. Its claims still get their answers, and other ids their handovers.

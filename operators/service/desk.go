@@ -43,7 +43,8 @@ type Desk struct {
 const (
 	// Limit (customers): Service agents.
 	// Beyond (refusal): The status of a further agent is refused with `agent_invalid`.
-	maxAgents  = 20_000
+	maxAgents = 20_000
+	// No limit: the queues and the agents can hold no more.
 	maxTickets = event.MaxWaitingLimit + maxAgents*event.MaxAgentCapacity
 	maxSkill   = 100 // bytes
 	// agentMemory is for how long an agent who is not available keeps their results.

@@ -33,6 +33,8 @@ type Overview struct {
 	Groups []GroupLine `v:"groups"`
 	Agents []AgentLine `v:"agents"`
 	Next   string      `v:"next"` // the agent that the next page begins with
+
+	GroupsLeftOut bool `v:"groups_left_out" since:"feature.SteppedScans" rare:"true"` // there are more than 1,000 skill groups
 }
 
 // GroupLine describes a skill group. An agent counts in each of their groups.
@@ -57,6 +59,9 @@ type AgentLine struct {
 }
 
 // maxGroupLines bounds an overview, since contacts may name any skill.
+//
+// Limit (customers): Skill groups in the supervisor's view.
+// Beyond (refusal): Further ones are left out, and the answer has `groups_left_out`. Its totals count them all.
 const maxGroupLines = 1_000
 
 func (o *Desk) queryOverview(r operators.Reader, q *OverviewQuestion) (*Overview, error) {
@@ -73,7 +78,7 @@ func (o *Desk) queryOverview(r operators.Reader, q *OverviewQuestion) (*Overview
 			line.Waiting, line.LongestWait = g.Waiting, r.LogTime()-o.readFirstTicket(r, skill, g).Since
 		}
 		listed++
-		return listed < maxGroupLines
+		return listed <= maxGroupLines // one more, for which findGroup has no room
 	})
 	return v, nil
 }
@@ -104,6 +109,7 @@ func (v *Overview) findGroup(skill string) *GroupLine {
 	i, found := slices.BinarySearchFunc(v.Groups, skill, func(g GroupLine, skill string) int { return cmp.Compare(g.Skill, skill) })
 	if !found {
 		if len(v.Groups) == maxGroupLines {
+			v.GroupsLeftOut = true
 			return nil
 		}
 		v.Groups = slices.Insert(v.Groups, i, GroupLine{Skill: skill})

@@ -336,15 +336,24 @@ func (x *Overview) Visit(v state.Visitor) {
 		e.End(e.Fields(13).Bool(x.Enabled).Int(x.Waiting).Int(x.Load).Int(x.Capacity).Int(x.Handled).Int(x.Resolved).Int(x.LedSales).Int(x.Unserved).
 			Int(x.RobotHandled).Int(x.RobotResolved).Structs(e, len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).
 			Structs(e, len(x.Agents), func(i int) state.Visitable { return &x.Agents[i] }).String(x.Next))
+		if e.Level() >= feature.SteppedScans && (x.GroupsLeftOut) {
+			e.End(e.Fields(1).Bool(x.GroupsLeftOut))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(10).Bool(&x.Enabled).Int(&x.Waiting).Int(&x.Load).Int(&x.Capacity).Int(&x.Handled).Int(&x.Resolved).Int(&x.LedSales).Int(&x.Unserved).
 			Int(&x.RobotHandled).Int(&x.RobotResolved)
 		state.VisitStructs(v, "groups", &x.Groups)
 		state.VisitStructs(v, "agents", &x.Agents)
 		d.Fields(1).String(&x.Next)
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.GroupsLeftOut)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(97+len(x.Next)).AddStructs(len(x.Groups), func(i int) state.Visitable { return &x.Groups[i] }).
 			AddStructs(len(x.Agents), func(i int) state.Visitable { return &x.Agents[i] })
+		if b.Level() >= feature.SteppedScans && (x.GroupsLeftOut) {
+			b.Add(1)
+		}
 	} else {
 		v.Bool("enabled", &x.Enabled)
 		v.Int("waiting", &x.Waiting)
@@ -359,6 +368,9 @@ func (x *Overview) Visit(v state.Visitor) {
 		state.VisitStructs(v, "groups", &x.Groups)
 		state.VisitStructs(v, "agents", &x.Agents)
 		v.String("next", &x.Next)
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.GroupsLeftOut) {
+			v.Bool("groups_left_out", &x.GroupsLeftOut)
+		}
 	}
 }
 
