@@ -183,6 +183,18 @@ func (s *erasureShop) requireNoLetters() {
 	}
 }
 
+// countLetters returns how many dead letters are stored.
+func (s *erasureShop) countLetters() (n int) {
+	tables := core.Tables(s.plan)
+	letters := tables[slices.IndexFunc(tables, func(t *state.Table) bool { return t.String() == deadLetterTable })]
+	s.must(nil, s.rig.Stored(func(r state.StoredRow) {
+		if r.Table == letters.ID {
+			n++
+		}
+	}))
+	return n
+}
+
 // readTimeline returns the facts of the customer who has the person's loyalty card.
 func (s *erasureShop) readTimeline() []event.Fact {
 	pseudonym, _ := s.pseudonyms.Pseudonym("loyalty", erasuretest.Gone)

@@ -13,6 +13,7 @@ import (
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/internal/testing/erasuretest"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -124,23 +125,51 @@ func TestErasureReachesOrderWithTooManyIdentifiers(t *testing.T) {
 	s.requireListed("after the erasure", 0)
 }
 
-// A dead letter may be a sale that has yet to be booked, so it stays. Another erasure deletes it.
-func TestDeadLettersOfErasedPersonAreListed(t *testing.T) {
+// A dead letter may be a sale that has yet to be booked, so it stays, but without its key and its message.
+func TestLaterDeadLettersDoNotNameErasedPerson(t *testing.T) {
 	s := newErasureShop(t, core.Level, 2)
 	s.send(erasuretest.Erasure)
 	s.tellEvent(s.decodeSample(erasuretest.Absent[0].Fill(erasuretest.Sale)[0]), 0)
 	for _, sample := range erasuretest.ListSamples(erasuretest.Absent[1]) {
 		s.tellEvent(s.decodeSample(sample), -40*state.Day)
 	}
-	if tables := s.requireListed("after failures", 0); !slices.Contains(tables, deadLetterTable) {
-		t.Errorf("the person is in %v; want dead letters too, or none in the docs", tables)
+	if tables := s.requireListed("after failures", 0); slices.Contains(tables, deadLetterTable) || s.countLetters() == 0 {
+		t.Errorf("the person is in %v, and there are %d dead letters; want some, and none that names them", tables, s.countLetters())
 	}
-	s.send(erasuretest.Sample{Type: "subject.erased", Fields: `"identifiers":` +
-		erasuretest.ListIdentifiers(strings.Join(erasuretest.Types, ":gone ")+":gone", false)})
-	s.wait(state.Minute)
-	if tables := s.requireListed("after another erasure", 0); slices.Contains(tables, deadLetterTable) {
-		t.Errorf("the person is in %v; want no dead letters", tables)
+}
+
+// The number of a case is the sender's text, and may occur in anybody's dead letter. A released level must replay as it ran.
+func TestErasureKeepsDeadLettersOfOthers(t *testing.T) {
+	for level, want := range map[uint64]int{feature.SteppedLetters - 1: 0, core.Level: 1} {
+		s := newErasureShop(t, level, 2)
+		s.send(erasuretest.Cast{Customer: "loyalty:gone", Others: "stranger"}.Fill(
+			erasuretest.Sample{Type: "service.contacted", Fields: `"customer":$customer,"medium":"phone","case":"beacon"`},
+			erasuretest.UnknownPing)...)
+		before := s.countLetters()
+		s.send(erasuretest.Erasure)
+		if after := s.countLetters(); before != 1 || after != want {
+			t.Errorf("level %d: %d dead letters, and %d after the erasure; want 1 and %d", level, before, after, want)
+		}
 	}
+}
+
+// These events find what the person's earlier ones have left.
+func TestErasedPersonRedeemsCouponAndRepeatsOrders(t *testing.T) {
+	s := newErasureShop(t, core.Level, 2)
+	s.sendRound(erasuretest.Before)
+	s.send(erasuretest.Erasure)
+	at := slices.IndexFunc(s.records, func(r *operators.Record) bool { return r.Type == "coupon.granted" })
+	if at < 0 {
+		t.Fatal("no coupon was granted")
+	}
+	code := s.pseudonyms.CouponCode(s.records[at].Payload.Value.(*event.CouponGranted).Coupon)
+	s.send(erasuretest.Before.Fill(erasuretest.Sample{Type: "coupon.redeemed", Fields: fmt.Sprintf(`"customer":$customer,"code":%q`, code)})...)
+	if !slices.ContainsFunc(s.records, func(r *operators.Record) bool { return r.Type == "coupon.accepted" }) {
+		t.Error("the coupon was not accepted")
+	}
+	s.send(erasuretest.ListSamples(erasuretest.Before)...)
+	s.wait(state.Hour)
+	s.requireListed("after the repeats", state.Hour)
 }
 
 func TestErasedPersonStillCounts(t *testing.T) {

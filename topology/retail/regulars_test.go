@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators/identity"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 )
 
@@ -22,6 +23,7 @@ import (
 type regularsShop struct {
 	*operatortest.Story
 	t        *testing.T
+	plan     *topology.Plan
 	receipts int
 }
 
@@ -44,7 +46,7 @@ func openRegularsShop(t *testing.T, level uint64) *regularsShop {
 		t.Fatal(err)
 	}
 	story.LetIdle()
-	s := &regularsShop{Story: story, t: t}
+	s := &regularsShop{Story: story, t: t, plan: plan}
 	s.tell("location location=S1 kind=store channel=own_store takes_returns")
 	s.tell("staff staff=G7 role=guide location=S1")
 	s.tell("count sku=glasses location=S1 quantity=5 document=C1")
@@ -264,7 +266,7 @@ func TestFloodOfAlertsDoesNotSlowAPurchase(t *testing.T) {
 func TestFullWalletsMergeAndAreErasedInSteps(t *testing.T) {
 	const campaigns = 1_100
 	s := openRegularsShop(t, feature.Newest)
-	s.tell("policy.published name=coupons coupons.enabled coupons.valid_for_us=30d coupons.bundle_size=2 coupons.offline=decline")
+	s.tell(couponsOn)
 	for i := range campaigns {
 		s.tell("campaign campaign=K%d budget=2 coupons", i)
 		s.tell("coupon.claimed campaign=K%d %s", i, annsCard)

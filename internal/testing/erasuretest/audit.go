@@ -2,6 +2,7 @@ package erasuretest
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -19,23 +20,32 @@ import (
 // remnant is a row of the docs' list, with the tables that it stands for.
 type remnant struct {
 	text    string   // a part of the row that no other has
+	kind    nameKind // which those tables may have
 	keys    []string // tables that may have the person in a cell's key
 	content []string // tables that may have them in a row or its key
+	// lifetime is for a row that gives no number. It is 0 if the remnant may stay for ever.
+	lifetime state.Time
 }
 
+type nameKind uint8
+
+const (
+	pseudonym nameKind = iota
+	customerID
+)
+
 var remnants = []remnant{
-	{text: "Each identifier's pseudonym", keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
-	{text: "Ids of the events", keys: []string{"!cell/seen", "!cell/register"}},
-	{text: "Alert ids", content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
-	{text: "updates of the customer's value", keys: []string{"directory/entries"}},
-	{text: "its merges and splits", keys: []string{"action/heads"}, content: []string{"action/others"}},
-	{text: "coupon claims", keys: []string{"wallet/heads"}},
-	{text: "[segments]", keys: []string{"membership/emptied"}},
-	{text: "output records", keys: []string{"!cell/numbers", "!cell/number"}},
-	{text: "waiting list for reminders", content: []string{"inventory/watchers"}},
-	{text: "first allocation", content: []string{"allocation/buyers"}},
-	{text: "Dead letters", content: []string{"!dead/letter"}},
-	{text: "employee's own", content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
+	{text: "Each identifier's pseudonym", kind: pseudonym, keys: []string{"identifier/place", "trail/absences", "visit/absences", "trail/erasures", "visit/erasures"}},
+	{text: "Ids of the events", kind: pseudonym, keys: []string{"!cell/seen", "!cell/register"}},
+	{text: "Alert ids", kind: customerID, content: []string{"alert/owners", "!decision/decision", "!decision/block"}},
+	{text: "updates of the customer's value", kind: customerID, keys: []string{"directory/entries"}},
+	{text: "its merges and splits", kind: customerID, keys: []string{"action/heads"}, content: []string{"action/others"}},
+	{text: "coupon claims", kind: customerID, keys: []string{"wallet/heads"}},
+	{text: "[segments]", kind: customerID, keys: []string{"membership/emptied"}},
+	{text: "output records", kind: customerID, keys: []string{"!cell/numbers", "!cell/number"}},
+	{text: "waiting list for reminders", kind: customerID, content: []string{"inventory/watchers"}},
+	{text: "first allocation", kind: pseudonym, content: []string{"allocation/buyers"}, lifetime: state.Minute},
+	{text: "employee's own", kind: pseudonym, content: []string{"reference/indexed", "reference/broadcast:staff", "reference/broadcast:owners"}},
 	{text: "Their orders"}, // this and the next two name nobody
 	{text: "[Credit]"},
 	{text: "their searches"},
@@ -51,7 +61,8 @@ const (
 // Audit collects the rows that name the erased person.
 type Audit struct {
 	names     []string              // pseudonyms and customer ids
-	lifetimes map[string]state.Time // by remnant's text; 0 if the docs give no time
+	lifetimes map[string]state.Time // by remnant's text; 0 for ever
+	kinds     map[string]nameKind   // by name
 	traces    []trace
 }
 
@@ -67,12 +78,12 @@ var lifetimePattern = regexp.MustCompile(`(\d+) (hours|days)`)
 // NewAudit reads the list from the docs, and fails unless each of its rows is a known one. root is the module's folder.
 func NewAudit(t testing.TB, root string, p *wire.Pseudonymiser) *Audit {
 	t.Helper()
-	a := &Audit{lifetimes: map[string]state.Time{}}
+	a := &Audit{lifetimes: map[string]state.Time{}, kinds: map[string]nameKind{}}
 	for _, typ := range Types {
-		pseudonym, _ := p.Pseudonym(typ, Gone)
-		a.names = append(a.names, pseudonym)
+		name, _ := p.Pseudonym(typ, Gone)
+		a.addName(name, pseudonym)
 		for erasures := range int64(3) {
-			a.names = append(a.names, identity.CustomerID(typ+":"+pseudonym, erasures))
+			a.addName(identity.CustomerID(typ+":"+name, erasures), customerID)
 		}
 	}
 	page, err := os.ReadFile(root + "/docs/operate/privacy.md")
@@ -87,12 +98,16 @@ func NewAudit(t testing.TB, root string, p *wire.Pseudonymiser) *Audit {
 		if at < 0 {
 			t.Fatalf("the docs list %q as remaining; add it to remnants", what)
 		}
-		a.lifetimes[remnants[at].text] = parseLifetime(howLong)
+		a.lifetimes[remnants[at].text] = cmp.Or(parseLifetime(howLong), remnants[at].lifetime)
 	}
 	if len(a.lifetimes) != len(remnants) {
 		t.Fatalf("the docs list %q as remaining; want all %d remnants", slices.Sorted(maps.Keys(a.lifetimes)), len(remnants))
 	}
 	return a
+}
+
+func (a *Audit) addName(name string, kind nameKind) {
+	a.names, a.kinds[name] = append(a.names, name), kind
 }
 
 func parseLifetime(text string) state.Time {
@@ -143,6 +158,6 @@ func (a *Audit) isListed(t *trace, age state.Time) bool {
 	return slices.ContainsFunc(remnants, func(r remnant) bool {
 		lifetime := a.lifetimes[r.text]
 		isOver := lifetime != 0 && age > lifetime+lifetime/16 // the core rounds an expiry up
-		return !isOver && (slices.Contains(r.content, t.table) || !t.inContent && slices.Contains(r.keys, t.table))
+		return r.kind == a.kinds[t.name] && !isOver && (slices.Contains(r.content, t.table) || !t.inContent && slices.Contains(r.keys, t.table))
 	})
 }

@@ -20,7 +20,7 @@ func (s Sample) FormatEvent(id string, at state.Time) string {
 }
 
 // Types are those of the identifiers that a person has. The one who is erased has the value "gone" in each.
-var Types = []string{"loyalty", "account", "card", "payment_token", "device", "cookie", "session"}
+var Types = []string{"loyalty", "account", "phone", "email", "card", "payment_token", "device", "cookie", "session"}
 
 // Gone is the value of the erased person's identifiers.
 const Gone = "gone"
@@ -30,7 +30,7 @@ type Cast struct {
 	Round    string // makes the numbers of its orders, receipts and cases unique
 	Customer string // identifiers as type:value, with spaces between
 	Referrer string // likewise
-	Others   string // the value of devices, sessions and payment tokens that stand outside a list
+	Others   string // the value of devices, sessions and payment tokens that stand outside a list, and of respelled identifiers
 }
 
 // Before names the person by all identifiers at once.
@@ -44,6 +44,7 @@ var Absent = []Cast{
 	{"absent-beside-weaker", "loyalty:gone cookie:stranger", "loyalty:friend", "stranger"},
 	{"absent-beside-stronger", "loyalty:neighbour account:gone device:gone", "loyalty:gone", Gone},
 	{"absent-referrer", "loyalty:friend", "loyalty:gone", Gone},
+	{"absent-contact", "phone:gone email:gone", "email:gone", Gone},
 }
 
 // ListIdentifiers returns a JSON list of identifiers that are given as type:value.
@@ -147,6 +148,8 @@ var activities = []Sample{
 	{"traits.changed", `"identifiers":$customer,"traits":[{"trait":"life_stage","value":"parent"}]`},
 	{"consent.changed", `"identifiers":$customer,"purpose":"profiling","medium":"phone","granted":false`},
 	{"identity.linked", `"identifiers":$pair,"rule":"qr_scan"`},
+	{"identity.linked", `"identifiers":[{"type":"email","value":"$others"},{"type":"email","value":"current-$round"}],"rule":"respelled"`},
+	{"identity.linked", `"identifiers":[{"type":"phone","value":"former"},{"type":"phone","value":"$others"}],"rule":"respelled"`},
 	{"identity.split", `"identifiers":$pair,"rule":"guessed"`},
 }
 
@@ -164,8 +167,11 @@ func ListSamples(c Cast) []Sample {
 	return c.Fill(append(list, activities...)...)
 }
 
+// UnknownPing fails, because no reference data names its beacon.
+var UnknownPing = Sample{"beacon.ping", `"device":"$others","beacon":{"uuid":"f7826da6-4fa2-4e98-8024-bc5b71e0893e","major":9,"minor":9},"rssi_dbm":-50`}
+
 // Pointless are faulty events that would be ignored even if they were sound, and so make no dead letter.
 var Pointless = Absent[0].Fill(
-	Sample{"beacon.ping", `"device":"$others","beacon":{"uuid":"f7826da6-4fa2-4e98-8024-bc5b71e0893e","major":9,"minor":9},"rssi_dbm":-50`},
+	UnknownPing,
 	Sample{"traits.changed", `"identifiers":$customer,"traits":[{"trait":"undeclared","value":"yes"}]`},
 )
