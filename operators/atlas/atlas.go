@@ -12,6 +12,7 @@ import (
 )
 
 // Atlas is the numbered places with their reference data. Set its tables once, and call [Atlas.Refresh] before each use.
+// Without Numbers it has no places, and only its Edition follows the locations.
 type Atlas struct {
 	Locations operators.Broadcast[event.Location]
 	Numbers   operators.Broadcast[placeset.Number]
@@ -40,7 +41,8 @@ type Place struct {
 
 // Refresh follows the broadcast tables. Other tables may change as often as they like.
 func (a *Atlas) Refresh(r operators.Reader) {
-	isRenumbered, isRedescribed := a.numbersSeen.Update(r, a.Numbers.ReadPort), a.locationsSeen.Update(r, a.Locations.ReadPort)
+	isRenumbered := a.Numbers.ReadPort != nil && a.numbersSeen.Update(r, a.Numbers.ReadPort)
+	isRedescribed := a.locationsSeen.Update(r, a.Locations.ReadPort)
 	if isRenumbered {
 		a.readNumbers(r)
 	}

@@ -226,7 +226,7 @@ type BackorderRequested struct {
 	Quantity int64  `v:"quantity"`
 
 	Terms    *BackorderTerms `v:"terms" since:"feature.FittingWakes" rare:"true"`     // nil keeps those that the line has
-	FullDays []string        `v:"full_days" since:"feature.FittingWakes" rare:"true"` // keys of the capacities that a woken order has found used up
+	FullDays []string        `v:"full_days" since:"feature.FittingWakes" rare:"true"` // keys of the capacities that the order has just found used up
 }
 
 // BackorderTerms are what decides from which places and pools a waiting order may take units.
@@ -256,7 +256,7 @@ func (t *BackorderTerms) NamedStore() string {
 // BackorderReady ("backorder.ready", SKU → order) says that supply has come; the
 // order starts its next attempt. The line no longer waits then; if the supply
 // did not suffice the order asks again, within a day without losing its turn.
-// From feature.FittingWakes on it always answers, with quantity 0 if it was served.
+// From feature.FittingWakes on it also answers if it was served, with quantity 0. An SKU that gets no answer goes on after a minute.
 type BackorderReady struct {
 	Order string `v:"order"`
 	SKU   string `v:"sku"`

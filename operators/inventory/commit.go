@@ -270,36 +270,9 @@ func (tx *txn) announceSupply() {
 	if more && tx.o.watchers.Count(tx.c) > 0 {
 		tx.o.restockTimer.Set(tx.c, "", tx.c.LogTime())
 	}
-	// A woken order may still be deciding, and return for the rest.
-	if !more || tx.o.backorders.Count(tx.c)+tx.o.woken.Count(tx.c) == 0 {
-		return
+	if more && tx.o.backorders.HasWaiters(tx.c) {
+		tx.waker.offerSupply()
 	}
-	q, _ := tx.o.backlog.Get(tx.c, "")
-	if tx.replan {
-		if q.Retry <= tx.c.LogTime() {
-			q.Pause = min(max(2*q.Pause, RetryBackorders), MaxRetry)
-			q.Retry = tx.c.LogTime() + q.Pause
-			tx.o.backlog.Set(tx.c, "", q)
-			tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry)
-		} else if tx.c.Level() >= feature.FittingWakes { // supply has set the time, but no timer
-			tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry)
-		}
-		return
-	}
-	q.Served, q.Pause, q.Retry = 0, 0, tx.c.LogTime()+RetryBackorders
-	if tx.c.Level() >= feature.FittingWakes {
-		q.Supplies++
-		tx.o.backlog.Set(tx.c, "", q)
-		tx.waker.begin().offerSupply()
-		return
-	}
-	tx.o.supplyTimer.Set(tx.c, timerRetry, q.Retry) // for orders that return after others were woken
-	if operators.IsImport(tx.c) {                   // the orders are live, so they are woken in a call of their own
-		tx.o.backlog.Set(tx.c, "", q)
-		tx.o.supplyTimer.Set(tx.c, "", tx.c.LogTime())
-		return
-	}
-	tx.wakeBackorders(q)
 }
 
 // requestReview asks for a review after supply, and when a place's last unit goes or returns.

@@ -189,10 +189,10 @@ func (o *Operator) promisableInbound(c operators.Context, later []event.Inbound)
 	if c.Level() >= feature.Deficits {
 		o.deductDeficits(c, coming)
 	}
-	q, _ := o.backlog.Get(c, "")
+	waiting := o.backorders.SumUnits(c)
 	for i := range coming {
-		taken := min(q.Units, coming[i].Quantity)
-		q.Units -= taken
+		taken := min(waiting, coming[i].Quantity)
+		waiting -= taken
 		coming[i].Quantity -= taken
 		coming[i].SupplierOrder = "" // the order stores the list, and has no use for it
 	}

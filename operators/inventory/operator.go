@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/hold"
+	"anabranch.dev/operators/inventory/backorder"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -110,13 +111,11 @@ type Operator struct {
 	stocktakings     operators.Table[Stocktaking]                        `name:"stocktaking" rows:"1"`
 	stocktakingTimer operators.Timer                                     `name:"stocktaking" call:"continueStocktaking"`
 
-	// For waking backorders; see wake.go.
-	Services    operators.Broadcast[event.DeliveryService] `name:"delivery_services"`
-	boundTurns  operators.Table[Turn]                      `name:"bound_turns" rows:"MaxBackorders"`      // by store or location group, and number
-	offers      operators.Table[Offer]                     `name:"offers" lifetime:"offerKept"`           // as shelves
-	offerTimer  operators.Timer                            `name:"offer" call:"continueOffer"`            // id: its row
-	lineTimer   operators.Timer                            `name:"line_review" call:"continueLineReview"` // id: the backorder's row
-	reviewTimer operators.Timer                            `name:"shelf_review" call:"reviewShelves"`     // id: the next shelf
+	// For waking backorders.
+	Services   operators.Broadcast[event.DeliveryService] `name:"delivery_services"`
+	offerTimer operators.Timer                            `name:"offers" call:"continueOffers"`
+	retryTimer operators.Timer                            `name:"offer_retry" call:"retryOffer"`         // id: the shelf
+	lineTimer  operators.Timer                            `name:"line_review" call:"continueLineReview"` // id: the backorder's row
 
 	// For work that goes on in steps.
 	pendingCounts operators.Table[PendingCount] `name:"pending_counts" rows:"MaxShelves"` // as shelves
@@ -133,10 +132,7 @@ type Operator struct {
 	firstCounts operators.Table[FirstCounts] `name:"first_counts" rows:"1" lifetime:"firstCountsKept"`
 	transfers   operators.Table[Transfer]    `name:"transfers" rows:"MaxTransfers"`                 // by document
 	inbound     operators.Table[Inbound]     `name:"inbound" rows:"MaxTransfers+MaxSupplierOrders"` // the dated supply, by arrival and document
-	backorders  operators.Table[Backorder]   `name:"backorders" rows:"MaxBackorders"`               // by order and line
-	turns       operators.Table[Turn]        `name:"backorder_turns" rows:"MaxBackorders"`          // by number
-	woken       operators.Table[Woken]       `name:"woken_backorders" lifetime:"WokenKept"`         // by order and line
-	backlog     operators.Table[Backlog]     `name:"backlog" rows:"1"`
+	backorders  backorder.Tables             `opts:"part"`
 
 	supplierOrders operators.Table[SupplierOrder] `name:"supplier_orders" rows:"MaxSupplierOrders"`  // by number and location
 	supplierTimer  operators.Timer                `name:"supplier_order" call:"reviewSupplierOrder"` // id: its row
@@ -188,15 +184,6 @@ const (
 	// Limit (stock): Transfers of one SKU that are known at a time.
 	// Beyond (refusal): The event is refused with `too_many_rows`.
 	MaxTransfers = 1 << 16
-	// MaxBackorders is how many order lines can wait for an SKU.
-	//
-	// Limit (stock): Order lines that wait for one SKU.
-	// Beyond (refusal): A further backorder fails with `too_many_rows`.
-	MaxBackorders = 1 << 20
-	// WokenKept is how long a woken backorder keeps its turn.
-	WokenKept = state.Day
-	// offerKept outlasts the time between two reviews of the shelves.
-	offerKept = 2 * state.Day
 	// ConditionKept is how long an open condition suppresses its alert.
 	ConditionKept = 31 * state.Day
 	// UnmetKept is how long unmet demand is known, by day.

@@ -186,10 +186,10 @@ func (o *Operator) receiveOrdered(c operators.Context, at hold.Place, e *event.S
 // alertBackorders alerts if a new version of a supplier order is worse for the backorders that wait. They go on
 // waiting, since the goods are often ordered elsewhere.
 func (o *Operator) alertBackorders(c operators.Context, before, now event.Inbound) {
-	q, _ := o.backlog.Get(c, "")
+	waiting := o.backorders.SumUnits(c)
 	switch {
-	case q.Units == 0 || before.Quantity == 0:
-	case now.Quantity < before.Quantity && o.sumDatedSupply(c, q.Units) < q.Units:
+	case waiting == 0 || before.Quantity == 0:
+	case now.Quantity < before.Quantity && o.sumDatedSupply(c, waiting) < waiting:
 		before.Quantity -= now.Quantity
 		o.alertSupply(c, event.AlertSupplyReduced, &before)
 	case now.Quantity > 0 && now.Arrives > before.Arrives:
@@ -199,9 +199,9 @@ func (o *Operator) alertBackorders(c operators.Context, before, now event.Inboun
 
 // alertSupply says what has happened to ordered goods, and how much of what backorders need is still due.
 func (o *Operator) alertSupply(c operators.Context, kind string, in *event.Inbound) {
-	q, _ := o.backlog.Get(c, "")
+	waiting := o.backorders.SumUnits(c)
 	o.beginRead(c).emitAlert(hold.Place{Location: in.Location, Pool: in.Pool}, &event.StockAlert{Kind: kind,
-		Document: in.SupplierOrder, Quantity: in.Quantity, Expected: q.Units, Found: o.sumDatedSupply(c, q.Units)})
+		Document: in.SupplierOrder, Quantity: in.Quantity, Expected: waiting, Found: o.sumDatedSupply(c, waiting)})
 }
 
 // sumDatedSupply counts the dated supply that is not overdue, up to a limit.

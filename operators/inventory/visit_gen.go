@@ -115,11 +115,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.stocktakings = operators.Keeps[Stocktaking](d, "stocktaking", operators.MaxRows(1))
 	o.stocktakingTimer = operators.OnTimer(d, "stocktaking", operators.LogClock, o.continueStocktaking)
 	o.Services = operators.Reads[event.DeliveryService](d, "delivery_services")
-	o.boundTurns = operators.Keeps[Turn](d, "bound_turns", operators.MaxRows(MaxBackorders))
-	o.offers = operators.Keeps[Offer](d, "offers", operators.Lifetime(offerKept))
-	o.offerTimer = operators.OnTimer(d, "offer", operators.LogClock, o.continueOffer)
+	o.offerTimer = operators.OnTimer(d, "offers", operators.LogClock, o.continueOffers)
+	o.retryTimer = operators.OnTimer(d, "offer_retry", operators.LogClock, o.retryOffer)
 	o.lineTimer = operators.OnTimer(d, "line_review", operators.LogClock, o.continueLineReview)
-	o.reviewTimer = operators.OnTimer(d, "shelf_review", operators.LogClock, o.reviewShelves)
 	o.pendingCounts = operators.Keeps[PendingCount](d, "pending_counts", operators.MaxRows(MaxShelves))
 	o.countTimer = operators.OnTimer(d, "count", operators.LogClock, o.continueCount)
 	o.noticeRound = operators.Keeps[NoticeRound](d, "notice_round", operators.MaxRows(1))
@@ -133,10 +131,7 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.firstCounts = operators.Keeps[FirstCounts](d, "first_counts", operators.MaxRows(1), operators.Lifetime(firstCountsKept))
 	o.transfers = operators.Keeps[Transfer](d, "transfers", operators.MaxRows(MaxTransfers))
 	o.inbound = operators.Keeps[Inbound](d, "inbound", operators.MaxRows(MaxTransfers+MaxSupplierOrders))
-	o.backorders = operators.Keeps[Backorder](d, "backorders", operators.MaxRows(MaxBackorders))
-	o.turns = operators.Keeps[Turn](d, "backorder_turns", operators.MaxRows(MaxBackorders))
-	o.woken = operators.Keeps[Woken](d, "woken_backorders", operators.Lifetime(WokenKept))
-	o.backlog = operators.Keeps[Backlog](d, "backlog", operators.MaxRows(1))
+	o.backorders.Declare(d)
 	o.supplierOrders = operators.Keeps[SupplierOrder](d, "supplier_orders", operators.MaxRows(MaxSupplierOrders))
 	o.supplierTimer = operators.OnTimer(d, "supplier_order", operators.LogClock, o.reviewSupplierOrder)
 	o.conditions = operators.Keeps[Condition](d, "conditions", operators.Lifetime(ConditionKept))
@@ -178,102 +173,6 @@ func (x *Arrival) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Inbound))
 	} else {
 		v.String("inbound", &x.Inbound)
-	}
-}
-
-func (x *Backorder) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).String(x.Order).Int(x.Line).Int(x.Quantity).Uint(x.Number))
-		if e.Level() >= feature.FittingWakes && (x.Terms != nil || x.NextShelf != "") {
-			e.End(e.Fields(2).Optional(e, x.Terms != nil, x.Terms).String(x.NextShelf))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(4).String(&x.Order).Int(&x.Line).Int(&x.Quantity).Uint(&x.Number)
-		if d.Level() >= feature.FittingWakes && d.VisitsRare(false) {
-			state.VisitOptional(v, "terms", &x.Terms)
-			d.Fields(1).String(&x.NextShelf)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(32 + len(x.Order))
-		if b.Level() >= feature.FittingWakes && (x.Terms != nil || x.NextShelf != "") {
-			b.Add(10+len(x.NextShelf)).AddStruct(x.Terms != nil, x.Terms)
-		}
-	} else {
-		v.String("order", &x.Order)
-		v.Int("line", &x.Line)
-		v.Int("quantity", &x.Quantity)
-		v.Uint("number", &x.Number)
-		if v.Level() >= feature.FittingWakes && state.VisitsRare(v, x.Terms != nil || x.NextShelf != "") {
-			state.VisitOptional(v, "terms", &x.Terms)
-			v.String("next_shelf", &x.NextShelf)
-		}
-	}
-}
-
-func (x *Turn) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).String(x.Backorder))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).String(&x.Backorder)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(5 + len(x.Backorder))
-	} else {
-		v.String("backorder", &x.Backorder)
-	}
-}
-
-func (x *Woken) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(1).Uint(x.Number))
-		if e.Level() >= feature.FittingWakes && (x.Shelf != "" || x.Units != 0 || x.Supplies != 0) {
-			e.End(e.Fields(3).String(x.Shelf).Int(x.Units).Uint(x.Supplies))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Uint(&x.Number)
-		if d.Level() >= feature.FittingWakes && d.VisitsRare(false) {
-			d.Fields(3).String(&x.Shelf).Int(&x.Units).Uint(&x.Supplies)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(9)
-		if b.Level() >= feature.FittingWakes && (x.Shelf != "" || x.Units != 0 || x.Supplies != 0) {
-			b.Add(23 + len(x.Shelf))
-		}
-	} else {
-		v.Uint("number", &x.Number)
-		if v.Level() >= feature.FittingWakes && state.VisitsRare(v, x.Shelf != "" || x.Units != 0 || x.Supplies != 0) {
-			v.String("shelf", &x.Shelf)
-			v.Int("units", &x.Units)
-			v.Uint("supplies", &x.Supplies)
-		}
-	}
-}
-
-func (x *Backlog) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Uint(x.Last).Uint(x.Served).Int(int64(x.Retry)).Int(int64(x.Pause)).Int(x.Units))
-		if e.Level() >= feature.FittingWakes && (x.Supplies != 0 || x.Review != 0) {
-			e.End(e.Fields(2).Uint(x.Supplies).Int(int64(x.Review)))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Uint(&x.Last).Uint(&x.Served).Int((*int64)(&x.Retry)).Int((*int64)(&x.Pause)).Int(&x.Units)
-		if d.Level() >= feature.FittingWakes && d.VisitsRare(false) {
-			d.Fields(2).Uint(&x.Supplies).Int((*int64)(&x.Review))
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(45)
-		if b.Level() >= feature.FittingWakes && (x.Supplies != 0 || x.Review != 0) {
-			b.Add(18)
-		}
-	} else {
-		v.Uint("last", &x.Last)
-		v.Uint("served", &x.Served)
-		v.Time("retry", &x.Retry)
-		v.Time("pause", &x.Pause)
-		v.Int("units", &x.Units)
-		if v.Level() >= feature.FittingWakes && state.VisitsRare(v, x.Supplies != 0 || x.Review != 0) {
-			v.Uint("supplies", &x.Supplies)
-			v.Time("review", &x.Review)
-		}
 	}
 }
 
@@ -1211,26 +1110,6 @@ func (x *OrderedPool) Visit(v state.Visitor) {
 		v.Time("arrives", &x.Arrives)
 		v.Int("received", &x.Received)
 		v.Bool("overdue", &x.Overdue)
-	}
-}
-
-func (x *Offer) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).String(x.Location).String(x.Pool).Uint(x.Next).Bool(x.IsSkipping).Uint(x.Again).Int(x.Pending).Int(int64(x.Deadline)).Strings(e, x.FullDays))
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.Location).String(&x.Pool).Uint(&x.Next).Bool(&x.IsSkipping).Uint(&x.Again).Int(&x.Pending).Int((*int64)(&x.Deadline))
-		state.VisitStrings(v, "full_days", &x.FullDays)
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(52 + len(x.Location) + len(x.Pool)).AddStrings(x.FullDays)
-	} else {
-		v.String("location", &x.Location)
-		v.String("pool", &x.Pool)
-		v.Uint("next", &x.Next)
-		v.Bool("skipping", &x.IsSkipping)
-		v.Uint("again", &x.Again)
-		v.Int("pending", &x.Pending)
-		v.Time("deadline", &x.Deadline)
-		state.VisitStrings(v, "full_days", &x.FullDays)
 	}
 }
 

@@ -7,11 +7,8 @@ import (
 	"anabranch.dev/operators/order/sourcing"
 )
 
-// Bounds of what a backorder tells its SKU. What they leave out may cost a needless decision, but never a unit.
-const (
-	maxToldRejections = 16
-	maxToldFullDays   = sourcing.MaxParcelDays * sourcing.MaxPlaces
-)
+// maxToldRejections bounds what a backorder tells its SKU. What it leaves out may cost a needless decision, but never a unit.
+const maxToldRejections = 16
 
 // describeWait returns the terms by which SKUs tell whether the order could take a unit.
 func (w *orderRows) describeWait(rejections operators.Table[Rejection]) *event.BackorderTerms {
@@ -24,12 +21,11 @@ func (w *orderRows) describeWait(rejections operators.Table[Rejection]) *event.B
 	return r.DescribeWait(rejections.FirstKeys(w.c, "", maxToldRejections))
 }
 
-// listFullDays returns the capacities that the running attempt has found used up.
-func (w *orderRows) listFullDays() (keys []string) {
+// listFullDays returns the capacities that the running attempt has found used up, for one of its SKUs.
+func (w *orderRows) listFullDays(m *sourcing.Market, sku string) []string {
+	days := sourcing.FullDays{SKU: sku}
 	for _, r := range w.listResources(nil, kindCapacity) {
-		if len(r.Places) > 0 && r.Places[0].ATP+r.Places[0].Undecided == 0 && len(keys) < maxToldFullDays {
-			keys = append(keys, resourceOf(r.Key))
-		}
+		m.AddFullDays(&days, resourceOf(r.Key), r.Places, r.Loads)
 	}
-	return keys
+	return days.Keys
 }

@@ -139,11 +139,7 @@ func (d *decision) writeSKU(s *skuDemand, expires state.Time) {
 		d.rows.setLine(line)
 		if later > 0 {
 			d.newBackorder = d.newBackorder || !want.Waited
-			ask := event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered}
-			if want.Waited && d.level >= feature.FittingWakes {
-				ask.FullDays = d.rows.listFullDays()
-			}
-			d.waiting = append(d.waiting, ask)
+			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line, Quantity: line.Backordered})
 		} else if want.Waited && (line.Cancelled > 0 || len(line.Former) > 0 || d.level >= feature.FittingWakes) {
 			// The SKU waits for an answer to its supply notice. It may also have queued the line again, if a change crossed that.
 			d.waiting = append(d.waiting, event.BackorderRequested{Order: d.c.Key(), SKU: s.Name, Line: want.Line})
@@ -284,6 +280,9 @@ func (d *decision) finishAttempt(expires state.Time) {
 	d.stepTimer.Clear(d.c, timerStep)
 	if d.head.Extras != nil {
 		d.finishExtras()
+	}
+	if len(d.waiting) > 0 && d.level >= feature.FittingWakes { // once is enough, since supply starts an attempt for one SKU
+		d.waiting[0].FullDays = d.rows.listFullDays(&d.market, d.waiting[0].SKU)
 	}
 	d.rows.clearAttempt()
 	d.head.State, d.head.Pending, d.head.Refused = Decided, 0, 0

@@ -3,6 +3,7 @@ package order
 import (
 	"cmp"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/terms"
@@ -125,6 +126,9 @@ func (o *Order) applyEvent(p *Parked) error {
 	}
 	if err != nil {
 		return err
+	}
+	if len(p.Substitutes) > 0 && o.level >= feature.FittingWakes { // rules may read its number of lines, so its SKUs must hear of that
+		o.saga.Resume.Emit(o.c, o.c.Key(), &Resumed{Row: resumeRest})
 	}
 	if o.head.Reserved == 0 && o.head.Expiry != 0 {
 		o.head.Expiry = 0

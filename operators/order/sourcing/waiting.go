@@ -1,6 +1,7 @@
 package sourcing
 
 import (
+	"cmp"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -8,6 +9,8 @@ import (
 	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/operators/policy"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
 )
 
 // DescribeWait returns what decides where a request may be served, for the SKUs that it waits for. Whatever [assessor]
@@ -20,8 +23,52 @@ func (r *Request) DescribeWait(rejectedBy []string) *event.BackorderTerms {
 	}
 }
 
+// FullDays collects the capacities that an order has found used up, for an SKU that it waits for.
+type FullDays struct {
+	SKU   string
+	Keys  []string
+	bytes int
+}
+
+// maxFullDaysBytes keeps them within one message. What it leaves out may cost a needless decision, but never a unit.
+const maxFullDaysBytes = 24 << 10
+
+// AddFullDays takes the answer of a capacity, or the loads of a day. A search never asks a place that the loads show to be full.
+func (m *Market) AddFullDays(to *FullDays, key string, parcels []event.Available, loads placeset.Loads) {
+	if len(parcels) > 0 && potentialATP(&parcels[0]) == 0 {
+		to.addKey(key)
+	}
+	for i := 0; len(loads) > 0 && i < len(m.SKUs); i++ {
+		if m.SKUs[i].Name != to.SKU {
+			continue
+		}
+		places := m.assessor.network.Atlas.Places
+		for place := range places {
+			at := &places[place]
+			if limit := rowOf(at).DailyCapacity; limit > 0 && loads.ParcelsAt(place) >= limit && m.SKUs[i].mayBeAt(place, at.Location) {
+				to.addKey(at.Location + key) // the key of the loads is that of the capacities without a location
+			}
+		}
+	}
+}
+
+func (d *FullDays) addKey(key string) {
+	d.bytes += len(key) + 2
+	if d.bytes <= maxFullDaysBytes {
+		d.Keys = append(d.Keys, key)
+	}
+}
+
+// mayBeAt reports whether the SKU of a search may be stocked at a numbered place.
+func (s *SKU) mayBeAt(place int, location string) bool {
+	if s.Survey != nil {
+		return placeset.IsInPacked(s.Survey.Some, place)
+	}
+	return slices.ContainsFunc(s.Listed, func(at event.Available) bool { return at.Location == location })
+}
+
 // Screen tells an SKU whether a waiting order could take the units of a shelf, by the code that will decide the order.
-// Set the tables of its Network once, and call [Screen.Begin] in every call that uses it.
+// Set the tables of its Network once, but not the numbers of its atlas, and call [Screen.Begin] in every call that uses it.
 type Screen struct {
 	Network  Network
 	Policies operators.Broadcast[event.Policy]
@@ -64,6 +111,25 @@ func (s *Screen) Admits(c operators.Context, t *event.BackorderTerms, sku *SKU, 
 		s.ruleWork += m.assessor.rules.work
 	}
 	return why == ""
+}
+
+// FindNewParcelDay returns when orders can next use another day of a location's capacity: at its midnight or that of UTC, or
+// at the cutoff of a service.
+func (s *Screen) FindNewParcelDay(l *event.Location, now state.Time) state.Time {
+	zones := &s.Network.Zones
+	today, _ := zones.LocalTime(l.Timezone, now)
+	next := (now/state.Day + 1) * state.Day
+	noteMinute := func(minute int64) {
+		if at := zones.TimeAt(l.Timezone, today, minute); at > now {
+			next = min(next, at)
+		}
+	}
+	noteMinute(24 * 60)
+	for _, service := range s.Network.services {
+		cutoff, _ := reference.ParseMinute(cmp.Or(service.Cutoff, "24:00"))
+		noteMinute(cutoff)
+	}
+	return next
 }
 
 // waitingOrder implements [Order] for one that holds nothing of what it waits for.
