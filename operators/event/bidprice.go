@@ -21,7 +21,10 @@ type BidPricePolicy struct {
 
 // Limits of an SKU's bid prices.
 const (
-	MaxBidPrice = 1_000_000 * state.One
+	MaxBidPrice = maxBidPriceUnits * state.One
+	// Limit (stock): A solved bid price, and each cost or lost margin that it is solved from, in the policy's currency.
+	// Beyond (forgets bid_price_ceiling): It counts as this much, so higher ones steer no order. Give the policy a currency of larger units.
+	maxBidPriceUnits = 1_000_000
 	// Limit (stock): Bid prices in one `stock.valued`. Fewer fit if the locations have long names.
 	// Beyond (refusal): The event is refused with `bid_prices_invalid`.
 	MaxBidPrices = 512

@@ -1,12 +1,12 @@
 package inventory
 
 import (
-	"maps"
 	"slices"
 
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
 )
 
 // Dated supply is stored by its time, since most orders want the earliest. In a large chain that says nothing about one
@@ -45,8 +45,12 @@ func arrivalPrefix(location string) string {
 	return operators.RowNumber(event.HashContent(nil, location))
 }
 
+// arrivalReader reads the dated supply.
+type arrivalReader struct{ *txn }
+
 // listArrivalsStep enters some of the dated supply that was there before the index. It returns where the next step begins, or "".
-func (o *Operator) listArrivalsStep(c operators.Context, from string) (next string) {
+func (ar *arrivalReader) listArrivalsStep(from string) (next string) {
+	o, c := ar.o, ar.c
 	var keys []string
 	o.inbound.ScanFrom(c, "", from, func(key string, _ *Inbound) bool {
 		keys = append(keys, key)
@@ -56,48 +60,99 @@ func (o *Operator) listArrivalsStep(c operators.Context, from string) (next stri
 		keys, next = keys[:stepShelves], keys[stepShelves]
 	}
 	for _, key := range keys {
-		in := o.describeInbound(c, o.inbound.Stored(c, key))
+		in := ar.describeInbound(o.inbound.Stored(c, key))
 		o.index.arrivals.Set(c, arrivalRow(in.Location, key), Arrival{Inbound: key})
 	}
 	return next
 }
 
-func (o *Operator) describeInbound(r operators.Reader, row *Inbound) event.Inbound {
+func (ar *arrivalReader) describeInbound(row *Inbound) event.Inbound {
 	if row.Ordered != nil {
 		return *row.Ordered
 	}
-	t, _ := o.transfers.Get(r, row.Document)
+	t, _ := ar.o.transfers.Get(ar.c, row.Document)
 	return event.Inbound{Location: t.Location, Pool: t.Pool, Quantity: t.Coming(), Arrives: t.Arrives}
 }
 
-// listInboundAt returns the dated supply of some locations from a key on, the earliest first. Until the index is built, it reads all.
-// Afterwards it reads at most a number for each location, and reports whether that has left any out.
-func (o *Operator) listInboundAt(r operators.Reader, locations []string, from string, status indexState, most int) (list []event.Inbound, isCut bool) {
-	if !o.inbound.HasRows(r) {
+// listInbound lists what arrives from a time on.
+func (ar *arrivalReader) listInbound(from state.Time) []event.Inbound {
+	if !ar.o.inbound.HasRows(ar.c) {
+		return nil
+	}
+	var rows []*Inbound
+	ar.o.inbound.ScanFrom(ar.c, "", arrivalKey(from), func(_ string, in *Inbound) bool {
+		rows = append(rows, in)
+		return len(rows) < MaxInbound
+	})
+	if len(rows) == MaxInbound {
+		operators.CountForgotten(ar.c, "later_arrivals", 1)
+	}
+	in := make([]event.Inbound, 0, len(rows))
+	for _, row := range rows {
+		in = append(in, ar.describeInbound(row))
+	}
+	return in
+}
+
+// Bounds of what is read for some locations.
+const (
+	// ownArrivals are read for each, however many the others have.
+	ownArrivals = 16
+	// Limit (stock): Open transfers and supplier orders of an SKU that are searched for those of some places, in the moments before its index is first built.
+	// Beyond (forgets reviewed_arrivals): Later goods do not count as on order. Each such reading is counted once.
+	maxUnlistedArrivals = 8192
+)
+
+// listInboundAt returns the dated supply of some locations from a key on, the earliest first. Beyond [ownArrivals] each,
+// they share some number of rows. It reports whether that has left any out.
+func (ar *arrivalReader) listInboundAt(locations []string, from string, shared int) (list []event.Inbound, isCut bool) {
+	o, c := ar.o, ar.c
+	if !o.inbound.HasRows(c) {
 		return nil, false
 	}
-	keys := map[string]bool{}
-	if status == indexBuilt {
-		for _, location := range locations {
-			prefix, left := arrivalPrefix(location), most
-			o.index.arrivals.ScanFrom(r, prefix, prefix+from[:min(len(from), len(arrivalKey(0)))], func(_ string, a *Arrival) bool {
-				if left == 0 {
-					isCut = true
-					return false
-				}
-				left--
-				keys[a.Inbound] = a.Inbound >= from
-				return true
-			})
-		}
-	} else {
-		o.inbound.ScanFrom(r, "", from, func(key string, _ *Inbound) bool {
-			keys[key] = true
+	if head := o.index.head.Stored(c, ""); head == nil || !head.HasArrivals {
+		return ar.searchInbound(locations, from)
+	}
+	var keys []string
+	for _, location := range locations {
+		prefix, own := arrivalPrefix(location), ownArrivals
+		o.index.arrivals.ScanFrom(c, prefix, prefix+from[:min(len(from), len(arrivalKey(0)))], func(_ string, a *Arrival) bool {
+			switch {
+			case own > 0:
+				own--
+			case shared > 0:
+				shared--
+			default:
+				isCut = true
+				return false
+			}
+			if a.Inbound >= from {
+				keys = append(keys, a.Inbound)
+			}
 			return true
 		})
 	}
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if in := o.describeInbound(r, o.inbound.Stored(r, key)); keys[key] && slices.Contains(locations, in.Location) {
+	slices.Sort(keys)
+	for _, key := range slices.Compact(keys) {
+		if in := ar.describeInbound(o.inbound.Stored(c, key)); slices.Contains(locations, in.Location) { // two may have one hash
+			list = append(list, in)
+		}
+	}
+	return list, isCut
+}
+
+// searchInbound is listInboundAt without the index.
+func (ar *arrivalReader) searchInbound(locations []string, from string) (list []event.Inbound, isCut bool) {
+	var rows []*Inbound
+	ar.o.inbound.ScanFrom(ar.c, "", from, func(_ string, row *Inbound) bool {
+		isCut = len(rows) == maxUnlistedArrivals
+		if !isCut {
+			rows = append(rows, row)
+		}
+		return !isCut
+	})
+	for _, row := range rows {
+		if in := ar.describeInbound(row); slices.Contains(locations, in.Location) {
 			list = append(list, in)
 		}
 	}
@@ -105,9 +160,9 @@ func (o *Operator) listInboundAt(r operators.Reader, locations []string, from st
 }
 
 // findLaterInbound returns the key of the first dated supply that an answer has no room for, or "".
-func (o *Operator) findLaterInbound(c operators.Context) (later string) {
+func (ar *arrivalReader) findLaterInbound() (later string) {
 	listed := 0
-	o.inbound.ScanFrom(c, "", arrivalKey(c.LogTime()-maxOverdue), func(key string, _ *Inbound) bool {
+	ar.o.inbound.ScanFrom(ar.c, "", arrivalKey(ar.c.LogTime()-maxOverdue), func(key string, _ *Inbound) bool {
 		if listed == MaxInbound {
 			later = key
 		}
@@ -118,15 +173,15 @@ func (o *Operator) findLaterInbound(c operators.Context) (later string) {
 }
 
 // listLaterInbound returns what comes to the places of a search after the earliest [MaxInbound], and at most as many again.
-func (o *Operator) listLaterInbound(c operators.Context, q *event.PlaceQuestion, status indexState) []event.Inbound {
-	if !q.WithEmpty || len(q.Locations) == 0 || !o.inbound.HasRows(c) {
+func (ar *arrivalReader) listLaterInbound(q *event.PlaceQuestion) []event.Inbound {
+	if !q.WithEmpty || len(q.Locations) == 0 || !ar.o.inbound.HasRows(ar.c) {
 		return nil
 	}
-	later := o.findLaterInbound(c)
+	later := ar.findLaterInbound()
 	if later == "" {
 		return nil
 	}
 	// Some rows may have the time of the first that is wanted, and be among the earliest all the same.
-	list, _ := o.listInboundAt(c, q.Locations, later, status, 2*MaxInbound)
+	list, _ := ar.listInboundAt(q.Locations, later, 2*MaxInbound)
 	return list[:min(len(list), MaxInbound)]
 }

@@ -59,10 +59,17 @@ func (pr *pricer) priceOffers(offers []event.Available, units int64) {
 	if pr.c.LogTime() >= sheet.Until {
 		return
 	}
+	isSolved := !sheet.Given
 	if sheet.Zoning != nil {
 		sheet = pr.deriveCurves(sheet.Zoning, offers)
 	}
 	sheet.PriceOffers(offers, units, pr.rules.decimals)
+	for i := range offers {
+		if offers[i].BidPrice == event.MaxBidPrice && isSolved {
+			operators.CountForgotten(pr.c, "bid_price_ceiling", 1)
+			return
+		}
+	}
 }
 
 // learnFromOrder samples the size of an order that asks for the first time, and has the prices solved again if they are stale.
@@ -171,7 +178,7 @@ func (pr *pricer) beginProblem(sheet *bidprice.Sheet) *bidprice.Problem {
 func (pr *pricer) listPricedPlaces(shelves []*Shelf) []bidprice.Place {
 	pol, now, horizon, p := pr.pricing, pr.c.LogTime(), horizonOf(pr.pricing), &pr.problem
 	p.Places = p.Places[:0]
-	inbound, hasTills := pr.o.promisableInbound(pr.c, nil), pr.o.tills.HasRows(pr.c)
+	inbound, hasTills := pr.arrivals.promisableInbound(nil), pr.o.tills.HasRows(pr.c)
 	for _, s := range shelves {
 		l := cmp.Or(pr.o.lookupLocation(pr.c, s.Location), &noLocation)
 		if n := len(p.Places); n == 0 || p.Places[n-1].Location != s.Location {
@@ -200,6 +207,9 @@ func (pr *pricer) convertCost(amount state.Decimal, currency string) state.Decim
 		if amount, known = reference.Convert(pr.c, pr.o.ExchangeRates, amount, currency, home, pr.c.LogTime()); !known {
 			return 0
 		}
+	}
+	if amount > event.MaxBidPrice {
+		operators.CountForgotten(pr.c, "bid_price_ceiling", 1)
 	}
 	return min(amount, event.MaxBidPrice)
 }

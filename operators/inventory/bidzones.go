@@ -66,7 +66,7 @@ func (pr *pricer) deriveCurves(zoning *bidprice.Zoning, offers []event.Available
 	var inbound []event.Inbound
 	hasTills := zoning.LostSale > 0 && pr.o.tills.HasRows(pr.c)
 	if hasTills {
-		inbound = pr.o.promisableInbound(pr.c, nil)
+		inbound = pr.arrivals.promisableInbound(nil)
 	}
 	for i := range offers {
 		location := offers[i].Location

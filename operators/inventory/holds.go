@@ -31,9 +31,9 @@ func (o *Operator) answerAvailability(c operators.Context, e *event.Availability
 		a.Places = tx.listAvailability(a.Places, tx.listShelves(), wanted)
 	} else {
 		tx.surveyor.answerSearch(a, e, status)
-		later = o.listLaterInbound(c, e.Search, status)
+		later = tx.arrivals.listLaterInbound(e.Search)
 	}
-	a.Inbound = o.promisableInbound(c, later)
+	a.Inbound = tx.arrivals.promisableInbound(later)
 	o.Answered.Emit(c, e.Order, a)
 	return nil
 }
@@ -181,13 +181,14 @@ const MaxInbound = 64
 const maxOverdue = state.Day
 
 // promisableInbound lists the dated supply left after deficits and then backorders take the earliest. later is more of it, after the earliest.
-func (o *Operator) promisableInbound(c operators.Context, later []event.Inbound) []event.Inbound {
+func (ar *arrivalReader) promisableInbound(later []event.Inbound) []event.Inbound {
+	o, c := ar.o, ar.c
 	if !o.inbound.HasRows(c) {
 		return nil
 	}
-	coming := append(o.listInbound(c, c.LogTime()-maxOverdue), later...)
+	coming := append(ar.listInbound(c.LogTime()-maxOverdue), later...)
 	if c.Level() >= feature.Deficits {
-		o.deductDeficits(c, coming)
+		ar.deductDeficits(coming)
 	}
 	waiting := o.backorders.SumUnits(c)
 	for i := range coming {
@@ -200,36 +201,16 @@ func (o *Operator) promisableInbound(c operators.Context, later []event.Inbound)
 }
 
 // deductDeficits takes from arrivals what they will settle.
-func (o *Operator) deductDeficits(r operators.Reader, coming []event.Inbound) {
+func (ar *arrivalReader) deductDeficits(coming []event.Inbound) {
 	settled := map[hold.Place]int64{}
 	for i := range coming {
 		at := hold.Place{Location: coming[i].Location, Pool: coming[i].Pool}
-		if s := o.shelves.Find(r, at); s != nil && s.Found > 0 {
+		if s := ar.o.shelves.Find(ar.c, at); s != nil && s.Found > 0 {
 			units := min(coming[i].Quantity, s.Found-settled[at])
 			coming[i].Quantity -= units
 			settled[at] += units
 		}
 	}
-}
-
-// listInbound lists what arrives from a time on.
-func (o *Operator) listInbound(r operators.Reader, from state.Time) []event.Inbound {
-	if !o.inbound.HasRows(r) {
-		return nil
-	}
-	var rows []*Inbound
-	o.inbound.ScanFrom(r, "", arrivalKey(from), func(_ string, in *Inbound) bool {
-		rows = append(rows, in)
-		return len(rows) < MaxInbound
-	})
-	if len(rows) == MaxInbound {
-		operators.CountForgotten(r, "later_arrivals", 1)
-	}
-	in := make([]event.Inbound, 0, len(rows))
-	for _, row := range rows {
-		in = append(in, o.describeInbound(r, row))
-	}
-	return in
 }
 
 // requestHold reserves units for an order. Too little stock is an answer, not an error.

@@ -18,16 +18,20 @@ const importedDocument = "imported/"
 func (o *Operator) importCount(c operators.Context, e *event.StockCounted) error {
 	tx, at := o.beginTxn(c), c.EventTime()
 	sh, document := tx.resolveShelf(e.Location, e.Pool), importedDocument+strconv.FormatInt(e.Quantity, 10)
-	switch units, wasImported := strings.CutPrefix(sh.row.CountDocument, importedDocument); {
-	case at == sh.row.Counted && wasImported && document != sh.row.CountDocument:
+	lastTime, lastDocument := sh.row.Counted, sh.row.CountDocument
+	if k, isPending := o.pendingCounts.Get(c, sh.at.Key()); isPending && k.Time == at && !k.isOlderThan(lastTime, lastDocument) {
+		lastTime, lastDocument = k.Time, k.Document
+	}
+	switch units, wasImported := strings.CutPrefix(lastDocument, importedDocument); {
+	case at == lastTime && wasImported && document != lastDocument:
 		return operators.Rejectf("import_conflict", "%s of %s at %s were imported for the same time; add the rows up, or give a correction a later time", units, e.SKU, e.Location)
-	case at <= sh.row.Counted:
+	case at <= lastTime:
 		return operators.ErrDuplicate
 	}
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}
-	tx.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: document, IsImported: true})
+	tx.counter.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: document, IsImported: true})
 	return tx.commit()
 }
 

@@ -33,21 +33,24 @@ func (k *PendingCount) isOlderThan(at state.Time, document string) bool {
 	return at != 0 && (k.Time < at || k.Time == at && k.Document < document)
 }
 
+// counter applies counts to shelves.
+type counter struct{ *txn }
+
 // beginCount applies a count that is not older than the shelf's last, at once or in steps.
-func (tx *txn) beginCount(sh *shelf, k PendingCount) {
+func (ct *counter) beginCount(sh *shelf, k PendingCount) {
 	k.Location, k.Pool, k.Book, k.Through = sh.at.Location, sh.at.Pool, k.Quantity, k.Time
-	if isLeft := tx.addMovementsStep(sh, &k); !isLeft {
-		tx.finishCount(sh, &k)
+	if isLeft := ct.addMovementsStep(sh, &k); !isLeft {
+		ct.finishCount(sh, &k)
 		return
 	}
-	if other, _ := tx.o.pendingCounts.Get(tx.c, sh.at.Key()); !k.isOlderThan(other.Time, other.Document) {
-		tx.postponeCount(sh, k)
+	if other, _ := ct.o.pendingCounts.Get(ct.c, sh.at.Key()); !k.isOlderThan(other.Time, other.Document) {
+		ct.postponeCount(sh, k)
 	}
 }
 
-func (tx *txn) postponeCount(sh *shelf, k PendingCount) {
-	tx.o.pendingCounts.Set(tx.c, sh.at.Key(), k)
-	tx.o.countTimer.Set(tx.c, sh.at.Key(), operators.NextStep(tx.c))
+func (ct *counter) postponeCount(sh *shelf, k PendingCount) {
+	ct.o.pendingCounts.Set(ct.c, sh.at.Key(), k)
+	ct.o.countTimer.Set(ct.c, sh.at.Key(), operators.NextStep(ct.c))
 }
 
 // continueCount takes the next step of a shelf's pending count, unless a newer one has overtaken it.
@@ -62,22 +65,22 @@ func (o *Operator) continueCount(c operators.Context, key string) error {
 	if k.isOlderThan(sh.row.Counted, sh.row.CountDocument) {
 		return nil
 	}
-	if isLeft := tx.addMovementsStep(sh, &k); isLeft {
-		tx.postponeCount(sh, k)
+	if isLeft := tx.counter.addMovementsStep(sh, &k); isLeft {
+		tx.counter.postponeCount(sh, k)
 		return nil
 	}
-	tx.finishCount(sh, &k)
+	tx.counter.finishCount(sh, &k)
 	return tx.commit()
 }
 
 // addMovementsStep adds one step of movements to a count, if more than that are left, and reports whether it has.
-func (tx *txn) addMovementsStep(sh *shelf, k *PendingCount) (isLeft bool) {
-	if k.Through >= sh.row.Moved || tx.c.Level() < feature.SteppedScans {
+func (ct *counter) addMovementsStep(sh *shelf, k *PendingCount) (isLeft bool) {
+	if k.Through >= sh.row.Moved || ct.c.Level() < feature.SteppedScans {
 		return false
 	}
 	var sum int64
 	seen, through := 0, k.Through
-	tx.o.movements.ScanFrom(tx.c, sh.at.Key(), movementKey(sh.at, k.Through+1), func(key string, m *Movement) bool {
+	ct.o.movements.ScanFrom(ct.c, sh.at.Key(), movementKey(sh.at, k.Through+1), func(key string, m *Movement) bool {
 		if isLeft = seen == stepMovements; !isLeft {
 			seen, sum, through = seen+1, sum+m.Delta, parseMovementTime(key)
 		}
@@ -86,7 +89,7 @@ func (tx *txn) addMovementsStep(sh *shelf, k *PendingCount) (isLeft bool) {
 	if !isLeft {
 		return false
 	}
-	for _, m := range tx.listPackedMovements(sh, k.Through) {
+	for _, m := range ct.listPackedMovements(sh, k.Through) {
 		if m.at <= through {
 			sum += m.Delta
 		}
@@ -96,26 +99,26 @@ func (tx *txn) addMovementsStep(sh *shelf, k *PendingCount) (isLeft bool) {
 }
 
 // addToPendingCount keeps the invariant for a movement that is older than the shelf's latest.
-func (tx *txn) addToPendingCount(sh *shelf, units int64, at state.Time) {
-	if tx.c.Level() < feature.SteppedScans || !tx.o.pendingCounts.HasRows(tx.c) {
+func (ct *counter) addToPendingCount(sh *shelf, units int64, at state.Time) {
+	if ct.c.Level() < feature.SteppedScans || !ct.o.pendingCounts.HasRows(ct.c) {
 		return
 	}
-	if k, isPending := tx.o.pendingCounts.Get(tx.c, sh.at.Key()); isPending && k.Time <= at && at <= k.Through {
+	if k, isPending := ct.o.pendingCounts.Get(ct.c, sh.at.Key()); isPending && k.Time <= at && at <= k.Through {
 		k.Book += units
-		tx.o.pendingCounts.Set(tx.c, sh.at.Key(), k)
+		ct.o.pendingCounts.Set(ct.c, sh.at.Key(), k)
 	}
 }
 
 // finishCount applies a count with the movements that are left, and alerts if it differs from the book.
-func (tx *txn) finishCount(sh *shelf, k *PendingCount) {
+func (ct *counter) finishCount(sh *shelf, k *PendingCount) {
 	opening := neverStocked(&sh.row)
-	tx.applyCount(sh, k.Book, k.Through, k.Document)
+	ct.applyCount(sh, k.Book, k.Through, k.Document)
 	sh.row.Counted = k.Time
 	expected := k.Quantity - sh.row.Difference
-	if tx.c.Level() >= feature.Deficits {
+	if ct.c.Level() >= feature.Deficits {
 		expected = max(0, expected) // a deficit had its own alert
 	}
 	if expected != k.Quantity && !opening && !k.IsImported {
-		tx.alertDiscrepancy(sh, expected, k.Quantity, k.Document)
+		ct.alertDiscrepancy(sh, expected, k.Quantity, k.Document)
 	}
 }

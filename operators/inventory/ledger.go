@@ -33,7 +33,7 @@ func (tx *txn) bookMovement(sh *shelf, account *int64, units int64, at state.Tim
 		sh.carried, sh.carriedAt = sh.carried+units, at
 	}
 	if at < sh.row.Moved {
-		tx.addToPendingCount(sh, units, at)
+		tx.counter.addToPendingCount(sh, units, at)
 	}
 	m, _ := tx.readMovement(sh, at)
 	m.Delta += units
@@ -138,7 +138,7 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}
-	tx.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document})
+	tx.counter.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document})
 	return tx.commit()
 }
 

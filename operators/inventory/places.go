@@ -26,14 +26,15 @@ const (
 )
 
 func (o *Operator) answerStock(r operators.Reader, q *StockQuestion) (*StockAnswer, error) {
-	a := &StockAnswer{SKU: r.Key()}
+	tx, a := o.beginQuery(r), &StockAnswer{SKU: r.Key()}
 	if q.From == "" {
-		a.Inbound, a.Unmet = o.listInbound(r, 0), o.listUnmet(r)
+		a.Inbound = tx.arrivals.listInbound(0)
+		a.Unmet, a.HasMoreUnmet = o.listUnmet(r)
 	}
 	if !o.shelves.HasRows(r) && len(a.Inbound)+len(a.Unmet) == 0 {
 		return nil, nil
 	}
-	tx, now := o.beginQuery(r), q.resolveTime(r)
+	now := q.resolveTime(r)
 	if q.NeedsTime() {
 		a.At = now
 	}
@@ -143,12 +144,12 @@ func (fd *finder) describePlace(s *Shelf, q *StockQuestion, now state.Time) Stoc
 // MaxUnmet is how many days and locations of unmet demand an answer lists.
 //
 // Limit (api): Days and locations of unmet demand in a lookup of stock.
-// Beyond (steps): The lookup has the latest days, and the report `unmet-demand` has all.
+// Beyond (refusal): The answer has the latest days, and says `more_unmet`. The report `unmet-demand` has all.
 const MaxUnmet = 100
 
 // listUnmet returns the latest days, each by location. A table can be read only forwards, and a chain may have a row for each
 // store and day. So it first finds the days, by one row of each.
-func (o *Operator) listUnmet(r operators.Reader) (list []Unmet) {
+func (o *Operator) listUnmet(r operators.Reader) (list []Unmet, isCut bool) {
 	var days []string
 	for from, hasMore := "", o.unmet.HasRows(r); hasMore; {
 		hasMore = false
@@ -157,11 +158,11 @@ func (o *Operator) listUnmet(r operators.Reader) (list []Unmet) {
 			return false
 		})
 	}
-	for i := len(days) - 1; i >= 0 && len(list) < MaxUnmet; i-- {
+	for i := len(days) - 1; i >= 0 && len(list) <= MaxUnmet; i-- {
 		o.unmet.Scan(r, operators.RowKey(days[i]), func(_ string, u *Unmet) bool {
 			list = append(list, *u)
-			return len(list) < MaxUnmet
+			return len(list) <= MaxUnmet
 		})
 	}
-	return list
+	return list[:min(len(list), MaxUnmet)], len(list) > MaxUnmet
 }

@@ -20,9 +20,9 @@ func (o *Operator) reportPositions(c operators.Context, e *event.PositionsReques
 	}
 	a.Places = tx.describePositions(shelves)
 	if a.From == "" && a.Next == "" {
-		a.Ordered = o.listOrdered(c)
+		a.Ordered = tx.arrivals.listOrdered()
 	} else {
-		a.Ordered = tx.listOrderedAt(shelves)
+		a.Ordered = tx.arrivals.listOrderedAt(shelves)
 	}
 	o.Positions.Emit(c, c.Key(), a)
 	return nil
@@ -43,18 +43,17 @@ func (tx *txn) describePositions(shelves []*Shelf) []event.StockPosition {
 }
 
 // listOrderedAt returns the goods that are on order for the locations of some shelves.
-func (tx *txn) listOrderedAt(shelves []*Shelf) []event.Inbound {
+func (ar *arrivalReader) listOrderedAt(shelves []*Shelf) []event.Inbound {
 	var locations []string
 	for pools := range splitByLocation(shelves) {
 		locations = append(locations, pools[0].Location)
 	}
-	status := tx.indexer.readIndexState()
-	if status == indexMissing {
-		tx.indexer.beginIndex()
+	if ar.indexer.readIndexState() == indexMissing {
+		ar.indexer.beginIndex()
 	}
-	coming, isCut := tx.o.listInboundAt(tx.c, locations, tx.o.findReviewedStart(tx.c), status, maxReviewedArrivals/max(1, len(locations)))
+	coming, isCut := ar.listInboundAt(locations, ar.findReviewedStart(), maxReviewedArrivals)
 	if isCut {
-		operators.CountForgotten(tx.c, "reviewed_arrivals", 1)
+		operators.CountForgotten(ar.c, "reviewed_arrivals", 1)
 	}
 	return slices.DeleteFunc(coming, func(in event.Inbound) bool { return in.SupplierOrder == "" })
 }

@@ -48,6 +48,7 @@ type StockAnswer struct {
 
 	Next           string `v:"next" since:"feature.LocationGroups" rare:"true"`          // where the next page begins, if there is one
 	IsUnknownGroup bool   `v:"unknown_group" since:"feature.LocationGroups" rare:"true"` // no location is in the question's group
+	HasMoreUnmet   bool   `v:"more_unmet" since:"feature.SteppedScans" rare:"true"`      // the list of unmet demand is cut
 }
 
 // StockPlace is the stock at one location and pool.

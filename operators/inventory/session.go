@@ -21,7 +21,7 @@ func (o *Operator) compareCount(c operators.Context, e *event.ItemCounted) error
 	case !v.isTagged(e):
 		v.forgetObservation()
 	case !v.isInScope(e):
-	case v.isOutdated(&e.Scope):
+	case v.isOutdated(&e.Scope) || v.hasMovedTooOften(e.Scope.Started):
 		answer.Fault = operators.CodeLate
 	default:
 		answer = v.applySession(e)
@@ -77,6 +77,30 @@ func (v *comparison) isOutdated(s *event.CountScope) bool {
 	return s.Ended < v.FullyCounted ||
 		slices.ContainsFunc(v.Counts, func(z ZoneCount) bool { return s.Ended < z.Ended && s.CoversZone(z.Seen.Zone) }) ||
 		slices.ContainsFunc(v.tx.shelves, func(sh *shelf) bool { return s.Ended < sh.row.Counted || forgotten && s.Started < sh.row.Moved })
+}
+
+// maxSessionMovements bounds the work of a comparison, which adds them up several times.
+//
+// Limit (stores): Movements of an SKU at a location since a count session began.
+// Beyond (refusal): The session skips the SKU, and its summary counts that.
+const maxSessionMovements = 2048
+
+// hasMovedTooOften reports whether the location's shelves have more than [maxSessionMovements] from an event time on.
+func (v *comparison) hasMovedTooOften(since state.Time) bool {
+	if v.tx.c.Level() < feature.SteppedScans {
+		return false
+	}
+	moved := 0
+	for _, sh := range v.tx.shelves {
+		if sh.row.Moved < since {
+			continue
+		}
+		v.tx.o.movements.ScanFrom(v.tx.c, sh.at.Key(), movementKey(sh.at, since), func(string, *Movement) bool {
+			moved++
+			return moved <= maxSessionMovements
+		})
+	}
+	return moved > maxSessionMovements
 }
 
 // sightingsOf is when a session first and last saw the SKU. An unseen one is zero at its end.

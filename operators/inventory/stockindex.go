@@ -46,6 +46,8 @@ type IndexHead struct {
 
 	Stocked  []byte `v:"stocked"`   // a packed set of the numbered places that have units
 	HasPools bool   `v:"has_pools"` // some location has had several shelves
+
+	HasArrivals bool `v:"has_arrivals"` // all dated supply is listed, which new rules do not change
 }
 
 // MostBytes implements [operators.Sized].
@@ -165,8 +167,9 @@ func (ix *indexer) buildIndexStep() {
 		head.HasShelves = head.Next == ""
 	}
 	if head.HasShelves {
-		head.Next = ix.o.listArrivalsStep(ix.c, head.Next)
+		head.Next = ix.arrivals.listArrivalsStep(head.Next)
 		head.IsBuilt = head.Next == ""
+		head.HasArrivals = head.HasArrivals || head.IsBuilt
 	}
 	ix.o.index.head.Set(ix.c, "", head)
 	if !head.IsBuilt {

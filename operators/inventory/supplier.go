@@ -189,7 +189,7 @@ func (o *Operator) alertBackorders(c operators.Context, before, now event.Inboun
 	waiting := o.backorders.SumUnits(c)
 	switch {
 	case waiting == 0 || before.Quantity == 0:
-	case now.Quantity < before.Quantity && o.sumDatedSupply(c, waiting) < waiting:
+	case now.Quantity < before.Quantity && o.beginRead(c).arrivals.sumDatedSupply(waiting) < waiting:
 		before.Quantity -= now.Quantity
 		o.alertSupply(c, event.AlertSupplyReduced, &before)
 	case now.Quantity > 0 && now.Arrives > before.Arrives:
@@ -199,14 +199,14 @@ func (o *Operator) alertBackorders(c operators.Context, before, now event.Inboun
 
 // alertSupply says what has happened to ordered goods, and how much of what backorders need is still due.
 func (o *Operator) alertSupply(c operators.Context, kind string, in *event.Inbound) {
-	waiting := o.backorders.SumUnits(c)
-	o.beginRead(c).emitAlert(hold.Place{Location: in.Location, Pool: in.Pool}, &event.StockAlert{Kind: kind,
-		Document: in.SupplierOrder, Quantity: in.Quantity, Expected: waiting, Found: o.sumDatedSupply(c, waiting)})
+	tx, waiting := o.beginRead(c), o.backorders.SumUnits(c)
+	tx.emitAlert(hold.Place{Location: in.Location, Pool: in.Pool}, &event.StockAlert{Kind: kind,
+		Document: in.SupplierOrder, Quantity: in.Quantity, Expected: waiting, Found: tx.arrivals.sumDatedSupply(waiting)})
 }
 
 // sumDatedSupply counts the dated supply that is not overdue, up to a limit.
-func (o *Operator) sumDatedSupply(r operators.Reader, limit int64) (units int64) {
-	for _, in := range o.listInbound(r, r.LogTime()-maxOverdue) {
+func (ar *arrivalReader) sumDatedSupply(limit int64) (units int64) {
+	for _, in := range ar.listInbound(ar.c.LogTime() - maxOverdue) {
 		units += in.Quantity
 	}
 	return min(units, limit)
@@ -236,23 +236,24 @@ func (o *Operator) reviewSupplierOrder(c operators.Context, key string) error {
 
 // maxReviewedArrivals keeps the earliest, because goods that come last do least against a shortage.
 //
-// Limit (stock): Open transfers and supplier orders of an SKU that a review reads for 128 of its places, the earliest first.
+// Limit (stock): Open transfers and supplier orders of an SKU that a review reads for 128 of its places, the earliest first. A large chain has 16 more for each place.
 // Beyond (forgets reviewed_arrivals): Later goods do not count as on order. Each such reading is counted once.
 const maxReviewedArrivals = 2048
 
 // findReviewedStart returns the key of the first dated supply that a review has not given up on.
-func (o *Operator) findReviewedStart(c operators.Context) string {
-	return arrivalKey(c.LogTime() - policy.Stock(c, o.Policies).Stock.Proposals.LeadTime)
+func (ar *arrivalReader) findReviewedStart() string {
+	return arrivalKey(ar.c.LogTime() - policy.Stock(ar.c, ar.o.Policies).Stock.Proposals.LeadTime)
 }
 
 // listOrdered returns the goods that are on order for a review, the earliest first.
-func (o *Operator) listOrdered(c operators.Context) (list []event.Inbound) {
+func (ar *arrivalReader) listOrdered() (list []event.Inbound) {
+	o, c := ar.o, ar.c
 	if !o.inbound.HasRows(c) {
 		return nil
 	}
 	from, left := "", math.MaxInt
 	if c.Level() >= feature.SteppedScans {
-		from, left = o.findReviewedStart(c), maxReviewedArrivals
+		from, left = ar.findReviewedStart(), maxReviewedArrivals
 	}
 	o.inbound.ScanFrom(c, "", from, func(_ string, in *Inbound) bool {
 		if left == 0 {

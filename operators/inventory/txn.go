@@ -48,6 +48,8 @@ type txn struct {
 	finder   finder
 	pricer   pricer
 	waker    waker
+	counter  counter
+	arrivals arrivalReader
 }
 
 // shelf is the working copy of a Shelf row.
@@ -84,7 +86,8 @@ type rules struct {
 func (o *Operator) beginRead(c operators.Context) *txn {
 	tx := operators.Scratch[txn](c)
 	if tx.version.Update(c) { // as in the first call
-		tx.indexer.txn, tx.surveyor.txn, tx.finder.txn, tx.pricer.txn, tx.waker.txn = tx, tx, tx, tx, tx
+		tx.indexer.txn, tx.surveyor.txn, tx.finder.txn, tx.pricer.txn = tx, tx, tx, tx
+		tx.waker.txn, tx.counter.txn, tx.arrivals.txn = tx, tx, tx
 		tx.policy, tx.sku = policy.Allocation(c, o.Policies).Allocation, ""
 		tx.scoresOn = policy.Scores(c, o.Policies).Scores.Enabled
 		tx.followedGroups = policy.Stock(c, o.Policies).Stock.FollowedGroups

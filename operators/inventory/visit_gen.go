@@ -816,11 +816,14 @@ func (x *StockAnswer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.SKU).Structs(e, len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			Structs(e, len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).Structs(e, len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] }))
-		if e.Level() >= feature.DeliveryServices && (x.At != 0 || x.Next != "" || x.IsUnknownGroup) {
+		if e.Level() >= feature.DeliveryServices && (x.At != 0 || x.Next != "" || x.IsUnknownGroup || x.HasMoreUnmet) {
 			e.End(e.Fields(1).Int(int64(x.At)))
 		}
-		if e.Level() >= feature.LocationGroups && (x.Next != "" || x.IsUnknownGroup) {
+		if e.Level() >= feature.LocationGroups && (x.Next != "" || x.IsUnknownGroup || x.HasMoreUnmet) {
 			e.End(e.Fields(2).String(x.Next).Bool(x.IsUnknownGroup))
+		}
+		if e.Level() >= feature.SteppedScans && (x.HasMoreUnmet) {
+			e.End(e.Fields(1).Bool(x.HasMoreUnmet))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(1).String(&x.SKU)
@@ -833,26 +836,35 @@ func (x *StockAnswer) Visit(v state.Visitor) {
 		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
 			d.Fields(2).String(&x.Next).Bool(&x.IsUnknownGroup)
 		}
+		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.HasMoreUnmet)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.SKU)).AddStructs(len(x.Places), func(i int) state.Visitable { return &x.Places[i] }).
 			AddStructs(len(x.Inbound), func(i int) state.Visitable { return &x.Inbound[i] }).AddStructs(len(x.Unmet), func(i int) state.Visitable { return &x.Unmet[i] })
-		if b.Level() >= feature.DeliveryServices && (x.At != 0 || x.Next != "" || x.IsUnknownGroup) {
+		if b.Level() >= feature.DeliveryServices && (x.At != 0 || x.Next != "" || x.IsUnknownGroup || x.HasMoreUnmet) {
 			b.Add(9)
 		}
-		if b.Level() >= feature.LocationGroups && (x.Next != "" || x.IsUnknownGroup) {
+		if b.Level() >= feature.LocationGroups && (x.Next != "" || x.IsUnknownGroup || x.HasMoreUnmet) {
 			b.Add(6 + len(x.Next))
+		}
+		if b.Level() >= feature.SteppedScans && (x.HasMoreUnmet) {
+			b.Add(1)
 		}
 	} else {
 		v.String("sku", &x.SKU)
 		state.VisitStructs(v, "places", &x.Places)
 		state.VisitStructs(v, "inbound", &x.Inbound)
 		state.VisitStructs(v, "unmet", &x.Unmet)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.At != 0 || x.Next != "" || x.IsUnknownGroup) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, x.At != 0 || x.Next != "" || x.IsUnknownGroup || x.HasMoreUnmet) {
 			v.Time("at", &x.At)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.Next != "" || x.IsUnknownGroup) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.Next != "" || x.IsUnknownGroup || x.HasMoreUnmet) {
 			v.String("next", &x.Next)
 			v.Bool("unknown_group", &x.IsUnknownGroup)
+		}
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.HasMoreUnmet) {
+			v.Bool("more_unmet", &x.HasMoreUnmet)
 		}
 	}
 }
@@ -954,13 +966,13 @@ func (x *LedgerAnswer) Visit(v state.Visitor) {
 
 func (x *IndexHead) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(9).Int(x.Safety).Int(int64(x.Floor)).Int(int64(x.Weight)).Bool(x.IsBuilt).Bool(x.HasShelves).String(x.Next).Int(int64(x.Pause)).Bytes(x.Stocked).
-			Bool(x.HasPools))
+		e.End(e.Fields(10).Int(x.Safety).Int(int64(x.Floor)).Int(int64(x.Weight)).Bool(x.IsBuilt).Bool(x.HasShelves).String(x.Next).Int(int64(x.Pause)).
+			Bytes(x.Stocked).Bool(x.HasPools).Bool(x.HasArrivals))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(9).Int(&x.Safety).Int((*int64)(&x.Floor)).Int((*int64)(&x.Weight)).Bool(&x.IsBuilt).Bool(&x.HasShelves).String(&x.Next).Int((*int64)(&x.Pause)).
-			Bytes(&x.Stocked).Bool(&x.HasPools)
+		d.Fields(10).Int(&x.Safety).Int((*int64)(&x.Floor)).Int((*int64)(&x.Weight)).Bool(&x.IsBuilt).Bool(&x.HasShelves).String(&x.Next).Int((*int64)(&x.Pause)).
+			Bytes(&x.Stocked).Bool(&x.HasPools).Bool(&x.HasArrivals)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(49 + len(x.Next) + len(x.Stocked))
+		b.Add(50 + len(x.Next) + len(x.Stocked))
 	} else {
 		v.Int("safety", &x.Safety)
 		v.Decimal("floor", &x.Floor)
@@ -971,6 +983,7 @@ func (x *IndexHead) Visit(v state.Visitor) {
 		v.Time("pause", &x.Pause)
 		v.Bytes("stocked", &x.Stocked)
 		v.Bool("has_pools", &x.HasPools)
+		v.Bool("has_arrivals", &x.HasArrivals)
 	}
 }
 

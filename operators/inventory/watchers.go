@@ -64,8 +64,8 @@ func (o *Operator) notifyWatchers(c operators.Context, _ string) error {
 	if c.Level() >= feature.SteppedScans && o.watchers.Count(c) > stepWatchers {
 		if !o.noticeRound.HasRows(c) { // else the round under way will do
 			o.noticeRound.Set(c, "", NoticeRound{})
-			o.noticeTimer.Set(c, "", c.LogTime())
 		}
+		o.noticeTimer.Set(c, "", c.LogTime()) // even then, since a step may have failed
 		return nil
 	}
 	type watcher struct {

@@ -83,6 +83,9 @@ func renderStock(s *inventory.StockAnswer, w *ui.Page) {
 	for _, u := range s.Unmet {
 		t.AddRow(u.Location, u.Day, u.Customers, u.Anonymous, u.Units)
 	}
+	if s.HasMoreUnmet {
+		t.AddRow("(more in the report unmet-demand)", "", "", "", "")
+	}
 	if t.Len() > 0 {
 		w.PrintTable(t)
 	}
