@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
@@ -69,5 +70,23 @@ func TestNewestOfPendingCountsStands(t *testing.T) {
 		if got := shelf.ledger().Accounts.OnHand; got != c.want {
 			t.Errorf("%s: on hand = %d; want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestImportConflictsWithPendingCount(t *testing.T) {
+	const movements = 1500
+	c := newBusyShelf(t, movements)
+	importCount := func(units int64) string {
+		effects, err := c.rig.Tell("stock.imported", &event.StockCounted{SKU: sku, Location: "a", Quantity: units},
+			operatortest.Envelope{Source: operators.ImportSource, Time: start + state.Second})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return effects.Replies[0].Code
+	}
+	first, second := importCount(50), importCount(70)
+	c.step(state.Second)
+	if onHand := c.ledger().Accounts.OnHand; first != "" || second != "import_conflict" || onHand != 50+movements {
+		t.Errorf("codes = %q and %q, on hand = %d; want a conflict for the second, and %d", first, second, onHand, 50+movements)
 	}
 }

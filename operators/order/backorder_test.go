@@ -15,6 +15,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
 )
 
 // waitingRoom is a story about orders that wait for one SKU. Goods are on order for the store "home".
@@ -149,11 +150,73 @@ func TestFullStoreWakesFewBackorders(t *testing.T) {
 	}
 }
 
+// Among a hundred stores an order searches, and knows most of them only by their loads.
+func TestOneOrderFindsAllStoresFull(t *testing.T) {
+	for _, stores := range []int{50, 100} {
+		w := newWaitingRoom(t, 1, core.Level)
+		for i := range stores {
+			w.say("location location=s%d kind=store pools=store lat=40.%03d lon=8 daily_capacity=1", i, i)
+			w.receive(fmt.Sprint("s", i), "store", 40)
+		}
+		for i := range 5 * stores {
+			w.place(fmt.Sprint("O", i), "", 1)
+			w.say("clock +1s")
+		}
+		w.say("clock +20m")
+		w.decisions = 0
+		w.receive("s7", "store", 1)
+		w.say("clock +20m")
+		if len(w.served) != 3*stores || w.decisions > 2 {
+			t.Errorf("%d stores: %d are served, and a unit has made %d decisions; want three days' parcels, and one each for the unit and the review",
+				stores, len(w.served), w.decisions)
+		}
+		w.say("clock +%ds", int64((state.Day-w.Now()%state.Day)/state.Second)+10)
+		if len(w.served) != 4*stores {
+			t.Errorf("%d stores: %d are served just after midnight; want the parcels of a fourth day", stores, len(w.served))
+		}
+	}
+}
+
+// The meter sees each timer as a message of its own, so this counts what happens before time moves on.
+func TestShelvesShareOneStep(t *testing.T) {
+	const shelves = 60
+	w := newWaitingRoom(t, 1, core.Level)
+	w.say("product sku=A safety_stock=1")
+	for i := range shelves {
+		w.receive(fmt.Sprint("s", i), "store", 1)
+		w.place(fmt.Sprint("O", i), "", 1)
+	}
+	w.decisions = 0
+	w.say("product sku=A")
+	if w.decisions == 0 || w.decisions > shelves/4 {
+		t.Errorf("%d decisions at once when %d shelves gain a unit; want those of one step", w.decisions, shelves)
+	}
+	w.say("clock +1s")
+	if len(w.served) != shelves || w.decisions != shelves {
+		t.Errorf("%d decisions have served %d; want %d of each", w.decisions, len(w.served), shelves)
+	}
+}
+
+func TestSubstituteChangesTheTermsOfBackorders(t *testing.T) {
+	w := newWaitingRoom(t, 1, core.Level)
+	w.say("receive sku=B location=home qty=1")
+	w.say("place order=O backorder\nline=1 sku=A qty=1 price=10\nline=2 sku=B qty=1 price=10")
+	w.say("policy\nrule=few effect=forbid when=(order.lines < 3)")
+	w.receive("home", "store", 1)
+	before := w.served["O"]
+	w.say("ship order=O document=S location=home substitutes.sku=C substitutes.quantity=1 substitutes.replaces=B")
+	w.say("clock +1s")
+	if before != 1 || w.served["O"] != 2 {
+		t.Errorf("%d units are reserved with two lines, and %d with three; want 1 and 2", before, w.served["O"])
+	}
+}
+
 func TestBackorderFollowsChanges(t *testing.T) {
 	for name, changes := range map[string][]string{
-		"edit":  {"place order=O edit backorder channel=marketplace pickup.location=other\nline=1 sku=A qty=1 price=10", "clock +1s"},
-		"rule":  {"policy", "clock +24h"},
-		"stock": {"receive sku=A location=home qty=1"},
+		"edit":                       {"place order=O edit backorder channel=marketplace pickup.location=other\nline=1 sku=A qty=1 price=10", "clock +1s"},
+		"rule":                       {"clock +2m", "policy", "clock +24h"},
+		"rule, and supply elsewhere": {"clock +2m", "policy", "receive sku=A location=other qty=1", "clock +15m"},
+		"stock":                      {"receive sku=A location=home qty=1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWaitingRoom(t, 1, core.Level)

@@ -113,6 +113,21 @@ func TestEveryStoreHasBidPrice(t *testing.T) {
 	}
 }
 
+func TestCeilingOfBidPricesIsCounted(t *testing.T) {
+	for price, isCut := range map[state.Decimal]bool{100 * state.One: false, 3 * event.MaxBidPrice: true} {
+		r := openRow(t, 2, 3)
+		allocation := *policy.Default(policy.NameAllocation).Allocation
+		allocation.BidPrices = &event.BidPricePolicy{Enabled: true, Margin: state.One / 2}
+		r.sendEvent("policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &allocation})
+		r.sendEvent("product", &event.Product{SKU: "A", Price: price, Currency: "EUR"})
+		r.sellUnit(0, 1)
+		r.passTime(2 * state.Day)
+		if got := r.rig.Forgotten["bid_price_ceiling"]; (got > 0) != isCut {
+			t.Errorf("price %s: %d cuts are counted; want some: %t", price, got, isCut)
+		}
+	}
+}
+
 // After each event, the last record of a followed group says whether any of its stores has stock, and no record repeats the one before.
 func TestAvailabilityFollowsStock(t *testing.T) {
 	for _, stores := range []int{6, 200} {
