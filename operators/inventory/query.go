@@ -48,6 +48,7 @@ type StockAnswer struct {
 
 	Next           string `v:"next" since:"feature.LocationGroups" rare:"true"`          // where the next page begins, if there is one
 	IsUnknownGroup bool   `v:"unknown_group" since:"feature.LocationGroups" rare:"true"` // no location is in the question's group
+	HasMoreUnmet   bool   `v:"more_unmet" since:"feature.SteppedScans" rare:"true"`      // the list of unmet demand is cut
 }
 
 // StockPlace is the stock at one location and pool.
@@ -89,7 +90,7 @@ type LedgerAnswer struct {
 func (o *Operator) answerLedger(r operators.Reader, q *LedgerQuestion) (*LedgerAnswer, error) {
 	accounts, known := o.accounts.Get(r, "")
 	a := &LedgerAnswer{SKU: r.Key(), Accounts: accounts, Sum: accounts.Sum(),
-		Open: int64(o.book.CountClaims(r)), Backorders: int64(o.backorders.Count(r))}
+		Open: int64(o.book.CountClaims(r)), Backorders: int64(o.backorders.CountLines(r))}
 	if !known && a.Open == 0 && a.Backorders == 0 {
 		return nil, nil
 	}
