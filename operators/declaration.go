@@ -18,7 +18,6 @@ type Declaration struct {
 	Shallow      bool // see [ReadsWatermarkOfInput]
 	Ordered      bool // see [OrdersTimers]
 	Grace        state.Time
-	Raised       []RaisedLimit
 }
 
 // On declares an input port and its handler.

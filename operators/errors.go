@@ -88,10 +88,11 @@ const (
 	CodeOperatorError = "operator_error"
 	// Bug: A handler panicked.
 	CodeOperatorPanic = "operator_panic"
-	// Bug: One call of a handler had more than 8,192 effects, such as messages and timers.
+	// Bug: One call of a handler had more than 8,192 effects, such as messages and timers. Orders, receipts and stock may have
+	// more, and for the void of a huge shipment it is an ordinary refusal. See docs/reference/limits.md.
 	CodeTooManyEmits = "too_many_emits"
 	CodeTooDeep      = "too_deep" // a chain of more than 32 causes
-	// Bug: A stored row would have more than 64 KiB, or its key more than 4 KiB.
+	// Bug: A stored row would have more than 64 KiB, or its key more than 4 KiB. Some rows of orders and their holds may have 1 MiB.
 	CodeRowTooLarge = "row_too_large"
 	// Bug: An output record would have more than 1 MiB.
 	CodeRecordTooLarge = "record_too_large"

@@ -128,14 +128,6 @@ func (c *call) countEffect() {
 	}
 }
 
-// checkRaisedLimit follows a call that has passed a usual limit, so that no other pays for the lookup. It aborts
-// the call with code unless the stage has raised that limit to n or more.
-func (c *call) checkRaisedLimit(code string, t *state.Table, n int) {
-	if n > c.stage.Decl.FindRaisedLimit(c.level, code, t) {
-		abortCall(code)
-	}
-}
-
 // addEffect returns a new effect, to be completed in place. The caller must count it.
 func (c *call) addEffect(key string, payload state.Visitable) *effect {
 	*c.effects = append(*c.effects, effect{})

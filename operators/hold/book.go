@@ -22,13 +22,20 @@ type Book struct {
 	indexing operators.Table[IndexProgress] `name:"index_progress" rows:"1"`
 }
 
-// maxEffects allows for a claim of the most lines and places, each of which may be reported.
+// No limit: it allows for a claim of the most lines and places, each of which may be reported.
 const maxEffects = 8 * event.MaxLines
 
-// declareMore makes room for the claim of an order that has all its lines of one SKU, or one line at very many places.
-func (b *Book) declareMore(d *operators.Declaration) {
-	operators.RaiseEffects(d, feature.LargeShipments, maxEffects)
-	operators.RaiseRowBytes(d, feature.LargeShipments, b.claims.many.Spec)
+// FindRaisedLimit makes room for the claim of an order that has all its lines of one SKU, or one line at very many places.
+// The core asks the operator, which may ask its book.
+func (b *Book) FindRaisedLimit(level uint8, code string, t *state.Table) int {
+	switch {
+	case level < feature.LargeShipments:
+	case code == operators.CodeTooManyEmits:
+		return maxEffects
+	case code == operators.CodeRowTooLarge && t == b.claims.many.Spec:
+		return state.MaxOutboxBytes
+	}
+	return 0
 }
 
 // Place is one place of a resource.

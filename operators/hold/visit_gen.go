@@ -19,7 +19,6 @@ func (o *Book) Declare(d *operators.Declaration) {
 	o.queue = operators.Keeps[Pointer](d, "claim_queue", operators.MaxRows(MaxClaims))
 	o.decided = operators.Keeps[Pointer](d, "decided_claims", operators.MaxRows(MaxClaims))
 	o.indexing = operators.Keeps[IndexProgress](d, "index_progress", operators.MaxRows(1))
-	o.declareMore(d)
 }
 
 // Declare implements [operators.Operator].

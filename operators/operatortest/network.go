@@ -213,8 +213,14 @@ func (c *networkCall) ScanRows(t *state.Table, prefix, from string, fn func(stri
 
 func (c *networkCall) SetRow(t *state.Table, row string, value state.Visitable) {
 	c.cell.Set(t, row, value, 0)
-	if t.MaxRows > 0 && c.cell.Count(t) > max(t.MaxRows, c.stage.Decl.FindRaisedLimit(core.Level, operators.CodeTooManyRows, t)) {
-		panic(fmt.Sprintf("table %s: more than %d rows", t, t.MaxRows))
+	most := t.MaxRows
+	if raiser, raises := c.stage.Operator.(interface {
+		FindRaisedLimit(level uint8, code string, t *state.Table) int
+	}); raises {
+		most = max(most, raiser.FindRaisedLimit(core.Level, operators.CodeTooManyRows, t))
+	}
+	if t.MaxRows > 0 && c.cell.Count(t) > most {
+		panic(fmt.Sprintf("table %s: more than %d rows", t, most))
 	}
 }
 

@@ -166,7 +166,7 @@ type Allocation struct {
 	lister       lister
 }
 
-// No limit: no accepted order has more SKUs and capacities in one attempt.
+// No limit: [maxSearchResources] replaces it from feature.LargeShipments on, and no accepted order has more.
 const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.

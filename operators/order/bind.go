@@ -7,9 +7,8 @@ import (
 
 // This file hands each part the ports and the other parts that it needs.
 
-// declareMore raises limits, and binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
-func (o *Allocation) declareMore(d *operators.Declaration) {
-	raiseLimits(d, o)
+// declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
+func (o *Allocation) declareMore(*operators.Declaration) {
 	isDecided := func(r operators.Reader) bool {
 		head := o.heads.Stored(r, rowHead)
 		return head != nil && head.Expand().State == Decided

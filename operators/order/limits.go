@@ -1,10 +1,13 @@
 package order
 
 import (
+	"slices"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/state"
 )
 
 // An event about a whole order is applied in one call, so that it counts whole or not at all. Each line may then cost
@@ -12,9 +15,15 @@ import (
 // default, so the stage raises its limits to what its largest orders need.
 
 const (
-	// Limit (orders): Effects of one event about an order, such as one message for each line and place of a voided shipment.
+	// maxEffects stays far below the calls at which the core halts a group, since each message causes a few more.
+	//
+	// Limit (orders): Effects of one event about an order, which is 16 for each line of the largest. A void has one for each line and place.
 	// Beyond (refusal): The event is refused with `too_many_emits`.
-	maxEffects = 1 << 20
+	maxEffects = 1 << 17
+
+	// Limit (orders): A stored row that lists the places of an order's line, or what an order holds of one SKU.
+	// Beyond (refusal): The message fails with `row_too_large`.
+	maxWideRowBytes = state.MaxOutboxBytes
 
 	// Limit (orders): Lines that an order keeps, counting substitutes and those that edits have removed.
 	// Beyond (refusal): The edit or shipment is refused with `too_many_lines`.
@@ -24,15 +33,25 @@ const (
 	maxSearchResources = maxKeptLines + 4*sourcing.MaxParcelDays*sourcing.MaxSuppliers
 )
 
-func raiseLimits(d *operators.Declaration, o *Allocation) {
-	const since = feature.LargeShipments
-	operators.RaiseEffects(d, since, maxEffects)
-	operators.RaiseRows(d, since, o.lineRows.Spec, maxKeptLines)
-	operators.RaiseRows(d, since, o.demandRows.Spec, maxKeptLines)
-	operators.RaiseRows(d, since, o.resourceRows.Spec, maxSearchResources)
-	// These rows list the places of a line or the lines of a place, or a fixed number of entries with names of any length.
-	operators.RaiseRowBytes(d, since, o.lineRows.Spec, o.demandRows.Spec, o.resourceRows.Spec, o.plans.Spec, o.searches.Spec, o.parked.Spec,
-		o.decisions.Spec, o.explanations.Spec, o.deliveries.Spec, o.history.Spec, o.shippers.Spec)
+// FindRaisedLimit tells the core which limits of a call the largest orders need raised.
+func (o *Allocation) FindRaisedLimit(level uint8, code string, t *state.Table) int {
+	switch {
+	case level < feature.LargeShipments:
+	case code == operators.CodeTooManyEmits:
+		return maxEffects
+	case code == operators.CodeRowTooLarge:
+		// These rows list the places of a line or the lines of a place, or a fixed number of entries with names of any length.
+		wide := []*state.Table{o.lineRows.Spec, o.demandRows.Spec, o.resourceRows.Spec, o.plans.Spec, o.searches.Spec, o.parked.Spec,
+			o.decisions.Spec, o.explanations.Spec, o.deliveries.Spec, o.history.Spec, o.shippers.Spec}
+		if slices.Contains(wide, t) {
+			return maxWideRowBytes
+		}
+	case t == o.lineRows.Spec || t == o.demandRows.Spec:
+		return maxKeptLines
+	case t == o.resourceRows.Spec:
+		return maxSearchResources
+	}
+	return 0
 }
 
 // checkKeptLines refuses an event that would leave the order with so many lines.

@@ -95,16 +95,16 @@ func (run *quoteRun) resumeQuote(o *Allocation, q *QuoteQuestion) error {
 	order.rows.resumeQuote(q.State)
 	var faults []error
 	for _, reply := range q.Stock {
-		faults = append(faults, o.takeInQuote(run, kindStock, reply))
+		faults = append(faults, run.takeReply(o, kindStock, reply))
 	}
 	for _, reply := range q.Capacities {
-		faults = append(faults, o.takeInQuote(run, kindCapacity, reply))
+		faults = append(faults, run.takeReply(o, kindCapacity, reply))
 	}
 	return errors.Join(faults...)
 }
 
-// takeInQuote hands the order the answer of a resource of some kind.
-func (o *Allocation) takeInQuote(run *quoteRun, kind string, reply event.AvailabilityAnswered) error {
+// takeReply hands the order the answer of a resource of some kind.
+func (run *quoteRun) takeReply(o *Allocation, kind string, reply event.AvailabilityAnswered) error {
 	reply.Places = slices.Clone(reply.Places)
 	for i := range reply.Places {
 		reply.Places[i].Undecided = 0 // a quote can't wait for what other orders will release
@@ -126,7 +126,7 @@ func (o *Allocation) replyInQuote(run *quoteRun, sent operators.Emitted, q *Quot
 			*missing = append(*missing, *e)
 			return nil
 		}
-		return o.takeInQuote(run, kind, known[at])
+		return run.takeReply(o, kind, known[at])
 	case *event.HoldRequested:
 		return o.takeAnswer(run, answer{kind + e.Resource, &event.HoldAnswered{Attempt: e.Attempt, Round: e.Round, Granted: true}})
 	case *event.HandoverRequested:

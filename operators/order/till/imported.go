@@ -49,7 +49,7 @@ func (o *Sales) importSale(c operators.Context, imported *event.SaleImported) er
 	}
 	// Its content is kept for returns, past ones too. A till that begins at 1 each day must leave room for live sales.
 	isRecent := c.EventTime() > c.LogTime()-ReceiptLifetime
-	if !isRecent && o.contents.Count(c) > maxContentRows/2 {
+	if !isRecent && o.contents.Count(c) > maxPastRows {
 		operators.CountForgotten(c, "past_receipts", 1)
 		return nil
 	}

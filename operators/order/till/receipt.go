@@ -106,11 +106,14 @@ const (
 	maxContentDays = 365 // as long as a case is kept
 
 	// maxContentRows allows for a number that is reused after each [ReceiptLifetime].
-	//
-	// Limit (orders, times 64): Lines of all the sales with one receipt number that are kept for returns.
-	// Beyond (forgets past_receipts): The sale is refused with `too_many_rows`. From half as many on, the lines of imported past sales are
-	// not kept.
+	// No limit: [maxRaisedRows] replaces it from feature.LargeShipments on.
 	maxContentRows = 13 * event.MaxLines / contentLines
+	// Limit (orders, times 64): Lines of all the sales with one receipt number that are kept for returns. In a sale with bundles each counts twice.
+	// Beyond (refusal): The sale is refused with `too_many_rows`.
+	maxRaisedRows = 2 * maxContentRows
+	// Limit (orders, times 64): Lines that a receipt number may keep already, if those of an imported past sale are to be kept too.
+	// Beyond (forgets past_receipts): The sale counts, but a return cannot find its lines.
+	maxPastRows = maxContentRows / 2
 )
 
 // storeSale keeps a receipt, and its content until the longest return period of its lines ends. Bundles

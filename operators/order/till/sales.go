@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
 )
 
 // Sales books sales, and holds returns against them (receipt_return.go). Its key is a [ReceiptKey].
@@ -51,12 +52,19 @@ type Sales struct {
 	receiptTimer operators.Timer                 `name:"receipt" call:"expireReceipt"`              // of a receipt that was stored with its content
 }
 
-// maxEffects allows for a sale or return of the most lines, each of which tells its SKU and its buyer.
+// No limit: it allows for a sale or return of the most lines, each of which tells its SKU and its buyer.
 const maxEffects = 8 * event.MaxLines
 
-func (o *Sales) declareMore(d *operators.Declaration) {
-	operators.RaiseEffects(d, feature.LargeShipments, maxEffects)
-	operators.RaiseRows(d, feature.LargeShipments, o.contents.Spec, 2*maxContentRows) // the rows of bundles hold half as many lines
+// FindRaisedLimit tells the core which limits of a call the largest receipts need raised.
+func (o *Sales) FindRaisedLimit(level uint8, code string, t *state.Table) int {
+	switch {
+	case level < feature.LargeShipments:
+	case code == operators.CodeTooManyEmits:
+		return maxEffects
+	case code == operators.CodeTooManyRows && t == o.contents.Spec:
+		return maxRaisedRows
+	}
+	return 0
 }
 
 // salesScratch is the memory that all calls of [Sales] reuse.

@@ -48,7 +48,6 @@ func (o *Sales) Declare(d *operators.Declaration) {
 	o.returns = operators.Keeps[trade.Document](d, "returns", operators.Lifetime(trade.DocumentLifetime))
 	o.expiryTimer = operators.OnTimer(d, "expiry", operators.LogClock, o.deleteContents)
 	o.receiptTimer = operators.OnTimer(d, "receipt", operators.LogClock, o.expireReceipt)
-	o.declareMore(d)
 }
 
 func (x *SaleItem) Visit(v state.Visitor) {
