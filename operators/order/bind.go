@@ -13,7 +13,7 @@ func (o *Allocation) declareMore(*operators.Declaration) {
 		head := o.heads.Stored(r, rowHead)
 		return head != nil && head.Expand().State == Decided
 	}
-	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}

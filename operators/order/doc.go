@@ -44,7 +44,8 @@
 //
 // At most one attempt runs at a time, and no other event changes the lines while it does. An event
 // that arrives then, or before its order, is parked until the decision (resume.go). Otherwise a
-// cancellation could miss the units that the attempt is about to reserve.
+// cancellation could miss the units that the attempt is about to reserve. Later events wait behind the parked
+// ones, even if the order's messages to itself are delayed (intake/step.go).
 //
 // Every attempt ends: after [MaxRounds] rounds, or at the policy's timeout, the order takes what it
 // was granted. Every other claim is released, because a resource never ends an undecided hold itself.

@@ -58,11 +58,9 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 	}
 	// A timer has just decided the order, and its parked events follow in the next entry. What undoes or repeats one must not pass it.
 	// Once they may take several steps, no event does.
-	keepsTurn := (p.Renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent ||
-		order.level >= feature.SteppedScans && o.parked.HasRows(c)
-	if keepsTurn && o.parking.CountParked(c) > 0 {
-		o.parking.ResumeParked(c)
-		return o.parking.ParkEvent(c, p, true)
+	undoes := (p.Renewed || p.Kind == kindVoided || p.Kind == kindReturned) && order.level >= feature.ShipmentsAsSent
+	if o.parking.HasQueue(c) || undoes && o.parking.CountParked(c) > 0 {
+		return o.parking.JoinQueue(c, p)
 	}
 	return order.applyEvent(p)
 }

@@ -151,6 +151,33 @@ func TestParkedEventsInSteps(t *testing.T) {
 	}
 }
 
+// A new version waits behind the parked events too, whether the cancellation that it undoes is among them or not.
+func TestReopeningWaitsBehindParkedEvents(t *testing.T) {
+	const lines = 130 // a step takes one event
+	one := []event.Line{{Line: 1, SKU: "S0000", Quantity: 1}}
+	ship, cancel := worthStep{"order.shipped", &event.OrderShipped{Order: "O1", Document: "S", Location: "p0", Lines: one}},
+		worthStep{"order.cancelled", &event.OrderCancelled{Order: "O1", Document: "K"}}
+	for _, parked := range [][]worthStep{{ship, cancel}, {cancel, ship}} {
+		g, o := grownOrder{t, bigShop(t, lines, 1)}, bigOrder("O1", lines)
+		for _, step := range parked {
+			g.tell(step.kind, step.event)
+		}
+		g.tell("order.placed", o)
+		if waiting := g.read().Parked; waiting != 1 {
+			t.Fatalf("%d events wait after the first step; want 1", waiting)
+		}
+		o.Reopen = true
+		tell(t, g.rig, "order.placed", o)
+		if _, err := g.rig.Step(state.Second); err != nil {
+			t.Fatal(err)
+		}
+		if a := g.read(); a.Parked != 0 || a.Reserved != 2*lines-1 || a.Lines[0].Shipped != 1 {
+			t.Errorf("%s first: %d units are reserved, %d shipped, and %d events parked; want all but the one that has shipped",
+				parked[0].kind, a.Reserved, a.Lines[0].Shipped, a.Parked)
+		}
+	}
+}
+
 // Edits leave the lines that they remove, so an order may keep more lines than one event has, but not any number.
 func TestEditsOfAllLines(t *testing.T) {
 	tier.Require(t, tier.CI)

@@ -177,10 +177,13 @@ func (o *Order) placeAgain(e *event.OrderPlaced) error {
 	panic("order: a repeat has no case")
 }
 
-// applyVersion applies an edit, at once or when the order is decided.
+// applyVersion applies an edit, at once or when it has its turn. A caller that waits for a reopening can't wait for that.
 func (o *Order) applyVersion(p *Parked) error {
 	if o.head.State != Decided {
 		return o.parking.ParkEvent(o.c, p, true)
+	}
+	if o.c.Request() == "" && o.parking.HasQueue(o.c) {
+		return o.parking.JoinQueue(o.c, p)
 	}
 	o.head.Request = o.c.Request()
 	if err := o.applyEvent(p); err != nil {

@@ -92,3 +92,50 @@ func TestVoidWaitsBehindParkedShipment(t *testing.T) {
 	}
 	n.decision(t, "O1", 2) // the void's
 }
+
+// The message that applies a parked shipment is still on its lane. Another parcel of its number does not correct it, and a
+// return does not pass it.
+func TestEventsWaitForResumedOnItsLane(t *testing.T) {
+	n := newNetwork(retailPlan(t), 1)
+	listA := func(units int64) []event.Line { return []event.Line{{Line: 1, SKU: "A", Quantity: units}} }
+	n.Deliver("stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Pool: "store", Quantity: 5})
+	n.Deliver("order.placed", newOrder("O1", listA(3)...))
+	n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: "S", Lines: listA(1)})
+	for n.findDecision("O1") == nil {
+		n.Step()
+	}
+	n.Blocked = ordering.StageAllocation + "/O1"
+	n.Settle()
+	if !n.Waits("event.resumed") {
+		t.Fatal("no message is on its way to apply the shipment")
+	}
+	n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: "S", Lines: listA(2)})
+	n.Deliver("return.received", &event.ReturnReceived{Order: "O1", Document: "R", Location: "shop", Lines: listA(3)})
+	n.Blocked = ""
+	n.Settle()
+	n.verify(t, 1)
+	if l := n.line(t, "O1", 1); l.Shipped != 3 || l.Returned != 3 || len(n.Dead) > 0 {
+		t.Errorf("line %+v, dead letters %v; want three units shipped and returned", l, n.Dead)
+	}
+}
+
+// A rejection among the parked events starts an attempt, which may end between the messages of the later ones.
+func TestParkedEventsKeepTheirOrderOnLanes(t *testing.T) {
+	plan := retailPlan(t)
+	for seed := range uint64(200) {
+		n := newNetwork(plan, seed)
+		listA := func(units int64) []event.Line { return []event.Line{{Line: 1, SKU: "A", Quantity: units}} }
+		n.Deliver("stock.counted", &event.StockCounted{SKU: "A", Location: "shop", Pool: "store", Quantity: 100})
+		n.Deliver("order.placed", newOrder("O1", listA(20)...))
+		n.Deliver("order.rejected", &event.OrderRejected{Order: "O1", Location: "shop", Lines: listA(1)})
+		for i := range 10 { // each return needs the shipment before it
+			n.Deliver("order.shipped", &event.OrderShipped{Order: "O1", Document: fmt.Sprint("S", i), Lines: listA(1)})
+			n.Deliver("return.received", &event.ReturnReceived{Order: "O1", Document: fmt.Sprint("R", i), Location: "shop", Lines: listA(1)})
+		}
+		n.Settle()
+		n.verify(t, seed)
+		if l := n.line(t, "O1", 1); l.Shipped != 10 || l.Returned != 10 || len(n.Dead) > 0 {
+			t.Fatalf("seed %d: line %+v, dead letters %v; want ten units shipped and returned", seed, l, n.Dead)
+		}
+	}
+}

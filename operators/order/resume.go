@@ -12,18 +12,22 @@ import (
 // Resumed ("event.resumed") is an order's message to itself: apply a parked event, or continue
 // deferred work.
 type Resumed struct {
-	Row string `v:"row"` // a parked event, or one of the two below
+	Row string `v:"row"` // a parked event, or one of those below
 }
 
 // Deferred work.
 const (
 	resumeRest  = ""      // request backorders and resume parked events
 	resumeBegin = "begin" // the next attempt
+	resumeEnd   = "end"   // follows the parked events of a step; see intake.Step
 )
 
 // dispatchParked sends each parked event to a call of its own, so that an invalid one fails alone, and
 // once.
 func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
+	if o.parking.IsStepping(c) { // its end resumes the others
+		return nil
+	}
 	var events []string
 	hasNotice := false
 	o.parking.ScanWaiting(c, func(event string, p *Parked) {
@@ -32,18 +36,22 @@ func (o *Allocation) dispatchParked(c operators.Context, _ string) error {
 	if !hasNotice { // an import parks nothing else
 		operators.EndImport(c)
 	}
-	if head := o.heads.Stored(c, rowHead); head != nil && c.Level() >= feature.SteppedScans {
+	head := o.heads.Stored(c, rowHead)
+	isStepped := head != nil && len(events) > 0 && c.Level() >= feature.SteppedScans
+	if isStepped {
 		const perEvent = 3 // what an event costs beside its lines
+		next := c.LogTime()
 		if most := max(1, maxResumedLines/int(head.Lines+perEvent)); len(events) > most {
-			events = events[:most]
-			if o.parking.IsDecided(c) { // otherwise its decision resumes them
-				o.parking.ResumeLater(c)
-			}
+			events, next = events[:most], operators.NextStep(c)
 		}
+		o.parking.BeginStep(c, next)
 	}
 	for _, event := range events {
 		o.parking.MarkTold(c, event)
 		o.Resume.Emit(c, c.Key(), &Resumed{Row: event})
+	}
+	if isStepped {
+		o.Resume.Emit(c, c.Key(), &Resumed{Row: resumeEnd})
 	}
 	return nil
 }
@@ -69,6 +77,9 @@ func (o *Allocation) resumeWork(c operators.Context, e *Resumed) error {
 			order.save()
 		}
 		return nil
+	case resumeEnd:
+		o.parking.EndStep(c)
+		return nil
 	}
 	return o.applyParked(c, e.Row)
 }
@@ -79,10 +90,8 @@ func (o *Allocation) applyParked(c operators.Context, event string) error {
 		return refuseExpired(c, event)
 	}
 	order, known := o.openOrder(c)
-	if !known || order.head.State != Decided {
-		again, _ := o.parked.Get(c, rows[0])
-		again.Told = false
-		o.parked.Set(c, rows[0], again) // until the running attempt is decided
+	if !known || order.head.State != Decided || o.parking.IsInterrupted(c) {
+		o.parking.PutBack(c, rows[0]) // until the running attempt is decided
 		return nil
 	}
 	o.parking.DeleteParked(c, event, rows)

@@ -190,8 +190,13 @@ func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	if now := vl.c.EventTime(); now < at || now == at && !reopen {
 		return false, false
 	}
-	if vl.head.State == Decided {
-		return isCancelled(vl.rows.listLines(nil)), false
+	if vl.head.State != Decided {
+		return false, vl.parking.HasCancellation(vl.c)
 	}
-	return false, vl.parking.HasCancellation(vl.c)
+	cancelled = isCancelled(vl.rows.listLines(nil))
+	if !vl.parking.HasQueue(vl.c) {
+		return cancelled, false
+	}
+	isReopening := vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= at // it may still be among the parked events
+	return cancelled && !isReopening, vl.parking.HasCancellation(vl.c)
 }

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
@@ -161,6 +162,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.history = operators.Keeps[event.OrderChanged](d, "history", operators.Lifetime(Lifetime))
 	o.furtherIDs = operators.Keeps[FurtherID](d, "further_ids", operators.Lifetime(ExplanationLifetime))
 	o.parcelEntries = operators.Keeps[HistoryEntry](d, "parcel_entries", operators.Lifetime(Lifetime))
+	o.parkedSteps = operators.Keeps[intake.Step](d, "parked_step", operators.MaxRows(1), operators.Lifetime(ParkedLifetime))
 	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueAttempt)

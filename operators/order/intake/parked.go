@@ -43,6 +43,7 @@ type Parking struct {
 	// IsDecided reports whether the order is known, and no attempt runs.
 	IsDecided   func(operators.Reader) bool
 	Rows        operators.Table[Parked]
+	Steps       operators.Table[Step]
 	Timer       operators.Timer // has the order apply them
 	OrphanTimer operators.Timer // id: an event whose order has not come
 }
@@ -205,7 +206,7 @@ func (pk *Parking) CountParked(r operators.Reader) (events int64) {
 // ScanWaiting visits the first row of each event that waits to be applied, in their order. The others were refused.
 func (pk *Parking) ScanWaiting(r operators.Reader, fn func(event string, first *Parked)) {
 	pk.scanEvents(r, func(row string, p *Parked) bool {
-		if event, first := strings.CutSuffix(row, firstChunk); first && !p.Told && r.LogTime() < p.Since+OrphanTimeout {
+		if event, first := strings.CutSuffix(row, firstChunk); first && !pk.hasFailed(r, p) && r.LogTime() < p.Since+OrphanTimeout {
 			fn(event, p)
 		}
 		return true
@@ -244,7 +245,7 @@ func (pk *Parking) DeleteParked(c operators.Context, event string, rows []string
 // DropCorrected deletes a parked event that failed and has p's document number, and reports whether
 // there was one.
 func (pk *Parking) DropCorrected(c operators.Context, p *Parked) bool {
-	if !pk.IsDecided(c) {
+	if !pk.IsDecided(c) || pk.IsStepping(c) {
 		return false
 	}
 	faulty := ""
@@ -285,7 +286,7 @@ func (pk *Parking) LoadParked(c operators.Context, prefix string) (*Parked, []st
 // HasCancellation reports whether a cancellation waits to be applied.
 func (pk *Parking) HasCancellation(r operators.Reader) (found bool) {
 	pk.scanEvents(r, func(_ string, p *Parked) bool {
-		found = (p.Kind == KindCancelled || p.Kind == KindGivenUp) && !p.Told
+		found = (p.Kind == KindCancelled || p.Kind == KindGivenUp) && !pk.hasFailed(r, p)
 		return !found
 	})
 	return found
@@ -299,12 +300,9 @@ func (pk *Parking) ResumeParked(c operators.Context) {
 	}
 }
 
-// ResumeLater is ResumeParked for the rest of the events, after other orders have had their turn.
-func (pk *Parking) ResumeLater(c operators.Context) { pk.Timer.Set(c, timerID, operators.NextStep(c)) }
-
 // isCorrection reports whether p has the number of a parked event that was tried and failed.
 func (pk *Parking) isCorrection(c operators.Context, p *Parked) (found bool) {
-	if !pk.IsDecided(c) || p.Document == "" {
+	if !pk.IsDecided(c) || p.Document == "" || pk.IsStepping(c) {
 		return false
 	}
 	pk.scanEvents(c, func(_ string, x *Parked) bool {

@@ -121,3 +121,16 @@ func (x *Parked) Visit(v state.Visitor) {
 		}
 	}
 }
+
+func (x *Step) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(2).Int(int64(x.Next)).Bool(x.Interrupted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).Int((*int64)(&x.Next)).Bool(&x.Interrupted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(10)
+	} else {
+		v.Time("next", &x.Next)
+		v.Bool("interrupted", &x.Interrupted)
+	}
+}
