@@ -41,6 +41,9 @@ func (sg *saga) beginAttempt() {
 	sg.head.Attempt++
 	sg.head.Round, sg.head.Refused, sg.head.Pending = 0, 0, 0
 	sg.head.State, sg.head.Started = Asking, sg.c.LogTime()
+	if sg.head.Attempt == maxInferredAttempts+1 && sg.level >= feature.SteppedScans {
+		sg.head.editExtras().ListsShipments = true
+	}
 	to := sg.head.Destination
 	if sg.head.Extras != nil {
 		sg.leaveStore()

@@ -3,6 +3,7 @@ package order
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"slices"
 
 	"anabranch.dev/internal/feature"
@@ -86,19 +87,19 @@ type decisionLog struct {
 
 // listDecisions returns the decisions that are kept, oldest first.
 func (dl *decisionLog) listDecisions(r operators.Reader, head *Head) []*Decision {
-	return dl.listDecisionsFrom(r, head, 1)
+	return dl.listDecisionsUpTo(r, head, math.MaxInt64)
 }
 
-// listDecisionsFrom is listDecisions without those before an attempt.
-func (dl *decisionLog) listDecisionsFrom(r operators.Reader, head *Head, first int64) (list []*Decision) {
-	dl.legacyDecisions.ScanFrom(r, "", decisionRow(first), func(_ string, d *Decision) bool {
-		list = append(list, d)
-		return true
-	})
-	dl.decisions.ScanFrom(r, "", decisionRow(first), func(_ string, e *Explanation) bool {
-		list = append(list, explanation.Unpack(e.Facts, head.subject()))
-		return true
-	})
+// listDecisionsUpTo is listDecisions without those after an attempt.
+func (dl *decisionLog) listDecisionsUpTo(r operators.Reader, head *Head, last int64) (list []*Decision) {
+	keep := func(_ string, d *Decision) bool {
+		if d.Attempt <= last {
+			list = append(list, d)
+		}
+		return d.Attempt < last
+	}
+	dl.legacyDecisions.Scan(r, "", keep)
+	dl.decisions.Scan(r, "", func(row string, e *Explanation) bool { return keep(row, explanation.Unpack(e.Facts, head.subject())) })
 	slices.SortStableFunc(list, func(a, b *Decision) int { return cmp.Compare(a.Attempt, b.Attempt) })
 	return list
 }

@@ -100,6 +100,17 @@ func TestWorkDoesNotGrowWithPastEvents(t *testing.T) {
 		func(g grownOrder, i int) { g.place(plenty - 1); g.place(plenty) },
 		func(g grownOrder) { g.cancel("K"); g.ship("S", "p0", 1); g.void("S", "p0", 1) },
 		func(int) int { return 0 },
+	}, {
+		"attempts since a shipment",
+		func(g grownOrder, i int) {
+			if i == 0 {
+				g.ship("S", "p0", 1)
+			}
+			g.place(plenty - 1)
+			g.place(plenty)
+		},
+		func(g grownOrder) { g.void("S", "p0", 1) },
+		func(int) int { return 0 },
 	}} {
 		t.Run(tt.name, func(t *testing.T) {
 			var rows [2]int
@@ -250,5 +261,38 @@ func TestVoidFindsHistoryOfBothLevels(t *testing.T) {
 	}
 	if got := g.read().Lines[0].Shipped; got != 99 {
 		t.Errorf("%d units are shipped; want 99", got)
+	}
+}
+
+// The first attempt has reserved at two places, and very many have followed. A void puts the goods back where they were.
+func TestVoidAfterManyAttempts(t *testing.T) {
+	const edits = 70
+	for _, level := range []uint64{feature.SteppedScans - 1, feature.SteppedScans} {
+		rig, err := operatortest.NewRigAt(level, 1, retailPlan(t), start)
+		if err != nil {
+			t.Fatal(err)
+		}
+		g := grownOrder{t, rig}
+		g.tell("stock.counted", &event.StockCounted{SKU: "S0000", Location: "p0", Quantity: 1_000})
+		g.tell("stock.counted", &event.StockCounted{SKU: "S0001", Location: "p1", Quantity: 1_000})
+		for i := range int64(edits + 1) {
+			o := bigOrder("O1", 2)
+			o.Lines[0].Quantity, o.Edit = 1+i, i > 0
+			g.tell("order.placed", o)
+		}
+		g.tell("order.shipped", &event.OrderShipped{Order: "O1", Document: "S"})
+		if err := rig.Raise(feature.SteppedScans); err != nil {
+			t.Fatal(err)
+		}
+		g.tell("shipment.voided", &event.ShipmentVoided{Order: "O1", Document: "S"})
+		history, got := g.read().History, ""
+		for _, l := range history[len(history)-1].Lines {
+			for _, p := range l.Parts {
+				got += fmt.Sprintf("%d at %s. ", p.Quantity, p.Location)
+			}
+		}
+		if want := "71 at p0. 2 at p1. "; got != want {
+			t.Errorf("shipped at level %d: the void puts back %q; want %q", level, got, want)
+		}
 	}
 }

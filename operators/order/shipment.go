@@ -15,7 +15,7 @@ import (
 )
 
 // A shipment says what has happened, so it is booked whatever was reserved. One that departs from the
-// decisions enters the order's history, and so does every later one.
+// decisions enters the order's history, and so does every later one, and any after very many attempts.
 
 // shipping books the goods that have left, in a parcel or with their customer.
 type shipping struct {
@@ -89,7 +89,7 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 		sh.reporter.countShipment(p.Time, s.sent.listChanged(), changed, 1)
 	}
 	s.sum.emit()
-	if s.unreserved != nil || sh.head.extras().Changes > 0 {
+	if x := sh.head.extras(); s.unreserved != nil || x.Changes > 0 || x.ListsShipments {
 		if err := sh.recordShipment(&s); err != nil {
 			return err
 		}

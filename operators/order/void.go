@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/intake"
@@ -189,8 +188,8 @@ func (vd *voider) findShipment(document string) (shipped, substituted []event.Ch
 	return shipped, substituted
 }
 
-// Limit (orders): Attempts of an order in whose decisions a void finds where its shipment left from.
-// Beyond (refusal): A void without a `location` is refused with `missing_field`.
+// maxInferredAttempts bounds the decisions that a void reads.
+// No limit: the shipments of an order with more attempts enter its history, where a void finds them.
 const maxInferredAttempts = 64
 
 // inferShipment works out a shipment that followed the decisions. No row lists its goods, since every order
@@ -208,14 +207,11 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 	if err != nil {
 		return nil, err
 	}
-	first := int64(1)
-	if vd.level >= feature.SteppedScans {
-		first = max(1, vd.head.Attempt-maxInferredAttempts+1)
+	last := vd.head.Attempt
+	if vd.head.extras().ListsShipments { // this one has left before it did
+		last = maxInferredAttempts
 	}
-	if first > 1 && p.Location == "" {
-		return nil, operators.Rejectf(event.CodeMissing, "location: the order has had more than %d attempts, so name where the shipment left from", maxInferredAttempts)
-	}
-	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisionsFrom(vd.c, &vd.head, first)
+	allocated, decisions := map[int64][]event.Part{}, vd.decisionLog.listDecisionsUpTo(vd.c, &vd.head, last)
 	for _, d := range slices.Backward(decisions) {
 		for _, l := range vd.decisionLog.explainDecision(vd.c, d, &vd.head).Lines {
 			for _, part := range l.Parts {
@@ -233,7 +229,7 @@ func (vd *voider) inferShipment(p *Parked) (shipped []event.ChangedLine, err err
 		case partsSum(c.Parts) == c.Quantity:
 		case len(c.Parts) == 1 || len(c.Parts) > 1 && p.Location != "":
 			c.Parts = []event.Part{{Location: c.Parts[0].Location, Pool: c.Parts[0].Pool, Quantity: c.Quantity}}
-		case p.Location != "" && int64(len(decisions)) == vd.head.Attempt:
+		case p.Location != "" && int64(len(decisions)) == last:
 			return nil, operators.Rejectf(CodeShipmentUnknown, "line %d was not shipped from %s", l.Line, p.Location)
 		case p.Location != "": // its decision is no longer kept
 			c.Parts = []event.Part{{Location: p.Location, Quantity: c.Quantity}}
