@@ -197,6 +197,6 @@ func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	if !vl.parking.HasQueue(vl.c) {
 		return cancelled, false
 	}
-	isReopening := vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= at // it may still be among the parked events
+	isReopening := vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= max(at, 1) // it may still be among the parked events
 	return cancelled && !isReopening, vl.parking.HasCancellation(vl.c)
 }
