@@ -137,8 +137,10 @@ type AllocationDecided struct {
 	// How and when each location's goods reach the customer. Only for a pickup, or if delivery services apply; see
 	// docs/reference/features/orders.md#promises.
 	Deliveries []Delivery `v:"deliveries" since:"feature.DeliveryServices" rare:"true"`
-	// True if the attempt is too large for one record, and the next record has further lines or deliveries. Only the first has a cost.
+	// True if the attempt is too large for one record, and the next record has further lines or deliveries.
 	More bool `v:"more" since:"feature.LargeShipments" rare:"true"`
+	// How many records of the attempt come before this one. Only the first has a cost.
+	Page int64 `v:"page" since:"feature.LargeShipments" rare:"true"`
 }
 
 // DecidedLine is the outcome for one line. Quantities of parts sum to what is
@@ -249,8 +251,11 @@ type RequestMade struct {
 }
 
 // Outcome is what became of the order: allocated as a whole, backordered in
-// part, [Partial], or failed.
+// part, [Partial], or failed. An attempt of several records counts once, by its first.
 func (e *AllocationDecided) Outcome() string {
+	if e.Page > 0 {
+		return ""
+	}
 	failed, backordered := 0, 0
 	for i := range e.Lines {
 		switch e.Lines[i].Outcome {

@@ -23,6 +23,8 @@ func TestOutcome(t *testing.T) {
 		{decided(event.Allocated, event.Backordered), "backordered"},
 		{decided(event.Allocated, event.Backordered, event.Failed), "partial"},
 		{decided(event.Failed, event.Failed), "failed"},
+		{&event.AllocationDecided{Page: 1}, ""},
+		{&event.ReservationDecided{Page: 1}, ""},
 		{&event.StockLevel{OnHand: 2, Reserved: 2}, ""},
 		{&event.StockLevel{OnHand: 1, Reserved: 2}, "oversold"},
 	} {

@@ -36,11 +36,14 @@ type ReservationDecided struct {
 	Lines       []DecidedLine `v:"lines"`       // the lines that this attempt is about
 	Because     string        `v:"because"`     // a short explanation for people to read
 
-	More bool `v:"more" since:"feature.LargeShipments" rare:"true"` // true if the attempt is too large for one record, and the next record has further lines
+	More bool  `v:"more" since:"feature.LargeShipments" rare:"true"` // true if the attempt is too large for one record, and the next record has further lines
+	Page int64 `v:"page" since:"feature.LargeShipments" rare:"true"` // how many records of the attempt come before this one
 }
 
 // Outcome is what became of the reservation; see [AllocationDecided.Outcome].
-func (e *ReservationDecided) Outcome() string { return (&AllocationDecided{Lines: e.Lines}).Outcome() }
+func (e *ReservationDecided) Outcome() string {
+	return (&AllocationDecided{Lines: e.Lines, Page: e.Page}).Outcome()
+}
 
 // ReservationReleased ("reservation.released") says that a reservation no longer holds some units.
 type ReservationReleased struct {

@@ -3328,11 +3328,11 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(8).String(x.Order).Int(x.Attempt).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).Struct(e, &x.Origin).
 			Struct(e, &x.Cost).String(x.Because).Int(x.Candidate).Struct(e, &x.Policy))
-		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More) {
+		if e.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More || x.Page != 0) {
 			e.End(e.Fields(1).Structs(e, len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] }))
 		}
-		if e.Level() >= feature.LargeShipments && (x.More) {
-			e.End(e.Fields(1).Bool(x.More))
+		if e.Level() >= feature.LargeShipments && (x.More || x.Page != 0) {
+			e.End(e.Fields(2).Bool(x.More).Int(x.Page))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int(&x.Attempt)
@@ -3345,16 +3345,16 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
 		}
 		if d.Level() >= feature.LargeShipments && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.More)
+			d.Fields(2).Bool(&x.More).Int(&x.Page)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(48+len(x.Order)+len(x.Because)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).AddStruct(true, &x.Origin).
 			AddStruct(true, &x.Cost).AddStruct(true, &x.Policy)
-		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More) {
+		if b.Level() >= feature.DeliveryServices && (len(x.Deliveries) > 0 || x.More || x.Page != 0) {
 			b.Add(5).AddStructs(len(x.Deliveries), func(i int) state.Visitable { return &x.Deliveries[i] })
 		}
-		if b.Level() >= feature.LargeShipments && (x.More) {
-			b.Add(1)
+		if b.Level() >= feature.LargeShipments && (x.More || x.Page != 0) {
+			b.Add(10)
 		}
 	} else {
 		v.String("order", &x.Order)
@@ -3365,11 +3365,12 @@ func (x *AllocationDecided) Visit(v state.Visitor) {
 		v.String("because", &x.Because)
 		v.Int("candidates", &x.Candidate)
 		state.VisitStruct(v, "policy", &x.Policy)
-		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0 || x.More) {
+		if v.Level() >= feature.DeliveryServices && state.VisitsRare(v, len(x.Deliveries) > 0 || x.More || x.Page != 0) {
 			state.VisitStructs(v, "deliveries", &x.Deliveries)
 		}
-		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More) {
+		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More || x.Page != 0) {
 			v.Bool("more", &x.More)
+			v.Int("page", &x.Page)
 		}
 	}
 }
@@ -5527,20 +5528,20 @@ func (x *ReservationDecided) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(6).String(x.Reservation).String(x.Owner).Int(int64(x.Expires)).Int(x.Attempt).
 			Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }).String(x.Because))
-		if e.Level() >= feature.LargeShipments && (x.More) {
-			e.End(e.Fields(1).Bool(x.More))
+		if e.Level() >= feature.LargeShipments && (x.More || x.Page != 0) {
+			e.End(e.Fields(2).Bool(x.More).Int(x.Page))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(4).String(&x.Reservation).String(&x.Owner).Int((*int64)(&x.Expires)).Int(&x.Attempt)
 		state.VisitStructs(v, "lines", &x.Lines)
 		d.Fields(1).String(&x.Because)
 		if d.Level() >= feature.LargeShipments && d.VisitsRare(false) {
-			d.Fields(1).Bool(&x.More)
+			d.Fields(2).Bool(&x.More).Int(&x.Page)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(38+len(x.Reservation)+len(x.Owner)+len(x.Because)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.LargeShipments && (x.More) {
-			b.Add(1)
+		if b.Level() >= feature.LargeShipments && (x.More || x.Page != 0) {
+			b.Add(10)
 		}
 	} else {
 		v.String("reservation", &x.Reservation)
@@ -5549,8 +5550,9 @@ func (x *ReservationDecided) Visit(v state.Visitor) {
 		v.Int("attempt", &x.Attempt)
 		state.VisitStructs(v, "lines", &x.Lines)
 		v.String("because", &x.Because)
-		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More) {
+		if v.Level() >= feature.LargeShipments && state.VisitsRare(v, x.More || x.Page != 0) {
 			v.Bool("more", &x.More)
+			v.Int("page", &x.Page)
 		}
 	}
 }

@@ -264,7 +264,7 @@ func (hv *handover) endHandover(e *event.HandedOver) {
 // publishReservation emits a record of the decision of a reservation, and returns its id.
 func (d *decision) publishReservation(e *event.AllocationDecided) string {
 	return d.Reserved.Emit(d.c, d.c.Key(), &event.ReservationDecided{Reservation: strings.TrimPrefix(d.c.Key(), ReservationPrefix),
-		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: e.Lines, Because: e.Because, More: e.More})
+		Owner: d.extras.Owner, Expires: d.head.PromisedBy, Attempt: d.head.Attempt, Lines: e.Lines, Because: e.Because, More: e.More, Page: e.Page})
 }
 
 func (u *releaseBatch) publishReservationRelease(reason, order string) {

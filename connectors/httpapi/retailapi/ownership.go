@@ -123,6 +123,11 @@ func listRecordOwners(payload state.Visitable) []string {
 	switch v := payload.(type) {
 	case *event.AllocationDecided:
 		owners, decided = append(owners, v.Origin.Location), v.Lines
+		for _, d := range v.Deliveries { // the lines of their places may be in an earlier record
+			if !d.Backordered {
+				owners = append(owners, d.Location)
+			}
+		}
 	case *event.ReservationDecided:
 		decided = v.Lines
 	case *event.AllocationReleased:

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"maps"
 	"slices"
 
 	"anabranch.dev/operators"
@@ -16,6 +17,7 @@ type Output struct {
 	ids        map[string]bool
 	numbers    map[string]uint64 // by topic and key
 	orders     map[string]*orderOutput
+	begun      map[string]*event.AllocationDecided // by order: the records so far of an attempt that has more
 
 	// Records seen, so that a check of nothing is noticed.
 	Decided, Failed, Released int64
@@ -23,11 +25,17 @@ type Output struct {
 
 // NewOutput starts a check at the beginning of the topics.
 func NewOutput() *Output {
-	return &Output{ids: map[string]bool{}, numbers: map[string]uint64{}, orders: map[string]*orderOutput{}}
+	return &Output{ids: map[string]bool{}, numbers: map[string]uint64{}, orders: map[string]*orderOutput{}, begun: map[string]*event.AllocationDecided{}}
 }
 
-// Violations returns the violations so far.
-func (o *Output) Violations() Violations { return o.violations }
+// Violations returns the violations so far. An attempt whose last record has not come is one.
+func (o *Output) Violations() Violations {
+	all := slices.Clip(o.violations)
+	for _, order := range slices.Sorted(maps.Keys(o.begun)) {
+		all.addf(CodeAttempt, order, "attempt %d says more, and nothing follows", o.begun[order].Attempt)
+	}
+	return all
+}
 
 // Orders is how many orders and reservations were decided.
 func (o *Output) Orders() int { return len(o.orders) }
@@ -39,7 +47,6 @@ type orderOutput struct {
 	asked   map[int64]int64 // units per line, as the first attempt names them
 	net     map[int64]int64 // allocated less released, per line
 	parts   map[outputPart]int64
-	begun   *event.AllocationDecided // the records so far of an attempt that has more
 
 	// Of an edited order, by SKU: the most that a version asks for, and allocated less released.
 	mostOfSKU, netOfSKU map[string]int64
@@ -93,7 +100,7 @@ func (o *Output) Add(r *operators.Record) {
 func (o *Output) addChange(r *operators.Record) {
 	switch e := r.Payload.Value.(type) {
 	case *event.ReservationDecided:
-		if whole := o.joinRecords(&event.AllocationDecided{Order: r.Key, Attempt: e.Attempt, Lines: e.Lines, More: e.More}); whole != nil {
+		if whole := o.joinRecords(&event.AllocationDecided{Order: r.Key, Attempt: e.Attempt, Lines: e.Lines, More: e.More, Page: e.Page}); whole != nil {
 			o.checkLines(whole)
 		}
 	case *event.ReservationReleased:
@@ -141,18 +148,22 @@ func (o *Output) trackOrder(name string) *orderOutput {
 
 // joinRecords returns a whole attempt when it is given its last record, and nil before.
 func (o *Output) joinRecords(e *event.AllocationDecided) (whole *event.AllocationDecided) {
-	s := o.trackOrder(e.Order)
-	whole, s.begun = s.begun, nil
+	whole, page := o.begun[e.Order], int64(0)
+	delete(o.begun, e.Order)
 	if whole == nil {
 		whole = new(*e)
 	} else {
-		whole.Lines = slices.Concat(whole.Lines, e.Lines)
+		page = whole.Page + 1
+		whole.Lines, whole.Page = slices.Concat(whole.Lines, e.Lines), page
 	}
-	if whole.Attempt != e.Attempt {
-		o.violations.addf(CodeAttempt, e.Order, "attempt %d before the last record of %d", e.Attempt, whole.Attempt)
+	if whole.Attempt != e.Attempt || e.Page != page {
+		o.violations.addf(CodeAttempt, e.Order, "page %d of attempt %d, want page %d of attempt %d", e.Page, e.Attempt, page, whole.Attempt)
+	}
+	if page > 0 && e.Cost.Total != 0 {
+		o.violations.addf(CodeShape, e.Order, "attempt %d has a cost on page %d", e.Attempt, page)
 	}
 	if e.More {
-		s.begun = whole
+		o.begun[e.Order] = whole
 		return nil
 	}
 	return whole

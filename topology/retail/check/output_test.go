@@ -51,6 +51,11 @@ func TestOutput(t *testing.T) {
 	unreserved := record(2, "reservation.released", &event.ReservationReleased{Attempt: 1, Lines: []event.ReleasedLine{{Line: 1, Parts: []event.Part{{Location: "p", Quantity: 2}}}}})
 	pot, cups := line(1, 1), line(2, 0)
 	pot.Bundle, cups.Bundle, cups.Line = &event.Bundle{Line: 1, Each: 1}, &event.Bundle{Line: 1, Each: 2}, 2
+	page := func(number uint64, e event.AllocationDecided) *operators.Record {
+		e.Order, e.Attempt, e.Lines = "O1", 1, []event.DecidedLine{line(1, 1)}
+		return record(number, "allocation.decided", &e)
+	}
+	firstPage := page(1, event.AllocationDecided{More: true})
 	tests := []struct {
 		name    string
 		records []*operators.Record
@@ -72,6 +77,10 @@ func TestOutput(t *testing.T) {
 		{"more than was voided", []*operators.Record{newDecisionRecord(1, 1, line(2, 2)), voided, newDecisionRecord(3, 2, line(2, 2))}, check.CodeOver},
 		{"a reservation releases too much", []*operators.Record{reserved, unreserved}, check.CodeRelease},
 		{"half a bundle", []*operators.Record{newDecisionRecord(1, 1, pot, cups)}, check.CodeShape},
+		{"two pages", []*operators.Record{firstPage, page(2, event.AllocationDecided{Page: 1})}, ""},
+		{"last page missing", []*operators.Record{firstPage}, check.CodeAttempt},
+		{"page skipped", []*operators.Record{firstPage, page(2, event.AllocationDecided{Page: 2})}, check.CodeAttempt},
+		{"cost on two pages", []*operators.Record{firstPage, page(2, event.AllocationDecided{Page: 1, Cost: event.Cost{Total: 1}})}, check.CodeShape},
 		{"cost", []*operators.Record{wrongCost}, check.CodeShape},
 		{"failed but served", []*operators.Record{failedButServed}, check.CodeShape},
 		{"short without a reason", []*operators.Record{newDecisionRecord(1, 1, silent)}, check.CodeShape},
