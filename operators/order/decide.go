@@ -69,7 +69,7 @@ type outcome struct {
 }
 
 // maxInline is the number of effects above which a decision leaves backorders and parked events to
-// a separate call.
+// a separate call. A call needs that below feature.LargeShipments, and later levels do the same.
 const maxInline = 4_000
 
 // decideAttempt ends the attempt with what this round has been granted. Afterwards each unit that the

@@ -191,7 +191,7 @@ func (ed *editor) reconsiderParts(p *Parked) {
 		var free, picked []ReservedPart
 		var staying []event.Part
 		for _, part := range l.Parts {
-			if len(lines) > maxHeldLines || isTooWide || ed.rows.isPicked(part.Location, part.decidedBy()) {
+			if ed.hasTooManyToHold(len(lines)) || isTooWide || ed.rows.isPicked(part.Location, part.decidedBy()) {
 				picked, staying = append(picked, part), addPart(staying, part.place())
 			} else {
 				free = append(free, part)
@@ -208,7 +208,7 @@ func (ed *editor) reconsiderParts(p *Parked) {
 		}
 	}
 	switch {
-	case len(lines) > maxHeldLines:
+	case ed.hasTooManyToHold(len(lines)):
 		change.Because = "not decided again: more than " + strconv.Itoa(maxHeldLines) + " lines"
 	case isTooWide:
 		change.Because = "not decided again: a line has too many places"

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
@@ -17,12 +18,30 @@ import (
 // could take them, and a refused claim falls back on them.
 
 // maxHeldLines bounds an order whose attempt has held units, since each may cost its decision a second message.
-//
-// Limit (orders): Lines of an order that takes a reservation over, or keeps its units while it is decided again.
-// Beyond (refusal): The order is refused with `too_many_lines`. An edit says that it was not decided again.
+// No limit: from feature.LargeShipments on, a call has room for those of any order.
 const maxHeldLines = 2_000
 
+func (c *call) hasTooManyToHold(lines int) bool {
+	return lines > maxHeldLines && c.level < feature.LargeShipments
+}
+
+// maxHandedBytes keeps a handover far below what one node can send to another. A larger message would block its lane.
+//
+// Limit (orders): What a reservation hands over to one order, as a list of SKU, location and pool for each part.
+// Beyond (refusal): The units are released, the order is decided anew, and its `order.changed` says so.
+const maxHandedBytes = 4 << 20
+
+func weighHanded(parts []event.HandedPart) (bytes int) {
+	for _, p := range parts {
+		bytes += 20 + len(p.SKU) + weighPart(p.Part.Location, p.Part.Pool)
+	}
+	return bytes
+}
+
 // maxHeldBytes bounds the parts of a line that an attempt holds. Its [Demand] has each twice: as held, and as kept.
+//
+// Limit (orders): The places of one line that an order keeps while it is decided again, or those of one SKU that it takes over.
+// Beyond (refusal): An edit says that it was not decided again. A reservation is released, and its order decided anew.
 const maxHeldBytes = sourcing.LineRoom
 
 // weighPart returns about the bytes of a [ReservedPart].

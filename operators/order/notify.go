@@ -162,7 +162,7 @@ func (nt *notifier) notifyCustomer(p *Parked, kind string, changed []event.Line)
 }
 
 // maxInlineNotices is the number of lines above which the customer's facts are sent in a separate call,
-// since the event's own call also messages each SKU.
+// since the event's own call also messages each SKU. As with [maxInline], later levels could do without.
 const maxInlineNotices = 2_000
 
 // kindNotice prefixes the kind of a parked notification.

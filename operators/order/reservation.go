@@ -150,7 +150,7 @@ func (hv *handover) recordEnd(at state.Time) {
 // requestHandover asks a reservation for the units that the next attempt wants. The attempt begins when the
 // answer comes, or the order's timeout.
 func (hv *handover) requestHandover(reservation string) error {
-	if hv.head.Lines > maxHeldLines {
+	if hv.hasTooManyToHold(int(hv.head.Lines)) {
 		return operators.Rejectf(event.CodeLines, "%d lines, at most %d in an order that takes a reservation over", hv.head.Lines, maxHeldLines)
 	}
 	ask := &event.HandoverRequested{Order: hv.c.Key()}
@@ -188,6 +188,10 @@ func (hv *handover) applyHandover(p *Parked) {
 		for _, part := range k.parts {
 			answer.Parts = append(answer.Parts, event.HandedPart{SKU: k.sku, Attempt: k.attempt, Round: k.round, Part: part})
 		}
+	}
+	if hv.level >= feature.LargeShipments && weighHanded(answer.Parts) > maxHandedBytes {
+		u.releaseClaims(reasonCancelled)
+		answer.Parts, answer.Because = nil, "has too many parts"
 	}
 	hv.recordEnd(p.Time)
 	u.publishReservationRelease(reasonTakenOver, p.Document)
@@ -233,13 +237,18 @@ func releaseHanded(c operators.Context, release operators.Out[event.HoldReleased
 // endHandover moves the handed units into a claim that has the next attempt's number, negated, and begins that attempt.
 func (hv *handover) endHandover(e *event.HandedOver) {
 	taken, claim := hv.releaser.newReleaseBatch(), ReservedPart{Attempt: -hv.head.Attempt - 1, Round: 1}
-	moves := map[string]*event.HoldMoved{}
+	moves, open := map[string]*event.HoldMoved{}, map[string][]event.Line{} // by SKU
+	for _, d := range hv.rows.listDemands(nil, "") {
+		if units := d.Quantity - sumReserved(d.Held); units > 0 {
+			open[d.SKU] = append(open[d.SKU], event.Line{Line: d.Line, Quantity: units})
+		}
+	}
 	for _, p := range e.Parts {
-		left := p.Part.Quantity
-		for _, d := range hv.rows.listDemands(nil, p.SKU) {
-			claim.Location, claim.Pool, claim.Quantity = p.Part.Location, p.Part.Pool, takeUnits(&left, d.Quantity-sumReserved(d.Held))
-			if claim.Quantity == 0 {
-				continue
+		for left := p.Part.Quantity; left > 0 && len(open[p.SKU]) > 0; left -= claim.Quantity {
+			d := &open[p.SKU][0]
+			claim.Location, claim.Pool, claim.Quantity = p.Part.Location, p.Part.Pool, takeUnits(&d.Quantity, left)
+			if d.Quantity == 0 {
+				open[p.SKU] = open[p.SKU][1:]
 			}
 			if moves[p.SKU] == nil {
 				moves[p.SKU] = &event.HoldMoved{From: e.Reservation, Order: hv.c.Key(), Attempt: claim.Attempt, Round: claim.Round}

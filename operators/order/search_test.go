@@ -9,6 +9,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/order"
 	"anabranch.dev/operators/order/sourcing"
@@ -159,11 +160,12 @@ func TestOrderOfMostPlaces(t *testing.T) {
 	tell(t, rig, "policy.published", &event.PolicyPublished{Name: policy.NameAllocation, Allocation: &allocation})
 	moved := *edited
 	moved.Destination = &event.Destination{Lat: 50 * state.One, Lon: 100 * state.One}
-	if !slices.ContainsFunc(tell(t, rig, "order.placed", &moved).Records, func(r *operators.Record) bool {
-		e, isChange := r.Payload.Value.(*event.OrderChanged)
-		return isChange && e.Because == "decided again"
-	}) {
-		t.Error("a new address is not decided again")
+	parts := 0
+	for _, line := range decideIn(t, rig, &moved).Lines {
+		parts += len(line.Parts)
+	}
+	if parts != sourcing.MaxSuppliers+1 {
+		t.Errorf("the decision for the new address has %d parts; want all %d", parts, sourcing.MaxSuppliers+1)
 	}
 }
 
@@ -226,8 +228,21 @@ func TestWideReservationIsReleasedToItsOrder(t *testing.T) {
 		}
 	}
 	o.Reservation = "cart"
-	if parts := len(decideIn(t, w.rig, o).Lines[0].Parts); parts < unitsPerVersion || !strings.Contains(w.because, "too many places") {
-		t.Errorf("the order gets %d parts, and its change says %q; want at least %d, and the reason", parts, w.because, unitsPerVersion)
+	d := decideIn(t, w.rig, o)
+	parts := int64(len(d.Lines[0].Parts))
+	if parts < unitsPerVersion || !strings.Contains(d.Because, sourcing.WhyCut) || !strings.Contains(w.because, "too many places") {
+		t.Errorf("the order gets %d parts because %q, and its change says %q; want at least %d, and both reasons", parts, d.Because, w.because, unitsPerVersion)
+	}
+	var reserved int64
+	if err := w.rig.Rows("inventory", "A", func(_ *state.Table, _ string, row state.Visitable) {
+		if shelf, isShelf := row.(*inventory.Shelf); isShelf {
+			reserved += shelf.Reserved
+		}
+	}); err != nil {
+		t.Fatal(err)
+	}
+	if reserved != parts {
+		t.Errorf("%d units are reserved; want only the order's %d", reserved, parts)
 	}
 }
 

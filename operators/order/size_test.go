@@ -242,3 +242,23 @@ func BenchmarkOrder(b *testing.B) {
 		})
 	}
 }
+
+// The work of a handover grows with the lines of an SKU, and not with their square.
+func TestHandoverOfManyLinesOfOneSKU(t *testing.T) {
+	const lines = 2_100
+	rig, o := bigShop(t, 1, 1), bigOrder("O1", lines)
+	for i := range o.Lines {
+		o.Lines[i].SKU = "S0000"
+	}
+	tell(t, rig, "reservation.placed", &event.ReservationPlaced{Reservation: "cart", Owner: "web", Channel: o.Channel, Lines: o.Lines, Expires: rig.Now() + state.Hour})
+	o.Reservation, rig.Peak.Rows = "cart", 0
+	taken := 0
+	for _, r := range tell(t, rig, "order.placed", o).Records {
+		if e, isChange := r.Payload.Value.(*event.OrderChanged); isChange {
+			taken += len(e.Lines)
+		}
+	}
+	if taken != lines || rig.Peak.Rows > 200*lines {
+		t.Errorf("%d lines are taken over with %d rows; want %d, with at most 200 for each", taken, rig.Peak.Rows, lines)
+	}
+}

@@ -27,6 +27,7 @@ type extent struct {
 	places int  // over which the SKUs are dealt. Each has a daily capacity
 	spread int  // places that one line needs
 	parts  int  // of each bundle; 0 for none
+	groups int  // 0 for one
 	long   bool // all names have the greatest length
 }
 
@@ -36,16 +37,16 @@ type largeShop struct {
 	t       *testing.T
 	rig     *operatortest.Rig
 	output  *check.Output
-	decided int64  // units that decisions have reserved, less those that releases have named
-	refusal string // the dead letter that the step is to have
+	decided int64 // units that decisions have reserved, less those that releases have named
 
 	decisionIDs []string
+	takenOver   string // why the last handover gave nothing
 }
 
 var largeBuyer = []event.Identifier{{Type: "loyalty", Value: "00112233445566778899aabbccddeeff"}}
 
 func openLargeShop(t *testing.T, x extent) *largeShop {
-	rig, err := operatortest.NewRig(buildPlan(t), state.Time(1_780_000_000)*state.Second)
+	rig, err := operatortest.NewRigOf(max(1, x.groups), buildPlan(t), state.Time(1_780_000_000)*state.Second)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,6 +171,10 @@ func (s *largeShop) readEffects(effects *operatortest.Effects, err error) {
 			released = e.Lines
 		case *event.ReservationReleased:
 			released = e.Lines
+		case *event.OrderChanged:
+			if e.Change == event.ChangeTakenOver {
+				s.takenOver = e.Because
+			}
 		}
 		for _, l := range decided {
 			s.decided += sumParts(l.Parts)
@@ -177,9 +182,7 @@ func (s *largeShop) readEffects(effects *operatortest.Effects, err error) {
 		for _, l := range released {
 			s.decided -= sumParts(l.Parts)
 		}
-		if d := operatortest.DeadLetterOf(r); d != nil && d.Code == s.refusal {
-			s.refusal = ""
-		} else if d != nil {
+		if d := operatortest.DeadLetterOf(r); d != nil {
 			s.t.Fatalf("dead letter %s of %s at stage %s: %.300s", d.Code, d.Type, d.Stage, fmt.Sprint(d.Fields))
 		}
 	}
@@ -205,8 +208,11 @@ func (s *largeShop) run(name string, want shelved, step func()) {
 	if faults := s.output.Violations(); len(faults) > 0 {
 		s.t.Fatalf("%s: %.300s", name, faults[0])
 	}
-	if s.refusal != "" {
-		s.t.Fatalf("%s: not refused with %s", name, s.refusal)
+	// A document is applied whole, so its work may grow with its parts and places, but not with their square.
+	const callsPerPart, rowsPerPart = 40, 200
+	size := s.lines*s.spread + s.places
+	if w := s.rig.Peak.Work; w.Calls > core.Budget.Calls+callsPerPart*size || w.Rows > core.Budget.Rows+rowsPerPart*size {
+		s.t.Errorf("%s: %s for %d parts and places; want at most %d calls and %d rows for each, beside the budget", name, w, size, callsPerPart, rowsPerPart)
 	}
 	var got shelved
 	for i := range s.skus {

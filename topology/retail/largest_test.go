@@ -18,6 +18,7 @@ func TestLargestDocuments(t *testing.T) {
 	for _, x := range []extent{
 		{name: "long names", lines: 640, skus: 640, places: 2, spread: 1, parts: 64, long: true},
 		{name: "one line from 1,000 places", lines: 1, skus: 1, places: 1_000, spread: 1_000},
+		{name: "long names in three groups", tier: tier.CI, groups: 3, lines: 640, skus: 640, places: 2, spread: 1, parts: 64, long: true},
 		{name: "200 places", tier: tier.CI, lines: most, skus: most, places: 200, spread: 1},
 		{name: "one SKU", tier: tier.CI, lines: most, skus: 1, places: 1, spread: 1},
 		{name: "one SKU of long names", tier: tier.CI, lines: 1_800, skus: 1, places: 1, spread: 1, long: true}, // which fill a record at the door
@@ -37,6 +38,16 @@ func TestLargestDocuments(t *testing.T) {
 	}
 }
 
+// A message that names all parts of this reservation could block a lane between two nodes.
+func TestLargestHandoverIsReleased(t *testing.T) {
+	tier.Require(t, tier.CI)
+	s := openLargeShop(t, extent{groups: 3, lines: 200, skus: 200, places: 15, spread: 15, long: true})
+	liveReserved(s)
+	if want := "the reservation has too many parts"; s.takenOver != want {
+		t.Errorf("the order's change says %q; want %q", s.takenOver, want)
+	}
+}
+
 func liveShipped(s *largeShop) {
 	o := s.newOrder(2)
 	ship := func(document, location string, lines []event.Line) func() {
@@ -50,6 +61,9 @@ func liveShipped(s *largeShop) {
 	s.receive(2)
 	s.run("decide", shelved{2, 2}, func() { s.tell("order.placed", o) })
 	s.wantPublished(2)
+	if s.long && s.parts > 0 && len(s.decisionIDs) < 2 {
+		s.t.Error("the decision has one record, so the test does not see it divided")
+	}
 	s.run("explain", shelved{2, 2}, func() { s.wantExplained(o.Order) })
 	s.run("redeem", shelved{2, 2}, func() {
 		s.tell("coupon.redeemed", &event.CouponRedeemed{Code: "code", Customer: largeBuyer, Order: o.Order})
@@ -120,10 +134,13 @@ func liveBackordered(s *largeShop) {
 	s.run("decide", shelved{1, 1}, func() { s.tell("order.placed", o) })
 	s.wantTotal("backordered", 1)
 	onHand := int64(1)
-	if s.skus == 1 { // each arrival has an attempt of its own, so those of thousands of SKUs would take too long
+	if s.skus < 1_000 { // each arrival has an attempt and a parcel of its own, and a place can't send more parcels
 		onHand++
 		s.run("supply", shelved{2, 2}, func() {
-			s.tell("stock.received", &event.StockReceived{SKU: s.sku(0), Location: s.place(0), Quantity: s.countUnits(), Document: "late", SupplierOrder: "supplier"})
+			for i := range s.skus {
+				s.tell("stock.received", &event.StockReceived{SKU: s.sku(i), Location: s.place(i % s.places),
+					Quantity: s.countUnits() / int64(s.skus), Document: "late", SupplierOrder: "supplier"})
+			}
 		})
 	}
 	s.run("cancel", shelved{onHand, 0}, func() { s.tell("order.cancelled", &event.OrderCancelled{Order: o.Order, Document: s.pad("cancelled")}) })
@@ -144,12 +161,7 @@ func liveReserved(s *largeShop) {
 	s.wantPublished(1)
 	s.run("expire", shelved{1, 0}, func() { s.wait(2 * state.Minute) })
 	s.run("renew", shelved{1, 1}, reserve)
-	s.run("hand over", shelved{1, 1}, func() {
-		if s.lines > 2_000 {
-			s.refusal = event.CodeLines
-		}
-		s.tell("order.placed", o)
-	})
+	s.run("hand over", shelved{1, 1}, func() { s.tell("order.placed", o) })
 	s.wantPublished(1)
 	s.run("give up", shelved{1, 0}, func() {
 		s.tell("reservation.cancelled", &event.ReservationCancelled{Reservation: name, Owner: s.pad("shop")})
