@@ -93,7 +93,7 @@ const (
 	// Advice: Only an event that takes discounts may have one. See docs/reference/topics/sales.md#lines.
 	CodePriceNotPositive = "price_not_positive"
 	// CodeAmountAbsurd: Σ quantity × unit_price of a document is above
-	// [MaxAmount].
+	// [MaxAmount], or its order would grow to more than twice that.
 	CodeAmountAbsurd = "amount_absurd"
 	// CodeCurrencyInvalid: not an ISO 4217 code in capitals.
 	CodeCurrencyInvalid = "currency_invalid"
@@ -235,7 +235,7 @@ var codeDescriptions = map[string]string{
 	CodeTimeInvalid:          "not RFC 3339 between 1970 and 9999",
 	CodeMoneyInvalid:         "not a decimal number, negative or too large",
 	CodePriceNotPositive:     "a price below 0",
-	CodeAmountAbsurd:         "a document worth more than 10,000,000,000",
+	CodeAmountAbsurd:         "a document worth more than 10,000,000,000, or an order that would grow beyond 20,000,000,000",
 	CodeCurrencyInvalid:      "not an ISO 4217 code in capitals",
 	CodeQuantityInvalid:      "not a whole number, or a sign that has no meaning there",
 	CodeQuantityAbsurd:       "beyond ±1,000,000",

@@ -139,6 +139,11 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 			wanted = ed.matcher.keepRecipes(wanted, p.Lines)
 		}
 	}
+	for _, w := range wanted { // the order's own recipes may have more of a part than the product's
+		if err := trade.CheckMatchedUnits(ed.level, []event.Line{w.Line}); err != nil {
+			return nil, err
+		}
+	}
 	var edits []lineEdit
 	for _, withoutStock := range []bool{false, true} {
 		edits = append(edits, pairLines(
@@ -148,6 +153,10 @@ func (ed *editor) listEdits(p *Parked) ([]lineEdit, error) {
 	slices.SortStableFunc(edits, func(a, b lineEdit) int { return cmp.Compare(uint64(a.line.Line-1), uint64(b.line.Line-1)) }) // new ones last
 	for i := range edits {
 		e := &edits[i]
+		if was := e.line.Bundle; was != nil && e.want.Bundle != nil && e.line.Shipped > 0 && ed.level >= feature.WideSums {
+			e.want.Bundle = new(*e.want.Bundle)
+			e.want.Bundle.UnitPrice = was.UnitPrice // the part keeps its own price, and with that its share
+		}
 		if e.want.SKU != "" {
 			ed.head.markLine(&e.line, &e.want)
 		}

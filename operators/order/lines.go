@@ -156,7 +156,7 @@ func (lm *lineMatcher) expandBundles(given []event.Line) (expanded []event.Line)
 			expanded = append(expanded, g)
 		}
 		for _, l := range recipe {
-			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(g.UnitPrice)})
+			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, g.UnitPrice)})
 		}
 	}
 	return expanded
@@ -200,7 +200,7 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 			return w.Line.Line == g.Line || w.Bundle != nil && w.Bundle.Line == g.Line
 		})
 		for i, l := range recipe {
-			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(g.UnitPrice)}
+			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, g.UnitPrice)}
 			if i > 0 {
 				last++
 				part.Line = last
@@ -213,11 +213,15 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 }
 
 // shareOf returns a part's unit price if its bundle has another than it was ordered at, as in a partial refund.
-func (l *Line) shareOf(price state.Decimal) state.Decimal {
+func (l *Line) shareOf(level uint8, price state.Decimal) state.Decimal {
 	if l.Bundle.UnitPrice == 0 {
 		return 0
 	}
-	high, low := bits.Mul64(uint64(price), uint64(l.UnitPrice))
+	own := l.UnitPrice
+	if level >= feature.WideSums { // a line that has shipped keeps its price, so an edit may have made it dearer than its bundle
+		own = min(own, l.Bundle.UnitPrice/state.Decimal(l.Bundle.Each))
+	}
+	high, low := bits.Mul64(uint64(price), uint64(own))
 	share, _ := bits.Div64(high, low, uint64(l.Bundle.UnitPrice))
 	return state.Decimal(share)
 }

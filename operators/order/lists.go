@@ -33,21 +33,21 @@ func (o *Allocation) Lists() []operators.List {
 
 // OrderItem is an order in a list.
 type OrderItem struct {
-	Order    string            `v:"order"`
-	Placed   state.Time        `v:"placed"`
-	States   []string          `v:"states"` // that some of its units are in
-	Channel  string            `v:"channel"`
-	Location string            `v:"location"`  // where it was placed
-	ServedBy []string          `v:"served_by"` // the locations that hold or have sent its goods
-	Lines    int64             `v:"lines"`
-	Amount   state.WideDecimal `v:"amount"` // as ordered; below feature.WideSums an order may have grown to any worth
-	Currency string            `v:"currency"`
+	Order    string        `v:"order"`
+	Placed   state.Time    `v:"placed"`
+	States   []string      `v:"states"` // that some of its units are in
+	Channel  string        `v:"channel"`
+	Location string        `v:"location"`  // where it was placed
+	ServedBy []string      `v:"served_by"` // the locations that hold or have sent its goods
+	Lines    int64         `v:"lines"`
+	Amount   state.Decimal `v:"amount"` // as ordered. From feature.WideSums on it fits, and older nodes read nothing wider
+	Currency string        `v:"currency"`
 }
 
 // countLine adds a line to the sums, and returns the states of its units as bits.
 func (item *OrderItem) countLine(l *Line) (states uint) {
 	item.Lines++
-	item.Amount = item.Amount.Add(event.WideAmount(l.UnitPrice, l.Quantity, l.Decimals))
+	item.Amount += event.Amount(l.UnitPrice, l.Quantity, l.Decimals)
 	for i, units := range [len(orderStates)]int64{l.Waiting, l.Reserved() + l.Unshipped, l.Backordered, l.Failed, l.Shipped, l.Returned, l.Cancelled, l.Expired} {
 		if units > 0 {
 			states |= 1 << i

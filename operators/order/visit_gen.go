@@ -285,15 +285,15 @@ func (x *ImportState) Visit(v state.Visitor) {
 func (x *OrderItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Order).Int(int64(x.Placed)).Strings(e, x.States).String(x.Channel).String(x.Location).Strings(e, x.ServedBy).Int(x.Lines).
-			WideDecimal(x.Amount).String(x.Currency))
+			Int(int64(x.Amount)).String(x.Currency))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int((*int64)(&x.Placed))
 		state.VisitStrings(v, "states", &x.States)
 		d.Fields(2).String(&x.Channel).String(&x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
-		d.Fields(3).Int(&x.Lines).WideDecimal(&x.Amount).String(&x.Currency)
+		d.Fields(3).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy).AddWideDecimal(x.Amount)
+		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy)
 	} else {
 		v.String("order", &x.Order)
 		v.Time("placed", &x.Placed)
@@ -302,7 +302,7 @@ func (x *OrderItem) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
 		v.Int("lines", &x.Lines)
-		state.VisitWideDecimal(v, "amount", &x.Amount)
+		v.Decimal("amount", &x.Amount)
 		v.String("currency", &x.Currency)
 	}
 }

@@ -98,6 +98,9 @@ func TestOrderCannotGrowToAbsurdWorth(t *testing.T) {
 		{"cancellation at two prices", []worthStep{placeLines(pricedLine(1, "BOX", 100, 1000)),
 			{"order.cancelled", &event.OrderCancelled{Order: "J", Lines: twoPrices}}}, "1:amount_absurd", "100000.00"},
 		{"mistyped return", []worthStep{onePhone, shipLines("s"), returnLines(pricedLine(1, "A", 899_999, 0))}, "2:return_exceeds", "15000000.00"},
+		{"edit under an earlier recipe", []worthStep{placeLines(pricedLine(1, "BOX", 1, 1000)),
+			{"product", &event.Product{SKU: "BOX", Parts: []event.BundlePart{{SKU: "A", Quantity: 10}}}},
+			editLines(pricedLine(1, "BOX", 5000, 1000))}, "2:quantity_absurd", "1000.00"},
 		{"free bundles", []worthStep{placeLines(pricedLine(1, "BOX", 1, 0)), shipLines("s", pricedLine(1, "BOX", 899_999, 0))}, "1:quantity_absurd", "0.00"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -121,5 +124,26 @@ func TestAbsurdShipmentOfAnEarlierLevelCanBeVoided(t *testing.T) {
 		worthStep{"shipment.voided", &event.ShipmentVoided{Order: "J", Document: "s"}})
 	if ordered, shipped := s.readTotal("ordered"), s.readTotal("shipped"); got != "0:amount_absurd" || ordered != "30000000.00" || shipped != "0.00" {
 		t.Errorf("refused %q, ordered for %s, shipped for %s; want only the return refused, and two phones that have not left", got, ordered, shipped)
+	}
+}
+
+// A bundle has shipped, and an edit then lowers its price. A return refunds what it names, whichever level took the edit.
+func TestBundleIsRefundedAfterAnEditOfItsPrice(t *testing.T) {
+	const paid = 15_000_000
+	for _, level := range []uint64{feature.WideSums - 1, feature.WideSums} {
+		for _, edited := range []int64{12_000_000, 1_500_000, 20, 1} {
+			s := openDepot(t, level)
+			got := s.sendSteps(placeLines(pricedLine(1, "BOX", 1, paid)), shipLines("s"), editLines(pricedLine(1, "BOX", 1, edited)))
+			if err := s.Raise(feature.WideSums); err != nil {
+				t.Fatal(err)
+			}
+			got += s.sendSteps(returnLines(pricedLine(1, "BOX", 1, 12_000_000)))
+			if got != "" {
+				t.Fatalf("edited to %d at level %d: refused %q", edited, level, got)
+			}
+			if refunded := s.readTotal("returned"); refunded != "12000000.00" {
+				t.Errorf("edited to %d at level %d: %s is refunded; want 12000000.00", edited, level, refunded)
+			}
+		}
 	}
 }

@@ -16,7 +16,7 @@ const (
 	//
 	// Limit (orders): The worth of an order together with its excess and substitutes, and with what it had shipped
 	// before an edit, in units of its currency.
-	// Beyond (refusal): The shipment, edit or return is refused with `amount_absurd`.
+	// Beyond (refusal): The shipment, edit, cancellation or return is refused, also in an import, with `amount_absurd`.
 	maxWorthUnits = 20_000_000_000
 	// MaxWorth is that limit as an amount.
 	MaxWorth = maxWorthUnits * state.One
@@ -50,14 +50,18 @@ func CheckMatchedUnits(level uint8, lines []event.Line) error {
 	return nil
 }
 
-// CheckMatchedWorth does the same for a document whose own prices count. Lines that were joined have the price of the last.
+// CheckMatchedWorth checks the worth of a document whose own prices count, once its lines have become those of its order.
+// Lines that were joined have the price of the last.
 func CheckMatchedWorth(level uint8, lines []event.Line) error {
+	if level < feature.WideSums {
+		return nil
+	}
 	var worth Worth
 	for _, l := range lines {
 		worth.AddLine(l.UnitPrice, l.Quantity, l.Decimals)
 	}
-	if level >= feature.WideSums && worth.sum.Exceeds(MaxWorth.Widen()) {
-		return operators.Rejectf(event.CodeAmount, "as lines of its order it would be worth %s, at most %s; give each SKU one price", worth.sum, MaxWorth)
+	if worth.sum.Exceeds(MaxWorth.Widen()) {
+		return operators.Rejectf(event.CodeAmount, "as lines of its order it would be worth %s, at most %s; give each SKU one price, send it in parts, or void a mistyped shipment", worth.sum, MaxWorth)
 	}
 	return nil
 }
