@@ -77,6 +77,21 @@ func TestSumsOfAnEarlierLevelStayDecimals(t *testing.T) {
 	sell(800)
 	s.expectAnswer("totals", "totals", "VND", &statistics.TotalsQuestion{}, `"amount":"-9146744073709.551616"`)
 	s.expectAnswer("account", "account", credit.AccountSales, &credit.AccountQuestion{}, `"amount":"1300000000000.00"`, `"amount":"8000000000000.00"`)
+
+	// Nothing has counted the wraps, so the upgrade can't undo them.
+	check(t, s.Raise(feature.WideSums))
+	sell(1)
+	s.expectAnswer("totals", "totals", "VND", &statistics.TotalsQuestion{}, `"amount":"-9136744073709.551616"`)
+}
+
+// Each of two days fits into a Decimal, but not their sum.
+func TestLineOfAnEarlierLevelStaysADecimal(t *testing.T) {
+	s, sell := openDealer(t, feature.WideSums-1)
+	sell(90)
+	_, err := s.Step(state.Day)
+	check(t, err)
+	sell(900)
+	s.expectAnswer("account", "account", credit.AccountSales, &credit.AccountQuestion{}, `"amount":"900000000000.00"`, `"amount":"9000000000000.00"`)
 }
 
 // The engine adds up what one entry sends to a total or an account.
@@ -84,6 +99,10 @@ func TestAmountsOfOneEntryDoNotWrap(t *testing.T) {
 	for name, withAmount := range map[string]func(state.Decimal) operators.BoundedSum{
 		"total":   func(d state.Decimal) operators.BoundedSum { return &event.TotalsAdded{Amount: d} },
 		"account": func(d state.Decimal) operators.BoundedSum { return &credit.Posting{Balance: credit.Balance{Amount: d}} },
+		"online":  func(d state.Decimal) operators.BoundedSum { return &credit.Posting{Balance: credit.Balance{Online: d}} },
+		"offline": func(d state.Decimal) operators.BoundedSum {
+			return &credit.Posting{Balance: credit.Balance{Offline: d}}
+		},
 		"role": func(d state.Decimal) operators.BoundedSum {
 			return &credit.Posting{Balance: credit.Balance{Roles: event.CreditSplit{Media: d}}}
 		},

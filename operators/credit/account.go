@@ -149,10 +149,13 @@ func (o *Accounts) queryAccount(r operators.Reader, q *AccountQuestion) (*Accoun
 	})
 	slices.SortStableFunc(days, func(x, y *DaySum) int { return cmp.Compare(x.Currency, y.Currency) })
 	isWide := operators.LevelOf(r) >= feature.WideSums
-	hasRoom := func(sum *DaySum) bool { return isWide || maxLine.Widen().Exceeds(sum.Balance.Amount) }
+	hasRoom := func(sum, next *DaySum) bool {
+		_, fits := sum.Balance.Amount.Add(next.Balance.Amount).Narrow()
+		return isWide || fits && maxLine.Widen().Exceeds(sum.Balance.Amount)
+	}
 	for len(days) > 0 {
 		from, sum := days[0].Day, *days[0]
-		for days = days[1:]; len(days) > 0 && !q.Daily && days[0].Currency == sum.Currency && hasRoom(&sum); days = days[1:] {
+		for days = days[1:]; len(days) > 0 && !q.Daily && days[0].Currency == sum.Currency && hasRoom(&sum, days[0]); days = days[1:] {
 			sum.Day = days[0].Day
 			sum.Balance.add(&days[0].Balance)
 		}
