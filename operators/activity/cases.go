@@ -41,6 +41,7 @@ const (
 	orderRetention = event.BuyerRetention
 
 	// Limit (customers): Lines of shipments, returns and resolutions that wait until the customer of their order, receipt or case is known.
+	// Fewer wait if they take more than 60 KiB.
 	// Beyond (forgets unattributed_lines): Further ones do not reach the customer's profile.
 	maxWaiting = 100
 )
@@ -116,15 +117,14 @@ func (o *Cases) attributeFact(c operators.Context, table operators.Table[Case], 
 	case len(who) > 0:
 		o.emitFact(c, who, f)
 	case len(known.Waiting) < maxWaiting:
-		before := len(known.Waiting)
-		known.Waiting = slices.AppendSeq(slices.Clip(known.Waiting), f.Lines)
-		operators.CountForgotten(c, "unattributed_lines", len(known.Waiting)-maxWaiting)
-		known.Waiting = known.Waiting[:min(len(known.Waiting), maxWaiting)]
+		before, all := len(known.Waiting), slices.AppendSeq(slices.Clip(known.Waiting), f.Lines)
+		known.Waiting = all[:min(len(all), maxWaiting)]
 		if c.Level() >= feature.LargeShipments {
 			known.Waiting = trimWaiting(known.Waiting)
-			if len(known.Waiting) <= before {
-				return
-			}
+		}
+		operators.CountForgotten(c, "unattributed_lines", len(all)-max(before, len(known.Waiting)))
+		if c.Level() >= feature.LargeShipments && len(known.Waiting) <= before {
+			return
 		}
 		table.Set(c, rowCase, known)
 	default:

@@ -27,6 +27,8 @@ type Sheet struct {
 // Bounds of a sheet's size.
 const (
 	curveBytes = 72 // without the name
+	// Limit (stock): The bid prices that the solver keeps for one SKU, with the names of their locations. Only very long names fill it.
+	// Beyond (forgets solved_prices): The locations with the lowest prices get the price 0.
 	sheetBytes = 60 << 10
 )
 

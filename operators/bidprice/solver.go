@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/fixed"
 	"anabranch.dev/state"
@@ -53,6 +54,7 @@ type Solver struct {
 	origins   []Origin
 	supplies  []int64
 	curves    []Curve
+	dropped   int // curves of the last solution for which a sheet had no room
 }
 
 // These were chosen on May to September 2011; see docs/reference/results.md.
@@ -64,7 +66,15 @@ const (
 // Solve returns the curves of an SKU's places, or none if it is nowhere scarce.
 func (s *Solver) Solve(p *Problem) []Curve {
 	s.solveAll(p)
-	return keepDearest(slices.DeleteFunc(s.curves, func(c Curve) bool { return c.Ceiling == 0 && c.LostSale == 0 }))
+	priced := slices.DeleteFunc(s.curves, func(c Curve) bool { return c.Ceiling == 0 && c.LostSale == 0 })
+	kept := keepDearest(priced)
+	s.dropped = len(priced) - len(kept)
+	return kept
+}
+
+// CountDropped counts the prices that the last [Solver.Solve] has left out.
+func (s *Solver) CountDropped(r operators.Reader) {
+	operators.CountForgotten(r, "solved_prices", s.dropped)
 }
 
 // solveAll leaves a curve for each place in s.curves.

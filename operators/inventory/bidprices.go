@@ -133,6 +133,7 @@ func (o *Operator) solveBidPrices(c operators.Context, _ string) error {
 	tx.pricer.renewSheet(sums, func(sheet *bidprice.Sheet, p *bidprice.Problem) {
 		p.Places = tx.pricer.listPricedPlaces(shelves)
 		sheet.Curves, sheet.Zoning = tx.pricer.solver.Solve(p), nil
+		tx.pricer.solver.CountDropped(c)
 	})
 	return nil
 }

@@ -185,11 +185,14 @@ const (
 
 // WaitLifetime is how long a backorder without a promise date waits.
 //
-// Limit (orders): How long a backorder without a promise date waits.
-// Beyond (refusal): Its units are decided once more, and may not wait again.
+// Limit (retention): A backorder without a promise date.
+// Beyond: Its units are decided once more, and may not wait again.
 const WaitLifetime = 92 * state.Day
 
 // MaxRounds bounds the rounds of an attempt.
+//
+// Limit (orders): Rounds in which an attempt tries to hold goods, while other orders take them first.
+// Beyond (refusal): The order keeps what it was granted. The decision names the other units, and why they are not allocated.
 const MaxRounds = 3
 
 // ReturnKey is the order, or for a return without one its document.

@@ -53,7 +53,7 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		bought := units
 		units -= cn.releaser.cancelBackorder(l, units) + takeUnits(&l.Unshipped, units)
 		got := u.takeParts(l, units, true, anyPart)
-		l.addFormer(u.taken, false)
+		l.addFormer(cn.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		units -= got
 		gone := min(units, l.Failed)

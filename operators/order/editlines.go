@@ -138,7 +138,7 @@ func (b *editBatch) editLine(e *lineEdit) error {
 	}
 	fewer -= b.cancelBackorder(l, fewer)
 	b.released.addLine(b.takeParts(l, fewer, true, anyPart), l.UnitPrice, l.Decimals)
-	l.addFormer(b.taken, false)
+	l.addFormer(b.c, b.taken, false)
 	// The next attempt counts the failed units anew.
 	addDifference(&b.failed, &Line{Quantity: l.Failed, UnitPrice: l.UnitPrice}, &Line{Decimals: l.Decimals})
 	l.Quantity, l.Failed = e.want.Quantity, 0

@@ -1,16 +1,21 @@
 package order
 
-import "anabranch.dev/operators/event"
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+)
 
 // A shipment may arrive after the event that took its reservation away, such as a count of the
 // emptied shelf or a late cancellation. It is still valid from any place where the line had units.
 
 // maxFormer is how many former places of a line are kept.
-// No limit: a shipment from an earlier one is taken like any other from where nothing is reserved.
+//
+// Limit (orders): Places that a line remembers after its reservations there have ended, for a shipment that comes late.
+// Beyond (forgets former_places): A shipment from an earlier one is taken like any other from where nothing is reserved, so it should name its lines.
 const maxFormer = 8
 
 // addFormer records where reservations ended.
-func (l *Line) addFormer(parts []event.HoldPart, expired bool) {
+func (l *Line) addFormer(c operators.Context, parts []event.HoldPart, expired bool) {
 	former := append(make([]FormerPart, 0, len(l.Former)+len(parts)), l.Former...)
 next:
 	for _, p := range parts {
@@ -22,6 +27,7 @@ next:
 		}
 		former = append(former, FormerPart{Location: p.Location, Pool: p.Pool, Quantity: p.Quantity, Expired: expired})
 	}
+	operators.CountForgotten(c, "former_places", len(former)-maxFormer)
 	l.Former = former[max(0, len(former)-maxFormer):]
 }
 

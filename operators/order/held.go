@@ -175,7 +175,7 @@ func (d *decision) releaseHeld() {
 			for _, h := range want.listUnkept() {
 				freed.recordPart(&l, &h, h.Quantity)
 				if units := min(h.Quantity, l.Quantity-l.formerAt(h.Location)); h.decidedBy() > 0 && units > 0 { // they may have left already
-					l.addFormer([]event.HoldPart{{Location: h.Location, Pool: h.Pool, Quantity: units}}, false)
+					l.addFormer(d.c, []event.HoldPart{{Location: h.Location, Pool: h.Pool, Quantity: units}}, false)
 					d.rows.setLine(&l)
 				}
 			}

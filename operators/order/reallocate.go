@@ -40,7 +40,7 @@ func (ra *reallocator) applyRejection(p *Parked) error {
 			units = l.Reserved()
 		}
 		got := u.takeParts(l, units, true, at)
-		l.addFormer(u.taken, false)
+		l.addFormer(ra.c, u.taken, false)
 		if got < units && len(p.Lines) > 0 {
 			return operators.Rejectf(CodeRejectExceeds, "line %d: %d rejected, %d reserved at %s", l.Line, units, got, p.Location)
 		}
@@ -71,7 +71,7 @@ func (ra *reallocator) applyShortfall(p *Parked) {
 		got := u.takeParts(&l, part.Quantity, true, func(r *ReservedPart) bool {
 			return r.Attempt == p.Attempt && r.Location == part.Location && r.Pool == part.Pool
 		})
-		l.addFormer(u.taken, false)
+		l.addFormer(ra.c, u.taken, false)
 		released.addLine(got, l.UnitPrice, l.Decimals)
 		ra.rows.addDemand(&l, got, false)
 	}
@@ -142,7 +142,7 @@ func (ra *reallocator) releaseExpired(now state.Time) {
 	for i := range lines {
 		l := &lines[i]
 		got := u.takeParts(l, l.Reserved(), false, func(p *ReservedPart) bool { return p.Expires <= now })
-		l.addFormer(u.taken, true)
+		l.addFormer(ra.c, u.taken, true)
 		for _, p := range l.Parts {
 			if next == 0 || p.Expires < next {
 				next = p.Expires

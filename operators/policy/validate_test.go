@@ -23,7 +23,7 @@ func TestDefaultIsGood(t *testing.T) {
 func TestCheckNamesEveryFault(t *testing.T) {
 	e := newPolicyEvent()
 	p := e.Allocation
-	p.ShippingPerParcel, p.HandlingPerUnit = -1, 501*state.One
+	p.ShippingPerParcel, p.HandlingPerUnit = -1, 1_000_001*state.One
 	p.SafetyStock, p.ReturnDays = -1, 401
 	p.OrderTimeout, p.ReservationTTL = 0, 0
 	p.ReturnsTo, p.ConfidenceFloor = "shelf", state.One+1

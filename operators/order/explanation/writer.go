@@ -9,8 +9,8 @@ import (
 
 // Limits of an explanation.
 const (
-	// Limit (orders): Places in the explanation of a decision.
-	// Beyond (forgets explained_places): Places that were neither chosen nor compared are left out first.
+	// No limit: an explanation changes no result. It leaves out first the places that were neither chosen nor compared, and
+	// a lookup can ask why any one was not chosen.
 	maxExplainedPlaces = 32 // of a decision
 	// No limit: the explanation says how many offers there were.
 	maxExplainedOffers = 16 // of a line
@@ -55,11 +55,12 @@ func (w *Writer) WritePlan(m *sourcing.Market, result *sourcing.Choice) []byte {
 	return f.b
 }
 
-// CountOmissions counts what the bounds of the search and of the explanation have left out of a choice.
+// CountOmissions counts a choice that is a split, if the bounds of the search may have left out a cheaper one.
 func CountOmissions(r operators.Reader, m *sourcing.Market, result *sourcing.Choice) {
-	operators.CountForgotten(r, "explained_places", len(m.Places)-maxExplainedPlaces)
-	isExact := result.Suppliers <= sourcing.MaxCandidates || m.Decimals == 0 && m.Wanted <= sourcing.MaxExactUnits
-	if !isExact && len(result.Best.Places) > 1 {
+	const mostCompared = 3 // places of a set
+	hasFewUnits := m.Decimals == 0 && m.Wanted <= sourcing.MaxExactUnits
+	places := len(result.Best.Places)
+	if !hasFewUnits && (places > mostCompared || places > 1 && result.Suppliers > sourcing.MaxCandidates) {
 		operators.CountForgotten(r, "uncompared_splits", 1)
 	}
 }

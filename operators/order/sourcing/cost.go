@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -27,6 +28,22 @@ func (a *assessor) pricePlace(p *Place, own ownCosts) {
 		p.Shipping = p.Schedule.price + own.shipping
 	default:
 		p.Shipping = pol.ShippingPerParcel + own.shipping
+	}
+}
+
+// maxHandlingCost leaves the locations' own handling and all other terms room in a Decimal.
+//
+// Limit (orders): What the policy's `handling_per_unit` adds to the cost of one attempt, in units of its currency.
+// Beyond (forgets handling_costs): The cost shows only that much. The choice is the same, since all places share this term.
+const maxHandlingCost = 4_000_000_000_000
+
+// capHandling gives the market a policy of its own if the order has so many units that their handling could overflow.
+func (m *Market) capHandling(r operators.Reader) {
+	most := maxHandlingCost * state.One / state.Decimal(max(1, event.WholeUnits(m.Wanted, m.Decimals)))
+	if m.Policy.HandlingPerUnit > most {
+		m.Policy = new(*m.Policy)
+		m.Policy.HandlingPerUnit = most
+		operators.CountForgotten(r, "handling_costs", 1)
 	}
 }
 

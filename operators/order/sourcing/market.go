@@ -64,6 +64,9 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 	for i := range m.SKUs {
 		m.Wanted += m.SKUs[i].Quantity * m.ScaleOf(&m.SKUs[i])
 	}
+	if m.Level >= feature.WideSums {
+		m.capHandling(r)
+	}
 	a := &m.assessor
 	a.Request, a.r, a.network = &m.Request, r, n
 	a.prepare(m.Wanted)
@@ -81,7 +84,7 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 	}
 	m.excludeOffers(anyOut)
 	if m.Policy.BidPrices != nil {
-		m.admitBidPrices()
+		m.admitBidPrices(r)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/policy"
 	"anabranch.dev/state"
@@ -14,13 +15,24 @@ import (
 // differs by SKU, so each SKU has its own order in which the places of a plan supply it.
 
 // maxOpportunity bounds the opportunity cost of one SKU, so that the sum of an order's can't overflow.
-const maxOpportunity = 10 * event.MaxBidPrice
+//
+// Limit (orders): What the bid prices of one SKU add to the cost of an order, in units of its currency. Those of one unit stop at 1,000,000.
+// Beyond (forgets high_bid_prices): Higher prices count as equal, and no longer steer the order. State the policy's costs in a harder currency.
+const maxOpportunity = 10_000_000
 
 // admitBidPrices notes which SKUs have bid prices that the policy uses.
-func (m *Market) admitBidPrices() {
+func (m *Market) admitBidPrices(r operators.Reader) {
 	for i := 0; i < len(m.SKUs) && policy.UsesBidPrices(m.Policy); i++ {
-		if s := &m.SKUs[i]; slices.ContainsFunc(s.Offers, func(f Offer) bool { return f.At.BidPrice > 0 }) {
-			s.maxPrice, m.Priced = maxOpportunity/state.Decimal(max(1, event.WholeUnits(s.Quantity, s.Decimals))), true
+		s, highest := &m.SKUs[i], state.Decimal(0)
+		for j := range s.Offers {
+			highest = max(highest, s.Offers[j].At.BidPrice)
+		}
+		if highest == 0 {
+			continue
+		}
+		s.maxPrice, m.Priced = maxOpportunity*state.One/state.Decimal(max(1, event.WholeUnits(s.Quantity, s.Decimals))), true
+		if highest > s.maxPrice || highest >= event.MaxBidPrice { // the solver stops there
+			operators.CountForgotten(r, "high_bid_prices", 1)
 		}
 	}
 }

@@ -26,7 +26,8 @@ type search struct {
 const (
 	// Limit (orders): Places whose sets of up to three are all compared.
 	// Beyond (forgets uncompared_splits): The places that fill most of the order alone are taken, and among equals the cheapest.
-	// The metric counts the orders that are split in this way.
+	// The metric counts the rounds that end in such a split, or in one of more than three places, which are added one by one.
+	// It does not count those that one place wins.
 	MaxCandidates = 16 // places whose sets are compared exhaustively
 	// No limit: the explanation says how many plans were compared.
 	maxKeptPlans = MaxCandidates // compared plans that are kept for the explanation
