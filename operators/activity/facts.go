@@ -23,6 +23,9 @@ func (o *Interactions) clickHandler(kind string) func(c operators.Context, e *ev
 		}
 		decimals := o.decimalsOf(c, e.SKU)
 		f.Quantity, f.Amount = event.WholeUnits(f.Quantity, decimals), totalPrice(e.Price, e.Quantity, decimals)
+		if f.Amount == 0 && e.Price > 0 {
+			operators.CountForgotten(c, "large_amounts", 1)
+		}
 		if o.emitFact(c, kind, clickIdentifiers(e), f) != nil {
 			o.extendSession(c, e.Channel)
 		}

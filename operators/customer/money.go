@@ -97,6 +97,25 @@ func scaleFact(f *event.Fact, rate reference.Conversion) *event.Fact {
 	return &scaled
 }
 
+// maxLineUnits is where [scaleFact] and a profile stop counting.
+//
+// Limit (customers): What one line adds to a customer's spending, in units of the home currency.
+// Beyond (forgets large_amounts): The line counts as that much. A view or cart that is worth more counts without its amount.
+const maxLineUnits = 10_000_000_000
+
+// countLargeAmounts counts the lines of a converted fact that have reached [maxLineUnits].
+func countLargeAmounts(r operators.Reader, f *event.Fact) {
+	isLarge := func(amount state.Decimal) bool { return max(amount, -amount) >= maxLineUnits*state.One }
+	if !isLarge(f.Amount) { // most facts need no look at their lines
+		return
+	}
+	for item := range f.Goods {
+		if isLarge(item.Amount) {
+			operators.CountForgotten(r, "large_amounts", 1)
+		}
+	}
+}
+
 // checkRates is the timer of an identifier that lacks rates. It takes a message's way, because in a large
 // home it must wait its turn.
 func (o *Operator) checkRates(c operators.Context, key string) error {
@@ -117,7 +136,7 @@ func (cv *currencyConverter) convertWaiting(key string, m *Member) (converted bo
 		}
 		d.Rate = cv.findRate(d)
 		if d.Rate.IsKnown() {
-			d.ReleaseAmounts(cv.histories.readPartial(key), &late)
+			d.ReleaseAmounts(cv.c.Level(), cv.histories.readPartial(key), &late)
 			converted = true
 		} else if !slices.Contains(missing, d.Currency) { // a rate for the earliest day holds for the later ones
 			missing = append(missing, d.Currency)

@@ -59,6 +59,7 @@ func (fr *factRecorder) recordFact(key string, m Member, f *event.Fact) {
 // which it does not store.
 func (fr *factRecorder) addFact(key string, m *Member, f *event.Fact) {
 	counted := fr.converter.convertFact(key, f)
+	countLargeAmounts(fr.c, counted)
 	fr.histories.storeFact(key, m, f, counted)
 	if fr.large != nil {
 		var one profile.PartialProfile

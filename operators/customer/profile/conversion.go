@@ -2,8 +2,10 @@ package profile
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
 	"anabranch.dev/state"
@@ -92,12 +94,18 @@ func (d *DayConversion) HoldAmounts(f *event.Fact, r *ValueRules) {
 
 // ReleaseAmounts empties an entry that has got its rate. It adds to late what p lacks, to which the entry's
 // facts were added without their amounts.
-func (d *DayConversion) ReleaseAmounts(p, late *PartialProfile) { late.mergePartial(d.takeAmounts(p)) }
+func (d *DayConversion) ReleaseAmounts(level uint8, p, late *PartialProfile) {
+	most := state.Decimal(math.MaxInt64 / 2) // they are sums over a day, and one is subtracted from another
+	if level < feature.WideSums {
+		most = event.MaxAmount
+	}
+	late.mergePartial(d.takeAmounts(p, most))
+}
 
 // takeAmounts empties the entry, and returns its converted amounts as a partial that fits the days and brands of p.
-func (d *DayConversion) takeAmounts(p *PartialProfile) *PartialProfile {
-	spent, refunded := d.Rate.Apply(d.Spent), d.Rate.Apply(d.Refunded)
-	late := &PartialProfile{Spent: spent, Returned: d.Rate.Apply(d.Returned)}
+func (d *DayConversion) takeAmounts(p *PartialProfile, most state.Decimal) *PartialProfile {
+	spent, refunded := d.Rate.ApplyUpTo(d.Spent, most), d.Rate.ApplyUpTo(d.Refunded, most)
+	late := &PartialProfile{Spent: spent, Returned: d.Rate.ApplyUpTo(d.Returned, most)}
 	if spent != 0 && slices.ContainsFunc(p.Days, func(x Days) bool { return x.countBetween(d.Day, d.Day+1) > 0 }) { // else a discount was taken back
 		late.Days, late.FirstSpent = []Days{daysWith(d.Day)}, spent
 	}

@@ -1,0 +1,22 @@
+package profile_test
+
+import (
+	"testing"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/customer/profile"
+	"anabranch.dev/operators/reference"
+	"anabranch.dev/state"
+)
+
+// Two purchases of 250,000 euros have waited for their rate in dong. Each is below the ceiling of a line, but not their sum.
+func TestWaitingAmountsAreConvertedInFull(t *testing.T) {
+	for level, want := range map[uint8]string{feature.WideSums - 1: "10000000000.00", feature.WideSums: "14000000000.00"} {
+		day := profile.DayConversion{Rate: reference.Conversion{Source: state.One, Target: 28_000 * state.One}, Spent: 500_000 * state.One}
+		var late profile.PartialProfile
+		day.ReleaseAmounts(level, &profile.PartialProfile{}, &late)
+		if got := late.Spent.String(); got != want {
+			t.Errorf("level %d: %s is spent; want %s", level, got, want)
+		}
+	}
+}
