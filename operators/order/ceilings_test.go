@@ -2,7 +2,6 @@ package order_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"anabranch.dev/internal/feature"
@@ -76,18 +75,4 @@ func TestSplitsAndFormerPlacesAreCounted(t *testing.T) {
 		wantForgotten(t, rig, "uncompared_splits", units > 4)
 		wantForgotten(t, rig, "former_places", units > 8)
 	}
-}
-
-// The returned lines of an anonymous receipt wait for a buyer, and with long names not even a hundred fit.
-func TestTrimmedLinesAreCounted(t *testing.T) {
-	s, lines := newTill(t, feature.Newest, 1), bigOrder("", 100).Lines
-	for i := range lines {
-		lines[i].SKU += strings.Repeat("-", 507)
-	}
-	code := s.sell("1", lines...)
-	code += s.sendEvent("return.received", &event.ReturnReceived{Document: "R", Location: "shop", Receipt: "1", ReceiptLocation: "shop", ReceiptDay: "2024-10-04", Lines: lines})
-	if code != "" {
-		t.Fatalf("dead letter %s", code)
-	}
-	wantForgotten(t, s.Rig, "unattributed_lines", true)
 }

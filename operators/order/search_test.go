@@ -236,7 +236,7 @@ func TestWideReservationIsReleasedToItsOrder(t *testing.T) {
 	var reserved int64
 	if err := w.rig.Rows("inventory", "A", func(_ *state.Table, _ string, row state.Visitable) {
 		if shelf, isShelf := row.(*inventory.Shelf); isShelf {
-			reserved += shelf.Reserved
+			reserved += shelf.Marks.Reserved
 		}
 	}); err != nil {
 		t.Fatal(err)

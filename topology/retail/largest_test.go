@@ -48,6 +48,15 @@ func TestLargestHandoverIsReleased(t *testing.T) {
 	}
 }
 
+// The returned lines of an anonymous receipt wait for a buyer, and with long names not even a hundred fit.
+func TestTrimmedLinesAreCounted(t *testing.T) {
+	s := openLargeShop(t, extent{lines: 100, skus: 100, places: 1, spread: 1, long: true})
+	liveSold(s)
+	if s.rig.Forgotten["unattributed_lines"] == 0 {
+		t.Error("no line is counted as forgotten")
+	}
+}
+
 func liveShipped(s *largeShop) {
 	o := s.newOrder(2)
 	ship := func(document, location string, lines []event.Line) func() {
