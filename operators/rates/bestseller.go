@@ -97,17 +97,25 @@ func (c *BestsellerCounts) addUnits(r operators.Reader, sale event.Seller) {
 	i := slices.IndexFunc(c.Items, func(s event.Seller) bool { return s.SKU == sku })
 	switch {
 	case i >= 0:
-		c.Items[i].Units += units
+		c.Items[i].Units = addToCount(r, c.Items[i].Units, units)
 	case len(c.Items) < BestsellerCounters:
 		i, c.Items = len(c.Items), append(c.Items, event.Seller{SKU: sku, Units: units})
 	default:
 		operators.CountForgotten(r, "bestseller_counters", 1)
 		i = len(c.Items) - 1
-		c.Items[i] = event.Seller{SKU: sku, Units: c.Items[i].Units + units}
+		c.Items[i] = event.Seller{SKU: sku, Units: addToCount(r, c.Items[i].Units, units)}
 	}
 	for ; i > 0 && compareSellers(c.Items[i], c.Items[i-1]) < 0; i-- {
 		c.Items[i], c.Items[i-1] = c.Items[i-1], c.Items[i]
 	}
+}
+
+// addToCount leaves a count as it is if the sum would wrap, which would make the best seller the worst.
+func addToCount(r operators.Reader, count, units state.Decimal) state.Decimal {
+	if !count.CanAdd(units) && operators.LevelOf(r) >= feature.WideSums {
+		return count
+	}
+	return count + units
 }
 
 func compareSellers(a, b event.Seller) int {
