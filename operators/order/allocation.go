@@ -6,6 +6,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
@@ -140,6 +141,7 @@ type Allocation struct {
 
 	furtherIDs    operators.Table[FurtherID]    `name:"further_ids" lifetime:"ExplanationLifetime"` // by decision id
 	parcelEntries operators.Table[HistoryEntry] `name:"parcel_entries" lifetime:"Lifetime"`         // of a long history, by document and number
+	parkedSteps   operators.Table[intake.Step]  `name:"parked_step" rows:"1" lifetime:"ParkedLifetime"`
 
 	legacyDecisions operators.Table[Decision] `name:"decisions" lifetime:"ExplanationLifetime"`
 
@@ -166,7 +168,7 @@ type Allocation struct {
 	lister       lister
 }
 
-// No limit: no accepted order has more SKUs and capacities in one attempt.
+// No limit: [maxSearchResources] replaces it from feature.LargeShipments on, and no accepted order has more.
 const maxResources = event.MaxLines + sourcing.MaxPlaces
 
 // How long rows live.
@@ -183,11 +185,14 @@ const (
 
 // WaitLifetime is how long a backorder without a promise date waits.
 //
-// Limit (orders): How long a backorder without a promise date waits.
-// Beyond (refusal): Its units are decided once more, and may not wait again.
+// Limit (retention): A backorder without a promise date.
+// Beyond: Its units are decided once more, and may not wait again.
 const WaitLifetime = 92 * state.Day
 
 // MaxRounds bounds the rounds of an attempt.
+//
+// Limit (orders): Rounds in which an attempt tries to hold goods, while other orders take them first.
+// Beyond (refusal): The order keeps what it was granted. The decision names the other units, and why they are not allocated.
 const MaxRounds = 3
 
 // ReturnKey is the order, or for a return without one its document.

@@ -7,14 +7,13 @@ import (
 
 // This file hands each part the ports and the other parts that it needs.
 
-// declareMore raises limits, and binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
-func (o *Allocation) declareMore(d *operators.Declaration) {
-	raiseLimits(d, o)
+// declareMore binds the parts that need no open order. [Allocation.Declare] calls it once the ports are declared.
+func (o *Allocation) declareMore(*operators.Declaration) {
 	isDecided := func(r operators.Reader) bool {
 		head := o.heads.Stored(r, rowHead)
 		return head != nil && head.Expand().State == Decided
 	}
-	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
+	o.parking = parking{IsDecided: isDecided, Rows: o.parked, Steps: o.parkedSteps, Timer: o.parkedTimer, OrphanTimer: o.orphanTimer}
 	o.documentLog = documentLog{Parking: &o.parking, Rows: o.documents}
 	o.decisionLog = decisionLog{decisions: o.decisions, explanations: o.explanations, deliveries: o.deliveries,
 		legacyDecisions: o.legacyDecisions}

@@ -69,7 +69,7 @@ type outcome struct {
 }
 
 // maxInline is the number of effects above which a decision leaves backorders and parked events to
-// a separate call.
+// a separate call. A call needs that below feature.LargeShipments, and later levels do the same.
 const maxInline = 4_000
 
 // decideAttempt ends the attempt with what this round has been granted. Afterwards each unit that the
@@ -260,7 +260,7 @@ func (d *decision) splitRecord(e *event.AllocationDecided) (rest *event.Allocati
 	if d.head.isReservation() { // its records have no dates
 		e.Deliveries = nil
 	}
-	return trade.SplitDecision(e)
+	return trade.SplitDecision(e, d.extras.Owner)
 }
 
 // emitRecord publishes a record of the decision, and returns its id.

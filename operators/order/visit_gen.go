@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/bidprice"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/operators/placeset"
 	"anabranch.dev/state"
@@ -161,6 +162,7 @@ func (o *Allocation) Declare(d *operators.Declaration) {
 	o.history = operators.Keeps[event.OrderChanged](d, "history", operators.Lifetime(Lifetime))
 	o.furtherIDs = operators.Keeps[FurtherID](d, "further_ids", operators.Lifetime(ExplanationLifetime))
 	o.parcelEntries = operators.Keeps[HistoryEntry](d, "parcel_entries", operators.Lifetime(Lifetime))
+	o.parkedSteps = operators.Keeps[intake.Step](d, "parked_step", operators.MaxRows(1), operators.Lifetime(ParkedLifetime))
 	o.legacyDecisions = operators.Keeps[Decision](d, "decisions", operators.Lifetime(ExplanationLifetime))
 	o.orderTimer = operators.OnTimer(d, "order", operators.LogClock, o.forceDecision)
 	o.stepTimer = operators.OnTimer(d, "step", operators.LogClock, o.continueAttempt)
@@ -283,15 +285,15 @@ func (x *ImportState) Visit(v state.Visitor) {
 func (x *OrderItem) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).String(x.Order).Int(int64(x.Placed)).Strings(e, x.States).String(x.Channel).String(x.Location).Strings(e, x.ServedBy).Int(x.Lines).
-			WideDecimal(x.Amount).String(x.Currency))
+			Int(int64(x.Amount)).String(x.Currency))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(2).String(&x.Order).Int((*int64)(&x.Placed))
 		state.VisitStrings(v, "states", &x.States)
 		d.Fields(2).String(&x.Channel).String(&x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
-		d.Fields(3).Int(&x.Lines).WideDecimal(&x.Amount).String(&x.Currency)
+		d.Fields(3).Int(&x.Lines).Int((*int64)(&x.Amount)).String(&x.Currency)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy).AddWideDecimal(x.Amount)
+		b.Add(57 + len(x.Order) + len(x.Channel) + len(x.Location) + len(x.Currency)).AddStrings(x.States).AddStrings(x.ServedBy)
 	} else {
 		v.String("order", &x.Order)
 		v.Time("placed", &x.Placed)
@@ -300,7 +302,7 @@ func (x *OrderItem) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		state.VisitStrings(v, "served_by", &x.ServedBy)
 		v.Int("lines", &x.Lines)
-		state.VisitWideDecimal(v, "amount", &x.Amount)
+		v.Decimal("amount", &x.Amount)
 		v.String("currency", &x.Currency)
 	}
 }
@@ -1037,14 +1039,14 @@ func (x *Extras) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(13).Optional(e, x.Pickup != nil, x.Pickup).String(x.Store).String(x.Service).String(x.Reservation).String(x.Owner).Bool(x.Bundles).
 			Bool(x.WithoutStock).Int(x.Changes).Bool(x.Credited).Int(int64(x.Unrefunded)).Bool(x.Held).String(x.Preferred).Int(int64(x.Now)))
-		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0) {
+		if e.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments) {
 			e.End(e.Fields(1).String(x.Imported))
 		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0) {
+		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments) {
 			e.End(e.Fields(1).String(x.LocationGroup))
 		}
-		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0) {
-			e.End(e.Fields(1).Int(x.IndexedFrom))
+		if e.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments) {
+			e.End(e.Fields(2).Int(x.IndexedFrom).Bool(x.ListsShipments))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -1057,18 +1059,18 @@ func (x *Extras) Visit(v state.Visitor) {
 			d.Fields(1).String(&x.LocationGroup)
 		}
 		if d.Level() >= feature.SteppedScans && d.VisitsRare(false) {
-			d.Fields(1).Int(&x.IndexedFrom)
+			d.Fields(2).Int(&x.IndexedFrom).Bool(&x.ListsShipments)
 		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(61+len(x.Store)+len(x.Service)+len(x.Reservation)+len(x.Owner)+len(x.Preferred)).AddStruct(x.Pickup != nil, x.Pickup)
-		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0) {
+		if b.Level() >= feature.Imports && (x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments) {
 			b.Add(5 + len(x.Imported))
 		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0) {
+		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments) {
 			b.Add(5 + len(x.LocationGroup))
 		}
-		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0) {
-			b.Add(9)
+		if b.Level() >= feature.SteppedScans && (x.IndexedFrom != 0 || x.ListsShipments) {
+			b.Add(10)
 		}
 	} else {
 		state.VisitOptional(v, "pickup", &x.Pickup)
@@ -1084,14 +1086,15 @@ func (x *Extras) Visit(v state.Visitor) {
 		v.Bool("held", &x.Held)
 		v.String("preferred", &x.Preferred)
 		v.Time("now", &x.Now)
-		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0) {
+		if v.Level() >= feature.Imports && state.VisitsRare(v, x.Imported != "" || x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments) {
 			v.String("imported", &x.Imported)
 		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0) {
+		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "" || x.IndexedFrom != 0 || x.ListsShipments) {
 			v.String("location_group", &x.LocationGroup)
 		}
-		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0) {
+		if v.Level() >= feature.SteppedScans && state.VisitsRare(v, x.IndexedFrom != 0 || x.ListsShipments) {
 			v.Int("indexed_from", &x.IndexedFrom)
+			v.Bool("lists_shipments", &x.ListsShipments)
 		}
 	}
 }
