@@ -183,14 +183,15 @@ type StockLevel struct {
 // apply to the alert's kind is 0, empty or null.
 type StockAlert struct {
 	Kind     string `v:"kind"`     // what needs attention; see docs/reference/topics/alerts.md#stockalert
-	SKU      string `v:"sku"`      // the product. In an `unsold_exit`, it is set only if all tags are of one SKU
+	SKU      string `v:"sku"`      // the product. In an `unsold_exit`, it is set only if all its `gate.tags` are of one SKU
 	Location string `v:"location"` // the location, for all kinds but `price_diverges`
 	Pool     string `v:"pool"`     // the pool. In alerts about tags, it is set only if the tags can belong to just one pool
 	// For `discrepancy` and `delivery_mismatch`, the quantity by the book or the document. In alerts about supply, the
 	// units that backorders wait for.
 	Expected int64 `v:"expected"`
 	// For `discrepancy` and `delivery_mismatch`, the actual quantity. In alerts about supply, how many of the
-	// `expected` units dated supply still covers. For `misplaced` and `unsold_exit`, the number of tags.
+	// `expected` units dated supply still covers. For `misplaced` and `unsold_exit`, the number of tags;
+	// those of an `unsold_exit` beyond 500 follow in `alert.extended`.
 	Found int64 `v:"found"`
 	// For `discrepancy` and `delivery_mismatch`, the number of the count, transfer or delivery, if there is one. In
 	// alerts about supply, the supplier order's number.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -40,6 +41,7 @@ func (o *Operator) addToDelivery(c operators.Context, m *Movement, document stri
 // scheduleReport does nothing for "", the delivery of what no dock door checks.
 func (o *Operator) scheduleReport(c operators.Context, delivery string, delay state.Time) {
 	if d := o.deliveries.Stored(c, delivery); d != nil {
+		o.dropComparison(c, delivery)
 		o.reportTimer.Set(c, delivery, max(d.Complete, c.LogTime()+delay))
 	}
 }
@@ -51,7 +53,18 @@ func (o *Operator) reportDelivery(c operators.Context, id string) error {
 	if !known {
 		return nil
 	}
-	a := o.compareDelivery(c, id, &d)
+	a := &event.StockAlert{Kind: event.AlertDeliveryMismatch, Document: d.Document, Gate: &event.GateReport{Movement: d.Kind}}
+	unlisted := 0
+	if c.Level() < feature.SteppedScans {
+		o.compareAtOnce(c, id, &d, a)
+	} else {
+		k := o.advanceComparison(c, id, &d, a)
+		if k.From != "" {
+			o.reportTimer.Set(c, id, operators.NextStep(c))
+			return nil
+		}
+		unlisted = int(k.Differing) - len(a.Gate.Differences)
+	}
 	if a.Found == 0 && c.LogTime() < d.Overdue {
 		o.reportTimer.Set(c, id, d.Overdue)
 	}
@@ -68,6 +81,7 @@ func (o *Operator) reportDelivery(c operators.Context, id string) error {
 	}
 	d.Reported, d.Alert = hash, ""
 	if len(a.Gate.Differences) > 0 {
+		operators.CountForgotten(c, "alert_lines", unlisted)
 		a.Gate.Differences = capList(c, a.Gate.Differences)
 		d.Alert = o.emitAlert(c, a)
 	} else if a.Found > 0 {
@@ -78,21 +92,11 @@ func (o *Operator) reportDelivery(c operators.Context, id string) error {
 	return nil
 }
 
-// compareDelivery returns a delivery's totals and differences in the form of its alert.
-func (o *Operator) compareDelivery(c operators.Context, id string, d *Delivery) *event.StockAlert {
-	a := &event.StockAlert{Kind: event.AlertDeliveryMismatch, Document: d.Document, Gate: &event.GateReport{Movement: d.Kind}}
-	var counts []event.DeliveryDifference
-	loads := []string{d.Load}
-	for _, m := range followRefs(c, o.lines, id, o.freight) {
-		if found := m.Quantity - m.freeUnits(); found > 0 || o.isTagged(c, m.SKU) {
-			counts = append(counts, event.DeliveryDifference{SKU: m.SKU, Expected: m.Quantity, Found: found})
-		}
-		for _, match := range m.Docked {
-			loads = append(loads, match.Load)
-		}
-	}
-	slices.Sort(loads)
-	for _, row := range slices.Compact(loads) {
+// compareAtOnce gives an alert its delivery's totals and differences, below feature.SteppedScans.
+func (o *Operator) compareAtOnce(c operators.Context, id string, d *Delivery, a *event.StockAlert) {
+	lines := followRefs(c, o.lines, id, o.freight)
+	counts := o.countLines(c, lines)
+	for _, row := range listLoads(d, lines) {
 		load := o.loads.Stored(c, row)
 		if load == nil {
 			continue
@@ -104,14 +108,41 @@ func (o *Operator) compareDelivery(c operators.Context, id string, d *Delivery) 
 			}
 		}
 	}
-	for _, n := range sumBySKU(counts) {
-		a.Expected, a.Found = a.Expected+n.Expected, a.Found+n.Found
-		if n.Expected != n.Found {
-			n.Missing, n.Surplus = max(0, n.Expected-n.Found), max(0, n.Found-n.Expected)
-			a.Gate.Differences = append(a.Gate.Differences, n)
+	a.Gate.Differences, a.Expected, a.Found = listDifferences(counts)
+}
+
+// countLines returns what some lines expect, and how much of that was found.
+func (o *Operator) countLines(c operators.Context, lines []*Movement) (counts []event.DeliveryDifference) {
+	for _, m := range lines {
+		if found := m.Quantity - m.freeUnits(); found > 0 || o.isTagged(c, m.SKU) {
+			counts = append(counts, event.DeliveryDifference{SKU: m.SKU, Expected: m.Quantity, Found: found})
 		}
 	}
-	return a
+	return counts
+}
+
+// listLoads returns, in order, the loads that have goods of some lines, and the delivery's own.
+func listLoads(d *Delivery, lines []*Movement) []string {
+	loads := []string{d.Load}
+	for _, m := range lines {
+		for _, match := range m.Docked {
+			loads = append(loads, match.Load)
+		}
+	}
+	slices.Sort(loads)
+	return slices.Compact(loads)
+}
+
+// listDifferences returns the SKUs whose counts differ, and the totals of all.
+func listDifferences(counts []event.DeliveryDifference) (differences []event.DeliveryDifference, expected, found int64) {
+	for _, n := range sumBySKU(counts) {
+		expected, found = expected+n.Expected, found+n.Found
+		if n.Expected != n.Found {
+			n.Missing, n.Surplus = max(0, n.Expected-n.Found), max(0, n.Found-n.Expected)
+			differences = append(differences, n)
+		}
+	}
+	return differences, expected, found
 }
 
 // isTagged reports whether a door can be expected to see an SKU's units.

@@ -2,8 +2,8 @@
 // booked.
 //
 // [Checkout] knows of one tag whether it is sold, and turns its reads into passages. [Operator]
-// holds a location's movements against them: tag by tag at tills and exits (exit.go,
-// incident.go), and by counts at dock doors (dock.go, delivery.go).
+// holds a location's movements against them: tag by tag at tills and exits (exit.go, search.go,
+// offer.go, incident.go), and by counts at dock doors (dock.go, delivery.go, comparison.go).
 //
 // Neither waits for a watermark. They alert on what is known, and revise the alert when a sale or
 // a document comes later. Every message may be repeated. No row names a person.

@@ -2,8 +2,10 @@ package gate
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
@@ -42,16 +44,23 @@ type Unmatched struct {
 const (
 	// maxLoadTime ends a load at a door that is never quiet.
 	maxLoadTime = state.Hour
-	// maxLoadSKUs keeps the closing of a load within the effects of a call.
+	// maxLoadSKUs keeps the closing of a load within the budget of a message.
 	//
 	// Limit (stores): SKUs in one load at a dock door.
 	// Beyond (steps): Further tags begin another load.
-	maxLoadSKUs = 4000
+	maxLoadSKUs = 2000
+	// legacyLoadSKUs is the same below feature.SteppedScans.
+	legacyLoadSKUs = 4000
 	// maxMatches keeps a movement within a row.
 	//
-	// Limit (stores): Loads that one line of a document is matched with.
-	// Beyond (forgets dock_matches): The loads farthest in time count as surplus.
+	// Limit (stores): Loads that one line of a document is matched with, and loads whose other SKUs are charged to one document.
+	// Beyond (forgets dock_matches): For a line, the loads farthest in time count as surplus. For a document, those SKUs are not reported.
 	maxMatches = 1000
+	// matchedWindows is the span of the lots that one call matches, in multiples of the policy's DockWindow.
+	//
+	// Limit (stores, times the dock window): Time whose loads of one SKU are matched again at once, after a late document or read.
+	// Beyond (steps): The later ones follow.
+	matchedWindows = 3
 	// stepDelay lets all timers of one step fire before the next.
 	stepDelay = state.Second / 10
 )
@@ -79,12 +88,15 @@ func (o *Operator) addToLoad(c operators.Context, p *Passage) {
 // findLoad returns the load that a passage extends or begins. It goes by the reads' own times,
 // since a reader that was offline sends them late, and several loads at once.
 func (o *Operator) findLoad(c operators.Context, p *Passage) (id string, load Load) {
-	quiet := o.readPolicy(c).DockQuiet
+	quiet, room := o.readPolicy(c).DockQuiet, int64(maxLoadSKUs)
+	if c.Level() < feature.SteppedScans {
+		room = legacyLoadSKUs
+	}
 	o.loads.ScanFrom(c, "", timeKey(p.Time-maxLoadTime), func(row string, l *Load) bool {
 		if l.From-quiet > p.Time {
 			return false
 		}
-		if l.Zone == p.Zone && p.Time <= l.Until+quiet && l.SKUs < maxLoadSKUs {
+		if l.Zone == p.Zone && p.Time <= l.Until+quiet && l.SKUs < room {
 			id, load = row, *l
 		}
 		return id == ""
@@ -139,19 +151,20 @@ type timedLot struct {
 func (o *Operator) matchLots(c operators.Context, sku string) error {
 	u, _ := o.unmatched.Get(c, sku)
 	o.unmatched.Delete(c, sku)
-	prefix, first := operators.RowKey(sku), timeKey(u.From)
-	var lots []timedLot
-	o.lots.ScanFrom(c, prefix, prefix+first, func(_ string, l *Lot) bool {
-		if load := o.loads.Stored(c, l.Load); load != nil && !load.Open {
-			lots = append(lots, timedLot{Lot{SKU: sku, Load: l.Load, Units: l.Units, Surplus: l.Units}, load.From})
-		}
-		return true
-	})
-	before := o.listMovements(c, sku, u.From, event.BookedReceipt, event.BookedTransferIn, event.BookedTransferOut, event.BookedShipment)
+	reach, until := o.readPolicy(c).DockWindow, state.Time(math.MaxInt64)
+	if c.Level() >= feature.SteppedScans {
+		until = u.From + matchedWindows*reach
+	}
+	lots, next := o.listClosedLots(c, sku, u.From, until)
+	if next != 0 { // the steps overlap, so that lots which compete for a movement meet in one
+		o.scheduleMatch(c, sku, next-reach, operators.NextStep(c))
+	}
+	prefix, first, end := operators.RowKey(sku), timeKey(u.From), timeKey(until)
+	before := o.listMovements(c, sku, u.From, until, event.BookedReceipt, event.BookedTransferIn, event.BookedTransferOut, event.BookedShipment)
 	movements := slices.Clone(before)
 	for i := range movements {
 		m := &movements[i]
-		m.Docked = slices.DeleteFunc(slices.Clone(m.Docked), func(d Match) bool { return d.Load >= first })
+		m.Docked = slices.DeleteFunc(slices.Clone(m.Docked), func(d Match) bool { return first <= d.Load && d.Load < end })
 	}
 	matchNearest(c, lots, movements)
 	var changed []*Movement
@@ -174,6 +187,23 @@ func (o *Operator) matchLots(c operators.Context, sku string) error {
 		}
 	}
 	return nil
+}
+
+// listClosedLots returns an SKU's lots in the closed loads of a span, as if nothing were matched. next is the time of
+// the first one after it, or 0.
+func (o *Operator) listClosedLots(c operators.Context, sku string, from, until state.Time) (lots []timedLot, next state.Time) {
+	prefix := operators.RowKey(sku)
+	o.lots.ScanFrom(c, prefix, prefix+timeKey(from), func(_ string, l *Lot) bool {
+		switch load := o.loads.Stored(c, l.Load); {
+		case load == nil || load.Open:
+		case load.From >= until:
+			next = load.From
+		default:
+			lots = append(lots, timedLot{Lot{SKU: sku, Load: l.Load, Units: l.Units, Surplus: l.Units}, load.From})
+		}
+		return next == 0
+	})
+	return lots, next
 }
 
 // matchNearest moves the surplus of lots to movements, the pairs nearest in time first. Unequal

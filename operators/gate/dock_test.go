@@ -3,8 +3,11 @@ package gate_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
+	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
@@ -47,6 +50,79 @@ func TestLargeDelivery(t *testing.T) {
 	s.sendInputs(receiveUnits(10*minute, "D", "A", 9000))
 	if got := s.listStanding(2 * minute); got != "S2/D=9000" {
 		t.Errorf("%q; want 9000 confirmed", got)
+	}
+}
+
+func TestLongDocumentIsComparedInSteps(t *testing.T) {
+	const first, last = 1_000, 7_000
+	s := openShop(t, feature.Newest, 1)
+	readItem := func(item, serial int) event.EpochRead {
+		return event.EpochRead{EPC: fmt.Sprintf("urn:epc:id:sgtin:0614141.0%05d.%d", item, serial), Antenna: dock, Count: 1}
+	}
+	reads := []event.EpochRead{readItem(4_000, 2)}
+	for item := first; item <= last; item++ {
+		sku := fmt.Sprint("P", item)
+		s.sendInputs(input{0, "product", &event.Product{SKU: sku, GTIN: event.AppendCheckDigit(fmt.Sprintf("00614141%05d", item))}})
+		if item != last {
+			s.sendInputs(receiveUnits(0, "D", sku, 1))
+		}
+		if item != first {
+			reads = append(reads, readItem(item, 1))
+		}
+	}
+	for some := range slices.Chunk(reads, 250) {
+		s.sendInputs(input{0, "tags.read", &event.TagsRead{Reader: "S2", Reads: some}})
+	}
+	s.Peak = core.Peak{}
+	if got, want := s.listStanding(2*minute), "S2/D:P1000-1 S2/D:P4000+1 S2/D:P7000+1"; got != want || s.alerts != 1 {
+		t.Errorf("%.200q after %d alerts; want %q after one", got, s.alerts, want)
+	}
+	s.checkBudget()
+}
+
+func TestManyShipmentsCostTheDockNoMore(t *testing.T) {
+	measure := func(parcels int) int {
+		s := openShop(t, feature.Newest, 1)
+		for i := range parcels {
+			s.sendInputs(captureStep(fmt.Sprint("S", i), event.StepShipped))
+		}
+		s.sendInputs(declareError(captureStep(fmt.Sprint("S", parcels-1), event.StepShipped)))
+		for tags := range slices.Chunk(listTags(0, parcels), 250) {
+			s.sendInputs(readTags(second, "S1", dock, tags...))
+		}
+		s.Peak = core.Peak{}
+		if got := s.listStanding(2 * hour); got != "S1/:A+1" || s.Forgotten["shipment_times"] != parcels-256 {
+			t.Errorf("%d parcels: %q, with %v forgotten; want only the void one as surplus, and the times beyond 256", parcels, got, s.Forgotten)
+		}
+		return s.Peak.Rows
+	}
+	few, many := measure(300), measure(6_000)
+	t.Log(few, many)
+	if many > 2*few {
+		t.Errorf("a message reads %d rows, and %d with twenty times the shipments", few, many)
+	}
+}
+
+func TestLateDocumentIsMatchedInSteps(t *testing.T) {
+	measure := func(days int) int {
+		s := openShop(t, feature.Newest, 1)
+		s.sendInputs(passDock(0, "A9000"))
+		for i, tag := range listTags(0, 24*days) {
+			at := state.Time(i+1) * hour
+			s.sendInputs(receiveUnits(at, tag, "A", 1), passDock(at, tag))
+		}
+		s.followOutput(s.Step(2 * hour))
+		s.sendInputs(receiveUnits(0, "late", "A", 1))
+		s.Peak = core.Peak{}
+		if got := s.listStanding(2 * minute); strings.Contains(got, ":") || !strings.Contains(got, "S2/late=1") {
+			t.Errorf("after %d days: %q; want all confirmed", days, got)
+		}
+		return s.Peak.Rows
+	}
+	few, many := measure(4), measure(28)
+	t.Log(few, many)
+	if many > 2*few {
+		t.Errorf("a message reads %d rows, and %d if the document is seven times as late", few, many)
 	}
 }
 

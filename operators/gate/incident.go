@@ -37,10 +37,10 @@ const (
 	backlogAge = state.Minute
 	// maxIncident is how long after its start an incident takes further tags.
 	maxIncident = state.Hour
-	// maxListed bounds the tags or differences in a record. Its totals count all.
+	// maxListed bounds the tags or differences in a record.
 	//
 	// Limit (stores): Tags, or SKUs that differ, in one alert of a gate.
-	// Beyond (forgets alert_lines): Further tags follow in `alert.extended`. Further SKUs are not listed, but the totals include them.
+	// Beyond (forgets alert_lines): Further tags follow in `alert.extended`, whose `remaining` counts all so far. Further SKUs are not listed, but the totals include them.
 	maxListed = 500
 )
 

@@ -1,8 +1,7 @@
 package gate
 
 import (
-	"math"
-
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/rfid/epc"
@@ -29,11 +28,23 @@ type Match struct {
 	Units int64  `v:"units"`
 }
 
+// Share is the units that a shipment has added to a pool.
+type Share struct {
+	Units int64 `v:"units"`
+}
+
 const (
 	// tillSkew is how much later than an exit its sale may be stamped.
 	tillSkew = 2 * state.Minute
 	// transitWait is how long after its date, or its dispatch, a transfer is expected.
 	transitWait = 14 * state.Day
+	// maxShipments bounds what a dock door's counts are matched with, since a warehouse may ship an SKU all day long.
+	//
+	// Limit (stores): Shipments of one SKU within `dock_window_us` whose own times a location's gates keep.
+	// Beyond (forgets shipment_times): Further ones are added up by spans of 1/144 of that window, which is 5 minutes by default.
+	// Their tags may pass that much earlier or later.
+	maxShipments   = 256
+	poolsPerWindow = 144
 )
 
 func (m *Movement) rowKey() string {
@@ -63,29 +74,18 @@ func (o *Operator) saveMovement(c operators.Context, m *Movement) {
 	o.tableOf(m.Kind).Set(c, m.rowKey(), *m)
 }
 
-// listMovements returns copies of an SKU's movements that have not ended at a time: kind by kind,
-// those that end first first.
-func (o *Operator) listMovements(c operators.Context, sku string, at state.Time, kinds ...string) (list []Movement) {
+// listMovements returns copies of an SKU's movements that have not ended at from: kind by kind, those that end first
+// first. It may leave out those that begin at until or later.
+func (o *Operator) listMovements(c operators.Context, sku string, from, until state.Time, kinds ...string) (list []Movement) {
 	for _, kind := range kinds {
 		prefix := operators.RowKey(kind, sku)
-		o.tableOf(kind).ScanFrom(c, prefix, prefix+timeKey(at), func(_ string, m *Movement) bool {
+		o.tableOf(kind).ScanFrom(c, prefix, prefix+timeKey(from), func(_ string, m *Movement) bool {
+			if m.From >= until && kind != event.BookedTransferIn { // only those do not begin in the order in which they end
+				return false
+			}
 			list = append(list, *m)
 			return true
 		})
-	}
-	return list
-}
-
-// listNearMovements is listMovements for a tag or a return, and leaves some out of a crowded window.
-func (o *Operator) listNearMovements(c operators.Context, sku string, at state.Time, kinds ...string) (list []Movement) {
-	rules := o.readPolicy(c)
-	for _, kind := range kinds {
-		// Rows are sorted by their ends, so the centre is the end of a movement that happens now.
-		w := window{prefix: operators.RowKey(kind, sku), from: at, until: math.MaxInt64, centre: at + rules.DockWindow}
-		if kind == event.BookedSale {
-			w.centre = at + rules.SaleWindow
-		}
-		scanWindow(c, o.tableOf(kind), w, func(m *Movement) state.Time { return m.Until }, func(m *Movement) { list = append(list, *m) })
 	}
 	return list
 }
@@ -95,6 +95,9 @@ func (o *Operator) listNearMovements(c operators.Context, sku string, at state.T
 func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) error {
 	m := newMovement(e, o.readPolicy(c))
 	m.Quantity = max(0, m.Quantity-o.markTags(c, e))
+	if m.Kind == event.BookedShipment && c.Level() >= feature.SteppedScans {
+		m = o.poolShipment(c, m)
+	}
 	before, _ := o.tableOf(m.Kind).Get(c, m.rowKey())
 	if m.Quantity == before.Quantity {
 		return nil
@@ -114,6 +117,36 @@ func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) err
 		o.offerCover(c, m)
 	}
 	return nil
+}
+
+// poolShipment returns the movement that stands for a shipment: itself, or among very many the pool of its span of time,
+// with the new sum as its quantity.
+func (o *Operator) poolShipment(c operators.Context, m *Movement) *Movement {
+	share, isPooled := o.shares.Get(c, m.rowKey())
+	if !isPooled {
+		if m.Quantity == 0 || o.sales.Stored(c, m.rowKey()) != nil || !o.isCrowded(c, m) {
+			return m
+		}
+		operators.CountForgotten(c, "shipment_times", 1)
+	}
+	reach := o.readPolicy(c).DockWindow
+	span := reach / poolsPerWindow
+	start := m.Time - m.Time%span
+	pool := &Movement{Kind: m.Kind, SKU: m.SKU, Time: start, From: start - reach, Until: start + span + reach}
+	stored, _ := o.sales.Get(c, pool.rowKey())
+	pool.Quantity = max(0, stored.Quantity+m.Quantity-share.Units)
+	o.shares.Set(c, m.rowKey(), Share{Units: m.Quantity})
+	return pool
+}
+
+// isCrowded reports whether [maxShipments] have not ended at the time of a further one.
+func (o *Operator) isCrowded(c operators.Context, m *Movement) bool {
+	prefix, count := operators.RowKey(m.Kind, m.SKU), 0
+	o.sales.ScanFrom(c, prefix, prefix+timeKey(m.Time), func(string, *Movement) bool {
+		count++
+		return count < maxShipments
+	})
+	return count == maxShipments
 }
 
 func newMovement(e *event.GoodsBooked, rules *event.GatesPolicy) *Movement {

@@ -34,6 +34,9 @@ type Operator struct {
 	incidents operators.Table[Incident] `name:"incidents" lifetime:"passagesKept"` // by zone and start
 	suspects  operators.Table[Suspect]  `name:"suspects" lifetime:"passagesKept"`  // by incident and EPC
 	changes   operators.Table[Ref]      `name:"changes" lifetime:"passagesKept"`   // the suspects that the next report must read, likewise
+	shares    operators.Table[Share]    `name:"shares" lifetime:"passagesKept"`    // of pooled shipments, by the rows that they would have
+	searches  operators.Table[Search]   `name:"searches" lifetime:"passagesKept"`  // that go on in steps, by passage
+	offers    operators.Table[Offer]    `name:"offers" lifetime:"passagesKept"`    // likewise, by movement
 
 	docked     operators.Table[Ref]       `name:"docked" lifetime:"state.Day"`       // passages that were counted → load
 	loads      operators.Table[Load]      `name:"loads" lifetime:"freightKept"`      // by start and first tag
@@ -43,12 +46,17 @@ type Operator struct {
 	deliveries operators.Table[Delivery]  `name:"deliveries" lifetime:"freightKept"` // by kind and document
 	lines      operators.Table[Ref]       `name:"lines" lifetime:"freightKept"`      // by delivery, SKU and id → freight
 
+	comparisons operators.Table[Comparison]               `name:"comparisons" lifetime:"freightKept"` // that go on in steps, by delivery
+	differences operators.Table[event.DeliveryDifference] `name:"differences" lifetime:"freightKept"` // that they have found, by delivery and SKU
+
 	incidentTimer operators.Timer `name:"incident" call:"reportIncident"` // id: incident
 	buyerTimer    operators.Timer `name:"buyer" call:"closeSale"`         // id: sale
 	quietTimer    operators.Timer `name:"quiet" call:"closeLoad"`         // id: load
 	matchTimer    operators.Timer `name:"match" call:"matchLots"`         // id: SKU
 	surplusTimer  operators.Timer `name:"surplus" call:"assignSurplus"`   // id: load
 	reportTimer   operators.Timer `name:"report" call:"reportDelivery"`   // id: delivery
+	searchTimer   operators.Timer `name:"search" call:"continueSearch"`
+	offerTimer    operators.Timer `name:"offer" call:"continueOffer"`
 }
 
 // Ref points to a row of another table.

@@ -49,6 +49,9 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.incidents = operators.Keeps[Incident](d, "incidents", operators.Lifetime(passagesKept))
 	o.suspects = operators.Keeps[Suspect](d, "suspects", operators.Lifetime(passagesKept))
 	o.changes = operators.Keeps[Ref](d, "changes", operators.Lifetime(passagesKept))
+	o.shares = operators.Keeps[Share](d, "shares", operators.Lifetime(passagesKept))
+	o.searches = operators.Keeps[Search](d, "searches", operators.Lifetime(passagesKept))
+	o.offers = operators.Keeps[Offer](d, "offers", operators.Lifetime(passagesKept))
 	o.docked = operators.Keeps[Ref](d, "docked", operators.Lifetime(state.Day))
 	o.loads = operators.Keeps[Load](d, "loads", operators.Lifetime(freightKept))
 	o.lots = operators.Keeps[Lot](d, "lots", operators.Lifetime(freightKept))
@@ -56,12 +59,16 @@ func (o *Operator) Declare(d *operators.Declaration) {
 	o.unmatched = operators.Keeps[Unmatched](d, "unmatched", operators.Lifetime(freightKept))
 	o.deliveries = operators.Keeps[Delivery](d, "deliveries", operators.Lifetime(freightKept))
 	o.lines = operators.Keeps[Ref](d, "lines", operators.Lifetime(freightKept))
+	o.comparisons = operators.Keeps[Comparison](d, "comparisons", operators.Lifetime(freightKept))
+	o.differences = operators.Keeps[event.DeliveryDifference](d, "differences", operators.Lifetime(freightKept))
 	o.incidentTimer = operators.OnTimer(d, "incident", operators.LogClock, o.reportIncident)
 	o.buyerTimer = operators.OnTimer(d, "buyer", operators.LogClock, o.closeSale)
 	o.quietTimer = operators.OnTimer(d, "quiet", operators.LogClock, o.closeLoad)
 	o.matchTimer = operators.OnTimer(d, "match", operators.LogClock, o.matchLots)
 	o.surplusTimer = operators.OnTimer(d, "surplus", operators.LogClock, o.assignSurplus)
 	o.reportTimer = operators.OnTimer(d, "report", operators.LogClock, o.reportDelivery)
+	o.searchTimer = operators.OnTimer(d, "search", operators.LogClock, o.continueSearch)
+	o.offerTimer = operators.OnTimer(d, "offer", operators.LogClock, o.continueOffer)
 }
 
 func (x *Passage) Visit(v state.Visitor) {
@@ -133,6 +140,27 @@ func (x *Stay) Visit(v state.Visitor) {
 		v.String("location", &x.Location)
 		v.Time("until", &x.Until)
 		v.Bool("ended", &x.Ended)
+	}
+}
+
+func (x *Comparison) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).String(x.From).Bool(x.IsCounting).Strings(e, x.Owned).String(x.Latest).String(x.Zone).Int(x.Expected).Int(x.Found).Int(x.Differing))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(2).String(&x.From).Bool(&x.IsCounting)
+		state.VisitStrings(v, "owned", &x.Owned)
+		d.Fields(5).String(&x.Latest).String(&x.Zone).Int(&x.Expected).Int(&x.Found).Int(&x.Differing)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(48 + len(x.From) + len(x.Latest) + len(x.Zone)).AddStrings(x.Owned)
+	} else {
+		v.String("from", &x.From)
+		v.Bool("counting", &x.IsCounting)
+		state.VisitStrings(v, "owned", &x.Owned)
+		v.String("latest", &x.Latest)
+		v.String("zone", &x.Zone)
+		v.Int("expected", &x.Expected)
+		v.Int("found", &x.Found)
+		v.Int("differing", &x.Differing)
 	}
 }
 
@@ -298,6 +326,32 @@ func (x *Match) Visit(v state.Visitor) {
 	}
 }
 
+func (x *Share) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(1).Int(x.Units))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(1).Int(&x.Units)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(9)
+	} else {
+		v.Int("units", &x.Units)
+	}
+}
+
+func (x *Offer) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(3).String(x.Kind).Int(x.Pass).String(x.From))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(3).String(&x.Kind).Int(&x.Pass).String(&x.From)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(19 + len(x.Kind) + len(x.From))
+	} else {
+		v.String("kind", &x.Kind)
+		v.Int("pass", &x.Pass)
+		v.String("from", &x.From)
+	}
+}
+
 func (x *Ref) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).String(x.Row))
@@ -307,5 +361,21 @@ func (x *Ref) Visit(v state.Visitor) {
 		b.Add(5 + len(x.Row))
 	} else {
 		v.String("row", &x.Row)
+	}
+}
+
+func (x *Search) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(5).Int(x.Pass).String(x.From).String(x.First).String(x.Last).String(x.Later))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).Int(&x.Pass).String(&x.From).String(&x.First).String(&x.Last).String(&x.Later)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(29 + len(x.From) + len(x.First) + len(x.Last) + len(x.Later))
+	} else {
+		v.Int("pass", &x.Pass)
+		v.String("from", &x.From)
+		v.String("first", &x.First)
+		v.String("last", &x.Last)
+		v.String("later", &x.Later)
 	}
 }

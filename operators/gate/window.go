@@ -1,63 +1,75 @@
 package gate
 
 import (
+	"math"
+
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
 )
 
 // A passage is compared with its SKU's movements within a window of time, and a movement with its passages. The simple way
-// reads the whole window, so each read at an exit costs more the better the SKU sells. From feature.SteppedScans on, only two
-// parts of a crowded window are read: its beginning, which would expire next, and what lies around the event, where its
-// counterpart most likely is.
+// reads the whole window in one call, which costs more the better the SKU sells. From feature.SteppedScans on, a crowded
+// window is read in steps (search.go, offer.go). A location makes one step of each kind at a time, so a rush can't hold up others.
 
-// Limit (stores): Sales or shipments of one SKU that a tag at an exit is compared with, and the reverse. As many again are
-// compared around the event's own time, and a movement is compared with one more tag for each of its units.
-// Beyond (forgets exit_comparisons): The others cover nothing for this event, which can raise a false alert. The metric counts
-// the comparisons that were cut short.
-const maxCompared = 512
+const (
+	// Limit (stores): Sales, shipments and passages of one SKU that a tag at an exit, or a sale, is compared with at once.
+	// Beyond (steps): The others follow. A tag raises no alert until it has been compared with all.
+	stepRows = 256
+	// Limit (stores): Sales or passages of one SKU among which a return without EPCs, or a late read of a till, seeks its tag.
+	// Beyond (forgets exit_comparisons): The returned tag stays sold, or the sale stays with the tag that has it. So a theft can be
+	// missed, but no buyer raises an alert. The metric counts such returns and reads.
+	maxCompared = 2048
+)
 
-// window is the rows with a prefix whose keys go on with a time in a span.
-type window struct {
-	prefix      string
-	from, until state.Time
-	centre      state.Time // where the rows that matter most are
-	units       int64      // how many rows the event may need
+// findStepRows returns how many rows one step may read. Nobody waits for a replay, and there a step waits for further input.
+func findStepRows(c operators.Context) int {
+	if operators.IsReplay(c) {
+		return boundRows(c, maxRevised)
+	}
+	return boundRows(c, stepRows)
 }
 
-// scanWindow visits the rows of a window in order, and reports whether it has left some out. timeOf is the time in a row's key.
-func scanWindow[R any](c operators.Context, table operators.Table[R], w window, timeOf func(*R) state.Time, visit func(*R)) (isCut bool) {
-	isBounded, limit := c.Level() >= feature.SteppedScans, maxCompared+w.units
-	var first, last state.Time // of the rows that the latest part has visited
-	scanPart := func(from string) (next string) {
-		var visited int64
-		table.ScanFrom(c, w.prefix, from, func(key string, row *R) bool {
-			at := timeOf(row)
-			switch {
-			case at > w.until:
-				return false
-			case isBounded && visited == limit:
-				next = key
-				return false
-			case visited == 0:
-				first = at
-			}
-			visited, last = visited+1, at
-			visit(row)
-			return true
-		})
-		return next
+// boundRows returns a bound of a scan, if the level has such bounds.
+func boundRows(c operators.Context, rows int) int {
+	if c.Level() < feature.SteppedScans {
+		return math.MaxInt
 	}
-	next := scanPart(w.prefix + timeKey(w.from))
-	if next == "" {
-		return false
-	}
+	return rows
+}
 
-	// A table can be read only forwards. The first part tells how long before the centre half as many rows begin.
-	second := max(next, w.prefix+timeKey(w.centre-(last-first)/2))
-	if rest := scanPart(second); rest == "" && second == next {
-		return false
-	}
-	operators.CountForgotten(c, "exit_comparisons", 1)
-	return true
+// window is an SKU's passages within a span of time.
+type window struct {
+	sku         string
+	from, until state.Time
+	row         string // at which an earlier step has stopped
+}
+
+// listVerdicts reads at most so many rows of a window, oldest first, and returns copies of those to keep. next is the
+// first row that it has not read, or "".
+func (o *Operator) listVerdicts(c operators.Context, w window, rows int, keep func(*Verdict) bool) (list []Verdict, next string) {
+	prefix := operators.RowKey(w.sku)
+	o.passages.ScanFrom(c, prefix, max(w.row, prefix+timeKey(w.from)), func(row string, v *Verdict) bool {
+		if v.Passage.Time > w.until {
+			return false
+		}
+		if rows == 0 {
+			next = row
+			return false
+		}
+		rows--
+		if keep(v) {
+			list = append(list, *v)
+		}
+		return true
+	})
+	return list, next
+}
+
+// pageSales returns copies of at most so many sales of an SKU that have not ended at a time, and whether there are more.
+func (o *Operator) pageSales(c operators.Context, sku string, at state.Time, rows int) (sales []Movement, hasMore bool) {
+	prefix := operators.RowKey(event.BookedSale, sku)
+	sales, next := o.sales.Page(c, prefix, prefix+timeKey(at), rows)
+	return sales, next != ""
 }

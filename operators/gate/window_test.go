@@ -28,33 +28,117 @@ func (s *shop) measureRows(in input) int {
 	return s.Peak.Rows
 }
 
-// Each buyer leaves with their tag, so only the latest sale has a unit for the next.
+// passCrowd has any number of tags leave at one time.
+func (s *shop) passCrowd(at state.Time, count int) {
+	for tags := range slices.Chunk(listTags(0, count), 250) {
+		s.sendInputs(passExit(at, tags...))
+	}
+}
+
+func (s *shop) checkBudget() {
+	s.t.Helper()
+	s.t.Log(s.Peak)
+	if err := s.Peak.CheckBudget(); err != nil {
+		s.t.Error(err)
+	}
+}
+
+// The tags are read late, so all sales must be passed before the shipment is found, or none.
 func TestBestsellerCostsNoMoreAtTheExit(t *testing.T) {
 	measure := func(sales int) (rows []int) {
 		s := openShop(t, feature.Newest, 1)
-		for i, tags := range slices.Collect(slices.Chunk(listTags(0, sales), 50)) {
-			at := state.Time(i) * 20 * minute * 50 / state.Time(sales)
-			s.sendInputs(sellUnits(at, "S1", 1))
-			for j := 1; j < len(tags); j++ {
-				s.sendInputs(sellUnits(at+state.Time(j), "S1", 1))
-			}
-			s.sendInputs(passExit(at+second, tags...))
+		s.sendInputs(placeOrder(0), shipOrder(minute))
+		for i := range state.Time(sales) {
+			s.sendInputs(sellUnits(3*minute+i*state.Millisecond, "S1", 1))
 		}
-		rows = append(rows, s.measureRows(sellUnits(21*minute, "S1", 1)), s.measureRows(passExit(21*minute+2*second, "A900000")),
-			s.measureRows(passExit(21*minute+10*second, "A900001")), s.measureRows(returnUnit(22*minute, "")))
-		if got := s.listStanding(minute); got != "A900001" {
-			t.Errorf("after %d sales, %.80q are unsold; want only the tag without a sale", sales, got)
-		}
-		if s.Forgotten["exit_comparisons"] == 0 {
-			t.Errorf("after %d sales, no comparison counts as cut short", sales)
+		rows = append(rows, s.measureRows(passExit(30*second, "A1")), s.measureRows(passExit(40*second, "A2")))
+		if got := s.listStanding(minute); got != "A2" || s.alerts != 1 {
+			t.Errorf("after %d sales, %d alerts name %q; want one with A2", sales, s.alerts, got)
 		}
 		return rows
 	}
-	few, many := measure(1_100), measure(3_300)
+	few, many := measure(260), measure(26_000)
 	t.Log(few, many)
-	for i, name := range []string{"a sale", "a sold tag", "an unsold tag", "a return"} {
+	for i, name := range []string{"a shipped tag", "an unsold tag"} {
 		if many[i] > 2*few[i] {
-			t.Errorf("%s reads %d rows, and %d after three times the sales", name, few[i], many[i])
+			t.Errorf("%s reads %d rows, and %d after a hundred times the sales", name, few[i], many[i])
+		}
+	}
+}
+
+func TestOnlyThievesAlertInACrowd(t *testing.T) {
+	const buyers, end = 1_200, 20 * minute
+	var inputs []input
+	for i, tag := range listTags(0, buyers) {
+		at := state.Time(i) * end / buyers
+		inputs = append(inputs, sellUnits(at, "S1", 1), passExit(at+second/2, tag))
+	}
+	runScenariosAt(t, feature.Newest, second, []scenario{
+		{"without a sale", "A9000", 1, false, slices.Concat(inputs, []input{passExit(end, "A9000")})},
+		{"with the next buyer's", "A9000", 1, false, slices.Concat(inputs, []input{sellUnits(end+minute, "S1", 1),
+			passExit(end+50*second, "A9000"), passExit(end+70*second, "A9001")})},
+		{"paid, and told late", "A9000", 2, false, slices.Concat(inputs, []input{passExit(end, "A9000"),
+			passExit(end+minute, "A9001"), passExit(end+2*minute, "X1"), sellUnits(end+50*second, "S1", 1)})},
+	})
+}
+
+func TestLateSaleWithdrawsAlertsInSteps(t *testing.T) {
+	const tags = 5_000
+	s := openShop(t, feature.Newest, 1)
+	s.passCrowd(minute, tags)
+	s.followOutput(s.Step(minute))
+	s.Peak = core.Peak{}
+	s.sendInputs(sellUnits(0, "S1", tags))
+	if got := s.listStanding(minute); got != "" || s.alerts != 1 {
+		t.Errorf("after %d alerts, %.80q are unsold; want none after one", s.alerts, got)
+	}
+	s.checkBudget()
+}
+
+// The late tag takes a buyer's sale, who takes a later buyer's, and so on for two hours.
+func TestLongChainGoesOnInSteps(t *testing.T) {
+	judge := func(level uint64) (*shop, string) {
+		s := openShop(t, level, 1)
+		for i, tag := range listTags(0, 720) {
+			at := state.Time(i) * 10 * second
+			s.sendInputs(sellUnits(at, "S1", 1))
+			if i >= 6 {
+				s.sendInputs(passExit(at+second, tag))
+			}
+		}
+		s.sendInputs(passExit(121*minute, listTags(0, 6)...))
+		s.Peak = core.Peak{}
+		s.sendInputs(passExit(65*second, "A9000"))
+		return s, s.listStanding(hour)
+	}
+	_, want := judge(feature.SteppedScans - 1)
+	s, got := judge(feature.SteppedScans)
+	if got != want || s.alerts != 1 {
+		t.Errorf("%d alerts name %q; want one with %q, as in one call", s.alerts, got, want)
+	}
+	s.checkBudget()
+}
+
+// A1 is carried in and returned, while the buyer of A9000 is still in the store.
+func TestReturnInACrowd(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		crowd     state.Time
+		want      string
+		forgotten int
+	}{
+		{"of yesterday", 2 * minute, "A1", 0},
+		{"of the last minutes", day - 10*minute, "", 1},
+	} {
+		s := openShop(t, feature.Newest, 1)
+		s.sendInputs(sellUnits(0, "S1", 1), passExit(minute, "A1"), sellUnits(c.crowd, "S1", 2_500))
+		for tags := range slices.Chunk(listTags(2, 2_502), 250) {
+			s.sendInputs(passExit(c.crowd+second, tags...))
+		}
+		s.sendInputs(passExit(day, "A1"), sellUnits(day+30*second, "S1", 1), returnUnit(day+minute, ""),
+			passExit(day+2*minute, "A9000"), passExit(day+5*minute, "A1"))
+		if got, n := s.listStanding(hour), s.Forgotten["exit_comparisons"]; got != c.want || n != c.forgotten {
+			t.Errorf("%s: %.80q are unsold, and %d comparisons forgotten; want %q and %d", c.name, got, n, c.want, c.forgotten)
 		}
 	}
 }
@@ -62,9 +146,7 @@ func TestBestsellerCostsNoMoreAtTheExit(t *testing.T) {
 func TestLongIncidentIsReportedInSteps(t *testing.T) {
 	measure := func(unsold int) int {
 		s := openShop(t, feature.Newest, 1)
-		for tags := range slices.Chunk(listTags(0, unsold), 250) {
-			s.sendInputs(passExit(0, tags...))
-		}
+		s.passCrowd(0, unsold)
 		s.followOutput(s.Step(2 * second))
 		rows := s.measureRows(passExit(3*second, "A900000"))
 		if got := len(strings.Fields(s.listStanding(minute))); got != unsold+1 || s.alerts != 1 {

@@ -1,0 +1,142 @@
+package gate
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Offer is how far a movement has come in offering its free units to a crowded window. Passages are ranked only within a step,
+// so the passes take the three classes of the ranking in turn.
+type Offer struct {
+	Kind string `v:"kind"` // of the movement
+	Pass int64  `v:"pass"`
+	From string `v:"from"` // the row at which the pass goes on, or "" for its first
+}
+
+// The passes of an offer.
+const (
+	passTills  = iota
+	passAfter  // the tags that left from the movement's time on
+	passBefore // the others
+)
+
+// offerCover gives a movement's free units to passages that lack one: those at tills first, then
+// the nearest in time, but those that left before a sale last.
+func (o *Operator) offerCover(c operators.Context, m *Movement) {
+	if m.freeUnits() <= 0 {
+		return
+	}
+	waiting, next := o.listVerdicts(c, o.findWindow(c, m), findStepRows(c), func(v *Verdict) bool { return o.waitsFor(c, v, m) })
+	if next == "" {
+		o.coverWaiting(c, m, waiting)
+		return
+	}
+	if !o.offers.HasRows(c) { // resetting a running timer could postpone it for ever
+		o.offerTimer.Set(c, "", operators.NextStep(c))
+	}
+	o.offers.Set(c, m.rowKey(), Offer{Kind: m.Kind})
+}
+
+// findWindow returns the passages that a movement may cover; see canCover.
+func (o *Operator) findWindow(c operators.Context, m *Movement) window {
+	if m.Kind == event.BookedSale {
+		return window{sku: m.SKU, from: m.From - tillWindow, until: m.Until}
+	}
+	return window{sku: m.SKU, from: max(m.From, m.Time-o.readPolicy(c).DockWait), until: m.Until}
+}
+
+func (o *Operator) waitsFor(c operators.Context, v *Verdict, m *Movement) bool {
+	return v.needsCover() && o.canCover(c, m, &v.Passage)
+}
+
+// continueOffer makes a step of the location's first offer.
+func (o *Operator) continueOffer(c operators.Context, _ string) error {
+	for _, row := range o.offers.FirstKeys(c, "", 1) {
+		offer, _ := o.offers.Get(c, row)
+		m, _ := o.tableOf(offer.Kind).Get(c, row)
+		if m.freeUnits() > 0 {
+			o.advanceOffer(c, &m, &offer)
+		}
+		if m.freeUnits() > 0 && offer.Pass <= passBefore {
+			o.offers.Set(c, row, offer)
+		} else {
+			o.offers.Delete(c, row)
+		}
+	}
+	if o.offers.HasRows(c) {
+		o.offerTimer.Set(c, "", operators.NextStep(c))
+	}
+	return nil
+}
+
+func (o *Operator) advanceOffer(c operators.Context, m *Movement, offer *Offer) {
+	w, role := o.findWindow(c, m), event.RoleExit
+	switch offer.Pass {
+	case passTills:
+		w.from, w.until, role = m.Time-tillWindow, min(w.until, m.Time+tillWindow), event.RoleTill
+	case passAfter:
+		w.from = m.Time
+	case passBefore:
+		w.until = m.Time - 1
+	}
+	w.row = offer.From
+	waiting, next := o.listVerdicts(c, w, findStepRows(c), func(v *Verdict) bool { return v.Passage.Role == role && o.waitsFor(c, v, m) })
+	o.coverWaiting(c, m, waiting)
+	offer.From = next
+	if next == "" {
+		offer.Pass++
+	}
+}
+
+// coverWaiting gives a movement's free units to the likeliest of some passages.
+func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verdict) {
+	rank := func(p *Passage) state.Time {
+		if p.Role == event.RoleTill {
+			return timeBetween(p.Time, m.Time) - tillWindow - 1
+		}
+		if leftBeforeSale(c, p, m) {
+			return m.Until - p.Time
+		}
+		return timeBetween(p.Time, m.Time)
+	}
+	slices.SortStableFunc(waiting, func(a, b Verdict) int { return cmp.Compare(rank(&a.Passage), rank(&b.Passage)) })
+	operators.CountForgotten(c, "revised_passages", int(min(int64(len(waiting)), m.freeUnits())-maxRevised))
+	for i := range min(int64(len(waiting)), m.freeUnits(), maxRevised) {
+		if o.awaitsBuyer(c, &waiting[i], m) {
+			o.buyerTimer.Set(c, m.rowKey(), m.Until)
+		} else {
+			o.takeCover(c, &waiting[i], m)
+		}
+	}
+}
+
+// A sale without EPCs belongs to the first tags that leave after it. One that left just before it
+// may be the buyer's too, since clocks differ, but gets only a unit that no later tag needs.
+// Below feature.BuyerLeavesAfter the tag that is judged first keeps the sale.
+
+func leftBeforeSale(c operators.Context, p *Passage, m *Movement) bool {
+	return m.Kind == event.BookedSale && p.Role == event.RoleExit && p.Time < m.Time && c.Level() >= feature.BuyerLeavesAfter
+}
+
+// awaitsBuyer reports whether a sale must not withdraw a tag's alert yet, because its buyer may still
+// be in the store. A tag without an alert is covered at once, and alerts if it loses the sale.
+func (o *Operator) awaitsBuyer(c operators.Context, v *Verdict, m *Movement) bool {
+	if !leftBeforeSale(c, &v.Passage, m) || c.LogTime() >= m.Until {
+		return false
+	}
+	s, _ := o.suspects.Get(c, v.Incident+v.Passage.Tag.EPC)
+	return s.Reported
+}
+
+// closeSale offers what no buyer has carried out to the tags that left before the sale.
+func (o *Operator) closeSale(c operators.Context, row string) error {
+	if m, known := o.sales.Get(c, row); known {
+		o.offerCover(c, &m)
+	}
+	return nil
+}

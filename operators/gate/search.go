@@ -1,0 +1,232 @@
+package gate
+
+import (
+	"cmp"
+	"slices"
+
+	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// A passage takes the first movement that has a unit for it. Failing that, it takes a sale from a less likely tag, which then
+// seeks a cover in turn. Each link of that chain gives a sale a likelier tag, so the chain ends.
+//
+// Invariants of a search that goes on in steps:
+//
+//   - Its passage is stored, but not suspect. Otherwise a buyer would raise an alert.
+//   - A unit that is booked or freed behind its row is offered to the passage like any other; see offer.go.
+
+// Search is how far a passage has come in seeking a cover.
+type Search struct {
+	Pass  int64  `v:"pass"`
+	From  string `v:"from"`  // the row at which the pass goes on, or "" for its first
+	First string `v:"first"` // the rows of the first and the last sale that it may take from another tag
+	Last  string `v:"last"`
+	Later string `v:"later"` // the row of the last tag that passLater has found
+}
+
+// coveringKinds are searched for a free unit by the first passes.
+var coveringKinds = [...]string{event.BookedSale, event.BookedShipment, event.BookedTransferOut}
+
+// The further passes of a tag at an exit seek the holder of its sale.
+const (
+	passEarlier = int64(len(coveringKinds)) // the first tag that left before that sale
+	passLater   = passEarlier + 1           // or else the last that left after this tag
+)
+
+// seeker is the working state of one step of a search.
+type seeker struct {
+	Search
+	o        *Operator
+	c        operators.Context
+	rows     int // that the step may still read
+	isPaused bool
+}
+
+// seekCover begins the search of a passage. It does not overtake those of its SKU that are under way.
+func (o *Operator) seekCover(c operators.Context, v *Verdict) {
+	s := seeker{o: o, c: c, rows: findStepRows(c)}
+	if len(o.searches.FirstKeys(c, operators.RowKey(v.Passage.Tag.SKU), 1)) > 0 {
+		s.rows = 0
+	}
+	s.followChain(v)
+}
+
+// continueSearch makes a step of the location's first search.
+func (o *Operator) continueSearch(c operators.Context, _ string) error {
+	for _, row := range o.searches.FirstKeys(c, "", 1) {
+		s := seeker{o: o, c: c, rows: findStepRows(c)}
+		s.Search, _ = o.searches.Get(c, row)
+		o.searches.Delete(c, row)
+		if v, known := o.passages.Get(c, row); known && v.needsCover() {
+			s.followChain(&v)
+		}
+	}
+	if o.searches.HasRows(c) {
+		o.searchTimer.Set(c, "", operators.NextStep(c))
+	}
+	return nil
+}
+
+func (s *seeker) followChain(v *Verdict) {
+	for v != nil {
+		v = s.coverPassage(v)
+		s.Search = Search{}
+	}
+}
+
+// coverPassage covers a passage, finds that nothing does, or pauses. It returns the passage that has lost its sale, or nil.
+func (s *seeker) coverPassage(v *Verdict) (holder *Verdict) {
+	o, c, p := s.o, s.c, &v.Passage
+	if free := s.findFreeUnit(p); free != nil {
+		o.takeCover(c, v, free)
+		return nil
+	}
+	switch {
+	case s.isPaused || s.First == "":
+	case p.Role == event.RoleTill:
+		holder = s.findHolderForTill(p)
+	case c.Level() >= feature.BuyerLeavesAfter:
+		holder = s.findHolderForExit(p)
+	}
+	switch {
+	case s.isPaused:
+		s.storeSearch(v)
+	case holder == nil:
+		o.saveVerdict(c, v)
+	default:
+		o.takeCover(c, v, o.releaseCover(c, holder))
+	}
+	return holder
+}
+
+func (s *seeker) storeSearch(v *Verdict) {
+	o, c := s.o, s.c
+	if !o.searches.HasRows(c) { // resetting a running timer could postpone it for ever
+		o.searchTimer.Set(c, "", operators.NextStep(c))
+	}
+	o.searches.Set(c, v.Passage.rowKey(), s.Search)
+	o.passages.Set(c, v.Passage.rowKey(), *v)
+}
+
+// scanPass visits the rows with a prefix from a time on, or from where the pass was paused, until visit returns false.
+// Then the next pass is due, unless the step's rows have run out first.
+func scanPass[R any](s *seeker, table operators.Table[R], prefix string, from state.Time, visit func(row string, value *R) bool) {
+	start := cmp.Or(s.From, prefix+timeKey(from))
+	s.From = ""
+	table.ScanFrom(s.c, prefix, start, func(row string, value *R) bool {
+		if s.rows == 0 {
+			s.From, s.isPaused = row, true
+			return false
+		}
+		s.rows--
+		return visit(row, value)
+	})
+	if !s.isPaused {
+		s.Pass++
+	}
+}
+
+// findFreeUnit returns a copy of the first movement that has a unit for a passage, or nil.
+func (s *seeker) findFreeUnit(p *Passage) (free *Movement) {
+	kinds := coveringKinds[:]
+	if p.Role == event.RoleTill {
+		kinds = kinds[:1]
+	}
+	for s.Pass < int64(len(kinds)) && free == nil && !s.isPaused {
+		kind := kinds[s.Pass]
+		scanPass(s, s.o.tableOf(kind), operators.RowKey(kind, p.Tag.SKU), p.Time, func(row string, m *Movement) bool {
+			switch {
+			case !s.o.canCover(s.c, m, p):
+			case m.freeUnits() > 0:
+				free = new(*m)
+			case mayBeBoughtBy(m, p):
+				s.First, s.Last = cmp.Or(s.First, row), row
+			}
+			return free == nil
+		})
+	}
+	return free
+}
+
+// mayBeBoughtBy reports whether a movement is a sale that comes where a passage's own would: after the till, and before the exit.
+func mayBeBoughtBy(m *Movement, p *Passage) bool {
+	if p.Role == event.RoleTill {
+		return m.Kind == event.BookedSale && m.Time >= p.Time
+	}
+	return m.Kind == event.BookedSale && m.Time <= p.Time
+}
+
+// findHolderForExit returns a tag that has taken a sale which fits p better, or nil.
+func (s *seeker) findHolderForExit(p *Passage) (holder *Verdict) {
+	o, c, prefix := s.o, s.c, operators.RowKey(p.Tag.SKU)
+	first, _ := o.sales.Get(c, s.First)
+	last, _ := o.sales.Get(c, s.Last)
+	if s.Pass == passEarlier {
+		scanPass(s, o.passages, prefix, first.From, func(_ string, h *Verdict) bool {
+			if h.Passage.Time <= last.Time && s.mayYield(h, p) {
+				holder = new(*h)
+			}
+			return h.Passage.Time <= last.Time && holder == nil
+		})
+	}
+	if s.Pass != passLater || holder != nil {
+		return holder
+	}
+	scanPass(s, o.passages, prefix, p.Time+1, func(row string, h *Verdict) bool {
+		if h.Passage.Time <= last.Until && s.mayYield(h, p) {
+			s.Later = row
+		}
+		return h.Passage.Time <= last.Until
+	})
+	if s.isPaused || s.Later == "" {
+		return nil
+	}
+	later, _ := o.passages.Get(c, s.Later)
+	if !s.mayYield(&later, p) { // it has lost the sale since an earlier step
+		s.Search, s.isPaused = Search{}, true
+		return nil
+	}
+	return &later
+}
+
+// mayYield reports whether h holds a sale that p may take: it left before that sale, or after p.
+func (s *seeker) mayYield(h *Verdict, p *Passage) bool {
+	if h.Kind != event.BookedSale || h.Passage.Role != event.RoleExit || h.Returned {
+		return false
+	}
+	m := s.o.sales.Stored(s.c, h.Cover)
+	return m != nil && mayBeBoughtBy(m, p) && s.o.canCover(s.c, m, p) && (h.Passage.Time < m.Time || h.Passage.Time > p.Time)
+}
+
+// findHolderForTill serves a till's read that arrives after a tag at an exit has taken its sale.
+func (s *seeker) findHolderForTill(till *Passage) *Verdict {
+	o, c, rows := s.o, s.c, boundRows(s.c, maxCompared)
+	first, _ := o.sales.Get(c, s.First)
+	last, _ := o.sales.Get(c, s.Last)
+	sales, _ := o.pageSales(c, till.Tag.SKU, first.Until, rows)
+	sales = slices.DeleteFunc(sales, func(m Movement) bool { return !mayBeBoughtBy(&m, till) || !o.canCover(c, &m, till) })
+	w := window{sku: till.Tag.SKU, from: till.Time - tillSkew, until: last.Until}
+	exits, next := o.listVerdicts(c, w, rows, func(v *Verdict) bool { return v.Passage.Role == event.RoleExit })
+	if next != "" || len(sales) == 0 || sales[len(sales)-1].rowKey() != s.Last {
+		operators.CountForgotten(c, "exit_comparisons", 1)
+		return nil
+	}
+	byCover := map[string][]Verdict{}
+	for _, v := range exits {
+		byCover[v.Cover] = append(byCover[v.Cover], v)
+	}
+	for _, m := range sales {
+		holders := byCover[m.rowKey()]
+		// If the tag holds the sale itself, its exit is about to be cleared, which frees it.
+		if slices.ContainsFunc(holders, func(v Verdict) bool { return v.Passage.Tag.EPC == till.Tag.EPC }) {
+			return nil
+		}
+		if len(holders) > 0 {
+			return &holders[len(holders)-1]
+		}
+	}
+	return nil
+}
