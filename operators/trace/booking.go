@@ -70,10 +70,11 @@ func (o *Booking) recordShare(c operators.Context, e *Share) error {
 		t.Sum = Share{Move: e.Move, Object: event.Object{GTIN: e.Object.GTIN, Unit: e.Object.Unit}}
 	}
 	before, _ := o.shares.Get(c, e.Object.Key)
-	o.shares.Set(c, e.Object.Key, event.Object{Quantity: e.Object.Quantity})
-	t.Sum.Object.Quantity += e.Object.Quantity - before.Quantity
+	quantity := t.fitShare(c.Level(), e.Object.Quantity)
+	o.shares.Set(c, e.Object.Key, event.Object{Quantity: quantity})
+	t.Sum.Object.Quantity += quantity - before.Quantity
 	if e.Object.Class {
-		t.Unnamed += e.Object.Quantity - before.Quantity
+		t.Unnamed += quantity - before.Quantity
 	}
 	refused := o.bookDifference(c, &t) != nil
 	switch {
@@ -87,6 +88,17 @@ func (o *Booking) recordShare(c operators.Context, e *Share) error {
 	t.Refused = refused
 	o.total.Set(c, "", t)
 	return nil
+}
+
+// fitShare cuts a share that could make the sum wrap. What is left of it is still refused, also if all others are taken back.
+func (t *total) fitShare(level uint8, quantity state.Decimal) state.Decimal {
+	switch {
+	case level < feature.WideSums:
+		return quantity
+	case t.Sum.Object.Quantity >= absurdQuantity:
+		return min(quantity, (hold.MaxQuantity+1)*state.One)
+	}
+	return min(quantity, absurdQuantity)
 }
 
 // packingWait lets a container's content catch up with its move, which takes another way through the groups.

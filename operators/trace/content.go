@@ -31,6 +31,8 @@ type link struct {
 const (
 	linksKept   = 400 * state.Day // a pallet may wait for the next season
 	allChildren = "*"
+	// absurdQuantity is where sums of quantities stop, so that they can't wrap. No booking takes that much.
+	absurdQuantity = state.Decimal(1 << 61)
 )
 
 // recordPacking also corrects the moves that the container has made since.
@@ -51,7 +53,7 @@ func (o *Object) recordPacking(c operators.Context, e *Packing) error {
 			o.links.Set(c, row, link{Hash: e.Hash, Time: at, Action: e.Action, Child: child})
 		}
 	}
-	o.updateEmptied(c, at, e.Action == event.EPCISDelete)
+	o.updateEmptied(c, at, !e.Withdrawn && len(e.Children) == 1 && e.Children[0] == event.Object{Key: allChildren})
 	for i, r := range moves {
 		after := o.listContent(c, r.Moved.Move.Time)
 		o.Fanout.sendMove(c, r.Moved.passOn(c.Key(), true, maxReach), subtractContent(before[i], after), 2*len(moves))
@@ -65,8 +67,9 @@ func (o *Object) recordPacking(c operators.Context, e *Packing) error {
 // The simple way to find a container's content applies all its links up to a time. But a tote that is packed every day has
 // a year of them. Links from before it was last empty change nothing, so those times are kept.
 
-// updateEmptied follows a change of the links of a time, which may have filled the container at any later one.
-func (o *Object) updateEmptied(c operators.Context, at state.Time, mayBeEmpty bool) {
+// updateEmptied follows a change of the links of a time, which may have filled the container at any later one. After
+// an unpacking of everything, the links of that time alone tell whether it is empty. Otherwise its next move finds out.
+func (o *Object) updateEmptied(c operators.Context, at state.Time, isCleared bool) {
 	if c.Level() < feature.SteppedScans {
 		return
 	}
@@ -78,7 +81,14 @@ func (o *Object) updateEmptied(c operators.Context, at state.Time, mayBeEmpty bo
 		return m.Since >= at
 	})
 	o.emptied.DeleteKeys(c, outdated)
-	if mayBeEmpty && at > 0 && len(o.listContent(c, at)) == 0 {
+	if isCleared {
+		_, emptied := o.applyLinks(c, operators.RowNumber(uint64(at)), at)
+		o.noteEmptied(c, emptied)
+	}
+}
+
+func (o *Object) noteEmptied(c operators.Context, at state.Time) {
+	if at > 0 && c.Level() >= feature.SteppedScans {
 		o.emptied.Set(c, operators.RowNumber(^uint64(at)), mark{Since: at})
 	}
 }
@@ -97,19 +107,43 @@ func (o *Object) findFirstLink(c operators.Context, at state.Time) (row string) 
 
 // listContent returns what the container directly held at a time, sorted by key. A quantity is
 // named after the event that packed it, so that the next load of a reused container is another.
-func (o *Object) listContent(c operators.Context, at state.Time) (content []event.Object) {
-	inside := map[string]event.Object{}
-	o.links.ScanFrom(c, "", o.findFirstLink(c, at), func(_ string, l *link) bool {
-		if l.Time <= at {
-			l.applyTo(inside, c.Level())
-		}
-		return l.Time <= at
-	})
+func (o *Object) listContent(c operators.Context, at state.Time) []event.Object {
+	content, _ := o.readContent(c, at)
+	return content
+}
+
+// readContent is listContent, and also returns when the container was last empty, or 0 if that is no news.
+func (o *Object) readContent(c operators.Context, at state.Time) (content []event.Object, emptied state.Time) {
+	if !o.links.HasRows(c) {
+		return nil, 0
+	}
+	inside, emptied := o.applyLinks(c, o.findFirstLink(c, at), at)
 	for _, key := range slices.Sorted(maps.Keys(inside)) {
 		content = append(content, inside[key])
 	}
 	slices.SortFunc(content, compareKeys)
-	return content
+	return content, emptied
+}
+
+// applyLinks applies the links from a row on and up to a time. emptied is the latest time whose links have left nothing, or 0.
+func (o *Object) applyLinks(c operators.Context, from string, until state.Time) (inside map[string]event.Object, emptied state.Time) {
+	inside = map[string]event.Object{}
+	var latest state.Time
+	o.links.ScanFrom(c, "", from, func(_ string, l *link) bool {
+		if l.Time > until {
+			return false
+		}
+		if l.Time > latest && len(inside) == 0 {
+			emptied = latest
+		}
+		l.applyTo(inside, c.Level())
+		latest = l.Time
+		return true
+	})
+	if len(inside) == 0 {
+		emptied = latest
+	}
+	return inside, emptied
 }
 
 // wasPacked reports whether anything is known of the content at a time, if only that it is gone.
@@ -128,6 +162,9 @@ func (l *link) applyTo(inside map[string]event.Object, level uint8) {
 		switch l.Action {
 		case event.EPCISAdd:
 			child.Quantity += held.Quantity
+			if level >= feature.WideSums {
+				child.Quantity = min(child.Quantity, absurdQuantity)
+			}
 		case event.EPCISDelete:
 			child.Quantity = held.Quantity - cmp.Or(child.Quantity, held.Quantity)
 		default:

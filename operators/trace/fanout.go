@@ -34,9 +34,11 @@ const (
 	maxReach   = 25_000 // objects that one message moves, at about ten calls each
 	maxNesting = 8      // containers that one message passes
 
-	// Limit (stores): Objects that an EPCIS event, or a container, moves at once. Under the replay clock they are 25,000.
-	// Beyond (steps): The others follow a millisecond later.
+	// Limit (stores): Objects that an EPCIS event, or a container, moves at once. Under the replay clock they are 6,000.
+	// Beyond (steps): The others follow a millisecond later. Of many containers, each begins within a quarter of a second.
 	stepObjects = 5 * batchObjects
+	// startSlots is over how many milliseconds the containers of one move spread their first steps.
+	startSlots = 256
 )
 
 // findReach returns how many objects one message may move, and when the others follow. Nobody waits for a replay.
@@ -66,6 +68,10 @@ func (f *Fanout) sendMove(c operators.Context, m Moved, objects []event.Object, 
 		if reach := min(int(m.Reach), most) / shares; len(objects) <= min(reach, maxEmits/shares) && len(m.Path) <= maxNesting {
 			f.emitMoves(c, m, objects, reach)
 			return
+		}
+		// A small reach was shared among many, such as a pallet's cases. Their steps would all be due in one entry.
+		if due > c.LogTime() && m.Reach < stepObjects/2 {
+			due += state.Time(state.ShardOf(c.Key(), startSlots)) * state.Millisecond
 		}
 		f.timer.Set(c, "", due)
 	}

@@ -116,7 +116,9 @@ func (o *Object) applyMove(c operators.Context, e *Moved, shares int) {
 		o.emitShare(c, &r.Moved, false)
 	}
 	if changed {
-		o.Fanout.sendMove(c, r.Moved.passOn(c.Key(), e.Withdrawn, e.Reach), o.listContent(c, e.Move.Time), shares)
+		content, emptied := o.readContent(c, e.Move.Time)
+		o.noteEmptied(c, emptied)
+		o.Fanout.sendMove(c, r.Moved.passOn(c.Key(), e.Withdrawn, e.Reach), content, shares)
 		o.updateBookings(c, e.Move.Time)
 		o.updatePlacement(c, e.Move.Step)
 	}
@@ -191,7 +193,7 @@ func (o *Object) updatePlacement(c operators.Context, changed string) {
 	if newest := o.findMove(c, "", (*Move).isPlacing); newest != nil {
 		m, s, id := &newest.Move, &p.Sighted, epc.Identify(c.Key())
 		s.Tag, s.Location, s.Zone, s.Time, s.Gone = event.Tag{EPC: id.Key}, m.Location, m.Zone, max(s.Time, m.Time), m.isLeaving()
-		if o.links.Count(c) == 0 {
+		if !o.links.HasRows(c) {
 			s.Tag.GTIN = id.GTIN
 		}
 		if m.Zone != "" {
