@@ -37,10 +37,15 @@ type sweepState struct {
 const (
 	sweepDelay       = event.Epoch * 9 / 10
 	sweepStep        = 2048 // tags per call
-	stepVanished     = 256  // of those; each calls its tag and its SKU
 	freeSweepTags    = 512
 	readsPerSweptTag = 2
 	readsPerRound    = 32 // the credit of a round, so that an emptied shelf is swept too
+
+	// stepVanished is less than sweepStep, since each calls its tag and its SKU.
+	//
+	// Limit (stores): Tags that vanish from a location's shelves in one step of a sweep. Under the replay clock they are 2,048.
+	// Beyond (steps): The others follow a millisecond later.
+	stepVanished = 256
 
 	// In a backlog one partition runs ahead of another, whose tags would seem to be missed. So a
 	// sweep waits until no report has been later than maxLag for that long, or for maxSweepWait.
@@ -115,7 +120,7 @@ func (o *Bucket) sweepTags(c operators.Context, _ string) error {
 	if s.Next = next; next == "" {
 		s.Credit, s.Scheduled = 0, 0
 	} else {
-		o.sweepTimer.Set(c, "", c.LogTime()+1)
+		o.sweepTimer.Set(c, "", findNextStep(c))
 	}
 	o.sweep.Set(c, "", s)
 	return nil
@@ -125,7 +130,7 @@ func (o *Bucket) sweepTags(c operators.Context, _ string) error {
 func (t *bucketTxn) findOverdue(from string) (overdue []string, next string) {
 	rounds, tags := map[uint64]latestRound{}, 0
 	t.present.ScanFrom(t.c, "", from, func(row string, p *page) bool {
-		if tags >= sweepStep || len(overdue) >= stepVanished && t.c.Level() >= feature.SteppedScans {
+		if tags >= sweepStep || len(overdue) >= stepVanished && takesSmallSteps(t.c) {
 			next = row
 			return false
 		}

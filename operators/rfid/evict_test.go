@@ -101,4 +101,7 @@ func TestOldSessionsOfAReaderAreDropped(t *testing.T) {
 	if len(s.counted) != 1 || s.counted[0].Session != "open" || s.Peak.Rows > 300 {
 		t.Errorf("a read counts as %v and reads %d rows; want the open session, and at most 300", s.counted, s.Peak.Rows)
 	}
+	if got := s.Forgotten["reader_sessions"]; got < 2_001-256 {
+		t.Errorf("%d sessions count as forgotten; want all that were dropped", got)
+	}
 }

@@ -91,9 +91,12 @@ const (
 	// Beyond (forgets fitting_assistances): The oldest are dropped.
 	maxAssistances = 512
 
-	// One call decides so many try-ons. From feature.SteppedScans on they are fewer, since each may call a customer, and fewer
-	// still if they would read more than stepVisitorRows together.
-	decideBatch     = 1_000
+	// decideBatch is how many try-ons one call decides, unless it takes small steps.
+	decideBatch = 1_000
+	// stepTryOns is smaller, since each may call a customer. They are fewer still if they would read more than stepVisitorRows together.
+	//
+	// Limit (stores): Try-ons at one location that are attributed at once. They are fewer among many visitors, and 1,000 under the replay clock.
+	// Beyond (steps): The others follow a millisecond later.
 	stepTryOns      = 128
 	stepVisitorRows = 4_096
 )
@@ -169,7 +172,7 @@ func (o *Fitting) queueTryOn(c operators.Context, e *event.ActivityRecorded) err
 
 // attributeTryOns decides the try-ons whose wait is over.
 func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
-	rows, next := o.listReady(c)
+	rows, due := o.listReady(c)
 	for _, row := range rows {
 		f := &o.waiting.Stored(c, row).Fact
 		o.waiting.Delete(c, row)
@@ -182,22 +185,23 @@ func (o *Fitting) attributeTryOns(c operators.Context, _ string) error {
 		}
 		o.tallies.Set(c, f.SKU, t)
 	}
-	if next != 0 {
-		o.decideTimer.Set(c, "", c.LogTime()+next)
+	if due != 0 {
+		o.decideTimer.Set(c, "", due)
 	}
 	return nil
 }
 
-// listReady returns the rows of the try-ons whose wait is over, and the shortest wait of the others.
-func (o *Fitting) listReady(c operators.Context) (rows []string, next state.Time) {
+// listReady returns the rows of the try-ons whose wait is over, and when to look at the others, or 0 if there are none.
+func (o *Fitting) listReady(c operators.Context) (rows []string, due state.Time) {
+	var next state.Time // the shortest wait
 	batch := decideBatch
-	if c.Level() >= feature.SteppedScans {
+	if takesSmallSteps(c) {
 		rowsEach := 1 + o.persons.Count(c) + 2*o.assistances.Count(c)
 		batch = min(stepTryOns, max(1, stepVisitorRows/rowsEach))
 	}
 	o.waiting.Scan(c, "", func(row string, w *Waiting) bool {
 		if len(rows) == batch {
-			next = 1 // continue at once
+			due = findNextStep(c)
 			return false
 		}
 		// A replayed visit needs its own grace period after the try-on's.
@@ -210,7 +214,10 @@ func (o *Fitting) listReady(c operators.Context) (rows []string, next state.Time
 		earliest := w.Fact.Time + 3*activity.SpanGrace
 		return next == 0 || row == w.Fact.ID || earliest < c.LogTime()+next
 	})
-	return rows, next
+	if due == 0 && next != 0 {
+		due = c.LogTime() + next
+	}
+	return rows, due
 }
 
 // findCustomer returns who tried an item on, or nil. It prefers, in order: who was helped with

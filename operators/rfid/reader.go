@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/reference"
@@ -61,10 +60,14 @@ const (
 	// Beyond (refusal): The reads fail with `too_many_rows`.
 	maxAntennas = 1024
 	// Limit (stores): Batches of up to 100 reads that wait for their reader to be described, or for their count session to start.
-	// Beyond (forgets parked_reads): The oldest reads are dropped. So are a gate's reads that have waited for over a minute.
+	// Beyond (forgets parked_reads): The oldest reads are dropped.
 	maxParkedRows     = 2048 // a large store's whole count may overtake its start
 	readsPerParkedRow = 100
-	stepParkedRows    = 4 // are released by one call, since each read may call its tag and what follows that
+	// stepParkedRows is small, since each read may call its tag and what follows that.
+	//
+	// Limit (stores): Batches of waiting reads that are applied at once. Under the replay clock, all are.
+	// Beyond (steps): The others follow a millisecond later.
+	stepParkedRows = 4
 	// Limit (stores): Count sessions of one reader to which its reads are assigned by their time.
 	// Beyond (forgets reader_sessions): Those that ended first are dropped.
 	maxSessions      = 256
@@ -76,6 +79,9 @@ const (
 	maxLookupPause = state.Minute
 	// maxGateDelay is the age at which a gate's parked reads are dropped. It heard of no sales while it
 	// was unknown, so every customer since would seem a thief.
+	//
+	// Limit (stores): The time for which reads at an exit or dock door wait for their reader to be described.
+	// Beyond (forgets parked_reads): They are dropped.
 	maxGateDelay = state.Minute
 )
 
@@ -111,7 +117,7 @@ func (o *Reader) assignSession(c operators.Context, e *event.ReaderAssigned) err
 		return operators.ErrDuplicate // a repeated start must not reopen it
 	}
 	lost := makeRoom(c, o.sessions, e.Session, maxSessions, func(s *event.ReaderAssigned) state.Time {
-		return cmp.Or(s.Until, s.From+sessionRetention) + s.Grace
+		return cmp.Or(s.Until, s.From+sessionRetention) + s.Grace + sessionRetention // a handheld may upload that late
 	})
 	operators.CountForgotten(c, "reader_sessions", lost)
 	o.sessions.Set(c, e.Session, *e)
@@ -209,7 +215,7 @@ func (o *Reader) releaseStep(c operators.Context, end string) error {
 
 func (o *Reader) releaseBefore(c operators.Context, end string) {
 	p, _ := o.parking.Get(c, "")
-	isStepped, hasMore := c.Level() >= feature.SteppedScans, false
+	isStepped, hasMore := takesSmallSteps(c), false
 	var rows []string
 	o.parked.Scan(c, "", func(row string, parked *event.TagsRead) bool {
 		if isStepped && (row >= end || len(rows) == stepParkedRows) {

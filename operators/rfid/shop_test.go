@@ -11,6 +11,7 @@ import (
 	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/operators/rfid"
 	"anabranch.dev/state"
+	"anabranch.dev/topology"
 )
 
 // publisher broadcasts policies unchecked.
@@ -52,8 +53,10 @@ type shop struct {
 	letters []*operators.DeadLetter
 }
 
-func openShop(t *testing.T) *shop {
-	rig, err := operatortest.NewRigOf(2, plan(t), opening)
+func openShop(t *testing.T) *shop { return openShopWith(t, plan(t)) }
+
+func openShopWith(t *testing.T, stages *topology.Plan) *shop {
+	rig, err := operatortest.NewRigOf(2, stages, opening)
 	if err != nil {
 		t.Fatal(err)
 	}
