@@ -118,9 +118,13 @@ func (tx *txn) listCampaigns() (running []*event.Campaign) {
 
 // findCampaign returns the first campaign that covers a location, or nil.
 func (tx *txn) findCampaign(running []*event.Campaign, location string) *event.Campaign {
+	var l *event.Location
 	liesIn := func(district string) bool {
-		d, l := tx.o.Districts.Get(tx.c, district), tx.o.Locations.Get(tx.c, location)
-		return d != nil && l != nil && (l.Lat != 0 || l.Lon != 0) && reference.Metres(d.Lat, d.Lon, l.Lat, l.Lon) <= d.Radius
+		if l == nil {
+			l = cmp.Or(tx.o.Locations.Get(tx.c, location), undescribed)
+		}
+		d := tx.readDistrict(district)
+		return d != nil && (l.Lat != 0 || l.Lon != 0) && reference.Metres(d.Lat, d.Lon, l.Lat, l.Lon) <= d.Radius
 	}
 	for _, k := range running {
 		if len(k.Locations)+len(k.Districts) == 0 || slices.Contains(k.Locations, location) || slices.ContainsFunc(k.Districts, liesIn) {
@@ -128,4 +132,17 @@ func (tx *txn) findCampaign(running []*event.Campaign, location string) *event.C
 		}
 	}
 	return nil
+}
+
+// readDistrict returns a district or nil. It reads each once, since every place is compared with those of every campaign.
+func (tx *txn) readDistrict(name string) *event.District {
+	d, isRead := tx.districts[name]
+	if !isRead {
+		if tx.districts == nil {
+			tx.districts = map[string]*event.District{}
+		}
+		d = tx.o.Districts.Get(tx.c, name)
+		tx.districts[name] = d
+	}
+	return d
 }

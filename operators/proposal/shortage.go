@@ -24,6 +24,8 @@ type Earmark struct {
 }
 
 // maxDonors bounds the transfers for one shortage.
+//
+// No limit: it is a rule of the proposal, which asks for replenishment if the transfers leave too much open.
 const maxDonors = 3
 
 // coverLimits returns the cover below which a place is short, and that to which it is refilled.

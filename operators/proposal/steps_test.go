@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators/event"
 	"anabranch.dev/operators/operatortest"
@@ -105,5 +106,27 @@ func TestReviewInStepsProposesAlike(t *testing.T) {
 	}
 	if mostAtOnce <= 32 {
 		t.Errorf("at most %d places ran short on one day: the test sees no second round", mostAtOnce)
+	}
+}
+
+func TestRegionalCampaignsKeepAReviewWithinItsBudget(t *testing.T) {
+	s := openShop(t, buildPlan(t), feature.Newest)
+	for store := range 300 {
+		name := fmt.Sprint("store-", store)
+		s.sendEvent("location", &event.Location{Location: name, Kind: "store"})
+		s.receiveUnits(name, 20)
+	}
+	for campaign := range 32 {
+		k := &event.Campaign{Campaign: fmt.Sprint(campaign), From: s.rig.Now(), Until: s.rig.Now() + 9*state.Day}
+		for district := range 10 {
+			k.Districts = append(k.Districts, fmt.Sprint("D", campaign, "-", district))
+		}
+		s.sendEvent("campaign", k)
+	}
+	s.rig.Peak = core.Peak{}
+	s.passTime(state.Day)
+	s.expectAlerts("code=", 0)
+	if err := s.rig.Peak.CheckBudget(); err != nil {
+		t.Error(err)
 	}
 }

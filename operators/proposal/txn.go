@@ -30,10 +30,11 @@ type txn struct {
 	prior         Pace // of the category
 	pooled        []pooledPace
 
-	campaigns    []*event.Campaign // that are running
-	sums         []forecast        // of all places, by campaign
-	usualDemands state.Decimal     // of all places
-	isInSteps    bool              // places has only some
+	campaigns    []*event.Campaign          // that are running
+	districts    map[string]*event.District // see readDistrict
+	sums         []forecast                 // of all places, by campaign
+	usualDemands state.Decimal              // of all places
+	isInSteps    bool                       // places has only some
 }
 
 // place is the working copy of a Place row.
