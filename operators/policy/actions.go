@@ -250,7 +250,7 @@ func (a *ActionRule) compileConditions(v *Vocabulary) {
 }
 
 // MatchesTrigger evaluates the rule's When. A failed evaluation is false.
-func (a *ActionRule) MatchesTrigger(f *Facts) bool { return !a.broken && conditionHolds(a.when, f) }
+func (a *ActionRule) MatchesTrigger(f *Facts) bool { return a.evaluateCondition(a.when, f) }
 
 // DependsOn reports whether the rule's When reads a variable.
 func (a *ActionRule) DependsOn(variable int) bool {
@@ -258,9 +258,13 @@ func (a *ActionRule) DependsOn(variable int) bool {
 }
 
 // MatchesItem evaluates the rule's Suits. A failed evaluation is false.
-func (a *ActionRule) MatchesItem(f *Facts) bool { return !a.broken && conditionHolds(a.suits, f) }
+func (a *ActionRule) MatchesItem(f *Facts) bool { return a.evaluateCondition(a.suits, f) }
 
-func conditionHolds(e *Expression, f *Facts) bool {
+func (a *ActionRule) evaluateCondition(e *Expression, f *Facts) bool {
+	if a.broken {
+		f.countFailure(CodeUncompiled)
+		return false
+	}
 	if e == nil {
 		return true
 	}

@@ -193,7 +193,7 @@ func (r *Rule) MaxWork(level uint8) uint64 {
 // withhold goods than to release them by mistake.
 func (r *Rule) Holds(f *Facts) (holds bool, code string) {
 	if r.when == nil {
-		return true, CodeUncompiled
+		return true, f.countFailure(CodeUncompiled)
 	}
 	holds, code = r.when.Holds(f)
 	return holds || code != "", code

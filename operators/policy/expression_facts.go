@@ -6,6 +6,7 @@ import "anabranch.dev/operators"
 type Facts struct {
 	values  []operand
 	tooLong uint64 // a bit for each variable
+	used    uint64 // a bit for each list that some condition reads. Nothing is lost by cutting another
 	level   uint8
 	reader  operators.Reader // nil: nothing is counted
 }

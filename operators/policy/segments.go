@@ -48,6 +48,7 @@ func NewSegmenter(p *event.SegmentsPolicy) (*Segmenter, error) {
 			return nil, fmt.Errorf("segment %s: %w", d.Segment, fault)
 		}
 		s.conditions = append(s.conditions, e)
+		s.facts.used |= e.uses
 	}
 	return s, nil
 }

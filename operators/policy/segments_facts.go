@@ -123,7 +123,7 @@ func setTexts[T any](f *Facts, variable int, items []T, nameOf func(T) string) {
 		case name == "" || slices.Contains(*list, operand{text: name}):
 		case len(*list) < maxListed:
 			f.AddText(variable, name)
-		default:
+		case f.used>>variable&1 != 0:
 			operators.CountForgotten(f.reader, "condition_lists", 1)
 		}
 	}

@@ -80,6 +80,7 @@ func TestFailedConditionsAndShortenedListsAreCounted(t *testing.T) {
 		{"customer.tier != ''", event.CustomerProfile{Value: event.CustomerValue{Tier: strings.Repeat("x", policy.MaxTextBytes+1)}}, "failed_conditions+1"},
 		{"customer.days_since_purchase * 9223372036854775807 > 0", event.CustomerProfile{}, "failed_conditions+1"},
 		{"'c32' in customer.bought_categories", event.CustomerProfile{Bought: bought}, "condition_lists+1"},
+		{"customer.tier == 'gold'", event.CustomerProfile{Bought: bought}, ""},
 	} {
 		s, err := policy.NewSegmenter(&event.SegmentsPolicy{Declared: []event.Segment{{Segment: "s", When: c.when}}})
 		if err != nil {
