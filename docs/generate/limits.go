@@ -42,7 +42,7 @@ var limitSections = []limitSection{
 	{"credit", "Credit", ""},
 	{"reports", "Reports and proposals", ""},
 	{"policies", "Policies", ""},
-	{"operators", "Operators", "These limits hold for the built-in operators and for your own. A message that fails changes nothing."},
+	{"operators", "Operators", "These limits hold for the built-in operators and for your own, except that orders, receipts and order books have room for the largest documents. A message that fails changes nothing."},
 	{"queues", "Queues", "A full queue slows down its source; this is back-pressure. [Memory and disk](resources.md) says what a node needs in all."},
 	{subjectRetention, "Retention", "A row may be deleted later than the table says, by up to an hour or 1/32 of the time for which it is kept."},
 }

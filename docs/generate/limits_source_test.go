@@ -81,8 +81,8 @@ func parseProduct(t *testing.T, needle string) (files []commentedFile) {
 	return files
 }
 
-// A constant of an operator that cuts a list or bounds a table is a limit, unless its comment says why not. The sizes of caches
-// do neither, and those of steps are not named like bounds, so they need no mark.
+// A constant of an operator that cuts a list, ends a scan or bounds a table is a limit, unless its comment says why not. The sizes of caches
+// do none of that, and those of steps are not named like bounds, so they need no mark.
 func TestBoundsOfOperatorsAreMarked(t *testing.T) {
 	packages := map[string][]commentedFile{}
 	for _, file := range parseProduct(t, "package ") {
@@ -92,7 +92,7 @@ func TestBoundsOfOperatorsAreMarked(t *testing.T) {
 	}
 	for _, files := range packages {
 		for _, c := range findUnmarkedBounds(files) {
-			t.Errorf(`%s cuts a list or bounds a table; give it the marks "Limit" and "Beyond", or "No limit: why"`, c)
+			t.Errorf(`%s cuts a list, ends a scan or bounds a table; give it the marks "Limit" and "Beyond", or "No limit: why"`, c)
 		}
 	}
 }
@@ -103,10 +103,12 @@ func TestUnmarkedBoundIsFound(t *testing.T) {
 		cut:                               1,
 		"// No limit: it is fine." + cut:  0,
 		"// Limit (stock): Things." + cut: 0,
-		"const maxThings = 1\ntype T struct{ t Table `rows:\"maxThings+1\"` }": 1,
-		"const maxThings = 1\nvar isFull = table.Count(c) >= maxThings":        1,
-		"const maxCached = 1\nvar isFull = len(cache) >= maxCached":            0,
-		"const stepThings = 1\nvar step = list[:min(len(list), stepThings)]":   0,
+		"const maxThings = 1\ntype T struct{ t Table `rows:\"maxThings+1\"` }":                        1,
+		"const maxThings = 1\nvar isFull = table.Count(c) >= maxThings":                               1,
+		"const maxThings = 1\nfunc f() { t.ScanFrom(c, a, b, func() bool { return n < maxThings }) }": 1,
+		"const maxAge = 1\nfunc f() { t.Scan(c, a, func() bool { return at > now-maxAge }) }":         0,
+		"const maxCached = 1\nvar isFull = len(cache) >= maxCached":                                   0,
+		"const stepThings = 1\nvar step = list[:min(len(list), stepThings)]":                          0,
 	} {
 		if got := findUnmarkedBounds([]commentedFile{parseDeclarations(t, declarations)}); len(got) != want {
 			t.Errorf("%s: found %v; want %d", declarations, got, want)
@@ -140,7 +142,7 @@ func findUnmarkedBounds(files []commentedFile) (unmarked []declaredConstant) {
 	return unmarked
 }
 
-// findBounding returns the text of what a node cuts a list to, or compares a table's rows with.
+// findBounding returns the text of what a node cuts a list to, or compares a table's rows or a scan's progress with.
 func findBounding(n ast.Node) (text string) {
 	switch n := n.(type) {
 	case *ast.SliceExpr:
@@ -153,10 +155,27 @@ func findBounding(n ast.Node) (text string) {
 		if call, isCall := n.X.(*ast.CallExpr); isCall && strings.HasSuffix(types.ExprString(call.Fun), ".Count") {
 			return types.ExprString(n.Y)
 		}
+	case *ast.CallExpr:
+		if method, isMethod := n.Fun.(*ast.SelectorExpr); isMethod && strings.HasPrefix(method.Sel.Name, "Scan") && len(n.Args) > 0 {
+			return listCompared(n.Args[len(n.Args)-1])
+		}
 	case *ast.BasicLit:
 		if n.Kind == token.STRING {
 			return rowsTag.FindString(n.Value)
 		}
 	}
 	return text
+}
+
+// listCompared returns the names that are the right side of a comparison in a scan's function.
+func listCompared(visitor ast.Expr) (names string) {
+	ast.Inspect(visitor, func(n ast.Node) bool {
+		if e, isBinary := n.(*ast.BinaryExpr); isBinary && e.Op.Precedence() == token.LSS.Precedence() {
+			if name, isName := e.Y.(*ast.Ident); isName {
+				names += " " + name.Name
+			}
+		}
+		return true
+	})
+	return names
 }

@@ -19,8 +19,7 @@ const RegistryKey = "places"
 
 // MaxNumbered bounds the numbers, since a stock event may name any location.
 //
-// Limit (orders): Locations that an order can rule out by their bounds, without asking for their stock.
-// Beyond (steps): An order asks for the stock of every further location that has its goods. That is slower, and gives the same decision.
+// No limit: an order asks for the stock of every further location that has its goods. That is slower, and gives the same decision.
 const MaxNumbered = 1 << 16
 
 // NumbersRequested ("numbers.asked", SKU → registry) names locations that have no number yet, each once. The answer is the broadcast.

@@ -27,8 +27,7 @@ type Bestsellers struct {
 const (
 	// BestsellerCounters is how many SKUs of a category are counted.
 	//
-	// Limit (reports): SKUs of a category whose sales are counted to find its bestsellers.
-	// Beyond (forgets bestseller_counters): A further SKU takes over the lowest count.
+	// No limit: that a further SKU takes over the lowest count is how the method works, and loses no frequent one.
 	BestsellerCounters = 64
 	// BestsellersNamed is how many are broadcast.
 	BestsellersNamed = 16
@@ -101,7 +100,6 @@ func (c *BestsellerCounts) addUnits(r operators.Reader, sale event.Seller) {
 	case len(c.Items) < BestsellerCounters:
 		i, c.Items = len(c.Items), append(c.Items, event.Seller{SKU: sku, Units: units})
 	default:
-		operators.CountForgotten(r, "bestseller_counters", 1)
 		i = len(c.Items) - 1
 		c.Items[i] = event.Seller{SKU: sku, Units: c.Items[i].Units + units}
 	}

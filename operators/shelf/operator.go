@@ -52,7 +52,7 @@ type Join struct {
 const (
 	// maxRows bounds each table of a location.
 	//
-	// Limit (stores): Items of one location, and tags of one count session.
+	// Limit (stores): Items of one location.
 	// Beyond (refusal): The event is refused with `too_many_rows`.
 	maxRows = 1 << 24
 	// stepPause lets orders pass between the steps of long work.

@@ -257,7 +257,7 @@ func (o *Session) closeSession(c operators.Context, _ string) error {
 	return o.findZones(c, "")
 }
 
-// Limit (rfid): Antennas that one step reads to find the zones of a count's location.
+// Limit (stores): Antennas that one step reads to find the zones of a count's location.
 // Beyond (steps): The count is compared with the book after the last step.
 const stepReaders = 1024
 

@@ -63,7 +63,10 @@ const (
 	// Limit (reports): Lines of one combined transfer on a worklist.
 	// Beyond (steps): The worklist counts the others under `left_out`. They move up as lines are answered.
 	maxBundleLines = 100
-	maxListBytes   = 512 << 10 // see estimateBytes
+
+	// Limit (reports): The items of one worklist, by an estimate of their size as JSON.
+	// Beyond (steps): The worklist counts the others under `left_out`. They move up as items are answered.
+	maxListBytes = 512 << 10
 )
 
 // draft is a list in the making.
