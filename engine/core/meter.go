@@ -16,9 +16,11 @@ type Work struct {
 	Bytes int // at most, of the rows and records that were written
 }
 
-<<<<<<< HEAD
-// Budget is the most work that a message should cause. What grows with the stored rows must go on in steps instead.
-// Stories and the simulator fail above it. A node does not, because a very large order may need more, but logs slow entries.
+// Budget is the most work that a message may cause. An operator must do what is larger in steps, because the core
+// makes none. Stories and the simulator fail above it. A node does not, but logs slow entries.
+//
+// It is no bound on an entry. The lines of a large order, sale or return exceed it, and run to completion all
+// the same; [router] says why. And each timer is a message, so a pass of [scheduler] may take any number of budgets.
 var Budget = Work{Calls: budgetCalls, Rows: budgetRows, Bytes: budgetBytes}
 
 const (
@@ -32,14 +34,6 @@ const (
 	// Beyond (refusal): The story fails, unless `Suite.Budget` allows more. A node goes on.
 	budgetBytes = 8 << 20
 )
-=======
-// Budget is the most work that a message may cause. An operator must do what is larger in steps, because the core
-// makes none. Stories and the simulator fail above it. A node does not, but logs slow entries.
-//
-// It is no bound on an entry. The lines of a large order, sale or return exceed it, and run to completion all
-// the same; [router] says why. And each timer is a message, so a pass of [scheduler] may take any number of budgets.
-var Budget = Work{Calls: 2_000, Rows: 20_000, Bytes: 8 << 20}
->>>>>>> m-flow
 
 // Exceeds reports whether w is above limit in any respect.
 func (w Work) Exceeds(limit Work) bool {
