@@ -20,29 +20,33 @@ import (
 type growingThing struct {
 	name   string
 	step   int    // how many fill one step of the work that deals with them
+	table  string // the name of a table that has a row for each, up to its limit
 	setup  string // directives before the first one is added
 	add    string // directives that add one; "#" stands for its number
 	probes string // further directives that touch them, besides those of testdata/growth/probes
 }
 
 var growingThings = []growingThing{
-	{name: "dead letters", step: 65, add: "ping device=stranger-# beacon.uuid=unknown"},
-	{name: "backorders", step: 64, setup: "count sku=HAT location=A quantity=0",
+	{name: "dead letters", step: 65, table: "letter", add: "ping device=stranger-# beacon.uuid=unknown"},
+	{name: "backorders", step: 257, table: "backorders", setup: "count sku=HAT location=A quantity=0",
 		add: "place order=O# channel=own_online backorder pickup.location=A sku=HAT line=1 quantity=1 unit_price=50"},
-	{name: "reserved orders", step: 64, setup: "count sku=HAT location=A quantity=1000000",
-		add: "place order=O# channel=own_online sku=HAT line=1 quantity=1 unit_price=50"},
-	{name: "receipts", step: 100, add: "sell receipt=R# location=A ANN sku=HAT line=1 quantity=1 unit_price=50"},
-	{name: "contacts that wait", step: 64, add: "chat case=C# customer.type=phone customer.value=P#"},
-	{name: "contacts of a customer", step: 100, add: "chat case=C# ANN"},
-	{name: "coupons of a campaign", step: 64, add: "coupon.claimed campaign=K customer.type=phone customer.value=P#"},
-	{name: "coupons of a customer", step: 20, add: "campaign campaign=K# budget=5 coupons\ncoupon.claimed campaign=K# ANN"},
-	{name: "SKUs of a customer", step: 100, add: "sell receipt=R# location=A ANN sku=S# line=1 quantity=1 unit_price=50\nview sku=V# ANN"},
-	{name: "stock movements", step: 64, add: "receive sku=HAT location=B quantity=1 document=D#"},
-	{name: "transfers", step: 64, add: "stock.transferred sku=HAT location=B to=A quantity=1 document=D# arrives=+3d"},
-	{name: "supplier orders", step: 64, add: "stock.ordered sku=HAT location=A quantity=1 supplier_order=P# arrives=+3d"},
-	{name: "reminders of an SKU", step: 64, add: "consent type=phone value=P#\nask sku=HAT location=A customer.type=phone customer.value=P#"},
-	{name: "visitors of a store", step: 64, add: "code.scanned code=door location=A customer.type=phone customer.value=P#"},
-	{name: "agents", step: 64, add: "agent staff=B#"},
+	{name: "open claims", step: 513, table: "claims",
+		setup: "location location=A kind=store lat=30 lon=120 takes_returns daily_capacity=1000000\ncount sku=HAT location=A quantity=1000000",
+		add:   "place order=O# channel=own_online sku=HAT line=1 quantity=1 unit_price=50",
+		probes: "ship order=O1 document=grown-1\norder.cancelled order=O2 document=grown-2\nreject order=O3 location=A document=grown-3\n" +
+			"count sku=HAT location=A quantity=400"},
+	{name: "receipts", step: 100, table: "cases", add: "sell receipt=R# location=A ANN sku=HAT line=1 quantity=1 unit_price=50"},
+	{name: "contacts that wait", step: 200, table: "tickets", add: "chat case=C# customer.type=phone customer.value=P#"},
+	{name: "contacts of a customer", step: 256, table: "tickets", add: "chat case=C# ANN"},
+	{name: "coupons of a campaign", step: 64, table: "holdings", add: "coupon.claimed campaign=K customer.type=phone customer.value=P#"},
+	{name: "coupons of a customer", step: 100, table: "holdings", add: "campaign campaign=K# budget=5 coupons\ncoupon.claimed campaign=K# ANN"},
+	{name: "SKUs of a customer", step: 128, table: "cases", add: "sell receipt=R# location=A ANN sku=S# line=1 quantity=1 unit_price=50\nview sku=V# ANN"},
+	{name: "stock movements", step: 512, table: "movements", add: "receive sku=HAT location=B quantity=1 document=D#"},
+	{name: "transfers", step: 64, table: "transfers", add: "stock.transferred sku=HAT location=B to=A quantity=1 document=D# arrives=+3d"},
+	{name: "supplier orders", step: 64, table: "supplier_orders", add: "stock.ordered sku=HAT location=A quantity=1 supplier_order=P# arrives=+3d"},
+	{name: "reminders of an SKU", step: 100, table: "watchers", add: "consent type=phone value=P#\nask sku=HAT location=A customer.type=phone customer.value=P#"},
+	{name: "visitors of a store", step: 64, table: "stays", add: "code.scanned code=door location=A customer.type=phone customer.value=P#"},
+	{name: "agents", step: 64, table: "agents", add: "agent staff=B#"},
 }
 
 // No event's work grows with what is stored: with a hundred times as many of a thing, adding one and every type of input
@@ -52,7 +56,11 @@ func TestWorkDoesNotGrowWithWhatIsStored(t *testing.T) {
 	for _, thing := range growingThings {
 		t.Run(thing.name, func(t *testing.T) {
 			t.Parallel()
-			few, many := measureProbes(t, thing, thing.step), measureProbes(t, thing, 100*thing.step)
+			few, fewRows := measureProbes(t, thing, thing.step)
+			many, manyRows := measureProbes(t, thing, 100*thing.step)
+			if manyRows <= 5*fewRows { // not a hundred times, because some have a limit
+				t.Errorf("the table %s grew from %d to only %d rows", thing.table, fewRows, manyRows)
+			}
 			for i, small := range few {
 				double := core.Work{Calls: 2 * small.Calls, Rows: 2 * small.Rows, Bytes: 2 * small.Bytes}
 				if large := many[i]; large.Exceeds(double) {
@@ -92,15 +100,16 @@ type probeWork struct {
 	core.Peak
 }
 
-func measureProbes(t *testing.T, thing growingThing, count int) []probeWork {
+func measureProbes(t *testing.T, thing growingThing, count int) (work []probeWork, rows int) {
 	s := openGrowthShop(t)
 	s.tellAll(thing.setup)
 	for i := range count {
 		s.tellAll(strings.ReplaceAll(thing.add, "#", fmt.Sprint(i)))
 	}
 	s.letStepsRun()
+	rows = s.countRows(thing.table)
 	oneMore := strings.ReplaceAll(thing.add, "#", "more")
-	return s.runProbes(oneMore + "\n" + thing.probes + "\n" + readGrowthFile(t, "probes"))
+	return s.runProbes(oneMore + "\n" + thing.probes + "\n" + readGrowthFile(t, "probes")), rows
 }
 
 // growthShop is a story that fails its test at the first error, which includes work above the budget.
@@ -137,6 +146,23 @@ func (s *growthShop) tellOne(d *datadriven.TestData) {
 	if _, err := s.Tell(d); err != nil {
 		s.t.Fatalf("%s: %v", d.Pos, err)
 	}
+}
+
+// countRows counts the stored rows of all tables with a name.
+func (s *growthShop) countRows(table string) (rows int) {
+	isNamed := map[state.TableID]bool{}
+	for _, t := range core.Tables(planWith(s.t, nil)) {
+		isNamed[t.ID] = t.Name == table
+	}
+	err := s.Rig.Stored(func(row state.StoredRow) {
+		if isNamed[row.Table] {
+			rows++
+		}
+	})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return rows
 }
 
 // letStepsRun gives work that goes on in steps the time to end.
