@@ -71,7 +71,7 @@ func (d *deadLetters) unloadShard(shard state.Shard) {
 
 // addLetter sets a dead letter's id and time, stores it and reports it. value is its decoded message, or nil.
 func (d *deadLetters) addLetter(shard state.Shard, l *operators.DeadLetter, value state.Visitable) {
-	d.removeErased(l, value)
+	d.removeErased(shard, l, value)
 	l.ID, l.LogTime = "", d.logTime
 	d.storeLetter(shard, l)
 	report := *l

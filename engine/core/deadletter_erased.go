@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -39,8 +40,8 @@ func (d *deadLetters) addErasedName(name string) {
 
 // removeErased takes the key and the message out of a new letter if they name an erased person. value is the decoded
 // message, or nil. An event from a topic can still be redriven, because it is read again.
-func (d *deadLetters) removeErased(l *operators.DeadLetter, value state.Visitable) {
-	if d.level < feature.ErasedBuyers {
+func (d *deadLetters) removeErased(shard state.Shard, l *operators.DeadLetter, value state.Visitable) {
+	if d.level < feature.ErasedBuyers || d.isErasureStep(shard, l) {
 		return
 	}
 	names := d.openErasedNames()
@@ -58,4 +59,9 @@ func (d *deadLetters) removeErased(l *operators.DeadLetter, value state.Visitabl
 		l.Port = 0
 		d.addForgotten("dead_letters", 1)
 	}
+}
+
+// isErasureStep reports whether a letter is a timer of a key whose erasure is unfinished. Only its redrive can finish that.
+func (d *deadLetters) isErasureStep(shard state.Shard, l *operators.DeadLetter) bool {
+	return strings.HasPrefix(l.Type, "timer:") && d.openCell(shard, stageErasing, "").Get(tabErasing, l.Stage+"\x00"+l.Key) != nil
 }

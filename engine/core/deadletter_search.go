@@ -3,6 +3,7 @@ package core
 import (
 	"anabranch.dev/engine/core/internal/mention"
 	"anabranch.dev/engine/core/internal/packing"
+	"anabranch.dev/operators"
 	"anabranch.dev/state"
 )
 
@@ -167,7 +168,7 @@ func (s *letterSearch) searchShard(shard state.Shard, from string, room *stepRoo
 		}
 		s.encoded = encoded
 		room.bytes -= len(encoded)
-		if s.names.OccursIn(encoded) {
+		if s.names.OccursIn(encoded) && !s.deadLetters.isErasureStep(shard, letter.(*operators.DeadLetter)) {
 			found = append(found, id)
 		}
 		return true

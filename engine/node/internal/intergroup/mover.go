@@ -192,7 +192,7 @@ func (m *Mover) awaitDrained(ctx context.Context, g *group.Group, mv core.Move) 
 	for {
 		now, ok := currentMove(g, mv)
 		switch {
-		case !ok:
+		case !ok || now.Phase != core.PhaseFrozen:
 			return fmt.Errorf("%w: the move is over", errMoving)
 		case now.Drained:
 			return nil
