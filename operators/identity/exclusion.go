@@ -170,6 +170,11 @@ func (tx *txn) unlinkPartners(from string) (done bool) {
 	if more {
 		tx.status.Home, tx.status.Following = tx.c.Key(), true
 	}
+	if tx.status.Following && tx.o.waiting.Count(tx.c)+len(partners) > maxWaiting {
+		// Restored links would have no room to wait, and a failed step is not repeated. So this one does all the rest.
+		partners, more = slices.DeleteFunc(tx.o.partners.Keys(tx.c, ""), func(other string) bool { return other < from }), false
+		tx.status.Home, tx.status.Following = "", false
+	}
 	for _, other := range partners {
 		p, _ := tx.o.partners.Get(tx.c, other)
 		tx.notifyErased(other, tx.status.Erased)
