@@ -10,9 +10,14 @@ import (
 
 // canShrink reports whether a file has no other name, and is on a file system that is known to keep a deleted file
 // out of sight while it is open. NFS, for one, renames it, and its directory could not be removed.
+// A disk that is nearly full needs the space at once.
 func canShrink(name string, info fs.FileInfo) bool {
 	var disk unix.Statfs_t
-	return countNames(info) == 1 && unix.Statfs(name, &disk) == nil && (disk.Type == unix.EXT4_SUPER_MAGIC || disk.Type == unix.XFS_SUPER_MAGIC)
+	if countNames(info) != 1 || unix.Statfs(name, &disk) != nil {
+		return false
+	}
+	hasRoom := disk.Bavail*uint64(disk.Bsize) > maxHeldBytes
+	return hasRoom && (disk.Type == unix.EXT4_SUPER_MAGIC || disk.Type == unix.XFS_SUPER_MAGIC)
 }
 
 // isAbandoned reports whether a file has no name, and is open nowhere else. A snapshot may still be
