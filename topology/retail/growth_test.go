@@ -80,8 +80,8 @@ func TestProbesApplyEveryTypeOfInput(t *testing.T) {
 		return nil
 	}
 	s.Emitted = func(r *operators.Record) {
-		// The shop has no proposal yet. The answer is refused only after the store's list was searched.
-		if l := operatortest.DeadLetterOf(r); l != nil && l.Code != "proposal_unknown" {
+		// The shop has no proposal or alert yet. Answers to them are refused only after a search or a wait.
+		if l := operatortest.DeadLetterOf(r); l != nil && l.Code != "proposal_unknown" && l.Code != "alert_unknown" {
 			t.Errorf("%s failed at stage %s with %s %v", l.Type, l.Stage, l.Code, l.Fields)
 		}
 	}

@@ -121,6 +121,7 @@ func triggerMetrics(ctx context.Context, t *testing.T, cluster *assembly.Cluster
 		group.CountRecord("x", "x")
 		group.CountDeadLetter("x")
 		group.CountFault("x")
+		group.CountForgotten("x", 1)
 		group.CountIgnored("x")
 		group.CountLaneMessage("x")
 		node.Metrics.CountUnknownField("x", "x")
