@@ -35,3 +35,32 @@ func TestBusySKUDoesNotPostponeTheRetry(t *testing.T) {
 		t.Errorf("%d lines are woken 90 s after their unit was released; want 1", woken)
 	}
 }
+
+// Each woken order may report the full days of all stores within the same message, whichever place has offered the units.
+func TestFullStoresShortenTheStepOfOtherPlaces(t *testing.T) {
+	const lines = 20
+	for want, fullDays := range map[int][]string{12: nil, 3: {"full/2026-06-01"}} {
+		c := newCrowd(t, 1)
+		c.hold("first", 1)
+		for i := range lines {
+			c.tell("backorder.asked", &event.BackorderRequested{Order: fmt.Sprint("o", i), SKU: sku, Line: 1, Quantity: 1, FullDays: fullDays})
+		}
+		atOnce := c.tell("stock.received", &event.StockReceived{SKU: sku, Location: "warehouse", Quantity: lines})["backorder.ready"]
+		if later := c.step(state.Second)["backorder.ready"]; atOnce != want || atOnce+later != lines {
+			t.Errorf("full days %v: %d lines are woken at once and %d later; want %d, and then the others", fullDays, atOnce, later, want)
+		}
+	}
+}
+
+func TestLateReportCausesReview(t *testing.T) {
+	c := newCrowd(t, 1)
+	line := event.BackorderRequested{Order: "slow", SKU: sku, Line: 1, Quantity: 1}
+	if woken := c.tell("backorder.asked", new(line))["backorder.ready"]; woken != 1 {
+		t.Fatalf("%d lines are woken for a free unit; want 1", woken)
+	}
+	c.step(2 * state.Minute) // the offer gives up
+	atOnce := c.tell("backorder.asked", new(line))["backorder.ready"]
+	if later := c.step(15 * state.Minute)["backorder.ready"]; atOnce != 0 || later != 1 {
+		t.Errorf("the line is woken %d times as it returns, and %d times within 15 minutes; want 0 and 1", atOnce, later)
+	}
+}

@@ -20,17 +20,19 @@ func (w *Waker) noteFullDays(keys []string, supplies uint64) {
 // capacity is what is known of a location's parcels.
 type capacity struct {
 	isLimited bool
+	isAnyFull bool // a day of some location is, be it another
 	fullDays  []string
 }
 
 // watchCapacity returns what orders have found of a location since some count of supplies. If that is a full day, it has
 // the shelves reviewed as soon as there is a new one. Otherwise new orders would take its parcels, day after day.
 func (w *Waker) watchCapacity(location string, since uint64) capacity {
+	known := capacity{isAnyFull: w.fullDays.HasRows(w.c)}
 	l := w.Screen.Network.Locations.Get(w.c, location)
 	if l == nil || l.DailyCapacity == 0 {
-		return capacity{}
+		return known
 	}
-	known := capacity{isLimited: true}
+	known.isLimited = true
 	w.fullDays.Scan(w.c, location+"/", func(key string, day *FullDay) bool {
 		if day.Supplies >= since {
 			known.fullDays = append(known.fullDays, key)
@@ -48,7 +50,7 @@ func (known *capacity) weighWake(isProbe bool) int {
 	switch {
 	case isProbe: // its report may spare other shelves theirs
 		return stepWakes
-	case len(known.fullDays) > 0: // its order may ask every stocked place for several days
+	case known.isAnyFull: // its order may ask every stocked place for several days, and report them all
 		return stepWakes / 3
 	}
 	return 1

@@ -168,8 +168,11 @@ func (w *Waker) wakeLine(f *Offer, b *Line) {
 // takeReport lets the offer that has woken a line go on, now that its order has had its chance.
 func (w *Waker) takeReport(key string, told Woken) {
 	w.woken.Set(w.c, key, Woken{Number: told.Number, Shelf: told.Shelf})
-	if f, isStored := w.offers.Get(w.c, told.Shelf); isStored {
-		f.Pending, f.HasReport = max(0, f.Pending-told.Units), true
-		w.scheduleOffer(f)
+	f, isStored := w.offers.Get(w.c, told.Shelf)
+	if !isStored { // the offer has given up on it, so nothing else follows up on what the order has found
+		w.scheduleReviewSoon()
+		return
 	}
+	f.Pending, f.HasReport = max(0, f.Pending-told.Units), true
+	w.scheduleOffer(f)
 }
