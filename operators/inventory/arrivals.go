@@ -103,9 +103,9 @@ const (
 	maxUnlistedArrivals = 8192
 )
 
-// listInboundAt returns the dated supply of some locations from a key on, the earliest first. Beyond [ownArrivals] each,
-// they share some number of rows. It reports whether that has left any out.
-func (ar *arrivalReader) listInboundAt(locations []string, from string, shared int) (list []event.Inbound, isCut bool) {
+// listInboundAt returns the dated supply of some locations from a key on, the earliest first. Beyond some number of rows
+// each, they share some more. It reports whether that has left any out.
+func (ar *arrivalReader) listInboundAt(locations []string, from string, each, shared int) (list []event.Inbound, isCut bool) {
 	o, c := ar.o, ar.c
 	if !o.inbound.HasRows(c) {
 		return nil, false
@@ -115,7 +115,7 @@ func (ar *arrivalReader) listInboundAt(locations []string, from string, shared i
 	}
 	var keys []string
 	for _, location := range locations {
-		prefix, own := arrivalPrefix(location), ownArrivals
+		prefix, own := arrivalPrefix(location), each
 		o.index.arrivals.ScanFrom(c, prefix, prefix+from[:min(len(from), len(arrivalKey(0)))], func(_ string, a *Arrival) bool {
 			switch {
 			case own > 0:
@@ -182,6 +182,9 @@ func (ar *arrivalReader) listLaterInbound(q *event.PlaceQuestion) []event.Inboun
 		return nil
 	}
 	// Some rows may have the time of the first that is wanted, and be among the earliest all the same.
-	list, _ := ar.listInboundAt(q.Locations, later, 2*MaxInbound)
+	const enough = 2 * MaxInbound
+	// The shared rows go to the first place, whatever their dates. So each has enough of its own, unless the places are many.
+	each := min(enough, max(ownArrivals, maxReviewedArrivals/len(q.Locations)))
+	list, _ := ar.listInboundAt(q.Locations, later, each, enough)
 	return list[:min(len(list), MaxInbound)]
 }

@@ -51,7 +51,7 @@ func (ar *arrivalReader) listOrderedAt(shelves []*Shelf) []event.Inbound {
 	if ar.indexer.readIndexState() == indexMissing {
 		ar.indexer.beginIndex()
 	}
-	coming, isCut := ar.listInboundAt(locations, ar.findReviewedStart(), maxReviewedArrivals)
+	coming, isCut := ar.listInboundAt(locations, ar.findReviewedStart(), ownArrivals, maxReviewedArrivals)
 	if isCut {
 		operators.CountForgotten(ar.c, "reviewed_arrivals", 1)
 	}
