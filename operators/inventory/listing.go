@@ -13,6 +13,9 @@ type Listing struct {
 }
 
 // maxListed bounds the shelves that one call enters.
+//
+// Limit (stores): Shelves of one SKU that are entered in their locations' indexes at once.
+// Beyond (steps): A timer enters the others.
 const maxListed = 256
 
 func (o *Operator) listOnRequest(c operators.Context, _ *event.IndexRequested) error {
