@@ -155,8 +155,9 @@ func (lm *lineMatcher) expandBundles(given []event.Line) (expanded []event.Line)
 		if len(recipe) == 0 {
 			expanded = append(expanded, g)
 		}
+		whole := priceRecipe(lm.level, recipe)
 		for _, l := range recipe {
-			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, g.UnitPrice)})
+			expanded = append(expanded, event.Line{Line: l.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, whole, g.UnitPrice)})
 		}
 	}
 	return expanded
@@ -199,8 +200,9 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 		wanted = slices.DeleteFunc(wanted, func(w event.ResolvedLine) bool {
 			return w.Line.Line == g.Line || w.Bundle != nil && w.Bundle.Line == g.Line
 		})
+		whole := priceRecipe(lm.level, recipe)
 		for i, l := range recipe {
-			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, g.UnitPrice)}
+			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, whole, g.UnitPrice)}
 			if i > 0 {
 				last++
 				part.Line = last
@@ -212,17 +214,31 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 	return wanted
 }
 
+// priceRecipe returns the price of a bundle in which its parts have their shares, or 0 if each part's own record says it.
+// Below feature.WideSums an edit changes the price of a bundle that has shipped, but not those of its parts.
+func priceRecipe(level uint8, recipe []*Line) (whole state.Decimal) {
+	for _, l := range recipe {
+		if level < feature.WideSums || l.Bundle.UnitPrice != recipe[0].Bundle.UnitPrice {
+			return 0
+		}
+		whole += l.UnitPrice * state.Decimal(l.Bundle.Each)
+	}
+	return whole
+}
+
 // shareOf returns a part's unit price if its bundle has another than it was ordered at, as in a partial refund.
-func (l *Line) shareOf(level uint8, price state.Decimal) state.Decimal {
-	if l.Bundle.UnitPrice == 0 {
+// whole is the result of [priceRecipe].
+func (l *Line) shareOf(level uint8, whole, price state.Decimal) state.Decimal {
+	whole = cmp.Or(whole, l.Bundle.UnitPrice)
+	if whole == 0 {
 		return 0
 	}
 	own := l.UnitPrice
 	if level >= feature.WideSums { // a line that has shipped keeps its price, so an edit may have made it dearer than its bundle
-		own = min(own, l.Bundle.UnitPrice/state.Decimal(l.Bundle.Each))
+		own = min(own, whole/state.Decimal(l.Bundle.Each))
 	}
 	high, low := bits.Mul64(uint64(price), uint64(own))
-	share, _ := bits.Div64(high, low, uint64(l.Bundle.UnitPrice))
+	share, _ := bits.Div64(high, low, uint64(whole))
 	return state.Decimal(share)
 }
 

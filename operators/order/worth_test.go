@@ -131,8 +131,10 @@ func TestAbsurdShipmentOfAnEarlierLevelCanBeVoided(t *testing.T) {
 func TestBundleIsRefundedAfterAnEditOfItsPrice(t *testing.T) {
 	const paid = 15_000_000
 	for _, level := range []uint64{feature.WideSums - 1, feature.WideSums} {
-		for _, edited := range []int64{12_000_000, 1_500_000, 20, 1} {
+		for _, edited := range []int64{30_000_000, 12_000_000, 1_500_000, 20, 1} {
 			s := openDepot(t, level)
+			s.sendSteps(worthStep{"stock.counted", &event.StockCounted{SKU: "B", Location: "depot", Quantity: 200}},
+				worthStep{"product", &event.Product{SKU: "BOX", Parts: []event.BundlePart{{SKU: "A", Quantity: 800}, {SKU: "B", Quantity: 200}}}})
 			got := s.sendSteps(placeLines(pricedLine(1, "BOX", 1, paid)), shipLines("s"), editLines(pricedLine(1, "BOX", 1, edited)))
 			if err := s.Raise(feature.WideSums); err != nil {
 				t.Fatal(err)
