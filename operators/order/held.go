@@ -28,7 +28,8 @@ func (c *call) hasTooManyToHold(lines int) bool {
 // maxHandedBytes keeps a handover far below what one node can send to another. A larger message would block its lane.
 //
 // Limit (orders): What a reservation hands over to one order, as a list of SKU, location and pool for each part.
-// Beyond (refusal): The units are released, the order is decided anew, and its `order.changed` says so.
+// Beyond (refusal): The units are released, the order is decided anew, and its `order.changed` says so. That decision may come before
+// the release, and then fail for want of those units.
 const maxHandedBytes = 4 << 20
 
 func weighHanded(parts []event.HandedPart) (bytes int) {

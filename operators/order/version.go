@@ -197,6 +197,8 @@ func (vl *versionLog) findCancellation(reopen bool) (cancelled, parked bool) {
 	if !vl.parking.HasQueue(vl.c) {
 		return cancelled, false
 	}
-	isReopening := vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= max(at, 1) // it may still be among the parked events
+	// A reopening may still be among the parked events. Its time alone can't tell, since a later cancellation may have the same.
+	v, _ := vl.versions.Get(vl.r, rowVersion)
+	isReopening := v.Applied < v.Edits && vl.documentLog.LatestDocument(vl.c, kindReopened, "") >= max(at, 1)
 	return cancelled && !isReopening, vl.parking.HasCancellation(vl.c)
 }
