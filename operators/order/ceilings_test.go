@@ -27,8 +27,8 @@ func wantForgotten(t *testing.T, rig *operatortest.Rig, limit string, want bool)
 // A replay must take and refuse the policies that the released program did.
 func TestRangesOfCostsChangeWithTheirLevel(t *testing.T) {
 	dong := newAllocationPolicy(func(p *event.AllocationPolicy) { p.HandlingPerUnit = 5_000 * state.One })
-	far := newAllocationPolicy(func(p *event.AllocationPolicy) { p.ShippingPerKM = 10_001 * state.One })
-	for level, want := range map[uint64]string{feature.WideSums - 1: "0:policy_invalid", feature.WideSums: "1:policy_invalid"} {
+	far := newAllocationPolicy(func(p *event.AllocationPolicy) { p.ShippingPerKM = 1_000_000 * state.One })
+	for level, want := range map[uint64]string{feature.WideSums - 1: "0:policy_invalid", feature.WideSums: ""} {
 		if got := newTill(t, level, 1).sendSteps(worthStep{"policy.published", dong}, worthStep{"policy.published", far}); got != want {
 			t.Errorf("level %d refuses %q; want %q", level, got, want)
 		}
@@ -51,6 +51,22 @@ func TestHandlingCostDoesNotWrap(t *testing.T) {
 		t.Errorf("ten million units are handled for %s; want the ceiling", got)
 	}
 	wantForgotten(t, rig, "handling_costs", true)
+}
+
+// Each place has one unit, on the other side of the earth.
+func TestDistanceCostDoesNotWrap(t *testing.T) {
+	const places = 500
+	rig := bigShop(t, 0, 0)
+	describeRow(func(eventType string, e state.Visitable) { tell(t, rig, eventType, e) }, places+1, 0, 1, "A")
+	tell(t, rig, "policy.published", newAllocationPolicy(func(p *event.AllocationPolicy) { p.ShippingPerKM = 1_000_000 * state.One }))
+	for _, c := range []struct{ units, least, most int64 }{{1, 19e9, 21e9}, {places, 1.9e12, 2e12}} {
+		o := newOrder(fmt.Sprint("O", c.units), event.Line{SKU: "A", Quantity: c.units})
+		o.Destination = &event.Destination{Lat: -41 * state.One, Lon: -80 * state.One}
+		if got := int64(decideIn(t, rig, o).Cost.Total / state.One); got < c.least || got > c.most {
+			t.Errorf("%d parcels cost %d; want %d to %d", c.units, got, c.least, c.most)
+		}
+		wantForgotten(t, rig, "distance_costs", c.units == places)
+	}
 }
 
 func TestCutBidPriceIsCounted(t *testing.T) {

@@ -158,8 +158,7 @@ func (k *checker) checkOneOf(field string, names, all []string) {
 // Limits of a policy.
 const (
 	maxCost     = 1_000_000 * state.One
-	maxHandling = 500 * state.One    // below feature.WideSums: times the units of an order it must not overflow
-	maxPerKM    = 10_000 * state.One // from then on: times the distances of all parcels of an order it must not overflow
+	maxHandling = 500 * state.One // below feature.WideSums: times the units of an order it must not overflow
 	// Limit (policies): Rules for pools and franchises in the `allocation` policy.
 	// Beyond (refusal): The policy is refused with `policy_invalid`.
 	maxRules    = 200
@@ -173,16 +172,16 @@ const (
 )
 
 func (k *checker) checkCosts(p *event.AllocationPolicy) {
-	perKM, handling := maxPerKM, maxCost
+	handling := maxCost
 	if k.level < feature.WideSums {
-		perKM, handling = maxCost, maxHandling
+		handling = maxHandling
 	}
 	for _, c := range []struct {
 		name       string
 		cost, most state.Decimal
 	}{
 		{"shipping_per_parcel", p.ShippingPerParcel, maxCost},
-		{"shipping_per_km", p.ShippingPerKM, perKM},
+		{"shipping_per_km", p.ShippingPerKM, maxCost},
 		{"split_per_parcel", p.SplitPerParcel, maxCost},
 		{"handling_per_unit", p.HandlingPerUnit, handling},
 		{"capacity_price", p.CapacityPrice, maxCost},

@@ -47,6 +47,22 @@ func (m *Market) capHandling(r operators.Reader) {
 	}
 }
 
+// maxDistanceCost leaves [maxHandlingCost] and all other terms room in a Decimal.
+//
+// Limit (orders): What `shipping_per_km` could add to the cost of one attempt, if each place that it considers sent a parcel half round the earth.
+// Beyond (forgets distance_costs): The attempt chooses by a lower price per kilometre, and its cost shows that.
+const maxDistanceCost = 2_000_000_000_000
+
+// capPricePerKM lowers the price of a kilometre if the distances of so many parcels could overflow.
+func (a *assessor) capPricePerKM(parcels int64) {
+	const farthestKM = 20_100
+	most := maxDistanceCost * state.One / farthestKM / state.Decimal(max(1, parcels))
+	if a.pricePerKM > most && a.hasDistances {
+		a.pricePerKM = most
+		operators.CountForgotten(a.r, "distance_costs", 1)
+	}
+}
+
 // priceCapacity prices a parcel of a place that has taken some of its limit.
 func priceCapacity(price state.Decimal, taken, limit int64) state.Decimal {
 	return price * state.Decimal(taken) / state.Decimal(limit)

@@ -72,6 +72,9 @@ func (m *Market) Load(r operators.Reader, n *Network) {
 	a.prepare(m.Wanted)
 
 	sites := m.sites.findOffers(r, n, m)
+	if m.Level >= feature.WideSums {
+		a.capPricePerKM(min(m.Wanted, int64(len(sites))))
+	}
 	places := resizeBuffer(m.Places, len(sites))
 	clear(places)
 	m.Places = places
