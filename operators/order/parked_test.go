@@ -28,6 +28,9 @@ func TestSupplyForManyLines(t *testing.T) {
 		}
 		tell(t, rig, "order.placed", o)
 		tell(t, rig, "stock.received", &event.StockReceived{SKU: "A", Location: "shop", Pool: "store", Quantity: 1_000, Document: "R", Transfer: "T"})
+		if _, err := rig.Step(state.Second); err != nil { // the lines are woken in steps
+			t.Fatal(err)
+		}
 		answer, err := rig.Query(ordering.StageInventory, "stock", "A", &inventory.StockQuestion{})
 		if err != nil {
 			t.Fatal(err)
