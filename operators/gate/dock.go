@@ -156,8 +156,8 @@ func (o *Operator) matchLots(c operators.Context, sku string) error {
 		until = u.From + matchedWindows*reach
 	}
 	lots, next := o.listClosedLots(c, sku, u.From, until)
-	if next != 0 { // the steps overlap, so that lots which compete for a movement meet in one
-		o.scheduleMatch(c, sku, next-reach, operators.NextStep(c))
+	if next != 0 { // the steps overlap, so that lots on both sides of a movement meet in one
+		o.scheduleMatch(c, sku, next-2*reach, operators.NextStep(c))
 	}
 	prefix, first, end := operators.RowKey(sku), timeKey(u.From), timeKey(until)
 	before := o.listMovements(c, sku, u.From, until, event.BookedReceipt, event.BookedTransferIn, event.BookedTransferOut, event.BookedShipment)

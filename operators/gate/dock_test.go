@@ -53,6 +53,7 @@ func TestLargeDelivery(t *testing.T) {
 	}
 }
 
+// The tags fill three loads. The last one begins a fourth, which has nothing of the document and so waits for its own.
 func TestLongDocumentIsComparedInSteps(t *testing.T) {
 	const first, last = 1_000, 7_000
 	s := openShop(t, feature.Newest, 1)
@@ -63,7 +64,7 @@ func TestLongDocumentIsComparedInSteps(t *testing.T) {
 	for item := first; item <= last; item++ {
 		sku := fmt.Sprint("P", item)
 		s.sendInputs(input{0, "product", &event.Product{SKU: sku, GTIN: event.AppendCheckDigit(fmt.Sprintf("00614141%05d", item))}})
-		if item != last {
+		if item < last-1 {
 			s.sendInputs(receiveUnits(0, "D", sku, 1))
 		}
 		if item != first {
@@ -74,8 +75,11 @@ func TestLongDocumentIsComparedInSteps(t *testing.T) {
 		s.sendInputs(input{0, "tags.read", &event.TagsRead{Reader: "S2", Reads: some}})
 	}
 	s.Peak = core.Peak{}
-	if got, want := s.listStanding(2*minute), "S2/D:P1000-1 S2/D:P4000+1 S2/D:P7000+1"; got != want || s.alerts != 1 {
+	if got, want := s.listStanding(2*minute), "S2/D:P1000-1 S2/D:P4000+1 S2/D:P6999+1"; got != want || s.alerts != 1 {
 		t.Errorf("%.200q after %d alerts; want %q after one", got, s.alerts, want)
+	}
+	if got := s.listStanding(hour); !strings.HasPrefix(got, "S2/:P7000+1 S2/D:") || s.alerts != 2 {
+		t.Errorf("%.200q after %d alerts; want P7000 without a document in a second one", got, s.alerts)
 	}
 	s.checkBudget()
 }
@@ -114,7 +118,9 @@ func TestLateDocumentIsMatchedInSteps(t *testing.T) {
 		s.followOutput(s.Step(2 * hour))
 		s.sendInputs(receiveUnits(0, "late", "A", 1))
 		s.Peak = core.Peak{}
-		if got := s.listStanding(2 * minute); strings.Contains(got, ":") || !strings.Contains(got, "S2/late=1") {
+		s.followOutput(s.Step(2 * minute))
+		// The first load's alert may be too old to be looked up.
+		if got := s.joinStanding(); strings.Contains(got, ":") || !strings.Contains(got, "S2/late=1") {
 			t.Errorf("after %d days: %q; want all confirmed", days, got)
 		}
 		return s.Peak.Rows
@@ -124,6 +130,20 @@ func TestLateDocumentIsMatchedInSteps(t *testing.T) {
 	if many > 2*few {
 		t.Errorf("a message reads %d rows, and %d if the document is seven times as late", few, many)
 	}
+}
+
+func TestStepsDoNotChangeAMatch(t *testing.T) {
+	setWindow := func(at, window state.Time) input {
+		rules := event.DefaultStockPolicy()
+		rules.Gates.DockWindow = window
+		return input{at, "policy.published", &event.PolicyPublished{Name: "stock", Stock: rules}}
+	}
+	runScenarios(t, 0, []scenario{
+		{"the door was offline", "S2/:A+1 S2/:A+1 S2/D:B+1", 4, false, []input{receiveUnits(26*hour, "D", "A", 1), passDock(30*hour, "X1"),
+			passDock(0, "A1"), passDock(15*hour, "A2"), passDock(28*hour, "A3", "B1")}},
+		{"the window was cut", "S2/:A+1 S2/D=1 S2/E:A-1", 2, false, []input{setWindow(0, 2*day), receiveUnits(0, "D", "A", 1),
+			passDock(30*minute, "A1"), setWindow(2*hour, hour), receiveUnits(10*hour, "E", "A", 1), passDock(hour, "A2")}},
+	})
 }
 
 func TestTransferIsBookedOnceAndByPolicy(t *testing.T) {

@@ -132,6 +132,9 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 		listed[v.Passage.Tag.EPC] = true
 	}
 	sales, hasMore := o.pageSales(c, ret.SKU, ret.Time, rows)
+	if o.isComparing(c, ret.SKU) { // a free unit may belong to a tag that has left
+		sales, hasMore = nil, true
+	}
 	for _, m := range sales {
 		if n := min(units, m.freeUnits()); n > 0 && m.Time <= ret.Time {
 			m.Exited, units = m.Exited+n, units-n
@@ -146,6 +149,12 @@ func (o *Operator) undoSales(c operators.Context, ret *Movement) {
 			o.markReturned(c, v, ret.Time)
 		}
 	}
+}
+
+// isComparing reports whether a search or a sale's offer of an SKU is under way.
+func (o *Operator) isComparing(c operators.Context, sku string) bool {
+	return len(o.searches.FirstKeys(c, operators.RowKey(sku), 1)) > 0 ||
+		len(o.offers.FirstKeys(c, operators.RowKey(event.BookedSale, sku), 1)) > 0
 }
 
 func (v *Verdict) isSold() bool { return v.Incident == "" && v.Kind != event.BookedTransferOut }

@@ -38,6 +38,8 @@ const (
 	tillSkew = 2 * state.Minute
 	// transitWait is how long after its date, or its dispatch, a transfer is expected.
 	transitWait = 14 * state.Day
+	// longestSpan exceeds the time from a movement's beginning to its end under any policy, except for inbound transfers.
+	longestSpan = 4*state.Day + state.Hour
 	// maxShipments bounds what a dock door's counts are matched with, since a warehouse may ship an SKU all day long.
 	//
 	// Limit (stores): Shipments of one SKU within `dock_window_us` whose own times a location's gates keep.
@@ -75,16 +77,16 @@ func (o *Operator) saveMovement(c operators.Context, m *Movement) {
 }
 
 // listMovements returns copies of an SKU's movements that have not ended at from: kind by kind, those that end first
-// first. It may leave out those that begin at until or later.
+// first. It leaves out those that begin at until or later.
 func (o *Operator) listMovements(c operators.Context, sku string, from, until state.Time, kinds ...string) (list []Movement) {
 	for _, kind := range kinds {
 		prefix := operators.RowKey(kind, sku)
 		o.tableOf(kind).ScanFrom(c, prefix, prefix+timeKey(from), func(_ string, m *Movement) bool {
-			if m.From >= until && kind != event.BookedTransferIn { // only those do not begin in the order in which they end
-				return false
+			if m.From < until {
+				list = append(list, *m)
 			}
-			list = append(list, *m)
-			return true
+			// Rows are in the order of their ends, and one that ends later may have begun earlier.
+			return m.Until-longestSpan < until || kind == event.BookedTransferIn
 		})
 	}
 	return list
@@ -122,18 +124,18 @@ func (o *Operator) recordMovement(c operators.Context, e *event.GoodsBooked) err
 // poolShipment returns the movement that stands for a shipment: itself, or among very many the pool of its span of time,
 // with the new sum as its quantity.
 func (o *Operator) poolShipment(c operators.Context, m *Movement) *Movement {
-	share, isPooled := o.shares.Get(c, m.rowKey())
-	if !isPooled {
-		if m.Quantity == 0 || o.sales.Stored(c, m.rowKey()) != nil || !o.isCrowded(c, m) {
-			return m
-		}
-		operators.CountForgotten(c, "shipment_times", 1)
-	}
 	reach := o.readPolicy(c).DockWindow
 	span := reach / poolsPerWindow
 	start := m.Time - m.Time%span
 	pool := &Movement{Kind: m.Kind, SKU: m.SKU, Time: start, From: start - reach, Until: start + span + reach}
-	stored, _ := o.sales.Get(c, pool.rowKey())
+	stored, hasPool := o.sales.Get(c, pool.rowKey())
+	share, isPooled := o.shares.Get(c, m.rowKey())
+	if !isPooled {
+		if m.Quantity == 0 || o.sales.Stored(c, m.rowKey()) != nil || !hasPool && !o.isCrowded(c, m) {
+			return m
+		}
+		operators.CountForgotten(c, "shipment_times", 1)
+	}
 	pool.Quantity = max(0, stored.Quantity+m.Quantity-share.Units)
 	o.shares.Set(c, m.rowKey(), Share{Units: m.Quantity})
 	return pool

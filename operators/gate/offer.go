@@ -10,13 +10,20 @@ import (
 	"anabranch.dev/state"
 )
 
-// Offer is how far a movement has come in offering its free units to a crowded window. Passages are ranked only within a step,
-// so the passes take the three classes of the ranking in turn.
+// Offer is how far a movement has come in offering its free units to a crowded window. The passes take the three classes of the
+// ranking in turn, and carry the likeliest passages of a class from step to step.
 type Offer struct {
 	Kind string `v:"kind"` // of the movement
 	Pass int64  `v:"pass"`
 	From string `v:"from"` // the row at which the pass goes on, or "" for its first
+
+	Best []string `v:"best"` // the rows of the likeliest passages so far
 }
+
+// Limit (stores): Free units of a sale or shipment that go to the likeliest of all tags in a crowded window.
+// Beyond (forgets ranked_passages): Further units go to the likeliest tags of each step, so an alert may name another tag of the SKU.
+// The metric counts the steps that hand out units in that way.
+const rankedUnits = 32
 
 // The passes of an offer.
 const (
@@ -86,15 +93,43 @@ func (o *Operator) advanceOffer(c operators.Context, m *Movement, offer *Offer) 
 	}
 	w.row = offer.From
 	waiting, next := o.listVerdicts(c, w, findStepRows(c), func(v *Verdict) bool { return v.Passage.Role == role && o.waitsFor(c, v, m) })
-	o.coverWaiting(c, m, waiting)
+	waiting = append(o.takeBest(c, m, offer), waiting...)
+	isRanked := next == "" // no later step can find a likelier passage
+	if offer.Pass == passAfter {
+		// These come likeliest first, but only a sale prefers them all to the tags that left before it.
+		isRanked = m.Kind == event.BookedSale
+	}
+	switch {
+	case isRanked || len(waiting) == 0:
+		o.coverWaiting(c, m, waiting)
+	case m.freeUnits() > rankedUnits:
+		operators.CountForgotten(c, "ranked_passages", 1)
+		o.coverWaiting(c, m, waiting)
+	default:
+		sortWaiting(c, m, waiting)
+		for i := range min(int64(len(waiting)), m.freeUnits()) {
+			offer.Best = append(offer.Best, waiting[i].Passage.rowKey())
+		}
+	}
 	offer.From = next
 	if next == "" {
 		offer.Pass++
 	}
 }
 
-// coverWaiting gives a movement's free units to the likeliest of some passages.
-func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verdict) {
+// takeBest removes the passages that an offer has carried, and returns those that still wait.
+func (o *Operator) takeBest(c operators.Context, m *Movement, offer *Offer) (best []Verdict) {
+	for _, row := range offer.Best {
+		if v, known := o.passages.Get(c, row); known && o.waitsFor(c, &v, m) {
+			best = append(best, v)
+		}
+	}
+	offer.Best = nil
+	return best
+}
+
+// sortWaiting puts first the passages that a movement is likeliest to explain.
+func sortWaiting(c operators.Context, m *Movement, waiting []Verdict) {
 	rank := func(p *Passage) state.Time {
 		if p.Role == event.RoleTill {
 			return timeBetween(p.Time, m.Time) - tillWindow - 1
@@ -105,6 +140,11 @@ func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verd
 		return timeBetween(p.Time, m.Time)
 	}
 	slices.SortStableFunc(waiting, func(a, b Verdict) int { return cmp.Compare(rank(&a.Passage), rank(&b.Passage)) })
+}
+
+// coverWaiting gives a movement's free units to the likeliest of some passages.
+func (o *Operator) coverWaiting(c operators.Context, m *Movement, waiting []Verdict) {
+	sortWaiting(c, m, waiting)
 	operators.CountForgotten(c, "revised_passages", int(min(int64(len(waiting)), m.freeUnits())-maxRevised))
 	for i := range min(int64(len(waiting)), m.freeUnits(), maxRevised) {
 		if o.awaitsBuyer(c, &waiting[i], m) {

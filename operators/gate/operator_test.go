@@ -189,6 +189,10 @@ func (s *shop) listStanding(wait state.Time) string {
 	s.t.Helper()
 	s.followOutput(s.Step(wait))
 	s.checkLookups()
+	return s.joinStanding()
+}
+
+func (s *shop) joinStanding() string {
 	all := slices.Concat(slices.Collect(maps.Values(s.standing))...)
 	slices.Sort(all)
 	return strings.Join(all, " ")

@@ -43,7 +43,11 @@ type seeker struct {
 	c        operators.Context
 	rows     int // that the step may still read
 	isPaused bool
+	isSpent  bool // it has read a till's window, which may be larger than a step
 }
+
+// searchRows is what a step is charged for taking up a search and storing its result.
+const searchRows = 8
 
 // seekCover begins the search of a passage. It does not overtake those of its SKU that are under way.
 func (o *Operator) seekCover(c operators.Context, v *Verdict) {
@@ -54,15 +58,21 @@ func (o *Operator) seekCover(c operators.Context, v *Verdict) {
 	s.followChain(v)
 }
 
-// continueSearch makes a step of the location's first search.
+// continueSearch makes a step of the location's first searches. If it ended only one, tags could join the queue faster than they leave it.
 func (o *Operator) continueSearch(c operators.Context, _ string) error {
-	for _, row := range o.searches.FirstKeys(c, "", 1) {
-		s := seeker{o: o, c: c, rows: findStepRows(c)}
+	s := seeker{o: o, c: c, rows: findStepRows(c)}
+	for s.rows > 0 && !s.isPaused && !s.isSpent {
+		first := o.searches.FirstKeys(c, "", 1)
+		if len(first) == 0 {
+			break
+		}
+		row := first[0]
 		s.Search, _ = o.searches.Get(c, row)
 		o.searches.Delete(c, row)
 		if v, known := o.passages.Get(c, row); known && v.needsCover() {
 			s.followChain(&v)
 		}
+		s.rows = max(0, s.rows-searchRows)
 	}
 	if o.searches.HasRows(c) {
 		o.searchTimer.Set(c, "", operators.NextStep(c))
@@ -204,6 +214,7 @@ func (s *seeker) mayYield(h *Verdict, p *Passage) bool {
 // findHolderForTill serves a till's read that arrives after a tag at an exit has taken its sale.
 func (s *seeker) findHolderForTill(till *Passage) *Verdict {
 	o, c, rows := s.o, s.c, boundRows(s.c, maxCompared)
+	s.isSpent = true
 	first, _ := o.sales.Get(c, s.First)
 	last, _ := o.sales.Get(c, s.Last)
 	sales, _ := o.pageSales(c, till.Tag.SKU, first.Until, rows)

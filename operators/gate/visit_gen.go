@@ -340,15 +340,17 @@ func (x *Share) Visit(v state.Visitor) {
 
 func (x *Offer) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(3).String(x.Kind).Int(x.Pass).String(x.From))
+		e.End(e.Fields(4).String(x.Kind).Int(x.Pass).String(x.From).Strings(e, x.Best))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Kind).Int(&x.Pass).String(&x.From)
+		state.VisitStrings(v, "best", &x.Best)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(19 + len(x.Kind) + len(x.From))
+		b.Add(24 + len(x.Kind) + len(x.From)).AddStrings(x.Best)
 	} else {
 		v.String("kind", &x.Kind)
 		v.Int("pass", &x.Pass)
 		v.String("from", &x.From)
+		state.VisitStrings(v, "best", &x.Best)
 	}
 }
 

@@ -19,7 +19,8 @@ const (
 	stepRows = 256
 	// Limit (stores): Sales or passages of one SKU among which a return without EPCs, or a late read of a till, seeks its tag.
 	// Beyond (forgets exit_comparisons): The returned tag stays sold, or the sale stays with the tag that has it. So a theft can be
-	// missed, but no buyer raises an alert. The metric counts such returns and reads.
+	// missed, but no buyer raises an alert. The metric counts such returns and reads, and returns that meet a comparison of their SKU
+	// between its steps.
 	maxCompared = 2048
 )
 

@@ -8,7 +8,9 @@ import (
 
 	"anabranch.dev/engine/core"
 	"anabranch.dev/internal/feature"
+	"anabranch.dev/operators/event"
 	"anabranch.dev/state"
+	"anabranch.dev/topology/retail/stores"
 )
 
 func listTags(from, to int) (tags []string) {
@@ -66,6 +68,68 @@ func TestBestsellerCostsNoMoreAtTheExit(t *testing.T) {
 	}
 }
 
+func TestCrowdCostsALateTagOrSaleNoMore(t *testing.T) {
+	measure := func(tags int) []int {
+		s := openShop(t, feature.Newest, 1)
+		s.sendInputs(sellUnits(0, "S1", int64(tags)))
+		s.passCrowd(minute, tags)
+		rows := []int{s.measureRows(passExit(30*second, "A900000")), s.measureRows(sellUnits(second, "S1", 1))}
+		if got := s.listStanding(minute); got != "" || s.alerts != 1 {
+			t.Errorf("among %d tags, %.80q are unsold after %d alerts; want none after one", tags, got, s.alerts)
+		}
+		return rows
+	}
+	few, many := measure(260), measure(26_000)
+	t.Log(few, many)
+	for i, name := range []string{"a late tag", "a late sale"} {
+		if many[i] > 2*few[i] {
+			t.Errorf("%s reads %d rows, and %d among a hundred times the tags", name, few[i], many[i])
+		}
+	}
+}
+
+// A9000 is the parcel and A9001 is stolen. The shipment is told late.
+func TestShipmentCoversTheNearestTagInACrowd(t *testing.T) {
+	crowd := []input{sellUnits(20*minute, "S1", 300), passExit(21*minute, listTags(0, 300)...), passExit(hour, "A9000")}
+	order := []input{{0, "stock.counted", &event.StockCounted{SKU: "A", Location: "S1", Quantity: 1_000}}, placeOrder(0)}
+	shipment := shipOrder(hour + 10*second)
+	runScenarios(t, 0, []scenario{
+		{"before a theft", "A9001", 2, false, slices.Concat(order, crowd,
+			[]input{passExit(5*hour, "A9001"), passExit(6*hour, "X1"), shipment})},
+		{"after a theft", "A9001", 2, false, slices.Concat(order, []input{passExit(10*minute, "A9001")}, crowd,
+			[]input{passExit(2*hour, "X1"), shipment})},
+	})
+}
+
+func TestOneStepEndsManyShortSearches(t *testing.T) {
+	const buyers, steps = 200, 20
+	s := openShop(t, feature.Newest, 1)
+	countSearches := func() (n int) {
+		if err := s.Rows(stores.StageGate, "S1", func(table *state.Table, _ string, _ state.Visitable) {
+			if strings.Contains(table.String(), "searches") {
+				n++
+			}
+		}); err != nil {
+			t.Fatal(err)
+		}
+		return n
+	}
+	s.sendInputs(sellUnits(3*minute-second, "S1", buyers))
+	for i := range state.Time(300) {
+		s.sendInputs(sellUnits(3*minute+i*state.Millisecond, "S1", 1))
+	}
+	s.sendInputs(passExit(4*minute, "X1"), passExit(30*second, "A9000"))
+	s.passCrowd(4*minute, buyers)
+	before := countSearches()
+	s.followOutput(s.Step(steps * state.Millisecond))
+	if after := countSearches(); before != buyers+1 || after != 0 {
+		t.Errorf("%d searches wait, and %d after %d steps; want %d and none", before, after, steps, buyers+1)
+	}
+	if got := s.listStanding(minute); got != "A9000" {
+		t.Errorf("%.80q are unsold; want A9000", got)
+	}
+}
+
 func TestOnlyThievesAlertInACrowd(t *testing.T) {
 	const buyers, end = 1_200, 20 * minute
 	var inputs []input
@@ -92,7 +156,19 @@ func TestLateSaleWithdrawsAlertsInSteps(t *testing.T) {
 	if got := s.listStanding(minute); got != "" || s.alerts != 1 {
 		t.Errorf("after %d alerts, %.80q are unsold; want none after one", s.alerts, got)
 	}
+	if s.Forgotten["ranked_passages"] != 0 {
+		t.Errorf("forgotten: %v; want nothing, since the tags come likeliest first", s.Forgotten)
+	}
 	s.checkBudget()
+}
+
+func TestLargeOfferCountsWhatItDoesNotRank(t *testing.T) {
+	s := openShop(t, feature.Newest, 1)
+	s.passCrowd(0, 300)
+	s.sendInputs(passExit(2*hour, "X1"), sellUnits(minute, "S1", 100))
+	if got, n := len(strings.Fields(s.listStanding(minute))), s.Forgotten["ranked_passages"]; got != 200 || n != 1 {
+		t.Errorf("%d tags are unsold, and %d steps were not ranked; want 200 and 1", got, n)
+	}
 }
 
 // The late tag takes a buyer's sale, who takes a later buyer's, and so on for two hours.
@@ -135,11 +211,25 @@ func TestReturnInACrowd(t *testing.T) {
 		for tags := range slices.Chunk(listTags(2, 2_502), 250) {
 			s.sendInputs(passExit(c.crowd+second, tags...))
 		}
+		s.Peak = core.Peak{}
 		s.sendInputs(passExit(day, "A1"), sellUnits(day+30*second, "S1", 1), returnUnit(day+minute, ""),
 			passExit(day+2*minute, "A9000"), passExit(day+5*minute, "A1"))
 		if got, n := s.listStanding(hour), s.Forgotten["exit_comparisons"]; got != c.want || n != c.forgotten {
 			t.Errorf("%s: %.80q are unsold, and %d comparisons forgotten; want %q and %d", c.name, got, n, c.want, c.forgotten)
 		}
+		s.checkBudget()
+	}
+}
+
+func TestReturnLeavesTheSaleOfAWaitingTag(t *testing.T) {
+	s := openShop(t, feature.Newest, 1)
+	for i := range state.Time(300) {
+		s.sendInputs(sellUnits(i*state.Millisecond, "S1", 1))
+	}
+	s.passCrowd(second, 300)
+	s.sendInputs(sellUnits(10*second, "S1", 1), passExit(20*second, "A9000"), returnUnit(20*second, ""))
+	if got, n := s.listStanding(hour), s.Forgotten["exit_comparisons"]; got != "" || n != 1 {
+		t.Errorf("%.80q are unsold, and %d comparisons forgotten; want none and 1", got, n)
 	}
 }
 
