@@ -5,6 +5,7 @@ import (
 	"anabranch.dev/operators/order/explanation"
 	"anabranch.dev/operators/order/intake"
 	"anabranch.dev/operators/order/sourcing"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/till"
 	"anabranch.dev/operators/order/trade"
 )
@@ -34,7 +35,7 @@ const CodeImportConflict = trade.CodeImportConflict
 // These are the types of events that are yet to be applied, and the parts that keep them.
 type (
 	Parked      = intake.Parked
-	Edit        = intake.Edit
+	Edit        = terms.Edit
 	parking     = intake.Parking
 	documentLog = intake.DocumentLog
 )

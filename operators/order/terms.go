@@ -7,7 +7,7 @@ import (
 )
 
 // An order's terms are stored or answered in three places: its head and the answer to a lookup, which are here, and
-// a parked edit, in package intake. Their layouts are released, so each has fields of its own for the terms.
+// a parked edit, in package terms. Their layouts are released, so each has fields of its own for the terms.
 // A new term gets a field in [Extras], [Edit] and [State], and a line in the two functions that follow each of them.
 // A term that is a string or a list must also be counted by [Head.MostBytes].
 

@@ -7,6 +7,7 @@ import (
 	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/order/terms"
 	"anabranch.dev/operators/order/trade"
 	"anabranch.dev/state"
 )
@@ -28,7 +29,7 @@ type Parked struct {
 	SKU      string           `v:"sku"`
 	Lines    []event.Line     `v:"lines"`
 	Parts    []event.HoldPart `v:"parts"`
-	Edit     *Edit            `v:"edit" since:"feature.OrderEdits"`
+	Edit     *terms.Edit      `v:"edit" since:"feature.OrderEdits"`
 	Tags     []event.Tag      `v:"tags" since:"feature.Gates"` // of a return
 
 	Substitutes []event.Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`

@@ -8,51 +8,6 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
-func (x *Edit) Visit(v state.Visitor) {
-	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
-		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
-			e.End(e.Fields(4).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).Bool(x.Reopen))
-		}
-		if e.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
-			e.End(e.Fields(1).String(x.LocationGroup))
-		}
-	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(1).Int(&x.Number)
-		state.VisitOptional(v, "destination", &x.Destination)
-		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
-		if d.Level() >= feature.OrderOptions && d.VisitsRare(false) {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			d.Fields(3).String(&x.Service).String(&x.Reservation).Bool(&x.Reopen)
-		}
-		if d.Level() >= feature.LocationGroups && d.VisitsRare(false) {
-			d.Fields(1).String(&x.LocationGroup)
-		}
-	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(24).AddStruct(x.Destination != nil, x.Destination)
-		if b.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
-			b.Add(16+len(x.Service)+len(x.Reservation)).AddStruct(x.Pickup != nil, x.Pickup)
-		}
-		if b.Level() >= feature.LocationGroups && (x.LocationGroup != "") {
-			b.Add(5 + len(x.LocationGroup))
-		}
-	} else {
-		v.Int("number", &x.Number)
-		state.VisitOptional(v, "destination", &x.Destination)
-		v.Time("promised_by", &x.PromisedBy)
-		v.Bool("backorder", &x.Backorder)
-		if v.Level() >= feature.OrderOptions && state.VisitsRare(v, x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
-			state.VisitOptional(v, "pickup", &x.Pickup)
-			v.String("service", &x.Service)
-			v.String("reservation", &x.Reservation)
-			v.Bool("reopen", &x.Reopen)
-		}
-		if v.Level() >= feature.LocationGroups && state.VisitsRare(v, x.LocationGroup != "") {
-			v.String("location_group", &x.LocationGroup)
-		}
-	}
-}
-
 func (x *Parked) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(14).String(x.Kind).Bool(x.Told).Int(int64(x.Time)).Int(int64(x.Since)).String(x.Document).String(x.Location).String(x.Pool).String(x.Channel).

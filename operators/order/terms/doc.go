@@ -9,3 +9,5 @@
 //
 // Start at [Terms].
 package terms
+
+//go:generate go run anabranch.dev/internal/visitgen .
