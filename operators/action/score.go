@@ -22,7 +22,9 @@ const (
 	usualBasket      = 20                // SKUs
 	purchaseHalfDays = 365               // before the customer's newest purchase
 	interestHalfDays = 30
-	maxPopular       = 200 // of the shop's most popular items are scored
+	// maxPopular of the shop's most popular items are scored.
+	// No limit: it chooses candidates, as any ranking does.
+	maxPopular = 200
 )
 
 // scores are the scored items of one ranking.

@@ -66,6 +66,7 @@ type ShownLink struct {
 }
 
 // A query shows so many links of a customer, and reads so many of their home.
+// No limit: the answer has the total, and a home of feature level 7 has fewer links than are read.
 const maxShownLinks, maxReadLinks = 100, 10_000
 
 // listLinks returns a customer's refused links and then the others, each newest first. In a large home id is the label.
