@@ -39,7 +39,7 @@ func TestBusySKUDoesNotPostponeTheRetry(t *testing.T) {
 // Each woken order may report the full days of all stores within the same message, whichever place has offered the units.
 func TestFullStoresShortenTheStepOfOtherPlaces(t *testing.T) {
 	const lines = 20
-	for want, fullDays := range map[int][]string{12: nil, 3: {"full/2026-06-01"}} {
+	for want, fullDays := range map[int][]string{12: nil, 1: {"full/2026-06-01"}} {
 		c := newCrowd(t, 1)
 		c.hold("first", 1)
 		for i := range lines {
@@ -62,5 +62,21 @@ func TestLateReportCausesReview(t *testing.T) {
 	atOnce := c.tell("backorder.asked", new(line))["backorder.ready"]
 	if later := c.step(15 * state.Minute)["backorder.ready"]; atOnce != 0 || later != 1 {
 		t.Errorf("the line is woken %d times as it returns, and %d times within 15 minutes; want 0 and 1", atOnce, later)
+	}
+}
+
+func TestLineThatLostARaceIsWokenAgain(t *testing.T) {
+	c := newCrowd(t, 2)
+	report := func(order string, quantity int64) {
+		c.tell("backorder.asked", &event.BackorderRequested{Order: order, SKU: sku, Line: 1, Quantity: quantity})
+	}
+	report("winner", 1)
+	report("loser", 1) // both are woken at once
+	c.hold("winner", 1)
+	c.decide("winner", 1)
+	report("winner", 0)
+	report("loser", 1)
+	if woken := c.step(15 * state.Minute)["backorder.ready"]; woken != 1 {
+		t.Errorf("%d lines are woken within 15 minutes for the unit that is left; want 1", woken)
 	}
 }

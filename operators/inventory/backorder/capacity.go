@@ -45,13 +45,16 @@ func (w *Waker) watchCapacity(location string, since uint64) capacity {
 	return known
 }
 
-// weighWake returns how many of a step's wakes one at the location counts for.
-func (known *capacity) weighWake(isProbe bool) int {
+// weighWake returns how many of a step's wakes one at the location counts for. A rival is the first wake of a shelf in a
+// step that has woken lines for another.
+func (known *capacity) weighWake(isProbe, isRival bool) int {
 	switch {
 	case isProbe: // its report may spare other shelves theirs
 		return stepWakes
 	case known.isAnyFull: // its order may ask every stocked place for several days, and report them all
-		return stepWakes / 3
+		return stepWakes
+	case isRival: // the orders may all prefer one shelf, and have only three rounds to give way to each other
+		return stepWakes / 2
 	}
 	return 1
 }

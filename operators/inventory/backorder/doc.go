@@ -15,7 +15,7 @@
 //   - New units send their shelf's offer back to the first line.
 //   - A line that may have missed units, because they came while its order was deciding, reviews the shelves itself.
 //   - Nothing tells an SKU that a rule has gone or a place has parcels again. So a review offers all shelves anew: soon after
-//     any supply, when a full place can use another day, and at least daily (review.go). None is ever postponed.
+//     any supply or served line, when a full place can use another day, and at least daily (review.go). None is ever postponed.
 //
 // What one order has found in vain holds for all offers that began before it looked: that it can take nothing, and which
 // capacities are used up (capacity.go). Otherwise each of a hundred shelves would wake the same lines to learn the same.

@@ -60,6 +60,9 @@ func (w *Waker) queueWithTerms(key string, e *event.BackorderRequested) {
 	switch {
 	case isReport:
 		w.takeReport(key, told)
+		if e.Quantity < told.Units { // another woken order may have spent its rounds on these units, and missed free ones
+			w.scheduleReviewSoon()
+		}
 		seenSupplies = told.Supplies
 	case wasWoken && told.Shelf == "" && !waits: // it was woken at an earlier level, and no offer follows it
 		w.scheduleReview(w.c.LogTime())

@@ -127,7 +127,7 @@ func (w *Waker) wakeLines(f *Offer, s *event.Available) (hasMore bool) {
 		return false
 	}
 	parcels, queues := w.watchCapacity(f.Location, f.Since), w.openQueues(f.Location, f.Next)
-	isProbing := parcels.isLimited && !f.HasReport
+	isProbing, isRival := parcels.isLimited && !f.HasReport, w.wakes > 0
 	for len(queues) > 0 && f.Pending < s.ATP {
 		if isProbing && f.Pending > 0 {
 			return false
@@ -142,7 +142,8 @@ func (w *Waker) wakeLines(f *Offer, s *event.Available) (hasMore bool) {
 				return false // its order could be faster than the earlier ones, and take their units
 			}
 			w.wakeLine(f, b)
-			w.wakes += parcels.weighWake(isProbing)
+			w.wakes += parcels.weighWake(isProbing, isRival)
+			isRival = false
 		}
 		f.Next = b.Number + 1
 		queues[0].first = w.findLine(queues[0].name, f.Next)
