@@ -74,12 +74,12 @@ func (o *Operator) continueCount(c operators.Context, key string) error {
 }
 
 // addMovementsStep adds one step of movements to a count, if more than that are left, and reports whether it has.
-func (ct *counter) addMovementsStep(sh *shelf, k *PendingCount) (isLeft bool) {
+func (ct *counter) addMovementsStep(sh *shelf, k *PendingCount) bool {
 	if k.Through >= sh.row.Moved || ct.c.Level() < feature.SteppedScans {
 		return false
 	}
 	var sum int64
-	seen, through := 0, k.Through
+	seen, through, isLeft := 0, k.Through, false
 	ct.o.movements.ScanFrom(ct.c, sh.at.Key(), movementKey(sh.at, k.Through+1), func(key string, m *Movement) bool {
 		if isLeft = seen == stepMovements; !isLeft {
 			seen, sum, through = seen+1, sum+m.Delta, parseMovementTime(key)
