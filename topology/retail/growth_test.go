@@ -40,19 +40,30 @@ var growingThings = []growingThing{
 	{name: "contacts of a customer", step: 256, table: "tickets", add: "chat case=C# ANN"},
 	{name: "coupons of a campaign", step: 64, table: "holdings", add: "coupon.claimed campaign=K customer.type=phone customer.value=P#"},
 	{name: "coupons of a customer", step: 100, table: "holdings", add: "campaign campaign=K# budget=5 coupons\ncoupon.claimed campaign=K# ANN"},
-	{name: "SKUs of a customer", step: 128, table: "cases", add: "sell receipt=R# location=A ANN sku=S# line=1 quantity=1 unit_price=50\nview sku=V# ANN"},
-	{name: "stock movements", step: 512, table: "movements", add: "receive sku=HAT location=B quantity=1 document=D#"},
-	{name: "transfers", step: 64, table: "transfers", add: "stock.transferred sku=HAT location=B to=A quantity=1 document=D# arrives=+3d"},
-	{name: "supplier orders", step: 64, table: "supplier_orders", add: "stock.ordered sku=HAT location=A quantity=1 supplier_order=P# arrives=+3d"},
-	{name: "reminders of an SKU", step: 100, table: "watchers", add: "consent type=phone value=P#\nask sku=HAT location=A customer.type=phone customer.value=P#"},
-	{name: "visitors of a store", step: 64, table: "stays", add: "code.scanned code=door location=A customer.type=phone customer.value=P#"},
+	{name: "SKUs of a customer", step: 70, table: "cases", // a profile knows 2,240
+		add: "view sku=V# ANN\nsell receipt=R# location=A ANN" + listNewSKUs(32)},
+	{name: "stock movements", step: 512, table: "movements", add: "receive sku=HAT location=B quantity=1 document=D#\nclock +1ms"},
+	{name: "transfers", step: 2_048, table: "transfers", add: "stock.transferred sku=HAT location=B to=A quantity=1 document=D# arrives=+3d"},
+	{name: "supplier orders", step: 2_048, table: "supplier_orders", add: "stock.ordered sku=HAT location=A quantity=1 supplier_order=P# arrives=+3d"},
+	{name: "reminders of an SKU", step: 200, table: "watchers", // two batches, since a timer sends the second
+		add:    "consent type=phone value=P#\nask sku=HAT location=A customer.type=phone customer.value=P#",
+		probes: "subject.erased type=phone value=P1\nreceive sku=HAT location=A quantity=1 document=grown-1\nclock +2h"},
+	{name: "visitors of a store", step: 64, table: "persons", add: "code.scanned code=door location=A customer.type=phone customer.value=P#"},
 	{name: "agents", step: 64, table: "agents", add: "agent staff=B#"},
+}
+
+// listNewSKUs returns the lines of a receipt whose SKUs no other has.
+func listNewSKUs(count int) (lines string) {
+	for n := 1; n <= count; n++ {
+		lines += fmt.Sprintf("\n  sku=S#-%d line=%[1]d quantity=1 unit_price=50", n)
+	}
+	return lines
 }
 
 // No event's work grows with what is stored: with a hundred times as many of a thing, adding one and every type of input
 // cause at most twice the work in any one message or step.
 func TestWorkDoesNotGrowWithWhatIsStored(t *testing.T) {
-	tier.Require(t, tier.CI)
+	tier.Require(t, tier.Full) // a million events
 	for _, thing := range growingThings {
 		t.Run(thing.name, func(t *testing.T) {
 			t.Parallel()
@@ -106,7 +117,7 @@ func measureProbes(t *testing.T, thing growingThing, count int) (work []probeWor
 	for i := range count {
 		s.tellAll(strings.ReplaceAll(thing.add, "#", fmt.Sprint(i)))
 	}
-	s.letStepsRun()
+	s.tellAll("clock +1m") // the walk of the shop's segments ends
 	rows = s.countRows(thing.table)
 	oneMore := strings.ReplaceAll(thing.add, "#", "more")
 	return s.runProbes(oneMore + "\n" + thing.probes + "\n" + readGrowthFile(t, "probes")), rows
