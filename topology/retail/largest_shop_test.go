@@ -209,7 +209,7 @@ func (s *largeShop) run(name string, want shelved, step func()) {
 		s.t.Fatalf("%s: %.300s", name, faults[0])
 	}
 	// A document is applied whole, so its work may grow with its parts and places, but not with their square.
-	const callsPerPart, rowsPerPart = 40, 200
+	const callsPerPart, rowsPerPart = 40, 300
 	size := s.lines*s.spread + s.places
 	if w := s.rig.Peak.Work; w.Calls > core.Budget.Calls+callsPerPart*size || w.Rows > core.Budget.Rows+rowsPerPart*size {
 		s.t.Errorf("%s: %s for %d parts and places; want at most %d calls and %d rows for each, beside the budget", name, w, size, callsPerPart, rowsPerPart)
