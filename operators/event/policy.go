@@ -107,7 +107,7 @@ type Policy struct {
 // docs/reference/features/order-sourcing.md.
 type AllocationPolicy struct {
 	ShippingPerParcel state.Decimal    `v:"shipping_per_parcel"`                     // the cost of a parcel, added to the location's own; 0 to 1,000,000
-	ShippingPerKM     state.Decimal    `v:"shipping_per_km"`                         // the cost per parcel and great-circle kilometre; 0 to 10,000
+	ShippingPerKM     state.Decimal    `v:"shipping_per_km"`                         // the cost per parcel and great-circle kilometre; 0 to 1,000,000
 	SplitPerParcel    state.Decimal    `v:"split_per_parcel"`                        // the cost of each parcel beyond the first; 0 to 1,000,000
 	HandlingPerUnit   state.Decimal    `v:"handling_per_unit"`                       // the cost of a unit, added to the location's own; 0 to 1,000,000
 	CapacityPrice     state.Decimal    `v:"capacity_price"`                          // the cost of a parcel at a full location, falling to 0 at an idle one; 0 to 1,000,000
