@@ -35,7 +35,7 @@ const CodeImportConflict = trade.CodeImportConflict
 // These are the types of events that are yet to be applied, and the parts that keep them.
 type (
 	Parked      = intake.Parked
-	Edit        = terms.Edit
+	Edit        = terms.ParkedEdit
 	parking     = intake.Parking
 	documentLog = intake.DocumentLog
 )

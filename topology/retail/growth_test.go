@@ -28,7 +28,7 @@ type growingThing struct {
 
 var growingThings = []growingThing{
 	{name: "dead letters", step: 65, table: "letter", add: "ping device=stranger-# beacon.uuid=unknown"},
-	{name: "backorders", step: 257, table: "backorders", setup: "count sku=HAT location=A quantity=0",
+	{name: "backorders", step: 257, table: "backorders", setup: "count sku=HAT location=A quantity=0\nstock.ordered sku=HAT location=A quantity=100000 supplier_order=first arrives=+9d",
 		add: "place order=O# channel=own_online backorder pickup.location=A sku=HAT line=1 quantity=1 unit_price=50"},
 	{name: "open claims", step: 513, table: "claims",
 		setup: "location location=A kind=store lat=30 lon=120 takes_returns daily_capacity=1000000\ncount sku=HAT location=A quantity=1000000",

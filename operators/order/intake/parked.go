@@ -15,22 +15,22 @@ import (
 // Parked is an event that can't be applied yet: its order has not come, or has
 // a saga running. Its lines are spread over rows of at most [parkedLines].
 type Parked struct {
-	Kind     string           `v:"kind"`
-	Told     bool             `v:"told"`  // a message to apply it was sent for it
-	Time     state.Time       `v:"time"`  // event time
-	Since    state.Time       `v:"since"` // log time
-	Document string           `v:"document"`
-	Location string           `v:"location"`
-	Pool     string           `v:"pool"`
-	Channel  string           `v:"channel"`
-	Reason   string           `v:"reason"`
-	Currency string           `v:"currency"`
-	Attempt  int64            `v:"attempt"`
-	SKU      string           `v:"sku"`
-	Lines    []event.Line     `v:"lines"`
-	Parts    []event.HoldPart `v:"parts"`
-	Edit     *terms.Edit      `v:"edit" since:"feature.OrderEdits"`
-	Tags     []event.Tag      `v:"tags" since:"feature.Gates"` // of a return
+	Kind     string            `v:"kind"`
+	Told     bool              `v:"told"`  // a message to apply it was sent for it
+	Time     state.Time        `v:"time"`  // event time
+	Since    state.Time        `v:"since"` // log time
+	Document string            `v:"document"`
+	Location string            `v:"location"`
+	Pool     string            `v:"pool"`
+	Channel  string            `v:"channel"`
+	Reason   string            `v:"reason"`
+	Currency string            `v:"currency"`
+	Attempt  int64             `v:"attempt"`
+	SKU      string            `v:"sku"`
+	Lines    []event.Line      `v:"lines"`
+	Parts    []event.HoldPart  `v:"parts"`
+	Edit     *terms.ParkedEdit `v:"edit" since:"feature.OrderEdits"`
+	Tags     []event.Tag       `v:"tags" since:"feature.Gates"` // of a return
 
 	Substitutes []event.Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`
 	Collected   bool               `v:"collected" since:"feature.ShipmentsAsSent" rare:"true"` // the shipment is a pickup

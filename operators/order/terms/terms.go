@@ -126,8 +126,8 @@ func HashQuantities(lines []event.Line) (sum uint64) {
 	return sum
 }
 
-// Edit is what a new version of an order says besides its lines.
-type Edit struct {
+// ParkedEdit is what a new version of an order that has to wait says besides its lines.
+type ParkedEdit struct {
 	Number      int64              `v:"number"` // of the order's edits, from 1
 	Destination *event.Destination `v:"destination"`
 	PromisedBy  state.Time         `v:"promised_by"`
@@ -142,13 +142,13 @@ type Edit struct {
 }
 
 // StoreTerms writes the terms that an edit replaces. Its lines are those of the parked event.
-func (e *Edit) StoreTerms(t *Terms) {
+func (e *ParkedEdit) StoreTerms(t *Terms) {
 	e.Destination, e.PromisedBy, e.Backorder = t.Destination, t.PromisedBy, t.Backorder
 	e.Pickup, e.Service, e.Reservation, e.LocationGroup = t.Pickup, t.Service, t.Reservation, t.LocationGroup
 }
 
 // ReadTerms replaces those terms in t.
-func (e *Edit) ReadTerms(t *Terms) {
+func (e *ParkedEdit) ReadTerms(t *Terms) {
 	t.Destination, t.PromisedBy, t.Backorder = e.Destination, e.PromisedBy, e.Backorder
 	t.Pickup, t.Service, t.Reservation, t.LocationGroup = e.Pickup, e.Service, e.Reservation, e.LocationGroup
 }

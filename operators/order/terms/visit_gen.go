@@ -8,7 +8,7 @@ import (
 	statecodec "anabranch.dev/state/codec"
 )
 
-func (x *Edit) Visit(v state.Visitor) {
+func (x *ParkedEdit) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).Int(x.Number).Optional(e, x.Destination != nil, x.Destination).Int(int64(x.PromisedBy)).Bool(x.Backorder))
 		if e.Level() >= feature.OrderOptions && (x.Pickup != nil || x.Service != "" || x.Reservation != "" || x.Reopen || x.LocationGroup != "") {
