@@ -200,7 +200,10 @@ func (lm *lineMatcher) keepRecipes(wanted []event.ResolvedLine, sent []event.Lin
 		wanted = slices.DeleteFunc(wanted, func(w event.ResolvedLine) bool {
 			return w.Line.Line == g.Line || w.Bundle != nil && w.Bundle.Line == g.Line
 		})
-		whole := priceRecipe(lm.level, recipe)
+		var whole state.Decimal
+		if g.UnitPrice != recipe[0].Bundle.UnitPrice { // or else rounding could change the prices of its parts
+			whole = priceRecipe(lm.level, recipe)
+		}
 		for i, l := range recipe {
 			part := event.Line{Line: g.Line, SKU: l.SKU, Quantity: g.Quantity * l.Bundle.Each, UnitPrice: l.shareOf(lm.level, whole, g.UnitPrice)}
 			if i > 0 {
