@@ -197,7 +197,9 @@ func (o *Operator) continueUnlinking(c operators.Context, from string) error {
 	tx := o.beginTxn(c)
 	done := tx.unlinkPartners(from)
 	if done {
-		tx.status.Home, tx.status.Following = "", false
+		if tx.status.Following { // or else the step has ended the wait itself, and may have founded a home
+			tx.status.Home, tx.status.Following = "", false
+		}
 		tx.sendWaiting()
 		MarkErasing(c, false)
 	}
