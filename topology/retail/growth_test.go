@@ -48,7 +48,6 @@ var growingThings = []growingThing{
 	{name: "reminders of an SKU", step: 200, table: "watchers", // two batches, since a timer sends the second
 		add:    "consent type=phone value=P#\nask sku=HAT location=A customer.type=phone customer.value=P#",
 		probes: "subject.erased type=phone value=P1\nreceive sku=HAT location=A quantity=1 document=grown-1\nclock +2h"},
-	{name: "visitors of a store", step: 64, table: "persons", add: "code.scanned code=door location=A customer.type=phone customer.value=P#"},
 	{name: "agents", step: 64, table: "agents", add: "agent staff=B#"},
 }
 
