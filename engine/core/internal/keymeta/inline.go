@@ -72,7 +72,8 @@ func (m *Meta) ReadRow(codec state.Codec, table *state.Table, row string) state.
 
 // editInline makes the inline rows the Meta's own.
 func (m *Meta) editInline() {
-	if m.openStored(); !m.inlineChanged {
+	m.openStored()
+	if !m.inlineChanged {
 		m.ownInline = append(m.ownInline[:0], m.inline...)
 		m.inline, m.inlineChanged = m.ownInline, true
 	}
