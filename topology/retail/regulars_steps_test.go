@@ -48,12 +48,12 @@ func TestRaiseErasesManyReceiptsInSteps(t *testing.T) {
 	const receipts = 1_000
 	for _, first := range []string{"view sku=bun " + annsCard, "consent type=loyalty value=ann"} {
 		s := openRegularsShop(t, feature.ErasedBuyers-1)
-		s.tell("subject.erased type=loyalty value=ann")
-		s.tell("clock +1s")
+		s.tellDirective("subject.erased type=loyalty value=ann")
+		s.tellDirective("clock +1s")
 		for i := range receipts {
-			s.tell("sell receipt=R%05d location=S1 %s line=1 sku=bun quantity=1 unit_price=2", i, annsCard)
+			s.tellDirective("sell receipt=R%05d location=S1 %s line=1 sku=bun quantity=1 unit_price=2", i, annsCard)
 		}
-		s.tell("clock +1s")
+		s.tellDirective("clock +1s")
 		if n := s.countAnnsCases(); n != receipts {
 			t.Fatalf("the released level has stored %d receipts; want %d", n, receipts)
 		}
@@ -61,7 +61,7 @@ func TestRaiseErasesManyReceiptsInSteps(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i, directive := range []string{first, "clock +1s"} {
-			s.tell("%s", directive)
+			s.tellDirective("%s", directive)
 			if _, unfinished := s.Erasure(); s.Peak.Calls > 200 || unfinished != (i == 0) {
 				t.Errorf("%s causes %s, and leaves the erasure unfinished: %t; want at most 200 calls, and steps that end", directive, s.Peak.Work, unfinished)
 			}
@@ -89,12 +89,12 @@ func TestManyStaysAreErasedInSteps(t *testing.T) {
 			must(s.Step(state.Second))
 		}
 	}
-	s.tell("clock +1h")
+	s.tellDirective("clock +1h")
 	for _, c := range []struct {
 		directive string
 		stays     int
 	}{{"clock +1s", stores}, {"subject.erased type=device value=d", stores - 100}, {"clock +1s", 0}} {
-		s.tell("%s", c.directive)
+		s.tellDirective("%s", c.directive)
 		if got := s.countRows("visit", "device:d", "stays"); got != c.stays {
 			t.Fatalf("after %s she has stays at %d stores; want %d", c.directive, got, c.stays)
 		}
@@ -107,11 +107,11 @@ func TestManyStaysAreErasedInSteps(t *testing.T) {
 func TestFullTablesOfCausesMergeInOneSearch(t *testing.T) {
 	s := openRegularsShop(t, feature.Newest)
 	for i := range 256 {
-		s.tell("contact medium=phone kind=complaint case=A%d %s", i, annsCard)
-		s.tell("contact medium=phone kind=complaint case=K%d %s", i, annsCookie)
+		s.tellDirective("contact medium=phone kind=complaint case=A%d %s", i, annsCard)
+		s.tellDirective("contact medium=phone kind=complaint case=K%d %s", i, annsCookie)
 	}
 	before := s.Forgotten["handled_causes"]
-	s.tell(linkWithAnnAs, "k")
+	s.tellDirective(linkWithAnnAs, "k")
 	if dropped := s.Forgotten["handled_causes"] - before; s.Peak.Rows > 5_000 || dropped == 0 {
 		t.Errorf("the merge causes %s and drops %d causes; want at most 5,000 rows, and some dropped", s.Peak.Work, dropped)
 	}
@@ -120,21 +120,21 @@ func TestFullTablesOfCausesMergeInOneSearch(t *testing.T) {
 func TestFullWalletIsSplitInSteps(t *testing.T) {
 	const coupons = 2_000
 	s := openRegularsShop(t, feature.Newest)
-	s.tell(couponsOn)
+	s.tellDirective(couponsOn)
 	for i := range coupons {
-		s.tell("campaign campaign=K%d budget=2 coupons", i)
-		s.tell("coupon.claimed campaign=K%d %s", i, annsCard)
+		s.tellDirective("campaign campaign=K%d budget=2 coupons", i)
+		s.tellDirective("coupon.claimed campaign=K%d %s", i, annsCard)
 	}
-	s.tell("clock +1s")
-	s.tell("view sku=bun %s", annsCookie)
-	s.tell(linkWithAnnAs, "k")
+	s.tellDirective("clock +1s")
+	s.tellDirective("view sku=bun %s", annsCookie)
+	s.tellDirective(linkWithAnnAs, "k")
 	for _, directive := range []string{"clock +1s", "split\ntype=loyalty value=ann\ntype=cookie value=k", "clock +1s"} {
-		s.tell("%s", directive)
+		s.tellDirective("%s", directive)
 		if s.Peak.Rows > 1_500 {
 			t.Errorf("%s causes %s; want at most 1,500 rows", directive, s.Peak.Work)
 		}
 	}
-	if told := s.tell("coupon.claimed campaign=K999 %s", annsCookie); !strings.Contains(told, "reason=limit") {
+	if told := s.tellDirective("coupon.claimed campaign=K999 %s", annsCookie); !strings.Contains(told, "reason=limit") {
 		t.Errorf("a claim of the cookie: %s; want it refused, since the last coupon counts for both", told)
 	}
 }
@@ -148,14 +148,14 @@ func TestMergeDoesNotReadFlaggedCoupons(t *testing.T) {
 			in.Handle = counted(&handed, in.Handle)
 		}
 	}
-	s.tell(couponsOn)
-	s.tell("campaign campaign=K budget=1000 coupons")
-	s.tell("coupon.claimed campaign=K %s", annsCard)
-	told := s.tell("clock +1s")
+	s.tellDirective(couponsOn)
+	s.tellDirective("campaign campaign=K budget=1000 coupons")
+	s.tellDirective("coupon.claimed campaign=K %s", annsCard)
+	told := s.tellDirective("clock +1s")
 	for i := range merges {
 		handed = work{}
-		s.tell("coupon.claimed campaign=K customer.type=cookie customer.value=k%d", i)
-		told += s.tell(linkWithAnnAs, fmt.Sprint("k", i)) + s.tell("clock +1s")
+		s.tellDirective("coupon.claimed campaign=K customer.type=cookie customer.value=k%d", i)
+		told += s.tellDirective(linkWithAnnAs, fmt.Sprint("k", i)) + s.tellDirective("clock +1s")
 	}
 	if flagged := strings.Count(told, "coupon.flagged"); flagged != merges || handed.read == 0 || handed.read > 20 {
 		t.Errorf("%d coupons are flagged, and the last merge reads %d rows; want %d, and 1 to 20", flagged, handed.read, merges)
@@ -165,7 +165,7 @@ func TestMergeDoesNotReadFlaggedCoupons(t *testing.T) {
 func TestOverviewSaysThatItLacksGroups(t *testing.T) {
 	s := openRegularsShop(t, feature.Newest)
 	for i := range 1_000 { // the group of all agents has a line too
-		s.tell("agent staff=A%d skills=(s%d)", i, i)
+		s.tellDirective("agent staff=A%d skills=(s%d)", i, i)
 		if i < 998 {
 			continue
 		}

@@ -47,15 +47,15 @@ func openRegularsShop(t *testing.T, level uint64) *regularsShop {
 	}
 	story.LetIdle()
 	s := &regularsShop{Story: story, t: t, plan: plan}
-	s.tell("location location=S1 kind=store channel=own_store takes_returns")
-	s.tell("staff staff=G7 role=guide location=S1")
-	s.tell("count sku=glasses location=S1 quantity=5 document=C1")
-	s.tell("consent type=loyalty value=ann")
+	s.tellDirective("location location=S1 kind=store channel=own_store takes_returns")
+	s.tellDirective("staff staff=G7 role=guide location=S1")
+	s.tellDirective("count sku=glasses location=S1 quantity=5 document=C1")
+	s.tellDirective("consent type=loyalty value=ann")
 	return s
 }
 
-// tell carries out a directive with its further lines.
-func (s *regularsShop) tell(format string, args ...any) string {
+// tellDirective carries out a directive with its further lines.
+func (s *regularsShop) tellDirective(format string, args ...any) string {
 	s.t.Helper()
 	line, input, _ := strings.Cut(fmt.Sprintf(format, args...), "\n")
 	cmd, cmdArgs, err := datadriven.ParseLine(line)
@@ -77,16 +77,16 @@ func (s *regularsShop) buyFood(n int) {
 		for i := range min(n, 50) {
 			fmt.Fprintf(&lines, "\nline=%d sku=food-%d-%d quantity=1 unit_price=2", i+1, s.receipts, i)
 		}
-		s.tell("sell receipt=F%d location=S2 %s%s", s.receipts, annsCard, &lines)
-		s.tell("clock +1s")
+		s.tellDirective("sell receipt=F%d location=S2 %s%s", s.receipts, annsCard, &lines)
+		s.tellDirective("clock +1s")
 	}
 }
 
 func (s *regularsShop) browse(who string, skus int) {
 	for i := range skus {
-		s.tell("view sku=seen-%d %s", i, who)
+		s.tellDirective("view sku=seen-%d %s", i, who)
 	}
-	s.tell("clock +1s")
+	s.tellDirective("clock +1s")
 }
 
 func (s *regularsShop) ask(stage, query, key string, q state.Visitable) state.Visitable {
@@ -114,11 +114,11 @@ func inBothHomes(t *testing.T, test func(t *testing.T, s *regularsShop)) {
 	for _, others := range []int{0, 40} {
 		t.Run(fmt.Sprint(others, " other identifiers"), func(t *testing.T) {
 			s := openRegularsShop(t, feature.Newest)
-			s.tell("link rule=login authenticated\ntype=loyalty value=ann\ntype=cookie value=k")
+			s.tellDirective("link rule=login authenticated\ntype=loyalty value=ann\ntype=cookie value=k")
 			for i := range others {
-				s.tell("link rule=login authenticated\ntype=loyalty value=ann\ntype=cookie value=k%d", i)
+				s.tellDirective("link rule=login authenticated\ntype=loyalty value=ann\ntype=cookie value=k%d", i)
 			}
-			s.tell("clock +1m")
+			s.tellDirective("clock +1m")
 			test(t, s)
 		})
 	}
@@ -132,10 +132,10 @@ func TestGuideHearsOfARegularsCart(t *testing.T) {
 			if err := s.Raise(feature.Newest); err != nil {
 				t.Fatal(err)
 			}
-			s.tell("cart.added sku=glasses quantity=1 channel=own_online %s", annsCard)
+			s.tellDirective("cart.added sku=glasses quantity=1 channel=own_online %s", annsCard)
 			s.buyFood(100)
-			s.tell("clock +40m")
-			if told := s.tell("code.scanned code=door location=S1 %s", annsCard); !strings.Contains(told, "glasses") {
+			s.tellDirective("clock +40m")
+			if told := s.tellDirective("code.scanned code=door location=S1 %s", annsCard); !strings.Contains(told, "glasses") {
 				t.Errorf("at the door: %s; want an offer that names the glasses", told)
 			}
 			if s.Forgotten["profile_skus"] == 0 {
@@ -147,13 +147,13 @@ func TestGuideHearsOfARegularsCart(t *testing.T) {
 
 func TestKindsOfInterestLeaveEachOtherRoom(t *testing.T) {
 	inBothHomes(t, func(t *testing.T, s *regularsShop) {
-		s.tell("cart.added sku=glasses quantity=1 channel=own_online %s", annsCookie)
-		s.tell("product.favourited sku=hat channel=own_online %s", annsCard)
-		s.tell("clock +20d")
+		s.tellDirective("cart.added sku=glasses quantity=1 channel=own_online %s", annsCookie)
+		s.tellDirective("product.favourited sku=hat channel=own_online %s", annsCard)
+		s.tellDirective("clock +20d")
 		s.browse(annsCookie, 200)
 		s.browse(annsCard, 200)
-		s.tell("view sku=scarf %s", annsCard)
-		s.tell("clock +1s")
+		s.tellDirective("view sku=scarf %s", annsCard)
+		s.tellDirective("clock +1s")
 		s.buyFood(200)
 		p := s.readAnn()
 		if findSKU(p.Interests, "glasses").InCart != 1 || !findSKU(p.Interests, "hat").Favourite || findSKU(p.Interests, "scarf").Viewed != 1 {
@@ -168,16 +168,16 @@ func TestKindsOfInterestLeaveEachOtherRoom(t *testing.T) {
 // The cart is the cookie's and the purchase the card's, which has had to drop it since.
 func TestWhatARegularHasBoughtRests(t *testing.T) {
 	inBothHomes(t, func(t *testing.T, s *regularsShop) {
-		s.tell("product sku=glasses category=optics")
-		s.tell("product sku=case category=optics")
-		s.tell("cart.added sku=glasses quantity=1 channel=own_online %s", annsCookie)
-		s.tell("clock +1m")
-		s.tell("sell receipt=R location=S2 %s\nline=1 sku=glasses quantity=1 unit_price=9\nline=2 sku=case quantity=1 unit_price=9", annsCard)
-		s.tell("clock +1m")
+		s.tellDirective("product sku=glasses category=optics")
+		s.tellDirective("product sku=case category=optics")
+		s.tellDirective("cart.added sku=glasses quantity=1 channel=own_online %s", annsCookie)
+		s.tellDirective("clock +1m")
+		s.tellDirective("sell receipt=R location=S2 %s\nline=1 sku=glasses quantity=1 unit_price=9\nline=2 sku=case quantity=1 unit_price=9", annsCard)
+		s.tellDirective("clock +1m")
 		s.buyFood(1100)
 		s.browse(annsCard, 100)
-		s.tell("view sku=food-1-1 %s", annsCard)
-		told := s.tell("clock +2d") + s.tell("code.scanned code=door location=S1 %s", annsCard)
+		s.tellDirective("view sku=food-1-1 %s", annsCard)
+		told := s.tellDirective("clock +2d") + s.tellDirective("code.scanned code=door location=S1 %s", annsCard)
 		if strings.Contains(told, "glasses") || strings.Contains(told, "food-") {
 			t.Errorf("offers: %s; want none of what was bought", told)
 		}
@@ -197,15 +197,15 @@ func TestWhatARegularHasBoughtRests(t *testing.T) {
 
 func TestRegularKeepsNewBrandsAndOpenCases(t *testing.T) {
 	inBothHomes(t, func(t *testing.T, s *regularsShop) {
-		s.tell("contact medium=phone kind=complaint case=open %s", annsCard)
+		s.tellDirective("contact medium=phone kind=complaint case=open %s", annsCard)
 		for i := range 40 {
-			s.tell("clock +1m")
-			s.tell("product sku=p%d brand=b%d", i, i)
-			s.tell("sell receipt=R%d location=S2 %s line=1 sku=p%d quantity=1 unit_price=9", i, annsCard, i)
-			s.tell("contact medium=phone case=K%d %s", i, annsCard)
-			s.tell("resolve case=K%d", i)
+			s.tellDirective("clock +1m")
+			s.tellDirective("product sku=p%d brand=b%d", i, i)
+			s.tellDirective("sell receipt=R%d location=S2 %s line=1 sku=p%d quantity=1 unit_price=9", i, annsCard, i)
+			s.tellDirective("contact medium=phone case=K%d %s", i, annsCard)
+			s.tellDirective("resolve case=K%d", i)
 		}
-		s.tell("view sku=glasses brand=Lumen %s", annsCard)
+		s.tellDirective("view sku=glasses brand=Lumen %s", annsCard)
 		p := s.readAnn()
 		if !slices.Contains(p.Stages, event.BrandStage{Brand: "Lumen", Stage: event.StageInterested}) || !slices.Equal(p.Cases, []string{"open"}) {
 			t.Errorf("stages %v, open cases %v; want an interest in Lumen, and one case", p.Stages, p.Cases)
@@ -216,15 +216,15 @@ func TestRegularKeepsNewBrandsAndOpenCases(t *testing.T) {
 func TestRegularsReturnsFindTheirPurchases(t *testing.T) {
 	const purchases = 2_010
 	s := openRegularsShop(t, feature.Newest)
-	s.tell("count sku=tea location=S1 quantity=9000 document=C2")
+	s.tellDirective("count sku=tea location=S1 quantity=9000 document=C2")
 	for i := range purchases {
-		s.tell("sell receipt=R%05d location=S1 %s line=1 sku=bun quantity=1 unit_price=2", i, annsCard)
-		s.tell("place order=O%05d channel=own_online location=S1 %s line=1 sku=tea quantity=1 unit_price=2", i, annsCard)
+		s.tellDirective("sell receipt=R%05d location=S1 %s line=1 sku=bun quantity=1 unit_price=2", i, annsCard)
+		s.tellDirective("place order=O%05d channel=own_online location=S1 %s line=1 sku=tea quantity=1 unit_price=2", i, annsCard)
 	}
-	s.tell("return receipt=R%05d receipt_location=S1 receipt_day=2026-06-01 location=S1 document=X1 line=1 sku=bun quantity=1", purchases-1)
-	s.tell("order.cancelled order=O%05d", purchases-1)
-	s.tell("contact medium=phone kind=complaint case=K %s", annsCard)
-	s.tell("resolve case=K at=+1s")
+	s.tellDirective("return receipt=R%05d receipt_location=S1 receipt_day=2026-06-01 location=S1 document=X1 line=1 sku=bun quantity=1", purchases-1)
+	s.tellDirective("order.cancelled order=O%05d", purchases-1)
+	s.tellDirective("contact medium=phone kind=complaint case=K %s", annsCard)
+	s.tellDirective("resolve case=K at=+1s")
 	p := s.readAnn()
 	if buns, teas := findSKU(p.Bought, "bun").Bought, findSKU(p.Bought, "tea").Bought; buns != purchases-1 || teas != purchases-1 || len(p.Cases) > 0 {
 		t.Errorf("she has %d buns, %d teas and the open cases %v; want %d of each, and none", buns, teas, p.Cases, purchases-1)
@@ -233,11 +233,11 @@ func TestRegularsReturnsFindTheirPurchases(t *testing.T) {
 		t.Errorf("%d cases and %d orders are counted as forgotten; want 11 and 10", cases, orders)
 	}
 
-	s.tell("subject.erased type=loyalty value=ann")
+	s.tellDirective("subject.erased type=loyalty value=ann")
 	if _, unfinished := s.Erasure(); !unfinished {
 		t.Error("the erasure counts as finished after its first step")
 	}
-	s.tell("clock +1s")
+	s.tellDirective("clock +1s")
 	if _, unfinished := s.Erasure(); unfinished {
 		t.Error("the erasure is unfinished after a second")
 	}
@@ -254,10 +254,10 @@ func TestRegularsReturnsFindTheirPurchases(t *testing.T) {
 func TestFloodOfAlertsDoesNotSlowAPurchase(t *testing.T) {
 	s := openRegularsShop(t, feature.Newest)
 	for i := range 600 {
-		s.tell("contact medium=phone kind=complaint case=K%d %s", i, annsCard)
+		s.tellDirective("contact medium=phone kind=complaint case=K%d %s", i, annsCard)
 	}
 	s.buyFood(1)
-	s.tell("sell receipt=R location=S1 %s line=1 sku=bun quantity=1 unit_price=2", annsCard)
+	s.tellDirective("sell receipt=R location=S1 %s line=1 sku=bun quantity=1 unit_price=2", annsCard)
 	if s.Peak.Rows > 500 || s.Forgotten["customer_alerts"] < 600-128 || s.Forgotten["handled_causes"] == 0 {
 		t.Errorf("a purchase causes %s, and %v are forgotten; want at most 500 rows, and all but 128 alerts and some causes forgotten", s.Peak.Work, s.Forgotten)
 	}
@@ -266,23 +266,23 @@ func TestFloodOfAlertsDoesNotSlowAPurchase(t *testing.T) {
 func TestFullWalletsMergeAndAreErasedInSteps(t *testing.T) {
 	const campaigns = 1_100
 	s := openRegularsShop(t, feature.Newest)
-	s.tell(couponsOn)
+	s.tellDirective(couponsOn)
 	for i := range campaigns {
-		s.tell("campaign campaign=K%d budget=2 coupons", i)
-		s.tell("coupon.claimed campaign=K%d %s", i, annsCard)
-		s.tell("coupon.claimed campaign=K%d %s", i, annsCookie)
+		s.tellDirective("campaign campaign=K%d budget=2 coupons", i)
+		s.tellDirective("coupon.claimed campaign=K%d %s", i, annsCard)
+		s.tellDirective("coupon.claimed campaign=K%d %s", i, annsCookie)
 	}
-	told := s.tell("link rule=login authenticated\ntype=loyalty value=ann\ntype=cookie value=k") + s.tell("clock +1s")
+	told := s.tellDirective("link rule=login authenticated\ntype=loyalty value=ann\ntype=cookie value=k") + s.tellDirective("clock +1s")
 	if flagged := strings.Count(told, "coupon.flagged"); flagged != campaigns {
 		t.Errorf("%d coupons are flagged; want %d", flagged, campaigns)
 	}
 	id := s.readAnn().Customer
-	s.tell("subject.erased type=loyalty value=ann")
+	s.tellDirective("subject.erased type=loyalty value=ann")
 	if s.Peak.Rows > 1_500 {
 		t.Errorf("the erasure causes %s; want at most 1,500 rows", s.Peak.Work)
 	}
-	s.tell("clock +1s")
-	left := s.tell("show stage=wallet key=%s table=holdings", id)
+	s.tellDirective("clock +1s")
+	left := s.tellDirective("show stage=wallet key=%s table=holdings", id)
 	if _, unfinished := s.Erasure(); unfinished || strings.Contains(left, "campaign") {
 		t.Errorf("after a second the erasure is unfinished: %t, and has left %.200s", unfinished, left)
 	}
@@ -292,12 +292,12 @@ func TestFullWalletsMergeAndAreErasedInSteps(t *testing.T) {
 func TestManyContactsAreErasedInSteps(t *testing.T) {
 	const contacts = 1_000
 	s := openRegularsShop(t, feature.Newest)
-	s.tell("route service.max_waiting=5000")
-	s.tell("agent staff=A capacity=200")
+	s.tellDirective("route service.max_waiting=5000")
+	s.tellDirective("agent staff=A capacity=200")
 	for i := range contacts {
-		s.tell("chat case=K%04d %s", i, annsCard)
+		s.tellDirective("chat case=K%04d %s", i, annsCard)
 	}
-	told := s.tell("subject.erased type=loyalty value=ann") + s.tell("clock +1s")
+	told := s.tellDirective("subject.erased type=loyalty value=ann") + s.tellDirective("clock +1s")
 	if ended := strings.Count(told, "reason=erased"); ended != contacts {
 		t.Errorf("%d contacts have ended as erased; want %d", ended, contacts)
 	}
