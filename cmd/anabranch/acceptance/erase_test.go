@@ -67,12 +67,8 @@ func (p *person) events() (list []string) {
 const surname = "Zweigeltheimer"
 
 // names are his identifiers as they are given and, by type, their pseudonyms.
-func (p *person) names(t *testing.T, key wire.Key) (raw []string, pseudonyms map[string]string) {
+func (p *person) names(t *testing.T, pseudonymiser *wire.Pseudonymiser) (raw []string, pseudonyms map[string]string) {
 	t.Helper()
-	pseudonymiser, err := wire.NewPseudonymiser(wire.Privacy{Key: key})
-	if err != nil {
-		t.Fatal(err)
-	}
 	pseudonyms = map[string]string{}
 	for typ, value := range p.identifiers {
 		pseudonym, ok := pseudonymiser.Pseudonym(typ, value)
@@ -85,17 +81,28 @@ func (p *person) names(t *testing.T, key wire.Key) (raw []string, pseudonyms map
 	return raw, pseudonyms
 }
 
+// createKeyFile returns the file of a new key, and what makes pseudonyms with that key.
+func createKeyFile(t *testing.T) (string, *wire.Pseudonymiser) {
+	t.Helper()
+	keyFile := filepath.Join(t.TempDir(), "key")
+	key, err := wire.CreateKey(keyFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pseudonymiser, err := wire.NewPseudonymiser(wire.Privacy{Key: key})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return keyFile, pseudonymiser
+}
+
 // Whoever is erased stands in no file of any node afterwards, but as the key of what
 // says that he was; what comes late does not bring him back. Nobody's identifier stands
 // anywhere as it was given.
 func TestErasureReachesEveryByte(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.CI) // three processes
-	keyFile := filepath.Join(t.TempDir(), "key")
-	key, err := wire.CreateKey(keyFile)
-	if err != nil {
-		t.Fatal(err)
-	}
+	keyFile, pseudonymiser := createKeyFile(t)
 	broker := startOwnKafka(t)
 	f := startFleet(t, broker.address(), keyFile, ", groups: 2", nil)
 	at := time.Now().Add(-time.Hour).UTC()
@@ -104,8 +111,8 @@ func TestErasureReachesEveryByte(t *testing.T) {
 	for _, e := range slices.Concat(gone.events(), stays.events()) {
 		f.nodes[0].Submit(e)
 	}
-	raw, pseudonyms := gone.names(t, key)
-	more, others := stays.names(t, key)
+	raw, pseudonyms := gone.names(t, pseudonymiser)
+	more, others := stays.names(t, pseudonymiser)
 	raw = append(append(raw, more...), surname)
 	before := f.holding(slices.Collect(maps.Values(pseudonyms)))
 	if len(before) == 0 {
@@ -222,30 +229,44 @@ var expiring = []string{"alert/owners", "!decision/decision", "!decision/block"}
 // them in their rows.
 func (f *fleet) holdsOnlyTombstones(names map[string]string) {
 	f.t.Helper()
-	for _, file := range f.holding(slices.Collect(maps.Values(names))) {
-		if !strings.Contains(file, "/state/") { // the rest is told by the rows
-			f.t.Errorf("he stands in %s", file)
-		}
-	}
+	f.checkOnlyStateHolds(slices.Collect(maps.Values(names)))
 	f.stop()
 	for i := range f.nodes {
-		for group := range 2 {
-			f.eachRow(i, group, func(id state.CellID, table *state.Table, row string, value state.Visitable) {
-				b, err := codec.New().Append(nil, core.Level, value)
-				if err != nil {
-					f.t.Fatal(err)
+		f.eachEncodedRow(i, func(id state.CellID, table *state.Table, row string, value state.Visitable, encoded []byte) {
+			for what, name := range names {
+				inKey, inRow := strings.Contains(id.Key, name), strings.Contains(row, name) || bytes.Contains(encoded, []byte(name))
+				switch at := table.String(); {
+				case !inKey && !inRow, inKey && !inRow && slices.Contains(tombstones, at), slices.Contains(expiring, at):
+				case at == "!timer/due": // of the tombstones
+				default:
+					f.t.Errorf("n%d: his %s stands in %s at %q: %q %+v", i+1, what, at, id.Key, row, value)
 				}
-				for what, name := range names {
-					inKey, inRow := strings.Contains(id.Key, name), strings.Contains(row, name) || bytes.Contains(b, []byte(name))
-					switch at := table.String(); {
-					case !inKey && !inRow, inKey && !inRow && slices.Contains(tombstones, at), slices.Contains(expiring, at):
-					case at == "!timer/due": // of the tombstones
-					default:
-						f.t.Errorf("n%d: his %s stands in %s at %q: %q %+v", i+1, what, at, id.Key, row, value)
-					}
-				}
-			})
+			}
+		})
+	}
+}
+
+// checkOnlyStateHolds fails for each file with one of the names, except those of the state, which is judged by its rows.
+func (f *fleet) checkOnlyStateHolds(names []string) {
+	f.t.Helper()
+	for _, file := range f.holding(names) {
+		if !strings.Contains(file, "/state/") {
+			f.t.Errorf("the person is in %s", file)
 		}
+	}
+}
+
+// eachEncodedRow reads the rows that a stopped node has left of both groups, each with the bytes of its value.
+func (f *fleet) eachEncodedRow(node int, fn func(id state.CellID, table *state.Table, row string, value state.Visitable, encoded []byte)) {
+	f.t.Helper()
+	for group := range 2 {
+		f.eachRow(node, group, func(id state.CellID, table *state.Table, row string, value state.Visitable) {
+			encoded, err := codec.New().Append(nil, core.Level, value)
+			if err != nil {
+				f.t.Fatal(err)
+			}
+			fn(id, table, row, value, encoded)
+		})
 	}
 }
 
