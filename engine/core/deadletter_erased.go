@@ -63,5 +63,5 @@ func (d *deadLetters) removeErased(shard state.Shard, l *operators.DeadLetter, v
 
 // isErasureStep reports whether a letter is a timer of a key whose erasure is unfinished. Only its redrive can finish that.
 func (d *deadLetters) isErasureStep(shard state.Shard, l *operators.DeadLetter) bool {
-	return strings.HasPrefix(l.Type, "timer:") && d.openCell(shard, stageErasing, "").Get(tabErasing, l.Stage+"\x00"+l.Key) != nil
+	return strings.HasPrefix(l.Type, "timer:") && d.openCell(shard, stageErasing, "").Get(tabErasing, makeErasingKey(l.Stage, l.Key)) != nil
 }

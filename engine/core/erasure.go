@@ -25,10 +25,13 @@ var (
 	// tabErased holds the last erasure. An erasure is broadcast as an empty row of this table,
 	// with the erased name as its key.
 	tabErased = newTable[erasedRow](groupStageName, "erased")
-	// tabErasing is the set of a shard's cells with an unfinished erasure. Row key: stage | 0 | key.
+	// tabErasing is the set of a shard's cells with an unfinished erasure.
 	tabErasing   = newTable[numberRow]("!erasing", "keys")
 	stageErasing = stageID(tabErasing.Stage)
 )
+
+// makeErasingKey returns a cell's row key in tabErasing: stage | 0 | key.
+func makeErasingKey(stage, key string) string { return stage + "\x00" + key }
 
 type erasedRow struct {
 	Index uint64     `v:"index"`
@@ -79,7 +82,7 @@ func (e *erasures) rewindTo(to state.Time) {
 }
 
 func (e *erasures) setUnfinished(shard state.Shard, stage, key string, unfinished bool) {
-	cell, rowKey := e.openCell(shard, stageErasing, ""), stage+"\x00"+key
+	cell, rowKey := e.openCell(shard, stageErasing, ""), makeErasingKey(stage, key)
 	if unfinished {
 		cell.Set(tabErasing, rowKey, &numberRow{}, 0)
 	} else {
