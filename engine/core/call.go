@@ -83,7 +83,9 @@ func (c *call) runHandler(stage *topology.Stage, shard state.Shard, key string, 
 	c.meta.SwitchTo(c.id, c.cell)
 	c.meta.IsStaggered = c.staggersExpiries
 	c.stage, c.message, c.effectCount, c.watermark, c.minLifetime = stage, m, 0, 0, 0
-	if err := c.catchPanic(handler); err != nil {
+	err := c.catchPanic(handler)
+	c.meter.countRows(c.effectCount)
+	if err != nil {
 		if !planted.Is("core: failed call keeps its rows") {
 			c.store.Rollback(savepoint)
 		}
@@ -126,9 +128,9 @@ func abortCall(code string) { panic(&abortSignal{code}) }
 func (c *call) isCallee() bool { return c.callee == nil }
 
 func (c *call) countEffect() {
-	c.meter.countRows(1)
-	if c.effectCount++; c.effectCount > maxEffects {
-		c.checkRaisedLimit(operators.CodeTooManyEmits, nil, c.effectCount)
+	c.effectCount++
+	if c.effectCount > maxEffects {
+		c.checkRaisedEffects()
 	}
 }
 

@@ -1,6 +1,9 @@
 package core
 
-import "anabranch.dev/state"
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
 
 // limitRaiser is a built-in operator that must apply a whole document in one call, such as the shipment of an order, and
 // that bounds its documents itself. A released limit can't simply be changed: a replay must fail where the call once failed.
@@ -18,4 +21,11 @@ func (c *call) checkRaisedLimit(code string, t *state.Table, n int) {
 	if !raises || t != nil && t.Main || n > raiser.FindRaisedLimit(c.level, code, t) {
 		abortCall(code)
 	}
+}
+
+// checkRaisedEffects is checkRaisedLimit for a call's effects. It stays a call of its own, so that countEffect is inlined.
+//
+//go:noinline
+func (c *call) checkRaisedEffects() {
+	c.checkRaisedLimit(operators.CodeTooManyEmits, nil, c.effectCount)
 }

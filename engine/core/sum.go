@@ -17,9 +17,10 @@ import (
 // pendingSum is the events for one key that have been added up.
 type pendingSum struct {
 	via     *route
-	message Message            // of the first event, with the sum as its payload
-	sum     operators.Summable // that payload
-	copied  bool               // the payload is no longer that event itself
+	message Message              // of the first event, with the sum as its payload
+	sum     operators.Summable   // that payload
+	bounded operators.BoundedSum // that payload, unless it may wrap
+	copied  bool                 // the payload is no longer that event itself
 }
 
 // maxPendingSums keeps the search short. Events beyond it are sent one by one.
@@ -43,9 +44,9 @@ func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, 
 		if s.via != via || s.message.Key != key {
 			continue
 		}
-		if s.sum.AddsUpWith(event) && r.hasRoom(s.sum, event) {
+		if s.sum.AddsUpWith(event) && (s.bounded == nil || s.bounded.HasRoomFor(event)) {
 			if !s.copied {
-				s.sum = via.port.New().(operators.Summable)
+				s.setSum(via.port.New(), r.level)
 				s.sum.Add(s.message.Payload.Value)
 				s.message.Payload.Value, s.copied = s.sum, true
 			}
@@ -56,15 +57,18 @@ func (r *router) addToSum(cause *Message, via *route, key string, depth uint64, 
 	if len(r.sums) == maxPendingSums {
 		return false
 	}
-	r.sums = append(r.sums, pendingSum{via: via, sum: event.(operators.Summable), message: Message{Port: uint64(via.targets[0].port.ID), Key: key, Time: cause.Time,
+	r.sums = append(r.sums, pendingSum{via: via, message: Message{Port: uint64(via.targets[0].port.ID), Key: key, Time: cause.Time,
 		Depth: depth, Cause: cause.Cause, TopicID: cause.TopicID, Payload: state.Nested{Value: event}}})
+	r.sums[len(r.sums)-1].setSum(event, r.level)
 	return true
 }
 
-// hasRoom reports whether an event may be added to a sum. Below feature.WideSums the sum wraps instead.
-func (r *router) hasRoom(sum operators.Summable, event state.Visitable) bool {
-	bounded, isBounded := sum.(operators.BoundedSum)
-	return !isBounded || r.level < feature.WideSums || bounded.HasRoomFor(event)
+// setSum makes an event the one that others are added to. Below feature.WideSums no sum is bounded.
+func (s *pendingSum) setSum(event state.Visitable, level uint8) {
+	s.sum = event.(operators.Summable)
+	if level >= feature.WideSums {
+		s.bounded, _ = event.(operators.BoundedSum)
+	}
 }
 
 // deliverSums delivers each sum as a message of its own.

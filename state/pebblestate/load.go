@@ -154,20 +154,25 @@ func (tb *table) loadRows(it rowIterator, limits limits) (rows int, all bool) {
 	s, size := tb.cell.s, 0
 	s.disk.prefix = append(s.disk.prefix[:0], tb.rowKey("")...)
 	tb.oldest = 0
-	for ; tb.checkMove(it, it.Valid()) && bytes.HasPrefix(it.Key(), s.disk.prefix); it.Next() {
+	for ; tb.checkMove(it, it.Valid()); it.Next() {
+		key := it.Key()
+		if !bytes.HasPrefix(key, s.disk.prefix) {
+			break
+		}
 		if rows++; !tb.large && (rows > limits.loadRows || size > limits.loadBytes) {
 			tb.large = true
 			s.counts.partial++
 		}
-		row := string(it.Key()[len(s.disk.prefix):])
+		row := string(key[len(s.disk.prefix):])
 		switch hash := tb.hashRow(row); {
 		case tb.large && rows > limits.noteRows:
 			return 0, false
 		case tb.large:
 			s.index.noteEvicted(hash)
 		default:
-			size += len(valueOf(it))
-			tb.loadRow(hash, row, it)
+			value := valueOf(it)
+			size += len(value)
+			tb.loadRow(hash, row, key, value)
 		}
 	}
 	for a := tb.newest; !tb.large && s.log.inMemory(a); a = s.log.recordAt(a).olderAddress() {
@@ -178,14 +183,14 @@ func (tb *table) loadRows(it rowIterator, limits limits) (rows int, all bool) {
 
 // loadRow gives a row in Pebble a record that is not about to be evicted; otherwise the table
 // would soon be loaded again.
-func (tb *table) loadRow(hash uint64, row string, it rowIterator) {
+func (tb *table) loadRow(hash uint64, row string, key, value []byte) {
 	s := tb.cell.s
-	sl, a := tb.slots.findByRow(hash, row), s.index.findRecord(hash, it.Key())
+	sl, a := tb.slots.findByRow(hash, row), s.index.findRecord(hash, key)
 	switch {
 	case sl != nil && sl.deferred != 0, a != 0 && s.log.recordAt(a).hasFlag(flagDeleted):
 		return
 	case a == 0:
-		a = tb.loadRecord(hash, it)
+		a = tb.loadRecord(hash, key, value)
 	default:
 		a = tb.renewRecord(hash, a)
 	}
@@ -194,10 +199,10 @@ func (tb *table) loadRow(hash uint64, row string, it rowIterator) {
 	}
 }
 
-func (tb *table) loadRecord(hash uint64, it rowIterator) address {
+func (tb *table) loadRecord(hash uint64, key, value []byte) address {
 	s := tb.cell.s
-	b := append(beginRecord(s.scratch), it.Key()...)
-	s.scratch = endRecord(append(b, valueOf(it)...), len(b), 0)
+	b := append(beginRecord(s.scratch), key...)
+	s.scratch = endRecord(append(b, value...), len(b), 0)
 	return tb.appendRecord(hash, s.scratch, 0)
 }
 
@@ -277,7 +282,7 @@ func (tb *table) fetchRow(hash uint64, row string) address {
 	s := tb.cell.s
 	s.counts.fetches++
 	if it := s.disk.openIterator(); tb.checkMove(it, seekExact(it, tb.rowKey(row))) {
-		return tb.loadRecord(hash, it)
+		return tb.loadRecord(hash, it.Key(), valueOf(it))
 	}
 	return 0
 }

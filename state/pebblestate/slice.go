@@ -24,8 +24,14 @@ func newSlicer(mayRest func() bool) slicer { return slicer{mayRest: mayRest, beg
 // countStep is called for each row.
 func (s *slicer) countStep() {
 	s.steps++
+	if s.steps%32 == 0 {
+		s.giveWay()
+	}
+}
+
+func (s *slicer) giveWay() {
 	switch {
-	case s.mayRest != nil && s.steps%32 == 0:
+	case s.mayRest != nil:
 		s.endSliceIfDue()
 	case s.steps%256 == 0:
 		runtime.Gosched()

@@ -28,7 +28,7 @@ func (tb *table) loadWindow(from string) {
 		}
 		r, exists := tb.locateRow(row)
 		if !r.isInMemory() {
-			tb.loadRecord(r.hash, it)
+			tb.loadRecord(r.hash, it.Key(), valueOf(it))
 		}
 		if exists {
 			o.insertKey(row)

@@ -70,7 +70,7 @@ func (a *assessor) prepare(wanted int64) {
 	d := a.Destination // it may be only a region
 	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
 	if a.hasDistances {
-		a.to = reference.NewPosition(d.Lat, d.Lon)
+		a.to.MoveTo(d.Lat, d.Lon)
 	}
 	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
 }
