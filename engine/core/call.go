@@ -185,6 +185,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 	case len(row) > state.KeyLimitsAt(c.level).Row:
 		abortCall(operators.CodeRowTooLarge)
 	case t.Piecemeal && c.meta.HasRow(t, row): // counting would read the table from disk
+	case t.Inline && c.meta.HasInlineRow(t, row): // replacing a row needs no count
 	case t.MaxRows > 0 && c.CountRows(t) >= t.MaxRows && !c.meta.HasRow(t, row):
 		c.checkRaisedLimit(operators.CodeTooManyRows, t, c.CountRows(t)+1)
 	}
@@ -212,7 +213,7 @@ func (c *call) SetRow(t *state.Table, row string, value state.Visitable) {
 func (c *call) DeleteRow(t *state.Table, row string) {
 	c.checkOwnTable(t)
 	c.meter.countRows(1)
-	if r := c.meta.FindInline(t); r != nil && r.Key == row {
+	if c.meta.HasInlineRow(t, row) {
 		c.meta.DeleteInline(t)
 	} else {
 		c.cell.Delete(t, row)

@@ -239,13 +239,6 @@ func NewPosition(lat, lon state.Decimal) Position {
 		z: withSign(estimateSine(absDiff(north, 0)), north)}
 }
 
-// MoveTo is [NewPosition], but costs nothing if the position is there already.
-func (p *Position) MoveTo(lat, lon state.Decimal) {
-	if p.lat != lat || p.lon != lon || *p == (Position{}) {
-		*p = NewPosition(lat, lon)
-	}
-}
-
 // InMetres returns the position's coordinates from the centre of the Earth, each to within a metre.
 func (p *Position) InMetres() (axes [3]int32) {
 	for i, axis := range [...]int64{p.x, p.y, p.z} {

@@ -43,9 +43,10 @@ type assessor struct {
 	rules   ruleEvaluator
 	wanted  int64 // units of the whole order
 
-	to           reference.Position // of the destination
-	hasDistances bool               // it has coordinates
-	mayExclude   bool               // [assessor.excludePlace] matters even for a place without an owner that is not full
+	to           reference.Position // of the destination, if isAimed
+	isAimed      bool
+	hasDistances bool // it has coordinates
+	mayExclude   bool // [assessor.excludePlace] matters even for a place without an owner that is not full
 	pricePerKM   state.Decimal
 	hasOptions   bool // every place needs [assessor.admitOptions] and a schedule
 	dated        bool // every parcel needs one of services
@@ -69,9 +70,7 @@ func (a *assessor) prepare(wanted int64) {
 
 	d := a.Destination // it may be only a region
 	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
-	if a.hasDistances {
-		a.to.MoveTo(d.Lat, d.Lon)
-	}
+	a.isAimed = false
 	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
 }
 
@@ -91,6 +90,9 @@ func (a *assessor) prepare(wanted int64) {
 func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 	loc := p.row
 	if a.hasDistances && (loc.Lat != 0 || loc.Lon != 0) {
+		if !a.isAimed { // an order that no place can serve does without
+			a.to, a.isAimed = reference.NewPosition(a.Destination.Lat, a.Destination.Lon), true
+		}
 		p.Metres = p.position.MetresTo(&a.to)
 	}
 

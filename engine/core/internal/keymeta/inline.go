@@ -142,9 +142,15 @@ func IsEmptyTable(cell state.Cell, t *state.Table) bool {
 	return cell.Count(t) == 0
 }
 
+// HasInlineRow reports whether a row is among the inline ones.
+func (m *Meta) HasInlineRow(t *state.Table, row string) bool {
+	r := m.FindInline(t)
+	return r != nil && r.Key == row
+}
+
 // HasRow decodes the row only if the store has no cheaper way.
 func (m *Meta) HasRow(t *state.Table, row string) bool {
-	if r := m.FindInline(t); r != nil && r.Key == row {
+	if m.HasInlineRow(t, row) {
 		return true
 	}
 	if c, ok := m.Cell.(interface {
