@@ -10,10 +10,14 @@ import (
 	"sync"
 )
 
-// Tune sets the Go runtime's memory limit in bytes, its GC percentage and GOMAXPROCS.
-// GOMEMLIMIT, GOGC and GOMAXPROCS in the environment take precedence. The limit rises if
-// keeping it would starve the process.
-func Tune(memory int64) { tuneRuntime(memoryBudget{bytes: func() int64 { return memory }}) }
+// Tune sets the Go runtime's memory limit in bytes and its GC percentage. GOMEMLIMIT and GOGC in the
+// environment take precedence. The limit rises if keeping it would starve the process.
+//
+// It leaves GOMAXPROCS alone. A collection marks on every idle P, so with more Ps than processors
+// each step of a decision would wait for the kernel's next time slice.
+func Tune(memory int64) {
+	processLimiter.setBudget(memoryBudget{bytes: func() int64 { return memory }})
+}
 
 const (
 	// GCPercent trades memory, within the limit, for fewer collections. The live heap
@@ -22,22 +26,12 @@ const (
 	GCPercent      = 1600
 	leastGCPercent = 400
 	garbageBytes   = 256 << 20
-	// extraProcs raises GOMAXPROCS above the number of CPUs. Flushes, compactions and
-	// collections hold a P for milliseconds. Without spare Ps a decision would wait for
-	// them in Go's run queue; with them, the kernel shares the CPUs.
-	extraProcs = 2
 )
 
 // TuneResident is [Tune] with a limit on all resident memory, including what the Go
 // runtime does not count: the executable, and Pebble's caches and memtables. It calls memory after each collection, under the limiter's lock.
-func TuneResident(memory func() int64) { tuneRuntime(memoryBudget{bytes: memory, resident: true}) }
-
-func tuneRuntime(budget memoryBudget) {
-	processLimiter.setBudget(budget)
-	if os.Getenv("GOMAXPROCS") == "" {
-		runtime.SetDefaultGOMAXPROCS()
-		addSpareProcs(runtime.NumCPU())
-	}
+func TuneResident(memory func() int64) {
+	processLimiter.setBudget(memoryBudget{bytes: memory, resident: true})
 }
 
 // ChooseGCPercent lets garbage grow to garbageBytes between collections, or to four times the
@@ -56,15 +50,6 @@ func rampGCPercent(live, allocated, faultedIn int64) int {
 	garbage := max(min(max(allocated/8, garbageBytes/4), garbageBytes), live, int64(math.Sqrt(float64(allocated)*float64(live))/2))
 	ramped := min(100*garbage/live, int64(ChooseGCPercent(live)))
 	return int(max(ramped, min(100*(faultedIn-live)/live, GCPercent)))
-}
-
-// addSpareProcs does nothing if Go has found a container's quota below the machine's CPUs.
-// There, spare Ps would use the quota up early and have the whole process throttled, and Go
-// follows changes of the quota only while GOMAXPROCS is not set.
-func addSpareProcs(cpus int) {
-	if runtime.GOMAXPROCS(0) >= cpus {
-		runtime.GOMAXPROCS(cpus + extraProcs)
-	}
 }
 
 // memoryBudget is the memory that the process should stay below.

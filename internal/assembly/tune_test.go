@@ -96,18 +96,6 @@ func TestResidentBudgetCountsMemoryOutsideGo(t *testing.T) {
 	runtime.KeepAlive(live)
 }
 
-func TestProcessorsFollowQuota(t *testing.T) {
-	if !inOwnProcess(t) {
-		return
-	}
-	for _, c := range []struct{ detected, cpus, want int }{{2, 64, 2}, {4, 4, 6}} {
-		runtime.GOMAXPROCS(c.detected)
-		if addSpareProcs(c.cpus); runtime.GOMAXPROCS(0) != c.want {
-			t.Errorf("GOMAXPROCS with %d of %d CPUs = %d; want %d", c.detected, c.cpus, runtime.GOMAXPROCS(0), c.want)
-		}
-	}
-}
-
 func TestGarbageGrowsToItsSizeWithinBounds(t *testing.T) {
 	for live, want := range map[int64]int{0: 1600, 16 << 20: 1600, 32 << 20: 800, 64 << 20: 400, 8 << 30: 400} {
 		if got := ChooseGCPercent(live); got != want {
