@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	stepBytes = 1 << 20
+	stepBytes = 256 << 10
 	restTime  = 5 * time.Millisecond
-	// maxHeldBytes bounds the space that is deleted but not free yet. It is about ten seconds of steps.
+	// maxHeldBytes bounds the space that is deleted but not free yet. It is less than a minute of steps.
 	// Files beyond it are freed at once.
 	maxHeldBytes = 2 << 30
 )

@@ -8,18 +8,24 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// compactor merges the runs early while rows are read back from them. Pebble lets many runs
-// overlap, which is best while rows are only written. But a cell that keeps changing is in every
-// run, so no Bloom filter helps, and each seek reads a block of each. The compactor rewrites the
+// compactor merges all runs before Pebble would, for either of two reasons.
+//
+// Pebble lets many runs overlap, which is best while rows are only written. But a cell that keeps changing
+// is in every run, so no Bloom filter helps, and each seek reads a block of each. The compactor rewrites the
 // store once seeks have lost as much time as that takes, so it at most doubles the loss.
+//
+// And a backlog leaves runs of several sstables each, below the single ones of a calm load. Pebble would merge the former
+// range by range, and then rewrite everything once more for the latter. So the compactor does it all at once, just before.
 type compactor struct {
 	seeks atomic.Int64
-	wake  chan struct{} // has a token after every seeksPerCheck seeks
+	wake  chan struct{} // has a token after every seeksPerCheck seeks, and from wholeSublevels on
 }
 
 const (
 	seeksPerCheck = 1024
 	seekBytes     = 2048 // can be compacted in the time that a seek spends in an sstable that has its cell
+	// wholeSublevels leaves room for the run that is being written when the writer counts them.
+	wholeSublevels = mergedRuns - 2
 )
 
 // countSeek is safe for any goroutine.
@@ -29,9 +35,9 @@ func (c *compactor) countSeek() {
 	}
 }
 
-// compactForReads is the compactor's goroutine. It leaves a store of several levels to Pebble,
+// compactEarly is the compactor's goroutine. It leaves a store of several levels to Pebble,
 // because runs would pile up while all of it is rewritten.
-func (s *Store) compactForReads(ctx context.Context) (err error) {
+func (s *Store) compactEarly(ctx context.Context) (err error) {
 	defer recoverFault(&err)
 	var start int64 // extra visits that merging the present runs would not have saved
 	for {
@@ -42,11 +48,14 @@ func (s *Store) compactForReads(ctx context.Context) (err error) {
 		}
 		m := s.db.Metrics()
 		size, extra := m.Total().TablesSize, s.countExtraVisits(m)
-		if m.Levels[0].Sublevels < 2 || size > baseBytes || extra < start {
+		if m.Levels[0].Sublevels < 2 || size > baseBytes {
 			start = extra
 			continue
 		}
-		if (extra-start)*seekBytes < size {
+		start = min(start, extra)
+		slowsReads := (extra-start)*seekBytes >= size
+		isDue := m.Levels[0].Sublevels >= wholeSublevels && s.pacer.mayRest()
+		if !slowsReads && !isDue {
 			continue
 		}
 		if err := s.db.Compact(ctx, []byte{0}, []byte{0xff}, false); err != nil && ctx.Err() == nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
 	"anabranch.dev/state"
@@ -106,7 +107,7 @@ func (s *Store) openPebble() (*pebble.DB, error) {
 
 // Tuning of Pebble. Compacting a row costs about as much as writing it did.
 const (
-	mergedRuns      = 24      // overlapping runs in L0 before they are compacted
+	mergedRuns      = 32      // overlapping runs in L0 before they are compacted
 	baseBytes       = 1 << 30 // size of the level they are compacted into
 	mergedFileBytes = 64 << 20
 	compressedBytes = 2 << 30 // disk usage above which compression pays
@@ -152,6 +153,9 @@ func (s *Store) pebbleOptions() *pebble.Options {
 	o.Experimental.NumDeletionsThreshold, o.Experimental.TombstoneDenseCompactionThreshold = math.MaxInt32, 0.5
 	o.LBaseMaxBytes = baseBytes
 	o.BytesPerSync = 2 << 20
+	// Pebble reads at most 256 KiB ahead. The kernel would read four times as much, and hold up the log's sync for as long.
+	o.Local.ReadaheadConfig = objstorageprovider.NewReadaheadConfig()
+	o.Local.ReadaheadConfig.Set(objstorageprovider.SysReadahead, objstorageprovider.SysReadahead)
 	for i := range o.TargetFileSizes {
 		o.TargetFileSizes[i] = mergedFileBytes
 	}

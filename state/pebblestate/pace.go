@@ -14,6 +14,7 @@ import (
 type pacer struct {
 	hurriedUntil atomic.Pointer[time.Time]
 	closing      atomic.Bool // Pebble closes only once its compactions have ended
+	isWriting    atomic.Bool // the writer is at work
 }
 
 // restingSublevels is how many runs may overlap in L0 while compactions rest. From there to [maxSublevel],
@@ -25,6 +26,14 @@ func (p *pacer) hurryFor(d time.Duration) { p.hurriedUntil.Store(new(time.Now().
 func (p *pacer) mayRest() bool {
 	until := p.hurriedUntil.Load()
 	return !p.closing.Load() && (until == nil || time.Now().After(*until))
+}
+
+// awaitWriter lets a compaction that may rest wait for the writer. Together they delay decisions far more than in turn.
+// It looks again after each rest, because the writer may come to wait for the compaction.
+func (p *pacer) awaitWriter() {
+	for p.isWriting.Load() && p.mayRest() {
+		time.Sleep(10 * restTime)
+	}
 }
 
 // pacedFS is a file system that keeps the writing and deleting of sstables out of the way of decisions.
@@ -45,7 +54,7 @@ func (p pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, 
 	}
 	table := &trickledFile{File: file}
 	if category == compactionCategory {
-		return &slicedFile{table, newSlicer(p.pacer.mayRest)}, nil
+		return &slicedFile{table, p.pacer, newSlicer(p.pacer.mayRest)}, nil
 	}
 	return table, nil // the writer rests by itself, and may be waiting for a flush
 }
@@ -59,7 +68,8 @@ type trickledFile struct {
 	written, sent int64
 }
 
-const trickleBytes = 128 << 10
+// trickleBytes add about 0.1 ms to that sync.
+const trickleBytes = 32 << 10
 
 // Write implements [vfs.File].
 func (f *trickledFile) Write(b []byte) (int, error) {
@@ -75,11 +85,13 @@ func (f *trickledFile) Write(b []byte) (int, error) {
 // slicedFile makes whoever writes it work in slices.
 type slicedFile struct {
 	vfs.File
+	pacer  *pacer
 	slicer slicer
 }
 
 // Write implements [vfs.File].
 func (f *slicedFile) Write(b []byte) (int, error) {
+	f.pacer.awaitWriter()
 	f.slicer.endSliceIfDue()
 	return f.File.Write(b)
 }

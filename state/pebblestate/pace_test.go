@@ -2,6 +2,8 @@ package pebblestate
 
 import (
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/state"
 )
 
@@ -41,6 +44,64 @@ func TestCompactionRestsUnlessHurried(t *testing.T) {
 				t.Errorf("%s: %d rests; want %d", name, rests, c.rests)
 			}
 		})
+	}
+}
+
+func TestCompactionWaitsForTheWriter(t *testing.T) {
+	for name, release := range map[string]func(p *pacer){
+		"the writer is done":            func(p *pacer) { p.isWriting.Store(false) },
+		"the writer needs a compaction": func(p *pacer) { p.hurryFor(time.Hour) },
+		"the store closes":              func(p *pacer) { p.closing.Store(true) },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var p pacer
+			f, err := pacedFS{vfs.NewMem(), &p}.Create("000001.sst", compactionCategory)
+			if err != nil {
+				t.Fatal(err)
+			}
+			p.isWriting.Store(true)
+			began := time.Now()
+			time.AfterFunc(time.Second, func() { release(&p) })
+			if _, err := f.Write([]byte("block")); err != nil {
+				t.Fatal(err)
+			}
+			if waited := time.Since(began); waited < time.Second || waited > time.Second+20*restTime {
+				t.Errorf("%s after 1s, and the compaction has waited %v", name, waited)
+			}
+		})
+	}
+}
+
+// writebackFile notes how much was written whenever it is asked for its descriptor, as a writeback does.
+type writebackFile struct {
+	vfs.File
+	written int
+	askedAt []int
+}
+
+func (f *writebackFile) Write(b []byte) (int, error) {
+	f.written += len(b)
+	return len(b), nil
+}
+
+func (f *writebackFile) Fd() uintptr {
+	f.askedAt = append(f.askedAt, f.written)
+	return vfs.InvalidFd
+}
+
+func TestTableIsHandedToTheDiskInPieces(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		tier.SkipHere(t, "only Linux writes a part of a file back")
+	}
+	file := &writebackFile{}
+	table := &trickledFile{File: file}
+	for range 5 {
+		if _, err := table.Write(make([]byte, trickleBytes/2)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want := []int{trickleBytes, 2 * trickleBytes}; !slices.Equal(file.askedAt, want) {
+		t.Errorf("writebacks began after %v bytes; want %v", file.askedAt, want)
 	}
 }
 

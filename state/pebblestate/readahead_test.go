@@ -163,12 +163,36 @@ func TestRunsAreMergedOnceTheyAreRead(t *testing.T) {
 	for range seeksPerCheck {
 		s.pinCell(ids[0]).loadTables()
 	}
-	for deadline := time.Now().Add(time.Minute); s.db.Metrics().Levels[0].Sublevels > 0; runtime.Gosched() {
-		if time.Now().After(deadline) {
-			t.Fatalf("runs still overlap after %d seeks through all of them", seeksPerCheck)
-		}
-	}
+	awaitMergedRuns(t, s)
 	if err := s.end(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+// Pebble would leave these runs alone: they are one fewer than it merges.
+func TestRunsOfACalmStoreAreMergedBeforePebbleWould(t *testing.T) {
+	s := start(t, Options{FS: vfs.NewMem(), FlushEvery: time.Hour})
+	for run := range mergedRuns - 1 {
+		if n := s.db.Metrics().Levels[0].Sublevels; int(n) != run {
+			t.Fatalf("%d of %d runs overlap; want all", n, run)
+		}
+		s.Cell(state.CellID{Key: "k"}).Set(testTables[0], "", &item{Number: int64(run)}, 0)
+		s.Commit(uint64(run + 1))
+		if err := s.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	awaitMergedRuns(t, s)
+	if err := s.end(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func awaitMergedRuns(t *testing.T, s *running) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); s.db.Metrics().Levels[0].Sublevels > 0; runtime.Gosched() {
+		if time.Now().After(deadline) {
+			t.Fatalf("%d runs still overlap; want them merged", s.db.Metrics().Levels[0].Sublevels)
+		}
 	}
 }

@@ -52,7 +52,7 @@ func (s *Store) Run(ctx context.Context) error {
 	var helpers sync.WaitGroup
 	writing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	helpers.Go(func() { failOn(s.log.prepareSegments(writing.Done())) })
-	helpers.Go(func() { failOn(s.compactForReads(writing)) })
+	helpers.Go(func() { failOn(s.compactEarly(writing)) })
 	helpers.Go(func() { failOn(s.copyBatches(writing)) })
 	failOn(s.writer.run(ctx))
 	s.pacer.closing.Store(true)
@@ -113,9 +113,7 @@ func (w *writer) serveBarriers(ctx context.Context, all bool) error {
 	for _, b := range barriers {
 		err := w.s.Err()
 		if err == nil && b.cut != nil {
-			if err = b.cut.encodeDeferred(codec.Unshared(w.s.opts.Codec), &w.slicer); err == nil && !b.digestsOnly {
-				err = w.writeRun(newRun(b.cut, &w.slicer), b.frequent)
-			}
+			err = w.writeCut(b)
 		}
 		if err != nil {
 			return err
@@ -125,6 +123,17 @@ func (w *writer) serveBarriers(ctx context.Context, all bool) error {
 		}
 	}
 	return nil
+}
+
+// writeCut encodes a barrier's cut, and writes it unless only its digests are wanted. Compactions stand back meanwhile.
+func (w *writer) writeCut(b *barrier) error {
+	w.s.pacer.isWriting.Store(true)
+	defer w.s.pacer.isWriting.Store(false)
+	err := b.cut.encodeDeferred(codec.Unshared(w.s.opts.Codec), &w.slicer)
+	if err != nil || b.digestsOnly {
+		return err
+	}
+	return w.writeRun(newRun(b.cut, &w.slicer), b.frequent)
 }
 
 // planRests lets the writer rest for a time, unless somebody waits for it before then.
@@ -188,11 +197,14 @@ func (w *writer) completeFlush() error {
 	return nil
 }
 
-// awaitCompactions hurries compactions that are behind, and waits while they are far behind.
+// awaitCompactions starts or hurries compactions that are behind, and waits while they are far behind.
 func (w *writer) awaitCompactions() error {
 	for {
 		m := w.s.db.Metrics()
 		w.s.compress.Store(m.DiskSpaceUsage() > compressedBytes)
+		if m.Levels[0].Sublevels >= wholeSublevels {
+			trySignal(w.s.compactor.wake)
+		}
 		if m.Levels[0].Sublevels > restingSublevels {
 			w.hurryCompactions()
 		}
