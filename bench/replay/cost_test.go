@@ -28,6 +28,7 @@ func TestCost(t *testing.T) {
 	if *costEvents == 0 {
 		t.Skip("for go run ./bench/cost")
 	}
+	runtime.MemProfileRate = assembly.MemProfileRate
 	for _, load := range eventLoads {
 		t.Run(load.name, func(t *testing.T) {
 			defer debug.SetGCPercent(debug.SetGCPercent(assembly.GCPercent))

@@ -10,14 +10,12 @@ import (
 	"sync"
 )
 
-// Tune sets the Go runtime's memory limit in bytes and its GC percentage. GOMEMLIMIT and GOGC in the
-// environment take precedence. The limit rises if keeping it would starve the process.
+// Tune sets the Go runtime's memory limit in bytes, its GC percentage and the rate of its heap profile.
+// GOMEMLIMIT, GOGC and GODEBUG in the environment take precedence. The limit rises if keeping it would starve the process.
 //
 // It leaves GOMAXPROCS alone. A collection marks on every idle P, so with more Ps than processors
 // each step of a decision would wait for the kernel's next time slice.
-func Tune(memory int64) {
-	processLimiter.setBudget(memoryBudget{bytes: func() int64 { return memory }})
-}
+func Tune(memory int64) { tuneRuntime(memoryBudget{bytes: func() int64 { return memory }}) }
 
 const (
 	// GCPercent trades memory, within the limit, for fewer collections. The live heap
@@ -26,12 +24,22 @@ const (
 	GCPercent      = 1600
 	leastGCPercent = 400
 	garbageBytes   = 256 << 20
+
+	// MemProfileRate is how many bytes are allocated for each sample of the heap profile. A sample walks the
+	// stack, so at Go's default it would delay every 25th order, and take over 1 % of the instructions.
+	MemProfileRate        = 2 << 20
+	defaultMemProfileRate = 512 << 10
 )
 
 // TuneResident is [Tune] with a limit on all resident memory, including what the Go
 // runtime does not count: the executable, and Pebble's caches and memtables. It calls memory after each collection, under the limiter's lock.
-func TuneResident(memory func() int64) {
-	processLimiter.setBudget(memoryBudget{bytes: memory, resident: true})
+func TuneResident(memory func() int64) { tuneRuntime(memoryBudget{bytes: memory, resident: true}) }
+
+func tuneRuntime(budget memoryBudget) {
+	processLimiter.setBudget(budget)
+	if runtime.MemProfileRate == defaultMemProfileRate {
+		runtime.MemProfileRate = MemProfileRate
+	}
 }
 
 // ChooseGCPercent lets garbage grow to garbageBytes between collections, or to four times the
