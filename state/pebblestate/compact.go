@@ -54,7 +54,8 @@ func (s *Store) compactEarly(ctx context.Context) (err error) {
 		}
 		start = min(start, extra)
 		slowsReads := (extra-start)*seekBytes >= size
-		isDue := m.Levels[0].Sublevels >= wholeSublevels && s.pacer.mayRest()
+		// Runs that are being merged count too. The writer wakes the compactor again with its next run.
+		isDue := m.Levels[0].Sublevels >= wholeSublevels && m.Compact.NumInProgress == 0 && s.pacer.mayRest()
 		if !slowsReads && !isDue {
 			continue
 		}

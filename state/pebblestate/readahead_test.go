@@ -169,10 +169,10 @@ func TestRunsAreMergedOnceTheyAreRead(t *testing.T) {
 	}
 }
 
-// Pebble would leave these runs alone: they are one fewer than it merges.
+// Pebble would leave these runs alone: they are fewer than it merges.
 func TestRunsOfACalmStoreAreMergedBeforePebbleWould(t *testing.T) {
 	s := start(t, Options{FS: vfs.NewMem(), FlushEvery: time.Hour})
-	for run := range mergedRuns - 1 {
+	for run := range wholeSublevels {
 		if n := s.db.Metrics().Levels[0].Sublevels; int(n) != run {
 			t.Fatalf("%d of %d runs overlap; want all", n, run)
 		}
@@ -181,6 +181,10 @@ func TestRunsOfACalmStoreAreMergedBeforePebbleWould(t *testing.T) {
 		if err := s.Flush(t.Context()); err != nil {
 			t.Fatal(err)
 		}
+	}
+	// The writer counts the runs like this as it begins the next one.
+	if err := s.runAtBarrier(t.Context(), s.writer.awaitCompactions, nil); err != nil {
+		t.Fatal(err)
 	}
 	awaitMergedRuns(t, s)
 	if err := s.end(); err != nil {

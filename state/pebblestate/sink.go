@@ -200,7 +200,7 @@ type tableFile struct {
 	buf []byte
 }
 
-const tableWriteBytes = 64 << 10
+const tableWriteBytes = trickleBytes
 
 // Write copies p.
 func (t *tableFile) Write(p []byte) error {

@@ -43,9 +43,9 @@ type assessor struct {
 	rules   ruleEvaluator
 	wanted  int64 // units of the whole order
 
-	to           reference.Position // of the destination, if isAimed
-	isAimed      bool
-	hasDistances bool // it has coordinates
+	to           reference.Position // of the destination, if hasPosition
+	hasPosition  bool
+	hasDistances bool // the destination has coordinates
 	mayExclude   bool // [assessor.excludePlace] matters even for a place without an owner that is not full
 	pricePerKM   state.Decimal
 	hasOptions   bool // every place needs [assessor.admitOptions] and a schedule
@@ -70,7 +70,7 @@ func (a *assessor) prepare(wanted int64) {
 
 	d := a.Destination // it may be only a region
 	a.hasDistances = d != nil && (d.Lat != 0 || d.Lon != 0 || a.Level < feature.DeliveryServices)
-	a.isAimed = false
+	a.hasPosition = false
 	a.mayExclude = a.MayBeRejected || a.LocationGroup != "" || a.Rules != nil || a.network.anyLowAcceptance
 }
 
@@ -90,8 +90,8 @@ func (a *assessor) prepare(wanted int64) {
 func (a *assessor) assessPlace(p *Place, supplied state.Time) {
 	loc := p.row
 	if a.hasDistances && (loc.Lat != 0 || loc.Lon != 0) {
-		if !a.isAimed { // an order that no place can serve does without
-			a.to, a.isAimed = reference.NewPosition(a.Destination.Lat, a.Destination.Lon), true
+		if !a.hasPosition { // an order that no place can serve does without
+			a.to, a.hasPosition = reference.NewPosition(a.Destination.Lat, a.Destination.Lon), true
 		}
 		p.Metres = p.position.MetresTo(&a.to)
 	}
