@@ -20,7 +20,8 @@ func byCustomer(more ...dimension) []dimension {
 var (
 	limitOfFirstTouch = "A customer's place, channel, day and cohort are those of their first touch, by UTC."
 	limitOfBrands     = fmt.Sprintf("A profile keeps its last %d brands. A stage lapses up to a week late.", customer.CensusLimits.Brands)
-	limitOfSKUs       = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", customer.CensusLimits.SKUs)
+	// Released answers have this wording. From feature.KeptInterests on, the number holds for each kind of SKU.
+	limitOfSKUs = fmt.Sprintf("An identifier keeps its last %d SKUs, and prefers those that were bought.", customer.CensusLimits.SKUs)
 )
 
 var customers = &measure{
