@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/connectors/wire"
 	"anabranch.dev/internal/testing/process"
 	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/topology/retail"
@@ -66,11 +65,8 @@ func setGroups(t *testing.T, path string, groups int) {
 func TestRegroup(t *testing.T) {
 	t.Parallel()
 	tier.Require(t, tier.Full) // regroups three processes twice
-	broker, keyFile := startOwnKafka(t).address(), filepath.Join(t.TempDir(), "key")
-	key, err := wire.CreateKey(keyFile)
-	if err != nil {
-		t.Fatal(err)
-	}
+	broker := startOwnKafka(t).address()
+	keyFile, pseudonymiser := createKeyFile(t)
 	f, s := startFleet(t, broker, keyFile, "", nil), newShop(t, broker)
 	s.opening(1_000_000)
 	f.settle(s.sent())
@@ -127,7 +123,7 @@ func TestRegroup(t *testing.T) {
 			t.Errorf("order %s has no decision", id)
 		}
 	}
-	_, pseudonyms := gone.names(t, key)
+	_, pseudonyms := gone.names(t, pseudonymiser)
 	f.finishErasures()
 	f.holdsOnlyTombstones(pseudonyms)
 	t.Logf("%d orders, %d records", len(orders.placed), len(out.ids))
