@@ -23,8 +23,10 @@ func failed(t *testing.T, p *process.Process, want string) {
 	t.Helper()
 	code := p.AwaitExit()
 	var lines []string
-	for line := range strings.Lines(p.Stderr()) { // the broker may feel the full disk first
-		if line = strings.TrimSpace(line); line != "" && !strings.Contains(line, "warn: inputs wait for kafka") {
+	for line := range strings.Lines(p.Stderr()) {
+		// Warnings depend on timing: the broker may feel a full disk first, and a busy machine makes an entry slow.
+		isWarning := strings.Contains(line, "warn: inputs wait for kafka") || strings.Contains(line, "warn: entry was slow")
+		if line = strings.TrimSpace(line); line != "" && !isWarning {
 			lines = append(lines, line)
 		}
 	}
