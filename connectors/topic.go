@@ -38,6 +38,12 @@ type Preparer interface {
 	Prepare(ctx context.Context, r *RawRecord) error
 }
 
+// NewChecker is a [Decoder] of a mapping that goes on working where it is stored, but may be refused where it is new.
+type NewChecker interface {
+	// CheckNew returns why the mapping must not be stored, or nil.
+	CheckNew() error
+}
+
 // ErrUnprepared is the error of a [Fetch] whose next record waits for its [Preparer].
 var ErrUnprepared = errors.New("a record can't be decoded yet")
 

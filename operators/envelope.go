@@ -14,6 +14,8 @@ type Event struct {
 	Trace   string       `v:"trace"`
 	Payload state.Nested `v:"payload"`
 	Reject  *Reject      `v:"reject"`
+
+	Change *Change `v:"change" since:"feature.TableChanges" rare:"true"` // set if it was made of a change in a database
 }
 
 // Reject says why an event can't be applied, without anything that could

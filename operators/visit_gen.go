@@ -3,9 +3,74 @@
 package operators
 
 import (
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/state"
 	statecodec "anabranch.dev/state/codec"
 )
+
+func (x *Change) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(9).String(x.Item).Uint(x.Row).String(x.Position).Int(int64(x.Written)).Bool(x.IsDeletion).Bool(x.IsTombstone).Bool(x.IsSnapshot).
+			Int(int64(x.Grace)).Optional(e, x.Transaction != nil, x.Transaction))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(8).String(&x.Item).Uint(&x.Row).String(&x.Position).Int((*int64)(&x.Written)).Bool(&x.IsDeletion).Bool(&x.IsTombstone).Bool(&x.IsSnapshot).
+			Int((*int64)(&x.Grace))
+		state.VisitOptional(v, "transaction", &x.Transaction)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(45+len(x.Item)+len(x.Position)).AddStruct(x.Transaction != nil, x.Transaction)
+	} else {
+		v.String("item", &x.Item)
+		v.Uint("row", &x.Row)
+		v.String("position", &x.Position)
+		v.Time("written", &x.Written)
+		v.Bool("deletion", &x.IsDeletion)
+		v.Bool("tombstone", &x.IsTombstone)
+		v.Bool("snapshot", &x.IsSnapshot)
+		v.Time("grace_us", &x.Grace)
+		state.VisitOptional(v, "transaction", &x.Transaction)
+	}
+}
+
+func (x *Transaction) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Database).String(x.ID).Int(x.Number).String(x.Record).Int(x.Share).Bool(x.IsFirstSnapshot).Bool(x.EndsSnapshot))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Database).String(&x.ID).Int(&x.Number).String(&x.Record).Int(&x.Share).Bool(&x.IsFirstSnapshot).Bool(&x.EndsSnapshot)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(35 + len(x.Database) + len(x.ID) + len(x.Record))
+	} else {
+		v.String("database", &x.Database)
+		v.String("id", &x.ID)
+		v.Int("number", &x.Number)
+		v.String("record", &x.Record)
+		v.Int("share", &x.Share)
+		v.Bool("first_snapshot", &x.IsFirstSnapshot)
+		v.Bool("ends_snapshot", &x.EndsSnapshot)
+	}
+}
+
+func (x *Held) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(8).Struct(e, &x.Change).Uint(x.Port).String(x.Key).Struct(e, &x.Cause).String(x.TopicID).Nested(e, x.Payload.Value, x.Payload.Raw).
+			String(x.Input).Bool(x.NeedsStock))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		state.VisitStruct(v, "change", &x.Change)
+		d.Fields(2).Uint(&x.Port).String(&x.Key)
+		state.VisitStruct(v, "cause", &x.Cause)
+		d.Fields(4).String(&x.TopicID).Nested(&x.Payload.Raw).String(&x.Input).Bool(&x.NeedsStock)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(40+len(x.Key)+len(x.TopicID)+len(x.Input)).AddStruct(true, &x.Change).AddStruct(true, &x.Cause).AddNested(x.Payload.Value, &x.Payload.Raw)
+	} else {
+		state.VisitStruct(v, "change", &x.Change)
+		v.Uint("port", &x.Port)
+		v.String("key", &x.Key)
+		state.VisitStruct(v, "cause", &x.Cause)
+		v.String("topic_id", &x.TopicID)
+		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+		v.String("input", &x.Input)
+		v.Bool("needs_stock", &x.NeedsStock)
+	}
+}
 
 func (x *Cause) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
@@ -30,11 +95,20 @@ func (x *Event) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(9).Int(x.Offset).Int(x.Index).String(x.Source).String(x.ID).String(x.Type).Int(int64(x.Time)).String(x.Trace).
 			Nested(e, x.Payload.Value, x.Payload.Raw).Optional(e, x.Reject != nil, x.Reject))
+		if e.Level() >= feature.TableChanges && (x.Change != nil) {
+			e.End(e.Fields(1).Optional(e, x.Change != nil, x.Change))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(8).Int(&x.Offset).Int(&x.Index).String(&x.Source).String(&x.ID).String(&x.Type).Int((*int64)(&x.Time)).String(&x.Trace).Nested(&x.Payload.Raw)
 		state.VisitOptional(v, "reject", &x.Reject)
+		if d.Level() >= feature.TableChanges && d.VisitsRare(false) {
+			state.VisitOptional(v, "change", &x.Change)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(57+len(x.Source)+len(x.ID)+len(x.Type)+len(x.Trace)).AddNested(x.Payload.Value, &x.Payload.Raw).AddStruct(x.Reject != nil, x.Reject)
+		if b.Level() >= feature.TableChanges && (x.Change != nil) {
+			b.Add(5).AddStruct(x.Change != nil, x.Change)
+		}
 	} else {
 		v.Int("offset", &x.Offset)
 		v.Int("index", &x.Index)
@@ -45,6 +119,9 @@ func (x *Event) Visit(v state.Visitor) {
 		v.String("trace", &x.Trace)
 		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
 		state.VisitOptional(v, "reject", &x.Reject)
+		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.Change != nil) {
+			state.VisitOptional(v, "change", &x.Change)
+		}
 	}
 }
 

@@ -132,6 +132,7 @@ var layers = []struct {
 	{"internal/testing/rfidsim", []string{"state", "operators/...", "topology/..."}},
 	{"internal/testing/apachekafka", []string{"internal/authority", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},
 	{"internal/testing/debezium", []string{"internal/testing/apachekafka", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},
+	{"internal/testing/shopdb", []string{"operators", "operators/event"}},
 	{"internal/testing/releaselog", []string{"state/...", "topology", "engine/core", "connectors/wire"}},
 	{"internal/testing/process", []string{"internal/settled", "internal/testing/heldport", "internal/testing/subprocess", "internal/testing/tier"}},
 	{"internal/testing/dataset", []string{"internal/testing/tier"}},

@@ -8,8 +8,6 @@ package debezium
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -36,6 +34,15 @@ type Change struct {
 	// Position differs between changes, and is the same if Debezium sends one again. It is
 	// empty for snapshots, and for records without a key or a place in the database's log.
 	Position string
+	// Order sorts as the changes of a row were made. It is empty if the record has no place in the database's log.
+	Order string
+	// Snapshot is Debezium's word for a snapshot's row, such as true, last or incremental.
+	Snapshot string
+	// Transaction is the id of the change's transaction, and Number its place there. Both are zero without transaction metadata.
+	Transaction string
+	Number      int64
+	// End is set for the record that closes a transaction.
+	End *End
 	// NeedsTombstone is set for a flattened row without __deleted. Only a tombstone will tell of its deletion.
 	NeedsTombstone bool
 }
@@ -46,6 +53,7 @@ func ReadChange(key, value []byte, headers []connectors.Header) (c Change, err e
 	if c.Key, err = readJSONOrText(key); err != nil {
 		return Change{}, fmt.Errorf("key: %w", err)
 	}
+	c.Key = unquoteDocumentKey(c.Key)
 	if value != nil && !json.Valid(value) {
 		return Change{}, errors.New("the value is not JSON")
 	}
@@ -61,6 +69,8 @@ func ReadChange(key, value []byte, headers []connectors.Header) (c Change, err e
 		err = errors.New("the value is neither an envelope nor a row")
 	case isEnvelope(record):
 		err = c.readEnvelope(record)
+	case isBoundary(record):
+		c.End, err = readEnd(record)
 	case !isMetadata(record):
 		err = c.readFlattened(value, record, headers)
 	}
@@ -74,11 +84,9 @@ func isEnvelope(o object) bool {
 	return o.has("op") && (o.has("after") || o.has("before") || isObject(o.get("source")))
 }
 
-// isMetadata recognises heartbeats, the boundaries of transactions and changes of a table's definition.
+// isMetadata recognises heartbeats and changes of a table's definition.
 func isMetadata(o object) bool {
-	return len(o) == 1 && o.has("ts_ms") ||
-		o.has("status") && o.has("event_count") && o.has("data_collections") ||
-		isObject(o.get("source")) && (o.has("ddl") || o.has("tableChanges"))
+	return len(o) == 1 && o.has("ts_ms") || isObject(o.get("source")) && (o.has("ddl") || o.has("tableChanges"))
 }
 
 func (c *Change) readEnvelope(o object) error {
@@ -87,6 +95,8 @@ func (c *Change) readEnvelope(o object) error {
 	if c.Op == "d" {
 		c.Row = c.Before
 	}
+	transaction := splitObject(o.get("transaction"))
+	c.readTransaction(transaction.get("id"), transaction.get("total_order"))
 	return c.completeChange(splitObject(c.Source), readTime(o))
 }
 
@@ -123,6 +133,7 @@ func (c *Change) readFlattened(value []byte, fields object, headers []connectors
 	if source != nil {
 		c.Source = source.joinMembers()
 	}
+	c.readTransaction(source.get("transaction_id"), source.get("transaction_total_order"))
 	return c.completeChange(source, readTime(envelope))
 }
 
@@ -153,7 +164,15 @@ func (c *Change) completeChange(source object, sent state.Time) error {
 		return errors.New("the deletion has neither the old row nor a key")
 	}
 	c.Row = restoreUnavailable(c.Row, c.Before)
-	c.Position = c.hashPosition(source)
+	if c.Op == "r" {
+		c.Snapshot = readText(source.get("snapshot"))
+	}
+	if place := findLogPlace(source); place != nil {
+		c.Order = place.formatPosition(source)
+		if c.Op != "r" && c.Key != nil {
+			c.Position = place.hashChange(c, source)
+		}
+	}
 	return nil
 }
 
@@ -165,32 +184,4 @@ func readTime(o object) state.Time {
 		return state.Time(ms * 1000)
 	}
 	return 0
-}
-
-// logPlaces are the fields of source that name a place in the log of PostgreSQL, MySQL and SQL Server.
-var logPlaces = [][]string{{"lsn"}, {"file", "pos", "row"}, {"change_lsn", "event_serial_no"}}
-
-// hashPosition includes the row, because one place in a log can hold several changes: the
-// rows of a COPY, or the deletion and creation that a changed key becomes.
-func (c *Change) hashPosition(source object) string {
-	if c.Op == "r" || c.Key == nil {
-		return ""
-	}
-	for _, names := range logPlaces {
-		if slices.ContainsFunc(names, func(name string) bool { return source.get(name) == nil }) {
-			continue
-		}
-		parts := [][]byte{[]byte(c.Op), source.get("schema"), source.get("table"), c.Key}
-		for _, name := range names {
-			parts = append(parts, source.get(name))
-		}
-		for name, value := range listMembers(c.Row) {
-			if !bytes.HasPrefix(name, []byte("__")) { // __ts_ms differs each time that a change is sent
-				parts = append(parts, value)
-			}
-		}
-		sum := sha256.Sum256(bytes.Join(parts, []byte{0}))
-		return hex.EncodeToString(sum[:12])
-	}
-	return ""
 }

@@ -25,6 +25,7 @@ type Decoder struct {
 	types         map[string]*target
 	scratch       sync.Pool // of *txn
 
+	capture
 	format           string
 	rules            []*rule
 	paths            []*path
@@ -36,11 +37,14 @@ type Decoder struct {
 	// If the mapping is silent about tombstones, the last row tells whether ignoring one would lose a deletion.
 	checksTombstones bool
 	needsTombstone   atomic.Bool
+
+	refusedIfNew error // see [Decoder.CheckNew]
 }
 
 var (
-	_ connectors.Decoder  = (*Decoder)(nil)
-	_ connectors.Preparer = (*Decoder)(nil)
+	_ connectors.Decoder    = (*Decoder)(nil)
+	_ connectors.Preparer   = (*Decoder)(nil)
+	_ connectors.NewChecker = (*Decoder)(nil)
 )
 
 const (
@@ -69,20 +73,29 @@ func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (
 		c.format = readChoice(&c, "mapping.format", spec["format"], formats)
 		delete(spec, "format")
 	}
-	d := &Decoder{events: events, schemas: schemas, topic: makeText(t.Name), source: makeText("kafka/" + t.Name), types: c.types,
-		format: c.format, isEmpty: len(spec) == 0 && c.format == "", tombstonesDelete: c.format == "", rules: c.compileRules(spec)}
+	db := c.compileCapture(spec)
+	d := &Decoder{capture: db, events: events, schemas: schemas, topic: makeText(t.Name), source: makeText("kafka/" + t.Name), types: c.types,
+		format: c.format, isEmpty: len(spec) == 0 && c.format == "", tombstonesDelete: c.format == ""}
+	if db.tables == nil {
+		d.rules = c.compileRules(spec)
+		c.checkOrderRows(d.rules, &db)
+	}
 	if spec["tombstones"] != nil {
 		d.tombstonesDelete = readChoice(&c, "mapping.tombstones", spec["tombstones"], map[string]bool{"delete": true, "ignore": false})
 	}
 	if err := errors.Join(c.faults...); err != nil {
 		return nil, err
 	}
+	d.refusedIfNew = c.refusedIfNew
 	d.paths, d.readsKey = c.paths, c.format == formatDebezium || hasRoot(c.paths, "$key")
 	d.checksTombstones = c.format == formatDebezium && spec["tombstones"] == nil && slices.ContainsFunc(d.rules, (*rule).canDelete)
 	d.findsDeletions = c.format == "" && !d.isEmpty && !strings.Contains(t.Mapping, "__deleted") && !strings.Contains(t.Mapping, "__op")
 	d.scratch.New = func() any { return newTxn(d) }
 	return d, nil
 }
+
+// CheckNew implements [connectors.NewChecker].
+func (d *Decoder) CheckNew() error { return d.refusedIfNew }
 
 func hasRoot(paths []*path, name string) bool {
 	return slices.ContainsFunc(paths, func(p *path) bool { return p.rootName == name })
@@ -104,8 +117,16 @@ func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operat
 	if tx.fault == nil {
 		tx.readChange()
 	}
-	if tx.fault == nil {
+	switch {
+	case tx.fault != nil:
+	case d.tables != nil:
+		tx.readEnd()
+	default:
 		tx.applyRules()
+	}
+	if tx.repeatsDeletion && (tx.fault != nil || slices.ContainsFunc(tx.events, isRejected)) { // the deletion has had that fault
+		tx.fault = nil
+		tx.setFault(operators.CodeIgnored, ignoredTombstone)
 	}
 	if tx.fault != nil {
 		// It has no id, so that a redrive does not take it for the first of several events.
@@ -117,11 +138,16 @@ func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operat
 	if why := tx.events[0].Reject; len(tx.events) == 1 && why != nil && why.Code != operators.CodeIgnored {
 		why.Hash = d.events.HashRecord(r.Value)
 	}
+	if d.transactions != "" && tx.change.Op != "" {
+		tx.markTransaction()
+	}
 	for i := range tx.events {
 		emit(tx.events[i])
 	}
 	return operators.Mark{}
 }
+
+func isRejected(e operators.Event) bool { return e.Reject != nil }
 
 // unmappedType stands for the type of a record that has not become an event. A node knows by
 // this name that a redrive has to apply all of the record's events.

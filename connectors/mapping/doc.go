@@ -7,5 +7,5 @@
 // a tombstone is ignored or refused. Only [Decoder.Prepare] does I/O, and the package starts no goroutine.
 //
 // Start at [Decoder.Decode]. record.go unpacks a record, rule.go compiles rules and event.go applies them.
-// The parts of a rule are in field.go, value.go, path.go and condition.go.
+// The parts of a rule are in field.go, value.go, path.go and condition.go. change.go adds what is known of a database.
 package mapping

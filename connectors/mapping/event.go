@@ -122,6 +122,13 @@ func (tx *txn) addEvent(r *rule, match int) {
 	if tx.isDeletion() && keys == nil && t != textTarget && !hasRoot(r.tested, "$op") {
 		return
 	}
+	if tx.repeatsDeletion && (keys == nil || slices.ContainsFunc(keys, func(key string) bool { return tx.lacksColumn(r.origins[key]) })) {
+		return
+	}
+	if t.isOrderRow() && tx.change.Transaction == "" && tx.change.Op != "r" && tx.change.Op != opTombstone && !tx.repeatsDeletion {
+		tx.setFault(wire.CodeMappingFailed, "the change names no transaction; give the connector provide.transaction.metadata=true, "+outboxHint)
+		return
+	}
 	tx.out = append(tx.out, '{')
 	tx.writeMember(`"type":`, name)
 	tx.writeMember(`"id":`, tx.makeID(r, copied, match, keys != nil))
@@ -137,7 +144,11 @@ func (tx *txn) addEvent(r *rule, match int) {
 		_, mapped := r.origins[name]
 		return !mapped && (!deletes || slices.Contains(keys, name))
 	})
+	first := len(tx.events)
 	tx.decodeEvent(r, envelopeEnd)
+	if keys != nil && tx.decoder.format == formatDebezium && len(tx.events) > first {
+		tx.markState(&tx.events[first], keys)
+	}
 }
 
 // decodeEvent has wire read the event that was just written. A fault of the mapping costs only this event.

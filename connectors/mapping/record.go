@@ -33,6 +33,8 @@ type record struct {
 	mapped connectors.RawRecord // the event at hand, as wire gets it
 	change debezium.Change
 
+	repeatsDeletion bool // it is Debezium's tombstone, read as the deletion that compaction may have removed
+
 	root, key, row, before, source wire.Value
 	id                             wire.Value // the default, once it is known
 
@@ -155,7 +157,7 @@ func (tx *txn) readChange() {
 		tx.change.Op = "d"
 	}
 	switch d := tx.decoder; {
-	case tx.change.Op == "":
+	case tx.change.Op == "", d.tables != nil:
 	case tx.change.Op != opTombstone:
 		d.needsTombstone.Store(tx.change.NeedsTombstone)
 		if d.tombstonesDelete && tx.change.NeedsTombstone {
@@ -163,11 +165,14 @@ func (tx *txn) readChange() {
 		}
 	case d.checksTombstones && d.needsTombstone.Load():
 		tx.setFault(wire.CodeDeletion, `the rows are flattened without __deleted, so only this tombstone tells of the deletion; set "tombstones: delete"`)
+	case d.checksTombstones && tx.canReadTombstone():
+		tx.change.Op, tx.repeatsDeletion = "d", true
 	case !d.tombstonesDelete:
-		// Debezium's follows a deletion. It has only Kafka's time, and so would also delete a row that was inserted again at once.
-		tx.setFault(operators.CodeIgnored, `a tombstone; if no deletion comes before it, set "tombstones: delete"`)
+		tx.setFault(operators.CodeIgnored, ignoredTombstone)
 	}
 }
+
+const ignoredTombstone = `a tombstone; if no deletion comes before it, set "tombstones: delete"`
 
 // isMarkedDeleted recognises a flattened deletion. It has the old row's values, which must not be taken for new ones.
 func (tx *txn) isMarkedDeleted() bool {
@@ -179,7 +184,7 @@ func (tx *txn) readDebezium() {
 	var err error
 	if tx.change, err = debezium.ReadChange(tx.raw.Key, tx.root.Bytes(), tx.raw.Headers); err != nil {
 		tx.setFault(wire.CodeMappingFailed, err.Error())
-	} else if tx.change.Op == "" {
+	} else if tx.change.Op == "" && tx.decoder.tables == nil {
 		tx.setFault(operators.CodeIgnored, "a heartbeat or other metadata of Debezium")
 	}
 	if tx.root = tx.parseOnce(&tx.row, tx.change.Row); tx.key.Kind == wire.Object {

@@ -20,6 +20,8 @@ type compiler struct {
 	faults  []error
 	paths   []*path // all, in the order in which they were compiled
 
+	refusedIfNew error // what only a mapping that is stored already may do
+
 	depth     int                // of the loops around the place at hand
 	fieldName string             // of the place at hand, such as lines.sku
 	origins   map[string][]*path // of the rule at hand
@@ -44,7 +46,7 @@ type rule struct {
 var (
 	envelopeKeys = []string{"type", "id", "source", "time"}
 	ruleKeys     = append([]string{"when", "ignore", "continue", "each", "where", "fields", "copy"}, envelopeKeys...)
-	topicKeys    = []string{"format", "tombstones", "rules"}
+	topicKeys    = append([]string{"format", "tombstones", "rules"}, captureKeys...)
 )
 
 func (c *compiler) compileRules(spec object) (rules []*rule) {
@@ -101,6 +103,9 @@ func (c *compiler) compileRule(at string, spec, shared object) *rule {
 	}
 	if r.target != nil {
 		r.fields = c.compileFields(at+".fields", fields, r.target, r.copied != nil)
+		if c.format == formatDebezium && r.target.name == "order.placed" && isRowPerLine(fields["lines"]) {
+			c.refusedIfNew = fmt.Errorf("%s.fields.lines: each row has one line, and would replace the whole order. Map the tables to order.header and order.line, %s", at, outboxHint)
+		}
 	} else if len(fields) > 0 && !isConstant(envelope["type"]) {
 		c.addFault(at, `"fields" needs a constant "type"; for several types, write "rules" with a "when" each`)
 	}

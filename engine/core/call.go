@@ -49,6 +49,7 @@ var (
 	_ operators.Deferring = (*call)(nil)
 	_ operators.KeyLister = (*call)(nil)
 	_ operators.Numbering = (*call)(nil)
+	_ operators.Releaser  = (*call)(nil)
 )
 
 const (
@@ -145,6 +146,14 @@ func (c *call) addEffect(key string, payload state.Visitable) *effect {
 func (c *call) Level() uint8           { return c.level }
 func (c *call) EventTime() state.Time  { return c.message.Time }
 func (c *call) Cause() operators.Cause { return c.message.Cause }
+
+func (c *call) Change() *operators.Change { return c.message.Change }
+func (c *call) IsDelayed() bool           { return c.message.IsDelayed }
+
+func (c *call) Release(h *operators.Held) {
+	c.countEffect()
+	c.addEffect("", h)
+}
 
 func (c *call) Watermark() state.Time {
 	if !c.stage.HasClock() {

@@ -149,7 +149,7 @@ func (c *Core) loadParts() {
 	router := newRouter(t, c.placement, c.lanes)
 	call := newCall(t, c.watermarks, c.timers, c.decisions, c.conflater, c.erasures, c.broadcasts, router)
 	invoker := &invoker{call: call, outbox: c.outbox, dedup: dedup, decisions: c.decisions, conflater: c.conflater, broadcasts: c.broadcasts, router: router}
-	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, deadLetters: c.deadLetters,
+	dispatcher := &dispatcher{txn: t, outcomes: c.outcomes, dedup: dedup, changeOrder: &changeOrder{t, c.timers}, deadLetters: c.deadLetters,
 		broadcasts: c.broadcasts, router: router, invoker: invoker}
 	c.dispatcher = dispatcher
 	c.scheduler = &scheduler{txn: t, timers: c.timers, conflater: c.conflater, erasures: c.erasures, dispatcher: dispatcher,

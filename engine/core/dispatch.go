@@ -19,6 +19,7 @@ type dispatcher struct {
 	*txn
 	outcomes    *outcomes
 	dedup       *dedup
+	changeOrder *changeOrder
 	deadLetters *deadLetters
 	broadcasts  *broadcasts
 	router      *router
@@ -57,6 +58,9 @@ func (d *dispatcher) runQueue(cause *Message) {
 		d.deliverDerived(q.to, q.shard, m)
 	})
 	*m = Message{}
+	if len(d.router.released) > 0 {
+		d.deliverReleased()
+	}
 }
 
 // receiveDerived runs a derived message from a lane or a dead letter.

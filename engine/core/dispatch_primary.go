@@ -19,8 +19,8 @@ const (
 	// Limit (events): How far an event's `time` may be ahead of the leader's clock, except under the replay clock.
 	// Beyond (refusal): The event is refused with `clock_ahead`.
 	MaxClockAhead = 5 * state.Minute
-	// Limit (events): How far an event's `time` may be behind log time. Reference data and EPCIS events may be of any
-	// age.
+	// Limit (events): How far an event's `time` may be behind log time. Reference data, EPCIS events and the counts
+	// and orders in a database's tables may be of any age.
 	// Beyond (refusal): The event is refused with `clock_behind`.
 	maxClockBehind = 30 * state.Day
 	// Limit (events): How far an event's `time` may be behind log time under the replay clock, with the same
@@ -123,17 +123,30 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 	}
 	stage := d.lastStage
 	d.meter.nameMessage(stage.Name, input.Type)
+	id := state.CellID{Shard: shard, Stage: stage.ID, Key: m.Key}
+	if m.Change != nil && m.Change.Transaction != nil {
+		d.holdChange(input, id, m)
+		return
+	}
 	deduplicate := !input.Idempotent || !m.isFromTopic() // a repeated command needs its stored answer
 	var slot seenSlot
 	if deduplicate {
 		var seen *seenRow
-		slot, seen = d.dedup.findEvent(state.CellID{Shard: shard, Stage: stage.ID, Key: m.Key}, &m.Cause)
+		slot, seen = d.dedup.findEvent(id, &m.Cause)
 		if seen != nil && !planted.Is("core: duplicate not recognised") {
 			d.reportDuplicate(m, seen.Answer)
 			return
 		}
 	}
-	err := d.checkEventTime(input, m.Time)
+	var last *lastChange
+	if m.isRowState() {
+		last = d.changeOrder.orderChange(id, m)
+		if last == nil {
+			d.reportDuplicate(m, "")
+			return
+		}
+	}
+	err := d.checkEventTime(input, m)
 	if err == nil {
 		d.callCount++
 		noted := false
@@ -164,6 +177,9 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 	if deduplicate && !slot.goesInList() {
 		d.dedup.rememberEvent(&slot)
 	}
+	if last != nil {
+		d.changeOrder.rememberChange(id, m.Change.Item, last)
+	}
 	d.broadcasts.publishIfErasure(shard, m.Key, value)
 	d.outcomes.countApplied(m)
 	d.replyIfCommand(m, Reply{Outcome: OutcomeApplied})
@@ -172,10 +188,10 @@ func (d *dispatcher) deliverPrimary(input *topology.Input, shard state.Shard, m 
 
 // canPassOver reports whether an event would leave nothing but its id; see [topology.OnlyIf].
 func (d *dispatcher) canPassOver(input *topology.Input, m *Message, value state.Visitable) bool {
-	if _, erases := value.(operators.Erasing); erases || !d.inBlocks || !m.isFromTopic() {
+	if _, erases := value.(operators.Erasing); erases || !d.inBlocks || !m.isFromTopic() || m.Change != nil {
 		return false
 	}
-	return !isWanted(input, value) && d.checkEventTime(input, m.Time) == nil
+	return !isWanted(input, value) && d.checkEventTime(input, m) == nil
 }
 
 // isWanted is true after a panic, so that the event fails in its call and becomes a dead letter.
@@ -185,12 +201,12 @@ func isWanted(input *topology.Input, value state.Visitable) (wanted bool) {
 }
 
 // checkEventTime refuses implausible times. The replay clock follows the events, so it checks
-// only their age. Facts are never too old: a compacted topic keeps them while they are true.
-func (d *dispatcher) checkEventTime(input *topology.Input, t state.Time) error {
-	switch wall := d.cfg.Clock == ClockWall; {
+// only their age. Facts and a table's rows are never too old: a compacted topic keeps them while they are true.
+func (d *dispatcher) checkEventTime(input *topology.Input, m *Message) error {
+	switch wall, t := d.cfg.Clock == ClockWall, m.Time; {
 	case wall && t > d.Present()+MaxClockAhead:
 		return operators.Rejectf(operators.CodeClockAhead, "time %s is more than 5 minutes after %s", t, d.Present())
-	case input.Facts:
+	case input.Facts, m.isRowState():
 		return nil
 	case wall && t < d.logTime-maxClockBehind:
 		return operators.Rejectf(operators.CodeClockBehind, "time %s is more than 30 days before %s", t, d.logTime)

@@ -52,6 +52,8 @@ type Range struct {
 	To        int64             `v:"to"`
 	Time      state.Time        `v:"time"` // log time of the range, under the replay clock
 	Events    []operators.Event `v:"events"`
+
+	IsDelayed bool `v:"delayed" since:"feature.DelayedOrders" rare:"true"` // see [operators.IsDelayed]
 }
 
 // Command is an event submitted by the API instead of a Kafka partition,
@@ -98,10 +100,17 @@ type Message struct {
 	Request string          `v:"request"`  // id of the API command that waits for an answer
 	Deleted bool            `v:"deleted"`
 	Payload state.Nested    `v:"payload"`
+
+	// Of a primary message.
+	Change    *operators.Change `v:"change" since:"feature.TableChanges" rare:"true"`
+	IsDelayed bool              `v:"delayed" since:"feature.DelayedOrders" rare:"true"`
 }
 
 // isFromTopic reports whether the outside event behind m came from Kafka, not from the API.
 func (m *Message) isFromTopic() bool { return m.Cause.Topic != "" }
+
+// isRowState reports whether m states what a row of a database now is.
+func (m *Message) isRowState() bool { return m.Change != nil && m.Change.Item != "" }
 
 // Ack says that a shard's outbox has been delivered to Kafka.
 type Ack struct {

@@ -41,10 +41,10 @@ func (in *ingester) applyRange(r *Range) {
 	if isMark {
 		in.scheduler.catchUp()
 	}
-	next, events := r.To, int64(0)
+	next, events, isDelayed := r.To, int64(0), r.IsDelayed && in.level >= feature.DelayedOrders
 	for i := range r.Events {
 		if e := &r.Events[i]; e.Offset >= p.Next {
-			events += in.applyEvent(p, e)
+			events += in.applyEvent(p, e, isDelayed)
 		}
 	}
 	if planted.Is("core: position one short") && len(r.Events) > 0 {
@@ -53,13 +53,13 @@ func (in *ingester) applyRange(r *Range) {
 	p.advanceTo(next, events)
 }
 
-func (in *ingester) applyEvent(p *position, e *operators.Event) (events int64) {
+func (in *ingester) applyEvent(p *position, e *operators.Event, isDelayed bool) (events int64) {
 	if e.Reject == nil {
 		in.updateEventClock(p, max(p.High, min(e.Time, in.logTime)), false)
 	}
 	skip := in.scheduler.nextMessage()
 	m := &in.message
-	*m = Message{Kind: KindPrimary, Time: e.Time, TopicID: p.Partition.TopicID, Cause: operators.Cause{
+	*m = Message{Kind: KindPrimary, Time: e.Time, TopicID: p.Partition.TopicID, Change: e.Change, IsDelayed: isDelayed, Cause: operators.Cause{
 		Topic: p.Partition.Topic, Partition: p.Partition.Partition, Offset: e.Offset, Index: e.Index,
 		Source: e.Source, ID: e.ID, Time: e.Time, Trace: e.Trace}}
 	switch event, code := in.dispatcher.resolveEvent(e, true); {
@@ -70,6 +70,10 @@ func (in *ingester) applyEvent(p *position, e *operators.Event) (events int64) {
 		in.dispatcher.failAtSource(p.shard, m, &event, code)
 	default:
 		in.dispatcher.routePrimary(p.shard, m, &event)
+		return countEvents(m)
+	}
+	if m.Change != nil && m.Change.Transaction != nil { // its transaction must not wait for it
+		in.dispatcher.sendHeld(p.shard, m, &operators.Held{Change: *m.Change})
 	}
 	return countEvents(m)
 }

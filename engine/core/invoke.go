@@ -26,7 +26,7 @@ type invoker struct {
 
 // effect is something a call asked for beyond its own rows and timers: an emitted event if
 // route is set, a broadcast row if table is, a queued timer if timer is, a count for the metrics if forgotten is,
-// otherwise the answer to a command.
+// a released event if only payload is, otherwise the answer to a command.
 type effect struct {
 	from       state.CellID
 	route      *route
@@ -68,6 +68,8 @@ func (v *invoker) applyEffect(e *effect, m *Message) {
 		v.call.timers.enqueueTimer(e, m)
 	case e.forgotten > 0:
 		v.call.addForgotten(e.key, e.forgotten)
+	case e.payload != nil:
+		v.router.released = append(v.router.released, releasedEvent{e.from.Shard, e.payload.(*operators.Held)})
 	default:
 		v.dedup.answerCommand(&v.call.meta, e.key, e.decisionID)
 	}

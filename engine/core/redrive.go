@@ -86,6 +86,10 @@ func (r *redriver) retryMessage(shard state.Shard, m *Message, l *operators.Dead
 		e.addressMessage(m)
 		r.recountFold(m, l)
 		m.Time, m.Cause.Source, m.Cause.ID, m.Cause.Time = e.Time, e.Source, e.ID, e.Time
+		if e.Change != nil {
+			m.Change = new(*e.Change)
+			m.Change.Transaction = nil // it is over
+		}
 		r.dispatcher.routePrimary(shard, m, &e)
 	case r.cfg.Plan.Timer(uint32(l.Port)) != nil:
 		var id string

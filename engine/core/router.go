@@ -25,6 +25,7 @@ type router struct {
 	recent   [256]*route // by the port's id; cheaper than the map
 	queue    []queuedMessage
 	sums     []pendingSum
+	released []releasedEvent // they follow the queue
 }
 
 type routeKey struct {
@@ -152,7 +153,7 @@ func completePayload(n state.Nested) state.Nested {
 }
 
 // isIdle reports whether the queue is neither holding messages nor being drained.
-func (r *router) isIdle() bool { return len(r.queue) == 0 }
+func (r *router) isIdle() bool { return len(r.queue)+len(r.released) == 0 }
 
 // drainQueue calls fn for each queued message in order, including those that fn adds.
 func (r *router) drainQueue(fn func(queuedMessage)) {

@@ -25,14 +25,14 @@ func Tables(plan *topology.Plan) []*state.Table {
 		tabDue, tabDeadLetter, tabDeadLetterHead, tabConflate, tabDecision, tabSeen, tabSeenList, keymeta.TabNumber, keymeta.TabNumberList,
 		tabTimer, keymeta.TabLegacy, tabMembers, tabTopics, tabGoingLive, tabPaused, tabLevel, tabErased, tabErasing,
 		tabOutboxBlock, tabOutboxHeads, tabConflateBlock, tabDecisionBlock, keymeta.TabCell,
-	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead, tabErasedName})
+	}, agenda.Tables(), timerqueue.Tables(), []*state.Table{tabBurst, tabSoughtName, tabSearchHead, tabErasedName, tabLastChange})
 }
 
 // expiringTables lists the tables with a lifetime, by the stage whose cells hold them.
 func expiringTables(plan *topology.Plan) map[state.StageID][]*state.Table {
 	tables := map[state.StageID][]*state.Table{stageDecision: {tabDecision, tabDecisionBlock}}
 	for _, s := range plan.Stages {
-		tables[s.ID] = []*state.Table{tabSeen, tabSeenList, tabBurst, keymeta.TabNumber, keymeta.TabNumberList}
+		tables[s.ID] = []*state.Table{tabSeen, tabSeenList, tabBurst, keymeta.TabNumber, keymeta.TabNumberList, tabLastChange}
 		for _, t := range s.Decl.Tables {
 			if t.Lifetime > 0 {
 				tables[s.ID] = append(tables[s.ID], t)

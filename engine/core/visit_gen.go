@@ -21,6 +21,24 @@ func (x *broadcastPosition) Visit(v state.Visitor) {
 	}
 }
 
+func (x *lastChange) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).Uint(x.Row).Int(x.Offset).String(x.Position).Int(int64(x.Written)).Int(int64(x.Time)).Bool(x.IsDeletion).Bool(x.IsSnapshot))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).Uint(&x.Row).Int(&x.Offset).String(&x.Position).Int((*int64)(&x.Written)).Int((*int64)(&x.Time)).Bool(&x.IsDeletion).Bool(&x.IsSnapshot)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(43 + len(x.Position))
+	} else {
+		v.Uint("row", &x.Row)
+		v.Int("offset", &x.Offset)
+		v.String("position", &x.Position)
+		v.Time("written", &x.Written)
+		v.Time("time", &x.Time)
+		v.Bool("deletion", &x.IsDeletion)
+		v.Bool("snapshot", &x.IsSnapshot)
+	}
+}
+
 func (x *conflateBlock) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(1).Structs(e, len(x.Rows), func(i int) state.Visitable { return &x.Rows[i] }))
@@ -193,18 +211,30 @@ func (x *Range) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(5).Struct(e, &x.Partition).Int(x.From).Int(x.To).Int(int64(x.Time)).
 			Structs(e, len(x.Events), func(i int) state.Visitable { return &x.Events[i] }))
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+			e.End(e.Fields(1).Bool(x.IsDelayed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitStruct(v, "partition", &x.Partition)
 		d.Fields(3).Int(&x.From).Int(&x.To).Int((*int64)(&x.Time))
 		state.VisitStructs(v, "events", &x.Events)
+		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsDelayed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(37).AddStruct(true, &x.Partition).AddStructs(len(x.Events), func(i int) state.Visitable { return &x.Events[i] })
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+			b.Add(1)
+		}
 	} else {
 		state.VisitStruct(v, "partition", &x.Partition)
 		v.Int("from", &x.From)
 		v.Int("to", &x.To)
 		v.Time("time", &x.Time)
 		state.VisitStructs(v, "events", &x.Events)
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed) {
+			v.Bool("delayed", &x.IsDelayed)
+		}
 	}
 }
 
@@ -258,12 +288,30 @@ func (x *Message) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(10).Uint(x.Kind).Uint(x.Port).String(x.Key).Int(int64(x.Time)).Uint(x.Depth).Struct(e, &x.Cause).String(x.TopicID).String(x.Request).
 			Bool(x.Deleted).Nested(e, x.Payload.Value, x.Payload.Raw))
+		if e.Level() >= feature.TableChanges && (x.Change != nil || x.IsDelayed) {
+			e.End(e.Fields(1).Optional(e, x.Change != nil, x.Change))
+		}
+		if e.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+			e.End(e.Fields(1).Bool(x.IsDelayed))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(5).Uint(&x.Kind).Uint(&x.Port).String(&x.Key).Int((*int64)(&x.Time)).Uint(&x.Depth)
 		state.VisitStruct(v, "cause", &x.Cause)
 		d.Fields(4).String(&x.TopicID).String(&x.Request).Bool(&x.Deleted).Nested(&x.Payload.Raw)
+		if d.Level() >= feature.TableChanges && d.VisitsRare(false) {
+			state.VisitOptional(v, "change", &x.Change)
+		}
+		if d.Level() >= feature.DelayedOrders && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IsDelayed)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(62+len(x.Key)+len(x.TopicID)+len(x.Request)).AddStruct(true, &x.Cause).AddNested(x.Payload.Value, &x.Payload.Raw)
+		if b.Level() >= feature.TableChanges && (x.Change != nil || x.IsDelayed) {
+			b.Add(5).AddStruct(x.Change != nil, x.Change)
+		}
+		if b.Level() >= feature.DelayedOrders && (x.IsDelayed) {
+			b.Add(1)
+		}
 	} else {
 		v.Uint("kind", &x.Kind)
 		v.Uint("port", &x.Port)
@@ -275,6 +323,12 @@ func (x *Message) Visit(v state.Visitor) {
 		v.String("request", &x.Request)
 		v.Bool("deleted", &x.Deleted)
 		v.Nested("payload", x.Payload.Value, &x.Payload.Raw)
+		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.Change != nil || x.IsDelayed) {
+			state.VisitOptional(v, "change", &x.Change)
+		}
+		if v.Level() >= feature.DelayedOrders && state.VisitsRare(v, x.IsDelayed) {
+			v.Bool("delayed", &x.IsDelayed)
+		}
 	}
 }
 

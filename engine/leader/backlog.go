@@ -142,7 +142,8 @@ func (in *Intake) takeArrivals(budget int, alone bool, emit func(*core.Range)) (
 		if s == nil {
 			return bytes
 		}
-		r, size := s.takeRange(through, budget-bytes, alone && bytes == 0)
+		logTime := max(in.logTime, min(in.limit, s.lastAnswer)-Step) // that of a quiet group has stood still
+		r, size := s.takeRange(through, logTime, budget-bytes, alone && bytes == 0)
 		if r == nil {
 			return bytes
 		}

@@ -32,7 +32,7 @@ func TestFetchThatGrowsIsReadInParts(t *testing.T) {
 	if got := l.Intake.TakeActions(sec(1)); !slices.Contains(got, Action{Kind: Assign, Partition: id, Offset: 16}) {
 		t.Errorf("actions = %v; want to read again from 16", got)
 	}
-	if r, _ := s.takeRange(never, 256<<10, true); r.To != 1 || len(r.Events) != 2 || r.Events[1].Index != 1 {
+	if r, _ := s.takeRange(never, 0, 256<<10, true); r.To != 1 || len(r.Events) != 2 || r.Events[1].Index != 1 {
 		t.Errorf("first range = %s; want both events of one record", print(r))
 	}
 }

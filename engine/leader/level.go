@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"anabranch.dev/engine/core"
+	"anabranch.dev/internal/feature"
 	"anabranch.dev/operators"
 	"anabranch.dev/state"
 	"anabranch.dev/topology"
@@ -21,6 +22,9 @@ type Trimmer interface {
 // encoding it at that level would drop a field that is set: without its decimals, 1.5 kg would be
 // 1,500 units. Every build can apply a reject.
 func RejectAboveLevel(e *operators.Event, level uint64, plan *topology.Plan, check *state.LevelCheck) {
+	if e.Change != nil && level < feature.TableChanges {
+		dropChange(e)
+	}
 	if level >= core.Level || e.Payload.Value == nil {
 		return
 	}
@@ -38,9 +42,25 @@ func RejectAboveLevel(e *operators.Event, level uint64, plan *topology.Plan, che
 		}
 	}
 	if field != "" {
-		e.Payload, e.Reject = state.Nested{}, &operators.Reject{Code: operators.CodeLevelNeeded, Fields: []operators.Field{
-			{Name: "field", Value: field}, {Name: "hint", Value: "run cluster upgrade first"}}}
+		rejectField(e, field)
 	}
+}
+
+func rejectField(e *operators.Event, field string) {
+	e.Payload, e.Reject = state.Nested{}, &operators.Reject{Code: operators.CodeLevelNeeded, Fields: []operators.Field{
+		{Name: "field", Value: field}, {Name: "hint", Value: "run cluster upgrade first"}}}
+}
+
+// dropChange leaves what a build without [operators.Change] makes of the event's record.
+func dropChange(e *operators.Event) {
+	switch change := e.Change; {
+	case e.Reject != nil:
+	case change.Transaction != nil:
+		rejectField(e, "transactions")
+	case change.IsTombstone: // by its time alone, it would also delete a row that was inserted again at once
+		e.Payload, e.Reject = state.Nested{}, &operators.Reject{Code: operators.CodeIgnored}
+	}
+	e.Change = nil
 }
 
 // rejectLaterFields applies [RejectAboveLevel] to the outside events of an entry.

@@ -75,6 +75,17 @@ type piece struct {
 
 	// When it came to Kafka: by its timestamp, by earlier fetches, and as [arrivals] estimates.
 	claimed, earliest, came state.Time
+	produced                state.Time // its timestamp, whether that is believed or not
+}
+
+// A record is delayed if its timestamp is this far before log time; see [operators.IsDelayed]. No producer buffers one for longer.
+const (
+	minDelay = 2 * state.Second
+	maxDelay = state.Hour
+)
+
+func (p *piece) isDelayed(logTime state.Time) bool {
+	return p.produced <= logTime-minDelay && p.produced >= logTime-maxDelay
 }
 
 // Partition returns the partition's name in the log.
@@ -145,7 +156,7 @@ func (s *Source) addBatch(b *Batch, logTime, now state.Time) {
 			continue
 		}
 		s.pieces = append(s.pieces, piece{from: s.bufferEnd(), to: r.offset + 1, bytes: r.bytes, events: r.events, time: r.time, mark: r.mark, timed: r.timed,
-			claimed: s.arrivals.claimOf(r, logTime, now), earliest: s.arrivals.floorAt(r.offset)})
+			produced: r.produced, claimed: s.arrivals.claimOf(r, logTime, now), earliest: s.arrivals.floorAt(r.offset)})
 		s.bytes += r.bytes
 	}
 	s.read = max(s.read, b.Position)
@@ -275,17 +286,21 @@ func (s *Source) pendingBytes() (bytes int) {
 }
 
 // takeRange makes a range of the pieces that came through a time, up to a budget; the first is
-// taken whatever its size if alone.
-func (s *Source) takeRange(through state.Time, budget int, alone bool) (r *core.Range, bytes int) {
+// taken whatever its size if alone. Either all or none of them are delayed at logTime.
+func (s *Source) takeRange(through, logTime state.Time, budget int, alone bool) (r *core.Range, bytes int) {
 	pieces, n := s.pieces[s.offered:], 0
+	isDelayed := len(pieces) > 0 && pieces[0].isDelayed(logTime)
 	for ; n < len(pieces) && pieces[n].came <= through && (bytes+pieces[n].bytes <= budget || alone && bytes == 0); n++ {
+		if pieces[n].isDelayed(logTime) != isDelayed {
+			break
+		}
 		bytes += pieces[n].bytes
 	}
 	for i := range n {
 		r = s.offerPiece(r, &pieces[i])
 	}
 	if r != nil {
-		r.Events = joinEvents(pieces[:n])
+		r.Events, r.IsDelayed = joinEvents(pieces[:n]), isDelayed
 	}
 	return r, bytes
 }

@@ -213,7 +213,7 @@ func TestRangesHaveEachEventOnce(t *testing.T) {
 		}
 		fetched(ten.Intake, id, read, read+int64(len(records)), sec(0), records...)
 		read += int64(len(records))
-		if r, _ := s.takeRange(never, random.IntN(12)*recordOverhead, true); r != nil {
+		if r, _ := s.takeRange(never, 0, random.IntN(12)*recordOverhead, true); r != nil {
 			for _, e := range r.Events {
 				if next++; e.Offset != next-1 {
 					t.Fatalf("event at offset %d; want %d", e.Offset, next-1)

@@ -211,6 +211,7 @@ const (
 // finds the best split of up to four units. Locations may form groups. A stored condition that takes too many steps fails.
 const (
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
+	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
 	ErasedBuyers      = 7 // what an erased person does before they opt in again is stored without their name
 	FinalClaims       = 7 // the claims of an order that meet no competition are decided when they are granted
 	FittingWakes      = 7 // a backorder is woken only by units that it could take
@@ -222,5 +223,6 @@ const (
 	ShelfNumbers      = 7 // a new shelf keeps the number of its last stock.level in its own row
 	SteppedLetters    = 7 // an erasure searches the dead letters in steps
 	SteppedScans      = 7 // further work that grew with what is stored goes on in steps
+	TableChanges      = 7 // a database's changes take effect in their order and by whole transactions
 	WideSums          = 7 // sums of money and units do not wrap
 )

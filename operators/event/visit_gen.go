@@ -6816,6 +6816,76 @@ func (x *StockThere) Visit(v state.Visitor) {
 	}
 }
 
+func (x *OrderHeader) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(15).String(x.Order).String(x.Channel).String(x.Location).String(x.Staff).String(x.Currency).
+			Structs(e, len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).String(x.PaymentToken).Optional(e, x.Destination != nil, x.Destination).
+			Int(int64(x.PromisedBy)).Bool(x.Backorder).Optional(e, x.Pickup != nil, x.Pickup).String(x.Service).String(x.Reservation).String(x.LocationGroup).
+			Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(5).String(&x.Order).String(&x.Channel).String(&x.Location).String(&x.Staff).String(&x.Currency)
+		state.VisitStructs(v, "customer", &x.Customer)
+		d.Fields(1).String(&x.PaymentToken)
+		state.VisitOptional(v, "destination", &x.Destination)
+		d.Fields(2).Int((*int64)(&x.PromisedBy)).Bool(&x.Backorder)
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		d.Fields(4).String(&x.Service).String(&x.Reservation).String(&x.LocationGroup).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(71+len(x.Order)+len(x.Channel)+len(x.Location)+len(x.Staff)+len(x.Currency)+len(x.PaymentToken)+len(x.Service)+len(x.Reservation)+len(x.LocationGroup)).
+			AddStructs(len(x.Customer), func(i int) state.Visitable { return &x.Customer[i] }).AddStruct(x.Destination != nil, x.Destination).
+			AddStruct(x.Pickup != nil, x.Pickup)
+	} else {
+		v.String("order", &x.Order)
+		v.String("channel", &x.Channel)
+		v.String("location", &x.Location)
+		v.String("staff", &x.Staff)
+		v.String("currency", &x.Currency)
+		state.VisitStructs(v, "customer", &x.Customer)
+		v.String("payment_token", &x.PaymentToken)
+		state.VisitOptional(v, "destination", &x.Destination)
+		v.Time("promised_by", &x.PromisedBy)
+		v.Bool("backorder", &x.Backorder)
+		state.VisitOptional(v, "pickup", &x.Pickup)
+		v.String("service", &x.Service)
+		v.String("reservation", &x.Reservation)
+		v.String("location_group", &x.LocationGroup)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *OrderLine) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(7).String(x.Order).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(int64(x.UnitPrice)).Int(x.Decimals).Bool(x.Deleted))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(7).String(&x.Order).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Decimals).Bool(&x.Deleted)
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(47 + len(x.Order) + len(x.SKU))
+	} else {
+		v.String("order", &x.Order)
+		v.Int("line", &x.Line)
+		v.String("sku", &x.SKU)
+		v.Int("quantity", &x.Quantity)
+		v.Decimal("unit_price", &x.UnitPrice)
+		v.Int("decimals", &x.Decimals)
+		v.Bool("deleted", &x.Deleted)
+	}
+}
+
+func (x *TransactionEnded) Visit(v state.Visitor) {
+	if e, ok := v.(*statecodec.Encoder); ok {
+		e.End(e.Fields(4).String(x.Database).String(x.Transaction).Int(x.Rows).Int(int64(x.CommittedAt)))
+	} else if d, ok := v.(*statecodec.Decoder); ok {
+		d.Fields(4).String(&x.Database).String(&x.Transaction).Int(&x.Rows).Int((*int64)(&x.CommittedAt))
+	} else if b, ok := v.(*state.SizeBound); ok {
+		b.Add(28 + len(x.Database) + len(x.Transaction))
+	} else {
+		v.String("database", &x.Database)
+		v.String("transaction", &x.Transaction)
+		v.Int("rows", &x.Rows)
+		v.Time("committed_at", &x.CommittedAt)
+	}
+}
+
 func (x *TraitsChanged) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(2).Structs(e, len(x.Identifiers), func(i int) state.Visitable { return &x.Identifiers[i] }).
@@ -6930,6 +7000,8 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(Neighbours) },
 	func() state.Visitable { return new(OrderCancelled) },
 	func() state.Visitable { return new(OrderCollected) },
+	func() state.Visitable { return new(OrderHeader) },
+	func() state.Visitable { return new(OrderLine) },
 	func() state.Visitable { return new(OrderPlaced) },
 	func() state.Visitable { return new(OrderProgress) },
 	func() state.Visitable { return new(OrderRejected) },
@@ -6965,4 +7037,5 @@ var Inputs = []func() state.Visitable{
 	func() state.Visitable { return new(TagDescribed) },
 	func() state.Visitable { return new(TagRead) },
 	func() state.Visitable { return new(TraitsChanged) },
+	func() state.Visitable { return new(TransactionEnded) },
 }

@@ -22,6 +22,7 @@ type PendingCount struct {
 	IsImported bool       `v:"imported"` // it raises no alert
 	Book       int64      `v:"book"`
 	Through    state.Time `v:"through"` // event time
+	Settles    state.Time `v:"settles"` // log time until which a table's row waits; see tablecount.go
 }
 
 // Limit (stock): Later movements that one step adds to a count.

@@ -130,7 +130,10 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 		o.PlaceObserved.Emit(c, e.Location, &event.PlaceObserved{Kind: event.ObservedCount})
 	}
 	sh := tx.resolveShelf(e.Location, e.Pool)
-	at := c.EventTime()
+	at, change := c.EventTime(), operators.ChangeOf(c)
+	if change != nil {
+		at = dateTableCount(c)
+	}
 	last := &sh.row
 	if last.Counted != 0 && (at < last.Counted || at == last.Counted && e.Document < last.CountDocument) {
 		return tx.commit()
@@ -138,7 +141,12 @@ func (o *Operator) countStock(c operators.Context, e *event.StockCounted) error 
 	if err := tx.checkCountTime(sh, at); err != nil {
 		return err
 	}
-	tx.counter.beginCount(sh, PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document})
+	k := PendingCount{Quantity: e.Quantity, Time: at, Document: e.Document}
+	if change != nil {
+		tx.counter.beginTableCount(sh, k, change.SettlesAt(c.LogTime()))
+	} else {
+		tx.counter.beginCount(sh, k)
+	}
 	return tx.commit()
 }
 

@@ -321,12 +321,13 @@ func (x *PlaceHours) Visit(v state.Visitor) {
 
 func (x *PendingCount) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(8).String(x.Location).String(x.Pool).Int(x.Quantity).Int(int64(x.Time)).String(x.Document).Bool(x.IsImported).Int(x.Book).Int(int64(x.Through)))
+		e.End(e.Fields(9).String(x.Location).String(x.Pool).Int(x.Quantity).Int(int64(x.Time)).String(x.Document).Bool(x.IsImported).Int(x.Book).Int(int64(x.Through)).
+			Int(int64(x.Settles)))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(8).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time)).String(&x.Document).Bool(&x.IsImported).Int(&x.Book).
-			Int((*int64)(&x.Through))
+		d.Fields(9).String(&x.Location).String(&x.Pool).Int(&x.Quantity).Int((*int64)(&x.Time)).String(&x.Document).Bool(&x.IsImported).Int(&x.Book).
+			Int((*int64)(&x.Through)).Int((*int64)(&x.Settles))
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(52 + len(x.Location) + len(x.Pool) + len(x.Document))
+		b.Add(61 + len(x.Location) + len(x.Pool) + len(x.Document))
 	} else {
 		v.String("location", &x.Location)
 		v.String("pool", &x.Pool)
@@ -336,6 +337,7 @@ func (x *PendingCount) Visit(v state.Visitor) {
 		v.Bool("imported", &x.IsImported)
 		v.Int("book", &x.Book)
 		v.Time("through", &x.Through)
+		v.Time("settles", &x.Settles)
 	}
 }
 

@@ -149,6 +149,8 @@ type Envelope struct {
 	Source string
 	ID     string
 	Time   state.Time
+
+	IsDelayed bool // see [operators.IsDelayed]
 }
 
 // Effects are the results of an event or a step of the clock.
@@ -188,7 +190,7 @@ func (r *Rig) Tell(eventType string, e state.Visitable, env Envelope) (*Effects,
 		ev.Offset = r.next[input.Topic]
 		r.next[input.Topic]++
 		item = core.Item{Range: &core.Range{Partition: partitionOf(input.Topic), From: ev.Offset, To: ev.Offset + 1,
-			Events: []operators.Event{ev}}}
+			Events: []operators.Event{ev}, IsDelayed: env.IsDelayed}}
 		at = r.groupOfPartition(item.Range.Partition)
 	}
 	before := r.countDuplicates()
@@ -346,7 +348,7 @@ func (r *Rig) Stored(fn func(row state.StoredRow)) error {
 	for n, g := range r.groups {
 		view := g.store.View()
 		for s := range state.Shard(shards + len(r.groups)) {
-			if s < shards && int(s)%len(r.groups) != n {
+			if s < shards && r.dealShard(s, len(r.groups)) != n {
 				continue
 			}
 			if err := view.Stored(s, func(row state.StoredRow) bool { fn(row); return true }); err != nil {

@@ -317,7 +317,7 @@ func (d *decision) finishExtras() {
 	if used := d.usedPlaces(); d.market.SeeksStore() && len(used) > 0 {
 		x.Store = d.market.Places[used[0]].Location
 	}
-	x.Held, x.Preferred, x.Now = false, "", 0
+	x.Held, x.Preferred, x.Now, x.IsDelayed = false, "", 0, false
 	if *x == noExtras {
 		d.head.Extras = nil
 	}

@@ -196,6 +196,12 @@ func (w *orderRows) readPlan() []byte {
 
 // clearAttempt deletes the running attempt's demands, resources, plan and search.
 func (w *orderRows) clearAttempt() {
+	w.forgetAnswers()
+	w.demands.clear()
+}
+
+// forgetAnswers clears what the running attempt has learnt and planned.
+func (w *orderRows) forgetAnswers() {
 	w.plan = nil
 	if w.large {
 		w.plans.Delete(w.c, rowPlan)
@@ -205,7 +211,6 @@ func (w *orderRows) clearAttempt() {
 		w.searches.Delete(w.c, "")
 	}
 	w.resources.clear()
-	w.demands.clear()
 }
 
 // replaceExpiry changes when reservations expire, in copies of them. In a small order's row, 0 stands

@@ -64,6 +64,9 @@ func (pc *placer) recordOrder(e *event.OrderPlaced) error {
 	pc.addLines(t.Lines, resolved)
 
 	if t.Reservation == "" {
+		if operators.IsDelayed(c) && !pc.head.isReservation() {
+			pc.head.editExtras().IsDelayed = true
+		}
 		pc.saga.beginAttempt()
 	} else if err := pc.handover.requestHandover(t.Reservation); err != nil {
 		return err

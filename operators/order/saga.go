@@ -104,6 +104,10 @@ func (sg *saga) comparesShadow() bool {
 
 // claimPlan is startRound once the plan is chosen.
 func (sg *saga) claimPlan(a *attempt, result *sourcing.Choice) {
+	if result.Best.Filled < a.market.Wanted && sg.head.extras().IsDelayed && sg.head.Round == 0 {
+		sg.postponeAttempt()
+		return
+	}
 	comparesShadow := sg.comparesShadow()
 	sg.head.Round++
 	sg.head.Refused, sg.head.Pending = 0, 0
@@ -240,7 +244,7 @@ func (sg *saga) loadClaimed() *attempt {
 	return sg.planner.loadAttempt(slotInForce, countFree)
 }
 
-// continueAttempt ends the pause of a search, or a round after the first. Such a round often ends because another order has
+// continueAttempt ends the wait of a delayed order, the pause of a search, or a round after the first. Such a round often ends because another order has
 // decided. It runs from a timer that is due at once, since a long queue of orders that wake each
 // other by message would exceed the core's limit on the depth of messages.
 func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
@@ -248,6 +252,8 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 	switch {
 	case !known || order.head.Pending > 0:
 		return nil
+	case order.head.isPostponed():
+		order.saga.beginAttempt()
 	case order.head.State == Asking && order.rows.search != nil:
 		order.saga.resumeSearch()
 	case order.head.State == Holding && order.head.Round >= 2:
@@ -263,7 +269,7 @@ func (o *Allocation) continueAttempt(c operators.Context, _ string) error {
 func (o *Allocation) forceDecision(c operators.Context, _ string) error {
 	order, known := o.openOrder(c)
 	switch {
-	case !known || order.head.State == Decided:
+	case !known || order.head.State == Decided || order.head.isPostponed():
 		return nil
 	case order.head.State == Taking:
 		order.handover.endHandover(&event.HandedOver{Because: "has not answered in time"})

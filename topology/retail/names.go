@@ -10,6 +10,7 @@ import (
 	"anabranch.dev/topology/retail/outline"
 	"anabranch.dev/topology/retail/proposals"
 	"anabranch.dev/topology/retail/stores"
+	"anabranch.dev/topology/retail/tables"
 	"anabranch.dev/topology/retail/tracing"
 )
 
@@ -79,6 +80,9 @@ const (
 
 	StageLedger  = credits.StageLedger
 	StageAccount = credits.StageAccount
+
+	StageTransactions = tables.StageTransactions
+	StageOrderRows    = tables.StageOrderRows
 )
 
 // Topic aliases.

@@ -19,6 +19,7 @@ import (
 	"anabranch.dev/topology/retail/outline"
 	"anabranch.dev/topology/retail/proposals"
 	"anabranch.dev/topology/retail/stores"
+	"anabranch.dev/topology/retail/tables"
 	"anabranch.dev/topology/retail/tracing"
 )
 
@@ -37,5 +38,6 @@ func Plan() (*topology.Plan, error) {
 	topology.Include(b, &tracing.Feature{})    // EPCIS
 	topology.Include(b, &contacts.Feature{})   // routing of service contacts
 	topology.Include(b, &credits.Feature{})    // credit for sales
+	topology.Include(b, &tables.Feature{})     // a database's transactions, and orders in two tables
 	return b.Build()
 }

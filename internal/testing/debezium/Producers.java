@@ -4,6 +4,7 @@ import io.debezium.engine.DebeziumEngine;
 import io.debezium.engine.format.Json;
 import java.io.*;
 import java.util.*;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.*;
 import org.apache.avro.io.*;
@@ -11,6 +12,8 @@ import org.apache.avro.io.*;
 /** Reads one request from each line of standard input, and prints each record as a line. Both are JSON. */
 public class Producers {
     static final ObjectMapper JSON = new ObjectMapper();
+    /** The records that may still be printed. */
+    static final AtomicInteger untilHalt = new AtomicInteger(Integer.MAX_VALUE);
 
     public static void main(String[] args) {
         try (var in = new BufferedReader(new InputStreamReader(System.in))) {
@@ -18,6 +21,8 @@ public class Producers {
                 JsonNode request = JSON.readTree(line);
                 if (request.has("connector")) {
                     startConnector(JSON.convertValue(request.get("connector"), Properties.class));
+                } else if (request.has("halt_after")) {
+                    untilHalt.set(request.get("halt_after").asInt());
                 } else {
                     byte[] encoded = request.has("avro") ? encodeAvro(request) : encodeProtobuf(request);
                     System.out.println(JSON.createObjectNode().put("encoded", encoded));
@@ -35,6 +40,9 @@ public class Producers {
             var headers = record.put("key", change.key()).put("value", change.value()).putObject("headers");
             change.<String>headers().forEach(h -> headers.put(h.getKey(), h.getValue()));
             System.out.println(record);
+            if (untilHalt.decrementAndGet() == 0) {
+                Runtime.getRuntime().halt(1);
+            }
         }).using((success, message, error) -> {
             new Exception(message, error).printStackTrace();
             Runtime.getRuntime().halt(1);

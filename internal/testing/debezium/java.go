@@ -1,12 +1,13 @@
 // Package debezium runs other people's producers for tests: Debezium's embedded engine on a
-// real PostgreSQL, and the Java libraries of Apache Avro and Google's Protobuf. They share one
+// real PostgreSQL or MySQL, and the Java libraries of Apache Avro and Google's Protobuf. They share one
 // JVM, which hands their records to the test. Every process ends with its test.
 //
-// A test that lacks Java, Maven or PostgreSQL is skipped, and fails if CI=true.
-// Start at [StartJava] and [StartPostgres].
+// A test that lacks Java, Maven or its database is skipped, and fails if CI=true.
+// Start at [StartJava], [StartPostgres] and [StartMySQL].
 package debezium
 
 import (
+	"bufio"
 	"bytes"
 	_ "embed"
 	"encoding/json"
@@ -46,8 +47,17 @@ type Record struct {
 // Java is a running JVM. It is not safe for concurrent use.
 type Java struct {
 	requests *json.Encoder
-	answers  *json.Decoder
+	answers  *bufio.Reader
 	output   *os.File // that answers reads
+	begun    []byte   // of an answer that did not come whole in time
+}
+
+// Database is a running server.
+type Database interface {
+	// RunSQL runs a script. Each statement is a transaction, unless the script begins one.
+	RunSQL(t testing.TB, script string)
+	// listSettings returns those of a connector that reads it.
+	listSettings(connector string) map[string]string
 }
 
 func must(t testing.TB, err error) {
@@ -71,7 +81,21 @@ func startProcess(t testing.TB, cmd *exec.Cmd, stop os.Signal) *subprocess.Proce
 	return p
 }
 
-// StartJava starts the JVM. The first call on a machine downloads about 41 MB through Maven.
+// awaitServer returns when a probe succeeds.
+func awaitServer(t testing.TB, name string, server *subprocess.Process, newProbe func() *exec.Cmd) {
+	t.Helper()
+	for deadline := time.After(timeout); newProbe().Run() != nil; {
+		select {
+		case <-time.After(50 * time.Millisecond):
+		case <-server.Done:
+			t.Fatalf("%s has ended", name)
+		case <-deadline:
+			t.Fatalf("%s does not answer", name)
+		}
+	}
+}
+
+// StartJava starts the JVM. The first call on a machine downloads about 48 MB through Maven.
 func StartJava(t testing.TB) *Java {
 	t.Helper()
 	var java, lib string
@@ -80,7 +104,7 @@ func StartJava(t testing.TB) *Java {
 		return err
 	})
 	tier.RequireTool(t, "Debezium", func() (err error) {
-		lib, err = apachekafka.Library{Name: "Debezium", Folder: "debezium-3.3.1", Variable: "ANABRANCH_DEBEZIUM_LIB", POM: pom, Sums: jarSums}.FetchJars(t.Context())
+		lib, err = apachekafka.Library{Name: "Debezium", Folder: "debezium-3.3.1-postgres-mysql", Variable: "ANABRANCH_DEBEZIUM_LIB", POM: pom, Sums: jarSums}.FetchJars(t.Context())
 		return err
 	})
 	file := filepath.Join(t.TempDir(), "Producers.java")
@@ -94,19 +118,20 @@ func StartJava(t testing.TB) *Java {
 	cmd.Stdout = written
 	startProcess(t, cmd, os.Kill)
 	must(t, written.Close()) // the process has its own handle
-	return &Java{json.NewEncoder(input), json.NewDecoder(output), output}
+	return &Java{requests: json.NewEncoder(input), answers: bufio.NewReader(output), output: output}
 }
 
-// StartConnector starts Debezium's PostgreSQL connector. name is also the prefix of its topics.
-func (j *Java) StartConnector(t testing.TB, db *Postgres, name string, settings map[string]string) {
+// HaltAfter has the JVM end, as if it were killed, when its connectors have sent so many records. The last is not committed.
+func (j *Java) HaltAfter(t testing.TB, records int) {
 	t.Helper()
-	all := map[string]string{
-		"name": name, "topic.prefix": name, "slot.name": name,
-		"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
-		"database.hostname": host, "database.port": db.port, "database.dbname": "postgres",
-		"database.user": "postgres", "database.password": db.password, "database.sslmode": "disable",
-		"offset.storage": "org.apache.kafka.connect.storage.MemoryOffsetBackingStore", "poll.interval.ms": "50",
-	}
+	must(t, j.requests.Encode(map[string]any{"halt_after": records}))
+}
+
+// StartConnector starts Debezium's connector for a database. name is also the prefix of its topics.
+func (j *Java) StartConnector(t testing.TB, db Database, name string, settings map[string]string) {
+	t.Helper()
+	all := map[string]string{"name": name, "topic.prefix": name, "offset.storage": "org.apache.kafka.connect.storage.MemoryOffsetBackingStore", "poll.interval.ms": "50"}
+	maps.Copy(all, db.listSettings(name))
 	maps.Copy(all, settings)
 	must(t, j.requests.Encode(map[string]any{"connector": all}))
 }
@@ -143,10 +168,29 @@ func (j *Java) encodeValue(t testing.TB, request any) []byte {
 	return answer.Encoded
 }
 
+// ReadRecord returns the connectors' next record. The error is [os.ErrDeadlineExceeded] if none comes in time, and [io.EOF] if the JVM has ended.
+func (j *Java) ReadRecord(wait time.Duration) (r Record, err error) {
+	err = j.readLine(wait, &r)
+	return r, err
+}
+
 func (j *Java) readAnswer(t testing.TB, into any) {
 	t.Helper()
-	must(t, j.output.SetReadDeadline(time.Now().Add(timeout)))
-	if err := j.answers.Decode(into); err != nil {
+	if err := j.readLine(timeout, into); err != nil {
 		t.Fatalf("read a record from Java: %v", err)
 	}
+}
+
+func (j *Java) readLine(wait time.Duration, into any) error {
+	if err := j.output.SetReadDeadline(time.Now().Add(wait)); err != nil {
+		return err
+	}
+	rest, err := j.answers.ReadBytes('\n')
+	j.begun = append(j.begun, rest...)
+	if err != nil {
+		return err
+	}
+	line := j.begun
+	j.begun = nil
+	return json.Unmarshal(line, into)
 }

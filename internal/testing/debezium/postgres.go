@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"anabranch.dev/internal/testing/heldport"
 	"anabranch.dev/internal/testing/tier"
@@ -40,15 +39,7 @@ func StartPostgres(t testing.TB) *Postgres {
 	must(t, os.WriteFile(filepath.Join(db.dir, "password"), []byte(db.password), 0o644))
 	runCommand(t, db.newCommand("initdb", "--no-sync", "--no-locale", "--encoding=UTF8", "--username=postgres", "--auth=password", "--pwfile=password"))
 	server := startProcess(t, db.newCommand("postgres", "-h", host, "-k", "", "--wal_level=logical", "--fsync=off", "--shared_buffers=16MB"), syscall.SIGQUIT)
-	for deadline := time.After(timeout); db.newCommand("pg_isready").Run() != nil; {
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-server.Done:
-			t.Fatal("PostgreSQL has ended")
-		case <-deadline:
-			t.Fatal("PostgreSQL does not answer")
-		}
-	}
+	awaitServer(t, "PostgreSQL", server, func() *exec.Cmd { return db.newCommand("pg_isready") })
 	db.RunSQL(t, "CREATE PUBLICATION dbz_publication FOR ALL TABLES") // or connectors would race to create it
 	return db
 }
@@ -82,7 +73,15 @@ func (db *Postgres) newCommand(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// RunSQL runs a script as psql does: each statement is a transaction, unless the script begins one.
+func (db *Postgres) listSettings(name string) map[string]string {
+	return map[string]string{
+		"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput", "slot.name": name,
+		"database.hostname": host, "database.port": db.port, "database.dbname": "postgres",
+		"database.user": "postgres", "database.password": db.password, "database.sslmode": "disable",
+	}
+}
+
+// RunSQL implements [Database].
 func (db *Postgres) RunSQL(t testing.TB, script string) {
 	t.Helper()
 	cmd := db.newCommand("psql", "--no-psqlrc", "--set=ON_ERROR_STOP=1")

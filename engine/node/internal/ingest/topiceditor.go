@@ -67,6 +67,9 @@ func (te *TopicEditor) PutTopic(ctx context.Context, asked connectors.Topic) (co
 		return asked, err
 	}
 	err := te.editList(ctx, t.Name, func(old *core.Topic) (*core.Topic, error) {
+		if err := te.checkMapping(t, old); err != nil {
+			return nil, refuseTopic("%w", err)
+		}
 		switch {
 		case old == nil, old.Start == "" && te.cfg.Topics[old.Input] != t.Name: // or it has left the configuration
 			if err := te.awaitClosed(ctx, core.JoinAlias(t.Input, t.Name)); err != nil { // an open partition would ignore the start
@@ -111,6 +114,15 @@ func (te *TopicEditor) checkTopic(t core.Topic) error {
 		return refuseTopic("%w", err)
 	}
 	return nil
+}
+
+// checkMapping refuses what only a mapping may do that is stored already.
+func (te *TopicEditor) checkMapping(t core.Topic, old *core.Topic) error {
+	decoder, err := newDecoder(te.cfg, t)
+	if checker, ok := decoder.(connectors.NewChecker); ok && err == nil && (old == nil || old.Mapping != t.Mapping) {
+		return checker.CheckNew()
+	}
+	return err
 }
 
 // fixStart completes a new topic with a start that means the same whenever it is looked up.

@@ -1,0 +1,227 @@
+package mapping
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"anabranch.dev/connectors/wire"
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// This file tells the core what it needs to know of a database's changes: see [operators.Change].
+
+const (
+	// Limit (stock): How long a table's row waits before it takes reserved units, if its mapping names neither `transactions` nor `grace`.
+	// Beyond: The orders that lose units are decided again.
+	defaultGrace = 10 * state.Second
+	// Limit (stock): The `grace` of a mapping.
+	// Beyond (refusal): The mapping is refused.
+	maxGrace = state.Hour
+)
+
+// capture is what a mapping says about its database.
+type capture struct {
+	transactions string   // the topic with the ends of this table's transactions
+	tables       []string // set if this is that topic: the tables that name it
+	grace        state.Time
+}
+
+var captureKeys = []string{"transactions", "tables", "grace"}
+
+// compileCapture reads the keys about a database, and takes them out of the mapping.
+func (c *compiler) compileCapture(spec object) (db capture) {
+	db.grace = defaultGrace
+	for _, key := range captureKeys {
+		at, value := "mapping."+key, spec[key]
+		delete(spec, key)
+		switch {
+		case value == nil:
+		case c.format != formatDebezium:
+			c.addFault(at, "it needs format: debezium")
+		case key == "grace":
+			db.grace = c.readGrace(at, value)
+		case c.types[event.TypeTransactionEnded] == nil:
+			c.addFault(at, "this topology takes no transactions")
+		case key == "transactions":
+			db.transactions = c.readWord(at, value)
+		default:
+			db.tables = c.readTables(at, value)
+		}
+	}
+	if db.transactions != "" && db.grace != defaultGrace {
+		c.addFault("mapping.grace", "a table with transactions needs none")
+	}
+	if db.tables != nil && (len(spec) > 0 || db.transactions != "" || db.grace != defaultGrace) {
+		c.addFault("mapping.tables", `the topic of transactions takes only "format" and "tables"`)
+	}
+	return db
+}
+
+func (c *compiler) readGrace(at string, spec any) state.Time {
+	text, _ := spec.(string)
+	span, err := time.ParseDuration(text)
+	if err != nil || span < 0 || span.Microseconds() > int64(maxGrace) {
+		c.addFault(at, "write a time such as 30s or 5m, at most 1h")
+	}
+	return state.Time(span.Microseconds())
+}
+
+func (c *compiler) readTables(at string, spec any) (tables []string) {
+	list, _ := spec.([]any)
+	if len(list) == 0 {
+		c.addFault(at, "write a list of the tables as Debezium names them, such as [public.orders, public.stock]")
+	}
+	for _, table := range list {
+		tables = append(tables, c.readWord(at, table))
+	}
+	slices.Sort(tables)
+	return slices.Compact(tables)
+}
+
+const outboxHint = "or have the shop write whole orders to an outbox table; see docs/guides/debezium.md"
+
+// checkOrderRows refuses the rows of orders unless they can be known to be complete.
+func (c *compiler) checkOrderRows(rules []*rule, db *capture) {
+	for _, r := range rules {
+		if r.target.isOrderRow() && db.transactions == "" {
+			c.addFault(r.at+".type", `without "transactions", an order's lines can't be known to be complete: name Debezium's topic of transactions, %s`, outboxHint)
+		}
+	}
+}
+
+func (t *target) isOrderRow() bool {
+	return t != nil && (t.name == "order.header" || t.name == "order.line")
+}
+
+// isRowPerLine reports whether the lines of a rule are one line, whose number is in the row.
+func isRowPerLine(lines any) bool {
+	if list, ok := lines.([]any); ok && len(list) == 1 {
+		lines = list[0]
+	}
+	line, _ := lines.(object)
+	if line["each"] == "$" {
+		line, _ = line["fields"].(object)
+		return line["line"] != nil && line["line"] != "$position" && !isConstant(line["line"])
+	}
+	return line["line"] != nil && !isConstant(line["line"])
+}
+
+// readEnd makes an event of the end of a transaction that has changed a table which is read.
+func (tx *txn) readEnd() {
+	end, rows := tx.change.End, int64(0)
+	if tx.change.Op != "" && tx.change.Op != opTombstone {
+		tx.setFault(wire.CodeMappingFailed, `the record is a row, but a mapping with "tables" is for the topic of transactions`)
+		return
+	}
+	for i := 0; end != nil && i < len(tx.decoder.tables); i++ {
+		rows += end.Rows[tx.decoder.tables[i]]
+	}
+	if rows == 0 {
+		tx.setFault(operators.CodeIgnored, "not the end of a transaction that has changed one of the tables")
+		return
+	}
+	tx.out = append(tx.out, '{')
+	tx.writeMember(`"type":`, makeText(event.TypeTransactionEnded))
+	tx.writeMember(`"id":`, makeText(end.Transaction))
+	tx.writeMember(`"source":`, tx.decoder.source)
+	tx.writeMember(`"time":`, tx.makeTime(cmp.Or(tx.raw.Time, end.Time)))
+	envelopeEnd := len(tx.out)
+	tx.writeMember(`"database":`, tx.decoder.topic)
+	tx.writeMember(`"transaction":`, makeText(end.Transaction))
+	tx.writeMember(`"committed_at":`, tx.makeTime(end.Time))
+	tx.out = append(strconv.AppendInt(append(tx.out, `"rows":`...), rows, 10), ',')
+	tx.decodeEvent(&rule{}, envelopeEnd)
+}
+
+// canReadTombstone reports whether the key alone says what the deletion before it has said: it has all that the rules test.
+func (tx *txn) canReadTombstone() bool {
+	return !slices.ContainsFunc(tx.decoder.rules, func(r *rule) bool { return tx.lacksColumn(r.tested) })
+}
+
+func (tx *txn) lacksColumn(paths []*path) bool {
+	return slices.ContainsFunc(paths, func(p *path) bool { return p.rootName != "$headers" && p.findValue(tx).Kind == wire.Absent })
+}
+
+// describeChange returns what all events of the record have in common.
+func (tx *txn) describeChange() operators.Change {
+	return operators.Change{Written: cmp.Or(max(0, tx.raw.Time), tx.change.Time), IsSnapshot: tx.change.Op == "r", Grace: tx.decoder.grace}
+}
+
+// markState says that an event states what its row now is. keys are the fields that name the row.
+func (tx *txn) markState(e *operators.Event, keys []string) {
+	if e.Reject != nil {
+		return
+	}
+	name := itemName{keys: keys, parts: []string{e.Type}}
+	e.Payload.Value.Visit(&name)
+	change := tx.describeChange()
+	change.Item = operators.RowNumber(event.HashContent(nil, name.parts...))
+	change.Row, change.Position = tx.change.HashKey(), tx.change.Order
+	change.IsDeletion, change.IsTombstone = tx.isDeletion(), tx.repeatsDeletion
+	e.Change = &change
+}
+
+// markTransaction has the record's events wait for their transaction. Those that are refused or ignored count for it too.
+func (tx *txn) markTransaction() {
+	from := &tx.change
+	isFirstSnapshot := from.Op == "r" && from.Snapshot != "incremental"
+	all := operators.Transaction{Database: tx.decoder.transactions, ID: from.Transaction, Number: from.Number, Record: string(tx.makeRecordID().Bytes()),
+		IsFirstSnapshot: isFirstSnapshot, EndsSnapshot: isFirstSnapshot && from.Snapshot == "last"}
+	share := int64(operators.WholeRow / len(tx.events))
+	for i := range tx.events {
+		e := &tx.events[i]
+		if all.ID == "" && !isFirstSnapshot && e.Reject != nil {
+			continue
+		}
+		if e.Change == nil {
+			e.Change = new(tx.describeChange())
+		}
+		e.Change.Transaction = new(all)
+		if e.Change.Transaction.Share = share; i == 0 {
+			e.Change.Transaction.Share += int64(operators.WholeRow % len(tx.events))
+		}
+	}
+}
+
+// itemName is the visitor that collects the values of an event's outermost fields with some names.
+type itemName struct {
+	keys, parts []string
+	depth       int
+}
+
+func (n *itemName) addPart(name, value string) {
+	if n.depth == 0 && slices.Contains(n.keys, name) {
+		n.parts = append(n.parts, value)
+	}
+}
+
+func (n *itemName) Level() uint8                            { return math.MaxUint8 }
+func (n *itemName) String(name string, v *string)           { n.addPart(name, *v) }
+func (n *itemName) Bytes(name string, v *[]byte)            { n.addPart(name, string(*v)) }
+func (n *itemName) Bool(name string, v *bool)               { n.addPart(name, strconv.FormatBool(*v)) }
+func (n *itemName) Int(name string, v *int64)               { n.addPart(name, strconv.FormatInt(*v, 10)) }
+func (n *itemName) Uint(name string, v *uint64)             { n.addPart(name, strconv.FormatUint(*v, 10)) }
+func (n *itemName) Time(name string, v *state.Time)         { n.Int(name, (*int64)(v)) }
+func (n *itemName) Decimal(name string, v *state.Decimal)   { n.Int(name, (*int64)(v)) }
+func (n *itemName) Nested(string, state.Visitable, *[]byte) {}
+func (n *itemName) BeginStruct(string)                      { n.depth++ }
+func (n *itemName) EndStruct()                              { n.depth-- }
+func (n *itemName) EndOptional()                            { n.depth-- }
+func (n *itemName) EndList()                                { n.depth-- }
+
+func (n *itemName) BeginOptional(_ string, isSet bool) bool {
+	if isSet {
+		n.depth++
+	}
+	return isSet
+}
+
+func (n *itemName) BeginList(_ string, length int) int {
+	n.depth++
+	return length
+}

@@ -1,0 +1,130 @@
+package core
+
+import (
+	"strconv"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
+)
+
+// changeOrder is the part that makes the last change of a database's row win, whatever time it bears. Handlers
+// keep the version with the latest event time. So it drops a change that another has overtaken, and gives any other a
+// time after that of the one before. Its rows are in the cell of the primary key.
+type changeOrder struct {
+	*txn
+	timers *timers
+}
+
+// It is kept as long as ids are, because only a change that was sent again or redriven can come so late.
+var tabLastChange = newTable[lastChange](cellStageName, "last_change", operators.Lifetime(seenLifetime)) // row key: the item
+
+// lastChange is the change that stands for an item.
+type lastChange struct {
+	Row        uint64     `v:"row"`
+	Offset     int64      `v:"offset"`
+	Position   string     `v:"position"`
+	Written    state.Time `v:"written"`
+	Time       state.Time `v:"time"`
+	IsDeletion bool       `v:"deletion"`
+	IsSnapshot bool       `v:"snapshot"`
+}
+
+// maxDisorder is how far apart two records may have been written for their positions to count. Positions begin
+// anew when a database is restored or replaced.
+const maxDisorder = state.Minute
+
+// overtakes reports whether a change has no effect after this one.
+func (last *lastChange) overtakes(ch *operators.Change, offset int64) bool {
+	hasKeys := ch.Row != 0 && last.Row != 0
+	switch {
+	case ch.IsDeletion && last.IsDeletion && ch.IsTombstone:
+		return true
+	case hasKeys && ch.Row == last.Row: // a topic that was created again has lower offsets, but later records
+		return offset < last.Offset && ch.Written <= last.Written
+	case hasKeys && ch.IsDeletion: // its row was replaced under another key
+		return true
+	case ch.Position == "" || last.Position == "" || max(ch.Written-last.Written, last.Written-ch.Written) > maxDisorder:
+		return ch.Written < last.Written
+	case last.IsSnapshot && ch.Written >= last.Written: // a transaction that was open during the snapshot has lower positions
+		return false
+	}
+	return ch.Position < last.Position
+}
+
+// orderChange sets the time of a change, and returns what to remember of it. That is nil if it has been overtaken.
+func (co *changeOrder) orderChange(id state.CellID, m *Message) *lastChange {
+	ch := m.Change
+	next := &lastChange{Row: ch.Row, Offset: m.Cause.Offset, Position: ch.Position, Written: ch.Written,
+		IsDeletion: ch.IsDeletion, IsSnapshot: ch.IsSnapshot}
+	if last, ok := co.store.Cell(id).Get(tabLastChange, ch.Item).(*lastChange); ok {
+		if last.overtakes(ch, m.Cause.Offset) {
+			return nil
+		}
+		m.Time = max(m.Time, last.Time+1)
+		if ch.IsDeletion && ch.Row == last.Row && ch.Row != 0 { // the row that replaces it may have been inserted first
+			next.Position, next.IsSnapshot = last.Position, last.IsSnapshot
+		}
+	}
+	next.Time = m.Time
+	return next
+}
+
+func (co *changeOrder) rememberChange(id state.CellID, item string, last *lastChange) {
+	cell := co.store.Cell(id)
+	cell.Set(tabLastChange, item, last, co.logTime+seenLifetime)
+	co.timers.scheduleExpiry(id, cell, seenLifetime)
+}
+
+// The rest of this file is the half of [dispatcher] that hands changes to the stage that holds them until
+// their transaction is whole, and takes them back.
+
+var portHeld = state.IDOf(operators.StageTransactions + ">" + operators.TypeHeld)
+
+// heldSource keeps the ids of held changes apart from those of events.
+const heldSource = "\x00held"
+
+// holdChange sends an event to wait for its transaction. One that was sent again must not count for that twice,
+// and is recognised here, because the holding stage has only one key for each database.
+func (d *dispatcher) holdChange(input *topology.Input, id state.CellID, m *Message) {
+	change := operators.Cause{Topic: m.Cause.Topic, Source: heldSource, ID: m.Change.Transaction.Record + "/" + strconv.FormatInt(m.Cause.Index, 10)}
+	slot, seen := d.dedup.findEvent(id, &change)
+	if seen != nil {
+		d.reportDuplicate(m, "")
+		return
+	}
+	d.dedup.rememberEvent(&slot)
+	d.sendHeld(id.Shard, m, &operators.Held{Change: *m.Change, Input: input.Topic, NeedsStock: input.AfterBacklog, Port: m.Port, Key: m.Key,
+		Cause: m.Cause, TopicID: m.TopicID, Payload: m.Payload})
+}
+
+// sendHeld needs the port, which the decoder has found in the plan before it gave an event a transaction.
+func (d *dispatcher) sendHeld(from state.Shard, m *Message, h *operators.Held) {
+	d.router.sendEvent(from, m, d.router.routeOf(d.cfg.Plan.Out(portHeld)), h.Change.Transaction.Database, 0, h)
+	d.runQueue(m)
+}
+
+// releasedEvent is an event that a call in a shard has released.
+type releasedEvent struct {
+	from state.Shard
+	*operators.Held
+}
+
+// deliverReleased applies each released event as a primary message, with all that follows from it.
+func (d *dispatcher) deliverReleased() {
+	released := d.router.released
+	d.router.released = nil
+	for _, r := range released {
+		change := r.Change
+		change.Transaction = nil
+		m := &Message{Kind: KindPrimary, Port: r.Port, Key: r.Key, Time: r.Cause.Time, Cause: r.Cause, TopicID: r.TopicID, Payload: r.Payload, Change: &change}
+		input := d.decodePrimary(m)
+		if input == nil {
+			d.receivePrimary(r.from, m) // which makes the dead letter
+		} else if to := d.cfg.shardOf(m.Key, input.Together); d.router.isLocal(r.from, to) {
+			d.deliverPrimary(input, to, m, m.Payload.Value)
+		} else {
+			d.router.lanes.sendMessage(laneID{r.from, to}, m)
+		}
+	}
+}

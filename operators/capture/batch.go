@@ -1,0 +1,80 @@
+package capture
+
+import (
+	"anabranch.dev/operators"
+	"anabranch.dev/state"
+)
+
+// Batch is the events that are released together: those of a transaction, or the orders of a snapshot.
+type Batch struct {
+	Name     string     `v:"name"`     // the transaction's id, or one of those below
+	Shares   int64      `v:"shares"`   // that have come; see [operators.WholeRow]
+	Expected int64      `v:"expected"` // shares, once the transaction's end has come
+	First    state.Time `v:"first"`    // when its first record was written
+	Last     state.Time `v:"last"`     // when its last one was
+	Heard    state.Time `v:"heard"`    // log time at which the last one came
+	Cursor   string     `v:"cursor"`   // the rows before it are released
+
+	HasEvents bool `v:"has_events"`
+	HasOrders bool `v:"has_orders"`
+	IsOld     bool `v:"old"`     // its first record was older than [longestWait] when it came
+	IsEnded   bool `v:"ended"`   // the end of the transaction has come, or the last row of the snapshot
+	IsOverdue bool `v:"overdue"` // what it lacks should have come, and it waits out its [patience]
+	IsQueued  bool `v:"queued"`
+	IsSealed  bool `v:"sealed"` // it is released when it has its turn
+}
+
+// Names of the batches that are no transactions. No transaction's id begins with a zero byte.
+const (
+	firstSnapshot = "\x00first snapshot"
+	laterSnapshot = "\x00later snapshot"
+)
+
+const (
+	// Limit (events): How long a snapshot must have been quiet before its orders are decided. A transaction whose records
+	// were written more than 2 seconds apart waits as long, because a connector that restarts counts its rows anew.
+	// Beyond: Rows that come later edit their orders.
+	settleTime = 5 * state.Second
+	// maxSpan is less than a restart of the connector takes.
+	maxSpan = 2 * state.Second
+	// Limit (events): How long a transaction waits for missing records once the connector has gone on to later ones.
+	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
+	patience = 30 * state.Second
+	// Limit (events): How long a transaction waits for missing records while the connector sends no later one.
+	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
+	longestWait = 15 * state.Minute
+)
+
+// noteRecord notes that a record of the batch has come.
+func (b *Batch) noteRecord(written, now state.Time) {
+	if b.Heard == 0 {
+		b.First, b.IsOld = written, now-written > longestWait
+	}
+	b.First, b.Last, b.Heard, b.IsOverdue = min(b.First, written), max(b.Last, written), now, false
+}
+
+// isWhole reports whether all of the batch's records have been written and counted. reached is when the
+// latest end of a transaction was written.
+func (b *Batch) isWhole(reached state.Time) bool {
+	switch b.Name {
+	case laterSnapshot:
+		return true
+	case firstSnapshot: // its last row may be in a table that is not read
+		return b.IsEnded || reached > b.Last || b.IsOld
+	}
+	return b.IsEnded && b.Shares >= b.Expected
+}
+
+// isSurelyWhole reports whether a transaction is whole without waiting for it to settle.
+func (b *Batch) isSurelyWhole() bool {
+	return b.Expected > 0 && b.Shares == b.Expected && b.Last-b.First <= maxSpan
+}
+
+// shouldBeWhole reports whether the connector has left the batch behind. Ends that were written at about the same time prove
+// nothing: a connector that is killed loses some of its last records, and sends them when it is back.
+func (b *Batch) shouldBeWhole(reached, now state.Time) bool {
+	return reached > b.Last+settleTime || now-min(b.Last, b.Heard) > longestWait
+}
+
+// countRows turns shares into rows.
+func countRows(shares int64) int64 { return shares / operators.WholeRow }

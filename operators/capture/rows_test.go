@@ -1,0 +1,74 @@
+package capture_test
+
+import (
+	"testing"
+
+	"anabranch.dev/state"
+)
+
+// These tests are of a table whose mapping names no transactions.
+
+func newStockTable(t *testing.T, more string) *cluster {
+	return newCluster(t, 1, start, "{topic: erp.public.stock, mapping: {format: debezium, type: stock.counted, fields: {sku: $.sku, location: $.site, quantity: $.units}"+more+"}}")
+}
+
+func TestLastChangeOfRowWins(t *testing.T) {
+	row := func(op string, id, units, lsn int, committed, written state.Time) change {
+		ch := countCaps(op, id, "north", units, lsn, 0)
+		ch.committed, ch.written = committed*state.Second, written*state.Second
+		return ch
+	}
+	const place = `{"sku": "cap", "site": "north"}`
+	keyed := func(ch change) change {
+		ch.key = place
+		return ch
+	}
+	tombstone := change{table: "stock", key: place}
+	const days45 = -45 * 86400
+	for name, test := range map[string]struct {
+		changes []change
+		want    int64
+	}{
+		"a snapshot is stamped later than the next change": {[]change{row("r", 1, 50, 0, 0, 0), row("u", 1, 3, 7, -30, 0)}, 3},
+		"old rows":               {[]change{row("c", 1, 50, 1, days45, days45), row("u", 1, 3, 2, days45+1, days45+1)}, 3},
+		"a change is sent again": {[]change{row("u", 1, 50, 1, 0, 0), row("u", 1, 3, 2, 0, 0), row("u", 1, 50, 1, 0, 0)}, 3},
+		"the new key comes before the old one's end":      {[]change{row("c", 2, 3, 9, 0, 0), row("u", 1, 50, 7, 0, 0), row("d", 1, 50, 8, 0, 0)}, 3},
+		"the new key comes before the old one's snapshot": {[]change{row("c", 2, 3, 9, -9, -1), row("r", 1, 50, 0, -2, -2), row("d", 1, 50, 8, -9, -1)}, 3},
+		"the new row is inserted before the old one goes": {[]change{row("c", 1, 50, 1, 0, 0), row("d", 1, 50, 9, 0, 0), row("c", 2, 3, 8, 0, 0)}, 3},
+		"a transaction was open during the snapshot":      {[]change{row("r", 1, 50, 10, 0, -1), row("c", 2, 3, 9, 0, 0), row("d", 1, 50, 8, 0, 0)}, 3},
+		"the database was restored":                       {[]change{row("c", 1, 50, 900, -600, -600), row("c", 2, 3, 5, 0, 0)}, 3},
+		"only the tombstone is left":                      {[]change{keyed(row("c", 1, 50, 1, -9, -9)), tombstone}, 0},
+		"a row is inserted behind its tombstone":          {[]change{keyed(row("d", 1, 50, 1, -9, 0)), tombstone, keyed(row("c", 1, 3, 2, -9, 0))}, 3},
+		"a tombstone's key does not name the place":       {[]change{row("c", 1, 3, 1, 0, 0), {table: "stock", key: `{"id": 1}`}}, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newStockTable(t, "")
+			for _, ch := range test.changes {
+				c.sendChange(ch)
+			}
+			c.expectStock("cap", "north", test.want)
+			c.expectOutcomes("")
+		})
+	}
+}
+
+func TestOrdersLoseUnitsOnlyAfterGrace(t *testing.T) {
+	for more, grace := range map[string]state.Time{"": 10 * state.Second, ", grace: 5m": 5 * state.Minute} {
+		c := newStockTable(t, more)
+		c.sendChange(countCaps("c", 1, "north", 10, 1, 0))
+		c.placeOrder("W-1", 2)
+		c.sendChange(countCaps("d", 1, "north", 10, 2, 0))
+		c.passTime(grace - state.Second)
+		c.sendChange(countCaps("c", 2, "north", 9, 3, 0))
+		c.passTime(2 * grace)
+		c.expectStock("cap", "north", 9)
+		c.expectOutcomes("W-1 allocated 1")
+
+		c.sendChange(countCaps("u", 2, "north", 1, 4, 0))
+		c.passTime(grace - state.Second)
+		c.sendChange(countCaps("u", 2, "north", 0, 5, 0))
+		c.expectOutcomes("")
+		c.passTime(state.Second)
+		c.expectOutcomes("W-1 shortfall, W-1 failed 1")
+	}
+}

@@ -1,0 +1,240 @@
+package capture
+
+import (
+	"strconv"
+
+	"anabranch.dev/operators"
+	"anabranch.dev/operators/event"
+	"anabranch.dev/state"
+)
+
+// Sequencer holds the changes of a database until their transaction is whole, and releases the transactions in the
+// order of their ends. Its key is the database, or an [EndKey].
+//
+// Invariant: every held event is released in the end. A batch is either sealed and queued, or has a timer that will seal it.
+type Sequencer struct {
+	End  operators.In[event.TransactionEnded] `call:"forwardEnd" topic:"stock" key:"EndKey(e)" opts:"any_age" since:"feature.TableChanges"`
+	Held operators.In[operators.Held]         `name:"change.held" call:"holdChange" since:"feature.TableChanges"`
+	Hold operators.Out[operators.Held]        `name:"change.held" since:"feature.TableChanges"` // the core sends through it
+
+	// With itself.
+	Ended      operators.In[event.TransactionEnded]  `name:"end.forwarded" call:"endTransaction" since:"feature.TableChanges"`
+	ForwardEnd operators.Out[event.TransactionEnded] `name:"end.forwarded" since:"feature.TableChanges"`
+	GivenUp    operators.In[Batch]                   `name:"transaction.given_up" call:"reportIncomplete" since:"feature.TableChanges"`
+	GiveUp     operators.Out[Batch]                  `name:"transaction.given_up" since:"feature.TableChanges"`
+
+	heads   operators.Table[Head]           `name:"head" rows:"1"`
+	batches operators.Table[Batch]          `name:"batches" lifetime:"rowLifetime" opts:"piecemeal"` // by number
+	open    operators.Table[BatchRef]       `name:"open" lifetime:"rowLifetime" opts:"piecemeal"`    // by name, until the batch is sealed
+	queue   operators.Table[BatchRef]       `name:"queue" lifetime:"rowLifetime" opts:"piecemeal"`   // by turn
+	waiting operators.Table[BatchRef]       `name:"waiting" lifetime:"rowLifetime" opts:"piecemeal"` // the batch with a row's last change; see [waitingRow]
+	events  operators.Table[operators.Held] `name:"events" lifetime:"rowLifetime" opts:"piecemeal"`  // see [eventRow]
+
+	checkTimer operators.Timer `name:"check" call:"checkBatch"` // id: the batch's number
+	stepTimer  operators.Timer `name:"step" call:"continueRelease"`
+}
+
+// No limit: a row is released within minutes of its batch's last record. This only outlasts the longest pause of a cluster.
+const rowLifetime = 400 * state.Day
+
+// FindRaisedLimit tells the core that a held event may be as large as any message.
+func (s *Sequencer) FindRaisedLimit(_ uint8, code string, t *state.Table) int {
+	if code == operators.CodeRowTooLarge && t == s.events.Spec {
+		return state.MaxOutboxBytes
+	}
+	return 0
+}
+
+// Head is a database's counters.
+type Head struct {
+	Arrivals uint64     `v:"arrivals"` // numbers events and batches
+	Queued   uint64     `v:"queued"`   // turns given out
+	Released uint64     `v:"released"` // turns that are over
+	Reached  state.Time `v:"reached"`  // when the latest end of a transaction was written
+
+	IsStepping bool `v:"stepping"` // the step timer is set
+}
+
+// BatchRef names a batch.
+type BatchRef struct {
+	Number string `v:"number"`
+}
+
+// EndKey is the key at which the core recognises an end that is sent again. The ends of a minute share one, so that they keep
+// their order, and yet no key remembers all of a database's.
+func EndKey(e *event.TransactionEnded) string {
+	return "end/" + strconv.FormatInt(int64(e.CommittedAt/state.Minute), 10) + "/" + e.Database
+}
+
+// maxRows keeps the shares of a transaction from wrapping.
+const maxRows = 1 << 40
+
+func (s *Sequencer) forwardEnd(c operators.Context, e *event.TransactionEnded) error {
+	if e.Rows < 1 || e.Rows > maxRows {
+		return operators.Rejectf(event.CodeQuantity, "a transaction of %d rows", e.Rows)
+	}
+	s.ForwardEnd.Emit(c, e.Database, e)
+	return nil
+}
+
+// database is one call of a [Sequencer].
+type database struct {
+	*Sequencer
+	c    operators.Context
+	head Head
+}
+
+func (s *Sequencer) openDatabase(c operators.Context) *database {
+	head, _ := s.heads.Get(c, "")
+	return &database{s, c, head}
+}
+
+// finishCall releases what has its turn, and stores the head.
+func (db *database) finishCall() error {
+	db.releaseStep()
+	db.heads.Set(db.c, "", db.head)
+	return nil
+}
+
+// holdChange adds an event to its transaction.
+func (s *Sequencer) holdChange(c operators.Context, h *operators.Held) error {
+	db, tx := s.openDatabase(c), h.Change.Transaction
+	if tx.ID == "" {
+		db.takeLooseChange(h)
+		return db.finishCall()
+	}
+	number, b := db.openBatch(tx.ID, h.Change.Written)
+	b.Shares += tx.Share
+	db.storeEvent(number, &b, h)
+	db.storeBatch(number, b)
+	return db.finishCall()
+}
+
+// takeLooseChange handles a change that belongs to no transaction. It must not overtake a held change of its row. Otherwise only a
+// snapshot's orders and movements wait: for their other rows, and for the stock.
+func (db *database) takeLooseChange(h *operators.Held) {
+	name, number := laterSnapshot, ""
+	if h.Change.Transaction.IsFirstSnapshot {
+		name = firstSnapshot
+		first, b := db.openBatch(name, h.Change.Written)
+		b.IsEnded = h.Change.Transaction.EndsSnapshot || b.IsEnded
+		db.queueBatch(first, &b)
+		db.storeBatch(first, b)
+	}
+	if h.Port == 0 {
+		return
+	}
+	var b Batch
+	switch earlier, isWaiting := db.waiting.Get(db.c, waitingRow(h)); {
+	case isWaiting:
+		number = earlier.Number
+		b, _ = db.batches.Get(db.c, number)
+	case h.Change.IsSnapshot && (findPhase(h) == phaseOrders || findPhase(h) == phaseMovements):
+		number, b = db.openBatch(name, h.Change.Written)
+	default:
+		db.c.(operators.Releaser).Release(h)
+		return
+	}
+	db.storeEvent(number, &b, h)
+	db.storeBatch(number, b)
+}
+
+// endTransaction gives a transaction its turn.
+func (s *Sequencer) endTransaction(c operators.Context, e *event.TransactionEnded) error {
+	db, written := s.openDatabase(c), c.EventTime()
+	db.head.Reached = max(db.head.Reached, written)
+	number, b := db.openBatch(e.Transaction, written)
+	b.IsEnded, b.Expected = true, e.Rows*operators.WholeRow
+	db.queueBatch(number, &b)
+	db.storeBatch(number, b)
+	return db.finishCall()
+}
+
+// openBatch returns the batch that takes a record, which is new unless one of that name is open.
+func (db *database) openBatch(name string, written state.Time) (number string, b Batch) {
+	ref, isOpen := db.open.Get(db.c, name)
+	if isOpen {
+		b, _ = db.batches.Get(db.c, ref.Number)
+	} else {
+		db.head.Arrivals++
+		ref, b = BatchRef{operators.RowNumber(db.head.Arrivals)}, Batch{Name: name}
+		db.open.Set(db.c, name, ref)
+		db.checkTimer.Set(db.c, ref.Number, db.c.LogTime()+settleTime)
+	}
+	b.noteRecord(written, db.c.LogTime())
+	return ref.Number, b
+}
+
+func (db *database) storeEvent(number string, b *Batch, h *operators.Held) {
+	if h.Port == 0 {
+		return
+	}
+	db.head.Arrivals++
+	b.HasEvents, b.HasOrders = true, b.HasOrders || findPhase(h) == phaseOrders
+	db.events.Put(db.c, number+eventRow(h, db.head.Arrivals), h)
+	if h.Change.Item != "" && h.Change.Row != 0 {
+		db.waiting.Set(db.c, waitingRow(h), BatchRef{number})
+	}
+}
+
+// storeBatch seals a transaction that has become whole.
+func (db *database) storeBatch(number string, b Batch) {
+	if !b.IsSealed && b.isSurelyWhole() {
+		db.sealBatch(number, &b)
+	}
+	db.batches.Set(db.c, number, b)
+}
+
+func (db *database) queueBatch(number string, b *Batch) {
+	if !b.IsQueued {
+		b.IsQueued = true
+		db.queue.Set(db.c, operators.RowNumber(db.head.Queued), BatchRef{number})
+		db.head.Queued++
+	}
+}
+
+// sealBatch ends the wait for records. One that still comes begins another batch.
+func (db *database) sealBatch(number string, b *Batch) {
+	b.IsSealed = true
+	db.queueBatch(number, b)
+	db.open.Delete(db.c, b.Name)
+	db.checkTimer.Clear(db.c, number)
+}
+
+// checkBatch seals a batch that has settled, or that has waited long enough for what it lacks.
+func (s *Sequencer) checkBatch(c operators.Context, number string) error {
+	db, now := s.openDatabase(c), c.LogTime()
+	b, _ := s.batches.Get(c, number)
+	switch {
+	case now < b.Heard+settleTime:
+		s.checkTimer.Set(c, number, b.Heard+settleTime)
+	case b.isWhole(db.head.Reached):
+		db.sealBatch(number, &b)
+	case !b.shouldBeWhole(db.head.Reached, now):
+		s.checkTimer.Set(c, number, now+settleTime)
+	case !b.IsOverdue:
+		b.IsOverdue = true
+		s.checkTimer.Set(c, number, now+patience)
+	default:
+		db.sealBatch(number, &b)
+		// Topics lose their old records at different times, and a connector that restarts repeats rows that are ignored.
+		if !b.IsOld && b.Name != firstSnapshot && (b.IsEnded || b.HasEvents) {
+			s.GiveUp.Emit(c, c.Key(), new(b))
+		}
+	}
+	s.batches.Set(c, number, b)
+	return db.finishCall()
+}
+
+// CodeTransactionIncomplete reports a transaction that was applied without all of its records.
+//
+// Dead letter: Records of a database's transaction have not come, and the others were applied without them.
+// Remedy: Check that the topic of transactions is read, and that its `tables` are those whose mappings name it. A snapshot brings lost rows.
+const CodeTransactionIncomplete = "transaction_incomplete"
+
+func (s *Sequencer) reportIncomplete(_ operators.Context, b *Batch) error {
+	if !b.IsEnded {
+		return operators.Rejectf(CodeTransactionIncomplete, "transaction %s has %d rows, but its end has not come", operators.Public(b.Name), countRows(b.Shares))
+	}
+	return operators.Rejectf(CodeTransactionIncomplete, "transaction %s has %d rows, of which %d have come", operators.Public(b.Name), countRows(b.Expected), countRows(b.Shares))
+}

@@ -1,0 +1,83 @@
+package operators
+
+import "anabranch.dev/state"
+
+// Change is what a connector knows about an event that it has made of a change in a database.
+// docs/internals/capture.md says how the parts that read it work together.
+type Change struct {
+	// Item is set if the event states what a row now is, as reference data and counts do. It tells apart the
+	// things that share a primary key, such as an SKU's shelves. Of an item's changes the last one stands.
+	Item     string     `v:"item"`
+	Row      uint64     `v:"row"`      // hash of the record's key; 0 if it has none
+	Position string     `v:"position"` // in the database's log, sorting as the changes were made; may be empty
+	Written  state.Time `v:"written"`  // the record's timestamp
+
+	IsDeletion  bool `v:"deletion"`
+	IsTombstone bool `v:"tombstone"` // it usually repeats a deletion
+	IsSnapshot  bool `v:"snapshot"`
+
+	Grace       state.Time   `v:"grace_us"`    // how long the rest of its transaction may still take
+	Transaction *Transaction `v:"transaction"` // set if the event is to be held until that is whole
+}
+
+// SettlesAt returns when the rest of the change's transaction must have come. Without a grace, that is
+// before any timer that is set for now.
+func (ch *Change) SettlesAt(now state.Time) state.Time { return now + ch.Grace - 1 }
+
+// Transaction is a change's place among those of its database.
+type Transaction struct {
+	Database string `v:"database"` // the name of the topic with its transactions
+	ID       string `v:"id"`       // empty for a snapshot's rows and for tombstones
+	Number   int64  `v:"number"`   // of the row within the transaction
+	Record   string `v:"record"`   // names the change, also if it is sent again
+	// Share is the event's part of its row. The events of a row may travel apart, and their shares sum to [WholeRow].
+	Share int64 `v:"share"`
+
+	IsFirstSnapshot bool `v:"first_snapshot"` // all transactions follow it
+	EndsSnapshot    bool `v:"ends_snapshot"`
+}
+
+// WholeRow is the sum of the shares of a row's events. It is more than a record may have events.
+const WholeRow = 1 << 16
+
+// ChangeOf returns the change that a call's outside event was made of, or nil.
+func ChangeOf(c Context) *Change {
+	if call, ok := c.(interface{ Change() *Change }); ok {
+		return call.Change()
+	}
+	return nil
+}
+
+// IsDelayed reports whether a call's outside event comes from a record that is seconds older than log time.
+// Its producer could not reach Kafka for a while, so older records of others may still be on their way.
+func IsDelayed(c Context) bool {
+	call, ok := c.(interface{ IsDelayed() bool })
+	return ok && call.IsDelayed()
+}
+
+// The core sends each event that has a [Transaction] through the output port of this stage and name, as a [Held].
+const (
+	StageTransactions = "transactions"
+	TypeHeld          = "change.held"
+)
+
+// Held is an outside event that waits for the rest of its transaction. It has no outcome until it is released.
+type Held struct {
+	Change  Change       `v:"change"`
+	Port    uint64       `v:"port"` // 0 if the event was ignored or refused, and only completes its transaction
+	Key     string       `v:"key"`  // its primary key
+	Cause   Cause        `v:"cause"`
+	TopicID string       `v:"topic_id"`
+	Payload state.Nested `v:"payload"`
+
+	// Of its type.
+	Input      string `v:"input"`       // the alias of the topic
+	NeedsStock bool   `v:"needs_stock"` // it is decided by what is in stock, and so is marked as after_backlog
+}
+
+// Releaser extends the engine's [Context] for the stage that holds events.
+type Releaser interface {
+	// Release has an event applied at its primary key after the call, as if it had just been read.
+	// The event must not be changed afterwards.
+	Release(h *Held)
+}
