@@ -33,7 +33,7 @@ type Transaction struct {
 	// Share is the event's part of its row. The events of a row may travel apart, and their shares sum to [WholeRow].
 	Share int64 `v:"share"`
 
-	IsFirstSnapshot bool `v:"first_snapshot"` // all transactions follow it
+	IsFirstSnapshot bool `v:"first_snapshot"` // not an incremental one
 	EndsSnapshot    bool `v:"ends_snapshot"`
 }
 

@@ -16,7 +16,7 @@ import (
 // This file tells the core what it needs to know of a database's changes: see [operators.Change].
 
 const (
-	// Limit (stock): How long a table's row waits before it takes reserved units, if its mapping names neither `transactions` nor `grace`.
+	// Limit (retention): How long a table's row waits before it takes reserved units, if its mapping names neither `transactions` nor `grace`.
 	// Beyond: The orders that lose units are decided again.
 	defaultGrace = 10 * state.Second
 	// Limit (stock): The `grace` of a mapping.
@@ -111,19 +111,19 @@ func isRowPerLine(lines any) bool {
 	return line["line"] != nil && !isConstant(line["line"])
 }
 
-// readEnd makes an event of the end of a transaction that has changed a table which is read.
+// readEnd makes an event of the end of a transaction.
 func (tx *txn) readEnd() {
 	end, rows := tx.change.End, int64(0)
 	if tx.change.Op != "" && tx.change.Op != opTombstone {
 		tx.setFault(wire.CodeMappingFailed, `the record is a row, but a mapping with "tables" is for the topic of transactions`)
 		return
 	}
-	for i := 0; end != nil && i < len(tx.decoder.tables); i++ {
-		rows += end.Rows[tx.decoder.tables[i]]
-	}
-	if rows == 0 {
-		tx.setFault(operators.CodeIgnored, "not the end of a transaction that has changed one of the tables")
+	if end == nil {
+		tx.setFault(operators.CodeIgnored, "not the end of a transaction")
 		return
+	}
+	for _, table := range tx.decoder.tables {
+		rows += end.Rows[table]
 	}
 	tx.out = append(tx.out, '{')
 	tx.writeMember(`"type":`, makeText(event.TypeTransactionEnded))

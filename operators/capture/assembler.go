@@ -74,7 +74,7 @@ func (a *Assembler) storeHeader(c operators.Context, e *event.OrderHeader) error
 }
 
 func (a *Assembler) storeLine(c operators.Context, e *event.OrderLine) error {
-	row := operators.RowNumber(uint64(e.Line))
+	row := operators.RowNumber(uint64(len(e.Line))) + e.Line // so that numbers are in their order
 	if e.Deleted || e.Quantity == 0 {
 		a.lines.Delete(c, row)
 	} else {
@@ -82,12 +82,21 @@ func (a *Assembler) storeLine(c operators.Context, e *event.OrderLine) error {
 		if err := event.CheckLines([]event.Line{line}, event.MinPrice(c.Level())); err != nil {
 			return err
 		}
-		line.Line = e.Line
+		line.Line = parseLineNumber(e.Line)
 		a.lines.Set(c, row, line)
 	}
 	order, _ := a.orders.Get(c, "")
 	a.scheduleVersion(c, &order)
 	return nil
+}
+
+// parseLineNumber returns 0 for an id that is no line's number.
+func parseLineNumber(id string) int64 {
+	n, err := strconv.ParseInt(id, 10, 64)
+	if err != nil || n < 1 || n > event.MaxLine || strconv.FormatInt(n, 10) != id {
+		return 0
+	}
+	return n
 }
 
 // scheduleVersion has the order's next version follow the rows that come with this one. What a timer emits has its due time
@@ -131,7 +140,7 @@ func (a *Assembler) assembleOrder(c operators.Context, order *Order) *event.Orde
 		Customer: buyer.Customer, PaymentToken: buyer.PaymentToken, Destination: h.Destination, PromisedBy: h.PromisedBy, Backorder: h.Backorder,
 		Pickup: h.Pickup, Service: h.Service, Reservation: h.Reservation, LocationGroup: h.LocationGroup, Reopen: order.IsCancelled}
 	a.lines.Each(c, "", func(_ string, l *event.Line) { e.Lines = append(e.Lines, *l) })
-	if slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Line < 1 || l.Line > event.MaxLine }) {
+	if slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Line == 0 }) {
 		for i := range e.Lines {
 			e.Lines[i].Line = int64(i + 1)
 		}

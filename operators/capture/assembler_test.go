@@ -41,7 +41,7 @@ func TestOrderFollowsItsTables(t *testing.T) {
 	c.commitChanges(3, changeLine("d", 1, 1, 30, 3), changeLine("c", 1, 1, 31, 3))
 	c.expectOutcomes("")
 
-	c.commitChanges(4, changeLine("u", 1, 3, 40, 4), changeLine("c", 2, 1, 41, 4))
+	c.commitChanges(4, changeLine("u", 1, 3, 40, 4), changeLine("c", largeID+1, 1, 41, 4))
 	c.expectOutcomes("T-1 allocated 2")
 	c.expectReserved(6)
 
@@ -49,7 +49,7 @@ func TestOrderFollowsItsTables(t *testing.T) {
 	c.expectReserved(0)
 	c.commitChanges(6, changeLine("d", largeID, 2, 60, 6), changeHeader("u", "open", 61, 6))
 	c.expectReserved(4)
-	c.expectOutcomes("T-1 cancelled, T-1 allocated 2")
+	c.expectOutcomes("T-1 cancelled, T-1 cancelled, T-1 allocated 2") // each attempt's units are released
 }
 
 func TestUnpaidOrderGetsNothing(t *testing.T) {
@@ -92,4 +92,23 @@ func TestLineWithoutTransactionIsRefused(t *testing.T) {
 	c := newShop(t)
 	c.sendChange(changeLine("c", 1, 1, 20, 0))
 	c.expectOutcomes("mapping_failed")
+}
+
+// The snapshot shows the order as a transaction left it that has not been sent yet.
+func TestSnapshotOrdersWaitForTransactionsBesideIt(t *testing.T) {
+	c := newShop(t)
+	for _, ch := range []change{changeHeader("r", "open", 20, 0), changeLine("r", 1, 20, 20, 0)} {
+		ch.snapshot = "last"
+		c.sendChange(ch)
+	}
+	c.passTime(state.Second)
+	c.commitChanges(2, changeLine("c", 1, 3, 30, 2))
+	c.sendChange(countCaps("u", 1, "north", 22, 40, 3))
+	c.passTime(state.Minute)
+	c.sendChange(changeLine("u", 1, 20, 41, 3))
+	c.endTransaction(3, 2)
+	c.passTime(state.Minute)
+	c.expectOutcomes("T-1 allocated 1")
+	c.expectReserved(20)
+	c.expectNothingHeld()
 }

@@ -31,16 +31,16 @@ const (
 )
 
 const (
-	// Limit (events): How long a snapshot must have been quiet before its orders are decided. A transaction whose records
+	// Limit (retention): How long a snapshot must have been quiet before its orders are decided. A transaction whose records
 	// were written more than 2 seconds apart waits as long, because a connector that restarts counts its rows anew.
 	// Beyond: Rows that come later edit their orders.
 	settleTime = 5 * state.Second
 	// maxSpan is less than a restart of the connector takes.
 	maxSpan = 2 * state.Second
-	// Limit (events): How long a transaction waits for missing records once the connector has gone on to later ones.
+	// Limit (retention): How long a transaction waits for missing records once the connector has gone on to later ones.
 	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
 	patience = 30 * state.Second
-	// Limit (events): How long a transaction waits for missing records while the connector sends no later one.
+	// Limit (retention): How long a transaction waits for missing records while the connector sends no later one.
 	// Beyond: It is applied as it is, with the dead letter `transaction_incomplete`.
 	longestWait = 15 * state.Minute
 )
@@ -53,16 +53,9 @@ func (b *Batch) noteRecord(written, now state.Time) {
 	b.First, b.Last, b.Heard, b.IsOverdue = min(b.First, written), max(b.Last, written), now, false
 }
 
-// isWhole reports whether all of the batch's records have been written and counted. reached is when the
-// latest end of a transaction was written.
-func (b *Batch) isWhole(reached state.Time) bool {
-	switch b.Name {
-	case laterSnapshot:
-		return true
-	case firstSnapshot: // its last row may be in a table that is not read
-		return b.IsEnded || reached > b.Last || b.IsOld
-	}
-	return b.IsEnded && b.Shares >= b.Expected
+// isWhole reports whether a batch that has settled lacks nothing.
+func (b *Batch) isWhole() bool {
+	return b.Name == laterSnapshot || b.Name != firstSnapshot && b.IsEnded && b.Shares >= b.Expected
 }
 
 // isSurelyWhole reports whether a transaction is whole without waiting for it to settle.
@@ -73,7 +66,7 @@ func (b *Batch) isSurelyWhole() bool {
 // shouldBeWhole reports whether the connector has left the batch behind. Ends that were written at about the same time prove
 // nothing: a connector that is killed loses some of its last records, and sends them when it is back.
 func (b *Batch) shouldBeWhole(reached, now state.Time) bool {
-	return reached > b.Last+settleTime || now-min(b.Last, b.Heard) > longestWait
+	return reached > b.Last+settleTime && b.Name != firstSnapshot || now-min(b.Last, b.Heard) > longestWait
 }
 
 // countRows turns shares into rows.

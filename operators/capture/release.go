@@ -82,6 +82,9 @@ func (db *database) releaseStep() {
 	if !b.IsSealed {
 		return
 	}
+	if ref.Number == db.head.Snapshot {
+		db.head.Snapshot = ""
+	}
 	rows, next := db.listStep(ref.Number, b.Cursor)
 	for _, row := range rows {
 		isCut := next != "" && (next[:groupBytes] == row[:groupBytes] || b.HasOrders && row[numberBytes] == phaseStock)
@@ -126,7 +129,12 @@ func (db *database) releaseEvent(row string, isCut bool) {
 	if last, _ := db.waiting.Get(db.c, waitingRow(&h)); last.Number == row[:numberBytes] {
 		db.waiting.Delete(db.c, waitingRow(&h))
 	}
-	if h.Change.Grace = 0; isCut {
+	if db.head.Snapshot != "" && row[numberBytes] == phaseOrders {
+		db.joinBatch(db.head.Snapshot, &h)
+		return
+	}
+	h.Change.Grace = 0
+	if isCut {
 		h.Change.Grace = cutGrace
 	}
 	db.c.(operators.Releaser).Release(&h)

@@ -47,10 +47,14 @@ func (s *Sequencer) FindRaisedLimit(_ uint8, code string, t *state.Table) int {
 
 // Head is a database's counters.
 type Head struct {
-	Arrivals uint64     `v:"arrivals"` // numbers events and batches
-	Queued   uint64     `v:"queued"`   // turns given out
-	Released uint64     `v:"released"` // turns that are over
-	Reached  state.Time `v:"reached"`  // when the latest end of a transaction was written
+	Arrivals uint64 `v:"arrivals"` // numbers events and batches
+	Queued   uint64 `v:"queued"`   // turns given out
+	Released uint64 `v:"released"` // turns that are over
+	Snapshot string `v:"snapshot"` // the batch of a first snapshot, until it has its turn
+
+	Reached   state.Time `v:"reached"`   // when the latest end of a transaction was written
+	Committed state.Time `v:"committed"` // when the latest transaction was committed, by the database's clock
+	Heard     state.Time `v:"heard"`     // log time at which the last record of a batch came
 
 	IsStepping bool `v:"stepping"` // the step timer is set
 }
@@ -70,10 +74,13 @@ func EndKey(e *event.TransactionEnded) string {
 const maxRows = 1 << 40
 
 func (s *Sequencer) forwardEnd(c operators.Context, e *event.TransactionEnded) error {
-	if e.Rows < 1 || e.Rows > maxRows {
+	if e.Rows < 0 || e.Rows > maxRows {
 		return operators.Rejectf(event.CodeQuantity, "a transaction of %d rows", e.Rows)
 	}
 	s.ForwardEnd.Emit(c, e.Database, e)
+	if e.Rows == 0 { // most are of other tables, and not worth remembering
+		return operators.ErrDuplicateNoted
+	}
 	return nil
 }
 
@@ -110,39 +117,14 @@ func (s *Sequencer) holdChange(c operators.Context, h *operators.Held) error {
 	return db.finishCall()
 }
 
-// takeLooseChange handles a change that belongs to no transaction. It must not overtake a held change of its row. Otherwise only a
-// snapshot's orders and movements wait: for their other rows, and for the stock.
-func (db *database) takeLooseChange(h *operators.Held) {
-	name, number := laterSnapshot, ""
-	if h.Change.Transaction.IsFirstSnapshot {
-		name = firstSnapshot
-		first, b := db.openBatch(name, h.Change.Written)
-		b.IsEnded = h.Change.Transaction.EndsSnapshot || b.IsEnded
-		db.queueBatch(first, &b)
-		db.storeBatch(first, b)
-	}
-	if h.Port == 0 {
-		return
-	}
-	var b Batch
-	switch earlier, isWaiting := db.waiting.Get(db.c, waitingRow(h)); {
-	case isWaiting:
-		number = earlier.Number
-		b, _ = db.batches.Get(db.c, number)
-	case h.Change.IsSnapshot && (findPhase(h) == phaseOrders || findPhase(h) == phaseMovements):
-		number, b = db.openBatch(name, h.Change.Written)
-	default:
-		db.c.(operators.Releaser).Release(h)
-		return
-	}
-	db.storeEvent(number, &b, h)
-	db.storeBatch(number, b)
-}
-
 // endTransaction gives a transaction its turn.
 func (s *Sequencer) endTransaction(c operators.Context, e *event.TransactionEnded) error {
 	db, written := s.openDatabase(c), c.EventTime()
-	db.head.Reached = max(db.head.Reached, written)
+	db.head.Reached, db.head.Committed = max(db.head.Reached, written), max(db.head.Committed, e.CommittedAt)
+	// A connector that restarts behind a transaction's last row sends its end with no rows.
+	if _, isOpen := s.open.Get(c, e.Transaction); e.Rows == 0 && !isOpen {
+		return db.finishCall()
+	}
 	number, b := db.openBatch(e.Transaction, written)
 	b.IsEnded, b.Expected = true, e.Rows*operators.WholeRow
 	db.queueBatch(number, &b)
@@ -161,7 +143,8 @@ func (db *database) openBatch(name string, written state.Time) (number string, b
 		db.open.Set(db.c, name, ref)
 		db.checkTimer.Set(db.c, ref.Number, db.c.LogTime()+settleTime)
 	}
-	b.noteRecord(written, db.c.LogTime())
+	db.head.Heard = db.c.LogTime()
+	b.noteRecord(written, db.head.Heard)
 	return ref.Number, b
 }
 
@@ -208,7 +191,7 @@ func (s *Sequencer) checkBatch(c operators.Context, number string) error {
 	switch {
 	case now < b.Heard+settleTime:
 		s.checkTimer.Set(c, number, b.Heard+settleTime)
-	case b.isWhole(db.head.Reached):
+	case b.isWhole(), b.Name == firstSnapshot && db.isSnapshotOver(&b, now):
 		db.sealBatch(number, &b)
 	case !b.shouldBeWhole(db.head.Reached, now):
 		s.checkTimer.Set(c, number, now+settleTime)

@@ -135,3 +135,16 @@ func TestLargeReloadGoesInSteps(t *testing.T) {
 	c.expectOutcomes("")
 	c.expectNothingHeld()
 }
+
+func TestEndWithoutRowsKeepsItsTurn(t *testing.T) {
+	c := newShop(t)
+	c.sendChange(countCaps("c", 2, "south", 2, 20, 2))
+	c.passTime(state.Minute)
+	c.endTransaction(7, 0) // of other tables
+	c.endTransaction(2, 0) // after a restart
+	c.sendChange(countCaps("u", 1, "north", 0, 30, 3))
+	c.endTransaction(3, 1)
+	c.passTime(10 * state.Second)
+	c.expectOutcomes("W-1 shortfall, W-1 allocated 1")
+	c.expectNothingHeld()
+}

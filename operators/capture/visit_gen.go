@@ -116,16 +116,21 @@ func (x *Batch) Visit(v state.Visitor) {
 
 func (x *Head) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Uint(x.Arrivals).Uint(x.Queued).Uint(x.Released).Int(int64(x.Reached)).Bool(x.IsStepping))
+		e.End(e.Fields(8).Uint(x.Arrivals).Uint(x.Queued).Uint(x.Released).String(x.Snapshot).Int(int64(x.Reached)).Int(int64(x.Committed)).Int(int64(x.Heard)).
+			Bool(x.IsStepping))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(5).Uint(&x.Arrivals).Uint(&x.Queued).Uint(&x.Released).Int((*int64)(&x.Reached)).Bool(&x.IsStepping)
+		d.Fields(8).Uint(&x.Arrivals).Uint(&x.Queued).Uint(&x.Released).String(&x.Snapshot).Int((*int64)(&x.Reached)).Int((*int64)(&x.Committed)).
+			Int((*int64)(&x.Heard)).Bool(&x.IsStepping)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(37)
+		b.Add(60 + len(x.Snapshot))
 	} else {
 		v.Uint("arrivals", &x.Arrivals)
 		v.Uint("queued", &x.Queued)
 		v.Uint("released", &x.Released)
+		v.String("snapshot", &x.Snapshot)
 		v.Time("reached", &x.Reached)
+		v.Time("committed", &x.Committed)
+		v.Time("heard", &x.Heard)
 		v.Bool("stepping", &x.IsStepping)
 	}
 }

@@ -31,7 +31,7 @@ type OrderLine struct {
 	_ operators.Input `type:"order.line"`
 
 	Order     string        `v:"order" privacy:"shown" rules:"id,key"`           // the order's number
-	Line      int64         `v:"line" privacy:"shown" rules:"id"`                // the line's number or id. If one of an order's is not from 1 to 1,000,000,000, they are numbered by rank
+	Line      string        `v:"line" privacy:"shown" rules:"id,key"`            // the line's number, or any other id within its order. Unless all of an order's are numbers from 1 to 1,000,000,000, the lines are numbered anew
 	SKU       string        `v:"sku" privacy:"shown" rules:"key"`                // the product; required unless the row is deleted
 	Quantity  int64         `v:"quantity" privacy:"shown" rules:"quantity,zero"` // 0 takes the line off the order
 	UnitPrice state.Decimal `v:"unit_price" privacy:"shown"`                     // 0 for free goods, and below 0 for a discount
@@ -49,6 +49,6 @@ type TransactionEnded struct {
 
 	Database    string     `v:"database" privacy:"shown" rules:"required,key"`    // the name of that topic
 	Transaction string     `v:"transaction" privacy:"shown" rules:"required,key"` // the transaction's id
-	Rows        int64      `v:"rows" privacy:"shown" rules:"required"`            // the changes in the tables that are read
+	Rows        int64      `v:"rows" privacy:"shown"`                             // the changes in the tables that are read; if there are none, the event counts as a duplicate
 	CommittedAt state.Time `v:"committed_at"`                                     // by the database's clock
 }

@@ -6855,14 +6855,14 @@ func (x *OrderHeader) Visit(v state.Visitor) {
 
 func (x *OrderLine) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(7).String(x.Order).Int(x.Line).String(x.SKU).Int(x.Quantity).Int(int64(x.UnitPrice)).Int(x.Decimals).Bool(x.Deleted))
+		e.End(e.Fields(7).String(x.Order).String(x.Line).String(x.SKU).Int(x.Quantity).Int(int64(x.UnitPrice)).Int(x.Decimals).Bool(x.Deleted))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
-		d.Fields(7).String(&x.Order).Int(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Decimals).Bool(&x.Deleted)
+		d.Fields(7).String(&x.Order).String(&x.Line).String(&x.SKU).Int(&x.Quantity).Int((*int64)(&x.UnitPrice)).Int(&x.Decimals).Bool(&x.Deleted)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(47 + len(x.Order) + len(x.SKU))
+		b.Add(43 + len(x.Order) + len(x.Line) + len(x.SKU))
 	} else {
 		v.String("order", &x.Order)
-		v.Int("line", &x.Line)
+		v.String("line", &x.Line)
 		v.String("sku", &x.SKU)
 		v.Int("quantity", &x.Quantity)
 		v.Decimal("unit_price", &x.UnitPrice)

@@ -5,7 +5,7 @@ import "anabranch.dev/state"
 // When Kafka is back after an outage, producers empty their buffers together, and an order may arrive before stock that was
 // sent before it. So a delayed order that lacks units puts its first attempt off, once.
 
-// Limit (orders): How long an order that lacks units waits for stock, if its record was 2 seconds to an hour older than log time.
+// Limit (retention): How long an order that lacks units waits for stock, if its record was 2 seconds to an hour older than log time.
 // Beyond: It is decided with the stock that has come.
 const delayedWait = 5 * state.Second
 

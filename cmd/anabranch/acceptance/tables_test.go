@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -29,7 +32,7 @@ import (
 var recordTables = flag.Bool("record-tables", false, "keep Debezium's records of TestTablesArriveWhole, for the tests of package capture")
 
 // Random transactions run in a real database while Debezium takes its first snapshot and two incremental ones. The connector
-// is killed three times, and the node once. See [shopdb.History] for what must hold.
+// is killed within the first snapshot, a transaction and an incremental snapshot, and the node once. See [shopdb.History] for what must hold.
 func TestTablesArriveWhole(t *testing.T) {
 	tier.Require(t, tier.Full)
 	seed := chooseSeed(t)
@@ -58,17 +61,20 @@ func checkTables(t *testing.T, db debezium.Database, schema string, seed uint64)
 	applyTableTopics(t, node, broker, schema)
 
 	f := &changeFeed{t: t, db: db, recording: recording, producer: producer(t, broker), random: rand.New(rand.NewPCG(seed, 1)), offsets: filepath.Join(t.TempDir(), "offsets")}
-	// The first halt is within the first snapshot. The tables hold still until the next has begun, or Debezium would lose deletions.
-	f.halts = []int{20, 500 + f.random.IntN(400), 300 + f.random.IntN(600)}
+	f.halts = []halt{{20, `"table":"order_lines"`}, {1, fmt.Sprintf(`"total_order":%d,`, 20+f.random.IntN(60))}, {1 + f.random.IntN(100), `"snapshot":"incremental"`}}
+	// The tables hold still until the first snapshot has begun again, or Debezium would lose deletions.
 	for f.startConnector(); len(f.halts) == 2; {
-		f.takeRecord(process.Timeout)
+		f.awaitRecord()
 	}
 	for n, sql := range history.Transactions {
+		for n == len(history.Transactions)-1 && f.halts != nil {
+			f.awaitRecord()
+		}
 		db.RunSQL(t, sql)
-		for range f.random.IntN(30) {
-			if !f.takeRecord(5 * time.Millisecond) {
-				break
-			}
+		if n < len(history.Transactions)/5 || n%3 != 0 {
+			f.takeRecords(f.random.IntN(30), 5*time.Millisecond)
+		} else { // an incremental snapshot goes on only while the connector keeps up
+			f.takeRecords(math.MaxInt, 100*time.Millisecond)
 		}
 		f.writeRecords(func() bool { return f.random.IntN(2) == 0 })
 		if n == len(history.Transactions)/2 {
@@ -77,14 +83,9 @@ func checkTables(t *testing.T, db debezium.Database, schema string, seed uint64)
 		}
 	}
 	for !f.hasLast {
-		if !f.takeRecord(process.Timeout) {
-			t.Fatal("Debezium does not send the last transaction")
-		}
+		f.awaitRecord()
 	}
 	f.writeRecords(func() bool { return true })
-	if f.halts != nil || f.incremental == 0 {
-		t.Errorf("halts %v are left, and incremental snapshots have sent %d rows", f.halts, f.incremental)
-	}
 	if *recordTables {
 		if err := recording.Save("../../../operators/capture/testdata/" + filepath.Base(t.Name()) + ".json.gz"); err != nil {
 			t.Fatal(err)
@@ -96,7 +97,7 @@ func checkTables(t *testing.T, db debezium.Database, schema string, seed uint64)
 
 func applyTableTopics(t *testing.T, node *process.Dev, broker, schema string) {
 	topics := []kafka.Topic{{Name: shopdb.TransactionTopic, Partitions: 1}}
-	for _, table := range append(slices.Clone(shopdb.TableNames), "signals") {
+	for _, table := range shopdb.TableNames {
 		topics = append(topics, kafka.Topic{Name: "erp." + schema + "." + table, Partitions: shopdb.Partitions})
 	}
 	admin, err := kafka.NewAdmin(kafka.Config{Brokers: seeds(broker)})
@@ -120,7 +121,7 @@ type changeFeed struct {
 	db        debezium.Database
 	java      *debezium.Java
 	offsets   string // the connector's file
-	halts     []int  // after how many records each further connector is killed; nil once the last one runs
+	halts     []halt // where each further connector is killed; nil once the last one runs
 	producer  *kafka.Producer
 	random    *rand.Rand
 	recording *shopdb.Recording
@@ -131,11 +132,19 @@ type changeFeed struct {
 	hasLast     bool // the last transaction's end has come
 }
 
+const chunkRows = 16
+
+// halt is the last of so many records with a text.
+type halt struct {
+	records int
+	text    string
+}
+
 // startConnector returns with its first record.
 func (f *changeFeed) startConnector() {
 	schema := f.recording.Schema
 	settings := map[string]string{
-		"provide.transaction.metadata": "true", "signal.data.collection": schema + ".signals", "incremental.snapshot.chunk.size": "16",
+		"provide.transaction.metadata": "true", "signal.data.collection": schema + ".signals", "incremental.snapshot.chunk.size": strconv.Itoa(chunkRows),
 		"key.converter.schemas.enable": "false", "value.converter.schemas.enable": "false", "max.batch.size": "8", "max.queue.size": "16",
 		"offset.storage": "org.apache.kafka.connect.storage.FileOffsetBackingStore", "offset.storage.file.filename": f.offsets, "offset.flush.interval.ms": "10",
 	}
@@ -143,12 +152,25 @@ func (f *changeFeed) startConnector() {
 	if len(f.halts) == 0 {
 		f.halts = nil
 	} else {
-		f.java.HaltAfter(f.t, f.halts[0])
+		f.java.HaltAfter(f.t, f.halts[0].records, f.halts[0].text)
 		f.halts = f.halts[1:]
 	}
 	f.java.StartConnector(f.t, f.db, "erp", settings)
+	f.awaitRecord()
+}
+
+func (f *changeFeed) awaitRecord() {
 	if !f.takeRecord(process.Timeout) {
 		f.t.Fatal("the connector sends nothing")
+	}
+}
+
+// takeRecords stops early if none comes in time, or after a chunk of an incremental snapshot.
+func (f *changeFeed) takeRecords(most int, wait time.Duration) {
+	for before := f.incremental; most > 0 && f.incremental < before+chunkRows; most-- {
+		if !f.takeRecord(wait) {
+			return
+		}
 	}
 }
 
@@ -164,6 +186,9 @@ func (f *changeFeed) takeRecord(wait time.Duration) bool {
 		return true
 	case err != nil:
 		f.t.Fatalf("read Debezium's record: %v", err)
+	}
+	if strings.HasSuffix(r.Topic, ".archive") || strings.HasSuffix(r.Topic, ".signals") {
+		return true
 	}
 	record := shopdb.Record{Topic: r.Topic, Key: r.Key, Value: r.Value, Written: time.Now().UnixMilli()}
 	f.unwritten, f.recording.Records = append(f.unwritten, record), append(f.recording.Records, record)
@@ -197,7 +222,11 @@ func (f *changeFeed) writeRecords(hasTurn func() bool) {
 
 func checkNodeHasTables(t *testing.T, node *process.Dev, broker string, history *shopdb.History) {
 	var faults []string
-	defer func() { report(t, faults) }()
+	defer func() { // also if the wait ends the test
+		for _, fault := range faults[:min(len(faults), 10)] {
+			t.Error(fault)
+		}
+	}()
 	process.WaitUntil(t, process.Timeout, "the node equals the tables", func() bool {
 		faults = history.Compare(readNodeTables(t, node, history))
 		return len(faults) == 0

@@ -12,8 +12,9 @@ import org.apache.avro.io.*;
 /** Reads one request from each line of standard input, and prints each record as a line. Both are JSON. */
 public class Producers {
     static final ObjectMapper JSON = new ObjectMapper();
-    /** The records that may still be printed. */
+    /** How many records with haltText may still be printed. */
     static final AtomicInteger untilHalt = new AtomicInteger(Integer.MAX_VALUE);
+    static volatile String haltText = "";
 
     public static void main(String[] args) {
         try (var in = new BufferedReader(new InputStreamReader(System.in))) {
@@ -22,6 +23,7 @@ public class Producers {
                 if (request.has("connector")) {
                     startConnector(JSON.convertValue(request.get("connector"), Properties.class));
                 } else if (request.has("halt_after")) {
+                    haltText = request.get("text").asText();
                     untilHalt.set(request.get("halt_after").asInt());
                 } else {
                     byte[] encoded = request.has("avro") ? encodeAvro(request) : encodeProtobuf(request);
@@ -40,7 +42,7 @@ public class Producers {
             var headers = record.put("key", change.key()).put("value", change.value()).putObject("headers");
             change.<String>headers().forEach(h -> headers.put(h.getKey(), h.getValue()));
             System.out.println(record);
-            if (untilHalt.decrementAndGet() == 0) {
+            if (String.valueOf(change.value()).contains(haltText) && untilHalt.decrementAndGet() == 0) {
                 Runtime.getRuntime().halt(1);
             }
         }).using((success, message, error) -> {

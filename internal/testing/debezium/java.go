@@ -121,10 +121,10 @@ func StartJava(t testing.TB) *Java {
 	return &Java{requests: json.NewEncoder(input), answers: bufio.NewReader(output), output: output}
 }
 
-// HaltAfter has the JVM end, as if it were killed, when its connectors have sent so many records. The last is not committed.
-func (j *Java) HaltAfter(t testing.TB, records int) {
+// HaltAfter has the JVM end, as if it were killed, when its connectors have sent so many records with a text. The last is not committed.
+func (j *Java) HaltAfter(t testing.TB, records int, text string) {
 	t.Helper()
-	must(t, j.requests.Encode(map[string]any{"halt_after": records}))
+	must(t, j.requests.Encode(map[string]any{"halt_after": records, "text": text}))
 }
 
 // StartConnector starts Debezium's connector for a database. name is also the prefix of its topics.

@@ -13,7 +13,9 @@ import (
 )
 
 // Schema is SQL that PostgreSQL and MySQL both take. A row of stock has an id of its own, so a reload replaces it under another key.
+// The archive is not read. A snapshot takes it first, and so comes to the other tables long after it has begun.
 const Schema = `
+CREATE TABLE archive (id int PRIMARY KEY);
 CREATE TABLE products (sku varchar(20) PRIMARY KEY, cents int);
 CREATE TABLE stock (id int PRIMARY KEY, sku varchar(20), site varchar(20), units int, UNIQUE (sku, site));
 CREATE TABLE orders (number varchar(20) PRIMARY KEY, status varchar(20));
@@ -96,8 +98,9 @@ type History struct {
 const LastSKU = "last"
 
 const (
-	skuCount   = 24
-	firstCount = 16 // orders
+	skuCount    = 24
+	firstCount  = 16 // orders
+	archiveRows = 1000
 )
 
 var sites = []string{"north", "south"}
@@ -149,9 +152,12 @@ func NewHistory(seed uint64, schema string, transactions int) *History {
 	for range firstCount {
 		s.insertOrder()
 	}
+	for id := range archiveRows {
+		s.runSQL("INSERT INTO archive VALUES (%d)", id)
+	}
 	h.FirstRows = s.commit(h)
 	for n := range transactions - 1 {
-		if n == transactions/4 || n == transactions*2/3 {
+		if n == transactions/3 || n == transactions*3/5 {
 			s.requestSnapshot()
 		} else {
 			s.changeSomething()
