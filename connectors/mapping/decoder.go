@@ -21,6 +21,7 @@ import (
 type Decoder struct {
 	events        *wire.Decoder
 	schemas       *registry.Registry // may be nil
+	keys, values  *registry.Subject
 	topic, source wire.Value
 	types         map[string]*target
 	scratch       sync.Pool // of *txn
@@ -86,6 +87,7 @@ func New(t connectors.Topic, events *wire.Decoder, schemas *registry.Registry) (
 	if err := errors.Join(c.faults...); err != nil {
 		return nil, err
 	}
+	d.keys, d.values = registry.NewSubjects(t.Name)
 	d.refusedIfNew = c.refusedIfNew
 	d.paths, d.readsKey = c.paths, c.format == formatDebezium || hasRoot(c.paths, "$key")
 	d.checksTombstones = c.format == formatDebezium && spec["tombstones"] == nil && slices.ContainsFunc(d.rules, (*rule).canDelete)
@@ -103,7 +105,7 @@ func hasRoot(paths []*path, name string) bool {
 
 // Decode implements [connectors.Decoder]. A record gives at least one event, which may be a reject, unless it is a mark.
 func (d *Decoder) Decode(alias string, r *connectors.RawRecord, emit func(operators.Event)) operators.Mark {
-	if r.Control || d.events.IsTooLarge(r) || d.isEmpty && !d.isFramed(r.Value) && !d.isFramed(d.selectKey(r)) {
+	if r.Control || d.events.IsTooLarge(r) || d.isEmpty && !d.isValueFramed(r) && !d.isKeyFramed(r) {
 		return d.events.Decode(alias, r, emit)
 	}
 	tx := d.scratch.Get().(*txn)
@@ -153,7 +155,13 @@ func isRejected(e operators.Event) bool { return e.Reject != nil }
 // this name that a redrive has to apply all of the record's events.
 const unmappedType = "record"
 
-func (d *Decoder) isFramed(b []byte) bool { return d.schemas != nil && registry.IsFramed(b) }
+func (d *Decoder) isValueFramed(r *connectors.RawRecord) bool {
+	return d.schemas != nil && d.values.IsFramed(r.Value, r.Headers)
+}
+
+func (d *Decoder) isKeyFramed(r *connectors.RawRecord) bool {
+	return d.schemas != nil && d.keys.IsFramed(d.selectKey(r), r.Headers)
+}
 
 // selectKey returns the key only if it is needed, since a binary key may look as if it had a schema.
 func (d *Decoder) selectKey(r *connectors.RawRecord) []byte {
@@ -165,20 +173,19 @@ func (d *Decoder) selectKey(r *connectors.RawRecord) []byte {
 
 // IsPrepared implements [connectors.Preparer].
 func (d *Decoder) IsPrepared(r *connectors.RawRecord) bool {
-	key := d.selectKey(r)
-	return r.Control || (!d.isFramed(r.Value) || d.schemas.HasSchema(r.Value)) && (!d.isFramed(key) || d.schemas.HasSchema(key))
+	return r.Control || (!d.isValueFramed(r) || d.schemas.HasSchema(d.values.FindFrame(r.Value, r.Headers))) &&
+		(!d.isKeyFramed(r) || d.schemas.HasSchema(d.keys.FindFrame(r.Key, r.Headers)))
 }
 
 // Prepare implements [connectors.Preparer].
-func (d *Decoder) Prepare(ctx context.Context, r *connectors.RawRecord) error {
-	for _, b := range [...][]byte{r.Value, d.selectKey(r)} {
-		if !r.Control && d.isFramed(b) {
-			if err := d.schemas.FetchSchema(ctx, b); err != nil {
-				return err
-			}
-		}
+func (d *Decoder) Prepare(ctx context.Context, r *connectors.RawRecord) (err error) {
+	if !r.Control && d.isValueFramed(r) {
+		err = d.schemas.FetchSchema(ctx, d.values.FindFrame(r.Value, r.Headers))
 	}
-	return nil
+	if err == nil && !r.Control && d.isKeyFramed(r) {
+		err = d.schemas.FetchSchema(ctx, d.keys.FindFrame(r.Key, r.Headers))
+	}
+	return err
 }
 
 // ListEmptyPaths returns the paths that were followed but have not led to a value in any record so far.

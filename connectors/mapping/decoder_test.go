@@ -332,9 +332,10 @@ func TestRecordsWithSchemas(t *testing.T) {
 	const product = "\x00\x00\x00\x00\x01\x0eproduct\x0e"
 	for _, c := range [][3]string{
 		{"{}", product, `"sku":"7"`}, {"{}", "", `"sku":"7"…"deleted":true`}, {"{type: product}", "", `"sku":"7"…"deleted":true`},
+		{"{type: product, fields: {sku: $schema}}", product, `"sku":"P"`},
 		{"{}", product[:9], "encoding_unsupported"}, {"{}", "\x00\x00\x00\x00\x02a", "schema_unknown"},
 	} {
-		d, r := must(mapping.New(parseTopic(c[0]), retailEvents(), must(registry.New(registry.Config{URLs: []string{server.URL}})))), makeRecord(c[1])
+		d, r := must(mapping.New(parseTopic(c[0]), retailEvents(), must(registry.New(registry.Config{URLs: []string{server.URL}, MaxLag: 1})))), makeRecord(c[1])
 		r.Key, r.Headers = []byte(product), []connectors.Header{{Key: "content-type", Value: []byte("application/avro")}}
 		if d.IsPrepared(r) || d.Prepare(t.Context(), r) != nil || !d.IsPrepared(r) {
 			t.Errorf("%q: want it prepared by Prepare, and not before", c[1])

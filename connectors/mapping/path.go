@@ -26,6 +26,7 @@ var roots = map[string]getter{
 	"$topic":     func(tx *txn) wire.Value { return tx.decoder.topic },
 	"$partition": func(tx *txn) wire.Value { return tx.makeInteger(int64(tx.raw.Partition)) },
 	"$offset":    func(tx *txn) wire.Value { return tx.makeInteger(tx.raw.Offset) },
+	"$schema":    func(tx *txn) wire.Value { return makeText(tx.schemaName) },
 	"$op":        func(tx *txn) wire.Value { return makeText(tx.change.Op) },
 	"$row":       func(tx *txn) wire.Value { return tx.row },
 	"$before":    func(tx *txn) wire.Value { return tx.parseOnce(&tx.before, tx.change.Before) },

@@ -33,6 +33,8 @@ type record struct {
 	mapped connectors.RawRecord // the event at hand, as wire gets it
 	change debezium.Change
 
+	schemaName string // of the value
+
 	repeatsDeletion bool // it is Debezium's tombstone, read as the deletion that compaction may have removed
 
 	root, key, row, before, source wire.Value
@@ -106,11 +108,11 @@ func (tx *txn) readText(v wire.Value) []byte {
 // unpackRecord parses the record's value and key.
 func (tx *txn) unpackRecord() {
 	d := tx.decoder
-	if key := d.selectKey(&tx.raw); d.isFramed(key) {
-		tx.raw.Key = tx.decodeFramed("key", key)
+	if d.isKeyFramed(&tx.raw) {
+		tx.raw.Key, _ = tx.decodeFramed("key", d.keys, tx.raw.Key)
 	}
-	if d.isFramed(tx.raw.Value) {
-		tx.raw.Value = tx.decodeFramed("value", tx.raw.Value)
+	if d.isValueFramed(&tx.raw) {
+		tx.raw.Value, tx.schemaName = tx.decodeFramed("value", d.values, tx.raw.Value)
 		tx.raw.Unpacked = len(tx.raw.Value)
 		tx.raw.Headers = slices.DeleteFunc(slices.Clone(tx.raw.Headers), func(h connectors.Header) bool { return h.Key == "content-type" })
 	}
@@ -126,14 +128,14 @@ func (tx *txn) unpackRecord() {
 	}
 }
 
-func (tx *txn) decodeFramed(part string, framed []byte) []byte {
-	text, err := tx.decoder.schemas.AppendJSON(make([]byte, 0, 4*len(framed)), framed)
+func (tx *txn) decodeFramed(part string, subject *registry.Subject, data []byte) (text []byte, schemaName string) {
+	text, schemaName, err := tx.decoder.schemas.AppendJSON(make([]byte, 0, 4*len(data)), subject.FindFrame(data, tx.raw.Headers))
 	if errors.Is(err, registry.ErrSchemaUnknown) {
 		tx.setFault(wire.CodeSchemaUnknown, part+": "+err.Error())
 	} else if err != nil {
 		tx.setFault(wire.CodeEncoding, part+": "+err.Error())
 	}
-	return text
+	return text, schemaName
 }
 
 // needsNoMapping reports whether the record is a replay mark or, under an empty mapping, something that only

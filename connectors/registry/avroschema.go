@@ -2,6 +2,7 @@ package registry
 
 import (
 	"cmp"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,7 +25,21 @@ func compileAvro(files []file) (decodeFunc, error) {
 	if root.kind == "bytes" {
 		return nil, errors.New("a schema of bytes does not say what they hold")
 	}
-	return func(dst, body []byte) ([]byte, error) { return appendAvro(dst, body, root) }, nil
+	return func(dst []byte, p payload) ([]byte, string, error) {
+		out, err := appendAvro(dst, p.body, root)
+		return out, root.findName(p.body), err
+	}, nil
+}
+
+// findName returns the full name of a value's type. The schema of a topic with several types may be their union.
+func (s *avroShape) findName(body []byte) string {
+	if !s.isUnion {
+		return s.fullName
+	}
+	if branch, n := binary.Varint(body); n > 0 && branch >= 0 && branch < int64(len(s.inner)) {
+		return s.inner[branch].fullName
+	}
+	return ""
 }
 
 // parseAvro has the library check the files, and returns the shape of the last.
@@ -125,6 +140,8 @@ func findLogicalType(node map[string]any) (name, scale string) {
 // avroShape is as much of a schema as it takes to read a value.
 type avroShape struct {
 	kind           string
+	fullName       string // of a named type
+	isUnion        bool
 	logical, scale string
 	size           int64        // of a fixed, in bytes
 	names          []string     // of the fields, or an enum's symbols
@@ -157,12 +174,14 @@ func (b *shapeBuilder) buildShape(node *avro.SchemaNode, namespace string) *avro
 	case node.Items != nil || node.Values != nil:
 		addInner(cmp.Or(node.Items, node.Values))
 	case node.Branches != nil:
+		s.isUnion = true
 		for i := range node.Branches {
 			addInner(&node.Branches[i])
 		}
 	case node.Name != "":
 		name := qualifyName(node.Name, node.Namespace)
 		namespace, b.named[name] = name[:strings.LastIndexByte(name, '.')], s
+		s.fullName = strings.TrimPrefix(name, ".")
 		s.size, s.names = int64(node.Size), node.Symbols
 		for i := range node.Fields {
 			s.names = append(s.names, node.Fields[i].Name)

@@ -3,19 +3,17 @@ package registry
 import (
 	"container/list"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/sr"
 )
 
 // entry is what the registry has said about an id. It does not change once it is cached.
 type entry struct {
-	id      int32
+	id      schemaID
 	decode  decodeFunc
 	bytes   int // of the schema's text, with its references
 	err     error
 	expires time.Time // zero: never
 
-	references map[sr.SchemaReference]sr.Schema // that an unfinished download has got
+	references map[reference]schema // that an unfinished download has got
 }
 
 // Limits of a cache.
@@ -26,12 +24,12 @@ const (
 
 // cache drops the entries that were used least recently. The zero value is empty.
 type cache struct {
-	byID   map[int32]*list.Element
+	byID   map[schemaID]*list.Element
 	recent list.List
 	bytes  int
 }
 
-func (c *cache) findEntry(id int32) *entry {
+func (c *cache) findEntry(id schemaID) *entry {
 	at := c.byID[id]
 	if at == nil {
 		return nil
@@ -42,7 +40,7 @@ func (c *cache) findEntry(id int32) *entry {
 
 func (c *cache) addEntry(e *entry) {
 	if c.byID == nil {
-		c.byID = map[int32]*list.Element{}
+		c.byID = map[schemaID]*list.Element{}
 	}
 	if old := c.byID[e.id]; old != nil {
 		c.removeEntry(old)

@@ -22,6 +22,9 @@ type Config struct {
 	TokenFile          string   // a bearer token instead
 	CAFile             string   // default: the system's authorities
 	CertFile, KeyFile  string   // the client's certificate
+
+	// MaxLag is how long a replica of the registry may take to learn of a schema. The default is 8 seconds.
+	MaxLag time.Duration
 }
 
 // Validate reports every fault, without reading the files.
@@ -46,17 +49,26 @@ func (c Config) Validate() error {
 
 const requestTimeout = 5 * time.Second
 
-// openClient returns a client for one download. Downloads are rare, so no connection outlives one.
-func (c Config) openClient(address string) (_ *sr.Client, closeClient func(), err error) {
+// openClients returns the clients for one download: of Confluent's API, and of Apicurio's own.
+// Downloads are rare, so no connection outlives one.
+func (c Config) openClients(address string) (confluent, apicurio *sr.Client, closeClients func(), err error) {
 	conf, err := c.loadTLS()
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
 	t := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, TLSHandshakeTimeout: requestTimeout}
 	web := &http.Client{Transport: limitedTransport{t}, Timeout: requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	client, err := sr.NewClient(sr.URLs(address), sr.HTTPClient(web), sr.PreReq(c.addLogin), sr.UserAgent("anabranch"))
-	return client, t.CloseIdleConnections, err
+	confluent, err = sr.NewClient(sr.URLs(address), sr.HTTPClient(web), sr.PreReq(c.addLogin), sr.UserAgent("anabranch"))
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	apicurio, err = sr.NewClient(sr.URLs(findApicurioURL(address)), sr.HTTPClient(web), sr.UserAgent("anabranch"), sr.PreReq(func(r *http.Request) error {
+		r.Header.Set("Accept", "*/*")
+		r.Header.Del("Content-Type")
+		return c.addLogin(r)
+	}))
+	return confluent, apicurio, t.CloseIdleConnections, err
 }
 
 func (c Config) checkFiles() error {

@@ -3,10 +3,12 @@ package registry
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"net/http"
+	"net/url"
 	"strings"
 	"sync"
 
@@ -26,16 +28,38 @@ func countBytes(files []file) (n int) {
 	return n
 }
 
+// request is one try at a schema.
+type request struct {
+	id        schemaID
+	delivered schemaID // see [subjectHistory]
+	isLast    bool     // no other try follows if the schema is missing
+}
+
+// schema is a registry's answer. The library's own type would report a format that it does not know like a broken answer.
+type schema struct {
+	Schema, SchemaType string
+	Subject            string // with its context; only newer registries name it
+	References         []reference
+}
+
+// reference leads to a version of a subject, or of an artifact of Apicurio.
+type reference struct {
+	Name, Subject string
+	Version       int
+
+	group, artifactVersion string
+}
+
 // fetchFiles returns a schema, preceded by all that it refers to. It asks all URLs at once,
 // because one may hang until ctx ends, and one that lacks the schema may only lag behind.
-func (r *Registry) fetchFiles(ctx context.Context, id int32) ([]file, error) {
+func (r *Registry) fetchFiles(ctx context.Context, req request) ([]file, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	files, errs := make([][]file, len(r.cfg.URLs)), make([]error, len(r.cfg.URLs))
 	var done sync.WaitGroup
-	for i, url := range r.cfg.URLs {
+	for i, address := range r.cfg.URLs {
 		done.Go(func() {
-			if files[i], errs[i] = r.fetchFilesFrom(ctx, url, id); errs[i] == nil {
+			if files[i], errs[i] = r.fetchFilesFrom(ctx, address, req); errs[i] == nil {
 				cancel()
 			}
 		})
@@ -57,23 +81,24 @@ func (r *Registry) fetchFiles(ctx context.Context, id int32) ([]file, error) {
 	return nil, cmp.Or(fault, away)
 }
 
-func (r *Registry) fetchFilesFrom(ctx context.Context, url string, id int32) ([]file, error) {
-	client, closeClient, err := r.cfg.openClient(url)
+func (r *Registry) fetchFilesFrom(ctx context.Context, address string, req request) ([]file, error) {
+	confluent, apicurio, closeClients, err := r.cfg.openClients(address)
 	if err != nil {
 		return nil, err
 	}
-	defer closeClient()
-	d := download{client: client, seen: map[string]bool{}, references: map[sr.SchemaReference]sr.Schema{}}
+	defer closeClients()
+	d := download{request: req, confluent: confluent, apicurio: apicurio, hasLogin: r.cfg.User != "" || r.cfg.TokenFile != "",
+		seen: map[string]bool{}, references: map[reference]schema{}}
 	r.mu.Lock()
-	if e := r.unfinished.findEntry(id); e != nil {
+	if e := r.unfinished.findEntry(req.id); e != nil {
 		maps.Copy(d.references, e.references)
 	}
 	r.mu.Unlock()
-	if err = d.fetchByID(ctx, id); err != nil && !isSchemaFault(err) {
+	if err = d.fetchAll(ctx); err != nil && !isSchemaFault(err) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if e := r.unfinished.findEntry(id); e == nil || len(e.references) < len(d.references) {
-			r.unfinished.addEntry(&entry{id: id, bytes: d.bytes, references: d.references})
+		if e := r.unfinished.findEntry(req.id); e == nil || len(e.references) < len(d.references) {
+			r.unfinished.addEntry(&entry{id: req.id, bytes: d.bytes, references: d.references})
 		}
 	}
 	return d.files, err
@@ -81,34 +106,102 @@ func (r *Registry) fetchFilesFrom(ctx context.Context, url string, id int32) ([]
 
 // download collects the files of one schema from one server.
 type download struct {
-	client *sr.Client
-	files  []file
-	seen   map[string]bool // names of references
-	bytes  int
+	request
+	confluent, apicurio *sr.Client
+	hasLogin            bool
 
-	references map[sr.SchemaReference]sr.Schema // also those of earlier attempts
+	files      []file
+	seen       map[string]bool // names of references
+	bytes      int
+	references map[reference]schema // also those of earlier attempts
 }
 
-func (d *download) fetchByID(ctx context.Context, id int32) error {
-	// SchemaByID would report a format that it does not know like a broken answer.
-	var answer struct {
-		Schema, SchemaType string
-		References         []sr.SchemaReference
+func (d *download) fetchJSON(ctx context.Context, path string, into any, params ...sr.Param) error {
+	return d.confluent.Do(sr.WithParams(ctx, params...), http.MethodGet, path, nil, into)
+}
+
+func (d *download) fetchAll(ctx context.Context) error {
+	s, err := d.findRoot(ctx)
+	if err != nil {
+		return err
 	}
-	if err := d.client.Do(ctx, http.MethodGet, fmt.Sprintf("/schemas/ids/%d", id), nil, &answer); err != nil {
-		return explainAnswer(err, ErrSchemaUnknown)
-	}
-	s := sr.Schema{Schema: answer.Schema, References: answer.References}
-	if err := s.Type.UnmarshalText([]byte(answer.SchemaType)); err != nil {
+	var format sr.SchemaType
+	if err := format.UnmarshalText([]byte(s.SchemaType)); err != nil {
 		return fmt.Errorf("%w: %.100s", ErrSchemaInvalid, err)
 	}
-	if s.Type == sr.TypeJSON {
+	if format == sr.TypeJSON {
 		s.References = nil // JSON can be read without them
 	}
-	return d.addSchema(ctx, fmt.Sprintf("schema-%d", id), s)
+	if len(s.References) > 0 && s.Subject == "" && !d.id.isApicurio() {
+		s.Subject, err = d.fetchOwner(ctx)
+		if err != nil {
+			return explainAnswer(err)
+		}
+	}
+	return d.addSchema(ctx, "schema-"+d.id.String(), s, format)
 }
 
-func (d *download) addSchema(ctx context.Context, name string, s sr.Schema) error {
+// findRoot returns the schema that the record names, or explains why it is missing.
+func (d *download) findRoot(ctx context.Context) (schema, error) {
+	s, err := d.fetchRoot(ctx, d.id, d.id.subject)
+	if err == nil {
+		return s, nil
+	}
+	if isTransient(err) {
+		return schema{}, explainAnswer(err)
+	}
+	isInContext, err := d.explainMissing(ctx, err)
+	// A producer may name its subjects otherwise. Confluent's registry then turns to the default context by itself,
+	// and others have to be asked. That comes last, since a replica that lags may have the id only there.
+	isSettled := d.isLast || !errors.Is(err, ErrSchemaUnknown)
+	if d.id.kind != plainID || !isSettled || isInContext {
+		return schema{}, err
+	}
+	var contexts []string
+	if !errors.Is(err, ErrSchemaUnknown) && d.fetchJSON(ctx, "/contexts", &contexts) == nil && len(contexts) > 1 {
+		return schema{}, err // The subject that the login may not read can be in any of them.
+	}
+	if s, bareErr := d.fetchRoot(ctx, d.id, ""); bareErr == nil {
+		return s, nil
+	}
+	return schema{}, err
+}
+
+// fetchRoot asks for an id. The subject may be empty.
+func (d *download) fetchRoot(ctx context.Context, id schemaID, subject string) (s schema, err error) {
+	switch {
+	case id.isApicurio():
+		return d.fetchArtifact(ctx, locateApicurioID(id))
+	case id.kind == guid:
+		err = d.fetchJSON(ctx, "/schemas/guids/"+id.String(), &s)
+	default:
+		err = d.fetchJSON(ctx, "/schemas/ids/"+id.String(), &s, sr.Subject(subject))
+	}
+	return s, err
+}
+
+// fetchOwner returns a subject in the context of the record's schema. It is empty if the registry does not tell.
+func (d *download) fetchOwner(ctx context.Context) (string, error) {
+	path, params := "/schemas/ids/"+d.id.String()+"/versions", []sr.Param{sr.Subject(d.id.subject), sr.ShowDeleted}
+	if d.id.kind == guid {
+		path, params = "/schemas/guids/"+d.id.String()+"/ids", nil
+	}
+	var answer []byte
+	err := d.fetchJSON(ctx, path, &answer, params...)
+	if isTransient(err) {
+		return "", err // A guess could lead to the schemas of another context.
+	}
+	var owners []struct{ Subject, Context string }
+	if json.Unmarshal(answer, &owners) != nil || len(owners) == 0 {
+		return "", nil
+	}
+	if name := strings.Trim(owners[0].Context, ":."); name != "" {
+		return ":." + name + ":", nil
+	}
+	return owners[0].Subject, nil
+}
+
+func (d *download) addSchema(ctx context.Context, name string, s schema, format sr.SchemaType) error {
 	if s.Schema == "" {
 		return errors.New("the answer holds no schema")
 	}
@@ -120,40 +213,46 @@ func (d *download) addSchema(ctx context.Context, name string, s sr.Schema) erro
 			continue
 		}
 		d.seen[ref.Name] = true
-		missing := fmt.Errorf("%w: it refers to version %d of %.100q, which the registry lacks", ErrSchemaInvalid, ref.Version, ref.Subject)
-		if strings.Trim(ref.Subject, ".") == "" || ref.Version == 0 || ref.Version < -1 {
-			return missing
+		found, err := d.fetchReference(ctx, ref, findContext(s.Subject))
+		if err != nil {
+			return err
 		}
-		if d.references[ref].Schema == "" {
-			found, err := d.client.SchemaByVersion(sr.WithParams(ctx, sr.ShowDeleted), ref.Subject, ref.Version)
-			if err != nil {
-				return explainAnswer(err, missing)
-			}
-			d.references[ref] = found.Schema
-		}
-		if err := d.addSchema(ctx, ref.Name, d.references[ref]); err != nil {
+		if err := d.addSchema(ctx, ref.Name, found, format); err != nil {
 			return err
 		}
 	}
-	d.files = append(d.files, file{name, s.Schema, s.Type})
+	d.files = append(d.files, file{name, s.Schema, format})
 	return nil
 }
 
-// explainAnswer returns missing only if a registry says so with one of its own codes. A bare
-// 404 comes from a proxy or a wrong URL, and must not turn a whole topic into dead letters.
-func explainAnswer(err, missing error) error {
-	answer, ok := errors.AsType[*sr.ResponseError](err)
+// fetchReference looks in the context of the schema that holds a reference, unless that names its own.
+func (d *download) fetchReference(ctx context.Context, ref reference, holderContext string) (s schema, err error) {
+	version := cmp.Or(ref.artifactVersion, fmt.Sprint(ref.Version))
+	// Dots alone would lead to another path.
+	if strings.Trim(ref.Subject, ".") == "" || strings.Trim(version, ".") == "" || ref.group != "" && strings.Trim(ref.group, ".") == "" ||
+		ref.artifactVersion == "" && (ref.Version == 0 || ref.Version < -1) {
+		return s, fmt.Errorf("%w: it refers to version %.20s of %.100q, which no registry has", ErrSchemaInvalid, version, ref.Subject)
+	}
+	if findContext(ref.Subject) == "" {
+		ref.Subject = holderContext + ref.Subject
+	}
 	switch {
-	case !ok:
-		return err
-	case answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden:
-		return fmt.Errorf("it refuses the login with status %d", answer.StatusCode)
-	case answer.StatusCode != http.StatusNotFound:
-		return fmt.Errorf("it answers with status %d", answer.StatusCode)
+	case d.references[ref].Schema != "":
+		return d.references[ref], nil
+	case d.id.isApicurio():
+		s, err = d.fetchArtifact(ctx, locateArtifact(ref))
+	case ref.Version == -1:
+		err = d.fetchJSON(ctx, "/subjects/"+url.PathEscape(ref.Subject)+"/versions/latest", &s, sr.ShowDeleted)
+	default:
+		err = d.fetchJSON(ctx, "/subjects/"+url.PathEscape(ref.Subject)+"/versions/"+version, &s, sr.ShowDeleted)
 	}
-	switch answer.SchemaError() {
-	case sr.ErrSchemaNotFound, sr.ErrSubjectNotFound, sr.ErrVersionNotFound:
-		return missing
+	if saysMissing(err) {
+		return s, fmt.Errorf("%w: version %.20s of %.100q", errMissingReference, version, ref.Subject)
 	}
-	return errors.New("status 404 without a registry's error code; check the URL")
+	if err != nil {
+		return s, fmt.Errorf("subject %.100q: %w", ref.Subject, explainAnswer(err))
+	}
+	s.Subject = ref.Subject
+	d.references[ref] = s
+	return s, nil
 }

@@ -26,6 +26,10 @@ func protoSchema(text string, refs ...sr.SchemaReference) sr.Schema {
 	return sr.Schema{Schema: `syntax = "proto3"; ` + text, Type: sr.TypeProtobuf, References: refs}
 }
 
+func jsonSchema(text string) sr.Schema { return sr.Schema{Schema: text, Type: sr.TypeJSON} }
+
+const connectDecimal = `{"title":"org.apache.kafka.connect.data.Decimal","connect.parameters":{"scale":"2"}}`
+
 // protoField is a message with one field v, of a type from a file.
 func protoField(file, name string) sr.Schema {
 	return protoSchema(fmt.Sprintf(`import "%s.proto"; message M { %s v = 1; }`, file, name))
@@ -95,6 +99,17 @@ var formats = []struct {
 	{sr.Schema{Type: sr.TypeProtobuf, Schema: `message M { optional int32 n = 1 [default = 3]; optional int32 o = 2; }`}, "\x00", `{"n":3}`},
 	{sr.Schema{Type: sr.TypeProtobuf, Schema: `edition = "2023"; message M { int32 n = 1 [features.field_presence = IMPLICIT]; int32 o = 2; }`}, "\x00", `{"n":0}`},
 	{sr.Schema{Type: sr.TypeProtobuf, Schema: `IgMKAU0=`}, "\x00", `{}`},
+	{sr.Schema{Type: sr.TypeProtobuf, Schema: `IiUKAU0SDAoEY29kZRgBIAEoCRISCgp1bml0X2NvdW50GAIgASgFYgZwcm90bzM=`}, "\x00\x10\x28", `{"code":"","unit_count":40}`}, // no json_name
+	// These are as Karapace writes them.
+	{protoSchema(`option optimize_for = 1; message M { reserved 2, 4 to 6, "a", "b", 9; int32 reserved = 1; }`), "\x00", `{"reserved":0}`},
+	{protoSchema(`message M { E e = 1; enum E { A = 0; B = 1; C = 1; } }`), "\x00\x08\x01", `{"e":"B"}`},
+	{protoSchema(`package p; message M { repeated .p.M.UnitPricesEntry unit_prices = 1; message UnitPricesEntry { string key = 1; .p.M.N value = 2; } message N { .p.M m = 1; } }`),
+		"\x04\x00\x02\x0a\x05\x0a\x03\x0a\x01k", `{"m":{"unit_prices":{"k":{}}}}`},
+	{sr.Schema{Type: sr.TypeProtobuf, Schema: `message M { int32 n = 1; repeated .M.TEntry t = 2; message TEntry { string key = 1; int32 value = 2; } }`},
+		"\x00\x08\x01\x12\x03\x0a\x01k", `{"n":1,"t":{"k":0}}`},
+	// These pairs are no maps.
+	{protoSchema(`message M { repeated TEntry t = 1; message TEntry { string key = 1; int32 value = 2; } }`), "\x00", `{"t":[]}`},
+	{protoSchema(`message M { repeated .M.TEntry t = 1; .M.TEntry one = 2; message TEntry { string key = 1; int32 value = 2; } }`), "\x00", `{"t":[]}`},
 	{protoField("google/protobuf/timestamp", "google.protobuf.Timestamp"), "\x00\x0a\x02\x08\x3c", `{"v":"1970-01-01T00:01:00Z"}`},
 	{protoField("google/protobuf/duration", "google.protobuf.Duration"), "\x00\x0a\x02\x08\x3c", `{"v":"60s"}`},
 	{protoField("google/protobuf/wrappers", "google.protobuf.Int64Value"), "\x00\x0a\x00", `{"v":0}`},
@@ -110,11 +125,16 @@ var formats = []struct {
 	{sr.Schema{Type: sr.TypeJSON, Schema: `{"$ref":"other.json"}`}, `{"n":1.10}`, `{"n":1.10}`},
 	{sr.Schema{Type: sr.TypeJSON, Schema: `true`}, `{"n":`, ``},
 	{sr.Schema{Type: sr.TypeJSON, Schema: `{"properties":{"d":{"connect.index":0,"oneOf":[{"type":"null"},{"title":"io.debezium.time.Date"}]}}}`}, `{"d":1,"n":1.10}`, `{"d":"1970-01-02","n":1.10}`},
+	{jsonSchema(`{"items":{"oneOf":[` + connectDecimal + `,{"type":"null"}]}}`), `["B88=", "/w==", 1.5, "2.50", null]`, `[19.99,-0.01,1.5,"2.50",null]`},
+	{jsonSchema(`{"additionalProperties":{"$ref":"#/definitions/d"},"properties":{"s":{}},"definitions":{"d":` + connectDecimal + `}}`), `{"a":"B88=","s":"B88="}`, `{"a":19.99,"s":"B88="}`},
+	{jsonSchema(`{"connect.version":1,"title":"io.debezium.data.VariableScaleDecimal"}`), `{"scale":1,"value":"B88="}`, `199.9`},
+	{jsonSchema(`{"connect.version":1,"$ref":"#"}`), `{}`, `{}`},
+	{jsonSchema(connectDecimal), `"?"`, ``},
 }
 
 func TestFormats(t *testing.T) {
 	for _, c := range formats {
-		got, err := fetchSchema(t, c.schema).AppendJSON([]byte("x"), frame(1, c.body))
+		got, _, err := fetchSchema(t, c.schema).AppendJSON([]byte("x"), frame(1, c.body))
 		if string(got) != "x"+c.want || (err != nil) != (c.want == "") || errors.Is(err, registry.ErrSchemaInvalid) {
 			t.Errorf("AppendJSON(x, %q) with %s = %s, %v; want x%s", c.body, c.schema.Schema, got, err, c.want)
 		}
@@ -131,7 +151,7 @@ func TestSchemasThatCannotBeCompiled(t *testing.T) {
 		avroSchema(`"int"` + strings.Repeat(" ", 2<<20)), protoSchema(`message {`), {Type: sr.TypeJSON, Schema: `{`},
 		protoSchema(`import "` + file + `"; message M {}`), protoSchema(`import "loop.proto"; message M {}`, refer("loop.proto")),
 	} {
-		if _, err := fetchSchema(t, s).AppendJSON(nil, frame(1, "\x00")); !errors.Is(err, registry.ErrSchemaInvalid) {
+		if _, _, err := fetchSchema(t, s).AppendJSON(nil, frame(1, "\x00")); !errors.Is(err, registry.ErrSchemaInvalid) {
 			t.Errorf("AppendJSON with %.80s = %v; want ErrSchemaInvalid", s.Schema, err)
 		}
 	}
@@ -161,7 +181,7 @@ func TestRecordsCannotExhaustMemory(t *testing.T) {
 		r := fetchSchema(t, c.schema)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		_, err := r.AppendJSON(nil, frame(1, c.body))
+		_, _, err := r.AppendJSON(nil, frame(1, c.body))
 		runtime.ReadMemStats(&after)
 		if used := (after.TotalAlloc - before.TotalAlloc) >> 20; err == nil || used > 200 {
 			t.Errorf("%s: AppendJSON = %v after allocating %d MiB; want an error within 200 MiB", name, err, used)
@@ -177,8 +197,8 @@ func FuzzAppendJSON(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, i uint8, body string) {
 		r := registries[int(i)%len(registries)]
-		got, err := r.AppendJSON(nil, frame(1, body))
-		again, _ := r.AppendJSON(nil, frame(1, body))
+		got, _, err := r.AppendJSON(nil, frame(1, body))
+		again, _, _ := r.AppendJSON(nil, frame(1, body))
 		if err == nil && !json.Valid(got) || !bytes.Equal(got, again) || strings.Contains(fmt.Sprint(err), "panicked") {
 			t.Errorf("AppendJSON(%q) = %s, %v, and then %s", body, got, err, again)
 		}

@@ -1,15 +1,11 @@
 package registry
 
 import (
-	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"strconv"
-
-	"anabranch.dev/connectors/debezium"
 )
 
 // Limits of a decoded record. A few bytes of Avro or Protobuf can stand for very many values.
@@ -20,56 +16,6 @@ const (
 )
 
 var errTooLarge = errors.New("the record is too large or too deeply nested once it is decoded")
-
-// compileJSON does not validate records: their producer has, and the event is checked anyway.
-// The schema matters only if Kafka Connect wrote it, which names logical types in titles.
-func compileJSON(files []file) (decodeFunc, error) {
-	text := []byte(files[0].text)
-	var schema any
-	if err := json.Unmarshal(text, &schema); err != nil {
-		return nil, err
-	}
-	if !bytes.Contains(text, []byte(`"connect.`)) {
-		schema = nil
-	}
-	return func(dst, body []byte) ([]byte, error) {
-		if !json.Valid(body) {
-			return nil, errors.New("the record is not JSON")
-		}
-		return appendConnectJSON(dst, bytes.TrimSpace(body), schema, 0)
-	}, nil
-}
-
-// appendConnectJSON converts the times in a value and in its properties. Connect writes decimals as numbers here.
-func appendConnectJSON(dst, value []byte, schema any, depth int) (_ []byte, err error) {
-	s, _ := schema.(map[string]any)
-	if depth > maxDepth {
-		return nil, errTooLarge
-	}
-	if branches, _ := s["oneOf"].([]any); len(branches) == 2 { // an optional value
-		if first, _ := branches[0].(map[string]any); first["type"] == "null" {
-			s, _ = branches[1].(map[string]any)
-		}
-	}
-	title, _ := s["title"].(string)
-	if t, ok := debezium.FindTimeType(title); ok {
-		if n, err := strconv.ParseInt(string(value), 10, 64); err == nil {
-			return t.AppendJSON(dst, n), nil
-		}
-	}
-	properties, _ := s["properties"].(map[string]any)
-	var fields map[string]json.RawMessage
-	if properties == nil || json.Unmarshal(value, &fields) != nil {
-		return append(dst, value...), nil
-	}
-	for name, v := range fields {
-		if fields[name], err = appendConnectJSON(nil, v, properties[name], depth+1); err != nil {
-			return nil, err
-		}
-	}
-	value, err = json.Marshal(fields)
-	return append(dst, value...), err
-}
 
 // appendScalar appends a value that has no logical type.
 func appendScalar(dst []byte, value any) []byte {

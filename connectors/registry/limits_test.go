@@ -151,7 +151,7 @@ func TestWideTableIsRead(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, err := decode(nil, []byte(tt.body))
+		got, _, err := decode(nil, payload{body: []byte(tt.body)})
 		if err != nil || !strings.HasSuffix(string(got), `"sku":"mug"}`) {
 			t.Errorf("%v: decode = %.100s, %v; want the SKU", tt.files[0].format, got, err)
 		}

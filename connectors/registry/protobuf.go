@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math/big"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -18,28 +19,55 @@ import (
 	"anabranch.dev/connectors/debezium"
 )
 
-// appendProtobuf reads the indexes that lead to a message of the file, and then the message.
-func appendProtobuf(dst, body []byte, f protoreflect.FileDescriptor) ([]byte, error) {
-	indexes, body, err := new(sr.ConfluentHeader).DecodeIndex(body, maxDepth)
-	if err != nil {
-		return nil, errors.New("the record has no message indexes")
-	}
+// appendProtobuf also returns the full name of the payload's message.
+func appendProtobuf(dst []byte, p payload, f protoreflect.FileDescriptor) (_ []byte, name string, err error) {
 	var chosen protoreflect.MessageDescriptor
+	switch {
+	case p.isByName:
+		chosen, err = findMessageByName(f, string(p.selector))
+	case p.isInHeader:
+		chosen, _, err = findMessageByIndexes(f, p.selector)
+	default:
+		chosen, p.body, err = findMessageByIndexes(f, p.body)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	m := dynamicpb.NewMessage(chosen)
+	if (proto.UnmarshalOptions{DiscardUnknown: true, RecursionLimit: maxDepth}).Unmarshal(p.body, m) != nil {
+		return nil, "", fmt.Errorf("the record is not Protobuf of the message %s", chosen.FullName())
+	}
+	w := protoWriter{json: dst, limit: len(dst) + maxJSONBytes}
+	w.writeMessage(m)
+	return w.json, string(chosen.FullName()), w.err
+}
+
+// findMessageByIndexes reads the indexes that lead to a message of the file, and returns what follows them.
+func findMessageByIndexes(f protoreflect.FileDescriptor, b []byte) (chosen protoreflect.MessageDescriptor, rest []byte, err error) {
+	indexes, rest, err := new(sr.ConfluentHeader).DecodeIndex(b, maxDepth)
+	if err != nil {
+		return nil, nil, errors.New("the record has no message indexes")
+	}
 	choices := f.Messages()
 	for _, index := range indexes {
 		if index < 0 || index >= choices.Len() || choices.Get(index).IsMapEntry() {
-			return nil, errors.New("the record's indexes name no message of this schema")
+			return nil, nil, errors.New("the record's indexes name no message of this schema")
 		}
 		chosen = choices.Get(index)
 		choices = chosen.Messages()
 	}
-	m := dynamicpb.NewMessage(chosen)
-	if (proto.UnmarshalOptions{DiscardUnknown: true, RecursionLimit: maxDepth}).Unmarshal(body, m) != nil {
-		return nil, fmt.Errorf("the record is not Protobuf of the message %s", chosen.FullName())
+	return chosen, rest, nil
+}
+
+// findMessageByName needs no name if the file has only one message.
+func findMessageByName(f protoreflect.FileDescriptor, name string) (protoreflect.MessageDescriptor, error) {
+	if name == "" && f.Messages().Len() == 1 {
+		return f.Messages().Get(0), nil
 	}
-	w := protoWriter{json: dst, limit: len(dst) + maxJSONBytes}
-	w.writeMessage(m)
-	return w.json, w.err
+	if m := f.Messages().ByName(protoreflect.Name(strings.TrimPrefix(name, string(f.Package())+"."))); m != nil {
+		return m, nil
+	}
+	return nil, errors.New("the header apicurio.protobuf.type names no message of this schema")
 }
 
 // protoWriter differs from protojson in that 64-bit numbers, decimals and dates become plain values.

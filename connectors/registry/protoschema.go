@@ -36,7 +36,7 @@ func compileProtobuf(files []file) (decodeFunc, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(dst, body []byte) ([]byte, error) { return appendProtobuf(dst, body, root) }, nil
+	return func(dst []byte, p payload) ([]byte, string, error) { return appendProtobuf(dst, p, root) }, nil
 }
 
 // protoLoader parses and checks a schema's files before the compiler links any, since the work of linking
@@ -121,6 +121,7 @@ func parseProtobuf(name, text string, size *schemaSize) (*descriptorpb.FileDescr
 		}
 		err := proto.Unmarshal(b, f)
 		f.Name = &name
+		fillJSONNames(f)
 		return f, err
 	}
 	source, err := size.addProtoSource(text)
@@ -128,7 +129,7 @@ func parseProtobuf(name, text string, size *schemaSize) (*descriptorpb.FileDescr
 		return nil, err
 	}
 	faults := reporter.NewHandler(nil)
-	tree, err := parser.Parse(name, bytes.NewReader(source), faults)
+	tree, err := parser.Parse(name, bytes.NewReader(splitReserved(source)), faults)
 	if err != nil {
 		return nil, err
 	}
@@ -142,6 +143,7 @@ func parseProtobuf(name, text string, size *schemaSize) (*descriptorpb.FileDescr
 	}
 	dropCustomOptions(parsed.FileDescriptorProto().ProtoReflect())
 	moveMapEntriesLast(parsed.FileDescriptorProto().MessageType)
+	repairSource(parsed.FileDescriptorProto())
 	return parsed.FileDescriptorProto(), nil
 }
 

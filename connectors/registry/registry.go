@@ -1,5 +1,5 @@
-// Package registry turns records in Confluent's wire format into plain JSON. Such a record is
-// a zero byte, a schema's id in four bytes, and then Avro, Protobuf or JSON.
+// Package registry turns records that name a schema of a registry into plain JSON. They are in Avro,
+// Protobuf or JSON, with the schema's id before the data or in a header; see frame.go.
 //
 // Each record is read with the schema that wrote it. Fetching and decoding are separate, so
 // that decoding never waits: an error of [Registry.FetchSchema] means that the record has to
@@ -11,8 +11,10 @@
 package registry
 
 import (
+	"bytes"
+	"cmp"
 	"context"
-	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -36,7 +38,8 @@ type Registry struct {
 	// Ids without a usable schema are kept apart, so that garbage can't displace real schemas.
 	schemas, faults cache
 	unfinished      cache // so that each attempt at a slow registry gets further
-	attempts        map[int32]*attempt
+	attempts        map[schemaID]*attempt
+	subjects        map[string]subjectHistory
 }
 
 // attempt is the fetching and compiling of one schema. All partitions of a topic tend to need a new schema at
@@ -46,71 +49,60 @@ type attempt struct {
 	err  error // set before done is closed
 }
 
-// decodeFunc appends the JSON of what follows a record's header.
-type decodeFunc func(dst, body []byte) ([]byte, error)
+// decodeFunc appends the JSON of a payload, and returns the full name of its type.
+type decodeFunc func(dst []byte, p payload) (_ []byte, name string, _ error)
 
-const (
-	headerBytes = 5
-	// faultLifetime is how long an id counts as unknown, since the registry may give it out later.
-	faultLifetime = 5 * time.Second
-)
+// faultLifetime is how long an id counts as unknown, since the registry may give it out later.
+const faultLifetime = 5 * time.Second
 
 // New checks the configuration and its files. It does not contact the registry.
 func New(cfg Config) (*Registry, error) {
 	if err := errors.Join(cfg.Validate(), cfg.checkFiles()); err != nil {
 		return nil, err
 	}
-	return &Registry{cfg: cfg, attempts: map[int32]*attempt{}}, nil
+	cfg.MaxLag = cmp.Or(cfg.MaxLag, defaultMaxLag)
+	return &Registry{cfg: cfg, attempts: map[schemaID]*attempt{}, subjects: map[string]subjectHistory{}}, nil
 }
 
-// IsFramed reports whether a key or value begins like Confluent's wire format.
-func IsFramed(b []byte) bool { return len(b) >= headerBytes && b[0] == 0 }
-
-// readID returns the schema's id of a record that [IsFramed]. Confluent's wire format is:
-//
-//	zero (1 byte) | schema's id (4, big endian, signed) | body, in the format of that schema
-func readID(framed []byte) int32 { return int32(binary.BigEndian.Uint32(framed[1:])) }
-
 // findEntry returns nil if the registry has to be asked.
-func (r *Registry) findEntry(framed []byte) *entry {
-	if !IsFramed(framed) {
-		return &entry{err: errors.New("the record does not begin with a zero byte and a schema's id")}
+func (r *Registry) findEntry(f *Frame) *entry {
+	if f.err != nil {
+		return &entry{err: f.err}
 	}
-	id := readID(framed)
-	if id < 0 { // A registry may answer "bad request", which would pause the input for good.
-		return &entry{err: fmt.Errorf("schema %d: %w", id, ErrSchemaUnknown)}
+	if f.id.number < 0 { // A registry may answer "bad request", which would pause the input for good.
+		return &entry{err: fmt.Errorf("schema %s: %w", f.id, ErrSchemaUnknown)}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if e := r.schemas.findEntry(id); e != nil {
+	if e := r.schemas.findEntry(f.id); e != nil {
 		return e
 	}
-	return r.faults.findEntry(id)
+	return r.faults.findEntry(f.id)
 }
 
 // HasSchema reports whether [Registry.AppendJSON] can judge the record now. It does no I/O.
-func (r *Registry) HasSchema(framed []byte) bool {
-	e := r.findEntry(framed)
+func (r *Registry) HasSchema(f Frame) bool {
+	e := r.findEntry(&f)
 	return e != nil && (e.expires.IsZero() || time.Now().Before(e.expires))
 }
 
 // FetchSchema fetches and compiles a record's schema, unless it is cached. It also returns nil
 // if the schema is unknown or can't be compiled, and asks again for such a schema at each call.
-func (r *Registry) FetchSchema(ctx context.Context, framed []byte) error {
-	if e := r.findEntry(framed); e != nil && e.expires.IsZero() {
+// It may wait for [Config.MaxLag] before it takes a schema for unknown.
+func (r *Registry) FetchSchema(ctx context.Context, f Frame) error {
+	if e := r.findEntry(&f); e != nil && e.expires.IsZero() {
 		return nil
 	}
-	id := readID(framed)
 	for {
-		a, isNew := r.joinAttempt(id)
+		a, isNew := r.joinAttempt(f.id)
 		if isNew {
-			a.err = r.loadSchema(ctx, id)
-			r.endAttempt(id, a)
+			a.err = r.loadSchema(ctx, f.id)
+			r.endAttempt(f.id, a)
 			return a.err
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for schema %d: %w", id, ctx.Err())
+			return fmt.Errorf("wait for schema %s: %w", f.id, ctx.Err())
 		case <-a.done:
 		}
 		if !errors.Is(a.err, context.Canceled) { // That another caller has left says nothing about the registry.
@@ -120,7 +112,7 @@ func (r *Registry) FetchSchema(ctx context.Context, framed []byte) error {
 }
 
 // joinAttempt returns the attempt that is under way, or else a new one, which the caller must make and end.
-func (r *Registry) joinAttempt(id int32) (_ *attempt, isNew bool) {
+func (r *Registry) joinAttempt(id schemaID) (_ *attempt, isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if a := r.attempts[id]; a != nil {
@@ -130,7 +122,7 @@ func (r *Registry) joinAttempt(id int32) (_ *attempt, isNew bool) {
 	return r.attempts[id], true
 }
 
-func (r *Registry) endAttempt(id int32, a *attempt) {
+func (r *Registry) endAttempt(id schemaID, a *attempt) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.attempts, id)
@@ -138,17 +130,17 @@ func (r *Registry) endAttempt(id int32, a *attempt) {
 }
 
 // loadSchema caches a schema or its fault. No lock is held while it is fetched and compiled.
-func (r *Registry) loadSchema(ctx context.Context, id int32) error {
+func (r *Registry) loadSchema(ctx context.Context, id schemaID) error {
 	r.mu.Lock()
-	cached := r.schemas.findEntry(id) != nil
+	cached, wasMissing := r.schemas.findEntry(id) != nil, r.faults.findEntry(id) != nil
 	r.mu.Unlock()
 	if cached { // by an attempt that has just ended
 		return nil
 	}
 	e := &entry{id: id}
-	files, err := r.fetchFiles(ctx, e.id)
+	files, err := r.awaitFiles(ctx, id, wasMissing)
 	if err != nil && !isSchemaFault(err) {
-		return fmt.Errorf("fetch schema %d: %w", e.id, err)
+		return fmt.Errorf("fetch schema %s: %w", e.id, err)
 	}
 	if err == nil {
 		if e.decode, err = compileSchema(files); err != nil {
@@ -161,12 +153,13 @@ func (r *Registry) loadSchema(ctx context.Context, id int32) error {
 		r.unfinished.removeEntry(at)
 	}
 	if err != nil {
-		e.err, e.expires = fmt.Errorf("schema %d: %w", e.id, err), time.Now().Add(faultLifetime)
+		e.err, e.expires = fmt.Errorf("schema %s: %w", e.id, err), time.Now().Add(faultLifetime)
 		r.faults.addEntry(e)
 		return nil
 	}
 	e.bytes = countBytes(files)
 	r.schemas.addEntry(e)
+	r.subjects[id.subject] = subjectHistory{delivered: id}
 	return nil
 }
 
@@ -189,19 +182,30 @@ func compileSchema(files []file) (_ decodeFunc, err error) {
 
 // AppendJSON appends a record as plain JSON: unions are unwrapped, decimals are exact numbers,
 // times are in RFC 3339, dates are YYYY-MM-DD, and bytes are in base64. It does no I/O.
-func (r *Registry) AppendJSON(dst, framed []byte) (out []byte, err error) {
+// name is the full name of the record's type, if it has one.
+func (r *Registry) AppendJSON(dst []byte, f Frame) (out []byte, name string, err error) {
+	out, name, err = r.decodeFrame(dst, &f)
+	// JSON with an id in a header can be read without the registry, which may not be the one that gave out the id.
+	if err != nil && f.isInHeader && !errors.Is(err, errInJSON) && bytes.HasPrefix(f.body, []byte("{")) && json.Valid(f.body) {
+		return append(dst, f.body...), "", nil
+	}
+	return out, name, err
+}
+
+func (r *Registry) decodeFrame(dst []byte, f *Frame) (out []byte, name string, err error) {
 	defer recoverAsError(&err)
-	e := r.findEntry(framed)
+	e := r.findEntry(f)
 	if e == nil {
-		return dst, fmt.Errorf("schema %d: %w", readID(framed), ErrSchemaUnknown)
+		return dst, "", fmt.Errorf("schema %s: %w", f.id, ErrSchemaUnknown)
 	}
 	if e.err != nil {
-		return dst, e.err
+		return dst, "", e.err
 	}
-	if out, err = e.decode(dst, framed[headerBytes:]); err != nil {
-		return dst, fmt.Errorf("schema %d: %w", e.id, err)
+	out, name, err = e.decode(dst, f.payload)
+	if err != nil {
+		return dst, "", fmt.Errorf("schema %s: %w", e.id, err)
 	}
-	return out, nil
+	return out, name, nil
 }
 
 // recoverAsError keeps a library's panic over one record from ending each node that reads it in turn.

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
 
@@ -26,8 +27,9 @@ const (
 	intAnswer     = `{"schema":"\"int\""}`
 )
 
-func frame(id uint32, body string) []byte {
-	return append(binary.BigEndian.AppendUint32([]byte{0}, id), body...)
+func frame(id uint32, body string) registry.Frame {
+	_, values := registry.NewSubjects("t")
+	return values.FindFrame(append(binary.BigEndian.AppendUint32([]byte{0}, id), body...), nil)
 }
 
 func serve(t testing.TB, h http.HandlerFunc) string {
@@ -41,7 +43,7 @@ func answer(status int, body string) http.HandlerFunc {
 }
 
 func newRegistry(t testing.TB, urls ...string) *registry.Registry {
-	r, err := registry.New(registry.Config{URLs: urls})
+	r, err := registry.New(registry.Config{URLs: urls, MaxLag: time.Nanosecond})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,15 +100,16 @@ func TestOneGoodURLIsEnough(t *testing.T) {
 	hanging := serve(t, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	r := newRegistry(t, hanging, serve(t, answer(404, unknownAnswer)), serve(t, answer(200, intAnswer)))
 	mustFetch(t, r, 1)
-	if got, err := r.AppendJSON(nil, frame(1, "\x02")); string(got) != "1" {
+	if got, _, err := r.AppendJSON(nil, frame(1, "\x02")); string(got) != "1" {
 		t.Errorf("AppendJSON = %s, %v; want 1", got, err)
 	}
 }
 
 func TestUnknownIDIsAskedForAgain(t *testing.T) {
-	var requests atomic.Int32
+	var requests atomic.Int32 // since it has the schema
+	var hasSchema atomic.Bool
 	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
-		if requests.Add(1) == 2 {
+		if hasSchema.Load() && requests.Add(1) == 1 {
 			fmt.Fprint(w, intAnswer)
 		} else {
 			http.Error(w, unknownAnswer, http.StatusNotFound)
@@ -114,7 +117,8 @@ func TestUnknownIDIsAskedForAgain(t *testing.T) {
 	}))
 	for i, want := range []error{registry.ErrSchemaUnknown, nil, nil} {
 		mustFetch(t, r, 1)
-		if _, err := r.AppendJSON(nil, frame(1, "\x02")); !errors.Is(err, want) || requests.Load() > 2 {
+		hasSchema.Store(true)
+		if _, _, err := r.AppendJSON(nil, frame(1, "\x02")); !errors.Is(err, want) || requests.Load() > 1 {
 			t.Errorf("AppendJSON after fetch %d = %v, with %d requests; want %v", i+1, err, requests.Load(), want)
 		}
 	}
@@ -159,6 +163,8 @@ func TestEachAttemptGetsFurther(t *testing.T) {
 	var requests atomic.Int32
 	r := newRegistry(t, serve(t, func(w http.ResponseWriter, r *http.Request) {
 		switch {
+		case r.URL.Path == "/schemas/ids/1/versions":
+			fmt.Fprint(w, `[]`)
 		case requests.Add(1)%3 == 0: // an attempt gets the schema and one reference
 			w.WriteHeader(http.StatusGatewayTimeout)
 		case r.URL.Path == "/schemas/ids/1":
