@@ -120,6 +120,12 @@ install_valgrind_and_postgres() {
   [ ${#missing[@]} -eq 0 ] || { apt-get update -q && apt-get install -y -q --no-install-recommends "${missing[@]}"; }
 }
 
+# Debian has only MariaDB, so MySQL comes from conda-forge, into the folder where the tests look first.
+install_mysql() {
+  local dir=${XDG_CACHE_HOME:-$HOME/.cache}/anabranch/mysql
+  [ -x "$dir/bin/mysqld" ] || announce micromamba create -q -y -p "$dir" -c conda-forge mysql-server=8.4 mysql-client=8.4
+}
+
 # list_files PATTERN… lists the files that git tracks or would add.
 list_files() {
   git ls-files --cached --others --exclude-standard -- "$@" | sort -u | grep -vxFf <(git ls-files --deleted)

@@ -209,6 +209,9 @@ const (
 //
 // `POST /v1/orders` answers 409 to a known number with another buyer. An order sees every place of a large chain, and
 // finds the best split of up to four units. Locations may form groups. A stored condition that takes too many steps fails.
+//
+// The last change of a database's row wins, at any age, and mappings may take whole transactions. A delayed order waits for stock.
+// Below this level the latest time wins, Debezium's tombstones are ignored, and `grace` has no effect.
 const (
 	BuyerConflicts    = 7 // an order can be asked whether a repeated request names another buyer
 	DelayedOrders     = 7 // an order from a delayed record that lacks units waits a moment for stock
