@@ -95,6 +95,8 @@ type OrderCancelled struct {
 	Document string `v:"document" privacy:"shown" rules:"key"`       // the cancellation's own number, which tells it from an equal one
 	Currency string `v:"currency" privacy:"shown" rules:"currency"`  // it has no effect: the order's currency counts
 	Lines    []Line `v:"lines" rules:"discounts"`                    // default: all remaining units
+
+	IfOpen bool `v:"if_open" since:"feature.TableChanges" rare:"true"` // true cancels whatever is still open, which may be nothing; see docs/reference/topics/sales.md#ordercancelled
 }
 
 // OrderShipped ("order.shipped") says that goods of an order have left.
@@ -108,6 +110,8 @@ type OrderShipped struct {
 
 	Pool        string       `v:"pool" privacy:"shown" rules:"key" since:"feature.ShipmentsAsSent" rare:"true"` // of goods that were not reserved there; default: the line's pool there, or the location's first
 	Substitutes []Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`                      // products that were shipped instead of ordered ones
+
+	Cumulative bool `v:"cumulative" since:"feature.TableChanges" rare:"true"` // true says that `lines` has all that has left so far; see docs/reference/topics/sales.md#ordershipped
 }
 
 // OrderRejected ("order.rejected") says that a location can't serve what was

@@ -3287,24 +3287,39 @@ func (x *BuyerForgotten) Visit(v state.Visitor) {
 func (x *OrderCancelled) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Order).String(x.Document).String(x.Currency).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
+		if e.Level() >= feature.TableChanges && (x.IfOpen) {
+			e.End(e.Fields(1).Bool(x.IfOpen))
+		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Order).String(&x.Document).String(&x.Currency)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if d.Level() >= feature.TableChanges && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.IfOpen)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.Order)+len(x.Document)+len(x.Currency)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
+		if b.Level() >= feature.TableChanges && (x.IfOpen) {
+			b.Add(1)
+		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("document", &x.Document)
 		v.String("currency", &x.Currency)
 		state.VisitStructs(v, "lines", &x.Lines)
+		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.IfOpen) {
+			v.Bool("if_open", &x.IfOpen)
+		}
 	}
 }
 
 func (x *OrderShipped) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
 		e.End(e.Fields(4).String(x.Order).String(x.Document).String(x.Location).Structs(e, len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] }))
-		if e.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0) {
+		if e.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative) {
 			e.End(e.Fields(2).String(x.Pool).Structs(e, len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] }))
+		}
+		if e.Level() >= feature.TableChanges && (x.Cumulative) {
+			e.End(e.Fields(1).Bool(x.Cumulative))
 		}
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		d.Fields(3).String(&x.Order).String(&x.Document).String(&x.Location)
@@ -3313,19 +3328,28 @@ func (x *OrderShipped) Visit(v state.Visitor) {
 			d.Fields(1).String(&x.Pool)
 			state.VisitStructs(v, "substitutes", &x.Substitutes)
 		}
+		if d.Level() >= feature.TableChanges && d.VisitsRare(false) {
+			d.Fields(1).Bool(&x.Cumulative)
+		}
 	} else if b, ok := v.(*state.SizeBound); ok {
 		b.Add(20+len(x.Order)+len(x.Document)+len(x.Location)).AddStructs(len(x.Lines), func(i int) state.Visitable { return &x.Lines[i] })
-		if b.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0) {
+		if b.Level() >= feature.ShipmentsAsSent && (x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative) {
 			b.Add(10+len(x.Pool)).AddStructs(len(x.Substitutes), func(i int) state.Visitable { return &x.Substitutes[i] })
+		}
+		if b.Level() >= feature.TableChanges && (x.Cumulative) {
+			b.Add(1)
 		}
 	} else {
 		v.String("order", &x.Order)
 		v.String("document", &x.Document)
 		v.String("location", &x.Location)
 		state.VisitStructs(v, "lines", &x.Lines)
-		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, x.Pool != "" || len(x.Substitutes) > 0) {
+		if v.Level() >= feature.ShipmentsAsSent && state.VisitsRare(v, x.Pool != "" || len(x.Substitutes) > 0 || x.Cumulative) {
 			v.String("pool", &x.Pool)
 			state.VisitStructs(v, "substitutes", &x.Substitutes)
+		}
+		if v.Level() >= feature.TableChanges && state.VisitsRare(v, x.Cumulative) {
+			v.Bool("cumulative", &x.Cumulative)
 		}
 	}
 }

@@ -41,6 +41,9 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		} else if cn.rows.isEdited() {
 			units -= cn.takeRemoved(l.SKU, units, p.Time)
 		}
+		if p.IfOpen {
+			units = min(units, left)
+		}
 		if units > left {
 			return operators.Rejectf(CodeCancelExceeds, "line %d: %d to cancel, %d left", l.Line, units, left)
 		}
@@ -61,6 +64,9 @@ func (cn *canceller) applyCancel(p *Parked) error {
 		l.Expired -= units - gone
 		changed = l.appendNotice(changed, bought-gone, given[i].UnitPrice) // failed units never counted as bought
 		cn.rows.setLine(l)
+	}
+	if sum.sum.Lines == 0 && p.IfOpen {
+		return nil
 	}
 	if sum.sum.Lines == 0 && len(p.Lines) == 0 {
 		return operators.Rejectf(CodeCancelExceeds, "nothing is left to cancel")

@@ -12,12 +12,12 @@ import (
 
 // cancelOrder leads to [canceller.applyCancel], once the order is decided.
 func (o *Allocation) cancelOrder(c operators.Context, e *event.OrderCancelled) error {
-	return o.applyOrPark(c, &Parked{Kind: kindCancelled, Document: e.Document, Lines: e.Lines})
+	return o.applyOrPark(c, &Parked{Kind: kindCancelled, Document: e.Document, Lines: e.Lines, IfOpen: e.IfOpen})
 }
 
 // shipOrder leads to [shipping.applyShipment], once the order is decided.
 func (o *Allocation) shipOrder(c operators.Context, e *event.OrderShipped) error {
-	return o.applyOrPark(c, &Parked{Kind: kindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes})
+	return o.applyOrPark(c, &Parked{Kind: kindShipped, Document: e.Document, Location: e.Location, Pool: e.Pool, Lines: e.Lines, Substitutes: e.Substitutes, Cumulative: e.Cumulative})
 }
 
 func (o *Allocation) rejectAllocation(c operators.Context, e *event.OrderRejected) error {
@@ -51,6 +51,10 @@ func (o *Allocation) applyOrPark(c operators.Context, p *Parked) error {
 		if err := o.documentLog.AdmitDocument(c, p); err != nil {
 			return err
 		}
+	}
+	if p.Cumulative { // a later version that has overtaken it may be the only one to add its goods
+		newest, _ := o.versions.Get(c, rowVersion)
+		p.Behind = newest.Time
 	}
 	order, known := o.openOrder(c)
 	if !known || order.head.State != Decided {

@@ -100,10 +100,10 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 		return err
 	}
 	resolved = trade.ListResolved(resolved, t.Lines)
-	// Without a source, a producer's order.placed is a duplicate unless it says that it edits.
+	// Without a source, a producer's order.placed is a duplicate unless it says edit or reopen.
 	im.head.Attempt, im.head.Extras = 1, &Extras{Imported: ImportedPast}
 	im.head.beginOrder(&t, c.EventTime(), len(resolved))
-	sum, open := im.totals.newTotal(trade.OutcomeOrdered), indexOpenLines(imported)
+	sum, open := im.totals.newTotal(trade.OutcomeOrdered), trade.IndexOpenLines(imported)
 	for i := range resolved {
 		r := &resolved[i]
 		l := new(newLine(&r.Line))
@@ -113,7 +113,7 @@ func (im *importer) importPlacement(imported *event.OrderImported, known bool) e
 		sum.addLine(l.Quantity, l.UnitPrice, l.Decimals)
 		location := t.Location
 		if at, isOpen := open[l.describeSent().Line]; isOpen {
-			location = cmp.Or(findLocation(&imported.Open[at]), location)
+			location = cmp.Or(trade.FindOpenLocation(&imported.Open[at]), location)
 		}
 		im.reportPastDemand(l, location, l.Quantity, 1)
 	}

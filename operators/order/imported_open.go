@@ -13,36 +13,9 @@ import (
 // An open order asks each SKU to hold what the other system has reserved, and parks live events until all have
 // answered. Units that hold nothing count as expired: they were promised, so they can still be shipped or cancelled.
 
-func findLocation(l *event.OpenLine) string {
-	if parts := slices.Concat(l.Reserved, l.Shipped); len(parts) > 0 {
-		return parts[0].Location
-	}
-	return ""
-}
-
 // importedHoldTime is how long imported reservations last at least. The policy's time would end all of them
 // together, and perhaps before the cluster is live. They end over the following weeks, within the order's [Lifetime].
 const importedHoldTime = 365 * state.Day
-
-// indexOpenLines returns the position in Open of each line's number.
-func indexOpenLines(e *event.OrderImported) map[int64]int {
-	positions := map[int64]int{}
-	for i := range e.Open {
-		positions[e.Placed.Lines[i].Line] = i
-	}
-	return positions
-}
-
-func hashOpenLines(e *event.OrderImported) (sum uint64) {
-	for i, l := range e.Open {
-		sku := e.Placed.Lines[i].SKU
-		sum += event.HashContent([]int64{l.Cancelled, partsSum(l.Shipped)}, sku)
-		for _, p := range l.Reserved {
-			sum += event.HashContent([]int64{p.Quantity}, sku, p.Location, p.Pool)
-		}
-	}
-	return sum
-}
 
 // describeSent returns the line as its sender knows it, as if every line were part of a bundle.
 func (l *Line) describeSent() event.Bundle {
@@ -54,14 +27,14 @@ func (l *Line) describeSent() event.Bundle {
 
 // importOpenLines turns a past order into an open one.
 func (im *importer) importOpenLines(e *event.OrderImported) error {
-	if err := im.markImported(ImportedOpen, hashOpenLines(e)); err != nil {
+	if err := im.markImported(ImportedOpen, trade.HashOpenLines(e)); err != nil {
 		return err
 	}
 	if im.head.extras().Imported != ImportedPast || im.rows.isEdited() || im.head.extras().Changes > 0 {
 		return operators.Rejectf(CodeImportConflict, "order %s has come or changed by live events, so it stays as it is", im.c.Key())
 	}
 	im.head.editExtras().Imported = ImportedOpen
-	positions, wanted, sum := indexOpenLines(e), map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
+	positions, wanted, sum := trade.IndexOpenLines(e), map[string][]event.HoldPart{}, im.totals.newTotal(trade.OutcomeCancelled)
 	var shipped []event.ChangedLine
 	var cancelled []event.Line
 	for _, l := range im.rows.copyLines() {

@@ -94,10 +94,15 @@ func (o *Order) applyEvent(p *Parked) error {
 	var err error
 	switch p.Kind {
 	case kindCancelled:
+		if p.IfOpen && o.versionLog.hasOvertaken(p) {
+			return nil
+		}
 		err = o.canceller.applyCancel(p)
 	case kindShipped:
 		if p.Collected {
 			err = o.shipping.applyCollection(p)
+		} else if p.Cumulative && len(p.Lines) > 0 {
+			err = o.shipping.applyCumulative(p)
 		} else {
 			err = o.shipping.applyShipment(p)
 		}

@@ -114,7 +114,7 @@ func refuseExpired(c operators.Context, event string) error {
 }
 
 // expireOrphan ends the wait for an unknown order. A return is booked without order once the watermark
-// has passed it; other events are rejected.
+// has passed it; other events are rejected, unless they say if_open.
 func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 	p, rows := o.parking.LoadParked(c, event)
 	if p == nil {
@@ -127,6 +127,9 @@ func (o *Allocation) expireOrphan(c operators.Context, event string) error {
 		return nil
 	}
 	switch {
+	case p.IfOpen:
+		o.parking.DeleteParked(c, event, rows)
+		return nil
 	case p.Kind != kindReturned:
 		return operators.Rejectf(CodeOrderUnknown, "order %s has not come in %d days", c.Key(), OrphanTimeout/state.Day)
 	case c.Watermark() < p.Time:

@@ -97,6 +97,29 @@ func (sh *shipping) applyShipment(p *Parked) (err error) {
 	return sh.notifier.notifyCustomer(p, event.FactShipped, changed)
 }
 
+// applyCumulative books those goods of a shipment that earlier ones have not.
+func (sh *shipping) applyCumulative(p *Parked) error {
+	var tally trade.ShipmentTally
+	for _, l := range sh.rows.listLines(nil) {
+		tally.AddLine(event.Line{Line: l.Line, SKU: l.SKU, UnitPrice: l.UnitPrice, Decimals: l.Decimals}, l.Shipped, l.Reserved()+l.Unshipped)
+		for _, part := range l.Parts {
+			tally.AddPlace(part.Location, 0)
+		}
+		for _, part := range l.Former {
+			tally.AddPlace(part.Location, part.Quantity)
+		}
+	}
+	rest := *p
+	rest.Lines, rest.Location = tally.ListUnbooked(sh.matcher.expandBundles(p.Lines), p.Location)
+	switch {
+	case len(rest.Lines)+len(rest.Substitutes) > 0:
+		return sh.applyShipment(&rest)
+	case sh.rows.hasShipped():
+		return nil
+	}
+	return sh.applyShipment(p) // it says why none of the goods can be booked
+}
+
 // shipLines ships the lines that the event names. Without any it means what is reserved at its location. If nothing
 // is, it means what was reserved there before, or else the whole order, provided that nothing of it has left yet.
 func (sh *shipping) shipLines(s *shipment) (changed []event.Line, err error) {

@@ -81,6 +81,7 @@ func (vl *versionLog) describeRepeat(e *event.OrderPlaced) (r repeat) {
 	}
 
 	r.HasNoSource, r.IsReservation, r.PartlyShipped = h.Source == "", vl.head.isReservation(), vl.rows.hasShipped()
+	r.IsImported, r.WasClosed = vl.level >= feature.TableChanges && h.extras().Imported != "", vl.documentLog.LatestClosing(vl.c) != 0
 	if vl.level >= feature.OrderChanges {
 		r.Cancelled, r.Cancelling = vl.findCancellation(e.Reopen)
 	}
@@ -112,11 +113,18 @@ func (vl *versionLog) hasSeen(kind string, hash uint64) bool {
 // findLatestTime returns the time before which a version is overtaken by the newest.
 func (vl *versionLog) findLatestTime(newest *Version) state.Time {
 	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
-	latest := max(newest.Time, retried.Time)
+	latest := max(newest.Time, retried.Time, vl.documentLog.LatestClosing(vl.c))
 	if vl.head.isReservation() { // a version from before its end must not revive it
 		latest = max(latest, vl.documentLog.LatestDocument(vl.c, kindCancelled, ""))
 	}
 	return latest
+}
+
+// hasOvertaken reports whether the order has a version that is later than a cancellation with if_open.
+func (vl *versionLog) hasOvertaken(p *Parked) bool {
+	newest := vl.readVersion()
+	retried, _ := vl.documents.Get(vl.c, versionRow(kindVersionContent, newest.Content))
+	return p.IsOvertaken(max(newest.Time, retried.Time))
 }
 
 // noteLaterRetry keeps the time of a retry. The order may have changed and changed back, with the version

@@ -18,6 +18,10 @@ type DocumentLog struct {
 
 // AdmitDocument records an event's document, unless it is a repeat.
 func (dl *DocumentLog) AdmitDocument(c operators.Context, p *Parked) error {
+	if p.isClosing() {
+		dl.recordClosing(c, p)
+		return nil
+	}
 	row, used := dl.FindDocument(c, DocumentRow(p.Kind, p.Document), p)
 	if used {
 		corrects := dl.Parking.DropCorrected(c, p)

@@ -35,8 +35,13 @@ type Parked struct {
 	Substitutes []event.Substitute `v:"substitutes" since:"feature.ShipmentsAsSent" rare:"true"`
 	Collected   bool               `v:"collected" since:"feature.ShipmentsAsSent" rare:"true"` // the shipment is a pickup
 
-	WithoutOrder bool // a return that names none, and so is never parked
-	Renewed      bool // see [DocumentLog.isRenewed]
+	IfOpen     bool `v:"if_open" since:"feature.TableChanges" rare:"true"`    // see [event.OrderCancelled]
+	IsEarly    bool `v:"early" since:"feature.TableChanges" rare:"true"`      // it is IfOpen, and came before its order
+	Cumulative bool `v:"cumulative" since:"feature.TableChanges" rare:"true"` // see [event.OrderShipped]
+
+	WithoutOrder bool       // a return that names none, and so is never parked
+	Renewed      bool       // see [DocumentLog.isRenewed]
+	Behind       state.Time // if it is parked, it waits behind the events up to this time, though its own is earlier
 }
 
 // Parking keeps the events that wait for their order or for its decision. The order applies them.
@@ -58,6 +63,13 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 			return nil
 		}
 	}
+	if p.IfOpen && !known {
+		p.IsEarly = true
+		isNeeded := pk.keepLatestClosing(c, p)
+		if !isNeeded {
+			return nil
+		}
+	}
 	events, number := 0, int64(0)
 	pk.scanEvents(c, func(row string, _ *Parked) bool {
 		if strings.HasSuffix(row, firstChunk) {
@@ -69,9 +81,9 @@ func (pk *Parking) ParkEvent(c operators.Context, p *Parked, known bool) error {
 	if events >= maxParked && !strings.HasPrefix(p.Kind, KindNotice) {
 		return operators.Rejectf(CodeTooManyParked, "%d events wait for this order", events)
 	}
-	row := trade.ZeroPad(int64(p.Time), 19) + "/" + trade.ZeroPad(number+1, 10)
+	row := trade.ZeroPad(int64(max(p.Time, p.Behind)), 19) + "/" + trade.ZeroPad(number+1, 10)
 	parked := *p
-	parked.Since, parked.Tags = c.LogTime(), nil
+	parked.Since, parked.Tags, parked.Behind = c.LogTime(), nil, 0
 	chunk := pk.storeChunks(c, row, 0, &parked)
 	for tags := range slices.Chunk(p.Tags, parkedTags) {
 		pk.Rows.Set(c, row+"/"+trade.ZeroPad(chunk, 3), Parked{Tags: tags})

@@ -11,7 +11,9 @@ type Repeat struct {
 
 	// The order.
 	HasNoSource   bool // it was imported, or placed below feature.OrderEdits
+	IsImported    bool // it is false below feature.TableChanges
 	IsReservation bool
+	WasClosed     bool // it has had a cancellation with if_open and without lines
 	Cancelled     bool // cancellations before the event have taken all that was not shipped
 	Cancelling    bool // a cancellation before the event waits for the running attempt
 	PartlyShipped bool
@@ -54,7 +56,9 @@ const (
 // "Edit an order" in docs/reference/topics/sales.md.
 func Classify(r Repeat) Case {
 	reopens := r.Reopens()
-	insists := r.SaysEdit || reopens // any source may change an order if it says so
+	// Any source may change an order if it says so. A shop that reports states says reopen with each, and can't say
+	// edit, since it does not know which of its orders were imported.
+	insists := r.SaysEdit || reopens || r.SaysReopen && r.IsImported
 	isForeign := !r.SameSource && !insists || r.OtherMarket
 
 	switch {
@@ -93,9 +97,9 @@ func Classify(r Repeat) Case {
 }
 
 // classifyOlder names the case of a version that differs, and is older than the newest. A reservation's
-// versions always say edit and reopen, so their sender has not asked to hear of it.
+// versions always say edit and reopen, so their sender has not asked to hear of it. Nor has one that reports states.
 func (r *Repeat) classifyOlder() Case {
-	if (r.SaysEdit || r.Reopens()) && !r.IsReservation {
+	if (r.SaysEdit || r.Reopens() && !r.WasClosed) && !r.IsReservation {
 		return Outdated
 	}
 	return Overtaken

@@ -1,0 +1,72 @@
+package trade
+
+import (
+	"slices"
+
+	"anabranch.dev/operators/event"
+)
+
+// ShipmentTally works out what a cumulative shipment adds to the shipments of its order.
+type ShipmentTally struct {
+	lines   []talliedLine
+	place   string
+	isSplit bool // the order has or had units at more than one location
+}
+
+type talliedLine struct {
+	line                      event.Line
+	shipped, reserved, former int64
+}
+
+// AddLine adds a line of the order, whose quantity is left at 0.
+func (t *ShipmentTally) AddLine(l event.Line, shipped, reserved int64) {
+	t.lines = append(t.lines, talliedLine{line: l, shipped: shipped, reserved: reserved})
+}
+
+// AddPlace adds a location of the last line, with the units whose reservation there has ended.
+func (t *ShipmentTally) AddPlace(location string, former int64) {
+	t.lines[len(t.lines)-1].former += former
+	t.place, t.isSplit = location, t.isSplit || t.place != "" && t.place != location
+}
+
+// ListUnbooked returns the reported units that have not shipped yet, by the order's lines, and the location to book them
+// at. Without a location it leaves out those whose origin is unknown. It is known for reserved units, and for those that
+// were reserved if the order has only ever had one location: a shipment may come after the cancellation that followed it.
+func (t *ShipmentTally) ListUnbooked(reported []event.Line, location string) (unbooked []event.Line, from string) {
+	type goods struct {
+		sku        string
+		decimals   int64
+		isDiscount bool // which may have the SKU of what it is for
+	}
+	goodsOf := func(l *event.Line) goods { return goods{l.SKU, l.Decimals, l.UnitPrice < 0} }
+	left := map[goods]int64{}
+	for i := range reported {
+		left[goodsOf(&reported[i])] += reported[i].Quantity
+	}
+	for i := range t.lines {
+		left[goodsOf(&t.lines[i].line)] -= t.lines[i].shipped
+		unbooked = append(unbooked, t.lines[i].line)
+	}
+	takeUnits := func(line int, most int64) int64 {
+		key := goodsOf(&unbooked[line])
+		units := max(0, min(most, left[key]))
+		left[key], unbooked[line].Quantity = left[key]-units, unbooked[line].Quantity+units
+		return units
+	}
+	for i, l := range t.lines {
+		takeUnits(i, l.reserved)
+	}
+	from = location
+	for i, l := range t.lines {
+		switch {
+		case location != "":
+			takeUnits(i, left[goodsOf(&l.line)])
+		case !t.isSplit:
+			units := takeUnits(i, l.former)
+			if units > 0 {
+				from = t.place
+			}
+		}
+	}
+	return slices.DeleteFunc(unbooked, func(l event.Line) bool { return l.Quantity == 0 }), from
+}
