@@ -47,6 +47,13 @@ type NewChecker interface {
 // ErrUnprepared is the error of a [Fetch] whose next record waits for its [Preparer].
 var ErrUnprepared = errors.New("a record can't be decoded yet")
 
+// EndFinder is a [Fetcher] that knows where partitions end. Any goroutine may ask it.
+type EndFinder interface {
+	// FindEnds returns, by partition, the offset after the last record, even if its transaction is still open.
+	// A partition without a leader is left out.
+	FindEnds(ctx context.Context, topic string) (map[int32]int64, error)
+}
+
 // OffsetFinder is a [Fetcher] that can search by time. Any goroutine may do so.
 type OffsetFinder interface {
 	// FindOffsets returns, by partition, the first offset whose timestamp is at least a time, or else the

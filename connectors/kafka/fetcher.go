@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"anabranch.dev/connectors"
-	"anabranch.dev/state"
 )
 
 // A Fetcher reads partitions with plain fetch requests, at most one in flight per [link]. It
@@ -116,26 +115,6 @@ func (f *Fetcher) Close() {
 // Describe looks topics up; a missing one is left out.
 func (f *Fetcher) Describe(ctx context.Context, topics []string) ([]connectors.TopicInfo, error) {
 	return describeTopics(ctx, f.adm, topics)
-}
-
-// FindOffsets implements [connectors.OffsetFinder].
-func (f *Fetcher) FindOffsets(ctx context.Context, topic string, from state.Time) (map[int32]int64, error) {
-	// The ends come first, so that no record slips between the two answers.
-	ends, err := f.adm.ListEndOffsets(ctx, topic)
-	var found kadm.ListedOffsets
-	if isAnswered(err) {
-		found, err = f.adm.ListOffsetsAfterMilli(ctx, int64(from/state.Millisecond), topic)
-	}
-	if !isAnswered(err) {
-		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
-	}
-	offsets := map[int32]int64{}
-	for partition, o := range found[topic] {
-		if end, ok := ends.Lookup(topic, partition); ok && end.Err == nil && o.Err == nil {
-			offsets[partition] = min(o.Offset, end.Offset)
-		}
-	}
-	return offsets, nil
 }
 
 // Assign starts or restarts a partition at an offset. Responses to earlier requests are dropped.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -127,7 +126,7 @@ func assignSamples(ctx context.Context, fetcher *kafka.Fetcher, topic string, st
 	if err != nil || len(infos) == 0 {
 		return nil, cmp.Or(err, connectors.ErrTopicMissing)
 	}
-	ends, err := fetcher.FindOffsets(ctx, topic, math.MaxInt64)
+	ends, err := fetcher.FindEnds(ctx, topic)
 	if err == nil && start.Time > 0 {
 		start.Offsets, err = fetcher.FindOffsets(ctx, topic, start.Time)
 	}

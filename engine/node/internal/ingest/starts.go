@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
-	"time"
 
 	"anabranch.dev/connectors"
 	"anabranch.dev/engine/core"
@@ -61,12 +61,15 @@ func (in *Inputs) countOpen(alias, id string) int {
 
 // findOffsets returns the partitions' offsets at a time or, for 0, their ends.
 func findOffsets(ctx context.Context, f connectors.Fetcher, name string, from state.Time) (map[int32]int64, error) {
+	if ends, ok := f.(connectors.EndFinder); ok && from == 0 {
+		return ends.FindEnds(ctx, name)
+	}
 	finder, ok := f.(connectors.OffsetFinder)
 	if !ok {
 		return nil, errors.New("this node's inputs can start only at their first records")
 	}
-	if from == 0 {
-		from = state.TimeOf(time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC))
+	if from == 0 { // the fetcher of a custom program may know only times
+		from = math.MaxInt64
 	}
 	return finder.FindOffsets(ctx, name, from)
 }
@@ -75,10 +78,15 @@ func findOffsets(ctx context.Context, f connectors.Fetcher, name string, from st
 func fixOffsets(ctx context.Context, f connectors.Fetcher, info connectors.TopicInfo, start connectors.Start) (map[int32]int64, error) {
 	firsts := info.Starts
 	ends, err := findOffsets(ctx, f, info.Name, 0)
+	// A partition that is left out would be read from its first record. Counting is not enough, as one may just have been added.
+	isComplete := len(ends) >= len(firsts)
+	for n := range ends {
+		isComplete = isComplete && int(n) < len(firsts)
+	}
 	switch {
 	case err != nil:
 		return nil, err
-	case len(ends) != len(firsts):
+	case !isComplete:
 		return nil, fmt.Errorf("%w: a partition has no leader in Kafka", connectors.ErrUnavailable)
 	case start.Latest:
 		return ends, nil
