@@ -65,7 +65,7 @@ func (c *compiler) compileTest(at string, spec any) test {
 			return !slices.ContainsFunc(tests, func(passes test) bool { return !passes(tx, v) })
 		}
 	}
-	want := c.compileValue(at, spec, textTarget)
+	want := c.compileValue(at, spec, testedTarget)
 	return func(tx *txn, v wire.Value) bool { return tx.isEqual(v, want(tx)) }
 }
 

@@ -187,7 +187,7 @@ func (tx *txn) writeFields(fields []field) {
 // writeValue writes a value in the type of its target. What does not fit is written so that wire refuses it by name.
 func (tx *txn) writeValue(v wire.Value, t *target) {
 	switch {
-	case v.Kind == wire.Absent:
+	case v.Kind == wire.Absent, isFalse(v) && t.isFalseAbsent():
 		return
 	case t.kind == wire.Object || t.kind == wire.List:
 		tx.copyContainer(tx.parseEmbedded(v), t)

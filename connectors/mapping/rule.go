@@ -119,7 +119,7 @@ func (c *compiler) compileEnvelope(r *rule, spec object) {
 		r.origins[key] = c.paths[first:]
 		return get
 	}
-	r.typeName, r.id, r.source, r.time = compile("type", textTarget), compile("id", textTarget), compile("source", textTarget), compile("time", timeTarget)
+	r.typeName, r.id, r.source, r.time = compile("type", textTarget), compile("id", idTarget), compile("source", textTarget), compile("time", timeTarget)
 	r.idReadsItem = slices.ContainsFunc(r.origins["id"], (*path).readsItem)
 	if r.id != nil && isConstant(spec["id"]) {
 		c.addFault(r.at+".id", "with a constant id, all events but the first would be duplicates; a field of the record is written $.name")

@@ -44,6 +44,9 @@ func (c *compiler) compileTime(at string, spec object, t *target) converter {
 	return func(tx *txn, v wire.Value) wire.Value {
 		text := strings.TrimSpace(string(tx.readText(v)))
 		instant, ok := parseLocalTime(text, unit, layouts)
+		if !ok && !hasLayout && unit == 0 && t.isTime && numberPattern.MatchString(text) {
+			instant, ok = wire.ParseTime(text) // its size tells the unit, and it counts the zone's time as it would with one
+		}
 		if tx.work += numberWork; ok && instant == 0 {
 			return wire.Value{}
 		} else if ok {

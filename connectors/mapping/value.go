@@ -38,12 +38,40 @@ func (c *compiler) compileValue(at string, spec any, t *target) getter {
 			c.addFault(at, "%q: a path in a text stands in braces, as in W-{$.number}", spec)
 			return nil
 		case strings.HasPrefix(spec, "$"):
-			return c.compilePath(at, spec).findValue
+			return skipFalse(c.compilePath(at, spec).findValue, t)
 		case strings.Contains(spec, "{$"):
-			return c.compileJoin(at, spec)
+			return c.compileJoin(at, spec, t)
 		}
 	}
 	return c.compileConstant(at, spec, t)
+}
+
+// Texts that are no fields, and have rules of their own for false.
+var (
+	testedTarget = newTarget("", wire.Text) // it is compared or converted, so false is a value like any other
+	idTarget     = newTarget("", wire.Text) // a flag may be one of several parts that tell messages apart
+)
+
+// isFalseAbsent reports whether a record's false means that it has no value for the target. Odoo and PHP write it for
+// an empty text, and all such records would share the SKU or the person "false". An attribute or a trait can be false.
+func (t *target) isFalseAbsent() bool {
+	isProperty := t.name == "value" && (t.rules.Class == eventtag.Kept || t.rules.Class == eventtag.Reason)
+	return t.kind == wire.Text && t != testedTarget && !isProperty
+}
+
+func isFalse(v wire.Value) bool { return v.Kind == wire.Bool && string(v.Bytes()) == "false" }
+
+// skipFalse makes false absent if the target calls for that.
+func skipFalse(get getter, t *target) getter {
+	if !t.isFalseAbsent() {
+		return get
+	}
+	return func(tx *txn) wire.Value {
+		if v := get(tx); !isFalse(v) {
+			return v
+		}
+		return wire.Value{}
+	}
 }
 
 func (c *compiler) compileConstant(at string, spec any, t *target) getter {
@@ -55,6 +83,9 @@ func (c *compiler) compileConstant(at string, spec any, t *target) getter {
 		v = wire.NewValue(wire.Number, []byte(spec))
 	case bool:
 		v = makeBool(spec)
+		if t.isFalseAbsent() { // the mapping's own false is meant
+			v = makeText(strconv.FormatBool(spec))
+		}
 	}
 	if want := t.checkConstant(v.Bytes()); want != "" && v.Kind != wire.Absent {
 		c.addFault(at, "the constant %q is not %s; a field of the record is written $.name", v.Bytes(), want)
@@ -82,7 +113,7 @@ func (t *target) checkConstant(text []byte) string {
 }
 
 // compileJoin compiles a text with paths in braces. It is absent if one of them is: half a name would be another name.
-func (c *compiler) compileJoin(at, text string) getter {
+func (c *compiler) compileJoin(at, text string, t *target) getter {
 	pieces := strings.Split(text, "{$")
 	var paths []*path
 	for i, piece := range pieces[1:] {
@@ -92,13 +123,14 @@ func (c *compiler) compileJoin(at, text string) getter {
 		}
 		paths, pieces[i+1] = append(paths, c.compilePath(at, "$"+inside)), after
 	}
+	skipsFalse := t.isFalseAbsent() && (t != idTarget || len(paths) == 1)
 	return func(tx *txn) wire.Value {
 		joined := append(make([]byte, 0, 48), pieces[0]...)
 		for i, p := range paths {
 			v := p.findValue(tx)
 			if v.Kind == wire.Object || v.Kind == wire.List {
 				return tx.failValue(at, p.text+" is an object or a list")
-			} else if v.Kind == wire.Absent || tx.isOverLimit() {
+			} else if v.Kind == wire.Absent || skipsFalse && isFalse(v) || tx.isOverLimit() {
 				return wire.Value{}
 			}
 			joined = append(append(joined, tx.readText(v)...), pieces[i+1]...)
@@ -123,7 +155,11 @@ func (c *compiler) compileConversion(at string, spec object, t *target) getter {
 		c.addFault(at, `"from" is missing, as in {from: $.cents, divide: 100}; a constant needs no braces, and a text that begins with a brace needs quotes`)
 	}
 	steps, source := c.compileConverters(at, spec, t), t
-	if len(steps) > 0 {
+	switch {
+	case len(steps) == 0:
+	case spec["table"] != nil || !t.isFalseAbsent():
+		source = testedTarget
+	case t != idTarget:
 		source = textTarget
 	}
 	from, fallback := c.compileValue(at+".from", spec["from"], source), c.compileValue(at+".default", spec["default"], t)
