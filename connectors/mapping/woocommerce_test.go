@@ -1,44 +1,286 @@
 package mapping_test
 
 import (
+	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
+	"anabranch.dev/connectors/mapping"
+	"anabranch.dev/internal/testing/tier"
 	"anabranch.dev/operators"
 	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/inventory"
 	"anabranch.dev/operators/operatortest"
+	"anabranch.dev/state"
+	"anabranch.dev/topology"
 	"anabranch.dev/topology/retail"
 )
 
-func TestWooCommerceOrderIsDecided(t *testing.T) {
-	d := compile(string(must(os.ReadFile("../../docs/mappings/woocommerce.yaml"))))
+var (
+	wooMapping = sync.OnceValue(func() *mapping.Decoder {
+		return compile(string(must(os.ReadFile("../../docs/mappings/woocommerce.yaml"))))
+	})
+	retailPlan = sync.OnceValue(func() *topology.Plan { return must(retail.Plan()) })
+)
+
+func TestWooCommerceExample(t *testing.T) {
 	order := string(must(os.ReadFile("../../docs/mappings/woocommerce-order.json")))
-	expect(t, d, makeRecord(order), `"customer":[{"type":"email"…"sku":"woo-18","quantity":2,"unit_price":"4.50"`)
-	if got := describe(decode(d, makeRecord(order))); strings.Contains(got, "example.org") {
+	expect(t, wooMapping(), makeRecord(order), `"customer":[{"type":"email"…"sku":"woo-18","quantity":2,"unit_price":"4.50"`)
+	if got := describe(decode(wooMapping(), makeRecord(order))); strings.Contains(got, "example.org") {
 		t.Errorf("the event has the address: %s", got)
 	}
-	expect(t, d, makeRecord(strings.Replace(order, "processing", "pending", 1)), "ignored")
-	for _, end := range [][][2]string{
-		{{"cancelled", "allocation.released"}, {"cancelled", ""}},
-		{{"completed", ""}, {"completed", ""}, {"cancelled", "message.dead_lettered"}}, // since all has shipped
-	} {
-		rig := must(operatortest.NewRig(must(retail.Plan()), makeRecord("").Time))
-		for _, sku := range []string{"woo-18", "glasses-7"} {
-			must(rig.Tell("stock.counted", &event.StockCounted{SKU: sku, Location: "riverside", Quantity: 5}, operatortest.Envelope{}))
-		}
-		for i, step := range append([][2]string{{"on-hold", "allocation.decided"}, {"processing", ""}}, end...) {
-			var got []string
-			rig.Emitted = func(r *operators.Record) { got = append(got, r.Type) }
-			r := makeRecord(strings.Replace(order, "processing", step[0], 1))
-			r.Offset = int64(i)
-			for _, e := range decode(d, r) {
-				must(rig.Tell(e.Type, e.Payload.Value, operatortest.Envelope{Source: e.Source, ID: e.ID, Time: e.Time}))
+	expect(t, wooMapping(), makeRecord(`{"id":1042}`), `order.cancelled…"order":"1042"…"if_open":true`)
+	expect(t, wooMapping(), makeRecord(strings.Replace(order, "processing", "packed", 1)), "mapping_unmatched")
+}
+
+func TestWooCommerceMappingOfAReleaseIsAccepted(t *testing.T) {
+	d := compile(string(must(os.ReadFile("testdata/woocommerce-0.3.0.yaml"))))
+	must(0, d.CheckNew())
+	expect(t, d, makeRecord(string(must(os.ReadFile("../../docs/mappings/woocommerce-order.json")))), `order.placed…"sku":"woo-18"`)
+}
+
+// basket has the units of wooSKUs.
+type basket [2]int64
+
+var wooSKUs = [2]string{"mug", "cap"}
+
+// webhook is an order as the shop has it at some second.
+type webhook struct {
+	Status string
+	Goods  basket
+	Second int
+}
+
+func (w webhook) wantsGoods() bool {
+	return slices.Contains([]string{"on-hold", "processing", "completed"}, w.Status)
+}
+
+// countUnits says what the shop's history reserves and ships.
+func countUnits(history []webhook) (reserved, shipped basket) {
+	for _, w := range history {
+		for i, units := range w.Goods {
+			if w.Status == "completed" {
+				shipped[i] = max(shipped[i], units)
 			}
-			if step[1] == "" && got != nil || step[1] != "" && !slices.Contains(got, step[1]) {
-				t.Errorf("webhook %d, %s, gave %v; want %q", i, step[0], got, step[1])
+			reserved[i] = 0
+			if w.wantsGoods() {
+				reserved[i] = max(0, units-shipped[i])
 			}
 		}
+	}
+	return reserved, shipped
+}
+
+// wooShop sends webhooks through the mapping to the real operators. Each order has SKUs of its own.
+type wooShop struct {
+	rig         *operatortest.Rig
+	isSlow      bool // messages between groups wait until all webhooks of an order have come
+	orders      int
+	offset      int64
+	deadLetters []string
+}
+
+const wooStock = 50
+
+func newWooShop(isSlow bool) *wooShop {
+	groups := map[bool]int{false: 1, true: 3}[isSlow]
+	s := &wooShop{rig: must(operatortest.NewRigOf(groups, retailPlan(), makeRecord("").Time)), isSlow: isSlow}
+	s.rig.Emitted = func(r *operators.Record) {
+		if d := operatortest.DeadLetterOf(r); d != nil {
+			s.deadLetters = append(s.deadLetters, fmt.Sprint(d.Code, d.Fields))
+		}
+	}
+	return s
+}
+
+func (s *wooShop) nameSKU(i int) string { return fmt.Sprint(wooSKUs[i], s.orders) }
+
+// playOrder sends the webhooks of a new order, which was imported as open if imported has units.
+func (s *wooShop) playOrder(imported basket, webhooks []webhook) (reserved, shipped basket) {
+	s.orders++
+	start := s.rig.Now() - state.Minute
+	for i := range wooSKUs {
+		must(s.rig.Tell("stock.counted", &event.StockCounted{SKU: s.nameSKU(i), Location: "depot", Quantity: wooStock}, operatortest.Envelope{Time: start - state.Hour}))
+	}
+	if units := imported[0]; units > 0 {
+		placed := &event.OrderPlaced{Order: fmt.Sprint(s.orders), Channel: "own_online", Currency: "EUR", Lines: []event.Line{{Line: 1, SKU: s.nameSKU(0), Quantity: units, UnitPrice: 5 * state.One}}}
+		open := []event.OpenLine{{Reserved: []event.Part{{Location: "depot", Quantity: units}}}}
+		must(s.rig.Tell("order.imported", &event.OrderImported{Order: placed.Order, Placed: placed, Open: open}, operatortest.Envelope{Source: operators.ImportSource, Time: start - state.Day}))
+	}
+	s.rig.Slow(s.isSlow)
+	for _, w := range webhooks {
+		s.sendWebhook(w, start+state.Time(w.Second)*state.Second)
+	}
+	for delivered := true; delivered; {
+		var err error
+		_, delivered, err = s.rig.Deliver(func(int) int { return 0 })
+		must(0, err)
+	}
+	s.rig.Slow(false)
+	must(s.rig.Step(state.Millisecond))
+	return s.readStock()
+}
+
+func (s *wooShop) readStock() (reserved, shipped basket) {
+	for i := range wooSKUs {
+		stock := must(s.rig.Query("inventory", "stock", s.nameSKU(i), &inventory.StockQuestion{})).(*inventory.StockAnswer)
+		reserved[i], shipped[i] = stock.Places[0].Reserved, wooStock-stock.Places[0].OnHand
+	}
+	return reserved, shipped
+}
+
+func (s *wooShop) sendWebhook(w webhook, at state.Time) {
+	var items []string
+	for i, units := range w.Goods {
+		if units > 0 {
+			items = append(items, fmt.Sprintf(`{"sku":%q,"quantity":%d,"total":"%d.00"}`, s.nameSKU(i), units, 5*units))
+		}
+	}
+	r := makeRecord(fmt.Sprintf(`{"id":%d,"number":"%[1]d","status":%q,"currency":"EUR","date_modified_gmt":%q,"line_items":[%s]}`,
+		s.orders, w.Status, at.Wall().UTC().Format("2006-01-02T15:04:05"), strings.Join(items, ",")))
+	s.offset++
+	r.Offset = s.offset
+	for _, e := range decode(wooMapping(), r) {
+		if e.Reject != nil {
+			panic(describe([]operators.Event{e}))
+		}
+		must(s.rig.Tell(e.Type, e.Payload.Value, operatortest.Envelope{Source: e.Source, ID: e.ID, Time: e.Time}))
+	}
+}
+
+// listHistories returns all histories of a length, with a second between their webhooks.
+func listHistories(length int, statuses []string, baskets ...basket) (all [][]webhook) {
+	if length == 0 {
+		return [][]webhook{nil}
+	}
+	for _, before := range listHistories(length-1, statuses, baskets...) {
+		for _, status := range statuses {
+			for _, goods := range baskets {
+				w := webhook{status, goods, length}
+				if w.wantsGoods() || goods == baskets[0] { // the lines of the others are not read
+					all = append(all, append(slices.Clone(before), w))
+				}
+			}
+		}
+	}
+	return all
+}
+
+// listArrivals returns the webhooks in every sequence.
+func listArrivals(webhooks []webhook) (all [][]webhook) {
+	if len(webhooks) == 0 {
+		return [][]webhook{nil}
+	}
+	for i, first := range webhooks {
+		for _, rest := range listArrivals(slices.Delete(slices.Clone(webhooks), i, i+1)) {
+			all = append(all, append([]webhook{first}, rest...))
+		}
+	}
+	return all
+}
+
+// hasLateGoods reports whether a completion has goods that no webhook before it has had reserved, and comes after a
+// later one. Nothing says where such goods have left.
+func hasLateGoods(imported basket, arrivals []webhook) bool {
+	latest, known, isPlaced := 0, imported, imported != basket{}
+	for _, w := range arrivals {
+		if w.wantsGoods() && (w.Second >= latest || !isPlaced) {
+			known, isPlaced = basket{max(known[0], w.Goods[0]), max(known[1], w.Goods[1])}, true
+		}
+		if w.Status == "completed" && (w.Goods[0] > known[0] || w.Goods[1] > known[1]) {
+			return true
+		}
+		latest = max(latest, w.Second)
+	}
+	return false
+}
+
+func TestWooCommerceFollowsEveryTransition(t *testing.T) {
+	all := strings.Fields("checkout-draft pending on-hold processing completed cancelled refunded failed trash")
+	few, one, more, other := []string{"processing", "completed", "cancelled"}, basket{1, 0}, basket{2, 1}, basket{0, 1}
+	asSent := func(h []webhook) [][]webhook { return [][]webhook{h} }
+	tests := map[string]struct {
+		histories [][]webhook
+		arrive    func(history []webhook) [][]webhook
+	}{
+		"states": {listHistories(3, all, one), asSent},
+		"edits":  {slices.Concat(listHistories(4, few, one, more), listHistories(3, few, one, more, other)), asSent},
+		"sent again": {listHistories(3, few, one, more), func(h []webhook) [][]webhook {
+			return [][]webhook{{h[0], h[0], h[1], h[1], h[2], h[2]}, slices.Concat(h, h)}
+		}},
+		"out of order": {listHistories(3, few, one, more, other), listArrivals},
+		"in one second": {listHistories(4, few, one), func(h []webhook) [][]webhook {
+			h = slices.Clone(h)
+			for i := range h {
+				h[i].Second = 1
+			}
+			return [][]webhook{h, append(h[:4:4], webhook{"pending", one, 1})}
+		}},
+	}
+	for _, name := range slices.Sorted(maps.Keys(tests)) {
+		for _, isSlow := range []bool{false, true} {
+			for _, imported := range []basket{{}, one} {
+				t.Run(fmt.Sprintf("%s, slow %t, imported %d", name, isSlow, imported[0]), func(t *testing.T) {
+					t.Parallel()
+					s, faults := newWooShop(isSlow), 0
+					for sample := range slices.Chunk(tests[name].histories, tier.Pick(t, 11, 1, 1)) {
+						history := sample[0]
+						wantReserved, wantShipped := countUnits(history)
+						for _, arrivals := range tests[name].arrive(history) {
+							s.deadLetters = nil
+							reserved, shipped := s.playOrder(imported, arrivals)
+							isRight := reserved == wantReserved && shipped == wantShipped && s.deadLetters == nil
+							if hasLateGoods(imported, arrivals) { // no unit may be shipped or reserved in excess
+								last := history[len(history)-1]
+								isRight = shipped[0] <= wantShipped[0] && shipped[1] <= wantShipped[1] && reserved[0] <= last.Goods[0] && reserved[1] <= last.Goods[1] &&
+									(last.wantsGoods() || reserved == basket{})
+							}
+							if !isRight {
+								faults++
+								t.Errorf("%v: reserved, shipped = %v, %v, dead letters %v; want %v, %v", arrivals, reserved, shipped, s.deadLetters, wantReserved, wantShipped)
+							}
+							if faults == 5 {
+								return
+							}
+						}
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestWooCommerceUnpaidOrdersAreNoDeadLetters(t *testing.T) {
+	webhooks := slices.Repeat([]webhook{{"checkout-draft", basket{1, 0}, 1}}, 300)
+	s := newWooShop(false)
+	reserved, _ := s.playOrder(basket{}, append(webhooks, webhook{"processing", basket{1, 0}, 1}))
+	s.playOrder(basket{}, []webhook{{"pending", basket{1, 0}, 1}, {"failed", basket{1, 0}, 2}, {"cancelled", basket{1, 0}, 3}})
+	must(s.rig.Step(8 * state.Day))
+	if reserved != (basket{1, 0}) || s.deadLetters != nil {
+		t.Errorf("reserved = %v, dead letters %v; want 1 mug and none", reserved, s.deadLetters)
+	}
+}
+
+func TestCancelIfOpenTakesWhatIsLeftOfItsLines(t *testing.T) {
+	s := newWooShop(false)
+	s.playOrder(basket{}, []webhook{{"completed", basket{1, 0}, 1}, {"processing", basket{3, 1}, 2}})
+	for _, document := range []string{"a", "b"} {
+		cancel := &event.OrderCancelled{Order: "1", Document: document, IfOpen: true, Lines: []event.Line{{Line: 1, SKU: s.nameSKU(0), Quantity: 3}}}
+		must(s.rig.Tell("order.cancelled", cancel, operatortest.Envelope{}))
+	}
+	if reserved, shipped := s.readStock(); reserved != (basket{0, 1}) || shipped != (basket{1, 0}) || s.deadLetters != nil {
+		t.Errorf("reserved, shipped = %v, %v, dead letters %v; want a cap, a mug and none", reserved, shipped, s.deadLetters)
+	}
+}
+
+func TestWooCommerceCompletionWithoutStock(t *testing.T) {
+	s := newWooShop(false)
+	_, shipped := s.playOrder(basket{}, []webhook{{"completed", basket{wooStock + 1, 1}, 1}, {"completed", basket{wooStock + 1, 1}, 2}})
+	if shipped[1] != 1 || s.deadLetters != nil {
+		t.Errorf("shipped = %v, dead letters %v; want the cap and none", shipped, s.deadLetters)
 	}
 }
