@@ -103,7 +103,7 @@ var layers = []struct {
 	{"connectors", []string{"state", "operators"}},
 	{"connectors/kafka/...", []string{"state", "operators", "connectors/..."}},
 	{"connectors/debezium", []string{"state", "connectors"}},
-	{"connectors/registry", []string{"connectors", "connectors/debezium"}},
+	{"connectors/registry", []string{"state", "connectors", "connectors/debezium"}},
 	{"connectors/epcis", []string{"state", "operators", "operators/event", "operators/rfid/epc"}},
 	{"connectors/report", []string{"state", "operators/...", "connectors", "topology"}},
 	{"connectors/wire", []string{"state", "operators", "operators/event", "operators/identity/matching/...", "operators/rfid/epc", "connectors", "topology", "internal/eventtag", "internal/secretfile"}},

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"anabranch.dev/state"
 )
 
 // This file decides what it means that a registry does not hand out a schema. The status alone does not tell:
@@ -22,7 +24,7 @@ import (
 const (
 	// Limit (events): How long a record waits for a schema that the registry does not know, since a replica may lag.
 	// Beyond (refusal): The record is refused with `schema_unknown`. For a minute, the topic's other unknown ids do not wait.
-	defaultMaxLag = 8 * time.Second
+	defaultMaxLag = 8 * state.Second
 	// waitEvery keeps a topic with many wrong ids moving.
 	waitEvery = time.Minute
 

@@ -60,7 +60,7 @@ func New(cfg Config) (*Registry, error) {
 	if err := errors.Join(cfg.Validate(), cfg.checkFiles()); err != nil {
 		return nil, err
 	}
-	cfg.MaxLag = cmp.Or(cfg.MaxLag, defaultMaxLag)
+	cfg.MaxLag = cmp.Or(cfg.MaxLag, time.Duration(defaultMaxLag)*time.Microsecond)
 	return &Registry{cfg: cfg, attempts: map[schemaID]*attempt{}, subjects: map[string]subjectHistory{}}, nil
 }
 

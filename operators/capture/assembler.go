@@ -44,8 +44,7 @@ type Order struct {
 	Source string             `v:"source"` // of its first header; only that source may edit the order
 	Time   state.Time         `v:"time"`   // of the last version
 
-	IsPlaced    bool `v:"placed"`    // the last version was an order.placed
-	IsCancelled bool `v:"cancelled"` // it was a cancellation
+	IsPlaced bool `v:"placed"` // the last version was an order.placed
 }
 
 // Buyer is the part of a header that names a person.
@@ -115,7 +114,8 @@ func (a *Assembler) scheduleVersion(c operators.Context, order *Order) {
 func (a *Assembler) emitVersion(c operators.Context, _ string) error {
 	order, _ := a.orders.Get(c, "")
 	hasGoods := order.Header != nil && a.lines.HasRows(c)
-	if !hasGoods && !order.IsPlaced {
+	isDeleted := order.Header == nil && order.Source != "" // it may have been imported, and so be open although it was never placed here
+	if !hasGoods && !order.IsPlaced && !isDeleted {
 		return nil
 	}
 	order.Time = c.EventTime()
@@ -125,9 +125,9 @@ func (a *Assembler) emitVersion(c operators.Context, _ string) error {
 	if hasGoods {
 		a.Placed.Emit(c, c.Key(), a.assembleOrder(c, &order))
 	} else {
-		a.Cancelled.Emit(c, c.Key(), &event.OrderCancelled{Order: c.Key(), Document: "version " + strconv.FormatInt(int64(order.Time), 10)})
+		a.Cancelled.Emit(c, c.Key(), &event.OrderCancelled{Order: c.Key(), IfOpen: true})
 	}
-	order.IsPlaced, order.IsCancelled = hasGoods, !hasGoods
+	order.IsPlaced = hasGoods
 	a.orders.Set(c, "", order)
 	return nil
 }
@@ -138,7 +138,7 @@ func (a *Assembler) assembleOrder(c operators.Context, order *Order) *event.Orde
 	a.buyers.Delete(c, "") // an edit keeps the order's buyer
 	e := &event.OrderPlaced{Order: h.Order, Channel: h.Channel, Location: h.Location, Staff: h.Staff, Currency: h.Currency,
 		Customer: buyer.Customer, PaymentToken: buyer.PaymentToken, Destination: h.Destination, PromisedBy: h.PromisedBy, Backorder: h.Backorder,
-		Pickup: h.Pickup, Service: h.Service, Reservation: h.Reservation, LocationGroup: h.LocationGroup, Reopen: order.IsCancelled}
+		Pickup: h.Pickup, Service: h.Service, Reservation: h.Reservation, LocationGroup: h.LocationGroup, Reopen: true}
 	a.lines.Each(c, "", func(_ string, l *event.Line) { e.Lines = append(e.Lines, *l) })
 	if slices.ContainsFunc(e.Lines, func(l event.Line) bool { return l.Line == 0 }) {
 		for i := range e.Lines {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"anabranch.dev/operators/event"
+	"anabranch.dev/operators/operatortest"
 	"anabranch.dev/state"
 )
 
@@ -111,4 +113,14 @@ func TestSnapshotOrdersWaitForTransactionsBesideIt(t *testing.T) {
 	c.expectOutcomes("T-1 allocated 1")
 	c.expectReserved(20)
 	c.expectNothingHeld()
+}
+
+func TestShippedOrderIsArchived(t *testing.T) {
+	c := newShop(t)
+	c.commitChanges(2, changeHeader("c", "open", 20, 2), changeLine("c", 1, 3, 21, 2))
+	_, err := c.Tell("order.shipped", &event.OrderShipped{Order: "T-1"}, operatortest.Envelope{})
+	c.must(err)
+	c.commitChanges(3, changeHeader("d", "open", 30, 3), changeLine("d", 1, 3, 31, 3))
+	c.expectStock("cap", "north", 7)
+	c.expectOutcomes("T-1 allocated 1")
 }

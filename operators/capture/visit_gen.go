@@ -58,18 +58,17 @@ func (o *Sequencer) Declare(d *operators.Declaration) {
 
 func (x *Order) Visit(v state.Visitor) {
 	if e, ok := v.(*statecodec.Encoder); ok {
-		e.End(e.Fields(5).Optional(e, x.Header != nil, x.Header).String(x.Source).Int(int64(x.Time)).Bool(x.IsPlaced).Bool(x.IsCancelled))
+		e.End(e.Fields(4).Optional(e, x.Header != nil, x.Header).String(x.Source).Int(int64(x.Time)).Bool(x.IsPlaced))
 	} else if d, ok := v.(*statecodec.Decoder); ok {
 		state.VisitOptional(v, "header", &x.Header)
-		d.Fields(4).String(&x.Source).Int((*int64)(&x.Time)).Bool(&x.IsPlaced).Bool(&x.IsCancelled)
+		d.Fields(3).String(&x.Source).Int((*int64)(&x.Time)).Bool(&x.IsPlaced)
 	} else if b, ok := v.(*state.SizeBound); ok {
-		b.Add(21+len(x.Source)).AddStruct(x.Header != nil, x.Header)
+		b.Add(20+len(x.Source)).AddStruct(x.Header != nil, x.Header)
 	} else {
 		state.VisitOptional(v, "header", &x.Header)
 		v.String("source", &x.Source)
 		v.Time("time", &x.Time)
 		v.Bool("placed", &x.IsPlaced)
-		v.Bool("cancelled", &x.IsCancelled)
 	}
 }
 

@@ -23,7 +23,7 @@ type OrderHeader struct {
 	Service       string       `v:"service" privacy:"shown" rules:"key"`        // as in `order.placed`
 	Reservation   string       `v:"reservation" privacy:"shown" rules:"key"`    // as in `order.placed`
 	LocationGroup string       `v:"location_group" privacy:"shown" rules:"key"` // as in `order.placed`
-	Deleted       bool         `v:"deleted"`                                    // true if the order is to have no goods, because it is deleted, cancelled or not paid yet
+	Deleted       bool         `v:"deleted"`                                    // true if the order is to have no goods, because it is deleted, cancelled, finished or not paid yet
 }
 
 // OrderLine ("order.line") is a row in a table of orders' lines.
